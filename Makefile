@@ -29,7 +29,7 @@ test: ## run the Go tests, and list any that were skipped; about six minutes on 
 UNRACED = cmd/pyvnode cmd/pyvnode/% ledger/book/report ledger/count \
 	ledger/election ledger/election/ranked ledger/handover ledger/proof ledger/sealed/ceremony ledger/store/raw \
 	legacy/chainfile legacy/client legacy/dataroot legacy/wire node/access/authority node/ballots/cards node/ballots/members \
-	node/ballots/roll node/books/bank node/logo node/original/desktop node/settings node/text/% scripts/%
+	node/ballots/roll node/books/bank node/logo node/operations node/original/desktop node/settings node/text/% scripts/%
 RACE_GO = GOGC=400 GOTOOLCHAIN=go1.27.3+auto CGO_ENABLED=1 $(GO)
 race: ## run the tests of concurrent code with the race detector; needs a C compiler, and downloads a newer Go
 	$(RACE_GO) test -race -vet=off -p 3 -shuffle=on -timeout 20m ./p2p $(filter-out $(addprefix $(shell $(GO) list -m)/,$(UNRACED)),$(shell $(GO) list ./...))

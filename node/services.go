@@ -39,9 +39,7 @@ func (r *Running) serveAll(ctx context.Context, registry *prometheus.Registry) e
 		Status: r.Status, Peers: r.peers, Links: r.net.Links, Replication: r.replication,
 		Address: r.address, Welcome: r.WelcomeLink, Levels: r.o.Levels, Log: part(r.o.Logger, settings.PartAPI), Receipts: r.tiles.Receipt,
 		EarlierReceipts: r.tiles.ReceiptsIn,
-		Note: func(ctx context.Context, what, detail string) error {
-			return r.journal.Note(ctx, journal.Entry{Way: journal.Socket, Who: "operator", What: what, Detail: detail}, nil)
-		},
+		Data:            r.o.Data,
 	}
 	if r.pages.console != nil {
 		o.WebLogin = r.pages.console.LoginCode

@@ -114,3 +114,6 @@ func (k *KeyPart) Forget(ctx context.Context, anyway bool) error {
 	}
 	return nil
 }
+
+// BallotID returns the ID of the ballot that the key share belongs to.
+func (k *KeyPart) BallotID() record.ContentID { return k.of.ID }

@@ -32,8 +32,8 @@ type Summary struct {
 	Decryption election.Decryption `json:"decryption,omitempty"`
 	// Warnings lists the reasons to doubt the items, including those that arose after the summary.
 	Warnings []string `json:"warnings,omitempty"`
-// Gaps lists the restores during a meeting, in which whole items may have been lost.
-Gaps []Caveat `json:"gaps,omitempty"`
+	// Gaps lists the restores during a meeting, in which whole items may have been lost.
+	Gaps []Caveat `json:"gaps,omitempty"`
 
 	Signers []ledger.Origin `json:"signers"` // the parties that can sign
 	Signed  []ledger.Origin `json:"signed"`  // those that signed this summary
@@ -100,10 +100,10 @@ func (o *office) Summary(ctx context.Context, q BallotQuestion, p problem.Progre
 	}
 	s.Digest = sha256.Sum256(s.Bytes)
 	s.Warnings = summaryWarnings(s.Document, s.Parties)
-if def.Meeting != nil {
-s.Gaps = o.gapCaveats(def.ID)
-s.Warnings = append(s.Warnings, textsOf(s.Gaps)...)
-}
+	if def.Meeting != nil {
+		s.Gaps = o.gapCaveats(def.ID)
+		s.Warnings = append(s.Warnings, textsOf(s.Gaps)...)
+	}
 	for i, item := range made.Items {
 		if r := made.Results[i]; r != nil {
 			if s.Items[i].Opened.Time, err = o.timeOf(ctx, *r.Opened); err != nil {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"pyvnode/legacy/replicate"
+	"pyvnode/node/access/journal"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -147,6 +148,7 @@ func (c *Client) send(ctx context.Context, method, path string, body io.Reader) 
 	if err != nil {
 		return nil, err
 	}
+	r.Header.Set(userHeader, journal.SystemUser())
 	answer, err := c.http.Do(r)
 	if err != nil {
 		if ctx.Err() != nil {

@@ -17,6 +17,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/access/authority"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
@@ -43,12 +44,12 @@ func (s *Server) putRecords(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	defer end()
-	_, err = s.o.Writer.Write(out.ctx, draftsIn(out.body), false, func(o records.Outcome) error {
+	err = operations.PutRecords.Do(out.ctx, s.caller(r), s.o.Writer, operations.RecordStream{Inputs: draftsIn(out.body), Report: func(o records.Outcome) error {
 		return out.send(outcomeLine{
 			Line: o.Line, Kind: o.Kind, Header: o.Header, ContentID: o.ContentID,
 			Fate: o.Fate, Ack: o.Ack, Held: o.Held, Error: carry(o.Err),
 		})
-	})
+	}})
 	return errors.Join(err, out.send(outcomeLine{End: true, Error: carry(err)}))
 }
 

@@ -2,15 +2,19 @@ package localapi
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
+	"reflect"
 	"time"
 
 	"pyvnode/ledger/jsonlimit"
+	"pyvnode/node/access/journal"
+	"pyvnode/node/mail"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 )
@@ -18,10 +22,8 @@ import (
 // progressEvery is the minimum interval between progress reports.
 const progressEvery = 100 * time.Millisecond
 
-// unaryRPC returns an operation with one result that only the socket offers.
-func unaryRPC[T, In, Out any](path string, method func(T, context.Context, In, problem.Progress) (Out, error)) operations.Operation[T, In, Out] {
-	return operations.Unary(method, operations.Spec{Socket: path})
-}
+// userHeader names the operating system user who runs the command, for the journal.
+const userHeader = "Pyvnode-User"
 
 // responseLine is one line of an RPC's response.
 type responseLine[Out any] struct {
@@ -32,21 +34,21 @@ type responseLine[Out any] struct {
 }
 
 // serveRPCs registers the operations of a service, which is nil if the node does not offer it.
-func serveRPCs[T any](s *Server, handle func(string, func(http.ResponseWriter, *http.Request) error), service T, table operations.Table[T]) {
-	for _, op := range table {
+func serveRPCs[T any](s *Server, handle func(string, func(http.ResponseWriter, *http.Request) error), service T) {
+	for _, op := range operations.On[T]() {
 		if op.Socket != "" {
 			handle("POST "+op.Socket, rpcHandler(s, service, op))
 		}
 	}
 }
 
-func rpcHandler[T any](s *Server, service T, op operations.Entry[T]) func(http.ResponseWriter, *http.Request) error {
+func rpcHandler(s *Server, service any, op *operations.Entry) func(http.ResponseWriter, *http.Request) error {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		if any(service) == nil {
+		if service == nil {
 			return errors.ErrUnsupported
 		}
 		in := op.NewInput()
-		if err := readJSON(w, r, op.MaxBody, in); err != nil {
+		if err := op.Decode(r.Body, in); err != nil {
 			return &requestError{err}
 		}
 		out, end, err := s.stream(w, r)
@@ -61,9 +63,17 @@ func rpcHandler[T any](s *Server, service T, op operations.Entry[T]) func(http.R
 				_ = out.send(responseLine[any]{Work: &work}) // a disconnected client is detected at the end
 			}
 		}
-		err = op.Call(service, out.ctx, in, progress, func(item any) error { return out.enc.Encode(responseLine[any]{Item: &item}) })
+		err = op.Serve(out.ctx, s.caller(r).Showing(progress), service, in, func(item any) error { return out.enc.Encode(responseLine[any]{Item: &item}) })
+		if err != nil && op.Service == reflect.TypeFor[*mail.Service]() {
+			err = asRefusal(err)
+		}
 		return errors.Join(err, out.send(responseLine[any]{End: true, Error: carry(err)}))
 	}
+}
+
+// caller returns the sender of a request. Only the operator can reach the socket.
+func (s *Server) caller(r *http.Request) operations.Caller {
+	return operations.Operator(cmp.Or(r.Header.Get(userHeader), "operator"), journal.Socket, s.o.Data, s.log)
 }
 
 // readJSON decodes a request's body of at most limit bytes.

@@ -72,7 +72,7 @@ type Options struct {
 	Vouching    records.Vouching
 	Elections   ballots.Elections // nil if not offered
 	Books       books.Books       // nil if not offered
-	Address     Address
+	Address     operations.Address
 	Parties     change.Service
 	Mail        *mail.Service
 	Snapshot    func() (store.Snapshot, error)
@@ -88,8 +88,7 @@ type Options struct {
 	Receipts records.Receipts
 	// EarlierReceipts returns the receipts of an earlier network.
 	EarlierReceipts func(network ledger.Hash) records.Receipts
-	// Note, if not nil, records an operator's action in the journal.
-	Note func(ctx context.Context, what, detail string) error
+	Data            string // the data directory, which has the journal
 	// Count, if not nil, is called after each request, for metrics.
 	Count func(route string, status int)
 	Log   *slog.Logger
@@ -201,13 +200,13 @@ func (s *Server) routes() http.Handler {
 	handle("POST /v1/snapshots/{id}/values", s.values)
 	handle("GET /v1/snapshots/{id}/pairs", s.pairs)
 	if s.o.Mail != nil {
-		serveRPCs(s, handle, s.o.Mail, mailRPCs)
+		serveRPCs(s, handle, s.o.Mail)
 	}
-	serveRPCs(s, handle, s.o.Elections, operations.Elections())
-	serveRPCs(s, handle, ballots.MeetingsOf(s.o.Elections), operations.Meetings())
-	serveRPCs(s, handle, s.o.Books, operations.Books())
-	serveRPCs(s, handle, s, addressRPCs)
-	serveRPCs(s, handle, s.o.Parties, partiesRPCs)
+	serveRPCs(s, handle, s.o.Elections)
+	serveRPCs(s, handle, ballots.MeetingsOf(s.o.Elections))
+	serveRPCs(s, handle, s.o.Books)
+	serveRPCs(s, handle, s.o.Address)
+	serveRPCs(s, handle, s.o.Parties)
 	return mux
 }
 
@@ -265,22 +264,11 @@ func (s *Server) setLevels(w http.ResponseWriter, r *http.Request) error {
 	if err := readJSON(w, r, maxBody, &texts); err != nil {
 		return &requestError{err}
 	}
-	if err := s.o.Levels.Set(texts...); err != nil {
+	if err := operations.SetLogLevels.Do(r.Context(), s.caller(r), s.o.Levels, texts); err != nil {
 		return err
 	}
 	s.log.Info("log levels set", "levels", texts)
-	s.note(r.Context(), "log levels set", strings.Join(texts, ","))
 	return reply(w, s.o.Levels.Levels())
-}
-
-// note journals an operator's action. The action has already happened, so a failure is only logged.
-func (s *Server) note(ctx context.Context, what, detail string) {
-	if s.o.Note == nil {
-		return
-	}
-	if err := s.o.Note(ctx, what, detail); err != nil {
-		s.log.Warn("cannot write to the journal", "error", err)
-	}
 }
 
 func (s *Server) webLogin(w http.ResponseWriter, r *http.Request) error {
@@ -291,11 +279,10 @@ func (s *Server) webLogin(w http.ResponseWriter, r *http.Request) error {
 	if s.o.WebLogin == nil {
 		return problem.ErrNoConsole
 	}
-	login, err := s.o.WebLogin(r.Context(), user)
+	login, err := operations.MakeLoginCode.Run(r.Context(), s.caller(r), s.o.WebLogin, user)
 	if err != nil {
 		return err
 	}
-	s.note(r.Context(), "web login", login.User)
 	return reply(w, login)
 }
 

@@ -43,13 +43,14 @@ func over(tb testing.TB, d store.Datastore, g *ledger.Genesis) *served {
 	tb.Helper()
 	s, _, err := store.Open(tb.Context(), d, g, store.Options{Key: ledgertest.Key("alice")})
 	must(tb, err)
-	return serverOf(s)
+	return serverOf(tb, s)
 }
 
-func serverOf(s *store.Store) *served {
+func serverOf(tb testing.TB, s *store.Store) *served {
 	own := ledgertest.Origin("alice")
 	w := intake.NewWriter(s.Genesis(), intake.SubmitTo(s.Submit), authority.Operator())
 	return &served{NewServer(Options{
+		Data:   tb.TempDir(),
 		Writer: w, Elections: ballots.NewElections(records.NewReader(s, &own), ballots.ElectionOptions{Writer: w}),
 		Books:    books.NewBooks(records.NewReader(s, &own), w, nil, nil),
 		Importer: intake.NewImporter(s), Snapshot: s.Snapshot,
@@ -71,7 +72,7 @@ func servingIn(t *testing.T, dir string, g *ledger.Genesis) *served {
 	must(t, store.CreateDir(t.Context(), dir, g))
 	d, _, err := store.OpenDir(t.Context(), dir, store.DirOptions{Options: store.Options{Key: ledgertest.Key("alice")}})
 	must(t, err)
-	s := serverOf(d.Store)
+	s := serverOf(t, d.Store)
 	l, _, err := Listen(dir)
 	must(t, err)
 	ended := make(chan error, 1)

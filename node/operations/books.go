@@ -12,60 +12,55 @@ import (
 // [books.MaxBatch] records of about 600 bytes each.
 const maxBatch = 128 << 20
 
-var bookkeeping Table[books.Books]
-
-// Books returns the operations on books. None of them returns private names.
-func Books() Table[books.Books] { return bookkeeping }
-
-// The operations on books.
+// The operations on books. None of them returns private names.
 var (
-	ListBooks = add(&bookkeeping, Unary(books.Books.List, Spec{
+	ListBooks = unary(books.Books.List, Spec{
 		Socket: "/v1/books/list", Route: "GET /books", Query: "earlier", Needs: users.Treasurer,
 		Summary: "Books, with their open proposals.",
-	}))
-	ActInBook = add(&bookkeeping, Unary(books.Books.Act, Spec{
-		Socket: "/v1/books/act", Route: "POST /books", Needs: users.Treasurer, MaxBody: maxBatch,
+	})
+	ActInBook = define(Spec{
+		Effect: Records, Socket: "/v1/books/act", Route: "POST /books", Needs: users.Treasurer, MaxBody: maxBatch,
 		Summary: "Create a book, or write one record or a batch to it. A request that is repeated with the same header is written once.",
-	}))
-	Balance = add(&bookkeeping, Unary(books.Books.Balance, Spec{
+	}, actInBook)
+	Balance = unary(books.Books.Balance, Spec{
 		Socket: "/v1/books/balance", Route: "GET /books/{book}", Needs: users.Treasurer,
 		Summary: "A book's accounts, funds and balances. It is named by the beginning of its content ID, or its title.",
-	}))
-	Statement = add(&bookkeeping, Unary(books.Books.Statement, Spec{
+	})
+	Statement = unary(books.Books.Statement, Spec{
 		Socket: "/v1/books/statement", Route: "GET /books/{book}/statement", Query: "of since until", Needs: users.Treasurer,
 		Summary: "The movements of one account or fund.",
-	}))
-	Report = add(&bookkeeping, Unary(books.Books.Report, Spec{
+	})
+	Report = unary(books.Books.Report, Spec{
 		Socket: "/v1/books/report", Route: "GET /books/{book}/reports/{kind}", Query: "since until year currency by", Needs: users.Treasurer,
 		Summary: "A report, such as annual, receipts, income, spending, budget or owed.",
-	}))
-	Trace = add(&bookkeeping, Unary(books.Books.Trace, Spec{
+	})
+	Trace = unary(books.Books.Trace, Spec{
 		Socket: "/v1/books/trace", Route: "GET /books/{book}/trace", Query: "ref", Needs: users.Treasurer,
 		Summary: "The payments that a gift paid for, or the gifts that paid for a payment.",
-	}))
-	Inbox = add(&bookkeeping, Unary(books.Books.Inbox, Spec{
+	})
+	Inbox = unary(books.Books.Inbox, Spec{
 		Socket: "/v1/books/inbox", Route: "GET /books/{book}/inbox", Needs: users.Treasurer,
 		Summary: "Transfers that other books have sent to this one.",
-	}))
-	CheckBook = add(&bookkeeping, Unary(books.Books.Check, Spec{
+	})
+	CheckBook = unary(books.Books.Check, Spec{
 		Socket: "/v1/books/check", Route: "GET /books/{book}/check", Needs: users.Treasurer,
 		Summary: "Everything that needs attention in a book.",
-	}))
-	SearchBook = add(&bookkeeping, Unary(search, Spec{
+	})
+	SearchBook = unary(search, Spec{
 		Socket: "/v1/books/search", Route: "GET /books/{book}/entries", Needs: users.Treasurer, MaxBody: maxBatch,
 		Query:   "text ref fund since until no_receipt corrected skip limit",
 		Summary: "The entries that match all filters, the newest first, with their totals.",
-	}))
-	Transactions = add(&bookkeeping, Stream(books.Books.Transactions, Spec{
+	})
+	Transactions = stream(books.Books.Transactions, Spec{
 		Socket: "/v1/books/transactions", Route: "GET /books/{book}/transactions", Query: "newest traced", Needs: users.Treasurer,
 		Summary: "All transactions, in the order in which they were booked.",
-	}))
-	ExportBook = add(&bookkeeping, Stream(books.Books.Export, Spec{
+	})
+	ExportBook = stream(books.Books.Export, Spec{
 		Socket: "/v1/books/export", Route: "GET /books/{book}/export", Needs: users.Treasurer, MaxBody: maxBatch,
 		Query:   "as since until category prefix organisation",
 		Summary: "The book as a file for other programs.",
-	}))
-	Journal = add(&bookkeeping, Stream(books.Books.Journal, Spec{Socket: "/v1/books/journal"}))
+	})
+	Journal = stream(books.Books.Journal, Spec{Socket: "/v1/books/journal"})
 )
 
 func search(b books.Books, ctx context.Context, q books.EntriesQuestion, p problem.Progress) (*books.BookEntries, error) {

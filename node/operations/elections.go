@@ -9,53 +9,48 @@ import (
 	"pyvnode/node/problem"
 )
 
-var elections Table[ballots.Elections]
-
-// Elections returns the operations on ballots.
-func Elections() Table[ballots.Elections] { return elections }
-
 // The operations on ballots.
 var (
-	ListBallots = add(&elections, Unary(ballots.Elections.List, Spec{
+	ListBallots = unary(ballots.Elections.List, Spec{
 		Socket: "/v1/elections/list", Route: "GET /elections", Query: "earlier",
 		Summary: "Ballots, including those from before the parties changed.",
-	}))
-	ActInBallot = add(&elections, Unary(ballots.Elections.Act, Spec{
-		Socket: "/v1/elections/act", Route: "POST /elections",
+	})
+	ActInBallot = unary(ballots.Elections.Act, Spec{
+		Effect: Records, Socket: "/v1/elections/act", Route: "POST /elections", AnyUser: true,
 		Summary: "Write one record of an officer or a desk, if the count would not refuse it.",
-	}))
-	BallotStatus = add(&elections, Unary(ballots.Elections.Status, Spec{
+	})
+	BallotStatus = unary(ballots.Elections.Status, Spec{
 		Socket: "/v1/elections/status", Route: "GET /elections/{ballot}",
 		Summary: "A ballot's progress. It is named by the beginning of its content ID, or its title.",
-	}))
-	Tally = add(&elections, Unary(ballots.Elections.Tally, Spec{
+	})
+	Tally = unary(ballots.Elections.Tally, Spec{
 		Socket: "/v1/elections/tally", Route: "GET /elections/{ballot}/tally", Query: "at rankings",
 		Summary: "The count.",
-	}))
-	Explain = add(&elections, Unary(ballots.Elections.Explain, Spec{
+	})
+	Explain = unary(ballots.Elections.Explain, Spec{
 		Socket: "/v1/elections/explain", Route: "GET /elections/{ballot}/explain", Query: "at what",
 		Summary: "The history of one voter, registration or event.",
-	}))
-	Certificate = add(&elections, Unary(ballots.Elections.Certificate, Spec{
+	})
+	Certificate = unary(ballots.Elections.Certificate, Spec{
 		Socket: "/v1/elections/certificate", Route: "GET /elections/{ballot}/certificate", Query: "at",
 		Summary: "The result document with the signed results of cosigners.",
-	}))
-	Summary = add(&elections, Unary(summary, Spec{
+	})
+	Summary = unary(summary, Spec{
 		Socket: "/v1/elections/summary", Route: "GET /elections/{ballot}/summary", Query: "at",
 		Summary: "The summary of a meeting or ballot, which officers sign with the action certify, and its certificate.",
-	}))
-	Voters = add(&elections, Stream(ballots.Elections.Voters, Spec{
+	})
+	Voters = stream(ballots.Elections.Voters, Spec{
 		Socket: "/v1/elections/voters", Route: "GET /elections/{ballot}/voters", Query: "at voter", Needs: users.Officer,
 		Summary: "The whole roll, in order of registration, and whether each voter has voted. It has no names.",
-	}))
-	Events = add(&elections, Stream(ballots.Elections.Events, Spec{Socket: "/v1/elections/events"}))
-	_      = add(&elections, Unary(pageOfEvents, Spec{
+	})
+	Events = stream(ballots.Elections.Events, Spec{Socket: "/v1/elections/events"})
+	_      = unary(pageOfEvents, Spec{
 		Route: "GET /elections/{ballot}/events", Query: "at class reason after rows",
 		Summary: "The verdict on every event.",
-	}))
-	Strays  = add(&elections, Unary(ballots.Elections.Strays, Spec{Socket: "/v1/elections/strays"}))
-	Enroll  = add(&elections, Unary(ballots.Elections.Enroll, Spec{Socket: "/v1/elections/enroll"}))
-	Archive = add(&elections, Stream(archive, Spec{Socket: "/v1/elections/archive"}))
+	})
+	Strays  = unary(ballots.Elections.Strays, Spec{Socket: "/v1/elections/strays"})
+	Enroll  = unary(ballots.Elections.Enroll, Spec{Effect: Records, Socket: "/v1/elections/enroll", Needs: users.Officer})
+	Archive = stream(archive, Spec{Socket: "/v1/elections/archive"})
 )
 
 // page is a part of a list. Next is the cursor of the following page, and is empty at the end.

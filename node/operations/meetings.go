@@ -5,31 +5,26 @@ import (
 	"pyvnode/node/ballots"
 )
 
-var meetings Table[ballots.Meetings]
-
-// Meetings returns the operations on meetings.
-func Meetings() Table[ballots.Meetings] { return meetings }
-
 // The operations on meetings.
 var (
-	MeetingState = add(&meetings, Unary(ballots.Meetings.State, Spec{
+	MeetingState = unary(ballots.Meetings.State, Spec{
 		Socket: "/v1/meetings/state", Route: "GET /meetings/{meeting}/state", Query: "after",
 		Summary: "A meeting's current item, attendance and last result. With after, the version or step of an earlier state, it waits up to 25 seconds for a change.",
-	}))
-	Meeting = add(&meetings, Unary(ballots.Meetings.Meeting, Spec{
+	})
+	Meeting = unary(ballots.Meetings.Meeting, Spec{
 		Socket: "/v1/meetings/status", Route: "GET /meetings/{meeting}", Needs: users.Officer,
 		Summary: "A meeting's state, agenda and trustees. It is defined, given its members and opened like a ballot.",
-	}))
-	Chair = add(&meetings, Unary(ballots.Meetings.Chair, Spec{
-		Socket: "/v1/meetings/chair", Route: "POST /meetings/{meeting}", Needs: users.Officer,
+	})
+	Chair = unary(ballots.Meetings.Chair, Spec{
+		Effect: Records, Socket: "/v1/meetings/chair", Route: "POST /meetings/{meeting}", Needs: users.Officer,
 		Summary: "Act as the chair: add, edit, move, remove, withdraw, open, close, stop, amend, run-off, note, door or end.",
-	}))
-	Attendees = add(&meetings, Unary(ballots.Meetings.Attendees, Spec{
+	})
+	Attendees = unary(ballots.Meetings.Attendees, Spec{
 		Socket: "/v1/meetings/attendees", Route: "GET /meetings/{meeting}/attendance", Needs: users.Officer,
 		Summary: "The members, whether each is present, and whether each has voted in the open item. It has no names.",
-	}))
-	Attend = add(&meetings, Unary(ballots.Meetings.Attend, Spec{
-		Socket: "/v1/meetings/attend", Route: "POST /meetings/{meeting}/attendance", Needs: users.Officer,
+	})
+	Attend = unary(ballots.Meetings.Attend, Spec{
+		Effect: Records, Socket: "/v1/meetings/attend", Route: "POST /meetings/{meeting}/attendance", Needs: users.Officer,
 		Summary: "Check members in and out.",
-	}))
+	})
 )

@@ -165,6 +165,11 @@ func (x *Exchange) ReadJSON(into any) error {
 	if err == nil {
 		err = jsonlimit.UnmarshalStrict(body, into)
 	}
+	return BadBody(err)
+}
+
+// BadBody explains an error in decoding a request body.
+func BadBody(err error) error {
 	if err != nil && !errors.As(err, new(*http.MaxBytesError)) {
 		return BadRequest("see /api/v1/openapi.json", "invalid request body: %v", err)
 	}

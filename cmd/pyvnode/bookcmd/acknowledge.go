@@ -11,6 +11,7 @@ import (
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/localapi"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 )
 
@@ -34,7 +35,7 @@ the gift.
 		if t.Letterhead.Public = strings.TrimSuffix(public, "/"); public == "" {
 			t.Letterhead.Public = publicPages(ctx, a)
 		}
-		out, err := t.Acknowledge(ctx, books.TraceQuestion{BookQuestion: books.BookQuestion{Book: args[0]}, Ref: args[1]}, p)
+		out, err := operations.Acknowledge.Run(ctx, a.Caller().Showing(p), t, books.TraceQuestion{BookQuestion: books.BookQuestion{Book: args[0]}, Ref: args[1]})
 		if err == nil {
 			out.Language = spoken
 		}

@@ -9,6 +9,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
 	"pyvnode/node/vault"
 )
 
@@ -72,7 +73,7 @@ func renameInBook(ctx context.Context, a *cli.App, w *bookFlags, q books.BookQue
 		return err
 	}
 	return withNames(ctx, a, cli.Source{}, &w.key, true, func(t *treasury.Treasury) error {
-		if err := t.Rename(ctx, q, ref, name, nil); err != nil {
+		if err := operations.RenameInBook.Do(ctx, a.Caller(), t, operations.Renaming{Book: q.Book, Ref: ref, Name: name}); err != nil {
 			return err
 		}
 		found, err := t.Search(ctx, books.EntriesQuestion{BookQuestion: q, Ref: ref}, nil)

@@ -12,6 +12,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
 )
@@ -59,7 +60,8 @@ invoices of a proposal are also encrypted for its approver.`,
 			}
 			return a.WithVault(ctx, &w.key, func(v *vault.Vault) error {
 				return actInBooks(ctx, a, &w, func(b books.Books, p problem.Progress) (*books.BookActed, error) {
-					return (&treasury.Treasury{Books: b, Vault: v}).Attach(ctx, q, args[1], files, p)
+					return operations.AttachReceipts.Run(ctx, a.Caller().Showing(p), &treasury.Treasury{Books: b, Vault: v},
+						operations.Attachment{Book: q.Book, Of: args[1], Files: files})
 				})
 			})
 		},

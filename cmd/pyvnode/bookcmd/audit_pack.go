@@ -8,8 +8,8 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/books"
-	"pyvnode/node/books/auditpack"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
 	"pyvnode/node/records"
 	"pyvnode/node/vault"
 )
@@ -37,7 +37,7 @@ The auditor checks it with "pyvnode book verify-pack".`,
 				return a.WithReader(ctx, func(r *records.Reader) error {
 					t := &treasury.Treasury{Books: books.NewBooks(r, nil, nil, nil), Vault: v}
 					return a.WriteFile(&f, func(w io.Writer) error {
-						return auditpack.Write(ctx, w, t, r, books.BookQuestion{Book: args[0]}, days, nil)
+						return operations.WriteAuditPack.Do(ctx, a.Caller(), t, operations.AuditPack{Book: args[0], Period: days, Ledger: r, To: w})
 					})
 				})
 			}

@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node"
 	"pyvnode/node/books"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 )
@@ -77,7 +78,7 @@ other parties. The approver is kept unless you give --approver.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			n.Book, n.DryRun = args[0], w.DryRun
 			return forwarding(cmd.Context(), a, earlier, &w, func(f *books.Forwarding, p problem.Progress) error {
-				done, err := f.Bring(cmd.Context(), n, p)
+				done, err := operations.BringForward.Run(cmd.Context(), a.Caller().Showing(p), f, n)
 				if err != nil {
 					return err
 				}

@@ -8,6 +8,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/books"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 )
 
@@ -23,7 +24,7 @@ publishes this party's confirmation. Otherwise it lists the differences and exit
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return forwarding(cmd.Context(), a, earlier, &w, func(f *books.Forwarding, p problem.Progress) error {
-				done, err := f.Compare(cmd.Context(), args[0], w.DryRun, p)
+				done, err := operations.CompareOpening.Run(cmd.Context(), a.Caller().Showing(p), f, operations.BookItem{Book: args[0], DryRun: w.DryRun})
 				if err != nil {
 					return err
 				}

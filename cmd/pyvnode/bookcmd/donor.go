@@ -11,6 +11,7 @@ import (
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/logo"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
 )
@@ -108,7 +109,7 @@ because other users of the machine can see arguments.
 		if err != nil {
 			return nil, err
 		}
-		out, err := t.Donated(ctx, books.BookQuestion{Book: args[0]}, who, days, p)
+		out, err := operations.DonorLetter.Run(ctx, a.Caller().Showing(p), t, operations.Gifts{Book: args[0], Period: days, Donor: who})
 		if err == nil {
 			out.Language = spoken
 		}

@@ -3,6 +3,7 @@ package bookcmd
 import (
 	"context"
 	"io"
+	"os"
 
 	"github.com/spf13/cobra"
 
@@ -10,6 +11,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 )
 
@@ -37,13 +39,12 @@ the days that it covers, and a reason under "not claimable" excludes one gift.
 	cmd.Flags().StringVar(&table, "read", "", "read the donors of gifts from this table")
 	cli.AddPeriodFlags(cmd, &days)
 	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (*treasury.Donors, error) {
-		q := books.BookQuestion{Book: args[0]}
 		if table == "" {
-			return t.Donors(ctx, q, days, p)
+			return operations.ListDonors.Run(ctx, a.Caller().Showing(p), t, operations.In(args[0], days))
 		}
 		var changed *treasury.Donors
-		err := readTable(ctx, a, "book donors", args[0], table, func(in io.Reader) (err error) {
-			if changed, err = t.NameDonors(ctx, q, in, p); err == nil {
+		err := terminal.WithFile(table, func(in *os.File) (err error) {
+			if changed, err = operations.NameDonors.Run(ctx, a.Caller().Showing(p), t, operations.In[io.Reader](args[0], in)); err == nil {
 				a.Talk("%s another donor now.", problem.Plural(len(changed.Gifts), "gift has", "gifts have"))
 			}
 			return err

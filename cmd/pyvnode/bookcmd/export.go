@@ -1,6 +1,7 @@
 package bookcmd
 
 import (
+	"context"
 	"io"
 	"strings"
 
@@ -10,6 +11,8 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
+	"pyvnode/node/problem"
 )
 
 func newBookExportCmd(a *cli.App) *cobra.Command {
@@ -44,7 +47,9 @@ To let outsiders verify the data, give them the output of "pyvnode export --raw"
 			return withNames(cmd.Context(), a, s, &key, f.Private, func(t *treasury.Treasury) error {
 				export := t.Books.Export
 				if f.Private {
-					export = t.Export
+					export = func(ctx context.Context, q books.ExportQuestion, p problem.Progress, each func(string) error) error {
+						return operations.ExportNamedBook.Each(ctx, a.Caller().Showing(p), t, q, each)
+					}
 				}
 				warnings, err := books.Warnings(cmd.Context(), t.Books, q.BookQuestion, nil)
 				if err != nil {

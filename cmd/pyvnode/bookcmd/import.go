@@ -17,6 +17,7 @@ import (
 	"pyvnode/node/books"
 	"pyvnode/node/books/bank"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/text/sheet"
 	"pyvnode/node/vault"
@@ -187,7 +188,7 @@ func takeStatement(ctx context.Context, a *cli.App, s *statementFlags, t *treasu
 		return err
 	}
 	m := kept[of.OfID.String()].With(s.Mapping)
-	out, err := t.Import(ctx, s.Importing, in, m, d, p.Show)
+	out, err := operations.ImportStatement.Run(ctx, a.Caller().Showing(p.Show), t, operations.StatementFile{Importing: s.Importing, File: in, Mapping: m, Deriver: d})
 	p.Stop()
 	if out == nil {
 		return err
@@ -212,7 +213,7 @@ func reverseImport(ctx context.Context, a *cli.App, s *statementFlags, t *treasu
 	if err != nil {
 		return err
 	}
-	done, err := t.ReverseImport(ctx, s.BookQuestion, id, s.DryRun, p.Show)
+	done, err := operations.ReverseImport.Run(ctx, a.Caller().Showing(p.Show), t, operations.BookItem{Book: s.Book, ID: id, DryRun: s.DryRun})
 	p.Stop()
 	if err != nil {
 		return err

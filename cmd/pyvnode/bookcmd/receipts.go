@@ -1,6 +1,7 @@
 package bookcmd
 
 import (
+	"context"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
@@ -10,6 +11,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
 )
 
 func newBookReceiptsCmd(a *cli.App) *cobra.Command {
@@ -28,7 +30,7 @@ To list the payments that have no receipt, use "pyvnode book entries --no-receip
 			return withNames(cmd.Context(), a, cli.Source{}, &key, true, func(t *treasury.Treasury) error {
 				all, err := t.ReceiptsOf(cmd.Context(), books.BookQuestion{Book: args[0]}, args[1], nil)
 				if err == nil && dir != "" {
-					err = saveReceipts(t, all, dir)
+					err = saveReceipts(cmd.Context(), a, t, all, dir)
 				}
 				if err != nil {
 					return err
@@ -54,7 +56,7 @@ To list the payments that have no receipt, use "pyvnode book entries --no-receip
 
 // saveReceipts saves the files that this node has. Their names start with the hash, so they are
 // distinct.
-func saveReceipts(t *treasury.Treasury, all []treasury.Receipt, dir string) error {
+func saveReceipts(ctx context.Context, a *cli.App, t *treasury.Treasury, all []treasury.Receipt, dir string) error {
 	if err := durable.MkdirAll(dir); err != nil {
 		return err
 	}
@@ -62,7 +64,7 @@ func saveReceipts(t *treasury.Treasury, all []treasury.Receipt, dir string) erro
 		if r.Name == "" {
 			continue
 		}
-		f, err := t.ReadReceipt(r.Commit)
+		f, err := operations.ReadReceipt.Run(ctx, a.Caller(), t, r.Commit)
 		if err != nil {
 			return err
 		}

@@ -11,6 +11,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/book"
 	"pyvnode/node/books"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 )
@@ -70,7 +71,7 @@ Rerun the command to add holders, or to resume after an interruption. Holders' n
 			return writingBooks(cmd.Context(), a, &w, func(b books.Books) error {
 				p := a.ShowProgress()
 				defer p.Stop()
-				done, err := books.DefineResource(cmd.Context(), b, n, p.Show)
+				done, err := operations.DefineResource.Run(cmd.Context(), a.Caller().Showing(p.Show), b, n)
 				p.Stop()
 				if err != nil {
 					return err

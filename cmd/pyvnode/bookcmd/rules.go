@@ -11,6 +11,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
 )
@@ -41,17 +42,10 @@ Rules contain names, so they are stored in the vault.`,
 		if table == "" {
 			return t.Rules(ctx, q, p)
 		}
-		err = readTable(ctx, a, "book rules", args[0], table, func(in io.Reader) error {
-			out, err = t.ChangeRules(ctx, q, in, p)
+		err = terminal.WithFile(table, func(in *os.File) error {
+			out, err = operations.ReadRules.Run(ctx, a.Caller().Showing(p), t, operations.In[io.Reader](q.Book, in))
 			return err
 		})
 		return out, err
-	})
-}
-
-// readTable reads a table that changes the vault, and records that in the journal.
-func readTable(ctx context.Context, a *cli.App, what, on, file string, read func(io.Reader) error) error {
-	return a.NoteInJournal(ctx, what, on, "", func() error {
-		return terminal.WithFile(file, func(f *os.File) error { return read(f) })
 	})
 }

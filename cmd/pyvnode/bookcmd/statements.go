@@ -9,6 +9,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 )
 
@@ -33,7 +34,7 @@ and --as csv writes names, addresses and amounts for a mail merge. Reversed and 
 		if err != nil {
 			return nil, err
 		}
-		out, err := t.Givers(ctx, books.BookQuestion{Book: args[0]}, days, p)
+		out, err := operations.DonorStatements.Run(ctx, a.Caller().Showing(p), t, operations.In(args[0], days))
 		if err == nil {
 			out.Language = spoken
 		}

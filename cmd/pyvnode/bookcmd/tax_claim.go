@@ -11,6 +11,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/text/paper"
 )
@@ -40,7 +41,7 @@ Every gift that is left out is listed with the reason. A CSV file holds only the
 		if err != nil {
 			return nil, err
 		}
-		claim, err := t.Claim(ctx, books.BookQuestion{Book: args[0]}, days, s, p)
+		claim, err := operations.TaxClaim.Run(ctx, a.Caller().Showing(p), t, operations.Gifts{Book: args[0], Period: days, Scheme: s})
 		if err != nil {
 			return nil, err
 		}

@@ -15,6 +15,7 @@ import (
 	"pyvnode/node/books/motions"
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/localapi"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
@@ -131,7 +132,9 @@ func actInBook(a *cli.App, cmd *cobra.Command, w *bookFlags, act books.BookAct) 
 		return err
 	}
 	if private == nil {
-		return actInBooks(ctx, a, w, func(b books.Books, p problem.Progress) (*books.BookActed, error) { return b.Act(ctx, act, p) })
+		return actInBooks(ctx, a, w, func(b books.Books, p problem.Progress) (*books.BookActed, error) {
+			return operations.ActInBook.Run(ctx, a.Caller().Showing(p), b, act)
+		})
 	}
 	if err := a.Config.DataError(); err != nil {
 		return err
@@ -141,7 +144,7 @@ func actInBook(a *cli.App, cmd *cobra.Command, w *bookFlags, act books.BookAct) 
 	}
 	return a.WithVault(ctx, &w.key, func(v *vault.Vault) error {
 		return actInBooks(ctx, a, w, func(b books.Books, p problem.Progress) (*books.BookActed, error) {
-			return (&treasury.Treasury{Books: b, Vault: v}).Act(ctx, act, *private, p)
+			return operations.ActPrivately.Run(ctx, a.Caller().Showing(p), &treasury.Treasury{Books: b, Vault: v}, operations.PrivateAct{Act: act, Private: *private})
 		})
 	})
 }

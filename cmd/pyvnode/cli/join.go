@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/node"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/settings"
@@ -93,23 +94,22 @@ func (a *App) FetchChain(ctx context.Context, list settings.PeerList, trust Trus
 }
 
 // JoinChain moves the data directory to the last network of a chain, and saves the peers' addresses.
-func (a *App) JoinChain(ctx context.Context, chain *handover.Chain, peers []string) (ledger.Origin, error) {
-	left, err := node.LeaveUnused(ctx, a.Config.Data(), chain)
-	if err != nil {
-		return ledger.Origin{}, err
-	}
-	if left != nil {
-		a.Talk("Left the network %q, in which this node had stored nothing. The node keeps its key.", left.Name)
-	}
+func (a *App) JoinChain(ctx context.Context, chain *handover.Chain, peers []string) (own ledger.Origin, err error) {
+	err = operations.JoinNetwork.Do(ctx, a.Caller(), chain.Last().Name, func(n *operations.Note) error {
+		n.Detail = chain.Last().Network().String()
+		left, err := node.LeaveUnused(ctx, a.Config.Data(), chain)
+		if err != nil {
+			return err
+		}
+		if left != nil {
+			a.Talk("Left the network %q, in which this node had stored nothing. The node keeps its key.", left.Name)
+		}
 
-	own, err := node.JoinChain(ctx, a.Config.Data(), chain, peers...)
-	if err == nil && len(peers) > 0 {
-		err = node.MarkNeverSynced(a.Config.Data())
-	}
+		own, err = node.JoinChain(ctx, a.Config.Data(), chain, peers...)
+		if err == nil && len(peers) > 0 {
+			err = node.MarkNeverSynced(a.Config.Data())
+		}
+		return err
+	})
 	return own, err
-}
-
-// NoteJoined records in the journal that the node joined g's network.
-func (a *App) NoteJoined(ctx context.Context, g *ledger.Genesis) error {
-	return a.NoteInJournalAfter(ctx, "network joined", g.Name, g.Network().String())
 }

@@ -154,7 +154,7 @@ func (a *App) useWriter(n *node.Node, err error, do func(*node.Node, *intake.Wri
 		if err != nil {
 			return err
 		}
-		return do(n, n.Noting(j, byCommand("", "", "")))
+		return do(n, n.Noting(j, a.Caller().Entry()))
 	})
 }
 

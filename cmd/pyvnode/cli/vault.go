@@ -78,7 +78,7 @@ func (a *App) tendOutbox(ctx context.Context, v *vault.Vault, key vault.Key) {
 		return
 	}
 	err := a.WithSource(ctx, Source{}, func(c *localapi.Client) error {
-		_, err := c.Mail().Resume(ctx, key)
+		_, err := c.Mail().Tend(ctx, key)
 		return err
 	}, func(r *records.Reader) error {
 		return mail.Sweep(ctx, v, ballots.NewElections(r, ballots.ElectionOptions{}))

@@ -14,6 +14,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/operations"
 )
 
 // amendFlags describes an amendment: either a whole ballot in a file, or individual changes.
@@ -132,7 +133,7 @@ func refreshCards(ctx context.Context, a *cli.App, ballot string, files registry
 		if err != nil {
 			return err
 		}
-		done, err := files.Refresh(s)
+		done, err := operations.RefreshCardFiles.Run(ctx, a.Caller(), files, s)
 		for _, name := range done.Updated {
 			a.Talk("Updated %s.", filepath.Join(files.Dir, name))
 		}

@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/ballots/cards"
 	"pyvnode/node/ballots/registry"
 	"pyvnode/node/localapi"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
 )
@@ -97,7 +98,7 @@ func reprint(ctx context.Context, a *cli.App, office *registry.Registry, key vau
 	if f.small {
 		layout = cards.Small
 	}
-	err = a.NoteInJournal(ctx, "election cards", b.ID.String(), problem.Plural(out.Cards, "card", "cards"), func() error { return out.Write(f.dir, layout) })
+	err = operations.PrintCards.Do(ctx, a.Caller(), out, func() error { return out.Write(f.dir, layout) })
 	if err != nil {
 		return err
 	}

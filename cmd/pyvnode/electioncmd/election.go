@@ -17,6 +17,7 @@ import (
 	"pyvnode/node"
 	"pyvnode/node/ballots"
 	"pyvnode/node/localapi"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/records/intake"
 	"pyvnode/node/text/locale"
@@ -57,7 +58,7 @@ func runAction(a *cli.App, cmd *cobra.Command, w *cli.ActionFlags, act ballots.A
 func actIn(ctx context.Context, a *cli.App, e ballots.Elections, w *cli.ActionFlags, act ballots.Act) error {
 	p := a.ShowProgress()
 	defer p.Stop()
-	done, err := e.Act(ctx, act, p.Show)
+	done, err := operations.ActInBallot.Run(ctx, a.Caller().Showing(p.Show), e, act)
 	p.Stop()
 	if err != nil {
 		return err
@@ -134,7 +135,7 @@ not voted, if a minimum turnout is not reached, or if the totals of a secret bal
 func confirmsEnd(ctx context.Context, a *cli.App, ballot string) (sure bool, err error) {
 	var plan *ballots.Acted
 	err = a.WithElections(ctx, cli.Source{}, func(e ballots.Elections) (err error) {
-		plan, err = e.Act(ctx, ballots.Act{Action: election.ActionClosing, Ballot: ballot, DryRun: true}, nil)
+		plan, err = operations.ActInBallot.Run(ctx, a.Caller(), e, ballots.Act{Action: election.ActionClosing, Ballot: ballot, DryRun: true})
 		return err
 	})
 	if err != nil || len(plan.Warnings) == 0 {

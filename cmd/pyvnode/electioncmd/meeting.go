@@ -10,6 +10,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 )
 
@@ -69,7 +70,7 @@ func chair(ctx context.Context, a *cli.App, c ballots.Chairing) error {
 		print = printClosedItem
 	}
 	return inMeeting(ctx, a, print, func(m ballots.Meetings, p problem.Progress) (*ballots.MeetingStatus, error) {
-		return m.Chair(ctx, c, p)
+		return operations.Chair.Run(ctx, a.Caller().Showing(p), m, c)
 	})
 }
 
@@ -150,7 +151,7 @@ func attendCommand(a *cli.App, arrive bool, cmd *cobra.Command) *cobra.Command {
 		}
 		print := func(w io.Writer, s *ballots.MeetingStatus) error { return terminal.Pairs(w, meetingRows(s)...) }
 		return inMeeting(cmd.Context(), a, print, func(m ballots.Meetings, p problem.Progress) (*ballots.MeetingStatus, error) {
-			return m.Attend(cmd.Context(), in, p)
+			return operations.Attend.Run(cmd.Context(), a.Caller().Showing(p), m, in)
 		})
 	}
 	return cmd

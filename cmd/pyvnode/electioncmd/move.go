@@ -12,6 +12,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
 )
@@ -61,7 +62,7 @@ func moveVoters(ctx context.Context, a *cli.App, r *rollRegistry, w *cli.ActionF
 	run := func(elections func(func(ballots.Elections) error) error) error {
 		return r.open(ctx, a, vault.Exists(a.Config.Data()), elections, func(office *registry.Registry) error {
 			p := a.ShowProgress()
-			moved, err := office.Move(ctx, ask, p.Show)
+			moved, err := operations.MoveVoters.Run(ctx, a.Caller().Showing(p.Show), office, ask)
 			p.Stop()
 			if moved != nil && moved.Status == "begun" {
 				a.Talk("Not everybody has been moved yet. Run the same command again to continue.")
@@ -81,9 +82,7 @@ func moveVoters(ctx context.Context, a *cli.App, r *rollRegistry, w *cli.ActionF
 	if ask.DryRun {
 		return run(readOpener(ctx, a))
 	}
-	return a.NoteInJournal(ctx, "election move", ask.Ballot, "", func() error {
-		return a.PutAndWait(ctx, &w.Waiting, func() error { return run(writeOpener(ctx, a)) })
-	})
+	return a.PutAndWait(ctx, &w.Waiting, func() error { return run(writeOpener(ctx, a)) })
 }
 
 func printMoved(a *cli.App, m *registry.Moved) error {

@@ -9,6 +9,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/operations"
 	"pyvnode/node/vault"
 )
 
@@ -55,7 +56,7 @@ func giveProxy(ctx context.Context, a *cli.App, r *rollRegistry, w *cli.ActionFl
 	run := func(elections func(func(ballots.Elections) error) error) error {
 		return r.open(ctx, a, vault.Exists(a.Config.Data()), elections, func(office *registry.Registry) error {
 			p := a.ShowProgress()
-			done, err := office.GiveProxy(ctx, of, p.Show)
+			done, err := operations.GiveProxy.Run(ctx, a.Caller().Showing(p.Show), office, of)
 			p.Stop()
 			if err != nil {
 				return err

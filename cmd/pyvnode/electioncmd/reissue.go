@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/cards"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/operations"
 	"pyvnode/node/vault"
 )
 
@@ -54,7 +55,8 @@ func reissue(ctx context.Context, a *cli.App, r *rollRegistry, w *cli.ActionFlag
 		return r.open(ctx, a, withVault, elections, func(office *registry.Registry) error {
 			p := a.ShowProgress()
 			defer p.Stop()
-			done, err := office.Reissue(ctx, of, p.Show, func(about *cards.About, card *cards.Voter) error { return writeCard(output, about, card) })
+			keep := func(about *cards.About, card *cards.Voter) error { return writeCard(output, about, card) }
+			done, err := operations.ReissueCard.Run(ctx, a.Caller().Showing(p.Show), office, operations.NewCard{Reissue: of, Keep: keep})
 			p.Stop()
 			if err != nil {
 				return err

@@ -8,6 +8,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 )
 
@@ -35,10 +36,10 @@ Send the reminders before they go out of date. Then delete the directory, becaus
 			r.findPage(ctx, a)
 			return r.open(ctx, a, true, readOpener(ctx, a), func(office *registry.Registry) error {
 				p := a.ShowProgress()
-				out, err := office.Remind(ctx, args[0], p.Show)
+				out, err := operations.RemindVoters.Run(ctx, a.Caller().Showing(p.Show), office, args[0])
 				p.Stop()
 				if err == nil && out.Voters > 0 {
-					err = a.NoteInJournal(ctx, "election remind", out.Ballot.ID.String(), problem.Plural(out.Voters, "voter", "voters"), func() error { return out.Write(dir) })
+					err = out.Write(dir)
 				}
 				if err != nil {
 					return err

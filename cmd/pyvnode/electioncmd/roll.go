@@ -18,6 +18,7 @@ import (
 	"pyvnode/node/ballots/roll"
 	"pyvnode/node/localapi"
 	"pyvnode/node/logo"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
 )
@@ -217,37 +218,29 @@ func enterRoll(ctx context.Context, a *cli.App, r *rollRegistry, file string, as
 		withVault, elections = vault.Exists(a.Config.Data()), readOpener(ctx, a) // to report voters who are already registered
 	}
 	r.findPage(ctx, a)
-	run := func() error {
-		return r.open(ctx, a, withVault, elections, func(office *registry.Registry) error {
-			p := a.ShowProgress()
-			var entered *registry.Entered
-			var err error
-			if file == "" {
-				entered, err = office.EnterMembers(ctx, ask, p.Show)
-			} else {
-				entered, err = office.EnterRoll(ctx, in, ask, p.Show)
-			}
-			p.Stop()
-			switch {
-			case entered == nil:
-				return err
-			case entered.Status == "begun":
-				a.Talk("The roll is not complete. Run the same command again to continue.")
-				return err
-			case err != nil && entered.Wrong == 0 && entered.Asked == 0:
-				return err
-			}
-			err = errors.Join(printEntered(a, entered), err)
-			if entered.Cards != "" && r.nowhere() {
-				a.Talk("The cards do not say where to vote. The same command with --node or --page writes them again, with the same codes.")
-			}
+	return r.open(ctx, a, withVault, elections, func(office *registry.Registry) error {
+		p := a.ShowProgress()
+		list := operations.Roll{EnterRoll: ask}
+		if file != "" {
+			list.File = in
+		}
+		entered, err := operations.EnterRoll.Run(ctx, a.Caller().Showing(p.Show), office, list)
+		p.Stop()
+		switch {
+		case entered == nil:
 			return err
-		})
-	}
-	if ask.DryRun {
-		return run()
-	}
-	return a.NoteInJournal(ctx, "election roll", ask.Ballot, "", run)
+		case entered.Status == "begun":
+			a.Talk("The roll is not complete. Run the same command again to continue.")
+			return err
+		case err != nil && entered.Wrong == 0 && entered.Asked == 0:
+			return err
+		}
+		err = errors.Join(printEntered(a, entered), err)
+		if entered.Cards != "" && r.nowhere() {
+			a.Talk("The cards do not say where to vote. The same command with --node or --page writes them again, with the same codes.")
+		}
+		return err
+	})
 }
 
 func printEntered(a *cli.App, e *registry.Entered) error {

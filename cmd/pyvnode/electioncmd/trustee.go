@@ -15,6 +15,7 @@ import (
 	"pyvnode/node"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/trustee"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 )
@@ -105,7 +106,7 @@ record.`,
 			}
 			var payload *record.Dict
 			err = a.WithReader(cmd.Context(), func(r *records.Reader) error {
-				payload, err = ballots.ShareElsewhere(cmd.Context(), r, trustee.In(a.Config.Data()), args[0], nil)
+				payload, err = operations.ExportDecryption.Run(cmd.Context(), a.Caller(), r, args[0])
 				return err
 			})
 			if err != nil {
@@ -183,11 +184,8 @@ Backups do not include the secret. Load it again with "pyvnode election trustee 
 			if err != nil {
 				return err
 			}
-			secret, err := part.Copy()
-			if err != nil {
-				return err
-			}
-			err = a.NoteInJournal(cmd.Context(), "trustee save", s.ID.String(), args[1], func() error { return writeSecret(secret, args[1]) })
+			save := func(secret []byte) error { return writeSecret(secret, args[1]) }
+			err = operations.SaveKeyShare.Do(cmd.Context(), a.Caller(), part, operations.ShareCopy{File: args[1], Save: save})
 			if err != nil {
 				return err
 			}
@@ -228,7 +226,7 @@ If the totals are unproved, a running node uses the secret to publish its proof.
 			if err != nil {
 				return err
 			}
-			err = a.NoteInJournal(cmd.Context(), "trustee restore", s.ID.String(), args[1], func() error { return part.Restore(cmd.Context(), secret) })
+			err = operations.RestoreKeyShare.Do(cmd.Context(), a.Caller(), part, operations.ShareCopy{File: args[1], Secret: secret})
 			if err != nil {
 				return err
 			}
@@ -252,7 +250,7 @@ trustees' secrets can read every vote, even years later.`,
 			if err != nil {
 				return err
 			}
-			err = a.NoteInJournal(cmd.Context(), "trustee forget", s.ID.String(), "", func() error { return part.Forget(cmd.Context(), unopened) })
+			err = operations.ForgetKeyShare.Do(cmd.Context(), a.Caller(), part, unopened)
 			if err != nil {
 				return err
 			}

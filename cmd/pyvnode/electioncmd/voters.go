@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 )
 
@@ -49,7 +50,7 @@ writes a spreadsheet that includes phone numbers and email addresses.`,
 			of.Ballot = args[0]
 			return r.open(cmd.Context(), a, !anonymous, readOpener(cmd.Context(), a), func(office *registry.Registry) error {
 				p := a.ShowProgress()
-				voters, err := office.Voters(cmd.Context(), of, p.Show)
+				voters, err := operations.ExportVoters.Run(cmd.Context(), a.Caller().Showing(p.Show), office, of)
 				p.Stop()
 				if err != nil {
 					return err

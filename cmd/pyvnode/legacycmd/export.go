@@ -15,6 +15,7 @@ import (
 	"pyvnode/legacy/dataroot"
 	"pyvnode/node"
 	"pyvnode/node/access/users"
+	"pyvnode/node/operations"
 	"pyvnode/node/original"
 	"pyvnode/node/problem"
 	"pyvnode/node/settings"
@@ -60,8 +61,7 @@ unchanged.`,
 				}
 				o.Admin = original.Admin{Name: name, Password: secret}
 			}
-			// Audited, because keys and password hashes leave the data directory.
-			return a.NoteInJournal(cmd.Context(), "legacy export", args[0], "", func() error {
+			return operations.ExportOriginal.Do(cmd.Context(), a.Caller(), args[0], func(*operations.Note) error {
 				return a.WithNode(cmd.Context(), func(n *node.Node) error {
 					return a.WithAccounts(func(accounts *users.Accounts) error {
 						o.Users = accounts

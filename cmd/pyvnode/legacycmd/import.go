@@ -17,6 +17,7 @@ import (
 	"pyvnode/legacy/dataroot"
 	"pyvnode/node/access/users"
 	"pyvnode/node/localapi"
+	"pyvnode/node/operations"
 	"pyvnode/node/original"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/records"
@@ -72,7 +73,8 @@ new key pairs after a restart.`,
 					return terminal.UsageError(fmt.Sprintf("--only: there is no kind %q in %s", kind, args[0]), "there are: "+strings.Join(kinds, ", "))
 				}
 			}
-			return a.NoteInJournal(cmd.Context(), "legacy import", args[0], strings.Join(only, ","), func() error {
+			return operations.ImportOriginal.Do(cmd.Context(), a.Caller(), args[0], func(n *operations.Note) error {
+				n.Detail = strings.Join(only, ",")
 				return a.WithWriter(cmd.Context(), func(w *intake.Writer) error {
 					return a.WithAccounts(func(accounts *users.Accounts) error {
 						return takeOver(cmd.Context(), a, w, original.ImportOptions{Root: root, Kinds: only, Personal: personal, Users: accounts, Dir: a.Config.LegacyDir(),

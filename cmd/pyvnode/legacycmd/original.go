@@ -16,6 +16,7 @@ import (
 	"pyvnode/legacy/replicate"
 	"pyvnode/legacy/wire"
 	"pyvnode/node/localapi"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 )
@@ -105,7 +106,10 @@ Session encryption is weak at any key size, but the original clients support not
 			}
 			err := a.Buffered(func(w io.Writer) error {
 				made := fmt.Sprintf("%s of %d bits", problem.Plural(count, "pair", "pairs"), bits)
-				err := a.NoteInJournal(cmd.Context(), "legacy keygen", dir, made, func() error { return makeKeys(cmd.Context(), a, w, dir, count, bits) })
+				err := operations.MakeOriginalKeys.Do(cmd.Context(), a.Caller(), dir, func(n *operations.Note) error {
+					n.Detail = made
+					return makeKeys(cmd.Context(), a, w, dir, count, bits)
+				})
 				if errors.As(err, new(*records.NoLedgerError)) { // there is no node yet
 					err = makeKeys(cmd.Context(), a, w, dir, count, bits)
 				}

@@ -30,13 +30,9 @@ func newMailCmd(a *cli.App) *cobra.Command {
 }
 
 // changeMail performs an action in the running node, records it in the journal and prints the status.
-func changeMail(ctx context.Context, a *cli.App, what, on string, act func(localapi.Mail) (mail.Status, error)) error {
+func changeMail(ctx context.Context, a *cli.App, act func(localapi.Mail) (mail.Status, error)) error {
 	return a.WithClient(ctx, func(c *localapi.Client) error {
-		var status mail.Status
-		err := a.NoteInJournal(ctx, what, on, "", func() (err error) {
-			status, err = act(c.Mail())
-			return err
-		})
+		status, err := act(c.Mail())
 		if err != nil {
 			return err
 		}
@@ -68,11 +64,11 @@ Most providers need an app password instead of the usual one. It is stored encry
 			ctx := cmd.Context()
 			switch {
 			case remove:
-				return changeMail(ctx, a, "mail removed", "", func(m localapi.Mail) (mail.Status, error) { return m.RemoveMailbox(ctx) })
+				return changeMail(ctx, a, func(m localapi.Mail) (mail.Status, error) { return m.RemoveMailbox(ctx) })
 			case provider != "" && (setup.Host != "" || !setup.UseProvider(provider)):
 				return terminal.UsageError("--provider: want one of "+strings.Join(providers, ", ")+", and no --host", terminal.HelpHint(cmd))
 			}
-			return changeMail(ctx, a, "mail setup", setup.Host, func(m localapi.Mail) (status mail.Status, err error) {
+			return changeMail(ctx, a, func(m localapi.Mail) (status mail.Status, err error) {
 				if setup.User != "" || password.File != "" {
 					if setup.Password, err = password.ReadOnce(ctx, &a.Terminal); err != nil {
 						return status, err
@@ -104,7 +100,7 @@ func newMailTestCmd(a *cli.App) *cobra.Command {
 		Example: "  pyvnode mail test me@example.org",
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return changeMail(cmd.Context(), a, "mail test", "", func(m localapi.Mail) (mail.Status, error) {
+			return changeMail(cmd.Context(), a, func(m localapi.Mail) (mail.Status, error) {
 				status, err := m.Test(cmd.Context(), args[0])
 				if err == nil {
 					a.Talk("The mail server accepted the test message.")
@@ -161,7 +157,7 @@ func newMailCancelCmd(a *cli.App) *cobra.Command {
 		Example: "  pyvnode mail cancel reminder 4f1d22",
 	}, func(ctx context.Context, send mailer) error {
 		f.Cancel = true
-		report, err := journalMailing(ctx, a, send, f.Mailing)
+		report, err := send(f.Mailing)
 		if err != nil {
 			return err
 		}
@@ -180,7 +176,7 @@ node needs its key once. Unlocking the vault in the console, or any other comman
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			ctx := cmd.Context()
-			return changeMail(ctx, a, "mail resume", "", func(m localapi.Mail) (mail.Status, error) {
+			return changeMail(ctx, a, func(m localapi.Mail) (mail.Status, error) {
 				key, err := source.Read(ctx, a)
 				if err != nil {
 					return mail.Status{}, err
@@ -206,7 +202,7 @@ func newMailNotifyCmd(a *cli.App) *cobra.Command {
 			if sub.Address == "off" {
 				sub.Address = ""
 			}
-			return changeMail(cmd.Context(), a, "mail notify", sub.User, func(m localapi.Mail) (mail.Status, error) { return m.Subscribe(cmd.Context(), sub) })
+			return changeMail(cmd.Context(), a, func(m localapi.Mail) (mail.Status, error) { return m.Subscribe(cmd.Context(), sub) })
 		},
 	}
 }

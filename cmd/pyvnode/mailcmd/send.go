@@ -90,7 +90,7 @@ refused that recipient. For any other change of address, replace the card with "
 				return err
 			}
 		}
-		report, err := journalMailing(ctx, a, send, f.Mailing)
+		report, err := send(f.Mailing)
 		if err != nil {
 			return err
 		}
@@ -109,19 +109,6 @@ refused that recipient. For any other change of address, replace the card with "
 	flags.BoolVar(&yes, "yes", false, "do not ask about missing, malformed or shared addresses")
 	cli.AddLanguageFlag(flags, &f.Language, "those whose language is not in the vault", " (default: that of the ballot, or English)")
 	return cmd
-}
-
-// journalMailing carries out a request, and records it in the journal unless it is a dry run.
-func journalMailing(ctx context.Context, a *cli.App, send mailer, m mail.Mailing) (report *mail.Report, err error) {
-	if m.DryRun {
-		return send(m)
-	}
-	what, detail := m.Journal()
-	err = a.NoteInJournal(ctx, what, m.Of, detail, func() (err error) {
-		report, err = send(m)
-		return err
-	})
-	return report, err
 }
 
 // confirmMailing shows the addresses that need attention, if there are any, and asks whether to go on.

@@ -8,6 +8,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
+	"pyvnode/node/localapi"
 	"pyvnode/node/network/change"
 	"pyvnode/node/network/founding"
 )
@@ -33,7 +34,7 @@ Read the printed key to the parties that approve the change. Once they have, the
 				text = string(raw)
 			}
 			var answered *change.Answered
-			err := changeParties(cmd.Context(), a, "invitation answered", "", func(s change.Service) (err error) {
+			err := changeParties(cmd.Context(), a, func(s localapi.Parties) (err error) {
 				answered, err = s.Answer(cmd.Context(), text)
 				return err
 			})

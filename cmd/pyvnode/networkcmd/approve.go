@@ -5,6 +5,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/localapi"
 	"pyvnode/node/network/change"
 )
 
@@ -19,8 +20,8 @@ terminal the command shows the change and asks first.`,
 		Example: `  pyvnode network approve 7be04c1d92aa`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return confirmProposal(cmd.Context(), a, "change of parties approved", "Approve this change?", approval.DryRun,
-				func(s change.Service, dryRun bool) (*change.Proposal, error) {
+			return confirmProposal(cmd.Context(), a, "Approve this change?", approval.DryRun,
+				func(s localapi.Parties, dryRun bool) (*change.Proposal, error) {
 					approval.Proposal, approval.DryRun = args[0], dryRun
 					return s.Approve(cmd.Context(), approval)
 				})

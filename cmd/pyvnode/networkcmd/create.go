@@ -12,6 +12,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/node"
+	"pyvnode/node/operations"
 )
 
 // networkFlags holds the flags that describe a new network.
@@ -72,12 +73,18 @@ func foundNetwork(a *cli.App, cmd *cobra.Command, f *networkFlags) error {
 			return err
 		}
 	}
-	g, own, err := node.FoundNetwork(cmd.Context(), a.Config.Data(), f.doc)
-	if err != nil {
+	var g *ledger.Genesis
+	var own ledger.Origin
+	err = operations.CreateNetwork.Do(cmd.Context(), a.Caller(), f.doc.Name, func(n *operations.Note) (err error) {
+		if g, own, err = node.FoundNetwork(cmd.Context(), a.Config.Data(), f.doc); err == nil {
+			n.Detail = g.Network().String()
+		}
+		return err
+	})
+	if g == nil {
 		return err
 	}
-	noted := a.NoteInJournalAfter(cmd.Context(), "network created", g.Name, g.Network().String())
-	return errors.Join(printInitialised(a, g, own), noted)
+	return errors.Join(printInitialised(a, g, own), err)
 }
 
 // originsOf parses flag values of the form ID or PARTY=ID, and adds the names to parties. It

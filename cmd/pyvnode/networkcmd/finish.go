@@ -5,6 +5,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/localapi"
 	"pyvnode/node/network/change"
 )
 
@@ -29,7 +30,7 @@ With --follow, the node follows a change that somebody else signed with its key.
 			if f.Follow && f.By != "" {
 				return terminal.UsageError("--follow cannot be used with --by", terminal.HelpHint(cmd))
 			}
-			err := changeParties(cmd.Context(), a, "change of parties finished", f.By, func(s change.Service) error { return s.Finish(cmd.Context(), f) })
+			err := changeParties(cmd.Context(), a, func(s localapi.Parties) error { return s.Finish(cmd.Context(), f) })
 			if err != nil {
 				return err
 			}

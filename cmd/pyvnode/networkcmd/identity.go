@@ -12,6 +12,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/node"
+	"pyvnode/node/operations"
 )
 
 func newIdentityCmd(a *cli.App) *cobra.Command {
@@ -51,14 +52,21 @@ refuses unless a quorum remains to approve that.
 			}
 			key, err := node.ReadIdentity(a.Config.Data())
 			created, name := false, node.IdentityFile
-			if next {
-				name = node.NextIdentityFile
-				key, created, err = node.CreateNextIdentity(a.Config.Data())
-			} else if create && errors.Is(err, node.ErrNoIdentity) {
-				key, created, err = node.CreateIdentity(a.Config.Data(), rand.Reader)
-			}
-			if err == nil && created {
-				err = a.NoteInJournalAfter(cmd.Context(), "key created", ledger.OriginOf(key).String(), "")
+			if next || create && errors.Is(err, node.ErrNoIdentity) {
+				err = operations.CreateKey.Do(cmd.Context(), a.Caller(), "", func(n *operations.Note) (err error) {
+					if next {
+						name = node.NextIdentityFile
+						key, created, err = node.CreateNextIdentity(a.Config.Data())
+					} else {
+						key, created, err = node.CreateIdentity(a.Config.Data(), rand.Reader)
+					}
+					if err != nil || !created {
+						n.What = ""
+						return err
+					}
+					n.On = ledger.OriginOf(key).String()
+					return nil
+				})
 			}
 			if err != nil {
 				return err

@@ -12,6 +12,7 @@ import (
 	"pyvnode/node"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
+	"pyvnode/node/operations"
 )
 
 // revokeFlags holds the flags of "identity --revoke".
@@ -58,7 +59,8 @@ func revokeKey(ctx context.Context, a *cli.App, f revokeFlags) error {
 			return err
 		}
 	}
-	err = a.NoteInJournal(ctx, "key revoked", r.Origin.String(), f.output, func() error {
+	err = operations.RevokeKey.Do(ctx, a.Caller(), r.Origin.String(), func(n *operations.Note) error {
+		n.Detail = f.output
 		return a.WithImporter(ctx, func(into cli.Importer) error {
 			_, err := into.ImportEntries(ctx, bytes.NewReader(r.File), nil)
 			return err
@@ -81,11 +83,7 @@ func revokeKey(ctx context.Context, a *cli.App, f revokeFlags) error {
 
 // dismissAlarm dismisses the alarm about entries that this node did not write.
 func dismissAlarm(ctx context.Context, a *cli.App) error {
-	var dismissed bool
-	err := a.NoteInJournal(ctx, "key alarm dismissed", "", "", func() (err error) {
-		dismissed, err = health.DismissForeign(a.Config.Data())
-		return err
-	})
+	dismissed, err := operations.DismissKeyAlarm.Run(ctx, a.Caller(), a.Config.Data(), operations.None{})
 	switch {
 	case err != nil:
 		return err

@@ -5,7 +5,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/network/change"
+	"pyvnode/node/localapi"
 )
 
 func newNetworkInviteCmd(a *cli.App) *cobra.Command {
@@ -19,7 +19,7 @@ its key. Inviting a party again replaces its earlier invitation.`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var text string
-			err := changeParties(cmd.Context(), a, "party invited", args[0], func(s change.Service) (err error) {
+			err := changeParties(cmd.Context(), a, func(s localapi.Parties) (err error) {
 				text, err = s.Invite(cmd.Context(), args[0])
 				return err
 			})

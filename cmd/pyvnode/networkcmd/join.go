@@ -1,8 +1,6 @@
 package networkcmd
 
 import (
-	"errors"
-
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/cli"
@@ -56,7 +54,7 @@ func joinNetwork(a *cli.App, cmd *cobra.Command, j joinFlags) error {
 	if j.from != "" && j.trust.Peer {
 		a.Talk("Only the node at %s says that this is the network. Compare the hash with other members, by phone for example.", j.from)
 	}
-	return errors.Join(printInitialised(a, g, own), a.NoteJoined(cmd.Context(), g))
+	return printInitialised(a, g, own)
 }
 
 // readOrFetchChain returns the verified chain of networks and, for a peer list, its addresses.

@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/localapi"
 	"pyvnode/node/network/change"
 )
 
@@ -62,8 +63,8 @@ automatically. A single party needs nobody's approval. On a terminal the command
 			if plan.Books, err = parseBookRoles(cmd); err != nil {
 				return err
 			}
-			return confirmProposal(cmd.Context(), a, "change of parties proposed", "Propose this change?", plan.DryRun,
-				func(s change.Service, dryRun bool) (*change.Proposal, error) {
+			return confirmProposal(cmd.Context(), a, "Propose this change?", plan.DryRun,
+				func(s localapi.Parties, dryRun bool) (*change.Proposal, error) {
 					plan.DryRun = dryRun
 					return s.Propose(cmd.Context(), plan)
 				})

@@ -156,14 +156,14 @@ func printProposal(a *cli.App, p *change.Proposal) error {
 }
 
 // changeParties runs an action on the running node, and records it in the journal.
-func changeParties(ctx context.Context, a *cli.App, what, on string, do func(change.Service) error) error {
+func changeParties(ctx context.Context, a *cli.App, do func(localapi.Parties) error) error {
 	return a.WithClient(ctx, func(c *localapi.Client) error {
-		return a.NoteInJournal(ctx, what, on, "", func() error { return do(localapi.PartiesOf(c)) })
+		return do(localapi.PartiesOf(c))
 	})
 }
 
 // confirmProposal proposes or approves a change. On a terminal, it first shows the change and asks.
-func confirmProposal(ctx context.Context, a *cli.App, what, question string, dryRun bool, act func(_ change.Service, dryRun bool) (*change.Proposal, error)) error {
+func confirmProposal(ctx context.Context, a *cli.App, question string, dryRun bool, act func(_ localapi.Parties, dryRun bool) (*change.Proposal, error)) error {
 	return a.WithClient(ctx, func(c *localapi.Client) error {
 		s := localapi.PartiesOf(c)
 		p, err := act(s, true)
@@ -181,10 +181,7 @@ func confirmProposal(ctx context.Context, a *cli.App, what, question string, dry
 				return err
 			}
 		}
-		err = a.NoteInJournal(ctx, what, p.Summary(), "", func() (err error) {
-			p, err = act(s, false)
-			return err
-		})
+		p, err = act(s, false)
 		if err != nil {
 			return err
 		}

@@ -3,7 +3,6 @@ package networkcmd
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"slices"
 
@@ -15,6 +14,7 @@ import (
 	"pyvnode/node/books"
 	"pyvnode/node/localapi"
 	"pyvnode/node/network/unconfirmed"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
@@ -42,7 +42,7 @@ records have to be entered again. --dismiss stops listing them, and deletes noth
 			switch {
 			case err != nil:
 			case dismiss:
-				err = a.NoteInJournal(ctx, "unconfirmed records dismissed", "", fmt.Sprint(len(all)), func() error { return unconfirmed.Dismiss(all) })
+				err = operations.DismissUnconfirmed.Do(ctx, a.Caller(), operations.None{}, all)
 				all = nil
 			case resubmit && len(all) > 0:
 				all, err = resubmitRecords(ctx, a, all)
@@ -85,10 +85,10 @@ func resubmitRecords(ctx context.Context, a *cli.App, some []unconfirmed.Record)
 		if err != nil {
 			return err
 		}
-		left, err = unconfirmed.Resubmit(ctx, some, w.Writer, c.Books())
+		left, err = operations.Resubmit.Run(ctx, a.Caller(), operations.Writers{Records: w.Writer, Books: c.Books()}, some)
 		return errors.Join(err, w.Close())
 	}, func(n *node.Node, w *intake.Writer) error {
-		left, err = unconfirmed.Resubmit(ctx, some, w, books.NewBooks(n.Reader, w, nil, nil))
+		left, err = operations.Resubmit.Run(ctx, a.Caller(), operations.Writers{Records: w, Books: books.NewBooks(n.Reader, w, nil, nil)}, some)
 		return err
 	})
 	if err == nil {

@@ -5,7 +5,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/network/change"
+	"pyvnode/node/localapi"
 )
 
 func newNetworkWithdrawCmd(a *cli.App) *cobra.Command {
@@ -17,7 +17,7 @@ possible until the change is under way.`,
 		Example: `  pyvnode network withdraw`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return changeParties(cmd.Context(), a, "change of parties withdrawn", "", func(s change.Service) error {
+			return changeParties(cmd.Context(), a, func(s localapi.Parties) error {
 				p, err := s.Withdraw(cmd.Context())
 				if err != nil {
 					return err

@@ -16,6 +16,7 @@ import (
 	"pyvnode/node"
 	"pyvnode/node/backup"
 	"pyvnode/node/ballots/trustee"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/settings"
 )
@@ -120,11 +121,12 @@ func readRecipients(text string) (all []age.Recipient, err error) {
 func backUp(ctx context.Context, a *cli.App, n *node.Node, o node.BackupOptions) error {
 	p := a.Progress("backing up", "entries", 0)
 	o.Progress = p.Tell
-	m, err := node.Backup(ctx, n, o)
+	var m *backup.Manifest
+	err := operations.BackUp.Do(ctx, a.Caller(), o.Dir, func(*operations.Note) (err error) {
+		m, err = node.Backup(ctx, n, o)
+		return err
+	})
 	p.Stop()
-	if noting := a.NoteInJournalAfter(ctx, "backup", o.Dir, ""); err == nil && noting != nil {
-		a.Log.Warn("the backup is complete, but not recorded in the journal", "error", noting)
-	}
 	if err != nil {
 		return err
 	}

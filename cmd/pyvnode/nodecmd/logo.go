@@ -7,7 +7,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/logo"
+	"pyvnode/node/operations"
 )
 
 func newLogoCmd(a *cli.App) *cobra.Command {
@@ -35,7 +35,7 @@ most 512 by 512 pixels. A running node shows it at once.`,
 				return err
 			}
 			defer func() { _ = file.Close() }()
-			if err := a.NoteInJournal(cmd.Context(), "logo set", "", "", func() error { return logo.Save(a.Config.Data(), file) }); err != nil {
+			if err := operations.SetLogo.Do(cmd.Context(), a.Caller(), a.Config.Data(), file); err != nil {
 				return err
 			}
 			return printLogoChange(a, "logo-set", "the logo is set")
@@ -51,7 +51,7 @@ func newLogoRemoveCmd(a *cli.App) *cobra.Command {
 		Example: `  pyvnode logo remove`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := a.NoteInJournal(cmd.Context(), "logo removed", "", "", func() error { return logo.Remove(a.Config.Data()) }); err != nil {
+			if err := operations.RemoveLogo.Do(cmd.Context(), a.Caller(), a.Config.Data(), operations.None{}); err != nil {
 				return err
 			}
 			return printLogoChange(a, "logo-removed", "the logo is removed")

@@ -19,6 +19,7 @@ import (
 	"pyvnode/node"
 	"pyvnode/node/backup"
 	"pyvnode/node/health"
+	"pyvnode/node/operations"
 	"pyvnode/node/settings"
 )
 
@@ -91,12 +92,15 @@ func restore(ctx context.Context, a *cli.App, from string, o node.RestoreOptions
 	gctune.SetPercent(50) // the machine may have little memory
 	p := a.Progress("restoring", "entries", 0)
 	o.Progress = p.Tell
-	m, err := node.Restore(ctx, from, o)
+	var m *backup.Manifest
+	err := operations.Restore.Do(ctx, a.Caller(), from, func(n *operations.Note) (err error) {
+		if m, err = node.Restore(ctx, from, o); err == nil {
+			n.Detail = m.Time.Format(time.RFC3339)
+		}
+		return err
+	})
 	p.Stop()
 	if err != nil {
-		return err
-	}
-	if err := a.NoteInJournalAfter(ctx, "restore", from, m.Time.Format(time.RFC3339)); err != nil {
 		return err
 	}
 	warnOfLostShares(ctx, a)

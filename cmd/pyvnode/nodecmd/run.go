@@ -15,6 +15,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
 	"pyvnode/node/health"
+	"pyvnode/node/operations"
 	"pyvnode/node/records"
 	"pyvnode/node/service"
 	"pyvnode/node/settings"
@@ -189,11 +190,14 @@ func reloadWhen(ctx context.Context, a *cli.App, changed <-chan struct{}, r *nod
 
 // foundOwn creates a network with this node as its only member.
 func foundOwn(ctx context.Context, a *cli.App) error {
-	g, err := node.FoundMadeUp(ctx, a.Config.Data())
-	if err != nil {
+	return operations.CreateNetwork.Do(ctx, a.Caller(), "", func(n *operations.Note) error {
+		g, err := node.FoundMadeUp(ctx, a.Config.Data())
+		if err == nil {
+			n.On = g.Name
+			n.Detail = g.Network().String()
+		}
 		return err
-	}
-	return a.NoteInJournalAfter(ctx, "network created", g.Name, g.Network().String())
+	})
 }
 
 // printReady prints the "ready" line for programs on standard output, and details for people on

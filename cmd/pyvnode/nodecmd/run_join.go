@@ -42,7 +42,7 @@ func joinBeforeRun(ctx context.Context, a *cli.App, trust cli.TrustFlags) error 
 		return err
 	}
 	a.Talk("Joined the network %q from %s.", chain.Last().Name, list.File)
-	return a.NoteJoined(ctx, chain.Last())
+	return nil
 }
 
 // chainToJoin returns the chain that a node should join, or nil if it should start as it is. own is

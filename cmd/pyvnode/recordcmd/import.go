@@ -11,6 +11,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
@@ -68,7 +69,10 @@ func importFrom(ctx context.Context, a *cli.App, r io.Reader, name string, size 
 			return terminal.UsageError("--kind cannot be used with an entry file: its entries name their kinds", "")
 		}
 		return a.WithImporter(ctx, func(i cli.Importer) error {
-			return a.NoteInJournal(ctx, "import", name, string(format), func() error { return importEntries(ctx, a, i, name, in, size) })
+			return operations.ImportRecords.Do(ctx, a.Caller(), name, func(n *operations.Note) error {
+				n.Detail = string(format)
+				return importEntries(ctx, a, i, name, in, size)
+			})
 		})
 	case intake.ChainFormat:
 		return importChain(ctx, a, r, name, kind)
@@ -147,7 +151,8 @@ func importRecords(ctx context.Context, a *cli.App, w *intake.Writer, name strin
 	p := a.Progress("importing", "records", 0)
 	var out intake.Imported
 	var sum records.Summary
-	err := a.NoteInJournal(ctx, "import", name, string(format), func() (err error) {
+	err := operations.ImportRecords.Do(ctx, a.Caller(), name, func(n *operations.Note) (err error) {
+		n.Detail = string(format)
 		out, sum, err = w.ImportRecords(ctx, format, inputs, p.Set)
 		return err
 	})

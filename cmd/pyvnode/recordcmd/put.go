@@ -13,6 +13,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/records"
@@ -110,7 +111,7 @@ func putOne(a *cli.App, cmd *cobra.Command, kind string, args []string, payload 
 		if err != nil {
 			return err
 		}
-		out, err := w.WriteOne(ctx, records.Input{Kind: kind, Text: normal})
+		out, err := operations.PutMinted.Run(ctx, a.Caller(), w, records.Input{Kind: kind, Text: normal})
 		if err != nil {
 			return err
 		}
@@ -132,12 +133,12 @@ func putFiles(ctx context.Context, a *cli.App, w *intake.Writer, kind string, fi
 		p := a.Progress("storing", "records", 0)
 		defer p.Stop()
 		var done uint64
-		sum, err := w.Write(ctx, records.Lines(in, kind), failFast, func(out records.Outcome) error {
+		sum, err := operations.PutRecords.Run(ctx, a.Caller(), w, operations.RecordStream{Inputs: records.Lines(in, kind), FailFast: failFast, Report: func(out records.Outcome) error {
 			done++
 			p.Set(done)
 			waiting.Add(out)
 			return printPut(a, a.Stdout, name, out)
-		})
+		}})
 		all.Add(sum)
 		if err == nil && sum.Total() == 0 {
 			empty = append(empty, cmp.Or(name, standardInput))

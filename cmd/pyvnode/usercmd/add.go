@@ -9,6 +9,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/access/users"
+	"pyvnode/node/operations"
 )
 
 func newUserAddCmd(a *cli.App) *cobra.Command {
@@ -51,7 +52,7 @@ protocol.`,
 			if webOnly {
 				flags |= users.WebOnly
 			}
-			return changeUser(cmd.Context(), a, name, "added", "added", func(accounts *users.Accounts) error {
+			return changeUser(a, name, "added", "added", func(accounts *users.Accounts) error {
 				if _, err := accounts.User(cmd.Context(), name); err == nil { // check before prompting for a password
 					return users.ErrUserExists
 				}
@@ -59,10 +60,7 @@ protocol.`,
 				if err != nil {
 					return err
 				}
-				if replicator {
-					return accounts.AddReplicator(cmd.Context(), name, secret, prefixes)
-				}
-				return accounts.Add(cmd.Context(), name, secret, flags)
+				return operations.AddUser.Do(cmd.Context(), a.Caller(), accounts, operations.Login{Name: name, Password: secret, Flags: flags, From: prefixes})
 			})
 		},
 	}

@@ -11,6 +11,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
 	"pyvnode/node/access/users"
+	"pyvnode/node/operations"
 )
 
 func newUserEnrolCmd(a *cli.App) *cobra.Command {
@@ -30,11 +31,7 @@ secret, and codes from the old one stop working.`,
 				return terminal.FileExists(image)
 			}
 			return a.WithAccounts(func(accounts *users.Accounts) error {
-				var e *users.Enrolment
-				err := a.NoteInJournal(cmd.Context(), "user enrol", args[0], "", func() (err error) {
-					e, err = accounts.Enrol(cmd.Context(), args[0])
-					return err
-				})
+				e, err := operations.EnrolUser.Run(cmd.Context(), a.Caller(), accounts, args[0])
 				if err != nil {
 					return ofUser(args[0], err)
 				}

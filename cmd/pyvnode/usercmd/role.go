@@ -1,7 +1,6 @@
 package usercmd
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -10,6 +9,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/access/users"
+	"pyvnode/node/operations"
 )
 
 // changedRoles is the output of "user role".
@@ -39,11 +39,9 @@ A user without a role can still store records that carry no authority. The role 
 		DisableFlagParsing: true, // -ROLE is not a flag; Args parses the real flags
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var changed users.User
-			err := a.NoteInJournal(cmd.Context(), "user role", name, fmt.Sprintf("given %v, taken %v", give, take), func() error {
-				return a.WithAccounts(func(accounts *users.Accounts) (err error) {
-					changed, err = accounts.ChangeRoles(cmd.Context(), name, give, take)
-					return err
-				})
+			err := a.WithAccounts(func(accounts *users.Accounts) (err error) {
+				changed, err = operations.ChangeRoles.Run(cmd.Context(), a.Caller(), accounts, operations.RoleChange{Name: name, Give: give, Take: take})
+				return err
 			})
 			if err != nil {
 				return ofUser(name, err)

@@ -1,7 +1,6 @@
 package usercmd
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"net/netip"
@@ -12,6 +11,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/access/users"
+	"pyvnode/node/operations"
 )
 
 // listedUser is one user in the output of "user list".
@@ -37,8 +37,8 @@ func newUserCmd(a *cli.App) *cobra.Command {
 }
 
 // changeUser applies a change to a user, records it in the journal and prints a confirmation.
-func changeUser(ctx context.Context, a *cli.App, name, status, done string, change func(*users.Accounts) error) error {
-	err := a.NoteInJournal(ctx, "user "+status, name, "", func() error { return a.WithAccounts(change) })
+func changeUser(a *cli.App, name, status, done string, change func(*users.Accounts) error) error {
+	err := a.WithAccounts(change)
 	if err != nil {
 		return ofUser(name, err)
 	}
@@ -120,7 +120,9 @@ func newUserDeleteCmd(a *cli.App) *cobra.Command {
 		Example: `  pyvnode user delete anna`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return changeUser(cmd.Context(), a, args[0], "deleted", "deleted", func(accounts *users.Accounts) error { return accounts.Delete(cmd.Context(), args[0]) })
+			return changeUser(a, args[0], "deleted", "deleted", func(accounts *users.Accounts) error {
+				return operations.DeleteUser.Do(cmd.Context(), a.Caller(), accounts, args[0])
+			})
 		},
 	}
 }
@@ -137,8 +139,8 @@ func newUserDisabledCmd(a *cli.App, disabled bool) *cobra.Command {
 		Example: "  pyvnode user " + verb + " anna",
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return changeUser(cmd.Context(), a, args[0], verb+"d", verb+"d", func(accounts *users.Accounts) error {
-				return accounts.SetDisabled(cmd.Context(), args[0], disabled)
+			return changeUser(a, args[0], verb+"d", verb+"d", func(accounts *users.Accounts) error {
+				return operations.DisableUser.Do(cmd.Context(), a.Caller(), accounts, operations.Switch{Name: args[0], On: disabled})
 			})
 		},
 	}
@@ -158,8 +160,8 @@ the user does not exist. Change the password if it was ever used with them.`,
 			if off {
 				status, done = "not-web-only", "may use the original protocol:"
 			}
-			return changeUser(cmd.Context(), a, args[0], status, done, func(accounts *users.Accounts) error {
-				return accounts.SetWebOnly(cmd.Context(), args[0], !off)
+			return changeUser(a, args[0], status, done, func(accounts *users.Accounts) error {
+				return operations.SetWebOnly.Do(cmd.Context(), a.Caller(), accounts, operations.Switch{Name: args[0], On: !off})
 			})
 		},
 	}
@@ -176,7 +178,7 @@ func newUserPasswordCmd(a *cli.App) *cobra.Command {
 		Example: `  pyvnode user password anna`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return changeUser(cmd.Context(), a, args[0], "password-changed", "changed the password of", func(accounts *users.Accounts) error {
+			return changeUser(a, args[0], "password-changed", "changed the password of", func(accounts *users.Accounts) error {
 				if _, err := accounts.User(cmd.Context(), args[0]); err != nil { // check before prompting for a password
 					return err
 				}
@@ -184,7 +186,7 @@ func newUserPasswordCmd(a *cli.App) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				return accounts.SetPassword(cmd.Context(), args[0], secret)
+				return operations.SetPassword.Do(cmd.Context(), a.Caller(), accounts, operations.Login{Name: args[0], Password: secret})
 			})
 		},
 	}

@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/netip"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -16,6 +15,7 @@ import (
 	"pyvnode/node/access/users"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 )
 
@@ -97,7 +97,7 @@ func prepareForWeb(ctx context.Context, a *cli.App, accounts *users.Accounts, na
 		if err != nil {
 			return err
 		}
-		if err := a.NoteInJournal(ctx, "user password-changed", name, "", func() error { return accounts.SetPassword(ctx, name, password) }); err != nil {
+		if err := operations.SetPassword.Do(ctx, a.Caller(), accounts, operations.Login{Name: name, Password: password}); err != nil {
 			return err
 		}
 	}
@@ -133,7 +133,7 @@ func addForWeb(ctx context.Context, a *cli.App, accounts *users.Accounts, name s
 	if err != nil {
 		return u, err
 	}
-	if err := a.NoteInJournal(ctx, "user added", name, "", func() error { return accounts.Add(ctx, name, password, flags) }); err != nil {
+	if err := operations.AddUser.Do(ctx, a.Caller(), accounts, operations.Login{Name: name, Password: password, Flags: flags}); err != nil {
 		return u, err
 	}
 	return accounts.User(ctx, name)
@@ -152,11 +152,7 @@ func askWebPassword(ctx context.Context, a *cli.App) (string, error) {
 
 // enrolForWeb creates a TOTP secret for the user and verifies it with a code.
 func enrolForWeb(ctx context.Context, a *cli.App, accounts *users.Accounts, name string) error {
-	var e *users.Enrolment
-	err := a.NoteInJournal(ctx, "user enrol", name, "", func() (err error) {
-		e, err = accounts.Enrol(ctx, name)
-		return err
-	})
+	e, err := operations.EnrolUser.Run(ctx, a.Caller(), accounts, name)
 	if err != nil {
 		return err
 	}
@@ -195,13 +191,10 @@ keep it where only your program can read it. Send it with each request in the he
 			if days < 1 || days > maxTokenDays {
 				return terminal.UsageError(fmt.Sprintf("--days is %d; want 1 to %d", days, maxTokenDays), "")
 			}
-			var made users.Token
-			var text string
-			err := a.NoteInJournal(cmd.Context(), "web token made", args[0], fmt.Sprintf("for %s", problem.Plural(days, "day", "days")), func() error {
-				return a.WithAccounts(func(accounts *users.Accounts) (err error) {
-					made, text, err = accounts.AddToken(cmd.Context(), args[0], time.Duration(days)*24*time.Hour, readOnly)
-					return err
-				})
+			var made operations.NewToken
+			err := a.WithAccounts(func(accounts *users.Accounts) (err error) {
+				made, err = operations.MakeToken.Run(cmd.Context(), a.Caller(), accounts, operations.TokenRequest{Name: args[0], Days: days, ReadOnly: readOnly})
+				return err
 			})
 			if err != nil {
 				return ofUser(args[0], err)
@@ -209,11 +202,10 @@ keep it where only your program can read it. Send it with each request in the he
 			if a.JSON() {
 				return terminal.PrintJSON(a.Stdout, struct {
 					Status string `json:"status"`
-					users.Token
-					Text string `json:"token"`
-				}{"token-made", made, text})
+					operations.NewToken
+				}{"token-made", made})
 			}
-			return terminal.Pairs(a.Stdout, [2]string{"id", made.ID}, [2]string{"user", made.User}, [2]string{"until", terminal.UTC(made.Ends)}, [2]string{"token", text})
+			return terminal.Pairs(a.Stdout, [2]string{"id", made.ID}, [2]string{"user", made.User}, [2]string{"until", terminal.UTC(made.Ends)}, [2]string{"token", made.Text})
 		},
 	}
 	cmd.Flags().IntVar(&days, "days", 90, "days until the token expires")
@@ -275,11 +267,9 @@ func newWebTokenRevokeCmd(a *cli.App) *cobra.Command {
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var revoked users.Token
-			err := a.NoteInJournal(cmd.Context(), "web token revoked", args[0], "", func() error {
-				return a.WithAccounts(func(accounts *users.Accounts) (err error) {
-					revoked, err = accounts.RevokeToken(cmd.Context(), args[0])
-					return err
-				})
+			err := a.WithAccounts(func(accounts *users.Accounts) (err error) {
+				revoked, err = operations.RevokeToken.Run(cmd.Context(), a.Caller(), accounts, args[0])
+				return err
 			})
 			if err != nil {
 				return err

@@ -3,7 +3,6 @@ package vaultcmd
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/google/uuid"
 	"github.com/spf13/cobra"
@@ -11,6 +10,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
 )
@@ -57,14 +57,7 @@ may retain the old encrypted bytes for a while.`,
 }
 
 func forget(ctx context.Context, a *cli.App, v *vault.Vault, ballot string, ids []uuid.UUID) error {
-	on := ballot
-	if ballot == "" {
-		texts := make([]string, len(ids))
-		for i, id := range ids {
-			texts[i] = id.String()
-		}
-		on = strings.Join(texts, " ")
-	} else {
+	if ballot != "" {
 		var err error
 		if ids, err = registry.EntriesOf(v, ballot); err != nil {
 			return err
@@ -73,11 +66,7 @@ func forget(ctx context.Context, a *cli.App, v *vault.Vault, ballot string, ids 
 			return vault.ErrNoEntry
 		}
 	}
-	var overwritten bool
-	err := a.NoteInJournal(ctx, "vault forget", on, problem.Plural(len(ids), "entry", "entries"), func() (err error) {
-		overwritten, err = v.Forget(ctx, ids...)
-		return err
-	})
+	overwritten, err := operations.ForgetPeople.Run(ctx, a.Caller(), v, operations.Erasure{Ballot: ballot, IDs: ids})
 	if err != nil {
 		return err
 	}

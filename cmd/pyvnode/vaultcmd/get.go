@@ -7,6 +7,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/operations"
 	"pyvnode/node/vault"
 )
 
@@ -20,12 +21,12 @@ func newVaultGetCmd(a *cli.App) *cobra.Command {
   pyvnode vault get 9f2d…`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			find, err := entryFinder(args[0])
+			name, err := parseEntryName(args[0])
 			if err != nil {
 				return err
 			}
 			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error {
-				e, err := find(v)
+				e, err := operations.GetPerson.Run(cmd.Context(), a.Caller(), v, name)
 				if err != nil {
 					return err
 				}
@@ -37,13 +38,13 @@ func newVaultGetCmd(a *cli.App) *cobra.Command {
 	return cmd
 }
 
-// entryFinder returns a function that looks up an entry by ID or by commitment.
-func entryFinder(text string) (func(*vault.Vault) (vault.Entry, error), error) {
+// parseEntryName parses an entry's ID or commitment.
+func parseEntryName(text string) (operations.EntryName, error) {
 	if commit, err := ledger.ParseHash(text); err == nil {
-		return func(v *vault.Vault) (vault.Entry, error) { return v.ByCommitment(commit) }, nil
+		return operations.EntryName{Commit: commit}, nil
 	}
 	id, err := parseEntryID(text)
-	return func(v *vault.Vault) (vault.Entry, error) { return v.Get(id) }, err
+	return operations.EntryName{ID: id}, err
 }
 
 func printEntry(a *cli.App, e registry.VaultEntry) error {

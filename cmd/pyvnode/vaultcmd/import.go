@@ -8,7 +8,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
-	"pyvnode/node/ballots/registry"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/vault"
@@ -47,10 +47,8 @@ If this node has no vault, one is created with the same passphrase. Change it wi
 				if err != nil {
 					return err
 				}
-				return a.NoteInJournal(cmd.Context(), "vault import", "", "", func() (err error) {
-					added, err = registry.AdoptVault(cmd.Context(), data, earlier, opened)
-					return err
-				})
+				added, err = operations.AdoptVault.Run(cmd.Context(), a.Caller(), data, operations.EarlierVault{Data: earlier, Key: opened})
+				return err
 			}
 			if len(args) == 0 {
 				err = adopt()

@@ -5,7 +5,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/ballots/registry"
+	"pyvnode/node/operations"
 )
 
 func newVaultInitCmd(a *cli.App) *cobra.Command {
@@ -31,7 +31,7 @@ be recovered.`,
 			if err != nil {
 				return err
 			}
-			err = a.NoteInJournal(cmd.Context(), "vault init", "", "", func() error { return registry.CreateVault(cmd.Context(), a.Config.Data(), key) })
+			err = operations.CreateVault.Do(cmd.Context(), a.Caller(), a.Config.Data(), key)
 			if err != nil {
 				return err
 			}

@@ -12,6 +12,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/ballots/members"
 	"pyvnode/node/ballots/roll"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
 )
@@ -39,7 +40,7 @@ read back with "pyvnode members import".`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error {
-				all, err := members.List(v)
+				all, err := operations.ExportMembers.Run(cmd.Context(), a.Caller(), v, operations.None{})
 				if err != nil {
 					return err
 				}
@@ -116,7 +117,7 @@ func importMembers(ctx context.Context, a *cli.App, v *vault.Vault, in io.Reader
 	if m.dryRun {
 		return errors.Join(printUpdate(a, u), u.Err())
 	}
-	err = a.NoteInJournal(ctx, "members import", "", u.Summary(), func() error { return u.Apply(ctx, v, m.agreed, m.removeMissing) })
+	err = operations.ImportMembers.Do(ctx, a.Caller(), v, operations.MemberUpdate{Update: u, Agreed: m.agreed, RemoveMissing: m.removeMissing})
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/ballots/registry"
-	"pyvnode/node/problem"
+	"pyvnode/node/operations"
 	"pyvnode/node/vault"
 )
 
@@ -108,11 +108,7 @@ func askPerson(ctx context.Context, a *cli.App) (vault.Person, error) {
 }
 
 func putPeople(ctx context.Context, a *cli.App, v *vault.Vault, ballot string, people []vault.Person) error {
-	var kept []registry.Kept
-	err := a.NoteInJournal(ctx, "vault put", ballot, problem.Plural(len(people), "entry", "entries"), func() (err error) {
-		kept, err = registry.PutPeople(ctx, v, ballot, people)
-		return err
-	})
+	kept, err := operations.PutPeople.Run(ctx, a.Caller(), v, operations.People{Ballot: ballot, People: people})
 	if err != nil {
 		return err
 	}

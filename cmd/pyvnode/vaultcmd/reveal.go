@@ -8,7 +8,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/ledger"
+	"pyvnode/node/operations"
 	"pyvnode/node/vault"
 )
 
@@ -27,23 +27,12 @@ For a commitment that was published before the parties changed, give that commit
 		Example: `  pyvnode vault reveal 6f1c0c1e-0d5c-4b67-9d0e-0c1f2a3b4c5d --output revelation.json`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			find, err := entryFinder(args[0])
+			name, err := parseEntryName(args[0])
 			if err != nil {
 				return err
 			}
 			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error {
-				e, err := find(v)
-				if err != nil {
-					return err
-				}
-				r := e.Reveal(v.Network())
-				// The file name may identify the person, so it is left out of the journal.
-				err = a.NoteInJournal(cmd.Context(), "vault reveal", e.ID.String(), "", func() (err error) {
-					if commit, notHash := ledger.ParseHash(args[0]); notHash == nil {
-						r, err = v.Reveal(commit)
-					}
-					return err
-				})
+				r, err := operations.RevealPerson.Run(cmd.Context(), a.Caller(), v, name)
 				if err != nil {
 					return err
 				}

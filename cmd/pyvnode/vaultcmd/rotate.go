@@ -5,6 +5,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/operations"
 	"pyvnode/node/vault"
 )
 
@@ -33,11 +34,7 @@ the old key or the new one.`,
 				if err != nil {
 					return err
 				}
-				var overwritten bool
-				err = a.NoteInJournal(cmd.Context(), "vault rotate", "", "", func() (err error) {
-					overwritten, err = v.Rotate(cmd.Context(), next)
-					return err
-				})
+				overwritten, err := operations.RotateVault.Run(cmd.Context(), a.Caller(), v, next)
 				if err != nil {
 					return err
 				}

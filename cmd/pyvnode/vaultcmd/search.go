@@ -10,6 +10,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/operations"
 	"pyvnode/node/vault"
 )
 
@@ -43,11 +44,11 @@ which other users could see. Search by:
 				if err != nil {
 					return err
 				}
-				found, more, err := v.Search(text, ballot, limit)
+				found, err := operations.SearchVault.Run(cmd.Context(), a.Caller(), v, operations.VaultQuery{Text: text, Ballot: ballot, Limit: limit})
 				if err != nil {
 					return err
 				}
-				return printPeople(a, v, found, more)
+				return printPeople(a, v, found.Entries, found.More)
 			})
 		},
 	}

@@ -27,6 +27,7 @@ import (
 	"io/fs"
 	"iter"
 	"os"
+	"os/user"
 	"path/filepath"
 	"strings"
 	"time"
@@ -82,6 +83,18 @@ type Entry struct {
 	Detail  string `json:"detail,omitempty"` // such as the roles granted
 	Outcome string `json:"outcome"`          // [Done] or [Failed]
 	Error   string `json:"error,omitempty"`  // why it failed
+}
+
+// SystemUser returns the name of the operating system user, for [Entry.Who].
+func SystemUser() string {
+	u, err := user.Current()
+	switch {
+	case err != nil:
+		return "operator"
+	case u.Username == "":
+		return "user " + u.Uid
+	}
+	return u.Username
 }
 
 // Journal is the journal of a data directory. It is safe for concurrent use.

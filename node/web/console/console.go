@@ -125,12 +125,12 @@ func assemble(w web.Options, o Options, searches *records.Searches) console {
 	networkPages := &network.Handlers{Site: s, Node: o.Node, Settings: o.Settings, Feed: live}
 	explorerPages := &explorer.Handlers{Site: s, Node: o.Node, Feed: live, Tail: o.Tail, Searches: searches}
 	adminPages := &admin.Handlers{Site: s, Node: o.Node, Users: w.Users, Settings: o.Settings}
-	jsonAPI := &api.Handlers{Site: s, Node: o.Node, Users: w.Users, Feed: live, Searches: searches, Treasuries: treasuries}
+	jsonAPI := &api.Handlers{Site: s, Node: o.Node, Users: w.Users, Feed: live, Searches: searches, Mail: o.Mail}
 
 	// Subjects do not import each other. These are the only links between them.
 	homePages.SettingUp = networkPages.SettingUp
 	votePages.ShowMinutes = meetingPages.ShowMinutes
-	jsonAPI.SubjectRoutes = slices.Concat(networkPages.APIRoutes(), votePages.APIRoutes(), mailPages.APIRoutes())
+	jsonAPI.SubjectRoutes = votePages.APIRoutes()
 
 	routes := slices.Concat(
 		[]web.Route{web.AssetsRoute}, web.LoginRoutes(), web.WelcomeRoutes(), s.Routes(), redirectRoutes(),

@@ -53,8 +53,8 @@
 //
 // # Adding a form
 //
-// A form posts to its own route. The handler reads x.PostFormValue, does the work inside
-// h.WithJournal, and ends with x.Redirect, so that reloading the page does not repeat it.
+// A form posts to its own route. The handler reads x.PostFormValue, runs an entry of package
+// operations as h.Caller(x), and ends with x.Redirect, so that a reload does not repeat it.
 //
 //   - For an irreversible action, return site.ShowStep(x, site.Step{…}) until site.IsConfirmed(x).
 //   - For slow work, start a job with h.StartJob. It continues if the user leaves the page.
@@ -64,7 +64,7 @@
 //
 // # Adding an API route
 //
-// Routes for ballots, meetings and books are entries in package operations. Add any other route to
+// An entry in package operations is served if it has a Route. Add any other route to
 // its subject's APIRoutes or to api/api.go, and describe it in api/openapi_test.go. Then run make
 // docs, which writes openapi.json. Respond with x.SendJSON. A list uses x.ReadPaging and responds
 // with [web.Rows].

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"pyvnode/node/access/users"
+	"pyvnode/node/operations"
 	"pyvnode/node/web"
 )
 
@@ -31,13 +32,7 @@ func (h *Handlers) showAccount(x *web.Exchange, data accountData) error {
 
 func (h *Handlers) changeOwnPassword(x *web.Exchange) error {
 	form, password := x.TypedForm(), x.PostFormValue("password")
-	err := users.CheckWebPassword(password)
-	if err == nil {
-		err = h.changeUser(x, "user password-changed", x.User.Name, "", func() error {
-			_, err := h.Users.ChangePassword(x.Context(), x.User, password)
-			return err
-		})
-	}
+	err := h.keepSession(x, x.User.Name, operations.SetOwnPassword.Do(x.Context(), h.Caller(x), h.Users, operations.OwnAccount{User: x.User, Password: password}))
 	switch {
 	case errors.Is(err, users.ErrShortPassword), errors.Is(err, users.ErrPassword):
 		form.FailWith("password", err)
@@ -58,9 +53,8 @@ func (h *Handlers) enrolSelf(x *web.Exchange) error {
 	if form.Value("secret") == "" {
 		return h.showAccount(x, accountData{Factor: factor})
 	}
-	err = h.changeUser(x, "user enrol", x.User.Name, "", func() error {
-		return h.Users.AcceptFactor(x.Context(), x.User, factor, form.Value("factor"))
-	})
+	own := operations.OwnAccount{User: x.User, Factor: factor, Code: form.Value("factor")}
+	err = h.keepSession(x, x.User.Name, operations.EnrolSelf.Do(x.Context(), h.Caller(x), h.Users, own))
 	switch {
 	case errors.Is(err, users.ErrBadCode):
 		form.Fail("factor", x.Text("factor.wrong"))

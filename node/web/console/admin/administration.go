@@ -3,12 +3,12 @@ package admin
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"pyvnode/node/access/journal"
 	"pyvnode/node/access/users"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/settings"
 	"pyvnode/node/text/sheet"
@@ -133,10 +133,7 @@ func (h *Handlers) addUser(x *web.Exchange) error {
 		flags = 0
 	}
 	name, password := form.Value("name"), x.PostFormValue("password")
-	err := users.CheckWebPassword(password)
-	if err == nil {
-		err = h.changeUser(x, "user added", name, "", func() error { return h.Users.Add(x.Context(), name, password, flags) })
-	}
+	err := operations.AddUser.Do(x.Context(), h.Caller(x), h.Users, operations.Login{Name: name, Password: password, Flags: flags})
 	switch {
 	case err == nil:
 		return x.Redirect("/administration")
@@ -165,13 +162,7 @@ func (h *Handlers) setRoles(x *web.Exchange) error {
 			take |= role
 		}
 	}
-	if name == x.User.Name && take.Has(users.Admin) {
-		return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "you cannot remove your own role admin", Hint: "another administrator can do it"}
-	}
-	return h.changeUserAndReturn(x, "user role", name, fmt.Sprintf("given %v, taken %v", give, take), func() error {
-		_, err := h.Users.ChangeRoles(x.Context(), name, give, take)
-		return err
-	})
+	return h.returnToUsers(x, name, operations.ChangeRoles.Do(x.Context(), h.Caller(x), h.Users, operations.RoleChange{Name: name, Give: give, Take: take}))
 }
 
 // addOwnRole gives an administrator a role that a page needs, and returns to that page.
@@ -180,10 +171,7 @@ func (h *Handlers) addOwnRole(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	err = h.changeUser(x, "user role", x.User.Name, fmt.Sprintf("given %v, taken none", role), func() error {
-		_, err := h.Users.ChangeRoles(x.Context(), x.User.Name, role, 0)
-		return err
-	})
+	err = h.keepSession(x, x.User.Name, operations.ChangeRoles.Do(x.Context(), h.Caller(x), h.Users, operations.RoleChange{Name: x.User.Name, Give: role}))
 	if err != nil {
 		return err
 	}
@@ -192,10 +180,7 @@ func (h *Handlers) addOwnRole(x *web.Exchange) error {
 
 func (h *Handlers) disableUser(x *web.Exchange) error {
 	name, disabled := x.PostFormValue("name"), x.PostFormValue("disabled") == "yes"
-	what := map[bool]string{true: "user disabled", false: "user enabled"}[disabled]
-	return h.changeUserAndReturn(x, what, name, "", func() error {
-		return h.Users.SetDisabled(x.Context(), name, disabled, users.KeepAdministrator)
-	})
+	return h.returnToUsers(x, name, operations.DisableUser.Do(x.Context(), h.Caller(x), h.Users, operations.Switch{Name: name, On: disabled}))
 }
 
 func (h *Handlers) deleteUser(x *web.Exchange) error {
@@ -203,30 +188,27 @@ func (h *Handlers) deleteUser(x *web.Exchange) error {
 	if x.PostFormValue("again") != name {
 		return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "nothing was deleted: the name was not repeated", Hint: "type the user's name into the field beside the button"}
 	}
-	return h.changeUserAndReturn(x, "user deleted", name, "", func() error { return h.Users.Delete(x.Context(), name, users.KeepAdministrator) })
+	return h.returnToUsers(x, name, operations.DeleteUser.Do(x.Context(), h.Caller(x), h.Users, name))
 }
 
 func (h *Handlers) setPassword(x *web.Exchange) error {
 	name, password := x.PostFormValue("name"), x.PostFormValue("password")
-	if err := users.CheckWebPassword(password); err != nil {
-		return err
-	}
-	return h.changeUserAndReturn(x, "user password-changed", name, "", func() error { return h.Users.SetPassword(x.Context(), name, password) })
+	return h.returnToUsers(x, name, operations.SetPassword.Do(x.Context(), h.Caller(x), h.Users, operations.Login{Name: name, Password: password}))
 }
 
-// changeUserAndReturn changes a user, and returns to the page.
-func (h *Handlers) changeUserAndReturn(x *web.Exchange, what, name, detail string, change func() error) error {
-	if err := h.changeUser(x, what, name, detail, change); err != nil {
+// returnToUsers responds to the outcome of changing a user.
+func (h *Handlers) returnToUsers(x *web.Exchange, name string, outcome error) error {
+	if err := h.keepSession(x, name, outcome); err != nil {
 		return err
 	}
 	return x.Redirect("/administration")
 }
 
-// changeUser changes a user, and writes it to the journal. Users who change themselves stay logged in here, and are
+// keepSession follows the change of a user. Users who change themselves stay logged in here, and are
 // logged out elsewhere.
-func (h *Handlers) changeUser(x *web.Exchange, what, name, detail string, change func() error) error {
-	if err := h.WithJournal(x, what, name, detail, change); err != nil {
-		return err
+func (h *Handlers) keepSession(x *web.Exchange, name string, outcome error) error {
+	if outcome != nil {
+		return outcome
 	}
 	now, err := h.Users.User(x.Context(), name)
 	switch {
@@ -248,7 +230,8 @@ func (h *Handlers) endSession(x *web.Exchange) error {
 	if i < 0 {
 		return x.Redirect("/administration") // it has already ended
 	}
-	err = h.WithJournal(x, "session ended", sessions[i].User, sessions[i].From, func() error {
+	err = operations.EndSession.Do(x.Context(), h.Caller(x), sessions[i].User, func(n *operations.Note) error {
+		n.Detail = sessions[i].From
 		h.EndSession(id)
 		return nil
 	})

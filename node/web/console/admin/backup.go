@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/access/users"
 	"pyvnode/node/backup"
 	"pyvnode/node/health"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/settings"
@@ -106,7 +107,7 @@ func (h *Handlers) makeBackup(x *web.Exchange) error {
 		return err
 	}
 	dir := filepath.Join(h.Data, backupDir)
-	err = h.StartJob(backupJob, h.JobWithJournal(x, "backup", "to be saved", func(ctx context.Context, p problem.Progress) (any, error) {
+	err = h.StartJob(backupJob, h.StepJob(x, operations.BackUp, "to be saved", func(ctx context.Context, p problem.Progress) (any, error) {
 		if err := os.RemoveAll(dir); err != nil { // it may have another passphrase
 			return nil, err
 		}
@@ -151,16 +152,7 @@ func (h *Handlers) backUpDaily(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	err = h.WithJournal(x, "settings chosen", settings.BackupDir, dir, func() error {
-		test := filepath.Join(dir, ".pyvnode-can-write")
-		if err := os.WriteFile(test, nil, 0o600); err != nil {
-			return web.BadRequest("create the folder, and allow pyvnode to write there", "this folder cannot be written to: %v", errors.Unwrap(err))
-		}
-		if err := os.Remove(test); err != nil {
-			return err
-		}
-		return settings.Choose(h.Data, map[string]string{settings.BackupDir: dir, settings.BackupRecipients: key.Recipient().String()})
-	})
+	err = operations.ScheduleBackups.Do(x.Context(), h.Caller(x), h.Data, operations.BackupSchedule{Dir: dir, Recipient: key.Recipient().String()})
 	if err != nil {
 		form.FailWith("dir", err)
 		return h.showBackupWith(x, form, "")

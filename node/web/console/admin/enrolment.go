@@ -1,8 +1,7 @@
 package admin
 
 import (
-	"pyvnode/node/access/users"
-	"pyvnode/node/health"
+	"pyvnode/node/operations"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/site"
 )
@@ -13,11 +12,8 @@ func (h *Handlers) enrolUser(x *web.Exchange) error {
 	if u, err := h.Users.User(x.Context(), name); err == nil && u.Enrolled && !site.IsConfirmed(x) {
 		return site.ShowStep(x, site.Step{Do: "administration.new-factor", Who: name, Of: x.Text("administration.title"), Back: "/administration", Changes: []string{x.Text("administration.factor-ends")}})
 	}
-	var e *users.Enrolment
-	err := h.changeUser(x, "user enrol", name, "", func() (err error) {
-		e, err = h.Users.Enrol(x.Context(), name)
-		return err
-	})
+	e, err := operations.EnrolUser.Run(x.Context(), h.Caller(x), h.Users, name)
+	err = h.keepSession(x, name, err)
 	if err != nil {
 		return err
 	}
@@ -27,11 +23,7 @@ func (h *Handlers) enrolUser(x *web.Exchange) error {
 // makeLoginCode makes a one-time code for a user, and shows it.
 func (h *Handlers) makeLoginCode(x *web.Exchange) error {
 	name := x.PostFormValue("name")
-	var login *health.WebLogin
-	err := h.WithJournal(x, "web login", name, "", func() (err error) {
-		login, err = h.LoginCode(x.Context(), name)
-		return err
-	})
+	login, err := operations.MakeLoginCode.Run(x.Context(), h.Caller(x), h.LoginCode, name)
 	if err != nil {
 		return err
 	}

@@ -3,7 +3,7 @@ package admin
 import (
 	"errors"
 
-	"pyvnode/node/logo"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/web"
 )
@@ -17,7 +17,7 @@ func (h *Handlers) saveLogo(x *web.Exchange) error {
 		return h.showAdministrationWith(x, form)
 	}
 	defer func() { _ = file.Close() }()
-	err = h.WithJournal(x, "logo set", "", "", func() error { return logo.Save(h.Data, file) })
+	err = operations.SetLogo.Do(x.Context(), h.Caller(x), h.Data, file)
 	switch {
 	case errors.As(err, new(*problem.Problem)):
 		form.FailWith("logo", err)
@@ -29,7 +29,7 @@ func (h *Handlers) saveLogo(x *web.Exchange) error {
 }
 
 func (h *Handlers) removeLogo(x *web.Exchange) error {
-	if err := h.WithJournal(x, "logo removed", "", "", func() error { return logo.Remove(h.Data) }); err != nil {
+	if err := operations.RemoveLogo.Do(x.Context(), h.Caller(x), h.Data, operations.None{}); err != nil {
 		return err
 	}
 	return x.Redirect("/administration")

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"pyvnode/legacy"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/web"
@@ -59,7 +60,7 @@ func (h *Handlers) deleteUserFile(x *web.Exchange) error {
 		return err
 	}
 	user, name := x.PostFormValue("user"), x.PostFormValue("name")
-	if err := h.WithJournal(x, "file deleted", user, name, func() error { return originals.DeleteFile(user, name) }); err != nil {
+	if err := operations.DeleteUserFile.Do(x.Context(), h.Caller(x), originals, operations.UserFile{User: user, Name: name}); err != nil {
 		return explainUserFile(err)
 	}
 	return x.Redirect("/administration/files?user=" + url.QueryEscape(user))

@@ -15,11 +15,13 @@ import (
 	"pyvnode/node/access/journal"
 	"pyvnode/node/access/users"
 	"pyvnode/node/health"
+	"pyvnode/node/mail"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
+	"pyvnode/node/reach"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
 	"pyvnode/node/web"
-	"pyvnode/node/web/console/bookpage"
 	"pyvnode/node/web/console/feed"
 	"pyvnode/node/web/console/site"
 	"pyvnode/p2p"
@@ -27,6 +29,7 @@ import (
 
 // Node is the part of the running node that this package uses.
 type Node interface {
+	Address() *reach.Service
 	Status() health.Status
 	Peers() []health.Peer
 	Links() []p2p.LinkInfo
@@ -37,11 +40,11 @@ type Node interface {
 // Handlers serves the package's routes.
 type Handlers struct {
 	*site.Site
-	Node       Node
-	Users      *users.Accounts
-	Feed       *feed.Feed
-	Searches   *records.Searches
-	Treasuries *bookpage.Treasuries
+	Node     Node
+	Users    *users.Accounts
+	Feed     *feed.Feed
+	Searches *records.Searches
+	Mail     *mail.Service
 	// SubjectRoutes are the API routes that other packages implement.
 	SubjectRoutes []web.Route
 }
@@ -215,7 +218,7 @@ func (h *Handlers) apiPutRecord(x *web.Exchange) error {
 	if err := x.ReadJSON(&in); err != nil {
 		return err
 	}
-	out, err := h.Writer(x).Put(x.Context(), in)
+	out, err := operations.PutRecord.Run(x.Context(), h.Caller(x), h.Writer(x), in)
 	if err != nil {
 		return err
 	}
@@ -282,17 +285,14 @@ func (h *Handlers) sendAuditState(x *web.Exchange, status int) error {
 }
 
 func (h *Handlers) apiStartAudit(x *web.Exchange) error {
-	if err := h.WithJournal(x, "audit begun", "", "", h.Node.BeginAudit); err != nil {
+	if err := operations.BeginAudit.Do(x.Context(), h.Caller(x), h.Node, operations.None{}); err != nil {
 		return err
 	}
 	return h.sendAuditState(x, http.StatusAccepted)
 }
 
 func (h *Handlers) apiStopAudit(x *web.Exchange) error {
-	err := h.WithJournal(x, "audit stopped", "", "", func() error {
-		h.Node.Audits().Stop()
-		return nil
-	})
+	err := operations.StopAudit.Do(x.Context(), h.Caller(x), h.Node, operations.None{})
 	if err != nil {
 		return err
 	}

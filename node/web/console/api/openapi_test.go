@@ -21,14 +21,11 @@ import (
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/election"
 	"pyvnode/node/health"
-	"pyvnode/node/mail"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/feed"
-	mailpages "pyvnode/node/web/console/mail"
-	"pyvnode/node/web/console/network"
 	"pyvnode/node/web/console/votes"
 	"pyvnode/p2p"
 )
@@ -55,7 +52,7 @@ func describe(op operationRoute) description {
 	if op.Needs != 0 {
 		d.summary += " Needs the role " + strings.Join(op.Needs.Names(), " or ") + "."
 	}
-	if strings.HasPrefix(op.Pattern, "POST ") {
+	if takesBody(strings.Fields(op.Pattern)[0], op.input) {
 		d.takes = reflect.Zero(op.input).Interface()
 	}
 	switch {
@@ -86,9 +83,6 @@ var described = map[string]description{
 	"GET /api/v1/links":         {summary: "Peers to which entries are pushed.", answer: listed[p2p.LinkInfo]{}},
 	"GET /api/v1/evidence":      {summary: "What proves that origins lied.", answer: listed[records.Accusation]{}},
 	"GET /api/v1/evidence/{id}": {summary: "One piece of evidence, with its bytes. It is named by its ID, or 12 digits of it, or the origin that it accuses.", answer: records.Accusation{}},
-	"GET /api/v1/address":       {summary: "The public address, and those that other nodes offer.", answer: health.Address{}},
-	"PUT /api/v1/address":       {summary: "Change the public address and test it. A failed test is reported in the answer. For administrators.", takes: network.AddressChoice{}, answer: health.Address{}},
-	"POST /api/v1/address/test": {summary: "Test the public address now. For administrators and officers.", answer: health.Address{}},
 	"GET /api/v1/frontier":      {summary: "Exactly what is held.", answer: records.Holding{}},
 	"GET /api/v1/records": {summary: "Records: the newest first, or, with from or to, the earliest first by the times in their headers.",
 		answer: web.Rows[records.Listed]{}},
@@ -106,13 +100,6 @@ var described = map[string]description{
 	"GET /api/v1/journal":                    {summary: "What was done in the party's name, the newest first. For administrators.", answer: journalRows{}},
 	"GET /api/v1/users":                      {summary: "Users and their roles. For administrators.", answer: listed[apiUser]{}},
 	"POST /api/v1/elections/{ballot}/cards":  {summary: "The voting cards again, with the same codes and the current address: HTML to print, or CSV. For officers; the vault must be unlocked.", takes: votes.PrintRequest{}, media: "text/html"},
-	"GET /api/v1/mail":                       {summary: "The mailbox and the queue of emails.", answer: mail.Status{}},
-	"PUT /api/v1/mail":                       {summary: "Set the mailbox. For administrators.", takes: mail.Setup{}, answer: mail.Status{}},
-	"DELETE /api/v1/mail":                    {summary: "Remove the mailbox and its password. For administrators.", answer: mail.Status{}},
-	"POST /api/v1/mail/test":                 {summary: "Send a test message.", takes: mailpages.Address{}, answer: mail.Status{}},
-	"PUT /api/v1/mail/notices":               {summary: "Set the address for your own notices. An empty address stops them.", takes: mailpages.Address{}, answer: mail.Status{}},
-	"POST /api/v1/mail/unlock":               {summary: "Unlock the vault, which mailings need, and continue sending after a restart.", takes: mailpages.VaultPassphrase{}, answer: mail.Status{}},
-	"POST /api/v1/mail/send":                 {summary: "Email voters (for officers) or donors (for treasurers). With dry_run, report each recipient's state and a preview.", takes: mail.Mailing{}, answer: mail.Report{}},
 }
 
 // parameters are those of queries.
@@ -158,7 +145,7 @@ type object = map[string]any
 // TestOpenAPI compares openapi.json with the routes and their types. With -update it rewrites it.
 func TestOpenAPI(t *testing.T) {
 	t.Parallel()
-	h := &Handlers{SubjectRoutes: slices.Concat(new(network.Handlers).APIRoutes(), new(votes.Handlers).APIRoutes(), new(mailpages.Handlers).APIRoutes())}
+	h := &Handlers{SubjectRoutes: new(votes.Handlers).APIRoutes()}
 	routes := h.Routes()
 	s := schemas{t: t, types: map[string]reflect.Type{}, all: object{}, comments: map[string]string{}, read: map[string]bool{}}
 	paths, described := object{}, maps.Clone(described)

@@ -2,7 +2,6 @@ package api
 
 import (
 	"bufio"
-	"context"
 	"encoding"
 	"encoding/json"
 	"errors"
@@ -16,11 +15,9 @@ import (
 
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
-	"pyvnode/node/books/treasury"
+	"pyvnode/node/mail"
 	"pyvnode/node/operations"
-	"pyvnode/node/problem"
 	"pyvnode/node/web"
-	"pyvnode/node/web/console/bookpage"
 	"pyvnode/node/web/console/site"
 )
 
@@ -35,53 +32,32 @@ type operationRoute struct {
 // operationRoutes returns the routes that the API shares with the local socket.
 func (h *Handlers) operationRoutes() []operationRoute {
 	return slices.Concat(
-		routesOf(h, operations.Elections(), h.Elections),
-		routesOf(h, operations.Meetings(), func(x *web.Exchange) ballots.Meetings { return ballots.MeetingsOf(h.Elections(x)) }),
-		routesOf(h, operations.Books(), func(x *web.Exchange) books.Books {
-			return unnamedBooks{books.WithWarnings(h.Books(x)), h.Treasuries, x}
-		}),
+		routesOf(h, h.Elections),
+		routesOf(h, func(x *web.Exchange) ballots.Meetings { return ballots.MeetingsOf(h.Elections(x)) }),
+		routesOf(h, func(x *web.Exchange) books.Books { return books.WithWarnings(h.Books(x)) }),
+		routesOf(h, func(*web.Exchange) operations.Address { return h.Node.Address() }),
+		routesOf(h, func(*web.Exchange) *mail.Service { return h.Mail }),
 	)
 }
 
-// unnamedBooks keeps the names in API requests out of the ledger.
-type unnamedBooks struct {
-	books.Books
-	treasuries *bookpage.Treasuries
-	request    *web.Exchange
-}
-
-func (b unnamedBooks) Act(ctx context.Context, a books.BookAct, p problem.Progress) (done *books.BookActed, err error) {
-	if !treasury.HasPrivateNames(&a) { // using the vault would keep it from locking itself
-		return b.Books.Act(ctx, a, p)
-	}
-	err = b.treasuries.WithNames(b.request, func(t *treasury.Treasury) error {
-		done, err = t.ActUnnamed(ctx, a, p)
-		return err
-	})
-	return done, err
-}
-
-func (b unnamedBooks) Search(ctx context.Context, q books.EntriesQuestion, p problem.Progress) (*books.BookEntries, error) {
-	return books.Search(ctx, b.Books, q, p)
-}
-
-// routesOf returns the routes of a table. service returns the service as the request's user.
-func routesOf[T any](h *Handlers, table operations.Table[T], service func(*web.Exchange) T) (routes []operationRoute) {
-	for _, op := range table {
+// routesOf returns the routes of the operations on T. service returns the service as the request's user.
+func routesOf[T any](h *Handlers, service func(*web.Exchange) T) (routes []operationRoute) {
+	for _, op := range operations.On[T]() {
 		method, path, ok := strings.Cut(op.Route, " ")
 		if !ok {
 			continue
 		}
 		r := web.Route{Pattern: method + " /api/v1" + path, Query: op.Query, Needs: op.Needs}
-		if method == http.MethodPost {
+		if takesBody(method, op.Input) {
 			r.MaxBody = min(op.MaxBody, web.MaxUpload)
 		}
 		r.Handle = func(x *web.Exchange) error {
 			in := op.NewInput()
-			if err := readInput(x, op.Spec, in); err != nil {
+			if err := readInput(x, op, in); err != nil {
 				return err
 			}
-			run := func(each func(any) error) error { return op.Call(service(x), x.Context(), in, nil, each) }
+			x.AllowMoreTime()
+			run := func(each func(any) error) error { return op.Serve(x.Context(), h.Caller(x), service(x), in, each) }
 			switch {
 			case !op.Streams:
 				return run(func(out any) error { return h.sendOutput(x, out) })
@@ -95,14 +71,18 @@ func routesOf[T any](h *Handlers, table operations.Table[T], service func(*web.E
 	return routes
 }
 
+func takesBody(method string, input reflect.Type) bool {
+	return (method == http.MethodPost || method == http.MethodPut) && input != reflect.TypeFor[operations.None]()
+}
+
 // readInput fills the struct that in points to from the request's body, path and query.
-func readInput(x *web.Exchange, s operations.Spec, in any) error {
-	if x.Method == http.MethodPost {
-		if err := x.ReadJSON(in); err != nil {
-			return err
+func readInput(x *web.Exchange, op *operations.Entry, in any) error {
+	if takesBody(x.Method, op.Input) {
+		if err := op.Decode(x.Body, in); err != nil {
+			return web.BadBody(err)
 		}
 	}
-	query, parameters, input := x.URL.Query(), strings.Fields(s.Query), reflect.ValueOf(in).Elem()
+	query, parameters, input := x.URL.Query(), strings.Fields(op.Query), reflect.ValueOf(in).Elem()
 	if slices.Contains(parameters, "rows") {
 		p, err := x.ReadPaging()
 		if err != nil {

@@ -12,6 +12,7 @@ import (
 	"pyvnode/ledger/sealed"
 	"pyvnode/node/ballots"
 	"pyvnode/node/health"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/site"
@@ -150,7 +151,7 @@ func (e *Editor) saveDraft(x *web.Exchange, data *Page, draft *ballots.BallotDra
 	if act.Header, err = site.FormHeader(x); err != nil {
 		return err
 	}
-	done, err := e.Elections(x).Act(x.Context(), act, nil)
+	done, err := operations.ActInBallot.Run(x.Context(), e.Caller(x), e.Elections(x), act)
 	if err == nil && done.Put == nil { // Put is set if the form was sent twice
 		notices := draftNotices(x, done)
 		var raw []byte
@@ -162,7 +163,7 @@ func (e *Editor) saveDraft(x *web.Exchange, data *Page, draft *ballots.BallotDra
 			return data.Show(x)
 		}
 		act.DryRun = false
-		done, err = e.Elections(x).Act(x.Context(), act, nil)
+		done, err = operations.ActInBallot.Run(x.Context(), e.Caller(x), e.Elections(x), act)
 	}
 	switch {
 	case err != nil:

@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/books"
 	"pyvnode/node/books/bank"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/text/sheet"
@@ -170,7 +171,7 @@ func fieldFor(x *web.Exchange, o problem.Option, values []string) string {
 
 // importStatement books a statement or does a dry run. A real import saves the mapping for the
 // account.
-func (h *Handlers) importStatement(ctx context.Context, d *bankData, books books.Books, raw []byte, p problem.Progress) (out *treasury.ImportedStatement, err error) {
+func (h *Handlers) importStatement(ctx context.Context, d *bankData, books books.Books, raw []byte, caller operations.Caller) (out *treasury.ImportedStatement, err error) {
 	kept, err := bank.Mappings(h.Data)
 	if err != nil {
 		return nil, err
@@ -182,7 +183,8 @@ func (h *Handlers) importStatement(ctx context.Context, d *bankData, books books
 	m := kept[d.Typed.Account].With(d.Read).With(d.answered)
 	m.Options = d.Read.Options
 	err = h.Vault.Use(func(open *vault.Vault) error {
-		out, err = (&treasury.Treasury{Books: books, Vault: open}).Import(ctx, d.Typed, bytes.NewReader(raw), m, &derive, p)
+		out, err = operations.ImportStatement.Run(ctx, caller, &treasury.Treasury{Books: books, Vault: open},
+			operations.StatementFile{Importing: d.Typed, File: bytes.NewReader(raw), Mapping: m, Deriver: &derive})
 		return err
 	})
 	if out != nil && !d.Typed.DryRun {
@@ -228,7 +230,7 @@ func (h *Handlers) checkStatement(x *web.Exchange) error {
 // tryStatement shows the result of a dry run.
 func (h *Handlers) tryStatement(x *web.Exchange, data *bankData, raw []byte) (err error) {
 	data.List, data.Typed.DryRun = base64.StdEncoding.EncodeToString(raw), true
-	if data.Found, err = h.importStatement(x.Context(), data, h.Books(x), raw, nil); err != nil {
+	if data.Found, err = h.importStatement(x.Context(), data, h.Books(x), raw, h.Caller(x)); err != nil {
 		if !isInputError(err) {
 			return err
 		}
@@ -265,15 +267,16 @@ func (h *Handlers) bookStatement(x *web.Exchange) error {
 		return vault.ErrLocked
 	}
 	data.Typed.DryRun = true
-	if found, err := h.importStatement(x.Context(), data, h.Books(x), raw, nil); err != nil && (found == nil || x.PostFormValue("do") != "others") {
+	if found, err := h.importStatement(x.Context(), data, h.Books(x), raw, h.Caller(x)); err != nil && (found == nil || x.PostFormValue("do") != "others") {
 		data.Asks, data.Answering = found != nil, true
 		return h.tryStatement(x, data, raw)
 	}
 	data.Typed.DryRun = false
 	books := h.Node.Books(h.Writer(x))
-	err = h.StartJob(importing(data.ID), h.JobWithJournal(x, "book import", data.ID.String(), func(ctx context.Context, p problem.Progress) (any, error) {
-		return h.importStatement(ctx, data, books, raw, p)
-	}))
+	caller := h.Caller(x)
+	err = h.StartJob(importing(data.ID), func(ctx context.Context, p problem.Progress) (any, error) {
+		return h.importStatement(ctx, data, books, raw, caller.Showing(p))
+	})
 	if err != nil && err != site.ErrJobRunning {
 		return err
 	}
@@ -290,13 +293,14 @@ func (h *Handlers) reverseImport(x *web.Exchange) error {
 		return vault.ErrLocked
 	}
 	id, writing := x.PostFormValue("import"), h.Node.Books(h.Writer(x))
-	err = h.StartJob(importing(b.ID), h.JobWithJournal(x, "book import", b.ID.String(), func(ctx context.Context, p problem.Progress) (done any, err error) {
+	caller := h.Caller(x)
+	err = h.StartJob(importing(b.ID), func(ctx context.Context, p problem.Progress) (done any, err error) {
 		err = h.Vault.Use(func(open *vault.Vault) (err error) {
-			done, err = (&treasury.Treasury{Books: writing, Vault: open}).ReverseImport(ctx, books.BookQuestion{Book: b.ID.String()}, id, false, p)
+			done, err = operations.ReverseImport.Run(ctx, caller.Showing(p), &treasury.Treasury{Books: writing, Vault: open}, operations.BookItem{Book: b.ID.String(), ID: id})
 			return err
 		})
 		return done, err
-	}))
+	})
 	if err != nil {
 		return err
 	}
@@ -321,11 +325,8 @@ func (h *Handlers) changeRules(x *web.Exchange) error {
 		r.Answer.Who = ""
 		rules = append(rules, r)
 	}
-	err = h.WithJournal(x, "book rules", b.ID.String(), "", func() error {
-		return h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-			_, err := t.SetRules(x.Context(), b.question(), rules, nil)
-			return err
-		})
+	err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
+		return operations.SetRules.Do(x.Context(), h.Caller(x), t, operations.In(b.ID.String(), rules))
 	})
 	if err != nil {
 		return err

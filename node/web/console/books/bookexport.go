@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"pyvnode/node/books"
-	"pyvnode/node/books/auditpack"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/site"
@@ -37,7 +37,9 @@ func (h *Handlers) sendBookJournal(x *web.Exchange) (err error) {
 	if q.Get("names") == "" {
 		err = h.Books(x).Export(x.Context(), ask, nil, collect)
 	} else {
-		err = h.withAllNames(x, func(t *treasury.Treasury) error { return t.Export(x.Context(), ask, nil, collect) })
+		err = h.withAllNames(x, func(t *treasury.Treasury) error {
+			return operations.ExportNamedBook.Each(x.Context(), h.Caller(x), t, ask, collect)
+		})
 	}
 	if err != nil {
 		return err
@@ -63,9 +65,7 @@ func (h *Handlers) sendAuditPack(x *web.Exchange) error {
 	}
 	to := &site.LazyResponse{Exchange: x, Begin: func() { x.SetFileHeaders("audit-pack.zip", "application/zip") }}
 	err = h.withAllNames(x, func(t *treasury.Treasury) error {
-		return h.WithJournal(x, "book audit-pack", b.ID.String(), "", func() error {
-			return auditpack.Write(x.Context(), to, t, h.Reader(), b.question(), periodOf(x), nil)
-		})
+		return operations.WriteAuditPack.Do(x.Context(), h.Caller(x), t, operations.AuditPack{Book: b.ID.String(), Period: periodOf(x), Ledger: h.Reader(), To: to})
 	})
 	if err != nil && to.Started {
 		h.Log.Warn("an audit pack was cut off", x.LogAttr(), "error", err)

@@ -3,11 +3,13 @@ package books
 import (
 	"bytes"
 	"cmp"
+	"io"
 
 	"golang.org/x/text/language"
 
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/text/locale"
 	printed "pyvnode/node/text/paper"
@@ -33,19 +35,19 @@ func (h *Handlers) donors(x *web.Exchange, d *reportData, of books.BookQuestion)
 	err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
 		switch d.Kind {
 		case statementsReport:
-			all, err := t.Givers(x.Context(), of, d.Period, nil)
+			all, err := operations.DonorStatements.Run(x.Context(), h.Caller(x), t, operations.In(of.Book, d.Period))
 			if err == nil {
 				all.Language = spokenIn(d.In)
 				sheet = all.PageIn(d.words)
 			}
 			return err
 		case giftsReport:
-			sheet, err = d.words.Of(t.Donors(x.Context(), of, d.Period, nil))
+			sheet, err = d.words.Of(operations.ListDonors.Run(x.Context(), h.Caller(x), t, operations.In(of.Book, d.Period)))
 			return err
 		}
 		scheme, err := d.scheme()
 		if err == nil {
-			sheet, err = d.words.Of(t.Claim(x.Context(), of, d.Period, scheme, nil))
+			sheet, err = d.words.Of(operations.TaxClaim.Run(x.Context(), h.Caller(x), t, operations.Gifts{Book: of.Book, Period: d.Period, Scheme: scheme}))
 		}
 		return err
 	})
@@ -57,7 +59,7 @@ func (h *Handlers) sendDonorLetter(x *web.Exchange) error {
 	of := periodOf(x)
 	var out bytes.Buffer
 	err := h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-		given, err := t.Donated(x.Context(), books.BookQuestion{Book: x.PathValue("book")}, x.PostFormValue("name"), of, nil)
+		given, err := operations.DonorLetter.Run(x.Context(), h.Caller(x), t, operations.Gifts{Book: x.PathValue("book"), Period: of, Donor: x.PostFormValue("name")})
 		if err != nil {
 			return err
 		}
@@ -79,14 +81,12 @@ func (h *Handlers) nameDonors(x *web.Exchange) error {
 	data := reportData{bookData: b, text: x.Text, Kind: giftsReport, words: printed.Words{Format: x.Format()}}
 	raw, err := site.ReadUpload(x, "table")
 	if err == nil {
-		err = h.WithJournal(x, "book donors", b.ID.String(), "", func() error {
-			return h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-				changed, err := t.NameDonors(x.Context(), books.BookQuestion{Book: b.ID.String()}, bytes.NewReader(raw), nil)
-				if err == nil {
-					data.Renamed, data.Changed = true, len(changed.Gifts)
-				}
-				return err
-			})
+		err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
+			changed, err := operations.NameDonors.Run(x.Context(), h.Caller(x), t, operations.In[io.Reader](b.ID.String(), bytes.NewReader(raw)))
+			if err == nil {
+				data.Renamed, data.Changed = true, len(changed.Gifts)
+			}
+			return err
 		})
 	}
 	if err != nil && !isInputError(err) {
@@ -115,7 +115,7 @@ func (h *Handlers) sendOtherClaim(x *web.Exchange) error {
 	of := periodOf(x)
 	var out bytes.Buffer
 	err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-		claim, err := t.Claim(x.Context(), books.BookQuestion{Book: x.PathValue("book")}, of, scheme, nil)
+		claim, err := operations.TaxClaim.Run(x.Context(), h.Caller(x), t, operations.Gifts{Book: x.PathValue("book"), Period: of, Scheme: scheme})
 		if err != nil {
 			return err
 		}

@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/books"
 	"pyvnode/node/books/motions"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 	printed "pyvnode/node/text/paper"
@@ -133,10 +134,10 @@ func (h *Handlers) submitEntry(x *web.Exchange) error {
 // writeEntry writes a record into a book, and private data into the vault.
 func (h *Handlers) writeEntry(x *web.Exchange, act books.BookAct, private treasury.Private) (done *books.BookActed, err error) {
 	if private.Donor == nil && private.Recipient == nil && len(private.Receipts) == 0 {
-		return h.Books(x).Act(x.Context(), act, nil)
+		return operations.ActInBook.Run(x.Context(), h.Caller(x), h.Books(x), act)
 	}
 	err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-		done, err = t.Act(x.Context(), act, private, nil)
+		done, err = operations.ActPrivately.Run(x.Context(), h.Caller(x), t, operations.PrivateAct{Act: act, Private: private})
 		return err
 	})
 	return done, err

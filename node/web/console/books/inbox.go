@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
 	printed "pyvnode/node/text/paper"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/bookpage"
@@ -45,7 +46,9 @@ func (h *Handlers) showInboxWith(x *web.Exchange, form *web.Form) error {
 	if b.Own && len(data.Proposals) > 0 {
 		data.Locked = h.Treasuries.NamesLocked()
 		// Proposals from before a restore, or made with the vault locked, have no envelopes yet.
-		if err := h.Treasuries.WithNames(x, func(t *treasury.Treasury) error { return t.Disclose(x.Context(), b.question(), nil) }); err != nil {
+		if err := h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
+			return operations.Disclose.Do(x.Context(), h.Caller(x), t, b.question())
+		}); err != nil {
 			return err
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/node/books"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/bookpage"
@@ -89,7 +90,7 @@ func (h *Handlers) startBook(x *web.Exchange) (err error) {
 	if setup.Header, err = site.FormHeader(x); err != nil {
 		return err
 	}
-	done, err := books.Start(x.Context(), h.Books(x), setup, nil)
+	done, err := operations.StartBook.Run(x.Context(), h.Caller(x), h.Books(x), setup)
 	switch {
 	case err == nil:
 		return x.Redirect(bookpage.Path(done.Book.ID))

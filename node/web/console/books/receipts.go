@@ -10,6 +10,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/bookpage"
@@ -92,8 +93,7 @@ func (h *Handlers) attachReceipts(x *web.Exchange) error {
 	}
 	if !form.Failed() {
 		err := h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-			_, err := t.Attach(x.Context(), b.question(), of, files, nil)
-			return err
+			return operations.AttachReceipts.Do(x.Context(), h.Caller(x), t, operations.Attachment{Book: b.ID.String(), Of: of, Files: files})
 		})
 		if err == nil {
 			return x.Redirect(next)
@@ -122,7 +122,7 @@ func (h *Handlers) sendReceiptFile(x *web.Exchange) error {
 		return web.ErrNoPage
 	}
 	return h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
-		f, err := t.ReadReceipt(commit)
+		f, err := operations.ReadReceipt.Run(x.Context(), h.Caller(x), t, commit)
 		if errors.Is(err, vault.ErrNoFile) && h.Treasuries.NamesLocked() {
 			return vault.ErrLocked
 		}
@@ -155,7 +155,7 @@ func (h *Handlers) eraseReceipt(x *web.Exchange) error {
 		if !site.IsConfirmed(x) {
 			return site.ShowStep(x, site.Step{Do: "receipt.erase", Of: b.Title, Back: back, Path: x.URL.RequestURI(), Changes: []string{x.Text("receipt.erases")}})
 		}
-		if err := h.WithJournal(x, "receipt erased", b.ID.String(), "", func() error { return t.EraseReceipt(x.Context(), commit) }); err != nil {
+		if err := operations.EraseReceipt.Do(x.Context(), h.Caller(x), t, operations.In(b.ID.String(), commit)); err != nil {
 			return err
 		}
 		return x.Redirect(back)

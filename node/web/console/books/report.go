@@ -10,6 +10,7 @@ import (
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/logo"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	printed "pyvnode/node/text/paper"
 	"pyvnode/node/web"
@@ -185,7 +186,7 @@ func (reportData) Schemes() []string { return treasury.Schemes() }
 // acknowledgement is the letter to a donor.
 func (h *Handlers) acknowledgement(x *web.Exchange, of books.TraceQuestion, in string) (page *printed.Page, err error) {
 	err = h.withAllNames(x, func(t *treasury.Treasury) error {
-		letter, err := t.Acknowledge(x.Context(), of, nil)
+		letter, err := operations.Acknowledge.Run(x.Context(), h.Caller(x), t, of)
 		if err == nil {
 			letter.Language = spokenIn(in)
 			page = letter.Page()

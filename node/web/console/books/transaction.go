@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/records"
 	printed "pyvnode/node/text/paper"
@@ -169,11 +170,11 @@ func (h *Handlers) correctTransaction(x *web.Exchange) error {
 	next := bookpage.EntryPath(data.ID, data.Entry.Ref) + "&done=renamed"
 	err = use(x, func(t *treasury.Treasury) error {
 		if rename {
-			if err := h.WithJournal(x, "book donors", act.Book, "", func() error { return t.Rename(x.Context(), data.question(), data.Entry.Ref, name, nil) }); err != nil {
+			if err := operations.RenameInBook.Do(x.Context(), h.Caller(x), t, operations.Renaming{Book: act.Book, Ref: data.Entry.Ref, Name: name}); err != nil {
 				return err
 			}
 		}
-		done, err := t.Books.Act(x.Context(), act, nil)
+		done, err := operations.ActInBook.Run(x.Context(), h.Caller(x), t.Books, act)
 		switch {
 		case err != nil && rename && explain.Error(err).Reason == books.ReasonUnchanged:
 			return nil
@@ -181,7 +182,7 @@ func (h *Handlers) correctTransaction(x *web.Exchange) error {
 			return err
 		case done.Action == book.ActionPropose:
 			next = bookpage.EntryPath(data.ID, done.Ref) + "&done=proposed"
-			return t.Disclose(x.Context(), data.question(), nil)
+			return operations.Disclose.Do(x.Context(), h.Caller(x), t, data.question())
 		}
 		next = bookpage.EntryPath(data.ID, done.Ref) + "&done=corrected"
 		return nil

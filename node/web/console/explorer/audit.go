@@ -3,6 +3,7 @@ package explorer
 import (
 	"pyvnode/node/access/users"
 	"pyvnode/node/health"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/web"
 )
@@ -26,17 +27,14 @@ func (h *Handlers) showAudit(x *web.Exchange) error {
 }
 
 func (h *Handlers) startAudit(x *web.Exchange) error {
-	if err := h.WithJournal(x, "audit begun", "", "", func() error { return h.Node.BeginAudit() }); err != nil {
+	if err := operations.BeginAudit.Do(x.Context(), h.Caller(x), h.Node, operations.None{}); err != nil {
 		return err
 	}
 	return x.Redirect("/audit")
 }
 
 func (h *Handlers) stopAudit(x *web.Exchange) error {
-	err := h.WithJournal(x, "audit stopped", "", "", func() error {
-		h.Node.Audits().Stop()
-		return nil
-	})
+	err := operations.StopAudit.Do(x.Context(), h.Caller(x), h.Node, operations.None{})
 	if err != nil {
 		return err
 	}

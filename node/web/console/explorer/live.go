@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"pyvnode/node/access/users"
+	"pyvnode/node/operations"
 	"pyvnode/node/records"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/feed"
@@ -67,7 +68,7 @@ func (h *Handlers) commonLogLevel() (level string) {
 // setLogLevels sets the log level of all parts.
 func (h *Handlers) setLogLevels(x *web.Exchange) error {
 	level := x.PostFormValue("level")
-	err := h.WithJournal(x, "log levels set", "", level, func() error { return h.Node.Levels().Set(level) })
+	err := operations.SetLogLevels.Do(x.Context(), h.Caller(x), h.Node.Levels(), []string{level})
 	if err != nil {
 		return err
 	}

@@ -17,6 +17,7 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
 	"pyvnode/node/books/motions"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/records/compare"
@@ -116,7 +117,7 @@ func (h *Handlers) startRecount(x *web.Exchange) (err error) {
 		return web.BadRequest("choose the file that you were given", "there is no file")
 	}
 	takes := x.PostFormValue("take") != ""
-	err = h.StartJob(recountJob, site.RemoveAfter(path, h.JobWithJournal(x, "copy checked", "", func(ctx context.Context, p problem.Progress) (any, error) {
+	err = h.StartJob(recountJob, site.RemoveAfter(path, h.StepJob(x, operations.CheckCopy, "", func(ctx context.Context, p problem.Progress) (any, error) {
 		found, err := h.recount(ctx, path, p)
 		if err == nil && takes && found.Report.Clean() && !found.OtherNetwork {
 			found.Took = true

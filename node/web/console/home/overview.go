@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
 	"pyvnode/node/health"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/web"
 )
@@ -161,9 +162,6 @@ func currentBooks(ctx context.Context, b books.Books) (shown []homeBook, err err
 	return shown, nil
 }
 
-// keySavedNote is the journal entry for an operator's confirmation that the key is backed up.
-const keySavedNote = "key saved elsewhere"
-
 // isKeySaved reports whether the node's key is in a backup, or an operator has confirmed a copy.
 // It searches the journal only once.
 func (h *Handlers) isKeySaved(ctx context.Context, s *health.Status) (bool, error) {
@@ -178,14 +176,14 @@ func (h *Handlers) isKeySaved(ctx context.Context, s *health.Status) (bool, erro
 		if err != nil && !errors.As(err, new(*journal.LineError)) {
 			return false, err
 		}
-		saved = saved || e.What == keySavedNote && e.Outcome == journal.Done
+		saved = saved || e.What == operations.ConfirmKeySaved.Journal && e.Outcome == journal.Done
 	}
 	h.keySaved.CompareAndSwap(nil, &saved)
 	return saved, nil
 }
 
 func (h *Handlers) confirmKeySaved(x *web.Exchange) error {
-	if err := h.WithJournal(x, keySavedNote, "identity.pem", "", func() error { return nil }); err != nil {
+	if err := operations.ConfirmKeySaved.Do(x.Context(), h.Caller(x), h.Data, "identity.pem"); err != nil {
 		return err
 	}
 	h.keySaved.Store(new(true))

@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/node/access/users"
 	"pyvnode/node/mail"
+	"pyvnode/node/operations"
 	"pyvnode/node/web"
 )
 
@@ -74,7 +75,7 @@ func (h *Handlers) saveMailbox(x *web.Exchange) error {
 		form.Fail("", x.Text("mailbox.no-provider"))
 	}
 	if !form.Failed() {
-		err := h.configureMail(x, setup)
+		err := operations.ConfigureMail.Do(x.Context(), h.Caller(x), h.Mail, setup)
 		if field := (*mail.FieldError)(nil); errors.As(err, &field) {
 			form.FailWith(strings.ReplaceAll(field.Field, "_", "-"), err)
 		} else if err != nil {
@@ -90,17 +91,13 @@ func (h *Handlers) saveMailbox(x *web.Exchange) error {
 	return x.Redirect("/mail?" + url.Values{"done": {"tested"}, "next": {form.Value("next")}}.Encode())
 }
 
-func (h *Handlers) configureMail(x *web.Exchange, setup mail.Setup) error {
-	return h.WithJournal(x, "mail setup", web.Shorten(setup.Host), "", func() error { return h.Mail.Configure(setup) })
-}
-
 func (h *Handlers) sendTestMail(x *web.Exchange, address string) error {
 	x.AllowMoreTime()
-	return h.WithJournal(x, "mail test", "", "", func() error { return h.Mail.Test(x.Context(), address) })
+	return operations.TestMail.Do(x.Context(), h.Caller(x), h.Mail, address)
 }
 
 func (h *Handlers) removeMailbox(x *web.Exchange) error {
-	if err := h.WithJournal(x, "mail removed", "", "", h.Mail.RemoveMailbox); err != nil {
+	if err := operations.RemoveMailbox.Do(x.Context(), h.Caller(x), h.Mail, operations.None{}); err != nil {
 		return err
 	}
 	return x.Redirect("/mail")
@@ -117,16 +114,9 @@ func (h *Handlers) testMailbox(x *web.Exchange) error {
 
 func (h *Handlers) saveNotices(x *web.Exchange) error {
 	form := x.TypedForm()
-	if err := h.subscribe(x, form.Value("notices")); err != nil {
+	if err := operations.Subscribe.Do(x.Context(), h.Caller(x), h.Mail, mail.Subscription{User: x.User.Name, Address: form.Value("notices")}); err != nil {
 		form.FailWith("notices", err)
 		return h.showMailbox(x, mailboxData{Subscribe: form})
 	}
 	return x.Redirect("/mail?done=subscribed")
-}
-
-// subscribe sets the address for the user's own notices.
-func (h *Handlers) subscribe(x *web.Exchange, address string) error {
-	return h.WithJournal(x, "mail notify", x.User.Name, "", func() error {
-		return h.Mail.Subscribe(x.Context(), mail.Subscription{User: x.User.Name, Address: address})
-	})
 }

@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/access/users"
 	"pyvnode/node/books"
 	"pyvnode/node/mail"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/vault"
@@ -221,20 +222,9 @@ func refusalText(reply string) string {
 }
 
 // mailing carries out a request, and records it in the journal unless it is a dry run.
-func (h *Handlers) mailing(x *web.Exchange, m mail.Mailing) (report *mail.Report, err error) {
+func (h *Handlers) mailing(x *web.Exchange, m mail.Mailing) (*mail.Report, error) {
 	x.AllowMoreTime()
-	err = h.Vault.Use(func(open *vault.Vault) error {
-		send := func() (err error) {
-			report, err = h.Mail.Send(x.Context(), open, m)
-			return err
-		}
-		if m.DryRun {
-			return send()
-		}
-		what, detail := m.Journal()
-		return h.WithJournal(x, what, web.Shorten(m.Of), detail, send)
-	})
-	return report, err
+	return operations.SendMail.Run(x.Context(), h.Caller(x), h.Mail, m)
 }
 
 func (h *Handlers) sendMailing(x *web.Exchange) error {

@@ -3,6 +3,7 @@ package meetings
 import (
 	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
+	"pyvnode/node/operations"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/ballotform"
 	"pyvnode/node/web/console/ballotpage"
@@ -58,7 +59,7 @@ func (h *Handlers) changeAgenda(x *web.Exchange) error {
 				Changes: []string{x.Text("agenda.remove-means")}})
 		}
 	}
-	if _, err := h.Ballots.Meetings(x).Chair(x.Context(), ask, nil); err != nil {
+	if _, err := operations.Chair.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ask); err != nil {
 		return err
 	}
 	return x.Redirect(b.Path() + "/agenda")
@@ -122,7 +123,7 @@ func (h *Handlers) saveItem(x *web.Exchange, data *ballotform.Page, d *ballots.B
 	} else if next := nextItem(data.Meeting); next != nil && data.Form.Value("next") != "" {
 		ask.Before = next.ID
 	}
-	if _, err := h.Ballots.Meetings(x).Chair(x.Context(), ask, nil); err != nil {
+	if _, err := operations.Chair.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ask); err != nil {
 		data.Form.FailWith("", err)
 		return data.Show(x)
 	}

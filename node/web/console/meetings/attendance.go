@@ -5,6 +5,7 @@ import (
 
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/operations"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/ballotpage"
 	"pyvnode/node/web/console/site"
@@ -46,9 +47,9 @@ func (h *Handlers) changeAttendance(x *web.Exchange) (err error) {
 	form, meeting := x.TypedForm(), x.PathValue("ballot")
 	switch in, out := form.Values["in"], form.Values["out"]; {
 	case len(in)+len(out) > 0:
-		_, err = h.Ballots.Meetings(x).Attend(x.Context(), ballots.Attending{Meeting: meeting, In: in, Out: out}, nil)
+		_, err = operations.Attend.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ballots.Attending{Meeting: meeting, In: in, Out: out})
 	case form.Value("door") != "":
-		_, err = h.Ballots.Meetings(x).Chair(x.Context(), ballots.Chairing{Meeting: meeting, Action: ballots.ChairDoor, Door: form.Value("door") == "on"}, nil)
+		_, err = operations.Chair.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ballots.Chairing{Meeting: meeting, Action: ballots.ChairDoor, Door: form.Value("door") == "on"})
 	}
 	if err != nil {
 		form.FailWith("", err)

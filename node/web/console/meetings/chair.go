@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"pyvnode/node/ballots"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/ballotpage"
@@ -167,7 +168,7 @@ func (h *Handlers) chair(x *web.Exchange) error {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(x.Context()))
 	defer context.AfterFunc(h.Stopping(), cancel)()
 	defer cancel()
-	_, err = h.Ballots.Meetings(x).Chair(ctx, ask, nil)
+	_, err = operations.Chair.Run(ctx, h.Caller(x), h.Ballots.Meetings(x), ask)
 	switch {
 	case err == nil && action == ballots.ChairEnd:
 		return x.Redirect(data.Path() + "/count")

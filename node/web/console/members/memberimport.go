@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"pyvnode/node/ballots/members"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
@@ -54,9 +55,8 @@ func (h *Handlers) importMembers(x *web.Exchange) error {
 			return nil
 		}
 		applied = true
-		return h.WithJournal(x, "members import", "", u.Summary(), func() error {
-			return u.Apply(x.Context(), open, form.Value("apply"), form.Value("missing") == "remove")
-		})
+		return operations.ImportMembers.Do(x.Context(), h.Caller(x), open,
+			operations.MemberUpdate{Update: u, Agreed: form.Value("apply"), RemoveMissing: form.Value("missing") == "remove"})
 	})
 	switch {
 	case errors.As(err, new(*problem.RefusedError)):

@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/ballots/members"
 	"pyvnode/node/ballots/roll"
 	"pyvnode/node/mail"
+	"pyvnode/node/operations"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/ballotpage"
@@ -96,10 +97,8 @@ func (h *Handlers) showMembers(x *web.Exchange) error {
 func (h *Handlers) sendMemberTable(x *web.Exchange) error {
 	var out bytes.Buffer
 	err := h.Vault.Use(func(open *vault.Vault) error {
-		return h.WithJournal(x, "members list", "", "as a table", func() error {
-			all, err := members.List(open)
-			return errors.Join(err, members.WriteTable(&out, all))
-		})
+		all, err := operations.ExportMembers.Run(x.Context(), h.Caller(x), open, operations.None{})
+		return errors.Join(err, members.WriteTable(&out, all))
 	})
 	if err != nil {
 		return err
@@ -165,10 +164,7 @@ func (h *Handlers) saveMember(x *web.Exchange) error {
 	h.UnlockWith(x, form)
 	if m := readMemberForm(x, form, old.ID); !form.Failed() {
 		err = h.Vault.Use(func(open *vault.Vault) error {
-			return h.WithJournal(x, "member saved", x.PathValue("id"), "", func() error {
-				_, err := members.Save(x.Context(), open, m)
-				return err
-			})
+			return operations.SaveMember.Do(x.Context(), h.Caller(x), open, m)
 		})
 	}
 	if bad, ok := errors.AsType[*vault.FieldError](err); ok {
@@ -218,7 +214,7 @@ func (h *Handlers) removeMember(x *web.Exchange) error {
 			Changes: []string{x.Text("member.remove-later"), x.Text("member.remove-earlier")}})
 	}
 	err = h.Vault.Use(func(open *vault.Vault) error {
-		return h.WithJournal(x, "member removed", m.ID.String(), "", func() error { return members.Remove(x.Context(), open, m.ID) })
+		return operations.RemoveMember.Do(x.Context(), h.Caller(x), open, m.ID)
 	})
 	if err != nil {
 		return err

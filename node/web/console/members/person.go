@@ -4,8 +4,11 @@ import (
 	"encoding/json"
 	"slices"
 
+	"github.com/google/uuid"
+
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/operations"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/ballotpage"
@@ -47,11 +50,11 @@ func (h *Handlers) showPerson(x *web.Exchange) error {
 // revealPerson responds with a file that opens the commitment, proving whose registration it is.
 func (h *Handlers) revealPerson(x *web.Exchange) error {
 	return h.WithVaultEntry(x, func(open *vault.Vault, e vault.Entry) error {
-		var raw []byte
-		err := h.WithJournal(x, "vault reveal", e.ID.String(), "", func() (err error) {
-			raw, err = json.MarshalIndent(e.Reveal(open.Network()), "", "  ")
+		revealed, err := operations.RevealPerson.Run(x.Context(), h.Caller(x), open, operations.EntryName{ID: e.ID})
+		if err != nil {
 			return err
-		})
+		}
+		raw, err := json.MarshalIndent(revealed, "", "  ")
 		if err != nil {
 			return err
 		}
@@ -65,11 +68,8 @@ func (h *Handlers) forgetPerson(x *web.Exchange) error {
 		if !site.IsConfirmed(x) {
 			return site.ShowStep(x, site.Step{Do: "person.forget", Who: e.Person.Name, Of: x.Text("person.title"), Back: "/voters/person/" + e.ID.String(), Changes: []string{x.Text("person.forget-help")}})
 		}
-		err := h.WithJournal(x, "vault forget", e.ID.String(), "1 entry", func() error {
-			_, err := open.Forget(x.Context(), e.ID)
-			h.ResumeMail(x.Context())
-			return err
-		})
+		err := operations.ForgetPeople.Do(x.Context(), h.Caller(x), open, operations.Erasure{IDs: []uuid.UUID{e.ID}})
+		operations.TendOutbox(x.Context(), h.Caller(x), h.Mail)
 		if err != nil {
 			return err
 		}

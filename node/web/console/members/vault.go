@@ -3,6 +3,7 @@ package members
 import (
 	"errors"
 
+	"pyvnode/node/operations"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/site"
@@ -46,12 +47,7 @@ func (h *Handlers) changePassphrase(x *web.Exchange) error {
 	if form.Failed() {
 		return x.ShowPageAs(form.Status(), "passphrase", passphraseData{Form: form})
 	}
-	err = h.WithJournal(x, "vault rotate", "", "", func() error {
-		return h.Vault.Use(func(open *vault.Vault) error {
-			_, err := open.Rotate(x.Context(), next)
-			return err
-		})
-	})
+	err = h.Vault.Use(func(open *vault.Vault) error { return operations.RotateVault.Do(x.Context(), h.Caller(x), open, next) })
 	if err != nil {
 		return err
 	}
@@ -59,7 +55,7 @@ func (h *Handlers) changePassphrase(x *web.Exchange) error {
 }
 
 func (h *Handlers) lockVault(x *web.Exchange) error {
-	if err := h.WithJournal(x, "vault locked", "", "", h.Vault.Lock); err != nil {
+	if err := operations.LockVault.Do(x.Context(), h.Caller(x), &h.Vault, operations.None{}); err != nil {
 		return err
 	}
 	return x.Redirect("/voters")
@@ -80,9 +76,7 @@ func (h *Handlers) destroyVault(x *web.Exchange) error {
 			x.Text("voters.destroys", "Count", held), x.Text("voters.destroys-backups"),
 		}, Warnings: []string{x.Text("voters.destroys-number")}})
 	}
-	err = h.WithJournal(x, "vault destroyed", "", "", func() error {
-		return h.Mail.Discard(func() error { return errors.Join(h.Vault.Lock(), vault.Destroy(x.Context(), h.Data)) })
-	})
+	err = operations.DestroyVault.Do(x.Context(), h.Caller(x), h.Mail, operations.None{})
 	if err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/health"
+	"pyvnode/node/operations"
 	"pyvnode/node/settings"
 	"pyvnode/node/web"
 	"pyvnode/p2p"
@@ -81,7 +82,7 @@ func (h *Handlers) chooseRelay(x *web.Exchange) error {
 // chooseReach saves a setting that makes this node reachable, which also needs it to listen beyond
 // loopback.
 func (h *Handlers) chooseReach(x *web.Exchange, name, value, detail string) error {
-	err := h.WithJournal(x, "settings chosen", name, detail, func() error { return settings.Choose(h.Data, map[string]string{name: value}) })
+	err := operations.ChooseSettings.Do(x.Context(), h.Caller(x), h.Data, operations.Choice{Values: map[string]string{name: value}, On: name, Detail: detail})
 	if err == nil && value != "" {
 		_, err = h.listenForPartners(x)
 	}
@@ -102,7 +103,7 @@ func (h *Handlers) changePeerAddress(x *web.Exchange) error {
 		err = errNoAddress
 	}
 	if err == nil {
-		err = h.WithJournal(x, "peer address changed", party.String(), addr, func() error { return settings.SetPeer(h.Data, party.PeerID(), addr) })
+		err = operations.SetPeerAddress.Do(x.Context(), h.Caller(x), h.Data, operations.PeerAddress{Party: party, Address: addr})
 	}
 	return h.restartAfter(x, err)
 }

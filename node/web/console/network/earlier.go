@@ -7,8 +7,8 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/registry"
 	"pyvnode/node/books"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/records"
@@ -115,7 +115,7 @@ func (h *Handlers) bringForward(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	out, err := f.Bring(x.Context(), books.NewForward{Book: x.PathValue("book"), DryRun: !site.IsConfirmed(x)}, nil)
+	out, err := operations.BringForward.Run(x.Context(), h.Caller(x), f, books.NewForward{Book: x.PathValue("book"), DryRun: !site.IsConfirmed(x)})
 	if err != nil {
 		return h.showEarlierWith(x, func(d *earlierData) { d.Problem = explain.Error(err) })
 	}
@@ -154,10 +154,8 @@ func (h *Handlers) adopt(x *web.Exchange, e *site.Earlier) (added int, err error
 		if err != nil {
 			return vault.ErrWrongKey
 		}
-		return h.WithJournal(x, "vault import", e.Genesis.Name, "", func() (err error) {
-			added, err = registry.AdoptVault(x.Context(), h.Data, e.Data, key)
-			return err
-		})
+		added, err = operations.AdoptVault.Run(x.Context(), h.Caller(x), h.Data, operations.EarlierVault{Network: e.Genesis.Name, Data: e.Data, Key: key})
+		return err
 	}
 	if file, header, missing := x.FormFile("file"); missing == nil && header.Size > 0 {
 		defer func() { _ = file.Close() }() // it is in memory
@@ -181,11 +179,7 @@ func (h *Handlers) sendEarlierVault(x *web.Exchange) error {
 
 // sendVault sends a data directory's encrypted vault, for a party that continues its books.
 func (h *Handlers) sendVault(x *web.Exchange, data string) error {
-	var raw []byte
-	err := h.WithJournal(x, "vault copied", "", "", func() (err error) {
-		raw, err = vault.ReadCopy(x.Context(), data)
-		return err
-	})
+	raw, err := operations.CopyVault.Run(x.Context(), h.Caller(x), data, operations.None{})
 	if err != nil {
 		return err
 	}
@@ -212,7 +206,7 @@ func (h *Handlers) showOpening(x *web.Exchange) error {
 		return err
 	}
 	data := openingData{}
-	if data.OpeningChecked, err = f.Compare(x.Context(), x.PathValue("book"), true, nil); err != nil {
+	if data.OpeningChecked, err = operations.CompareOpening.Run(x.Context(), h.Caller(x), f, operations.BookItem{Book: x.PathValue("book"), DryRun: true}); err != nil {
 		return err
 	}
 	b, err := f.Now.Balance(x.Context(), books.BookQuestion{Book: x.PathValue("book")}, nil)
@@ -229,7 +223,7 @@ func (h *Handlers) confirmOpening(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	if _, err := f.Compare(x.Context(), x.PathValue("book"), false, nil); err != nil {
+	if err := operations.CompareOpening.Do(x.Context(), h.Caller(x), f, operations.BookItem{Book: x.PathValue("book")}); err != nil {
 		return err
 	}
 	return x.Redirect("/books/" + x.PathValue("book") + "/opening")

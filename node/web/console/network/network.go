@@ -13,6 +13,7 @@ import (
 	"pyvnode/node/health"
 	"pyvnode/node/network/change"
 	"pyvnode/node/network/founding"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/reach"
 	"pyvnode/node/records"
@@ -136,20 +137,20 @@ func (h *Handlers) sendEvidence(x *web.Exchange) error {
 
 // addOriginalServer adds a server of the original protocol, to which records are sent.
 func (h *Handlers) addOriginalServer(x *web.Exchange) error {
-	return h.changeOriginalServers(x, "host added", site.Originals.AddHost)
+	return h.changeOriginalServers(x, operations.AddOriginalServer)
 }
 
 func (h *Handlers) removeOriginalServer(x *web.Exchange) error {
-	return h.changeOriginalServers(x, "host deleted", site.Originals.RemoveHost)
+	return h.changeOriginalServers(x, operations.RemoveOriginalServer)
 }
 
-func (h *Handlers) changeOriginalServers(x *web.Exchange, what string, change func(site.Originals, string) error) error {
+func (h *Handlers) changeOriginalServers(x *web.Exchange, op operations.Operation[operations.Originals, string, operations.None]) error {
 	host := x.PostFormValue("host")
 	originals, err := site.RequireOriginals(h.Node.Originals())
 	if err != nil {
 		return err
 	}
-	if err := h.WithJournal(x, what, host, "", func() error { return change(originals, host) }); err != nil {
+	if err := op.Do(x.Context(), h.Caller(x), originals, host); err != nil {
 		return &problem.Problem{Class: problem.ClassUsage, Reason: "host", Message: problem.MessageOf(err), Hint: "give it as HOST:PORT, such as 192.0.2.7:6666"}
 	}
 	return x.Redirect("/network#originals")

@@ -7,6 +7,7 @@ import (
 	"pyvnode/node/access/users"
 	"pyvnode/node/books"
 	"pyvnode/node/network/change"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/web"
@@ -117,10 +118,7 @@ func (h *Handlers) backToParties(x *web.Exchange, failed error) error {
 
 func (h *Handlers) inviteParty(x *web.Exchange) error {
 	name := x.PostFormValue("name")
-	err := h.WithJournal(x, "party invited", name, "", func() error {
-		_, err := h.Node.Parties().Invite(x.Context(), name)
-		return err
-	})
+	err := operations.InviteParty.Do(x.Context(), h.Caller(x), h.Node.Parties(), name)
 	if err == nil {
 		err = h.becomeReachable(x)
 	}
@@ -149,21 +147,21 @@ func readPlan(x *web.Exchange) change.Plan {
 func (h *Handlers) proposeChange(x *web.Exchange) error {
 	plan := readPlan(x)
 	if x.PostFormValue("rotate") != "" {
-		if err := h.WithJournal(x, "key created", "", "", h.Node.CreateNextKey); err != nil {
+		if err := operations.CreateKey.Do(x.Context(), h.Caller(x), "", func(*operations.Note) error { return h.Node.CreateNextKey() }); err != nil {
 			return err
 		}
 		own, _ := h.Reader().Own()
 		plan.Replace = append(slices.Clone(plan.Replace), own.String())
 	}
-	return h.confirmProposal(x, "parties.propose", "change of parties proposed", func(dryRun bool) (*change.Proposal, error) {
+	return h.confirmProposal(x, "parties.propose", func(dryRun bool) (*change.Proposal, error) {
 		plan.DryRun = dryRun
-		return h.Node.Parties().Propose(x.Context(), plan)
+		return operations.ProposeChange.Run(x.Context(), h.Caller(x), h.Node.Parties(), plan)
 	})
 }
 
 func (h *Handlers) approveChange(x *web.Exchange) error {
-	return h.confirmProposal(x, "parties.approve", "change of parties approved", func(dryRun bool) (*change.Proposal, error) {
-		return h.Node.Parties().Approve(x.Context(), change.Approval{Proposal: x.PostFormValue("proposal"), Force: x.PostFormValue("force") != "", DryRun: dryRun})
+	return h.confirmProposal(x, "parties.approve", func(dryRun bool) (*change.Proposal, error) {
+		return operations.ApproveChange.Run(x.Context(), h.Caller(x), h.Node.Parties(), change.Approval{Proposal: x.PostFormValue("proposal"), Force: x.PostFormValue("force") != "", DryRun: dryRun})
 	})
 }
 
@@ -180,7 +178,7 @@ func needsForce(err error) string {
 }
 
 // confirmProposal shows a change, and proposes or approves it once the user has confirmed.
-func (h *Handlers) confirmProposal(x *web.Exchange, title, what string, act func(dryRun bool) (*change.Proposal, error)) error {
+func (h *Handlers) confirmProposal(x *web.Exchange, title string, act func(dryRun bool) (*change.Proposal, error)) error {
 	p, err := act(true)
 	if warning := needsForce(err); warning != "" {
 		return site.ShowStep(x, site.Step{Do: "parties.insist", Of: x.Text("parties.title"), Back: "/parties", Warnings: []string{warning}, Fields: []site.Field{{Name: "force", Value: "yes"}}})
@@ -200,10 +198,7 @@ func (h *Handlers) confirmProposal(x *web.Exchange, title, what string, act func
 		}
 		return site.ShowStep(x, step)
 	}
-	err = h.WithJournal(x, what, p.Summary(), "", func() (err error) {
-		p, err = act(false)
-		return err
-	})
+	p, err = act(false)
 	if err == nil && len(p.ApprovedBy) >= p.Needed && len(p.Waiting)+len(p.LooseEnds) == 0 {
 		return h.redirectAfterRestart(x, "/parties")
 	}
@@ -214,10 +209,7 @@ func (h *Handlers) withdrawChange(x *web.Exchange) error {
 	if !site.IsConfirmed(x) {
 		return site.ShowStep(x, site.Step{Do: "parties.withdraw", Of: x.Text("parties.title"), Back: "/parties", Changes: []string{x.Text("parties.withdraw-means")}})
 	}
-	return h.backToParties(x, h.WithJournal(x, "change of parties withdrawn", "", "", func() error {
-		_, err := h.Node.Parties().Withdraw(x.Context())
-		return err
-	}))
+	return h.backToParties(x, operations.WithdrawChange.Do(x.Context(), h.Caller(x), h.Node.Parties(), operations.None{}))
 }
 
 func (h *Handlers) finishChange(x *web.Exchange) error {
@@ -231,5 +223,5 @@ func (h *Handlers) finishChange(x *web.Exchange) error {
 		}
 		return site.ShowStep(x, step)
 	}
-	return h.backToParties(x, h.WithJournal(x, "change of parties finished", f.By, "", func() error { return h.Node.Parties().Finish(x.Context(), f) }))
+	return h.backToParties(x, operations.FinishChange.Do(x.Context(), h.Caller(x), h.Node.Parties(), f))
 }

@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/node/access/users"
 	"pyvnode/node/health"
+	"pyvnode/node/operations"
 	"pyvnode/node/settings"
 	"pyvnode/node/web"
 )
@@ -81,12 +82,13 @@ func (h *Handlers) chooseAddress(x *web.Exchange) error {
 		form.Fail("address", x.Text("address.missing"))
 		return h.showAddress(x, form)
 	}
-	if _, err := h.changeAddress(x, form.Value("address")); err != nil {
+	x.AllowMoreTime()
+	if err := operations.ChooseAddress.Do(x.Context(), h.Caller(x), h.Node.Address(), form.Value("address")); err != nil {
 		form.FailWith("address", err)
 		return h.showAddress(x, form)
 	}
 	if form.Value("address") == settings.Off {
-		if err := h.closeSeparatePages(); err != nil {
+		if err := h.closeSeparatePages(x); err != nil {
 			return err
 		}
 	}
@@ -94,7 +96,7 @@ func (h *Handlers) chooseAddress(x *web.Exchange) error {
 }
 
 // closeSeparatePages turns off the listeners that the console of release 0.1.0 turned on.
-func (h *Handlers) closeSeparatePages() error {
+func (h *Handlers) closeSeparatePages(x *web.Exchange) error {
 	off := map[string]string{settings.WebPublicListen: "", settings.WebCastListen: "", settings.WebCastURL: ""}
 	chosen := slices.ContainsFunc(h.Settings, func(v settings.Value) bool {
 		_, separate := off[v.Name]
@@ -103,7 +105,7 @@ func (h *Handlers) closeSeparatePages() error {
 	if !chosen {
 		return nil
 	}
-	if err := settings.Choose(h.Data, off); err != nil {
+	if err := operations.ChooseSettings.Do(x.Context(), h.Caller(x), h.Data, operations.Choice{Values: off, On: "public pages", Detail: settings.Off}); err != nil {
 		return err
 	}
 	h.Node.Restart()

@@ -11,6 +11,7 @@ import (
 	"filippo.io/age"
 
 	"pyvnode/node/backup"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/site"
@@ -58,7 +59,7 @@ func (h *Handlers) restoreBackup(x *web.Exchange) error {
 		return backup.Passphrase(secret)
 	}
 	alone := x.PostFormValue("alone") != ""
-	err = h.StartJob(restoreJob, site.RemoveAfter(upload, h.JobWithJournal(x, "restore", from, func(ctx context.Context, p problem.Progress) (any, error) {
+	err = h.StartJob(restoreJob, site.RemoveAfter(upload, h.StepJob(x, operations.Restore, from, func(ctx context.Context, p problem.Progress) (any, error) {
 		return nil, h.Node.Restore(ctx, from, alone, unlock, p)
 	})))
 	if err != nil {

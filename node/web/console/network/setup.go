@@ -7,6 +7,7 @@ import (
 	"pyvnode/node/access/users"
 	"pyvnode/node/health"
 	"pyvnode/node/network/founding"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/settings"
@@ -136,9 +137,8 @@ func (h *Handlers) listenForPartners(x *web.Exchange) (changed bool, err error) 
 	if h.Settings.IsFixed(settings.Listen) || h.Settings.Text(settings.Listen) == openListen {
 		return false, nil
 	}
-	return true, h.WithJournal(x, "settings chosen", "other nodes reach this one", "", func() error {
-		return settings.Choose(h.Data, map[string]string{settings.Listen: openListen})
-	})
+	return true, operations.ChooseSettings.Do(x.Context(), h.Caller(x), h.Data,
+		operations.Choice{Values: map[string]string{settings.Listen: openListen}, On: "other nodes reach this one"})
 }
 
 // becomeReachable calls listenForPartners, and restarts the node if necessary.
@@ -177,9 +177,8 @@ func (h *Handlers) showSetupProblem(x *web.Exchange, err error) error {
 // planNetwork starts founding a network with other parties.
 func (h *Handlers) planNetwork(x *web.Exchange) error {
 	form := x.TypedForm()
-	err := h.WithJournal(x, "network planned", form.Value("network"), "", func() error {
-		return h.Node.Founding().Begin(form.Value("network"), form.Value("party"), strings.Split(form.Value("others"), "\n"))
-	})
+	err := operations.PlanNetwork.Do(x.Context(), h.Caller(x), h.Node.Founding(),
+		operations.NetworkPlan{Network: form.Value("network"), Party: form.Value("party"), Others: strings.Split(form.Value("others"), "\n")})
 	if err != nil {
 		return h.showSetupProblem(x, err)
 	}
@@ -193,7 +192,7 @@ func (h *Handlers) abandonSetup(x *web.Exchange) error {
 	if !site.IsConfirmed(x) {
 		return site.ShowStep(x, site.Step{Do: "setup.abandon", Of: x.Text("setup.title"), Back: "/setup", Changes: []string{x.Text("setup.abandon-means")}})
 	}
-	if err := h.WithJournal(x, "network abandoned", "", "", h.Node.Founding().Abandon); err != nil {
+	if err := operations.AbandonNetwork.Do(x.Context(), h.Caller(x), h.Node.Founding(), operations.None{}); err != nil {
 		return h.showSetupProblem(x, err)
 	}
 	return x.Redirect("/setup")
@@ -206,14 +205,14 @@ func (h *Handlers) changeGuests(x *web.Exchange) error {
 	switch x.PostFormValue("do") {
 	case "add":
 		name := x.PostFormValue("name")
-		err = h.WithJournal(x, "party invited", name, "", func() error { return f.Invite(name) })
+		err = operations.InviteGuest.Do(x.Context(), h.Caller(x), f, name)
 	case "same":
 		phrase := founding.Phrase(x.PostFormValue("phrase"))
-		err = h.WithJournal(x, "party confirmed", id, "", func() error { return f.Confirm(id, phrase) })
+		err = operations.ConfirmGuest.Do(x.Context(), h.Caller(x), f, operations.GuestPhrase{ID: id, Phrase: phrase})
 	case "differs", "renew":
-		err = h.WithJournal(x, "invitation renewed", id, "", func() error { return f.Renew(id) })
+		err = operations.RenewGuest.Do(x.Context(), h.Caller(x), f, id)
 	case "remove":
-		err = h.WithJournal(x, "invitation withdrawn", id, "", func() error { return f.Uninvite(id) })
+		err = operations.UninviteGuest.Do(x.Context(), h.Caller(x), f, id)
 	default:
 		return web.ErrNoPage
 	}
@@ -280,7 +279,7 @@ func (h *Handlers) foundPlanned(x *web.Exchange) error {
 		return site.ShowStep(x, step)
 	}
 	force := x.PostFormValue("force") != ""
-	if err := h.WithJournal(x, "network created", plan.Network, "", func() error { return h.Node.Found(x.Context(), force) }); err != nil {
+	if err := operations.CreateNetwork.Do(x.Context(), h.Caller(x), plan.Network, func(*operations.Note) error { return h.Node.Found(x.Context(), force) }); err != nil {
 		return h.showSetupProblem(x, err)
 	}
 	return h.redirectAfterRestart(x, "/")
@@ -337,11 +336,8 @@ func (h *Handlers) answerInvitation(x *web.Exchange) error {
 	}
 	data := invitedData{Invitation: i, Text: i.String(), Party: x.PostFormValue("party"), Now: h.endsBy(i)}
 	x.AllowMoreTime()
-	answer := func() error { return h.Node.Founding().Answer(x.Context(), i, data.Party) }
-	if i.Founded != nil {
-		answer = func() error { return h.Node.Founding().JoinFounded(x.Context(), i) }
-	}
-	if err := h.WithJournal(x, "invitation answered", i.Network, i.From, answer); err != nil {
+	answer := operations.Acceptance{Invitation: i, Party: data.Party}
+	if err := operations.AcceptInvitation.Do(x.Context(), h.Caller(x), h.Node.Founding(), answer); err != nil {
 		if data.Problem = explain.Error(err); data.Problem.Class == problem.ClassFailure {
 			return err
 		}
@@ -358,7 +354,7 @@ func (h *Handlers) answerInvitation(x *web.Exchange) error {
 
 func (h *Handlers) comparePhrase(x *web.Exchange) error {
 	same := x.PostFormValue("same") == "yes"
-	err := h.WithJournal(x, "words compared", map[bool]string{true: "the same", false: "others"}[same], "", func() error { return h.Node.Founding().Compared(same) })
+	err := operations.ComparePhrase.Do(x.Context(), h.Caller(x), h.Node.Founding(), same)
 	if err != nil {
 		return h.showSetupProblem(x, err)
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/web"
@@ -62,7 +63,7 @@ func (h *Handlers) start(x *web.Exchange) error {
 		form.Values.Set("network", name)
 		return h.showSetupWith(x, data)
 	}
-	err := h.WithJournal(x, "network created", name, "", func() error { return h.Node.FoundAlone(name, name) })
+	err := operations.CreateNetwork.Do(x.Context(), h.Caller(x), name, func(*operations.Note) error { return h.Node.FoundAlone(name, name) })
 	switch {
 	case err == nil:
 		return h.redirectAfterRestart(x, next)

@@ -5,6 +5,7 @@ import (
 
 	"pyvnode/node/access/users"
 	"pyvnode/node/health"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/web"
@@ -45,10 +46,7 @@ func (h *Handlers) showStolenKey(x *web.Exchange, failed error) (err error) {
 }
 
 func (h *Handlers) dismissKeyAlarm(x *web.Exchange) error {
-	err := h.WithJournal(x, "key alarm dismissed", "", "", func() error {
-		_, err := health.DismissForeign(h.Data)
-		return err
-	})
+	err := operations.DismissKeyAlarm.Do(x.Context(), h.Caller(x), h.Data, operations.None{})
 	if err != nil {
 		return err
 	}
@@ -64,7 +62,7 @@ func (h *Handlers) revokeKey(x *web.Exchange) error {
 		return h.showStolenKey(x, err)
 	}
 	own, _ := h.Reader().Own()
-	err := h.WithJournal(x, "key revoked", own.String(), "", func() error {
+	err := operations.RevokeKey.Do(x.Context(), h.Caller(x), own.String(), func(*operations.Note) error {
 		file, _, err := h.Node.Revocation()
 		if err == nil {
 			_, err = h.Node.Import(x.Context(), bytes.NewReader(file))

@@ -2,10 +2,10 @@ package network
 
 import (
 	"slices"
-	"strconv"
 
 	"pyvnode/node/access/users"
 	"pyvnode/node/network/unconfirmed"
+	"pyvnode/node/operations"
 	"pyvnode/node/web"
 )
 
@@ -47,7 +47,7 @@ func (h *Handlers) resubmitUnconfirmed(x *web.Exchange) error {
 		return err
 	}
 	if x.PostFormValue("do") == "dismiss" {
-		if err := h.WithJournal(x, "unconfirmed records dismissed", "", strconv.Itoa(len(all)), func() error { return unconfirmed.Dismiss(all) }); err != nil {
+		if err := operations.DismissUnconfirmed.Do(x.Context(), h.Caller(x), operations.None{}, all); err != nil {
 			return err
 		}
 		return x.Redirect("/network/unconfirmed")
@@ -60,7 +60,7 @@ func (h *Handlers) resubmitUnconfirmed(x *web.Exchange) error {
 			others = append(others, r)
 		}
 	}
-	left, err := unconfirmed.Resubmit(x.Context(), chosen, h.Writer(x), h.Books(x))
+	left, err := operations.Resubmit.Run(x.Context(), h.Caller(x), operations.Writers{Records: h.Writer(x), Books: h.Books(x)}, chosen)
 	if err != nil {
 		return err
 	}

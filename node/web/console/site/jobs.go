@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"pyvnode/node/access/journal"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/web"
@@ -99,11 +99,11 @@ func (s *Site) IsRunning(name string) bool {
 	return j != nil && !j.Over
 }
 
-// JobWithJournal wraps a job so that it is recorded in the journal.
-func (s *Site) JobWithJournal(x *web.Exchange, what, on string, do func(context.Context, problem.Progress) (any, error)) func(context.Context, problem.Progress) (any, error) {
-	as := journal.Entry{Way: journal.Web, Who: x.User.Name, From: x.From.String(), What: what, On: on}
+// StepJob returns a job that runs a step of the operations table as the request's user.
+func (s *Site) StepJob(x *web.Exchange, step operations.Step, on string, do func(context.Context, problem.Progress) (any, error)) func(context.Context, problem.Progress) (any, error) {
+	caller := s.Caller(x)
 	return func(ctx context.Context, p problem.Progress) (made any, err error) {
-		err = s.Journal.Do(ctx, as, func() error {
+		err = step.Do(ctx, caller, on, func(*operations.Note) error {
 			made, err = do(ctx, p)
 			return err
 		})

@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/books"
 	"pyvnode/node/health"
 	"pyvnode/node/mail"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
@@ -68,7 +69,7 @@ func (s *Site) Reader() *records.Reader { return s.node.Reader() }
 // Writer returns a writer for records of the user.
 func (s *Site) Writer(x *web.Exchange) *intake.Writer {
 	by := authority.Author{Who: x.User.Name, Roles: x.User.Roles()}
-	return s.node.Writer().By(by).Noting(s.Journal, journal.Entry{Way: journal.Web, Who: x.User.Name, From: x.From.String()})
+	return s.node.Writer().By(by).Noting(s.Journal, s.Caller(x).Entry())
 }
 
 // Elections returns the elections service, acting as the request's user.
@@ -88,12 +89,6 @@ func (s *Site) Status() *health.Status {
 	return new(s.node.Status())
 }
 
-// WithJournal runs an action on the party's behalf and records it in the journal. An action that
-// cannot be recorded does not run.
-func (s *Site) WithJournal(x *web.Exchange, what, on, detail string, do func() error) error {
-	return s.Journal.Do(x.Context(), journal.Entry{Way: journal.Web, Who: x.User.Name, From: x.From.String(), What: what, On: on, Detail: detail}, do)
-}
-
 // Earlier is a predecessor of the node's network. Its ledger is read-only.
 type Earlier struct {
 	Genesis *ledger.Genesis
@@ -108,4 +103,12 @@ func (s *Site) HasEarlier() bool { return s.Reader().Genesis().Predecessor != ni
 // GenesisOf returns the genesis document of an earlier network, or the current one for a zero ID.
 func (s *Site) GenesisOf(x *web.Exchange, ended ledger.Hash) *ledger.Genesis {
 	return records.InNetwork(x.Context(), s.Reader(), ended).Genesis()
+}
+
+// Caller returns the request's user as the caller of an operation.
+func (s *Site) Caller(x *web.Exchange) operations.Caller {
+	return operations.Caller{
+		Name: x.User.Name, Roles: x.User.Roles(), Way: journal.Web, From: x.From.String(),
+		Data: s.Data, Vault: &s.Vault, Log: s.Log,
+	}
 }

@@ -1,7 +1,7 @@
 package site
 
 import (
-	"context"
+	"cmp"
 	"errors"
 	"maps"
 	"net/http"
@@ -10,16 +10,11 @@ import (
 
 	"github.com/google/uuid"
 
-	"pyvnode/node/access/users"
-	"pyvnode/node/ballots/registry"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
-	"pyvnode/node/problem/explain"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 )
-
-// VaultUsers are the roles that may create and unlock the vault.
-const VaultUsers = users.Officer | users.Treasurer
 
 // unlockFirstField marks a form that the page "unlock" submits again, with the passphrase added.
 const unlockFirstField = "unlock-first"
@@ -40,8 +35,8 @@ type unlockData struct {
 // Routes returns the routes of the page that unlocks the vault.
 func (s *Site) Routes() []web.Route {
 	return []web.Route{
-		{Pattern: "GET /unlock", Needs: VaultUsers, Handle: s.continueUnlocked},
-		{Pattern: "POST /unlock", Needs: VaultUsers, Handle: s.continueUnlocked},
+		{Pattern: "GET /unlock", Needs: operations.VaultUsers, Handle: s.continueUnlocked},
+		{Pattern: "POST /unlock", Needs: operations.VaultUsers, Handle: s.continueUnlocked},
 	}
 }
 
@@ -61,7 +56,7 @@ func (s *Site) WithUnlocking(routes []web.Route) []web.Route {
 			continue
 		}
 		routes[i].Handle = func(x *web.Exchange) error {
-			if !x.HasRole(VaultUsers) {
+			if !x.HasRole(operations.VaultUsers) {
 				return r.Handle(x)
 			}
 			form := x.TypedForm()
@@ -114,7 +109,7 @@ func (s *Site) UnlockWith(x *web.Exchange, form *web.Form) {
 	defer dropPassphrase(x.PostForm, x.Form)
 	switch {
 	case !s.Vault.Locked():
-	case !x.HasRole(VaultUsers):
+	case !x.HasRole(operations.VaultUsers):
 		form.Fail("passphrase", x.Text("unlock.role"))
 	case x.PostFormValue("passphrase") == "":
 		form.Fail("passphrase", x.Text("unlock.missing"))
@@ -142,31 +137,17 @@ func dropPassphrase(forms ...url.Values) {
 
 // Unlock opens the vault with the form's passphrase, creating the vault if necessary.
 func (s *Site) Unlock(x *web.Exchange) error {
-	key, err := vault.Passphrase(x.PostFormValue("passphrase"))
+	passphrase := x.PostFormValue("passphrase")
 	if !vault.Exists(s.Data) {
-		if err := TypedTwice(x, "passphrase"); err != nil {
+		key, err := vault.Passphrase(passphrase)
+		if err := cmp.Or(TypedTwice(x, "passphrase"), err); err != nil {
 			return err
 		}
-		if err == nil {
-			err = s.WithJournal(x, "vault init", "", "", func() error { return registry.CreateVault(x.Context(), s.Data, key) })
-		}
-		if err != nil {
+		if err := operations.CreateVault.Do(x.Context(), s.Caller(x), s.Data, key); err != nil {
 			return err
 		}
 	}
-	if err != nil {
-		err = vault.ErrWrongKey // no vault can have this passphrase
-	}
-	return s.WithJournal(x, "vault unlocked", "", "", func() error {
-		if err != nil {
-			return err
-		}
-		err := s.Vault.Unlock(x.Context(), func(ctx context.Context) (*vault.Vault, error) { return registry.OpenVault(ctx, s.Data, key) })
-		if err == nil {
-			s.ResumeMail(x.Context())
-		}
-		return err
-	})
+	return operations.UnlockVault.Do(x.Context(), s.Caller(x), s.mail, passphrase)
 }
 
 // TypedTwice checks that a new passphrase matches its confirmation.
@@ -175,14 +156,6 @@ func TypedTwice(x *web.Exchange, name string) error {
 		return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: x.Text("unlock.differ"), Hint: x.Text("unlock.differ-hint")}
 	}
 	return nil
-}
-
-// ResumeMail continues sending and erases unneeded codes. Call it when the vault has been unlocked,
-// or has forgotten somebody. A failure must not undo that, and the pages about email report it.
-func (s *Site) ResumeMail(ctx context.Context) {
-	if err := s.Vault.Use(func(open *vault.Vault) error { return s.mail.Resume(ctx, open) }); err != nil {
-		s.Log.Warn("the outbox cannot be opened", "error", explain.Error(err).Message)
-	}
 }
 
 // WithVaultEntry calls do with the vault entry that the path names.

@@ -9,6 +9,7 @@ import (
 	"pyvnode/node/ballots/cards"
 	"pyvnode/node/ballots/registry"
 	"pyvnode/node/logo"
+	"pyvnode/node/operations"
 	"pyvnode/node/text/locale"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/ballotpage"
@@ -46,15 +47,7 @@ func (h *Handlers) sendCards(x *web.Exchange) error {
 		return err
 	}
 	name := x.PostFormValue("file")
-	var raw []byte
-	err = h.WithJournal(x, "election cards", ballot.ID.String(), "", func() (err error) {
-		files := h.Ballots.CardFiles(ballot.First())
-		if _, err := files.Refresh(ballot.BallotStatus, name); err != nil {
-			return err
-		}
-		raw, err = files.Read(name)
-		return err
-	})
+	raw, err := operations.ReadCardFile.Run(x.Context(), h.Caller(x), h.Ballots.CardFiles(ballot.First()), operations.CardFile{Ballot: ballot.BallotStatus, Name: name})
 	if err != nil {
 		return err
 	}
@@ -83,7 +76,7 @@ func (h *Handlers) removeCards(x *web.Exchange) error {
 	if !site.IsConfirmed(x) {
 		return h.confirmCardRemoval(x, &ballot)
 	}
-	if err := h.WithJournal(x, "election cards removed", ballot.ID.String(), "", h.Ballots.CardFiles(ballot.First()).Remove); err != nil {
+	if err := operations.RemoveCardFiles.Do(x.Context(), h.Caller(x), h.Ballots.CardFiles(ballot.First()), ballot.BallotStatus); err != nil {
 		return err
 	}
 	return x.Redirect("/elections/" + x.PathValue("ballot"))

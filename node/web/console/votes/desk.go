@@ -18,6 +18,7 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/cards"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/text/locale"
@@ -153,7 +154,7 @@ func (h *Handlers) votesElsewhere(x *web.Exchange, n *registry.NamedVoter) *prob
 // startObjection shows the recorded vote for a slip's code and offers to challenge it.
 func (h *Handlers) startObjection(x *web.Exchange, data *deskData, code string) error {
 	a := ballots.Act{Action: election.ActionChallenge, Ballot: data.ID.String(), Code: code, Text: data.Text, DryRun: true}
-	plan, err := h.Elections(x).Act(x.Context(), a, nil)
+	plan, err := operations.ActInBallot.Run(x.Context(), h.Caller(x), h.Elections(x), a)
 	if err != nil {
 		if explain.Error(err).Reason != "no-such-slip" {
 			return h.showDeskRefusal(x, data, err)
@@ -200,7 +201,7 @@ func (h *Handlers) findVoters(x *web.Exchange, data *deskData, text string) (fou
 
 // offerChoices shows the questions. Each voter gets the options in a different order.
 func (h *Handlers) offerChoices(x *web.Exchange, data *deskData, voter string) (err error) {
-	data.Plan, err = h.Elections(x).Act(x.Context(), ballots.Act{Action: election.ActionCast, Ballot: data.ID.String(), Voter: voter, DryRun: true}, nil)
+	data.Plan, err = operations.ActInBallot.Run(x.Context(), h.Caller(x), h.Elections(x), ballots.Act{Action: election.ActionCast, Ballot: data.ID.String(), Voter: voter, DryRun: true})
 	if err != nil {
 		return err
 	}
@@ -306,7 +307,7 @@ func (h *Handlers) reviewDeskAct(x *web.Exchange) error {
 		}
 	}
 	a.DryRun = true
-	plan, err := h.Elections(x).Act(x.Context(), a, nil)
+	plan, err := operations.ActInBallot.Run(x.Context(), h.Caller(x), h.Elections(x), a)
 	if err != nil {
 		if a.Action == election.ActionCast && explain.Error(err).Reason == "bad-choice" {
 			if err := h.offerChoices(x, data, a.Voter); err != nil {
@@ -338,7 +339,7 @@ func (h *Handlers) saveDeskAct(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	if data.Done, err = h.Elections(x).Act(x.Context(), a, nil); err != nil {
+	if data.Done, err = operations.ActInBallot.Run(x.Context(), h.Caller(x), h.Elections(x), a); err != nil {
 		return h.showDeskRefusal(x, data, err)
 	}
 	data.Code = ""

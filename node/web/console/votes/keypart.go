@@ -5,6 +5,7 @@ import (
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/trustee"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/web"
@@ -67,10 +68,10 @@ func (h *Handlers) saveKeyPart(x *web.Exchange) error {
 		return h.showKeyPartProblem(x, data, err)
 	}
 	var raw []byte
-	err = h.WithJournal(x, "trustee save", data.ID.String(), "", func() (err error) {
-		raw, err = data.Copy()
-		return err
-	})
+	err = operations.SaveKeyShare.Do(x.Context(), h.Caller(x), data.KeyPart, operations.ShareCopy{Save: func(share []byte) error {
+		raw = share
+		return nil
+	}})
 	if err != nil {
 		return err
 	}
@@ -90,7 +91,7 @@ func (h *Handlers) restoreKeyPart(x *web.Exchange) error {
 	if err != nil {
 		return h.showKeyPartProblem(x, data, web.BadRequest("take the copy that this party saved", "%v", err))
 	}
-	err = h.WithJournal(x, "trustee restore", data.ID.String(), "", func() error { return data.Restore(x.Context(), secret) })
+	err = operations.RestoreKeyShare.Do(x.Context(), h.Caller(x), data.KeyPart, operations.ShareCopy{Secret: secret})
 	if err != nil {
 		return h.showKeyPartProblem(x, data, err)
 	}
@@ -110,7 +111,7 @@ func (h *Handlers) forgetKeyPart(x *web.Exchange) error {
 		}
 		return site.ShowStep(x, step)
 	}
-	err = h.WithJournal(x, "trustee forget", data.ID.String(), "", func() error { return data.Forget(x.Context(), false) })
+	err = operations.ForgetKeyShare.Do(x.Context(), h.Caller(x), data.KeyPart, false)
 	if err != nil {
 		return h.showKeyPartProblem(x, data, err)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/node/ballots/members"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
@@ -86,7 +87,7 @@ func (h *Handlers) previewList(x *web.Exchange, data *listData, raw []byte) erro
 		}
 		ask := h.enterRollRequest(data)
 		ask.DryRun, ask.Shown = true, peoplefile.MaxRowsShown
-		data.Entered, err = enterPeople(x.Context(), r, raw, ask, nil)
+		data.Entered, err = operations.EnterRoll.Run(x.Context(), h.Caller(x), r, rollOf(raw, ask))
 		return err
 	})
 	if data.Entered != nil {
@@ -112,12 +113,12 @@ func (h *Handlers) enterRollRequest(data *listData) registry.EnterRoll {
 	}
 }
 
-// enterPeople registers the people of a file, or those of the member list if raw is nil.
-func enterPeople(ctx context.Context, r *registry.Registry, raw []byte, ask registry.EnterRoll, p problem.Progress) (*registry.Entered, error) {
+// rollOf returns the people of a file, or those of the member list if raw is nil.
+func rollOf(raw []byte, ask registry.EnterRoll) operations.Roll {
 	if raw == nil {
-		return r.EnterMembers(ctx, ask, p)
+		return operations.Roll{EnterRoll: ask}
 	}
-	return r.EnterRoll(ctx, bytes.NewReader(raw), ask, p)
+	return operations.Roll{EnterRoll: ask, File: bytes.NewReader(raw)}
 }
 
 // enterList registers the previewed voters in a job. If that is quick, the user goes straight back
@@ -145,15 +146,16 @@ func (h *Handlers) enterList(x *web.Exchange) error {
 		return err
 	}
 	name, path := ballotpage.ListJobName(data.ID), "/elections/"+x.PathValue("ballot")
-	err = h.StartJob(name, h.JobWithJournal(x, "election roll", data.ID.String(), func(ctx context.Context, p problem.Progress) (any, error) {
+	caller := h.Caller(x)
+	err = h.StartJob(name, func(ctx context.Context, p problem.Progress) (any, error) {
 		var done *registry.Entered
 		err := h.Vault.Use(func(open *vault.Vault) (err error) {
 			r.Vault = open
-			done, err = enterPeople(ctx, r, raw, ask, p)
+			done, err = operations.EnterRoll.Run(ctx, caller.Showing(p), r, rollOf(raw, ask))
 			return err
 		})
 		return done, err
-	}))
+	})
 	if err != nil && err != site.ErrJobRunning {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/ballots/registry"
 	"pyvnode/node/ballots/roll"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/vault"
@@ -72,7 +73,7 @@ func (h *Handlers) moveVoters(x *web.Exchange) error {
 			if err := h.setVotingPage(x, r); err != nil {
 				return err
 			}
-			plan, err := r.Move(x.Context(), ask, nil)
+			plan, err := operations.MoveVoters.Run(x.Context(), h.Caller(x), r, ask)
 			var refused *problem.RefusedError
 			if errors.As(err, &refused) {
 				data.Problem = explain.Error(err)
@@ -88,18 +89,19 @@ func (h *Handlers) moveVoters(x *web.Exchange) error {
 	if err := h.setVotingPage(x, r); err != nil {
 		return err
 	}
-	err = h.StartJob(moveJobName(data.ID), h.JobWithJournal(x, "election move", ask.Ballot, func(ctx context.Context, p problem.Progress) (any, error) {
+	caller := h.Caller(x)
+	err = h.StartJob(moveJobName(data.ID), func(ctx context.Context, p problem.Progress) (any, error) {
 		if ask.Cards == "" { // no names are needed
-			return r.Move(ctx, ask, p)
+			return operations.MoveVoters.Run(ctx, caller.Showing(p), r, ask)
 		}
 		var done *registry.Moved
 		err := h.Vault.Use(func(open *vault.Vault) (err error) {
 			r.Vault = open
-			done, err = r.Move(ctx, ask, p)
+			done, err = operations.MoveVoters.Run(ctx, caller.Showing(p), r, ask)
 			return err
 		})
 		return done, err
-	}))
+	})
 	if err != nil && err != site.ErrJobRunning {
 		return err
 	}

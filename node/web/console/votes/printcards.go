@@ -8,6 +8,7 @@ import (
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots/cards"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/vault"
@@ -161,7 +162,7 @@ func (h *Handlers) sendPrintout(x *web.Exchange, ask PrintRequest) error {
 		write = cards.Write
 	}
 	var document bytes.Buffer
-	err = h.WithJournal(x, "election cards", b.ID.String(), problem.Plural(len(out.Voters), "card", "cards"), func() error {
+	err = operations.PrintCards.Do(x.Context(), h.Caller(x), out, func() error {
 		if err := write(&document, out.About, out.Voters); err != nil || find != "" {
 			return err
 		}

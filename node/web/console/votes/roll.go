@@ -6,6 +6,7 @@ import (
 
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/operations"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/ballotpage"
@@ -73,14 +74,12 @@ func (h *Handlers) showRoll(x *web.Exchange) error {
 func (h *Handlers) sendRollTable(x *web.Exchange) error {
 	of := registry.OfVoters{Ballot: x.PathValue("ballot"), NotVoted: x.PostFormValue("show") == "not-voted"}
 	var out bytes.Buffer
-	err := h.WithJournal(x, "election voters", of.Ballot, "as a table", func() error {
-		return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
-			if r.Vault == nil {
-				return vault.ErrLocked
-			}
-			voters, err := r.Voters(x.Context(), of, nil)
-			return errors.Join(err, registry.WriteVoters(&out, voters))
-		})
+	err := h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
+		if r.Vault == nil {
+			return vault.ErrLocked
+		}
+		voters, err := operations.ExportVoters.Run(x.Context(), h.Caller(x), r, of)
+		return errors.Join(err, registry.WriteVoters(&out, voters))
 	})
 	if err != nil {
 		return err
@@ -92,22 +91,20 @@ func (h *Handlers) sendRollTable(x *web.Exchange) error {
 func (h *Handlers) sendReminders(x *web.Exchange) error {
 	ballot, letters := x.PathValue("ballot"), x.PostFormValue("as") == "letters"
 	var out []byte
-	err := h.WithJournal(x, "election remind", ballot, "", func() error {
-		return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
-			if err := h.setVotingPage(x, r); err != nil {
-				return err
-			}
-			reminders, err := r.Remind(x.Context(), ballot, nil)
-			if err != nil {
-				return err
-			}
-			if letters {
-				out, err = reminders.Letters()
-			} else {
-				out, err = reminders.Table()
-			}
+	err := h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
+		if err := h.setVotingPage(x, r); err != nil {
 			return err
-		})
+		}
+		reminders, err := operations.RemindVoters.Run(x.Context(), h.Caller(x), r, ballot)
+		if err != nil {
+			return err
+		}
+		if letters {
+			out, err = reminders.Letters()
+		} else {
+			out, err = reminders.Table()
+		}
+		return err
 	})
 	switch {
 	case err != nil:

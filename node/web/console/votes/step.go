@@ -6,6 +6,7 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/ballotpage"
@@ -46,7 +47,7 @@ func (h *Handlers) confirmStep(x *web.Exchange) error {
 		return err
 	}
 	a.DryRun = true
-	plan, err := h.Elections(x).Act(x.Context(), a, nil)
+	plan, err := operations.ActInBallot.Run(x.Context(), h.Caller(x), h.Elections(x), a)
 	if err != nil {
 		return err
 	}
@@ -161,7 +162,7 @@ func (h *Handlers) performStep(x *web.Exchange) error {
 		}
 		return x.Redirect(back)
 	}
-	done, err := h.Elections(x).Act(x.Context(), a, nil)
+	done, err := operations.ActInBallot.Run(x.Context(), h.Caller(x), h.Elections(x), a)
 	if err != nil {
 		return err
 	}
@@ -194,13 +195,14 @@ func (h *Handlers) startClosing(x *web.Exchange, a ballots.Act) error {
 		return err
 	}
 	elections := h.Node.Elections(h.Writer(x))
+	caller := h.Caller(x)
 	approved := site.IsConfirmed(x) && x.PostFormValue(approveField) != ""
 	err = h.StartJob(ballotpage.ClosingJobName(s.ID), func(ctx context.Context, p problem.Progress) (any, error) {
-		done, err := elections.Act(ctx, a, p)
+		done, err := operations.ActInBallot.Run(ctx, caller.Showing(p), elections, a)
 		if err != nil || !done.NeedsApproval || !approved {
 			return done, err
 		}
-		return elections.Act(ctx, ballots.Act{Action: election.ActionCountSum, Ballot: a.Ballot}, p)
+		return operations.ActInBallot.Run(ctx, caller.Showing(p), elections, ballots.Act{Action: election.ActionCountSum, Ballot: a.Ballot})
 	})
 	if err == site.ErrJobRunning {
 		return nil // the button was pressed twice

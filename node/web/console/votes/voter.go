@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/operations"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/ballotpage"
@@ -105,7 +106,7 @@ func (h *Handlers) giveProxy(x *web.Exchange) error {
 			}
 			of.Holder, do = found.Reg.String(), "voter.give"
 		}
-		done, err := r.GiveProxy(x.Context(), of, nil)
+		done, err := operations.GiveProxy.Run(x.Context(), h.Caller(x), r, of)
 		if err != nil {
 			return err
 		}
@@ -131,7 +132,7 @@ func (h *Handlers) reissue(x *web.Exchange, r *registry.Registry, of registry.Re
 		return err
 	}
 	var sheet string
-	done, err := r.Reissue(x.Context(), of, nil, h.cardSaver(&sheet))
+	done, err := operations.ReissueCard.Run(x.Context(), h.Caller(x), r, operations.NewCard{Reissue: of, Keep: h.cardSaver(&sheet)})
 	if err != nil {
 		return err
 	}
@@ -165,14 +166,14 @@ func (h *Handlers) registerPerson(x *web.Exchange) error {
 		}
 		by := x.PostFormValue("by")
 		if of.Opened != nil && !site.IsConfirmed(x) { // before the opening, a registration can be undone
-			plan, err := r.Register(x.Context(), &e, by, nil, nil)
+			plan, err := operations.RegisterVoter.Run(x.Context(), h.Caller(x), r, operations.Registration{Entry: &e, By: by})
 			if err != nil {
 				return err
 			}
 			return site.ShowStep(x, h.describeNewCard(x, r, plan, site.Step{Do: "person.register", Back: "/voters/person/" + e.ID.String()}))
 		}
 		var sheet string
-		done, err := r.Register(x.Context(), &e, by, nil, h.cardSaver(&sheet))
+		done, err := operations.RegisterVoter.Run(x.Context(), h.Caller(x), r, operations.Registration{Entry: &e, By: by, Keep: h.cardSaver(&sheet)})
 		if err != nil {
 			return err
 		}

@@ -1,0 +1,11 @@
+package cli
+
+import (
+	"pyvnode/node/access/journal"
+	"pyvnode/node/operations"
+)
+
+// Caller returns the user of the command line as the caller of an operation.
+func (a *App) Caller() operations.Caller {
+	return operations.Operator(journal.SystemUser(), journal.Command, a.Config.Data(), a.Log)
+}
