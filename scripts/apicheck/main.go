@@ -10,7 +10,7 @@
 //
 // Most of node/api consists of aliases for types in internal packages. Such types are listed under
 // their alias, so they can move and be renamed freely. Every internal type that callers can reach
-// must have an alias.
+// must have an alias, and a new type in node/api must be added to FILE by hand.
 package main
 
 import (
@@ -59,7 +59,12 @@ func run(file string, write bool) error {
 	if err != nil {
 		return err
 	}
-	if broken := breaks(strings.Split(strings.TrimSpace(string(released)), "\n"), api.lines); len(broken) > 0 {
+	listed := strings.Split(strings.TrimSpace(string(released)), "\n")
+	if added := newTypes(listed, api.lines); len(added) > 0 {
+		return fmt.Errorf("node/api does not grow: use node/operations, or promise these types by adding them to %s:\n\t%s",
+			file, strings.Join(added, "\n\t"))
+	}
+	if broken := breaks(listed, api.lines); len(broken) > 0 {
 		return fmt.Errorf("these parts of the released Go API were removed or changed:\n\t%s", strings.Join(broken, "\n\t"))
 	}
 	return nil
@@ -83,5 +88,13 @@ func breaks(released, current []string) []string {
 	return slices.DeleteFunc(slices.Clone(released), func(line string) bool {
 		_, found := slices.BinarySearch(current, line)
 		return found
+	})
+}
+
+// newTypes returns the declarations of types in node/api that are not listed.
+func newTypes(listed, current []string) []string {
+	return slices.DeleteFunc(slices.Clone(current), func(line string) bool {
+		name, rest, _ := strings.Cut(line, " ")
+		return !strings.HasPrefix(name, "api.") || !strings.HasPrefix(rest, "type ") || slices.Contains(listed, line)
 	})
 }

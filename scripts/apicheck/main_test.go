@@ -76,3 +76,11 @@ func TestReachableTypeNeedsAlias(t *testing.T) {
 		t.Errorf("types without an alias are %q, want inner.Row", got)
 	}
 }
+
+func TestNewTypesOfNodeAPIAreReported(t *testing.T) {
+	t.Parallel()
+	current := []string{"api.New type struct", "api.Old type struct", "api.Old.Field field int", "ledger.New type struct"}
+	if got := newTypes(current[1:2], current); !slices.Equal(got, current[:1]) {
+		t.Errorf("new types = %q, want %q", got, current[:1])
+	}
+}
