@@ -34,6 +34,9 @@ const (
 	// MaxBytes and MaxPixels limit an upload. Decoding takes up to 16 bytes a pixel.
 	MaxBytes  = 8 << 20
 	MaxPixels = 8_000_000
+	// maxScans limits a progressive JPEG, which normally has about ten. A scan of 25 bytes can make
+	// the decoder visit every pixel.
+	maxScans = 100
 
 	// side is the largest width and height of the stored logo, enough for a letterhead.
 	side = 512
@@ -85,12 +88,16 @@ func Remove(dir string) error {
 
 // shrink decodes an image and returns it as a PNG that fits the given size. It never enlarges.
 func shrink(raw []byte, maxWidth, maxHeight int) ([]byte, error) {
-	size, _, err := image.DecodeConfig(bytes.NewReader(raw))
+	const startOfScan = "\xff\xda\x00" // the JPEG marker, and the high byte of its length
+	size, format, err := image.DecodeConfig(bytes.NewReader(raw))
 	switch {
 	case err != nil || size.Width < 1 || size.Height < 1:
 		return nil, refuse("save it in one of these formats", "this is not a PNG, JPEG or GIF image")
 	case size.Width > MaxPixels/size.Height:
-		return nil, refuse("save a smaller copy; 1,000 pixels across is plenty", "the image has %d by %d pixels, which is too many", size.Width, size.Height)
+		return nil, refuse("save a smaller copy; 1,000 pixels across is plenty",
+			"the image has %d by %d pixels; the limit is %d million", size.Width, size.Height, MaxPixels/1_000_000)
+	case format == "jpeg" && bytes.Count(raw, []byte(startOfScan)) > maxScans:
+		return nil, refuse("save it as a PNG", "the JPEG image has more than %d scans", maxScans)
 	}
 	from, _, err := image.Decode(bytes.NewReader(raw))
 	if err != nil {

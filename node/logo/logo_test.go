@@ -70,11 +70,16 @@ func TestRefusedImageKeepsTheLogo(t *testing.T) {
 	must(t, logo.Save(dir, bytes.NewReader(good)))
 	before, err := logo.Read(dir)
 	must(t, err)
+	const (
+		progressive = "\xff\xd8\xff\xc2\x00\x0b\x08\x00\x08\x00\x08\x01\x01\x11\x00" // JPEG header, 8 by 8 pixels
+		scan        = "\xff\xda\x00\x08\x01\x01\x00\x01\x3f\x00"
+	)
 	for _, c := range []struct{ raw, want string }{
 		{"", "not a PNG"},
 		{`<svg xmlns="http://www.w3.org/2000/svg"/>`, "not a PNG"},
 		{string(good[:len(good)/2]), "damaged"},
-		{"GIF89a\xff\xff\xff\xff\x00\x00\x00", "65535 by 65535 pixels"},
+		{"GIF89a\xff\xff\xff\xff\x00\x00\x00", "65535 by 65535 pixels; the limit is 8 million"},
+		{progressive + strings.Repeat(scan, 101), "more than 100 scans"},
 		{string(good) + strings.Repeat(" ", logo.MaxBytes), "larger than 8 MB"},
 	} {
 		err := logo.Save(dir, strings.NewReader(c.raw))

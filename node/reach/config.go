@@ -4,9 +4,9 @@ import (
 	"crypto/x509"
 	"net"
 	"net/netip"
-	"os"
 	"time"
 
+	"pyvnode/ledger/durable"
 	"pyvnode/node/settings"
 )
 
@@ -49,7 +49,8 @@ func ConfigOf(c *settings.Config) (Config, error) {
 	if file == "" {
 		return o, nil
 	}
-	raw, err := os.ReadFile(file)
+	const maxRoots = 4 << 20 // bytes
+	raw, err := durable.ReadFile(file, maxRoots)
 	if err != nil {
 		return o, &settings.Error{Where: settings.ACMERoots, Detail: err.Error()}
 	}

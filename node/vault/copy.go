@@ -79,11 +79,15 @@ func openArchive(from io.Reader) (sealed io.Reader, files *tar.Reader, err error
 		return buffered, nil, nil
 	}
 	files = tar.NewReader(buffered)
-	if _, err := files.Next(); err != nil {
+	if header, err := files.Next(); err != nil || !isPlainFile(header) {
 		return nil, nil, ErrCopy
 	}
 	return files, files, nil
 }
+
+// isPlainFile reports whether h describes a file as [WriteArchive] writes it. PAX records can make
+// it a sparse file, which unpacks to any size.
+func isPlainFile(h *tar.Header) bool { return h.Typeflag == tar.TypeReg && len(h.PAXRecords) == 0 }
 
 // extractFiles stores the files of an archive, which may be nil. It never replaces one.
 func (v *Vault) extractFiles(files *tar.Reader) error {
@@ -96,7 +100,7 @@ func (v *Vault) extractFiles(files *tar.Reader) error {
 			return ErrCopy
 		}
 		id, err := uuid.Parse(strings.TrimPrefix(header.Name, filesDir+"/"))
-		if err != nil || header.Typeflag != tar.TypeReg || header.Size > maxStoredFile {
+		if err != nil || !isPlainFile(header) || header.Size > maxStoredFile {
 			return ErrCopy
 		}
 		raw, err := io.ReadAll(files)

@@ -57,7 +57,17 @@ func TestArchiveCarriesFiles(t *testing.T) {
 		_, err = w.Write(raw)
 		must(t, err)
 	}
-	for _, bad := range [][]byte{escaping.Bytes(), archive.Bytes()[:archive.Len()-2000]} {
+
+	// Package tar cannot write sparse files, so the records get their real names afterwards.
+	const endMarker = 1024
+	padded := bytes.NewBuffer(bytes.Clone(archive.Bytes()[:archive.Len()-endMarker]))
+	must(t, tar.NewWriter(padded).WriteHeader(&tar.Header{
+		Name:       "files/6f1c0c1e-0d5c-4b67-9d0e-0c1f2a3b4c5d",
+		PAXRecords: map[string]string{"NOT.sparse.size": "20000000", "NOT.sparse.numblocks": "1", "NOT.sparse.map": "0,0"},
+	}))
+	sparse := bytes.ReplaceAll(padded.Bytes(), []byte("NOT.sparse."), []byte("GNU.sparse."))
+
+	for _, bad := range [][]byte{escaping.Bytes(), sparse, archive.Bytes()[:archive.Len()-2000]} {
 		err := WithCopy(to, network, bytes.NewReader(bad), succeed)
 		if left, _ := os.ReadDir(to); !errors.Is(err, ErrCopy) || len(left) > 0 {
 			t.Fatalf("%v; left behind: %v", err, left)

@@ -199,8 +199,8 @@ func TestShortLink(t *testing.T) {
 	}
 }
 
-// TestAsked: a sheet names all candidates of a question, or none; and it keeps to the room that it has.
-func TestAsked(t *testing.T) {
+// TestCardListsAllCandidatesOrNone: a sheet names all candidates of a question, or none; and it keeps to the room that it has.
+func TestCardListsAllCandidatesOrNone(t *testing.T) {
 	t.Parallel()
 	about, voters := sample()
 	short := Question{about.Title, []string{"Ana", "Ben"}}
@@ -281,6 +281,23 @@ func TestLanguages(t *testing.T) {
 		must(t, Slip(&out, &SlipOf{Code: election.NewCode().Print(), Language: tag, Time: time.Date(2026, 12, 4, 17, 5, 0, 0, time.UTC)}, Plain))
 		if text := out.String(); !strings.Contains(text, locale.FormatOf(tag).Day(time.Date(2026, 12, 4, 0, 0, 0, 0, time.UTC))) {
 			t.Errorf("%s: %s", tag, text)
+		}
+	}
+}
+
+func TestOversizedCardFilesNameTheLimit(t *testing.T) {
+	t.Parallel()
+	const tag = `<section class="sheet" data-voter="`
+	for _, c := range []struct {
+		read       func([]byte) ([]Held, error)
+		file, want string
+	}{
+		{Read, strings.Repeat(",", 3<<20), "longer than 1 MB"},
+		{ReadSheets, strings.Repeat(tag+`e30">`, maxSheets+1), "more than 10000 sheets"},
+		{ReadSheets, tag + strings.Repeat("A", maxSheetTag) + `">`, "more than 64 KiB"},
+	} {
+		if _, err := c.read([]byte(c.file)); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("got %v, want %q", err, c.want)
 		}
 	}
 }

@@ -2,7 +2,6 @@ package cards
 
 import (
 	"bytes"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
@@ -82,23 +81,35 @@ type Held struct {
 // errNoCards reports that a file is not a cards file. It never quotes the content.
 var errNoCards = errors.New("it is not a file of cards as pyvnode writes it")
 
+// badRow returns err if it names a size limit. Other errors of the reader could quote a code.
+func badRow(err error) error {
+	if errors.As(err, new(*sheet.FileError)) {
+		return err
+	}
+	return errNoCards
+}
+
 // Read parses a cards file, even after a spreadsheet has saved it again as CSV or text. Errors give
 // the line number but never quote the line.
 func Read(raw []byte) ([]Held, error) {
-	raw, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), raw) // the columns we need are ASCII in any other encoding
-	if err != nil {
+	var text strings.Builder
+	text.Grow(len(raw))
+	decoder := unicode.BOMOverride(transform.Nop) // the columns we need are ASCII in any other encoding
+	if _, err := io.Copy(&text, transform.NewReader(bytes.NewReader(raw), decoder)); err != nil {
 		return nil, errNoCards
 	}
-	heading, _, _ := bytes.Cut(raw, []byte("\n"))
-	in := csv.NewReader(bytes.NewReader(raw))
-	for _, comma := range ";\t" {
-		if bytes.ContainsRune(heading, comma) {
-			in.Comma = comma
+	heading, _, _ := strings.Cut(text.String(), "\n")
+	separator := ','
+	for _, other := range ";\t" {
+		if strings.ContainsRune(heading, other) {
+			separator = other
 		}
 	}
+
+	in := sheet.NewReader(text.String(), separator)
 	first, err := in.Read()
 	if err != nil {
-		return nil, errNoCards
+		return nil, badRow(err)
 	}
 	at := map[string]int{}
 	for _, column := range []string{"code", "voter", "ballot", "entry"} {
@@ -113,12 +124,11 @@ func Read(raw []byte) ([]Held, error) {
 		if errors.Is(err, io.EOF) {
 			return all, nil
 		}
-		if err != nil {
-			return nil, errNoCards // the reader's error could quote a cell
+		if err != nil || len(cells) != len(first) {
+			return nil, badRow(err)
 		}
 		cell := func(column string) string { return strings.TrimPrefix(cells[at[column]], "'") }
 		h := Held{VoterID: cell("voter")}
-		line, _ := in.FieldPos(0)
 		var wrong error
 		if h.Entry, err = uuid.Parse(cell("entry")); err != nil {
 			wrong = errors.New("the entry's ID is invalid")
@@ -135,7 +145,7 @@ func Read(raw []byte) ([]Held, error) {
 			h.Language, _ = locale.Find(cells[spoken])
 		}
 		if wrong != nil {
-			return nil, fmt.Errorf("line %d: %w", line, wrong)
+			return nil, fmt.Errorf("line %d: %w", in.Line(), wrong)
 		}
 		all = append(all, h)
 	}

@@ -6,13 +6,17 @@ import (
 	"encoding/csv"
 	"encoding/json"
 	"errors"
+	"fmt"
+	"io"
 	"regexp"
 	"slices"
+	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/text/language"
 
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/jsonlimit"
 	"pyvnode/ledger/record"
 	"pyvnode/node/text/sheet"
 	"pyvnode/node/vault"
@@ -23,7 +27,13 @@ import (
 // printed on it: a sheet that is cut out of the file reveals nothing more than it shows.
 var (
 	aboutSource = regexp.MustCompile(`<body data-about="([\w-]+)">`)
-	voterSource = regexp.MustCompile(`<section class="sheet" [^<>]*data-voter="([\w-]+)">`)
+	voterSource = regexp.MustCompile(`^class="sheet" [^<>]*data-voter="([\w-]+)">`)
+)
+
+// Limits of a file of sheets, far above those of any file that pyvnode writes.
+const (
+	maxSheets   = 10_000
+	maxSheetTag = 64 << 10 // bytes of the tag that holds a voter's data
 )
 
 // ErrNoSource reports a file that cannot be refreshed: release 0.1.0 wrote it, or it was edited.
@@ -73,7 +83,7 @@ func encodeSource(v any) (string, error) {
 
 func decodeSource(text []byte, v any) error {
 	raw, err := base64.RawURLEncoding.AppendDecode(nil, text)
-	if err != nil || json.Unmarshal(raw, v) != nil {
+	if err != nil || jsonlimit.Unmarshal(raw, v) != nil {
 		return ErrNoSource // the cause could quote a code
 	}
 	return nil
@@ -109,8 +119,21 @@ func ReadSheets(file []byte) (all []Held, err error) {
 }
 
 func sheetVoters(file []byte) ([]Voter, error) {
+	sections := bytes.SplitN(file, []byte("<section "), maxSheets+2)[1:]
+	if len(sections) > maxSheets {
+		return nil, fmt.Errorf("the file has more than %d sheets", maxSheets)
+	}
+
 	var voters []Voter
-	for _, match := range voterSource.FindAllSubmatch(file, -1) {
+	for _, section := range sections {
+		end := bytes.IndexByte(section, '>')
+		if end > maxSheetTag {
+			return nil, fmt.Errorf("a sheet has more than %d KiB of data", maxSheetTag>>10)
+		}
+		match := voterSource.FindSubmatch(section[:end+1])
+		if match == nil { // the file may hold the only copy of a code, so no sheet may be skipped
+			return nil, ErrNoSource
+		}
 		var s sheetSource
 		err := decodeSource(match[1], &s)
 		v := Voter{
@@ -120,14 +143,10 @@ func sheetVoters(file []byte) ([]Voter, error) {
 		if err == nil && s.Code != "" {
 			v.Code, err = election.ParseCode(s.Code)
 		}
-		if err != nil {
+		if err != nil || len(s.Holds) > mostRepresented+1 {
 			return nil, ErrNoSource
 		}
 		voters = append(voters, v)
-	}
-	// The file may hold the only copy of a code, so no sheet may get lost.
-	if len(voters) != bytes.Count(file, []byte("<section ")) {
-		return nil, ErrNoSource
 	}
 	return voters, nil
 }
@@ -135,27 +154,35 @@ func sheetVoters(file []byte) ([]Voter, error) {
 // Retitle returns a file of cards with a new title in the rows of the given ballots, or nil if no
 // row changes.
 func Retitle(file []byte, title string, ballots []record.ContentID) ([]byte, error) {
-	rows, err := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(file, []byte(sheet.Mark)))).ReadAll()
-	if err != nil || len(rows) == 0 || !utf8.Valid(file) {
+	in := sheet.NewReader(strings.TrimPrefix(string(file), sheet.Mark), ',')
+	row, err := in.Read()
+	if err != nil || !utf8.Valid(file) {
 		return nil, ErrNoSource
 	}
-	titleAt, ballotAt := slices.Index(rows[0], "title"), slices.Index(rows[0], "ballot")
+	titleAt, ballotAt := slices.Index(row, "title"), slices.Index(row, "ballot")
 	if titleAt < 0 || ballotAt < 0 {
 		return nil, ErrNoSource
 	}
+
+	out := bytes.NewBufferString(sheet.Mark)
+	w := csv.NewWriter(out) // the other cells are escaped already
+	w.UseCRLF = true
 	changed := false
-	for _, row := range rows[1:] {
+	for columns := len(row); err == nil && len(row) == columns; row, err = in.Read() {
 		id, err := record.ParseContentID(row[ballotAt])
 		if err == nil && slices.Contains(ballots, id) && row[titleAt] != sheet.Escape(title) {
 			row[titleAt], changed = sheet.Escape(title), true
 		}
+		if err := w.Write(row); err != nil {
+			return nil, err
+		}
+	}
+	if !errors.Is(err, io.EOF) {
+		return nil, ErrNoSource
 	}
 	if !changed {
 		return nil, nil
 	}
-	out := bytes.NewBufferString(sheet.Mark)
-	w := csv.NewWriter(out) // the other cells are escaped already
-	w.UseCRLF = true
-	err = w.WriteAll(rows)
-	return out.Bytes(), err
+	w.Flush()
+	return out.Bytes(), w.Error()
 }

@@ -52,7 +52,7 @@ func Open(r io.ReaderAt, size int64) (*Pack, error) {
 		case p.files[f.Name] != nil:
 			return nil, invalid("it has %q twice", record.Shorten(f.Name))
 		case f.UncompressedSize64 > room: // package zip stops at this size
-			return nil, invalid("it unpacks to an implausible size")
+			return nil, invalid("it unpacks to more than %d times its size", maxRatio)
 		default:
 			p.files[f.Name], room = f, room-f.UncompressedSize64
 		}

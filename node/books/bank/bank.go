@@ -63,6 +63,7 @@ const (
 	maxCells      = 5_000_000
 	maxColumns    = 1000
 	maxFields     = 10 * MaxLines // MT940 fields
+	maxFieldBytes = 8 * maxText   // of an MT940 field or line; the standard allows 390
 	maxFindings   = 10 * MaxLines // more than a statement within the other limits can have
 	maxText       = 1000          // bytes kept of a line's description
 	headingWithin = 40            // rows searched for the headings; banks put long preambles above them

@@ -67,10 +67,22 @@ type (
 	}
 )
 
+// badXML explains an error of the XML decoder, whose own message could quote the statement.
+func badXML(line int, err error) error {
+	message := fmt.Sprintf("the XML is truncated or damaged at line %d", line)
+	if errors.Is(err, sheet.ErrXMLLimit) {
+		message += ": " + err.Error()
+	}
+	return sheet.Unreadable(message, "save it from your bank's website again")
+}
+
 // camt parses CAMT.053 and CAMT.052. Only XML's predefined entities are expanded.
 func (r *parser) camt(text string) error {
 	if strings.Count(text, "TxDtls") > 2*MaxLines { // an entry is decoded whole, with all its payments
 		return tooLong()
+	}
+	if strings.Count(text, "Ustrd")+strings.Count(text, "Ref") > 4*maxFields { // most have two tags
+		return sheet.Unreadable(fmt.Sprintf("the statement has more than %d descriptions and references", 2*maxFields), "split it into whole days")
 	}
 	in := sheet.NewXMLScanner(strings.NewReader(text))
 	d := xml.NewTokenDecoder(in)
@@ -83,7 +95,7 @@ func (r *parser) camt(text string) error {
 		}
 		line := in.Line()
 		if err != nil {
-			return sheet.Unreadable(fmt.Sprintf("the XML is truncated or damaged at line %d", line), "save it from your bank's website again")
+			return badXML(line, err)
 		}
 		start, ok := token.(xml.StartElement)
 		if !ok {
@@ -96,7 +108,9 @@ func (r *parser) camt(text string) error {
 		case name == "CstmrCdtTrfInitn" || name == "CstmrDrctDbtInitn":
 			return sheet.Unreadable("this is PAIN, which contains payment orders, not a statement", askFor)
 		case name == "Stmt" || name == "Rpt":
-			p = r.begin()
+			if p = r.begin(); len(r.parts) > MaxLines {
+				return tooLong()
+			}
 		case p == nil:
 		case name == "Acct":
 			into = new(camtAccount)
@@ -109,7 +123,7 @@ func (r *parser) camt(text string) error {
 			continue
 		}
 		if err = d.DecodeElement(into, &start); err != nil {
-			return sheet.Unreadable(fmt.Sprintf("the XML is truncated or damaged at line %d", line), "save it from your bank's website again")
+			return badXML(line, err)
 		}
 		switch of := into.(type) {
 		case *camtAccount:

@@ -121,3 +121,18 @@ func mustDate(text string) book.Date {
 	}
 	return d
 }
+
+func TestOversizedStatementsNameTheLimit(t *testing.T) {
+	t.Parallel()
+	const camt = `<Document xmlns="urn:iso:std:iso:20022:tech:xsd:camt.053.001.02"><BkToCstmrStmt>`
+	for want, file := range map[string]string{
+		"8000 bytes":           ":20:X\n:25:1\n:60F:C260101GBP0,\n:61:260101C1,NTRFX\n:86:166" + strings.Repeat("?", maxFieldBytes),
+		"100 levels":           camt + strings.Repeat("<a>", 100),
+		"100000 lines":         camt + strings.Repeat("<Rpt/>", MaxLines+1),
+		"2000000 descriptions": camt + strings.Repeat("<Ref/>", 4*maxFields+1),
+	} {
+		if _, err := Read(strings.NewReader(file), "GBP/2", Mapping{}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want an error with %q", err, want)
+		}
+	}
+}

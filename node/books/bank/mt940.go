@@ -42,6 +42,9 @@ func (r *parser) mt940(text string) error {
 	line := 0
 	for one := range strings.SplitSeq(text, "\n") {
 		line++
+		if len(one) > maxFieldBytes {
+			return sheet.Unreadable(fmt.Sprintf("line %d is longer than %d bytes", line, maxFieldBytes), "save it from your bank's website again")
+		}
 		if m := mt940Field().FindStringSubmatch(one); m != nil {
 			fields = append(fields, field{line, m[1], m[2]})
 		} else if n := len(fields); n > 0 && one != "-" && !strings.HasPrefix(one, "-}") && !strings.HasPrefix(one, "{") {
@@ -49,7 +52,7 @@ func (r *parser) mt940(text string) error {
 			if f.name == "61" || f.name == "86" && len(f.all)%65 != 0 {
 				one = "\n" + one
 			}
-			if len(f.all) < 8*maxText {
+			if len(f.all) < maxFieldBytes {
 				f.all += one
 			}
 		}

@@ -33,6 +33,9 @@ const (
 	dirName = "disclosures"
 	// maxEnvelope allows for the revelation and for age's overhead.
 	maxEnvelope = vault.MaxFile + 2*vault.MaxRevelation
+	// maxHeader limits the header, which age parses in full however many recipients it lists. Ours
+	// lists one.
+	maxHeader = 16 << 10
 )
 
 func pathOf(data string, approver ledger.Origin, commit ledger.Hash) string {
@@ -139,10 +142,12 @@ func (r *Reader) File(commit ledger.Hash) (*vault.Revelation, []byte, error) {
 
 // open decrypts and verifies an envelope's revelation, and returns a reader for its file.
 func (r *Reader) open(envelope io.Reader, commit ledger.Hash) (*vault.Revelation, io.Reader, error) {
-	plain, err := age.Decrypt(envelope, r.identity)
+	limited := &io.LimitedReader{R: envelope, N: maxHeader}
+	plain, err := age.Decrypt(limited, r.identity)
 	if err != nil {
 		return nil, nil, vault.ErrMismatch
 	}
+	limited.N = maxEnvelope
 	rest := bufio.NewReaderSize(plain, vault.MaxRevelation)
 	line, err := rest.ReadSlice('\n')
 	if err != nil {

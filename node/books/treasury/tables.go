@@ -2,6 +2,7 @@ package treasury
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"slices"
 	"strconv"
@@ -121,7 +122,7 @@ func rowsBy(headings []string, c *sheet.Reader) (rows []map[string]string, err e
 		case err != nil:
 			return nil, errors.New("the quotation marks of the table are not valid CSV")
 		case len(rows) == maxTableRows || kept > maxTableCells:
-			return nil, errors.New("the table has too many rows")
+			return nil, fmt.Errorf("the table has more than %d rows or %d cells", maxTableRows, maxTableCells)
 		}
 		row := map[string]string{}
 		for i := range min(len(cells), len(headings)) {

@@ -33,6 +33,9 @@ const (
 // MaxFile is the maximum size in bytes of a file to read.
 const MaxFile = 64 << 20
 
+// maxRows is the maximum number of distinct records in a file.
+const maxRows = 500_000
+
 // Is reports whether start is the beginning of a chain file, the format of both files.
 func Is(start []byte) bool { return chainfile.Is(start) }
 
@@ -52,10 +55,11 @@ func (r *row) text(name string) string {
 }
 
 // read returns the newest record for each header, in order of first appearance, which is what the
-// programs display.
-func read(raw []byte, field, program string) ([]row, error) {
+// programs display. It keeps only the result of convert, because a parsed record can take many times
+// its size in memory.
+func read[T any](raw []byte, field, program string, limit int, convert func(row) T) ([]T, error) {
 	at := map[string]int{}
-	var rows []row
+	var rows []T
 	for r, err := range chainfile.Read(bytes.NewReader(raw)) {
 		if err != nil {
 			return nil, err
@@ -69,11 +73,14 @@ func read(raw []byte, field, program string) ([]row, error) {
 			return nil, fmt.Errorf("the record at byte %d was not written by %s", r.Offset, program)
 		}
 		if i, known := at[r.Key]; known {
-			rows[i] = one
+			rows[i] = convert(one)
 			continue
 		}
+		if len(rows) == limit {
+			return nil, fmt.Errorf("the file has more than %d records", limit)
+		}
 		at[r.Key] = len(rows)
-		rows = append(rows, one)
+		rows = append(rows, convert(one))
 	}
 	if len(rows) == 0 {
 		return nil, errors.New("the file has no records")
@@ -89,27 +96,21 @@ type Ballot struct {
 
 // Ballots parses ballots.pydb.
 func Ballots(raw []byte) ([]Ballot, error) {
-	rows, err := read(raw, "can1", "pyvballot")
-	ballots := make([]Ballot, len(rows))
-	for i := range rows {
-		r := &rows[i]
-		ballots[i] = Ballot{Name: r.text("name"), UUID: r.text("uuid"), Date: r.text("dob"), Packed: r.packed}
-	}
-	return ballots, err
+	return read(raw, "can1", "pyvballot", maxRows, func(r row) Ballot {
+		return Ballot{Name: r.text("name"), UUID: r.text("uuid"), Date: r.text("dob"), Packed: r.packed}
+	})
 }
 
 // Voters parses voters.pydb. Each person's ID is their voter ID. Errors never quote the file. The
 // fields are not validated; see [vault.Person.Check].
 func Voters(raw []byte) ([]vault.Person, error) {
-	rows, err := read(raw, "lob", "pyvpeople")
-	people := make([]vault.Person, len(rows))
-	for i := range rows {
-		for _, f := range people[i].Fields() {
-			*f.Text = vault.Clean(rows[i].text(f.Name))
+	return read(raw, "lob", "pyvpeople", maxRows, func(r row) (p vault.Person) {
+		for _, f := range p.Fields() {
+			*f.Text = vault.Clean(r.text(f.Name))
 		}
-		people[i].Born = isoDate(people[i].Born)
-	}
-	return people, err
+		p.Born = isoDate(p.Born)
+		return p
+	})
 }
 
 // isoDate converts a date in the programs' format, 2026/2/9, to YYYY-MM-DD. It returns "" for an

@@ -49,6 +49,10 @@ func TestRoundTrip(t *testing.T) {
 	if info, err := os.Stat(filepath.Join(w.Dir, VotersFile)); err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("%v, others can read who the voters are: %v", err, info.Mode())
 	}
+	_, err = read(raw, "lob", "pyvpeople", 1, func(r row) row { return r })
+	if err == nil || !strings.Contains(err.Error(), "more than 1 records") {
+		t.Errorf("reading two records with a limit of one: got %v, want an error that names the limit", err)
+	}
 	for cut := range len(raw) / 97 {
 		if _, err := Voters(raw[:cut*97]); err == nil && cut > 0 && !bytes.HasSuffix(raw[:cut*97], []byte("' ")) {
 			t.Fatalf("a file that is cut after %d bytes is taken for whole", cut*97)

@@ -3,12 +3,13 @@ package sheet
 import (
 	"bufio"
 	"encoding/xml"
-	"errors"
+	"fmt"
 	"io"
 )
 
 // ErrXMLLimit reports an XML tag or text of more than 1 MiB, or elements nested too deeply.
-var ErrXMLLimit = errors.New("an XML element is too large or nested too deeply")
+var ErrXMLLimit = fmt.Errorf("an element exceeds the limits of %d MB, %d attributes and %d levels of nesting",
+	maxPiece>>20, maxAttributes, maxDepth)
 
 // XMLScanner reads XML tokens in constant memory. An [xml.Decoder] alone keeps all attributes of a
 // tag and all open elements, however many there are.
