@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 
 	"github.com/spf13/cobra"
 
@@ -166,11 +165,8 @@ file. The exit code is 4 if the evidence is invalid.`,
 }
 
 func verifyEvidence(a *cli.App, file string, chain *handover.Chain) (ev *proof.Evidence, err error) {
-	if file == "-" {
-		return records.VerifyEvidenceIn(a.Stdin, file, chain)
-	}
-	err = terminal.WithFile(file, func(f *os.File) error {
-		ev, err = records.VerifyEvidenceIn(f, file, chain)
+	err = a.WithInput(file, func(in io.Reader) error {
+		ev, err = records.VerifyEvidenceIn(in, file, chain)
 		return err
 	})
 	return ev, err

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"os"
 
 	"github.com/spf13/cobra"
 
@@ -218,11 +217,7 @@ func readReceipt(a *cli.App, file string, chain *handover.Chain) (receipt *recor
 		}
 		return err
 	}
-	if file == "-" {
-		err = check(a.Stdin)
-	} else {
-		err = terminal.WithFile(file, func(f *os.File) error { return check(f) })
-	}
+	err = a.WithInput(file, check)
 	return receipt, err
 }
 

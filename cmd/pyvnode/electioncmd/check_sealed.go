@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -104,11 +103,7 @@ func readOpened(a *cli.App, name string) (vote *casting.OpenedVote, e *sealed.El
 		}
 		return err
 	}
-	if name == "-" {
-		err = read(a.Stdin)
-	} else {
-		err = terminal.WithFile(name, func(f *os.File) error { return read(f) })
-	}
+	err = a.WithInput(name, read)
 	if err == nil || errors.As(err, new(*terminal.Failure)) {
 		return vote, e, err
 	}

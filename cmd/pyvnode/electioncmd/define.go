@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 
@@ -196,10 +195,7 @@ func readDraft(a *cli.App, name, which string) (d *ballots.BallotDraft, err erro
 		}
 		return records.OfSource(name, err)
 	}
-	if name == "-" {
-		return d, read(a.Stdin)
-	}
-	err = terminal.WithFile(name, func(f *os.File) error { return read(f) })
+	err = a.WithInput(name, read)
 	return d, err
 }
 

@@ -67,6 +67,14 @@ func WithFile(name string, do func(*os.File) error) error {
 	return do(f)
 }
 
+// WithInput calls do with the named file, or with standard input for "-".
+func (t *Terminal) WithInput(name string, do func(io.Reader) error) error {
+	if name == "-" {
+		return do(t.Stdin)
+	}
+	return WithFile(name, func(f *os.File) error { return do(f) })
+}
+
 // EachJSON prints each value as one line of JSON.
 func EachJSON[T any](w io.Writer, values []T) error {
 	for _, v := range values {

@@ -1,7 +1,7 @@
 package vaultcmd
 
 import (
-	"os"
+	"io"
 
 	"github.com/spf13/cobra"
 
@@ -32,12 +32,10 @@ one yourself.`,
 				commit = &given
 			}
 			var v registry.Verified
-			var err error
-			if args[0] == "-" {
-				v, err = registry.VerifyRevelation(a.Stdin, commit)
-			} else {
-				err = terminal.WithFile(args[0], func(f *os.File) (err error) { v, err = registry.VerifyRevelation(f, commit); return err })
-			}
+			err := a.WithInput(args[0], func(in io.Reader) (err error) {
+				v, err = registry.VerifyRevelation(in, commit)
+				return err
+			})
 			if err != nil {
 				return err
 			}
