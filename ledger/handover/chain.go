@@ -172,8 +172,8 @@ func ChainOf(f *ledger.EntryFileReader) (*Chain, error) {
 
 // IsChain reports whether raw is meant as a chain rather than a genesis document.
 func IsChain(raw []byte) bool {
-	var fields map[string]json.RawMessage
-	return len(raw) <= MaxChain && json.Unmarshal(raw, &fields) == nil && fields["handovers"] != nil
+	var fields struct{ Handovers json.RawMessage }
+	return len(raw) <= MaxChain && json.Unmarshal(raw, &fields) == nil && fields.Handovers != nil
 }
 
 // ParseChain parses a chain and verifies its signatures. A link that does not name the previous
@@ -226,6 +226,10 @@ func parseChain(raw []byte) (*Chain, error) {
 }
 
 func parseLink(old *ledger.Genesis, raw []byte) (Link, error) {
+	const maxLink = 1 << 20 // twice the largest document with every possible signature
+	if len(raw) > maxLink {
+		return Link{}, fmt.Errorf("more than %d bytes", maxLink)
+	}
 	var (
 		document string
 		texts    map[string]string
@@ -250,17 +254,28 @@ func parseLink(old *ledger.Genesis, raw []byte) (Link, error) {
 // decodeObject decodes a JSON object that has exactly the given fields. Unlike decoding into a
 // struct, it is case-sensitive, as verifiers in other languages are.
 func decodeObject(raw []byte, into map[string]any) error {
-	var fields map[string]json.RawMessage
-	if err := json.Unmarshal(raw, &fields); err != nil {
+	if err := json.Unmarshal(raw, new(struct{})); err != nil {
 		return errors.New(record.ExplainJSON(raw, err))
 	}
+
+	// Stop at the first extra field, since millions of them would fill memory.
+	fields := map[string]json.RawMessage{}
+	dec := json.NewDecoder(bytes.NewReader(raw))
+	_, _ = dec.Token() // the opening brace; raw is valid, so dec cannot fail
+	for dec.More() {
+		var value json.RawMessage
+		name, _ := dec.Token()
+		_ = dec.Decode(&value)
+		fields[fmt.Sprint(name)] = value
+		if len(fields) > len(into) {
+			return fmt.Errorf("unknown field: there are more than %d", len(into))
+		}
+	}
+
 	for _, name := range slices.Sorted(maps.Keys(into)) {
 		if value := fields[name]; value == nil || string(value) == "null" || json.Unmarshal(value, into[name]) != nil {
 			return fmt.Errorf("%s is missing or has the wrong type", name)
 		}
-	}
-	if len(fields) != len(into) {
-		return errors.New("unknown field")
 	}
 	return nil
 }

@@ -78,6 +78,8 @@ func TestParseChainRejects(t *testing.T) {
 		"unknown field":       strings.Replace(good, `{`, `{"x":1,`, 1),
 		"canonical base64":    strings.Replace(good, `"first":"`, `"first":"\n`, 1),
 		"links is not a list": good[:strings.Index(good, "[")] + "{}}",
+		"link 1: more than":   strings.Replace(good, `"signatures":{`, `"signatures":{`+strings.Repeat(`"":"",`, 1<<18), 1),
+		"are more than 3":     `{"a":0,"b":0,"c":0,"d":0}`,
 		"more than":           good + strings.Repeat(" ", handover.MaxChain),
 	} {
 		if _, err := handover.ParseChain([]byte(raw)); err == nil || !strings.Contains(err.Error(), want) {
