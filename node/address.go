@@ -37,7 +37,7 @@ func (r *Running) newAddress() *reach.Service {
 	config := r.o.Address
 	config.ExtraConnections = r.extraConnections
 	return reach.New(reach.Options{
-		Config: config, Dir: r.o.Data, Host: r.net.Host(), Parties: parties, Relays: relays,
+		Config: config, Dir: r.o.Data, Host: r.net.Host(), Parties: parties, Relays: relays, Replaced: r.replacedKeys(),
 		Site: r.site, Votes: r.o.Cast, Voting: r.voting, Log: part(r.o.Logger, settings.PartWeb),
 		Separate: func() (voting, pages string) {
 			_, pages, voting = r.pages.addresses()

@@ -89,6 +89,9 @@ func (p *parties) start() {
 func (p *parties) close() {
 	p.stop()
 	p.running.Wait()
+	if p.r.runs {
+		p.r.retireKey()
+	}
 }
 
 // otherNetwork implements [p2p.Options.OtherNetwork].

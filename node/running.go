@@ -20,6 +20,7 @@ import (
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election/livetally"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
 	"pyvnode/node/access/journal"
 	"pyvnode/node/access/users"
@@ -62,6 +63,7 @@ type network interface {
 	Links() []p2p.LinkInfo
 	Host() host.Host
 	Meet(peers []peer.AddrInfo)
+	EnrolSuccessor(context.Context, *handover.Chain)
 	Counts(party ledger.Origin, name protocol.ID) (counts, known bool)
 	Close() error
 }

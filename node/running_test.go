@@ -29,6 +29,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
@@ -98,6 +99,8 @@ func (n *stubNetwork) Links() []p2p.LinkInfo { return nil }
 func (n *stubNetwork) Host() host.Host { return n.host }
 
 func (n *stubNetwork) Meet([]peer.AddrInfo) {}
+
+func (n *stubNetwork) EnrolSuccessor(context.Context, *handover.Chain) {}
 
 func (n *stubNetwork) Counts(ledger.Origin, protocol.ID) (counts, known bool) { return false, false }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
 	"pyvnode/p2p/relay"
 )
@@ -44,6 +45,8 @@ type Options struct {
 	OtherNetwork func(ctx context.Context, id peer.ID, theirs ledger.Hash) (related bool)
 	// Earlier lists the networks that this one succeeds.
 	Earlier []ledger.Hash
+	// Chain, if not nil, holds the handovers that lead to this network. Relays follow them.
+	Chain *handover.Chain
 	// Visits limits connections from clients that are not nodes. The zero value admits a few.
 	Visits Visits
 	// PeersFile is the file that stores peer addresses between runs. If empty, none are stored.

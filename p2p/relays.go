@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -17,6 +18,7 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
 
+	"pyvnode/ledger/handover"
 	"pyvnode/p2p/relay"
 )
 
@@ -160,23 +162,35 @@ func (r *relays) renewReservations() {
 	}
 }
 
-// reserve asks a relay for a slot, after naming this network's members if this node has the token.
+// enrol names the members of a chain's last network to a relay.
+func (r *relays) enrol(ctx context.Context, id peer.ID, c *handover.Chain) error {
+	r.mu.Lock()
+	token := r.extra[id].Token
+	r.mu.Unlock()
+	if token != "" {
+		return relay.Enrol(ctx, r.n.host, id, token, c)
+	}
+	if !r.n.speaks(id, ProtocolID) { // a node follows handovers by itself
+		_ = relay.Enrol(ctx, r.n.host, id, "", c) // release 0.2.0 refuses this
+	}
+	return nil
+}
+
+// EnrolSuccessor tells this node's relays about the network that it is about to switch to.
+func (n *Network) EnrolSuccessor(ctx context.Context, c *handover.Chain) {
+	for _, conn := range n.relays.reservedConns() {
+		if err := n.relays.enrol(ctx, conn.RemotePeer(), c); err != nil {
+			n.log.Debug("cannot tell a relay about the new parties", "relay", conn.RemotePeer(), "error", err)
+		}
+	}
+}
+
+// reserve asks a relay for a slot, after naming this network's members.
 func (r *relays) reserve(id peer.ID) error {
 	n := r.n
 	ctx, cancel := context.WithTimeout(network.WithNoDial(n.ctx, "connected"), ioTimeout)
 	defer cancel()
-	r.mu.Lock()
-	token := r.extra[id].Token
-	r.mu.Unlock()
-	var enrolErr error
-	if token != "" {
-		members := []peer.ID{n.host.ID()}
-		for _, o := range n.genesis.Named() {
-			members = append(members, o.PeerID())
-		}
-		slices.Sort(members)
-		enrolErr = relay.Enrol(ctx, n.host, id, token, slices.Compact(members))
-	}
+	enrolErr := r.enrol(ctx, id, cmp.Or(n.o.Chain, handover.NewChain(n.genesis)))
 	_, err := client.Reserve(ctx, n.host, peer.AddrInfo{ID: id})
 	var refused client.ReservationError
 	// If this clock is an hour fast, a granted reservation looks expired and so "malformed".

@@ -4,7 +4,6 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"log/slog"
-	"slices"
 
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -42,16 +41,10 @@ func StartRelay(o RelayOptions) (*Relay, error) {
 		return nil, err
 	}
 	r := &Relay{host: h, announced: announced, token: relay.Token(o.Key)}
-	var named []peer.ID
-	if o.Genesis != nil {
-		for _, party := range o.Genesis.Named() {
-			named = append(named, party.PeerID())
-		}
-	}
 	r.service, err = relay.Start(h, relay.Options{
-		Member: func(id peer.ID) bool { return slices.Contains(named, id) },
-		Token:  func() string { return r.token },
-		File:   o.MembersFile, Logger: o.Logger,
+		Genesis: o.Genesis,
+		Token:   func() string { return r.token },
+		File:    o.MembersFile, Logger: o.Logger,
 	})
 	if err != nil {
 		return nil, errors.Join(err, h.Close())

@@ -46,6 +46,14 @@ func TestPartner(t *testing.T) {
 	if voting, pages := again.Links(); voting != moved || pages != moved+ResultsPath {
 		t.Errorf("after a restart without Oak, links are %q and %q", voting, pages)
 	}
+	again.Close()
+
+	newKey := newHost(t).ID()
+	rotated := start(t, Options{Parties: map[peer.ID]string{newKey: "Oak"}, Replaced: map[peer.ID]peer.ID{oakHost.ID(): newKey},
+		Dir: office.o.Dir, Config: Config{Address: settings.Address{Via: oakHost.ID().String()}}})
+	if voting, _ := rotated.Links(); voting != moved {
+		t.Errorf("after Oak replaced its key, the voting page is %q", voting)
+	}
 }
 
 func TestPeerCannotChooseURL(t *testing.T) {
@@ -155,4 +163,6 @@ func TestRelay(t *testing.T) {
 
 	choose(t, office, settings.Off)
 	wantWorks(t, rival.Test(t.Context()), "")
+	rival.Release(t.Context())
+	wantWorks(t, choose(t, office, "via:relay"), "")
 }

@@ -50,6 +50,8 @@ type Options struct {
 	Parties map[peer.ID]string // with their names
 	// Relays are the other nodes whose addresses may be used: relays and configured peers.
 	Relays []peer.ID
+	// Replaced maps retired keys to their parties' current ones.
+	Replaced map[peer.ID]peer.ID
 	// Site serves the pages, and Votes says whether they include the voting page.
 	Site  http.Handler
 	Votes bool
@@ -102,7 +104,21 @@ func New(o Options) *Service {
 		s.state.Offers = map[string]offer{}
 	}
 	s.saved, _ = json.Marshal(s.state)
+	for old, now := range o.Replaced {
+		s.replaceKey(old.String(), now.String())
+	}
 	return s
+}
+
+// replaceKey lets a party's address follow it to its new key.
+func (s *Service) replaceKey(old, now string) {
+	if s.address.Via == old {
+		s.address.Via = now
+	}
+	if theirs, ok := s.state.Offers[old]; ok {
+		s.state.Offers[now] = cmp.Or(s.state.Offers[now], theirs)
+		delete(s.state.Offers, old)
+	}
 }
 
 // Start listens, and starts exchanging and watching addresses. A failure to listen is reported in
@@ -139,18 +155,48 @@ func (s *Service) Start() error {
 }
 
 func (s *Service) run(ctx context.Context) {
-	for ctx.Err() == nil {
+	for retry := minPause; ctx.Err() == nil; retry = min(2*retry, refreshInterval) {
 		s.refresh(ctx)
 		s.watch(ctx)
+		pause := refreshInterval
+		if s.awaitsOffer() { // a relay offers its address to a new key only after the enrolment
+			pause = retry
+		}
 		select {
 		case <-time.After(minPause):
 		case <-ctx.Done():
 		}
 		select {
-		case <-time.After(refreshInterval):
+		case <-time.After(pause):
 		case <-s.wake:
+			retry = minPause
 		case <-ctx.Done():
 		}
+	}
+}
+
+// awaitsOffer reports whether the chosen address is another node's, and is not available.
+func (s *Service) awaitsOffer() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	via := s.viaLocked()
+	return s.address.Via != "" && (via == "" || s.state.Offers[via.String()].Taken)
+}
+
+// Release gives up the relay's address until the next start. Only [Service.Close] may follow.
+func (s *Service) Release(ctx context.Context) {
+	s.stop()
+	s.changing.Lock()
+	defer s.changing.Unlock()
+	s.closed = true
+	s.mu.Lock()
+	via := s.viaLocked()
+	s.mu.Unlock()
+	if via == "" {
+		return
+	}
+	if _, err := ask(ctx, s.o.Host, via, request{Use: false}); err != nil {
+		s.o.Log.Debug("cannot release the relay's address", "relay", via, "error", err)
 	}
 }
 

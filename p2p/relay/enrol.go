@@ -7,50 +7,68 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"maps"
-	"slices"
+	"reflect"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 
-	"pyvnode/ledger/durable"
+	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 )
 
 // ProtocolID is the protocol by which a node tells a relay the members of its network.
 const ProtocolID = "/pyvnode/relay/1"
 
 const (
-	maxEnrolment = 32 << 10 // bytes
+	maxEnrolment = 32 << 10  // bytes
+	maxChain     = 192 << 10 // bytes; fits a stream's window, so a relay that ignores it does not block the sender
+	maxLinks     = 64
 	maxEnrollers = 16
 	enrolTimeout = 10 * time.Second
 )
 
 type enrolRequest struct {
-	Token   string    `json:"token"`
-	Members []peer.ID `json:"members"`
+	Token   string      `json:"token"`
+	Members []peer.ID   `json:"members"`
+	Network ledger.Hash `json:"network,omitzero"`
+	// Chain is the size of the handovers, which directly follow the request. Release 0.2.0 ignores them.
+	Chain int `json:"chain,omitempty"`
 }
 
 type enrolResponse struct {
 	Error string `json:"error,omitempty"`
 }
 
-// enrolments maps each node that has presented the token to the members that it named last.
-type enrolments map[string][]peer.ID
+// Enrol tells a connected relay to serve the parties of a chain's last network, and the caller unless
+// its key is retired. That replaces the caller's earlier enrolment. Without a token, it only lets a
+// relay that serves an earlier network follow the handovers.
+func Enrol(ctx context.Context, h host.Host, relay peer.ID, token string, c *handover.Chain) error {
+	c = certifiedEnd(c)
+	var chain []byte
+	if len(c.Links) > 0 {
+		chain = c.Bytes()
+	} else if token == "" {
+		return nil
+	}
+	return send(ctx, h, relay, enrolRequest{token, membersAfter(c, h.ID()), c.Last().Network(), len(chain)}, chain)
+}
 
-// Enrol tells a connected relay which nodes to serve. The list replaces the caller's earlier one.
-func Enrol(ctx context.Context, h host.Host, relay peer.ID, token string, members []peer.ID) error {
+func send(ctx context.Context, h host.Host, relay peer.ID, request enrolRequest, chain []byte) error {
+	raw, err := json.Marshal(request)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, enrolTimeout)
+	defer cancel()
 	stream, err := h.NewStream(network.WithNoDial(ctx, "connected"), relay, ProtocolID)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = stream.Reset() }() // the response has been read by then
-	_ = stream.SetDeadline(time.Now().Add(enrolTimeout))
-	if err := json.NewEncoder(stream).Encode(enrolRequest{token, members}); err != nil {
-		return err
-	}
+	context.AfterFunc(ctx, func() { _ = stream.Reset() })
+	_, _ = stream.Write(append(raw, chain...)) // the relay may answer early; any other failure also fails the read
 	var response enrolResponse
 	if err := json.NewDecoder(io.LimitReader(stream, maxEnrolment)).Decode(&response); err != nil {
 		return err
@@ -64,71 +82,94 @@ func Enrol(ctx context.Context, h host.Host, relay peer.ID, token string, member
 func (s *Service) serveEnrolment(stream network.Stream) {
 	_ = stream.SetDeadline(time.Now().Add(enrolTimeout))
 	var request enrolRequest
-	if err := json.NewDecoder(io.LimitReader(stream, maxEnrolment)).Decode(&request); err != nil {
+	decoder := json.NewDecoder(io.LimitReader(stream, maxEnrolment))
+	if err := decoder.Decode(&request); err != nil {
 		_ = stream.Reset()
 		return
 	}
 	var response enrolResponse
-	if err := s.enrol(stream.Conn().RemotePeer(), request); err != nil {
+	if err := s.enrol(stream.Conn().RemotePeer(), request, io.MultiReader(decoder.Buffered(), stream)); err != nil {
 		response.Error = err.Error()
 	}
 	_ = json.NewEncoder(stream).Encode(response) // the caller retries
 	_ = stream.Close()
 }
 
-func (s *Service) enrol(from peer.ID, request enrolRequest) error {
-	if token := s.o.Token(); token == "" || subtle.ConstantTimeCompare([]byte(token), []byte(request.Token)) != 1 {
+func (s *Service) enrol(from peer.ID, request enrolRequest, rest io.Reader) error {
+	token := s.o.Token()
+	trusted := token != "" && subtle.ConstantTimeCompare([]byte(token), []byte(request.Token)) == 1
+	if !trusted && (token == "" || request.Token != "" || request.Chain == 0) {
 		return errors.New("wrong relay code")
 	}
+	if !trusted && !s.strangers.Allow() {
+		return errors.New("too many requests")
+	}
+	chain, err := readChain(rest, request.Chain)
+	if err != nil {
+		return err
+	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	old, known := s.enrolled[from.String()]
-	switch {
-	case len(request.Members) > MaxMembers:
-		return fmt.Errorf("a relay serves at most %d nodes", MaxMembers)
-	case !known && len(s.enrolled) >= maxEnrollers:
-		return fmt.Errorf("%d other nodes already use this relay code", maxEnrollers)
-	case slices.Equal(old, request.Members):
+	next := maps.Clone(s.enrolled)
+	if chain != nil {
+		next.follow(chain)
+	}
+	if trusted && !next.hasEnded(request.Network) { // a node that is behind would bring retired keys back
+		next.dropRetired(request.Network)
+		if _, known := next[from.String()]; !known && len(next) >= maxEnrollers {
+			return fmt.Errorf("%d other nodes already use this relay code", maxEnrollers)
+		}
+		next[from.String()] = enrolment{Members: request.Members, Network: request.Network}
+		if chain != nil {
+			next.follow(chain)
+		}
+	}
+	return s.saveLocked(from, next)
+}
+
+// readChain reads a chain of the given size, and returns its certified end. It returns nil for size 0.
+func readChain(in io.Reader, size int) (*handover.Chain, error) {
+	if size == 0 {
+		return nil, nil
+	}
+	if size < 0 || size > maxChain {
+		return nil, fmt.Errorf("the handovers can have at most %d bytes", maxChain)
+	}
+	raw, err := io.ReadAll(io.LimitReader(in, int64(size)))
+	if err != nil {
+		return nil, err
+	}
+	c, err := handover.ParseChain(raw)
+	if err != nil {
+		return nil, err
+	}
+	return certifiedEnd(c), nil
+}
+
+// certifiedEnd returns the certified links at the end of c, as many as a relay accepts.
+func certifiedEnd(c *handover.Chain) *handover.Chain {
+	for i := max(c.Index(c.Root(len(c.Links)).Network()), len(c.Links)-maxLinks); ; i++ {
+		if end := (&handover.Chain{First: c.At(i), Links: c.Links[i:]}); len(end.Links) == 0 || len(end.Bytes()) <= maxChain {
+			return end
+		}
+	}
+}
+
+func (s *Service) saveLocked(from peer.ID, next enrolments) error {
+	for key, e := range next {
+		if len(e.Members) > max(MaxMembers, len(s.enrolled[key].Members)) {
+			return fmt.Errorf("a relay serves at most %d nodes", MaxMembers)
+		}
+	}
+	if reflect.DeepEqual(next, s.enrolled) {
 		return nil
 	}
-	next := maps.Clone(s.enrolled)
-	next[from.String()] = request.Members
 	if err := next.write(s.o.File); err != nil {
 		s.o.Logger.Error("cannot save the relay's members", "error", err)
 		return errors.New("cannot save the members")
 	}
 	s.enrolled = next
-	s.o.Logger.Info("a node named the members of its network", "peer", from, "members", len(request.Members))
+	s.o.Logger.Info("a node named the members of its network", "peer", from)
 	return nil
-}
-
-func readEnrolments(file string) (enrolments, error) {
-	all := enrolments{}
-	if file == "" {
-		return all, nil
-	}
-	raw, err := durable.ReadFile(file, maxEnrollers*maxEnrolment)
-	if errors.Is(err, fs.ErrNotExist) {
-		return all, nil
-	}
-	var saved enrolments
-	if err == nil {
-		err = json.Unmarshal(raw, &saved)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read the relay's members from %s: %w", file, err)
-	}
-	maps.Copy(all, saved)
-	return all, nil
-}
-
-func (e enrolments) write(file string) error {
-	if file == "" {
-		return nil
-	}
-	raw, err := json.MarshalIndent(e, "", "  ")
-	if err != nil {
-		return err
-	}
-	return durable.WriteFile(file, append(raw, '\n'), 0o600)
 }

@@ -12,18 +12,23 @@
 //
 // A relay knows its members from a genesis document, or from a node that holds the relay's token
 // and calls [Enrol]. The token lets parties found a network through a relay before there is a
-// genesis document.
+// genesis document. When the parties change, any node can present the certified handovers, and the
+// relay then serves the new keys instead of the retired ones.
 package relay
 
 import (
 	"log/slog"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/peer"
 	circuit "github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/relay"
 	ma "github.com/multiformats/go-multiaddr"
+	"golang.org/x/time/rate"
+
+	"pyvnode/ledger"
 )
 
 const (
@@ -38,6 +43,8 @@ const (
 type Options struct {
 	// Member reports whether a peer is a member without having been enrolled. It may be nil.
 	Member func(peer.ID) bool
+	// Genesis, if not nil, is a network to serve without an enrolment.
+	Genesis *ledger.Genesis
 	// Token returns the secret that authorises [Enrol], or "" while enrolment is off.
 	Token func() string
 	// File keeps enrolments across restarts. If it is empty, they are kept in memory only.
@@ -51,6 +58,8 @@ type Service struct {
 	host     host.Host
 	circuits *circuit.Relay
 	visitors *visitors
+	// strangers limits the chains that are verified for callers without the token.
+	strangers *rate.Limiter
 
 	mu       sync.Mutex
 	enrolled enrolments
@@ -58,11 +67,12 @@ type Service struct {
 
 // Start makes h a relay.
 func Start(h host.Host, o Options) (*Service, error) {
-	s := &Service{o: o, host: h, visitors: newVisitors()}
+	s := &Service{o: o, host: h, visitors: newVisitors(), strangers: rate.NewLimiter(rate.Every(time.Second), maxEnrollers)}
 	var err error
 	if s.enrolled, err = readEnrolments(o.File); err != nil {
 		return nil, err
 	}
+	s.enrolled.setGenesis(o.Genesis)
 	limits := circuit.DefaultResources()
 	limits.Limit, limits.MaxCircuits, limits.BufferSize = nil, maxCircuits, bufferSize
 	// All members may sit behind one router.
@@ -87,8 +97,8 @@ func (s *Service) IsMember(id peer.ID) bool {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, members := range s.enrolled {
-		if slices.Contains(members, id) {
+	for _, e := range s.enrolled {
+		if slices.Contains(e.Members, id) {
 			return true
 		}
 	}

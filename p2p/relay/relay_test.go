@@ -49,10 +49,10 @@ func TestOnlyMembersAreServed(t *testing.T) {
 	s, at := start(t, file)
 	founder, guest, stranger := newHost(t), newHost(t), newHost(t)
 	must(t, founder.Connect(t.Context(), at))
-	if err := Enrol(t.Context(), founder, at.ID, "guess", []peer.ID{founder.ID()}); err == nil || !strings.Contains(err.Error(), "wrong relay code") {
+	if err := send(t.Context(), founder, at.ID, enrolRequest{Token: "guess", Members: []peer.ID{founder.ID()}}, nil); err == nil || !strings.Contains(err.Error(), "wrong relay code") {
 		t.Errorf("enrolling with a wrong token: %v", err)
 	}
-	must(t, Enrol(t.Context(), founder, at.ID, testToken, []peer.ID{founder.ID(), guest.ID()}))
+	must(t, send(t.Context(), founder, at.ID, enrolRequest{Token: testToken, Members: []peer.ID{founder.ID(), guest.ID()}}, nil))
 	_, err := client.Reserve(t.Context(), guest, at)
 	must(t, err)
 	if _, err := client.Reserve(t.Context(), stranger, at); err == nil {
@@ -61,7 +61,7 @@ func TestOnlyMembersAreServed(t *testing.T) {
 	if restarted, _ := start(t, file); !restarted.IsMember(guest.ID()) {
 		t.Error("the relay forgot its members at a restart")
 	}
-	must(t, Enrol(t.Context(), founder, at.ID, testToken, []peer.ID{founder.ID()}))
+	must(t, send(t.Context(), founder, at.ID, enrolRequest{Token: testToken, Members: []peer.ID{founder.ID()}}, nil))
 	if s.IsMember(guest.ID()) {
 		t.Error("a removed party is still a member")
 	}
@@ -73,7 +73,7 @@ func TestOnlyVisitorsAreLimited(t *testing.T) {
 	s.visitors.bandwidth.SetLimit(rate.Inf)
 	target, member, visitor := newHost(t), newHost(t), newHost(t)
 	must(t, target.Connect(t.Context(), at))
-	must(t, Enrol(t.Context(), target, at.ID, testToken, []peer.ID{target.ID(), member.ID()}))
+	must(t, send(t.Context(), target, at.ID, enrolRequest{Token: testToken, Members: []peer.ID{target.ID(), member.ID()}}, nil))
 	_, err := client.Reserve(t.Context(), target, at)
 	must(t, err)
 	const size = visitBytes + 1<<20
