@@ -195,12 +195,26 @@ func replaceLedger(ctx context.Context, from, to string) error {
 	if err := os.Rename(old, own); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
+	if err := setAsideIfDamaged(ctx, own, filepath.Join(to, store.DamagedLedgerDir)); err != nil {
+		return err
+	}
 	for _, name := range []string{store.WatermarkFile, store.GenesisFile, store.LedgerDir} {
 		if err := os.Rename(filepath.Join(from, name), filepath.Join(to, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}
 	return durable.SyncDir(to)
+}
+
+// setAsideIfDamaged moves a damaged database out of the way of audits, which it would fail for ever.
+func setAsideIfDamaged(ctx context.Context, database, aside string) error {
+	if store.CheckDatabase(ctx, database) == nil || ctx.Err() != nil {
+		return ctx.Err()
+	}
+	if err := os.RemoveAll(aside); err != nil {
+		return err
+	}
+	return os.Rename(database, aside)
 }
 
 // keepArrivals gives the ledger in the data directory final the arrival order of the one in own, so

@@ -144,21 +144,22 @@ func readEverything(t *testing.T, r *records.Reader) map[string][]string {
 	return answers
 }
 
+func zeroTables(t *testing.T, dir string) {
+	tables, err := durable.Glob(dir, "*.sst")
+	must(t, err)
+	for _, table := range tables {
+		content, err := os.ReadFile(table)
+		must(t, err)
+		clear(content[100:164])
+		must(t, os.WriteFile(table, content, 0o600))
+	}
+}
+
 func TestAuditCoversTheChain(t *testing.T) {
 	t.Parallel()
 	sound, chain := smallChain(t)
 	other, _ := smallChain(t) // its first network has the same ID, but other entries
 	first := func(dir string) string { return EarlierData(dir, chain.First.Network()) }
-	zeroTables := func(t *testing.T, dir string) {
-		tables, err := durable.Glob(dir, "*.sst")
-		must(t, err)
-		for _, table := range tables {
-			content, err := os.ReadFile(table)
-			must(t, err)
-			clear(content[100:164])
-			must(t, os.WriteFile(table, content, 0o600))
-		}
-	}
 
 	for name, c := range map[string]struct {
 		change  func(t *testing.T, dir string)
@@ -275,5 +276,24 @@ func TestImportChain(t *testing.T) {
 	}
 	if !bytes.Equal(exportChain(t, dir), whole) {
 		t.Error("the copy exports another file")
+	}
+}
+
+func TestReplacedLedgerPassesTheAudit(t *testing.T) {
+	t.Parallel()
+	from, chain := smallChain(t)
+	dir := t.TempDir()
+	copyData(t, from, dir)
+	zeroTables(t, filepath.Join(EarlierData(dir, chain.First.Network()), store.LedgerDir))
+
+	n, err := OpenForImport(t.Context(), Options{Data: dir})
+	must(t, err)
+	_, err = n.ImportEntries(t.Context(), bytes.NewReader(exportChain(t, from)), nil)
+	must(t, errors.Join(err, n.Close()))
+
+	r, err := compare.Audit(t.Context(), dir, compare.Auditing{})
+	must(t, err)
+	if !r.Clean() || len(r.Warnings) != 1 || r.Warnings[0].Reason != audit.WarnSetAside {
+		t.Errorf("findings %v, warnings %v", r.Findings, r.Warnings)
 	}
 }

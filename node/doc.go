@@ -75,6 +75,8 @@
 //	succession.go, earlier.go     replacing a network, and serving its predecessors' ledgers
 //	parties.go, invitations.go    changing the parties, and inviting new keys
 //	switch.go, rekey.go           switching to a certified successor, and to the next key
+//	catchup.go                    following the handovers in an entry file
+//	retire.go                     moving relays and addresses from retired keys to new ones
 //	chain.go                      the chain of networks in a data directory
 //	history.go                    reading the predecessors' ledgers
 //	gap.go                        announcing a restore in unfinished ballots

@@ -7,8 +7,10 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 	"pyvnode/node/health"
 	"pyvnode/node/network/earlier"
+	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
 	"pyvnode/p2p"
@@ -23,6 +25,10 @@ func (r *Running) openEarlier(ctx context.Context) {
 	for _, e := range r.earlier {
 		o.Ledgers[e.Genesis().Network()] = e
 	}
+	intake.OnBehind(r.node.Importer, func(c *handover.Chain) (bool, error) {
+		err := r.parties.Adopt(c)
+		return r.parties.Chain().Index(c.Last().Network()) >= 0, err
+	})
 	if r.node.archive != nil {
 		r.node.archive.reload = r.restart
 	}
@@ -62,9 +68,6 @@ func (r *Running) fetchEarlier(ctx context.Context, s *earlier.Service, want *le
 	return nil
 }
 
-// EarlierMissing is the reason code of [MissingWarnings].
-const EarlierMissing = "earlier-missing"
-
 // MissingWarnings warns that results are incomplete if r lacks an earlier ledger.
 func MissingWarnings(r *records.Reader) []health.Warning {
 	missing := records.Missing(context.Background(), r)
@@ -72,7 +75,7 @@ func MissingWarnings(r *records.Reader) []health.Warning {
 		return nil
 	}
 	return []health.Warning{{
-		Reason:  EarlierMissing,
+		Reason:  problem.EarlierMissing,
 		Message: "older records are left out: this copy has no intact ledger of the earlier network " + missing.Network.Short(),
 		Hint:    "a running node fetches the ledger from any peer that has it; or import another party's export",
 	}}

@@ -235,6 +235,7 @@ func (r *Running) withNode(o web.Options) web.Options {
 }
 
 func (r *Running) listenConsole(ctx context.Context, o web.Options) (*web.Server, error) {
+	o.EarlierMissing = r.missingEarlier
 	o.WelcomeFile = filepath.Join(r.o.Data, WelcomeFile)
 	o.NoteFirst = func(ctx context.Context, name, from string, do func() error) error {
 		return r.journal.Do(ctx, journal.Entry{Way: journal.Web, Who: name, From: from, What: "first administrator", On: name}, do)

@@ -23,7 +23,8 @@ import (
 )
 
 // sharedQueries have the same answers on every node, before and after changes of parties. A query is a
-// command, an API request (GET, POST), a public page (PUBLIC) or an original client's request (CLIENT).
+// command, an API request (GET, POST), a search (SEARCH), a public page (PUBLIC) or an
+// original client's request (CLIENT).
 var sharedQueries = []string{
 	"list", "list --by time", "list --kind note --from 2020-01-01", "export", "export --kind note",
 	"get $NOTE", "get $CONTENT", "get $FIRST/$PLACE", "have $NOTE $CONTENT", "log $OAK", "evidence list",
@@ -31,6 +32,9 @@ var sharedQueries = []string{
 	"election result Fee", "election certificate Fee", "election summary Fee",
 	"book list", "book check Relief", "book entries Relief", "book trace Relief G1", "book statement Relief Bank",
 	"book report Relief annual --year 2026",
+	"meeting status AGM", "meeting attendance AGM", "election summary AGM", "election tally Roof",
+	"GET /meetings/AGM", "GET /meetings/AGM/attendance", "GET /meetings/AGM/state",
+	`SEARCH {"text":"oak","kind":"note"}`, `SEARCH {"text":"Roof"}`,
 
 	"GET /records?rows=100", "GET /records?from=2020-01-01&rows=100", "GET /records/$NOTE", "GET /records/$CONTENT",
 	"GET /records/$PLACE?network=$FIRST", "GET /records/$PLACE/raw?network=$FIRST", "GET /evidence",
@@ -86,10 +90,11 @@ func TestChangeOfPartiesIsInvisible(t *testing.T) {
 	c.ask(office, "identity --next")
 	c.changeParties("--replace Office", 2)
 
-	// A book, its accounts and its funds continue under new IDs. An ended ballot awaits nothing.
-	changed := []string{"ended", "book", "of_id", "fund_id", "up_to", "writer", "awaited"}
+	// A book, its accounts and its funds continue under new IDs. An ended ballot awaits nothing, and a
+	// retired key is not reachable.
+	changed := []string{"ended", "book", "of_id", "fund_id", "up_to", "writer", "awaited", "reachable"}
 	c.compare(office, queries, before, changed)
-	c.compare(elm, sharedQueries, before, append(changed, "position", "hops", "hops_known", "arrival", "own", "roles"))
+	c.compare(elm, sharedQueries, before, append(changed, "position", "hops", "hops_known", "arrival", "own", "roles", "office", "draft"))
 	c.expect(office, "put --kind note text=new", `"position":6`)
 	c.expect(office, "CLIENT rsize note", `"OK",7`)
 
@@ -97,11 +102,12 @@ func TestChangeOfPartiesIsInvisible(t *testing.T) {
 	c.save("ALL", c.ask(elm, "PUBLIC /files/chain.entries"))
 	auditor := ps.add("auditor")
 	c.expect(auditor, "election result Fee --in $ALL --genesis $GENESIS", before["election result Fee"])
+	c.expect(auditor, "election minutes AGM --in $ALL", "Adjourned")
 	c.ask(auditor, "network join $ALL --network $FIRST")
 	c.ask(auditor, "import $ALL")
 	for _, path := range []string{"$ALL --genesis $GENESIS", auditor.dir, office.dir} {
 		c.expect(auditor, "audit --recount --network $FIRST --format text "+path,
-			"3 of 3 networks", "2 signed results match", "2 openings match", "100.00 USD", "1 ballot and 1 book: 0 failures")
+			"3 of 3 networks", "2 signed results match", "2 openings match", "100.00 USD", "3 ballots and 1 book: 0 failures")
 	}
 	for _, p := range []*party{office, oak, elm} {
 		p.stop()
@@ -116,7 +122,7 @@ type chainTest struct {
 	vars map[string]string // expanded in queries
 }
 
-// fill writes notes, a certified ballot and a book in the first network.
+// fill writes notes, a certified ballot, a meeting and a book in the first network.
 func (c *chainTest) fill(office, oak *party) {
 	c.save("PASSWORD", "correct horse battery")
 	for range 3 { // written apart, so that the arrival order differs from the canonical one
@@ -151,9 +157,37 @@ func (c *chainTest) fill(office, oak *party) {
 		c.await(p, "election status Fee", `"final":"final"`)
 		c.ask(p, "election result Fee --sign --wait confirmed")
 	}
+	c.holdMeeting(office)
 	c.vars["BALLOT"] = c.field(c.ask(office, "election status Fee"), "ballot")
 	c.ask(office, "export --raw --output $ENTRIES")
 	c.save("GENESIS", c.ask(office, "PUBLIC /files/genesis.json"))
+}
+
+func (c *chainTest) holdMeeting(office *party) {
+	for _, command := range []string{
+		"meeting define --title AGM", "election register AGM --voter ana --new-card --commit " + nodetest.Commitment,
+		"meeting add AGM --title Roof --motion", "meeting start AGM", "meeting check-in AGM ana",
+		"meeting open AGM", "meeting close AGM", "meeting note AGM Adjourned", "meeting end AGM",
+	} {
+		c.ask(office, command)
+	}
+	for _, p := range c.ps.all {
+		c.await(p, "election status AGM", `"final":"final"`)
+		c.ask(p, "election certify AGM --wait confirmed")
+	}
+}
+
+// search returns the hits of a search, of which there must be some.
+func (c *chainTest) search(p *party, request string) (string, error) {
+	c.ask(p, "POST /search "+request)
+	c.await(p, "GET /search", `"under_way":false`)
+	var result struct{ Hits []json.RawMessage }
+	must(c.T, json.Unmarshal([]byte(c.ask(p, "GET /search")), &result))
+	if len(result.Hits) == 0 {
+		return "", errors.New("no hits")
+	}
+	hits, err := json.Marshal(result.Hits)
+	return string(hits), err
 }
 
 func (c *chainTest) start(p *party) {
@@ -224,6 +258,8 @@ func (c *chainTest) try(p *party, query string) (string, error) {
 	switch words[0] {
 	case "GET", "POST":
 		return c.request(words[0], p.status().Web+"/api/v1"+words[1], c.vars[p.name], strings.Join(words[2:], " "))
+	case "SEARCH":
+		return c.search(p, words[1])
 	case "PUBLIC":
 		return c.request("GET", p.status().Public+words[1], "", "")
 	case "CLIENT":

@@ -2,7 +2,6 @@ package audit
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -52,6 +51,7 @@ const (
 	WarnBehind      = "behind"      // the node knows that its copy is incomplete
 	WarnNotAudited  = "not-audited" // an earlier ledger is not available
 	WarnUncertified = "uncertified" // a network was replaced without its parties' signatures
+	WarnSetAside    = "set-aside"   // a damaged copy of an earlier ledger was replaced, and is still on disk
 	WarnAlarm       = "alarm"       // an earlier network has an [Alarm]
 )
 
@@ -106,6 +106,10 @@ func Earlier(ctx context.Context, path string, r *Report, o Options, directory f
 			return nil, err
 		}
 		one.checkOwnLedger(ctx, dir)
+		damaged := filepath.Join(dir, store.DamagedLedgerDir)
+		if _, err := os.Stat(damaged); err == nil {
+			r.warn(WarnSetAside, "%s is a damaged copy that was replaced; delete it unless this node wrote records that came too late for the handover", damaged)
+		}
 		return one, ctx.Err()
 	})
 	if _, err := os.Stat(filepath.Join(home, handover.ChainFile)); r.lacksSignatures && errors.Is(err, fs.ErrNotExist) {
@@ -136,18 +140,7 @@ func (r *Report) readHandovers(home string) *handover.Chain {
 // checkOwnLedger verifies the checksums of the copy that an earlier network's final ledger replaced.
 // Its entries are not part of the chain, so they are not audited.
 func (r *Report) checkOwnLedger(ctx context.Context, dir string) {
-	path := filepath.Join(dir, store.OwnLedgerDir)
-	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
-		return
-	}
-	db, err := store.OpenPebble(path, store.PebbleOptions{ReadOnly: true, MustExist: true})
-	if err == nil {
-		for _, damage := range db.CheckTables(ctx) {
-			err = cmp.Or(err, damage)
-		}
-		err = cmp.Or(err, errors.Join(db.Damage()...), db.Close())
-	}
-	if err != nil {
+	if err := store.CheckDatabase(ctx, filepath.Join(dir, store.OwnLedgerDir)); err != nil {
 		r.where(store.OwnLedgerDir, ReasonUnreadable, "%v; the chain does not need this copy, so you can move it away", err)
 	}
 }

@@ -52,5 +52,19 @@ func TestEarlierLedgerMatchesItsSuccessor(t *testing.T) {
 			cases = append(cases, ledgertest.Case{Name: name + " " + reason, Reason: reason, Export: file.Bytes()})
 		}
 	}
+
+	// Only a certified predecessor has to be in the file.
+	for reason, signers := range map[string][]string{"": nil, "link": {"alice"}} {
+		doc := ledgertest.Doc("alice")
+		chain := handovertest.Extend(t, handover.NewChain(ledgertest.Genesis(t, doc)), doc, ledger.Hash{1}, signers...)
+		var file bytes.Buffer
+		w, err := ledger.NewChainFileWriter(&file, chain.Last(), chain.Bytes(), 0)
+		check(err)
+		check(w.Close())
+		if r := auditOf(file.Bytes()); r.Clean() != (reason == "") {
+			t.Errorf("missing, signed by %v: findings %v", signers, r.Findings)
+		}
+		cases = append(cases, ledgertest.Case{Name: "missing " + reason, Reason: reason, Export: file.Bytes()})
+	}
 	ledgertest.Verifier(t, ledgertest.Genesis(t, ledgertest.Doc("alice")), cases)
 }

@@ -1,7 +1,11 @@
 package store
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 
@@ -18,6 +22,25 @@ const EarlierDir = "earlier"
 // OwnLedgerDir is the subdirectory of an earlier network's data directory that holds the node's own
 // copy of the ledger, after the final one has replaced it.
 const OwnLedgerDir = LedgerDir + ".own"
+
+// DamagedLedgerDir is the subdirectory that holds a damaged copy after an intact one has replaced it.
+// Nothing reads it.
+const DamagedLedgerDir = LedgerDir + ".damaged"
+
+// CheckDatabase verifies the checksums of the closed database in a directory, if that exists.
+func CheckDatabase(ctx context.Context, path string) error {
+	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	db, err := OpenPebble(path, PebbleOptions{ReadOnly: true, MustExist: true})
+	if err != nil {
+		return err
+	}
+	for _, damage := range db.CheckTables(ctx) {
+		err = cmp.Or(err, damage)
+	}
+	return cmp.Or(err, errors.Join(db.Damage()...), db.Close())
+}
 
 // EarlierData returns the data directory of an earlier network.
 func EarlierData(data string, network ledger.Hash) string {

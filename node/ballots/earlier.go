@@ -24,26 +24,37 @@ func earlierOffice(e *records.Earlier) *office {
 }
 
 // holder returns the office of the newest ledger that has an official ballot with the given name, or
-// o if none has. Each query of one ballot starts here.
+// o if none has. Any writer can store an unofficial copy, so that must not hide an earlier ballot. Each
+// query of one ballot starts here.
 func (o *office) holder(ctx context.Context, name string, p problem.Progress) (*office, error) {
-	if err := o.countHeld(ctx, p); err != nil || o.r.Genesis().Predecessor == nil || o.knows(ctx, name) {
-		return o, err
+	if o.r.Genesis().Predecessor == nil {
+		return o, o.countHeld(ctx, p)
 	}
-	for e := range records.History(ctx, o.r) {
-		earlier := earlierOffice(e)
-		if err := earlier.countHeld(ctx, p); err != nil || earlier.knows(ctx, name) {
-			return earlier, err
+	found, err := records.Locate(ctx, o.r, func(e *records.Earlier) (*office, error) {
+		at := o
+		if e != nil {
+			at = earlierOffice(e)
+			at.o.Venue = o.o.Venue // agendas stay in the node's own directory
+			at.o.Reachable = o.o.Reachable
 		}
+		if err := at.countHeld(ctx, p); err != nil {
+			return at, err
+		}
+		_, _, err := at.find(ctx, name)
+		return at, err
+	})
+	// A query may accept a name that find refuses, and otherwise refuses it in its own words. Only
+	// the hint about a missing ledger has to come from here.
+	if refused, ok := errors.AsType[*problem.RefusedError](err); ok && (name == "" || refused.Class != problem.ClassNotFound || records.Missing(ctx, o.r) == nil) {
+		return found, nil
 	}
-	return o, nil
+	return found, err
 }
 
-// knows reports whether name matches an official ballot in this ledger, if only ambiguously. Any
-// writer can store an unofficial copy, so that must not hide the ballot of an earlier network.
+// knows reports whether name is a ballot of this ledger, as far as that has been counted.
 func (o *office) knows(ctx context.Context, name string) bool {
 	_, _, err := o.find(ctx, name)
-	refused, ok := errors.AsType[*problem.RefusedError](err)
-	return !ok || refused.Class != problem.ClassNotFound
+	return err == nil
 }
 
 // refuseEnded returns errEnded if name is a ballot of an earlier network.

@@ -20,6 +20,7 @@
 //	options.go   referring to flags and form fields in messages
 //	errors.go    node errors shared by several packages
 //	refused.go   requests rejected before anything is written
+//	incomplete.go  marking results that lack earlier networks
 //	progress.go  progress of long operations
 //	moment.go    parsing and formatting times
 //	words.go     plurals

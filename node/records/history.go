@@ -2,6 +2,7 @@ package records
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"regexp"
@@ -180,6 +181,36 @@ func History(ctx context.Context, r *Reader) iter.Seq[*Earlier] {
 			}
 		}
 	}
+}
+
+// Locate looks something up in the chain. It calls find with nil for r's own network, and then with
+// each earlier ledger, newest first, until find returns anything but a [problem.ClassNotFound] refusal.
+// If no network has it, Locate returns the first refusal, with a hint if a ledger is missing.
+func Locate[T any](ctx context.Context, r *Reader, find func(*Earlier) (T, error)) (T, error) {
+	result, err := find(nil)
+	first := notFound(err)
+	if first == nil {
+		return result, err
+	}
+	for e := range History(ctx, r) {
+		if found, err := find(e); notFound(err) == nil {
+			return found, err
+		}
+	}
+
+	if missing := Missing(ctx, r); missing != nil {
+		explained := *first
+		explained.Hint = "it may be in the earlier network " + missing.Network.Short() + ", whose ledger this copy lacks"
+		err = &explained
+	}
+	return result, err
+}
+
+func notFound(err error) *problem.RefusedError {
+	if refused, ok := errors.AsType[*problem.RefusedError](err); ok && refused.Class == problem.ClassNotFound {
+		return refused
+	}
+	return nil
 }
 
 // Ended returns the ID of r's network if r is an earlier ledger, and zero otherwise.

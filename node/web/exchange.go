@@ -102,6 +102,9 @@ func (x *Exchange) SendJSONAs(status int, value any) error {
 	if err != nil {
 		return err
 	}
+	if _, verbatim := value.(json.RawMessage); x.server.o.EarlierMissing && !verbatim {
+		raw = problem.MarkEarlierMissing(raw)
+	}
 	x.Answer.Header().Set("Content-Type", "application/json")
 	x.Answer.WriteHeader(status)
 	_, _ = x.Answer.Write(append(raw, '\n'))

@@ -41,6 +41,8 @@ type Options struct {
 	Data    string          // the data directory, which may have a logo
 	Genesis *ledger.Genesis // names the network and its parties
 	Former  ledger.Parties  // the parties of earlier networks
+	// EarlierMissing marks JSON results as incomplete, because the node lacks an earlier ledger.
+	EarlierMissing bool
 	// Commands supplies command lines for tasks that have no page, and for the API's hints.
 	Commands problem.Commands
 	Own      ledger.Origin   // of the node

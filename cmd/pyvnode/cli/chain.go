@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"regexp"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -18,6 +19,7 @@ import (
 	"pyvnode/node"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
+	"pyvnode/node/problem"
 	"pyvnode/node/records"
 )
 
@@ -122,11 +124,29 @@ func (a *App) WithChainReader(ctx context.Context, file, network string, do func
 	})
 }
 
+// qualify marks the JSON results from now on if r lacks an earlier ledger. It looks only when a result
+// is printed, since an import can complete the chain. Call the returned function before closing r.
+func (a *App) qualify(r *records.Reader) (warn func()) {
+	if r.Genesis().Predecessor != nil {
+		a.MarkResults(func() bool { return len(node.MissingWarnings(r)) > 0 })
+	}
+	return func() { a.warnIncomplete(node.MissingWarnings(r)) }
+}
+
+// qualifyRunning is like [App.qualify] for the node that runs on data.
+func (a *App) qualifyRunning(ctx context.Context, c *localapi.Client, data string) (warn func()) {
+	warnings := a.chainWarnings(ctx, c, data)
+	if slices.ContainsFunc(warnings, func(w health.Warning) bool { return w.Reason == problem.EarlierMissing }) {
+		a.MarkResults(func() bool { return true })
+	}
+	return func() { a.warnIncomplete(warnings) }
+}
+
 // warnIncomplete prints the warning of a missing earlier ledger, if warnings has one. It does so once
 // per command, and even with --quiet, because the warning qualifies the result.
 func (a *App) warnIncomplete(warnings []health.Warning) {
 	for _, w := range warnings {
-		if w.Reason != node.EarlierMissing || a.warnedIncomplete {
+		if w.Reason != problem.EarlierMissing || a.warnedIncomplete {
 			continue
 		}
 		a.warnedIncomplete = true

@@ -69,7 +69,7 @@ func (a *App) WithSource(ctx context.Context, s Source, there func(*localapi.Cli
 		if err != nil {
 			return err
 		}
-		defer a.warnIncomplete(a.chainWarnings(ctx, c, options.Data))
+		defer a.qualifyRunning(ctx, c, options.Data)()
 		return there(c)
 	}
 	n, err := node.OpenForReading(ctx, options)
@@ -125,7 +125,7 @@ func (a *App) WithClientOrWriter(ctx context.Context, there func(*localapi.Clien
 	c, err := localapi.Dial(ctx, a.Config.Data())
 	if err == nil {
 		defer c.Close()
-		defer a.warnIncomplete(a.chainWarnings(ctx, c, a.Config.Data()))
+		defer a.qualifyRunning(ctx, c, a.Config.Data())()
 		return there(c)
 	}
 	n, err := a.openForWriting(ctx)
@@ -183,8 +183,9 @@ func (a *App) WithFileReader(ctx context.Context, file string, do func(*records.
 	if err != nil {
 		return err
 	}
+	warn := a.qualify(r.Reader)
 	err = a.counting(r.Reader, do)
-	a.warnIncomplete(node.MissingWarnings(r.Reader))
+	warn()
 	if closing := r.Close(); err == nil {
 		err = closing
 	}
@@ -218,7 +219,7 @@ func (a *App) WithWriter(ctx context.Context, do func(*intake.Writer) error) err
 	n, err := a.openForWriting(ctx)
 	if errors.Is(err, durable.ErrLocked) || errors.As(err, new(*problem.NeedsNodeError)) {
 		return a.through(ctx, err, func(c *localapi.Client) error {
-			defer a.warnIncomplete(a.chainWarnings(ctx, c, a.Config.Data()))
+			defer a.qualifyRunning(ctx, c, a.Config.Data())()
 			w, err := c.Writer(ctx)
 			if err != nil {
 				return err
@@ -288,8 +289,9 @@ func (a *App) UseNode(n *node.Node, err error, do func(*node.Node) error) error 
 	for _, what := range n.Recovery.Mended {
 		a.Log.Warn("repaired after a crash", "what", what)
 	}
+	warn := a.qualify(n.Reader)
 	err = do(n)
-	a.warnIncomplete(node.MissingWarnings(n.Reader)) // afterwards, since an import can complete the chain
+	warn()
 	if closing := n.Close(); err == nil {
 		err = closing
 	}

@@ -3,6 +3,7 @@ package electioncmd
 import (
 	"cmp"
 	"context"
+	"fmt"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/text/language"
@@ -10,7 +11,6 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
-	"pyvnode/node"
 	"pyvnode/node/ballots"
 	"pyvnode/node/localapi"
 	"pyvnode/node/records"
@@ -67,9 +67,11 @@ func paper(ctx context.Context, a *cli.App, s cli.Source, q ballots.BallotQuesti
 		p := a.ShowProgress()
 		defer p.Stop()
 		if status, err := e.Status(ctx, q, p.Show); err == nil && !status.Ended.IsZero() {
-			if g, err = records.OwnGenesis(node.EarlierData(cmp.Or(s.In, a.Config.Data()), status.Ended)); err != nil {
-				return err
+			chain := cli.ChainAt(cmp.Or(s.In, a.Config.Data()))
+			if chain == nil || chain.Find(status.Ended) == nil {
+				return fmt.Errorf("the genesis document of network %s is missing", status.Ended.Short())
 			}
+			g = chain.Find(status.Ended)
 		}
 		raw, err = public.Paper(ctx, e, g, q, name, spoken, p.Show)
 		return err

@@ -11,6 +11,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -67,6 +68,13 @@ func importFrom(ctx context.Context, a *cli.App, r io.Reader, name string, size 
 	case intake.EntryFormat:
 		if kind != "" {
 			return terminal.UsageError("--kind cannot be used with an entry file: its entries name their kinds", "")
+		}
+		in, switched, err := node.FollowFile(ctx, a.Config.Data(), in)
+		if err != nil {
+			return err
+		}
+		if switched {
+			a.Talk("The parties have changed: this node has switched to the file's network.")
 		}
 		return a.WithImporter(ctx, func(i cli.Importer) error {
 			return operations.ImportRecords.Do(ctx, a.Caller(), name, func(n *operations.Note) error {

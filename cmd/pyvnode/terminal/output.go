@@ -7,6 +7,8 @@ import (
 	"io"
 	"strings"
 	"time"
+
+	"pyvnode/node/problem"
 )
 
 // Talk prints an informational message to standard error, unless Quiet is set.
@@ -18,16 +20,48 @@ func (t *Terminal) Talk(format string, args ...any) {
 
 // PrintJSON prints v as one line of JSON.
 func PrintJSON(w io.Writer, v any) error {
-	enc := json.NewEncoder(PrintableWriter(w))
+	to := PrintableWriter(w)
+	if r, ok := w.(results); ok && r.earlierMissing() {
+		to = markingWriter{to}
+	}
+	enc := json.NewEncoder(to)
 	enc.SetEscapeHTML(false)
 	return enc.Encode(v)
+}
+
+// MarkResults has [PrintJSON] mark each result on standard output if earlierMissing reports true.
+// Signed documents and exports are not printed that way, and stay as they are.
+func (t *Terminal) MarkResults(earlierMissing func() bool) {
+	if r, ok := t.Stdout.(results); t.JSON() && (!ok || !r.earlierMissing()) {
+		t.Stdout = results{t.Stdout, earlierMissing}
+	}
+}
+
+// results is standard output after [Terminal.MarkResults].
+type results struct {
+	io.Writer
+	earlierMissing func() bool
+}
+
+// markingWriter relies on a [json.Encoder] writing each value in one call.
+type markingWriter struct{ io.Writer }
+
+func (w markingWriter) Write(value []byte) (int, error) {
+	if _, err := w.Writer.Write(problem.MarkEarlierMissing(value)); err != nil {
+		return 0, err
+	}
+	return len(value), nil
 }
 
 // Buffered calls do with a buffered standard output. It flushes even if do fails, so that partial
 // results are shown.
 func (t *Terminal) Buffered(do func(w io.Writer) error) error {
 	w := bufio.NewWriterSize(t.Stdout, 64<<10)
-	err := do(w)
+	var to io.Writer = w
+	if r, ok := t.Stdout.(results); ok {
+		to = results{w, r.earlierMissing}
+	}
+	err := do(to)
 	if flushing := w.Flush(); err == nil {
 		err = flushing
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -13,12 +14,12 @@ func TestProgress(t *testing.T) {
 	t.Parallel()
 	for _, long := range []bool{false, true} {
 		var b bytes.Buffer
-		p := &Progress{t: new(Terminal), bar: newBar(&b, "counting", "votes", 0), start: time.Now().Add(time.Hour)}
+		p := &Progress{t: new(Terminal), bar: newBar(&b, "counting", 0), start: time.Now().Add(time.Hour)}
 		if long {
 			p.start = time.Time{}
 		}
 		p.Tell(1, 4)
-		if shown := strings.Contains(b.String(), "/4, "); shown != long {
+		if shown := strings.Contains(b.String(), "/4)"); shown != long {
 			t.Errorf("long %v: shown is %q", long, b.String())
 		}
 		p.Stop()
@@ -26,4 +27,19 @@ func TestProgress(t *testing.T) {
 			t.Errorf("long %v: left is %q", long, b.String())
 		}
 	}
+}
+
+func TestRateIgnoresResumedWork(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var screen strings.Builder
+		p := new(Terminal).Progress("syncing", "entries", 901_000)
+		p.bar = newBar(&screen, p.what, p.total)
+		for i := range uint64(6) {
+			time.Sleep(time.Second / 4) // on the fake clock
+			p.Set(900_000 + 25*i)
+		}
+		if got := screen.String(); strings.Count(got, "/s") != 1 || !strings.Contains(got, "100 entries/s, 9s left") {
+			t.Errorf("the screen shows %q", got)
+		}
+	})
 }

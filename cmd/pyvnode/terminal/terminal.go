@@ -53,6 +53,9 @@ func (t *Terminal) Fail(f *Failure, asJSON bool) int {
 
 // IsTerminal reports whether stream is an interactive terminal.
 func IsTerminal(stream any) bool {
+	if r, ok := stream.(results); ok {
+		return IsTerminal(r.Writer)
+	}
 	f, ok := stream.(*os.File)
 	return ok && term.IsTerminal(int(f.Fd()))
 }

@@ -774,6 +774,8 @@ def check_networks(file: BinaryIO, visit: object = None, network: Optional[str] 
         successor = g
         yield export
     need(not file.read(1), "form", "something follows the end of the file")
+    if network is None and g.first is not g:
+        raise Fault("link", f"the file lacks the certified earlier network {g.predecessor['network']}")
 
 
 # --- Certificate of an election ---------------------------------------------------------------------------

@@ -1,15 +1,19 @@
 package compare
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -46,21 +50,56 @@ func (s Sides) Compare(ctx context.Context, a, b string, limit int) (c *Comparis
 			}
 		}
 	}()
+	if err == nil && sides[0].genesis.Network() != sides[1].genesis.Network() {
+		x, y := sides[0].genesis, sides[1].genesis
+		err = fmt.Errorf("%w: %s belongs to %q (%s), %s to %q (%s)", store.ErrOtherNetwork,
+			a, x.Name, x.Network().Beside(y.Network()), b, y.Name, y.Network().Beside(x.Network()))
+	}
+	if errors.Is(err, store.ErrOtherNetwork) {
+		err = cmp.Or(checkBehind(ctx, names), err)
+	}
 	if err != nil {
 		return nil, err
 	}
-	for i, side := range sides {
-		if before := sides[1-i].genesis.Predecessor; before != nil && before.Network == side.genesis.Network() {
-			return nil, fmt.Errorf("%w: %s is behind: it has network %s, and %s has a successor of it", store.ErrOtherNetwork,
-				names[i], before.Network.Short(), names[1-i])
+	return Compare(ctx, sides[0].genesis.Network(), sides[0], sides[1], limit)
+}
+
+// checkBehind returns an error if certified handovers lead from one side's network to the other's.
+func checkBehind(ctx context.Context, names [2]string) error {
+	var chains [2]*handover.Chain
+	for i, name := range names {
+		var err error
+		if chains[i], err = chainOf(ctx, name); err != nil {
+			return nil // the caller reports that the networks differ
 		}
 	}
-	x, y := sides[0].genesis, sides[1].genesis
-	if x.Network() != y.Network() {
-		return nil, fmt.Errorf("%w: %s belongs to %q (%s), %s to %q (%s)", store.ErrOtherNetwork,
-			a, x.Name, x.Network().Beside(y.Network()), b, y.Name, y.Network().Beside(x.Network()))
+	for i, c := range chains {
+		has, ahead := c.Last().Network(), chains[1-i]
+		if missed := len(ahead.Links) - ahead.Index(has); ahead.Continues(has) && missed > 0 {
+			return problem.Refuse(problem.ClassDisagree, string(Behind), "run its node until it has caught up, or import the other's export; then compare again",
+				"%s is behind %s by %s: it still has network %s, so no entries were compared",
+				names[i], names[1-i], problem.Plural(missed, "change of parties", "changes of parties"), has.Short())
+		}
 	}
-	return Compare(ctx, x.Network(), sides[0], sides[1], limit)
+	return nil
+}
+
+// chainOf returns the handovers that lead to a side's network.
+func chainOf(ctx context.Context, name string) (*handover.Chain, error) {
+	if to := PeerOf(name); to != nil {
+		return records.FetchChain(ctx, *to, nil)
+	}
+	if info, err := os.Stat(name); err != nil || !info.IsDir() {
+		return records.ReadChain(name)
+	}
+	g, err := records.OwnGenesis(name)
+	if err != nil {
+		return nil, err
+	}
+	if c, err := records.ReadChain(filepath.Join(name, handover.ChainFile)); err == nil && c.Last().Network() == g.Network() {
+		return c, nil
+	}
+	return handover.NewChain(g), nil
 }
 
 // open opens both sides. It dials peers last, because that needs the other side's genesis document.

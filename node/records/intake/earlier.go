@@ -1,6 +1,7 @@
 package intake
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,6 +28,27 @@ type Archive interface {
 // NewChainImporter returns an importer that passes earlier networks to an archive.
 func NewChainImporter(s *store.Store, a Archive) *Importer { return &Importer{s: s, archive: a} }
 
+// OnBehind has i call follow when a file's certified handovers lead beyond the node's network. follow
+// reports whether the node will switch to the file's network. Call it before i is used.
+func OnBehind(i *Importer, follow func(*handover.Chain) (bool, error)) { i.follow = follow }
+
+// ReasonSwitching is the reason code of an import that can be repeated once the node has switched.
+const ReasonSwitching = "not-ready"
+
+// refuseBehind returns the error for a file whose network has replaced the node's.
+func (i *Importer) refuseBehind(c *handover.Chain) error {
+	theirs, ours := c.Last().Network(), i.s.Genesis().Network()
+	if i.follow != nil && c.Continues(ours) {
+		if follows, err := i.follow(c); follows || err != nil {
+			return cmp.Or[error](err, problem.Refuse(problem.ClassPending, ReasonSwitching, "import the file again in a moment",
+				"this node was behind, and is switching to the file's network %s", theirs.Short()))
+		}
+	}
+	return problem.Refuse(problem.ClassBad, string(ledger.ReasonNetwork),
+		"if the change of parties is genuine, join the file's network and import the file again. A node does not follow by itself if the change lacks signatures, or has one by its own key",
+		"this node is behind: the file is from network %s, which has replaced this node's network %s", theirs.Short(), ours.Short())
+}
+
 func otherNetwork(theirs, ours *ledger.Genesis) error {
 	return fmt.Errorf("%w: the file belongs to %q (%s), this node to %q (%s)", store.ErrOtherNetwork,
 		theirs.Name, theirs.Network().Beside(ours.Network()), ours.Name, ours.Network().Beside(theirs.Network()))
@@ -39,9 +61,7 @@ func (i *Importer) importChain(ctx context.Context, f *ledger.EntryFileReader, p
 		return total, err
 	}
 	if ours := chain.Index(i.s.Genesis().Network()); ours >= 0 && ours < len(chain.Links) {
-		return total, problem.Refuse(problem.ClassBad, string(ledger.ReasonNetwork), "join the file's network, then import the file again",
-			"this node is behind: the file is from network %s, which has replaced this node's network %s",
-			f.Genesis().Network().Short(), i.s.Genesis().Network().Short())
+		return total, i.refuseBehind(chain)
 	}
 	if i.archive != nil {
 		defer i.archive.Done()

@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
 	"pyvnode/legacy/chainfile"
@@ -126,7 +127,8 @@ type ImportProgress struct {
 // Importer imports other nodes' entries into a ledger.
 type Importer struct {
 	s       *store.Store
-	archive Archive // nil if earlier networks cannot be imported
+	archive Archive                             // nil if earlier networks cannot be imported
+	follow  func(*handover.Chain) (bool, error) // see OnBehind
 }
 
 // NewImporter returns an importer for a store.
