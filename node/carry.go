@@ -87,8 +87,8 @@ func (r *Running) unconfirmedWarnings() []health.Warning {
 }
 
 // awaitCarried returns a book, after waiting briefly for its writer to carry it into the current
-// network. Carrying changes its ID, so roles that were proposed for the old ID would be lost. A book
-// whose writer has left is never carried, and keeps its ID.
+// network. Roles can be proposed for either ID, but nodes of release 0.2.0 ignore those for the old
+// one once the book is carried.
 func awaitCarried(ctx context.Context, b books.Books, name string) (*books.BookBalance, error) {
 	const patience, retry = 10 * time.Second, 100 * time.Millisecond
 	deadline := time.After(patience)

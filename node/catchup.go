@@ -12,6 +12,7 @@ import (
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
 	"pyvnode/node/localapi"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/records/intake"
 )
@@ -19,7 +20,7 @@ import (
 // FollowFile prepares the import of an entry file. If the file's certified handovers lead beyond the
 // network of a data directory, it switches the node, running or not, to the file's network. It returns
 // a reader of the whole file. An invalid file is left for the import to report.
-func FollowFile(ctx context.Context, dir string, in io.Reader) (file io.Reader, switched bool, err error) {
+func FollowFile(ctx context.Context, by operations.Caller, dir string, in io.Reader) (file io.Reader, switched bool, err error) {
 	var head bytes.Buffer
 	f, err := ledger.NewEntryFileReader(io.TeeReader(in, &head))
 	file = io.MultiReader(bytes.NewReader(head.Bytes()), in)
@@ -42,8 +43,11 @@ func FollowFile(ctx context.Context, dir string, in io.Reader) (file io.Reader, 
 	if signedWithOwnKey(dir, c) {
 		return file, false, nil
 	}
-	_, err = JoinChain(ctx, dir, c)
-	return file, true, err
+	return file, true, operations.JoinNetwork.Do(ctx, by, c.Last().Name, func(n *operations.Note) error {
+		n.Detail = c.Last().Network().String()
+		_, err := JoinChain(ctx, dir, c)
+		return err
+	})
 }
 
 // signedWithOwnKey reports whether a handover that a stopped node has yet to follow has the signature

@@ -37,6 +37,8 @@ type history struct {
 	offset   uint32
 	notes    []placedNote // of earlier, naming own's accounts and funds
 	accepted []Accepted   // by earlier
+	// former maps the ID of each account and fund that was brought forward to its ID in earlier.
+	former map[record.ContentID]record.ContentID
 }
 
 // placedNote is a note with its content ID and its position among a book's events.
@@ -95,6 +97,23 @@ func (v *Book) Earlier() (all []record.ContentID) {
 	return all
 }
 
+// Aliases returns every ID that the book, or one of its accounts or funds, has had, given the current
+// one. They are oldest first. The first is the stable ID, which no change of parties or writer alters.
+func (v *Book) Aliases(id record.ContentID) []record.ContentID {
+	all := []record.ContentID{id}
+	if id == v.ID {
+		all = slices.Concat(all, v.Predecessors(), v.Earlier())
+	}
+	for h := v.history; h != nil; h = h.earlier.history {
+		if former, ok := h.former[id]; ok { // a retired one keeps its ID
+			id = former
+			all = append(all, id)
+		}
+	}
+	slices.Reverse(all)
+	return all
+}
+
 // offset returns the position of the first event in the book's own network.
 func (v *Book) offset() uint32 {
 	if v.history == nil {
@@ -143,6 +162,10 @@ func (v *Book) join(earlier *Book, network ledger.Hash) (*Book, []string) {
 		return nil, j.differences
 	}
 	h := history{earlier: earlier, network: network, offset: earlier.offset() + uint32(len(earlier.books.events)), notes: j.notes(), accepted: earlier.Accepted()}
+	h.former = make(map[record.ContentID]record.ContentID, len(j.ids))
+	for old, now := range j.ids {
+		h.former[now] = old
+	}
 	return v.withHistory(j.merge(h.offset), h), nil
 }
 

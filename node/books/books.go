@@ -175,6 +175,10 @@ type BookBalance struct {
 	Held      []HeldAmount       `json:"held"`               // totals over all holding accounts
 	Funds     []BookFund         `json:"funds"`
 
+	// Aliases lists all IDs that the book, its accounts and its funds have had, by their current ID.
+	// The first in each list is the stable ID. Those whose ID has never changed are omitted.
+	Aliases map[record.ContentID][]record.ContentID `json:"aliases,omitempty"`
+
 	Warnings []string `json:"warnings,omitempty"` // reasons to doubt the book, from its check
 }
 

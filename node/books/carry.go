@@ -148,7 +148,7 @@ func Repost(ctx context.Context, b Reader, old record.ContentID, t *book.Transac
 	// Commitments are bound to their network, so they are left out. Names still resolve through the vault.
 	n := &NewTransaction{Type: string(t.Type), Ref: t.Ref, Date: t.Date.String(), Category: t.Category, Purpose: t.Purpose, Donor: t.Donor, Recipient: t.Recipient}
 	err = k.shelves(ctx, nil, func(s *shelf) error {
-		was, err := s.find(old.String(), false)
+		was, err := s.find(ctx, old.String(), false)
 		if err != nil {
 			return err
 		}
@@ -164,7 +164,7 @@ func Repost(ctx context.Context, b Reader, old record.ContentID, t *book.Transac
 		if t.Target != nil || t.Promise != nil || t.Proposal != nil || t.Pays != nil || t.Source != nil {
 			return refuse("it refers to another record of the earlier network")
 		}
-		now, err := s.find(old.String(), true)
+		now, err := s.find(ctx, old.String(), true)
 		if err != nil {
 			return err
 		}

@@ -3,6 +3,7 @@ package books_test
 import (
 	"bytes"
 	"context"
+	"io/fs"
 	"maps"
 	"reflect"
 	"slices"
@@ -35,7 +36,10 @@ type network struct {
 func (n *network) Chain() (*handover.Chain, error) { return n.chain, nil }
 
 func (n *network) Open(_ context.Context, want *ledger.Predecessor) (*store.Store, string, error) {
-	return n.cuts[n.chain.Index(want.Network)], "", nil
+	if cut := n.cuts[n.chain.Index(want.Network)]; cut != nil {
+		return cut, "", nil
+	}
+	return nil, "", fs.ErrNotExist
 }
 
 func namedDoc(members ...string) ledger.GenesisDoc {

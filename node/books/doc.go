@@ -33,6 +33,7 @@
 //	succession.go          taking over another writer's book
 //	forward.go             bringing a book forward from an earlier network
 //	earlier.go             finding books in earlier networks, and deciding whether two are one book
+//	stableid.go            IDs that survive a change of parties
 //	carry.go, roles.go     continuing books after a handover, and their roles then
 //	rates.go               exchange rates and currency conversion
 //	budget.go              budgets: planned versus actual amounts

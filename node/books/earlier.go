@@ -3,7 +3,6 @@ package books
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 
 	"pyvnode/ledger"
@@ -17,12 +16,14 @@ import (
 
 // shelf holds the books of one network. It is valid only during a call to [localBooks.shelves].
 type shelf struct {
+	reader  *records.Reader
 	genesis *ledger.Genesis
 	books   *book.Books
 	domain  *book.Domain
 	ended   ledger.Hash     // the network's ID if it has ended
 	terms   *handover.Terms // of the handover that ended it; nil if its successor is uncertified
 	before  *shelf          // nil if there is no earlier network, or this node lacks its ledger
+	gap     bool            // the node lacks the ledger of a certified network before this one
 }
 
 // shelves calls look with the books of k's ledger, which lead to those of earlier networks.
@@ -30,14 +31,18 @@ func (k *localBooks) shelves(ctx context.Context, p problem.Progress, look func(
 	if err := k.update(ctx, p); err != nil {
 		return err
 	}
-	all, followed := []*shelf{{genesis: k.r.Genesis(), ended: records.Ended(k.r)}}, []*livebook.Books{k.b}
+	all, followed := []*shelf{{reader: k.r, genesis: k.r.Genesis(), ended: records.Ended(k.r)}}, []*livebook.Books{k.b}
 	for e := range records.History(ctx, k.r) {
 		if err := (&localBooks{b: e.Books}).update(ctx, p); err != nil {
 			return err
 		}
-		s := &shelf{genesis: e.Genesis(), ended: e.Genesis().Network(), terms: e.Terms}
+		s := &shelf{reader: e.Reader, genesis: e.Genesis(), ended: e.Genesis().Network(), terms: e.Terms}
 		all[len(all)-1].before = s
 		all, followed = append(all, s), append(followed, e.Books)
+	}
+	missing := records.Missing(ctx, k.r)
+	for _, s := range all {
+		s.gap = missing != nil && missing.Certified
 	}
 	var lock func(i int) error // newest first, as everywhere
 	lock = func(i int) (err error) {
@@ -65,18 +70,18 @@ func (s *shelf) all() (all []*book.Book) {
 
 // find looks a book up by name, here and then in earlier networks. If joined is set, a book that was
 // brought forward appears as one book with its earlier part, under its old ID too.
-func (s *shelf) find(name string, joined bool) (*bookView, error) {
-	at := s
-	v, err := findBook(at, name)
-	for unknownBook(err) && at.before != nil {
-		at = at.before
-		v, err = findBook(at, name)
-	}
+func (s *shelf) find(ctx context.Context, name string, joined bool) (*bookView, error) {
+	v, err := records.Locate(ctx, s.reader, func(e *records.Earlier) (*bookView, error) {
+		if e == nil {
+			return findBook(s, name)
+		}
+		return findBook(s.earlier(e.Genesis().Network()), name)
+	})
 	if err != nil {
 		return nil, err
 	}
-	if joined && at != s {
-		if later, l := s.carried(v.Book.ID, at); l != nil {
+	if joined && v.shelf != s {
+		if later, l := s.carried(v.Book.ID, v.shelf); l != nil {
 			v = later.view(l.own)
 		}
 	}
@@ -86,9 +91,13 @@ func (s *shelf) find(name string, joined bool) (*bookView, error) {
 	return v, nil
 }
 
-func unknownBook(err error) bool {
-	refused, ok := errors.AsType[*problem.RefusedError](err)
-	return ok && refused.Reason == noSuchBook
+// earlier returns the shelf of a network before s, or nil.
+func (s *shelf) earlier(network ledger.Hash) *shelf {
+	at := s.before
+	for at != nil && at.ended != network {
+		at = at.before
+	}
+	return at
 }
 
 // carried returns the newest book, in the networks from s back to the one after from, that is one
@@ -111,6 +120,7 @@ type link struct {
 	joined *book.Book // nil unless the two are one book
 	from   *shelf     // the earlier book's; nil if own was not brought forward, or the ledger is missing
 
+	incomplete  bool            // see [BookForward]
 	named       bool            // terms name the writer, so no trustee has to agree
 	rolesMatch  bool            // and the roles are those of the terms
 	deciding    []ledger.Origin // without terms, the old trustees that remain, while too few have agreed
@@ -156,12 +166,10 @@ func (s *shelf) compare(b *book.Book) *link {
 			l.first = before
 		}
 	}
-	from := s.before
-	for from != nil && from.ended != f.Network {
-		from = from.before
-	}
+	from := s.earlier(f.Network)
 	if from == nil {
 		l.differences = []string{noEarlierLedger}
+		l.incomplete = s.gap
 		return l
 	}
 	old, err := from.books.Book(from.domain, f.Book)
@@ -176,7 +184,15 @@ func (s *shelf) compare(b *book.Book) *link {
 	l.from = from
 	older, has := from.link(old), rolesOf(l.first.Definition())
 	l.changes = append(older.changes, rolesOf(old.Definition()).changesTo(has, from.genesis.Parties, s.genesis.Parties)...)
+	l.incomplete = older.incomplete
 	want, named := s.rolesFor(old, from)
+	if !named || !has.equal(want) {
+		// Release 0.2.0 ignores an assignment that names the book by another ID, and the books that
+		// it has carried must stay joined.
+		if roles, ok := s.rolesBy(old, from, func(*shelf) record.ContentID { return old.ID }); ok && has.equal(roles) {
+			want, named = roles, true
+		}
+	}
 	l.joined, l.differences = b.Join(older.shown())
 	switch l.named, l.rolesMatch = named, has.equal(want); {
 	case named && !l.rolesMatch:
@@ -202,12 +218,43 @@ func (s *shelf) compare(b *book.Book) *link {
 // rolesFor returns the roles that a book of the earlier network from has in the network of s, and
 // whether the terms of certified handovers name its writer there.
 func (s *shelf) rolesFor(old *book.Book, from *shelf) (roles Roles, named bool) {
+	return s.rolesBy(old, from, func(ended *shelf) record.ContentID { return ended.idInTerms(ended.terms, old, from) })
+}
+
+// rolesBy is like rolesFor. id returns the ID by which the terms that ended a network name the book.
+func (s *shelf) rolesBy(old *book.Book, from *shelf, id func(ended *shelf) record.ContentID) (roles Roles, named bool) {
 	if s == from {
 		return rolesOf(old.Definition()), true
 	}
-	roles, named = s.before.rolesFor(old, from)
-	roles, _ = roles.After(old.ID, s.before.terms, s.genesis) // invalid assignments have no effect
+	roles, named = s.before.rolesBy(old, from, id)
+	roles, _ = roles.After(id(s.before), s.before.terms, s.genesis) // invalid assignments have no effect
 	return roles, named && s.before.terms != nil && roles.Writer != (ledger.Origin{})
+}
+
+// idInTerms returns the ID by which terms that end the network of s name a book of from. A proposal
+// names the ID that its proposer saw, and the writer may carry the book later or only in part.
+func (s *shelf) idInTerms(terms *handover.Terms, old *book.Book, from *shelf) record.ContentID {
+	if terms == nil || len(terms.Books) == 0 {
+		return old.ID
+	}
+	assigned := func(id record.ContentID) bool {
+		_, ok := terms.Books[id]
+		return ok
+	}
+	if assigned(old.ID) {
+		return old.ID
+	}
+	if f := old.Forward(); f != nil && assigned(f.Book) && from.link(old).joined != nil {
+		return f.Book
+	}
+	for ; s != from; s = s.before {
+		for _, b := range s.all() {
+			if f := b.Forward(); assigned(b.ID) && f != nil && f.Book == old.ID && s.unfinished(b) {
+				return b.ID
+			}
+		}
+	}
+	return old.ID
 }
 
 // refuseEnded returns an error if the book cannot be written because its network has ended.

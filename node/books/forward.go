@@ -73,6 +73,8 @@ type BookForward struct {
 	// in earlier networks. Both are set only for a joined book.
 	Changes []RoleChange       `json:"changes,omitempty"`
 	Earlier []record.ContentID `json:"earlier,omitempty"`
+	// Incomplete reports that this node lacks a certified earlier ledger with a part of the book.
+	Incomplete bool `json:"incomplete,omitempty"`
 }
 
 // mismatches returns the differences that speak against the book's opening.
@@ -96,6 +98,7 @@ func (v *bookView) forwardStatus(own ledger.Origin) *BookForward {
 	if l := v.link; l != nil {
 		out.Joined, out.Differences, out.Awaited, out.Approved = l.joined != nil, l.differences, l.deciding, l.named && l.rolesMatch
 		out.Changes, out.Earlier = l.changes, l.shown().Earlier()
+		out.Incomplete = l.incomplete
 		out.Yours = out.Yours || slices.Contains(l.deciding, own)
 	}
 	return out

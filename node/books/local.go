@@ -104,7 +104,7 @@ func (k *localBooks) unjoinedIf(unjoined bool) *localBooks {
 // view looks up a book by name, also in earlier networks, and calls look with it.
 func (k *localBooks) view(ctx context.Context, name string, p problem.Progress, look func(*bookView) error) error {
 	return k.shelves(ctx, p, func(s *shelf) error {
-		v, err := s.find(name, !k.unjoined)
+		v, err := s.find(ctx, name, !k.unjoined)
 		if err != nil {
 			return err
 		}
@@ -173,6 +173,7 @@ func (k *localBooks) Balance(ctx context.Context, q BookQuestion, p problem.Prog
 		}
 		out.Held, out.Funds = v.heldAmounts()
 		own, _ := k.r.Own()
+		out.Aliases = v.aliases()
 		out.Forward = v.forwardStatus(own)
 		out.EndedIn, out.Ended = v.shelf.ended, !v.shelf.ended.IsZero()
 		return nil

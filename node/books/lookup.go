@@ -67,7 +67,8 @@ var missingSuffixes = map[string]string{"from": " from which this can come", "to
 func (v *bookView) findOne(what, option, name string, all []record.ContentID) (id record.ContentID, err error) {
 	var found []record.ContentID
 	for _, id := range all {
-		if name == "" || Names(name, id, v.Label(id)) {
+		named := func(alias record.ContentID) bool { return Names(name, alias, v.Label(id)) }
+		if name == "" || slices.ContainsFunc(v.Aliases(id), named) {
 			found = append(found, id)
 		}
 	}

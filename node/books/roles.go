@@ -155,7 +155,7 @@ func PlanRoles(ctx context.Context, r *records.Reader, follows *livebook.Books, 
 					continue
 				}
 				before, _ := now.rolesFor(b, s)
-				after, ignored := before.After(b.ID, terms, next)
+				after, ignored := before.After(now.idInTerms(terms, b, s), terms, next)
 				planned := PlannedRoles{BookName: s.view(b).BookName, Changes: before.changesTo(after, names, next.Parties)}
 				if ignored != nil {
 					planned.Ignored = ignored.Error()

@@ -31,6 +31,7 @@
 //	notices.go    notices to officers
 //	letter.go     rendering a message as text and HTML, from letter.html and texts/
 //	outbox.go     the deliveries, in memory and on disk
+//	sent.go       the vault's list of letters to donors, for the next treasurer
 //	summary.go    counts that need no vault, and survive a restore
 //	sweep.go      erasing codes and cancelling outdated messages
 //	sender.go     pacing, sending and retrying

@@ -19,11 +19,19 @@ import (
 // for acknowledgements.
 func (s *Service) donors(ctx context.Context, v *vault.Vault, m *Mailing, spoken language.Tag) (*audience, error) {
 	t := &treasury.Treasury{Books: s.o.Books, Vault: v, Letterhead: treasury.Letterhead{Public: s.o.Status().Public}}
+	b, err := t.Books.Balance(ctx, books.BookQuestion{Book: m.Of}, nil)
+	if err != nil {
+		return nil, err
+	}
+	if err := books.RequireHistory(b); err != nil {
+		return nil, err
+	}
+	book := books.StableIDOf(b, b.ID)
 	letters, err := t.DonorLetters(ctx, books.BookQuestion{Book: m.Of}, m.Period, nil)
 	if err != nil {
 		return nil, err
 	}
-	a := &audience{Report: Report{Kind: m.Kind, ID: letters.ID, Title: letters.Title}, subject: letters.ID}
+	a := &audience{Report: Report{Kind: m.Kind, ID: letters.ID, Title: letters.Title}, subjects: book.Aliases()}
 	organisation := s.o.Branding().Name
 	for i, donor := range letters.Donors {
 		tag := cmp.Or(locale.Spoken(donor.Person.Language), spoken, english)
@@ -53,7 +61,7 @@ func (s *Service) donors(ctx context.Context, v *vault.Vault, m *Mailing, spoken
 			})
 		}
 	}
-	return a, nil
+	return a, a.inheritSent(v, book.Keys()...)
 }
 
 // statementID identifies a statement by its period and gifts, so that one that has changed since it

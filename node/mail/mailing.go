@@ -124,8 +124,8 @@ type Report struct {
 // audience is everybody whom a mailing concerns.
 type audience struct {
 	Report
-	subject record.ContentID // see deliveryKey
-	targets []*target
+	subjects []record.ContentID // the Subject of new deliveries, and then its aliases
+	targets  []*target
 }
 
 // target is a recipient with the means to write to them.
@@ -134,11 +134,22 @@ type target struct {
 	person string // equal for the targets that are one person
 	entry  uuid.UUID
 	card   *storedCard
+	// inherited is a delivery that the vault records. It counts only if the outbox has none.
+	inherited *delivery
 	// compose writes the letter. A sample has no working code.
 	compose func(sample bool) *Letter
 }
 
-func (a *audience) key(t *target) deliveryKey { return deliveryKey{a.Kind, a.subject, t.ID} }
+// key returns the key of the target's delivery, under whichever alias the outbox has it.
+func (a *audience) key(o *outbox, t *target) deliveryKey {
+	for _, subject := range slices.Backward(a.subjects[1:]) {
+		key := deliveryKey{a.Kind, subject, t.ID}
+		if d := o.deliveries[key]; d != nil && d.State != Cancelled {
+			return key
+		}
+	}
+	return deliveryKey{a.Kind, a.subjects[0], t.ID}
+}
 
 // Send carries out a mailing. It returns once the messages are durably queued.
 func (s *Service) Send(ctx context.Context, v *vault.Vault, m Mailing) (*Report, error) {
@@ -165,7 +176,9 @@ func (s *Service) Send(ctx context.Context, v *vault.Vault, m Mailing) (*Report,
 			a.Blocked = explain.Error(errNoMailbox)
 		}
 		a.readStates(o)
-		a.Unrecorded = s.Summary(a.Kind, a.subject).Unrecorded
+		for _, subject := range a.subjects {
+			a.Unrecorded += s.Summary(a.Kind, subject).Unrecorded
+		}
 		if m.Cancel && !m.DryRun {
 			return a.cancel(o)
 		}
@@ -182,7 +195,11 @@ func (s *Service) Send(ctx context.Context, v *vault.Vault, m Mailing) (*Report,
 			return err
 		}
 		if m.Again && m.Only == "" { // everybody has a delivery again
-			err = s.changeSummaries(func(all map[string]Summary) { delete(all, summaryKey(a.Kind, a.subject)) })
+			err = s.changeSummaries(func(all map[string]Summary) {
+				for _, subject := range a.subjects {
+					delete(all, summaryKey(a.Kind, subject))
+				}
+			})
 		}
 		return errors.Join(err, s.saveSummaries())
 	})
@@ -228,7 +245,7 @@ func (a *audience) readStates(o *outbox) {
 	users := map[string]string{} // the first person with each address
 	shared := map[string]bool{}
 	for _, t := range a.targets {
-		t.setState(o.deliveries[a.key(t)])
+		t.setState(o.deliveries[a.key(o, t)])
 		address, err := parseAddress(t.Address)
 		switch {
 		case t.Address == "":
@@ -249,7 +266,7 @@ func (a *audience) readStates(o *outbox) {
 // setState copies the state of the target's delivery, which is nil if there is none.
 func (t *target) setState(d *delivery) {
 	t.State, t.NextTry = NotSent, time.Time{}
-	if d != nil {
+	if d = cmp.Or(d, t.inherited); d != nil {
 		t.State, t.At, t.Reply = d.State, d.At, d.Reply
 		if d.Message != nil {
 			t.NextTry = d.Message.NextTry
@@ -311,7 +328,7 @@ func (a *audience) enqueue(o *outbox) error {
 		if !t.Selected {
 			continue
 		}
-		d := &delivery{deliveryKey: a.key(t), Entry: t.entry, Address: t.Address, State: Queued, At: time.Now(), Card: t.card,
+		d := &delivery{deliveryKey: a.key(o, t), Entry: t.entry, Address: t.Address, State: Queued, At: time.Now(), Card: t.card,
 			Message: &message{ID: rand.Text(), Name: t.Name, Letter: t.compose(false)}}
 		all = append(all, d)
 		t.setState(d)
@@ -322,12 +339,12 @@ func (a *audience) enqueue(o *outbox) error {
 
 func (a *audience) cancel(o *outbox) error {
 	for _, key := range slices.Clone(o.queue) {
-		if key.Kind == a.Kind && key.Subject == a.subject {
+		if key.Kind == a.Kind && slices.Contains(a.subjects, key.Subject) {
 			o.set(o.deliveries[key].ended(Cancelled, "stopped before it was sent"))
 		}
 	}
 	for _, t := range a.targets {
-		t.setState(o.deliveries[a.key(t)])
+		t.setState(o.deliveries[a.key(o, t)])
 	}
 	return o.compact()
 }

@@ -30,7 +30,7 @@ const (
 // deliveryKey identifies a delivery. Sending a message again replaces its delivery.
 type deliveryKey struct {
 	Kind      Kind             `json:"kind"`
-	Subject   record.ContentID `json:"subject"` // a book, or a ballot before any amendment
+	Subject   record.ContentID `json:"subject"` // an alias of a book, or a ballot before any amendment
 	Recipient string           `json:"recipient"`
 }
 

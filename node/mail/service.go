@@ -186,7 +186,11 @@ func (s *Service) withOutbox(ctx context.Context, v *vault.Vault, do func(*outbo
 	if err := s.outbox.sweep(ctx, s.o.Elections, v); err != nil {
 		return err
 	}
-	return do(s.outbox)
+	err = do(s.outbox)
+	if failed := s.outbox.copySent(ctx, v); failed != nil { // the messages are queued regardless
+		s.o.Log.Warn("cannot copy the list of sent letters to the vault; the next unlock tries again", "error", failed)
+	}
+	return err
 }
 
 // settle closes the outbox if nothing waits in it, so that no codes or addresses stay in memory,

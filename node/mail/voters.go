@@ -50,7 +50,7 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 	if err != nil {
 		return nil, err
 	}
-	a := &audience{Report: Report{Kind: m.Kind, ID: b.ID, Title: b.Title, Blocked: bm.blocked(m.Kind)}, subject: b.First()}
+	a := &audience{Report: Report{Kind: m.Kind, ID: b.ID, Title: b.Title, Blocked: bm.blocked(m.Kind)}, subjects: []record.ContentID{b.First()}}
 	if doubt := r.Doubt(); doubt != "" && m.Kind != Result && a.Blocked == nil {
 		a.Warnings = append(a.Warnings, doubt)
 	}
@@ -72,7 +72,7 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 	for i := range voters {
 		byID[voters[i].VoterID] = &voters[i]
 	}
-	changed, err := changedAddresses(v, a.subject)
+	changed, err := changedAddresses(v, b.First())
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +84,7 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 		if voter.Person != nil {
 			t.Address, t.entry, l.language = voter.Person.Email, *voter.Entry, locale.Spoken(voter.Person.Language)
 		}
-		if emailed = o.deliveries[deliveryKey{Card, a.subject, voter.VoterID}]; emailed != nil {
+		if emailed = o.deliveries[deliveryKey{Card, b.First(), voter.VoterID}]; emailed != nil {
 			t.Address = emailed.Address
 			if l.card = emailed.Card; l.card != nil {
 				l.language = cmp.Or(l.card.Language, l.language)

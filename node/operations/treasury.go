@@ -120,7 +120,7 @@ var (
 	ImportStatement = define(changes("book import", users.Treasurer),
 		func(ctx context.Context, c *call, t *treasury.Treasury, in StatementFile) (*treasury.ImportedStatement, error) {
 			c.On = in.Book
-			return t.Import(ctx, in.Importing, in.File, in.Mapping, in.Deriver, c.Progress)
+			return treasury.ImportAndRemember(ctx, t, in.Importing, in.File, in.Mapping, in.Deriver, c.Progress)
 		})
 	ReverseImport = define(changes("book import", users.Treasurer),
 		func(ctx context.Context, c *call, t *treasury.Treasury, in BookItem) (*treasury.PastImport, error) {

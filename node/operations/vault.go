@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/books/treasury"
 	"pyvnode/node/mail"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
@@ -37,6 +38,7 @@ type (
 	// VaultQuery searches for people.
 	VaultQuery struct {
 		Text, Ballot string
+		Aliases      []string // the other IDs of that ballot or book
 		Limit        int
 	}
 	// Matches are the entries found, and the number of those beyond the limit.
@@ -59,7 +61,7 @@ var (
 	AdoptVault = define(changes("vault import", VaultUsers),
 		func(ctx context.Context, c *call, data string, in EarlierVault) (added int, err error) {
 			c.On = in.Network
-			return registry.AdoptVault(ctx, data, in.Data, in.Key)
+			return treasury.AdoptVault(ctx, data, in.Data, in.Key)
 		})
 	CopyVault = define(changes("vault copied", VaultUsers), func(ctx context.Context, _ *call, data string, _ None) ([]byte, error) {
 		return vault.ReadCopy(ctx, data)
@@ -99,7 +101,7 @@ var (
 	SearchVault = define(exports("vault search", users.Officer),
 		func(_ context.Context, c *call, v *vault.Vault, q VaultQuery) (m Matches, err error) {
 			c.On = q.Ballot
-			m.Entries, m.More, err = v.Search(q.Text, q.Ballot, q.Limit)
+			m.Entries, m.More, err = vault.SearchIn(v, q.Text, q.Limit, append([]string{q.Ballot}, q.Aliases...)...)
 			return m, err
 		})
 	GetPerson    = define(exports("vault get", users.Officer), findEntry)
@@ -112,10 +114,15 @@ func unlockVault(ctx context.Context, c *call, m *mail.Service, passphrase strin
 		return vault.ErrWrongKey // no vault can have this passphrase
 	}
 	err = c.Vault.Unlock(ctx, func(ctx context.Context) (*vault.Vault, error) { return registry.OpenVault(ctx, c.Data, key) })
-	if err == nil {
-		TendOutbox(ctx, c.Caller, m)
+	if err != nil {
+		return err
 	}
-	return err
+	TendOutbox(ctx, c.Caller, m)
+	// Release 0.2.0 kept no copy of the readings in the vault.
+	if err := c.Vault.Use(func(v *vault.Vault) error { return treasury.CopyReadings(ctx, v) }); err != nil {
+		c.Log.Warn("cannot copy the readings of bank statements to the vault", "error", explain.Error(err).Message)
+	}
+	return nil
 }
 
 // TendOutbox continues sending with the console's vault, and drops the mail of erased people.

@@ -68,6 +68,7 @@
 //	sealed.go      the file formats
 //	rewrite.go     erasing entries and rotating the key
 //	outbox.go      the encrypted log of email
+//	documents.go   JSON values that travel with the vault
 //	files.go       encrypted files, such as receipts
 //	match.go       a fast search of names and notes
 //	copy.go        handing a vault over to another node

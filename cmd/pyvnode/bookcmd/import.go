@@ -179,16 +179,7 @@ func withInput(a *cli.App, file string, do func(io.Reader) error) error {
 func takeStatement(ctx context.Context, a *cli.App, s *statementFlags, t *treasury.Treasury, in io.Reader, d *vault.Deriver) error {
 	p := a.ShowProgress()
 	defer p.Stop()
-	of, err := t.Books.Statement(ctx, books.StatementQuestion{BookQuestion: s.BookQuestion, Of: s.Account}, p.Show)
-	if err != nil {
-		return err
-	}
-	kept, err := bank.Mappings(a.Config.Data())
-	if err != nil {
-		return err
-	}
-	m := kept[of.OfID.String()].With(s.Mapping)
-	out, err := operations.ImportStatement.Run(ctx, a.Caller().Showing(p.Show), t, operations.StatementFile{Importing: s.Importing, File: in, Mapping: m, Deriver: d})
+	out, err := operations.ImportStatement.Run(ctx, a.Caller().Showing(p.Show), t, operations.StatementFile{Importing: s.Importing, File: in, Mapping: s.Mapping, Deriver: d})
 	p.Stop()
 	if out == nil {
 		return err
@@ -198,9 +189,6 @@ func takeStatement(ctx context.Context, a *cli.App, s *statementFlags, t *treasu
 	}
 	if refused := new(problem.RefusedError); errors.As(err, &refused) && refused.Class == problem.ClassUsage { // report it once, not for every line
 		return err
-	}
-	if !s.DryRun {
-		err = errors.Join(bank.Keep(a.Config.Data(), of.OfID.String(), m), err)
 	}
 	return errors.Join(a.PrintReport(&cli.ReportFlags{As: "text"}, out), err)
 }

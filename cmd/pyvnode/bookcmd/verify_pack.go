@@ -75,8 +75,12 @@ func verifyPack(ctx context.Context, a *cli.App, f *os.File, s cli.Source) (out 
 	if err := errors.Join(pack.ExtractLedger(entries), entries.Close()); err != nil {
 		return out, err
 	}
+	s.In = entries.Name() // its handovers can lead from --genesis to its network
 	err = a.WithFileReader(ctx, entries.Name(), func(r *records.Reader) (err error) {
 		if err := s.Check(r.Genesis()); err != nil {
+			if wrong, ok := errors.AsType[*records.WrongGenesisError](err); ok {
+				wrong.Where = "that of " + f.Name()
+			}
 			return err
 		}
 		out.Network, out.NetworkName = r.Genesis().Network(), r.Genesis().Name

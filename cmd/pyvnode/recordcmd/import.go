@@ -69,7 +69,7 @@ func importFrom(ctx context.Context, a *cli.App, r io.Reader, name string, size 
 		if kind != "" {
 			return terminal.UsageError("--kind cannot be used with an entry file: its entries name their kinds", "")
 		}
-		in, switched, err := node.FollowFile(ctx, a.Config.Data(), in)
+		in, switched, err := node.FollowFile(ctx, a.Caller(), a.Config.Data(), in)
 		if err != nil {
 			return err
 		}

@@ -9,7 +9,6 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/ballots/registry"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
@@ -47,8 +46,8 @@ may retain the old encrypted bytes for a while.`,
 			if err := vault.CheckBallot(ballot); err != nil {
 				return err
 			}
-			ballot = keptUnder(cmd.Context(), a, ballot)
-			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error { return forget(cmd.Context(), a, v, ballot, ids) })
+			aliases := aliasesOf(cmd.Context(), a, ballot)
+			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error { return forget(cmd.Context(), a, v, aliases, ids) })
 		},
 	}
 	key.AddFlags(cmd.Flags())
@@ -56,11 +55,14 @@ may retain the old encrypted bytes for a while.`,
 	return cmd
 }
 
-func forget(ctx context.Context, a *cli.App, v *vault.Vault, ballot string, ids []uuid.UUID) error {
+func forget(ctx context.Context, a *cli.App, v *vault.Vault, aliases []string, ids []uuid.UUID) error {
+	ballot := aliases[len(aliases)-1]
 	if ballot != "" {
-		var err error
-		if ids, err = registry.EntriesOf(v, ballot); err != nil {
-			return err
+		for e, err := range v.Of(aliases...) {
+			if err != nil {
+				return err
+			}
+			ids = append(ids, e.ID)
 		}
 		if len(ids) == 0 {
 			return vault.ErrNoEntry

@@ -38,13 +38,13 @@ which other users could see. Search by:
 			if limit < 1 || limit > vault.MaxFound {
 				return terminal.UsageError(fmt.Sprintf("--limit is %d; want 1 to %d", limit, vault.MaxFound), "")
 			}
-			ballot = keptUnder(cmd.Context(), a, ballot)
+			aliases := aliasesOf(cmd.Context(), a, ballot)
 			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error {
 				text, err := a.ReadQuery(cmd.Context(), query)
 				if err != nil {
 					return err
 				}
-				found, err := operations.SearchVault.Run(cmd.Context(), a.Caller(), v, operations.VaultQuery{Text: text, Ballot: ballot, Limit: limit})
+				found, err := operations.SearchVault.Run(cmd.Context(), a.Caller(), v, operations.VaultQuery{Text: text, Ballot: aliases[0], Aliases: aliases[1:], Limit: limit})
 				if err != nil {
 					return err
 				}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"slices"
 	"strings"
 
 	"github.com/google/uuid"
@@ -13,6 +14,8 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/books"
+	"pyvnode/node/records"
 	"pyvnode/node/vault"
 )
 
@@ -104,4 +107,20 @@ func keptUnder(ctx context.Context, a *cli.App, ballot string) string {
 		})
 	}
 	return ballot
+}
+
+// aliasesOf is like keptUnder, but returns every ID that a book has had.
+func aliasesOf(ctx context.Context, a *cli.App, ballot string) []string {
+	all := []string{keptUnder(ctx, a, ballot)}
+	if ballot == "" {
+		return all
+	}
+	_ = a.WithReader(ctx, func(r *records.Reader) error { // the ID need not be a book's
+		b, err := books.NewBooks(r, nil, nil, nil).Balance(ctx, books.BookQuestion{Book: ballot}, nil)
+		if err == nil && slices.Contains(books.VaultKeys(b), ballot) { // and not merely its title
+			all = books.StableIDOf(b, b.ID).Keys()
+		}
+		return err
+	})
+	return all
 }

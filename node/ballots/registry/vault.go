@@ -190,24 +190,3 @@ func VerifyRevelation(in io.Reader, published *ledger.Hash) (Verified, error) {
 	}
 	return Verified{"verified", r.Network, r.ID, r.Commit, r.Person}, nil
 }
-
-// AdoptVault copies the people from the vault in an earlier network's data directory, and returns
-// how many were new. The same key must open both vaults. A missing vault is created with that key.
-func AdoptVault(ctx context.Context, data, earlier string, key vault.Key) (added int, err error) {
-	old, err := OpenVault(ctx, earlier, key)
-	if err != nil {
-		return 0, err
-	}
-	defer func() { err = errors.Join(err, old.Close()) }()
-	if !vault.Exists(data) {
-		if err := CreateVault(ctx, data, key); err != nil {
-			return 0, err
-		}
-	}
-	now, err := OpenVault(ctx, data, key)
-	if err != nil {
-		return 0, err
-	}
-	added, err = now.Adopt(ctx, old)
-	return added, errors.Join(err, now.Close())
-}

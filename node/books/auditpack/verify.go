@@ -67,8 +67,8 @@ func Open(r io.ReaderAt, size int64) (*Pack, error) {
 	if p.Format != format {
 		return nil, invalid("%s is malformed", manifestFile)
 	}
-	if p.Version != version {
-		return nil, invalid("it has version %d, but this pyvnode supports only version %d", p.Version, version)
+	if p.Version != networkVersion && p.Version != chainVersion {
+		return nil, invalid("it has version %d, but this pyvnode supports only versions up to %d", p.Version, chainVersion)
 	}
 	return p, nil
 }
@@ -128,7 +128,7 @@ type Result struct {
 // Verify checks the pack against b, which must read the ledger from [Pack.ExtractLedger]. Every file
 // must be proven by the ledger or follow from it.
 func (p *Pack) Verify(ctx context.Context, b books.Reader, progress problem.Progress) (*Result, error) {
-	q := books.BookQuestion{Book: p.Book.String(), Unjoined: true}
+	q := p.question()
 	balance, err := b.Balance(ctx, q, progress)
 	if err != nil {
 		return nil, err
@@ -174,7 +174,11 @@ func (p *Pack) Verify(ctx context.Context, b books.Reader, progress problem.Prog
 		return nil, err
 	}
 	v.out.NotChecked = []string{"whether there are newer entries, and whether the receipts are genuine"}
-	if balance.Forward != nil {
+	oldest, err := b.Balance(ctx, books.BookQuestion{Book: books.StableIDOf(balance, balance.ID).String(), Unjoined: true}, progress)
+	if err != nil {
+		return nil, err
+	}
+	if oldest.Forward != nil || balance.Forward != nil && !balance.Forward.Joined {
 		v.out.NotChecked = append(v.out.NotChecked,
 			"the entries and motions from before the parties changed, and the opening that was brought forward")
 	}

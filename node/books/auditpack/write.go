@@ -29,8 +29,11 @@ import (
 )
 
 const (
-	format  = "pyvnode-audit-pack"
-	version = 1
+	format = "pyvnode-audit-pack"
+	// A pack of networkVersion holds one network, and one of chainVersion all of them. Release 0.2.0
+	// reads only the first, so the second is used only for books that were brought forward.
+	networkVersion = 1
+	chainVersion   = 2
 
 	manifestFile = "proofs.json"
 	ledgerFile   = "ledger.entries"
@@ -55,13 +58,17 @@ type proof struct {
 	Revelation json.RawMessage `json:"revelation"`
 }
 
+func (m *manifest) question() books.BookQuestion {
+	return books.BookQuestion{Book: m.Book.String(), Unjoined: m.Version == networkVersion}
+}
+
 // transactions calls each for the book's transactions in the pack's period.
 func (m *manifest) transactions(ctx context.Context, b books.Reader, p problem.Progress, each func(*books.BookTransaction) error) error {
 	days, err := m.Days()
 	if err != nil {
 		return err
 	}
-	return b.Transactions(ctx, books.TransactionsQuestion{BookQuestion: books.BookQuestion{Book: m.Book.String(), Unjoined: true}}, p, func(t *books.BookTransaction) error {
+	return b.Transactions(ctx, books.TransactionsQuestion{BookQuestion: m.question()}, p, func(t *books.BookTransaction) error {
 		if t.Date < days.Since || t.Date > days.Until {
 			return nil
 		}
@@ -71,7 +78,7 @@ func (m *manifest) transactions(ctx context.Context, b books.Reader, p problem.P
 
 // writeReport writes a report with the private details that the proofs reveal.
 func (m *manifest) writeReport(ctx context.Context, w io.Writer, b books.Reader, as string, details map[string]books.PrivateDetails) error {
-	q := books.ExportQuestion{BookQuestion: books.BookQuestion{Book: m.Book.String(), Unjoined: true}, Period: m.Period, As: as, Private: &details}
+	q := books.ExportQuestion{BookQuestion: m.question(), Period: m.Period, As: as, Private: &details}
 	return b.Export(ctx, q, nil, func(part string) error {
 		_, err := io.WriteString(w, part)
 		return err
@@ -89,15 +96,19 @@ type writer struct {
 
 // Write writes the pack for a book and a period. The reader must be that of t's ledger. Receipts
 // that are no longer in the vault are left out, which [Pack.Verify] reports.
-//
-// A pack holds one ledger, so it covers the part of the book in one network.
 func Write(ctx context.Context, to io.Writer, t *treasury.Treasury, r *records.Reader, q books.BookQuestion, of books.Period, p problem.Progress) error {
-	q.Unjoined = true
 	before, err := t.Books.Balance(ctx, q, p)
 	if err != nil {
 		return err
 	}
+	if err := books.RequireHistory(before); err != nil {
+		return err
+	}
 	r = records.InNetwork(ctx, r, before.EndedIn)
+	version, export := networkVersion, r.ExportEntries
+	if before.Forward != nil {
+		version, export = chainVersion, r.ExportChain
+	}
 	w := &writer{Treasury: t, manifest: manifest{Format: format, Version: version, Book: before.ID, Period: of, Proofs: []proof{}},
 		zip: zip.NewWriter(to), details: map[string]books.PrivateDetails{}, files: map[ledger.Hash]string{}}
 	if err := w.transactions(ctx, t.Books, p, w.addEntry); err != nil {
@@ -112,7 +123,7 @@ func Write(ctx context.Context, to io.Writer, t *treasury.Treasury, r *records.R
 		return err
 	}
 	err = w.add(ledgerFile, zip.Deflate, func(f io.Writer) error {
-		_, err := r.ExportEntries(ctx, f, nil)
+		_, err := export(ctx, f, nil)
 		return err
 	})
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io/fs"
 	"maps"
 	"path/filepath"
@@ -145,7 +146,7 @@ func (m *Mapping) Check() error {
 	return nil
 }
 
-// MappingsFile is the file in a data directory that stores the mappings, by the account's content
+// MappingsFile is the file in a data directory that stores the mappings, by the account's stable
 // ID.
 const MappingsFile = "statements.json"
 
@@ -164,18 +165,28 @@ func Mappings(dir string) (map[string]Mapping, error) {
 	return all, err
 }
 
-// Keep stores an account's mapping.
-func Keep(dir, account string, m Mapping) error {
+// Keep stores an account's mapping, and removes those under its aliases.
+func Keep(dir, account string, m Mapping, aliases ...string) error {
 	all, err := Mappings(dir)
 	if err != nil {
 		return err
 	}
 	m.Columns = maps.Clone(m.Columns)
 	maps.DeleteFunc(m.Columns, func(heading string, c Column) bool { return c == Ignore && known()[key(heading)] == Balance }) // ignoring the balance applies to one file only
+	for _, alias := range aliases {
+		delete(all, alias)
+	}
 	all[account] = m
+	return writeMappings(dir, all)
+}
+
+func writeMappings(dir string, all map[string]Mapping) error {
 	raw, err := json.MarshalIndent(all, "", " ")
 	if err != nil {
 		return err
+	}
+	if len(raw) > maxMappings {
+		return fmt.Errorf("%s would have more than %d bytes", MappingsFile, maxMappings)
 	}
 	return durable.WriteFile(filepath.Join(dir, MappingsFile), raw, 0o600)
 }

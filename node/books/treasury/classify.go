@@ -94,6 +94,9 @@ func (s *statement) classify(l *bank.Line, ref string) {
 		if told.State = LineSkipped; learned != nil {
 			s.learned = append(s.learned, *learned)
 		}
+		if learned != nil || rule != nil && rule.Says == ref {
+			s.noteSkipped(l, ref)
+		}
 	default:
 		post := s.transaction(l, &answer, told.Ref)
 		told.Fee, told.Promise = answer.What == AsFee, settledBy(post)

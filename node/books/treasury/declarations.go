@@ -35,7 +35,7 @@ func (t *Treasury) claimTerms(b *books.BookBalance) (claimTerms, error) {
 		return all, nil
 	}
 	for _, c := range termColumns {
-		for e, err := range t.Vault.Named(c.note(), vaultKeys(b)...) {
+		for e, err := range t.Vault.Named(c.note(), books.VaultKeys(b)...) {
 			if err != nil {
 				return nil, err
 			}

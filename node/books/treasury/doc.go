@@ -15,6 +15,8 @@
 //	receipts.go      attaching and reading receipts
 //	approvals.go     proposals with their payees; matching approved payments on a statement
 //	statement.go     importing a bank statement
+//	references.go    recognising the lines that were imported before
+//	readings.go      remembering how statements are read, also for the next treasurer
 //	imports.go       recording and reversing whole imports
 //	order.go         the order in which its lines are published
 //	classify.go      classifying each line

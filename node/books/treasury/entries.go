@@ -67,7 +67,7 @@ func (t *Treasury) Search(ctx context.Context, q books.EntriesQuestion, p proble
 
 // privateMatches searches the vault for text.
 func (t *Treasury) privateMatches(b *books.BookBalance, text string, named attributions) (out books.PrivateMatches, err error) {
-	found, err := t.Vault.Match(text, statementNote, vaultKeys(b)...)
+	found, err := t.Vault.Match(text, statementNote, books.VaultKeys(b)...)
 	refs := map[uuid.UUID][]string{}
 	for ref, id := range named {
 		refs[id] = append(refs[id], ref)

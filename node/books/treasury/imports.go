@@ -25,7 +25,7 @@ const importNote = "import of a bank statement"
 const refsPerRecord = 100
 
 type importRecord struct {
-	Account string   `json:"account"`          // its ID in the book
+	Account string   `json:"account"`          // one of its aliases
 	Number  string   `json:"number,omitempty"` // the account at the bank, if the user selected one
 	Refs    []string `json:"refs"`
 }
@@ -37,9 +37,13 @@ const SayReverse problem.Option = "reverse"
 // hand, it allows the line to be imported again.
 const reversalSuffix = "/reversed"
 
-// importID identifies the import of a file, given by its SHA-256 digest, into an account.
-func importID(d *vault.Deriver, account *books.BookStatement, digest []byte) string {
-	return d.Ref("file", account.OfID.String(), string(digest))
+// importIDs returns the IDs that the import of a file, given by its SHA-256 digest, has under each of
+// an account's aliases. A new import gets the first.
+func importIDs(d *vault.Deriver, account books.StableID, digest []byte) (ids []string) {
+	for _, alias := range account.Keys() {
+		ids = append(ids, d.Ref("file", alias, string(digest)))
+	}
+	return ids
 }
 
 // postingRef returns the reference under which a line is or will be in the book. References cannot
@@ -54,7 +58,7 @@ func (s *statement) postingRef(ref string) string {
 
 // importRecords calls each for the records of all imports into a book, oldest first.
 func (t *Treasury) importRecords(b *books.BookBalance, each func(id string, r importRecord)) error {
-	for e, err := range t.Vault.Named(importNote, vaultKeys(b)...) {
+	for e, err := range t.Vault.Named(importNote, books.VaultKeys(b)...) {
 		if err != nil {
 			return err
 		}
@@ -70,7 +74,7 @@ func (t *Treasury) importRecords(b *books.BookBalance, each func(id string, r im
 func (s *statement) loadEarlier() error {
 	return s.importRecords(s.balance, func(id string, r importRecord) {
 		otherAccount := r.Number != "" && s.mapping.Number != "" && r.Number != s.mapping.Number
-		if id != s.id || otherAccount {
+		if !slices.Contains(s.ids, id) || otherAccount {
 			return
 		}
 		for _, ref := range r.Refs {
@@ -98,7 +102,7 @@ func (s *statement) checkReading() error {
 // record returns the vault entries that list the lines about to be booked.
 func (s *statement) record(lines []bankAct) (entries []privateEntry, err error) {
 	for some := range slices.Chunk(lines, refsPerRecord) {
-		r := importRecord{Account: s.book.OfID.String(), Number: s.mapping.Number}
+		r := importRecord{Account: s.accountID.String(), Number: s.mapping.Number}
 		for i := range some {
 			r.Refs = append(r.Refs, some[i].post.Ref)
 		}
@@ -106,7 +110,7 @@ func (s *statement) record(lines []bankAct) (entries []privateEntry, err error) 
 		if err != nil {
 			return nil, err
 		}
-		e := s.deriver.Entry(s.bookID, s.id, string(notes), vault.Person{Name: importNote, Number: s.id, Notes: string(notes)})
+		e := s.deriver.Entry(s.bookID, s.ids[0], string(notes), vault.Person{Name: importNote, Number: s.ids[0], Notes: string(notes)})
 		entries = append(entries, privateEntry{Entry: e})
 	}
 	return entries, nil
@@ -134,7 +138,7 @@ func (i *PastImport) add(l *books.BookLine) {
 	i.Until, i.units, i.dates[l.Ref] = l.Date, i.units+l.Units, l.Date
 }
 
-// Imports lists the imports into a book that can be reversed, newest first.
+// Imports lists the imports into a book that are not reversed, newest first.
 func (t *Treasury) Imports(ctx context.Context, q books.BookQuestion, p problem.Progress) ([]PastImport, error) {
 	b, err := t.Books.Balance(ctx, q, p)
 	if err != nil {
@@ -154,17 +158,17 @@ func (t *Treasury) Imports(ctx context.Context, q books.BookQuestion, p problem.
 		return nil, err
 	}
 	for _, a := range b.Accounts {
-		if !slices.ContainsFunc(all, func(i PastImport) bool { return i.accountID == a.ID.String() }) {
+		aliases := books.StableIDOf(b, a.ID).Keys()
+		if !slices.ContainsFunc(all, func(i PastImport) bool { return slices.Contains(aliases, i.accountID) }) {
 			continue
 		}
 		of, err := t.Books.Statement(ctx, books.StatementQuestion{BookQuestion: q, Of: a.ID.String()}, p)
 		if err != nil {
 			return nil, err
 		}
-		account := a.ID.String()
 		for i := range of.Lines {
 			l := &of.Lines[i]
-			if at, ok := byRef[l.Ref]; ok && !l.Reversed && all[at].accountID == account {
+			if at, ok := byRef[l.Ref]; ok && !l.Reversed && slices.Contains(aliases, all[at].accountID) {
 				all[at].Account, all[at].Asset = a.Label, a.Asset
 				all[at].add(l)
 			}
@@ -180,7 +184,7 @@ func (t *Treasury) Imports(ctx context.Context, q books.BookQuestion, p problem.
 
 // ImportOf returns the ID under which a file is imported into an account.
 func (t *Treasury) ImportOf(ctx context.Context, in Importing, file io.Reader, d *vault.Deriver, p problem.Progress) (string, error) {
-	of, err := t.Books.Statement(ctx, books.StatementQuestion{BookQuestion: in.BookQuestion, Of: in.Account}, p)
+	b, of, err := t.findAccount(ctx, &in, p)
 	if err != nil {
 		return "", err
 	}
@@ -188,7 +192,15 @@ func (t *Treasury) ImportOf(ctx context.Context, in Importing, file io.Reader, d
 	if _, err := io.Copy(digest, io.LimitReader(file, bank.MaxBytes)); err != nil {
 		return "", err
 	}
-	return importID(d, of, digest.Sum(nil)), nil
+	ids := importIDs(d, books.StableIDOf(b, of.OfID), digest.Sum(nil))
+	if len(ids) == 1 || t.Vault == nil {
+		return ids[0], nil
+	}
+	past, err := t.Imports(ctx, in.BookQuestion, p)
+	if at := slices.IndexFunc(past, func(i PastImport) bool { return slices.Contains(ids, i.ID) }); at >= 0 {
+		return past[at].ID, nil
+	}
+	return ids[0], err
 }
 
 // ReverseImport books a correction for every transaction of an import, newest first. If the book
@@ -232,7 +244,9 @@ func (t *Treasury) ReverseImport(ctx context.Context, q books.BookQuestion, id s
 		if why := tried.Batch[i].Refused; why != nil {
 			refused := *why
 			refused.Detail = fmt.Sprintf("%s cannot be reversed, so nothing was written: %s", act.Batch[i].Post.Target, why.Detail)
-			refused.Hint = "first reverse the later imports or transactions that depend on it"
+			if why.Reason != "network-ended" {
+				refused.Hint = "first reverse the later imports or transactions that depend on it"
+			}
 			return nil, &refused
 		}
 	}

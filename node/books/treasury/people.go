@@ -18,27 +18,9 @@ import (
 // transaction does not change.
 const donorNote = "donor of a gift"
 
-// vaultKeys returns the IDs under which the vault has entries of a book: its own and those of its
-// predecessors, including one in an earlier network.
-func vaultKeys(book *books.BookBalance) []string {
-	all := []string{book.ID.String()}
-	for _, id := range book.Before {
-		all = append(all, id.String())
-	}
-	if book.Forward != nil {
-		all = append(all, book.Forward.Book.String())
-		for _, id := range book.Forward.Earlier {
-			if id != book.Forward.Book {
-				all = append(all, id.String())
-			}
-		}
-	}
-	return all
-}
-
 // entriesOf yields the vault entries of a book, oldest first.
 func (t *Treasury) entriesOf(book *books.BookBalance) iter.Seq2[vault.Entry, error] {
-	return t.Vault.Of(vaultKeys(book)...)
+	return t.Vault.Of(books.VaultKeys(book)...)
 }
 
 // Whom returns one person's vault entries for a book and its predecessors, oldest first. The
@@ -139,7 +121,7 @@ func (t *Treasury) attributions(book *books.BookBalance) (attributions, error) {
 	if t.Vault == nil {
 		return all, nil
 	}
-	for e, err := range t.Vault.Named(donorNote, vaultKeys(book)...) {
+	for e, err := range t.Vault.Named(donorNote, books.VaultKeys(book)...) {
 		if err != nil {
 			return nil, err
 		}

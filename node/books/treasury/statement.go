@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"slices"
-	"strconv"
 
 	"github.com/google/uuid"
 
@@ -115,10 +114,13 @@ type statement struct {
 	book      *books.BookStatement // the account's existing postings
 	rules     []Rule
 	promises  []books.OpenPromise
-	id        string // see importID
-	bookID    string // book.ID as text
+	accountID books.StableID
+	ids       []string // see importIDs
+	bookID    string   // book.ID as text
 	funds     []fundName
-	known     map[string]bool
+	known     map[string]bool          // references of the account's transactions
+	claimed   map[string]bool          // those that are lines of this statement
+	skipped   []privateEntry           // see skippedNote
 	earlier   map[string]bool          // references of the lines that were booked from this file before
 	parties   map[string]string        // the donors and recipients of others, by reference
 	others    []books.BookLine         // book entries not yet matched to a line
@@ -155,11 +157,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	if err := ctx.Err(); err != nil { // nothing else checks ctx if all lines are already booked
 		return nil, err
 	}
-	b, err := t.Books.Balance(ctx, in.BookQuestion, p)
-	if err != nil {
-		return nil, err
-	}
-	of, err := t.Books.Statement(ctx, books.StatementQuestion{BookQuestion: in.BookQuestion, Of: in.Account}, p)
+	b, of, err := t.findAccount(ctx, &in, p)
 	if err != nil {
 		return nil, err
 	}
@@ -180,7 +178,11 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 		out: &ImportedStatement{BookName: of.BookName, Account: of.Of, Asset: of.Totals[0].Asset, DryRun: in.DryRun, Profile: read.Profile, Withheld: read.Withheld, LeftOut: read.LeftOut, Unmoved: read.Unmoved, Others: read.Others, Told: read.Told, Unread: read.Unread,
 			Outliers: read.Outliers, Lines: []ImportedLine{}, options: m.Options}}
 	s.bookID = of.ID.String()
-	s.id, s.funds, s.earlier = importID(d, of, digest.Sum(nil)), fundNames(b.Funds), map[string]bool{}
+	s.accountID = books.StableIDOf(b, of.OfID)
+	s.ids = importIDs(d, s.accountID, digest.Sum(nil))
+	s.funds = fundNames(b.Funds)
+	s.earlier = map[string]bool{}
+	s.claimed = map[string]bool{}
 	if s.rules, _, err = t.rulesOf(b); err != nil {
 		return nil, err
 	}
@@ -190,9 +192,9 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	for _, f := range read.Findings {
 		s.out.Lines = append(s.out.Lines, ImportedLine{Line: f.Line, State: LineWrong, Why: f.Message})
 	}
-	refs := make([]string, len(read.Lines))
-	for i := range refs {
-		refs[i] = s.ref(&read.Lines[i])
+	refs, err := s.references(ctx, read.Lines, p)
+	if err != nil {
+		return nil, err
 	}
 	if err := s.takeBook(refs); err != nil {
 		return nil, err
@@ -238,17 +240,31 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	return s.out, s.unbooked(broken)
 }
 
+// findAccount returns the book of an import, and the postings of its account. It clears in.Unjoined,
+// because a line may have been booked in any network.
+func (t *Treasury) findAccount(ctx context.Context, in *Importing, p problem.Progress) (*books.BookBalance, *books.BookStatement, error) {
+	in.Unjoined = false
+	b, err := t.Books.Balance(ctx, in.BookQuestion, p)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := books.RequireHistory(b); err != nil {
+		return nil, nil, err
+	}
+	of, err := t.Books.Statement(ctx, books.StatementQuestion{BookQuestion: in.BookQuestion, Of: in.Account}, p)
+	if err == nil && of.ID != b.ID {
+		err = problem.Refuse(problem.ClassFailure, "changed", "try again", "the book is being carried into the new network")
+	}
+	return b, of, err
+}
+
 // takeBook collects the book entries that the lines, given by reference, could duplicate. It
 // rejects answers that match none of the lines, since they belong to another statement.
 func (s *statement) takeBook(lines []string) error {
-	for i := range s.book.Lines {
-		s.known[s.book.Lines[i].Ref] = true
-	}
-	refs, answered := map[string]bool{}, len(s.in.Answers) == 0
-	for _, ref := range lines {
-		_, of := s.in.Answers[ref]
-		refs[s.postingRef(ref)], answered = true, answered || of
-	}
+	answered := len(s.in.Answers) == 0 || slices.ContainsFunc(lines, func(ref string) bool {
+		_, ok := s.in.Answers[ref]
+		return ok
+	})
 	if !answered && len(lines) > 0 {
 		return problem.Refuse(problem.ClassBad, "bad-table", "create a plan for this statement", "the plan is of another statement or account: it has none of these lines").Try(problem.GiveOption, "dry-run")
 	}
@@ -256,7 +272,7 @@ func (s *statement) takeBook(lines []string) error {
 		if s.isCard() { // the bank uses the opposite sign
 			l.Units = -l.Units
 		}
-		if !l.Reversed && !refs[l.Ref] && l.Type != book.Correction {
+		if !l.Reversed && !s.claimed[l.Ref] && l.Type != book.Correction {
 			s.others = append(s.others, l)
 		}
 	}
@@ -270,11 +286,6 @@ func (s *statement) takeBook(lines []string) error {
 
 // isCard reports whether the account is a debt account, such as a credit card.
 func (s *statement) isCard() bool { return books.SignOf(s.account.Class) < 0 }
-
-// ref returns a line's reference, which is a keyed hash of its contents.
-func (s *statement) ref(l *bank.Line) string {
-	return s.deriver.Ref(s.book.OfID.String(), l.Date.String(), s.out.Asset.Text(l.Units), l.Who, l.Text, strconv.Itoa(l.Alike))
-}
 
 // batch returns lines as one act.
 func (s *statement) batch(lines []bankAct, dryRun bool) books.BookAct {
@@ -379,6 +390,9 @@ func (s *statement) write(ctx context.Context, p problem.Progress) error {
 		if learned := s.acts[i].learned; learned != nil {
 			s.learned = append(s.learned, *learned)
 		}
+	}
+	if _, err := s.put(ctx, s.skipped); err != nil {
+		return err
 	}
 	return s.addRules(ctx, s.balance, s.learned)
 }

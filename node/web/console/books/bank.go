@@ -172,24 +172,17 @@ func fieldFor(x *web.Exchange, o problem.Option, values []string) string {
 // importStatement books a statement or does a dry run. A real import saves the mapping for the
 // account.
 func (h *Handlers) importStatement(ctx context.Context, d *bankData, books books.Books, raw []byte, caller operations.Caller) (out *treasury.ImportedStatement, err error) {
-	kept, err := bank.Mappings(h.Data)
-	if err != nil {
-		return nil, err
-	}
 	derive, err := h.Deriver()
 	if err != nil {
 		return nil, err
 	}
-	m := kept[d.Typed.Account].With(d.Read).With(d.answered)
+	m := d.Read.With(d.answered)
 	m.Options = d.Read.Options
 	err = h.Vault.Use(func(open *vault.Vault) error {
 		out, err = operations.ImportStatement.Run(ctx, caller, &treasury.Treasury{Books: books, Vault: open},
 			operations.StatementFile{Importing: d.Typed, File: bytes.NewReader(raw), Mapping: m, Deriver: &derive})
 		return err
 	})
-	if out != nil && !d.Typed.DryRun {
-		err = errors.Join(err, bank.Keep(h.Data, d.Typed.Account, m))
-	}
 	return out, err
 }
 
