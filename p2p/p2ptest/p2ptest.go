@@ -3,8 +3,8 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// [Start] starts a [Node] on loopback. A [Sim] is a simulated network with packet loss, partitions
-// and firewalls. It runs inside [testing/synctest], so hours pass in an instant. [Agree] and
+// [Start] starts a [Node] on loopback. A [Sim] is a simulated network with packet loss and
+// partitions. It runs inside [testing/synctest], so hours pass in an instant. [Agree] and
 // [WaitFor] wait for nodes to reach a state.
 //
 // A [Liar] (liar.go, and cosigner.go for its behaviour as a cosigner) is a Byzantine party. A

@@ -35,13 +35,12 @@ type Sim struct {
 
 	mu      sync.Mutex
 	rand    *rand.Rand
-	packets uint64                     // packets sent
-	loss    float64                    // packet loss rate, 0 to 1
-	sides   map[string]int             // by IP address; packets between different sides are lost
-	slow    map[string]time.Duration   // extra latency in both directions, by IP address
-	name    map[string]string          // host names by IP address
-	addr    map[string]net.IP          // IP addresses by host name, stable across restarts
-	walled  map[string]map[string]bool // for each firewalled IP address, the addresses it has sent to
+	packets uint64                   // packets sent
+	loss    float64                  // packet loss rate, 0 to 1
+	sides   map[string]int           // by IP address; packets between different sides are lost
+	slow    map[string]time.Duration // extra latency in both directions, by IP address
+	name    map[string]string        // host names by IP address
+	addr    map[string]net.IP        // IP addresses by host name, stable across restarts
 }
 
 // counter counts the bytes sent on streams. libp2p's own counter uses a process-wide goroutine,
@@ -66,8 +65,7 @@ const (
 
 // NewSim starts a network without hosts.
 func NewSim(tb testing.TB, seed uint64) *Sim {
-	s := &Sim{tb: tb, rand: rand.New(rand.NewPCG(seed, 1)), sides: map[string]int{}, slow: map[string]time.Duration{}, name: map[string]string{}, addr: map[string]net.IP{},
-		walled: map[string]map[string]bool{}}
+	s := &Sim{tb: tb, rand: rand.New(rand.NewPCG(seed, 1)), sides: map[string]int{}, slow: map[string]time.Duration{}, name: map[string]string{}, addr: map[string]net.IP{}}
 	s.net = &simnet.Simnet{LatencyFunc: s.latency}
 	s.net.Start()
 	return s
@@ -81,12 +79,6 @@ func (s *Sim) latency(p *simnet.Packet) time.Duration {
 	defer s.mu.Unlock()
 	s.packets++
 	from, to := p.From.(*net.UDPAddr).IP.String(), p.To.(*net.UDPAddr).IP.String()
-	if sent := s.walled[from]; sent != nil {
-		sent[to] = true
-	}
-	if sent := s.walled[to]; sent != nil && !sent[from] {
-		return simLost
-	}
 	a, b := s.sides[from], s.sides[to]
 	if a != b && a != EverySide && b != EverySide || s.rand.Float64() < s.loss {
 		return simLost
@@ -125,15 +117,6 @@ func (s *Sim) Slow(name string, by time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.slow[s.addr[name].String()] = by
-}
-
-// Wall puts a host behind a stateful firewall, which admits packets only from addresses that the
-// host has sent to.
-func (s *Sim) Wall(name string) {
-	s.listen(name)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.walled[s.addr[name].String()] = map[string]bool{}
 }
 
 // Info returns the peer ID and address of a party's host, whether or not it is running.
