@@ -95,6 +95,7 @@ are kept. Members who are not in the file stay on the list unless you give --rem
 			if err != nil {
 				return err
 			}
+			a.LimitBulkMemory()
 			return terminal.WithFile(args[0], func(f *os.File) error {
 				return a.WithVault(cmd.Context(), &m.key, func(v *vault.Vault) error { return importMembers(cmd.Context(), a, v, f, o, &m) })
 			})

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -68,15 +67,12 @@ ballot keeps their entry, so you can repeat an interrupted command.`,
 
 // readPeople reads people from a file or standard input, or prompts for one if file is empty.
 func readPeople(ctx context.Context, a *cli.App, file string) (people []vault.Person, err error) {
-	switch file {
-	case "-":
-		return registry.ReadPeople(a.Stdin)
-	case "":
+	if file == "" {
 		p, err := askPerson(ctx, a)
 		return []vault.Person{p}, err
 	}
-	err = terminal.WithFile(file, func(f *os.File) (err error) {
-		people, err = registry.ReadPeople(f)
+	err = a.WithInput(file, func(in io.Reader) (err error) {
+		people, err = registry.ReadPeople(in)
 		return err
 	})
 	return people, err
