@@ -41,7 +41,8 @@ Serve the result with "pyvserv -r /ABSOLUTE/DIRECTORY". Text outside code page 4
 unchanged.`,
 		Example: `  pyvnode legacy export /srv/pyvserver
   pyvnode legacy export --admin admin --password-file admin.txt /srv/pyvserver`,
-		Args: terminal.Arguments(cobra.ExactArgs(1)),
+		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if admin == "" && password.File != "" {
 				return terminal.UsageError("--password-file needs --admin", terminal.HelpHint(cmd))

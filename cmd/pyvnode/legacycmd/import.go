@@ -55,7 +55,8 @@ Stop the original server first. If this node is running, records go through it; 
 new key pairs after a restart.`,
 		Example: `  pyvnode legacy import ~/pyvserver
   pyvnode legacy import --only vote,ballot /srv/pyvserver`,
-		Args: terminal.Arguments(cobra.ExactArgs(1)),
+		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			root, err := dataroot.Open(args[0])
 			if err != nil {

@@ -91,7 +91,8 @@ The files are keys/ID.pub and private/ID.pem, in the original server's format. T
 Session encryption is weak at any key size, but the original clients support nothing better.`, dataroot.MaxKeys),
 		Example: `  pyvnode legacy keygen
   pyvnode legacy keygen --count 10 --bits 384`,
-		Args: terminal.Arguments(cobra.NoArgs),
+		Args:    terminal.Arguments(cobra.NoArgs),
+		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if count < 1 || count > dataroot.MaxKeys {
 				return terminal.UsageError(fmt.Sprintf("--count is %d; 1 to %d are allowed", count, dataroot.MaxKeys), "")

@@ -29,6 +29,7 @@ func newLogoSetCmd(a *cli.App) *cobra.Command {
 most 512 by 512 pixels. A running node shows it at once.`,
 		Example: `  pyvnode logo set society.png`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			file, err := os.Open(args[0])
 			if err != nil {
@@ -50,6 +51,7 @@ func newLogoRemoveCmd(a *cli.App) *cobra.Command {
 		Long:    `Removes the logo, if there is one. Pages then show the first letter of the organisation's name.`,
 		Example: `  pyvnode logo remove`,
 		Args:    terminal.Arguments(cobra.NoArgs),
+		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := operations.RemoveLogo.Do(cmd.Context(), a.Caller(), a.Config.Data(), operations.None{}); err != nil {
 				return err
