@@ -42,9 +42,10 @@ race-build:
 lint: ## run the linters and the API check; needs git, curl, Node.js, Python and shellcheck
 	GOGC=400 scripts/lint
 
-docs: ## regenerate the command reference, openapi.json and the tables of verdicts
+docs: ## regenerate the command reference, openapi.json and the tables of verdicts and stores
 	$(GO) test -run '^TestManual$$' ./cmd/pyvnode -update
 	$(GO) test -run '^TestOpenAPI$$' ./node/web/console/api -update
+	$(GO) test -run '^TestStoreTable$$' ./node -update-docs
 	$(GO) test -run '^TestVerdictTable$$' ./ledger/election ./ledger/book -update-docs
 
 package: ## build archives, Debian packages and container images in dist/; needs git, dpkg-deb and zip

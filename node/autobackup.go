@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"pyvnode/node/backup"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
 )
@@ -19,37 +21,79 @@ type backups struct {
 	r *Running
 
 	mu     sync.Mutex
-	failed error // error of the last attempt
+	failed error // error of the last attempt, if the backup log could not record it
 
 	nextKeyTried bool // owned by saveNextKey
 }
 
-// last returns the last backup if it is in the configured backup directory, and nil otherwise.
-func (b *backups) last() *health.BackedUp {
-	last, err := health.LastBackup(b.r.o.Data)
-	if dir, failed := filepath.Abs(b.r.o.Backup.Dir); err != nil || failed != nil || last == nil || last.Dir != dir {
+// scheduled returns the log's entry for the configured backup directory, or nil.
+func (b *backups) scheduled(log *health.BackupLog) *health.Destination {
+	dir, err := filepath.Abs(b.r.o.Backup.Dir)
+	if err != nil || b.r.o.Backup.Dir == "" {
 		return nil
 	}
-	return last
+	return log.Destination(dir)
 }
 
-// once runs one backup.
+// last returns the time of the last scheduled backup. It is zero if that failed, or if the parties
+// have changed since.
+func (b *backups) last() time.Time {
+	log, _ := health.ReadBackupLog(b.r.o.Data) // state reports damage
+	if d := b.scheduled(log); d != nil && d.Error == "" && d.Network == b.r.node.Genesis().Network() {
+		return d.Time
+	}
+	return time.Time{}
+}
+
+// once runs a scheduled backup. An incomplete one is not retried early, because it needs a person.
 func (b *backups) once(ctx context.Context) error {
-	o, began := b.r.o.Backup, time.Now()
-	o.Expected = b.last() != nil
-	m, err := Backup(ctx, b.r.node, o)
-	if errors.Is(err, context.Canceled) {
+	if result, err := b.run(ctx, backup.Options{}); result == nil {
 		return err
 	}
+	return nil
+}
+
+// run backs up to the configured directory and recipients.
+func (b *backups) run(ctx context.Context, how backup.Options) (*backup.Result, error) {
+	o, began := b.r.o.Backup, time.Now()
+	log, err := health.ReadBackupLog(o.Data)
+	o.Expected = err != nil || b.scheduled(log) != nil
+	o.AcceptLoss = how.AcceptLoss
+	o.Purge = how.Purge
+	o.Progress = how.Progress
+	result, err := Backup(ctx, b.r.node, o)
+	if errors.Is(err, context.Canceled) {
+		return nil, err
+	}
+
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.failed = err
+	b.failed = nil
 	if err != nil {
 		b.r.log.Error("the backup failed", "dir", o.Dir, "error", err)
-		return err
 	}
-	b.r.log.Info("backed up", "dir", o.Dir, "entries", m.Entries, "files", len(m.Files), "bytes", m.Size(), "took", time.Since(began).Round(time.Millisecond))
-	return nil
+	if result == nil {
+		if log, _ := health.ReadBackupLog(o.Data); log.Error == "" || b.scheduled(log) == nil {
+			b.failed = err
+		}
+		return nil, err
+	}
+	for _, w := range result.Warnings {
+		b.r.log.Warn("backup: "+w, "dir", o.Dir)
+	}
+	b.r.log.Info("backed up", "dir", o.Dir, "generation", result.Number, "entries", result.Entries, "bytes", result.Size(),
+		"took", time.Since(began).Round(time.Millisecond))
+	return result, err
+}
+
+// download writes a one-off backup, for the console to offer.
+func (b *backups) download(ctx context.Context, dir string, how backup.Options) (*backup.Result, error) {
+	o := b.r.o.Backup
+	o.Dir = dir
+	o.Data = b.r.o.Data
+	o.Options = how
+	o.download = true
+	return Backup(ctx, b.r.node, o)
 }
 
 // nextKeyCheck is the interval at which a node looks for a new next key.
@@ -83,9 +127,13 @@ func (b *backups) state() *health.Backups {
 	if b.r.o.Backup.Dir != "" {
 		s.Every = b.r.o.BackupEvery
 	}
-	var err error
-	if s.Last, err = health.LastBackup(b.r.o.Data); err != nil {
+	log, err := health.ReadBackupLog(b.r.o.Data)
+	s.Last = log.Last()
+	s.Error = log.Error
+	if err != nil {
 		s.Error = err.Error()
+	} else if d := b.scheduled(log); d != nil { // success elsewhere must not hide its failure
+		s.Error = cmp.Or(d.Error, s.Error)
 	}
 	if b.failed != nil {
 		s.Error = problem.MessageOf(b.failed)

@@ -1,32 +1,24 @@
 package node
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
-	"fmt"
 	"io/fs"
-	"log/slog"
+	"maps"
 	"os"
 	"path/filepath"
-	"time"
-
-	"filippo.io/age"
+	"slices"
+	"strings"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/durable"
-	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
-	"pyvnode/node/access/journal"
-	"pyvnode/node/access/users"
 	"pyvnode/node/backup"
-	"pyvnode/node/ballots"
-	"pyvnode/node/books/bank"
 	"pyvnode/node/health"
-	"pyvnode/node/logo"
-	"pyvnode/node/mail"
+	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/settings"
-	"pyvnode/node/vault"
 )
 
 const (
@@ -46,131 +38,173 @@ type BackupOptions struct {
 	LegacyDir string // see [settings.Config.LegacyDir]
 	MinFree   uint64 // see [Options]
 	backup.Options
+
+	download bool // the directory is temporary, and so is not remembered
 }
 
 // BackupOptionsOf returns the backup options for a configuration.
-func BackupOptionsOf(c *settings.Config, logger *slog.Logger) BackupOptions {
+func BackupOptionsOf(c *settings.Config) BackupOptions {
 	return BackupOptions{Dir: c.Text(settings.BackupDir), Data: c.Data(), Config: c.File, LegacyDir: c.LegacyDir(), MinFree: minFree(c),
-		Options: backup.Options{Recipients: c.Recipients(), Logger: logger}}
+		Options: backup.Options{Recipients: c.Recipients()}}
 }
 
-// openParts returns the non-secret files to back up besides the ledger.
-func (o *BackupOptions) openParts() []backup.Part {
-	parts := []backup.Part{{Name: settings.BootstrapFile, Path: filepath.Join(o.Data, settings.BootstrapFile)}}
-	for _, name := range []string{logo.File, handover.ChainFile} {
-		parts = append(parts, backup.Part{Name: name, Path: filepath.Join(o.Data, name)})
+// describeStore implements [backup.Describe].
+func describeStore(name string) (backup.Source, bool) {
+	s, root := findStore(name)
+	if s.Backup != BackupPlain && s.Backup != BackupSecret {
+		return backup.Source{}, false
 	}
-	if o.Config != "" {
-		parts = append(parts, backup.Part{Name: SettingsFile, Path: o.Config})
-	}
-	return parts
+	return backup.Source{
+		Name:     root,
+		Dir:      s.Dir,
+		Secret:   s.Backup == BackupSecret,
+		Optional: s.Optional,
+		Cache:    s.Cache,
+		Unshared: s.Unshared,
+		Check:    s.Check,
+		Snapshot: s.Snapshot,
+	}, true
 }
 
-// secretParts returns the secret files to back up. Voting cards are never included, because anyone
-// who reads one can vote with it.
-func (o *BackupOptions) secretParts() []backup.Part {
-	parts := []backup.Part{{Name: settings.LegacyDirName, Path: o.LegacyDir}}
-	for _, name := range []string{IdentityFile, NextIdentityFile, DeriverFile, users.File, journal.File, mail.File, bank.MappingsFile, bank.ProfilesDir, ballots.AgendaDir} {
-		parts = append(parts, backup.Part{Name: name, Path: filepath.Join(o.Data, name)})
+// elsewhere returns the path of a store that the settings can place outside the data directory, and
+// "" for any other.
+func (o *BackupOptions) elsewhere(name string) string {
+	top, rest, _ := strings.Cut(name, "/")
+	switch {
+	case top == settings.LegacyDirName && o.LegacyDir != "":
+		return filepath.Join(o.LegacyDir, rest)
+	case name == SettingsFile:
+		return o.Config
 	}
-	parts = append(parts, backup.Part{Name: EarlierDir, Path: filepath.Join(o.Data, EarlierDir), Only: o.earlierVaults(), Also: vault.IsFile})
-	return append(parts, backup.Part{Name: vault.Dir, Path: filepath.Join(o.Data, vault.Dir), Only: []string{vault.Sealed, vault.Mark}, Also: vault.IsFile,
-		During: func(ctx context.Context, copying func() error) error {
-			return vault.WithWriteLock(ctx, o.Data, copying)
-		}})
+	return ""
 }
 
-// earlierVaults returns the vault files and saved checkpoints of earlier networks.
-func (o *BackupOptions) earlierVaults() []string {
-	all := []string{}
-	for _, name := range []string{vault.Dir + "/" + vault.Sealed, vault.Dir + "/" + vault.Mark, CheckpointsFile} {
-		found, _ := durable.Glob(filepath.Join(o.Data, EarlierDir), "*/"+name) // the pattern is valid
-		for _, file := range found {
-			inside, _ := filepath.Rel(filepath.Join(o.Data, EarlierDir), file)
-			all = append(all, inside)
+// sources returns the stores to back up besides the ledgers.
+func (o *BackupOptions) sources(ctx context.Context, n *Node) (all []backup.Source) {
+	for _, s := range storeTable {
+		found := maps.Collect(matches(o.Data, s.Path))
+		if path := o.elsewhere(s.Path); path != "" {
+			found[s.Path] = path
+		}
+		if len(found) == 0 || s.Needed != nil && !s.Needed(ctx, n) {
+			continue
+		}
+		for _, name := range slices.Sorted(maps.Keys(found)) {
+			if source, ok := describeStore(name); ok {
+				source.Path = found[name]
+				all = append(all, source)
+			}
 		}
 	}
 	return all
 }
 
-// Backup updates a node's backup; see [backup.Write]. It records the backup in the data directory,
-// if that is writable.
-func Backup(ctx context.Context, n *Node, o BackupOptions) (*backup.Manifest, error) {
+// omittedStores returns the stores that have content which a restore will lack.
+func omittedStores(data string) (all []string) {
+	for _, s := range storeTable {
+		if s.Loss == "" {
+			continue
+		}
+		for name, path := range matches(data, s.Path) {
+			entries, _ := os.ReadDir(path)
+			if !s.Dir || slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
+				_, root := findStore(name + "/" + e.Name())
+				return root == name
+			}) {
+				all = append(all, s.Path)
+				break
+			}
+		}
+	}
+	return all
+}
+
+// Backup adds a generation to a node's backup; see [backup.Write], which may return both a result and
+// an error. It records the outcome in the data directory, if that is writable.
+func Backup(ctx context.Context, n *Node, o BackupOptions) (*backup.Result, error) {
 	dir, err := filepath.Abs(o.Dir)
 	if err != nil {
 		return nil, err
 	}
-	o.Logger = part(o.Logger, settings.PartNode)
 	o.Least = 2 * o.MinFree // stay above the threshold of the low-disk warning
-	of := backup.Node{Store: n.store, Data: o.Data, Origin: n.own, Open: o.openParts(), Secrets: o.secretParts()}
-	if of.Predecessors, err = predecessors(o.Data, n.Genesis()); err != nil {
-		return nil, err
+	if report, err := health.ReadRestoreReport(o.Data); report != nil || err != nil {
+		o.KeepAll = true // the restored generation may have been the wrong one
+	}
+	log, _ := health.ReadBackupLog(o.Data) // a damaged one is replaced
+	vanished := log.Destination(dir) != nil && !backup.Exists(dir)
+
+	of := backup.Node{
+		Store:        n.store,
+		Data:         o.Data,
+		Origin:       n.own,
+		Sources:      o.sources(ctx, n),
+		Describe:     describeStore,
+		DigestKey:    []byte(rand.Text()),
+		Predecessors: predecessors(o.Data, n.Genesis()),
+		Omitted:      omittedStores(o.Data),
+		Destinations: log.Dirs(),
+	}
+	if d, err := DeriverOf(o.Data); err == nil { // otherwise no store is shared with the last generation
+		of.DigestKey = d.Key()
+	}
+	if !o.download && log.Destination(dir) == nil {
+		of.Destinations = append(of.Destinations, dir)
 	}
 	for e := range records.History(ctx, n.Reader) {
 		of.Earlier = append(of.Earlier, e.Reader)
 	}
-	m, err := backup.Write(ctx, dir, of, o.Options)
-	if err != nil {
+
+	r, err := backup.Write(ctx, dir, of, o.Options)
+	if r == nil && ctx.Err() != nil {
 		return nil, err
 	}
-	if err := health.KeepBackup(o.Data, &health.BackedUp{Time: m.Time, Dir: dir, Secrets: m.Secrets()}); err != nil {
-		o.Logger.Warn("the backup is complete, but could not be recorded in the data directory", "error", err)
+	if failed := o.record(dir, r, err); failed != nil && r != nil {
+		r.Warnings = append(r.Warnings, "the backup could not be recorded in the data directory: "+failed.Error())
 	}
-	return m, nil
+	if vanished && r != nil {
+		r.Warnings = append(r.Warnings, "the backup that was in "+dir+" is not there, so a new one was begun: check that its disk is mounted")
+	}
+	return r, err
 }
 
-// predecessors returns the IDs of the known networks before g, the network of a data directory.
-func predecessors(data string, g *ledger.Genesis) (all []ledger.Hash, err error) {
-	if g.Predecessor == nil {
-		return nil, nil
+// record stores the outcome of a backup, so that a failure is still reported after a restart.
+func (o *BackupOptions) record(dir string, r *backup.Result, err error) error {
+	log, _ := health.ReadBackupLog(o.Data) // a damaged one is replaced
+	if log.Destination(dir) == nil && !o.download && (r != nil || o.Expected) {
+		log.Destinations = append(log.Destinations, health.Destination{Dir: dir})
 	}
-	chain, err := ReadChain(data)
+	d := cmp.Or(log.Destination(dir), new(health.Destination))
+
+	if r != nil {
+		err = r.Err() // a refused purge is no failure of the backup
+		d.Time = r.Time
+		d.Network = r.Held.Network
+	}
 	if err != nil {
-		return nil, err
+		d.Error = problem.MessageOf(err)
+	} else {
+		d.Error = ""
+		log.BackedUp = health.BackedUp{Time: r.Time, Dir: dir, Secrets: r.Secrets()}
 	}
-	for i := range len(chain.Links) + 1 {
-		if before := chain.At(i).Predecessor; before != nil {
-			all = append(all, before.Network)
+	log.Error = d.Error
+	return log.Write(o.Data)
+}
+
+// predecessors returns the IDs of the known networks before g, the network of a data directory. A
+// damaged chain must not hide them, so it also reads the earlier genesis documents.
+func predecessors(data string, g *ledger.Genesis) (all []ledger.Hash) {
+	chain, _ := readStoredChain(data)
+	for g != nil && g.Predecessor != nil && !slices.Contains(all, g.Predecessor.Network) {
+		network := g.Predecessor.Network
+		all = append(all, network)
+		if chain != nil && chain.Find(network) != nil {
+			g = chain.Find(network)
+		} else {
+			g, _ = store.ReadGenesisFile(EarlierData(data, network))
 		}
 	}
-	return all, nil
-}
-
-// RestoreOptions configures [Restore].
-type RestoreOptions struct {
-	Options
-	Unlock   func(passphrase bool) ([]age.Identity, error) // see [backup.RestoreOptions]
-	Progress func(done, total uint64)
-}
-
-// Restore creates a data directory from a backup; see [backup.Restore]. Unless o.Alone is set, the
-// node signs nothing until peers have reported the head of its log.
-func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Manifest, error) {
-	every := BackupOptions{Config: SettingsFile}
-	return backup.Restore(ctx, from, o.Data, backup.RestoreOptions{
-		Unlock: o.Unlock, Open: names(every.openParts()), Secrets: names(every.secretParts()), Ledger: o.store(store.Options{}), Progress: o.Progress,
-		EarlierData: EarlierData,
-		Finish: func(dir string, m *backup.Manifest) error {
-			if key, err := ReadIdentity(dir); err == nil && m.Origin != nil && ledger.OriginOf(key) != *m.Origin {
-				return &IdentityError{Path: from, Detail: fmt.Sprintf("it belongs to %v, but the backup is of %v", ledger.OriginOf(key), m.Origin)}
-			} else if err != nil && !errors.Is(err, ErrNoIdentity) {
-				return err
-			}
-			if o.Alone {
-				return nil
-			}
-			text := fmt.Sprintf("Restored from the backup of %s. As long as this file is here, the node signs nothing before others have said how far its own log goes.\n",
-				m.Time.Format(time.RFC3339))
-			return durable.WriteFile(filepath.Join(dir, RestoredFile), []byte(text), 0o600)
-		},
-	})
-}
-
-func names(parts []backup.Part) (names []string) {
-	for _, p := range parts {
-		names = append(names, p.Name)
-	}
-	return names
+	slices.Reverse(all)
+	return all
 }
 
 // restored reports whether a data directory was restored and has not yet checked its log with

@@ -37,7 +37,7 @@ func TestBackup(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(dir, card), nil, 0o600))
 	must(t, trustee.In(dir).Keep(t.Context(), trustee.New(g.Network(), record.ContentID{1}, 1)))
 	o := BackupOptions{Dir: filepath.Join(dir, "..", "backup"), Data: dir, LegacyDir: filepath.Join(dir, "legacy")}
-	o.Recipients, o.Logger = []age.Recipient{key.Recipient()}, part(nil, "")
+	o.Recipients = []age.Recipient{key.Recipient()}
 	r, _ := running(t, RunOptions{Options: Options{Data: dir}, Backup: o, BackupEvery: time.Hour})
 	ended := make(chan struct{})
 	var writing sync.WaitGroup
@@ -103,15 +103,4 @@ func TestBackup(t *testing.T) {
 	}
 	must(t, n.Close())
 	openNode(t, to) // whoever wrote alone has said that nothing newer exists
-}
-
-func TestBackupFindsEarlierVaultsUnderAnyPath(t *testing.T) {
-	t.Parallel()
-	o := BackupOptions{Data: filepath.Join(t.TempDir(), "club [2026]")}
-	want := filepath.Join("old", vault.Dir, vault.Sealed)
-	must(t, os.MkdirAll(filepath.Dir(filepath.Join(o.Data, EarlierDir, want)), 0o700))
-	must(t, os.WriteFile(filepath.Join(o.Data, EarlierDir, want), nil, 0o600))
-	if got := o.earlierVaults(); len(got) != 1 || got[0] != want {
-		t.Errorf("%q, want %q", got, want)
-	}
 }

@@ -82,6 +82,7 @@ func due(last time.Time, every time.Duration) time.Duration {
 func (r *Running) beginChores() {
 	r.chores.running.Go(func() { r.listUnconfirmed(r.chores.ctx) })
 	r.chores.running.Go(func() { r.fetchCheckpoints(r.chores.ctx) })
+	r.chores.running.Go(func() { r.findLostNames(r.chores.ctx) })
 	r.chores.running.Go(func() { r.carryBooks(r.chores.ctx) })
 	r.chores.running.Go(func() { r.destroySpentShares(r.chores.ctx) })
 	if h := r.net.Host(); h != nil && !r.node.Genesis().OnlyWriter(*r.node.own) {
@@ -96,11 +97,7 @@ func (r *Running) beginChores() {
 		})
 	}
 	if every := r.o.BackupEvery; r.o.Backup.Dir != "" && every > 0 {
-		var last time.Time
-		if b := r.backups.last(); b != nil {
-			last = b.Time
-		}
-		r.chores.begin(due(last, every), every, r.backups.once)
+		r.chores.begin(due(r.backups.last(), every), every, r.backups.once)
 		r.chores.begin(nextKeyCheck, nextKeyCheck, r.backups.saveNextKey)
 	}
 	if every := r.o.AuditEvery; every > 0 {

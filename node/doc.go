@@ -6,32 +6,7 @@
 // A [Node] is an open ledger. A [Running] node also takes part in its network. Other processes
 // reach it through package localapi.
 //
-// A data directory contains
-//
-//	identity.pem    the node's Ed25519 key, which signs its entries; see [CreateIdentity]
-//	identity.next.pem, import.key  the next key, and a secret that outlives key rotations
-//	handovers.json  the chain of networks; handover/ holds a change in progress
-//	genesis.json    the network's genesis document
-//	ledger/         the ledger; see package store
-//	watermark.json  the ledger's state at the last close, to detect a rollback
-//	bootstrap.json  peers to connect to; see package settings
-//	peers.json      peers seen in earlier runs; see package p2p
-//	backlog.json    entries that peers reported and the node lacks; see package p2p
-//	addresses.json  the public addresses of other nodes; see package reach
-//	certificates/   the certificate of the public address, and its ACME account
-//	cosigned.json   the checkpoints that the node signed; see package cosign
-//	checkpoints.json  cosigned checkpoints, for receipts after the network has ended
-//	accounts.json   user accounts; see package users
-//	journal.jsonl   the audit log of actions in the party's name; see package journal
-//	last-backup.json, restored, config.json  backup state; see [Backup] and [Restore]
-//	foreign-entries.json  the alarm that someone else used the key; see package health
-//	mailbox         the encrypted email settings; see package mail
-//	vault/          encrypted private data; see package vault
-//	trustees/       this node's key shares for secret ballots; see package trustee
-//	earlier/        a data directory for each predecessor network; see [EarlierData]
-//	legacy/         the files of original clients; see package legacy
-//	relay/          the key and members of a standalone relay; see [StartRelay]
-//	api.sock        the local API of a running node; see package localapi
+// [Stores] lists everything that a data directory contains. A new file needs a row there.
 //
 // # The life of a vote
 //
@@ -67,7 +42,10 @@
 //	status.go, metrics.go         the node's status and Prometheus metrics
 //	reload.go                     reloading settings on SIGHUP
 //	identity.go, users.go         the node's key and user accounts
-//	backup.go, restore.go         the contents of a backup, and restoring one in the console
+//	backup.go, restore.go         backing up and restoring the stores
+//	restorereport.go              listing what a restore lost
+//	stores.go, storetable.go      the table of stores, and operations on all of them
+//	storechecks.go                checking stores for damage and wrong permissions
 //	chores.go, autobackup.go      periodic backups and audits
 //	nice_linux.go, nice_other.go  lowering the priority of background work
 //	founding.go                   founding or joining the network chosen in the console

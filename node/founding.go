@@ -42,9 +42,6 @@ func defaultNetworkName(own ledger.Origin) string { return "network-" + own.Shor
 // settings that an administrator chose.
 var ErrDecided = errors.New("the node must restart")
 
-// boundFiles are the files in a data directory that belong to the network rather than the node.
-var boundFiles = []string{store.WatermarkFile, RememberedFile, CosignedFile, CheckpointsFile, CheckedFile, ProofsFile, health.AuditFile, health.BackupFile, health.BacklogFile}
-
 // Settle completes the switch to a certified successor, and then moves the node into the network
 // chosen in the console, if it is not there yet. Unless the choice is a successor, it does nothing if the current network was chosen deliberately or has
 // entries.
@@ -94,12 +91,16 @@ func Settle(ctx context.Context, dir string, log *slog.Logger) error {
 
 // discard removes an unused network from a data directory, keeping the key.
 func discard(dir string) error {
-	for _, file := range append(slices.Clone(boundFiles), store.GenesisFile) { // an empty ledger without a genesis document counts as none
-		if err := os.Remove(filepath.Join(dir, file)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	// An empty ledger without a genesis document counts as none, so directories can stay.
+	for _, s := range storesIn(ScopeNetwork, ScopeChain) {
+		if s.Dir {
+			continue
+		}
+		if err := os.Remove(filepath.Join(dir, s.Path)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}
-	return nil
+	return os.RemoveAll(filepath.Join(dir, health.BackupFile)) // no backup of that network is of use
 }
 
 // FoundMadeUp creates a provisional network for a node that has none. Any other network can replace

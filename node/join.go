@@ -18,8 +18,11 @@ import (
 // Unused reports whether a data directory has a network that it can leave without loss: nothing was
 // ever stored in it, and no other party relies on this node.
 func Unused(ctx context.Context, dir string) bool {
-	for _, name := range append(slices.Clone(boundDirs), EarlierDir, handover.ChainFile) {
-		if exists(filepath.Join(dir, name)) {
+	if exists(filepath.Join(dir, EarlierDir)) || exists(filepath.Join(dir, handover.ChainFile)) {
+		return false
+	}
+	for _, s := range storesIn(ScopeNetwork, ScopeChain) {
+		if s.Private && exists(filepath.Join(dir, s.Path)) {
 			return false
 		}
 	}

@@ -12,7 +12,6 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/handover"
-	"pyvnode/node/mail"
 	"pyvnode/node/vault"
 )
 
@@ -47,7 +46,7 @@ func installNextKey(dir string, c *handover.Chain) error {
 		return nil
 	}
 	if old, err := ReadIdentity(dir); err == nil {
-		if err := errors.Join(keepDeriver(dir), mail.Rekey(dir, old.Seed(), next.Seed())); err != nil {
+		if err := rekeyStores(dir, old, next); err != nil {
 			return err
 		}
 	}

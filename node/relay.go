@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"pyvnode/node/reach"
+	"pyvnode/node/settings"
 	"pyvnode/p2p"
 	"pyvnode/p2p/relay"
 )
@@ -14,6 +15,8 @@ import (
 // RelayDir is the directory, in a data directory, of a standalone relay. The relay has
 // its own key, so that it can never be mistaken for the node.
 const RelayDir = "relay"
+
+const relayMembersFile = "members.json"
 
 // Relay is a standalone relay.
 type Relay struct {
@@ -37,7 +40,8 @@ func StartRelay(ctx context.Context, data string, o p2p.RelayOptions, address re
 	if err := checkFree(ctx, o.Listen, o.Logger); err != nil {
 		return nil, err
 	}
-	o.MembersFile = filepath.Join(dir, "members.json")
+	o.MembersFile = filepath.Join(dir, relayMembersFile)
+	setAsideDamagedCaches(data, true, part(o.Logger, settings.PartNode))
 	r := new(Relay)
 	if r.Relay, err = p2p.StartRelay(o); err != nil {
 		return nil, err

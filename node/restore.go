@@ -1,50 +1,210 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"log/slog"
 	"os"
+	"path"
 	"path/filepath"
+	"slices"
+	"time"
 
 	"filippo.io/age"
 
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/node/backup"
 	"pyvnode/node/health"
 	"pyvnode/node/network/founding"
 	"pyvnode/node/problem"
+	"pyvnode/node/records"
+	"pyvnode/node/vault"
 )
 
 // restoringDir is the subdirectory in which a running node stages a restore.
 const restoringDir = "restoring"
 
-// backUp writes a one-off backup for download from the console.
-func (r *Running) backUp(ctx context.Context, dir string, to []age.Recipient, p problem.Progress) (*backup.Manifest, error) {
-	o := r.o.Backup
-	o.Dir, o.Data, o.Recipients = dir, r.o.Data, to
-	o.Progress = func(done, total uint64) {
-		p.Tell(problem.Work{What: "backing up", Unit: "entries", Done: done, Total: total})
+// RestoreOptions configures [Restore], [VerifyBackup] and [RestoreStore].
+type RestoreOptions struct {
+	Options
+	LegacyDir string // see [BackupOptions]; used only by [RestoreStore]
+
+	// See [backup.RestoreOptions].
+	Unlock     func(passphrase bool) ([]age.Identity, error)
+	Generation int
+	Salvage    bool
+	Progress   func(done, total uint64)
+}
+
+func (o *RestoreOptions) backup() backup.RestoreOptions {
+	return backup.RestoreOptions{
+		Unlock:     o.Unlock,
+		Generation: o.Generation,
+		Salvage:    o.Salvage,
+		Describe:   describeStore,
+		Ledger:     o.store(store.Options{}),
+		Progress:   o.Progress,
 	}
-	before, err := health.LastBackup(r.o.Data)
+}
+
+// Restore creates a data directory from a backup, with a [health.RestoreReport]; see [backup.Restore].
+// Unless o.Alone is set, the node signs nothing until peers have reported the head of its log.
+func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result, error) {
+	opts := o.backup()
+	opts.Finish = func(dir string, r *backup.Result) error {
+		if err := checkRestoredKey(dir, from, r.Origin); err != nil {
+			return err
+		}
+		if err := errors.Join(noteGap(dir, r.Time), restoreBackupLog(dir, r.Manifest), o.report(ctx, dir, r).Write(dir)); err != nil {
+			return err
+		}
+		if o.Alone {
+			return nil
+		}
+		text := fmt.Sprintf("Restored from the backup of %s. As long as this file is here, the node signs nothing before others have said how far its own log goes.\n",
+			r.Time.Format(time.RFC3339))
+		return durable.WriteFile(filepath.Join(dir, RestoredFile), []byte(text), 0o600)
+	}
+	return backup.Restore(ctx, from, o.Data, opts)
+}
+
+// checkRestoredKey returns an error if the restored key is not that of the backed-up node. The secrets
+// may be older than a key rotation: the next key is then installed, or else the retired one set aside.
+func checkRestoredKey(dir, from string, want *ledger.Origin) error {
+	key, err := ReadIdentity(dir)
+	if errors.Is(err, ErrNoIdentity) {
+		return nil
+	}
+	if err != nil || want == nil || ledger.OriginOf(key) == *want {
+		return err
+	}
+
+	have := ledger.OriginOf(key)
+	chain, err := ReadChain(dir)
+	if err != nil {
+		return err
+	}
+	if next, err := readKey(dir, NextIdentityFile); err == nil && ledger.OriginOf(next) == *want {
+		return installNextKey(dir, chain)
+	}
+	for i := range chain.Links {
+		if chain.At(i).Names(have) && !chain.Last().Names(have) {
+			if err := keepDeriver(dir); err != nil {
+				return err
+			}
+			_, err := backup.SetAside(filepath.Join(dir, IdentityFile))
+			return err
+		}
+	}
+	return &IdentityError{Path: from, Detail: fmt.Sprintf("it belongs to %v, but the backup is of %v", have, want)}
+}
+
+// restoreBackupLog makes a restored node expect its backups, so that it notices a missing disk.
+func restoreBackupLog(dir string, m *backup.Manifest) error {
+	var log health.BackupLog
+	for _, d := range m.Destinations {
+		log.Destinations = append(log.Destinations, health.Destination{Dir: d})
+	}
+	return log.Write(dir)
+}
+
+// VerifyBackup tests a backup and its key without restoring it; see [backup.Verify]. The result's
+// failures are those of the backup that wrote the generation.
+func VerifyBackup(ctx context.Context, from string, o RestoreOptions) (*backup.Result, error) {
+	r, err := backup.Verify(ctx, from, o.backup())
+	switch {
+	case err != nil:
+	case r.Secrets().IsZero():
+		r.Warnings = append(r.Warnings, "the backup has no secrets, not even the node's key")
+	case o.Unlock == nil:
+		r.Warnings = append(r.Warnings, "the secrets were not tested")
+	}
+	return r, err
+}
+
+// RestoreStore replaces one store of a stopped node, or one file of it, by its copy in a backup. The
+// old content is set aside.
+func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *backup.Result, err error) {
+	name = path.Clean(filepath.ToSlash(name))
+	s, root := findStore(name)
+	if root == "" || s.Backup == BackupNever || s.Scope == ScopeNetwork {
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "name a path in the data directory, such as vault; the ledger needs a full restore",
+			"%q is not a store that can be restored by itself", name)
+	}
+	g, err := records.OwnGenesis(o.Data)
 	if err != nil {
 		return nil, err
 	}
-	m, err := Backup(ctx, r.node, o)
-	if err == nil && r.o.Backup.Dir != "" && before != nil { // do not disturb the scheduled backups
-		err = health.KeepBackup(r.o.Data, before)
+	unlock, err := durable.LockDir(filepath.Join(o.Data, store.LedgerDir), false)
+	if err != nil {
+		return nil, fmt.Errorf("stop the node first: %s is %w", o.Data, err)
 	}
-	return m, err
+	defer func() { err = errors.Join(err, unlock()) }()
+
+	target := cmp.Or((&BackupOptions{LegacyDir: o.LegacyDir}).elsewhere(name), filepath.Join(o.Data, name))
+	r, aside, err := backup.Repair(ctx, from, name, target, o.backup(), func(m *backup.Manifest) error {
+		return checkOwnBackup(o.Data, g, m)
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	asOf := storeTime(r.Manifest, root)
+	r.Warnings = append(r.Warnings, fmt.Sprintf("changes to %s after %s are lost", name, backup.FormatTime(asOf)))
+	if aside != "" {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("the replaced copy is now %s: delete it once all is well", aside))
+	}
+	if name == vault.Dir {
+		err = finishVaultRepair(o.Data, aside, r)
+	}
+	return r, err
+}
+
+// checkOwnBackup returns an error if a generation belongs to another network or party.
+func checkOwnBackup(data string, g *ledger.Genesis, m *backup.Manifest) error {
+	ours := m.Held.Network == g.Network() || slices.Contains(predecessors(data, g), m.Held.Network)
+	// A key that the network does not name may be a damaged or a retired one.
+	if key, err := ReadIdentity(data); err == nil && m.Origin != nil && g.Names(ledger.OriginOf(key)) && g.Names(*m.Origin) {
+		ours = ours && *m.Origin == ledger.OriginOf(key)
+	}
+	if !ours {
+		return problem.Refuse(problem.ClassDisagree, "other-backup", "name this node's backup",
+			"the backup is of another node, %v in the network %q", m.Origin, m.Name)
+	}
+	return nil
+}
+
+// finishVaultRepair keeps the outbox if it can, and has the node look for the names that are lost.
+func finishVaultRepair(data, aside string, r *backup.Result) error {
+	if aside != "" {
+		left, err := vault.MoveOutbox(aside, filepath.Join(data, vault.Dir))
+		if err != nil {
+			return err
+		}
+		if left {
+			r.Warnings = append(r.Warnings, "the record of sent email stays with the replaced vault, whose key may differ: letters may be sent twice")
+		}
+	}
+
+	report := newRestoreReport(r)
+	if open, _ := health.ReadRestoreReport(data); open != nil { // a damaged report is replaced
+		report.Losses = append(open.Losses, report.Losses...)
+	}
+	return report.Write(data)
 }
 
 // restore stages a backup and restarts the node to switch to it. The node must be unused. Unless
 // alone is set, the restored node asks peers for the head of its log before it writes.
-func (r *Running) restore(ctx context.Context, from string, alone bool, unlock func(passphrase bool) ([]age.Identity, error), p problem.Progress) error {
+func (r *Running) restore(ctx context.Context, from string, alone bool, how backup.RestoreOptions, p problem.Progress) error {
 	if !r.vacant() {
 		return founding.ErrInUse
 	}
-	o := RestoreOptions{Options: r.o.Options, Unlock: unlock, Progress: func(done, total uint64) {
+	o := RestoreOptions{Options: r.o.Options, Unlock: how.Unlock, Generation: how.Generation, Salvage: how.Salvage, Progress: func(done, total uint64) {
 		p.Tell(problem.Work{What: "restoring", Unit: "entries", Done: done, Total: total})
 	}}
 	o.Data, o.Alone, o.committed = filepath.Join(r.o.Data, restoringDir), alone, nil

@@ -7,8 +7,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"filippo.io/age"
-
 	"pyvnode/ledger"
 	"pyvnode/node/backup"
 	"pyvnode/p2p"
@@ -36,11 +34,8 @@ func TestRestoreInPlace(t *testing.T) {
 	must(t, err)
 	putNote(t, lost)
 	old, _ := run(lost)
-	to, err := age.NewScryptRecipient("four words of a friend")
-	must(t, err)
-	to.SetWorkFactor(10)
 	saved, brought := filepath.Join(home, "saved"), filepath.Join(home, "brought")
-	_, err = old.backUp(t.Context(), saved, []age.Recipient{to}, nil)
+	_, err = old.backups.download(t.Context(), saved, backup.Options{Passphrase: "four words of a friend", WorkFactor: 10})
 	must(t, err)
 	was := old.Status()
 	must(t, old.Close())
@@ -57,11 +52,8 @@ func TestRestoreInPlace(t *testing.T) {
 	_, err = FoundMadeUp(t.Context(), fresh)
 	must(t, err)
 	r, options := run(fresh)
-	open := func(passphrase string) func(bool) ([]age.Identity, error) {
-		return func(bool) ([]age.Identity, error) {
-			one, err := age.NewScryptIdentity(passphrase)
-			return []age.Identity{one}, err
-		}
+	open := func(passphrase string) backup.RestoreOptions {
+		return backup.RestoreOptions{Unlock: backup.UnlockWith(passphrase)}
 	}
 	if err := r.restore(t.Context(), brought, true, open("another one"), nil); err == nil {
 		t.Error("it was restored with another passphrase")

@@ -115,6 +115,7 @@ type Running struct {
 	mail           *mail.Service
 	audits         *health.Audits
 	backups        *backups
+	stores         storeMonitor
 	chores         *chores
 	started        time.Time
 	log            *slog.Logger
@@ -190,6 +191,7 @@ func (r *Running) start(ctx context.Context) error {
 		return err
 	}
 	r.opened.Store(true)
+	setAsideDamagedCaches(data, false, r.log)
 	if err := durable.RemoveUnfinished(data, RememberedFile, CosignedFile, health.BacklogFile, settings.StartedFile); err != nil {
 		r.log.Warn("cannot remove the temporary files of a killed process", "error", err)
 	}

@@ -84,7 +84,7 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 		WitnessAfter: time.Duration(c.Int(settings.WitnessAfter)) * time.Second,
 		ViewAfter:    time.Duration(c.Int(settings.ViewAfter)) * time.Second,
 		Legacy:       original.OptionsOf(c),
-		Backup:       BackupOptionsOf(c, logger),
+		Backup:       BackupOptionsOf(c),
 		BackupEvery:  time.Duration(c.Int(settings.BackupEvery)) * time.Hour,
 		AuditEvery:   time.Duration(c.Int(settings.AuditEvery)) * 24 * time.Hour,
 		Sendmail:     c.Text(settings.MailSendmail),

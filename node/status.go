@@ -112,6 +112,8 @@ func (r *Running) Status() health.Status {
 		s.Warnings = append(s.Warnings, shareWarnings(*losses, g.Parties)...)
 	}
 	s.Warnings = append(s.Warnings, r.keptShareWarnings()...)
+	s.Warnings = append(s.Warnings, r.stores.warnings(r.o.Data)...)
+	s.Warnings = append(s.Warnings, health.RestoreWarnings(r.o.Data)...)
 	s.Warnings = append(s.Warnings, r.carryWarnings()...)
 	s.Warnings = append(s.Warnings, r.unconfirmedWarnings()...)
 	s.Warnings = append(s.Warnings, health.ForeignWarnings(r.o.Data, *r.node.own)...)

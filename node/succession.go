@@ -17,10 +17,8 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/store"
 	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/network/founding"
 	"pyvnode/node/problem"
-	"pyvnode/node/vault"
 )
 
 // A network that has lost its quorum cannot approve a handover. The remaining parties then found an
@@ -36,10 +34,6 @@ func EarlierData(data string, network ledger.Hash) string {
 	return store.EarlierData(data, network)
 }
 
-// boundDirs are the subdirectories, besides the ledger, that belong to the network rather than the
-// node.
-var boundDirs = []string{vault.Dir, trustee.Dir}
-
 // setAside moves the current network to [EarlierDir] for an uncertified successor, if it is that
 // network's predecessor before. Otherwise it does nothing.
 func setAside(dir string, before *ledger.Predecessor) error {
@@ -51,12 +45,12 @@ func setAside(dir string, before *ledger.Predecessor) error {
 		return problem.Refuse(problem.ClassDisagree, "already-succeeded", "start the node, which switches to it",
 			"the parties of %q have already approved a successor", now.Name).Try(problem.RunNode, dir)
 	}
-	return moveToEarlier(dir, now, nil)
+	return moveToEarlier(dir, now, ScopeNetwork, ScopeChain)
 }
 
-// moveToEarlier moves the files of the network now to [EarlierDir], except those in keep. The genesis
+// moveToEarlier moves the stores of some scopes to the [EarlierDir] of the network now. The genesis
 // document moves last, so the next call resumes an interrupted move.
-func moveToEarlier(dir string, now *ledger.Genesis, keep []string) error {
+func moveToEarlier(dir string, now *ledger.Genesis, scopes ...Scope) error {
 	unlock, err := durable.LockDir(filepath.Join(dir, store.LedgerDir), false)
 	if err == nil {
 		err = unlock() // some systems cannot move open files
@@ -68,11 +62,8 @@ func moveToEarlier(dir string, now *ledger.Genesis, keep []string) error {
 	if err := durable.MkdirAll(to); err != nil {
 		return err
 	}
-	for _, name := range slices.Concat(boundFiles, boundDirs, []string{store.LedgerDir, store.GenesisFile}) {
-		if slices.Contains(keep, name) {
-			continue
-		}
-		if err := os.Rename(filepath.Join(dir, name), filepath.Join(to, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	for _, s := range storesIn(scopes...) {
+		if err := os.Rename(filepath.Join(dir, s.Path), filepath.Join(to, s.Path)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}

@@ -18,12 +18,8 @@ import (
 	"pyvnode/node/network/change"
 	"pyvnode/node/network/founding"
 	"pyvnode/node/settings"
-	"pyvnode/node/vault"
 	"pyvnode/p2p"
 )
-
-// keptInHandover are the network's files and directories that stay in place across a certified link.
-var keptInHandover = []string{vault.Dir, RememberedFile}
 
 // followChain moves a stopped node to the last network of its stored chain. Every step is
 // idempotent, and the new genesis document is written last, so the next call resumes an interrupted
@@ -44,7 +40,7 @@ func followChain(ctx context.Context, dir string, log *slog.Logger) error {
 	case now.Network() == c.Last().Network():
 		return completeSwitch(ctx, dir, c)
 	case certifiedSuccessor(c, now) != nil:
-		if err := moveToEarlier(dir, now, keptInHandover); err != nil {
+		if err := moveToEarlier(dir, now, ScopeNetwork); err != nil {
 			return err
 		}
 	case c.Index(now.Network()) < 0 && checkUnused(ctx, dir, now) == nil: // a newcomer

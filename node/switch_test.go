@@ -73,7 +73,7 @@ func TestSwitchResumes(t *testing.T) {
 		func() error { return os.MkdirAll(earlier, 0o700) },
 		move(dir, earlier, store.WatermarkFile),
 		move(dir, earlier, store.LedgerDir),
-		func() error { return moveToEarlier(dir, old, keptInHandover) },
+		func() error { return moveToEarlier(dir, old, ScopeNetwork) },
 		func() error { return keepDeriver(dir) },
 		func() error { return installNextKey(dir, chain) },
 		func() error { return store.CreateDir(ctx, dir, chain.Last()) },

@@ -8,8 +8,6 @@ import (
 	"runtime"
 	"slices"
 
-	"filippo.io/age"
-
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/election"
@@ -108,12 +106,24 @@ func (n consoleNode) Earlier() (all []site.Earlier) {
 	return all
 }
 
-func (n consoleNode) BackUp(ctx context.Context, dir string, to []age.Recipient, p problem.Progress) (*backup.Manifest, error) {
-	return n.r.backUp(ctx, dir, to, p)
+func (n consoleNode) BackUpTo(ctx context.Context, dir string, o backup.Options) (*backup.Result, error) {
+	return n.r.backups.download(ctx, dir, o)
 }
 
-func (n consoleNode) Restore(ctx context.Context, from string, alone bool, unlock func(passphrase bool) ([]age.Identity, error), p problem.Progress) error {
-	return n.r.restore(ctx, from, alone, unlock, p)
+func (n consoleNode) BackUp(ctx context.Context, o backup.Options) (*backup.Result, error) {
+	return n.r.backups.run(ctx, o)
+}
+
+func (n consoleNode) VerifyBackup(ctx context.Context, dir string, o backup.RestoreOptions) (*backup.Result, error) {
+	return VerifyBackup(ctx, dir, RestoreOptions{Options: Options{Frugal: true}, Unlock: o.Unlock, Progress: o.Progress})
+}
+
+func (n consoleNode) Restore(ctx context.Context, from string, alone bool, o backup.RestoreOptions, p problem.Progress) error {
+	return n.r.restore(ctx, from, alone, o, p)
+}
+
+func (n consoleNode) ErasePersonalData(ctx context.Context) error {
+	return erasePersonalData(ctx, n.r.o.Data)
 }
 
 func (n consoleNode) Founding() *founding.Service            { return n.r.founding }

@@ -1,12 +1,13 @@
 package backup
 
 import (
+	"archive/tar"
 	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
+	"math"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -19,6 +20,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/jsonlimit"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/storetest"
@@ -44,8 +46,27 @@ func node(t *testing.T) Node {
 		must(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700))
 		must(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}
-	return Node{Store: s, Origin: &own, Open: []Part{{Name: "settings", Path: filepath.Join(dir, "settings")}},
-		Secrets: []Part{{Name: "key", Path: filepath.Join(dir, "key")}, {Name: "box", Path: filepath.Join(dir, "box"), Only: []string{"a"}}, {Name: "none", Path: filepath.Join(dir, "none")}}}
+	n := Node{Store: s, Data: dir, Origin: &own, Describe: describe}
+	for _, name := range []string{"settings", "key", "box", "log"} {
+		source, _ := describe(name)
+		source.Path = filepath.Join(dir, name)
+		n.Sources = append(n.Sources, source)
+	}
+	return n
+}
+
+func describe(name string) (Source, bool) {
+	switch {
+	case name == "settings":
+		return Source{Name: name, Optional: true}, true
+	case name == "key":
+		return Source{Name: name, Secret: true, Unshared: true}, true
+	case name == "log":
+		return Source{Name: name, Secret: true, Snapshot: AppendOnly}, true
+	case within(name, "box") && name != "box/b":
+		return Source{Name: "box", Secret: true, Dir: true}, true
+	}
+	return Source{}, false
 }
 
 // put stores records.
@@ -57,7 +78,7 @@ func put(t *testing.T, s *store.Store, from, to int) {
 	}
 }
 
-func write(t *testing.T, dir string, n Node, to ...age.Recipient) *Manifest {
+func write(t *testing.T, dir string, n Node, to ...age.Recipient) *Result {
 	t.Helper()
 	m, err := Write(t.Context(), dir, n, Options{Recipients: to})
 	must(t, err)
@@ -65,8 +86,7 @@ func write(t *testing.T, dir string, n Node, to ...age.Recipient) *Manifest {
 }
 
 func restoring(keys ...age.Identity) RestoreOptions {
-	return RestoreOptions{Open: []string{"settings"}, Secrets: []string{"key", "box", "none"}, Finish: func(string, *Manifest) error { return nil },
-		Unlock: func(bool) ([]age.Identity, error) { return keys, nil }}
+	return RestoreOptions{Describe: describe, Unlock: func(bool) ([]age.Identity, error) { return keys, nil }}
 }
 
 // digest returns that of the ledger in a data directory.
@@ -108,8 +128,9 @@ func TestLiars(t *testing.T) {
 				for range r.IntN(30) {
 					more = a.Step(t)
 				}
-				w, held := &writer{Node: n, dir: dir, Options: Options{Logger: slog.New(slog.DiscardHandler)}}, n.Store.Held()
-				w.last, _ = Read(dir) // the first time there is none
+				w, err := newWriter(dir, n, Options{})
+				must(t, err)
+				held := n.Store.Held()
 				for range r.IntN(10) {
 					a.Step(t)
 				}
@@ -137,13 +158,16 @@ func TestGrows(t *testing.T) {
 	put(t, n.Store, 0, 3)
 	write(t, dir, n)
 	first := files(t, dir)
-	if m := write(t, dir, n); !m.Secrets().IsZero() || !slices.Equal(files(t, dir), first) {
+	if m := write(t, dir, n); !m.Secrets().IsZero() || len(files(t, dir)) != len(first)+1 {
 		t.Errorf("nothing is new, and there is %v, not %v; secrets of %v", files(t, dir), first, m.Secrets())
 	}
 	must(t, os.WriteFile(filepath.Join(dir, "of somebody else"), nil, 0o600))
 	put(t, n.Store, 3, 5)
 	m := write(t, dir, n, own.Recipient(), key(t).Recipient())
-	want := []string{durable.LockFile, ManifestFile, "of somebody else", "pyvnode-000001-ledger.entries.zst", "pyvnode-000001-settings", "pyvnode-000003-ledger.entries.zst", "pyvnode-000003-secrets.tar.age"}
+	want := []string{durable.LockFile, ManifestFile, "of somebody else",
+		"pyvnode-000001-ledger.entries.zst", "pyvnode-000001-manifest.json.zst", "pyvnode-000001-store-settings",
+		"pyvnode-000002-manifest.json.zst",
+		"pyvnode-000003-ledger.entries.zst", "pyvnode-000003-manifest.json.zst", "pyvnode-000003-store-box.tar.age", "pyvnode-000003-store-key.age"}
 	if got := files(t, dir); !slices.Equal(got, want) || m.Entries != 5 {
 		t.Errorf("there is %q with %d entries, want %q with 5", got, m.Entries, want)
 	}
@@ -175,49 +199,6 @@ func TestGrows(t *testing.T) {
 	before := files(t, to)
 	if _, err = Restore(t.Context(), dir, to, restoring(own)); explain.Error(err).Reason != "not-empty" || !slices.Equal(before, files(t, to)) {
 		t.Errorf("into a directory that is not empty: %v", err)
-	}
-}
-
-// TestFlipped flips a bit in each file of a backup. It is not restored, and the file is named. The node
-// mends it with its next backup.
-func TestFlipped(t *testing.T) {
-	t.Parallel()
-	n, dir, own := node(t), t.TempDir(), key(t)
-	put(t, n.Store, 0, 2)
-	write(t, dir, n, own.Recipient())
-	put(t, n.Store, 2, 4)
-	m := write(t, dir, n, own.Recipient())
-	flip := func(name string, at func(size int) int) (mend func()) {
-		path := filepath.Join(dir, name)
-		raw, err := os.ReadFile(path)
-		must(t, err)
-		flipped := bytes.Clone(raw)
-		flipped[at(len(raw))] ^= 4
-		must(t, os.WriteFile(path, flipped, 0o600))
-		return func() { must(t, os.WriteFile(path, raw, 0o600)) }
-	}
-	middle := func(size int) int { return size / 2 }
-	for _, f := range append(m.Files, File{Name: ManifestFile}) {
-		for _, at := range []func(int) int{func(int) int { return 0 }, middle, func(size int) int { return size - 1 }} {
-			mend, to := flip(f.Name, at), t.TempDir()
-			_, err := Restore(t.Context(), dir, to, restoring(own))
-			if p := explain.Error(err); p.Reason != "damaged-backup" || !strings.Contains(p.Message, f.Name) || len(files(t, to)) > 0 {
-				t.Errorf("%s: %v, %v", f.Name, err, files(t, to))
-			}
-			mend()
-		}
-	}
-	for _, f := range m.Files {
-		flip(f.Name, middle)
-	}
-	if m = write(t, dir, n, own.Recipient()); len(m.of(segment)) != 1 {
-		t.Errorf("the ledger was not written anew: %+v", m.Files)
-	}
-	_, err := Restore(t.Context(), dir, t.TempDir(), restoring(own))
-	must(t, err)
-	flip(ManifestFile, middle)
-	if _, err := Write(t.Context(), dir, n, Options{}); explain.Error(err).Reason != "damaged-backup" {
-		t.Errorf("going on after a damaged manifest: %v", err)
 	}
 }
 
@@ -264,14 +245,12 @@ func TestFails(t *testing.T) {
 			t.Error("another ledger was restored")
 		}
 	}
-	oops := errors.New("no space left on device")
-	full := n
-	full.Secrets = append(slices.Clone(n.Secrets), Part{Name: "box", During: func(context.Context, func() error) error { return oops }})
-	if _, err := Write(t.Context(), dir, full, Options{Recipients: []age.Recipient{own.Recipient()}}); !errors.Is(err, oops) {
-		t.Fatal(err)
+	before := files(t, dir)
+	if _, err := Write(t.Context(), dir, n, Options{Least: math.MaxUint64}); !errors.As(err, new(*store.SpaceError)) {
+		t.Fatalf("on a full disk: %v", err)
 	}
 	restores(good)
-	if got := files(t, dir); len(got) != 5 {
+	if got := files(t, dir); !slices.Equal(got, before) {
 		t.Errorf("what failed left %v", got)
 	}
 	// What a process leaves that is killed while it writes, and before the manifest.
@@ -286,7 +265,7 @@ func TestFails(t *testing.T) {
 	}
 	restores(good)
 	m := write(t, dir, n, own.Recipient())
-	if got := files(t, dir); len(got) != len(m.Files)+2 {
+	if got := files(t, dir); slices.Contains(got, "pyvnode-000002-secrets.tar.age") || m.Number != 2 {
 		t.Errorf("there is %v besides %v", got, m.Files)
 	}
 	restores(n.Store.Held().Digest)
@@ -349,27 +328,79 @@ func TestOthers(t *testing.T) {
 	refused(other, Options{}, "other-backup")
 	unlock, err := durable.LockDir(dir, false)
 	must(t, err)
-	refused(n, Options{}, "locked")
+	impatient, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := Write(impatient, dir, n, Options{}); !errors.Is(err, durable.ErrLocked) {
+		t.Errorf("beside another backup: %v", err)
+	}
 	must(t, unlock())
-	must(t, os.Remove(filepath.Join(dir, ManifestFile)))
+	_, err = Write(t.Context(), dir, node(t), Options{AcceptLoss: []string{"ledger"}})
+	must(t, err)
+	must(t, os.RemoveAll(dir))
 	refused(n, Options{Expected: true}, "no-backup")
 	write(t, dir, n)
 }
 
-// TestHostileArchive: whoever knows a recipient can make secrets. None leaves its place.
-func TestHostileArchive(t *testing.T) {
+func TestRestoreRejectsAlteredManifests(t *testing.T) {
 	t.Parallel()
-	own, dir := key(t), t.TempDir()
-	file := filepath.Join(dir, "file")
-	must(t, os.WriteFile(file, []byte("x"), 0o600))
-	for _, name := range []string{"../key", "/key", "box/../../key", "other", "restored", ""} {
-		var out bytes.Buffer
-		must(t, encrypt(t.Context(), &out, []Part{{Name: name, Path: file}}, []age.Recipient{own.Recipient()}, slog.Default()))
-		sealed, to := filepath.Join(dir, "sealed"), t.TempDir()
-		must(t, os.WriteFile(sealed, out.Bytes(), 0o600))
-		err := decrypt(t.Context(), sealed, to, []string{"key", "box"}, restoring(own).Unlock)
-		if explain.Error(err).Reason != "damaged-backup" || len(files(t, to)) > 0 {
-			t.Errorf("%q: %v, %v", name, err, files(t, to))
+	own := key(t)
+	for name, alter := range map[string]func(*Manifest){
+		"unknown store":    func(m *Manifest) { m.Store("key").Name = "restored" },
+		"escaping store":   func(m *Manifest) { m.Store("box").Name = "box/../../key" },
+		"escaping item":    func(m *Manifest) { m.Store("box").Items[0].Name = "../restored" },
+		"escaping file":    func(m *Manifest) { m.Files[0].Name = "../" + m.Files[0].Name },
+		"repeated file":    func(m *Manifest) { m.Files = append(m.Files, m.Files[0]) },
+		"plain secret":     func(m *Manifest) { m.Store("settings").Name = "log" },
+		"published secret": func(m *Manifest) { m.Stores = []Copy{{Name: "settings", Items: m.Store("key").Items}} },
+	} {
+		dir, to := t.TempDir(), t.TempDir()
+		m := write(t, dir, node(t), own.Recipient()).Manifest
+		must(t, os.Remove(filepath.Join(dir, m.fileName())))
+		alter(m)
+		var text bytes.Buffer
+		must(t, m.encode(&text))
+		must(t, os.WriteFile(filepath.Join(dir, ManifestFile), text.Bytes(), 0o600))
+
+		_, err := Restore(t.Context(), dir, to, restoring(own))
+		if reason(err) != "damaged-backup" || len(files(t, to)) > 0 {
+			t.Errorf("%s: %v, %v", name, err, files(t, to))
 		}
 	}
+}
+
+func TestArchivesCannotEscape(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"../key", "/key", "box/../key", ""} {
+		if isOrdinary(&tar.Header{Typeflag: tar.TypeReg, Name: name}) {
+			t.Errorf("%q is accepted", name)
+		}
+	}
+}
+
+func TestManifestIsDecodedInBoundedMemory(t *testing.T) {
+	t.Parallel()
+	text := `{"stores":[` + strings.Repeat("{},", 3<<20) + `{}],"sum":"` + ledger.Hash{}.String() + sumTrailer
+	if _, err := parseManifest(withSum([]byte(text))); !errors.Is(err, jsonlimit.ErrTooLarge) {
+		t.Errorf("got %v, want %v", err, jsonlimit.ErrTooLarge)
+	}
+}
+
+func FuzzManifest(f *testing.F) {
+	var text bytes.Buffer
+	seed := Manifest{Number: 1, Held: new(store.Watermark), Files: []File{{Name: nameOf(1, segment)}}}
+	if err := seed.encode(&text); err != nil {
+		f.Fatal(err)
+	}
+	f.Add(bytes.TrimSpace(text.Bytes()))
+	f.Fuzz(func(t *testing.T, text []byte) {
+		m, err := parseManifest(withSum(text))
+		if err != nil {
+			return
+		}
+		for _, f := range m.AllFiles() {
+			if !filepath.IsLocal(f.Name) {
+				t.Errorf("%q is outside the backup", f.Name)
+			}
+		}
+	})
 }

@@ -88,7 +88,7 @@ func BenchmarkBackup(b *testing.B) {
 		timed("restic-s/next", func() error { return restic("backup", data) })
 		timed("s/restore", func() error {
 			defer debug.SetGCPercent(debug.SetGCPercent(50)) // as the command does
-			_, err := Restore(b.Context(), to, filepath.Join(b.TempDir(), "new"), RestoreOptions{Finish: func(string, *Manifest) error { return nil }})
+			_, err := Restore(b.Context(), to, filepath.Join(b.TempDir(), "new"), RestoreOptions{})
 			return err
 		})
 		copied := b.TempDir()

@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"pyvnode/node/problem"
 )
@@ -20,7 +19,7 @@ func Pack(ctx context.Context, dir string, to io.Writer) error {
 		return err
 	}
 	archive := tar.NewWriter(to)
-	for _, f := range append(m.Files, File{Name: ManifestFile}) { // last, as in the directory
+	for _, f := range append(m.AllFiles(), File{Name: ManifestFile}) { // last, as in the directory
 		if err := archiveFile(ctx, archive, f.Name, filepath.Join(dir, f.Name)); err != nil {
 			return err
 		}
@@ -30,8 +29,8 @@ func Pack(ctx context.Context, dir string, to io.Writer) error {
 
 // Limits on a packed backup.
 const (
-	maxPackedFiles    = 10_000
-	maxPackedManifest = 16 << 20 // bytes, enough for 50,000 logs
+	maxPackedFiles    = 50_000
+	maxPackedManifest = 16 << 20 // bytes, enough for 50,000 logs or 25,000 receipts
 )
 
 var errNotPacked = &problem.Problem{Class: problem.ClassBad, Reason: "damaged-backup", Message: "the file is not a backup, or is incomplete",
@@ -39,15 +38,10 @@ var errNotPacked = &problem.Problem{Class: problem.ClassBad, Reason: "damaged-ba
 
 // isPacked reports whether [Pack] could have written a member of an archive.
 func isPacked(h *tar.Header) bool {
-	for key := range h.PAXRecords {
-		if strings.HasPrefix(key, "GNU.sparse.") { // a few bytes could fill the disk
-			return false
-		}
-	}
 	if h.Name == ManifestFile {
-		return h.Typeflag == tar.TypeReg && h.Size <= maxPackedManifest
+		return isOrdinary(h) && h.Size <= maxPackedManifest
 	}
-	return h.Typeflag == tar.TypeReg && fileName.MatchString(h.Name) && filepath.Base(h.Name) == h.Name
+	return isOrdinary(h) && fileName.MatchString(h.Name) && filepath.Base(h.Name) == h.Name
 }
 
 // Unpack extracts a packed backup into dir. [Restore] verifies the contents.
@@ -67,7 +61,7 @@ func Unpack(ctx context.Context, from io.Reader, dir string) error {
 			return errors.Join(ctx.Err(), errNotPacked)
 		}
 		manifest = manifest || h.Name == ManifestFile
-		if err := extract(root, h, archive); errors.Is(err, io.ErrUnexpectedEOF) {
+		if err := extract(root, h.Name, h.ModTime, archive); errors.Is(err, io.ErrUnexpectedEOF) {
 			return errNotPacked
 		} else if err != nil {
 			return fmt.Errorf("%s: %w", h.Name, err)

@@ -20,18 +20,20 @@ import (
 	"pyvnode/node/records/intake"
 )
 
-// RestoreOptions configures [Restore].
+// RestoreOptions configures [Restore], [Verify] and [Repair].
 type RestoreOptions struct {
-	// Unlock returns the identities that decrypt the secrets: a passphrase or a recipient's key. If
-	// it is nil, secrets are not restored.
-	Unlock  func(passphrase bool) ([]age.Identity, error)
-	Open    []string // names of [Node.Open]
-	Secrets []string // names of [Node.Secrets]
-	Ledger  store.DirOptions
-	// EarlierData returns the directory of an earlier network within a data directory.
-	EarlierData func(data string, network ledger.Hash) string
-	// Finish is called with the complete directory before it is moved into place.
-	Finish   func(dir string, m *Manifest) error
+	// Unlock returns the identities that decrypt the secrets: a passphrase or recipients' keys. It is
+	// called at most once for each. If it is nil, secrets are not restored.
+	Unlock     func(passphrase bool) ([]age.Identity, error)
+	Generation int // 0 means the newest
+	// Salvage replaces damaged parts by their newest intact copies from older generations, and skips
+	// those that have none. The result's warnings name both.
+	Salvage  bool
+	Describe Describe
+	Ledger   store.DirOptions
+	// Finish, if not nil, is called by [Restore] with the complete directory before it is moved into
+	// place.
+	Finish   func(dir string, r *Result) error
 	Progress func(done, total uint64) // called as entries are imported; may be nil
 }
 
@@ -39,15 +41,88 @@ type RestoreOptions struct {
 // writable.
 const unfinished = "restore" + durable.Unfinished + "1"
 
-// Restore creates a data directory from a backup. The directory must be empty or missing, and is
-// left empty on error. If from has backups of several networks, it restores the newest.
-func Restore(ctx context.Context, from, data string, o RestoreOptions) (*Manifest, error) {
-	from = newestDir(from)
-	m, err := Read(from)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, &problem.Problem{Class: problem.ClassNotFound, Reason: "no-backup", Message: fmt.Sprintf("there is no backup in %s: it has no %s", from, ManifestFile),
-			Hint: "name the directory that the backup was written to"}
+// restorer reads one generation.
+type restorer struct {
+	RestoreOptions
+	*Catalog
+	m    *Manifest
+	keys *keyring
+	root *os.Root // receives the stores; nil discards them
+	only string   // the only path to extract; empty means all
+}
+
+func newRestorer(ctx context.Context, from string, o RestoreOptions) (*restorer, error) {
+	c, err := List(from)
+	if err != nil {
+		return nil, err
 	}
+	if o.Generation != 0 {
+		i := slices.IndexFunc(c.Generations, func(m *Manifest) bool { return m.Number == o.Generation })
+		if i < 0 {
+			return nil, problem.Refuse(problem.ClassNotFound, "no-backup", `"pyvnode backup DIR --list" shows the generations`,
+				"the backup in %s has no generation %d", from, o.Generation)
+		}
+		c.Generations = c.Generations[i:]
+	} else if c.newestLost != nil && !o.Salvage { // an older generation would hide the damage
+		return nil, c.newestLost
+	}
+
+	r := &restorer{RestoreOptions: o, Catalog: c, m: c.Generations[0], keys: newKeyring(c, o.Unlock)}
+	if o.Salvage {
+		r.m = r.salvage(ctx)
+	}
+	return r, ctx.Err()
+}
+
+// salvage returns a manifest with the newest intact copy of each part.
+func (r *restorer) salvage(ctx context.Context) *Manifest {
+	m := *r.m
+	m.Stores = nil
+
+	// The ledger is a prefix of the segments. Each is whole by itself, and peers have the rest.
+	segments := r.m.of(segment)
+	if bad := slices.IndexFunc(segments, func(f File) bool { return !r.intact(ctx, f) }); bad > 0 {
+		segments = segments[:bad]
+		m.Time = segments[bad-1].Time
+		m.partial = true
+		r.warn("the ledger is restored only as of %s", FormatTime(m.Time))
+	} else if bad == 0 && m.Genesis != nil {
+		segments = nil
+		m.partial = true
+		r.warn("the ledger is restored without any entries: only peers can bring them back")
+	}
+	m.Files = segments
+
+	for _, f := range r.m.Files {
+		if f.part() == segment {
+			continue
+		}
+		if r.intact(ctx, f) {
+			m.Files = append(m.Files, f)
+		} else {
+			r.warn("%s is left out", f.part())
+		}
+	}
+	for _, want := range r.m.Stores {
+		c := r.lastGoodCopy(ctx, want.Name)
+		if c == nil {
+			r.warn("%s is left out: no generation has an intact copy", want.Name)
+			continue
+		}
+		if !c.Time.Equal(want.Time) {
+			r.warn("%s is restored only as of %s", c.Name, FormatTime(c.Time))
+		}
+		m.Stores = append(m.Stores, *c)
+	}
+	return &m
+}
+
+func (r *restorer) result() *Result { return &Result{r.m, r.Warnings} }
+
+// Restore creates a data directory from a backup. The directory must be empty or missing, and is
+// left empty on error.
+func Restore(ctx context.Context, from, data string, o RestoreOptions) (*Result, error) {
+	r, err := newRestorer(ctx, from, o)
 	if err != nil {
 		return nil, err
 	}
@@ -67,49 +142,80 @@ func Restore(ctx context.Context, from, data string, o RestoreOptions) (*Manifes
 		return nil, &problem.Problem{Reason: "not-empty", Message: fmt.Sprintf("%s is not empty, and was left as it is: there is %s", data, there[0].Name()),
 			Hint: "restore into a new directory", ToDo: problem.Do(problem.GiveOption, "data")}
 	}
-	if err := restore(ctx, m, from, making, &o); err != nil {
+
+	if err := r.stage(ctx, making); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(making))
 	}
-	if err := durable.GiveAll(making); err != nil { // to the data directory's owner
-		return nil, errors.Join(err, os.RemoveAll(making))
-	}
-	return m, PutInPlace(making, data)
+	return r.result(), PutInPlace(making, data)
 }
 
-// restore fills the staging directory.
-func restore(ctx context.Context, m *Manifest, from, to string, o *RestoreOptions) error {
-	if err := durable.MkdirAll(to); err != nil {
+// stage fills the staging directory.
+func (r *restorer) stage(ctx context.Context, dir string) error {
+	if err := r.extractInto(ctx, dir); err != nil {
 		return err
 	}
-	for _, f := range m.Files {
-		path, part := filepath.Join(from, f.Name), f.part()
-		if part == segment {
-			continue
-		}
-		err := f.check(ctx, from)
-		switch {
-		case err != nil:
-		case part == secrets && o.Unlock != nil:
-			err = decrypt(ctx, path, to, o.Secrets, o.Unlock)
-		case part == secrets:
-		case isEarlier(part) && o.EarlierData != nil:
-			err = restoreEarlier(ctx, &f, from, to, o)
-		case slices.Contains(o.Open, part):
-			var raw []byte
-			if raw, err = durable.ReadFile(path, maxOpen); err == nil {
-				err = durable.WriteFile(filepath.Join(to, part), raw, 0o600)
-			}
-		default:
-			err = damaged(filepath.Join(from, ManifestFile), fmt.Sprintf("%s does not belong to a backup", f.Name))
-		}
-		if err != nil {
+	if err := r.ledgers(ctx, dir); err != nil { // after the secrets, because it is slow
+		return err
+	}
+	if r.Finish != nil {
+		if err := r.Finish(dir, r.result()); err != nil {
 			return err
 		}
 	}
-	if err := m.restoreLedger(ctx, from, to, o); err != nil { // last, because it is slow
+	return durable.GiveAll(dir) // to the data directory's owner
+}
+
+// Verify tests a backup and its key as [Restore] would. It imports the ledgers into a temporary
+// directory, and writes no secret to disk.
+func Verify(ctx context.Context, from string, o RestoreOptions) (*Result, error) {
+	r, err := newRestorer(ctx, from, o)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.extractStores(ctx); err != nil {
+		return nil, err
+	}
+
+	dir, err := os.MkdirTemp("", "pyvnode-*")
+	if err != nil {
+		return nil, err
+	}
+	if err := errors.Join(r.ledgers(ctx, dir), os.RemoveAll(dir)); err != nil {
+		return nil, err
+	}
+	return r.result(), nil
+}
+
+// ledgers imports the ledgers of all networks into a data directory.
+func (r *restorer) ledgers(ctx context.Context, data string) error {
+	for _, f := range r.m.Files {
+		if f.isEarlier() && r.wants(earlierStore(f.part())) {
+			if err := r.earlier(ctx, &f, data); err != nil {
+				return err
+			}
+		}
+	}
+	if r.only != "" {
+		return nil
+	}
+	return r.m.restoreLedger(ctx, r.dir, data, &r.RestoreOptions)
+}
+
+// earlier imports an earlier network's ledger. The node checks its digest when it opens it.
+func (r *restorer) earlier(ctx context.Context, f *File, data string) error {
+	if err := f.check(ctx, r.dir); err != nil {
 		return err
 	}
-	return o.Finish(to, m)
+	g, err := f.genesis(r.dir)
+	if err != nil {
+		return err
+	}
+	d, err := stageLedger(ctx, store.EarlierData(data, g.Network()), g, r.Ledger)
+	if err != nil {
+		return err
+	}
+	_, err = importSegment(ctx, d.Store, f, r.dir, func(uint64) {})
+	return errors.Join(err, d.Close())
 }
 
 // restoreLedger imports the segments while it verifies their hashes, so that the other cores do not
@@ -136,7 +242,12 @@ func (m *Manifest) restoreLedger(ctx context.Context, from, to string, o *Restor
 // nodes.
 func (m *Manifest) importLedger(ctx context.Context, from, to string, o *RestoreOptions) (err error) {
 	segments := m.of(segment)
-	g, err := segments[0].genesis(from)
+	var g *ledger.Genesis
+	if len(segments) > 0 {
+		g, err = segments[0].genesis(from)
+	} else {
+		g, err = ledger.ParseGenesis(m.Genesis)
+	}
 	if err != nil {
 		return err
 	}
@@ -157,7 +268,9 @@ func (m *Manifest) importLedger(ctx context.Context, from, to string, o *Restore
 		}
 		before += taken
 	}
-	if is := d.Watermark(d.Held()); is.Digest != m.Held.Digest {
+	if m.partial {
+		m.Entries = before
+	} else if is := d.Watermark(d.Held()); is.Digest != m.Held.Digest {
 		return damaged(filepath.Join(from, ManifestFile), fmt.Sprintf("the ledger that it names has the digest %v, but its files give %v", m.Held.Digest, is.Digest))
 	}
 	return nil

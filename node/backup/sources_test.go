@@ -8,13 +8,16 @@ import (
 
 	"filippo.io/age"
 
+	"pyvnode/ledger"
+	"pyvnode/ledger/ledgertest"
+	"pyvnode/ledger/store"
 	"pyvnode/node/records"
 )
 
 func TestLinkedSecretsAreBackedUpAndSurviveAnUnmountedDisk(t *testing.T) {
 	t.Parallel()
 	n, dir, disk, k := node(t), t.TempDir(), t.TempDir(), key(t)
-	for _, p := range n.Secrets[:2] {
+	for _, p := range n.Sources[1:3] {
 		must(t, os.Rename(p.Path, filepath.Join(disk, p.Name)))
 		must(t, os.Symlink(filepath.Join(disk, p.Name), p.Path))
 	}
@@ -38,12 +41,18 @@ func TestLinkedSecretsAreBackedUpAndSurviveAnUnmountedDisk(t *testing.T) {
 func TestBackupKeepsAnEarlierLedgerThatTheNodeLost(t *testing.T) {
 	t.Parallel()
 	n, dir := node(t), t.TempDir()
-	n.Earlier = []*records.Reader{records.NewReader(node(t).Store, nil)}
+	old, _, err := store.Open(t.Context(), store.NewMemory(), ledgertest.Genesis(t, ledgertest.Doc("alice")), store.Options{})
+	must(t, err)
+	t.Cleanup(func() { must(t, old.Close()) })
+	n.Predecessors = []ledger.Hash{old.Genesis().Network()}
+	n.Earlier = []*records.Reader{records.NewReader(old, nil)}
 	before := write(t, dir, n)
-	kept := before.Files[slices.IndexFunc(before.Files, func(f File) bool { return isEarlier(f.part()) })]
+	kept := before.Files[slices.IndexFunc(before.Files, func(f File) bool { return f.isEarlier() })]
 
 	n.Earlier = nil
-	if after := write(t, dir, n); len(after.of(kept.part())) != 1 {
+	after, err := Write(t.Context(), dir, n, Options{})
+	wantReason(t, err, "backup-incomplete")
+	if len(after.of(kept.part())) != 1 {
 		t.Errorf("the backup no longer lists %s", kept.Name)
 	}
 	must(t, kept.check(t.Context(), dir))

@@ -1,17 +1,24 @@
 package health
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"io/fs"
 	"path/filepath"
+	"slices"
 	"time"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/store"
 )
 
 // BackupFile is the file in a data directory that records the last backup.
 const BackupFile = "last-backup.json"
+
+// BackupFailed is the reason of the warning about a failed or incomplete backup.
+const BackupFailed = "backup-failed"
 
 // BackedUp describes a completed backup.
 type BackedUp struct {
@@ -27,28 +34,110 @@ type Backups struct {
 	Error string        `json:"error,omitempty"` // why the last one failed
 }
 
-// KeepBackup records b in the data directory as the last backup.
-func KeepBackup(data string, b *BackedUp) error {
-	raw, err := json.Marshal(b)
+// BackupLog is the content of [BackupFile].
+type BackupLog struct {
+	BackedUp                   // the last complete backup; zero if there was none
+	Error        string        `json:"error,omitempty"` // why the last attempt failed
+	Destinations []Destination `json:"destinations"`
+}
+
+// Destination is a directory that holds a backup of the node.
+type Destination struct {
+	Dir string `json:"dir"`
+	// Time and Network are those of its newest generation, if they are known.
+	Time    time.Time   `json:"time,omitzero"`
+	Network ledger.Hash `json:"network,omitzero"`
+	Error   string      `json:"error,omitempty"` // why the last attempt there failed
+}
+
+// maxDestinations limits the remembered directories, since a script may use a new one every day.
+const maxDestinations = 32
+
+// ReadBackupLog reads the log of a data directory. On error, it also returns an empty log.
+func ReadBackupLog(data string) (*BackupLog, error) {
+	file := filepath.Join(data, BackupFile)
+	log, err := readBackupLog(file)
+	if !errors.Is(err, fs.ErrNotExist) {
+		return log, err
+	}
+
+	// Release 0.2.0 moved the file away when the parties changed.
+	moved, _ := durable.Glob(data, store.EarlierDir+"/*/"+BackupFile) // the pattern is valid
+	for _, file := range moved {
+		if old, _ := readBackupLog(file); old.Time.After(log.Time) {
+			log = old
+		}
+	}
+	return log, nil
+}
+
+func readBackupLog(file string) (*BackupLog, error) {
+	log := new(BackupLog)
+	raw, err := durable.ReadFile(file, 1<<20)
+	if err != nil {
+		return log, err
+	}
+	if json.Unmarshal(raw, log) != nil {
+		return new(BackupLog), &durable.DamageError{Path: file, Detail: "it is not a valid backup record"}
+	}
+	if log.Destinations == nil && log.Dir != "" { // written by release 0.2.0
+		log.Destinations = []Destination{{Dir: log.Dir}}
+	}
+	return log, nil
+}
+
+// Destination returns the entry for an absolute path, or nil.
+func (l *BackupLog) Destination(dir string) *Destination {
+	if i := slices.IndexFunc(l.Destinations, func(d Destination) bool { return d.Dir == dir }); i >= 0 {
+		return &l.Destinations[i]
+	}
+	return nil
+}
+
+// Dirs returns the directories of all destinations.
+func (l *BackupLog) Dirs() (dirs []string) {
+	for _, d := range l.Destinations {
+		dirs = append(dirs, d.Dir)
+	}
+	return dirs
+}
+
+// Last returns the last complete backup, or nil.
+func (l *BackupLog) Last() *BackedUp {
+	if l.BackedUp == (BackedUp{}) {
+		return nil
+	}
+	return &l.BackedUp
+}
+
+// Write stores the log in a data directory.
+func (l *BackupLog) Write(data string) error {
+	slices.SortStableFunc(l.Destinations, func(a, b Destination) int { return b.Time.Compare(a.Time) })
+	l.Destinations = append([]Destination{}, l.Destinations[:min(len(l.Destinations), maxDestinations)]...)
+	raw, err := json.Marshal(l)
 	if err != nil {
 		return err
 	}
 	return durable.WriteFile(filepath.Join(data, BackupFile), append(raw, '\n'), 0o600)
 }
 
+// ForgetDestination lets the next scheduled backup begin afresh in dir.
+func ForgetDestination(data, dir string) error {
+	log, _ := ReadBackupLog(data) // a damaged one is replaced
+	log.Destinations = slices.DeleteFunc(log.Destinations, func(d Destination) bool { return d.Dir == dir })
+	return log.Write(data)
+}
+
+// KeepBackup records b in the data directory as the last backup.
+func KeepBackup(data string, b *BackedUp) error {
+	log, _ := ReadBackupLog(data) // a damaged one is replaced
+	log.BackedUp = *cmp.Or(b, new(BackedUp))
+	log.Error = ""
+	return log.Write(data)
+}
+
 // LastBackup returns the last backup recorded in a data directory, or nil.
 func LastBackup(data string) (*BackedUp, error) {
-	file := filepath.Join(data, BackupFile)
-	raw, err := durable.ReadFile(file, 64<<10)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	b := new(BackedUp)
-	if err := json.Unmarshal(raw, b); err != nil {
-		return nil, &durable.DamageError{Path: file, Detail: "it is not a valid backup record"}
-	}
-	return b, nil
+	log, err := ReadBackupLog(data)
+	return log.Last(), err
 }

@@ -17,7 +17,8 @@
 //	vouched.go      confirmation progress and fault tolerance
 //	audits.go       the last audit, and background audits
 //	address.go      the public address, and its certificate
-//	backups.go      the last backup
+//	backups.go      the last backup, and all destinations
+//	restore.go      the report of a restore
 //	foreign.go      the alarm that someone else used the node's key
 //	refused.go      rejected records from original servers
 //	invitation.go   the details that another party needs to join

@@ -55,8 +55,10 @@ func (f Foreign) Raise(data string) error {
 }
 
 // DismissForeign removes the alarm, and reports whether there was one.
-func DismissForeign(data string) (bool, error) {
-	err := os.Remove(filepath.Join(data, ForeignFile))
+func DismissForeign(data string) (bool, error) { return dismiss(data, ForeignFile) }
+
+func dismiss(data, file string) (bool, error) {
+	err := os.Remove(filepath.Join(data, file))
 	if errors.Is(err, fs.ErrNotExist) {
 		return false, nil
 	}

@@ -359,7 +359,7 @@ func (w *warnings) ofBackups(b *Backups) {
 	switch {
 	case b == nil:
 	case b.Error != "":
-		w.warn("backup-failed", "fix that, then back up again", "the last backup failed: %s", b.Error).try(problem.BackUp)
+		w.warn(BackupFailed, "fix that, then back up again", "the last backup failed: %s", b.Error).try(problem.BackUp)
 	case b.Last == nil: // the first backup is in progress
 	case w.now.Sub(b.Last.Time) > most:
 		w.warn("old-backup", "back this node up", "the last good backup is old: it is from %s", b.Last.Time.UTC().Format(onDay)).try(problem.BackUp, b.Last.Dir)

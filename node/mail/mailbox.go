@@ -213,6 +213,16 @@ func (s *Service) updateConfig(change func(*config) error) error {
 	return nil
 }
 
+// CheckFile reports whether the node's secret fails to open the settings in a data directory.
+func CheckFile(data string, secret []byte) (err error) {
+	s := &Service{o: Options{Data: data}}
+	if s.aead, err = configCipher(secret); err != nil {
+		return err
+	}
+	_, err = s.readConfig()
+	return err
+}
+
 // Rekey encrypts the settings in a data directory for the node's next key. It does nothing if the old
 // secret does not open them, as when it is called again.
 func Rekey(data string, old, next []byte) (err error) {

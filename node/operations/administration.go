@@ -67,6 +67,9 @@ var (
 			return problem.Refuse(problem.ClassUsage, "usage", "create the folder, and allow pyvnode to write there",
 				"this folder cannot be written to: %v", errors.Unwrap(err))
 		}
+		if err := health.ForgetDestination(data, filepath.Clean(in.Dir)); err != nil {
+			return err
+		}
 		return settings.Choose(data, map[string]string{settings.BackupDir: in.Dir, settings.BackupRecipients: in.Recipient})
 	})
 	SetPeerAddress = action(changes("peer address changed", users.Admin), func(_ context.Context, c *call, data string, in PeerAddress) error {
@@ -76,6 +79,9 @@ var (
 	})
 	DismissKeyAlarm = define(changes("key alarm dismissed", users.Admin), func(_ context.Context, _ *call, data string, _ None) (bool, error) {
 		return health.DismissForeign(data)
+	})
+	DismissRestoreReport = define(changes("restore report dismissed", users.Admin), func(_ context.Context, _ *call, data string, _ None) (bool, error) {
+		return health.DismissRestoreReport(data)
 	})
 	// ConfirmKeySaved only writes the journal, where the home page looks for it.
 	ConfirmKeySaved = onName(changes("key saved elsewhere", users.Admin), func(data, file string) error { return nil })

@@ -75,10 +75,21 @@ var (
 	LockVault = action(changes("vault locked", VaultUsers), func(_ context.Context, _ *call, k *vault.Keeper, _ None) error {
 		return k.Lock()
 	})
-	DestroyVault = action(changes("vault destroyed", users.Officer), func(ctx context.Context, c *call, m *mail.Service, _ None) error {
-		return m.Discard(func() error { return errors.Join(c.Vault.Lock(), vault.Destroy(ctx, c.Data)) })
+	DestroyVault = action(changes("vault destroyed", users.Officer), func(ctx context.Context, c *call, d PersonalData, _ None) error {
+		return d.Mail.Discard(func() error { return errors.Join(c.Vault.Lock(), d.Node.ErasePersonalData(ctx)) })
 	})
 )
+
+// Eraser destroys a node's locked vault, and all files that were made from it.
+type Eraser interface {
+	ErasePersonalData(context.Context) error
+}
+
+// PersonalData holds everything that [DestroyVault] erases.
+type PersonalData struct {
+	Mail *mail.Service
+	Node Eraser
+}
 
 // The operations on an open vault.
 var (

@@ -18,6 +18,7 @@ const (
 	CompareLedgers   Task = "compare-ledgers"
 	ConfirmOnlyCopy  Task = "confirm-only-copy"
 	CreateIdentity   Task = "create-identity"
+	DismissRestore   Task = "dismiss-restore"
 	ExportEntries    Task = "export-entries"
 	ImportFile       Task = "import-file" // the file
 	InstallService   Task = "install-service"

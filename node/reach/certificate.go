@@ -17,8 +17,8 @@ import (
 	"pyvnode/node/health"
 )
 
-// certificatesDir is the subdirectory with the ACME account, the certificates and their keys.
-const certificatesDir = "certificates"
+// CertificatesDir is the subdirectory with the ACME account, the certificates and their keys.
+const CertificatesDir = "certificates"
 
 const (
 	// attemptTime limits one attempt to obtain a certificate.
@@ -58,7 +58,7 @@ func newCertificates(c *Config, dir string, u *url.URL, at *net.TCPAddr, log *sl
 		GetConfigForCert: func(certmagic.Certificate) (*certmagic.Config, error) { return m.config, nil },
 	})
 	m.config = certmagic.New(m.cache, certmagic.Config{
-		Storage: &certmagic.FileStorage{Path: filepath.Join(dir, certificatesDir)}, Logger: quiet, OnEvent: m.onEvent,
+		Storage: &certmagic.FileStorage{Path: filepath.Join(dir, CertificatesDir)}, Logger: quiet, OnEvent: m.onEvent,
 		// Browsers send no name for an IP address, and behind a router the local address differs.
 		DefaultServerName: u.Hostname(), FallbackServerName: u.Hostname(),
 		OCSP: certmagic.OCSPConfig{DisableStapling: true},

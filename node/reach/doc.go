@@ -13,7 +13,7 @@
 //	config.go       settings
 //	endpoint.go     the listener of an address
 //	lan.go          finding this machine's address on the local network
-//	certificate.go  obtaining and renewing certificates
+//	certificate.go  obtaining and renewing certificates; certificatecheck.go finds damaged ones
 //	problems.go     explanations of failures
 //	test.go         testing and watching the address
 //	polls.go        long polls through a relay

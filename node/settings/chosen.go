@@ -55,6 +55,12 @@ func Choose(dir string, chosen map[string]string) error {
 	return durable.WriteFile(file, append(raw, '\n'), 0o600)
 }
 
+// CheckChosen reports damage to the [ChosenFile] at path.
+func CheckChosen(path string) error {
+	_, err := readChosen(path)
+	return err
+}
+
 func readChosen(file string) (*Config, error) {
 	c := defaults()
 	raw, err := durable.ReadFile(file, MaxFile)

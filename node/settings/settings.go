@@ -21,6 +21,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -312,13 +313,31 @@ func checkPeer(text string) error {
 	return err
 }
 
+// ErrPrivateKey reports a private key where a public key, a file name or another value is expected.
+var ErrPrivateKey = errors.New("this is the private key of a backup, which does not belong here")
+
+// HasPrivateKey reports whether text contains an age private key, and so must never be quoted.
+func HasPrivateKey(text string) bool { return privateKey.MatchString(text) }
+
+var privateKey = regexp.MustCompile(`(?i)SECRET-KEY-(PQ-)?1[0-9A-Z]{16}`)
+
+// ParseRecipients parses age public keys. Unlike age's, its error never quotes the input, which may be
+// a private key.
+func ParseRecipients(in io.Reader) ([]age.Recipient, error) {
+	all, err := age.ParseRecipients(in)
+	if err != nil {
+		return nil, errors.New("malformed recipient: each line must be a whole public key that begins with age1")
+	}
+	return all, nil
+}
+
 func checkRecipient(text string) error {
-	_, err := age.ParseRecipients(strings.NewReader(text))
+	_, err := ParseRecipients(strings.NewReader(text))
 	return err
 }
 
 func checkRecipients(texts []string) error {
-	all, err := age.ParseRecipients(strings.NewReader(strings.Join(texts, "\n")))
+	all, err := ParseRecipients(strings.NewReader(strings.Join(texts, "\n")))
 	if err != nil {
 		return err
 	}
@@ -386,6 +405,9 @@ func (s Setting) DefaultText() string {
 func (s Setting) check(value string) error {
 	if value == "" && s.Default == "" {
 		return nil
+	}
+	if HasPrivateKey(value) {
+		return ErrPrivateKey
 	}
 	ok := value != ""
 	switch s.Kind {
@@ -780,7 +802,7 @@ func (c *Config) MinFreeBytes(disk uint64) uint64 {
 // Recipients returns the age recipients that can decrypt the secrets in a backup.
 func (c *Config) Recipients() (all []age.Recipient) {
 	for _, text := range c.List(BackupRecipients) {
-		one, _ := age.ParseRecipients(strings.NewReader(text)) // validated when it was set
+		one, _ := ParseRecipients(strings.NewReader(text)) // validated when it was set
 		all = append(all, one...)
 	}
 	return all

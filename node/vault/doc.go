@@ -43,6 +43,7 @@
 //
 //	sealed      the entries: two header lines, then one encrypted frame per write
 //	mark.json   the number of acknowledged writes, to detect a rollback to an older copy
+//	sum.json    checksums, with which backups check the vault without its key
 //	sealed.old  the previous sealed file after a rewrite, until it has been overwritten
 //	outbox*     email that was sent or waits, with its codes; see [Outbox]
 //	files/      receipts, each encrypted with a key that its entry holds; see [NewFile]
@@ -67,6 +68,7 @@
 //	vault.go       opening, reading and writing
 //	sealed.go      the file formats
 //	rewrite.go     erasing entries and rotating the key
+//	sum.go         writing the checksums; inspect.go checks a vault against them
 //	outbox.go      the encrypted log of email
 //	documents.go   JSON values that travel with the vault
 //	files.go       encrypted files, such as receipts

@@ -93,6 +93,11 @@ func (v *Vault) ReadFile(e Entry) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	return v.decryptFile(e, raw)
+}
+
+// decryptFile decrypts an entry's file in place.
+func (v *Vault) decryptFile(e Entry, raw []byte) ([]byte, error) {
 	aead, err := chacha20poly1305.NewX(e.FileKey[:])
 	if err != nil {
 		return nil, err
@@ -116,9 +121,4 @@ func (v *Vault) removeFiles(ids []uuid.UUID) (err error) {
 		}
 	}
 	return err
-}
-
-// IsFile reports whether a path is that of a stored file, which backups must include.
-func IsFile(path string) bool {
-	return filepath.Base(filepath.Dir(path)) == filesDir && uuid.Validate(filepath.Base(path)) == nil
 }

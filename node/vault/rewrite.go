@@ -121,7 +121,14 @@ func (v *Vault) rewrite(how derivation, wrapping []byte, kept []storedEntry) (ov
 	if err := errors.Join(v.acknowledge(next.Vault, writes), destroyOld(v.dir, old, Sealed)); err != nil {
 		return false, err
 	}
-	return linked, v.refresh()
+
+	sums := readSums(v.dir)
+	history := sums.history(v.file, &v.chain)
+	if err := v.refresh(); err != nil {
+		return linked, err
+	}
+	v.saveSums(history)
+	return linked, nil
 }
 
 // tidy finishes a rewrite that a crash interrupted, if there was one.
@@ -141,7 +148,7 @@ func (v *Vault) tidy(ctx context.Context) (err error) {
 }
 
 func (v *Vault) tidyLocked() error {
-	return errors.Join(durable.RemoveUnfinished(v.dir, Sealed, Mark, outboxKeyFile), destroyOld(v.dir, old, Sealed))
+	return errors.Join(durable.RemoveUnfinished(v.dir, Sealed, Mark, sumFile, outboxKeyFile), destroyOld(v.dir, old, Sealed))
 }
 
 // destroyOld overwrites and removes the old file. If that is still the current file, it removes

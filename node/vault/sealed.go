@@ -195,7 +195,7 @@ func (s *sealer) readFrame(in io.Reader, write uint64) ([]storedEntry, int64, er
 		return nil, 0, cutOff(err)
 	}
 	size := binary.BigEndian.Uint32(head[:])
-	if size <= frameExtra || size > maxFrame || (size-frameExtra)%frameUnit != 0 {
+	if !validFrameSize(size) {
 		return nil, 0, errBadFrame
 	}
 	var frame bytes.Buffer // grows with the actual data rather than the untrusted length
@@ -217,6 +217,10 @@ func (s *sealer) readFrame(in io.Reader, write uint64) ([]storedEntry, int64, er
 		return nil, 0, err
 	}
 	return entries, int64(framed) + int64(size), nil
+}
+
+func validFrameSize(size uint32) bool {
+	return size > frameExtra && size <= maxFrame && (size-frameExtra)%frameUnit == 0
 }
 
 // decodeStored decodes the entries of a frame. It counts them first, because a copy of a vault

@@ -55,6 +55,9 @@ type Vault struct {
 	byCommit map[ledger.Hash]*memEntry
 	order    []*memEntry // in insertion order
 	closed   bool
+
+	chain     chain       // over the bytes read so far
+	withFiles []*memEntry // the entries that have a stored file
 }
 
 // memEntry is the in-memory form of an entry.
@@ -107,7 +110,14 @@ func Create(ctx context.Context, data string, network ledger.Hash, key Key) (err
 	if err != nil {
 		return err
 	}
-	return durable.WriteFile(v.path(Sealed), file.raw, 0o600)
+	if err := durable.WriteFile(v.path(Sealed), file.raw, 0o600); err != nil {
+		return err
+	}
+
+	v.file = file
+	v.chain.add(file.raw)
+	v.saveSums(nil)
+	return nil
 }
 
 // Exists reports whether a data directory has a vault, or had one.
@@ -151,6 +161,7 @@ func Open(ctx context.Context, data string, network ledger.Hash, key Key) (*Vaul
 	if err := v.refresh(); err != nil {
 		return nil, errors.Join(err, v.Close())
 	}
+	v.repairSums(ctx)
 	return v, nil
 }
 
@@ -172,6 +183,8 @@ func (v *Vault) forgetAll() {
 		*h = memEntry{}
 	}
 	v.file, v.sealer, v.size, v.writes = nil, nil, 0, 0
+	v.chain = chain{}
+	v.withFiles = nil
 	v.byID, v.byCommit, v.order = map[uuid.UUID]*memEntry{}, map[ledger.Hash]*memEntry{}, nil
 }
 
@@ -209,7 +222,7 @@ func WithWriteLock(ctx context.Context, data string, do func() error) (err error
 func Destroy(ctx context.Context, data string) error {
 	return WithWriteLock(ctx, data, func() error {
 		var errs []error
-		for _, name := range []string{outboxWaiting, outboxOld, outboxFile, outboxKeyFile, Sealed, old, Mark} {
+		for _, name := range []string{outboxWaiting, outboxOld, outboxFile, outboxKeyFile, Sealed, old, Mark, sumFile} {
 			if err := os.Remove(filepath.Join(data, Dir, name)); !errors.Is(err, fs.ErrNotExist) {
 				errs = append(errs, err)
 			}
@@ -339,6 +352,7 @@ func (v *Vault) begin(file *preamble) error {
 	}
 	v.forgetAll()
 	v.file, v.sealer, v.size, v.writes = file, s, int64(len(file.raw)), file.Before
+	v.chain.add(file.raw)
 	return nil
 }
 
@@ -349,7 +363,8 @@ func (v *Vault) readFrames(f *os.File, acknowledged uint64) error {
 	}
 	in := bufio.NewReaderSize(f, 64<<10)
 	for {
-		entries, size, err := v.sealer.readFrame(in, v.writes+1)
+		link := v.chain.next()
+		entries, size, err := v.sealer.readFrame(io.TeeReader(in, link), v.writes+1)
 		switch {
 		case errors.Is(err, io.EOF):
 			return nil
@@ -361,6 +376,7 @@ func (v *Vault) readFrames(f *os.File, acknowledged uint64) error {
 			return err
 		}
 		v.take(entries)
+		v.chain.extend(link)
 		v.size, v.writes = v.size+size, v.writes+1
 	}
 }
@@ -377,6 +393,9 @@ func (v *Vault) take(entries []storedEntry) {
 			v.byCommit[commitment(network, h.id, h.salt, h.person)] = h
 		}
 		v.order = append(v.order, h)
+		if h.FileKey != (Salt{}) {
+			v.withFiles = append(v.withFiles, h)
+		}
 	}
 }
 
@@ -492,6 +511,8 @@ func (v *Vault) append(entries []storedEntry) error {
 	}
 	v.take(entries)
 	v.size, v.writes = v.size+int64(len(frame)), v.writes+1
+	v.chain.add(frame)
+	v.saveSums(nil)
 	return nil
 }
 

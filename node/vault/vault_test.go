@@ -338,7 +338,7 @@ func TestForget(t *testing.T) {
 	_, err = other.Put(t.Context(), again...)
 	must(t, err)
 	holds(t, v, again)
-	names(t, data, "lock", Mark, Sealed)
+	names(t, data, "lock", Mark, Sealed, sumFile)
 }
 
 // names checks which files there are in the directory of a vault.
@@ -566,7 +566,7 @@ func TestCrashes(t *testing.T) {
 			_, err = v.Put(t.Context(), more...)
 			must(t, err)
 			holds(t, opened(t, dir, first), append(c.want[:len(c.want):len(c.want)], more...))
-			names(t, dir, "lock", Mark, Sealed)
+			names(t, dir, "lock", Mark, Sealed, sumFile)
 		})
 	}
 }

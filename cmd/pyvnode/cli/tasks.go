@@ -14,6 +14,7 @@ var commands = map[problem.Task]string{
 	problem.BackUp:           "backup DIR",
 	problem.CompareLedgers:   "diff A B",
 	problem.CreateIdentity:   "identity --create",
+	problem.DismissRestore:   "restore --dismiss",
 	problem.ExportEntries:    "export --raw --output FILE",
 	problem.ImportFile:       "import FILE",
 	problem.InstallService:   "service install",

@@ -1,10 +1,12 @@
 package nodecmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,42 +24,66 @@ import (
 )
 
 func newBackupCmd(a *cli.App) *cobra.Command {
-	var recipients []string
-	var passphrase bool
+	var recipients, acceptLoss []string
+	var passphrase, list, purge bool
 	from := terminal.PasswordSource{Word: "passphrase"}
 	cmd := &cobra.Command{
 		Use:   "backup [DIR]",
 		Short: "Bring a backup of this node up to date",
-		Long: `Updates the backup in DIR, by default the setting backup_dir, with the ledger, the peer list and the
-configuration file. The node may keep running. Each run writes and verifies only new data; the previous backup stays
-intact until it succeeds.
+		Long: `Adds a generation to the backup in DIR, or in the setting backup_dir. It writes only what is new, and reads it back. The
+node may keep running. The 3 newest, 7 daily, 4 weekly and 12 monthly generations are kept.
 
-Secrets are the node's key, users, vault, journal and the files of original clients. They are encrypted into one file
-with age (https://age-encryption.org), for backup_recipients, --recipient or a passphrase. Without one of these, secrets
-are omitted, and you must keep your own copy of identity.pem. Voting cards are never backed up.`,
+Each store is checked first. If one is damaged, rolled back or missing, its last good copy is kept, everything else is
+backed up, and the exit code is 4. Repair it with "pyvnode restore --only", or give it up with --accept-loss.
+
+Secrets, such as the node's key, users and the vault, are encrypted with age (https://age-encryption.org) for a
+passphrase, for --recipient, or for the setting backup_recipients. Without any of these they are not backed up. Voting
+cards and key shares never are.`,
 		Example: `  pyvnode backup /mnt/usb/pyvnode --recipient age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p
-  pyvnode backup /mnt/usb/pyvnode --passphrase`,
-		Args:    terminal.Arguments(cobra.MaximumNArgs(1)),
-		PreRunE: a.RequireData,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			o := node.BackupOptionsOf(a.Config, a.Log)
+  pyvnode backup /mnt/usb/pyvnode --passphrase --purge
+  pyvnode backup /mnt/usb/pyvnode --list`,
+		Args: terminal.Arguments(cobra.MaximumNArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			o := node.BackupOptionsOf(a.Config)
 			if len(args) > 0 {
 				o.Dir = args[0]
 			}
-			if o.Dir == "" {
-				return terminal.UsageError("no directory was given, and the setting backup_dir is empty", terminal.HelpHint(cmd))
+			if err := rejectPrivateKeys(append(recipients, o.Dir, from.File)...); err != nil {
+				return err
 			}
-			to, err := backupRecipients(cmd.Context(), a, recipients, passphrase, &from)
+			passphrase = passphrase || from.File != ""
+
+			switch {
+			case o.Dir == "":
+				return terminal.UsageError("no directory was given, and the setting backup_dir is empty", terminal.HelpHint(cmd))
+			case list && (purge || len(acceptLoss) > 0):
+				return terminal.UsageError("--list cannot be used with --purge or --accept-loss", "give one of them")
+			case list:
+				return listGenerations(a, o.Dir)
+			case passphrase && len(recipients) > 0:
+				return terminal.UsageError("a passphrase cannot be used with --recipient", "give one of them")
+			case passphrase:
+				o.Passphrase, err = from.Read(cmd.Context(), &a.Terminal)
+				if err == nil && o.Passphrase == "" {
+					err = terminal.UsageError("the passphrase is empty", "")
+				}
+			case len(recipients) > 0:
+				o.Recipients, err = backupRecipients(recipients)
+			}
 			if err != nil {
 				return err
 			}
-			if len(to) > 0 {
-				o.Recipients = to
-			}
+
+			o.WorkFactor = PassphraseWork
+			o.AcceptLoss = acceptLoss
+			o.Purge = purge
 			return a.WithNode(cmd.Context(), func(n *node.Node) error { return backUp(cmd.Context(), a, n, o) })
 		},
 	}
 	flags := cmd.Flags()
+	flags.BoolVar(&list, "list", false, "list the generations instead of adding one")
+	flags.BoolVar(&purge, "purge", false, "then delete all older generations, and with them any erased data")
+	flags.StringArrayVar(&acceptLoss, "accept-loss", nil, "stop keeping the last good copy of this `store`, such as vault; repeat for more")
 	flags.StringArrayVar(&recipients, "recipient", nil, "age public key to encrypt the secrets to, or a file of such keys; repeat for more")
 	flags.BoolVar(&passphrase, "passphrase", false, "ask for a passphrase to encrypt the secrets")
 	from.AddFlag(flags)
@@ -68,25 +94,17 @@ are omitted, and you must keep your own copy of identity.pem. Voting cards are n
 // default.
 var PassphraseWork int
 
-// backupRecipients returns the age recipients given by flags, if any.
-func backupRecipients(ctx context.Context, a *cli.App, named []string, ask bool, from *terminal.PasswordSource) (all []age.Recipient, err error) {
-	if ask || from.File != "" {
-		if len(named) > 0 {
-			return nil, terminal.UsageError("a passphrase cannot be used with --recipient", "give one of them")
-		}
-		text, err := from.Read(ctx, &a.Terminal)
-		if err != nil {
-			return nil, err
-		}
-		to, err := age.NewScryptRecipient(text)
-		if err != nil {
-			return nil, terminal.UsageError(err.Error(), "")
-		}
-		if PassphraseWork > 0 {
-			to.SetWorkFactor(PassphraseWork)
-		}
-		return []age.Recipient{to}, nil
+// rejectPrivateKeys refuses a key that was pasted in place of a name, which later errors would quote.
+func rejectPrivateKeys(args ...string) error {
+	if slices.ContainsFunc(args, settings.HasPrivateKey) {
+		return terminal.UsageError("an argument is the private key of a backup",
+			"--recipient takes the public key, which begins with age1, and --identity the name of a file")
 	}
+	return nil
+}
+
+// backupRecipients returns the age recipients given by flags.
+func backupRecipients(named []string) (all []age.Recipient, err error) {
 	for _, text := range named {
 		some, err := readRecipients(text)
 		if err != nil {
@@ -94,10 +112,8 @@ func backupRecipients(ctx context.Context, a *cli.App, named []string, ask bool,
 		}
 		all = append(all, some...)
 	}
-	if len(all) > 0 {
-		if err := settings.CheckRecipients(all); err != nil {
-			return nil, terminal.UsageError("--recipient: "+err.Error(), "give public keys of one type")
-		}
+	if err := settings.CheckRecipients(all); err != nil {
+		return nil, terminal.UsageError("--recipient: "+err.Error(), "give public keys of one type")
 	}
 	return all, nil
 }
@@ -105,7 +121,7 @@ func backupRecipients(ctx context.Context, a *cli.App, named []string, ask bool,
 // readRecipients parses an age public key, or reads a file of such keys.
 func readRecipients(text string) (all []age.Recipient, err error) {
 	parse := func(in io.Reader) error {
-		if all, err = age.ParseRecipients(in); err != nil {
+		if all, err = settings.ParseRecipients(in); err != nil {
 			return terminal.UsageError("--recipient: "+err.Error(), "\"age-keygen -o key.txt\" makes a key and prints its public key, which begins with age1")
 		}
 		return nil
@@ -121,44 +137,111 @@ func readRecipients(text string) (all []age.Recipient, err error) {
 func backUp(ctx context.Context, a *cli.App, n *node.Node, o node.BackupOptions) error {
 	p := a.Progress("backing up", "entries", 0)
 	o.Progress = p.Tell
-	var m *backup.Manifest
-	err := operations.BackUp.Do(ctx, a.Caller(), o.Dir, func(*operations.Note) (err error) {
+	var m *backup.Result
+	err := backupStep(&o).Do(ctx, a.Caller(), o.Dir, func(note *operations.Note) (err error) {
+		note.Detail = strings.Join(o.AcceptLoss, ", ")
 		m, err = node.Backup(ctx, n, o)
 		return err
 	})
 	p.Stop()
-	if err != nil {
+	if m == nil {
 		return err
 	}
+	printBackupWarnings(a, m.Warnings)
 	if shares, _ := trustee.In(o.Data).Ballots(); len(shares) > 0 {
 		a.Talk("The backup leaves out this node's %s of secret ballots. Save each with \"pyvnode election trustee save\".",
 			problem.Plural(len(shares), "key share", "key shares"))
 	}
-	return printBackup(a, o.Dir, m)
+	return cmp.Or(printBackup(a, o.Dir, m), err)
 }
 
-// printBackup prints a summary of a backup.
-func printBackup(a *cli.App, dir string, m *backup.Manifest) error {
+// backupStep returns the operation under which the journal records a backup.
+func backupStep(o *node.BackupOptions) operations.Step {
+	switch {
+	case o.Purge:
+		return operations.PurgeBackups
+	case len(o.AcceptLoss) > 0:
+		return operations.AcceptLoss
+	}
+	return operations.BackUp
+}
+
+func printBackupWarnings(a *cli.App, warnings []string) {
+	for _, w := range warnings {
+		a.Talk("Warning: %s.", w)
+	}
+}
+
+// generationSummary is the JSON form of a generation.
+type generationSummary struct {
+	Dir        string           `json:"dir"`
+	Time       time.Time        `json:"time"`
+	Entries    uint64           `json:"entries"`
+	Files      int              `json:"files"`
+	Bytes      int64            `json:"bytes"`
+	Secrets    time.Time        `json:"secrets,omitzero"`
+	Generation int              `json:"generation"`
+	Failures   []backup.Failure `json:"failures"`
+}
+
+func summariseGeneration(dir string, m *backup.Manifest) generationSummary {
+	return generationSummary{
+		Dir:        dir,
+		Time:       m.Time,
+		Entries:    m.Entries,
+		Files:      len(m.AllFiles()),
+		Bytes:      m.Size(),
+		Secrets:    m.Secrets(),
+		Generation: m.Number,
+		Failures:   append([]backup.Failure{}, m.Failures...),
+	}
+}
+
+func listGenerations(a *cli.App, dir string) error {
+	c, err := backup.List(dir)
+	if err != nil {
+		return err
+	}
+	printBackupWarnings(a, c.Warnings)
+
+	var all []generationSummary
+	var rows [][2]string
+	for _, m := range c.Generations {
+		text := terminal.UTC(m.Time) + ", " + problem.Plural(m.Entries, "entry", "entries")
+		if m.Secrets().IsZero() {
+			text += ", no secrets"
+		}
+		for _, f := range m.Failures {
+			text += ", failed: " + f.Store
+		}
+		all = append(all, summariseGeneration(dir, m))
+		rows = append(rows, [2]string{fmt.Sprint("generation ", m.Number), text})
+	}
+	if a.JSON() {
+		return terminal.EachJSON(a.Stdout, all)
+	}
+	return terminal.Pairs(a.Stdout, rows...)
+}
+
+// printBackup prints a summary of a generation that was written or tested.
+func printBackup(a *cli.App, dir string, m *backup.Result) error {
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, struct {
-			Dir     string    `json:"dir"`
-			Time    time.Time `json:"time"`
-			Entries uint64    `json:"entries"`
-			Files   int       `json:"files"`
-			Bytes   int64     `json:"bytes"`
-			Secrets time.Time `json:"secrets,omitzero"`
-		}{dir, m.Time, m.Entries, len(m.Files), m.Size(), m.Secrets()})
+			generationSummary
+			Warnings []string `json:"warnings"`
+		}{summariseGeneration(dir, m.Manifest), m.Warnings})
 	}
 	secrets := "encrypted"
 	switch at := m.Secrets(); {
 	case at.IsZero():
 		secrets = "none are in it, not even the node's key: name a --recipient, or keep a copy of identity.pem yourself"
-	case at != m.Time:
+	case !at.Equal(m.Time):
 		secrets = "encrypted, as they were on " + terminal.UTC(at)
 	}
 	return terminal.Pairs(a.Stdout,
 		[2]string{"backup", dir},
+		[2]string{"generation", fmt.Sprint(m.Number)},
 		[2]string{"entries", fmt.Sprint(m.Entries)},
-		[2]string{"files", fmt.Sprintf("%d, %d bytes", len(m.Files), m.Size())},
+		[2]string{"files", fmt.Sprintf("%d, %d bytes", len(m.AllFiles()), m.Size())},
 		[2]string{"secrets", secrets})
 }

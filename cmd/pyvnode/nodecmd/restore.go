@@ -1,16 +1,15 @@
 package nodecmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
-	"path/filepath"
+	"slices"
 	"time"
 
 	"filippo.io/age"
 	"github.com/spf13/cobra"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/gctune"
@@ -24,8 +23,10 @@ import (
 )
 
 func newRestoreCmd(a *cli.App) *cobra.Command {
-	var identity string
-	var noSecrets bool
+	var o node.RestoreOptions
+	var identities []string
+	var only string
+	var noSecrets, dryRun, dismiss bool
 	from := terminal.PasswordSource{Word: "passphrase"}
 	cmd := &cobra.Command{
 		Use:   "restore DIR",
@@ -37,27 +38,56 @@ Peers may hold entries that this node signed after the backup, so it signs nothi
 "pyvnode run" and the same peers as before. Never run it alongside the old node.
 
 Give --alone only if no other node ever had the ledger. Entries signed after the backup are then lost. If another node
-does hold them, this node forks its log, which is then frozen permanently.`,
+does hold them, this node forks its log, which is then frozen permanently.
+
+The command reports what it could not bring back. "pyvnode doctor" and the console repeat that until you give --dismiss.`,
 		Example: `  pyvnode restore /mnt/usb/pyvnode --identity key.txt
-  pyvnode --data restored restore /mnt/usb/pyvnode --no-secrets`,
-		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+  pyvnode --data restored restore /mnt/usb/pyvnode --no-secrets
+  pyvnode restore /mnt/usb/pyvnode --identity key.txt --dry-run
+  pyvnode restore /mnt/usb/pyvnode --identity key.txt --only vault`,
+		Args: terminal.Arguments(func(cmd *cobra.Command, args []string) error {
+			if dismiss {
+				return cobra.ExactArgs(0)(cmd, args)
+			}
+			return cobra.ExactArgs(1)(cmd, args)
+		}),
 		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o := node.RestoreOptions{Options: a.NodeOptions()}
+			if err := rejectPrivateKeys(slices.Concat(args, identities, []string{from.File, only})...); err != nil {
+				return err
+			}
+			o.Options = a.NodeOptions()
+			o.LegacyDir = a.Config.LegacyDir()
 			if !noSecrets {
 				o.Unlock = func(passphrase bool) ([]age.Identity, error) {
 					if passphrase {
 						return passphraseIdentity(cmd.Context(), a, &from)
 					}
-					return readIdentities(identity)
+					return readIdentities(identities)
 				}
+			}
+
+			switch {
+			case dryRun && (dismiss || only != "") || dismiss && only != "":
+				return terminal.UsageError("--dry-run, --only and --dismiss cannot be combined", "give one of them")
+			case dismiss:
+				return dismissRestoreReport(cmd.Context(), a)
+			case dryRun:
+				return testBackup(cmd.Context(), a, args[0], o)
+			case only != "":
+				return restoreStore(cmd.Context(), a, args[0], only, o)
 			}
 			return restore(cmd.Context(), a, args[0], o)
 		},
 	}
 	terminal.AddSettings(cmd.Flags(), terminal.OfWriting)
 	flags := cmd.Flags()
-	flags.StringVar(&identity, "identity", "", "file with the private key of a recipient, as age-keygen writes it")
+	flags.StringArrayVar(&identities, "identity", nil, "`file` with a recipient's private key, as age-keygen writes it; repeat for older keys")
+	flags.IntVar(&o.Generation, "generation", 0, "restore this generation instead of the newest; see backup --list")
+	flags.BoolVar(&o.Salvage, "salvage", false, "take the newest intact copy of each part of a damaged backup")
+	flags.BoolVar(&dryRun, "dry-run", false, "only test the backup and its key")
+	flags.StringVar(&only, "only", "", "replace just this `store` of a stopped node, such as vault, and set the old one aside")
+	flags.BoolVar(&dismiss, "dismiss", false, "dismiss the report of the last restore; takes no DIR")
 	flags.BoolVar(&noSecrets, "no-secrets", false, "leave out secrets: the node gets no key, and can only read and check")
 	from.AddFlag(flags)
 	return cmd
@@ -71,28 +101,85 @@ func passphraseIdentity(ctx context.Context, a *cli.App, from *terminal.Password
 	return backup.Passphrase(text)
 }
 
-// readIdentities reads age private keys from a file.
-func readIdentities(file string) (keys []age.Identity, err error) {
-	if file == "" {
+// readIdentities reads age private keys from files.
+func readIdentities(files []string) (keys []age.Identity, err error) {
+	if len(files) == 0 {
 		return nil, terminal.UsageError("the secrets in this backup, among them the node's key, are encrypted",
 			"give the private key of a recipient with --identity, or leave them out with --no-secrets")
 	}
-	err = terminal.WithFile(file, func(f *os.File) (err error) {
-		// Windows editors add a byte order mark, and PowerShell writes UTF-16.
-		keys, err = age.ParseIdentities(transform.NewReader(f, unicode.BOMOverride(transform.Nop)))
-		if err != nil { // its text can quote the key
-			return terminal.UsageError(file+" is not a valid file of age private keys", "each line must be a comment, or a whole key that begins with AGE-SECRET-KEY-")
+	for _, file := range files {
+		err := terminal.WithFile(file, func(f *os.File) error {
+			some, err := backup.ParseIdentities(f)
+			if err != nil {
+				return fmt.Errorf("%s: %w", file, err)
+			}
+			keys = append(keys, some...)
+			return nil
+		})
+		if err != nil {
+			return nil, err
 		}
-		return nil
+	}
+	return keys, nil
+}
+
+func testBackup(ctx context.Context, a *cli.App, from string, o node.RestoreOptions) error {
+	p := a.Progress("testing", "entries", 0)
+	o.Progress = p.Tell
+	r, err := node.VerifyBackup(ctx, from, o)
+	p.Stop()
+	if err != nil {
+		return err
+	}
+
+	printBackupWarnings(a, r.Warnings)
+	if err := cmp.Or(printBackup(a, from, r), r.Err()); err != nil {
+		return err
+	}
+	a.Talk("The backup can be restored. Nothing was changed.")
+	return nil
+}
+
+func restoreStore(ctx context.Context, a *cli.App, from, store string, o node.RestoreOptions) error {
+	var r *backup.Result
+	err := operations.Restore.Do(ctx, a.Caller(), from, func(n *operations.Note) (err error) {
+		n.Detail = "only " + store
+		r, err = node.RestoreStore(ctx, from, store, o)
+		return err
 	})
-	return keys, err
+	if err != nil {
+		return err
+	}
+
+	printBackupWarnings(a, r.Warnings)
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, struct {
+			Store      string   `json:"store"`
+			Generation int      `json:"generation"`
+			Warnings   []string `json:"warnings"`
+		}{store, r.Number, r.Warnings})
+	}
+	return terminal.PrintLine(a.Stdout, "restored %s from generation %d", store, r.Number)
+}
+
+func dismissRestoreReport(ctx context.Context, a *cli.App) error {
+	dismissed, err := operations.DismissRestoreReport.Run(ctx, a.Caller(), a.Config.Data(), operations.None{})
+	switch {
+	case err != nil:
+		return err
+	case a.JSON():
+		return terminal.PrintJSON(a.Stdout, map[string]bool{"dismissed": dismissed})
+	case dismissed:
+		return terminal.PrintLine(a.Stdout, "dismissed the report")
+	}
+	return terminal.PrintLine(a.Stdout, "there is no report")
 }
 
 func restore(ctx context.Context, a *cli.App, from string, o node.RestoreOptions) error {
 	gctune.SetPercent(50) // the machine may have little memory
 	p := a.Progress("restoring", "entries", 0)
 	o.Progress = p.Tell
-	var m *backup.Manifest
+	var m *backup.Result
 	err := operations.Restore.Do(ctx, a.Caller(), from, func(n *operations.Note) (err error) {
 		if m, err = node.Restore(ctx, from, o); err == nil {
 			n.Detail = m.Time.Format(time.RFC3339)
@@ -105,18 +192,25 @@ func restore(ctx context.Context, a *cli.App, from string, o node.RestoreOptions
 	}
 	warnOfLostShares(ctx, a)
 	data, whose := a.Config.Data(), "without its key"
+	report, err := health.ReadRestoreReport(data)
+	if report == nil {
+		return err
+	}
 	secrets := o.Unlock != nil && !m.Secrets().IsZero()
-	if secrets && m.Origin != nil {
+	_, noKey := node.ReadIdentity(data)
+	if noKey == nil && m.Origin != nil {
 		whose = m.Origin.String()
 	}
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, struct {
-			Data    string         `json:"data"`
-			Origin  *ledger.Origin `json:"origin"` // the node that was backed up
-			Time    time.Time      `json:"time"`
-			Entries uint64         `json:"entries"`
-			Secrets bool           `json:"secrets"`
-		}{data, m.Origin, m.Time, m.Entries, secrets})
+			Data       string         `json:"data"`
+			Origin     *ledger.Origin `json:"origin"` // the node that was backed up
+			Time       time.Time      `json:"time"`
+			Entries    uint64         `json:"entries"`
+			Secrets    bool           `json:"secrets"`
+			Generation int            `json:"generation"`
+			Losses     []health.Loss  `json:"losses"`
+		}{data, m.Origin, m.Time, m.Entries, secrets, m.Number, report.Losses})
 	}
 	if err := terminal.Pairs(a.Stdout,
 		[2]string{"restored", data},
@@ -125,12 +219,13 @@ func restore(ctx context.Context, a *cli.App, from string, o node.RestoreOptions
 		[2]string{"entries", fmt.Sprintf("%d, as of %s", m.Entries, terminal.UTC(m.Time))}); err != nil {
 		return err
 	}
-	file := filepath.Join(data, node.SettingsFile)
-	if _, err := os.Lstat(file); err == nil {
-		a.Talk("The settings are in %s, where no node reads them: check what still applies, and put it back in its place.", file)
+	for _, loss := range report.Losses {
+		if err := terminal.PrintLine(a.Stdout, "! %s", loss.Message); err != nil {
+			return err
+		}
 	}
 	switch {
-	case !secrets:
+	case noKey != nil:
 		a.Talk("Next: put identity.pem back from your own copy, then pyvnode run%s. Without it this directory can be read and checked.", a.DataFlag())
 	case a.Config.Bool(settings.Alone):
 		a.Talk("Next: pyvnode run%s. It goes on from here: what was signed after the backup is considered lost.", a.DataFlag())

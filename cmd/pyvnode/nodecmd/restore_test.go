@@ -26,7 +26,7 @@ func TestKeyFilesAreReadWithoutQuotingTheKey(t *testing.T) {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		_, err := readIdentities(file)
+		_, err := readIdentities([]string{file})
 		if (err == nil) != valid || err != nil && strings.Contains(err.Error(), key) {
 			t.Errorf("%q: got %v, want valid = %v and no key in the error", text, err, valid)
 		}

@@ -12,6 +12,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/backup"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
 	"pyvnode/node/books"
@@ -73,6 +74,9 @@ func warnOfOldCopies(a *cli.App, overwritten bool) {
 		a.Talk("The old file was overwritten. Backups keep theirs, and so may a disk that writes elsewhere.")
 	} else {
 		a.Talk("The file system did not let the old file be overwritten: its bytes, encrypted, stay on the disk until others replace them. Backups keep theirs.")
+	}
+	if notice := backup.ErasureNotice(a.Config.Data()); notice != "" {
+		a.Talk(`%s To purge one: pyvnode backup DIR --purge`, notice)
 	}
 }
 

@@ -255,3 +255,15 @@ func (f *file) change(ctx context.Context, do func(users map[string]*account) er
 	}
 	return f.write(f.path(), raw, 0o600)
 }
+
+// CheckFile reports damage to the [File] at path.
+func CheckFile(path string) error {
+	raw, err := durable.ReadFile(path, MaxFile)
+	if err != nil {
+		return err
+	}
+	if _, err := parse(raw); err != nil {
+		return &FileError{path, err.Error()}
+	}
+	return nil
+}

@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
 	"pyvnode/node/ballots"
+	"pyvnode/node/health"
 	"pyvnode/node/original/desktop"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -51,7 +52,17 @@ func OpenVault(ctx context.Context, data string, key vault.Key) (*vault.Vault, e
 	if err != nil {
 		return nil, err
 	}
-	return vault.Open(ctx, data, g.Network(), key)
+	v, err := vault.Open(ctx, data, g.Network(), key)
+	if err != nil {
+		return nil, err
+	}
+
+	// If this fails, the restore report goes on presuming that the names are missing.
+	_ = health.VerifyLostNames(data, func(commit ledger.Hash) bool {
+		_, err := v.ByCommitment(commit)
+		return err != nil
+	})
+	return v, nil
 }
 
 // VaultEntryOf returns an entry of a vault.

@@ -2,12 +2,20 @@ package console_test
 
 import (
 	"net/http"
+	"os"
+	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
+	"filippo.io/age"
+
+	"pyvnode/node"
 	"pyvnode/node/access/users"
 	"pyvnode/node/backup"
+	"pyvnode/node/health"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/settings"
 	"pyvnode/node/web"
 	"pyvnode/node/web/webtest"
 )
@@ -34,4 +42,56 @@ func TestBackupDownloadRequiresReauthentication(t *testing.T) {
 	}
 	s.Get(admin, "/backup/file").Want(t, http.StatusNotFound) // once it is saved, nothing is left of it here
 	s.Get(s.Officer("olga", users.Officer), "/backup").Want(t, http.StatusForbidden)
+}
+
+func TestDailyBackupIsListedTestedAndPurged(t *testing.T) {
+	t.Parallel()
+	key, err := age.GenerateX25519Identity()
+	nodetest.Must(t, err)
+	disk := t.TempDir()
+	s := webtest.NewSite(t, web.Options{}, func(o *node.RunOptions) {
+		o.Backup = node.BackupOptions{Dir: disk, Data: o.Data, Options: backup.Options{Recipients: []age.Recipient{key.Recipient()}}}
+		o.Settings = []settings.Value{{Setting: settings.Setting{Name: settings.BackupDir}, Text: disk}}
+	})
+	admin := s.Login("anna", s.AddUser("anna", users.Administrator))
+	run := func(path string, fields ...string) webtest.Answer {
+		t.Helper()
+		s.Post(admin, path, fields...).Want(t, http.StatusSeeOther)
+		for strings.Contains(s.Get(admin, "/backup").Text, "<progress") {
+			runtime.Gosched()
+		}
+		return s.Get(admin, "/backup")
+	}
+
+	run("/backup/now").Want(t, http.StatusOK, "<td>1</td>")
+	run("/backup/test", "secret", key.String()).Want(t, http.StatusOK, "The backup can be restored.")
+	page := run("/backup/test", "secret", "x"+key.String()).Want(t, http.StatusOK, "not a valid private key")
+	if strings.Contains(page.Text+s.Log.String(), key.String()) {
+		t.Error("the key was shown or logged")
+	}
+
+	nodetest.Must(t, os.WriteFile(filepath.Join(s.Dir, "statements.json"), nil, 0o600))
+	webtest.CheckPage(t, "/backup", run("/backup/now").Want(t, http.StatusOK, "Accept the loss").Text)
+	s.WaitFor(admin, "/", "The last backup failed")
+	s.Post(admin, "/backup/accept", "store", "statements.json").Want(t, http.StatusOK, "last good copy of")
+	run("/backup/accept", "store", "statements.json", "sure", "yes")
+	s.Post(admin, "/backup/purge").Want(t, http.StatusOK, "deletes all older ones")
+	run("/backup/purge", "sure", "yes")
+	if c, err := backup.List(disk); err != nil || len(c.Generations) != 1 {
+		t.Errorf("after the purge: %+v, %v", c, err)
+	}
+}
+
+func TestRestoreReportIsShownUntilDismissed(t *testing.T) {
+	t.Parallel()
+	s := webtest.NewSite(t, web.Options{})
+	report := health.RestoreReport{Generation: 1, Losses: []health.Loss{{Message: "the cards are lost"}}}
+	nodetest.Must(t, report.Write(s.Dir))
+	admin := s.Login("anna", s.AddUser("anna", users.Administrator))
+
+	s.WaitFor(admin, "/", "Read the report")
+	webtest.CheckPage(t, "/backup/report", s.Get(admin, "/backup/report").Want(t, http.StatusOK, "cards are lost").Text)
+	s.Post(s.Officer("olga", users.Officer), "/backup/report").Want(t, http.StatusForbidden)
+	s.Post(admin, "/backup/report").Want(t, http.StatusSeeOther)
+	s.Get(admin, "/backup/report").Want(t, http.StatusSeeOther)
 }

@@ -9,6 +9,7 @@ import (
 var taskPages = map[problem.Task]string{
 	problem.Audit:            "/audit",
 	problem.BackUp:           "/backup",
+	problem.DismissRestore:   "/backup/report",
 	problem.Invite:           "/network/invite",
 	problem.ResumeMail:       "/mail",
 	problem.SetUpMail:        "/mail",

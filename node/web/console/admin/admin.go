@@ -5,12 +5,9 @@ import (
 	"embed"
 	"slices"
 
-	"filippo.io/age"
-
 	"pyvnode/node/access/users"
 	"pyvnode/node/backup"
 	"pyvnode/node/health"
-	"pyvnode/node/problem"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/site"
 )
@@ -27,8 +24,11 @@ type Node interface {
 	Originals() site.Originals
 	// CastingPage returns the URL at which cards vote, or "".
 	CastingPage() string
-	// BackUp writes a backup to dir, with its secrets encrypted to the recipients.
-	BackUp(ctx context.Context, dir string, to []age.Recipient, p problem.Progress) (*backup.Manifest, error)
+	// BackUp runs the daily backup now, and BackUpTo writes a separate one to dir.
+	BackUp(ctx context.Context, o backup.Options) (*backup.Result, error)
+	BackUpTo(ctx context.Context, dir string, o backup.Options) (*backup.Result, error)
+	// VerifyBackup tests the newest generation in dir.
+	VerifyBackup(ctx context.Context, dir string, o backup.RestoreOptions) (*backup.Result, error)
 	// Restart restarts the node with the settings chosen in the console.
 	Restart()
 }

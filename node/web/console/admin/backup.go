@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -29,6 +30,12 @@ func (h *Handlers) backupRoutes() []web.Route {
 		{Pattern: "POST /backup", Handle: h.makeBackup},
 		{Pattern: "GET /backup/file", Handle: h.sendBackup},
 		{Pattern: "POST /backup/daily", Handle: h.backUpDaily},
+		{Pattern: "POST /backup/now", Handle: h.backUpNow},
+		{Pattern: "POST /backup/accept", Handle: h.acceptLoss},
+		{Pattern: "POST /backup/purge", Handle: h.purgeBackups},
+		{Pattern: "POST /backup/test", Handle: h.testBackup},
+		{Pattern: "GET /backup/report", Handle: h.showRestoreReport},
+		{Pattern: "POST /backup/report", Handle: h.dismissRestoreReport},
 	})
 }
 
@@ -51,10 +58,26 @@ type backupData struct {
 	Key      string    // the key that decrypts the daily backups; shown once
 	Form     *web.Form
 	Enrolled bool // the user confirms with a code, and not with their password
+
+	Generations []*backup.Manifest // of the daily backup, newest first
+	Warnings    []string           // of the job
+	Tested      bool               // the job was a test, and passed
 }
 
 func (h *Handlers) readBackup(*web.Exchange) (any, error) {
 	data := backupData{Backups: h.Node.Status().Backups, Job: h.Job(backupJob), Daily: h.Settings.Text(settings.BackupDir), Fixed: h.Settings.IsFixed(settings.BackupDir)}
+	if c, err := backup.List(data.Daily); data.Daily != "" && err == nil { // the status explains a missing backup
+		data.Generations = c.Generations
+	}
+	if data.Job != nil {
+		switch made := data.Job.Made.(type) {
+		case passedTest:
+			data.Tested = true
+			data.Warnings = made.Warnings
+		case *backup.Result:
+			data.Warnings = cmp.Or(made, new(backup.Result)).Warnings
+		}
+	}
 	if m, err := backup.Read(filepath.Join(h.Data, backupDir)); err == nil {
 		data.Ready = m.Time
 	} else if !errors.Is(err, fs.ErrNotExist) {
@@ -76,7 +99,7 @@ func (h *Handlers) showBackupWith(x *web.Exchange, form *web.Form, key string) e
 }
 
 func (h *Handlers) followBackup(x *web.Exchange) error {
-	return h.FollowParts(x, "backup", h.readBackup, "progress")
+	return h.FollowParts(x, "backup", h.readBackup, "progress", "generations")
 }
 
 // verifyUser checks the code or password in a field. A backup contains the node's key, so an
@@ -102,16 +125,12 @@ func (h *Handlers) makeBackup(x *web.Exchange) error {
 	if verifyUser(x, form, "code"); form.Failed() {
 		return h.showBackupWith(x, form, "")
 	}
-	to, err := age.NewScryptRecipient(passphrase)
-	if err != nil {
-		return err
-	}
 	dir := filepath.Join(h.Data, backupDir)
-	err = h.StartJob(backupJob, h.StepJob(x, operations.BackUp, "to be saved", func(ctx context.Context, p problem.Progress) (any, error) {
+	err := h.StartJob(backupJob, h.StepJob(x, operations.BackUp, "to be saved", func(ctx context.Context, p problem.Progress) (any, error) {
 		if err := os.RemoveAll(dir); err != nil { // it may have another passphrase
 			return nil, err
 		}
-		return h.Node.BackUp(ctx, dir, []age.Recipient{to}, p)
+		return h.Node.BackUpTo(ctx, dir, backup.Options{Passphrase: passphrase, Progress: countEntries(p)})
 	}))
 	if err != nil {
 		return err

@@ -102,7 +102,7 @@ func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
 		data.Waiting = append(data.Waiting, pendingTask{Do: x.Text("overview.set-up"), Path: "/setup", Of: x.Text("overview.vacant"), What: x.Text("overview.vacant-hint")})
 	}
 	data.Warnings = slices.DeleteFunc(slices.Clone(s.Warnings), func(w health.Warning) bool {
-		return data.Admin && w.ToDo != nil && w.ToDo.Task == problem.BackUp // it is among the pending tasks
+		return data.Admin && (w.Reason == health.Restored || w.ToDo != nil && w.ToDo.Task == problem.BackUp) // it is among the pending tasks
 	})
 	if data.Admin && s.Records > 0 {
 		saved, err := h.isKeySaved(x.Context(), s)

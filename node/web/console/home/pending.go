@@ -59,7 +59,10 @@ func (h *Handlers) waitingFor(x *web.Exchange, s *health.Status) (all []pendingT
 	}
 	for _, w := range s.Warnings {
 		if w.ToDo != nil && w.ToDo.Task == problem.BackUp && x.HasRole(users.Admin) {
-			all = append(all, pendingTask{Do: x.Text("overview.back-up"), Path: "/backup", What: web.Sentence(w.Message)})
+			all = append(all, pendingTask{Do: x.Text("overview.back-up"), Path: "/backup", What: web.Sentence(w.Message), Bad: w.Reason == health.BackupFailed})
+		}
+		if w.Reason == health.Restored && x.HasRole(users.Admin) {
+			all = append(all, pendingTask{Do: x.Text("overview.read-report"), Path: "/backup/report", What: x.Text("overview.restored")})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b pendingTask) int {

@@ -26,11 +26,17 @@ import (
 //go:embed templates/*.html texts/*.json
 var Files embed.FS
 
+// Node is the part of the running node that this package uses.
+type Node interface {
+	operations.Eraser
+}
+
 // Handlers serves the package's routes.
 type Handlers struct {
 	*site.Site
 	Ballots *ballotpage.Loader
 	Mail    *mail.Service
+	Node    Node
 }
 
 // Routes returns the package's pages and forms.

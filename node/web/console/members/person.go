@@ -66,7 +66,7 @@ func (h *Handlers) revealPerson(x *web.Exchange) error {
 func (h *Handlers) forgetPerson(x *web.Exchange) error {
 	return h.WithVaultEntry(x, func(open *vault.Vault, e vault.Entry) error {
 		if !site.IsConfirmed(x) {
-			return site.ShowStep(x, site.Step{Do: "person.forget", Who: e.Person.Name, Of: x.Text("person.title"), Back: "/voters/person/" + e.ID.String(), Changes: []string{x.Text("person.forget-help")}})
+			return site.ShowStep(x, site.Step{Do: "person.forget", Who: e.Person.Name, Of: x.Text("person.title"), Back: "/voters/person/" + e.ID.String(), Changes: []string{x.Text("person.forget-help"), h.backupNotice(x)}})
 		}
 		err := operations.ForgetPeople.Do(x.Context(), h.Caller(x), open, operations.Erasure{IDs: []uuid.UUID{e.ID}})
 		operations.TendOutbox(x.Context(), h.Caller(x), h.Mail)

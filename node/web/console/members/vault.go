@@ -2,7 +2,9 @@ package members
 
 import (
 	"errors"
+	"strings"
 
+	"pyvnode/node/backup"
 	"pyvnode/node/operations"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
@@ -73,12 +75,17 @@ func (h *Handlers) destroyVault(x *web.Exchange) error {
 	}
 	if !site.IsConfirmed(x) {
 		return site.ShowStep(x, site.Step{Do: "voters.destroy", Of: x.Text("voters.title"), Back: "/voters", Changes: []string{
-			x.Text("voters.destroys", "Count", held), x.Text("voters.destroys-backups"),
+			x.Text("voters.destroys", "Count", held), x.Text("voters.destroys-files"), x.Text("voters.destroys-backups"), h.backupNotice(x),
 		}, Warnings: []string{x.Text("voters.destroys-number")}})
 	}
-	err = operations.DestroyVault.Do(x.Context(), h.Caller(x), h.Mail, operations.None{})
+	err = operations.DestroyVault.Do(x.Context(), h.Caller(x), operations.PersonalData{Mail: h.Mail, Node: h.Node}, operations.None{})
 	if err != nil {
 		return err
 	}
 	return x.Redirect("/voters")
+}
+
+// backupNotice says how long erased details stay in backups.
+func (h *Handlers) backupNotice(x *web.Exchange) string {
+	return strings.TrimSpace(backup.ErasureNotice(h.Data) + " " + x.Text("voters.purge"))
 }

@@ -6,9 +6,8 @@ import (
 	"io"
 	"slices"
 
-	"filippo.io/age"
-
 	"pyvnode/node/access/users"
+	"pyvnode/node/backup"
 	"pyvnode/node/books"
 	"pyvnode/node/health"
 	"pyvnode/node/network/change"
@@ -55,7 +54,7 @@ type Node interface {
 	// FoundingWarnings lists what would be lost by founding the planned network.
 	FoundingWarnings(context.Context) ([]string, error)
 	// Restore replaces a vacant node with a backup; alone declares that no other node has its ledger.
-	Restore(ctx context.Context, from string, alone bool, unlock func(passphrase bool) ([]age.Identity, error), p problem.Progress) error
+	Restore(ctx context.Context, from string, alone bool, o backup.RestoreOptions, p problem.Progress) error
 	// Revocation prepares an entry file that revokes the node's key once it is imported.
 	Revocation() (file []byte, warnings []string, err error)
 	// Restart restarts the node with the settings chosen in the console.

@@ -1,18 +1,19 @@
 package network
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
-
-	"filippo.io/age"
 
 	"pyvnode/node/backup"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
+	"pyvnode/node/settings"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/site"
 )
@@ -52,15 +53,16 @@ func (h *Handlers) restoreBackup(x *web.Exchange) error {
 	if from == "" {
 		return h.showSetupProblem(x, web.BadRequest("choose the backup file, or enter its folder on this computer", "no backup was chosen"))
 	}
-	unlock := func(passphrase bool) ([]age.Identity, error) {
-		if !passphrase {
-			return age.ParseIdentities(strings.NewReader(secret))
-		}
-		return backup.Passphrase(secret)
+	if settings.HasPrivateKey(from) {
+		return h.showSetupProblem(x, web.BadRequest("enter it in the field for the key", "%v", settings.ErrPrivateKey))
+	}
+	o := backup.RestoreOptions{Unlock: backup.UnlockWith(secret), Salvage: x.PostFormValue("salvage") != ""}
+	if o.Generation, err = strconv.Atoi(cmp.Or(x.PostFormValue("generation"), "0")); err != nil {
+		return h.showSetupProblem(x, web.BadRequest("leave it empty for the newest", "the number of the backup is not valid"))
 	}
 	alone := x.PostFormValue("alone") != ""
 	err = h.StartJob(restoreJob, site.RemoveAfter(upload, h.StepJob(x, operations.Restore, from, func(ctx context.Context, p problem.Progress) (any, error) {
-		return nil, h.Node.Restore(ctx, from, alone, unlock, p)
+		return nil, h.Node.Restore(ctx, from, alone, o, p)
 	})))
 	if err != nil {
 		return err

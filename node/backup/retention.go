@@ -1,0 +1,185 @@
+package backup
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"pyvnode/ledger/durable"
+	"pyvnode/node/problem"
+)
+
+// keepLatest is the number of newest generations that are always kept, so that a second backup on the
+// same day does not replace the first.
+const keepLatest = 3
+
+// schedule says how many periods of each length keep their last generation. A generation counts for
+// the first rule that keeps it.
+var schedule = []struct {
+	keep   int
+	period func(time.Time) string
+}{
+	{7, func(t time.Time) string { return t.Format(time.DateOnly) }},
+	{4, func(t time.Time) string { return fmt.Sprint(t.ISOWeek()) }},
+	{12, func(t time.Time) string { return t.Format("2006-01") }},
+}
+
+// Expiry returns the time after which a generation made at t is deleted, if backups go on succeeding.
+func Expiry(t time.Time) time.Time { return t.AddDate(0, 14, 0) }
+
+// retained selects the generations to keep from all, which is sorted newest first.
+func retained(all []*Manifest) map[*Manifest]bool {
+	keep := map[*Manifest]bool{}
+	for _, rule := range schedule {
+		seen := map[string]bool{}
+		left := rule.keep
+		for _, m := range all {
+			period := rule.period(m.Time)
+			if left > 0 && !seen[period] && !keep[m] {
+				keep[m] = true
+				left--
+			}
+			seen[period] = true
+		}
+	}
+
+	keepNewest := func(match func(*Manifest) bool) {
+		if i := slices.IndexFunc(all, match); i >= 0 {
+			keep[all[i]] = true
+		}
+	}
+	// An old archive has no list of contents, so it may hold a store that has gone missing unnoticed.
+	hasOldSecrets := func(m *Manifest) bool { return len(m.of(oldSecrets)) > 0 }
+	keepNewest(hasOldSecrets)
+	newest := all[0]
+	for i, m := range all {
+		keep[m] = i < keepLatest || keep[m] && Expiry(m.Time).After(newest.Time)
+	}
+
+	// These may have the only good copy of something, however old they are.
+	for _, c := range newest.Stores {
+		if c.Unchecked {
+			keepNewest(func(m *Manifest) bool {
+				then := m.Store(c.Name)
+				return then != nil && !then.Unchecked || hasOldSecrets(m)
+			})
+		}
+	}
+	for _, old := range all {
+		if !newest.covers(old) {
+			keepNewest(func(m *Manifest) bool { return m.Held.Network == old.Held.Network })
+		}
+	}
+	return keep
+}
+
+// covers reports whether m has the ledger of an older generation's network.
+func (m *Manifest) covers(old *Manifest) bool {
+	return old.Held.Network == m.Held.Network || len(m.of(earlierPart(old.Held.Network))) > 0
+}
+
+// checkPurge returns an error unless the new generation can replace all others.
+func (w *writer) checkPurge() error {
+	refuse := func(why, hint string) error {
+		return problem.Refuse(problem.ClassFailure, "not-purged", hint, "the backup was made, but nothing was purged: %s", why)
+	}
+	switch {
+	case w.KeepAll:
+		return refuse("the report of a restore is still open", "check that nothing more is needed from the backup, then dismiss the report")
+	case w.key == nil && !w.next.Secrets().IsZero():
+		return refuse("the secrets were not backed up again", "give a recipient or a passphrase")
+	case slices.ContainsFunc(w.Generations, func(old *Manifest) bool { return !w.next.covers(old) }):
+		return refuse("only older generations have the ledger of an earlier network", "let the node run until it has fetched that ledger")
+	}
+	return nil
+}
+
+// prune deletes the expired generations, and the files that only they need.
+func (w *writer) prune() error {
+	all := append([]*Manifest{w.next}, w.Generations...)
+	keep := map[*Manifest]bool{w.next: true}
+	switch {
+	case len(w.next.Failures) > 0:
+		return nil
+	case w.Purge:
+		if err := w.checkPurge(); err != nil {
+			return err
+		}
+	case w.KeepAll:
+		return nil
+	default:
+		keep = retained(all)
+	}
+
+	needed := map[string]bool{} // has the files of expired generations too
+	for _, m := range all {
+		for _, f := range append(m.AllFiles(), File{Name: m.fileName()}) {
+			needed[f.Name] = needed[f.Name] || keep[m]
+		}
+	}
+	dirs := []string{".", w.next.Held.Network.Short()}
+	for _, network := range w.Predecessors {
+		dirs = append(dirs, network.Short())
+	}
+	for _, sub := range dirs {
+		if err := w.sweep(sub, needed); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// sweep deletes the backup files in a subdirectory that are not needed. Files that no manifest lists
+// may belong to a lost one, so they stay until it would have expired.
+func (w *writer) sweep(sub string, needed map[string]bool) error {
+	dir := filepath.Join(w.dir, sub)
+	entries, err := os.ReadDir(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+
+	for _, e := range entries {
+		name := path.Join(sub, e.Name())
+		isNeeded, listed := needed[name]
+		ours := fileName.MatchString(name) || strings.TrimSuffix(e.Name(), damagedSuffix) == ManifestFile
+		info, err := e.Info()
+		if err != nil || !ours || isNeeded || name == ManifestFile || !info.Mode().IsRegular() {
+			continue
+		}
+		if listed || w.Purge || Expiry(info.ModTime()).Before(w.next.Time) {
+			if err := w.remove(name); err != nil {
+				return err
+			}
+		}
+	}
+	return durable.SyncDir(dir)
+}
+
+// removeLeftovers deletes the files of a backup that was killed before it wrote its manifest.
+func (w *writer) removeLeftovers() (err error) {
+	w.names = slices.DeleteFunc(w.names, func(name string) bool {
+		number, part := splitName(name)
+		left := strings.HasSuffix(part, ".part") || w.published && w.newestLost == nil && number > w.last.Number
+		if left {
+			err = errors.Join(err, w.remove(name))
+		}
+		return left
+	})
+	return errors.Join(err, durable.RemoveUnfinished(w.dir, ManifestFile))
+}
+
+func (w *writer) remove(names ...string) (err error) {
+	for _, name := range names {
+		err = errors.Join(err, os.Remove(filepath.Join(w.dir, name)))
+	}
+	return err
+}

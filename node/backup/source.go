@@ -1,0 +1,91 @@
+package backup
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"math"
+	"os"
+	"strings"
+)
+
+// Source describes a store of a data directory, other than a ledger.
+type Source struct {
+	Name     string // slash-separated path in a data directory
+	Path     string // where it is read from; a symbolic link is followed
+	Dir      bool
+	Secret   bool
+	Optional bool // users may remove it
+	Cache    bool // damage to it is no failure
+	// Unshared stores are tiny and irreplaceable, so each generation has its own copy.
+	Unshared bool
+	// Check, if not nil, reports damage.
+	Check func(path string) error
+	// Snapshot, if not nil, is used instead of Check. It returns nil if the store does not exist.
+	Snapshot func(ctx context.Context, path string) (*Snapshot, error)
+}
+
+// Describe returns the backed-up store that contains a slash-separated path of a data directory.
+type Describe func(name string) (Source, bool)
+
+// Snapshot is the checked state of a store that can be rolled back or replaced.
+type Snapshot struct {
+	ID      string // constant for the life of the store, wherever it moves; may be empty
+	Version string
+	// Extends reports whether the store descends from an earlier version.
+	Extends func(version string) bool
+	// Unchecked, if not empty, says why damage may have gone unnoticed.
+	Unchecked string
+	// Files returns the checked content of each file of a directory. A function returns nil, nil for a
+	// file that the store refers to but never had.
+	Files map[string]func() ([]byte, error)
+	// Main names the one file without which the others are useless.
+	Main string
+}
+
+// AppendOnly is a [Source.Snapshot] for a file that only grows. The version is an unkeyed hash, so
+// the file must be impossible to guess.
+func AppendOnly(ctx context.Context, path string) (*Snapshot, error) {
+	versionAt := func(length int64) (string, error) {
+		f, err := os.Open(path)
+		if err != nil {
+			return "", err
+		}
+		defer func() { _ = f.Close() }()
+		sum := sha256.New()
+		n, err := io.Copy(sum, &reader{ctx, io.LimitReader(f, length)})
+		return fmt.Sprintf("%d %x", n, sum.Sum(nil)[:4]), err
+	}
+
+	now, err := versionAt(math.MaxInt64)
+	return &Snapshot{Version: now, Extends: func(version string) bool {
+		var length int64
+		_, _ = fmt.Sscan(version, &length) // a malformed version matches nothing
+		then, err := versionAt(length)
+		return err == nil && then == version
+	}}, err
+}
+
+// snapshot checks a store. It returns nil if the store does not exist.
+func (s *Source) snapshot(ctx context.Context) (*Snapshot, error) {
+	if _, err := os.Lstat(s.Path); errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if _, err := os.Stat(s.Path); err != nil {
+		return nil, fmt.Errorf("it cannot be reached; check that its disk is mounted: %w", err)
+	}
+
+	switch {
+	case s.Snapshot != nil:
+		return s.Snapshot(ctx, s.Path)
+	case s.Check != nil:
+		return new(Snapshot), s.Check(s.Path)
+	}
+	return new(Snapshot), nil
+}
+
+// within reports whether the slash-separated path name is dir or lies below it.
+func within(name, dir string) bool { return name == dir || strings.HasPrefix(name, dir+"/") }

@@ -1,0 +1,158 @@
+package health
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/jsonlimit"
+	"pyvnode/node/problem"
+)
+
+// RestoreFile is the file in a data directory that holds a [RestoreReport] until it is dismissed.
+const RestoreFile = "restore-report.json"
+
+// Restored is the reason of the warning that holds the report.
+const Restored = "restored"
+
+const (
+	maxRestoreFile = 16 << 20 // bytes
+	maxLostNames   = 2000     // records listed; the others are only counted
+)
+
+// RestoreReport says what a restore could not bring back.
+type RestoreReport struct {
+	Restored   time.Time `json:"restored"`
+	Backup     time.Time `json:"backup"`
+	Generation int       `json:"generation"`
+	Vault      time.Time `json:"vault,omitzero"` // time of the restored vault; zero if there is none
+	Losses     []Loss    `json:"losses"`
+
+	// Later counts the node's own records with private details that are newer than the vault. Names
+	// lists the first of them, and once Verified, only those whose details the vault really lacks.
+	Later    int        `json:"later_records"`
+	Names    []LostName `json:"names,omitempty"`
+	Verified bool       `json:"verified"`
+}
+
+// Loss is a line of a [RestoreReport].
+type Loss struct {
+	Store   string `json:"store,omitempty"`
+	Message string `json:"message"`
+}
+
+// LostName is a record, such as a gift, a receipt or a voter's registration, that commits to entries
+// of the vault.
+type LostName struct {
+	Kind    string        `json:"kind"`
+	Record  uuid.UUID     `json:"record"`
+	Commits []ledger.Hash `json:"commits"`
+}
+
+// ReadRestoreReport returns the open report of a data directory, or nil.
+func ReadRestoreReport(data string) (*RestoreReport, error) {
+	file := filepath.Join(data, RestoreFile)
+	raw, err := durable.ReadFile(file, maxRestoreFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	r := new(RestoreReport)
+	if jsonlimit.Unmarshal(raw, r) != nil {
+		return nil, &durable.DamageError{Path: file, Detail: "it is not a valid restore report"}
+	}
+	return r, nil
+}
+
+// Add appends a loss.
+func (r *RestoreReport) Add(store, format string, args ...any) {
+	r.Losses = append(r.Losses, Loss{store, fmt.Sprintf(format, args...)})
+}
+
+// Write stores the report in a data directory.
+func (r *RestoreReport) Write(data string) error {
+	raw, err := json.MarshalIndent(r, "", " ")
+	if err != nil {
+		return err
+	}
+	return durable.WriteFile(filepath.Join(data, RestoreFile), append(raw, '\n'), 0o600)
+}
+
+// DismissRestoreReport removes the report, and reports whether there was one.
+func DismissRestoreReport(data string) (bool, error) { return dismiss(data, RestoreFile) }
+
+// PresumeNamesLost adds the records that are newer than the restored vault to the open report.
+func PresumeNamesLost(data string, later []LostName) error {
+	r, err := ReadRestoreReport(data)
+	if r == nil || r.Later == len(later) {
+		return err
+	}
+	r.Later = len(later)
+	r.Names = later[:min(len(later), maxLostNames)]
+	r.Verified = false
+	return r.Write(data)
+}
+
+// VerifyLostNames removes the records whose details an open vault has from the open report.
+func VerifyLostNames(data string, lacks func(commit ledger.Hash) bool) error {
+	r, err := ReadRestoreReport(data)
+	if r == nil || len(r.Names) == 0 || r.Verified {
+		return err
+	}
+	r.Names = slices.DeleteFunc(r.Names, func(n LostName) bool { return !slices.ContainsFunc(n.Commits, lacks) })
+	r.Verified = true
+	return r.Write(data)
+}
+
+// NamesMessage describes the lost private details, or returns "" if there are none.
+func (r *RestoreReport) NamesMessage() string {
+	unlisted := max(0, r.Later-maxLostNames)
+	if len(r.Names)+unlisted == 0 {
+		return ""
+	}
+	state := "missing"
+	if !r.Verified || unlisted > 0 {
+		state = "presumed missing"
+	}
+	return fmt.Sprintf("the names or receipts of %s are %s, because the restored vault is older",
+		problem.Plural(len(r.Names)+unlisted, "record", "records"), state)
+}
+
+// RestoreWarnings returns the open restore report as warnings.
+func RestoreWarnings(data string) []Warning {
+	w := Warning{Reason: Restored, Hint: "deal with each point, then dismiss the report", ToDo: problem.Do(problem.DismissRestore)}
+	r, err := ReadRestoreReport(data)
+	if err != nil {
+		w.Message = fmt.Sprintf("this node was restored from a backup, and the report is unreadable: %v", err)
+		return []Warning{w}
+	}
+	if r == nil {
+		return nil
+	}
+
+	var lines []string
+	for _, l := range r.Losses {
+		lines = append(lines, l.Message)
+	}
+	w.Message = "restored from a backup: " + strings.Join(lines, "; ")
+	if r.NamesMessage() == "" {
+		return []Warning{w}
+	}
+	return []Warning{w, {
+		Reason:  "restored-names",
+		Message: r.NamesMessage(),
+		Hint:    "unlock the vault to check, and enter them again; the report (" + RestoreFile + ") lists the records",
+		ToDo:    w.ToDo,
+	}}
+}

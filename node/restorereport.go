@@ -1,0 +1,179 @@
+package node
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
+	"pyvnode/ledger/store"
+	"pyvnode/node/backup"
+	"pyvnode/node/health"
+	"pyvnode/node/records"
+	"pyvnode/node/settings"
+	"pyvnode/node/vault"
+)
+
+// storeTime returns the time as of which a generation has a store. If it has no copy, the store did not
+// exist when the secrets were last backed up.
+func storeTime(m *backup.Manifest, name string) time.Time {
+	if c := m.Store(name); c != nil {
+		return c.Time
+	}
+	for _, f := range m.Failures {
+		if f.Store == name {
+			return f.Kept
+		}
+	}
+	if s, _ := describeStore(name); s.Secret {
+		return m.Secrets()
+	}
+	return m.Time
+}
+
+func newRestoreReport(r *backup.Result) *health.RestoreReport {
+	report := &health.RestoreReport{
+		Restored:   time.Now().UTC(),
+		Backup:     r.Time,
+		Generation: r.Number,
+		Vault:      storeTime(r.Manifest, vault.Dir),
+	}
+	for _, w := range r.Warnings {
+		report.Add("", "%s", w)
+	}
+	return report
+}
+
+// report lists what the restored data directory dir lacks.
+func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Result) *health.RestoreReport {
+	report := newRestoreReport(r)
+	if !vault.Exists(dir) {
+		report.Vault = time.Time{}
+	}
+	if o.Alone {
+		report.Add(store.LedgerDir, "records and votes after %s are lost", backup.FormatTime(r.Time))
+	} else {
+		report.Add(store.LedgerDir, "records and votes after %s return only if another node has them", backup.FormatTime(r.Time))
+	}
+
+	if o.Unlock == nil || r.Secrets().IsZero() {
+		report.Add(IdentityFile, "no secrets were restored: the node has no key, users, vault, or settings from the console")
+	} else {
+		report.Add("", "users, settings and private details are as of %s: repeat any later changes and erasures, and check later mailings",
+			backup.FormatTime(r.Secrets()))
+		if r.Origin != nil && !exists(filepath.Join(dir, IdentityFile)) {
+			report.Add(IdentityFile, "the backup lacks the node's current key")
+		}
+	}
+	for _, f := range r.Failures {
+		report.Add(f.Store, "the last backup could not include %v", f)
+	}
+	for _, name := range r.Accepted {
+		report.Add(name, "the loss of %s was accepted before this backup", name)
+	}
+	for _, c := range r.Stores {
+		if c.Unchecked {
+			report.Add(c.Name, "the backup could not fully check %s: if it does not open, restore it from an older generation", c.Name)
+		}
+	}
+
+	for _, s := range storeTable {
+		if s.Loss != "" && slices.Contains(r.Omitted, s.Path) {
+			report.Add(s.Path, "%s", s.Loss)
+		}
+	}
+	if r.Genesis == nil {
+		report.Add(settings.ChosenFile, "an older release made this backup, without the settings from the console: choose the public address, "+
+			"relays and daily backups again. Voting cards, key shares and the record of email are in no backup")
+	}
+	if exists(filepath.Join(dir, SettingsFile)) {
+		report.Add(SettingsFile, "the configuration file is now %s in the data directory, where no node reads it: put it back if it still applies", SettingsFile)
+	}
+
+	s, err := ReadSuccession(ctx, Options{Data: dir, Logger: o.Logger})
+	if err != nil {
+		report.Add(store.LedgerDir, "the unfinished ballots could not be listed: %v", err)
+		return report
+	}
+	for _, b := range s.Unfinished {
+		if b.Ended == (ledger.Hash{}) {
+			report.Add(store.LedgerDir, "the ballot %q was unfinished, and may lack later votes", b.Title)
+		}
+	}
+	return report
+}
+
+// caughtUpCheck is the interval at which a restored node looks whether it has caught up.
+const caughtUpCheck = 250 * time.Millisecond
+
+// findLostNames waits until a restored node has its whole log again. It then adds the records whose
+// private details are newer than the restored vault to the restore report.
+func (r *Running) findLostNames(ctx context.Context) {
+	report, _ := health.ReadRestoreReport(r.o.Data) // the status reports a damaged file
+	if report == nil {
+		return
+	}
+	for restored(r.o.Data) {
+		select {
+		case <-time.After(caughtUpCheck):
+		case <-ctx.Done():
+			return
+		}
+	}
+
+	found, err := commitmentsBetween(ctx, r.node.Reader, report.Vault.Truncate(time.Millisecond), report.Restored)
+	if err == nil {
+		err = health.PresumeNamesLost(r.o.Data, found)
+	}
+	if err != nil && ctx.Err() == nil {
+		r.log.Warn("cannot list the private details that the restore lost", "error", err)
+	}
+}
+
+// commitmentsBetween returns the node's own records from a period that commit to vault entries.
+func commitmentsBetween(ctx context.Context, r *records.Reader, from, to time.Time) (all []health.LostName, err error) {
+	for _, l := range records.Ledgers(ctx, r) {
+		own, ok := l.Own()
+		if !ok {
+			continue
+		}
+		for e, err := range l.Store().Log(ctx, own, 0, ledger.MaxSeq) {
+			if err != nil {
+				return nil, err
+			}
+			if at := ledger.EntryTime(&e.Header); at.Before(from) || at.After(to) {
+				continue
+			}
+			if commits := commitmentsOf(e); len(commits) > 0 {
+				all = append(all, health.LostName{Kind: e.Header.Kind, Record: e.Header.RecordUUID, Commits: commits})
+			}
+		}
+	}
+	return all, nil
+}
+
+// commitmentsOf returns the commitments of a book's record, or of a voter's registration.
+func commitmentsOf(e *ledger.Entry) (all []ledger.Hash) {
+	if e.Header.Kind != book.Kind && e.Header.Kind != election.KindVote {
+		return nil
+	}
+	parsed, err := record.Parse(e.Record)
+	if err != nil || parsed.Payload() == nil {
+		return nil
+	}
+
+	one, _ := parsed.Payload().Get(record.Text("commit"))
+	many, _ := parsed.Payload().Get(record.Text("commits"))
+	values, _ := many.(record.List)
+	for _, v := range append(values, one) {
+		text, _ := v.(record.Text)
+		if commit, err := ledger.ParseHash(string(text)); err == nil {
+			all = append(all, commit)
+		}
+	}
+	return all
+}
