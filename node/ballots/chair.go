@@ -4,18 +4,14 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"pyvnode/ledger"
+	"strings"
+	"time"
+
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
-	"pyvnode/ledger/sealed/ceremony"
 	"pyvnode/node/problem"
-	"pyvnode/node/problem/explain"
 	"pyvnode/node/records"
-	"reflect"
-	"slices"
-	"strings"
-	"time"
 )
 
 const (
@@ -23,12 +19,86 @@ const (
 	chairPatience = 20 * time.Second
 	// chairPoll is how often such a call checks for timeouts while the ledger does not change.
 	chairPoll = 100 * time.Millisecond
-	// itemWaitsFactor is how long the office waits for missing views, as a multiple of itemPause.
-	itemWaitsFactor = 3
 )
 
-// itemPause returns how long votes that nodes accepted before an item's closing have to arrive.
-func (o *office) itemPause() time.Duration { return min(o.o.ViewAfter, livetally.ItemViewAfter) }
+// Chair implements [Meetings]. It applies the action, opens an item if the action asks for that,
+// and waits for the result of a ballot that the action ended.
+//
+// Each item of a meeting is a ballot of its own, and goes through these stages:
+//
+//  1. Planned. It exists only in the office's local agenda (agenda.go).
+//  2. Prepared. prepare writes its definition, copies the members present to its roll and, if it is
+//     secret, starts the key generation (itemprepare.go).
+//  3. Open. openItem completes the preparation and writes the opening record.
+//  4. Closing. endItem writes the closing record, or stops the item without a result.
+//  5. Closed. closeDue writes the close once the cosigners have reported the votes that they hold,
+//     and finish waits for the count (itemclose.go).
+//
+// On a running node, the conductor also performs stages 2 and 5 in the background. Progress is
+// always read from the ledger (sitting.go), so it survives a crash. Records that any ballot has
+// are validated and written by perform.
+func (o *office) Chair(ctx context.Context, c Chairing, p problem.Progress) (*MeetingStatus, error) {
+	opens := c.Action == ChairOpen || c.Action == ChairRunOff
+	if opens { // keep the conductor from preparing another item meanwhile
+		o.o.Venue.opening.Add(1)
+		defer o.o.Venue.opening.Add(-1)
+	}
+
+	var ended *record.ContentID
+	err := o.asOffice(ctx, c.Meeting, p, func(m *sitting) (err error) {
+		c.Meeting = m.ID.String()
+		ended, err = o.applyChairing(ctx, m, &c)
+		return err
+	})
+	if err == nil && opens {
+		err = o.openItem(ctx, &c, p)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	offline := o.o.Follows == nil // there is no conductor to continue
+	wantsResult := ended != nil && !c.NoWait && c.Action != ChairStop
+	if offline || wantsResult {
+		if err := o.finish(ctx, c.Meeting, ended, p); err != nil {
+			return nil, err
+		}
+	}
+	return o.Meeting(ctx, MeetingQuestion{Meeting: c.Meeting}, p)
+}
+
+// applyChairing calls the function that checks and writes an action. It returns the ballot that the
+// action ended, if any.
+func (o *office) applyChairing(ctx context.Context, m *sitting, c *Chairing) (ended *record.ContentID, err error) {
+	if m.closing != nil && c.Action != ChairEnd && c.Action != ChairClose {
+		return nil, m.mustBeOpen()
+	}
+	switch c.Action {
+	case ChairAdd:
+		return nil, o.addItems(m, c)
+	case ChairEdit, ChairMove, ChairRemove:
+		return nil, o.changeItem(m, c)
+	case ChairDoor:
+		m.agenda.Door = c.Door
+		return nil, o.saveAgenda(m)
+	case ChairWithdraw:
+		return nil, o.withdrawItem(ctx, m, c)
+	case ChairNote:
+		return nil, o.writeNote(ctx, m, strings.TrimSpace(c.Text))
+	case ChairAmend:
+		return nil, o.amendItem(ctx, m, c)
+	case ChairRunOff:
+		c.Item, err = o.addRunOff(ctx, m, c)
+		return nil, err
+	case ChairOpen:
+		return nil, nil // openItem may wait for other parties, so it takes the lock itself
+	case ChairClose, ChairStop:
+		return o.endItem(ctx, m, c)
+	case ChairEnd:
+		return &m.ID, o.endMeeting(ctx, m)
+	}
+	return nil, problem.Refuse(problem.ClassUsage, "usage", "", "unknown action %q", record.Shorten(string(c.Action)))
+}
 
 // asOffice calls do with the current state of a meeting, which nothing else changes meanwhile. It
 // refuses on any node but the office.
@@ -53,101 +123,6 @@ func (o *office) asOffice(ctx context.Context, meeting string, p problem.Progres
 			"only the meeting's office, %s, can run it; this node is %s", m.parties.Of(m.Registrar), m.parties.Of(m.own))
 	}
 	return do(m)
-}
-
-// put writes a ballot record that needs no citations.
-func (o *office) put(ctx context.Context, payload *record.Dict) error {
-	return o.write(ctx, &recordPlan{Acted: &Acted{Kind: election.KindBallot}, payload: payload}, nil)
-}
-
-// Chair implements [Meetings].
-func (o *office) Chair(ctx context.Context, c Chairing, p problem.Progress) (*MeetingStatus, error) {
-	var ended *record.ContentID // the ballot whose close to wait for
-	opens := c.Action == ChairOpen || c.Action == ChairRunOff
-	if opens {
-		o.o.Venue.opening.Add(1)
-		defer o.o.Venue.opening.Add(-1)
-	}
-	err := o.asOffice(ctx, c.Meeting, p, func(m *sitting) (err error) {
-		if m.closing != nil && c.Action != ChairEnd && c.Action != ChairClose {
-			return m.mustBeOpen()
-		}
-		c.Meeting = m.ID.String()
-		switch c.Action {
-		case ChairAdd:
-			return o.addItems(m, &c)
-		case ChairEdit, ChairMove, ChairRemove:
-			return o.changeItem(m, &c)
-		case ChairDoor:
-			m.agenda.Door = c.Door
-			return o.saveAgenda(m)
-		case ChairWithdraw:
-			return o.withdrawItem(ctx, m, &c)
-		case ChairNote:
-			return o.writeNote(ctx, m, strings.TrimSpace(c.Text))
-		case ChairAmend:
-			return o.amendItem(ctx, m, &c)
-		case ChairRunOff:
-			c.Item, err = o.addRunOff(ctx, m, &c)
-		case ChairOpen:
-		case ChairClose, ChairStop:
-			ended, err = o.endItem(ctx, m, &c)
-		case ChairEnd:
-			ended, err = &m.ID, o.endMeeting(ctx, m)
-		default:
-			err = problem.Refuse(problem.ClassUsage, "usage", "", "unknown action %q", record.Shorten(string(c.Action)))
-		}
-		return err
-	})
-	if err == nil && opens {
-		err = o.openItem(ctx, &c, p)
-	}
-	if err == nil && (o.o.Follows == nil || ended != nil && !c.NoWait && c.Action != ChairStop) {
-		err = o.finish(ctx, c.Meeting, ended, p)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return o.Meeting(ctx, MeetingQuestion{Meeting: c.Meeting}, p)
-}
-
-// await waits for the ledger to change, or briefly.
-func await(ctx context.Context, changed <-chan struct{}) error {
-	select {
-	case <-changed:
-	case <-time.After(chairPoll):
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
-	return nil
-}
-
-// mayOpen returns a refusal if no item can be opened now.
-func (m *sitting) mayOpen(withoutQuorum bool) error {
-	if err := m.mustBeOpen(); err != nil {
-		return err
-	}
-	switch a, open := m.attendance, m.openItem(); {
-	case open != nil:
-		return problem.Refuse(problem.ClassFailure, "item-open", "close or stop it first", "item %s is open", open.Definition.Number).
-			Try(problem.CloseItem, m.short())
-	case a.Present.Number == 0:
-		return problem.Refuse(problem.ClassFailure, "no-voters", "check members in first", "nobody is present").Try(problem.CheckIn, m.short())
-	case !a.QuorumMet && !withoutQuorum:
-		return problem.Refuse(problem.ClassFailure, "no-quorum", "wait for more members, or open it anyway: the result will say that there was no quorum",
-			"the meeting has no quorum: it needs %d, and has %d", a.Quorum, a.Present.Measure(m.Weights)).Try(problem.GiveOption, "without-quorum")
-	}
-	return nil
-}
-
-// undecidedAmendment returns an amendment that can still change an item's wording, or nil.
-func (m *sitting) undecidedAmendment(item *AgendaItem) *AgendaItem {
-	for i := range m.rows {
-		if r := &m.rows[i]; r.Amends == item.ID && r.Phase != ItemCounted && r.Phase != ItemWithdrawn {
-			return r
-		}
-	}
-	return nil
 }
 
 // openItem completes the preparation of an item, and opens it. Members may arrive while it waits for
@@ -191,111 +166,32 @@ func (o *office) openItem(ctx context.Context, c *Chairing, p problem.Progress) 
 	}
 }
 
-// definitionOf returns the definition of an agenda item as of now, with all of the meeting's trustees.
-func (m *sitting) definitionOf(item *AgendaItem) (*election.Definition, error) {
-	d := &BallotDraft{
-		Title: item.Draft.Title, UUID: item.ID, Questions: item.Draft.Questions, Unopposed: item.Draft.Unopposed, Overwrite: item.Draft.Overwrite,
-		Late: true, Weights: m.Weights, Proxies: m.Proxies, Test: m.Test, Contact: m.Contact, Language: m.Language,
-		Item: &m.ID, Members: max(1, m.attendance.Members.Measure(m.Weights)), Number: item.Number,
+// mayOpen returns a refusal if no item can be opened now.
+func (m *sitting) mayOpen(withoutQuorum bool) error {
+	if err := m.mustBeOpen(); err != nil {
+		return err
 	}
-	if item.Secret {
-		if d.Sealed = draftSealed(m.Meeting.Sealed); d.Sealed == nil {
-			return nil, badAgenda("item %s is secret, but the meeting has no trustees", item.Number)
+	switch a, open := m.attendance, m.openItem(); {
+	case open != nil:
+		return problem.Refuse(problem.ClassFailure, "item-open", "close or stop it first", "item %s is open", open.Definition.Number).
+			Try(problem.CloseItem, m.short())
+	case a.Present.Number == 0:
+		return problem.Refuse(problem.ClassFailure, "no-voters", "check members in first", "nobody is present").Try(problem.CheckIn, m.short())
+	case !a.QuorumMet && !withoutQuorum:
+		return problem.Refuse(problem.ClassFailure, "no-quorum", "wait for more members, or open it anyway: the result will say that there was no quorum",
+			"the meeting has no quorum: it needs %d, and has %d", a.Quorum, a.Present.Measure(m.Weights)).Try(problem.GiveOption, "without-quorum")
+	}
+	return nil
+}
+
+// undecidedAmendment returns an amendment that can still change an item's wording, or nil.
+func (m *sitting) undecidedAmendment(item *AgendaItem) *AgendaItem {
+	for i := range m.rows {
+		if r := &m.rows[i]; r.Amends == item.ID && r.Phase != ItemCounted && r.Phase != ItemWithdrawn {
+			return r
 		}
 	}
-	def, err := d.Definition(m.Registrar, m.parties)
-	if err != nil {
-		return nil, err
-	}
-	def.Version = m.Rules()
-	// Return it as it would be read back, so that it can be compared with a prepared definition.
-	payload, err := def.Payload()
-	if err != nil {
-		return nil, err
-	}
-	r, err := record.FromDict(new(record.Dict).Set(record.Text(record.KeyPayload), payload))
-	if err != nil {
-		return nil, err
-	}
-	return election.Decode(election.KindBallot, r).Definition, nil
-}
-
-// prepared returns the newest item if it is unopened, and nil otherwise. Older unopened items are
-// abandoned, so that trustees follow only one key generation.
-func (m *sitting) prepared() *election.Definition {
-	if len(m.defined) == 0 {
-		return nil
-	}
-	d := m.defined[len(m.defined)-1]
-	if slices.ContainsFunc(m.items, func(i election.Item) bool { return i.Definition == d }) {
-		return nil
-	}
-	return d
-}
-
-// sameButForTrustees reports whether two definitions differ at most in their trustees.
-func sameButForTrustees(a, b *election.Definition) bool {
-	x, y := DraftOf(a), DraftOf(b)
-	if x.Sealed != nil && y.Sealed != nil {
-		x.Sealed.Trustees = y.Sealed.Trustees
-	}
-	return reflect.DeepEqual(x, y)
-}
-
-// preparation is the result of one step toward opening an item. If both fields are nil, the step wrote
-// something and the next one can follow at once.
-type preparation struct {
-	ready   *election.Definition // the item can be opened
-	keyless error                // it waits for its key; this says for whom
-}
-
-// prepare takes the next step toward opening an item: defining it, copying the roll, or making its key.
-func (o *office) prepare(ctx context.Context, m *sitting, item *AgendaItem, p problem.Progress) (step preparation, err error) {
-	want, err := m.definitionOf(item)
-	if err != nil {
-		return step, err
-	}
-	def := m.prepared()
-	if def != nil && !sameButForTrustees(def, want) {
-		def = nil
-	}
-	if want.Sealed != nil {
-		if want.Sealed.Trustees, err = o.newTrustees(ctx, m, def); err != nil {
-			return step, err
-		} else if want.Sealed.Trustees != nil {
-			def = nil
-		}
-	}
-	if def == nil {
-		payload, err := want.Payload()
-		if err != nil {
-			return step, err
-		}
-		return step, o.put(ctx, payload)
-	}
-	if err := o.joinKey(ctx, def); err != nil {
-		return step, err
-	}
-	if err := o.advanceSoleTrustee(ctx, def.ID); err != nil {
-		return step, err
-	}
-	if equal, err := o.updateRoll(ctx, m, def, p); err != nil || !equal {
-		return step, err
-	}
-	if def.Sealed == nil {
-		return preparation{ready: def}, nil
-	}
-	key, err := o.b.Key(ctx, def.ID)
-	if err != nil || key.Stage == ceremony.Made {
-		return preparation{ready: def}, err
-	}
-	var awaited []ledger.Origin
-	for _, n := range slices.Concat(key.Waits, key.Guilty) {
-		awaited = append(awaited, def.Sealed.Trustees[n-1])
-	}
-	step.keyless = problem.Refuse(problem.ClassFailure, "no-key", "try again when their nodes are running",
-		"the item has no key: %s did not take part, and too few trustees are left", m.parties.List(awaited))
-	return step, nil
+	return nil
 }
 
 // endItem closes or stops the open item, and returns its ID. If none is open, closing continues with
@@ -351,98 +247,18 @@ func (o *office) refuseOpenItem(ctx context.Context, s *ballotState) error {
 	return m.mayOpen(true)
 }
 
-// closeDue writes the closes that are due in a meeting and its items, and reports whether any is still
-// to come. The caller holds acting.
-func (o *office) closeDue(ctx context.Context, meeting record.ContentID) (waits bool, err error) {
-	all, err := o.b.Ballots(ctx)
-	if err != nil {
-		return false, err
-	}
-	own, _ := o.r.Own()
-	for _, b := range slices.Backward(all) { // items before their meeting
-		if b.Phase != election.PhaseClosing || b.Registrar != own || b.ID != meeting && (b.ItemOf == nil || *b.ItemOf != meeting) {
-			continue
-		}
-		closed, err := o.closeIfDue(ctx, b.ID)
-		if err != nil {
-			return true, err
-		}
-		waits = waits || !closed
-	}
-	return waits, nil
+// put writes a ballot record that needs no citations.
+func (o *office) put(ctx context.Context, payload *record.Dict) error {
+	return o.write(ctx, &recordPlan{Acted: &Acted{Kind: election.KindBallot}, payload: payload}, nil)
 }
 
-// closeIfDue closes an item or a meeting once all cosigners have written their views, or a quorum has
-// and the others are late.
-func (o *office) closeIfDue(ctx context.Context, ballot record.ContentID) (closed bool, err error) {
-	course, err := o.b.Course(ctx, ballot)
-	if err != nil || course.Closing == nil || len(course.Views) < course.Quorum {
-		return false, err
+// await waits for the ledger to change, or briefly.
+func await(ctx context.Context, changed <-chan struct{}) error {
+	select {
+	case <-changed:
+	case <-time.After(chairPoll):
+	case <-ctx.Done():
+		return context.Cause(ctx)
 	}
-	closing, err := o.timeOf(ctx, *course.Closing)
-	if err != nil {
-		return false, err
-	}
-	var wait time.Duration
-	if len(course.Unviewed()) > 0 {
-		wait = itemWaitsFactor * o.itemPause()
-	} else if course.Quorum == 0 && o.o.Follows != nil {
-		wait = o.itemPause()
-	}
-	if since := time.Since(closing); since >= 0 && since < wait {
-		return false, nil
-	}
-	_, err = o.perform(ctx, &Act{Action: election.ActionClose, Ballot: ballot.String()}, nil)
-	if err != nil && explain.Error(err).Reason == "early-close" { // the closing is not backed yet
-		return false, nil
-	}
-	return err == nil, err
-}
-
-// finish waits a limited time until a ballot of a meeting, which may be nil, is closed and counted. If
-// the node is not running, it does instead what the node would do now.
-func (o *office) finish(ctx context.Context, meeting string, ballot *record.ContentID, p problem.Progress) error {
-	for start := time.Now(); ; {
-		changed, done := o.b.Changed(), true
-		err := o.asOffice(ctx, meeting, p, func(m *sitting) error {
-			if _, err := o.closeDue(ctx, m.ID); err != nil {
-				return err
-			}
-			if o.o.Follows == nil {
-				return o.advanceItemKeys(ctx, m)
-			}
-			if *ballot == m.ID {
-				done = m.phase == election.PhaseClosed
-				return nil
-			}
-			i := slices.IndexFunc(m.items, func(i election.Item) bool { return i.Definition.ID == *ballot })
-			if i < 0 {
-				return nil
-			}
-			c, err := o.countItem(ctx, &m.items[i])
-			done = err != nil || c.phase != ItemCounting || c.needsApproval
-			return err
-		})
-		if err != nil || done || time.Since(start) > chairPatience {
-			return err
-		}
-		p.Tell(problem.Work{What: "counting"})
-		if err := await(ctx, changed); err != nil {
-			return err
-		}
-	}
-}
-
-// advanceItemKeys takes a sole trustee's steps in those items of a meeting whose keys still exist.
-func (o *office) advanceItemKeys(ctx context.Context, m *sitting) error {
-	if o.o.Secrets == nil {
-		return nil
-	}
-	kept, err := o.o.Secrets.Ballots()
-	for _, d := range m.defined {
-		if err == nil && slices.Contains(kept, d.ID) {
-			err = o.advanceSoleTrustee(ctx, d.ID)
-		}
-	}
-	return err
+	return nil
 }

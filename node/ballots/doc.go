@@ -49,7 +49,9 @@
 //	meetingstate.go        the state that phones wait for
 //	venue.go, agenda.go    the office's local agenda: storing and editing it; amendments and run-offs
 //	attendance.go          checking members in and out
-//	chair.go               opening and closing items
+//	chair.go               the outline of chairing; opening and ending items
+//	itemprepare.go         defining an item before it opens
+//	itemclose.go           closing an ended item, and waiting for its count
 //	itemroll.go            copying the members present to an item
 //	itemkeys.go            choosing an item's trustees, and joining its key generation
 //	conductor.go           the work that a node does automatically in a meeting
