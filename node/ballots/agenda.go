@@ -107,7 +107,7 @@ func (o *office) saveAgenda(m *sitting) error {
 		m.agenda.renumber()
 	}
 	name := nameOf(m.Definition)
-	return o.o.Venue.save(name.First(), m.agenda)
+	return o.opts.Venue.save(name.First(), m.agenda)
 }
 
 func badAgenda(format string, args ...any) error {

@@ -41,7 +41,7 @@ func (o *office) amend(ctx context.Context, s *ballotState, d *BallotDraft, prog
 	if err != nil {
 		return nil, err
 	}
-	changes := changesOf(s.draft(), p.Definition, o.r.Genesis().Parties)
+	changes := changesOf(s.draft(), p.Definition, o.reader.Genesis().Parties)
 	if len(changes) == 0 {
 		return nil, problem.Refuse(problem.ClassFailure, "unchanged", "", "this would not change the ballot")
 	}
@@ -141,7 +141,7 @@ func (o *office) inherited(ctx context.Context, s *ballotState, d *BallotDraft) 
 	}
 	out.UUID = s.UUID
 	for _, id := range append(slices.Clone(s.Amends), s.ID) {
-		course, err := o.b.Course(ctx, id)
+		course, err := o.tallies.Course(ctx, id)
 		if err != nil {
 			return nil, err
 		}
@@ -155,12 +155,12 @@ func (o *office) inherited(ctx context.Context, s *ballotState, d *BallotDraft) 
 // refuseWeakerSecrecy refuses an amendment under which cards for a secret ballot would cast less
 // secret votes.
 func (o *office) refuseWeakerSecrecy(ctx context.Context, def *election.Definition) error {
-	weakened, err := o.b.Weakened(ctx, def)
+	weakened, err := o.tallies.Weakened(ctx, def)
 	if err != nil {
 		return err
 	}
 	for _, id := range weakened {
-		registrations, err := o.b.Registrations(ctx, id, "")
+		registrations, err := o.tallies.Registrations(ctx, id, "")
 		if err != nil {
 			return err
 		}
@@ -207,8 +207,8 @@ func (o *office) warnOfOlderNodes(p *recordPlan, def *election.Definition, roll 
 	if !slices.ContainsFunc(roll, func(r *election.Registration) bool { return r.Card != election.CardKey{} }) {
 		return
 	}
-	if older, _ := o.o.Rules.of(election.StatutesRulesVersion).Behind(def.Registrar, o.r.Genesis().Named()...); len(older) > 0 {
-		p.warns("cards that are printed already are not understood by the older release at %s: have it upgraded, or send voters to another node", o.r.Genesis().Parties.List(older))
+	if older, _ := o.opts.Rules.of(election.StatutesRulesVersion).Behind(def.Registrar, o.reader.Genesis().Named()...); len(older) > 0 {
+		p.warns("cards that are printed already are not understood by the older release at %s: have it upgraded, or send voters to another node", o.reader.Genesis().Parties.List(older))
 	}
 }
 
@@ -217,7 +217,7 @@ func (o *office) warnOfOlderNodes(p *recordPlan, def *election.Definition, roll 
 func (o *office) rollOfFormer(ctx context.Context, former []record.ContentID) (roll []*election.Registration, err error) {
 	at := map[string]int{} // by voter ID
 	for _, id := range former {
-		registrations, err := o.b.Registrations(ctx, id, "")
+		registrations, err := o.tallies.Registrations(ctx, id, "")
 		if err != nil {
 			return nil, err
 		}
@@ -247,7 +247,7 @@ func (o *office) leftBehind(ctx context.Context, d *election.Definition) ([]*ele
 	if err != nil || len(roll) == 0 {
 		return nil, err
 	}
-	registrations, err := o.b.Registrations(ctx, d.ID, "")
+	registrations, err := o.tallies.Registrations(ctx, d.ID, "")
 	if err != nil {
 		return nil, err
 	}
@@ -260,7 +260,7 @@ func (o *office) leftBehind(ctx context.Context, d *election.Definition) ([]*ele
 
 // takeOver registers the voters that leftBehind returns. It resumes an interrupted run.
 func (o *office) takeOver(ctx context.Context, ballot record.ContentID, p problem.Progress) (*Enrolled, error) {
-	def, err := o.b.Definition(ctx, ballot)
+	def, err := o.tallies.Definition(ctx, ballot)
 	if err != nil {
 		return nil, err
 	}
@@ -303,7 +303,7 @@ func (o *office) finishAmending(ctx context.Context, a *Act, p problem.Progress)
 	if a.DryRun {
 		return done, nil
 	}
-	if o.w == nil {
+	if o.writer == nil {
 		return nil, errors.ErrUnsupported
 	}
 	if done.TakenOver, err = o.takeOver(ctx, s.ID, p); err != nil {
@@ -337,14 +337,14 @@ type Amendment struct {
 func (o *office) amendments(ctx context.Context, s *ballotState) (all []Amendment, err error) {
 	before := make([]*election.Definition, 0, len(s.Amends)+1)
 	for _, id := range s.Amends {
-		newest, err := o.b.Newest(ctx, id)
+		newest, err := o.tallies.Newest(ctx, id)
 		if err != nil {
 			return nil, err
 		}
 		if newest != s.ID { // it was opened, so it was not superseded
 			continue
 		}
-		def, err := o.b.Definition(ctx, id)
+		def, err := o.tallies.Definition(ctx, id)
 		if err != nil {
 			return nil, err
 		}
@@ -353,7 +353,7 @@ func (o *office) amendments(ctx context.Context, s *ballotState) (all []Amendmen
 	if len(before) == 0 {
 		return nil, nil
 	}
-	held, err := o.b.Ballots(ctx)
+	held, err := o.tallies.Ballots(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -49,7 +49,7 @@ func (o *office) attendees(ctx context.Context, m *sitting) ([]Attendee, error) 
 			holder.Holds++
 		}
 	}
-	checkIns, err := o.b.CheckIns(ctx, m.ID)
+	checkIns, err := o.tallies.CheckIns(ctx, m.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func (o *office) attendees(ctx context.Context, m *sitting) ([]Attendee, error) 
 	if open == nil {
 		return all, nil
 	}
-	roll, err := o.b.Registrations(ctx, open.Definition.ID, "")
+	roll, err := o.tallies.Registrations(ctx, open.Definition.ID, "")
 	for i := range roll {
 		if r, a := &roll[i], byID[roll[i].VoterID]; a != nil && r.Class != election.OffRoll {
 			a.OnRoll, a.Voted = true, a.Voted || r.Decides && r.Stands == election.ActionCast
@@ -137,11 +137,11 @@ func (m *sitting) staffChanges(a *Attending) (map[string]presence, error) {
 
 // unanswered returns the members' statements that the office has not acted on.
 func (o *office) unanswered(ctx context.Context, m *sitting) ([]election.CheckIn, error) {
-	all, err := o.b.CheckIns(ctx, m.ID)
+	all, err := o.tallies.CheckIns(ctx, m.ID)
 	if err != nil {
 		return nil, err
 	}
-	err = o.b.Meeting(ctx, m.ID, func(log *election.MeetingLog) {
+	err = o.tallies.Meeting(ctx, m.ID, func(log *election.MeetingLog) {
 		all = slices.DeleteFunc(all, func(c election.CheckIn) bool { return log.Answered(c.Statement) })
 	})
 	return all, err
@@ -174,7 +174,7 @@ func (o *office) writeAttendance(ctx context.Context, m *sitting, changes map[st
 			delete(changes, r.VoterID)
 		}
 	}
-	most := min(election.MaxAttend, max(1, (o.r.Genesis().RecordLimit()-overhead)/perVoter))
+	most := min(election.MaxAttend, max(1, (o.reader.Genesis().RecordLimit()-overhead)/perVoter))
 	for ids := range slices.Chunk(slices.Sorted(maps.Keys(changes)), most) {
 		a := &election.Attend{Meeting: m.ID}
 		for _, id := range ids {

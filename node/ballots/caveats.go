@@ -112,7 +112,7 @@ func describeFlags(flags []election.Flag) string {
 // caveatsOf returns the caveats of a count, including those that this node has learned since. The
 // questions are the results that are shown with it, if any.
 func (o *office) caveatsOf(r *election.Result, questions []election.QuestionResult, item *ItemFacts, beside *election.Beside) []Caveat {
-	g := o.r.Genesis()
+	g := o.reader.Genesis()
 	def := r.Definition
 
 	// The whole document would cost a pass over all verdicts.
@@ -133,7 +133,7 @@ func (o *office) caveatsOf(r *election.Result, questions []election.QuestionResu
 	if n := len(beside.Challenges) - len(r.Challenges); n > 0 {
 		all.add(Caveat{Kind: caveatLater, Count: n}, "%s came after %s", problem.Plural(n, "challenge", "challenges"), end)
 	}
-	for _, ev := range o.r.Evidence() {
+	for _, ev := range o.reader.Evidence() {
 		if origin := ev.Origin(); origin == def.Registrar || slices.Contains(def.Desks, origin) || slices.Contains(g.Cosigners, origin) {
 			all.add(Caveat{Kind: caveatFrozen, Party: origin}, "there is evidence against %v, whose log is frozen from entry %d on", origin, ev.Seq())
 		}
@@ -143,7 +143,7 @@ func (o *office) caveatsOf(r *election.Result, questions []election.QuestionResu
 
 // addCaveats completes a tally that already has its outcomes.
 func (o *office) addCaveats(ctx context.Context, t *Tally, r *election.Result, p problem.Progress) error {
-	beside, err := o.b.Beside(ctx, t.ID, p.Counting)
+	beside, err := o.tallies.Beside(ctx, t.ID, p.Counting)
 	if err != nil {
 		return err
 	}

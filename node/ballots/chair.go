@@ -40,8 +40,8 @@ const (
 func (o *office) Chair(ctx context.Context, c Chairing, p problem.Progress) (*MeetingStatus, error) {
 	opens := c.Action == ChairOpen || c.Action == ChairRunOff
 	if opens { // keep the conductor from preparing another item meanwhile
-		o.o.Venue.opening.Add(1)
-		defer o.o.Venue.opening.Add(-1)
+		o.opts.Venue.opening.Add(1)
+		defer o.opts.Venue.opening.Add(-1)
 	}
 
 	var ended *record.ContentID
@@ -57,7 +57,7 @@ func (o *office) Chair(ctx context.Context, c Chairing, p problem.Progress) (*Me
 		return nil, err
 	}
 
-	offline := o.o.Follows == nil // there is no conductor to continue
+	offline := o.opts.Follows == nil // there is no conductor to continue
 	wantsResult := ended != nil && !c.NoWait && c.Action != ChairStop
 	if offline || wantsResult {
 		if err := o.finish(ctx, c.Meeting, ended, p); err != nil {
@@ -103,10 +103,10 @@ func (o *office) applyChairing(ctx context.Context, m *sitting, c *Chairing) (en
 // asOffice calls do with the current state of a meeting, which nothing else changes meanwhile. It
 // refuses on any node but the office.
 func (o *office) asOffice(ctx context.Context, meeting string, p problem.Progress, do func(*sitting) error) error {
-	if err := records.MayWrite(o.r); err != nil {
+	if err := records.MayWrite(o.reader); err != nil {
 		return err
 	}
-	if o.w == nil {
+	if o.writer == nil {
 		return errors.ErrUnsupported
 	}
 	o.acting.Lock()
@@ -129,7 +129,7 @@ func (o *office) asOffice(ctx context.Context, meeting string, p problem.Progres
 // the key, so each step starts from the current state.
 func (o *office) openItem(ctx context.Context, c *Chairing, p problem.Progress) error {
 	for last := time.Now(); ; {
-		changed, opened := o.b.Changed(), false
+		changed, opened := o.tallies.Changed(), false
 		var step preparation
 		err := o.asOffice(ctx, c.Meeting, p, func(m *sitting) error {
 			if err := m.mayOpen(c.WithoutQuorum); err != nil {
@@ -156,7 +156,7 @@ func (o *office) openItem(ctx context.Context, c *Chairing, p problem.Progress) 
 			return err
 		case step.keyless == nil:
 			last = time.Now()
-		case o.o.Follows == nil || time.Since(last) > chairPatience:
+		case o.opts.Follows == nil || time.Since(last) > chairPatience:
 			return step.keyless
 		default:
 			if err := await(ctx, changed); err != nil {

@@ -20,12 +20,12 @@ const waitsFactor = 2
 // The timeout runs from the closing, or from now while there are too few views to close. It returns
 // at once if there are no cosigners, there is no closing, or the node is not running.
 func (o *office) awaitViews(ctx context.Context, ballot string, p problem.Progress) error {
-	if o.o.Follows == nil {
+	if o.opts.Follows == nil {
 		return nil
 	}
 	start := time.Now()
 	for {
-		changed := o.b.Changed()
+		changed := o.tallies.Changed()
 		if err := o.countHeld(ctx, p); err != nil {
 			return err
 		}
@@ -47,7 +47,7 @@ func (o *office) awaitViews(ctx context.Context, ballot string, p problem.Progre
 		if len(s.course.Views) < s.course.Quorum && start.After(since) {
 			since = start
 		}
-		patience := waitsFactor * o.o.ViewAfter
+		patience := waitsFactor * o.opts.ViewAfter
 		if s.InMeeting() && len(s.course.Views) >= s.course.Quorum {
 			patience = itemWaitsFactor * o.itemPause()
 		}
@@ -71,7 +71,7 @@ func (o *office) awaitViews(ctx context.Context, ballot string, p problem.Progre
 
 // timeOf returns the time at which an entry was written, by its author's clock.
 func (o *office) timeOf(ctx context.Context, at election.Place) (time.Time, error) {
-	return o.b.TimeOf(ctx, at)
+	return o.tallies.TimeOf(ctx, at)
 }
 
 // awaitedWords describes the parties that the close is still waiting for.
@@ -116,7 +116,7 @@ func (o *office) close(ctx context.Context, p *recordPlan, s *ballotState) (err 
 	}
 	p.changes("the ballot ends with what %s had seen", problem.Plural(len(s.course.Views), "cosigner", "cosigners"))
 	if missing := s.course.Unviewed(); len(missing) > 0 {
-		p.changes("the result names who is missing: %s", o.r.Genesis().Parties.List(missing))
+		p.changes("the result names who is missing: %s", o.reader.Genesis().Parties.List(missing))
 	}
 	p.next("the result is final when the close is confirmed", problem.CountBallot)
 	return err
@@ -129,7 +129,7 @@ func (o *office) refuseEarlyClose(ctx context.Context, p *recordPlan, s *ballotS
 	if k == 0 {
 		return nil
 	}
-	parties := o.r.Genesis().Parties
+	parties := o.reader.Genesis().Parties
 	const hint = "try again once they have; see who is offline"
 	if have := len(s.course.Views); have < k {
 		text := fmt.Sprintf("the ballot cannot be closed yet: %d of the %d cosigners that it takes have said what they had seen. Missing: %s", have, k, parties.List(s.course.Unviewed()))
@@ -138,7 +138,7 @@ func (o *office) refuseEarlyClose(ctx context.Context, p *recordPlan, s *ballotS
 		}
 		return problem.Refuse(problem.ClassFailure, "early-close", hint, "%s", text).Try(problem.ShowStatus)
 	}
-	all, err := o.r.Standings(ctx, []records.Place{records.Place(*s.word.Closing)})
+	all, err := o.reader.Standings(ctx, []records.Place{records.Place(*s.word.Closing)})
 	if err != nil {
 		return err
 	}
@@ -151,7 +151,7 @@ func (o *office) refuseEarlyClose(ctx context.Context, p *recordPlan, s *ballotS
 
 // stateResult plans a cosigner's statement of the result.
 func (o *office) stateResult(ctx context.Context, p *recordPlan, s *ballotState, at string) error {
-	rules := &o.r.Genesis().Rules
+	rules := &o.reader.Genesis().Rules
 	cosigns := false
 	for _, c := range rules.Cosigners {
 		cosigns = cosigns || c == s.own
@@ -164,7 +164,7 @@ func (o *office) stateResult(ctx context.Context, p *recordPlan, s *ballotState,
 	if err != nil {
 		return err
 	}
-	beside, err := o.b.Beside(ctx, s.ID, nil)
+	beside, err := o.tallies.Beside(ctx, s.ID, nil)
 	if err != nil {
 		return err
 	}
@@ -187,7 +187,7 @@ func (o *office) stateResult(ctx context.Context, p *recordPlan, s *ballotState,
 				"this node has stated a result already, with entry %s", placeText(stated.Entry)).Try(problem.ShowBallot, p.Ballot.Short())
 		}
 	}
-	doc, err := o.b.Document(r)
+	doc, err := o.tallies.Document(r)
 	if err != nil {
 		return err
 	}
@@ -213,10 +213,10 @@ func (o *office) stateResult(ctx context.Context, p *recordPlan, s *ballotState,
 // the ballot. They must all name the same entry, and only each cosigner's first statement counts.
 func (o *office) withoutRegistrar(stated []election.StatedResult) string {
 	if len(stated) > 0 {
-		return fmt.Sprintf("if its registrar will never close it, count up to the same entry as %s", o.r.Genesis().Parties.Of(stated[0].Entry.Origin))
+		return fmt.Sprintf("if its registrar will never close it, count up to the same entry as %s", o.reader.Genesis().Parties.Of(stated[0].Entry.Origin))
 	}
 	return fmt.Sprintf("if its registrar will never close it, officers of %d cosigners agree on one entry, such as the last one in the log of one of them, and each states the result up to there",
-		o.r.Genesis().Quorum)
+		o.reader.Genesis().Quorum)
 }
 
 // agreedEntry returns the entry named by the first stated result, or "" if there is none.
@@ -239,13 +239,13 @@ func (o *office) countAt(ctx context.Context, s *ballotState, at string, p probl
 		if s.course.Quorum == 0 {
 			worth = OnePartysWord
 		}
-		r, err := o.b.CountAt(ctx, s.ID, place, p.Counting)
+		r, err := o.tallies.CountAt(ctx, s.ID, place, p.Counting)
 		return r, worth, err
 	}
 	if s.closed != nil {
 		return s.closed, s.worth, nil
 	}
-	r, err := o.b.Result(ctx, s.ID, p.Counting)
+	r, err := o.tallies.Result(ctx, s.ID, p.Counting)
 	return r, s.worth, err
 }
 
@@ -257,7 +257,7 @@ func (o *office) entry(ctx context.Context, name string) (election.Place, error)
 		if err != nil {
 			return at, problem.Refuse(problem.ClassUsage, "usage", "", "%v", err)
 		}
-		e, err := o.r.Store().Get(ctx, *ref.Place)
+		e, err := o.reader.Store().Get(ctx, *ref.Place)
 		if err != nil {
 			return at, err
 		}
@@ -265,7 +265,7 @@ func (o *office) entry(ctx context.Context, name string) (election.Place, error)
 	}
 	lower, found := strings.ToLower(name), 0
 	if len(name) >= records.MinPrefix {
-		for e, err := range o.r.Store().Chain(ctx) {
+		for e, err := range o.reader.Store().Chain(ctx) {
 			if err != nil {
 				return at, err
 			}

@@ -33,7 +33,7 @@ func RunMeetings(ctx context.Context, o SchedulerOptions) {
 	of, _ := o.Elections.(*office) // the type that NewElections returns
 	c := &conductor{office: of, maySign: o.MaySign, log: o.Logger, told: map[record.ContentID]string{}}
 	for {
-		changed, edited := c.b.Changed(), c.o.Venue.agendaChanged()
+		changed, edited := c.tallies.Changed(), c.opts.Venue.agendaChanged()
 		wait, tick := pause, DefaultInterval
 		if active, busy := c.turn(ctx); busy {
 			wait, tick = meetingPause, 0
@@ -65,10 +65,10 @@ type conductor struct {
 // turn does the work that is due. It reports whether a meeting is unfinished, and whether more work
 // follows shortly.
 func (c *conductor) turn(ctx context.Context) (active, busy bool) {
-	if c.r.Store().Count(election.KindBallot) == 0 {
+	if c.reader.Store().Count(election.KindBallot) == 0 {
 		return false, false
 	}
-	all, err := c.b.Ballots(ctx)
+	all, err := c.tallies.Ballots(ctx)
 	if err != nil {
 		return false, false
 	}
@@ -96,14 +96,14 @@ func (c *conductor) turn(ctx context.Context) (active, busy bool) {
 		}
 		c.logFailure(ctx, b.ID, err)
 	}
-	c.o.Venue.crowd.Store(&crowd)
+	c.opts.Venue.crowd.Store(&crowd)
 	return active, busy
 }
 
 // conduct does this node's work in one meeting, and reports whether more follows shortly.
 func (c *conductor) conduct(ctx context.Context, m *sitting) (more bool, err error) {
 	item := m.prepared()
-	joins := item != nil && item.Trustee(m.own) > 0 && m.closing == nil && c.b.Consented(m.ID, m.own)
+	joins := item != nil && item.Trustee(m.own) > 0 && m.closing == nil && c.tallies.Consented(m.ID, m.own)
 	if !joins && !m.isOffice() {
 		return false, nil
 	}
@@ -150,7 +150,7 @@ func (c *conductor) runOffice(ctx context.Context, m *sitting) (more bool, err e
 // toPrepare returns the item to prepare ahead now, or nil.
 func (c *conductor) toPrepare(ctx context.Context, m *sitting) (*AgendaItem, error) {
 	next := m.next()
-	if next == nil || c.o.Venue.opening.Load() > 0 || m.attendance.Present.Number == 0 || m.undecidedAmendment(next) != nil {
+	if next == nil || c.opts.Venue.opening.Load() > 0 || m.attendance.Present.Number == 0 || m.undecidedAmendment(next) != nil {
 		return nil, nil
 	}
 	if len(m.items) > 0 {

@@ -146,7 +146,7 @@ func (o *office) citeShares(ctx context.Context, p *recordPlan, s *ballotState) 
 	if s.Sealed == nil || s.closed.Sealed.Settled != nil {
 		return nil
 	}
-	said, err := o.b.Said(ctx, s.ID)
+	said, err := o.tallies.Said(ctx, s.ID)
 	if err != nil {
 		return err
 	}
@@ -156,19 +156,19 @@ func (o *office) citeShares(ctx context.Context, p *recordPlan, s *ballotState) 
 		if !ok || at.Disputed || share.Sum != s.closed.Sealed.Opening.Sum {
 			continue
 		}
-		refs, err := o.r.Store().ByContent(ctx, election.KindBallot, at.ID)
+		refs, err := o.reader.Store().ByContent(ctx, election.KindBallot, at.ID)
 		if err != nil {
 			return err
 		}
 		for _, ref := range refs[:min(len(refs), 1)] {
-			e, err := o.r.Store().Get(ctx, ref)
+			e, err := o.reader.Store().Get(ctx, ref)
 			if err != nil {
 				return err
 			}
 			shares = append(shares, election.Place{Origin: ref.Origin, Seq: ref.Seq, Hash: e.Hash})
 		}
 	}
-	if shares, err = o.b.Unled(ctx, shares); err != nil {
+	if shares, err = o.tallies.Unled(ctx, shares); err != nil {
 		return err
 	}
 	for _, at := range shares {

@@ -27,15 +27,15 @@ func earlierOffice(e *records.Earlier) *office {
 // o if none has. Any writer can store an unofficial copy, so that must not hide an earlier ballot. Each
 // query of one ballot starts here.
 func (o *office) holder(ctx context.Context, name string, p problem.Progress) (*office, error) {
-	if o.r.Genesis().Predecessor == nil {
+	if o.reader.Genesis().Predecessor == nil {
 		return o, o.countHeld(ctx, p)
 	}
-	found, err := records.Locate(ctx, o.r, func(e *records.Earlier) (*office, error) {
+	found, err := records.Locate(ctx, o.reader, func(e *records.Earlier) (*office, error) {
 		at := o
 		if e != nil {
 			at = earlierOffice(e)
-			at.o.Venue = o.o.Venue // agendas stay in the node's own directory
-			at.o.Reachable = o.o.Reachable
+			at.opts.Venue = o.opts.Venue // agendas stay in the node's own directory
+			at.opts.Reachable = o.opts.Reachable
 		}
 		if err := at.countHeld(ctx, p); err != nil {
 			return at, err
@@ -45,7 +45,7 @@ func (o *office) holder(ctx context.Context, name string, p problem.Progress) (*
 	})
 	// A query may accept a name that find refuses, and otherwise refuses it in its own words. Only
 	// the hint about a missing ledger has to come from here.
-	if refused, ok := errors.AsType[*problem.RefusedError](err); ok && (name == "" || refused.Class != problem.ClassNotFound || records.Missing(ctx, o.r) == nil) {
+	if refused, ok := errors.AsType[*problem.RefusedError](err); ok && (name == "" || refused.Class != problem.ClassNotFound || records.Missing(ctx, o.reader) == nil) {
 		return found, nil
 	}
 	return found, err
@@ -68,7 +68,7 @@ func (o *office) refuseEnded(ctx context.Context, name string, p problem.Progres
 
 // listEarlier returns the official ballots of earlier networks that were opened, oldest first.
 func (o *office) listEarlier(ctx context.Context, p problem.Progress) (all []ListedBallot, err error) {
-	for e := range records.History(ctx, o.r) {
+	for e := range records.History(ctx, o.reader) {
 		some, err := earlierOffice(e).List(ctx, ListBallots{}, p)
 		if err != nil {
 			return nil, err
@@ -90,7 +90,7 @@ func (b *BallotStatus) Interrupted() bool {
 
 // markEnded notes in the status of an earlier network's ballot that nothing more can happen to it.
 func (o *office) markEnded(b *BallotStatus) {
-	if b.Ended = records.Ended(o.r); b.Ended.IsZero() {
+	if b.Ended = records.Ended(o.reader); b.Ended.IsZero() {
 		return
 	}
 	b.Awaited = []Awaited{}
@@ -104,7 +104,7 @@ func (o *office) markEnded(b *BallotStatus) {
 // network, or that its final ledger lacks. It returns the ballots whose shares it kept.
 func DestroySpentShares(ctx context.Context, e *records.Earlier) (kept []BallotName, err error) {
 	o := earlierOffice(e)
-	ids, err := o.o.Secrets.Ballots()
+	ids, err := o.opts.Secrets.Ballots()
 	if err != nil {
 		return nil, err
 	}
@@ -117,7 +117,7 @@ func DestroySpentShares(ctx context.Context, e *records.Earlier) (kept []BallotN
 		case err == nil && s.ID == id && s.Interrupted():
 			kept = append(kept, s.BallotName)
 		default:
-			if err := o.o.Secrets.Forget(ctx, id); err != nil {
+			if err := o.opts.Secrets.Forget(ctx, id); err != nil {
 				return nil, err
 			}
 		}

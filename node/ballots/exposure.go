@@ -69,7 +69,7 @@ func (p *recordPlan) warnOfExposure(e trustee.Exposure, votes int) {
 
 // publicVotes returns who casts the vote of each matching registration, and its weight.
 func (o *office) publicVotes(ctx context.Context, s *ballotState, match func(*election.RegState) bool) (votes []trustee.Vote, err error) {
-	registrations, err := o.b.Registrations(ctx, s.ID, "")
+	registrations, err := o.tallies.Registrations(ctx, s.ID, "")
 	for i := range registrations {
 		if r := &registrations[i]; match(r) {
 			votes = append(votes, trustee.Vote{CastBy: s.CastBy(r.Registration), Weight: r.Weight})

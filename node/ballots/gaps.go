@@ -16,20 +16,20 @@ import (
 // from was restored at until. It skips ballots that have the notice, so it can be retried.
 func AnnounceGap(ctx context.Context, e Elections, from, until time.Time) error {
 	o, _ := e.(*office) // the type that NewElections returns
-	if o.r.Store().Count(election.KindBallot) == 0 {
+	if o.reader.Store().Count(election.KindBallot) == 0 {
 		return nil
 	}
 	if err := o.countHeld(ctx, nil); err != nil {
 		return err
 	}
-	all, err := o.b.Ballots(ctx)
+	all, err := o.tallies.Ballots(ctx)
 	if err != nil {
 		return err
 	}
 
-	own, _ := o.r.Own()
+	own, _ := o.reader.Own()
 	for _, b := range all {
-		announced := o.b.Gaps(b.ID)[own]
+		announced := o.tallies.Gaps(b.ID)[own]
 		if !announced.From.After(from) && !announced.Until.Before(until.Truncate(time.Second)) {
 			continue
 		}
@@ -46,7 +46,7 @@ func AnnounceGap(ctx context.Context, e Elections, from, until time.Time) error 
 		}
 		cite := map[ledger.Origin]uint64{b.At.Origin: b.At.Seq}
 		delete(cite, own)
-		if err := o.o.NodeWrite(ctx, election.KindBallot, payload, cite); err != nil {
+		if err := o.opts.NodeWrite(ctx, election.KindBallot, payload, cite); err != nil {
 			return err
 		}
 	}
@@ -65,7 +65,7 @@ func (o *office) mayLackVotes(ctx context.Context, b *livetally.Ballot, restored
 		return false, err
 	case s.own == s.Registrar: // the opening itself may be lost
 		return s.word.Opened != nil || b.ItemOf == nil && rollOf(s.word).Registered.Number > 0, nil
-	case s.word.Opened == nil, !o.r.Genesis().Names(s.own) && !slices.Contains(s.Desks, s.own):
+	case s.word.Opened == nil, !o.reader.Genesis().Names(s.own) && !slices.Contains(s.Desks, s.own):
 		return false, nil
 	}
 	opened, err := o.timeOf(ctx, *s.word.Opened)
@@ -77,12 +77,12 @@ func (o *office) gapCaveats(ballot record.ContentID) []Caveat {
 	const layout = "2006-01-02 15:04 MST"
 
 	var all caveats
-	gaps := o.b.Gaps(ballot)
+	gaps := o.tallies.Gaps(ballot)
 	for _, party := range slices.SortedFunc(maps.Keys(gaps), ledger.Origin.Compare) {
 		gap := gaps[party]
 		all.add(Caveat{Kind: caveatRestored, Party: party, From: gap.From, Until: gap.Until},
 			"the node of %s was restored from a backup: votes that it received between %s and %s may be missing",
-			o.r.Genesis().Parties.Of(party), gap.From.Format(layout), gap.Until.Format(layout))
+			o.reader.Genesis().Parties.Of(party), gap.From.Format(layout), gap.Until.Format(layout))
 	}
 	return all
 }

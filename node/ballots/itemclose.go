@@ -16,18 +16,18 @@ import (
 const itemWaitsFactor = 3
 
 // itemPause returns how long votes that nodes accepted before an item's closing have to arrive.
-func (o *office) itemPause() time.Duration { return min(o.o.ViewAfter, livetally.ItemViewAfter) }
+func (o *office) itemPause() time.Duration { return min(o.opts.ViewAfter, livetally.ItemViewAfter) }
 
 // finish waits a limited time until a ballot of a meeting, which may be nil, is closed and counted. If
 // the node is not running, it does instead what the node would do now.
 func (o *office) finish(ctx context.Context, meeting string, ballot *record.ContentID, p problem.Progress) error {
 	for start := time.Now(); ; {
-		changed, done := o.b.Changed(), true
+		changed, done := o.tallies.Changed(), true
 		err := o.asOffice(ctx, meeting, p, func(m *sitting) error {
 			if _, err := o.closeDue(ctx, m.ID); err != nil {
 				return err
 			}
-			if o.o.Follows == nil {
+			if o.opts.Follows == nil {
 				return o.advanceItemKeys(ctx, m)
 			}
 			if *ballot == m.ID {
@@ -55,11 +55,11 @@ func (o *office) finish(ctx context.Context, meeting string, ballot *record.Cont
 // closeDue writes the closes that are due in a meeting and its items, and reports whether any is still
 // to come. The caller holds acting.
 func (o *office) closeDue(ctx context.Context, meeting record.ContentID) (waits bool, err error) {
-	all, err := o.b.Ballots(ctx)
+	all, err := o.tallies.Ballots(ctx)
 	if err != nil {
 		return false, err
 	}
-	own, _ := o.r.Own()
+	own, _ := o.reader.Own()
 	for _, b := range slices.Backward(all) { // items before their meeting
 		if b.Phase != election.PhaseClosing || b.Registrar != own || b.ID != meeting && (b.ItemOf == nil || *b.ItemOf != meeting) {
 			continue
@@ -76,7 +76,7 @@ func (o *office) closeDue(ctx context.Context, meeting record.ContentID) (waits 
 // closeIfDue closes an item or a meeting once all cosigners have written their views, or a quorum has
 // and the others are late.
 func (o *office) closeIfDue(ctx context.Context, ballot record.ContentID) (closed bool, err error) {
-	course, err := o.b.Course(ctx, ballot)
+	course, err := o.tallies.Course(ctx, ballot)
 	if err != nil || course.Closing == nil || len(course.Views) < course.Quorum {
 		return false, err
 	}
@@ -87,7 +87,7 @@ func (o *office) closeIfDue(ctx context.Context, ballot record.ContentID) (close
 	var wait time.Duration
 	if len(course.Unviewed()) > 0 {
 		wait = itemWaitsFactor * o.itemPause()
-	} else if course.Quorum == 0 && o.o.Follows != nil {
+	} else if course.Quorum == 0 && o.opts.Follows != nil {
 		wait = o.itemPause()
 	}
 	if since := time.Since(closing); since >= 0 && since < wait {
@@ -102,10 +102,10 @@ func (o *office) closeIfDue(ctx context.Context, ballot record.ContentID) (close
 
 // advanceItemKeys takes a sole trustee's steps in those items of a meeting whose keys still exist.
 func (o *office) advanceItemKeys(ctx context.Context, m *sitting) error {
-	if o.o.Secrets == nil {
+	if o.opts.Secrets == nil {
 		return nil
 	}
-	kept, err := o.o.Secrets.Ballots()
+	kept, err := o.opts.Secrets.Ballots()
 	for _, d := range m.defined {
 		if err == nil && slices.Contains(kept, d.ID) {
 			err = o.advanceSoleTrustee(ctx, d.ID)

@@ -52,8 +52,8 @@ func (o *office) trusteesOf(m *sitting) []MeetingTrustee {
 	}
 	for _, t := range m.Meeting.Sealed.Trustees {
 		all = append(all, MeetingTrustee{
-			Origin: t, Name: m.parties.Of(t), Own: t == m.own, Consented: o.b.Consented(m.ID, t),
-			Reachable: t == m.own || o.o.Reachable != nil && o.o.Reachable(t),
+			Origin: t, Name: m.parties.Of(t), Own: t == m.own, Consented: o.tallies.Consented(m.ID, t),
+			Reachable: t == m.own || o.opts.Reachable != nil && o.opts.Reachable(t),
 		})
 	}
 	return all
@@ -87,7 +87,7 @@ func (o *office) newTrustees(ctx context.Context, m *sitting, prepared *election
 	if prepared == nil {
 		return available, tooFew
 	}
-	key, err := o.b.Key(ctx, prepared.ID)
+	key, err := o.tallies.Key(ctx, prepared.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -112,7 +112,7 @@ func (o *office) newTrustees(ctx context.Context, m *sitting, prepared *election
 		return available, tooFew
 	case key.Stage == ceremony.Failed:
 		out = key.Guilty
-	case o.o.Venue.stalled(prepared, key):
+	case o.opts.Venue.stalled(prepared, key):
 		out = key.Waits
 	}
 	for _, rest := range [][]ledger.Origin{without(listed, out), without(available, out)} {
@@ -129,7 +129,7 @@ func (o *office) newTrustees(ctx context.Context, m *sitting, prepared *election
 // and the item is as secret as the meeting promises.
 func (o *office) refuseItemKey(ctx context.Context, item *election.Definition) error {
 	var why error
-	err := o.b.Meeting(ctx, *item.Item, func(log *election.MeetingLog) {
+	err := o.tallies.Meeting(ctx, *item.Item, func(log *election.MeetingLog) {
 		i := slices.IndexFunc(log.Defined, func(d *election.Definition) bool { return d.ID == item.ID })
 		if why = log.Definition.CheckItem(item); why != nil {
 			return
@@ -144,7 +144,7 @@ func (o *office) refuseItemKey(ctx context.Context, item *election.Definition) e
 	if why = cmp.Or(err, why); why != nil {
 		return problem.Refuse(problem.ClassFailure, "void-item", "", "this node makes no key for the item: %v", why)
 	}
-	if own, _ := o.r.Own(); !o.b.Consented(*item.Item, own) {
+	if own, _ := o.reader.Own(); !o.tallies.Consented(*item.Item, own) {
 		return problem.Refuse(problem.ClassFailure, "no-consent", "consent to the whole meeting", "the ballot is an item of a meeting").
 			Try(problem.ConsentMeeting, BallotName{ID: *item.Item}.Short())
 	}
@@ -153,11 +153,11 @@ func (o *office) refuseItemKey(ctx context.Context, item *election.Definition) e
 
 // joinKey offers this node's part in the key of an item, if that is awaited. The caller holds acting.
 func (o *office) joinKey(ctx context.Context, item *election.Definition) error {
-	own, _ := o.r.Own()
+	own, _ := o.reader.Own()
 	if item.Trustee(own) == 0 {
 		return nil
 	}
-	key, err := o.b.Key(ctx, item.ID)
+	key, err := o.tallies.Key(ctx, item.ID)
 	if err != nil || key.Stage != ceremony.AwaitsOffers || !slices.Contains(key.Waits, item.Trustee(own)) {
 		return err
 	}

@@ -55,7 +55,7 @@ func (o *office) prepare(ctx context.Context, m *sitting, item *AgendaItem, p pr
 	if def.Sealed == nil {
 		return preparation{ready: def}, nil
 	}
-	key, err := o.b.Key(ctx, def.ID)
+	key, err := o.tallies.Key(ctx, def.ID)
 	if err != nil || key.Stage == ceremony.Made {
 		return preparation{ready: def}, err
 	}

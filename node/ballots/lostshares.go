@@ -39,7 +39,7 @@ func shareReport(ballot record.ContentID, lost bool) *record.Dict {
 
 // reportedLost returns the trustees whose latest report says that their key share is lost.
 func (o *office) reportedLost(ctx context.Context, d *election.Definition) (map[ledger.Origin]bool, error) {
-	held := o.r.Store()
+	held := o.reader.Store()
 	refs, err := held.Arrivals(ctx, authority.KindKeyShare, 0, held.Count(authority.KindKeyShare))
 	if err != nil {
 		return nil, err
@@ -137,7 +137,7 @@ type shareWatcher struct {
 }
 
 func (w *shareWatcher) check(ctx context.Context) (losses []ShareLoss, err error) {
-	all, err := w.b.Ballots(ctx)
+	all, err := w.tallies.Ballots(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -157,7 +157,7 @@ func (w *shareWatcher) check(ctx context.Context) (losses []ShareLoss, err error
 }
 
 func (w *shareWatcher) checkBallot(ctx context.Context, b *livetally.Ballot) (*ShareLoss, error) {
-	d, err := w.b.Definition(ctx, b.ID)
+	d, err := w.tallies.Definition(ctx, b.ID)
 	if err != nil || d.Sealed == nil {
 		return nil, err
 	}
@@ -165,7 +165,7 @@ func (w *shareWatcher) checkBallot(ctx context.Context, b *livetally.Ballot) (*S
 	if err != nil {
 		return nil, err
 	}
-	own, _ := w.r.Own()
+	own, _ := w.reader.Own()
 	secret, _ := w.secret(b.ID) // a damaged file counts as missing
 	if len(reported) == 0 && (secret != nil || d.Trustee(own) == 0) {
 		return nil, nil

@@ -115,7 +115,7 @@ func (o *office) consent(p *recordPlan, s *ballotState) (err error) {
 	case !isMeetingTrustee(s.Definition, s.own):
 		return problem.Refuse(problem.ClassDenied, "not-a-trustee", "do it on the node of a trustee; see who they are",
 			"this node, %s, is not a trustee of the meeting", s.parties.Of(s.own)).Try(problem.ShowMeeting, p.Ballot.Short())
-	case o.b.Consented(s.ID, s.own):
+	case o.tallies.Consented(s.ID, s.own):
 		return problem.Refuse(problem.ClassFailure, "already", "", "this node has consented to the meeting already")
 	}
 	if err := s.notClosed(); err != nil {
@@ -135,8 +135,8 @@ func isMeetingTrustee(d *election.Definition, o ledger.Origin) bool {
 
 // owesConsent reports whether this node's officer has yet to consent to a meeting.
 func (o *office) owesConsent(d *election.Definition, phase election.Phase) bool {
-	own, _ := o.r.Own()
-	return (phase == election.PhaseDefined || phase == election.PhaseOpen) && isMeetingTrustee(d, own) && !o.b.Consented(d.ID, own)
+	own, _ := o.reader.Own()
+	return (phase == election.PhaseDefined || phase == election.PhaseOpen) && isMeetingTrustee(d, own) && !o.tallies.Consented(d.ID, own)
 }
 
 func notMeeting(title string) error {

@@ -62,7 +62,7 @@ func (v *Venue) watch(meeting record.ContentID) *stateWatch {
 
 // State implements [Meetings].
 func (o *office) State(ctx context.Context, q MeetingQuestion, p problem.Progress) (*MeetingState, error) {
-	if q.After == "" || o.o.Follows == nil || !o.knows(ctx, q.Meeting) {
+	if q.After == "" || o.opts.Follows == nil || !o.knows(ctx, q.Meeting) {
 		var err error
 		if o, err = o.holder(ctx, q.Meeting, p); err != nil {
 			return nil, err
@@ -72,14 +72,14 @@ func (o *office) State(ctx context.Context, q MeetingQuestion, p problem.Progres
 	if err != nil {
 		return nil, err
 	}
-	if o.o.Follows == nil || !records.Ended(o.r).IsZero() {
+	if o.opts.Follows == nil || !records.Ended(o.reader).IsZero() {
 		m, err := o.loadSitting(ctx, b.ID.String())
 		if err != nil {
 			return nil, err
 		}
 		return o.stateOf(ctx, m)
 	}
-	w := o.o.Venue.watch(b.ID)
+	w := o.opts.Venue.watch(b.ID)
 	if err := o.refresh(ctx, w, b.ID); err != nil {
 		return nil, err
 	}
@@ -131,7 +131,7 @@ func (o *office) refresh(ctx context.Context, w *stateWatch, meeting record.Cont
 	if old != nil && (!old.outdated() || old.began.After(asked)) {
 		return nil
 	}
-	s := &watchedState{began: time.Now(), ledger: o.b.Changed(), agenda: o.o.Venue.agendaChanged(), replaced: make(chan struct{}), stepped: make(chan struct{})}
+	s := &watchedState{began: time.Now(), ledger: o.tallies.Changed(), agenda: o.opts.Venue.agendaChanged(), replaced: make(chan struct{}), stepped: make(chan struct{})}
 	m, err := o.loadSitting(ctx, meeting.String())
 	if err != nil {
 		return err
@@ -176,7 +176,7 @@ func (o *office) stateOf(ctx context.Context, m *sitting) (*MeetingState, error)
 func (o *office) itemState(ctx context.Context, item *election.Item, c *itemCount) (*ItemState, error) {
 	d, roll := item.Definition, c.roll
 	if roll == nil {
-		r, err := o.b.Brief(ctx, d.ID, false, nil)
+		r, err := o.tallies.Brief(ctx, d.ID, false, nil)
 		if err != nil || r.Opened == nil {
 			return nil, err
 		}
@@ -223,7 +223,7 @@ func (o *office) Meeting(ctx context.Context, q MeetingQuestion, p problem.Progr
 		MeetingState: *state, Office: m.isOffice(), Definition: DraftOf(m.Definition), Agenda: m.rows, Trustees: o.trusteesOf(m),
 		Notes: m.notes, Warnings: append([]string{}, textsOf(o.gapCaveats(m.ID))...),
 	}
-	if m.Meeting.Sealed != nil && m.closing == nil && (m.opened != nil || o.o.Follows != nil) {
+	if m.Meeting.Sealed != nil && m.closing == nil && (m.opened != nil || o.opts.Follows != nil) {
 		if _, err := o.availableTrustees(m); err != nil {
 			s.Warnings = append(s.Warnings, problem.MessageOf(err))
 		}

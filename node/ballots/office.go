@@ -24,11 +24,11 @@ import (
 
 // office is the in-process implementation of [Elections].
 type office struct {
-	r      *records.Reader
-	w      records.Writer // nil if read-only
-	b      *livetally.Elections
-	o      ElectionOptions
-	acting *sync.Mutex // held from validation until the write
+	reader  *records.Reader
+	writer  records.Writer // nil if read-only
+	tallies *livetally.Elections
+	opts    ElectionOptions
+	acting  *sync.Mutex // held from validation until the write
 }
 
 // ElectionOptions configures [NewElections].
@@ -74,13 +74,13 @@ func newOffice(r *records.Reader, o ElectionOptions) *office {
 	if o.Venue == nil {
 		o.Venue = NewVenue("")
 	}
-	return &office{r: r, w: o.Writer, b: b, o: o, acting: o.Acting}
+	return &office{reader: r, writer: o.Writer, tallies: b, opts: o, acting: o.Acting}
 }
 
 // countHeld brings the tally up to date with the stored entries. The first call can be slow.
 func (o *office) countHeld(ctx context.Context, p problem.Progress) error {
 	counted := make(chan error, 1)
-	go func() { counted <- o.b.Update(ctx) }()
+	go func() { counted <- o.tallies.Update(ctx) }()
 	tick := time.NewTicker(problem.ReportEvery)
 	defer tick.Stop()
 	for {
@@ -88,7 +88,7 @@ func (o *office) countHeld(ctx context.Context, p problem.Progress) error {
 		case err := <-counted:
 			return err
 		case <-tick.C:
-			done, total := o.b.Progress()
+			done, total := o.tallies.Progress()
 			p.Tell(problem.Work{What: "reading ballots", Unit: "entries", Done: done, Total: total})
 		}
 	}
@@ -105,7 +105,7 @@ func nameOf(d *election.Definition) BallotName {
 // find looks up an official ballot by name. If that ballot was superseded, find returns the current
 // version, and the named one as former.
 func (o *office) find(ctx context.Context, name string) (b, former *livetally.Ballot, err error) {
-	all, err := o.b.Ballots(ctx)
+	all, err := o.tallies.Ballots(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -191,16 +191,16 @@ func (o *office) loadState(ctx context.Context, name string, p problem.Progress)
 	if err != nil {
 		return nil, err
 	}
-	s := &ballotState{former: former, at: b.At, parties: o.r.Genesis().Parties, find: func(name string) ([]election.RegState, error) { return o.b.Find(ctx, b.ID, name) }}
-	s.own, _ = o.r.Own()
-	if s.course, err = o.b.Course(ctx, b.ID); err != nil {
+	s := &ballotState{former: former, at: b.At, parties: o.reader.Genesis().Parties, find: func(name string) ([]election.RegState, error) { return o.tallies.Find(ctx, b.ID, name) }}
+	s.own, _ = o.reader.Own()
+	if s.course, err = o.tallies.Course(ctx, b.ID); err != nil {
 		return nil, err
 	}
 	if err := o.findClose(ctx, b.ID, s, p); err != nil {
 		return nil, err
 	}
 	if s.word = s.closed; s.word == nil {
-		if s.word, err = o.b.Brief(ctx, b.ID, true, p.Counting); err != nil {
+		if s.word, err = o.tallies.Brief(ctx, b.ID, true, p.Counting); err != nil {
 			return nil, err
 		}
 	}
@@ -230,7 +230,7 @@ func (o *office) findClose(ctx context.Context, ballot record.ContentID, s *ball
 	}
 	valid := map[ledger.Hash]*election.Result{}
 	for _, at := range s.course.Closes {
-		r, err := o.b.CountAt(ctx, ballot, at, p.Counting)
+		r, err := o.tallies.CountAt(ctx, ballot, at, p.Counting)
 		if err != nil {
 			return err
 		}
@@ -242,7 +242,7 @@ func (o *office) findClose(ctx context.Context, ballot record.ContentID, s *ball
 		}
 	}
 	if len(valid) > 1 { // the registrar's log forked, and the live domain shows which branch counts
-		closed, _, err := o.b.Closed(ctx, ballot, p.Counting)
+		closed, _, err := o.tallies.Closed(ctx, ballot, p.Counting)
 		if err != nil {
 			return err
 		}
@@ -251,7 +251,7 @@ func (o *office) findClose(ctx context.Context, ballot record.ContentID, s *ball
 		}
 	}
 	if s.closed != nil {
-		s.worth = o.b.Certainty(*s.closed.Close)
+		s.worth = o.tallies.Certainty(*s.closed.Close)
 	}
 	return nil
 }
@@ -323,7 +323,7 @@ func Span(d time.Duration) string {
 
 // Act implements [Elections].
 func (o *office) Act(ctx context.Context, a Act, p problem.Progress) (*Acted, error) {
-	if err := records.MayWrite(o.r); err != nil {
+	if err := records.MayWrite(o.reader); err != nil {
 		return nil, err
 	}
 	if a.Action == election.ActionClose && !a.NoWait && !a.DryRun && o.refuseEnded(ctx, a.Ballot, p) == nil {
@@ -365,7 +365,7 @@ func (o *office) perform(ctx context.Context, a *Act, p problem.Progress) (*Acte
 	if plan.blocked != nil {
 		return nil, plan.blocked
 	}
-	if o.w == nil {
+	if o.writer == nil {
 		return nil, errors.ErrUnsupported
 	}
 	if err := o.write(ctx, plan, a.Header); err != nil {
@@ -378,7 +378,7 @@ func (o *office) perform(ctx context.Context, a *Act, p problem.Progress) (*Acte
 // writtenBefore returns the record already written with the act's header, or nil if there is none.
 func (o *office) writtenBefore(ctx context.Context, a *Act) (*Acted, error) {
 	kind := kindOf(a.Action)
-	put, r, err := o.r.WrittenUnder(ctx, kind, a.Header)
+	put, r, err := o.reader.WrittenUnder(ctx, kind, a.Header)
 	if put == nil || err != nil {
 		return nil, err
 	}
@@ -405,9 +405,9 @@ func (o *office) write(ctx context.Context, plan *recordPlan, header *uuid.UUID)
 	for _, at := range plan.MustCite {
 		cite[at.Origin] = at.Seq
 	}
-	in := records.Make(ctx, o.w.Genesis(), records.ToMake{Kind: plan.Kind, Payload: plan.payload, Header: header, MustCite: cite})
+	in := records.Make(ctx, o.writer.Genesis(), records.ToMake{Kind: plan.Kind, Payload: plan.payload, Header: header, MustCite: cite})
 	in.Admitted = plan.admitted
-	out, err := o.w.WriteOne(ctx, in)
+	out, err := o.writer.WriteOne(ctx, in)
 	if err != nil {
 		return err
 	}
@@ -487,15 +487,15 @@ func (o *office) plan(ctx context.Context, a *Act, progress problem.Progress) (*
 
 // newBallot plans a new ballot. It supersedes former, unless that is nil.
 func (o *office) newBallot(ctx context.Context, d *BallotDraft, former *ballotState) (*recordPlan, *election.Definition, error) {
-	own, _ := o.r.Own()
-	if !o.r.Genesis().Names(own) {
+	own, _ := o.reader.Own()
+	if !o.reader.Genesis().Names(own) {
 		return nil, nil, problem.Refuse(problem.ClassDenied, "not-named", "define it on the node of a member or a cosigner; see who they are",
 			"this node, %v, is neither a member nor a cosigner in the genesis document, and only ballots of those are official", own).Try(problem.ShowNetwork)
 	}
 	if d == nil {
 		return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "", "there is no draft")
 	}
-	def, err := d.withTrustees(&o.r.Genesis().Rules).Definition(own, o.r.Genesis().Parties)
+	def, err := d.withTrustees(&o.reader.Genesis().Rules).Definition(own, o.reader.Genesis().Parties)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -515,7 +515,7 @@ func (o *office) newBallot(ctx context.Context, d *BallotDraft, former *ballotSt
 		return nil, nil, err
 	}
 	p.asksMotions(def)
-	others, err := o.b.Ballots(ctx)
+	others, err := o.tallies.Ballots(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -574,7 +574,7 @@ func (o *office) serve(ctx context.Context, p *recordPlan, s *ballotState) error
 	if s.serves(s.own) {
 		return problem.Refuse(problem.ClassFailure, "already", "", "this node serves the ballot already")
 	}
-	others, err := o.b.Ballots(ctx)
+	others, err := o.tallies.Ballots(ctx)
 	if err != nil {
 		return err
 	}
@@ -582,7 +582,7 @@ func (o *office) serve(ctx context.Context, p *recordPlan, s *ballotState) error
 		if b.UUID != s.UUID || b.ID == s.ID || b.Standing != livetally.Official {
 			continue
 		}
-		if course, err := o.b.Course(ctx, b.ID); err != nil {
+		if course, err := o.tallies.Course(ctx, b.ID); err != nil {
 			return err
 		} else if course.Serves(s.own) {
 			return problem.Refuse(problem.ClassFailure, "already", "a desk serves one ballot of each uuid: have the ballot defined again with another one",

@@ -67,7 +67,7 @@ func (o *office) addOutcomes(ctx context.Context, t *Tally, r *election.Result, 
 
 // addOutcomesUpTo is like [office.addOutcomes], with the entry as a place or nil.
 func (o *office) addOutcomesUpTo(ctx context.Context, t *Tally, r *election.Result, upTo *election.Place) error {
-	decisions, err := o.b.Decisions(ctx, r, t.Digest, upTo)
+	decisions, err := o.tallies.Decisions(ctx, r, t.Digest, upTo)
 	if err != nil {
 		return err
 	}

@@ -17,7 +17,7 @@ type OutlookReader interface {
 
 // Outlook implements [OutlookReader].
 func (o *office) Outlook(ctx context.Context, ballot record.ContentID, vote records.Place) (livetally.Outlook, error) {
-	return o.b.Outlook(ctx, ballot, election.Place(vote))
+	return o.tallies.Outlook(ctx, ballot, election.Place(vote))
 }
 
 // warnOfNamedSum explains why a secret ballot without a close takes no more votes.
@@ -25,7 +25,7 @@ func (o *office) warnOfNamedSum(ctx context.Context, b *BallotStatus, s *ballotS
 	if s.closed != nil {
 		return nil
 	}
-	sums, err := o.b.NamedSums(ctx, s.Definition)
+	sums, err := o.tallies.NamedSums(ctx, s.Definition)
 	if len(sums) > 0 {
 		b.Warnings = append(b.Warnings, "voting has ended: the trustees have started the count without a close, so nodes refuse further votes")
 	}

@@ -41,7 +41,7 @@ func Recount(ctx context.Context, r *records.Reader, p problem.Progress) ([]Reco
 		if err := o.countHeld(ctx, p); err != nil {
 			return nil, err
 		}
-		held, err := o.b.Ballots(ctx)
+		held, err := o.tallies.Ballots(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -52,7 +52,7 @@ func Recount(ctx context.Context, r *records.Reader, p problem.Progress) ([]Reco
 			}
 			one := Recounted{
 				BallotName: BallotName{ID: b.ID, Title: b.Title},
-				Network:    o.r.Genesis().Network(),
+				Network:    o.reader.Genesis().Network(),
 				Failures:   []string{},
 				Warnings:   []string{},
 			}
@@ -124,7 +124,7 @@ func (o *office) recount(ctx context.Context, c *Recounted, p problem.Progress) 
 			err = errors.Join(err, c.compare(s.Parties.Of(stated.Origin), "result", stated.Of, stated.Digest, tally))
 		}
 	}
-	for _, signed := range o.b.Certifications(c.ID) {
+	for _, signed := range o.tallies.Certifications(c.ID) {
 		err = errors.Join(err, c.compare(s.Parties.Of(signed.Entry.Origin), "summary", signed.At, signed.Digest, summary))
 	}
 	if c.Decryption == election.DecryptionContradicted {

@@ -52,12 +52,12 @@ type partyReleases struct {
 }
 
 func (o *office) partyReleases(d *election.Definition) partyReleases {
-	genesis := o.r.Genesis()
+	genesis := o.reader.Genesis()
 	parties := slices.Concat(genesis.Cosigners, d.Desks)
 	if d.Sealed != nil {
 		parties = append(parties, d.Sealed.Trustees...)
 	}
-	supports := o.o.Rules.of(max(d.Rules(), election.StatutesRulesVersion))
+	supports := o.opts.Rules.of(max(d.Rules(), election.StatutesRulesVersion))
 	var s partyReleases
 	s.older, s.unknown = supports.Behind(d.Registrar, parties...)
 	older, unknown := supports.Behind(d.Registrar, genesis.Cosigners...)
@@ -86,8 +86,8 @@ func (o *office) chooseRules(p *recordPlan, d *election.Definition, older bool) 
 		return o.chooseOlderRules(p, d)
 	}
 
-	genesis := o.r.Genesis()
-	switch lacking := o.o.Rules.lacking(election.ProofRulesVersion, genesis, d); {
+	genesis := o.reader.Genesis()
+	switch lacking := o.opts.Rules.lacking(election.ProofRulesVersion, genesis, d); {
 	case older:
 		p.warns(OlderRulesWarning)
 	case len(lacking) > 0:
@@ -95,7 +95,7 @@ func (o *office) chooseRules(p *recordPlan, d *election.Definition, older bool) 
 			OlderRulesWarning, genesis.Parties.List(lacking))
 	default:
 		d.Version = election.ProofRulesVersion
-		if behind, _ := o.o.Rules.of(d.Version).Behind(d.Registrar, genesis.Named()...); len(behind) > 0 {
+		if behind, _ := o.opts.Rules.of(d.Version).Behind(d.Registrar, genesis.Named()...); len(behind) > 0 {
 			p.warns("%s cannot see this ballot or take its votes until pyvnode is upgraded there", genesis.Parties.List(behind))
 		}
 		return nil
@@ -108,14 +108,14 @@ func (o *office) chooseRules(p *recordPlan, d *election.Definition, older bool) 
 // that might never close.
 func (o *office) chooseOlderRules(p *recordPlan, d *election.Definition) error {
 	if version := d.OldestRules(); version >= election.MeetingRulesVersion {
-		lacking := o.o.Rules.lacking(version, o.r.Genesis(), d)
+		lacking := o.opts.Rules.lacking(version, o.reader.Genesis(), d)
 		if len(lacking) == 0 {
 			return nil
 		}
 		return problem.Refuse(problem.ClassFailure, "older-nodes", "have pyvnode upgraded there, and connect to them once",
-			"the ballot needs version %d of the counting rules, which %s may not support", version, o.r.Genesis().Parties.List(lacking))
+			"the ballot needs version %d of the counting rules, which %s may not support", version, o.reader.Genesis().Parties.List(lacking))
 	}
-	s, parties, needs := o.partyReleases(d), o.r.Genesis().Parties, needsNewestRules(d)
+	s, parties, needs := o.partyReleases(d), o.reader.Genesis().Parties, needsNewestRules(d)
 	switch {
 	case len(s.older) > 0 && (needs != "" || d.Sealed != nil):
 		// Releases that know secret ballots but not the newest rules cannot be told from older ones.
@@ -148,7 +148,7 @@ func (o *office) outdatedParties(d *election.Definition) (warning string, closab
 	if d.Rules() == election.RulesVersion || len(s.older) == 0 {
 		return "", true
 	}
-	return fmt.Sprintf("the release of pyvnode at %s may be too old to see this ballot: have it upgraded", o.r.Genesis().Parties.List(s.older)),
+	return fmt.Sprintf("the release of pyvnode at %s may be too old to see this ballot: have it upgraded", o.reader.Genesis().Parties.List(s.older)),
 		s.quorumPossible
 }
 

@@ -96,7 +96,7 @@ func (p *recordPlan) warnOfEnd(plan election.Schedule, zone string) {
 func (o *office) checkEndAtOpening(p *recordPlan, s *ballotState) error {
 	plan := s.plan()
 	end, err := time.Parse(time.RFC3339, plan.Closes)
-	if o.o.Follows == nil || !plan.Autoclose || err != nil || time.Now().Before(end) {
+	if o.opts.Follows == nil || !plan.Autoclose || err != nil || time.Now().Before(end) {
 		p.warnOfEnd(plan, s.Zone)
 		return nil
 	}

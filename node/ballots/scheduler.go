@@ -53,7 +53,7 @@ func RunScheduler(ctx context.Context, o SchedulerOptions) {
 	a.shares = shareWatcher{office: of, report: a.reportShare}
 	defer a.running.Wait()
 	for {
-		changed := a.b.Changed()
+		changed := a.tallies.Changed()
 		next := a.turn(ctx)
 		for _, ring := range []<-chan struct{}{nil, changed} { // pause first, so that a busy ledger does not cause constant checks
 			wait := pause
@@ -89,7 +89,7 @@ type scheduler struct {
 // turn performs the actions that are due and returns the time of the next check.
 func (a *scheduler) turn(ctx context.Context) (next time.Time) {
 	next = time.Now().Add(a.Interval)
-	if a.r.Store().Count(election.KindBallot) == 0 {
+	if a.reader.Store().Count(election.KindBallot) == 0 {
 		return next
 	}
 	if a.LostShares != nil {
@@ -97,10 +97,10 @@ func (a *scheduler) turn(ctx context.Context) (next time.Time) {
 			a.LostShares(losses)
 		}
 	}
-	if own, _ := a.r.Own(); a.r.Store().Held().Undisputed(own) == 0 { // this node has written nothing, so nothing is due
+	if own, _ := a.reader.Own(); a.reader.Store().Held().Undisputed(own) == 0 { // this node has written nothing, so nothing is due
 		return next
 	}
-	all, err := a.b.Ballots(ctx)
+	all, err := a.tallies.Ballots(ctx)
 	if err != nil {
 		return next
 	}
@@ -124,7 +124,7 @@ func (a *scheduler) turn(ctx context.Context) (next time.Time) {
 
 // due returns the action that is due in a ballot or, if there is none, the time when one will be.
 func (a *scheduler) due(ctx context.Context, b *livetally.Ballot) (act election.Action, at time.Time, err error) {
-	def, err := a.b.Definition(ctx, b.ID)
+	def, err := a.tallies.Definition(ctx, b.ID)
 	if err != nil {
 		return "", at, err
 	}
@@ -138,11 +138,11 @@ func (a *scheduler) due(ctx context.Context, b *livetally.Ballot) (act election.
 		act, err = a.dueAmended(ctx, def)
 		return act, at, err
 	}
-	own, _ := a.r.Own()
+	own, _ := a.reader.Own()
 	if def.Registrar != own {
 		return "", at, nil
 	}
-	course, err := a.b.Course(ctx, b.ID)
+	course, err := a.tallies.Course(ctx, b.ID)
 	if err != nil {
 		return "", at, err
 	}
@@ -161,36 +161,36 @@ func (a *scheduler) due(ctx context.Context, b *livetally.Ballot) (act election.
 
 // dueAmended returns the action that is due in a ballot that replaced an earlier one.
 func (a *scheduler) dueAmended(ctx context.Context, def *election.Definition) (election.Action, error) {
-	own, _ := a.r.Own()
+	own, _ := a.reader.Own()
 	if def.Registrar == own {
 		if left, err := a.leftBehind(ctx, def); err != nil || len(left) > 0 {
 			return ActionAmend, err
 		}
 	}
 	former := def.Amends[len(def.Amends)-1]
-	before, err := a.b.Definition(ctx, former)
+	before, err := a.tallies.Definition(ctx, former)
 	if err != nil || !def.Replaces(before) {
 		return "", err
 	}
 	if slices.Contains(def.Desks, own) && slices.Contains(before.Desks, own) {
-		was, err := a.b.Course(ctx, former)
+		was, err := a.tallies.Course(ctx, former)
 		if err != nil {
 			return "", err
 		}
-		if is, err := a.b.Course(ctx, def.ID); err != nil || was.Serves(own) && !is.Serves(own) {
+		if is, err := a.tallies.Course(ctx, def.ID); err != nil || was.Serves(own) && !is.Serves(own) {
 			return election.ActionServe, err
 		}
 	}
 	if number := def.Trustee(own); number > 0 && sameTrustees(before.Sealed, def.Sealed) {
 		// The officer's consent is the offer on the ledger. A key share file alone is not.
-		was, err := a.b.Key(ctx, former)
+		was, err := a.tallies.Key(ctx, former)
 		if err != nil || was.Stage == ceremony.AwaitsOffers && slices.Contains(was.Waits, number) {
 			return "", err
 		}
 		if secret, err := a.secret(former); err != nil || secret == nil {
 			return "", err
 		}
-		key, err := a.b.Key(ctx, def.ID)
+		key, err := a.tallies.Key(ctx, def.ID)
 		if err != nil || key.Stage == ceremony.AwaitsOffers && slices.Contains(key.Waits, number) {
 			return election.ActionKeyOffer, err
 		}

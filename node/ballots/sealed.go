@@ -137,7 +137,7 @@ func (o *office) sealedStatus(ctx context.Context, s *ballotState, r *election.R
 	if s.Sealed == nil {
 		return nil, nil
 	}
-	key, err := o.b.Key(ctx, s.ID)
+	key, err := o.tallies.Key(ctx, s.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -147,7 +147,7 @@ func (o *office) sealedStatus(ctx context.Context, s *ballotState, r *election.R
 		st.Election = key.Election.Hash()
 	}
 	if r != nil && r.Domain != (election.Place{}) {
-		c, err := trustee.CountOf(ctx, o.b, r, r.Close != nil && s.worth == Final)
+		c, err := trustee.CountOf(ctx, o.tallies, r, r.Close != nil && s.worth == Final)
 		if err != nil {
 			return nil, err
 		}
@@ -191,7 +191,7 @@ func (o *office) sealedStatus(ctx context.Context, s *ballotState, r *election.R
 // offer.
 func (o *office) addOwn(s *ballotState, t *TrusteeStatus, number int, key *ceremony.KeyState) error {
 	accepted := key.Stage != ceremony.AwaitsOffers || !slices.Contains(key.Waits, number)
-	if o.o.Secrets == nil || !accepted || key.Stage == ceremony.Failed {
+	if o.opts.Secrets == nil || !accepted || key.Stage == ceremony.Failed {
 		return nil
 	}
 	secret, err := o.secret(s.ID)
@@ -333,7 +333,7 @@ func (b *BallotStatus) warnOfTrustees(add func(format string, args ...any)) {
 // openSealed plans the opening of a secret ballot. The record names the generated key and has all
 // key generation messages in its causal past.
 func (o *office) openSealed(ctx context.Context, p *recordPlan, s *ballotState, roll election.Open) (*record.Dict, error) {
-	key, err := o.b.Key(ctx, s.ID)
+	key, err := o.tallies.Key(ctx, s.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -344,7 +344,7 @@ func (o *office) openSealed(ctx context.Context, p *recordPlan, s *ballotState, 
 	}
 	var last []election.Place
 	for i, ready := range key.ReadyIDs {
-		refs, err := o.r.Store().ByContent(ctx, election.KindBallot, ready)
+		refs, err := o.reader.Store().ByContent(ctx, election.KindBallot, ready)
 		if err != nil {
 			return nil, err
 		}
@@ -352,14 +352,14 @@ func (o *office) openSealed(ctx context.Context, p *recordPlan, s *ballotState, 
 			if ref.Origin != s.Sealed.Trustees[i] {
 				continue
 			}
-			e, err := o.r.Store().Get(ctx, ref)
+			e, err := o.reader.Store().Get(ctx, ref)
 			if err != nil {
 				return nil, err
 			}
 			last = append(last, election.Place{Origin: ref.Origin, Seq: ref.Seq, Hash: e.Hash})
 		}
 	}
-	if last, err = o.b.Unled(ctx, last); err != nil {
+	if last, err = o.tallies.Unled(ctx, last); err != nil {
 		return nil, err
 	}
 	if len(last) > ledger.MaxSeen {
@@ -375,7 +375,7 @@ func (o *office) openSealed(ctx context.Context, p *recordPlan, s *ballotState, 
 
 // refuseWithoutKey returns a refusal until the secret ballot's key has been generated.
 func (o *office) refuseWithoutKey(ctx context.Context, s *ballotState) error {
-	key, err := o.b.Key(ctx, s.ID)
+	key, err := o.tallies.Key(ctx, s.ID)
 	if err == nil && key.Stage != ceremony.Made {
 		err = o.refuseKeyless(s, key)
 	}
@@ -389,7 +389,7 @@ func (o *office) refuseKeyless(s *ballotState, key *ceremony.KeyState) error {
 		for _, n := range numbers {
 			all = append(all, s.Sealed.Trustees[n-1])
 		}
-		return o.r.Genesis().Parties.List(all)
+		return o.reader.Genesis().Parties.List(all)
 	}
 	ballot := nameOf(s.Definition).Short()
 	if key.Stage == ceremony.Failed {

@@ -79,7 +79,7 @@ func (o *office) refuseHidden(ctx context.Context, s *ballotState, r *election.R
 	if err != nil {
 		return err
 	}
-	return notOpen(nameOf(s.Definition), what, st.secrecy(o.r.Genesis().Parties))
+	return notOpen(nameOf(s.Definition), what, st.secrecy(o.reader.Genesis().Parties))
 }
 
 func notOpen(b BallotName, what, why string) error {
@@ -187,7 +187,7 @@ func (o *office) trackersOf(ctx context.Context, s *ballotState, r *election.Res
 	if r.Sealed != nil {
 		return trackers{r.Sealed.Key.Election}, nil
 	}
-	key, err := o.b.Key(ctx, s.ID)
+	key, err := o.tallies.Key(ctx, s.ID)
 	if err != nil || key.Stage != ceremony.Made {
 		return trackers{}, err
 	}
@@ -221,7 +221,7 @@ func (o *office) findTracker(ctx context.Context, s *ballotState, name string, p
 		return "", err
 	}
 	cards, found := map[record.ContentID]election.CardKey{}, name
-	network := o.r.Genesis().Network()
+	network := o.reader.Genesis().Network()
 	err = o.eachRecord(ctx, p, func(h *heldRecord) error {
 		switch e := &h.event; {
 		case e.Registration != nil && e.Registration.Ballot == s.ID:

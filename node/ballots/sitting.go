@@ -46,9 +46,9 @@ func (o *office) findMeeting(ctx context.Context, name string) (*livetally.Ballo
 
 // loadLog loads the parts of a meeting's state that come from the office's log.
 func (o *office) loadLog(ctx context.Context, b *livetally.Ballot) (*sitting, error) {
-	m := &sitting{parties: o.r.Genesis().Parties, phase: b.Phase, notes: []string{}}
-	m.own, _ = o.r.Own()
-	return m, o.b.Meeting(ctx, b.ID, func(log *election.MeetingLog) {
+	m := &sitting{parties: o.reader.Genesis().Parties, phase: b.Phase, notes: []string{}}
+	m.own, _ = o.reader.Own()
+	return m, o.tallies.Meeting(ctx, b.ID, func(log *election.MeetingLog) {
 		m.Definition, m.opened, m.closing, m.attendance = log.Definition, log.Opened, log.Closing, log.Attendance()
 		m.defined, m.items = slices.Clone(log.Defined), slices.Clone(log.Items)
 		m.members = make([]member, 0, m.attendance.Members.Number)
@@ -73,7 +73,7 @@ func (o *office) loadSitting(ctx context.Context, name string) (*sitting, error)
 	}
 	m.agenda = &agenda{Version: agendaVersion}
 	if name := nameOf(m.Definition); m.isOffice() {
-		if m.agenda, err = o.o.Venue.agenda(name.First()); err != nil {
+		if m.agenda, err = o.opts.Venue.agenda(name.First()); err != nil {
 			return nil, err
 		}
 	}
@@ -204,12 +204,12 @@ func (o *office) countItem(ctx context.Context, item *election.Item) (*itemCount
 	case item.Stopped:
 		return &itemCount{phase: ItemStopped}, nil
 	}
-	id, v := item.Definition.ID, o.o.Venue
-	course, err := o.b.Course(ctx, id)
+	id, v := item.Definition.ID, o.opts.Venue
+	course, err := o.tallies.Course(ctx, id)
 	if err != nil || len(course.Closes) == 0 {
 		return &itemCount{phase: ItemCounting}, err
 	}
-	c := &itemCount{phase: ItemCounting, marks: len(course.Closes) + course.Decided + o.b.TrusteeRecords(id)}
+	c := &itemCount{phase: ItemCounting, marks: len(course.Closes) + course.Decided + o.tallies.TrusteeRecords(id)}
 	v.mu.Lock()
 	known := v.results[id]
 	v.mu.Unlock()
@@ -254,7 +254,7 @@ func (o *office) itemFacts(ctx context.Context, r *election.Result) (*ItemFacts,
 	if r.Opened == nil {
 		return facts, nil
 	}
-	item, err := o.b.ItemOf(ctx, r)
+	item, err := o.tallies.ItemOf(ctx, r)
 	if err == nil {
 		facts.Attendance, facts.Stopped, facts.Invalid = item.Attendance, item.Stopped, item.Invalid(r.Close)
 	}

@@ -28,8 +28,8 @@ func (s *SealedStatus) Sole() bool { return s != nil && len(s.Trustees) == 1 }
 
 // refuseSoleTrustee returns a refusal if a ballot has a sole trustee although the key could be shared.
 func (o *office) refuseSoleTrustee(d *election.Definition) error {
-	own, _ := o.r.Own()
-	if s := d.Trustees(); s == nil || len(s.Trustees) > 1 || OneParty(&o.r.Genesis().Rules) && s.Trustees[0] == own {
+	own, _ := o.reader.Own()
+	if s := d.Trustees(); s == nil || len(s.Trustees) > 1 || OneParty(&o.reader.Genesis().Rules) && s.Trustees[0] == own {
 		return nil
 	}
 	return problem.Refuse(problem.ClassUsage, "sole-trustee", "name at least two trustees",
@@ -40,7 +40,7 @@ func (o *office) refuseSoleTrustee(d *election.Definition) error {
 func (o *office) planSoleTrustee(p *recordPlan) {
 	p.warns(SoleTrusteeWarning)
 	p.Next, p.ToDo = "register the voters, then open the ballot", problem.Do(problem.EnterRoll)
-	if o.o.Secrets == nil || o.o.NodeWrite == nil {
+	if o.opts.Secrets == nil || o.opts.NodeWrite == nil {
 		p.blocked = errors.ErrUnsupported
 	}
 }
@@ -51,7 +51,7 @@ func (o *office) owesOffer(ctx context.Context, d *election.Definition) (bool, e
 	if !d.SoleTrustee() || o.refuseSoleTrustee(d) != nil {
 		return false, nil
 	}
-	key, err := o.b.Key(ctx, d.ID)
+	key, err := o.tallies.Key(ctx, d.ID)
 	return err == nil && key.Stage == ceremony.AwaitsOffers, err
 }
 
@@ -68,8 +68,8 @@ func (o *office) followUp(ctx context.Context, p *recordPlan) {
 }
 
 func (o *office) advanceSoleTrustee(ctx context.Context, ballot record.ContentID) error {
-	d, err := o.b.Definition(ctx, ballot)
-	if err != nil || !d.SoleTrustee() || o.o.Secrets == nil || o.o.NodeWrite == nil {
+	d, err := o.tallies.Definition(ctx, ballot)
+	if err != nil || !d.SoleTrustee() || o.opts.Secrets == nil || o.opts.NodeWrite == nil {
 		return err
 	}
 	owed, err := o.owesOffer(ctx, d)
@@ -85,9 +85,9 @@ func (o *office) advanceSoleTrustee(ctx context.Context, ballot record.ContentID
 			return err
 		}
 	}
-	own, _ := o.r.Own()
+	own, _ := o.reader.Own()
 	return trustee.Advance(ctx, trustee.Options{
-		Secrets: o.o.Secrets, Elections: o.b, Own: own, Write: o.o.NodeWrite, Logger: slog.New(slog.DiscardHandler),
+		Secrets: o.opts.Secrets, Elections: o.tallies, Own: own, Write: o.opts.NodeWrite, Logger: slog.New(slog.DiscardHandler),
 		MaySign: func() error { return nil }, // the node has just signed the officer's record
 	}, ballot)
 }

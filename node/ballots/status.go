@@ -22,7 +22,7 @@ func (o *office) List(ctx context.Context, q ListBallots, p problem.Progress) ([
 	if err := o.countHeld(ctx, p); err != nil {
 		return nil, err
 	}
-	all, err := o.b.Ballots(ctx)
+	all, err := o.tallies.Ballots(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -47,7 +47,7 @@ func (o *office) List(ctx context.Context, q ListBallots, p problem.Progress) ([
 			continue // superseded, or listed by its meeting
 		}
 		l := ListedBallot{BallotName: BallotName{ID: b.ID, Title: b.Title, UUID: b.UUID, Test: b.Test}, Registrar: b.Registrar, Official: b.Standing == livetally.Official, At: records.Place(b.At)}
-		l.Ended = records.Ended(o.r)
+		l.Ended = records.Ended(o.reader)
 		switch b.Standing {
 		case livetally.Copied:
 			l.Why = fmt.Sprintf("a copy in the log of %v; its registrar is %v", b.At.Origin, b.Registrar)
@@ -60,7 +60,7 @@ func (o *office) List(ctx context.Context, q ListBallots, p problem.Progress) ([
 			}
 			r := s.closed
 			if r == nil {
-				if r, err = o.b.Brief(ctx, b.ID, false, p.Counting); err != nil {
+				if r, err = o.tallies.Brief(ctx, b.ID, false, p.Counting); err != nil {
 					return nil, err
 				}
 			}
@@ -108,16 +108,16 @@ func (o *office) Status(ctx context.Context, q BallotQuestion, p problem.Progres
 	}
 	r := s.closed
 	if r == nil {
-		if r, err = o.b.Overview(ctx, s.ID, p.Counting); err != nil {
+		if r, err = o.tallies.Overview(ctx, s.ID, p.Counting); err != nil {
 			return nil, err
 		}
 	}
-	beside, err := o.b.Beside(ctx, s.ID, p.Counting)
+	beside, err := o.tallies.Beside(ctx, s.ID, p.Counting)
 	if err != nil {
 		return nil, err
 	}
 	b := &BallotStatus{
-		BallotName: nameOf(s.Definition), Parties: o.r.Genesis().Parties, Registrar: s.Registrar, Definition: s.draft(), Roles: s.roles(&o.r.Genesis().Rules),
+		BallotName: nameOf(s.Definition), Parties: o.reader.Genesis().Parties, Registrar: s.Registrar, Definition: s.draft(), Roles: s.roles(&o.reader.Genesis().Rules),
 		Phase: s.phase(), Final: s.worth, Roll: rollOf(r), Held: rollOf(s.word), Quorum: s.course.Quorum, Desks: []DeskStatus{}, Views: []ViewStatus{}, Results: []StatedResult{},
 		Awaited: []Awaited{}, Challenges: len(beside.Challenges), Warnings: []string{},
 	}
@@ -137,7 +137,7 @@ func (o *office) Status(ctx context.Context, q BallotQuestion, p problem.Progres
 	}
 	if s.course.Closing != nil {
 		missing := s.course.Unviewed()
-		for _, c := range o.r.Genesis().Cosigners {
+		for _, c := range o.reader.Genesis().Cosigners {
 			b.Views = append(b.Views, ViewStatus{Origin: c, Own: c == s.own, Viewed: !slices.Contains(missing, c)})
 		}
 	}
@@ -152,7 +152,7 @@ func (o *office) Status(ctx context.Context, q BallotQuestion, p problem.Progres
 	}
 	var questions []election.QuestionResult
 	if r.Close != nil && !b.IsMeeting && !b.Item.Void() {
-		d, err := o.b.Document(r)
+		d, err := o.tallies.Document(r)
 		if err != nil {
 			return nil, err
 		}
@@ -207,7 +207,7 @@ func (o *office) addSteps(ctx context.Context, b *BallotStatus, s *ballotState) 
 			return err
 		}
 		step.Time = problem.Moment{Time: when}
-		all, err := o.r.Standings(ctx, []records.Place{step.Place})
+		all, err := o.reader.Standings(ctx, []records.Place{step.Place})
 		if err != nil {
 			return err
 		}
@@ -228,7 +228,7 @@ func (o *office) statedResults(beside *election.Beside, r *election.Result) ([]S
 	}
 	var digest ledger.Hash
 	if r.Domain != (election.Place{}) {
-		doc, err := o.b.Document(r)
+		doc, err := o.tallies.Document(r)
 		if err != nil {
 			return nil, err
 		}
@@ -242,7 +242,7 @@ func (o *office) statedResults(beside *election.Beside, r *election.Result) ([]S
 	}) {
 		origin := c.Entry.Origin
 		about := r.Close == nil || c.At == r.Domain.Hash
-		counts := about && !spoken[origin] && slices.Contains(o.r.Genesis().Cosigners, origin)
+		counts := about && !spoken[origin] && slices.Contains(o.reader.Genesis().Cosigners, origin)
 		spoken[origin] = spoken[origin] || about
 		list = append(list, StatedResult{Origin: origin, At: records.Place(c.Entry), Digest: c.Digest, Of: c.At, Counts: counts,
 			Agrees: c.At == r.Domain.Hash && c.Digest == digest})
@@ -288,7 +288,7 @@ func (o *office) addAwaited(b *BallotStatus, s *ballotState) {
 		return
 	}
 	since := b.Closing.Time
-	for _, a := range o.b.Awaited() {
+	for _, a := range o.tallies.Awaited() {
 		if a.Ballot == s.ID {
 			since = problem.Moment{Time: a.Since}
 		}
@@ -357,10 +357,10 @@ func (o *office) Tally(ctx context.Context, q TallyQuestion, p problem.Progress)
 	if err != nil {
 		return nil, err
 	}
-	t := &Tally{BallotName: nameOf(s.Definition), Parties: o.r.Genesis().Parties, Phase: s.phase(), Final: s.worth, Definition: s.draft(), Beside: []string{}}
+	t := &Tally{BallotName: nameOf(s.Definition), Parties: o.reader.Genesis().Parties, Phase: s.phase(), Final: s.worth, Definition: s.draft(), Beside: []string{}}
 	var r *election.Result
 	if q.Sums && q.At == "" && s.closed == nil {
-		if r, err = o.b.Overview(ctx, s.ID, p.Counting); err != nil {
+		if r, err = o.tallies.Overview(ctx, s.ID, p.Counting); err != nil {
 			return nil, err
 		}
 		t.Document = new(election.Document)
@@ -371,7 +371,7 @@ func (o *office) Tally(ctx context.Context, q TallyQuestion, p problem.Progress)
 		if r, t.Final, err = o.countAt(ctx, s, q.At, p); err != nil {
 			return nil, err
 		}
-		if t.Document, err = o.b.Document(r); err != nil {
+		if t.Document, err = o.tallies.Document(r); err != nil {
 			return nil, err
 		}
 		if t.Bytes, err = t.Document.Bytes(); err != nil {
@@ -441,23 +441,23 @@ func (o *office) Certificate(ctx context.Context, q BallotQuestion, p problem.Pr
 	if err := refuseContradicted(nameOf(s.Definition), r.Sealed.Decryption()); err != nil {
 		return nil, err
 	}
-	doc, err := o.b.Document(r)
+	doc, err := o.tallies.Document(r)
 	if err != nil {
 		return nil, err
 	}
-	beside, err := o.b.Beside(ctx, s.ID, p.Counting)
+	beside, err := o.tallies.Beside(ctx, s.ID, p.Counting)
 	if err != nil {
 		return nil, err
 	}
 	var stated []*ledger.Entry
 	for _, c := range beside.Results {
-		e, err := o.r.Store().Exact(ctx, store.Ref{Origin: c.Entry.Origin, Seq: c.Entry.Seq}, c.Entry.Hash)
+		e, err := o.reader.Store().Exact(ctx, store.Ref{Origin: c.Entry.Origin, Seq: c.Entry.Seq}, c.Entry.Hash)
 		if err != nil {
 			return nil, err
 		}
 		stated = append(stated, e)
 	}
-	made, err := election.NewCertificate(o.r.Genesis(), doc, stated)
+	made, err := election.NewCertificate(o.reader.Genesis(), doc, stated)
 	if err != nil {
 		return nil, problem.Refuse(problem.ClassFailure, "no-certificate", "officers of cosigners have to state the result", "there is no certificate yet: %v", err).Try(problem.StateResult, nameOf(s.Definition).Short())
 	}

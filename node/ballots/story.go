@@ -26,13 +26,13 @@ func (o *office) eachRecord(ctx context.Context, p problem.Progress, visit func(
 	const atOnce = 1024
 	var d election.Decoder
 	for _, kind := range kinds {
-		total := o.r.Store().Count(kind)
+		total := o.reader.Store().Count(kind)
 		for from := uint64(0); from < total; from += atOnce {
-			refs, err := o.r.Store().Arrivals(ctx, kind, from, min(from+atOnce, total))
+			refs, err := o.reader.Store().Arrivals(ctx, kind, from, min(from+atOnce, total))
 			if err != nil {
 				return err
 			}
-			stored, err := o.r.Store().GetAll(ctx, refs)
+			stored, err := o.reader.Store().GetAll(ctx, refs)
 			if err != nil {
 				return err
 			}
@@ -65,7 +65,7 @@ type eventReader struct {
 
 func (o *office) newEventReader(ctx context.Context, s *ballotState, r *election.Result) (*eventReader, error) {
 	trackers, err := o.trackersOf(ctx, s, r)
-	return &eventReader{ballotState: s, network: o.r.Genesis().Network(), r: r, voters: map[record.ContentID]string{}, of: map[ledger.Hash]*heldRecord{},
+	return &eventReader{ballotState: s, network: o.reader.Genesis().Network(), r: r, voters: map[record.ContentID]string{}, of: map[ledger.Hash]*heldRecord{},
 		cards: map[record.ContentID]election.CardKey{}, trackers: trackers}, err
 }
 
@@ -99,7 +99,7 @@ func (o *office) readSomeEvents(ctx context.Context, s *ballotState, r *election
 	for i, of := range some {
 		refs[i] = store.Ref{Origin: of.At.Origin, Seq: of.At.Seq}
 	}
-	stored, err := o.r.Store().GetAll(ctx, refs)
+	stored, err := o.reader.Store().GetAll(ctx, refs)
 	if err != nil {
 		return nil, err
 	}
@@ -225,7 +225,7 @@ func (o *office) Events(ctx context.Context, q EventsQuestion, p problem.Progres
 // on its own. Listing everything or filtering by class or reason needs a full count.
 func (o *office) eventsFor(ctx context.Context, s *ballotState, q *EventsQuestion, p problem.Progress) (*eventReader, error) {
 	if q.Rows > 0 && q.Class == "" && q.Reason == "" && q.At == "" && s.closed == nil {
-		r, of, err := o.b.Page(ctx, s.ID, q.After, q.Rows, p.Counting)
+		r, of, err := o.tallies.Page(ctx, s.ID, q.After, q.Rows, p.Counting)
 		if err != nil {
 			return nil, err
 		}
@@ -251,7 +251,7 @@ func (o *office) eventsFor(ctx context.Context, s *ballotState, q *EventsQuestio
 	for i := range r.Verdicts {
 		ids[r.Verdicts[i].Event] = true
 	}
-	of, err := o.b.Locate(ctx, s.ID, ids)
+	of, err := o.tallies.Locate(ctx, s.ID, ids)
 	if err != nil {
 		return nil, err
 	}
@@ -270,21 +270,21 @@ func (o *office) Explain(ctx context.Context, q ExplainQuestion, p problem.Progr
 	}
 	name := q.What
 	if ref, err := records.ParseReference(name); err == nil && ref.Place != nil {
-		if at, err := o.r.Store().Get(ctx, *ref.Place); err == nil {
+		if at, err := o.reader.Store().Get(ctx, *ref.Place); err == nil {
 			name = at.Hash.String()
 		}
 	}
 	if name, err = o.findTracker(ctx, s, name, p); err != nil {
 		return nil, err
 	}
-	of, err := o.b.Story(ctx, s.ID, name)
+	of, err := o.tallies.Story(ctx, s.ID, name)
 	if err != nil {
 		return nil, err
 	}
-	story := &Story{BallotName: nameOf(s.Definition), Parties: o.r.Genesis().Parties, Phase: s.phase(), Final: s.worth, Registrations: []ToldRegistration{}, Events: []ToldEvent{}}
+	story := &Story{BallotName: nameOf(s.Definition), Parties: o.reader.Genesis().Parties, Phase: s.phase(), Final: s.worth, Registrations: []ToldRegistration{}, Events: []ToldEvent{}}
 	var r *election.Result
 	if q.At == "" && s.closed == nil {
-		r, err = o.b.Part(ctx, s.ID, of, p.Counting)
+		r, err = o.tallies.Part(ctx, s.ID, of, p.Counting)
 	} else {
 		r, story.Final, err = o.countAt(ctx, s, q.At, p)
 	}
@@ -317,7 +317,7 @@ func (o *office) Explain(ctx context.Context, q ExplainQuestion, p problem.Progr
 		story.Outcome = "nothing counts for this voter"
 	}
 	if r.Domain != (election.Place{}) && !q.NoProofs {
-		doc, err := o.b.Document(r)
+		doc, err := o.tallies.Document(r)
 		if err != nil {
 			return nil, err
 		}

@@ -45,7 +45,7 @@ func (o *office) Strays(ctx context.Context, _ ListBallots, p problem.Progress) 
 	if err := o.countHeld(ctx, p); err != nil {
 		return nil, err
 	}
-	ballots, err := o.b.Ballots(ctx)
+	ballots, err := o.tallies.Ballots(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -54,7 +54,7 @@ func (o *office) Strays(ctx context.Context, _ ListBallots, p problem.Progress) 
 		if b.Standing != livetally.Official {
 			continue
 		}
-		r, err := o.b.Result(ctx, b.ID, p.Counting)
+		r, err := o.tallies.Result(ctx, b.ID, p.Counting)
 		if err != nil {
 			return nil, err
 		}

@@ -79,7 +79,7 @@ func (o *office) Summary(ctx context.Context, q BallotQuestion, p problem.Progre
 	if err != nil {
 		return nil, err
 	}
-	def, err := o.b.Definition(ctx, b.ID)
+	def, err := o.tallies.Definition(ctx, b.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -87,10 +87,10 @@ func (o *office) Summary(ctx context.Context, q BallotQuestion, p problem.Progre
 	if err != nil {
 		return nil, err
 	}
-	g := o.r.Genesis()
+	g := o.reader.Genesis()
 	s := &Summary{
 		BallotName: nameOf(def), Parties: g.Parties, Document: made.Summary, At: records.Place(made.Place), Ended: made.Ended,
-		Final: o.b.Certainty(made.Place), Lacks: made.Lacks, Items: make([]SummaryItem, len(made.Items)), Alone: OneParty(&g.Rules),
+		Final: o.tallies.Certainty(made.Place), Lacks: made.Lacks, Items: make([]SummaryItem, len(made.Items)), Alone: OneParty(&g.Rules),
 	}
 	if !made.Ended && g.Quorum > 0 {
 		s.Final = Provisional
@@ -136,7 +136,7 @@ func (o *office) summarise(ctx context.Context, def *election.Definition, at str
 		}
 		place = &entry
 	}
-	s, err := o.b.Summary(ctx, def.ID, place, p.Counting)
+	s, err := o.tallies.Summary(ctx, def.ID, place, p.Counting)
 	switch {
 	case errors.Is(err, election.ErrItemSummary):
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "name the meeting, "+def.Item.String()[:records.ShortBallot], "%v", err)
@@ -165,18 +165,18 @@ func (o *office) tallyIn(ctx context.Context, s *Summary, r *election.Result, d 
 
 // addSignatures adds the parties that have signed, and the certificate if they suffice.
 func (o *office) addSignatures(ctx context.Context, s *Summary) error {
-	g := o.r.Genesis()
+	g := o.reader.Genesis()
 	signers, needed := election.Certifiers(&g.Rules, s.Document.Office)
 	s.Signers, s.Needed = append([]ledger.Origin{}, signers...), needed
 	s.Signed, s.Differ = []ledger.Origin{}, []ledger.Origin{}
 	var entries []*ledger.Entry
-	for _, c := range o.b.Certifications(s.ID) {
+	for _, c := range o.tallies.Certifications(s.ID) {
 		switch party := c.Entry.Origin; {
 		case c.At != s.At.Hash, slices.Contains(s.Signed, party), slices.Contains(s.Differ, party):
 		case c.Digest != s.Digest:
 			s.Differ = append(s.Differ, party)
 		default:
-			e, err := o.r.Store().Exact(ctx, store.Ref{Origin: party, Seq: c.Entry.Seq}, c.Entry.Hash)
+			e, err := o.reader.Store().Exact(ctx, store.Ref{Origin: party, Seq: c.Entry.Seq}, c.Entry.Hash)
 			if err != nil {
 				return err
 			}

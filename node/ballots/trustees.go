@@ -31,10 +31,10 @@ func (s *ballotState) asTrustee() (number int, err error) {
 
 // secret returns this node's trustee secret for a ballot, or nil if it has none.
 func (o *office) secret(ballot record.ContentID) (*trustee.Secret, error) {
-	if o.o.Secrets == nil {
+	if o.opts.Secrets == nil {
 		return nil, nil
 	}
-	secret, err := o.o.Secrets.Of(ballot)
+	secret, err := o.opts.Secrets.Of(ballot)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -62,7 +62,7 @@ func (o *office) accept(ctx context.Context, p *recordPlan, s *ballotState) erro
 			return err
 		}
 	}
-	key, err := o.b.Key(ctx, s.ID)
+	key, err := o.tallies.Key(ctx, s.ID)
 	if err != nil {
 		return err
 	}
@@ -73,19 +73,19 @@ func (o *office) accept(ctx context.Context, p *recordPlan, s *ballotState) erro
 	case key.Stage == ceremony.Failed:
 		return o.refuseKeyless(s, key)
 	case key.Stage != ceremony.AwaitsOffers || !slices.Contains(key.Waits, number):
-		if secret == nil && o.o.Secrets != nil {
+		if secret == nil && o.opts.Secrets != nil {
 			return s.noSecret()
 		}
 		return problem.Refuse(problem.ClassFailure, "already", "its node does the rest; see how far the others are", "this node accepted the role of trustee in the ballot already").
 			Try(problem.ShowBallot, p.Ballot.Short())
 	}
 	if secret == nil {
-		secret = trustee.New(o.r.Genesis().Network(), s.ID, number)
+		secret = trustee.New(o.reader.Genesis().Network(), s.ID, number)
 		p.admitted = func(ctx context.Context) error {
-			if o.o.Secrets == nil {
+			if o.opts.Secrets == nil {
 				return errors.ErrUnsupported
 			}
-			return o.o.Secrets.Keep(ctx, secret)
+			return o.opts.Secrets.Keep(ctx, secret)
 		}
 	}
 	offer, err := secret.Offer(s.Ceremony(secret.Network))
@@ -117,7 +117,7 @@ func (o *office) decideCount(ctx context.Context, p *recordPlan, s *ballotState,
 			Try(problem.CloseBallot, p.Ballot.Short())
 	}
 	if s.closed == nil && a.At == "" {
-		beside, err := o.b.Beside(ctx, s.ID, nil)
+		beside, err := o.tallies.Beside(ctx, s.ID, nil)
 		if err != nil {
 			return err
 		}
@@ -137,7 +137,7 @@ func (o *office) decideCount(ctx context.Context, p *recordPlan, s *ballotState,
 	if err := cmp.Or(o.refuseEarlyResult(r), o.refuseVoid(ctx, r)); err != nil {
 		return err
 	}
-	c, err := trustee.CountOf(ctx, o.b, r, worth == Final)
+	c, err := trustee.CountOf(ctx, o.tallies, r, worth == Final)
 	if err != nil {
 		return err
 	}
@@ -148,7 +148,7 @@ func (o *office) decideCount(ctx context.Context, p *recordPlan, s *ballotState,
 	if err != nil {
 		return err
 	}
-	if secret == nil && o.o.Secrets != nil && c.Opening.Stage != ceremony.Opened {
+	if secret == nil && o.opts.Secrets != nil && c.Opening.Stage != ceremony.Opened {
 		return s.noSecret()
 	}
 	decided := r.Domain
@@ -160,7 +160,7 @@ func (o *office) decideCount(ctx context.Context, p *recordPlan, s *ballotState,
 		return err
 	}
 	if secret != nil {
-		p.written = func(ctx context.Context) error { return o.o.Secrets.Decide(ctx, s.ID, counted) }
+		p.written = func(ctx context.Context) error { return o.opts.Secrets.Decide(ctx, s.ID, counted) }
 	}
 	p.payload = livetally.SumPayload(s.ID, c.Sum, counted)
 	p.cites(s.own, decided)
@@ -209,7 +209,7 @@ func (o *office) refuseSum(ctx context.Context, s *ballotState, c *trustee.Count
 	if c.Opening.Stage == ceremony.Opened {
 		return problem.Refuse(problem.ClassFailure, "already", "see the result", "the count is open already").Try(problem.CountBallot, ballot)
 	}
-	said, err := o.b.Said(ctx, s.ID)
+	said, err := o.tallies.Said(ctx, s.ID)
 	if err != nil {
 		return err
 	}
@@ -233,7 +233,7 @@ func otherSum(gave ledger.Hash) error {
 
 // refuseEarlyResult refuses to count as of an entry that has too few cosigners' views in its past.
 func (o *office) refuseEarlyResult(r *election.Result) error {
-	rules := &o.r.Genesis().Rules
+	rules := &o.reader.Genesis().Rules
 	if have := len(rules.Cosigners) - len(r.Missing.Cosigners); r.Close == nil && r.Closing != nil && have < rules.Quorum {
 		return problem.Refuse(problem.ClassFailure, "early-close", "name a later entry, the same as the other officers",
 			"the past of this entry shows what %d cosigners had seen when the end was announced, and a result takes %d", have, rules.Quorum)
@@ -244,11 +244,11 @@ func (o *office) refuseEarlyResult(r *election.Result) error {
 // mayDecide is a cheap check of whether this node's officer might have a decision to make as a
 // trustee.
 func (o *office) mayDecide(ctx context.Context, b *livetally.Ballot) (bool, error) {
-	own, _ := o.r.Own()
+	own, _ := o.reader.Own()
 	if b.Standing != livetally.Official || b.Phase != election.PhaseClosed && b.ItemOf != nil {
 		return false, nil
 	}
-	def, err := o.b.Definition(ctx, b.ID)
+	def, err := o.tallies.Definition(ctx, b.ID)
 	if err == nil && b.IsMeeting {
 		return o.owesConsent(def, b.Phase), nil
 	}
@@ -285,7 +285,7 @@ func (o *office) checkKey(ctx context.Context, p *recordPlan, s *ballotState) er
 	if s.Sealed == nil {
 		return nil
 	}
-	key, err := o.b.Key(ctx, s.ID)
+	key, err := o.tallies.Key(ctx, s.ID)
 	switch {
 	case err != nil:
 		return err
@@ -321,17 +321,17 @@ func ShareElsewhere(ctx context.Context, r *records.Reader, secrets *trustee.Sec
 	}
 	result := s.closed
 	if result == nil && secret.Counted != nil {
-		if result, err = o.b.CountAt(ctx, s.ID, *secret.Counted, p.Counting); err != nil {
+		if result, err = o.tallies.CountAt(ctx, s.ID, *secret.Counted, p.Counting); err != nil {
 			return nil, err
 		}
 	}
 	var c *trustee.Count
 	if result != nil {
-		if c, err = trustee.CountOf(ctx, o.b, result, s.worth == Final); err != nil {
+		if c, err = trustee.CountOf(ctx, o.tallies, result, s.worth == Final); err != nil {
 			return nil, err
 		}
 	}
-	said, err := o.b.Said(ctx, s.ID)
+	said, err := o.tallies.Said(ctx, s.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -347,7 +347,7 @@ func ShareElsewhere(ctx context.Context, r *records.Reader, secrets *trustee.Sec
 	if secret, err = secrets.Give(ctx, s.ID, c.Sum); err != nil {
 		return nil, err
 	}
-	key, err := o.b.Key(ctx, s.ID)
+	key, err := o.tallies.Key(ctx, s.ID)
 	if err != nil {
 		return nil, err
 	}

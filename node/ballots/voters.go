@@ -101,7 +101,7 @@ func (o *office) registrations(ctx context.Context, s *ballotState, q VotersQues
 	if s.closed != nil {
 		return s.closed.Registrations, nil
 	}
-	return o.b.Registrations(ctx, s.ID, q.Voter)
+	return o.tallies.Registrations(ctx, s.ID, q.Voter)
 }
 
 // MaxEnrolled is the maximum number of voters in one batch.
@@ -122,13 +122,13 @@ type Enrolled struct {
 
 // Enroll implements [Elections].
 func (o *office) Enroll(ctx context.Context, e Enrolling, p problem.Progress) (*Enrolled, error) {
-	if err := records.MayWrite(o.r); err != nil {
+	if err := records.MayWrite(o.reader); err != nil {
 		return nil, err
 	}
 	if len(e.Voters) > MaxEnrolled {
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "", "at most %d voters are registered at once", MaxEnrolled)
 	}
-	if o.w == nil {
+	if o.writer == nil {
 		return nil, errors.ErrUnsupported
 	}
 	o.acting.Lock()
@@ -160,7 +160,7 @@ func (o *office) Enroll(ctx context.Context, e Enrolling, p problem.Progress) (*
 // enter writes registrations to the ledger, skipping those that are already stored.
 func (o *office) enter(ctx context.Context, ballot record.ContentID, toMake []records.ToMake, p problem.Progress) (*Enrolled, error) {
 	done := &Enrolled{}
-	err := o.w.NotedOnce(ctx, ballot.String(), func(w records.Writer) (string, error) {
+	err := o.writer.NotedOnce(ctx, ballot.String(), func(w records.Writer) (string, error) {
 		_, err := w.Write(ctx, records.MakeAll(ctx, w.Genesis(), toMake), true, func(out records.Outcome) error {
 			if out.Fate != records.Stored {
 				return out.Err
@@ -202,7 +202,7 @@ func (o *office) newRegistrations(ctx context.Context, s *ballotState, voters []
 			}
 		}
 		if in.hasMethod() || in.Replaces == "" {
-			if err := s.actingFor(&recordPlan{Acted: &Acted{}}, r, in, o.r.Genesis().Network()); err != nil {
+			if err := s.actingFor(&recordPlan{Acted: &Acted{}}, r, in, o.reader.Genesis().Network()); err != nil {
 				return nil, err
 			}
 		}

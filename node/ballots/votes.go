@@ -54,7 +54,7 @@ func (o *office) register(ctx context.Context, p *recordPlan, s *ballotState, in
 		return err
 	}
 	if in.hasMethod() || old == nil {
-		if err := s.actingFor(p, r, in, o.r.Genesis().Network()); err != nil {
+		if err := s.actingFor(p, r, in, o.reader.Genesis().Network()); err != nil {
 			return err
 		}
 	}
@@ -389,7 +389,7 @@ func (o *office) challenge(ctx context.Context, p *recordPlan, s *ballotState, a
 	if err != nil {
 		return problem.Refuse(problem.ClassUsage, "bad-code", "the code is on the slip that the voter got at the desk", "%v", err)
 	}
-	reg, err := o.b.BySlip(ctx, s.ID, code.SlipHash())
+	reg, err := o.tallies.BySlip(ctx, s.ID, code.SlipHash())
 	if err != nil {
 		return err
 	}

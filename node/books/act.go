@@ -22,14 +22,14 @@ import (
 
 // Act implements [Books].
 func (k *localBooks) Act(ctx context.Context, a BookAct, p problem.Progress) (*BookActed, error) {
-	if err := records.MayWrite(k.r); err != nil {
+	if err := records.MayWrite(k.reader); err != nil {
 		return nil, err
 	}
 	if err := a.Validate(); err != nil {
 		return nil, err
 	}
-	k.b.Acting.Lock()
-	defer k.b.Acting.Unlock()
+	k.live.Acting.Lock()
+	defer k.live.Acting.Unlock()
 	if err := k.update(ctx, p); err != nil {
 		return nil, err
 	}
@@ -60,10 +60,10 @@ func (k *localBooks) Act(ctx context.Context, a BookAct, p problem.Progress) (*B
 	if a.DryRun {
 		return plan, nil
 	}
-	if k.w == nil {
+	if k.writer == nil {
 		return nil, errors.ErrUnsupported
 	}
-	out, err := k.w.WriteOne(ctx, records.Make(ctx, k.w.Genesis(), toMake))
+	out, err := k.writer.WriteOne(ctx, records.Make(ctx, k.writer.Genesis(), toMake))
 	if err != nil {
 		return nil, err
 	}
@@ -99,7 +99,7 @@ func partHeader(of *uuid.UUID, part int) *uuid.UUID {
 // writtenBefore returns the result of an earlier write with the act's header, or nil if there was
 // none. This makes retries idempotent.
 func (k *localBooks) writtenBefore(ctx context.Context, a *BookAct) (*BookActed, error) {
-	put, r, err := k.r.WrittenUnder(ctx, a.kind(), a.Header)
+	put, r, err := k.reader.WrittenUnder(ctx, a.kind(), a.Header)
 	if put == nil || err != nil {
 		return nil, err
 	}
@@ -114,7 +114,7 @@ func (k *localBooks) writtenBefore(ctx context.Context, a *BookAct) (*BookActed,
 
 // planOne plans a single record. It returns the predicted result and the record to mint.
 func (k *localBooks) planOne(ctx context.Context, a *BookAct) (plan *BookActed, toMake records.ToMake, err error) {
-	own, _ := k.r.Own()
+	own, _ := k.reader.Own()
 	plan = &BookActed{Balances: []BalanceChange{}, Warnings: []string{}, MustCite: []records.Place{}}
 	if a.Create != nil {
 		toMake, err = k.planBook(ctx, plan, own, a)
@@ -129,7 +129,7 @@ func (k *localBooks) planOne(ctx context.Context, a *BookAct) (plan *BookActed, 
 
 // planBook plans the creation of a book.
 func (k *localBooks) planBook(ctx context.Context, plan *BookActed, own ledger.Origin, a *BookAct) (toMake records.ToMake, err error) {
-	def, err := a.Create.definition(own, k.r.Genesis().Parties)
+	def, err := a.Create.definition(own, k.reader.Genesis().Parties)
 	if err != nil {
 		return toMake, err
 	}
@@ -146,7 +146,7 @@ func (k *localBooks) planBook(ctx context.Context, plan *BookActed, own ledger.O
 	} else if why := k.newestRules(def); why != "" {
 		plan.Warnings = append(plan.Warnings, "the book is counted by older rules, which have no accounts for loans, grants in advance and invoices; for the newest, "+why+". It can be upgraded later")
 	}
-	plan.Book, plan.What = BookName{Title: def.Title, Writer: own}, describeBook(k.words, def, k.r.Genesis().Parties)
+	plan.Book, plan.What = BookName{Title: def.Title, Writer: own}, describeBook(k.words, def, k.reader.Genesis().Parties)
 	event, toMake, err := a.buildRecord(record.ContentID{}, def)
 	plan.Action, plan.ID, plan.Book.ID = event.Action, event.Content, event.Content
 	return toMake, err

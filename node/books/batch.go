@@ -31,10 +31,10 @@ func (k *localBooks) actBatch(ctx context.Context, a *BookAct, p problem.Progres
 			return nil, &refused
 		}
 	}
-	if k.w == nil {
+	if k.writer == nil {
 		return nil, errors.ErrUnsupported
 	}
-	return out, k.w.NotedOnce(ctx, out.Book.ID.String(), func(w records.Writer) (string, error) {
+	return out, k.writer.NotedOnce(ctx, out.Book.ID.String(), func(w records.Writer) (string, error) {
 		written := 0
 		_, err := w.Write(ctx, records.MakeAll(ctx, w.Genesis(), toMake), true, func(o records.Outcome) error {
 			if o.Fate != records.Stored {
@@ -54,7 +54,7 @@ func (k *localBooks) actBatch(ctx context.Context, a *BookAct, p problem.Progres
 // simulateBatch applies the records of a batch in order to a copy of the book, and returns the
 // records to mint. It skips records whose header has already been written.
 func (k *localBooks) simulateBatch(ctx context.Context, a *BookAct, out *BookActed) (toMake []records.ToMake, err error) {
-	own, _ := k.r.Own()
+	own, _ := k.reader.Own()
 	err = k.view(ctx, a.Book, nil, func(v *bookView) error {
 		out.Book = v.BookName
 		v.Rehearse(func(copied *book.Book, play func(book.Event) book.Outcome) {

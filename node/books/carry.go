@@ -21,7 +21,7 @@ func Carry(ctx context.Context, b Books) (waiting bool, err error) {
 	if !ok {
 		return false, errors.ErrUnsupported
 	}
-	own, _ := k.r.Own()
+	own, _ := k.reader.Own()
 	var failed []error
 	for tried := map[record.ContentID]bool{}; ; {
 		var next *duty
@@ -122,7 +122,7 @@ func (d *duty) do(ctx context.Context, k *localBooks, own ledger.Origin) error {
 		_, err := k.Act(ctx, BookAct{Book: d.confirm.String(), Compared: true}, nil)
 		return err
 	}
-	f := &Forwarding{Now: k, Before: k, Here: k.r.Genesis(), Own: own, definition: d.create}
+	f := &Forwarding{Now: k, Before: k, Here: k.reader.Genesis(), Own: own, definition: d.create}
 	done, err := f.Bring(ctx, NewForward{Book: d.old.String(), NewBook: NewBook{Title: d.create.Title}}, nil)
 	if err != nil {
 		return err

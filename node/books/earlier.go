@@ -31,16 +31,16 @@ func (k *localBooks) shelves(ctx context.Context, p problem.Progress, look func(
 	if err := k.update(ctx, p); err != nil {
 		return err
 	}
-	all, followed := []*shelf{{reader: k.r, genesis: k.r.Genesis(), ended: records.Ended(k.r)}}, []*livebook.Books{k.b}
-	for e := range records.History(ctx, k.r) {
-		if err := (&localBooks{b: e.Books}).update(ctx, p); err != nil {
+	all, followed := []*shelf{{reader: k.reader, genesis: k.reader.Genesis(), ended: records.Ended(k.reader)}}, []*livebook.Books{k.live}
+	for e := range records.History(ctx, k.reader) {
+		if err := (&localBooks{live: e.Books}).update(ctx, p); err != nil {
 			return err
 		}
 		s := &shelf{reader: e.Reader, genesis: e.Genesis(), ended: e.Genesis().Network(), terms: e.Terms}
 		all[len(all)-1].before = s
 		all, followed = append(all, s), append(followed, e.Books)
 	}
-	missing := records.Missing(ctx, k.r)
+	missing := records.Missing(ctx, k.reader)
 	for _, s := range all {
 		s.gap = missing != nil && missing.Certified
 	}

@@ -163,9 +163,9 @@ func (k *localBooks) Check(ctx context.Context, q BookQuestion, p problem.Progre
 		}
 		out.Breaches = append(out.Breaches, v.notAsApproved()...)
 		out.Overdue, uses = v.overdue(book.DateOf(time.Now())), v.motionUses()
-		own, _ := k.r.Own()
-		for _, ev := range k.r.Evidence() {
-			if o := ev.Origin(); o == v.Writer || slices.Contains(k.r.Genesis().Cosigners, o) {
+		own, _ := k.reader.Own()
+		for _, ev := range k.reader.Evidence() {
+			if o := ev.Origin(); o == v.Writer || slices.Contains(k.reader.Genesis().Cosigners, o) {
 				out.Frozen = append(out.Frozen, o)
 			}
 		}

@@ -20,9 +20,9 @@ import (
 
 // localBooks is the in-process implementation of [Books].
 type localBooks struct {
-	r *records.Reader
-	w records.Writer // nil if read-only
-	b *livebook.Books
+	reader *records.Reader
+	writer records.Writer // nil if read-only
+	live   *livebook.Books
 
 	unjoined bool           // see [BookQuestion]
 	counts   records.Counts // nil if this node has no peers
@@ -53,13 +53,13 @@ func NewBooks(r *records.Reader, w records.Writer, follows *livebook.Books, coun
 		own, _ := r.Own()
 		follows = livebook.New(r.Store(), livecount.New(r.Store(), own))
 	}
-	return &localBooks{r: r, w: w, b: follows, counts: counts}
+	return &localBooks{reader: r, writer: w, live: follows, counts: counts}
 }
 
 // update processes new ledger entries. The first call can be slow.
 func (k *localBooks) update(ctx context.Context, p problem.Progress) error {
 	followed := make(chan error, 1)
-	go func() { followed <- k.b.Update(ctx) }()
+	go func() { followed <- k.live.Update(ctx) }()
 	tick := time.NewTicker(problem.ReportEvery)
 	defer tick.Stop()
 	for {
@@ -67,7 +67,7 @@ func (k *localBooks) update(ctx context.Context, p problem.Progress) error {
 		case err := <-followed:
 			return err
 		case <-tick.C:
-			done, total := k.b.Progress()
+			done, total := k.live.Progress()
 			p.Tell(problem.Work{What: "reading books", Unit: "entries", Done: done, Total: total})
 		}
 	}
@@ -122,7 +122,7 @@ func (k *localBooks) view(ctx context.Context, name string, p problem.Progress, 
 // List implements [Books].
 func (k *localBooks) List(ctx context.Context, q ListBooks, p problem.Progress) ([]ListedBook, error) {
 	all := []ListedBook{}
-	own, _ := k.r.Own()
+	own, _ := k.reader.Own()
 	err := k.shelves(ctx, p, func(now *shelf) error {
 		for s := now; s != nil && (s == now || q.Earlier); s = s.before {
 			for _, b := range s.all() {
@@ -172,7 +172,7 @@ func (k *localBooks) Balance(ctx context.Context, q BookQuestion, p problem.Prog
 			out.Breaches++
 		}
 		out.Held, out.Funds = v.heldAmounts()
-		own, _ := k.r.Own()
+		own, _ := k.reader.Own()
 		out.Aliases = v.aliases()
 		out.Forward = v.forwardStatus(own)
 		out.EndedIn, out.Ended = v.shelf.ended, !v.shelf.ended.IsZero()

@@ -14,7 +14,7 @@ import (
 // support them. Otherwise it returns what must happen first. A node cannot evaluate a book whose
 // rules it does not know.
 func (k *localBooks) newestRules(d *book.Definition) (why string) {
-	genesis := k.r.Genesis()
+	genesis := k.reader.Genesis()
 	parties := slices.Concat(genesis.Cosigners, d.Trustees)
 	if d.Approver != (ledger.Origin{}) {
 		parties = append(parties, d.Approver)

@@ -20,10 +20,10 @@ func (s *Server) forward(q *Request, h *Held, parties []peer.ID, waits func() bo
 	}
 	answer := &Answer{Refused: refuse(RefusedCannot, "this node forwards votes, and no party is connected to take them")}
 	for _, id := range parties {
-		if s.o.Host.Network().Connectedness(id) != network.Connected {
+		if s.opts.Host.Network().Connectedness(id) != network.Connected {
 			continue
 		}
-		a, err := (&Client{host: s.o.Host, to: peer.AddrInfo{ID: id}}).request(s.ctx, q)
+		a, err := (&Client{host: s.opts.Host, to: peer.AddrInfo{ID: id}}).request(s.ctx, q)
 		var refused *RefusedError
 		switch {
 		case err == nil:
@@ -35,7 +35,7 @@ func (s *Server) forward(q *Request, h *Held, parties []peer.ID, waits func() bo
 				return answer
 			}
 		default:
-			s.o.Log.Debug("cannot forward a vote", "party", id, "error", err)
+			s.opts.Log.Debug("cannot forward a vote", "party", id, "error", err)
 		}
 	}
 	return answer

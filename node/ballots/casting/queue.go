@@ -182,7 +182,7 @@ func (w *statementQueue) checkProofs(ctx context.Context, st *election.Statement
 	case <-ctx.Done():
 		return refuse(RefusedBusy, "too many other votes are waiting to be checked")
 	}
-	if key == nil || !w.s.o.Counts.ProofsHold(key.Election, st, b.registration.Card) {
+	if key == nil || !w.s.opts.Counts.ProofsHold(key.Election, st, b.registration.Card) {
 		return refuse(RefusedProof, "the encrypted vote does not prove that it keeps the rules of the ballot, so it would not count")
 	}
 	return nil
@@ -198,15 +198,15 @@ func (w *statementQueue) storeCarrier(ctx context.Context, st *election.Statemen
 	payload, err := st.Payload(b.definition, b.registration)
 	var carrier records.Input
 	if err == nil {
-		carrier = records.Make(ctx, w.s.o.Genesis, records.ToMake{Kind: election.KindVote, Payload: payload, MustCite: b.cite()})
+		carrier = records.Make(ctx, w.s.opts.Genesis, records.ToMake{Kind: election.KindVote, Payload: payload, MustCite: b.cite()})
 	}
 	<-w.mint
 	if err == nil {
 		var out records.Outcome
-		if out, err = w.s.o.Writer.WriteOne(ctx, carrier); err == nil {
+		if out, err = w.s.opts.Writer.WriteOne(ctx, carrier); err == nil {
 			return records.Place{Origin: out.Ack.Origin, Seq: out.Ack.Seq, Hash: out.Ack.Hash}, nil
 		}
 	}
-	w.s.o.Log.Warn("a vote was not stored", "event", st.ID(), "error", err)
+	w.s.opts.Log.Warn("a vote was not stored", "event", st.ID(), "error", err)
 	return records.Place{}, refuse(RefusedCannot, "the node cannot store it: %s", problem.MessageOf(err))
 }

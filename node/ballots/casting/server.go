@@ -78,7 +78,7 @@ type Held struct {
 
 // Server serves [ProtocolID] on a host.
 type Server struct {
-	o       Options
+	opts    Options
 	ctx     context.Context
 	stop    context.CancelFunc
 	limits  *limiter
@@ -92,7 +92,7 @@ type Server struct {
 
 // Serve starts a server.
 func Serve(o Options) *Server {
-	s := &Server{o: o, limits: newLimiter()}
+	s := &Server{opts: o, limits: newLimiter()}
 	if o.Crowd != nil {
 		s.limits.crowd = o.Crowd
 	}
@@ -104,7 +104,7 @@ func Serve(o Options) *Server {
 
 // Close resets all streams and waits for the server's goroutines to exit.
 func (s *Server) Close() {
-	s.o.Host.RemoveStreamHandler(ProtocolID)
+	s.opts.Host.RemoveStreamHandler(ProtocolID)
 	s.mu.Lock()
 	s.stop()
 	s.mu.Unlock()
@@ -132,7 +132,7 @@ func (s *Server) serve(stream network.Stream) {
 	stop := context.AfterFunc(s.ctx, func() { _ = stream.Reset() })
 	defer stop()
 	if err := s.serveStream(stream); err != nil {
-		s.o.Log.Debug("a voter's stream ended early", "peer", stream.Conn().RemotePeer(), "error", err)
+		s.opts.Log.Debug("a voter's stream ended early", "peer", stream.Conn().RemotePeer(), "error", err)
 		_ = stream.Reset()
 	}
 }
@@ -192,21 +192,21 @@ func (s *Server) answer(q *Request, from p2p.Address, waits func() bool) *Answer
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, workTime)
 	defer cancel()
-	held, err := s.o.Counts.Held(ctx, q.Ballot, q.Card)
+	held, err := s.opts.Counts.Held(ctx, q.Ballot, q.Card)
 	var busy *livetally.BusyError
 	switch {
 	case errors.As(err, &busy):
 		return s.statementAnswer(q, nil, refuse(RefusedBusy, "%v", busy))
 	case err != nil:
-		s.o.Log.Warn("a ballot cannot be looked up", "ballot", q.Ballot, "error", err)
+		s.opts.Log.Warn("a ballot cannot be looked up", "ballot", q.Ballot, "error", err)
 		return s.statementAnswer(q, nil, refuse(RefusedCannot, "the node cannot look it up: %s", problem.MessageOf(err)))
 	case held == nil:
-		return s.statementAnswer(q, nil, refuse(RefusedNoBallot, "this node knows no ballot %v of network %q", q.Ballot, s.o.Genesis.Name))
+		return s.statementAnswer(q, nil, refuse(RefusedNoBallot, "this node knows no ballot %v of network %q", q.Ballot, s.opts.Genesis.Name))
 	case q.Statement == nil:
 		return s.ballotAnswer(q, held)
 	}
-	if s.o.Forward != nil {
-		if parties := s.o.Forward(); len(parties) > 0 {
+	if s.opts.Forward != nil {
+		if parties := s.opts.Forward(); len(parties) > 0 {
 			return s.forward(q, held, parties, waits)
 		}
 	}
@@ -223,12 +223,12 @@ func (s *Server) statementAnswer(q *Request, stored *stored, refused *Refusal) *
 	if refused == nil {
 		a.Stored = &stored.Stored
 	}
-	if q.Statement != nil && s.o.Count != nil {
+	if q.Statement != nil && s.opts.Count != nil {
 		switch {
 		case refused != nil:
-			s.o.Count(refused.Reason, false)
+			s.opts.Count(refused.Reason, false)
 		default:
-			s.o.Count("", stored.New)
+			s.opts.Count("", stored.New)
 		}
 	}
 	return a
@@ -242,7 +242,7 @@ func (s *Server) ballotAnswer(q *Request, h *Held) *Answer {
 	if h.AmendedBy != nil && q.Rules < election.StatutesRulesVersion { // such a client would report that the ballot is not open
 		return &Answer{Refused: refuse(RefusedRules, "the ballot was amended, and your program is too old to find the new version: get the newest one, or vote in a browser")}
 	}
-	a := &Answer{Genesis: s.o.Genesis.Bytes(), AmendedBy: h.AmendedBy, Item: h.Item, Ended: h.Ended, Statements: h.Statements}
+	a := &Answer{Genesis: s.opts.Genesis.Bytes(), AmendedBy: h.AmendedBy, Item: h.Item, Ended: h.Ended, Statements: h.Statements}
 	for _, e := range []struct {
 		to *[]byte
 		of *ledger.Entry
@@ -276,7 +276,7 @@ func (s *Server) storeStatement(ctx context.Context, q *Request, h *Held) (*stor
 	} else if out.at, out.New, refused = s.storing.store(ctx, id, q.Statement, b, h); refused != nil {
 		return nil, refused
 	}
-	entry, err := s.o.Entry(ctx, store.Ref{Origin: out.at.Origin, Seq: out.at.Seq})
+	entry, err := s.opts.Entry(ctx, store.Ref{Origin: out.at.Origin, Seq: out.at.Seq})
 	if err != nil {
 		return nil, out.cannotDescribe(err)
 	}
@@ -297,8 +297,8 @@ func (st *stored) cannotDescribe(err error) *Refusal {
 // by its card.
 func (s *Server) check(q *Request, h *Held) (*ballot, *Refusal) {
 	st := q.Statement
-	if own := s.o.Genesis.Network(); st.Network != own {
-		return nil, refuse(RefusedNetwork, "the statement is for network %s, and this is %s (%q)", st.Network.Beside(own), own.Beside(st.Network), s.o.Genesis.Name)
+	if own := s.opts.Genesis.Network(); st.Network != own {
+		return nil, refuse(RefusedNetwork, "the statement is for network %s, and this is %s (%q)", st.Network.Beside(own), own.Beside(st.Network), s.opts.Genesis.Name)
 	}
 	b, err := readBallot(h.Definition, h.Open, h.Registration, s.eventOf)
 	switch {
@@ -317,7 +317,7 @@ func (s *Server) check(q *Request, h *Held) (*ballot, *Refusal) {
 // addStandings adds a stored statement's confirmation level. Cosigners confirm entries whether or
 // not they count, so the tally is consulted too before a statement is reported as safe.
 func (s *Server) addStandings(ctx context.Context, st *stored) *Refusal {
-	standings, err := s.o.Vouching.Standings(ctx, append(st.ballot.places(), st.at))
+	standings, err := s.opts.Vouching.Standings(ctx, append(st.ballot.places(), st.at))
 	if err != nil {
 		return st.cannotDescribe(err)
 	}
@@ -328,7 +328,7 @@ func (s *Server) addStandings(ctx context.Context, st *stored) *Refusal {
 	if st.action == election.ActionChallenge || st.New && !st.Safe {
 		return nil
 	}
-	outlook, err := s.o.Counts.Outlook(ctx, st.ballot.definition.ID, election.Place(st.at))
+	outlook, err := s.opts.Counts.Outlook(ctx, st.ballot.definition.ID, election.Place(st.at))
 	if err != nil {
 		return st.cannotDescribe(err)
 	}
@@ -345,7 +345,7 @@ func (s *Server) wait(st *stored, want Level) *Refusal {
 		state, places = records.Confirmed, append(places, st.ballot.places()...)
 	}
 	for _, p := range places {
-		if _, err := s.o.Vouching.Wait(ctx, p, state); err != nil {
+		if _, err := s.opts.Vouching.Wait(ctx, p, state); err != nil {
 			break // timed out; the answer reports the level reached
 		}
 	}

@@ -33,7 +33,7 @@ func (t *table) findHolders() {
 			found = rows[PersonKey(g.cell.text)]
 		}
 		grant := election.ProxyGrant{
-			Limit:         t.o.Proxies,
+			Limit:         t.opts.Proxies,
 			HolderUnknown: vault.Fold(g.cell.text) == "" || len(found) == 0,
 		}
 		grant.Self = !grant.HolderUnknown && len(found) == 1 && found[0] == g.row
@@ -55,7 +55,7 @@ func (t *table) findHolders() {
 			continue
 		}
 		holder := &t.rows[n-1]
-		grant := election.ProxyGrant{Limit: t.o.Proxies, HolderRepresented: holder.Holder != 0, HolderHolds: held[n]}
+		grant := election.ProxyGrant{Limit: t.opts.Proxies, HolderRepresented: holder.Holder != 0, HolderHolds: held[n]}
 		for _, fault := range grant.Faults() {
 			g.report(fault, grant, holder.Line)
 		}

@@ -42,7 +42,7 @@ func (t *table) askVoterIDs() {
 
 // askWeights queries missing weights if votes are weighted.
 func (t *table) askWeights() {
-	if t.o.Weighing != ByWeight || !t.heading.has(Weight) {
+	if t.opts.Weighing != ByWeight || !t.heading.has(Weight) {
 		return
 	}
 	at := slices.Index(t.heading.columns, Weight)

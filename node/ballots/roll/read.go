@@ -267,7 +267,7 @@ func newTable(text string, o Options) (*table, error) {
 	if strings.TrimSpace(text) == "" {
 		return nil, sheet.Unreadable("there is nothing in the file", "check that it is the right one, and complete")
 	}
-	t := &table{o: o, text: text, skipped: skipped}
+	t := &table{opts: o, text: text, skipped: skipped}
 	return t, t.findHeading()
 }
 
@@ -295,7 +295,7 @@ func (o *Options) separator(text string) (rest string, skipped int) {
 
 // table holds the state of parsing a file.
 type table struct {
-	o       Options
+	opts    Options
 	text    string
 	skipped int // lines before text
 	comma   rune
@@ -325,13 +325,13 @@ func (t *table) line(r *sheet.Reader) int { return r.Line() + t.skipped }
 // findHeading looks for the headings, trying each possible separator.
 func (t *table) findHeading() error {
 	given := map[string]Column{}
-	for name, column := range t.o.Columns {
+	for name, column := range t.opts.Columns {
 		given[headingKey(name)] = column
 	}
 	candidates := sheet.Separators
-	if t.o.Separator != 0 {
-		candidates = string(t.o.Separator)
-		if !strings.ContainsRune(sheet.Separators, t.o.Separator) {
+	if t.opts.Separator != 0 {
+		candidates = string(t.opts.Separator)
+		if !strings.ContainsRune(sheet.Separators, t.opts.Separator) {
 			return sheet.Unreadable("there is no such separator", "it is a semicolon, a comma, a tab or |")
 		}
 	}
@@ -356,7 +356,7 @@ func (t *table) findHeading() error {
 			"the first line says what the columns are, such as: name; date of birth; number; e-mail. Another heading can be given for the name")
 	}
 	t.checkWeights()
-	if t.o.Members {
+	if t.opts.Members {
 		t.dropBallotColumns()
 	}
 	for _, f := range t.heading.found {
@@ -369,15 +369,15 @@ func (t *table) findHeading() error {
 // published.
 func (t *table) checkWeights() {
 	h := t.heading
-	if at := slices.Index(h.columns, Voter); t.o.RandomIDs && at >= 0 {
+	if at := slices.Index(h.columns, Voter); t.opts.RandomIDs && at >= 0 {
 		h.columns[at] = ""
 	}
 	at := slices.Index(h.columns, Weight)
 	switch {
-	case t.o.Weighing == ByWeight && at < 0:
+	case t.opts.Weighing == ByWeight && at < 0:
 		t.add(Finding{Line: h.line, Field: Weight, Wrong: true, Reason: NoWeight, Message: "votes of this ballot count by weight, and no column has the weights",
 			Hint: "add a column with the heading \"weight\", or say which one it is"})
-	case t.o.Weighing == ByHeadOnly && at >= 0 && !h.said[at]:
+	case t.opts.Weighing == ByHeadOnly && at >= 0 && !h.said[at]:
 		h.columns[at] = ""
 		h.found = slices.DeleteFunc(h.found, func(f Finding) bool { return f.Field == Weight && f.Reason == TwiceHeading }) // both columns are ignored
 		t.add(Finding{Line: h.line, Column: Letter(at), Field: Weight, Reason: LeftOut, Cell: quoted(h.cells[at]),
@@ -403,21 +403,21 @@ func (c Column) ofBallot() bool { return c == At || c == Key || c == Proxy || c 
 // indexDesks prepares the labels of desks.
 func (t *table) indexDesks() error {
 	t.desks, t.told = map[string]string{}, map[DateOrder]int{}
-	for _, label := range t.o.Desks {
+	for _, label := range t.opts.Desks {
 		key := headingKey(label)
 		if key == "" || known().card[key] || t.desks[key] != "" {
 			return sheet.Unreadable("the labels of the desks cannot be told apart, or from the word for card", "rename the desks")
 		}
 		t.desks[key] = label
 	}
-	if t.o.Otherwise != "" && t.o.Otherwise != Card {
-		label, ok := t.desks[headingKey(t.o.Otherwise)]
+	if t.opts.Otherwise != "" && t.opts.Otherwise != Card {
+		label, ok := t.desks[headingKey(t.opts.Otherwise)]
 		if !ok {
 			return sheet.Unreadable("the default desk is not a desk of the ballot", t.deskChoices())
 		}
-		t.o.Otherwise = label
+		t.opts.Otherwise = label
 	}
-	if t.o.Otherwise == "" && !t.heading.has(At) {
+	if t.opts.Otherwise == "" && !t.heading.has(At) {
 		t.add(Finding{Line: t.heading.line, Field: At, Wrong: true, Reason: NoDesk, Message: "no column says who votes by card, and who at which desk",
 			Hint: "add a column with the heading \"card\", or choose one way of voting for everybody"})
 	}
@@ -426,7 +426,7 @@ func (t *table) indexDesks() error {
 
 // countRows counts the rows after the headings, so that too many are refused before any is stored.
 func (t *table) countRows() (n int, err error) {
-	limit := cmp.Or(t.o.MaxRows, MaxRows)
+	limit := cmp.Or(t.opts.MaxRows, MaxRows)
 	for r := t.reader(t.comma); n <= limit; {
 		cells, err := r.Read()
 		switch {

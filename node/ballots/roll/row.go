@@ -52,7 +52,7 @@ func (t *table) readRow(line int, cells []string) {
 	if !t.rightCells(line, cells) {
 		return
 	}
-	row := Row{Line: line, Weight: 1, Desk: t.o.Otherwise}
+	row := Row{Line: line, Weight: 1, Desk: t.opts.Otherwise}
 	t.doubtRow(line, cells)
 	texts := map[Column]string{}
 	placed, named := false, true
@@ -150,7 +150,7 @@ func fullName(texts map[Column]string) string {
 
 // fillDesk normalises a row's voting method, and reports an error if it has none.
 func (t *table) fillDesk(row *Row, placed bool) {
-	if !placed && t.o.Otherwise == "" && t.heading.has(At) {
+	if !placed && t.opts.Otherwise == "" && t.heading.has(At) {
 		t.add(Finding{Line: row.Line, Column: Letter(slices.Index(t.heading.columns, At)), Field: At, Wrong: true, Reason: NoDesk,
 			Message: "it does not say whether this voter has a card or votes at a desk", Hint: "write " + Card + " or the label of a desk"})
 	}
@@ -279,11 +279,11 @@ func (c *cell) born(row int) string {
 	if d.Shows != Told && c.t.told[d.Shows] == 0 {
 		c.t.told[d.Shows] = c.line
 	}
-	if d.Unclear && c.t.o.Dates == Told {
+	if d.Unclear && c.t.opts.Dates == Told {
 		c.t.unclear = append(c.t.unclear, unclearDate{row, c.at, d, quoted(c.text)})
 		return ""
 	}
-	d = d.In(c.t.o.Dates)
+	d = d.In(c.t.opts.Dates)
 	c.checkBorn(d)
 	return d.String()
 }
@@ -291,7 +291,7 @@ func (c *cell) born(row int) string {
 const oldest = 120 // years
 
 func (c *cell) checkBorn(d sheet.Date) {
-	switch now := c.t.o.Now; {
+	switch now := c.t.opts.Now; {
 	case d.Time().After(now):
 		c.report(true, BadDate, "this birth date is in the future", "correct it")
 	case d.Year < now.Year()-oldest:
@@ -377,13 +377,13 @@ func (c *cell) desk() string {
 // deskChoices returns a hint that lists the valid voting methods.
 func (t *table) deskChoices() string {
 	const shown = 20
-	switch n := len(t.o.Desks); {
+	switch n := len(t.opts.Desks); {
 	case n == 0:
 		return "the ballot has no desks: write " + Card
 	case n > shown:
-		return fmt.Sprintf("write %s or the label of a desk: %s, or one of %d more", Card, strings.Join(t.o.Desks[:shown], ", "), n-shown)
+		return fmt.Sprintf("write %s or the label of a desk: %s, or one of %d more", Card, strings.Join(t.opts.Desks[:shown], ", "), n-shown)
 	}
-	return "write " + Card + " or the label of a desk: " + strings.Join(t.o.Desks, ", ")
+	return "write " + Card + " or the label of a desk: " + strings.Join(t.opts.Desks, ", ")
 }
 
 // findSame looks for duplicate people, numbers, keys and voter IDs.

@@ -44,8 +44,8 @@ func (t *table) doubtStanding(c *cell) {
 		c.reportQuestion(Gone, hasGone, removeGone)
 	case (len(words) <= 2*few || kind != "") && hasPhrase(words, known().lapsed),
 		kind == activeColumn && known().no[key],
-		kind == lapsedColumn && key != "" && !known().no[key] && !isFuture(c.text, t.o.Now),
-		kind == expiryColumn && isPast(c.text, t.o.Now):
+		kind == lapsedColumn && key != "" && !known().no[key] && !isFuture(c.text, t.opts.Now),
+		kind == expiryColumn && isPast(c.text, t.opts.Now):
 		c.reportQuestion(Gone, hasLapsed, removeGone)
 	case kind == statusColumn && key != "" && !known().yes[key] && (!hasPhrase(words, known().active) || known().no[words[0]]):
 		c.reportQuestion(Gone, unknownStatus, removeGone)
