@@ -101,6 +101,12 @@ func (e *Entry) run(ctx context.Context, caller Caller, service, in any, each fu
 		return e.do(ctx, c, service, in, each)
 	}
 
+	if c.Data == "" { // must not be taken for the working directory
+		if e.Effect == Exports { // from an entry file, which has no names
+			return e.do(ctx, c, service, in, each)
+		}
+		return problem.Refuse(problem.ClassUsage, "usage", "name it with --data or PYVNODE_DATA", "there is no data directory")
+	}
 	j, err := journal.Open(c.Data, nil)
 	if err != nil {
 		return err

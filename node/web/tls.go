@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"crypto/tls"
 	"fmt"
 	"io/fs"
@@ -8,6 +9,7 @@ import (
 	"os"
 	"sync"
 
+	"pyvnode/ledger/durable"
 	"pyvnode/node/settings"
 )
 
@@ -57,7 +59,7 @@ func (c *certificate) read() error {
 		return nil
 	}
 	c.seen = infos
-	pair, err := tls.LoadX509KeyPair(c.cert, c.key)
+	pair, err := loadKeyPair(c.cert, c.key)
 	if err != nil {
 		return fmt.Errorf("%s and %s: %w", c.cert, c.key, err)
 	}
@@ -81,4 +83,15 @@ func (c *certificate) current(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	}
 	c.failed = why
 	return c.now, nil
+}
+
+// loadKeyPair is [tls.LoadX509KeyPair] with a limit on the size of the files.
+func loadKeyPair(certFile, keyFile string) (tls.Certificate, error) {
+	const maxPEM = 1 << 20
+	cert, certErr := durable.ReadFile(certFile, maxPEM)
+	key, keyErr := durable.ReadFile(keyFile, maxPEM)
+	if err := cmp.Or(certErr, keyErr); err != nil {
+		return tls.Certificate{}, err
+	}
+	return tls.X509KeyPair(cert, key)
 }

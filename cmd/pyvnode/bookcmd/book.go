@@ -11,6 +11,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/book"
 	"pyvnode/node/books"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 )
 
@@ -167,7 +168,7 @@ Spending, Opening balances, Unpaid bills and Owed to us.`,
 				return actInBook(a, cmd, &w, books.BookAct{Create: &s.NewBook})
 			}
 			return actInBooks(cmd.Context(), a, &w, func(b books.Books, p problem.Progress) (*books.BookActed, error) {
-				return books.Start(cmd.Context(), b, s, p)
+				return operations.StartBook.Run(cmd.Context(), a.Caller().Showing(p), b, s)
 			})
 		},
 	}

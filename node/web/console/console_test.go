@@ -128,9 +128,10 @@ func TestStoppedAuditIsDiscardedAndJournaled(t *testing.T) {
 	n := &auditedNode{audits: health.NewAudits(t.TempDir()), ledger: store.NewMemory(), g: ledgertest.Genesis(t, ledgertest.Doc("alice"))}
 	_, _, err := store.Open(t.Context(), n.ledger, n.g, store.Options{})
 	must(t, err)
-	log, err := journal.Open(t.TempDir(), time.Now)
+	data := t.TempDir()
+	log, err := journal.Open(data, time.Now)
 	must(t, err)
-	s := listen(t, Options{Node: n, Journal: log})
+	s := listen(t, Options{Node: n, Data: data, Journal: log})
 	anna := s.login(t, "anna", 0)
 	does := func(what string, want int, shown string) {
 		t.Helper()
