@@ -58,6 +58,7 @@ const ProofsFile = "checked-proofs"
 type network interface {
 	Submit(ctx context.Context, drafts ...*ledger.Draft) (store.Pending, error)
 	MaySign() error
+	ConfirmOnlyCopy() error
 	Overview() p2p.Overview
 	Peers() []p2p.PeerInfo
 	Links() []p2p.LinkInfo

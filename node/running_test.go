@@ -76,6 +76,8 @@ func (n *stubNetwork) refuseWith(err error) {
 	n.refuse = err
 }
 
+func (n *stubNetwork) ConfirmOnlyCopy() error { return n.MaySign() }
+
 func (n *stubNetwork) MaySign() error {
 	n.mu.Lock()
 	defer n.mu.Unlock()

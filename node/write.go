@@ -20,6 +20,11 @@ func (r *Running) mayWrite() error {
 	return cmp.Or(r.net.MaySign(), r.node.store.Taking(), r.node.gate.Check(context.Background()))
 }
 
+// confirmOnlyCopy ends the wait for peers, and returns an error if the node still cannot write.
+func (r *Running) confirmOnlyCopy() error { return cmp.Or(r.net.ConfirmOnlyCopy(), r.mayWrite()) }
+
+func (n consoleNode) ConfirmOnlyCopy() error { return n.r.confirmOnlyCopy() }
+
 // gated returns a function that submits records unless the network is changing its parties.
 func (n *Node) gated(submit change.Submit) change.Submit {
 	if n.gate == nil {

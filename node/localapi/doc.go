@@ -16,6 +16,7 @@
 //	GET  /v1/peers, /v1/links         []api.Peer, []p2p.LinkInfo
 //	GET  /v1/replication              []replicate.HostInfo
 //	GET  /v1/levels, PUT              log levels, by part
+//	POST /v1/only-copy                ends the wait for peers after a start
 //	GET  /v1/web/welcome              the setup link for the first administrator, or ""
 //	POST /v1/web/login                user name in, api.WebLogin out
 //	POST /v1/address, /v1/address/…   showing, choosing and testing the public address
@@ -41,6 +42,7 @@
 //	server.go        routing and handlers
 //	client.go        the client; snapshot.go reads remote snapshots
 //	parties.go       changing the parties
+//	onlycopy.go      ending the wait for peers, client and server
 //	records.go       streaming records into the node's log, client and server
 //	confirmation.go  confirmation states and receipts, client and server
 //	rpc.go           serving and calling the operations of package operations

@@ -92,6 +92,8 @@ type Options struct {
 	// Count, if not nil, is called after each request, for metrics.
 	Count func(route string, status int)
 	Log   *slog.Logger
+	// ConfirmOnlyCopy ends the wait for peers after a start.
+	ConfirmOnlyCopy func() error
 }
 
 // Server serves the local API.
@@ -188,6 +190,7 @@ func (s *Server) routes() http.Handler {
 		return reply(w, hosts)
 	})
 	handle("PUT /v1/levels", s.setLevels)
+	handle("POST "+onlyCopyPath, s.confirmOnlyCopy)
 	get("/v1/web/welcome", func() any { return s.o.Welcome() })
 	handle("POST /v1/web/login", s.webLogin)
 	handle("POST /v1/records", s.putRecords)

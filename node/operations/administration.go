@@ -101,6 +101,9 @@ var (
 		c.Detail = strings.Join(levels, ",")
 		return l.Set(levels...)
 	})
+	ConfirmOnlyCopy = action(changes("only copy confirmed", users.Admin), func(_ context.Context, _ *call, confirm func() error, _ None) error {
+		return confirm()
+	})
 	BeginAudit = action(changes("audit begun", anyUser), func(_ context.Context, _ *call, a Auditor, _ None) error {
 		return a.BeginAudit()
 	})

@@ -27,6 +27,7 @@ var commands = map[problem.Task]string{
 	problem.SaveGenesis:      "network show --document",
 	problem.SetUpMail:        "mail setup --from ADDRESS",
 	problem.ListUnconfirmed:  "network unconfirmed",
+	problem.ConfirmOnlyCopy:  "confirm-only-copy",
 	problem.RevokeKey:        "identity --revoke",
 	problem.ShowEvidence:     "evidence show ID",
 	problem.ShowEvidenceList: "evidence list",

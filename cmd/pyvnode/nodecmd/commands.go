@@ -15,7 +15,7 @@ func Commands(a *cli.App) []*cobra.Command {
 	return []*cobra.Command{
 		newRunCmd(a), newOpenCmd(a), newRelayCmd(a), newServiceCmd(a),
 		newConfigCmd(a), newAddressCmd(a), newLogoCmd(a), newStatusCmd(a),
-		newDoctorCmd(a), newPeersCmd(a), newInviteCmd(a), newLinksCmd(a),
+		newConfirmOnlyCopyCmd(a), newDoctorCmd(a), newPeersCmd(a), newInviteCmd(a), newLinksCmd(a),
 		newFrontierCmd(a), newLogLevelCmd(a), newJournalCmd(a), newBenchCmd(a),
 		newBackupCmd(a), newRestoreCmd(a),
 	}

@@ -14,6 +14,7 @@ var taskPages = map[problem.Task]string{
 	problem.ResumeMail:       "/mail",
 	problem.SetUpMail:        "/mail",
 	problem.ListUnconfirmed:  "/network/unconfirmed",
+	problem.ConfirmOnlyCopy:  "/network/only-copy",
 	problem.RevokeKey:        "/network/key",
 	problem.ShowEvidence:     "/network",
 	problem.ShowEvidenceList: "/network",

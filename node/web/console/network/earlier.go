@@ -19,7 +19,7 @@ import (
 )
 
 func (h *Handlers) earlierRoutes() []web.Route {
-	return slices.Concat(h.stolenKeyRoutes(), h.unconfirmedRoutes(), []web.Route{
+	return slices.Concat(h.onlyCopyRoutes(), h.stolenKeyRoutes(), h.unconfirmedRoutes(), []web.Route{
 		{Pattern: "GET /earlier", Needs: users.Officer | users.Treasurer, Handle: h.showEarlier},
 		{Pattern: "POST /earlier/books/{book}", Needs: users.Treasurer, Handle: h.bringForward},
 		{Pattern: "POST /earlier/vault", MaxBody: 2 * web.MaxUpload, Needs: users.Officer | users.Treasurer, Handle: h.adoptVault},

@@ -57,6 +57,8 @@ type Node interface {
 	Restore(ctx context.Context, from string, alone bool, o backup.RestoreOptions, p problem.Progress) error
 	// Revocation prepares an entry file that revokes the node's key once it is imported.
 	Revocation() (file []byte, warnings []string, err error)
+	// ConfirmOnlyCopy lets the node write although no peer has answered since it started.
+	ConfirmOnlyCopy() error
 	// Restart restarts the node with the settings chosen in the console.
 	Restart()
 }

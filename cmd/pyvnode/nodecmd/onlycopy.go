@@ -1,0 +1,58 @@
+package nodecmd
+
+import (
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/localapi"
+	"pyvnode/p2p"
+)
+
+const onlyCopyRisk = `If another copy of this node has written since this one last ran, writing here forks the node's log, and
+the other parties reject its key for good. Do not confirm on a replaced computer, in a copied data
+directory or after rolling back a disk. New records exist only here until another node is back.`
+
+func newConfirmOnlyCopyCmd(a *cli.App) *cobra.Command {
+	var yes bool
+	cmd := &cobra.Command{
+		Use:   "confirm-only-copy",
+		Short: "Let the running node write while all other parties are offline",
+		Long: `After a start, a node writes nothing until a peer has confirmed that its log is up to date. This command
+ends the wait, until the next start. A node that was restored from a backup keeps waiting. On a terminal
+the command asks first.
+
+` + onlyCopyRisk,
+		Example: `  pyvnode confirm-only-copy`,
+		Args:    terminal.Arguments(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			ctx := cmd.Context()
+			return a.WithClient(ctx, func(c *localapi.Client) error {
+				s, err := c.Status(ctx)
+				if err != nil {
+					return err
+				}
+				if s.Confirmable {
+					a.Talk("%s", strings.ReplaceAll(onlyCopyRisk, "\n", " "))
+					if !yes && !a.JSON() && terminal.IsTerminal(a.Stdin) && terminal.IsTerminal(a.Stderr) {
+						if sure, err := a.Asker().Yes(ctx, "Is this the only copy of the node?"); err != nil || !sure {
+							return err
+						}
+					}
+				}
+
+				if err := c.ConfirmOnlyCopy(ctx); err != nil {
+					return err
+				}
+				if a.JSON() {
+					return terminal.PrintJSON(a.Stdout, map[string]p2p.SigningState{"signing": p2p.SigningReady})
+				}
+				return terminal.PrintLine(a.Stdout, "The node can write.")
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
+	return cmd
+}
