@@ -356,7 +356,7 @@ func holding(t *testing.T, n *node.Node) map[store.Ref]ledger.Hash {
 // needed.
 func (ps *parties) nothingLeft() {
 	known := []string{node.IdentityFile, store.GenesisFile, store.LedgerDir, "watermark.json", settings.BootstrapFile, node.RememberedFile, settings.StartedFile,
-		journal.File, journal.LockFile, health.BacklogFile, "commands.lock", "restart.lock"}
+		journal.File, journal.LockFile, health.BacklogFile, "commands.lock", "restart.lock", health.BackupFile, health.RestoreFile, "restore-gap.json"}
 	for _, p := range ps.all {
 		for _, name := range names(ps.t, p.dir) {
 			if !slices.Contains(known, name) && !ps.t.Failed() {

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"time"
@@ -208,8 +209,26 @@ func (w *writer) publish() error {
 	if err := durable.WriteFile(filepath.Join(w.dir, ManifestFile), text.Bytes(), 0); err != nil {
 		return err
 	}
-	_, err := Read(w.dir)
-	return err
+	if _, err := Read(w.dir); err != nil {
+		return err
+	}
+
+	// Release 0.2.0 would go on using these, and restore stale data or delete adopted files.
+	for _, sub := range w.subdirectories() {
+		if err := w.remove(filepath.Join(sub, ManifestFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return nil
+}
+
+// subdirectories returns the names under which format 2 may have kept backups of the node's networks.
+func (w *writer) subdirectories() []string {
+	all := []string{w.next.Held.Network.Short()}
+	for _, network := range w.Predecessors {
+		all = append(all, network.Short())
+	}
+	return all
 }
 
 // sourceError is an error in reading a store, rather than in writing the backup.

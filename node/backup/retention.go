@@ -123,11 +123,7 @@ func (w *writer) prune() error {
 			needed[f.Name] = needed[f.Name] || keep[m]
 		}
 	}
-	dirs := []string{".", w.next.Held.Network.Short()}
-	for _, network := range w.Predecessors {
-		dirs = append(dirs, network.Short())
-	}
-	for _, sub := range dirs {
+	for _, sub := range append(w.subdirectories(), ".") {
 		if err := w.sweep(sub, needed); err != nil {
 			return err
 		}

@@ -191,6 +191,8 @@ func (w *writer) keepOldSecrets(ctx context.Context) {
 	}
 	if needed {
 		w.next.Files = append(w.next.Files, old...)
+	} else if !w.Purge {
+		w.warn("an older release wrote the last secrets, so a store that has gone missing since was not noticed; generation %d keeps them", w.last.Number)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"filippo.io/age"
@@ -24,7 +25,7 @@ import (
 
 func newRestoreCmd(a *cli.App) *cobra.Command {
 	var o node.RestoreOptions
-	var identities []string
+	var identities fileList
 	var only string
 	var noSecrets, dryRun, dismiss bool
 	from := terminal.PasswordSource{Word: "passphrase"}
@@ -53,7 +54,7 @@ The command reports what it could not bring back. "pyvnode doctor" and the conso
 		}),
 		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := rejectPrivateKeys(slices.Concat(args, identities, []string{from.File, only})...); err != nil {
+			if err := rejectPrivateKeys(slices.Concat(args, []string(identities), []string{from.File, only})...); err != nil {
 				return err
 			}
 			o.Options = a.NodeOptions()
@@ -82,7 +83,7 @@ The command reports what it could not bring back. "pyvnode doctor" and the conso
 	}
 	terminal.AddSettings(cmd.Flags(), terminal.OfWriting)
 	flags := cmd.Flags()
-	flags.StringArrayVar(&identities, "identity", nil, "`file` with a recipient's private key, as age-keygen writes it; repeat for older keys")
+	flags.Var(&identities, "identity", "file with a recipient's private key, as age-keygen writes it; repeat for older keys")
 	flags.IntVar(&o.Generation, "generation", 0, "restore this generation instead of the newest; see backup --list")
 	flags.BoolVar(&o.Salvage, "salvage", false, "take the newest intact copy of each part of a damaged backup")
 	flags.BoolVar(&dryRun, "dry-run", false, "only test the backup and its key")
@@ -91,6 +92,19 @@ The command reports what it could not bring back. "pyvnode doctor" and the conso
 	flags.BoolVar(&noSecrets, "no-secrets", false, "leave out secrets: the node gets no key, and can only read and check")
 	from.AddFlag(flags)
 	return cmd
+}
+
+// fileList is a string flag that may be repeated. An empty value names no file.
+type fileList []string
+
+func (l *fileList) String() string { return strings.Join(*l, ",") }
+func (*fileList) Type() string     { return "string" }
+
+func (l *fileList) Set(name string) error {
+	if name != "" {
+		*l = append(*l, name)
+	}
+	return nil
 }
 
 func passphraseIdentity(ctx context.Context, a *cli.App, from *terminal.PasswordSource) ([]age.Identity, error) {

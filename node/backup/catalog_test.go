@@ -1,0 +1,69 @@
+package backup
+
+import (
+	"encoding/json"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"filippo.io/age"
+)
+
+// writeFormat2 writes a backup as release 0.2.0 did, with the file "key" as its only secret.
+func writeFormat2(t *testing.T, dir string, n Node, predecessors int, to age.Recipient) {
+	t.Helper()
+	n.Sources = nil
+	m := write(t, dir, n).Manifest
+	must(t, os.Remove(filepath.Join(dir, m.fileName())))
+
+	w := &writer{Catalog: &Catalog{dir: dir}, next: m}
+	secrets, err := w.add(t.Context(), oldSecrets, encryptionFor(to).encrypted(func(out io.Writer) error {
+		return w.archiveDir(t.Context(), out, n.Data, func(name string) bool { return name != "key" })
+	}))
+	must(t, err)
+	m.Files = append(m.Files, secrets)
+	m.Format = "pyvnode-backup-2"
+	m.Genesis = nil
+	m.Predecessors = predecessors
+	text, err := json.MarshalIndent(m, "", "  ")
+	must(t, err)
+	setFile(t, dir, ManifestFile, string(withSum(text)))
+}
+
+func TestOldBackupsBecomeGenerations(t *testing.T) {
+	t.Parallel()
+	n, dir, own := node(t), t.TempDir(), key(t)
+	sub := filepath.Join(dir, n.Store.Genesis().Network().Short())
+	writeFormat2(t, dir, n, 0, own.Recipient())
+	setFile(t, n.Data, "key", "rotated")
+	writeFormat2(t, sub, n, 1, own.Recipient())
+	wantRestored(t, dir, restoring(own), "key", "rotated")
+
+	// The old archive has the only good copy of a store that fails now.
+	setFile(t, n.Data, "key", "damaged")
+	n.Sources[1].Check = func(string) error { return errors.New("damaged") }
+	o := Options{Recipients: []age.Recipient{own.Recipient()}, Purge: true}
+	for range 2 {
+		_, err := Write(t.Context(), dir, n, o)
+		wantReason(t, err, "backup-incomplete")
+	}
+	wantRestored(t, dir, restoring(own), "key", "rotated")
+	first := restoring(own)
+	first.Generation = 1
+	wantRestored(t, dir, first, "key", "secret of alice")
+	if slices.Contains(files(t, sub), ManifestFile) {
+		t.Error("release 0.2.0 could still prune the subdirectory")
+	}
+
+	setFile(t, n.Data, "key", "repaired")
+	n.Sources[1].Check = nil
+	_, err := Write(t.Context(), dir, n, o)
+	must(t, err)
+	wantRestored(t, dir, restoring(own), "key", "repaired")
+	if left := append(files(t, dir), files(t, sub)...); slices.Contains(left, nameOf(1, oldSecrets)) {
+		t.Errorf("the purge left %q", left)
+	}
+}

@@ -1,0 +1,63 @@
+// Daily backups from the console: testing one, a failure on the home page, and the report of a restore.
+import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { test } from "node:test";
+import { firstUser, looked, open, visitor } from "./browser.mjs";
+import { Node, until } from "./nodes.mjs";
+
+const password = "correct horse battery";
+
+test("a daily backup is tested, fails loudly, and restores with a report", async (t) => {
+  const home = await mkdtemp(path.join(tmpdir(), "pyvnode-browser-"));
+  const [lost, fresh] = [new Node(home, "Club", "lost"), new Node(home, "Club", "fresh")];
+  const browser = await open();
+  t.after(async () => {
+    await Promise.all([browser.close(), lost.stop(), fresh.stop()]);
+    await rm(home, { recursive: true });
+  });
+  const disk = path.join(home, "disk");
+  await mkdir(disk);
+  const page = await visitor(browser);
+  await firstUser(page, await lost.start(), "ana", password);
+  await lost.run(["put", "--kind", "note", "text=hello"]);
+
+  const backupPage = new URL("backup", lost.ready.web).href;
+  await page.goto(backupPage);
+  await page.getByLabel("Folder on that disk").fill(disk);
+  await page.locator("#daily-code").fill(password);
+  await page.getByRole("button", { name: "Turn on daily backups" }).click();
+  const key = await page.getByText("AGE-SECRET-KEY-").textContent();
+  await until("the first backup", async () => (await lost.json("status")).backups.last);
+  await page.goto(backupPage);
+  await page.getByLabel("Key of the daily backups").fill(key);
+  await page.getByRole("button", { name: "Test the newest backup" }).click();
+  await page.getByText("The backup can be restored.").waitFor();
+
+  await writeFile(path.join(lost.data, "statements.json"), "", { mode: 0o600 });
+  await page.getByRole("button", { name: "Back up now" }).click();
+  await page.getByRole("button", { name: "Accept the loss" }).waitFor();
+  await looked(page, "backup-failed");
+  await page.goto(lost.ready.web);
+  await page.getByText("The last backup failed").waitFor();
+  await looked(page, "home-backup-failed");
+
+  await firstUser(page, await fresh.start(), "ben", password);
+  await lost.stop();
+  await page.getByRole("link", { name: "Restore from a backup" }).click();
+  for (const fold of await page.locator("main summary").all()) await fold.click();
+  await page.locator("#dir").fill(disk);
+  await page.locator("#secret").fill(key);
+  await page.getByLabel("Number of the backup").fill("1");
+  await page.getByLabel("No other organisation").check();
+  await looked(page, "restore-older");
+  await page.getByRole("button", { name: "Restore the backup" }).click();
+  await page.getByLabel("Password").fill(password, { timeout: 60_000 });
+  await page.getByLabel("Name").fill("ana");
+  await page.getByRole("button", { name: "Log in" }).click();
+  await page.getByRole("navigation", { name: "Pages" }).waitFor();
+  await page.goto(fresh.ready.web);
+  await page.getByRole("link", { name: "Read the report" }).click();
+  await page.getByRole("button", { name: "Dismiss this report" }).waitFor();
+  await looked(page, "restore-report");
+});
