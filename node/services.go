@@ -37,9 +37,9 @@ func (r *Running) serveAll(ctx context.Context, registry *prometheus.Registry) e
 		Parties:   r.parties,
 		Importer:  r.node.Importer, Vouching: records.Counting(r.live), Snapshot: r.node.store.Snapshot,
 		Status: r.Status, Peers: r.peers, Links: r.net.Links, Replication: r.replication,
-		Address: r.address, Welcome: r.WelcomeLink, Levels: r.o.Levels, Log: part(r.o.Logger, settings.PartAPI), Receipts: r.tiles.Receipt,
+		Address: r.address, Welcome: r.WelcomeLink, Levels: r.o.Levels, Log: part(r.o.Logger, settings.PartAPI),
 		ConfirmOnlyCopy: r.confirmOnlyCopy,
-		EarlierReceipts: r.tiles.ReceiptsIn,
+		Receipts:        r.tiles.ReceiptsIn,
 		Data:            r.o.Data,
 	}
 	if r.pages.console != nil {

@@ -106,11 +106,7 @@ func (s *Server) receipt(w http.ResponseWriter, r *http.Request) error {
 	if err := readJSON(w, r, maxBody, &q); err != nil {
 		return &requestError{err}
 	}
-	receipts := s.o.Receipts
-	if !q.Ended.IsZero() {
-		receipts = s.o.EarlierReceipts(q.Ended)
-	}
-	receipt, err := receipts(r.Context(), q.Ref)
+	receipt, err := s.o.Receipts(q.Ended)(r.Context(), q.Ref)
 	if err != nil {
 		return err
 	}
@@ -118,14 +114,13 @@ func (s *Server) receipt(w http.ResponseWriter, r *http.Request) error {
 }
 
 // Receipt asks the running node for a receipt. It is a [records.Receipts].
-func (c *Client) Receipt(ctx context.Context, at store.Ref) (receipt []byte, err error) {
-	err = c.call(ctx, http.MethodPost, "/v1/receipts", at, &receipt)
-	return receipt, err
+func (c *Client) Receipt(ctx context.Context, at store.Ref) ([]byte, error) {
+	return ReceiptsIn(c, ledger.Hash{})(ctx, at)
 }
 
-// EarlierReceipts returns the receipts of an earlier network from a running node. With a zero ID
-// it returns [Client.Receipt].
-func EarlierReceipts(c *Client, ended ledger.Hash) records.Receipts {
+// ReceiptsIn returns a running node's receipts of an earlier network, or of the current one if ended
+// is zero.
+func ReceiptsIn(c *Client, ended ledger.Hash) records.Receipts {
 	return func(ctx context.Context, at store.Ref) (receipt []byte, err error) {
 		err = c.call(ctx, http.MethodPost, "/v1/receipts", receiptRequest{at, ended}, &receipt)
 		return receipt, err

@@ -84,11 +84,10 @@ type Options struct {
 	// WebLogin creates a one-time login code for the console. It is nil if there is no console.
 	WebLogin func(ctx context.Context, user string) (*health.WebLogin, error)
 	// Welcome returns the setup link for the first administrator, or "" if there already is one.
-	Welcome  func() string
-	Receipts records.Receipts
-	// EarlierReceipts returns the receipts of an earlier network.
-	EarlierReceipts func(network ledger.Hash) records.Receipts
-	Data            string // the data directory, which has the journal
+	Welcome func() string
+	// Receipts returns the receipts of a network of the chain. The zero ID means the current one.
+	Receipts func(network ledger.Hash) records.Receipts
+	Data     string // the data directory, which has the journal
 	// Count, if not nil, is called after each request, for metrics.
 	Count func(route string, status int)
 	Log   *slog.Logger

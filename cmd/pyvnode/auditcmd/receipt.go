@@ -119,7 +119,7 @@ func makeReceipt(a *cli.App, cmd *cobra.Command, network ledger.Hash, ref record
 			if err != nil {
 				return err
 			}
-			receipt, err := r.Receipt(cmd.Context(), ref, kind, localapi.EarlierReceipts(c, found[0].Ended))
+			receipt, err := r.Receipt(cmd.Context(), ref, kind, localapi.ReceiptsIn(c, found[0].Ended))
 			if err != nil {
 				return err
 			}

@@ -179,10 +179,10 @@ func (l *Logs) Receipt(ctx context.Context, at store.Ref) ([]byte, error) {
 	return r.Append(nil), nil
 }
 
-// ReceiptsIn returns the receipts of this or an earlier network.
+// ReceiptsIn returns the receipts of this or an earlier network. The zero ID means this one.
 func (l *Logs) ReceiptsIn(network ledger.Hash) records.Receipts {
 	return func(ctx context.Context, at store.Ref) ([]byte, error) {
-		in, err := l.in(network.String())
+		in, err := l.in(cmp.Or(network, l.store.Genesis().Network()).String())
 		if err != nil {
 			return nil, err
 		}
