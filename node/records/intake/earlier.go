@@ -30,7 +30,7 @@ func NewChainImporter(s *store.Store, a Archive) *Importer { return &Importer{s:
 
 // OnBehind has i call follow when a file's certified handovers lead beyond the node's network. follow
 // reports whether the node will switch to the file's network. Call it before i is used.
-func OnBehind(i *Importer, follow func(*handover.Chain) (bool, error)) { i.follow = follow }
+func OnBehind(i *Importer, follow func(*handover.Chain) (bool, error)) { i.follow = &follow }
 
 // ReasonSwitching is the reason code of an import that can be repeated once the node has switched.
 const ReasonSwitching = "not-ready"
@@ -39,7 +39,7 @@ const ReasonSwitching = "not-ready"
 func (i *Importer) refuseBehind(c *handover.Chain) error {
 	theirs, ours := c.Last().Network(), i.s.Genesis().Network()
 	if i.follow != nil && c.Continues(ours) {
-		if follows, err := i.follow(c); follows || err != nil {
+		if follows, err := (*i.follow)(c); follows || err != nil {
 			return cmp.Or[error](err, problem.Refuse(problem.ClassPending, ReasonSwitching, "import the file again in a moment",
 				"this node was behind, and is switching to the file's network %s", theirs.Short()))
 		}

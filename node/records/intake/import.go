@@ -127,8 +127,8 @@ type ImportProgress struct {
 // Importer imports other nodes' entries into a ledger.
 type Importer struct {
 	s       *store.Store
-	archive Archive                             // nil if earlier networks cannot be imported
-	follow  func(*handover.Chain) (bool, error) // see OnBehind
+	archive Archive                              // nil if earlier networks cannot be imported
+	follow  *func(*handover.Chain) (bool, error) // see OnBehind; a pointer keeps Importer comparable
 }
 
 // NewImporter returns an importer for a store.
