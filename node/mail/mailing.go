@@ -126,6 +126,7 @@ type audience struct {
 	Report
 	subjects []record.ContentID // the Subject of new deliveries, and then its aliases
 	targets  []*target
+	inVault  int // the letters of this kind that the vault records as queued or accepted
 }
 
 // target is a recipient with the means to write to them.
@@ -176,9 +177,7 @@ func (s *Service) Send(ctx context.Context, v *vault.Vault, m Mailing) (*Report,
 			a.Blocked = explain.Error(errNoMailbox)
 		}
 		a.readStates(o)
-		for _, subject := range a.subjects {
-			a.Unrecorded += s.Summary(a.Kind, subject).Unrecorded
-		}
+		a.Unrecorded = s.unrecorded(a)
 		if m.Cancel && !m.DryRun {
 			return a.cancel(o)
 		}

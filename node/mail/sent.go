@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -90,6 +91,11 @@ func (a *audience) inheritSent(v *vault.Vault, book ...string) error {
 	if len(sent) == 0 {
 		return err
 	}
+	for key, l := range sent {
+		if strings.HasPrefix(key, string(a.Kind)+"/") && (l.State == Queued || l.State == Accepted) {
+			a.inVault++
+		}
+	}
 	for _, t := range a.targets {
 		key, err := letterKey(v, a.Kind, t.ID, t.entry)
 		if err != nil {
@@ -103,4 +109,16 @@ func (a *audience) inheritSent(v *vault.Vault, book ...string) error {
 		}
 	}
 	return nil
+}
+
+// unrecorded counts the messages from before a restore whose recipients the vault does not know either.
+func (s *Service) unrecorded(a *audience) int {
+	lost := 0
+	onlyInVault := a.inVault
+	for _, subject := range a.subjects {
+		sum := s.Summary(a.Kind, subject)
+		lost += sum.Unrecorded
+		onlyInVault -= sum.Queued + sum.Accepted
+	}
+	return max(0, lost-max(0, onlyInVault))
 }
