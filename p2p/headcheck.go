@@ -65,9 +65,28 @@ func newHeadCheck(n *Network) *headCheck {
 	return s
 }
 
-// nobodyToAsk reports whether no other node can be expected to hold this node's log.
+// nobodyToAsk reports whether no other node can be expected to hold this node's log. A party that
+// has left stays in the peer list, but may never run again.
 func (s *headCheck) nobodyToAsk() bool {
-	return len(s.others) == 0 && !s.n.genesis.Open && !s.n.o.Restored
+	for id := range s.others {
+		if !s.hasLeft(id) {
+			return false
+		}
+	}
+	return !s.n.genesis.Open && !s.n.o.Restored
+}
+
+// hasLeft reports whether a peer was a party of an earlier network, and is none of this one.
+func (s *headCheck) hasLeft(id peer.ID) bool {
+	chain := s.n.o.Chain
+	for i := 0; chain != nil && i < len(chain.Links); i++ {
+		for _, o := range chain.At(i).Named() {
+			if o.PeerID() == id {
+				return !s.n.genesis.Names(o)
+			}
+		}
+	}
+	return false
 }
 
 // wait starts a new round of voting. The caller holds mu.
