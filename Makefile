@@ -19,7 +19,7 @@ build: ## build bin/pyvnode
 
 # The slowest packages start first. "make lint" runs vet.
 test: ## run the Go tests, and list any that were skipped; about six minutes on two cores
-	GOGC=400 scripts/test $(GO) test -p 4 -vet=off -shuffle=on -timeout 20m ./cmd/pyvnode ./p2p ./...
+	GOGC=400 scripts/test $(GO) test -p 4 -vet=off -shuffle=on -timeout 20m ./cmd/pyvnode ./cmd/pyvnode/simulation ./p2p ./...
 
 # The race detector of Go 1.26 can crash when two timers of a synctest bubble fire at once. Go 1.27 fixes that
 # (https://github.com/golang/go/issues/78156).
@@ -100,7 +100,7 @@ bench: build ## measure the figures in docs/design/benchmarks.md; about 80 minut
 compare: build ## compare the speed of a node and the original server; needs Python
 	scripts/compare bin/pyvnode
 
-soak: build ## run long tests with kills, corruption, large ledgers and fuzzing; about two hours
+soak: build ## run long tests with kills, corruption, large ledgers and fuzzing; about two and a half hours
 	scripts/soak
 
 fuzz: ## run each fuzz target for FUZZTIME (default 30s)

@@ -1,0 +1,154 @@
+//go:build unix
+
+package simulation
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"pgregory.net/rapid"
+)
+
+// event is something that a user does, or that happens to them.
+type event struct {
+	name   string
+	weight int // relative frequency in random sequences
+	needs  need
+	apply  func(w *world, args []string)
+	args   [][]string // for each argument, the values that random sequences use
+}
+
+// need is a set of conditions that are brought about before an event.
+type need int
+
+const (
+	upgraded need = 1 << iota // the office has the program under test
+	intact                    // its data directory has no damage
+	running                   // it is intact, and can write
+	everyone                  // all parties can write
+	plugged                   // the backup disk is connected
+)
+
+var (
+	// An index picks from a list that depends on the state; see pick.
+	index = strings.Fields("0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23")
+	harms = []string{"corrupt", "empty", "remove"}
+)
+
+var events = []event{
+	{"gift", 4, running, (*world).gift, nil},
+	{"attach", 2, running, (*world).attach, [][]string{index}},
+	{"import", 2, running, (*world).importLine, nil},
+	{"amend", 2, running | upgraded, (*world).amend, [][]string{index}},
+	{"mail", 2, running | upgraded, (*world).mail, nil},
+	{"open", 1, everyone, (*world).openBallot, nil},
+	{"vote", 4, everyone, (*world).vote, nil},
+	{"close", 1, everyone, (*world).closeBallot, nil},
+	{"setting", 1, intact, (*world).chooseSetting, nil},
+	{"user", 2, intact, (*world).toggleUser, [][]string{index[:2]}},
+	{"erase", 2, running, (*world).erase, [][]string{index}},
+
+	{"stop", 1, 0, (*world).stopOffice, nil},
+	{"stop-partner", 2, upgraded, (*world).stopPartner, nil},
+	{"restart", 2, intact, (*world).restart, nil},
+	{"crash", 3, running | upgraded, (*world).crash, nil},
+	{"next-day", 2, intact | upgraded, (*world).nextDay, nil},
+	{"upgrade", 0, upgraded | running, func(*world, []string) {}, nil},
+
+	{"backup", 4, plugged, (*world).backUp, nil},
+	{"purge", 1, intact | upgraded | plugged, (*world).purge, nil},
+	{"restore", 3, upgraded, (*world).restore, nil},
+	{"repair", 2, upgraded, (*world).repair, nil},
+	{"unplug", 1, upgraded, (*world).unplug, nil},
+	{"replug", 1, plugged, func(*world, []string) {}, nil},
+	{"symlink", 1, intact | upgraded, (*world).symlink, [][]string{{"vault", "identity.pem", "accounts.json", "chosen.json"}}},
+	{"damage", 4, upgraded, (*world).damage, [][]string{index, harms}},
+	{"damage", 2, upgraded, (*world).damage, [][]string{{"vault", "vault/sealed", "ledger"}, {"rollback", "remove"}}},
+	{"damage-backup", 2, intact | upgraded | plugged, (*world).damageBackup, [][]string{index, harms}},
+	{"damage-relay", 1, upgraded, (*world).damageRelay, [][]string{harms}},
+
+	{"add-party", 2, everyone, (*world).addParty, nil},
+	{"remove-party", 1, everyone, (*world).removeParty, nil},
+	{"rotate-key", 2, everyone, (*world).rotateKey, nil},
+	{"new-treasurer", 1, everyone | upgraded | plugged, (*world).newTreasurer, nil},
+}
+
+// sequence is a list of steps. A step is an event's name and its arguments, joined by colons.
+type sequence []string
+
+func (s sequence) String() string { return strings.Join(s, " ") }
+
+// upgrades reports whether the sequence starts on the latest release.
+func (s sequence) upgrades() bool { return slices.Contains(s, "upgrade") }
+
+// sequences generates sequences of the given length. With a release, some end in an upgrade, which
+// takes place as soon as an event needs it.
+func sequences(length int, release bool) *rapid.Generator[sequence] {
+	var weighted []event
+	for _, e := range events {
+		weighted = append(weighted, slices.Repeat([]event{e}, e.weight)...)
+	}
+	step := rapid.Custom(func(t *rapid.T) string {
+		e := uniform(t, weighted)
+		words := []string{e.name}
+		for _, values := range e.args {
+			words = append(words, uniform(t, values))
+		}
+		return strings.Join(words, ":")
+	})
+	return rapid.Custom(func(t *rapid.T) sequence {
+		s := rapid.SliceOfN(step, length, length).Draw(t, "steps")
+		if release && uniform(t, []bool{true, false, false}) {
+			s[length-1] = "upgrade"
+		}
+		return s
+	})
+}
+
+// uniform draws one of the values. [rapid.SampledFrom] would favour the first ones.
+func uniform[T any](t *rapid.T, values []T) T {
+	n := 0
+	for bit := range 16 {
+		if rapid.Bool().Draw(t, "bit") {
+			n |= 1 << bit
+		}
+	}
+	return values[n%len(values)]
+}
+
+// pick returns the element at an index that wraps around.
+func pick[T any](list []T, index string) T {
+	require(len(list) > 0, "nothing to pick from")
+	return list[must(strconv.Atoi(index))%len(list)]
+}
+
+// apply carries out one step.
+func (w *world) apply(step string) {
+	words := strings.Split(step, ":")
+	i := slices.IndexFunc(events, func(e event) bool { return e.name == words[0] && len(e.args) == len(words)-1 })
+	require(i >= 0, "unknown step %q", step)
+
+	w.logf("=== %s", step)
+	w.ensure(events[i].needs)
+	events[i].apply(w, words[1:])
+}
+
+// ensure brings about the conditions, as an operator would.
+func (w *world) ensure(needs need) {
+	if needs&upgraded != 0 && w.onRelease {
+		w.office.stop() // partners keep the release until they restart
+		w.onRelease = false
+	}
+	if needs&plugged != 0 {
+		w.replug()
+	}
+	if needs&(intact|running|everyone) != 0 && len(w.damaged) > 0 {
+		w.restore(nil)
+	}
+	if needs&everyone != 0 {
+		w.start(w.parties()...)
+	} else if needs&running != 0 {
+		w.start(w.office)
+	}
+}

@@ -1,0 +1,160 @@
+//go:build unix
+
+package simulation
+
+import (
+	"archive/zip"
+	"bytes"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"io"
+	"io/fs"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/google/go-cmp/cmp"
+
+	"pyvnode/node"
+)
+
+// invariants must hold after every event. Nodes work in the background, so a check is repeated until
+// it passes. Checks that belong to one event, such as the report of a restore, are in that event.
+var invariants = []struct {
+	name    string
+	applies func(*world) bool
+	check   func(*world)
+}{
+	{"a repeated import or mailing changes nothing", (*world).officeRuns, (*world).checkRepeats},
+	{"the office has the model's facts", (*world).officeIntact, (*world).checkFacts},
+	{"the audit pack has every gift, and the right balance", (*world).officeRuns, (*world).checkAuditPack},
+	{"the public address answers", (*world).officeRuns, (*world).checkAddress},
+	{"every file has a row in the table of stores, and its mode", (*world).officeIntact, (*world).checkFiles},
+	{"no backup goes to a missing disk", func(w *world) bool { return w.unplugged }, (*world).checkMountPoint},
+	{"the backup restores all that it was given", func(w *world) bool { return !w.unplugged }, (*world).checkBackup},
+	{"another backup loses nothing", func(w *world) bool { return !w.unplugged && !w.officeRuns() }, (*world).checkNextBackup},
+}
+
+func (w *world) officeRuns() bool { return w.office.process != nil }
+
+func (w *world) officeIntact() bool { return len(w.damaged) == 0 }
+
+func (w *world) checkInvariants() {
+	w.settle()
+	if w.onRelease { // it has known defects
+		return
+	}
+	for _, invariant := range invariants {
+		if invariant.applies(w) {
+			w.eventually(invariant.name, func() { invariant.check(w) })
+		}
+	}
+}
+
+func (w *world) checkRepeats() {
+	// checkFacts notices if this books anything.
+	w.office.unlocked("book", "import", book, w.statement(w.importedGifts()...), "--account", "Bank")
+
+	plan := w.planMailing()
+	require(plan.Selected == len(w.unthanked()), "%d letters would be sent, want those for %q", plan.Selected, w.unthanked())
+}
+
+func (w *world) checkFacts() {
+	diff := cmp.Diff(w.facts, w.office.observe())
+	require(diff == "", "(-model +office)\n%s", diff)
+}
+
+func (w *world) checkAuditPack() {
+	check(os.RemoveAll(w.path("pack.zip")))
+	w.office.unlocked("book", "audit-pack", book, "--since", "2025-01-01", "--until", "2999-12-31", "--output", "pack.zip")
+	verified := decode[struct{ Held []struct{ Balance string } }](w.office.run("book", "verify-pack", "pack.zip"))
+
+	pack := must(zip.OpenReader(w.path("pack.zip")))
+	defer pack.Close()
+	entries := string(must(fs.ReadFile(pack, "entries.csv")))
+
+	total := 0.0
+	for _, id := range w.facts.ids(kindGift) {
+		total += must(strconv.ParseFloat(id, 64))
+		named := w.facts[fact{kindDonor, id}] != ""
+		require(strings.Contains(entries, id) && strings.Contains(entries, donorOf(id)) == named, "the gift of %s is wrong in:\n%s", id, entries)
+	}
+	require(len(verified.Held) == 1 && verified.Held[0].Balance == fmt.Sprintf("%.2f", total), "the balance is %v, want %.2f", verified.Held, total)
+	receipts := must(fs.Glob(pack, "receipts/*"))
+	require(len(receipts) >= len(w.facts.ids(kindReceipt)), "it has only the receipts %q", receipts)
+}
+
+func (w *world) checkAddress() {
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(w.ca.Roots)
+	client := http.Client{Timeout: *patience / 4, Transport: &http.Transport{
+		TLSClientConfig: &tls.Config{RootCAs: roots},
+		DialContext: func(ctx context.Context, network, _ string) (net.Conn, error) {
+			return new(net.Dialer).DialContext(ctx, network, w.publicListen())
+		},
+	}}
+	defer client.CloseIdleConnections()
+
+	response := must(client.Get(w.publicURL()))
+	defer response.Body.Close()
+	require(response.StatusCode == http.StatusOK, "voters get %s", response.Status)
+
+	warns := bytes.Contains(must(io.ReadAll(response.Body)), []byte("restored from a backup"))
+	require(warns == (w.facts[fact{kindGap, w.currentBallot()}] != ""), "the voting page warns of a restore: %v", warns)
+}
+
+func (w *world) checkFiles() {
+	for _, m := range append(w.parties(), w.relay) {
+		for _, file := range filesIn(m.data) {
+			_, found := node.StoreOf(must(filepath.Rel(m.data, file)))
+			require(found, "%s has no row", file)
+		}
+		for _, store := range node.Stores() {
+			for _, path := range must(filepath.Glob(m.path(store.Path))) {
+				mode := must(os.Stat(path)).Mode()
+				require(!store.Private || mode&0o077 == 0, "%s has mode %v", path, mode)
+			}
+		}
+	}
+}
+
+func (w *world) checkMountPoint() {
+	files := filesIn(w.mountPoint())
+	require(len(files) == 0, "the mount point has %q", files)
+}
+
+func (w *world) checkBackup() {
+	listing := ""
+	for _, file := range filesIn(w.backupDir()) {
+		listing += fmt.Sprintln(file, must(os.Stat(file)).ModTime())
+	}
+	if listing == "" || listing != w.verified {
+		w.testRestore(w.backupDir())
+		w.verified = listing
+	}
+}
+
+// checkNextBackup works on copies, so that it does not change the course of the sequence.
+func (w *world) checkNextBackup() {
+	office := &machine{w: w, party: "copied " + w.office.party, data: w.copyOf(w.office.data)}
+	defer os.RemoveAll(office.data)
+	disk := w.copyOf(w.backupDir())
+	defer os.RemoveAll(disk)
+
+	if err := office.backUpTo(disk); w.officeIntact() {
+		check(err)
+	}
+	w.testRestore(disk)
+}
+
+func (w *world) testRestore(backup string) {
+	m := w.freshDisk()
+	defer os.RemoveAll(m.data)
+	m.run("restore", backup, "--identity", "backup.key")
+	w.checkRestored(m.observe())
+}

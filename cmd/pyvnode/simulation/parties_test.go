@@ -1,0 +1,100 @@
+//go:build unix
+
+package simulation
+
+import (
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"pyvnode/node/vault"
+)
+
+const maxPartners = 2
+
+// invite starts a new node and has it answer an invitation.
+func (w *world) invite(role string) *machine {
+	m := w.newMachine(role)
+	m.startNode()
+	invitation := w.office.run("network", "invite", m.party, "--format", "text")
+	m.run("network", "answer", w.write("invitation", string(invitation)))
+	return m
+}
+
+// changeParties proposes and approves a change, and waits until the book continues. next lists the
+// parties afterwards, with the office first.
+func (w *world) changeParties(next []*machine, flags ...string) {
+	w.closeBallot(nil)
+	w.settle()
+	old := w.office.status().Network
+	proposal := decode[struct {
+		ID     string
+		Needed int
+	}](w.office.run(append([]string{"network", "propose"}, flags...)...))
+	for _, m := range w.partners[:proposal.Needed-1] {
+		w.eventually("the proposal can be approved", func() { m.run("network", "approve", proposal.ID) })
+	}
+	for _, m := range next {
+		w.eventually("the parties change", func() {
+			s := m.status()
+			require(s.Network != old && s.Network == next[0].status().Network, "%s has not switched: %v", m.party, s.Warnings)
+		})
+	}
+
+	former := w.parties()
+	w.office = next[0]
+	w.partners = next[1:]
+	w.replicated = nil
+	w.eventually("the book is carried forward", func() {
+		w.office.run("book", "donate", book, "1.00", "--to", "Bank", "--dry-run")
+	})
+	for _, m := range next {
+		w.eventually("every party has the earlier ledgers", func() { m.run("audit") })
+	}
+	w.settle()
+	for _, m := range former {
+		if !slices.Contains(next, m) {
+			m.stop()
+		}
+	}
+}
+
+func (w *world) addParty([]string) {
+	if len(w.partners) == maxPartners {
+		w.removeParty(nil)
+	}
+	m := w.invite("Partner")
+	w.changeParties(append(w.parties(), m), "--add", m.party)
+}
+
+func (w *world) removeParty([]string) {
+	if len(w.partners) == 0 {
+		w.addParty(nil)
+	}
+	w.changeParties(slices.Delete(w.parties(), 1, 2), "--remove", w.partners[0].party)
+	w.backupDue = true
+}
+
+func (w *world) rotateKey([]string) {
+	w.closeBallot(nil) // the next key starts a backup, and the model has no half-closed ballots
+	w.office.run("identity", "--next")
+	w.changeParties(w.parties(), "--replace", w.office.party)
+	w.backupDue = true
+}
+
+// newTreasurer replaces the office by a new party, which takes over the book and the vault.
+func (w *world) newTreasurer([]string) {
+	old := w.office
+	m := w.invite("Office")
+	w.changeParties(append([]*machine{m}, w.partners...), "--add", m.party, "--remove", old.party, "--book-writer", book+"="+m.party)
+
+	var archive strings.Builder // as the console offers it
+	check(vault.WriteArchive(&archive, old.data, must(os.ReadFile(old.path("vault/sealed")))))
+	m.unlocked("vault", "import", w.write("people.tar", archive.String()))
+
+	maps.DeleteFunc(w.facts, func(f fact, _ string) bool { return f.kind == kindUser || f.kind == kindSetting })
+	m.stop()
+	w.equipOffice()
+	w.backUp(nil)
+}

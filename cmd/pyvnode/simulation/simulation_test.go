@@ -1,0 +1,150 @@
+//go:build unix
+
+package simulation
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"pyvnode/ledger/needtest"
+)
+
+var (
+	replay   = flag.String("sim.replay", "", "run only this `sequence`")
+	shrink   = flag.Bool("sim.shrink", false, "shorten a sequence that fails")
+	keep     = flag.Bool("sim.keep", false, "keep the directories and logs of a sequence that fails")
+	soak     = flag.Duration("sim.soak", 0, "run only sequences with new seeds, for this long")
+	workers  = flag.Int("sim.workers", 4, "number of sequences that run at once")
+	patience = flag.Duration("sim.patience", 3*time.Minute, "how long to wait for a command or a condition")
+)
+
+// fixedSequences once failed, or cover events that the seeds may miss.
+var fixedSequences = map[string]string{
+	"damaged vault":  "attach:0 backup damage:vault/sealed:corrupt backup repair gift backup damage:vault:rollback damage:vault:remove restore",
+	"earlier ledger": "rotate-key backup damage:earlier/*/ledger:empty backup restore",
+	"links":          "symlink:vault symlink:identity.pem gift backup damage-backup:0:corrupt",
+	"missing disk":   "unplug rotate-key next-day replug next-day",
+	"lost votes":     "open vote backup vote setting user:0 restore vote crash close",
+	"lost names":     "add-party backup gift restore stop-partner restart gift",
+	"handover":       "rotate-key import mail erase:0 backup purge damage-relay:empty",
+	"new treasurer":  "attach:0 add-party new-treasurer gift mail remove-party restart",
+	"upgrade":        "attach:0 vote rotate-key import backup upgrade backup vote restore",
+}
+
+const (
+	fixedSeeds  = 4
+	fixedLength = 10
+	soakLength  = 20
+)
+
+func TestSimulation(t *testing.T) {
+	p := findPrograms(t)
+
+	// Sequences mostly wait, so more of them run at once than t.Parallel would allow.
+	var group errgroup.Group
+	group.SetLimit(*workers)
+	start := func(name string, s sequence) {
+		group.Go(func() error {
+			t.Run(name, func(t *testing.T) { testSequence(t, p, s) })
+			return nil
+		})
+	}
+	defer func() { _ = group.Wait() }() // subtests report their own failures
+
+	switch {
+	case *replay != "":
+		start("replay", strings.Fields(*replay))
+	case *soak > 0:
+		for end := time.Now().Add(*soak); time.Now().Before(end); {
+			seed := int(rand.Int32())
+			start(fmt.Sprint("seed ", seed), sequences(soakLength, p.release != "").Example(seed))
+		}
+	default:
+		for seed := range fixedSeeds {
+			start(fmt.Sprint("seed ", seed), sequences(fixedLength, false).Example(seed))
+		}
+		for _, name := range slices.Sorted(maps.Keys(fixedSequences)) {
+			start(name, strings.Fields(fixedSequences[name]))
+		}
+	}
+}
+
+func testSequence(t *testing.T, p programs, s sequence) {
+	if s.upgrades() && p.release == "" {
+		needtest.Skip(t, `the latest release's program in PYVNODE_SIM_RELEASE ("make releases" runs this)`)
+	}
+	ctx := t.Context()
+	if deadline, ok := t.Deadline(); ok { // a timeout would leave the child processes running
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadline(ctx, deadline.Add(-10*time.Second))
+		defer cancel()
+	}
+
+	t.Log(s)
+	applied, err := simulate(ctx, p, s)
+	if err == nil {
+		return
+	}
+	for i := len(applied) - 2; *shrink && i >= 0 && ctx.Err() == nil; i-- {
+		if shorter, again := simulate(ctx, p, slices.Concat(applied[:i], applied[i+1:])); again != nil {
+			applied = shorter
+			err = again
+			i = min(i, len(applied)-1)
+		}
+	}
+	t.Errorf("%v\nreplay: go test ./cmd/pyvnode/simulation -sim.keep -sim.replay '%v'", err, applied)
+}
+
+// simulate runs a sequence in a new world. On failure, it returns the steps that reproduce it.
+func simulate(ctx context.Context, p programs, s sequence) (sequence, error) {
+	w := &world{ctx: ctx, programs: p, upgrades: s.upgrades(), onRelease: s.upgrades(), model: newModel()}
+	done := 0
+	err := attempt(func() {
+		w.setUp()
+		for _, step := range s {
+			done++
+			w.apply(step)
+			w.checkInvariants()
+		}
+	})
+	w.shutDown()
+
+	if err != nil && *keep {
+		err = fmt.Errorf("%w\nthe files are in %s", err, w.dir)
+	} else {
+		err = errors.Join(err, os.RemoveAll(w.dir))
+	}
+	applied := slices.Clone(s[:max(done, min(1, len(s)))])
+	if s.upgrades() && !applied.upgrades() {
+		applied = append(applied, "upgrade")
+	}
+	return applied, err
+}
+
+// programs holds the paths of the program under test and, optionally, of the latest release.
+type programs struct{ current, release string }
+
+func findPrograms(t *testing.T) programs {
+	p := programs{current: os.Getenv("PYVNODE_SIM_PROGRAM"), release: os.Getenv("PYVNODE_SIM_RELEASE")}
+	if p.current == "" {
+		p.current = filepath.Join(t.TempDir(), "pyvnode")
+		build := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-o", p.current, "pyvnode/cmd/pyvnode")
+		if out, err := build.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %v\n%s", build, err, out)
+		}
+	}
+	return p
+}

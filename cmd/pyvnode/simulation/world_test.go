@@ -1,0 +1,141 @@
+//go:build unix
+
+package simulation
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"time"
+
+	"filippo.io/age"
+
+	"pyvnode/node/mail/mailtest"
+	"pyvnode/node/reach/acmetest"
+	"pyvnode/node/settings"
+)
+
+// book is the title of the only book.
+const book = "Relief"
+
+// world is a charity with its computers, and the model of what they should hold.
+type world struct {
+	*model
+
+	ctx       context.Context
+	programs  programs
+	upgrades  bool // the world began on the latest release
+	onRelease bool // commands and newly started nodes use the latest release
+	dir       string
+	log       *os.File
+	serial    int
+
+	office   *machine // keeps the book, holds the ballots, and suffers the accidents
+	firstKey string   // its peer ID at the start
+	partners []*machine
+	relay    *machine
+	machines []*machine // all that ever existed
+
+	ca         *acmetest.CA
+	smtp       *mailtest.Server
+	relayCode  string
+	publicPort int
+
+	backupKey *age.X25519Identity
+	unplugged bool
+	backupDue bool     // the backup has a retired key, or a network that no partner can update
+	verified  string   // listing of the backup that was last restored as a test
+	damaged   []string // paths in the office's data directory
+	snapshot  string   // an older copy of that directory, for rollbacks
+}
+
+// next returns a number that has not been used in this world.
+func (w *world) next() int {
+	w.serial++
+	return w.serial
+}
+
+func (w *world) path(name string) string { return filepath.Join(w.dir, name) }
+
+// write creates an input file and returns its name.
+func (w *world) write(name, content string) string {
+	check(os.WriteFile(w.path(name), []byte(content), 0o600))
+	return name
+}
+
+func (w *world) logf(format string, args ...any) {
+	fmt.Fprintln(w.log, time.Now().Format("15:04:05.000"), fmt.Sprintf(format, args...))
+}
+
+func (w *world) parties() []*machine { return append([]*machine{w.office}, w.partners...) }
+
+func (w *world) online() []*machine {
+	return slices.DeleteFunc(w.parties(), func(m *machine) bool { return m.process == nil })
+}
+
+// setUp creates a sole party with a donor, an amended statement, a sent mailing and a backup.
+func (w *world) setUp() {
+	w.dir = must(os.MkdirTemp("", "sim")) // t.TempDir is too long for a socket's path
+	w.log = must(os.Create(w.path("commands.log")))
+	w.backupKey = must(age.GenerateX25519Identity())
+	w.write("backup.key", w.backupKey.String()+"\n")
+	w.smtp = must(mailtest.Start(w.dir, mailtest.Options{}))
+	w.publicPort = freePort()
+	w.ca = must(acmetest.Start(w.publicPort, 90*24*time.Hour))
+	w.write("roots.pem", string(w.ca.Roots))
+	w.relay = w.newMachine("Relay")
+	w.startRelay()
+
+	w.office = w.newMachine("Office")
+	w.office.run("network", "create", "--name", "Charity", "--party", w.office.party, "--strength", "1")
+	w.office.unlocked("vault", "init")
+	w.office.run("book", "create", book, "--currency", "GBP")
+	w.equipOffice()
+	w.firstKey = w.office.status().ID
+
+	w.gift(nil)
+	w.importLine(nil)
+	w.amend([]string{"0"})
+	w.mail(nil)
+	w.backUp(nil)
+}
+
+// equipOffice gives a stopped office a backup disk, the public address and a mailbox, and starts it.
+func (w *world) equipOffice() {
+	w.snapshot = w.copyOf(w.office.data)
+	check(os.Mkdir(w.mountPoint(), 0o700))
+	w.choose(settings.Relays, w.relayCode)
+	w.choose(settings.BackupDir, w.backupDir())
+	w.choose(settings.BackupRecipients, w.backupKey.Recipient().String())
+	w.start(w.office)
+
+	w.eventually("the relay offers its address", func() { w.office.run("address", "via:relay") })
+	w.set(fact{kindSetting, settings.PublicAddress}, w.office.settings()[settings.PublicAddress])
+	w.office.run("mail", "setup", "--from", mailtest.User, "--user", mailtest.User, "--per-minute", "6000",
+		"--host", "127.0.0.1", "--port", strconv.Itoa(w.smtp.Port), "--password-file", w.write("password", mailtest.Password))
+}
+
+func (w *world) publicURL() string { return fmt.Sprint("https://127.0.0.1:", w.publicPort) }
+
+func (w *world) publicListen() string { return fmt.Sprint("127.0.0.1:", w.publicPort) }
+
+func (w *world) startRelay() {
+	ready := w.relay.spawn("relay", "--public-address", w.publicURL(), "--public-listen", w.publicListen())
+	w.relayCode = decode[struct{ Code string }](ready).Code
+}
+
+func (w *world) shutDown() {
+	for _, m := range w.machines {
+		m.kill()
+	}
+	if w.smtp != nil {
+		w.smtp.Close()
+	}
+	if w.ca != nil {
+		_ = w.ca.Close()
+	}
+	_ = w.log.Close()
+}
