@@ -25,8 +25,8 @@ func newBookRulesCmd(a *cli.App) *cobra.Command {
 for new lines.
 
 To change them, write the table with --as csv --output, edit it in a spreadsheet, and load it with --read, which
-replaces all rules. A rule must match the line's name exactly, or else its purpose. Use * as a wildcard, as in *energy*.
-The column "way" is in or out.
+replaces all rules. A rule must match the line's name exactly, or else its purpose. With a *, as in *energy*, it matches
+any line that contains those whole words. The column "way" is in or out.
 
 Rules contain names, so they are stored in the vault.`,
 		Example: `  pyvnode book rules "Relief fund" --as csv --output rules.csv
