@@ -172,7 +172,7 @@ func (m *storeMonitor) warnings(data string) (all []health.Warning) {
 			if err == nil && s.Private && durable.CheckPrivate(path, info) != nil {
 				all = append(all, health.Warning{
 					Reason:  "exposed-store",
-					Message: fmt.Sprintf("%s is private, but its mode %#o admits other users of this machine", name, info.Mode().Perm()),
+					Message: fmt.Sprintf("the store %s is private, but its mode %#o admits other users of this machine", name, info.Mode().Perm()),
 					Hint:    fmt.Sprintf("run: chmod go= %q", path),
 				})
 			}
@@ -187,7 +187,7 @@ func (m *storeMonitor) warnings(data string) (all []health.Warning) {
 			if s.Backup == BackupNever {
 				hint = "stop the node, and move the file away"
 			}
-			all = append(all, health.Warning{Reason: "damaged-store", Message: name + " cannot be used: " + problem.MessageOf(err), Hint: hint})
+			all = append(all, health.Warning{Reason: "damaged-store", Message: "the store " + name + " cannot be used: " + problem.MessageOf(err), Hint: hint})
 		}
 	}
 	return all

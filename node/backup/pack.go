@@ -41,7 +41,8 @@ func isPacked(h *tar.Header) bool {
 	if h.Name == ManifestFile {
 		return isOrdinary(h) && h.Size <= maxPackedManifest
 	}
-	return isOrdinary(h) && fileName.MatchString(h.Name) && filepath.Base(h.Name) == h.Name
+	_, part := splitName(h.Name) // compressed manifests would get around the limit above
+	return isOrdinary(h) && part != "" && part != manifestPart && filepath.Base(h.Name) == h.Name
 }
 
 // Unpack extracts a packed backup into dir. [Restore] verifies the contents.

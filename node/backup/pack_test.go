@@ -15,8 +15,9 @@ func TestUnpackRejectsWhatWouldExpand(t *testing.T) {
 		t.Error("an ordinary manifest is rejected")
 	}
 	for what, h := range map[string]tar.Header{
-		"a huge manifest": {Name: ManifestFile, Size: 200 << 20},
-		"a sparse file":   {Name: "pyvnode-000001-a", PAXRecords: map[string]string{"GNU.sparse.major": "1"}},
+		"a huge manifest":       {Name: ManifestFile, Size: 200 << 20},
+		"a compressed manifest": {Name: nameOf(1, manifestPart+compressedSuffix)},
+		"a sparse file":         {Name: "pyvnode-000001-a", PAXRecords: map[string]string{"GNU.sparse.major": "1"}},
 	} {
 		if h.Typeflag = tar.TypeReg; isPacked(&h) {
 			t.Errorf("%s is accepted", what)

@@ -66,8 +66,10 @@ type backupData struct {
 
 func (h *Handlers) readBackup(*web.Exchange) (any, error) {
 	data := backupData{Backups: h.Node.Status().Backups, Job: h.Job(backupJob), Daily: h.Settings.Text(settings.BackupDir), Fixed: h.Settings.IsFixed(settings.BackupDir)}
-	if c, err := backup.List(data.Daily); data.Daily != "" && err == nil { // the status explains a missing backup
-		data.Generations = c.Generations
+	if data.Daily != "" {
+		if c, err := backup.List(data.Daily); err == nil { // the status explains a missing backup
+			data.Generations = c.Generations
+		}
 	}
 	if data.Job != nil {
 		switch made := data.Job.Made.(type) {
