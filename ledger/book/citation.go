@@ -63,8 +63,8 @@ var currencyMarks = map[string]string{
 var proseNumber = regexp.MustCompile(`(?:\d{1,3}(?:[,. ']\d{3}\b)+|\d{1,2}(?:,\d\d)+,\d{3}\b|\d+)(?:[.,]\d+)?`)
 
 // StatedAmount returns the amount of an asset that a motion's text states, such as £1,500 or
-// "1.500,00 EUR", or 0 if there is none. Of several it returns the smallest, so that a limit never
-// exceeds a figure that the voters read.
+// "1.500,00 EUR", or 0 if there is none. Of several it returns the smallest. It is only a guess,
+// which reads £5k as 5: a spending limit is the explicit amount in the ballot's definition.
 func StatedAmount(text string, a Asset) (units int64) {
 	text = strings.Map(plainRune, text)
 	marks := append(strings.Fields(currencyMarks[strings.ToUpper(a.Name())]), strings.ToLower(a.Name()))

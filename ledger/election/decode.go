@@ -296,6 +296,7 @@ func (f *fields) question(rules int) Question {
 		}
 	}
 	q.Details, q.Shuffle = f.lenientText(fieldDetails, MaxDetails), !q.Motion && f.decidesNothing(fieldShuffle)
+	q.Amount = f.amount(&q)
 	return q
 }
 
@@ -358,7 +359,7 @@ func (d *Definition) Validate() error {
 	if d.Version != 0 && (d.Version < StatutesRulesVersion || d.Version > ProofRulesVersion) {
 		return fmt.Errorf("rules version %d cannot be requested; omit it or use %d to %d", d.Version, StatutesRulesVersion, ProofRulesVersion)
 	}
-	if err := cmp.Or(d.validateRankings(), d.validateMeeting()); err != nil {
+	if err := cmp.Or(d.validateRankings(), d.validateMeeting(), d.validateMethod()); err != nil {
 		return err
 	}
 	if d.Sealed != nil {

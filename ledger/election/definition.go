@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/book"
 	"pyvnode/ledger/election/ranked"
 	"pyvnode/ledger/record"
 )
@@ -38,8 +39,9 @@ const (
 	// MeetingRulesVersion adds secret ballots with a sole trustee, and the fields of [Meeting]. Only
 	// ballots that need it use it, because release 0.1.0 cannot count them.
 	MeetingRulesVersion = 4
-	// ProofRulesVersion counts only partial decryptions that have a share proof. Only secret ballots
-	// and meetings with trustees use it, because release 0.2.0 cannot count them.
+	// ProofRulesVersion counts only partial decryptions that have a share proof, and adds a
+	// [Method] and the checks of [Proceedings] to meetings. Only secret ballots and meetings with
+	// trustees or tellers use it, because release 0.2.0 cannot count them.
 	ProofRulesVersion = 5
 )
 
@@ -88,6 +90,8 @@ type Definition struct {
 	Item      *record.ContentID // the meeting of which the ballot is an item, or nil
 	Members   int64             // for an item: the number or weight of all members; see [OfMembers]
 	Number    string            // for an item: its place on the agenda, such as 2a; informational
+	Rewords   *Rewording        // for an item that is an amendment; it does not affect the count
+	By        Method            // for an item that tellers count
 	// Version is the version of the counting rules. Zero means the oldest version that supports all
 	// of the ballot's features.
 	Version int
@@ -134,6 +138,8 @@ type Question struct {
 	Turnout *Threshold // share of registered voters who must vote for anything to be carried or anyone elected; nil for no minimum
 	// Details is the full text of a motion, or a note on an election. It does not affect the count.
 	Details string
+	// Amount is the total that a motion allows to be spent, or zero. See [LimitLine].
+	Amount book.Amount
 	// Shuffle asks voting pages to show the options in a random order. It does not affect the count.
 	Shuffle bool
 }

@@ -66,6 +66,8 @@
 //	ties.go, decision.go                  the outcome once ties are settled; lots and casting votes
 //	meeting.go                            meetings and items: their fields and records
 //	attendance.go, meetinglog.go          who is present at a meeting, and which items are valid
+//	wording.go, proceedings.go            a motion's text and amount; amendments and repeated votes
+//	tellers.go                            items that are voted on by hands or on paper
 //	gap.go                                the notice that a restored node may have lost votes
 //	statutes.go                           rules versions; motions, majorities and turnout
 //	ranking.go                            ranked questions, which package ranked counts

@@ -192,7 +192,7 @@ func (r *Result) questionResult(q *Question, t *QuestionTotals) (QuestionResult,
 		if o, rounds, err = q.rankedOutcome(t, r.Definition.Weights); err != nil {
 			return QuestionResult{}, err
 		}
-	case counted:
+	case counted && !r.lacksFigures():
 		o = r.outcome(q, t)
 	}
 	of := QuestionResult{ID: q.ID, Seats: q.Seats, Threshold: q.Threshold, Turnout: q.Turnout, Outcome: *o, Ranked: rounds,

@@ -34,6 +34,9 @@ const (
 	// [Attend] and [ConsentPayload].
 	ActionAttend  Action = "attend"
 	ActionConsent Action = "consent"
+	// ActionTellers and ActionSupersede are likewise; see [TellersReport] and [Supersession].
+	ActionTellers   Action = "tellers"
+	ActionSupersede Action = "supersede"
 	// ActionCertify signs a [Summary]. It is not an event of any count either.
 	ActionCertify Action = "certify"
 	// ActionRestored announces a [Gap]. It is not an event of any count either.
@@ -64,7 +67,11 @@ const actionUnregister = "unregister"
 
 // hasSubject reports whether an action's record names its ballot in the field subject.
 func (a Action) hasSubject() bool {
-	return a == ActionDecide || a == ActionAttend || a == ActionConsent || a == ActionCertify || a == ActionRestored
+	switch a {
+	case ActionDecide, ActionAttend, ActionConsent, ActionTellers, ActionSupersede, ActionCertify, ActionRestored:
+		return true
+	}
+	return false
 }
 
 // kindOf returns the record kind that an action belongs to, or "" if the action is unknown.
@@ -102,6 +109,8 @@ type Event struct {
 	Note          *MeetingNote
 	Attend        *Attend
 	Consent       *record.ContentID // the meeting
+	Tellers       *TellersReport
+	Supersession  *Supersession
 	Certification *Certification
 	Gap           *Gap
 	Trustee       ceremony.Statement // a trustee's statement in a sealed ballot, or nil

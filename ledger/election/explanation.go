@@ -37,6 +37,8 @@ func (q *Question) validateExplanation() error {
 	switch {
 	case len(q.Details) > MaxDetails:
 		return fmt.Errorf("the details have %d bytes, at most %d are allowed", len(q.Details), MaxDetails)
+	case q.Amount.Units != 0 && !q.statesAmount(q.Amount):
+		return errors.New("only a motion has an amount, and its details must end with it")
 	case q.Shuffle && q.Motion:
 		return errors.New("the answers of a motion cannot be shuffled")
 	}

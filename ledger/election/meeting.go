@@ -35,7 +35,7 @@ func (d *Definition) CheckItem(item *Definition) error {
 		return errors.New("it takes votes without a card")
 	case len(item.Amends) > 0:
 		return errors.New("it amends another ballot")
-	case item.Sealed == nil && d.Meeting.Secret:
+	case item.Sealed == nil && item.By != ByPaper && d.Meeting.Secret:
 		return errors.New("it is not secret, and the meeting allows only secret votes")
 	case item.Sealed != nil && (d.Meeting.Sealed == nil || !item.Sealed.within(d.Meeting.Sealed)):
 		return errors.New("it has a trustee that the meeting does not have, or a lower threshold")
@@ -93,6 +93,10 @@ func (e Event) withSubject(f *fields) Event {
 	switch {
 	case e.Action == ActionAttend:
 		decoded.Attend = f.attend()
+	case e.Action == ActionTellers:
+		decoded.Tellers = f.tellersReport()
+	case e.Action == ActionSupersede:
+		decoded.Supersession = &Supersession{f.ID(fieldSubject), f.ID(fieldItem)}
 	case e.Action == ActionCertify:
 		decoded.Certification = &Certification{f.ID(fieldSubject), f.Hash(fieldDigest), f.Hash(fieldAt), f.decryption()}
 	case e.Action == ActionRestored:
@@ -144,6 +148,10 @@ func (d *Definition) validateMeeting() error {
 func (f *fields) meetingFields(d *Definition) {
 	if f.Has(fieldItem) {
 		d.Item = new(f.ID(fieldItem))
+		d.Rewords = f.rewording(d)
+	}
+	if d.Version >= ProofRulesVersion {
+		d.By = Method(f.Text(fieldBy, MaxName, false))
 	}
 	d.Number = f.lenientText(fieldNumber, MaxNumber)
 	d.Members = f.NumberOr(fieldMembers, 1, maxCount, 0)
@@ -178,7 +186,10 @@ func (p payload) meetingFields(d *Definition) {
 	if d.Item != nil {
 		p.text(fieldItem, d.Item.String())
 	}
-	p.optional(fieldNumber, d.Number)
+	p.optional(fieldNumber, d.Number).optional(fieldBy, string(d.By))
+	if r := d.Rewords; r != nil {
+		p.dict.Set(record.Text(fieldRewords), payload{new(record.Dict)}.text(fieldMotion, r.Motion).text(fieldBase, r.Base).dict)
+	}
 	if d.Members != 0 {
 		p.number(fieldMembers, d.Members)
 	}

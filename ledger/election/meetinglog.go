@@ -21,12 +21,14 @@ type MeetingLog struct {
 	Items           []Item        // the opened items, in the order of their openings
 	Notes           []RecordedNote
 
-	roll      *tally          // only its walk is used
-	checkedIn map[string]bool // false for those who have left
-	answered  map[ledger.Hash]bool
-	items     map[uint32]*itemLog // by ballot number
-	read      map[uint32]int      // by ballot number: how many of its events were read
-	remarks   int                 // how many of the meeting's remarks were read
+	roll        *tally            // only its walk is used
+	checkedIn   map[string]bool   // false for those who have left
+	proxies     map[string]string // current holders, by voter ID
+	represented map[string]string // by voter ID: the last holder who was present for the member
+	answered    map[ledger.Hash]bool
+	items       map[uint32]*itemLog // by ballot number
+	read        map[uint32]int      // by ballot number: how many of its events were read
+	remarks     int                 // how many of the meeting's remarks were read
 }
 
 // Item is an opened item of a meeting.
@@ -40,6 +42,13 @@ type Item struct {
 	// none. FaultSeq is the position in the office's log at which it does; see [Item.Invalid].
 	Fault    string
 	FaultSeq uint64
+
+	Tellers    *TellersCount // the last valid count before the closing, or nil
+	Superseded *Place        // see [Item.Abandoned]
+	// For an amendment, Moved is its motion's last definition before it opened, and Followed is the
+	// next opening of that motion or of an amendment to it. Each may be nil.
+	Moved    *Definition
+	Followed *Place
 }
 
 // Invalid returns the reason why the item is invalid, or "" if it is valid. Entries after its close
@@ -65,20 +74,26 @@ type itemLog struct {
 	ignored bool   // a record about it precedes its definition
 }
 
-// remark is an attend record or a note. These are not events, because no count reads them.
+// remark is a record whose subject is a meeting. It is not an event, because no count reads it.
 type remark struct {
-	id     count.ID
-	hash   ledger.Hash
-	attend *Attend
-	note   string
+	id           count.ID
+	hash         ledger.Hash
+	attend       *Attend
+	note         string
+	tellers      *TellersReport
+	supersession *Supersession
 }
 
-// addRemark stores an entry's attend record or note, if it has one.
+// addRemark stores an entry's remark, if it has one.
 func (ev *Events) addRemark(id count.ID, hash ledger.Hash, e *Event) {
 	r, meeting := remark{id: id, hash: hash, attend: e.Attend}, record.ContentID{}
 	switch {
 	case e.Attend != nil:
 		meeting = e.Attend.Meeting
+	case e.Tellers != nil:
+		meeting, r.tellers = e.Tellers.Meeting, e.Tellers
+	case e.Supersession != nil:
+		meeting, r.supersession = e.Supersession.Meeting, e.Supersession
 	case e.Note != nil:
 		meeting, r.note = e.Note.Meeting, e.Note.Text
 	default:
@@ -107,7 +122,7 @@ func ReplayMeeting(g *count.Graph, rules *ledger.Rules, ev *Events, meeting reco
 	}
 	m := &MeetingLog{
 		Definition: t.def, roll: t.walker(t.number), checkedIn: map[string]bool{}, answered: map[ledger.Hash]bool{},
-		items: map[uint32]*itemLog{}, read: map[uint32]int{},
+		items: map[uint32]*itemLog{}, read: map[uint32]int{}, proxies: map[string]string{}, represented: map[string]string{},
 	}
 	m.Extend(tip)
 	return m, nil
@@ -180,30 +195,64 @@ func (m *MeetingLog) applyToMeeting(i uint32, e *event) {
 	case announces:
 		m.Closing = new(m.roll.entryOf(e.id))
 	}
+	if e.action == doesRegister && m.Closing == nil {
+		m.updateProxy(m.roll.ev.regs[e.reg].registration.VoterID)
+	}
+}
+
+// updateProxy notes a member's current proxy holder, and whether that holder is present.
+func (m *MeetingLog) updateProxy(voterID string) {
+	r := m.Member(voterID)
+	if r == nil || m.Definition.Holder(r) == "" {
+		delete(m.proxies, voterID)
+		return
+	}
+	m.proxies[voterID] = r.Proxy
+	if m.checkedIn[r.Proxy] {
+		m.represented[voterID] = r.Proxy
+	}
 }
 
 // isOpen reports whether the meeting is open and has no closing.
 func (m *MeetingLog) isOpen() bool { return m.Opened != nil && m.Closing == nil }
 
 func (m *MeetingLog) applyRemark(r *remark) {
-	if r.attend == nil {
-		m.Notes = append(m.Notes, RecordedNote{Place{m.Definition.Registrar, m.roll.g.Seq(r.id), r.hash}, r.note})
-		return
+	at := Place{m.Definition.Registrar, m.roll.g.Seq(r.id), r.hash}
+	switch {
+	case r.tellers != nil:
+		item, count := m.Item(r.tellers.Item), r.tellers.Count
+		if item != nil && item.Closing == nil && item.CheckCount(&count, m.Attendance()) == nil {
+			item.Tellers = &count
+		}
+	case r.supersession != nil:
+		item := m.Item(r.supersession.Item)
+		if item != nil && item.Definition.Sealed != nil && item.Closing != nil && !item.Stopped && item.Superseded == nil {
+			item.Superseded = &at
+		}
+	case r.attend == nil:
+		m.Notes = append(m.Notes, RecordedNote{at, r.note})
+	case m.isOpen():
+		m.applyAttend(r.attend)
 	}
-	if !m.isOpen() {
-		return
-	}
-	for _, id := range r.attend.In {
+}
+
+func (m *MeetingLog) applyAttend(a *Attend) {
+	for _, id := range a.In {
 		if m.roll.active(id) >= 0 {
 			m.checkedIn[id] = true
 		}
 	}
-	for _, id := range r.attend.Out {
+	for _, id := range a.Out {
 		if m.checkedIn[id] {
 			m.checkedIn[id] = false
 		}
 	}
-	for _, h := range r.attend.Answers {
+	for id, holder := range m.proxies {
+		if m.checkedIn[holder] {
+			m.represented[id] = holder
+		}
+	}
+	for _, h := range a.Answers {
 		m.answered[h] = true
 	}
 }
@@ -225,7 +274,23 @@ func (m *MeetingLog) applyToItem(i uint32, e *event) {
 		if err := m.checkOpening(item.roll); err != nil {
 			opened.Fault, opened.FaultSeq = err.Error(), opened.Opened.Seq
 		}
+		m.linkAmendments(&opened)
 		item.roll, item.index, m.Items = nil, len(m.Items), append(m.Items, opened)
+	}
+}
+
+// linkAmendments sets Moved in a newly opened item, and Followed in the amendments that it follows.
+func (m *MeetingLog) linkAmendments(opened *Item) {
+	for _, d := range m.Defined {
+		if r := opened.Definition.Rewords; r != nil && d.UUID == r.Motion {
+			opened.Moved = d
+		}
+	}
+	for i := range m.Items {
+		earlier := &m.Items[i]
+		if r := earlier.Definition.Rewords; r != nil && earlier.Followed == nil && opened.Definition.Concerns(r.Motion) {
+			earlier.Followed = new(opened.Opened)
+		}
 	}
 }
 
@@ -233,7 +298,8 @@ func (m *MeetingLog) applyToOpenItem(item *Item, e *event) {
 	t := m.roll
 	switch {
 	case e.action == doesClosing && item.Closing == nil && t.ev.uuidFits(e, item.Definition):
-		item.Closing, item.Stopped = new(t.entryOf(e.id)), e.is(stops)
+		item.Closing = new(t.entryOf(e.id))
+		item.Stopped = e.is(stops) || item.Definition.By != "" && item.Tellers == nil
 	case e.action == doesRegister && item.Fault == "":
 		r := t.ev.regs[e.reg].registration
 		if member := m.Member(r.VoterID); member == nil || !m.Definition.SameVoter(member, r) {
@@ -256,6 +322,10 @@ func (m *MeetingLog) checkOpening(roll *tally) error {
 		return errors.New("an earlier item was still open")
 	case roll.def.Members != members:
 		return fmt.Errorf("it counts %d members, but the meeting had %d", roll.def.Members, members)
+	case roll.def.By != "" && roll.roll.Number > 0:
+		return errors.New("tellers count it, but it has voters with cards")
+	case roll.def.By != "":
+		return nil
 	case roll.roll != a.Present:
 		return fmt.Errorf("its roll of %d is not the %d members who were present", roll.roll.Number, a.Present.Number)
 	}
@@ -307,11 +377,23 @@ func (m *MeetingLog) Attendance() Attendance {
 	return a
 }
 
-// Attended counts the members who were present at any time, in person or by their current proxy.
+// Came reports whether a member was ever checked in, and returns the last proxy holder who was
+// present for them, if any.
+func (m *MeetingLog) Came(voterID string) (inPerson bool, holder string) {
+	_, inPerson = m.checkedIn[voterID]
+	return inPerson, m.represented[voterID]
+}
+
+// Attended counts the members who were present at any time, in person or by proxy. Before
+// [ProofRulesVersion], it takes the current proxies to have applied throughout.
 func (m *MeetingLog) Attended() (a Amount) {
 	for r := range m.Members() {
-		_, came := m.checkedIn[r.VoterID]
-		if _, represented := m.checkedIn[m.Definition.Holder(r)]; came || represented {
+		came, holder := m.Came(r.VoterID)
+		represented := holder != ""
+		if m.Definition.Rules() < ProofRulesVersion {
+			_, represented = m.checkedIn[m.Definition.Holder(r)]
+		}
+		if came || represented {
 			a.Add(Amount{1, r.Weight})
 		}
 	}

@@ -56,12 +56,18 @@ type ItemSummary struct {
 	Attendance *Attendance       `json:"attendance"` // at the opening; null for a single ballot
 	// Omitted lists the meeting's trustees that hold no share of a secret item's key.
 	Omitted []ledger.Origin `json:"omitted"`
-	Roll    *RollChecks     `json:"roll"` // null without a close, and for a single ballot
+	Roll    *RollChecks     `json:"roll"` // null without a close or cards, and for a single ballot
+
+	// These fields require [ProofRulesVersion].
+	Rewords    *Rewording `json:"rewords,omitempty"`
+	By         Method     `json:"by,omitempty"`
+	Superseded bool       `json:"superseded,omitempty"` // stopped after its closing; see [Supersession]
 
 	// The remaining fields are empty unless the item is counted.
 	Document  *Document        `json:"document"`
-	Decisions []Decision       `json:"decisions"` // in log order, whether applied or not
-	Outcome   []SummaryOutcome `json:"outcome"`   // by question
+	Tellers   *TellersCount    `json:"tellers,omitempty"` // replaces the empty totals of the document
+	Decisions []Decision       `json:"decisions"`         // in log order, whether applied or not
+	Outcome   []SummaryOutcome `json:"outcome"`           // by question
 }
 
 // SummaryQuestion holds the wording of a question.

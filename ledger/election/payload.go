@@ -146,6 +146,10 @@ func (q *Question) payload() *record.Dict {
 		p.flag(fieldShuffle, true)
 	}
 	p.optional(fieldRule, string(q.Rule)).optional(fieldDetails, q.Details)
+	if a := q.Amount; a.Units != 0 {
+		in := payload{new(record.Dict)}.text(fieldAsset, string(a.Asset)).number(fieldUnits, a.Units)
+		p.dict.Set(record.Text(fieldAmount), in.dict)
+	}
 	if q.Lot != nil {
 		lot := record.List{}
 		for _, id := range q.Lot {

@@ -45,6 +45,8 @@ type Result struct {
 	Alarms        []Alarm
 	Sealed        *SealedVotes // only for a sealed ballot; nil before it is opened
 	Beside
+
+	tellers *TellersCount // see [Result.Attested]
 }
 
 // Beside holds a ballot's challenges and stated results. They do not affect the count.

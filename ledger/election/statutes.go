@@ -14,6 +14,8 @@ func (d *Definition) Rules() int { return max(d.Version, d.OldestRules()) }
 // OldestRules returns the oldest rules version that supports all of the ballot's features.
 func (d *Definition) OldestRules() int {
 	switch {
+	case d.By != "":
+		return ProofRulesVersion
 	case d.SoleTrustee() || d.InMeeting():
 		return MeetingRulesVersion
 	case d.Proxies > 0 || slices.ContainsFunc(d.Questions, func(q Question) bool { return q.NeedsStatutes() != "" }):

@@ -36,8 +36,12 @@ type Summarised struct {
 	*Summary
 	Place   Place     // of At
 	Results []*Result // by item; nil without a valid close
-	Faults  []string  // by item: why it is invalid
-	Ended   bool      // the meeting or ballot has a valid close
+	// Faults says by item why it is invalid. Before [ProofRulesVersion], the summary does not reflect
+	// the faults of [Proceedings] or a [Supersession], because older releases sign it too.
+	Faults []string
+	Opened []Item // by item; nil for a single ballot
+	Notes  []RecordedNote
+	Ended  bool // the meeting or ballot has a valid close
 	// Last is the position of the newest entry of the office's log that the summary reports. Once the
 	// meeting has ended, parties that summarise as of that entry agree without having to confer.
 	Last uint64
@@ -114,7 +118,50 @@ func (r *summaryRun) addMeeting() error {
 			return err
 		}
 	}
+	r.Opened, r.Notes = log.Items, log.Notes
+	return r.applyProceedings(log.Definition.Rules() >= ProofRulesVersion)
+}
+
+// applyProceedings finds the items that were superseded or contradict earlier ones. If binding, they
+// lose their results.
+func (r *summaryRun) applyProceedings(binding bool) error {
+	p, err := NewProceedings(r.Opened, func(i int) (Disposal, error) {
+		return r.Opened[i].Disposal(r.Results[i], func(upTo *Place) ([]Decision, error) {
+			digest, err := r.Items[i].Document.Digest()
+			all, _ := r.Decisions(r.Results[i], digest, *cmp.Or(upTo, &r.Place))
+			return all, err
+		})
+	})
+	if err != nil {
+		return err
+	}
+
+	for i := range r.Items {
+		s, item := &r.Items[i], &r.Opened[i]
+		superseded := item.Superseded != nil && item.Abandoned(r.Results[i])
+		r.Faults[i] = cmp.Or(r.Faults[i], p.Faults[s.Ballot])
+		if !binding {
+			if superseded && s.State == StateCounted {
+				r.Faults[i] = "it was decrypted after the chair had set it aside"
+			}
+			continue
+		}
+		s.Rewords, s.By, s.Superseded = item.Definition.Rewords, item.Definition.By, superseded
+		if superseded {
+			s.void(StateStopped)
+			r.reports(item.Superseded.Seq)
+		}
+		if r.Faults[i] != "" {
+			s.void(StateInvalid)
+		}
+	}
 	return nil
+}
+
+// void removes the item's result.
+func (s *ItemSummary) void(state ItemState) {
+	s.State, s.Document, s.Tellers = state, nil, nil
+	s.Decisions, s.Outcome = []Decision{}, []SummaryOutcome{}
 }
 
 // addItem adds a ballot to the items. For a single ballot, meeting and item are nil.
@@ -139,6 +186,8 @@ func (r *summaryRun) addItem(def, meeting *Definition, item *Item) error {
 			r.reports(item.FaultSeq)
 		} else if item.Stopped {
 			s.State = StateStopped
+		} else if result != nil {
+			s.Tellers = item.Tellers
 		}
 	}
 	if s.State == StateUnfinished && result != nil {
@@ -192,7 +241,7 @@ func (r *summaryRun) addCount(s *ItemSummary, result *Result) (_ *Result, err er
 	}
 	decisions, last := r.Decisions(result, digest, r.Place)
 	r.reports(last)
-	outcomes, err := result.Outcomes(decisions)
+	outcomes, err := result.Attested(s.Tellers).Outcomes(decisions)
 	for _, o := range outcomes {
 		s.Outcome = append(s.Outcome, SummaryOutcome{nonNil(o.Elected), o.Motion, nonNil(o.Tied), nonNil(o.RunOff), nonNil(o.Decisions)})
 	}
@@ -238,7 +287,7 @@ func (r *summaryRun) countClose(t *tally, id count.ID) (closed *countedClose, er
 		return nil, err
 	}
 	closed = new(countedClose)
-	if closed.result, err = valid.resultAt(id); err != nil || t.def.Item == nil {
+	if closed.result, err = valid.resultAt(id); err != nil || t.def.Item == nil || t.def.By != "" {
 		return closed, err
 	}
 	meeting, err := CountAt(r.g, r.Rules, r.ev, *t.def.Item, id, r.tell)

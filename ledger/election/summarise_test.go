@@ -75,7 +75,10 @@ func (h *hall) summary(entries []*ledger.Entry, decisions ...election.Decision) 
 		}
 	}
 	summariser := election.Summariser{Rules: &h.net.Genesis.Rules, Ballot: h.d.ID}
-	summariser.Decisions = func(r *election.Result, _ ledger.Hash, _ election.Place) ([]election.Decision, uint64) {
+	summariser.Decisions = func(r *election.Result, _ ledger.Hash, upTo election.Place) ([]election.Decision, uint64) {
+		if upTo != at { // decisions are the newest entries
+			return nil, 0
+		}
 		return slices.DeleteFunc(slices.Clone(decisions), func(d election.Decision) bool { return d.Ballot != r.Definition.ID }), 0
 	}
 	made, err := summariser.At(s.graph, s.ev.SnapshotMeeting(s.graph, h.d.ID), at, nil)

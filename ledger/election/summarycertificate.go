@@ -110,5 +110,9 @@ func (s *ItemSummary) check() error {
 			return errors.New("its result is for other options or decisions")
 		}
 	}
+	fits := func(t TellersTotals, q SummaryQuestion) bool { return len(t.Options) == len(q.Labels) }
+	if c := s.Tellers; c != nil && c.Declared == "" && !slices.EqualFunc(c.Totals, s.Questions, fits) {
+		return errors.New("its tellers' totals are for other options")
+	}
 	return d.checkSums()
 }

@@ -35,10 +35,14 @@ type QuestionOutcome struct {
 	Doubtful []string `json:"doubtful,omitempty"`
 }
 
-// Outcomes returns the outcome of each question, or nil while the totals are encrypted. The
-// decisions must be those that count for this result, in the order of the registrar's log.
+// Outcomes returns the outcome of each question, or nil while the totals are encrypted or the
+// tellers have not reported. The decisions must be those that count for this result, in the order
+// of the registrar's log.
 func (r *Result) Outcomes(decisions []Decision) ([]QuestionOutcome, error) {
-	if !r.Known() {
+	if c := r.tellers; c != nil && c.Declared != "" {
+		return []QuestionOutcome{{Question: r.Definition.Questions[0].ID, Motion: c.Declared, Elected: []string{}, Tied: []string{}}}, nil
+	}
+	if !r.Known() || r.lacksFigures() {
 		return nil, nil
 	}
 	all := make([]QuestionOutcome, len(r.Questions))

@@ -38,6 +38,8 @@ def describe(signed: dict[str, Any]) -> Iterator[tuple[str, str]]:
             yield "WARNING", f"challenges by members of the meeting: {len(meeting['challenges'])}"
     for item in signed.get("items", [{"document": signed}]):
         title = f"{item['title']!r}: " if meeting else ""
+        if item.get("tellers"):
+            yield "note", f"{title}its result is attested by the office, and cannot be checked from the ledger"
         if item.get("omitted"):
             yield "note", f"{title}its key was made without {item['omitted']!a}"
         if item.get("roll") and any(item["roll"].values()):

@@ -48,12 +48,23 @@ def check_meeting(meeting: dict[str, Any]) -> None:
         check_trustees(meeting, 1)
 
 
+def method_of(definition: dict[str, Any]) -> str:
+    """Return hands or paper for an item that tellers count, and an empty text for any other ballot."""
+    by = definition.get("by", "") if definition["rules"] >= 5 else ""
+    if by != "":
+        require(by in ("hands", "paper") and "item" in definition, "by is hands or paper, and requires item")
+        require("sealed" not in definition and not definition.get("late"), "by excludes sealed and late")
+        require(not any(q.get("rule") for q in definition["questions"]), "by excludes ranked questions")
+    return str(by)
+
+
 def check(definition: dict[str, Any]) -> None:
     """Raise a ValueError if a definition uses a feature that its rules lack, or uses one wrongly."""
     require(is_between(definition.get("rules"), 1, 5), "this verifier knows rules 1 to 5")
     rules = definition["rules"]
     if rules == 2 or (rules > 2 and "sealed" in definition):
         check_trustees(as_dict(definition.get("sealed"), "sealed"), 1 if rules >= 4 else 2)
+    method_of(definition)
     has_members = rules >= 4 and "members" in definition
     if rules >= 4 and "meeting" in definition:
         require("item" not in definition, "a ballot has both meeting and item")

@@ -5,7 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any
 
-from definitions import CONTENT_ID, is_between
+import motions
+from definitions import CONTENT_ID, is_between, method_of
 
 MAX_NAME = 128
 MAX_ATTEND = 256
@@ -142,6 +143,10 @@ class Item:
     closing: str = ""  # the hash of its entry
     stopped: bool = False
     closed: bool = False
+    tellers: Json | None = None
+    superseded: str = ""  # the hash of that entry
+    moved: Json | None = None  # for an amendment, its motion's last definition before it opened
+    followed: str = ""  # for an amendment, the entry that opened the next vote on its motion
 
 
 class Meeting:
@@ -153,6 +158,7 @@ class Meeting:
         self.unit = "weight" if definition.get("weights") == 1 else "number"
         self.ended = False  # it has a closing
         self.checked_in: dict[str, bool] = {}  # False for those who have left
+        self.came: set[str] = set()  # present at any time
         self.defined: dict[str, Item] = {}
         self.opened: list[Item] = []
         self.notes: list[str] = []
@@ -163,6 +169,8 @@ class Meeting:
 
     def attended(self) -> Json:
         """Count the members who were present at any time."""
+        if self.definition["rules"] >= 5:
+            return amount([self.roll.active[voter] for voter in self.came])
         return amount([r for r in self.roll.active.values() if self.checked_in.keys() & {r["nuuid"], self.roll.holder(r)}])
 
     def attendance(self) -> Json:
@@ -188,27 +196,53 @@ class Meeting:
         if item["voters"] != "card" or item.get("amends"):
             return False
         if sealed is None:
-            return not meeting.get("secret")
+            return not meeting.get("secret") or method_of(item) == "paper"
         return set(sealed["trustees"]) <= set(meeting.get("trustees", [])) and sealed["threshold"] >= meeting["threshold"]
 
-    def open(self, item: Item) -> None:
+    def open(self, entry: str, item: Item) -> None:
         """Check an item at its opening."""
         item.attendance = self.attendance()
+        voters = [] if method_of(item.roll.definition) else self.present()
         item.valid = (
             self.allows(item.roll.definition)
             and self.roll.opened
             and not self.ended
             and all(earlier.closing for earlier in self.opened)
             and item.roll.definition.get("members", 0) == item.attendance["members"][self.unit]
-            and set(map(self.voter, item.roll.active.values())) == set(map(self.voter, self.present()))
+            and set(map(self.voter, item.roll.active.values())) == set(map(self.voter, voters))
         )
+        if link := motions.rewords(item.roll.definition):
+            newest_first = (other.roll.definition for other in reversed(self.defined.values()))
+            item.moved = next((d for d in newest_first if d["uuid"] == link["motion"]), None)
+        for earlier in self.opened:
+            link = motions.rewords(earlier.roll.definition)
+            if link and link["motion"] in motions.concerns(item.roll.definition):
+                earlier.followed = earlier.followed or entry
         self.opened.append(item)
+
+    def remark_on_item(self, entry: str, says: Json) -> None:
+        """Apply a tellers or supersede record."""
+        item = self.defined.get(str(says.get("item")))
+        if item is None or not item.roll.opened:
+            return
+        if says.get("Action") == "tellers" and method_of(item.roll.definition) and not item.closing:
+            present = max(a["present"][self.unit] for a in (item.attendance, self.attendance()))
+            item.tellers = motions.tellers_count(item.roll.definition, says, present) or item.tellers
+        if says.get("Action") == "supersede" and "sealed" in item.roll.definition and item.closing and not item.stopped:
+            item.superseded = item.superseded or entry
+
+    def note_presence(self) -> None:
+        """Remember those who are present now."""
+        if self.roll.opened and not self.ended:
+            self.came.update(r["nuuid"] for r in self.present())
 
     def remark(self, says: Json) -> None:
         """Apply a record that names the meeting in subject."""
         if says.get("Action") == "attend" and is_attend(says) and self.roll.opened and not self.ended:
             self.checked_in.update({voter: True for voter in says.get("in", []) if voter in self.roll.active})
             self.checked_in.update({voter: False for voter in says.get("out", []) if voter in self.checked_in})
+            self.came.update(self.checked_in)
+            self.note_presence()
         is_note = says.get("Action") == "decide" and not says.keys() & {"digest", "question", "by", "options"}
         if is_note and is_text(says.get("note"), MAX_NOTE):
             self.notes.append(says["note"])
@@ -219,16 +253,19 @@ class Meeting:
         item = self.defined.get(str(ballot))
         if kind == "ballot" and not is_id(ballot) and says.get("subject") == self.ballot:
             self.remark(says)
+            self.remark_on_item(entry, says)
         elif ballot == self.ballot:
             self.roll.apply(kind, content_id, says)
+            self.note_presence()
             self.ended = self.ended or (kind == "ballot" and action == "closing" and self.roll.opened)
         elif item is None:
             return
         elif not item.roll.opened:
             if item.roll.apply(kind, content_id, says):
-                self.open(item)
+                self.open(entry, item)
         elif kind == "ballot" and action == "closing" and not item.closing:
-            item.closing, item.stopped = entry, says.get("stop") == 1
+            uncounted = bool(method_of(item.roll.definition)) and item.tellers is None
+            item.closing, item.stopped = entry, says.get("stop") == 1 or uncounted
         elif kind == "vote" and action == "register" and is_registration(says) and not item.closed:
             member = self.roll.active.get(says["nuuid"])
             item.valid = item.valid and member is not None and self.voter(member) == self.voter(says)

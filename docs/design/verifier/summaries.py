@@ -8,11 +8,11 @@ from collections import Counter
 from dataclasses import asdict, dataclass, field
 
 import definitions
+import motions
 import outcomes
 from definitions import require
 from meetings import Item, Json, Meeting, Roll, is_id, is_text
 
-MAX_DETAILS = 16000
 MAX_NUMBER = 16
 
 Facts = frozenset[tuple[str, str]]  # views as (closing, origin), and partial decryptions as (ballot and sum, trustee)
@@ -55,6 +55,7 @@ class Office:
     def __init__(self, summary: Json, steps: list[Step], cosigners: list[str], quorum: int) -> None:
         """Read the steps, oldest first."""
         self.summary, self.cosigners, self.quorum, self.past = summary, cosigners, quorum, steps[-1].past
+        self.steps, self.position = steps, {step.entry: n for n, step in enumerate(steps)}
         self.courses: dict[str, Course] = {}
         self.meeting: Meeting | None = None
         for step in steps:
@@ -110,6 +111,45 @@ class Office:
         shares = Counter(about for about, _ in past if about.startswith(ballot))
         return sealed is None or max(shares.values(), default=0) >= sealed["threshold"]
 
+    def is_known(self, ballot: str, entry: str) -> bool:
+        """Report whether the past of an entry of the office has a ballot's totals."""
+        close, at = self.courses[ballot].close, self.position[entry]
+        return bool(close) and self.position[close] <= at and self.is_decrypted(ballot, self.steps[at].past)
+
+    def follow_proceedings(self, item: Item, listed: Json, proceedings: motions.Proceedings) -> Json:
+        """Apply the rules that depend on earlier results, and return the fields that rules 5 add to the item."""
+        d, link = item.roll.definition, motions.rewords(item.roll.definition)
+        superseded = bool(item.superseded) and not self.is_known(item.ballot, item.superseded)
+        item.stopped = item.stopped or superseded
+        item.valid = item.valid and proceedings.allows(d, item.moved)
+        if item.valid and not item.stopped:
+            proceedings.taken.add(d["uuid"])
+        if link and self.state(item.ballot, item) == "counted":
+            if self.has_lapsed(item, listed):
+                item.valid = False
+            elif [outcome["motion"] for outcome in listed["outcome"]] == ["carried"]:  # check_outcome follows
+                proceedings.adopted[link["motion"]] = d
+        tellers = item.tellers if self.state(item.ballot, item) == "counted" else None
+        return {"rewords": link, "by": definitions.method_of(d) or None, "superseded": superseded or None, "tellers": tellers}
+
+    def has_lapsed(self, item: Item, listed: Json) -> bool:
+        """Report whether an amendment was carried too late. The summary omits the totals of one that has lapsed."""
+        if not item.followed:
+            return False
+        late = not self.is_known(item.ballot, item.followed)
+        decisions, deadline = self.courses[item.ballot].decisions, self.position[item.followed]
+        if listed["state"] != "counted":
+            return late or any(self.position[s.entry] > deadline for s in decisions)
+        outcome, counting = listed["outcome"][0], self.decisions_on(listed)
+        late = late or any(self.position[counting[n].entry] > deadline for n in outcome["decisions"])
+        return late and outcome["motion"] == "carried"
+
+    def decisions_on(self, listed: Json) -> list[Step]:
+        """Return the decisions that count for an item's result document."""
+        ballot, text = listed["ballot"], json.dumps(listed["document"], ensure_ascii=False, sort_keys=True, separators=(",", ":"))
+        digest = hashlib.sha256(text.encode()).hexdigest()
+        return [s for s in self.courses[ballot].decisions if s.says.get("digest") == digest and self.is_decrypted(ballot, s.past)]
+
     def state(self, ballot: str, item: Item | None) -> str:
         """Return the state of an item or a single ballot."""
         if item and not item.valid:
@@ -124,6 +164,7 @@ class Office:
         trustees = self.meeting.definition["meeting"].get("trustees", []) if self.meeting and "sealed" in d else []
         return {
             "ballot": ballot,
+            **dict.fromkeys(("rewords", "by", "superseded", "tellers")),  # see follow_proceedings
             "number": d["number"] if item and is_text(d.get("number"), MAX_NUMBER) else "",
             "title": d["title"],
             "secret": "sealed" in d,
@@ -138,16 +179,18 @@ class Office:
         ballot, document = listed["ballot"], listed["document"]
         course = self.courses[ballot]
         require((document["ballot"], document["close"]) == (ballot, course.close), "a result is not that of the valid close")
-        digest = hashlib.sha256(json.dumps(document, ensure_ascii=False, sort_keys=True, separators=(",", ":")).encode())
         decisions = [
             {name: s.says[name] for name in ("digest", "question", "by", "options", "note") if s.says.get(name)}
-            for s in course.decisions
-            if s.says.get("digest") == digest.hexdigest() and self.is_decrypted(ballot, s.past)
+            for s in self.decisions_on(listed)
         ]
         require(decisions == listed["decisions"], f"{listed['title']!r} has other decisions")
         ranked = sum("ranked" in question for question in document["questions"])
         files = [blt_files.pop(0) for _ in range(min(ranked, len(blt_files)))]
-        found = outcomes.outcomes(course.definition, document, decisions, files)
+        count = listed.get("tellers")
+        if count and "declared" in count:
+            found = [outcomes.Outcome(motion=count["declared"])]
+        else:
+            found = outcomes.outcomes(course.definition, motions.attested(document, count) if count else document, decisions, files)
         require([asdict(outcome) for outcome in found] == listed["outcome"], f"{listed['title']!r} has another outcome")
 
 
@@ -156,7 +199,7 @@ def wording(question: Json) -> Json:
     return {
         "id": question["id"],
         "text": question.get("text", ""),
-        "details": question["details"] if is_text(question.get("details"), MAX_DETAILS) else "",
+        "details": motions.lenient(question.get("details"), motions.MAX_DETAILS),
         "labels": [option.get("label", "") for option in question["options"]],
     }
 
@@ -164,7 +207,7 @@ def wording(question: Json) -> Json:
 def require_fields(listed: Json, expected: Json, what: str) -> None:
     """Raise a ValueError that names the first field in which a part of the summary is wrong."""
     for name, value in expected.items():
-        require(listed[name] == value, f"{what}: {name} should be {value!r}")
+        require(listed.get(name) == value, f"{what}: {name} should be {value!r}")
 
 
 def check(summary: Json, steps: list[Step], cosigners: list[str], quorum: int, blt_files: list[str]) -> None:
@@ -178,6 +221,11 @@ def check(summary: Json, steps: list[Step], cosigners: list[str], quorum: int, b
         fields = {"ended": bool(course.close), "attendance": meeting.attendance(), "attended": meeting.attended()}
         require_fields(summary["meeting"], {**fields, "notes": meeting.notes}, "the meeting")
         expected = [office.describe(item.ballot, item) for item in meeting.opened]
+    if meeting and meeting.definition["rules"] >= 5:
+        proceedings = motions.Proceedings()
+        for item, listed, want in zip(meeting.opened, summary["items"], expected):
+            want.update(office.follow_proceedings(item, listed, proceedings))
+            want["state"] = office.state(item.ballot, item)
     require(len(summary["items"]) == len(expected), f"the summary should have {len(expected)} items")
     for number, (listed, want) in enumerate(zip(summary["items"], expected), 1):
         require_fields(listed, want, f"item {number}")

@@ -36,6 +36,7 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
 import caveats
 import definitions
+import motions
 import outcomes
 import proofs
 import records
@@ -1074,7 +1075,12 @@ def tell_items(summary: dict) -> Iterator[tuple[str, str]]:
         if item["attendance"] and not item["attendance"]["quorum_met"]:
             yield "", "there was no quorum"
         for index, outcome in enumerate(item["outcome"]):
+            for text in (item["questions"][index][name] for name in ("text", "details")):
+                if outcome["motion"] and text not in ("", item["title"]):
+                    yield "wording", python_repr(text)
             options = item["document"]["questions"][index]["all"]["options"]
+            if count := item.get("tellers"):
+                options = motions.attested(item["document"], count)["questions"][index]["all"]["options"] if "totals" in count else []
             for option, label in zip(options, item["questions"][index]["labels"]):
                 marks = [name for name in ("elected", "tied", "run_off") if option["id"] in outcome[name] and not outcome["motion"]]
                 yield "", ", ".join([f"weight {option['weight']:d} for {python_repr(label)}", *marks])
