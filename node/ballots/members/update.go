@@ -126,6 +126,8 @@ func (m Member) updated(row *roll.Row, given map[string]bool) Member {
 	}
 	if given[string(roll.Weight)] && !row.NoWeight {
 		m.Weight = row.Weight
+	} else if row.Shares > 0 {
+		m.Weight = row.Shares
 	}
 	return m
 }

@@ -100,8 +100,10 @@ type Row struct {
 	Weight int64 // 1 to [MaxWeight]
 	// NoWeight is set if the file has a column of weights, but none for this voter.
 	NoWeight bool
-	Desk     string           // label, as [Options.Desks] has it; empty for a card
-	Key      election.CardKey // the key of a card that the voter generated, or zero
+	// Shares is the weight in a column that this ballot leaves out, for the member list; 0 if none.
+	Shares int64
+	Desk   string           // label, as [Options.Desks] has it; empty for a card
+	Key    election.CardKey // the key of a card that the voter generated, or zero
 	// Language is that of the voter's letter; [language.Und] if the file does not say it.
 	Language language.Tag
 	// Holder is the 1-based index of the proxy holder's row, or 0 if there is none.
@@ -309,6 +311,7 @@ type table struct {
 	unnamed []int // non-empty columns without a heading
 	alone   []int // rows with a single cell
 	given   []givenVote
+	shares  *int  // the column of weights that the ballot leaves out, or nil
 	light   []int // lines without a weight
 	totals  []total
 	lapsed  map[int]bool      // lines of people who seem to have died, left or lapsed
@@ -378,7 +381,7 @@ func (t *table) checkWeights() {
 		t.add(Finding{Line: h.line, Field: Weight, Wrong: true, Reason: NoWeight, Message: "votes of this ballot count by weight, and no column has the weights",
 			Hint: "add a column with the heading \"weight\", or say which one it is"})
 	case t.opts.Weighing == ByHeadOnly && at >= 0 && !h.said[at]:
-		h.columns[at] = ""
+		h.columns[at], t.shares = "", &at
 		h.found = slices.DeleteFunc(h.found, func(f Finding) bool { return f.Field == Weight && f.Reason == TwiceHeading }) // both columns are ignored
 		t.add(Finding{Line: h.line, Column: Letter(at), Field: Weight, Reason: LeftOut, Cell: quoted(h.cells[at]),
 			Message: "votes of this ballot do not count by weight, so this column is left out, and nothing of it is published", Hint: "nothing needs to be done"})

@@ -53,6 +53,9 @@ func (t *table) readRow(line int, cells []string) {
 		return
 	}
 	row := Row{Line: line, Weight: 1, Desk: t.opts.Otherwise}
+	if t.shares != nil {
+		row.Shares, _ = parseWeight(strings.TrimSpace(cells[*t.shares])) // a weighted vote will ask for a missing one
+	}
 	t.doubtRow(line, cells)
 	texts := map[Column]string{}
 	placed, named := false, true
@@ -326,20 +329,30 @@ func (t *table) settleDates() {
 
 // weight parses a weight. It returns 1 if the weight is invalid.
 func (c *cell) weight() int64 {
-	text := vault.ASCIIDigits(c.text)
+	n, ambiguous := parseWeight(c.text)
+	switch {
+	case ambiguous:
+		c.report(true, BadWeight, "the mark in this weight could separate thousands or decimals", "write whole numbers without marks")
+	case n == 0:
+		c.report(true, BadWeight, fmt.Sprintf("a weight is a whole number from 1 to %d", MaxWeight), "correct it; an empty cell means 1")
+	}
+	return max(n, 1)
+}
+
+// parseWeight returns 0 if a weight is invalid or ambiguous.
+func parseWeight(text string) (n int64, ambiguous bool) {
+	text = vault.ASCIIDigits(text)
 	switch {
 	case grouped().MatchString(text):
 		text = strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r < '0' || r > '9' }), "")
 	case thousands().MatchString(text):
-		c.report(true, BadWeight, "the mark in this weight could separate thousands or decimals", "write whole numbers without marks")
-		return 1
+		return 0, true
 	}
 	n, err := strconv.ParseInt(noCents().ReplaceAllString(text, ""), 10, 64)
 	if err != nil || n < 1 || n > MaxWeight {
-		c.report(true, BadWeight, fmt.Sprintf("a weight is a whole number from 1 to %d", MaxWeight), "correct it; an empty cell means 1")
-		return 1
+		return 0, false
 	}
-	return n
+	return n, false
 }
 
 // language parses the language of a voter's letter.
