@@ -87,10 +87,10 @@ func TestTable(t *testing.T) {
 		{"vote", oddBallot, "officer"},
 		{"vote", fields("Action", "register", "ballot", "b", "sig", "x"), "officer"}, // a signature of a card registers nobody
 		{"vote", fields("Action", "register", "ballot", "S"), "officer"},
-		{"vote", fields("Action", "withdraw", "ballot", "b"), "officer,desk"},
-		{"vote", fields("Action", "withdraw", "ballot", "b", "sig", ""), "officer,desk"},
+		{"vote", fields("Action", "withdraw", "ballot", "b"), "officer"},
+		{"vote", fields("Action", "withdraw", "ballot", "b", "sig", ""), "officer"},
 		{"vote", fields("Action", "withdraw", "ballot", "b", "sig", "x"), all},
-		{"vote", fields("Action", "unregister", "ballot", "b"), "officer,desk"},
+		{"vote", fields("Action", "unregister", "ballot", "b"), "officer"},
 		{"vote", fields("Action", "withdraw", "ballot", "S"), "desk"},
 		{"vote", fields("Action", "withdraw", "ballot", "S", "sig", "x"), all},
 		{"vote", fields("Action", "cast", "ballot", "b"), all},
@@ -150,7 +150,7 @@ func TestDeniedError(t *testing.T) {
 		t.Errorf("error %q", err)
 	}
 	_, err = Check(Author{}, "vote", claims("vote", fields("Action", "withdraw", "ballot", "b")), nil)
-	if err == nil || !strings.HasSuffix(err.Error(), "needs the role officer or desk") {
+	if err == nil || !strings.HasSuffix(err.Error(), "needs the role officer") {
 		t.Errorf("error %v", err)
 	}
 	_, err = Check(Operator(), "ballot", claims("ballot", fields("Action", "view")), nil)
