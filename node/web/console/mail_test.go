@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -87,6 +88,11 @@ func TestMailPagesSetUpMailboxAndSendCards(t *testing.T) {
 		t.Error("the page shows the password")
 	}
 	s.Post(admin, "/mail", settings(mailtest.Password)...).Want(t, http.StatusSeeOther)
+	unchanged := s.Get(admin, "/mail").FilledForm(t) // the mailing below shows that the password survives it
+	s.Post(admin, "/mail", unchanged...).Want(t, http.StatusSeeOther)
+	if again := s.Get(admin, "/mail").FilledForm(t); !slices.Equal(slices.Sorted(slices.Values(again)), slices.Sorted(slices.Values(unchanged))) {
+		t.Errorf("saving %q gave %q", unchanged, again)
+	}
 	s.Post(treasurer, page+"/send").Want(t, http.StatusForbidden)
 	s.Post(treasurer, "/books/"+ballot+"/mail/send?kind=card").Want(t, http.StatusNotFound)
 
@@ -102,8 +108,8 @@ func TestMailPagesSetUpMailboxAndSendCards(t *testing.T) {
 	release()
 	s.WaitFor(officer, "/elections/"+ballot, "2 cards emailed. 1 email could not be delivered.")
 	s.Get(officer, page).Want(t, http.StatusOK, `name="passphrase"`)
-	if n := len(server.Messages()); n != 4 {
-		t.Errorf("%d messages arrived, want a test, a sample and two cards", n)
+	if n := len(server.Messages()); n != 5 {
+		t.Errorf("%d messages arrived, want two tests, a sample and two cards", n)
 	}
 	s.Post(officer, "/unlock", "unlock-first", "1", "passphrase", mailPassphrase)
 	s.Post(officer, page+"?show=attention", "find", "farid").Want(t, http.StatusOK, "This address does not exist.", "Fix address")

@@ -38,6 +38,7 @@ func TestPaymentTakesPrivateReceiptsAndCorrections(t *testing.T) {
 	}
 	s.Get(s.Officer("olga", users.Officer), link).Want(t, http.StatusForbidden)
 
+	s.Post(c, book+"/correct"+ref, entry.FilledForm(t)...).Want(t, http.StatusUnprocessableEntity, "is the same as entry")
 	header := entry.Value(t, "header")
 	s.Post(c, book+"/correct"+ref, "header", header, "amount", "x").Want(t, http.StatusUnprocessableEntity, `id="amount-error"`, `value="x"`)
 	correction := []string{"header", header, "amount", "21", "who", "Quentin Plantagenet"}
