@@ -86,17 +86,23 @@ func BenchmarkMeetingResult(b *testing.B) {
 	}
 }
 
-// BenchmarkMeetingPhones opens a prepared secret item while every member's phone waits on its own HTTP
+// BenchmarkMeetingPhones opens a secret item while every member's phone waits on its own HTTP
 // connection. It measures until the last phone knows of the item, and until it has its ballot paper.
 func BenchmarkMeetingPhones(b *testing.B) {
-	for _, parties := range []int{1, 3} {
-		b.Run(fmt.Sprint(parties, "-parties"), func(b *testing.B) {
+	for _, c := range []struct {
+		name      string
+		parties   int
+		announced bool
+	}{{"one-party", 1, false}, {"three-parties", 3, false}, {"three-parties-announced", 3, true}} {
+		b.Run(c.name, func(b *testing.B) {
 			members := benchMembers(b)
-			r := fullHall(b, parties, members)
+			r := fullHall(b, c.parties, members)
 			var told, ready time.Duration
 			for i := range b.N {
 				r.add(motion(fmt.Sprint("Motion ", i), true))
-				r.awaitPrepared(members)
+				if c.announced {
+					r.chair(ballots.Chairing{Action: ballots.ChairAnnounce})
+				}
 				t, p := r.openToPhones(members)
 				told, ready = max(told, t), max(ready, p)
 				r.chair(ballots.Chairing{Action: ballots.ChairStop})
@@ -107,16 +113,6 @@ func BenchmarkMeetingPhones(b *testing.B) {
 			b.ReportMetric(ready.Seconds(), "s-to-paper")
 		})
 	}
-}
-
-// awaitPrepared waits until the next item has its roll and, if it is secret, its key.
-func (r *meetingRig) awaitPrepared(members int) {
-	title := r.status(0).Next.Title
-	r.until("the next item is prepared", func() bool {
-		time.Sleep(200 * time.Millisecond)
-		s, err := r.elections(0).Status(r.Context(), ballots.BallotQuestion{Ballot: title}, nil)
-		return err == nil && s.Held.Registered.Number == int64(members) && s.KeyDoubt() == ""
-	})
 }
 
 // openToPhones opens the next item, and returns when the last phone knew of it and had its paper.

@@ -4,6 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
@@ -11,9 +17,6 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/records"
-	"slices"
-	"strings"
-	"testing"
 )
 
 func TestMeetingOnOneNode(t *testing.T) {
@@ -114,6 +117,9 @@ func TestMeetingOnOneNode(t *testing.T) {
 	r.act(0, ballots.Act{Action: election.ActionCountSum, Ballot: runOff.Ballot.String()})
 	r.want(r.counted(0), "ana 0, ben 2 of 6: ben")
 
+	_, err = r.elections(0).Status(t.Context(), ballots.BallotQuestion{Ballot: "Picnic"}, nil)
+	r.refused(err, "no-such-ballot") // it is private until it is announced
+	r.chair(ballots.Chairing{Action: ballots.ChairAnnounce})
 	r.until("the next item is prepared", func() bool {
 		kept, _ := r.nodes[0].node.secrets.Ballots()
 		return slices.ContainsFunc(kept, func(id record.ContentID) bool { return id != runOff.Ballot })
@@ -271,7 +277,7 @@ func TestModifiedOffice(t *testing.T) {
 	notOffered(honest.Ballot)
 	r.act(0, ballots.Act{Action: election.ActionClosing, Ballot: honest.Ballot.String()})
 	for i, n := range r.nodes {
-		r.until("the key share is destroyed", func() bool { // others remain: the office prepares the item again
+		r.until("the key share is destroyed", func() bool {
 			_, err := n.node.secrets.Of(honest.Ballot)
 			return errors.Is(err, fs.ErrNotExist)
 		})
@@ -313,4 +319,65 @@ func TestModifiedOffice(t *testing.T) {
 		return reasonOf(err) != "no-such-ballot"
 	})
 	r.refused(err, "void-item")
+}
+
+func TestItemWithoutItsKeyIsStopped(t *testing.T) {
+	t.Parallel()
+	r := newMeetingRig(t, 1, true)
+	r.convene(ballots.BallotDraft{Meeting: new(ballots.DraftMeeting)}, 3, nil)
+	r.attend(voterIDs(0, 3), nil)
+	r.add(motion("Hall", true))
+	r.open()
+	r.stop(0)
+	must(t, os.RemoveAll(filepath.Join(r.options[0].Data, trustee.Dir)))
+	r.start(0)
+	r.follow(0, func(s *ballots.MeetingState) bool { return s.Item.Phase == ballots.ItemStopped })
+	if warnings := r.status(0).Warnings; len(warnings) != 1 || !strings.Contains(warnings[0], "lost its key") {
+		t.Errorf("the chair is told %q", warnings)
+	}
+	r.open()
+	r.vote(0, "yes", voterIDs(0, 3)...)
+	r.want(r.close(), "yes 3, no 0, abstain 0 of 3: carried")
+}
+
+// TestChairGoesOnWithoutATrustee repeats an amendment whose decryption waits for an offline trustee.
+func TestChairGoesOnWithoutATrustee(t *testing.T) {
+	t.Parallel()
+	r := newMeetingRig(t, 3, true)
+	r.convene(ballots.BallotDraft{Meeting: &ballots.DraftMeeting{Threshold: 3}}, 3, nil)
+	r.attend(voterIDs(0, 3), nil)
+	r.add(motion("Fee of 30", true))
+	r.chair(ballots.Chairing{Action: ballots.ChairAmend, Text: "Fee of 20"})
+	r.open()
+	r.vote(0, "yes", voterIDs(0, 3)...)
+	r.close()
+
+	r.chair(ballots.Chairing{Action: ballots.ChairAmend, Text: "Fee of 10"})
+	stuck := r.open().Ballot
+	r.vote(0, "yes", voterIDs(0, 3)...)
+	r.stop(2)
+	r.chair(ballots.Chairing{Action: ballots.ChairClose, NoWait: true})
+	r.until("the count can be given up", func() bool {
+		_, err := r.tryChair(ballots.Chairing{Action: ballots.ChairStop, Item: "1b"})
+		return err == nil
+	})
+	for _, answer := range []string{"no", "yes"} {
+		r.chair(ballots.Chairing{Action: ballots.ChairOpen, By: election.ByPaper})
+		r.offered()
+		r.chair(ballots.Chairing{Action: ballots.ChairClose, Figures: []ballots.TellersFigures{{Votes: map[string]int64{answer: 3}}}})
+		r.counted(0)
+	}
+	r.chair(ballots.Chairing{Action: ballots.ChairEnd})
+	r.start(2)
+	r.keysDestroyed()
+	r.until("the trustee has caught up", func() bool { return r.status(2).Phase == election.PhaseClosed })
+
+	for i := range r.nodes {
+		if result := r.counted(i); result.Definition.Wording(0) != "Fee of 20" || result.OutcomeOf(0).Motion != election.Carried {
+			t.Errorf("node %d has %v for %q", i, result.Outcomes, result.Definition.Wording(0))
+		}
+		if item := r.summary(i).Document.Items[1]; item.Ballot != stuck || !item.Superseded || item.Document != nil {
+			t.Errorf("node %d summarises the abandoned vote as %+v", i, item)
+		}
+	}
 }

@@ -1,17 +1,19 @@
 package ballots
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"pyvnode/ledger/election"
-	"pyvnode/ledger/election/ranked"
-	"pyvnode/ledger/record"
-	"pyvnode/node/problem"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/google/uuid"
+
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/ranked"
+	"pyvnode/ledger/record"
+	"pyvnode/node/problem"
 )
 
 // maxAgenda limits the entries of an agenda. It leaves room below [maxItemKeys] for items that are
@@ -21,9 +23,11 @@ const maxAgenda = 200
 // agenda is the office's local plan for a meeting. It holds no progress: that is derived from the
 // ledger, so that a crash cannot make the two disagree.
 type agenda struct {
-	Version int           `json:"version"`
-	Door    bool          `json:"door,omitempty"`
-	Entries []agendaEntry `json:"items"`
+	Version  int              `json:"version"`
+	Door     bool             `json:"door,omitempty"`
+	Entries  []agendaEntry    `json:"items"`
+	Arrivals arrivals         `json:"arrivals,omitzero"`
+	KeyLost  record.ContentID `json:"key_lost,omitzero"` // the last item that was stopped for lack of its key
 }
 
 // agendaEntry is a planned item. Its ballots have its ID as their uuid.
@@ -36,8 +40,12 @@ type agendaEntry struct {
 	Withdrawn bool        `json:"withdrawn,omitempty"`
 }
 
-// clone returns a copy that shares only the contents of the drafts, which are never modified.
-func (a *agenda) clone() *agenda { return &agenda{a.Version, a.Door, slices.Clone(a.Entries)} }
+// clone returns a copy that shares only the drafts and the list of arrivals, which are never modified.
+func (a *agenda) clone() *agenda {
+	out := *a
+	out.Entries = slices.Clone(a.Entries)
+	return &out
+}
 
 func (a *agenda) index(id string) int {
 	return slices.IndexFunc(a.Entries, func(e agendaEntry) bool { return e.ID == id })
@@ -56,14 +64,27 @@ func (a *agenda) validate() error {
 	return nil
 }
 
-// adopt adds the opened items that the agenda lacks, as on any node but the office.
+// adopt adds the opened items that the agenda lacks, and the motions that they amend, as after a
+// restore or on any node but the office.
 func (a *agenda) adopt(items []election.Item) {
 	at := 0
-	for _, item := range items {
-		if d := item.Definition; a.index(d.UUID) < 0 {
-			a.Entries = slices.Insert(a.Entries, at, agendaEntry{ID: d.UUID, Number: d.Number, Draft: *DraftOf(d)})
+	add := func(d *election.Definition) {
+		if d == nil || a.index(d.UUID) >= 0 {
+			return
+		}
+		e, before := agendaEntry{ID: d.UUID, Number: d.Number, Draft: *DraftOf(d)}, at
+		e.Draft.By = "" // it is chosen at each opening
+		if d.Rewords != nil && a.index(d.Rewords.Motion) >= 0 {
+			e.Amends, before = d.Rewords.Motion, a.index(d.Rewords.Motion)
+		}
+		a.Entries = slices.Insert(a.Entries, before, e)
+		if before <= at {
 			at++
 		}
+	}
+	for _, item := range items {
+		add(item.Moved)
+		add(item.Definition)
 	}
 }
 
@@ -81,9 +102,12 @@ func (a *agenda) freeNumber(parent string) string {
 	}
 }
 
-// renumber numbers the items in their order. Numbers are fixed once the meeting is open.
-func (a *agenda) renumber() {
+// renumber numbers the items in their order. Numbers are fixed once the meeting is open. An
+// amendment's title follows its motion's number, unless it was edited.
+func (a *agenda) renumber(amendmentTitle string) {
+	old := map[string]string{} // numbers by ID
 	for i := range a.Entries {
+		old[a.Entries[i].ID] = a.Entries[i].Number
 		a.Entries[i].Number = ""
 	}
 	for i := range a.Entries {
@@ -92,8 +116,15 @@ func (a *agenda) renumber() {
 		}
 	}
 	for i := range slices.Backward(a.Entries) {
-		if e := &a.Entries[i]; e.Amends != "" {
-			e.Number = a.freeNumber(a.Entries[a.index(e.Amends)].Number)
+		e := &a.Entries[i]
+		if e.Amends == "" {
+			continue
+		}
+		motion := a.Entries[a.index(e.Amends)].Number
+		e.Number = a.freeNumber(motion)
+		if d := &e.Draft; d.Title == fmt.Sprintf(amendmentTitle, old[e.Amends]) && d.Questions[0].Text == d.Title {
+			d.Title, d.Questions = fmt.Sprintf(amendmentTitle, motion), slices.Clone(d.Questions)
+			d.Questions[0].Text = d.Title
 		}
 	}
 }
@@ -104,7 +135,7 @@ func (o *office) saveAgenda(m *sitting) error {
 		return badAgenda("%v", err)
 	}
 	if m.opened == nil {
-		m.agenda.renumber()
+		m.agenda.renumber(wordsOf(m.Language).amendment)
 	}
 	name := nameOf(m.Definition)
 	return o.opts.Venue.save(name.First(), m.agenda)
@@ -126,15 +157,23 @@ func (m *sitting) position(before string) (int, error) {
 	return slices.IndexFunc(m.agenda.Entries, func(e agendaEntry) bool { return e.ID == item.ID || e.Amends == item.ID }), nil
 }
 
-// checkedDraft returns the parts of a draft that an item uses, if they make a valid one.
-func (o *office) checkedDraft(m *sitting, d *BallotDraft) (BallotDraft, error) {
-	out := BallotDraft{Title: d.Title, Questions: d.Questions, Unopposed: d.Unopposed, Overwrite: d.Overwrite}
+// checkedDraft returns the parts of a draft that an item uses, normalised, if they make a valid one.
+// rewords is nil unless the item is an amendment.
+func (o *office) checkedDraft(m *sitting, d *BallotDraft, rewords *election.Rewording) (BallotDraft, error) {
+	if d.By != "" {
+		return BallotDraft{}, badAgenda("hands or paper are chosen when an item is opened, not in its draft")
+	}
+	d, err := d.Normalised(m.Language)
+	if err != nil {
+		return BallotDraft{}, err
+	}
+	out := BallotDraft{Title: d.Title, Questions: d.Questions, Unopposed: d.Unopposed, Overwrite: d.Overwrite, Rewords: rewords}
 	if d.Sealed != nil || m.Meeting.Secret {
 		if out.Sealed = new(DraftSealed); m.Meeting.Sealed == nil {
 			return out, badAgenda("%q is secret, but the meeting has no trustees", record.Shorten(d.Title))
 		}
 	}
-	_, err := m.definitionOf(&AgendaItem{ID: uuid.NewString(), Draft: &out, Secret: out.Sealed != nil})
+	_, err = m.definitionOf(&AgendaItem{ID: uuid.NewString(), Draft: &out, Secret: out.Sealed != nil})
 	return out, err
 }
 
@@ -147,7 +186,7 @@ func (o *office) addItems(m *sitting, c *Chairing) error {
 		return badAgenda("there are %d items to add; want 1 to %d", len(c.Drafts), maxAgenda)
 	}
 	for i := range c.Drafts {
-		d, err := o.checkedDraft(m, &c.Drafts[i])
+		d, err := o.checkedDraft(m, &c.Drafts[i], nil)
 		if err != nil {
 			return err
 		}
@@ -168,10 +207,7 @@ func (o *office) changeItem(m *sitting, c *Chairing) error {
 		if len(c.Drafts) != 1 {
 			return badAgenda("an edit takes one draft, not %d", len(c.Drafts))
 		}
-		if m.wording(item.ID) != "" {
-			return badAgenda("the meeting has amended item %s, so only another amendment can change it", item.Number)
-		}
-		if a.Entries[i].Draft, err = o.checkedDraft(m, &c.Drafts[0]); err != nil {
+		if a.Entries[i].Draft, err = o.editedDraft(m, item, c.Drafts[0]); err != nil {
 			return err
 		}
 	case ChairMove:
@@ -192,9 +228,36 @@ func (o *office) changeItem(m *sitting, c *Chairing) error {
 	return o.saveAgenda(m)
 }
 
+// editedDraft checks the new version of an item. An amendment keeps its base: only restating it
+// confirms that the chair has seen the current motion.
+func (o *office) editedDraft(m *sitting, item *AgendaItem, d BallotDraft) (BallotDraft, error) {
+	if err := m.refuseEdit(item); err != nil {
+		return d, err
+	}
+	d.Questions = slices.Clone(d.Questions)
+	for i := range d.Questions {
+		q := &d.Questions[i]
+		at := slices.IndexFunc(item.Draft.Questions, func(was DraftQuestion) bool { return was.ID == q.ID })
+		if at >= 0 && len(q.Options) == 0 && q.expandAnswers(m.Language) == nil { // checkedDraft reports an error
+			q.inheritAnswerIDs(&item.Draft.Questions[at])
+		}
+	}
+
+	d, err := o.checkedDraft(m, &d, item.Draft.Rewords)
+	hasAmendment := slices.ContainsFunc(m.rows, func(r AgendaItem) bool { return r.Amends == item.ID && r.isPending() })
+	switch {
+	case err != nil:
+	case !d.isMotion() && (item.Amends != "" || hasAmendment):
+		err = badAgenda("an amendment and its motion must each remain a single motion")
+	case item.Amends != "" && d.Wording(0) == d.Title:
+		err = badAgenda("give the wording of the motion as it would read if amended")
+	}
+	return d, err
+}
+
 // withdrawItem takes an item off the agenda, with a note in the minutes.
 func (o *office) withdrawItem(ctx context.Context, m *sitting, c *Chairing) error {
-	item, err := m.pending(c.Item)
+	item, err := o.reopenable(ctx, m, c.Item)
 	if err != nil {
 		return err
 	}
@@ -225,71 +288,6 @@ func (o *office) writeNote(ctx context.Context, m *sitting, text string) error {
 	return o.put(ctx, payload)
 }
 
-// amendItem stops a motion if it is open, and puts an amendment before it.
-func (o *office) amendItem(ctx context.Context, m *sitting, c *Chairing) error {
-	motion, err := m.named(c.Item)
-	if err != nil {
-		return err
-	}
-	if motion.Phase != ItemOpen {
-		if _, err := m.pending(motion.ID); err != nil {
-			return err
-		}
-	}
-	wording := cleanParagraphs(c.Text)
-	switch q := motion.Draft.Questions; {
-	case len(q) != 1 || !q[0].Motion && q[0].For == "" && q[0].Against == "" && q[0].Abstain == "" && !q[0].NoAbstain:
-		return badAgenda("only an item with a single motion can be amended")
-	case wording == "":
-		return badAgenda("give the wording of the motion as it would read if amended")
-	}
-	title := labelled(wordsOf(m.Language).amendment, motion.Draft.Title, election.MaxLabel)
-	amendment, err := o.checkedDraft(m, &BallotDraft{
-		Title: title, Sealed: motion.Draft.Sealed, Questions: []DraftQuestion{{Text: title, Details: wording, Motion: true}},
-	})
-	if err != nil {
-		return err
-	}
-	if _, err := o.checkedDraft(m, reworded(motion.Draft, wording)); err != nil {
-		return err
-	}
-	if motion.Phase == ItemOpen {
-		if err := o.stopItem(ctx, motion); err != nil {
-			return err
-		}
-	}
-	if slices.ContainsFunc(m.rows, func(r AgendaItem) bool {
-		return r.Amends == motion.ID && r.Phase == ItemWaiting && r.Draft.Questions[0].Details == wording
-	}) {
-		return nil
-	}
-	entry := agendaEntry{ID: uuid.NewString(), Number: m.agenda.freeNumber(motion.Number), Draft: amendment, Amends: motion.ID}
-	m.agenda.Entries = slices.Insert(m.agenda.Entries, m.agenda.index(motion.ID), entry)
-	return o.saveAgenda(m)
-}
-
-// reworded returns a motion with another wording, which replaces its details if it has any.
-func reworded(motion *BallotDraft, wording string) *BallotDraft {
-	d := *motion
-	d.Questions = slices.Clone(d.Questions)
-	if q := &d.Questions[0]; q.Details != "" {
-		q.Details = wording
-	} else {
-		q.Text = wording
-	}
-	return &d
-}
-
-// wording returns the wording that a motion has from its last carried amendment, or "".
-func (m *sitting) wording(motion string) (text string) {
-	for _, r := range m.rows {
-		if r.Amends == motion && r.Result != nil && r.Result.OutcomeOf(0).Motion == election.Carried {
-			text = r.Draft.Questions[0].Details
-		}
-	}
-	return text
-}
-
 // addRunOff records that a tie goes to a run-off, and puts that after the tied item. It returns the
 // run-off's ID. It skips what an interrupted call has done.
 func (o *office) addRunOff(ctx context.Context, m *sitting, c *Chairing) (string, error) {
@@ -316,7 +314,7 @@ func (o *office) addRunOff(ctx context.Context, m *sitting, c *Chairing) (string
 	if err != nil {
 		return "", err
 	}
-	outcomes, err := s.closed.Outcomes(decisions)
+	outcomes, err := s.closed.Attested(t.Tellers()).Outcomes(decisions)
 	if err != nil {
 		return "", err
 	}
@@ -338,9 +336,9 @@ func (o *office) addRunOff(ctx context.Context, m *sitting, c *Chairing) (string
 			}
 		}
 		d, err := o.checkedDraft(m, &BallotDraft{
-			Title: labelled(wordsOf(m.Language).runOff, t.Title, election.MaxLabel), Sealed: t.Definition.Sealed,
+			Title: labelled(wordsOf(m.Language).runOff, t.Title, election.MaxLabel), Sealed: cmp.Or(t.Definition.Sealed, tied.Draft.Sealed),
 			Questions: []DraftQuestion{runOffOf(t.Definition.Questions[i], outcome)},
-		})
+		}, nil)
 		if err != nil {
 			return "", err
 		}

@@ -1,13 +1,15 @@
 package ballots
 
 import (
+	"cmp"
 	"context"
 	"maps"
+	"slices"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/node/problem"
-	"slices"
 )
 
 // Attendees implements [Meetings].
@@ -21,6 +23,9 @@ func (o *office) Attendees(ctx context.Context, q AttendeesQuestion, p problem.P
 		return nil, err
 	}
 	m, err := o.loadLog(ctx, b)
+	if err == nil {
+		err = o.loadAgenda(m)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -48,6 +53,18 @@ func (o *office) attendees(ctx context.Context, m *sitting) ([]Attendee, error) 
 		if holder := byID[all[i].Proxy]; holder != nil {
 			holder.Holds++
 		}
+	}
+	err := o.tallies.Meeting(ctx, m.ID, func(log *election.MeetingLog) {
+		for i := range all {
+			a := &all[i]
+			a.Came, a.RepresentedBy = log.Came(a.VoterID)
+			if m.members[i].queued {
+				a.Came, a.RepresentedBy = a.Came || a.Proxy == "", cmp.Or(a.Proxy, a.RepresentedBy)
+			}
+		}
+	})
+	if err != nil {
+		return nil, err
 	}
 	checkIns, err := o.tallies.CheckIns(ctx, m.ID)
 	if err != nil {
@@ -78,18 +95,13 @@ func (o *office) Attend(ctx context.Context, a Attending, p problem.Progress) (*
 		if err != nil {
 			return err
 		}
-		// Answer these members' own statements too, or one of them could later undo what staff decided.
-		unanswered, err := o.unanswered(ctx, m)
-		if err != nil {
-			return err
-		}
-		for _, c := range unanswered {
-			if change, ok := changes[c.VoterID]; ok {
-				change.statement = c.Statement
-				changes[c.VoterID] = change
+		if a.Queue && m.openItem() == nil {
+			maps.DeleteFunc(changes, func(_ string, c presence) bool { return c.present })
+			if err := o.setArrivals(m, slices.Concat(m.agenda.Arrivals.Voters, a.In)); err != nil {
+				return err
 			}
 		}
-		return o.writeAttendance(ctx, m, changes)
+		return o.overrule(ctx, m, changes)
 	})
 	if err == nil {
 		err = o.asOffice(ctx, a.Meeting, p, func(m *sitting) error { return o.admitArrivals(ctx, m) })
@@ -100,10 +112,40 @@ func (o *office) Attend(ctx context.Context, a Attending, p problem.Progress) (*
 	return o.Meeting(ctx, MeetingQuestion{Meeting: a.Meeting}, p)
 }
 
+// overrule writes the changes that staff made. It answers those members' own statements too, or one of
+// them could later undo a change.
+func (o *office) overrule(ctx context.Context, m *sitting, changes map[string]presence) error {
+	if len(changes) == 0 {
+		return nil
+	}
+	unanswered, err := o.unanswered(ctx, m)
+	if err != nil {
+		return err
+	}
+	for _, c := range unanswered {
+		if change, ok := changes[c.VoterID]; ok {
+			change.statement = c.Statement
+			changes[c.VoterID] = change
+		}
+	}
+	return o.writeAttendance(ctx, m, changes)
+}
+
+// awaitedVotes counts the members present who can vote in the open item, and have not.
+func awaitedVotes(all []Attendee) (n int) {
+	for _, a := range all {
+		if a.OnRoll && a.Present && !a.Voted {
+			n++
+		}
+	}
+	return n
+}
+
 // presence is a member's wanted state, and the statement of theirs that it answers, if any.
 type presence struct {
 	present   bool
 	statement ledger.Hash
+	force     bool // write it even if a proxy hides the member's own state
 }
 
 // staffChanges validates a request, and returns its changes by voter ID.
@@ -158,17 +200,22 @@ func (o *office) answerCheckIns(ctx context.Context, m *sitting) (bool, error) {
 	}
 	changes := map[string]presence{}
 	for _, c := range unanswered {
-		changes[c.VoterID] = presence{c.Present, c.Statement}
+		changes[c.VoterID] = presence{present: c.Present, statement: c.Statement}
 	}
 	return true, o.writeAttendance(ctx, m, changes)
 }
 
-// writeAttendance writes the attend records for changes by voter ID.
+// writeAttendance writes the attend records for changes by voter ID, which replace queued check-ins.
 func (o *office) writeAttendance(ctx context.Context, m *sitting, changes map[string]presence) error {
 	const overhead, perVoter = 1024, election.MaxName + 80 // bytes
+	queued := slices.DeleteFunc(slices.Clone(m.agenda.Arrivals.Voters), func(id string) bool {
+		_, changed := changes[id]
+		return changed
+	})
 	moves := map[string]bool{}
 	for _, r := range m.members {
-		if c, ok := changes[r.VoterID]; ok && c.present != r.present && m.Holder(r.Registration) == "" {
+		recorded := r.present && !r.queued
+		if c, ok := changes[r.VoterID]; c.force || ok && c.present != recorded && m.Holder(r.Registration) == "" {
 			moves[r.VoterID] = true
 		} else if ok && c.statement.IsZero() {
 			delete(changes, r.VoterID)
@@ -196,5 +243,5 @@ func (o *office) writeAttendance(ctx context.Context, m *sitting, changes map[st
 			return err
 		}
 	}
-	return nil
+	return o.setArrivals(m, queued)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"time"
 
@@ -28,29 +29,28 @@ const (
 //
 //  1. Planned. It exists only in the office's local agenda (agenda.go).
 //  2. Prepared. prepare writes its definition, copies the members present to its roll and, if it is
-//     secret, starts the key generation (itemprepare.go).
+//     secret, starts the key generation (itemprepare.go). That publishes the item, so it happens
+//     only when the chair announces or opens it.
 //  3. Open. openItem completes the preparation and writes the opening record.
 //  4. Closing. endItem writes the closing record, or stops the item without a result.
 //  5. Closed. closeDue writes the close once the cosigners have reported the votes that they hold,
 //     and finish waits for the count (itemclose.go).
 //
-// On a running node, the conductor also performs stages 2 and 5 in the background. Progress is
+// On a running node, the conductor also performs stage 5 in the background. Progress is
 // always read from the ledger (sitting.go), so it survives a crash. Records that any ballot has
 // are validated and written by perform.
 func (o *office) Chair(ctx context.Context, c Chairing, p problem.Progress) (*MeetingStatus, error) {
-	opens := c.Action == ChairOpen || c.Action == ChairRunOff
-	if opens { // keep the conductor from preparing another item meanwhile
-		o.opts.Venue.opening.Add(1)
-		defer o.opts.Venue.opening.Add(-1)
-	}
-
 	var ended *record.ContentID
+	var warnings []string
 	err := o.asOffice(ctx, c.Meeting, p, func(m *sitting) (err error) {
 		c.Meeting = m.ID.String()
+		if warnings, err = o.chairWarnings(ctx, m, &c); err != nil {
+			return err
+		}
 		ended, err = o.applyChairing(ctx, m, &c)
 		return err
 	})
-	if err == nil && opens {
+	if err == nil && (c.Action == ChairOpen || c.Action == ChairRunOff || c.Action == ChairAnnounce) {
 		err = o.openItem(ctx, &c, p)
 	}
 	if err != nil {
@@ -64,7 +64,39 @@ func (o *office) Chair(ctx context.Context, c Chairing, p problem.Progress) (*Me
 			return nil, err
 		}
 	}
-	return o.Meeting(ctx, MeetingQuestion{Meeting: c.Meeting}, p)
+	s, err := o.Meeting(ctx, MeetingQuestion{Meeting: c.Meeting}, p)
+	if err != nil {
+		return nil, err
+	}
+	s.Warnings = append(s.Warnings, warnings...)
+	return s, nil
+}
+
+// chairWarnings returns the consequences of an action that the chair may not expect.
+func (o *office) chairWarnings(ctx context.Context, m *sitting, c *Chairing) (all []string, err error) {
+	item, _ := m.named(c.Item) // the action itself reports a wrong name
+	switch {
+	case item == nil:
+	case c.Action == ChairOpen:
+		if item.Lapses != "" {
+			all = append(all, fmt.Sprintf("amendment %s was tied, and is now lost", item.Lapses))
+		}
+		if item.Secret && c.By == election.ByHands {
+			all = append(all, "the item was planned as a secret ballot, but a show of hands is not secret")
+		}
+		if c.By == election.ByPaper {
+			all = append(all, "the totals of fewer than three papers, or of weighted ones, can reveal votes")
+		}
+	case c.Action == ChairClose && item.Phase == ItemOpen:
+		attendees, err := o.attendees(ctx, m)
+		if err != nil {
+			return nil, err
+		}
+		if n := awaitedVotes(attendees); n > 0 {
+			all = append(all, problem.Plural(n, "member", "members")+" present had not voted")
+		}
+	}
+	return all, nil
 }
 
 // applyChairing calls the function that checks and writes an action. It returns the ballot that the
@@ -90,7 +122,9 @@ func (o *office) applyChairing(ctx context.Context, m *sitting, c *Chairing) (en
 	case ChairRunOff:
 		c.Item, err = o.addRunOff(ctx, m, c)
 		return nil, err
-	case ChairOpen:
+	case ChairRestate:
+		return nil, o.restateItem(m, c)
+	case ChairOpen, ChairAnnounce:
 		return nil, nil // openItem may wait for other parties, so it takes the lock itself
 	case ChairClose, ChairStop:
 		return o.endItem(ctx, m, c)
@@ -125,34 +159,32 @@ func (o *office) asOffice(ctx context.Context, meeting string, p problem.Progres
 	return do(m)
 }
 
-// openItem completes the preparation of an item, and opens it. Members may arrive while it waits for
-// the key, so each step starts from the current state.
+// openItem completes the preparation of an item, and opens it unless it is only announced. Members may
+// arrive while it waits for the key, so each step starts from the current state.
 func (o *office) openItem(ctx context.Context, c *Chairing, p problem.Progress) error {
 	for last := time.Now(); ; {
-		changed, opened := o.tallies.Changed(), false
+		changed, done := o.tallies.Changed(), false
 		var step preparation
 		err := o.asOffice(ctx, c.Meeting, p, func(m *sitting) error {
-			if err := m.mayOpen(c.WithoutQuorum); err != nil {
-				return err
-			}
-			item, err := m.pending(c.Item)
+			item, err := o.itemToOpen(ctx, m, c)
 			if err != nil {
 				return err
 			}
-			if first := m.undecidedAmendment(item); first != nil {
-				return problem.Refuse(problem.ClassFailure, "amendment-first", "finish or withdraw that first", "amendment %s to this motion is %s", first.Number, first.Phase).
-					Try(problem.ShowMeeting, m.short())
-			}
 			c.Item = item.ID
+			if err := o.flushArrivals(ctx, m); err != nil {
+				return err
+			}
 			if step, err = o.prepare(ctx, m, item, p); err != nil || step.ready == nil {
 				return err
 			}
-			_, err = o.perform(ctx, &Act{Action: election.ActionOpen, Ballot: step.ready.ID.String()}, p)
-			opened = true
-			return err
+			done = true
+			if c.Action == ChairAnnounce {
+				return nil
+			}
+			return o.writeOpening(ctx, m, step.ready, p)
 		})
 		switch {
-		case err != nil || opened:
+		case err != nil || done:
 			return err
 		case step.keyless == nil:
 			last = time.Now()
@@ -184,14 +216,44 @@ func (m *sitting) mayOpen(withoutQuorum bool) error {
 	return nil
 }
 
-// undecidedAmendment returns an amendment that can still change an item's wording, or nil.
-func (m *sitting) undecidedAmendment(item *AgendaItem) *AgendaItem {
-	for i := range m.rows {
-		if r := &m.rows[i]; r.Amends == item.ID && r.Phase != ItemCounted && r.Phase != ItemWithdrawn {
-			return r
-		}
+// itemToOpen returns the item that the chair opens or announces, if that is possible now.
+func (o *office) itemToOpen(ctx context.Context, m *sitting, c *Chairing) (*AgendaItem, error) {
+	if err := m.mayOpen(c.WithoutQuorum || c.Action == ChairAnnounce); err != nil {
+		return nil, err
 	}
-	return nil
+	item, err := m.named(c.Item)
+	if err != nil {
+		return nil, err
+	}
+	if item, err = m.withMethod(item, c.By); err != nil {
+		return nil, err
+	}
+	if err := m.refuseUnsettled(item); err != nil {
+		return nil, err
+	}
+	if c.Action == ChairAnnounce {
+		_, err = m.pending(item.ID)
+	} else {
+		_, err = o.reopenable(ctx, m, item.ID)
+	}
+	return item, err
+}
+
+// writeOpening opens a prepared item.
+func (o *office) writeOpening(ctx context.Context, m *sitting, item *election.Definition, p problem.Progress) (err error) {
+	plan := &recordPlan{Acted: &Acted{Kind: election.KindBallot}}
+	if item.By == "" {
+		plan, err = o.plan(ctx, &Act{Action: election.ActionOpen, Ballot: item.ID.String()}, p)
+	} else {
+		plan.payload, err = new(election.Open).Payload(item.ID) // no card is on its roll
+	}
+	if err != nil {
+		return err
+	}
+	if err := cmp.Or(plan.blocked, o.citeAmendments(ctx, plan, m, item)); err != nil {
+		return err
+	}
+	return o.write(ctx, plan, nil)
 }
 
 // endItem closes or stops the open item, and returns its ID. If none is open, closing continues with
@@ -210,10 +272,15 @@ func (o *office) endItem(ctx context.Context, m *sitting, c *Chairing) (*record.
 		return nil, err
 	case row.Phase == ItemCounting && c.Action == ChairClose:
 		return row.Ballot, nil
+	case row.Phase == ItemCounting && c.Item != "":
+		return row.Ballot, o.supersede(ctx, m, row)
 	case row.ID != item.Definition.UUID || item.Closing != nil:
 		return nil, problem.Refuse(problem.ClassFailure, "not-open", "see the agenda", "item %s is %s", row.Number, row.Phase).Try(problem.ShowMeeting, m.short())
 	case c.Action == ChairStop:
 		return row.Ballot, o.stopItem(ctx, row)
+	}
+	if err := o.writeCount(ctx, m, item, c); err != nil {
+		return nil, err
 	}
 	_, err = o.perform(ctx, &Act{Action: election.ActionClosing, Ballot: row.Ballot.String()}, nil)
 	return row.Ballot, err

@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"time"
+
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/node/problem"
-	"slices"
-	"time"
 )
 
 const (
@@ -17,16 +17,10 @@ const (
 	// turn every meetingTick. Without an unfinished meeting, it uses the scheduler's slower pace.
 	meetingPause = 100 * time.Millisecond
 	meetingTick  = time.Second
-	// prepareAfter is how long after an opening the office leaves the machine to the phones, before it
-	// prepares the next item.
-	prepareAfter = 5 * time.Second
-	// maxPreparations limits how often an item is defined ahead. Each edit and each new member
-	// outdates the definition and its roll.
-	maxPreparations = 3
 )
 
 // RunMeetings does a node's automatic work in meetings until ctx is done. As the office, it checks
-// members in, copies arrivals to the open item, closes items and prepares the next one. As a trustee, it
+// members in, copies arrivals to the open item, and closes items. As a trustee, it
 // joins the key generation of items. Due work is derived from the ledger and the agenda, so it resumes
 // after a crash. It uses the Elections, MaySign and Logger of o.
 func RunMeetings(ctx context.Context, o SchedulerOptions) {
@@ -133,42 +127,14 @@ func (c *conductor) runOffice(ctx context.Context, m *sitting) (more bool, err e
 	if err != nil || m.mustBeOpen() != nil {
 		return closes, err
 	}
+	if stopped, err := c.stopIfKeyLost(ctx, m); stopped || err != nil {
+		return true, err
+	}
 	if err := c.admitArrivals(ctx, m); err != nil {
 		return false, err
 	}
-	if answered, err := c.answerCheckIns(ctx, m); err != nil || answered || closes {
-		return true, err
-	}
-	next, err := c.toPrepare(ctx, m)
-	if err != nil || next == nil {
-		return false, err
-	}
-	step, err := c.prepare(ctx, m, next, nil)
-	return step == preparation{}, err
-}
-
-// toPrepare returns the item to prepare ahead now, or nil.
-func (c *conductor) toPrepare(ctx context.Context, m *sitting) (*AgendaItem, error) {
-	next := m.next()
-	if next == nil || c.opts.Venue.opening.Load() > 0 || m.attendance.Present.Number == 0 || m.undecidedAmendment(next) != nil {
-		return nil, nil
-	}
-	if len(m.items) > 0 {
-		last := &m.items[len(m.items)-1]
-		count, err := c.countItem(ctx, last)
-		if err != nil || count.phase == ItemCounting && !count.needsApproval {
-			return nil, err
-		}
-		opened, err := c.timeOf(ctx, last.Opened)
-		if err != nil || count.phase == ItemOpen && time.Since(opened).Abs() < prepareAfter {
-			return nil, err
-		}
-	}
-	times := len(slices.DeleteFunc(slices.Clone(m.defined), func(d *election.Definition) bool { return d.UUID != next.ID }))
-	if times >= maxPreparations {
-		return nil, nil
-	}
-	return next, nil
+	answered, err := c.answerCheckIns(ctx, m)
+	return answered || closes, err
 }
 
 // logFailure logs an error, unless it repeats the meeting's previous one.

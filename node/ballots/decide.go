@@ -38,6 +38,9 @@ func (o *office) decide(ctx context.Context, p *recordPlan, s *ballotState, b *T
 		return problem.Refuse(problem.ClassFailure, "not-closed", "close it first", "the ballot is %s: ties are settled after the close", s.phase()).
 			Try(problem.ShowBallot, p.Ballot.Short())
 	}
+	if err := o.refuseLapsed(ctx, s.Definition); err != nil {
+		return err
+	}
 	if err := o.refuseHidden(ctx, s, s.closed, "there is no tie"); err != nil {
 		return err
 	}

@@ -47,7 +47,13 @@
 //	meetingdraft.go        defining a meeting, and consenting to it
 //	sitting.go             a meeting's state, and the progress of its items
 //	meetingstate.go        the state that phones wait for
-//	venue.go, agenda.go    the office's local agenda: storing and editing it; amendments and run-offs
+//	venue.go, agenda.go    the office's local agenda: storing and editing it; run-offs
+//	wording.go             a motion's text and spending limit
+//	amendments.go          amendments to the motions of a meeting
+//	proceedings.go         the effects of items on each other, and giving up a count
+//	tellers.go             items that are voted on by hands or on paper
+//	particulars.go         the names in a meeting's minutes
+//	arrivals.go            check-ins that wait for the next item
 //	attendance.go          checking members in and out
 //	chair.go               the outline of chairing; opening and ending items
 //	itemprepare.go         defining an item before it opens

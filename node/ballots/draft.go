@@ -52,10 +52,12 @@ type BallotDraft struct {
 	OlderRules bool `json:"older_rules,omitempty"`
 
 	Meeting *DraftMeeting `json:"meeting,omitempty"` // the ballot is a meeting
-	// Item, Members and Number describe an item of a meeting. Only the meeting sets them.
-	Item    *record.ContentID `json:"item,omitempty"`
-	Members int64             `json:"members,omitempty"`
-	Number  string            `json:"number,omitempty"`
+	// The remaining fields describe an item of a meeting. Only the meeting sets them.
+	Item    *record.ContentID   `json:"item,omitempty"`
+	Members int64               `json:"members,omitempty"`
+	Number  string              `json:"number,omitempty"`
+	Rewords *election.Rewording `json:"rewords,omitempty"` // the item is an amendment
+	By      election.Method     `json:"by,omitempty"`      // hands or paper, if tellers count the item
 }
 
 // DraftQuestion is a question of a draft.
@@ -85,6 +87,9 @@ type DraftQuestion struct {
 	Lot  []string    `json:"lot,omitempty"` // all option IDs in an order drawn by lot, to break ties that the rule leaves open
 	// Details is the full text of a motion, or a note on an election.
 	Details string `json:"details,omitempty"`
+	// Amount is the total that a motion allows to be spent, such as 4000 GBP. A defined ballot also
+	// states it in the last line of Details.
+	Amount string `json:"amount,omitempty"`
 	// Shuffle shows the options of an election in a random order to each voter.
 	Shuffle bool `json:"shuffle,omitempty"`
 }
@@ -320,6 +325,9 @@ func (q DraftQuestion) question(i int, lang string) (election.Question, error) {
 	out := election.Question{ID: q.ID, Text: strings.TrimSpace(q.Text), Min: q.Min, Max: max(q.Max, 1), Seats: max(q.Seats, 1),
 		Motion: q.Motion, Threshold: q.Threshold.threshold(), Turnout: q.Turnout.threshold(), Rule: q.Rule, Lot: q.Lot,
 		Details: cleanParagraphs(q.Details), Shuffle: q.Shuffle}
+	if err := setAmount(&out, q.Amount, lang); err != nil {
+		return out, fmt.Errorf("question %s: %w", out.ID, err)
+	}
 	if q.Rule != "" && q.Max == 0 {
 		out.Max = max(len(q.Options), 1)
 	}
@@ -411,19 +419,23 @@ func DraftOf(def *election.Definition) *BallotDraft {
 		Title: def.Title, UUID: def.UUID, Voters: string(def.Voters), Opens: def.Opens, Closes: def.Closes, Zone: def.Zone,
 		Weights: def.Weights, Late: def.Late, Original: def.Original, Personal: def.Personal, Test: def.Test, Proxies: def.Proxies, Autoclose: def.Autoclose, Overwrite: &def.Overwrite, Contact: def.Contact, Language: def.Language,
 		Unopposed: !def.NeedsVote, Sealed: draftSealed(def.Sealed),
-		Meeting: draftMeeting(def.Meeting), Item: def.Item, Members: def.Members, Number: def.Number,
+		Meeting: draftMeeting(def), Item: def.Item, Members: def.Members, Number: def.Number, Rewords: def.Rewords, By: def.By,
 	}
 	for _, o := range def.Desks {
 		d.Desks = append(d.Desks, o.String())
 	}
 	for _, q := range def.Questions {
-		out := DraftQuestion{ID: q.ID, Text: q.Text, Min: q.Min, Max: q.Max, Seats: q.Seats,
-			Threshold: draftThreshold(q.Threshold), Motion: q.Motion, Turnout: draftThreshold(q.Turnout), Rule: q.Rule, Lot: q.Lot,
-			Details: q.Details, Shuffle: q.Shuffle}
-		for _, o := range q.Options {
-			out.Options = append(out.Options, DraftOption(o))
-		}
-		d.Questions = append(d.Questions, out)
+		d.Questions = append(d.Questions, draftQuestion(&q))
 	}
 	return d
+}
+
+func draftQuestion(q *election.Question) DraftQuestion {
+	out := DraftQuestion{ID: q.ID, Text: q.Text, Min: q.Min, Max: q.Max, Seats: q.Seats,
+		Threshold: draftThreshold(q.Threshold), Motion: q.Motion, Turnout: draftThreshold(q.Turnout), Rule: q.Rule, Lot: q.Lot,
+		Details: q.Details, Amount: formatAmount(q.Amount), Shuffle: q.Shuffle}
+	for _, o := range q.Options {
+		out.Options = append(out.Options, DraftOption(o))
+	}
+	return out
 }

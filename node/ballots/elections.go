@@ -155,6 +155,9 @@ type Act struct {
 	At       string       `json:"at,omitempty"`       // result and count-sum, for a ballot that has no close; certify
 	NoWait   bool         `json:"no_wait,omitempty"`  // close: do not wait for views
 
+	// AtDesk restricts a withdrawal to the voters of this node's desk. It is always set for desk staff.
+	AtDesk bool `json:"at_desk,omitempty"`
+
 	// RegistrarLost lets count-sum name an entry although the end was never announced. Once enough
 	// trustees do so, voting is over.
 	RegistrarLost bool `json:"registrar_lost,omitempty"`
@@ -333,6 +336,8 @@ type Tally struct {
 	// Outcomes says who is elected and what is carried, by question. It can differ from the document,
 	// which knows nothing of decisions. It is empty while a secret ballot's totals are encrypted.
 	Outcomes []election.QuestionOutcome `json:"outcome,omitempty"`
+	// Attested replaces the empty totals of the document if tellers counted the item.
+	Attested []election.QuestionResult `json:"attested,omitempty"`
 	// Decisions lists the registrar's decisions on ties, in the order in which they were recorded.
 	Decisions []RecordedDecision `json:"decisions,omitempty"`
 	// Rankings holds the counted votes of each ranked question by its ID, if they were requested.

@@ -102,7 +102,7 @@ func figuresOf(q *DraftQuestion, r *election.QuestionResult, weights bool, doubt
 // addFigures computes the figures of all questions. The outcomes must have been added.
 func (t *Tally) addFigures() {
 	for i := range t.Document.Questions {
-		t.Figures = append(t.Figures, figuresOf(&t.Definition.Questions[i], &t.Document.Questions[i], t.Definition.Weights, t.OutcomeOf(i).Doubtful))
+		t.Figures = append(t.Figures, figuresOf(&t.Definition.Questions[i], t.counted(i), t.Definition.Weights, t.OutcomeOf(i).Doubtful))
 	}
 }
 

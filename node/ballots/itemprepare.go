@@ -25,6 +25,9 @@ func (o *office) prepare(ctx context.Context, m *sitting, item *AgendaItem, p pr
 	if err != nil {
 		return step, err
 	}
+	if wrote, err := o.publishMotion(ctx, m, item); wrote || err != nil {
+		return step, err
+	}
 	def := m.prepared()
 	if def != nil && !sameButForTrustees(def, want) {
 		def = nil
@@ -42,6 +45,9 @@ func (o *office) prepare(ctx context.Context, m *sitting, item *AgendaItem, p pr
 			return step, err
 		}
 		return step, o.put(ctx, payload)
+	}
+	if def.By != "" {
+		return preparation{ready: def}, nil
 	}
 	if err := o.joinKey(ctx, def); err != nil {
 		return step, err
@@ -72,8 +78,9 @@ func (o *office) prepare(ctx context.Context, m *sitting, item *AgendaItem, p pr
 func (m *sitting) definitionOf(item *AgendaItem) (*election.Definition, error) {
 	d := &BallotDraft{
 		Title: item.Draft.Title, UUID: item.ID, Questions: item.Draft.Questions, Unopposed: item.Draft.Unopposed, Overwrite: item.Draft.Overwrite,
-		Late: true, Weights: m.Weights, Proxies: m.Proxies, Test: m.Test, Contact: m.Contact, Language: m.Language,
+		Late: item.Draft.By == "", Weights: m.Weights, Proxies: m.Proxies, Test: m.Test, Contact: m.Contact, Language: m.Language,
 		Item: &m.ID, Members: max(1, m.attendance.Members.Measure(m.Weights)), Number: item.Number,
+		Rewords: item.Draft.Rewords, By: item.Draft.By,
 	}
 	if item.Secret {
 		if d.Sealed = draftSealed(m.Meeting.Sealed); d.Sealed == nil {

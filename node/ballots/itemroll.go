@@ -9,8 +9,8 @@ import (
 	"slices"
 )
 
-// rollBatch limits the records that one step writes to an item's roll, so that preparing an item ahead
-// does not hold up the chair.
+// rollBatch limits the records that one step writes to an item's roll, so that preparing an item
+// does not hold up check-ins.
 const rollBatch = 200
 
 // inRollOrder returns the members in the order in which registrations are published.

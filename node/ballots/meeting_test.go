@@ -6,6 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/election"
@@ -17,11 +24,8 @@ import (
 	"pyvnode/node/ballots/casting"
 	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/records"
-	"slices"
-	"strings"
-	"testing"
-	"time"
 )
 
 var errKilled = errors.New("killed")
@@ -103,21 +107,25 @@ func (o *mortalOffice) chair(c ballots.Chairing) (s *ballots.MeetingStatus, kill
 	return nil, kills
 }
 
-// vote writes the secret votes of the first members. An empty option skips a member.
+// vote writes the votes of the first members. An empty option skips a member.
 func (o *mortalOffice) vote(item record.ContentID, options ...string) {
 	o.Helper()
 	counts := livetally.New(o.party.S, livecount.New(o.party.S, o.party.Own), o.party.Own)
 	def, err := counts.Definition(o.Context(), item)
 	nodetest.Must(o.T, err)
-	key, err := counts.Key(o.Context(), item)
-	nodetest.Must(o.T, err)
+	var key *casting.Key
+	if def.Sealed != nil {
+		made, err := counts.Key(o.Context(), item)
+		nodetest.Must(o.T, err)
+		key = &casting.Key{Election: made.Election}
+	}
 	for i, option := range options {
 		if option == "" {
 			continue
 		}
 		regs, err := counts.Find(o.Context(), item, fmt.Sprint("v", i))
 		nodetest.Must(o.T, err)
-		paper := casting.Paper{Genesis: o.Genesis(), Definition: def, Registration: regs[0].Registration, Key: &casting.Key{Election: key.Election}}
+		paper := casting.Paper{Genesis: o.Genesis(), Definition: def, Registration: regs[0].Registration, Key: key}
 		card := ledgertest.Key(regs[0].VoterID)
 		s, _, err := paper.Next(card, election.ActionCast, election.Choices{"q1": {option}}, "", time.Now())
 		nodetest.Must(o.T, err)
@@ -135,13 +143,18 @@ func (o *mortalOffice) attend(in, out []string) {
 	nodetest.Must(o.T, err)
 }
 
-// newMortalOffice opens a meeting of v0 to v5, in which v0 holds the proxy of v5. Nobody is present.
 func newMortalOffice(t *testing.T) *mortalOffice {
+	t.Helper()
+	return openMeeting(t, &ballots.DraftMeeting{Secret: true})
+}
+
+// openMeeting opens a meeting of v0 to v5, in which v0 holds the proxy of v5. Nobody is present.
+func openMeeting(t *testing.T, rules *ballots.DraftMeeting) *mortalOffice {
 	t.Helper()
 	p := nodetest.NewNode(t)
 	o := &mortalOffice{T: t, Writer: p.Writer, party: p, data: t.TempDir(), left: -1}
 	o.restart()
-	draft := &ballots.BallotDraft{Title: "Meeting", Proxies: 1, Meeting: &ballots.DraftMeeting{Secret: true}}
+	draft := &ballots.BallotDraft{Title: "Meeting", Proxies: 1, Meeting: rules}
 	o.id = nodetest.Act(t, o.e, ballots.Act{Action: election.ActionDefine, Draft: draft}).Ballot.ID
 	for i := range 6 {
 		in := &ballots.Registering{VoterID: fmt.Sprint("v", i), Commit: fmt.Sprint(i), Card: election.CardKeyOf(ledgertest.Key(fmt.Sprint("v", i))).String()}
@@ -231,4 +244,131 @@ func TestPreparedRollFollowsAttendance(t *testing.T) {
 	if got := strings.Join(roll, ", "); got != want || s.Item == nil || s.Item.Phase != ballots.ItemOpen {
 		t.Errorf("the roll is %s, and the item %+v", got, s.Item)
 	}
+}
+
+// try performs an action without killing the node.
+func (o *mortalOffice) try(c ballots.Chairing) (*ballots.MeetingStatus, error) {
+	c.Meeting = o.id.String()
+	return ballots.MeetingsOf(o.e).Chair(o.Context(), c, nil)
+}
+
+func (o *mortalOffice) refuses(c ballots.Chairing, reason string) {
+	o.Helper()
+	if _, err := o.try(c); err == nil || explain.Error(err).Reason != reason {
+		o.Fatalf("%+v: got %v, want %s", c, err, reason)
+	}
+}
+
+// queue checks a member in as the console does, and returns the number present.
+func (o *mortalOffice) queue(voter string) int64 {
+	o.Helper()
+	s, err := ballots.MeetingsOf(o.e).Attend(o.Context(), ballots.Attending{Meeting: "Meeting", In: []string{voter}, Queue: true}, nil)
+	nodetest.Must(o.T, err)
+	return s.Attendance.Present.Number
+}
+
+func (o *mortalOffice) loseKeys() {
+	nodetest.Must(o.T, os.RemoveAll(filepath.Join(o.data, trustee.Dir)))
+	o.restart()
+}
+
+// backUpAgenda returns a function that restores the office's files, as if partners returned its ledger.
+func (o *mortalOffice) backUpAgenda() (restore func()) {
+	file := filepath.Join(o.data, ballots.AgendaDir, o.id.String()+".json")
+	saved, err := os.ReadFile(file)
+	nodetest.Must(o.T, err)
+	return func() {
+		nodetest.Must(o.T, os.WriteFile(file, saved, 0o600))
+		o.loseKeys()
+	}
+}
+
+func castingVote(item record.ContentID) ballots.Act {
+	return ballots.Act{Action: election.ActionDecide, Ballot: item.String(), Decide: &ballots.TieBreak{By: election.ByChair, Order: []string{"yes"}}}
+}
+
+func motionDraft(text, amount string, secret bool) []ballots.BallotDraft {
+	d := ballots.BallotDraft{Title: "Plan", Questions: []ballots.DraftQuestion{{Motion: true, Details: text, Amount: amount}}}
+	if secret {
+		d.Sealed = new(ballots.DraftSealed)
+	}
+	return []ballots.BallotDraft{d}
+}
+
+func TestLedgerHidesTheOrderOfCheckIns(t *testing.T) {
+	t.Parallel()
+	o := newMortalOffice(t)
+	o.queue("v4")
+	restore := o.backUpAgenda()
+	o.attend(nil, []string{"v4"})
+	restore()
+	gap, err := (&election.Gap{Ballot: o.id, From: time.Now(), Until: time.Now()}).Payload()
+	nodetest.Must(t, err)
+	_, err = o.WriteOne(t.Context(), records.Make(t.Context(), o.Genesis(), records.ToMake{Kind: election.KindBallot, Payload: gap}))
+	nodetest.Must(t, err)
+
+	for _, voter := range []string{"v3", "v0", "v2", "v1"} {
+		o.queue(voter)
+		o.restart()
+	}
+	o.attend(nil, []string{"v2"})
+	o.chair(chairElection())
+	o.chair(ballots.Chairing{Action: ballots.ChairOpen})
+	if present := o.queue("v2"); present != 5 { // a late arrival has to be published in order to vote
+		t.Errorf("%d are present, want 5", present)
+	}
+	o.chair(ballots.Chairing{Action: ballots.ChairClose})
+	o.queue("v4")
+	o.chair(ballots.Chairing{Action: ballots.ChairEnd})
+
+	var got []string
+	for e, err := range o.party.S.Chain(t.Context()) {
+		nodetest.Must(t, err)
+		if r, err := record.Parse(e.Record); err == nil {
+			if a := election.Decode(e.Header.Kind, r).Attend; a != nil {
+				got = append(got, fmt.Sprint(a.In, a.Out))
+			}
+		}
+	}
+	if want := []string{"[v0 v1 v3] []", "[v2] []", "[v4] []"}; !slices.Equal(got, want) {
+		t.Errorf("the ledger has %q, want %q", got, want)
+	}
+}
+
+func TestAmendmentToAnAmendment(t *testing.T) {
+	t.Parallel()
+	o := openMeeting(t, &ballots.DraftMeeting{Recorded: true, Tellers: true})
+	o.attend([]string{"v1"}, nil)
+	o.chair(ballots.Chairing{Action: ballots.ChairAdd, Drafts: motionDraft("Paint it red.", "90 GBP", false)})
+	o.refuses(ballots.Chairing{Action: ballots.ChairAmend, Text: "Paint it blue."}, "bad-agenda")
+	o.chair(ballots.Chairing{Action: ballots.ChairAmend, Text: "Paint it blue.", Amount: "40 GBP"})
+	o.chair(ballots.Chairing{Action: ballots.ChairAmend, Item: "1a", Text: "Leave it.", Amount: ballots.NoAmount})
+	var s *ballots.MeetingStatus
+	for range 3 {
+		o.chair(ballots.Chairing{Action: ballots.ChairOpen, By: election.ByHands})
+		o.refuses(ballots.Chairing{Action: ballots.ChairClose}, "bad-count")
+		s, _ = o.chair(ballots.Chairing{Action: ballots.ChairClose, Declared: election.Carried})
+	}
+	if r := s.Result; r.Title != "Motion 1, as amended" || r.Definition.Questions[0].Details != "Leave it." || r.OutcomeOf(0).Motion != election.Carried {
+		t.Errorf("the result is %v for %+v", r.Outcomes, r.Definition)
+	}
+}
+
+func FuzzParseAmount(f *testing.F) {
+	for _, text := range []string{"4000 GBP", "1.250,50 eur", "5k GBP", "£5", "500 rice-kg/0", "1.250 KWD", "0 GBP", ""} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		want, err := ballots.ParseAmount(text)
+		if err != nil {
+			return
+		}
+		once, err := motionDraft("Buy it.", text, false)[0].Normalised("de")
+		nodetest.Must(t, err)
+		twice, err := once.Normalised("fr")
+		nodetest.Must(t, err)
+		if got, err := ballots.ParseAmount(twice.Questions[0].Amount); err != nil || got != want || twice.Wording(0) != "Buy it." {
+			t.Errorf("%q became %+v", text, twice.Questions[0])
+		}
+	})
 }

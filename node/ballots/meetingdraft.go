@@ -18,6 +18,9 @@ type DraftMeeting struct {
 	Quorum   int64 `json:"quorum,omitempty"`   // the number of members who must be present, or their weight
 	Secret   bool  `json:"secret,omitempty"`   // every item must be secret
 	Recorded bool  `json:"recorded,omitempty"` // no item can be secret, so there are no trustees
+	// Tellers asks for the rules that allow a show of hands or paper, which a meeting with trustees
+	// gets anyway. A defined meeting reports whether it has them.
+	Tellers bool `json:"tellers,omitempty"`
 	// Trustees and Threshold apply to the secret items, and default as in [DraftSealed].
 	Trustees  []string `json:"trustees,omitempty"`
 	Threshold int      `json:"threshold,omitempty"`
@@ -43,6 +46,7 @@ func (m *DraftMeeting) withTrustees(rules *ledger.Rules) *DraftMeeting {
 // addMeeting completes the definition of a meeting or an item. It leaves any other unchanged.
 func (d *BallotDraft) addMeeting(def *election.Definition, parties ledger.Parties) (err error) {
 	def.Item, def.Members, def.Number = d.Item, d.Members, d.Number
+	def.Rewords, def.By = d.Rewords, d.By
 	for _, q := range def.Questions {
 		for _, h := range []*election.Threshold{q.Threshold, q.Turnout} {
 			if h != nil && h.Of == election.OfMembers {
@@ -76,12 +80,13 @@ func (d *BallotDraft) addMeeting(def *election.Definition, parties ledger.Partie
 	return err
 }
 
-// draftMeeting is the inverse of addMeeting. It returns nil if m is nil.
-func draftMeeting(m *election.Meeting) *DraftMeeting {
+// draftMeeting is the inverse of addMeeting. It returns nil for any other ballot.
+func draftMeeting(def *election.Definition) *DraftMeeting {
+	m := def.Meeting
 	if m == nil {
 		return nil
 	}
-	d := &DraftMeeting{Quorum: m.Quorum, Secret: m.Secret, Recorded: m.Sealed == nil}
+	d := &DraftMeeting{Quorum: m.Quorum, Secret: m.Secret, Recorded: m.Sealed == nil, Tellers: def.Rules() >= election.ProofRulesVersion}
 	if s := draftSealed(m.Sealed); s != nil {
 		d.Trustees, d.Threshold = s.Trustees, s.Threshold
 	}
@@ -144,16 +149,16 @@ func notMeeting(title string) error {
 }
 
 // meetingWords are the words that the node puts into a meeting's records.
-type meetingWords struct{ present, amendment, runOff, withdrawn string }
+type meetingWords struct{ present, amendment, runOff, withdrawn, asAmended, limit string }
 
 var wordsByLanguage = map[language.Tag]meetingWords{
-	language.English: {"Present", "Amendment", "Run-off", "Withdrawn"},
-	language.Arabic:  {"حاضر", "تعديل", "جولة إعادة", "سُحب"},
-	language.French:  {"Présent", "Amendement", "Second tour", "Retiré"},
-	language.Spanish: {"Presente", "Enmienda", "Segunda vuelta", "Retirado"},
-	language.German:  {"Anwesend", "Änderungsantrag", "Stichwahl", "Zurückgezogen"},
-	language.Turkish: {"Hazır", "Değişiklik önergesi", "İkinci tur", "Geri çekildi"},
-	language.Urdu:    {"حاضر", "ترمیم", "دوسرا مرحلہ", "واپس لیا گیا"},
+	language.English: {"Present", "Amendment to motion %s", "Run-off", "Withdrawn", "Motion %s, as amended", "Spending limit"},
+	language.Arabic:  {"حاضر", "تعديل على الاقتراح %s", "جولة إعادة", "سُحب", "الاقتراح %s بصيغته المعدلة", "حد الإنفاق"},
+	language.French:  {"Présent", "Amendement à la motion %s", "Second tour", "Retiré", "Motion %s, amendée", "Plafond de dépenses"},
+	language.Spanish: {"Presente", "Enmienda a la moción %s", "Segunda vuelta", "Retirado", "Moción %s, enmendada", "Límite de gasto"},
+	language.German:  {"Anwesend", "Änderungsantrag zu Antrag %s", "Stichwahl", "Zurückgezogen", "Antrag %s in geänderter Fassung", "Ausgabengrenze"},
+	language.Turkish: {"Hazır", "Önerge %s için değişiklik", "İkinci tur", "Geri çekildi", "Önerge %s, değiştirilmiş hâliyle", "Harcama sınırı"},
+	language.Urdu:    {"حاضر", "قرارداد %s میں ترمیم", "دوسرا مرحلہ", "واپس لیا گیا", "قرارداد %s، ترمیم شدہ", "خرچ کی حد"},
 }
 
 func wordsOf(lang string) meetingWords {

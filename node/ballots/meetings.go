@@ -129,6 +129,8 @@ type ItemFacts struct {
 	Attendance Attendance       `json:"attendance,omitzero"` // at the opening; zero before it
 	Stopped    bool             `json:"stopped,omitempty"`
 	Invalid    string           `json:"invalid,omitempty"` // the reason
+	// Tellers is the result of a closed item that was voted on by hands or on paper.
+	Tellers *election.TellersCount `json:"tellers,omitempty"`
 }
 
 // MeetingStatus is the state of a meeting for its officers.
@@ -141,6 +143,7 @@ type MeetingStatus struct {
 	// Unassisted counts the voters of the open item who have not voted and may need a device, because
 	// they or their proxy holder checked in with staff or at a shared device.
 	Unassisted int      `json:"unassisted"`
+	Awaited    int      `json:"awaited"` // all members present who have yet to vote in it
 	Notes      []string `json:"notes"`
 	Warnings   []string `json:"warnings"`
 }
@@ -156,16 +159,21 @@ type MeetingTrustee struct {
 
 // AgendaItem is an item of the agenda, and its progress.
 type AgendaItem struct {
-	ID       string            `json:"id"` // the uuid of its ballots
-	Number   string            `json:"number"`
-	Draft    *BallotDraft      `json:"draft"` // with the wording of any carried amendment
-	Secret   bool              `json:"secret"`
-	Phase    ItemPhase         `json:"status"`
-	Next     bool              `json:"next,omitempty"`
-	Amends   string            `json:"amends,omitempty"`     // ID of the motion that it amends
-	RunOffOf string            `json:"run_off_of,omitempty"` // ID of the item whose tie it settles
-	Ballot   *record.ContentID `json:"ballot,omitempty"`     // of its latest opening
-	Result   *Tally            `json:"result,omitempty"`     // once it is counted; without Bytes
+	ID        string            `json:"id"` // the uuid of its ballots
+	Number    string            `json:"number"`
+	Draft     *BallotDraft      `json:"draft"` // with the wording of any carried amendment
+	Secret    bool              `json:"secret"`
+	Phase     ItemPhase         `json:"status"`
+	Next      bool              `json:"next,omitempty"`
+	Amends    string            `json:"amends,omitempty"`     // ID of the motion that it amends
+	RunOffOf  string            `json:"run_off_of,omitempty"` // ID of the item whose tie it settles
+	Ballot    *record.ContentID `json:"ballot,omitempty"`     // of its latest opening
+	Result    *Tally            `json:"result,omitempty"`     // once it is counted; without Bytes
+	Announced bool              `json:"announced,omitempty"`  // it is waiting, and a version of it is published
+	// Outdated marks an amendment whose motion has changed. It must be restated before it can open.
+	Outdated bool `json:"outdated,omitempty"`
+	// Lapses is the number of a tied amendment that is lost if this item opens before a casting vote.
+	Lapses string `json:"lapses,omitempty"`
 }
 
 // AttendeesQuestion requests the members of a meeting.
@@ -186,6 +194,10 @@ type Attendee struct {
 	SharedDevice bool   `json:"shared_device,omitempty"` // it was made at a shared device
 	OnRoll       bool   `json:"on_roll"`                 // of the open item
 	Voted        bool   `json:"voted"`                   // in the open item
+	// Came reports whether the member was ever checked in. RepresentedBy is the voter ID of the last
+	// proxy holder who was present for them.
+	Came          bool   `json:"came,omitempty"`
+	RepresentedBy string `json:"represented_by,omitempty"`
 }
 
 // Attending lists the voter IDs of members who arrive and leave.
@@ -193,25 +205,30 @@ type Attending struct {
 	Meeting string   `json:"meeting"`
 	In      []string `json:"in,omitempty"`
 	Out     []string `json:"out,omitempty"`
+	// Queue keeps the arrivals at the office until the next item opens, so that the ledger does not
+	// show their order. It has no effect while an item is open.
+	Queue bool `json:"queue,omitempty"`
 }
 
 // ChairAction is something that the chair does.
 type ChairAction string
 
-// The chair's actions. The first five change only the office's local agenda.
+// The chair's actions. The first six change only the office's local agenda.
 const (
 	ChairAdd      ChairAction = "add"      // Drafts, Before
 	ChairEdit     ChairAction = "edit"     // Item, and one of Drafts
 	ChairMove     ChairAction = "move"     // Item, Before
 	ChairRemove   ChairAction = "remove"   // Item, which was never opened
 	ChairDoor     ChairAction = "door"     // Door
+	ChairRestate  ChairAction = "restate"  // Item, which is an amendment; Text and Amount as for amend
+	ChairAnnounce ChairAction = "announce" // Item; publishes and prepares it, so that it opens quickly
 	ChairWithdraw ChairAction = "withdraw" // Item, Text; the minutes say so
 	ChairNote     ChairAction = "note"     // Text for the minutes
-	ChairOpen     ChairAction = "open"     // Item, WithoutQuorum
-	ChairClose    ChairAction = "close"    // NoWait
-	ChairStop     ChairAction = "stop"     // abandons the open item
-	ChairAmend    ChairAction = "amend"    // Item, and in Text the motion as it would read
-	ChairRunOff   ChairAction = "run-off"  // Item, Question, WithoutQuorum
+	ChairOpen     ChairAction = "open"     // Item, By, WithoutQuorum
+	ChairClose    ChairAction = "close"    // Figures or Declared, NoWait
+	ChairStop     ChairAction = "stop"     // abandons the open item, or an Item that cannot be decrypted
+	ChairAmend    ChairAction = "amend"    // Item, Amount, and in Text the motion as it would read
+	ChairRunOff   ChairAction = "run-off"  // Item, Question, By, WithoutQuorum
 	ChairEnd      ChairAction = "end"      // closes the meeting; NoWait
 )
 
@@ -229,4 +246,9 @@ type Chairing struct {
 	Door          bool          `json:"door,omitempty"`
 	WithoutQuorum bool          `json:"without_quorum,omitempty"` // open although the quorum is missed
 	NoWait        bool          `json:"no_wait,omitempty"`        // return after the closing; a running node does the rest
+
+	Amount   string                 `json:"amount,omitempty"`   // such as 4000 GBP, or none; required if the motion has one
+	By       election.Method        `json:"by,omitempty"`       // hands or paper; default: cards
+	Figures  []TellersFigures       `json:"figures,omitempty"`  // by question
+	Declared election.MotionOutcome `json:"declared,omitempty"` // instead of figures, for an unweighted motion by hands
 }

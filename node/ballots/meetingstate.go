@@ -228,10 +228,16 @@ func (o *office) Meeting(ctx context.Context, q MeetingQuestion, p problem.Progr
 			s.Warnings = append(s.Warnings, problem.MessageOf(err))
 		}
 	}
+	for _, r := range m.rows {
+		if r.Phase == ItemStopped && *r.Ballot == m.agenda.KeyLost && m.closing == nil {
+			s.Warnings = append(s.Warnings, fmt.Sprintf("item %s was stopped, because this node has lost its key: open it again", r.Number))
+		}
+	}
 	if m.openItem() == nil {
 		return s, nil
 	}
 	all, err := o.attendees(ctx, m)
+	s.Awaited = awaitedVotes(all)
 	ownPhone := map[string]bool{}
 	for _, a := range all {
 		ownPhone[a.VoterID] = a.Signed && !a.SharedDevice

@@ -126,7 +126,7 @@ func (o *office) find(ctx context.Context, name string) (b, former *livetally.Ba
 	}
 	current := func(b livetally.Ballot) bool { return b.Newest == b.ID }
 	if len(official) == 0 {
-		titled = latestItems(titled)
+		titled = latestItems(titled, all)
 		official = titled
 		if slices.ContainsFunc(titled, current) { // superseded ballots may have had the same title
 			official = slices.DeleteFunc(titled, func(b livetally.Ballot) bool { return !current(b) })
@@ -156,17 +156,18 @@ func (o *office) find(ctx context.Context, name string) (b, former *livetally.Ba
 	return nil, nil, problem.Refuse(problem.ClassNotFound, noSuchBallot, "see which ballots there are", "there is no ballot %q here", record.Shorten(name)).Try(problem.ListBallots)
 }
 
-// latestItems drops the items that were defined again later, as for a repeated vote.
-func latestItems(all []livetally.Ballot) (kept []livetally.Ballot) {
-	for i, b := range all {
-		again := func(later livetally.Ballot) bool {
-			return later.ItemOf != nil && *later.ItemOf == *b.ItemOf && later.UUID == b.UUID
-		}
-		if b.ItemOf == nil || !slices.ContainsFunc(all[i+1:], again) {
-			kept = append(kept, b)
+// latestItems replaces each item by its last definition among all ballots. A repeated vote has a new
+// definition, and an amended motion a new title too.
+func latestItems(some, all []livetally.Ballot) []livetally.Ballot {
+	for i, b := range some {
+		for _, later := range all {
+			sameItem := b.ItemOf != nil && later.ItemOf != nil && *later.ItemOf == *b.ItemOf && later.UUID == b.UUID
+			if sameItem && later.Standing == livetally.Official && later.Registrar == b.Registrar {
+				some[i] = later
+			}
 		}
 	}
-	return kept
+	return some
 }
 
 // ballotState is the state of a ballot against which actions are validated.
@@ -263,6 +264,8 @@ type recordPlan struct {
 	blocked  error                       // prevents writing but not a dry run; usually nil
 	admitted func(context.Context) error // runs once the record is authorised, before it is stored; may be nil
 	written  func(context.Context) error // runs after the record is stored; may be nil
+
+	changesProxy bool // it grants or ends the proxy of Voter
 }
 
 // cites requires an entry to be in the record's causal past. Entries of the node's own log always
@@ -367,6 +370,9 @@ func (o *office) perform(ctx context.Context, a *Act, p problem.Progress) (*Acte
 	}
 	if o.writer == nil {
 		return nil, errors.ErrUnsupported
+	}
+	if err := o.settleAttendance(ctx, plan); err != nil {
+		return nil, err
 	}
 	if err := o.write(ctx, plan, a.Header); err != nil {
 		return plan.Acted, err
@@ -508,7 +514,8 @@ func (o *office) newBallot(ctx context.Context, d *BallotDraft, former *ballotSt
 	p := &recordPlan{Acted: &Acted{Ballot: nameOf(def), Kind: election.KindBallot, MustCite: []records.Place{}, Changes: []string{}}}
 	p.checkDraft(d, def)
 	older := d.OlderRules || former != nil && former.AcceptsUnproved() // its voters may rely on older programs
-	if err := o.chooseRules(p, def, older); err != nil {
+	tellers := d.Meeting != nil && (d.Meeting.Tellers || former != nil && former.Rules() >= election.ProofRulesVersion)
+	if err := o.chooseRules(p, def, older, tellers); err != nil {
 		return nil, nil, err
 	}
 	if p.payload, err = def.Payload(); err != nil {

@@ -83,6 +83,12 @@ func (o *office) addOutcomesUpTo(ctx context.Context, t *Tally, r *election.Resu
 		}
 		t.Decisions = append(t.Decisions, RecordedDecision{Decision: d.Decision, State: state, At: records.Place(d.At), Time: problem.Moment{Time: when}})
 	}
+	if c := t.Tellers(); c != nil {
+		r = r.Attested(c)
+		if t.Attested, err = r.QuestionResults(); err != nil {
+			return err
+		}
+	}
 	if t.Outcomes, err = r.Outcomes(counting); err != nil {
 		return err
 	}
@@ -110,7 +116,7 @@ func (t *Tally) OutcomeOf(question int) election.QuestionOutcome {
 // ResultOf returns the totals of the question at an index, with its outcome in place of the result
 // document's winners, ties and rounds. Everything that shows a result to people uses it.
 func (t *Tally) ResultOf(question int) *election.QuestionResult {
-	r := t.Document.Questions[question]
+	r := *t.counted(question)
 	if t.hasNoOutcome() {
 		r.Elected, r.Tied, r.Motion, r.Ranked, r.Threshold, r.OutcomeDepends = nil, nil, "", nil, nil, 0
 	}

@@ -100,6 +100,10 @@ func (p *recordPlan) holdsVote(s *ballotState, r *election.Registration, old *el
 	if old != nil {
 		before = s.Holder(old.Registration)
 	}
+	p.changesProxy = old != nil && r.Proxy != before
+	if p.changesProxy && r.Proxy == "" && s.Meeting != nil && s.word.Opened != nil {
+		p.changes("voter %s counts as absent until they are checked in", r.VoterID)
+	}
 	switch {
 	case r.Proxy == before:
 	case r.Proxy != "":

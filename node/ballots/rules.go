@@ -79,20 +79,25 @@ func needsNewestRules(d *election.Definition) string {
 	return ""
 }
 
-// chooseRules gives a new ballot with trustees rules 5, unless older ones are requested or its parties
-// lack them. It never falls back silently, because a trustee can pretend to run an old release.
-func (o *office) chooseRules(p *recordPlan, d *election.Definition, older bool) error {
+// chooseRules gives a new ballot with trustees or tellers rules 5, unless older ones are requested or
+// its parties lack them. It never falls back silently, because a trustee can pretend to run
+// an old release.
+func (o *office) chooseRules(p *recordPlan, d *election.Definition, older, tellers bool) error {
+	warning := OlderRulesWarning
 	if d.Trustees() == nil {
-		return o.chooseOlderRules(p, d)
+		if !tellers {
+			return o.chooseOlderRules(p, d)
+		}
+		warning = "the meeting has older rules, which allow no show of hands or paper ballot"
 	}
 
 	genesis := o.reader.Genesis()
 	switch lacking := o.opts.Rules.lacking(election.ProofRulesVersion, genesis, d); {
 	case older:
-		p.warns(OlderRulesWarning)
+		p.warns("%s", warning)
 	case len(lacking) > 0:
 		p.warns("%s. To avoid that, first have pyvnode upgraded at %s, and connect to them once",
-			OlderRulesWarning, genesis.Parties.List(lacking))
+			warning, genesis.Parties.List(lacking))
 	default:
 		d.Version = election.ProofRulesVersion
 		if behind, _ := o.opts.Rules.of(d.Version).Behind(d.Registrar, genesis.Named()...); len(behind) > 0 {

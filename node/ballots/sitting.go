@@ -1,16 +1,17 @@
 package ballots
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
+	"strings"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
-	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/problem"
-	"slices"
-	"strings"
 )
 
 // sitting is the state of a meeting against which actions are validated.
@@ -22,6 +23,7 @@ type sitting struct {
 	opened, closing *election.Place
 	defined         []*election.Definition // all items, whether opened or not
 	items           []election.Item        // the opened ones
+	proceedings     *election.Proceedings
 	notes           []string
 	members         []member
 	attendance      Attendance
@@ -33,6 +35,7 @@ type sitting struct {
 type member struct {
 	*election.Registration
 	present bool
+	queued  bool // present by a check-in that is not in the ledger yet
 }
 
 // findMeeting looks up a meeting by name.
@@ -53,7 +56,7 @@ func (o *office) loadLog(ctx context.Context, b *livetally.Ballot) (*sitting, er
 		m.defined, m.items = slices.Clone(log.Defined), slices.Clone(log.Items)
 		m.members = make([]member, 0, m.attendance.Members.Number)
 		for r, present := range log.Members() {
-			m.members = append(m.members, member{r, present})
+			m.members = append(m.members, member{Registration: r, present: present})
 		}
 		for _, note := range log.Notes {
 			m.notes = append(m.notes, note.Text)
@@ -71,11 +74,11 @@ func (o *office) loadSitting(ctx context.Context, name string) (*sitting, error)
 	if err != nil {
 		return nil, err
 	}
-	m.agenda = &agenda{Version: agendaVersion}
-	if name := nameOf(m.Definition); m.isOffice() {
-		if m.agenda, err = o.opts.Venue.agenda(name.First()); err != nil {
-			return nil, err
-		}
+	if err := o.loadAgenda(m); err != nil {
+		return nil, err
+	}
+	if m.proceedings, err = o.proceedingsOf(ctx, m.items); err != nil {
+		return nil, err
 	}
 	m.agenda.adopt(m.items)
 	return m, o.addRows(ctx, m)
@@ -86,9 +89,6 @@ func (o *office) addRows(ctx context.Context, m *sitting) error {
 	m.rows = make([]AgendaItem, 0, len(m.agenda.Entries))
 	for _, e := range m.agenda.Entries {
 		row := AgendaItem{ID: e.ID, Number: e.Number, Draft: &e.Draft, Phase: ItemWaiting, Amends: e.Amends, RunOffOf: e.RunOffOf}
-		if wording := m.wording(e.ID); wording != "" { // its amendments have their rows already
-			row.Draft = reworded(row.Draft, wording)
-		}
 		if item := m.latest(e.ID); item != nil {
 			c, err := o.countItem(ctx, item)
 			if err != nil {
@@ -100,17 +100,51 @@ func (o *office) addRows(ctx context.Context, m *sitting) error {
 			row.Phase = ItemWithdrawn
 		}
 		row.Secret = row.Draft.Sealed != nil || m.Meeting.Secret
+		row.Announced = row.Phase == ItemWaiting && slices.ContainsFunc(m.defined, func(d *election.Definition) bool { return d.UUID == e.ID })
+		m.setWording(&row)
 		m.rows = append(m.rows, row)
 	}
+	m.markAmendments()
 	if i := slices.IndexFunc(m.rows, AgendaItem.isPending); i >= 0 && m.isOffice() && m.closing == nil {
 		m.rows[i].Next = true
 	}
 	return nil
 }
 
-// isWithdrawn reports whether an entry was withdrawn, or the motion that it amends.
+// setWording gives a row the wording on which it was voted, or else the one that it has now. Its
+// amendments must have their rows already.
+func (m *sitting) setWording(row *AgendaItem) {
+	if !row.isPending() && row.Phase != ItemWithdrawn {
+		d, voted := row.Draft, DraftOf(m.latest(row.ID).Definition)
+		d.Title, d.Questions, d.Rewords, d.By = voted.Title, voted.Questions, voted.Rewords, voted.By
+		row.Secret = voted.Sealed != nil
+		return
+	}
+
+	// Release 0.2.0 stored drafts as they were typed, and without a base. An invalid draft, which only
+	// another program can have defined, is shown as it is, and refused when it is opened.
+	normalised := func(d *BallotDraft) *BallotDraft {
+		valid, _ := d.Normalised(m.Language)
+		return cmp.Or(valid, d)
+	}
+	row.Draft = normalised(row.Draft)
+	if row.Amends != "" && row.Draft.Rewords == nil {
+		moved := normalised(&m.agenda.Entries[m.agenda.index(row.Amends)].Draft)
+		row.Draft.Rewords = &election.Rewording{Motion: row.Amends, Base: moved.fullWording()}
+	}
+	if amendment := m.adopted(row.ID); amendment != nil {
+		row.Draft = normalised(m.asAmended(row, amendment))
+	}
+}
+
+// isWithdrawn reports whether an entry was withdrawn, or the motion that it amends. An amendment also
+// falls once its motion is put to the vote, which a restored agenda may not know.
 func (m *sitting) isWithdrawn(e *agendaEntry) bool {
-	return e.Withdrawn || e.Amends != "" && m.isWithdrawn(&m.agenda.Entries[m.agenda.index(e.Amends)])
+	if e.Withdrawn || e.Amends == "" {
+		return e.Withdrawn
+	}
+	motion := m.latest(e.Amends)
+	return motion != nil && !motion.Stopped && motion.Fault == "" || m.isWithdrawn(&m.agenda.Entries[m.agenda.index(e.Amends)])
 }
 
 // isPending reports whether the item has yet to be voted on.
@@ -227,7 +261,7 @@ func (o *office) countItem(ctx context.Context, item *election.Item) (*itemCount
 	case s.worth == Provisional:
 		return c, nil
 	case !s.closed.Known():
-		c.needsApproval = trustee.Turnout{Item: true, Votes: trustee.VotesOf(s.closed.Sealed)}.Exposure().Any()
+		c.needsApproval = needsApproval(s.closed)
 		return c, nil
 	default:
 		if c.tally, err = o.Tally(ctx, TallyQuestion{BallotQuestion: BallotQuestion{Ballot: id.String()}}, nil); err != nil {
@@ -255,8 +289,15 @@ func (o *office) itemFacts(ctx context.Context, r *election.Result) (*ItemFacts,
 		return facts, nil
 	}
 	item, err := o.tallies.ItemOf(ctx, r)
-	if err == nil {
-		facts.Attendance, facts.Stopped, facts.Invalid = item.Attendance, item.Stopped, item.Invalid(r.Close)
+	if err != nil {
+		return nil, err
+	}
+	facts.Attendance, facts.Stopped, facts.Invalid = item.Attendance, item.Abandoned(r), item.Invalid(r.Close)
+	if facts.Invalid == "" {
+		facts.Invalid, err = o.contradiction(ctx, d)
+	}
+	if r.Close != nil && !facts.Void() {
+		facts.Tellers = item.Tellers
 	}
 	return facts, err
 }
@@ -279,8 +320,12 @@ func (f *ItemFacts) Warning() string {
 	return ""
 }
 
-// refuseVoid refuses to decrypt or sign an item that was stopped or is invalid.
+// refuseVoid refuses to decrypt or sign an item that was stopped, is invalid or has no cards.
 func (o *office) refuseVoid(ctx context.Context, r *election.Result) error {
+	if r.Definition.By != "" {
+		return problem.Refuse(problem.ClassUsage, "meeting-item", "sign the minutes of the meeting",
+			"tellers counted this item, so its result is only in the meeting's summary")
+	}
 	facts, err := o.itemFacts(ctx, r)
 	if err != nil || !facts.Void() {
 		return err
@@ -291,8 +336,8 @@ func (o *office) refuseVoid(ctx context.Context, r *election.Result) error {
 // refuseItemAct refuses to change an item other than through its meeting, which keeps it valid.
 func (o *office) refuseItemAct(ctx context.Context, a *Act) error {
 	const hint = "the chair adds items to the agenda, and opens them there"
-	if a.Draft != nil && (a.Draft.Item != nil || a.Draft.Members != 0 || a.Draft.Number != "") {
-		return problem.Refuse(problem.ClassUsage, "meeting-item", hint, "item, members and number are set by a meeting")
+	if a.Draft != nil && (a.Draft.Item != nil || a.Draft.Members != 0 || a.Draft.Number != "" || a.Draft.Rewords != nil || a.Draft.By != "") {
+		return problem.Refuse(problem.ClassUsage, "meeting-item", hint, "item, members, number, rewords and by are set by a meeting")
 	}
 	switch a.Action {
 	case election.ActionOpen, election.ActionRegister, election.ActionReschedule, ActionAmend:

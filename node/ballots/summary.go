@@ -49,6 +49,12 @@ type SummaryItem struct {
 	Invalid string         `json:"invalid,omitempty"` // the reason
 	Opened  problem.Moment `json:"opened,omitzero"`   // by the office's clock; zero without a close
 	Tally   *Tally         `json:"tally,omitempty"`   // nil unless the item is counted
+
+	// The remaining fields are empty for a single ballot.
+	Definition  *BallotDraft `json:"definition,omitempty"`
+	Moved       *BallotDraft `json:"moved,omitempty"`        // for an amendment, its motion as last published
+	Superseded  bool         `json:"superseded,omitempty"`   // set aside after its closing
+	NotesBefore int          `json:"notes_before,omitempty"` // how many of the meeting's notes precede its opening
 }
 
 // Certified reports whether enough parties have signed the summary.
@@ -110,8 +116,14 @@ func (o *office) Summary(ctx context.Context, q BallotQuestion, p problem.Progre
 				return nil, err
 			}
 		}
-		if s.Items[i].Invalid = made.Faults[i]; item.State == election.StateCounted {
-			if s.Items[i].Tally, err = o.tallyIn(ctx, s, made.Results[i], item.Document); err != nil {
+		if def.Meeting != nil {
+			s.Items[i].addProceedings(made.Summarised, i)
+		}
+		s.Items[i].Invalid = made.Faults[i]
+		if item.State == election.StateCounted && made.Faults[i] != "" {
+			s.Warnings = append(s.Warnings, item.Title+": the older rules of this meeting list its result, but "+made.Faults[i])
+		} else if item.State == election.StateCounted {
+			if s.Items[i].Tally, err = o.tallyIn(ctx, s, made.Results[i], &item); err != nil {
 				return nil, err
 			}
 			t := s.Items[i].Tally
@@ -124,6 +136,21 @@ func (o *office) Summary(ctx context.Context, q BallotQuestion, p problem.Progre
 		}
 	}
 	return s, o.addSignatures(ctx, s)
+}
+
+// addProceedings adds the place in its meeting of the item at an index.
+func (s *SummaryItem) addProceedings(made *election.Summarised, index int) {
+	item := &made.Opened[index]
+	s.Definition = DraftOf(item.Definition)
+	s.Superseded = item.Superseded != nil && item.Abandoned(made.Results[index])
+	if item.Moved != nil {
+		s.Moved = DraftOf(item.Moved)
+	}
+	for _, note := range made.Notes {
+		if note.At.Seq < item.Opened.Seq {
+			s.NotesBefore++
+		}
+	}
 }
 
 // summarise computes a summary as of the named entry, or of the usual one if at is empty.
@@ -148,12 +175,15 @@ func (o *office) summarise(ctx context.Context, def *election.Definition, at str
 }
 
 // tallyIn returns the count of an item as of a summary's entry.
-func (o *office) tallyIn(ctx context.Context, s *Summary, r *election.Result, d *election.Document) (t *Tally, err error) {
+func (o *office) tallyIn(ctx context.Context, s *Summary, r *election.Result, item *election.ItemSummary) (t *Tally, err error) {
 	t = &Tally{
 		BallotName: nameOf(r.Definition), Parties: s.Parties, Phase: r.Phase, Final: s.Final, Weights: r.Definition.Weights,
-		Definition: DraftOf(r.Definition), Document: d, Beside: []string{},
+		Definition: DraftOf(r.Definition), Document: item.Document, Beside: []string{},
 	}
-	if t.Digest, err = d.Digest(); err != nil {
+	if item.Tellers != nil {
+		t.Item = &ItemFacts{Meeting: s.ID, Number: item.Number, Attendance: *item.Attendance, Tellers: item.Tellers}
+	}
+	if t.Digest, err = item.Document.Digest(); err != nil {
 		return nil, err
 	}
 	if err := o.addOutcomesUpTo(ctx, t, r, new(election.Place(s.At))); err != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
@@ -44,6 +45,9 @@ func (d *description) add(name, format string, args ...any) {
 
 func (d *description) addItem(item *election.ItemSummary, index int, parties ledger.Parties) {
 	kind := map[bool]string{true: "secret", false: "not secret"}[item.Secret]
+	if item.By != "" {
+		kind = "by " + string(item.By)
+	}
 	if a := item.Attendance; a == nil {
 		d.add("ballot", "%s (%v): %s, %s", item.Title, item.Ballot, kind, item.State)
 	} else {
@@ -51,6 +55,12 @@ func (d *description) addItem(item *election.ItemSummary, index int, parties led
 		if !a.QuorumMet {
 			d.add("", "there was no quorum, which is %d", a.Quorum)
 		}
+	}
+	if item.Tellers != nil {
+		d.add("", "%s", DescribeAttested(item.By, item.Tellers))
+	}
+	if item.Superseded {
+		d.add("", "it was set aside after voting had closed")
 	}
 	if len(item.Omitted) > 0 {
 		d.add("", "its key was made without %s", parties.List(item.Omitted))
@@ -70,9 +80,18 @@ func (d *description) addQuestion(item *election.ItemSummary, i int) {
 	if q.Text != "" && q.Text != item.Title {
 		d.add("", "%s", q.Text)
 	}
+	for line := range strings.Lines(item.Questions[i].Details) {
+		if q.Motion {
+			d.add("", "%s", strings.TrimSpace(line))
+		}
+	}
 	for n, o := range result.All.Options {
 		label, votes := q.Options[n].Label, fmt.Sprint(o.Number)
 		switch {
+		case item.Tellers != nil && item.Tellers.Declared != "":
+			continue
+		case item.Tellers != nil:
+			votes = fmt.Sprint(item.Tellers.Totals[i].Options[n])
 		case result.All.WeightsAlone():
 			votes = fmt.Sprintf("weight %d", o.Weight)
 		case o.Weight != o.Number:
@@ -95,7 +114,9 @@ func (d *description) addQuestion(item *election.ItemSummary, i int) {
 		decision.setEffect(q, outcome.Elected)
 		d.add("", "  %s", q.DescribeDecision(decision))
 	}
-	if q.Motion {
+	if item.Rewords != nil {
+		d.add("", "  the amendment is %s", outcome.Motion)
+	} else if q.Motion {
 		d.add("", "  the motion is %s", outcome.Motion)
 	}
 }

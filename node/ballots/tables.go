@@ -73,7 +73,7 @@ func NewBallotTable(ctx context.Context, e Reader, q BallotQuestion, name string
 	switch name {
 	case ResultsTable:
 		t, err := e.Tally(ctx, TallyQuestion{BallotQuestion: q}, p)
-		return &BallotTable{func(w io.Writer) error { return writeResults(w, t) }, t}, err
+		return &BallotTable{func(w io.Writer) error { return writeResults(w, t, true) }, t}, err
 	case EventsTable:
 		events, err := ListEvents(ctx, e, q, p)
 		if err != nil {
@@ -86,6 +86,22 @@ func NewBallotTable(ctx context.Context, e Reader, q BallotQuestion, name string
 		return &BallotTable{func(w io.Writer) error { return writeParticipation(w, voters) }, voters}, err
 	}
 	return nil, problem.Refuse(problem.ClassNotFound, "not-found", "there are results, events and participation", "there is no table %q", record.Shorten(name))
+}
+
+// WithholdsTotals reports whether pages omit the totals, because the ballot is an item of a meeting
+// that has not closed. They would sway the members who have yet to vote.
+func (t *Tally) WithholdsTotals() bool { return t.ItemOf != nil && t.Phase != election.PhaseClosed }
+
+// WithoutTotals makes the CSV form omit all choices and totals; see [Tally.WithholdsTotals].
+func (t *BallotTable) WithoutTotals() {
+	switch rows := t.rows.(type) {
+	case *Tally:
+		t.CSV = func(w io.Writer) error { return writeResults(w, rows, false) }
+	case []*ToldEvent:
+		for _, e := range rows {
+			e.Chosen = ""
+		}
+	}
 }
 
 // JSON writes the table as JSON.
@@ -134,8 +150,8 @@ func writeFile(path string, force bool, mode fs.FileMode, write func(io.Writer) 
 }
 
 // writeResults writes each option's votes and the number of non-voters, in total and for each class
-// of voter.
-func writeResults(to io.Writer, t *Tally) error {
+// of voter. Without totals, the rows of the options have empty cells.
+func writeResults(to io.Writer, t *Tally, totals bool) error {
 	w, err := sheet.New(to, "ballot", "count", "question", "voters", "option", "label", "votes", "weight", "outcome")
 	if err != nil {
 		return err
@@ -148,6 +164,12 @@ func writeResults(to io.Writer, t *Tally) error {
 		}{{"all", &r.All}, {"without contested", &r.WithoutContested}, {"roll", &r.Roll}, {"late", &r.Late}, {"replaced", &r.Replaced}, {"contested", &r.Contested}} {
 			all := group.of
 			row := func(option, label string, a election.Amount, outcome string) error {
+				switch c := t.Tellers(); {
+				case !totals && option != "":
+					return w.Row(t.Title, string(t.Final), q.Text, group.name, option, label, "", "", "")
+				case c != nil && c.Declared != "":
+					return w.Row(t.Title, string(t.Final), q.Text, group.name, option, label, "", "", outcome)
+				}
 				votes := strconv.FormatInt(a.Number, 10)
 				if a.Number == 0 && a.Weight > 0 { // the number of votes is unknown
 					votes = ""
@@ -160,6 +182,9 @@ func writeResults(to io.Writer, t *Tally) error {
 					outcome = t.Outcome(r, o.ID)
 					if n == roleFor && q.LooksReversed() {
 						outcome += "; " + q.ReversalWarning()
+					}
+					if c := t.Tellers(); c != nil {
+						outcome = strings.TrimPrefix(outcome+"; "+DescribeAttested(t.Definition.By, c), "; ")
 					}
 					if t.Decryption.Doubtful() {
 						outcome = strings.TrimPrefix(outcome+"; totals "+string(t.Decryption), "; ")
@@ -188,6 +213,9 @@ func writeResults(to io.Writer, t *Tally) error {
 					return err
 				}
 			}
+		}
+		if !totals {
+			continue
 		}
 		if err := writeRounds(w, t, q, r); err != nil {
 			return err

@@ -5,11 +5,13 @@ import (
 	"errors"
 	"io/fs"
 	"path/filepath"
-	"pyvnode/ledger/durable"
-	"pyvnode/ledger/record"
-	"pyvnode/node/problem"
 	"sync"
 	"sync/atomic"
+
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
+	"pyvnode/node/problem"
 )
 
 // AgendaDir is the subdirectory of the data directory that holds one agenda per meeting.
@@ -23,16 +25,16 @@ const (
 // Venue holds a node's local state of meetings: their agendas, and what phones are waiting for. All
 // [Elections] of a ledger must share one.
 type Venue struct {
-	dir     string       // empty if agendas cannot be stored
-	opening atomic.Int32 // the number of calls that are opening an item
-	crowd   atomic.Pointer[Crowd]
+	dir   string // empty if agendas cannot be stored
+	crowd atomic.Pointer[Crowd]
 
-	mu      sync.Mutex
-	agendas map[record.ContentID]*agenda // by the meeting's first ID; immutable
-	changed chan struct{}                // closed when an agenda is saved
-	watches map[record.ContentID]*stateWatch
-	results map[record.ContentID]*itemCount
-	keys    map[record.ContentID]keyProgress // by meeting
+	mu        sync.Mutex
+	agendas   map[record.ContentID]*agenda // by the meeting's first ID; immutable
+	changed   chan struct{}                // closed when an agenda is saved
+	watches   map[record.ContentID]*stateWatch
+	results   map[record.ContentID]*itemCount
+	disposals map[disposalKey]election.Disposal
+	keys      map[record.ContentID]keyProgress // by meeting
 }
 
 // Crowd describes the open meetings, whose members need more requests and connections than a node
@@ -47,6 +49,7 @@ func NewVenue(data string) *Venue {
 	v := &Venue{
 		agendas: map[record.ContentID]*agenda{}, changed: make(chan struct{}), watches: map[record.ContentID]*stateWatch{},
 		results: map[record.ContentID]*itemCount{}, keys: map[record.ContentID]keyProgress{},
+		disposals: map[disposalKey]election.Disposal{},
 	}
 	if v.crowd.Store(new(Crowd)); data != "" {
 		v.dir = filepath.Join(data, AgendaDir)

@@ -41,6 +41,9 @@ type Motion struct {
 	Text    string      `json:"text,omitempty"`
 	Details string      `json:"details,omitempty"`
 	State   MotionState `json:"state"`
+	// Wording is the operative text, from Text and Details. Amount is the spending limit, if any.
+	Wording string      `json:"wording,omitempty"`
+	Amount  book.Amount `json:"amount,omitzero"`
 }
 
 // MotionState says whether a motion authorises anything.
@@ -69,12 +72,34 @@ var motionFaults = map[MotionState]string{
 func (m *Motion) Name() string { return m.Ballot.String() + "/" + m.Question }
 
 func (m *Motion) String() string {
-	return fmt.Sprintf("%q", record.Shorten(cmp.Or(m.Text, m.Title, m.Name())))
+	return fmt.Sprintf("%q", record.Shorten(cmp.Or(m.Wording, m.Title, m.Name())))
 }
 
-// limit returns the amount of an asset that the motion's text states, or else its details, or 0.
+// limit returns the amount of an asset that the motion allows, or 0. A book may count the same
+// currency with other decimal places.
 func (m *Motion) limit(a book.Asset) int64 {
-	return cmp.Or(book.StatedAmount(m.Text, a), book.StatedAmount(m.Details, a))
+	if m.Amount.Units == 0 || !strings.EqualFold(m.Amount.Asset.Name(), a.Name()) {
+		return 0
+	}
+	units := m.Amount.Units
+	for range m.Amount.Asset.Places() - a.Places() {
+		units /= 10
+	}
+	for range a.Places() - m.Amount.Asset.Places() {
+		units = min(units, math.MaxInt64/10) * 10
+	}
+	return units
+}
+
+// doubt returns a warning if a motion has no amount, but its wording seems to allow less than was
+// paid. That is a guess, so it is for the treasurer only, and never published.
+func (m *Motion) doubt(a book.Asset, paid int64) string {
+	guess := book.StatedAmount(m.Wording, a)
+	if m.Amount.Units != 0 || guess == 0 || paid <= guess {
+		return ""
+	}
+	return fmt.Sprintf("the motion %v has no limit recorded, but seems to mention %s %s, and the payments come to %s: check its wording",
+		m, a.Text(guess), a.Name(), a.Text(paid))
 }
 
 // NewCitation makes a payment that is already in the book cite a motion.
@@ -89,6 +114,8 @@ type NewCitation struct {
 type CitedMotion struct {
 	Motion
 	Amounts []CitedAmount `json:"amounts"`
+	// Warning compares the payments with a figure in the wording of a motion that has no amount.
+	Warning string `json:"warning,omitempty"`
 }
 
 // CitedAmount compares a motion's amount with its citations in all books of the same writer.
@@ -197,16 +224,14 @@ func (v *bookView) citeMotion(plan *BookActed, t *book.Transaction, name string)
 	uses := v.motionUses()
 	for _, paid := range v.paidBy(&posted) {
 		limit, total := m.limit(paid.Asset), paid.Units
-		if limit == 0 {
-			return problem.Refuse(problem.ClassFailure, "no-motion-amount", "cite a motion whose wording has an amount, such as \"up to 500 "+paid.Asset.Name()+"\"",
-				"the motion %v states no amount in %s", m, paid.Asset.Name())
-		}
 		for _, u := range uses {
 			if u.Citation == m.Citation && u.Asset == paid.Asset && u.kind == usedByPayment && (u.elsewhere || u.ref != t.Ref) {
 				total = addCapped(total, u.Units)
 			}
 		}
-		if total > limit {
+		if doubt := m.doubt(paid.Asset, total); doubt != "" {
+			plan.Warnings = append(plan.Warnings, doubt)
+		} else if m.Amount.Units != 0 && total > limit {
 			plan.Warnings = append(plan.Warnings, fmt.Sprintf("the payments that cite this motion come to %s, and it allows %s; the public page will say so", v.money(paid.Asset, total), v.money(paid.Asset, limit)))
 		}
 	}
@@ -382,13 +407,14 @@ func (k *localBooks) checkMotions(ctx context.Context, out *BookCheck, uses []mo
 		}
 		*total = addCapped(*total, u.Units)
 		m.Amounts[sum.at] = CitedAmount{a, textIfAny(a, sum.limit), a.Text(sum.paid), textIfAny(a, sum.planned)}
+		m.Warning = cmp.Or(m.doubt(a, sum.paid), m.Warning)
 		breach := BookBreach{Ref: u.ref, Kind: OverMotion, Fund: u.fund, Text: subject + " cites the motion " + m.String() + ", which "}
 		switch {
 		case u.elsewhere, u.kind == usedByProposal:
 			continue
 		case m.State != MotionCarried:
 			breach.Kind, breach.Text = NotCarried, breach.Text+motionFaults[m.State]
-		case u.Units == 0, *total <= sum.limit, sum.limit == 0 && u.kind == usedByPlan: // "adopt the budget" needs no figure
+		case u.Units == 0, *total <= sum.limit, m.Amount.Units == 0, sum.limit == 0 && u.kind == usedByPlan:
 			continue
 		case sum.limit == 0:
 			breach.Text += "states no amount in " + a.Name()

@@ -1,8 +1,11 @@
 package operations
 
 import (
+	"context"
+
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/registry"
 )
 
 // The operations on meetings.
@@ -17,7 +20,7 @@ var (
 	})
 	Chair = unary(ballots.Meetings.Chair, Spec{
 		Effect: Records, Socket: "/v1/meetings/chair", Route: "POST /meetings/{meeting}", Needs: users.Officer,
-		Summary: "Act as the chair: add, edit, move, remove, withdraw, open, close, stop, amend, run-off, note, door or end.",
+		Summary: "Act as the chair: add, edit, move, remove, withdraw, announce, open, close, stop, amend, restate, run-off, note, door or end.",
 	})
 	Attendees = unary(ballots.Meetings.Attendees, Spec{
 		Socket: "/v1/meetings/attendees", Route: "GET /meetings/{meeting}/attendance", Needs: users.Officer,
@@ -27,4 +30,24 @@ var (
 		Effect: Records, Socket: "/v1/meetings/attend", Route: "POST /meetings/{meeting}/attendance", Needs: users.Officer,
 		Summary: "Check members in and out.",
 	})
+)
+
+// ParticularsEdit changes the place and the names in a meeting's minutes.
+type ParticularsEdit struct {
+	Meeting string
+	Edit    func(*ballots.Particulars)
+}
+
+// The operations on the names in a meeting's minutes.
+var (
+	EditParticulars = action(changes("meeting names", users.Officer),
+		func(ctx context.Context, c *call, r *registry.Registry, in ParticularsEdit) error {
+			c.On = in.Meeting
+			return registry.EditParticulars(ctx, r, in.Meeting, in.Edit)
+		})
+	ExportMeetingNames = define(exports("meeting attendance", users.Officer),
+		func(ctx context.Context, c *call, r *registry.Registry, meeting string) (*ballots.MeetingNames, error) {
+			c.On = meeting
+			return registry.MeetingNames(ctx, r, meeting, c.Progress)
+		})
 )

@@ -95,7 +95,15 @@ func TestMeetingPages(t *testing.T) {
 	for _, tag := range locale.Languages() {
 		voting.Get(voting.Browser(), "/"+tag.String()+"/meetings/"+id).Want(t, http.StatusOK, "Boats")
 	}
-	s.Post(c, chair, "action", "close", "item", items[0].ID).Want(t, http.StatusSeeOther)
+	running := agenda()[0].Ballot.String()
+	s.Get(c, "/elections/"+running+"/count").Want(t, http.StatusOK, "The totals appear")
+	if page := public.Get(public.Browser(), "/en/elections/"+running).Want(t, http.StatusOK, "The totals appear"); strings.Contains(page.Text, "carried") {
+		t.Error("an open item shows how it stands")
+	}
+	public.Get(public.Browser(), "/files/"+running+"/results.csv").Want(t, http.StatusOK, "all,yes,Yes,,,")
+	public.Get(public.Browser(), "/files/"+running+"/result.json").Want(t, http.StatusNotFound)
+	s.Post(c, chair, "action", "close", "item", items[0].ID).Want(t, http.StatusOK, "2 members who are present have not voted")
+	s.Post(c, chair, "action", "close", "item", items[0].ID, "sure", "yes").Want(t, http.StatusSeeOther)
 	s.WaitFor(c, chair, "Not carried, 0 to 0")
 	counted := "/elections/" + agenda()[0].Ballot.String()
 	const noQuorum = "had no quorum"
@@ -123,8 +131,9 @@ func TestMeetingPages(t *testing.T) {
 	}
 
 	open(items[1])
-	s.Post(c, chair, "action", "close", "item", items[1].ID).Want(t, http.StatusSeeOther)
+	s.Post(c, chair, "action", "close", "item", items[1].ID, "sure", "yes").Want(t, http.StatusSeeOther)
 	s.WaitFor(c, chair, "Fewer than three members voted")
+	s.Post(c, chair, "action", "stop", "item", items[1].ID).Want(t, http.StatusOK, "These votes decide nothing")
 	s.WaitFor(c, "/", "Agree to decrypt the totals")
 	submit("/elections/"+agenda()[1].Ballot.String()+"/do/count-sum").Want(t, http.StatusSeeOther)
 	s.WaitFor(c, chair+"?item="+items[1].ID, "Details and downloads")

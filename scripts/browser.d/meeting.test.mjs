@@ -148,8 +148,12 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
     }
 
     /** close closes the open item, and compares the totals on the chair's page and the projector with the test's. */
-    async function close(votes) {
+    async function close(votes, missing = false) {
       await press(chair, "Close voting and count");
+      if (missing) {
+        await chair.getByLabel("I have read this").check();
+        await press(chair, "Close voting and count");
+      }
       for (const page of [chair, projector]) {
         for (const [label, number] of Object.entries(votes)) {
           await page.getByRole("row").filter({ has: page.getByRole("rowheader", { name: label }) }).getByRole("cell", { name: String(number), exact: true }).waitFor({ timeout: 60_000 });
@@ -160,13 +164,14 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
     /** motion holds a prepared motion, which must take the chair two clicks. */
     async function motion(number, yes, no, outcome, options = {}) {
       const clicks = used.clicks;
-      await chair.getByRole("region", { name: "Current item" }).getByRole("heading", { name: `Motion ${number}`, exact: true }).waitFor();
+      const name = options.title ?? `Motion ${number}`;
+      await chair.getByRole("region", { name: "Current item" }).getByRole("heading", { name, exact: true }).waitFor();
       await press(chair, "Open voting");
       const votes = await everybodyVotes(split(yes, no), options);
       await options.beforeClosing?.();
-      await close(votes);
-      if (!options.midway) assert.equal(used.clicks - clicks, 2, `clicks for motion ${number}`);
-      await chair.getByRole("listitem").filter({ hasText: `. Motion ${number} ` }).getByText(`${outcome}, ${yes} to ${no}.`).waitFor();
+      await close(votes, options.missing);
+      if (!options.midway && !options.missing) assert.equal(used.clicks - clicks, 2, `clicks for motion ${number}`);
+      await chair.getByRole("listitem").filter({ hasText: `. ${name} ` }).getByText(`${outcome}, ${yes} to ${no}.`).waitFor();
     }
 
     step("the organiser sets up the meeting, its members and its agenda", async () => {
@@ -349,7 +354,7 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
       await shows(chair, "Item 3a · Amendment");
       await press(chair, "Open voting");
       await close(await everybodyVotes(split(70, 40)));
-      await motion(3, 90, 20, "Carried", { midway: () => shows(leaver.phone, "That rule 3 be deleted.") });
+      await motion(3, 90, 20, "Carried", { title: "Motion 3, as amended", midway: () => shows(leaver.phone, "That rule 3 be deleted.") });
     });
 
     step("a lost card is replaced while voting is open", async () => {
@@ -383,7 +388,7 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
     step("a phone that was offline for a whole item catches up by itself", async () => {
       await sleeper.phone.context().setOffline(true);
       await shows(sleeper.phone, "No connection.");
-      await motion(5, 58, 20, "Not carried", { voters: [...present].filter((member) => member !== sleeper) }); // not most of 120
+      await motion(5, 58, 20, "Not carried", { missing: true, voters: [...present].filter((member) => member !== sleeper) }); // not most of 120
       await sleeper.phone.context().setOffline(false);
       await sleeper.phone.getByRole("heading", { name: "Motion 5" }).waitFor();
     });

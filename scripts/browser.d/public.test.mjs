@@ -257,7 +257,6 @@ test("a page opened early notices the opening, and a motion takes three taps", a
   await received(page);
   assert.equal(await page.evaluate(() => globalThis.taps), 3);
   await page.goto(`${office.ready.web_public}/en/elections/${id}`);
-  await page.getByText("Wording of the motion").click();
   await page.getByText("the subscription rises from").waitFor();
   await looked(page, "election-motion");
   await page.leave();

@@ -90,8 +90,13 @@ func describeCitations(m *books.CitedMotion) (lines []string) {
 		}
 		if a.Limit != "" {
 			text += ", of " + a.Limit
+		} else {
+			text += "; no limit recorded"
 		}
 		lines = append(lines, text)
+	}
+	if m.Warning != "" {
+		lines = append(lines, "WARNING: "+m.Warning)
 	}
 	return lines
 }

@@ -59,7 +59,7 @@ directory or in the export given with --in.`,
 				if err != nil {
 					return err
 				}
-				page, err := paper(cmd.Context(), a, s, q, public.Certificate, spoken)
+				page, err := paper(cmd.Context(), a, s, q, public.Certificate, spoken, nil)
 				if err == nil {
 					err = a.WriteDocument(toPrint, force, page)
 				}

@@ -141,6 +141,7 @@ func (d *draftFlags) addQuestionFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&d.question.Text, "question", "", "the question (default: the title)")
 	flags.StringArrayVar(&d.options, "option", nil, "an option, as LABEL or ID=LABEL; repeat for each")
 	flags.StringVar(&d.question.Details, "details", "", "full text of the motion, or a note on the election")
+	flags.StringVar(&d.question.Amount, "amount", "", `total that the motion allows to be spent, such as "4000 GBP"`)
 	flags.StringArrayVar(&d.statements, "statement", nil, "a candidate's statement, as OPTION=TEXT with the option's ID or label; repeat for more")
 	flags.StringArrayVar(&d.links, "link", nil, "a candidate's http or https link, as OPTION=URL; repeat for more")
 	flags.BoolVar(&d.question.Shuffle, "shuffle", false, "show the candidates in a random order to each voter")

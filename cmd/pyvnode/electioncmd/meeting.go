@@ -30,6 +30,7 @@ MEETING is the meeting's title or a prefix of its ID. ITEM is an agenda number, 
 		newMeetingStartCmd(a), newMeetingCheckInCmd(a), newMeetingCheckOutCmd(a), newMeetingDoorCmd(a), newMeetingAttendanceCmd(a),
 		newMeetingOpenCmd(a), newMeetingCloseCmd(a), newMeetingStopCmd(a), newMeetingAmendCmd(a), newMeetingRunOffCmd(a),
 		newMeetingWithdrawCmd(a), newMeetingNoteCmd(a), newMeetingEndCmd(a), newMeetingStatusCmd(a),
+		newMeetingAnnounceCmd(a), newMeetingNamesCmd(a),
 	)
 	terminal.GroupCommands(cmd, meetingGroups)
 	return cmd
@@ -57,6 +58,10 @@ func inMeeting(
 	if err != nil {
 		return err
 	}
+	return showMeeting(a, print, s)
+}
+
+func showMeeting(a *cli.App, print func(io.Writer, *ballots.MeetingStatus) error, s *ballots.MeetingStatus) error {
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, s)
 	}
@@ -127,7 +132,10 @@ func newMeetingCheckInCmd(a *cli.App) *cobra.Command {
 		Short: "Record that members have arrived",
 		Long: `Checks members in, by the voter IDs that "pyvnode election voters" lists. Members they represent by
 proxy also count as present. If an item is open, they can still vote in it. Members can also check in with their own
-cards, unless "pyvnode meeting door" is on.`,
+cards, unless "pyvnode meeting door" is on.
+
+Each call is published at once, so checking members in one by one can link their voter IDs to their names. Name many in
+one call, or use the console, which publishes them together.`,
 		Example: "  pyvnode meeting check-in 4f1d22 10231 10240",
 	})
 }
@@ -144,7 +152,15 @@ func newMeetingCheckOutCmd(a *cli.App) *cobra.Command {
 // attendCommand completes a command whose arguments are a meeting and the members who arrive or leave.
 func attendCommand(a *cli.App, arrive bool, cmd *cobra.Command) *cobra.Command {
 	cmd.Args = terminal.Arguments(cobra.MinimumNArgs(2))
+	var r rollRegistry
+	r.key.AddFlags(cmd.Flags())
+	named := cmd.Flags().Bool("names", false, "also accept members' names and numbers, from the vault")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if *named {
+			if err := r.resolveMembers(cmd.Context(), a, args[0], args[1:]); err != nil {
+				return err
+			}
+		}
 		in := ballots.Attending{Meeting: args[0], Out: args[1:]}
 		if arrive {
 			in.In, in.Out = in.Out, nil
@@ -240,58 +256,71 @@ func newMeetingNoteCmd(a *cli.App) *cobra.Command {
 	}
 }
 
-func addQuorumFlag(cmd *cobra.Command, c *ballots.Chairing) *cobra.Command {
+func addOpeningFlags(cmd *cobra.Command, c *ballots.Chairing) *cobra.Command {
 	cmd.Flags().BoolVar(&c.WithoutQuorum, "without-quorum", false, "open it without a quorum; the result will say so")
+	cmd.Flags().StringVar((*string)(&c.By), "by", "", "hands or paper, if tellers count the votes (default: cards)")
 	return cmd
 }
 
 func newMeetingOpenCmd(a *cli.App) *cobra.Command {
 	var c ballots.Chairing
-	return addQuorumFlag(chairCommand(a, &c, ballots.ChairOpen, 1, 2, &cobra.Command{
+	return addOpeningFlags(chairCommand(a, &c, ballots.ChairOpen, 1, 2, &cobra.Command{
 		Use:   "open MEETING [ITEM]",
 		Short: "Open the next item for voting",
 		Long: `Opens an item, by default the next one. Its roll is the members present; those who arrive before it
-closes are added. For a secret item, the trustees that are online generate a new key. A running node prepares the next
-item ahead. If the command is interrupted, run it again.`,
+closes are added. For a secret item, the trustees that are online generate a new key. If the command is interrupted, run
+it again. Naming a closed item that cannot be decrypted gives up its count, and repeats the vote.`,
 		Example: "  pyvnode meeting open 4f1d22\n  pyvnode meeting open 4f1d22 5",
 	}), &c)
 }
 
-func newMeetingCloseCmd(a *cli.App) *cobra.Command {
-	var c ballots.Chairing
-	cmd := chairCommand(a, &c, ballots.ChairClose, 1, 1, &cobra.Command{
-		Use:   "close MEETING",
-		Short: "Close the open item, and show its result",
-		Long: `Permanently ends voting, and waits up to 20 seconds for the result. A running node finishes
-automatically, even after a restart.
-
-A secret item in which fewer than three people voted is decrypted only after "pyvnode election trustee count".`,
-		Example: "  pyvnode meeting close 4f1d22",
+func newMeetingAnnounceCmd(a *cli.App) *cobra.Command {
+	return chairCommand(a, new(ballots.Chairing), ballots.ChairAnnounce, 1, 2, &cobra.Command{
+		Use:   "announce MEETING [ITEM]",
+		Short: "Publish an item before its vote, so that it opens quickly",
+		Long: `Permanently publishes an item, by default the next one, and prepares its roll and key. Use it during the
+debate in a large meeting, or in one with partners.`,
+		Example: "  pyvnode meeting announce 4f1d22",
 	})
-	cmd.Flags().BoolVar(&c.NoWait, "no-wait", false, "do not wait for the result")
-	return cmd
 }
 
 func newMeetingStopCmd(a *cli.App) *cobra.Command {
-	return chairCommand(a, new(ballots.Chairing), ballots.ChairStop, 1, 1, &cobra.Command{
-		Use:     "stop MEETING",
-		Short:   "Abandon the open item without a count",
-		Long:    "Ends the voting without an outcome. Secret votes are never decrypted. The minutes list the stopped vote, and the item can be opened again.",
+	return chairCommand(a, new(ballots.Chairing), ballots.ChairStop, 1, 2, &cobra.Command{
+		Use:   "stop MEETING [ITEM]",
+		Short: "Abandon the open item without a count",
+		Long: `Ends the voting without an outcome. Secret votes are never decrypted. The minutes list the stopped vote,
+and the item can be opened again. ITEM can also be a closed item that cannot be decrypted.`,
 		Example: "  pyvnode meeting stop 4f1d22",
 	})
 }
 
 func newMeetingAmendCmd(a *cli.App) *cobra.Command {
-	var c ballots.Chairing
-	cmd := chairCommand(a, &c, ballots.ChairAmend, 1, 2, &cobra.Command{
+	c := ballots.Chairing{Action: ballots.ChairAmend}
+	cmd := &cobra.Command{
 		Use:   "amend MEETING [ITEM] --wording TEXT",
 		Short: "Put an amendment before a motion",
-		Long: `Adds an amendment to a motion, by default the open or the next one. If the motion is open, it is stopped. Open the amendment next, and
-then the motion. An amendment needs more votes for than against. If it is carried, its wording replaces the motion's details or, if there
-are none, its question.`,
-		Example: `  pyvnode meeting amend 4f1d22 --wording "The fee is raised to 28 euros."`,
-	})
+		Long: `Adds an amendment to a motion, by default the open or the next one. If the motion is open, it is stopped.
+Open the amendment next, and then the motion. An amendment needs more votes for than against. If it is carried, it replaces
+the motion's whole wording and its amount.
+
+Other waiting amendments to that motion are then outdated. Give each a new wording with --restate, or withdraw it.`,
+		Example: `  pyvnode meeting amend 4f1d22 --wording "That the roof be patched." --amount "4000 GBP"
+  pyvnode meeting amend 4f1d22 2b --restate --wording "That the roof be patched by May." --amount "4000 GBP"`,
+		Args: terminal.Arguments(cobra.RangeArgs(1, 2)),
+	}
 	cmd.Flags().StringVar(&c.Text, "wording", "", "the motion as it would read if amended")
+	cmd.Flags().StringVar(&c.Amount, "amount", "", "its spending limit, or none; required if the motion has one")
+	restate := cmd.Flags().Bool("restate", false, "ITEM is an amendment, which gets this wording")
+	names := addNamesFlags(cmd, "mover", "seconder")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if c.Meeting = args[0]; len(args) > 1 {
+			c.Item = args[1]
+		}
+		if *restate {
+			c.Action = ballots.ChairRestate
+		}
+		return names.addItems(cmd.Context(), a, c)
+	}
 	return cmd
 }
 
@@ -305,7 +334,7 @@ use "pyvnode election decide" with the item's ballot.`,
 		Example: "  pyvnode meeting run-off 4f1d22",
 	})
 	cmd.Flags().StringVar(&c.Question, "question", "", "ID of the question (default: the first with a tie)")
-	return addQuorumFlag(cmd, &c)
+	return addOpeningFlags(cmd, &c)
 }
 
 func newMeetingEndCmd(a *cli.App) *cobra.Command {
@@ -318,7 +347,7 @@ func newMeetingEndCmd(a *cli.App) *cobra.Command {
 }
 
 var meetingGroups = []terminal.CommandGroup{
-	{Title: "Prepare a meeting", Commands: "define consent add edit move remove"},
+	{Title: "Prepare a meeting", Commands: "define consent add edit move remove names"},
 	{Title: "Record who is present", Commands: "start check-in check-out door attendance"},
-	{Title: "Take the votes", Commands: "open close stop amend run-off withdraw note end status"},
+	{Title: "Take the votes", Commands: "announce open close stop amend run-off withdraw note end status"},
 }

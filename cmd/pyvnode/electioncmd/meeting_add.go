@@ -11,12 +11,13 @@ import (
 
 func newMeetingAddCmd(a *cli.App) *cobra.Command {
 	var d draftFlags
+	var names *namesFlags
 	c := ballots.Chairing{Action: ballots.ChairAdd}
 	cmd := &cobra.Command{
 		Use:   "add MEETING {FILE … | --title TITLE …}",
 		Short: "Add items to the agenda",
-		Long: `Adds items to the agenda, before or during the meeting. The agenda is kept on this node. An item is published when it is prepared, shortly
-before it is opened.
+		Long: `Adds items to the agenda, before or during the meeting. The agenda is kept on this node. An item is published only when it is
+announced or opened.
 
 Each FILE is a draft as for "pyvnode election define", of which title, questions, sealed, unopposed and overwrite are used. An item with
 one question needs no file. A threshold or turnout of "registered" refers to the members present, and one of "members" to all members.`,
@@ -29,11 +30,12 @@ one question needs no file. A threshold or turnout of "registered" refers to the
 			if c.Drafts, err = d.readItems(a, cmd, args[1:]); err != nil {
 				return err
 			}
-			return chair(cmd.Context(), a, c)
+			return names.addItems(cmd.Context(), a, c)
 		},
 	}
 	d.addItemFlags(cmd.Flags())
 	cmd.Flags().StringVar(&c.Before, "before", "", "item that follows them (default: none)")
+	names = addNamesFlags(cmd, "mover", "seconder")
 	return cmd
 }
 

@@ -12,13 +12,22 @@ import (
 )
 
 func newMeetingAttendanceCmd(a *cli.App) *cobra.Command {
-	return &cobra.Command{
+	var r rollRegistry
+	var named bool
+	cmd := &cobra.Command{
 		Use:     "attendance MEETING",
 		Short:   "List the members, and who is present",
 		Long:    "Lists each member's voter ID, whether they are present, and whether they have voted in the open item.",
 		Example: "  pyvnode meeting attendance 4f1d22",
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if named {
+				names, err := r.meetingNames(cmd.Context(), a, args[0])
+				if err != nil {
+					return err
+				}
+				return names.WriteCSV(a.Stdout)
+			}
 			var all []ballots.Attendee
 			err := withMeetings(cmd.Context(), a, func(m ballots.Meetings, p problem.Progress) (err error) {
 				all, err = m.Attendees(cmd.Context(), ballots.AttendeesQuestion{Meeting: args[0]}, p)
@@ -37,6 +46,9 @@ func newMeetingAttendanceCmd(a *cli.App) *cobra.Command {
 			return a.Buffered(func(w io.Writer) error { return terminal.Pairs(w, rows...) })
 		},
 	}
+	cmd.Flags().BoolVar(&named, "names", false, "instead, print everybody who attended as CSV, with names from the vault and no voter IDs")
+	r.key.AddFlags(cmd.Flags())
+	return cmd
 }
 
 func attendeeText(a *ballots.Attendee) string {

@@ -11,6 +11,7 @@ import (
 )
 
 func newMeetingDefineCmd(a *cli.App) *cobra.Command {
+	var names *namesFlags
 	var w cli.ActionFlags
 	var m ballots.DraftMeeting
 	d := ballots.BallotDraft{Meeting: &m}
@@ -29,7 +30,11 @@ after the count, anyone who controls this computer could copy it and read every 
 			if d.Title == "" {
 				return terminal.UsageError("--title is required", terminal.HelpHint(cmd))
 			}
-			return runAction(a, cmd, &w, ballots.Act{Action: election.ActionDefine, Draft: &d})
+			act := ballots.Act{Action: election.ActionDefine, Draft: &d}
+			if names.given() && !w.DryRun {
+				return names.define(cmd.Context(), a, &w, act)
+			}
+			return runAction(a, cmd, &w, act)
 		},
 	}
 	flags := cmd.Flags()
@@ -47,6 +52,8 @@ after the count, anyone who controls this computer could copy it and read every 
 	flags.StringVar(&d.Language, "language", "", "default language of letters, documents and pages: "+locale.Names())
 	flags.BoolVar(&d.Test, "test", false, "mark the meeting as a rehearsal")
 	flags.BoolVar(&d.OlderRules, "older-rules", false, olderRulesUsage)
+	flags.BoolVar(&m.Tellers, "allow-tellers", false, "with --none-secret: allow hands and paper, as other meetings do; release 0.2.0 cannot follow")
+	names = addNamesFlags(cmd, meetingNameFlags...)
 	w.AddFlags(flags)
 	return cmd
 }

@@ -3,6 +3,7 @@ package electioncmd
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -78,7 +79,9 @@ func printClosedItem(w io.Writer, s *ballots.MeetingStatus) error {
 	if s.Item == nil || s.Item.Phase != ballots.ItemCounted {
 		return printMeeting(w, s)
 	}
-	return printTally(w, s.Result)
+	t := *s.Result
+	t.Warnings = ballots.MergeWarnings(slices.Clone(t.Warnings), s.Warnings)
+	return printTally(w, &t)
 }
 
 // itemText describes an agenda item and its progress.
@@ -90,11 +93,16 @@ func itemText(s *ballots.MeetingStatus, item *ballots.AgendaItem) string {
 	if item.Secret {
 		text += ", secret"
 	}
+	if item.Draft.By != "" {
+		text += ", by " + string(item.Draft.By)
+	}
 	current := s.Item != nil && item.Ballot != nil && s.Item.Ballot == *item.Ballot
 	switch {
 	case item.Result != nil:
 		return text + ": " + outcomeSummary(item.Result)
-	case current && item.Phase == ballots.ItemOpen:
+	case item.Outdated:
+		return text + ": outdated; restate or withdraw it"
+	case current && item.Phase == ballots.ItemOpen && item.Draft.By == "":
 		text += fmt.Sprintf(": open, %d of %d have voted", s.Item.Voted, s.Item.Registered)
 		if s.Unassisted > 0 {
 			text += fmt.Sprintf("; %d of the others may have no phone", s.Unassisted)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/text/language"
@@ -24,6 +25,8 @@ func newElectionMinutesCmd(a *cli.App) *cobra.Command {
 		force  bool
 		output string
 		in     string
+		named  bool
+		r      rollRegistry
 	)
 	cmd := &cobra.Command{
 		Use:   "minutes {BALLOT | MEETING}",
@@ -45,9 +48,21 @@ same minutes from its own copy of the ledger.`,
 			if err != nil {
 				return err
 			}
-			raw, err := paper(cmd.Context(), a, s, q, public.Minutes, spoken)
+			var names *ballots.MeetingNames
+			if named {
+				if names, err = r.meetingNames(cmd.Context(), a, q.Ballot); err != nil {
+					return err
+				}
+			}
+			raw, err := paper(cmd.Context(), a, s, q, public.Minutes, spoken, names)
 			if err != nil {
 				return err
+			}
+			if named && output != "" && output != "-" {
+				return ballots.WritePrivate(output, force, func(w io.Writer) error {
+					_, err := w.Write(raw)
+					return err
+				})
 			}
 			return a.WriteDocument(output, force, raw)
 		},
@@ -56,13 +71,16 @@ same minutes from its own copy of the ledger.`,
 	flags.StringVarP(&output, "output", "o", "", "file to write (default: standard output)")
 	flags.BoolVar(&force, "force", false, "replace an existing file")
 	flags.StringVar(&q.At, "at", "", "count as of this entry, if the ballot is not closed")
+	flags.BoolVar(&named, "names", false, "for a meeting: add its place, officers, movers and attendance list from the vault")
+	r.key.AddFlags(flags)
 	cli.AddLanguageFlag(flags, &in, "the minutes", ofBallot)
 	s.AddFlags(flags)
 	return cmd
 }
 
-// paper renders a printable document, such as the minutes, for a finished election.
-func paper(ctx context.Context, a *cli.App, s cli.Source, q ballots.BallotQuestion, name string, spoken language.Tag) (raw []byte, err error) {
+// paper renders a printable document, such as the minutes, for a finished election. names is nil,
+// except for the office's copy of a meeting's minutes.
+func paper(ctx context.Context, a *cli.App, s cli.Source, q ballots.BallotQuestion, name string, spoken language.Tag, names *ballots.MeetingNames) (raw []byte, err error) {
 	print := func(e ballots.Elections, g *ledger.Genesis) error {
 		p := a.ShowProgress()
 		defer p.Stop()
@@ -73,7 +91,11 @@ func paper(ctx context.Context, a *cli.App, s cli.Source, q ballots.BallotQuesti
 			}
 			g = chain.Find(status.Ended)
 		}
-		raw, err = public.Paper(ctx, e, g, q, name, spoken, p.Show)
+		if names != nil {
+			raw, err = public.NamedMinutes(ctx, e, g, q, names, spoken, p.Show)
+		} else {
+			raw, err = public.Paper(ctx, e, g, q, name, spoken, p.Show)
+		}
 		return err
 	}
 	err = a.WithSource(ctx, s, func(c *localapi.Client) error {

@@ -106,6 +106,12 @@ func printQuestion(w io.Writer, t *ballots.Tally, question int) error {
 	q, r, f := &t.Definition.Questions[question], t.ResultOf(question), t.FiguresOf(question)
 	weights, alone := t.Definition.Weights, r.All.WeightsAlone()
 	err := errors.Join(terminal.PrintLine(w, ""), terminal.Pairs(w, [2]string{q.ID + ":", q.Text + " (" + choiceText(q) + ")"}))
+	if q.Motion {
+		err = errors.Join(err, printWording(w, q.Details, t.Definition.Rewords))
+	}
+	if t.Definition.By != "" {
+		return errors.Join(err, printAttested(w, t, question))
+	}
 	heads, widths := []string{"  VOTES", "  SHARE", "OPTION"}, []int{7, 7, 0}
 	switch {
 	case alone:
@@ -208,8 +214,8 @@ func thresholdLine(t *ballots.Tally, q *ballots.DraftQuestion, r *election.Quest
 	case r.Motion == "":
 		return fmt.Sprintf("Shares are of %d. An option needs %s, which is %d.", f.Base, thresholdText(q.Threshold), f.Needed)
 	}
-	return fmt.Sprintf("The motion is %s: %d of %d are for it, and it takes %s, which is %d.",
-		t.MotionOutcome(r), f.Options[0].Votes, f.Base, thresholdText(q.Threshold), f.Needed)
+	return fmt.Sprintf("The %s is %s: %d of %d are for it, and it takes %s, which is %d.",
+		motionKind(t), t.MotionOutcome(r), f.Options[0].Votes, f.Base, thresholdText(q.Threshold), f.Needed)
 }
 
 // turnoutLine describes the turnout if it has a minimum or is weighted.
@@ -298,4 +304,47 @@ func eventsText(t count.Tally) string {
 		}
 	}
 	return fmt.Sprintf("%d: %s", t.Sum(), strings.Join(parts, ", "))
+}
+
+func motionKind(t *ballots.Tally) string {
+	if t.Definition.Rewords != nil {
+		return "amendment"
+	}
+	return "motion"
+}
+
+// printWording prints the details of a motion and, for an amendment, the wording that it replaces.
+func printWording(w io.Writer, details string, rewords *election.Rewording) (err error) {
+	if rewords != nil {
+		details = "Before: " + rewords.Base + "\nAs amended: " + details
+	}
+	for line := range strings.Lines(details) {
+		err = errors.Join(err, terminal.Indented(w, strings.TrimSpace(line)))
+	}
+	return err
+}
+
+// printAttested prints the result of a question that was voted on by hands or on paper.
+func printAttested(w io.Writer, t *ballots.Tally, question int) (err error) {
+	c := t.Tellers()
+	if c == nil {
+		return terminal.Indented(w, "There is no result from the tellers.")
+	}
+	lines := []string{"Voted on " + ballots.DescribeAttested(t.Definition.By, c) + "."}
+	if c.Declared != "" {
+		lines = append(lines, fmt.Sprintf("The %s is %s.", motionKind(t), c.Declared))
+	} else {
+		q, r, f, totals := &t.Definition.Questions[question], t.ResultOf(question), t.FiguresOf(question), c.Totals[question]
+		for i, votes := range totals.Options {
+			lines = append(lines, fmt.Sprintf("%s: %d%s", optionText(q, i), votes, markText(t, question, q.Options[i].ID)))
+		}
+		lines = append(lines, fmt.Sprintf("valid %d, blank %d, spoilt %d, of %d present", totals.Valid, totals.Blank, totals.Spoilt, c.Present),
+			thresholdLine(t, q, r, &f), turnoutLine(q, r, &f))
+	}
+	for _, line := range append(lines, outcomeLines(t, question)...) {
+		if line != "" {
+			err = errors.Join(err, terminal.Indented(w, line))
+		}
+	}
+	return err
 }

@@ -414,6 +414,8 @@ func (v *voteCommand) inMeeting(ctx context.Context, c *casting.Client, p *casti
 		return item, err
 	case v.action == election.ActionChallenge: // for example, against being left off the roll
 		return p, nil
+	case item.Definition.By != "":
+		return nil, terminal.UsageError(fmt.Sprintf("%q is voted on by %s, not by card", item.Definition.Title, item.Definition.By), "")
 	case !item.Open:
 		return nil, &casting.RefusedError{Refusal: casting.Refusal{Reason: casting.RefusedBeforeOpen, Message: "the item is not open here yet"}}
 	}
@@ -596,6 +598,9 @@ func (v *voteCommand) chosen(ctx context.Context, d *election.Definition) (elect
 func (v *voteCommand) askQuestion(ctx context.Context, d *election.Definition, i int) ([]string, error) {
 	q := &d.Questions[i]
 	if err := terminal.Pairs(v.Stdout, secrecyRow(d), [2]string{fmt.Sprintf("%d of %d:", i+1, len(d.Questions)), q.Text}); err != nil {
+		return nil, err
+	}
+	if err := printWording(v.Stdout, q.Details, d.Rewords); err != nil {
 		return nil, err
 	}
 	for n, o := range q.Options {

@@ -14,6 +14,7 @@
 //	refresh.go         updating those files after an amendment
 //	reprint.go       printing cards again with the same codes
 //	reminders.go       reminders for voters who have not voted
+//	minutes.go         the names in a meeting's minutes
 //	check.go           duplicate people and votes
 //	vault.go           private data and its disclosure
 //	fromoriginal.go    importing from the original server's desktop programs

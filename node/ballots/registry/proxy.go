@@ -24,13 +24,13 @@ type Proxy struct {
 
 // GiveProxy grants or revokes a proxy. Cards and desks are unchanged.
 func (r *Registry) GiveProxy(ctx context.Context, of Proxy, p problem.Progress) (*ballots.Acted, error) {
-	voter, err := r.voterNamed(ctx, of.Ballot, of.Voter, p)
+	voter, err := r.FindVoter(ctx, of.Ballot, of.Voter, p)
 	if err != nil {
 		return nil, err
 	}
 	in := &ballots.Registering{Replaces: voter.Reg.String(), InPerson: of.InPerson}
 	if !of.InPerson {
-		holder, err := r.voterNamed(ctx, of.Ballot, of.Holder, p)
+		holder, err := r.FindVoter(ctx, of.Ballot, of.Holder, p)
 		if err != nil {
 			return nil, err
 		}
@@ -73,7 +73,7 @@ func (r *Registry) ProxiesOf(ctx context.Context, b *ballots.BallotStatus, voter
 // FindVoter looks up a voter by an ID as in [Reissue] or, if the vault is open, by name or number.
 func (r *Registry) FindVoter(ctx context.Context, ballot, text string, p problem.Progress) (*NamedVoter, error) {
 	found, err := r.voterNamed(ctx, ballot, text, p)
-	if err == nil || r.Vault == nil {
+	if err == nil || r.Vault == nil || text == "" {
 		return found, err
 	}
 	some, failed := r.Voters(ctx, OfVoters{Ballot: ballot, Find: text}, p)

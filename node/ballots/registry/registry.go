@@ -311,7 +311,7 @@ func (r *Registry) entryOf(commit string) *vault.Entry {
 // Reissue is a request to replace a voter's card.
 type Reissue struct {
 	Ballot string
-	Voter  string // a voter ID, a prefix of a registration's content ID, or the ID of an entry in the vault
+	Voter  string // a voter ID, a prefix of a registration's content ID, or a vault entry's ID, name or number
 	Key    string // a public key that the voter generated; if empty, a new card is generated
 	// InPerson revokes the voter's proxy.
 	InPerson bool
@@ -329,7 +329,7 @@ func (r *Registry) Reissue(ctx context.Context, of Reissue, p problem.Progress, 
 		return nil, err
 	}
 	about := r.about(b)
-	voter, err := r.voterNamed(ctx, of.Ballot, of.Voter, p)
+	voter, err := r.FindVoter(ctx, of.Ballot, of.Voter, p)
 	if err != nil {
 		return nil, err
 	}
@@ -346,7 +346,7 @@ func (r *Registry) Reissue(ctx context.Context, of Reissue, p problem.Progress, 
 	}
 	act := ballots.Act{Action: election.ActionRegister, Ballot: about.ID.String(), DryRun: true, Register: &ballots.Registering{Card: key, Replaces: voter.Reg.String(), InPerson: of.InPerson}}
 	if of.Holder != "" {
-		holder, err := r.voterNamed(ctx, of.Ballot, of.Holder, p)
+		holder, err := r.FindVoter(ctx, of.Ballot, of.Holder, p)
 		if err != nil {
 			return nil, err
 		}

@@ -13,7 +13,7 @@ func (c *Count) addItem(ctx context.Context, e *livetally.Elections, r *election
 	if err != nil {
 		return err
 	}
-	c.Void = item.Stopped || item.Invalid(r.Close) != ""
+	c.Void = item.Abandoned(r) || item.Invalid(r.Close) != ""
 	if d := r.Definition; d.Sealed.Threshold == len(d.Sealed.Trustees) {
 		c.first = d.Trustee(d.Registrar)
 	}

@@ -58,11 +58,11 @@ func TestItemsOfAMeeting(t *testing.T) {
 		return item.String()
 	}
 	for _, title := range []string{"Roof", "Van"} {
-		chair(ballots.Chairing{Action: ballots.ChairAdd, Drafts: []ballots.BallotDraft{{Title: title, Questions: []ballots.DraftQuestion{{Text: "Spend £900", Motion: true}}}}})
+		chair(ballots.Chairing{Action: ballots.ChairAdd, Drafts: []ballots.BallotDraft{{Title: title, Questions: []ballots.DraftQuestion{{Text: "Spend £900", Amount: "900 GBP", Motion: true}}}}})
 	}
 	attend([]string{"v0", "v1"}, nil)
 	abandoned := open(false)
-	chair(ballots.Chairing{Action: ballots.ChairAmend, Item: "1", Text: "Spend £700"})
+	chair(ballots.Chairing{Action: ballots.ChairAmend, Item: "1", Text: "Spend £700", Amount: "700 GBP"})
 	amendment := open(false)
 	chair(ballots.Chairing{Action: ballots.ChairClose})
 	amended := open(false)
@@ -81,7 +81,7 @@ func TestItemsOfAMeeting(t *testing.T) {
 		t.Fatalf("offered %+v, %v", offered, err)
 	}
 	s.must("Main", pay("tiles", "800", offered[0].Name()))
-	if got := s.findings(); got != "Roof carried [{GBP/2 700.00 800.00 }]; tiles over-motion" {
+	if got := s.findings(); got != "Motion 1, as amended carried [{GBP/2 700.00 800.00 }]; tiles over-motion" {
 		t.Error(got)
 	}
 }

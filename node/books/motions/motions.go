@@ -40,9 +40,15 @@ func (f Finder) Of(ctx context.Context, ballot string, p problem.Progress) (all 
 
 func motionsOf(t *ballots.Tally) (all []books.Motion) {
 	for i, q := range t.Definition.Questions {
-		if q.Motion {
-			all = append(all, books.Motion{Citation: book.Citation{Ballot: t.ID, Question: q.ID}, Title: t.Title, Text: q.Text, Details: q.Details, State: stateOf(t, i)})
+		if !q.Motion {
+			continue
 		}
+		m := books.Motion{
+			Citation: book.Citation{Ballot: t.ID, Question: q.ID},
+			Title:    t.Title, Text: q.Text, Details: q.Details, Wording: t.Definition.Wording(i), State: stateOf(t, i),
+		}
+		m.Amount, _ = ballots.ParseAmount(q.Amount) // a defined ballot has a valid amount, or none
+		all = append(all, m)
 	}
 	return all
 }
@@ -57,7 +63,7 @@ func stateOf(t *ballots.Tally, question int) books.MotionState {
 		return books.MotionRejected
 	case t.Decryption == election.DecryptionContradicted:
 		return books.MotionContradicted
-	case t.Item != nil && isAmendment(t.Item.Number):
+	case t.Definition.Rewords != nil, t.Item != nil && isAmendment(t.Item.Number):
 		return books.MotionAmendment
 	case t.Item != nil && t.Phase == election.PhaseClosed && !t.Item.Attendance.QuorumMet:
 		return books.MotionNoQuorum
@@ -69,7 +75,7 @@ func stateOf(t *ballots.Tally, question int) books.MotionState {
 	return books.MotionRejected
 }
 
-// isAmendment reports whether a motion's number derives from another, as 2a does. The ledger has no
+// isAmendment reports whether a motion's number derives from another, as 2a does. Release 0.2.0 left no
 // other sign of an amendment, and run-offs, which are numbered alike, are never motions.
 func isAmendment(number string) bool { return strings.Trim(number, "0123456789") != "" }
 

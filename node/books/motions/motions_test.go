@@ -35,8 +35,8 @@ func newSociety(t *testing.T) *society {
 }
 
 // vote holds a ballot on one motion, and closes it unless choice is empty.
-func (s *society) vote(title, text, choice string) record.ContentID {
-	draft := &ballots.BallotDraft{Title: title, Test: title == "Trial", Desks: []string{"this"}, Questions: []ballots.DraftQuestion{{Text: text, For: "Yes", Against: "No"}}}
+func (s *society) vote(title, text, amount, choice string) record.ContentID {
+	draft := &ballots.BallotDraft{Title: title, Test: title == "Trial", Desks: []string{"this"}, Questions: []ballots.DraftQuestion{{Text: text, Amount: amount, For: "Yes", Against: "No"}}}
 	id := nodetest.Act(s.T, s.votes, ballots.Act{Action: election.ActionDefine, Draft: draft}).Ballot.ID
 	nodetest.VoteAtDesk(s.T, s.votes, title, nodetest.Choosing(choice)...)
 	if choice != "" {
@@ -85,7 +85,7 @@ func pay(ref, amount, motion string) books.BookAct {
 func TestPaymentsStayWithinTheMotion(t *testing.T) {
 	t.Parallel()
 	s := newSociety(t)
-	s.vote("Roof", "Spend up to £1,000 on the roof in 2027", "Yes")
+	s.vote("Roof", "Spend up to £1k on the roof in 2027", "1000 GBP", "Yes")
 	s.must("Main", pay("a", "600", "Roof"))
 	s.must("Main", pay("b", "400", ""))
 	for _, step := range []struct {
@@ -114,8 +114,8 @@ func TestPaymentsStayWithinTheMotion(t *testing.T) {
 func TestOnlyCarriedMotionsAuthorise(t *testing.T) {
 	t.Parallel()
 	s := newSociety(t)
-	cited := []record.ContentID{s.vote("Van", "Buy a van for £10", "No"), s.vote("Shed", "Buy a shed for £10", ""), s.vote("Trial", "Spend £10", "Yes"), s.vote("Budget", "Adopt the budget", "Yes"), {1}}
-	for motion, want := range map[string]string{"Van": "was not carried", "Shed": "no final result", "Trial": "rehearsal", "Budget": "states no amount in GBP", "Van/q9": "no motion", "Boat": "Boat"} {
+	cited := []record.ContentID{s.vote("Van", "Buy a van for £10", "10 GBP", "No"), s.vote("Shed", "Buy a shed for £10", "10 GBP", ""), s.vote("Trial", "Spend £10", "10 GBP", "Yes"), s.vote("Budget", "Adopt the budget", "", "Yes"), {1}}
+	for motion, want := range map[string]string{"Van": "was not carried", "Shed": "no final result", "Trial": "rehearsal", "Van/q9": "no motion", "Boat": "Boat"} {
 		if _, err := s.act("Main", pay("", "1", motion)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", motion, err)
 		}
@@ -132,7 +132,7 @@ func TestOnlyCarriedMotionsAuthorise(t *testing.T) {
 		nodetest.Must(t, err)
 	}
 	want := "Van not-carried [{GBP/2 10.00 1.00 }]; Shed not-final [{GBP/2 10.00 1.00 }]; Trial rehearsal [{GBP/2 10.00 1.00 }]; Budget carried [{GBP/2  1.00 500.00}];  unknown [{GBP/2  1.00 }]; " +
-		"p0 not-carried; p1 not-carried; p2 not-carried; p3 over-motion; p4 not-carried"
+		"p0 not-carried; p1 not-carried; p2 not-carried; p4 not-carried"
 	if got := s.findings(); got != want {
 		t.Errorf("got %s", got)
 	}
@@ -142,5 +142,15 @@ func TestOnlyCarriedMotionsAuthorise(t *testing.T) {
 	nodetest.Must(t, err)
 	if balance.Held[0].Balance != "8995.00" || balance.Breaches != 0 || len(offered) != 1 || offered[0].Title != "Budget" {
 		t.Errorf("held %v, %d breaches; offered %v", balance.Held, balance.Breaches, offered)
+	}
+}
+
+func TestFigureInTheWordingOnlyWarns(t *testing.T) {
+	t.Parallel()
+	s := newSociety(t)
+	s.vote("Boiler", "Spend up to £5k", "", "Yes")
+	warnings := s.must("Main", pay("a", "600", "Boiler"))
+	if got := s.findings(); got != "Boiler carried [{GBP/2  600.00 }]" || !strings.Contains(warnings, "no limit recorded") {
+		t.Errorf("got %s, with the warnings %q", got, warnings)
 	}
 }

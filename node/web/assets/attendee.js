@@ -100,6 +100,9 @@ export class Attendee {
   update(hall) {
     const before = this.hall ?? hall;
     if (hall.html !== this.hall?.html) fragment(this.part('[data-board]'), hall.html);
+    const changes = this.part('[data-board]').querySelector('[data-amendment]');
+    this.page.fill('[data-changes]', () => (changes ? [changes.cloneNode(true)] : []));
+    this.part('[data-changes]').hidden = !changes;
     this.hall = hall;
     if (this.voting && this.voting.item !== hall.open) this.interrupt();
     if (this.shared && before.open !== hall.open) this.forget(); // whoever scanned the card may have gone
@@ -112,20 +115,38 @@ export class Attendee {
 
   /** interrupt ends the vote in progress, because its item has closed. */
   interrupt() {
-    const { card, title } = /** @type {NonNullable<Attendee['voting']>} */ (this.voting);
+    const { card, item, title } = /** @type {NonNullable<Attendee['voting']>} */ (this.voting);
     this.voting = undefined;
     if (!this.page.abandon()) return;
-    this.missed(title, card.voted);
+    this.missed(title, item, card.keys.card);
     this.wait();
   }
 
   /**
-   * missed says that a vote was not counted. The message stays until the next vote is sent.
+   * missed says that an item closed during a vote. The card may have voted on another device, so only the node knows
+   * whether it has a vote. The message stays until the next vote is sent.
    * @param {string} title of the item
-   * @param {boolean} [earlier] whether an earlier vote of the card counts
+   * @param {string} item
+   * @param {string} key the card's public key
    */
-  missed(title, earlier) {
-    this.page.fill('[data-missed] p', () => [...say('missed', { title }), ...(earlier ? [' ', ...say('earlier-counts')] : [])]);
+  async missed(title, item, key) {
+    this.alert(() => say('item-closed', { title }));
+    const paper = await this.box.paper(item, key).catch(() => undefined);
+    if (newestOf(paper)?.action === 'cast') this.alert(() => [...say('item-closed', { title }), ' ', ...say('earlier-counts')]);
+    else if (paper) this.notCounted(title);
+  }
+
+  /**
+   * notCounted says that a vote was not counted.
+   * @param {string} title of the item
+   */
+  notCounted(title) {
+    this.alert(() => say('missed', { title }));
+  }
+
+  /** @param {() => (Node | string)[]} message */
+  alert(message) {
+    this.page.fill('[data-missed] p', message);
     this.part('[data-missed]').hidden = false;
   }
 
@@ -164,7 +185,7 @@ export class Attendee {
         if (error instanceof Refused && error.message === 'not-registered') return undefined;
         throw error;
       });
-      const newest = paper?.known.find((/** @type {{action: string}} */ { action }) => action !== 'challenge');
+      const newest = newestOf(paper);
       Object.assign(card, { item: open, paper, offered: false, voted: newest?.action === 'cast', tracker: newest?.tracker });
     }
     const { membership } = card;
@@ -324,3 +345,9 @@ export class Attendee {
  * @returns {Node[]}
  */
 const nameOf = ({ code, membership }) => say(membership.proxy ? 'proxy-card' : 'own-card', { end: code.slice(-5) });
+
+/**
+ * newestOf returns the last statement in a card's paper that casts a vote or takes it back.
+ * @param {{known: {action: string, tracker?: string}[]} | undefined} paper
+ */
+const newestOf = (paper) => paper?.known.find(({ action }) => action !== 'challenge');

@@ -279,7 +279,7 @@ async function send() {
     attendee?.sent(keys.card, sent, tracker);
   } catch (error) {
     fail(error);
-    if (!unsent && error.message === 'closed') attendee?.missed(paper.definition.title);
+    if (!unsent && error.message === 'closed') attendee?.missed(paper.definition.title, paper.ballot, keys.card);
   }
   attendee?.advance(); // the next item may have opened meanwhile
 }
@@ -323,7 +323,7 @@ async function follow(sent) {
       if (shown() ? confirm(receipt) !== 'recorded' : receipt.level === 'safe') return;
     } catch (error) {
       if (error instanceof Refused && uncounted.includes(error.message)) {
-        if (error.message === 'closed') attendee?.missed(title);
+        if (error.message === 'closed') attendee?.notCounted(title);
         return shown() ? fail(error) : undefined;
       }
       // It stays recorded. The node is offline or busy, and is asked again.

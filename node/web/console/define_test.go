@@ -56,7 +56,7 @@ func TestAmendFormPreservesUneditedValues(t *testing.T) {
 			{"id": "first", "text": "First\nchoice?", "rule": "scottish-stv", "max": 1, "options": ["X", "Y"]},
 			{"id": "two", "text": "Two?", "seats": 2, "max": 1, "min": 1, "threshold": {"of": "valid", "more": [1, 4]}, "options": ["X", "Y"]},
 			{"id": "fee", "text": "", "motion": true, "turnout": {"more": [1, 3]}, "options": [{"id": "up", "label": "Raise"}, {"id": "same", "label": "Keep"}]},
-			{"id": "roof", "text": "Roof?", "details": "Slate.\nNot tin.", "motion": true, "threshold": {"of": "cast", "least": [2, 3]}}]}`))
+			{"id": "roof", "text": "Roof?", "details": "Slate.\nNot tin.", "amount": "900 EUR", "motion": true, "threshold": {"of": "cast", "least": [2, 3]}}]}`))
 		nodetest.Must(t, err)
 		ballot := nodetest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: d}).Ballot.ID.String()
 		want, path := definitionOf(t, e, ballot), "/elections/"+ballot+"/amend"

@@ -62,6 +62,9 @@ func (s *server) sendElectionFile(x *web.Exchange) error {
 		if err != nil {
 			return errCountHidden
 		}
+		if p.Tally.WithholdsTotals() {
+			return errNoPaper
+		}
 		return x.SendFile(name, "application/json", document)
 	case sealed.ArchiveName(p.Status.ID):
 		if p.Status.Sealed == nil || p.Status.Sealed.Hides() {
@@ -109,6 +112,9 @@ func (s *server) sendElectionFile(x *web.Exchange) error {
 		t, err := ballots.NewBallotTable(ctx, e, ballots.BallotQuestion{Ballot: id}, table, nil)
 		if err != nil {
 			return err
+		}
+		if p.Tally.WithholdsTotals() {
+			t.WithoutTotals()
 		}
 		return t.CSV(w)
 	})

@@ -11,6 +11,7 @@ import (
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/web"
+	"pyvnode/node/web/published"
 )
 
 // ProjectorPath returns the path of a meeting's projector page on the casting site.
@@ -48,13 +49,8 @@ func (s *castingServer) readHall(x *web.Exchange, after string) (hallData, error
 }
 
 // Asked returns the current item's questions, without results.
-func (d hallData) Asked() (all []shownQuestion) {
-	for _, q := range d.Item.Definition.Questions {
-		var shown shownQuestion
-		shown.DraftQuestion, shown.Weights, shown.InMeeting = q, d.Item.Definition.Weights, true
-		all = append(all, shown)
-	}
-	return all
+func (d hallData) Asked() []published.Question {
+	return published.Asked(d.Item.Definition, d.Item.Definition.Weights)
 }
 
 // Upcoming returns the next item between two votes, if this node knows it.
@@ -77,7 +73,7 @@ func (s *castingServer) showProjector(x *web.Exchange) error {
 type hallUpdate struct {
 	Tag     string            `json:"tag"` // for the next request's "after"
 	Phase   election.Phase    `json:"status"`
-	Open    *record.ContentID `json:"open,omitempty"` // the item that is taking votes
+	Open    *record.ContentID `json:"open,omitempty"` // the item that is taking votes by card
 	Present int64             `json:"present"`
 	Roll    int64             `json:"roll"` // voters of the open item
 	Door    bool              `json:"door,omitempty"`
@@ -97,7 +93,7 @@ func (s *castingServer) sendHall(x *web.Exchange) error {
 		return err
 	}
 	out := hallUpdate{Tag: data.Step, Phase: data.Phase, Present: data.Attendance.Present.Number, Door: data.Door}
-	if item := data.Item; item != nil && item.Phase == ballots.ItemOpen {
+	if item := data.Item; item != nil && item.Phase == ballots.ItemOpen && item.Definition.By == "" {
 		out.Open, out.Roll = &item.Ballot, item.Registered
 	}
 	page, part := "cast", "board"

@@ -35,6 +35,13 @@ func (s *server) showMeeting(x *web.Exchange, p *published.Published) error {
 			continue
 		}
 		shown := shownItem{AgendaItem: item}
+		if item.Phase == ballots.ItemStopped || item.Phase == ballots.ItemInvalid { // it may have been edited since
+			opened, err := s.ballots.get(x.Context(), item.Ballot.String())
+			if err != nil {
+				return err
+			}
+			shown.Draft = opened.Status.Definition
+		}
 		if item.Result != nil {
 			shown.Questions = questionsShown(item.Result)
 		}

@@ -1,13 +1,18 @@
 package public
 
 import (
+	"cmp"
 	"context"
 	"slices"
+
+	"golang.org/x/text/language"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
 	"pyvnode/node/problem"
+	"pyvnode/node/text/locale"
+	"pyvnode/node/web/published"
 )
 
 // meetingMinutes is the data of a meeting's minutes, which also serve as its printed certificate.
@@ -18,6 +23,8 @@ type meetingMinutes struct {
 	Status    *ballots.BallotStatus
 	Summary   *ballots.Summary
 	Items     []minutedItem
+	LastNotes []string              // those after the last item
+	Names     *ballots.MeetingNames // nil in the public copy
 	Signers   []signer
 	Certified bool
 }
@@ -27,6 +34,17 @@ type minutedItem struct {
 	*election.ItemSummary
 	ballots.SummaryItem
 	Results []shownQuestion
+	Asked   []published.Question // instead of Results, if it has none
+	Notes   []string             // those since the previous item
+	AsMoved *movedMotion         // the motion that it amends, unless the minutes have shown that already
+	Names   ballots.ItemParticulars
+}
+
+// movedMotion is a motion before its amendments.
+type movedMotion struct {
+	*ballots.BallotDraft
+	Asked []published.Question
+	Names ballots.ItemParticulars
 }
 
 // meetingMinutesPage is the name of the page that renders [meetingMinutes].
@@ -38,13 +56,26 @@ func newMeetingMinutes(ctx context.Context, e ballots.Reader, g *ledger.Genesis,
 		return nil, err
 	}
 	m := &meetingMinutes{Network: g, Status: status, Summary: s, Certified: s.Certified()}
+	notes, noted := s.Document.Meeting.Notes, 0
+	shown := map[string]bool{} // by uuid
 	for i, details := range s.Items {
+		if details.Definition == nil { // the running node is still of release 0.2.0
+			details.Definition = new(ballots.BallotDraft)
+		}
 		item := minutedItem{ItemSummary: &s.Document.Items[i], SummaryItem: details}
 		if details.Tally != nil {
 			item.Results = questionsShown(details.Tally)
+		} else {
+			item.Asked = published.Asked(details.Definition, status.Definition.Weights)
 		}
+		if d := details.Moved; d != nil && !shown[d.UUID] {
+			item.AsMoved, shown[d.UUID] = &movedMotion{BallotDraft: d, Asked: published.Asked(d, d.Weights)}, true
+		}
+		shown[details.Definition.UUID] = true
+		item.Notes, noted = notes[noted:details.NotesBefore], details.NotesBefore
 		m.Items = append(m.Items, item)
 	}
+	m.LastNotes = notes[noted:]
 	for _, o := range s.Signers {
 		m.Signers = append(m.Signers, signer{o, slices.Contains(s.Signed, o), slices.Contains(s.Differ, o)})
 	}
@@ -54,4 +85,28 @@ func newMeetingMinutes(ctx context.Context, e ballots.Reader, g *ledger.Genesis,
 // HasSecretItem reports whether any vote of the meeting was secret.
 func (m *meetingMinutes) HasSecretItem() bool {
 	return slices.ContainsFunc(m.Items, func(i minutedItem) bool { return i.Secret })
+}
+
+// NamedMinutes is like [Paper] for the office's copy of a meeting's minutes. The public site never
+// serves it.
+func NamedMinutes(
+	ctx context.Context, e ballots.Reader, g *ledger.Genesis, q ballots.BallotQuestion, names *ballots.MeetingNames, tag language.Tag, p problem.Progress,
+) ([]byte, error) {
+	s, err := e.Status(ctx, ballots.BallotQuestion{Ballot: q.Ballot}, p)
+	if err != nil {
+		return nil, err
+	}
+	m, err := newMeetingMinutes(ctx, e, g, s, q.At, p)
+	if err != nil {
+		return nil, err
+	}
+	m.Names = names
+	for i := range m.Items {
+		item := &m.Items[i]
+		item.Names = names.Items[item.Definition.UUID]
+		if item.AsMoved != nil {
+			item.AsMoved.Names = names.Items[item.AsMoved.UUID]
+		}
+	}
+	return printPaper(g, meetingMinutesPage, m, cmp.Or(tag, locale.Spoken(s.Language), language.English))
 }

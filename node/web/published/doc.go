@@ -7,6 +7,7 @@
 //
 //	ballots.go    a ballot
 //	questions.go  the result of each question
+//	wording.go    a motion's text, and an amendment's changes
 //	books.go      a book
 //	months.go     monthly income and spending
 //	buckets.go    anonymous lookup

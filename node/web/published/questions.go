@@ -3,6 +3,7 @@ package published
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"pyvnode/ledger/election"
@@ -12,6 +13,7 @@ import (
 // Question is a ballot question with its options, sorted by votes in descending order.
 type Question struct {
 	ballots.DraftQuestion
+	Ballot  *ballots.BallotDraft // the ballot that asks it
 	Result  *election.QuestionResult
 	Options []Option
 	Weights bool
@@ -21,6 +23,8 @@ type Question struct {
 	Rounds    []Round // for a ranked question
 	Valid     int64   // valid votes, or their weight in a weighted ballot
 	Figures   ballots.Figures
+	Tellers   *election.TellersTotals // set if tellers counted the votes
+	Declared  bool                    // the chair declared the outcome, so there are no figures
 
 	Outcome   election.QuestionOutcome
 	Decisions []Decision
@@ -64,6 +68,12 @@ func (q *Question) addOutcome(t *ballots.Tally, i int) {
 	signed := &t.Document.Questions[i]
 	q.Differs = signed.Motion != q.Result.Motion ||
 		!slices.Equal(slices.Sorted(slices.Values(signed.Elected)), slices.Sorted(slices.Values(q.Result.Elected)))
+	if c := t.Tellers(); c != nil {
+		q.Differs, q.Declared = false, c.Declared != "" // the document has no outcome
+		if !q.Declared {
+			q.Tellers = &c.Totals[i]
+		}
+	}
 	for _, d := range t.DecisionsOn(i) {
 		shown := Decision{RecordedDecision: d, Tied: q.Labels(d.Options), Winners: q.Labels(d.Winners)}
 		if d.Excluded != "" {
@@ -111,6 +121,18 @@ type Round struct {
 // Votes is an option's total in a round.
 type Votes struct{ Label, Votes string }
 
+// DecidingRound returns the totals of the last round, highest first, or nil if no votes were transferred.
+func (q Question) DecidingRound() []Votes {
+	if len(q.Rounds) < 2 {
+		return nil
+	}
+	return slices.SortedStableFunc(slices.Values(q.Rounds[len(q.Rounds)-1].Votes), func(a, b Votes) int {
+		x, _ := strconv.ParseFloat(a.Votes, 64) // the count wrote these decimals
+		y, _ := strconv.ParseFloat(b.Votes, 64)
+		return cmp.Compare(y, x)
+	})
+}
+
 // roundsOf returns the rounds in which rankings were counted; nil if there were none.
 func roundsOf(q *ballots.DraftQuestion, r *election.RankedResult) (all []Round) {
 	if r == nil {
@@ -138,7 +160,7 @@ func roundsOf(q *ballots.DraftQuestion, r *election.RankedResult) (all []Round) 
 func Questions(t *ballots.Tally) (all []Question) {
 	for i := range t.Document.Questions {
 		r, q := t.ResultOf(i), t.Definition.Questions[i]
-		c := Question{DraftQuestion: q, Result: r, Weights: t.Definition.Weights, Closed: t.Document.Close != nil, Rounds: roundsOf(&q, r.Ranked)}
+		c := Question{DraftQuestion: q, Ballot: t.Definition, Result: r, Weights: t.Definition.Weights, Closed: t.Document.Close != nil, Rounds: roundsOf(&q, r.Ranked)}
 		c.Valid, c.Figures = r.All.Valid.Measure(c.Weights), t.FiguresOf(i)
 		c.InMeeting = t.ItemOf != nil
 		c.addOutcome(t, i)

@@ -142,7 +142,8 @@ func FormOfDraft(d *ballots.BallotDraft) *web.Form {
 // fillQuestion sets the fields of a stored question.
 func fillQuestion(set func(name, value string), q ballots.DraftQuestion, d *ballots.BallotDraft) {
 	set("id", q.ID)
-	set("details", formParagraphs(q.Details))
+	set("details", formParagraphs(q.TypedDetails()))
+	set("amount", q.Amount)
 	if q.Text != d.Title || len(d.Questions) > 1 {
 		set("text", formLine(q.Text))
 	}

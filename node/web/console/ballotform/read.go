@@ -118,7 +118,7 @@ func (r draftReader) trustees(was []string, sole bool) (trustees []string, thres
 // question reads a question. Was is its stored version, or empty.
 func (r draftReader) question(key string, was ballots.DraftQuestion, language string) ballots.DraftQuestion {
 	q := ballots.DraftQuestion{ID: was.ID, Motion: r.Value(key+"-kind") == KindMotion,
-		Text: r.line(key+"-text", election.MaxText, was.Text), Details: r.paragraphs(key+"-details", election.MaxDetails, was.Details)}
+		Text: r.line(key+"-text", election.MaxText, was.Text), Details: r.paragraphs(key+"-details", election.MaxDetails, was.TypedDetails())}
 	if q.Motion {
 		r.motion(key, &q, was, language)
 	} else {
@@ -137,6 +137,11 @@ func (r draftReader) question(key string, was ballots.DraftQuestion, language st
 }
 
 func (r draftReader) motion(key string, q *ballots.DraftQuestion, was ballots.DraftQuestion, language string) {
+	if q.Amount = r.Value(key + "-amount"); q.Amount != "" {
+		if _, err := ballots.ParseAmount(q.Amount); err != nil {
+			r.fail(key+"-amount", "chair.bad-amount")
+		}
+	}
 	was.NameAnswers()
 	q.For, q.Against = r.line(key+"-for", election.MaxLabel, was.For), r.line(key+"-against", election.MaxLabel, was.Against)
 	if q.NoAbstain = r.checked(key + "-no-abstain"); !q.NoAbstain {

@@ -15,7 +15,7 @@ func TextLines(text string) []string {
 
 // UncountedQuestion wraps a question of a draft for the templates that results use too.
 func UncountedQuestion(q ballots.DraftQuestion, of *ballots.BallotDraft) published.Question {
-	return published.Question{DraftQuestion: q, Weights: of.Weights, InMeeting: of.Item != nil}
+	return published.Question{DraftQuestion: q, Ballot: of, Weights: of.Weights, InMeeting: of.Item != nil}
 }
 
 // ReplaceableText describes how often a vote may be replaced. It is empty if there is no limit.

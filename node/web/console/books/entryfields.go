@@ -163,7 +163,7 @@ func (d *entryData) Choices(f entryField) (all []fieldChoice) {
 	case kindCarried:
 		all = append(all, emptyChoice)
 		for _, m := range d.Motions {
-			add(m.Name(), m.Title+": "+m.Text)
+			add(m.Name(), m.Title+": "+m.Wording)
 		}
 	case kindProposal:
 		for _, p := range d.Waiting {

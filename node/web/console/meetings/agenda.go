@@ -55,8 +55,11 @@ func (h *Handlers) changeAgenda(x *web.Exchange) error {
 	ask := ballots.Chairing{Meeting: b.ID.String(), Action: ballots.ChairMove, Item: item.ID, Before: x.PostFormValue("before")}
 	if x.PostFormValue("remove") != "" {
 		if ask.Action = ballots.ChairRemove; !site.IsConfirmed(x) {
-			return site.ShowStep(x, site.Step{Do: "agenda.remove-item", Who: item.Draft.Title, Of: b.Title, Back: b.Path() + "/agenda",
-				Changes: []string{x.Text("agenda.remove-means")}})
+			changes := []string{x.Text("agenda.remove-means")}
+			if item.Announced {
+				changes = append(changes, x.Text("agenda.stays-public"))
+			}
+			return site.ShowStep(x, site.Step{Do: "agenda.remove-item", Who: item.Draft.Title, Of: b.Title, Back: b.Path() + "/agenda", Changes: changes})
 		}
 	}
 	if _, err := operations.Chair.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ask); err != nil {
@@ -117,6 +120,10 @@ func (h *Handlers) submitItemForm(x *web.Exchange) error {
 // saveItem adds an item to the agenda, or changes one.
 func (h *Handlers) saveItem(x *web.Exchange, data *ballotform.Page, d *ballots.BallotDraft) error {
 	draft := ballots.BallotDraft{Title: d.Title, Questions: d.Questions, Unopposed: d.Unopposed, Sealed: d.Sealed}
+	draft.Overwrite = data.Stored.Overwrite // the form has no such field
+	if !data.HasElection() {
+		draft.Unopposed = data.Stored.Unopposed
+	}
 	ask := ballots.Chairing{Meeting: data.Meeting.ID.String(), Action: ballots.ChairAdd, Drafts: []ballots.BallotDraft{draft}}
 	if data.Item != "" {
 		ask.Action, ask.Item = ballots.ChairEdit, data.Item

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
 	"pyvnode/node/operations"
-	"pyvnode/node/problem/explain"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/ballotpage"
 	"pyvnode/node/web/console/site"
@@ -18,7 +18,7 @@ import (
 )
 
 // chairData is the data of the page "chair", from which a meeting is run. It shows the last result
-// together with the next item, so that a prepared item takes two clicks: open and close.
+// together with the next item, so that an item takes two clicks: open and close.
 type chairData struct {
 	ballotpage.View
 	Form *web.Form
@@ -39,7 +39,7 @@ func (h *Handlers) readChairPage(x *web.Exchange) (*chairData, error) {
 	if page := h.Node.CastingPage(); page != "" {
 		data.Projector = page + "/" + cmp.Or(b.Language, "en") + public.ProjectorPath(b.ID)
 	}
-	chosen := findItem(m, x.URL.Query().Get("item"))
+	chosen := findItem(m, x.FormValue("item"))
 	if data.Now = firstItem(m, func(item ballots.AgendaItem) bool { return item.Phase == ballots.ItemOpen }); data.Now == nil {
 		if data.Now = nextItem(m); m.Item != nil {
 			data.Done = findItem(m, m.Item.Ballot.String())
@@ -100,19 +100,31 @@ func (d *chairData) Progress() *ballots.ItemState {
 }
 
 // Asked returns the questions of the current item, without results.
-func (d *chairData) Asked() (all []published.Question) {
-	for _, q := range d.Now.Draft.Questions {
-		all = append(all, published.Question{DraftQuestion: q, Weights: d.Definition.Weights, InMeeting: true})
-	}
-	return all
+func (d *chairData) Asked() []published.Question {
+	return published.Asked(d.Now.Draft, d.Definition.Weights)
 }
 
-// Motion returns the current item's motion if it can be amended, and otherwise nil.
-func (d *chairData) Motion() *ballots.DraftQuestion {
-	if questions := d.Now.Draft.Questions; len(questions) == 1 && questions[0].Motion && d.Now.Amends == "" {
-		return &questions[0]
+// IsMotion reports whether the current item is a single motion.
+func (d *chairData) IsMotion() bool {
+	return len(d.Now.Draft.Questions) == 1 && d.Now.Draft.Questions[0].Motion
+}
+
+// Amended returns the motion that the current item amends, or nil.
+func (d *chairData) Amended() *ballots.AgendaItem { return findItem(d.Meeting, d.Now.Amends) }
+
+// wordingForm is the data of the part "amended-wording".
+type wordingForm struct {
+	Text, Amount string
+	Limit        string // the amount that the motion has now
+}
+
+// WordingForm returns the fields for an action that rewords a motion, with anything typed before an error.
+func (d *chairData) WordingForm(action string, motion *ballots.AgendaItem) wordingForm {
+	f := wordingForm{Text: motion.Draft.Wording(0), Limit: motion.Draft.Questions[0].Amount}
+	if d.Form.Value("action") == action {
+		f.Text, f.Amount = d.Form.Value("text"), d.Form.Value("amount")
 	}
-	return nil
+	return f
 }
 
 // Ties returns the open ties of the finished item.
@@ -139,6 +151,7 @@ func (d *chairData) Ties() (all []ballotpage.Tie) {
 var chairActions = map[string]ballots.ChairAction{
 	"open": ballots.ChairOpen, "close": ballots.ChairClose, "stop": ballots.ChairStop, "amend": ballots.ChairAmend,
 	"run-off": ballots.ChairRunOff, "withdraw": ballots.ChairWithdraw, "note": ballots.ChairNote, "end": ballots.ChairEnd,
+	"hands": ballots.ChairOpen, "paper": ballots.ChairOpen, "announce": ballots.ChairAnnounce, "restate": ballots.ChairRestate,
 }
 
 // chair handles the buttons of the chair's page. Each form names its item, so a page that is out of
@@ -155,15 +168,28 @@ func (h *Handlers) chair(x *web.Exchange) error {
 	}
 	ask := ballots.Chairing{
 		Meeting: data.ID.String(), Action: action, Item: form.Value("item"), Question: form.Value("question"),
-		Text: strings.ReplaceAll(form.Value("text"), "\r\n", "\n"), WithoutQuorum: site.IsConfirmed(x),
-		NoWait: action == ballots.ChairClose, // the page follows the count
+		Text: strings.ReplaceAll(form.Value("text"), "\r\n", "\n"), Amount: form.Value("amount"),
+		WithoutQuorum: form.Value("without-quorum") != "",
+		NoWait:        action == ballots.ChairClose, // the page follows the count
 	}
-	if action == ballots.ChairEnd && !site.IsConfirmed(x) {
-		return h.confirmEnd(x, data)
+	if by := election.Method(form.Value("action")); by == election.ByHands || by == election.ByPaper {
+		ask.By = by
 	}
-	if item := findItem(data.Meeting, ask.Item); item != nil && isRepeated(action, item.Phase) {
+	item := findItem(data.Meeting, ask.Item)
+	if item != nil && isRepeated(action, item.Phase) {
 		return x.Redirect(back)
 	}
+	data.Form = form
+	if item != nil && item.Phase == ballots.ItemOpen {
+		data.readResult(x, &ask, item)
+	}
+	if form.Failed() {
+		return x.ShowPageAs(form.Status(), "chair", data)
+	}
+	if q := data.confirmation(x, &ask, item); q != nil && !site.IsConfirmed(x) {
+		return site.ShowStep(x, *q)
+	}
+
 	// A second click cancels this request, which must not leave the item half opened.
 	ctx, cancel := context.WithCancel(context.WithoutCancel(x.Context()))
 	defer context.AfterFunc(h.Stopping(), cancel)()
@@ -172,37 +198,17 @@ func (h *Handlers) chair(x *web.Exchange) error {
 	switch {
 	case err == nil && action == ballots.ChairEnd:
 		return x.Redirect(data.Path() + "/count")
+	case err == nil && (action == ballots.ChairAnnounce || action == ballots.ChairRestate):
+		return x.Redirect(back + "?item=" + url.QueryEscape(ask.Item))
 	case err == nil:
 		return x.Redirect(back)
-	case explain.Error(err).Reason == "no-quorum":
-		a := data.Meeting.Attendance
-		return site.ShowStep(x, site.Step{
-			Do: "chair.open-anyway", Of: data.Title, Back: back + "?item=" + url.QueryEscape(ask.Item), Kept: true,
-			Changes:  []string{x.Text("chair.no-quorum-means")},
-			Warnings: []string{x.Text("chair.no-quorum", "Present", a.Present.Measure(data.Definition.Weights), "Quorum", a.Quorum)},
-		})
 	}
-	data.Form = form
 	form.FailWith("", err)
 	return x.ShowPageAs(form.Status(), "chair", data)
 }
 
 // isRepeated reports whether an item is already in the phase that a button leads to.
 func isRepeated(action ballots.ChairAction, phase ballots.ItemPhase) bool {
-	return action == ballots.ChairOpen && phase == ballots.ItemOpen ||
+	return action == ballots.ChairOpen && (phase == ballots.ItemOpen || phase == ballots.ItemCounting) ||
 		action == ballots.ChairClose && (phase == ballots.ItemCounting || phase == ballots.ItemCounted)
-}
-
-func (h *Handlers) confirmEnd(x *web.Exchange, data *chairData) error {
-	q := site.Step{Do: "chair.end", Of: data.Title, Back: data.Path() + "/chair", Kept: true, Changes: []string{x.Text("chair.end-means")}}
-	left := 0
-	for _, item := range data.Meeting.Agenda {
-		if item.Phase == ballots.ItemWaiting {
-			left++
-		}
-	}
-	if left > 0 {
-		q.Warnings = []string{x.Text("chair.end-left", "Count", left)}
-	}
-	return site.ShowStep(x, q)
 }

@@ -46,6 +46,9 @@ func (h *Handlers) Routes() []web.Route {
 		{Pattern: "GET /api/parts/elections/{ballot}/chair", Quiet: true, Handle: h.followChair},
 		{Pattern: "GET /elections/{ballot}/attendance", Handle: h.showAttendance},
 		{Pattern: "POST /elections/{ballot}/attendance", Handle: h.changeAttendance},
+		{Pattern: "GET /elections/{ballot}/minutes/names", Handle: h.showNames},
+		{Pattern: "POST /elections/{ballot}/minutes/names", MaxBody: ballotform.MaxBody, Handle: h.saveNames},
+		{Pattern: "POST /elections/{ballot}/minutes/print", Handle: h.sendNamed},
 	})
 }
 

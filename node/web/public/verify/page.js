@@ -141,14 +141,19 @@ function summaryShown({ title, test, meeting, items }) {
   return [
     element('h2', {}, seen(title)),
     test ? element('p', {}, say('rehearsal')) : '',
-    ...items.flatMap(({ number, title, attendance, state, questions, document, outcome }) => [
+    ...items.flatMap(({ number, title, attendance, state, questions, document, outcome, tellers }) => [
       meeting ? element('h3', {}, seen(number ? `${number}. ${title}` : title)) : '',
       attendance ? element('p', {}, say('present', { Present: attendance.present.number, Members: attendance.members.number })) : '',
       attendance?.quorum_met === false ? element('p', {}, element('b', {}, say('no-quorum'))) : '',
       state === 'counted' ? '' : element('p', {}, say('no-result')),
+      tellers ? element('p', {}, say('attested')) : '',
+      ...questions.filter((_, i) => outcome[i]?.motion).flatMap(({ details }) => details.split('\n')).map((line) => line && element('p', {}, seen(line))),
       ...outcome.map((decided, i) => totalsShown(
         questions[i].text || title,
-        document.questions[i].all.options.map((option, position) => ({ ...option, label: questions[i].labels[position] })),
+        (tellers?.declared ? [] : document.questions[i].all.options).map((option, position) => {
+          const attested = tellers?.totals[i].options[position];
+          return { ...option, ...(tellers && { number: attested, weight: attested }), label: questions[i].labels[position] };
+        }),
         { ...decided, tied: [...decided.tied, ...decided.run_off] })),
     ]),
   ];

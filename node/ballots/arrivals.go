@@ -1,0 +1,85 @@
+package ballots
+
+import (
+	"context"
+	"slices"
+
+	"pyvnode/ledger/election"
+)
+
+// arrivals holds the check-ins by staff that are not in the ledger yet. Written one by one, they
+// would let anybody who watched the door, or knows the order of a roll call, match voter IDs to names.
+type arrivals struct {
+	Voters []string `json:"voters"` // sorted
+	// Restores counts the office's restores during the meeting. Another one voids the list, because
+	// members may have left since the backup.
+	Restores int `json:"restores,omitempty"`
+}
+
+// loadAgenda adds the office's agenda to a meeting's state, and counts queued arrivals as present.
+func (o *office) loadAgenda(m *sitting) (err error) {
+	m.agenda = &agenda{Version: agendaVersion}
+	if !m.isOffice() {
+		return nil
+	}
+	name := nameOf(m.Definition)
+	if m.agenda, err = o.opts.Venue.agenda(name.First()); err != nil {
+		return err
+	}
+
+	queue := &m.agenda.Arrivals
+	restores := len(slices.DeleteFunc(o.gapCaveats(m.ID), func(c Caveat) bool { return c.Party != m.own }))
+	if queue.Restores != restores || m.closing != nil {
+		*queue = arrivals{Restores: restores}
+	}
+	a := &m.attendance
+	for i := range m.members {
+		r := &m.members[i]
+		if _, queued := slices.BinarySearch(queue.Voters, m.CastBy(r.Registration)); !queued || r.present {
+			continue
+		}
+		r.present, r.queued = true, true
+		one := election.Amount{Number: 1, Weight: r.Weight}
+		a.Present.Add(one)
+		if m.Holder(r.Registration) != "" {
+			a.ByProxy.Add(one)
+		}
+	}
+	a.QuorumMet = a.Present.Measure(m.Weights) >= a.Quorum
+	return nil
+}
+
+// setArrivals stores the queue, if it has changed. It sorts voters in place.
+func (o *office) setArrivals(m *sitting, voters []string) error {
+	slices.Sort(voters)
+	if voters = slices.Compact(voters); slices.Equal(voters, m.agenda.Arrivals.Voters) {
+		return nil
+	}
+	m.agenda.Arrivals.Voters = voters
+	return o.saveAgenda(m)
+}
+
+// flushArrivals writes the queued check-ins.
+func (o *office) flushArrivals(ctx context.Context, m *sitting) error {
+	changes := map[string]presence{}
+	for _, id := range m.agenda.Arrivals.Voters {
+		changes[id] = presence{present: true}
+	}
+	return o.overrule(ctx, m, changes)
+}
+
+// settleAttendance writes the attendance that must precede a record about a meeting: the queue before
+// its closing, and a member's departure before their proxy is granted or ended.
+func (o *office) settleAttendance(ctx context.Context, p *recordPlan) error {
+	if !p.Ballot.IsMeeting || p.Action != election.ActionClosing && !p.changesProxy {
+		return nil
+	}
+	m, err := o.loadSitting(ctx, p.Ballot.ID.String())
+	switch {
+	case err != nil || m.mustBeOpen() != nil:
+		return err
+	case p.changesProxy:
+		return o.overrule(ctx, m, map[string]presence{p.Voter: {force: true}})
+	}
+	return o.flushArrivals(ctx, m)
+}

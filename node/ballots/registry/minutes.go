@@ -1,0 +1,116 @@
+package registry
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger/election"
+	"pyvnode/node/ballots"
+	"pyvnode/node/problem"
+	"pyvnode/node/vault"
+)
+
+// particularsDocument is the name of the vault document with a meeting's [ballots.Particulars].
+const particularsDocument = "(names for the minutes)"
+
+// Particulars returns the place and the names for a meeting's minutes.
+func Particulars(ctx context.Context, r *Registry, meeting string) (*ballots.Particulars, error) {
+	of, _, err := r.loadParticulars(ctx, meeting)
+	return of, err
+}
+
+// loadParticulars also returns the ID under which the vault keeps them.
+func (r *Registry) loadParticulars(ctx context.Context, meeting string) (*ballots.Particulars, string, error) {
+	if r.Vault == nil {
+		return nil, "", vault.ErrLocked
+	}
+	m, err := ballots.MeetingsOf(r.Elections).State(ctx, ballots.MeetingQuestion{Meeting: meeting}, nil)
+	if err != nil {
+		return nil, "", err
+	}
+	id, of := m.First().String(), new(ballots.Particulars)
+	versions, err := vault.Documents[ballots.Particulars](r.Vault, particularsDocument, id)
+	if len(versions) > 0 {
+		of = &versions[len(versions)-1]
+	}
+	if of.Items == nil {
+		of.Items = map[string]ballots.ItemParticulars{}
+	}
+	return of, id, err
+}
+
+// EditParticulars changes the place and the names for a meeting's minutes, and erases the old ones.
+func EditParticulars(ctx context.Context, r *Registry, meeting string, edit func(*ballots.Particulars)) error {
+	of, id, err := r.loadParticulars(ctx, meeting)
+	if err != nil {
+		return err
+	}
+	edit(of)
+	maps.DeleteFunc(of.Items, func(_ string, item ballots.ItemParticulars) bool { return item == ballots.ItemParticulars{} })
+	texts := []string{of.Place, of.Chair, of.Secretary}
+	for _, item := range of.Items {
+		texts = append(texts, item.Mover, item.Seconder, item.Tellers)
+	}
+	if slices.ContainsFunc(texts, func(text string) bool { return len(text) > election.MaxLabel }) {
+		return problem.Refuse(problem.ClassUsage, "bad-text", "", "a name or place has at most %d bytes", election.MaxLabel)
+	}
+
+	var old []uuid.UUID
+	for e, err := range r.Vault.Named(particularsDocument, id) {
+		if err != nil {
+			return err
+		}
+		old = append(old, e.ID)
+	}
+	if err := vault.PutDocument(ctx, r.Vault, id, particularsDocument, of); err != nil || len(old) == 0 {
+		return err
+	}
+	_, err = r.Vault.Forget(ctx, old...)
+	return err
+}
+
+// MeetingNames returns the particulars of a meeting and its attendance list.
+func MeetingNames(ctx context.Context, r *Registry, meeting string, p problem.Progress) (*ballots.MeetingNames, error) {
+	particulars, err := Particulars(ctx, r, meeting)
+	if err != nil {
+		return nil, err
+	}
+	attendees, err := ballots.MeetingsOf(r.Elections).Attendees(ctx, ballots.AttendeesQuestion{Meeting: meeting}, p)
+	if err != nil {
+		return nil, err
+	}
+	entries, err := r.byCommitment()
+	if err != nil {
+		return nil, err
+	}
+	people := map[string]vault.Person{}
+	for _, a := range attendees {
+		if e := entries[a.Commit]; e != nil {
+			people[a.VoterID] = e.Person
+		}
+	}
+
+	names := &ballots.MeetingNames{Particulars: *particulars}
+	for _, a := range attendees {
+		switch person, known := people[a.VoterID]; {
+		case !a.Came && a.RepresentedBy == "":
+		case !known:
+			names.Unnamed++
+		default:
+			row := ballots.NamedAttendee{Name: person.Name, Number: person.Number, InPerson: a.Came}
+			if a.RepresentedBy != "" {
+				row.Holder = cmp.Or(people[a.RepresentedBy].Name, "?")
+			}
+			names.Attended = append(names.Attended, row)
+		}
+	}
+	slices.SortFunc(names.Attended, func(a, b ballots.NamedAttendee) int {
+		return cmp.Or(cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)), cmp.Compare(a.Number, b.Number))
+	})
+	return names, nil
+}
