@@ -111,7 +111,7 @@ func TestAuthority(t *testing.T) {
 		{"ballot", ledgertest.Texts("Action", "open"), append([]string{"user officer"}, operator...)},
 		{"ballot", ledgertest.Texts("questions", "x"), append([]string{"user officer"}, operator...)},
 		{"vote", ledgertest.Texts("Action", "register", "ballot", "b"), append([]string{"user officer"}, operator...)},
-		{"vote", ledgertest.Texts("Action", "withdraw", "ballot", "b"), append([]string{"user officer", "user desk"}, operator...)},
+		{"vote", ledgertest.Texts("Action", "withdraw", "ballot", "b"), append([]string{"user officer"}, operator...)},
 		{"book", ledgertest.Texts("Action", "create"), append([]string{"user treasurer"}, operator...)},
 		{"ballot", ledgertest.Texts("Action", "shut"), []string{}},
 		{"ballot", ledgertest.Texts("Action", "view"), []string{}},

@@ -3,6 +3,7 @@ package mail
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"pyvnode/ledger/election"
@@ -63,13 +64,27 @@ func addQuestion(c composer, q *ballots.DraftQuestion, r *election.QuestionResul
 		say(len(r.Tie()) > 0, "tied", r.Tie()...)
 		say(len(r.Elected)+len(r.Tie()) == 0, "nobody")
 	}
-	say(r.Ranked != nil, "ranked")
+	transferred := r.Ranked != nil && len(r.Ranked.Rounds) > 1
+	say(r.Ranked != nil && !transferred, "ranked")
+	say(transferred, "deciding")
 
 	options := slices.Clone(figures.Options)
+	if transferred {
+		for i, votes := range r.Ranked.Rounds[len(r.Ranked.Rounds)-1].Votes {
+			whole, _, _ := strings.Cut(votes, ".") // the result page has the fractions
+			options[i].Votes, _ = strconv.ParseInt(whole, 10, 64)
+		}
+	}
 	if r.Motion == "" {
 		slices.SortStableFunc(options, func(a, b ballots.OptionFigures) int { return cmp.Compare(b.Votes, a.Votes) })
 	}
 	b := Block{Heading: q.Text, Text: strings.Join(outcome, " ")}
+	for line := range strings.Lines(q.Details) { // a motion's wording comes before its outcome
+		if line = strings.TrimSpace(line); q.Motion && line != "" {
+			c.add(Block{Heading: b.Heading, Text: line})
+			b.Heading = ""
+		}
+	}
 	for _, o := range options[:min(len(options), maxOptions)] {
 		b.Rows = append(b.Rows, []string{labels[o.ID], c.Number(o.Votes)})
 	}

@@ -139,7 +139,7 @@ func (p *PublishedBook) addAuthorities() {
 				continue
 			}
 			if m := p.Found.MotionOf(use.Motion); m != nil && m.State == books.MotionCarried {
-				g.Authorities = append(g.Authorities, Authority{use.Ref, m.Ballot, cmp.Or(m.Text, m.Title)})
+				g.Authorities = append(g.Authorities, Authority{use.Ref, m.Ballot, m.Wording})
 			}
 		}
 	}
