@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/books"
 	"pyvnode/node/books/disclosure"
 )
@@ -85,6 +86,13 @@ func (r *Running) beginChores() {
 	r.chores.running.Go(func() { r.findLostNames(r.chores.ctx) })
 	r.chores.running.Go(func() { r.carryBooks(r.chores.ctx) })
 	r.chores.running.Go(func() { r.destroySpentShares(r.chores.ctx) })
+	r.chores.begin(time.Minute, time.Minute, func(ctx context.Context) error {
+		err := registry.DeleteSpentCodes(ctx, r.o.Data, r.office(nil))
+		if err != nil {
+			r.log.Warn("cannot delete the codes of a closed ballot", "error", err)
+		}
+		return err
+	})
 	if h := r.net.Host(); h != nil && !r.node.Genesis().OnlyWriter(*r.node.own) {
 		r.chores.running.Go(func() {
 			reader, err := DisclosuresOf(r.o.Data)

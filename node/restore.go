@@ -187,7 +187,7 @@ func finishVaultRepair(data, aside string, r *backup.Result) error {
 			return err
 		}
 		if left {
-			r.Warnings = append(r.Warnings, "the record of sent email stays with the replaced vault, whose key may differ: letters may be sent twice")
+			r.Warnings = append(r.Warnings, "the record of sent email stays with the replaced vault, whose key may differ, and so do the codes of cards: letters may be sent twice")
 		}
 	}
 

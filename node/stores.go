@@ -15,7 +15,7 @@ import (
 
 	"pyvnode/ledger/durable"
 	"pyvnode/node/backup"
-	"pyvnode/node/vault"
+	"pyvnode/node/privacy"
 )
 
 // Scope says what happens to a store when the parties change.
@@ -59,7 +59,7 @@ type Store struct {
 	Snapshot func(ctx context.Context, path string) (*backup.Snapshot, error) // see [backup.Source]
 	Needed   func(context.Context, *Node) bool                                // whether a backup needs it now
 	Rekey    func(data string, old, next []byte) error                        // converts it to the next key's seed
-	Erase    func(ctx context.Context, path string) error                     // removes its personal data
+	Erase    privacy.Eraser                                                   // removes some people from it
 }
 
 // Stores returns the table of stores.
@@ -131,26 +131,21 @@ func rekeyStores(data string, old, next ed25519.PrivateKey) (err error) {
 	return err
 }
 
-// erasePersonalData destroys the vault, and all other stores with personal data from it. Close any
-// open vault first.
-func erasePersonalData(ctx context.Context, data string) (err error) {
+// PersonalStores returns the stores of a data directory that an erasure must visit, including the
+// copies that were set aside.
+func PersonalStores(data string) (all []privacy.Store) {
 	for _, s := range storeTable {
 		if s.Erase == nil {
 			continue
 		}
-		for _, path := range matches(data, s.Path) {
-			err = errors.Join(err, s.Erase(ctx, path))
-		}
-		for _, path := range matches(data, s.Path+backup.SetAsideInfix+"*") {
-			err = errors.Join(err, os.RemoveAll(path))
+		for _, pattern := range []string{s.Path, s.Path + backup.SetAsideInfix + "*"} {
+			for _, path := range matches(data, pattern) {
+				all = append(all, privacy.Store{Path: path, Erase: s.Erase})
+			}
 		}
 	}
-	return err
+	return all
 }
-
-func eraseVault(ctx context.Context, dir string) error { return vault.Destroy(ctx, filepath.Dir(dir)) }
-
-func eraseAll(_ context.Context, path string) error { return os.RemoveAll(path) }
 
 func dropDisclosures(data string, _, _ []byte) error {
 	return os.RemoveAll(filepath.Join(data, disclosuresDir))

@@ -17,6 +17,7 @@ import (
 	"pyvnode/node/mail"
 	"pyvnode/node/network/change"
 	"pyvnode/node/network/founding"
+	"pyvnode/node/privacy"
 	"pyvnode/node/reach"
 	"pyvnode/node/settings"
 	"pyvnode/node/vault"
@@ -89,7 +90,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: earlierPattern + vault.Dir, Scope: ScopeNode, Backup: BackupSecret, Dir: true, Private: true,
-		Check: vault.Check, Snapshot: snapshotVault, Erase: eraseVault,
+		Check: vault.Check, Snapshot: snapshotVault, Erase: privacy.FromVault,
 		Contents: "its vault, if the successor was not certified",
 	},
 	{
@@ -129,7 +130,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: vault.Dir, Scope: ScopeChain, Backup: BackupSecret, Dir: true, Private: true,
-		Check: vault.Check, Snapshot: snapshotVault, Erase: eraseVault,
+		Check: vault.Check, Snapshot: snapshotVault, Erase: privacy.FromVault,
 		Contents: "names, other private details and receipts, encrypted",
 	},
 	{
@@ -138,8 +139,19 @@ var storeTable = []Store{
 		Loss:     "the record of sent and queued email is lost: the links that were sent still work, but letters may be sent twice",
 	},
 	{
+		Path: vault.Dir + "/codes*", Scope: ScopeChain, Backup: BackupNever, Dir: true, Private: true,
+		Erase:    privacy.FromCards,
+		Contents: "the codes of voting cards made in the console, encrypted",
+		Loss:     "the stored codes are lost: cards that were handed out still work, but the others must be replaced",
+	},
+	{
+		Path: vault.ImportPattern, Scope: ScopeTemporary, Backup: BackupNever, Dir: true, Private: true,
+		Erase:    privacy.Entirely,
+		Contents: "another treasurer's copy, while it is imported",
+	},
+	{
 		Path: disclosuresDir, Scope: ScopeNode, Backup: BackupNever, Dir: true, Private: true, Cache: true,
-		Rekey: dropDisclosures, Erase: eraseAll,
+		Rekey: dropDisclosures, Erase: privacy.FromDisclosures,
 		Contents: "payees and invoices of proposed payments, encrypted for the approver",
 	},
 	{
@@ -153,9 +165,9 @@ var storeTable = []Store{
 	},
 	{
 		Path: "cards", Scope: ScopeNode, Backup: BackupNever, Dir: true, Private: true,
-		Erase:    eraseAll,
-		Contents: "voting cards made in the console. Anybody who reads them can vote with them",
-		Loss:     "the files of voting cards are lost: replace the cards that were not handed out",
+		Erase:    privacy.FromCards,
+		Contents: "the address on printed cards, and plain card files of 0.2.0 until the vault is unlocked",
+		Loss:     "voting cards cannot be printed again: replace those that were not handed out",
 	},
 	{
 		Path: ballots.AgendaDir + "/*.json", Scope: ScopeNode, Backup: BackupSecret, Private: true,
@@ -287,12 +299,12 @@ var storeTable = []Store{
 	},
 	{
 		Path: "backup-to-*", Scope: ScopeTemporary, Backup: BackupNever, Dir: true, Private: true,
-		Erase:    eraseAll,
+		Erase:    privacy.Entirely,
 		Contents: "a backup that the console offers or received",
 	},
 	{
 		Path: "copy-to-check", Scope: ScopeTemporary, Backup: BackupNever, Private: true,
-		Erase:    eraseAll,
+		Erase:    privacy.Entirely,
 		Contents: "a copy that the console is checking",
 	},
 	{

@@ -22,6 +22,7 @@ import (
 	"pyvnode/node/books/motions"
 	"pyvnode/node/health"
 	"pyvnode/node/network/founding"
+	"pyvnode/node/privacy"
 	"pyvnode/node/problem"
 	"pyvnode/node/reach"
 	"pyvnode/node/records"
@@ -122,9 +123,7 @@ func (n consoleNode) Restore(ctx context.Context, from string, alone bool, o bac
 	return n.r.restore(ctx, from, alone, o, p)
 }
 
-func (n consoleNode) ErasePersonalData(ctx context.Context) error {
-	return erasePersonalData(ctx, n.r.o.Data)
-}
+func (n consoleNode) PersonalStores() []privacy.Store { return PersonalStores(n.r.o.Data) }
 
 func (n consoleNode) Founding() *founding.Service            { return n.r.founding }
 func (n consoleNode) Vacant() bool                           { return n.r.vacant() }

@@ -158,13 +158,13 @@ func (s *Service) WithVault(ctx context.Context, key vault.Key, do func(*vault.V
 	return errors.Join(do(v), v.Close())
 }
 
-// Discard calls destroy, which must destroy the vault, and drops the queued messages with it.
-func (s *Service) Discard(destroy func() error) error {
+// Discard calls remove, which must take the vault away, and drops the queued messages with it.
+func (s *Service) Discard(remove func() error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.outbox = nil
 	s.publish()
-	return errors.Join(destroy(), s.changeSummaries(func(all map[string]Summary) { clear(all) }))
+	return errors.Join(remove(), s.changeSummaries(func(all map[string]Summary) { clear(all) }))
 }
 
 // withOutbox calls do with the outbox, after sweeping it.

@@ -27,6 +27,18 @@ func Sweep(ctx context.Context, v *vault.Vault, elections ballots.Reader) error 
 	return o.close()
 }
 
+// SweepForgotten erases the mail of forgotten people from a vault that no node sends from.
+func SweepForgotten(ctx context.Context, v *vault.Vault) error {
+	o, err := openOutbox(ctx, v)
+	if err != nil {
+		return err
+	}
+	if err := o.sweepForgotten(v); err != nil || o.superseded == 0 {
+		return err
+	}
+	return o.compact()
+}
+
 // sweep erases the codes of replaced cards and closed ballots, and cancels the messages that are
 // no longer true. With a vault, it also erases everything about the people it has forgotten.
 func (o *outbox) sweep(ctx context.Context, elections ballots.Reader, v *vault.Vault) (err error) {

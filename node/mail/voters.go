@@ -61,7 +61,7 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 	var tally *ballots.Tally
 	switch {
 	case m.Kind == Card && b.Phase != election.PhaseClosed:
-		printed, err = s.printedCards(b, m.Cards)
+		printed, err = s.printedCards(v, b, m.Cards)
 	case m.Kind == Result && a.Blocked == nil:
 		tally, err = s.o.Elections.Tally(ctx, ballots.TallyQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: b.ID.String()}}, nil)
 	}
@@ -201,10 +201,10 @@ func (bm *ballotMailing) blocked(kind Kind) *problem.Problem {
 	return nil
 }
 
-// printedCards returns the codes in the ballot's card files and in extra, the content of another
+// printedCards returns the ballot's stored codes and those in extra, the content of a
 // cards file, by the public key that each yields.
-func (s *Service) printedCards(b *ballots.BallotStatus, extra string) (map[election.CardKey]cards.Held, error) {
-	all, err := registry.CardFilesOf(s.o.Data, b.First()).Codes()
+func (s *Service) printedCards(v *vault.Vault, b *ballots.BallotStatus, extra string) (map[election.CardKey]cards.Held, error) {
+	all, err := registry.Codes(v, b.First())
 	if err != nil {
 		return nil, err
 	}

@@ -107,11 +107,7 @@ var (
 	Disclose = action(bookRecords, func(ctx context.Context, c *call, t *treasury.Treasury, q books.BookQuestion) error {
 		return t.Disclose(ctx, q, c.Progress)
 	})
-	EraseReceipt = action(changes("receipt erased", users.Treasurer),
-		func(ctx context.Context, c *call, t *treasury.Treasury, in InBook[ledger.Hash]) error {
-			c.On = in.Book
-			return t.EraseReceipt(ctx, in.Input)
-		})
+	EraseReceipt = define(changes("receipt erased", users.Treasurer), erase)
 	RenameInBook = action(changes("book donors", users.Treasurer),
 		func(ctx context.Context, c *call, t *treasury.Treasury, in Renaming) error {
 			c.On = in.Book

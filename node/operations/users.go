@@ -94,10 +94,9 @@ var (
 			c.On = name
 			return a.Enrol(ctx, name)
 		})
-	EnrolSelf = action(changes("user enrol", anyUser), func(ctx context.Context, c *call, a *users.Accounts, in OwnAccount) error {
-		c.On = in.User.Name
-		return a.AcceptFactor(ctx, in.User, in.Factor, in.Code)
-	})
+	EnrolSelf     = action(changes("user enrol", anyUser), acceptFactor)
+	EnrolWithCode = action(changes("user enrol", users.Admin), acceptFactor)
+
 	MakeLoginCode = define(changes("web login", users.Admin),
 		func(ctx context.Context, c *call, issue func(context.Context, string) (*health.WebLogin, error), name string) (*health.WebLogin, error) {
 			c.On = name
@@ -116,6 +115,11 @@ var (
 			return a.RevokeToken(ctx, id)
 		})
 )
+
+func acceptFactor(ctx context.Context, c *call, a *users.Accounts, in OwnAccount) error {
+	c.On = in.User.Name
+	return a.AcceptFactor(ctx, in.User, in.Factor, in.Code)
+}
 
 func addUser(ctx context.Context, c *call, a *users.Accounts, in Login) error {
 	c.On = in.Name

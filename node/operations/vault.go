@@ -4,17 +4,23 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
 	"strings"
 
 	"github.com/google/uuid"
 
 	"pyvnode/ledger"
 	"pyvnode/node/access/users"
+	"pyvnode/node/backup"
 	"pyvnode/node/ballots/registry"
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/mail"
+	"pyvnode/node/privacy"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
+	"pyvnode/node/records"
 	"pyvnode/node/vault"
 )
 
@@ -30,10 +36,26 @@ type (
 		ID     uuid.UUID
 		Commit ledger.Hash
 	}
-	// Erasure lists the entries to erase. Ballot is set if they are all those of a ballot or book.
+	// Erasure selects private details to erase. Without Mail, the caller sweeps the outbox.
 	Erasure struct {
-		Ballot string
-		IDs    []uuid.UUID
+		privacy.Request
+		Mail *mail.Service
+	}
+	// Eraser is an operation that erases. They differ in their role, and in their name in the journal.
+	Eraser = Operation[*vault.Vault, Erasure, privacy.Report]
+	// BookCopy asks for the private details of some books, encrypted with Key.
+	BookCopy struct {
+		Index privacy.Index
+		Books []string // content IDs
+		Key   vault.Key
+		To    io.Writer
+	}
+	// Copied counts the entries of a copy, and the receipts that the node lacked.
+	Copied struct{ Entries, Missing int }
+	// Recovery replaces a vault's lost key.
+	Recovery struct {
+		Secret string
+		Next   vault.Key
 	}
 	// VaultQuery searches for people.
 	VaultQuery struct {
@@ -46,10 +68,13 @@ type (
 		Entries []vault.Entry
 		More    int
 	}
-	// EarlierVault is the vault in the directory of an earlier network.
+	// EarlierVault is a copy of a vault or, if Copy is nil, the vault in an earlier network's directory.
 	EarlierVault struct {
 		Network, Data string
+		Copy          io.Reader
 		Key           vault.Key
+		// Into is the node's own vault. If it is nil, Key opens that too, or creates it.
+		Into *vault.Vault
 	}
 )
 
@@ -58,13 +83,14 @@ var (
 	CreateVault = action(changes("vault init", VaultUsers), func(ctx context.Context, _ *call, data string, key vault.Key) error {
 		return registry.CreateVault(ctx, data, key)
 	})
-	AdoptVault = define(changes("vault import", VaultUsers),
-		func(ctx context.Context, c *call, data string, in EarlierVault) (added int, err error) {
-			c.On = in.Network
-			return treasury.AdoptVault(ctx, data, in.Data, in.Key)
-		})
-	CopyVault = define(changes("vault copied", VaultUsers), func(ctx context.Context, _ *call, data string, _ None) ([]byte, error) {
-		return vault.ReadCopy(ctx, data)
+	AdoptVault = define(changes("vault import", VaultUsers), adoptVault)
+
+	RecoverVault = action(changes("vault recovered", VaultUsers), func(ctx context.Context, _ *call, data string, in Recovery) error {
+		g, err := records.OwnGenesis(data)
+		if err != nil {
+			return err
+		}
+		return vault.Recover(ctx, data, g.Network(), in.Secret, in.Next)
 	})
 )
 
@@ -75,21 +101,9 @@ var (
 	LockVault = action(changes("vault locked", VaultUsers), func(_ context.Context, _ *call, k *vault.Keeper, _ None) error {
 		return k.Lock()
 	})
-	DestroyVault = action(changes("vault destroyed", users.Officer), func(ctx context.Context, c *call, d PersonalData, _ None) error {
-		return d.Mail.Discard(func() error { return errors.Join(c.Vault.Lock(), d.Node.ErasePersonalData(ctx)) })
-	})
+	// SetVaultAside returns the vault's new path. Its service is nil if the node is stopped.
+	SetVaultAside = define(changes("vault set aside", users.Admin), setVaultAside)
 )
-
-// Eraser destroys a node's locked vault, and all files that were made from it.
-type Eraser interface {
-	ErasePersonalData(context.Context) error
-}
-
-// PersonalData holds everything that [DestroyVault] erases.
-type PersonalData struct {
-	Mail *mail.Service
-	Node Eraser
-}
 
 // The operations on an open vault.
 var (
@@ -103,11 +117,17 @@ var (
 			c.Detail = problem.Plural(len(in.People), "entry", "entries")
 			return registry.PutPeople(ctx, v, in.Ballot, in.People)
 		})
-	ForgetPeople = define(changes("vault forget", users.Officer),
-		func(ctx context.Context, c *call, v *vault.Vault, in Erasure) (overwritten bool, err error) {
-			c.On = cmp.Or(in.Ballot, strings.Join(uuid.UUIDs(in.IDs).Strings(), " "))
-			c.Detail = problem.Plural(len(in.IDs), "entry", "entries")
-			return v.Forget(ctx, in.IDs...)
+	ForgetPeople = define(changes("vault forget", VaultUsers), erase)
+
+	MakeRecoveryKey = define(changes("vault recovery key", VaultUsers),
+		func(ctx context.Context, _ *call, v *vault.Vault, _ None) (string, error) {
+			return vault.NewRecoveryKey(ctx, v)
+		})
+	CopyBooks = define(changes("vault copied", users.Treasurer),
+		func(_ context.Context, c *call, v *vault.Vault, in BookCopy) (out Copied, err error) {
+			c.Detail = problem.Plural(len(in.Books), "book", "books")
+			out.Entries, out.Missing, err = vault.Export(v, in.To, in.Key, in.Index.ForTreasurer(in.Books))
+			return out, err
 		})
 	SearchVault = define(exports("vault search", users.Officer),
 		func(_ context.Context, c *call, v *vault.Vault, q VaultQuery) (m Matches, err error) {
@@ -116,7 +136,7 @@ var (
 			return m, err
 		})
 	GetPerson    = define(exports("vault get", users.Officer), findEntry)
-	RevealPerson = define(changes("vault reveal", users.Officer), revealPerson)
+	RevealPerson = define(changes("vault reveal", VaultUsers), revealPerson)
 )
 
 func unlockVault(ctx context.Context, c *call, m *mail.Service, passphrase string) error {
@@ -128,7 +148,7 @@ func unlockVault(ctx context.Context, c *call, m *mail.Service, passphrase strin
 	if err != nil {
 		return err
 	}
-	TendOutbox(ctx, c.Caller, m)
+	tendVault(ctx, c.Caller, m)
 	// Release 0.2.0 kept no copy of the readings in the vault.
 	if err := c.Vault.Use(func(v *vault.Vault) error { return treasury.CopyReadings(ctx, v) }); err != nil {
 		c.Log.Warn("cannot copy the readings of bank statements to the vault", "error", explain.Error(err).Message)
@@ -136,8 +156,12 @@ func unlockVault(ctx context.Context, c *call, m *mail.Service, passphrase strin
 	return nil
 }
 
-// TendOutbox continues sending with the console's vault, and drops the mail of erased people.
-func TendOutbox(ctx context.Context, c Caller, m *mail.Service) {
+// tendVault does the work that waits for an unlocked vault: it migrates card files, continues sending,
+// and drops the mail of erased people.
+func tendVault(ctx context.Context, c Caller, m *mail.Service) {
+	if err := c.Vault.Use(func(v *vault.Vault) error { return registry.MigrateCardFiles(ctx, v) }); err != nil {
+		c.Log.Warn("cannot move the card files into the vault", "error", explain.Error(err).Message)
+	}
 	if err := c.Vault.Use(func(v *vault.Vault) error { return m.Resume(ctx, v) }); err != nil {
 		c.Log.Warn("the outbox cannot be opened", "error", explain.Error(err).Message)
 	}
@@ -164,4 +188,69 @@ func revealPerson(ctx context.Context, c *call, v *vault.Vault, name EntryName) 
 		return e.Reveal(v.Network()), nil
 	}
 	return v.Reveal(name.Commit)
+}
+
+func erase(ctx context.Context, c *call, v *vault.Vault, in Erasure) (privacy.Report, error) {
+	c.On = cmp.Or(in.Tag, strings.Join(uuid.UUIDs(in.IDs).Strings(), " "))
+	report, err := privacy.Erase(ctx, v, c.Roles, in.Request)
+	c.Detail = problem.Plural(max(report.Entries, len(in.IDs)), "entry", "entries")
+	if err != nil || in.DryRun || in.Mail == nil {
+		return report, err
+	}
+	if err := in.Mail.Resume(ctx, v); err != nil {
+		return report, fmt.Errorf("the details are erased, except from the record of emails: %w", err)
+	}
+	return report, nil
+}
+
+func adoptVault(ctx context.Context, c *call, data string, in EarlierVault) (added int, err error) {
+	c.On = in.Network
+	adopt := func(other *vault.Vault) (err error) {
+		own := in.Into
+		if own == nil {
+			if err := registry.CreateVault(ctx, data, in.Key); err != nil && !errors.Is(err, vault.ErrExists) {
+				return err
+			}
+			if own, err = registry.OpenVault(ctx, data, in.Key); err != nil {
+				return fmt.Errorf("this node's own vault: %w", err)
+			}
+			defer func() { err = errors.Join(err, own.Close()) }()
+		}
+		added, err = treasury.AdoptVault(ctx, own, other)
+		return err
+	}
+
+	if in.Copy != nil {
+		g, err := records.OwnGenesis(data)
+		if err != nil {
+			return 0, err
+		}
+		networks := []ledger.Hash{g.Network()}
+		if g.Predecessor != nil {
+			networks = append(networks, g.Predecessor.Network)
+		}
+		err = vault.WithCopy(ctx, data, networks, in.Copy, in.Key, adopt)
+		return added, err
+	}
+	other, err := registry.OpenVault(ctx, in.Data, in.Key)
+	if err == nil {
+		err = errors.Join(adopt(other), other.Close())
+	}
+	return added, err
+}
+
+func setVaultAside(_ context.Context, c *call, m *mail.Service, _ None) (aside string, err error) {
+	if !vault.Exists(c.Data) {
+		return "", vault.ErrNoVault
+	}
+	move := func() (err error) {
+		aside, err = backup.SetAside(filepath.Join(c.Data, vault.Dir))
+		return err
+	}
+	if m == nil {
+		err = move()
+	} else {
+		err = m.Discard(func() error { return errors.Join(c.Vault.Lock(), move()) })
+	}
+	return aside, err
 }

@@ -5,8 +5,6 @@ import (
 	"context"
 	"io"
 
-	"github.com/google/uuid"
-
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/cards"
@@ -33,11 +31,6 @@ type (
 	NewCard struct {
 		registry.Reissue
 		Keep func(*cards.About, *cards.Voter) error
-	}
-	// CardFile names a stored file of a ballot's cards.
-	CardFile struct {
-		Ballot *ballots.BallotStatus
-		Name   string
 	}
 	// MemberUpdate is a compared member list, with the user's answers.
 	MemberUpdate struct {
@@ -98,23 +91,15 @@ var (
 			c.Detail = problem.Plural(len(out.Voters), "card", "cards")
 			return render()
 		})
-	ReadCardFile = define(changes("election cards", users.Officer),
-		func(_ context.Context, c *call, files registry.CardFiles, in CardFile) ([]byte, error) {
-			c.On = in.Ballot.ID.String()
-			if _, err := files.Refresh(in.Ballot, in.Name); err != nil {
-				return nil, err
-			}
-			return files.Read(in.Name)
-		})
 	RefreshCardFiles = define(exports("election cards updated", users.Officer),
 		func(_ context.Context, c *call, files registry.CardFiles, b *ballots.BallotStatus) (registry.Refreshed, error) {
 			c.On = b.ID.String()
 			return files.Refresh(b)
 		})
-	RemoveCardFiles = action(changes("election cards removed", users.Officer),
-		func(_ context.Context, c *call, files registry.CardFiles, b *ballots.BallotStatus) error {
+	DeleteCodes = action(changes("election cards removed", users.Officer),
+		func(ctx context.Context, c *call, data string, b *ballots.BallotStatus) error {
 			c.On = b.ID.String()
-			return files.Remove()
+			return registry.DeleteCodes(ctx, data, b.First())
 		})
 )
 
@@ -135,9 +120,5 @@ var (
 			c.On = cmp.Or(m.ID, id).String()
 			return err
 		})
-	RemoveMember = action(changes("member removed", users.Officer),
-		func(ctx context.Context, c *call, v *vault.Vault, id uuid.UUID) error {
-			c.On = id.String()
-			return members.Remove(ctx, v, id)
-		})
+	RemoveMember = define(changes("member removed", users.Officer), erase)
 )

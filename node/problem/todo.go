@@ -77,12 +77,14 @@ const (
 
 // Tasks for the vault.
 const (
-	CreateVault  Task = "create-vault"
-	ForgetPeople Task = "forget-people" // the finished ballot
-	ForgetPerson Task = "forget-person" // the entry ID
-	RevealPerson Task = "reveal-person" // the entry ID
-	RotateVault  Task = "rotate-vault"
-	SearchVault  Task = "search-vault"
+	CreateVault   Task = "create-vault"
+	ForgetPeople  Task = "forget-people" // the finished ballot
+	ForgetPerson  Task = "forget-person" // the entry ID
+	RevealPerson  Task = "reveal-person" // the entry ID
+	RotateVault   Task = "rotate-vault"
+	RecoverVault  Task = "recover-vault"
+	SetVaultAside Task = "set-vault-aside"
+	SearchVault   Task = "search-vault"
 )
 
 // Tasks for ballots. The first argument is the ballot.

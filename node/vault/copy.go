@@ -8,7 +8,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"pyvnode/ledger"
@@ -20,57 +19,6 @@ import (
 // maxCopy is the maximum size of a vault copy in bytes. It exceeds that of a vault with
 // [MaxEntries].
 const maxCopy = 4 << 30
-
-// ReadCopy returns a data directory's vault in its stored, encrypted form, for handing over to
-// another node.
-func ReadCopy(ctx context.Context, data string) (raw []byte, err error) {
-	v, err := in(data, ledger.Hash{})
-	if err != nil {
-		return nil, err
-	}
-	err = WithWriteLock(ctx, data, func() error {
-		raw, err = durable.ReadFile(v.path(Sealed), maxCopy)
-		if errors.Is(err, fs.ErrNotExist) {
-			err = ErrNoVault
-		}
-		return err
-	})
-	return raw, err
-}
-
-// WriteArchive writes a tar archive of a copy from [ReadCopy] and the data directory's encrypted
-// files, such as receipts.
-func WriteArchive(to io.Writer, data string, sealed []byte) error {
-	archive := tar.NewWriter(to)
-	add := func(name string, raw []byte) error {
-		if err := archive.WriteHeader(&tar.Header{Name: name, Mode: 0o600, Size: int64(len(raw)), Format: tar.FormatUSTAR}); err != nil {
-			return err
-		}
-		_, err := archive.Write(raw)
-		return err
-	}
-	if err := add(Sealed, sealed); err != nil {
-		return err
-	}
-	dir := filepath.Join(data, Dir, filesDir)
-	stored, err := os.ReadDir(dir)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	for _, f := range stored {
-		if uuid.Validate(f.Name()) != nil {
-			continue
-		}
-		raw, err := durable.ReadFile(filepath.Join(dir, f.Name()), maxStoredFile)
-		if err == nil {
-			err = add(filesDir+"/"+f.Name(), raw)
-		}
-		if err != nil && !errors.Is(err, fs.ErrNotExist) { // it was erased in the meantime
-			return err
-		}
-	}
-	return archive.Close()
-}
 
 // openArchive returns the vault in a copy, and the rest of the archive if it is one.
 func openArchive(from io.Reader) (sealed io.Reader, files *tar.Reader, err error) {
@@ -117,46 +65,44 @@ func (v *Vault) extractFiles(files *tar.Reader) error {
 	return nil
 }
 
-// WithCopy installs a copy from [ReadCopy] or [WriteArchive] in a data directory and calls use. If use fails, the
-// copy is removed so that it does not block a later attempt. If the directory already has a vault,
-// that one is used instead. WithCopy returns [ErrCopy] if from is not a vault, and [ErrNetwork] if
-// it belongs to another network.
-func WithCopy(data string, network ledger.Hash, from io.Reader, use func() error) error {
+// ImportPattern matches the directories in which [WithCopy] unpacks.
+const ImportPattern = "vault-to-import-*"
+
+// WithCopy calls use with the vault in from, which is an archive from [Export] or a sealed file. The
+// copy is unpacked in the data directory, and removed afterwards so that erasures cannot miss it.
+// WithCopy returns [ErrCopy] if from is not a vault, and [ErrNetwork] unless it belongs to one of the
+// networks, of which the current one comes first, or to their chain.
+func WithCopy(ctx context.Context, data string, networks []ledger.Hash, from io.Reader, key Key, use func(*Vault) error) (err error) {
 	from, files, err := openArchive(from)
 	if err != nil {
 		return err
 	}
 	buffered := bufio.NewReaderSize(from, maxHeader)
-	start, err := buffered.Peek(maxHeader)
-	if err != nil && err != io.EOF {
-		return err
-	}
-	v, err := in(data, network)
-	if err != nil {
-		return err
-	}
-	file, err := parsePreamble(start)
-	switch {
-	case err != nil:
+	start, _ := buffered.Peek(maxHeader) // a small vault is shorter
+	if _, err := parsePreamble(start); err != nil {
 		return ErrCopy
-	case !v.belongs(file.Network):
-		return ErrNetwork
-	case Exists(data):
-		if err := v.extractFiles(files); err != nil {
-			return err
-		}
-		return use()
 	}
-	if err = v.writeCopy(buffered); err == nil {
-		err = v.extractFiles(files)
-	}
-	if err == nil {
-		err = use()
-	}
+
+	v, err := in(data, networks[0])
 	if err != nil {
-		return errors.Join(err, os.RemoveAll(v.dir))
+		return err
 	}
-	return nil
+	v.earlier = append(v.earlier, networks[1:]...)
+	if v.dir, err = os.MkdirTemp(v.DataDir(), ImportPattern); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, v.Close(), os.RemoveAll(v.dir)) }()
+
+	if err := v.writeCopy(buffered); err != nil {
+		return replaced(err, io.ErrUnexpectedEOF, ErrCopy)
+	}
+	if err := v.extractFiles(files); err != nil {
+		return err
+	}
+	if _, err := v.open(ctx, key); err != nil {
+		return err
+	}
+	return use(v)
 }
 
 func (v *Vault) writeCopy(from io.Reader) error {

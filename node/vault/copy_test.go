@@ -7,25 +7,43 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"pyvnode/ledger"
 )
 
-func TestRefusedCopyIsRemoved(t *testing.T) {
-	t.Parallel()
-	v, from, _ := made(t, "Ana")
-	raw, err := ReadCopy(t.Context(), from)
-	must(t, err)
-	to := t.TempDir()
-	err = WithCopy(to, v.Network(), bytes.NewReader(raw[:len(raw)-1]), func() error { return ErrWrongKey })
-	if left, _ := os.ReadDir(to); !errors.Is(err, ErrWrongKey) || len(left) > 0 {
-		t.Fatalf("%v; left behind: %v", err, left)
+// importCopy adopts a copy, and checks that nothing is left of it.
+func importCopy(t *testing.T, into *Vault, raw []byte, phrase string) error {
+	t.Helper()
+	data := t.TempDir()
+	err := WithCopy(t.Context(), data, []ledger.Hash{network}, bytes.NewReader(raw), passphrase(t, phrase), func(other *Vault) error {
+		_, err := into.Adopt(t.Context(), other)
+		return err
+	})
+	if left, _ := os.ReadDir(data); len(left) > 0 {
+		t.Errorf("left behind: %v", left)
 	}
-	must(t, WithCopy(to, v.Network(), bytes.NewReader(raw), func() error { return nil }))
+	return err
+}
 
-	// A vault that was there before stays, whatever becomes of another copy.
-	err = WithCopy(to, v.Network(), bytes.NewReader(raw[:len(raw)-1]), func() error { return ErrWrongKey })
-	if kept, _ := ReadCopy(t.Context(), to); !errors.Is(err, ErrWrongKey) || !bytes.Equal(kept, raw) {
-		t.Errorf("%v; the vault has %d bytes, want %d", err, len(kept), len(raw))
+func TestExportHasOnlyTheChosenBooks(t *testing.T) {
+	t.Parallel()
+	v, _, _ := made(t, "Ana")
+	book := ledger.Hash{7}.String()
+	receipt, other := NewFile(book, "pumps.pdf", nil), NewFile(ledger.Hash{8}.String(), "rent.pdf", nil)
+	must(t, errors.Join(v.PutFile(t.Context(), receipt, nil), v.PutFile(t.Context(), other, nil)))
+	var archive bytes.Buffer
+	_, _, err := Export(v, &archive, passphrase(t, second), []string{book})
+	must(t, err)
+	if strings.Contains(archive.String(), other.ID.String()) {
+		t.Error("the archive has another book's receipt")
 	}
+
+	next, _, _ := made(t)
+	if err := importCopy(t, next, archive.Bytes(), first); !errors.Is(err, ErrWrongKey) {
+		t.Errorf("with the vault's own passphrase: %v", err)
+	}
+	must(t, importCopy(t, next, archive.Bytes(), second))
+	holds(t, next, []Entry{receipt})
 }
 
 func TestCopyCannotAskForGigabytes(t *testing.T) {
@@ -41,15 +59,16 @@ func TestCopyCannotAskForGigabytes(t *testing.T) {
 
 func TestArchiveCarriesFiles(t *testing.T) {
 	t.Parallel()
-	old, from, _ := made(t, "Ana")
+	old, _, _ := made(t, "Ana")
 	receipt := NewFile("", "pumps.pdf", []byte("two pumps"))
 	must(t, old.PutFile(t.Context(), receipt, []byte("two pumps")))
-	raw, err := ReadCopy(t.Context(), from)
+	raw, err := os.ReadFile(old.path(Sealed))
 	must(t, err)
 	var archive bytes.Buffer
-	must(t, WriteArchive(&archive, from, raw))
+	_, _, err = Export(old, &archive, passphrase(t, first), []string{""})
+	must(t, err)
 
-	to, succeed := t.TempDir(), func() error { return nil }
+	now, _, _ := made(t)
 	escaping := new(bytes.Buffer)
 	w := tar.NewWriter(escaping)
 	for _, name := range []string{Sealed, "files/../../outside"} {
@@ -68,21 +87,17 @@ func TestArchiveCarriesFiles(t *testing.T) {
 	sparse := bytes.ReplaceAll(padded.Bytes(), []byte("NOT.sparse."), []byte("GNU.sparse."))
 
 	for _, bad := range [][]byte{escaping.Bytes(), sparse, archive.Bytes()[:archive.Len()-2000]} {
-		err := WithCopy(to, network, bytes.NewReader(bad), succeed)
-		if left, _ := os.ReadDir(to); !errors.Is(err, ErrCopy) || len(left) > 0 {
-			t.Fatalf("%v; left behind: %v", err, left)
+		if err := importCopy(t, now, bad, first); !errors.Is(err, ErrCopy) {
+			t.Fatalf("got %v, want %v", err, ErrCopy)
 		}
 	}
 
 	// The names can arrive first, and the files later.
-	now, _, _ := made(t)
 	for _, c := range []struct {
 		sent []byte
 		want error
 	}{{raw, ErrNoFile}, {archive.Bytes(), nil}} {
-		must(t, WithCopy(to, network, bytes.NewReader(c.sent), succeed))
-		_, err = now.Adopt(t.Context(), opened(t, to, first))
-		must(t, err)
+		must(t, importCopy(t, now, c.sent, first))
 		if content, err := now.ReadFile(receipt); !errors.Is(err, c.want) || err == nil && string(content) != "two pumps" {
 			t.Errorf("got %q, %v; want %v", content, err, c.want)
 		}

@@ -46,6 +46,8 @@
 //	sum.json    checksums, with which backups check the vault without its key
 //	sealed.old  the previous sealed file after a rewrite, until it has been overwritten
 //	outbox*     email that was sent or waits, with its codes; see [Outbox]
+//	codes*      the codes of the voting cards that the console made
+//	recovery    the wrapping key, encrypted with the recovery key
 //	files/      receipts, each encrypted with a key that its entry holds; see [NewFile]
 //	lock        an empty file, locked during each write
 //
@@ -73,7 +75,11 @@
 //	documents.go   JSON values that travel with the vault
 //	files.go       encrypted files, such as receipts
 //	match.go       a fast search of names and notes
-//	copy.go        handing a vault over to another node
+//	codes.go       the codes of voting cards
+//	subkey.go      the keys of the outbox and the codes
+//	recovery.go    the recovery key
+//	shred.go       overwriting files
+//	export.go      copying some books for another node; copy.go imports them
 //	networks.go    commitments across changes of parties
 //	key.go         passphrases and key files
 //	person.go      the fields of a person

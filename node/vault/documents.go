@@ -51,3 +51,12 @@ func Documents[T any](v *Vault, name string, ballots ...string) ([]T, error) {
 	}
 	return all, nil
 }
+
+// DocumentPart returns the text of an entry that has the form of a document's part.
+func DocumentPart(p *Person) (text string, ok bool) {
+	if _, err := strconv.Atoi(p.Number); err != nil || *p != (Person{Name: p.Name, Number: p.Number, Notes: p.Notes}) {
+		return "", false
+	}
+	raw, err := base64.StdEncoding.DecodeString(p.Notes)
+	return string(raw), err == nil && len(raw) > 0
+}

@@ -102,7 +102,7 @@ func (v *Vault) inspect() (*Snapshot, error) {
 	s.Checked = sums.Head == c.head
 	s.history = sums.history(file, &c)
 	s.Files = map[string]func() ([]byte, error){Sealed: func() ([]byte, error) { return raw[:size], nil }}
-	for _, name := range []string{Mark, sumFile} {
+	for _, name := range []string{Mark, sumFile, recoveryFile} {
 		if content, err := durable.ReadFile(v.path(name), maxSum); err == nil {
 			s.Files[name] = func() ([]byte, error) { return content, nil }
 		}
@@ -174,8 +174,8 @@ func (s *Snapshot) Extends(version string) bool {
 	return bytes.HasSuffix(s.history[:len(s.history)-int(since)*tagSize], tag)
 }
 
-// MoveOutbox moves the outbox from a replaced vault's directory to its replacement's, if the same key
-// opens both vaults. It reports whether an outbox stays behind.
+// MoveOutbox moves the outbox and codes from a replaced vault's directory to its replacement's, if the same key
+// opens both vaults. It reports whether any stay behind.
 func MoveOutbox(from, to string) (left bool, err error) {
 	keyOf := func(dir string) (d derivation) {
 		raw, _ := durable.ReadFile(filepath.Join(dir, Sealed), maxCopy) // an unreadable file has no preamble
@@ -185,10 +185,10 @@ func MoveOutbox(from, to string) (left bool, err error) {
 		return d
 	}
 	if keyOf(from) != keyOf(to) {
-		return exists(filepath.Join(from, outboxFile)), nil
+		return exists(filepath.Join(from, outboxFile)) || exists(filepath.Join(from, codesDir)), nil
 	}
 
-	for _, name := range []string{outboxKeyFile, outboxFile, outboxWaiting} {
+	for _, name := range []string{outboxKeyFile, outboxFile, outboxWaiting, codesKeyFile, codesDir} {
 		if err := os.Rename(filepath.Join(from, name), filepath.Join(to, name)); replaced(err, fs.ErrNotExist, nil) != nil {
 			return true, err
 		}

@@ -84,6 +84,13 @@ func (k *Keeper) Locked() bool {
 	return k.vault == nil
 }
 
+// Touch restarts the idle timer, as a use does.
+func (k *Keeper) Touch() {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.used = time.Now()
+}
+
 // Use calls do with the vault and restarts the idle timer afterwards. Uses may overlap. It returns
 // [ErrLocked] if the vault is locked, and locks the vault if another process has changed its key.
 func (k *Keeper) Use(do func(*Vault) error) (err error) {

@@ -31,6 +31,8 @@ func TestKeeper(t *testing.T) {
 		must(t, k.Unlock(t.Context(), open(first)))
 		for range 3 {
 			time.Sleep(IdleTime - time.Second)
+			k.Touch()
+			time.Sleep(IdleTime - time.Second)
 			synctest.Wait()
 			must(t, look())
 		}

@@ -41,7 +41,7 @@ func earlierNetworks(data string, network ledger.Hash) (all []ledger.Hash, err e
 
 // belongs reports whether a vault that was created in a network may be opened as v.
 func (v *Vault) belongs(network ledger.Hash) bool {
-	return network == v.network || slices.Contains(v.earlier, network)
+	return v.anyNetwork || network == v.network || slices.Contains(v.earlier, network)
 }
 
 // Commitments returns an entry's commitment in the vault's network, and then in each earlier one.

@@ -5,7 +5,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/cipher"
-	"crypto/rand"
 	"encoding/binary"
 	"errors"
 	"io"
@@ -14,8 +13,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-
-	"golang.org/x/crypto/chacha20poly1305"
 
 	"pyvnode/ledger/durable"
 )
@@ -28,7 +25,6 @@ const (
 	outboxWaiting = "outbox.waiting"
 
 	outboxHeader = "pyvnode-outbox 1\n"
-	wrappedSize  = frameExtra + keySize
 )
 
 // Outbox is an encrypted, append-only log of records about email: addresses, codes and messages
@@ -58,20 +54,8 @@ func exists(path string) bool {
 // at the first write.
 func (v *Vault) OpenOutbox(ctx context.Context, each func(record []byte) error) (*Outbox, error) {
 	o := &Outbox{dir: v.dir}
-	err := v.update(ctx, func() error {
-		key, err := v.outboxKey()
-		if errors.Is(err, fs.ErrNotExist) && !exists(o.path(outboxFile)) {
-			key = make([]byte, keySize)
-			_, _ = rand.Read(key) // never fails
-			err = v.writeOutboxKey(key, v.wrapping)
-		} else if errors.Is(err, fs.ErrNotExist) {
-			err = o.damaged(outboxKeyFile, "it is missing")
-		}
-		if err != nil {
-			return err
-		}
-		defer clear(key)
-		o.aead, err = chacha20poly1305.NewX(key)
+	err := v.update(ctx, func() (err error) {
+		o.aead, err = outboxKey.cipher(v, exists(o.path(outboxFile)))
 		return err
 	})
 	if err != nil {
@@ -81,63 +65,6 @@ func (v *Vault) OpenOutbox(ctx context.Context, each func(record []byte) error) 
 		return nil, err
 	}
 	return o, o.read(each)
-}
-
-// outboxKey unwraps the outbox's key. During a rotation the file holds it twice.
-func (v *Vault) outboxKey() ([]byte, error) {
-	raw, err := durable.ReadFile(v.path(outboxKeyFile), 2*wrappedSize)
-	if err != nil {
-		return nil, err
-	}
-	aead, err := chacha20poly1305.NewX(v.wrapping)
-	if err != nil {
-		return nil, err
-	}
-	for wrapped := range slices.Chunk(raw[:len(raw)-len(raw)%wrappedSize], wrappedSize) {
-		if key, err := aead.Open(nil, wrapped[:aead.NonceSize()], wrapped[aead.NonceSize():], []byte(outboxHeader)); err == nil {
-			return key, nil
-		}
-	}
-	return nil, (&Outbox{dir: v.dir}).damaged(outboxKeyFile, "the vault's key does not open it")
-}
-
-func (v *Vault) writeOutboxKey(key []byte, wrappings ...[]byte) error {
-	var raw []byte
-	for _, wrapping := range wrappings {
-		aead, err := chacha20poly1305.NewX(wrapping)
-		if err != nil {
-			return err
-		}
-		raw = appendSealed(raw, aead, key, []byte(outboxHeader))
-	}
-	return durable.WriteFile(v.path(outboxKeyFile), raw, 0o600)
-}
-
-// rewrapOutboxKey calls rotate, which changes the vault's wrapping key to next. Meanwhile both keys
-// open the outbox, so that it survives a crash at any point.
-func (v *Vault) rewrapOutboxKey(next []byte, rotate func() error) error {
-	key, err := v.outboxKey()
-	if errors.Is(err, fs.ErrNotExist) {
-		return rotate()
-	}
-	if err != nil {
-		return err
-	}
-	defer clear(key)
-	if err := v.writeOutboxKey(key, v.wrapping, next); err != nil {
-		return err
-	}
-	if err := rotate(); err != nil {
-		return err
-	}
-	return v.writeOutboxKey(key, next)
-}
-
-// appendSealed appends a random nonce and the encrypted plaintext.
-func appendSealed(to []byte, aead cipher.AEAD, plain, additional []byte) []byte {
-	nonce := make([]byte, aead.NonceSize())
-	_, _ = rand.Read(nonce) // never fails
-	return aead.Seal(append(to, nonce...), nonce, plain, additional)
 }
 
 func (o *Outbox) path(name string) string { return filepath.Join(o.dir, name) }

@@ -57,7 +57,7 @@ func TestOutboxOutlivesLockAndRotation(t *testing.T) {
 	data, key, v, o := vaultWithOutbox(t, "one")
 	next := Key{file: bytes.Repeat([]byte{2}, keySize)}
 	crash := errors.New("crash")
-	if err := v.rewrapOutboxKey(bytes.Repeat([]byte{3}, keySize), func() error { return crash }); err != crash {
+	if err := outboxKey.rewrap(v, bytes.Repeat([]byte{3}, keySize), func() error { return crash }); err != crash {
 		t.Fatal(err)
 	}
 	wantOutbox(t, data, key, "one")
@@ -66,9 +66,6 @@ func TestOutboxOutlivesLockAndRotation(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantOutbox(t, data, next, "one", "two")
-	if err := errors.Join(o.SetWaiting(true), Destroy(t.Context(), data)); err != nil || HasOutbox(data) || OutboxWaiting(data) {
-		t.Errorf("the outbox survives the vault: %v", err)
-	}
 }
 
 func TestOutboxAfterCrashOrDamage(t *testing.T) {

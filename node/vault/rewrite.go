@@ -3,7 +3,6 @@ package vault
 import (
 	"context"
 	"errors"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -70,7 +69,7 @@ func (v *Vault) storedExcept(gone map[uuid.UUID]bool) (kept []storedEntry) {
 }
 
 // Rotate changes the vault's key and re-encrypts every entry. The old key opens only earlier
-// copies. overwritten is as for [Vault.Forget].
+// copies, and so does the recovery key. overwritten is as for [Vault.Forget].
 func (v *Vault) Rotate(ctx context.Context, key Key) (overwritten bool, err error) {
 	how := newDerivation(key)
 	wrapping, err := how.wrapping(key)
@@ -78,9 +77,14 @@ func (v *Vault) Rotate(ctx context.Context, key Key) (overwritten bool, err erro
 		return false, err
 	}
 	err = v.update(ctx, func() error {
-		return v.rewrapOutboxKey(wrapping, func() error {
-			overwritten, err = v.rewrite(how, wrapping, v.storedExcept(nil))
-			return err
+		return outboxKey.rewrap(v, wrapping, func() error {
+			return codesKey.rewrap(v, wrapping, func() error {
+				if overwritten, err = v.rewrite(how, wrapping, v.storedExcept(nil)); err != nil {
+					return err
+				}
+				v.key = key
+				return Shred(v.path(recoveryFile))
+			})
 		})
 	})
 	return overwritten, err
@@ -91,22 +95,9 @@ func (v *Vault) Rotate(ctx context.Context, key Key) (overwritten bool, err erro
 func (v *Vault) rewrite(how derivation, wrapping []byte, kept []storedEntry) (overwritten bool, err error) {
 	next := v.file.header
 	next.derivation, next.Before = how, v.writes+1
-	file, data, err := next.seal(wrapping)
+	raw, writes, err := next.sealAll(wrapping, kept)
 	if err != nil {
 		return false, err
-	}
-	defer clear(data)
-	s, err := newSealer(data, next.Vault)
-	if err != nil {
-		return false, err
-	}
-	raw, writes := file.raw, next.Before
-	const together = MaxBatch / 10 // limits the plaintext buffered at once
-	for some := range slices.Chunk(kept, together) {
-		writes++
-		if raw, err = s.appendFrame(raw, writes, some); err != nil {
-			return false, err
-		}
 	}
 	// Keep a link to the old file until it is overwritten, so that the overwrite can be finished
 	// after a crash.
@@ -148,7 +139,7 @@ func (v *Vault) tidy(ctx context.Context) (err error) {
 }
 
 func (v *Vault) tidyLocked() error {
-	return errors.Join(durable.RemoveUnfinished(v.dir, Sealed, Mark, sumFile, outboxKeyFile), destroyOld(v.dir, old, Sealed))
+	return errors.Join(durable.RemoveUnfinished(v.dir, Sealed, Mark, sumFile, outboxKeyFile, codesKeyFile, recoveryFile), destroyOld(v.dir, old, Sealed))
 }
 
 // destroyOld overwrites and removes the old file. If that is still the current file, it removes
@@ -166,25 +157,10 @@ func destroyOld(dir, old, current string) (err error) {
 	if err != nil {
 		return err // the old file may be the only copy
 	}
-	if !os.SameFile(was, is) && was.Mode().IsRegular() {
-		if err := durable.SyncDir(dir); err != nil { // otherwise a power failure could undo the rename
-			return err
-		}
-		f, err := os.OpenFile(old, os.O_WRONLY, 0)
-		if err != nil {
-			return err
-		}
-		_, err = io.CopyN(f, zeros{}, was.Size())
-		if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
+	if !os.SameFile(was, is) {
+		if err := overwrite(old); err != nil {
 			return err
 		}
 	}
 	return errors.Join(os.Remove(old), durable.SyncDir(dir))
-}
-
-type zeros struct{}
-
-func (zeros) Read(b []byte) (int, error) {
-	clear(b)
-	return len(b), nil
 }

@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/google/uuid"
@@ -74,6 +75,28 @@ func (h header) seal(wrapping []byte) (o *preamble, data []byte, err error) {
 	o.wrapped = aead.Seal(nonce, nonce, data, o.line)
 	o.raw = fmt.Appendf(bytes.Clone(o.line), "%x %x\n", o.wrapped, o.sum())
 	return o, data, nil
+}
+
+// sealAll returns a whole new file with the entries, and the number of its last write.
+func (h header) sealAll(wrapping []byte, entries []storedEntry) ([]byte, uint64, error) {
+	file, data, err := h.seal(wrapping)
+	if err != nil {
+		return nil, 0, err
+	}
+	defer clear(data)
+	s, err := newSealer(data, h.Vault)
+	if err != nil {
+		return nil, 0, err
+	}
+	raw, writes := file.raw, h.Before
+	const together = MaxBatch / 10 // limits the plaintext buffered at once
+	for some := range slices.Chunk(entries, together) {
+		writes++
+		if raw, err = s.appendFrame(raw, writes, some); err != nil {
+			return nil, 0, err
+		}
+	}
+	return raw, writes, nil
 }
 
 // sum returns the checksum that distinguishes corruption from a wrong key.

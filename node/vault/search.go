@@ -200,3 +200,9 @@ func SearchIn(v *Vault, text string, limit int, ballots ...string) (found []Entr
 	})
 	return found, more, err
 }
+
+// Matcher returns a function that reports whether [Vault.Search] would find a person.
+func Matcher(text string) func(*Person) bool {
+	q := newQuery(text)
+	return q.matches
+}

@@ -44,8 +44,11 @@ type Vault struct {
 	dir     string // absolute path
 	network ledger.Hash
 	earlier []ledger.Hash // the networks before it
+	// anyNetwork is set for a copy, whose commitments are not needed.
+	anyNetwork bool
 
 	mu       sync.Mutex // guards the remaining fields
+	key      Key        // for [OpenBeside]
 	wrapping []byte     // the wrapping key, valid across rewrites
 	file     *preamble  // preamble of the current file
 	sealer   *sealer
@@ -148,6 +151,24 @@ func Open(ctx context.Context, data string, network ledger.Hash, key Key) (*Vaul
 	if err != nil {
 		return nil, err
 	}
+	return v.open(ctx, key)
+}
+
+// OpenBeside opens the copy of a vault in the directory dir with the key that opened v, in order to
+// erase entries from it.
+func OpenBeside(ctx context.Context, v *Vault, dir string) (*Vault, error) {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return nil, err
+	}
+	v.mu.Lock()
+	key := v.key
+	v.mu.Unlock()
+	return (&Vault{dir: dir, anyNetwork: true}).open(ctx, key)
+}
+
+func (v *Vault) open(ctx context.Context, key Key) (*Vault, error) {
+	v.key = key
 	file, err := v.loadPreamble()
 	if err != nil {
 		return nil, err
@@ -171,6 +192,7 @@ func (v *Vault) Close() error {
 	defer v.mu.Unlock()
 	v.forgetAll()
 	clear(v.wrapping)
+	v.key = Key{}
 	v.closed = true
 	return nil
 }
@@ -216,19 +238,6 @@ func WithWriteLock(ctx context.Context, data string, do func() error) (err error
 	}
 	defer func() { err = errors.Join(err, unlock()) }()
 	return do()
-}
-
-// Destroy removes a data directory's vault and all its content. Close any open Vault first.
-func Destroy(ctx context.Context, data string) error {
-	return WithWriteLock(ctx, data, func() error {
-		var errs []error
-		for _, name := range []string{outboxWaiting, outboxOld, outboxFile, outboxKeyFile, Sealed, old, Mark, sumFile} {
-			if err := os.Remove(filepath.Join(data, Dir, name)); !errors.Is(err, fs.ErrNotExist) {
-				errs = append(errs, err)
-			}
-		}
-		return errors.Join(append(errs, os.RemoveAll(filepath.Join(data, Dir, filesDir)))...)
-	})
 }
 
 func (v *Vault) damaged(name string, err error) error {

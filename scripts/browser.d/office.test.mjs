@@ -96,7 +96,7 @@ test("a ballot is defined, and its voters come from a list", async () => {
   await press(`Add ${all} members`);
   await until("the members are added", async () => (await office.json("election", "status", ballot)).held.registered.number === all);
   await page.goto(at("/cards"));
-  await press("Delete the card files");
+  await press("Delete the codes");
   await page.getByText("This cannot be undone.").waitFor();
   await looked(page, "step");
   await page.getByRole("link", { name: "Cancel" }).click();

@@ -139,10 +139,16 @@ test("a quarter, the end of the year, and the next treasurer", async () => {
   await press(hers, "Continue this book");
   await hers.locator(".figures").getByText(`${shown} USD`).waitFor();
   const new_book = hers.url();
-  const [copy] = await Promise.all([page.waitForEvent("download"), page.goto(new URL("voters/vault", treasurer.ready.web).href).catch(() => {})]);
+  await page.goto(new URL("voters/copy", treasurer.ready.web).href);
+  if (await page.getByLabel("Passphrase for private details").isVisible()) {
+    await page.getByLabel("Passphrase for private details").fill(passphrase);
+    await press(page, "Unlock and continue");
+  }
+  const secret = await page.locator("#secret").innerText();
+  const [copy] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: "Download the copy" }).click()]);
   await hers.goto(new URL("earlier", next.ready.web).href);
   await hers.getByLabel("The file they sent").setInputFiles(await copy.path());
-  await hers.getByLabel("Its passphrase").fill(passphrase);
+  await hers.getByLabel("Its passphrase").fill(secret);
   await press(hers, "Bring them across");
   await hers.getByText("were brought across").waitFor();
   for (const node of [board, auditors]) {

@@ -34,7 +34,7 @@ func newElectionCardsCmd(a *cli.App) *cobra.Command {
 stay the same, nothing is written to the ledger, and no voter is flagged in the result. Cards that were replaced are
 left out.
 
-The codes come from the card files that the console keeps, from emailed cards if the node is running, and from the files
+The codes come from the vault if the console made them, from emailed cards if the node is running, and from the files
 given with --from: a cards.csv of "pyvnode election roll", or a sheet of "pyvnode election reissue". Anyone who can read
 DIR can vote as those voters.`,
 		Example: `  pyvnode election cards 4f1d22 --from cards/cards.csv --output again
@@ -66,7 +66,7 @@ func reprint(ctx context.Context, a *cli.App, office *registry.Registry, key vau
 	if err != nil {
 		return err
 	}
-	held, err := registry.CardFilesOf(a.Config.Data(), b.First()).Codes()
+	held, err := registry.Codes(office.Vault, b.First())
 	if err != nil {
 		return err
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/netip"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -150,9 +149,13 @@ func askWebPassword(ctx context.Context, a *cli.App) (string, error) {
 	}
 }
 
-// enrolForWeb creates a TOTP secret for the user and verifies it with a code.
+// enrolForWeb creates a TOTP secret for the user and stores it only once a code confirms it.
 func enrolForWeb(ctx context.Context, a *cli.App, accounts *users.Accounts, name string) error {
-	e, err := operations.EnrolUser.Run(ctx, a.Caller(), accounts, name)
+	u, err := accounts.User(ctx, name)
+	if err != nil {
+		return err
+	}
+	e, err := accounts.OfferFactor(name, "")
 	if err != nil {
 		return err
 	}
@@ -162,13 +165,14 @@ func enrolForWeb(ctx context.Context, a *cli.App, accounts *users.Accounts, name
 	}
 	_, _ = io.WriteString(a.Stderr, terminal.QRText(modules)) // standard output is for the link
 	a.Talk("Scan this with an authenticator application, or type its secret: %s", e.Secret())
-	here := netip.AddrFrom4([4]byte{127, 0, 0, 1})
+	a.Talk("To leave the login as it is, press Enter.")
 	for {
 		code, err := a.AskShown(ctx, "the code that it shows now: ")
-		if err != nil {
+		if code = strings.TrimSpace(code); err != nil || code == "" {
 			return err
 		}
-		if err := accounts.VerifyCode(ctx, name, strings.TrimSpace(code), here); !errors.Is(err, users.ErrBadCode) {
+		err = operations.EnrolWithCode.Do(ctx, a.Caller(), accounts, operations.OwnAccount{User: u, Factor: e, Code: code})
+		if !errors.Is(err, users.ErrBadCode) {
 			return err
 		}
 		a.Talk("That code is wrong. Wait for the next one, and check the clocks of this machine and of the phone.")

@@ -3,13 +3,16 @@ package vaultcmd
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/google/uuid"
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node"
 	"pyvnode/node/operations"
+	"pyvnode/node/privacy"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
 )
@@ -20,18 +23,23 @@ const maxForgotten = 8
 func newVaultForgetCmd(a *cli.App) *cobra.Command {
 	var key cli.KeySource
 	var ballot string
+	var members, dryRun bool
 	cmd := &cobra.Command{
-		Use:   "forget {ID … | --ballot BALLOT}",
+		Use:   "forget {ID … | --ballot BALLOT | --members}",
 		Short: "Destroy entries permanently",
-		Long: `Destroys up to eight entries by ID, or all entries of one ballot. Their data and salts are deleted, the
-vault is re-encrypted with a new data key, and the old file is overwritten. Published records stay in the ledger, but
-can no longer be linked to a person.
+		Long: `Destroys up to eight entries by ID, or all entries of one ballot, meeting or book, with their receipts, stored codes
+and email. Vaults that were set aside or stayed with an earlier network are included if the same key opens them. The
+vault is re-encrypted with a new data key, and the old file is overwritten. Published records stay in the ledger.
 
-Backups and copies of the data directory still hold the entries, so destroy those too. SSDs and file system snapshots
-may retain the old encrypted bytes for a while.`,
+It lists the copies that remain, such as backups. SSDs and file system snapshots may retain the old encrypted bytes for
+a while.`,
 		Example: `  pyvnode vault forget 6f1c0c1e-0d5c-4b67-9d0e-0c1f2a3b4c5d
   pyvnode vault forget --ballot 2b3c5d…`,
+		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if members {
+				ballot = vault.MemberList
+			}
 			if (len(args) > 0) == (ballot != "") || len(args) > maxForgotten {
 				return terminal.UsageError(fmt.Sprintf("want 1 to %d IDs, or --ballot", maxForgotten), "usage: "+cmd.UseLine())
 			}
@@ -46,33 +54,42 @@ may retain the old encrypted bytes for a while.`,
 			if err := vault.CheckBallot(ballot); err != nil {
 				return err
 			}
-			aliases := aliasesOf(cmd.Context(), a, ballot)
-			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error { return forget(cmd.Context(), a, v, aliases, ids) })
+			index, err := compartments(cmd.Context(), a)
+			if err != nil {
+				a.Log.Warn("the ledger cannot be read, so entries under a ballot's or book's other IDs are not found", "error", err)
+			}
+			r := privacy.Request{Index: index, Tag: ballot, IDs: ids, DryRun: dryRun}
+			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error { return forget(cmd.Context(), a, v, r) })
 		},
 	}
 	key.AddFlags(cmd.Flags())
 	cmd.Flags().StringVar(&ballot, "ballot", "", "all entries for this ballot or book, by its content ID")
+	cmd.Flags().BoolVar(&members, "members", false, "the whole member list")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only count what would be destroyed")
+	cmd.MarkFlagsMutuallyExclusive("ballot", "members")
 	return cmd
 }
 
-func forget(ctx context.Context, a *cli.App, v *vault.Vault, aliases []string, ids []uuid.UUID) error {
-	ballot := aliases[len(aliases)-1]
-	if ballot != "" {
-		for e, err := range v.Of(aliases...) {
-			if err != nil {
-				return err
-			}
-			ids = append(ids, e.ID)
-		}
-		if len(ids) == 0 {
-			return vault.ErrNoEntry
-		}
-	}
-	overwritten, err := operations.ForgetPeople.Run(ctx, a.Caller(), v, operations.Erasure{Ballot: ballot, IDs: ids})
+func forget(ctx context.Context, a *cli.App, v *vault.Vault, r privacy.Request) error {
+	r.Stores = node.PersonalStores(a.Config.Data())
+	report, err := operations.ForgetPeople.Run(ctx, a.Caller(), v, operations.Erasure{Request: r})
 	if err != nil {
 		return err
 	}
-	n := len(ids)
-	warnOfOldCopies(a, overwritten)
-	return printVault(a, vaultStatus{Status: "forgotten", Entries: &n, Overwritten: &overwritten}, "forgot "+problem.Plural(n, "entry", "entries"))
+	for _, text := range slices.Concat(report.Warnings, report.Remaining) {
+		a.Talk("%s", terminal.Printable(text))
+	}
+	if report.Entries == 0 {
+		return vault.ErrNoEntry
+	}
+
+	status := vaultStatus{Status: "checked", Entries: &report.Entries, Warnings: report.Warnings, Remaining: report.Remaining}
+	entries := problem.Plural(report.Entries, "entry", "entries")
+	if r.DryRun {
+		return printVault(a, status, fmt.Sprintf("would forget %s, of %s and %s", entries,
+			problem.Plural(report.People, "person", "people"), problem.Plural(report.Receipts, "receipt", "receipts")))
+	}
+	status.Status, status.Overwritten = "forgotten", &report.Overwritten
+	warnOfOldCopies(a, report.Overwritten)
+	return printVault(a, status, "forgot "+entries)
 }

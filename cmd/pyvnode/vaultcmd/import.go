@@ -1,6 +1,7 @@
 package vaultcmd
 
 import (
+	"context"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -10,57 +11,70 @@ import (
 	"pyvnode/node"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
-	"pyvnode/node/records"
 	"pyvnode/node/vault"
 )
 
 func newVaultImportCmd(a *cli.App) *cobra.Command {
 	var key cli.KeySource
+	own := cli.KeySource{Passphrase: terminal.PasswordSource{Word: "own passphrase"}}
 	cmd := &cobra.Command{
 		Use:   "import [FILE]",
 		Short: "Import the people from the previous network's vault",
-		Long: `Imports everyone from the previous network's vault. If another party kept that vault, give a copy as
-FILE: vault/sealed from their data directory, or the archive with receipts from their console. You need their
-passphrase.
+		Long: `Imports everyone from the previous network's vault, or from FILE: another treasurer's copy from "pyvnode vault export"
+or their console, or the file "sealed" of a vault. Give that vault's passphrase or key file.
 
-If this node has no vault, one is created with the same passphrase. Change it with "pyvnode vault rotate".`,
+If this node has no vault, one is created with the same key; change it with "pyvnode vault rotate". If it has one with
+another key, add --own-passphrase-file or --own-key-file, or type that passphrase when asked.`,
 		Example: `  pyvnode vault import
   pyvnode vault import /media/stick/sealed`,
 		Args:    terminal.Arguments(cobra.MaximumNArgs(1)),
 		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			data := a.Config.Data()
-			g, err := records.OwnGenesis(data)
+			if err := cli.CheckOneStdin(key.Passphrase.File, own.Passphrase.File); err != nil {
+				return err
+			}
+			g, err := a.OwnGenesis()
 			if err != nil {
 				return err
 			}
+			if len(args) > 0 {
+				return terminal.WithFile(args[0], func(f *os.File) error {
+					return importVault(cmd.Context(), a, &key, &own, operations.EarlierVault{Copy: f})
+				})
+			}
+
 			if g.Predecessor == nil {
-				return &problem.Problem{Class: problem.ClassFailure, Reason: "no-predecessor", Message: "the network has no predecessor", Hint: "a vault is taken over from the network before"}
+				return &problem.Problem{Class: problem.ClassFailure, Reason: "no-predecessor", Message: "the network has no predecessor", Hint: "give a copy of a vault"}
 			}
-			earlier := node.EarlierData(data, g.Predecessor.Network)
-			added := 0
-			adopt := func() error {
-				if !vault.Exists(earlier) { // check before prompting for a passphrase
-					return &problem.Problem{Class: problem.ClassNotFound, Reason: "no-vault", Message: "this node has no vault of the earlier network", Hint: "give a copy of the one that somebody else kept"}
-				}
-				opened, err := key.Read(cmd.Context(), a)
-				if err != nil {
-					return err
-				}
-				added, err = operations.AdoptVault.Run(cmd.Context(), a.Caller(), data, operations.EarlierVault{Data: earlier, Key: opened})
-				return err
+			earlier := node.EarlierData(a.Config.Data(), g.Predecessor.Network)
+			if !vault.Exists(earlier) { // check before prompting for a passphrase
+				return &problem.Problem{Class: problem.ClassNotFound, Reason: "no-vault", Message: "this node has no vault of the earlier network", Hint: "give a copy of the one that somebody else kept"}
 			}
-			if len(args) == 0 {
-				err = adopt()
-			} else {
-				err = terminal.WithFile(args[0], func(f *os.File) error { return vault.WithCopy(earlier, g.Predecessor.Network, f, adopt) })
-			}
-			if err != nil {
-				return err
-			}
-			return printVault(a, vaultStatus{Status: "imported", Entries: &added}, "took over "+problem.Plural(added, "entry", "entries"))
+			return importVault(cmd.Context(), a, &key, &own, operations.EarlierVault{Data: earlier})
 		},
 	}
 	key.AddFlags(cmd.Flags())
+	own.Passphrase.AddFlag(cmd.Flags())
+	cmd.Flags().StringVar(&own.File, "own-key-file", "", "open this node's own vault with this key file")
 	return cmd
+}
+
+func importVault(ctx context.Context, a *cli.App, key, own *cli.KeySource, in operations.EarlierVault) (err error) {
+	if in.Key, err = key.Read(ctx, a); err != nil {
+		return err
+	}
+	adopt := func(into *vault.Vault) error {
+		in.Into = into
+		added, err := operations.AdoptVault.Run(ctx, a.Caller(), a.Config.Data(), in)
+		if err != nil {
+			return err
+		}
+		return printVault(a, vaultStatus{Status: "imported", Entries: &added}, "took over "+problem.Plural(added, "entry", "entries"))
+	}
+
+	typed := key.File == "" && key.Passphrase.File == ""
+	if own.File != "" || own.Passphrase.File != "" || typed && vault.Exists(a.Config.Data()) {
+		return a.WithVault(ctx, own, adopt)
+	}
+	return adopt(nil)
 }

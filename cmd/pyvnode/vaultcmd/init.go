@@ -15,8 +15,8 @@ func newVaultInitCmd(a *cli.App) *cobra.Command {
 		Use:   "init",
 		Short: "Create a vault for private data",
 		Long: `Creates an empty, encrypted vault in the data directory. It prompts twice for a passphrase of at least
-12 characters, or uses a key file, which is created if missing. If you lose the passphrase or key file, the vault cannot
-be recovered.`,
+12 characters, or uses a key file, which is created if missing. On a terminal it prints a recovery key; otherwise get one
+with "pyvnode vault recovery-key".`,
 		Example: `  pyvnode vault init
   pyvnode vault init --key-file /media/stick/vault.key`,
 		Args: terminal.Arguments(cobra.NoArgs),
@@ -33,6 +33,9 @@ be recovered.`,
 			}
 			err = operations.CreateVault.Do(cmd.Context(), a.Caller(), a.Config.Data(), key)
 			if err != nil {
+				return err
+			}
+			if err := offerRecoveryKey(cmd.Context(), a, key); err != nil {
 				return err
 			}
 			return printVault(a, vaultStatus{Status: "made"}, "made an empty vault")

@@ -5,6 +5,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/backup"
 	"pyvnode/node/operations"
 	"pyvnode/node/vault"
 )
@@ -18,7 +19,7 @@ func newVaultRotateCmd(a *cli.App) *cobra.Command {
 		Short: "Change the key of the vault",
 		Long: `Re-encrypts the vault with a new passphrase, prompted for twice, or a key file, which is created if
 missing. The old key still opens earlier copies, so destroy them if it has leaked. After a crash, the vault has either
-the old key or the new one.`,
+the old key or the new one. The recovery key is revoked; on a terminal, a new one is printed.`,
 		Example: `  pyvnode vault rotate
   pyvnode vault rotate --passphrase-file old.txt --new-key-file /media/stick/vault.key`,
 		Args: terminal.Arguments(cobra.NoArgs),
@@ -38,7 +39,13 @@ the old key or the new one.`,
 				if err != nil {
 					return err
 				}
+				if notice := backup.ErasureNotice(a.Config.Data()); notice != "" {
+					a.Talk("%s", notice)
+				}
 				warnOfOldCopies(a, overwritten)
+				if err := offerRecoveryKey(cmd.Context(), a, next); err != nil {
+					return err
+				}
 				return printVault(a, vaultStatus{Status: "rotated", Overwritten: &overwritten}, "the vault has another key")
 			})
 		},

@@ -16,6 +16,7 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
 	"pyvnode/node/books"
+	"pyvnode/node/privacy"
 	"pyvnode/node/records"
 	"pyvnode/node/vault"
 )
@@ -28,7 +29,8 @@ func newVaultCmd(a *cli.App) *cobra.Command {
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newVaultInitCmd(a), newVaultPutCmd(a), newVaultGetCmd(a), newVaultSearchCmd(a), newVaultRevealCmd(a), newVaultVerifyCmd(a),
-		newVaultForgetCmd(a), newVaultRotateCmd(a), newVaultImportCmd(a))
+		newVaultForgetCmd(a), newVaultRotateCmd(a), newVaultImportCmd(a), newVaultExportCmd(a),
+		newVaultRecoveryKeyCmd(a), newVaultRecoverCmd(a), newVaultSetAsideCmd(a))
 	return cmd
 }
 
@@ -58,6 +60,9 @@ type vaultStatus struct {
 	Entries     *int        `json:"entries,omitempty"`
 	Overwritten *bool       `json:"overwritten,omitempty"`
 	File        string      `json:"file,omitempty"`
+	Secret      string      `json:"secret,omitempty"` // a recovery key, or the passphrase of a copy
+	Warnings    []string    `json:"warnings,omitempty"`
+	Remaining   []string    `json:"remaining,omitempty"` // the copies that were not erased
 }
 
 // printVault prints the result of a vault command.
@@ -75,8 +80,8 @@ func warnOfOldCopies(a *cli.App, overwritten bool) {
 	} else {
 		a.Talk("The file system did not let the old file be overwritten: its bytes, encrypted, stay on the disk until others replace them. Backups keep theirs.")
 	}
-	if notice := backup.ErasureNotice(a.Config.Data()); notice != "" {
-		a.Talk(`%s To purge one: pyvnode backup DIR --purge`, notice)
+	if backup.ErasureNotice(a.Config.Data()) != "" {
+		a.Talk("To purge a backup: pyvnode backup DIR --purge")
 	}
 }
 
@@ -127,4 +132,13 @@ func aliasesOf(ctx context.Context, a *cli.App, ballot string) []string {
 		return err
 	})
 	return all
+}
+
+// compartments returns the index of the vault's compartments. After an error it is incomplete.
+func compartments(ctx context.Context, a *cli.App) (privacy.Index, error) {
+	index := privacy.NewIndex()
+	if err := a.WithElections(ctx, cli.Source{}, func(e ballots.Elections) error { return index.AddVotes(ctx, e) }); err != nil {
+		return index, err
+	}
+	return index, a.WithReader(ctx, func(r *records.Reader) error { return index.AddBooks(ctx, books.NewBooks(r, nil, nil, nil)) })
 }

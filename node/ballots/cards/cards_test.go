@@ -71,7 +71,7 @@ func TestFile(t *testing.T) {
 		held, err := Read(raw)
 		must(t, err)
 		for i, h := range held {
-			if v := &voters[i]; h != (Held{v.Entry, about.ID, v.VoterID, v.Code, v.Language}) {
+			if v := &voters[i]; h != (Held{v.Entry, about.ID, v.VoterID, v.Code, v.Language, election.CardKey{}}) {
 				t.Errorf("voter %d is read as %+v", i, h)
 			}
 		}

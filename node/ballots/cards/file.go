@@ -76,6 +76,8 @@ type Held struct {
 	Code    election.Code // zero if the office issued no card to the voter
 	// Language is [language.Und] if the voter has no language of their own.
 	Language language.Tag
+	// Key is the key of a card that the voter made. The cards file does not have it.
+	Key election.CardKey `json:",omitzero"`
 }
 
 // errNoCards reports that a file is not a cards file. It never quotes the content.

@@ -113,7 +113,7 @@ func RefreshSheets(file []byte, update func(*About)) ([]byte, error) {
 func ReadSheets(file []byte) (all []Held, err error) {
 	voters, err := sheetVoters(file)
 	for _, v := range voters {
-		all = append(all, Held{Ballot: v.Ballot, VoterID: v.VoterID, Code: v.Code, Language: v.Language})
+		all = append(all, Held{Ballot: v.Ballot, VoterID: v.VoterID, Code: v.Code, Language: v.Language, Key: v.Key})
 	}
 	return all, err
 }

@@ -124,15 +124,6 @@ func (m *Member) check(all []Member) error {
 	return nil
 }
 
-// Remove erases a member from the list. Their entries for earlier ballots remain.
-func Remove(ctx context.Context, v *vault.Vault, id uuid.UUID) error {
-	if _, err := Get(v, id); err != nil {
-		return err
-	}
-	_, err := v.Forget(ctx, id)
-	return err
-}
-
 // ErrEmpty is returned where members are needed and the list has none.
 var ErrEmpty = problem.Refuse(problem.ClassUsage, "no-members", "import a list of members first", "the member list is empty")
 

@@ -129,7 +129,7 @@ func TestSaveAndRemove(t *testing.T) {
 	if found := must(members.Search(v, "benj")); len(found) != 1 || found[0] != edited {
 		t.Errorf("found %d members after the edit", len(found))
 	}
-	if err := members.Remove(t.Context(), v, id); err != nil {
+	if _, err := v.Forget(t.Context(), id); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := members.Save(t.Context(), v, edited); !errors.Is(err, vault.ErrNoEntry) {
@@ -137,8 +137,8 @@ func TestSaveAndRemove(t *testing.T) {
 	}
 	voter := vault.NewEntry(ledger.Hash{2}.String(), vault.Person{Name: "Cy"})
 	must(v.Put(t.Context(), voter))
-	if err := members.Remove(t.Context(), v, voter.ID); !errors.Is(err, vault.ErrNoEntry) {
-		t.Errorf("removing a ballot's entry as a member: %v", err)
+	if _, err := members.Get(v, voter.ID); !errors.Is(err, vault.ErrNoEntry) {
+		t.Errorf("reading a ballot's entry as a member: %v", err)
 	}
 }
 

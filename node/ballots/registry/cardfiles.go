@@ -23,9 +23,8 @@ const cardsDir = "cards"
 // ownSheet is the name prefix of files that hold a single voter's card.
 const ownSheet = "card-"
 
-// CardFiles are a ballot's cards and letters that were generated in the console. They should be
-// removed from the data directory once the voters have them, because anyone who reads them can vote
-// as those voters.
+// CardFiles is a directory of a ballot's cards and letters. Anyone who reads them can vote as those
+// voters. The console of earlier releases kept them in the data directory; see [MigrateCardFiles].
 type CardFiles struct{ Dir string }
 
 // CardFilesOf returns a ballot's card files.

@@ -10,6 +10,7 @@
 //	members.go         registering the member list
 //	match.go           matching a list's rows to registered voters
 //	move.go, proxy.go  moving voters to another desk or to cards; proxies
+//	codes.go           the codes that the console keeps in the vault
 //	cardfiles.go       the files that hold cards
 //	refresh.go         updating those files after an amendment
 //	reprint.go       printing cards again with the same codes

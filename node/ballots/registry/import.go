@@ -65,6 +65,8 @@ type EnterRoll struct {
 	Agreed string
 	// KeepMembers also adds the file's people to the member list, for later ballots.
 	KeepMembers bool
+	// StoreCodes keeps the codes in the vault, for [Registry.Reprint]. It is used instead of Cards.
+	StoreCodes bool
 }
 
 // Entered is the outcome of importing a voter list, or of a dry run.
@@ -388,7 +390,7 @@ func (e *importer) mayEnter() error {
 	case strangers > 0 && !e.ask.BesideOthers && (e.Vault != nil || !e.ask.DryRun):
 		return problem.Refuse(problem.ClassFailure, "unknown-voters", "open the vault from which they were registered. If they are surely not on this list, enter it beside them",
 			"%s on the roll and not in the vault, so nobody can tell whether the list would register them twice", problem.Plural(strangers, "voter is", "voters are")).Try(problem.GiveOption, "beside-others")
-	case needs > 0 && e.ask.Cards == "" && !e.ask.DryRun:
+	case needs > 0 && e.ask.Cards == "" && !e.ask.StoreCodes && !e.ask.DryRun:
 		return problem.Refuse(problem.ClassUsage, "no-cards", "name a directory that only you can read, and run it again with the same one if it is interrupted",
 			"%s a card, but no directory for the cards was given", problem.Plural(needs, "voter gets", "voters get"))
 	}
@@ -542,7 +544,7 @@ func (e *importer) makeCards(ctx context.Context) error {
 	if err := e.sayProxies(ctx, e.ballot, all, e.holders(), e.p); err != nil {
 		return err
 	}
-	if err := e.writeCards(all); err != nil {
+	if err := e.writeCards(ctx, all); err != nil {
 		return err
 	}
 	e.releaseCopies(all)
@@ -612,6 +614,9 @@ func (e *importer) othersIn(file []cards.Held, left map[uuid.UUID]cards.Held) (a
 
 // readCards returns the rows of the cards file, or nil if there is no file.
 func (e *importer) readCards() ([]cards.Held, error) {
+	if e.ask.StoreCodes {
+		return Codes(e.Vault, e.ballot.First())
+	}
 	path := filepath.Join(e.ask.Cards, cardsFile)
 	if e.ask.Cards == "" {
 		return nil, nil
@@ -635,8 +640,11 @@ func (e *importer) readCards() ([]cards.Held, error) {
 	return all, nil
 }
 
-// writeCards writes the cards file.
-func (e *importer) writeCards(all []cards.Voter) error {
+// writeCards stores the codes, or writes the cards file.
+func (e *importer) writeCards(ctx context.Context, all []cards.Voter) error {
+	if e.ask.StoreCodes {
+		return StoreCodes(ctx, e.Vault, e.about, all...)
+	}
 	if e.ask.Cards == "" || len(all) == 0 {
 		return nil
 	}

@@ -30,7 +30,8 @@ func TestMembersAreReused(t *testing.T) {
 		_, err := members.Save(ctx, r.Vault, m)
 		nodetest.Must(t, err)
 	}
-	nodetest.Must(t, members.Remove(ctx, r.Vault, list[2].ID))
+	_, err = r.Vault.Forget(ctx, list[2].ID)
+	nodetest.Must(t, err)
 	e, err := r.EnterMembers(ctx, ask, nil)
 	nodetest.Must(t, err)
 	if e.New != 1 || e.Held != 2 || e.Unlisted != 1 || cardsHold(t, r, first, ask.Cards) != 4 {

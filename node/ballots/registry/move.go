@@ -28,6 +28,8 @@ type Moving struct {
 	// desk.
 	Cards  string
 	DryRun bool
+	// StoreCodes is as in [EnterRoll].
+	StoreCodes bool
 }
 
 // Moved is the outcome of moving voters, or of a dry run.
@@ -59,7 +61,7 @@ type mover struct {
 //
 // Once a ballot is open, an earlier vote counts until the voter casts a new one.
 func (r *Registry) Move(ctx context.Context, ask Moving, p problem.Progress) (*Moved, error) {
-	m := &mover{importer: importer{Registry: r, ask: EnterRoll{Ballot: ask.Ballot, Cards: ask.Cards}, p: p, out: new(Entered)}, asked: ask}
+	m := &mover{importer: importer{Registry: r, ask: EnterRoll{Ballot: ask.Ballot, Cards: ask.Cards, StoreCodes: ask.StoreCodes}, p: p, out: new(Entered)}, asked: ask}
 	if len(ask.Voters) == 0 && ask.From == "" {
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "name voters, or the desk at which they vote", "no voters were given")
 	}
@@ -71,6 +73,9 @@ func (r *Registry) Move(ctx context.Context, ask Moving, p problem.Progress) (*M
 	}
 	if err := m.check(ctx); err != nil || ask.DryRun {
 		return m.done, err
+	}
+	if ask.StoreCodes {
+		return m.done, m.moveWithCards(ctx)
 	}
 	if ask.Cards == "" {
 		return m.done, m.move(ctx, nil)
@@ -155,7 +160,7 @@ func (m *mover) check(ctx context.Context) error {
 	case nameless > 0:
 		return problem.Refuse(problem.ClassFailure, "unknown-voters", "open the vault from which they were registered, or give each of them a new card by voter ID",
 			"%s not in the vault of this node, so nobody could give them their cards", problem.Plural(nameless, "voter is", "voters are")).Try(problem.ReissueCard, m.ballot.Short())
-	case m.asked.Cards == "" && !m.asked.DryRun:
+	case m.asked.Cards == "" && !m.asked.StoreCodes && !m.asked.DryRun:
 		return problem.Refuse(problem.ClassUsage, "no-cards", "name a directory that only you can read, and run it again with the same one if it is interrupted",
 			"%s a card, but no directory for the cards was given", problem.Plural(len(m.chosen), "voter gets", "voters get"))
 	}
@@ -185,7 +190,7 @@ func (m *mover) moveWithCards(ctx context.Context) error {
 		switch {
 		case m.desk != ledger.Origin{}:
 			card.Desk, card.Code = m.done.To, election.Code{}
-		case h.VoterID != v.VoterID || h.Code.IsZero() || h.Ballot != m.ballot.ID || slices.Contains(v.FormerCards, m.about.CardKey(&card)): // a former card may have been lost
+		case m.asked.StoreCodes, h.VoterID != v.VoterID || h.Code.IsZero() || h.Ballot != m.ballot.ID || slices.Contains(v.FormerCards, m.about.CardKey(&card)): // a former card may have been lost
 			card.Code = election.NewCode()
 		}
 		delete(held, card.Entry)
@@ -197,7 +202,7 @@ func (m *mover) moveWithCards(ctx context.Context) error {
 	if err := m.sayProxies(ctx, m.ballot, all, nil, m.p); err != nil {
 		return err
 	}
-	if err := m.writeCards(all); err != nil {
+	if err := m.writeCards(ctx, all); err != nil {
 		return err
 	}
 	if err := m.move(ctx, made); err != nil {

@@ -128,7 +128,7 @@ func currentCard(about *cards.About, v *NamedVoter, held []cards.Held) (card car
 		card.Person, card.Entry = *v.Person, *v.Entry
 	}
 	for _, h := range held {
-		card.Language = cmp.Or(card.Language, h.Language)
+		card.Language = cmp.Or(h.Language, card.Language)
 	}
 	if v.Card == nil {
 		card.Desk = v.By
@@ -141,7 +141,7 @@ func currentCard(about *cards.About, v *NamedVoter, held []cards.Held) (card car
 	}
 	// A voter who was registered with their own key is listed without a code.
 	card.Code, card.Key = election.Code{}, *v.Card
-	return card, len(v.FormerCards) == 0 && slices.ContainsFunc(held, func(h cards.Held) bool { return h.Code.IsZero() })
+	return card, slices.ContainsFunc(held, func(h cards.Held) bool { return h.Key == card.Key || h.Code.IsZero() && len(v.FormerCards) == 0 })
 }
 
 // Keep removes the voters for whom keep returns false.

@@ -24,7 +24,9 @@ var termColumns = []termColumn{
 	{"not claimable", false, func(g *GiftOf) *string { return &g.NotClaimable }},
 }
 
-func (c *termColumn) note() string { return "tax claim: " + c.heading }
+func (c *termColumn) note() string { return termNotePrefix + c.heading }
+
+const termNotePrefix = "tax claim: "
 
 // claimTerms holds the values of the term columns, by heading and reference.
 type claimTerms map[[2]string]string

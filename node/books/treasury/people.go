@@ -4,6 +4,7 @@ import (
 	"context"
 	"iter"
 	"slices"
+	"strings"
 
 	"github.com/google/uuid"
 
@@ -17,6 +18,16 @@ import (
 // Its Number is the reference, and its Notes hold the ID of the person's entry. The published
 // transaction does not change.
 const donorNote = "donor of a gift"
+
+// IsNote reports whether a vault entry holds a note or a document instead of a person.
+func IsNote(p *vault.Person) bool {
+	switch p.Name {
+	case declarationNote, donorNote, importNote, ruleNote, skippedNote, statementNote:
+		return true
+	}
+	_, document := vault.DocumentPart(p)
+	return document || strings.HasPrefix(p.Name, termNotePrefix)
+}
 
 // entriesOf yields the vault entries of a book, oldest first.
 func (t *Treasury) entriesOf(book *books.BookBalance) iter.Seq2[vault.Entry, error] {

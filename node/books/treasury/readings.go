@@ -8,7 +8,6 @@ import (
 	"reflect"
 
 	"pyvnode/ledger"
-	"pyvnode/node/ballots/registry"
 	"pyvnode/node/books"
 	"pyvnode/node/books/bank"
 	"pyvnode/node/problem"
@@ -18,8 +17,8 @@ import (
 // readingsNote names the vault's copies of the node's [bank.Readings].
 const readingsNote = "how to read bank statements"
 
-// readingsKey is the [vault.Entry.Ballot] of those copies, which belong to no single book.
-var readingsKey = ledger.Hash(sha256.Sum256([]byte("pyvnode/vault/readings/1\n"))).String()
+// ReadingsKey is the [vault.Entry.Ballot] of those copies, which belong to no single book.
+var ReadingsKey = ledger.Hash(sha256.Sum256([]byte("pyvnode/vault/readings/1\n"))).String()
 
 // ImportAndRemember is like [Treasury.Import], but adds the account's remembered mapping to m, and
 // remembers the result unless it is a dry run.
@@ -63,47 +62,29 @@ func CopyReadings(ctx context.Context, v *vault.Vault) error {
 	if err != nil || reflect.DeepEqual(copied, now) {
 		return err
 	}
-	return vault.PutDocument(ctx, v, readingsKey, readingsNote, now)
+	return vault.PutDocument(ctx, v, ReadingsKey, readingsNote, now)
 }
 
 func copiedReadings(v *vault.Vault) (bank.Readings, error) {
-	all, err := vault.Documents[bank.Readings](v, readingsNote, readingsKey)
+	all, err := vault.Documents[bank.Readings](v, readingsNote, ReadingsKey)
 	if len(all) == 0 {
 		return bank.Readings{}, err
 	}
 	return all[len(all)-1], nil
 }
 
-// AdoptVault copies the entries and readings from the vault in an earlier network's data directory,
-// and returns how many entries were new. The same key must open both vaults. A missing vault is
-// created with that key.
-func AdoptVault(ctx context.Context, data, earlier string, key vault.Key) (added int, err error) {
-	old, err := registry.OpenVault(ctx, earlier, key)
+// AdoptVault copies the entries and readings of another vault into v, and returns how many entries
+// were new.
+func AdoptVault(ctx context.Context, v, other *vault.Vault) (added int, err error) {
+	readings, err := copiedReadings(other)
 	if err != nil {
 		return 0, err
 	}
-	defer func() { err = errors.Join(err, old.Close()) }()
-	readings, err := copiedReadings(old)
-	if err != nil {
+	if err := readings.AddTo(v.DataDir()); err != nil {
 		return 0, err
 	}
-
-	if !vault.Exists(data) {
-		if err := registry.CreateVault(ctx, data, key); err != nil {
-			return 0, err
-		}
-	}
-	now, err := registry.OpenVault(ctx, data, key)
-	if err != nil {
-		return 0, err
-	}
-	defer func() { err = errors.Join(err, now.Close()) }()
-
-	if err := readings.AddTo(data); err != nil {
-		return 0, err
-	}
-	if added, err = now.Adopt(ctx, old); err != nil {
+	if added, err = v.Adopt(ctx, other); err != nil {
 		return added, err
 	}
-	return added, CopyReadings(ctx, now)
+	return added, CopyReadings(ctx, v)
 }

@@ -47,7 +47,6 @@ type Node interface {
 	feed.Node
 	home.Node
 	meetings.Node
-	members.Node
 	network.Node
 	site.Node
 	tasklist.Node
@@ -120,7 +119,7 @@ func assemble(w web.Options, o Options, searches *records.Searches) console {
 	homePages := &home.Handlers{Site: s, Node: o.Node, Users: w.Users, Ballots: ballots, Tasks: tasks, Treasuries: treasuries}
 	votePages := &votes.Handlers{Site: s, Node: o.Node, Ballots: ballots, Editor: editor, Tasks: tasks, Mail: o.Mail}
 	meetingPages := &meetings.Handlers{Site: s, Node: o.Node, Ballots: ballots, Editor: editor}
-	memberPages := &members.Handlers{Site: s, Node: o.Node, Ballots: ballots, Mail: o.Mail}
+	memberPages := &members.Handlers{Site: s, Ballots: ballots, Mail: o.Mail}
 	bookPages := &books.Handlers{Site: s, Node: o.Node, Treasuries: treasuries, Deriver: o.Deriver}
 	mailPages := &mailpages.Handlers{Site: s, Mail: o.Mail}
 	networkPages := &network.Handlers{Site: s, Node: o.Node, Settings: o.Settings, Feed: live}

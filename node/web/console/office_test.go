@@ -62,17 +62,16 @@ func TestElectionPagesEscapeInputAndKeepVotersPrivate(t *testing.T) {
 	if names := regexp.MustCompile(`\b(Zephyrine|Ben|Carla|Dana)\b`).FindAllString(last.Text, -1); len(slices.Compact(names)) != 1 {
 		t.Errorf("voters after the third: %q, want one", names)
 	}
-	sheet := s.Post(c, ballot+"/cards", "file", "sheets-001.html").Want(t, http.StatusOK, "Zephyrine &lt;b&gt;", votingPage+"/</b>")
+	sheet := s.Post(c, ballot+"/cards/print").Want(t, http.StatusOK, "Zephyrine &lt;b&gt;", votingPage+"/</b>")
 	if policy := sheet.Header.Get("Content-Security-Policy"); !strings.Contains(policy, "sandbox") || strings.Contains(policy, "script") {
 		t.Errorf("Content-Security-Policy of cards = %q, want a sandbox without scripts", policy)
 	}
-	s.Post(c, ballot+"/cards", "file", "../../identity.pem").Want(t, http.StatusNotFound)
-	s.Confirm(c, ballot+"/cards/remove", "4 cards can no longer be printed", "1 member with a card has not voted yet")
-	s.Post(c, ballot+"/cards", "file", "sheets-001.html").Want(t, http.StatusNotFound)
+	s.Confirm(c, ballot+"/cards/remove", "1 card can no longer be printed", "1 member with a card has not voted yet")
+	s.Post(c, ballot+"/cards/print", "find", "zephyrine").Want(t, http.StatusBadRequest)
 	voter := ballot + "/voter/" + regexp.MustCompile(`/voter/([0-9a-f]+)"`).FindStringSubmatch(s.Post(c, ballot+"/voters", "find", "plantagenet").Text)[1]
 	s.Post(c, voter+"/card").Want(t, http.StatusOK, "Zephyrine &lt;b&gt;", "is void from then on", "The card leads to")
-	name := s.Get(c, s.Post(c, voter+"/card", "sure", "yes").Header.Get("Location")).Value(t, "file")
-	s.Post(c, ballot+"/cards", "file", name).Want(t, http.StatusOK, votingPage+"/</b>")
+	name := s.Get(c, s.Post(c, voter+"/card", "sure", "yes").Header.Get("Location")).Value(t, "voter")
+	s.Post(c, ballot+"/cards/print", "voter", name).Want(t, http.StatusOK, votingPage+"/</b>")
 
 	// Carla votes for Ben, until he says that he comes. Dana gets a card, and then votes at the desk after all.
 	regOf := func(name string) string {
@@ -86,6 +85,7 @@ func TestElectionPagesEscapeInputAndKeepVotersPrivate(t *testing.T) {
 	key := election.CardKeyOf(election.NewCode().CardKey(s.Node.Status().Network, record.ContentID{1})) // of a card that the voter made
 	made := s.Post(c, ballot+"/voter/"+regOf("plantagenet")+"/card", "key", key.String(), "sure", "yes").Want(t, http.StatusSeeOther).Header.Get("Location")
 	webtest.CheckPage(t, made, s.Get(c, made).Want(t, http.StatusOK, "The new card is ready").Text)
+	s.Post(c, ballot+"/cards/print", "voter", name).Want(t, http.StatusOK, "Zephyrine")
 	s.Post(c, ballot+"/voter/"+regOf("Ben")+"/proxy", "holder", "Nobody").Want(t, http.StatusNotFound)
 	confirm(ballot+"/voter/"+regOf("Ben")+"/proxy", "holds the vote of voter", "holder", "Carla")
 	s.Get(c, ballot+"/voter/"+regOf("Ben")).Want(t, http.StatusOK, "<dt>Proxy", "Carla</bdi>")
@@ -95,10 +95,10 @@ func TestElectionPagesEscapeInputAndKeepVotersPrivate(t *testing.T) {
 	s.Post(c, ballot+"/move", "voter", regOf("Dana")).Want(t, http.StatusOK, "1 member is selected.")
 	s.Post(c, ballot+"/move", "from", "card", "to", "nowhere").Want(t, http.StatusOK, "The ballot has no desk")
 	for _, to := range []string{"card", "Desk"} {
-		confirm(ballot+"/move", "1 member will use", "voter", regOf("Dana"), "to", to, "letters", "on")
+		confirm(ballot+"/move", "1 member will use", "voter", regOf("Dana"), "to", to)
 		s.WaitFor(c, ballot+"/move", "1 member was moved.")
 	}
-	s.Post(c, ballot+"/cards", "file", "moved/sheets-001.html").Want(t, http.StatusOK, "Dana")
+	s.Post(c, ballot+"/cards/print", "find", "dana").Want(t, http.StatusOK, "Dana")
 
 	s.Step(c, ballot+"/do/serve", "Users with the desk role")
 	s.Step(c, ballot+"/do/open", "4 members can vote", "Postpone")
@@ -119,7 +119,7 @@ func TestElectionPagesEscapeInputAndKeepVotersPrivate(t *testing.T) {
 	s.Get(c, ballot+"/count").Want(t, http.StatusOK, "elected", "No partner confirms it.")
 	s.Get(c, ballot+"/files/results.csv").Want(t, http.StatusOK, "not voted")
 	s.Get(c, ballot+"/files/result.json").Want(t, http.StatusOK, `"close"`)
-	s.Confirm(c, person+"/forget", "Zephyrine &lt;b&gt;", "nobody can tell who this was")
+	s.Confirm(c, person+"/forget", "Zephyrine &lt;b&gt;", "Copies that remain")
 	s.Post(c, "/voters/lock").Want(t, http.StatusSeeOther)
 	s.Get(c, person).Want(t, http.StatusOK, `name="passphrase"`)
 	s.Post(c, "/voters/unlock", "passphrase", "not the passphrase").Want(t, http.StatusUnprocessableEntity, `id="passphrase-error"`)

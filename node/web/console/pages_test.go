@@ -10,8 +10,11 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
+
+	"github.com/pquerna/otp/totp"
 
 	"pyvnode/ledger"
 	"pyvnode/legacy"
@@ -123,7 +126,12 @@ func TestUserChangesTakeEffectAndAreJournaled(t *testing.T) {
 	s.Post(c, "/administration/users", "name", "carol", "password", "short", "reauth", code()).Want(t, http.StatusUnprocessableEntity, `value="carol"`)
 	s.Post(c, "/administration/users", "name", "carol", "password", webtest.Password).Want(t, http.StatusSeeOther)
 	s.Post(c, "/administration/users/roles", "name", "carol", "role", "desk", "role", "officer").Want(t, http.StatusSeeOther)
-	s.Post(c, "/administration/users/enrol", "name", "carol").Want(t, http.StatusOK, `<svg class="qr"`, "This is not shown again")
+	secret := s.Post(c, "/administration/users/enrol", "name", "carol").Want(t, http.StatusOK, `<svg class="qr"`).Value(t, "secret")
+	s.Post(c, "/administration/users/enrol", "name", "carol", "secret", secret, "factor", "wrong").Want(t, http.StatusUnprocessableEntity)
+	s.Login("carol", func() string { return "" }) // an unfinished enrolment changes nothing
+	factor, err := totp.GenerateCode(secret, time.Now())
+	nodetest.Must(t, err)
+	s.Post(c, "/administration/users/enrol", "name", "carol", "secret", secret, "factor", factor).Want(t, http.StatusSeeOther)
 	carol, err := s.Users.User(context.Background(), "carol")
 	nodetest.Must(t, err)
 	if carol.Roles() != users.Desk|users.Officer || !carol.Enrolled {

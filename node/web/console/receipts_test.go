@@ -52,10 +52,6 @@ func TestPaymentTakesPrivateReceiptsAndCorrections(t *testing.T) {
 		t.Errorf("an export without names has one:\n%s", public)
 	}
 
-	if archive := s.Get(c, "/voters/vault?receipts").Want(t, http.StatusOK, "files/").Text; strings.Contains(archive, polyglot) {
-		t.Error("the archive holds a receipt that is not encrypted")
-	}
-
 	s.Post(c, link+"/erase"+ref).Want(t, http.StatusOK, "Erase this receipt")
 	s.Post(c, link+"/erase"+ref, "sure", "yes").Want(t, http.StatusSeeOther)
 	s.Get(c, link).Want(t, http.StatusNotFound)

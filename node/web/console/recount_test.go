@@ -42,14 +42,13 @@ func TestRecountAcceptsIntactCopyAndDetectsTampering(t *testing.T) {
 	}
 }
 
-// It also covers changing the passphrase.
-func TestDestroyingVaultRequiresUnlockAndConfirmation(t *testing.T) {
+func TestChangingPassphraseRequiresTheOldOne(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	officer := s.Officer("olga", users.Officer)
 	s.Post(officer, "/voters/vault", "passphrase", "four words for voters", "again", "four words for voters").Want(t, http.StatusSeeOther)
 	s.Post(officer, "/voters/lock").Want(t, http.StatusSeeOther)
-	s.Post(officer, "/voters/destroy", "sure", "yes").Want(t, http.StatusOK, `name="passphrase"`)
+	s.Post(officer, "/voters/erase", "of", vault.MemberList, "sure", "yes").Want(t, http.StatusOK, `name="passphrase"`)
 	s.Post(officer, "/voters/unlock", "passphrase", "four words for voters").Want(t, http.StatusSeeOther)
 	change := []string{"passphrase", "four words for voters", "new", "four other words for them", "again"}
 	webtest.CheckPage(t, "passphrase", s.Get(officer, "/voters/passphrase").Want(t, http.StatusOK, "when someone who knows it leaves").Text)
@@ -61,12 +60,6 @@ func TestDestroyingVaultRequiresUnlockAndConfirmation(t *testing.T) {
 	s.Post(officer, "/voters/lock").Want(t, http.StatusSeeOther)
 	s.Post(officer, "/voters/unlock", "passphrase", "four words for voters").Want(t, http.StatusUnprocessableEntity, `id="passphrase-error"`)
 	s.Post(officer, "/voters/unlock", "passphrase", "four other words for them").Want(t, http.StatusSeeOther)
-	s.Post(officer, "/voters/destroy").Want(t, http.StatusOK, "0 entries", "Backups still have them", "want to continue")
-	s.Post(officer, "/voters/destroy", "sure", "yes").Want(t, http.StatusSeeOther)
-	if vault.Exists(s.Dir) {
-		t.Error("the vault exists after it was destroyed")
-	}
-	s.Get(officer, "/voters").Want(t, http.StatusOK, "Set the passphrase")
 }
 
 func TestFindRespectsRoles(t *testing.T) {

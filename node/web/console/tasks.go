@@ -32,9 +32,12 @@ var taskPages = map[problem.Task]string{
 	problem.AllowUser:   "/administration",
 	problem.DisableUser: "/administration",
 	problem.EnrolUser:   "/administration",
-	problem.ListUsers:   "/administration",
-	problem.SetPassword: "/administration",
-	problem.SetRoles:    "/administration",
+
+	problem.RecoverVault:  "/voters/recover",
+	problem.SetVaultAside: "/voters/recover",
+	problem.ListUsers:     "/administration",
+	problem.SetPassword:   "/administration",
+	problem.SetRoles:      "/administration",
 
 	problem.CreateVault: "/voters",
 	problem.SearchVault: "/voters",

@@ -57,7 +57,11 @@ func (l *Loader) Named(x *web.Exchange, page, name string) (View, error) {
 		BallotStatus: s, Here: page, Officer: x.HasRole(users.Officer), Node: own, names: l.DeskNames(x),
 		Desk: x.HasRole(users.Desk) && (len(s.Desks) > 0 || s.Sealed != nil),
 	}
-	return b, b.ReadMeeting(x.Context(), l.Meetings(x))
+	err = b.ReadMeeting(x.Context(), l.Meetings(x))
+	if err == nil && b.Officer && b.InSession() { // live updates come here too, so names stay during a long debate
+		l.Vault.Touch()
+	}
+	return b, err
 }
 
 // ClosingJobName names the job that closes a ballot.
@@ -72,7 +76,7 @@ func (l *Loader) VotingPage() string {
 	return page + "/"
 }
 
-// CardFiles returns a ballot's card files, given its ID before any amendment.
+// CardFiles returns the directory that records how a ballot's cards were printed, given its ID before any amendment.
 func (l *Loader) CardFiles(ballot record.ContentID) registry.CardFiles {
 	return registry.CardFilesOf(l.Data, ballot)
 }

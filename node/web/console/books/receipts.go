@@ -1,6 +1,7 @@
 package books
 
 import (
+	"cmp"
 	"errors"
 	"html/template"
 	"io"
@@ -8,9 +9,12 @@ import (
 	"path"
 	"slices"
 
+	"github.com/google/uuid"
+
 	"pyvnode/ledger"
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/operations"
+	"pyvnode/node/privacy"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/bookpage"
@@ -152,12 +156,11 @@ func (h *Handlers) eraseReceipt(x *web.Exchange) error {
 		back = bookpage.EntryPath(b.ID, ref)
 	}
 	return h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-		if !site.IsConfirmed(x) {
-			return site.ShowStep(x, site.Step{Do: "receipt.erase", Of: b.Title, Back: back, Path: x.URL.RequestURI(), Changes: []string{x.Text("receipt.erases")}})
+		e, err := t.Vault.ByCommitment(commit)
+		if err != nil || !e.HasFile() {
+			return cmp.Or(err, vault.ErrNoFile)
 		}
-		if err := operations.EraseReceipt.Do(x.Context(), h.Caller(x), t, operations.In(b.ID.String(), commit)); err != nil {
-			return err
-		}
-		return x.Redirect(back)
+		step := site.Step{Do: "receipt.erase", Of: b.Title, Back: back, Path: x.URL.RequestURI(), Changes: []string{x.Text("receipt.erases")}}
+		return h.Erase(x, operations.EraseReceipt, privacy.Request{IDs: []uuid.UUID{e.ID}}, step, back)
 	})
 }

@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/health"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
+	"pyvnode/node/vault"
 	"pyvnode/node/web"
 )
 
@@ -97,6 +98,9 @@ func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
 	}
 	if data.Waiting, err = h.waitingFor(x, s); err != nil {
 		return nil, err
+	}
+	if x.HasRole(operations.VaultUsers) && vault.Exists(h.Data) && !vault.HasRecoveryKey(h.Data) {
+		data.Waiting = append(data.Waiting, pendingTask{Do: x.Text("recoverykey.make"), Path: "/voters/recovery-key", Of: x.Text("voters.title"), What: x.Text("recoverykey.none")})
 	}
 	if data.Admin && h.SettingUp() {
 		data.Waiting = append(data.Waiting, pendingTask{Do: x.Text("overview.set-up"), Path: "/setup", Of: x.Text("overview.vacant"), What: x.Text("overview.vacant-hint")})

@@ -15,6 +15,7 @@ import (
 	"pyvnode/node/ballots/roll"
 	"pyvnode/node/mail"
 	"pyvnode/node/operations"
+	"pyvnode/node/privacy"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/ballotpage"
@@ -26,22 +27,16 @@ import (
 //go:embed templates/*.html texts/*.json
 var Files embed.FS
 
-// Node is the part of the running node that this package uses.
-type Node interface {
-	operations.Eraser
-}
-
 // Handlers serves the package's routes.
 type Handlers struct {
 	*site.Site
 	Ballots *ballotpage.Loader
 	Mail    *mail.Service
-	Node    Node
 }
 
 // Routes returns the package's pages and forms.
 func (h *Handlers) Routes() []web.Route {
-	return slices.Concat(h.vaultRoutes(), h.passphraseRoutes())
+	return slices.Concat(h.vaultRoutes(), h.recoveryRoutes(), h.copyRoutes(), h.memberRoutes())
 }
 
 // memberRoutes returns the routes of the member list. Names appear only in request and response
@@ -215,15 +210,7 @@ func (h *Handlers) removeMember(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	if !site.IsConfirmed(x) {
-		return site.ShowStep(x, site.Step{Do: "member.remove", Who: m.Person.Name, Of: x.Text("members.title"), Back: "/members/" + m.ID.String(),
-			Changes: []string{x.Text("member.remove-later"), x.Text("member.remove-earlier")}})
-	}
-	err = h.Vault.Use(func(open *vault.Vault) error {
-		return operations.RemoveMember.Do(x.Context(), h.Caller(x), open, m.ID)
-	})
-	if err != nil {
-		return err
-	}
-	return x.Redirect("/members?done=removed")
+	step := site.Step{Do: "member.remove", Who: m.Person.Name, Of: x.Text("members.title"), Back: "/members/" + m.ID.String(),
+		Changes: []string{x.Text("member.remove-later"), x.Text("member.remove-earlier")}}
+	return h.Erase(x, operations.RemoveMember, privacy.Request{IDs: []uuid.UUID{m.ID}}, step, "/members?done=removed")
 }

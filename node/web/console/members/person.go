@@ -9,6 +9,7 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
 	"pyvnode/node/operations"
+	"pyvnode/node/privacy"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/ballotpage"
@@ -64,16 +65,10 @@ func (h *Handlers) revealPerson(x *web.Exchange) error {
 
 // forgetPerson deletes an entry permanently.
 func (h *Handlers) forgetPerson(x *web.Exchange) error {
-	return h.WithVaultEntry(x, func(open *vault.Vault, e vault.Entry) error {
-		if !site.IsConfirmed(x) {
-			return site.ShowStep(x, site.Step{Do: "person.forget", Who: e.Person.Name, Of: x.Text("person.title"), Back: "/voters/person/" + e.ID.String(), Changes: []string{x.Text("person.forget-help"), h.backupNotice(x)}})
-		}
-		err := operations.ForgetPeople.Do(x.Context(), h.Caller(x), open, operations.Erasure{IDs: []uuid.UUID{e.ID}})
-		operations.TendOutbox(x.Context(), h.Caller(x), h.Mail)
-		if err != nil {
-			return err
-		}
-		return x.Redirect("/voters")
+	return h.WithVaultEntry(x, func(_ *vault.Vault, e vault.Entry) error {
+		step := site.Step{Do: "person.forget", Who: e.Person.Name, Of: x.Text("person.title"), Back: "/voters/person/" + e.ID.String(),
+			Changes: []string{x.Text("person.forget-help")}}
+		return h.Erase(x, operations.ForgetPeople, privacy.Request{IDs: []uuid.UUID{e.ID}}, step, "/voters?erased")
 	})
 }
 

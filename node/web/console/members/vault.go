@@ -2,10 +2,9 @@ package members
 
 import (
 	"errors"
-	"strings"
 
-	"pyvnode/node/backup"
 	"pyvnode/node/operations"
+	"pyvnode/node/privacy"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/site"
@@ -21,39 +20,22 @@ func (h *Handlers) unlockVault(x *web.Exchange) error {
 	return x.Redirect("/voters")
 }
 
-// passphraseData is the data of the page "passphrase".
-type passphraseData struct {
-	Form *web.Form
-	Done bool
-}
-
 // changePassphrase changes the vault's passphrase. It requires the old one even if the vault is
 // unlocked.
 func (h *Handlers) changePassphrase(x *web.Exchange) error {
 	form := x.TypedForm()
-	next, err := vault.Passphrase(x.PostFormValue("new"))
-	switch {
-	case !vault.Exists(h.Data):
-		form.FailWith("", vault.ErrNoVault)
-	case err != nil:
-		form.Fail("new", x.Text("unlock.length", "Least", vault.MinPassphrase, "Most", vault.MaxPassphrase))
-	case site.TypedTwice(x, "new") != nil:
-		form.Fail("again", x.Text("unlock.differ"))
-	default:
-		if err = h.Unlock(x); errors.Is(err, vault.ErrWrongKey) {
-			form.Fail("passphrase", x.Text("unlock.wrong"))
-		} else if err != nil {
-			form.FailWith("passphrase", err)
-		}
+	next := newPassphrase(x, form)
+	if !form.Failed() {
+		h.checkPassphrase(x, form)
 	}
 	if form.Failed() {
-		return x.ShowPageAs(form.Status(), "passphrase", passphraseData{Form: form})
+		return x.ShowPageAs(form.Status(), "passphrase", form)
 	}
-	err = h.Vault.Use(func(open *vault.Vault) error { return operations.RotateVault.Do(x.Context(), h.Caller(x), open, next) })
+	err := h.Vault.Use(func(open *vault.Vault) error { return operations.RotateVault.Do(x.Context(), h.Caller(x), open, next) })
 	if err != nil {
 		return err
 	}
-	return x.ShowPage("passphrase", passphraseData{Done: true})
+	return h.showNewRecoveryKey(x, true)
 }
 
 func (h *Handlers) lockVault(x *web.Exchange) error {
@@ -63,29 +45,34 @@ func (h *Handlers) lockVault(x *web.Exchange) error {
 	return x.Redirect("/voters")
 }
 
-// destroyVault destroys the vault and everything in it. The vault must be unlocked.
-func (h *Handlers) destroyVault(x *web.Exchange) error {
-	held := 0
-	err := h.Vault.Use(func(open *vault.Vault) (err error) {
-		held, err = open.Len()
-		return err
-	})
+// newPassphrase returns the key for the form's new passphrase, and records errors in the form.
+func newPassphrase(x *web.Exchange, form *web.Form) vault.Key {
+	key, err := vault.Passphrase(x.PostFormValue("new"))
 	if err != nil {
-		return err
+		form.Fail("new", x.Text("unlock.length", "Least", vault.MinPassphrase, "Most", vault.MaxPassphrase))
+	} else if site.TypedTwice(x, "new") != nil {
+		form.Fail("again", x.Text("unlock.differ"))
 	}
-	if !site.IsConfirmed(x) {
-		return site.ShowStep(x, site.Step{Do: "voters.destroy", Of: x.Text("voters.title"), Back: "/voters", Changes: []string{
-			x.Text("voters.destroys", "Count", held), x.Text("voters.destroys-files"), x.Text("voters.destroys-backups"), h.backupNotice(x),
-		}, Warnings: []string{x.Text("voters.destroys-number")}})
-	}
-	err = operations.DestroyVault.Do(x.Context(), h.Caller(x), operations.PersonalData{Mail: h.Mail, Node: h.Node}, operations.None{})
-	if err != nil {
-		return err
-	}
-	return x.Redirect("/voters")
+	return key
 }
 
-// backupNotice says how long erased details stay in backups.
-func (h *Handlers) backupNotice(x *web.Exchange) string {
-	return strings.TrimSpace(backup.ErasureNotice(h.Data) + " " + x.Text("voters.purge"))
+// checkPassphrase opens the vault with the form's passphrase, even if it is unlocked.
+func (h *Handlers) checkPassphrase(x *web.Exchange, form *web.Form) {
+	if !vault.Exists(h.Data) {
+		form.FailWith("", vault.ErrNoVault)
+	} else if err := h.Unlock(x); errors.Is(err, vault.ErrWrongKey) {
+		form.Fail("passphrase", x.Text("unlock.wrong"))
+	} else if err != nil {
+		form.FailWith("passphrase", err)
+	}
+}
+
+// eraseCompartment erases the private details of one vote, meeting or book, or the member list.
+func (h *Handlers) eraseCompartment(x *web.Exchange) error {
+	tag := x.PostFormValue("of")
+	if !x.PostForm.Has("of") || vault.CheckBallot(tag) != nil {
+		return web.ErrNoPage
+	}
+	step := site.Step{Do: "voters.erase", Of: x.Text("voters.title"), Back: "/voters"}
+	return h.Erase(x, operations.ForgetPeople, privacy.Request{Tag: tag}, step, "/voters?erased")
 }

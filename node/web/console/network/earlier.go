@@ -1,7 +1,7 @@
 package network
 
 import (
-	"net/http"
+	"errors"
 	"slices"
 
 	"pyvnode/ledger"
@@ -23,8 +23,6 @@ func (h *Handlers) earlierRoutes() []web.Route {
 		{Pattern: "GET /earlier", Needs: users.Officer | users.Treasurer, Handle: h.showEarlier},
 		{Pattern: "POST /earlier/books/{book}", Needs: users.Treasurer, Handle: h.bringForward},
 		{Pattern: "POST /earlier/vault", MaxBody: 2 * web.MaxUpload, Needs: users.Officer | users.Treasurer, Handle: h.adoptVault},
-		{Pattern: "GET /earlier/vault", Needs: users.Officer | users.Treasurer, Handle: h.sendEarlierVault},
-		{Pattern: "GET /voters/vault", Needs: users.Officer, Handle: func(x *web.Exchange) error { return h.sendVault(x, h.Data) }},
 		{Pattern: "GET /books/{book}/opening", Needs: users.Treasurer, Handle: h.showOpening},
 		{Pattern: "POST /books/{book}/opening", Needs: users.Treasurer, Handle: h.confirmOpening},
 	})
@@ -44,6 +42,7 @@ type earlierData struct {
 	Kept      bool // its vault is on this node
 	Adopted   int  // the number of people just imported
 	Done      bool
+	Locked    bool // the node's own vault exists, and is locked
 }
 
 // lastLinkCertified reports whether the previous network's parties approved this one.
@@ -60,6 +59,7 @@ func (h *Handlers) earlierData(x *web.Exchange) (data earlierData, err error) {
 		return data, web.ErrNoPage
 	}
 	data.Digest, data.Treasurer = before.Digest, x.HasRole(users.Treasurer)
+	data.Locked = vault.Exists(h.Data) && h.Vault.Locked()
 	all := h.Node.Earlier()
 	if len(all) == 0 {
 		return data, nil
@@ -149,49 +149,28 @@ func (h *Handlers) adoptVault(x *web.Exchange) error {
 }
 
 func (h *Handlers) adopt(x *web.Exchange, e *site.Earlier) (added int, err error) {
-	adopt := func() error {
-		key, err := vault.Passphrase(x.PostFormValue("passphrase"))
-		if err != nil {
-			return vault.ErrWrongKey
-		}
-		added, err = operations.AdoptVault.Run(x.Context(), h.Caller(x), h.Data, operations.EarlierVault{Network: e.Genesis.Name, Data: e.Data, Key: key})
-		return err
+	in := operations.EarlierVault{Network: e.Genesis.Name, Data: e.Data}
+	if in.Key, err = vault.Passphrase(x.PostFormValue("passphrase")); err != nil {
+		return 0, vault.ErrWrongKey
 	}
 	if file, header, missing := x.FormFile("file"); missing == nil && header.Size > 0 {
 		defer func() { _ = file.Close() }() // it is in memory
-		err = vault.WithCopy(e.Data, e.Genesis.Network(), file, adopt)
-	} else {
-		err = adopt()
+		in.Copy = file
 	}
-	return added, err
-}
-
-func (h *Handlers) sendEarlierVault(x *web.Exchange) error {
-	all := h.Node.Earlier()
-	if len(all) == 0 {
-		return web.ErrNoPage
-	}
-	if h.lastLinkCertified(x) { // the vault stayed in place
-		return h.sendVault(x, h.Data)
-	}
-	return h.sendVault(x, all[0].Data)
-}
-
-// sendVault sends a data directory's encrypted vault, for a party that continues its books.
-func (h *Handlers) sendVault(x *web.Exchange, data string) error {
-	raw, err := operations.CopyVault.Run(x.Context(), h.Caller(x), data, operations.None{})
-	if err != nil {
+	adopt := func(into *vault.Vault) (err error) {
+		in.Into = into
+		added, err = operations.AdoptVault.Run(x.Context(), h.Caller(x), h.Data, in)
+		if into != nil && errors.Is(err, vault.ErrWrongKey) { // the copy's key, which is no reason to lock
+			return web.BadRequest("try again", "this passphrase does not open the copy")
+		}
 		return err
 	}
-	if !x.URL.Query().Has("receipts") {
-		return x.SendFile("people.vault", "application/octet-stream", raw)
+	if h.Vault.Locked() {
+		err = adopt(nil)
+	} else {
+		err = h.Vault.Use(adopt)
 	}
-	x.SetFileHeaders("people.tar", "application/x-tar")
-	if err := vault.WriteArchive(x.LongAnswer(), data, raw); err != nil {
-		h.Log.Warn("the receipts were not sent completely", x.LogAttr(), "error", err)
-		panic(http.ErrAbortHandler) // so that the browser notices
-	}
-	return nil
+	return added, err
 }
 
 // openingData is what the page "opening" shows: how a book that was brought forward compares with the earlier ledger.

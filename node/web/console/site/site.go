@@ -13,6 +13,7 @@ import (
 	"pyvnode/node/health"
 	"pyvnode/node/mail"
 	"pyvnode/node/operations"
+	"pyvnode/node/privacy"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
@@ -34,6 +35,7 @@ type Node interface {
 	Books(*intake.Writer) books.Books
 	// Writer writes to the node's own log, as the operator: see [intake.Writer.By].
 	Writer() *intake.Writer
+	PersonalStores() []privacy.Store
 }
 
 // Site is the state that all pages of the console share.

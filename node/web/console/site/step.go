@@ -17,15 +17,16 @@ import (
 // Step is the data of the confirmation page "step". It lists the effects of an irreversible
 // action, and submitting its form performs it.
 type Step struct {
-	Do       string // key of the heading and the button
-	Who      string // the person concerned; empty if there is none, or the name is unknown
-	Of       string // title of the ballot or page that it belongs to
-	Back     string // path of that ballot or page
-	Path     string // the form's target; defaults to the current path
-	Kept     bool   // the action writes a permanent public record
-	Changes  []string
-	Warnings []string // reasons not to do it now, which the user has to confirm
-	Fields   []Field  // the form's hidden fields
+	Do        string // key of the heading and the button
+	Who       string // the person concerned; empty if there is none, or the name is unknown
+	Of        string // title of the ballot or page that it belongs to
+	Back      string // path of that ballot or page
+	Path      string // the form's target; defaults to the current path
+	Kept      bool   // the action writes a permanent public record
+	Changes   []string
+	Remaining []string // the copies that an erasure leaves
+	Warnings  []string // reasons not to do it now, which the user has to confirm
+	Fields    []Field  // the form's hidden fields
 
 	Ballot *ballots.BallotDraft // the ballot that is about to open; usually nil
 	Tally  *ballots.Tally       // the result that is about to be signed; usually nil

@@ -158,7 +158,7 @@ func TypedTwice(x *web.Exchange, name string) error {
 	return nil
 }
 
-// WithVaultEntry calls do with the vault entry that the path names.
+// WithVaultEntry calls do with the vault entry that the path names, if the user's roles own it.
 func (s *Site) WithVaultEntry(x *web.Exchange, do func(*vault.Vault, vault.Entry) error) error {
 	id, err := uuid.Parse(x.PathValue("id"))
 	if err != nil {
@@ -168,6 +168,13 @@ func (s *Site) WithVaultEntry(x *web.Exchange, do func(*vault.Vault, vault.Entry
 		e, err := open.Get(id)
 		if err != nil {
 			return err
+		}
+		index, err := s.Compartments(x)
+		if err != nil {
+			return err
+		}
+		if !index.Of(e.Ballot).OwnedBy(x.User.Roles()) {
+			return vault.ErrNoEntry
 		}
 		return do(open, e)
 	})

@@ -1,9 +1,6 @@
 package votes
 
 import (
-	"path"
-	"strings"
-
 	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/cards"
@@ -11,16 +8,19 @@ import (
 	"pyvnode/node/logo"
 	"pyvnode/node/operations"
 	"pyvnode/node/text/locale"
+	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/ballotpage"
 	"pyvnode/node/web/console/site"
 )
 
-// cardSaver returns a function that saves a card for printing and sets *file to its file name.
-func (h *Handlers) cardSaver(file *string) func(*cards.About, *cards.Voter) error {
-	return func(about *cards.About, card *cards.Voter) (err error) {
-		*file, err = h.Ballots.CardFiles(about.First).Keep(about, card)
-		return err
+// cardSaver returns a function that stores a new card's code, with the language chosen for it.
+func cardSaver(x *web.Exchange, v *vault.Vault) func(*cards.About, *cards.Voter) error {
+	return func(about *cards.About, card *cards.Voter) error {
+		if card.Person.Language == "" {
+			card.Language = about.Language
+		}
+		return registry.StoreCodes(x.Context(), v, about, *card)
 	}
 }
 
@@ -36,33 +36,6 @@ func (h *Handlers) setVotingPage(x *web.Exchange, r *registry.Registry) (err err
 	return r.Check()
 }
 
-// sendCards responds with one of the card files, such as a replacement card.
-func (h *Handlers) sendCards(x *web.Exchange) error {
-	ballot, err := h.Ballots.FromPath(x, "roll")
-	if err != nil {
-		return err
-	}
-	x.AllowMoreTime()
-	if err := h.Node.Address().Verify(x.Context()); err != nil {
-		return err
-	}
-	name := x.PostFormValue("file")
-	raw, err := operations.ReadCardFile.Run(x.Context(), h.Caller(x), h.Ballots.CardFiles(ballot.First()), operations.CardFile{Ballot: ballot.BallotStatus, Name: name})
-	if err != nil {
-		return err
-	}
-	if !strings.HasSuffix(name, ".html") {
-		return x.SendFile(path.Base(name), "text/csv; charset=utf-8", raw)
-	}
-	if page := h.Ballots.VotingPage(); page != "" {
-		// A file of release 0.1.0 cannot be rendered again, and keeps its address.
-		if now, err := cards.RefreshSheets(raw, func(a *cards.About) { a.SetPage(page) }); err == nil && now != nil {
-			raw = now
-		}
-	}
-	return site.SendPrintable(x, raw)
-}
-
 func (h *Handlers) removeCards(x *web.Exchange) error {
 	ballot, err := h.Ballots.FromPath(x, "roll")
 	if err != nil {
@@ -76,7 +49,7 @@ func (h *Handlers) removeCards(x *web.Exchange) error {
 	if !site.IsConfirmed(x) {
 		return h.confirmCardRemoval(x, &ballot)
 	}
-	if err := operations.RemoveCardFiles.Do(x.Context(), h.Caller(x), h.Ballots.CardFiles(ballot.First()), ballot.BallotStatus); err != nil {
+	if err := operations.DeleteCodes.Do(x.Context(), h.Caller(x), h.Data, ballot.BallotStatus); err != nil {
 		return err
 	}
 	return x.Redirect("/elections/" + x.PathValue("ballot"))
@@ -84,11 +57,11 @@ func (h *Handlers) removeCards(x *web.Exchange) error {
 
 // confirmCardRemoval describes what will be lost and asks for confirmation.
 func (h *Handlers) confirmCardRemoval(x *web.Exchange, b *ballotpage.View) error {
-	files := h.Ballots.CardFiles(b.First())
-	n, err := files.Count()
+	out, _, err := h.printout(x, b)
 	if err != nil {
 		return err
 	}
+	out.Keep(func(v *cards.Voter) bool { return !v.Code.IsZero() })
 	waiting := 0
 	err = h.Elections(x).Voters(x.Context(), ballots.VotersQuestion{Ballot: b.ID.String()}, nil, func(one *ballots.Voter) error {
 		if one.Card != nil && one.Stands == "" && one.Class != election.OffRoll {
@@ -100,5 +73,5 @@ func (h *Handlers) confirmCardRemoval(x *web.Exchange, b *ballotpage.View) error
 		return err
 	}
 	return site.ShowStep(x, site.Step{Do: "cards.remove", Of: b.Title, Back: "/elections/" + b.ID.String() + "/cards",
-		Changes: []string{x.Text("cards.lost", "Count", n), x.Text("cards.waiting", "Count", waiting), x.Text("cards.still-valid")}})
+		Changes: []string{x.Text("cards.lost", "Count", out.Cards), x.Text("cards.waiting", "Count", waiting), x.Text("cards.still-valid")}})
 }

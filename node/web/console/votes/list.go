@@ -108,7 +108,7 @@ func (h *Handlers) previewList(x *web.Exchange, data *listData, raw []byte) erro
 
 func (h *Handlers) enterRollRequest(data *listData) registry.EnterRoll {
 	return registry.EnterRoll{
-		Ballot: data.ID.String(), Read: data.Options(), Cards: h.Ballots.CardFiles(data.First()).Dir,
+		Ballot: data.ID.String(), Read: data.Options(), StoreCodes: true,
 		BesideOthers: data.Form.Value("beside") != "", Agreed: data.Form.Value("agreed"), KeepMembers: data.Form.Value("keep") != "",
 	}
 }

@@ -62,10 +62,8 @@ func (h *Handlers) moveVoters(x *web.Exchange) error {
 	}
 	data, _ := read.(moveData)
 	ask := registry.Moving{Ballot: data.ID.String(), Voters: data.Chosen, From: data.From, To: to, DryRun: !site.IsConfirmed(x)}
-	if to == roll.Card || x.PostFormValue("letters") != "" {
-		ask.Cards = h.Ballots.CardFiles(data.First()).Moved()
-	}
-	if ask.Cards != "" && h.Vault.Locked() {
+	ask.StoreCodes = to == roll.Card
+	if ask.StoreCodes && h.Vault.Locked() {
 		return vault.ErrLocked
 	}
 	if ask.DryRun {
@@ -91,7 +89,7 @@ func (h *Handlers) moveVoters(x *web.Exchange) error {
 	}
 	caller := h.Caller(x)
 	err = h.StartJob(moveJobName(data.ID), func(ctx context.Context, p problem.Progress) (any, error) {
-		if ask.Cards == "" { // no names are needed
+		if !ask.StoreCodes { // no names are needed
 			return operations.MoveVoters.Run(ctx, caller.Showing(p), r, ask)
 		}
 		var done *registry.Moved

@@ -34,22 +34,19 @@ type cardsData struct {
 	Unmailable        int // cards of members without an email address
 	Parts             []cardRange
 	Printed, Outdated bool
-	Files             bool // there are card files
+	Stored            bool // the node keeps codes
 }
 
 // cardRange is the cards of one print job, counted from 1.
 type cardRange struct{ First, Last int }
 
-// printout returns the cards of a ballot, from the card files and the emailed codes.
+// printout returns the cards of a ballot, from the stored and the emailed codes.
 func (h *Handlers) printout(x *web.Exchange, b *ballotpage.View) (out *registry.Printout, doubt string, err error) {
 	x.AllowMoreTime()
-	held, err := h.Ballots.CardFiles(b.First()).Codes()
-	if err != nil {
-		return nil, "", err
-	}
 	err = h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
-		if r.Vault == nil {
-			return vault.ErrLocked
+		held, err := registry.Codes(r.Vault, b.First())
+		if err != nil {
+			return err
 		}
 		if err := h.setVotingPage(x, r); err != nil {
 			return err
@@ -76,16 +73,11 @@ func (h *Handlers) showCards(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	files := h.Ballots.CardFiles(b.First())
-	names, err := files.List()
-	if err != nil {
-		return err
-	}
-	d := cardsData{View: b, Page: h.Node.CastingPage(), Doubt: doubt, Cards: out.Cards, Missing: out.Missing, Files: len(names) > 0}
+	d := cardsData{View: b, Page: h.Node.CastingPage(), Doubt: doubt, Cards: out.Cards, Missing: out.Missing, Stored: registry.HasCodes(h.Data, b.First())}
 	if err := h.Node.Address().Verify(x.Context()); err != nil {
 		d.Problem = explain.Error(err)
 	}
-	page, printed := files.Printed()
+	page, printed := h.Ballots.CardFiles(b.First()).Printed()
 	d.Printed, d.Outdated = printed, printed && page != out.Page
 	last := 0
 	for _, part := range out.Parts() {
@@ -105,12 +97,14 @@ type PrintRequest struct {
 	Layout   cards.Layout `json:"layout,omitempty"`   // "small" for eight cards to a sheet
 	Table    bool         `json:"table,omitempty"`    // CSV for a mail merge instead of HTML
 	Untested bool         `json:"untested,omitempty"` // print although the address fails its test
+
+	voter string // only exactly this voter ID
 }
 
 func (h *Handlers) printCards(x *web.Exchange) error {
 	form := x.TypedForm()
 	ask := PrintRequest{Find: form.Value("find"), NoEmail: form.Has("who", "no-email"), Layout: cards.Layout(form.Value("layout")),
-		Table: form.Has("as", "table"), Untested: form.Value("untested") != ""}
+		Table: form.Has("as", "table"), Untested: form.Value("untested") != "", voter: form.Value("voter")}
 	if form.Values.Has("part") {
 		part, err := strconv.Atoi(form.Value("part"))
 		if err != nil {
@@ -145,7 +139,7 @@ func (h *Handlers) sendPrintout(x *web.Exchange, ask PrintRequest) error {
 	find, folded := strings.TrimSpace(ask.Find), vault.Fold(ask.Find)
 	out.Keep(func(v *cards.Voter) bool {
 		found := find == "" || v.VoterID == find || v.Person.Number == find || folded != "" && strings.Contains(vault.Fold(v.Person.Name), folded)
-		return found && (!ask.NoEmail || lacksEmail(v))
+		return found && (ask.voter == "" || v.VoterID == ask.voter) && (!ask.NoEmail || lacksEmail(v))
 	})
 	if ask.Part != nil {
 		parts := out.Parts()
@@ -163,7 +157,7 @@ func (h *Handlers) sendPrintout(x *web.Exchange, ask PrintRequest) error {
 	}
 	var document bytes.Buffer
 	err = operations.PrintCards.Do(x.Context(), h.Caller(x), out, func() error {
-		if err := write(&document, out.About, out.Voters); err != nil || find != "" {
+		if err := write(&document, out.About, out.Voters); err != nil || find != "" || ask.voter != "" {
 			return err
 		}
 		return h.Ballots.CardFiles(b.First()).SetPrinted(out.Page)

@@ -30,7 +30,6 @@ func (h *Handlers) rollRoutes() []web.Route {
 		{Pattern: "POST /elections/{ballot}/list", MaxBody: 2 * web.MaxUpload, Handle: h.checkList},
 		{Pattern: "POST /elections/{ballot}/list/enter", MaxBody: 2 * web.MaxUpload, Handle: h.enterList},
 		{Pattern: "GET /api/parts/elections/{ballot}/list", Quiet: true, Handle: h.followList},
-		{Pattern: "POST /elections/{ballot}/cards", Handle: h.sendCards},
 		{Pattern: "POST /elections/{ballot}/cards/remove", Handle: h.removeCards},
 	})
 }

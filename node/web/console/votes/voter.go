@@ -2,7 +2,6 @@ package votes
 
 import (
 	"net/url"
-	"slices"
 	"strings"
 
 	"pyvnode/node/ballots"
@@ -30,7 +29,7 @@ type voterData struct {
 	Reg     string
 	Voter   *registry.NamedVoter // nil if the voter was taken off the roll
 	Page    string               // the casting page's URL
-	Sheet   string               // file with the card that was just made; empty without one
+	NewCard bool                 // their card was just made
 	Present bool                 // at the meeting, if the ballot is one
 	registry.Proxies
 }
@@ -40,14 +39,7 @@ func (h *Handlers) showVoter(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	data := voterData{View: b, Reg: x.PathValue("reg"), Page: h.Ballots.VotingPage()}
-	sheets, err := h.Ballots.CardFiles(b.First()).List()
-	if err != nil {
-		return err
-	}
-	if i := slices.Index(sheets, x.URL.Query().Get("card")); i >= 0 {
-		data.Sheet = sheets[i]
-	}
+	data := voterData{View: b, Reg: x.PathValue("reg"), Page: h.Ballots.VotingPage(), NewCard: x.URL.Query().Has("card")}
 	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
 		data.Story, err = r.Elections.Explain(x.Context(), ballots.ExplainQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: b.ID.String()}, What: data.Reg, NoProofs: true}, nil)
 		if err != nil {
@@ -117,8 +109,7 @@ func (h *Handlers) giveProxy(x *web.Exchange) error {
 	})
 }
 
-// reissueCard makes a new card for a voter, or registers one that the voter made. Its sheet is stored with the others until it is
-// printed.
+// reissueCard makes a new card for a voter, or registers one that the voter made.
 func (h *Handlers) reissueCard(x *web.Exchange) error {
 	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
 		return h.reissue(x, r, registry.Reissue{Ballot: x.PathValue("ballot"), Voter: x.PathValue("reg"), Key: strings.ReplaceAll(x.PostFormValue("key"), " ", "")}, "voter.card")
@@ -131,15 +122,14 @@ func (h *Handlers) reissue(x *web.Exchange, r *registry.Registry, of registry.Re
 	if err := h.setVotingPage(x, r); err != nil {
 		return err
 	}
-	var sheet string
-	done, err := operations.ReissueCard.Run(x.Context(), h.Caller(x), r, operations.NewCard{Reissue: of, Keep: h.cardSaver(&sheet)})
+	done, err := operations.ReissueCard.Run(x.Context(), h.Caller(x), r, operations.NewCard{Reissue: of, Keep: cardSaver(x, r.Vault)})
 	if err != nil {
 		return err
 	}
 	if of.DryRun {
 		return site.ShowStep(x, h.describeNewCard(x, r, done, site.Step{Do: do, Back: "/elections/" + of.Ballot + "/voter/" + of.Voter}))
 	}
-	return x.Redirect("/elections/" + of.Ballot + "/voter/" + url.PathEscape(done.Voter) + "?card=" + url.QueryEscape(sheet))
+	return x.Redirect("/elections/" + of.Ballot + "/voter/" + url.PathEscape(done.Voter) + "?card=new")
 }
 
 // describeNewCard says what a new card changes.
@@ -153,7 +143,7 @@ func (h *Handlers) describeNewCard(x *web.Exchange, r *registry.Registry, plan *
 	return q
 }
 
-// registerPerson registers a person for a ballot. Their card is stored with the others until it is printed.
+// registerPerson registers a person for a ballot.
 func (h *Handlers) registerPerson(x *web.Exchange) error {
 	return h.WithVaultEntry(x, func(open *vault.Vault, e vault.Entry) error {
 		r := &registry.Registry{Elections: h.Elections(x), Genesis: h.Reader().Genesis(), Names: h.Ballots.DeskNames(x), Commands: h.Commands, Vault: open}
@@ -172,11 +162,10 @@ func (h *Handlers) registerPerson(x *web.Exchange) error {
 			}
 			return site.ShowStep(x, h.describeNewCard(x, r, plan, site.Step{Do: "person.register", Back: "/voters/person/" + e.ID.String()}))
 		}
-		var sheet string
-		done, err := operations.RegisterVoter.Run(x.Context(), h.Caller(x), r, operations.Registration{Entry: &e, By: by, Keep: h.cardSaver(&sheet)})
+		done, err := operations.RegisterVoter.Run(x.Context(), h.Caller(x), r, operations.Registration{Entry: &e, By: by, Keep: cardSaver(x, r.Vault)})
 		if err != nil {
 			return err
 		}
-		return x.Redirect("/elections/" + e.Ballot + "/voter/" + url.PathEscape(done.Voter) + "?card=" + url.QueryEscape(sheet))
+		return x.Redirect("/elections/" + e.Ballot + "/voter/" + url.PathEscape(done.Voter) + "?card=new")
 	})
 }
