@@ -9,6 +9,7 @@ import (
 	"pyvnode/node/access/users"
 	"pyvnode/node/backup"
 	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/drafts"
 	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/books/bank"
 	"pyvnode/node/health"
@@ -173,6 +174,11 @@ var storeTable = []Store{
 		Path: ballots.AgendaDir + "/*.json", Scope: ScopeNode, Backup: BackupSecret, Private: true,
 		Check:    checkJSON,
 		Contents: "the agenda of each meeting",
+	},
+	{
+		Path: drafts.Dir + "/*.json", Scope: ScopeNode, Backup: BackupSecret, Private: true, Optional: true,
+		Check:    checkJSON,
+		Contents: "votes and meetings that are not published yet",
 	},
 	{
 		Path: bank.MappingsFile, Scope: ScopeNode, Backup: BackupSecret, Private: true,

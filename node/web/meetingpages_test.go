@@ -39,7 +39,7 @@ func TestMeetingPages(t *testing.T) {
 	}
 
 	submit("/meetings/new", "quorum", "many").Want(t, http.StatusUnprocessableEntity, "Enter a title", "whole number")
-	first := pathOf(submit("/meetings/new", "title", "Spring meeting", "quorum", "2", "proxies", "1"))
+	first := pathOf(submit("/meetings/new", "publish", "yes", "title", "Spring meeting", "quorum", "2", "proxies", "1"))
 	for _, title := range []string{"Boats", "Huts", "Private plan", "Mistake"} {
 		submit(first+"/agenda/item", "title", title, "q0-majority", "all-members", "votes", "recorded", "save", "yes").Want(t, http.StatusSeeOther)
 	}

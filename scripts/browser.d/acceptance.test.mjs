@@ -64,6 +64,7 @@ test("from the first start to an open vote with members and cards", async (t) =>
   await page.locator("[data-preview]").getByText("Ben Example").waitFor();
   await looked(page, "new-vote");
   await press("Save and continue");
+  await press("Publish");
 
   const [chooser] = await Promise.all([page.waitForEvent("filechooser"), page.getByLabel("Your list of members").click()]);
   await chooser.setFiles(members);

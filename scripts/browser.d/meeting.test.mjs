@@ -181,6 +181,7 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
       await chair.getByLabel("Proxies per member").fill("1");
       await look(chair, "new");
       await press(chair, "Save and continue");
+      await press(chair, "Publish");
 
       const list = path.join(network.home, "members.csv");
       await writeFile(list, `Name,Number\n${members.map((member) => `${member.name},M-${member.n}`).join("\n")}\n`);

@@ -48,7 +48,7 @@ test("a ballot is defined, and its voters come from a list", async () => {
   await page.getByText("Statement and link").first().click();
   await page.getByLabel("Statement of candidate 1").fill("Light enough for the youth section.");
   await page.getByLabel("Link for candidate 1").fill("boats.example");
-  for (const fold of ["Quorum and other options", "Language, proxies, weights and rehearsal", "Voting at desks"]) await page.getByText(fold, { exact: true }).click();
+  for (const fold of ["Quorum and other options", "Language, proxies, weights and more", "Voting at desks"]) await page.getByText(fold, { exact: true }).click();
   await page.getByLabel("Question, if it differs").fill("Which boat do we buy?");
   for (const desk of ["Club office", "Youth section"]) await page.getByLabel(`Desk at ${desk}`).check();
   await page.getByLabel("The original server’s programs can vote").check();
@@ -62,6 +62,7 @@ test("a ballot is defined, and its voters come from a list", async () => {
   await page.locator("[aria-invalid=true]").fill("https://boats.example/dinghy");
   await page.getByLabel("Everyone: a recorded vote").check();
   await press("Save and continue");
+  await press("Publish");
   await page.getByRole("link", { name: "New boat" }).click();
   await page.getByText(`${closes.slice(11)} Africa/Cairo`).first().waitFor();
   await page.getByRole("link", { name: "Write the questions" }).click(); // a boat is spelt wrong

@@ -310,6 +310,7 @@ test("officers hold it in their consoles, and together open the count of few vot
   await page.locator("[data-preview]").getByText("2/3").waitFor();
   await looked(page, "new-motion");
   await press(page, "Save and continue");
+  await press(page, "Publish");
   await page.getByRole("heading", { name: "New boat" }).waitFor();
   const next = page.url().split("/").at(-1);
   await until("the others have it", () => observers.json("election", "status", next));

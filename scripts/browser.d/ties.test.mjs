@@ -45,6 +45,7 @@ test("one laptop holds a secret ballot, and a lot settles its tie", async () => 
   await page.getByLabel("Candidate 2", { exact: true }).fill("Ben Example");
   await looked(page, "sole-define");
   await press("Save and continue");
+  await press("Publish");
   await page.getByLabel("Your list of members").setInputFiles(members);
   for (const field of ["#passphrase", "#again"]) await page.locator(field).fill("a plot for every member");
   await press("Check the list");

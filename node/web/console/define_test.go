@@ -33,10 +33,10 @@ func definitionOf(t *testing.T, e ballots.Elections, ballot string) *ballots.Bal
 	return s.Definition
 }
 
-// save presses the form's main button after edits.
+// save presses the form's main button after edits. It skips the page of the draft.
 func save(t *testing.T, s *webtest.Site, c *http.Client, form webtest.Answer, edits ...string) webtest.Answer {
 	t.Helper()
-	return s.Post(c, form.Request.URL.Path, form.FilledForm(t, append(edits, "save", "yes")...)...)
+	return s.Post(c, form.Request.URL.Path, form.FilledForm(t, append(edits, "save", "yes", "publish", "yes")...)...)
 }
 
 // The ballot is full of values that the form's fields cannot represent.

@@ -34,7 +34,7 @@ func (s *server) showHome(x *web.Exchange) error {
 		data.Before = append(data.Before, before.linkTo(x.Language))
 	}
 	for _, b := range slices.Backward(all) {
-		if b.Official {
+		if b.Official && !b.Test {
 			data.Ballots = append(data.Ballots, b)
 			data.Secret = data.Secret || b.IsMeeting || !b.Election.IsZero()
 		}

@@ -66,10 +66,10 @@ func (a Answer) FilledForm(t testing.TB, edits ...string) (pairs []string) {
 	return pairs
 }
 
-// DefineVote fills in the form for a new election, saves it, and returns the path of the vote.
+// DefineVote fills in the form for a new election, publishes it, and returns the path of the vote.
 func (s *Site) DefineVote(c *http.Client, edits ...string) string {
 	s.T.Helper()
 	const path = "/votes/new"
-	fields := s.Get(c, path).FilledForm(s.T, append(edits, "save", "yes")...)
+	fields := s.Get(c, path).FilledForm(s.T, append(edits, "save", "yes", "publish", "yes")...)
 	return strings.TrimSuffix(s.Post(c, path, fields...).Want(s.T, http.StatusSeeOther).Header.Get("Location"), "/list")
 }

@@ -7,10 +7,13 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/google/uuid"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/sealed"
 	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/drafts"
 	"pyvnode/node/health"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem/explain"
@@ -116,6 +119,10 @@ func (e *Editor) SubmitForm(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
+	return e.submit(x, data)
+}
+
+func (e *Editor) submit(x *web.Exchange, data *Page) error {
 	if data.Stored.Meeting != nil {
 		return e.SubmitMeetingForm(x, data)
 	}
@@ -140,8 +147,8 @@ func (d *Page) Submit(x *web.Exchange, save func(*web.Exchange, *Page, *ballots.
 	return d.Show(x)
 }
 
-// saveDraft writes a ballot. If there are warnings, or it is an amendment, the officer first has to
-// see the consequences of exactly this draft.
+// saveDraft stores a new ballot as a draft, or publishes it or an amendment. If there are warnings, or
+// it is an amendment, the officer first has to see the consequences of exactly this draft.
 func (e *Editor) saveDraft(x *web.Exchange, data *Page, draft *ballots.BallotDraft) (err error) {
 	act := ballots.Act{Action: election.ActionDefine, Draft: draft, DryRun: true}
 	if data.Amends != nil {
@@ -162,8 +169,19 @@ func (e *Editor) saveDraft(x *web.Exchange, data *Page, draft *ballots.BallotDra
 			data.Notices, data.Reviewed = notices, digest
 			return data.Show(x)
 		}
+		if data.Amends == nil && data.Form.Value(publishField) == "" {
+			return e.keepUnpublished(x, data, *act.Header)
+		}
+		if id := data.draftID(); id != uuid.Nil {
+			if _, err := drafts.Load(e.Data, id); err != nil { // a colleague has published it
+				return err
+			}
+		}
 		act.DryRun = false
 		done, err = operations.ActInBallot.Run(x.Context(), e.Caller(x), e.Elections(x), act)
+	}
+	if err == nil && data.draftID() != uuid.Nil {
+		err = operations.DeleteDraft.Do(x.Context(), e.Caller(x), e.Data, data.draftID())
 	}
 	switch {
 	case err != nil:

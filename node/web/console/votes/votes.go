@@ -7,6 +7,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/drafts"
 	"pyvnode/node/mail"
 	"pyvnode/node/reach"
 	"pyvnode/node/records/intake"
@@ -63,13 +64,14 @@ func (h *Handlers) Routes() []web.Route {
 		{Pattern: "GET /api/parts/elections/{ballot}/count", Needs: both, Quiet: true, Handle: h.followCount},
 		{Pattern: "GET /elections/{ballot}/files/{file}", Needs: both, Handle: h.sendBallotFile},
 		{Pattern: "GET /elections/{ballot}/checks", Needs: users.Officer, Handle: h.showChecks},
-	}, h.printRoutes(), h.rollRoutes(), h.deskRoutes(), h.keyPartRoutes())
+	}, h.Editor.DraftRoutes(), h.printRoutes(), h.rollRoutes(), h.deskRoutes(), h.keyPartRoutes())
 }
 
 // votesData is what the page "votes" shows, newest first.
 type votesData struct {
 	Current, Closed []ballots.ListedBallot
 	Others          []ballots.ListedBallot // not official
+	Drafts          []drafts.Draft         // for officers
 	Officer         bool
 }
 
@@ -79,6 +81,11 @@ func (h *Handlers) showVotes(x *web.Exchange) error {
 		return err
 	}
 	data := votesData{Officer: x.HasRole(users.Officer)}
+	if data.Officer {
+		if data.Drafts, err = drafts.List(h.Data); err != nil {
+			return err
+		}
+	}
 	for _, b := range slices.Backward(all) {
 		switch {
 		case !b.Official:

@@ -1,0 +1,144 @@
+package ballotform
+
+import (
+	"cmp"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger/election"
+	"pyvnode/node/access/users"
+	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/drafts"
+	"pyvnode/node/operations"
+	"pyvnode/node/web"
+	"pyvnode/node/web/console/site"
+)
+
+// publishField is added to a new ballot's form by the page "draft". That page submits the values that it
+// shows, so a colleague's later edit is never published unseen.
+const publishField = "publish"
+
+// draftField holds the ID of the saved draft that a form edits or publishes.
+const draftField = "draft"
+
+// DraftRoutes returns the pages of unpublished votes and meetings.
+func (e *Editor) DraftRoutes() []web.Route {
+	return site.Require(users.Officer, []web.Route{
+		{Pattern: "GET /votes/drafts/{id}", Handle: e.showDraft},
+		{Pattern: "GET /votes/drafts/{id}/edit", Handle: e.editDraft},
+		{Pattern: "POST /votes/drafts/{id}/edit", MaxBody: MaxBody, Handle: e.submitDraft},
+		{Pattern: "POST /votes/drafts/{id}/delete", Handle: e.deleteDraft},
+	})
+}
+
+func draftPath(id uuid.UUID) string { return "/votes/drafts/" + id.String() }
+
+// draftID returns the ID of the form's saved draft, or zero if it has none.
+func (d *Page) draftID() uuid.UUID {
+	id, err := uuid.Parse(d.Form.Value(draftField))
+	if err != nil {
+		return uuid.Nil
+	}
+	return id
+}
+
+// DraftPath returns the page of the form's saved draft, or "".
+func (d *Page) DraftPath() string {
+	if d.draftID() == uuid.Nil {
+		return ""
+	}
+	return draftPath(d.draftID())
+}
+
+// keepUnpublished stores a valid form as a draft. A new draft is named after the form's header, so that a
+// second click does not duplicate it.
+func (e *Editor) keepUnpublished(x *web.Exchange, data *Page, header uuid.UUID) error {
+	id := cmp.Or(data.draftID(), header)
+	d := drafts.Draft{ID: id, Meeting: data.Stored.Meeting != nil, Form: data.Form.Values}
+	if err := operations.SaveDraft.Do(x.Context(), e.Caller(x), e.Data, d); err != nil {
+		return err
+	}
+	return x.Redirect(draftPath(id))
+}
+
+// draftPage returns the form of the draft that the path names.
+func (e *Editor) draftPage(x *web.Exchange) (*Page, error) {
+	id, err := uuid.Parse(x.PathValue("id"))
+	if err != nil {
+		return nil, drafts.ErrNoDraft
+	}
+	d, err := drafts.Load(e.Data, id)
+	if err != nil {
+		return nil, err
+	}
+	data, err := e.NewPage(x)
+	if err != nil {
+		return nil, err
+	}
+	header, err := site.NewRecordHeader() // it dates the record, so the saved one would backdate it
+	if err != nil {
+		return nil, err
+	}
+
+	d.Form.Set("header", header.String())
+	d.Form.Set(draftField, id.String())
+	data.Form = &web.Form{Values: d.Form}
+	if d.Meeting {
+		data.Stored.Meeting = new(ballots.DraftMeeting)
+	}
+	return data, nil
+}
+
+func (e *Editor) showDraft(x *web.Exchange) error {
+	data, err := e.draftPage(x)
+	if err != nil {
+		return err
+	}
+	act := ballots.Act{Action: election.ActionDefine, DryRun: true}
+	if data.Stored.Meeting != nil {
+		act.Draft = readMeeting(x, data)
+	} else {
+		act.Draft = readDraft(x, data.Form, data)
+	}
+	plan, err := operations.ActInBallot.Run(x.Context(), e.Caller(x), e.Elections(x), act)
+	if err != nil { // its deadline may have passed, or its keyholders have left
+		data.Form.FailWith("", err)
+	} else {
+		data.Preview = plan.Definition
+	}
+	return x.ShowPage("draft", data)
+}
+
+func (e *Editor) editDraft(x *web.Exchange) error {
+	data, err := e.draftPage(x)
+	if err != nil {
+		return err
+	}
+	return data.Show(x)
+}
+
+func (e *Editor) submitDraft(x *web.Exchange) error {
+	data, err := e.draftPage(x)
+	if err != nil {
+		return err
+	}
+	return e.submit(x, data)
+}
+
+func (e *Editor) deleteDraft(x *web.Exchange) error {
+	id, err := uuid.Parse(x.PathValue("id"))
+	if err != nil {
+		return drafts.ErrNoDraft
+	}
+	if !site.IsConfirmed(x) {
+		return site.ShowStep(x, site.Step{Do: "draft.delete", Of: x.Text("draft.title"), Back: draftPath(id), Changes: []string{x.Text("draft.deletes")}})
+	}
+	if err := operations.DeleteDraft.Do(x.Context(), e.Caller(x), e.Data, id); err != nil {
+		return err
+	}
+	return x.Redirect("/votes")
+}
+
+// OffersRehearsal reports whether the form has the box for a rehearsal. A node without partners uses
+// practice instead, which leaves no record.
+func (d *Page) OffersRehearsal() bool { return !d.Sole || d.Form.Value("test") != "" }
