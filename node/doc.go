@@ -32,6 +32,7 @@
 //
 // # Files
 //
+//	practice.go                   a throw-away node with sample data
 //	node.go                       opening a ledger, founding and joining a network
 //	running.go, runoptions.go     starting and stopping a node, and its options
 //	services.go, listen.go        the servers of a running node, and their fallback ports

@@ -118,6 +118,7 @@ type Running struct {
 	backups        *backups
 	stores         storeMonitor
 	chores         *chores
+	practice       practiceSlot
 	started        time.Time
 	log            *slog.Logger
 
@@ -299,6 +300,7 @@ func (r *Running) Close() error {
 		for _, s := range r.pages.all() {
 			errs = append(errs, s.Shutdown())
 		}
+		errs = append(errs, consoleNode{r}.EndPractice())
 		r.chores.end()
 		r.audits.Stop()
 		if r.originals != nil {

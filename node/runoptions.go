@@ -71,6 +71,8 @@ type RunOptions struct {
 	// instead of failing.
 	Patience time.Duration
 
+	practice *Practice // set if this is a practice node
+
 	join func(context.Context, p2p.Options) (network, error) // replaces p2p.New in tests
 }
 

@@ -239,13 +239,16 @@ func (r *Running) withNode(o web.Options) web.Options {
 	o.Genesis, o.Users, o.Log, o.Commands = r.node.Genesis(), r.users, part(r.o.Logger, settings.PartWeb), r.o.Commands
 	o.Own, _ = r.node.Reader.Own()
 	o.Former = r.formerParties()
+	o.Practice = r.o.practice != nil
 	o.Data, o.Unnamed = r.o.Data, provisional(o.Genesis)
 	return o
 }
 
 func (r *Running) listenConsole(ctx context.Context, o web.Options) (*web.Server, error) {
 	o.EarlierMissing = r.missingEarlier
-	o.WelcomeFile = filepath.Join(r.o.Data, WelcomeFile)
+	if !o.Practice { // which never gets an administrator
+		o.WelcomeFile = filepath.Join(r.o.Data, WelcomeFile)
+	}
 	o.NoteFirst = func(ctx context.Context, name, from string, do func() error) error {
 		return r.journal.Do(ctx, journal.Entry{Way: journal.Web, Who: name, From: from, What: "first administrator", On: name}, do)
 	}

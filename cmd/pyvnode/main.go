@@ -164,7 +164,7 @@ func wantsJSON(a *cli.App, args []string) bool {
 }
 
 var rootGroups = []terminal.CommandGroup{
-	{Title: "Set up and run a node", Commands: "init open run confirm-only-copy network invite identity service address relay"},
+	{Title: "Set up and run a node", Commands: "practice init open run confirm-only-copy network invite identity service address relay"},
 	{Title: "Hold elections and keep books", Commands: "members election meeting vote card book resource vault mail"},
 	{Title: "Store and read records", Commands: "put mint get have list log"},
 	{Title: "Verify the ledger", Commands: "audit diff frontier evidence receipt verify"},

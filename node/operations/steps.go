@@ -41,6 +41,9 @@ var (
 	CheckCopy     = step(Changes, "copy checked", Staff)
 	EndSession    = step(Changes, "session ended", users.Admin)
 
+	StartPractice = step(Changes, "practice started", Staff)
+	EndPractice   = step(Changes, "practice ended", Staff)
+
 	ImportOriginal   = step(Changes, "legacy import", users.Admin)
 	ExportOriginal   = step(Changes, "legacy export", users.Admin) // it includes keys and password hashes
 	MakeOriginalKeys = step(Changes, "legacy keygen", users.Admin)

@@ -23,6 +23,7 @@ type layout struct {
 	Initial   string // stands in for the logo
 	User      string // empty if nobody is logged in
 	Sidebar   bool   // instead of the top bar
+	Practice  bool
 	Menu      []menuLink
 	Find      string         // path of the search form
 	Languages []languageLink // of the same page, if there are several
@@ -47,6 +48,7 @@ func (x *Exchange) layout(page string, data any) layout {
 		Page: page, Language: x.Language, Direction: locale.Direction(language.Make(x.Language)),
 		Network: s.o.Genesis.Name, Name: cmp.Or(s.o.Genesis.Parties[s.o.Own], s.o.Genesis.Name),
 		Logo: s.logoPath(), User: x.User.Name, Find: s.site.Find, Languages: x.languageLinks(), Data: data,
+		Practice: s.o.Practice,
 	}
 	if s.o.Unnamed {
 		l.Network, l.Name = "pyvnode", "pyvnode"

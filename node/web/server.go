@@ -55,6 +55,8 @@ type Options struct {
 	ExtraConnections func() int
 	// Unnamed is set until a network has been chosen for the node.
 	Unnamed bool
+	// Practice marks every page as that of a throw-away node.
+	Practice bool
 	// Kept is the previous server's state after a restart, or nil.
 	Kept *Handover
 	// NoteFirst runs do, which creates the first administrator, and records the name and address in

@@ -13,7 +13,7 @@ import (
 // Commands returns the top-level commands of this package.
 func Commands(a *cli.App) []*cobra.Command {
 	return []*cobra.Command{
-		newRunCmd(a), newOpenCmd(a), newRelayCmd(a), newServiceCmd(a),
+		newRunCmd(a), newOpenCmd(a), newPracticeCmd(a), newRelayCmd(a), newServiceCmd(a),
 		newConfigCmd(a), newAddressCmd(a), newLogoCmd(a), newStatusCmd(a),
 		newConfirmOnlyCopyCmd(a), newDoctorCmd(a), newPeersCmd(a), newInviteCmd(a), newLinksCmd(a),
 		newFrontierCmd(a), newLogLevelCmd(a), newJournalCmd(a), newBenchCmd(a),

@@ -5,6 +5,7 @@ import (
 	"html/template"
 	"io/fs"
 	"slices"
+	"time"
 
 	"golang.org/x/text/language"
 
@@ -12,6 +13,8 @@ import (
 	"pyvnode/node/books/disclosure"
 	"pyvnode/node/health"
 	"pyvnode/node/mail"
+	"pyvnode/node/operations"
+	"pyvnode/node/practice"
 	"pyvnode/node/records"
 	"pyvnode/node/settings"
 	"pyvnode/node/text/locale"
@@ -86,6 +89,15 @@ var files = []fs.FS{
 func Listen(ctx context.Context, w web.Options, o Options) (*web.Server, error) {
 	searches := records.NewSearches(o.Node.Reader())
 	c := assemble(w, o, searches)
+	if w.Practice {
+		c.site.Vault.Idle = 24 * time.Hour
+		caller := operations.Operator("practice", journal.Web, o.Data, w.Log)
+		caller.Vault = &c.site.Vault
+		if err := operations.UnlockVault.Do(ctx, caller, o.Mail, practice.Passphrase); err != nil {
+			return nil, err
+		}
+	}
+
 	server, err := web.Listen(ctx, w, web.Site{
 		Name: "console", Languages: []language.Tag{language.English}, Files: files, Functions: templateFunctions,
 		Routes: c.routes, Menu: menu(), Find: "/find", Sections: sections, Bare: []string{"start"}, TaskPages: taskPages,

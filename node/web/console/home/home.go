@@ -1,12 +1,15 @@
 package home
 
 import (
+	"context"
 	"embed"
 	"sync/atomic"
 
 	"pyvnode/node/access/users"
 	"pyvnode/node/books"
 	"pyvnode/node/network/founding"
+	"pyvnode/node/operations"
+	"pyvnode/node/practice"
 	"pyvnode/node/records/intake"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/ballotpage"
@@ -26,6 +29,14 @@ type Node interface {
 	Founding() *founding.Service
 	// Vacant reports whether the node has no chosen network and no records.
 	Vacant() bool
+
+	// StartPractice starts a practice node beside this one, unless one is running.
+	StartPractice(ctx context.Context, lan bool) error
+	// PracticeLink returns a link that logs in to that node, or "" if none is running.
+	PracticeLink(context.Context) (string, error)
+	EndPractice() error
+	// PracticeMeeting returns nil unless this node is itself a practice node.
+	PracticeMeeting() *practice.Meeting
 }
 
 // Handlers serves the package's routes.
@@ -47,6 +58,9 @@ func (h *Handlers) Routes() []web.Route {
 	return []web.Route{
 		{Pattern: "GET /{$}", Handle: h.showOverview},
 		{Pattern: "GET /api/parts/home", Quiet: true, Handle: h.followOverview},
+		{Pattern: "GET /practice", Needs: operations.Staff, Handle: h.showPractice},
+		{Pattern: "POST /practice", Needs: operations.Staff, Handle: h.startPractice},
+		{Pattern: "POST /practice/end", Needs: operations.Staff, Handle: h.endPractice},
 		{Pattern: "GET /find", Handle: h.find},
 		{Pattern: "POST /find", Handle: h.find},
 		{Pattern: "POST /overview/key-saved", Needs: users.Admin, Handle: h.confirmKeySaved},

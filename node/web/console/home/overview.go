@@ -13,6 +13,7 @@ import (
 	"pyvnode/node/books"
 	"pyvnode/node/health"
 	"pyvnode/node/operations"
+	"pyvnode/node/practice"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
@@ -20,6 +21,7 @@ import (
 
 // overviewData is the data of the home page, "overview".
 type overviewData struct {
+	Practice           *practice.Meeting // set on a practice node
 	Status             *health.Status
 	Partners           partnerSummary
 	Officer, Treasurer bool
@@ -99,7 +101,8 @@ func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
 	if data.Waiting, err = h.waitingFor(x, s); err != nil {
 		return nil, err
 	}
-	if x.HasRole(operations.VaultUsers) && vault.Exists(h.Data) && !vault.HasRecoveryKey(h.Data) {
+	data.Practice = h.Node.PracticeMeeting()
+	if data.Practice == nil && x.HasRole(operations.VaultUsers) && vault.Exists(h.Data) && !vault.HasRecoveryKey(h.Data) {
 		data.Waiting = append(data.Waiting, pendingTask{Do: x.Text("recoverykey.make"), Path: "/voters/recovery-key", Of: x.Text("voters.title"), What: x.Text("recoverykey.none")})
 	}
 	if data.Admin && h.SettingUp() {
@@ -108,6 +111,9 @@ func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
 	data.Warnings = slices.DeleteFunc(slices.Clone(s.Warnings), func(w health.Warning) bool {
 		return data.Admin && (w.Reason == health.Restored || w.ToDo != nil && w.ToDo.Task == problem.BackUp) // it is among the pending tasks
 	})
+	if data.Practice != nil { // it needs neither partners nor backups
+		data.Warnings = nil
+	}
 	if data.Admin && s.Records > 0 {
 		saved, err := h.isKeySaved(x.Context(), s)
 		if err != nil {

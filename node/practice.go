@@ -1,0 +1,208 @@
+package node
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/node/access/users"
+	"pyvnode/node/ballots/registry"
+	"pyvnode/node/books/treasury"
+	"pyvnode/node/practice"
+	"pyvnode/node/reach"
+	"pyvnode/node/vault"
+	"pyvnode/node/web"
+	"pyvnode/p2p"
+)
+
+const (
+	// PracticeUser is the only user of a practice node. They are no administrator, so they cannot set up
+	// email, backups or partners, or reach the machine's files.
+	PracticeUser = "practice"
+
+	practicePattern = "pyvnode-practice-*"
+)
+
+// Practice is an ordinary node with sample data in a temporary directory. It reads no settings, and has
+// no peers.
+type Practice struct {
+	Password string // of [PracticeUser]
+
+	dir     string
+	unlock  func() error
+	node    *Running
+	meeting atomic.Pointer[practice.Meeting]
+}
+
+// StartPractice starts a practice node. It listens on this machine only, unless lan lets phones reach its
+// voting page. The caller must close it.
+func StartPractice(ctx context.Context, lan bool) (_ *Practice, err error) {
+	removeAbandonedPractice()
+	p := &Practice{Password: rand.Text()}
+	if p.dir, err = os.MkdirTemp("", practicePattern); err != nil {
+		return nil, err
+	}
+	if p.unlock, err = durable.LockDir(p.dir, false); err != nil {
+		return nil, errors.Join(err, os.RemoveAll(p.dir))
+	}
+	if err := p.start(ctx, lan); err != nil {
+		return nil, errors.Join(err, p.Close())
+	}
+	return p, nil
+}
+
+func practiceData(dir string) string { return filepath.Join(dir, "node") }
+
+// removeAbandonedPractice deletes the directories of practice nodes that were killed. It ignores errors,
+// because some may belong to other users.
+func removeAbandonedPractice() {
+	dirs, _ := durable.Glob(os.TempDir(), practicePattern)
+	for _, dir := range dirs {
+		if info, err := os.Lstat(dir); err != nil || !info.IsDir() || !exists(practiceData(dir)) {
+			continue // a node that is starting has not locked its directory yet
+		}
+		if unlock, err := durable.LockDir(dir, false); err == nil {
+			_ = errors.Join(unlock(), os.RemoveAll(dir))
+		}
+	}
+}
+
+func (p *Practice) start(ctx context.Context, lan bool) error {
+	data, doc := practiceData(p.dir), consoleGenesis()
+	doc.Name, doc.Strength = "Practice", 1
+	_, _, err := initialise(ctx, data, nil, func(own ledger.Origin) (*ledger.Genesis, error) {
+		doc.Parties = ledger.Parties{own: "Sampleton Garden Society"}
+		return newGenesis(own, doc)
+	})
+	if err != nil {
+		return err
+	}
+	key, err := vault.Passphrase(practice.Passphrase)
+	if err != nil {
+		return err
+	}
+	if err := registry.CreateVault(ctx, data, key); err != nil {
+		return err
+	}
+	if p.node, err = Run(context.WithoutCancel(ctx), p.options(lan)); err != nil {
+		return err
+	}
+
+	if err := p.node.users.Add(ctx, PracticeUser, p.Password, users.WebOnly); err != nil {
+		return err
+	}
+	if _, err := p.node.users.ChangeRoles(ctx, PracticeUser, users.Officer|users.Treasurer|users.Desk, 0); err != nil {
+		return err
+	}
+	v, err := registry.OpenVault(ctx, data, key)
+	if err != nil {
+		return err
+	}
+	return errors.Join(p.addSamples(ctx, v), v.Close())
+}
+
+func (p *Practice) options(lan bool) RunOptions {
+	local := &web.Options{Listen: "127.0.0.1:0"}
+	o := RunOptions{
+		Options:  Options{Data: practiceData(p.dir), Logger: slog.New(slog.DiscardHandler)},
+		Network:  p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}},
+		Address:  reach.Config{Fixed: true},
+		Web:      local,
+		Cast:     true,
+		practice: p,
+	}
+	if lan {
+		o.Address.Address.LAN, o.Address.Listen = true, ":0"
+	} else {
+		o.Public, o.CastPage = local, local
+	}
+	return o
+}
+
+func (p *Practice) addSamples(ctx context.Context, v *vault.Vault) error {
+	r := p.node
+	page, _ := r.address.Links()
+	if page == "" {
+		return errors.New("this computer is on no local network, so phones cannot join")
+	}
+	m, err := practice.AddMeeting(ctx, &registry.Registry{
+		Elections: r.office(r.node.Writer), Genesis: r.node.Genesis(), Vault: v, Page: page + "/", ShortLinks: true,
+	})
+	if err != nil {
+		return err
+	}
+	p.meeting.Store(m)
+	return practice.AddBook(ctx, &treasury.Treasury{Books: r.bookkeeping(r.node.Writer), Vault: v})
+}
+
+// Link returns a link that logs in to the practice node's console once.
+func (p *Practice) Link(ctx context.Context) (string, error) {
+	login, err := p.node.pages.console.LoginCode(ctx, PracticeUser)
+	if err != nil {
+		return "", err
+	}
+	return login.Link, nil
+}
+
+// Wait blocks until ctx is done or the node fails.
+func (p *Practice) Wait(ctx context.Context) error { return p.node.Wait(ctx) }
+
+// Close stops the node and deletes its directory. A nil Practice is already closed.
+func (p *Practice) Close() (err error) {
+	if p == nil {
+		return nil
+	}
+	if p.node != nil {
+		err = p.node.Close()
+	}
+	return errors.Join(err, p.unlock(), os.RemoveAll(p.dir))
+}
+
+// practiceSlot holds the practice node that a real node's console has started.
+type practiceSlot struct {
+	mu      sync.Mutex
+	current *Practice
+}
+
+func (n consoleNode) StartPractice(ctx context.Context, lan bool) (err error) {
+	slot := &n.r.practice
+	slot.mu.Lock()
+	defer slot.mu.Unlock()
+	if slot.current == nil {
+		slot.current, err = StartPractice(ctx, lan)
+	}
+	return err
+}
+
+func (n consoleNode) PracticeLink(ctx context.Context) (string, error) {
+	slot := &n.r.practice
+	slot.mu.Lock()
+	defer slot.mu.Unlock()
+	if slot.current == nil {
+		return "", nil
+	}
+	return slot.current.Link(ctx)
+}
+
+func (n consoleNode) EndPractice() error {
+	slot := &n.r.practice
+	slot.mu.Lock()
+	defer slot.mu.Unlock()
+	err := slot.current.Close()
+	slot.current = nil
+	return err
+}
+
+func (n consoleNode) PracticeMeeting() *practice.Meeting {
+	if n.r.o.practice == nil {
+		return nil
+	}
+	return n.r.o.practice.meeting.Load()
+}
