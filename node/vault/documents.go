@@ -31,13 +31,19 @@ func PutDocument(ctx context.Context, v *Vault, ballot, name string, value any) 
 // since a user can erase any entry.
 func Documents[T any](v *Vault, name string, ballots ...string) ([]T, error) {
 	var encoded [][]byte
+	var parts int // of the last document so far
 	for e, err := range v.Named(name, ballots...) {
 		if err != nil {
 			return nil, err
 		}
-		if e.Person.Number == "0" || encoded == nil {
+		if e.Person.Number == "0" {
 			encoded = append(encoded, nil)
+			parts = 0
 		}
+		if e.Person.Number != strconv.Itoa(parts) { // a gap leaves the document truncated, and so invalid
+			continue
+		}
+		parts++
 		last := &encoded[len(encoded)-1]
 		*last = append(*last, e.Person.Notes...)
 	}
