@@ -75,6 +75,8 @@ type (
 		Key           vault.Key
 		// Into is the node's own vault. If it is nil, Key opens that too, or creates it.
 		Into *vault.Vault
+		// Keep leaves the copy in Data, if the key of the node's own vault opens it, as erasures need.
+		Keep bool
 	}
 )
 
@@ -217,6 +219,9 @@ func adoptVault(ctx context.Context, c *call, data string, in EarlierVault) (add
 			defer func() { err = errors.Join(err, own.Close()) }()
 		}
 		added, err = treasury.AdoptVault(ctx, own, other)
+		if err == nil && in.Keep && in.Into == nil {
+			err = vault.KeepCopy(other, in.Data)
+		}
 		return err
 	}
 

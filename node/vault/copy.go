@@ -8,6 +8,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"pyvnode/ledger"
@@ -69,7 +70,7 @@ func (v *Vault) extractFiles(files *tar.Reader) error {
 const ImportPattern = "vault-to-import-*"
 
 // WithCopy calls use with the vault in from, which is an archive from [Export] or a sealed file. The
-// copy is unpacked in the data directory, and removed afterwards so that erasures cannot miss it.
+// copy is unpacked in the data directory, and removed afterwards.
 // WithCopy returns [ErrCopy] if from is not a vault, and [ErrNetwork] unless it belongs to one of the
 // networks, of which the current one comes first, or to their chain.
 func WithCopy(ctx context.Context, data string, networks []ledger.Hash, from io.Reader, key Key, use func(*Vault) error) (err error) {
@@ -103,6 +104,19 @@ func WithCopy(ctx context.Context, data string, networks []ledger.Hash, from io.
 		return err
 	}
 	return use(v)
+}
+
+// KeepCopy moves the vault that [WithCopy] unpacked into an earlier network's data directory, so that
+// commands can show names there. It does nothing if that has a vault, or the copy is newer.
+func KeepCopy(v *Vault, earlier string) error {
+	to := filepath.Join(earlier, Dir)
+	if exists(to) || v.file.Network == v.network {
+		return nil
+	}
+	if err := durable.MkdirAll(earlier); err != nil {
+		return err
+	}
+	return errors.Join(durable.Give(v.dir, earlier), os.Rename(v.dir, to))
 }
 
 func (v *Vault) writeCopy(from io.Reader) error {

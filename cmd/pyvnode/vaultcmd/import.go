@@ -37,16 +37,19 @@ another key, add --own-passphrase-file or --own-key-file, or type that passphras
 			if err != nil {
 				return err
 			}
+			var earlier string
+			if g.Predecessor != nil {
+				earlier = node.EarlierData(a.Config.Data(), g.Predecessor.Network)
+			}
 			if len(args) > 0 {
 				return terminal.WithFile(args[0], func(f *os.File) error {
-					return importVault(cmd.Context(), a, &key, &own, operations.EarlierVault{Copy: f})
+					return importVault(cmd.Context(), a, &key, &own, operations.EarlierVault{Copy: f, Data: earlier, Keep: earlier != ""})
 				})
 			}
 
 			if g.Predecessor == nil {
 				return &problem.Problem{Class: problem.ClassFailure, Reason: "no-predecessor", Message: "the network has no predecessor", Hint: "give a copy of a vault"}
 			}
-			earlier := node.EarlierData(a.Config.Data(), g.Predecessor.Network)
 			if !vault.Exists(earlier) { // check before prompting for a passphrase
 				return &problem.Problem{Class: problem.ClassNotFound, Reason: "no-vault", Message: "this node has no vault of the earlier network", Hint: "give a copy of the one that somebody else kept"}
 			}

@@ -166,11 +166,12 @@ func TestElectionPagesRequireRoleLoginAndSameOrigin(t *testing.T) {
 	s := listen(t, Options{Node: &auditedNode{}})
 	nobody, desk := s.login(t, "nobody", 0), s.login(t, "dora", users.Desk|users.Treasurer)
 	for _, r := range slices.Concat(new(votes.Handlers).Routes(), new(meetings.Handlers).Routes(), new(members.Handlers).Routes()) {
-		if strings.HasSuffix(r.Pattern, "/voters/passphrase") {
-			continue // treasurers may change it too
+		allowed := users.Officer | users.Desk
+		if strings.Contains(r.Pattern, " /voters") { // the vault also holds the books' names
+			allowed = users.Officer | users.Treasurer | users.Admin
 		}
-		if r.Needs&^(users.Officer|users.Desk) != 0 || r.Needs == 0 {
-			t.Errorf("%s needs roles %v, want officer or desk", r.Pattern, r.Needs)
+		if r.Needs&^allowed != 0 || r.Needs == 0 {
+			t.Errorf("%s needs roles %v, want some of %v", r.Pattern, r.Needs, allowed)
 		}
 		method, path, _ := strings.Cut(r.Pattern, " ")
 		path = strings.NewReplacer("{", "", "}", "").Replace(path)

@@ -128,7 +128,7 @@ func TestUserChangesTakeEffectAndAreJournaled(t *testing.T) {
 	s.Post(c, "/administration/users/roles", "name", "carol", "role", "desk", "role", "officer").Want(t, http.StatusSeeOther)
 	secret := s.Post(c, "/administration/users/enrol", "name", "carol").Want(t, http.StatusOK, `<svg class="qr"`).Value(t, "secret")
 	s.Post(c, "/administration/users/enrol", "name", "carol", "secret", secret, "factor", "wrong").Want(t, http.StatusUnprocessableEntity)
-	s.Login("carol", func() string { return "" }) // an unfinished enrolment changes nothing
+	s.Post(s.Login("carol", func() string { return "" }), "/logout") // an unfinished enrolment changes nothing
 	factor, err := totp.GenerateCode(secret, time.Now())
 	nodetest.Must(t, err)
 	s.Post(c, "/administration/users/enrol", "name", "carol", "secret", secret, "factor", factor).Want(t, http.StatusSeeOther)

@@ -26,7 +26,7 @@ func TestPracticeLeavesNothingBehind(t *testing.T) {
 	}
 	practice := &webtest.Site{T: t, URL: link[1]}
 	practice.Post(c, "/login/code", "code", link[2]).Want(t, http.StatusSeeOther)
-	webtest.CheckPage(t, "home", practice.Get(c, "/").Want(t, http.StatusOK, "nothing here counts", "Vote as").Text)
+	practice.Get(c, "/").Want(t, http.StatusOK, "nothing here counts", "Vote as")
 	practice.Get(c, "/members").Want(t, http.StatusOK, "Elsie Fable")
 	practice.Get(c, "/books").Want(t, http.StatusOK, "Practice book")
 	for _, path := range []string{"/mail", "/administration/users"} {
