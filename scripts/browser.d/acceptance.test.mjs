@@ -63,8 +63,7 @@ test("from the first start to an open vote with members and cards", async (t) =>
   await page.getByLabel("Candidate 2", { exact: true }).fill("Ben Example");
   await page.locator("[data-preview]").getByText("Ben Example").waitFor();
   await looked(page, "new-vote");
-  await press("Save and continue");
-  await press("Publish");
+  await press("Publish now");
 
   const [chooser] = await Promise.all([page.waitForEvent("filechooser"), page.getByLabel("Your list of members").click()]);
   await chooser.setFiles(members);

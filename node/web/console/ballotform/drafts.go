@@ -14,8 +14,8 @@ import (
 	"pyvnode/node/web/console/site"
 )
 
-// publishField is added to a new ballot's form by the page "draft". That page submits the values that it
-// shows, so a colleague's later edit is never published unseen.
+// publishField is the button that publishes a new ballot. The page "draft" submits the values that it
+// shows with it, so a colleague's later edit is never published unseen.
 const publishField = "publish"
 
 // draftField holds the ID of the saved draft that a form edits or publishes.

@@ -139,7 +139,7 @@ func (d *Page) Submit(x *web.Exchange, save func(*web.Exchange, *Page, *ballots.
 		d.Focus = addCandidate(form, form.Value("add-candidate"))
 	case form.Value("remove-question") != "":
 		removeQuestion(form, form.Value("remove-question"))
-	case form.Value("save") != "":
+	case form.Value("save") != "", form.Value(publishField) != "":
 		if draft := readDraft(x, form, d); !form.Failed() {
 			return save(x, d, draft)
 		}
