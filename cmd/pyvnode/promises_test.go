@@ -191,7 +191,7 @@ func constructor(run any) string {
 }
 
 // neverRun are commands that this test does not run: they change the machine even without a data directory, or do not end.
-var neverRun = regexp.MustCompile(`^(run|relay|open|bench|service .*|completion.*|man|help)$`)
+var neverRun = regexp.MustCompile(`^(run|relay|open|practice|bench|service .*|completion.*|man|help)$`)
 
 // exitsWithoutData says how a command ends that finds no data directory.
 func exitsWithoutData(t *testing.T, path string) (all []promise) {

@@ -100,13 +100,14 @@ func TestNoCommandsBelow(t *testing.T) {
 		known[cmd.Name()] = true
 	}
 	allowed := []string{
-		"invitation.go",   // an invitation has a command for somebody else's machine, see [health.Invitation]
-		"pyvnode.service", // systemd runs it
-		"bench.go",        // "pyvnode bench " is what keys are made from
-		"relay/code.go",   // "pyvnode relay token" separates the domain of a MAC
-		"setup.en.json",   // a relay runs on another machine, which has no console
-		"node/api/api.go", // it keeps a constant of releases
-		"export.html",     // an auditor checks the pack on a machine that has no console
+		"invitation.go",    // an invitation has a command for somebody else's machine, see [health.Invitation]
+		"pyvnode.service",  // systemd runs it
+		"practice.en.json", // a remote user practises on their own machine
+		"bench.go",         // "pyvnode bench " is what keys are made from
+		"relay/code.go",    // "pyvnode relay token" separates the domain of a MAC
+		"setup.en.json",    // a relay runs on another machine, which has no console
+		"node/api/api.go",  // it keeps a constant of releases
+		"export.html",      // an auditor checks the pack on a machine that has no console
 	}
 	flags := flagsOf(newRootCmd(new(cli.App)))
 	seen := 0

@@ -37,7 +37,7 @@ func newMeetingSite(t *testing.T) *meetingSite {
 	nodetest.Must(t, err)
 	t.Cleanup(client.Close)
 	s.officer, s.meetings = s.Officer("olga", users.Officer), ballots.MeetingsOf(client.Elections())
-	defined := s.submit("/meetings/new", "title", "AGM", "proxies", "1", "quorum", "1", "contact", "The office", "opens", "2099-05-01T18:00")
+	defined := s.submit("/meetings/new", "publish", "yes", "title", "AGM", "proxies", "1", "quorum", "1", "contact", "The office", "opens", "2099-05-01T18:00")
 	s.path = strings.TrimSuffix(defined.Want(t, http.StatusSeeOther).Header.Get("Location"), "/list")
 	s.id = strings.TrimPrefix(s.path, "/elections/")
 

@@ -3,12 +3,9 @@
 package simulation
 
 import (
+	"fmt"
 	"maps"
-	"os"
 	"slices"
-	"strings"
-
-	"pyvnode/node/vault"
 )
 
 const maxPartners = 2
@@ -86,12 +83,13 @@ func (w *world) rotateKey([]string) {
 // newTreasurer replaces the office by a new party, which takes over the book and the vault.
 func (w *world) newTreasurer([]string) {
 	old := w.office
+	archive := fmt.Sprint("people", w.next(), ".tar")
+	passphrase := w.writeSecret(old.unlocked("vault", "export", book, "--output", archive))
 	m := w.invite("Office")
 	w.changeParties(append([]*machine{m}, w.partners...), "--add", m.party, "--remove", old.party, "--book-writer", book+"="+m.party)
 
-	var archive strings.Builder // as the console offers it
-	check(vault.WriteArchive(&archive, old.data, must(os.ReadFile(old.path("vault/sealed")))))
-	m.unlocked("vault", "import", w.write("people.tar", archive.String()))
+	m.unlocked("vault", "init")
+	m.run("vault", "import", archive, "--passphrase-file", passphrase, "--own-key-file", "vault.key")
 
 	maps.DeleteFunc(w.facts, func(f fact, _ string) bool { return f.kind == kindUser || f.kind == kindSetting })
 	m.stop()
