@@ -93,7 +93,10 @@ func BenchmarkMeetingPhones(b *testing.B) {
 		name      string
 		parties   int
 		announced bool
-	}{{"one-party", 1, false}, {"three-parties", 3, false}, {"three-parties-announced", 3, true}} {
+	}{
+		{"one-party", 1, false}, {"one-party-announced", 1, true},
+		{"three-parties", 3, false}, {"three-parties-announced", 3, true},
+	} {
 		b.Run(c.name, func(b *testing.B) {
 			members := benchMembers(b)
 			r := fullHall(b, c.parties, members)
