@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/backup"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
+	"pyvnode/node/records"
 )
 
 // backups manages a running node's scheduled backups.
@@ -43,6 +44,19 @@ func (b *backups) last() time.Time {
 		return d.Time
 	}
 	return time.Time{}
+}
+
+// fetchPatience is how long a scheduled backup waits for the ledger of an earlier network.
+const fetchPatience = 10 * time.Minute
+
+// firstDue returns the time until the first scheduled backup after a start. Without an earlier ledger,
+// the newest generation would restore less than the one before. The node restarts when it has fetched it.
+func (b *backups) firstDue(ctx context.Context, every time.Duration) time.Duration {
+	wait := due(b.last(), every)
+	if records.Missing(ctx, b.r.node.Reader) != nil {
+		return max(wait, min(every, fetchPatience))
+	}
+	return wait
 }
 
 // once runs a scheduled backup. An incomplete one is not retried early, because it needs a person.

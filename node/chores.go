@@ -105,7 +105,7 @@ func (r *Running) beginChores() {
 		})
 	}
 	if every := r.o.BackupEvery; r.o.Backup.Dir != "" && every > 0 {
-		r.chores.begin(due(r.backups.last(), every), every, r.backups.once)
+		r.chores.begin(r.backups.firstDue(r.chores.ctx, every), every, r.backups.once)
 		r.chores.begin(nextKeyCheck, nextKeyCheck, r.backups.saveNextKey)
 	}
 	if every := r.o.AuditEvery; every > 0 {

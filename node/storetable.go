@@ -287,7 +287,7 @@ var storeTable = []Store{
 		Contents: "stops a restored node from signing until peers have reported the end of its log",
 	},
 	{
-		Path: gapFile, Scope: ScopeNetwork, Backup: BackupPlain, Optional: true,
+		Path: gapFile, Scope: ScopeChain, Backup: BackupPlain, Optional: true,
 		Check:    checkJSON,
 		Contents: "the time that a restore lost, until unfinished ballots have announced it",
 	},

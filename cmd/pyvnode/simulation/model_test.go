@@ -125,6 +125,7 @@ func (m *machine) observe() facts {
 
 type entry struct {
 	Ref, Date, Type, Who string
+	Ended                string // set for an entry of an earlier network
 	Moves                []struct{ Amount string }
 	Attached             []string
 }

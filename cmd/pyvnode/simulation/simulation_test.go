@@ -33,15 +33,16 @@ var (
 
 // fixedSequences once failed, or cover events that the seeds may miss.
 var fixedSequences = map[string]string{
-	"damaged vault":  "attach:0 backup damage:vault/sealed:corrupt backup repair gift backup damage:vault:rollback damage:vault:remove restore",
-	"earlier ledger": "rotate-key backup damage:earlier/*/ledger:empty backup restore",
-	"links":          "symlink:vault symlink:identity.pem gift backup damage-backup:0:corrupt",
-	"missing disk":   "unplug rotate-key next-day replug next-day",
-	"lost votes":     "open vote backup vote setting user:0 restore vote crash close",
-	"lost names":     "add-party backup gift restore stop-partner restart gift",
-	"handover":       "rotate-key import mail erase:0 backup purge damage-relay:empty",
-	"new treasurer":  "attach:0 add-party new-treasurer gift mail remove-party restart",
-	"upgrade":        "attach:0 vote rotate-key import backup upgrade backup vote restore",
+	"damaged vault":   "attach:0 backup damage:vault/sealed:corrupt backup repair gift backup damage:vault:rollback damage:vault:remove restore",
+	"earlier ledger":  "rotate-key backup damage:earlier/*/ledger:empty backup restore",
+	"outdated backup": "unplug add-party vote restore",
+	"links":           "symlink:vault symlink:identity.pem gift backup damage-backup:0:corrupt",
+	"missing disk":    "unplug rotate-key next-day replug next-day",
+	"lost votes":      "open vote backup vote setting user:0 restore vote crash close",
+	"lost names":      "add-party backup gift restore stop-partner restart gift",
+	"handover":        "rotate-key import mail erase:0 backup purge damage-relay:empty",
+	"new treasurer":   "attach:0 add-party new-treasurer gift mail remove-party restart",
+	"upgrade":         "attach:0 vote rotate-key import backup upgrade backup vote restore",
 }
 
 const (

@@ -127,10 +127,9 @@ func (w *world) restore([]string) {
 		}
 	})
 	w.adopt(got)
-	w.office.run("restore", "--dismiss")
 }
 
-// adopt continues from the facts that a restore has returned.
+// adopt dismisses the report of a restore, and continues from the facts that came back.
 func (w *world) adopt(got facts) {
 	for f := range w.facts {
 		w.set(f, got[f])
@@ -141,6 +140,7 @@ func (w *world) adopt(got facts) {
 	for _, id := range got.ids(kindDonor) {
 		delete(w.erased, id)
 	}
+	w.office.run("restore", "--dismiss")
 	w.replicated = nil
 	w.settle()
 

@@ -79,6 +79,10 @@ func (w *world) importedGifts() []string {
 // amend moves an imported gift to a later day.
 func (w *world) amend(args []string) {
 	gift := fact{kindGift, pick(w.importedGifts(), args[0])}
+	if w.office.gifts()[gift.id].Ended != "" { // the ledger of an earlier network is final
+		w.importLine(nil)
+		gift.id = slices.Max(w.importedGifts())
+	}
 	date := must(time.Parse(time.DateOnly, w.facts[gift])).AddDate(0, 0, 2).Format(time.DateOnly)
 	w.office.unlocked("book", "amend", book, w.office.gifts()[gift.id].Ref, "--date", date)
 	w.set(gift, date)

@@ -28,7 +28,7 @@ func TestAdministratorConfirmsOnlyCopy(t *testing.T) {
 	s.Post(s.Officer("tom", users.Treasurer), page, "sure", "yes").Want(t, http.StatusForbidden)
 	s.Post(admin, page) // the box is not ticked
 	s.Get(admin, "/").Want(t, http.StatusOK, page)
-	s.Get(admin, page).Want(t, http.StatusOK, "the two will conflict").Check(t)
+	s.Get(admin, page).Want(t, http.StatusOK, "the two will conflict")
 
 	s.Post(admin, page, "sure", "yes")
 	s.Get(admin, page).Want(t, http.StatusOK, "You can work now.")
