@@ -36,6 +36,7 @@ var fixedSequences = map[string]string{
 	"damaged vault":   "attach:0 backup damage:vault/sealed:corrupt backup repair gift backup damage:vault:rollback damage:vault:remove restore",
 	"earlier ledger":  "rotate-key backup damage:earlier/*/ledger:empty backup restore",
 	"outdated backup": "unplug add-party vote restore",
+	"lost key":        "attach:0 erase-vote vote recover restore recover",
 	"links":           "symlink:vault symlink:identity.pem gift backup damage-backup:0:corrupt",
 	"missing disk":    "unplug rotate-key next-day replug next-day",
 	"lost votes":      "open vote backup vote setting user:0 restore vote crash close",
