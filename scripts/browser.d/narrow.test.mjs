@@ -113,7 +113,7 @@ test("no page of the console is wider than a telephone", async () => {
   await page.keyboard.press("Enter");
   await page.getByRole("heading", { name: "Home" }).waitFor();
   const steps = ["serve", "open", "closing", "close", "sign"].flatMap((step) => ballots.map((ballot) => `elections/${ballot}/do/${step}`));
-  wrong.push(...(await follow(page, node.ready.web, ...steps, "records/search", "find", "administration/files?user=anna", "no-such-page")));
+  wrong.push(...(await follow(page, node.ready.web, ...steps, "records/search", "find", "voters/recover", "administration/files?user=anna", "no-such-page")));
   await page.goto(new URL("administration", node.ready.web).href);
   await page.locator("summary", { hasText: "anna" }).click();
   wrong.push(...(await fits(page)));
@@ -193,6 +193,7 @@ test("a page that came by plain HTTP copies too", async () => {
 test("that was every page", async () => {
   const templates = (await readdir(process.env.PAGES, { recursive: true })).filter((file) => path.basename(path.dirname(file)) === "templates");
   const others = ["layout", "paper", "forms", "certificate", "keypart", "earlier", "opening", "unconfirmed"]; // the last five take several parties, or networks: public, sealed, setup and history.test.mjs have some
+  others.push("draft"); // practice.test.mjs checks its width
   const all = templates.map((file) => path.basename(file, ".html")).filter((name) => !others.includes(name) && !name.startsWith("parts"));
   assert.deepEqual(all.filter((name) => !seen.has(name)), []);
 });
