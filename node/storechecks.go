@@ -183,11 +183,16 @@ func (m *storeMonitor) warnings(data string) (all []health.Warning) {
 				continue
 			}
 
-			hint := fmt.Sprintf(`stop the node, and run "pyvnode restore DIR --only %s"`, name)
-			if s.Backup == BackupNever {
-				hint = "stop the node, and move the file away"
+			w := health.Warning{
+				Reason:  "damaged-store",
+				Message: "the store " + name + " cannot be used: " + problem.MessageOf(err),
+				Hint:    "stop the node, and move the file away",
 			}
-			all = append(all, health.Warning{Reason: "damaged-store", Message: "the store " + name + " cannot be used: " + problem.MessageOf(err), Hint: hint})
+			if s.Backup != BackupNever {
+				w.Hint = "stop the node, and restore the store"
+				w.ToDo = problem.Do(problem.RestoreStore, "", name)
+			}
+			all = append(all, w)
 		}
 	}
 	return all

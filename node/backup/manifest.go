@@ -220,8 +220,8 @@ func (m *Manifest) Err() error {
 		lines = append(lines, fmt.Sprintf("and %d more", more))
 	}
 	return problem.Refuse(problem.ClassBad, "backup-incomplete",
-		`everything else is backed up. Repair each store with "pyvnode restore DIR --only STORE", or give it up with "pyvnode backup DIR --accept-loss STORE"`,
-		"not backed up: %s", strings.Join(lines, "; "))
+		"everything else is backed up. Accept the loss of each store, or repair it",
+		"not backed up: %s", strings.Join(lines, "; ")).Try(problem.RestoreStore, "", m.Failures[0].Store)
 }
 
 // sumTrailer follows the digits of the checksum.

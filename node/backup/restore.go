@@ -59,8 +59,8 @@ func newRestorer(ctx context.Context, from string, o RestoreOptions) (*restorer,
 	if o.Generation != 0 {
 		i := slices.IndexFunc(c.Generations, func(m *Manifest) bool { return m.Number == o.Generation })
 		if i < 0 {
-			return nil, problem.Refuse(problem.ClassNotFound, "no-backup", `"pyvnode backup DIR --list" shows the generations`,
-				"the backup in %s has no generation %d", from, o.Generation)
+			return nil, problem.Refuse(problem.ClassNotFound, "no-backup", "list the generations",
+				"the backup in %s has no generation %d", from, o.Generation).Try(problem.ListBackups, from)
 		}
 		c.Generations = c.Generations[i:]
 	} else if c.newestLost != nil && !o.Salvage { // an older generation would hide the damage

@@ -105,7 +105,7 @@ func (e *Entry) run(ctx context.Context, caller Caller, service, in any, each fu
 		if e.Effect == Exports { // from an entry file, which has no names
 			return e.do(ctx, c, service, in, each)
 		}
-		return problem.Refuse(problem.ClassUsage, "usage", "name it with --data or PYVNODE_DATA", "there is no data directory")
+		return problem.Refuse(problem.ClassUsage, "usage", "name it", "there is no data directory").Try(problem.GiveOption, "data", "DIR")
 	}
 	j, err := journal.Open(c.Data, nil)
 	if err != nil {

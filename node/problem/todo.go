@@ -18,6 +18,8 @@ const (
 	CompareLedgers   Task = "compare-ledgers"
 	ConfirmOnlyCopy  Task = "confirm-only-copy"
 	CreateIdentity   Task = "create-identity"
+	ListBackups      Task = "list-backups"
+	RestoreStore     Task = "restore-store"
 	DismissRestore   Task = "dismiss-restore"
 	ExportEntries    Task = "export-entries"
 	ImportFile       Task = "import-file" // the file

@@ -14,6 +14,8 @@ var commands = map[problem.Task]string{
 	problem.BackUp:           "backup DIR",
 	problem.CompareLedgers:   "diff A B",
 	problem.CreateIdentity:   "identity --create",
+	problem.ListBackups:      "backup DIR --list",
+	problem.RestoreStore:     "restore DIR --only STORE",
 	problem.DismissRestore:   "restore --dismiss",
 	problem.ExportEntries:    "export --raw --output FILE",
 	problem.ImportFile:       "import FILE",
