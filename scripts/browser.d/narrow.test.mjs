@@ -113,7 +113,9 @@ test("no page of the console is wider than a telephone", async () => {
   await page.keyboard.press("Enter");
   await page.getByRole("heading", { name: "Home" }).waitFor();
   const steps = ["serve", "open", "closing", "close", "sign"].flatMap((step) => ballots.map((ballot) => `elections/${ballot}/do/${step}`));
-  wrong.push(...(await follow(page, node.ready.web, ...steps, "records/search", "find", "voters/recover", "administration/files?user=anna", "no-such-page")));
+  const report = { restored: new Date(), backup: new Date(), generation: 1, losses: [{ store: "trustees", message: "key shares are lost" }] };
+  await writeFile(path.join(node.data, "restore-report.json"), JSON.stringify(report), { mode: 0o600 }); // as a restore leaves it
+  wrong.push(...(await follow(page, node.ready.web, ...steps, "network/only-copy", "backup/report", "records/search", "find", "voters/recover", "administration/files?user=anna", "no-such-page")));
   await page.goto(new URL("administration", node.ready.web).href);
   await page.locator("summary", { hasText: "anna" }).click();
   wrong.push(...(await fits(page)));
