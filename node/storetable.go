@@ -234,7 +234,7 @@ var storeTable = []Store{
 	{
 		Path: RelayDir + "/" + IdentityFile, Scope: ScopeNode, Backup: BackupSecret, Private: true, Unshared: true,
 		Check: checkKey, Snapshot: unchanging(checkKey),
-		Contents: "the key of `pyvnode relay`, on which its code depends",
+		Contents: "the key of a relay, on which its code depends",
 	},
 	{
 		Path: RelayDir + "/" + relayMembersFile, Scope: ScopeNode, Backup: BackupNever, Cache: true,
