@@ -105,6 +105,9 @@ func (k *localBooks) writtenBefore(ctx context.Context, a *BookAct) (*BookActed,
 	}
 	e := book.Decode(a.kind(), r)
 	acted := &BookActed{Book: BookName{ID: e.Book}, Action: e.Action, ID: *put.ContentID, Balances: []BalanceChange{}, Warnings: []string{}, MustCite: []records.Place{}, Put: put}
+	if !a.DryRun {
+		acted.Warnings = append(acted.Warnings, "nothing was written, because an earlier request had the same header")
+	}
 	if e.Action == book.ActionCreate {
 		acted.Book.ID = acted.ID
 	}

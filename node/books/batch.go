@@ -2,8 +2,12 @@ package books
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
+	"strconv"
+
+	"github.com/google/uuid"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
@@ -61,12 +65,18 @@ func (k *localBooks) simulateBatch(ctx context.Context, a *BookAct, out *BookAct
 			ahead := &bookView{Book: copied, BookName: v.BookName, shelf: v.shelf, link: v.link, parties: v.parties, other: v.other, words: v.words, named: v.named, all: v.all}
 			for i := range a.Batch {
 				one := a.Batch[i] // copied, because it is given a header
+				if one.Header == nil && a.Header != nil {
+					one.Header = itemHeader(*a.Header, i)
+				}
 				var done *BookActed
 				if done, err = k.writtenBefore(ctx, &one); err != nil {
 					return
 				}
 				if done != nil {
 					out.Batch[i].ID, out.Batch[i].Put = done.ID, done.Put
+					if a.Header != nil {
+						out.Batch[i].Warnings = done.Warnings
+					}
 					continue
 				}
 				plan := &BookActed{}
@@ -98,4 +108,11 @@ func (v *bookView) planNext(plan *BookActed, own ledger.Origin, a *BookAct, play
 		return toMake, err
 	}
 	return v.planRecord(plan, own, a, play)
+}
+
+// itemHeader derives the header of a batch's record, so that a repeated batch is written once.
+func itemHeader(batch uuid.UUID, item int) *uuid.UUID {
+	sum := sha256.Sum256(strconv.AppendInt(batch[:], int64(item), 10))
+	copy(batch[9:], sum[:]) // the first bytes hold the time, version and variant
+	return &batch
 }

@@ -189,8 +189,10 @@ func (v *bookView) otherBodyOf(plan *BookActed, a *BookAct) (any, error) {
 	everything := slices.Concat(v.accounts(""), v.funds())
 	switch {
 	case a.Pledge != nil:
+		warnUnused(plan, "account", a.Pledge.Account, false)
 		return v.promise(a.Pledge, false)
 	case a.Commit != nil:
+		warnUnused(plan, "asset", a.Commit.Asset, false)
 		return v.promise(a.Commit, true)
 	case a.Release != "":
 		p, err := v.openPromise(a.Release)

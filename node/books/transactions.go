@@ -43,6 +43,10 @@ func (v *bookView) transaction(plan *BookActed, given *NewTransaction) (*book.Tr
 	if err != nil {
 		return nil, err
 	}
+	warnUnused(plan, "to_fund", n.ToFund, t.Type == book.FundChange)
+	warnUnused(plan, "gets", n.Gets, t.Type == book.Exchange)
+	warnUnused(plan, "target", n.Target, t.Type == book.Correction || t.Type == book.Refund)
+	warnUnused(plan, "settles", n.Settles, n.Debt != "")
 	switch {
 	case n.Proposal != "" && (n.hasAmount() || n.From+n.To+n.Fund+n.ToFund+n.Type != ""):
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "leave them out, or propose it again", "the proposal already fixes the type, amount, accounts and fund")

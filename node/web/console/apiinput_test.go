@@ -1,6 +1,7 @@
 package console_test
 
 import (
+	"encoding/json"
 	"net/http"
 	"strings"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	"pyvnode/node/books"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/web"
+	"pyvnode/node/web/console/site"
 	"pyvnode/node/web/webtest"
 )
 
@@ -51,4 +53,24 @@ func TestLargestStatementIsWithinTheInputLimit(t *testing.T) {
 	const line = `{"post":{"commits":[null,null,null],"parts":[{},{}]}}`
 	batch := `{"batch":[` + strings.Repeat(line+",", books.MaxBatch-1) + line + `]}`
 	nodetest.Must(t, jsonlimit.Unmarshal([]byte(batch), new(books.BookAct)))
+}
+
+func TestRepeatedBatchIsWrittenOnce(t *testing.T) {
+	t.Parallel()
+	s := webtest.NewSite(t, web.Options{})
+	s.EmptyBook("Relief")
+	p := s.As("shop", users.Treasurer)
+	header, err := site.NewRecordHeader()
+	nodetest.Must(t, err)
+
+	const pledge = `{"pledge": {"amount": "5", "asset": "EUR/2", "account": "Bank"}}`
+	batch := `{"book": "Relief", "header": "` + header.String() + `", "batch": [{"fund": {"label": "Wells"}}, ` + pledge + `, ` + pledge + `]}`
+	p.Send(http.MethodPost, "books", batch).Want(t, http.StatusOK, "account was ignored")
+	p.Send(http.MethodPost, "books", batch).Want(t, http.StatusOK, "nothing was written")
+
+	var balance books.BookBalance
+	nodetest.Must(t, json.Unmarshal([]byte(p.Get("books/Relief").Text), &balance))
+	if len(balance.Promises) != 2 {
+		t.Errorf("the book has %d pledges, want 2", len(balance.Promises))
+	}
 }
