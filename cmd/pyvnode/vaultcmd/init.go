@@ -6,6 +6,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/operations"
+	"pyvnode/node/vault"
 )
 
 func newVaultInitCmd(a *cli.App) *cobra.Command {
@@ -27,11 +28,9 @@ with "pyvnode vault recovery-key".`,
 			if _, err := a.OwnGenesis(); err != nil { // check before prompting for a passphrase
 				return err
 			}
-			key, err := newKey(cmd.Context(), a, &passphrase, file)
-			if err != nil {
-				return err
-			}
-			err = operations.CreateVault.Do(cmd.Context(), a.Caller(), a.Config.Data(), key)
+			key, err := installKey(cmd.Context(), a, &passphrase, file, func(key vault.Key) error {
+				return operations.CreateVault.Do(cmd.Context(), a.Caller(), a.Config.Data(), key)
+			})
 			if err != nil {
 				return err
 			}

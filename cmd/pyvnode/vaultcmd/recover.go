@@ -6,6 +6,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/operations"
+	"pyvnode/node/vault"
 )
 
 func newVaultRecoverCmd(a *cli.App) *cobra.Command {
@@ -29,10 +30,11 @@ If the command is abandoned, nothing changes.`,
 			if in.Secret, err = secret.ReadOnce(ctx, &a.Terminal); err != nil {
 				return err
 			}
-			if in.Next, err = newKey(ctx, a, &fresh, file); err != nil {
-				return err
-			}
-			if err := operations.RecoverVault.Do(ctx, a.Caller(), a.Config.Data(), in); err != nil {
+			_, err = installKey(ctx, a, &fresh, file, func(next vault.Key) error {
+				in.Next = next
+				return operations.RecoverVault.Do(ctx, a.Caller(), a.Config.Data(), in)
+			})
+			if err != nil {
 				return err
 			}
 			if err := offerRecoveryKey(ctx, a, in.Next); err != nil {

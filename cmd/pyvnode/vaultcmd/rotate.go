@@ -31,11 +31,11 @@ the old key or the new one. The recovery key is revoked; on a terminal, a new on
 				return err
 			}
 			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error {
-				next, err := newKey(cmd.Context(), a, &fresh, file)
-				if err != nil {
+				var overwritten bool
+				next, err := installKey(cmd.Context(), a, &fresh, file, func(next vault.Key) (err error) {
+					overwritten, err = operations.RotateVault.Run(cmd.Context(), a.Caller(), v, next)
 					return err
-				}
-				overwritten, err := operations.RotateVault.Run(cmd.Context(), a.Caller(), v, next)
+				})
 				if err != nil {
 					return err
 				}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"os"
 	"slices"
 	"strings"
 
@@ -34,23 +35,39 @@ func newVaultCmd(a *cli.App) *cobra.Command {
 	return cmd
 }
 
-// newKey returns a new key for a vault. It creates the key file if it is missing.
-func newKey(ctx context.Context, a *cli.App, passphrase *terminal.PasswordSource, file string) (vault.Key, error) {
-	if file != "" {
-		key, err := vault.CreateKeyFile(file, a.Config.Data())
-		if errors.Is(err, fs.ErrExist) {
-			return vault.ReadKeyFile(file, a.Config.Data())
-		}
-		if err == nil {
-			a.Talk("made the key file %s: keep a copy of it apart from this machine's backups; without it nobody can open the vault.", file)
-		}
+// installKey gets a new key for a vault, and passes it to install. It creates the key file if it is
+// missing, and removes it again if the vault has certainly not taken it.
+func installKey(ctx context.Context, a *cli.App, passphrase *terminal.PasswordSource, file string, install func(vault.Key) error) (vault.Key, error) {
+	key, created, err := newKey(ctx, a, passphrase, file)
+	if err != nil {
 		return key, err
 	}
-	text, err := passphrase.Read(ctx, &a.Terminal)
-	if err != nil {
-		return vault.Key{}, err
+	switch err = install(key); {
+	case !created:
+	case err == nil:
+		a.Talk("made the key file %s: keep a copy of it apart from this machine's backups; without it nobody can open the vault.", file)
+	case errors.Is(err, vault.ErrExists), errors.Is(err, vault.ErrWrongRecoveryKey), errors.Is(err, vault.ErrNoRecoveryKey):
+		err = errors.Join(err, os.Remove(file))
+	default:
+		a.Talk("made the key file %s: keep it until you know which key opens the vault.", file)
 	}
-	return vault.Passphrase(text)
+	return key, err
+}
+
+// newKey returns a new key for a vault, and reports whether it created the key file.
+func newKey(ctx context.Context, a *cli.App, passphrase *terminal.PasswordSource, file string) (key vault.Key, created bool, err error) {
+	if file != "" {
+		if key, err = vault.CreateKeyFile(file, a.Config.Data()); !errors.Is(err, fs.ErrExist) {
+			return key, err == nil, err
+		}
+		key, err = vault.ReadKeyFile(file, a.Config.Data())
+		return key, false, err
+	}
+	text, err := passphrase.Read(ctx, &a.Terminal)
+	if err == nil {
+		key, err = vault.Passphrase(text)
+	}
+	return key, false, err
 }
 
 // vaultStatus is the output of vault commands that have no other result.
