@@ -64,7 +64,7 @@ func statusOf(err error, p *problem.Problem) int {
 		return http.StatusConflict
 	}
 	switch p.Reason {
-	case "duplicate", "header-conflict", "user-exists", "searching", "auditing":
+	case "duplicate", "header-conflict", "user-exists", "searching", "auditing", "goes-on":
 		return http.StatusConflict
 	}
 	return statuses[p.Class]

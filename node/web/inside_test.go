@@ -444,6 +444,7 @@ func TestStatuses(t *testing.T) {
 		{store.ErrNotFound, http.StatusNotFound},
 		{&store.DuplicateError{}, http.StatusConflict},
 		{&store.ConflictError{}, http.StatusConflict},
+		{&problem.Problem{Class: problem.ClassFailure, Reason: "goes-on"}, http.StatusConflict},
 		{users.ErrUserExists, http.StatusConflict},
 		{&users.LimitedError{RetryAfter: time.Second}, http.StatusTooManyRequests},
 		{problem.ErrBusy, http.StatusServiceUnavailable},
