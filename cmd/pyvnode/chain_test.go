@@ -9,6 +9,8 @@ import (
 	"io"
 	"maps"
 	"net/http"
+	"net/http/cookiejar"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -97,6 +99,9 @@ func TestChangeOfPartiesIsInvisible(t *testing.T) {
 	c.compare(elm, sharedQueries, before, append(changed, "position", "hops", "hops_known", "arrival", "own", "roles", "office", "draft"))
 	c.expect(office, "put --kind note text=new", `"position":6`)
 	c.expect(office, "CLIENT rsize note", `"OK",7`)
+	if page := c.homePage(office); strings.Contains(page, "No votes yet") || !strings.Contains(page, "<h1>Home</h1>") {
+		t.Errorf("the home page omits the earlier votes:\n%s", page)
+	}
 
 	// The public download can be audited, and imported elsewhere.
 	c.save("ALL", c.ask(elm, "PUBLIC /files/chain.entries"))
@@ -188,6 +193,20 @@ func (c *chainTest) search(p *party, request string) (string, error) {
 	}
 	hits, err := json.Marshal(result.Hits)
 	return string(hits), err
+}
+
+// homePage logs the officer in, and returns the console's home page.
+func (c *chainTest) homePage(p *party) string {
+	address, code, _ := strings.Cut(c.field(c.ask(p, "web login bob"), "link"), "#")
+	jar, err := cookiejar.New(nil)
+	must(c.T, err)
+	browser := &http.Client{Jar: jar}
+	defer browser.CloseIdleConnections()
+	response, err := browser.PostForm(address, url.Values{"code": {code}})
+	must(c.T, err)
+	page, err := io.ReadAll(response.Body)
+	must(c.T, errors.Join(err, response.Body.Close()))
+	return string(page)
 }
 
 func (c *chainTest) start(p *party) {

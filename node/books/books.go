@@ -105,6 +105,8 @@ type ListedBook struct {
 	Proposals []BookProposal `json:"proposals,omitempty"`
 	Continued bool           `json:"continued,omitempty"` // the book has a successor
 	Ended     ledger.Hash    `json:"ended,omitzero"`      // the book's network, if that has ended
+	// StableID is the book's first ID, which stays the same when the parties change.
+	StableID record.ContentID `json:"stable_id,omitzero"`
 }
 
 // BookProposal is a request for approval: either a transaction proposed by the book's writer, or

@@ -262,7 +262,7 @@ func (v *bookView) refuseEnded() error {
 	if v.shelf.ended.IsZero() {
 		return nil
 	}
-	return problem.Refuse(problem.ClassFailure, "network-ended", "its writer's node continues it by itself; if the writer has left, bring it forward",
+	return problem.Refuse(problem.ClassFailure, "network-ended", "its writer's node continues it by itself, so try again shortly; if the writer has left, bring it forward",
 		"the book %q is from before the parties changed, and has not been continued yet", v.Title).Try(problem.BringForward, v.Short())
 }
 

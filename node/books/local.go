@@ -136,6 +136,7 @@ func (k *localBooks) List(ctx context.Context, q ListBooks, p problem.Progress) 
 					continue
 				}
 				one.Ended = s.ended
+				one.StableID = v.Aliases(v.Book.ID)[0]
 				all = append(all, one)
 			}
 		}

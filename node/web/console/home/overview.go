@@ -123,7 +123,7 @@ func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
 	}
 	ctx, cancel := context.WithTimeout(x.Context(), waitingTime)
 	defer cancel()
-	if data.SeesVotes && holdsKind(s, election.KindBallot) {
+	if data.SeesVotes && (h.HasEarlier() || holdsKind(s, election.KindBallot)) {
 		data.Votes, err = currentVotes(ctx, h.Elections(x))
 	}
 	if data.Treasurer && holdsKind(s, book.Kind) && err == nil {
@@ -144,8 +144,8 @@ func holdsKind(s *health.Status, kind string) bool {
 // currentVotes returns the newest official ballots: first those under way, then those being
 // prepared, then closed ones.
 func currentVotes(ctx context.Context, e ballots.Elections) ([]ballots.ListedBallot, error) {
-	all, err := e.List(ctx, ballots.ListBallots{}, nil)
-	all = slices.DeleteFunc(all, func(b ballots.ListedBallot) bool { return !b.Official })
+	all, err := e.List(ctx, ballots.ListBallots{Earlier: true}, nil)
+	all = slices.DeleteFunc(all, func(b ballots.ListedBallot) bool { return !b.Official || b.Interrupted() })
 	slices.Reverse(all)
 	rank := map[election.Phase]int{election.PhaseOpen: -1, election.PhaseClosing: -1, election.PhaseClosed: 1}
 	slices.SortStableFunc(all, func(a, b ballots.ListedBallot) int { return rank[a.Phase] - rank[b.Phase] })
