@@ -95,7 +95,7 @@ func (b *backups) run(ctx context.Context, how backup.Options) (*backup.Result, 
 	for _, w := range result.Warnings {
 		b.r.log.Warn("backup: "+w, "dir", o.Dir)
 	}
-	b.r.log.Info("backed up", "dir", o.Dir, "generation", result.Number, "entries", result.Entries, "bytes", result.Size(),
+	b.r.log.Info("backed up", "dir", o.Dir, "generation", result.Number, "entries", result.TotalEntries(), "bytes", result.Size(),
 		"took", time.Since(began).Round(time.Millisecond))
 	return result, err
 }

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"maps"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -59,11 +60,25 @@ func describeStore(name string) (backup.Source, bool) {
 		Dir:      s.Dir,
 		Secret:   s.Backup == BackupSecret,
 		Optional: s.Optional,
+		External: root == SettingsFile,
 		Cache:    s.Cache,
 		Unshared: s.Unshared,
 		Check:    s.Check,
 		Snapshot: s.Snapshot,
 	}, true
+}
+
+// isBackedUp reports whether a path is a backed-up store, lies in one, or is a directory of such stores.
+func isBackedUp(name string) bool {
+	for _, s := range storeTable {
+		for pattern := s.Path; pattern != "." && s.Backup != BackupNever; pattern = path.Dir(pattern) {
+			if ok, _ := path.Match(pattern, name); ok {
+				return true
+			}
+		}
+	}
+	_, ok := describeStore(name)
+	return ok
 }
 
 // elsewhere returns the path of a store that the settings can place outside the data directory, and
@@ -126,6 +141,12 @@ func Backup(ctx context.Context, n *Node, o BackupOptions) (*backup.Result, erro
 	if err != nil {
 		return nil, err
 	}
+	for _, name := range o.AcceptLoss {
+		if !isBackedUp(path.Clean(name)) {
+			return nil, problem.Refuse(problem.ClassUsage, "usage", "name a path in the data directory, such as vault",
+				"%q is not a store that is backed up", name)
+		}
+	}
 	o.Least = 2 * o.MinFree // stay above the threshold of the low-disk warning
 	if report, err := health.ReadRestoreReport(o.Data); report != nil || err != nil {
 		o.KeepAll = true // the restored generation may have been the wrong one
@@ -146,6 +167,9 @@ func Backup(ctx context.Context, n *Node, o BackupOptions) (*backup.Result, erro
 	}
 	if d, err := DeriverOf(o.Data); err == nil { // otherwise no store is shared with the last generation
 		of.DigestKey = d.Key()
+	}
+	if next, err := readKey(o.Data, NextIdentityFile); err == nil {
+		of.NextOrigin = new(ledger.OriginOf(next))
 	}
 	if !o.download && log.Destination(dir) == nil {
 		of.Destinations = append(of.Destinations, dir)
@@ -177,6 +201,9 @@ func (o *BackupOptions) record(dir string, r *backup.Result, err error) error {
 
 	if r != nil {
 		err = r.Err() // a refused purge is no failure of the backup
+		if err == nil && r.HasRetiredKey() {
+			err = backup.ErrRetiredKey
+		}
 		d.Time = r.Time
 		d.Network = r.Held.Network
 	}

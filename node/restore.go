@@ -117,14 +117,23 @@ func restoreBackupLog(dir string, m *backup.Manifest) error {
 // failures are those of the backup that wrote the generation.
 func VerifyBackup(ctx context.Context, from string, o RestoreOptions) (*backup.Result, error) {
 	r, err := backup.Verify(ctx, from, o.backup())
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range r.Stores {
+		if c.Unchecked {
+			r.Warnings = append(r.Warnings, c.Name+" was not fully checked when it was backed up, and may not open: unlock it, then back up again")
+		}
+	}
 	switch {
-	case err != nil:
 	case r.Secrets().IsZero():
 		r.Warnings = append(r.Warnings, "the backup has no secrets, not even the node's key")
 	case o.Unlock == nil:
 		r.Warnings = append(r.Warnings, "the secrets were not tested")
+	case r.HasRetiredKey():
+		return nil, backup.ErrRetiredKey
 	}
-	return r, err
+	return r, nil
 }
 
 // RestoreStore replaces one store of a stopped node, or one file of it, by its copy in a backup. The
@@ -147,7 +156,9 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 	defer func() { err = errors.Join(err, unlock()) }()
 
 	target := cmp.Or((&BackupOptions{LegacyDir: o.LegacyDir}).elsewhere(name), filepath.Join(o.Data, name))
-	r, aside, err := backup.Repair(ctx, from, name, target, o.backup(), func(m *backup.Manifest) error {
+	opts := o.backup()
+	opts.Finish = func(staged string, _ *backup.Result) error { return checkKeepsKey(o.Data, staged, g) }
+	r, aside, err := backup.Repair(ctx, from, name, target, opts, func(m *backup.Manifest) error {
 		return checkOwnBackup(o.Data, g, m)
 	})
 	if err != nil {
@@ -156,6 +167,9 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 
 	asOf := storeTime(r.Manifest, root)
 	r.Warnings = append(r.Warnings, fmt.Sprintf("changes to %s after %s are lost", name, backup.FormatTime(asOf)))
+	if key, err := ReadIdentity(o.Data); err == nil && name == IdentityFile && g.Predecessor != nil && !g.Names(ledger.OriginOf(key)) {
+		r.Warnings = append(r.Warnings, "the current network does not name the restored key, which may be a retired one")
+	}
 	if aside != "" {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("the replaced copy is now %s: delete it once all is well", aside))
 	}
@@ -163,6 +177,17 @@ func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *
 		err = finishVaultRepair(o.Data, aside, r)
 	}
 	return r, err
+}
+
+// checkKeepsKey returns an error if a staged repair would replace a key that the network names by another.
+func checkKeepsKey(data, staged string, g *ledger.Genesis) error {
+	current, errCurrent := ReadIdentity(data)
+	saved, errSaved := ReadIdentity(staged)
+	if errCurrent == nil && errSaved == nil && g.Names(ledger.OriginOf(current)) && !current.Equal(saved) {
+		return problem.Refuse(problem.ClassDisagree, "other-backup", "the node's key needs no repair; back it up with a recipient or a passphrase",
+			"the backup has a retired key, so the current one was left in place").Try(problem.BackUp)
+	}
+	return nil
 }
 
 // checkOwnBackup returns an error if a generation belongs to another network or party.

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"path/filepath"
 	"slices"
@@ -90,8 +91,10 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 		report.Add(settings.ChosenFile, "an older release made this backup, without the settings from the console: choose the public address, "+
 			"relays and daily backups again. Voting cards, key shares and the record of email are in no backup")
 	}
-	if exists(filepath.Join(dir, SettingsFile)) {
-		report.Add(SettingsFile, "the configuration file is now %s in the data directory, where no node reads it: put it back if it still applies", SettingsFile)
+	if c := r.Store(SettingsFile); c != nil {
+		report.Add(SettingsFile, "the configuration file of %s does not apply yet, nor do any automatic backups that it sets: "+
+			"move %s from the data directory to %s, since its relative paths start there",
+			backup.FormatTime(c.Time), SettingsFile, cmp.Or(c.From, "its original place"))
 	}
 
 	s, err := ReadSuccession(ctx, Options{Data: dir, Logger: o.Logger})

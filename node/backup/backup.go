@@ -29,6 +29,8 @@ type Node struct {
 	Data    string         // the data directory
 	Origin  *ledger.Origin // nil without a key
 	Sources []Source       // the stores that exist
+	// NextOrigin belongs to the key that is to replace the node's; nil if there is none.
+	NextOrigin *ledger.Origin
 	// Describe returns the description of a store that may no longer exist.
 	Describe Describe
 	// DigestKey keys the digests of stores, so that the manifest confirms no guess about a secret.

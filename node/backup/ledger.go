@@ -126,9 +126,14 @@ func (w *writer) earlier(ctx context.Context, network ledger.Hash) error {
 	lost := errors.New("this node's ledger of an earlier network is missing or damaged")
 
 	f, kept := w.lastGoodFile(ctx, part)
+	older := slices.IndexFunc(w.Generations, func(m *Manifest) bool { return m.Held.Network == network })
 	switch {
 	case kept && held < 0:
 		w.fail(earlierStore(part), lost, f.Time)
+	case held < 0 && older >= 0:
+		m := w.Generations[older]
+		w.fail(earlierStore(part), fmt.Errorf("%w; a full restore of generation %d has its records", lost, m.Number), m.Time)
+		return nil
 	case held < 0 && (len(w.last.of(part)) > 0 || w.last.failed(earlierStore(part))):
 		w.fail(earlierStore(part), lost, time.Time{})
 		return nil
@@ -148,6 +153,9 @@ func (w *writer) earlier(ctx context.Context, network ledger.Hash) error {
 		if err != nil {
 			return err
 		}
+	}
+	if held >= 0 {
+		f.Entries = w.Earlier[held].Store().Held().Entries
 	}
 	w.next.Files = append(w.next.Files, f)
 	return nil

@@ -49,6 +49,8 @@ type Manifest struct {
 	// Keys has, for each [Item.Key] that belongs to a passphrase, the age identity that it encrypts.
 	Keys     map[string]string `json:"keys,omitempty"`
 	Failures []Failure         `json:"failures,omitempty"`
+	// SavedOrigins identifies the node's keys among the secrets, which may be older than Origin.
+	SavedOrigins []ledger.Origin `json:"saved_origins,omitempty"`
 	// Accepted names the stores that still fail, but whose loss the operator has accepted.
 	Accepted []string `json:"accepted,omitempty"`
 	// Omitted names the stores that the node had, but that are never backed up.
@@ -69,8 +71,9 @@ type Manifest struct {
 
 // Copy is the backed-up content of one store.
 type Copy struct {
-	Name string    `json:"name"` // slash-separated path in a data directory
-	Time time.Time `json:"time"` // when the store last had this content
+	Name string    `json:"name"`           // slash-separated path in a data directory
+	Time time.Time `json:"time"`           // when the store last had this content
+	From string    `json:"from,omitempty"` // the original path of an external store
 	// ID, Version, Unchecked and Main come from the store's [Snapshot].
 	ID        string `json:"id,omitempty"`
 	Version   string `json:"version,omitempty"`
@@ -111,12 +114,15 @@ type File struct {
 	Time   time.Time   `json:"time"` // of the backup that wrote it
 	Size   int64       `json:"size"`
 	SHA256 ledger.Hash `json:"sha256"`
+	// Entries is set for the ledger of an earlier network.
+	Entries uint64 `json:"entries,omitempty"`
 }
 
 // Part names, which follow the generation's number in file names.
 const (
 	segment       = "ledger.entries"  // an entry file that continues the previous segment
 	earlierPrefix = "earlier-"        // begins the name of an earlier network's ledger
+	storePrefix   = "store-"          // begins the name of a piece of a store
 	oldSecrets    = "secrets.tar.age" // all secrets, in the old formats
 	manifestPart  = "manifest.json"
 )
@@ -196,6 +202,24 @@ func (m *Manifest) Secrets() (last time.Time) {
 		return m.Time
 	}
 	return last.Truncate(time.Second)
+}
+
+// ErrRetiredKey describes a generation for which [Manifest.HasRetiredKey] is true.
+var ErrRetiredKey = problem.New(problem.ClassBad, "backup-incomplete", "the backup lacks the node's current key",
+	"back up again with a recipient or a passphrase", problem.Do(problem.BackUp))
+
+// HasRetiredKey reports whether the secrets are from before the node's current key was made.
+func (m *Manifest) HasRetiredKey() bool {
+	return m.Origin != nil && len(m.SavedOrigins) > 0 && !slices.Contains(m.SavedOrigins, *m.Origin)
+}
+
+// TotalEntries returns the number of entries in the ledgers of all networks.
+func (m *Manifest) TotalEntries() uint64 {
+	total := m.Entries
+	for _, f := range m.Files {
+		total += f.Entries
+	}
+	return total
 }
 
 // Size returns the total size of the files in bytes, including those shared with other generations.

@@ -31,8 +31,8 @@ type RestoreOptions struct {
 	Salvage  bool
 	Describe Describe
 	Ledger   store.DirOptions
-	// Finish, if not nil, is called by [Restore] with the complete directory before it is moved into
-	// place.
+	// Finish, if not nil, is called by [Restore] and [Repair] with the staging directory before its
+	// content is moved into place.
 	Finish   func(dir string, r *Result) error
 	Progress func(done, total uint64) // called as entries are imported; may be nil
 }

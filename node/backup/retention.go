@@ -97,7 +97,54 @@ func (w *writer) checkPurge() error {
 	case slices.ContainsFunc(w.Generations, func(old *Manifest) bool { return !w.next.covers(old) }):
 		return refuse("only older generations have the ledger of an earlier network", "let the node run until it has fetched that ledger")
 	}
+	for _, c := range w.next.Stores {
+		if c.Unchecked && !w.accepts(c.Name) {
+			return refuse(c.Name+" was not fully checked, so an older generation may have its only good copy",
+				"unlock it once, then purge again")
+		}
+	}
+	if lost := w.orphanedStores(); len(lost) > 0 {
+		return refuse("only the files of a lost manifest have "+strings.Join(lost, ", "),
+			"recover each store from those files, or accept its loss")
+	}
 	return nil
+}
+
+// orphanedStores returns the stores that the new generation lacks, but that have files which no
+// manifest lists. It skips optional stores and accepted losses.
+func (w *writer) orphanedStores() (names []string) {
+	listed := map[string]bool{}
+	for _, m := range w.Generations {
+		for _, f := range m.AllFiles() {
+			listed[f.Name] = true
+		}
+	}
+	for _, file := range w.names {
+		_, part := splitName(file)
+		if listed[file] || len(w.next.of(part)) > 0 {
+			continue
+		}
+		s, ok := w.storeOfPart(part)
+		if ok && (!s.Optional || s.External) && w.next.Store(s.Name) == nil && !w.accepts(s.Name) {
+			names = append(names, s.Name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// storeOfPart returns the store that a file with the given part name belongs to.
+func (w *writer) storeOfPart(part string) (Source, bool) {
+	if strings.HasPrefix(part, earlierPrefix) {
+		return Source{Name: earlierStore(part)}, true
+	}
+	name := strings.TrimSuffix(strings.TrimSuffix(strings.TrimPrefix(part, storePrefix), ".age"), ".tar")
+	for slashes := range strings.Count(name, "-") + 1 { // part names have hyphens for slashes
+		if s, ok := w.Describe(strings.Replace(name, "-", "/", slashes)); ok {
+			return s, true
+		}
+	}
+	return Source{}, false
 }
 
 // prune deletes the expired generations, and the files that only they need.

@@ -20,6 +20,8 @@ type Source struct {
 	Secret   bool
 	Optional bool // users may remove it
 	Cache    bool // damage to it is no failure
+	// External stores are found only if the caller names them, so a missing one keeps its last copy.
+	External bool
 	// Unshared stores are tiny and irreplaceable, so each generation has its own copy.
 	Unshared bool
 	// Check, if not nil, reports damage.

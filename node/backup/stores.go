@@ -12,6 +12,7 @@ import (
 	"math"
 	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -52,7 +53,29 @@ func (w *writer) stores(ctx context.Context) (err error) {
 	}
 	w.keepOldSecrets(ctx)
 	w.listKeys()
+	w.listSavedOrigins()
+	for _, name := range w.orphanedStores() {
+		w.warn("%s is not in this generation, but the files of a lost manifest have a copy", name)
+	}
 	return nil
+}
+
+// listSavedOrigins records which of the node's keys are among the secrets.
+func (w *writer) listSavedOrigins() {
+	switch {
+	case w.key != nil && w.Origin != nil:
+		w.next.SavedOrigins = []ledger.Origin{*w.Origin}
+		if w.NextOrigin != nil {
+			w.next.SavedOrigins = append(w.next.SavedOrigins, *w.NextOrigin)
+		}
+	case w.last.SavedOrigins == nil && w.last.Origin != nil && !w.last.Secrets().IsZero(): // an older release
+		w.next.SavedOrigins = []ledger.Origin{*w.last.Origin}
+	default:
+		w.next.SavedOrigins = w.last.SavedOrigins
+	}
+	if w.next.HasRetiredKey() {
+		w.warn("%v: back up again with a recipient or a passphrase", ErrRetiredKey)
+	}
 }
 
 // storeNames returns the names of the stores that the node had, whether or not they were copied.
@@ -73,6 +96,12 @@ func (w *writer) store(ctx context.Context, s *Source) error {
 	snap, err := s.snapshot(ctx)
 	switch {
 	case err != nil:
+	case snap == nil && s.External && previous != nil && !w.accepts(s.Name):
+		if c := w.lastGoodCopy(ctx, s.Name); c != nil {
+			w.warn("no %s was given, so the copy of %s is kept until you accept its loss", s.Name, FormatTime(c.Time))
+			w.next.Stores = append(w.next.Stores, *c)
+		}
+		return nil
 	case snap == nil && (s.Optional || previous == nil && !w.last.failed(s.Name)):
 		return nil
 	case snap == nil:
@@ -88,6 +117,9 @@ func (w *writer) store(ctx context.Context, s *Source) error {
 		c := Copy{Name: s.Name, Time: began, ID: snap.ID, Version: snap.Version, Main: snap.Main, Unchecked: snap.Unchecked != ""}
 		if c.Unchecked {
 			w.warn("%s was not fully checked: %s", s.Name, snap.Unchecked)
+		}
+		if s.External && s.Path != filepath.Join(w.Data, s.Name) {
+			c.From, _ = filepath.Abs(s.Path) // only for the restore report
 		}
 		c.Items, err = w.items(ctx, s, snap, cmp.Or(previous, new(Copy)))
 		if !errors.As(err, new(sourceError)) {
@@ -258,7 +290,7 @@ func (w *writer) wholeItem(ctx context.Context, s *Source, before Item) (Item, e
 // that item's pieces and adds only the rest.
 func (w *writer) item(ctx context.Context, s *Source, it Item, content func(io.Writer) error) (Item, error) {
 	fresh := Item{Name: it.Name}
-	part := "store-" + strings.ReplaceAll(path.Join(s.Name, it.Name), "/", "-")
+	part := storePrefix + strings.ReplaceAll(path.Join(s.Name, it.Name), "/", "-")
 	if s.Dir && it.Name == "" {
 		part += ".tar"
 	}

@@ -363,6 +363,9 @@ func (w *warnings) ofBackups(b *Backups) {
 	case b.Last == nil: // the first backup is in progress
 	case w.now.Sub(b.Last.Time) > most:
 		w.warn("old-backup", "back this node up", "the last good backup is old: it is from %s", b.Last.Time.UTC().Format(onDay)).try(problem.BackUp, b.Last.Dir)
+	case !b.Last.Secrets.IsZero() && w.now.Sub(b.Last.Secrets) > most:
+		w.warn("old-backup", "back up with a recipient or a passphrase", "the secrets in the last backup, such as the vault, are old: they are from %s",
+			b.Last.Secrets.UTC().Format(onDay)).try(problem.BackUp, b.Last.Dir)
 	}
 }
 

@@ -66,6 +66,9 @@ func TestWarnings(t *testing.T) {
 		{func(s *health.Status) {
 			s.Backups = &health.Backups{Last: &health.BackedUp{Time: now.Add(-31 * 24 * time.Hour)}}
 		}, "old-backup", ""},
+		{func(s *health.Status) {
+			s.Backups = &health.Backups{Last: &health.BackedUp{Time: now, Secrets: now.Add(-31 * 24 * time.Hour)}}
+		}, "old-backup", "the secrets in the last backup"},
 		{func(s *health.Status) { s.Peers, s.Stopped = 0, "no space" }, "disk alone", ""},
 	} {
 		s := well()

@@ -48,7 +48,7 @@ cards and key shares never are.`,
 			if len(args) > 0 {
 				o.Dir = args[0]
 			}
-			if err := rejectPrivateKeys(append(recipients, o.Dir, from.File)...); err != nil {
+			if err := rejectPrivateKeys(slices.Concat(recipients, acceptLoss, []string{o.Dir, from.File})...); err != nil {
 				return err
 			}
 			passphrase = passphrase || from.File != ""
@@ -188,7 +188,7 @@ func summariseGeneration(dir string, m *backup.Manifest) generationSummary {
 	return generationSummary{
 		Dir:        dir,
 		Time:       m.Time,
-		Entries:    m.Entries,
+		Entries:    m.TotalEntries(),
 		Files:      len(m.AllFiles()),
 		Bytes:      m.Size(),
 		Secrets:    m.Secrets(),
@@ -207,9 +207,14 @@ func listGenerations(a *cli.App, dir string) error {
 	var all []generationSummary
 	var rows [][2]string
 	for _, m := range c.Generations {
-		text := terminal.UTC(m.Time) + ", " + problem.Plural(m.Entries, "entry", "entries")
-		if m.Secrets().IsZero() {
+		text := terminal.UTC(m.Time) + ", " + problem.Plural(m.TotalEntries(), "entry", "entries")
+		if at := m.Secrets(); at.IsZero() {
 			text += ", no secrets"
+		} else if !at.Equal(m.Time) {
+			text += ", secrets as of " + terminal.UTC(at)
+		}
+		if m.HasRetiredKey() {
+			text += ", lacks the current key"
 		}
 		for _, f := range m.Failures {
 			text += ", failed: " + f.Store
@@ -241,7 +246,7 @@ func printBackup(a *cli.App, dir string, m *backup.Result) error {
 	return terminal.Pairs(a.Stdout,
 		[2]string{"backup", dir},
 		[2]string{"generation", fmt.Sprint(m.Number)},
-		[2]string{"entries", fmt.Sprint(m.Entries)},
+		[2]string{"entries", fmt.Sprint(m.TotalEntries())},
 		[2]string{"files", fmt.Sprintf("%d, %d bytes", len(m.AllFiles()), m.Size())},
 		[2]string{"secrets", secrets})
 }

@@ -224,13 +224,18 @@ func restore(ctx context.Context, a *cli.App, from string, o node.RestoreOptions
 			Secrets    bool           `json:"secrets"`
 			Generation int            `json:"generation"`
 			Losses     []health.Loss  `json:"losses"`
-		}{data, m.Origin, m.Time, m.Entries, secrets, m.Number, report.Losses})
+		}{data, m.Origin, m.Time, m.TotalEntries(), secrets, m.Number, report.Losses})
 	}
-	if err := terminal.Pairs(a.Stdout,
-		[2]string{"restored", data},
-		[2]string{"node", whose},
-		[2]string{"network", fmt.Sprintf("%s (%s)", m.Name, m.Held.Network)},
-		[2]string{"entries", fmt.Sprintf("%d, as of %s", m.Entries, terminal.UTC(m.Time))}); err != nil {
+	rows := [][2]string{
+		{"restored", data},
+		{"node", whose},
+		{"network", fmt.Sprintf("%s (%s)", m.Name, m.Held.Network)},
+		{"entries", fmt.Sprintf("%d, as of %s", m.TotalEntries(), terminal.UTC(m.Time))},
+	}
+	if chain, err := node.ReadChain(data); err == nil { // the report names a chain that was not restored
+		rows = append(rows, cli.LineageOf(chain, m.Held.Network).Rows()...)
+	}
+	if err := terminal.Pairs(a.Stdout, rows...); err != nil {
 		return err
 	}
 	for _, loss := range report.Losses {

@@ -72,6 +72,7 @@ func (w *world) catchUpBackup() {
 
 // purge checks that no generation has an erased donor afterwards.
 func (w *world) purge([]string) {
+	w.office.observe() // unlocks the vault, which a purge requires after an upgrade
 	w.backUp([]string{"--purge"})
 	for _, g := range decodeLines[struct{ Generation int }](w.office.run("backup", w.backupDir(), "--list")) {
 		m := w.freshDisk()
