@@ -14,6 +14,7 @@ import (
 
 	"pyvnode/ledger/durable"
 	"pyvnode/node/backup"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/books"
 	"pyvnode/node/health"
 	"pyvnode/node/logo"
@@ -161,7 +162,7 @@ func (m *storeMonitor) check(s *Store, path string, info fs.FileInfo) error {
 	return result.err
 }
 
-// warnings reports the stores that are damaged, or open to other users of the machine.
+// warnings reports the stores that are damaged, unencrypted, or open to other users of the machine.
 func (m *storeMonitor) warnings(data string) (all []health.Warning) {
 	for _, s := range storeTable {
 		if s.Check == nil && !s.Private {
@@ -195,5 +196,5 @@ func (m *storeMonitor) warnings(data string) (all []health.Warning) {
 			all = append(all, w)
 		}
 	}
-	return all
+	return append(all, registry.PlainCardWarnings(data)...)
 }

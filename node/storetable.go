@@ -173,6 +173,7 @@ var storeTable = []Store{
 	{
 		Path: ballots.AgendaDir + "/*.json", Scope: ScopeNode, Backup: BackupSecret, Private: true,
 		Check:    checkJSON,
+		Erase:    privacy.FromAgenda,
 		Contents: "the agenda of each meeting",
 	},
 	{

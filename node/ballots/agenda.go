@@ -28,6 +28,8 @@ type agenda struct {
 	Entries  []agendaEntry    `json:"items"`
 	Arrivals arrivals         `json:"arrivals,omitzero"`
 	KeyLost  record.ContentID `json:"key_lost,omitzero"` // the last item that was stopped for lack of its key
+
+	withdrawn []string // the item numbers that the ledger reports as withdrawn
 }
 
 // agendaEntry is a planned item. Its ballots have its ID as their uuid.
@@ -88,6 +90,23 @@ func (a *agenda) adopt(items []election.Item) {
 	}
 }
 
+// adoptWithdrawals applies the notes that [sitting.withdrawalNote] wrote, which a restored agenda may
+// not know. word is their first word, in the meeting's language.
+func (a *agenda) adoptWithdrawals(notes []string, word string) {
+	a.withdrawn = nil
+	for _, note := range notes {
+		rest, isWithdrawal := strings.CutPrefix(note, word+": ")
+		if number, _, ok := strings.Cut(rest+" ", ". "); isWithdrawal && ok {
+			a.withdrawn = append(a.withdrawn, number)
+		}
+	}
+	for i := range a.Entries {
+		if e := &a.Entries[i]; slices.Contains(a.withdrawn, e.Number) {
+			e.Withdrawn = true
+		}
+	}
+}
+
 // freeNumber returns an unused number for a new item, or for one that derives from the item parent.
 func (a *agenda) freeNumber(parent string) string {
 	for n := 1; ; n++ {
@@ -96,7 +115,7 @@ func (a *agenda) freeNumber(parent string) string {
 			number = parent + string(rune('a'+n-1))
 		}
 		taken := slices.ContainsFunc(a.Entries, func(e agendaEntry) bool { return e.Number == number })
-		if !taken && len(number) <= election.MaxNumber {
+		if !taken && !slices.Contains(a.withdrawn, number) && len(number) <= election.MaxNumber {
 			return number
 		}
 	}
@@ -261,17 +280,27 @@ func (o *office) withdrawItem(ctx context.Context, m *sitting, c *Chairing) erro
 	if err != nil {
 		return err
 	}
-	text := labelled(wordsOf(m.Language).withdrawn, item.Number+". "+item.Draft.Title, election.MaxNote)
+	text := m.withdrawalNote(item)
 	if reason := strings.TrimSpace(c.Text); reason != "" {
 		text += " (" + reason + ")"
 	}
-	if !slices.Contains(m.notes, text) { // an earlier call may have been interrupted
-		if err := o.writeNote(ctx, m, text); err != nil {
-			return err
-		}
+	if err := o.writeNote(ctx, m, text); err != nil {
+		return err
 	}
 	m.agenda.Entries[m.agenda.index(item.ID)].Withdrawn = true
 	return o.saveAgenda(m)
+}
+
+// withdrawalNote returns the public note for a withdrawn item. It has a title only if one is published.
+func (m *sitting) withdrawalNote(item *AgendaItem) string {
+	name := item.Number + "."
+	for _, d := range slices.Backward(m.defined) {
+		if d.UUID == item.ID {
+			name += " " + d.Title
+			break
+		}
+	}
+	return labelled(wordsOf(m.Language).withdrawn, name, election.MaxNote)
 }
 
 func (o *office) writeNote(ctx context.Context, m *sitting, text string) error {

@@ -23,7 +23,11 @@ func (o *office) loadAgenda(m *sitting) (err error) {
 		return nil
 	}
 	name := nameOf(m.Definition)
-	if m.agenda, err = o.opts.Venue.agenda(name.First()); err != nil {
+	load := o.opts.Venue.agenda
+	if m.closing != nil {
+		load = o.opts.Venue.read // another process may have replaced it with [EmptyAgenda]
+	}
+	if m.agenda, err = load(name.First()); err != nil {
 		return err
 	}
 

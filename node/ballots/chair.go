@@ -76,6 +76,12 @@ func (o *office) Chair(ctx context.Context, c Chairing, p problem.Progress) (*Me
 func (o *office) chairWarnings(ctx context.Context, m *sitting, c *Chairing) (all []string, err error) {
 	item, _ := m.named(c.Item) // the action itself reports a wrong name
 	switch {
+	case c.Action == ChairEnd:
+		for _, r := range m.rows {
+			if r.isPending() {
+				all = append(all, fmt.Sprintf("no decision was taken on item %s", r.Number))
+			}
+		}
 	case item == nil:
 	case c.Action == ChairOpen:
 		if item.Lapses != "" {

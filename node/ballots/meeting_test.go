@@ -372,3 +372,27 @@ func FuzzParseAmount(f *testing.F) {
 		}
 	})
 }
+
+func TestWithdrawalSurvivesRestoreAndPublishesNoTitle(t *testing.T) {
+	t.Parallel()
+	o := openMeeting(t, &ballots.DraftMeeting{Recorded: true})
+	o.attend([]string{"v1"}, nil)
+	add := ballots.Chairing{Action: ballots.ChairAdd, Drafts: motionDraft("Paint it red.", "", false)}
+	o.chair(add)
+	file := filepath.Join(o.data, ballots.AgendaDir, o.id.String()+".json")
+	backup, err := os.ReadFile(file)
+	nodetest.Must(t, err)
+	o.chair(add)
+	o.chair(ballots.Chairing{Action: ballots.ChairWithdraw, Item: "1"})
+	o.chair(ballots.Chairing{Action: ballots.ChairWithdraw, Item: "2", Text: "too late"})
+	nodetest.Must(t, os.WriteFile(file, backup, 0o600))
+
+	s, _ := o.chair(add)
+	o.refuses(ballots.Chairing{Action: ballots.ChairOpen, Item: "1"}, "already")
+	if s.Next == nil || s.Next.Number != "3" {
+		t.Errorf("the next item is %+v, want number 3", s.Next)
+	}
+	if want := []string{"Withdrawn: 1.", "Withdrawn: 2. (too late)"}; !slices.Equal(s.Notes, want) {
+		t.Errorf("the notes are %q, want %q", s.Notes, want)
+	}
+}

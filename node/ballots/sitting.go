@@ -81,6 +81,7 @@ func (o *office) loadSitting(ctx context.Context, name string) (*sitting, error)
 		return nil, err
 	}
 	m.agenda.adopt(m.items)
+	m.agenda.adoptWithdrawals(m.notes, wordsOf(m.Language).withdrawn)
 	return m, o.addRows(ctx, m)
 }
 

@@ -17,6 +17,9 @@ import (
 // AgendaDir is the subdirectory of the data directory that holds one agenda per meeting.
 const AgendaDir = "meetings"
 
+// EmptyAgenda replaces the agenda of an erased meeting. The opened items then come from the ledger.
+const EmptyAgenda = `{"version":1,"items":[]}`
+
 const (
 	agendaVersion = 1
 	maxAgendaFile = 32 << 20 // bytes

@@ -134,7 +134,7 @@ var (
 	SearchVault = define(exports("vault search", users.Officer),
 		func(_ context.Context, c *call, v *vault.Vault, q VaultQuery) (m Matches, err error) {
 			c.On = q.Ballot
-			m.Entries, m.More, err = vault.SearchIn(v, q.Text, q.Limit, append([]string{q.Ballot}, q.Aliases...)...)
+			m.Entries, m.More, err = privacy.SearchIn(v, q.Text, q.Limit, append([]string{q.Ballot}, q.Aliases...)...)
 			return m, err
 		})
 	GetPerson    = define(exports("vault get", users.Officer), findEntry)

@@ -169,6 +169,31 @@ func (ix Index) Search(v *vault.Vault, roles users.Roles, text string, limit int
 	return found, more, nil
 }
 
+// SearchIn is like [vault.SearchIn], but after the people it lists the notes and documents that mention
+// the name, such as the names for a meeting's minutes.
+func SearchIn(v *vault.Vault, text string, limit int, tags ...string) (found []vault.Entry, more int, err error) {
+	if found, more, err = vault.SearchIn(v, text, limit, tags...); err != nil {
+		return nil, 0, err
+	}
+	entries := v.Of(tags...)
+	if slices.Contains(tags, "") {
+		entries = v.All()
+	}
+	listed, inNotes := vault.Matcher(text), mentions(text)
+	for e, err := range entries {
+		switch {
+		case err != nil:
+			return nil, 0, err
+		case !treasury.IsNote(&e.Person), listed(&e.Person), !inNotes(&e.Person):
+		case len(found) < limit:
+			found = append(found, e)
+		default:
+			more++
+		}
+	}
+	return found, more, nil
+}
+
 // mentions returns a function that reports whether an entry's notes have all words of a name, in any order.
 func mentions(name string) func(*vault.Person) bool {
 	wanted := strings.Fields(vault.Fold(name))

@@ -31,6 +31,7 @@ type Report struct {
 	People      int // a donor counts once, however many gifts they made
 	Receipts    int
 	Notes       int  // descriptions of payments, declarations and rules for bank statements
+	Elsewhere   bool // codes, card files, an agenda or entries in a copy of the vault are erased
 	Overwritten bool // see [vault.Vault.Forget]
 	Warnings    []string
 	Remaining   []string // a sentence for each copy that is not erased
@@ -52,6 +53,13 @@ func Erase(ctx context.Context, v *vault.Vault, roles users.Roles, r Request) (R
 	e := &Erasure{Request: r, vault: v, report: Report{Overwritten: true}}
 	if err := e.choose(roles); err != nil {
 		return Report{}, err
+	}
+	if len(e.chosen) == 0 && !r.DryRun { // an erasure that finds nothing must change nothing
+		preview := r
+		preview.DryRun = true
+		if report, err := Erase(ctx, v, roles, preview); err != nil || !report.Elsewhere {
+			return report, err
+		}
 	}
 	e.count()
 	if err := e.reportOtherEntries(roles); err != nil {
@@ -83,6 +91,12 @@ func (e *Erasure) remains(format string, args ...any) {
 	}
 }
 
+func (e *Erasure) warn(text string) {
+	if !slices.Contains(e.report.Warnings, text) {
+		e.report.Warnings = append(e.report.Warnings, text)
+	}
+}
+
 // choose finds the selected entries, and checks that the roles own them.
 func (e *Erasure) choose(roles users.Roles) (err error) {
 	var tags []string
@@ -104,24 +118,31 @@ func (e *Erasure) choose(roles users.Roles) (err error) {
 		}
 		if !slices.Contains(e.tags, tag) {
 			e.tags = append(e.tags, c.Tags...)
-			e.report.Warnings = append(e.report.Warnings, c.warnings(e.whole())...)
+			e.report.Warnings = append(e.report.Warnings, c.warnings(e.whole(), e.DryRun)...)
 		}
 	}
 	e.chosen, err = e.entriesIn(e.vault)
 	return err
 }
 
-func (c Compartment) warnings(whole bool) (all []string) {
+func (c Compartment) warnings(whole, dryRun bool) (all []string) {
 	if c.Unfinished {
 		all = append(all, fmt.Sprintf("“%s” has not finished. Cards keep working, but erased members cannot be found by name or sent their cards again.", c.Title))
 	}
 	if whole && c.Kind == Meeting {
-		all = append(all, "The minutes lose their names. Save them first.")
+		all = append(all, minutesWarning(dryRun))
 	}
 	if whole && c.Kind == Book {
 		all = append(all, "Donor letters and tax claims need these details, and the law may require you to keep receipts.")
 	}
 	return all
+}
+
+func minutesWarning(dryRun bool) string {
+	if dryRun {
+		return "The minutes lose their names. Save them first."
+	}
+	return "The minutes have lost their names."
 }
 
 // entriesIn returns the selected entries of the vault, or of a copy of it.
@@ -143,6 +164,10 @@ func (e *Erasure) count() {
 		switch {
 		case entry.HasFile():
 			e.report.Receipts++
+		case entry.Person.Name == registry.ParticularsDocument:
+			if !e.whole() {
+				e.warn("The place, and the names of the chair, secretary, movers and tellers, are erased together.")
+			}
 		case treasury.IsNote(&entry.Person):
 			e.report.Notes++
 		case e.Index.Of(entry.Ballot).Kind == Book:

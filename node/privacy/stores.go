@@ -5,8 +5,11 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"pyvnode/ledger/durable"
+	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
 	"pyvnode/node/mail"
 	"pyvnode/node/vault"
@@ -39,6 +42,7 @@ func FromVault(ctx context.Context, e *Erasure, dir string) (err error) {
 	defer func() { err = errors.Join(err, other.Close()) }()
 
 	entries, err := e.entriesIn(other)
+	e.report.Elsewhere = e.report.Elsewhere || len(entries) > 0
 	if err != nil || e.DryRun {
 		return err
 	}
@@ -52,6 +56,9 @@ func FromVault(ctx context.Context, e *Erasure, dir string) (err error) {
 func FromCards(ctx context.Context, e *Erasure, _ string) error {
 	data := e.vault.DataDir()
 	for _, ballot := range e.ballots() {
+		if e.whole() && registry.HasCodes(data, ballot) {
+			e.report.Elsewhere = true
+		}
 		var left []string
 		var err error
 		switch {
@@ -71,6 +78,34 @@ func FromCards(ctx context.Context, e *Erasure, _ string) error {
 		return nil
 	}
 	return registry.MigrateCardFiles(ctx, e.vault)
+}
+
+// FromAgenda is the [Eraser] of a meeting's agenda, whose unpublished items can name people. It empties
+// the file, because a backup would report a missing one as lost.
+func FromAgenda(_ context.Context, e *Erasure, path string) error {
+	tag, _, _ := strings.Cut(filepath.Base(path), ".")
+	if !slices.Contains(e.tags, tag) {
+		return nil
+	}
+	raw, err := os.ReadFile(path)
+	if err != nil || string(raw) == ballots.EmptyAgenda {
+		return err
+	}
+
+	if c := e.Index.Of(tag); !e.whole() || c.Kind != Meeting || c.Unfinished {
+		text := &vault.Person{Notes: string(raw)}
+		named := func(entry vault.Entry) bool { return mentions(entry.Person.Name)(text) }
+		if e.whole() || slices.ContainsFunc(e.chosen, named) {
+			e.remains("The agenda in %s stays until you erase the whole meeting after it has ended.", path)
+		}
+		return nil
+	}
+	e.report.Elsewhere = true
+	e.warn("Any agenda items that were never published are erased too.")
+	if e.DryRun {
+		return nil
+	}
+	return durable.WriteFile(path, []byte(ballots.EmptyAgenda), 0o600)
 }
 
 // FromDisclosures is the [Eraser] of the envelopes for approvers, which are named after commitments.

@@ -64,7 +64,11 @@ func reissue(ctx context.Context, a *cli.App, r *rollRegistry, w *cli.ActionFlag
 			w.Waiting.Others = done.Safe
 			if output != "" && !done.DryRun {
 				done.Code, done.CardText = "", "" // they are in the file; keep them off the screen
-				a.Talk("The new card is in %s: print it, give it to the voter, and remove the file.", output)
+				recipient := "voter"
+				if of.Holder != "" {
+					recipient = "proxy holder"
+				}
+				a.Talk("The new card is in %s: print it, give it to the %s, and remove the file.", output, recipient)
 				if r.nowhere() {
 					a.Talk("It does not say where to vote. Give the voter the address of a node to use with --node.")
 				}

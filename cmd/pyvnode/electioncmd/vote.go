@@ -416,6 +416,8 @@ func (v *voteCommand) inMeeting(ctx context.Context, c *casting.Client, p *casti
 		return p, nil
 	case item.Definition.By != "":
 		return nil, terminal.UsageError(fmt.Sprintf("%q is voted on by %s, not by card", item.Definition.Title, item.Definition.By), "")
+	case p.Ended == casting.RefusedReplaced:
+		return nil, &casting.RefusedError{Refusal: casting.Refusal{Reason: p.Ended, Message: "the card was replaced by a new one, for the member or their proxy holder"}}
 	case !item.Open:
 		return nil, &casting.RefusedError{Refusal: casting.Refusal{Reason: casting.RefusedBeforeOpen, Message: "the item is not open here yet"}}
 	}

@@ -79,8 +79,11 @@ func forget(ctx context.Context, a *cli.App, v *vault.Vault, r privacy.Request) 
 	for _, text := range slices.Concat(report.Warnings, report.Remaining) {
 		a.Talk("%s", terminal.Printable(text))
 	}
-	if report.Entries == 0 {
+	if report.Entries == 0 && !report.Elsewhere {
 		return vault.ErrNoEntry
+	}
+	if report.Entries == 0 {
+		a.Talk("The vault has no such entries. This erases only card files, stored codes, the agenda and copies of the vault.")
 	}
 
 	status := vaultStatus{Status: "checked", Entries: &report.Entries, Warnings: report.Warnings, Remaining: report.Remaining}

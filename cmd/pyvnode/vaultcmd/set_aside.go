@@ -5,6 +5,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/localapi"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
@@ -29,6 +30,9 @@ Nothing is deleted. If the key turns up, rename the directory back, or import it
 			aside, err := operations.SetVaultAside.Run(cmd.Context(), a.Caller(), nil, operations.None{})
 			if err != nil {
 				return err
+			}
+			for _, w := range registry.PlainCardWarnings(a.Config.Data()) {
+				a.Talk("warning: %s; %s", terminal.Printable(w.Message), w.Hint)
 			}
 			return printVault(a, vaultStatus{Status: "set-aside", File: aside}, "moved the vault to "+aside)
 		},

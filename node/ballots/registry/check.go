@@ -206,7 +206,7 @@ func (c *BallotCheck) people(v *vault.Vault, events []*ballots.ToldEvent) error 
 		}
 		entry := VaultEntryOf(v, one)
 		voter := committed[entry.Commit.String()]
-		if voter == "" && (one.Ballot != c.First().String() || one.Person.Name == particularsDocument) {
+		if voter == "" && (one.Ballot != c.First().String() || one.Person.Name == ParticularsDocument) {
 			continue
 		}
 		n++

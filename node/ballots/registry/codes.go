@@ -19,6 +19,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/cards"
+	"pyvnode/node/health"
 	"pyvnode/node/vault"
 )
 
@@ -181,6 +182,26 @@ func migrateBallot(ctx context.Context, v *vault.Vault, ballot record.ContentID)
 		}
 		return files.shredExcept(unreadable)
 	})
+}
+
+// PlainCardWarnings returns a warning for each ballot whose card files have not been migrated.
+func PlainCardWarnings(data string) (all []health.Warning) {
+	dirs, _ := os.ReadDir(filepath.Join(data, cardsDir)) // most nodes have none
+	for _, dir := range dirs {
+		ballot, err := record.ParseContentID(dir.Name())
+		if err != nil {
+			continue
+		}
+		files := CardFilesOf(data, ballot)
+		if names, _ := files.List(); len(names) > 0 {
+			all = append(all, health.Warning{
+				Reason:  "plain-cards",
+				Message: "the card files in " + files.Dir + " hold names and voting codes unencrypted",
+				Hint:    "unlock the private details in the console, which encrypts the codes, or delete the files",
+			})
+		}
+	}
+	return all
 }
 
 // UnreadableCardFiles returns the paths of a ballot's card files that cannot be migrated.

@@ -15,8 +15,8 @@ import (
 	"pyvnode/node/vault"
 )
 
-// particularsDocument is the name of the vault document with a meeting's [ballots.Particulars].
-const particularsDocument = "(names for the minutes)"
+// ParticularsDocument is the name of the vault document with a meeting's [ballots.Particulars].
+const ParticularsDocument = "(names for the minutes)"
 
 // Particulars returns the place and the names for a meeting's minutes.
 func Particulars(ctx context.Context, r *Registry, meeting string) (*ballots.Particulars, error) {
@@ -34,7 +34,7 @@ func (r *Registry) loadParticulars(ctx context.Context, meeting string) (*ballot
 		return nil, "", err
 	}
 	id, of := m.First().String(), new(ballots.Particulars)
-	versions, err := vault.Documents[ballots.Particulars](r.Vault, particularsDocument, id)
+	versions, err := vault.Documents[ballots.Particulars](r.Vault, ParticularsDocument, id)
 	if len(versions) > 0 {
 		of = &versions[len(versions)-1]
 	}
@@ -61,13 +61,13 @@ func EditParticulars(ctx context.Context, r *Registry, meeting string, edit func
 	}
 
 	var old []uuid.UUID
-	for e, err := range r.Vault.Named(particularsDocument, id) {
+	for e, err := range r.Vault.Named(ParticularsDocument, id) {
 		if err != nil {
 			return err
 		}
 		old = append(old, e.ID)
 	}
-	if err := vault.PutDocument(ctx, r.Vault, id, particularsDocument, of); err != nil || len(old) == 0 {
+	if err := vault.PutDocument(ctx, r.Vault, id, ParticularsDocument, of); err != nil || len(old) == 0 {
 		return err
 	}
 	_, err = r.Vault.Forget(ctx, old...)

@@ -18,6 +18,7 @@ import (
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots/registry"
 	"pyvnode/node/books/disclosure"
+	"pyvnode/node/health"
 	"pyvnode/node/mail/mailtest"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/vault"
@@ -78,6 +79,10 @@ func TestErasedNamesAreInNoStore(t *testing.T) {
 		}
 	}
 	wantIn(voter, "cards/"+ballot+"/cards.csv", "cards/"+ballot+"/sheets-001.html", "vault/sealed")
+	plainCards := func(w health.Warning) bool { return w.Reason == "plain-cards" }
+	if !slices.ContainsFunc(s.Node.Status().Warnings, plainCards) {
+		t.Error("the status does not warn of the card files")
+	}
 
 	// The voter is a member, whose card is replaced, printed and emailed.
 	s.Post(officer, "/voters/unlock", "passphrase", mailPassphrase).Want(t, http.StatusSeeOther)
@@ -91,7 +96,35 @@ func TestErasedNamesAreInNoStore(t *testing.T) {
 	s.Post(officer, vote+"/mail/send").Want(t, http.StatusSeeOther)
 	s.WaitFor(officer, vote, "2 cards emailed. 1 email could not be delivered.")
 
-	// The donor is on a bank statement and a receipt, and was disclosed to an approver.
+	// They also chair a meeting, and are named in an item that is never published.
+	submit := func(path string, edits ...string) webtest.Answer {
+		t.Helper()
+		return s.Post(officer, path, s.Get(officer, path).FilledForm(t, edits...)...).Want(t, http.StatusSeeOther)
+	}
+	defined := submit("/meetings/new", "publish", "yes", "title", "AGM", "contact", "The office", "opens", "2099-05-01T18:00")
+	meeting := strings.TrimSuffix(defined.Header.Get("Location"), "/list")
+	meetingID := strings.TrimPrefix(meeting, "/elections/")
+	preview := s.Upload(officer, meeting+"/list", "Name,Number\nAna Lee,M1\nBen Roe,M2\n").Want(t, http.StatusOK)
+	s.Post(officer, meeting+"/list/enter", "file", preview.Value(t, "file")).Want(t, http.StatusSeeOther)
+	s.WaitFor(officer, meeting, "2 members can vote")
+	submit(meeting+"/agenda/item", "title", "Thank Zephyrine", "votes", "recorded", "save", "yes")
+	submit(meeting+"/minutes/names", "chair", webtest.PlantedName)
+	submit(meeting + "/do/open")
+	s.Post(officer, meeting+"/chair", "action", "end", "sure", "yes").Want(t, http.StatusSeeOther)
+	s.WaitFor(officer, meeting+"/count", "summary.json")
+	s.Post(officer, meeting+"/minutes/print").Want(t, http.StatusOK, "Zephyrine")
+	for _, tab := range []string{"/count", "/agenda", "/chair"} {
+		s.Get(officer, meeting+tab).Want(t, http.StatusOK, "Thank Zephyrine", "Not voted on")
+	}
+	wantUnnamed := func(a webtest.Answer) {
+		t.Helper()
+		if strings.Contains(a.Want(t, http.StatusOK).Text, "Zephyrine") {
+			t.Errorf("the page names the voter: %s", a.Text)
+		}
+	}
+	wantUnnamed(s.Get(s.Officer("dan", users.Desk), meeting+"/count"))
+
+	// The donor is on a bank statement, a receipt and a letter, and was disclosed to an approver.
 	header := s.Get(treasurer, "/books/new").Value(t, "header")
 	book := s.Post(treasurer, "/books/new", "title", "Relief", "currency", "gbp", "opening", "100", "header", header).Header.Get("Location")
 	bookID := strings.TrimPrefix(book, "/books/")
@@ -100,14 +133,15 @@ func TestErasedNamesAreInNoStore(t *testing.T) {
 	const statement = "Date,Name,Description,Amount\n2026-04-03,Ulla Thornquist,Gift THORNQUIST ULLA,50.00\n"
 	s.Upload(treasurer, book+"/import/write", statement, "account", "Bank").Want(t, http.StatusSeeOther)
 	s.WaitFor(treasurer, book+"/import", "added to the book.")
+	s.Post(treasurer, book+"/donor?since=", "name", "Ulla Thornquist").Want(t, http.StatusOK, "Thornquist")
 	found, _, err := v.Search(donor, "", 1)
 	nodetest.Must(t, errors.Join(err, disclosure.Seal(v, found[0], ledger.OriginOf(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))))))
 
 	s.Get(officer, vote+"/mail") // waits for the sender to finish with the outbox
 	aside := filepath.Join(s.Dir, "vault.set-aside-1")
 	nodetest.Must(t, errors.Join(os.CopyFS(aside, os.DirFS(filepath.Join(s.Dir, vault.Dir))), os.Chmod(filepath.Join(aside, vault.Sealed), 0o600)))
-	wantIn(voter, "vault/sealed", "vault/outbox", "vault.set-aside-1/sealed", "vault.set-aside-1/outbox")
-	wantFiles("vault*/codes/*", 2)
+	wantIn(voter, "meetings/"+meetingID+".json", "vault/sealed", "vault/outbox", "vault.set-aside-1/sealed", "vault.set-aside-1/outbox")
+	wantFiles("vault*/codes/"+ballot+"*", 2)
 	wantFiles("disclosures/*/*", 1)
 
 	// Each role reaches only its own compartments.
@@ -143,6 +177,12 @@ func TestErasedNamesAreInNoStore(t *testing.T) {
 	}
 	erase(officer, ballot, "4 people", "has not finished", "“Member list” keeps 1 other entry", "backups")
 	erase(officer, vault.MemberList, "1 person")
+	if page := s.Post(officer, "/voters/erase", "of", meetingID); strings.Contains(page.Text, "private note") {
+		t.Error("the names for the minutes are counted as a bank's note")
+	}
+	erase(officer, meetingID, "2 people", "never published")
+	wantUnnamed(s.Get(officer, meeting+"/count"))
+	wantUnnamed(s.Post(officer, meeting+"/minutes/print"))
 	wantIn(voter)
 	wantFiles("vault*/codes/*", 0)
 	wantIn(donor, "vault/sealed", "vault.set-aside-1/sealed")

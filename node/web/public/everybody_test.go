@@ -387,7 +387,7 @@ func TestPagesForEverybody(t *testing.T) {
 	if len(seen) < 24 {
 		t.Errorf("only %d pages were found: %v", len(seen), seen)
 	}
-	o.Get(o.Browser(), "/en/elections/"+o.ballot.ID.String()).Want(t, http.StatusOK, "Proxy votes: 1.")
+	o.Get(o.Browser(), "/en/elections/"+o.ballot.ID.String()).Want(t, http.StatusOK, "Voters with a proxy: 1.")
 	webtest.CheckPage(t, "the casting page", strings.ReplaceAll(o.cast.Get(o.Browser(), "/ar").Want(t, http.StatusOK).Text, `href="`+o.URL, `href="/public`))
 }
 

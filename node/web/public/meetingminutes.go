@@ -38,6 +38,8 @@ type minutedItem struct {
 	Notes   []string             // those since the previous item
 	AsMoved *movedMotion         // the motion that it amends, unless the minutes have shown that already
 	Names   ballots.ItemParticulars
+	// Undecided marks the last amendment to a motion on which the meeting ended without voting.
+	Undecided bool
 }
 
 // movedMotion is a motion before its amendments.
@@ -65,6 +67,9 @@ func newMeetingMinutes(ctx context.Context, e ballots.Reader, g *ledger.Genesis,
 		item := minutedItem{ItemSummary: &s.Document.Items[i], SummaryItem: details}
 		if details.Tally != nil {
 			item.Results = questionsShown(details.Tally)
+			for n := range item.Results {
+				item.Results[n].Zone = cmp.Or(status.Definition.Zone, "UTC")
+			}
 		} else {
 			item.Asked = published.Asked(details.Definition, status.Definition.Weights)
 		}
@@ -72,6 +77,7 @@ func newMeetingMinutes(ctx context.Context, e ballots.Reader, g *ledger.Genesis,
 			item.AsMoved, shown[d.UUID] = &movedMotion{BallotDraft: d, Asked: published.Asked(d, d.Weights)}, true
 		}
 		shown[details.Definition.UUID] = true
+		item.Undecided = s.Ended && details.Moved != nil && !returnsTo(s.Items[i+1:], details.Moved.UUID)
 		item.Notes, noted = notes[noted:details.NotesBefore], details.NotesBefore
 		m.Items = append(m.Items, item)
 	}
@@ -80,6 +86,13 @@ func newMeetingMinutes(ctx context.Context, e ballots.Reader, g *ledger.Genesis,
 		m.Signers = append(m.Signers, signer{o, slices.Contains(s.Signed, o), slices.Contains(s.Differ, o)})
 	}
 	return m, nil
+}
+
+// returnsTo reports whether any of the items is a motion, given by its uuid, or an amendment to it.
+func returnsTo(items []ballots.SummaryItem, motion string) bool {
+	return slices.ContainsFunc(items, func(i ballots.SummaryItem) bool {
+		return i.Definition != nil && i.Definition.UUID == motion || i.Moved != nil && i.Moved.UUID == motion
+	})
 }
 
 // HasSecretItem reports whether any vote of the meeting was secret.

@@ -36,6 +36,7 @@ type Question struct {
 	Caveats      []ballots.Caveat // of the whole ballot
 	Decryption   election.Decryption
 	ProvedTotals []int64 // if the totals are contradicted: blank, then each option in ballot order
+	Zone         string  // for the times of tie-breaks; empty for this machine's
 }
 
 // Decision is a decision on a tie, with labels instead of IDs.
@@ -162,7 +163,7 @@ func Questions(t *ballots.Tally) (all []Question) {
 		r, q := t.ResultOf(i), t.Definition.Questions[i]
 		c := Question{DraftQuestion: q, Ballot: t.Definition, Result: r, Weights: t.Definition.Weights, Closed: t.Document.Close != nil, Rounds: roundsOf(&q, r.Ranked)}
 		c.Valid, c.Figures = r.All.Valid.Measure(c.Weights), t.FiguresOf(i)
-		c.InMeeting = t.ItemOf != nil
+		c.InMeeting, c.Zone = t.ItemOf != nil, t.Definition.Zone
 		c.addOutcome(t, i)
 		for n, o := range c.Figures.Options {
 			c.Options = append(c.Options, Option{

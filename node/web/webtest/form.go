@@ -14,7 +14,19 @@ import (
 
 // FilledForm returns the fields that a browser sends for the form with the ID "form", after edits.
 // Both are pairs of name and value.
-func (a Answer) FilledForm(t testing.TB, edits ...string) (pairs []string) {
+func (a Answer) FilledForm(t testing.TB, edits ...string) []string {
+	t.Helper()
+	return a.formFields(t, "id", "form", edits)
+}
+
+// FormsTo is like [Answer.FilledForm] for the forms that are sent to a path.
+func (a Answer) FormsTo(t testing.TB, path string, edits ...string) []string {
+	t.Helper()
+	return a.formFields(t, "action", path, edits)
+}
+
+// formFields returns the fields of the forms whose attribute key has the value want.
+func (a Answer) formFields(t testing.TB, key, want string, edits []string) (pairs []string) {
 	t.Helper()
 	doc, err := html.Parse(strings.NewReader(a.Text))
 	nodetest.Must(t, err)
@@ -30,10 +42,10 @@ func (a Answer) FilledForm(t testing.TB, edits ...string) (pairs []string) {
 		owner := ""
 		for up := range n.Ancestors() {
 			if up.Data == "form" {
-				owner, _ = attr(up, "id")
+				owner, _ = attr(up, key)
 			}
 		}
-		if !named || owner != "form" {
+		if !named || owner != want {
 			continue
 		}
 		value, hasValue := attr(n, "value")

@@ -29,6 +29,11 @@ func (b *View) ReadMeeting(ctx context.Context, m ballots.Meetings) (err error) 
 	return err
 }
 
+// EndedBefore reports whether the meeting ended without opening an item.
+func (b View) EndedBefore(item ballots.AgendaItem) bool {
+	return b.Closing != nil && item.Phase == ballots.ItemWaiting
+}
+
 // Path returns the path of the ballot's task list. Its other pages are below it.
 func (b View) Path() string { return "/elections/" + b.ID.String() }
 

@@ -37,7 +37,7 @@ func (d *chairData) describeEnd(x *web.Exchange, q *site.Step) {
 	q.Do, q.Changes = "chair.end", []string{x.Text("chair.end-means")}
 	left := 0
 	for _, item := range d.Meeting.Agenda {
-		if item.Phase == ballots.ItemWaiting {
+		if item.Phase == ballots.ItemWaiting || item.Phase == ballots.ItemStopped || item.Phase == ballots.ItemInvalid {
 			left++
 		}
 	}
