@@ -121,7 +121,6 @@ test("an invited party sees what waits for it, without reloading", async () => {
   await looked(page, "unlock");
   for (const field of ["#passphrase", "#again"]) await page.locator(field).fill("four words for voters");
   await page.getByRole("button", { name: "Save and continue" }).click();
-  await page.getByRole("button", { name: "Publish", exact: true }).click();
   await page.getByRole("link", { name: "City council" }).waitFor();
 
   const [list, secret] = [path.join(home, "voters.csv"), path.join(home, "passphrase.txt")];
