@@ -30,6 +30,7 @@ func (d *entryData) act() (a books.BookAct, private treasury.Private) {
 			}
 		case f.Kind == kindPerson:
 			in.values[f.Name] = vault.Clean(text)
+			in.named = true
 		default:
 			in.values[f.Name] = text
 		}
@@ -43,6 +44,7 @@ func (d *entryData) act() (a books.BookAct, private treasury.Private) {
 type entryInput struct {
 	values map[string]string
 	parts  []books.NewPart
+	named  bool // the user chose to publish the name
 }
 
 func (in entryInput) value(name string) string { return validUTF8(in.values[name]) }
@@ -69,7 +71,7 @@ func (in entryInput) transaction(t book.Type) *books.NewTransaction {
 		Amount: in.value("amount"), Gets: in.value("gets"), Date: in.value("date"), Ref: in.value("ref"),
 		From: in.value("from"), To: in.value("to"), Fund: in.value("fund"), ToFund: in.value("to_fund"),
 		Category: in.value("category"), Purpose: in.value("purpose"),
-		Donor: in.value("donor"), Recipient: in.value("recipient"),
+		Donor: in.value("donor"), Recipient: in.value("recipient"), Named: in.named,
 		Target: in.value("target"), Promise: in.value("promise"), Proposal: in.value("proposal"),
 		Settles: in.value("settles"), Source: in.value("source"), Motion: in.value("motion"),
 	}
@@ -78,7 +80,7 @@ func (in entryInput) transaction(t book.Type) *books.NewTransaction {
 func (in entryInput) promise() *books.NewPromise {
 	return &books.NewPromise{
 		Amount: in.value("amount"), Account: in.value("account"), Fund: in.value("fund"),
-		Due: in.value("due"), Donor: in.value("donor"),
+		Due: in.value("due"), Donor: in.value("donor"), Named: in.named,
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
 )
 
 // A field that its form's builder does not read would silently drop the user's input.
@@ -17,7 +18,11 @@ func TestEveryEntryFieldIsUsed(t *testing.T) {
 			if f.Kind == kindParts {
 				typed[rowsField], typed[partCell("amount", 0)] = "1", "5"
 			}
-			if act, _ := (&entryData{entryForm: form, Book: in, Typed: typed}).act(); reflect.DeepEqual(act, empty) {
+			act, _ := (&entryData{entryForm: form, Book: in, Typed: typed}).act()
+			if treasury.HasPrivateNames(&act) {
+				t.Errorf("form %s ignores the choice to publish its field %s", form.Name, f.Name)
+			}
+			if reflect.DeepEqual(act, empty) {
 				t.Errorf("form %s ignores its field %s", form.Name, f.Name)
 			}
 		}
