@@ -162,7 +162,7 @@ func TestAuthorityFetched(t *testing.T) {
 		}
 	}
 	refused("without a role", "192.0.2.7")
-	_, err := accounts.ChangeRoles(t.Context(), "north", users.Desk, 0)
+	_, err := accounts.ChangeRoles(t.Context(), "north", users.Officer, 0)
 	must(t, err)
 	must(t, fetch("192.0.2.7"))
 	refused("another server", "192.0.2.8")
