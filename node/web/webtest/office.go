@@ -210,10 +210,10 @@ func (s *Site) Store(kind string, pairs ...string) string {
 	return header.String()
 }
 
-// WaitFor waits until a page says something.
+// WaitFor waits until a page says something. Under the race detector, one scrypt can take a minute.
 func (s *Site) WaitFor(c *http.Client, path, text string) {
 	s.T.Helper()
-	for end := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(5 * time.Minute); ; time.Sleep(50 * time.Millisecond) {
 		a := s.Get(c, path)
 		if strings.Contains(a.Text, text) {
 			return
