@@ -138,6 +138,9 @@ func (w *writer) storeOfPart(part string) (Source, bool) {
 	if strings.HasPrefix(part, earlierPrefix) {
 		return Source{Name: earlierStore(part)}, true
 	}
+	if w.Describe == nil { // a ledger without stores
+		return Source{}, false
+	}
 	name := strings.TrimSuffix(strings.TrimSuffix(strings.TrimPrefix(part, storePrefix), ".age"), ".tar")
 	for slashes := range strings.Count(name, "-") + 1 { // part names have hyphens for slashes
 		if s, ok := w.Describe(strings.Replace(name, "-", "/", slashes)); ok {
