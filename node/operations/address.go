@@ -34,7 +34,7 @@ var (
 	VerifyAddress = action(Spec{Socket: "/v1/address/verify"},
 		func(ctx context.Context, _ *call, a Address, _ None) error { return a.Verify(ctx) })
 
-	ChooseAddress = define(changes("public address chosen", users.Admin).onSocket("/v1/address/choose"), chooseAddress)
+	ChooseAddress = define(changes("public address chosen", users.Admin).lenient().onSocket("/v1/address/choose"), chooseAddress)
 
 	_ = define(changes("public address chosen", users.Admin).
 		inAPI("PUT /address", "Change the public address and test it. A failed test is reported in the answer."),

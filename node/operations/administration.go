@@ -97,7 +97,7 @@ var (
 		c.Detail = f.Name
 		return o.DeleteFile(f.User, f.Name)
 	})
-	SetLogLevels = action(changes("log levels set", users.Admin), func(_ context.Context, c *call, l *settings.Levels, levels []string) error {
+	SetLogLevels = action(changes("log levels set", users.Admin).lenient(), func(_ context.Context, c *call, l *settings.Levels, levels []string) error {
 		c.Detail = strings.Join(levels, ",")
 		return l.Set(levels...)
 	})

@@ -57,7 +57,7 @@ var (
 		func(ctx context.Context, _ *call, s *mail.Service, address string) error { return s.Test(ctx, address) })
 	Subscribe = onMailbox(changes("mail notify", Staff).onSocket("/v1/mail/subscribe"), subscribe)
 
-	ResumeMail = onMailbox(changes("mail resume", VaultUsers).onSocket("/v1/mail/resume"),
+	ResumeMail = onMailbox(changes("mail resume", VaultUsers).lenient().onSocket("/v1/mail/resume"),
 		func(ctx context.Context, c *call, s *mail.Service, in KeyedMailing) error {
 			if in.Routine {
 				c.What = ""

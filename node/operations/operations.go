@@ -32,8 +32,8 @@ const (
 	Records
 	// Changes alters the node or hands out a secret. It does not run unless it can be journalled.
 	Changes
-	// Exports hands out personal data. It is like Changes, except that a command only warns if the
-	// journal is not writable, so that it works on a read-only copy of the data directory.
+	// Exports hands out personal data. It is like Changes, but is always [Spec.Lenient], so that it
+	// works on a read-only copy of the data directory.
 	Exports
 	// Creates can set up a data directory. It is like Changes, except that a command journals it
 	// only after it has succeeded, since there may be no journal before.
@@ -45,6 +45,9 @@ type Spec struct {
 	Effect Effect
 	// Journal is the action's name in the journal. Inputs with DryRun set are not journalled.
 	Journal string
+	// Lenient lets the operator continue with a warning if the journal is not writable. Users of
+	// the console and the API are still refused.
+	Lenient bool
 	// Needs lists roles of which the caller must have one; 0 admits every user. Writing a record
 	// also needs that record's role, which package authority decides.
 	Needs users.Roles
@@ -177,6 +180,11 @@ func changes(journal string, needs users.Roles) Spec {
 
 func exports(journal string, needs users.Roles) Spec {
 	return Spec{Effect: Exports, Journal: journal, Needs: needs}
+}
+
+func (s Spec) lenient() Spec {
+	s.Lenient = true
+	return s
 }
 
 // onSocket returns s, served at a path of the local socket.

@@ -124,7 +124,7 @@ func TestUnwritableJournalStopsActions(t *testing.T) {
 			var log bytes.Buffer
 			ran, _, err := attempt(t, e, Operator("anna", way, data, slog.New(slog.NewTextHandler(&log, nil))), nil)
 
-			wantWarning := way == journal.Command && e.Effect == Exports
+			wantWarning := way != journal.Web && (e.Effect == Exports || e.Lenient)
 			wantError := e.Journal != "" && !wantWarning
 			wantRun := !wantError || way == journal.Command && e.Effect == Creates
 			if ran != wantRun || errors.As(err, new(*journal.WriteError)) != wantError || (log.Len() > 0) != wantWarning {
@@ -144,6 +144,23 @@ func TestDryRunsAreRecognised(t *testing.T) {
 			if got := isDryRun(in); got != *flag {
 				t.Errorf("isDryRun(%T) = %v, want %v", in, got, *flag)
 			}
+		}
+	}
+}
+
+// In 0.2.0 these worked without a journal. An operator needs them most when the disk is full.
+func TestOperatorContinuesIfAppendingFails(t *testing.T) {
+	t.Parallel()
+	data := nodetest.NewNode(t).Dir
+	nodetest.Must(t, os.Mkdir(filepath.Join(data, journal.LockFile), 0o700))
+	for _, e := range []*Entry{BackUp.op.Entry, SetLogLevels.Entry, MakeLoginCode.Entry, ChooseAddress.Entry, RenameInBook.Entry, ResumeMail.Entry} {
+		var log bytes.Buffer
+		operator := Operator("anna", journal.Socket, data, slog.New(slog.NewTextHandler(&log, nil)))
+		if _, answered, err := attempt(t, *e, operator, nil); !answered || err != nil || log.Len() == 0 {
+			t.Errorf("%s: answered = %v, error = %v, warning = %q; want an answer and a warning", e.Journal, answered, err, &log)
+		}
+		if _, _, err := attempt(t, *e, webUser(data), nil); !errors.As(err, new(*journal.WriteError)) {
+			t.Errorf("%s in the console: error = %v, want a journal error", e.Journal, err)
 		}
 	}
 }

@@ -112,16 +112,15 @@ func (e *Entry) run(ctx context.Context, caller Caller, service, in any, each fu
 		return err
 	}
 	creating := e.Effect == Creates && c.Way == journal.Command
+	lenient := (e.Lenient || e.Effect == Exports) && c.Way != journal.Web
 	if !creating {
 		err = c.checkJournal(j)
 	}
 	if err != nil {
-		if e.Effect != Exports || c.Way != journal.Command {
+		if !lenient {
 			return err
 		}
-		if failed, ok := errors.AsType[*journal.WriteError](err); ok {
-			c.Log.Warn("this is not recorded in the journal", "action", c.What, "error", failed.Err)
-		}
+		c.warnUnrecorded(err)
 		return e.do(ctx, c, service, in, each)
 	}
 
@@ -138,9 +137,19 @@ func (e *Entry) run(ctx context.Context, caller Caller, service, in any, each fu
 	entry.On = c.On
 	entry.Detail = c.Detail
 	if noting := j.Note(ctx, entry, outcome); noting != nil {
-		return errors.Join(err, noting)
+		if !lenient {
+			return errors.Join(err, noting)
+		}
+		c.warnUnrecorded(noting)
 	}
 	return err
+}
+
+// warnUnrecorded logs a journal failure. A missing ledger is for the operation to report.
+func (c *call) warnUnrecorded(err error) {
+	if failed, ok := errors.AsType[*journal.WriteError](err); ok {
+		c.Log.Warn("this is not recorded in the journal", "action", c.What, "error", failed.Err)
+	}
 }
 
 // checkJournal returns an error if the action could not be journalled.

@@ -108,7 +108,7 @@ var (
 		return t.Disclose(ctx, q, c.Progress)
 	})
 	EraseReceipt = define(changes("receipt erased", users.Treasurer), erase)
-	RenameInBook = action(changes("book donors", users.Treasurer),
+	RenameInBook = action(changes("book donors", users.Treasurer).lenient(),
 		func(ctx context.Context, c *call, t *treasury.Treasury, in Renaming) error {
 			c.On = in.Book
 			return t.Rename(ctx, books.BookQuestion{Book: in.Book}, in.Ref, in.Name, c.Progress)

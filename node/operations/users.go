@@ -97,7 +97,7 @@ var (
 	EnrolSelf     = action(changes("user enrol", anyUser), acceptFactor)
 	EnrolWithCode = action(changes("user enrol", users.Admin), acceptFactor)
 
-	MakeLoginCode = define(changes("web login", users.Admin),
+	MakeLoginCode = define(changes("web login", users.Admin).lenient(),
 		func(ctx context.Context, c *call, issue func(context.Context, string) (*health.WebLogin, error), name string) (*health.WebLogin, error) {
 			c.On = name
 			return issue(ctx, name)
