@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -146,7 +145,7 @@ func importStatement(ctx context.Context, a *cli.App, s *statementFlags) error {
 		return err
 	}
 	if s.plan != "" {
-		err := withInput(a, s.plan, func(in io.Reader) (err error) {
+		err := a.WithInput(s.plan, func(in io.Reader) (err error) {
 			s.Answers, err = treasury.ReadPlan(in)
 			return err
 		})
@@ -155,7 +154,7 @@ func importStatement(ctx context.Context, a *cli.App, s *statementFlags) error {
 		}
 		s.LeaveRest = true
 	}
-	return withInput(a, s.file, func(in io.Reader) error {
+	return a.WithInput(s.file, func(in io.Reader) error {
 		return a.WithVault(ctx, &s.key, func(v *vault.Vault) error {
 			return writingBooks(ctx, a, &cli.ActionFlags{DryRun: s.DryRun}, func(b books.Books) error {
 				t := &treasury.Treasury{Books: b, Vault: v}
@@ -166,14 +165,6 @@ func importStatement(ctx context.Context, a *cli.App, s *statementFlags) error {
 			})
 		})
 	})
-}
-
-// withInput calls do with the named file, or with standard input for "-".
-func withInput(a *cli.App, file string, do func(io.Reader) error) error {
-	if file == "-" {
-		return do(a.Stdin)
-	}
-	return terminal.WithFile(file, func(f *os.File) error { return do(f) })
 }
 
 func takeStatement(ctx context.Context, a *cli.App, s *statementFlags, t *treasury.Treasury, in io.Reader, d *vault.Deriver) error {

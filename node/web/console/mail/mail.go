@@ -6,6 +6,7 @@ import (
 
 	"pyvnode/node/access/users"
 	"pyvnode/node/mail"
+	"pyvnode/node/operations"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/site"
 )
@@ -24,10 +25,10 @@ type Handlers struct {
 // Routes returns the package's pages and forms.
 func (h *Handlers) Routes() []web.Route {
 	return slices.Concat([]web.Route{
-		{Pattern: "GET /mail", Needs: mailUsers, Handle: func(x *web.Exchange) error { return h.showMailbox(x, mailboxData{}) }},
+		{Pattern: "GET /mail", Needs: operations.Staff, Handle: func(x *web.Exchange) error { return h.showMailbox(x, mailboxData{}) }},
 		{Pattern: "POST /mail", Needs: users.Admin, Handle: h.saveMailbox},
 		{Pattern: "POST /mail/remove", Needs: users.Admin, Handle: h.removeMailbox},
-		{Pattern: "POST /mail/test", Needs: mailUsers, Handle: h.testMailbox},
-		{Pattern: "POST /mail/notices", Needs: mailUsers, Handle: h.saveNotices},
+		{Pattern: "POST /mail/test", Needs: operations.Staff, Handle: h.testMailbox},
+		{Pattern: "POST /mail/notices", Needs: operations.Staff, Handle: h.saveNotices},
 	}, h.mailingRoutes())
 }

@@ -13,9 +13,6 @@ import (
 	"pyvnode/node/web"
 )
 
-// mailUsers are the roles that may see the mailbox, test it and get notices.
-const mailUsers = users.Admin | users.Officer | users.Treasurer
-
 // mailboxData is the data of the page "mailbox".
 type mailboxData struct {
 	mail.Status
