@@ -341,8 +341,8 @@ func TestFrontierDigest(t *testing.T) {
 	}
 }
 
-// TestCitedHash: the hash of what is cited of a disputed log is as docs/design/formats.md says, in
-// whatever order it comes.
+// TestCitedHash checks that the hash of a disputed log's cited entries follows
+// docs/design/formats.md, and does not depend on their order.
 func TestCitedHash(t *testing.T) {
 	t.Parallel()
 	if got := ledger.CitedHash(nil); !got.IsZero() {

@@ -103,7 +103,7 @@ func TestNoCommandsBelow(t *testing.T) {
 		"invitation.go",    // an invitation has a command for somebody else's machine, see [health.Invitation]
 		"pyvnode.service",  // systemd runs it
 		"practice.en.json", // a remote user practises on their own machine
-		"bench.go",         // "pyvnode bench " is what keys are made from
+		"bench.go",         // "pyvnode bench " seeds the benchmark's keys
 		"relay/code.go",    // "pyvnode relay token" separates the domain of a MAC
 		"setup.en.json",    // a relay runs on another machine, which has no console
 		"node/api/api.go",  // it keeps a constant of releases

@@ -33,7 +33,7 @@ func (w modelWording) String() string {
 	return fmt.Sprintf("%s\nSpending limit: %d.00 GBP", w.text, w.limit)
 }
 
-// modelVote is what a secretary would have noted of one opened item.
+// modelVote is the model's record of one opened item.
 type modelVote struct {
 	ballot    record.ContentID
 	wording   modelWording

@@ -16,7 +16,7 @@ import (
 	"pyvnode/node/web/console/site"
 )
 
-// personData is what the page "person" shows.
+// personData is the template data of the page "person".
 type personData struct {
 	registry.VaultEntry
 	Of    *ballotpage.View // the ballot that the person was entered for; nil without one
