@@ -33,6 +33,8 @@
 //	profile.go    profiles of payment services and banks
 //	layout.go     date and amount columns that the headings leave open
 //	rows.go       rows, and their conversion to lines
+//	kinds.go      row types and their kinds
+//	totals.go     accounting for every row and cent
 //	cells.go      parsing amounts
 //	dates.go      parsing and checking dates
 //	accounts.go   files with several accounts or currencies
@@ -69,7 +71,11 @@ const (
 	headingWithin = 40            // rows searched for the headings; banks put long preambles above them
 )
 
-// Line is a statement line that moved money.
+// Line is a statement line that moved money. A row with a fee, a refund or a matching gift yields
+// several lines, with the same Line and ID.
+//
+// A line's reference in the book is derived from Date, Units, Who, Text and Alike. If a release read
+// them differently, it would book old statements again, so anything new goes into the other fields.
 type Line struct {
 	Line  int // line number; or the entry's ordinal if the file is a single line
 	Date  book.Date
@@ -78,7 +84,24 @@ type Line struct {
 	Text  string
 	// Alike is the number of identical lines before it on the same day.
 	Alike int
+
+	Kind     string // one of [Kinds]
+	Type     string // the row's type in the provider's words
+	Why      string // why a line of [KindAsk] needs a decision
+	ID       string // the provider's ID, which a payment can share with its fee and its refund
+	Related  string // the ID of the payment that a refund, hold or fee belongs to
+	Name     string // the counterparty, if Who is empty or wrong; see [Line.Party]
+	Account  string // the other account of a transfer, as the file names it
+	Fund     string // a fund, campaign or designation, as the file names it
+	Category string
+	Note     string // the row's other text, except in ignored columns
+	// Parts is nil unless the file splits the line. The parts add up to Units. It is a pointer because
+	// lines must stay comparable.
+	Parts *[]Line
 }
+
+// Party returns the name of the counterparty.
+func (l *Line) Party() string { return cmp.Or(l.Name, l.Who) }
 
 // Finding is a problem with one line.
 type Finding struct {
@@ -100,6 +123,12 @@ type Statement struct {
 	Unread   []string // headings of unrecognised columns, as written
 	Findings []Finding
 	Held     *Held // the balance after the newest line; nil if the file does not give it
+
+	// File sums the file's cells, by currency. It equals Lines plus Omitted.
+	File    map[book.Asset]Total
+	Omitted []Omission
+	// Warnings lists what was assumed, and the options that settle it.
+	Warnings []string
 }
 
 // parser holds the state of parsing one file.
@@ -172,11 +201,15 @@ func (s *Statement) order() {
 		slices.Reverse(s.Lines) // the file is sorted newest first
 	}
 	slices.SortStableFunc(s.Lines, func(a, b Line) int { return int(a.Date - b.Date) })
-	alike := map[Line]int{}
+	type identity struct {
+		date      book.Date
+		units     int64
+		who, text string
+	}
+	alike := map[identity]int{}
 	for i := range s.Lines {
 		l := &s.Lines[i]
-		same := *l
-		same.Line = 0
+		same := identity{l.Date, l.Units, l.Who, l.Text}
 		l.Alike = alike[same]
 		alike[same]++
 	}

@@ -61,7 +61,7 @@ type (
 		Status   camtCode      `xml:"Sts"`
 		Booked   camtDay       `xml:"BookgDt"`
 		Valued   camtDay       `xml:"ValDt"`
-		Kind     string        `xml:"BkTxCd>Domn>Fmly>SubFmlyCd"`
+		Type     string        `xml:"BkTxCd>Domn>Fmly>SubFmlyCd"`
 		Payments []camtPayment `xml:"NtryDtls>TxDtls"`
 		Text     string        `xml:"AddtlNtryInf"`
 	}
@@ -183,7 +183,7 @@ func (r *parser) camtEntry(line int, e *camtEntry) error {
 		// A returned payment keeps the parties of the original one. UPDD is an unpaid direct debit,
 		// and RRTN a returned transfer.
 		reversal := strings.TrimSpace(e.Reversal)
-		back := reversal == "true" || reversal == "1" || p.Return != nil || e.Kind == "UPDD" || e.Kind == "RRTN"
+		back := reversal == "true" || reversal == "1" || p.Return != nil || e.Type == "UPDD" || e.Type == "RRTN"
 		who := p.Debtor
 		if (strings.TrimSpace(e.Side) == "DBIT") != back {
 			who = p.Creditor
@@ -195,7 +195,7 @@ func (r *parser) camtEntry(line int, e *camtEntry) error {
 		if back {
 			texts = append(texts, noteReturned)
 		}
-		if e.Kind == "CHRG" || e.Kind == "FEES" {
+		if e.Type == "CHRG" || e.Type == "FEES" {
 			texts = append(texts, noteFee)
 		}
 		if err := r.add(line, s, map[Column]string{Date: day, Amount: amounts[i], Who: who.Name + who.Party.Name, Text: strings.Join(texts, "; "), Currency: e.Amount.Currency}); err != nil {

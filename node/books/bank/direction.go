@@ -129,10 +129,10 @@ var purchases = onceKeys("purchase,purchases,card purchase,kauf,achat,aankoop,co
 func (r *parser) hasUnsignedPurchases(rows []*row) bool {
 	is := func(negative bool) bool {
 		return slices.ContainsFunc(rows, func(of *row) bool {
-			return of.amount < 0 == negative && purchases()[word(r.cell(of, Kind))]
+			return of.amount < 0 == negative && purchases()[word(r.cell(of, Type))]
 		})
 	}
-	return r.has(Kind) && is(false) && !is(true)
+	return r.has(Type) && is(false) && !is(true)
 }
 
 // maxDirectionWords is the number of distinct words above which a column is not about direction.
@@ -164,7 +164,7 @@ func countSides(words map[string]int) (debits, unknown, credits int) {
 
 // byHeading returns the direction that a direction or type column gives for every row.
 func (r *parser) byHeading(rows []*row) (direction, bool) {
-	for _, i := range slices.Concat(r.indexes(Direction), r.indexes(Kind)) {
+	for _, i := range slices.Concat(r.indexes(Direction), r.indexes(Type)) {
 		words := wordsIn(rows, i)
 		debits, unknown, credits := countSides(words)
 		for w, side := range words {
@@ -172,7 +172,7 @@ func (r *parser) byHeading(rows []*row) (direction, bool) {
 			if r.columns[i] == Direction && side == 0 && len(w) <= 1 && unknown == 1 && len(words) == 2 {
 				words[w], unknown = debits-credits, 0
 			}
-			if r.columns[i] == Kind && len(w) <= 2 && len(words) == 1 { // a code of the bank's own
+			if r.columns[i] == Type && len(w) <= 2 && len(words) == 1 { // a code of the bank's own
 				unknown = 1
 			}
 		}
@@ -193,7 +193,7 @@ func (r *parser) byAnswer(rows []*row, answer string, signed bool) (direction, b
 	reversed := sides()[word(answer)] > 0 // the answer reverses the usual meaning of a word
 	candidates := r.indexes(Direction)
 	if len(candidates) == 0 {
-		candidates = slices.Concat(r.indexes(Kind), r.indexes(""), r.indexes(Text), r.indexes(Status))
+		candidates = slices.Concat(r.indexes(Type), r.indexes(""), r.indexes(Text), r.indexes(Status))
 	}
 	best, most := direction{}, 0
 	for _, i := range candidates {
@@ -217,7 +217,7 @@ func (r *parser) byAnswer(rows []*row, answer string, signed bool) (direction, b
 // about direction. Only the balances or the user can confirm one.
 func (r *parser) suggestions(rows []*row) (all []direction) {
 	const longest, most = 16, 8
-	for _, i := range slices.Concat(r.indexes(Direction), r.indexes(Kind), r.indexes("")) {
+	for _, i := range slices.Concat(r.indexes(Direction), r.indexes(Type), r.indexes("")) {
 		words := wordsIn(rows, i)
 		debits, _, credits := countSides(words)
 		names := slices.Sorted(maps.Keys(words))

@@ -65,7 +65,7 @@ func (r *parser) add(line int, s state, cells map[Column]string) error {
 }
 
 // fixed lists the columns of the formats with named fields.
-var fixed = []Column{Date, Amount, Who, Text, Currency, Kind}
+var fixed = []Column{Date, Amount, Who, Text, Currency, Type}
 
 // joined joins the non-empty texts with semicolons.
 func joined(texts ...string) string {

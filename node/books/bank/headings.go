@@ -47,7 +47,7 @@ const (
 	Employer        Column = "employer" // the donor of the matching gift
 	FirstName       Column = "first-name"
 	LastName        Column = "last-name"
-	Kind            Column = "type"       // the kind of transaction
+	Type            Column = "type"       // the kind of transaction
 	Cardholder      Column = "cardholder" // shows that the file may have a credit card's signs
 )
 
@@ -55,7 +55,7 @@ const (
 var Columns = []Column{
 	Date, Amount, In, Out, Who, Payer, Payee, Text, Direction, Status, Fee, Net, Balance, Currency, Ignore,
 	Settled, SettledCurrency, InCurrency, OutCurrency, FeeDirection, Refunded, RefundDate, Match, Employer,
-	FirstName, LastName, Kind, Cardholder,
+	FirstName, LastName, Type, Cardholder,
 }
 
 // ColumnNames returns all column meanings as a comma-separated list.

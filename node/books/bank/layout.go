@@ -195,7 +195,7 @@ func (r *parser) chooseAmounts(sample []*row) error {
 		money = money[:1]
 	}
 	signed := r.count(sample, money[0], isSigned) > 0
-	if len(money) == 1 && (signed || len(numeric) == 1 && (r.Card || r.Out != "" || r.has(Direction) || r.has(Kind)) || len(r.suggestions(sample)) > 0) {
+	if len(money) == 1 && (signed || len(numeric) == 1 && (r.Card || r.Out != "" || r.has(Direction) || r.has(Type)) || len(r.suggestions(sample)) > 0) {
 		r.take(money[0], Amount)
 		r.inferred = true
 		return nil

@@ -38,6 +38,8 @@ type Mapping struct {
 	Marks map[string]string `json:"marks,omitempty"`
 	// Sheet selects the sheet of a workbook that has several tables.
 	Sheet string `json:"sheet,omitempty"`
+	// Review turns warnings into questions.
+	Review bool `json:"-"`
 	// AnyDate accepts implausible dates. It applies to one import only.
 	AnyDate bool `json:"-"`
 	// AcceptOutliers accepts a date that is possible, but years away from all others. Such lines are
@@ -94,6 +96,7 @@ func (m Mapping) With(now Mapping) Mapping {
 		Profiles:  cmp.Or(now.Profiles, m.Profiles),
 		AnyDate:   m.AnyDate || now.AnyDate,
 		Card:      m.Card || now.Card,
+		Review:    m.Review || now.Review,
 		Options:   now.Options,
 		Limit:     now.Limit,
 

@@ -77,7 +77,7 @@ func (r *parser) description(of *row) string {
 			texts = append(texts, vault.Clean(shown(cell)))
 		}
 	}
-	if kind := r.cell(of, Kind); kind != "" {
+	if kind := r.cell(of, Type); kind != "" {
 		texts = append(texts, r.profile.Notes[key(kind)])
 	}
 	return joined(append(texts, of.note)...)
@@ -96,7 +96,7 @@ func (r *parser) findDescriptions(sample []*row) {
 		return
 	}
 	for i, c := range r.columns {
-		if c != "" && c != Kind && c != Cardholder {
+		if c != "" && c != Type && c != Cardholder {
 			continue
 		}
 		phrases, distinct, long := 0, map[string]bool{}, false

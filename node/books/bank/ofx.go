@@ -118,7 +118,7 @@ func ofxField(cells map[Column]string, name, value string) {
 	case "MEMO":
 		cells[Text] = joined(value, cells[Text])
 	case "TRNTYPE":
-		if cells[Kind] = strings.ToUpper(value); cells[Kind] == "FEE" || cells[Kind] == "SRVCHG" {
+		if cells[Type] = strings.ToUpper(value); cells[Type] == "FEE" || cells[Type] == "SRVCHG" {
 			cells[Text] = joined(cells[Text], noteFee)
 		}
 	}
@@ -145,12 +145,12 @@ func ofxValue(text string) (value string, size int) {
 func (r *parser) ofxDirections(rows []*row, signed bool) (all []direction, sure bool) {
 	has := func(negative bool) bool {
 		return slices.ContainsFunc(rows, func(of *row) bool {
-			return of.amount < 0 == negative && slices.Contains([]string{"DEBIT", "FEE", "SRVCHG"}, r.cell(of, Kind))
+			return of.amount < 0 == negative && slices.Contains([]string{"DEBIT", "FEE", "SRVCHG"}, r.cell(of, Type))
 		})
 	}
-	byType := direction{column: slices.Index(fixed, Kind), words: map[string]int{}}
+	byType := direction{column: slices.Index(fixed, Type), words: map[string]int{}}
 	for _, of := range rows {
-		kind := word(r.cell(of, Kind))
+		kind := word(r.cell(of, Type))
 		if slices.Contains([]string{"debit", "fee", "srvchg", "check", "payment", "pos", "directdebit", "repeatpmt"}, kind) {
 			byType.words[kind] = -1
 		}

@@ -273,9 +273,9 @@ func (r *parser) linesOf(of *row, how *reading) []Line {
 		refunded = book.DateOf(d.In(r.Dates).Time())
 	}
 	return slices.DeleteFunc([]Line{
-		{Line: of.line, Date: of.date, Units: units, Who: who, Text: shorten(text)},
-		{Line: of.line, Date: of.date, Units: of.match, Who: shorten(r.cell(of, Employer)), Text: noteMatch},
-		{Line: of.line, Date: of.date, Units: of.charged(how), Text: noteFee},
-		{Line: of.line, Date: refunded, Units: of.refunded(how), Who: who, Text: noteRefund},
+		{Line: of.line, Date: of.date, Units: units, Who: who, Text: shorten(text), Kind: KindPayment},
+		{Line: of.line, Date: of.date, Units: of.match, Who: shorten(r.cell(of, Employer)), Text: noteMatch, Kind: KindPayment},
+		{Line: of.line, Date: of.date, Units: of.charged(how), Text: noteFee, Kind: KindFee},
+		{Line: of.line, Date: refunded, Units: of.refunded(how), Who: who, Text: noteRefund, Kind: KindRefund},
 	}, func(l Line) bool { return l.Units == 0 })
 }

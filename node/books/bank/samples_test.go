@@ -29,7 +29,7 @@ func TestBanks(t *testing.T) {
 			want: "2 2026-11-13 2500 J. Smit|gift 0\n3 2026-11-14 -1735 Winkel|Kaart 0\n"},
 		"debe and haber": {asset: "EUR/2", in: "Fecha;Concepto;Debe;Haber;Saldo\n13/11/2026;cuota;;25,00;125,00\n14/11/2026;luz;17,35;;107,65\n",
 			want: "2 2026-11-13 2500 |cuota 0\n3 2026-11-14 -1735 |luz 0\n"},
-		"a word that was said": {asset: "EUR/2", Mapping: Mapping{Out: "Menos"}, in: "Date,Kind,Amount\n2026-11-13,Mas,25\n2026-11-14,menos,17.35\n",
+		"a word that was said": {asset: "EUR/2", Mapping: Mapping{Out: "Menos"}, in: "Date,Type,Amount\n2026-11-13,Mas,25\n2026-11-14,menos,17.35\n",
 			want: "2 2026-11-13 2500 | 0\n3 2026-11-14 -1735 | 0\n"},
 		"two amounts that agree": {asset: "GBP/2", in: "Date,Name,Amount,Local amount,Money Out,Money In\n2026-11-03,Ann,214.50,250.00,,214.50\n2026-11-14,Shop,-12.40,-12.40,-12.40,\n2026-11-15,Shop,3.00,3.00,3.00,\n",
 			want: "2 2026-11-03 21450 Ann| 0\n3 2026-11-14 -1240 Shop| 0\n4 2026-11-15 -300 Shop| 0\n"},

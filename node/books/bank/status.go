@@ -91,7 +91,7 @@ func (r *parser) labelOf(of *row) string {
 	const longest = 60
 	dated := isDay(r.cell(of, Date))
 	for i, c := range r.columns[:min(len(r.columns), len(of.cells))] {
-		if dated && !slices.Contains([]Column{Text, Who, Payer, Payee, Kind}, c) && !slices.Contains(r.describing, i) {
+		if dated && !slices.Contains([]Column{Text, Who, Payer, Payee, Type}, c) && !slices.Contains(r.describing, i) {
 			continue
 		}
 		if cell := shown(of.at(i)); cell != "" && len(cell) <= longest {
