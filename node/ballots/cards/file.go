@@ -1,6 +1,7 @@
 package cards
 
 import (
+	"bufio"
 	"bytes"
 	"errors"
 	"fmt"
@@ -93,14 +94,17 @@ func badRow(err error) error {
 
 // Read parses a cards file, even after a spreadsheet has saved it again as CSV or text. Errors give
 // the line number but never quote the line.
-func Read(raw []byte) ([]Held, error) {
-	var text strings.Builder
-	text.Grow(len(raw))
+func Read(raw []byte) ([]Held, error) { return ReadFrom(bytes.NewReader(raw)) }
+
+// maxRows allows a replacement for every card of the largest roll.
+const maxRows = 2_000_000
+
+// ReadFrom is like [Read], but keeps only one row of the file in memory.
+func ReadFrom(file io.Reader) ([]Held, error) {
 	decoder := unicode.BOMOverride(transform.Nop) // the columns we need are ASCII in any other encoding
-	if _, err := io.Copy(&text, transform.NewReader(bytes.NewReader(raw), decoder)); err != nil {
-		return nil, errNoCards
-	}
-	heading, _, _ := strings.Cut(text.String(), "\n")
+	text := bufio.NewReader(transform.NewReader(file, decoder))
+	start, _ := text.Peek(text.Size()) // most files are longer, but need not be
+	heading, _, _ := strings.Cut(string(start), "\n")
 	separator := ','
 	for _, other := range ";\t" {
 		if strings.ContainsRune(heading, other) {
@@ -108,7 +112,7 @@ func Read(raw []byte) ([]Held, error) {
 		}
 	}
 
-	in := sheet.NewReader(text.String(), separator)
+	in := sheet.NewStreamReader(text, separator)
 	first, err := in.Read()
 	if err != nil {
 		return nil, badRow(err)
@@ -129,9 +133,15 @@ func Read(raw []byte) ([]Held, error) {
 		if err != nil || len(cells) != len(first) {
 			return nil, badRow(err)
 		}
+		if len(all) == maxRows {
+			return nil, fmt.Errorf("the file has more than %d cards", maxRows)
+		}
 		cell := func(column string) string { return strings.TrimPrefix(cells[at[column]], "'") }
-		h := Held{VoterID: cell("voter")}
+		h := Held{VoterID: strings.Clone(cell("voter"))} // a cell shares the memory of its row
 		var wrong error
+		if len(h.VoterID) > election.MaxName {
+			wrong = errors.New("the voter's ID is too long")
+		}
 		if h.Entry, err = uuid.Parse(cell("entry")); err != nil {
 			wrong = errors.New("the entry's ID is invalid")
 		}

@@ -621,14 +621,15 @@ func (e *importer) readCards() ([]cards.Held, error) {
 	if e.ask.Cards == "" {
 		return nil, nil
 	}
-	raw, err := durable.ReadFile(path, maxCards)
+	file, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	all, err := cards.Read(raw)
+	defer func() { _ = file.Close() }()
+	all, err := cards.ReadFrom(file)
 	if err != nil {
 		return nil, problem.Refuse(problem.ClassBad, "bad-cards", "put it back as it was. If that is not possible, move it away: those who are registered need other cards then", "%s: %v", path, err)
 	}

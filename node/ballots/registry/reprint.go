@@ -6,7 +6,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,6 +18,7 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/cards"
 	"pyvnode/node/problem"
+	"pyvnode/node/text/sheet"
 	"pyvnode/node/vault"
 )
 
@@ -40,18 +43,27 @@ func (c CardFiles) Codes() (all []cards.Held, err error) {
 
 // ReadCodes returns the cards in a table of cards or a file of sheets.
 func ReadCodes(path string) (all []cards.Held, err error) {
-	raw, err := durable.ReadFile(path, maxCards)
+	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
-	read := cards.Read
+	defer func() { _ = file.Close() }()
+	read := cards.ReadFrom
 	if filepath.Ext(path) == ".html" {
-		read = cards.ReadSheets
+		read = readSheets
 	}
-	if all, err = read(raw); err != nil {
+	if all, err = read(file); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return all, nil
+}
+
+func readSheets(file io.Reader) ([]cards.Held, error) {
+	raw, err := sheet.ReadAll(file, int64(sheet.CommandLimit))
+	if err != nil {
+		return nil, err
+	}
+	return cards.ReadSheets(raw)
 }
 
 // printedFile records the voting page that was on the cards when they were last printed.

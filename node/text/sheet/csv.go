@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"bufio"
 	"encoding/csv"
 	"errors"
 	"fmt"
@@ -12,7 +13,7 @@ import (
 // costs 40 bytes for each separator, so one long row could otherwise exhaust memory.
 type Reader struct {
 	csv  *csv.Reader
-	text *strings.Reader
+	text *bufio.Reader
 	in   *io.LimitedReader
 	line int // on which the last complete row began
 	err  error
@@ -20,7 +21,12 @@ type Reader struct {
 
 // NewReader returns a reader of rows, which may differ in their number of cells.
 func NewReader(text string, separator rune) *Reader {
-	r := &Reader{text: strings.NewReader(trimAroundQuotes(text, separator))}
+	return NewStreamReader(strings.NewReader(trimAroundQuotes(text, separator)), separator)
+}
+
+// NewStreamReader is like [NewReader] for a stream of UTF-8. It allows no spaces around quoted cells.
+func NewStreamReader(text io.Reader, separator rune) *Reader {
+	r := &Reader{text: bufio.NewReader(text)}
 	r.in = &io.LimitedReader{R: r.text}
 	r.csv = csv.NewReader(r.in)
 	r.csv.Comma, r.csv.FieldsPerRecord, r.csv.ReuseRecord = separator, -1, true
@@ -36,6 +42,7 @@ func trimAroundQuotes(text string, separator rune) string {
 	copied := 0
 	drop := func(from, to int) {
 		if from < to {
+			out.Grow(len(text) - out.Len()) // allocates only the first time
 			out.WriteString(text[copied:from])
 			copied = to
 		}
@@ -86,7 +93,7 @@ func (r *Reader) Read() ([]string, error) {
 	}
 	r.in.N = maxRow
 	cells, err := r.csv.Read()
-	if r.in.N == 0 && r.text.Len() > 0 {
+	if r.in.N == 0 && !r.atEnd() {
 		r.err = &FileError{fmt.Sprintf("a row after line %d is longer than %d MB", r.line, maxPiece>>20),
 			"look there for a quotation mark that is not closed"}
 		return nil, r.err
@@ -97,6 +104,11 @@ func (r *Reader) Read() ([]string, error) {
 		r.line, _ = r.csv.FieldPos(0)
 	}
 	return cells, err
+}
+
+func (r *Reader) atEnd() bool {
+	_, err := r.text.Peek(1)
+	return err != nil
 }
 
 // maxRow is how much one call of Read may consume. That includes the empty lines before a row, of

@@ -109,8 +109,7 @@ func Text(raw []byte, given string) (text, name string, err error) {
 			return "", "", err
 		}
 	}
-	enc := byName[name]
-	if enc == nil {
+	if byName[name] == nil {
 		return "", "", &FileError{"there is no such encoding", "the encodings are: " + strings.Join(Encodings(), ", ")}
 	}
 	if name == "utf-8" {
@@ -119,11 +118,27 @@ func Text(raw []byte, given string) (text, name string, err error) {
 		}
 		return string(record.TrimMark(raw)), name, nil
 	}
-	out, err := enc.NewDecoder().Bytes(raw)
-	if err != nil {
-		return "", "", &FileError{"the file cannot be read as " + name, SaveAsUTF8}
+	text, err = decode(raw, name, CommandLimit)
+	return strings.TrimPrefix(text, Mark), name, err
+}
+
+// decode converts raw to UTF-8. That can triple its size, so it measures the result before allocating it.
+func decode(raw []byte, encoding string, limit TextLimit) (string, error) {
+	decoded := func() io.Reader { return byName[encoding].NewDecoder().Reader(bytes.NewReader(raw)) }
+	size, err := io.Copy(io.Discard, io.LimitReader(decoded(), int64(limit)+1))
+	if size > int64(limit) {
+		return "", &FileError{fmt.Sprintf("the file has more than %d MB of text", limit>>20), "split it into smaller files"}
 	}
-	return string(record.TrimMark(out)), name, nil
+
+	var text strings.Builder
+	if err == nil {
+		text.Grow(int(size))
+		_, err = io.Copy(&text, decoded())
+	}
+	if err != nil {
+		return "", &FileError{"the file cannot be read as " + encoding, SaveAsUTF8}
+	}
+	return text.String(), nil
 }
 
 // detectEncoding detects a file's encoding from its bytes.
