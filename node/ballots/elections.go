@@ -155,9 +155,6 @@ type Act struct {
 	At       string       `json:"at,omitempty"`       // result and count-sum, for a ballot that has no close; certify
 	NoWait   bool         `json:"no_wait,omitempty"`  // close: do not wait for views
 
-	// AtDesk restricts a withdrawal to the voters of this node's desk. It is always set for desk staff.
-	AtDesk bool `json:"at_desk,omitempty"`
-
 	// RegistrarLost lets count-sum name an entry although the end was never announced. Once enough
 	// trustees do so, voting is over.
 	RegistrarLost bool `json:"registrar_lost,omitempty"`

@@ -351,7 +351,7 @@ func (o *office) withdraw(ctx context.Context, p *recordPlan, s *ballotState, a 
 	if err != nil {
 		return err
 	}
-	desk := a.AtDesk || r.Desk == s.own && s.own != ledger.Origin{} && (s.own != s.Registrar || s.word.Opened != nil)
+	desk := r.Desk == s.own && s.own != ledger.Origin{} && (s.own != s.Registrar || s.word.Opened != nil)
 	if desk {
 		if r, err = o.atDesk(s, a.Voter); err != nil {
 			return err

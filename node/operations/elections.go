@@ -15,13 +15,9 @@ var (
 		Socket: "/v1/elections/list", Route: "GET /elections", Query: "earlier",
 		Summary: "Ballots, including those from before the parties changed.",
 	})
-	ActInBallot = define(Spec{
+	ActInBallot = unary(ballots.Elections.Act, Spec{
 		Effect: Records, Socket: "/v1/elections/act", Route: "POST /elections", AnyUser: true,
 		Summary: "Write one record of an officer or a desk, if the count would not refuse it.",
-	}, func(ctx context.Context, c *call, e ballots.Elections, a ballots.Act) (*ballots.Acted, error) {
-		// The registrar's withdrawal is the same record as a desk's, so the writer cannot tell them apart.
-		a.AtDesk = a.AtDesk || c.Roles.Any(users.Desk) && !c.Roles.Any(users.Officer)
-		return e.Act(ctx, a, c.Progress)
 	})
 	BallotStatus = unary(ballots.Elections.Status, Spec{
 		Socket: "/v1/elections/status", Route: "GET /elections/{ballot}",

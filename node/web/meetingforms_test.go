@@ -112,7 +112,7 @@ func TestDeskStaffCannotChangeTheRoll(t *testing.T) {
 	header, err := uuid.NewUUID()
 	nodetest.Must(t, err)
 	answer := s.Post(s.Officer("dan", users.Desk), s.path+"/desk/save", "action", "withdraw", "reg", members[0].VoterID, "header", header.String())
-	if n := s.status().Attendance.Members.Number; n != 3 || !strings.Contains(answer.Text, "not a desk") {
+	if n := s.status().Attendance.Members.Number; n != 3 || !strings.Contains(answer.Text, "officer") {
 		t.Errorf("%d members are left after %s", n, answer.Text)
 	}
 }

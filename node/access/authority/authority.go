@@ -13,7 +13,7 @@
 //	         key-complaint of a trustee                              the node itself
 //	ballot   with another Action, or with questions                  officer
 //	vote     register, if it names a ballot                          officer
-//	vote     withdraw or unregister of a ballot, no card's signature officer; desk for a served ballot
+//	vote     withdraw or unregister of a ballot, no card's signature officer; desk for its own voters
 //	vote     of a served ballot, no card's signature, no challenge   desk
 //	book     all, and kinds book-rejection and book-note             treasurer
 //	witness  all, and kind key-share if its subject is a content ID  the node itself
@@ -124,7 +124,7 @@ func voteNeeds(c *Claims, served Served) Need {
 	case c.Signed, c.Action == "challenge": // the voter's own statement; a challenge changes no count
 	case served != nil && served(c.Ballot, c.BUUID):
 		need.Roles = users.Desk
-	case c.NamesBallot && (c.Action == "withdraw" || c.Action == "unregister"):
+	case (c.NamesBallot || c.Registration != "") && c.Withdraws():
 		need.Roles = users.Officer
 	}
 	return need

@@ -18,9 +18,13 @@ type Claims struct {
 	NamesBallot  bool   // has a "ballot" field, with any value; or is a report on a key share
 	Ballot       string // the content ID of a ballot's definition
 	BUUID        string // the ballot's UUID, as the original programs name it
+	Registration string // the content ID of the voter's registration
 	Signed       bool   // claims to carry a statement signed by a card
 	Personal     string // the field of a vote that identifies the voter, or ""
 }
+
+// Withdraws reports whether a vote's action ends a registration.
+func (c *Claims) Withdraws() bool { return c.Action == "withdraw" || c.Action == "unregister" }
 
 // Payload fields that admission depends on.
 const (
@@ -28,6 +32,7 @@ const (
 	fieldQuestions = record.Text("questions")
 	fieldBallot    = record.Text("ballot")
 	fieldBUUID     = record.Text("buuid")
+	fieldReg       = record.Text("reg")
 	fieldSignature = record.Text("sig")
 	fieldVoterID   = record.Text("nuuid")
 
@@ -52,6 +57,7 @@ func ReadClaims(kind string, payload *record.Dict) Claims {
 	c := Claims{Action: text(payload, fieldAction), HasAction: has(payload, fieldAction), HasQuestions: has(payload, fieldQuestions),
 		NamesBallot: has(payload, fieldBallot), Ballot: text(payload, fieldBallot), BUUID: text(payload, fieldBUUID)}
 	if kind == kindVote {
+		c.Registration = text(payload, fieldReg)
 		c.Signed = text(payload, fieldSignature) != ""
 		switch {
 		case hasBirthDate(payload):

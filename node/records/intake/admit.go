@@ -81,7 +81,11 @@ func (w *Writer) check(ctx context.Context, in *records.Input, d *ledger.Draft, 
 	if err := records.CheckKept(in.KeptAs, d.Facts.Header); err != nil {
 		return need, err
 	}
-	if need, err = authority.Check(w.by, d.Kind, claims, w.Serves); err != nil {
+	served := w.Serves
+	if w.desk.editsRoll(ctx, claims) {
+		served = nil // the count takes it as the registrar's word, not the desk's
+	}
+	if need, err = authority.Check(w.by, d.Kind, claims, served); err != nil {
 		return need, err
 	}
 	if w.privacy == NoPersonalVotesServed {

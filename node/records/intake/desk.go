@@ -69,6 +69,35 @@ func (d *Desk) cites(ctx context.Context, kind string, vote *authority.Claims) m
 	return map[ledger.Origin]uint64{at.Origin: at.Seq}
 }
 
+// editsRoll reports whether a vote is a withdrawal by this node as the ballot's registrar: one before
+// the opening, or of a voter who is not its desk's. It returns true if the ledger cannot be read.
+func (d *Desk) editsRoll(ctx context.Context, vote *authority.Claims) bool {
+	if d == nil || vote.Registration == "" || vote.Signed || !vote.Withdraws() {
+		return false
+	}
+	id, err := record.ParseContentID(vote.Registration)
+	if err != nil {
+		return false // every count rejects it
+	}
+	refs, err := d.s.ByContent(ctx, election.KindVote, id)
+	if err != nil {
+		return true
+	}
+	i := slices.IndexFunc(refs, func(at store.Ref) bool { return at.Origin == d.own })
+	if i < 0 {
+		return false
+	}
+
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	registration, err := d.read(ctx, refs[i])
+	if err != nil || d.readBallots(ctx) != nil {
+		return true
+	}
+	_, opened := d.opened[d.ballotOf(vote)]
+	return !opened || records.TextField(registration, "desk") != d.own.String()
+}
+
 // ballotOf returns the content ID of a vote's ballot. The original's programs refer to a ballot by
 // UUID, which can be resolved only for ballots that this node serves.
 func (d *Desk) ballotOf(vote *authority.Claims) string {

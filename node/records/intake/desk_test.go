@@ -48,6 +48,38 @@ func TestDesk(t *testing.T) {
 	nodetest.Must(t, err)
 }
 
+func TestDeskStaffWithdrawOnlyTheirOwnVotersInAnOpenBallot(t *testing.T) {
+	t.Parallel()
+	n := nodetest.NewNode(t)
+	w := n.Writer.Serving(intake.NewDesk(n.S, n.Own))
+	put := func(kind string, pairs ...string) string {
+		out, err := w.WriteOne(t.Context(), records.Input{Kind: kind, Text: ledgertest.Fresh(t, ledgertest.Texts(pairs...))})
+		nodetest.Must(t, err)
+		return out.ContentID.String()
+	}
+	ballot := put("ballot", "Action", "define", "uuid", "u-1")
+	put("ballot", "Action", "serve", "ballot", ballot)
+	atDesk := put("vote", "Action", "register", "ballot", ballot, "desk", n.Own.String())
+	byCard := put("vote", "Action", "register", "ballot", ballot)
+
+	wantRole := func(reg string, want users.Roles) {
+		t.Helper()
+		for _, role := range []users.Roles{users.Desk, users.Officer} {
+			for field, value := range map[string]string{"ballot": ballot, "buuid": "u-1"} {
+				text := ledgertest.Fresh(t, ledgertest.Texts("Action", "withdraw", field, value, "reg", reg))
+				_, err := w.By(authority.Author{Roles: role}).WriteOne(t.Context(), records.Input{Kind: "vote", Text: text})
+				if (err == nil) != (role == want) {
+					t.Errorf("a withdrawal with %s by the role %v: %v; want it to need %v", field, role, err, want)
+				}
+			}
+		}
+	}
+	wantRole(atDesk, users.Officer)
+	put("ballot", "Action", "open", "ballot", ballot)
+	wantRole(atDesk, users.Desk)
+	wantRole(byCard, users.Officer)
+}
+
 // TestVotesCiteTheOpening: a vote that somebody brings, with the ballot's ID or, at its desk, with
 // its uuid only, must cite where the registrar opened the ballot, and nothing that others call its
 // opening.
