@@ -22,8 +22,9 @@ import (
 // voteResult is the output of "vote": the signed statement and its state.
 type voteResult struct {
 	Title     string             `json:"title"`
-	Secret    bool               `json:"secret"`          // otherwise everybody can see the vote
-	Risks     []casting.Risk     `json:"risks,omitempty"` // why the totals can reveal a secret vote
+	Secret    bool               `json:"secret"`             // otherwise everybody can see the vote
+	Risks     []casting.Risk     `json:"risks,omitempty"`    // why the totals can reveal a secret vote
+	Restored  bool               `json:"restored,omitempty"` // a restore may have lost votes
 	Statement election.Statement `json:"statement"`
 	Signed    string             `json:"signed,omitempty"` // the signed text; empty for a secret vote, whose signed bytes are not text
 	Event     ledger.Hash        `json:"event"`
@@ -37,7 +38,7 @@ type voteResult struct {
 }
 
 func newVoted(p *casting.Paper, s *pendingStatement, dryRun bool) *voteResult {
-	out := &voteResult{Title: p.Definition.Title, Statement: *s.Statement, Event: s.ID(), DryRun: dryRun}
+	out := &voteResult{Title: p.Definition.Title, Statement: *s.Statement, Event: s.ID(), DryRun: dryRun, Restored: p.Restored}
 	out.Secret, out.Risks = p.Definition.Sealed != nil, p.Risks()
 	if s.Sealed == nil {
 		out.Signed = string(s.Bytes())

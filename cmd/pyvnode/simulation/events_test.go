@@ -48,8 +48,8 @@ var events = []event{
 	{"setting", 1, intact, (*world).chooseSetting, nil},
 	{"user", 2, intact, (*world).toggleUser, [][]string{index[:2]}},
 	{"erase", 2, running, (*world).erase, [][]string{index}},
-	{"erase-vote", 0, everyone | upgraded, (*world).eraseVote, nil},
-	{"recover", 0, intact | upgraded | plugged, (*world).recoverVault, nil},
+	{"erase-vote", 1, everyone | upgraded, (*world).eraseVote, nil},
+	{"recover", 1, intact | upgraded | plugged, (*world).recoverVault, nil},
 
 	{"stop", 1, 0, (*world).stopOffice, nil},
 	{"stop-partner", 2, upgraded, (*world).stopPartner, nil},

@@ -184,8 +184,10 @@ func (w *world) vote([]string) {
 	}
 	votes := fact{kindVotes, w.currentBallot()}
 	n := len(w.facts[votes])
-	w.office.run("vote", w.write("card", w.cards[votes.id][n]), "--choice", "q1="+options[n:n+1], "--yes",
+	out := w.office.run("vote", w.write("card", w.cards[votes.id][n]), "--choice", "q1="+options[n:n+1], "--yes",
 		"--node", w.office.listen+"/p2p/"+w.office.status().ID)
+	warns := decode[struct{ Restored bool }](out).Restored
+	require(warns == (w.facts[fact{kindGap, votes.id}] != ""), "the vote command warns of a restore: %v", warns)
 	w.set(votes, options[:n+1])
 }
 

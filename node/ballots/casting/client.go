@@ -133,6 +133,7 @@ type Paper struct {
 	// none.
 	Registration *election.Registration
 	Ended        RefusalReason // why the card can no longer vote, according to the node
+	Restored     bool          // a restore may have lost votes, according to the node
 	// Item is the latest item of a meeting, according to the node; see [Client.Item].
 	Item *record.ContentID
 	// Known are statements that the card signed, highest number first. The node may know others.
@@ -229,7 +230,7 @@ func (c *paperCache) read(a *Answer, network ledger.Hash, id record.ContentID, c
 		return nil, err
 	}
 	p := *shared
-	p.Ended, p.Item = a.Ended, a.Item
+	p.Ended, p.Item, p.Restored = a.Ended, a.Item, a.Restored
 	if err := p.addCard(a, card); err != nil {
 		return nil, err
 	}

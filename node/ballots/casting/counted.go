@@ -42,7 +42,7 @@ func (c *counted) Held(ctx context.Context, ballot record.ContentID, card *elect
 	if err != nil {
 		return nil, err
 	}
-	h := &Held{Spent: state.Spent}
+	h := &Held{Spent: state.Spent, Restored: len(c.elections.Gaps(ballot)) > 0}
 	if h.Ended, err = c.ended(ctx, def, key, &state); err != nil {
 		return nil, err
 	}

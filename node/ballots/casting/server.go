@@ -74,6 +74,7 @@ type Held struct {
 	// verified signatures. Place is nil if no carrier of a statement has the opening in its causal
 	// past. Such a statement does not count yet and can be stored again.
 	Statements []Known
+	Restored   bool // see [Answer]
 }
 
 // Server serves [ProtocolID] on a host.
@@ -243,6 +244,7 @@ func (s *Server) ballotAnswer(q *Request, h *Held) *Answer {
 		return &Answer{Refused: refuse(RefusedRules, "the ballot was amended, and your program is too old to find the new version: get the newest one, or vote in a browser")}
 	}
 	a := &Answer{Genesis: s.opts.Genesis.Bytes(), AmendedBy: h.AmendedBy, Item: h.Item, Ended: h.Ended, Statements: h.Statements}
+	a.Restored = h.Restored
 	for _, e := range []struct {
 		to *[]byte
 		of *ledger.Entry

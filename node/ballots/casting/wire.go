@@ -72,6 +72,8 @@ type Answer struct {
 	AmendedBy *record.ContentID `json:"amended_by,omitempty"`
 	// Item is the latest item of the requested meeting, in which the same card votes.
 	Item *record.ContentID `json:"item,omitempty"`
+	// Restored reports that a node was restored from a backup during the ballot, and may have lost votes.
+	Restored bool `json:"restored,omitempty"`
 	// Ended is the reason why this card can no longer vote, or empty if it can.
 	Ended RefusalReason `json:"ended,omitempty"`
 	// Statements are those of the card, highest number first.
