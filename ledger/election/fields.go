@@ -94,6 +94,7 @@ const (
 	fieldVPrim      = "vprim"
 	fieldWeight     = "weight"
 	fieldWeights    = "weights"
+	fieldWithdraws  = "withdraws"
 	fieldZone       = "zone"
 )
 

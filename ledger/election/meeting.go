@@ -80,11 +80,14 @@ func StopPayload(item record.ContentID) (*record.Dict, error) {
 type MeetingNote struct {
 	Meeting record.ContentID
 	Text    string
+	// Withdraws is the uuid of the agenda item whose withdrawal the note reports. No count reads it.
+	Withdraws string
 }
 
 // Payload returns the payload of the record that states the note.
 func (n *MeetingNote) Payload() (*record.Dict, error) {
-	return act(ActionDecide).text(fieldSubject, n.Meeting.String()).text(fieldNote, n.Text).checked(KindBallot)
+	return act(ActionDecide).text(fieldSubject, n.Meeting.String()).text(fieldNote, n.Text).
+		optional(fieldWithdraws, n.Withdraws).checked(KindBallot)
 }
 
 // withSubject returns the event of a record that names its ballot in the field subject.
@@ -104,7 +107,9 @@ func (e Event) withSubject(f *fields) Event {
 	case e.Action == ActionConsent:
 		decoded.Consent = new(f.ID(fieldSubject))
 	case !slices.ContainsFunc([]string{fieldDigest, fieldQuestion, fieldBy, fieldOptions}, f.Has):
-		decoded.Note = &MeetingNote{f.ID(fieldSubject), f.Text(fieldNote, MaxNote, true)}
+		decoded.Note = &MeetingNote{Meeting: f.ID(fieldSubject), Text: f.Text(fieldNote, MaxNote, true)}
+		lenient := f.Fields // release 0.2.0 ignores the field, so no value may make the note malformed
+		decoded.Note.Withdraws = lenient.Text(fieldWithdraws, MaxName, false)
 	default:
 		return e.withDecision(f)
 	}

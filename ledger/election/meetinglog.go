@@ -62,8 +62,9 @@ func (i *Item) Invalid(close *Place) string {
 
 // RecordedNote is a note and its entry in the office's log.
 type RecordedNote struct {
-	At   Place
-	Text string
+	At        Place
+	Text      string
+	Withdraws string // see [MeetingNote]
 }
 
 // itemLog tracks an item while the log is read.
@@ -79,7 +80,7 @@ type remark struct {
 	id           count.ID
 	hash         ledger.Hash
 	attend       *Attend
-	note         string
+	note         *MeetingNote
 	tellers      *TellersReport
 	supersession *Supersession
 }
@@ -95,7 +96,7 @@ func (ev *Events) addRemark(id count.ID, hash ledger.Hash, e *Event) {
 	case e.Supersession != nil:
 		meeting, r.supersession = e.Supersession.Meeting, e.Supersession
 	case e.Note != nil:
-		meeting, r.note = e.Note.Meeting, e.Note.Text
+		meeting, r.note = e.Note.Meeting, e.Note
 	default:
 		return
 	}
@@ -230,7 +231,7 @@ func (m *MeetingLog) applyRemark(r *remark) {
 			item.Superseded = &at
 		}
 	case r.attend == nil:
-		m.Notes = append(m.Notes, RecordedNote{at, r.note})
+		m.Notes = append(m.Notes, RecordedNote{at, r.note.Text, r.note.Withdraws})
 	case m.isOpen():
 		m.applyAttend(r.attend)
 	}

@@ -87,22 +87,44 @@ func (a *agenda) adopt(items []election.Item) {
 	for _, item := range items {
 		add(item.Moved)
 		add(item.Definition)
+		if d := item.Definition; d.Number != "" {
+			a.adoptNumber(a.index(d.UUID), d.Number)
+		}
 	}
 }
 
 // adoptWithdrawals applies the notes that [sitting.withdrawalNote] wrote, which a restored agenda may
 // not know. word is their first word, in the meeting's language.
-func (a *agenda) adoptWithdrawals(notes []string, word string) {
+func (a *agenda) adoptWithdrawals(notes []election.RecordedNote, word string) {
 	a.withdrawn = nil
 	for _, note := range notes {
-		rest, isWithdrawal := strings.CutPrefix(note, word+": ")
-		if number, _, ok := strings.Cut(rest+" ", ". "); isWithdrawal && ok {
-			a.withdrawn = append(a.withdrawn, number)
+		rest, isWithdrawal := strings.CutPrefix(note.Text, word+": ")
+		number, _, hasNumber := strings.Cut(rest+" ", ". ")
+		if !isWithdrawal || !hasNumber {
+			continue
+		}
+
+		a.withdrawn = append(a.withdrawn, number)
+		i := a.index(note.Withdraws)
+		if note.Withdraws == "" { // release 0.2.0 wrote only the number
+			i = slices.IndexFunc(a.Entries, func(e agendaEntry) bool { return e.Number == number })
+		}
+		a.adoptNumber(i, number)
+		if i >= 0 {
+			a.Entries[i].Withdrawn = true
 		}
 	}
-	for i := range a.Entries {
-		if e := &a.Entries[i]; slices.Contains(a.withdrawn, e.Number) {
-			e.Withdrawn = true
+}
+
+// adoptNumber gives entry i the number under which the ledger knows it; i is -1 if the agenda lacks the
+// item. An agenda that was restored in an earlier order may have given that number to another entry.
+func (a *agenda) adoptNumber(i int, number string) {
+	if i >= 0 {
+		a.Entries[i].Number = number
+	}
+	for other := range a.Entries {
+		if e := &a.Entries[other]; other != i && e.Number == number {
+			e.Number = a.freeNumber("")
 		}
 	}
 }
@@ -284,7 +306,7 @@ func (o *office) withdrawItem(ctx context.Context, m *sitting, c *Chairing) erro
 	if reason := strings.TrimSpace(c.Text); reason != "" {
 		text += " (" + reason + ")"
 	}
-	if err := o.writeNote(ctx, m, text); err != nil {
+	if err := o.writeNote(ctx, m, text, item.ID); err != nil {
 		return err
 	}
 	m.agenda.Entries[m.agenda.index(item.ID)].Withdrawn = true
@@ -303,14 +325,15 @@ func (m *sitting) withdrawalNote(item *AgendaItem) string {
 	return labelled(wordsOf(m.Language).withdrawn, name, election.MaxNote)
 }
 
-func (o *office) writeNote(ctx context.Context, m *sitting, text string) error {
+// writeNote adds a note to the minutes. withdraws is the ID of the item that it withdraws, if any.
+func (o *office) writeNote(ctx context.Context, m *sitting, text, withdraws string) error {
 	if err := m.mustBeOpen(); err != nil {
 		return err
 	}
 	if text == "" || len(text) > election.MaxNote {
 		return problem.Refuse(problem.ClassUsage, "bad-text", "", "a note must be 1 to %d bytes long", election.MaxNote)
 	}
-	payload, err := (&election.MeetingNote{Meeting: m.ID, Text: text}).Payload()
+	payload, err := (&election.MeetingNote{Meeting: m.ID, Text: text, Withdraws: withdraws}).Payload()
 	if err != nil {
 		return err
 	}

@@ -122,7 +122,7 @@ func (o *office) applyChairing(ctx context.Context, m *sitting, c *Chairing) (en
 	case ChairWithdraw:
 		return nil, o.withdrawItem(ctx, m, c)
 	case ChairNote:
-		return nil, o.writeNote(ctx, m, strings.TrimSpace(c.Text))
+		return nil, o.writeNote(ctx, m, strings.TrimSpace(c.Text), "")
 	case ChairAmend:
 		return nil, o.amendItem(ctx, m, c)
 	case ChairRunOff:

@@ -151,6 +151,13 @@ func newMortalOffice(t *testing.T) *mortalOffice {
 // openMeeting opens a meeting of v0 to v5, in which v0 holds the proxy of v5. Nobody is present.
 func openMeeting(t *testing.T, rules *ballots.DraftMeeting) *mortalOffice {
 	t.Helper()
+	o := defineMeeting(t, rules)
+	nodetest.Act(t, o.e, ballots.Act{Action: election.ActionOpen, Ballot: "Meeting"})
+	return o
+}
+
+func defineMeeting(t *testing.T, rules *ballots.DraftMeeting) *mortalOffice {
+	t.Helper()
 	p := nodetest.NewNode(t)
 	o := &mortalOffice{T: t, Writer: p.Writer, party: p, data: t.TempDir(), left: -1}
 	o.restart()
@@ -163,7 +170,6 @@ func openMeeting(t *testing.T, rules *ballots.DraftMeeting) *mortalOffice {
 		}
 		nodetest.Act(t, o.e, ballots.Act{Action: election.ActionRegister, Ballot: "Meeting", Register: in})
 	}
-	nodetest.Act(t, o.e, ballots.Act{Action: election.ActionOpen, Ballot: "Meeting"})
 	return o
 }
 
@@ -394,5 +400,29 @@ func TestWithdrawalSurvivesRestoreAndPublishesNoTitle(t *testing.T) {
 	}
 	if want := []string{"Withdrawn: 1.", "Withdrawn: 2. (too late)"}; !slices.Equal(s.Notes, want) {
 		t.Errorf("the notes are %q, want %q", s.Notes, want)
+	}
+}
+
+func TestRestoredAgendaInAnEarlierOrderFollowsTheLedger(t *testing.T) {
+	t.Parallel()
+	o := defineMeeting(t, &ballots.DraftMeeting{Recorded: true})
+	for _, text := range []string{"red", "green", "blue"} {
+		o.chair(ballots.Chairing{Action: ballots.ChairAdd, Drafts: motionDraft(text, "", false)})
+	}
+	restore := o.backUpAgenda()
+	o.chair(ballots.Chairing{Action: ballots.ChairMove, Item: "1"})
+	nodetest.Act(t, o.e, ballots.Act{Action: election.ActionOpen, Ballot: "Meeting"})
+	o.attend([]string{"v1"}, nil)
+	o.chair(ballots.Chairing{Action: ballots.ChairWithdraw, Item: "1"})
+	o.chair(ballots.Chairing{Action: ballots.ChairOpen, Item: "2"})
+	restore()
+
+	s, _ := o.chair(ballots.Chairing{Action: ballots.ChairNote, Text: "The laptop was replaced."})
+	var got []string
+	for _, item := range s.Agenda {
+		got = append(got, fmt.Sprint(item.Number, " ", item.Draft.Questions[0].Details, " ", item.Phase))
+	}
+	if want := []string{"3 red waiting", "1 green withdrawn", "2 blue open"}; !slices.Equal(got, want) {
+		t.Errorf("the agenda is %q, want %q", got, want)
 	}
 }

@@ -3,6 +3,7 @@ package ballots_test
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"regexp"
 	"slices"
@@ -14,10 +15,12 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
+	"pyvnode/ledger/store"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
 	"pyvnode/node/books/motions"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/records/intake"
 	"pyvnode/node/web/public"
 )
 
@@ -188,6 +191,26 @@ func (m *meetingModel) debate(number string) {
 	m.refuses(ballots.Chairing{Action: ballots.ChairOpen, Item: number}, "already")
 }
 
+// backUp returns a function that restores the ledger and the agenda, as on a node without partners.
+// The model then forgets everything that happened since.
+func (m *meetingModel) backUp() (restore func()) {
+	var entries bytes.Buffer
+	_, err := m.party.Reader.ExportEntries(m.Context(), &entries, nil)
+	nodetest.Must(m.T, err)
+	restoreAgenda, saved := m.backUpAgenda(), *m
+	saved.inRoom, saved.attended = maps.Clone(m.inRoom), maps.Clone(m.attended)
+
+	return func() {
+		m.party = nodetest.Opened(m.T, m.Genesis(), store.Options{Key: ledgertest.Key("alice")})
+		m.Writer = m.party.Writer
+		_, err := intake.RestoreEntries(m.Context(), m.party.S, &entries, nil)
+		nodetest.Must(m.T, err)
+		restoreAgenda()
+		saved.serial = m.serial // a lost wording must not come back
+		*m = saved
+	}
+}
+
 // checkVote compares the notes on a vote with its tally, the books and the summary.
 func (m *meetingModel) checkVote(v modelVote, summary *election.ItemSummary) {
 	if _, err := m.e.Act(m.Context(), castingVote(v.ballot), nil); err == nil && v.amendment {
@@ -244,6 +267,11 @@ func TestRandomMeetings(t *testing.T) {
 			}
 			m.attend([]string{"v0", "v1", "v2"}, nil)
 			for _, number := range []string{"1", "2", "3"} {
+				if number != "1" && m.oneIn(2) {
+					restore := m.backUp()
+					m.debate(number)
+					restore()
+				}
 				m.debate(number)
 			}
 			m.do(ballots.Chairing{Action: ballots.ChairEnd})

@@ -6,13 +6,14 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
-	"sync"
-	"sync/atomic"
-	"time"
 )
 
 const (
@@ -221,7 +222,7 @@ func (o *office) Meeting(ctx context.Context, q MeetingQuestion, p problem.Progr
 	}
 	s := &MeetingStatus{
 		MeetingState: *state, Office: m.isOffice(), Definition: DraftOf(m.Definition), Agenda: m.rows, Trustees: o.trusteesOf(m),
-		Notes: m.notes, Warnings: append([]string{}, textsOf(o.gapCaveats(m.ID))...),
+		Notes: m.noteTexts(), Warnings: append([]string{}, textsOf(o.gapCaveats(m.ID))...),
 	}
 	if m.Meeting.Sealed != nil && m.closing == nil && (m.opened != nil || o.opts.Follows != nil) {
 		if _, err := o.availableTrustees(m); err != nil {

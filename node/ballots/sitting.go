@@ -24,7 +24,7 @@ type sitting struct {
 	defined         []*election.Definition // all items, whether opened or not
 	items           []election.Item        // the opened ones
 	proceedings     *election.Proceedings
-	notes           []string
+	notes           []election.RecordedNote
 	members         []member
 	attendance      Attendance
 	agenda          *agenda
@@ -49,7 +49,7 @@ func (o *office) findMeeting(ctx context.Context, name string) (*livetally.Ballo
 
 // loadLog loads the parts of a meeting's state that come from the office's log.
 func (o *office) loadLog(ctx context.Context, b *livetally.Ballot) (*sitting, error) {
-	m := &sitting{parties: o.reader.Genesis().Parties, phase: b.Phase, notes: []string{}}
+	m := &sitting{parties: o.reader.Genesis().Parties, phase: b.Phase}
 	m.own, _ = o.reader.Own()
 	return m, o.tallies.Meeting(ctx, b.ID, func(log *election.MeetingLog) {
 		m.Definition, m.opened, m.closing, m.attendance = log.Definition, log.Opened, log.Closing, log.Attendance()
@@ -58,9 +58,7 @@ func (o *office) loadLog(ctx context.Context, b *livetally.Ballot) (*sitting, er
 		for r, present := range log.Members() {
 			m.members = append(m.members, member{Registration: r, present: present})
 		}
-		for _, note := range log.Notes {
-			m.notes = append(m.notes, note.Text)
-		}
+		m.notes = slices.Clone(log.Notes)
 	})
 }
 
@@ -83,6 +81,14 @@ func (o *office) loadSitting(ctx context.Context, name string) (*sitting, error)
 	m.agenda.adopt(m.items)
 	m.agenda.adoptWithdrawals(m.notes, wordsOf(m.Language).withdrawn)
 	return m, o.addRows(ctx, m)
+}
+
+func (m *sitting) noteTexts() []string {
+	texts := make([]string, len(m.notes))
+	for i, note := range m.notes {
+		texts[i] = note.Text
+	}
+	return texts
 }
 
 // addRows derives the progress of each agenda entry from the ledger.
