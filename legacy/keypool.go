@@ -78,6 +78,17 @@ func OpenKeyPool(dir string) (*KeyPool, error) {
 	return p, nil
 }
 
+// CheckKeys returns a [*KeyFileError] if a private key in an adapter directory is damaged.
+func CheckKeys(dir string) error {
+	names, err := keyNames(dir)
+	for _, name := range names {
+		if _, err := readPrivateKey(dir, name); err != nil && !errors.Is(err, ErrKeyReadable) {
+			return err
+		}
+	}
+	return err
+}
+
 // Len returns the number of key pairs, at least 1.
 func (p *KeyPool) Len() int { return len(p.keys) }
 

@@ -20,6 +20,7 @@ import (
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/settings"
+	"pyvnode/node/vault"
 )
 
 const (
@@ -155,15 +156,16 @@ func Backup(ctx context.Context, n *Node, o BackupOptions) (*backup.Result, erro
 	vanished := log.Destination(dir) != nil && !backup.Exists(dir)
 
 	of := backup.Node{
-		Store:        n.store,
-		Data:         o.Data,
-		Origin:       n.own,
-		Sources:      o.sources(ctx, n),
-		Describe:     describeStore,
-		DigestKey:    []byte(rand.Text()),
-		Predecessors: predecessors(o.Data, n.Genesis()),
-		Omitted:      omittedStores(o.Data),
-		Destinations: log.Dirs(),
+		Store:         n.store,
+		Data:          o.Data,
+		Origin:        n.own,
+		Sources:       o.sources(ctx, n),
+		Describe:      describeStore,
+		Irreplaceable: []string{vault.Dir},
+		DigestKey:     []byte(rand.Text()),
+		Predecessors:  predecessors(o.Data, n.Genesis()),
+		Omitted:       omittedStores(o.Data),
+		Destinations:  log.Dirs(),
 	}
 	if d, err := DeriverOf(o.Data); err == nil { // otherwise no store is shared with the last generation
 		of.DigestKey = d.Key()

@@ -5,6 +5,7 @@ import (
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/upgrade"
+	"pyvnode/legacy"
 	"pyvnode/node/access/journal"
 	"pyvnode/node/access/users"
 	"pyvnode/node/backup"
@@ -298,6 +299,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: settings.LegacyDirName, Scope: ScopeNode, Backup: BackupSecret, Dir: true, Private: true,
+		Check:    legacy.CheckKeys,
 		Contents: "keys, replication state and private records of the original protocol",
 	},
 	{

@@ -33,6 +33,8 @@ type Node struct {
 	NextOrigin *ledger.Origin
 	// Describe returns the description of a store that may no longer exist.
 	Describe Describe
+	// Irreplaceable names the stores whose absence stops a purge of an old archive, which lists no contents.
+	Irreplaceable []string
 	// DigestKey keys the digests of stores, so that the manifest confirms no guess about a secret.
 	DigestKey []byte
 	// Predecessors are the IDs of the networks before the node's, and Earlier their final ledgers as far

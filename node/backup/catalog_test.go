@@ -67,3 +67,24 @@ func TestOldBackupsBecomeGenerations(t *testing.T) {
 		t.Errorf("the purge left %q", left)
 	}
 }
+
+func TestPurgeKeepsAnOldArchiveThatMayHaveAMissingStore(t *testing.T) {
+	t.Parallel()
+	n, dir, own := node(t), t.TempDir(), key(t)
+	writeFormat2(t, dir, n, 0, own.Recipient())
+	must(t, os.Remove(filepath.Join(n.Data, "key")))
+	n.Irreplaceable = []string{"key"}
+
+	o := Options{Recipients: []age.Recipient{own.Recipient()}, Purge: true}
+	for range 2 {
+		_, err := Write(t.Context(), dir, n, o)
+		wantReason(t, err, "not-purged")
+	}
+	first := restoring(own)
+	first.Generation = 1
+	wantRestored(t, dir, first, "key", "secret of alice")
+
+	o.AcceptLoss = []string{"key"}
+	_, err := Write(t.Context(), dir, n, o)
+	must(t, err)
+}

@@ -54,8 +54,6 @@ func retained(all []*Manifest) map[*Manifest]bool {
 			keep[all[i]] = true
 		}
 	}
-	// An old archive has no list of contents, so it may hold a store that has gone missing unnoticed.
-	hasOldSecrets := func(m *Manifest) bool { return len(m.of(oldSecrets)) > 0 }
 	keepNewest(hasOldSecrets)
 	newest := all[0]
 	for i, m := range all {
@@ -79,6 +77,10 @@ func retained(all []*Manifest) map[*Manifest]bool {
 	return keep
 }
 
+// hasOldSecrets reports whether m has an archive of an old format. That has no list of contents, so it
+// may hold a store that has gone missing unnoticed.
+func hasOldSecrets(m *Manifest) bool { return len(m.of(oldSecrets)) > 0 }
+
 // covers reports whether m has the ledger of an older generation's network.
 func (m *Manifest) covers(old *Manifest) bool {
 	return old.Held.Network == m.Held.Network || len(m.of(earlierPart(old.Held.Network))) > 0
@@ -101,6 +103,12 @@ func (w *writer) checkPurge() error {
 		if c.Unchecked && !w.accepts(c.Name) {
 			return refuse(c.Name+" was not fully checked, so an older generation may have its only good copy",
 				"unlock it once, then purge again")
+		}
+	}
+	for _, name := range w.Irreplaceable {
+		if w.next.Store(name) == nil && !w.accepts(name) && slices.ContainsFunc(w.Generations, hasOldSecrets) {
+			return refuse("the node has no "+name+", but the backup of an older release may have one",
+				"restore that store, or accept its loss")
 		}
 	}
 	if lost := w.orphanedStores(); len(lost) > 0 {
