@@ -49,6 +49,9 @@ func atTerminal(t *testing.T, cmd *exec.Cmd) *person {
 	}
 	defer func() { _ = tty.Close() }()
 	cmd.Stdin, cmd.Stderr = tty, tty
+	if cmd.Stdout == nil {
+		cmd.Stdout = tty
+	}
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -151,5 +154,18 @@ func TestWebLogin(t *testing.T) {
 		if _ = answer.Body.Close(); err != nil || !strings.Contains(string(page), want) {
 			t.Errorf("time %d: %s, %v\n%s", i+1, answer.Status, err, page)
 		}
+	}
+
+	// An enrolment that is abandoned leaves the second factor as it was.
+	enrol := command("user", "enrol", "anna")
+	anna = atTerminal(t, enrol)
+	anna.reads("the code that it shows now: ")
+	anna.types("")
+	if err := enrol.Wait(); err != nil {
+		t.Fatal(err)
+	}
+	login = command("web", "login", "anna")
+	if asked := atTerminal(t, login).reads("It works once."); strings.Contains(asked, "second factor") || login.Wait() != nil {
+		t.Errorf("the login after an abandoned enrolment shows %q", asked)
 	}
 }

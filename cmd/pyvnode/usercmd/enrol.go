@@ -22,7 +22,8 @@ func newUserEnrolCmd(a *cli.App) *cobra.Command {
 		Short: "Create a second factor (TOTP) for a user",
 		Long: `Creates the secret of a user's second factor, from which an authenticator app computes a code every 30 seconds. It
 prints the secret as text, as an otpauth URI and, on a terminal, as a QR code to scan. Enrolling again creates a new
-secret, and codes from the old one stop working.`,
+secret, and codes from the old one stop working. On a terminal, without --png, a secret that is in use is replaced only
+once you enter a code from the new one.`,
 		Example: `  pyvnode user enrol anna
   pyvnode user enrol anna --png anna.png`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
@@ -31,9 +32,17 @@ secret, and codes from the old one stop working.`,
 				return terminal.FileExists(image)
 			}
 			return a.WithAccounts(func(accounts *users.Accounts) error {
+				before, _ := accounts.User(cmd.Context(), args[0]) // enrolling reports any error
+				if before.Proven && image == "" && !a.JSON() && terminal.IsTerminal(a.Stdin) && terminal.IsTerminal(a.Stdout) {
+					return enrolWithCode(cmd.Context(), a, accounts, before.Name)
+				}
+
 				e, err := operations.EnrolUser.Run(cmd.Context(), a.Caller(), accounts, args[0])
 				if err != nil {
 					return ofUser(args[0], err)
+				}
+				if before.Proven {
+					a.Talk("warning: the old codes no longer work, so this user cannot log in until they have the new secret")
 				}
 				if image != "" {
 					raw, err := e.PNG()

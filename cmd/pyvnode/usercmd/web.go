@@ -109,7 +109,7 @@ func prepareForWeb(ctx context.Context, a *cli.App, accounts *users.Accounts, na
 			return err
 		}
 	}
-	return enrolForWeb(ctx, a, accounts, name)
+	return enrolWithCode(ctx, a, accounts, name)
 }
 
 func addForWeb(ctx context.Context, a *cli.App, accounts *users.Accounts, name string) (u users.User, err error) {
@@ -149,8 +149,8 @@ func askWebPassword(ctx context.Context, a *cli.App) (string, error) {
 	}
 }
 
-// enrolForWeb creates a TOTP secret for the user and stores it only once a code confirms it.
-func enrolForWeb(ctx context.Context, a *cli.App, accounts *users.Accounts, name string) error {
+// enrolWithCode creates a TOTP secret for the user and stores it only once a code confirms it.
+func enrolWithCode(ctx context.Context, a *cli.App, accounts *users.Accounts, name string) error {
 	u, err := accounts.User(ctx, name)
 	if err != nil {
 		return err
