@@ -19,10 +19,34 @@ var (
 
 // accountColumns returns the columns that may say which of the holder's accounts a row belongs to.
 func (r *parser) accountColumns() []int {
+	if i := slices.Index(r.details, Account); i >= 0 {
+		return []int{i}
+	}
 	if r.profile.Name != "" && !r.profile.Accounts {
 		return nil
 	}
 	return r.unread(func(i int) bool { return ownName()[key(r.headings[i])] || ownNumber()[key(r.headings[i])] })
+}
+
+// findNumber makes the unread column that has the selected account's number the account column.
+func (r *parser) findNumber() {
+	number := key(r.Number)
+	if number == "" || r.format != formatTable || len(r.accountColumns()) > 0 {
+		return
+	}
+	rows := r.moving(func(of *row) bool { return isDay(r.cell(of, Date)) })
+	columns := r.unread(func(i int) bool {
+		return r.count(rows, i, ownAccount().MatchString) == len(rows) && r.spansParties(rows, i) &&
+			r.count(rows, i, func(cell string) bool { return strings.HasSuffix(key(cell), number) }) > 0
+	})
+	if len(columns) != 1 {
+		r.warn("no column is known to hold the account, so %s selects nothing. Name the column with %s",
+			r.Say(SayNumber, r.Number), r.Say(SayColumns, "HEADING="+string(Account)))
+		return
+	}
+	name := r.name(columns[0])
+	r.details[columns[0]], r.Told = Account, append(r.Told, name+"="+string(Account))
+	r.Unread = slices.DeleteFunc(r.Unread, func(heading string) bool { return heading == name })
 }
 
 // ofAccount sets the account that the following rows belong to.
@@ -51,13 +75,14 @@ func (r *parser) chooseAccount() error {
 	if err := r.markForeign(); err != nil {
 		return err
 	}
+	r.findNumber()
 	accounts, ignore := map[string]string{}, map[string]Column{}
 	for _, column := range r.accountColumns() {
-		name, named := r.name(column), ownName()[key(r.headings[column])]
+		name, named := r.name(column), ownName()[key(r.headings[column])] || r.details[column] == Account
 		for i := range r.rows {
 			of := &r.rows[i]
 			if cell := shown(of.at(column)); of.account == "" && of.state != summary && (named && cell != "" || isAccount(cell)) {
-				of.account, ignore[name] = cell, Ignore
+				of.account, ignore[name], r.details[column] = cell, Ignore, Account
 			}
 		}
 	}
@@ -72,6 +97,11 @@ func (r *parser) chooseAccount() error {
 		}
 	}
 	if len(accounts) < 2 {
+		for name, account := range accounts {
+			if !strings.HasSuffix(name, key(r.Number)) {
+				r.warn("the file is of the account %s, not %s", ending(account), shorten(r.Number))
+			}
+		}
 		return nil
 	}
 	is := func(account string) bool { return account == "" || strings.HasSuffix(key(account), key(r.Number)) }
@@ -113,7 +143,6 @@ func (r *parser) askAccount(accounts map[string]string, ignore map[string]Column
 
 // markForeign marks the statements and rows in other currencies.
 func (r *parser) markForeign() error {
-	var foreign []*row
 	own, code := false, ""
 	for i := range r.parts {
 		p := &r.parts[i]
@@ -123,20 +152,19 @@ func (r *parser) markForeign() error {
 			of := &rows[n]
 			in := cmp.Or(r.currencyOf(of), p.currency)
 			if of.other = p.other || r.foreign(in); of.other {
-				foreign, code = append(foreign, of), strings.ToUpper(cmp.Or(p.currency, in))
+				code = currencyCode(cmp.Or(p.currency, in))
+				of.currency = cmp.Or(in, code)
 			} else if of.state != summary {
 				own = true
 			}
 		}
 	}
-	if len(foreign) == 0 {
+	if code == "" || own {
 		return nil
 	}
-	if err := r.askSettled(foreign); err != nil || own {
-		return err
-	}
-	return sheet.Unreadable(fmt.Sprintf("the lines are in %s, but the account is in %s", code, r.asset.Name()),
-		"choose the account in their currency")
+	r.findDoubts() // a column may have the amounts in the account's currency
+	return cmp.Or[error](r.askUnread(), sheet.Unreadable(fmt.Sprintf("the lines are in %s, but the account is in %s", code, r.asset.Name()),
+		"choose the account in their currency"))
 }
 
 // currencyOf returns the currency in which a row changed its account, or "" if it does not say.
@@ -161,27 +189,4 @@ func (r *parser) currencyOf(of *row) string {
 func (r *parser) sidesOf(of *row) (left, came bool) {
 	side := sides()[word(r.cell(of, Direction))]
 	return side <= 0 && !r.foreign(r.cell(of, OutCurrency)), side >= 0 && !r.foreign(r.cell(of, InCurrency))
-}
-
-// askSettled asks whether rows in another currency were paid from this account, if an unread
-// column could hold their amounts in its currency.
-func (r *parser) askSettled(foreign []*row) error {
-	if r.format != formatTable || !r.has(Amount) || r.has(Settled) || r.confirmed(Currency) || r.profile.Name != "" {
-		return nil
-	}
-	example, isAmount := foreign[0], isMoney
-	if r.sheet != nil { // stored numbers have no trailing zeros
-		isAmount = isNumber
-	}
-	var choices []Choice
-	for _, i := range r.indexes("") {
-		if !slices.ContainsFunc(foreign, func(of *row) bool { return !isAmount(r.value(of, i)) }) {
-			choices = append(choices, r.columnChoice(example, i, Settled))
-		}
-	}
-	if len(choices) == 0 {
-		return nil
-	}
-	choices = append(choices, Choice{"nothing, because it belongs to another account", r.mapped(r.first(Currency), Currency)})
-	return r.ask(fmt.Sprintf("line %d is in %s; what did it move in this account?", example.line, strings.ToUpper(r.currencyOf(example))), choices...)
 }

@@ -15,6 +15,7 @@ type entry struct {
 	Line       int
 	Date       book.Date
 	Units      int64 // including fees and refunds
+	late       int64 // a fee that the balance may not include yet
 	gap        bool  // its amount is unknown
 	balance    int64
 	hasBalance bool
@@ -23,37 +24,74 @@ type entry struct {
 // firstMismatch returns the number of the first line whose balance does not follow from the
 // preceding lines, or 0 if there is none.
 func firstMismatch(entries []entry) int {
-	held, known := int64(0), false
+	var held, late int64 // the account holds either held or held+late
+	known := false
 	for i := range entries {
 		e := &entries[i]
 		held += e.Units
-		known = known && !e.gap
-		if e.hasBalance {
-			if known && held != e.balance {
-				return e.Line
-			}
-			held, known = e.balance, true
+		follows := func(balance int64) bool { return balance == held || balance == held+late }
+		switch known = known && !e.gap; {
+		case !e.hasBalance:
+		case !known:
+			held, late, known = e.balance, e.late, true
+		case follows(e.balance) && follows(e.balance+e.late):
+			held, late = e.balance, e.late
+		case follows(e.balance):
+			held, late = e.balance, 0
+		case follows(e.balance + e.late):
+			held, late = e.balance+e.late, 0
+		default:
+			return e.Line
 		}
 	}
 	return 0
 }
 
-// chainsInAnyOrder reports whether the entries can be ordered so that each starts from the balance
-// that another ends with. Some banks shuffle the lines within a day.
-func chainsInAnyOrder(entries []entry) bool {
-	open, ends := map[int64]int{}, 0
+// keepDailyBalances treats the balance of a day as its closing balance, if all of the day's rows that
+// have one agree on it.
+func keepDailyBalances(entries []entry) {
+	if dated := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.Date == 0 }); len(dated) > 0 && dated[0].Date > dated[len(dated)-1].Date {
+		slices.Reverse(entries)
+	}
+	for from, to := 0, 0; from < len(entries); from = to {
+		var balances []int64
+		for ; to < len(entries) && entries[to].Date == entries[from].Date; to++ {
+			if entries[to].hasBalance {
+				balances = append(balances, entries[to].balance)
+			}
+		}
+		if len(slices.Compact(balances)) == 1 {
+			for i := from; i < to; i++ {
+				entries[i].balance, entries[i].hasBalance = balances[0], i == to-1
+			}
+		}
+	}
+}
+
+// isShuffled reports whether the entries can be ordered so that each starts from the balance that
+// another ends with. Banks shuffle the rows of a day, or sort them by another date.
+func isShuffled(opening *entry, entries []entry, closing *entry) bool {
+	open, ends := map[int64]int{}, 2
 	for i := range entries {
 		e := &entries[i]
-		if !e.hasBalance {
+		if !e.hasBalance && (e.Units != 0 || e.gap) {
 			return false
 		}
 		open[e.balance-e.Units]++
 		open[e.balance]--
 	}
-	for _, n := range open {
-		ends += max(n, -n)
+	if opening != nil {
+		open[opening.balance]--
+		ends--
 	}
-	return ends <= 2
+	if closing != nil {
+		open[closing.balance]++
+		ends--
+	}
+	for _, n := range open {
+		ends -= max(n, -n)
+	}
+	return ends >= 0
 }
 
 // findContradiction returns the number of the first line at which a file's balances and amounts
@@ -79,7 +117,7 @@ func findContradiction(opening *entry, entries []entry, closing *entry, ordered 
 		first, second = second, first
 	}
 	at := firstMismatch(between(first))
-	if at == 0 || (!ordered || way == 0) && firstMismatch(between(second)) == 0 || !ordered && opening == nil && closing == nil && chainsInAnyOrder(entries) {
+	if at == 0 || (!ordered || way == 0) && firstMismatch(between(second)) == 0 || !ordered && isShuffled(opening, entries, closing) {
 		return 0
 	}
 	return at
@@ -96,9 +134,13 @@ func heldAtEnd(opening *entry, entries []entry, closing *entry) *Held {
 	if len(entries) == 0 || slices.ContainsFunc(entries, func(e entry) bool { return e.gap }) {
 		return nil
 	}
-	entries = slices.Clone(entries)
-	if first, last := entries[0].Date, entries[len(entries)-1].Date; first > last || first == last && firstMismatch(entries) != 0 {
-		slices.Reverse(entries)
+	backwards := slices.Clone(entries)
+	slices.Reverse(backwards)
+	switch first, last := entries[0], backwards[0]; {
+	case first.Date > last.Date, first.Date == last.Date && firstMismatch(entries) != 0:
+		entries = backwards
+	case first.Date == last.Date && opening == nil && closing == nil && first.hasBalance && first.balance != last.balance && firstMismatch(backwards) == 0:
+		return nil // either end could be the newest
 	}
 	at := &Held{Date: entries[len(entries)-1].Date}
 	if closing != nil {
@@ -115,7 +157,7 @@ func heldAtEnd(opening *entry, entries []entry, closing *entry) *Held {
 	for i := range entries {
 		e := &entries[i]
 		if at.Units += e.Units; e.hasBalance {
-			at.Units, known = e.balance, true
+			at.Units, known = e.balance, e.late == 0
 		}
 	}
 	if !known {

@@ -15,13 +15,15 @@
 // Descriptions and unread columns never decide. They can raise a question where the evidence is
 // incomplete, and suggest its answers.
 //
-// Findings and questions give line numbers, and quote only headings, amounts, dates and status
-// words, so that no name or description reaches a log.
+// Findings and questions give line numbers, and quote only headings, amounts, dates, types and
+// statuses, so that no name or description reaches a log.
 //
 // # Files
 //
 //	bank.go       the entry point Read, and its result
-//	mapping.go    the user's answers, and their storage
+//	mapping.go    the user's answers
+//	store.go      storing and undoing them
+//	preview.go    showing a table's layout for confirmation
 //	question.go   questions and their choices
 //	formats.go    format detection
 //	camt.go       CAMT.053 and CAMT.052
@@ -32,6 +34,8 @@
 //	headings.go   recognising columns by heading
 //	profile.go    profiles of payment services and banks
 //	layout.go     date and amount columns that the headings leave open
+//	details.go    IDs, funds, categories and notes
+//	unread.go     unread columns that could decide how a row counts
 //	rows.go       rows, and their conversion to lines
 //	kinds.go      row types and their kinds
 //	totals.go     accounting for every row and cent
@@ -89,12 +93,13 @@ type Line struct {
 	Type     string // the row's type in the provider's words
 	Why      string // why a line of [KindAsk] needs a decision
 	ID       string // the provider's ID, which a payment can share with its fee and its refund
-	Related  string // the ID of the payment that a refund, hold or fee belongs to
+	Related  string // space-separated IDs of the payment that the line belongs to
 	Name     string // the counterparty, if Who is empty or wrong; see [Line.Party]
 	Account  string // the other account of a transfer, as the file names it
 	Fund     string // a fund, campaign or designation, as the file names it
 	Category string
-	Note     string // the row's other text, except in ignored columns
+	Note     string       // the row's other text, except in ignored columns
+	Dates    [3]book.Date // the row's other dates, padded with zeros
 	// Parts is nil unless the file splits the line. The parts add up to Units. It is a pointer because
 	// lines must stay comparable.
 	Parts *[]Line
@@ -129,6 +134,7 @@ type Statement struct {
 	Omitted []Omission
 	// Warnings lists what was assumed, and the options that settle it.
 	Warnings []string
+	CardSign string // the next [Mapping.Assumed]
 }
 
 // parser holds the state of parsing one file.
@@ -139,6 +145,7 @@ type parser struct {
 	format  format
 	sheet   *sheet.Sheet // nil unless the file is a workbook
 	profile *profile     // never nil; the zero profile if none matches
+	near    *profile     // one that nearly matches, or nil
 
 	headings   []string
 	columns    []Column          // the meaning of each column; "" if it is not read
@@ -146,11 +153,18 @@ type parser struct {
 	given      map[string]Column // Mapping.Columns, by normalised heading
 	describing []int             // unread columns that serve as the description
 	inferred   bool              // no heading or answer names the amount column
+	details    []Column          // the detail in each column, or ""
+	dated      []int             // unread columns with dates
+	statuses   []int             // the status columns that are read
+	flags      []flag            // the profile's flags that the table has
+	doubts     []doubt
+	proven     bool // the balances confirm the amounts
 
 	rows    []row
 	parts   []part
-	size    int    // bytes of text in rows from formats other than CSV
-	account string // the account that the following rows belong to
+	splits  map[int][]qifSplit // by line
+	size    int                // bytes of text in rows from formats other than CSV
+	account string             // the account that the following rows belong to
 }
 
 // Read parses a statement for an account that holds the given asset. If the input is not a usable
@@ -164,8 +178,34 @@ func Read(in io.Reader, asset book.Asset, m Mapping) (*Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	m.Today, m.Marks = cmp.Or(m.Today, book.DateOf(time.Now())), byKey(m.Marks)
-	r := &parser{Mapping: m, asset: asset, profile: new(profile), given: byKey(m.Columns)}
+	r := newParser(asset, m)
+	how, err := r.interpret(raw)
+	if err != nil {
+		return nil, err
+	}
+	r.joinContinuations()
+	r.collect(how)
+	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return a.Line - b.Line })
+	result := r.Statement // a copy, so that the rows can be freed
+	result.order()
+	result.dropSharedIDs()
+	return &result, nil
+}
+
+func newParser(asset book.Asset, m Mapping) *parser {
+	m.Today = cmp.Or(m.Today, book.DateOf(time.Now()))
+	r := &parser{asset: asset, profile: new(profile)}
+	r.use(m)
+	return r
+}
+
+func (r *parser) use(m Mapping) {
+	m.Marks, m.Types = byKey(m.Marks), byKey(m.Types)
+	r.Mapping, r.given = m, byKey(m.Columns)
+}
+
+// interpret parses a file's rows and decides how to read them.
+func (r *parser) interpret(raw []byte) (*reading, error) {
 	if err := r.file(raw); err != nil {
 		return nil, err
 	}
@@ -178,14 +218,17 @@ func Read(in io.Reader, asset book.Asset, m Mapping) (*Statement, error) {
 		}
 	}
 	how, err := r.chooseReading()
-	if err != nil {
+	r.findDoubts()
+	// An unread column comes first, since it may be what leaves the reading open.
+	if err := cmp.Or(r.askUnread(), err); err != nil {
 		return nil, err
 	}
-	r.collect(how)
-	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return a.Line - b.Line })
-	result := r.Statement // a copy, so that the rows can be freed
-	result.order()
-	return &result, nil
+	r.warnUnread()
+	return how, r.raiseTypes(how)
+}
+
+func (s *Statement) warn(format string, args ...any) {
+	s.Warnings = append(s.Warnings, fmt.Sprintf(format, args...))
 }
 
 func (s *Statement) wrong(line int, format string, args ...any) {
@@ -198,7 +241,13 @@ func (s *Statement) wrong(line int, format string, args ...any) {
 // lines.
 func (s *Statement) order() {
 	if n := len(s.Lines); n > 0 && s.Lines[0].Date > s.Lines[n-1].Date {
-		slices.Reverse(s.Lines) // the file is sorted newest first
+		slices.Reverse(s.Lines)                     // the file is sorted newest first
+		for from, to := 0, 0; from < n; from = to { // keep a row's fee and refund after its payment
+			for to < n && s.Lines[to].Line == s.Lines[from].Line {
+				to++
+			}
+			slices.Reverse(s.Lines[from:to])
+		}
 	}
 	slices.SortStableFunc(s.Lines, func(a, b Line) int { return int(a.Date - b.Date) })
 	type identity struct {

@@ -115,6 +115,7 @@ func FuzzRead(f *testing.F) {
 		if err != nil {
 			return
 		}
+		checkTotals(t, s, "USD/2")
 		for _, l := range s.Lines {
 			if l.Units == 0 || l.Date == 0 {
 				t.Errorf("%+v with %d findings", l, len(s.Findings))

@@ -50,6 +50,8 @@ type (
 		Side     string     `xml:"CdtDbtInd"`
 		Debtor   camtParty  `xml:"RltdPties>Dbtr"`
 		Creditor camtParty  `xml:"RltdPties>Cdtr"`
+		ID       string     `xml:"Refs>AcctSvcrRef"`
+		EndToEnd string     `xml:"Refs>EndToEndId"`
 		Return   *struct{}  `xml:"RtrInf"`
 		Texts    []string   `xml:"RmtInf>Ustrd"`
 		Refs     []string   `xml:"RmtInf>Strd>CdtrRefInf>Ref"`
@@ -57,6 +59,7 @@ type (
 	camtEntry struct {
 		Amount   camtAmount    `xml:"Amt"`
 		Side     string        `xml:"CdtDbtInd"`
+		ID       string        `xml:"AcctSvcrRef"`
 		Reversal string        `xml:"RvslInd"`
 		Status   camtCode      `xml:"Sts"`
 		Booked   camtDay       `xml:"BookgDt"`
@@ -192,13 +195,18 @@ func (r *parser) camtEntry(line int, e *camtEntry) error {
 		if len(texts) == 0 && e.Text != "" {
 			texts = []string{e.Text}
 		}
+		code := e.Type
 		if back {
-			texts = append(texts, noteReturned)
+			texts, code = append(texts, noteReturned), noteReturned
 		}
 		if e.Type == "CHRG" || e.Type == "FEES" {
 			texts = append(texts, noteFee)
 		}
-		if err := r.add(line, s, map[Column]string{Date: day, Amount: amounts[i], Who: who.Name + who.Party.Name, Text: strings.Join(texts, "; "), Currency: e.Amount.Currency}); err != nil {
+		cells := map[Column]string{
+			Date: day, Amount: amounts[i], Who: who.Name + who.Party.Name, Text: strings.Join(texts, "; "), Currency: e.Amount.Currency,
+			Type: code, ID: cmp.Or(p.ID, e.ID), Related: strings.TrimPrefix(p.EndToEnd, "NOTPROVIDED"),
+		}
+		if err := r.add(line, s, cells); err != nil {
 			return err
 		}
 	}

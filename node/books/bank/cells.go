@@ -55,12 +55,17 @@ func (r *parser) foreign(word string) bool {
 		return false
 	}
 	held, unknown := currency.ParseISO(r.asset.Name())
-	code, none := currency.ParseISO(cmp.Or(renamed[strings.ToUpper(word)], word))
+	code, none := currency.ParseISO(currencyCode(word))
 	return unknown == nil && none == nil && code != held
 }
 
-// renamed maps obsolete or unofficial currency codes that banks use to ISO codes.
-var renamed = map[string]string{"RUR": "RUB", "CNH": "CNY"}
+// renamed maps unofficial currency codes, and symbols of only one currency, to ISO codes.
+var renamed = map[string]string{"RUR": "RUB", "CNH": "CNY", "€": "EUR", "EURO": "EUR", "₹": "INR", "₽": "RUB", "US$": "USD"}
+
+func currencyCode(word string) string {
+	word = strings.ToUpper(word)
+	return cmp.Or(renamed[word], word)
+}
 
 const twoReadings = "its amount could be read in two ways"
 

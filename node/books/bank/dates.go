@@ -14,10 +14,15 @@ import (
 
 var clock = sheet.Pattern(`(?i)(,? +|T)\d{1,2}:\d{2}(:\d{2}(\.\d+)?)?( ?[AP]M)?( ?Z| ?[+-]\d{2}(:?\d{2})?| ?UTC| ?[A-Z]{2,3}T)?$`)
 
+var ofxTime = sheet.Pattern(`^(\d{8})\d{6}(\.\d+)?\[.*\]$`)
+
 // readDate parses a line's date. It accepts two-digit years, and ignores a time of day and a value
 // date that follows "as of".
 func readDate(text string) (sheet.Date, sheet.BadDate) {
 	text, _, _ = strings.Cut(text, " as of ")
+	if strings.HasSuffix(text, "]") {
+		text = ofxTime().ReplaceAllString(text, "$1")
+	}
 	if text = strings.TrimSpace(vault.ASCIIDigits(text)); strings.Contains(text, ":") {
 		text = clock().ReplaceAllString(text, "")
 	}

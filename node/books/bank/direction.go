@@ -1,6 +1,7 @@
 package bank
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -10,10 +11,11 @@ import (
 
 // direction is one way to tell credits from debits. The zero value takes the signs as written.
 type direction struct {
-	turned bool           // amounts without a minus are debits
-	marked bool           // amounts without a plus or CR are debits
-	column int            // the column that words refers to
-	words  map[string]int // -1 or 1 for each word that gives the sign; nil if no column does
+	turned  bool           // amounts without a minus are debits
+	marked  bool           // amounts without a plus or CR are debits
+	assumed bool           // only the usual signs of a card suggest it
+	column  int            // the column that words refers to
+	words   map[string]int // -1 or 1 for each word that gives the sign; nil if no column does
 }
 
 // sides maps the words with which banks mark debits to -1, and credits to 1. "Lastschrift" (direct
@@ -101,15 +103,36 @@ func (r *parser) directions() (all []direction, sure bool) {
 	case minus && bare && card:
 		return []direction{{}, {turned: true}}, false
 	case minus || plus:
-		return written, true
+		return []direction{{assumed: r.Card && (r.format == formatQIF || !bare && !plus)}}, true
 	}
 	suggested := r.suggestions(rows)
 	if len(suggested) == 0 && r.Card {
-		return []direction{{turned: true}}, true
+		return []direction{{turned: true, assumed: true}}, true
 	}
 	sure = len(suggested) == 0 && !card && !r.inferred && !r.has(Direction)
 	return append([]direction{{}, {turned: true}}, suggested...), sure
 }
+
+// raiseCardSign reports the assumption that a card statement with one sign lists only purchases.
+func (r *parser) raiseCardSign(d *direction) error {
+	if !d.assumed {
+		return nil
+	}
+	if r.CardSign = "-"; d.turned {
+		r.CardSign = "+"
+	}
+	switch standard := r.format == formatQIF && !d.turned; {
+	case standard && r.Assumed != "+":
+	case r.Review, r.Assumed != "" && r.Assumed != r.CardSign:
+		return r.askDirection([]direction{{}, {turned: true}})
+	default:
+		r.warn("all amounts on this card statement have one sign, and are read as money out. Confirm that with %s", r.Say(SayOut, r.CardSign))
+	}
+	return nil
+}
+
+// blankWord stands for an empty cell in [Mapping.Out].
+const blankWord = "blank"
 
 // hasBothDirections reports whether the direction column has more than one word.
 func (r *parser) hasBothDirections(rows []*row) bool {
@@ -190,6 +213,7 @@ func (r *parser) byAnswer(rows []*row, answer string, signed bool) (direction, b
 	for w := range strings.SplitSeq(answer, ",") {
 		debits[word(w)] = true
 	}
+	debits[""] = debits[""] || debits[blankWord]
 	reversed := sides()[word(answer)] > 0 // the answer reverses the usual meaning of a word
 	candidates := r.indexes(Direction)
 	if len(candidates) == 0 {
@@ -218,6 +242,9 @@ func (r *parser) byAnswer(rows []*row, answer string, signed bool) (direction, b
 func (r *parser) suggestions(rows []*row) (all []direction) {
 	const longest, most = 16, 8
 	for _, i := range slices.Concat(r.indexes(Direction), r.indexes(Type), r.indexes("")) {
+		if c := r.details[i]; c == Fund || c == Account || c == Name || c != "" && r.format != formatTable {
+			continue
+		}
 		words := wordsIn(rows, i)
 		debits, _, credits := countSides(words)
 		names := slices.Sorted(maps.Keys(words))
@@ -238,6 +265,8 @@ func (r *parser) suggestions(rows []*row) (all []direction) {
 			with(func(w string) bool { return words[w] < 0 })
 		case credits > 0 && len(words) > credits:
 			with(func(w string) bool { return words[w] == 0 })
+		case blank && len(words) == 2 && r.Card && len(names[1]) <= len("true"): // a flag marks the credits
+			with(func(w string) bool { return w == "" })
 		case credits > 0, len(words) < 2, blank && len(words) == 2:
 		case r.columns[i] != "", len(rows) > len(words), len(words) == 2 && !slices.Contains(r.describing, i):
 			for _, debit := range names {
@@ -271,6 +300,9 @@ func (r *parser) askDirection(all []direction) error {
 			c.Label += ", and every amount without a minus came in"
 		case d.words != nil:
 			debits := slices.DeleteFunc(slices.Sorted(maps.Keys(d.words)), func(w string) bool { return d.words[w] > 0 })
+			if len(debits) > 0 {
+				debits[0] = cmp.Or(debits[0], blankWord)
+			}
 			c.Answer = Mapping{Out: strings.Join(debits, ",")}
 			if r.format == formatTable {
 				c.Answer.Columns = map[string]Column{r.name(d.column): Direction}

@@ -65,7 +65,7 @@ func (r *parser) add(line int, s state, cells map[Column]string) error {
 }
 
 // fixed lists the columns of the formats with named fields.
-var fixed = []Column{Date, Amount, Who, Text, Currency, Type}
+var fixed = []Column{Date, Amount, Who, Text, Currency, Type, ID, Related, Category}
 
 // joined joins the non-empty texts with semicolons.
 func joined(texts ...string) string {
@@ -183,9 +183,15 @@ func (r *parser) finishParts(f format, err error) error {
 	if len(r.parts) == 0 {
 		return sheet.Unreadable("there is no statement in the file", askFor)
 	}
-	r.format, r.columns = f, fixed
+	r.format, r.columns = f, slices.Clone(fixed)
 	for _, c := range fixed {
 		r.headings = append(r.headings, string(c))
+	}
+	r.findDetails()
+	for i := range r.rows {
+		if of := &r.rows[i]; len(r.Types) > 0 && r.listedKind(r.cell(of, Type)) == KindNone {
+			of.state = unmoved
+		}
 	}
 	if slices.ContainsFunc(r.rows, func(of row) bool { return of.line != r.rows[0].line }) || len(r.rows) < 2 {
 		return nil

@@ -55,7 +55,7 @@ const (
 var Columns = []Column{
 	Date, Amount, In, Out, Who, Payer, Payee, Text, Direction, Status, Fee, Net, Balance, Currency, Ignore,
 	Settled, SettledCurrency, InCurrency, OutCurrency, FeeDirection, Refunded, RefundDate, Match, Employer,
-	FirstName, LastName, Type, Cardholder,
+	FirstName, LastName, Type, Cardholder, Account, ID, Related, Name, Fund, Category, Note,
 }
 
 // ColumnNames returns all column meanings as a comma-separated list.
@@ -100,13 +100,7 @@ var wordsText string
 // known maps headings, normalised by [key], to their meanings. spelled holds the headings as banks
 // write them, for detecting the encoding.
 var known, spelled = sync.OnceValue(func() map[string]Column {
-	all := map[string]Column{}
-	for column, list := range sheet.ReadWords(wordsText) {
-		for _, word := range list {
-			all[key(word)] = Column(column)
-		}
-	}
-	return all
+	return readHeadings(wordsText)
 }), sync.OnceValue(func() map[string]bool {
 	all := map[string]bool{}
 	for _, list := range sheet.ReadWords(wordsText) {
@@ -116,6 +110,16 @@ var known, spelled = sync.OnceValue(func() map[string]Column {
 	}
 	return all
 })
+
+func readHeadings(text string) map[string]Column {
+	all := map[string]Column{}
+	for column, list := range sheet.ReadWords(text) {
+		for _, word := range list {
+			all[key(word)] = Column(column)
+		}
+	}
+	return all
+}
 
 // knownWords counts the cells in text that are known headings.
 func knownWords(text string) (n int) {
@@ -129,6 +133,11 @@ func knownWords(text string) (n int) {
 
 // key normalises a heading for comparison.
 func key(heading string) string { return strings.ReplaceAll(vault.Fold(heading), " ", "") }
+
+// containsKey reports whether a list has a text, however it is spelled.
+func containsKey(list []string, text string) bool {
+	return slices.ContainsFunc(list, func(item string) bool { return key(item) == key(text) })
+}
 
 // keys returns the set of normalised items in a comma-separated list.
 func keys(texts string) map[string]bool {
@@ -207,7 +216,12 @@ func (r *parser) indexes(c Column) []int {
 
 // unread returns the unread columns that meet a condition.
 func (r *parser) unread(is func(column int) bool) []int {
-	return slices.DeleteFunc(slices.Clone(r.indexes("")), func(i int) bool { return !is(i) })
+	return slices.DeleteFunc(slices.Clone(r.indexes("")), func(i int) bool { return r.isNamedDetail(i) || !is(i) })
+}
+
+// isNamedDetail reports whether the user has made a column a detail column.
+func (r *parser) isNamedDetail(column int) bool {
+	return r.details[column] != "" && isDetail(r.given[key(r.name(column))])
 }
 
 // first returns the first column of a meaning, or -1 if there is none.

@@ -36,7 +36,11 @@ func (r *parser) completeLayout() error {
 	r.findDescriptions(sample)
 	accounts := r.accountColumns()
 	for _, i := range r.indexes("") {
-		if heading := shorten(r.headings[i]); heading != "" && !slices.Contains(r.describing, i) && !slices.Contains(accounts, i) {
+		if days := r.count(sample, i, isDay); days > 0 && days+r.count(sample, i, isZero) == len(sample) && !r.headingSuggests(i, Refunded) {
+			r.dated = append(r.dated, i)
+		}
+		if heading := shorten(r.headings[i]); heading != "" && (r.details[i] == "" || r.details[i] == Note && !r.isNamedDetail(i)) &&
+			!slices.Contains(r.describing, i) && !slices.Contains(accounts, i) {
 			r.Unread = append(r.Unread, heading)
 		}
 	}
@@ -185,7 +189,7 @@ func (r *parser) chooseAmounts(sample []*row) error {
 	case r.proveByBalance(sample, slices.Concat(numeric, r.indexes(In), r.indexes(Out), r.indexes(Balance))):
 		return nil
 	case hasAmounts(r.columns):
-		return r.askOtherSide(empty, numeric)
+		return nil // see [parser.doubtAmounts]
 	case len(numeric) == 0:
 		return r.noAmounts()
 	case len(money) == 0:
@@ -245,31 +249,6 @@ func (r *parser) chooseAmong(sample []*row, c Column) error {
 		choices = append(choices, choice)
 	}
 	return r.ask(fmt.Sprintf("how much did line %d move?", example.line), choices...)
-}
-
-// askOtherSide asks for the column that has the amounts of the rows that are empty in the known one.
-func (r *parser) askOtherSide(empty []*row, numeric []int) error {
-	missing, label := In, "money in, "
-	if r.has(In) {
-		missing, label = Out, "money out, "
-	} else if r.has(Amount) {
-		missing, label = Amount, ""
-	}
-	at := slices.IndexFunc(empty, func(of *row) bool {
-		return slices.ContainsFunc(numeric, func(i int) bool { return !isZero(r.value(of, i)) })
-	})
-	if at < 0 {
-		return nil
-	}
-	var choices []Choice
-	none := Choice{"nothing", Mapping{Columns: map[string]Column{}}}
-	for _, i := range numeric {
-		if none.Answer.Columns[r.name(i)] = Ignore; !isZero(r.value(empty[at], i)) {
-			choice := r.columnChoice(empty[at], i, missing)
-			choices = append(choices, Choice{label + choice.Label, choice.Answer})
-		}
-	}
-	return r.ask(fmt.Sprintf("how much did line %d move?", empty[at].line), append(choices, none)...)
 }
 
 // askAmounts asks which of the numeric columns hold the amounts.

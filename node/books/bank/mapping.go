@@ -2,16 +2,12 @@ package bank
 
 import (
 	"cmp"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
-	"path/filepath"
 	"slices"
+	"strings"
 
 	"pyvnode/ledger/book"
-	"pyvnode/ledger/durable"
 	"pyvnode/node/problem"
 	"pyvnode/node/text/sheet"
 )
@@ -38,6 +34,15 @@ type Mapping struct {
 	Marks map[string]string `json:"marks,omitempty"`
 	// Sheet selects the sheet of a workbook that has several tables.
 	Sheet string `json:"sheet,omitempty"`
+	// Types maps a row type to one of [Kinds].
+	Types map[string]string `json:"types,omitempty"`
+	// Assumed is the value of Out that was assumed for a card's last statement. A statement that
+	// suggests the opposite is a question.
+	Assumed string `json:"assumed,omitempty"`
+	// Layouts holds the confirmed mappings. Each applies to the tables whose headings have the
+	// fingerprint in its Headings.
+	Layouts  []Mapping `json:"layouts,omitempty"`
+	Headings string    `json:"headings,omitempty"`
 	// Review turns warnings into questions.
 	Review bool `json:"-"`
 	// AnyDate accepts implausible dates. It applies to one import only.
@@ -72,6 +77,7 @@ const (
 	SayNumber   problem.Option = "number"   // see [Mapping.Number]
 	SayTransfer problem.Option = "transfer" // as WORDS=ACCOUNT; see [Mapping.Transfers]
 	SayMarked   problem.Option = "marked"   // as WORD=booked or WORD=skipped; see [Mapping.Marks]
+	SayType     problem.Option = "type"     // as VALUE=KIND; see [Mapping.Types]
 	SaySheet    problem.Option = "sheet"    // see [Mapping.Sheet]
 	SayEncoding problem.Option = "encoding" // one of [sheet.Encodings]
 	SayAnyDate  problem.Option = "any-date" // see [Mapping.AnyDate]
@@ -85,6 +91,10 @@ func (m Mapping) With(now Mapping) Mapping {
 		Columns:   merge(m.Columns, now.Columns),
 		Transfers: merge(m.Transfers, now.Transfers),
 		Marks:     merge(m.Marks, now.Marks),
+		Types:     merge(m.Types, now.Types),
+		Layouts:   mergeLayouts(m.Layouts, &now),
+		Headings:  cmp.Or(now.Headings, m.Headings),
+		Assumed:   cmp.Or(now.Assumed, m.Assumed),
 		Fees:      slices.Compact(fees),
 		Encoding:  cmp.Or(now.Encoding, m.Encoding),
 		Dates:     cmp.Or(now.Dates, m.Dates),
@@ -104,15 +114,48 @@ func (m Mapping) With(now Mapping) Mapping {
 	}
 }
 
+// mergeLayouts returns the old layouts and those of now. An answer for the whole account replaces
+// those in the old layouts, which would otherwise hide it.
+func mergeLayouts(old []Mapping, now *Mapping) (all []Mapping) {
+	for _, layout := range old {
+		layout.Columns = without(layout.Columns, now.Columns)
+		layout.Marks, layout.Types = without(layout.Marks, now.Marks), without(layout.Types, now.Types)
+		if now.Out != "" {
+			layout.Out = ""
+		}
+		if now.Dates != "" {
+			layout.Dates = ""
+		}
+		if now.Decimal != "" {
+			layout.Decimal = ""
+		}
+		all = append(all, layout)
+	}
+	for _, layout := range now.Layouts {
+		if i := slices.IndexFunc(all, func(m Mapping) bool { return m.Headings == layout.Headings }); i >= 0 {
+			all[i] = all[i].With(layout)
+		} else {
+			all = append(all, layout)
+		}
+	}
+	return all
+}
+
 // merge returns the entries of both maps. A new key replaces an old one however it is spelled.
 func merge[V any](old, now map[string]V) map[string]V {
+	all := without(old, now)
+	maps.Copy(all, now)
+	return all
+}
+
+// without returns the entries of old whose keys are not in now.
+func without[V any](old, now map[string]V) map[string]V {
 	all, replaced := map[string]V{}, byKey(now)
 	for name, value := range old {
 		if _, ok := replaced[key(name)]; !ok {
 			all[name] = value
 		}
 	}
-	maps.Copy(all, now)
 	return all
 }
 
@@ -140,6 +183,16 @@ func (m *Mapping) Check() error {
 			return sheet.Unreadable("marked lines are either "+Booked+" or "+Skipped, "")
 		}
 	}
+	for _, kind := range m.Types {
+		if !slices.Contains(Kinds, kind) {
+			return sheet.Unreadable(fmt.Sprintf("there is no kind of row called %.40q", kind), "there are: "+strings.Join(Kinds, ", "))
+		}
+	}
+	for i := range m.Layouts {
+		if err := m.Layouts[i].Check(); err != nil {
+			return err
+		}
+	}
 	switch {
 	case m.Decimal != "" && m.Decimal != "," && m.Decimal != ".":
 		return sheet.Unreadable("a decimal mark is a comma or a point", "")
@@ -147,49 +200,4 @@ func (m *Mapping) Check() error {
 		return sheet.Unreadable("unknown date order", "it is day-first or month-first")
 	}
 	return nil
-}
-
-// MappingsFile is the file in a data directory that stores the mappings, by the account's stable
-// ID.
-const MappingsFile = "statements.json"
-
-const maxMappings = 1 << 20 // bytes
-
-// Mappings loads the mappings stored in a data directory.
-func Mappings(dir string) (map[string]Mapping, error) {
-	all := map[string]Mapping{}
-	raw, err := durable.ReadFile(filepath.Join(dir, MappingsFile), maxMappings)
-	if errors.Is(err, fs.ErrNotExist) {
-		return all, nil
-	}
-	if err == nil {
-		err = json.Unmarshal(raw, &all)
-	}
-	return all, err
-}
-
-// Keep stores an account's mapping, and removes those under its aliases.
-func Keep(dir, account string, m Mapping, aliases ...string) error {
-	all, err := Mappings(dir)
-	if err != nil {
-		return err
-	}
-	m.Columns = maps.Clone(m.Columns)
-	maps.DeleteFunc(m.Columns, func(heading string, c Column) bool { return c == Ignore && known()[key(heading)] == Balance }) // ignoring the balance applies to one file only
-	for _, alias := range aliases {
-		delete(all, alias)
-	}
-	all[account] = m
-	return writeMappings(dir, all)
-}
-
-func writeMappings(dir string, all map[string]Mapping) error {
-	raw, err := json.MarshalIndent(all, "", " ")
-	if err != nil {
-		return err
-	}
-	if len(raw) > maxMappings {
-		return fmt.Errorf("%s would have more than %d bytes", MappingsFile, maxMappings)
-	}
-	return durable.WriteFile(filepath.Join(dir, MappingsFile), raw, 0o600)
 }

@@ -117,16 +117,22 @@ func (r *parser) mt940Entry(line int, said, info, currency string) error {
 		s = unmoved
 	}
 	who, what := mt940Info(info)
-	if _, more, _ := strings.Cut(said, "\n"); what == "" {
+	first, more, _ := strings.Cut(said, "\n")
+	_, id, _ := strings.Cut(first, "//") // the bank's reference
+	code := m[6][min(1, len(m[6])):]
+	if what == "" {
 		what = more
 	}
 	if kind := m[6]; strings.HasSuffix(kind, "CHG") || strings.HasSuffix(kind, "BRF") {
 		what = joined(what, noteFee)
 	}
 	if m[3][0] == 'R' || strings.HasSuffix(m[6], "RTI") || mt940Return().MatchString(info) {
-		what = joined(what, noteReturned)
+		what, code = joined(what, noteReturned), noteReturned
 	}
-	return r.add(line, s, map[Column]string{Date: mt940Day(m[1], m[2]), Amount: sign + m[5], Who: who, Text: what, Currency: currency})
+	return r.add(line, s, map[Column]string{
+		Date: mt940Day(m[1], m[2]), Amount: sign + m[5], Who: who, Text: what, Currency: currency,
+		Type: code, ID: strings.TrimPrefix(id, "NONREF"),
+	})
 }
 
 // mt940Day returns the booking date. MT940 omits its year, so it is the one nearest the value date.

@@ -113,6 +113,8 @@ func ofxField(cells map[Column]string, name, value string) {
 		cells[Date] = value
 	case "TRNAMT":
 		cells[Amount] = value
+	case "FITID":
+		cells[ID] = value
 	case "NAME":
 		cells[Who] = value
 	case "MEMO":

@@ -2,6 +2,7 @@ package bank
 
 import (
 	"bytes"
+	"cmp"
 	"embed"
 	"encoding/json"
 	"errors"
@@ -42,6 +43,13 @@ type profile struct {
 	Frame    []string            `json:"frame"`    // first cells of the rows that are not transactions
 	Notes    map[string]string   `json:"notes"`    // by type, a word to add to the description
 
+	Provider string            `json:"provider"` // selects row types from types.txt
+	Types    map[string]string `json:"types"`    // further row types and their kinds
+	Kind     string            `json:"kind"`     // of all other rows
+	Flags    []flag            `json:"flags"`
+	Swapped  []string          `json:"swapped"`   // types whose payer and payee are the other way round
+	LateFees bool              `json:"late_fees"` // a row's balance may not include its fee yet
+
 	// Sample is an invented file with the lines that it must yield. The tests check both.
 	Sample struct {
 		Asset book.Asset `json:"asset"`
@@ -50,6 +58,27 @@ type profile struct {
 	} `json:"sample"`
 
 	own bool // from the user's directory
+}
+
+// flag is a column that changes a payment's kind unless it is empty, zero or one of Except.
+type flag struct {
+	Heading string   `json:"heading"`
+	Except  []string `json:"except"`
+	Kind    string   `json:"kind"`
+	Why     string   `json:"why"` // see [Line.Why]
+
+	column int
+}
+
+func (p *profile) hasTypes() bool { return p.Provider != "" || len(p.Types) > 0 }
+
+// typed returns the profile that gives the rows' types and details. A near match suffices, since
+// those change no amount.
+func (r *parser) typed() *profile {
+	if r.near != nil && r.near.Provider != cardTypes {
+		return r.near
+	}
+	return r.profile
 }
 
 //go:embed profiles/*.json
@@ -109,20 +138,22 @@ func readProfile(files fs.FS, name string) (*profile, error) {
 			return nil, fmt.Errorf("unknown column %q; there are: %s", c, ColumnNames())
 		}
 	}
-	p.Notes = byKey(p.Notes)
-	return p, (&Mapping{Dates: p.Dates}).Check()
+	if p.Provider != "" && providerTypes()[p.Provider] == nil {
+		return nil, fmt.Errorf("unknown provider %q", p.Provider)
+	}
+	for _, f := range append([]flag{{Kind: cmp.Or(p.Kind, KindPayment)}}, p.Flags...) {
+		if f.Kind == KindNone || !slices.Contains(Kinds, f.Kind) {
+			return nil, fmt.Errorf("%q is not a kind of line", f.Kind)
+		}
+	}
+	p.Notes, p.Types = byKey(p.Notes), byKey(p.Types)
+	return p, (&Mapping{Dates: p.Dates, Types: p.Types}).Check()
 }
 
 // matchProfile returns the profile for a row of headings, or the zero profile. The user's profiles
 // take precedence, and then the one that requires the most headings.
 func matchProfile(profiles []*profile, headings []string) *profile {
-	present := map[string]bool{}
-	for _, heading := range headings {
-		present[key(heading)] = true
-	}
-	isMissing := func(wanted string) bool {
-		return !slices.ContainsFunc(strings.Split(wanted, "|"), func(heading string) bool { return present[key(heading)] })
-	}
+	isMissing := missingFrom(headings)
 	best := new(profile)
 	for _, p := range profiles {
 		if len(p.Match) > len(best.Match) && (p.own || !best.own) && !slices.ContainsFunc(p.Match, isMissing) {
@@ -132,9 +163,44 @@ func matchProfile(profiles []*profile, headings []string) *profile {
 	return best
 }
 
+// missingFrom returns a test for the entries of [profile.Match] that the headings lack.
+func missingFrom(headings []string) func(wanted string) bool {
+	present := map[string]bool{}
+	for _, heading := range headings {
+		present[key(heading)] = true
+	}
+	return func(wanted string) bool {
+		return !slices.ContainsFunc(strings.Split(wanted, "|"), func(heading string) bool { return present[key(heading)] })
+	}
+}
+
+// nearProfile returns a profile that lacks only one or a third of its headings, and those headings.
+// Headings that any bank could use do not make a file resemble it.
+func nearProfile(profiles []*profile, headings []string) (best *profile, lacks []string) {
+	isMissing, most := missingFrom(headings), 0
+	for _, p := range profiles {
+		var missing []string
+		distinctive := 0
+		for _, wanted := range p.Match {
+			if name, _, _ := strings.Cut(wanted, "|"); isMissing(wanted) {
+				missing = append(missing, name)
+			} else if k := key(name); known()[k] == "" && k != "id" && (knownDetails()[k] == "" || k == "timezone") {
+				distinctive++
+			}
+		}
+		if found := len(p.Match) - len(missing); distinctive > 0 && len(missing) <= max(1, len(p.Match)/3) && found > most {
+			best, lacks, most = p, missing, found
+		}
+	}
+	return best, lacks
+}
+
 // assign gives the profile's meanings to the columns that have none, and marks them as taken.
 func (p *profile) assign(headings []string, columns []Column, taken map[Column]bool) {
 	for _, c := range slices.Sorted(maps.Keys(p.Columns)) {
+		if isDetail(c) {
+			continue
+		}
 		adds := repeats(c) || c == Fee
 		for _, heading := range p.Columns[c] {
 			wanted := key(heading)

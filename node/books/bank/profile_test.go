@@ -22,6 +22,9 @@ func TestProfiles(t *testing.T) {
 			t.Errorf("%s: %v", p.Name, err)
 			continue
 		}
+		if checkTotals(t, s, p.Sample.Asset); len(s.Warnings) > 0 {
+			t.Errorf("%s: %q", p.Name, s.Warnings)
+		}
 		var got []string
 		for _, l := range s.Lines {
 			got = append(got, fmt.Sprintf("%s %s %s|%s", l.Date, p.Sample.Asset.Text(l.Units), l.Who, l.Text))

@@ -97,6 +97,7 @@ func addUnread(random *rand.Rand, rows [][]string, first int) {
 // checkOutcomes checks that each of the rows has exactly one outcome.
 func checkOutcomes(t *testing.T, s *Statement, rows [][]string) {
 	t.Helper()
+	checkTotals(t, s, "EUR/2")
 	booked := map[int]bool{}
 	for _, l := range s.Lines {
 		booked[l.Line] = true
@@ -112,7 +113,7 @@ func checkOutcomes(t *testing.T, s *Statement, rows [][]string) {
 }
 
 // TestUnreadTextNeverDecides replaces descriptions and adds unread columns. The only permitted
-// effect is a question about a file in which nothing else marks a debit.
+// effect is a question about such a column, or about a file in which nothing else marks a debit.
 func TestUnreadTextNeverDecides(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(1, 2))
@@ -126,8 +127,13 @@ func TestUnreadTextNeverDecides(t *testing.T) {
 			addUnread(random, g.rows, 0)
 		}
 		s, err := Read(asCSV(t, g.rows), "EUR/2", Mapping{})
+		var m Mapping
+		if q, ok := errors.AsType[*Question](err); ok && added > 0 && strings.Contains(q.Text, "is not read") {
+			m = q.Choices[len(q.Choices)-1].Answer
+			s, err = Read(asCSV(t, g.rows), "EUR/2", m)
+		}
 		if q, ok := errors.AsType[*Question](err); ok && g.open && added > 0 {
-			s, err = Read(asCSV(t, g.rows), "EUR/2", q.Choices[0].Answer)
+			s, err = Read(asCSV(t, g.rows), "EUR/2", m.With(q.Choices[0].Answer))
 		}
 		if err != nil {
 			t.Fatalf("%q: %v", g.rows, err)

@@ -56,6 +56,7 @@ func (r *parser) spell(answer *Mapping) string {
 	}
 	say(SayColumns, pairs(answer.Columns)...)
 	say(SayMarked, pairs(answer.Marks)...)
+	say(SayType, pairs(answer.Types)...)
 	say(SayOut, answer.Out)
 	say(SayDates, string(answer.Dates))
 	say(SayDecimal, answer.Decimal)
@@ -81,4 +82,13 @@ func (r *parser) mapped(column int, c Column) Mapping {
 // columnChoice offers a column by its value in an example row.
 func (r *parser) columnChoice(example *row, column int, c Column) Choice {
 	return Choice{fmt.Sprintf("%s (column %q)", shorten(r.value(example, column)), r.name(column)), r.mapped(column, c)}
+}
+
+// quoted formats headings or types as a list.
+func quoted(names []string) string {
+	all := make([]string, len(names))
+	for i, name := range names {
+		all[i] = fmt.Sprintf("%.60q", name)
+	}
+	return strings.Join(all, ", ")
 }

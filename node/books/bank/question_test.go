@@ -52,9 +52,10 @@ func TestQuestions(t *testing.T) {
 		{":20:1\n:25:1\n:61:261113C5,00NTRFX\n:86:M\x81ller\n", "its letters are in an encoding that cannot be detected; where is the file from?",
 			slices.Repeat([]string{"11-13=500"}, 5)},
 		{"Date,Amount,Gross\n2026-11-13,-3,-4\n", "how much did line 2 move?", []string{"11-13=-300", "11-13=-400"}},
-		{"Date,Credit,Charged\n2026-11-13,2,\n2026-11-14,,3\n", "how much did line 3 move?", []string{"11-13=200 11-14=-300", "11-13=200"}},
+		{"Date,Credit,Charged\n2026-11-13,2,\n2026-11-14,,3\n", `the column "Charged" is not read, but could change line 3; what is it?`,
+			[]string{"11-13=200 11-14=-300", "11-13=200 11-14=300", "11-13=200 11-14=-300", "11-13=200 11-14=-300", "11-13=200"}},
 		{"2026-11-13,2026-11-12,-3.00\n", "on which day was line 1 booked?", []string{"11-13=-300", "11-12=-300"}},
-		{"Date,Amount,Currency,Charged\n2026-11-13,-3.00,EUR,-3.00\n2026-11-14,-5.00,USD,-4.50\n", "line 3 is in USD; what did it move in this account?",
+		{"Date,Amount,Currency,Charged\n2026-11-13,-3.00,EUR,-3.00\n2026-11-14,-5.00,USD,-4.50\n", `the column "Charged" is not read, but could change line 3; what is it?`,
 			[]string{"11-13=-300 11-14=-450", "11-13=-300"}},
 		{"Date,Amount,Product\n2026-11-13,-2,Current\n2026-11-14,3,Savings\n", "the file has lines of several accounts; which is this one?",
 			[]string{"11-13=-200", "11-14=300", "11-13=-200 11-14=300"}},
@@ -68,7 +69,7 @@ func TestQuestions(t *testing.T) {
 		var got []string
 		for _, choice := range q.Choices {
 			dir := t.TempDir() // the answer must survive being stored
-			if err := Keep(dir, "account", choice.Answer); err != nil {
+			if err := Keep(dir, "account", "import", choice.Answer); err != nil {
 				t.Fatal(err)
 			}
 			kept, err := Mappings(dir)

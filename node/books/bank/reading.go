@@ -3,6 +3,7 @@ package bank
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 )
@@ -12,6 +13,8 @@ type reading struct {
 	direction   direction
 	way         int  // index of the direction among the candidates
 	feeIncluded bool // the amounts already include the fees
+	feeUnsigned bool // a fee with the opposite sign was charged too, not returned
+	daily       bool // the balances are those at the end of each day
 	labelsMove  bool // dated rows with a balance label are ordinary movements
 	owed        bool // the balances show a debt, as on a card statement
 	pending     int  // if not 0, pending rows count if the balance moved; -1 if the newest row is first
@@ -31,7 +34,16 @@ func (r *parser) chooseReading() (*reading, error) {
 			}
 		}
 	}
+	if slices.ContainsFunc(fees, func(of *row) bool { return of.feeBack != 0 }) {
+		all = append(all, varied(all, func(how *reading) { how.feeUnsigned = true })...)
+	}
 	fit, checks := r.fitting(all)
+	if len(fit) == 0 {
+		daily := varied(all, func(how *reading) { how.daily = true })
+		fit, checks = r.fitting(daily)
+		all = append(all, daily...)
+	}
+	r.proven = checks > 0
 	if len(fit) == 0 {
 		if !sure && !r.has(Balance) {
 			return nil, r.askDirection(directions)
@@ -56,7 +68,16 @@ func (r *parser) chooseReading() (*reading, error) {
 	case differ(func(other reading) bool { return other.feeIncluded != how.feeIncluded }) && !r.confirmed(Fee):
 		return nil, r.askFee(fees[0])
 	}
-	return how, r.askStatus(checks > 0)
+	return how, cmp.Or(r.askStatus(checks > 0), r.raiseCardSign(&how.direction))
+}
+
+// varied returns changed copies of the readings.
+func varied(all []reading, change func(*reading)) []reading {
+	all = slices.Clone(all)
+	for i := range all {
+		change(&all[i])
+	}
+	return all
 }
 
 // isExplicit reports whether something other than the amounts' signs gives the direction.
@@ -95,10 +116,16 @@ func (r *parser) fitting(all []reading) (fit []reading, most int) {
 // nearest returns the reading that gets furthest in an inconsistent file, so that the finding names
 // the line that is really wrong.
 func (r *parser) nearest(all []reading) *reading {
-	best, furthest := 0, 0
+	all = append(all, varied(all, func(how *reading) { how.owed = r.format != signedByCode })...)
+	way := 1
+	if rows := r.moving(func(of *row) bool { return of.date != 0 }); len(rows) > 0 && rows[0].date > rows[len(rows)-1].date {
+		way = -1
+	}
+	all = append(all, varied(all, func(how *reading) { how.pending = way })...)
+	best, furthest := 0, math.MinInt
 	for i := range all {
-		if _, mismatch := r.verify(&all[i]); mismatch > furthest && !all[i].direction.turned {
-			best, furthest = i, mismatch
+		if _, mismatch := r.verify(&all[i]); mismatch != 0 && way*mismatch > furthest && !all[i].direction.turned {
+			best, furthest = i, way*mismatch
 		}
 	}
 	return &all[best]
@@ -109,7 +136,7 @@ func (r *parser) nearest(all []reading) *reading {
 func (r *parser) verify(how *reading) (checks, mismatch int) {
 	d := &how.direction
 	// Without any sign, reading the file backwards would turn falling balances into rising ones.
-	ordered := r.Out == "" && d.words == nil && r.has(Amount) && !r.has(In) && !r.has(Out) &&
+	ordered := !how.daily && r.Out == "" && d.words == nil && r.has(Amount) && !r.has(In) && !r.has(Out) &&
 		!slices.ContainsFunc(r.rows, func(of row) bool { return of.amount < 0 || of.plus })
 	for i := range r.parts {
 		if r.parts[i].other {
@@ -182,6 +209,9 @@ func (r *parser) entries(part int, how *reading) (opening *entry, entries []entr
 			}
 		case of.hasAmount():
 			e.Date, e.Units, e.gap = of.date, of.total(how), of.badAmount != "" || of.date == 0
+			if r.typed().LateFees {
+				e.late = of.charged(how)
+			}
 		case !e.hasBalance: // with one, a change would reveal a missing amount
 			continue
 		}
@@ -197,6 +227,9 @@ func (r *parser) entries(part int, how *reading) (opening *entry, entries []entr
 		if e != nil && how.owed {
 			e.balance = -e.balance
 		}
+	}
+	if how.daily {
+		keepDailyBalances(entries)
 	}
 	return opening, entries, closing
 }
@@ -239,52 +272,10 @@ func (r *parser) askStatus(checked bool) error {
 	if len(rows) == 0 {
 		return nil
 	}
-	status := strings.ReplaceAll(shorten(r.cell(rows[0], Status)), "=", " ")
+	column := r.statuses[slices.IndexFunc(r.statuses, func(i int) bool { return r.stateIn(rows[0], i) == unclear })]
+	status := strings.ReplaceAll(shorten(r.value(rows[0], column)), "=", " ")
 	marked := func(mark string) Mapping { return Mapping{Marks: map[string]string{status: mark}} }
 	return r.ask(fmt.Sprintf("did line %d, %s, with the status %q, move money?", rows[0].line, r.asset.Text(rows[0].moved(new(direction))), status),
 		Choice{"it did", marked(Booked)}, Choice{"it did not, or all of it was paid back", marked(Skipped)},
-		Choice{"the column means something else", r.mapped(r.first(Status), Ignore)})
-}
-
-// collect assigns each row its outcome under a reading. If the balances contradict the reading, no
-// lines are returned.
-func (r *parser) collect(how *reading) {
-	_, mismatch := r.verify(how)
-	if mismatch != 0 {
-		hint := "get the complete file again"
-		if r.has(Balance) {
-			hint += "; if lines were taken out on purpose, say " + r.Say(SayColumns, r.heading(Balance)+"=ignore")
-		}
-		r.wrong(mismatch, "%s; %s", broken, hint)
-	}
-	for part := range r.parts {
-		rows := r.rowsOf(part)
-		for i := range rows {
-			of := &rows[i]
-			switch s, why := stateUnder(rows, i, how), cmp.Or(of.badAmount, of.badDate); {
-			case of.line == mismatch:
-			case of.other:
-				r.Others = append(r.Others, of.line)
-			case s == unmoved:
-				r.LeftOut, r.Unmoved = append(r.LeftOut, of.line), append(r.Unmoved, of.line)
-			case s == summary, !of.hasAmount():
-				r.LeftOut = append(r.LeftOut, of.line)
-			case why != "":
-				r.wrong(of.line, "%s", why)
-			case mismatch != 0:
-				r.Withheld = append(r.Withheld, of.line)
-			default:
-				lines := r.linesOf(of, how)
-				if r.Lines = append(r.Lines, lines...); len(lines) == 0 {
-					r.LeftOut = append(r.LeftOut, of.line)
-				}
-			}
-		}
-		if mismatch != 0 || r.parts[part].other || len(r.Findings) > 0 {
-			continue
-		}
-		if at := heldAtEnd(r.entries(part, how)); at != nil && (r.Held == nil || at.Date >= r.Held.Date) {
-			r.Held = at
-		}
-	}
+		Choice{"the column means something else", r.mapped(column, Ignore)})
 }

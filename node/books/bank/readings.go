@@ -51,12 +51,12 @@ func (r Readings) AddTo(dir string) error {
 			return fmt.Errorf("invalid file name of a statement profile: %.80q", name)
 		}
 	}
-	all, err := Mappings(dir)
+	all, err := readMappings(dir)
 	if err != nil {
 		return err
 	}
 	for account, m := range r.Mappings {
-		all[account] = m.With(all[account])
+		all[account] = storedMapping{Mapping: m.With(all[account].Mapping)}
 	}
 	if err := writeMappings(dir, all); err != nil {
 		return err

@@ -14,23 +14,28 @@ import (
 
 // row is one record of a file.
 type row struct {
-	line    int
-	cells   []string
-	account string // its account, if the file names one
-	label   string // words that call it a balance or a turnover
-	note    string // added to its description
-	other   bool   // it belongs to a different account or currency
-	state   state
+	line      int
+	cells     []string
+	account   string // its account, if the file names one
+	label     string // words that call it a balance or a turnover
+	note      string // added to its description
+	continued string // the text of the rows that continue it
+	kind      string // if something other than its type gives it
+	currency  string // set only if it is not the account's
+	other     bool   // it belongs to a different account or currency
+	state     state
 
 	// The parsed cells. Amounts have their signs as written, except that a charged fee is negative.
 	amount, in, out, fee, net, refund, match, balance int64
+	feeBack                                           int64 // the part of the fee whose sign says that it was returned
 
 	plus, hasNet, hasBalance bool // plus means that the amount is explicitly positive
+	netOnly                  bool // the amount is taken from the net column
 	date                     book.Date
 	badAmount, badDate       string // findings
 }
 
-// Words added to descriptions, by which proposals recognise the kind of a line.
+// Words added to descriptions. References depend on them.
 const (
 	noteFee      = "fee"
 	noteRefund   = "refund"
@@ -86,7 +91,7 @@ func (r *parser) cell(of *row, c Column) string { return r.value(of, r.first(c))
 func (of *row) isMoving() bool { return !of.other && of.state <= unclear }
 
 func (of *row) hasAmount() bool {
-	return of.amount != 0 || of.in != 0 || of.out != 0 || of.fee != 0 || of.match != 0 || of.badAmount != ""
+	return of.amount != 0 || of.in != 0 || of.out != 0 || of.fee != 0 || of.match != 0 || of.refund != 0 || of.badAmount != ""
 }
 
 // moving returns the moving rows that meet a condition.
@@ -147,7 +152,29 @@ func (r *parser) parseAmounts() error {
 				Choice{"less than a thousand, with decimals", Mapping{Decimal: mark}})
 		}
 	}
+	r.findReturnedFees()
 	return nil
+}
+
+// findReturnedFees marks the fees whose sign is the opposite of that on incoming payments.
+func (r *parser) findReturnedFees() {
+	if r.profile.Net || r.profile.Cents || r.has(FeeDirection) {
+		return
+	}
+	rows := r.moving(func(of *row) bool { return of.fee != 0 })
+	for _, column := range r.indexes(Fee) {
+		fees, usual := make([]int64, len(rows)), 0
+		for i, of := range rows {
+			if fees[i], _ = r.units(r.value(of, column)); of.amount+of.in > 0 {
+				usual += cmp.Compare(fees[i], 0)
+			}
+		}
+		for i, of := range rows {
+			if usual*cmp.Compare(fees[i], 0) < 0 {
+				of.feeBack += abs(fees[i])
+			}
+		}
+	}
 }
 
 // parseRow parses a row's amounts. It returns the first cell that it cannot parse, if any.
@@ -207,6 +234,9 @@ func (r *parser) parseRow(of *row) (bad string) {
 	if r.has(InCurrency) && r.has(OutCurrency) {
 		r.keepOwnSide(of)
 	}
+	if of.hasNet && !of.hasAmount() {
+		of.amount, of.netOnly = of.net, true
+	}
 	if both := of.in - abs(of.out); of.in != 0 && of.out != 0 || of.amount != 0 && both != 0 && of.amount != both && of.amount != abs(both) {
 		of.badAmount = cmp.Or(of.badAmount, "it has two amounts, which differ; correct one, or split the line")
 	}
@@ -220,6 +250,9 @@ func (r *parser) keepOwnSide(of *row) {
 		of.note = "exchanged to " + r.cell(of, In) + " " + r.cell(of, InCurrency)
 	} else if exchange {
 		of.note = "exchanged from " + r.cell(of, Out) + " " + r.cell(of, OutCurrency)
+	}
+	if of.note != "" {
+		of.kind = KindExchange
 	}
 	if !left {
 		of.fee = 0
@@ -252,13 +285,15 @@ func (of *row) charged(how *reading) int64 {
 		return of.net - units
 	case how.feeIncluded:
 		return 0
+	case how.feeUnsigned:
+		return of.fee
 	}
-	return of.fee
+	return of.fee + 2*of.feeBack
 }
 
 // refunded returns the signed amount that a row says was paid back.
 func (of *row) refunded(how *reading) int64 {
-	if of.moved(&how.direction) <= 0 { // the row is the refund itself
+	if of.moved(&how.direction) < 0 { // the row is the refund itself
 		return 0
 	}
 	return -of.refund
@@ -268,14 +303,34 @@ func (of *row) refunded(how *reading) int64 {
 func (r *parser) linesOf(of *row, how *reading) []Line {
 	units, text := of.moved(&how.direction), r.description(of)
 	who := shorten(cmp.Or(r.who(of, units), nameIn(text, units)))
-	refunded := of.date
-	if d, bad := readDate(r.cell(of, RefundDate)); of.refund != 0 && bad == "" {
-		refunded = book.DateOf(d.In(r.Dates).Time())
+	main := Line{Line: of.line, Date: of.date, Units: units, Who: who, Text: shorten(text)}
+	r.describe(&main, of)
+	lines := []Line{main}
+	add := func(l Line) {
+		if l.Units != 0 {
+			l.Line, l.Date, l.Dates = of.line, cmp.Or(l.Date, of.date), main.Dates
+			l.ID, l.Related, l.Fund = main.ID, cmp.Or(main.ID, main.Related), main.Fund
+			lines = append(lines, l)
+		}
 	}
-	return slices.DeleteFunc([]Line{
-		{Line: of.line, Date: of.date, Units: units, Who: who, Text: shorten(text), Kind: KindPayment},
-		{Line: of.line, Date: of.date, Units: of.match, Who: shorten(r.cell(of, Employer)), Text: noteMatch, Kind: KindPayment},
-		{Line: of.line, Date: of.date, Units: of.charged(how), Text: noteFee, Kind: KindFee},
-		{Line: of.line, Date: refunded, Units: of.refunded(how), Who: who, Text: noteRefund, Kind: KindRefund},
-	}, func(l Line) bool { return l.Units == 0 })
+	if of.match != 0 {
+		add(Line{Kind: KindPayment, Units: of.match, Who: shorten(r.cell(of, Employer)), Text: noteMatch, Note: shorten(joined(text, main.Note))})
+	}
+	add(Line{Kind: KindFee, Units: of.charged(how), Text: noteFee})
+	if of.refund != 0 {
+		refund := Line{Kind: KindRefund, Units: of.refunded(how), Who: who, Name: main.Name, Text: noteRefund}
+		if d, bad := readDate(r.cell(of, RefundDate)); bad == "" {
+			refund.Date = book.DateOf(d.In(r.Dates).Time())
+		}
+		add(refund)
+	}
+	if why := r.inconsistency(of, how); why != "" {
+		for i := range lines {
+			lines[i].Kind, lines[i].Why = KindAsk, why
+		}
+	}
+	if units == 0 {
+		return lines[1:]
+	}
+	return lines
 }

@@ -18,7 +18,7 @@ const (
 
 // Words in a status column.
 var (
-	returned = onceKeys("refunded,partially refunded")
+	returned = onceKeys("refunded,partially refunded,charged back,chargeback")
 	settled  = onceKeys("completed,complete,booked,book,posted,cleared,settled,success,successful,succeeded,processed,executed,paid,ok,done,reconciled,gebucht,verbucht,umsatz gebucht,ausgeführt," +
 		"abgeschlossen,erledigt,comptabilisé,effectué,exécuté,terminé,traité,validé,uitgevoerd,verwerkt,geboekt,voltooid,completado,completada,realizado,contabilizado,ejecutado,contabilizzato,eseguito,completato," +
 		"concluído,efetuado,bokförd,genomförd,bogført,udført,bokført,utført,zaksięgowana,zaksięgowano,zrealizowana,wykonana,tamamlandı,исполнено,исполнен,проведено,выполнено,交易成功,支付成功,成功,已入账,已完成,对方已收钱,已存入零钱,已转账,已全额退款,退款成功,مكتملة,مكتمل,ناجحة,منفذة")
@@ -64,7 +64,19 @@ func (r *parser) stateOf(of *row) state {
 	if date := r.cell(of, Date); !strings.ContainsAny(date, "0123456789") && (waiting()[word(date)] || failed()[word(date)]) {
 		return unmoved
 	}
-	status := word(r.cell(of, Status))
+	if r.listedKind(r.cell(of, Type)) == KindNone {
+		return unmoved
+	}
+	s := moves
+	for _, column := range r.statuses {
+		s = max(s, r.stateIn(of, column))
+	}
+	return s
+}
+
+// stateIn returns the state that one status column gives a row.
+func (r *parser) stateIn(of *row, column int) state {
+	status := word(r.value(of, column))
 	is := func(listed string) bool { return key(listed) == status }
 	switch {
 	case status == "", r.Marks[status] == Booked:
@@ -79,7 +91,7 @@ func (r *parser) stateOf(of *row) state {
 		if a, _ := parse(r.cell(of, Amount)); a.negative || r.has(Balance) || !isZero(r.cell(of, Refunded)) {
 			return moves
 		}
-	case len(status) == 2 && key(r.heading(Status)) == "state": // part of an address
+	case len(status) == 2 && key(r.headings[column]) == "state": // part of an address
 		return moves
 	}
 	return unclear

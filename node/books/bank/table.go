@@ -51,6 +51,30 @@ func noTable() error {
 	return sheet.Unreadable(fmt.Sprintf("none of the first %d lines has both a date and an amount, or their headings", headingWithin), askFor)
 }
 
+var dateLike = sheet.Pattern(`^(\d{1,4}[-/. ]+\pL*\d*[-/. ]+\d{2,4}|\d{10,14})\b`)
+
+// explainNoTable names the cell that keeps a row with an amount from being read, if it resembles a
+// date or the user has called it one.
+func (r *parser) explainNoTable(text, separators string) error {
+	for _, separator := range separators {
+		for line, cells := range rows(text, separator, nil) {
+			if line > headingWithin {
+				break
+			}
+			if !slices.ContainsFunc(cells, isMoney) {
+				continue
+			}
+			for i, cell := range cells {
+				if r.given[strconv.Itoa(i+1)] == Date || len(r.given) == 0 && !isMoney(cell) && dateLike().MatchString(cell) {
+					return sheet.Unreadable(fmt.Sprintf("line %d has an amount, but %.30q is not a known form of date", line, cell),
+						"write the dates as YYYY-MM-DD")
+				}
+			}
+		}
+	}
+	return noTable()
+}
+
 // table parses CSV.
 func (r *parser) table(text string, profiles []*profile) error {
 	for line := range strings.Lines(text) {
@@ -67,10 +91,10 @@ func (r *parser) table(text string, profiles []*profile) error {
 	}
 	h, ok := r.findHeader(rest, separators, profiles)
 	if !ok {
-		return noTable()
+		return r.explainNoTable(rest, separators)
 	}
 	r.begin()
-	r.useHeader(h)
+	r.useHeader(h, profiles)
 	var err error
 	bad := func(line int, why error) {
 		if errors.As(why, new(*sheet.FileError)) {
@@ -112,13 +136,27 @@ func (r *parser) table(text string, profiles []*profile) error {
 }
 
 // useHeader gives the columns their meanings.
-func (r *parser) useHeader(h header) {
+func (r *parser) useHeader(h header, profiles []*profile) {
+	r.useLayout(h.headings)
 	r.headings, r.profile = h.headings, cmp.Or(h.profile, r.profile)
 	r.columns = r.columnsOf(h.headings, r.profile)
 	r.Profile, r.Dates = r.profile.Name, cmp.Or(r.profile.Dates, r.Dates)
 	for i := range r.columns {
 		if c := r.given[strconv.Itoa(i+1)]; c != "" && r.name(i) == strconv.Itoa(i+1) {
 			r.setColumn(i, c)
+		}
+	}
+	if r.Profile == "" {
+		var lacks []string
+		if r.near, lacks = nearProfile(profiles, h.headings); len(lacks) > 0 {
+			r.warn("the file nearly matches the profile %q, but lacks %s. Check its amounts and signs, or export it with all columns",
+				r.near.Name, quoted(lacks))
+		}
+	}
+	r.findDetails()
+	for n, i := range r.indexes(Status) {
+		if n == 0 || r.given[key(r.name(i))] == Status {
+			r.statuses = append(r.statuses, i)
 		}
 	}
 }

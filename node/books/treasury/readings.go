@@ -45,7 +45,7 @@ func ImportAndRemember(ctx context.Context, t *Treasury, in Importing, file io.R
 	if out == nil || in.DryRun || refused != nil && refused.Class == problem.ClassUsage {
 		return out, err
 	}
-	if failed := bank.Keep(t.Vault.DataDir(), account.String(), m, account.Keys()...); failed != nil {
+	if failed := bank.Keep(t.Vault.DataDir(), account.String(), "", m, account.Keys()...); failed != nil {
 		return out, errors.Join(failed, err)
 	}
 	return out, errors.Join(CopyReadings(ctx, t.Vault), err)

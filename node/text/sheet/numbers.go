@@ -4,6 +4,7 @@ import (
 	"encoding/xml"
 	"errors"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/xuri/excelize/v2"
@@ -88,7 +89,7 @@ func (f *numberFormats) format(number string, style int) (string, error) {
 		return "", err
 	}
 	shown, err := f.scratch.GetCellValue(scratchSheet, scratchCell)
-	if err != nil || shown == number {
+	if err != nil || shown == number || !isDateFormat(f.codes[id]) {
 		return shown, err
 	}
 	return dayOf(shown, number, f.from1904), nil
@@ -109,6 +110,15 @@ func (f *numberFormats) scratchStyle(id int) (int, error) {
 	made, err := f.scratch.NewStyle(&style)
 	f.made[id] = made
 	return made, err
+}
+
+// literals matches the parts of a number format that are not placeholders.
+var literals = Pattern(`"[^"]*"|\[[^\]]*\]|[\\_*].`)
+
+// isDateFormat reports whether a custom format can show a date. Digits that are only padded or
+// grouped, as in 00000101 or 01-02-03, can resemble one. No built-in format, whose code is "", does that.
+func isDateFormat(code string) bool {
+	return code == "" || strings.ContainsAny(literals().ReplaceAllString(code, ""), "dDmMyY")
 }
 
 // dayOf returns a date that is stored as a number of days as YYYY-MM-DD, and anything else as shown.

@@ -199,3 +199,18 @@ func FuzzSheets(f *testing.F) {
 		}
 	})
 }
+
+func TestPaddedNumbersAreNotDates(t *testing.T) {
+	t.Parallel()
+	for code, want := range map[string]string{"00000000": "00010203", `[Red]00\-00\-00`: "01-02-03", "yyyymmdd": "1927-12-07"} {
+		raw := book(t, func(f *excelize.File) {
+			style, err := f.NewStyle(&excelize.Style{CustomNumFmt: &code})
+			must(t, err, f.SetCellValue("Sheet1", "A1", 10203), f.SetCellStyle("Sheet1", "A1", "A1", style))
+		})
+		sheets, _, err := Sheets(raw, UploadLimit)
+		must(t, err)
+		if got := strings.Trim(sheets[0].Text, "\"\n"); got != want {
+			t.Errorf("format %s: %s, want %s", code, got, want)
+		}
+	}
+}

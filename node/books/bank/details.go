@@ -1,0 +1,143 @@
+package bank
+
+import (
+	"cmp"
+	_ "embed" // for the headings
+	"slices"
+	"strings"
+	"sync"
+	"unicode"
+
+	"pyvnode/ledger/book"
+)
+
+// Detail columns fill the fields of a [Line] that its reference does not depend on. To keep
+// references stable, they count as unread wherever the name and the description are chosen.
+const (
+	Account  Column = "account" // which of the holder's accounts the row belongs to
+	ID       Column = "id"
+	Related  Column = "related" // the ID of the payment that the row refunds or holds
+	Name     Column = "name"    // the counterparty, if no other column has it
+	Fund     Column = "fund"
+	Category Column = "category"
+	Note     Column = "note" // text that does not decide whether or how a row counts
+)
+
+var detailColumns = []Column{Account, ID, Related, Name, Fund, Category, Note}
+
+func isDetail(c Column) bool { return slices.Contains(detailColumns, c) }
+
+//go:embed details.txt
+var detailsText string
+
+var knownDetails = sync.OnceValue(func() map[string]Column { return readHeadings(detailsText) })
+
+// findDetails moves the user's detail columns out of r.columns, and adds those that the profile or
+// a known heading gives.
+func (r *parser) findDetails() {
+	r.details = make([]Column, len(r.columns))
+	p := r.typed()
+	for i, heading := range r.headings {
+		switch c := r.columns[i]; {
+		case isDetail(c):
+			r.details[i] = c
+			r.setColumn(i, "")
+			continue
+		case c == Ignore:
+			continue
+		case c == "" && !r.has(Type) && containsKey(p.Columns[Type], heading): // of a near match
+			r.setColumn(i, Type)
+		case c == "":
+			r.details[i] = knownDetails()[key(heading)]
+		}
+		for _, c := range detailColumns {
+			if containsKey(p.Columns[c], heading) {
+				r.details[i] = c
+			}
+		}
+		for _, f := range p.Flags {
+			if key(f.Heading) == key(heading) {
+				f.column = i
+				r.flags, r.details[i] = append(r.flags, f), Note
+			}
+		}
+	}
+}
+
+// describe fills the details of a row's main line.
+func (r *parser) describe(l *Line, of *row) {
+	var notes, related []string
+	dates := l.Dates[:0]
+	for i, c := range r.columns {
+		if r.details[i] == "" && c != "" && c != Type && c != Who || of.at(i) == "" {
+			continue
+		}
+		switch cell := shorten(shown(of.at(i))); r.details[i] {
+		case ID:
+			l.ID = cmp.Or(l.ID, strings.ReplaceAll(cell, " ", ""))
+		case Related:
+			related = append(related, strings.ReplaceAll(cell, " ", ""))
+		case Fund:
+			l.Fund = joined(l.Fund, cell)
+		case Category:
+			l.Category = cmp.Or(l.Category, cell)
+		case Name:
+			if l.Party() == "" {
+				l.Name = cell
+			}
+		case Account:
+		default:
+			if slices.Contains(r.dated, i) {
+				if d, bad := readDate(r.value(of, i)); bad == "" && len(dates) < cap(dates) {
+					dates = append(dates, book.DateOf(d.In(r.Dates).Time()))
+				}
+			} else if cell != l.Who && strings.ContainsFunc(cell, unicode.IsLetter) {
+				notes = append(notes, cell)
+			}
+		}
+	}
+	l.Type, l.Related = shorten(r.cell(of, Type)), shorten(strings.Join(slices.Compact(related), " "))
+	l.Note = shorten(joined(append(notes, of.continued)...))
+	if containsKey(r.profile.Swapped, l.Type) {
+		l.Name = shorten(r.who(of, -l.Units))
+	}
+	l.Kind, l.Why = r.kindOf(of, l.Units)
+	if r.format == formatQIF {
+		r.describeQIF(l, r.splits[of.line])
+	}
+}
+
+// joinContinuations adds the text of rows without a date or an amount to the row directly above.
+func (r *parser) joinContinuations() {
+	var above *row
+	for i := range r.rows {
+		switch of := &r.rows[i]; {
+		case of.hasAmount():
+			above = of
+		case !of.isMoving() || r.cell(of, Date) != "" || i > 0 && of.line != r.rows[i-1].line+1:
+			above = nil
+		case above != nil:
+			above.continued = shorten(joined(above.continued, r.who(of, 1), r.description(of)))
+		}
+	}
+}
+
+// dropSharedIDs removes the IDs that do not tell two payments apart. Some banks repeat one ID for a
+// whole batch, and all but its first payment would look imported already.
+func (s *Statement) dropSharedIDs() {
+	type identity struct {
+		id, kind string
+		date     book.Date
+		units    int64
+	}
+	first := map[identity]*Line{}
+	for i := range s.Lines {
+		l := &s.Lines[i]
+		same := identity{l.ID, l.Kind, l.Date, l.Units}
+		if other := first[same]; other != nil {
+			l.ID, other.ID = "", ""
+		} else if l.ID != "" {
+			first[same] = l
+		}
+	}
+}

@@ -1,0 +1,71 @@
+package bank
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// TestUnreadColumns puts values under a heading that means nothing in any language.
+func TestUnreadColumns(t *testing.T) {
+	t.Parallel()
+	const warns, silent = "warns", "silent"
+	for values, want := range map[[3]string]string{ // the lines after the first answer
+		{"EUR", "usd", "EUR"}:                          "06-13=5000 06-15=-700",
+		{"OK", "Отклонено", "OK"}:                      "06-13=5000 06-15=-700",
+		{"1.50", "", ""}:                               "06-13=5000 06-13=-150 06-14=2000 06-15=-700",
+		{"Donation", "Donation", "Payout"}:             "06-13=5000 06-14=2000 06-15=-700",
+		{"Teljesült", "Sikertelen", "Teljesült"}:       warns,
+		{"Folyószámla", "Megtakarítás", "Folyószámla"}: warns,
+		{"2", "1", "0"}:                                warns,
+		{"", "USD", ""}:                                warns,
+		{"EUR", "EUR", "EUR"}:                          silent,
+		{"50.00", "20.00", "7.00"}:                     silent,
+		{"a@example.org", "b@example.org", ""}:         silent,
+		{"2026-06-14", "2026-06-15", ""}:               silent,
+	} {
+		file := fmt.Sprintf("Date,Name,Amount,Qq\n2026-06-13,Ida,50,%s\n2026-06-14,Tom,20,%s\n2026-06-15,Una,-7,%s\n", values[0], values[1], values[2])
+		switch want {
+		case silent:
+			mustRead(t, file, Mapping{Review: true})
+		case warns:
+			mustAsk(t, file, Mapping{Review: true})
+			if s := mustRead(t, file, Mapping{}); len(s.Warnings) != 1 || !strings.Contains(s.Warnings[0], `"Qq"`) {
+				t.Errorf("%q: warnings %q", values, s.Warnings)
+			}
+		default:
+			if got := amounts(mustRead(t, file, mustAsk(t, file, Mapping{}).Choices[0].Answer)); got != want {
+				t.Errorf("%q: %s, want %s", values, got, want)
+			}
+		}
+		if s := mustRead(t, file, Mapping{Review: true, Columns: map[string]Column{"Qq": Note}}); len(s.Warnings) > 0 {
+			t.Errorf("%q as a note: %q", values, s.Warnings)
+		}
+	}
+}
+
+func TestUnreadAccountColumn(t *testing.T) {
+	t.Parallel()
+	const file = "Date,Name,Amount,Qq\n2026-06-13,Ida,5,Main xx7301\n2026-06-14,Tom,2,Savings xx8842\n2026-06-15,Una,-7,Main xx7301\n"
+	m := mustAsk(t, file, Mapping{}).Choices[0].Answer
+	for _, m := range []Mapping{m.With(mustAsk(t, file, m).Choices[0].Answer), {Number: "7301"}} {
+		if got := amounts(mustRead(t, file, m)); got != "06-13=500 06-15=-700" {
+			t.Errorf("%+v: %s", m, got)
+		}
+	}
+}
+
+func TestCardSigns(t *testing.T) {
+	t.Parallel()
+	first := mustRead(t, "Date,Amount\n2026-06-13,5\n", Mapping{Card: true})
+	if amounts(first) != "06-13=-500" || len(first.Warnings) != 1 {
+		t.Errorf("%s, %q", amounts(first), first.Warnings)
+	}
+	mustAsk(t, "Date,Amount\n2026-07-13,-5\n", Mapping{Card: true, Assumed: first.CardSign})
+
+	const flagged = "Date,Name,Amount,Qq\n2026-06-13,Shop,5,\n2026-06-14,Bank,5,Y\n"
+	m := Mapping{Card: true}
+	if got := amounts(mustRead(t, flagged, m.With(mustAsk(t, flagged, m).Choices[2].Answer))); got != "06-13=-500 06-14=500" {
+		t.Errorf("credits marked by a flag: %s", got)
+	}
+}
