@@ -120,5 +120,18 @@ func (r *Reader) Line() int { return r.line }
 
 // UnixLines replaces CR LF and CR with LF. It does not copy a text that has neither.
 func UnixLines(text string) string {
-	return strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n")
+	if !strings.Contains(text, "\r") {
+		return text
+	}
+	var out strings.Builder
+	out.Grow(len(text))
+	for {
+		line, rest, found := strings.Cut(text, "\r")
+		out.WriteString(line)
+		if !found {
+			return out.String()
+		}
+		out.WriteByte('\n')
+		text = strings.TrimPrefix(rest, "\n")
+	}
 }
