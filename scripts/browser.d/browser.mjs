@@ -86,7 +86,7 @@ export async function accessible(page) {
   );
 }
 
-// looked checks a page in light, dark and on a telephone, and takes a picture of each.
+// looked checks a page in light, dark and on a telephone, and takes a picture of each and one right-to-left.
 export async function looked(page, name) {
   const size = page.viewportSize();
   const views = [
@@ -102,6 +102,10 @@ export async function looked(page, name) {
     assert.ok(wide <= 0, `${page.url()} is ${wide} px too wide at ${view.width} px`);
     await page.screenshot({ path: path.join(process.env.PICTURES, `${name}${suffix}.png`), fullPage: true });
   }
+  const direction = await page.evaluate(() => document.dir);
+  await page.evaluate(() => (document.dir = "rtl"));
+  await page.screenshot({ path: path.join(process.env.PICTURES, `${name}-mirrored.png`), fullPage: true });
+  await page.evaluate((before) => (document.dir = before), direction);
   await page.emulateMedia({ colorScheme: "light" });
   await page.setViewportSize(size);
 }
