@@ -13,6 +13,7 @@ import (
 	"pyvnode/node/ballots/drafts"
 	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/books/bank"
+	"pyvnode/node/books/treasury"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
 	"pyvnode/node/logo"
@@ -186,6 +187,10 @@ var storeTable = []Store{
 		Path: bank.MappingsFile, Scope: ScopeNode, Backup: BackupSecret, Private: true,
 		Check:    checkJSON,
 		Contents: "how to read each account's bank statements",
+	},
+	{
+		Path: treasury.BacklogDir, Scope: ScopeNode, Backup: BackupSecret, Dir: true, Optional: true,
+		Contents: "the number of statement lines in each book's inbox",
 	},
 	{
 		Path: bank.ProfilesDir, Scope: ScopeNode, Backup: BackupSecret, Dir: true, Optional: true,

@@ -69,3 +69,6 @@ func typeText(t book.Type, income book.Earning) string {
 	}
 	return string(t)
 }
+
+// ZakatWords returns the usual spellings of Zakat, the most common first.
+func ZakatWords() []string { return slices.Clone(zakatWords) }

@@ -145,14 +145,34 @@ func minutesWarning(dryRun bool) string {
 	return "The minutes have lost their names."
 }
 
-// entriesIn returns the selected entries of the vault, or of a copy of it.
+// entriesIn returns the selected entries of the vault, or of a copy of it, with the waiting statement
+// lines and rules that name those people.
 func (e *Erasure) entriesIn(v *vault.Vault) (all []vault.Entry, err error) {
+	var notes []vault.Entry
 	for entry, err := range v.Of(e.tags...) {
 		if err != nil {
 			return nil, err
 		}
 		if e.whole() || slices.Contains(e.IDs, entry.ID) {
 			all = append(all, entry)
+		} else if treasury.IsBookingNote(&entry.Person) {
+			notes = append(notes, entry)
+		}
+	}
+
+	names := map[string]func(*vault.Person) bool{}
+	for _, entry := range all {
+		if len(notes) > 0 && !entry.HasFile() && !treasury.IsNote(&entry.Person) {
+			names[entry.Person.Name] = mentions(entry.Person.Name)
+		}
+	}
+	for _, note := range notes {
+		text := vault.Person{Notes: treasury.BookingNoteText(&note.Person)}
+		for _, named := range names {
+			if named(&text) {
+				all = append(all, note)
+				break
+			}
 		}
 	}
 	return all, nil

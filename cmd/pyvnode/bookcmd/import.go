@@ -42,15 +42,19 @@ func newBookImportCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import BOOK FILE --account ACCOUNT",
 		Short: "Import a bank statement",
-		Long: `Books the lines of a bank statement in the format ` + bank.Formats + `. Incoming money becomes gifts, outgoing money payments, and bank charges fees. The book gets the amount
-and date; the bank's other details stay in this node's vault. A line settles an open pledge or commitment if exactly one
-has its amount. Lines that appear to be booked already are skipped and listed.
+		Long: `Books the lines of a bank statement in the format ` + bank.Formats + `. The book gets the amount
+and date; the bank's other details stay in this node's vault.
 
-To decide line by line, write a plan with --dry-run --output. In a spreadsheet, edit each line's type (` + strings.Join(treasury.LineKinds, ", ") + `), name, other account, fund, category and settled item. Then book it with --plan. Your answers are
-saved and suggested for later lines with the same text; see "pyvnode book rules".
+With --review, a line is booked only by your answer, a rule or an exact match. The others wait; see "pyvnode book inbox"
+and "pyvnode book rules". Without it, other incoming money becomes gifts and other outgoing money payments, and a line
+is matched with an entry, pledge or bill by its amount alone. Warnings give the number and total of those lines. A line
+whose type, name or fund contradicts this still waits, and the exit code is then 4.
+
+To decide line by line, write a plan with --dry-run --output. In a spreadsheet, edit each line's type (` + strings.Join(treasury.LineKinds, ", ") + `), name, other account, fund, category and settled item. To split a line, copy its row and
+change the amounts. Then book it with --plan. Edited rows become rules.
 
 Files must cover whole days. A line always gets the same reference, so files may overlap, and rerunning the command
-resumes an interrupted import. A line that cannot be booked is listed, and does not stop the others.
+resumes an interrupted import.
 
 If the file has balances, its lines must add up to them. Otherwise nothing is booked, and the first mismatch is
 reported. Pending and failed lines are skipped.
@@ -61,7 +65,8 @@ The flags that you choose are saved for the account. Put your own profiles in
 ` + bank.ProfilesDir + ` in the data directory.
 
 --map names a column as one of: ` + bank.ColumnNames() + `. Other columns are not stored.`,
-		Example: `  pyvnode book import "Relief fund" december.csv --account Bank --fund General --dry-run --output plan.csv
+		Example: `  pyvnode book import "Relief fund" december.csv --account Bank --review
+  pyvnode book import "Relief fund" december.csv --account Bank --fund General --dry-run --output plan.csv
   pyvnode book import "Relief fund" december.csv --account Bank --plan plan.csv
   pyvnode book import "Relief fund" december.csv --account Bank --fund General --map "Wert=amount" --dates day-first`,
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
@@ -106,8 +111,9 @@ The flags that you choose are saved for the account. Put your own profiles in
 	flags.StringVar(&s.Category, "category", "", "category of payments")
 	flags.StringArrayVar(&s.Fees, "fee", nil, "words that mark the bank's own fees, if they are not detected; repeat for more")
 	flags.StringArrayVar(&s.own, "transfer", nil, "words that mark money to or from another account of yours, as WORDS=ACCOUNT; repeat for more")
+	flags.BoolVar(&s.Importing.Review, "review", false, "assume nothing: lines without a rule or an exact match wait in the inbox")
 	flags.BoolVar(&s.Alike, "alike", false, "also book lines that seem to be in the book already")
-	flags.BoolVar(&s.reverse, "reverse", false, "reverse all lines that were booked from this file, so that it can be imported again")
+	flags.BoolVar(&s.reverse, "reverse", false, "undo this file's import: reverse its lines, and remove its waiting lines and rules")
 	flags.BoolVar(&s.DryRun, "dry-run", false, "write nothing; show how each line would be booked")
 	flags.StringVarP(&s.to.Output, "output", "o", "", "with --dry-run: write a plan to this file, with all of the bank's details")
 	flags.BoolVar(&s.to.Force, "force", false, "replace an existing plan")
@@ -144,16 +150,10 @@ func importStatement(ctx context.Context, a *cli.App, s *statementFlags) error {
 	if err != nil {
 		return err
 	}
-	if s.plan != "" {
-		err := a.WithInput(s.plan, func(in io.Reader) (err error) {
-			s.Answers, err = treasury.ReadPlan(in)
-			return err
-		})
-		if err != nil {
-			return err
-		}
-		s.LeaveRest = true
+	if s.Answers, err = readPlan(a, s.plan); err != nil {
+		return err
 	}
+	s.LeaveRest = s.plan != ""
 	return a.WithInput(s.file, func(in io.Reader) error {
 		return a.WithVault(ctx, &s.key, func(v *vault.Vault) error {
 			return writingBooks(ctx, a, &cli.ActionFlags{DryRun: s.DryRun}, func(b books.Books) error {
@@ -201,6 +201,9 @@ func reverseImport(ctx context.Context, a *cli.App, s *statementFlags, t *treasu
 		return terminal.PrintJSON(a.Stdout, done)
 	}
 	lines := fmt.Sprintf("%s from %v to %v, %s %s in all", problem.Plural(done.Lines, "line", "lines"), done.Since, done.Until, done.Net, done.Asset.Name())
+	if done.Waiting+done.Matched+done.Rules > 0 {
+		lines += fmt.Sprintf("; also %d waiting, %d matched and %s", done.Waiting, done.Matched, problem.Plural(done.Rules, "rule", "rules"))
+	}
 	if s.DryRun {
 		return terminal.Pairs(a.Stdout, [2]string{"dry run", "nothing was written"}, [2]string{"would reverse", lines})
 	}

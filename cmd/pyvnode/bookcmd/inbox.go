@@ -17,14 +17,28 @@ import (
 )
 
 func newBookInboxCmd(a *cli.App) *cobra.Command {
-	return newBookList(a, &cobra.Command{
+	var waiting waitingFlags
+	cmd := newBookList(a, &cobra.Command{
 		Use:   "inbox BOOK",
-		Short: "List payments and gifts that are not booked yet",
+		Short: "List or book waiting statement lines, payments and gifts",
 		Long: `Lists incoming payments from other books, and gifts recorded by PyvServer clients. They affect no
-balance until you accept or adopt them, which is possible once enough cosigners have vouched for them.`,
-		Example: `  pyvnode book inbox "Relief fund"`,
-		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+balance until you accept or adopt them, which is possible once enough cosigners have vouched for them.
+
+With --lines or the vault's key, it lists the waiting lines of bank statements instead, grouped by suggestion. Book a
+group with --accept. To see the bank's text, or to answer or split single lines, write a plan with --output, edit it,
+and book it with --plan. Lines that a rule or an exact match now decides are booked with any answer.`,
+		Example: `  pyvnode book inbox "Relief fund"
+  pyvnode book inbox "Relief fund" --lines
+  pyvnode book inbox "Relief fund" --accept 5d41402a --fund Zakat --always '*zakat*'`,
+		Args: terminal.Arguments(cobra.ExactArgs(1)),
 	}, func(ctx context.Context, b books.Books, args []string, p problem.Progress) ([]books.BookIncoming, error) {
+		warnings, err := backlogWarnings(ctx, a, b, args[0], "")
+		if err != nil {
+			return nil, err
+		}
+		for _, text := range warnings {
+			a.WarnBesideFile([]string{text + "; --lines lists them"})
+		}
 		return b.Inbox(ctx, books.BookQuestion{Book: args[0]}, p)
 	}, func(w io.Writer, all []books.BookIncoming) error {
 		var rows [][]string
@@ -52,4 +66,18 @@ balance until you accept or adopt them, which is possible once enough cosigners 
 		}
 		return err
 	})
+
+	listIncoming := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		switch {
+		case !waiting.given():
+			return listIncoming(cmd, args)
+		case cmd.Flags().Changed("in"):
+			return terminal.UsageError("--in cannot be used for statement lines", "they are only in this node's vault")
+		}
+		waiting.Book = args[0]
+		return waiting.run(cmd.Context(), a)
+	}
+	waiting.addFlags(cmd.Flags())
+	return cmd
 }

@@ -2,8 +2,8 @@ package bookcmd
 
 import (
 	"context"
-	"io"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -18,15 +18,21 @@ import (
 
 func newBookRulesCmd(a *cli.App) *cobra.Command {
 	var table string
+	var dryRun bool
 	cmd := &cobra.Command{
 		Use:   "rules BOOK",
 		Short: "Show or change the rules for bank statement lines",
-		Long: `Shows the rules learned from your earlier statement imports, which suggest an account, fund and category
-for new lines.
+		Long: `Shows the rules that book statement lines, in the order in which they are tried: yours, the starter rules,
+and last those for every line. The first match with a "what" decides; one without only adds details.
 
 To change them, write the table with --as csv --output, edit it in a spreadsheet, and load it with --read, which
-replaces all rules. A rule must match the line's name exactly, or else its purpose. With a *, as in *energy*, it matches
-any line that contains those whole words. The column "way" is in or out.
+replaces all rules. With --dry-run, it only counts the waiting lines that each rule matches. The conditions are:
+
+  says       the whole name, or else text; *words* that the line contains; or * for every line
+  way        in, out or both
+  field      what "says" tests instead: ` + strings.Join(treasury.RuleFields, ", ") + `
+  statement  the account that the statement belongs to
+  kind       the row's kind, such as fee or refund
 
 Rules contain names, so they are stored in the vault.`,
 		Example: `  pyvnode book rules "Relief fund" --as csv --output rules.csv
@@ -34,18 +40,26 @@ Rules contain names, so they are stored in the vault.`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 	}
 	cmd.Flags().StringVar(&table, "read", "", "replace all rules with this table")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "change nothing; try the rules on the waiting lines")
 	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (out *treasury.Rules, err error) {
 		q := books.BookQuestion{Book: args[0]}
 		if t.Vault == nil {
 			return nil, vault.ErrNoVault
 		}
+		var edit treasury.RuleEdit
 		if table == "" {
-			return t.Rules(ctx, q, p)
-		}
-		err = terminal.WithFile(table, func(in *os.File) error {
-			out, err = operations.ReadRules.Run(ctx, a.Caller().Showing(p), t, operations.In[io.Reader](q.Book, in))
+			if out, err = t.Rules(ctx, q, p); err != nil || !dryRun {
+				return out, err
+			}
+			edit.Rules = out.All()
+		} else if err := terminal.WithFile(table, func(in *os.File) (err error) {
+			edit, err = treasury.ReadRules(in)
 			return err
-		})
-		return out, err
+		}); err != nil {
+			return nil, err
+		}
+		edit.BookQuestion = q
+		edit.DryRun = dryRun
+		return operations.EditRules.Run(ctx, a.Caller().Showing(p), t, edit)
 	})
 }

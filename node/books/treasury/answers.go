@@ -1,6 +1,7 @@
 package treasury
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"io"
@@ -22,6 +23,9 @@ const (
 	AsRefund   = "refund"   // of a gift or a payment
 	AsOwed     = "owed"     // creates or settles a debt: a bill, a loan, a deposit or an invoice
 	AsSkipped  = "skip"     // not to be booked
+
+	// AsLater is no classification: it leaves a line in the inbox.
+	AsLater = "later"
 )
 
 // LineKinds lists all classifications.
@@ -36,8 +40,15 @@ type Answer struct {
 	Fund     string `json:"fund,omitempty"`     // the fund that the money belongs to
 	Category string `json:"category,omitempty"` // payments only
 	Settles  string `json:"settles,omitempty"`  // a pledge or commitment; for a refund or debt, the original's reference; for an exchange, the other amount
+	Amount   string `json:"amount,omitempty"`   // of a part; see [Answer.And]
 
-	since string // the mark of the proposed answer
+	since string    // the mark of the proposed answer
+	more  *[]Answer // a pointer keeps answers comparable
+}
+
+// general returns the fields that can apply to other lines too.
+func (a Answer) general() Answer {
+	return Answer{What: a.What, Account: a.Account, Fund: a.Fund, Category: a.Category}
 }
 
 // mark returns a short hash of the answer, used to detect edits.
@@ -76,6 +87,7 @@ func answerIn(row map[string]string) (a Answer) {
 	for i, field := range a.fields() {
 		*field = row[answerHeadings[i]]
 	}
+	a.Amount = row["amount"]
 	a.What = strings.ToLower(a.What)
 	return a
 }
@@ -131,21 +143,27 @@ func (s *ImportedStatement) Plan(to io.Writer) error {
 			continue
 		}
 		notes := l.notes()
+		if l.Evidence != "" {
+			notes = append(notes, l.Evidence)
+		}
 		if l.State == LineAlike {
 			notes = append(notes, "looks like "+l.Ref+", which is in the book")
 		}
-		row := slices.Concat([]string{lineNumber(l.Line), l.Date.String(), l.Amount, l.Said}, l.Answer.cells(), []string{strings.Join(notes, "; "), l.bankRef + "/" + l.mark})
-		if l.bankRef == "" { // unreadable: without a reference, ReadPlan skips the row
-			row[1], row[len(row)-1] = "", ""
-		}
-		if err := w.Row(row...); err != nil {
-			return err
+		for _, part := range l.Answer.parts() {
+			row := slices.Concat([]string{lineNumber(l.Line), l.Date.String(), cmp.Or(part.Amount, l.Amount), l.Said}, part.cells(), []string{strings.Join(notes, "; "), l.bankRef + "/" + l.mark})
+			if l.bankRef == "" { // unreadable: without a reference, ReadPlan skips the row
+				row[1], row[len(row)-1] = "", ""
+			}
+			if err := w.Row(row...); err != nil {
+				return err
+			}
 		}
 	}
 	return w.Flush()
 }
 
-// ReadPlan parses a plan and returns its answers by line reference.
+// ReadPlan parses a plan and returns its answers by line reference. Rows with the same reference are
+// the parts of a split line.
 func ReadPlan(in io.Reader) (map[string]Answer, error) {
 	rows, err := readTable(in, refHeading, "what")
 	if err != nil {
@@ -154,11 +172,14 @@ func ReadPlan(in io.Reader) (map[string]Answer, error) {
 	answers := map[string]Answer{}
 	for _, row := range rows {
 		ref, mark, _ := strings.Cut(row[refHeading], "/")
-		if _, twice := answers[ref]; twice {
-			return nil, problem.Refuse(problem.ClassBad, "bad-table", "leave one row for each line of the statement", "the plan has two rows with one reference")
-		}
-		if ref != "" {
+		switch first, split := answers[ref]; {
+		case ref == "":
+		case !split:
 			answers[ref] = answerIn(row).Since(mark)
+		case len(first.parts()) == MaxParts:
+			return nil, problem.Refuse(problem.ClassBad, "bad-table", "use fewer rows", "the plan splits a line into more than %d parts", MaxParts)
+		default:
+			answers[ref] = first.And(answerIn(row))
 		}
 	}
 	return answers, nil

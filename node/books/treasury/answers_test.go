@@ -116,7 +116,7 @@ func TestAnswers(t *testing.T) {
 
 	// A payment that comes back is a refund of it, and not more than once.
 	_, got = take(treasury.Importing{Account: "Bank", Fund: "General"}, "2026-11-20,City Energy,refund,2\n2026-11-21,City Energy,refund,7\n")
-	same(got, "2 booked refund,City Energy,,,; 3 wrong ,City Energy,,,; ")
+	same(got, "2 booked refund,City Energy,,,; 3 wrong income,City Energy,Refunds received,General,; ")
 	s, err = y.Books.Statement(t.Context(), books.StatementQuestion{BookQuestion: q, Of: "Bank"}, nil)
 	nodetest.Must(t, err)
 	if last := s.Lines[len(s.Lines)-1]; last.Type != book.Refund || last.Amount != "2.00" {
@@ -175,7 +175,7 @@ func TestExchange(t *testing.T) {
 	}
 	for _, c := range []struct{ account, lines, want string }{
 		{"Cash", "2026-11-01,Ann,gift,100\n2026-11-02,,\"Converted 50.00 USD to 45.00 EUR\",-50\n", "booked gift; booked exchange; "},
-		{"Euros", "2026-11-03,,\"Converted 50.00 USD to 45.00 EUR\",45\n2026-11-04,,Exchanged to EUR,7\n", "alike skip; wrong ; "},
+		{"Euros", "2026-11-03,,\"Converted 50.00 USD to 45.00 EUR\",45\n2026-11-04,,Exchanged to EUR,7\n", "alike skip; wrong exchange; "},
 	} {
 		out, err := y.Import(t.Context(), treasury.Importing{BookQuestion: books.BookQuestion{Book: "Relief"}, Account: c.account}, strings.NewReader("date,payee,description,amount\n"+c.lines), bank.Mapping{}, &d, nil)
 		if out == nil {

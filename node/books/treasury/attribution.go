@@ -248,17 +248,18 @@ func (t *Treasury) renameByRule(ctx context.Context, q books.BookQuestion, renam
 	if err != nil {
 		return err
 	}
-	rules, _, err := t.rulesOf(b)
+	stored, err := t.rulesOf(b)
 	if err != nil {
 		return err
 	}
+	rules := stored.Rules.Rules
 	var fresh []Rule
 	for was, all := range renamed {
 		for is := range all {
 			if len(all) > 1 || is == was {
 				continue
 			}
-			r := Rule{Says: was, Way: CameIn}
+			r := Rule{Says: vault.Clean(literal.Replace(was)), Way: CameIn}
 			if i := slices.IndexFunc(rules, func(old Rule) bool { return old.Way == CameIn && vault.Fold(old.Says) == vault.Fold(was) }); i >= 0 {
 				r = rules[i]
 			}
@@ -266,7 +267,7 @@ func (t *Treasury) renameByRule(ctx context.Context, q books.BookQuestion, renam
 			fresh = append(fresh, r)
 		}
 	}
-	return t.addRules(ctx, b, fresh)
+	return t.addRules(ctx, b, "", fresh)
 }
 
 // Page returns the gifts and donors as a printable page.

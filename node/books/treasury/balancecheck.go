@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/books"
 	"pyvnode/node/books/bank"
 )
 
@@ -28,7 +29,7 @@ const (
 )
 
 // compareHeld compares the file's closing balance with the balance that the book will have.
-func (s *statement) compareHeld(file *bank.Held) {
+func (s *statement) compareHeld(file *bank.Held, account *books.BookStatement) {
 	if file == nil {
 		return
 	}
@@ -42,16 +43,16 @@ func (s *statement) compareHeld(file *bank.Held) {
 	if s.isCard() { // the bank uses the opposite sign
 		sign = -1
 	}
-	for i := range s.book.Lines {
-		l := &s.book.Lines[i]
+	for i := range account.Lines {
+		l := &account.Lines[i]
 		if l.Date <= file.Date {
 			booked += sign * l.Units
 		}
 		before = before || l.Date < first
 	}
 	for i := range s.acts {
-		if l := &s.out.Lines[s.acts[i].at]; l.Date <= file.Date {
-			booked += l.Units
+		if l := &s.out.Lines[s.acts[i].line.at]; l.Date <= file.Date {
+			booked += s.acts[i].units
 		}
 	}
 	left := int64(0)

@@ -5,215 +5,375 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/google/uuid"
-
 	"pyvnode/ledger/book"
 	"pyvnode/node/books"
 	"pyvnode/node/books/bank"
 	"pyvnode/node/problem"
-	"pyvnode/node/records"
 	"pyvnode/node/vault"
 )
 
-// classify decides how to book a line: by the user's answer if there is one, and otherwise by the
-// proposed answer.
-func (s *statement) classify(l *bank.Line, ref string) {
-	told := ImportedLine{Line: l.Line, Date: l.Date, Amount: s.out.Asset.Text(l.Units), Units: l.Units, State: LineBooked, Ref: s.postingRef(ref), Said: strings.TrimSpace(l.Who + " " + l.Text), bankRef: ref}
-	defer func() { s.out.Lines = append(s.out.Lines, told) }()
-	answer, answered := s.in.Answers[ref]
-	if s.known[told.Ref] {
-		told.State = LineKnown
-		return
+// Values of [ImportedLine.By].
+const (
+	ByPerson   = "person"
+	ByRule     = "rule"
+	ByMatch    = "match"
+	ByFallback = "fallback" // money in is a gift, and money out a payment
+)
+
+// decision is how a line is booked, or the suggestion for one that waits.
+type decision struct {
+	Answer
+	by        string
+	rule      *numberedRule
+	fundKnown bool   // the fund does not depend on the line's text
+	after     *line  // the line that must be booked first
+	refunds   *entry // the target of a refund
+
+	why                   string // why it waits
+	doubt, like, evidence string
+	warning               string // what was assumed
+	remark                string
+}
+
+// ask makes the line wait. The first reason stays.
+func (d *decision) ask(why string) { d.why = cmp.Or(d.why, why) }
+
+// follow makes the line wait for other lines.
+func (d *decision) follow(why string) {
+	d.why = why
+	d.doubtAbout(DoubtFollows, "", "")
+}
+
+func (d *decision) doubtAbout(doubt, like, evidence string) {
+	if d.why != "" {
+		d.doubt = doubt
+		d.like = like
+		d.evidence = evidence
 	}
-	rule := ruleFor(s.rules, l, ref)
-	var twin match
-	if !s.in.Alike && (!answered || answer.What == AsSkipped) {
-		if twin = s.alike(l, rule); twin.verdict == sameParty {
-			told.State, told.Ref, told.Answer = LineAlike, twin.refs, Answer{What: AsSkipped, Who: l.Who}
-			told.mark = cmp.Or(answer.since, told.Answer.mark())
-			return
+}
+
+// assume makes a line wait in a review. Otherwise it only warns, because scripts rely on the assumption.
+func (s *statement) assume(d *decision, why string) {
+	if s.in.Review {
+		d.ask(why)
+	} else {
+		d.warning = why
+	}
+}
+
+// classifyAll takes each line through the first step that applies: it is known, a person has answered
+// it, it matches an entry, a rule classifies it, or it waits.
+func (s *statement) classifyAll() {
+	var open, unmatched []*line
+	s.out.Lines = slices.Grow(s.out.Lines, len(s.lines))
+	for _, l := range s.lines {
+		l.at = len(s.out.Lines)
+		s.out.Lines = append(s.out.Lines, ImportedLine{
+			Line:    l.Line.Line,
+			Date:    l.Date,
+			Amount:  s.account.Asset.Text(l.Units),
+			Units:   l.Units,
+			State:   LineKnown,
+			Ref:     s.postingRef(l.ref),
+			Said:    vault.Clean(strings.Join([]string{l.Party(), l.Text, l.Fund, l.Category}, " ")),
+			bankRef: l.ref,
+		})
+		if e := s.account.byKey[l.ref]; e != nil {
+			e.taken = true
+			e.from = l
 		}
+		if s.known[s.out.Lines[l.at].Ref] {
+			continue
+		}
+		open = append(open, l)
+
+		answer, answered := s.in.Answers[l.ref]
+		switch {
+		case s.in.Alike, answered && answer.What != AsSkipped && answer.What != "":
+			l.Matched = nil
+		case l.Matched != nil:
+			l.twin.grade = sameID
+			for _, key := range l.Matched {
+				s.account.byKey[key].taken = true
+				l.twin.found = append(l.twin.found, s.account.byKey[key])
+			}
+		case !l.Distinct:
+			unmatched = append(unmatched, l)
+		}
+	}
+	s.matchEntries(unmatched)
+	s.learnFromAnswers(open)
+
+	// Within a day, a line comes after those that it can depend on.
+	later := []string{bank.KindHold, bank.KindRefund, bank.KindReinstated, bank.KindFee, bank.KindTransfer}
+	slices.SortStableFunc(open, func(a, b *line) int {
+		return cmp.Or(cmp.Compare(a.Date, b.Date), slices.Index(later, a.Kind)-slices.Index(later, b.Kind))
+	})
+	for _, l := range open {
+		s.classify(l)
+	}
+}
+
+func (s *statement) classify(l *line) {
+	told := &s.out.Lines[l.at]
+	answer, answered := s.in.Answers[l.ref]
+	d, linked := s.link(l, answer.What == AsSkipped)
+	switch {
+	case linked:
+	case answer.What == AsLater:
+		l.Question = "you left it for later"
+		d = s.decide(l, s.ruleSet)
+	case answered:
+		d = s.takeAnswer(l, answer)
+	case s.in.LeaveRest:
+		d = decision{Answer: Answer{What: AsSkipped, Who: l.Party()}}
+	default:
+		d = s.decide(l, s.ruleSet)
+	}
+	told.mark = cmp.Or(answer.since, d.mark())
+	d.since = ""
+
+	switch {
+	case linked:
+		told.State = LineAlike
+		told.Ref = refsOf(l.twin.found)
+	case d.why == "" && d.What == AsSkipped:
+		told.State = LineSkipped
+	default:
+		told.State = LineBooked
+		if d.why == "" {
+			d.why = s.addAct(l, &d)
+		}
+	}
+	told.record(&d)
+	if d.What != AsSkipped && d.doubt != DoubtDuplicate {
+		s.trackFunds(l, &d)
+		s.addOriginal(l, &d)
+	}
+}
+
+func (l *ImportedLine) record(d *decision) {
+	l.Answer = d.Answer
+	if d.more == nil {
+		l.Answer.Amount = ""
+	}
+	l.By = d.by
+	l.Remark = cmp.Or(d.warning, d.remark)
+	l.assumed = d.warning != ""
+	if d.more != nil {
+		l.Parts = d.parts()
+	}
+	if d.rule != nil {
+		l.Rule = d.rule.Origin != StarterRule
+		l.RuleNumber = d.rule.number
+	}
+	if d.why != "" {
+		l.wait(d.why, d.doubt)
+		l.Like = d.like
+		l.Evidence = d.evidence
+	}
+}
+
+func (l *ImportedLine) wait(why, doubt string) {
+	l.State = LineWrong
+	l.Why = why
+	l.Doubt = doubt
+	l.By = ""
+}
+
+func refsOf(entries []*entry) string {
+	refs := make([]string, len(entries))
+	for i, e := range entries {
+		refs[i] = e.ref
+	}
+	return strings.Join(refs, ", ")
+}
+
+// link matches a line with the entry that it resembles, if the evidence or a person says so.
+func (s *statement) link(l *line, confirmed bool) (d decision, ok bool) {
+	d = decision{Answer: Answer{What: AsSkipped, Who: l.Party()}, by: ByMatch}
+	switch {
+	case l.twin.grade == unrelated:
+		return d, false
+	case l.twin.certain():
+	case confirmed:
+		d.by = ByPerson
+	case l.twin.grade == doubtful || s.in.Review:
+		l.Resembles = l.twin.found[0].key
+		return d, false
+	default:
+		d.warning = "only its amount and date show that it is in the book already"
+	}
+	l.Matched = nil
+	for _, e := range l.twin.found {
+		l.Matched = append(l.Matched, e.key)
+		e.link = l
+	}
+	return d, true
+}
+
+// decide classifies a line that no person has answered.
+func (s *statement) decide(l *line, rules ruleSet) decision {
+	d := s.applyRules(rules, l)
+	if d.What == AsSkipped && d.why == "" {
+		return d
 	}
 	mentions := s.mentions(l)
-	proposed, why := s.propose(l, rule, mentions, answered)
-	askFund := mentions.proposeFund(&proposed, rule)
-	if approved := s.approvedNamed(answer.Settles); approved != nil {
-		proposed, askFund = approved.answer(l.Who), false
-	} else if approved, certain := s.matchApproved(l, answered); approved != nil {
-		proposed, askFund, why, rule = approved.answer(l.Who), false, "", nil
-		if told.Remark = "it is the approved payment " + proposed.Settles; !certain {
-			why = "it has the amount of the approved payment " + proposed.Settles + ", but not its payee's name. Confirm the line if it is that payment; otherwise clear what it settles"
-			told.Doubt, told.Like, told.Remark = DoubtApproved, proposed.Settles, ""
-		}
+	if l.Kind == bank.KindPayment && !l.Distinct && l.twin.grade == unrelated && len(s.expected[l.Units]) > 0 {
+		s.matchExpected(l, &d, mentions)
 	}
-	if !answered {
-		answer, told.Rule = proposed, rule != nil && proposed.What == cmp.Or(rule.What, proposed.What) && proposed.Fund == cmp.Or(rule.Fund, proposed.Fund)
-		if s.in.LeaveRest {
-			answer = Answer{What: AsSkipped, Who: l.Who}
-		}
+	if d.What == "" {
+		s.fallBack(l, &d)
 	}
-	taken := answered && answer.isUnchanged()
-	if answered || answer.What == AsSkipped {
-		why, told.Doubt, told.Like = "", "", ""
-	} else if why == "" && told.Remark == "" {
-		if why, told.Remark = twin.doubt(); why != "" {
-			told.Doubt, told.Like = DoubtDuplicate, twin.refs
-		}
-	}
-	if (taken || !answered && why == "") && len(s.answered) > 0 && s.isIncomplete(answer, l) {
-		s.borrow(&answer, l, ref, mentions)
-	}
-	if answer.needsFund() && answer.Fund == "" && (askFund || mentions.restricted()) { // the default fund must not answer this
-		if why == "" {
-			why, told.Doubt = mentions.question(), DoubtFund
-		}
-		s.complete(&answer)
-		answer.Fund = ""
-	} else if option, fit := s.complete(&answer); option != "" && why == "" {
-		why = "several fit, so say which: " + strings.Join(fit, ", ")
-		if !answered && !s.in.AskPerLine && s.unnamed == nil {
-			s.unnamed = problem.Refuse(problem.ClassUsage, "usage", "name one", "there are several to choose from: %s", strings.Join(fit, ", ")).Try(problem.GiveOption, option)
-		}
-	}
-	if mentions.certain && mentions.only(answer.Fund) && mentions.restricted() {
-		told.Remark = cmp.Or(told.Remark, "its text names the fund "+answer.Fund)
-	}
-	told.mark, answer.since = cmp.Or(answer.since, answer.mark()), ""
-	told.Answer = answer
-	var learned *Rule
-	if answered && !taken {
-		if s.complete(&proposed); askFund {
-			proposed.Fund = ""
-		}
-		learned = learn(l, ref, answer, proposed, mentions)
-	}
-	switch why = cmp.Or(why, answer.check(l.Units)); {
-	case why != "":
-		told.State, told.Why = LineWrong, why
-	case answer.What == AsSkipped:
-		if told.State = LineSkipped; learned != nil {
-			s.learned = append(s.learned, *learned)
-		}
-		if learned != nil || rule != nil && rule.Says == ref {
-			s.noteSkipped(l, ref)
-		}
+
+	switch {
+	case d.by == ByMatch:
+	case l.Parts != nil:
+		s.suggestParts(l, &d)
+	case d.What == AsRefund:
+		s.matchRefund(l, &d)
+	case d.What == AsExchange:
+		s.findExchange(l, &d)
+	case l.Kind == bank.KindFee, l.Kind == bank.KindHold, l.Kind == bank.KindReinstated:
+		s.followRelated(l, &d)
 	default:
-		post := s.transaction(l, &answer, told.Ref)
-		told.Fee, told.Promise = answer.What == AsFee, settledBy(post)
-		private := answer
-		if approved := s.approvedNamed(answer.Settles); approved != nil && answer.What == AsPayment {
-			post, told.Promise = &books.NewTransaction{Ref: post.Ref, Date: post.Date, Proposal: approved.BookProposal.ID.String()}, ""
-			if approved.Recipient != "" { // the approved payee stays
-				private.Who = ""
-			}
+		s.guardAccounts(l, &d)
+		if d.What == AsTransfer && d.Account == "" {
+			s.transferAccount(l, &d)
 		}
-		if answer.What == AsTransfer {
-			told.Transfer = answer.Account
+		if !l.Distinct {
+			s.matchOtherEnd(l, &d)
 		}
-		act, entries := books.BookAct{Post: post}, s.private(l, &private, told.Ref)
-		publish(&act, s.appendEntries(make([]privateEntry, 0, maxLineEntries), entries), s.Vault.Network())
-		s.acts = append(s.acts, bankAct{at: len(s.out.Lines), post: act.Post, entries: entries, learned: learned})
+	}
+	if d.by != ByMatch && d.more == nil && d.needsFund() {
+		s.applyColumns(l, &d)
+		s.guardFunds(l, &d, mentions)
+		if d.What == AsTransfer && d.doubt != DoubtFund && !d.fundKnown {
+			s.transferFunds(l, &d)
+		}
+	}
+	if d.by == ByFallback && s.in.Review {
+		d.ask("no rule says what it is")
+	}
+	d.ask(l.Question)
+	s.completeAll(l, &d)
+	if d.more == nil && s.missingAccount(d.Answer) {
+		d.ask("it needs the account " + d.Account + ", which confirming the line adds to the book")
+	}
+
+	if l.twin.grade != unrelated {
+		d.why = "the book has an entry with this amount. Skip the line if it is the same money; otherwise confirm it"
+		var evidence []string
+		for _, e := range l.twin.found {
+			evidence = append(evidence, s.summary(e))
+		}
+		d.doubtAbout(DoubtDuplicate, refsOf(l.twin.found), strings.Join(evidence, "; "))
+	}
+	return d
+}
+
+// applyRules returns what the rules say about a line.
+func (s *statement) applyRules(rules ruleSet, l *line) (d decision) {
+	found := rules.matching(l)
+	if old := rules.withoutDigits(l); old != nil && !slices.ContainsFunc(found, func(r *numberedRule) bool { return r.number <= old.number }) {
+		found = slices.Insert(found, 0, old)
+		s.assume(&d, "an old rule matches it only if digits are ignored")
+	}
+	// A bank that once made a gift still pays interest.
+	if at := slices.IndexFunc(found, func(r *numberedRule) bool { return r.Origin == StarterRule && r.What == AsIncome }); at > 0 {
+		words := found[at].patterns
+		found = slices.DeleteFunc(found, func(r *numberedRule) bool {
+			return r.What == AsGift && r.Kind == "" && !slices.ContainsFunc(words, phraseOf(r.Says).has)
+		})
+	}
+
+	if at := slices.IndexFunc(found, func(r *numberedRule) bool { return r.What != "" }); at >= 0 {
+		d.rule = found[at]
+		d.by = ByRule
+		d.Answer = d.rule.general()
+		d.Who = d.rule.Who
+		d.fundKnown = d.rule.Field == fieldFund && d.Fund != ""
+	}
+	for _, r := range slices.Backward(found) {
+		if r.What != "" {
+			continue
+		}
+		d.Who = cmp.Or(r.Who, d.Who)
+		d.Fund = cmp.Or(r.Fund, d.Fund)
+		d.fundKnown = d.fundKnown || r.Field == fieldFund && r.Fund != ""
+		if l.Kind == bank.KindPayment {
+			d.Account = cmp.Or(d.Account, r.Account)
+			d.Category = cmp.Or(r.Category, d.Category)
+		}
+	}
+	d.Who = cmp.Or(d.Who, l.Party())
+	return d
+}
+
+// fallBack classifies a line that no rule matches by its direction, unless that is known to be wrong.
+func (s *statement) fallBack(l *line, d *decision) {
+	switch {
+	case l.Kind != bank.KindPayment:
+		d.ask(cmp.Or(l.Why, "no rule says how to book the kind "+l.Kind))
+	case l.Units > 0 && s.isCard():
+		d.What = AsTransfer
+		d.ask("it came into a card's account: a transfer if it paid the card's bill, and income if a shop gave it back")
+	case l.Units > 0:
+		d.What = AsGift
+		d.by = ByFallback
+	default:
+		d.What = AsPayment
+		d.by = ByFallback
 	}
 }
 
-// takeAnswers turns the user's answers into temporary rules for similar lines in the same statement
-// that have no answer.
-func (s *statement) takeAnswers(lines []bank.Line, refs []string) {
-	for i, ref := range refs {
-		if a, ok := s.in.Answers[ref]; ok && !a.isUnchanged() && !s.isIncomplete(a, &lines[i]) && a.What != AsSkipped {
-			a.since = ""
-			if r := learn(&lines[i], ref, a, Answer{}, s.mentions(&lines[i])); r != nil {
-				s.answered = append(s.answered, *r)
-			}
+// takeAnswer completes a person's answer. A plan's row that was neither complete nor edited is no answer,
+// but the answer to a similar line applies to it.
+func (s *statement) takeAnswer(l *line, a Answer) decision {
+	d := decision{Answer: a, by: ByPerson}
+	if p := s.approvedNamed(a.Settles); p != nil {
+		d.Account = cmp.Or(d.Account, p.Moves[0].To)
+		d.Fund = cmp.Or(d.Fund, p.Moves[0].Fund)
+	}
+	if d.more == nil && d.needsFund() && d.Fund == "" {
+		if mentions := s.mentions(l); mentions.restricted() {
+			d.askFund(mentions)
+		} else if d.What == AsTransfer {
+			funded := d
+			s.transferFunds(l, &funded)
+			d.Answer = funded.Answer
 		}
 	}
+	s.completeAll(l, &d)
+	if a.isUnchanged() && a.more == nil && (d.why != "" || d.check(l.Units) != "") {
+		return s.decide(l, s.taught)
+	}
+	return d
 }
 
-// borrow completes an answer from the user's answer to a similar line of the same statement.
-func (s *statement) borrow(a *Answer, l *bank.Line, ref string, mentions fundMentions) {
-	same := ruleFor(s.answered, l, ref)
-	if same == nil {
-		return
-	}
-	borrowed := same.answer(a.Who).Since(a.since)
-	if borrowed.Fund == "" || !mentions.coveredBy(same) {
-		borrowed.Fund = a.Fund
-	}
-	*a = borrowed
-}
-
-// isIncomplete reports whether an answer lacks required information.
-func (s *statement) isIncomplete(a Answer, l *bank.Line) bool {
-	if a.needsFund() && a.Fund == "" && s.mentions(l).restricted() {
-		return true
-	}
-	option, _ := s.complete(&a)
-	return option != "" || a.check(l.Units) != ""
-}
-
-// propose classifies a line by a rule or by the bank's description. If the user must decide, why
-// holds the question.
-func (s *statement) propose(l *bank.Line, rule *Rule, mentions fundMentions, answered bool) (a Answer, why string) {
-	a.Who = l.Who
-	if rule != nil {
-		a = rule.answer(l.Who)
-	}
-	isInterest := l.Units > 0 && interest.in(l)
-	if isInterest && a.What == AsGift && !interest.in(&bank.Line{Text: rule.Says}) { // the rule was learned from another kind of line
-		a = Answer{Who: a.Who}
-	}
-	if a.What == "" {
-		for _, tell := range []func(*bank.Line) (Answer, string){s.refund, s.exchange, s.transfer, s.owed} {
-			if found, why := tell(l); found.What != "" || why != "" {
-				found.Who = a.Who
-				return found, why
-			}
+// completeAll fills in the accounts and funds that a decision leaves open.
+func (s *statement) completeAll(l *line, d *decision) {
+	parts := d.parts()
+	for i := range parts {
+		option, fit := s.complete(l, &parts[i], d.doubt != DoubtFund)
+		if option == "" {
+			continue
 		}
-		switch {
-		case isInterest && len(s.income(book.Interest)) == 0:
-			return a, "it looks like interest, which is not a gift. Add an account for income from interest, or say what the line is"
-		case isInterest:
-			a.What, a.Account = AsIncome, s.income(book.Interest)[0]
-		case l.Units > 0:
-			a.What = AsGift
-		case s.mapping.IsFee(l) && !s.isCard(): // a card's fee is a debt that is paid later
-			a.What = AsFee
-		default:
-			a.What = AsPayment
+		if _, answered := s.in.Answers[l.ref]; !answered && d.why == "" && !s.in.AskPerLine && s.unnamed == nil {
+			s.unnamed = problem.Refuse(problem.ClassUsage, "usage", "name one", "there are several to choose from: %s", strings.Join(fit, ", ")).
+				Try(problem.GiveOption, option)
 		}
+		d.ask("several fit, so say which: " + strings.Join(fit, ", "))
 	}
-	if (a.What == AsGift || a.What == AsPayment) && !answered {
-		if settles := s.promise(l.Units < 0, strings.TrimPrefix(s.out.Asset.Text(l.Units), "-"), s.out.Asset, mentions); settles != nil {
-			a.Fund, a.Settles = settles.Fund, settles.ID.String()[:records.ShortBallot]
-		}
-	}
-	return a, ""
+	d.Answer = parts[0].And(parts[1:]...)
 }
 
-// promise removes and returns the single open pledge, or commitment in this account, with the given
-// amount. It returns nil unless there is exactly one, or if the line mentions another fund.
-func (s *statement) promise(commits bool, amount string, asset book.Asset, mentions fundMentions) *books.OpenPromise {
-	fits := func(p books.OpenPromise) bool {
-		account := ""
-		if commits {
-			account = s.book.Of
-		}
-		return p.Account == account && p.Asset == asset && p.Open == amount && (!mentions.restricted() || mentions.only(p.Fund))
-	}
-	i := slices.IndexFunc(s.promises, fits)
-	if i < 0 || slices.ContainsFunc(s.promises[i+1:], fits) {
-		return nil
-	}
-	found := s.promises[i]
-	s.promises = slices.Delete(slices.Clone(s.promises), i, i+1)
-	return &found
-}
-
-// complete fills in an answer's account and fund if there is only one candidate. Otherwise it
-// returns the candidates, and the option that selects one for all lines.
-func (s *statement) complete(a *Answer) (option string, fit []string) {
+// complete fills in an answer's account and fund from the import's defaults, or if there is only one
+// candidate. Otherwise it returns the candidates, and the option that selects one for all lines.
+func (s *statement) complete(l *line, a *Answer, withFund bool) (option string, fit []string) {
 	choose := func(into *string, given, by string, all []string) {
-		if *into = cmp.Or(*into, given); *into == "" && len(all) == 1 {
+		*into = cmp.Or(*into, given)
+		if *into == "" && len(all) == 1 {
 			*into = all[0]
 		}
 		if *into == "" && len(all) > 1 && option == "" {
@@ -228,150 +388,43 @@ func (s *statement) complete(a *Answer) (option string, fit []string) {
 		if len(gifts) == 0 {
 			gifts = s.accounts(book.Income)
 		}
-		choose(&a.Account, s.label(s.in.From), "from", gifts)
+		choose(&a.Account, l.Source.From, "from", gifts)
 	case AsIncome:
+		a.Account = s.inCurrency(a.Account)
 		choose(&a.Account, "", "from", s.income(book.Earnings...))
-	case AsPayment, AsFee:
-		choose(&a.Account, s.label(s.in.To), "to", s.accounts(book.Spending))
+	case AsPayment:
+		a.Category = cmp.Or(a.Category, l.Source.Category)
+		fallthrough
+	case AsFee:
+		choose(&a.Account, l.Source.To, "to", s.accounts(book.Spending))
 	}
-	if a.What == AsPayment {
-		a.Category = cmp.Or(a.Category, s.in.Category)
+	if withFund {
+		choose(&a.Fund, s.usualFund(l), "fund", labelsOf(s.funds))
 	}
-	var funds []string
-	for _, f := range s.balance.Funds {
-		if !f.Retired {
-			funds = append(funds, f.Label)
-		}
-	}
-	choose(&a.Fund, s.label(s.in.Fund), "fund", funds)
 	return option, fit
 }
 
-// interest lists the words with which banks describe interest.
-var interest = newPhraseSet([]string{"interest", "interests", "zinsen", "habenzinsen", "intérêts", "intereses", "rente", "interessi", "faiz",
-	"intérêt", "gross int", "net int", "credit int", "int paid", "int earned", "dividend", "dividends", "zins", "zinsgutschrift", "zinsertrag", "zinszahlung",
-	"guthabenzinsen", "habenzins", "creditrente", "spaarrente", "renter", "ränta", "korko", "odsetki", "juros", "úrok", "kamat"})
-
-// income returns the labels of the active income accounts of the given types. The type "" means
-// gifts.
-func (s *statement) income(sorts ...book.Earning) (labels []string) {
-	for _, a := range s.balance.Accounts {
-		if a.Class == book.Income && slices.Contains(sorts, a.Income) && a.Asset == s.account.Asset && !a.Retired {
-			labels = append(labels, a.Label)
-		}
+// inCurrency replaces an income account in another currency with one of its type in the statement's.
+func (s *statement) inCurrency(label string) string {
+	at := slices.IndexFunc(s.balance.Accounts, func(a books.BookAccount) bool { return a.Label == label && a.Income != "" })
+	if at < 0 {
+		return label
 	}
-	return labels
+	switch same := s.income(s.balance.Accounts[at].Income); {
+	case slices.Contains(same, label), starterAccounts[label].Label != "":
+		return label
+	case len(same) > 0:
+		return same[0]
+	}
+	return ""
 }
 
-// accounts returns the labels of the other active accounts of the given classes, in the statement's
-// currency.
-func (s *statement) accounts(classes ...book.Class) (labels []string) {
-	for _, a := range s.balance.Accounts {
-		if slices.Contains(classes, a.Class) && a.Asset == s.account.Asset && a.ID != s.account.ID && !a.Retired {
-			labels = append(labels, a.Label)
+// usualFund returns the import's default fund. In a review, that defaults to the only unrestricted one.
+func (s *statement) usualFund(l *line) string {
+	if l.Source.Fund == "" && s.in.Review {
+		if free := slices.DeleteFunc(slices.Clone(s.funds), func(f fundName) bool { return f.Restricted }); len(free) == 1 {
+			return free[0].Label
 		}
 	}
-	return labels
-}
-
-// label resolves the ID of an account or a fund to its label. Other names are returned unchanged,
-// for the book to validate.
-func (s *statement) label(name string) string {
-	for _, a := range s.balance.Accounts {
-		if a.ID.String() == name {
-			return a.Label
-		}
-	}
-	for _, f := range s.balance.Funds {
-		if f.ID.String() == name {
-			return f.Label
-		}
-	}
-	return name
-}
-
-// transaction builds the transaction for a line.
-func (s *statement) transaction(l *bank.Line, a *Answer, ref string) *books.NewTransaction {
-	t := &books.NewTransaction{Ref: ref, Date: l.Date.String(), Units: max(l.Units, -l.Units), Fund: a.Fund, Category: a.Category, From: s.book.Of, To: a.Account}
-	if l.Units > 0 {
-		t.From, t.To = t.To, t.From
-	}
-	switch a.What {
-	case AsGift, AsIncome:
-		t.Type = string(book.Donation)
-	case AsPayment:
-		t.Type = string(book.Payment)
-	case AsFee:
-		if t.Type = string(book.Fee); s.isCard() {
-			t.Type = string(book.Payment)
-		}
-	case AsTransfer:
-		if t.Type = string(book.Transfer); s.isCard() || slices.Contains(s.accounts(book.Payable), a.Account) { // payment of a card bill
-			t.Type = string(book.Payment)
-		}
-	case AsOwed:
-		s.settlesOwed(t, l, a)
-	case AsExchange:
-		exchanged(t, l.Units, a.Settles, s.out.Asset)
-	case AsRefund:
-		return &books.NewTransaction{Type: string(book.Refund), Ref: t.Ref, Date: t.Date, Units: t.Units, Target: a.Settles}
-	}
-	if a.What == AsGift || a.What == AsPayment {
-		t.Promise = a.Settles
-		if i := slices.IndexFunc(s.balance.Promises, func(p books.OpenPromise) bool { return a.Settles != "" && books.Names(a.Settles, p.ID, "") }); i >= 0 {
-			t.Promise = s.balance.Promises[i].ID.String()
-		}
-	}
-	return t
-}
-
-// lineEntry is the compact form of a line's vault entry. An import holds those of all lines at once,
-// and a [vault.Entry] is five times as large.
-type lineEntry struct {
-	id       uuid.UUID
-	salt     vault.Salt
-	as, text string // text is the counterparty's name, or for asPaper the bank's description
-}
-
-// maxLineEntries is the number of vault entries that a line can have.
-const maxLineEntries = 2
-
-func (e *lineEntry) person() vault.Person {
-	if e.as == asPaper {
-		return vault.Person{Name: statementNote, Notes: e.text}
-	}
-	return vault.Person{Name: e.text}
-}
-
-// appendEntries appends the full form of a line's entries.
-func (s *statement) appendEntries(all []privateEntry, line []lineEntry) []privateEntry {
-	for i := range line {
-		e := &line[i]
-		all = append(all, privateEntry{Entry: vault.Entry{ID: e.id, Ballot: s.bookID, Salt: e.salt, Person: e.person()}, as: e.as})
-	}
-	return all
-}
-
-// private builds a line's vault entries: the counterparty and the bank's description.
-func (s *statement) private(l *bank.Line, a *Answer, ref string) (all []lineEntry) {
-	add := func(as, text string) {
-		what := as + "0"
-		if as != asPaper && text != l.Who { // a name that differs from the bank's gets its own entry
-			what += " " + text
-		}
-		derived := s.deriver.Entry(s.bookID, ref, what, vault.Person{})
-		all = append(all, lineEntry{derived.ID, derived.Salt, as, text})
-	}
-	if a.Who != "" {
-		switch a.What {
-		case AsGift:
-			add(asDonor, a.Who)
-		case AsPayment, AsFee, AsOwed, AsIncome:
-			add(asRecipient, a.Who)
-		}
-	}
-	if l.Text != "" {
-		add(asPaper, l.Text)
-	}
-	return all
+	return l.Source.Fund
 }

@@ -3,9 +3,8 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// Each statement line becomes a transaction according to its [Answer], which gives its type and
-// accounts. Answers are proposed from the bank's description and from rules, which are learned from
-// earlier answers to similar lines. The user can edit them in a spreadsheet or in the console.
+// A statement line is booked by a person's [Answer], a [Rule] or an exact match. Otherwise it waits in
+// the [Inbox]. Only an import without [Importing.Review] assumes more, and says so.
 //
 // # Files
 //
@@ -13,22 +12,35 @@
 //	unnamed.go       keeping the names in API requests out of the ledger
 //	entries.go       entries with their names, for lists, searches and exports
 //	receipts.go      attaching and reading receipts
-//	approvals.go     proposals with their payees; matching approved payments on a statement
+//	approvals.go     proposals with their payees
 //	statement.go     importing a bank statement
 //	references.go    recognising the lines that were imported before
 //	readings.go      remembering how statements are read, also for the next treasurer
 //	imports.go       recording and reversing whole imports
 //	order.go         the order in which its lines are published
-//	classify.go      classifying each line
-//	phrases.go       recognising fixed phrases in a line
+//	lines.go         statement lines, and their storage in the vault
+//	index.go         the book's entries, indexed for matching
+//	classify.go      the steps that decide a line
+//	match.go         the matcher; lines that are in the book already
+//	expected.go      matching approved payments, bills and pledges
+//	refunds.go       matching refunds, fees and holds with their payments
+//	transfers.go     matching the two ends of a transfer, and choosing its funds
+//	exchanges.go     currency exchanges
+//	rules.go         rules, and the lines that they match
+//	rulestore.go     storing and editing rules
+//	starters.go      the rules that every book begins with
+//	learn.go         rules that follow from answers
+//	guard.go         holding up lines that mention another fund or account
 //	funds.go         recognising the funds that a line mentions
-//	reconcile.go     detecting duplicates and transfers between own accounts
+//	splits.go        lines with several parts
+//	posting.go       a line's transactions and vault entries
+//	write.go         trying and writing them
+//	inbox.go         listing and grouping the waiting lines
+//	backlog.go       their number, outside the vault
+//	decisions.go     answering them
 //	balancecheck.go  comparing the statement's balance with the book's
-//	owed.go          debts: their counterparties, and the lines that settle them
-//	refunds.go       detecting refunds
-//	exchanges.go     detecting currency exchanges
+//	owed.go          debts, and their counterparties
 //	answers.go       the user's classifications, and the editable plan
-//	rules.go         rules learned from them
 //	tables.go        parsing tables edited in a spreadsheet
 //	people.go        finding a person's vault entries
 //	donors.go        a donor's statement, and gift acknowledgements

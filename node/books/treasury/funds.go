@@ -3,10 +3,10 @@ package treasury
 import (
 	"slices"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
 	"pyvnode/node/books"
-	"pyvnode/node/books/bank"
 	"pyvnode/node/vault"
 )
 
@@ -28,12 +28,12 @@ type fundName struct {
 
 func fundNames(funds []books.BookFund) (names []fundName) {
 	for i := range funds {
-		all := strings.Fields(vault.Fold(funds[i].Label))
+		all := foldedWords(funds[i].Label)
 		words := slices.DeleteFunc(slices.Clone(all), func(word string) bool { return slices.Contains(genericFundWords, word) })
 		if len(words) == 0 {
 			words = all
 		}
-		if !funds[i].Retired && len(words) > 0 {
+		if !funds[i].Retired {
 			names = append(names, fundName{&funds[i], words})
 		}
 	}
@@ -42,7 +42,7 @@ func fundNames(funds []books.BookFund) (names []fundName) {
 
 // namedIn reports whether the folded words of a text include all words of the label.
 func (f *fundName) namedIn(text []string) bool {
-	return !slices.ContainsFunc(f.words, func(word string) bool { return !slices.Contains(text, word) })
+	return len(f.words) > 0 && !slices.ContainsFunc(f.words, func(word string) bool { return !slices.Contains(text, word) })
 }
 
 // hintedIn reports whether a word of the text starts or ends with a word of the label, as
@@ -54,7 +54,36 @@ func (f *fundName) hintedIn(text []string) bool {
 	})
 }
 
-func foldedWords(text string) []string { return strings.Fields(vault.Fold(text)) }
+// zakatSpellings are folded.
+var zakatSpellings = sync.OnceValue(func() []string { return phraseOf(books.ZakatWords()...).words() })
+
+// foldedWords returns the words of a text, with one spelling of Zakat.
+func foldedWords(text string) []string {
+	words := strings.Fields(vault.Fold(text))
+	for i := range words {
+		for _, spelling := range zakatSpellings()[1:] {
+			words[i] = strings.Replace(words[i], spelling, zakatSpellings()[0], 1)
+		}
+	}
+	return words
+}
+
+func labelsOf(funds []fundName) (labels []string) {
+	for _, f := range funds {
+		labels = append(labels, f.Label)
+	}
+	return labels
+}
+
+// fund returns the active fund with a label, or nil.
+func (s *statement) fund(label string) *books.BookFund {
+	for _, f := range s.funds {
+		if strings.EqualFold(f.Label, label) {
+			return f.BookFund
+		}
+	}
+	return nil
+}
 
 // fundMentions lists the funds that a line mentions.
 type fundMentions struct {
@@ -62,21 +91,27 @@ type fundMentions struct {
 	// certain is set for incoming money whose description names exactly one fund in full. A
 	// counterparty's name is never certain: Mr Wells may not mean the fund for wells.
 	certain bool
+	negated bool
 }
 
 // mentions finds the funds that a line mentions.
-func (s *statement) mentions(l *bank.Line) (m fundMentions) {
+func (s *statement) mentions(l *line) (m fundMentions) {
 	if len(s.funds) < 2 {
 		return m
 	}
-	text, who := foldedWords(l.Text), foldedWords(l.Who)
+	text, who := foldedWords(l.Text+string(l.noted)), foldedWords(l.Party())
 	for _, f := range s.funds {
 		if f.namedIn(text) || f.Restricted && (f.namedIn(who) || l.Units > 0 && (f.hintedIn(text) || f.hintedIn(who))) {
 			m.funds = append(m.funds, f)
 		}
 	}
+	for i := 1; i < len(text); i++ {
+		next := text[i:min(i+3, len(text))]
+		m.negated = m.negated || slices.Contains(negations, text[i-1]) &&
+			slices.ContainsFunc(m.funds, func(f fundName) bool { return f.hintedIn(next) || f.namedIn(next) })
+	}
 	m.certain = l.Units > 0 && len(m.funds) == 1 && m.funds[0].namedIn(text) &&
-		!slices.ContainsFunc(text, func(word string) bool { return slices.Contains(negations, word) })
+		!slices.ContainsFunc(foldedWords(l.Text), func(word string) bool { return slices.Contains(negations, word) }) && !m.negated
 	return m
 }
 
@@ -99,33 +134,8 @@ func (m fundMentions) coveredBy(r *Rule) bool {
 	return !slices.ContainsFunc(m.funds, func(f fundName) bool { return !f.namedIn(pattern) && !f.hintedIn(pattern) })
 }
 
-// question asks which fund a line belongs to.
-func (m fundMentions) question() string {
-	var labels []string
-	for _, f := range m.funds {
-		labels = append(labels, f.Label)
-	}
-	return "its text mentions " + strings.Join(labels, " and ") + ", so say which fund it belongs to"
-}
-
 // needsFund reports whether the user chooses the answer's fund. A refund or the payment of a debt
 // has the fund of the original transaction.
 func (a *Answer) needsFund() bool {
 	return a.What != "" && a.What != AsSkipped && a.What != AsRefund && (a.What != AsOwed || a.Settles == "")
-}
-
-// proposeFund checks a proposed answer against the funds that the line mentions. The line's text
-// outranks the counterparty's last fund, and a restricted fund also outranks the default fund. If
-// the text is not conclusive, proposeFund clears the fund and reports that the user must choose.
-func (m fundMentions) proposeFund(a *Answer, rule *Rule) (ask bool) {
-	remembered := rule != nil && rule.Fund != ""
-	switch {
-	case !a.needsFund(), m.only(a.Fund), remembered && m.coveredBy(rule), !remembered && !m.restricted():
-		return false
-	case m.certain && (a.What == AsGift || a.What == AsIncome):
-		a.Fund = m.funds[0].Label
-		return false
-	}
-	a.Fund = ""
-	return true
 }

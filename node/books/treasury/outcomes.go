@@ -3,8 +3,10 @@ package treasury
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
+	"pyvnode/ledger/book"
 	"pyvnode/node/books/bank"
 	"pyvnode/node/problem"
 	"pyvnode/node/text/sheet"
@@ -67,4 +69,63 @@ func (s *ImportedStatement) Totals() string {
 		verb = "to book"
 	}
 	return fmt.Sprintf("%d %s (%s net), %d left out, %d to answer", n[booked], verb, s.Asset.Text(units), n[leftOut], n[waiting])
+}
+
+// OutcomeSum is the total of the rows with one outcome and currency. It is an alias, because package api
+// takes no new types.
+type OutcomeSum = struct {
+	Outcome string     `json:"outcome"`          // file, booked, matched, waiting or left out
+	Reason  string     `json:"reason,omitempty"` // why they are left out
+	Asset   book.Asset `json:"asset"`
+	Rows    int        `json:"rows"`
+	In      string     `json:"in"`
+	Out     string     `json:"out"`
+}
+
+// addUp fills in s.Sums. It fails unless they equal the totals of the file's cells.
+func (s *ImportedStatement) addUp(read *bank.Statement) error {
+	const waiting, booked, matched, skipped = 0, 1, 2, 3 // a row with several lines counts as the first of these
+	outcomes := map[string]int{LineWrong: waiting, LineBooked: booked, LineKnown: matched, LineAlike: matched, LineSkipped: skipped}
+	var totals [4]bank.Total
+	rows := map[int]int{}
+	for i := range s.Lines {
+		l := &s.Lines[i]
+		if l.bankRef == "" {
+			continue
+		}
+		outcome := outcomes[l.State]
+		totals[outcome].Add(l.Units)
+		if first, ok := rows[l.Line]; !ok || outcome < first {
+			rows[l.Line] = outcome
+		}
+	}
+	for _, outcome := range rows {
+		totals[outcome].Rows++
+	}
+
+	list := func(outcome, reason string, asset book.Asset, t bank.Total) {
+		s.Sums = append(s.Sums, OutcomeSum{outcome, reason, asset, t.Rows, asset.Text(t.In), asset.Text(t.Out)})
+	}
+	for _, asset := range slices.Sorted(maps.Keys(read.File)) {
+		rest := read.File[asset]
+		list("file", "", asset, rest)
+		take := func(outcome, reason string, of book.Asset, t bank.Total) {
+			if of == asset && t != (bank.Total{}) {
+				list(outcome, reason, asset, t)
+				rest = bank.Total{Rows: rest.Rows - t.Rows, In: rest.In - t.In, Out: rest.Out - t.Out}
+			}
+		}
+		take("booked", "", s.Asset, totals[booked])
+		take("matched", "", s.Asset, totals[matched])
+		take("waiting", "", s.Asset, totals[waiting])
+		take("left out", "skipped", s.Asset, totals[skipped])
+		for _, o := range read.Omitted {
+			take("left out", o.Reason, o.Asset, o.Total)
+		}
+		if rest != (bank.Total{}) {
+			return problem.Refuse(problem.ClassBad, "bad-statement", "export it in another format, and report this as a bug",
+				"%d rows, %s %s in and %s out are not accounted for, so nothing was written", rest.Rows, asset.Text(rest.In), asset.Name(), asset.Text(rest.Out))
+		}
+	}
+	return nil
 }

@@ -5,12 +5,9 @@ import (
 	"slices"
 
 	"pyvnode/ledger/book"
-	"pyvnode/ledger/book/report"
 	"pyvnode/node/books"
-	"pyvnode/node/books/bank"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
-	"pyvnode/node/vault"
 )
 
 // Owed lists the payables and receivables at the end of a period, with names from the vault.
@@ -45,48 +42,18 @@ func (t *Treasury) names(ctx context.Context, q books.BookQuestion, p problem.Pr
 	return names, nil
 }
 
-// listOwed loads the open debts in the statement's currency. It does nothing for a card statement,
-// or if the book has no debt accounts.
-func (s *statement) listOwed(ctx context.Context, p problem.Progress) error {
-	if s.isCard() || len(s.accounts(book.Liability, book.Receivable, book.Payable)) == 0 {
-		return nil
-	}
-	open, err := s.Owed(ctx, books.ReportQuestion{BookQuestion: s.in.BookQuestion}, p)
-	if err == nil {
-		s.open = slices.DeleteFunc(open.Lines, func(l books.ReportLine) bool { return l.Asset != s.out.Asset || l.Units <= 0 })
-	}
-	return err
-}
-
-// owed classifies a line as settling a debt if exactly one open debt has its amount and does not
-// name a different counterparty.
-func (s *statement) owed(l *bank.Line) (a Answer, why string) {
-	fits := func(o books.ReportLine) bool {
-		toUs := o.What == string(report.Owed)
-		return toUs == (l.Units > 0) && o.Units == max(l.Units, -l.Units) &&
-			(o.Who == "" || l.Who == "" || books.IsPrivateID(o.Who) || l.Says(o.Who) || vault.Fold(o.Who) == vault.Fold(l.Who))
-	}
-	i := slices.IndexFunc(s.open, fits)
-	if i < 0 || slices.ContainsFunc(s.open[i+1:], fits) {
-		return a, ""
-	}
-	found := s.open[i]
-	s.open = slices.Delete(slices.Clone(s.open), i, i+1)
-	return Answer{What: AsOwed, Account: found.Of, Fund: found.Fund, Settles: found.Ref}, ""
-}
-
 // settlesOwed sets the debt operation for a line: repay or collect if it reduces a debt, and
 // otherwise borrow or lend.
-func (s *statement) settlesOwed(t *books.NewTransaction, l *bank.Line, a *Answer) {
+func (s *statement) settlesOwed(t *books.NewTransaction, units int64, a *Answer) {
 	i := slices.IndexFunc(s.balance.Accounts, func(b books.BookAccount) bool { return b.Label == a.Account && b.Asset == s.account.Asset })
 	t.Settles = a.Settles
 	toUs := i >= 0 && s.balance.Accounts[i].Class == book.Receivable
 	switch {
-	case toUs && l.Units > 0:
+	case toUs && units > 0:
 		t.Debt = books.DebtCollect
 	case toUs:
 		t.Debt, t.Settles = books.DebtLend, ""
-	case l.Units < 0:
+	case units < 0:
 		t.Debt = books.DebtRepay
 	default:
 		t.Debt, t.Settles = books.DebtBorrow, ""

@@ -1,7 +1,9 @@
 package treasury
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,11 +23,12 @@ func (s *ImportedStatement) Page() *paper.Page {
 		p.About = append(p.About, [2]string{"read as", s.Profile})
 	}
 	p.About = append(p.About, [2]string{"rows", s.Totals()})
+	for _, sum := range s.Sums {
+		text := fmt.Sprintf("%s, %s %s in, %s out: %s", problem.Plural(sum.Rows, "row", "rows"), sum.In, sum.Asset.Name(), sum.Out, sum.Reason)
+		p.About = append(p.About, [2]string{sum.Outcome, strings.TrimSuffix(text, ": ")})
+	}
 	if len(s.Unmoved) > 0 {
 		p.About = append(p.About, [2]string{"not moved", s.Pending() + ": pending or failed, as the bank says"})
-	}
-	if n := len(s.LeftOut) - len(s.Unmoved); n > 0 {
-		p.About = append(p.About, [2]string{"left out", problem.Plural(n, "line", "lines") + " that moved nothing"})
 	}
 	if len(s.Others) > 0 {
 		p.About = append(p.About, [2]string{"others", problem.Plural(len(s.Others), "line", "lines") + " of other accounts or currencies: import the file again for those"})
@@ -38,6 +41,9 @@ func (s *ImportedStatement) Page() *paper.Page {
 	}
 	if len(s.Unread) > 0 {
 		p.About = append(p.About, [2]string{"not read", strings.Join(s.Unread, ", ") + ": say what such a column is with " + s.options.Say(bank.SayColumns, "HEADING=COLUMN")})
+	}
+	for _, warning := range s.Warnings {
+		p.About = append(p.About, [2]string{"warning", warning})
 	}
 	if s.Held != nil {
 		p.About = append(p.About, [2]string{"balance", s.Held.String()})
@@ -57,6 +63,12 @@ func (l *ImportedLine) notes() (notes []string) {
 	if l.Why != "" {
 		notes = append(notes, l.Why)
 	}
+	if l.Like != "" {
+		notes = append(notes, "see "+l.Like)
+	}
+	if l.Parts != nil {
+		notes = append(notes, problem.Plural(len(l.Parts), "part", "parts"))
+	}
 	if l.Remark != "" {
 		notes = append(notes, l.Remark)
 	}
@@ -69,8 +81,8 @@ func (l *ImportedLine) notes() (notes []string) {
 	if l.Transfer != "" {
 		notes = append(notes, "a transfer, "+l.Transfer)
 	}
-	if l.Rule && l.State == LineBooked {
-		notes = append(notes, "as before: "+strings.Join(slices.DeleteFunc([]string{l.Answer.Account, l.Answer.Fund, l.Answer.Category}, func(text string) bool { return text == "" }), ", "))
+	if l.RuleNumber > 0 && l.State != LineWrong {
+		notes = append(notes, fmt.Sprintf("rule %d: %s", l.RuleNumber, Summarise(l.Answer)))
 	}
 	return append(notes, l.Breaches...)
 }
@@ -90,4 +102,38 @@ func (s *ImportedStatement) Pending() string {
 		text += fmt.Sprintf(" and %d more", more)
 	}
 	return text
+}
+
+// Summarise returns the public part of an answer in a few words.
+func Summarise(a Answer) string {
+	return strings.Join(slices.DeleteFunc([]string{a.What, a.Account, a.Fund, a.Category}, func(text string) bool { return text == "" }), ", ")
+}
+
+// SayReview is the option to assume nothing.
+const SayReview problem.Option = "review"
+
+// warnOfAssumptions adds a warning for each assumption, with the number and total of its lines.
+func (s *ImportedStatement) warnOfAssumptions() {
+	totals := map[string]*bank.Total{}
+	add := func(text string, units int64) {
+		totals[text] = cmp.Or(totals[text], new(bank.Total))
+		totals[text].Rows++
+		totals[text].Add(units)
+	}
+	review := "; " + s.options.Say(SayReview) + " asks instead"
+	for i := range s.Lines {
+		l := &s.Lines[i]
+		if l.assumed && l.State != LineWrong {
+			add(l.Remark, l.Units)
+		}
+		if l.By == ByFallback && l.Units > 0 {
+			add("no rule matches, so money in is taken as a gift", l.Units)
+		} else if l.By == ByFallback {
+			add("no rule matches, so money out is taken as a payment", l.Units)
+		}
+	}
+	for _, text := range slices.Sorted(maps.Keys(totals)) {
+		t := totals[text]
+		s.Warnings = append(s.Warnings, fmt.Sprintf("%s, %s in all: %s%s", problem.Plural(t.Rows, "line", "lines"), s.Asset.Text(t.In+t.Out), text, review))
+	}
 }

@@ -140,7 +140,7 @@ func TestInterestIsNoGift(t *testing.T) {
 	t.Parallel()
 	y := newImporter(t, books.BookAct{Fund: &books.NewFund{Label: "Wells"}})
 	const lines = "2026-11-30,Town Bank,Gross interest,0.40\n2026-11-30,Town Bank,Zinsgutschrift,0.50\n"
-	y.expect(dryRun, lines, "wrong; wrong")
+	y.expect(dryRun, lines, "wrong income General; wrong income General")
 	y.answer("2026-11-01,Town Bank,sponsoring,100\n", "Wells")
 	y.act(books.BookAct{Account: &books.NewAccount{Label: "Interest", Class: "income", Asset: "USD/2", Income: "interest"}})
 	y.expect(dryRun, lines, "booked income General; booked income General")

@@ -40,7 +40,9 @@ func ImportAndRemember(ctx context.Context, t *Treasury, in Importing, file io.R
 	}
 	m = kept.With(m)
 
+	in.keepRules = true
 	out, err := t.Import(ctx, in, file, m, d, p)
+	m.Fees, m.Transfers = nil, nil // they are rules now
 	refused, _ := errors.AsType[*problem.RefusedError](err)
 	if out == nil || in.DryRun || refused != nil && refused.Class == problem.ClassUsage {
 		return out, err

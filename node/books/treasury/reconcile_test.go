@@ -51,10 +51,10 @@ func TestImportKnowsTheBook(t *testing.T) {
 
 	const current, savings = "2026-11-16,Anna,gift,500\n2026-11-17,Aid Savings,transfer to savings,-400\n", "2026-11-18,Aid,transfer from current,400\n2026-11-19,Eve,gift,400\n"
 	out = take("Current", current, "2 booked ; 3 wrong ; ", nil)
-	if !strings.Contains(out.Lines[1].Why, "transfer Savings=Savings") {
+	if out.Lines[1].Answer.Account != "Savings" {
 		t.Errorf("no question: %s", out.Lines[1].Why)
 	}
-	take("Current", current, "2 known ; 3 booked Savings; ", map[string]string{"Savings": "Savings"}) // as the hint says
+	take("Current", current, "2 known ; 3 booked Savings; ", map[string]string{"Savings": "Savings"})
 	take("Savings", savings, "2 alike ; 3 booked ; ", nil)
 
 	take("Current", "2026-11-25,Haven,naar spaarrekening,-7\n2026-11-25,Card,PAYMENT RECEIVED - THANK YOU,45.99\n", "2 wrong ; 3 wrong ; ", nil)

@@ -27,69 +27,136 @@ const skippedNote = "skipped line of a bank statement"
 // derivedRef matches a line's reference at the start of a transaction's; see postingRef.
 var derivedRef = regexp.MustCompile(`^b-[0-9a-f]{20}`)
 
+const lineRefLength = len("b-") + 20
+
 // fields returns the texts that identify a line of an account.
 func (s *statement) fields(account string, l *bank.Line) []string {
 	return []string{account, l.Date.String(), s.out.Asset.Text(l.Units), l.Who, l.Text, strconv.Itoa(l.Alike)}
 }
 
 func (s *statement) fingerprint(l *bank.Line) string {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q", s.fields(s.accountID.String(), l)))
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q", s.fields(s.account.id.String(), l)))
 	return fmt.Sprintf("%x", sum[:8])
 }
 
-// noteSkipped queues the vault entry for a line that a rule skips by its reference.
-func (s *statement) noteSkipped(l *bank.Line, ref string) {
-	p := vault.Person{Name: skippedNote, Number: ref, Notes: s.fingerprint(l)}
-	s.skipped = append(s.skipped, privateEntry{Entry: s.deriver.Entry(s.bookID, ref, p.Notes, p)})
+// noteSkipped returns the vault entry for a skipped line.
+func (s *statement) noteSkipped(l *line) privateEntry {
+	p := vault.Person{Name: skippedNote, Number: l.ref, Notes: s.fingerprint(l.Line)}
+	return privateEntry{Entry: s.deriver.Entry(s.bookID, l.ref, p.Notes, p)}
 }
 
-// references returns the reference of each line, and fills s.known and s.claimed.
-func (s *statement) references(ctx context.Context, lines []bank.Line, p problem.Progress) ([]string, error) {
-	for i := range s.book.Lines {
-		s.known[s.book.Lines[i].Ref] = true
-	}
-	decided := map[string]bool{} // the references that a rule or an answer names
-	for i := range s.rules {
-		decided[s.rules[i].Says] = true
+// findReferences gives each line of a file its reference. It rejects answers that match none of the
+// lines, since they belong to another statement.
+func (s *statement) findReferences(ctx context.Context, of *books.BookStatement, p problem.Progress) error {
+	decided := map[string]bool{} // the references that a rule, an answer or the inbox names
+	for _, r := range s.rules.Rules {
+		decided[r.Says] = true
 	}
 	for ref := range s.in.Answers {
 		decided[ref] = true
 	}
-	skipped := map[string][]string{} // references by fingerprint
-	for e, err := range s.Vault.Named(skippedNote, books.VaultKeys(s.balance)...) {
-		if err != nil {
-			return nil, err
-		}
-		skipped[e.Person.Notes] = append(skipped[e.Person.Notes], e.Person.Number)
+	skipped, err := s.notes(s.balance, skippedNote)
+	if err != nil {
+		return err
+	}
+	byPrint := map[string][]string{}
+	for _, e := range skipped {
+		byPrint[e.Person.Notes] = append(byPrint[e.Person.Notes], e.Person.Number)
+	}
+	for ref, l := range s.account.stored {
+		decided[ref] = true
+		fingerprint := s.fingerprint(l.Line)
+		byPrint[fingerprint] = append(byPrint[fingerprint], ref)
 	}
 
-	accounts := s.accountID.Keys()
-	refs := make([]string, len(lines))
+	claimed := map[string]bool{}
 	var candidates []string
-	var fresh []int // the lines that none of their candidates finds in the book
-	for i := range lines {
+	var fresh []*line // the lines that none of their candidates finds in the book
+	for _, l := range s.lines {
 		candidates = candidates[:0]
-		for _, account := range accounts {
-			candidates = append(candidates, s.deriver.Ref(s.fields(account, &lines[i])...))
+		for _, account := range s.aliases {
+			candidates = append(candidates, s.deriver.Ref(s.fields(account, l.Line)...))
 		}
-		if len(skipped) > 0 {
-			candidates = append(candidates, skipped[s.fingerprint(&lines[i])]...)
+		if len(byPrint) > 0 {
+			candidates = append(candidates, byPrint[s.fingerprint(l.Line)]...)
 		}
 
 		var booked, named string
 		for _, ref := range candidates {
-			if posting := s.postingRef(ref); s.known[posting] {
-				s.claimed[posting] = true
+			if s.known[s.postingRef(ref)] {
+				claimed[ref] = true
 				booked = cmp.Or(booked, ref)
 			} else if decided[ref] {
 				named = ref
 			}
 		}
-		if refs[i] = cmp.Or(booked, named, candidates[0]); booked == "" {
-			fresh = append(fresh, i)
+		l.ref = cmp.Or(booked, named, candidates[0])
+		if booked == "" {
+			fresh = append(fresh, l)
 		}
 	}
-	return refs, s.inheritReferences(ctx, lines, fresh, refs, p)
+	if err := s.inheritReferences(ctx, of, fresh, claimed, p); err != nil {
+		return err
+	}
+	s.joinInbox(fresh)
+
+	if len(s.in.Answers) > 0 && len(s.lines) > 0 && !slices.ContainsFunc(s.lines, func(l *line) bool {
+		_, ok := s.in.Answers[l.ref]
+		return ok
+	}) {
+		return problem.Refuse(problem.ClassBad, "bad-table", "create a plan for this statement",
+			"the plan is of another statement or account: it has none of these lines").Try(problem.GiveOption, "dry-run")
+	}
+	return nil
+}
+
+// joinInbox recognises the lines that the vault already holds, even if another file described them
+// differently. It drops those from an earlier reading of this file.
+func (s *statement) joinInbox(fresh []*line) {
+	joined := map[*line]bool{}
+	join := func(l, stored *line) {
+		joined[stored] = true
+		l.ref = stored.ref
+		l.notes = stored.notes
+		l.Matched = stored.Matched
+		l.Distinct = stored.Distinct
+		l.Question = stored.Question
+		l.firstSource = stored.Source
+	}
+	for _, l := range fresh {
+		if stored := s.account.stored[l.ref]; stored != nil {
+			join(l, stored)
+		}
+	}
+
+	others := map[dayAmount][]*line{}
+	for _, stored := range s.account.waiting {
+		switch key := (dayAmount{stored.Date, stored.Units}); {
+		case joined[stored]:
+		case s.sameFile(stored.Source) && len(s.lines) > 0:
+			s.stale = append(s.stale, stored)
+		default:
+			others[key] = append(others[key], stored)
+		}
+	}
+	for _, least := range []grade{sameID, exact, doubtful} {
+		for _, l := range fresh {
+			m := best(others[dayAmount{l.Date, l.Units}], func(stored *line) grade {
+				switch {
+				case joined[stored] || l.notes != nil:
+					return unrelated
+				case stored.providerID().same(l.providerID()):
+					return sameID
+				}
+				return max(gradeName(stored.subject(), l, ""), doubtful)
+			})
+			if m.grade >= max(least, exact) {
+				join(l, m.found[0])
+			} else if m.grade >= least {
+				l.Question = "another file had a waiting line with this date and amount. Skip this one if it is the same money"
+			}
+		}
+	}
 }
 
 // dayAmount is the public part of a line.
@@ -106,32 +173,33 @@ type inheritedLine struct {
 }
 
 // inheritReferences finds the fresh lines among those that earlier writers imported, and replaces
-// their references. A line that only resembles one is left to [statement.alike].
-func (s *statement) inheritReferences(ctx context.Context, lines []bank.Line, fresh []int, refs []string, p problem.Progress) error {
+// their references. A line that only resembles one is left to [statement.matchEntries].
+func (s *statement) inheritReferences(ctx context.Context, of *books.BookStatement, fresh []*line, claimed map[string]bool, p problem.Progress) error {
 	if len(fresh) == 0 || len(books.StableIDOf(s.balance, s.balance.ID).Aliases()) == 1 {
 		return nil
 	}
 	inherited := map[dayAmount][]inheritedLine{}
-	for _, i := range fresh {
-		inherited[dayAmount{lines[i].Date, lines[i].Units}] = nil
+	for _, l := range fresh {
+		inherited[dayAmount{l.Date, l.Units}] = nil
 	}
-	if err := s.loadInherited(ctx, inherited, p); err != nil {
+	if err := s.loadInherited(ctx, of, claimed, inherited, p); err != nil {
 		return err
 	}
 
 	for _, same := range []func(inheritedLine, *bank.Line) bool{
-		func(old inheritedLine, l *bank.Line) bool { return old.Text == l.Text && old.Who == l.Who },
-		// alike ignores corrected entries, so take these even if their names were changed or erased.
+		func(old inheritedLine, l *bank.Line) bool {
+			return old.Text == l.Text && (old.Who == l.Who || old.Who == l.Party())
+		},
+		// The matcher ignores corrected entries, so take these even if their names were changed or erased.
 		func(old inheritedLine, l *bank.Line) bool {
 			return old.corrected && (old.Text == l.Text || old.Text == "")
 		},
 	} {
-		fresh = slices.DeleteFunc(fresh, func(i int) bool {
-			key := dayAmount{lines[i].Date, lines[i].Units}
-			at := slices.IndexFunc(inherited[key], func(old inheritedLine) bool { return same(old, &lines[i]) })
+		fresh = slices.DeleteFunc(fresh, func(l *line) bool {
+			key := dayAmount{l.Date, l.Units}
+			at := slices.IndexFunc(inherited[key], func(old inheritedLine) bool { return same(old, l.Line) })
 			if at >= 0 {
-				refs[i] = inherited[key][at].ref
-				s.claimed[s.postingRef(refs[i])] = true
+				l.ref = inherited[key][at].ref
 				inherited[key] = slices.Delete(inherited[key], at, at+1)
 			}
 			return at >= 0
@@ -141,24 +209,25 @@ func (s *statement) inheritReferences(ctx context.Context, lines []bank.Line, fr
 }
 
 // loadInherited adds the earlier writers' unclaimed lines to the keys that into already has.
-func (s *statement) loadInherited(ctx context.Context, into map[dayAmount][]inheritedLine, p problem.Progress) error {
+func (s *statement) loadInherited(ctx context.Context, of *books.BookStatement, claimed map[string]bool, into map[dayAmount][]inheritedLine, p problem.Progress) error {
 	keys := map[string]dayAmount{} // by the transaction's reference
-	for i := range s.book.Lines {
-		l := &s.book.Lines[i]
+	for i := range of.Lines {
+		l := &of.Lines[i]
 		key := dayAmount{l.Date, l.Units * books.SignOf(s.account.Class)}
-		if _, wanted := into[key]; wanted && !s.claimed[l.Ref] && s.postingRef(derivedRef.FindString(l.Ref)) == l.Ref {
+		if _, wanted := into[key]; wanted && !claimed[derivedRef.FindString(l.Ref)] && s.postingRef(derivedRef.FindString(l.Ref)) == l.Ref {
 			keys[l.Ref] = key
 		}
 	}
 	if len(keys) == 0 {
 		return nil
 	}
-	return s.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: s.in.BookQuestion}, p, func(t *books.BookTransaction) error {
+	return s.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: s.question}, p, func(t *books.BookTransaction) error {
 		key, ok := keys[t.Ref]
 		if !ok || t.Place.Origin == s.balance.Writer {
 			return nil
 		}
 		details, err := s.details(cmp.Or(t.Donor, t.Recipient), t.Commits)
+		details.Text = bankText(details.Text)
 		into[key] = append(into[key], inheritedLine{details, derivedRef.FindString(t.Ref), t.Reversed})
 		return err
 	})

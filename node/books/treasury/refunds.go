@@ -1,66 +1,192 @@
 package treasury
 
 import (
-	"context"
+	"cmp"
 	"slices"
+	"strconv"
+	"strings"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/ballots/roll"
 	"pyvnode/node/books"
 	"pyvnode/node/books/bank"
-	"pyvnode/node/problem"
-	"pyvnode/node/vault"
 )
 
-// refundWords are the words with which banks and shops describe a refund.
-var refundWords = newPhraseSet([]string{"refund", "refunded", "reversal", "returned", "chargeback", "retoure", "rücklastschrift", "ruecklastschrift", "rückbuchung", "storno", "stornering", "impayé", "rückzahlung", "rückerstattung", "erstattung", "remboursement", "terugbetaling", "teruggave", "devolución", "reembolso",
-	"estorno", "rimborso", "zwrot", "återbetalning", "tilbakebetaling", "tilbagebetaling", "iade"})
-
-// refundable is a gift or a payment that can be refunded.
-type refundable struct {
-	ref   string
-	gift  bool
-	who   string // folded for comparison
-	units int64  // amount not yet refunded
+// originals indexes the entries, including those of this run, to which a refund, fee or hold can belong.
+// Most statements have no such line, so each index is filled on demand.
+type originals struct {
+	all          []*entry
+	byID, byName lazyIndex
 }
 
-// listSettled loads the refundable gifts and payments with their counterparties, if any line looks
-// like a refund.
-func (s *statement) listSettled(ctx context.Context, lines []bank.Line, p problem.Progress) error {
-	if !slices.ContainsFunc(lines, func(l bank.Line) bool { return refundWords.in(&l) }) {
-		return nil
+type lazyIndex struct {
+	entries map[string][]*entry
+	done    int
+}
+
+func (x *lazyIndex) get(key string, all []*entry, keysOf func(*entry) []string) []*entry {
+	if x.entries == nil {
+		x.entries = map[string][]*entry{}
 	}
-	return s.withParties(ctx, p, func(one *books.BookTransaction, who string) {
-		if one.Reversed || one.Type != book.Donation && one.Type != book.Payment || len(one.Moves) != 1 || one.Moves[0].Asset != s.out.Asset {
-			return
+	for _, e := range all[x.done:] {
+		for _, key := range slices.Compact(keysOf(e)) {
+			if key != "" {
+				x.entries[key] = append(x.entries[key], e)
+			}
 		}
-		was := refundable{ref: one.Ref, gift: one.Type == book.Donation, units: one.Moves[0].Units}
-		for _, back := range one.Refunded {
-			was.units -= back.Units
+	}
+	x.done = len(all)
+	return x.entries[key]
+}
+
+// rowKey is equal for the lines from one row of a file.
+func (l *line) rowKey() string { return l.Source.Import + "/" + strconv.Itoa(l.Line.Line) }
+
+// maxRelated bounds the work for a file that gives all rows one ID.
+const maxRelated = 100
+
+// related returns the entries with the ID that a line refers to, or else those from its row.
+func (s *statement) related(l *line) (found []*entry) {
+	keysOf := func(e *entry) []string {
+		id, row := e.record.id, ""
+		if of := cmp.Or(e.from, e.link); of != nil {
+			id = of.providerID()
+			row = of.rowKey()
 		}
-		if was.who = vault.Fold(who); was.who != "" {
-			s.settled = append(s.settled, was)
+		return append(strings.Fields(id.Related), id.ID, row)
+	}
+	id := l.providerID()
+	for key := range strings.FieldsSeq(cmp.Or(id.Related, id.ID, l.rowKey())) {
+		for _, e := range s.originals.byID.get(key, s.originals.all, keysOf) {
+			if len(found) < maxRelated && !slices.Contains(found, e) {
+				found = append(found, e)
+			}
 		}
+	}
+	return found
+}
+
+// addOriginal makes a line of this run available to later ones.
+func (s *statement) addOriginal(l *line, d *decision) {
+	a := d.Answer
+	if d.refunds != nil {
+		a.Fund = d.refunds.fund
+	}
+	s.originals.all = append(s.originals.all, &entry{
+		ref:     s.out.Lines[l.at].Ref,
+		date:    l.Date,
+		units:   l.Units,
+		other:   a.Account,
+		fund:    a.Fund,
+		simple:  a.more == nil && slices.Contains([]string{AsGift, AsIncome, AsPayment, ""}, a.What),
+		details: &books.PrivateDetails{Who: a.Who},
+		from:    l,
 	})
 }
 
-// refund classifies a line as a refund of the latest transaction with the same counterparty and at
-// least that amount. If there is none, why asks the user to decide.
-func (s *statement) refund(l *bank.Line) (a Answer, why string) {
-	if !refundWords.in(l) || s.isCard() {
-		return a, ""
+// dependOn makes a line wait for, and be booked after, the line of an entry.
+func (s *statement) dependOn(e *entry, d *decision) {
+	if e.from == nil {
+		return
 	}
-	who, gift, units := vault.Fold(l.Who), l.Units < 0, max(l.Units, -l.Units)
-	for i := range slices.Backward(s.settled) {
-		if was := &s.settled[i]; who != "" && was.who == who && was.gift == gift && was.units >= units {
-			was.units -= units
-			return Answer{What: AsRefund, Settles: was.ref}, ""
+	d.after = e.from
+	if s.out.Lines[e.from.at].State == LineWrong {
+		d.follow(followsLine)
+	}
+}
+
+// Reasons for [DoubtFollows].
+const (
+	followsLine  = "it belongs to a line that is waiting, and will follow it"
+	followsMoney = "it needs money that is still waiting, and will follow it"
+)
+
+// followRelated gives a fee, a hold or a reinstated gift the fund of its payment. The latter becomes a new
+// gift, since a correction of its refund could not be undone.
+func (s *statement) followRelated(l *line, d *decision) {
+	found := s.related(l)
+	if at := slices.IndexFunc(found, func(e *entry) bool { return e.from != nil && e.from.rowKey() == l.rowKey() }); at >= 0 {
+		found = found[at:]
+	}
+	at := slices.IndexFunc(found, func(e *entry) bool { return e.simple })
+	if l.Kind == bank.KindReinstated && d.What == AsGift {
+		if at < 0 || found[at].units < 0 {
+			d.ask("a refund or chargeback came back, but its donation is not in the book")
+			return
+		}
+		d.Who = cmp.Or(s.describe(found[at]).Who, d.Who)
+		d.Account = cmp.Or(d.Account, found[at].other)
+	}
+	if len(found) > 0 {
+		e := found[max(at, 0)]
+		d.Fund = cmp.Or(d.Fund, e.fund)
+		d.fundKnown = d.Fund != ""
+		s.dependOn(e, d)
+	}
+}
+
+// matchRefund finds the gift or payment that a line gives back. It proposes only what the book accepts.
+func (s *statement) matchRefund(l *line, d *decision) {
+	fits := func(e *entry) bool {
+		return e.simple && !s.isCard() && (e.units < 0) != (l.Units < 0) && max(e.units, -e.units)-e.refunded >= l.size() &&
+			e.date <= l.Date.AddDays(daysApart) && (e.fund == "" || s.fund(e.fund) != nil)
+	}
+	related := s.related(l)
+	candidates := slices.DeleteFunc(slices.Clone(related), func(e *entry) bool { return !fits(e) })
+	if !slices.ContainsFunc(related, func(e *entry) bool { return e.simple }) && !l.Distinct {
+		named := s.originals.byName.get(roll.PersonKey(d.Who), s.originals.all, func(e *entry) []string {
+			return []string{roll.PersonKey(s.describe(e).Who)}
+		})
+		for _, e := range slices.Backward(named) {
+			if fits(e) {
+				candidates = append(candidates, e)
+			}
 		}
 	}
-	for _, one := range slices.Backward(s.acts) { // earlier lines of this statement
-		line := &s.out.Lines[one.at]
-		if was := line.Units; who != "" && vault.Fold(line.Answer.Who) == who && (was < 0) == (l.Units > 0) && max(was, -was) >= units {
-			return Answer{What: AsRefund, Settles: one.post.Ref}, ""
+	m := best(candidates, func(e *entry) grade {
+		switch {
+		case slices.Contains(related, e):
+			return sameID
+		case l.Related != "" && (e.record.id.ID != "" || e.from != nil && e.from.ID != ""):
+			return doubtful
+		case e.units == -l.Units, len(candidates) == 1:
+			return exact
 		}
+		return likely
+	})
+
+	switch {
+	case m.grade == unrelated && l.Units > 0:
+		d.Answer = Answer{What: AsIncome, Who: d.Who, Account: incomeAccount(s.balance, refundsAccount)}
+		d.ask("it looks like a refund, but no payment in this account can take it. Book it as income, or say what it is")
+		return
+	case m.grade == unrelated:
+		d.ask("it looks like a refund, but its donation was not found. Import that first, name its reference as what this line settles, or say what the line is")
+		return
 	}
-	return a, "this looks like a refund. If it is, name the refunded entry by its reference in the book; otherwise say what it is"
+
+	e := m.found[0]
+	d.Answer = Answer{What: AsRefund, Who: d.Who, Settles: e.ref}
+	d.by = ByMatch
+	d.refunds = e
+	if m.grade == doubtful {
+		d.ask("it refunds a payment with an unknown ID, but there is one with the same name")
+	} else if !m.certain() {
+		s.assume(d, "it could refund several entries with this name, of which the latest is taken")
+	}
+	d.doubtAbout(DoubtSettles, e.ref, s.summary(e))
+	if m.grade > doubtful {
+		e.refunded += l.size()
+	}
+	s.dependOn(e, d)
+}
+
+// summary describes an entry for a person who compares a line with it.
+func (s *statement) summary(e *entry) string {
+	about := s.describe(e)
+	return describeLine(cmp.Or(about.Who, about.Text, e.other), e.date, s.account.Asset, e.units)
+}
+
+func describeLine(text string, date book.Date, asset book.Asset, units int64) string {
+	return text + ", " + asset.Text(max(units, -units)) + ", " + date.String()
 }

@@ -2,276 +2,237 @@ package treasury
 
 import (
 	"cmp"
-	"context"
-	"encoding/json"
-	"io"
 	"slices"
 	"strings"
 	"unicode"
 
-	"github.com/google/uuid"
-
-	"pyvnode/node/books"
 	"pyvnode/node/books/bank"
-	"pyvnode/node/problem"
-	"pyvnode/node/text/paper"
 	"pyvnode/node/vault"
 )
 
-// Rule stores an answer so that it can be applied to similar lines in future. Rules contain names,
-// so they are kept in the vault.
+// Rule classifies the statement lines that meet its conditions. The first matching rule with a What
+// decides. A rule without one only supplies a name, account, fund or category.
 type Rule struct {
-	// Says is the pattern: the counterparty as the bank writes it, or else the line's text. If it
-	// contains a *, it matches any line that includes its words. A line's reference matches only
-	// that line.
+	// Says is the text that the field must equal, ignoring case, accents and punctuation. With a *, the
+	// field must contain its words, and a * alone matches every line. " | " separates alternatives. A
+	// line's reference matches only that line.
 	Says string `json:"says"`
-	Way  string `json:"way"`           // [CameIn] or [Left]
+	Way  string `json:"way"`           // [CameIn], [Left] or [BothWays]
 	Who  string `json:"who,omitempty"` // the name to store in the vault, if it differs from the bank's
 	Answer
+
+	// Field is one of [RuleFields]. By default, Says is compared with the name, or else the text, and
+	// words are looked for in the name, text and note.
+	Field     string `json:"field,omitempty"`
+	Statement string `json:"statement,omitempty"` // the label of the statement's account; default: any
+	Kind      string `json:"kind,omitempty"`      // one of [bank.Kinds]; default: those that suit What
+	Origin    string `json:"origin,omitempty"`    // [StarterRule], [OldRule] or empty
 }
 
 // Directions of the lines that a rule applies to.
 const (
-	CameIn = "in"
-	Left   = "out"
+	CameIn   = "in"
+	Left     = "out"
+	BothWays = "both"
 )
 
-// Rules lists a book's rules.
-type Rules struct {
-	books.BookName
-	Rules []Rule `json:"rules"` // oldest first
-}
+// Values of [Rule.Origin].
+const (
+	StarterRule = "starter" // every book begins with it
+	OldRule     = "old"     // from a release that ignored words with digits
+)
 
-// ruleHeadings are the columns of the rules table. They omit "settles", which is specific to one
-// line.
-var ruleHeadings = append([]string{"says", "way"}, answerHeadings[:len(answerHeadings)-1]...)
+// The fields of a line that a rule can test.
+const (
+	fieldName     = "name"
+	fieldText     = "text"
+	fieldNote     = "note"
+	fieldType     = "type"
+	fieldFund     = "fund"
+	fieldCategory = "category"
+)
 
-// row returns the rule as a table row.
-func (r *Rule) row() []string {
-	a := r.Answer
-	a.Who = r.Who
-	return append([]string{r.Says, r.Way}, a.cells()[:len(answerHeadings)-1]...)
-}
+// RuleFields lists the values of [Rule.Field].
+var RuleFields = []string{fieldName, fieldText, fieldNote, fieldType, fieldFund, fieldCategory}
 
-// ruleIn parses a rule from a table row.
-func ruleIn(row map[string]string) Rule {
-	r := Rule{Says: row["says"], Way: strings.ToLower(row["way"]), Answer: answerIn(row)}
-	r.Who, r.Answer.Who, r.Settles = r.Answer.Who, "", ""
-	return r
-}
+const (
+	anyText     = "*"
+	alternative = " | "
+)
 
-// answer returns the rule's answer for a line with the given counterparty.
-func (r *Rule) answer(who string) Answer {
-	a := r.Answer
-	a.Who = cmp.Or(r.Who, who)
-	return a
+// suitedKinds lists the kinds, besides payments, to which a rule without a Kind applies. A rule for a
+// donor must not turn their refund or fee into a gift.
+var suitedKinds = map[string][]string{
+	AsTransfer: {bank.KindTransfer},
+	AsFee:      {bank.KindFee},
+	AsIncome:   {bank.KindInterest},
+	AsSkipped:  bank.Kinds,
+	"":         bank.Kinds,
 }
 
 func (r *Rule) check() string {
 	switch {
-	case vault.Fold(r.Says) == "":
-		return "a rule needs words from the bank's description"
-	case r.Way != CameIn && r.Way != Left:
-		return "the direction of a rule is in or out"
+	case vault.Fold(r.Says) == "" && r.Says != anyText:
+		return "a rule needs words from the bank's description, or * for every line"
+	case r.Way != CameIn && r.Way != Left && r.Way != BothWays:
+		return "the direction of a rule is in, out or both"
 	case r.What != "" && !slices.Contains(LineKinds, r.What):
 		return "a rule says one of " + strings.Join(LineKinds, ", ")
+	case r.Field != "" && !slices.Contains(RuleFields, r.Field):
+		return "the field of a rule is one of " + strings.Join(RuleFields, ", ")
+	case r.Kind != "" && !slices.Contains(bank.Kinds, r.Kind):
+		return "the kind of a rule is one of " + strings.Join(bank.Kinds, ", ")
+	case r.Origin != "" && r.Origin != StarterRule && r.Origin != OldRule:
+		return "the origin of a rule is starter, old or empty"
 	}
 	return ""
 }
 
-// wayOf returns a line's direction.
-func wayOf(l *bank.Line) string {
-	if l.Units < 0 {
-		return Left
+func (r *Rule) contains() bool { return strings.Contains(r.Says, anyText) }
+
+func (r *Rule) catchesAll() bool { return r.Says == anyText && r.Kind == "" }
+
+// isSpecific reports whether the user wrote the rule for particular lines.
+func (r *Rule) isSpecific() bool { return r != nil && r.Origin != StarterRule && !r.catchesAll() }
+
+// conditions returns a value that is equal for rules that match the same lines.
+func (r *Rule) conditions() Rule {
+	c := Rule{Says: vault.Fold(r.Says), Way: r.Way, Field: r.Field, Statement: r.Statement, Kind: r.Kind}
+	if r.contains() {
+		c.Says += anyText
 	}
-	return CameIn
+	return c
 }
 
-// subject returns the text by which similar lines are recognised: the counterparty, or else the
-// description without words that contain digits, which change from month to month.
-func subject(l *bank.Line) string {
-	if l.Who != "" {
-		return l.Who
-	}
-	return strings.Join(slices.DeleteFunc(strings.Fields(l.Text), func(word string) bool { return strings.ContainsFunc(word, unicode.IsDigit) }), " ")
+// numberedRule is a rule that is prepared for matching.
+type numberedRule struct {
+	*Rule
+	number   int // its position in the list, from 1
+	patterns []phrase
 }
 
-// ruleFor returns the best rule for a line, or nil if none matches. A rule for the line's reference
-// wins, then an exact match, then the longest wildcard pattern.
-func ruleFor(rules []Rule, l *bank.Line, ref string) *Rule {
-	var best *Rule
-	rank := 0
+// phrase is folded text with a space at each end, so that it contains only whole words.
+type phrase string
+
+func phraseOf(texts ...string) phrase {
+	return phrase(" " + vault.Fold(strings.Join(texts, " ")) + " ")
+}
+
+func (p phrase) empty() bool     { return len(p) <= len("  ") }
+func (p phrase) words() []string { return strings.Fields(string(p)) }
+
+func (p phrase) has(part phrase) bool {
+	return !part.empty() && strings.Contains(string(p), string(part))
+}
+
+// hasWords reports whether p has all words of other, in any order.
+func (p phrase) hasWords(other phrase) bool {
+	return !other.empty() && !slices.ContainsFunc(other.words(), func(w string) bool { return !p.has(phrase(" " + w + " ")) })
+}
+
+// ruleSet holds the rules for one account. A book can have a rule for each of thousands of donors, so
+// those are indexed.
+type ruleSet struct {
+	bySubject map[phrase][]*numberedRule
+	scanned   []*numberedRule
+}
+
+func newRuleSet(rules []Rule, account string) ruleSet {
+	set := ruleSet{bySubject: map[phrase][]*numberedRule{}}
 	for i := range rules {
-		r := &rules[i]
-		now := 0
-		switch {
-		case r.Way != wayOf(l):
-		case r.Says == ref:
-			now = 1 << 30
-		case strings.Contains(r.Says, "*"):
-			if l.Says(strings.ReplaceAll(r.Says, "*", " ")) {
-				now = len(r.Says)
-			}
-		case vault.Fold(r.Says) == vault.Fold(subject(l)):
-			now = 1 << 20
-		}
-		if now > 0 && now >= rank { // on a tie, the newer rule wins
-			best, rank = r, now
-		}
-	}
-	return best
-}
-
-// learn returns the rule to store for an answer that differs from the proposed one, or nil if there
-// is none.
-func learn(l *bank.Line, ref string, given, proposed Answer, mentions fundMentions) *Rule {
-	r := &Rule{Says: subject(l), Way: wayOf(l), Answer: given}
-	r.Answer.Who, r.Settles = "", ""
-	if given.Who != l.Who {
-		r.Who = given.Who
-	}
-	proposed.Settles, given.Settles = "", ""
-	if !mentions.coveredBy(r) { // the fund follows from this line's text, not from its counterparty
-		r.Fund, given.Fund, proposed.Fund = "", "", ""
-	}
-	switch {
-	case given == proposed || given.What == AsRefund || given.What == AsExchange:
-		return nil
-	case given.What == AsSkipped: // skipping does not carry over to similar lines
-		r = &Rule{Says: ref, Way: wayOf(l), Answer: Answer{What: AsSkipped}}
-	}
-	if r.check() != "" {
-		return nil
-	}
-	return r
-}
-
-// ruleNote is the Name of a vault entry that holds a rule. Vault entries normally describe people;
-// one with this name does not, and older releases ignore it.
-const ruleNote = "rule for bank statements"
-
-// rulesOf returns the rules of a book and its predecessors, oldest first, with the IDs of their
-// vault entries.
-func (t *Treasury) rulesOf(book *books.BookBalance) (rules []Rule, ids []uuid.UUID, err error) {
-	if t.Vault == nil {
-		return nil, nil, nil
-	}
-	for e, err := range t.entriesOf(book) {
-		if err != nil {
-			return nil, nil, err
-		}
-		if e.Person.Name != ruleNote {
+		r := &numberedRule{Rule: &rules[i], number: i + 1}
+		if r.Statement != "" && !strings.EqualFold(r.Statement, account) {
 			continue
 		}
-		var row map[string]string
-		if json.Unmarshal([]byte(e.Person.Notes), &row) == nil {
-			rules, ids = append(rules, ruleIn(row)), append(ids, e.ID)
-		}
-	}
-	return rules, ids, nil
-}
-
-// sameLines reports whether two rules match the same lines.
-func (r *Rule) sameLines(other Rule) bool {
-	return r.Way == other.Way && vault.Fold(r.Says) == vault.Fold(other.Says) && strings.Contains(r.Says, "*") == strings.Contains(other.Says, "*")
-}
-
-// addRules stores rules, replacing existing ones that match the same lines.
-func (t *Treasury) addRules(ctx context.Context, book *books.BookBalance, fresh []Rule) error {
-	if len(fresh) == 0 {
-		return nil
-	}
-	old, ids, err := t.rulesOf(book)
-	if err != nil {
-		return err
-	}
-	var last []Rule // the last of the new rules for each pattern
-	for i := range fresh {
-		if !slices.ContainsFunc(fresh[i+1:], fresh[i].sameLines) {
-			last = append(last, fresh[i])
-		}
-	}
-	var gone []uuid.UUID
-	for i := range old {
-		if slices.ContainsFunc(last, old[i].sameLines) {
-			gone = append(gone, ids[i])
-		}
-	}
-	return t.replaceRules(ctx, book, gone, last)
-}
-
-func (t *Treasury) replaceRules(ctx context.Context, book *books.BookBalance, gone []uuid.UUID, fresh []Rule) error {
-	var entries []vault.Entry
-	for i := range fresh {
-		row := map[string]string{}
-		for n, cell := range fresh[i].row() {
-			if cell != "" {
-				row[ruleHeadings[n]] = cell
+		r.patterns = []phrase{phraseOf(r.Says)}
+		if r.Origin != OldRule && strings.Contains(r.Says, alternative) {
+			r.patterns = nil
+			for text := range strings.SplitSeq(r.Says, alternative) {
+				r.patterns = append(r.patterns, phraseOf(text))
 			}
 		}
-		notes, err := json.Marshal(row)
-		if err != nil {
-			return err
+		if r.contains() || r.Field != "" {
+			set.scanned = append(set.scanned, r)
+			continue
 		}
-		e := vault.NewEntry(book.ID.String(), vault.Person{Name: ruleNote, Notes: string(notes)})
-		if e.Person.Check() == nil { // a rule that is too long is dropped, so the user is asked again
-			entries = append(entries, e)
-		}
-	}
-	if _, err := t.Vault.Put(ctx, entries...); err != nil || len(gone) == 0 {
-		return err
-	}
-	_, err := t.Vault.Forget(ctx, gone...)
-	return err
-}
-
-// Rules lists the rules of a book.
-func (t *Treasury) Rules(ctx context.Context, q books.BookQuestion, p problem.Progress) (*Rules, error) {
-	b, err := t.Books.Balance(ctx, q, p)
-	if err != nil {
-		return nil, err
-	}
-	out := &Rules{BookName: b.BookName}
-	out.Rules, _, err = t.rulesOf(b)
-	return out, err
-}
-
-// ChangeRules replaces all of a book's rules with those in an edited [Rules.Page] table.
-func (t *Treasury) ChangeRules(ctx context.Context, q books.BookQuestion, in io.Reader, p problem.Progress) (*Rules, error) {
-	rows, err := readTable(in, "says", "way", "what")
-	if err != nil {
-		return nil, err
-	}
-	rules := make([]Rule, len(rows))
-	for i, row := range rows {
-		rules[i] = ruleIn(row)
-	}
-	return t.SetRules(ctx, q, rules, p)
-}
-
-// SetRules replaces all of a book's rules.
-func (t *Treasury) SetRules(ctx context.Context, q books.BookQuestion, rules []Rule, p problem.Progress) (*Rules, error) {
-	b, err := t.Books.Balance(ctx, q, p)
-	if err != nil {
-		return nil, err
-	}
-	for i := range rules {
-		if why := rules[i].check(); why != "" {
-			return nil, problem.Refuse(problem.ClassBad, "bad-table", "correct it; nothing was changed", "rule %d: %s", i+1, why)
+		for _, p := range r.patterns {
+			set.bySubject[p] = append(set.bySubject[p], r)
 		}
 	}
-	_, old, err := t.rulesOf(b)
-	if err != nil {
-		return nil, err
-	}
-	return &Rules{b.BookName, rules}, t.replaceRules(ctx, b, old, rules)
+	return set
 }
 
-// Page returns the rules as a printable page.
-func (r *Rules) Page() *paper.Page {
-	p := &paper.Page{Title: "Rules for statements of banks", About: [][2]string{{"book", r.Title}}, Heads: paper.Heads(strings.Join(ruleHeadings, ","))}
-	for i := range r.Rules {
-		p.Rows = append(p.Rows, r.Rules[i].row())
+// matching returns the rules that match a line, in order.
+func (set ruleSet) matching(l *line) (found []*numberedRule) {
+	if len(set.bySubject) > 0 {
+		found = slices.Concat(set.bySubject[phraseOf(l.ref)], set.bySubject[phraseOf(l.subject())])
+		if l.Name != "" {
+			found = append(found, set.bySubject[phraseOf(cmp.Or(l.Who, l.Text))]...)
+		}
+		found = slices.DeleteFunc(found, func(r *numberedRule) bool { return !r.suits(l) })
 	}
-	return p
+	for _, r := range set.scanned {
+		if r.suits(l) && r.matchesText(l) {
+			found = append(found, r)
+		}
+	}
+	slices.SortFunc(found, func(a, b *numberedRule) int { return a.number - b.number })
+	return found
+}
+
+// withoutDigits returns the old rule that matches a line if words with digits are ignored, or nil.
+func (set ruleSet) withoutDigits(l *line) *numberedRule {
+	if l.Who != "" || len(set.bySubject) == 0 {
+		return nil
+	}
+	words := slices.DeleteFunc(strings.Fields(l.Text), func(w string) bool { return strings.ContainsFunc(w, unicode.IsDigit) })
+	for _, r := range set.bySubject[phraseOf(words...)] {
+		if r.Origin == OldRule && r.suits(l) {
+			return r
+		}
+	}
+	return nil
+}
+
+func (r *Rule) suits(l *line) bool {
+	switch {
+	case r.Way != BothWays && r.Way != l.way():
+		return false
+	case r.Kind != "":
+		return r.Kind == l.Kind
+	}
+	return l.Kind == bank.KindPayment || slices.Contains(suitedKinds[r.What], l.Kind)
+}
+
+func (r *numberedRule) matchesText(l *line) bool {
+	switch {
+	case r.Says == anyText:
+		return true
+	case r.Field == "": // a starter rule's words are too common for a donor's message
+		return slices.ContainsFunc(r.patterns, l.said.has) || r.Origin == "" && slices.ContainsFunc(r.patterns, l.noted.has)
+	case r.contains():
+		return slices.ContainsFunc(r.patterns, phraseOf(l.field(r.Field)).has)
+	}
+	text := l.field(r.Field)
+	for cell := range strings.SplitSeq(text, "; ") { // a text can join several columns
+		if cell != text && slices.Contains(r.patterns, phraseOf(cell)) {
+			return true
+		}
+	}
+	return text != "" && slices.Contains(r.patterns, phraseOf(text))
+}
+
+// literal removes the characters that have a meaning in [Rule.Says]. Card statements are full of stars.
+var literal = strings.NewReplacer(anyText, " ", "|", " ")
+
+// ruleFrom returns the rule that gives an answer to the lines with the same counterparty or text.
+func ruleFrom(l *line, a Answer) Rule {
+	r := Rule{Says: vault.Clean(literal.Replace(l.subject())), Way: l.way(), Answer: a.general()}
+	if a.Who != l.Party() {
+		r.Who = a.Who
+	}
+	if !r.suits(l) {
+		r.Kind = l.Kind
+	}
+	return r
 }

@@ -1,0 +1,174 @@
+package bookcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node"
+	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
+	"pyvnode/node/problem"
+	"pyvnode/node/vault"
+)
+
+// waitingFlags holds the flags of "book inbox" that concern statement lines.
+type waitingFlags struct {
+	treasury.Decisions
+	key    cli.KeySource
+	list   bool
+	always string
+	plan   string          // plan file to read
+	to     cli.ReportFlags // plan file to write
+}
+
+func (f *waitingFlags) addFlags(flags *pflag.FlagSet) {
+	flags.BoolVar(&f.list, "lines", false, "list the waiting statement lines; the flags below imply it")
+	flags.StringSliceVar(&f.Accept, "accept", nil, "book these groups as suggested")
+	flags.StringSliceVar(&f.Reject, "reject", nil, "reject the match that these groups suggest")
+	flags.StringVar(&f.Change.What, "what", "", "with --accept: book them as "+strings.Join(treasury.LineKinds, ", "))
+	flags.StringVar(&f.Change.Account, "account", "", "with --accept: the other account")
+	flags.StringVar(&f.Change.Fund, "fund", "", "with --accept: the fund")
+	flags.StringVar(&f.Change.Category, "category", "", "with --accept: the category")
+	flags.StringVar(&f.always, "always", "", "with --accept: also save a rule for lines with this name, these *words*, or * for all others")
+	flags.StringVarP(&f.to.Output, "output", "o", "", "write the lines to this file as a plan, with all of the bank's details")
+	flags.BoolVar(&f.to.Force, "force", false, "replace an existing plan")
+	flags.StringVar(&f.plan, "plan", "", "book the lines in this plan")
+	f.key.AddFlags(flags)
+}
+
+func (f *waitingFlags) answers() bool { return len(f.Accept)+len(f.Reject) > 0 || f.plan != "" }
+
+func (f *waitingFlags) given() bool {
+	return f.list || f.answers() || f.Change != (treasury.Answer{}) || f.always+f.to.Output+f.key.File+f.key.Passphrase.File != ""
+}
+
+func (f *waitingFlags) check() error {
+	switch {
+	case f.Change != (treasury.Answer{}) && len(f.Accept) == 0:
+		return terminal.UsageError("--what, --account, --fund and --category require --accept", "name a group")
+	case f.always != "" && len(f.Accept) != 1:
+		return terminal.UsageError("--always requires --accept with one group", "name a group")
+	case f.to.Output != "" && f.answers(), f.plan != "" && len(f.Accept) > 0:
+		return terminal.UsageError("--output, --plan and --accept cannot be combined", "give one of them")
+	}
+	return cli.CheckOneStdin(f.plan, f.key.Passphrase.File)
+}
+
+func (f *waitingFlags) run(ctx context.Context, a *cli.App) (err error) {
+	if err := f.check(); err != nil {
+		return err
+	}
+	if !vault.Exists(a.Config.Data()) { // check before prompting for a passphrase
+		return vault.ErrNoVault
+	}
+	a.LimitBulkMemory()
+	if f.Plan, err = readPlan(a, f.plan); err != nil {
+		return err
+	}
+	return a.WithVault(ctx, &f.key, func(v *vault.Vault) error {
+		return writingBooks(ctx, a, &cli.ActionFlags{DryRun: !f.answers()}, func(b books.Books) error {
+			t := &treasury.Treasury{Books: b, Vault: v}
+			if f.answers() {
+				return f.answer(ctx, a, t)
+			}
+			inbox, err := operations.ListInbox.Run(ctx, a.Caller(), t, f.BookQuestion)
+			switch {
+			case err != nil:
+				return err
+			case f.to.Output != "":
+				f.to.Private = true
+				return a.WriteFile(&f.to, inbox.Plan)
+			case a.JSON():
+				return terminal.PrintJSON(a.Stdout, inbox)
+			}
+			return printInbox(a.Stdout, inbox)
+		})
+	})
+}
+
+// readPlan returns the answers in a plan, or nil if no file is named.
+func readPlan(a *cli.App, file string) (answers map[string]treasury.Answer, err error) {
+	if file != "" {
+		err = a.WithInput(file, func(in io.Reader) (err error) {
+			answers, err = treasury.ReadPlan(in)
+			return err
+		})
+	}
+	return answers, err
+}
+
+func (f *waitingFlags) answer(ctx context.Context, a *cli.App, t *treasury.Treasury) error {
+	d, err := node.DeriverOf(a.Config.Data())
+	if err != nil {
+		return err
+	}
+	f.Deriver = &d
+	if f.always != "" {
+		inbox, err := operations.ListInbox.Run(ctx, a.Caller(), t, f.BookQuestion)
+		if err != nil {
+			return err
+		}
+		g, err := inbox.Group(f.Accept[0])
+		if err != nil {
+			return err
+		}
+		rule := g.DraftRule(f.Change, nil)
+		rule.Says = f.always
+		f.Rule = &rule
+	}
+
+	p := a.ShowProgress()
+	out, err := operations.AnswerInbox.Run(ctx, a.Caller().Showing(p.Show), t, f.Decisions)
+	p.Stop()
+	switch {
+	case out == nil:
+		return err
+	case a.JSON():
+		return errors.Join(terminal.PrintJSON(a.Stdout, out), err)
+	}
+	a.WarnBesideFile(out.Warnings)
+	done := [2]string{"lines", fmt.Sprintf("%d booked, %d matched, %d skipped", out.Booked, out.Matched, out.Skipped)}
+	return errors.Join(printInbox(a.Stdout, out.Inbox, done), err)
+}
+
+// printInbox prints the groups, without any text from the bank.
+func printInbox(w io.Writer, inbox *treasury.Inbox, first ...[2]string) error {
+	err := terminal.Pairs(w, append(first, [2]string{"waiting", problem.Plural(inbox.Waiting, "line", "lines")})...)
+	for _, g := range inbox.Groups {
+		lines := fmt.Sprintf("%d in %s from %v, %s %s in all", len(g.Lines), g.Account, g.Lines[0].Date, g.Total, g.Asset.Name())
+		suggestion := treasury.Summarise(g.Suggestion)
+		if !g.Acceptable && suggestion != "" {
+			suggestion += " (incomplete)"
+		}
+		pairs := [][2]string{{"group", g.ID}, {"lines", lines}, {"why", g.Why}, {"suggestion", cmp.Or(suggestion, "none")}}
+		for i := range g.Lines {
+			for _, part := range g.Lines[i].Parts {
+				pairs = append(pairs, [2]string{"part", fmt.Sprintf("%v: %s %s", g.Lines[i].Date, part.Amount, treasury.Summarise(part))})
+			}
+		}
+		_, failed := fmt.Fprintln(w)
+		err = errors.Join(err, failed, terminal.Pairs(w, pairs...))
+	}
+	return err
+}
+
+// backlogWarnings warns of a book's waiting statement lines up to a date.
+func backlogWarnings(ctx context.Context, a *cli.App, b books.Books, name, until string) ([]string, error) {
+	if a.Config.DataError() != nil || !vault.Exists(a.Config.Data()) {
+		return nil, nil
+	}
+	balance, err := b.Balance(ctx, books.BookQuestion{Book: name}, nil)
+	if err != nil {
+		return nil, err
+	}
+	return treasury.BacklogWarnings(a.Config.Data(), balance, until), nil
+}

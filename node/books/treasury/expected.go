@@ -1,0 +1,141 @@
+package treasury
+
+import (
+	"context"
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
+	"pyvnode/node/books"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+)
+
+// expectedItem is money that the book expects to move: an approved payment, a bill, an invoice, a
+// pledge or a commitment.
+type expectedItem struct {
+	Answer
+	proposal *Proposal // if it is an approved payment
+	taken    bool
+}
+
+// loadExpected lists the items that a line of the account can settle, by amount.
+func (s *statement) loadExpected(ctx context.Context, p problem.Progress) error {
+	answered := map[string]bool{}
+	for _, a := range s.in.Answers {
+		for _, part := range a.parts() {
+			answered[part.Settles] = true
+		}
+	}
+	s.expected = map[int64][]*expectedItem{}
+	add := func(units int64, a Answer, proposal *Proposal) {
+		if s.fund(a.Fund) != nil && !answered[a.Settles] {
+			s.expected[units] = append(s.expected[units], &expectedItem{Answer: a, proposal: proposal})
+		}
+	}
+
+	if s.balance.Approver != nil {
+		all, err := s.Proposals(ctx, s.question.Book, p)
+		if err != nil {
+			return err
+		}
+		s.approved = slices.DeleteFunc(all, func(p Proposal) bool {
+			return p.State != books.ProposalApproved || p.Type != book.Payment || p.Corrects != ""
+		})
+	}
+	for i := range s.approved {
+		p := &s.approved[i]
+		var units int64
+		for _, m := range p.Moves {
+			if m.From == s.account.Label && m.Asset == s.account.Asset {
+				units -= m.Units
+			}
+		}
+		id := p.BookProposal.ID.String()[:records.ShortBallot]
+		add(units, Answer{What: AsPayment, Who: p.Payee, Account: p.Moves[0].To, Fund: p.Moves[0].Fund, Category: p.Category, Settles: id}, p)
+	}
+	if s.isCard() {
+		return nil
+	}
+
+	if debts := s.accounts(book.Liability, book.Receivable); len(debts) > 0 {
+		open, err := s.Books.Report(ctx, books.ReportQuestion{BookQuestion: s.question, Kind: books.OwedReport}, p)
+		if err != nil {
+			return err
+		}
+		for _, o := range open.Lines {
+			if o.Asset != s.account.Asset || o.Units <= 0 || !slices.Contains(debts, o.Of) {
+				continue
+			}
+			if o.What != string(report.Owed) {
+				o.Units = -o.Units
+			}
+			add(o.Units, Answer{What: AsOwed, Who: s.describe(&entry{party: o.Who}).Who, Account: o.Of, Fund: o.Fund, Settles: o.Ref}, nil)
+		}
+	}
+
+	for _, promise := range s.balance.Promises {
+		units, err := promise.Asset.Units(promise.Open)
+		id := promise.ID.String()[:records.ShortBallot]
+		switch {
+		case err != nil || promise.Asset != s.account.Asset:
+		case promise.Account == "":
+			add(units, Answer{What: AsGift, Fund: promise.Fund, Settles: id}, nil)
+		case promise.Account == s.account.Label:
+			add(-units, Answer{What: AsPayment, Fund: promise.Fund, Settles: id}, nil)
+		}
+	}
+	return nil
+}
+
+// approvedNamed returns the approved payment whose ID starts with prefix, or nil.
+func (s *statement) approvedNamed(prefix string) *Proposal {
+	for i := range s.approved {
+		if prefix != "" && books.Names(prefix, s.approved[i].BookProposal.ID, "") {
+			return &s.approved[i]
+		}
+	}
+	return nil
+}
+
+// matchExpected lets a line settle an expected item of its amount.
+func (s *statement) matchExpected(l *line, d *decision, mentions fundMentions) {
+	m := best(s.expected[l.Units], func(item *expectedItem) grade {
+		g := gradeName(item.Who, l, d.Who)
+		switch {
+		case item.taken:
+			return unrelated
+		case g == exact:
+			return g
+		case item.proposal != nil:
+			return doubtful
+		case d.What != "" && d.What != item.What && !d.rule.catchesAll(), mentions.restricted() && !mentions.only(item.Fund):
+			return unrelated
+		case l.Party() == "", g == likely:
+			return likely
+		}
+		return unrelated
+	})
+	if m.grade == unrelated || m.grade == likely && m.tied && !s.in.Review {
+		return
+	}
+
+	item, ruled := m.found[0], d.Answer
+	item.taken = m.grade > doubtful
+	*d = decision{Answer: item.Answer, by: ByMatch}
+	d.Who = ruled.Who
+	if item.Account == "" && ruled.What == item.What {
+		d.Account = ruled.Account
+		d.Category = ruled.Category
+	}
+	switch {
+	case m.grade == doubtful:
+		d.ask("it has the amount of an approved payment, but not its payee's name. Confirm the line if it is that payment; otherwise clear what it settles")
+		d.doubtAbout(DoubtApproved, item.Settles, item.Who)
+	case !m.certain():
+		s.assume(d, "only its amount shows which pledge, commitment or bill it settles")
+		d.doubtAbout(DoubtSettles, item.Settles, item.Who)
+	case item.proposal != nil:
+		d.remark = "it is the approved payment " + item.Settles
+	}
+}

@@ -1,0 +1,252 @@
+package treasury
+
+import (
+	"cmp"
+	"context"
+	"regexp"
+	"slices"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/node/books"
+	"pyvnode/node/problem"
+)
+
+// entry is the effect of a transaction on one account, or that of all parts of a split line.
+type entry struct {
+	key      string // see entryKey
+	ref      string
+	date     book.Date
+	units    int64 // with the bank's sign
+	kind     book.Type
+	other    string // the counter-account
+	fund     string
+	crosses  bool  // it involves another own account, which has a line for it too
+	simple   bool  // a gift or payment with one move
+	refunded int64 // if simple
+	record   bookedLine
+
+	party   string // a name or a private ID
+	commits []ledger.Hash
+	details *books.PrivateDetails // see bookIndex.describe
+
+	link  *line // the stored line that is matched with it
+	from  *line // the line of this run that books it
+	taken bool  // a line of this run is, or may be, this entry
+}
+
+// lineRef matches the references of a line's transactions, with their versions and parts.
+var lineRef = regexp.MustCompile(`^b-[0-9a-f]{20}([/+~]\d+)*$`)
+
+// entryKey returns the reference of the line from which a transaction was booked, or else that of its
+// first version. Amending the transaction does not change it.
+func entryKey(t *books.BookTransaction) string {
+	ref := t.Ref
+	if n := len(t.Replaces); n > 0 {
+		ref = t.Replaces[n-1]
+	}
+	if lineRef.MatchString(ref) {
+		return ref[:lineRefLength]
+	}
+	return ref
+}
+
+type accountKey struct {
+	label string
+	asset book.Asset
+}
+
+// ownAccount is a holding or card account, with its entries that are not reversed.
+type ownAccount struct {
+	*books.BookAccount
+	id       books.StableID
+	entries  []*entry
+	byKey    map[string]*entry
+	byAmount map[int64][]*entry
+	parts    map[string][]int64 // the amounts of the further parts of split lines, by key
+	stored   map[string]*line   // by reference
+	waiting  []*line
+	pairable map[int64][]*line // the waiting lines, by amount
+}
+
+// bookIndex is what booking needs to know about a book and its inbox.
+type bookIndex struct {
+	*Treasury
+	question books.BookQuestion
+	balance  *books.BookBalance
+	own      []*ownAccount
+	byLabel  map[accountKey]*ownAccount
+	known    map[string]bool // the references of all transactions
+	changes  fundChanges
+	rules    *Rules
+	stale    []*line // stored lines that have been booked since
+	err      error   // the first failure to read a name
+}
+
+// indexBook reads a book in one pass. The stored lines are those of [Treasury.storedLines].
+func (t *Treasury) indexBook(ctx context.Context, q books.BookQuestion, b *books.BookBalance, stored []*line, p problem.Progress) (*bookIndex, error) {
+	ix := &bookIndex{Treasury: t, question: q, balance: b, byLabel: map[accountKey]*ownAccount{}, known: map[string]bool{}, changes: fundChanges{}}
+	byAlias := map[string]*ownAccount{}
+	for i := range b.Accounts {
+		a := &ownAccount{
+			BookAccount: &b.Accounts[i],
+			id:          books.StableIDOf(b, b.Accounts[i].ID),
+			byKey:       map[string]*entry{},
+			byAmount:    map[int64][]*entry{},
+			parts:       map[string][]int64{},
+			stored:      map[string]*line{},
+			pairable:    map[int64][]*line{},
+		}
+		if !hasStatements(a.Class) {
+			continue
+		}
+		ix.own = append(ix.own, a)
+		if key := (accountKey{a.Label, a.Asset}); !a.Retired || ix.byLabel[key] == nil {
+			ix.byLabel[key] = a
+		}
+		for _, alias := range a.id.Keys() {
+			byAlias[alias] = a
+		}
+	}
+
+	rules, err := t.rulesOf(b)
+	if err != nil {
+		return nil, err
+	}
+	ix.rules = &rules.Rules
+	booked, _, err := t.bookedLines(b)
+	if err != nil {
+		return nil, err
+	}
+	renamed, err := t.attributions(b)
+	if err != nil {
+		return nil, err
+	}
+	err = t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
+		ix.known[one.Ref] = true
+		if !one.Reversed {
+			ix.add(one, renamed.of(one, cmp.Or(one.Donor, one.Recipient)))
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	for _, a := range ix.own {
+		slices.SortStableFunc(a.entries, func(a, b *entry) int { return cmp.Compare(a.date, b.date) })
+		for _, e := range a.entries {
+			e.record = booked[e.key]
+			a.byAmount[e.units] = append(a.byAmount[e.units], e)
+		}
+	}
+	for _, l := range stored {
+		if a := byAlias[l.Source.Account]; a != nil {
+			ix.place(a, l)
+		}
+	}
+	return ix, nil
+}
+
+func hasStatements(c book.Class) bool {
+	return c != book.Income && c != book.Spending && c != book.Equity
+}
+
+func (ix *bookIndex) add(t *books.BookTransaction, party string) {
+	key := entryKey(t)
+	post := func(m *books.BookMove, label, other string, units int64) {
+		a := ix.byLabel[accountKey{label, m.Asset}]
+		if a == nil {
+			return
+		}
+		ix.changes.add(a, m.Fund, t.Date, units)
+		if key != t.Ref && isPart(t.Ref) {
+			a.parts[key] = append(a.parts[key], units)
+		}
+
+		e, again := a.byKey[key]
+		if !again {
+			e = &entry{key: key, kind: t.Type, other: other, fund: m.Fund, date: cmp.Or(t.Happened, t.Date), party: party, commits: t.Commits}
+			a.byKey[key] = e
+			a.entries = append(a.entries, e)
+		}
+		counter := ix.byLabel[accountKey{other, m.Asset}]
+		e.ref = t.Ref
+		e.units += units
+		e.crosses = e.crosses || t.Type == book.Exchange || counter != nil && isOwn(counter.BookAccount)
+		e.simple = !again && counter == nil && len(t.Moves) == 1 && (t.Type == book.Donation || t.Type == book.Payment)
+		for _, back := range t.Refunded {
+			e.refunded += back.Units
+		}
+	}
+	for i := range t.Moves {
+		m := &t.Moves[i]
+		post(m, m.From, m.To, -m.Units)
+		post(m, m.To, m.From, m.Units)
+	}
+}
+
+// fundChanges holds the daily changes of each account's balance in each fund.
+type fundChanges map[accountFund]map[book.Date]int64
+
+type accountFund struct {
+	account *ownAccount
+	fund    string
+}
+
+func (c fundChanges) add(a *ownAccount, fund string, date book.Date, units int64) {
+	key := accountFund{a, fund}
+	if c[key] == nil {
+		c[key] = map[book.Date]int64{}
+	}
+	c[key][date] += units
+}
+
+// until returns the balance at the end of a day.
+func (c fundChanges) until(a *ownAccount, fund string, date book.Date) (units int64) {
+	for day, change := range c[accountFund{a, fund}] {
+		if day <= date {
+			units += change
+		}
+	}
+	return units
+}
+
+// place checks a stored line against the ledger.
+func (ix *bookIndex) place(a *ownAccount, l *line) {
+	if ix.known[ix.postingRef(l.ref)] {
+		ix.stale = append(ix.stale, l)
+		return
+	}
+	a.stored[l.ref] = l
+	if len(l.Matched) == 0 || slices.ContainsFunc(l.Matched, func(key string) bool { return a.byKey[key] == nil }) {
+		l.Matched = nil
+		a.waiting = append(a.waiting, l)
+		a.pairable[l.Units] = append(a.pairable[l.Units], l)
+	}
+	for _, key := range l.Matched {
+		a.byKey[key].link = l
+	}
+}
+
+// describe returns an entry's counterparty and the bank's text, if the book or the vault has them.
+func (ix *bookIndex) describe(e *entry) *books.PrivateDetails {
+	if e.details == nil {
+		d, err := ix.details(e.party, e.commits)
+		ix.err = cmp.Or(ix.err, err)
+		if d.Who == "" && !books.IsPrivateID(e.party) {
+			d.Who = e.party
+		}
+		d.Text = bankText(d.Text)
+		e.details = &d
+	}
+	return e.details
+}
+
+// within returns the entries, which are sorted by date, from first to last.
+func within(entries []*entry, first, last book.Date) []*entry {
+	byDate := func(e *entry, d book.Date) int { return cmp.Compare(e.date, d) }
+	from, _ := slices.BinarySearchFunc(entries, first, byDate)
+	to, _ := slices.BinarySearchFunc(entries, last+1, byDate)
+	return entries[from:to]
+}
