@@ -19,6 +19,8 @@ func (r *Running) newMail(key ed25519.PrivateKey) (*mail.Service, error) {
 		Data: r.o.Data, Secret: key.Seed(), Sendmail: r.o.Sendmail, CAFile: r.o.MailCA, Log: part(r.o.Logger, settings.PartNode),
 		Genesis: g, Elections: r.office(nil), Books: books.NewBooks(r.node.Reader, nil, r.books, nil), Status: r.Status,
 		VerifyAddress: func(ctx context.Context) error { return r.address.Verify(ctx) },
+		Links:         func() (voting, pages string) { return r.address.Links() },
+		Entries:       func() uint64 { return r.node.store.Frontier().Entries() },
 		IsOfficer:     r.isOfficer,
 		Branding: func() mail.Branding {
 			image, _ := logo.Read(r.o.Data) // a message is better sent without it than not at all

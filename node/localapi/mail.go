@@ -67,7 +67,7 @@ func (m Mail) Tend(ctx context.Context, key vault.Key) (mail.Status, error) {
 	return call(ctx, m.c, operations.ResumeMail, withKey(key, operations.KeyedMailing{Routine: true}), nil)
 }
 
-// Send calls [mail.Service.Send].
+// Send calls [mail.Sender.Send].
 func (m Mail) Send(ctx context.Context, key vault.Key, mailing mail.Mailing) (*mail.Report, error) {
 	return call(ctx, m.c, operations.SendKeyedMail, withKey(key, operations.KeyedMailing{Mailing: mailing}), nil)
 }

@@ -64,7 +64,7 @@ func rpcHandler(s *Server, service any, op *operations.Entry) func(http.Response
 			}
 		}
 		err = op.Serve(out.ctx, s.caller(r).Showing(progress), service, in, func(item any) error { return out.enc.Encode(responseLine[any]{Item: &item}) })
-		if err != nil && op.Service == reflect.TypeFor[*mail.Service]() {
+		if err != nil && (op.Service == reflect.TypeFor[*mail.Service]() || op.Service == reflect.TypeFor[mail.Sender]()) {
 			err = asRefusal(err)
 		}
 		return errors.Join(err, out.send(responseLine[any]{End: true, Error: carry(err)}))

@@ -203,6 +203,7 @@ func (s *Server) routes() http.Handler {
 	handle("GET /v1/snapshots/{id}/pairs", s.pairs)
 	if s.o.Mail != nil {
 		serveRPCs(s, handle, s.o.Mail)
+		serveRPCs(s, handle, mail.Sender{Service: s.o.Mail, Elections: s.o.Elections})
 	}
 	serveRPCs(s, handle, s.o.Elections)
 	serveRPCs(s, handle, ballots.MeetingsOf(s.o.Elections))

@@ -33,3 +33,14 @@ func parseAddress(text string) (string, error) {
 	}
 	return address, nil
 }
+
+// sameAddress reports whether two texts name one mailbox.
+func sameAddress(a, b string) bool { return strings.EqualFold(normalAddress(a), normalAddress(b)) }
+
+// normalAddress is like parseAddress, but returns a malformed address unchanged.
+func normalAddress(text string) string {
+	if address, err := parseAddress(text); err == nil {
+		return address
+	}
+	return text
+}

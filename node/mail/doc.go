@@ -5,9 +5,9 @@
 //
 // # The queue
 //
-// [Service.Send] composes one message per recipient of a [Mailing] and appends them to the vault's
-// outbox. [Service.Run] sends them one at a time and syncs each outcome to disk before it starts
-// the next, so a crash loses nothing and repeats at most one message.
+// [Sender.Send] appends one intention per recipient of a [Mailing] to the vault's outbox.
+// [Service.Run] composes and sends them one at a time, and syncs each outcome to disk before it
+// starts the next, so a crash loses nothing and repeats at most one message.
 //
 // The outbox is opened with the vault, and stays in memory only while messages wait. Sending
 // therefore continues after the vault is locked, but after a restart it needs [Service.Resume].
@@ -16,7 +16,8 @@
 //
 // The outbox keeps the code of each emailed card, so that the same card can be sent or printed
 // again. Whenever the outbox is opened, and periodically while it is sending, the codes of replaced
-// cards and closed ballots are erased.
+// cards and closed ballots are erased. A code that may have reached one address is never sent
+// to another.
 //
 // Errors, warnings and the log never contain a password, a code or a recipient's address.
 //
@@ -29,11 +30,16 @@
 //	voters.go     the recipients and messages of a ballot; result.go has the result's
 //	donors.go     the recipients and messages of a book
 //	notices.go    notices to officers
+//	replace.go    replacing a card and emailing the new one
+//	refresh.go    updating queued messages from the vault
+//	compose.go    writing a queued message when it is sent
+//	traces.go     where codes went, in a form that survives a restore
 //	letter.go     rendering a message as text and HTML, from letter.html and texts/
 //	outbox.go     the deliveries, in memory and on disk
 //	sent.go       the vault's list of letters to donors, for the next treasurer
 //	summary.go    counts that need no vault, and survive a restore
 //	sweep.go      erasing codes and cancelling outdated messages
 //	sender.go     pacing, sending and retrying
-//	transport.go  classifying failures; smtp.go and sendmail.go are the transports
+//	replies.go    whom an SMTP reply blames; streak.go decides the unclear ones
+//	transport.go  failures; smtp.go and sendmail.go are the transports
 package mail

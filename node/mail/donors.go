@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 
 	"golang.org/x/text/language"
@@ -18,7 +19,8 @@ import (
 // donors returns the audience of a book's mailing: a target per donor for statements, and per gift
 // for acknowledgements.
 func (s *Service) donors(ctx context.Context, v *vault.Vault, m *Mailing, spoken language.Tag) (*audience, error) {
-	t := &treasury.Treasury{Books: s.o.Books, Vault: v, Letterhead: treasury.Letterhead{Public: s.o.Status().Public}}
+	_, public := s.o.Links()
+	t := &treasury.Treasury{Books: s.o.Books, Vault: v, Letterhead: treasury.Letterhead{Public: public}}
 	b, err := t.Books.Balance(ctx, books.BookQuestion{Book: m.Of}, nil)
 	if err != nil {
 		return nil, err
@@ -31,13 +33,18 @@ func (s *Service) donors(ctx context.Context, v *vault.Vault, m *Mailing, spoken
 	if err != nil {
 		return nil, err
 	}
-	a := &audience{Report: Report{Kind: m.Kind, ID: letters.ID, Title: letters.Title}, subjects: book.Aliases()}
+	a := &audience{Report: Report{Kind: m.Kind, ID: letters.ID, Title: letters.Title}, subjects: book.Aliases(), public: public}
 	organisation := s.o.Branding().Name
 	for i, donor := range letters.Donors {
 		tag := cmp.Or(locale.Spoken(donor.Person.Language), spoken, english)
-		add := func(id, key string, page func() *paper.Page) {
+		add := func(id, key string, gifts []*treasury.Acknowledged, page func() *paper.Page) {
+			states := giftStates{}
+			for _, g := range gifts {
+				states.add(&g.Gift)
+			}
 			a.targets = append(a.targets, &target{
 				Recipient: Recipient{ID: id, Name: donor.Person.Name, Address: donor.Person.Email}, person: fmt.Sprint(i), entry: donor.Entry,
+				gifts: states,
 				compose: func(bool) *Letter {
 					c := newLetter(tag, key+".subject", "Organisation", organisation)
 					c.say("greeting", "Name", donor.Person.Name)
@@ -48,20 +55,57 @@ func (s *Service) donors(ctx context.Context, v *vault.Vault, m *Mailing, spoken
 			})
 		}
 		if m.Kind == Statement {
-			add(statementID(&donor.Statement), "statement", func() *paper.Page {
+			add(statementID(&donor.Statement), "statement", donor.Gifts, func() *paper.Page {
 				donor.Statement.Language = tag
 				return donor.Statement.Page()
 			})
 			continue
 		}
 		for _, gift := range donor.Gifts {
-			add(gift.Gift.Ref, "acknowledgement", func() *paper.Page {
+			add(gift.Gift.Ref, "acknowledgement", []*treasury.Acknowledged{gift}, func() *paper.Page {
 				gift.Language = tag
 				return gift.Page()
 			})
 		}
 	}
 	return a, a.inheritSent(v, book.Keys()...)
+}
+
+// giftStates holds the facts of gifts that letters repeat, by reference.
+type giftStates map[string]string
+
+func (all giftStates) add(t *books.BookTransaction) {
+	if len(t.Given) > 0 {
+		state, _ := json.Marshal([]any{t.Day(), t.Reversed, t.Given, t.Refunded}) // plain values
+		all[t.Ref] = string(state)
+	}
+}
+
+const giftsChanged = "a gift was changed before it was sent"
+
+// checkGifts returns an [outdatedError] if a gift in a queued letter has been corrected or refunded.
+func (s *Service) checkGifts(ctx context.Context, o *outbox, d *delivery) error {
+	now, read := o.gifts[d.Subject]
+	if !read {
+		now = giftStates{}
+		q := books.TransactionsQuestion{BookQuestion: books.BookQuestion{Book: d.Subject.String()}}
+		err := s.o.Books.Transactions(ctx, q, nil, func(t *books.BookTransaction) error {
+			now.add(t)
+			return nil
+		})
+		if isNotFound(err) { // it ended with an earlier network, so it cannot change
+			now = nil
+		} else if err != nil {
+			return err
+		}
+		o.gifts[d.Subject] = now
+	}
+	for ref, then := range d.Message.Gifts {
+		if now != nil && now[ref] != then {
+			return outdatedError(giftsChanged)
+		}
+	}
+	return nil
 }
 
 // statementID identifies a statement by its period and gifts, so that one that has changed since it

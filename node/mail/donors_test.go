@@ -52,5 +52,20 @@ func TestDonors(t *testing.T) {
 	give(berta, "3", "2025-07-01")
 	messageTo(t, o.send(thanks, 1), berta.Email)
 	messageTo(t, o.send(statements, 1), berta.Email)
+
+	// A gift that is corrected while the vault is locked is not acknowledged.
+	give(amina, "4", "2025-08-01")
+	give(berta, "6", "2025-08-02")
+	o.pause()
+	for _, r := range o.queue(thanks, 2).Recipients {
+		if r.Selected && r.Name == berta.Name {
+			_, err := o.client.Books().Act(t.Context(), books.BookAct{Book: "Relief", Post: &books.NewTransaction{Type: "correction", Target: r.ID}}, nil)
+			nodetest.Must(t, err)
+		}
+	}
+	page := o.moveAddress()
+	sent := o.resume()
+	wantRecipients(t, sent, amina.Email)
+	wantText(t, sent[0].Text, page+"/results/")
 	o.keepsSecret("Haddad", amina.Email)
 }

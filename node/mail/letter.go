@@ -126,8 +126,14 @@ func (l *Letter) Text() string {
 // opened the message.
 const logoID = "logo@pyvnode"
 
+// email is a composed message.
+type email struct {
+	ID, Name string
+	Letter   *Letter
+}
+
 // render returns the message in MIME format.
-func (m *message) render(from *Mailbox, to string, brand Branding) ([]byte, error) {
+func (m *email) render(from *Mailbox, to string, brand Branding) ([]byte, error) {
 	var html, out bytes.Buffer
 	data := struct {
 		*Letter

@@ -40,7 +40,7 @@ func FuzzRender(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		l := newLetter(english, "card.subject", "Title", text)
 		l.add(Block{Heading: text, Text: text, Rows: [][]string{{text, text}}})
-		raw, err := (&message{ID: "id", Name: text, Letter: l.Letter}).render(&Mailbox{From: "office@example.org"}, "ada@example.org", Branding{Name: text, Logo: []byte("png")})
+		raw, err := (&email{ID: "id", Name: text, Letter: l.Letter}).render(&Mailbox{From: "office@example.org"}, "ada@example.org", Branding{Name: text, Logo: []byte("png")})
 		if err != nil {
 			t.Fatal(err)
 		}

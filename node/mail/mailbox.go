@@ -24,6 +24,7 @@ import (
 	"golang.org/x/net/idna"
 
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/record"
 	"pyvnode/node/problem"
 )
 
@@ -34,7 +35,7 @@ const File = "mailbox"
 
 const (
 	fileHeader = "pyvnode-mailbox 1\n"
-	maxFile    = 4 << 20
+	maxFile    = 256 << 20 // a card that is out has a trace of 38 bytes
 	maxField   = 1000
 )
 
@@ -79,7 +80,7 @@ type Provider struct {
 func Providers() []Provider {
 	return []Provider{
 		{"gmail", "Gmail or Google Workspace", "smtp.gmail.com", 465},
-		{"microsoft", "Microsoft 365", "smtp.office365.com", 587},
+		{"microsoft", "Microsoft 365, if its administrator allows it", "smtp.office365.com", 587},
 		{"icloud", "iCloud Mail", "smtp.mail.me.com", 587},
 		{"yahoo", "Yahoo Mail", "smtp.mail.yahoo.com", 465},
 		{"fastmail", "Fastmail", "smtp.fastmail.com", 465},
@@ -157,10 +158,11 @@ func (s *Setup) normalise(sendmail bool) (err error) {
 
 // config is the content of [File].
 type config struct {
-	Setup       *Setup               `json:"mailbox,omitempty"`
-	Subscribers map[string]string    `json:"subscribers,omitempty"` // addresses for notices, by user name
-	Notified    map[string]time.Time `json:"notified,omitempty"`    // see [Service.notify]
-	Summaries   map[string]Summary   `json:"summaries,omitempty"`
+	Setup       *Setup                      `json:"mailbox,omitempty"`
+	Subscribers map[string]string           `json:"subscribers,omitempty"` // addresses for notices, by user name
+	Notified    map[string]time.Time        `json:"notified,omitempty"`    // see [Service.notify]
+	Summaries   map[string]Summary          `json:"summaries,omitempty"`
+	Traces      map[record.ContentID]traces `json:"traces,omitempty"` // by ballot
 }
 
 func configCipher(secret []byte) (cipher.AEAD, error) {
@@ -194,7 +196,7 @@ func (s *Service) updateConfig(change func(*config) error) error {
 	s.configMu.Lock()
 	defer s.configMu.Unlock()
 	old := s.config.Load()
-	c := &config{old.Setup, map[string]string{}, map[string]time.Time{}, old.Summaries}
+	c := &config{old.Setup, map[string]string{}, map[string]time.Time{}, old.Summaries, old.Traces}
 	maps.Copy(c.Subscribers, old.Subscribers)
 	maps.Copy(c.Notified, old.Notified)
 	if err := change(c); err != nil {
@@ -282,6 +284,12 @@ func (s *Service) Test(ctx context.Context, address string) error {
 	if err := s.sendNow(ctx, address, l.Letter); err != nil {
 		return err
 	}
+
+	s.mu.Lock()
+	if s.outbox != nil {
+		s.outbox.streak.succeeded()
+	}
+	s.mu.Unlock()
 	s.RetryNow() // the mailbox works again
 	return nil
 }

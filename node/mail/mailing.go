@@ -3,8 +3,7 @@ package mail
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
-	"errors"
+	"encoding/json"
 	"slices"
 	"strings"
 	"time"
@@ -30,6 +29,9 @@ const (
 	Result          Kind = "result"
 	Acknowledgement Kind = "acknowledgement"
 	Statement       Kind = "statement"
+
+	// cancellation tells the old address that a card was replaced.
+	cancellation Kind = "cancellation"
 )
 
 // ForDonors reports whether the kind belongs to a book rather than a ballot.
@@ -50,15 +52,31 @@ type Mailing struct {
 	Shared   bool   `json:"shared,omitempty"`   // also send cards and donors' letters to shared addresses
 	// Only is the ID of a single recipient, who is emailed even if they were before.
 	Only string `json:"only,omitempty"`
-	// Address replaces that voter's address, if their card was never emailed or the server refused
-	// the recipient.
+	// Address replaces that voter's address. Once a server may have accepted their code, it needs Replace.
 	Address string `json:"address,omitempty"`
+	// Replace cancels that voter's card on the ledger, emails a new one, and tells the old address.
+	Replace bool `json:"replace,omitempty"`
 	// Cards is the content of a cards file, for codes that are not in the node's own card files.
 	Cards string `json:"cards,omitempty"`
 
 	DryRun   bool   `json:"dry_run,omitempty"`   // only report
 	SampleTo string `json:"sample_to,omitempty"` // only send the preview to this address
 	Cancel   bool   `json:"cancel,omitempty"`    // only cancel the messages that are still queued
+}
+
+// ErrNobody reports an empty selection, which must not be taken for everybody.
+var ErrNobody = problem.New(problem.ClassUsage, "usage", "the recipient's ID is empty", "list the recipients to see their IDs")
+
+// ReasonAddressFixed is the reason of the error for an address that needs a new card.
+const ReasonAddressFixed = "address-fixed"
+
+// CheckJSON rejects a request whose selection is present but empty.
+func (*Mailing) CheckJSON(raw []byte) error {
+	var given struct{ Only *string }
+	if json.Unmarshal(raw, &given) == nil && given.Only != nil && *given.Only == "" {
+		return ErrNobody
+	}
+	return nil
 }
 
 // MaxCards is the largest size of [Mailing.Cards] in bytes, enough for 100,000 voters.
@@ -74,6 +92,8 @@ const (
 	NoCard     Obstacle = "no-card" // the voter uses a desk
 	NoCode     Obstacle = "no-code" // the card file was removed, or the voter made their own card
 	Voted      Obstacle = "voted"   // so no reminder is needed
+	// Elsewhere means that the code went to another address before a restore or an erasure.
+	Elsewhere Obstacle = "emailed-elsewhere"
 )
 
 // Recipient is the state of one voter, donor or gift in a mailing.
@@ -93,6 +113,8 @@ type Recipient struct {
 	Held bool `json:"held,omitempty"`
 	// MayChangeAddress is set if the card may be sent to another address.
 	MayChangeAddress bool `json:"may_change_address,omitempty"`
+	// NewAddress is the member list's address, if it changed after the card was emailed. It needs a new card.
+	NewAddress string `json:"new_address,omitempty"`
 }
 
 // NeedsAttention reports whether somebody has to do something before the recipient gets the message.
@@ -117,6 +139,7 @@ type Report struct {
 	// If there are any, only Again or Only selects anybody.
 	Unrecorded int      `json:"unrecorded,omitempty"`
 	Warnings   []string `json:"warnings,omitempty"`
+	Changes    []string `json:"changes,omitempty"` // the effects of replacing a card
 	// Preview is a message as a recipient gets it, but with a code that does not work.
 	Preview *Letter `json:"preview,omitempty"`
 }
@@ -126,15 +149,25 @@ type audience struct {
 	Report
 	subjects []record.ContentID // the Subject of new deliveries, and then its aliases
 	targets  []*target
-	inVault  int // the letters of this kind that the vault records as queued or accepted
+	public   string // the URL of the public pages
+	inVault  int    // the letters of this kind that the vault records as queued or accepted
 }
 
 // target is a recipient with the means to write to them.
 type target struct {
 	Recipient
-	person string // equal for the targets that are one person
-	entry  uuid.UUID
-	card   *storedCard
+	person  string // equal for the targets that are one person
+	entry   uuid.UUID
+	gifts   giftStates
+	unclear bool // see [delivery.Unclear]
+
+	voter              *voterFacts
+	commit             string
+	card               *storedCard
+	registered, listed string // the voter's address on the roll, and in the member list
+	// trace is set if the code may have arrived somewhere; see [traces]. reached is that address, if known.
+	trace, reached string
+
 	// inherited is a delivery that the vault records. It counts only if the outbox has none.
 	inherited *delivery
 	// compose writes the letter. A sample has no working code.
@@ -153,7 +186,7 @@ func (a *audience) key(o *outbox, t *target) deliveryKey {
 }
 
 // Send carries out a mailing. It returns once the messages are durably queued.
-func (s *Service) Send(ctx context.Context, v *vault.Vault, m Mailing) (*Report, error) {
+func (s Sender) Send(ctx context.Context, v *vault.Vault, m Mailing) (*Report, error) {
 	spoken, err := m.check()
 	if err != nil {
 		return nil, err
@@ -165,24 +198,22 @@ func (s *Service) Send(ctx context.Context, v *vault.Vault, m Mailing) (*Report,
 	}
 	var a *audience
 	err = s.withOutbox(ctx, v, func(o *outbox) (err error) {
-		if m.Kind.ForDonors() {
-			a, err = s.donors(ctx, v, &m, spoken)
-		} else {
-			a, err = s.voters(ctx, v, o, &m, spoken)
-		}
+		a, err = s.audience(ctx, v, o, &m, spoken, true)
 		if err != nil {
 			return err
 		}
 		if a.Blocked == nil && s.config.Load().Setup == nil {
 			a.Blocked = explain.Error(errNoMailbox)
 		}
-		a.readStates(o)
 		a.Unrecorded = s.unrecorded(a)
 		if m.Cancel && !m.DryRun {
 			return a.cancel(o)
 		}
-		if err := a.choose(&m); err != nil || !sends {
+		if err := a.choose(&m); err != nil {
 			return err
+		}
+		if !sends && (!m.Replace || a.Blocked != nil) {
+			return nil
 		}
 		if a.Blocked != nil {
 			return a.Blocked
@@ -190,7 +221,10 @@ func (s *Service) Send(ctx context.Context, v *vault.Vault, m Mailing) (*Report,
 		if unreachable != nil {
 			return unreachable
 		}
-		if err := a.enqueue(o); err != nil {
+		if m.Replace {
+			return s.replaceCard(ctx, v, o, a, &m)
+		}
+		if err := a.enqueue(o, &m); err != nil {
 			return err
 		}
 		if m.Again && m.Only == "" { // everybody has a delivery again
@@ -200,7 +234,7 @@ func (s *Service) Send(ctx context.Context, v *vault.Vault, m Mailing) (*Report,
 				}
 			})
 		}
-		return errors.Join(err, s.saveSummaries())
+		return err
 	})
 	if err != nil {
 		return nil, err
@@ -215,6 +249,20 @@ func (s *Service) Send(ctx context.Context, v *vault.Vault, m Mailing) (*Report,
 		}
 	}
 	return &a.Report, nil
+}
+
+// audience returns the recipients of a mailing with their states. See voters for allCodes.
+func (s *Service) audience(ctx context.Context, v *vault.Vault, o *outbox, m *Mailing, spoken language.Tag, allCodes bool) (a *audience, err error) {
+	if m.Kind.ForDonors() {
+		a, err = s.donors(ctx, v, m, spoken)
+	} else {
+		a, err = s.voters(ctx, v, o, m, spoken, allCodes)
+	}
+	if err != nil {
+		return nil, err
+	}
+	a.readStates(o)
+	return a, nil
 }
 
 // check validates the request and returns its language.
@@ -232,6 +280,8 @@ func (m *Mailing) check() (language.Tag, error) {
 		return spoken, usage("give its first and last date", "a statement needs a period")
 	case m.Address != "" && (m.Only == "" || m.Kind != Card):
 		return spoken, usage("name the voter", "another address can be given only for one voter's card")
+	case m.Replace && (m.Only == "" || m.Kind != Card || m.SampleTo != ""):
+		return spoken, usage("name the voter, and ask for no sample", "only one voter's card can be replaced")
 	case m.Cancel && (m.Only != "" || m.SampleTo != ""):
 		return spoken, usage("", "cancelling applies to the whole mailing")
 	}
@@ -267,6 +317,7 @@ func (t *target) setState(d *delivery) {
 	t.State, t.NextTry = NotSent, time.Time{}
 	if d = cmp.Or(d, t.inherited); d != nil {
 		t.State, t.At, t.Reply = d.State, d.At, d.Reply
+		t.unclear = d.Unclear
 		if d.Message != nil {
 			t.NextTry = d.Message.NextTry
 		}
@@ -279,7 +330,7 @@ func (a *audience) choose(m *Mailing) error {
 		return a.chooseOne(m)
 	}
 	for _, t := range a.targets {
-		fresh := t.State == NotSent || t.State == Cancelled
+		fresh := (t.State == NotSent || t.State == Cancelled || t.unclear) && t.NewAddress == ""
 		due := t.Obstacle == "" && (fresh && a.Unrecorded == 0 || m.Again && t.State != Queued)
 		t.Held = due && fresh && t.Shared && a.Kind.private() && !m.Shared
 		t.Selected = due && !t.Held
@@ -287,29 +338,44 @@ func (a *audience) choose(m *Mailing) error {
 	return nil
 }
 
-func (a *audience) chooseOne(m *Mailing) (err error) {
-	i := slices.IndexFunc(a.targets, func(t *target) bool { return t.ID == m.Only })
-	if i < 0 {
+// find returns the target with an ID, or nil.
+func (a *audience) find(id string) *target {
+	if i := slices.IndexFunc(a.targets, func(t *target) bool { return t.ID == id }); i >= 0 {
+		return a.targets[i]
+	}
+	return nil
+}
+
+func (a *audience) chooseOne(m *Mailing) error {
+	t := a.find(m.Only)
+	if t == nil {
 		return problem.Refuse(problem.ClassNotFound, "no-such-recipient", "list the recipients to see their IDs", "nobody in this mailing has that ID")
 	}
-	t := a.targets[i]
-	if m.Address != "" {
-		address, err := parseAddress(m.Address)
-		switch {
-		case err != nil:
+	before := t.Address
+	if m.Address != "" || m.Replace || t.Obstacle == Elsewhere {
+		address, err := parseAddress(cmp.Or(m.Address, t.NewAddress, t.Address))
+		if err != nil {
 			return err
-		case t.Obstacle == NoAddress || t.Obstacle == BadAddress:
+		}
+		if !m.Replace && !t.mayReach(address) {
+			return problem.Refuse(problem.ClassDenied, ReasonAddressFixed, "email a new card, which cancels the old one",
+				"this card was already emailed to another address").Try(problem.EmailNewCard, a.ID.String(), t.ID)
+		}
+		if t.Obstacle != NoCard && (t.Obstacle != NoCode || m.Replace) {
 			t.Obstacle = ""
-		case t.Obstacle == "" && address != t.Address && !t.MayChangeAddress:
-			return problem.Refuse(problem.ClassDenied, "address-fixed", "replace the card, which cancels the one that was emailed, and send the new one",
-				"this card was already emailed to another address").Try(problem.ReissueCard, a.ID.String())
 		}
 		t.Address = address
+		t.NewAddress = ""
 	}
 	if t.Obstacle != "" {
-		return problem.Refuse(problem.ClassFailure, string(t.Obstacle), "", "this person cannot be emailed: %s", t.Obstacle.Describe())
+		refusal := problem.Refuse(problem.ClassFailure, string(t.Obstacle), "", "this person cannot be emailed: %s", t.Obstacle.Describe())
+		if t.Obstacle == NoCode {
+			refusal.Hint = "give the file that has the card, or email a new one"
+			return refusal.Try(problem.EmailNewCard, a.ID.String(), t.ID)
+		}
+		return refusal
 	}
-	t.Selected = t.State != Queued
+	t.Selected = t.State != Queued || t.Address != before || m.Replace
 	return nil
 }
 
@@ -318,25 +384,52 @@ func (o Obstacle) Describe() string {
 	return map[Obstacle]string{
 		NoAddress: "no email address", BadAddress: "the address is malformed", NoCard: "votes at a desk",
 		NoCode: "the card's code is not stored here", Voted: "has already voted",
+		Elsewhere: "the card was emailed to another address",
 	}[o]
 }
 
-func (a *audience) enqueue(o *outbox) error {
+func (a *audience) enqueue(o *outbox, m *Mailing) error {
 	var all []*delivery
 	for _, t := range a.targets {
-		if !t.Selected {
-			continue
+		if t.Selected {
+			d := a.newDelivery(o, m, t)
+			all = append(all, d)
+			t.setState(d)
 		}
-		d := &delivery{deliveryKey: a.key(o, t), Entry: t.entry, Address: t.Address, State: Queued, At: time.Now(), Card: t.card,
-			Message: &message{ID: rand.Text(), Name: t.Name, Letter: t.compose(false)}}
-		all = append(all, d)
-		t.setState(d)
-		t.MayChangeAddress = false
 	}
+	o.streak.refused = nil // these may be superseded
+	o.swept = time.Time{}  // the last sweep did not read this ballot
 	return o.enqueue(all)
 }
 
+// newDelivery returns a queued message to a target.
+func (a *audience) newDelivery(o *outbox, m *Mailing, t *target) *delivery {
+	d := &delivery{deliveryKey: a.key(o, t), Entry: t.entry, Address: t.Address, State: Queued, At: time.Now(), Card: t.card}
+	d.Message = &message{
+		attempts: newAttempts(),
+		Period:   m.Period,
+		Language: m.Language,
+		Name:     t.Name,
+		Voter:    t.voter,
+		Declined: t.NewAddress,
+		Gifts:    t.gifts,
+	}
+	switch a.Kind {
+	case Card:
+		d.Undelivered = t.trace == ""
+		d.Listed = new(t.listed)
+		if t.NewAddress != "" { // the change is still to be dealt with
+			d.Listed = o.deliveries[d.deliveryKey].Listed
+		}
+	case Result, Acknowledgement, Statement:
+		d.Message.Letter = t.compose(false)
+		d.Message.Public = a.public
+	}
+	return d
+}
+
 func (a *audience) cancel(o *outbox) error {
+	o.streak.refused = nil
 	for _, key := range slices.Clone(o.queue) {
 		if key.Kind == a.Kind && slices.Contains(a.subjects, key.Subject) {
 			o.set(o.deliveries[key].ended(Cancelled, "stopped before it was sent"))
@@ -352,14 +445,22 @@ func (a *audience) cancel(o *outbox) error {
 func (a *audience) finish() {
 	a.Recipients = make([]Recipient, len(a.targets))
 	var example *target
+	moved := 0
 	for i, t := range a.targets {
 		a.Recipients[i] = t.Recipient
 		if t.Selected {
 			a.Selected++
 		}
+		if t.NewAddress != "" {
+			moved++
+		}
 		if t.compose != nil && (example == nil && t.Obstacle == "" || t.Selected && a.Selected == 1) {
 			example = t
 		}
+	}
+	if moved > 0 {
+		a.Warnings = append(a.Warnings, problem.Plural(moved, "address has", "addresses have")+
+			" changed since the card was emailed; only a new card can go to a new address")
 	}
 	if example != nil {
 		a.Preview = example.compose(true)
@@ -376,6 +477,7 @@ func (m *Mailing) Journal() (what, detail string) {
 	}
 	add(m.Only != "", "only "+record.Shorten(m.Only))
 	add(m.Address != "", "to another address")
+	add(m.Replace, "replacing the card")
 	add(m.Again, "again")
 	add(m.Shared, "also to shared addresses")
 	switch what = "mail send"; {

@@ -2,7 +2,9 @@ package mail
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
+	"io/fs"
 	"maps"
 	"slices"
 	"time"
@@ -12,6 +14,7 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
+	"pyvnode/node/books"
 	"pyvnode/node/vault"
 )
 
@@ -42,20 +45,47 @@ type delivery struct {
 	State   State     `json:"state"`
 	At      time.Time `json:"at"`              // when it entered the state
 	Reply   string    `json:"reply,omitempty"` // the reason for the last failure
-	// BadAddress is set if the server refused the recipient, as opposed to the message.
-	BadAddress bool        `json:"bad_address,omitempty"`
-	Card       *storedCard `json:"card,omitempty"` // until it is erased
-	Message    *message    `json:"message,omitempty"`
+	// Listed is the address that the member list had when a card's Address was chosen. An officer's
+	// choice holds until the list changes.
+	Listed *string `json:"listed,omitempty"`
+	// Undelivered is set while no server can have accepted the card's code, in this message or an
+	// earlier one. Only then may Address change. Release 0.2.0 knew that only of refused addresses.
+	Undelivered bool `json:"bad_address,omitempty"`
+	// Unclear is set if the refusal may have been the mailbox's fault.
+	Unclear bool        `json:"unclear,omitempty"`
+	Card    *storedCard `json:"card,omitempty"` // until it is erased
+	Message *message    `json:"message,omitempty"`
+	// Replacement is queued once the card of its first message is on the ledger.
+	Replacement []*delivery `json:"replacement,omitempty"`
 }
 
-// message is the part of a delivery that is kept only while it is queued.
+// message is the intention to write to somebody. It is kept only while the delivery is queued, and
+// [Service.compose] turns it into a letter.
 type message struct {
+	attempts
+	books.Period        // of the mailing
+	Language     string `json:"language,omitempty"` // of the mailing
+
+	Name  string      `json:"name"`
+	Voter *voterFacts `json:"voter,omitempty"`
+	// Declined is the [Recipient.NewAddress] in spite of which the card was sent again.
+	Declined string `json:"declined,omitempty"`
+
+	// Letter is a draft, for messages whose sources may be out of reach when they are sent: the vault
+	// for donors, and an earlier network for results. Public and Gifts are the facts that it rests on.
+	Letter *Letter    `json:"letter,omitempty"`
+	Public string     `json:"public,omitempty"`
+	Gifts  giftStates `json:"gifts,omitempty"`
+}
+
+// attempts is the state of sending a message to one address.
+type attempts struct {
 	ID       string    `json:"id"` // stays the same in a repeat, so that mail programs can drop it
-	Name     string    `json:"name"`
-	Letter   *Letter   `json:"letter"`
 	Attempts int       `json:"attempts,omitempty"`
 	NextTry  time.Time `json:"next_try,omitzero"`
 }
+
+func newAttempts() attempts { return attempts{ID: rand.Text()} }
 
 // storedCard is an emailed voting card.
 type storedCard struct {
@@ -84,7 +114,14 @@ type outbox struct {
 	summaries  map[string]Summary
 	superseded int  // deliveries in the file that later ones have replaced
 	unsaved    bool // a write failed, so memory is ahead of the file
-	swept      time.Time
+	streak     streak
+	refreshed  fs.FileInfo // the version of the vault that the messages reflect
+
+	// The ledger as of the last sweep. A nil value stands for a ballot or book that is not on it.
+	swept   time.Time
+	entries uint64
+	ballots map[record.ContentID]*ballotView
+	gifts   map[record.ContentID]giftStates
 }
 
 func openOutbox(ctx context.Context, v *vault.Vault) (o *outbox, err error) {
@@ -113,6 +150,30 @@ func (o *outbox) set(d *delivery) {
 	if d.State == Queued {
 		o.queue = append(o.queue, d.deliveryKey)
 	}
+}
+
+// amend changes a queued delivery in memory, and keeps its place in the queue.
+func (o *outbox) amend(d *delivery) {
+	o.deliveries[d.deliveryKey] = d
+	o.superseded++
+}
+
+// hurry moves the last message of the queue to the front.
+func (o *outbox) hurry() {
+	last := len(o.queue) - 1
+	o.queue = slices.Insert(o.queue[:last], 0, o.queue[last])
+}
+
+// current returns the latest version of a queued delivery, or nil if its message has been cancelled,
+// erased or readdressed. o may be nil.
+func (o *outbox) current(d *delivery) *delivery {
+	if o == nil {
+		return nil
+	}
+	if now := o.deliveries[d.deliveryKey]; now != nil && now.State == Queued && now.Message.ID == d.Message.ID {
+		return now
+	}
+	return nil
 }
 
 func (o *outbox) remove(key deliveryKey) {
@@ -153,7 +214,7 @@ func (o *outbox) enqueue(all []*delivery) error {
 		}
 	}
 	if len(all) == 1 {
-		o.queue = slices.Insert(o.queue[:len(o.queue)-1], 0, all[0].deliveryKey)
+		o.hurry()
 	}
 	return nil
 }

@@ -14,7 +14,7 @@ import (
 const maxOptions = 30
 
 func (bm *ballotMailing) resultLetter(l voterLetter, t *ballots.Tally) *Letter {
-	c := bm.begin(l, "result.subject", l.voter.Name())
+	c := bm.begin(l, "result.subject", l.Name)
 	turnout, key := bm.ballot.Turnout, "result.turnout"
 	if turnout.ByWeight {
 		key = "result.turnout-weight"

@@ -3,10 +3,11 @@ package mail
 import (
 	"context"
 	"crypto/rand"
-	"strings"
+	"errors"
 	"time"
 
 	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
 )
 
 const (
@@ -15,7 +16,7 @@ const (
 	maxRetry   = time.Hour
 	// maxAttempts is how often a server may defer a message: for about two days.
 	maxAttempts = 54
-	// sweepEvery is the interval of sweeps while messages are being sent.
+	// sweepEvery is the interval of sweeps while the ledger does not change.
 	sweepEvery = 15 * time.Second
 	// keepAlive is how long a connection is kept open for the next message.
 	keepAlive = 10 * time.Second
@@ -49,8 +50,8 @@ func (s *Service) sendQueued(ctx context.Context) {
 			hangUp()
 			setup = now
 		}
-		d, wait := s.next(ctx, setup, last)
-		if d == nil {
+		a, wait := s.next(ctx, setup, last)
+		if a == nil {
 			if wait > keepAlive {
 				hangUp()
 			}
@@ -65,16 +66,24 @@ func (s *Service) sendQueued(ctx context.Context) {
 			conn = s.newTransport(setup)
 		}
 		last = time.Now()
-		f := s.deliver(sending, conn, setup, d.Address, d.Message)
+		f := s.deliver(sending, conn, setup, a.Address, &a.email, func() bool { return s.proceed(a) })
 		if f == nil || sending.Err() == nil {
-			s.record(d, f)
+			s.record(a, f)
 		}
 	}
 }
 
+// attempt is a message in flight.
+type attempt struct {
+	*delivery
+	email email
+	setup *Setup
+	first bool // its code had not left the node before
+}
+
 // next returns the delivery to attempt now, or else how long to wait. Timers stop while a laptop
 // sleeps, so the wait is at most a minute.
-func (s *Service) next(ctx context.Context, setup *Setup, last time.Time) (*delivery, time.Duration) {
+func (s *Service) next(ctx context.Context, setup *Setup, last time.Time) (*attempt, time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	o := s.outbox
@@ -82,7 +91,8 @@ func (s *Service) next(ctx context.Context, setup *Setup, last time.Time) (*deli
 		return nil, time.Minute
 	}
 	defer s.settle()
-	if time.Since(o.swept) >= sweepEvery {
+	if entries := s.o.Entries(); entries != o.entries || time.Since(o.swept) >= sweepEvery {
+		o.entries = entries
 		if err := o.sweep(ctx, s.o.Elections, nil); err != nil && ctx.Err() == nil {
 			s.o.Log.Warn("cannot check waiting emails against the ledger", "error", err)
 		}
@@ -104,27 +114,73 @@ func (s *Service) next(ctx context.Context, setup *Setup, last time.Time) (*deli
 		return nil, wait
 	}
 	d, due := o.next(time.Now())
-	return d, min(time.Until(due), time.Minute)
+	if d == nil {
+		return nil, min(time.Until(due), time.Minute)
+	}
+
+	letter, err := s.compose(ctx, o, d)
+	switch {
+	case err == nil:
+		return &attempt{delivery: d, email: email{d.Message.ID, d.Message.Name, letter}, setup: setup}, 0
+	case errors.As(err, new(outdatedError)):
+		s.store(d.ended(Cancelled, err.Error()))
+	case ctx.Err() == nil:
+		o.set(d) // other mailings go first
+		s.pause(explain.Error(err))
+	}
+	return nil, 0
+}
+
+// proceed reports whether a message is still wanted. It durably records that the code may arrive,
+// because after a crash nobody can tell whether it did.
+func (s *Service) proceed(a *attempt) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	d := s.outbox.current(a.delivery)
+	if d == nil || !d.Undelivered {
+		return d != nil
+	}
+
+	leaving := *d
+	leaving.Undelivered = false
+	if err := s.outbox.file.Append(encode(&leaving)); err != nil {
+		s.pause(diskProblem(err))
+		return false
+	}
+	s.outbox.amend(&leaving)
+	a.first = true
+	return true
 }
 
 // record stores the outcome of an attempt; f is nil if the server accepted the message.
-func (s *Service) record(d *delivery, f *failure) {
+func (s *Service) record(a *attempt, f *failure) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.outbox == nil || s.outbox.deliveries[d.deliveryKey] != d {
-		return // it was cancelled or erased in the meantime
-	}
 	defer s.settle()
-	if f != nil && f.scope == ofMailbox {
-		s.outbox.set(d) // another message goes first, in case this one is the cause
-		s.outbox.superseded--
-		s.pause(f.problem)
+	d := s.outbox.current(a.delivery)
+	if d == nil || f != nil && f.scope == withdrawn {
 		return
 	}
+	if a.first && f != nil && !f.mayHaveArrived {
+		d = new(*d)
+		d.Undelivered = true
+	}
+	if f != nil && f.scope == unclear && s.blameMailbox(d, f.reply) {
+		f = causeRepeated.failure(f.reply)
+	}
+	if f != nil && f.scope == ofMailbox {
+		if a.setup == s.config.Load().Setup { // otherwise the mailbox has been changed meanwhile
+			s.pause(f.problem)
+		}
+		s.store(d) // another message goes first, in case this one is the cause
+		return
+	}
+
 	s.failures, s.failure, s.resumeAt = 0, nil, time.Time{}
 	var next *delivery
 	switch {
 	case f == nil:
+		s.outbox.streak.succeeded()
 		next = d.ended(Accepted, "")
 	case f.temporary && d.Message.Attempts+1 < maxAttempts:
 		m := *d.Message
@@ -134,10 +190,29 @@ func (s *Service) record(d *delivery, f *failure) {
 		next.Message, next.Reply = &m, f.reply
 	default:
 		next = d.ended(Refused, f.reply)
-		next.BadAddress = f.scope == ofRecipient
+		next.Unclear = f.scope == unclear
 	}
 	s.o.Log.Debug("email attempted", "kind", d.Kind, "state", next.State)
-	if err := s.outbox.update(next); err != nil {
+	s.store(next)
+}
+
+// blameMailbox reports whether an unclear refusal is one of a streak, and if so takes back the earlier
+// ones. The caller must hold mu.
+func (s *Service) blameMailbox(d *delivery, reply string) bool {
+	o := s.outbox
+	again := o.streak.add(d, reply)
+	for _, queued := range again {
+		if now := o.deliveries[queued.deliveryKey]; now != nil && now.Unclear && now.Card == queued.Card {
+			s.store(queued)
+			o.swept = time.Time{} // sweeps skipped it while it was refused
+		}
+	}
+	return len(again) > 0
+}
+
+// store updates a delivery, and pauses if the disk fails. The caller must hold mu.
+func (s *Service) store(d *delivery) {
+	if err := s.outbox.update(d); err != nil {
 		s.pause(diskProblem(err))
 	}
 }
@@ -154,12 +229,12 @@ func diskProblem(err error) *problem.Problem {
 }
 
 // deliver makes one attempt to send a message.
-func (s *Service) deliver(ctx context.Context, conn transport, setup *Setup, to string, m *message) *failure {
+func (s *Service) deliver(ctx context.Context, conn transport, setup *Setup, to string, m *email, proceed func() bool) *failure {
 	raw, err := m.render(&setup.Mailbox, to, s.o.Branding())
 	if err != nil {
-		return &failure{scope: ofMessage, reply: "the message could not be composed"}
+		return &failure{scope: unclear, reply: "the message could not be composed"}
 	}
-	f := conn.send(ctx, setup.From, to, raw)
+	f := conn.send(ctx, setup.From, to, raw, proceed)
 	if f != nil {
 		f.redact(setup.Password, m.Letter)
 	}
@@ -178,12 +253,16 @@ func (s *Service) sendNow(ctx context.Context, address string, l *Letter) error 
 	}
 	conn := s.newTransport(setup)
 	defer conn.close()
-	switch f := s.deliver(ctx, conn, setup, to, &message{ID: rand.Text(), Letter: l}); {
+	switch f := s.deliver(ctx, conn, setup, to, &email{ID: rand.Text(), Letter: l}, func() bool { return true }); {
 	case f == nil:
 		return nil
 	case f.scope == ofMailbox:
 		return f.problem
 	default:
-		return &problem.Problem{Reason: "mail-refused", Message: "the mail server refused the message: " + strings.ReplaceAll(f.reply, to, "[address]"), Hint: "check the address"}
+		hint := "check the address"
+		if f.scope == unclear {
+			hint += ", and the provider's limits and spam rules"
+		}
+		return &problem.Problem{Reason: "mail-refused", Message: "the mail server refused the message: " + anonymous(f.reply), Hint: hint}
 	}
 }

@@ -60,9 +60,15 @@ func TestKill(t *testing.T) {
 	o.until("the officer is told", func() bool { return len(o.smtp.Messages()) == fatal+1 })
 	wantText(t, messageTo(t, o.smtp.Messages(), "anna@example.org").Text, "Emails are waiting")
 
-	_, err := o.client.Mail().Resume(t.Context(), o.key)
-	nodetest.Must(t, err)
-	o.drain()
+	// The code in flight may have arrived, unlike those behind it.
+	o.pause()
+	for _, r := range o.queue(mail.Mailing{Kind: mail.Card, DryRun: true}, 0).Recipients {
+		arrived := slices.ContainsFunc(o.smtp.Messages(), func(m mailtest.Message) bool { return m.To == r.Address })
+		if r.MayChangeAddress == arrived {
+			t.Errorf("arrived is %v: %+v", arrived, r)
+		}
+	}
+	o.resume()
 	recipients, ids := map[string]bool{}, map[string]bool{}
 	all := slices.DeleteFunc(o.smtp.Messages(), func(m mailtest.Message) bool { return codeIn(m) == "" })
 	for _, m := range all {
@@ -112,7 +118,7 @@ func TestTemporaryFailures(t *testing.T) {
 	if deferred.State != mail.Queued || deferred.NextTry.IsZero() || !strings.Contains(deferred.Reply, "Greylisted") {
 		t.Errorf("deferred: %+v", deferred)
 	}
-	if spam.State != mail.Refused || spam.Reply != "554 5.7.1 Spam: [private]" || spam.MayChangeAddress {
+	if spam.State != mail.Refused || spam.Reply != "554 5.7.1 Spam: [private]" || !spam.MayChangeAddress {
 		t.Errorf("refused as spam: %+v", spam)
 	}
 	o.until("the node gives up", func() bool { o.node.Mail().SkipDelays(); return o.status().Queued == 0 })
@@ -258,6 +264,26 @@ echo "$@" >arguments && mv message accepted
 	}
 }
 
+// restore backs the node up, and continues with a restored copy.
+func (o *office) restore() {
+	nodetest.Must(o, o.node.Close())
+
+	identity, err := age.GenerateX25519Identity()
+	nodetest.Must(o, err)
+	n, err := node.OpenForReading(o.Context(), node.Options{Data: o.data})
+	nodetest.Must(o, err)
+	backup := node.BackupOptions{Dir: o.TempDir(), Data: o.data, LegacyDir: filepath.Join(o.data, "legacy")}
+	backup.Recipients = []age.Recipient{identity.Recipient()}
+	_, err = node.Backup(o.Context(), n, backup)
+	nodetest.Must(o, errors.Join(err, n.Close()))
+	o.data += "2"
+	_, err = node.Restore(o.Context(), backup.Dir, node.RestoreOptions{Options: node.Options{Data: o.data, Alone: true},
+		Unlock: func(bool) ([]age.Identity, error) { return []age.Identity{identity}, nil }})
+	nodetest.Must(o, err)
+
+	o.start()
+}
+
 // TestRestore restores a backup that was made while messages were queued.
 func TestRestore(t *testing.T) {
 	t.Parallel()
@@ -268,22 +294,7 @@ func TestRestore(t *testing.T) {
 	o.configure(broken)
 	o.queue(mail.Mailing{Kind: mail.Reminder}, 3)
 	o.until("one message is sent", func() bool { return o.status().Queued < 3 })
-	nodetest.Must(t, o.node.Close())
-
-	identity, err := age.GenerateX25519Identity()
-	nodetest.Must(t, err)
-	n, err := node.OpenForReading(t.Context(), node.Options{Data: o.data})
-	nodetest.Must(t, err)
-	backup := node.BackupOptions{Dir: t.TempDir(), Data: o.data, LegacyDir: filepath.Join(o.data, "legacy")}
-	backup.Recipients = []age.Recipient{identity.Recipient()}
-	_, err = node.Backup(t.Context(), n, backup)
-	nodetest.Must(t, errors.Join(err, n.Close()))
-	o.data += "2"
-	_, err = node.Restore(t.Context(), backup.Dir, node.RestoreOptions{Options: node.Options{Data: o.data, Alone: true},
-		Unlock: func(bool) ([]age.Identity, error) { return []age.Identity{identity}, nil }})
-	nodetest.Must(t, err)
-
-	o.start()
+	o.restore()
 	if s := o.status(); s.Mailbox == nil || s.NeedsUnlock || s.Queued > 0 {
 		t.Errorf("after the restore: %+v", s)
 	}

@@ -21,7 +21,10 @@ const (
 // is not among its arguments, which other users of the machine can see.
 type sendmail string
 
-func (path sendmail) send(ctx context.Context, from, _ string, message []byte) *failure {
+func (path sendmail) send(ctx context.Context, from, _ string, message []byte, proceed func() bool) *failure {
+	if !proceed() {
+		return &failure{scope: withdrawn}
+	}
 	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
 	var output prefixWriter
@@ -37,11 +40,13 @@ func (path sendmail) send(ctx context.Context, from, _ string, message []byte) *
 	case exitNoUser, exitNoHost:
 		return &failure{scope: ofRecipient, reply: reply}
 	case exitDataError:
-		return &failure{scope: ofMessage, reply: reply}
+		return &failure{scope: unclear, reply: reply}
 	case exitTempFail:
-		return &failure{scope: ofMessage, reply: reply, temporary: true}
+		return &failure{scope: unclear, reply: reply, temporary: true, mayHaveArrived: true} // some programs have queued it
 	}
-	return mailboxFailure("mail-sendmail", "the sendmail command failed: "+err.Error(), "check the command, and the log of this computer's mail system")
+	f := mailboxFailure("mail-sendmail", "the sendmail command failed: "+err.Error(), "check the command, and the log of this computer's mail system")
+	f.mayHaveArrived = cmd.ProcessState != nil
+	return f
 }
 
 func (sendmail) close() {}

@@ -1,9 +1,11 @@
 package mail
 
 import (
+	"cmp"
 	"context"
 	"crypto/cipher"
 	"errors"
+	"io/fs"
 	"log/slog"
 	"maps"
 	"sync"
@@ -31,6 +33,10 @@ type Options struct {
 	Books     books.Books
 	// Status provides the public addresses for links, and the warnings for notices.
 	Status func() health.Status
+	// Links returns the URLs of the voting page and the public pages, and Entries the size of the
+	// ledger. They are called for every message.
+	Links   func() (voting, pages string)
+	Entries func() uint64
 	// VerifyAddress returns an error if voters cannot reach the voting page.
 	VerifyAddress func(context.Context) error
 	// Branding returns the organisation's name and logo.
@@ -70,6 +76,7 @@ type progress struct {
 	summaries map[string]Summary
 	failure   *problem.Problem
 	resumeAt  time.Time
+	refreshed fs.FileInfo
 }
 
 // New returns a service. It sends queued messages and notices only during [Service.Run].
@@ -167,7 +174,7 @@ func (s *Service) Discard(remove func() error) error {
 	return errors.Join(remove(), s.changeSummaries(func(all map[string]Summary) { clear(all) }))
 }
 
-// withOutbox calls do with the outbox, after sweeping it.
+// withOutbox calls do with the outbox, after sweeping and refreshing it.
 func (s *Service) withOutbox(ctx context.Context, v *vault.Vault, do func(*outbox) error) (err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -186,7 +193,10 @@ func (s *Service) withOutbox(ctx context.Context, v *vault.Vault, do func(*outbo
 	if err := s.outbox.sweep(ctx, s.o.Elections, v); err != nil {
 		return err
 	}
-	err = do(s.outbox)
+	if err := s.refresh(ctx, v, s.outbox); err != nil { // the messages can still be listed and cancelled
+		s.o.Log.Warn("cannot update the waiting emails", "error", err)
+	}
+	err = cmp.Or(do(s.outbox), s.saveSummaries(), s.saveTraces(), s.dropSpentTraces(ctx))
 	if failed := s.outbox.copySent(ctx, v); failed != nil { // the messages are queued regardless
 		s.o.Log.Warn("cannot copy the list of sent letters to the vault; the next unlock tries again", "error", failed)
 	}
@@ -197,7 +207,7 @@ func (s *Service) withOutbox(ctx context.Context, v *vault.Vault, do func(*outbo
 // and publishes the queue's state. The caller must hold mu.
 func (s *Service) settle() {
 	if s.outbox != nil && len(s.outbox.queue) == 0 {
-		if err := errors.Join(s.outbox.close(), s.saveSummaries()); err != nil {
+		if err := errors.Join(s.outbox.close(), s.saveSummaries(), s.saveTraces()); err != nil {
 			s.pause(diskProblem(err))
 		} else {
 			s.outbox = nil
@@ -212,7 +222,7 @@ func (s *Service) publish() {
 		s.progress.Store(new(progress))
 		return
 	}
-	s.progress.Store(&progress{len(s.outbox.queue), maps.Clone(s.outbox.summaries), s.failure, s.resumeAt})
+	s.progress.Store(&progress{len(s.outbox.queue), maps.Clone(s.outbox.summaries), s.failure, s.resumeAt, s.outbox.refreshed})
 }
 
 // signal wakes the sender.

@@ -9,8 +9,9 @@ import (
 	"io"
 	"net"
 	"net/textproto"
+	"os"
 	"regexp"
-	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -40,17 +41,27 @@ type smtpTransport struct {
 	used   int          // messages attempted on this connection
 }
 
-func (t *smtpTransport) send(ctx context.Context, from, to string, message []byte) *failure {
+func (t *smtpTransport) send(ctx context.Context, from, to string, message []byte, proceed func() bool) *failure {
 	// RSET finds a connection that the server has dropped, and ends a transaction that failed.
 	if t.client != nil && (t.used >= perConnection || t.client.UpdateDeadline(quitTimeout) != nil || t.client.Reset() != nil) {
 		t.close()
 	}
-	if t.client == nil {
-		if err := t.connect(ctx); err != nil {
-			t.close()
-			return t.connectionFailure(err)
+	if t.client != nil {
+		f := t.transact(ctx, from, to, message, proceed)
+		if f == nil || f.mayHaveArrived || f.scope != ofMailbox && (f.scope != unclear || !f.temporary) {
+			return f
 		}
+		t.close() // the limit may be one per connection
 	}
+	if err := t.connect(ctx); err != nil {
+		t.close()
+		return t.connectionFailure(err)
+	}
+	return t.transact(ctx, from, to, message, proceed)
+}
+
+// transact sends a message over the open connection.
+func (t *smtpTransport) transact(ctx context.Context, from, to string, message []byte, proceed func() bool) *failure {
 	t.used++
 	conn := t.conn
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
@@ -58,26 +69,32 @@ func (t *smtpTransport) send(ctx context.Context, from, to string, message []byt
 	if err == nil {
 		err = t.client.Mail("<" + from + ">")
 	}
-	if reply := (*textproto.Error)(nil); errors.As(err, &reply) {
-		return mailboxFailure("mail-sender", fmt.Sprintf("the mail server refuses to send from %s: %d %s", from, reply.Code, reply.Msg),
-			"check that the address belongs to this mailbox, and that its sending limit is not reached")
-	} else if err != nil {
-		return classify(err, ofMailbox)
+	if err != nil {
+		return classify(err, causeSender)
 	}
 	if err := t.client.Rcpt("<" + to + ">"); err != nil {
-		return classify(err, ofRecipient)
+		return classify(err, nil)
 	}
 	w, err := t.client.Data()
-	if err == nil {
-		_, err = w.Write(message)
+	if err != nil {
+		return classify(err, nil)
 	}
-	if err == nil {
+
+	if !proceed() {
+		t.client = nil // only hanging up ends DATA without a message
+		t.close()
+		return &failure{scope: withdrawn}
+	}
+	if _, err = w.Write(message); err == nil {
 		err = w.Close()
 	}
-	if err != nil {
-		return classify(err, ofMessage)
+	if err == nil {
+		return nil
 	}
-	return nil
+	f := classify(err, nil)
+	reply, answered := errors.AsType[*textproto.Error](err)
+	f.mayHaveArrived = !answered || reply.Code < 400
+	return f
 }
 
 // limitedConn fails once a limit of bytes has been read.
@@ -96,15 +113,15 @@ func (t *smtpTransport) connect(ctx context.Context) error {
 			return err
 		}
 	}
-	stop := func() bool { return false }
-	defer func() { stop() }()
+	conn, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, "tcp", net.JoinHostPort(t.setup.Host, strconv.Itoa(t.setup.Port)))
+	if err != nil {
+		return err
+	}
 	// The library neither closes the connection after a failed handshake nor heeds ctx during it.
-	dial := func(dialing context.Context, network, address string) (net.Conn, error) {
-		conn, err := new(net.Dialer).DialContext(dialing, network, address)
-		if err != nil {
-			return nil, err
-		}
-		t.conn, stop = conn, context.AfterFunc(ctx, func() { _ = conn.Close() })
+	t.conn = conn
+	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	hostname, _ := os.Hostname() // without one, the address is used
+	dial := func(context.Context, string, string) (net.Conn, error) {
 		limited := limitedConn{conn, io.LimitReader(conn, maxReplies)}
 		if t.setup.Security == ImplicitTLS {
 			return tls.Client(limited, config), nil
@@ -114,6 +131,7 @@ func (t *smtpTransport) connect(ctx context.Context) error {
 	options := []gomail.Option{
 		gomail.WithPort(t.setup.Port), gomail.WithTimeout(dialTimeout), gomail.WithDialContextFunc(dial),
 		gomail.WithTLSPolicy(gomail.TLSMandatory), gomail.WithTLSConfig(config), gomail.WithoutSMTPUTF8(),
+		gomail.WithHELO(ehloName(hostname, conn.LocalAddr().(*net.TCPAddr).IP)),
 	}
 	if t.setup.Security == ImplicitTLS {
 		options = append(options, gomail.WithSSL())
@@ -127,6 +145,23 @@ func (t *smtpTransport) connect(ctx context.Context) error {
 		t.client, err = client.DialToSMTPClientWithContext(ctx)
 	}
 	return err
+}
+
+var (
+	qualifiedName = regexp.MustCompile(`(?i)^([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)+[a-z]{2,}$`)
+	privateName   = regexp.MustCompile(`(?i)\.(local|localdomain|localhost|lan|home|internal|arpa|box)$`)
+)
+
+// ehloName returns the host's name if it is fully qualified, or else an address literal (RFC 5321,
+// section 4.1.4).
+func ehloName(hostname string, local net.IP) string {
+	switch {
+	case qualifiedName.MatchString(hostname) && !privateName.MatchString(hostname):
+		return hostname
+	case local.To4() == nil:
+		return "[IPv6:" + local.String() + "]"
+	}
+	return "[" + local.String() + "]"
 }
 
 // readCAs returns the system's certificate authorities and those in a PEM file.
@@ -168,33 +203,9 @@ func (t *smtpTransport) connectionFailure(err error) *failure {
 	case errors.As(err, new(tls.RecordHeaderError)), strings.Contains(err.Error(), "does not support STARTTLS"):
 		return mailboxFailure("mail-encryption", host+" does not offer encryption on this port", checkPort)
 	case errors.As(err, &reply) && strings.Contains(err.Error(), "AUTH"):
-		return mailboxFailure("mail-login", fmt.Sprintf("%s refused the login: %d %s", host, reply.Code, reply.Msg),
-			"check the user name and the password; most providers need an app password instead of your usual one")
+		return classify(reply, causeLogin)
+	case reply != nil:
+		return classify(reply, causeSender)
 	}
 	return mailboxFailure("mail-unreachable", "cannot connect to "+host+": "+err.Error(), checkPort)
-}
-
-// enhancedCode matches the status code of RFC 3463 at the start of a reply.
-var enhancedCode = regexp.MustCompile(`^[45]\.\d{1,3}\.\d{1,3}\b`)
-
-// Replies that concern the account rather than one message: the server is closing, a login is
-// required, or the sender's quota is used up.
-var (
-	accountCodes         = []int{421, 454, 530, 535}
-	accountEnhancedCodes = []string{"5.4.5", "4.4.5", "5.7.8", "5.1.8"}
-)
-
-// classify turns an error in a mail transaction into a failure of the given scope, unless it
-// concerns the mailbox.
-func classify(err error, scope scope) *failure {
-	var reply *textproto.Error
-	if !errors.As(err, &reply) {
-		return mailboxFailure("mail-unreachable", "the connection to the mail server was lost", "check this computer's internet connection; sending continues by itself")
-	}
-	enhanced := enhancedCode.FindString(reply.Msg)
-	if slices.Contains(accountCodes, reply.Code) || slices.Contains(accountEnhancedCodes, enhanced) {
-		return mailboxFailure("mail-limit", strings.TrimSpace(fmt.Sprintf("the mail server takes no more messages for now: %d %s", reply.Code, enhanced)),
-			"check the login and the mailbox's sending limit; sending continues by itself")
-	}
-	return &failure{scope: scope, reply: fmt.Sprintf("%d %s", reply.Code, reply.Msg), temporary: reply.Code < 500}
 }

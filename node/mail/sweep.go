@@ -3,6 +3,7 @@ package mail
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -11,6 +12,8 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/cards"
+	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/vault"
 )
 
@@ -44,12 +47,14 @@ func SweepForgotten(ctx context.Context, v *vault.Vault) error {
 func (o *outbox) sweep(ctx context.Context, elections ballots.Reader, v *vault.Vault) (err error) {
 	before := o.superseded
 	o.swept = time.Now()
+	o.ballots = map[record.ContentID]*ballotView{}
+	o.gifts = map[record.ContentID]giftStates{}
 	if v != nil {
 		err = o.sweepForgotten(v)
 	}
 	live := map[record.ContentID][]*delivery{} // by ballot
 	for _, d := range o.deliveries {
-		if d.Card != nil || d.Kind == Reminder && d.State == Queued {
+		if d.Card != nil || d.Replacement != nil || d.State == Queued && (d.Kind == Reminder || d.Kind == Result) {
 			live[d.Subject] = append(live[d.Subject], d)
 		}
 	}
@@ -79,43 +84,95 @@ func (o *outbox) sweepForgotten(v *vault.Vault) error {
 	return err
 }
 
-func (o *outbox) sweepBallot(ctx context.Context, elections ballots.Reader, ballot record.ContentID, all []*delivery) error {
+// ballotView is a ballot as a sweep found it.
+type ballotView struct {
+	status *ballots.BallotStatus
+	tally  *ballots.Tally // read when it is first needed
+
+	// These are empty once the ballot is closed.
+	voters     map[string]voterState // by ID
+	registered map[string]bool       // by commitment
+	valid      map[election.CardKey]bool
+}
+
+type voterState struct {
+	left, voted, atDesk bool
+	proxy               string
+}
+
+func isNotFound(err error) bool {
+	return err != nil && explain.Error(err).Class == problem.ClassNotFound
+}
+
+// readBallot returns nil if the ballot is not on the ledger, as after a change of parties.
+func readBallot(ctx context.Context, elections ballots.Reader, ballot record.ContentID) (*ballotView, error) {
 	b, err := elections.Status(ctx, ballots.BallotQuestion{Ballot: ballot.String()}, nil)
+	if isNotFound(err) {
+		return nil, nil
+	}
+	if err != nil || b.Phase == election.PhaseClosed {
+		return &ballotView{status: b}, err
+	}
+
+	view := &ballotView{status: b, voters: map[string]voterState{}, registered: map[string]bool{}, valid: map[election.CardKey]bool{}}
+	return view, elections.Voters(ctx, ballots.VotersQuestion{Ballot: b.ID.String()}, nil, func(v *ballots.Voter) error {
+		view.registered[v.Commit] = true
+		view.voters[v.VoterID] = voterState{left: !entitled(v), voted: v.Stands == election.ActionCast, atDesk: v.Desk != nil, proxy: v.Proxy}
+		if v.Card != nil && entitled(v) {
+			view.valid[*v.Card] = true
+		}
+		return nil
+	})
+}
+
+func (o *outbox) sweepBallot(ctx context.Context, elections ballots.Reader, ballot record.ContentID, all []*delivery) error {
+	view, err := readBallot(ctx, elections, ballot)
 	if err != nil {
 		return err
 	}
-	if b.Phase == election.PhaseClosed {
-		for _, d := range all {
+	o.ballots[ballot] = view
+
+	for _, d := range all {
+		switch {
+		case d.Kind == Result:
+		case view == nil || view.status.Phase == election.PhaseClosed:
 			erased := new(*d)
 			if d.State == Queued {
 				erased = d.ended(Cancelled, "voting closed before it was sent")
 			}
 			erased.Card = nil
+			erased.Replacement = nil
 			o.set(erased)
-		}
-		return nil
-	}
-	registered, valid, voted := map[string]bool{}, map[election.CardKey]bool{}, map[string]bool{}
-	err = elections.Voters(ctx, ballots.VotersQuestion{Ballot: b.ID.String()}, nil, func(v *ballots.Voter) error {
-		registered[v.Commit], voted[v.VoterID] = true, v.Stands == election.ActionCast
-		if v.Card != nil && entitled(v) {
-			valid[*v.Card] = true
-		}
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	for _, d := range all {
-		switch {
+		case d.Replacement != nil && view.valid[d.Replacement[0].Card.Key]:
+			for _, next := range slices.Backward(d.Replacement) {
+				o.set(next)
+				o.hurry()
+			}
+			err = errors.Join(err, o.file.SetWaiting(true))
 		// A voter who is merely absent keeps the code: an amendment may still be copying the roll.
-		case d.Card != nil && registered[d.Card.Commit] && !valid[d.Card.Key]:
-			o.remove(d.deliveryKey)
-		case d.Kind == Reminder && d.State == Queued && voted[d.Recipient]:
-			o.set(d.ended(Cancelled, "voted before it was sent"))
+		case d.Card != nil && view.registered[d.Card.Commit] && !view.valid[d.Card.Key]:
+			o.set(&delivery{deliveryKey: d.deliveryKey, Entry: d.Entry, Address: d.Address, Listed: d.Listed, State: NotSent})
+		case d.Kind == Reminder && d.State == Queued:
+			if reason := view.needsNoReminder(d); reason != "" {
+				o.set(d.ended(Cancelled, reason))
+			}
 		}
 	}
-	return nil
+	return err
+}
+
+// needsNoReminder returns the reason why a queued reminder no longer applies, or "".
+func (view *ballotView) needsNoReminder(d *delivery) string {
+	now, known := view.voters[d.Recipient]
+	switch then := d.Message.Voter; {
+	case now.voted:
+		return "voted before it was sent"
+	case now.left:
+		return "left the roll before it was sent"
+	case known && then != nil && (now.proxy != then.Proxy || now.atDesk != (then.Desk != "")):
+		return "the way of voting changed before it was sent"
+	}
+	return ""
 }
 
 // entitled reports whether a voter is still on the roll.

@@ -14,8 +14,9 @@ const sendTimeout = 2 * time.Minute
 
 // transport hands messages to a mail server. It connects when needed.
 type transport interface {
-	// send returns nil if the server accepted the message.
-	send(ctx context.Context, from, to string, message []byte) *failure
+	// send returns nil if the server accepted the message. It calls proceed just before the content
+	// leaves, and gives up if that returns false.
+	send(ctx context.Context, from, to string, message []byte, proceed func() bool) *failure
 	close()
 }
 
@@ -32,7 +33,8 @@ type scope int
 const (
 	ofMailbox   scope = iota // no message can be sent, so nobody's state changes
 	ofRecipient              // the address was refused
-	ofMessage                // the content was refused
+	unclear                  // the recipient, the content or the mailbox; see [streak]
+	withdrawn                // the node gave up the attempt
 )
 
 // failure is a failed attempt to send a message.
@@ -43,6 +45,8 @@ type failure struct {
 	// reply explains any other failure. It is stored only in the outbox.
 	reply     string
 	temporary bool
+	// mayHaveArrived is set if the content was sent, and the server did not say that it refused it.
+	mayHaveArrived bool
 }
 
 func mailboxFailure(reason, message, hint string) *failure {

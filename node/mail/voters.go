@@ -3,6 +3,7 @@ package mail
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/google/uuid"
@@ -29,16 +30,24 @@ type ballotMailing struct {
 	results      string // the public pages
 }
 
-// voterLetter is what a message to one voter depends on.
-type voterLetter struct {
-	voter    *registry.NamedVoter
-	language language.Tag
-	card     *storedCard // nil if the message has no link
-	holder   string      // the name of the voter's proxy holder, if any
+// voterFacts are the parts of a voter's message that need the vault.
+type voterFacts struct {
+	Name     string       `json:"name"`
+	Language language.Tag `json:"language"`
+	Desk     string       `json:"desk,omitempty"`
+	Proxy    string       `json:"proxy,omitempty"`  // the ID of the proxy holder
+	Holder   string       `json:"holder,omitempty"` // their name
 }
 
-// voters returns the audience of a ballot's mailing.
-func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mailing, spoken language.Tag) (*audience, error) {
+// voterLetter is the content of a message to one voter.
+type voterLetter struct {
+	voterFacts
+	card *storedCard // nil if the message has no link
+}
+
+// voters returns the audience of a ballot's mailing. Without allCodes, it knows only the outbox's
+// codes, which is much faster.
+func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mailing, spoken language.Tag, allCodes bool) (*audience, error) {
 	b, err := s.o.Elections.Status(ctx, ballots.BallotQuestion{Ballot: m.Of}, nil)
 	if err != nil {
 		return nil, err
@@ -51,6 +60,11 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 		return nil, err
 	}
 	a := &audience{Report: Report{Kind: m.Kind, ID: b.ID, Title: b.Title, Blocked: bm.blocked(m.Kind)}, subjects: []record.ContentID{b.First()}}
+	a.public = bm.results
+	restored := slices.ContainsFunc(status.Warnings, func(w health.Warning) bool { return w.Reason == "restored" })
+	if restored && m.Kind == Card && m.Cards != "" {
+		a.Warnings = append(a.Warnings, "cards emailed since the restored backup are not on record: replace those whose address has changed")
+	}
 	if doubt := r.Doubt(); doubt != "" && m.Kind != Result && a.Blocked == nil {
 		a.Warnings = append(a.Warnings, doubt)
 	}
@@ -60,10 +74,10 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 	var printed map[election.CardKey]cards.Held
 	var tally *ballots.Tally
 	switch {
-	case m.Kind == Card && b.Phase != election.PhaseClosed:
+	case m.Kind == Card && allCodes && b.Phase != election.PhaseClosed:
 		printed, err = s.printedCards(v, b, m.Cards)
 	case m.Kind == Result && a.Blocked == nil:
-		tally, err = s.o.Elections.Tally(ctx, ballots.TallyQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: b.ID.String()}}, nil)
+		tally, err = s.tally(ctx, b)
 	}
 	if err != nil {
 		return nil, err
@@ -76,70 +90,119 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 	if err != nil {
 		return nil, err
 	}
-	// contact returns where a voter is written to. Once their card has gone to an address, editing the
-	// member list does not redirect it.
-	contact := func(voter *registry.NamedVoter) (t *target, l voterLetter, emailed *delivery) {
-		t = &target{Recipient: Recipient{ID: voter.VoterID, Name: voter.Name()}, person: voter.VoterID}
-		l = voterLetter{voter: voter}
-		if voter.Person != nil {
-			t.Address, t.entry, l.language = voter.Person.Email, *voter.Entry, locale.Spoken(voter.Person.Language)
-		}
-		if emailed = o.deliveries[deliveryKey{Card, b.First(), voter.VoterID}]; emailed != nil {
-			t.Address = emailed.Address
-			if l.card = emailed.Card; l.card != nil {
-				l.language = cmp.Or(l.card.Language, l.language)
-			}
-		}
-		if address, ok := changed[t.entry]; ok && (emailed == nil || emailed.BadAddress || m.Kind == Result) {
-			t.Address = address
-		}
-		l.language = cmp.Or(l.language, spoken, locale.Spoken(b.Language))
-		return t, l, emailed
-	}
+	traced := s.config.Load().Traces[b.First()]
 	for i := range voters {
 		voter := &voters[i]
 		if !entitled(&voter.Voter) {
 			continue
 		}
-		t, l, emailed := contact(voter)
-		holder := byID[voter.Proxy]
+		l := voterLetter{voterFacts: voterFacts{Name: voter.Name(), Proxy: voter.Proxy}}
+		if voter.Desk != nil {
+			l.Desk = voter.By
+		}
+		reader := voter
+		if holder := byID[voter.Proxy]; holder != nil {
+			l.Holder = holder.Name()
+			if m.Kind == Reminder {
+				reader = holder
+			}
+		}
+
+		emailed := o.deliveries[deliveryKey{Card, b.First(), reader.VoterID}]
+		t := contact(reader, emailed, changed)
+		t.ID = voter.VoterID
+		if held, ok := printed[deref(voter.Card)]; ok && t.card == nil {
+			t.card = &storedCard{held.Code.Print(), held.Ballot, *voter.Card, voter.Commit, held.Language}
+			t.trace = traced.of(t.card)
+		}
+		if t.card != nil {
+			l.Language = t.card.Language
+		}
+		if reader.Person != nil {
+			l.Language = cmp.Or(l.Language, locale.Spoken(reader.Person.Language))
+		}
+		l.Language = cmp.Or(l.Language, spoken, locale.Spoken(b.Language))
+
 		switch m.Kind {
 		case Card:
-			if held, ok := printed[deref(voter.Card)]; ok && l.card == nil {
-				l.card = &storedCard{held.Code.Print(), held.Ballot, *voter.Card, voter.Commit, held.Language}
-				l.language = cmp.Or(held.Language, l.language)
-			}
-			if holder != nil {
-				l.holder = holder.Name()
-			}
-			switch {
-			case voter.Card == nil:
-				t.Obstacle = NoCard
-			case l.card == nil:
-				t.Obstacle = NoCode
-			default:
-				t.card, t.MayChangeAddress = l.card, emailed == nil || emailed.BadAddress
-				t.compose = func(sample bool) *Letter { return bm.cardLetter(l, sample) }
-			}
+			t.bindCard(voter, emailed)
 		case Reminder:
-			if holder != nil { // the holder is reminded, without their own link
-				t, l, _ = contact(holder)
-				t.ID, l.voter, l.card, l.holder = voter.VoterID, voter, nil, holder.Name()
-			} else if emailed == nil || emailed.State != Accepted {
-				l.card = nil // a reminder is never the first to carry the link
+			// A reminder is never the first to carry the link to an address.
+			if reader != voter || emailed == nil || emailed.State != Accepted || !sameAddress(t.Address, emailed.Address) {
+				t.card = nil
 			}
-			if t.card = l.card; voter.Stands == election.ActionCast {
+			if voter.Stands == election.ActionCast {
 				t.Obstacle = Voted
 			}
-			t.compose = func(sample bool) *Letter { return bm.reminderLetter(l, sample) }
 		case Result:
-			if tally != nil {
-				t.compose = func(bool) *Letter { return bm.resultLetter(l, tally) }
-			}
+			t.card = nil
+		}
+		l.card = t.card
+		t.voter = &l.voterFacts
+		if m.Kind == Reminder || t.card != nil || tally != nil {
+			t.compose = func(sample bool) *Letter { return bm.letter(m.Kind, l, tally, sample) }
 		}
 		a.targets = append(a.targets, t)
 	}
 	return a, nil
+}
+
+// contact returns a voter with the address that an officer gave last, in the member list or for their
+// card. emailed is the delivery of that card, if there is one.
+func contact(voter *registry.NamedVoter, emailed *delivery, changed map[uuid.UUID]string) *target {
+	t := &target{Recipient: Recipient{Name: voter.Name()}, person: voter.VoterID, commit: voter.Commit}
+	if voter.Person != nil {
+		t.registered = voter.Person.Email
+		t.entry = *voter.Entry
+	}
+	t.listed = t.registered
+	if address, ok := changed[t.entry]; ok {
+		t.listed = address
+	}
+
+	t.Address = t.listed
+	if emailed == nil || emailed.Address == "" {
+		return t
+	}
+	t.card = emailed.Card
+	if *cmp.Or(emailed.Listed, &t.registered) == t.listed {
+		t.Address = emailed.Address
+	}
+	return t
+}
+
+// bindCard keeps a code at the one address that it may have reached.
+func (t *target) bindCard(voter *registry.NamedVoter, emailed *delivery) {
+	switch {
+	case voter.Card == nil:
+		t.Obstacle = NoCard
+		return
+	case t.card == nil:
+		t.Obstacle = NoCode
+		return
+	case t.trace != "":
+		for _, address := range []string{t.Address, t.registered} {
+			if t.mayReach(normalAddress(address)) {
+				t.reached = normalAddress(address)
+			}
+		}
+		if !t.mayReach(normalAddress(t.Address)) {
+			t.Obstacle = Elsewhere
+		}
+	case emailed != nil && emailed.Card != nil && !emailed.Undelivered:
+		t.reached = emailed.Address
+		t.trace = t.card.mac(t.reached)
+		if !sameAddress(t.Address, t.reached) {
+			t.NewAddress = t.Address
+		}
+		t.Address = t.reached
+	}
+	t.MayChangeAddress = t.trace == ""
+}
+
+// mayReach reports whether the target's code may be sent to an address.
+func (t *target) mayReach(address string) bool {
+	return t.trace == "" || t.trace == t.card.mac(address)
 }
 
 // changedAddresses returns the addresses that were changed in the member list after the members
@@ -170,6 +233,8 @@ func deref(key *election.CardKey) election.CardKey {
 	return *key
 }
 
+const reasonNoPage = "no-address"
+
 // blocked returns the reason why a kind of message cannot be sent now, or nil.
 func (bm *ballotMailing) blocked(kind Kind) *problem.Problem {
 	b := bm.ballot
@@ -196,20 +261,24 @@ func (bm *ballotMailing) blocked(kind Kind) *problem.Problem {
 	case kind == Reminder && b.Phase != election.PhaseOpen:
 		return refuse("not-open", "voting has not opened yet", "remind members once it is open")
 	case bm.page == "":
-		return refuse("no-address", "there is no voting page to link to", "choose how members reach the voting page")
+		return refuse(reasonNoPage, "there is no voting page to link to", "choose how members reach the voting page")
 	}
 	return nil
 }
 
 // printedCards returns the ballot's stored codes and those in extra, the content of a
-// cards file, by the public key that each yields.
+// table or sheet of cards, by the public key that each yields.
 func (s *Service) printedCards(v *vault.Vault, b *ballots.BallotStatus, extra string) (map[election.CardKey]cards.Held, error) {
 	all, err := registry.Codes(v, b.First())
 	if err != nil {
 		return nil, err
 	}
 	if extra != "" {
-		more, err := cards.Read([]byte(extra))
+		read := cards.Read
+		if strings.HasPrefix(strings.TrimSpace(extra), "<") {
+			read = cards.ReadSheets
+		}
+		more, err := read([]byte(extra))
 		if err != nil {
 			return nil, problem.Refuse(problem.ClassUsage, "bad-cards", "use the file that was written when the voters were registered", "the cards cannot be read: %v", err)
 		}
@@ -224,9 +293,20 @@ func (s *Service) printedCards(v *vault.Vault, b *ballots.BallotStatus, extra st
 	return byKey, nil
 }
 
+// letter writes a message of any kind. A sample has no working code.
+func (bm *ballotMailing) letter(kind Kind, l voterLetter, tally *ballots.Tally, sample bool) *Letter {
+	switch kind {
+	case Card:
+		return bm.cardLetter(l, sample)
+	case Reminder:
+		return bm.reminderLetter(l, sample)
+	}
+	return bm.resultLetter(l, tally)
+}
+
 // begin starts a letter about the ballot.
 func (bm *ballotMailing) begin(l voterLetter, subject, name string) composer {
-	c := newLetter(l.language, subject, "Title", bm.ballot.Title)
+	c := newLetter(l.Language, subject, "Title", bm.ballot.Title)
 	c.say("greeting", "Name", name)
 	c.sayIf(bm.ballot.Test, "rehearsal")
 	return c
@@ -239,10 +319,10 @@ func (bm *ballotMailing) addLink(c composer, l voterLetter, sample bool) {
 		code = election.NewCode()
 		c.say("sample")
 	}
-	c.add(Block{Text: c.text("vote"), URL: cards.Link(bm.page+"/", l.language, code, bm.s.o.Genesis.Network(), l.card.Ballot)})
+	c.add(Block{Text: c.text("vote"), URL: cards.Link(bm.page+"/", l.Language, code, bm.s.o.Genesis.Network(), l.card.Ballot)})
 	c.add(Block{Text: c.text("type-code", "Page", isolate(c, bm.page)), Code: code.Print()})
-	if l.holder != "" {
-		c.say("card.proxy", "Holder", l.holder)
+	if l.Holder != "" {
+		c.say("card.proxy", "Holder", l.Holder)
 	} else {
 		c.say("private")
 	}
@@ -258,7 +338,7 @@ func isolate(c composer, text string) string {
 
 func (bm *ballotMailing) cardLetter(l voterLetter, sample bool) *Letter {
 	d := bm.ballot.Definition
-	c := bm.begin(l, "card.subject", l.voter.Name())
+	c := bm.begin(l, "card.subject", l.Name)
 	sentences := []string{c.text("card.invitation", "Organisation", bm.organisation, "Title", bm.ballot.Title)}
 	opens, secrecy := "opens", "card.recorded"
 	switch m := d.Meeting; {
@@ -286,13 +366,13 @@ func (bm *ballotMailing) cardLetter(l voterLetter, sample bool) *Letter {
 
 func (bm *ballotMailing) reminderLetter(l voterLetter, sample bool) *Letter {
 	d := bm.ballot.Definition
-	c := bm.begin(l, "reminder.subject", cmp.Or(l.holder, l.voter.Name()))
-	c.sayIf(l.holder == "", "reminder.missing", "Title", bm.ballot.Title)
-	c.sayIf(l.holder != "", "reminder.proxy", "Name", l.voter.Name(), "Title", bm.ballot.Title)
+	c := bm.begin(l, "reminder.subject", cmp.Or(l.Holder, l.Name))
+	c.sayIf(l.Holder == "", "reminder.missing", "Title", bm.ballot.Title)
+	c.sayIf(l.Holder != "", "reminder.proxy", "Name", l.Name, "Title", bm.ballot.Title)
 	c.sayIf(d.Closes != "", "closes", "When", c.When(d.Closes, d.Zone))
 	switch {
-	case l.voter.Desk != nil:
-		c.say("reminder.desk", "Desk", l.voter.By)
+	case l.Desk != "":
+		c.say("reminder.desk", "Desk", l.Desk)
 	case l.card != nil:
 		bm.addLink(c, l, sample)
 	default:

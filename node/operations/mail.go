@@ -89,12 +89,12 @@ var (
 	SendMail = define(Spec{
 		Effect: Changes, Journal: "mail send", Needs: VaultUsers, Route: "POST /mail/send", MaxBody: 2 * mail.MaxCards,
 		Summary: "Email voters (for officers) or donors (for treasurers). With dry_run, report each recipient's state and a preview.",
-	}, func(ctx context.Context, c *call, s *mail.Service, m mail.Mailing) (*mail.Report, error) {
+	}, func(ctx context.Context, c *call, s mail.Sender, m mail.Mailing) (*mail.Report, error) {
 		return sendMail(ctx, c, s, m, c.Vault.Use)
 	})
 	SendKeyedMail = define(Spec{Effect: Changes, Journal: "mail send", Needs: VaultUsers, Socket: "/v1/mail/send", MaxBody: 2 * mail.MaxCards},
-		func(ctx context.Context, c *call, s *mail.Service, in KeyedMailing) (*mail.Report, error) {
-			return sendMail(ctx, c, s, in.Mailing, func(do func(*vault.Vault) error) error { return in.withVault(ctx, s, do) })
+		func(ctx context.Context, c *call, s mail.Sender, in KeyedMailing) (*mail.Report, error) {
+			return sendMail(ctx, c, s, in.Mailing, func(do func(*vault.Vault) error) error { return in.withVault(ctx, s.Service, do) })
 		})
 	// EmailedCards supplies the codes for PrintCards, which journals them.
 	EmailedCards = define(Spec{Socket: "/v1/mail/cards", Needs: users.Officer},
@@ -128,7 +128,7 @@ func subscribe(ctx context.Context, c *call, s *mail.Service, sub mail.Subscript
 	return s.Subscribe(ctx, sub)
 }
 
-func sendMail(ctx context.Context, c *call, s *mail.Service, m mail.Mailing, withVault func(func(*vault.Vault) error) error) (report *mail.Report, err error) {
+func sendMail(ctx context.Context, c *call, s mail.Sender, m mail.Mailing, withVault func(func(*vault.Vault) error) error) (report *mail.Report, err error) {
 	c.On = m.Of
 	c.What, c.Detail = m.Journal()
 	role := users.Officer

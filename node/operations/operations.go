@@ -100,7 +100,13 @@ func (e *Entry) Decode(body io.ReadCloser, in any) error {
 	if err != nil {
 		return err
 	}
-	return jsonlimit.UnmarshalStrict(raw, in)
+	if err := jsonlimit.UnmarshalStrict(raw, in); err != nil {
+		return err
+	}
+	if checker, ok := in.(interface{ CheckJSON([]byte) error }); ok { // it tells empty fields from absent ones
+		return checker.CheckJSON(raw)
+	}
+	return nil
 }
 
 // Operation is an [Entry] with the types of its service, input and output.

@@ -109,7 +109,8 @@ const (
 	ListVoters       Task = "list-voters"
 	MoveEnd          Task = "move-end"
 	OpenBallot       Task = "open-ballot"
-	ReissueCard      Task = "reissue-card" // the voter
+	EmailNewCard     Task = "email-new-card" // the voter
+	ReissueCard      Task = "reissue-card"   // the voter
 	ForgetTrustee    Task = "forget-trustee"
 	RestoreTrustee   Task = "restore-trustee"
 	SaveTrustee      Task = "save-trustee"

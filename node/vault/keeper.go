@@ -15,6 +15,8 @@ const IdleTime = 10 * time.Minute
 type Keeper struct {
 	// Idle is the inactivity timeout. Zero means [IdleTime]. Set it before use.
 	Idle time.Duration
+	// AfterUse, if set, is called at the end of each [Keeper.Use]. Set it before use.
+	AfterUse func(*Vault)
 
 	mu    sync.Mutex
 	vault *Vault
@@ -114,5 +116,8 @@ func (k *Keeper) Use(do func(*Vault) error) (err error) {
 			}
 		}
 	}()
+	if k.AfterUse != nil {
+		defer k.AfterUse(v)
+	}
 	return do(v)
 }

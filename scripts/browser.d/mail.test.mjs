@@ -110,6 +110,18 @@ test("a card that is sent again has the same link", async () => {
   assert.equal(linkIn(second), linkIn(first));
 });
 
+test("a new address gets a new card, and the old one a notice", async () => {
+  await officer.getByPlaceholder("Name or email address").fill(addressOf(21));
+  await press("Search");
+  await officer.getByText("Fix address").click();
+  await officer.getByLabel("Email address: Member 21").fill("moved@example.org");
+  await press("Send to this address");
+  await looked(officer, "mailing-replace");
+  await press("Cancel the card and email a new one");
+  await delivered(/has cancelled/, 1);
+  assert.notEqual(linkIn(messagesTo("moved@example.org")[0]), linkIn(messagesTo(addressOf(21))[0]));
+});
+
 test("the messages load nothing, and fit a phone", async () => {
   const reader = await visitor(browser, { offline: true });
   reader.on("request", (request) => assert.fail(`the message loads ${request.url()}`));

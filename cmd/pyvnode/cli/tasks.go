@@ -99,6 +99,7 @@ var commands = map[problem.Task]string{
 	problem.ListVoters:       "election voters BALLOT",
 	problem.MoveEnd:          "election reschedule BALLOT TIME",
 	problem.OpenBallot:       "election open BALLOT",
+	problem.EmailNewCard:     "mail send card BALLOT --only VOTER --address ADDRESS --replace",
 	problem.ReissueCard:      "election reissue BALLOT VOTER --output FILE",
 	problem.ForgetTrustee:    "election trustee forget BALLOT",
 	problem.RestoreTrustee:   "election trustee restore BALLOT FILE",

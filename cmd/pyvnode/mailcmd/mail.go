@@ -67,6 +67,8 @@ Most providers need an app password instead of the usual one. It is stored encry
 				return changeMail(ctx, a, func(m localapi.Mail) (mail.Status, error) { return m.RemoveMailbox(ctx) })
 			case provider != "" && (setup.Host != "" || !setup.UseProvider(provider)):
 				return terminal.UsageError("--provider: want one of "+strings.Join(providers, ", ")+", and no --host", terminal.HelpHint(cmd))
+			case provider == "microsoft":
+				a.Talk("%s.", mail.MicrosoftAdvice)
 			}
 			return changeMail(ctx, a, func(m localapi.Mail) (status mail.Status, err error) {
 				if setup.User != "" || password.File != "" {

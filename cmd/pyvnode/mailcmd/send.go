@@ -36,6 +36,11 @@ func newMailingCmd(a *cli.App, f *mailingFlags, cmd *cobra.Command, run func(con
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx := cmd.Context()
 		f.Kind, f.Of = mail.Kind(args[0]), args[1]
+		for _, name := range []string{"only", "sample-to"} { // without these, everybody is emailed
+			if flag := cmd.Flags().Lookup(name); flag != nil && flag.Changed && flag.Value.String() == "" {
+				return terminal.UsageError("--"+name+" is empty, so nobody was emailed", "give it a value, or leave it out to email everybody")
+			}
+		}
 		if f.cards != "" {
 			raw, err := durable.ReadFile(f.cards, mail.MaxCards)
 			if err != nil {
@@ -79,8 +84,8 @@ them. KIND is one of:
 Missing, malformed and shared addresses are shown first, and need confirmation or --yes. Cards and donors' letters go
 to shared addresses only with --shared. Whoever reads a member's mail can vote for them.
 
-Sending a card again sends the same code, and is not a replacement. It goes to the same address, unless the mail server
-refused that recipient. For any other change of address, replace the card with "pyvnode election reissue".`,
+Sending a card again sends the same code. Its address can be corrected until a mail server may have accepted it.
+After that, --replace cancels the card on the ledger, emails a new one, and tells the old address.`,
 		Example: `  pyvnode mail send card 4f1d22 --cards cards/cards.csv --dry-run
   pyvnode mail send card 4f1d22 --only VOTER --address new@example.org
   pyvnode mail send statement "Relief fund" --since 2026-01-01 --until 2026-12-31`,
@@ -106,6 +111,7 @@ refused that recipient. For any other change of address, replace the card with "
 	flags.BoolVar(&f.Shared, "shared", false, "include those who share an address")
 	flags.StringVar(&f.Only, "only", "", "send to the recipient with this ID only, even if they were emailed before")
 	flags.StringVar(&f.Address, "address", "", "with --only: send the card to this address")
+	flags.BoolVar(&f.Replace, "replace", false, "with --only: cancel the card, and send a new one")
 	flags.BoolVar(&yes, "yes", false, "do not ask about missing, malformed or shared addresses")
 	cli.AddLanguageFlag(flags, &f.Language, "those whose language is not in the vault", " (default: that of the ballot, or English)")
 	return cmd
@@ -155,6 +161,9 @@ func printMailing(w io.Writer, r *mail.Report, m *mail.Mailing) error {
 	if r.Unrecorded > 0 && !m.Again {
 		rows = append(rows, [2]string{"restored", problem.Plural(r.Unrecorded, "message was", "messages were") + " sent before the node was restored; --again sends to everybody"})
 	}
+	for _, change := range r.Changes {
+		rows = append(rows, [2]string{"change", change})
+	}
 	for _, warning := range r.Warnings {
 		rows = append(rows, [2]string{"warning", warning})
 	}
@@ -174,6 +183,9 @@ func printRecipients(w io.Writer, all []mail.Recipient) error {
 		details := []string{r.Name, r.Address, r.Reply}
 		if r.State != mail.Accepted {
 			details = append(details, r.Obstacle.Describe())
+		}
+		if r.NewAddress != "" {
+			details = append(details, "needs a new card for "+r.NewAddress)
 		}
 		if r.Shared {
 			details = append(details, "shared address")

@@ -33,6 +33,7 @@ var invariants = []struct {
 	{"a repeated import or mailing changes nothing", (*world).officeRuns, (*world).checkRepeats},
 	{"the office has the model's facts", (*world).officeIntact, (*world).checkFacts},
 	{"the audit pack has every gift, and the right balance", (*world).officeRuns, (*world).checkAuditPack},
+	{"no code reaches two addresses", func(*world) bool { return true }, (*world).checkCodes},
 	{"the public address answers", (*world).officeRuns, (*world).checkAddress},
 	{"every file has a row in the table of stores, and its mode", (*world).officeIntact, (*world).checkFiles},
 	{"no backup goes to a missing disk", func(w *world) bool { return w.unplugged }, (*world).checkMountPoint},

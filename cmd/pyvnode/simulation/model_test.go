@@ -71,6 +71,7 @@ type model struct {
 	letterAtRisk bool                // the backup may lack the record of a letter
 	erased       map[string]bool     // gifts whose donors were erased
 	cards        map[string][]string // by ballot
+	mailing      *cardMailing        // of the open ballot; usually nil
 }
 
 func newModel() *model {
@@ -93,6 +94,9 @@ func (m *model) set(f fact, value string) {
 // backedUp records that the backup holds the current facts.
 func (m *model) backedUp() {
 	m.letterAtRisk = false
+	if m.mailing != nil {
+		m.mailing.backedUp = true
+	}
 	clear(m.restorable)
 	for f, value := range m.facts {
 		m.restorable[f] = []string{value}

@@ -41,6 +41,8 @@ var fixedSequences = map[string]string{
 	"missing disk":    "unplug rotate-key next-day replug next-day",
 	"lost votes":      "open vote backup vote setting user:0 restore vote crash close",
 	"lost names":      "add-party backup gift restore stop-partner restart gift",
+	"emailed cards":   "cards:hang-up move:0:list move:1:card crash deliver backup restore move:2:list cards:policy",
+	"upgrade outbox":  "cards:limit upgrade move:0:list",
 	"handover":        "rotate-key import mail erase:0 backup purge damage-relay:empty",
 	"new treasurer":   "attach:0 add-party new-treasurer gift mail remove-party restart",
 	"upgrade":         "attach:0 vote rotate-key import backup upgrade backup vote restore",
@@ -121,6 +123,7 @@ func simulate(ctx context.Context, p programs, s sequence) (sequence, error) {
 			w.apply(step)
 			w.checkInvariants()
 		}
+		w.deliverCards(nil)
 	})
 	w.shutDown()
 

@@ -144,6 +144,7 @@ func (w *world) adopt(got facts) {
 	w.office.run("restore", "--dismiss")
 	w.replicated = nil
 	w.settle()
+	w.adoptMailing()
 
 	if !w.letterAtRisk && !w.upgrades { // the release kept that record out of backups
 		return

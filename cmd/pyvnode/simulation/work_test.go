@@ -94,6 +94,7 @@ func (w *world) unthanked() []string {
 }
 
 func (w *world) mail(flags []string) {
+	w.deliverCards(nil)
 	var want, got []string
 	for _, id := range w.unthanked() {
 		want = append(want, emailOf(id))
@@ -157,7 +158,8 @@ func (w *world) currentBallot() string {
 
 var cardText = regexp.MustCompile(`pyvnode:card/1[^,"]*`)
 
-func (w *world) openBallot([]string) {
+// openBallot opens a ballot. An argument replaces the file of voters.
+func (w *world) openBallot(args []string) {
 	if w.onRelease && w.office.status().ID != w.firstKey { // the release loses its address with its key
 		w.ensure(upgraded | everyone)
 	}
@@ -171,6 +173,9 @@ func (w *world) openBallot([]string) {
 	w.office.run(define...)
 
 	roll := w.write("roll.csv", "Name,Member no.\nCleo Marsh,1\nDara Quinn,2\nEmil Voss,3\nFay Lund,4\n")
+	if len(args) > 0 {
+		roll = args[0]
+	}
 	w.office.unlocked("election", "roll", roll, "--ballot", title, "--cards", title)
 	w.cards[title] = cardText.FindAllString(string(must(os.ReadFile(w.path(title+"/cards.csv")))), -1)
 	w.office.run("election", "open", title)
@@ -192,6 +197,8 @@ func (w *world) vote([]string) {
 }
 
 func (w *world) closeBallot([]string) {
+	w.deliverCards(nil)
+	w.mailing = nil
 	title := w.currentBallot()
 	if title == "" {
 		return

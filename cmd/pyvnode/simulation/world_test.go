@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"filippo.io/age"
@@ -41,6 +42,7 @@ type world struct {
 
 	ca         *acmetest.CA
 	smtp       *mailtest.Server
+	mailFault  atomic.Value // a key of mailFaults
 	relayCode  string
 	publicPort int
 
@@ -82,7 +84,7 @@ func (w *world) setUp() {
 	w.log = must(os.Create(w.path("commands.log")))
 	w.backupKey = must(age.GenerateX25519Identity())
 	w.write("backup.key", w.backupKey.String()+"\n")
-	w.smtp = must(mailtest.Start(w.dir, mailtest.Options{}))
+	w.smtp = must(mailtest.Start(w.dir, mailtest.Options{Received: w.answerMail}))
 	w.publicPort = freePort()
 	w.ca = must(acmetest.Start(w.publicPort, 90*24*time.Hour))
 	w.write("roots.pem", string(w.ca.Roots))

@@ -38,6 +38,9 @@ const (
 // Unknown is the domain in which the server knows no recipient.
 const Unknown = "typo.example"
 
+// ErrHangUp, from [Options.Received], makes the server keep the message and hang up without a reply.
+var ErrHangUp = errors.New("hang up")
+
 // Message is a received message.
 type Message struct {
 	To      string      `json:"to"` // the envelope's recipients, separated by spaces
@@ -52,6 +55,10 @@ type Message struct {
 type Options struct {
 	ImplicitTLS bool
 	NoTLS       bool
+	// Login may refuse a login.
+	Login func() error
+	// Sender may refuse a transaction, given the EHLO name and the connection's earlier transactions.
+	Sender func(ehlo string, earlier int) error
 	// Recipient may refuse a recipient, with an [*smtp.SMTPError].
 	Recipient func(to string) error
 	// Received is called before a message is acknowledged. It may block, or refuse the message.
@@ -90,7 +97,7 @@ func Start(dir string, o Options) (*Server, error) {
 		return nil, err
 	}
 	s.Port = s.listener.Addr().(*net.TCPAddr).Port
-	s.server = smtp.NewServer(smtp.BackendFunc(func(*smtp.Conn) (smtp.Session, error) { return &session{server: s}, nil }))
+	s.server = smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) { return &session{server: s, conn: c}, nil }))
 	s.server.Domain, s.server.ErrorLog = "localhost", log.New(io.Discard, "", 0)
 	switch config := (&tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{cert}, PrivateKey: key}}}); {
 	case o.NoTLS:
@@ -119,6 +126,8 @@ func (s *Server) Messages() []Message {
 
 type session struct {
 	server   *Server
+	conn     *smtp.Conn
+	begun    int // transactions
 	loggedIn bool
 	to       []string
 }
@@ -127,6 +136,11 @@ func (*session) AuthMechanisms() []string { return []string{sasl.Plain} }
 
 func (s *session) Auth(string) (sasl.Server, error) {
 	return sasl.NewPlainServer(func(_, user, password string) error {
+		if check := s.server.o.Login; check != nil {
+			if err := check(); err != nil {
+				return err
+			}
+		}
 		if s.loggedIn = user == User && password == Password; !s.loggedIn {
 			return &smtp.SMTPError{Code: 535, EnhancedCode: smtp.EnhancedCode{5, 7, 8}, Message: "Wrong password " + password} // as a careless server might
 		}
@@ -137,6 +151,10 @@ func (s *session) Auth(string) (sasl.Server, error) {
 func (s *session) Mail(string, *smtp.MailOptions) error {
 	if !s.loggedIn {
 		return smtp.ErrAuthRequired
+	}
+	s.begun++
+	if check := s.server.o.Sender; check != nil {
+		return check(s.conn.Hostname(), s.begun-1)
 	}
 	return nil
 }
@@ -162,6 +180,10 @@ func (s *session) Data(r io.Reader) error {
 	m.To = strings.Join(s.to, " ")
 	if received := s.server.o.Received; err == nil && received != nil {
 		err = received(m)
+	}
+	if errors.Is(err, ErrHangUp) {
+		defer s.conn.Conn().Close()
+		err = nil
 	}
 	if err == nil && !s.server.o.Discard {
 		s.server.mu.Lock()

@@ -89,6 +89,7 @@ var files = []fs.FS{
 func Listen(ctx context.Context, w web.Options, o Options) (*web.Server, error) {
 	searches := records.NewSearches(o.Node.Reader())
 	c := assemble(w, o, searches)
+	c.site.Vault.AfterUse = o.Mail.VaultUsed
 	if w.Practice {
 		c.site.Vault.Idle = 24 * time.Hour
 		caller := operations.Operator("practice", journal.Web, o.Data, w.Log)

@@ -4,6 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +15,7 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/node"
+	"pyvnode/node/access/journal"
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
@@ -113,6 +117,19 @@ func TestMailPagesSetUpMailboxAndSendCards(t *testing.T) {
 	}
 	s.Post(officer, "/unlock", "unlock-first", "1", "passphrase", mailPassphrase)
 	s.Post(officer, page+"?show=attention", "find", "farid").Want(t, http.StatusOK, "This address does not exist.", "Fix address")
+
+	// Another address for an emailed card needs a confirmed replacement, which a second click does not repeat.
+	s.Post(officer, page+"/send", "only", "").Want(t, http.StatusUnprocessableEntity, "is empty")
+	id := regexp.MustCompile(`name="only" value="([^"]+)"`).FindStringSubmatch(s.Post(officer, page, "find", "byron").Text)[1]
+	fix := []string{"only", id, "address", "ada@example.net"}
+	s.Post(officer, page+"/send", fix...).Want(t, http.StatusOK, "Cancel the card and email a new one", "ada@example.org")
+	for range 2 {
+		s.Post(officer, page+"/send", append(fix, "sure", "yes")...).Want(t, http.StatusSeeOther)
+	}
+	lines, err := os.ReadFile(filepath.Join(s.Dir, journal.File))
+	if n := strings.Count(string(lines), "replacing the card"); n != 1 {
+		t.Errorf("the journal has %d replacements: %v", n, err)
+	}
 	s.KeepsSecret(mailtest.Password, "guess-1234", "farid@typo.example", "zephyrine@example.org", "Plantagenet")
 }
 
@@ -137,6 +154,7 @@ func TestMailAPISendsCardsAndHidesSecrets(t *testing.T) {
 	officer.Send("POST", "mail/unlock", `{"passphrase":"`+mailPassphrase+`"}`).Want(t, http.StatusOK)
 	treasurer.Send("POST", "mail/send", cards).Want(t, http.StatusForbidden)
 	officer.Send("POST", "mail/send", `{"kind":"statement","of":"any"}`).Want(t, http.StatusForbidden)
+	officer.Send("POST", "mail/send", `{"kind":"card","only":"","of":"`+ballot+`"}`).Want(t, http.StatusBadRequest, "is empty")
 	if report := webtest.Decode[mail.Report](t, officer.Send("POST", "mail/send", cards)); report.Selected != 3 || len(report.Recipients) != 4 {
 		t.Errorf("report = %+v, want 3 of 4 recipients selected", report)
 	}

@@ -56,6 +56,7 @@ var taskPages = map[problem.Task]string{
 	problem.ListVoters:      "/elections/{ballot}/voters",
 	problem.MoveEnd:         "/elections/{ballot}",
 	problem.OpenBallot:      "/elections/{ballot}",
+	problem.EmailNewCard:    "/elections/{ballot}/mail",
 	problem.ReissueCard:     "/elections/{ballot}/voters",
 	problem.ForgetTrustee:   "/elections/{ballot}/key",
 	problem.RestoreTrustee:  "/elections/{ballot}/key",

@@ -37,6 +37,7 @@ func (h *Handlers) operationRoutes() []operationRoute {
 		routesOf(h, func(x *web.Exchange) books.Books { return books.WithWarnings(h.Books(x)) }),
 		routesOf(h, func(*web.Exchange) operations.Address { return h.Node.Address() }),
 		routesOf(h, func(*web.Exchange) *mail.Service { return h.Mail }),
+		routesOf(h, func(x *web.Exchange) mail.Sender { return mail.Sender{Service: h.Mail, Elections: h.Elections(x)} }),
 	)
 }
 

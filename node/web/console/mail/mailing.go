@@ -18,6 +18,7 @@ import (
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/bookpage"
+	"pyvnode/node/web/console/site"
 )
 
 // mailingRoutes are the pages that email the voters of a ballot or the donors of a book. A search
@@ -84,7 +85,7 @@ var recipientFilters = []string{"attention", "unsent", "sending", "emailed"}
 
 func filterOf(r *mail.Recipient) string {
 	switch {
-	case r.NeedsAttention():
+	case r.NeedsAttention(), r.NewAddress != "":
 		return "attention"
 	case r.State == mail.Queued:
 		return "sending"
@@ -159,6 +160,8 @@ func (h *Handlers) showMailingWith(x *web.Exchange, failure *problem.Problem) er
 func (d *mailingData) count(r *mail.Recipient) {
 	d.Counts[filterOf(r)]++
 	switch {
+	case r.NewAddress != "", r.Obstacle == mail.Elsewhere:
+		d.Counts["moved"]++
 	case !r.NeedsAttention():
 	case r.State == mail.Refused:
 		d.Counts["refused"]++
@@ -175,13 +178,18 @@ func (d *mailingData) count(r *mail.Recipient) {
 // obstacleTexts are the keys of the obstacles' descriptions.
 var obstacleTexts = map[mail.Obstacle]string{
 	mail.NoAddress: "mailing.why.no-address", mail.BadAddress: "mailing.why.malformed", mail.NoCard: "mailing.why.no-card",
-	mail.NoCode: "mailing.why.no-code",
+	mail.NoCode: "mailing.why.no-code", mail.Elsewhere: "mailing.why.elsewhere",
 }
 
 func describeRecipient(x *web.Exchange, r *mail.Recipient, report *mail.Report) recipientRow {
 	row := recipientRow{Recipient: *r}
 	action := "mailing.send"
 	switch {
+	case r.NewAddress != "":
+		row.Mood = "warn"
+		row.Tag = x.Text("mailing.moved")
+		row.Detail = x.Text("mailing.why.elsewhere")
+		action = ""
 	case r.State == mail.Queued:
 		row.Tag, action = x.Text("mailing.filter.sending"), ""
 		if !r.NextTry.IsZero() {
@@ -200,13 +208,13 @@ func describeRecipient(x *web.Exchange, r *mail.Recipient, report *mail.Report) 
 	default:
 		row.Tag = x.Text("mailing.filter.unsent")
 	}
-	if report.Blocked != nil || action == "" {
+	if report.Blocked != nil {
 		return row
 	}
-	if r.Obstacle == "" {
+	if r.Obstacle == "" && action != "" {
 		row.Action = x.Text(action)
 	}
-	row.AskAddress = r.MayChangeAddress && r.NeedsAttention()
+	row.AskAddress = report.Kind == mail.Card && r.Obstacle != mail.NoCard && (r.State != mail.NotSent || r.NeedsAttention())
 	return row
 }
 
@@ -223,8 +231,7 @@ func refusalText(reply string) string {
 
 // mailing carries out a request, and records it in the journal unless it is a dry run.
 func (h *Handlers) mailing(x *web.Exchange, m mail.Mailing) (*mail.Report, error) {
-	x.AllowMoreTime()
-	return operations.SendMail.Run(x.Context(), h.Caller(x), h.Mail, m)
+	return operations.SendMail.Run(x.Context(), h.Caller(x), mail.Sender{Service: h.Mail, Elections: h.Elections(x)}, m)
 }
 
 func (h *Handlers) sendMailing(x *web.Exchange) error {
@@ -238,6 +245,13 @@ func (h *Handlers) sendMailing(x *web.Exchange) error {
 	if x.PostForm.Has("sample-to") && m.SampleTo == "" { // must not be taken for the button that emails everybody
 		return h.showMailingWith(x, explain.Error(mail.ErrAddress))
 	}
+	if x.PostForm.Has("only") && m.Only == "" {
+		return h.showMailingWith(x, explain.Error(mail.ErrNobody))
+	}
+	m.Replace = m.Address != "" && h.needsNewCard(x, m)
+	if m.Replace && !site.IsConfirmed(x) {
+		return h.confirmNewCard(x, page, m)
+	}
 	if _, err := h.mailing(x, m); err != nil {
 		return h.showMailingWith(x, explain.Error(err)) // fails again if the vault is locked
 	}
@@ -245,4 +259,34 @@ func (h *Handlers) sendMailing(x *web.Exchange) error {
 		return x.Redirect(page.Link("", "sampled", "1"))
 	}
 	return x.Redirect(page.Link(""))
+}
+
+// needsNewCard reports whether the voter's present card cannot go to the address. Asking again after
+// the confirmation keeps a second click from replacing the card twice.
+func (h *Handlers) needsNewCard(x *web.Exchange, m mail.Mailing) bool {
+	m.DryRun = true
+	_, err := h.mailing(x, m)
+	return err != nil && slices.Contains([]string{mail.ReasonAddressFixed, string(mail.NoCode)}, explain.Error(err).Reason)
+}
+
+func (h *Handlers) confirmNewCard(x *web.Exchange, page mailingPage, m mail.Mailing) error {
+	m.DryRun = true
+	plan, err := h.mailing(x, m)
+	if err != nil {
+		return h.showMailingWith(x, explain.Error(err))
+	}
+	if plan.Blocked != nil {
+		return h.showMailing(x)
+	}
+	i := slices.IndexFunc(plan.Recipients, func(r mail.Recipient) bool { return r.ID == m.Only })
+	return site.ShowStep(x, site.Step{
+		Do:       "mailing.replace",
+		Who:      plan.Recipients[i].Name,
+		Of:       plan.Title,
+		Back:     page.Link(""),
+		Path:     page.Link("/send"),
+		Kept:     true,
+		Changes:  plan.Changes,
+		Warnings: plan.Warnings,
+	})
 }
