@@ -41,6 +41,7 @@ const (
 	fieldAbove          = "above"
 	fieldAccount        = "account"
 	fieldAction         = "Action"
+	fieldAdjusts        = "adjusts"
 	fieldAdministration = "administration"
 	fieldAmount         = "amount"
 	fieldApproval       = "approval"
@@ -89,6 +90,7 @@ const (
 	fieldRecipient      = "recipient"
 	fieldRef            = "ref"
 	fieldRefuse         = "refuse"
+	fieldRegistration   = "registration"
 	fieldRenews         = "renews"
 	fieldReplaces       = "replaces"
 	fieldRestricted     = "restricted"
@@ -453,7 +455,7 @@ func (f *fields) transaction() *Transaction {
 		f.take(sub)
 	}
 	t.Settles, t.Replaces = f.lenientID(fieldSettles), f.lenientID(fieldReplaces)
-	t.Motion = f.lenientCitation()
+	t.Motion, t.Adjusts = f.lenientCitation(), f.lenientAdjustment(t.Type)
 	if t.Replaces != nil {
 		t.Happened = newFields(f.Dict).date(fieldHappened, false) // 0 if it is invalid
 	}
@@ -495,6 +497,7 @@ func (f *fields) proposal() *Proposal {
 		p.Category, p.Purpose, p.Recipient, p.Commits = "", "", "", nil
 	}
 	p.Replaces, p.Motion = f.lenientID(fieldReplaces), f.lenientCitation()
+	p.Adjusts = f.lenientAdjustment(p.Type)
 	return p
 }
 

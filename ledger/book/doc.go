@@ -35,6 +35,7 @@
 //	citation.go                      citations of motions, and the amount that a motion states
 //	payout.go                        a fund's promise to pay out within a period
 //	join.go                          showing such a book and its predecessor as one
+//	adjustment.go                    correcting and refunding the predecessor's transactions
 //	forward.go                       balances brought forward from an earlier network
 //	books.go                         event processing, branches and authorization
 //	judge.go                         validation, in the order of the refusal reasons

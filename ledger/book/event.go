@@ -242,6 +242,8 @@ type Transaction struct {
 	Happened Date
 	// Motion is the vote that authorised a payment, or nil. No verdict depends on it.
 	Motion *Citation
+	// Adjusts is the correction or refund that an opening stands for. No verdict depends on it.
+	Adjusts *Adjustment
 
 	packed ledger.Hash      // hash of the packed PayLoad
 	source record.ContentID // content ID of Source, once resolved
@@ -287,6 +289,7 @@ type Proposal struct {
 	Commits   []ledger.Hash
 	Replaces  *record.ContentID
 	Motion    *Citation
+	Adjusts   *Adjustment
 
 	// Continues is the last entry of the old book to carry over into the new one, or nil for a
 	// transaction.

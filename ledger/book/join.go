@@ -366,6 +366,7 @@ func (j *joiner) merge(offset uint32) *state {
 	j.mergeAccounts(s)
 	j.mergeBalances(s)
 	j.mergeJournals(s, offset)
+	s.applyAdjustments(offset)
 	return s
 }
 
@@ -420,7 +421,7 @@ func (j *joiner) mergeJournals(s *state, offset uint32) {
 	s.posted, s.refs = maps.Clone(old.posted), maps.Clone(old.refs)
 	for _, p := range old.journal {
 		t := *p.Transaction
-		t.Moves, p.Transaction = j.moves(t.Moves), &t
+		t.Moves, p.Transaction, p.refunded = j.moves(t.Moves), &t, slices.Clone(p.refunded)
 		s.journal = append(s.journal, p)
 	}
 	for i, p := range now.journal {

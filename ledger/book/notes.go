@@ -29,12 +29,14 @@ const (
 	ActionPayout   Action = "payout"   // *Payout
 	ActionCite     Action = "cite"     // *Cited
 	ActionCompare  Action = "compare"  // *OpeningCompared, by a party other than the writer
+
+	ActionOrganisation Action = "organisation" // *Organisation
 )
 
 // isNote reports whether a body is that of a note.
 func isNote(body any) bool {
 	switch body.(type) {
-	case *Template, *Plan, *Rate, *Booking, *Attachment, *YearStart, *Payout, *Cited, *BroughtForward, *OpeningCompared:
+	case *Template, *Plan, *Rate, *Booking, *Attachment, *YearStart, *Payout, *Cited, *BroughtForward, *OpeningCompared, *Organisation:
 		return true
 	}
 	return false
@@ -44,6 +46,22 @@ func isNote(body any) bool {
 type Attachment struct {
 	Of      record.ContentID
 	Commits []ledger.Hash // a salted commitment to each document's name and SHA-256
+}
+
+// Organisation names the legal entity whose accounts a book holds.
+type Organisation struct {
+	LegalName    string `json:"legal_name"`
+	Registration string `json:"registration,omitempty"` // such as a charity number
+}
+
+// Organisation returns the newest such note, or the zero value.
+func (v *Book) Organisation() (o Organisation) {
+	for _, note := range v.Notes() {
+		if newer, ok := note.(*Organisation); ok {
+			o = *newer
+		}
+	}
+	return o
 }
 
 // Template describes a recurring transaction, such as wages. The newest template with a given label
@@ -144,6 +162,8 @@ func (f *fields) note(a Action) any {
 			f.Bad("%v", err)
 		}
 		return &start
+	case ActionOrganisation:
+		return &Organisation{f.Text(fieldLabel, MaxLabel, true), f.Text(fieldRegistration, MaxName, false)}
 	case ActionPayout:
 		return &Payout{f.ID(fieldFund), int(f.Number(fieldPayout, 0, MaxPayoutDays, nil))}
 	case ActionCite:
@@ -195,6 +215,8 @@ func noteFields(body any) (a Action, p payload) {
 		return ActionAttach, p.id(fieldOf, &b.Of).list(fieldCommits, texts(b.Commits, ledger.Hash.String))
 	case *YearStart:
 		return ActionYear, p.text(fieldBegins, b.String())
+	case *Organisation:
+		return ActionOrganisation, p.text(fieldLabel, b.LegalName).text(fieldRegistration, b.Registration)
 	case *Payout:
 		return ActionPayout, p.id(fieldFund, &b.Fund).number(fieldPayout, int64(b.Days))
 	case *Cited:

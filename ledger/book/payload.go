@@ -113,7 +113,7 @@ func fieldsOf(body any) (a Action, p payload) {
 		}
 		return ActionPropose, p.text(fieldType, string(b.Type)).moves(b.Moves).id(fieldTarget, b.Target).
 			text(fieldCategory, b.Category).text(fieldPurpose, b.Purpose).text(fieldRecipient, b.Recipient).list(fieldCommits, texts(b.Commits, ledger.Hash.String)).
-			id(fieldReplaces, b.Replaces).citation(b.Motion)
+			id(fieldReplaces, b.Replaces).citation(b.Motion).adjustment(b.Adjusts)
 	case *Approval:
 		return ActionApprove, p.id(fieldProposal, &b.Proposal)
 	case *Rejection:
@@ -157,7 +157,7 @@ func (t *Transaction) payload() payload {
 		id(fieldTarget, t.Target).id(fieldPromise, t.Promise).id(fieldProposal, t.Proposal).id(fieldApproval, t.Approval).id(fieldPays, t.Pays).
 		text(fieldCategory, t.Category).text(fieldPurpose, t.Purpose).text(fieldDonor, t.Donor).text(fieldRecipient, t.Recipient).text(fieldRate, t.Rate).
 		list(fieldCommits, texts(t.Commits, ledger.Hash.String)).id(fieldSettles, t.Settles).
-		id(fieldReplaces, t.Replaces).text(fieldHappened, t.Happened.String()).citation(t.Motion)
+		id(fieldReplaces, t.Replaces).text(fieldHappened, t.Happened.String()).citation(t.Motion).adjustment(t.Adjusts)
 	if t.Source != nil {
 		p.part(fieldSource, newPayload().text(fieldOrigin, t.Source.Origin.String()).number(fieldSeq, int64(t.Source.Seq)).text(fieldHash, t.Source.Hash.String()))
 	}

@@ -57,6 +57,24 @@ func leastNonZero[T int | Date](a, b T) T { return min(cmp.Or(a, b), cmp.Or(b, a
 // Any reports whether a fund has ever made a promise.
 func (p *Payouts) Any() bool { return len(p.promises) > 0 }
 
+// Trace is like [Book.Trace], but traces the funds that made a promise by date. Deadlines run from
+// dates, so a gift that was entered or amended late must still be spent first.
+func (p *Payouts) Trace() *Trace {
+	if !p.Any() {
+		return p.book.Trace()
+	}
+	dated := map[record.ContentID]bool{}
+	for fund := range p.promises {
+		dated[fund] = true
+	}
+	for _, t := range p.book.journal {
+		if t.Type == FundChange && !t.reversed { // money takes its deadline along
+			dated[t.Moves[0].Fund], dated[t.Moves[1].Fund] = true, true
+		}
+	}
+	return p.book.trace(dated)
+}
+
 // Days returns a fund's current promise, or 0 if it has none.
 func (p *Payouts) Days(fund record.ContentID) int {
 	if all := p.promises[fund]; len(all) > 0 {

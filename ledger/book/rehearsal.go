@@ -27,6 +27,7 @@ func (v *Book) Rehearse(f func(copied *Book, play func(Event) Outcome)) {
 		b.events = append(b.events, played)
 		i := uint32(len(b.events) - 1)
 		if copied.apply(i, &played); shown != copied {
+			played.body = shown.resolve(e.Body, shown.offset())
 			shown.apply(i+shown.offset(), &played)
 			shown.last = i
 		}

@@ -219,9 +219,7 @@ func (s *state) reducePromise(p *promise, units int64) {
 func (s *state) undo(t *Transaction, w *effect) {
 	target := s.posting(*t.Target)
 	if t.Type == Refund {
-		for _, sum := range w.sums {
-			add(&target.refunded, sum.Asset, sum.Units)
-		}
+		s.addRefunded(*t.Target, w)
 		return
 	}
 	target.reversed = true
@@ -229,14 +227,19 @@ func (s *state) undo(t *Transaction, w *effect) {
 		delete(s.booked, target.source)
 	}
 	if target.Promise != nil {
-		if p := s.promises[*target.Promise]; !p.released {
+		if p := s.promises[*target.Promise]; p != nil && !p.released { // nil if it is in an earlier network
 			s.reducePromise(p, -target.settled)
 		}
 	}
 	if target.Type == Refund {
-		refunded := s.posting(*target.Target)
-		for _, sum := range w.sums {
-			add(&refunded.refunded, sum.Asset, -sum.Units)
-		}
+		s.addRefunded(*target.Target, w)
+	}
+}
+
+// addRefunded applies the effect of a refund, or of its correction, to the refunded transaction.
+func (s *state) addRefunded(id record.ContentID, w *effect) {
+	of := s.posting(id)
+	for _, sum := range w.sums {
+		add(&of.refunded, sum.Asset, w.sign*sum.Units)
 	}
 }

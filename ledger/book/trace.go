@@ -1,8 +1,9 @@
 package book
 
 import (
+	"cmp"
 	"container/heap"
-	"sort"
+	"slices"
 
 	"pyvnode/ledger/record"
 )
@@ -13,7 +14,7 @@ import (
 //
 // Transactions are numbered as in [Book.Transaction].
 type Trace struct {
-	Credits []Credit // in log order
+	Credits []Credit // in the order of tracing
 	Slices  []Slice  // in order of creation
 	Rests   []Rest   // unspent remainders of credits
 }
@@ -79,6 +80,8 @@ type tracer struct {
 	pools map[usageKey]*pool
 	list  []*pool // in order of first use
 	lots  []lot   // by credit
+
+	firstCredit []int // by transaction
 }
 
 // left returns a pointer to a credit's remainder in a pool.
@@ -94,32 +97,18 @@ func (t *tracer) left(p *pool, credit int) *int64 {
 	return units
 }
 
-// trace builds the Trace of all the book's transactions.
-func (s *state) trace() *Trace {
+// trace builds the Trace of all the book's transactions: by date in the funds of dated, and in log
+// order in the others. No money may move between the two groups.
+func (s *state) trace(dated map[record.ContentID]bool) *Trace {
 	room := len(s.journal) // a capacity estimate
 	t := &tracer{Trace: &Trace{Credits: make([]Credit, 0, room), Slices: make([]Slice, 0, room)}, pools: map[usageKey]*pool{}, lots: make([]lot, 0, room)}
+	t.firstCredit = make([]int, len(s.journal))
 	for i := range s.journal {
-		p := &s.journal[i]
-		if p.reversed || p.Type == Correction {
-			continue
-		}
-		gift := -1
-		if p.Type == Refund {
-			gift = int(s.posted[*p.Target])
-		}
-		var moved []Slice // for a fund change, the slices taken from the old fund
-		for j := range p.Moves {
-			m := &p.Moves[j]
-			from, to := s.accounts[m.From], s.accounts[m.To]
-			switch {
-			case from.Class == Holding && to.Class != Holding:
-				moved = t.take(t.pool(m.Fund, from.Asset), i, m.Units, gift, p.Type == FundChange)
-			case from.Class == Holding || to.Class != Holding:
-			case p.Type == FundChange:
-				t.carry(t.pool(m.Fund, from.Asset), i, moved)
-			default:
-				t.credit(t.pool(m.Fund, from.Asset), i, m.Units)
-			}
+		t.add(s, i, func(fund record.ContentID) bool { return !dated[fund] })
+	}
+	if len(dated) > 0 {
+		for _, i := range s.byDay() {
+			t.add(s, i, func(fund record.ContentID) bool { return dated[fund] })
 		}
 	}
 	for _, p := range t.list {
@@ -133,6 +122,47 @@ func (s *state) trace() *Trace {
 		}
 	}
 	return t.Trace
+}
+
+// byDay returns the numbers of all transactions, sorted by the day on which their money moved.
+func (s *state) byDay() []int {
+	all := make([]int, len(s.journal))
+	for i := range all {
+		all[i] = i
+	}
+	day := func(i int) Date { return cmp.Or(s.journal[i].Happened, s.journal[i].Date) }
+	slices.SortFunc(all, func(a, b int) int { return cmp.Or(cmp.Compare(day(a), day(b)), a-b) })
+	return all
+}
+
+// add traces the moves of transaction i in some of its funds.
+func (t *tracer) add(s *state, i int, includes func(fund record.ContentID) bool) {
+	p := &s.journal[i]
+	if p.reversed || p.Type == Correction {
+		return
+	}
+	t.firstCredit[i] = len(t.Credits)
+	gift := -1
+	if p.Type == Refund {
+		gift = int(s.posted[*p.Target])
+	}
+	var moved []Slice // for a fund change, the slices taken from the old fund
+	for j := range p.Moves {
+		m := &p.Moves[j]
+		if !includes(m.Fund) {
+			continue
+		}
+		from, to := s.accounts[m.From], s.accounts[m.To]
+		switch {
+		case from.Class == Holding && to.Class != Holding:
+			moved = t.take(t.pool(m.Fund, from.Asset), i, m.Units, gift, p.Type == FundChange)
+		case from.Class == Holding || to.Class != Holding:
+		case p.Type == FundChange:
+			t.carry(t.pool(m.Fund, from.Asset), i, moved)
+		default:
+			t.credit(t.pool(m.Fund, from.Asset), i, m.Units)
+		}
+	}
 }
 
 func (t *tracer) pool(fund record.ContentID, asset Asset) *pool {
@@ -189,8 +219,7 @@ func (t *tracer) take(p *pool, transaction int, units int64, gift int, moves boo
 		slices = append(slices, Slice{transaction, p.fund, p.asset, part, credit, moves})
 	}
 	if gift >= 0 {
-		first := sort.Search(len(t.Credits), func(i int) bool { return t.Credits[i].Transaction >= gift })
-		for credit := first; credit < len(t.Credits) && t.Credits[credit].Transaction == gift; credit++ {
+		for credit := t.firstCredit[gift]; credit < len(t.Credits) && t.Credits[credit].Transaction == gift; credit++ {
 			cut(credit)
 		}
 	}

@@ -211,8 +211,8 @@ func (v *Book) FindID(id record.ContentID) (int, bool) {
 	return int(i), ok
 }
 
-// Trace attributes the book's outflows to its inflows.
-func (v *Book) Trace() *Trace { return v.trace() }
+// Trace attributes the book's outflows to its inflows, in log order. See also [Payouts.Trace].
+func (v *Book) Trace() *Trace { return v.trace(nil) }
 
 // Promised is a pledge or a commitment.
 type Promised struct {
@@ -334,7 +334,7 @@ type Accepted struct {
 // Accepted returns the accepted payments from other books.
 func (v *Book) Accepted() (all []Accepted) {
 	if v.history != nil {
-		all = slices.Clone(v.history.accepted)
+		all = slices.DeleteFunc(slices.Clone(v.history.accepted), func(a Accepted) bool { return v.journal[a.Transaction].reversed })
 	}
 	for i := range v.journal {
 		p := &v.journal[i]
@@ -467,11 +467,18 @@ func (v *Book) Try(e Event) Outcome {
 	if e.Body == nil {
 		return Outcome{Words: Catalogue[malformed]}
 	}
-	if v.history != nil { // the ledger judges the unjoined book
-		if o := v.history.own.Try(e); o.Class == Refused {
-			return o
-		}
+	if v.history == nil {
+		return v.try(e)
 	}
+	own := v.history.own.try(e) // the ledger judges the unjoined book
+	e.Body = v.resolve(e.Body, v.offset())
+	if joined := v.try(e); joined.Class == Refused || own.Class != Refused {
+		return joined
+	}
+	return own
+}
+
+func (v *Book) try(e Event) Outcome {
 	out := v.judge(&evalContext{Books: v.books, book: v.ID, content: e.Content, past: func() *Domain { return v.domain }}, e.Body)
 	t, ok := e.Body.(*Transaction)
 	if !ok || out > insufficient || out.refused() && out != insufficient && out != notApproved {

@@ -120,6 +120,7 @@ func (k *localBooks) planOne(ctx context.Context, a *BookAct) (plan *BookActed, 
 	own, _ := k.reader.Own()
 	plan = &BookActed{Balances: []BalanceChange{}, Warnings: []string{}, MustCite: []records.Place{}}
 	if a.Create != nil {
+		ignoredByCreate.warnIgnored(plan, a)
 		toMake, err = k.planBook(ctx, plan, own, a)
 		return plan, toMake, err
 	}
@@ -167,10 +168,15 @@ func (v *bookView) planRecord(plan *BookActed, own ledger.Origin, a *BookAct, tr
 	if continues {
 		plan.Book = BookName{Title: heir.Title, Writer: own}
 	}
-	event, toMake, err := a.buildRecord(plan.Book.ID, body)
+	written, err := v.Adjust(body, v.equity)
 	if err != nil {
 		return toMake, err
 	}
+	event, toMake, err := a.buildRecord(plan.Book.ID, written)
+	if err != nil {
+		return toMake, err
+	}
+	v.compareWithRequest(plan, a, body)
 	if plan.Action, plan.ID = event.Action, event.Content; continues {
 		plan.Book.ID = event.Content
 	}
@@ -189,7 +195,7 @@ func (v *bookView) planRecord(plan *BookActed, own ledger.Origin, a *BookAct, tr
 	if plan.What == "" {
 		plan.What = v.describeBody(body)
 	}
-	return toMake, v.applyOutcome(plan, event, try(event))
+	return toMake, v.applyOutcome(plan, body, try(event))
 }
 
 // planBody checks that this node may perform the act, and builds the record's body.
@@ -279,7 +285,7 @@ func unprintable(payload *record.Dict) string {
 
 // applyOutcome adds the predicted balance changes and breaches to the plan. It returns an error if
 // the book would refuse the record.
-func (v *bookView) applyOutcome(plan *BookActed, e book.Event, o book.Outcome) error {
+func (v *bookView) applyOutcome(plan *BookActed, body any, o book.Outcome) error {
 	for _, c := range o.Changes {
 		a := v.Account(c.Account)
 		plan.Balances = append(plan.Balances, BalanceChange{v.Label(c.Account), v.Label(c.Fund), a.Asset, accountText(a, c.Before.Units), accountText(a, c.After.Units), SignOf(a.Class) * (c.After.Units - c.Before.Units)})
@@ -295,7 +301,7 @@ func (v *bookView) applyOutcome(plan *BookActed, e book.Event, o book.Outcome) e
 	}
 	if o.Reason == book.ReasonNotApproved {
 		kind := book.Payment
-		if t, ok := e.Body.(*book.Transaction); ok {
+		if t, ok := body.(*book.Transaction); ok {
 			kind = t.Type
 		}
 		return problem.Refuse(problem.ClassFailure, string(o.Reason), "once it is approved, you can book it; propose it first",
@@ -306,7 +312,7 @@ func (v *bookView) applyOutcome(plan *BookActed, e book.Event, o book.Outcome) e
 			book.ReasonNotReversible:   "correct the refund first, and then the gift; what a correction took out must be booked again",
 			book.ReasonAlreadyReversed: "book what is right under a new reference, such as 17/2",
 		}[o.Reason]
-		if t, ok := e.Body.(*book.Transaction); ok && o.Reason == book.ReasonClosedPeriod {
+		if t, ok := body.(*book.Transaction); ok && o.Reason == book.ReasonClosedPeriod {
 			if hint = "what is corrected has a later date: give that, or a later one"; t.Date <= v.Closed() {
 				hint = fmt.Sprintf("the book is closed until %s: give a later date", v.words.Day(v.Closed()))
 			}

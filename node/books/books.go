@@ -84,6 +84,10 @@ type BookName struct {
 	ID     record.ContentID `json:"book"`
 	Title  string           `json:"title"`
 	Writer ledger.Origin    `json:"writer"`
+
+	// The organisation's legal name and registration number, if they were set. Lists omit them.
+	LegalName    string `json:"legal_name,omitempty"`
+	Registration string `json:"registration,omitempty"`
 }
 
 // Short returns the prefix of the book's ID that is shown to users.
@@ -282,6 +286,8 @@ type BookAssertion struct {
 	Asserted  string     `json:"asserted"`
 	Off       string     `json:"off,omitempty"`       // asserted minus booked balance; "" if they agree
 	Explained string     `json:"explained,omitempty"` // reference of a correction that accounts for the difference
+	// Superseded reports that a newer assertion for the same account and day counts instead.
+	Superseded bool `json:"superseded,omitempty"`
 }
 
 // FundBalance is an account's balance for one fund.
@@ -561,6 +567,8 @@ type BookAct struct {
 	Cite   *NewCitation   `json:"cite,omitempty"`
 	Payout *NewPayout     `json:"payout,omitempty"`
 	Attach *NewAttachment `json:"attach,omitempty"`
+	// Organisation sets the legal name and registration number for reports and letters.
+	Organisation *book.Organisation `json:"organisation,omitempty"`
 	// Correct reverses a transaction and books the right one, which takes two records.
 	Correct *NewCorrection `json:"correct,omitempty"`
 
@@ -587,7 +595,7 @@ func (a *BookAct) kind() string {
 	case a.Reject != nil:
 		return book.KindRejection
 	case a.Template != nil || a.Plan != nil || a.Rate != nil || a.Booking != nil || a.Cancel != "" || a.Forward != nil || a.Compared || a.Attach != nil ||
-		a.YearStart != "" || a.Cite != nil || a.Payout != nil:
+		a.YearStart != "" || a.Cite != nil || a.Payout != nil || a.Organisation != nil:
 		return book.KindNote
 	}
 	return book.Kind

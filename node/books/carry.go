@@ -161,7 +161,7 @@ func Repost(ctx context.Context, b Reader, old record.ContentID, t *book.Transac
 			says += fmt.Sprintf(", %s %s", asset.Text(m.Units), asset.Name())
 		}
 		says += " in " + was.Title
-		if t.Target != nil || t.Promise != nil || t.Proposal != nil || t.Pays != nil || t.Source != nil {
+		if t.Target != nil || t.Adjusts != nil || t.Promise != nil || t.Proposal != nil || t.Pays != nil || t.Source != nil {
 			return refuse("it refers to another record of the earlier network")
 		}
 		now, err := s.find(ctx, old.String(), true)

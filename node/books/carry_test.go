@@ -196,8 +196,12 @@ func TestJoinedBookReadsLikeOne(t *testing.T) {
 		{Close: "2026-01-31"},
 	}, {
 		{Batch: []books.BookAct{posting("payment", "P1", "2026-03-01", "30"), posting("donation", "", "2026-03-02", "20")}},
+		{Correct: &books.NewCorrection{Ref: "G2", Amount: "55"}},
+		refund("R1", "G1", "4"), refund("R2", "G1", "6"), {Correct: &books.NewCorrection{Ref: "R1", Cancel: true}},
 	}, {
 		posting("payment", "P2", "2026-06-01", "75"), posting("donation", "", "2026-06-02", "1"),
+		{Correct: &books.NewCorrection{Ref: "R2", Cancel: true}}, refund("R3", "P1", "2"),
+		{Correct: &books.NewCorrection{Ref: "R3", Amount: "3"}}, {Correct: &books.NewCorrection{Ref: "G2/2", Date: "2026-02-02"}},
 	}}
 	whole, split := reliefNetwork(t), reliefNetwork(t)
 	for i, acts := range periods {
@@ -221,7 +225,7 @@ func TestJoinedBookReadsLikeOne(t *testing.T) {
 		c, err := b.Check(t.Context(), q, nil)
 		nodetest.Must(t, err)
 		nodetest.Must(t, b.Transactions(t.Context(), books.TransactionsQuestion{BookQuestion: q, Traced: true}, nil, func(tx *books.BookTransaction) error {
-			all = append(all, tx.Ref, tx.Moves, tx.Target, tx.Reversed, tx.Used, tx.Left)
+			all = append(all, tx.Ref, tx.Moves, tx.Target, tx.Type, tx.Replaces, tx.Refunded, tx.Reversed, tx.Used, tx.Left)
 			return nil
 		}))
 		return append(all, s.Page().Rows, c.Assertions, c.Breaches, c.Overdue)
@@ -240,7 +244,7 @@ func TestJoinedBookReadsLikeOne(t *testing.T) {
 	if len(trace.Used) != 2 || trace.Used[0].Amount != "30.00" || trace.Used[1].Amount != "70.00" {
 		t.Errorf("the first gift paid for %+v", trace.Used)
 	}
-	refusedFor(t, split.books["alice"], books.BookAct{Book: "Relief", Correct: &books.NewCorrection{Ref: "P1", Cancel: true}}, "before the parties changed")
+	refusedFor(t, split.books["alice"], books.BookAct{Book: "Relief", Correct: &books.NewCorrection{Ref: "P1", Cancel: true}}, "has been refunded")
 	refusedFor(t, split.books["alice"], books.BookAct{Book: "Relief", Batch: []books.BookAct{posting("donation", "G1", "2026-07-01", "1")}}, "reference")
 }
 

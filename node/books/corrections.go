@@ -53,7 +53,12 @@ func (k *localBooks) correct(ctx context.Context, a *BookAct, p problem.Progress
 		return nil, err
 	}
 	var parts, proposals []BookAct
+	var noted BookActed
+	if a.Correct.Cancel {
+		ignoredByCancel.warnIgnored(&noted, a.Correct)
+	}
 	err := k.view(ctx, a.Book, nil, func(v *bookView) (err error) {
+		v.warnOfEarlierLinks(&noted, a.Correct.Ref)
 		parts, proposals, err = v.correctionActs(a)
 		return err
 	})
@@ -84,6 +89,7 @@ func (k *localBooks) correct(ctx context.Context, a *BookAct, p problem.Progress
 	if err != nil {
 		return nil, err
 	}
+	done.Warnings = append(done.Warnings, noted.Warnings...)
 	return summariseCorrection(done, batch.Batch, action, a.Correct.Ref), nil
 }
 
@@ -155,7 +161,7 @@ func closedPeriodWarning(t *book.Transaction) string {
 // propose it. That act is empty if the proposal is already waiting.
 func (v *bookView) correctionActs(a *BookAct) (parts, proposals []BookAct, err error) {
 	n := a.Correct
-	of, err := v.findOpenTransaction(n.Ref)
+	of, err := v.findTransaction(n.Ref)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -197,6 +203,9 @@ func (v *bookView) replacement(of *book.Posted, n *NewCorrection, open book.Date
 	t := *of.Transaction
 	t.Proposal, t.Approval, t.Replaces, t.Moves = nil, nil, &of.ID, slices.Clone(of.Moves)
 	t.Motion = v.citationOf(of)
+	if !of.Ended.IsZero() { // these name records of its own network
+		t.Promise, t.Pays, t.Source = nil, nil, nil
+	}
 	base, version := splitVersion(of.Ref)
 	if !v.hasRef(base) { // a reference such as 2026/17
 		base, version = of.Ref, 1

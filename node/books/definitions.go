@@ -189,10 +189,8 @@ func (v *bookView) otherBodyOf(plan *BookActed, a *BookAct) (any, error) {
 	everything := slices.Concat(v.accounts(""), v.funds())
 	switch {
 	case a.Pledge != nil:
-		warnUnused(plan, "account", a.Pledge.Account, false)
 		return v.promise(a.Pledge, false)
 	case a.Commit != nil:
-		warnUnused(plan, "asset", a.Commit.Asset, false)
 		return v.promise(a.Commit, true)
 	case a.Release != "":
 		p, err := v.openPromise(a.Release)
@@ -209,6 +207,8 @@ func (v *bookView) otherBodyOf(plan *BookActed, a *BookAct) (any, error) {
 		return v.rate(plan, a.Rate)
 	case a.YearStart != "":
 		return v.yearStart(plan, a.YearStart)
+	case a.Organisation != nil:
+		return organisationNote(plan, a.Organisation), nil
 	case a.Cite != nil:
 		return v.citeLater(plan, a.Cite)
 	case a.Payout != nil:

@@ -149,7 +149,7 @@ func (v *bookView) describeAssertion(a *book.Assertion) string {
 	if a.Units == booked {
 		return text + "and so it has in the book"
 	}
-	return text + fmt.Sprintf("and in the book %s: they differ by %s, which every report shows until it is explained", amount(booked), amount(a.Units-booked))
+	return text + fmt.Sprintf("and in the book %s: they differ by %s, which every report shows until a correction explains it or that day is checked again", amount(booked), amount(a.Units-booked))
 }
 
 // describeMoves describes the postings of a proposal, or of a transaction converted to one.

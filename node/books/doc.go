@@ -20,6 +20,8 @@
 //	attachments.go         commitments to receipts
 //	act.go, batch.go       turning a request into a record, singly or in a batch
 //	validate.go            rejecting requests of which a part would be ignored
+//	ignored.go             warning of fields that had no effect
+//	organisation.go        the legal name and registration number
 //	definitions.go         books, accounts, funds, promises and other non-transactions
 //	transactions.go        building transactions and filling in defaults
 //	parts.go               transactions with several postings, and templates

@@ -266,12 +266,32 @@ func (v *bookView) refuseEnded() error {
 		"the book %q is from before the parties changed, and has not been continued yet", v.Title).Try(problem.BringForward, v.Short())
 }
 
-// findOpenTransaction is like findTransaction for the target of a correction or refund.
-func (v *bookView) findOpenTransaction(ref string) (book.Posted, error) {
+// warnOfEarlierLinks warns that reversing a transaction of an earlier network leaves its links as they are.
+func (v *bookView) warnOfEarlierLinks(plan *BookActed, ref string) {
 	t, err := v.findTransaction(ref)
-	if err == nil && !t.Ended.IsZero() {
-		err = problem.Refuse(problem.ClassFailure, "network-ended", "book a new transaction that makes up for it",
-			"transaction %s is from before the parties changed, so it cannot be corrected or refunded", t.Ref).Try(problem.BookTransaction, v.Short())
+	if err != nil || t.Ended.IsZero() {
+		return
 	}
-	return t, err
+	if t.Promise != nil {
+		plan.Warnings = append(plan.Warnings, "entry "+ref+" settled a pledge or commitment before the parties changed, whose open amount stays as it is")
+	}
+	if t.Pays != nil || t.Source != nil {
+		plan.Warnings = append(plan.Warnings, "entry "+ref+" was linked to another party's record before the parties changed: tell them of this correction")
+	}
+}
+
+// falseAdjustment is the breach kind of an opening that claims to be a correction or refund, but is none.
+const falseAdjustment book.BreachKind = "false-adjustment"
+
+// falseAdjustments returns the adjustments that a joined book could not apply to their targets.
+func (v *bookView) falseAdjustments() (all []BookBreach) {
+	if v.Book == v.Unjoined() || v.link.incomplete {
+		return nil
+	}
+	for i := range v.Transactions() {
+		if t := v.Transaction(i); t.Adjusts != nil && !t.Reversed {
+			all = append(all, BookBreach{Ref: t.Ref, Kind: falseAdjustment, Text: "it claims to correct or refund an earlier entry, but does not match it"})
+		}
+	}
+	return all
 }

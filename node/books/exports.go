@@ -252,7 +252,7 @@ func (v *bookView) grants(q *ExportQuestion, days Days) (all []grant) {
 				title = "Grant to " + t.Recipient
 			}
 			all = append(all, grant{ID: q.Prefix + "-" + id[a], Title: title, Description: title + ", from the fund " + fund, Currency: unit.String(), Awarded: json.Number(a.Text(units)), Date: t.Date.String(),
-				Recipient: []organisation{{q.Prefix + "-org:" + idPart(t.Recipient), t.Recipient}}, Funder: []organisation{{q.Organisation, v.Title}}, Programme: []programme{{fund}}})
+				Recipient: []organisation{{q.Prefix + "-org:" + idPart(t.Recipient), t.Recipient}}, Funder: []organisation{{q.Organisation, cmp.Or(v.LegalName, v.Title)}}, Programme: []programme{{fund}}})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b grant) int { return strings.Compare(a.Date, b.Date) })

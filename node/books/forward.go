@@ -413,6 +413,9 @@ func (r *remainder) entries() (all []BookAct) {
 	if start := old.YearStart(); start != 0 && now.YearStart == 0 {
 		all = append(all, BookAct{YearStart: start.String()})
 	}
+	if o := old.Organisation(); o.LegalName != "" && now.LegalName == "" {
+		all = append(all, BookAct{Organisation: &o})
+	}
 	if closed := old.Closed(); closed > now.Closed {
 		all = append(all, BookAct{Close: closed.String()})
 	}
@@ -441,9 +444,11 @@ func (f *Forwarding) Compare(ctx context.Context, name string, dry bool, p probl
 		return nil, problem.Refuse(problem.ClassFailure, "not-forward", "there is nothing to compare", "the book %q was not brought forward from an earlier network", b.Title)
 	}
 	out := &OpeningChecked{BookName: b.BookName, DryRun: dry, Differences: []string{}}
-	has := map[[3]string]int64{}
+	has, openings := map[[3]string]int64{}, 0
 	err = f.Now.Transactions(ctx, TransactionsQuestion{BookQuestion: BookQuestion{Book: b.ID.String(), Unjoined: true}}, p, func(t *BookTransaction) error {
-		if t.Type == book.Opening && !t.Reversed {
+		// Once the books are one, further openings adjust entries of the earlier network.
+		if t.Type == book.Opening && !t.Reversed && (!b.Forward.Joined || t.Ref == book.OpeningRef(openings)) {
+			openings++
 			for _, m := range t.Moves {
 				has[[3]string{m.To, m.Fund, string(m.Asset)}] += m.Units
 				has[[3]string{m.From, m.Fund, string(m.Asset)}] -= m.Units

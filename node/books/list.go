@@ -138,7 +138,13 @@ func (k *localBooks) Check(ctx context.Context, q BookQuestion, p problem.Progre
 			}
 			out.Breaches = append(out.Breaches, told)
 		}
-		for _, a := range v.Assertions() {
+		newest := map[book.Assertion]int{} // by account and day
+		for i, a := range v.Assertions() {
+			subject := book.Assertion{Account: a.Account, Date: a.Date}
+			if before, ok := newest[subject]; ok {
+				out.Assertions[before].Superseded = true
+			}
+			newest[subject] = i
 			account := v.Account(a.Account)
 			one := BookAssertion{Account: v.Label(a.Account), Date: a.Date, Asset: account.Asset, Asserted: accountText(account, a.Units)}
 			if a.Off != 0 {
@@ -161,7 +167,7 @@ func (k *localBooks) Check(ctx context.Context, q BookQuestion, p problem.Progre
 			}
 			out.NearLimit = append(out.NearLimit, fmt.Sprintf("%d payments, %s together, %s", n.Payments, v.money(n.Amount.Asset, n.Amount.Units), to))
 		}
-		out.Breaches = append(out.Breaches, v.notAsApproved()...)
+		out.Breaches = append(append(out.Breaches, v.notAsApproved()...), v.falseAdjustments()...)
 		out.Overdue, uses = v.overdue(book.DateOf(time.Now())), v.motionUses()
 		own, _ := k.reader.Own()
 		for _, ev := range k.reader.Evidence() {

@@ -109,6 +109,8 @@ func (k *localBooks) view(ctx context.Context, name string, p problem.Progress, 
 			return err
 		}
 		v.newest, v.words, v.named = k.newestRules, k.words, k.named
+		o := v.Organisation()
+		v.LegalName, v.Registration = o.LegalName, o.Registration
 		v.all = func() (all []*book.Book) {
 			for _, b := range v.shelf.all() {
 				all = append(all, v.shelf.link(b).shown())

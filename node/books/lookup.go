@@ -67,8 +67,7 @@ var missingSuffixes = map[string]string{"from": " from which this can come", "to
 func (v *bookView) findOne(what, option, name string, all []record.ContentID) (id record.ContentID, err error) {
 	var found []record.ContentID
 	for _, id := range all {
-		named := func(alias record.ContentID) bool { return Names(name, alias, v.Label(id)) }
-		if name == "" || slices.ContainsFunc(v.Aliases(id), named) {
+		if name == "" || v.isNamed(id, name) {
 			found = append(found, id)
 		}
 	}
@@ -94,6 +93,11 @@ func (v *bookView) findOne(what, option, name string, all []record.ContentID) (i
 		return id, problem.Refuse(problem.ClassUsage, "usage", "name one", "there are several to choose from: %s", strings.Join(labels, ", ")).Try(problem.GiveOption, option)
 	}
 	return id, problem.Refuse(problem.ClassUsage, "ambiguous", "give the first digits of its ID", "%q names several: %s", record.Shorten(name), strings.Join(labels, ", "))
+}
+
+// isNamed reports whether name matches an item's label, or any of the IDs that it has had.
+func (v *bookView) isNamed(id record.ContentID, name string) bool {
+	return slices.ContainsFunc(v.Aliases(id), func(alias record.ContentID) bool { return Names(name, alias, v.Label(id)) })
 }
 
 // labelOfID returns the label of the account or fund whose whole ID is text, or "".
@@ -170,7 +174,7 @@ func (v *bookView) proposal(name string, meant func(*book.Proposed) bool) (*book
 	return &all[slices.IndexFunc(all, func(p book.Proposed) bool { return p.ID == id })], nil
 }
 
-// equity returns the equity account through which an asset is exchanged or moved between funds.
+// equity returns the equity account through which an asset is exchanged, moved between funds or adjusted.
 func (v *bookView) equity(asset book.Asset) (id record.ContentID, err error) {
 	if all := v.accounts(asset, book.Equity); len(all) > 0 {
 		return all[0], nil

@@ -13,7 +13,7 @@ import (
 
 // about returns a page's heading: the book, and the last entry that the page covers.
 func (b *BookName) about(upTo records.Place, more ...[2]string) [][2]string {
-	all := append([][2]string{{"book", b.Title}, {"ID", b.Short()}}, more...)
+	all := slices.Concat([][2]string{{"book", b.Title}, {"ID", b.Short()}}, more, OrganisationFacts(*b))
 	return append(all, [2]string{"up to", fmt.Sprintf("%v/%d", upTo.Origin, upTo.Seq)})
 }
 

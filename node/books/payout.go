@@ -93,7 +93,7 @@ func (v *bookView) overdue(today book.Date) (all []OverdueMoney) {
 	if !payouts.Any() {
 		return nil
 	}
-	trace, at := v.Trace(), map[OverdueMoney]int{}
+	trace, at := payouts.Trace(), map[OverdueMoney]int{}
 	for i, due := range payouts.Deadlines(trace) {
 		if due == 0 || due >= today {
 			continue

@@ -30,7 +30,7 @@ func (k *localBooks) Trace(ctx context.Context, q TraceQuestion, p problem.Progr
 		}):
 			out.Undone = "it moved no money: that was paid before, or is still owed"
 		}
-		trace := v.Trace()
+		trace := v.Payouts().Trace()
 		for i := range trace.Slices {
 			s, from := &trace.Slices[i], sourceOf(trace, i)
 			if from == of {
@@ -53,7 +53,7 @@ func (k *localBooks) Trace(ctx context.Context, q TraceQuestion, p problem.Progr
 
 // addTraces fills in Used and Left of the transactions. Their numbers must be in ascending order.
 func (v *bookView) addTraces(all []BookTransaction, numbers []int) {
-	trace := v.Trace()
+	trace := v.Payouts().Trace()
 	for i := range trace.Slices {
 		if at, ok := slices.BinarySearch(numbers, sourceOf(trace, i)); ok {
 			all[at].Used = append(all[at].Used, v.toPart(trace.Slices[i].Transaction, &trace.Slices[i]))

@@ -43,10 +43,6 @@ func (v *bookView) transaction(plan *BookActed, given *NewTransaction) (*book.Tr
 	if err != nil {
 		return nil, err
 	}
-	warnUnused(plan, "to_fund", n.ToFund, t.Type == book.FundChange)
-	warnUnused(plan, "gets", n.Gets, t.Type == book.Exchange)
-	warnUnused(plan, "target", n.Target, t.Type == book.Correction || t.Type == book.Refund)
-	warnUnused(plan, "settles", n.Settles, n.Debt != "")
 	switch {
 	case n.Proposal != "" && (n.hasAmount() || n.From+n.To+n.Fund+n.ToFund+n.Type != ""):
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "leave them out, or propose it again", "the proposal already fixes the type, amount, accounts and fund")
@@ -55,7 +51,7 @@ func (v *bookView) transaction(plan *BookActed, given *NewTransaction) (*book.Tr
 	case len(n.Parts) > 0 || n.Template != "":
 		return t, v.severalMoves(t, &n)
 	case t.Type == book.Correction || t.Type == book.Refund:
-		return t, v.refundOrCorrect(t, &n)
+		return t, v.refundOrCorrect(plan, t, &n)
 	case t.Type == book.FundChange:
 		return t, v.changeFund(t, &n)
 	case t.Type == book.Exchange:
@@ -131,8 +127,8 @@ func (v *bookView) filterByAmount(accounts []record.ContentID, amount string) []
 }
 
 // refundOrCorrect builds a refund or a reversal of another transaction.
-func (v *bookView) refundOrCorrect(t *book.Transaction, n *NewTransaction) error {
-	of, err := v.findOpenTransaction(n.Target)
+func (v *bookView) refundOrCorrect(plan *BookActed, t *book.Transaction, n *NewTransaction) error {
+	of, err := v.findTransaction(n.Target)
 	if err != nil {
 		return err
 	}
@@ -144,6 +140,7 @@ func (v *bookView) refundOrCorrect(t *book.Transaction, n *NewTransaction) error
 		if n.Date == "" {
 			t.Date = max(t.Date, of.Date)
 		}
+		v.warnOfEarlierLinks(plan, of.Ref)
 		return nil
 	}
 	if of.Type == book.Correction {
@@ -155,6 +152,14 @@ func (v *bookView) refundOrCorrect(t *book.Transaction, n *NewTransaction) error
 	m := of.Moves[0]
 	m.From, m.To = m.To, m.From
 	asset := v.asset(m.From)
+	// The money may go back through another holding account. The other side and the fund are the original's.
+	account, name := &m.From, n.From
+	if of.Type == book.Payment {
+		account, name = &m.To, n.To
+	}
+	if id, err := v.findOne("account", "", name, v.accounts(asset, book.Holding)); err == nil && name != "" {
+		*account = id
+	}
 	for _, back := range of.Refunded {
 		m.Units -= back.Units
 	}

@@ -76,11 +76,3 @@ func (k *localBooks) checkBatchBooks(ctx context.Context, a *BookAct, id record.
 	}
 	return nil
 }
-
-// warnUnused warns of a field that is set but does not apply to the record. The request is not
-// refused, because the record itself is right.
-func warnUnused(plan *BookActed, field, value string, applies bool) {
-	if value != "" && !applies {
-		plan.Warnings = append(plan.Warnings, field+" was ignored, because it does not apply to this kind of entry")
-	}
-}

@@ -46,8 +46,9 @@ func (c *BookCheck) Findings() (all [][2]string) {
 	return all
 }
 
-// Unexplained reports whether the book differs from the asserted balance, and no correction says why.
-func (a BookAssertion) Unexplained() bool { return a.Off != "" && a.Explained == "" }
+// Unexplained reports whether the book differs from an asserted balance that still counts, and no
+// correction says why.
+func (a BookAssertion) Unexplained() bool { return a.Off != "" && a.Explained == "" && !a.Superseded }
 
 // Describe compares the asserted balance with the book.
 func (a BookAssertion) Describe() string {
@@ -55,6 +56,8 @@ func (a BookAssertion) Describe() string {
 	switch {
 	case a.Off == "":
 		return text + "agrees"
+	case a.Superseded:
+		return text + "off by " + a.Off + ", superseded by a newer check"
 	case a.Explained != "":
 		return text + "off by " + a.Off + ", explained by correction " + a.Explained
 	}

@@ -65,7 +65,7 @@ test("the book, its gifts and their receipts span an approved change", async () 
   await ours.getByText("This book continued when the partners changed.").waitFor();
   await looked(ours, "history-book");
   await visit(ours, office, `books/${book}/entry?ref=G1`);
-  await ours.getByText("cannot be corrected or refunded").waitFor();
+  await ours.getByRole("link", { name: "Record a refund" }).waitFor();
 
   const page = await visitor(browser);
   const site = (await office.json("status")).web_public;

@@ -26,7 +26,7 @@ func newBookCmd(a *cli.App) *cobra.Command {
 		cmd.AddCommand(newTransactionCmd(a, &transactionCmds[i]))
 	}
 	cmd.AddCommand(
-		newBookCreateCmd(a), newBookAccountCmd(a), newBookFundCmd(a), newBookRenameCmd(a), newBookRetireCmd(a), newBookTemplateCmd(a), newBookTemplatesCmd(a), newBookPlanCmd(a), newBookRateCmd(a), newBookYearCmd(a), newBookPayoutCmd(a), newBookCiteCmd(a),
+		newBookCreateCmd(a), newBookAccountCmd(a), newBookFundCmd(a), newBookRenameCmd(a), newBookRetireCmd(a), newBookTemplateCmd(a), newBookTemplatesCmd(a), newBookPlanCmd(a), newBookRateCmd(a), newBookYearCmd(a), newBookOrganisationCmd(a), newBookPayoutCmd(a), newBookCiteCmd(a),
 		newBookPledgeCmd(a), newBookCommitCmd(a), newBookReleaseCmd(a), newBookUpgradeCmd(a), newBookProposalsCmd(a), newBookApproveCmd(a), newBookRejectCmd(a), newBookContinueCmd(a), newBookBringForwardCmd(a), newBookCompareOpeningCmd(a), newBookAssertCmd(a), newBookCloseCmd(a),
 		newBookListCmd(a), newBookBalanceCmd(a), newBookStatementCmd(a), newBookReportCmd(a), newBookTraceCmd(a), newBookExportCmd(a), newBookInboxCmd(a), newBookCheckCmd(a),
 		newBookEntriesCmd(a), newBookAmendCmd(a), newBookAttachCmd(a), newBookReceiptsCmd(a), newBookAuditPackCmd(a), newBookVerifyPackCmd(a),
@@ -91,7 +91,8 @@ func newBookAssertCmd(a *cli.App) *cobra.Command {
 		Use:   "assert BOOK ACCOUNT DATE AMOUNT",
 		Short: "Record an account balance as the bank states it",
 		Long: `Records an account's end-of-day balance from an outside source, such as a bank statement. It changes no
-balance; "pyvnode book check" compares it with the book.`,
+balance; "pyvnode book check" compares it with the book. To supersede a mistaken check, record the right balance
+for the same account and day.`,
 		Example: `  pyvnode book assert "Relief fund" Bank 2026-12-31 1,170.00`,
 	}, new(bookFlags), func(args []string) books.BookAct {
 		return books.BookAct{Book: args[0], Assert: &books.NewAssertion{Account: args[1], Date: args[2], Amount: args[3]}}
@@ -352,6 +353,22 @@ use it. A year is named after the calendar year in which it begins, so with 04-0
 	}, new(bookFlags), func(args []string) books.BookAct { return books.BookAct{Book: args[0], YearStart: args[1]} })
 }
 
+func newBookOrganisationCmd(a *cli.App) *cobra.Command {
+	var o book.Organisation
+	cmd := &cobra.Command{
+		Use:   "organisation BOOK NAME",
+		Short: "Set the legal name and registration number",
+		Long: `Sets the organisation's legal name and registration number for reports, tax claims and letters to donors. Both are
+public. Run it again to replace both.`,
+		Example: `  pyvnode book organisation "Relief fund" "Northside Relief Trust" --registration 1234567`,
+	}
+	cmd.Flags().StringVar(&o.Registration, "registration", "", "registration number, such as a charity number")
+	return newBookWriting(a, cmd, new(bookFlags), func(args []string) books.BookAct {
+		o.LegalName = args[1]
+		return books.BookAct{Book: args[0], Organisation: &o}
+	})
+}
+
 func newBookPayoutCmd(a *cli.App) *cobra.Command {
 	return newBookWriting(a, &cobra.Command{
 		Use:   "payout BOOK FUND [DAYS]",
@@ -575,7 +592,7 @@ the approver, whose node fetches them from this one.`,
 }
 
 var bookGroups = []terminal.CommandGroup{
-	{Title: "Set up a book", Commands: "create account fund rename retire template templates year plan rate payout"},
+	{Title: "Set up a book", Commands: "create account fund rename retire template templates organisation year plan rate payout"},
 	{Title: "Record income", Commands: "donate in-kind income inbox accept adopt"},
 	{Title: "Record payments and transfers", Commands: "pay fee transfer exchange change-fund post"},
 	{Title: "Record debts and loans", Commands: "bill repay borrow earn invoice collect lend"},

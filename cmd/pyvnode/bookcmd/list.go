@@ -1,6 +1,7 @@
 package bookcmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/record"
 	"pyvnode/node/books"
 	"pyvnode/node/problem"
 )
@@ -17,7 +19,7 @@ func newBookListCmd(a *cli.App) *cobra.Command {
 	return newBookList(a, &cobra.Command{
 		Use:   "list",
 		Short: "List books",
-		Long:  `Lists all books with their writers, oldest first. Books that were not continued after a change of parties come last.`,
+		Long:  `Lists all books with their stable IDs and writers, oldest first. Books that were not continued after a change of parties come last.`,
 		Example: `  pyvnode book list
   pyvnode book list --in all.entries`,
 		Args: terminal.Arguments(cobra.NoArgs),
@@ -25,6 +27,7 @@ func newBookListCmd(a *cli.App) *cobra.Command {
 		return b.List(ctx, books.ListBooks{Earlier: true}, p)
 	}, func(w io.Writer, books []books.ListedBook) error {
 		var rows [][]string
+		listed := map[record.ContentID]bool{}
 		for _, b := range books {
 			who := b.Party
 			switch {
@@ -36,7 +39,12 @@ func newBookListCmd(a *cli.App) *cobra.Command {
 			if !b.Ended.IsZero() {
 				who += " (not continued)"
 			}
-			rows = append(rows, []string{b.ID.String()[:8], fmt.Sprint(b.Transactions), b.Title, who})
+			id := cmp.Or(b.StableID, b.ID) // a node of release 0.2.0 reports none
+			if listed[id] {                // a book that was upgraded or taken over is listed after its predecessor
+				id = b.ID
+			}
+			listed[id] = true
+			rows = append(rows, []string{id.String()[:8], fmt.Sprint(b.Transactions), b.Title, who})
 		}
 		return terminal.RowsOrNone(w, []int{8, 12, 24, 0}, []string{"BOOK", "TRANSACTIONS", "TITLE", "WRITER"}, rows)
 	})

@@ -13,6 +13,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
+	"pyvnode/node/books"
 	"pyvnode/node/books/auditpack"
 	"pyvnode/node/books/motions"
 	"pyvnode/node/problem"
@@ -93,8 +94,10 @@ func verifyPack(ctx context.Context, a *cli.App, f *os.File, s cli.Source) (out 
 func (p *verifiedPack) rows() [][2]string {
 	rows := [][2]string{
 		{"verified", fmt.Sprintf("%s, %s and %s", problem.Plural(p.Entries, "entry", "entries"), problem.Plural(p.Names, "name", "names"), problem.Plural(p.Receipts, "receipt", "receipts"))},
-		{"book", p.Title}, {"period", p.Days.String()}, {"network", p.NetworkName}, {"network ID", p.Network.String()}, {"up to", cli.PlaceText(p.UpTo.Origin, p.UpTo.Seq)},
+		{"book", p.Title}, {"book ID", p.StableID.String()}, {"period", p.Days.String()},
+		{"network", p.NetworkName}, {"network ID", p.Network.String()}, {"up to", cli.PlaceText(p.UpTo.Origin, p.UpTo.Seq)},
 	}
+	rows = append(rows, books.OrganisationFacts(p.BookName)...)
 	for _, held := range p.Held {
 		rows = append(rows, [2]string{"balance now", held.Balance + " " + held.Asset.Name()})
 	}

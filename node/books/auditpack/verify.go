@@ -110,6 +110,7 @@ func (p *Pack) ExtractLedger(w io.Writer) error { return p.copy(w, ledgerFile) }
 type Result struct {
 	books.BookName
 	books.Days
+	StableID record.ContentID   `json:"stable_id"` // the book's first ID
 	UpTo     records.Place      `json:"up_to"`
 	Held     []books.HeldAmount `json:"held"`
 	Entries  int                `json:"entries"`
@@ -174,7 +175,8 @@ func (p *Pack) Verify(ctx context.Context, b books.Reader, progress problem.Prog
 		return nil, err
 	}
 	v.out.NotChecked = []string{"whether there are newer entries, and whether the receipts are genuine"}
-	oldest, err := b.Balance(ctx, books.BookQuestion{Book: books.StableIDOf(balance, balance.ID).String(), Unjoined: true}, progress)
+	v.out.StableID = books.StableIDOf(balance, balance.ID).First()
+	oldest, err := b.Balance(ctx, books.BookQuestion{Book: v.out.StableID.String(), Unjoined: true}, progress)
 	if err != nil {
 		return nil, err
 	}

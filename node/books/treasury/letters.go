@@ -11,6 +11,7 @@ import (
 	"golang.org/x/text/language"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/books"
 	"pyvnode/node/text/locale"
 	"pyvnode/node/text/paper"
 	"pyvnode/node/vault"
@@ -49,6 +50,15 @@ func letterIn(tag language.Tag) letter {
 }
 
 func (l letter) say(key string, pairs ...any) string { return l.Plain("letter."+key, pairs...) }
+
+// sender returns the organisation's legal name and registration number, if they are set.
+func (l letter) sender(b books.BookName) [][2]string {
+	facts := books.OrganisationFacts(b)
+	for i := range facts {
+		facts[i][0] = l.say(facts[i][0])
+	}
+	return facts
+}
 
 func isTranslated(tag language.Tag) bool { return tag != language.Und && tag != language.English }
 
@@ -97,6 +107,7 @@ func (d *Donated) Page() *paper.Page {
 	for _, sum := range d.Totals {
 		p.About = append(p.About, [2]string{l.say("in-all"), l.written.Amount(sum.Balance) + " " + sum.Asset.Name()})
 	}
+	p.About = append(l.sender(d.BookName), p.About...)
 	for _, g := range d.Gifts {
 		p.Rows = append(p.Rows, []string{l.written.Day(g.Date), g.Ref, g.Fund, l.written.Amount(g.Given), l.written.Amount(g.Kept), g.Asset.Name()})
 	}
@@ -108,6 +119,7 @@ func (a *Acknowledged) Page() *paper.Page {
 	g, l := &a.Gift, letterIn(a.Language)
 	p := &paper.Page{Language: a.Language, Logo: []byte(a.head.Logo), Scan: a.Link(), Title: l.say("gift", "Number", a.Number),
 		About: [][2]string{{l.say("received-by"), cmp.Or(a.By, a.Title)}, {l.say("donor"), cmp.Or(a.Donor, l.say("private"))}}}
+	p.About = append(l.sender(a.BookName), p.About...)
 	add := func(key, value string) {
 		if value != "" {
 			p.About = append(p.About, [2]string{l.say(key), value})

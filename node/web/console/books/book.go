@@ -159,7 +159,7 @@ func (f *entryForm) group() string {
 		return "newentry.bookings"
 	case "account", "fund", "payout", "opening", "rename", "retire":
 		return accountForms
-	case "year", "plan", "rate", "assert", "close-period", "upgrade":
+	case "organisation", "year", "plan", "rate", "assert", "close-period", "upgrade":
 		return periodForms
 	}
 	return "newentry.money"

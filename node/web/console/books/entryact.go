@@ -136,6 +136,10 @@ func buildYearStart(in entryInput) books.BookAct {
 	return books.BookAct{YearStart: in.value("year_start")}
 }
 
+func buildOrganisation(in entryInput) books.BookAct {
+	return books.BookAct{Organisation: &book.Organisation{LegalName: in.value("legal_name"), Registration: in.value("registration")}}
+}
+
 func buildRelease(in entryInput) books.BookAct { return books.BookAct{Release: in.value("release")} }
 
 func buildRetire(in entryInput) books.BookAct { return books.BookAct{Retire: in.value("retire")} }

@@ -108,6 +108,10 @@ var entryForms = []entryForm{
 	{Name: "year", Text: "entry.year", build: buildYearStart, Fields: []entryField{
 		{Name: "year_start", Text: "entry.year-start", Kind: kindDate, Must: true, Hint: "entry.year-start-hint"},
 	}},
+	{Name: "organisation", Text: "entry.organisation", build: buildOrganisation, Fields: []entryField{
+		{Name: "legal_name", Text: "entry.legal-name", Kind: kindText, Must: true, Hint: "entry.legal-name-hint"},
+		{Name: "registration", Text: "entry.registration", Kind: kindText},
+	}},
 	{Name: "rate", Text: "entry.rate", build: buildRate, Fields: []entryField{
 		{Name: "of", Text: "entry.rate-of", Kind: kindText, Must: true},
 		{Name: "worth", Text: "entry.rate-is", Kind: kindText, Must: true, Hint: "entry.rate-hint"},

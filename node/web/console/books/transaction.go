@@ -200,12 +200,12 @@ func (h *Handlers) correctTransaction(x *web.Exchange) error {
 
 // CanCorrect reports whether the book would accept a reversal of the entry.
 func (d *transactionData) CanCorrect() bool {
-	return d.Own && d.Entry.Ended.IsZero() && !d.Entry.Reversed && d.Entry.Type != book.Correction && !slices.ContainsFunc(d.Entry.Refunded, func(a books.AssetBalance) bool { return a.Units > 0 })
+	return d.Own && !d.Entry.Reversed && d.Entry.Type != book.Correction && !slices.ContainsFunc(d.Entry.Refunded, func(a books.AssetBalance) bool { return a.Units > 0 })
 }
 
 // CanRefund reports whether the entry is a gift or a payment that can be refunded.
 func (d *transactionData) CanRefund() bool {
-	return d.Own && d.Entry.Ended.IsZero() && !d.Entry.Reversed && len(d.Entry.Moves) == 1 && slices.Contains([]book.Type{book.Donation, book.InKind, book.Payment}, d.Entry.Type)
+	return d.Own && !d.Entry.Reversed && len(d.Entry.Moves) == 1 && slices.Contains([]book.Type{book.Donation, book.InKind, book.Payment}, d.Entry.Type)
 }
 
 // InClosedPeriod reports whether the money moved in a period that is closed.
