@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"pyvnode/node/access/journal"
@@ -18,15 +19,28 @@ const (
 	carryRetry = time.Minute // after a failure
 )
 
+// carryPatience is how long after the start users wait for a node that cannot carry its books yet.
+const carryPatience = 20 * time.Second
+
 // carryBooks continues the books of earlier networks, until this node has done its part or ctx is done.
 func (r *Running) carryBooks(ctx context.Context) {
 	writer := r.node.Noting(r.journal, journal.Entry{Way: journal.Itself, Who: "node"})
 	b := books.NewBooks(r.node.Reader, writer, r.books, r.counts(p2p.BooksProtocolID))
+	release := sync.OnceFunc(func() { close(r.carried) })
+	defer release()
+	defer time.AfterFunc(carryPatience, release).Stop()
+	carry := func() (bool, error) {
+		defer release()
+		return books.Carry(ctx, b)
+	}
 	for len(r.earlier) > 0 && r.node.Genesis().MayWrite(*r.node.own) {
 		pause, changed := carryPause, r.live.Changed()
 		if r.mayWrite() != nil {
 			changed = nil
-		} else if waiting, err := books.Carry(ctx, b); ctx.Err() != nil {
+			if must, _ := books.MustCarry(ctx, b); !must { // carrying reports any error
+				release()
+			}
+		} else if waiting, err := carry(); ctx.Err() != nil {
 			return
 		} else if r.carryFailed.Store(&err); err != nil {
 			r.log.Warn("a book was not carried into this network", "error", err)

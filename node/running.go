@@ -102,6 +102,7 @@ type Running struct {
 	acting         sync.Mutex                           // serialises election actions
 	lostShares     atomic.Pointer[[]ballots.ShareLoss]  // as of the scheduler's last check
 	carryFailed    atomic.Pointer[error]                // as of the last attempt
+	carried        chan struct{}                        // closed when users need not wait for books to be carried
 	unconfirmed    atomic.Pointer[[]unconfirmed.Record] // as of the start
 	keptShares     atomic.Pointer[[]keptShare]
 	founding       *founding.Service
@@ -154,6 +155,7 @@ func Run(ctx context.Context, o RunOptions) (*Running, error) {
 	}
 	r := &Running{o: o, wanted: o.Network.Listen, started: time.Now(), failed: make(chan error, 5), again: make(chan struct{}, 1), audits: health.NewAudits(o.Data)}
 	r.backups, r.chores = &backups{r: r}, newChores()
+	r.carried = make(chan struct{})
 	if o.Web != nil {
 		r.tail = feed.NewLogTail()
 		r.o.Logger = r.tail.Logger(r.o.Logger)

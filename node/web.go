@@ -48,7 +48,8 @@ const WelcomeFile = "setup.html"
 
 // bookkeeping returns the running node's books. If w is nil, they are read-only.
 func (r *Running) bookkeeping(w records.Writer) books.Books {
-	return motions.Check(books.NewBooks(r.node.Reader, w, r.books, r.counts(p2p.BooksProtocolID)), r.office(nil))
+	b := books.NewBooks(r.node.Reader, w, r.books, r.counts(p2p.BooksProtocolID))
+	return motions.Check(books.AfterCarry(b, r.carried), r.office(nil))
 }
 
 // consoleNode adapts a running node for the console.

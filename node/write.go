@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/access/authority"
 	"pyvnode/node/network/change"
 	"pyvnode/node/records"
+	"pyvnode/node/web"
 	"pyvnode/p2p"
 )
 
@@ -40,7 +41,13 @@ func (r *Running) submit(ctx context.Context, drafts ...*ledger.Draft) (store.Pe
 	if err := r.awaitHeadCheck(ctx); err != nil {
 		return store.Pending{}, err
 	}
-	return r.node.gate.Submit(ctx, r.net.Submit, drafts...)
+	pending, err := r.node.gate.Submit(ctx, r.net.Submit, drafts...)
+	if refusal, ok := errors.AsType[*p2p.NotReadyError](err); ok && refusal.State == p2p.SigningSealed {
+		web.NoteSwitch(ctx, err)
+	} else {
+		web.NoteWrite(ctx)
+	}
+	return pending, err
 }
 
 // awaitHeadCheck waits while a node that has just started asks its peers for the head of its log, so

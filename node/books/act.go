@@ -28,6 +28,9 @@ func (k *localBooks) Act(ctx context.Context, a BookAct, p problem.Progress) (*B
 	if err := a.Validate(); err != nil {
 		return nil, err
 	}
+	if err := k.awaitCarry(ctx); err != nil { // before the lock, which carrying needs
+		return nil, err
+	}
 	k.live.Acting.Lock()
 	defer k.live.Acting.Unlock()
 	if err := k.update(ctx, p); err != nil {
@@ -120,7 +123,7 @@ func (k *localBooks) planOne(ctx context.Context, a *BookAct) (plan *BookActed, 
 	own, _ := k.reader.Own()
 	plan = &BookActed{Balances: []BalanceChange{}, Warnings: []string{}, MustCite: []records.Place{}}
 	if a.Create != nil {
-		ignoredByCreate.warnIgnored(plan, a)
+		plan.Warnings = append(plan.Warnings, ignoredByCreate.Warnings(a)...)
 		toMake, err = k.planBook(ctx, plan, own, a)
 		return plan, toMake, err
 	}
@@ -176,7 +179,7 @@ func (v *bookView) planRecord(plan *BookActed, own ledger.Origin, a *BookAct, tr
 	if err != nil {
 		return toMake, err
 	}
-	v.compareWithRequest(plan, a, body)
+	plan.Warnings = append(plan.Warnings, v.ignoredFields(a, body)...)
 	if plan.Action, plan.ID = event.Action, event.Content; continues {
 		plan.Book.ID = event.Content
 	}

@@ -39,6 +39,43 @@ func Carry(ctx context.Context, b Books) (waiting bool, err error) {
 	}
 }
 
+// MustCarry reports whether [Carry] has a book to bring forward. b must be in-process.
+func MustCarry(ctx context.Context, b Books) (must bool, err error) {
+	k := b.(*localBooks)
+	own, _ := k.reader.Own()
+	err = k.shelves(ctx, nil, func(s *shelf) error {
+		for seen := map[record.ContentID]bool{}; !must; {
+			next, _ := s.nextDuty(own, seen)
+			if next == nil {
+				break
+			}
+			seen[next.old], must = true, next.create != nil
+		}
+		return nil
+	})
+	return must, err
+}
+
+// AfterCarry returns a copy of b whose calls wait until carried is closed, so that they never see a book
+// that is half brought forward. b must be in-process.
+func AfterCarry(b Books, carried <-chan struct{}) Books {
+	k := *b.(*localBooks)
+	k.carried = carried
+	return &k
+}
+
+func (k *localBooks) awaitCarry(ctx context.Context) error {
+	if k.carried == nil {
+		return nil
+	}
+	select {
+	case <-k.carried:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
 // duty is a step that a node owes to a book of an earlier network.
 type duty struct {
 	old   record.ContentID

@@ -55,7 +55,7 @@ func (k *localBooks) correct(ctx context.Context, a *BookAct, p problem.Progress
 	var parts, proposals []BookAct
 	var noted BookActed
 	if a.Correct.Cancel {
-		ignoredByCancel.warnIgnored(&noted, a.Correct)
+		noted.Warnings = ignoredByCancel.Warnings(a.Correct)
 	}
 	err := k.view(ctx, a.Book, nil, func(v *bookView) (err error) {
 		v.warnOfEarlierLinks(&noted, a.Correct.Ref)
@@ -128,7 +128,9 @@ func summariseCorrection(done *BookActed, parts []BookAct, action book.Action, r
 		done.What = "the correction of entry " + ref + " needs an approval, and is proposed; make it again once it is approved"
 	}
 	for i, one := range done.Batch {
-		done.ID, done.Put = one.ID, one.Put
+		if done.Put == nil || one.Put.Fate != records.Duplicate { // a repeated request reports what it added
+			done.ID, done.Put = one.ID, one.Put
+		}
 		if t, ok := parts[i].prepared.body.(*book.Transaction); ok && t.Replaces != nil && one.Ref != "" {
 			done.Ref, done.What = one.Ref, "entry "+ref+" is reversed, and replaced by "+one.Ref
 			if t.Happened != 0 {

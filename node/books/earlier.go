@@ -28,6 +28,9 @@ type shelf struct {
 
 // shelves calls look with the books of k's ledger, which lead to those of earlier networks.
 func (k *localBooks) shelves(ctx context.Context, p problem.Progress, look func(*shelf) error) error {
+	if err := k.awaitCarry(ctx); err != nil {
+		return err
+	}
 	if err := k.update(ctx, p); err != nil {
 		return err
 	}

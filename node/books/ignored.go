@@ -2,83 +2,55 @@ package books
 
 import (
 	"cmp"
-	"reflect"
 	"slices"
 	"strings"
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
+	"pyvnode/node/problem/ignored"
 )
-
-// effects reports whether fields of a request took effect, by their JSON names. Fields that always do
-// are left out. TestEveryFieldTakesEffect finds one that is missing.
-type effects map[string]bool
-
-// warnIgnored warns of each field that is set in a request but had no effect. The request is not
-// refused, because released programs send such fields with records that are right.
-func (e effects) warnIgnored(plan *BookActed, request any) {
-	for field, value := range reflect.Indirect(reflect.ValueOf(request)).Fields() {
-		if value.IsZero() || value.Kind() == reflect.Slice && value.Len() == 0 {
-			continue
-		}
-		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
-		if field.Anonymous {
-			e.warnIgnored(plan, value.Interface())
-		} else if took, listed := e[name]; listed && !took {
-			plan.Warnings = append(plan.Warnings, name+" was ignored, because it does not apply to this entry")
-		}
-	}
-}
-
-// noEffect lists fields that had no effect, separated by spaces.
-func noEffect(names string) effects {
-	e := effects{}
-	for name := range strings.FieldsSeq(names) {
-		e[name] = false
-	}
-	return e
-}
 
 // Fields that requests ignore in any book.
 var (
-	ignoredByCreate = noEffect("book")
-	ignoredByCancel = noEffect("date amount from to fund category purpose")
+	ignoredByCreate = ignored.Fields("book")
+	ignoredByCancel = ignored.Fields("date", "amount", "from", "to", "fund", "category", "purpose")
 )
 
-// compareWithRequest warns of the fields of an act that its record's body does not reflect.
-func (v *bookView) compareWithRequest(plan *BookActed, a *BookAct, body any) {
+// ignoredFields warns of the fields of an act that its record's body does not reflect.
+// TestEveryFieldTakesEffect finds a field that is missing here.
+func (v *bookView) ignoredFields(a *BookAct, body any) (warnings []string) {
 	if a.prepared != nil {
-		return
+		return nil
 	}
 	switch b := body.(type) {
 	case *book.Transaction:
-		v.transactionEffects(a.Post, b).warnIgnored(plan, a.Post)
+		return v.transactionEffects(a.Post, b).Warnings(a.Post)
 	case *book.Proposal:
 		if a.Continue != nil {
-			noEffect("title trustees approver above").warnIgnored(plan, a.Continue)
-		} else {
-			v.transactionEffects(a.Propose, &book.Transaction{Type: b.Type, Moves: b.Moves, Target: b.Target}).warnIgnored(plan, a.Propose)
+			return ignored.Fields("title", "trustees", "approver", "above").Warnings(a.Continue)
 		}
+		return v.transactionEffects(a.Propose, &book.Transaction{Type: b.Type, Moves: b.Moves, Target: b.Target}).Warnings(a.Propose)
 	case *book.Promise:
 		n, pledge := cmp.Or(a.Pledge, a.Commit), a.Pledge != nil
-		effects{"account": !pledge, "asset": n.Asset == string(b.Asset), "donor": pledge, "commits": pledge}.warnIgnored(plan, n)
+		return ignored.Effects{"account": !pledge, "asset": n.Asset == string(b.Asset), "donor": pledge, "commits": pledge}.Warnings(n)
 	case *book.Rename: // an account for other income cannot become one for gifts
-		effects{"income": b.Income != "" || v.Earns(b.Of) == ""}.warnIgnored(plan, a.Rename)
+		return ignored.Effects{"income": b.Income != "" || v.Earns(b.Of) == ""}.Warnings(a.Rename)
 	case *book.Plan:
 		n := a.Plan
-		effects{"since": n.Since == b.Since.String(), "until": n.Until == b.Until.String(), "category": b.Account == nil}.warnIgnored(plan, n)
+		return ignored.Effects{"since": n.Since == b.Since.String(), "until": n.Until == b.Until.String(), "category": b.Account == nil}.Warnings(n)
 	case *book.Template:
-		if n := a.Template; n.Drop {
-			noEffect("entry type parts category purpose recipient").warnIgnored(plan, n)
-		} else {
-			effects{"type": n.Type == string(b.Type), "parts": n.Entry == ""}.warnIgnored(plan, n)
+		n := a.Template
+		if n.Drop {
+			return ignored.Fields("entry", "type", "parts", "category", "purpose", "recipient").Warnings(n)
 		}
+		return ignored.Effects{"type": n.Type == string(b.Type), "parts": n.Entry == ""}.Warnings(n)
 	case *book.BroughtForward:
-		noEffect("compared_by trustees needed yours joined differences awaited approved changes earlier incomplete").warnIgnored(plan, a.Forward)
+		return ignored.Fields("compared_by", "trustees", "needed", "yours", "joined", "differences", "awaited", "approved", "changes", "earlier", "incomplete").Warnings(a.Forward)
 	}
+	return nil
 }
 
-func (v *bookView) transactionEffects(n *NewTransaction, t *book.Transaction) effects {
+func (v *bookView) transactionEffects(n *NewTransaction, t *book.Transaction) ignored.Effects {
 	moves := v.movesOf(&book.Proposal{Type: t.Type, Moves: t.Moves, Target: t.Target})
 	anyMove := func(fits func(book.Move) bool) bool { return slices.ContainsFunc(moves, fits) }
 	hasAmount := func(m book.Move, text string) bool {
@@ -87,7 +59,7 @@ func (v *bookView) transactionEffects(n *NewTransaction, t *book.Transaction) ef
 	}
 	isHolder := func(account record.ContentID) bool { return !strings.EqualFold(v.Label(account), ResourcePool) }
 	target, found := v.Find(n.Target)
-	return effects{
+	return ignored.Effects{
 		"ref":      t.Ref != "",
 		"date":     t.Date != 0,
 		"amount":   n.Amount != "" && anyMove(func(m book.Move) bool { return hasAmount(m, n.Amount) }),

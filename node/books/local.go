@@ -24,9 +24,10 @@ type localBooks struct {
 	writer records.Writer // nil if read-only
 	live   *livebook.Books
 
-	unjoined bool           // see [BookQuestion]
-	counts   records.Counts // nil if this node has no peers
-	words    paper.Words    // formats dates and amounts in messages
+	unjoined bool            // see [BookQuestion]
+	counts   records.Counts  // nil if this node has no peers
+	words    paper.Words     // formats dates and amounts in messages
+	carried  <-chan struct{} // see [AfterCarry]; may be nil
 
 	motions Motions            // nil if ballots cannot be looked up
 	named   map[string]*Motion // the motions that the current act cites, by the names that it gives

@@ -16,8 +16,22 @@ func (s *shelf) view(b *book.Book) *bookView {
 	def := b.Definition()
 	return &bookView{
 		Book: b, BookName: BookName{ID: b.ID, Title: def.Title, Writer: def.Writer}, shelf: s, parties: s.genesis.Parties,
-		other: func(name string) (*bookView, error) { return findBook(s, name) },
+		other: func(name string) (*bookView, error) { return s.findCurrent(name) },
 	}
+}
+
+// findCurrent is like findBook, but also accepts the IDs that a book had in earlier networks.
+func (s *shelf) findCurrent(name string) (*bookView, error) {
+	v, err := findBook(s, name)
+	if err == nil {
+		return v, nil
+	}
+	for _, b := range slices.Backward(s.all()) {
+		if slices.ContainsFunc(s.link(b).shown().Earlier(), func(id record.ContentID) bool { return Names(name, id, "") }) {
+			return s.view(b), nil
+		}
+	}
+	return nil, err
 }
 
 // findBook looks a book up by name in one network.

@@ -46,13 +46,13 @@ func TestPayout(t *testing.T) {
 	overdue("[{Zakat USD/2 30.00 3000 2022-01-21}]")
 
 	// Neither a weaker promise nor a move to another fund lifts a deadline.
-	actAll(t, b, books.BookAct{Payout: &books.NewPayout{Fund: "Zakat", Days: "0"}}, entry("donation", "Zakat", "d", "1", "2020-01-01"), move("Zakat", "General", "10", "2022-06-01"))
+	actAll(t, b, books.BookAct{Payout: &books.NewPayout{Fund: "Zakat", Days: "0"}}, entry("donation", "Zakat", "d", "1", "2021-06-01"), move("Zakat", "General", "10", "2022-06-01"))
 	status("d", "<nil>")
 	overdue("[{General USD/2 10.00 1000 2022-01-21} {Zakat USD/2 20.00 2000 2022-01-21}]")
 
 	// A new promise covers the money that is there. For money that is moved in, it runs from the move.
 	actAll(t, b, books.BookAct{Payout: &books.NewPayout{Fund: "Zakat", Days: "10"}}, move("General", "Zakat", "40", "2023-01-01"))
-	status("d", "&{2020-01-11 true  0}")
+	status("d", "&{2021-06-11 true  0}")
 	status("g", "&{2023-01-11 true  0}")
 	status("a", "&{2021-12-21 false 2021-03-02 60}")
 }

@@ -111,7 +111,7 @@ func TestStableIDs(t *testing.T) {
 	}
 	n.act("alice", books.BookAct{Book: first.ID.String(), Post: &books.NewTransaction{
 		Type: "donation", Amount: "1", To: first.Accounts[0].ID.String(), Fund: first.Funds[0].ID.String(),
-	}})
+	}}, books.BookAct{Post: &books.NewTransaction{Type: "payment", Amount: "1", Pays: first.ID.String()}})
 }
 
 func TestImportsContinue(t *testing.T) {

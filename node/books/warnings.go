@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pyvnode/node/problem"
+	"pyvnode/node/problem/ignored"
 )
 
 // Findings returns the reasons to doubt a book, as pairs of label and text, with the alarms first.
@@ -113,6 +114,7 @@ func (b warnedBooks) Report(ctx context.Context, q ReportQuestion, p problem.Pro
 	out, err := b.Books.Report(ctx, q, p)
 	if err == nil {
 		out.Warnings, err = Warnings(ctx, b, q.BookQuestion, p)
+		out.Warnings = append(out.Warnings, ignored.Effects{"by": q.Kind == BudgetReport, "currency": q.Kind != BudgetReport}.Warnings(q)...)
 	}
 	return out, err
 }

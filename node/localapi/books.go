@@ -2,7 +2,10 @@ package localapi
 
 import (
 	"context"
+	"crypto/rand"
+	"time"
 
+	"pyvnode/ledger/record"
 	"pyvnode/node/books"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
@@ -43,7 +46,14 @@ func (b remoteBooks) Check(ctx context.Context, q books.BookQuestion, p problem.
 }
 
 func (b remoteBooks) Act(ctx context.Context, a books.BookAct, p problem.Progress) (*books.BookActed, error) {
-	return call(ctx, b.c, operations.ActInBook, a, p)
+	if a.Header == nil && !a.DryRun && (a.Batch != nil || a.Correct != nil) { // the switch may fall between its records
+		header, err := record.NewHeader(time.Now(), rand.Reader)
+		if err != nil {
+			return nil, err
+		}
+		a.Header = &header
+	}
+	return callAcrossSwitch(ctx, b.c, operations.ActInBook, a, p)
 }
 
 func (b remoteBooks) Journal(ctx context.Context, q books.BookQuestion, p problem.Progress, each func(string) error) error {

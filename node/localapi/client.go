@@ -107,7 +107,12 @@ func Dial(ctx context.Context, data string) (*Client, error) {
 		return nil, notReached(data, err)
 	}
 	transport := &http.Transport{
-		DialContext:         func(ctx context.Context, _, _ string) (net.Conn, error) { return where.dial(ctx) },
+		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
+			if now, err := find(data); err == nil { // a port and its token change with each restart
+				return now.dial(ctx)
+			}
+			return where.dial(ctx)
+		},
 		MaxIdleConnsPerHost: 16,
 		MaxConnsPerHost:     32,
 	}

@@ -54,5 +54,6 @@
 //	errors.go        encoding errors
 //	endpoint.go      the socket or port, and how clients find it
 //	restart.go       keeping commands apart from the node's own restarts
+//	switch.go        repeating a write after a change of parties
 //	auth.go          mutual authentication on a TCP port
 package localapi

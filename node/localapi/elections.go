@@ -39,7 +39,7 @@ func (e remoteElections) Strays(ctx context.Context, q ballots.ListBallots, p pr
 }
 
 func (e remoteElections) Act(ctx context.Context, a ballots.Act, p problem.Progress) (*ballots.Acted, error) {
-	return call(ctx, e.c, operations.ActInBallot, a, p)
+	return callAcrossSwitch(ctx, e.c, operations.ActInBallot, a, p)
 }
 
 func (e remoteElections) Enroll(ctx context.Context, in ballots.Enrolling, p problem.Progress) (*ballots.Enrolled, error) {

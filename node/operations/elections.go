@@ -15,7 +15,7 @@ var (
 		Socket: "/v1/elections/list", Route: "GET /elections", Query: "earlier",
 		Summary: "Ballots, including those from before the parties changed.",
 	})
-	ActInBallot = unary(ballots.Elections.Act, Spec{
+	ActInBallot = unary(actInBallot, Spec{
 		Effect: Records, Socket: "/v1/elections/act", Route: "POST /elections", AnyUser: true,
 		Summary: "Write one record of an officer or a desk, if the count would not refuse it.",
 	})
@@ -52,6 +52,14 @@ var (
 	Enroll  = unary(ballots.Elections.Enroll, Spec{Effect: Records, Socket: "/v1/elections/enroll", Needs: users.Officer})
 	Archive = stream(archive, Spec{Socket: "/v1/elections/archive"})
 )
+
+func actInBallot(e ballots.Elections, ctx context.Context, a ballots.Act, p problem.Progress) (*ballots.Acted, error) {
+	done, err := e.Act(ctx, a, p)
+	if err == nil {
+		done.Warnings = append(done.Warnings, ballotEffects(&a).Warnings(a)...)
+	}
+	return done, err
+}
 
 // page is a part of a list. Next is the cursor of the following page, and is empty at the end.
 type page[T any] struct {

@@ -143,6 +143,9 @@ func sendMail(ctx context.Context, c *call, s mail.Sender, m mail.Mailing, withV
 		report, err = s.Send(ctx, v, m)
 		return err
 	})
+	if err == nil {
+		report.Warnings = append(report.Warnings, mailingEffects(&m).Warnings(m)...)
+	}
 	return report, err
 }
 

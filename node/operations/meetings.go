@@ -6,6 +6,7 @@ import (
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/problem"
 )
 
 // The operations on meetings.
@@ -18,7 +19,7 @@ var (
 		Socket: "/v1/meetings/status", Route: "GET /meetings/{meeting}", Needs: users.Officer,
 		Summary: "A meeting's state, agenda and trustees. It is defined, given its members and opened like a ballot.",
 	})
-	Chair = unary(ballots.Meetings.Chair, Spec{
+	Chair = unary(chair, Spec{
 		Effect: Records, Socket: "/v1/meetings/chair", Route: "POST /meetings/{meeting}", Needs: users.Officer,
 		Summary: "Act as the chair: add, edit, move, remove, withdraw, announce, open, close, stop, amend, restate, run-off, note, door or end.",
 	})
@@ -31,6 +32,14 @@ var (
 		Summary: "Check members in and out.",
 	})
 )
+
+func chair(m ballots.Meetings, ctx context.Context, c ballots.Chairing, p problem.Progress) (*ballots.MeetingStatus, error) {
+	s, err := m.Chair(ctx, c, p)
+	if err == nil {
+		s.Warnings = append(s.Warnings, chairEffects(&c).Warnings(c)...)
+	}
+	return s, err
+}
 
 // ParticularsEdit changes the place and the names in a meeting's minutes.
 type ParticularsEdit struct {

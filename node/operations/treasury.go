@@ -61,12 +61,11 @@ type (
 		Mapping bank.Mapping
 		Deriver *vault.Deriver
 	}
-	// Gifts selects the gifts of a period, for one donor or under one tax scheme.
+	// Gifts selects one donor's gifts of a period.
 	Gifts struct {
 		Book   string
 		Period books.Period
 		Donor  string
-		Scheme *treasury.Scheme
 	}
 	// AuditPack says which audit pack to write, and where.
 	AuditPack struct {
@@ -135,11 +134,6 @@ var (
 		func(ctx context.Context, c *call, t *treasury.Treasury, in Gifts) (*treasury.Donated, error) {
 			c.On = in.Book
 			return t.Donated(ctx, books.BookQuestion{Book: in.Book}, in.Donor, in.Period, c.Progress)
-		})
-	TaxClaim = define(exports("book tax-claim", users.Treasurer),
-		func(ctx context.Context, c *call, t *treasury.Treasury, in Gifts) (*treasury.Claim, error) {
-			c.On = in.Book
-			return t.Claim(ctx, books.BookQuestion{Book: in.Book}, in.Period, in.Scheme, c.Progress)
 		})
 	Acknowledge = define(exports("book acknowledge", users.Treasurer),
 		func(ctx context.Context, c *call, t *treasury.Treasury, q books.TraceQuestion) (*treasury.Acknowledged, error) {

@@ -49,6 +49,7 @@ func (x *Exchange) readBody() error {
 		_, _ = io.CopyN(io.Discard, body, limit+drained) // browsers read the answer only after they have sent everything
 		return err
 	}
+	x.body = raw
 	// Without a MaxBytesReader, ParseForm would apply its own limit of 10 MB.
 	x.Body = http.MaxBytesReader(x.Answer, io.NopCloser(bytes.NewReader(raw)), limit)
 	if err == nil && x.Method != http.MethodGet && x.Method != http.MethodHead {

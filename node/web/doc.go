@@ -96,6 +96,7 @@
 //	stream.go         server-sent events
 //	shared.go         caching responses that are the same for everyone
 //	handover.go       keeping the listener and sessions across a restart
+//	held.go           holding writes while the parties change
 //	connections.go    limiting connections
 //	hosts.go          the accepted host names
 //	tls.go            reloading the TLS certificate

@@ -66,6 +66,9 @@ type Exchange struct {
 	server *Server
 	route  *Route
 	tls    bool // the client used TLS, to this server or a trusted proxy
+
+	body   []byte // unless the route is streamed
+	repeat bool   // see held.go
 }
 
 // LoggedIn reports whether the request is authenticated.

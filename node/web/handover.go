@@ -16,12 +16,13 @@ type Handover struct {
 	listener *net.TCPListener
 	sessions *sessionStore
 	cookie   string // its name comes from the node's key, which the restart may replace
+	holding  *holding
 }
 
 // Keep returns the state to pass to the next server. Call it before [Server.Shutdown].
 func (s *Server) Keep() *Handover {
 	s.lasting.kept.Store(true)
-	return &Handover{s.lasting.TCPListener, s.sessions.store, s.sessions.plain.Cookie.Name}
+	return &Handover{s.lasting.TCPListener, s.sessions.store, s.sessions.plain.Cookie.Name, &s.holding}
 }
 
 // Close releases a listener that no server has taken over. It does nothing if k is nil.
@@ -37,6 +38,15 @@ func (k *Handover) take(to *sessions) (*lastingListener, error) {
 	to.store = k.sessions
 	to.plain.Store, to.tls.Store = k.sessions, k.sessions
 	return &lastingListener{TCPListener: k.listener}, k.listener.SetDeadline(time.Time{})
+}
+
+// resume passes the held requests to the next server. It does nothing if k is nil.
+func (k *Handover) resume(next *Server) {
+	if k != nil && k.holding != nil {
+		k.holding.next = next
+		close(k.holding.replaced)
+		k.holding = nil // or every server would keep its predecessor in memory
+	}
 }
 
 // lastingListener is a listener that can be closed for one server and reused by the next.

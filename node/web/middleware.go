@@ -22,6 +22,8 @@ const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src
 
 // ServeHTTP implements [http.Handler].
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	s.holding.active.Add(1)
+	defer s.holding.active.Add(-1)
 	if m, inside := s.mountedAt(r); m != nil {
 		m.ServeHTTP(w, inside)
 		return
@@ -41,7 +43,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	x := &Exchange{Request: r, Answer: w, server: s}
 	x.Language, _ = s.language(r.Header.Get("Accept-Language"))
 	x.From, x.tls = s.clientAddress(r)
-	if err := s.serve(x); err != nil {
+	if err := s.serve(x); err != nil && (!x.repeat || !s.hold(w, r, x.body)) {
 		x.sendError(err)
 	}
 }
@@ -85,7 +87,7 @@ func (s *Server) serve(x *Exchange) error {
 	if x.route.Shared {
 		return x.sendShared()
 	}
-	return x.route.Handle(x)
+	return x.handle()
 }
 
 // redirectToLanguage redirects to the page in the browser's language or, failing that, in the

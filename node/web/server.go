@@ -156,6 +156,7 @@ type Server struct {
 	streams    *Slots
 	uploading  chan struct{} // holds a value while an upload is handled
 	mounted    []mounted     // sites below this one
+	holding    holding
 
 	serving    chan struct{}   // closed when Serve is called
 	stopping   context.Context // cancelled when the node stops
@@ -182,6 +183,7 @@ func newServer(o Options, site Site) (*Server, error) {
 			return nil, &settings.Error{Where: settings.WebURL, Detail: err.Error()}
 		}
 	}
+	s.holding.replaced = make(chan struct{})
 	s.welcome.codes = map[[sha256.Size]byte]time.Time{}
 	s.stopping, s.stop = context.WithCancel(context.Background())
 	if err := s.readEmbedded(); err != nil {
@@ -299,6 +301,7 @@ func (s *Server) Href(path string) string { return s.o.Base + path }
 // Serve answers requests until shutdown, and then returns nil.
 func (s *Server) Serve() error {
 	close(s.serving)
+	s.o.Kept.resume(s)
 	serve := s.http.Serve
 	if s.http.TLSConfig != nil {
 		serve = func(l net.Listener) error { return s.http.ServeTLS(l, "", "") }
@@ -325,8 +328,8 @@ func (s *Server) Shutdown() error {
 	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
 	defer cancel()
 	var err error
-	if s.http != nil && s.http.Shutdown(ctx) != nil {
-		err = s.http.Close() // browsers can retry
+	if s.http != nil {
+		err = s.drain(ctx)
 	}
 	err = errors.Join(err, s.closeMounted())
 	s.background.Wait()

@@ -242,6 +242,14 @@ test("a donation that is corrected after the close stays in its year", async () 
   await page.getByRole("row", { name: "Fran Testa" }).getByText("without a declaration").waitFor();
   assert.match(await readFile(await download(() => choose(page, "Download all that are left out")), "utf8"), /Amina Haddad,900\.00,GBP,a donor without a declaration/);
   await looked(page, "tax-claim");
+  await page.getByLabel("First name or initial").fill("Idalia");
+  await press(page, "Confirm the ticked donors");
+  await page.getByRole("row", { name: "Idalia" }).waitFor();
+  await press(page, "Mark as claimed");
+  await page.getByRole("row", { name: "Ida B. Marsh" }).getByText("already in claim 1").waitFor();
+  await page.getByText("Withdraw a claim").click();
+  await press(page, "Withdraw claim 1");
+  await page.getByRole("row", { name: "Idalia" }).waitFor();
   await choose(page, "Receipts and payments");
   await looked(page, "book-report");
   await page.goto(`${book}/report/statement?of=Bank`);

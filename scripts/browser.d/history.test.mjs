@@ -66,6 +66,7 @@ test("the book, its gifts and their receipts span an approved change", async () 
   await looked(ours, "history-book");
   await visit(ours, office, `books/${book}/entry?ref=G1`);
   await ours.getByRole("link", { name: "Record a refund" }).waitFor();
+  await looked(ours, "history-entry");
 
   const page = await visitor(browser);
   const site = (await office.json("status")).web_public;

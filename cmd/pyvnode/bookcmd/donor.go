@@ -19,6 +19,12 @@ import (
 const aboutVault = `On the treasurer's node, names come from the vault. Without the vault, as in an export, gifts show only
 private IDs and published names.`
 
+// followedReport is a report with a step that runs only once it has been written.
+type followedReport struct {
+	cli.Report
+	then func() error
+}
+
 // newBookPrivate builds a report command that takes people's names from the vault.
 func newBookPrivate[Out cli.Report](a *cli.App, cmd *cobra.Command, ask func(context.Context, *treasury.Treasury, []string, problem.Progress) (Out, error)) *cobra.Command {
 	return newBookNaming(a, cmd, func([]string) bool { return true }, ask)
@@ -43,6 +49,12 @@ func newBookNaming[Out cli.Report](
 			p.Stop()
 			if err != nil {
 				return err
+			}
+			if followed, ok := any(out).(followedReport); ok {
+				if err := a.PrintReport(&f, followed.Report); err != nil {
+					return err
+				}
+				return followed.then()
 			}
 			return a.PrintReport(&f, out)
 		})

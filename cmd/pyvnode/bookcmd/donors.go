@@ -29,7 +29,8 @@ making them identical. Later statement imports recognise the bank's spelling. Th
 only a random ID for each gift.
 
 For tax claims, enter the date of a donor's declaration under "declaration". "declared from" and "declared until" limit
-the days that it covers, and a reason under "not claimable" excludes one gift.
+the days that it covers, and a reason under "not claimable" excludes one gift. To confirm how a donor appears in a
+claim, fill in "title", "first name", "last name" and "house" for their newest gift.
 
 ` + aboutVault,
 		Example: `  pyvnode book donors "Relief fund" --since 2026-01-01 --as csv --output donors.csv

@@ -19,7 +19,8 @@ import (
 func newBookTaxClaimCmd(a *cli.App) *cobra.Command {
 	var days books.Period
 	var scheme string
-	var leftOut bool
+	var leftOut, record bool
+	var withdraw int
 	cmd := &cobra.Command{
 		Use:   "tax-claim BOOK --scheme SCHEME",
 		Short: "List donors for a tax claim, such as Gift Aid",
@@ -29,19 +30,35 @@ those in node/books/treasury/schemes, and give its name.
 A gift is claimed only if a declaration covers it. Enter declarations in the table that "pyvnode book donors" writes and
 reads. Gift Aid follows HMRC's rules for names, addresses, accounting periods and time limits.
 
-Every gift that is left out is listed with the reason. A CSV file holds only the claim; --left-out writes that list instead.`,
+Every gift that is left out is listed with the reason. A CSV file holds only the claim; --left-out writes that list instead.
+A donor whose name or house is unclear is left out until you confirm it in the same table.
+
+Add --record to the claim that you send, so that later ones leave its gifts out. They also report claimed gifts that
+were refunded since.`,
 		Example: `  pyvnode book tax-claim "Relief fund" --scheme gift-aid --since 2026-04-06 --until 2027-04-05 --as csv --output claim.csv`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 	}
 	cli.AddPeriodFlags(cmd, &days)
 	cmd.Flags().StringVar(&scheme, "scheme", "", "tax scheme: "+strings.Join(treasury.Schemes(), ", ")+", or a file of your own")
 	cmd.Flags().BoolVar(&leftOut, "left-out", false, "list only the gifts that are left out, with the reasons")
+	cmd.Flags().BoolVar(&record, "record", false, "record the claim as sent, once it is written")
+	cmd.Flags().IntVar(&withdraw, "withdraw", 0, "first withdraw the recorded claim with this number, so that its gifts count again")
 	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (cli.Report, error) {
 		s, err := schemeOf(scheme)
 		if err != nil {
 			return nil, err
 		}
-		claim, err := operations.TaxClaim.Run(ctx, a.Caller().Showing(p), t, operations.Gifts{Book: args[0], Period: days, Scheme: s})
+		if record && leftOut {
+			return nil, terminal.UsageError("--record cannot be combined with --left-out", "")
+		}
+		if withdraw != 0 {
+			if err := operations.WithdrawClaim.Do(ctx, a.Caller(), t, operations.ClaimNumber{Book: args[0], Number: withdraw}); err != nil {
+				return nil, err
+			}
+			a.Talk("Claim %d is withdrawn.", withdraw)
+		}
+		q := operations.ClaimQuestion{Book: args[0], Period: days, Custom: s}
+		claim, err := operations.TaxClaim.Run(ctx, a.Caller().Showing(p), t, q)
 		if err != nil {
 			return nil, err
 		}
@@ -53,12 +70,24 @@ Every gift that is left out is listed with the reason. A CSV file holds only the
 				a.Talk("%s", terminal.Printable(text))
 			}
 		}
-		return claim, nil
+		return followedReport{claim, func() error {
+			if !record {
+				if claim.Digest != "" && !a.JSON() {
+					a.Talk("The claim is not recorded. If you send it, repeat this with --record.")
+				}
+				return nil
+			}
+			done, err := operations.RecordClaim.Run(ctx, a.Caller(), t, operations.SentClaim{ClaimQuestion: q, Digest: claim.Digest})
+			if err == nil {
+				a.Talk("It is recorded as claim %d.", done.Number)
+			}
+			return err
+		}}, nil
 	})
 }
 
 // omittedGifts is a claim whose page lists the gifts that it leaves out.
-type omittedGifts struct{ *treasury.Claim }
+type omittedGifts struct{ *treasury.ClaimDraft }
 
 func (o omittedGifts) Page() *paper.Page { return o.OmittedPage(paper.Words{}) }
 

@@ -56,7 +56,9 @@ func (a *App) Configure(cmd *cobra.Command) error {
 		return err
 	}
 	if cfg.DataError() == nil && !isServer(cmd) {
-		a.endCommand = localapi.BeginCommand(cmd.Context(), cfg.Data())
+		ctx, end := localapi.WithCommand(cmd.Context(), cfg.Data())
+		cmd.SetContext(ctx)
+		a.endCommand = end
 	}
 	a.Config, a.Format = cfg, cfg.Format()
 	a.Levels = settings.NewLevels(cfg.LogLevel())

@@ -13,6 +13,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
+	"pyvnode/node/localapi"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
@@ -73,6 +74,7 @@ If the network has other writers, the node must be running, because it checks it
 				return terminal.UsageError("give one of: key=value arguments, --payload, --file, --stdin", terminal.HelpHint(cmd))
 			}
 			return a.PutAndWait(cmd.Context(), &waiting, func() error {
+				localapi.AwaitSwitch(cmd.Context(), a.Config.Data()) // the input cannot be read twice
 				return a.WithWriter(cmd.Context(), func(w *intake.Writer) error {
 					return putFiles(cmd.Context(), a, w, kind, files, failFast, &waiting)
 				})
@@ -99,7 +101,7 @@ func putOne(a *cli.App, cmd *cobra.Command, kind string, args []string, payload 
 		return terminal.UsageError("no kind given", "name the kind of the record with --kind")
 	}
 	ctx := cmd.Context()
-	return a.WithWriter(ctx, func(w *intake.Writer) error {
+	put := func(w *intake.Writer) error {
 		if err := w.CheckWritable(kind); err != nil {
 			return err
 		}
@@ -117,7 +119,8 @@ func putOne(a *cli.App, cmd *cobra.Command, kind string, args []string, payload 
 		}
 		waiting.Add(out)
 		return printPut(a, a.Stdout, "", out)
-	})
+	}
+	return localapi.AcrossSwitch(ctx, a.Config.Data(), func() error { return a.WithWriter(ctx, put) })
 }
 
 // putFiles stores the records in files, or those on standard input if files is empty.

@@ -41,6 +41,7 @@ var events = []event{
 	{"attach", 2, running, (*world).attach, [][]string{index}},
 	{"import", 2, running, (*world).importLine, nil},
 	{"amend", 2, running | upgraded, (*world).amend, [][]string{index}},
+	{"refund", 2, running | upgraded, (*world).refund, [][]string{index}},
 	{"mail", 2, running | upgraded, (*world).mail, nil},
 	{"open", 1, everyone, (*world).openBallot, nil},
 	{"vote", 4, everyone, (*world).vote, nil},
@@ -76,6 +77,7 @@ var events = []event{
 	{"add-party", 2, everyone, (*world).addParty, nil},
 	{"remove-party", 1, everyone, (*world).removeParty, nil},
 	{"rotate-key", 2, everyone, (*world).rotateKey, nil},
+	{"busy-switch", 1, everyone | upgraded, (*world).busySwitch, nil},
 	{"new-treasurer", 1, everyone | upgraded | plugged, (*world).newTreasurer, nil},
 }
 

@@ -81,7 +81,7 @@ func (w *world) checkAuditPack() {
 
 	total := 0.0
 	for _, id := range w.facts.ids(kindGift) {
-		total += must(strconv.ParseFloat(id, 64))
+		total += must(strconv.ParseFloat(id, 64)) - w.refunded(id)
 		named := w.facts[fact{kindDonor, id}] != ""
 		require(strings.Contains(entries, id) && strings.Contains(entries, donorOf(id)) == named, "the gift of %s is wrong in:\n%s", id, entries)
 	}

@@ -24,6 +24,7 @@ type kind string
 // A gift's ID is its amount, which is unique. A ballot's ID is its title.
 const (
 	kindGift    kind = "gift"    // its date
+	kindRefund  kind = "refund"  // the refunded part of a gift
 	kindDonor   kind = "donor"   // the name of a gift's donor
 	kindReceipt kind = "receipt" // the content of a gift's receipt
 	kindBallot  kind = "ballot"  // its phase
@@ -34,7 +35,9 @@ const (
 )
 
 // onLedger reports whether partners replicate facts of this kind.
-func (k kind) onLedger() bool { return k == kindGift || k == kindBallot || k == kindVotes }
+func (k kind) onLedger() bool {
+	return k == kindGift || k == kindRefund || k == kindBallot || k == kindVotes
+}
 
 // facts maps facts to their values, which are never empty.
 type facts map[fact]string
@@ -129,7 +132,7 @@ func (m *machine) observe() facts {
 
 type entry struct {
 	Ref, Date, Type, Who string
-	Ended                string // set for an entry of an earlier network
+	Refunded             []struct{ Balance string }
 	Moves                []struct{ Amount string }
 	Attached             []string
 }
@@ -151,6 +154,9 @@ func (m *machine) observeBook(got facts) {
 	for id, e := range m.gifts() {
 		got.put(fact{kindGift, id}, e.Date)
 		got.put(fact{kindDonor, id}, e.Who)
+		for _, r := range e.Refunded {
+			got.put(fact{kindRefund, id}, r.Balance)
+		}
 		if len(e.Attached) == 0 {
 			continue
 		}

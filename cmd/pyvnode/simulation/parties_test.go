@@ -3,9 +3,13 @@
 package simulation
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
+	"sync/atomic"
+
+	"golang.org/x/sync/errgroup"
 )
 
 const maxPartners = 2
@@ -78,6 +82,36 @@ func (w *world) rotateKey([]string) {
 	w.office.run("identity", "--next")
 	w.changeParties(w.parties(), "--replace", w.office.party)
 	w.backupDue = true
+}
+
+// busySwitch rotates the key while the treasurer books gifts. None may fail, or be booked twice.
+func (w *world) busySwitch([]string) {
+	office, ids := w.office, make([]string, 40)
+	for i := range ids {
+		ids[i] = w.newGiftID()
+	}
+	var switched atomic.Bool
+	var booked []string
+	var treasurer errgroup.Group
+	w.closeBallot(nil)
+	old := office.status().Network
+	treasurer.Go(func() error {
+		return attempt(func() {
+			for _, id := range ids {
+				if switched.Load() || office.status().Network != old {
+					return
+				}
+				office.run("book", "donate", book, id, "--to", "Bank", "--ref", "G"+id, "--date", giftDate)
+				booked = append(booked, id)
+			}
+		})
+	})
+	err := attempt(func() { w.rotateKey(nil) })
+	switched.Store(true)
+	check(errors.Join(err, treasurer.Wait()))
+	for _, id := range booked {
+		w.set(fact{kindGift, id}, giftDate)
+	}
 }
 
 // newTreasurer replaces the office by a new party, which takes over the book and the vault.

@@ -43,7 +43,7 @@ var fixedSequences = map[string]string{
 	"lost names":      "add-party backup gift restore stop-partner restart gift",
 	"emailed cards":   "cards:hang-up move:0:list move:1:card crash deliver backup restore move:2:list cards:policy",
 	"upgrade outbox":  "cards:limit upgrade move:0:list",
-	"handover":        "rotate-key import mail erase:0 backup purge damage-relay:empty",
+	"handover":        "refund:0 busy-switch amend:0 refund:0 import mail erase:0 backup purge damage-relay:empty",
 	"new treasurer":   "attach:0 add-party new-treasurer gift mail remove-party restart",
 	"upgrade":         "attach:0 vote rotate-key import backup upgrade backup vote restore",
 }

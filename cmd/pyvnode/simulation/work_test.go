@@ -7,6 +7,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -79,13 +80,22 @@ func (w *world) importedGifts() []string {
 // amend moves an imported gift to a later day.
 func (w *world) amend(args []string) {
 	gift := fact{kindGift, pick(w.importedGifts(), args[0])}
-	if w.office.gifts()[gift.id].Ended != "" { // the ledger of an earlier network is final
-		w.importLine(nil)
-		gift.id = slices.Max(w.importedGifts())
-	}
 	date := must(time.Parse(time.DateOnly, w.facts[gift])).AddDate(0, 0, 2).Format(time.DateOnly)
 	w.office.unlocked("book", "amend", book, w.office.gifts()[gift.id].Ref, "--date", date)
 	w.set(gift, date)
+}
+
+// refund gives back 1.00 of a gift that was not imported, and then tries to give back all of it too.
+func (w *world) refund(args []string) {
+	id := pick(slices.DeleteFunc(w.facts.ids(kindGift), func(id string) bool { return w.imported[id] }), args[0])
+	w.office.run("book", "refund", book, "G"+id, "1.00")
+	w.set(fact{kindRefund, id}, fmt.Sprintf("%.2f", w.refunded(id)+1))
+	_, err := w.office.try("book", "refund", book, "G"+id, id)
+	require(hasReason(err, "exceeds-gift"), "a gift can be refunded twice: %v", err)
+}
+
+func (w *world) refunded(gift string) float64 {
+	return must(strconv.ParseFloat("0"+w.facts[fact{kindRefund, gift}], 64))
 }
 
 // unthanked returns the gifts whose donors have an email address, but no acknowledgement.

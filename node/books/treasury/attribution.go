@@ -21,6 +21,8 @@ type Donors struct {
 	books.BookName
 	books.Days
 	Gifts []GiftOf `json:"gifts"` // in book order
+
+	newest map[string]string // the reference of each corrected entry's newest version
 }
 
 // GiftOf is a gift with its donor.
@@ -90,7 +92,7 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 	if err != nil {
 		return nil, err
 	}
-	out := &Donors{BookName: b.BookName, Days: days, Gifts: []GiftOf{}}
+	out := &Donors{BookName: b.BookName, Days: days, Gifts: []GiftOf{}, newest: map[string]string{}}
 	declared, err := t.declarations(b)
 	if err != nil {
 		return nil, err
@@ -116,6 +118,9 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 		}
 	}
 	err = t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
+		for _, ref := range one.Replaces {
+			out.newest[ref] = one.Ref
+		}
 		if len(givenBy(one)) == 0 || one.Day() < days.Since || one.Day() > days.Until {
 			return nil
 		}
@@ -149,10 +154,7 @@ func (t *Treasury) NameDonors(ctx context.Context, q books.BookQuestion, in io.R
 	if err != nil {
 		return nil, err
 	}
-	byRef := map[string]*GiftOf{}
-	for i := range now.Gifts {
-		byRef[now.Gifts[i].Ref] = &now.Gifts[i]
-	}
+	byRef := now.byRef()
 	order := dateOrder(rows, byRef)
 	changed = &Donors{BookName: now.BookName, Days: now.Days, Gifts: []GiftOf{}}
 	var entries []vault.Entry
@@ -165,6 +167,9 @@ func (t *Treasury) NameDonors(ctx context.Context, q books.BookQuestion, in io.R
 		donor := gift.Donor
 		for n, field := range donorFields(&donor) {
 			*field = row[donorHeadings[n]]
+		}
+		if bad := editClaimName(&donor, gift, row, headings); bad != "" {
+			return nil, problem.Refuse(problem.ClassBad, "bad-table", "nothing was changed", "row %d of the table: %s", i+2, bad)
 		}
 		if gift.Donor.Name != "" && donor.Name != "" {
 			if renamed[gift.Donor.Name] == nil {
@@ -200,20 +205,32 @@ func (t *Treasury) NameDonors(ctx context.Context, q books.BookQuestion, in io.R
 		if donor.Name == "" {
 			return nil, problem.Refuse(problem.ClassBad, "bad-table", "nothing was changed; write the name of the donor, or destroy the entry of somebody who is to be forgotten", "row %d of the table has no name any more", i+2).Try(problem.ForgetPerson)
 		}
-		e := vault.NewEntry(now.ID.String(), donor)
-		entries = append(entries, e, vault.NewEntry(now.ID.String(), vault.Person{Name: donorNote, Number: gift.Ref, Notes: e.ID.String()}))
-		if said != "" {
-			entries = append(entries, vault.NewEntry(now.ID.String(), vault.Person{Name: declarationNote, Number: said, Notes: e.ID.String()}))
-		}
 		gift.Donor, gift.Declared = donor, said
+		entries = append(entries, gift.donorEntries(now.ID.String())...)
 		changed.Gifts = append(changed.Gifts, *gift)
 	}
-	for some := range slices.Chunk(entries, vault.MaxBatch) {
-		if _, err := t.Vault.Put(ctx, some...); err != nil {
-			return nil, err
-		}
+	if err := t.putEntries(ctx, entries); err != nil {
+		return nil, err
 	}
 	return changed, t.renameByRule(ctx, q, renamed, p)
+}
+
+func (d *Donors) byRef() map[string]*GiftOf {
+	all := map[string]*GiftOf{}
+	for i := range d.Gifts {
+		all[d.Gifts[i].Ref] = &d.Gifts[i]
+	}
+	return all
+}
+
+// donorEntries returns the vault entries that give the gift its donor and declaration.
+func (g *GiftOf) donorEntries(bookID string) []vault.Entry {
+	e := vault.NewEntry(bookID, g.Donor)
+	all := []vault.Entry{e, vault.NewEntry(bookID, vault.Person{Name: donorNote, Number: g.Ref, Notes: e.ID.String()})}
+	if g.Declared != "" {
+		all = append(all, vault.NewEntry(bookID, vault.Person{Name: declarationNote, Number: g.Declared, Notes: e.ID.String()}))
+	}
+	return all
 }
 
 // dateOrder works out whether a spreadsheet wrote the day or the month first. The gifts' dates are
@@ -283,6 +300,9 @@ func (d *Donors) PageIn(w paper.Words) *paper.Page {
 	for _, c := range termColumns {
 		p.Heads = append(p.Heads, paper.Head{Name: c.heading, Spare: true})
 	}
+	for _, heading := range claimNameHeadings {
+		p.Heads = append(p.Heads, paper.Head{Name: heading, Spare: true})
+	}
 	for i := range d.Gifts {
 		g := &d.Gifts[i]
 		row := []string{w.Date(g.Date), w.Amount(g.Amount), g.Asset.Name(), g.Ref}
@@ -292,6 +312,10 @@ func (d *Donors) PageIn(w paper.Words) *paper.Page {
 		row = append(row, g.Declared)
 		for _, c := range termColumns {
 			row = append(row, *c.field(g))
+		}
+		name := confirmedName(&g.Donor)
+		for _, field := range name.fields() {
+			row = append(row, *field)
 		}
 		p.Rows = append(p.Rows, row)
 	}

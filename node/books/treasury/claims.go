@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"embed"
 	"encoding/json"
 	"fmt"
@@ -109,6 +110,19 @@ type Claim struct {
 	Earliest book.Date          `json:"earliest,omitempty"` // the date of the first gift that is claimed
 	LeftOut  []string           `json:"left_out"`           // reasons for omitting donors, with counts
 	Omitted  []OmittedGift      `json:"omitted"`            // every gift of the period that is not claimed
+	// Cautions are what the treasurer must check before sending the claim.
+	Cautions []string `json:"warnings"`
+}
+
+// ClaimDraft is a claim with what it takes to complete and record it.
+type ClaimDraft struct {
+	Claim
+	Digest      string             `json:"digest"` // identifies its gifts and amounts; empty if there are none
+	Unconfirmed []UnconfirmedDonor `json:"unconfirmed"`
+	Recorded    []RecordedClaim    `json:"recorded"` // the earlier claims, oldest first
+
+	history *claimHistory
+	amounts map[giftKey]int64 // what recording it adds to the history
 }
 
 // OmittedGift is a gift that a claim leaves out.
@@ -121,16 +135,17 @@ type OmittedGift struct {
 // donorTotal is one row of a claim.
 type donorTotal struct {
 	person   vault.Person
+	name     ClaimName
 	declared string
 	gifts    []DonatedGift // by date, in one asset
 }
 
 // fields returns the values that a scheme's columns can refer to, by field name.
 func (c *donorTotal) fields(s *Scheme) map[string]string {
-	p, name := &c.person, splitName(c.person.Name)
+	p, name := &c.person, c.name
 	all := map[string]string{
-		"": "", "title": name.title, "first": name.first, "last": name.last, "name": p.Name,
-		"house": houseOf(p.Address), "address": addressOf(p), "addr1": p.Address, "addr2": p.Address2, "zip": strings.ToUpper(p.Zip), "city": p.City, "country": p.Country,
+		"": "", "title": name.Title, "first": name.First, "last": name.Last, "name": p.Name,
+		"house": name.House, "address": addressOf(p), "addr1": p.Address, "addr2": p.Address2, "zip": strings.ToUpper(p.Zip), "city": p.City, "country": p.Country,
 		"phone": p.Phone, "email": p.Email, "number": p.Number, "born": p.Born, "declared": c.declared, "date": "", "year": "", "amount": "",
 	}
 	if len(c.gifts) > 0 {
@@ -149,7 +164,7 @@ var fieldWords = map[string]string{"first": "first name", "last": "name", "house
 
 // claimBuilder applies a scheme's rules to a book's gifts.
 type claimBuilder struct {
-	*Claim
+	*ClaimDraft
 	year    book.YearStart
 	today   book.Date
 	leftOut map[string]map[*donorGroup]bool // by reason
@@ -158,6 +173,15 @@ type claimBuilder struct {
 // Claim lists, for a tax office, the monetary gifts that a declaration of their donor covers, and
 // why the others are left out.
 func (t *Treasury) Claim(ctx context.Context, q books.BookQuestion, of books.Period, s *Scheme, p problem.Progress) (*Claim, error) {
+	draft, err := DraftClaim(ctx, t, q, of, s, p)
+	if err != nil {
+		return nil, err
+	}
+	return &draft.Claim, nil
+}
+
+// DraftClaim is like [Treasury.Claim], for a claim that may then be recorded.
+func DraftClaim(ctx context.Context, t *Treasury, q books.BookQuestion, of books.Period, s *Scheme, p problem.Progress) (*ClaimDraft, error) {
 	if t.Vault == nil {
 		return nil, vault.ErrNoVault
 	}
@@ -173,7 +197,14 @@ func (t *Treasury) Claim(ctx context.Context, q books.BookQuestion, of books.Per
 	if err != nil {
 		return nil, err
 	}
-	out := &Claim{BookName: all.BookName, Days: days, Scheme: s, Rows: [][]string{}, LeftOut: []string{}, Omitted: []OmittedGift{}}
+	history, err := t.claimHistory(balance, all)
+	if err != nil {
+		return nil, err
+	}
+	out := &ClaimDraft{
+		Claim:       Claim{BookName: all.BookName, Days: days, Scheme: s, Rows: [][]string{}, LeftOut: []string{}, Omitted: []OmittedGift{}, Cautions: []string{}},
+		Unconfirmed: []UnconfirmedDonor{}, Recorded: history.claims, history: history, amounts: map[giftKey]int64{},
+	}
 	b := claimBuilder{out, balance.YearStart, book.DateOf(time.Now()), map[string]map[*donorGroup]bool{}}
 	for _, donor := range groupByDonor(all.Gifts) {
 		b.addDonor(donor)
@@ -187,6 +218,15 @@ func (t *Treasury) Claim(ctx context.Context, q books.BookQuestion, of books.Per
 		out.LeftOut = append(out.LeftOut, problem.Plural(len(donors), "donor", "donors")+" "+reason)
 	}
 	slices.Sort(out.LeftOut)
+	if books.RequireHistory(balance) == nil { // otherwise claimed gifts may only seem to be gone
+		b.reportOverclaims(all.Gifts)
+	}
+	if n := len(out.Unconfirmed); n > 0 {
+		out.Cautions = append(out.Cautions, "the name or house of "+problem.Plural(n, "donor", "donors")+" is not confirmed yet")
+	}
+	if len(out.amounts) > 0 {
+		out.Digest = fmt.Sprintf("%.16x", sha256.Sum256(fmt.Append(nil, out.amounts))) // maps are printed in key order
+	}
 	return out, nil
 }
 
@@ -210,6 +250,13 @@ func (b *claimBuilder) addDonor(donor *donorGroup) {
 			continue
 		}
 		for _, gift := range g.given {
+			if earlier := b.history.gifts[giftKey{gift.Ref, gift.Asset}]; earlier.Units >= gift.units {
+				b.omit(donor, fmt.Sprintf("with a gift that is already in claim %d", earlier.Claim), gift)
+				continue
+			} else if earlier.Units > 0 { // it has been corrected upwards
+				gift.units -= earlier.Units
+				gift.Kept = gift.Asset.Text(gift.units)
+			}
 			if reason := b.giftFault(donor, declarations, g, &gift); reason != "" {
 				b.omit(donor, reason, gift)
 				continue
@@ -221,9 +268,13 @@ func (b *claimBuilder) addDonor(donor *donorGroup) {
 			rows[period] = append(rows[period], gift)
 		}
 	}
+	name, unconfirmed := donor.claimName(b.Scheme)
+	if unconfirmed && len(rows) > 0 && donor.person.Address != "" {
+		b.Unconfirmed = append(b.Unconfirmed, name)
+	}
 	for _, period := range slices.Sorted(maps.Keys(rows)) {
 		slices.SortStableFunc(rows[period], func(a, b DonatedGift) int { return cmp.Compare(a.Date, b.Date) })
-		b.addRow(donor, &donorTotal{donor.person, declared, rows[period]})
+		b.addRow(donor, &donorTotal{donor.person, name.ClaimName, declared, rows[period]}, name.Doubtful)
 	}
 }
 
@@ -257,7 +308,7 @@ func (b *claimBuilder) giftFault(donor *donorGroup, declarations []declaration, 
 }
 
 // addRow adds a row, or omits its gifts if the donor's details do not meet the scheme's rules.
-func (b *claimBuilder) addRow(donor *donorGroup, c *donorTotal) {
+func (b *claimBuilder) addRow(donor *donorGroup, c *donorTotal, doubtful bool) {
 	s, total := b.Scheme, totalOf(c.gifts)[0]
 	fields, reason := c.fields(s), ""
 	if s.Rules == hmrcRules {
@@ -268,6 +319,9 @@ func (b *claimBuilder) addRow(donor *donorGroup, c *donorTotal) {
 			reason = cmp.Or(reason, "without "+cmp.Or(fieldWords[need], need))
 		}
 	}
+	if doubtful {
+		reason = cmp.Or(reason, "whose name or house is unclear: confirm it")
+	}
 	if least, err := total.Asset.Units(s.Least); err == nil && total.Units < least {
 		reason = fmt.Sprintf("with less than %s %s", s.Least, s.Currency)
 	}
@@ -275,6 +329,9 @@ func (b *claimBuilder) addRow(donor *donorGroup, c *donorTotal) {
 		b.omit(donor, reason, c.gifts...)
 		b.Total = books.BalanceOf(total.Asset, b.Total.Units)
 		return
+	}
+	for _, gift := range c.gifts {
+		b.amounts[giftKey{gift.Ref, gift.Asset}] = gift.units
 	}
 	var row []string
 	for _, column := range s.Columns {
@@ -292,7 +349,7 @@ func (c *Claim) Warnings() (all []string) {
 	if c.tooLong() {
 		all = append(all, tooManyRows)
 	}
-	return all
+	return append(all, c.Cautions...)
 }
 
 // Page returns the claim as a printable page.
@@ -301,6 +358,7 @@ func (c *Claim) Page() *paper.Page { return c.PageIn(paper.Words{}) }
 // PageIn is like Page but formats dates and amounts with w.
 func (c *Claim) PageIn(w paper.Words) *paper.Page {
 	p := &paper.Page{Title: c.Scheme.Name + " claim", About: [][2]string{{"book", c.Title}, {"period", c.Days.In(w)}}, Rows: c.Rows}
+	p.About = append(p.About, books.OrganisationFacts(c.BookName)...)
 	if c.Total.Asset != "" {
 		p.About = append(p.About, [2]string{"in all", w.Amount(c.Total.Balance) + " " + c.Total.Asset.Name()})
 	}
@@ -310,6 +368,9 @@ func (c *Claim) PageIn(w paper.Words) *paper.Page {
 	if c.tooLong() {
 		p.About = append(p.About, [2]string{"warning", tooManyRows})
 	}
+	for _, text := range c.Cautions {
+		p.About = append(p.About, [2]string{"to check", text})
+	}
 	for _, text := range c.LeftOut {
 		p.About = append(p.About, [2]string{"left out", text})
 	}
@@ -318,6 +379,19 @@ func (c *Claim) PageIn(w paper.Words) *paper.Page {
 	}
 	if len(c.Omitted) > 0 {
 		p.Annex = c.OmittedPage(w)
+	}
+	return p
+}
+
+// Page returns the claim as a printable page that also lists the recorded claims.
+func (c *ClaimDraft) Page() *paper.Page { return c.PageIn(paper.Words{}) }
+
+// PageIn is like Page but formats dates and amounts with w.
+func (c *ClaimDraft) PageIn(w paper.Words) *paper.Page {
+	p := c.Claim.PageIn(w)
+	for _, r := range c.Recorded {
+		text := fmt.Sprintf("%s %s, recorded on %s", w.Amount(r.Total.Balance), r.Total.Asset.Name(), w.Day(r.Date))
+		p.About = append(p.About, [2]string{fmt.Sprint("claim ", r.Number), text})
 	}
 	return p
 }

@@ -48,6 +48,8 @@
 //	namesakes.go     telling donors with the same name apart
 //	claims.go        tax claims; see the schemes directory
 //	declarations.go  the gifts that a donor's declaration covers
+//	claimed.go       recorded claims
+//	claimnames.go    confirmed names and houses
 //	giftaid.go       HMRC's rules for names and addresses
 //	attribution.go   naming or correcting a gift's donor afterwards
 //	letters.go       localised letters to donors; see the texts directory

@@ -19,6 +19,7 @@ const (
 
 	hmrcMaxRows  = 1000
 	hmrcMaxName  = 35 // characters
+	hmrcMaxTitle = 4
 	hmrcMaxHouse = 40
 )
 
@@ -83,6 +84,10 @@ func splitName(text string) (n personName) {
 	return n
 }
 
+func isAbroad(p *vault.Person) bool {
+	return !slices.Contains(ukNames, strings.Join(wordsOf(p.Country), "")) || crownPostcodes.MatchString(strings.ToUpper(p.Zip))
+}
+
 // fitForHMRC rewrites a row's fields as HMRC's schedule requires. It returns why that is not
 // possible, or "".
 func fitForHMRC(p *vault.Person, fields map[string]string) string {
@@ -101,7 +106,7 @@ func fitForHMRC(p *vault.Person, fields map[string]string) string {
 	}
 	postcode := strings.ToUpper(strings.Join(wordsOf(p.Zip), ""))
 	switch parts := ukPostcode.FindStringSubmatch(postcode); {
-	case !slices.Contains(ukNames, strings.Join(wordsOf(p.Country), "")) || crownPostcodes.MatchString(postcode):
+	case isAbroad(p):
 		fields["house"], fields["zip"] = strings.Join(strings.Fields(addressOf(p)+" "+fields["zip"]+" "+p.Country), " "), "X"
 	case postcode == "":
 		return "without postcode"
@@ -113,9 +118,9 @@ func fitForHMRC(p *vault.Person, fields map[string]string) string {
 	if utf8.RuneCountInString(fields["house"]) > hmrcMaxHouse {
 		return "whose address is longer than 40 characters: shorten it"
 	}
-	for _, name := range []string{"first", "last"} {
-		letters := []rune(fields[name])
-		fields[name] = strings.TrimSpace(string(letters[:min(len(letters), hmrcMaxName)]))
+	for name, most := range map[string]int{"title": hmrcMaxTitle, "first": hmrcMaxName, "last": hmrcMaxName} {
+		letters := []rune(strings.ReplaceAll(fields[name], "-", " "))
+		fields[name] = strings.TrimSpace(string(letters[:min(len(letters), most)]))
 	}
 	return ""
 }

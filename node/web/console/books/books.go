@@ -64,6 +64,7 @@ func (h *Handlers) Routes() []web.Route {
 		{Pattern: "POST /books/{book}/donor", Handle: h.sendDonorLetter},
 		{Pattern: "POST /books/{book}/donors", MaxBody: web.MaxUpload, Handle: h.nameDonors},
 		{Pattern: "POST /books/{book}/tax-claim", MaxBody: web.MaxUpload, Handle: h.sendOtherClaim},
+		{Pattern: "POST /books/{book}/tax-claims", Handle: h.changeClaim},
 		{Pattern: "GET /books/{book}/schemes/{scheme}", Handle: h.sendScheme},
 		{Pattern: "GET /books/{book}/export", Handle: h.showBookPage("export")},
 		{Pattern: "GET /books/{book}/journal", Handle: h.sendBookJournal},

@@ -47,7 +47,10 @@ func (h *Handlers) donors(x *web.Exchange, d *reportData, of books.BookQuestion)
 		}
 		scheme, err := d.scheme()
 		if err == nil {
-			sheet, err = d.words.Of(operations.TaxClaim.Run(x.Context(), h.Caller(x), t, operations.Gifts{Book: of.Book, Period: d.Period, Scheme: scheme}))
+			d.Claim, err = operations.TaxClaim.Run(x.Context(), h.Caller(x), t, operations.ClaimQuestion{Book: of.Book, Period: d.Period, Custom: scheme})
+		}
+		if err == nil {
+			sheet = d.Claim.PageIn(d.words)
 		}
 		return err
 	})
@@ -115,7 +118,7 @@ func (h *Handlers) sendOtherClaim(x *web.Exchange) error {
 	of := periodOf(x)
 	var out bytes.Buffer
 	err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-		claim, err := operations.TaxClaim.Run(x.Context(), h.Caller(x), t, operations.Gifts{Book: x.PathValue("book"), Period: of, Scheme: scheme})
+		claim, err := operations.TaxClaim.Run(x.Context(), h.Caller(x), t, operations.ClaimQuestion{Book: x.PathValue("book"), Period: of, Custom: scheme})
 		if err != nil {
 			return err
 		}

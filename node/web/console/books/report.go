@@ -40,6 +40,7 @@ type reportData struct {
 	Locked   bool   // unlocking the vault would show names
 	By       string // the budget's interval: month, year or empty
 	In       string // language of a letter to a donor; empty for English
+	Claim    *treasury.ClaimDraft
 	Sheet    *printed.Page
 	More     int // rows that are only in the files
 	Flow     *moneyFlow
@@ -235,7 +236,7 @@ func (d reportData) Facts() [][2]string {
 		return d.Sheet.About
 	}
 	return slices.DeleteFunc(slices.Clone(d.Sheet.About), func(fact [2]string) bool {
-		return slices.Contains([]string{"book", "ID", "reference", "up to"}, fact[0])
+		return slices.Contains([]string{"book", "ID", "stable ID", "reference", "up to", "to check"}, fact[0])
 	})
 }
 
