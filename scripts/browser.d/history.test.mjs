@@ -4,6 +4,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
+import { choose, write } from "./bookkeeping.mjs";
 import { login, looked, open, visitor } from "./browser.mjs";
 import { found, until, user } from "./nodes.mjs";
 
@@ -61,12 +62,16 @@ test("the book, its gifts and their receipts span an approved change", async () 
   await until("North has approved", () => north.json("network", "approve", id).catch(() => null));
   await until("the book is carried", async () => (await office.json("book", "balance", "Wells").catch(() => null))?.forward?.trustees === 1);
 
+  await visit(ours, office, `books/${book}/do/organisation`);
+  await write(ours, { "Legal name": "Wells Trust", "Registration number": "1234567" });
   await visit(ours, office, `books/${book}/accounts`);
+  await ours.getByText("Wells Trust").waitFor();
   await ours.getByText("This book continued when the partners changed.").waitFor();
   await looked(ours, "history-book");
   await visit(ours, office, `books/${book}/entry?ref=G1`);
-  await ours.getByRole("link", { name: "Record a refund" }).waitFor();
-  await looked(ours, "history-entry");
+  await choose(ours, "Record a refund");
+  await write(ours, { "Amount, if only a part": "10" });
+  assert.equal((await office.json("book", "balance", "Wells")).held[0].balance, "90.00");
 
   const page = await visitor(browser);
   const site = (await office.json("status")).web_public;

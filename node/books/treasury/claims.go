@@ -269,7 +269,7 @@ func (b *claimBuilder) addDonor(donor *donorGroup) {
 		}
 	}
 	name, unconfirmed := donor.claimName(b.Scheme)
-	if unconfirmed && len(rows) > 0 && donor.person.Address != "" {
+	if unconfirmed && len(rows) > 0 && (b.Scheme.Rules != hmrcRules || couldFitHMRC(&donor.person)) {
 		b.Unconfirmed = append(b.Unconfirmed, name)
 	}
 	for _, period := range slices.Sorted(maps.Keys(rows)) {

@@ -88,6 +88,11 @@ func isAbroad(p *vault.Person) bool {
 	return !slices.Contains(ukNames, strings.Join(wordsOf(p.Country), "")) || crownPostcodes.MatchString(strings.ToUpper(p.Zip))
 }
 
+// couldFitHMRC reports whether a donor can be claimed for, given a suitable name and house.
+func couldFitHMRC(p *vault.Person) bool {
+	return fitForHMRC(p, map[string]string{"first": "Any", "last": "Name"}) == ""
+}
+
 // fitForHMRC rewrites a row's fields as HMRC's schedule requires. It returns why that is not
 // possible, or "".
 func fitForHMRC(p *vault.Person, fields map[string]string) string {
