@@ -31,6 +31,10 @@ func ballotEffects(a *ballots.Act) ignored.Effects {
 	}
 }
 
+func registrationEffects(r *ballots.Registering) ignored.Effects {
+	return ignored.Effects{"card": !r.NewCard, "desk": !r.NewCard && r.Card == "", "in_person": r.Proxy == ""}
+}
+
 func chairEffects(c *ballots.Chairing) ignored.Effects {
 	is := func(actions ...ballots.ChairAction) bool { return slices.Contains(actions, c.Action) }
 	opens := is(ballots.ChairOpen, ballots.ChairAnnounce, ballots.ChairRunOff)

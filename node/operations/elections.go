@@ -57,6 +57,9 @@ func actInBallot(e ballots.Elections, ctx context.Context, a ballots.Act, p prob
 	done, err := e.Act(ctx, a, p)
 	if err == nil {
 		done.Warnings = append(done.Warnings, ballotEffects(&a).Warnings(a)...)
+		if a.Register != nil {
+			done.Warnings = append(done.Warnings, registrationEffects(a.Register).Warnings(a.Register)...)
+		}
 	}
 	return done, err
 }
