@@ -77,8 +77,15 @@ func isShuffled(opening *entry, entries []entry, closing *entry) bool {
 		if !e.hasBalance && (e.Units != 0 || e.gap) {
 			return false
 		}
-		open[e.balance-e.Units]++
-		open[e.balance]--
+		if e.Units != 0 {
+			open[e.balance-e.Units]++
+			open[e.balance]--
+		}
+	}
+	for _, e := range entries {
+		if _, reached := open[e.balance]; e.hasBalance && !reached { // it changed without an amount
+			return false
+		}
 	}
 	if opening != nil {
 		open[opening.balance]--

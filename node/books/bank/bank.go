@@ -157,6 +157,7 @@ type parser struct {
 	dated      []int             // unread columns with dates
 	statuses   []int             // the status columns that are read
 	flags      []flag            // the profile's flags that the table has
+	typeColumn int               // the column with the row types, or -1; it can also be part of the description
 	doubts     []doubt
 	proven     bool // the balances confirm the amounts
 

@@ -56,7 +56,7 @@ func (r *parser) foreign(word string) bool {
 	}
 	held, unknown := currency.ParseISO(r.asset.Name())
 	code, none := currency.ParseISO(currencyCode(word))
-	return unknown == nil && none == nil && code != held
+	return unknown == nil && none == nil && code != held && code != currency.XXX
 }
 
 // renamed maps unofficial currency codes, and symbols of only one currency, to ISO codes.

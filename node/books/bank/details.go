@@ -45,8 +45,6 @@ func (r *parser) findDetails() {
 			continue
 		case c == Ignore:
 			continue
-		case c == "" && !r.has(Type) && containsKey(p.Columns[Type], heading): // of a near match
-			r.setColumn(i, Type)
 		case c == "":
 			r.details[i] = knownDetails()[key(heading)]
 		}
@@ -61,6 +59,27 @@ func (r *parser) findDetails() {
 				r.flags, r.details[i] = append(r.flags, f), Note
 			}
 		}
+	}
+}
+
+// useNearProfile takes from a profile that nearly matches what the known headings leave open.
+func (r *parser) useNearProfile() {
+	find := func(c Column) int {
+		for _, heading := range r.near.Columns[c] {
+			if i := slices.IndexFunc(r.headings, func(h string) bool { return key(h) == key(heading) }); i >= 0 && r.given[key(heading)] == "" {
+				return i
+			}
+		}
+		return -1
+	}
+	if i := find(Amount); i >= 0 && !hasAmounts(r.columns) {
+		r.take(i, Amount)
+	}
+	if i := find(Date); i >= 0 && !r.has(Date) {
+		r.take(i, Date)
+	}
+	if i := find(Type); i >= 0 && !r.confirmed(Type) {
+		r.typeColumn = i
 	}
 }
 
@@ -96,7 +115,7 @@ func (r *parser) describe(l *Line, of *row) {
 			}
 		}
 	}
-	l.Type, l.Related = shorten(r.cell(of, Type)), shorten(strings.Join(slices.Compact(related), " "))
+	l.Type, l.Related = shorten(r.value(of, r.typeColumn)), shorten(strings.Join(slices.Compact(related), " "))
 	l.Note = shorten(joined(append(notes, of.continued)...))
 	if containsKey(r.profile.Swapped, l.Type) {
 		l.Name = shorten(r.who(of, -l.Units))

@@ -188,8 +188,9 @@ func (r *parser) finishParts(f format, err error) error {
 		r.headings = append(r.headings, string(c))
 	}
 	r.findDetails()
+	r.typeColumn = r.first(Type)
 	for i := range r.rows {
-		if of := &r.rows[i]; len(r.Types) > 0 && r.listedKind(r.cell(of, Type)) == KindNone {
+		if of := &r.rows[i]; len(r.Types) > 0 && r.listedKind(r.value(of, r.typeColumn)) == KindNone {
 			of.state = unmoved
 		}
 	}

@@ -183,6 +183,9 @@ func (r *parser) columnsOf(cells []string, p *profile) []Column {
 		for i, cell := range cells {
 			if columns[i] == Settled || columns[i] == Net && !slices.Contains(columns, Fee) ||
 				columns[i] == "" && (key(cell) == "value" || key(cell) == "valor") {
+				if at := slices.Index(columns, SettledCurrency); at >= 0 && columns[i] == Settled && !slices.Contains(columns, Currency) {
+					columns[at] = Currency
+				}
 				columns[i] = Amount
 				break
 			}

@@ -86,7 +86,7 @@ func (r *parser) typeKind(name string, units int64) string {
 
 // kindOf returns the kind of a row's main line, and the reason if that is [KindAsk].
 func (r *parser) kindOf(of *row, units int64) (kind, why string) {
-	name := r.cell(of, Type)
+	name := r.value(of, r.typeColumn)
 	switch kind = cmp.Or(of.kind, r.typeKind(name, units), r.profile.Kind, KindPayment); {
 	case kind == KindAsk:
 		return kind, fmt.Sprintf("its type, %q, does not say what the money is", shorten(name))
@@ -123,7 +123,7 @@ func (r *parser) rowTypes(d *direction) (all []RowType) {
 	seen := map[string]bool{"": true}
 	for i := range r.rows {
 		of := &r.rows[i]
-		name := r.cell(of, Type)
+		name := r.value(of, r.typeColumn)
 		if seen[name] || len(all) == maxTypes || !of.hasAmount() || !of.isMoving() && r.listedKind(name) != KindNone {
 			continue
 		}

@@ -18,7 +18,7 @@ type Mapping struct {
 	Columns  map[string]Column `json:"columns,omitempty"` // by heading, for unknown or misleading headings
 	Encoding string            `json:"encoding,omitempty"`
 	Dates    sheet.DateOrder   `json:"dates,omitempty"`
-	Decimal  string            `json:"decimal,omitempty"` // "," or "."
+	Decimal  string            `json:"decimal,omitempty"` // ",", "." or [Cents]
 	Fees     []string          `json:"fees,omitempty"`    // additional phrases that describe the bank's own fees
 	// Transfers maps a phrase in a description to the own account that the money moves to or from.
 	// An empty account marks a phrase that only looks like a transfer.
@@ -61,6 +61,9 @@ type Mapping struct {
 	// Options controls how hints spell the options for this caller.
 	Options problem.Options `json:"-"`
 }
+
+// Cents is the [Mapping.Decimal] of tables that write 12.50 as 1250.
+const Cents = "cents"
 
 // Values of [Mapping.Marks].
 const (
@@ -194,7 +197,7 @@ func (m *Mapping) Check() error {
 		}
 	}
 	switch {
-	case m.Decimal != "" && m.Decimal != "," && m.Decimal != ".":
+	case m.Decimal != "" && m.Decimal != "," && m.Decimal != "." && m.Decimal != Cents:
 		return sheet.Unreadable("a decimal mark is a comma or a point", "")
 	case m.Dates != sheet.Told && m.Dates != sheet.DayFirst && m.Dates != sheet.MonthFirst:
 		return sheet.Unreadable("unknown date order", "it is day-first or month-first")

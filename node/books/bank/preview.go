@@ -48,7 +48,7 @@ func Preview(raw []byte, asset book.Asset, m Mapping) *Layout {
 	for i := range r.columns {
 		c := LayoutColumn{Name: r.name(i), Values: r.examples(i)}
 		if r.isRead(i) {
-			c.Role = cmp.Or(r.columns[i], r.details[i])
+			c.Role = cmp.Or(r.columns[i], r.details[i], Type)
 		} else if slices.Contains(r.describing, i) {
 			c.Role = Text
 		}

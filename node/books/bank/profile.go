@@ -35,7 +35,7 @@ type profile struct {
 	Columns  map[Column][]string `json:"columns"`
 	Out      string              `json:"out"` // as in [Mapping]
 	Dates    sheet.DateOrder     `json:"dates"`
-	Cents    bool                `json:"cents"`    // amounts are in hundredths
+	Cents    bool                `json:"cents"`    // amounts are in cents, if the currency has them
 	Net      bool                `json:"net"`      // the columns in and out are after fees, and a negative fee is a credit
 	Accounts bool                `json:"accounts"` // a file can hold several accounts
 	Booked   []string            `json:"booked"`   // statuses of rows that moved money
@@ -43,12 +43,14 @@ type profile struct {
 	Frame    []string            `json:"frame"`    // first cells of the rows that are not transactions
 	Notes    map[string]string   `json:"notes"`    // by type, a word to add to the description
 
-	Provider string            `json:"provider"` // selects row types from types.txt
-	Types    map[string]string `json:"types"`    // further row types and their kinds
-	Kind     string            `json:"kind"`     // of all other rows
-	Flags    []flag            `json:"flags"`
-	Swapped  []string          `json:"swapped"`   // types whose payer and payee are the other way round
-	LateFees bool              `json:"late_fees"` // a row's balance may not include its fee yet
+	Hundredths bool              `json:"hundredths"` // like Cents, but also in a currency without decimals
+	Provider   string            `json:"provider"`   // selects row types from types.txt
+	Types      map[string]string `json:"types"`      // further row types and their kinds
+	Kind       string            `json:"kind"`       // of all other rows
+	Flags      []flag            `json:"flags"`
+	Swapped    []string          `json:"swapped"`   // types whose payer and payee are the other way round
+	MoreFees   bool              `json:"more_fees"` // the net amount can be after fees that have no column
+	LateFees   bool              `json:"late_fees"` // a row's balance may not include its fee yet
 
 	// Sample is an invented file with the lines that it must yield. The tests check both.
 	Sample struct {
@@ -184,7 +186,7 @@ func nearProfile(profiles []*profile, headings []string) (best *profile, lacks [
 		for _, wanted := range p.Match {
 			if name, _, _ := strings.Cut(wanted, "|"); isMissing(wanted) {
 				missing = append(missing, name)
-			} else if k := key(name); known()[k] == "" && k != "id" && (knownDetails()[k] == "" || k == "timezone") {
+			} else if k := key(name); known()[k] == "" && k != "id" && !ownNumber()[k] && (knownDetails()[k] == "" || k == "timezone") {
 				distinctive++
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 
@@ -153,12 +154,13 @@ func (r *parser) parseAmounts() error {
 		}
 	}
 	r.findReturnedFees()
+	r.warnCents()
 	return nil
 }
 
 // findReturnedFees marks the fees whose sign is the opposite of that on incoming payments.
 func (r *parser) findReturnedFees() {
-	if r.profile.Net || r.profile.Cents || r.has(FeeDirection) {
+	if r.profile.Net || r.has(FeeDirection) {
 		return
 	}
 	rows := r.moving(func(of *row) bool { return of.fee != 0 })
@@ -171,26 +173,52 @@ func (r *parser) findReturnedFees() {
 		}
 		for i, of := range rows {
 			if usual*cmp.Compare(fees[i], 0) < 0 {
-				of.feeBack += abs(fees[i])
+				of.feeBack += abs(fees[i]) / r.scale()
 			}
 		}
 	}
 }
 
+func (r *parser) inCents() bool {
+	return r.profile.Cents || r.profile.Hundredths || r.Decimal == Cents && r.format == formatTable
+}
+
+// scale returns the number by which the file's amounts are divided.
+func (r *parser) scale() int64 {
+	switch {
+	case r.profile.Hundredths:
+		return 100
+	case r.inCents():
+		return int64(math.Pow10(min(2, r.asset.Places())))
+	}
+	return 1
+}
+
+// warnCents reports a table whose amounts could be in cents, as those of many payment services are.
+func (r *parser) warnCents() {
+	if r.format != formatTable || r.Decimal != "" || r.Headings != "" || r.Profile != "" || r.asset.Places() == 0 {
+		return
+	}
+	rows := r.moving((*row).hasAmount)
+	if len(rows) > 0 && r.count(rows, r.first(Amount), couldBeCents().MatchString) == len(rows) {
+		r.warn("no amount has decimals, so they are read as whole %s. Confirm that with %s, or say %s",
+			r.asset.Name(), r.Say(SayDecimal, "."), r.Say(SayDecimal, Cents))
+	}
+}
+
+var couldBeCents = sheet.Pattern(`^-?\d{3,}$`)
+
 // parseRow parses a row's amounts. It returns the first cell that it cannot parse, if any.
 func (r *parser) parseRow(of *row) (bad string) {
 	units := func(text string) int64 {
 		n, why := r.units(text)
-		if why == "" && r.profile.Cents && strings.ContainsAny(text, ".,") {
-			why = "its amount has decimals, but the profile expects cents"
+		if why == "" && r.inCents() && (strings.ContainsAny(text, ".,") || n%r.scale() != 0) {
+			why = "its amount has decimals, but the file is read as whole cents"
 		}
 		if why != "" && of.badAmount == "" {
 			of.badAmount, bad = why, text
 		}
-		for i := 0; r.profile.Cents && i < min(2, r.asset.Places()); i++ {
-			n /= 10
-		}
-		return n
+		return n / r.scale()
 	}
 	of.in, of.out = units(r.cell(of, In)), units(r.cell(of, Out))
 	of.refund, of.match = abs(units(r.cell(of, Refunded))), units(r.cell(of, Match))

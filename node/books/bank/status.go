@@ -64,7 +64,7 @@ func (r *parser) stateOf(of *row) state {
 	if date := r.cell(of, Date); !strings.ContainsAny(date, "0123456789") && (waiting()[word(date)] || failed()[word(date)]) {
 		return unmoved
 	}
-	if r.listedKind(r.cell(of, Type)) == KindNone {
+	if r.listedKind(r.value(of, r.typeColumn)) == KindNone {
 		return unmoved
 	}
 	s := moves

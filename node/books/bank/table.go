@@ -146,9 +146,11 @@ func (r *parser) useHeader(h header, profiles []*profile) {
 			r.setColumn(i, c)
 		}
 	}
+	r.typeColumn = r.first(Type)
 	if r.Profile == "" {
 		var lacks []string
 		if r.near, lacks = nearProfile(profiles, h.headings); len(lacks) > 0 {
+			r.useNearProfile()
 			r.warn("the file nearly matches the profile %q, but lacks %s. Check its amounts and signs, or export it with all columns",
 				r.near.Name, quoted(lacks))
 		}

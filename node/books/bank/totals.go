@@ -173,7 +173,7 @@ func (r *parser) inconsistency(of *row, how *reading) string {
 		gap = abs(gross - of.net)
 	}
 	rest := gap - abs(of.fee)
-	if rest == 0 || rest == of.refund || gap == abs(of.fee+2*of.feeBack) {
+	if rest == 0 || rest == of.refund || gap == abs(of.fee+2*of.feeBack) || r.profile.MoreFees && of.net < gross+of.fee {
 		return ""
 	}
 	var others int64 // further fees in unread columns

@@ -44,7 +44,9 @@ const (
 func (r *parser) isRead(column int) bool {
 	switch c := r.columns[column]; {
 	case c == "":
-		return r.details[column] != ""
+		return r.details[column] != "" || column == r.typeColumn
+	case c == SettledCurrency && !r.has(Settled):
+		return false
 	case c == Status:
 		return slices.Contains(r.statuses, column)
 	default:
@@ -87,16 +89,16 @@ func (r *parser) doubtAmounts(rows []*row, column int) doubt {
 		return doubt{roles: []Column{Settled}, line: line}
 	}
 	var alone, part int // the first rows in which it is the only amount, and a part of the amount
-	var numbers, words, larger, copies int
+	var numbers, words, larger int
+	var filled, differs [3]bool // by the sign of the amount: a column may repeat only the debits or the credits
 	named := r.headingSuggests(column, Fee, Refunded)
 	money := named
 	for _, of := range rows {
 		cell := r.value(of, column)
 		units, why := r.units(cell)
-		amount := abs(of.moved(new(direction)))
-		if abs(units) == amount {
-			copies++
-		}
+		moved := of.moved(new(direction))
+		amount, side := abs(moved)*r.scale(), cmp.Compare(moved, 0)+1
+		filled[side], differs[side] = filled[side] || units != 0, differs[side] || abs(units) != amount
 		switch {
 		case why != "", !isMoney(cell) && !named && strings.ContainsFunc(cell, unicode.IsLetter):
 			if words++; words > numbers+maxSampleRows {
@@ -114,13 +116,17 @@ func (r *parser) doubtAmounts(rows []*row, column int) doubt {
 		}
 		numbers, money = numbers+1, money || isMoney(cell)
 	}
+	repeated := true
+	for side := range filled {
+		repeated = repeated && (!filled[side] || !differs[side])
+	}
 	deductions := []Column{Fee, Refunded, Net}
 	switch {
-	case numbers == 0, r.proven, !named && (copies == len(rows) || !money && words > 0):
+	case numbers == 0, r.proven, !named && (repeated || !money && words > 0):
 		return doubt{}
 	case alone != 0 && (money || part+larger == 0):
 		return doubt{roles: append(slices.DeleteFunc([]Column{Out, In}, r.has), Amount, Fee, Refunded), line: alone}
-	case r.has(Net) && r.profile.Name != "", !money && larger > 0:
+	case r.profile.Name != "" && (r.has(Net) || !money || !named && larger > 0), !money && larger > 0:
 		return doubt{}
 	case r.has(Net) && !r.headingSuggests(column, Refunded), !money, !named && larger+words > 0:
 		return doubt{roles: deductions}
@@ -131,13 +137,13 @@ func (r *parser) doubtAmounts(rows []*row, column int) doubt {
 // settledLine returns the first row in another currency if the column has an amount for all of
 // them, and otherwise 0.
 func (r *parser) settledLine(column int) (line int) {
-	if !r.has(Amount) || r.has(Settled) || r.confirmed(Currency) || r.profile.Name != "" {
+	if !r.has(Amount) || r.has(Settled) || r.confirmed(Currency) || r.typed().Name != "" {
 		return 0
 	}
 	for i := range r.rows {
 		if of := &r.rows[i]; of.currency != "" {
 			// A workbook's stored numbers have no trailing zeros.
-			if cell := r.value(of, column); !isMoney(cell) && (r.sheet == nil || !isNumber(cell)) {
+			if cell := r.value(of, column); isZero(cell) && !isZero(r.cell(of, Amount)) || !isMoney(cell) && (r.sheet == nil || !isNumber(cell)) {
 				return 0
 			}
 			line = cmp.Or(line, of.line)
@@ -191,7 +197,9 @@ func (r *parser) doubtCodes(rows []*row, column int) doubt {
 		return doubt{}
 	}
 	if line := first(isSpecialType); line != 0 {
-		return found(Type, line, distinct <= maxCodes && !r.has(Type) && !slices.Contains(r.describing, column))
+		typical := r.headingSuggests(column, Type) || all(isSpecialType) ||
+			first(func(cell string) bool { return providerTypes()[commonTypes][word(cell)] == KindPayment }) != 0
+		return found(Type, line, typical && distinct <= maxCodes && !r.has(Type) && !slices.Contains(r.describing, column))
 	}
 	switch {
 	case distinct > maxCodes && 4*distinct > len(rows):
@@ -201,6 +209,7 @@ func (r *parser) doubtCodes(rows []*row, column int) doubt {
 		}
 	case r.headingSuggests(column, Refunded) && distinct > 1 && !r.proven:
 		return found(Status, 0, false)
+	case sparse && all(isNumber) && !all(func(cell string) bool { return len(cell) == 1 }): // such as cheque numbers
 	case distinct > 1 && all(isCode), distinct == 1 && r.headingSuggests(column, Status, Currency) && !all(isSettled):
 		return doubt{roles: []Column{Status, Type, Account, Currency}}
 	}

@@ -69,3 +69,13 @@ func TestCardSigns(t *testing.T) {
 		t.Errorf("credits marked by a flag: %s", got)
 	}
 }
+
+func TestAmountsInCents(t *testing.T) {
+	t.Parallel()
+	const file = "Date,Amount\n2026-06-13,1250\n"
+	for decimal, want := range map[string]string{"": "06-13=125000", ".": "06-13=125000", Cents: "06-13=1250"} {
+		if s := mustRead(t, file, Mapping{Decimal: decimal}); amounts(s) != want || (len(s.Warnings) > 0) != (decimal == "") {
+			t.Errorf("with %q: %s, %q", decimal, amounts(s), s.Warnings)
+		}
+	}
+}

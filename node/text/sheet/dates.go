@@ -54,13 +54,22 @@ var (
 	serial    = Pattern(`^\d{5}(?:[.,]0+)?$`)
 )
 
-// months maps English, German and French month names and their abbreviations to numbers.
+// months maps month names and their abbreviations in Western European languages to numbers.
 var months = func() map[string]int {
 	all := map[string]int{}
 	for i, names := range []string{
-		"jan january januar jän jänner janv janvier", "feb february februar fév févr février", "mar march mär märz mrz mars", "apr april avr avril",
-		"may mai", "jun june juni juin", "jul july juli juil juillet", "aug august août", "sep sept september septembre",
-		"oct october okt oktober octobre", "nov november novembre", "dec december dez dezember déc décembre",
+		"jan january januar jän jänner janv janvier januari ene enero gen gennaio janeiro",
+		"feb february februar fév févr février februari febrero febbraio fev fevereiro",
+		"mar march mär märz mrz mars mrt maart marts marzo março",
+		"apr april avr avril abr abril aprile",
+		"may mai mei maj mayo mag maggio maio",
+		"jun june juni juin junio giu giugno junho",
+		"jul july juli juil juillet julio lug luglio julho",
+		"aug august août augustus augusti ago agosto",
+		"sep sept september septembre septiembre set settembre setembro",
+		"oct october okt oktober octobre octubre ott ottobre out outubro",
+		"nov november novembre noviembre novembro",
+		"dec december dez dezember déc décembre dic diciembre dicembre dezembro",
 	} {
 		for name := range strings.FieldsSeq(names) {
 			all[name] = i + 1
