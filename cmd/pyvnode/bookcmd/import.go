@@ -33,6 +33,7 @@ type statementFlags struct {
 	columns []string
 	own     []string
 	marked  []string
+	types   []string
 	dates   string
 	reverse bool
 }
@@ -64,7 +65,8 @@ PayPal. If the file is ambiguous, nothing is booked: the command shows one line 
 The flags that you choose are saved for the account. Put your own profiles in
 ` + bank.ProfilesDir + ` in the data directory.
 
---map names a column as one of: ` + bank.ColumnNames() + `. Other columns are not stored.`,
+--map names a column as one of: ` + bank.ColumnNames() + `. Ignored columns are never stored.
+--type gives a row type one of the kinds: ` + strings.Join(bank.Kinds, ", ") + `.`,
 		Example: `  pyvnode book import "Relief fund" december.csv --account Bank --review
   pyvnode book import "Relief fund" december.csv --account Bank --fund General --dry-run --output plan.csv
   pyvnode book import "Relief fund" december.csv --account Bank --plan plan.csv
@@ -96,6 +98,9 @@ The flags that you choose are saved for the account. Put your own profiles in
 			if s.Marks, ok = bank.ReadPairs(s.marked); !ok {
 				return terminal.UsageError("--marked: want WORD=booked or WORD=skipped", terminal.HelpHint(cmd))
 			}
+			if s.Types, ok = bank.ReadPairs(s.types); !ok {
+				return terminal.UsageError("--type: want VALUE=KIND", terminal.HelpHint(cmd))
+			}
 			s.Profiles = filepath.Join(a.Config.Data(), bank.ProfilesDir)
 			s.Limit = sheet.CommandLimit
 			s.AcceptOutliers = true
@@ -121,10 +126,11 @@ The flags that you choose are saved for the account. Put your own profiles in
 	flags.StringArrayVar(&s.columns, "map", nil, "meaning of a column, as HEADING=COLUMN; without headings, give its number; repeat for more")
 	flags.StringVar(&s.Out, "left", "", "marker of outgoing amounts, if not detected: a word beside them, + if they are positive, or - if they are negative")
 	flags.StringArrayVar(&s.marked, "marked", nil, "whether lines with a status or label moved money, as WORD=booked or WORD=skipped; repeat for more")
+	flags.StringArrayVar(&s.types, "type", nil, "meaning of a value in the type column, as VALUE=KIND; repeat for more")
 	flags.StringVar(&s.Sheet, "sheet", "", "sheet to read, if the workbook has several tables")
 	flags.BoolVar(&s.AnyDate, "any-date", false, "also book lines whose dates are in the future or implausibly old")
 	flags.StringVar(&s.dates, "dates", "", "day-first or month-first, if the dates are ambiguous")
-	flags.StringVar(&s.Decimal, "decimal", "", "decimal mark, a comma or a point, if the amounts are ambiguous")
+	flags.StringVar(&s.Decimal, "decimal", "", "decimal mark, a comma or a point, if the amounts are ambiguous; or cents if 1250 means 12.50")
 	flags.StringVar(&s.Encoding, "encoding", "", "encoding of the file, if it is detected wrongly: "+strings.Join(sheet.Encodings(), ", "))
 	s.key.AddFlags(flags)
 	terminal.AddSettings(flags, terminal.OfWriting)

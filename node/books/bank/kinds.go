@@ -4,6 +4,7 @@ import (
 	"cmp"
 	_ "embed" // for the types
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 
@@ -94,6 +95,8 @@ func (r *parser) kindOf(of *row, units int64) (kind, why string) {
 		return KindAsk, fmt.Sprintf("its type, %q, moves no money, but the balance changed", shorten(name))
 	case kind != KindPayment:
 		return kind, ""
+	case r.cell(of, Payer) != "" && strings.EqualFold(r.cell(of, Payer), r.cell(of, Payee)):
+		return KindTransfer, ""
 	case units < 0 && returned()[word(r.cell(of, Status))] && name == "":
 		return KindRefund, ""
 	}
@@ -120,6 +123,9 @@ const maxTypes = 50
 
 // rowTypes returns the types of this account's rows, in order of appearance.
 func (r *parser) rowTypes(d *direction) (all []RowType) {
+	if !r.typed().hasTypes() && slices.Contains(r.describing, r.typeColumn) { // it may hold names
+		return nil
+	}
 	seen := map[string]bool{"": true}
 	for i := range r.rows {
 		of := &r.rows[i]

@@ -13,7 +13,7 @@ import (
 
 // Layout shows how a table is read, so that the user can confirm or correct it.
 type Layout struct {
-	Known   bool // the user has confirmed these headings, or a profile matches them and leaves no doubt
+	Known   bool // the user or a profile has settled these headings, and no column is doubtful
 	Columns []LayoutColumn
 	Types   []RowType
 	Signed  bool   // one column holds money in and out
@@ -40,7 +40,7 @@ func Preview(raw []byte, asset book.Asset, m Mapping) *Layout {
 		return nil
 	}
 	l := &Layout{
-		Known:    r.Headings != "" || r.profile.Name != "" && len(r.doubts) == 0,
+		Known:    (r.Headings != "" || r.profile.Name != "") && len(r.doubts) == 0,
 		Signed:   r.has(Amount),
 		Out:      r.Out,
 		Proposal: Mapping{Headings: fingerprint(r.headings), Columns: map[string]Column{}, Types: map[string]string{}},
@@ -59,7 +59,7 @@ func Preview(raw []byte, asset book.Asset, m Mapping) *Layout {
 	}
 	for _, d := range r.doubts {
 		c := &l.Columns[d.column]
-		if c.Doubtful = true; d.line == 0 {
+		if c.Doubtful = true; d.line == 0 && how != nil {
 			c.Role, l.Proposal.Columns[c.Name] = Note, Note
 		}
 	}

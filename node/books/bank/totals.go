@@ -64,13 +64,16 @@ func (r *parser) collect(how *reading) {
 		for i := range rows {
 			of := &rows[i]
 			asset, cells := r.sumCells(of, how)
-			if of.line != previous { // the payments of a batch share one row
-				cells.Rows, previous = 1, of.line
+			cells.Rows = 1
+			switch reason := r.collectRow(of, stateUnder(rows, i, how), how, mismatch); {
+			case reason != "":
+				r.omit(of.line, reason, asset, cells)
+			case of.line == previous: // the payments of a batch share one row
+				cells.Rows = 0
+			default:
+				previous = of.line
 			}
 			r.File[asset] = r.File[asset].Plus(cells)
-			if reason := r.collectRow(of, stateUnder(rows, i, how), how, mismatch); reason != "" {
-				r.omit(of.line, reason, asset, cells)
-			}
 		}
 		if mismatch != 0 || r.parts[part].other || len(r.Findings) > 0 {
 			continue

@@ -15,9 +15,12 @@ import (
 func checkTotals(t *testing.T, s *Statement, asset book.Asset) {
 	t.Helper()
 	var lines Total
+	rows := map[int]bool{}
 	for _, l := range s.Lines {
 		lines.Add(l.Units)
+		rows[l.Line] = true
 	}
+	lines.Rows = len(rows)
 	sums := map[book.Asset]Total{asset: lines}
 	for _, o := range s.Omitted {
 		if sums[o.Asset] = sums[o.Asset].Plus(o.Total); o.Reason == OmitZero && (o.In != 0 || o.Out != 0) {
@@ -25,7 +28,7 @@ func checkTotals(t *testing.T, s *Statement, asset book.Asset) {
 		}
 	}
 	for asset, file := range s.File {
-		if got := sums[asset]; got.In != file.In || got.Out != file.Out {
+		if got := sums[asset]; got != file {
 			t.Errorf("the file has %+v of %s, its outcomes %+v", file, asset, got)
 		}
 	}

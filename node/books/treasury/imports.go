@@ -329,6 +329,9 @@ func (t *Treasury) ReverseImport(ctx context.Context, q books.BookQuestion, id s
 	if dryRun {
 		return found, nil
 	}
+	if err := t.forgetMapping(ctx, id); err != nil {
+		return nil, err
+	}
 	if err := t.forgetNotes(ctx, found.notes); err != nil {
 		return nil, err
 	}

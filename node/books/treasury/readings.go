@@ -1,13 +1,16 @@
 package treasury
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
 	"io"
 	"reflect"
+	"slices"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/book"
 	"pyvnode/node/books"
 	"pyvnode/node/books/bank"
 	"pyvnode/node/problem"
@@ -28,15 +31,9 @@ func ImportAndRemember(ctx context.Context, t *Treasury, in Importing, file io.R
 		return nil, err
 	}
 	account := books.StableIDOf(b, of.OfID)
-	all, err := bank.Mappings(t.Vault.DataDir())
+	kept, err := t.keptMapping(account)
 	if err != nil {
 		return nil, err
-	}
-	var kept bank.Mapping
-	for _, key := range account.Keys() {
-		if later, ok := all[key]; ok { // the newest is the one by which the latest lines were read
-			kept = later
-		}
 	}
 	m = kept.With(m)
 
@@ -47,10 +44,46 @@ func ImportAndRemember(ctx context.Context, t *Treasury, in Importing, file io.R
 	if out == nil || in.DryRun || refused != nil && refused.Class == problem.ClassUsage {
 		return out, err
 	}
-	if failed := bank.Keep(t.Vault.DataDir(), account.String(), "", m, account.Keys()...); failed != nil {
+	m.Assumed = cmp.Or(out.cardSign, m.Assumed)
+	if failed := bank.Keep(t.Vault.DataDir(), account.String(), out.importID, m, account.Keys()...); failed != nil {
 		return out, errors.Join(failed, err)
 	}
 	return out, errors.Join(CopyReadings(ctx, t.Vault), err)
+}
+
+// keptMapping returns an account's remembered mapping.
+func (t *Treasury) keptMapping(account books.StableID) (kept bank.Mapping, err error) {
+	all, err := bank.Mappings(t.Vault.DataDir())
+	for _, key := range account.Keys() {
+		if later, ok := all[key]; ok { // the newest is the one by which the latest lines were read
+			kept = later
+		}
+	}
+	return kept, err
+}
+
+// forgetMapping undoes what an import added to its account's mapping.
+func (t *Treasury) forgetMapping(ctx context.Context, importID string) error {
+	if err := bank.Forget(t.Vault.DataDir(), importID); err != nil {
+		return err
+	}
+	return CopyReadings(ctx, t.Vault)
+}
+
+// PreviewLayout returns the layout with which [ImportAndRemember] would read a file, or nil if the
+// file has no table.
+func PreviewLayout(ctx context.Context, t *Treasury, in Importing, file []byte, m bank.Mapping) (*bank.Layout, error) {
+	b, of, err := t.findAccount(ctx, &in, nil)
+	if err != nil || !of.Account {
+		return nil, err
+	}
+	kept, err := t.keptMapping(books.StableIDOf(b, of.OfID))
+	if err != nil {
+		return nil, err
+	}
+	account := b.Accounts[slices.IndexFunc(b.Accounts, func(a books.BookAccount) bool { return a.ID == of.OfID })]
+	m.Card = account.Class == book.Payable
+	return bank.Preview(file, account.Asset, kept.With(m)), nil
 }
 
 // CopyReadings updates the vault's copy of the node's readings. A treasurer who takes over the vault

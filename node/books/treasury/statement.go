@@ -74,7 +74,7 @@ type ImportedStatement struct {
 	Outliers []int          `json:"outliers,omitempty"` // lines whose dates are years away from all others
 	Profile  string         `json:"profile,omitempty"`  // the profile by which the file was read
 	Told     []string       `json:"told,omitempty"`     // columns read without a known heading, as HEADING=COLUMN
-	Unread   []string       `json:"unread,omitempty"`   // headings of unrecognised columns, which are not stored
+	Unread   []string       `json:"unread,omitempty"`   // headings of unrecognised columns
 	Lines    []ImportedLine `json:"lines"`              // by date
 	Wrong    int            `json:"wrong"`              // number of lines in the state [LineWrong]
 	Held     *ComparedHeld  `json:"held,omitempty"`     // nil if the file has no balances
@@ -83,7 +83,9 @@ type ImportedStatement struct {
 	// Warnings says what was assumed, with the number and total of those lines.
 	Warnings []string `json:"warnings,omitempty"`
 
-	options problem.Options // how hints spell options for this caller
+	options  problem.Options // how hints spell options for this caller
+	importID string
+	cardSign string // see [bank.Statement.CardSign]
 }
 
 // SayAlike is the option to book likely duplicates too.
@@ -294,6 +296,8 @@ func (s *statement) read(file io.Reader, m bank.Mapping) (*bank.Statement, error
 	}
 
 	s.out.options = m.Options
+	s.out.importID = ids[0]
+	s.out.cardSign = read.CardSign
 	s.out.Profile = read.Profile
 	s.out.Withheld = read.Withheld
 	s.out.LeftOut = read.LeftOut
