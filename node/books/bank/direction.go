@@ -13,7 +13,7 @@ import (
 type direction struct {
 	turned  bool           // amounts without a minus are debits
 	marked  bool           // amounts without a plus or CR are debits
-	assumed bool           // only the usual signs of a card suggest it
+	assumed bool           // nothing in the file confirms it
 	column  int            // the column that words refers to
 	words   map[string]int // -1 or 1 for each word that gives the sign; nil if no column does
 }
@@ -110,12 +110,19 @@ func (r *parser) directions() (all []direction, sure bool) {
 		return []direction{{turned: true, assumed: true}}, true
 	}
 	sure = len(suggested) == 0 && !card && !r.inferred && !r.has(Direction)
-	return append([]direction{{}, {turned: true}}, suggested...), sure
+	return append([]direction{{assumed: !r.Card}, {turned: true}}, suggested...), sure
 }
 
-// raiseCardSign reports the assumption that a card statement with one sign lists only purchases.
-func (r *parser) raiseCardSign(d *direction) error {
+// raiseSigns reports the assumption that a file with one sign lists only income, or only a card's
+// purchases.
+func (r *parser) raiseSigns(d *direction) error {
 	if !d.assumed {
+		return nil
+	}
+	if !r.Card {
+		if r.format == formatTable && !r.proven && r.Headings == "" && r.Profile == "" {
+			r.warn("no amount has a sign, so all are read as money in. Confirm that with %s, or say %s", r.Say(SayOut, "-"), r.Say(SayOut, "+"))
+		}
 		return nil
 	}
 	if r.CardSign = "-"; d.turned {

@@ -119,7 +119,7 @@ func TestNearMatch(t *testing.T) {
 	if len(s.Warnings) != 1 || !strings.Contains(s.Warnings[0], `lacks "fee"`) || meanings(s.Lines) != "-900 transfer" {
 		t.Errorf("%s, %q", meanings(s.Lines), s.Warnings)
 	}
-	if s := mustRead(t, "Date,Description,Category,Amount,Fee,Net\n2026-06-13,a,b,9,1,8\n", Mapping{}); len(s.Warnings) > 0 {
+	if s := mustRead(t, "Date,Description,Category,Amount,Fee,Net\n2026-06-13,a,b,9,1,8\n", Mapping{Out: "-"}); len(s.Warnings) > 0 {
 		t.Errorf("ordinary headings: %q", s.Warnings)
 	}
 }

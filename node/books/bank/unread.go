@@ -91,7 +91,7 @@ func (r *parser) doubtAmounts(rows []*row, column int) doubt {
 	var alone, part int // the first rows in which it is the only amount, and a part of the amount
 	var numbers, words, larger int
 	var filled, differs [3]bool // by the sign of the amount: a column may repeat only the debits or the credits
-	named := r.headingSuggests(column, Fee, Refunded)
+	named := r.headingSuggests(column, Fee, Refunded, Net)
 	money := named
 	for _, of := range rows {
 		cell := r.value(of, column)
@@ -100,7 +100,7 @@ func (r *parser) doubtAmounts(rows []*row, column int) doubt {
 		amount, side := abs(moved)*r.scale(), cmp.Compare(moved, 0)+1
 		filled[side], differs[side] = filled[side] || units != 0, differs[side] || abs(units) != amount
 		switch {
-		case why != "", !isMoney(cell) && !named && strings.ContainsFunc(cell, unicode.IsLetter):
+		case why != "", !named && !strings.ContainsAny(cell, ".,") && strings.ContainsFunc(cell, unicode.IsLetter): // such as INV-7
 			if words++; words > numbers+maxSampleRows {
 				return doubt{}
 			}
@@ -122,7 +122,7 @@ func (r *parser) doubtAmounts(rows []*row, column int) doubt {
 	}
 	deductions := []Column{Fee, Refunded, Net}
 	switch {
-	case numbers == 0, r.proven, !named && (repeated || !money && words > 0):
+	case numbers == 0, r.proven, !money && words > 0, repeated && !r.headingSuggests(column, Fee, Refunded):
 		return doubt{}
 	case alone != 0 && (money || part+larger == 0):
 		return doubt{roles: append(slices.DeleteFunc([]Column{Out, In}, r.has), Amount, Fee, Refunded), line: alone}

@@ -19,6 +19,7 @@ func TestUnreadColumns(t *testing.T) {
 		{"Folyószámla", "Megtakarítás", "Folyószámla"}: warns,
 		{"2", "1", "0"}:                                warns,
 		{"", "USD", ""}:                                warns,
+		{"INV-1", "INV-2", "INV-3"}:                    warns,
 		{"EUR", "EUR", "EUR"}:                          silent,
 		{"50.00", "20.00", "7.00"}:                     silent,
 		{"a@example.org", "b@example.org", ""}:         silent,
@@ -55,8 +56,11 @@ func TestUnreadAccountColumn(t *testing.T) {
 	}
 }
 
-func TestCardSigns(t *testing.T) {
+func TestAssumedSigns(t *testing.T) {
 	t.Parallel()
+	if s := mustRead(t, "Date,Amount\n2026-06-13,5\n", Mapping{}); amounts(s) != "06-13=500" || len(s.Warnings) != 1 {
+		t.Errorf("%s, %q", amounts(s), s.Warnings)
+	}
 	first := mustRead(t, "Date,Amount\n2026-06-13,5\n", Mapping{Card: true})
 	if amounts(first) != "06-13=-500" || len(first.Warnings) != 1 {
 		t.Errorf("%s, %q", amounts(first), first.Warnings)
@@ -74,7 +78,7 @@ func TestAmountsInCents(t *testing.T) {
 	t.Parallel()
 	const file = "Date,Amount\n2026-06-13,1250\n"
 	for decimal, want := range map[string]string{"": "06-13=125000", ".": "06-13=125000", Cents: "06-13=1250"} {
-		if s := mustRead(t, file, Mapping{Decimal: decimal}); amounts(s) != want || (len(s.Warnings) > 0) != (decimal == "") {
+		if s := mustRead(t, file, Mapping{Decimal: decimal, Out: "-"}); amounts(s) != want || (len(s.Warnings) > 0) != (decimal == "") {
 			t.Errorf("with %q: %s, %q", decimal, amounts(s), s.Warnings)
 		}
 	}
