@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode"
 
 	"pyvnode/node/text/sheet"
 )
@@ -165,6 +166,24 @@ func (r *parser) markForeign() error {
 	r.findDoubts() // a column may have the amounts in the account's currency
 	return cmp.Or[error](r.askUnread(), sheet.Unreadable(fmt.Sprintf("the lines are in %s, but the account is in %s", code, r.asset.Name()),
 		"choose the account in their currency"))
+}
+
+// warnMixedCurrencies reports rows that differ in a currency without an ISO code, such as $ or BTC.
+func (r *parser) warnMixedCurrencies() {
+	if r.proven || r.has(Settled) {
+		return
+	}
+	var first [2]string
+	for _, of := range r.moving((*row).hasAmount) {
+		symbol := strings.TrimFunc(cmp.Or(r.cell(of, Amount), r.cell(of, In), r.cell(of, Out)), func(c rune) bool { return !unicode.Is(unicode.Sc, c) })
+		for i, mark := range [2]string{currencyCode(r.cell(of, Currency)), symbol} {
+			if first[i] = cmp.Or(first[i], mark); mark != "" && mark != first[i] {
+				r.warn("line %d is in %.20q and earlier ones are in %.20q, but all are read as %s. Write currencies as codes, such as EUR, or split the file",
+					of.line, mark, first[i], r.asset.Name())
+				return
+			}
+		}
+	}
 }
 
 // currencyOf returns the currency in which a row changed its account, or "" if it does not say.

@@ -225,6 +225,7 @@ func (r *parser) interpret(raw []byte) (*reading, error) {
 		return nil, err
 	}
 	r.warnUnread()
+	r.warnMixedCurrencies()
 	return how, r.raiseTypes(how)
 }
 

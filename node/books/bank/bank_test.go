@@ -110,7 +110,10 @@ func FuzzRead(f *testing.F) {
 	f.Add("<OFX><STMTRS><CURDEF>USD<STMTTRN><TRNTYPE>DEBIT<DTPOSTED>20261116<TRNAMT>5.00<NAME>A</STMTTRN></OFX>")
 	f.Add("13/11/2026,LAMP OIL,36.99,,963.01\n16/11/2026,ANNA,,50.00,1013.01\n")
 	f.Add("!Type:Bank\nD11/16'26\nT1,050.00\nPAnn\nMgift\n^\n")
+	f.Add("!Type:Bank\nD11/16'26\nT-5\nSa\n$-1\nS[b]\n$-4\n^\n")
+	f.Add("Date,Type,Gross,Fee,Net,Currency,X\n2026-11-13,Refund,-2,1,-1,USD,a\n2026-11-14,,3,0,3,EUR,0.50\n")
 	f.Fuzz(func(t *testing.T, in string) {
+		Preview([]byte(in), "USD/2", Mapping{Card: true, Number: "1"})
 		s, err := Read(strings.NewReader(in), "USD/2", Mapping{})
 		if err != nil {
 			return

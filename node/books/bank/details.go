@@ -121,6 +121,9 @@ func (r *parser) describe(l *Line, of *row) {
 		l.Name = shorten(r.who(of, -l.Units))
 	}
 	l.Kind, l.Why = r.kindOf(of, l.Units)
+	if l.Kind == KindPayment && l.Type == "" && r.format == formatTable && isSpecialType(l.Category) {
+		l.Kind, l.Category = providerTypes()[commonTypes][word(l.Category)], ""
+	}
 	if r.format == formatQIF {
 		r.describeQIF(l, r.splits[of.line])
 	}

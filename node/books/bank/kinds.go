@@ -80,6 +80,8 @@ func (r *parser) typeKind(name string, units int64) string {
 	case r.profile.own && !r.profile.hasTypes(), sides()[word(name)] != 0,
 		kind == KindFee && units > 0: // such as a membership fee
 		return KindPayment
+	case kind == "" && isUnsettled(name):
+		return KindAsk
 	default:
 		return kind
 	}
@@ -95,6 +97,8 @@ func (r *parser) kindOf(of *row, units int64) (kind, why string) {
 		return KindAsk, fmt.Sprintf("its type, %q, moves no money, but the balance changed", shorten(name))
 	case kind != KindPayment:
 		return kind, ""
+	case units > 0 && !r.has(Refunded) && !r.proven && r.has(RefundDate) && isDay(r.cell(of, RefundDate)):
+		return KindAsk, "it has the date of a refund, but the file does not say how much was paid back"
 	case r.cell(of, Payer) != "" && strings.EqualFold(r.cell(of, Payer), r.cell(of, Payee)):
 		return KindTransfer, ""
 	case units < 0 && returned()[word(r.cell(of, Status))] && name == "":

@@ -65,8 +65,11 @@ func TestKinds(t *testing.T) {
 			"-900 refund #t1 of ch, -100 fee #t1 of t1, 900 reinstated #t2 of ch, 100 fee #t2 of t2"},
 		"disputed": {"id,Created,Converted Amount,Converted Currency,Converted Amount Refunded,Disputed Amount\n" +
 			"a,2026-06-13,5,eur,0,\nb,2026-06-13,6,eur,0,6\n", "500 payment #a, 600 ask #b"},
-		"Venmo request": {"Datetime,Type,From,To,Amount (total)\n2026-06-13,Charge,Us,Otto,+ 2\n", "200 payment by Otto"},
-		"own money":     {"Date,Payer,Payee,Amount\n2026-06-13,Us,Us,2\n2026-06-13,Ida,Us,3\n", "200 transfer, 300 payment"},
+		"Venmo request":          {"Datetime,Type,From,To,Amount (total)\n2026-06-13,Charge,Us,Otto,+ 2\n", "200 payment by Otto"},
+		"own money":              {"Date,Payer,Payee,Amount\n2026-06-13,Us,Us,2\n2026-06-13,Ida,Us,3\n", "200 transfer, 300 payment"},
+		"a status as the type":   {"Date,Type,Amount\n2026-06-13,Failed,-2\n", "-200 ask"},
+		"a type as the category": {"Date,Category,Amount\n2026-06-13,Payout,-2\n", "-200 transfer"},
+		"only a refund's date":   {"Date,Amount,Refund Date\n2026-06-13,2,2026-06-14\n", "200 ask"},
 		"common types": {"Date,Type,Amount\n2026-06-13,Fee,5\n2026-06-13,Fee,-1\n2026-06-13,Transfer,-2\n2026-06-13,Remboursement,-3\n",
 			"500 payment, -100 fee, -200 payment, -300 refund"},
 		"fund and category":       {"Date,Name,Fund,Category,Amount,Net\n2026-06-13,Ida,Zakat,Appeal,5,4\n", "500 payment for Zakat as Appeal, -100 fee for Zakat"},

@@ -28,7 +28,7 @@ type doubt struct {
 // roleLabels describes the columns that a question can offer.
 var roleLabels = map[Column]string{
 	Account: "which of your accounts a row belongs to", Currency: "the currency of the amount",
-	Status: "whether the money moved", Type: "the type of transaction",
+	Status: "whether the money moved", Type: "the type of transaction", RefundDate: "the day of a refund",
 	Fee: "a fee in addition to the amount", Refunded: "the part that was paid back", Net: "the amount less fees",
 	Amount: "the amount", In: "money in", Out: "money out", Settled: "the amount in this account's currency",
 }
@@ -58,7 +58,13 @@ func (r *parser) isRead(column int) bool {
 func (r *parser) findDoubts() {
 	rows := r.moving(func(of *row) bool { return of.date != 0 })
 	for i := range r.columns {
-		if r.format != formatTable || r.isRead(i) || slices.Contains(r.dated, i) {
+		if r.format != formatTable || r.isRead(i) {
+			continue
+		}
+		if slices.Contains(r.dated, i) { // a date in only some rows may be that of a refund
+			if empty := r.count(rows, i, isZero); !r.proven && r.Profile == "" && 2*empty >= len(rows) && empty < len(rows) {
+				r.doubts = append(r.doubts, doubt{column: i, roles: []Column{RefundDate}})
+			}
 			continue
 		}
 		d := r.doubtAmounts(rows, i)
@@ -208,8 +214,10 @@ func (r *parser) doubtCodes(rows []*row, column int) doubt {
 			return found(Account, slices.Max(slices.Collect(maps.Values(lines))), r.spansParties(rows, column))
 		}
 	case r.headingSuggests(column, Refunded) && distinct > 1 && !r.proven:
-		return found(Status, 0, false)
+		return doubt{roles: []Column{Status, RefundDate}}
 	case sparse && all(isNumber) && !all(func(cell string) bool { return len(cell) == 1 }): // such as cheque numbers
+	case len(lines) > 1 && ownNumber()[key(r.headings[column])]:
+		return doubt{roles: []Column{Account}}
 	case distinct > 1 && all(isCode), distinct == 1 && r.headingSuggests(column, Status, Currency) && !all(isSettled):
 		return doubt{roles: []Column{Status, Type, Account, Currency}}
 	}

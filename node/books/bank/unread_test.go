@@ -20,6 +20,7 @@ func TestUnreadColumns(t *testing.T) {
 		{"2", "1", "0"}:                                warns,
 		{"", "USD", ""}:                                warns,
 		{"INV-1", "INV-2", "INV-3"}:                    warns,
+		{"", "2026-06-20", ""}:                         warns,
 		{"EUR", "EUR", "EUR"}:                          silent,
 		{"50.00", "20.00", "7.00"}:                     silent,
 		{"a@example.org", "b@example.org", ""}:         silent,
@@ -80,6 +81,15 @@ func TestAmountsInCents(t *testing.T) {
 	for decimal, want := range map[string]string{"": "06-13=125000", ".": "06-13=125000", Cents: "06-13=1250"} {
 		if s := mustRead(t, file, Mapping{Decimal: decimal, Out: "-"}); amounts(s) != want || (len(s.Warnings) > 0) != (decimal == "") {
 			t.Errorf("with %q: %s, %q", decimal, amounts(s), s.Warnings)
+		}
+	}
+}
+
+func TestMixedCurrencies(t *testing.T) {
+	t.Parallel()
+	for _, rows := range []string{"2026-06-13,€1,\n2026-06-13,-£2,\n", "2026-06-13,1,EUR\n2026-06-13,-2,BTC\n"} {
+		if s := mustRead(t, "Date,Amount,Currency\n"+rows, Mapping{}); len(s.Warnings) != 1 || !strings.HasPrefix(s.Warnings[0], "line 3") {
+			t.Errorf("%q: %q", rows, s.Warnings)
 		}
 	}
 }
