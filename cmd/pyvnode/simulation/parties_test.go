@@ -28,6 +28,11 @@ func (w *world) invite(role string) *machine {
 func (w *world) changeParties(next []*machine, flags ...string) {
 	w.closeBallot(nil)
 	w.settle()
+	w.switchTo(next, flags...)
+}
+
+// switchTo is like changeParties, for parties that are in sync and have no open ballot.
+func (w *world) switchTo(next []*machine, flags ...string) {
 	old := w.office.status().Network
 	proposal := decode[struct {
 		ID     string
@@ -86,27 +91,26 @@ func (w *world) rotateKey([]string) {
 
 // busySwitch rotates the key while the treasurer books gifts. None may fail, or be booked twice.
 func (w *world) busySwitch([]string) {
-	office, ids := w.office, make([]string, 40)
-	for i := range ids {
-		ids[i] = w.newGiftID()
-	}
+	office := w.office
+	w.closeBallot(nil)
+	office.run("identity", "--next")
+	w.settle()
+
 	var switched atomic.Bool
 	var booked []string
 	var treasurer errgroup.Group
-	w.closeBallot(nil)
 	old := office.status().Network
 	treasurer.Go(func() error {
 		return attempt(func() {
-			for _, id := range ids {
-				if switched.Load() || office.status().Network != old {
-					return
-				}
+			for !switched.Load() && office.status().Network == old {
+				id := w.newGiftID()
 				office.run("book", "donate", book, id, "--to", "Bank", "--ref", "G"+id, "--date", giftDate)
 				booked = append(booked, id)
 			}
 		})
 	})
-	err := attempt(func() { w.rotateKey(nil) })
+	err := attempt(func() { w.switchTo(w.parties(), "--replace", office.party) })
+	w.backupDue = true
 	switched.Store(true)
 	check(errors.Join(err, treasurer.Wait()))
 	for _, id := range booked {
