@@ -13,6 +13,7 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/reach"
 	"pyvnode/node/settings"
 	"pyvnode/node/web"
@@ -38,7 +39,7 @@ func (r *Running) newAddress() *reach.Service {
 	config.ExtraConnections = r.extraConnections
 	return reach.New(reach.Options{
 		Config: config, Dir: r.o.Data, Host: r.net.Host(), Parties: parties, Relays: relays, Replaced: r.replacedKeys(),
-		Site: r.site, Votes: r.o.Cast, Voting: r.voting, Log: part(r.o.Logger, settings.PartWeb),
+		Site: r.site, Votes: r.o.Cast, Voting: r.voting, Cards: r.cardPages, Log: part(r.o.Logger, settings.PartWeb),
 		Separate: func() (voting, pages string) {
 			_, pages, voting = r.pages.addresses()
 			return voting, pages
@@ -65,6 +66,17 @@ func (r *Running) Address() *reach.Service { return r.address }
 func (r *Running) voting(ctx context.Context) bool {
 	all, err := r.office(nil).List(ctx, ballots.ListBallots{}, nil)
 	return err != nil || slices.ContainsFunc(all, func(b ballots.ListedBallot) bool { return b.Official && b.Phase == election.PhaseOpen })
+}
+
+// cardPages returns the voting pages on the cards of the ballots that have not ended.
+func (r *Running) cardPages(ctx context.Context) (pages []string) {
+	all, _ := r.office(nil).List(ctx, ballots.ListBallots{}, nil) // the next check tries again
+	for _, b := range all {
+		if b.Phase == election.PhaseDefined || b.Phase == election.PhaseOpen {
+			pages = append(pages, registry.CardPages(registry.CardFilesOf(r.o.Data, b.First()))...)
+		}
+	}
+	return pages
 }
 
 // addressSite serves the public address: the voting page at the root, and the public pages below

@@ -148,6 +148,11 @@ func TestMajorityOfMembers(t *testing.T) {
 	r.chair(ballots.Chairing{Action: ballots.ChairDoor, Door: true})
 	must(t, r.send(0, r.key(voterID(119)), true, election.ActionCast, election.AttendancePresent))
 	r.attend(voterIDs(0, 84), nil)
+	arrivals := make([]byte, 256)
+	for _, voter := range voterIDs(0, 84) {
+		arrivals[election.CardKeyOf(r.key(voter))[0]]++
+	}
+	r.follow(0, func(s *ballots.MeetingState) bool { return slices.Equal(ballots.Arrivals(s), arrivals) })
 	for of, outcome := range map[election.ThresholdOf]string{election.OfRegistered: "carried", election.OfMembers: "rejected"} {
 		d := motion(string(of), false)
 		d.Questions[0].Threshold = &ballots.DraftThreshold{Of: of, More: [2]int64{1, 2}}

@@ -7,6 +7,11 @@ import (
 	"fmt"
 	"net/netip"
 	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
@@ -16,10 +21,6 @@ import (
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/web"
 	"pyvnode/p2p"
-	"slices"
-	"strings"
-	"testing"
-	"time"
 
 	"github.com/libp2p/go-libp2p/core/host"
 )
@@ -264,26 +265,32 @@ var hallAddress = netip.MustParseAddr("203.0.113.5")
 
 // send signs a statement with a card and sends it to a node. It is for the meeting, or else its item.
 func (r *meetingRig) send(node int, key ed25519.PrivateKey, inMeeting bool, action election.Action, choices ...string) error {
+	p, s, err := r.sign(node, key, inMeeting, action, choices...)
+	if err == nil {
+		_, err = r.nodes[node].casting.Client(hallAddress).Send(r.Context(), p.Genesis, s, election.CardKeyOf(key), casting.Recorded)
+	}
+	return err
+}
+
+// sign returns the statement for send, and the paper that it answers.
+func (r *meetingRig) sign(node int, key ed25519.PrivateKey, inMeeting bool, action election.Action, choices ...string) (*casting.Paper, *election.Statement, error) {
 	c, card := r.nodes[node].casting.Client(hallAddress), election.CardKeyOf(key)
 	p, err := c.Card(r.Context(), r.genesis().Network(), r.id, card)
 	if err == nil && !inMeeting {
 		p, err = c.Item(r.Context(), p, card)
 	}
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
 	chosen, err := p.Definition.Choose(choices)
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
 	s, _, err := p.Next(key, action, chosen, "", time.Now())
 	if err == nil {
 		err = s.Sign(key)
 	}
-	if err == nil {
-		_, err = c.Send(r.Context(), p.Genesis, s, card, casting.Recorded)
-	}
-	return err
+	return p, s, err
 }
 
 // vote casts the same vote for several members, and waits until the office counts it.

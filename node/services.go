@@ -99,8 +99,8 @@ func (r *Running) reachable(party ledger.Origin) bool {
 	return h != nil && h.Network().Connectedness(party.PeerID()) != libp2pnet.NotConnected
 }
 
-// extraConnections returns how many more connections the voting page accepts during meetings. Each
-// phone holds one to wait for the next item, and needs another to vote.
+// extraConnections returns how many more connections the voting page accepts during meetings. All
+// phones may connect at once, to wait for the next item and to vote.
 func (r *Running) extraConnections() int { return 2 * r.node.venue.Crowd().Present }
 
 // counts reports, for each party, whether its node advertises the protocol for the newest ballot or

@@ -84,6 +84,7 @@ func (c *conductor) turn(ctx context.Context) (active, busy bool) {
 		m, err := c.loadLog(ctx, b)
 		if err == nil {
 			crowd.Present, crowd.Openings = crowd.Present+int(m.attendance.Present.Number), crowd.Openings+len(m.items)
+			crowd.Absent += int(m.attendance.Members.Number - m.attendance.Present.Number)
 			var more bool
 			more, err = c.conduct(ctx, m)
 			busy = busy || more && err == nil

@@ -3,6 +3,7 @@ package ballots
 import (
 	"context"
 	"errors"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
@@ -82,6 +83,8 @@ type MeetingState struct {
 	Next       *UpcomingItem `json:"next"`   // known at the office only
 	Item       *ItemState    `json:"item"`   // the latest valid item whose opening is backed
 	Result     *Tally        `json:"result"` // of the latest counted item, without Bytes
+
+	arrivals [256]byte // see Arrivals
 }
 
 // UpcomingItem is the next item on the agenda.

@@ -157,6 +157,11 @@ func (o *office) refresh(ctx context.Context, w *stateWatch, meeting record.Cont
 // stateOf returns the public state of a meeting.
 func (o *office) stateOf(ctx context.Context, m *sitting) (*MeetingState, error) {
 	s := &MeetingState{BallotName: nameOf(m.Definition), Phase: m.phase, Attendance: m.attendance, Door: m.agenda.Door}
+	for _, r := range m.members {
+		if r.present {
+			s.arrivals[r.Card[0]]++
+		}
+	}
 	if next := m.next(); next != nil {
 		s.Next = &UpcomingItem{Number: next.Number, Title: next.Draft.Title, Position: m.agenda.index(next.ID) + 1, Of: len(m.rows)}
 	}
@@ -172,6 +177,10 @@ func (o *office) stateOf(ctx context.Context, m *sitting) (*MeetingState, error)
 	}
 	return s, s.setVersions()
 }
+
+// Arrivals counts the members present by the first byte of their card's key, modulo 256. A waiting
+// phone can tell from it that most check-ins are not its own, without a request.
+func Arrivals(s *MeetingState) []byte { return s.arrivals[:] }
 
 // itemState returns the public state of a valid item, or nil until its opening is backed.
 func (o *office) itemState(ctx context.Context, item *election.Item, c *itemCount) (*ItemState, error) {

@@ -44,6 +44,7 @@ type Venue struct {
 // otherwise allows.
 type Crowd struct {
 	Present  int // members
+	Absent   int // members who have not checked in, and whose phones may be waiting
 	Openings int // items opened so far
 }
 

@@ -33,7 +33,7 @@ type Address struct {
 	// Arrived is when another device last opened a page at this address.
 	Arrived     time.Time           `json:"arrived,omitzero"`
 	Certificate *AddressCertificate `json:"certificate,omitempty"`
-	// Previous is the former URL, if it changed while voting was open.
+	// Previous is the former URL, if it is on cards, or changed while voting was open.
 	Previous string `json:"previous,omitempty"`
 	// Offers are the public addresses of other parties and relays.
 	Offers []AddressOffer `json:"offers,omitempty"`
@@ -78,8 +78,8 @@ func (w *warnings) ofAddress(a *Address) {
 		w.warn("address-"+p.Reason, p.Hint, "voters cannot reach the voting page: %s", p.Message).try(problem.TestAddress)
 	}
 	if a.Previous != "" && a.URL != "" {
-		w.warn("address-changed", "print or send the cards again; their codes stay the same",
-			"the public address changed from %s to %s while voting was open", a.Previous, a.URL)
+		w.warn("address-changed", "print or send the cards again, or have members type their codes at the new address, which a meeting's projector shows",
+			"the public address changed from %s to %s, so the links on earlier cards may not work", a.Previous, a.URL)
 	}
 	c := a.Certificate
 	if c == nil || c.Expires.Sub(w.now) > c.Expires.Sub(c.Issued)/expiryShare {

@@ -238,3 +238,18 @@ func TestStrictServer(t *testing.T) {
 	wantReason(t, err, "mail-login")
 	wantText(t, explain.Error(err).Hint, mail.MicrosoftAdvice)
 }
+
+func TestAddressOnCardsIsWatched(t *testing.T) {
+	t.Parallel()
+	o := openOffice(t, mailtest.Options{}, numbered(1))
+	first := o.moveAddress()
+	o.send(card, 1)
+	o.moveAddress()
+	if a := o.node.Status().Address; a.Previous != first {
+		t.Errorf("before voting opens, the cards lead to %s: %+v", first, a)
+	}
+	o.send(mail.Mailing{Kind: mail.Card, Again: true}, 1)
+	if a := o.node.Address().Test(t.Context()); a.Previous != "" {
+		t.Errorf("after sending them again: %+v", a)
+	}
+}

@@ -228,6 +228,7 @@ func (s Sender) Send(ctx context.Context, v *vault.Vault, m Mailing) (*Report, e
 			return err
 		}
 		if m.Again && m.Only == "" { // everybody has a delivery again
+			s.notePage(a.Kind, a.subjects[0], true)
 			err = s.changeSummaries(func(all map[string]Summary) {
 				for _, subject := range a.subjects {
 					delete(all, summaryKey(a.Kind, subject))

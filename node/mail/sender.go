@@ -181,6 +181,7 @@ func (s *Service) record(a *attempt, f *failure) {
 	switch {
 	case f == nil:
 		s.outbox.streak.succeeded()
+		s.notePage(d.Kind, d.Subject, false)
 		next = d.ended(Accepted, "")
 	case f.temporary && d.Message.Attempts+1 < maxAttempts:
 		m := *d.Message

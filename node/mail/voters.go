@@ -61,6 +61,9 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 	}
 	a := &audience{Report: Report{Kind: m.Kind, ID: b.ID, Title: b.Title, Blocked: bm.blocked(m.Kind)}, subjects: []record.ContentID{b.First()}}
 	a.public = bm.results
+	if !b.Is("registrar") { // not in blocked, because queued messages outlast a change of this node's key
+		a.Blocked = &problem.Problem{Reason: "not-registrar", Message: "another organisation runs this vote", Hint: "only its organiser can email the members"}
+	}
 	restored := slices.ContainsFunc(status.Warnings, func(w health.Warning) bool { return w.Reason == "restored" })
 	if restored && m.Kind == Card && m.Cards != "" {
 		a.Warnings = append(a.Warnings, "cards emailed since the restored backup are not on record: replace those whose address has changed")
@@ -242,8 +245,6 @@ func (bm *ballotMailing) blocked(kind Kind) *problem.Problem {
 		return &problem.Problem{Reason: reason, Message: message, Hint: hint}
 	}
 	switch {
-	case !b.Is("registrar"):
-		return refuse("not-registrar", "another organisation runs this vote", "only its organiser can email the members")
 	case kind == Result && b.Decryption == election.DecryptionContradicted:
 		return refuse("contradicted", "the keyholders' proofs contradict this result", "see the proved totals on the result page")
 	case b.IsMeeting && kind != Card:
@@ -382,4 +383,15 @@ func (bm *ballotMailing) reminderLetter(l voterLetter, sample bool) *Letter {
 	c.say("reminder.meanwhile")
 	c.sayIf(d.Contact != "", "contact", "Contact", d.Contact)
 	return c.Letter
+}
+
+// notePage records the voting page in emailed cards, so that a change of the address is reported.
+func (s *Service) notePage(kind Kind, ballot record.ContentID, supersede bool) {
+	if kind != Card {
+		return
+	}
+	page, _ := s.o.Links()
+	if err := registry.NoteCardPage(registry.CardFilesOf(s.o.Data, ballot), registry.EmailedCards, page, supersede); err != nil {
+		s.o.Log.Warn("cannot record the address in the emailed cards", "error", err)
+	}
 }

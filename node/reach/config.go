@@ -31,7 +31,8 @@ type Config struct {
 	Resolver *net.Resolver
 	FindLAN  func() (netip.Addr, bool)
 
-	renewCheck time.Duration // how often certificates are checked for renewal; 0 means ten minutes
+	redirectListen string        // replaces port 80
+	renewCheck     time.Duration // how often certificates are checked for renewal; 0 means ten minutes
 }
 
 // ConfigOf reads the settings of the public address.

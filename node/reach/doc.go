@@ -12,11 +12,13 @@
 //	service.go      the address of a node, and changing it
 //	config.go       settings
 //	endpoint.go     the listener of an address
+//	redirect.go     redirecting plain HTTP
 //	lan.go          finding this machine's address on the local network
 //	certificate.go  obtaining and renewing certificates; certificatecheck.go finds damaged ones
 //	problems.go     explanations of failures
 //	test.go         testing and watching the address
 //	polls.go        long polls through a relay
+//	visitors.go     each visitor's share of a relay
 //	probe.go        the HTTP request of a test, and where it may go
 //	peers.go        the protocol for exchanging and testing addresses
 //	gateway.go      both ends of forwarding through a relay

@@ -36,6 +36,7 @@ type endpoint struct {
 	http     *http.Server
 	acme     *certificates                                        // nil unless the certificate comes from ACME
 	files    func(*tls.ClientHelloInfo) (*tls.Certificate, error) // nil unless it comes from files
+	redirect *endpoint                                            // for plain HTTP; may be nil
 	stop     context.CancelFunc
 	running  sync.WaitGroup
 }
@@ -77,9 +78,11 @@ func (c *Config) open(a settings.Address, dir string, h http.Handler, log *slog.
 		}
 		e.http.TLSConfig = &tls.Config{GetCertificate: e.files, MinVersion: tls.VersionTLS12}
 	default:
+		// The programs that renew certificate files often need port 80, so only this case takes it.
+		e.redirect = c.openRedirect(a.URL, e.addr(), log)
 		e.acme = newCertificates(c, dir, a.URL, e.addr(), log)
 		e.http.TLSConfig = &tls.Config{
-			GetCertificate: e.acme.config.GetCertificate, MinVersion: tls.VersionTLS12,
+			GetCertificate: e.acme.get, MinVersion: tls.VersionTLS12,
 			NextProtos: []string{"h2", "http/1.1", acmez.ACMETLS1Protocol},
 		}
 	}
@@ -158,6 +161,7 @@ func (e *endpoint) close() {
 	if e == nil {
 		return
 	}
+	e.redirect.close()
 	e.stop()
 	ctx, cancel := context.WithTimeout(context.Background(), shutdownTime)
 	defer cancel()

@@ -1,8 +1,10 @@
 package reach
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"io"
 	"io/fs"
 	"log/slog"
 	"net"
@@ -32,8 +34,12 @@ const backendFile = "pages"
 const (
 	// clientHeader carries the visitor's address from the relay, so that limits apply per visitor.
 	clientHeader = "Pyvnode-Client"
-	// maxForwarded limits the requests in flight to the node. Others wait.
-	maxForwarded = 96
+	// These limit the requests and the distinct long polls in flight to the node, in all and for one
+	// visitor. Others wait.
+	maxRequests, visitorRequests = 128, 96
+	maxPolls, visitorPolls       = 64, 32
+	// maxForwardedBody is the size in bytes of the largest request that the public sites accept.
+	maxForwardedBody = 64 << 10
 	// forwardTime limits the wait for a response. A vote can wait over a minute for cosigners.
 	forwardTime = 2 * time.Minute
 	// stallTime is how long a visitor may stop reading a response.
@@ -52,10 +58,10 @@ type GatewayOptions struct {
 // Gateway is the public address of a standalone relay. It forwards requests to the first member
 // that asks for them, until that member gives them up. It also tests its members' own addresses.
 type Gateway struct {
-	o         GatewayOptions
-	stop      context.CancelFunc
-	endpoint  *endpoint // nil without an address
-	transport *http.Transport
+	o               GatewayOptions
+	stop            context.CancelFunc
+	endpoint        *endpoint // nil without an address
+	requests, polls *http.Transport
 
 	mu      sync.Mutex
 	backend peer.ID
@@ -72,15 +78,11 @@ func StartGateway(o GatewayOptions) (*Gateway, error) {
 		return nil, err
 	}
 	g.backend, _ = peer.Decode(strings.TrimSpace(string(raw))) // empty if no node has asked
-	g.transport = &http.Transport{
-		DialContext: dialBackend(o.Host), MaxConnsPerHost: maxForwarded, MaxIdleConnsPerHost: maxForwarded / 4,
-		IdleConnTimeout: 10 * time.Second, ResponseHeaderTimeout: forwardTime, DisableCompression: true,
-	}
+	g.requests = backendTransport(o.Host, maxRequests)
+	g.polls = backendTransport(o.Host, maxPolls)
 	if o.Address.URL != nil {
 		var failure *health.AddressProblem
-		polls := new(sharedPolls)
-		o.ExtraConnections = polls.extraConnections
-		if g.endpoint, failure = o.open(o.Address, o.Dir, g.proxy(polls), o.Log); failure != nil {
+		if g.endpoint, failure = o.open(o.Address, o.Dir, admit(g.proxy(g.requests), g.proxy(g.polls)), o.Log); failure != nil {
 			return nil, Err(&health.Address{Problem: failure})
 		}
 	}
@@ -88,6 +90,13 @@ func StartGateway(o GatewayOptions) (*Gateway, error) {
 	g.stop = stop
 	(&responder{host: o.Host, config: &g.o.Config, member: o.Member, offer: g.offer}).start(ctx)
 	return g, nil
+}
+
+func backendTransport(h host.Host, connections int) *http.Transport {
+	return &http.Transport{
+		DialContext: dialBackend(h), MaxConnsPerHost: connections, MaxIdleConnsPerHost: connections / 4,
+		IdleConnTimeout: 10 * time.Second, ResponseHeaderTimeout: forwardTime, DisableCompression: true,
+	}
 }
 
 // dialBackend returns a dial function for URLs whose host is a peer ID.
@@ -102,9 +111,9 @@ func dialBackend(h host.Host) func(context.Context, string, string) (net.Conn, e
 	}
 }
 
-func (g *Gateway) proxy(polls *sharedPolls) http.Handler {
-	polls.next = &httputil.ReverseProxy{
-		Transport: g.transport,
+func (g *Gateway) proxy(transport *http.Transport) http.Handler {
+	return &httputil.ReverseProxy{
+		Transport: transport,
 		Rewrite: func(r *httputil.ProxyRequest) {
 			g.mu.Lock()
 			defer g.mu.Unlock()
@@ -118,11 +127,47 @@ func (g *Gateway) proxy(polls *sharedPolls) http.Handler {
 			http.Error(w, "The organiser's computer is offline. Please try again later.", http.StatusBadGateway)
 		},
 	}
+}
+
+// admit passes on complete requests, within each visitor's share. Long polls have their own handler.
+func admit(requests, polls http.Handler) http.Handler {
+	shares := newVisitorShares(visitorRequests)
+	polls = &sharedPolls{next: polls, shares: newVisitorShares(visitorPolls)}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !bufferBody(w, r) {
+			return
+		}
 		control := http.NewResponseController(w)
 		_ = control.SetWriteDeadline(time.Now().Add(forwardTime)) // on failure the old deadline stays
-		polls.ServeHTTP(steadyWriter{w, control}, r)
+		w = steadyWriter{w, control}
+		if isPoll(r) {
+			polls.ServeHTTP(w, r)
+			return
+		}
+
+		release, ok := shares.acquire(r.Context(), r.RemoteAddr)
+		if !ok {
+			return
+		}
+		defer release()
+		defer web.KeepConnection(r.Context())()
+		requests.ServeHTTP(w, r)
 	})
+}
+
+// bufferBody reads a request's body, so that a slow upload holds no connection to the node. If that
+// fails, it answers the request and reports false.
+func bufferBody(w http.ResponseWriter, r *http.Request) bool {
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxForwardedBody))
+	switch {
+	case errors.As(err, new(*http.MaxBytesError)):
+		http.Error(w, "The request is too large.", http.StatusRequestEntityTooLarge)
+	case err != nil:
+		http.Error(w, "The request is incomplete.", http.StatusBadRequest)
+	default:
+		r.Body = io.NopCloser(bytes.NewReader(body))
+	}
+	return err == nil
 }
 
 // steadyWriter lets a download take any time, as long as the visitor keeps reading.
@@ -169,7 +214,8 @@ func (g *Gateway) Close() {
 	g.o.Host.RemoveStreamHandler(p2p.AddressProtocolID)
 	g.stop()
 	g.endpoint.close()
-	g.transport.CloseIdleConnections()
+	g.requests.CloseIdleConnections()
+	g.polls.CloseIdleConnections()
 }
 
 // serveRelay serves the requests that the chosen relay forwards.

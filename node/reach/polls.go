@@ -6,22 +6,21 @@ import (
 	"net/http"
 	"strings"
 	"sync"
-	"sync/atomic"
+
+	"pyvnode/node/web"
 )
 
 const (
 	// pollParameter marks a long poll, with which phones wait for the next item of a meeting.
 	pollParameter = "after"
 	maxPollAnswer = 2 << 20 // bytes
-	// maxPolls limits the waiting polls that raise a relay's limit on connections.
-	maxPolls = 4096
 )
 
-// sharedPolls forwards identical long polls as one request. Otherwise the phones of one meeting would
-// hold all of a relay's connections to the node, and leave none for votes.
+// sharedPolls forwards identical long polls as one request. A meeting has far more phones than a
+// relay has connections to the node.
 type sharedPolls struct {
-	next    http.Handler
-	waiting atomic.Int64
+	next   http.Handler
+	shares *visitorShares // of the forwarded polls
 
 	mu      sync.Mutex
 	flights map[string]*pollAnswer
@@ -47,18 +46,24 @@ func (a *pollAnswer) Write(part []byte) (int, error) {
 	return len(part), nil
 }
 
-// extraConnections returns the number of connections that waiting phones hold, or need to vote.
-func (p *sharedPolls) extraConnections() int { return 2 * int(min(p.waiting.Load(), maxPolls)) }
+func isPoll(r *http.Request) bool {
+	return r.Method == http.MethodGet && strings.HasPrefix(r.URL.Path, "/api/v1/meetings/") && r.URL.Query().Has(pollParameter)
+}
 
 // ServeHTTP implements [http.Handler].
 func (p *sharedPolls) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if r.Method != http.MethodGet || !strings.HasPrefix(r.URL.Path, "/api/v1/meetings/") || !r.URL.Query().Has(pollParameter) {
-		p.next.ServeHTTP(w, r)
-		return
+	defer web.HoldPoll(r.Context())()
+	p.mu.Lock()
+	a := p.flights[r.URL.RequestURI()]
+	p.mu.Unlock()
+	if a == nil {
+		release, ok := p.shares.acquire(r.Context(), r.RemoteAddr)
+		if !ok {
+			return
+		}
+		a = p.join(r, release)
 	}
-	p.waiting.Add(1)
-	defer p.waiting.Add(-1)
-	a := p.join(r)
+
 	select {
 	case <-a.done:
 		maps.Copy(w.Header(), a.header.Clone())
@@ -70,11 +75,13 @@ func (p *sharedPolls) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // join returns the answer to a poll, and forwards the poll unless an identical one is in flight. The
 // forwarded request has nothing of the visitor's but the URL and address, and outlives the visitor.
-func (p *sharedPolls) join(r *http.Request) *pollAnswer {
+// join calls release when it no longer needs the visitor's slot.
+func (p *sharedPolls) join(r *http.Request, release func()) *pollAnswer {
 	key := r.URL.RequestURI()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if a := p.flights[key]; a != nil {
+		release()
 		return a
 	}
 	a := &pollAnswer{done: make(chan struct{}), header: http.Header{}, status: http.StatusOK}
@@ -86,6 +93,7 @@ func (p *sharedPolls) join(r *http.Request) *pollAnswer {
 	out := r.Clone(ctx)
 	out.Header, out.Body, out.ContentLength = http.Header{}, http.NoBody, 0
 	go func() {
+		defer release()
 		defer cancel()
 		p.next.ServeHTTP(a, out)
 		p.mu.Lock()

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/netip"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -233,6 +234,40 @@ func TestRenewal(t *testing.T) {
 		c := s.Status().Certificate
 		return c.Renewal != nil && c.Renewal.Reason == "rate-limit"
 	})
+}
+
+func TestTestRenewsExpiredCertificate(t *testing.T) {
+	ca, c, port := startCA(t, 3*time.Second)
+	s := start(t, Options{Config: c})
+	first := choose(t, s, "vote.test"+port).Certificate
+	eventually(t, "its expiry", func() bool { return time.Now().After(first.Expires) })
+
+	ca.Limited.Store(true)
+	if a := s.Test(t.Context()); a.Works() || a.Certificate.Renewal == nil {
+		t.Errorf("while the authority refuses: %+v", a)
+	}
+	ca.Limited.Store(false)
+	if now := s.Test(t.Context()).Certificate; !now.Expires.After(first.Expires) || now.Renewal != nil {
+		t.Errorf("the certificate is %+v", now)
+	}
+}
+
+func TestPlainHTTPRedirects(t *testing.T) {
+	_, c, port := startCA(t, time.Hour)
+	c.redirectListen = freeAddress(t).String()
+	s := start(t, Options{Config: c})
+	a := choose(t, s, "vote.test"+port)
+	const path = "//other.example/en?x=1"
+	if status, body := visit(t, c, "http://"+c.redirectListen+path); status != http.StatusFound || !strings.Contains(body, `"`+a.URL+path+`"`) {
+		t.Errorf("%d %s", status, body)
+	}
+
+	// The port is given back, and the site works without it.
+	choose(t, s, settings.Off)
+	l, err := net.Listen("tcp", c.redirectListen)
+	must(t, err)
+	defer l.Close()
+	wantWorks(t, choose(t, s, "vote.test"+port), "")
 }
 
 func TestCertificateFailures(t *testing.T) {

@@ -59,7 +59,9 @@ type Options struct {
 	Separate func() (voting, pages string)
 	// Voting reports whether any ballot is open.
 	Voting func(context.Context) bool
-	Log    *slog.Logger
+	// Cards, if set, returns the URLs on the cards of the ballots that have not ended.
+	Cards func(context.Context) []string
+	Log   *slog.Logger
 }
 
 // state is the content of [StateFile].
@@ -86,6 +88,7 @@ type Service struct {
 	failure      *health.AddressProblem // why there is no endpoint
 	lan          netip.Addr
 	state        state
+	cards        []string // see Options.Cards
 	tested       result
 	arrived      time.Time
 	fromInternet time.Time // the last arrival from a public IP address
@@ -430,6 +433,11 @@ func (s *Service) Status() *health.Address {
 	a.Problem = cmp.Or(s.failure, failure, a.Problem)
 	if s.state.Voting != a.URL {
 		a.Previous = s.state.Voting
+	}
+	for _, url := range s.cards {
+		if url != a.URL {
+			a.Previous = url
+		}
 	}
 	return a
 }

@@ -35,6 +35,7 @@ type result struct {
 // finding the local network, and obtaining a certificate.
 func (s *Service) Test(ctx context.Context) *health.Address {
 	s.refresh(ctx)
+	s.readCards(ctx)
 	s.test(ctx, true)
 	return s.Status()
 }
@@ -140,6 +141,7 @@ func (s *Service) watch(ctx context.Context) {
 	if a.Kind == "" {
 		return
 	}
+	s.readCards(ctx)
 	voting := s.o.Voting(ctx)
 	s.mu.Lock()
 	switch {
@@ -153,4 +155,14 @@ func (s *Service) watch(ctx context.Context) {
 	if a.Tested.IsZero() && a.Kind != health.AddressSeparate || due && time.Since(a.Tested) >= watchInterval {
 		s.test(ctx, false)
 	}
+}
+
+func (s *Service) readCards(ctx context.Context) {
+	if s.o.Cards == nil {
+		return
+	}
+	cards := s.o.Cards(ctx)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.cards = cards
 }

@@ -28,7 +28,7 @@ func NewHTTPServer(h http.Handler, log *slog.Logger) *http.Server {
 // LimitConnections returns a listener that evicts idle connections when there are too many. If
 // extra is not nil, it returns how many are allowed beyond the usual limit.
 func LimitConnections(l net.Listener, extra func() int) net.Listener {
-	return &connections{Listener: l, extra: extra, open: map[*connection]bool{}}
+	return &connections{Listener: l, extra: extra, ordinary: newPool(), polling: newPool()}
 }
 
 // HostName returns the lower-case name or IP address in a Host header, without the port.

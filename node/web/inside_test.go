@@ -330,8 +330,8 @@ func TestSlowClients(t *testing.T) {
 	l := s.listener.(*connections)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.open) > maxConnections {
-		t.Errorf("%d connections are open", len(l.open))
+	if l.ordinary.total > maxConnections {
+		t.Errorf("%d connections are open", l.ordinary.total)
 	}
 }
 

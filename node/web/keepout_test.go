@@ -200,8 +200,7 @@ func TestOtherOrigins(t *testing.T) {
 	}
 	r, err := http.NewRequest(http.MethodPost, s.URL+"/logout", nil)
 	nodetest.Must(t, err)
-	r.Header.Set("Sec-Fetch-Site", "same-origin")
-	r.Header.Set("Origin", s.URL)
+	r.Header.Set("Origin", s.URL) // all that Safari before 16.4 sends, under our referrer policy
 	s.Do(c, r).Want(t, http.StatusSeeOther)
 }
 

@@ -8,8 +8,9 @@ const (
 	maxBody   = 64 << 10 // bytes of a request's body, unless its route says otherwise
 	drained   = 4 << 20  // extra bytes discarded from an oversized body
 
-	maxConnections = 512 // at once
-	maxQueries     = 128 // concurrent streams per HTTP/2 connection
+	maxConnections = 512  // at once
+	maxPolls       = 8192 // long polls, which do not count as connections
+	maxQueries     = 128  // concurrent streams per HTTP/2 connection
 
 	headerTimeout = 10 * time.Second
 	readTimeout   = 30 * time.Second

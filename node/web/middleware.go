@@ -32,7 +32,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("Content-Security-Policy", policy)
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("X-Frame-Options", "DENY")
-	h.Set("Referrer-Policy", "no-referrer")
+	// With no-referrer, forms have "Origin: null", and browsers without Sec-Fetch-Site fail the CSRF check.
+	h.Set("Referrer-Policy", "same-origin")
 	h.Set("Cross-Origin-Opener-Policy", "same-origin")
 	h.Set("Cross-Origin-Resource-Policy", "same-origin")
 	h.Set("Permissions-Policy", "camera=(), microphone=(), geolocation=()")
@@ -83,7 +84,7 @@ func (s *Server) serve(x *Exchange) error {
 	if x.route.Camera {
 		x.Answer.Header().Set("Permissions-Policy", "camera=(self), microphone=(), geolocation=()")
 	}
-	defer keepConnection(x.Context())()
+	defer KeepConnection(x.Context())()
 	if x.route.Shared {
 		return x.sendShared()
 	}

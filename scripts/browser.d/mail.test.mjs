@@ -117,7 +117,7 @@ test("a new address gets a new card, and the old one a notice", async () => {
   await officer.getByLabel("Email address: Member 21").fill("moved@example.org");
   await press("Send to this address");
   await looked(officer, "mailing-replace");
-  await press("Cancel the card and email a new one");
+  await press("Replace the card and email it");
   await delivered(/has cancelled/, 1);
   assert.notEqual(linkIn(messagesTo("moved@example.org")[0]), linkIn(messagesTo(addressOf(21))[0]));
 });

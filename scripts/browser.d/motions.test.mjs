@@ -32,16 +32,18 @@ test("a meeting records what was decided, and the books follow it", async (t) =>
   await meeting("add", "--title", "£9,000 for the roof", "--motion", "--details", "That the roof be replaced in May.", "--amount", "9000 GBP");
   await meeting("add", "--title", "Chair", "--option", "Rosa", "--option", "Sam", "--option", "Tom", "--rule", "instant-runoff");
   await meeting("start");
-  await meeting("check-in", "ana", "ben", "cy");
 
   const chair = await visitor(browser);
   await login(chair, node, await user(node, "sam", "officer"));
   await chair.goto(new URL(`elections/${ballot}/chair`, node.ready.web).href);
   const projector = await visitor(browser, { viewport: { width: 1280, height: 720 } });
   await projector.goto(`${node.ready.web_cast}/en/meetings/${ballot}`);
+  await projector.locator(".qr").waitFor();
+  await looked(projector, "motions-address");
   const phone = await visitor(browser, { viewport: { width: 375, height: 720 } });
   await enter(phone, `${node.ready.web_cast}/en`, codes.ana);
   await press(phone, "Yes, it is mine");
+  await meeting("check-in", "ana", "ben", "cy"); // the waiting phone has to notice
   const reword = async (text, button) => {
     await chair.getByLabel("How would the motion read").fill(text);
     await chair.getByLabel("Spending limit").fill("4000 GBP");
@@ -79,7 +81,7 @@ test("a meeting records what was decided, and the books follow it", async (t) =>
   for (const page of [chair, projector, phone]) {
     for (const text of ["The motion is carried.", /patched in June\.\s+Spending limit: 4000\.00 GBP/, "attested"]) await shows(page, text);
   }
-  assert.doesNotMatch(await projector.locator("main").innerText(), /9,?000/);
+  assert.doesNotMatch(await projector.locator("main").innerText(), /\b9,?000/);
   await looked(projector, "motions-carried");
 
   await press(chair, "Open voting");

@@ -98,7 +98,12 @@ func reprint(ctx context.Context, a *cli.App, office *registry.Registry, key vau
 	if f.small {
 		layout = cards.Small
 	}
-	err = operations.PrintCards.Do(ctx, a.Caller(), out, func() error { return out.Write(f.dir, layout) })
+	err = operations.PrintCards.Do(ctx, a.Caller(), out, func() error {
+		if err := out.Write(f.dir, layout); err != nil || !office.ShortLinks {
+			return err
+		}
+		return registry.NoteCardPage(registry.CardFilesOf(a.Config.Data(), b.First()), registry.WrittenCards, out.Page, f.voter == "")
+	})
 	if err != nil {
 		return err
 	}

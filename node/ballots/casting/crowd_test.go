@@ -2,10 +2,12 @@ package casting
 
 import (
 	"net/netip"
-	"pyvnode/node/ballots"
-	"pyvnode/p2p"
 	"testing"
 	"testing/synctest"
+	"time"
+
+	"pyvnode/node/ballots"
+	"pyvnode/p2p"
 )
 
 func TestMeetingRaisesLimits(t *testing.T) {
@@ -29,6 +31,30 @@ func TestMeetingRaisesLimits(t *testing.T) {
 		}
 		if streams != addressStreams+500 {
 			t.Errorf("%d streams are allowed", streams)
+		}
+	})
+}
+
+func TestWaitingPhonesLeaveRequestsForVoters(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const phones = 2000
+		var hall p2p.Address
+		l := newLimiter()
+		l.crowd = func() ballots.Crowd { return ballots.Crowd{Absent: phones} }
+		for round := range 20 {
+			for range phones + 100 {
+				if !l.asks(hall) {
+					t.Fatalf("a request was refused in round %d", round)
+				}
+			}
+			time.Sleep(5 * time.Second)
+		}
+		for range addressBurst + phones*itemRequests {
+			l.asks(hall)
+		}
+		if l.asks(hall) {
+			t.Error("the address has no limit")
 		}
 	})
 }

@@ -44,6 +44,10 @@ const (
 	// at a meeting, anew with every item. Each member also adds one to the limits on streams and to
 	// the queue.
 	itemRequests = 4
+	// absentRate is the extra rate of an address for each member who has not checked in, with a burst
+	// of itemRequests. Their phones may look the card up every five seconds while others arrive.
+	// At most maxAbsent members count.
+	absentRate, maxAbsent = 0.25, 4096
 	// limitedNames is the maximum number of token buckets of each kind.
 	limitedNames = 1 << 14
 )
@@ -76,6 +80,7 @@ type limiter struct {
 	crowd    func() ballots.Crowd
 	extra    map[p2p.Address]int // extra requests since the last item opened
 	openings int
+	halls    map[p2p.Address]*rate.Limiter // see absentRate
 }
 
 func newLimiter() *limiter {
@@ -85,6 +90,7 @@ func newLimiter() *limiter {
 		addresses:     map[p2p.Address]*rate.Limiter{},
 		registrations: map[record.ContentID]*rate.Limiter{},
 		crowd:         func() ballots.Crowd { return ballots.Crowd{} },
+		halls:         map[p2p.Address]*rate.Limiter{},
 		extra:         map[p2p.Address]int{},
 	}
 }
@@ -97,6 +103,15 @@ func (l *limiter) asks(a p2p.Address) bool {
 		return true
 	}
 	crowd := l.crowd()
+	if absent := min(crowd.Absent, maxAbsent); absent > 0 {
+		limit := rate.Limit(absent) * absentRate
+		hall := p2p.Bucket(l.halls, limitedNames, a, limit, absent*itemRequests)
+		hall.SetLimit(limit)
+		hall.SetBurst(absent * itemRequests)
+		if hall.Allow() {
+			return true
+		}
+	}
 	if crowd.Openings != l.openings {
 		l.openings = crowd.Openings
 		clear(l.extra)
@@ -120,7 +135,8 @@ func (l *limiter) stores(reg record.ContentID) bool {
 func (l *limiter) enter(c *counter, a p2p.Address) (leave func(), ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if more := l.crowd().Present; c.all >= c.most+more || c.of[a] >= c.mostOf+more {
+	crowd := l.crowd()
+	if more := crowd.Present + min(crowd.Absent, maxAbsent); c.all >= c.most+more || c.of[a] >= c.mostOf+more {
 		return nil, false
 	}
 	c.all++

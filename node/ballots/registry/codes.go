@@ -234,7 +234,7 @@ func (c CardFiles) salvage() (held []cards.Held, unreadable []string, err error)
 
 // shredExcept destroys the files. Tables go after their sheets, so that salvage works after a crash.
 func (c CardFiles) shredExcept(keep []string) error {
-	keep = append(keep, filepath.Join(c.Dir, printedFile))
+	keep = append(keep, c.pageFiles()...)
 	for _, dir := range []string{c.Dir, c.Moved()} {
 		files, err := os.ReadDir(dir)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -12,6 +12,7 @@
 //	move.go, proxy.go  moving voters to another desk or to cards; proxies
 //	codes.go           the codes that the console keeps in the vault
 //	cardfiles.go       the files that hold cards
+//	cardpage.go        the record of the address on cards
 //	refresh.go         updating those files after an amendment
 //	reprint.go       printing cards again with the same codes
 //	reminders.go       reminders for voters who have not voted

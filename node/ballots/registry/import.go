@@ -192,6 +192,11 @@ func (r *Registry) enterList(ctx context.Context, ask EnterRoll, p problem.Progr
 		if err := r.verifyPage(ctx); err != nil {
 			return nil, err
 		}
+		if r.ShortLinks {
+			if err := NoteCardPage(CardFilesOf(r.Vault.DataDir(), e.ballot.First()), WrittenCards, r.Page, false); err != nil {
+				return nil, err
+			}
+		}
 	}
 	return e.out, withCards(ask.Cards, func() error { return e.enter(ctx) })
 }

@@ -74,6 +74,9 @@ func (c CardFiles) SetPrinted(page string) error {
 	if err := durable.MkdirAll(c.Dir); err != nil {
 		return err
 	}
+	if err := os.RemoveAll(filepath.Join(c.Dir, WrittenCards)); err != nil { // they are superseded
+		return err
+	}
 	return durable.WriteFile(filepath.Join(c.Dir, printedFile), []byte(page), 0o600)
 }
 

@@ -43,6 +43,7 @@ import { say } from './words.js';
 const soon = 1000; // ms before a card is looked up again, if a change is on its way
 const absentPause = 1000; // ms between the long polls of a phone that follows every arrival
 const later = 5000; // ms, if somebody else's check-in may have been the change
+const perAbsent = 30; // ms for each absent member, if the change was almost certainly somebody else's
 
 export class Attendee {
   /**
@@ -109,8 +110,20 @@ export class Attendee {
     if (hall.status === 'closed' && !this.shared) keepCards([]);
     if (before.status === 'open' && hall.status !== 'open' && this.page.step() === 'done') this.wait();
     if (before.status !== hall.status) this.recheck(soon);
-    else if (before.present !== hall.present || before.roll !== hall.roll) this.recheck(later);
+    else if (before.present !== hall.present || before.roll !== hall.roll) this.recheck(this.pauseAfter(before, hall));
     this.advance();
+  }
+
+  /**
+   * pauseAfter returns the pause before the cards are looked up after a change of attendance. If every waiting phone
+   * asked at every arrival, a large hall would keep the node busy.
+   * @param {import('./hall.js').Hall} before
+   * @param {import('./hall.js').Hall} hall
+   */
+  pauseAfter(before, hall) {
+    const [was, now] = [before, hall].map(({ arrivals }) => atob(arrivals ?? ''));
+    const ours = this.cards.map(({ keys }) => parseInt(keys.card.slice(0, 2), 16)).some((i) => was[i] !== now[i]);
+    return ours ? later : Math.max(later, perAbsent * (hall.absent ?? 0));
   }
 
   /** interrupt ends the vote in progress, because its item has closed. */

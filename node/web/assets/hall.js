@@ -8,6 +8,8 @@
  * @property {'defined' | 'open' | 'closing' | 'closed'} status
  * @property {string} [open] the ID of the item that is taking votes
  * @property {number} present
+ * @property {number} [absent]
+ * @property {string} [arrivals] in base64, a count of the members present for each first byte of a card's key
  * @property {boolean} [door] only staff check members in
  * @property {number} roll how many members can vote on that item
  * @property {string} html the current item and its result, rendered by the node

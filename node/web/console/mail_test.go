@@ -122,7 +122,7 @@ func TestMailPagesSetUpMailboxAndSendCards(t *testing.T) {
 	s.Post(officer, page+"/send", "only", "").Want(t, http.StatusUnprocessableEntity, "is empty")
 	id := regexp.MustCompile(`name="only" value="([^"]+)"`).FindStringSubmatch(s.Post(officer, page, "find", "byron").Text)[1]
 	fix := []string{"only", id, "address", "ada@example.net"}
-	s.Post(officer, page+"/send", fix...).Want(t, http.StatusOK, "Cancel the card and email a new one", "ada@example.org")
+	s.Post(officer, page+"/send", fix...).Want(t, http.StatusOK, "Replace the card and email it", "ada@example.org")
 	for range 2 {
 		s.Post(officer, page+"/send", append(fix, "sure", "yes")...).Want(t, http.StatusSeeOther)
 	}

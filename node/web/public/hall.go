@@ -20,6 +20,7 @@ func ProjectorPath(meeting record.ContentID) string { return "/meetings/" + meet
 // hallData holds the view of a meeting for phones and the projector.
 type hallData struct {
 	*ballots.MeetingState
+	Page      string          // the voting page's current address, which may differ from that on the cards
 	Questions []shownQuestion // the current item's result, once it is counted
 }
 
@@ -41,7 +42,7 @@ func (s *castingServer) readHall(x *web.Exchange, after string) (hallData, error
 	case err != nil:
 		return hallData{}, err
 	}
-	data := hallData{MeetingState: state}
+	data := hallData{MeetingState: state, Page: x.LinkTo(s.node.CastingPage())}
 	if state.Item != nil && state.Item.Phase == ballots.ItemCounted && state.Result != nil {
 		data.Questions = questionsShown(state.Result)
 	}
@@ -78,6 +79,9 @@ type hallUpdate struct {
 	Roll    int64             `json:"roll"` // voters of the open item
 	Door    bool              `json:"door,omitempty"`
 	HTML    string            `json:"html"`
+	// Only the view "door" has these. See [ballots.Arrivals].
+	Absent   int64  `json:"absent,omitempty"`
+	Arrivals []byte `json:"arrivals,omitempty"`
 }
 
 // sendHall answers a long poll. By default it wakes only when the meeting moves on, so that a vote
@@ -88,6 +92,7 @@ func (s *castingServer) sendHall(x *web.Exchange) error {
 	if !s.Speaks(language) {
 		return &web.Refusal{Status: http.StatusNotFound, Reason: "no-such-language", Text: "error.page"}
 	}
+	defer web.HoldPoll(x.Context())()
 	data, err := s.readHall(x, query.Get("after"))
 	if err != nil {
 		return err
@@ -102,6 +107,8 @@ func (s *castingServer) sendHall(x *web.Exchange) error {
 		out.Tag, page, part = data.Version, "projector", "stage"
 	case "door":
 		out.Tag = data.Version
+		out.Absent = data.Attendance.Members.Number - out.Present
+		out.Arrivals = ballots.Arrivals(data.MeetingState)
 	}
 	var html strings.Builder
 	if err := s.RenderPart(&html, language, page, part, data); err != nil {

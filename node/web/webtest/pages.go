@@ -108,7 +108,7 @@ func CheckHeaders(t testing.TB, a Answer, cache string) {
 	for name, want := range map[string]string{
 		"Content-Security-Policy": "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; " +
 			"frame-ancestors 'none'; base-uri 'none'; require-trusted-types-for 'script'",
-		"X-Frame-Options": "DENY", "X-Content-Type-Options": "nosniff", "Referrer-Policy": "no-referrer", "Cross-Origin-Opener-Policy": "same-origin",
+		"X-Frame-Options": "DENY", "X-Content-Type-Options": "nosniff", "Referrer-Policy": "same-origin", "Cross-Origin-Opener-Policy": "same-origin",
 		"Cache-Control": cache,
 	} {
 		if got := a.Header.Get(name); got != want {
