@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -19,16 +20,22 @@ import (
 // process of its own, and reports that process's peak resident size and processor time.
 func BenchmarkImports(b *testing.B) {
 	rows := ledgertest.Number(b, "PYVNODE_ENTRIES", 1000)
-	b.Run("statement", func(b *testing.B) {
-		file := writeRows(b, rows, "Date,Name,Description,Amount", func(i int) string {
-			return fmt.Sprintf("2025-%02d-%02d,Donor %d Surname%d,Gift number %[3]d for the well,%[5]d.%02d", 1+i/28%12, 1+i%28, i, i%977, 1+i*37%997, i%100)
-		})
-		benchmarkImport(b, []string{
-			"book create Relief",
-			"book fund Relief General",
-			"book account Relief Bank --class holding --asset EUR/2",
-			"book account Relief Gifts --class income --asset EUR/2",
-		}, fmt.Sprintf("%d booked", rows), "book", "import", "Relief", file, "--account", "Bank")
+	statement := writeRows(b, rows, "Date,Name,Description,Amount", func(i int) string {
+		return fmt.Sprintf("2025-%02d-%02d,Donor %d Surname%d,Gift number %[3]d for the well,%[5]d.%02d", 1+i/28%12, 1+i%28, i, i%977, 1+i*37%997, i%100)
+	})
+	relief := []string{
+		"book create Relief",
+		"book fund Relief General",
+		"book account Relief Bank --class holding --asset EUR/2",
+		"book account Relief Gifts --class income --asset EUR/2",
+	}
+	load := []string{"book", "import", "Relief", statement, "--account", "Bank"}
+	review := slices.Concat(load, []string{"--review"})
+	b.Run("statement", func(b *testing.B) { benchmarkImport(b, relief, fmt.Sprintf("%d booked", rows), load...) })
+	b.Run("review", func(b *testing.B) { benchmarkImport(b, relief, fmt.Sprintf("%d to answer", rows), review...) })
+	b.Run("inbox", func(b *testing.B) {
+		setup := slices.Concat(relief, []string{strings.Join(review, " ") + " --key-file key", "book inbox Relief --output plan.csv --key-file key"})
+		benchmarkImport(b, setup, fmt.Sprintf("%d booked", rows), "book", "inbox", "Relief", "--plan", "plan.csv")
 	})
 	b.Run("roll", func(b *testing.B) {
 		file := writeRows(b, rows, "Name,Number,Email,Street,City", func(i int) string {
@@ -62,7 +69,7 @@ func benchmarkImport(b *testing.B, setup []string, want string, args ...string) 
 			cmd := exec.CommandContext(b.Context(), "pyvnode", append([]string{"--quiet", "--data", filepath.Join(dir, "data")}, args...)...)
 			cmd.Dir, cmd.Env = dir, []string{"HOME=" + dir} // without GOGC and the like
 			out, err := cmd.CombinedOutput()
-			if err != nil {
+			if waits := slices.Contains(args, "--review") && cmd.ProcessState.ExitCode() == 4; err != nil && !waits {
 				b.Fatalf("%q: %v\n%.2000s", args, err, out)
 			}
 			return cmd.ProcessState, out

@@ -163,6 +163,42 @@ func TestImportsContinue(t *testing.T) {
 	y.expect(bankImport, bank.Mapping{}, all, "known known known skipped known known known")
 }
 
+// The next treasurer, who has another key, takes over the waiting lines. The approval limit is 80.
+func TestWaitingLinesContinue(t *testing.T) {
+	t.Parallel()
+	const lines = "2026-04-01,,Ben,gift,20\n2026-04-02,,Shop,tools,-90\n"
+	n := reliefNetwork(t)
+	y := newTreasurer(n)
+	review := func(waiting int) []treasury.InboxGroup {
+		t.Helper()
+		in := bankImport
+		in.Review = true
+		if out, err := y.Import(t.Context(), in, strings.NewReader(headings+lines), bank.Mapping{}, &y.deriver, nil); out == nil {
+			t.Fatal(err)
+		}
+		inbox, err := treasury.ListInbox(t.Context(), &y.Treasury, in.BookQuestion, nil)
+		if err != nil || inbox.Waiting != waiting {
+			t.Fatalf("%+v, %v; want %d waiting", inbox, err, waiting)
+		}
+		return inbox.Groups
+	}
+	accept := func(g treasury.InboxGroup, change treasury.Answer) error {
+		d := treasury.Decisions{BookQuestion: bankImport.BookQuestion, Accept: []string{g.ID}, Change: change, Deriver: &y.deriver}
+		_, err := treasury.Decide(t.Context(), &y.Treasury, d, nil)
+		return err
+	}
+	review(2)
+
+	n = n.next(bookTerms(n.balance("alice").ID, handover.Roles{Writer: ledgertest.Origin("carol")}), everybody[1:]...)
+	n.carry("carol")
+	y.workAs("carol", n)
+	nodetest.Must(t, accept(review(2)[0], treasury.Answer{}))
+	half := treasury.Answer{What: treasury.AsPayment, Amount: "45"}
+	if err := accept(review(1)[0], half.And(half)); err == nil || !strings.Contains(err.Error(), "approval limit") {
+		t.Errorf("a split below the limit: %v", err)
+	}
+}
+
 func TestMissingLedgerHoldsUpImportsAndPacks(t *testing.T) {
 	t.Parallel()
 	n := reliefNetwork(t).carried().carried()

@@ -80,8 +80,6 @@ var bookRecords = Spec{Effect: Records, Needs: users.Treasurer}
 
 // The operations that change a book together with its private data.
 var (
-	SetRules     = onBook(changes("book rules", users.Treasurer), (*treasury.Treasury).SetRules)
-	ReadRules    = onBook(changes("book rules", users.Treasurer), (*treasury.Treasury).ChangeRules)
 	NameDonors   = onBook(changes("book donors", users.Treasurer), (*treasury.Treasury).NameDonors)
 	BringForward = unary((*books.Forwarding).Bring, bookRecords)
 

@@ -190,6 +190,9 @@ func (e *Erasure) count() {
 			}
 		case treasury.IsNote(&entry.Person):
 			e.report.Notes++
+			if treasury.IsBookingNote(&entry.Person) && !e.whole() {
+				e.warn("This includes rules or statement lines with the name. To book a line that was waiting, import its statement again.")
+			}
 		case e.Index.Of(entry.Ballot).Kind == Book:
 			donors[vault.Fold(entry.Person.Name)] = true
 		default:

@@ -34,6 +34,8 @@ func BenchmarkNamedBook(b *testing.B) {
 		fmt.Fprintf(&file, "%s,Amina Haddad%04d,order %d,%d.00\n", day.Format(time.DateOnly), i%5000, i, amount)
 	}
 	c.Timeout = 0
+	s.Post(c, book+"/import/rules", "do", "save", "says", "*", "way", "in", "what", "gift").Want(b, http.StatusSeeOther)
+	s.Post(c, book+"/import/rules", "do", "save", "says", "*", "way", "out", "what", "payment").Want(b, http.StatusSeeOther)
 	s.Upload(c, book+"/import/write", file.String(), "account", account).Want(b, http.StatusSeeOther)
 	for strings.Contains(s.Get(c, book+"/import").Text, "<progress") {
 		time.Sleep(2 * time.Second)

@@ -41,10 +41,17 @@ export async function upload(page, account, text) {
   await page.getByRole("heading", { name: "Is this how your file is meant to be read?" }).waitFor();
 }
 
-/** Adds the statement at the second step, and returns to the book's page.
- * @type {(page: Page, lines: number) => Promise<void>} */
-export async function addStatement(page, lines) {
-  await press(page, "Add to the book");
-  await page.getByText(lines === 1 ? "1 line was added" : `${lines} lines were added`).waitFor();
+/** Imports the statement at the second step, and opens its waiting lines.
+ * @type {(page: Page) => Promise<void>} */
+export async function openWaiting(page) {
+  await press(page, "Import");
+  await choose(page, "Answer them");
+}
+
+/** Accepts some groups of waiting lines, which must be the last, and returns to the book's page.
+ * @type {(page: Page, groups: number) => Promise<void>} */
+export async function acceptGroups(page, groups) {
+  for (let i = 0; i < groups; i++) await Promise.all([page.waitForEvent("framenavigated"), page.locator("main button.go").click()]);
+  await page.getByRole("heading", { name: "No lines are waiting" }).waitFor();
   await choose(page, "See the entries");
 }

@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { after, before, test } from "node:test";
-import { addStatement, choose, fill, press, tab, upload, write } from "./bookkeeping.mjs";
+import { acceptGroups, choose, fill, openWaiting, press, tab, upload, write } from "./bookkeeping.mjs";
 import { login, looked, open, visitor } from "./browser.mjs";
 import { found, Node, until, user } from "./nodes.mjs";
 
@@ -142,10 +142,8 @@ txn_2,2025-06-23 10:00:00,gbp,-44.00,0.00,-44.00,payout,,
 `);
   await page.getByText("Recognised as: Stripe").waitFor();
   await press(page, "Yes, continue");
-  const payout = page.locator("section", { hasText: "payout" });
-  await payout.getByLabel("Type").selectOption("Transfer between your accounts");
-  await payout.getByLabel("Account").selectOption("Bank");
-  await addStatement(page, 3);
+  await openWaiting(page);
+  await acceptGroups(page, 2);
 
   await upload(page, "Bank", `date,payee,description,amount,balance
 2025-02-03,A Haddad,greenhouse,900.00,2900.00
@@ -156,19 +154,20 @@ txn_2,2025-06-23 10:00:00,gbp,-44.00,0.00,-44.00,payout,,
 `);
   await looked(page, "statement-check");
   await press(page, "Yes, continue");
-  await page.getByRole("heading", { name: "2 lines need your answer" }).waitFor();
+  await openWaiting(page);
+  await page.getByRole("heading", { name: "4 lines need your answer" }).waitFor();
   await looked(page, "statement-answer");
-  await press(page, "Add to the book");
-  await page.getByRole("alert").getByText("Some lines still need an answer").waitFor();
   await page.getByRole("radio", { name: "General" }).check();
-  await page.getByRole("group", { name: "Is this the payment that was approved?" }).getByRole("radio", { name: "Yes" }).check();
-  await addStatement(page, 3);
+  await press(page.getByRole("form", { name: "Which fund is this for?" }), "Add to the book");
+  await page.getByRole("heading", { name: "3 lines need your answer" }).waitFor();
+  await acceptGroups(page, 3);
   await page.getByRole("row", { name: "Sample Glazing" }).getByText("Attached").waitFor();
 
   await upload(page, "Bank", "date,payee,description,amount,balance\n2025-06-24,Stripe,payout,44.00,2074.60\n2025-11-30,Ben Okafor,twine,-4.60,2070.00\n");
   await press(page, "Yes, continue");
-  await page.getByText("The bank and the book both have 2,070.00").waitFor();
-  await addStatement(page, 1);
+  await page.getByText("lines that are left out or waiting").waitFor();
+  await openWaiting(page);
+  await acceptGroups(page, 1);
   await looked(page, "book");
   await choose(page, "Import statement");
   await looked(page, "statement-upload");

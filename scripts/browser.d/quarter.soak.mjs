@@ -5,7 +5,7 @@ import { execFileSync } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { after, before, test } from "node:test";
-import { addStatement, choose, fill, press, tab, upload, write } from "./bookkeeping.mjs";
+import { acceptGroups, openWaiting, choose, fill, press, tab, upload, write } from "./bookkeeping.mjs";
 import { login, open, visitor } from "./browser.mjs";
 import { Node, found, until, user } from "./nodes.mjs";
 
@@ -70,7 +70,8 @@ test("a quarter, the end of the year, and the next treasurer", async () => {
     await page.goto(book);
     await upload(page, "Bank", `date,payee,description,amount\n${lines.join("\n")}\n`);
     await press(page, "Yes, continue");
-    await addStatement(page, 40);
+    await openWaiting(page);
+    await acceptGroups(page, 2);
     for (let i = 0; i < 10; i++) {
       await page.goto(book);
       const gift = i % 3 !== 2;

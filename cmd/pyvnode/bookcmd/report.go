@@ -47,7 +47,7 @@ the period.
 	named := func(args []string) bool { return args[1] == books.OwedReport }
 	return newBookNaming(a, cmd, named, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (*books.BookReport, error) {
 		q.Book, q.Kind = args[0], args[1]
-		t.Books = books.WithWarnings(t.Books)
+		t.Books = treasury.WithBacklog(books.WithWarnings(t.Books), a.Config.Data())
 		if named(args) {
 			return t.Owed(ctx, q, p)
 		}

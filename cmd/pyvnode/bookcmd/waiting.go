@@ -123,6 +123,7 @@ func (f *waitingFlags) answer(ctx context.Context, a *cli.App, t *treasury.Treas
 		}
 		rule := g.DraftRule(f.Change, nil)
 		rule.Says = f.always
+		rule.Field = ""
 		f.Rule = &rule
 	}
 
@@ -137,7 +138,7 @@ func (f *waitingFlags) answer(ctx context.Context, a *cli.App, t *treasury.Treas
 	}
 	a.WarnBesideFile(out.Warnings)
 	done := [2]string{"lines", fmt.Sprintf("%d booked, %d matched, %d skipped", out.Booked, out.Matched, out.Skipped)}
-	return errors.Join(printInbox(a.Stdout, out.Inbox, done), err)
+	return errors.Join(printInbox(a.Stdout, &out.Inbox, done), err)
 }
 
 // printInbox prints the groups, without any text from the bank.

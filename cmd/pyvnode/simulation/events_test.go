@@ -40,6 +40,8 @@ var events = []event{
 	{"gift", 4, running, (*world).gift, nil},
 	{"attach", 2, running, (*world).attach, [][]string{index}},
 	{"import", 2, running, (*world).importLine, nil},
+	{"review", 0, running | upgraded, (*world).review, nil},
+	{"accept", 0, running | upgraded, (*world).accept, nil},
 	{"amend", 2, running | upgraded, (*world).amend, [][]string{index}},
 	{"refund", 2, running | upgraded, (*world).refund, [][]string{index}},
 	{"mail", 2, running | upgraded, (*world).mail, nil},

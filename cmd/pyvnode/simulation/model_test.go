@@ -27,6 +27,8 @@ const (
 	kindRefund  kind = "refund"  // the refunded part of a gift
 	kindDonor   kind = "donor"   // the name of a gift's donor
 	kindReceipt kind = "receipt" // the content of a gift's receipt
+	kindWaiting kind = "waiting" // set if a gift's statement line is in the inbox
+	kindRule    kind = "rule"    // set if the donor with this name has a rule
 	kindBallot  kind = "ballot"  // its phase
 	kindVotes   kind = "votes"   // one option for each vote in a ballot
 	kindGap     kind = "gap"     // set if a ballot warns of a restore
@@ -70,6 +72,7 @@ type model struct {
 	replicated facts // as of the last time that a partner agreed with the office
 
 	imported     map[string]bool     // gifts from bank statements
+	reviewed     bool                // the inbox has been used
 	thanked      map[string]bool     // gifts whose donors must not be emailed again
 	letterAtRisk bool                // the backup may lack the record of a letter
 	erased       map[string]bool     // gifts whose donors were erased
@@ -120,6 +123,7 @@ func (m *model) checkRestored(got facts) {
 func (m *machine) observe() facts {
 	got := facts{}
 	m.observeBook(got)
+	m.observeInbox(got)
 	m.observeBallots(got)
 	for _, user := range decodeLines[struct{ Name string }](m.run("user", "list")) {
 		got.put(fact{kindUser, user.Name}, "yes")

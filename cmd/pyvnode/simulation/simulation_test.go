@@ -45,6 +45,7 @@ var fixedSequences = map[string]string{
 	"upgrade outbox":  "cards:limit upgrade move:0:list",
 	"handover":        "refund:0 busy-switch amend:0 refund:0 import mail erase:0 backup purge damage-relay:empty",
 	"new treasurer":   "attach:0 add-party new-treasurer gift mail remove-party restart",
+	"inbox":           "review add-party backup accept restore accept review new-treasurer review erase:2",
 	"upgrade":         "attach:0 vote rotate-key import backup upgrade backup vote restore",
 }
 

@@ -177,7 +177,7 @@ func (w *world) repair([]string) {
 	got := w.office.observe()
 	w.checkRestored(got)
 	for f, value := range w.facts {
-		require(f.kind == kindDonor || f.kind == kindReceipt || got[f] == value, "repairing the vault changed %v", f)
+		require(f.kind == kindDonor || f.kind == kindReceipt || f.kind == kindWaiting || f.kind == kindRule || got[f] == value, "repairing the vault changed %v", f)
 	}
 	w.adopt(got)
 }

@@ -153,6 +153,7 @@ func (w *world) erase(args []string) {
 	id := pick(w.facts.ids(kindDonor), args[0])
 	w.office.unlocked(append([]string{"vault", "forget"}, w.office.vaultEntries(id)...)...)
 	w.set(fact{kindDonor, id}, "")
+	w.set(fact{kindRule, donorOf(id)}, "")
 	w.erased[id] = true
 }
 

@@ -2,6 +2,7 @@ package treasury
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -75,4 +76,38 @@ func (ix *bookIndex) saveBacklog() error {
 		return err
 	}
 	return durable.WriteFile(file, raw, 0o600)
+}
+
+// WithBacklog returns books whose reports and closings of periods have [BacklogWarnings].
+func WithBacklog(b books.Books, dir string) books.Books { return backlogBooks{b, dir} }
+
+type backlogBooks struct {
+	books.Books
+	dir string
+}
+
+func (b backlogBooks) warn(ctx context.Context, name, until string, warnings *[]string) error {
+	balance, err := b.Balance(ctx, books.BookQuestion{Book: name}, nil)
+	if err == nil && b.dir != "" {
+		*warnings = append(*warnings, BacklogWarnings(b.dir, balance, until)...)
+	}
+	return err
+}
+
+// Report implements [books.Reader].
+func (b backlogBooks) Report(ctx context.Context, q books.ReportQuestion, p problem.Progress) (*books.BookReport, error) {
+	out, err := b.Books.Report(ctx, q, p)
+	if err == nil {
+		err = b.warn(ctx, q.Book, out.Until.String(), &out.Warnings)
+	}
+	return out, err
+}
+
+// Act implements [books.Books].
+func (b backlogBooks) Act(ctx context.Context, a books.BookAct, p problem.Progress) (*books.BookActed, error) {
+	out, err := b.Books.Act(ctx, a, p)
+	if err == nil && a.Close != "" {
+		err = b.warn(ctx, a.Book, a.Close, &out.Warnings)
+	}
+	return out, err
 }

@@ -219,6 +219,9 @@ func (s *statement) decide(l *line, rules ruleSet) decision {
 		return d
 	}
 	mentions := s.mentions(l)
+	if len(mentions.funds) > 0 && l.Note != "" { // the note may be the evidence
+		s.out.Lines[l.at].Said += " " + excerpt(l.Note)
+	}
 	if l.Kind == bank.KindPayment && !l.Distinct && l.twin.grade == unrelated && len(s.expected[l.Units]) > 0 {
 		s.matchExpected(l, &d, mentions)
 	}
@@ -262,7 +265,10 @@ func (s *statement) decide(l *line, rules ruleSet) decision {
 	}
 
 	if l.twin.grade != unrelated {
-		d.why = "the book has an entry with this amount. Skip the line if it is the same money; otherwise confirm it"
+		d.why = "the book has an entry with this amount. Skip the line if it is the same money; otherwise say what it is"
+		if e := l.twin.found[0]; s.in.Review || s.hasLine(e) && e.date != l.Date { // an unedited plan must not book it again
+			d.Answer = Answer{What: AsSkipped, Who: d.Who}
+		}
 		var evidence []string
 		for _, e := range l.twin.found {
 			evidence = append(evidence, s.summary(e))
@@ -331,6 +337,11 @@ func (s *statement) fallBack(l *line, d *decision) {
 // but the answer to a similar line applies to it.
 func (s *statement) takeAnswer(l *line, a Answer) decision {
 	d := decision{Answer: a, by: ByPerson}
+	if a.isUnchanged() && l.Kind == bank.KindFee && s.applyRules(s.ruleSet, l).Fund == "" { // its gift's fund may have been edited
+		d.Fund = ""
+		s.followRelated(l, &d)
+		d.Fund = cmp.Or(d.Fund, a.Fund)
+	}
 	if p := s.approvedNamed(a.Settles); p != nil {
 		d.Account = cmp.Or(d.Account, p.Moves[0].To)
 		d.Fund = cmp.Or(d.Fund, p.Moves[0].Fund)

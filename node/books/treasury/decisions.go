@@ -16,7 +16,7 @@ type Decisions struct {
 	books.BookQuestion
 	Accept []string `json:"accept,omitempty"` // groups to book as suggested
 	Reject []string `json:"reject,omitempty"` // groups whose suggested match is wrong
-	Except []string `json:"except,omitempty"` // the references of lines in those groups that keep waiting
+	Only   []string `json:"only,omitempty"`   // the references of some lines in those groups; default: all
 	// Change overrides the suggestion for the accepted groups. With a What it replaces the suggestion, and
 	// otherwise only the fields that it has.
 	Change Answer `json:"change,omitzero"`
@@ -35,7 +35,7 @@ type Decided struct {
 	Skipped  int            `json:"skipped"`
 	Refused  []ImportedLine `json:"refused"`  // answered lines that still wait
 	Warnings []string       `json:"warnings"` // the breaches that the booked lines caused
-	*Inbox
+	Inbox
 }
 
 // changed returns a suggestion with a person's changes.
@@ -77,7 +77,7 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 		}
 		for j := range g.Lines {
 			switch l := &g.Lines[j]; {
-			case slices.Contains(d.Except, l.bankRef):
+			case len(d.Only) > 0 && !slices.Contains(d.Only, l.bankRef) && !slices.Contains(d.Only, l.Ref):
 			case rejected:
 				distinct[l.bankRef] = true
 			default:
@@ -147,9 +147,10 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 		}
 	}
 	waited := inbox.Waiting
-	if out.Inbox, err = ListInbox(ctx, t, d.BookQuestion, p); err != nil {
+	if inbox, err = ListInbox(ctx, t, d.BookQuestion, p); err != nil {
 		return nil, err
 	}
+	out.Inbox = *inbox
 	out.Matched = max(0, waited-out.Waiting-out.Booked-out.Skipped)
 	if n := len(out.Refused); n > 0 {
 		return out, problem.Refuse(problem.ClassBad, "wrong-lines", "they are still in the inbox",

@@ -351,9 +351,7 @@ func (t *Treasury) reverseAll(ctx context.Context, act books.BookAct, dryRun boo
 		if why := tried.Batch[i].Refused; why != nil {
 			refused := *why
 			refused.Detail = fmt.Sprintf("%s cannot be reversed, so nothing was written: %s", act.Batch[i].Post.Target, why.Detail)
-			if why.Reason != "network-ended" {
-				refused.Hint = "first reverse the later imports or transactions that depend on it"
-			}
+			refused.Hint = "first reverse the later imports or transactions that depend on it"
 			return &refused
 		}
 	}

@@ -172,10 +172,10 @@ func (s *statement) groups() (groups []InboxGroup) {
 	return groups
 }
 
-// DraftRule returns a rule for the group's lines other than those with the given references. It tests
+// DraftRule returns a rule for the group's lines, or only for those with some references. It tests
 // the text that they have in common. See [Decisions] for the arguments.
-func (g *InboxGroup) DraftRule(change Answer, except []string) Rule {
-	lines := slices.DeleteFunc(slices.Clone(g.lines), func(l *line) bool { return slices.Contains(except, l.ref) })
+func (g *InboxGroup) DraftRule(change Answer, only []string) Rule {
+	lines := slices.DeleteFunc(slices.Clone(g.lines), func(l *line) bool { return !slices.Contains(only, l.ref) })
 	if len(lines) == 0 {
 		lines = g.lines
 	}
@@ -189,7 +189,7 @@ func (g *InboxGroup) DraftRule(change Answer, except []string) Rule {
 		r.Fund = change.Fund
 	}
 	for _, label := range []string{r.Fund, r.Account} {
-		if name := phraseOf(label); all(func(l *line) bool { return l.said.has(name) || l.noted.has(name) }) {
+		if name := phraseOf(label); r.Who == "" && all(func(l *line) bool { return l.said.has(name) || l.noted.has(name) }) {
 			r.Says = anyText + label + anyText
 			return r
 		}
@@ -198,6 +198,11 @@ func (g *InboxGroup) DraftRule(change Answer, except []string) Rule {
 		r.Says = anyText
 		if first.Kind != bank.KindPayment {
 			r.Kind = first.Kind
+		} else if first.Fund != "" { // a group has one value
+			r.Says = vault.Clean(literal.Replace(first.Fund))
+			r.Field = fieldFund
+		} else if r.Fund != "" && first.Source.Fund != "" && r.Fund != first.Source.Fund {
+			r.Says = anyText + r.Fund + anyText
 		}
 	}
 	return r
@@ -222,18 +227,22 @@ func (in *Inbox) Group(id string) (*InboxGroup, error) {
 	return &in.Groups[at], nil
 }
 
-// TryRule returns the waiting lines that a new rule would decide, if no match or guard holds them up.
-func TryRule(ctx context.Context, t *Treasury, q books.BookQuestion, r Rule, p problem.Progress) (lines []ImportedLine, err error) {
+// TryRule returns the waiting lines that a rule applies to. It is tried as one of among, or if that is
+// nil, as an addition to the book's rules.
+func TryRule(ctx context.Context, t *Treasury, q books.BookQuestion, r Rule, among []Rule) (lines []ImportedLine, err error) {
 	if err := checkRules([]Rule{r}); err != nil {
 		return nil, err
 	}
-	ix, err := t.indexInbox(ctx, q, p)
+	ix, err := t.indexInbox(ctx, q, nil)
 	if err != nil || ix.rules == nil {
 		return nil, err
 	}
 	ix.rules = ix.rules.with(r)
+	if among != nil {
+		ix.rules = rulesFrom(among)
+	}
 	number := 1 + slices.Index(ix.rules.All(), r)
-	err = ix.eachWaiting(ctx, p, func(s *statement, l *line) {
+	err = ix.eachWaiting(ctx, nil, func(s *statement, l *line) {
 		if slices.Contains(s.ruleSet.applied(l), number) {
 			lines = append(lines, s.out.Lines[l.at])
 		}

@@ -173,7 +173,8 @@ func (s *statement) hasLine(e *entry) bool {
 // kind of export, with other columns, or by another release.
 func (s *statement) gradeImported(e *entry, l *line, alias string) grade {
 	date, id := e.date, e.record.id
-	if e.link != nil {
+	viaLink := e.link != nil && (e.crosses || date != l.Date || !strings.HasPrefix(e.key, "b-"))
+	if viaLink {
 		date = e.link.Date
 		id = e.link.providerID()
 	}
@@ -181,7 +182,7 @@ func (s *statement) gradeImported(e *entry, l *line, alias string) grade {
 		return unrelated
 	}
 	who, text := s.describe(e).Who, s.describe(e).Text
-	if e.link != nil {
+	if viaLink {
 		who = e.link.Party()
 		text = e.link.Text
 	}

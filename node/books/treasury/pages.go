@@ -69,7 +69,7 @@ func (l *ImportedLine) notes() (notes []string) {
 	if l.Parts != nil {
 		notes = append(notes, problem.Plural(len(l.Parts), "part", "parts"))
 	}
-	if l.Remark != "" {
+	if l.Remark != "" && (!l.assumed || l.Promise == "") { // a warning covers those
 		notes = append(notes, l.Remark)
 	}
 	if l.Promise != "" {
@@ -82,7 +82,7 @@ func (l *ImportedLine) notes() (notes []string) {
 		notes = append(notes, "a transfer, "+l.Transfer)
 	}
 	if l.RuleNumber > 0 && l.State != LineWrong {
-		notes = append(notes, fmt.Sprintf("rule %d: %s", l.RuleNumber, Summarise(l.Answer)))
+		notes = append(notes, "rule "+strconv.Itoa(l.RuleNumber))
 	}
 	return append(notes, l.Breaches...)
 }

@@ -167,7 +167,10 @@ func (s *statement) transaction(date book.Date, units int64, a *Answer, ref stri
 	case AsExchange:
 		exchanged(t, units, a.Settles, s.out.Asset)
 	case AsRefund:
-		return &books.NewTransaction{Type: string(book.Refund), Ref: t.Ref, Date: t.Date, Units: t.Units, Target: a.Settles}
+		t = &books.NewTransaction{Type: string(book.Refund), Ref: t.Ref, Date: t.Date, Units: t.Units, Target: a.Settles, From: s.account.Label}
+		if units > 0 {
+			t.From, t.To = t.To, t.From
+		}
 	}
 	if a.What == AsGift || a.What == AsPayment {
 		t.Promise = a.Settles

@@ -95,7 +95,7 @@ func (s *statement) findReferences(ctx context.Context, of *books.BookStatement,
 			fresh = append(fresh, l)
 		}
 	}
-	if err := s.inheritReferences(ctx, of, fresh, claimed, p); err != nil {
+	if err := s.inheritReferences(ctx, of, slices.Clone(fresh), claimed, p); err != nil {
 		return err
 	}
 	s.joinInbox(fresh)

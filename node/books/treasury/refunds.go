@@ -111,7 +111,8 @@ func (s *statement) followRelated(l *line, d *decision) {
 	at := slices.IndexFunc(found, func(e *entry) bool { return e.simple })
 	if l.Kind == bank.KindReinstated && d.What == AsGift {
 		if at < 0 || found[at].units < 0 {
-			d.ask("a refund or chargeback came back, but its donation is not in the book")
+			d.What = ""
+			d.ask("a refund or chargeback came back, but its donation was not found. Import that first, or say what the line is")
 			return
 		}
 		d.Who = cmp.Or(s.describe(found[at]).Who, d.Who)
@@ -154,6 +155,12 @@ func (s *statement) matchRefund(l *line, d *decision) {
 		}
 		return likely
 	})
+	if m.grade == sameID && l.Related != "" { // a gift and its reinstatement are interchangeable
+		m.tied = slices.ContainsFunc(candidates, func(e *entry) bool { return e.fund != m.found[0].fund || s.describe(e).Who != s.describe(m.found[0]).Who })
+	}
+	if l.Distinct && !m.certain() {
+		m.grade = unrelated
+	}
 
 	switch {
 	case m.grade == unrelated && l.Units > 0:

@@ -52,6 +52,19 @@ func (r *Rules) All() []Rule {
 	return slices.Concat(first, r.Starters, last)
 }
 
+// rulesFrom is the inverse of [Rules.All].
+func rulesFrom(all []Rule) *Rules {
+	out := &Rules{Rules: []Rule{}, Starters: []Rule{}}
+	for _, r := range all {
+		if r.Origin == StarterRule {
+			out.Starters = append(out.Starters, r)
+		} else {
+			out.Rules = append(out.Rules, r)
+		}
+	}
+	return out
+}
+
 // add inserts rules, given oldest first, in place of those with the same conditions. Rules for an
 // exact text go first, and the others before the first rule of their sort.
 func (r *Rules) add(fresh ...Rule) {
@@ -227,7 +240,7 @@ func (t *Treasury) Rules(ctx context.Context, q books.BookQuestion, p problem.Pr
 type RuleEdit struct {
 	books.BookQuestion
 	Rules        []Rule `json:"rules"`                   // in order
-	KeepStarters bool   `json:"keep_starters,omitempty"` // Rules has only the user's own
+	WithStarters bool   `json:"with_starters,omitempty"` // Rules replaces the starter rules too
 	DryRun       bool   `json:"dry_run,omitempty"`       // only try the rules on the waiting lines
 }
 
@@ -243,8 +256,8 @@ func ReadRules(in io.Reader) (edit RuleEdit, err error) {
 	if err := checkRules(edit.Rules); err != nil {
 		return edit, err
 	}
-	edit.KeepStarters = !slices.Contains(headings, "origin")
-	if edit.KeepStarters {
+	edit.WithStarters = slices.Contains(headings, "origin")
+	if !edit.WithStarters {
 		edit.Rules = byOldPrecedence(edit.Rules)
 	}
 	return edit, nil
@@ -276,7 +289,7 @@ func (t *Treasury) ChangeRules(ctx context.Context, q books.BookQuestion, in io.
 // SetRules replaces a book's own rules. It puts rules for an exact text first, and then the longest
 // patterns.
 func (t *Treasury) SetRules(ctx context.Context, q books.BookQuestion, rules []Rule, p problem.Progress) (*Rules, error) {
-	return EditRules(ctx, t, RuleEdit{BookQuestion: q, Rules: byOldPrecedence(rules), KeepStarters: true}, p)
+	return EditRules(ctx, t, RuleEdit{BookQuestion: q, Rules: byOldPrecedence(rules)}, p)
 }
 
 // EditRules replaces a book's rules in one write. It books nothing.
@@ -293,16 +306,10 @@ func EditRules(ctx context.Context, t *Treasury, edit RuleEdit, p problem.Progre
 	if err != nil {
 		return nil, err
 	}
-	out := &Rules{BookName: b.BookName, Rules: []Rule{}, Starters: []Rule{}}
-	if edit.KeepStarters {
+	out := rulesFrom(edit.Rules)
+	out.BookName = b.BookName
+	if !edit.WithStarters && len(out.Starters) == 0 {
 		out.Starters = old.Starters
-	}
-	for _, r := range edit.Rules {
-		if r.Origin == StarterRule {
-			out.Starters = append(out.Starters, r)
-		} else {
-			out.Rules = append(out.Rules, r)
-		}
 	}
 	if edit.DryRun {
 		return out, t.countMatches(ctx, q, out, p)

@@ -61,8 +61,7 @@ func (s *statement) partUnits(l *line, a Answer) (amounts []int64, why string) {
 	if len(parts) > MaxParts {
 		return nil, fmt.Sprintf("a line has at most %d parts", MaxParts)
 	}
-	signed := slices.ContainsFunc(parts, func(part Answer) bool { return strings.HasPrefix(part.Amount, "-") })
-	var sum int64
+	var sum, size int64
 	for _, part := range parts {
 		text, negative := strings.CutPrefix(part.Amount, "-")
 		units, err := s.account.Asset.Units(text)
@@ -71,11 +70,18 @@ func (s *statement) partUnits(l *line, a Answer) (amounts []int64, why string) {
 			return []int64{l.Units}, ""
 		case err != nil:
 			return nil, "the amount of a part cannot be read: " + err.Error()
-		case negative, !signed && l.Units < 0:
+		case negative:
 			units = -units
 		}
 		amounts = append(amounts, units)
 		sum += units
+		size += max(units, -units)
+	}
+	if size == -l.Units { // the parts of a debit need no minus
+		for i := range amounts {
+			amounts[i] = min(amounts[i], -amounts[i])
+		}
+		return amounts, ""
 	}
 	if sum != l.Units {
 		return nil, fmt.Sprintf("its parts add up to %s, not %s", s.account.Asset.Text(sum), s.account.Asset.Text(l.Units))

@@ -148,8 +148,12 @@ func (s *statement) matchOtherEnd(l *line, d *decision) {
 		return
 	}
 	*d = decision{Answer: Answer{What: AsTransfer, Who: d.Who, Account: end.account.Label, Settles: end.ref()}}
+	var caution string // also keeps such lines out of the group of clear cases
+	if m.grade < exact {
+		caution = ". That end does not name this account, so check it first"
+	}
 	if end.line != nil {
-		d.ask("a waiting line of " + end.account.Label + " has the opposite amount, so the two may be one transfer")
+		d.ask("a waiting line of " + end.account.Label + " has the opposite amount, so the two may be one transfer" + caution)
 		d.doubtAbout(DoubtTransfer, end.ref(), describeLine(end.line.subject(), end.line.Date, s.account.Asset, l.Units))
 		return
 	}
@@ -157,7 +161,7 @@ func (s *statement) matchOtherEnd(l *line, d *decision) {
 		d.Fund = end.entry.fund
 		d.fundKnown = true
 	}
-	d.ask("its other end seems to be booked as a " + string(end.entry.kind) + " in " + end.account.Label + ". Confirm the transfer to correct that transaction")
+	d.ask("its other end seems to be booked as a " + string(end.entry.kind) + " in " + end.account.Label + ". Confirm the transfer to correct that transaction" + caution)
 	d.doubtAbout(DoubtTransfer, end.ref(), s.summary(end.entry))
 }
 

@@ -22,6 +22,7 @@ func TestStatementAnswersAreRemembered(t *testing.T) {
 	}
 	s.EnterForm(c, book+"/do/fund", nil, "label", "General")
 	page := book + "/import"
+	addCatchAllRules(t, s, c, book)
 	find := func(text, pattern string) string {
 		t.Helper()
 		m := regexp.MustCompile(pattern).FindStringSubmatch(text)
@@ -38,8 +39,9 @@ func TestStatementAnswersAreRemembered(t *testing.T) {
 	const headings = "Date,Name,Amount,Funding\n"
 	text := s.Upload(c, page, headings+"3/4/2026,Ann,50.00,credit\n5/4/2026,Ben,120.00,debit\n", "account", account).
 		Want(t, http.StatusOK, "which day is line 2", "3 April 2026").Text
-	text = s.Post(c, page, press(text)...).Want(t, http.StatusOK, "is line 3, 120.00, money in or out?").Text
+	text = s.Post(c, page, press(text)...).Want(t, http.StatusOK, "could change how rows count").Text
 	webtest.CheckPage(t, page, text)
+	text = s.Post(c, page, append(press(text)[:5], find(text, `name="answered" value="([^"]+note[^"]+)"`))...).Want(t, http.StatusOK, "is line 3, 120.00, money in or out?").Text
 	text = s.Post(c, page, press(text)...).Want(t, http.StatusOK, "2 to book (170.00 net), 0 left out, 0 to answer").Text
 	s.Post(c, page+"/write", press(text)...).Want(t, http.StatusSeeOther)
 	s.WaitFor(c, page, "2 lines were added to the book.")

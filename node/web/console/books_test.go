@@ -127,6 +127,7 @@ func TestStatementIsPreviewedAndBookedOnce(t *testing.T) {
 	}
 	s.EnterForm(c, book+"/do/fund", nil, "label", "General")
 	page := book + "/import"
+	addCatchAllRules(t, s, c, book)
 	account := regexp.MustCompile(`<option value="([0-9a-f]{64})">Bank<`).FindStringSubmatch(s.Get(c, page).Want(t, http.StatusOK).Text)[1]
 	const wrong = "date,payee,description,amount\n2026-12-02," + webtest.PlantedName + ",a gift,30.00\n2026-12-02,Shop,bread,five\n"
 	s.Upload(c, page, wrong, "account", account).Want(t, http.StatusOK, "Its amount cannot be read")
@@ -140,24 +141,13 @@ func TestStatementIsPreviewedAndBookedOnce(t *testing.T) {
 	s.Upload(c, page, good, "account", account, "step", "answer").Want(t, http.StatusOK, "0 lines are ready", "Already imported.")
 	odd := "date,payee,status,worth,balance\n2026-12-05,Bank box,booked,5.00,105.00\n2026-12-06,Shop,pending,-7.00,\n2026-12-07,Shop,booked,-1.00,%s\n"
 	s.Upload(c, page, strings.Replace(odd, "%s", "104.00", 1), "account", account, "map", "worth=amount", "transfer", "bank box=Till").Want(t, http.StatusOK, "pending or failed: <bdi>line 3<")
-	s.Upload(c, page, strings.Replace(odd, "%s", "104.00", 1), "account", account, "map", "worth=amount", "transfer", "bank box=Till", "step", "answer").Want(t, http.StatusOK, "Transfer between your accounts, <bdi>Till<")
+	s.Upload(c, page, strings.Replace(odd, "%s", "104.00", 1), "account", account, "map", "worth=amount", "transfer", "bank box=Till", "step", "answer").Want(t, http.StatusOK, "1 line will wait")
 	s.Upload(c, page, strings.Replace(odd, "%s", "103.00", 1), "account", account, "map", "worth=amount").Want(t, http.StatusOK, `role="alert"`, "a line is missing here")
-	// What is answered once is proposed for the next line that says the same, until it is forgotten.
-	const energy = "date,payee,description,amount\n2026-%s-08," + webtest.PlantedName + ",power,-6.00\n"
-	asked := s.Upload(c, page, strings.Replace(energy, "%s", "11", 1), "account", account, "step", "answer").Want(t, http.StatusOK, "1 line is ready").Text
-	answers := []string{"account", account, "line-what", "payment", "line-account", "Aid", "line-fund", "General", "line-category", "energy", "line-who", webtest.PlantedName}
-	for _, name := range []string{"list", "line-ref", "line-mark"} {
-		answers = append(answers, name, html.UnescapeString(regexp.MustCompile(`name="` + name + `" value="([^"]+)"`).FindStringSubmatch(asked)[1]))
-	}
-	s.Post(c, page+"/write", append(answers, "line-settles", "no such promise")...).Want(t, http.StatusOK, `role="alert"`, "no such promise", "Add only the lines that are ready")
-	s.Post(c, page+"/write", answers...).Want(t, http.StatusSeeOther)
-	s.WaitFor(c, page, "1 line was added to the book.")
-	s.Upload(c, page, strings.Replace(energy, "%s", "12", 1), "account", account, "step", "answer").Want(t, http.StatusOK, "as last time", `value="energy"`)
-	s.Get(c, page).Want(t, http.StatusOK, "Remembered answers", "Plantagenet")
-	s.Post(c, page+"/rules", "rule-says", "", "rule-way", "out", "rule-what", "payment").Want(t, http.StatusSeeOther)
-	if forgotten := s.Get(c, page).Want(t, http.StatusOK); strings.Contains(forgotten.Text, "Remembered answers") {
-		t.Errorf("an answer is still remembered:\n%s", forgotten.Text)
-	}
+	// A line that a rule would book can be held back.
+	const energy = "date,payee,description,amount\n2026-11-08," + webtest.PlantedName + ",power,-6.00\n"
+	ready := s.Upload(c, page, energy, "account", account, "step", "answer").Want(t, http.StatusOK, "1 line is ready")
+	s.Upload(c, page+"/write", energy, "account", account, "later", firstLineRef(ready)).Want(t, http.StatusSeeOther)
+	s.WaitFor(c, page, "1 line needs your answer")
 	s.Post(c, "/voters/lock").Want(t, http.StatusSeeOther)
 	s.Upload(c, page, good, "account", account, "passphrase", "not the passphrase").Want(t, http.StatusUnprocessableEntity, `id="passphrase-error"`)
 	s.Post(c, page+"/write", "account", account, "list", list).Want(t, http.StatusOK, "Unlock private details")
@@ -177,20 +167,20 @@ func TestLongStatementIsBookedAndReversedInFull(t *testing.T) {
 	}
 	s.EnterForm(c, book+"/do/fund", nil, "label", "General")
 	page := book + "/import"
+	addCatchAllRules(t, s, c, book)
 	account := regexp.MustCompile(`<option value="([0-9a-f]{64})">Bank<`).FindStringSubmatch(s.Get(c, page).Want(t, http.StatusOK).Text)[1]
 	field := func(text, name string) string {
 		return html.UnescapeString(regexp.MustCompile(`name="` + name + `" value="([^"]+)"`).FindStringSubmatch(text)[1])
 	}
 	file := "date,payee,amount\n" + strings.Repeat("2026-11-02,Ann,1.00\n", 230) + "2026-11-03,Corner Shop,-5.00\n"
-	checked := s.Upload(c, page, file, "account", account, "step", "answer").Want(t, http.StatusOK, "1 line needs your answer", "230 other lines", "Corner Shop").Text
-	s.Post(c, page+"/write", "account", account, "list", field(checked, "list"), "do", "others",
-		"line-ref", field(checked, "line-ref"), "line-what", "gift").Want(t, http.StatusSeeOther)
+	checked := s.Upload(c, page, file, "account", account, "step", "answer").Want(t, http.StatusOK, "1 line will wait", "230 lines are ready").Text
+	s.Post(c, page+"/write", "account", account, "list", field(checked, "list")).Want(t, http.StatusSeeOther)
 	s.WaitFor(c, page, "230 lines were added to the book.")
-	done := s.Get(c, page).Want(t, http.StatusOK, "1 line still needs an answer", "Undo this import").Text
+	done := s.Get(c, page).Want(t, http.StatusOK, "1 line needs your answer", "Undo this import").Text
 	webtest.CheckPage(t, page, done)
 	s.Post(c, page+"/reverse", "import", field(done, "import")).Want(t, http.StatusSeeOther)
 	s.WaitFor(c, page, "230 lines were cancelled.")
-	s.Upload(c, page, file, "account", account, "step", "answer").Want(t, http.StatusOK, "230 other lines")
+	s.Upload(c, page, file, "account", account, "step", "answer").Want(t, http.StatusOK, "230 lines are ready")
 }
 
 // It also covers the forms for the financial year and pledges.

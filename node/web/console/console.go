@@ -138,7 +138,7 @@ func assemble(w web.Options, o Options, searches *records.Searches) console {
 	networkPages := &network.Handlers{Site: s, Node: o.Node, Settings: o.Settings, Feed: live}
 	explorerPages := &explorer.Handlers{Site: s, Node: o.Node, Feed: live, Tail: o.Tail, Searches: searches}
 	adminPages := &admin.Handlers{Site: s, Node: o.Node, Users: w.Users, Settings: o.Settings}
-	jsonAPI := &api.Handlers{Site: s, Node: o.Node, Users: w.Users, Feed: live, Searches: searches, Mail: o.Mail}
+	jsonAPI := &api.Handlers{Site: s, Node: o.Node, Users: w.Users, Feed: live, Searches: searches, Mail: o.Mail, Deriver: o.Deriver}
 
 	// Subjects do not import each other. These are the only links between them.
 	homePages.SettingUp = networkPages.SettingUp

@@ -131,6 +131,7 @@ func TestErasedNamesAreInNoStore(t *testing.T) {
 	s.EnterForm(treasurer, book+"/do/pay", nil, "amount", "12", "from", "Bank", "recipient", "Ulla Thornquist", "ref", "P1")
 	s.UploadAs(treasurer, book+"/receipts?ref=P1", "receipt", "%PDF-1.4 Thornquist").Want(t, http.StatusSeeOther)
 	const statement = "Date,Name,Description,Amount\n2026-04-03,Ulla Thornquist,Gift THORNQUIST ULLA,50.00\n"
+	addCatchAllRules(t, s, treasurer, book)
 	s.Upload(treasurer, book+"/import/write", statement, "account", "Bank").Want(t, http.StatusSeeOther)
 	s.WaitFor(treasurer, book+"/import", "added to the book.")
 	s.Post(treasurer, book+"/donor?since=", "name", "Ulla Thornquist").Want(t, http.StatusOK, "Thornquist")

@@ -21,6 +21,7 @@ import (
 	"pyvnode/node/reach"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
+	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/feed"
 	"pyvnode/node/web/console/site"
@@ -45,6 +46,7 @@ type Handlers struct {
 	Feed     *feed.Feed
 	Searches *records.Searches
 	Mail     *mail.Service
+	Deriver  func() (vault.Deriver, error)
 	// SubjectRoutes are the API routes that other packages implement.
 	SubjectRoutes []web.Route
 }

@@ -15,6 +15,7 @@ import (
 
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
 	"pyvnode/node/mail"
 	"pyvnode/node/operations"
 	"pyvnode/node/web"
@@ -34,7 +35,10 @@ func (h *Handlers) operationRoutes() []operationRoute {
 	return slices.Concat(
 		routesOf(h, h.Elections),
 		routesOf(h, func(x *web.Exchange) ballots.Meetings { return ballots.MeetingsOf(h.Elections(x)) }),
-		routesOf(h, func(x *web.Exchange) books.Books { return books.WithWarnings(h.Books(x)) }),
+		routesOf(h, func(x *web.Exchange) books.Books { return treasury.WithBacklog(books.WithWarnings(h.Books(x)), h.Data) }),
+		routesOf(h, func(x *web.Exchange) operations.VaultBooks {
+			return operations.VaultBooks{Books: h.Books(x), Deriver: h.Deriver}
+		}),
 		routesOf(h, func(*web.Exchange) operations.Address { return h.Node.Address() }),
 		routesOf(h, func(*web.Exchange) *mail.Service { return h.Mail }),
 		routesOf(h, func(x *web.Exchange) mail.Sender { return mail.Sender{Service: h.Mail, Elections: h.Elections(x)} }),

@@ -2,7 +2,6 @@ package books
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/base64"
 	"errors"
@@ -29,12 +28,9 @@ const importsShown = 12
 func importing(book record.ContentID) string { return "statement " + book.String() }
 
 func (h *Handlers) readBankPage(x *web.Exchange) (any, error) {
-	b, err := h.bookOf(x, "bank")
+	b, err := h.ownBook(x, "bank")
 	if err != nil {
 		return nil, err
-	}
-	if !b.Own {
-		return nil, web.ErrNoPage
 	}
 	return &bankData{bookData: b, Job: h.Job(importing(b.ID))}, nil
 }
@@ -48,24 +44,13 @@ func (h *Handlers) showBank(x *web.Exchange) error {
 	return h.showBankWith(x, data, nil)
 }
 
-// showBankWith shows the upload form, with the latest imports and the rules if the vault is unlocked.
+// showBankWith shows the upload form, with the latest imports if the vault is unlocked.
 func (h *Handlers) showBankWith(x *web.Exchange, data *bankData, form *web.Form) (err error) {
 	if data.Form, data.Unlock = form, h.UnlockPrompt(form); data.Unlock == nil {
 		err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-			q := data.question()
-			rules, err := t.Rules(x.Context(), q, nil)
-			if err != nil {
-				return err
-			}
-			imports, err := t.Imports(x.Context(), q, nil)
-			if err != nil {
-				return err
-			}
+			imports, err := t.Imports(x.Context(), data.question(), nil)
 			data.Imports = imports[:min(len(imports), importsShown)]
-			for _, r := range rules.Rules {
-				data.Rules = append(data.Rules, shownRule{r, textOf(r.What), map[string]string{treasury.CameIn: "bank.came-in", treasury.Left: "bank.went-out"}[r.Way]})
-			}
-			return nil
+			return err
 		})
 	}
 	if err != nil && !errors.Is(err, vault.ErrLocked) {
@@ -78,39 +63,6 @@ func (h *Handlers) followBank(x *web.Exchange) error {
 	return h.FollowParts(x, "bank", h.readBankPage, "booking")
 }
 
-// rowsTyped returns the rows of a form's table, from the repeated fields with the given prefix.
-func rowsTyped(x *web.Exchange, prefix string, names ...string) (rows []map[string]string) {
-	for _, name := range names {
-		for i, text := range x.PostForm[prefix+name] {
-			if i == len(rows) {
-				rows = append(rows, map[string]string{})
-			}
-			rows[i][name] = vault.Clean(text)
-		}
-	}
-	return rows
-}
-
-func answerTyped(row map[string]string) treasury.Answer {
-	return treasury.Answer{What: row["what"], Who: row["who"], Account: row["account"], Fund: row["fund"], Category: row["category"], Settles: row["settles"]}
-}
-
-// applyChoice applies the answer to a line's question to its row. It reports false if the question
-// was not answered, so that it is asked again.
-func applyChoice(row map[string]string, choice string) bool {
-	switch doubt := row["doubt"]; {
-	case doubt == treasury.DoubtFund:
-		row["fund"] = cmp.Or(choice, row["fund"])
-	case doubt == treasury.DoubtDuplicate && choice == "yes":
-		row["what"] = treasury.AsSkipped
-	case doubt == treasury.DoubtApproved && choice == "no":
-		row["settles"] = ""
-	case doubt != "":
-		return choice != "" || row["what"] == treasury.AsSkipped
-	}
-	return true
-}
-
 // readStatementForm reads the import options from the form.
 func (h *Handlers) readStatementForm(x *web.Exchange) (*bankData, error) {
 	read, err := h.readBankPage(x)
@@ -119,7 +71,7 @@ func (h *Handlers) readStatementForm(x *web.Exchange) (*bankData, error) {
 	}
 	data, _ := read.(*bankData)
 	data.Typed = treasury.Importing{BookQuestion: books.BookQuestion{Book: data.ID.String()}, Account: x.PostFormValue("account"), Fund: x.PostFormValue("fund"),
-		From: x.PostFormValue("from"), To: x.PostFormValue("to"), Category: x.PostFormValue("category"), Alike: x.PostFormValue("alike") != "", AskPerLine: true}
+		From: x.PostFormValue("from"), To: x.PostFormValue("to"), Category: x.PostFormValue("category"), Alike: x.PostFormValue("alike") != "", Review: true}
 	data.Read = bank.Mapping{Dates: sheet.DateOrder(x.PostFormValue("dates")), Decimal: x.PostFormValue("decimal"), Out: strings.TrimSpace(x.PostFormValue("left")), Number: strings.TrimSpace(x.PostFormValue("number"))}
 	data.Read.Options = func(o problem.Option, values ...string) string { return fieldFor(x, o, values) }
 	data.Map, data.Transfers = strings.TrimSpace(x.PostFormValue("map")), strings.TrimSpace(x.PostFormValue("transfer"))
@@ -135,14 +87,9 @@ func (h *Handlers) readStatementForm(x *web.Exchange) (*bankData, error) {
 		return nil, web.BadRequest("choose the file again", "the answers came back incomplete")
 	}
 	data.Read.AnyDate, data.Read.Profiles = x.PostFormValue("any-date") != "", filepath.Join(h.Data, bank.ProfilesDir)
-	for _, row := range rowsTyped(x, "line-", "ref", "mark", "what", "who", "account", "fund", "category", "settles", "doubt") {
-		if !applyChoice(row, x.PostFormValue("choice-"+row["ref"])) {
-			continue
-		}
-		if data.Typed.Answers == nil {
-			data.Typed.Answers = map[string]treasury.Answer{}
-		}
-		data.Typed.Answers[row["ref"]] = answerTyped(row).Since(row["mark"])
+	data.Typed.Answers = map[string]treasury.Answer{}
+	for _, ref := range x.PostForm["later"] {
+		data.Typed.Answers[ref] = treasury.Answer{What: treasury.AsLater}
 	}
 	return data, nil
 }
@@ -232,21 +179,15 @@ func (h *Handlers) tryStatement(x *web.Exchange, data *bankData, raw []byte) (er
 	if errors.As(err, &data.Question) {
 		data.Problem = nil
 	}
-	if data.Found != nil && data.Found.Planned() {
-		if data.Waiting = data.Found.Sum().Wrong; data.Waiting > 0 {
-			data.Problem = nil
-		}
+	if data.Found != nil && data.Found.Planned() && data.Found.Wrong > 0 {
+		data.Problem = nil
 	}
-	if data.Answering = data.Answering && data.Found != nil && data.Problem == nil; data.Answering {
-		if err := h.Treasuries.WithVault(x, func(t *treasury.Treasury) error { return data.describeLikes(x, t) }); err != nil {
-			return err
-		}
-	}
+	data.Answering = data.Answering && data.Found != nil && data.Problem == nil
 	return x.ShowPage("bank", data)
 }
 
-// bookStatement books a previewed statement in a background job. If a line cannot be booked as
-// classified, it first shows the page again and asks.
+// bookStatement books a previewed statement in a background job. Lines that need an answer go to
+// the inbox.
 func (h *Handlers) bookStatement(x *web.Exchange) error {
 	data, err := h.readStatementForm(x)
 	if err != nil {
@@ -260,8 +201,7 @@ func (h *Handlers) bookStatement(x *web.Exchange) error {
 		return vault.ErrLocked
 	}
 	data.Typed.DryRun = true
-	if found, err := h.importStatement(x.Context(), data, h.Books(x), raw, h.Caller(x)); err != nil && (found == nil || x.PostFormValue("do") != "others") {
-		data.Asks, data.Answering = found != nil, true
+	if found, err := h.importStatement(x.Context(), data, h.Books(x), raw, h.Caller(x)); err != nil && (found == nil || !found.Planned()) {
 		return h.tryStatement(x, data, raw)
 	}
 	data.Typed.DryRun = false
@@ -293,33 +233,6 @@ func (h *Handlers) reverseImport(x *web.Exchange) error {
 			return err
 		})
 		return done, err
-	})
-	if err != nil {
-		return err
-	}
-	return x.Redirect("/books/" + b.ID.String() + "/import")
-}
-
-// changeRules replaces all rules with those of the form.
-func (h *Handlers) changeRules(x *web.Exchange) error {
-	b, err := h.bookOf(x, "bank")
-	if err != nil {
-		return err
-	}
-	if err := x.ParseForm(); err != nil {
-		return err
-	}
-	var rules []treasury.Rule
-	for _, row := range rowsTyped(x, "rule-", "says", "way", "what", "who", "account", "fund", "category") {
-		if row["says"] == "" {
-			continue
-		}
-		r := treasury.Rule{Says: row["says"], Way: row["way"], Who: row["who"], Answer: answerTyped(row)}
-		r.Answer.Who = ""
-		rules = append(rules, r)
-	}
-	err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-		return operations.SetRules.Do(x.Context(), h.Caller(x), t, operations.In(b.ID.String(), rules))
 	})
 	if err != nil {
 		return err

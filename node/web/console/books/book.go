@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/bookpage"
 )
@@ -20,6 +21,7 @@ type bookData struct {
 
 	// The counts on the tabs; see [Handlers.bookWithTabs].
 	NoReceipt, ToDo int
+	WaitingLines    int // part of ToDo
 }
 
 func (h *Handlers) bookOf(x *web.Exchange, page string) (bookData, error) {
@@ -59,7 +61,10 @@ func (h *Handlers) bookWithToDo(x *web.Exchange, page string) (bookData, error) 
 		return b, err
 	}
 	proposals, err := books.Proposals(x.Context(), h.Books(x), "", nil)
-	b.ToDo = len(incoming)
+	if backlog, err := treasury.ReadBacklog(h.Data, b.BookBalance); err == nil && b.Own { // reports warn of a failure
+		b.WaitingLines = backlog.Lines
+	}
+	b.ToDo = len(incoming) + b.WaitingLines
 	for i := range proposals {
 		if p := &proposals[i]; p.BookName.ID == b.ID && (p.Yours || b.Own && p.State == books.ProposalApproved) {
 			b.ToDo++

@@ -56,7 +56,10 @@ func (h *Handlers) Routes() []web.Route {
 		{Pattern: "GET /books/{book}/import", Handle: h.showBank},
 		{Pattern: "POST /books/{book}/import", MaxBody: 2 * web.MaxUpload, Handle: h.checkStatement},
 		{Pattern: "POST /books/{book}/import/write", MaxBody: 2 * web.MaxUpload, Handle: h.bookStatement},
-		{Pattern: "POST /books/{book}/import/rules", MaxBody: web.MaxUpload, Handle: h.changeRules},
+		{Pattern: "GET /books/{book}/import/inbox", Handle: h.showWaiting},
+		{Pattern: "POST /books/{book}/import/inbox", MaxBody: web.MaxUpload, Handle: h.answerWaiting},
+		{Pattern: "GET /books/{book}/import/rules", Handle: h.showRules},
+		{Pattern: "POST /books/{book}/import/rules", Handle: h.changeRules},
 		{Pattern: "POST /books/{book}/import/reverse", Handle: h.reverseImport},
 		{Pattern: "GET /api/parts/books/{book}/import", Quiet: true, Handle: h.followBank},
 

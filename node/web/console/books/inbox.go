@@ -57,7 +57,7 @@ func (h *Handlers) showInboxWith(x *web.Exchange, form *web.Form) error {
 
 // NothingToDo reports whether there is nothing to do.
 func (d inboxData) NothingToDo() bool {
-	return len(d.Waiting)+len(d.Found.Proposals)+len(d.Found.Findings()) == 0
+	return d.WaitingLines+len(d.Waiting)+len(d.Found.Proposals)+len(d.Found.Findings()) == 0
 }
 
 // shownProposal is a proposal, and what the user can do with it.

@@ -77,6 +77,7 @@ func (h *Handlers) showReport(x *web.Exchange) error {
 		if data.Sheet.Warnings, err = books.Warnings(x.Context(), h.Books(x), b.question(), nil); err != nil {
 			return err
 		}
+		data.Sheet.Warnings = append(data.Sheet.Warnings, treasury.BacklogWarnings(h.Data, b.BookBalance, data.Period.Until)...)
 	}
 	if q.Get("as") == "csv" && q.Has("left-out") && data.Sheet.Annex != nil {
 		data.Sheet, data.Kind = data.Sheet.Annex, "left-out"

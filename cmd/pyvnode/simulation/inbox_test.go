@@ -1,0 +1,54 @@
+//go:build unix
+
+package simulation
+
+type inboxGroup struct {
+	Group string
+	Lines []struct{ Amount string }
+}
+
+func (m *machine) inbox() []inboxGroup {
+	return decode[struct{ Groups []inboxGroup }](m.unlocked("book", "inbox", book)).Groups
+}
+
+func (m *machine) observeInbox(got facts) {
+	if !m.w.reviewed { // saves two commands for each check
+		return
+	}
+	for _, g := range m.inbox() {
+		for _, l := range g.Lines {
+			require(got[fact{kindWaiting, l.Amount}]+got[fact{kindGift, l.Amount}] == "", "the line of %s exists twice", l.Amount)
+			got.put(fact{kindWaiting, l.Amount}, "yes")
+		}
+	}
+	for _, r := range decode[struct{ Rules []struct{ Says string } }](m.unlocked("book", "rules", book)).Rules {
+		got.put(fact{kindRule, r.Says}, "yes")
+	}
+}
+
+// review imports a statement with a new line and those that already wait.
+func (w *world) review([]string) {
+	id := w.newGiftID()
+	file := w.statement(append(w.facts.ids(kindWaiting), id)...)
+	_, err := w.office.try("book", "import", book, file, "--account", "Bank", "--review", "--key-file", "vault.key",
+		"--map", "Cleared=date", "--map", "Date=ignore")
+	require(hasReason(err, "wrong-lines"), "the line does not wait: %v", err)
+	w.reviewed = true
+	w.set(fact{kindWaiting, id}, "yes")
+}
+
+// accept books all waiting lines, and saves a rule for the first donor.
+func (w *world) accept([]string) {
+	if len(w.facts.ids(kindWaiting)) == 0 {
+		w.review(nil)
+	}
+	waiting := w.facts.ids(kindWaiting)
+	w.office.unlocked("book", "inbox", book, "--accept", w.office.inbox()[0].Group, "--always", donorOf(waiting[0]))
+	w.set(fact{kindRule, donorOf(waiting[0])}, "yes")
+	for _, id := range waiting {
+		w.imported[id] = true
+		w.set(fact{kindWaiting, id}, "")
+		w.set(fact{kindGift, id}, giftDate)
+		w.set(fact{kindDonor, id}, donorOf(id))
+	}
+}

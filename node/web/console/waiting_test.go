@@ -1,0 +1,74 @@
+package console_test
+
+import (
+	"net/http"
+	"regexp"
+	"strings"
+	"testing"
+
+	"pyvnode/node/access/users"
+	"pyvnode/node/web"
+	"pyvnode/node/web/webtest"
+)
+
+// addCatchAllRules lets a book take all money in as gifts, and all money out as payments.
+func addCatchAllRules(t *testing.T, s *webtest.Site, c *http.Client, book string) {
+	t.Helper()
+	s.Post(c, book+"/import/rules", "do", "save", "says", "*", "way", "in", "what", "gift").Want(t, http.StatusSeeOther)
+	s.Post(c, book+"/import/rules", "do", "save", "says", "*", "way", "out", "what", "payment").Want(t, http.StatusSeeOther)
+}
+
+func firstLineRef(page webtest.Answer) string {
+	return regexp.MustCompile(`b-[0-9a-f]{20}`).FindString(page.Text)
+}
+
+func TestWaitingLines(t *testing.T) {
+	t.Parallel()
+	s := webtest.NewSite(t, web.Options{})
+	c := s.Officer("tina", users.Treasurer|users.Officer)
+	s.Post(c, "/voters/vault", "passphrase", "a boat for every member", "again", "a boat for every member").Want(t, http.StatusSeeOther)
+	book := s.Post(c, "/books/new", "title", "Relief", "currency", "GBP", "header", s.Get(c, "/books/new").Value(t, "header")).Header.Get("Location")
+	inbox, rules := book+"/import/inbox", book+"/import/rules"
+	const file = "date,payee,amount\n2025-03-01," + webtest.PlantedName + ",30\n2025-03-02," + webtest.PlantedName + ",7\n2025-03-03,Ann,9\n2025-03-04,Shop,-5\n"
+	s.Upload(c, book+"/import/write", file, "account", "Bank").Want(t, http.StatusSeeOther)
+	s.WaitFor(c, book+"/import", "Answer them")
+
+	// A split that does not add up comes back as typed.
+	list := s.Get(c, inbox).Want(t, http.StatusOK, "Plantagenet")
+	webtest.CheckPage(t, inbox, list.Text)
+	line := firstLineRef(list)
+	split := func(rest string) webtest.Answer {
+		return s.Post(c, inbox, "group", list.Value(t, "group"), "line", line, "single", line,
+			"amount", "20", "what", "gift", "account", "", "amount", rest, "what", "income", "account", "Other income")
+	}
+	webtest.CheckPage(t, inbox, split("11").Want(t, http.StatusUnprocessableEntity, "add up to 31.00", `value="11"`).Text)
+	split("10").Want(t, http.StatusSeeOther)
+	s.WaitFor(c, inbox, "3 lines need your answer")
+
+	// Erasing the donor takes their rule and their other line.
+	s.Post(c, rules, "do", "save", "says", webtest.PlantedName, "way", "out", "what", "skip").Want(t, http.StatusSeeOther)
+	s.Post(c, rules, "do", "delete", "number", "1", "was", "another rule").Want(t, http.StatusBadRequest)
+	was := s.Get(c, rules+"?rule=1").Value(t, "was")
+	webtest.CheckPage(t, rules, s.Post(c, rules, "number", "1", "was", was, "says", "ann", "way", "in", "what", "gift").
+		Want(t, http.StatusOK, "It matches 1 waiting line").Text)
+	people := regexp.MustCompile(`/voters/person/[0-9a-f-]{36}`).FindAllString(s.Post(c, "/voters", "find", "Plantagenet").Text, -1)
+	s.Post(c, people[1]+"/forget", "sure", "yes")
+	if text := s.Get(c, inbox).Want(t, http.StatusOK, "2 lines need").Text + s.Get(c, rules).Text; strings.Contains(text, "Plantagenet") {
+		t.Errorf("the name remains:\n%s", text)
+	}
+
+	api := s.As("script", users.Treasurer)
+	group := regexp.MustCompile(`"group": ?("\w+")`).FindStringSubmatch(api.Get(book[1:]+"/waiting").Want(t, http.StatusOK).Text)[1]
+	api.Send(http.MethodPost, book[1:]+"/waiting", `{"accept":[`+group+`]}`).Want(t, http.StatusOK, `"booked":1`)
+	api.Send(http.MethodPut, book[1:]+"/rules", `{"dry_run":true,"rules":[{"says":"shop","way":"out"}]}`).Want(t, http.StatusOK, `"matches":[1,0`)
+	api.Get(book[1:]+"/rules").Want(t, http.StatusOK, `"rules":[]`, `"origin":"starter"`)
+
+	s.Post(c, "/voters/lock").Want(t, http.StatusSeeOther)
+	if locked := api.Get(book[1:] + "/waiting"); !strings.Contains(locked.Text, "locked") {
+		t.Errorf("with a locked vault: %s", locked.Text)
+	}
+	s.Get(c, inbox).Want(t, http.StatusOK, "Unlock private details")
+	s.Get(c, book+"/inbox").Want(t, http.StatusOK, "1 line needs your answer")
+	s.Get(c, book+"/report/receipts").Want(t, http.StatusOK, "1 statement line still waits")
+	s.KeepsSecret("Plantagenet")
+}
