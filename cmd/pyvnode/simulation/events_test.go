@@ -44,6 +44,7 @@ var events = []event{
 	{"accept", 0, running | upgraded, (*world).accept, nil},
 	{"amend", 2, running | upgraded, (*world).amend, [][]string{index}},
 	{"refund", 2, running | upgraded, (*world).refund, [][]string{index}},
+	{"claim", 0, running | upgraded, (*world).claim, nil},
 	{"mail", 2, running | upgraded, (*world).mail, nil},
 	{"open", 1, everyone, (*world).openBallot, nil},
 	{"vote", 4, everyone, (*world).vote, nil},

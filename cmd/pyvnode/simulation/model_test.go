@@ -29,6 +29,7 @@ const (
 	kindReceipt kind = "receipt" // the content of a gift's receipt
 	kindWaiting kind = "waiting" // set if a gift's statement line is in the inbox
 	kindRule    kind = "rule"    // set if the donor with this name has a rule
+	kindClaim   kind = "claim"   // the total of a recorded tax claim
 	kindBallot  kind = "ballot"  // its phase
 	kindVotes   kind = "votes"   // one option for each vote in a ballot
 	kindGap     kind = "gap"     // set if a ballot warns of a restore
@@ -75,6 +76,7 @@ type model struct {
 	reviewed     bool                // the inbox has been used
 	thanked      map[string]bool     // gifts whose donors must not be emailed again
 	letterAtRisk bool                // the backup may lack the record of a letter
+	claimed      bool                // a tax claim was recorded
 	erased       map[string]bool     // gifts whose donors were erased
 	cards        map[string][]string // by ballot
 	mailing      *cardMailing        // of the open ballot; usually nil
@@ -123,6 +125,7 @@ func (m *model) checkRestored(got facts) {
 func (m *machine) observe() facts {
 	got := facts{}
 	m.observeBook(got)
+	m.observeClaims(got)
 	m.observeInbox(got)
 	m.observeBallots(got)
 	for _, user := range decodeLines[struct{ Name string }](m.run("user", "list")) {
