@@ -86,4 +86,29 @@ test("a second month of 200 lines takes at most ten clicks", async (t) => {
   const { balances } = await node.json("book", "balance", "Relief");
   const held = Object.fromEntries(balances.filter((b) => b.account === "Bank").map((b) => [b.fund, b.balance]));
   assert.deepEqual(held, { General: "3802.00", Zakat: "68.00" });
+
+  await t.test("an unknown layout is mapped once", async () => {
+    const book = page.url().replace(/\/import.*/, "");
+    const headings = "Nap,Name,Amount,Díj,Fajta\n";
+    await page.goto(book);
+    await upload(page, "Bank", `${headings}13/05/2025,Ida,50.00,2,adomány\n14/05/2025,Tom,-20.00,1,zárolás\n15/05/2025,Una,9.00,0,adomány\n`);
+    assert.equal(await page.getByText("Check this column").count(), 2);
+    await looked(page, "statement-mapping");
+    await page.getByLabel("Díj").selectOption("fee");
+    await page.getByLabel("Fajta").selectOption("type");
+    await press(page, "Yes, continue");
+    await page.getByRole("row", { name: /All 5 lines.*59.00.*23.00/ }).waitFor();
+    await page.getByLabel("zárolás").selectOption("none");
+    await press(page, "Update the preview");
+    await page.getByRole("row", { name: /All 3 lines.*59.00.*2.00/ }).waitFor();
+    await looked(page, "statement-types");
+    await press(page, "Yes, continue");
+    await press(page, "Import");
+    await choose(page, "Answer them");
+
+    await page.goto(book);
+    await upload(page, "Bank", `${headings}01/06/2025,Eve,30.00,1,adomány\n02/06/2025,Tom,-4.00,0,zárolás\n`);
+    await page.getByRole("row", { name: /All 2 lines.*30.00.*1.00/ }).waitFor();
+    assert.equal(await page.getByLabel("Díj").isVisible(), false);
+  });
 });

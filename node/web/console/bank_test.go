@@ -39,9 +39,8 @@ func TestStatementAnswersAreRemembered(t *testing.T) {
 	const headings = "Date,Name,Amount,Funding\n"
 	text := s.Upload(c, page, headings+"3/4/2026,Ann,50.00,credit\n5/4/2026,Ben,120.00,debit\n", "account", account).
 		Want(t, http.StatusOK, "which day is line 2", "3 April 2026").Text
-	text = s.Post(c, page, press(text)...).Want(t, http.StatusOK, "could change how rows count").Text
+	text = s.Post(c, page, press(text)...).Want(t, http.StatusOK, "is line 3, 120.00, money in or out?", "Check this column").Text
 	webtest.CheckPage(t, page, text)
-	text = s.Post(c, page, append(press(text)[:5], find(text, `name="answered" value="([^"]+note[^"]+)"`))...).Want(t, http.StatusOK, "is line 3, 120.00, money in or out?").Text
 	text = s.Post(c, page, press(text)...).Want(t, http.StatusOK, "2 to book (170.00 net), 0 left out, 0 to answer").Text
 	s.Post(c, page+"/write", press(text)...).Want(t, http.StatusSeeOther)
 	s.WaitFor(c, page, "2 lines were added to the book.")

@@ -96,7 +96,7 @@ func (h *Handlers) readStatementForm(x *web.Exchange) (*bankData, error) {
 
 // fieldFor names the form field that corresponds to an import option, for use in hints.
 func fieldFor(x *web.Exchange, o problem.Option, values []string) string {
-	label, value := map[problem.Option]string{bank.SayColumns: "bank.map", bank.SayOut: "bank.left", bank.SayDecimal: "bank.decimal", bank.SayDates: "bank.dates", bank.SayNumber: "bank.number", bank.SayTransfer: "bank.transfer",
+	label, value := map[problem.Option]string{bank.SayColumns: "bank.map", bank.SayType: "mapping.types", bank.SayOut: "bank.left", bank.SayDecimal: "bank.decimal", bank.SayDates: "bank.dates", bank.SayNumber: "bank.number", bank.SayTransfer: "bank.transfer",
 		bank.SayAnyDate: "bank.any-date", treasury.SayAlike: "bank.also-alike", treasury.SayReverse: "bank.reverse"}[o], strings.Join(values, "; ")
 	if label == "" { // only a question's buttons give this option
 		return value
@@ -163,13 +163,18 @@ func (h *Handlers) checkStatement(x *web.Exchange) error {
 	if form.Failed() {
 		return h.showBankWith(x, data, form)
 	}
-	data.Answering = form.Has("step", "answer")
+	data.Answering = !data.readMapping(x) && form.Has("step", "answer") // a changed mapping is previewed first
 	return h.tryStatement(x, data, raw)
 }
 
 // tryStatement shows the result of a dry run.
 func (h *Handlers) tryStatement(x *web.Exchange, data *bankData, raw []byte) (err error) {
 	data.List, data.Typed.DryRun = base64.StdEncoding.EncodeToString(raw), true
+	if !data.Answering {
+		if err := h.previewLayout(x, data, raw); err != nil {
+			return err
+		}
+	}
 	if data.Found, err = h.importStatement(x.Context(), data, h.Books(x), raw, h.Caller(x)); err != nil {
 		if !isInputError(err) {
 			return err

@@ -24,6 +24,7 @@ type bankData struct {
 	Map       string // the column mapping, as typed
 	Transfers string // the transfer rules, as typed
 	Problem   *problem.Problem
+	Layout    *bank.Layout                // nil unless the statement is a table
 	Question  *bank.Question              // how to read the statement, if that is open
 	answered  bank.Mapping                // the answers to earlier questions about this statement
 	Found     *treasury.ImportedStatement // the preview of each line; nil without a statement
@@ -71,7 +72,7 @@ func (d *bankData) Warnings() []string {
 func (d *bankData) Answered(more ...bank.Mapping) (string, error) {
 	all := d.answered
 	for _, m := range more {
-		all = all.With(m)
+		all = all.With(d.forLayout(m))
 	}
 	raw, err := json.Marshal(all)
 	return string(raw), err
