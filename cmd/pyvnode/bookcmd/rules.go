@@ -13,6 +13,7 @@ import (
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
+	"pyvnode/node/text/paper"
 	"pyvnode/node/vault"
 )
 
@@ -41,7 +42,7 @@ Rules contain names, so they are stored in the vault.`,
 	}
 	cmd.Flags().StringVar(&table, "read", "", "replace all rules with this table")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "change nothing; try the rules on the waiting lines")
-	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (out *treasury.Rules, err error) {
+	load := func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (out *treasury.Rules, err error) {
 		q := books.BookQuestion{Book: args[0]}
 		if t.Vault == nil {
 			return nil, vault.ErrNoVault
@@ -61,5 +62,34 @@ Rules contain names, so they are stored in the vault.`,
 		edit.BookQuestion = q
 		edit.DryRun = dryRun
 		return operations.EditRules.Run(ctx, a.Caller().Showing(p), t, edit)
+	}
+	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (rulesReport, error) {
+		rules, err := load(ctx, t, args, p)
+		return rulesReport{rules, cmd.Flag("as").Value.String() == "text"}, err
 	})
+}
+
+// rulesReport prints rules as a list on a terminal, for which their table is too wide.
+type rulesReport struct {
+	*treasury.Rules
+	asList bool
+}
+
+// Page implements [cli.Report].
+func (r rulesReport) Page() *paper.Page {
+	p := r.Rules.Page()
+	if !r.asList {
+		return p
+	}
+	p.Heads = paper.Heads("number,rule")
+	for i, row := range p.Rows {
+		var fields []string
+		for n, heading := range treasury.RuleHeadings {
+			if row[n] != "" {
+				fields = append(fields, heading+": "+row[n])
+			}
+		}
+		p.Rows[i] = []string{row[len(row)-1], strings.Join(fields, ", ")}
+	}
+	return p
 }

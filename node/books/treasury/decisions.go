@@ -112,6 +112,9 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 		}
 		rest = append(rest, key)
 	}
+	waited := inbox.Waiting
+	inbox.Groups = nil // each run loads its own lines
+
 	out := &Decided{Refused: []ImportedLine{}, Warnings: []string{}}
 	done := map[accountKey]bool{}
 	for _, key := range append(first, rest...) {
@@ -146,7 +149,6 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 			return nil, err
 		}
 	}
-	waited := inbox.Waiting
 	if inbox, err = ListInbox(ctx, t, d.BookQuestion, p); err != nil {
 		return nil, err
 	}

@@ -241,7 +241,9 @@ func (t *Treasury) pastImports(ctx context.Context, q books.BookQuestion, b *boo
 		}
 		for _, l := range a.stored {
 			i := get(l.Source.Import)
-			i.cover(a, l.Date)
+			if len(i.keys) == 0 { // otherwise the dates are those of the booked lines
+				i.cover(a, l.Date)
+			}
 			if l.Matched == nil {
 				i.Waiting++
 			} else {

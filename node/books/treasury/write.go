@@ -11,6 +11,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/books"
+	"pyvnode/node/books/bank"
 	"pyvnode/node/problem"
 )
 
@@ -152,7 +153,7 @@ func (s *statement) write(ctx context.Context, p problem.Progress) error {
 	for _, l := range s.stale {
 		gone = append(gone, l.notes...)
 	}
-	s.lines = nil
+	s.release()
 
 	superseded, err := s.storeLines(ctx, s.balance, keep)
 	if err != nil {
@@ -170,6 +171,20 @@ func (s *statement) write(ctx context.Context, p problem.Progress) error {
 		}
 	}
 	return s.forgetNotes(ctx, append(gone, superseded...))
+}
+
+// release drops what only classification needed. Memory peaks while a large statement is written.
+func (s *statement) release() {
+	s.lines = nil
+	s.account.stored = nil
+	s.account.waiting = nil
+	s.account.pairable = nil
+	withoutIDs := new(bank.Line)
+	for i := range s.acts {
+		if l := s.acts[i].line; l.ID == "" && l.Related == "" {
+			*l = line{Line: withoutIDs, Source: l.Source, at: l.at}
+		}
+	}
 }
 
 func (s *statement) writeActs(ctx context.Context, p problem.Progress) error {
