@@ -69,6 +69,12 @@ func (b *backups) once(ctx context.Context) error {
 
 // run backs up to the configured directory and recipients.
 func (b *backups) run(ctx context.Context, how backup.Options) (*backup.Result, error) {
+	select {
+	case <-b.r.carried: // a book that is half brought forward would be restored without its history
+	case <-ctx.Done():
+		return nil, context.Cause(ctx)
+	}
+
 	o, began := b.r.o.Backup, time.Now()
 	log, err := health.ReadBackupLog(o.Data)
 	o.Expected = err != nil || b.scheduled(log) != nil
