@@ -128,6 +128,9 @@ func TestUnansweredCodeMayHaveArrived(t *testing.T) {
 	o := openOffice(t, mailtest.Options{Received: func(mailtest.Message) error { return mailtest.ErrHangUp }}, numbered(1))
 	o.queue(card, 1)
 	o.until("sending pauses", func() bool { return o.status().Problem != nil })
+	if r := o.recipient(mail.Card, "Member 0"); !strings.Contains(r.Reply, "may have arrived") {
+		t.Errorf("during the pause: %+v", r)
+	}
 	o.editMember("Member 0", "new@example.org")
 	if r := o.recipient(mail.Card, "Member 0"); r.State != mail.Cancelled || r.NewAddress != "new@example.org" {
 		t.Errorf("after the correction: %+v", r)

@@ -360,7 +360,7 @@ func (a *audience) chooseOne(m *Mailing) error {
 		}
 		if !m.Replace && !t.mayReach(address) {
 			return problem.Refuse(problem.ClassDenied, ReasonAddressFixed, "email a new card, which cancels the old one",
-				"this card was already emailed to another address").Try(problem.EmailNewCard, a.ID.String(), t.ID)
+				"this card may already have arrived at another address").Try(problem.EmailNewCard, a.ID.String(), t.ID)
 		}
 		if t.Obstacle != NoCard && (t.Obstacle != NoCode || m.Replace) {
 			t.Obstacle = ""

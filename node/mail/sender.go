@@ -172,6 +172,10 @@ func (s *Service) record(a *attempt, f *failure) {
 		if a.setup == s.config.Load().Setup { // otherwise the mailbox has been changed meanwhile
 			s.pause(f.problem)
 		}
+		if f.mayHaveArrived {
+			d = new(*d)
+			d.Reply = "it may have arrived, but the mail server did not confirm that, so it is sent again"
+		}
 		s.store(d) // another message goes first, in case this one is the cause
 		return
 	}

@@ -141,8 +141,12 @@ func (s *Service) Warnings() []health.Warning {
 		return []health.Warning{{Reason: reasonLocked, Grave: true, Message: "emails are waiting to be sent since the node was restarted",
 			Hint: "give the passphrase of the private details, and sending continues", ToDo: problem.Do(problem.ResumeMail)}}
 	case status.Problem != nil:
+		task := problem.SetUpMail
+		if reason := status.Problem.Reason; reason == causeLimit.reason || reason == causeRepeated.reason {
+			task = problem.ResumeMail // other settings would not help
+		}
 		return []health.Warning{{Reason: reasonPaused, Message: problem.Plural(status.Queued, "email waits", "emails wait") + ": " + status.Problem.Message,
-			Hint: status.Problem.Hint, ToDo: problem.Do(problem.SetUpMail)}}
+			Hint: status.Problem.Hint, ToDo: problem.Do(task)}}
 	}
 	return nil
 }

@@ -62,7 +62,11 @@ var (
 			if in.Routine {
 				c.What = ""
 			}
-			return in.withVault(ctx, s, func(v *vault.Vault) error { return s.Resume(ctx, v) })
+			err := in.withVault(ctx, s, func(v *vault.Vault) error { return s.Resume(ctx, v) })
+			if err == nil && !in.Routine {
+				s.RetryNow()
+			}
+			return err
 		})
 
 	_ = onMailbox(changes("mail test", Staff).inAPI("POST /mail/test", "Send a test message."),

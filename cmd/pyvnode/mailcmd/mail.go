@@ -171,9 +171,11 @@ func newMailResumeCmd(a *cli.App) *cobra.Command {
 	var source cli.KeySource
 	cmd := &cobra.Command{
 		Use:   "resume",
-		Short: "Continue sending after the node was restarted",
+		Short: "Continue sending after a restart or a pause",
 		Long: `Queued messages are encrypted with the vault. Sending continues while the vault is locked, but after a restart the
-node needs its key once. Unlocking the vault in the console, or any other command that opens it, has the same effect.`,
+node needs its key once. Unlocking the vault in the console, or any other command that opens it, has the same effect.
+
+If the mail server has paused the queue, this command also tries again at once.`,
 		Example: "  pyvnode mail resume",
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
