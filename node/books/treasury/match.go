@@ -92,6 +92,9 @@ func (l *line) near(date book.Date) bool {
 	return -daysApart <= late && late <= most
 }
 
+// centuryLater returns the date that release 0.1.0 gave a line from before 2000 with a two-digit year.
+func (l *line) centuryLater() book.Date { return l.Date.AddMonths(100 * 12) }
+
 // matchEntries finds the entry that each line may be. Each entry takes one line, and better evidence
 // chooses first.
 func (s *statement) matchEntries(lines []*line) {
@@ -119,6 +122,9 @@ func (s *statement) matchEntries(lines []*line) {
 			m := s.matchEntry(l, within(free[l.Units], first, last))
 			if m.grade == unrelated && least == doubtful {
 				m = s.matchDeposit(l, within(byHand, first, l.Date.AddDays(daysApart)))
+			}
+			if m.grade == unrelated && least == doubtful {
+				m = s.matchEntry(l, within(free[l.Units], l.centuryLater(), l.centuryLater()))
 			}
 			if m.grade >= least {
 				l.twin = m
@@ -178,7 +184,7 @@ func (s *statement) gradeImported(e *entry, l *line, alias string) grade {
 		date = e.link.Date
 		id = e.link.providerID()
 	}
-	if s.file == nil && l.Resembles != e.key || date != l.Date && !slices.Contains(l.Dates[:], date) {
+	if s.file == nil && l.Resembles != e.key || date != l.Date && date != l.centuryLater() && !slices.Contains(l.Dates[:], date) {
 		return unrelated
 	}
 	who, text := s.describe(e).Who, s.describe(e).Text
