@@ -84,3 +84,10 @@ func (v *bookView) transactionEffects(n *NewTransaction, t *book.Transaction) ig
 		}),
 	}
 }
+
+// IgnoredByExport warns of the options that an export's format does not use.
+func IgnoredByExport(q *ExportQuestion) []string {
+	grants := q.As == AsGrants || q.As == AsGrantsCSV
+	dated := grants || q.As == AsTable
+	return ignored.Effects{"since": dated, "until": dated, "category": grants, "prefix": grants, "organisation": grants}.Warnings(q)
+}

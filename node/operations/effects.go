@@ -35,6 +35,10 @@ func registrationEffects(r *ballots.Registering) ignored.Effects {
 	return ignored.Effects{"card": !r.NewCard, "desk": !r.NewCard && r.Card == "", "in_person": r.Proxy == ""}
 }
 
+// setByMeeting lists the fields of an item's draft that its meeting decides.
+var setByMeeting = ignored.Fields("uuid", "voters", "desks", "opens", "closes", "zone", "autoclose", "weights", "late", "original",
+	"personal", "test", "contact", "proxies", "older_rules", "meeting", "item", "members", "number")
+
 func chairEffects(c *ballots.Chairing) ignored.Effects {
 	is := func(actions ...ballots.ChairAction) bool { return slices.Contains(actions, c.Action) }
 	opens := is(ballots.ChairOpen, ballots.ChairAnnounce, ballots.ChairRunOff)

@@ -37,6 +37,9 @@ func chair(m ballots.Meetings, ctx context.Context, c ballots.Chairing, p proble
 	s, err := m.Chair(ctx, c, p)
 	if err == nil {
 		s.Warnings = append(s.Warnings, chairEffects(&c).Warnings(c)...)
+		for _, d := range c.Drafts {
+			s.Warnings = ballots.MergeWarnings(s.Warnings, setByMeeting.Warnings(d))
+		}
 	}
 	return s, err
 }

@@ -55,7 +55,7 @@ To let outsiders verify the data, give them the output of "pyvnode export --raw"
 				if err != nil {
 					return err
 				}
-				a.WarnBesideFile(warnings)
+				a.WarnBesideFile(append(warnings, books.IgnoredByExport(&q)...))
 
 				p := a.ShowProgress()
 				defer p.Stop()

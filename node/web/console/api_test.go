@@ -122,6 +122,16 @@ func TestTreasurerKeepsBookThroughAPI(t *testing.T) {
 	for _, path := range []string{"entries?limit=-1", "entries?corrected=perhaps", "entries?private=x", "export?as=nothing"} {
 		treasurer.Send("GET", "books/Kitchen/"+path, "").Want(t, http.StatusBadRequest)
 	}
+	for _, c := range []struct{ method, path, body, want string }{
+		{"GET", "export?as=csv&since=2026-04-01", "", ""},
+		{"GET", "export?since=2026-04-01", "", "since was ignored"},
+		{"POST", "tax-claims/draft", `{"book": "Garden"}`, "book in the body was ignored"},
+	} {
+		got := treasurer.Send(c.method, "books/Kitchen/"+c.path, c.body).Header.Get("Warning")
+		if !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+			t.Errorf("%s warns %q, want %q", c.path, got, c.want)
+		}
+	}
 	treasurer.Send("GET", "books/nothing/transactions", "").Want(t, http.StatusNotFound, `"reason"`)
 }
 

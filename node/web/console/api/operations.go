@@ -107,11 +107,25 @@ func readInput(x *web.Exchange, op *operations.Entry, in any) error {
 		if text == "" {
 			continue
 		}
-		if err := setField(input.FieldByIndex(field.Index), text); err != nil {
+		value := input.FieldByIndex(field.Index)
+		if value.Kind() == reflect.String && !value.IsZero() && value.String() != text {
+			warn(x, name+" in the body was ignored, because the URL gives it")
+		}
+		if err := setField(value, text); err != nil {
 			return web.BadRequest("see /api/v1/openapi.json", "%s %v", name, err)
 		}
 	}
+	if export, ok := in.(*books.ExportQuestion); ok {
+		warn(x, books.IgnoredByExport(export)...)
+	}
 	return nil
+}
+
+// warn adds Warning headers, for a response whose body has no place for warnings.
+func warn(x *web.Exchange, warnings ...string) {
+	for _, text := range warnings {
+		x.Answer.Header().Add("Warning", "299 - "+strconv.Quote(text))
+	}
 }
 
 // setField parses text into a field. Its errors complete a sentence about the parameter.
