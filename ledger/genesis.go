@@ -46,6 +46,9 @@ type GenesisDoc struct {
 	// Open lets any origin write if it presents OriginBits of proof of work. Otherwise only Members
 	// may write.
 	Open bool `json:"open,omitempty"`
+	// Private tells nodes to serve the ledger only to the parties and the readers that they admit.
+	// It excludes Open, and does not affect which entries are valid.
+	Private bool `json:"private,omitempty"`
 	// OriginBits is the proof of work, in leading zero bits, that an open network requires in the
 	// first entry of each log.
 	OriginBits int `json:"origin_bits,omitempty"`
@@ -282,6 +285,8 @@ func (d *GenesisDoc) check() error {
 		return fmt.Errorf("name has %d bytes; 1 to %d are allowed", len(d.Name), MaxName)
 	case len(d.Nonce) != 16:
 		return fmt.Errorf("nonce has %d bytes instead of 16", len(d.Nonce))
+	case d.Open && d.Private:
+		return errors.New("an open network cannot be private")
 	case d.Open && len(d.Members) > 0:
 		return errors.New("an open network must not list members")
 	case !d.Open && len(d.Members) == 0:

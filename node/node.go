@@ -21,6 +21,7 @@ import (
 	"pyvnode/ledger/upgrade"
 	"pyvnode/legacy/dataroot"
 	"pyvnode/node/access/authority"
+	"pyvnode/node/access/readers"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/localapi"
@@ -73,6 +74,7 @@ type Node struct {
 	desk     *intake.Desk // this node as a voting desk; nil without a key
 	gate     *change.Gate // refuses writes during a handover; nil without a key
 	secrets  *trustee.Secrets
+	readers  *readers.Cache
 	venue    *ballots.Venue
 	rules    ballots.RuleSupport // rules that other parties supported when last seen; nil if unknown
 	archive  *archive            // nil in a first network
@@ -201,6 +203,7 @@ func (o *Options) store(opts store.Options) store.DirOptions {
 func assemble(s *store.Store, key ed25519.PrivateKey, recovery *store.Recovery, closing func() error) *Node {
 	n := &Node{Recovery: recovery, store: s, own: originOf(key), close: closing}
 	n.Reader, n.Importer = records.NewReader(s, n.own), intake.NewImporter(s)
+	n.readers = readers.NewCache(n.Reader)
 	if n.own != nil {
 		n.desk, n.gate = intake.NewDesk(s, *n.own), change.NewGate(s, *n.own)
 	}

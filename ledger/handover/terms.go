@@ -82,6 +82,8 @@ func (t *Terms) check(old *ledger.Genesis) error {
 		return err
 	case next.Predecessor.Network != old.Network():
 		return errors.New("the proposed network succeeds another network")
+	case old.Private && !next.Private:
+		return errors.New("the successor of a private network must be private, because it serves the earlier ledgers")
 	case !IsSigner(old, t.Proposer):
 		return fmt.Errorf("the proposer %v is not a signer", t.Proposer)
 	}

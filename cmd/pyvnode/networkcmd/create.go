@@ -31,6 +31,7 @@ func (f *networkFlags) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.doc.Name, "name", "", "display name of the new network")
 	flags.StringVar(&f.party, "party", "", "display name of this node's party")
 	flags.BoolVar(&f.doc.Open, "open", false, "let everyone write in the new network")
+	flags.BoolVar(&f.doc.Private, "private", false, "let only parties, admitted observers and members read the new network")
 	flags.IntVar(&f.doc.OriginBits, "origin-bits", 0, "proof of work that each node of an open network needs, in zero bits")
 	flags.StringArrayVar(&f.members, "member", nil, "another node that may write: its peer ID, or PARTY=ID with its party's name; repeat for more")
 	flags.StringArrayVar(&f.cosigners, "cosigner", nil, "node that vouches for the entries of others, named like a member; repeat for more (default: all members, if there are several)")
@@ -47,6 +48,9 @@ func (f *networkFlags) addFlags(flags *pflag.FlagSet) {
 func foundNetwork(a *cli.App, cmd *cobra.Command, f *networkFlags) error {
 	if f.doc.Open && len(f.members) > 0 {
 		return terminal.UsageError("--member cannot be used with --open: in an open network everyone may write", terminal.HelpHint(cmd))
+	}
+	if f.doc.Open && f.doc.Private {
+		return terminal.UsageError("--private cannot be used with --open: whoever may write must also read", terminal.HelpHint(cmd))
 	}
 	if f.noCosigners && (len(f.cosigners) > 0 || f.doc.Quorum != 0) {
 		return terminal.UsageError("--no-cosigners cannot be used with --cosigner or --quorum", terminal.HelpHint(cmd))

@@ -17,6 +17,8 @@
 //	vote     of a served ballot, no card's signature, no challenge   desk
 //	book     all, and kinds book-rejection and book-note             treasurer
 //	witness  all, and kind key-share if its subject is a content ID  the node itself
+//	access   in a private network: Action audience                   officer, treasurer or admin
+//	access   in a private network: any other                         admin
 //	other                                                            any user who can log in
 //
 // A record names a ballot if it has a "ballot" field, whatever its value. The original server's
@@ -80,6 +82,13 @@ const (
 // recovered its key share. Users may store other records under the same kind.
 const KindKeyShare = "key-share"
 
+// KindAccess is the kind of the records that say who may read a private network. In a public
+// network it has no meaning, and users may store anything under it.
+const KindAccess = "access"
+
+// ActionAudience is the action of an access record that sets the audience of one subject.
+const ActionAudience = "audience"
+
 // Needs returns the authorization required for a record with this kind and these claims.
 func Needs(kind string, c *Claims, served Served) Need {
 	switch kind {
@@ -89,12 +98,24 @@ func Needs(kind string, c *Claims, served Served) Need {
 		return voteNeeds(c, served)
 	case kindBook, kindRejection, kindNote:
 		return Need{Action: c.Action, Roles: users.Treasurer}
+	case KindAccess:
+		return accessNeeds(c)
 	case KindKeyShare:
 		return Need{NodeOnly: c.NamesBallot}
 	case ledger.KindWitness:
 		return Need{NodeOnly: true}
 	}
 	return Need{}
+}
+
+func accessNeeds(c *Claims) Need {
+	switch {
+	case !c.PrivateNetwork:
+		return Need{}
+	case c.Action == ActionAudience:
+		return Need{Action: c.Action, Roles: users.Officer | users.Treasurer | users.Admin}
+	}
+	return Need{Action: c.Action, Roles: users.Admin}
 }
 
 // nodeActions are the ballot actions that a node takes automatically as a desk, cosigner or

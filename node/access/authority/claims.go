@@ -21,6 +21,9 @@ type Claims struct {
 	Registration string // the content ID of the voter's registration
 	Signed       bool   // claims to carry a statement signed by a card
 	Personal     string // the field of a vote that identifies the voter, or ""
+
+	// PrivateNetwork is not read from the record. The caller sets it from the genesis document.
+	PrivateNetwork bool
 }
 
 // Withdraws reports whether a vote's action ends a registration.
@@ -47,7 +50,7 @@ const (
 // ReadClaims extracts the claims from a payload, which may be nil. Most kinds have no claims.
 func ReadClaims(kind string, payload *record.Dict) Claims {
 	switch kind {
-	case kindBallot, kindVote, kindBook, kindRejection, ledger.KindWitness:
+	case kindBallot, kindVote, kindBook, kindRejection, KindAccess, ledger.KindWitness:
 	case KindKeyShare:
 		_, err := record.ParseContentID(text(payload, FieldSubject))
 		return Claims{NamesBallot: err == nil}

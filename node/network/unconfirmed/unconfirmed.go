@@ -129,6 +129,7 @@ func describe(ctx context.Context, e *records.Earlier, entry *ledger.Entry, b bo
 		return nil
 	}
 	claims := authority.ReadClaims(h.Kind, parsed.Payload())
+	claims.PrivateNetwork = e.Genesis().Private
 	need := authority.Needs(h.Kind, &claims, nil)
 	if need.NodeOnly || h.Kind == handover.Kind {
 		return nil

@@ -31,6 +31,7 @@ func (w *Writer) admit(ctx context.Context, checker *ledger.Checker, one *pendin
 	}
 	out.Header, out.ContentID = d.Facts.Header, d.Facts.ContentID
 	claims := authority.ReadClaims(d.Kind, d.Payload)
+	claims.PrivateNetwork = w.Genesis().Private
 	if one.need, out.Err = w.check(ctx, in, d, &claims); out.Err != nil {
 		return
 	}
