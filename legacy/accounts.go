@@ -65,6 +65,7 @@ type User struct {
 	Name     string
 	Flags    Flags
 	Enrolled bool // enrolled in TOTP
+	HasRole  bool // has any role; see [Options.Private]
 	// Generation changes whenever the user's password, second factor or flags change, or the user
 	// is deleted and recreated. A change invalidates the user's sessions.
 	Generation uint64

@@ -31,7 +31,9 @@ type command struct {
 	notAdmin record.Value
 	// replicator allows the command for replicator accounts.
 	replicator bool
-	run        func(*session, context.Context, request) reply
+	// reads marks a command that reveals records.
+	reads bool
+	run   func(*session, context.Context, request) reply
 }
 
 // param is a required argument of a command.
@@ -116,21 +118,21 @@ func init() {
 		{name: "dmode", help: "1 in development mode, 0 in production mode", replicator: true, run: (*session).dmode},
 		{name: "ihost", usage: "add|del|list [host:port]", help: "manage the hosts that records are sent on to",
 			params: text("Must specify operation (add / remove)."), run: (*session).ihost},
-		{name: "rlist", usage: "kind from to", help: "list record headers between two times", needs: needPassword, replicator: true,
+		{name: "rlist", reads: true, usage: "kind from to", help: "list record headers between two times", needs: needPassword, replicator: true,
 			params: []param{{missing: kind}, {missing: from, any: true}, {missing: to, any: true}}, run: (*session).rlist},
-		{name: "rcount", usage: "kind from to", help: "count records between two times", needs: needPassword, replicator: true,
+		{name: "rcount", reads: true, usage: "kind from to", help: "count records between two times", needs: needPassword, replicator: true,
 			params: []param{{missing: kind}, {missing: from, any: true}, {missing: to, any: true}}, run: (*session).rcount},
-		{name: "rsize", usage: "kind", help: "count the records of a kind", needs: needPassword, replicator: true, params: text(kind), run: (*session).rsize},
-		{name: "rget", usage: "kind header|headers", help: "get records by their headers", needs: needPassword, replicator: true,
+		{name: "rsize", reads: true, usage: "kind", help: "count the records of a kind", needs: needPassword, replicator: true, params: text(kind), run: (*session).rsize},
+		{name: "rget", reads: true, usage: "kind header|headers", help: "get records by their headers", needs: needPassword, replicator: true,
 			params: []param{{missing: kind}, {missing: header, any: true}}, run: (*session).rget},
-		{name: "rabs", usage: "kind position...", help: "get records by their positions, from 0; -1 is the last", needs: needPassword,
+		{name: "rabs", reads: true, usage: "kind position...", help: "get records by their positions, from 0; -1 is the last", needs: needPassword,
 			params: []param{{missing: kind}, {missing: "Must specify absolute position.", any: true}}, run: (*session).rabs},
-		{name: "rhave", usage: "kind header", help: "ask whether a record is here", needs: needPassword, replicator: true,
+		{name: "rhave", reads: true, usage: "kind header", help: "ask whether a record is here", needs: needPassword, replicator: true,
 			params: []param{{missing: kind}, {missing: header, any: true}}, run: (*session).rhave},
 		{name: "rput", usage: "kind record", help: "put a record into the ledger", needs: needProof, replicator: true,
 			params: []param{{missing: "Must specify blockchain kind and data."}, {missing: "Must specify blockchain kind and data.", any: true}},
 			run:    (*session).rput},
-		{name: "rcheck", usage: "kind hash|proof|data", help: "check all records of a kind", needs: needProof,
+		{name: "rcheck", reads: true, usage: "kind hash|proof|data", help: "check all records of a kind", needs: needProof,
 			notAdmin: admin("Only admin can check integrity", "rcheck"),
 			params:   []param{{missing: "Must specify blockchain kind"}, {missing: "Must specify link or sum", any: true}}, run: (*session).rcheck},
 	}
@@ -167,6 +169,9 @@ func (s *session) handle(ctx context.Context, message record.Value) (r reply) {
 	}
 	if c.notAdmin != nil && !s.account.Is(Administrator) {
 		return reply{value: c.notAdmin}
+	}
+	if c.reads && s.server.options.Private && !s.account.HasRole {
+		return refuse("The network is private: reading records needs a role.", in.name)
 	}
 	for i, p := range c.params {
 		if !in.has(i) {

@@ -38,6 +38,8 @@ type Options struct {
 	UiniOff bool
 	// ReplicationOff prevents replication hosts from being added.
 	ReplicationOff bool
+	// Private restricts the commands that read records to users who have a role.
+	Private bool
 	// Audit runs an administrator's change to the server by calling do, and records the action and
 	// its target in the audit trail. If nil, the change is not recorded. The context identifies the
 	// client ([RequesterOf]).

@@ -19,7 +19,7 @@ import (
 // openEarlier opens the ledgers of all predecessor networks and serves them to peers. If some are
 // missing, the node fetches them and restarts.
 func (r *Running) openEarlier(ctx context.Context) {
-	o := earlier.Options{Host: r.net.Host(), Ledgers: map[ledger.Hash]earlier.Ledger{}, Log: r.log,
+	o := earlier.Options{Host: r.net.Host(), Ledgers: map[ledger.Hash]earlier.Ledger{}, Log: r.log, MayFetch: r.mayFetchEarlier,
 		Cut: r.parties.ExportCut, Neighbours: func() []peer.ID { return r.neighbours(p2p.EarlierProtocolID) }}
 	r.openHistory(ctx)
 	for _, e := range r.earlier {

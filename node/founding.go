@@ -30,9 +30,9 @@ import (
 // something is written there, an administrator can found or join another network instead. The
 // choice is stored in [founding.File], and [Settle] applies it before the node restarts.
 
-// provisional reports whether g has a generated name, no named parties and a single member.
+// provisional reports whether g is public, with a generated name, no named parties and a single member.
 func provisional(g *ledger.Genesis) bool {
-	return len(g.Members) == 1 && len(g.Parties) == 0 && g.Name == defaultNetworkName(g.Members[0])
+	return !g.Private && len(g.Members) == 1 && len(g.Parties) == 0 && g.Name == defaultNetworkName(g.Members[0])
 }
 
 // defaultNetworkName returns the generated name of an unnamed network.
@@ -249,6 +249,7 @@ func (r *Running) plannedGenesis(ctx context.Context) (doc ledger.GenesisDoc, pe
 	}
 	doc.Name, doc.Members = plan.Network, slices.SortedFunc(maps.Keys(doc.Parties), ledger.Origin.Compare)
 	doc.Parties[*r.node.own] = plan.Party
+	doc.Private = plan.Private
 	if plan.Succeeds != nil {
 		if s, err = r.node.succession(ctx, r.office(nil)); err != nil {
 			return doc, nil, nil, err
@@ -283,12 +284,13 @@ func (r *Running) found(ctx context.Context, force bool) error {
 }
 
 // foundAlone commits to a network with this node as its only member.
-func (r *Running) foundAlone(network, party string) error {
+func (r *Running) foundAlone(network, party string, private bool) error {
 	if !r.vacant() {
 		return founding.ErrInUse
 	}
 	doc := consoleGenesis()
 	doc.Name, doc.Parties = network, ledger.Parties{*r.node.own: party}
+	doc.Private = private
 	return r.decide(doc)
 }
 
@@ -319,7 +321,7 @@ func (r *Running) startFounding() error {
 	if err == nil {
 		r.founding = founding.Start(founding.Options{
 			Dir: r.o.Data, Key: key, Host: r.net.Host(), Network: r.node.Genesis().Network(), Vacant: r.vacant, Log: part(r.o.Logger, settings.PartNode),
-			KeyFor: r.keyFor, PartyAddrs: r.partyAddrs,
+			KeyFor: r.keyFor, PartyAddrs: r.partyAddrs, Private: r.node.Genesis().Private,
 			Addrs: func() []string { return withoutLoopback(r.net.Overview().Listen) },
 		})
 	}

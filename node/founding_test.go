@@ -42,7 +42,7 @@ func TestAgain(t *testing.T) {
 	if !r.vacant() || before.Name != made.Name || r.WelcomeLink() == "" {
 		t.Errorf("the node runs in %q, vacant %v, with the link %q", before.Name, r.vacant(), r.WelcomeLink())
 	}
-	must(t, r.foundAlone("Village poll", "Office"))
+	must(t, r.foundAlone("Village poll", "Office", false))
 	if err := r.Wait(t.Context()); !errors.Is(err, ErrDecided) {
 		t.Fatalf("it goes on: %v", err)
 	}
@@ -59,7 +59,7 @@ func TestAgain(t *testing.T) {
 	if answer.StatusCode != http.StatusOK {
 		t.Errorf("its console answers %s", answer.Status)
 	}
-	if err := r.foundAlone("Another", "Office"); err == nil {
+	if err := r.foundAlone("Another", "Office", false); err == nil {
 		t.Error("a network that was chosen was replaced")
 	}
 }
@@ -212,7 +212,7 @@ func TestAgainAfterCommand(t *testing.T) {
 			o := RunOptions{Options: Options{Data: dir, Logger: log}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}}
 			r, err := Run(t.Context(), o)
 			must(t, err)
-			must(t, r.foundAlone("Village poll", "Office"))
+			must(t, r.foundAlone("Village poll", "Office", false))
 			intrude := func(now string) {
 				if now == when && command == nil {
 					command, err = OpenForReading(t.Context(), Options{Data: dir})

@@ -61,8 +61,10 @@ func (c *ledgerCollector) Collect(to chan<- prometheus.Metric) {
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
 		to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}
-	for _, kind := range c.store.Kinds() {
-		gauge(descRecords, float64(c.store.Count(kind)), kind)
+	if !c.store.Genesis().Private { // the port has no login, and kinds are ledger content
+		for _, kind := range c.store.Kinds() {
+			gauge(descRecords, float64(c.store.Count(kind)), kind)
+		}
 	}
 	f := c.store.Frontier()
 	frozen := 0

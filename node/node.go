@@ -322,7 +322,7 @@ func FoundNetwork(ctx context.Context, dir string, doc ledger.GenesisDoc) (*ledg
 			return nil, ledger.Origin{}, err
 		}
 	}
-	return initialise(ctx, dir, doc.Predecessor, func(own ledger.Origin) (*ledger.Genesis, error) { return newGenesis(own, doc) })
+	return initialise(ctx, dir, &doc, func(own ledger.Origin) (*ledger.Genesis, error) { return newGenesis(own, doc) })
 }
 
 // newGenesis fills in the defaults of a network that own founds.
@@ -377,7 +377,7 @@ func addCosigners(doc *ledger.GenesisDoc) {
 // JoinNetwork creates an empty ledger for an existing network, and adds peers to the list of peers.
 // If dir contains the network's predecessor, that ledger is set aside.
 func JoinNetwork(ctx context.Context, dir string, g *ledger.Genesis, peers ...string) (ledger.Origin, error) {
-	_, own, err := initialise(ctx, dir, g.Predecessor, func(ledger.Origin) (*ledger.Genesis, error) {
+	_, own, err := initialise(ctx, dir, &g.GenesisDoc, func(ledger.Origin) (*ledger.Genesis, error) {
 		if len(peers) == 0 {
 			return g, nil
 		}
@@ -386,9 +386,9 @@ func JoinNetwork(ctx context.Context, dir string, g *ledger.Genesis, peers ...st
 	return own, err
 }
 
-func initialise(ctx context.Context, dir string, before *ledger.Predecessor, genesis func(ledger.Origin) (*ledger.Genesis, error)) (*ledger.Genesis, ledger.Origin, error) {
+func initialise(ctx context.Context, dir string, doc *ledger.GenesisDoc, genesis func(ledger.Origin) (*ledger.Genesis, error)) (*ledger.Genesis, ledger.Origin, error) {
 	var own ledger.Origin
-	if err := errors.Join(discardProvisional(ctx, dir), setAside(dir, before)); err != nil {
+	if err := errors.Join(discardProvisional(ctx, dir), setAside(dir, doc)); err != nil {
 		return nil, own, err
 	}
 	if err := store.CheckVacant(ctx, dir); err != nil {

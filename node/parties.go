@@ -153,6 +153,11 @@ func (p *parties) Present(o ledger.Origin) bool {
 	return supports && !slices.ContainsFunc(p.r.net.Overview().Away, func(a p2p.Away) bool { return a.ID == o.PeerID() })
 }
 
+func (p *parties) SupportsPrivate(o ledger.Origin) bool {
+	supports, _ := p.r.net.Counts(o, p2p.PrivateProtocolID)
+	return supports
+}
+
 func (p *parties) Outdated() (names []string) {
 	g := p.r.node.Genesis()
 	for _, o := range g.Named() {

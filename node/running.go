@@ -180,6 +180,9 @@ func (r *Running) start(ctx context.Context) error {
 	if r.journal, err = journal.Open(data, nil); err != nil {
 		return err
 	}
+	if g.Private {
+		r.o.applyPrivateDefaults()
+	}
 	if r.o.Legacy != nil || r.o.Web != nil {
 		if r.users, err = OpenAccounts(Options{Data: data, Logger: r.log}); err != nil {
 			return err

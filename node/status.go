@@ -115,6 +115,7 @@ func (r *Running) Status() health.Status {
 	s.Warnings = append(s.Warnings, r.stores.warnings(r.o.Data)...)
 	s.Warnings = append(s.Warnings, health.RestoreWarnings(r.o.Data)...)
 	s.Warnings = append(s.Warnings, r.carryWarnings()...)
+	s.Warnings = append(s.Warnings, r.accessWarnings()...)
 	s.Warnings = append(s.Warnings, r.unconfirmedWarnings()...)
 	s.Warnings = append(s.Warnings, health.ForeignWarnings(r.o.Data, *r.node.own)...)
 	s.Warnings = append(s.Warnings, r.parties.Warnings(context.Background())...)

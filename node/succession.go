@@ -34,12 +34,16 @@ func EarlierData(data string, network ledger.Hash) string {
 	return store.EarlierData(data, network)
 }
 
-// setAside moves the current network to [EarlierDir] for an uncertified successor, if it is that
-// network's predecessor before. Otherwise it does nothing.
-func setAside(dir string, before *ledger.Predecessor) error {
+// setAside moves the current network to [EarlierDir] for an uncertified successor next, if it is that
+// network's predecessor. Otherwise it does nothing.
+func setAside(dir string, next *ledger.GenesisDoc) error {
+	before := next.Predecessor
 	now, err := store.ReadGenesisFile(dir)
 	if before == nil || err != nil || now.Network() != before.Network {
 		return nil // nothing to set aside; a damaged genesis document is reported when the ledger is opened or created
+	}
+	if now.Private && !next.Private {
+		return founding.ErrPublicSuccessor
 	}
 	if c, _ := readStoredChain(dir); certifiedSuccessor(c, now) != nil { // a damaged chain must not block the way out
 		return problem.Refuse(problem.ClassDisagree, "already-succeeded", "start the node, which switches to it",
@@ -138,6 +142,7 @@ func (n *Node) succession(ctx context.Context, e ballots.Reader) (*Succession, e
 // kinds are only ever added to, because a published record cannot be taken back.
 func (s *Succession) Inherit(doc *ledger.GenesisDoc) {
 	doc.Predecessor = &s.Predecessor
+	doc.Private = doc.Private || s.Old.Private
 	doc.Strength, doc.KindStrength = s.Old.Strength, maps.Clone(s.Old.KindStrength)
 	doc.MaxHops, doc.MaxRecord = s.Old.MaxHops, s.Old.MaxRecord
 	kinds := slices.Concat(doc.PrivateKinds, s.Old.PrivateKinds)

@@ -68,7 +68,7 @@ func TestSucceed(t *testing.T) {
 	a, b := runParty(t, board), runParty(t, next)
 	held := a.node.Holding()
 
-	must(t, a.founding.Begin("Relief 2027", "Board", []string{"Nadia"}))
+	must(t, a.founding.Begin("Relief 2027", "Board", []string{"Nadia"}, false))
 	guest := a.founding.State().Plan.Guests[0]
 	i, err := founding.Parse(a.founding.Invitation(guest.ID()).String())
 	must(t, err)

@@ -126,10 +126,12 @@ func (n consoleNode) Restore(ctx context.Context, from string, alone bool, o bac
 
 func (n consoleNode) PersonalStores() []privacy.Store { return PersonalStores(n.r.o.Data) }
 
-func (n consoleNode) Founding() *founding.Service            { return n.r.founding }
-func (n consoleNode) Vacant() bool                           { return n.r.vacant() }
-func (n consoleNode) FoundAlone(network, party string) error { return n.r.foundAlone(network, party) }
-func (n consoleNode) Restart()                               { n.r.restart() }
+func (n consoleNode) Founding() *founding.Service { return n.r.founding }
+func (n consoleNode) Vacant() bool                { return n.r.vacant() }
+func (n consoleNode) FoundAlone(network, party string, private bool) error {
+	return n.r.foundAlone(network, party, private)
+}
+func (n consoleNode) Restart() { n.r.restart() }
 
 func (n consoleNode) Found(ctx context.Context, force bool) error { return n.r.found(ctx, force) }
 

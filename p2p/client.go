@@ -22,20 +22,30 @@ import (
 // Client queries a node's ledger without joining the network as a node. It is used to audit a peer
 // and to compare two peers. It is not safe for concurrent use.
 type Client struct {
-	host     host.Host
-	to       peer.AddrInfo
-	network  ledger.Hash
-	frontier ledger.Frontier
+	host       host.Host
+	to         peer.AddrInfo
+	network    ledger.Hash
+	frontier   ledger.Frontier
+	delegation []byte // nil for an anonymous client
 }
 
 // Dial connects to a node using an ephemeral identity. The error is an [*UnreachableError] or wraps
 // [store.ErrOtherNetwork].
 func Dial(ctx context.Context, to peer.AddrInfo, g *ledger.Genesis) (*Client, error) {
+	return DialAs(ctx, to, g, nil)
+}
+
+// DialAs is like [Dial], but reads with the rights of key, if that is not nil. If a private network
+// refuses the client, the error wraps [ErrRefused].
+func DialAs(ctx context.Context, to peer.AddrInfo, g *ledger.Genesis, key ed25519.PrivateKey) (*Client, error) {
 	h, err := NewClientHost()
 	if err != nil {
 		return nil, err
 	}
 	c := &Client{host: h, to: to, network: g.Network()}
+	if key != nil {
+		c.delegation = delegate(key, h.ID(), to.ID)
+	}
 	if err := h.Connect(ctx, to); err != nil {
 		return nil, errors.Join(&UnreachableError{to, err}, h.Close())
 	}
@@ -82,10 +92,24 @@ func (e *UnreachableError) Error() string {
 // Unwrap returns the underlying error.
 func (e *UnreachableError) Unwrap() error { return e.Err }
 
-func (c *Client) open(ctx context.Context) (*session, func(error), error) {
-	s, err := c.host.NewStream(network.WithNoDial(ctx, "connected"), c.to.ID, syncProtocols...)
+func (c *Client) newStream(ctx context.Context) (network.Stream, error) {
+	if c.delegation == nil {
+		return c.host.NewStream(ctx, c.to.ID, syncProtocols...)
+	}
+	s, err := c.host.NewStream(ctx, c.to.ID, InspectProtocolID)
 	if err != nil {
-		return nil, nil, &UnreachableError{c.to, err}
+		return nil, err
+	}
+	if _, err := s.Write(c.delegation); err != nil {
+		return nil, errors.Join(err, s.Reset())
+	}
+	return s, nil
+}
+
+func (c *Client) open(ctx context.Context) (*session, func(error), error) {
+	s, err := c.newStream(network.WithNoDial(ctx, "connected"))
+	if err != nil {
+		return nil, nil, &UnreachableError{c.to, explainRefusal(err)}
 	}
 	stop := context.AfterFunc(ctx, func() { _ = s.Reset() })
 	session := &session{framer: newFramer(s), s: s}
@@ -102,7 +126,7 @@ func (c *Client) Frontier(ctx context.Context) (f ledger.Frontier, err error) {
 	own := have{network: c.network}
 	_, c.frontier, err = s.frontier(&own, nil)
 	if err != nil && !errors.Is(err, store.ErrOtherNetwork) {
-		return nil, &UnreachableError{c.to, err}
+		return nil, &UnreachableError{c.to, explainRefusal(err)}
 	}
 	return slices.Clone(c.frontier), err
 }

@@ -43,5 +43,7 @@
 //	evidence.go                   building and exchanging evidence of equivocation and invalid entries
 //	headcheck.go, twin.go         the own-head check; detecting a second node with the same key
 //	genesis.go, client.go         clients that fetch a node's genesis document or entries
+//	gate.go, audience.go          who may use which protocol in a private network
+//	inspect.go                    letting a command read a private network with its node's rights
 //	limits.go                     all limits on the resources that peers can consume
 package p2p

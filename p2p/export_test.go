@@ -81,6 +81,9 @@ func Run(entries ...*ledger.Entry) (message []byte) {
 	return message
 }
 
+// Delegate signs a delegation for the inspect protocol.
+var Delegate = delegate
+
 // ParseRun reads a gossip message of entries.
 var ParseRun = parseRun
 

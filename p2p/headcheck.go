@@ -42,7 +42,9 @@ func newHeadCheck(n *Network) *headCheck {
 	s := &headCheck{n: n, wanted: max(1, n.o.Confirmations), others: map[peer.ID]bool{}, asking: map[peer.ID]bool{},
 		knows: map[peer.ID]bool{}, none: map[peer.ID]bool{}, returned: n.store.OwnLog().Returned}
 	for id := range n.configured {
-		s.others[id] = true
+		if n.admits(id) { // no other peer can be asked
+			s.others[id] = true
+		}
 	}
 	for _, list := range [][]ledger.Origin{n.genesis.Members, n.genesis.Cosigners} {
 		for _, o := range list {

@@ -61,11 +61,14 @@ func (b *neighbour) kick() {
 func (b *neighbour) run() {
 	defer b.stop()
 	for {
-		err := b.compare()
+		err := explainRefusal(b.compare())
 		if err == nil {
 			err = b.n.gossip.include(b.id)
 		}
 		b.note(err)
+		if errors.Is(err, ErrRefused) && b.n.o.OtherNetwork != nil {
+			b.n.o.OtherNetwork(b.ctx, b.id, ledger.Hash{}) // the refusal may hide a handover
+		}
 		if b.ctx.Err() != nil {
 			return
 		}

@@ -100,6 +100,9 @@ func New(ctx context.Context, o Options) (*Network, error) {
 		o.Visits = fewVisits
 	}
 	genesis := o.Store.Genesis()
+	if genesis.Private && o.Readers == nil {
+		return nil, errors.New("p2p: a private network requires its readers")
+	}
 	configured, known := map[peer.ID]bool{}, map[peer.ID]bool{}
 	for _, p := range slices.Concat(o.Peers, o.Links) {
 		configured[p.ID], known[p.ID] = true, true
@@ -138,6 +141,10 @@ func New(ctx context.Context, o Options) (*Network, error) {
 		retry:      make(chan struct{}, 1),
 		verify:     make(chan struct{}, 1),
 	}
+	if genesis.Private {
+		n.host = gatedHost{h, n.admits}
+		n.o.DHT = false // it would list the nodes to anybody
+	}
 	n.announced, n.machine, local.n = announced, local, n
 	n.punches = !loopbackOnly(slices.DeleteFunc(h.Network().ListenAddresses(), relay.IsCircuit))
 	n.relays, n.routes = newRelays(n), newRoutes(n)
@@ -171,6 +178,7 @@ func (n *Network) start() error {
 	for _, name := range syncProtocols {
 		n.host.SetStreamHandler(name, n.serve)
 	}
+	n.host.SetStreamHandler(InspectProtocolID, n.serveInspect)
 	n.host.SetStreamHandler(LinkProtocolID, n.serveLink)
 	n.host.SetStreamHandler(GenesisProtocolID, n.serveGenesis)
 	n.host.SetStreamHandler(PartiesProtocolID, n.serveParties)
@@ -207,6 +215,7 @@ func (n *Network) Close() error {
 	for _, name := range syncProtocols {
 		n.host.RemoveStreamHandler(name)
 	}
+	n.host.RemoveStreamHandler(InspectProtocolID)
 	n.host.RemoveStreamHandler(LinkProtocolID)
 	n.host.RemoveStreamHandler(GenesisProtocolID)
 	n.host.RemoveStreamHandler(PartiesProtocolID)
@@ -297,10 +306,11 @@ func (n *Network) followPeers(events event.Subscription) {
 // because the peer may have left or returned since the event was sent.
 func (n *Network) updateNeighbour(id peer.ID) {
 	connected := n.host.Network().Connectedness(id) == network.Connected
+	admitted := n.admits(id)
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	switch {
-	case !connected:
+	case !connected, !admitted: // strangers must not take the observers' slots
 		n.forget(id)
 	case n.neighbours[id] != nil || n.ctx.Err() != nil:
 	case n.banRemaining(id) > 0:
@@ -375,6 +385,7 @@ func (n *Network) followStore() {
 			}
 		case <-tell:
 			tell = nil
+			n.followReaders()
 			n.history.note(n.view())
 			for _, b := range n.allNeighbours() {
 				b.kick()
@@ -496,6 +507,9 @@ func (n *Network) Overview() Overview {
 		if digest, _ := b.lastHave(); digest != nil && *digest == s.Digest {
 			s.Agreeing++
 		}
+		if b.refusesUs() && n.isTrusted(b.id) {
+			s.RefusedBy = append(s.RefusedBy, b.id)
+		}
 		switch b.whoUpgrades() {
 		case UpgradePeer:
 			s.TooOld = append(s.TooOld, b.id)
@@ -503,6 +517,7 @@ func (n *Network) Overview() Overview {
 			s.TooNew = append(s.TooNew, b.id)
 		}
 	}
+	slices.Sort(s.RefusedBy)
 	return s
 }
 

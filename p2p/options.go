@@ -41,8 +41,12 @@ type Options struct {
 	// connections to nodes of other networks, and lets a founder use it as a relay.
 	Vacant func() bool
 	// OtherNetwork, if not nil, is called when a neighbour reports another network. If it returns
-	// true, the neighbour is not dropped: one of the two is about to follow the other.
+	// true, the neighbour is not dropped: one of the two is about to follow the other. A neighbour
+	// that refuses this node reports no network, and theirs is then zero.
 	OtherNetwork func(ctx context.Context, id peer.ID, theirs ledger.Hash) (related bool)
+	// Readers returns the peers to which this node serves the ledger. A private network requires it,
+	// and calls it for every write to a peer. The result is not modified.
+	Readers func() map[peer.ID]bool
 	// Earlier lists the networks that this one succeeds.
 	Earlier []ledger.Hash
 	// Chain, if not nil, holds the handovers that lead to this network. Relays follow them.

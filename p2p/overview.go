@@ -115,6 +115,9 @@ type Overview struct {
 	Stalled     bool    `json:"stalled,omitempty"`
 	// OtherNetwork lists the parties and configured peers that last reported another network.
 	OtherNetwork []peer.ID `json:"other_network,omitempty"`
+	// RefusedBy lists the parties and configured peers that do not let this node read their private
+	// network.
+	RefusedBy []peer.ID `json:"refused_by,omitempty"`
 	// NoPeers means that no peer is configured or remembered, so the node dials nobody.
 	NoPeers bool `json:"no_peers,omitempty"`
 }

@@ -35,6 +35,8 @@ type partiesMessage struct {
 	Ballots4 []peer.ID `json:"ballots4,omitempty"`
 	Ballots5 []peer.ID `json:"ballots5,omitempty"`
 	Books    []peer.ID `json:"books,omitempty"`
+	// Private likewise lists those that support [PrivateProtocolID].
+	Private []peer.ID `json:"private,omitempty"`
 	// Handover likewise lists those that support [HandoverProtocolID].
 	Handover []peer.ID `json:"handover,omitempty"`
 	// Relayed lists the connected parties that the sender reaches only through a relay. Relays lists
@@ -457,6 +459,7 @@ func (m *partiesMessage) counts() map[protocol.ID]*[]peer.ID {
 		Ballots5ProtocolID: &m.Ballots5,
 		BooksProtocolID:    &m.Books,
 		HandoverProtocolID: &m.Handover,
+		PrivateProtocolID:  &m.Private,
 	}
 }
 

@@ -40,6 +40,11 @@ const (
 	// BooksProtocolID likewise advertises support for version 2 of the book rules, which adds
 	// receivable and payable accounts.
 	BooksProtocolID = "/pyvnode/books/2"
+	// PrivateProtocolID likewise advertises support for private networks.
+	PrivateProtocolID = "/pyvnode/private/1"
+	// InspectProtocolID is the sync protocol for commands in a private network. Each stream begins
+	// with a delegation from a reader's key. See inspect.go.
+	InspectProtocolID = "/pyvnode/inspect/1"
 	// CosignProtocolID is the protocol for cosigning checkpoints. See package cosign.
 	CosignProtocolID = "/pyvnode/cosign/1"
 	// InviteProtocolID is the protocol with which parties answer an invitation to found a network.
@@ -64,7 +69,7 @@ const (
 )
 
 // rulesProtocols advertise the counting rules that a node supports.
-var rulesProtocols = []protocol.ID{BallotsProtocolID, Ballots4ProtocolID, Ballots5ProtocolID, BooksProtocolID, HandoverProtocolID}
+var rulesProtocols = []protocol.ID{BallotsProtocolID, Ballots4ProtocolID, Ballots5ProtocolID, BooksProtocolID, HandoverProtocolID, PrivateProtocolID}
 
 // BallotRulesProtocol returns the protocol ID that advertises a version of the ballot rules, from 3 on.
 func BallotRulesProtocol(version int) protocol.ID {

@@ -41,9 +41,10 @@ type relays struct {
 
 // reservation is the state of this node's slot at one relay. It ends with the connection.
 type reservation struct {
-	since   time.Time // zero unless the relay has granted it
-	renewAt time.Time
-	err     error // of the last attempt
+	since     time.Time // zero unless the relay has granted it
+	renewAt   time.Time
+	err       error     // of the last attempt
+	observers []peer.ID // as last named to the relay
 }
 
 func newRelays(n *Network) *relays {
@@ -55,7 +56,7 @@ func (r *relays) start() (err error) {
 	if !slices.Contains(n.host.Mux().Protocols(), proto.ProtoIDv2Stop) {
 		return nil
 	}
-	r.service, err = relay.Start(n.host, relay.Options{Member: n.isTrusted, Token: n.relayToken, Logger: n.log})
+	r.service, err = relay.Start(n.host, relay.Options{Member: n.isRelayMember, Token: n.relayToken, Logger: n.log})
 	if err != nil {
 		return err
 	}
@@ -143,6 +144,7 @@ func (r *relays) renewReservations() {
 		early := !punching && n.punches && manet.IsPublicAddr(remote) && time.Since(c.Stat().Opened) < punchStartTime
 		return early || relay.IsCircuit(remote) || !n.isTrusted(id) && !r.has(id) || !n.speaks(id, proto.ProtoIDv2Hop)
 	})
+	observers := n.observers()
 	r.mu.Lock()
 	maps.DeleteFunc(r.reservations, func(c network.Conn, _ *reservation) bool { return c.IsClosed() })
 	offers = slices.DeleteFunc(offers, func(c network.Conn) bool {
@@ -150,9 +152,10 @@ func (r *relays) renewReservations() {
 			r.reservations[c] = new(reservation)
 		}
 		state := r.reservations[c]
-		if time.Now().Before(state.renewAt) {
+		if time.Now().Before(state.renewAt) && slices.Equal(observers, state.observers) {
 			return true
 		}
+		state.observers = observers
 		state.renewAt = time.Now().Add(reserveInterval)
 		return false
 	})
@@ -168,7 +171,7 @@ func (r *relays) enrol(ctx context.Context, id peer.ID, c *handover.Chain) error
 	token := r.extra[id].Token
 	r.mu.Unlock()
 	if token != "" {
-		return relay.Enrol(ctx, r.n.host, id, token, c)
+		return relay.Enrol(ctx, r.n.host, id, token, c, r.n.observers()...)
 	}
 	if !r.n.speaks(id, ProtocolID) { // a node follows handovers by itself
 		_ = relay.Enrol(ctx, r.n.host, id, "", c) // release 0.2.0 refuses this

@@ -199,6 +199,13 @@ func (w *warnings) ofVouching(v *Vouched, gone []ledger.Origin) {
 }
 
 func (w *warnings) ofPeers(s *Status, g *ledger.Genesis) {
+	if len(s.RefusedBy) > 0 {
+		hint := "ask a party to admit this node as an observer. Its peer ID is " + s.ID.String()
+		if slices.ContainsFunc(g.Members, func(o ledger.Origin) bool { return o.PeerID() == s.ID }) {
+			hint = "ask them why: a party is refused once its key is revoked or its log is frozen, and then needs a new key"
+		}
+		w.grave("not-admitted", hint, "the network is private, and this node is refused by %s", w.partyNames(s.RefusedBy)).try(problem.ListObservers)
+	}
 	if n := len(s.OtherNetwork); n > 0 {
 		w.warn("other-network", "correct the peer list, or have the node that is in the wrong network join the right one; compare the network IDs",
 			"%s %s to another network: nothing is exchanged with them", w.partyNames(s.OtherNetwork), problem.PluralWord(n, "belongs", "belong")).try(problem.ShowPeers)

@@ -13,6 +13,7 @@ type (
 	NetworkPlan struct {
 		Network, Party string
 		Others         []string
+		Private        bool
 	}
 	// GuestPhrase is the words that an invited party has read out.
 	GuestPhrase struct {
@@ -34,7 +35,7 @@ var (
 
 	PlanNetwork = action(changes("network planned", users.Admin), func(_ context.Context, c *call, s *founding.Service, in NetworkPlan) error {
 		c.On = in.Network
-		return s.Begin(in.Network, in.Party, in.Others)
+		return s.Begin(in.Network, in.Party, in.Others, in.Private)
 	})
 	AbandonNetwork = action(changes("network abandoned", users.Admin), func(_ context.Context, _ *call, s *founding.Service, _ None) error {
 		return s.Abandon()

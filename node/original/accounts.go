@@ -50,7 +50,7 @@ func errorOf(err error) error {
 }
 
 func userOf(u users.User, err error) (legacy.User, error) {
-	return legacy.User{Name: u.Name, Flags: legacy.Flags(u.Flags), Enrolled: u.Enrolled, Generation: u.Generation}, errorOf(err)
+	return legacy.User{Name: u.Name, Flags: legacy.Flags(u.Flags), Enrolled: u.Enrolled, HasRole: u.Roles() != 0, Generation: u.Generation}, errorOf(err)
 }
 
 // Authenticate implements [legacy.Accounts].

@@ -67,6 +67,7 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 	s := &Server{o: o}
 	accounts := legacyAccounts{o.Users, o.Journal}
 	o.Server.Logger, o.Server.Audit = o.Log, accounts.audit
+	o.Server.Private = o.Reader.Genesis().Private
 	var err error
 	s.ledger = NewLedger(o)
 	if s.ledger.not, err = openRefusals(o.Server.Dir, o.Log); err != nil {

@@ -32,6 +32,7 @@ const (
 	RunRelay         Task = "run-relay"    // on a server with a public address
 	SaveGenesis      Task = "save-genesis" // extracts the genesis document from the ledger
 	SetUpMail        Task = "set-up-mail"
+	ListObservers    Task = "list-observers"
 	ListUnconfirmed  Task = "list-unconfirmed"
 	RevokeKey        Task = "revoke-key"
 	ShowEvidence     Task = "show-evidence" // the ID

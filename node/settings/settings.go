@@ -259,7 +259,7 @@ var Table = sync.OnceValue(func() []Setting {
 		{Name: WebCastURL, Kind: KindText, Run: true, Unset: "where it listens", parse: checkURL, Want: "an address such as https://vote.example.org",
 			Help: "the casting page's external address, used in links and printed on cards"},
 		{Name: LegacyListen, Kind: KindText, Run: true, Default: legacy.DefaultAddress, parse: checkListenOrOff, Want: "an address such as 127.0.0.1:6666, or off",
-			Help: "where original clients reach the node; their encryption is weak, so let only this machine connect"},
+			Help: "where original clients reach the node; their encryption is weak, so let only this machine connect. Unless set, it is off in a private network"},
 		{Name: LegacyMode, Kind: KindChoice, Run: true, Default: LegacyDevelopment, Choices: []string{LegacyDevelopment, LegacyProduction},
 			Help: "in production, original clients need a second factor to put and check records"},
 		{Name: LegacyDir, Kind: KindPath, Run: true, Unset: LegacyDirName + " in the data directory",

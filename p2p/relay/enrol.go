@@ -9,6 +9,7 @@ import (
 	"io"
 	"maps"
 	"reflect"
+	"slices"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/host"
@@ -44,8 +45,9 @@ type enrolResponse struct {
 
 // Enrol tells a connected relay to serve the parties of a chain's last network, and the caller unless
 // its key is retired. That replaces the caller's earlier enrolment. Without a token, it only lets a
-// relay that serves an earlier network follow the handovers.
-func Enrol(ctx context.Context, h host.Host, relay peer.ID, token string, c *handover.Chain) error {
+// relay that serves an earlier network follow the handovers. The observers of a private network are
+// served too, as far as there is room.
+func Enrol(ctx context.Context, h host.Host, relay peer.ID, token string, c *handover.Chain, observers ...peer.ID) error {
 	c = certifiedEnd(c)
 	var chain []byte
 	if len(c.Links) > 0 {
@@ -53,7 +55,13 @@ func Enrol(ctx context.Context, h host.Host, relay peer.ID, token string, c *han
 	} else if token == "" {
 		return nil
 	}
-	return send(ctx, h, relay, enrolRequest{token, membersAfter(c, h.ID()), c.Last().Network(), len(chain)}, chain)
+	members := membersAfter(c, h.ID())
+	for _, id := range observers {
+		if len(members) < MaxMembers && !slices.Contains(members, id) {
+			members = append(members, id)
+		}
+	}
+	return send(ctx, h, relay, enrolRequest{token, members, c.Last().Network(), len(chain)}, chain)
 }
 
 func send(ctx context.Context, h host.Host, relay peer.ID, request enrolRequest, chain []byte) error {

@@ -55,6 +55,7 @@ test("from the first start to an open vote with members and cards", async (t) =>
   await press("Continue");
   await follow("Hold a vote");
   await page.getByLabel("Just us").check();
+  await page.getByLabel("For public elections").check();
   await page.getByLabel("Name of your organisation").fill(node.name);
   await press("Continue");
 

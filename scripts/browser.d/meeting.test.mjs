@@ -57,6 +57,7 @@ async function alone(chair) {
     await firstUser(chair, node, "sam", passphrase);
     await chair.getByRole("link", { name: "Hold a meeting" }).click();
     await chair.getByLabel("Just us").check();
+    await chair.getByLabel("For public elections").check();
     await chair.getByLabel("Name of your organisation").fill(node.name);
     await press(chair, "Continue");
   };

@@ -115,7 +115,7 @@ test("no page of the console is wider than a telephone", async () => {
   const steps = ["serve", "open", "closing", "close", "sign"].flatMap((step) => ballots.map((ballot) => `elections/${ballot}/do/${step}`));
   const report = { restored: new Date(), backup: new Date(), generation: 1, losses: [{ store: "trustees", message: "key shares are lost" }] };
   await writeFile(path.join(node.data, "restore-report.json"), JSON.stringify(report), { mode: 0o600 }); // as a restore leaves it
-  wrong.push(...(await follow(page, node.ready.web, ...steps, "network/only-copy", "backup/report", "records/search", "find", "voters/recover", "administration/files?user=anna", "no-such-page")));
+  wrong.push(...(await follow(page, node.ready.web, ...steps, "network/only-copy", "network/observers", "backup/report", "records/search", "find", "voters/recover", "administration/files?user=anna", "no-such-page")));
   await page.goto(new URL("administration", node.ready.web).href);
   await page.locator("summary", { hasText: "anna" }).click();
   wrong.push(...(await fits(page)));
@@ -145,6 +145,7 @@ test("no page of a node that is being set up is wider than a telephone", async (
   wrong.push(...(await fits(page)));
   await page.getByRole("link", { name: "Keep books" }).click();
   await page.getByLabel("Us and partner organisations").check();
+  await page.getByLabel("For public elections").check();
   await page.getByLabel("Name of your organisation").fill(long);
   wrong.push(...(await fits(page)));
   await page.getByRole("button", { name: "Continue" }).click();

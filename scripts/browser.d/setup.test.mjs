@@ -79,6 +79,7 @@ test("one invites the others, they compare words, and it founds the network", as
   await page.getByRole("link", { name: "Hold a vote" }).click();
   await looked(page, "start-who");
   await page.getByLabel("Us and partner organisations").check();
+  await page.getByLabel("For public elections").check();
   await page.getByLabel("Name of your organisation").fill(founder.name);
   await page.getByRole("button", { name: "Continue" }).click();
   await page.getByLabel("Name for your shared record").fill("City election");

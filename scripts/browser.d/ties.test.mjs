@@ -36,6 +36,7 @@ test("one laptop holds a secret ballot, and a lot settles its tie", async () => 
   await press("Continue");
   await follow("Hold a vote");
   await page.getByLabel("Just us").check();
+  await page.getByLabel("For public elections").check();
   await page.getByLabel("Name of your organisation").fill(node.name);
   await press("Continue");
 

@@ -32,8 +32,8 @@ restarting() { # restarting MACHINE COMMAND…: runs a command that makes the no
     await 60 restarted "$1" "$before"
 }
 
-plan() { # plan FOUNDER GUEST…
-    restarting "$1" post "$1" /setup/plan network=Club "party=$1" "others=$(printf '%s\n' "${@:2}")"
+plan() { # [readers=members] plan FOUNDER GUEST…
+    restarting "$1" post "$1" /setup/plan network=Club "readers=${readers-anybody}" "party=$1" "others=$(printf '%s\n' "${@:2}")"
 }
 
 invitation() { # invitation FOUNDER: prints the first invitation that is unanswered

@@ -36,6 +36,20 @@ secret_ballot() {
         --network "$(pv "$2" status --format json | jq -r .network)"
 }
 
+# observer_joins OFFICE: a node at home is refused, until the office admits it.
+observer_joins() {
+    local id
+    home watcher 98 fully-random
+    pv watcher network join "$lab/$1/genesis.json" "$(pv "$1" invite --format json | jq -r .address)" >/dev/null 2>&1
+    start watcher
+    await 60 says 'this node is refused by' pv watcher status
+    id=$(pv watcher status --format json | jq -r .id)
+    pv "$1" network observer admit Watcher "$id" >/dev/null
+    await 60 says Watcher pv watcher network observer list
+    await 30 grep -rq "$id" "$lab/relay/relay" # the relay lifts its limits for visitors
+    stop watcher
+}
+
 # Only the founder is reachable. The others connect directly, and carry on when it fails.
 scenario_public_founder() {
     server office 81; home north 72; home south 73
@@ -48,19 +62,20 @@ scenario_public_founder() {
     works north
 }
 
-# No party is reachable. They found their network through a relay, and a voter reaches them through it.
+# No party is reachable. They found a private network through a relay, and a voter and an observer reach them through it.
 scenario_relay_only() {
     server relay 81; home office 71; home north 72 fully-random; home south 73
     pv relay relay >"$lab/relay.code" 2>"$lab/relay.log" &
     await 30 test -s "$lab/relay.code"
     open_console office north south
-    plan office north south
+    readers=members plan office north south
     restarting office post office /setup/relay "relay=$(cat "$lab/relay.code")"
     await 30 says 'Reachable through a relay' get office /setup
     invite office north south
     found office north south
     works north
     secret_ballot "$(pv office invite --format json | jq -r .address)" office north south
+    observer_joins office
     stop relay
     await 60 says 'relay .* does not work' pv north doctor
     pv relay relay >/dev/null 2>>"$lab/relay.log" &

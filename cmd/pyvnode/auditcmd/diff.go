@@ -60,7 +60,9 @@ func checkLimit(limit int) error {
 
 // diff prints the differences between two ledgers, and returns an error if there are any.
 func diff(ctx context.Context, a *cli.App, nameA, nameB string, limit int) error {
+	key, _ := node.ReadIdentity(a.Config.Data()) // without one, a private network refuses and says why
 	sides := compare.Sides{
+		Key: key,
 		Open: func(ctx context.Context, dir string) (*records.Reader, func() error, error) {
 			o := a.NodeOptions()
 			o.Data = dir

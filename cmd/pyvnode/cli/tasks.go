@@ -28,6 +28,7 @@ var commands = map[problem.Task]string{
 	problem.RunRelay:         "relay",
 	problem.SaveGenesis:      "network show --document",
 	problem.SetUpMail:        "mail setup --from ADDRESS",
+	problem.ListObservers:    "network observer list",
 	problem.ListUnconfirmed:  "network unconfirmed",
 	problem.ConfirmOnlyCopy:  "confirm-only-copy",
 	problem.RevokeKey:        "identity --revoke",

@@ -23,6 +23,7 @@ type initResult struct {
 	Network   ledger.Hash       `json:"network"`
 	Member    bool              `json:"member"` // this node may write
 	Open      bool              `json:"open"`
+	Private   bool              `json:"private,omitempty"`
 	Members   []ledger.Origin   `json:"members,omitempty"`
 	Cosigners []ledger.Origin   `json:"cosigners,omitempty"`
 	Quorum    int               `json:"quorum,omitempty"`
@@ -68,7 +69,7 @@ func printInitialised(a *cli.App, g *ledger.Genesis, own ledger.Origin) error {
 	dir := a.Config.Data()
 	out := initResult{
 		Data: dir, Origin: own, Name: g.Name, Network: g.Network(), Member: g.MayWrite(own),
-		Open: g.Open, Members: g.Members, Cosigners: g.Cosigners, Quorum: g.Quorum,
+		Open: g.Open, Private: g.Private, Members: g.Members, Cosigners: g.Cosigners, Quorum: g.Quorum,
 		Vouching: health.ResilienceOf(&g.Rules), Strength: g.Strength,
 	}
 	for _, name := range []string{node.IdentityFile, store.GenesisFile, store.LedgerDir} {
@@ -89,6 +90,9 @@ func printInitialised(a *cli.App, g *ledger.Genesis, own ledger.Origin) error {
 		{"origin", own.String()},
 		{"writers", writers},
 	}
+	if g.Private {
+		rows = append(rows, privateRow)
+	}
 	rows = append(rows, vouchingRows(&g.Rules)...)
 	err := terminal.Pairs(a.Stdout, append(rows,
 		[2]string{"strength", strengthText(&g.Rules)},
@@ -101,6 +105,9 @@ func printInitialised(a *cli.App, g *ledger.Genesis, own ledger.Origin) error {
 		a.Talk("Next: pyvnode put%s --kind KIND key=value …, and pyvnode run%[1]s to share it", here)
 	case out.Member:
 		a.Talk("Next: pyvnode run%s, and then pyvnode put%[1]s --kind KIND key=value …", here)
+	case g.Private:
+		a.Talk("The network is private. Ask a party to run: pyvnode network observer admit NAME %v", own)
+		a.Talk("Next: pyvnode run%s", here)
 	default:
 		a.Talk("This node may read and check, not write: the genesis document does not list it.")
 		a.Talk("Next: pyvnode run%s, or pyvnode import%[1]s FILE", here)
@@ -109,4 +116,4 @@ func printInitialised(a *cli.App, g *ledger.Genesis, own ledger.Origin) error {
 }
 
 // foundingFlags lists the flags that [networkFlags.addFlags] adds.
-var foundingFlags = []string{"name", "party", "open", "origin-bits", "member", "strength", "max-hops", "private-kind", "cosigner", "quorum", "no-cosigners", "successor-of", "force"}
+var foundingFlags = []string{"name", "party", "open", "private", "origin-bits", "member", "strength", "max-hops", "private-kind", "cosigner", "quorum", "no-cosigners", "successor-of", "force"}

@@ -16,6 +16,6 @@ func newNetworkCmd(a *cli.App) *cobra.Command {
 	}
 	cmd.AddCommand(newNetworkCreateCmd(a), newNetworkShowCmd(a), newNetworkJoinCmd(a), newNetworkPolicyCmd(a))
 	cmd.AddCommand(newNetworkStatusCmd(a), newNetworkInviteCmd(a), newNetworkAnswerCmd(a), newNetworkProposeCmd(a),
-		newNetworkApproveCmd(a), newNetworkWithdrawCmd(a), newNetworkFinishCmd(a), newNetworkUnconfirmedCmd(a))
+		newNetworkApproveCmd(a), newNetworkWithdrawCmd(a), newNetworkFinishCmd(a), newNetworkUnconfirmedCmd(a), newObserverCmd(a))
 	return cmd
 }

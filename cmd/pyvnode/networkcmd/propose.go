@@ -81,6 +81,7 @@ automatically. A single party needs nobody's approval. On a terminal the command
 	for _, flag := range bookRoleFlags {
 		flags.StringArray(flag.name, nil, flag.usage)
 	}
+	flags.BoolVar(&plan.Private, "private", false, "make the network private, for good: only parties, admitted observers and members may read")
 	flags.BoolVar(&plan.Force, "force", false, "propose although this party has approved a proposal whose proposer is gone")
 	flags.BoolVar(&plan.DryRun, "dry-run", false, "show the change without proposing it")
 	return cmd

@@ -84,6 +84,9 @@ func printGenesis(a *cli.App, g *ledger.Genesis, file string) error {
 		for _, kind := range g.PrivateKinds {
 			rows = append(rows, [2]string{"private kind", kind})
 		}
+		if g.Private {
+			rows = append(rows, privateRow)
+		}
 		if g.Open {
 			rows = append(rows, [2]string{"writers", "everyone, for a proof of work of " + problem.Plural(g.OriginBits, "zero bit", "zero bits")})
 		}
@@ -102,6 +105,8 @@ func printGenesis(a *cli.App, g *ledger.Genesis, file string) error {
 		return terminal.Pairs(w, rows...)
 	})
 }
+
+var privateRow = [2]string{"readers", "private: parties, admitted observers and members"}
 
 // vouchingRows describes the network's quorum and fault tolerance.
 func vouchingRows(r *ledger.Rules) (rows [][2]string) {

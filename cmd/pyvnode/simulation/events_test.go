@@ -80,6 +80,8 @@ var events = []event{
 	{"add-party", 2, everyone, (*world).addParty, nil},
 	{"remove-party", 1, everyone, (*world).removeParty, nil},
 	{"rotate-key", 2, everyone, (*world).rotateKey, nil},
+	{"go-private", 0, everyone | upgraded, (*world).goPrivate, nil},
+	{"observer", 0, everyone | upgraded, (*world).toggleObserver, nil},
 	{"busy-switch", 1, everyone | upgraded, (*world).busySwitch, nil},
 	{"new-treasurer", 1, everyone | upgraded | plugged, (*world).newTreasurer, nil},
 }

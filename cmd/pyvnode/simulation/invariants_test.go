@@ -34,6 +34,7 @@ var invariants = []struct {
 	{"the office has the model's facts", (*world).officeIntact, (*world).checkFacts},
 	{"the audit pack has every gift, and the right balance", (*world).officeRuns, (*world).checkAuditPack},
 	{"no code reaches two addresses", func(*world) bool { return true }, (*world).checkCodes},
+	{"only an admitted observer reads", func(w *world) bool { return w.observer != nil && w.officeRuns() }, (*world).checkObserver},
 	{"the public address answers", (*world).officeRuns, (*world).checkAddress},
 	{"every file has a row in the table of stores, and its mode", (*world).officeIntact, (*world).checkFiles},
 	{"no backup goes to a missing disk", func(w *world) bool { return w.unplugged }, (*world).checkMountPoint},

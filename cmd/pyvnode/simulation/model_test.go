@@ -35,11 +35,13 @@ const (
 	kindGap     kind = "gap"     // set if a ballot warns of a restore
 	kindUser    kind = "user"    // set if the user exists
 	kindSetting kind = "setting" // its value
+
+	kindObserver kind = "observer" // see observerFact
 )
 
 // onLedger reports whether partners replicate facts of this kind.
 func (k kind) onLedger() bool {
-	return k == kindGift || k == kindRefund || k == kindBallot || k == kindVotes
+	return k == kindGift || k == kindRefund || k == kindBallot || k == kindVotes || k == kindObserver
 }
 
 // facts maps facts to their values, which are never empty.
@@ -128,6 +130,7 @@ func (m *machine) observe() facts {
 	m.observeClaims(got)
 	m.observeInbox(got)
 	m.observeBallots(got)
+	m.observeObservers(got)
 	for _, user := range decodeLines[struct{ Name string }](m.run("user", "list")) {
 		got.put(fact{kindUser, user.Name}, "yes")
 	}

@@ -33,7 +33,7 @@ func (w *world) changeParties(next []*machine, flags ...string) {
 
 // switchTo is like changeParties, for parties that are in sync and have no open ballot.
 func (w *world) switchTo(next []*machine, flags ...string) {
-	old := w.office.status().Network
+	old := w.office.status()
 	proposal := decode[struct {
 		ID     string
 		Needed int
@@ -44,7 +44,7 @@ func (w *world) switchTo(next []*machine, flags ...string) {
 	for _, m := range next {
 		w.eventually("the parties change", func() {
 			s := m.status()
-			require(s.Network != old && s.Network == next[0].status().Network, "%s has not switched: %v", m.party, s.Warnings)
+			require(s.Network != old.Network && s.Network == next[0].status().Network, "%s has not switched: %v", m.party, s.Warnings)
 		})
 	}
 
@@ -59,6 +59,9 @@ func (w *world) switchTo(next []*machine, flags ...string) {
 		w.eventually("every party has the earlier ledgers", func() { m.run("audit") })
 	}
 	w.settle()
+	if w.facts[observerFact] == admitted && w.office.status().ID != old.ID {
+		w.set(observerFact, lapsed)
+	}
 	for _, m := range former {
 		if !slices.Contains(next, m) {
 			m.stop()

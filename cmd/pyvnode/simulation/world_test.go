@@ -38,6 +38,7 @@ type world struct {
 	firstKey string   // its peer ID at the start
 	partners []*machine
 	relay    *machine
+	observer *machine   // only a key; nil until the network becomes private
 	machines []*machine // all that ever existed
 
 	ca         *acmetest.CA

@@ -224,6 +224,7 @@ GENESIS = {  # of each field, what it is when it is left out, and what may stand
     "name": (None, is_text),
     "nonce": (None, lambda v: isinstance(v, str) and re.fullmatch("[0-9a-f]{32}", v)),
     "open": (False, lambda v: isinstance(v, bool)),
+    "private": (False, lambda v: isinstance(v, bool)),
     "origin_bits": (0, is_number(48)),
     "members": ([], is_parties),
     "cosigners": ([], is_parties),
@@ -256,6 +257,7 @@ class Genesis:
         need(majority, "genesis", "the quorum is not a majority of the cosigners")
         need(bool(self.members) != self.open and (self.open or set(self.cosigners) <= set(self.members) and not self.origin_bits),
              "genesis", "an open network has no members, and another one no others than members")
+        need(not (self.open and self.private), "genesis", "an open network cannot be private")
         named = {peer_id(key) for key in self.members + self.cosigners}
         need(self.parties.keys() <= named and len(set(self.parties.values())) == len(self.parties), "genesis", "parties are not told apart")
 

@@ -158,3 +158,17 @@ func TestDeniedError(t *testing.T) {
 		t.Errorf("error %v", err)
 	}
 }
+
+func TestAccessIsReservedOnlyInPrivateNetworks(t *testing.T) {
+	t.Parallel()
+	for _, action := range []string{"observer", "link", ActionAudience, ""} {
+		c := ReadClaims(KindAccess, fields("Action", action))
+		for _, c.PrivateNetwork = range []bool{false, true} {
+			for roles, want := range map[users.Roles]bool{0: false, users.Desk: false, users.Treasurer: action == ActionAudience, users.Admin: true} {
+				if _, err := Check(Author{Roles: roles}, KindAccess, &c, nil); (err == nil) != (want || !c.PrivateNetwork) {
+					t.Errorf("%q by %v, private=%v: %v", action, roles.Names(), c.PrivateNetwork, err)
+				}
+			}
+		}
+	}
+}

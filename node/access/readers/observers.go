@@ -2,12 +2,18 @@ package readers
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
+	"strings"
 	"time"
+
+	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
+	"pyvnode/ledger/store"
+	"pyvnode/node/problem"
 	"pyvnode/node/records"
 )
 
@@ -39,7 +45,7 @@ func (s *State) applyObserver(h *ledger.Header, r *record.Record, mayGrant bool)
 	if err != nil {
 		return
 	}
-	s.latest[h.Origin] = h.Seq
+	s.latest[key] = store.Ref{Origin: h.Origin, Seq: h.Seq}
 
 	switch state := records.TextField(r, fieldState); {
 	case state == stateRemoved:
@@ -48,4 +54,59 @@ func (s *State) applyObserver(h *ledger.Header, r *record.Record, mayGrant bool)
 		since := time.UnixMilli(int64(h.Time)).UTC()
 		s.observers[key] = Observer{Peer: key, Name: records.TextField(r, fieldName), By: h.Origin, Since: since, Lapsed: !mayGrant}
 	}
+}
+
+// ParsePeer parses the peer ID of an observer, as a person enters it.
+func ParsePeer(text string) (ledger.Origin, error) {
+	key, err := ledger.ParseOrigin(strings.TrimSpace(text))
+	if err != nil || !key.IsKey() {
+		return key, usage("ask the observer for its peer ID, which begins with 12D3KooW", "%q is not the key of a node", record.Shorten(text))
+	}
+	return key, nil
+}
+
+// Admit lets a node copy the ledger from every party.
+func (s *State) Admit(ctx context.Context, w records.Writer, key ledger.Origin, name string) error {
+	if err := ledger.CheckParty(name); err != nil {
+		return usage("use a name of up to 128 letters", "the name of an observer %v", err)
+	}
+	if s.genesis.Names(key) {
+		return usage("give the key of the observer's own node", "this key belongs to the party %s", s.genesis.Parties.Of(key))
+	}
+	return write(ctx, w, s.cite(key), fieldAction, actionObserver, fieldPeer, key.String(), fieldState, stateAdmitted, fieldName, name)
+}
+
+// Remove makes every party refuse an observer, whichever of them admitted it.
+func (s *State) Remove(ctx context.Context, w records.Writer, key ledger.Origin) error {
+	if _, ok := s.observers[key]; !ok {
+		return problem.Refuse(problem.ClassNotFound, "not-found", "list the observers", "%v is not an observer", key).Try(problem.ListObservers)
+	}
+	return write(ctx, w, s.cite(key), fieldAction, actionObserver, fieldPeer, key.String(), fieldState, stateRemoved)
+}
+
+// cite returns the citation with which a new record overrides the latest one about an observer.
+func (s *State) cite(key ledger.Origin) map[ledger.Origin]uint64 {
+	at, ok := s.latest[key]
+	if !ok || at.Origin == s.own {
+		return nil
+	}
+	return map[ledger.Origin]uint64{at.Origin: at.Seq}
+}
+
+// findPeers fills in s.Peers. Only parties serve observers, because a removed observer never learns
+// of later removals.
+func (s *State) findPeers() {
+	s.Peers = map[peer.ID]bool{s.own.PeerID(): !s.frozen[s.own]}
+	for _, key := range s.genesis.Named() {
+		s.Peers[key.PeerID()] = s.IsParty(key)
+	}
+	for key := range s.observers {
+		if s.IsObserver(key) && s.IsParty(s.own) {
+			s.Peers[key.PeerID()] = true
+		}
+	}
+}
+
+func usage(hint, format string, args ...any) error {
+	return problem.Refuse(problem.ClassUsage, "usage", hint, format, args...)
 }

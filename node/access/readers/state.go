@@ -9,6 +9,8 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/libp2p/go-libp2p/core/peer"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
@@ -21,12 +23,15 @@ import (
 type State struct {
 	// Links has the key of each party's current member link.
 	Links map[ledger.Origin]ed25519.PublicKey
+	// Peers is true for the peers to which this node serves a private ledger.
+	Peers map[peer.ID]bool
 
+	own       ledger.Origin
 	genesis   *ledger.Genesis
 	frozen    map[ledger.Origin]bool
 	observers map[ledger.Origin]Observer
 	published map[ownedSubject]bool
-	latest    map[ledger.Origin]uint64 // each log's latest record about an observer, in this network
+	latest    map[ledger.Origin]store.Ref // the latest record about each observer, in this network
 }
 
 type ownedSubject struct {
@@ -55,7 +60,7 @@ func Read(ctx context.Context, r *records.Reader) (*State, error) {
 		frozen:    map[ledger.Origin]bool{},
 		observers: map[ledger.Origin]Observer{},
 		published: map[ownedSubject]bool{},
-		latest:    map[ledger.Origin]uint64{},
+		latest:    map[ledger.Origin]store.Ref{},
 	}
 	if !s.genesis.Private {
 		return s, nil
@@ -72,6 +77,8 @@ func Read(ctx context.Context, r *records.Reader) (*State, error) {
 			return nil, fmt.Errorf("reading the access records: %w", err)
 		}
 	}
+	s.own, _ = r.Own()
+	s.findPeers()
 	return s, nil
 }
 
@@ -90,11 +97,14 @@ func (s *State) applyLedger(ctx context.Context, held *store.Store) error {
 		return cmp.Or(cmp.Compare(a.Header.Height, b.Header.Height), a.Header.Origin.Compare(b.Header.Origin))
 	})
 
-	clear(s.latest)
+	clear(s.latest) // entries cannot cite an earlier network
 	for _, e := range entries {
 		if r, err := record.Parse(e.Record); err == nil {
 			s.apply(&e.Header, r, held.EvidenceOf(e.Header.Origin) != nil || s.frozen[e.Header.Origin])
 		}
+	}
+	for _, party := range held.Genesis().Named() {
+		delete(s.observers, party) // or an observer that became a party would outlast its removal
 	}
 	return nil
 }

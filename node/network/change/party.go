@@ -56,6 +56,8 @@ type Node interface {
 	Present(ledger.Origin) bool
 	// Outdated names the parties and neighbours that are not known to support handovers.
 	Outdated() []string
+	// SupportsPrivate reports whether a party's node is known to support private networks.
+	SupportsPrivate(ledger.Origin) bool
 	// OpenBallots names the open or uncounted ballots of all registrars but the given ones.
 	OpenBallots(ctx context.Context, except []ledger.Origin) ([]string, error)
 	// LooseEnds describes the results and payments that nobody can complete after a handover.

@@ -25,6 +25,8 @@ type Plan struct {
 	// whose key is replaced while they are away, are included anyway.
 	Abandon []string    `json:"abandon,omitempty"`
 	Books   []BookRoles `json:"books,omitempty"`
+	// Private makes the successor a private network, for good.
+	Private bool `json:"private,omitempty"`
 	// Force proposes although this node has approved another pending proposal.
 	Force  bool `json:"force,omitempty"`
 	DryRun bool `json:"dry_run,omitempty"`
@@ -68,6 +70,11 @@ func (p *Party) termsOf(ctx context.Context, plan *Plan) (*handover.Terms, error
 	if err := p.changeParties(plan, &doc, t); err != nil {
 		return nil, err
 	}
+	if plan.Private {
+		if err := p.makePrivate(&doc); err != nil {
+			return nil, err
+		}
+	}
 	setQuorum(old, &doc, plan.Quorum)
 	next, err := ledger.NewGenesis(doc)
 	if err != nil {
@@ -93,6 +100,22 @@ func (p *Party) termsOf(ctx context.Context, plan *Plan) (*handover.Terms, error
 		}
 	}
 	return t, err
+}
+
+// makePrivate makes the successor doc private, unless a party that stays could not follow.
+func (p *Party) makePrivate(doc *ledger.GenesisDoc) error {
+	if doc.Private {
+		return usage("", "the network is private already")
+	}
+	outdated := slices.DeleteFunc(slices.Clone(doc.Members), func(o ledger.Origin) bool {
+		return !p.genesis.Names(o) || p.o.Node.SupportsPrivate(o)
+	})
+	if len(outdated) > 0 {
+		return refuse("private-unsupported", "ask them to upgrade pyvnode, and to connect once",
+			"these parties are not known to support private networks: %s", p.genesis.Parties.List(outdated))
+	}
+	doc.Private = true
+	return nil
 }
 
 // changeParties applies a plan's removals, replacements and additions to doc and t.

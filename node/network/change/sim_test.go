@@ -137,6 +137,8 @@ func (n *simNode) MaySign() error { return nil }
 
 func (n *simNode) Present(o ledger.Origin) bool { return !n.sim.node(n.genesis.Parties[o]).down }
 
+func (n *simNode) SupportsPrivate(ledger.Origin) bool { return true }
+
 func (n *simNode) Outdated() []string { return nil }
 
 func (n *simNode) OpenBallots(_ context.Context, except []ledger.Origin) (titles []string, _ error) {

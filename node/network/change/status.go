@@ -282,6 +282,7 @@ func ruleChanges(old, next *ledger.Genesis) (changes []string) {
 			doc.KindStrength = maps.Clone(doc.KindStrength)
 			delete(doc.KindStrength, ledger.KindWitness)
 		}
+		doc.Private = false         // see privacyChanges
 		raw, _ := json.Marshal(doc) // a parsed document always encodes
 		_ = json.Unmarshal(raw, &all)
 		return all
@@ -294,7 +295,19 @@ func ruleChanges(old, next *ledger.Genesis) (changes []string) {
 			changes = append(changes, fmt.Sprintf("%s changes from %s to %s", name, from, to))
 		}
 	}
-	return changes
+	return append(changes, privacyChanges(old, next)...)
+}
+
+// privacyChanges describes how a handover affects who may read.
+func privacyChanges(old, next *ledger.Genesis) []string {
+	leaves := func(o ledger.Origin) bool { return !next.Names(o) }
+	switch {
+	case next.Private && !old.Private:
+		return []string{"the network becomes private, for good: observers must be admitted, and existing copies stay readable"}
+	case old.Private && slices.ContainsFunc(old.Members, leaves):
+		return []string{"the observers and the member link of a key that is replaced or removed lose their access"}
+	}
+	return nil
 }
 
 // History describes each network of a chain, oldest first. The chain does not hold the terms, so a

@@ -19,9 +19,13 @@ func (p *Party) Warnings(ctx context.Context) []health.Warning {
 	if c := p.o.Chain; !p.genesis.Names(p.own) {
 		for i := range c.Links {
 			if c.At(i).Names(p.own) && !c.At(i+1).Names(p.own) {
+				hint := "the node keeps reading and checking the ledger"
+				if p.genesis.Private {
+					hint = "the node gets new records only if a party admits it as an observer"
+				}
 				return append(all, health.Warning{Reason: "party-removed", ToDo: problem.Do(problem.ShowChange),
 					Message: fmt.Sprintf("this node's key is no longer a party of the network: %s was removed or got another key", c.At(i).Parties.Of(p.own)),
-					Hint:    "the node keeps reading and checking the ledger. To write again, ask a party for an invitation"})
+					Hint:    hint + ". To write again, ask a party for an invitation"})
 			}
 		}
 	}

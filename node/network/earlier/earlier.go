@@ -39,6 +39,8 @@ type Options struct {
 	FetchMissing func(context.Context, *Service) error
 	// Neighbours returns the peers to ask, in order.
 	Neighbours func() []peer.ID
+	// MayFetch reports whether a peer may have a ledger or a cut.
+	MayFetch func(id peer.ID, wanted ledger.Hash) bool
 	// Cut writes the cut with a digest, or nothing. It serves requests that Ledgers does not.
 	Cut func(ctx context.Context, digest ledger.Hash, w io.Writer) error
 	Log *slog.Logger
@@ -116,6 +118,9 @@ func (s *Service) send(stream idleStream) error {
 	var wanted ledger.Hash
 	if _, err := io.ReadFull(stream, wanted[:]); err != nil {
 		return err
+	}
+	if !s.o.MayFetch(stream.Conn().RemotePeer(), wanted) {
+		return stream.ResetWithError(network.StreamGated)
 	}
 	if l := s.o.Ledgers[wanted]; l != nil {
 		if _, err := l.ExportEntries(s.ctx, stream, nil); err != nil {

@@ -176,6 +176,8 @@ func (s *Service) take(from peer.ID, first, second *request, own nonce) error {
 			return refusedError{RefusedUnknown}
 		case g.Answer != nil && (g.Answer.Node != from || g.Answer.Same):
 			return refusedError{RefusedAnswered}
+		case second.Private != now.Plan.Private:
+			return refusedError{RefusedMessage}
 		case checkName(second.Party, now.Plan.named(g)) != nil, now.Plan.Handover && second.Party != g.Name:
 			return refusedError{RefusedName}
 		case slices.ContainsFunc(now.Plan.Guests, func(one *Guest) bool { return one != g && one.Answer != nil && one.Answer.Node == from }):

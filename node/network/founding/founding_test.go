@@ -51,7 +51,7 @@ func start(t testing.TB, name string) *Service {
 // begin has a founder invite some parties, and returns their invitations as they read them.
 func begin(t testing.TB, founder *Service, parties ...string) (all []*Invitation) {
 	t.Helper()
-	must(t, founder.Begin("City election", "Office", parties))
+	must(t, founder.Begin("City election", "Office", parties, false))
 	for _, g := range founder.State().Plan.Guests {
 		i, err := Parse("Please join us: " + founder.Invitation(g.ID()).String() + " Yours")
 		must(t, err)
@@ -211,4 +211,24 @@ func FuzzParse(f *testing.F) {
 			t.Errorf("%q is read as %+v, and that as %+v: %v", text, got, again, err)
 		}
 	})
+}
+
+func TestPrivateInvitation(t *testing.T) {
+	t.Parallel()
+	founder, guest := start(t, "founder"), start(t, "oak")
+	must(t, founder.Begin("Club", "Office", []string{"Oak"}, true))
+	i := founder.Invitation(founder.State().Plan.Guests[0].ID())
+
+	older := *i
+	older.Private = false // as release 0.2.0 reads it
+	refusedAs(t, guest.Answer(t.Context(), &older, "Oak"), RefusedMessage)
+	must(t, guest.Answer(t.Context(), i, "Oak"))
+
+	doc, oak := ledgertest.Doc("founder", "oak"), ledgertest.Origin("oak")
+	doc.Name, doc.Parties = "Club", ledger.Parties{ledgertest.Origin("founder"): "Office", oak: "Oak"}
+	for _, doc.Private = range []bool{false, true} {
+		if _, err := guest.State().Joining.check(oak, ledgertest.Genesis(t, doc).Bytes()); (err == nil) != doc.Private {
+			t.Errorf("a genesis document with private=%v: %v", doc.Private, err)
+		}
+	}
 }

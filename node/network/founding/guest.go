@@ -22,6 +22,10 @@ import (
 var ErrInUse = problem.New(problem.ClassDenied, "network-chosen", "this node has a network already, or has written records",
 	"a node stays in its network or joins the one that succeeds it; for another one, run another node")
 
+// ErrPublicSuccessor means that a node would publish its private ledger by joining a successor.
+var ErrPublicSuccessor = problem.New(problem.ClassDenied, "public-successor", "this network is private, so its successor must be private too",
+	"ask its founder for a private one")
+
 // ask opens a stream to the inviting node. It connects as a client, not as a peer, because the two
 // are in different networks.
 func (s *Service) ask(ctx context.Context, i *Invitation, key ed25519.PrivateKey, exchange func(network.Stream) error) (err error) {
@@ -73,6 +77,9 @@ func (s *Service) Answer(ctx context.Context, i *Invitation, party string) error
 	if !s.o.Vacant() && (i.Succeeds == nil || *i.Succeeds != s.o.Network) {
 		return ErrInUse
 	}
+	if s.o.Private && !i.Private {
+		return ErrPublicSuccessor
+	}
 	var own nonce
 	_, _ = rand.Read(own[:]) // never fails
 	key := s.o.Key
@@ -102,7 +109,7 @@ func (s *Service) Answer(ctx context.Context, i *Invitation, party string) error
 			return errors.New("invalid nonce in the founder's answer")
 		}
 		joining.Phrase = phraseOf(i, self, party, own, nonce(a.Nonce))
-		if err := send(stream, &request{Nonce: own[:], Party: party, Addrs: addrs}); err != nil {
+		if err := send(stream, &request{Nonce: own[:], Party: party, Addrs: addrs, Private: i.Private}); err != nil {
 			return err
 		}
 		if a, err = readAnswer(in); err == nil {
@@ -229,6 +236,9 @@ func (j *Joining) check(own ledger.Origin, raw []byte) (*ledger.Genesis, error) 
 	if next := j.Invitation.Succeeds; next != nil && (g.Predecessor == nil || g.Predecessor.Network != *next) {
 		return nil, errors.New("the founder sends a network that does not continue the one that the invitation names")
 	}
+	if g.Private != j.Invitation.Private {
+		return nil, errors.New("the founder sends a network with other readers than the invitation names")
+	}
 	if g.Name != j.Invitation.Network || !founder || !g.MayWrite(own) || g.Parties[own] != j.Party {
 		return nil, fmt.Errorf("the founder sends another network, %q, or names the parties in another way", g.Name)
 	}
@@ -261,6 +271,9 @@ func (s *Service) JoinFounded(ctx context.Context, i *Invitation) error {
 	}
 	if err != nil {
 		return badInvitation("the inviting node sends a different network from the one in the invitation", "ask for a new invitation")
+	}
+	if s.o.Private && !g.Private {
+		return ErrPublicSuccessor
 	}
 	return s.Decide(g, i.Addrs...)
 }

@@ -17,7 +17,7 @@ func (s *Service) InviteKey(g *ledger.Genesis, party string) (*Invitation, error
 	err := s.change(func(now *State) error {
 		plan := now.HandoverPlan(s.o.Network)
 		if plan == nil {
-			plan = &Plan{Network: g.Name, Party: g.Parties.Of(ledger.OriginOf(s.o.Key)), Succeeds: &s.o.Network, Handover: true}
+			plan = &Plan{Network: g.Name, Party: g.Parties.Of(ledger.OriginOf(s.o.Key)), Succeeds: &s.o.Network, Handover: true, Private: g.Private}
 			if err := s.begin(now, plan, nil); err != nil {
 				return err
 			}

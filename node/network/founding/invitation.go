@@ -32,6 +32,7 @@ type Invitation struct {
 	// Handover means that the inviting party proposes a change of the parties of Succeeds. The guest
 	// only proves that it holds its key, and joins once the change is certified.
 	Handover bool `json:"handover,omitempty"`
+	Private  bool `json:"private,omitempty"` // the network is, or will be, private
 }
 
 // An invitation is JSON in base64 between scheme and end.

@@ -28,6 +28,8 @@ type Options struct {
 	// Network is the node's current network. Guests receive a genesis document only once the node
 	// runs in it.
 	Network ledger.Hash
+	// Private means that the current network is private, which a successor inherits.
+	Private bool
 	// Vacant reports whether any network can replace the current one. Otherwise only its successor
 	// can.
 	Vacant func() bool
@@ -142,8 +144,8 @@ func (s *Service) begin(now *State, plan *Plan, joining *Joining) error {
 
 // Begin plans a network of this party and others. Unless the current network is vacant, the new one
 // succeeds it.
-func (s *Service) Begin(network, party string, others []string) error {
-	p := &Plan{Network: strings.TrimSpace(network), Party: strings.TrimSpace(party)}
+func (s *Service) Begin(network, party string, others []string, private bool) error {
+	p := &Plan{Network: strings.TrimSpace(network), Party: strings.TrimSpace(party), Private: private || s.o.Private}
 	if !s.o.Vacant() {
 		p.Succeeds = &s.o.Network
 	}
@@ -262,7 +264,7 @@ func (s *Service) Invitation(id string) *Invitation {
 	for _, g := range state.Plan.Guests {
 		if g.ID() == id {
 			return &Invitation{Network: state.Plan.Network, From: state.Plan.Party, To: g.Name, Node: s.o.Host.ID(), Addrs: someAddrs(s.o.Addrs()), Token: g.Token, Succeeds: state.Plan.Succeeds,
-				Handover: state.Plan.Handover}
+				Handover: state.Plan.Handover, Private: state.Plan.Private}
 		}
 	}
 	return nil
@@ -271,7 +273,8 @@ func (s *Service) Invitation(id string) *Invitation {
 // ToRead returns an invitation to join this node's network read-only.
 func (s *Service) ToRead(g *ledger.Genesis) *Invitation {
 	network := g.Network()
-	return &Invitation{Network: g.Name, From: g.Parties[ledger.OriginOf(s.o.Key)], Node: s.o.Host.ID(), Addrs: someAddrs(s.o.Addrs()), Founded: &network}
+	return &Invitation{Network: g.Name, From: g.Parties[ledger.OriginOf(s.o.Key)], Node: s.o.Host.ID(), Addrs: someAddrs(s.o.Addrs()), Founded: &network,
+		Private: g.Private}
 }
 
 // Decide commits the node to a network, from its next start on. peers are addresses of that

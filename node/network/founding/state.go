@@ -47,6 +47,7 @@ type Plan struct {
 	Succeeds *ledger.Hash `json:"succeeds,omitempty"`
 	// Handover means that the guests are the new keys for a change of the parties of Succeeds.
 	Handover bool `json:"handover,omitempty"`
+	Private  bool `json:"private,omitempty"` // the network will be private
 }
 
 // Guest is an invited party.

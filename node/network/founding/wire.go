@@ -23,6 +23,8 @@ type request struct {
 	Nonce  []byte   `json:"nonce,omitempty"`
 	Party  string   `json:"party,omitempty"`
 	Addrs  []string `json:"addrs,omitempty"`
+	// Private repeats the invitation's field, which shows that the guest's release supports it.
+	Private bool `json:"private,omitempty"`
 }
 
 // answer is a founder's message.

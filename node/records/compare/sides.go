@@ -3,6 +3,7 @@ package compare
 import (
 	"cmp"
 	"context"
+	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"os"
@@ -27,6 +28,9 @@ type Sides struct {
 	Open func(ctx context.Context, dir string) (*records.Reader, func() error, error)
 	// Genesis returns the genesis document to use if both sides are running nodes.
 	Genesis func() (*ledger.Genesis, error)
+	// Key, if not nil, is the key of a party or an observer, which the nodes of a private network
+	// require. It is not used in a public network.
+	Key ed25519.PrivateKey
 }
 
 // openSide is an open side of a comparison.
@@ -121,7 +125,7 @@ func (s Sides) open(ctx context.Context, names [2]string) (sides [2]*openSide, e
 					return sides, err
 				}
 			}
-			if sides[i], err = dialSide(ctx, *to, g); err != nil {
+			if sides[i], err = s.dial(ctx, *to, g); err != nil {
 				return sides, err
 			}
 		}
@@ -148,11 +152,19 @@ func (s Sides) openPath(ctx context.Context, path string) (*openSide, error) {
 	return &openSide{f, f.Genesis(), f.Close}, nil
 }
 
-func dialSide(ctx context.Context, to peer.AddrInfo, g *ledger.Genesis) (*openSide, error) {
+func (s Sides) dial(ctx context.Context, to peer.AddrInfo, g *ledger.Genesis) (*openSide, error) {
 	const patience = 30 * time.Second
 	dialling, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	c, err := p2p.Dial(dialling, to, g)
+	var key ed25519.PrivateKey
+	if g.Private {
+		key = s.Key
+	}
+	c, err := p2p.DialAs(dialling, to, g, key)
+	if errors.Is(err, p2p.ErrRefused) {
+		return nil, problem.Refuse(problem.ClassDenied, "not-admitted", "use the up-to-date data directory of a party or an admitted observer",
+			"%v: %v", to.ID, p2p.ErrRefused)
+	}
 	if err != nil {
 		return nil, err
 	}

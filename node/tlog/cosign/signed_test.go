@@ -23,6 +23,7 @@ import (
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
+	"pyvnode/p2p"
 )
 
 // noted is what a key signed.
@@ -79,6 +80,7 @@ func TestSignedTextsDiffer(t *testing.T) {
 		t.Fatal(err)
 	}
 	signed.note(handover.Message(g.Network(), handover.ActionSign, ledger.Hash{}))
+	signed.note(p2p.DelegationMessage(key.origin().PeerID(), key.origin().PeerID()))
 	connect(t, signed)
 
 	lines := documented(t)

@@ -13,6 +13,7 @@ var taskPages = map[problem.Task]string{
 	problem.Invite:           "/network/invite",
 	problem.ResumeMail:       "/mail",
 	problem.SetUpMail:        "/mail",
+	problem.ListObservers:    "/network/observers",
 	problem.ListUnconfirmed:  "/network/unconfirmed",
 	problem.ConfirmOnlyCopy:  "/network/only-copy",
 	problem.RevokeKey:        "/network/key",

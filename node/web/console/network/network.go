@@ -50,7 +50,7 @@ type Node interface {
 	// unfinished ballots of the network that ends.
 	Found(ctx context.Context, force bool) error
 	// FoundAlone founds a network of this node only, and restarts the node.
-	FoundAlone(network, party string) error
+	FoundAlone(network, party string, private bool) error
 	// FoundingWarnings lists what would be lost by founding the planned network.
 	FoundingWarnings(context.Context) ([]string, error)
 	// Restore replaces a vacant node with a backup; alone declares that no other node has its ledger.
@@ -80,7 +80,7 @@ func (h *Handlers) Routes() []web.Route {
 		{Pattern: "POST /network/hosts", Needs: users.Admin, Handle: h.addOriginalServer},
 		{Pattern: "POST /network/hosts/remove", Needs: users.Admin, Handle: h.removeOriginalServer},
 		{Pattern: "POST /setup/restore", Needs: users.Admin, MaxBody: site.MaxBackupUpload, Streamed: true, Handle: h.restoreBackup},
-	}, h.setupRoutes(), h.partiesRoutes(), h.addressRoutes(), h.earlierRoutes())
+	}, h.setupRoutes(), h.partiesRoutes(), h.addressRoutes(), h.earlierRoutes(), h.observerRoutes())
 }
 
 // networkData is what the page "network" shows.
@@ -92,11 +92,12 @@ type networkData struct {
 	Originals   bool // the user can change the original servers
 	Admin       bool
 	Reach       reachData
+	Private     bool
 	Earlier     bool // the network has a predecessor
 }
 
 func (h *Handlers) showNetwork(x *web.Exchange) error {
-	data := networkData{Now: h.Feed.CurrentID(), Status: h.Status(), Originals: x.HasRole(users.Admin) && h.Node.Originals() != nil,
+	data := networkData{Private: h.Reader().Genesis().Private, Now: h.Feed.CurrentID(), Status: h.Status(), Originals: x.HasRole(users.Admin) && h.Node.Originals() != nil,
 		Admin: x.HasRole(users.Admin), Earlier: h.HasEarlier() && x.HasRole(users.Officer|users.Treasurer)}
 	data.Reach = h.reachData(data.Status, "/network")
 	var err error

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"pyvnode/ledger"
 	"pyvnode/node/access/users"
 	"pyvnode/node/books"
 	"pyvnode/node/network/change"
@@ -31,6 +32,7 @@ type partiesData struct {
 	*change.Status
 	Form    *web.Form
 	Admin   bool
+	Genesis *ledger.Genesis
 	Now     change.Period
 	Own     change.PartyChange // zero if this node is not a party
 	Guests  []partyGuest
@@ -62,6 +64,7 @@ func (h *Handlers) partiesData(x *web.Exchange) (d partiesData, err error) {
 	}
 	d.Admin, d.Now = x.HasRole(users.Admin), d.History[len(d.History)-1]
 	d.Now.Parties = slices.DeleteFunc(slices.Clone(d.Now.Parties), func(p change.PartyChange) bool { return p.Change == change.Removed })
+	d.Genesis = h.Reader().Genesis()
 	slices.Reverse(d.History)
 	own, _ := h.Reader().Own()
 	for _, p := range d.Now.Parties {
@@ -130,7 +133,7 @@ func readPlan(x *web.Exchange) change.Plan {
 	form := x.TypedForm()
 	plan := change.Plan{
 		Add: x.PostForm["add"], Replace: x.PostForm["replace"], Remove: x.PostForm["remove"], Abandon: x.PostForm["abandon"],
-		Party: form.Value("party"), Force: form.Value("force") != "",
+		Party: form.Value("party"), Force: form.Value("force") != "", Private: choosesPrivate(form),
 	}
 	for _, id := range x.PostForm["book"] {
 		b := change.BookRoles{Book: id, Writer: form.Value("writer-" + id), Trustees: x.PostForm["trustee-"+id], Approver: form.Value("approver-" + id)}

@@ -178,7 +178,8 @@ func (h *Handlers) showSetupProblem(x *web.Exchange, err error) error {
 func (h *Handlers) planNetwork(x *web.Exchange) error {
 	form := x.TypedForm()
 	err := operations.PlanNetwork.Do(x.Context(), h.Caller(x), h.Node.Founding(),
-		operations.NetworkPlan{Network: form.Value("network"), Party: form.Value("party"), Others: strings.Split(form.Value("others"), "\n")})
+		operations.NetworkPlan{Network: form.Value("network"), Party: form.Value("party"), Others: strings.Split(form.Value("others"), "\n"),
+			Private: choosesPrivate(form)})
 	if err != nil {
 		return h.showSetupProblem(x, err)
 	}
@@ -345,6 +346,9 @@ func (h *Handlers) answerInvitation(x *web.Exchange) error {
 			data.RelayCode = h.Node.RelayCode()
 		}
 		return x.ShowPage("invited", data)
+	}
+	if i.Founded != nil && i.Private {
+		return h.redirectAfterRestart(x, observersPath) // it shows the key with which to answer
 	}
 	if i.Handover {
 		return x.Redirect("/parties")

@@ -63,7 +63,9 @@ func (h *Handlers) start(x *web.Exchange) error {
 		form.Values.Set("network", name)
 		return h.showSetupWith(x, data)
 	}
-	err := operations.CreateNetwork.Do(x.Context(), h.Caller(x), name, func(*operations.Note) error { return h.Node.FoundAlone(name, name) })
+	err := operations.CreateNetwork.Do(x.Context(), h.Caller(x), name, func(*operations.Note) error {
+		return h.Node.FoundAlone(name, name, choosesPrivate(form))
+	})
 	switch {
 	case err == nil:
 		return h.redirectAfterRestart(x, next)
@@ -73,6 +75,9 @@ func (h *Handlers) start(x *web.Exchange) error {
 	form.FailWith("party", err)
 	return h.showSetupWith(x, data)
 }
+
+// choosesPrivate reports whether a form answers that only members may read.
+func choosesPrivate(form *web.Form) bool { return form.Has("readers", "members") }
 
 // redirectAfterRestart redirects once this server is stopping, so that the page comes from the node
 // in its new network. The browser waits at the listener meanwhile.

@@ -36,6 +36,7 @@ export function readGenesis(raw) {
     kindStrength: field('kind_strength', new Map(), (value) => value instanceof Map && [...value].every(([kind, n]) => isKind(kind) && from0to(greatest.strength)(n))),
     privateKinds: field('private_kinds', [], (value) => Array.isArray(value) && value.every(isKind) && distinct(value)),
   };
+  field('private', false, (value) => value === false || (value === true && !open));
   field('nonce', '', (value) => isHex(value, 32));
   field('max_hops', 0, from0to(greatest.hops));
   const predecessor = field('predecessor', undefined, (value) => value === undefined || isPredecessor(value))?.get('network');

@@ -1,0 +1,169 @@
+package node
+
+import (
+	"bytes"
+	"context"
+	"crypto/ed25519"
+	"encoding/base64"
+	"encoding/hex"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/host"
+	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/core/protocol"
+	"github.com/libp2p/go-libp2p/p2p/protocol/identify"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/ledgertest"
+	"pyvnode/legacy/legacytest"
+	"pyvnode/node/access/readers"
+	"pyvnode/node/network/change"
+	"pyvnode/p2p"
+)
+
+const peerMarker = "salary-of-the-caretaker"
+
+// plantPeerMarkers writes the marker in each kind of record, and in the name of a kind.
+func plantPeerMarkers(t *testing.T, r *Running) {
+	t.Helper()
+	for _, kind := range []string{"ballot", "vote", "book", "book-note", "book-rejection", "key-share", "access", peerMarker} {
+		must(t, r.write(t.Context(), kind, ledgertest.Texts("text", peerMarker), nil))
+	}
+}
+
+// hasPeerMarker finds the marker as text, in hex, and in base64 at any alignment.
+func hasPeerMarker(data []byte) bool {
+	forms := []string{peerMarker, hex.EncodeToString([]byte(peerMarker))}
+	for skip := range 3 {
+		forms = append(forms, base64.StdEncoding.EncodeToString([]byte(peerMarker[skip:skip+18])))
+	}
+	return slices.ContainsFunc(forms, func(form string) bool { return bytes.Contains(data, []byte(form)) })
+}
+
+// askProtocol returns whatever a node answers to a request before it ends the stream.
+func askProtocol(ctx context.Context, h host.Host, to peer.ID, name protocol.ID, request []byte) []byte {
+	s, err := h.NewStream(ctx, to, name)
+	if err != nil {
+		return nil
+	}
+	defer s.Reset()
+	_, _ = s.Write(request)
+	_ = s.CloseWrite()
+	answer, _ := io.ReadAll(s)
+	return answer
+}
+
+// walkProtocols asks every protocol of a node with a key, and returns those that reveal the marker.
+// TestGate in package p2p does the same for the frames of sync, gossip and links.
+func walkProtocols(t *testing.T, r *Running, key ed25519.PrivateKey) (found []protocol.ID) {
+	t.Helper()
+	ctx, g, to := t.Context(), r.node.Genesis(), *host.InfoFromHost(r.net.Host())
+	if c, err := p2p.DialAs(ctx, to, g, key); err == nil {
+		for e, err := range c.Entries(ctx, *r.node.own, 0, 1) {
+			if must(t, err); hasPeerMarker(e.Record) {
+				found = append(found, p2p.InspectProtocolID)
+			}
+		}
+		must(t, c.Close())
+	}
+
+	for _, name := range r.net.Host().Mux().Protocols() {
+		audience := p2p.AudienceOf(name)
+		if audience == p2p.AudienceUndeclared {
+			t.Errorf("%s has no audience: add it to p2p.AudienceOf", name)
+		}
+		if name == identify.IDPush { // it never answers, nor closes the stream
+			continue
+		}
+		h, err := p2p.NewClientHostOf(key)
+		must(t, err)
+		must(t, h.Connect(ctx, to))
+		for _, request := range [][]byte{nil, g.Predecessor.Network[:], g.Predecessor.Digest[:], []byte("{}\n")} {
+			answer := askProtocol(ctx, h, to.ID, name, request)
+			refused := g.Private && audience == p2p.AudienceReaders && !r.readingPeers()[h.ID()]
+			if hasPeerMarker(answer) || refused && len(answer) > 0 {
+				found = append(found, name)
+				break
+			}
+		}
+		must(t, h.Close())
+	}
+	return found
+}
+
+func TestProtocolWalk(t *testing.T) {
+	t.Parallel()
+	for _, private := range []bool{false, true} {
+		t.Run(fmt.Sprint("private=", private), func(t *testing.T) {
+			t.Parallel()
+			ctx, dir := t.Context(), shortTempDir(t)
+			_, _, err := FoundNetwork(ctx, dir, ledger.GenesisDoc{Name: "Club", Private: private})
+			must(t, err)
+			p := runParty(t, dir)
+			plantPeerMarkers(t, p.Running)
+			if private {
+				state := func() *readers.State {
+					s, err := p.node.readers.State(ctx)
+					must(t, err)
+					return s
+				}
+				must(t, state().Admit(ctx, p.node, ledgertest.Origin("observer"), peerMarker))
+				must(t, state().Admit(ctx, p.node, ledgertest.Origin("removed"), peerMarker))
+				must(t, state().Remove(ctx, p.node, ledgertest.Origin("removed")))
+			}
+			_, err = p.Parties().Propose(ctx, change.Plan{Name: "Renamed club"})
+			must(t, err)
+			p.again(t)
+			must(t, p.Close())
+
+			r, original := legacyNode(t, dir, func(o *RunOptions) {
+				o.Cast, o.Metrics = true, "127.0.0.1:0"
+				o.Network.DropTime = time.Nanosecond // a ban for a malformed request would hide later answers
+			})
+			plantPeerMarkers(t, r)
+			for _, who := range []string{"stranger", "removed", "observer"} {
+				var want []protocol.ID
+				if !private || who == "observer" {
+					want = []protocol.ID{p2p.InspectProtocolID, p2p.EarlierProtocolID}
+				}
+				if got := walkProtocols(t, r, ledgertest.Key(who)); !slices.Equal(got, want) {
+					t.Errorf("%s reads through %v, want %v", who, got, want)
+				}
+			}
+			if got := strings.Contains(page(t, r.Status().Metrics), peerMarker); got == private {
+				t.Errorf("the metrics have the marker: %v", got)
+			}
+			checkOriginalReaders(t, original, private)
+		})
+	}
+}
+
+// checkOriginalReaders reads through the original protocol, with and without a role.
+func checkOriginalReaders(t *testing.T, address string, private bool) {
+	t.Helper()
+	c := legacytest.Dial(t, address)
+	c.StartSession(t)
+	reads := func() bool { return strings.Contains(fmt.Sprintf("%s", c.Call(t, "rabs", "book", "0")), peerMarker) }
+	c.Call(t, "uini", "admin", "1234")
+	c.Login(t, "admin", "1234")
+	if !reads() {
+		t.Error("an administrator cannot read")
+	}
+
+	c.Call(t, "uadd", "clerk", "5678")
+	c.Call(t, "logout")
+	c.Login(t, "clerk", "5678")
+	if got := reads(); got == private {
+		t.Errorf("a user without a role reads: %v", got)
+	}
+	for _, command := range []string{"rlist", "rcount", "rsize", "rget", "rhave"} {
+		if answer := fmt.Sprint(c.Call(t, command, "book")); strings.Contains(answer, "needs a role") != private {
+			t.Errorf("%s answers %s", command, answer)
+		}
+	}
+}

@@ -1,0 +1,73 @@
+// A private network from its first start: an observer is invited, admitted and removed.
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { after, before, test } from "node:test";
+import { pathToFileURL } from "node:url";
+import { looked, open, visitor } from "./browser.mjs";
+import { Node, until } from "./nodes.mjs";
+
+let home, club, auditors, browser;
+
+before(async () => {
+  home = await mkdtemp(path.join(tmpdir(), "pyvnode-browser-"));
+  club = await new Node(home, "Sampleton Housing", "club").start();
+  auditors = await new Node(home, "Example Auditors", "auditors").start();
+  browser = await open();
+});
+after(async () => {
+  await browser?.close();
+  await Promise.all([club?.stop(), auditors?.stop()]);
+  if (home) await rm(home, { recursive: true });
+});
+
+const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
+const follow = (page, name) => page.getByRole("link", { name }).click();
+
+/** Creates a node's first user, and picks what to do. */
+async function firstStart(node, choice) {
+  const page = await visitor(browser, { viewport: { width: 1280, height: 800 } });
+  await page.goto(pathToFileURL(path.join(node.data, "setup.html")).href);
+  await page.getByLabel("Your name").fill("sam");
+  await page.getByLabel("Choose a password").fill("correct horse battery");
+  await press(page, "Continue");
+  await follow(page, choice);
+  return page;
+}
+
+test("an observer reads only between its admission and its removal", async () => {
+  const office = await firstStart(club, "Keep books");
+  await office.getByLabel("Just us").check();
+  await office.getByLabel("Name of your organisation").fill(club.name);
+  await looked(office, "observers-first-start");
+  await press(office, "Continue");
+  await office.waitForURL("**/books/new");
+  await office.goto(new URL("/network", office.url()).href);
+  await follow(office, "Invite an observer");
+
+  const guest = await firstStart(auditors, "Join by invitation");
+  await guest.locator("#invitation").fill(await office.locator("#text").inputValue());
+  await guest.locator("main button.go").click();
+  await press(guest, "The fingerprint is the same: join");
+  await guest.waitForURL("**/network/observers");
+  const refused = async () => {
+    await guest.reload();
+    return guest.getByText("has not been admitted").isVisible();
+  };
+  await until("the observer is told why it gets nothing", refused);
+  await looked(guest, "observers-refused");
+
+  await follow(office, "Admit the observer");
+  await office.getByLabel("Name", { exact: true }).fill(auditors.name);
+  await office.getByLabel("Their key").fill(await guest.locator("main code.id").innerText());
+  await press(office, "Admit the observer");
+  await office.getByText("You cannot take that copy back").waitFor();
+  await press(office, "Admit the observer");
+  await until("the observer has the ledger", async () => (await auditors.json("status")).entries > 0 && !(await refused()));
+  await looked(office, "observers-list");
+
+  await press(office, "Remove the observer");
+  await office.getByText("keeps those already copied").waitFor();
+  await press(office, "Remove the observer");
+  await until("the observer is refused again", refused);
+});
