@@ -37,6 +37,9 @@ func (r *Running) serveCards(registry *prometheus.Registry) {
 			return e.Entry, nil
 		},
 	}
+	if r.visitors != nil {
+		o.Gate = r.visitors
+	}
 	r.casting = casting.Serve(o)
 }
 

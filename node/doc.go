@@ -66,5 +66,6 @@
 //	casting.go, web.go            taking card votes and serving pages
 //	address.go                    the pages at the public address
 //	scheduler.go, trustee.go      scheduled ballot actions and trustee duties
+//	audience.go                   the gate for a private network's visitors
 //	archive.go                    the final ledgers of earlier networks
 package node

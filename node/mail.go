@@ -21,6 +21,7 @@ func (r *Running) newMail(key ed25519.PrivateKey) (*mail.Service, error) {
 		VerifyAddress: func(ctx context.Context) error { return r.address.Verify(ctx) },
 		Links:         func() (voting, pages string) { return r.address.Links() },
 		Entries:       func() uint64 { return r.node.store.Frontier().Entries() },
+		HidesBook:     r.visitors.HidesBook,
 		IsOfficer:     r.isOfficer,
 		Branding: func() mail.Branding {
 			image, _ := logo.Read(r.o.Data) // a message is better sent without it than not at all

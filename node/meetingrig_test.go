@@ -35,7 +35,7 @@ type meetingRig struct {
 }
 
 // newMeetingRig starts the nodes. With quick, they do not pause for votes that are on their way.
-func newMeetingRig(t testing.TB, parties int, quick bool) *meetingRig {
+func newMeetingRig(t testing.TB, parties int, quick bool, options ...func(*ledger.GenesisDoc, *RunOptions)) *meetingRig {
 	t.Helper()
 	r := &meetingRig{TB: t, nodes: make([]*Running, parties), cards: map[string]election.Code{}}
 	doc := consoleGenesis()
@@ -49,6 +49,9 @@ func newMeetingRig(t testing.TB, parties int, quick bool) *meetingRig {
 		}
 		if quick {
 			o.ViewAfter, o.WitnessAfter = 100*time.Millisecond, 100*time.Millisecond
+		}
+		for _, apply := range options {
+			apply(&doc, &o)
 		}
 		must(t, durable.MkdirAll(o.Data))
 		key, _, err := CreateIdentity(o.Data, rand.Reader)

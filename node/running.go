@@ -22,6 +22,7 @@ import (
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
+	"pyvnode/node/access/audience"
 	"pyvnode/node/access/journal"
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
@@ -92,6 +93,7 @@ type Running struct {
 	site           *addressSite  // served at the address
 	tail           *feed.LogTail // recent log lines; nil without a console
 	casting        *casting.Server
+	visitors       *audience.Gate // nil in a public network
 	cosigning      *cosign.Service
 	tiles          *tiles.Logs
 	users          *users.Accounts
@@ -240,6 +242,7 @@ func (r *Running) start(ctx context.Context) error {
 		return err
 	}
 	r.openEarlier(ctx)
+	r.visitors = r.newVisitorGate(key)
 	r.serveCards(registry)
 	if r.mail, err = r.newMail(key); err != nil {
 		return err

@@ -33,6 +33,7 @@ func (r *Running) serveAll(ctx context.Context, registry *prometheus.Registry) e
 		Writer:    writer,
 		Elections: r.office(writer),
 		Books:     r.bookkeeping(writer),
+		Audiences: r.audiences(writer),
 		Mail:      r.mail,
 		Parties:   r.parties,
 		Importer:  r.node.Importer, Vouching: records.Counting(r.live), Snapshot: r.node.store.Snapshot,

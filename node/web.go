@@ -241,6 +241,7 @@ func (r *Running) listenPages(ctx context.Context) error {
 func (r *Running) withNode(o web.Options) web.Options {
 	o.Genesis, o.Users, o.Log, o.Commands = r.node.Genesis(), r.users, part(r.o.Logger, settings.PartWeb), r.o.Commands
 	o.Own, _ = r.node.Reader.Own()
+	o.Private = o.Genesis.Private
 	o.Former = r.formerParties()
 	o.Practice = r.o.practice != nil
 	o.Data, o.Unnamed = r.o.Data, provisional(o.Genesis)
@@ -264,7 +265,7 @@ func (r *Running) listenConsole(ctx context.Context, o web.Options) (*web.Server
 
 func (r *Running) listenVoting(ctx context.Context, o web.Options) (*web.Server, error) {
 	o.Wrap, o.ExtraConnections = r.address.Observe, r.extraConnections
-	return public.ListenForVotes(ctx, o, public.Options{Node: publicNode{r}}, ballotBox{r})
+	return public.ListenForVotes(ctx, o, public.Options{Node: publicNode{r}, Gate: r.visitors}, ballotBox{r})
 }
 
 func (r *Running) listenPublic(ctx context.Context, o web.Options) (*web.Server, error) {
@@ -273,7 +274,7 @@ func (r *Running) listenPublic(ctx context.Context, o web.Options) (*web.Server,
 
 // publicOptions returns the options of the public pages, which keep their downloads in dir.
 func (r *Running) publicOptions(dir string) public.Options {
-	site := public.Options{Node: publicNode{r}, Dir: dir, Chain: r.parties.chain}
+	site := public.Options{Node: publicNode{r}, Gate: r.visitors, Dir: dir, Chain: r.parties.chain}
 	for _, e := range r.earlier {
 		site.Earlier = append(site.Earlier, endedNode{e})
 	}

@@ -46,6 +46,7 @@
 //	records.go       streaming records into the node's log, client and server
 //	confirmation.go  confirmation states and receipts, client and server
 //	rpc.go           serving and calling the operations of package operations
+//	audience.go      audiences and the member link
 //	address.go       the public address, client and server
 //	elections.go     the client for ballots
 //	meetings.go      the client for meetings

@@ -24,6 +24,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/legacy/replicate"
+	"pyvnode/node/access/audience"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
 	"pyvnode/node/health"
@@ -72,6 +73,7 @@ type Options struct {
 	Vouching    records.Vouching
 	Elections   ballots.Elections // nil if not offered
 	Books       books.Books       // nil if not offered
+	Audiences   *audience.Service
 	Address     operations.Address
 	Parties     change.Service
 	Mail        *mail.Service
@@ -208,6 +210,9 @@ func (s *Server) routes() http.Handler {
 	serveRPCs(s, handle, s.o.Elections)
 	serveRPCs(s, handle, ballots.MeetingsOf(s.o.Elections))
 	serveRPCs(s, handle, s.o.Books)
+	if s.o.Audiences != nil {
+		serveRPCs(s, handle, s.o.Audiences)
+	}
 	serveRPCs(s, handle, s.o.Address)
 	serveRPCs(s, handle, s.o.Parties)
 	return mux

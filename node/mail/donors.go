@@ -25,6 +25,7 @@ func (s *Service) donors(ctx context.Context, v *vault.Vault, m *Mailing, spoken
 	if err != nil {
 		return nil, err
 	}
+	t.Letterhead.MembersOnly = s.o.HidesBook != nil && s.o.HidesBook(ctx, b.ID)
 	if err := books.RequireHistory(b); err != nil {
 		return nil, err
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/record"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
 	"pyvnode/node/health"
@@ -27,6 +28,8 @@ type Options struct {
 	// Sendmail is a command that replaces SMTP, and CAFile a PEM file of additional certificate
 	// authorities for SMTP. Both are optional, and come only from the machine's own settings.
 	Sendmail, CAFile string
+	// HidesBook, if set, reports whether a book is for members, so that donors get no link to it.
+	HidesBook func(context.Context, record.ContentID) bool
 
 	Genesis   *ledger.Genesis
 	Elections ballots.Elections

@@ -9,9 +9,10 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
-	"pyvnode/node/logo"
 	"strings"
 	"sync"
+
+	"pyvnode/node/logo"
 )
 
 // AssetFiles are the scripts and the stylesheet, in the directory assets.
@@ -67,7 +68,7 @@ func Gzip(raw []byte) []byte {
 }
 
 // AssetsRoute serves the assets. Every site includes it.
-var AssetsRoute = Route{Pattern: "GET /assets/{version}/{file}", Open: true, Quiet: true, Handle: (*Exchange).sendAsset}
+var AssetsRoute = Route{Pattern: "GET /assets/{version}/{file}", Open: true, Audience: Anybody, Quiet: true, Handle: (*Exchange).sendAsset}
 
 // Forever is the Cache-Control value for immutable responses.
 const Forever = "public, max-age=31536000, immutable"

@@ -47,6 +47,7 @@
 //	{{back "/votes" .Text}}               the link to the parent page
 //	{{template "input" .Form.Field "name" .Label}}    a field with its error; see [Form]
 //	{{qr .Link}}                          a QR code
+//	{{if private}}                                in a private network, where KEY-private replaces a text
 //	{{href "/records"}}, {{asset "style.css"}}    paths that also work behind a proxy
 //
 // Always print untrusted text through text, short or plain. Inline styles and scripts are
@@ -71,6 +72,7 @@
 //	server.go         options, sites, listening and shutting down
 //	handler.go        serving a site on another listener, and links between sites
 //	mount.go          serving a site below a path of another
+//	audience.go       who may use a route in a private network
 //	middleware.go     the checks that every request passes
 //	body.go           request bodies and uploads
 //	reauth.go         reauthentication before changes to users

@@ -29,6 +29,8 @@ type Route struct {
 	Needs users.Roles
 	// Open routes need no login.
 	Open bool
+	// Audience says who may use the route in a private network. Open routes must declare one.
+	Audience Audience
 	// Quiet marks background requests by scripts, which do not extend the session.
 	Quiet bool
 	// Localized pages exist in all of the site's languages. Their path begins with the language,
@@ -37,7 +39,7 @@ type Route struct {
 	// Spoken, if not nil, returns the language of the page's subject. It is used if the browser
 	// accepts none of the site's languages.
 	Spoken func(*Exchange) language.Tag
-	// Shared responses are the same for everyone, and are cached for two seconds.
+	// Shared responses are the same for everyone with one [Exchange.Scope], and are cached for two seconds.
 	Shared bool
 	// Query lists the API call's query parameters, separated by spaces.
 	Query string
@@ -62,6 +64,8 @@ type Exchange struct {
 	User     users.User // zero if nobody is logged in
 	// SessionID identifies the user's session or token. It is not secret.
 	SessionID string
+	// Scope holds the passes by which a visitor reads this route of a private network.
+	Scope string
 
 	server *Server
 	route  *Route

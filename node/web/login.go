@@ -20,11 +20,11 @@ import (
 // LoginRoutes are the pages on which users log in.
 func LoginRoutes() []Route {
 	return []Route{
-		{Pattern: "GET /login", Open: true, Handle: (*Exchange).showLogin},
-		{Pattern: "POST /login", Open: true, Handle: (*Exchange).logIn},
-		{Pattern: "GET /login/code", Open: true, Handle: (*Exchange).showCodeLogin},
-		{Pattern: "POST /login/code", Open: true, Handle: (*Exchange).logInByCode},
-		{Pattern: "POST /logout", Handle: (*Exchange).logOut},
+		{Pattern: "GET /login", Open: true, Audience: Anybody, Handle: (*Exchange).showLogin},
+		{Pattern: "POST /login", Open: true, Audience: Anybody, Handle: (*Exchange).logIn},
+		{Pattern: "GET /login/code", Open: true, Audience: Anybody, Handle: (*Exchange).showCodeLogin},
+		{Pattern: "POST /login/code", Open: true, Audience: Anybody, Handle: (*Exchange).logInByCode},
+		{Pattern: "POST /logout", Audience: Anybody, Handle: (*Exchange).logOut},
 	}
 }
 

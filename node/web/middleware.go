@@ -68,6 +68,9 @@ func (s *Server) serve(x *Exchange) error {
 	if err := x.authorize(); err != nil {
 		return err
 	}
+	if ok, err := x.admit(); !ok {
+		return err
+	}
 	done, err := x.awaitUpload()
 	if err != nil {
 		return err
@@ -142,7 +145,7 @@ func (s *Server) findRoute(x *Exchange) error {
 			return notFound
 		}
 		spoken := x.route.Spoken
-		x.route = &Route{Open: true, Handle: func(x *Exchange) error { return x.redirectToLanguage(spoken) }}
+		x.route = &Route{Open: true, Audience: Anybody, Handle: func(x *Exchange) error { return x.redirectToLanguage(spoken) }}
 	}
 	return nil
 }
@@ -169,6 +172,8 @@ func (x *Exchange) authorize() error {
 		return err
 	case !ok && !x.route.Open:
 		return errLoginNeeded
+	case x.lacksReadingRole():
+		return errNoReader
 	}
 	if x.route.Needs != 0 && !x.HasRole(x.route.Needs) {
 		return &Refusal{Status: http.StatusForbidden, Reason: RoleNeeded, Text: "error.role", On: x.route.Needs.String()}

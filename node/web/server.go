@@ -55,6 +55,8 @@ type Options struct {
 	ExtraConnections func() int
 	// Unnamed is set until a network has been chosen for the node.
 	Unnamed bool
+	// Private enforces each route's [Audience], also on the sites of earlier networks.
+	Private bool
 	// Practice marks every page as that of a throw-away node.
 	Practice bool
 	// Kept is the previous server's state after a restart, or nil.
@@ -98,9 +100,12 @@ func ProxiesOf(c *settings.Config) (all []netip.Prefix) {
 type Site struct {
 	Name      string         // in the log
 	Languages []language.Tag // the languages of its pages, default first
-	// Public sites have no users, sessions or cookies. They may be reached from other machines
-	// without TLS, because they receive no secrets.
+	// Public sites have no users or sessions. They may be reached from other machines without TLS,
+	// because they receive no passwords or codes.
 	Public bool
+	// Admit checks a visitor of a public site in a private network, and sets [Exchange.Scope]. If it
+	// returns false and no error, it has answered the request.
+	Admit func(*Exchange, Audience) (bool, error)
 
 	Routes []Route
 	Menu   []MenuEntry // at the head of every page
@@ -266,7 +271,11 @@ func (s *Server) readEmbedded() (err error) {
 	}
 	s.templates = map[string]*templates{}
 	for _, tag := range s.site.Languages {
-		if s.templates[tag.String()], err = s.readTemplates(&texts{all.In(tag)}); err != nil {
+		in := all.In(tag)
+		if s.o.Private {
+			in = in.Private()
+		}
+		if s.templates[tag.String()], err = s.readTemplates(&texts{in}); err != nil {
 			return err
 		}
 	}

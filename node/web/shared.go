@@ -14,7 +14,7 @@ import (
 // sharedLife and supports conditional requests (ETag).
 type sharedAnswers struct {
 	mu     sync.Mutex
-	byPath map[string]*sharedAnswer // by host, language and path
+	byPath map[string]*sharedAnswer // by scope, host, language and path
 }
 
 // sharedAnswer is a cached response. It is created before rendering, so that concurrent requests
@@ -67,7 +67,7 @@ func (s *sharedAnswers) find(path string) *sharedAnswer {
 
 // sendShared sends the cached response, rendering it first if it is stale.
 func (x *Exchange) sendShared() error {
-	k := x.server.shared.find(x.visitedHost() + " " + x.Language + x.URL.Path) // links depend on the host
+	k := x.server.shared.find(x.Scope + "\n" + x.visitedHost() + " " + x.Language + x.URL.Path) // links depend on the host
 	k.mu.Lock()
 	if time.Since(k.at) > sharedLife {
 		r := &answerRecorder{sharedAnswer: sharedAnswer{status: http.StatusOK, header: http.Header{}}}
@@ -98,7 +98,7 @@ func (x *Exchange) sendShared() error {
 	for name, values := range header {
 		h[name] = values
 	}
-	h.Set("Cache-Control", "no-cache") // browsers may keep it, but must ask whether it changed
+	x.SetCacheControl("no-cache") // browsers may keep it, but must ask whether it changed
 	h.Set("Vary", "Accept-Encoding")
 	h.Set("ETag", tag)
 	if status == http.StatusOK && strings.Contains(x.Request.Header.Get("If-None-Match"), tag) {

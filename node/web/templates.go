@@ -124,9 +124,10 @@ func (s *Server) functions(w *texts) template.FuncMap {
 	maps.Copy(parties, s.o.Genesis.Parties)
 	all := w.functions()
 	maps.Copy(all, template.FuncMap{
-		"href":  s.Href,
-		"back":  s.backLink,
-		"asset": func(name string) string { return s.Href(s.assets.path(name)) },
+		"private": func() bool { return s.o.Private },
+		"href":    s.Href,
+		"back":    s.backLink,
+		"asset":   func(name string) string { return s.Href(s.assets.path(name)) },
 		"hint": func(text string, do *problem.ToDo) template.HTML {
 			return s.hint(text, do, string(w.htmlOrKey("layout.show-all")))
 		},

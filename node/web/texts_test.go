@@ -158,7 +158,7 @@ func TestTexts(t *testing.T) {
 		}
 		for _, m := range file.Messages {
 			keys++
-			if !used[m.ID] && !used[strings.TrimSuffix(m.ID, "-hint")] {
+			if !used[m.ID] && !used[strings.TrimSuffix(m.ID, "-hint")] && !used[strings.TrimSuffix(m.ID, locale.PrivateSuffix)] {
 				t.Errorf("%s: nothing uses %q", name, m.ID)
 			}
 			if page, _, _ := strings.Cut(filepath.Base(name), "."); !strings.HasPrefix(m.ID, page+".") {

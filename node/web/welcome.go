@@ -21,9 +21,9 @@ import (
 // the node's output or files, which is issued only while there is no administrator.
 func WelcomeRoutes() []Route {
 	return []Route{
-		{Pattern: "GET /welcome", Open: true, Handle: (*Exchange).showWelcome},
-		{Pattern: "POST /welcome", Open: true, Handle: (*Exchange).prepareFirst},
-		{Pattern: "POST /welcome/factor", Open: true, Handle: (*Exchange).addFirst},
+		{Pattern: "GET /welcome", Open: true, Audience: Anybody, Handle: (*Exchange).showWelcome},
+		{Pattern: "POST /welcome", Open: true, Audience: Anybody, Handle: (*Exchange).prepareFirst},
+		{Pattern: "POST /welcome/factor", Open: true, Audience: Anybody, Handle: (*Exchange).addFirst},
 	}
 }
 

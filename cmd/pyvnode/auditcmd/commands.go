@@ -13,6 +13,6 @@ import (
 func Commands(a *cli.App) []*cobra.Command {
 	return []*cobra.Command{
 		newAuditCmd(a), newDiffCmd(a), newEvidenceCmd(a), newReceiptCmd(a),
-		newVerifyCmd(a),
+		newVerifyCmd(a), newDownloadCmd(a),
 	}
 }

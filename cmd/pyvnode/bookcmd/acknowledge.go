@@ -2,17 +2,20 @@ package bookcmd
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/access/audience"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/localapi"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
+	"pyvnode/node/records"
 )
 
 func newBookAcknowledgeCmd(a *cli.App) *cobra.Command {
@@ -35,6 +38,9 @@ the gift.
 		if t.Letterhead.Public = strings.TrimSuffix(public, "/"); public == "" {
 			t.Letterhead.Public = publicPages(ctx, a)
 		}
+		if t.Letterhead.MembersOnly, err = isForMembers(ctx, a, t.Books, args[0]); err != nil {
+			return nil, err
+		}
 		out, err := operations.Acknowledge.Run(ctx, a.Caller().Showing(p), t, books.TraceQuestion{BookQuestion: books.BookQuestion{Book: args[0]}, Ref: args[1]})
 		if err == nil {
 			out.Language = spoken
@@ -56,4 +62,22 @@ func publicPages(ctx context.Context, a *cli.App) (address string) {
 		return err
 	})
 	return address
+}
+
+// isForMembers reports whether donors cannot read a book. In a private network it assumes so unless
+// the running node says otherwise.
+func isForMembers(ctx context.Context, a *cli.App, held books.Reader, book string) (bool, error) {
+	if g, _ := records.OwnGenesis(a.Config.Data()); g == nil || !g.Private { // an entry file needs no data directory
+		return false, nil
+	}
+	b, err := held.Balance(ctx, books.BookQuestion{Book: book}, nil)
+	if err != nil {
+		return false, err
+	}
+	var all []audience.ListedSubject
+	_ = a.WithClient(ctx, func(c *localapi.Client) (err error) { // the letter can do without
+		all, err = localapi.Audiences(ctx, c)
+		return err
+	})
+	return !slices.ContainsFunc(all, func(s audience.ListedSubject) bool { return s.ID == b.ID && s.Audience == audience.Everyone }), nil
 }

@@ -432,11 +432,11 @@ func (v *voteCommand) inMeeting(ctx context.Context, c *casting.Client, p *casti
 // learnNetwork accepts the network that the node reports, if it matches the card's link or the voter
 // confirms it.
 func (v *voteCommand) learnNetwork(ctx context.Context, c *casting.Client) error {
-	p, err := c.Ballot(ctx, ledger.Hash{}, v.card.Ballot)
+	g, err := c.Genesis(ctx, v.card.Ballot)
 	if err != nil {
 		return err
 	}
-	network := p.Genesis.Network()
+	network := g.Network()
 	otherNetwork := &terminal.Failure{Code: terminal.ExitBad, Reason: "other-network", Message: "the node and the card belong to different networks; nothing was signed", Hint: "ask another node"}
 	if prefix := v.card.NetworkPrefix; len(prefix) > 0 {
 		if !bytes.HasPrefix(network[:], prefix) {
@@ -445,7 +445,7 @@ func (v *voteCommand) learnNetwork(ctx context.Context, c *casting.Client) error
 		v.card.Network = network
 		return nil
 	}
-	v.Talk("The node says that its network is %q, %v. You gave nothing to compare that with.", p.Genesis.Name, network)
+	v.Talk("The node says that its network is %q, %v. You gave nothing to compare that with.", g.Name, network)
 	if !v.yes && v.asker != nil {
 		ok, err := v.asker.Yes(ctx, "Is that the network on the card?")
 		if err != nil {

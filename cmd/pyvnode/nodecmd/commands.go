@@ -17,6 +17,6 @@ func Commands(a *cli.App) []*cobra.Command {
 		newConfigCmd(a), newAddressCmd(a), newLogoCmd(a), newStatusCmd(a),
 		newConfirmOnlyCopyCmd(a), newDoctorCmd(a), newPeersCmd(a), newInviteCmd(a), newLinksCmd(a),
 		newFrontierCmd(a), newLogLevelCmd(a), newJournalCmd(a), newBenchCmd(a),
-		newBackupCmd(a), newRestoreCmd(a),
+		newBackupCmd(a), newRestoreCmd(a), newAudienceCmd(a), newMemberLinkCmd(a),
 	}
 }

@@ -35,6 +35,7 @@ const (
 	fieldName     = "name"
 	fieldState    = "state"
 	fieldKey      = "key"
+	fieldSalt     = "salt"
 	fieldSubject  = "subject"
 	fieldAudience = "audience"
 
@@ -46,9 +47,9 @@ const (
 )
 
 // SetLink publishes the key of this party's member link, and thereby revokes its previous link. A
-// nil key only revokes.
-func SetLink(ctx context.Context, w records.Writer, key ed25519.PublicKey) error {
-	return write(ctx, w, nil, fieldAction, actionLink, fieldKey, hex.EncodeToString(key))
+// nil key only revokes. The node derives the link from the salt and its own key.
+func SetLink(ctx context.Context, w records.Writer, key ed25519.PublicKey, salt string) error {
+	return write(ctx, w, nil, fieldAction, actionLink, fieldKey, hex.EncodeToString(key), fieldSalt, salt)
 }
 
 // SetAudience records this party's choice for a subject that it owns.

@@ -25,6 +25,8 @@ type State struct {
 	Links map[ledger.Origin]ed25519.PublicKey
 	// Peers is true for the peers to which this node serves a private ledger.
 	Peers map[peer.ID]bool
+	// Salts has the salt of each of those links; see [SetLink].
+	Salts map[ledger.Origin]string
 
 	own       ledger.Origin
 	genesis   *ledger.Genesis
@@ -56,6 +58,7 @@ func (s *State) IsParty(key ledger.Origin) bool { return s.genesis.Names(key) &&
 func Read(ctx context.Context, r *records.Reader) (*State, error) {
 	s := &State{
 		Links:     map[ledger.Origin]ed25519.PublicKey{},
+		Salts:     map[ledger.Origin]string{},
 		genesis:   r.Genesis(),
 		frozen:    map[ledger.Origin]bool{},
 		observers: map[ledger.Origin]Observer{},
@@ -118,7 +121,7 @@ func (s *State) apply(h *ledger.Header, r *record.Record, frozen bool) {
 	case actionLink:
 		delete(s.Links, h.Origin)
 		if key, err := hex.DecodeString(records.TextField(r, fieldKey)); err == nil && len(key) == ed25519.PublicKeySize && mayGrant {
-			s.Links[h.Origin] = key
+			s.Links[h.Origin], s.Salts[h.Origin] = key, records.TextField(r, fieldSalt)
 		}
 	case authority.ActionAudience:
 		if subject, err := record.ParseContentID(records.TextField(r, fieldSubject)); err == nil {

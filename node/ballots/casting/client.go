@@ -38,15 +38,23 @@ type Client struct {
 	to   peer.AddrInfo
 	// here handles requests in this process. It is nil for a remote node.
 	here   func(raw []byte) *Answer
-	papers *paperCache // nil for a remote node
+	papers *paperCache                 // nil for a remote node
+	proofs map[election.CardKey][]byte // see [Client.Hold]
 }
 
 // Client returns an in-process client for a voter who reaches the node other than by [ProtocolID],
 // for example through a web page. The same limits apply to their address. It need not be closed.
+// It bypasses the [Gate], so the caller must have admitted the voter.
 func (s *Server) Client(from netip.Addr) *Client {
 	return &Client{papers: &s.papers, here: func(raw []byte) (a *Answer) {
-		_ = s.exchange(p2p.AddressIn(from), func() (*Request, *Refusal) { return readRequest(bytes.NewReader(raw)) },
-			func(answer *Answer) error { a = answer; return nil })
+		read := func() (*Request, *Refusal) {
+			q, refused := readRequest(bytes.NewReader(raw))
+			if refused == nil {
+				q.inProcess = true
+			}
+			return q, refused
+		}
+		_ = s.exchange(p2p.AddressIn(from), read, func(answer *Answer) error { a = answer; return nil })
 		return a
 	}}
 }
@@ -63,7 +71,7 @@ func Dial(ctx context.Context, to peer.AddrInfo) (*Client, error) {
 	if err := h.Connect(ctx, to); err != nil {
 		return nil, errors.Join(&p2p.UnreachableError{Peer: to, Err: err}, h.Close())
 	}
-	return &Client{host: h, to: to}, nil
+	return &Client{host: h, to: to, proofs: map[election.CardKey][]byte{}}, nil
 }
 
 // Close ends the connection.
@@ -157,22 +165,37 @@ func (c *Client) Card(ctx context.Context, network ledger.Hash, id record.Conten
 // tries each version.
 func (c *Client) CardOf(ctx context.Context, network ledger.Hash, id record.ContentID, code election.Code) (*Paper, ed25519.PrivateKey, error) {
 	key := code.CardKey(network, id)
+	c.Hold(key)
 	p, err := c.Card(ctx, network, id, election.CardKeyOf(key))
-	if err != nil || p.Registration != nil {
+	var versions []record.ContentID
+	switch private := refusedAs(err, RefusedNotRegistered); {
+	case private != nil:
+		versions = private.Versions
+	case err != nil || p.Registration != nil:
 		return p, key, err
+	default:
+		versions = append(slices.Clone(p.Definition.Amends), p.Definition.ID)
 	}
-	for _, other := range append(slices.Clone(p.Definition.Amends), p.Definition.ID) {
+	for _, other := range versions {
 		if other == id {
 			continue
 		}
 		older := code.CardKey(network, other)
+		c.Hold(older)
 		// Start from the ballot that the key derives from: its secrecy is the one to keep.
 		q, err := c.Card(ctx, network, other, election.CardKeyOf(older))
-		if err != nil || q.Registration != nil && q.Definition.ID == p.Definition.ID {
-			return q, older, err
+		if refusedAs(err, RefusedNotRegistered) != nil {
+			continue
+		}
+		if err != nil {
+			return nil, older, err
+		}
+		d := q.Definition
+		if q.Registration != nil && d.ID == versions[len(versions)-1] && (d.ID == id || slices.Contains(d.Amends, id)) {
+			return q, older, nil
 		}
 	}
-	return p, key, nil
+	return p, key, err
 }
 
 // Item requests the latest item of a meeting, and the same card in it. It verifies that the item is as
@@ -194,7 +217,11 @@ func (c *Client) Item(ctx context.Context, meeting *Paper, card election.CardKey
 func (c *Client) paper(ctx context.Context, network ledger.Hash, id record.ContentID, card *election.CardKey) (*Paper, error) {
 	var first *Paper
 	for asked := id; ; {
-		a, err := c.request(ctx, &Request{Ballot: asked, Card: card, Rules: election.ProofRulesVersion})
+		q := &Request{Ballot: asked, Card: card, Rules: election.ProofRulesVersion}
+		if card != nil {
+			q.Proof = c.proofs[*card]
+		}
+		a, err := c.request(ctx, q)
 		if err != nil {
 			return nil, err
 		}

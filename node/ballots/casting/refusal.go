@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"pyvnode/ledger/record"
 	"pyvnode/node/problem"
 	"pyvnode/p2p"
 )
@@ -38,16 +39,19 @@ const (
 	RefusedCounting      RefusalReason = "count-started"    // enough trustees have named the sum to decrypt
 	RefusedSecrecy       RefusalReason = "secrecy-weakened" // by an amendment of the card's ballot
 	RefusedRules         RefusalReason = "old-program"      // the client does not support the ballot's rules
+	RefusedPrivate       RefusalReason = "members-only"     // the client has not proved that it holds a card
 )
 
 // Refusal explains why a node rejected a request.
 type Refusal struct {
 	Reason  RefusalReason `json:"reason"`
 	Message string        `json:"message"`
+	// Versions lists the IDs that cards of a private ballot can derive from, if this one is not registered.
+	Versions []record.ContentID `json:"versions,omitempty"`
 }
 
 func refuse(reason RefusalReason, format string, args ...any) *Refusal {
-	return &Refusal{reason, fmt.Sprintf(format, args...)}
+	return &Refusal{Reason: reason, Message: fmt.Sprintf(format, args...)}
 }
 
 // refusals holds, for each reason, the class of the problem and what the voter can do.
@@ -77,6 +81,7 @@ var refusals = map[RefusalReason]struct {
 	RefusedCannot:        {problem.ClassUnreachable, "try again later, or at another node", ""},
 	RefusedCounting:      {problem.ClassDenied, "nothing that is sent now counts; ask the election office why voting ended", ""},
 	RefusedSecrecy:       {problem.ClassDenied, "do not vote with this card; ask the election office for a new ballot and a new card", ""},
+	RefusedPrivate:       {problem.ClassDenied, "use a card of this ballot, with the newest program or in a browser", ""},
 	RefusedRules:         {problem.ClassUsage, "", ""},
 }
 

@@ -30,6 +30,7 @@ type Options struct {
 	Host     host.Host
 	Genesis  *ledger.Genesis
 	Counts   Counts
+	Gate     Gate // nil in a public network
 	Vouching records.Vouching
 	Entry    func(context.Context, store.Ref) (*ledger.Entry, error)
 	Writer   records.Writer // appends to the node's own log
@@ -145,7 +146,11 @@ func (s *Server) serveStream(stream network.Stream) error {
 	read := func() (*Request, *Refusal) {
 		_ = stream.SetReadDeadline(time.Now().Add(requestTime))
 		defer func() { _ = stream.CloseRead() }()
-		return readRequest(stream)
+		q, refused := readRequest(stream)
+		if refused == nil {
+			q.client = stream.Conn().RemotePeer()
+		}
+		return q, refused
 	}
 	return s.exchange(p2p.AddressOf(stream.Conn()), read, func(a *Answer) error { return s.send(stream, a) })
 }
@@ -193,6 +198,9 @@ func (s *Server) answer(q *Request, from p2p.Address, waits func() bool) *Answer
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, workTime)
 	defer cancel()
+	if refused := s.admit(ctx, q); refused != nil {
+		return &Answer{Refused: refused}
+	}
 	held, err := s.opts.Counts.Held(ctx, q.Ballot, q.Card)
 	var busy *livetally.BusyError
 	switch {
@@ -302,6 +310,11 @@ func (s *Server) check(q *Request, h *Held) (*ballot, *Refusal) {
 	if own := s.opts.Genesis.Network(); st.Network != own {
 		return nil, refuse(RefusedNetwork, "the statement is for network %s, and this is %s (%q)", st.Network.Beside(own), own.Beside(st.Network), s.opts.Genesis.Name)
 	}
+	signed := sync.OnceValue(func() bool { return st.Check(*q.Card) })
+	forged := &Refusal{Reason: RefusedSignature, Message: "the statement's signature does not match the card"}
+	if s.opts.Gate != nil && !signed() { // the other refusals describe the card's registration
+		return nil, forged
+	}
 	b, err := readBallot(h.Definition, h.Open, h.Registration, s.eventOf)
 	switch {
 	case err != nil:
@@ -310,8 +323,8 @@ func (s *Server) check(q *Request, h *Held) (*ballot, *Refusal) {
 		return nil, refuse(RefusedNotRegistered, "no registration of this ballot that the node holds names the card %v", q.Card)
 	case b.registration.ID != st.Reg:
 		return nil, refuse(RefusedOtherReg, "the statement is for registration %v, and the card's newest is %v", st.Reg, b.registration.ID)
-	case !st.Check(*q.Card):
-		return nil, refuse(RefusedSignature, "the statement's signature does not match the card")
+	case !signed():
+		return nil, forged
 	}
 	return b, nil
 }

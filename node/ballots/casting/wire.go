@@ -7,6 +7,8 @@ import (
 	"io"
 	"slices"
 
+	"github.com/libp2p/go-libp2p/core/peer"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/jsonlimit"
@@ -41,6 +43,11 @@ type Request struct {
 	// Rules is the newest version of the ballot rules that the client supports. If omitted, it is
 	// [election.RulesVersion].
 	Rules int `json:"rules,omitempty"`
+	// Proof is the card's signature of [proofText]. Only private networks check it.
+	Proof []byte `json:"proof,omitempty"`
+
+	client    peer.ID // who sent it over a stream
+	inProcess bool    // see [Server.Client]
 }
 
 // mostBytes returns the request's size limit.

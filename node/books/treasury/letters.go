@@ -32,6 +32,8 @@ var letterTexts = sync.OnceValue(func() *locale.Catalogue {
 type Letterhead struct {
 	Logo   string // the bytes of a PNG, or ""; a string keeps [Treasury] comparable
 	Public string // the address of the public pages; "" for none
+	// MembersOnly means that donors cannot read the book, so letters do not refer to its pages.
+	MembersOnly bool
 }
 
 // letter formats a letter to a donor. Without a language it uses English, with dates and amounts in
@@ -73,7 +75,7 @@ func (l letter) notes(tag language.Tag, sentences ...string) []string {
 // Link returns the address at which the donor can follow the gift, or "" without public pages. The
 // gift's ID is in the fragment, which browsers do not send.
 func (a *Acknowledged) Link() string {
-	if a.head.Public == "" {
+	if a.head.Public == "" || a.head.MembersOnly {
 		return ""
 	}
 	return fmt.Sprintf("%s/%v/books/%v/my-gift#%v", a.head.Public, cmp.Or(a.Language, language.English), a.ID, a.Gift.ID)
@@ -144,6 +146,10 @@ func (a *Acknowledged) Page() *paper.Page {
 	add("reference", g.Ref)
 	add("content-id", g.ID.String())
 	add("follow", a.Link())
-	p.Notes = l.notes(a.Language, l.say("thanks"), l.say("public"))
+	notes := []string{l.say("thanks")}
+	if !a.head.MembersOnly {
+		notes = append(notes, l.say("public"))
+	}
+	p.Notes = l.notes(a.Language, notes...)
 	return p
 }

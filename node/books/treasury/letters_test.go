@@ -12,6 +12,14 @@ import (
 	"pyvnode/node/text/locale/localetest"
 )
 
+func TestLetterOmitsPagesOfMembersBook(t *testing.T) {
+	t.Parallel()
+	letter := &Acknowledged{Gift: books.BookTransaction{Moves: []books.BookMove{{}}}, head: Letterhead{Public: "https://example.org", MembersOnly: true}}
+	if p := letter.Page(); p.Scan != "" || strings.Contains(strings.Join(p.Notes, " "), "public") {
+		t.Errorf("the letter links to %q, and says %q", p.Scan, p.Notes)
+	}
+}
+
 // TestLetters: donors get letters in their language, with dates and amounts as it writes them.
 func TestLetters(t *testing.T) {
 	t.Parallel()

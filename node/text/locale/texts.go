@@ -42,6 +42,16 @@ func (c *Catalogue) In(tag language.Tag) *Texts {
 type Texts struct {
 	*Format
 	localizer *i18n.Localizer
+	private   bool
+}
+
+// PrivateSuffix ends the key of a message that replaces another one in a private network.
+const PrivateSuffix = "-private"
+
+// Private returns the messages for a private network. They prefer keys with [PrivateSuffix], and
+// call the ledger the shared record.
+func (t *Texts) Private() *Texts {
+	return &Texts{Format: t.Format, localizer: t.localizer, private: true}
 }
 
 // HTML renders a message as HTML. pairs are alternating names and values; show formats each value
@@ -87,5 +97,14 @@ func (t *Texts) localize(key string, pairs []any, show func(any) string) (string
 		data[name] = show(pairs[i+1])
 	}
 	c.TemplateData = data
-	return t.localizer.Localize(c)
+	if !t.private {
+		return t.localizer.Localize(c)
+	}
+	variant := *c
+	variant.MessageID += PrivateSuffix
+	if text, err := t.localizer.Localize(&variant); err == nil {
+		return text, nil
+	}
+	text, err := t.localizer.Localize(c)
+	return strings.ReplaceAll(text, "public record", "shared record"), err
 }

@@ -85,10 +85,14 @@ export class Attendee {
     this.meeting = paper.ballot;
     this.page.fill('[data-meeting-title]', () => [bdi(paper.definition.title)]);
     for (const link of this.root.querySelectorAll('a[data-results]')) link.setAttribute('href', `${link.getAttribute('data-results')}/elections/${this.meeting}`);
-    const address = `${this.box.api}meetings/${this.meeting}?language=${document.documentElement.lang}`;
+    let pass = this.box.passOf(keys.card);
+    const address = () => `${this.box.api}meetings/${this.meeting}?language=${document.documentElement.lang}${pass && `&pass=${pass}`}`;
+    const renew = async () => {
+      for (const { keys: { card } } of this.cards) await this.box.renew(card).then(() => (pass = this.box.passOf(card)), () => {});
+    };
     // A member who is absent follows every change, to notice that staff have checked them in.
-    const next = () => (this.cards.some(({ membership }) => !membership.present) ? { address: `${address}&view=door`, pause: absentPause } : { address, pause: 0 });
-    followHall(next, (hall) => this.update(hall), (connected) => (this.part('[data-offline]').hidden = connected));
+    const next = () => (this.cards.some(({ membership }) => !membership.present) ? { address: `${address()}&view=door`, pause: absentPause } : { address: address(), pause: 0 });
+    followHall(next, (hall) => this.update(hall), (connected) => (this.part('[data-offline]').hidden = connected), renew);
     return undefined;
   }
 

@@ -15,8 +15,12 @@ export class BallotBox {
   /**
    * @param {string} api the path of the API, ending in a slash
    * @param {string} network
+   * @param {{remember: boolean}} [login] set in a private network; see logIn
    */
-  constructor(api, network) {
+  constructor(api, network, login) {
+    this.login = login;
+    /** @type {Map<string, {printed: string, keys?: Found['keys'], pass?: string}>} by the card's public key */
+    this.holders = new Map();
     this.api = api;
     this.network = network;
   }
@@ -31,7 +35,7 @@ export class BallotBox {
     const controller = new AbortController();
     const timer = setTimeout(() => controller.abort(), timeout);
     try {
-      const response = await fetch(this.api + path, { ...options, credentials: 'omit', signal: controller.signal });
+      const response = await fetch(this.api + path, { credentials: 'omit', ...options, signal: controller.signal });
       const body = await response.json();
       if (!response.ok) throw new Refused(body.error.reason);
       return body;
@@ -53,6 +57,7 @@ export class BallotBox {
    */
   async lookUp(code, printed) {
     const keys = cardKey(code, this.network, printed);
+    if (this.login) this.holders.set(keys.card, { printed, keys });
     return { printed, keys, paper: await this.paper(printed, keys.card) };
   }
 
@@ -62,8 +67,35 @@ export class BallotBox {
    * @param {string} card
    * @returns {Promise<any>}
    */
-  paper(ballot, card) {
-    return this.request(`cards/${ballot}/${card}`);
+  async paper(ballot, card) {
+    const path = `cards/${ballot}/${card}`;
+    if (!this.login) return this.request(path);
+    try {
+      if (this.passOf(card)) return await this.request(`${path}?pass=${this.passOf(card)}`);
+    } catch (error) {
+      if (!(error instanceof Refused) || error.message !== 'members-only') throw error;
+    }
+    await this.renew(card);
+    return this.request(`${path}?pass=${this.passOf(card)}`);
+  }
+
+  /**
+   * @param {string} card
+   * @returns {string} the card's pass in a private network, or ''
+   */
+  passOf(card) {
+    return this.holders.get(card)?.pass ?? '';
+  }
+
+  /**
+   * renew gets a new pass for a card that was looked up in a private network.
+   * @param {string} card
+   */
+  async renew(card) {
+    const holder = this.holders.get(card);
+    if (!holder?.keys || !this.login) return;
+    const { logIn } = await import('./pass.js');
+    holder.pass = await logIn(this, holder.keys, holder.printed, this.login.remember);
   }
 
   /**

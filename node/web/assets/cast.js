@@ -19,7 +19,7 @@ const all = (selector) => [...root.querySelectorAll(selector)];
 const fill = (selector, content) => all(selector).forEach((place) => place.replaceChildren(...content()));
 const { network } = root.dataset;
 const atDesk = 'desk' in root.dataset;
-const box = new BallotBox(root.dataset.api, network);
+const box = new BallotBox(root.dataset.api, network, 'private' in document.documentElement.dataset ? { remember: !atDesk } : undefined);
 const guardTime = 1000; // ms in which Send ignores taps, so that a double tap on Review cannot send
 
 let step = 'card';
@@ -130,7 +130,7 @@ async function join(shared) {
   for (const { code, printed: other } of shared ? [] : keptCards()) {
     if (code === arriving.code) continue;
     const found = await box.lookUp(code, other).catch((error) => {
-      if (error.message !== 'not-registered' && error.message !== 'no-such-ballot') throw error;
+      if (!['not-registered', 'no-such-ballot', 'card-replaced', 'withdrawn'].includes(error.message)) throw error;
     });
     if (found?.paper.ballot === arriving.found.paper.ballot && !found.paper.ended) cards.push({ code, found });
   }
@@ -165,6 +165,7 @@ function abandon() {
 
 // forget drops everything that a shared device could vote with, or show of a secret vote.
 function forget() {
+  for (const holder of box.holders.values()) holder.keys = undefined;
   keys = keys && { card: keys.card };
   sealer?.end();
   sealer = undefined;

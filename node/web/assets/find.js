@@ -29,7 +29,7 @@ export function looksFor(root, lookUp) {
 // rowsOf returns the rows that a number names. The address takes the first bits of its hash.
 export async function rowsOf(address, bits, number) {
   const hash = sha256(utf8(number));
-  const answer = await fetch(address + binary(hash).slice(0, bits), { credentials: 'omit' });
+  const answer = await fetch(address + binary(hash).slice(0, bits), { credentials: 'private' in document.documentElement.dataset ? 'same-origin' : 'omit' });
   if (answer.status === 404) location.reload(); // there is more than before
   if (!answer.ok) throw new Error(answer.status);
   const { rows } = await answer.json();

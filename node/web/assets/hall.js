@@ -24,9 +24,10 @@ const retryPause = 1500; // ms, on average
  * @param {() => {address: string, pause: number}} next the next long poll, and the time to let pass after its answer
  * @param {(hall: Hall) => void} update
  * @param {(connected: boolean) => void} connection
+ * @param {() => Promise<void>} [renew] replaces an expired pass in a private network
  * @returns {Promise<never>}
  */
-export async function followHall(next, update, connection) {
+export async function followHall(next, update, connection, renew) {
   let request = new AbortController();
   /** @type {boolean} */
   let interrupted;
@@ -50,7 +51,7 @@ export async function followHall(next, update, connection) {
     const timer = setTimeout(() => request.abort(), timeout);
     /** @type {Hall | undefined} */
     const hall = await fetch(`${address}&after=${encodeURIComponent(tag)}`, { credentials: 'omit', signal: request.signal })
-      .then((response) => (response.ok ? response.json() : undefined)).catch(() => undefined);
+      .then((response) => (response.ok ? response.json() : response.status === 403 ? renew?.() : undefined)).catch(() => undefined);
     clearTimeout(timer);
     if (hall) {
       connection(true);

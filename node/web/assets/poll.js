@@ -6,7 +6,7 @@ const every = 10_000; // ms
 
 async function renew(part) {
   if (document.hidden || part.contains(document.activeElement)) return;
-  const answer = await fetch(location.pathname, { credentials: 'omit' });
+  const answer = await fetch(location.pathname, { credentials: 'private' in document.documentElement.dataset ? 'same-origin' : 'omit' });
   if (!answer.ok) return;
   const page = document.createElement('template');
   fragment(page, await answer.text());

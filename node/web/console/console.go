@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/text/language"
 
+	"pyvnode/ledger/record"
 	"pyvnode/node/access/journal"
 	"pyvnode/node/books/disclosure"
 	"pyvnode/node/health"
@@ -34,6 +35,7 @@ import (
 	"pyvnode/node/web/console/members"
 	"pyvnode/node/web/console/network"
 	"pyvnode/node/web/console/peoplefile"
+	"pyvnode/node/web/console/readers"
 	"pyvnode/node/web/console/site"
 	"pyvnode/node/web/console/tasklist"
 	"pyvnode/node/web/console/votes"
@@ -51,6 +53,7 @@ type Node interface {
 	home.Node
 	meetings.Node
 	network.Node
+	readers.Node
 	site.Node
 	tasklist.Node
 	votes.Node
@@ -82,7 +85,7 @@ type console struct {
 var files = []fs.FS{
 	site.Files, ballotpage.Files, ballotform.Files, tasklist.Files, peoplefile.Files,
 	home.Files, votes.Files, meetings.Files, members.Files, books.Files,
-	mailpages.Files, network.Files, explorer.Files, admin.Files,
+	mailpages.Files, network.Files, explorer.Files, admin.Files, readers.Files,
 }
 
 // Listen opens the console's listener. Call [web.Server.Serve] to handle requests.
@@ -101,7 +104,7 @@ func Listen(ctx context.Context, w web.Options, o Options) (*web.Server, error) 
 
 	server, err := web.Listen(ctx, w, web.Site{
 		Name: "console", Languages: []language.Tag{language.English}, Files: files, Functions: templateFunctions,
-		Routes: c.routes, Menu: menu(), Find: "/find", Sections: sections, Bare: []string{"start"}, TaskPages: taskPages,
+		Routes: c.routes, Menu: menu(w.Private), Find: "/find", Sections: sections, Bare: []string{"start"}, TaskPages: taskPages,
 		Close: func() error {
 			searches.Stop()
 			return c.site.Vault.Lock()
@@ -128,6 +131,7 @@ func assemble(w web.Options, o Options, searches *records.Searches) console {
 	editor := &ballotform.Editor{Site: s}
 	tasks := &tasklist.Lister{Site: s, Node: o.Node, Ballots: ballots, Mail: o.Mail}
 	treasuries := &bookpage.Treasuries{Site: s, Disclosures: o.Disclosures}
+	treasuries.HidesBook = func(ctx context.Context, id record.ContentID) bool { return o.Node.Visitors().HidesBook(ctx, id) }
 
 	homePages := &home.Handlers{Site: s, Node: o.Node, Users: w.Users, Ballots: ballots, Tasks: tasks, Treasuries: treasuries}
 	votePages := &votes.Handlers{Site: s, Node: o.Node, Ballots: ballots, Editor: editor, Tasks: tasks, Mail: o.Mail}
@@ -139,6 +143,7 @@ func assemble(w web.Options, o Options, searches *records.Searches) console {
 	explorerPages := &explorer.Handlers{Site: s, Node: o.Node, Feed: live, Tail: o.Tail, Searches: searches}
 	adminPages := &admin.Handlers{Site: s, Node: o.Node, Users: w.Users, Settings: o.Settings}
 	jsonAPI := &api.Handlers{Site: s, Node: o.Node, Users: w.Users, Feed: live, Searches: searches, Mail: o.Mail, Deriver: o.Deriver}
+	readerPages := &readers.Handlers{Site: s, Node: o.Node}
 
 	// Subjects do not import each other. These are the only links between them.
 	homePages.SettingUp = networkPages.SettingUp
@@ -147,7 +152,7 @@ func assemble(w web.Options, o Options, searches *records.Searches) console {
 
 	routes := slices.Concat(
 		[]web.Route{web.AssetsRoute}, web.LoginRoutes(), web.WelcomeRoutes(), s.Routes(), redirectRoutes(),
-		homePages.Routes(), votePages.Routes(), meetingPages.Routes(), memberPages.Routes(), bookPages.Routes(),
+		homePages.Routes(), votePages.Routes(), meetingPages.Routes(), memberPages.Routes(), bookPages.Routes(), readerPages.Routes(),
 		mailPages.Routes(), networkPages.Routes(), explorerPages.Routes(), adminPages.Routes(), jsonAPI.Routes(),
 	)
 	return console{site: s, feed: live, home: homePages, routes: s.WithUnlocking(routes)}

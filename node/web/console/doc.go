@@ -19,6 +19,7 @@
 //	books       bookkeeping
 //	mail        email
 //	network     set-up, parties, peers and addresses
+//	readers     audiences and the member link
 //	explorer    records, live view and audits
 //	admin       users, settings and backups
 //	api         the JSON API

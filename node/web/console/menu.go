@@ -1,13 +1,15 @@
 package console
 
 import (
+	"slices"
+
 	"pyvnode/node/access/users"
 	"pyvnode/node/web"
 )
 
 // menu returns the navigation: first what people come to do, then the pages about the node.
-func menu() []web.MenuEntry {
-	return []web.MenuEntry{
+func menu(private bool) []web.MenuEntry {
+	all := []web.MenuEntry{
 		{Page: "overview", Path: "/", Text: "menu.home", Icon: "home"},
 		{Page: "votes", Path: "/votes", Owns: "/elections", Text: "menu.votes", Icon: "vote", Needs: users.Officer | users.Desk},
 		{Page: "books", Path: "/books", Text: "menu.books", Icon: "book", Needs: users.Treasurer},
@@ -20,6 +22,10 @@ func menu() []web.MenuEntry {
 			{Page: "administration", Path: "/administration", Needs: users.Admin},
 		}},
 	}
+	if private {
+		all = slices.Insert(all, len(all)-1, web.MenuEntry{Page: "readers", Path: "/readers", Icon: "eye", Needs: users.Officer | users.Treasurer})
+	}
+	return all
 }
 
 // sections maps a page to its menu entry, if its path does not begin with that of the entry.

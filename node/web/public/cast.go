@@ -34,6 +34,7 @@ type BallotBox interface {
 // castingServer serves the page on which cards vote.
 type castingServer struct {
 	*web.Server
+	guard
 	node Node
 	box  BallotBox
 }
@@ -41,9 +42,9 @@ type castingServer struct {
 // ListenForVotes serves the page on which voters vote with a card. Their browsers sign the votes. The rules and limits
 // are those of package casting.
 func ListenForVotes(ctx context.Context, w web.Options, o Options, box BallotBox) (*web.Server, error) {
-	s := &castingServer{node: o.Node, box: box}
+	s := &castingServer{guard: guard{o.Gate}, node: o.Node, box: box}
 	var err error
-	s.Server, err = web.Listen(ctx, w, web.Site{Name: "casting page", Public: true, Languages: locale.Languages(), Routes: s.routes(), Files: []fs.FS{files}})
+	s.Server, err = web.Listen(ctx, w, web.Site{Name: "casting page", Public: true, Admit: s.admit, Languages: locale.Languages(), Routes: s.routes(), Files: []fs.FS{files}})
 	return s.Server, err
 }
 
@@ -51,18 +52,18 @@ func ListenForVotes(ctx context.Context, w web.Options, o Options, box BallotBox
 func CastingRoutes() []web.Route { return new(castingServer).routes() }
 
 func (s *castingServer) routes() []web.Route {
-	return []web.Route{
+	return slices.Concat(s.loginRoutes(), []web.Route{
 		web.AssetsRoute,
-		{Pattern: "GET /{$}", Open: true, Localized: true, Shared: true, Spoken: s.languageOfVoters, Handle: s.showCast},
-		{Pattern: "GET " + DeskTablet, Open: true, Localized: true, Shared: true, Camera: true, Spoken: s.languageOfVoters, Handle: s.showCastAtDesk},
-		{Pattern: "GET /" + ballots.OwnCardPage, Open: true, Localized: true, Shared: true, Spoken: s.languageOfVoters, Handle: s.showOwnCard},
-		{Pattern: "GET /meetings/{ballot}", Open: true, Localized: true, Shared: true, Spoken: s.languageOfVoters, Handle: s.showProjector},
-		{Pattern: "GET /api/v1/meetings/{ballot}", Open: true, Query: "after language view", Handle: s.sendHall},
-		{Pattern: "GET /api/v1/ballots", Open: true, Shared: true, Handle: s.sendBallots},
-		{Pattern: "GET /api/v1/ballots/{ballot}", Open: true, Handle: s.sendBallot},
-		{Pattern: "GET /api/v1/cards/{ballot}/{card}", Open: true, Handle: s.sendCard},
-		{Pattern: "POST /api/v1/votes", Open: true, Handle: s.takeVote},
-	}
+		{Pattern: "GET /{$}", Open: true, Audience: web.Anybody, Localized: true, Shared: true, Spoken: s.languageOfVoters, Handle: s.showCast},
+		{Pattern: "GET " + DeskTablet, Open: true, Audience: web.Anybody, Localized: true, Shared: true, Camera: true, Spoken: s.languageOfVoters, Handle: s.showCastAtDesk},
+		{Pattern: "GET /" + ballots.OwnCardPage, Open: true, Audience: web.Anybody, Localized: true, Shared: true, Spoken: s.languageOfVoters, Handle: s.showOwnCard},
+		{Pattern: "GET /meetings/{ballot}", Open: true, Audience: web.OfBallot, Localized: true, Shared: true, Spoken: s.languageOfVoters, Handle: s.showProjector},
+		{Pattern: "GET /api/v1/meetings/{ballot}", Open: true, Audience: web.OfBallot, Query: "after language view", Handle: s.sendHall},
+		{Pattern: "GET /api/v1/ballots", Open: true, Audience: web.Anybody, Shared: true, Handle: s.sendBallots},
+		{Pattern: "GET /api/v1/ballots/{ballot}", Open: true, Audience: web.OfBallot, Handle: s.sendBallot},
+		{Pattern: "GET /api/v1/cards/{ballot}/{card}", Open: true, Audience: web.OfBallot, Handle: s.sendCard},
+		{Pattern: "POST /api/v1/votes", Open: true, Audience: web.Anybody, Handle: s.takeVote},
+	})
 }
 
 // castData is what the page "cast" shows. Its script asks for everything that depends on the card.
@@ -89,6 +90,7 @@ func (s *castingServer) showPage(x *web.Exchange, desk bool) error {
 		return err
 	}
 	g := s.node.Ledger().Genesis()
+	s.hideTitles(x, open)
 	links := linksFor(x, s.node)
 	data := castData{Network: g.Network(), Quorum: g.Quorum, Refused: casting.Reasons(), Others: links.partners, Desk: desk, Ballots: open}
 	data.Public = links.public

@@ -3,10 +3,12 @@ package public
 import (
 	"context"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/node/books"
 	"pyvnode/node/web"
 	"pyvnode/node/web/published"
 )
@@ -42,6 +44,17 @@ func (s *server) openCaches() {
 	s.books = &countCache[published.PublishedBook]{s: s, making: making, all: map[string]*cachedCount[published.PublishedBook]{}, count: func(ctx context.Context, id string) (*published.PublishedBook, error) {
 		return published.PublishBook(ctx, s.node.Books(), id)
 	}}
+	s.redacted = &countCache[published.PublishedBook]{s: s, making: making, all: map[string]*cachedCount[published.PublishedBook]{}, count: s.publishRedacted}
+}
+
+// publishRedacted returns a book without the motions that are for members.
+func (s *server) publishRedacted(ctx context.Context, id string) (*published.PublishedBook, error) {
+	b, err := published.PublishBook(ctx, s.node.RedactedBooks(s.gate), id)
+	if err != nil {
+		return nil, err
+	}
+	b.Found.Motions = slices.DeleteFunc(b.Found.Motions, func(m books.CitedMotion) bool { return m.Title == "" })
+	return b, nil
 }
 
 // errCounting tells the browser to retry because the first count is still running.

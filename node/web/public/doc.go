@@ -14,7 +14,7 @@
 //	check.go                 checkData, and showCheck, which fills it and calls x.ShowPage("check", data)
 //	templates/check.html     the HTML; package web documents the functions
 //	texts/check.en.json      the texts, with a file for each language
-//	public.go                in routes: {Pattern: "GET /check", Open: true, Localized: true, Shared: true, Handle: s.showCheck}
+//	public.go                in routes: {Pattern: "GET /check", Open: true, Audience: web.Anybody, Localized: true, Shared: true, Handle: s.showCheck}
 //
 // A localized page has a path for each language, such as /ar/check. Link to it with {{href (print
 // "/" (t "layout.tag") "/check")}}. A shared page is the same for everyone and is rendered at most
@@ -38,6 +38,7 @@
 // # Files
 //
 //	public.go     the routes, and the interface to the node
+//	guard.go      who may read what in a private network
 //	links.go      links to the voting page and to other parties
 //	home.go       the home page: all elections and books
 //	earlier.go    the sites of predecessor networks

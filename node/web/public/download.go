@@ -163,7 +163,7 @@ func (s *server) sendDownload(x *web.Exchange, name, mediaType string, write fun
 	defer func() { _ = f.Close() }()
 	x.SetFileHeaders(name, mediaType)
 	h := x.Answer.Header()
-	h.Set("Cache-Control", "no-cache")
+	x.SetCacheControl("no-cache")
 	h.Set("ETag", `"`+strconv.FormatInt(at.UnixNano(), 36)+`"`) // a new file has a new time
 	http.ServeContent(x.LongAnswer(), x.Request, "", time.Time{}, f)
 	return nil

@@ -23,7 +23,7 @@ type EarlierNode interface {
 func (s *server) mount(n EarlierNode, dir string) error {
 	g := n.Ledger().Genesis()
 	path := earlierPath + g.Network().Short()
-	e := newServer(n)
+	e := newServer(n, s.gate)
 	e.approved = n.Certified()
 	dir = filepath.Join(dir, g.Network().Short())
 	var err error

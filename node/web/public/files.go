@@ -127,8 +127,12 @@ func (s *server) sendBookFile(x *web.Exchange) error {
 		return err
 	}
 	of, held := books.BookQuestion{Book: b.ID.String()}, s.node.Books()
+	file := b.Short() + "-" + x.PathValue("name")
+	if !s.readsAll(x) {
+		held, file = s.node.RedactedBooks(s.gate), "public-"+file // downloads are cached by name
+	}
 	table := func(page func(context.Context) (*printed.Page, error)) error {
-		return s.sendDownload(x, b.Short()+"-"+x.PathValue("name"), "text/csv; charset=utf-8", func(ctx context.Context, w io.Writer) error {
+		return s.sendDownload(x, file, "text/csv; charset=utf-8", func(ctx context.Context, w io.Writer) error {
 			p, err := page(ctx)
 			if err != nil {
 				return err
@@ -144,21 +148,21 @@ func (s *server) sendBookFile(x *web.Exchange) error {
 			return printed.Of(held.Report(ctx, books.ReportQuestion{BookQuestion: of, Kind: strings.TrimSuffix(name, ".csv")}, nil))
 		})
 	case "ledger.csv":
-		return s.sendDownload(x, b.Short()+"-"+name, "text/csv; charset=utf-8", func(ctx context.Context, w io.Writer) error {
+		return s.sendDownload(x, file, "text/csv; charset=utf-8", func(ctx context.Context, w io.Writer) error {
 			return held.Export(ctx, books.ExportQuestion{BookQuestion: of, As: books.AsTable}, nil, func(part string) error {
 				_, err := io.WriteString(w, part)
 				return err
 			})
 		})
 	case "book.beancount":
-		return s.sendDownload(x, b.Short()+"-"+name, "text/plain; charset=utf-8", func(ctx context.Context, w io.Writer) error {
+		return s.sendDownload(x, file, "text/plain; charset=utf-8", func(ctx context.Context, w io.Writer) error {
 			return held.Export(ctx, books.ExportQuestion{BookQuestion: of, As: books.AsBeancount}, nil, func(part string) error {
 				_, err := io.WriteString(w, part)
 				return err
 			})
 		})
 	case "book.journal":
-		return s.sendDownload(x, b.Short()+"-"+name, "text/plain; charset=utf-8", func(ctx context.Context, w io.Writer) error {
+		return s.sendDownload(x, file, "text/plain; charset=utf-8", func(ctx context.Context, w io.Writer) error {
 			return held.Journal(ctx, of, nil, func(part string) error {
 				_, err := io.WriteString(w, part)
 				return err

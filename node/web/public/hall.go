@@ -21,6 +21,7 @@ func ProjectorPath(meeting record.ContentID) string { return "/meetings/" + meet
 type hallData struct {
 	*ballots.MeetingState
 	Page      string          // the voting page's current address, which may differ from that on the cards
+	Pass      string          // for the polls of the projector page in a private network
 	Questions []shownQuestion // the current item's result, once it is counted
 }
 
@@ -67,6 +68,7 @@ func (s *castingServer) showProjector(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
+	data.Pass = x.Scope
 	return x.ShowPage("projector", data)
 }
 

@@ -15,6 +15,7 @@ type homeData struct {
 	Ballots []ballots.ListedBallot // official ones, the newest first
 	Secret  bool                   // some ballot is secret, or may have secret items
 	Books   []books.ListedBook     // official ones, the newest first
+	Partial bool                   // the visitor sees only a part of a private network
 	Parties []health.Party
 	Agree   int // connected parties that have the same records
 	Heard   int // connected parties
@@ -29,12 +30,12 @@ func (s *server) showHome(x *web.Exchange) error {
 		return err
 	}
 	status := s.status()
-	data := homeData{Parties: status.Named, Digest: status.Digest, After: s.after.linkTo(x.Language)}
+	data := homeData{Partial: !s.readsAll(x), Parties: status.Named, Digest: status.Digest, After: s.after.linkTo(x.Language)}
 	for _, before := range s.before {
 		data.Before = append(data.Before, before.linkTo(x.Language))
 	}
 	for _, b := range slices.Backward(all) {
-		if b.Official && !b.Test {
+		if b.Official && !b.Test && s.reads(x, s.gate.Ballot, b.ID) {
 			data.Ballots = append(data.Ballots, b)
 			data.Secret = data.Secret || b.IsMeeting || !b.Election.IsZero()
 		}
@@ -44,7 +45,7 @@ func (s *server) showHome(x *web.Exchange) error {
 		return err
 	}
 	for _, b := range slices.Backward(books) {
-		if b.Official {
+		if b.Official && s.reads(x, s.gate.Book, b.ID) {
 			data.Books = append(data.Books, b)
 		}
 	}

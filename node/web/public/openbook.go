@@ -16,11 +16,11 @@ import (
 // bookRoutes are the pages about books. Everything on them is in the ledger.
 func (s *server) bookRoutes() []web.Route {
 	return []web.Route{
-		{Pattern: "GET /books/{book}", Open: true, Localized: true, Shared: true, Handle: s.showOpenBook},
-		{Pattern: "GET /books/{book}/my-gift", Open: true, Localized: true, Shared: true, Handle: s.showMyGift},
-		{Pattern: "GET /books/{book}/gifts/{range}", Open: true, Localized: true, Shared: true, Handle: s.showGifts},
-		{Pattern: "GET /api/v1/books/{book}/gifts/{bucket}", Open: true, Handle: s.sendGiftBucket},
-		{Pattern: "GET /files/books/{book}/{name}", Open: true, Handle: s.sendBookFile},
+		{Pattern: "GET /books/{book}", Open: true, Audience: web.OfBook, Localized: true, Shared: true, Handle: s.showOpenBook},
+		{Pattern: "GET /books/{book}/my-gift", Open: true, Audience: web.OfBook, Localized: true, Shared: true, Handle: s.showMyGift},
+		{Pattern: "GET /books/{book}/gifts/{range}", Open: true, Audience: web.OfBook, Localized: true, Shared: true, Handle: s.showGifts},
+		{Pattern: "GET /api/v1/books/{book}/gifts/{bucket}", Open: true, Audience: web.OfBook, Handle: s.sendGiftBucket},
+		{Pattern: "GET /files/books/{book}/{name}", Open: true, Audience: web.OfBook, Handle: s.sendBookFile},
 	}
 }
 
@@ -31,7 +31,11 @@ func (s *server) bookOf(x *web.Exchange) (*published.PublishedBook, error) {
 	if err != nil {
 		return nil, unknown
 	}
-	b, err := s.books.get(x.Context(), id.String())
+	cache := s.books
+	if !s.readsAll(x) {
+		cache = s.redacted
+	}
+	b, err := cache.get(x.Context(), id.String())
 	if err != nil && explain.Error(err).Class == problem.ClassNotFound {
 		return nil, unknown
 	}

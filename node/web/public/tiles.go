@@ -59,7 +59,7 @@ func (s *server) sendTiledRecord(x *web.Exchange) error {
 // sendImmutable answers with bytes that never change at their path, or with the requested part of them.
 func (s *server) sendImmutable(x *web.Exchange, raw []byte) error {
 	x.SetFileHeaders(path.Base(x.URL.Path), "application/octet-stream")
-	x.Answer.Header().Set("Cache-Control", web.Forever)
+	x.SetCacheControl(web.Forever)
 	http.ServeContent(x.Answer, x.Request, "", time.Time{}, bytes.NewReader(raw))
 	return nil
 }

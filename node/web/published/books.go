@@ -138,7 +138,7 @@ func (p *PublishedBook) addAuthorities() {
 			if use.Motion == nil || uncovered[use.Ref] || g.AuthorityFor(use) != nil {
 				continue
 			}
-			if m := p.Found.MotionOf(use.Motion); m != nil && m.State == books.MotionCarried {
+			if m := p.Found.MotionOf(use.Motion); m != nil && m.State == books.MotionCarried && m.Title+m.Wording != "" {
 				g.Authorities = append(g.Authorities, Authority{use.Ref, m.Ballot, m.Wording})
 			}
 		}

@@ -11,9 +11,9 @@ import (
 // accountRoutes let every user manage their own login.
 func (h *Handlers) accountRoutes() []web.Route {
 	return []web.Route{
-		{Pattern: "GET /account", Handle: func(x *web.Exchange) error { return h.showAccount(x, accountData{}) }},
-		{Pattern: "POST /account/password", Reauth: true, Handle: h.changeOwnPassword},
-		{Pattern: "POST /account/factor", Reauth: true, Handle: h.enrolSelf},
+		{Pattern: "GET /account", Audience: web.Anybody, Handle: func(x *web.Exchange) error { return h.showAccount(x, accountData{}) }},
+		{Pattern: "POST /account/password", Audience: web.Anybody, Reauth: true, Handle: h.changeOwnPassword},
+		{Pattern: "POST /account/factor", Audience: web.Anybody, Reauth: true, Handle: h.enrolSelf},
 	}
 }
 

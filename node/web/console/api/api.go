@@ -12,6 +12,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
+	"pyvnode/node/access/audience"
 	"pyvnode/node/access/journal"
 	"pyvnode/node/access/users"
 	"pyvnode/node/health"
@@ -30,6 +31,7 @@ import (
 
 // Node is the part of the running node that this package uses.
 type Node interface {
+	Audiences(*intake.Writer) *audience.Service
 	Address() *reach.Service
 	Status() health.Status
 	Peers() []health.Peer
@@ -58,7 +60,7 @@ const maxRecord = 6*record.MaxRecord + 4096
 // Routes returns version 1 of the API. openapi.json describes it, and TestOpenAPI compares the two.
 func (h *Handlers) Routes() []web.Route {
 	routes := []web.Route{
-		{Pattern: "GET /api/v1/openapi.json", Open: true, Handle: h.sendOpenAPI},
+		{Pattern: "GET /api/v1/openapi.json", Open: true, Audience: web.Anybody, Handle: h.sendOpenAPI},
 		{Pattern: "GET /api/v1/status", Handle: func(x *web.Exchange) error { return x.SendJSON(h.Node.Status().With(h.Commands)) }},
 		{Pattern: "GET /api/v1/events", Query: "topics after page", Quiet: true, Handle: h.Feed.SendEvents},
 

@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"pyvnode/node/access/audience"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
@@ -41,6 +42,7 @@ func (h *Handlers) operationRoutes() []operationRoute {
 		}),
 		routesOf(h, func(*web.Exchange) operations.Address { return h.Node.Address() }),
 		routesOf(h, func(*web.Exchange) *mail.Service { return h.Mail }),
+		routesOf(h, func(x *web.Exchange) *audience.Service { return h.Node.Audiences(h.Writer(x)) }),
 		routesOf(h, func(x *web.Exchange) mail.Sender { return mail.Sender{Service: h.Mail, Elections: h.Elections(x)} }),
 	)
 }

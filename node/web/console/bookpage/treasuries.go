@@ -1,6 +1,10 @@
 package bookpage
 
 import (
+	"context"
+
+	"pyvnode/ledger/record"
+	"pyvnode/node/books"
 	"pyvnode/node/books/disclosure"
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/logo"
@@ -12,7 +16,8 @@ import (
 // Treasuries opens the treasury as the request's user.
 type Treasuries struct {
 	*site.Site
-	Disclosures func() (*disclosure.Reader, error) // reads the payees and invoices of proposals
+	Disclosures func() (*disclosure.Reader, error)           // reads the payees and invoices of proposals
+	HidesBook   func(context.Context, record.ContentID) bool // from donors
 }
 
 // WithVault calls do with the treasury. It fails if the vault is locked.
@@ -31,6 +36,10 @@ func (ts *Treasuries) WithNames(x *web.Exchange, do func(*treasury.Treasury) err
 // With calls do with a treasury that uses the given vault, which may be nil.
 func (ts *Treasuries) With(x *web.Exchange, open *vault.Vault, do func(*treasury.Treasury) error) (err error) {
 	t := &treasury.Treasury{Books: ts.Books(x), Vault: open, Letterhead: treasury.Letterhead{Public: ts.Status().Public}}
+	if name := x.PathValue("book"); name != "" && ts.Reader().Genesis().Private {
+		b, err := t.Books.Balance(x.Context(), books.BookQuestion{Book: name}, nil)
+		t.Letterhead.MembersOnly = err != nil || ts.HidesBook(x.Context(), b.ID)
+	}
 	if t.Disclosed, err = ts.Disclosures(); err != nil {
 		return err
 	}

@@ -6,8 +6,10 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"pyvnode/ledger/election"
+	"pyvnode/node/access/audience"
 	"pyvnode/node/ballots"
 	"pyvnode/node/operations"
 	"pyvnode/node/web"
@@ -38,6 +40,9 @@ func (h *Handlers) readChairPage(x *web.Exchange) (*chairData, error) {
 	data, m := &chairData{View: b, Form: web.NewForm()}, b.Meeting
 	if page := h.Node.CastingPage(); page != "" {
 		data.Projector = page + "/" + cmp.Or(b.Language, "en") + public.ProjectorPath(b.ID)
+		if gate := h.Node.Visitors(); gate != nil {
+			data.Projector += "?" + audience.PassParameter + "=" + gate.ProjectorPass(b.First(), time.Now())
+		}
 	}
 	chosen := findItem(m, x.FormValue("item"))
 	if data.Now = firstItem(m, func(item ballots.AgendaItem) bool { return item.Phase == ballots.ItemOpen }); data.Now == nil {

@@ -4,6 +4,7 @@ import (
 	"embed"
 	"slices"
 
+	"pyvnode/node/access/audience"
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/web"
@@ -19,6 +20,7 @@ var Files embed.FS
 
 // Node is the part of the running node that this package uses.
 type Node interface {
+	Visitors() *audience.Gate // nil in a public network
 	// CastingPage returns the URL at which cards vote, or "".
 	CastingPage() string
 }
