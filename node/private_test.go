@@ -20,9 +20,11 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
+	"pyvnode/legacy"
 	"pyvnode/legacy/legacytest"
 	"pyvnode/node/access/readers"
 	"pyvnode/node/network/change"
+	"pyvnode/node/settings"
 	"pyvnode/p2p"
 )
 
@@ -106,6 +108,13 @@ func TestProtocolWalk(t *testing.T) {
 			must(t, err)
 			p := runParty(t, dir)
 			plantPeerMarkers(t, p.Running)
+			retired, err := ReadIdentity(dir)
+			must(t, err)
+			_, _, err = CreateNextIdentity(dir)
+			must(t, err)
+			_, err = p.Parties().Propose(ctx, change.Plan{Replace: []string{p.node.own.String()}})
+			must(t, err)
+			p.again(t)
 			if private {
 				state := func() *readers.State {
 					s, err := p.node.readers.State(ctx)
@@ -116,9 +125,6 @@ func TestProtocolWalk(t *testing.T) {
 				must(t, state().Admit(ctx, p.node, ledgertest.Origin("removed"), peerMarker))
 				must(t, state().Remove(ctx, p.node, ledgertest.Origin("removed")))
 			}
-			_, err = p.Parties().Propose(ctx, change.Plan{Name: "Renamed club"})
-			must(t, err)
-			p.again(t)
 			must(t, p.Close())
 
 			r, original := legacyNode(t, dir, func(o *RunOptions) {
@@ -134,6 +140,9 @@ func TestProtocolWalk(t *testing.T) {
 				if got := walkProtocols(t, r, ledgertest.Key(who)); !slices.Equal(got, want) {
 					t.Errorf("%s reads through %v, want %v", who, got, want)
 				}
+			}
+			if private && !slices.Equal(walkProtocols(t, r, retired), []protocol.ID{p2p.EarlierProtocolID}) {
+				t.Error("a former party must get the ledger that named it, and nothing else")
 			}
 			if got := strings.Contains(page(t, r.Status().Metrics), peerMarker); got == private {
 				t.Errorf("the metrics have the marker: %v", got)
@@ -165,5 +174,28 @@ func checkOriginalReaders(t *testing.T, address string, private bool) {
 		if answer := fmt.Sprint(c.Call(t, command, "book")); strings.Contains(answer, "needs a role") != private {
 			t.Errorf("%s answers %s", command, answer)
 		}
+	}
+}
+
+func TestOriginalProtocolIsOffInPrivateNetwork(t *testing.T) {
+	t.Parallel()
+	dir := shortTempDir(t)
+	_, _, err := FoundNetwork(t.Context(), dir, ledger.GenesisDoc{Private: true})
+	must(t, err)
+	runWithout := func(unset ...string) *legacy.Options {
+		r, _ := legacyNode(t, dir, func(o *RunOptions) {
+			for _, name := range unset {
+				o.Settings = append(o.Settings, settings.Value{Setting: settings.Setting{Name: name}, Source: settings.FromDefault})
+			}
+		})
+		must(t, r.Close())
+		return r.o.Legacy
+	}
+
+	if runWithout(settings.LegacyListen) != nil {
+		t.Error("the node listens by default")
+	}
+	if o := runWithout(settings.LegacyReplication, settings.LegacyUini); !o.ReplicationOff || !o.UiniOff {
+		t.Errorf("with only an address, the options are %+v", o)
 	}
 }
