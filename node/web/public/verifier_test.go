@@ -93,6 +93,7 @@ func TestVerifierGenesis(t *testing.T) {
 		{`"test network"`, `["test network"]`}, {`"test network"`, `"` + strings.Repeat("é", 65) + `"`},
 		{`"Oak Party"`, `"Oak Party "`}, {`"Oak Party"`, `"Oak\u202eParty"`}, {`"Oak Party"`, `"Oak\u200dParty"`}, {`"Oak Party"`, `null`},
 		{`"quorum": 2`, `"quorum": 1`}, {`"quorum": 2`, `"quorum": 2.0`}, {`"quorum": 2`, `"quorum": 2e0`}, {`"quorum": 2`, `"quorum": 3`},
+		{`"max_hops"`, `"private": true, "max_hops"`}, {`"max_hops"`, `"private": 1, "max_hops"`}, {`"max_hops"`, `"private": false, "max_hops"`},
 		{`"max_hops": `, `"max_hops": -`}, {`"max_hops"`, `"Max_hops"`}, {`"witness": 0`, `"witness": 0, "witness": 1`}, {`"witness": 0`, `"wit ness": 0`},
 		{`{`, `{"open": true,`}, {`{`, `{"open": false,`}, {`{`, `{"surprise": 1,`}, {`{`, `{"members": [],`}, {`{`, "\ufeff{"}, {`{`, " \t\r\n{"},
 		{ledgertest.Origin("bob").String(), ledger.Origin{}.String()}, {ledgertest.Origin("bob").String(), ledger.Origin{2}.String()},
