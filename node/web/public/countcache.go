@@ -1,6 +1,7 @@
 package public
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -17,11 +18,12 @@ import (
 // count, or for a fast one. Slower counts are refreshed in the background and use a bounded share
 // of the time.
 type countCache[T any] struct {
-	s      *server
-	count  func(ctx context.Context, id string) (*T, error)
-	making chan struct{} // allows one count at a time across all caches
-	mu     sync.Mutex
-	all    map[string]*cachedCount[T] // by content ID
+	s       *server
+	count   func(ctx context.Context, id string) (*T, error)
+	making  chan struct{} // allows one count at a time across all caches
+	redacts bool          // the result depends on audiences
+	mu      sync.Mutex
+	all     map[string]*cachedCount[T] // by content ID
 }
 
 // cachedCount is a counted ballot or book.
@@ -45,6 +47,7 @@ func (s *server) openCaches() {
 		return published.PublishBook(ctx, s.node.Books(), id)
 	}}
 	s.redacted = &countCache[published.PublishedBook]{s: s, making: making, all: map[string]*cachedCount[published.PublishedBook]{}, count: s.publishRedacted}
+	s.redacted.redacts = true
 }
 
 // publishRedacted returns a book without the motions that are for members.
@@ -62,7 +65,11 @@ var errCounting = &web.Refusal{Status: http.StatusServiceUnavailable, Reason: "c
 
 // get returns a ballot or a book by its content ID.
 func (b *countCache[T]) get(ctx context.Context, id string) (*T, error) {
-	digest := b.s.node.Ledger().Holding().Digest
+	site := b.s
+	if b.redacts { // audiences change in the current network, also for earlier ones
+		site = cmp.Or(site.after, site)
+	}
+	digest := site.node.Ledger().Holding().Digest
 	b.mu.Lock()
 	p := b.all[id]
 	if p == nil {

@@ -1,0 +1,46 @@
+package nodecmd
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/localapi"
+)
+
+func newMemberLinkCmd(a *cli.App) *cobra.Command {
+	var replace bool
+	cmd := &cobra.Command{
+		Use:   "member-link",
+		Short: "Show or replace the link that opens a private network",
+		Long: `Prints the running node's member link, and makes one if there is none. Its holder can read and download
+all records of the private network, at every party. Each party has its own link.`,
+		Example: `  pyvnode member-link
+  pyvnode member-link --replace`,
+		Args: terminal.Arguments(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return a.WithClient(cmd.Context(), func(c *localapi.Client) error {
+				link, err := localapi.MemberLink(cmd.Context(), c, replace)
+				if err != nil {
+					return err
+				}
+				if replace {
+					a.Talk("The old link no longer works here. Parties that are offline accept it until they catch up.")
+				}
+				if a.JSON() {
+					return terminal.PrintJSON(a.Stdout, link)
+				}
+				if link.URL == "" {
+					a.Talk("This node has no public address. Members can type this code on another party's pages.")
+				}
+				_, err = fmt.Fprintln(a.Stdout, cmp.Or(link.URL, link.Code))
+				return err
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&replace, "replace", false, "revoke the link, and print a new one")
+	return cmd
+}
