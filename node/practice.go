@@ -77,7 +77,7 @@ func removeAbandonedPractice() {
 func (p *Practice) start(ctx context.Context, lan bool) error {
 	data, doc := practiceData(p.dir), consoleGenesis()
 	doc.Name, doc.Strength = "Practice", 1
-	_, _, err := initialise(ctx, data, nil, func(own ledger.Origin) (*ledger.Genesis, error) {
+	_, _, err := initialise(ctx, data, &doc, func(own ledger.Origin) (*ledger.Genesis, error) {
 		doc.Parties = ledger.Parties{own: "Sampleton Garden Society"}
 		return newGenesis(own, doc)
 	})
