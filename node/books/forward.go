@@ -444,11 +444,13 @@ func (f *Forwarding) Compare(ctx context.Context, name string, dry bool, p probl
 		return nil, problem.Refuse(problem.ClassFailure, "not-forward", "there is nothing to compare", "the book %q was not brought forward from an earlier network", b.Title)
 	}
 	out := &OpeningChecked{BookName: b.BookName, DryRun: dry, Differences: []string{}}
-	has, openings := map[[3]string]int64{}, 0
+	adjustments, err := f.adjustments(ctx, b.ID, p)
+	if err != nil {
+		return nil, err
+	}
+	has := map[[3]string]int64{}
 	err = f.Now.Transactions(ctx, TransactionsQuestion{BookQuestion: BookQuestion{Book: b.ID.String(), Unjoined: true}}, p, func(t *BookTransaction) error {
-		// Once the books are one, further openings adjust entries of the earlier network.
-		if t.Type == book.Opening && !t.Reversed && (!b.Forward.Joined || t.Ref == book.OpeningRef(openings)) {
-			openings++
+		if t.Type == book.Opening && !t.Reversed && !adjustments[t.ID] {
 			for _, m := range t.Moves {
 				has[[3]string{m.To, m.Fund, string(m.Asset)}] += m.Units
 				has[[3]string{m.From, m.Fund, string(m.Asset)}] -= m.Units
@@ -513,4 +515,16 @@ func (v *bookView) compared(plan *BookActed, own ledger.Origin) (any, error) {
 	}
 	plan.What = fmt.Sprintf("the opening of %q is what the earlier network had", v.Title)
 	return &book.OpeningCompared{Of: f.ID}, nil
+}
+
+// adjustments returns the IDs of a joined book's corrections and refunds. Those of earlier networks'
+// entries are stored as openings, but are no part of the opening balances.
+func (f *Forwarding) adjustments(ctx context.Context, id record.ContentID, p problem.Progress) (map[record.ContentID]bool, error) {
+	ids := map[record.ContentID]bool{}
+	return ids, f.Now.Transactions(ctx, TransactionsQuestion{BookQuestion: BookQuestion{Book: id.String()}}, p, func(t *BookTransaction) error {
+		if t.Type == book.Correction || t.Type == book.Refund {
+			ids[t.ID] = true
+		}
+		return nil
+	})
 }

@@ -103,6 +103,11 @@ func (b backlogBooks) Report(ctx context.Context, q books.ReportQuestion, p prob
 	return out, err
 }
 
+// Search implements [books.Searcher].
+func (b backlogBooks) Search(ctx context.Context, q books.EntriesQuestion, p problem.Progress) (*books.BookEntries, error) {
+	return books.Search(ctx, b.Books, q, p)
+}
+
 // Act implements [books.Books].
 func (b backlogBooks) Act(ctx context.Context, a books.BookAct, p problem.Progress) (*books.BookActed, error) {
 	out, err := b.Books.Act(ctx, a, p)

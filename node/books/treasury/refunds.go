@@ -156,7 +156,9 @@ func (s *statement) matchRefund(l *line, d *decision) {
 		return likely
 	})
 	if m.grade == sameID && l.Related != "" { // a gift and its reinstatement are interchangeable
-		m.tied = slices.ContainsFunc(candidates, func(e *entry) bool { return e.fund != m.found[0].fund || s.describe(e).Who != s.describe(m.found[0]).Who })
+		m.tied = slices.ContainsFunc(candidates, func(e *entry) bool {
+			return e.fund != m.found[0].fund || s.describe(e).Who != s.describe(m.found[0]).Who
+		})
 	}
 	if l.Distinct && !m.certain() {
 		m.grade = unrelated
