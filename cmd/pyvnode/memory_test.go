@@ -131,7 +131,9 @@ func TestUploadsUnderMemoryCap(t *testing.T) {
 	list := "/elections/" + c.run("ballot", "election status Roof") + "/list"
 	statement := "/books/" + c.run("book", "book balance Fund") + "/import"
 
-	p, err := launch(c.command("run", "--listen", "/ip4/127.0.0.1/tcp/0", "--legacy-listen", "off", "--web-listen", "127.0.0.1:0"))
+	run := c.command("run", "--listen", "/ip4/127.0.0.1/tcp/0", "--legacy-listen", "off", "--web-listen", "127.0.0.1:0")
+	run.Stderr = t.Output()
+	p, err := launch(run)
 	c.must(err)
 	t.Cleanup(func() { c.must(p.stop()) })
 	node, err := p.ready()
