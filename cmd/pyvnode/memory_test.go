@@ -164,6 +164,8 @@ func TestUploadsUnderMemoryCap(t *testing.T) {
 		c.upload(bad.what, bad.path, "list", strings.NewReader(bad.file), bad.want)
 	}
 
+	c.upload("a statement without columns", statement, "list", strings.NewReader("!Type:Bank\nD2026-03-14\nT47.31\nPGarden club\n^\n"), "47.31")
+
 	var table, rows, shared strings.Builder
 	for i := range 100_001 {
 		cells := []string{"Name", "Number", "Address", "E-mail"}

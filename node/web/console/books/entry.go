@@ -171,7 +171,7 @@ func (d *entryData) showError(x *web.Exchange, err error) error {
 
 // isInputError reports whether the user can fix err by changing the form.
 func isInputError(err error) bool {
-	if errors.Is(err, vault.ErrLocked) || errors.Is(err, vault.ErrNoVault) {
+	if err == nil || errors.Is(err, vault.ErrLocked) || errors.Is(err, vault.ErrNoVault) {
 		return false
 	}
 	return explain.Error(err).Class != problem.ClassFailure || errors.As(err, new(*problem.RefusedError))
