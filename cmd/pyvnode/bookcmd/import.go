@@ -203,6 +203,7 @@ func reverseImport(ctx context.Context, a *cli.App, s *statementFlags, t *treasu
 	if err != nil {
 		return err
 	}
+	a.Talk("This includes lines that a later, overlapping statement also had. Import that statement again to book them.")
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, done)
 	}

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"unicode"
 
+	"golang.org/x/text/currency"
+
 	"pyvnode/node/text/sheet"
 )
 
@@ -168,7 +170,8 @@ func (r *parser) markForeign() error {
 		"choose the account in their currency"))
 }
 
-// warnMixedCurrencies reports rows that differ in a currency without an ISO code, such as $ or BTC.
+// warnMixedCurrencies reports a currency without an ISO code, such as $ or BTC, that differs between
+// rows or from the account's.
 func (r *parser) warnMixedCurrencies() {
 	if r.proven || r.has(Settled) {
 		return
@@ -183,6 +186,12 @@ func (r *parser) warnMixedCurrencies() {
 				return
 			}
 		}
+	}
+
+	held, err := currency.ParseISO(r.asset.Name())
+	own := []string{"", held.String(), currencyCode(fmt.Sprint(currency.NarrowSymbol(held))), currencyCode(fmt.Sprint(currency.Symbol(held)))}
+	if mark := cmp.Or(first[0], first[1]); err == nil && !slices.Contains(own, currencyCode(mark)) {
+		r.warn("the file gives its currency as %.20q, but is read as %s. Check that this is the right account", mark, r.asset.Name())
 	}
 }
 

@@ -60,7 +60,8 @@ func (r *parser) foreign(word string) bool {
 }
 
 // renamed maps unofficial currency codes, and symbols of only one currency, to ISO codes.
-var renamed = map[string]string{"RUR": "RUB", "CNH": "CNY", "€": "EUR", "EURO": "EUR", "₹": "INR", "₽": "RUB", "US$": "USD"}
+var renamed = map[string]string{"RUR": "RUB", "CNH": "CNY", "€": "EUR", "EURO": "EUR", "₹": "INR", "₽": "RUB", "US$": "USD",
+	"ZŁ": "PLN", "KČ": "CZK", "₺": "TRY", "₴": "UAH", "人民币": "CNY"}
 
 func currencyCode(word string) string {
 	word = strings.ToUpper(word)

@@ -96,7 +96,7 @@ func (r *parser) directions() (all []direction, sure bool) {
 		}
 		return []direction{{}, d}, false
 	}
-	card := r.format == formatTable && (r.Card || !r.has(Balance) && (r.has(Cardholder) || r.hasUnsignedPurchases(rows)))
+	card := r.format == formatTable && (r.Card || !r.has(Balance) && (r.has(Cardholder) || r.hasUnsignedPurchases(rows) || some(r.isNegativeReceipt)))
 	switch {
 	case plus && bare && !minus:
 		return []direction{{marked: true}}, true
@@ -163,6 +163,11 @@ func (r *parser) hasUnsignedPurchases(rows []*row) bool {
 		})
 	}
 	return r.has(Type) && is(false) && !is(true)
+}
+
+// isNegativeReceipt reports whether a row's text says that money came in, and its sign that it left.
+func (r *parser) isNegativeReceipt(of *row) bool {
+	return of.amount < 0 && strings.HasPrefix(strings.ToLower(r.cell(of, Text)), "payment received")
 }
 
 // maxDirectionWords is the number of distinct words above which a column is not about direction.

@@ -1,6 +1,7 @@
 package bank
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unicode"
@@ -101,9 +102,9 @@ func (r *parser) stateIn(of *row, column int) state {
 // so it only proposes a reading of a dated row: see [parser.chooseReading].
 func (r *parser) labelOf(of *row) string {
 	const longest = 60
-	dated := isDay(r.cell(of, Date))
+	described := isDay(r.cell(of, Date)) && cmp.Or(r.cell(of, Text), r.cell(of, Who), r.cell(of, Payer), r.cell(of, Payee)) != ""
 	for i, c := range r.columns[:min(len(r.columns), len(of.cells))] {
-		if dated && !slices.Contains([]Column{Text, Who, Payer, Payee, Type}, c) && !slices.Contains(r.describing, i) {
+		if described && !slices.Contains([]Column{Text, Who, Payer, Payee, Type}, c) && !slices.Contains(r.describing, i) {
 			continue
 		}
 		if cell := shown(of.at(i)); cell != "" && len(cell) <= longest {

@@ -218,6 +218,9 @@ func (s *statement) decide(l *line, rules ruleSet) decision {
 	if d.What == AsSkipped && d.why == "" {
 		return d
 	}
+	if r := d.rule; r != nil && r.Origin == StarterRule && r.Kind == "" && r.What == AsIncome && !slices.Contains(r.patterns, phraseOf(l.Text)) {
+		s.assume(&d, "only a word suggests that it is interest, and that may be part of a name")
+	}
 	mentions := s.mentions(l)
 	if len(mentions.funds) > 0 && l.Note != "" { // the note may be the evidence
 		s.out.Lines[l.at].Said += " " + excerpt(l.Note)

@@ -49,7 +49,13 @@ func gradeName(name string, l *line, alias string) grade {
 		return likely
 	}
 	full := phraseOf(roll.PersonKey(name))
-	if l.said.hasWords(full) || alias != "" && phraseOf(roll.PersonKey(alias)) == full {
+	if alias != "" && phraseOf(roll.PersonKey(alias)) == full {
+		return exact
+	}
+	if l.said.hasWords(full) {
+		if party := phraseOf(roll.PersonKey(l.Party())); l.Units > 0 && party.hasWords(full) && !full.hasWords(party) {
+			return likely // Mary Ann Lee need not be Ann Lee
+		}
 		return exact
 	}
 	if !slices.ContainsFunc(full.words(), func(w string) bool { return len(w) > 1 && l.said.has(phraseOf(w)) }) {
@@ -91,6 +97,9 @@ func (l *line) near(date book.Date) bool {
 	}
 	return -daysApart <= late && late <= most
 }
+
+// inOtherZones returns the dates that an export in another time zone may give the line.
+func (l *line) inOtherZones() []book.Date { return []book.Date{l.Date.AddDays(-1), l.Date.AddDays(1)} }
 
 // centuryLater returns the date that release 0.1.0 gave a line from before 2000 with a two-digit year.
 func (l *line) centuryLater() book.Date { return l.Date.AddMonths(100 * 12) }
@@ -184,7 +193,13 @@ func (s *statement) gradeImported(e *entry, l *line, alias string) grade {
 		date = e.link.Date
 		id = e.link.providerID()
 	}
-	if s.file == nil && l.Resembles != e.key || date != l.Date && date != l.centuryLater() && !slices.Contains(l.Dates[:], date) {
+	if s.file == nil && l.Resembles != e.key {
+		return unrelated
+	}
+	if id.same(l.providerID()) && slices.Contains(l.inOtherZones(), date) {
+		return doubtful
+	}
+	if date != l.Date && date != l.centuryLater() && !slices.Contains(l.Dates[:], date) {
 		return unrelated
 	}
 	who, text := s.describe(e).Who, s.describe(e).Text

@@ -157,6 +157,16 @@ func (s *statement) joinInbox(fresh []*line) {
 			}
 		}
 	}
+	for _, l := range fresh {
+		if l.ID == "" || l.notes != nil {
+			continue
+		}
+		for _, date := range l.inOtherZones() {
+			if slices.ContainsFunc(others[dayAmount{date, l.Units}], func(stored *line) bool { return stored.providerID().same(l.providerID()) }) {
+				l.Question = "another file had a waiting line with this ID and amount, a day apart. Skip this one if it is the same money"
+			}
+		}
+	}
 }
 
 // dayAmount is the public part of a line.

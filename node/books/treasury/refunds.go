@@ -150,7 +150,7 @@ func (s *statement) matchRefund(l *line, d *decision) {
 			return sameID
 		case l.Related != "" && (e.record.id.ID != "" || e.from != nil && e.from.ID != ""):
 			return doubtful
-		case e.units == -l.Units, len(candidates) == 1:
+		case e.units == -l.Units, len(candidates) == 1 && (l.Kind == bank.KindRefund || d.rule != nil && d.rule.isSpecific()):
 			return exact
 		}
 		return likely
@@ -175,11 +175,18 @@ func (s *statement) matchRefund(l *line, d *decision) {
 	}
 
 	e := m.found[0]
+	if e.refunded > 0 && e.from != nil && e.from.rowKey() == l.rowKey() {
+		d.What = ""
+		d.ask("its column is a running total, and part of that is refunded already. Skip the line, and refund the difference by hand")
+		return
+	}
 	d.Answer = Answer{What: AsRefund, Who: d.Who, Settles: e.ref}
 	d.by = ByMatch
 	d.refunds = e
 	if m.grade == doubtful {
 		d.ask("it refunds a payment with an unknown ID, but there is one with the same name")
+	} else if !m.certain() && len(candidates) == 1 {
+		s.assume(d, "only its name and a word suggest that it refunds part of an earlier entry")
 	} else if !m.certain() {
 		s.assume(d, "it could refund several entries with this name, of which the latest is taken")
 	}
