@@ -38,6 +38,9 @@ type Voter struct {
 	Stands election.Action `json:"stands,omitempty"`
 	// FormerCards are the voter's earlier cards, which may have been lost.
 	FormerCards []election.CardKey `json:"former_cards,omitempty"`
+	// FormerVote is set if the vote that counts was cast with one of FormerCards. It is available
+	// only inside the node.
+	FormerVote bool `json:"-"`
 }
 
 // Voters implements [Elections].
@@ -56,6 +59,7 @@ func (o *office) Voters(ctx context.Context, q VotersQuestion, p problem.Progres
 	}
 	var v Voter
 	replaced := map[record.ContentID]election.Action{} // actions under replaced registrations, keyed by the successor
+	actedWith := map[string]election.CardKey{}         // by voter ID
 	former := map[record.ContentID][]election.CardKey{}
 	for i := range registrations {
 		r := &registrations[i]
@@ -65,6 +69,7 @@ func (o *office) Voters(ctx context.Context, q VotersQuestion, p problem.Progres
 		stands := replaced[r.ID]
 		if r.Decides {
 			stands = r.Stands
+			actedWith[r.VoterID] = r.Card
 		}
 		if r.Replaced != nil {
 			if stands != "" {
@@ -76,6 +81,9 @@ func (o *office) Voters(ctx context.Context, q VotersQuestion, p problem.Progres
 			continue
 		}
 		v = Voter{VoterID: r.VoterID, Reg: r.ID, At: records.Place(r.At), Commit: r.Commit, Weight: r.Weight, Class: r.Class, Proxy: s.Holder(r.Registration), Contested: r.Contested, Stands: stands, FormerCards: former[r.ID]}
+		if card := actedWith[r.VoterID]; stands == election.ActionCast && s.Meeting == nil {
+			v.FormerVote = card != r.Card && card != election.CardKey{}
+		}
 		if r.Desk != (ledger.Origin{}) {
 			v.Desk = &r.Desk
 		} else {

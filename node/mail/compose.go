@@ -51,7 +51,7 @@ func (s *Service) compose(ctx context.Context, o *outbox, d *delivery) (*Letter,
 		view.tally = tally
 	}
 
-	l := voterLetter{*m.Voter, d.Card}
+	l := voterLetter{*m.Voter, d.Card, view.voters[d.Recipient].formerVote}
 	if view.voters[d.Recipient].proxy != l.Proxy { // only the vault has the new holder's name
 		l.Holder = ""
 	}

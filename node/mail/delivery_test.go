@@ -103,8 +103,9 @@ func TestReplaceCard(t *testing.T) {
 
 	// A refused repeat does not undo the first delivery.
 	full.Store(true)
-	o.send(o.cardFor("Member 0", ""), 1)
+	o.send(o.cardFor("Member 0", old.To), 1)
 	full.Store(false)
+	o.editMember("Member 0", "new@example.org")
 	o.refused(o.cardFor("Member 0", "new@example.org"), "address-fixed")
 
 	replace := o.cardFor("Member 0", "")
@@ -180,8 +181,8 @@ func TestCodeStaysBoundAfterErasureAndRestore(t *testing.T) {
 	o.refused(erased, "address-fixed")
 
 	o.restore()
-	wantRecipients(t, o.send(mail.Mailing{Kind: mail.Card, Again: true, Cards: string(table)}, 1), "member2@example.org")
-	again := o.cardFor("Member 0", "")
+	wantRecipients(t, o.send(mail.Mailing{Kind: mail.Card, Again: true, Cards: string(table)}, 2), "member2@example.org", "typed@example.org")
+	again := o.cardFor("Member 0", "member0@example.org")
 	again.Cards = string(table)
 	o.refused(again, "address-fixed")
 	again.Address = "typed@example.org"

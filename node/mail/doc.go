@@ -30,6 +30,7 @@
 //	voters.go     the recipients and messages of a ballot; result.go has the result's
 //	donors.go     the recipients and messages of a book
 //	notices.go    notices to officers
+//	correct.go    storing a corrected address in the vault
 //	replace.go    replacing a card and emailing the new one
 //	refresh.go    updating queued messages from the vault
 //	compose.go    writing a queued message when it is sent

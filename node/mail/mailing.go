@@ -167,6 +167,8 @@ type target struct {
 	registered, listed string // the voter's address on the roll, and in the member list
 	// trace is set if the code may have arrived somewhere; see [traces]. reached is that address, if known.
 	trace, reached string
+	outdated       bool // reached has since been changed or removed in the member list
+	voted          bool
 
 	// inherited is a delivery that the vault records. It counts only if the outbox has none.
 	inherited *delivery
@@ -220,6 +222,9 @@ func (s Sender) Send(ctx context.Context, v *vault.Vault, m Mailing) (*Report, e
 		}
 		if unreachable != nil {
 			return unreachable
+		}
+		if err := a.saveAddress(ctx, v, &m); err != nil {
+			return err
 		}
 		if m.Replace {
 			return s.replaceCard(ctx, v, o, a, &m)
@@ -331,8 +336,8 @@ func (a *audience) choose(m *Mailing) error {
 		return a.chooseOne(m)
 	}
 	for _, t := range a.targets {
-		fresh := (t.State == NotSent || t.State == Cancelled || t.unclear) && t.NewAddress == ""
-		due := t.Obstacle == "" && (fresh && a.Unrecorded == 0 || m.Again && t.State != Queued)
+		fresh := t.State == NotSent || t.State == Cancelled || t.unclear
+		due := t.Obstacle == "" && !t.outdated && (fresh && a.Unrecorded == 0 || m.Again && t.State != Queued)
 		t.Held = due && fresh && t.Shared && a.Kind.private() && !m.Shared
 		t.Selected = due && !t.Held
 	}
@@ -352,8 +357,11 @@ func (a *audience) chooseOne(m *Mailing) error {
 	if t == nil {
 		return problem.Refuse(problem.ClassNotFound, "no-such-recipient", "list the recipients to see their IDs", "nobody in this mailing has that ID")
 	}
+	if t.outdated && cmp.Or(m.Address, t.NewAddress) == "" {
+		return problem.Refuse(problem.ClassFailure, string(NoAddress), "give an address", "this person's address was removed from the member list")
+	}
 	before := t.Address
-	if m.Address != "" || m.Replace || t.Obstacle == Elsewhere {
+	if m.Address != "" || m.Replace || t.outdated || t.Obstacle == Elsewhere {
 		address, err := parseAddress(cmp.Or(m.Address, t.NewAddress, t.Address))
 		if err != nil {
 			return err
@@ -361,6 +369,9 @@ func (a *audience) chooseOne(m *Mailing) error {
 		if !m.Replace && !t.mayReach(address) {
 			return problem.Refuse(problem.ClassDenied, ReasonAddressFixed, "email a new card, which cancels the old one",
 				"this card may already have arrived at another address").Try(problem.EmailNewCard, a.ID.String(), t.ID)
+		}
+		if err := a.checkShared(m, t, address); err != nil {
+			return err
 		}
 		if t.Obstacle != NoCard && (t.Obstacle != NoCode || m.Replace) {
 			t.Obstacle = ""
@@ -412,16 +423,12 @@ func (a *audience) newDelivery(o *outbox, m *Mailing, t *target) *delivery {
 		Language: m.Language,
 		Name:     t.Name,
 		Voter:    t.voter,
-		Declined: t.NewAddress,
 		Gifts:    t.gifts,
 	}
 	switch a.Kind {
 	case Card:
 		d.Undelivered = t.trace == ""
 		d.Listed = new(t.listed)
-		if t.NewAddress != "" { // the change is still to be dealt with
-			d.Listed = o.deliveries[d.deliveryKey].Listed
-		}
 	case Result, Acknowledgement, Statement:
 		d.Message.Letter = t.compose(false)
 		d.Message.Public = a.public

@@ -68,8 +68,6 @@ type message struct {
 
 	Name  string      `json:"name"`
 	Voter *voterFacts `json:"voter,omitempty"`
-	// Declined is the [Recipient.NewAddress] in spite of which the card was sent again.
-	Declined string `json:"declined,omitempty"`
 
 	// Letter is a draft, for messages whose sources may be out of reach when they are sent: the vault
 	// for donors, and an earlier network for results. Public and Gifts are the facts that it rests on.

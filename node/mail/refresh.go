@@ -87,7 +87,7 @@ func (a *audience) refresh(o *outbox, m *Mailing, queued []*delivery) {
 		case t == nil || t.compose == nil: // the ledger decides; see sweep and compose
 		case t.Obstacle != "":
 			o.set(d.ended(Cancelled, t.Obstacle.Describe()))
-		case t.NewAddress != "" && t.NewAddress != d.Message.Declined:
+		case t.outdated:
 			o.set(d.ended(Cancelled, "the address has changed, and the card may have reached the old one"))
 		case t.Shared && a.Kind.private() && !sameAddress(t.Address, d.Address):
 			o.set(d.ended(Cancelled, "the corrected address is shared"))

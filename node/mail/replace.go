@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"pyvnode/node/ballots"
@@ -46,8 +47,11 @@ func (s Sender) replaceCard(ctx context.Context, v *vault.Vault, o *outbox, a *a
 	if err != nil {
 		return err
 	}
-	a.Changes = append(done.Changes, "the new card goes to "+t.Address)
+	a.Changes = slices.Concat(done.Changes, []string{"the new card goes to " + t.Address}, a.Changes)
 	a.Warnings = append(a.Warnings, done.Warnings...)
+	if t.voted {
+		a.Warnings = append(a.Warnings, "a vote has already been cast for this voter, perhaps by somebody else; it counts unless they vote with the new card")
+	}
 	switch {
 	case t.reached == "" && t.trace != "":
 		a.Warnings = append(a.Warnings, "the old address is no longer on record, so it is not told")

@@ -97,6 +97,7 @@ type ballotView struct {
 
 type voterState struct {
 	left, voted, atDesk bool
+	formerVote          bool
 	proxy               string
 }
 
@@ -117,7 +118,10 @@ func readBallot(ctx context.Context, elections ballots.Reader, ballot record.Con
 	view := &ballotView{status: b, voters: map[string]voterState{}, registered: map[string]bool{}, valid: map[election.CardKey]bool{}}
 	return view, elections.Voters(ctx, ballots.VotersQuestion{Ballot: b.ID.String()}, nil, func(v *ballots.Voter) error {
 		view.registered[v.Commit] = true
-		view.voters[v.VoterID] = voterState{left: !entitled(v), voted: v.Stands == election.ActionCast, atDesk: v.Desk != nil, proxy: v.Proxy}
+		view.voters[v.VoterID] = voterState{
+			left: !entitled(v), atDesk: v.Desk != nil, proxy: v.Proxy,
+			voted: v.Stands == election.ActionCast, formerVote: v.FormerVote,
+		}
 		if v.Card != nil && entitled(v) {
 			view.valid[*v.Card] = true
 		}
@@ -165,7 +169,7 @@ func (o *outbox) sweepBallot(ctx context.Context, elections ballots.Reader, ball
 func (view *ballotView) needsNoReminder(d *delivery) string {
 	now, known := view.voters[d.Recipient]
 	switch then := d.Message.Voter; {
-	case now.voted:
+	case now.voted && !now.formerVote:
 		return "voted before it was sent"
 	case now.left:
 		return "left the roll before it was sent"

@@ -42,7 +42,8 @@ type voterFacts struct {
 // voterLetter is the content of a message to one voter.
 type voterLetter struct {
 	voterFacts
-	card *storedCard // nil if the message has no link
+	card       *storedCard // nil if the message has no link
+	formerVote bool        // see [ballots.Voter.FormerVote]
 }
 
 // voters returns the audience of a ballot's mailing. Without allCodes, it knows only the outbox's
@@ -99,7 +100,7 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 		if !entitled(&voter.Voter) {
 			continue
 		}
-		l := voterLetter{voterFacts: voterFacts{Name: voter.Name(), Proxy: voter.Proxy}}
+		l := voterLetter{voterFacts: voterFacts{Name: voter.Name(), Proxy: voter.Proxy}, formerVote: voter.FormerVote}
 		if voter.Desk != nil {
 			l.Desk = voter.By
 		}
@@ -114,6 +115,7 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 		emailed := o.deliveries[deliveryKey{Card, b.First(), reader.VoterID}]
 		t := contact(reader, emailed, changed)
 		t.ID = voter.VoterID
+		t.voted = voter.Stands == election.ActionCast && !b.IsMeeting
 		if held, ok := printed[deref(voter.Card)]; ok && t.card == nil {
 			t.card = &storedCard{held.Code.Print(), held.Ballot, *voter.Card, voter.Commit, held.Language}
 			t.trace = traced.of(t.card)
@@ -134,7 +136,7 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 			if reader != voter || emailed == nil || emailed.State != Accepted || !sameAddress(t.Address, emailed.Address) {
 				t.card = nil
 			}
-			if voter.Stands == election.ActionCast {
+			if t.voted && !voter.FormerVote {
 				t.Obstacle = Voted
 			}
 		case Result:
@@ -197,6 +199,7 @@ func (t *target) bindCard(voter *registry.NamedVoter, emailed *delivery) {
 		t.trace = t.card.mac(t.reached)
 		if !sameAddress(t.Address, t.reached) {
 			t.NewAddress = t.Address
+			t.outdated = true
 		}
 		t.Address = t.reached
 	}
@@ -208,21 +211,19 @@ func (t *target) mayReach(address string) bool {
 	return t.trace == "" || t.trace == t.card.mac(address)
 }
 
-// changedAddresses returns the addresses that were changed in the member list after the members
+// changedAddresses returns the addresses that were corrected after the voters
 // were registered for a ballot, by the ballot's entry.
 func changedAddresses(v *vault.Vault, ballot record.ContentID) (map[uuid.UUID]string, error) {
-	listed, changed := map[uuid.UUID]string{}, map[uuid.UUID]string{}
-	for e, err := range v.Of(vault.MemberList) {
-		if err != nil {
-			return nil, err
-		}
-		listed[e.ID] = e.Person.Email
-	}
+	changed := map[uuid.UUID]string{}
 	for e, err := range v.Of(ballot.String()) {
 		if err != nil {
 			return nil, err
 		}
-		if address, ok := listed[e.Member]; ok && address != e.Person.Email {
+		address, err := listedAddress(v, &e)
+		if err != nil {
+			return nil, err
+		}
+		if address != e.Person.Email {
 			changed[e.ID] = address
 		}
 	}
@@ -358,6 +359,7 @@ func (bm *ballotMailing) cardLetter(l voterLetter, sample bool) *Letter {
 		sentences = append(sentences, c.text("closes", "When", c.When(d.Closes, d.Zone)))
 	}
 	c.add(Block{Text: strings.Join(sentences, " ")})
+	c.sayIf(l.formerVote, "former-vote", "Title", bm.ballot.Title)
 	bm.addLink(c, l, sample)
 	c.sayIf(d.Meeting != nil, "card.meeting")
 	c.say(secrecy)
@@ -368,8 +370,9 @@ func (bm *ballotMailing) cardLetter(l voterLetter, sample bool) *Letter {
 func (bm *ballotMailing) reminderLetter(l voterLetter, sample bool) *Letter {
 	d := bm.ballot.Definition
 	c := bm.begin(l, "reminder.subject", cmp.Or(l.Holder, l.Name))
-	c.sayIf(l.Holder == "", "reminder.missing", "Title", bm.ballot.Title)
-	c.sayIf(l.Holder != "", "reminder.proxy", "Name", l.Name, "Title", bm.ballot.Title)
+	c.sayIf(l.formerVote, "former-vote", "Title", bm.ballot.Title)
+	c.sayIf(l.Holder == "" && !l.formerVote, "reminder.missing", "Title", bm.ballot.Title)
+	c.sayIf(l.Holder != "" && !l.formerVote, "reminder.proxy", "Name", l.Name, "Title", bm.ballot.Title)
 	c.sayIf(d.Closes != "", "closes", "When", c.When(d.Closes, d.Zone))
 	switch {
 	case l.Desk != "":

@@ -71,7 +71,7 @@ Desmond Desk,desk@example.org,,Hall
 	// The same code goes to the same address, even without the card files and after an edit of the list.
 	nodetest.Must(t, o.cardFiles().Remove())
 	o.editMember("Ada Byron", "thief@example.org")
-	again := mail.Mailing{Kind: mail.Card, Only: o.recipient(mail.Card, "Ada Byron").ID}
+	again := mail.Mailing{Kind: mail.Card, Only: o.recipient(mail.Card, "Ada Byron").ID, Address: "ada@example.org"}
 	if m := messageTo(t, o.send(again, 1), "ada@example.org"); codeIn(m) != codeIn(ada) {
 		t.Errorf("the card was sent again with the code %s, not %s", codeIn(m), codeIn(ada))
 	}

@@ -57,6 +57,8 @@ type Details struct {
 	Member uuid.UUID `json:"member,omitzero"`
 	// Weight is a member's voting weight. It is 0 if none was given.
 	Weight int64 `json:"weight,omitzero"`
+	// CorrectedEmail overrides a voter's address, which the commitment keeps from being changed.
+	CorrectedEmail string `json:"corrected_email,omitempty"`
 	// FileKey encrypts the entry's file. It is zero if there is none; see [NewFile].
 	FileKey Salt `json:"file_key,omitzero"`
 }

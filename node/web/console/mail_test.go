@@ -121,6 +121,7 @@ func TestMailPagesSetUpMailboxAndSendCards(t *testing.T) {
 	// Another address for an emailed card needs a confirmed replacement, which a second click does not repeat.
 	s.Post(officer, page+"/send", "only", "").Want(t, http.StatusUnprocessableEntity, "is empty")
 	id := regexp.MustCompile(`name="only" value="([^"]+)"`).FindStringSubmatch(s.Post(officer, page, "find", "byron").Text)[1]
+	s.Post(officer, page+"/send", "only", id, "address", "farid@typo.example").Want(t, http.StatusOK, "voter has this address")
 	fix := []string{"only", id, "address", "ada@example.net"}
 	s.Post(officer, page+"/send", fix...).Want(t, http.StatusOK, "Replace the card and email it", "ada@example.org")
 	for range 2 {

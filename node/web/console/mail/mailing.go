@@ -248,9 +248,11 @@ func (h *Handlers) sendMailing(x *web.Exchange) error {
 	if x.PostForm.Has("only") && m.Only == "" {
 		return h.showMailingWith(x, explain.Error(mail.ErrNobody))
 	}
-	m.Replace = m.Address != "" && h.needsNewCard(x, m)
-	if m.Replace && !site.IsConfirmed(x) {
-		return h.confirmNewCard(x, page, m)
+	if m.Address != "" {
+		m.Replace, m.Shared = h.checkAddress(x, m)
+	}
+	if m.Address != "" && (m.Replace || m.Shared) && !site.IsConfirmed(x) {
+		return h.confirmAddress(x, page, m)
 	}
 	if _, err := h.mailing(x, m); err != nil {
 		return h.showMailingWith(x, explain.Error(err)) // fails again if the vault is locked
@@ -261,15 +263,19 @@ func (h *Handlers) sendMailing(x *web.Exchange) error {
 	return x.Redirect(page.Link(""))
 }
 
-// needsNewCard reports whether the voter's present card cannot go to the address. Asking again after
-// the confirmation keeps a second click from replacing the card twice.
-func (h *Handlers) needsNewCard(x *web.Exchange, m mail.Mailing) bool {
-	m.DryRun = true
-	_, err := h.mailing(x, m)
-	return err != nil && slices.Contains([]string{mail.ReasonAddressFixed, string(mail.NoCode)}, explain.Error(err).Reason)
+// checkAddress reports whether an address needs a new card, and whether another voter has it. Asking
+// again after the confirmation keeps a second click from replacing the card twice.
+func (h *Handlers) checkAddress(x *web.Exchange, m mail.Mailing) (replace, shared bool) {
+	m.DryRun, m.Shared = true, true
+	plan, err := h.mailing(x, m)
+	if err != nil && slices.Contains([]string{mail.ReasonAddressFixed, string(mail.NoCode)}, explain.Error(err).Reason) {
+		m.Replace = true
+		plan, err = h.mailing(x, m)
+	}
+	return m.Replace, err == nil && slices.ContainsFunc(plan.Recipients, func(r mail.Recipient) bool { return r.ID == m.Only && r.Shared })
 }
 
-func (h *Handlers) confirmNewCard(x *web.Exchange, page mailingPage, m mail.Mailing) error {
+func (h *Handlers) confirmAddress(x *web.Exchange, page mailingPage, m mail.Mailing) error {
 	m.DryRun = true
 	plan, err := h.mailing(x, m)
 	if err != nil {
@@ -279,8 +285,12 @@ func (h *Handlers) confirmNewCard(x *web.Exchange, page mailingPage, m mail.Mail
 		return h.showMailing(x)
 	}
 	i := slices.IndexFunc(plan.Recipients, func(r mail.Recipient) bool { return r.ID == m.Only })
+	action := "mailing.send-here"
+	if m.Replace {
+		action = "mailing.replace"
+	}
 	return site.ShowStep(x, site.Step{
-		Do:       "mailing.replace",
+		Do:       action,
 		Who:      plan.Recipients[i].Name,
 		Of:       plan.Title,
 		Back:     page.Link(""),
