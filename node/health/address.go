@@ -78,7 +78,7 @@ func (w *warnings) ofAddress(a *Address) {
 		w.warn("address-"+p.Reason, p.Hint, "voters cannot reach the voting page: %s", p.Message).try(problem.TestAddress)
 	}
 	if a.Previous != "" && a.URL != "" {
-		w.warn("address-changed", "print or send the cards again, or have members type their codes at the new address, which a meeting's projector shows",
+		w.warn("address-changed", "print or send the cards again (this warning can take a minute to clear), or have members type their codes at the new address, which a meeting's projector shows",
 			"the public address changed from %s to %s, so the links on earlier cards may not work", a.Previous, a.URL)
 	}
 	c := a.Certificate

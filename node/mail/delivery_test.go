@@ -257,3 +257,40 @@ func TestAddressOnCardsIsWatched(t *testing.T) {
 		t.Errorf("after sending them again: %+v", a)
 	}
 }
+
+func TestSummaryCountsMovedVoters(t *testing.T) {
+	t.Parallel()
+	o := openOffice(t, mailtest.Options{}, numbered(1))
+	o.send(card, 1)
+	o.editMember("Member 0", "new@example.org")
+	o.withRegistry(func(r *registry.Registry) error {
+		o.node.Mail().VaultUsed(r.Vault)
+		return nil
+	})
+	if sum := o.node.Mail().Summary(mail.Card, o.ballot); sum.Moved != 1 {
+		t.Errorf("after the change: %+v", sum)
+	}
+	o.send(o.newCardFor("Member 0", ""), 1)
+	if sum := o.node.Mail().Summary(mail.Card, o.ballot); sum.Moved != 0 {
+		t.Errorf("after the replacement: %+v", sum)
+	}
+}
+
+func TestStatesOfStoppedCards(t *testing.T) {
+	t.Parallel()
+	o := openOffice(t, mailtest.Options{}, numbered(2))
+	o.send(o.cardFor("Member 0", ""), 1)
+	o.pause()
+	o.queue(mail.Mailing{Kind: mail.Card, Again: true}, 2)
+	erased := o.cardFor("Member 1", "")
+	o.withRegistry(func(r *registry.Registry) error {
+		found, _, err := r.Vault.Search("member1@example.org", o.ballot.String(), vault.MaxFound)
+		if err == nil {
+			_, err = r.Vault.Forget(t.Context(), found[0].ID)
+		}
+		return err
+	})
+	o.queue(mail.Mailing{Kind: mail.Card, Cancel: true}, 0)
+	o.refused(erased, "no-address")
+	wantText(t, o.recipient(mail.Card, "Member 0").Reply, "an earlier email")
+}

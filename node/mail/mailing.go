@@ -70,10 +70,10 @@ var ErrNobody = problem.New(problem.ClassUsage, "usage", "the recipient's ID is 
 // ReasonAddressFixed is the reason of the error for an address that needs a new card.
 const ReasonAddressFixed = "address-fixed"
 
-// CheckJSON rejects a request whose selection is present but empty.
+// CheckJSON rejects a request whose selection is present but empty or null.
 func (*Mailing) CheckJSON(raw []byte) error {
-	var given struct{ Only *string }
-	if json.Unmarshal(raw, &given) == nil && given.Only != nil && *given.Only == "" {
+	var given struct{ Only json.RawMessage }
+	if json.Unmarshal(raw, &given) == nil && (string(given.Only) == `""` || string(given.Only) == "null") {
 		return ErrNobody
 	}
 	return nil
@@ -440,7 +440,11 @@ func (a *audience) cancel(o *outbox) error {
 	o.streak.refused = nil
 	for _, key := range slices.Clone(o.queue) {
 		if key.Kind == a.Kind && slices.Contains(a.subjects, key.Subject) {
-			o.set(o.deliveries[key].ended(Cancelled, "stopped before it was sent"))
+			d, reason := o.deliveries[key], "stopped before it was sent"
+			if d.Kind == Card && !d.Undelivered {
+				reason = "stopped, but an earlier email may have delivered the card, which still works"
+			}
+			o.set(d.ended(Cancelled, reason))
 		}
 	}
 	for _, t := range a.targets {

@@ -15,10 +15,15 @@ import (
 // Messages are sent while the vault is locked, so each has a copy of the private facts that it needs.
 // Those change only while the vault is open, which is when the copies are refreshed.
 
-// VaultUsed updates the queued messages if the vault has changed. It is cheap otherwise.
+// VaultUsed updates the queued messages and the summaries if the vault has changed. It is cheap otherwise.
 func (s *Service) VaultUsed(v *vault.Vault) {
-	p := s.progress.Load()
-	if p.queued == 0 || sameVersion(p.refreshed, s.vaultVersion()) {
+	p, hasCards := s.progress.Load(), len(s.config.Load().Traces) > 0
+	if p.queued == 0 && !hasCards {
+		return
+	}
+	version := s.vaultVersion()
+	last := s.counted.Swap(&version)
+	if sameVersion(p.refreshed, version) || p.queued == 0 && last != nil && sameVersion(*last, version) {
 		return
 	}
 	if err := s.Resume(context.Background(), v); err != nil {

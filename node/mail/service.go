@@ -64,7 +64,8 @@ type Service struct {
 	configMu sync.Mutex // serialises updates
 	config   atomic.Pointer[config]
 	tasks    atomic.Pointer[TaskLister]
-	progress atomic.Pointer[progress] // lets Status avoid mu, which is held during slow ledger queries
+	counted  atomic.Pointer[fs.FileInfo] // the version of the vault that VaultUsed last handled
+	progress atomic.Pointer[progress]    // lets Status avoid mu, which is held during slow ledger queries
 
 	mu       sync.Mutex
 	outbox   *outbox // nil unless it is in use or has queued messages
@@ -203,7 +204,7 @@ func (s *Service) withOutbox(ctx context.Context, v *vault.Vault, do func(*outbo
 	if err := s.refresh(ctx, v, s.outbox); err != nil { // the messages can still be listed and cancelled
 		s.o.Log.Warn("cannot update the waiting emails", "error", err)
 	}
-	err = cmp.Or(do(s.outbox), s.saveSummaries(), s.saveTraces(), s.dropSpentTraces(ctx))
+	err = cmp.Or(do(s.outbox), s.outbox.countMoved(v), s.saveSummaries(), s.saveTraces(), s.dropSpentTraces(ctx))
 	if failed := s.outbox.copySent(ctx, v); failed != nil { // the messages are queued regardless
 		s.o.Log.Warn("cannot copy the list of sent letters to the vault; the next unlock tries again", "error", failed)
 	}

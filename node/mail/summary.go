@@ -1,9 +1,12 @@
 package mail
 
 import (
+	"cmp"
+	"errors"
 	"maps"
 
 	"pyvnode/ledger/record"
+	"pyvnode/node/vault"
 )
 
 // Summary counts the messages of one mailing. It names nobody, so it is kept outside the vault and
@@ -12,6 +15,8 @@ type Summary struct {
 	Queued   int `json:"queued,omitempty"`
 	Accepted int `json:"accepted,omitempty"`
 	Refused  int `json:"refused,omitempty"`
+	// Moved counts the voters whose address has changed since their card was emailed.
+	Moved int `json:"moved,omitempty"`
 	// Unrecorded counts the messages that were sent or queued before the node was restored from a
 	// backup. Backups have no outbox, so their recipients are unknown.
 	Unrecorded int `json:"unrecorded,omitempty"`
@@ -46,6 +51,34 @@ func (o *outbox) count(d *delivery, n int) {
 		sum.Refused += n
 	}
 	o.summaries[key] = sum
+}
+
+// countMoved updates [Summary.Moved], the one count that depends on the vault.
+func (o *outbox) countMoved(v *vault.Vault) error {
+	moved := map[string]int{}
+	for _, d := range o.deliveries {
+		if d.Kind != Card || d.Card == nil || d.Undelivered {
+			continue
+		}
+		voter, err := v.Get(d.Entry)
+		if errors.Is(err, vault.ErrNoEntry) {
+			continue
+		} else if err != nil {
+			return err
+		}
+		listed, err := listedAddress(v, &voter)
+		if err != nil {
+			return err
+		}
+		if listed != "" && listed != *cmp.Or(d.Listed, &voter.Person.Email) && !sameAddress(listed, d.Address) {
+			moved[summaryKey(Card, d.Subject)]++
+		}
+	}
+	for key, sum := range o.summaries {
+		sum.Moved = moved[key]
+		o.summaries[key] = sum
+	}
+	return nil
 }
 
 // changeSummaries applies change to a copy of the stored summaries, and stores it if it differs.

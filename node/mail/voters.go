@@ -191,7 +191,7 @@ func (t *target) bindCard(voter *registry.NamedVoter, emailed *delivery) {
 				t.reached = normalAddress(address)
 			}
 		}
-		if !t.mayReach(normalAddress(t.Address)) {
+		if t.Address != "" && !t.mayReach(normalAddress(t.Address)) {
 			t.Obstacle = Elsewhere
 		}
 	case emailed != nil && emailed.Card != nil && !emailed.Undelivered:

@@ -183,6 +183,7 @@ func TestOtherOrigins(t *testing.T) {
 		{"Sec-Fetch-Site": "cross-site", "Origin": "https://evil.example.org"},
 		{"Origin": "http://127.0.0.1:1"}, // an old browser
 		{"Origin": "null"},
+		{"Referer": "http://127.0.0.1:1/page"},
 	} {
 		for _, path := range []string{"/logout", "/login", "/login/code"} {
 			r, err := http.NewRequest(http.MethodPost, s.URL+path, strings.NewReader("name=anna"))

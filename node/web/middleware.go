@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/netip"
+	"net/url"
 	"path"
 	"slices"
 	"strings"
@@ -57,7 +58,7 @@ func (s *Server) serve(x *Exchange) error {
 	if !s.site.Public && !x.tls && !x.From.IsLoopback() && !s.trustsProxy(remoteAddress(x.Request)) {
 		return &Refusal{Status: http.StatusForbidden, Reason: "no-tls", Text: "error.plain"}
 	}
-	if err := s.origins.Check(x.Request); err != nil {
+	if err := s.checkOrigin(x.Request); err != nil {
 		return &Refusal{Status: http.StatusForbidden, Reason: "cross-origin", Text: "error.origin"}
 	}
 	if err := s.findRoute(x); err != nil {
@@ -246,4 +247,17 @@ func (s *Server) trustsProxy(a netip.Addr) bool {
 // LogAttr returns the request for the log, without its query and body.
 func (x *Exchange) LogAttr() slog.Attr {
 	return slog.Group("request", "method", x.Method, "path", record.Shorten(x.URL.Path), "from", x.From)
+}
+
+// checkOrigin rejects cross-site requests. For browsers that omit Origin, Referer takes its place.
+func (s *Server) checkOrigin(r *http.Request) error {
+	if r.Method != http.MethodGet && r.Header.Get("Origin") == "" && r.Referer() != "" {
+		origin := "null"
+		if u, err := url.Parse(r.Referer()); err == nil {
+			origin = u.Scheme + "://" + u.Host
+		}
+		r = r.Clone(r.Context())
+		r.Header.Set("Origin", origin)
+	}
+	return s.origins.Check(r)
 }

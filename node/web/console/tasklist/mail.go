@@ -28,6 +28,7 @@ func (v voteProgress) withEmail(t *Task, kind mail.Kind, label, sent string) *Ta
 	add(sent, sum.Accepted+sum.Unrecorded)
 	add("mailing.task.queued", sum.Queued)
 	add("mailing.sum.refused", sum.Refused)
+	add("mailing.sum.moved", sum.Moved)
 	if len(details) == 0 {
 		return t
 	}
@@ -41,6 +42,9 @@ func (v voteProgress) withEmail(t *Task, kind mail.Kind, label, sent string) *Ta
 		t.State = taskDone
 	} else if v.Closing == nil {
 		add("mailing.task.rest", rest)
+	}
+	if sum.Moved > 0 && v.Closing == nil {
+		t.State = taskReady
 	}
 	t.Detail, t.Path = strings.Join(details, " "), action.Path
 	return t
