@@ -150,6 +150,9 @@ func (v *visitor) all(routes []web.Route) {
 	}
 }
 
+// labelledOption matches an option whose value is only sent back, because the browser shows its text.
+var labelledOption = regexp.MustCompile(`<option value="[^"]*"([^>]*>[^<]+</option>)`)
+
 // ask makes a request that was not made before, and returns to which others its answer leads.
 func (v *visitor) ask(method, path string, fields url.Values) (to []string) {
 	v.T.Helper()
@@ -193,6 +196,7 @@ func (v *visitor) ask(method, path string, fields url.Values) (to []string) {
 	case kind == "text/html" && !saved:
 		text := strings.NewReplacer(`"`+v.Node.Status().Public, `"/other`, `"`+v.Node.Status().CastPage, `"/other`).Replace(a.Text)
 		shown := hidden.ReplaceAllString(text, "") // what a form sends back is as it was
+		shown = labelledOption.ReplaceAllString(shown, "<option$1")
 		for _, link := range webtest.CheckPage(v.T, path, shown) {
 			if !strings.HasPrefix(link, "/other") {
 				to = append(to, link)
