@@ -70,6 +70,10 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 			report.Add(IdentityFile, "the backup lacks the node's current key")
 		}
 	}
+	if g, err := store.ReadGenesisFile(dir); err == nil && g.Private {
+		report.Add(store.LedgerDir, "access is as of the backup until later records return: "+
+			"replace the member link, and check the observers and what everyone can read")
+	}
 	for _, f := range r.Failures {
 		report.Add(f.Store, "the last backup could not include %v", f)
 	}

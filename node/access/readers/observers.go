@@ -60,7 +60,7 @@ func (s *State) applyObserver(h *ledger.Header, r *record.Record, mayGrant bool)
 func ParsePeer(text string) (ledger.Origin, error) {
 	key, err := ledger.ParseOrigin(strings.TrimSpace(text))
 	if err != nil || !key.IsKey() {
-		return key, usage("ask the observer for its peer ID, which begins with 12D3KooW", "%q is not the key of a node", record.Shorten(text))
+		return key, usage("give its peer ID, which begins with 12D3KooW: ask the observer, or list the admitted ones", "%q is not the key of a node", record.Shorten(text))
 	}
 	return key, nil
 }

@@ -75,7 +75,7 @@ var refusals = map[RefusalReason]struct {
 	RefusedLimit:         {problem.ClassDenied, "the last vote with the card stays as it is; if it is wrong, say so in public", problem.ChallengeVote},
 	RefusedClosed:        {problem.ClassDenied, "nothing that is sent now counts", ""},
 	RefusedWithdrawn:     {problem.ClassDenied, "a withdrawal is final", ""},
-	RefusedReplaced:      {problem.ClassDenied, "vote with the new card, or at the desk; this card can still challenge", ""},
+	RefusedReplaced:      {problem.ClassDenied, "vote with the new card, or at the desk; this card can still challenge, except in a private network", ""},
 	RefusedTooMany:       {problem.ClassDenied, "try again later, or at another node", ""},
 	RefusedBusy:          {problem.ClassUnreachable, "try again, or at another node", ""},
 	RefusedCannot:        {problem.ClassUnreachable, "try again later, or at another node", ""},
