@@ -30,7 +30,7 @@ test("a private meeting works through a relay", async (t) => {
     if (relay.exitCode === null && relay.kill()) await once(relay, "exit");
     await rm(home, { recursive: true });
   });
-  const [ready] = await once(createInterface({ input: relay.stdout }), "line");
+  const [ready] = await Promise.race([once(createInterface({ input: relay.stdout }), "line"), once(relay, "exit")]);
   await node.run(["network", "create", "--name", node.name, "--party", node.name, "--strength", "0", "--private"]);
   await node.start("--relays", JSON.parse(ready).code);
   await until("the relay serves the pages", () => node.json("address", "via:relay"));
