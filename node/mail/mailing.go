@@ -70,10 +70,11 @@ var ErrNobody = problem.New(problem.ClassUsage, "usage", "the recipient's ID is 
 // ReasonAddressFixed is the reason of the error for an address that needs a new card.
 const ReasonAddressFixed = "address-fixed"
 
-// CheckJSON rejects a request whose selection is present but empty or null.
+// CheckJSON rejects a request whose selection is present but empty. Null counts as absent, because
+// released clients send it for a field that they leave out.
 func (*Mailing) CheckJSON(raw []byte) error {
-	var given struct{ Only json.RawMessage }
-	if json.Unmarshal(raw, &given) == nil && (string(given.Only) == `""` || string(given.Only) == "null") {
+	var given struct{ Only *string }
+	if json.Unmarshal(raw, &given) == nil && given.Only != nil && *given.Only == "" {
 		return ErrNobody
 	}
 	return nil

@@ -156,7 +156,6 @@ func TestMailAPISendsCardsAndHidesSecrets(t *testing.T) {
 	treasurer.Send("POST", "mail/send", cards).Want(t, http.StatusForbidden)
 	officer.Send("POST", "mail/send", `{"kind":"statement","of":"any"}`).Want(t, http.StatusForbidden)
 	officer.Send("POST", "mail/send", `{"kind":"card","only":"","of":"`+ballot+`"}`).Want(t, http.StatusBadRequest, "is empty")
-	officer.Send("POST", "mail/send", `{"kind":"card","only":null,"of":"`+ballot+`"}`).Want(t, http.StatusBadRequest, "is empty")
 	if report := webtest.Decode[mail.Report](t, officer.Send("POST", "mail/send", cards)); report.Selected != 3 || len(report.Recipients) != 4 {
 		t.Errorf("report = %+v, want 3 of 4 recipients selected", report)
 	}
