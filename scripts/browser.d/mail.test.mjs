@@ -117,6 +117,8 @@ test("a new address gets a new card, and the old one a notice", async () => {
   await officer.getByLabel("Email address: Member 21").fill("moved@example.org");
   await press("Send to this address");
   await looked(officer, "mailing-replace");
+  await officer.getByText("applies only to this ballot").waitFor();
+  await officer.getByLabel("I have read this").check();
   await press("Replace the card and email it");
   await delivered(/has cancelled/, 1);
   assert.notEqual(linkIn(messagesTo("moved@example.org")[0]), linkIn(messagesTo(addressOf(21))[0]));
