@@ -50,7 +50,7 @@ func foundNetwork(a *cli.App, cmd *cobra.Command, f *networkFlags) error {
 		return terminal.UsageError("--member cannot be used with --open: in an open network everyone may write", terminal.HelpHint(cmd))
 	}
 	if f.doc.Open && f.doc.Private {
-		return terminal.UsageError("--private cannot be used with --open: whoever may write must also read", terminal.HelpHint(cmd))
+		return terminal.UsageError("--private cannot be used with --open: an open network lets anybody read", terminal.HelpHint(cmd))
 	}
 	if f.noCosigners && (len(f.cosigners) > 0 || f.doc.Quorum != 0) {
 		return terminal.UsageError("--no-cosigners cannot be used with --cosigner or --quorum", terminal.HelpHint(cmd))

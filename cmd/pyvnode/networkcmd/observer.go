@@ -30,7 +30,7 @@ func newObserverAdmitCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "admit NAME PEERID",
 		Short: "Let a node copy the whole ledger",
-		Long: `Lets a node copy the whole ledger from every party, and then lists the observers. PEERID is what the observer's
+		Long: `Lets a node copy the whole ledger from every party, and then lists the observers. PEERID is the ID that its
 "pyvnode identity" prints; confirm it by phone. NAME stays in the ledger for good.`,
 		Example: `  pyvnode network observer admit Auditors 12D3KooW...`,
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),

@@ -110,11 +110,11 @@ type Claim struct {
 	Earliest book.Date          `json:"earliest,omitempty"` // the date of the first gift that is claimed
 	LeftOut  []string           `json:"left_out"`           // reasons for omitting donors, with counts
 	Omitted  []OmittedGift      `json:"omitted"`            // every gift of the period that is not claimed
-	// Cautions are what the treasurer must check before sending the claim.
+	// Cautions lists the points to check before sending the claim.
 	Cautions []string `json:"warnings"`
 }
 
-// ClaimDraft is a claim with what it takes to complete and record it.
+// ClaimDraft is a claim with the details needed to complete and record it.
 type ClaimDraft struct {
 	Claim
 	Digest      string             `json:"digest"` // identifies its gifts and amounts; empty if there are none

@@ -67,7 +67,7 @@ func (ix *bookIndex) postingRef(ref string) string {
 	return current
 }
 
-// bookedLine is what the import records say about a line.
+// bookedLine holds a booked line's import and provider ID.
 type bookedLine struct {
 	source *lineSource // nil if release 0.1.0 booked it
 	id     providerID

@@ -69,7 +69,7 @@ type ownAccount struct {
 	pairable map[int64][]*line // the waiting lines, by amount
 }
 
-// bookIndex is what booking needs to know about a book and its inbox.
+// bookIndex indexes a book's accounts, entries, rules and waiting lines.
 type bookIndex struct {
 	*Treasury
 	question books.BookQuestion

@@ -26,7 +26,7 @@ import (
 // matched line returns to the inbox when its transaction is reversed.
 const lineNote = "line of a bank statement"
 
-// lineSource is what the lines of one import have in common.
+// lineSource identifies an import, and holds the defaults that its lines share.
 type lineSource struct {
 	Import   string `json:"import,omitempty"`
 	Account  string `json:"account"`          // one of its aliases
