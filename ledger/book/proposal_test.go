@@ -1,6 +1,8 @@
 package book_test
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -75,5 +77,46 @@ func TestProposal(t *testing.T) {
 		if body, ok := event.Body.(*book.Proposal); !ok || len(body.Moves) != 1 || body.Purpose != "" {
 			t.Errorf("with an odd %s it is %q, %+v", name, event.Malformed, event.Body)
 		}
+	}
+}
+
+func TestPaymentsNearTheApprovalLimitAreListed(t *testing.T) {
+	t.Parallel()
+	h := begin(t, 7, &history{honest: true})
+	write := func(of record.ContentID, body any) record.ContentID {
+		payload, err := book.Payload(of, body)
+		must(t, err)
+		event, packed := h.read(book.KindOf(body), payload)
+		return h.put(writer, event, packed).event.Content
+	}
+	of := write(record.ContentID{}, &book.Definition{Writer: h.parties[writer], Title: "Board",
+		Approver: h.parties[approver], Above: []book.Amount{{Asset: first, Units: 100}}})
+	cash := write(of, &book.Account{Label: "Cash", Class: book.Holding, Asset: first})
+	aid := write(of, &book.Account{Label: "Aid", Class: book.Spending, Asset: first})
+	fund := write(of, &book.Fund{Label: "General"})
+	pay := func(recipient string, amounts ...int64) {
+		for _, units := range amounts {
+			write(of, &book.Transaction{Ref: fmt.Sprint(recipient, units), Date: 20261218, Type: book.Payment,
+				Recipient: recipient, Moves: []book.Move{{From: cash, To: aid, Fund: fund, Units: units}}})
+		}
+	}
+	pay("Shop", 90, 91, 100)
+	pay("Garage", 95, 101)
+
+	f := newFed(h)
+	for _, e := range h.items {
+		f.add(t, e)
+	}
+	v, err := f.books.Book(f.domain, of)
+	must(t, err)
+	want := []book.NearLimit{
+		{Recipient: "Shop", Payments: 2, Amount: book.Amount{Asset: first, Units: 191}},
+		{Recipient: "Garage", Payments: 1, Amount: book.Amount{Asset: first, Units: 95}},
+	}
+	if got := v.NearLimit(); !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+	if got := v.Balance(aid, fund).Units; got != 90+91+100+95 {
+		t.Errorf("%d were spent; only the payment above the limit must be refused", got)
 	}
 }

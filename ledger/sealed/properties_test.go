@@ -283,3 +283,29 @@ func TestLogarithms(t *testing.T) {
 		}
 	}
 }
+
+// TestFewerSharesThanTheThresholdMissTheKey interpolates every subset of the trustees' key shares.
+func TestFewerSharesThanTheThresholdMissTheKey(t *testing.T) {
+	t.Parallel()
+	const trustees, threshold = 4, 3
+	w := newWorld(t, 9, trustees, threshold, question(2, 0, 1))
+	var shares []*scalar
+	for _, trustee := range w.trustees {
+		share, _, err := trustee.secret(w.offers, w.deals)
+		shares = append(shares, sure(share, err))
+	}
+	for subset := range 1 << trustees {
+		colluding, key := map[int]factors{}, number(0)
+		for i := range trustees {
+			if subset&(1<<i) != 0 {
+				colluding[i+1] = factors{}
+			}
+		}
+		for i := range colluding {
+			key.MultiplyAdd(lagrange(i, colluding), shares[i-1], key)
+		}
+		if found := encodePoint(new(point).ScalarBaseMult(key)) == w.election.Key; found != (len(colluding) >= threshold) {
+			t.Errorf("trustees %04b find the key: %v", subset, found)
+		}
+	}
+}

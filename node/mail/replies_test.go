@@ -71,3 +71,18 @@ func TestEHLOName(t *testing.T) {
 		}
 	}
 }
+
+func TestEchoedSecretsAreRedacted(t *testing.T) {
+	t.Parallel()
+	letter := &Letter{Blocks: []Block{{URL: "https://vote.example.org/#link", Code: "AAAAA-BBBBB"}}}
+	const reply = "554 hunter2 https://vote.example.org/#link AAAAA-BBBBB AAAAABBBBB"
+	const want = "554 [private] [private] [private] [private]"
+	stored, logged := &failure{reply: reply}, mailboxFailure("mail-refused", reply, "")
+
+	stored.redact("hunter2", letter)
+	logged.redact("hunter2", letter)
+
+	if stored.reply != want || logged.problem.Message != want {
+		t.Errorf("got %q and %q, want %q", stored.reply, logged.problem.Message, want)
+	}
+}

@@ -1,19 +1,24 @@
 package reach
 
 import (
+	"encoding/json"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
+	"net/url"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/libp2p/go-libp2p/core/host"
+	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/node/settings"
+	"pyvnode/p2p"
 )
 
 func TestPartner(t *testing.T) {
@@ -165,4 +170,27 @@ func TestRelay(t *testing.T) {
 	wantWorks(t, rival.Test(t.Context()), "")
 	rival.Release(t.Context())
 	wantWorks(t, choose(t, office, "via:relay"), "")
+}
+
+func TestSecondNodeOverrulesAFailedTest(t *testing.T) {
+	oak, elm := newHost(t), newHost(t)
+	office := start(t, Options{Parties: map[peer.ID]string{oak.ID(): "Oak", elm.ID(): "Elm"}})
+	var asked atomic.Int32
+	for _, h := range []host.Host{oak, elm} {
+		h.SetStreamHandler(p2p.AddressProtocolID, func(stream network.Stream) {
+			defer func() { _ = stream.Close() }()
+			q, a := request{}, response{Outcome: reached}
+			if json.NewDecoder(stream).Decode(&q) == nil && q.Test != "" && asked.Add(1) == 1 {
+				a.Outcome = noAnswer
+			}
+			_ = json.NewEncoder(stream).Encode(a) // a lost answer fails the check below
+		})
+		connect(t, office.o.Host, h)
+	}
+
+	got, _ := office.testOwn(t.Context(), &url.URL{Scheme: "http", Host: freeAddress(t).String()})
+
+	if got != reached || asked.Load() != 2 {
+		t.Errorf("got %q after %d tests, want %q after 2", got, asked.Load(), reached)
+	}
 }

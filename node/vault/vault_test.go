@@ -715,3 +715,11 @@ func BenchmarkVault(b *testing.B) {
 		}
 	})
 }
+
+func TestEachEntryHasItsOwnSalt(t *testing.T) {
+	t.Parallel()
+	ana := Person{Name: "Ana"}
+	if a, b := NewEntry("", ana), NewEntry("", ana); a.Salt == b.Salt || a.ID == b.ID {
+		t.Error("two entries for one person share a salt or an ID")
+	}
+}

@@ -21,6 +21,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -146,6 +147,46 @@ func TestSessions(t *testing.T) {
 		}
 		in("logged out", all[1], me, false)
 	})
+}
+
+func TestReauthenticationLastsFiveMinutes(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := served(t, Options{}, Route{Pattern: "POST /change", Reauth: true, Handle: func(x *Exchange) error { return x.SendJSON(1) }})
+		cookie := s.logsIn(t, "anna")
+		login, err := s.LoginCode(t.Context(), "anna")
+		must(t, err)
+		cookie = s.ask(http.MethodPost, "/change", cookie, url.Values{reauthField: {login.Code}}).Result().Cookies()[0]
+
+		time.Sleep(5*time.Minute - time.Second)
+		before := s.ask(http.MethodPost, "/change", cookie, nil).Code
+		time.Sleep(time.Second)
+		after := s.ask(http.MethodPost, "/change", cookie, nil).Code
+
+		if before != http.StatusOK || after != http.StatusForbidden {
+			t.Errorf("got status %d just before five minutes, and %d after", before, after)
+		}
+	})
+}
+
+func TestSetupLinkIsRandomAndItsFilePrivate(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "setup.html")
+	s := served(t, Options{WelcomeFile: file})
+	var codes [2]string
+	for i := range codes {
+		_, err := s.renewWelcome(time.Now())
+		must(t, err)
+		_, codes[i], _ = strings.Cut(strings.ReplaceAll(s.WelcomeLink(), "-", ""), "#")
+	}
+	if bits := 5 * len(codes[0]); bits < 60 || codes[0] == codes[1] {
+		t.Errorf("got %q, want two different base32 codes of 60 bits", codes)
+	}
+	info, err := os.Stat(file)
+	must(t, err)
+	if runtime.GOOS != "windows" && info.Mode().Perm() != 0o600 {
+		t.Errorf("the file has mode %v", info.Mode())
+	}
 }
 
 // TestCodes checks that a one-time code is good once, for five minutes, and for one user.

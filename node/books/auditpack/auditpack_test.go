@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 
@@ -55,6 +56,26 @@ func TestVerifyNoticesEveryChange(t *testing.T) {
 		case c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)):
 			t.Errorf("%+v: %v", c, err)
 		}
+	}
+
+	// A pack that is made after the receipt was erased is valid, but must list it.
+	pack, err := auditpack.Open(bytes.NewReader(original.Bytes()), int64(original.Len()))
+	nodetest.Must(t, err)
+	for _, proof := range pack.Proofs {
+		if proof.File != "" {
+			receipt, err := vault.ParseRevelation(proof.Revelation)
+			nodetest.Must(t, err)
+			_, err = y.Vault.Forget(t.Context(), receipt.ID)
+			nodetest.Must(t, err)
+		}
+	}
+	var incomplete bytes.Buffer
+	nodetest.Must(t, auditpack.Write(t.Context(), &incomplete, y, n.Reader, q, books.Period{}, nil))
+	pack, err = auditpack.Open(bytes.NewReader(incomplete.Bytes()), int64(incomplete.Len()))
+	nodetest.Must(t, err)
+	nodetest.Must(t, pack.ExtractLedger(io.Discard))
+	if result, err := pack.Verify(t.Context(), y.Books, nil); err != nil || !slices.Equal(result.Withheld, []string{"2"}) {
+		t.Errorf("without the receipt: %+v, %v; want entry 2 to be listed as withheld", result, err)
 	}
 }
 

@@ -232,3 +232,19 @@ func TestPrivateInvitation(t *testing.T) {
 		}
 	}
 }
+
+func TestGuestCannotChangeItsNonce(t *testing.T) {
+	t.Parallel()
+	founder, guest := start(t, "founder"), ledgertest.Origin("oak").PeerID()
+	i := begin(t, founder, "Oak")[0]
+	committed, other, founders := nonce{1}, nonce{2}, nonce{3}
+	commitment := commit(i.Node, guest, "Oak", committed)
+	first := &request{Token: i.Token, Commit: commitment[:]}
+	addrs := []string{"/ip4/127.0.0.1/tcp/1/p2p/" + guest.String()}
+
+	err := founder.take(guest, first, &request{Party: "Oak", Nonce: other[:], Addrs: addrs}, founders)
+	if !errors.Is(err, refusedError{RefusedMessage}) || founder.State().Plan.Guests[0].Answer != nil {
+		t.Errorf("another nonce: got %v, want a refusal and no answer", err)
+	}
+	must(t, founder.take(guest, first, &request{Party: "Oak", Nonce: committed[:], Addrs: addrs}, founders))
+}

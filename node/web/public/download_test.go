@@ -38,37 +38,52 @@ func listen(t testing.TB, routes ...web.Route) *web.Server {
 	return s
 }
 
-// TestDownloadPlaces takes all places of one address and all places there are.
-func TestDownloadPlaces(t *testing.T) {
+// stalledClient is a ResponseWriter whose writes block until resume is closed.
+type stalledClient struct {
+	http.ResponseWriter
+	resume chan struct{}
+}
+
+func (stalledClient) SetWriteDeadline(time.Time) error { return nil }
+
+func (c stalledClient) Write(p []byte) (int, error) {
+	<-c.resume
+	return len(p), nil
+}
+
+func TestConcurrentDownloadsAreLimited(t *testing.T) {
 	t.Parallel()
-	inside, done := make(chan struct{}), make(chan struct{})
-	slots := web.NewSlots(maxDownloads, addressDownloads)
-	s := listen(t, web.Route{Pattern: "GET /api/v1/file", Open: true, Handle: func(x *web.Exchange) error {
-		free, ok := slots.Take(x.From.String())
-		if !ok {
-			return errDownloads
+	synctest.Test(t, func(t *testing.T) {
+		s := newServer(nil, nil)
+		s.Server = listen(t, web.Route{Pattern: "GET /api/v1/file", Open: true, Handle: func(x *web.Exchange) error {
+			return s.sendDownload(x, "file", "application/octet-stream", func(_ context.Context, w io.Writer) error {
+				_, err := io.WriteString(w, "content")
+				return err
+			})
+		}})
+		defer func() { must(t, s.Shutdown()) }()
+		s.downloads = newDownloads(s.Server, t.TempDir())
+		download := func(w http.ResponseWriter) {
+			r := httptest.NewRequest(http.MethodGet, "http://localhost/api/v1/file", nil)
+			r.RemoteAddr = "127.0.0.1:1"
+			s.ServeHTTP(w, r)
 		}
-		defer free()
-		inside <- struct{}{}
-		<-done
-		return nil
-	}})
-	t.Cleanup(func() { must(t, s.Shutdown()) })
-	ask := func() *httptest.ResponseRecorder {
-		r := httptest.NewRequest(http.MethodGet, "http://localhost/api/v1/file", nil)
-		r.RemoteAddr = "127.0.0.1:1"
-		w := httptest.NewRecorder()
-		s.ServeHTTP(w, r)
-		return w
-	}
-	for range addressDownloads {
-		go ask()
-		<-inside
-	}
-	if a := ask(); a.Code != http.StatusServiceUnavailable || a.Header().Get("Retry-After") == "" {
-		t.Errorf("one more is answered with %d %v", a.Code, a.Header())
-	}
-	close(done)
+		resume := make(chan struct{})
+		for range addressDownloads {
+			go download(stalledClient{httptest.NewRecorder(), resume})
+		}
+
+		during, after := httptest.NewRecorder(), httptest.NewRecorder()
+		synctest.Wait()
+		download(during)
+		close(resume)
+		synctest.Wait()
+		download(after)
+
+		if during.Code != http.StatusServiceUnavailable || during.Header().Get("Retry-After") == "" || after.Code != http.StatusOK {
+			t.Errorf("got %d %v during the other downloads, and %d after", during.Code, during.Header(), after.Code)
+		}
+	})
 }
 
 // backgroundOnly is a server that answers no requests.

@@ -302,7 +302,7 @@ func TestNobodyWrites(t *testing.T) {
 	r, err = http.NewRequest(http.MethodPost, o.cast.URL+"/api/v1/votes", bytes.NewReader(raw))
 	nodetest.Must(t, err)
 	r.Header.Set("Origin", "https://evil.example.org")
-	r.Header.Set("Sec-Fetch-webtest.Site", "cross-site")
+	r.Header.Set("Sec-Fetch-Site", "cross-site")
 	o.cast.Do(o.Browser(), r).Want(t, http.StatusForbidden, "cross-origin")
 }
 
