@@ -3,7 +3,9 @@ package cards
 import (
 	"bytes"
 	"encoding/csv"
+	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -211,7 +213,7 @@ func TestCardListsAllCandidatesOrNone(t *testing.T) {
 		more   int
 	}{{[]Question{short}, "Ana · Ben", 0}, {[]Question{long, short}, "60 options|Ana · Ben", 0}, {slices.Repeat([]Question{short}, 30), "", 22}} {
 		about.Questions = c.asks
-		s := &sheetData{About: about, Voter: &voters[0]}
+		s := &form{About: about}
 		asked := s.Asked()
 		if len(asked)+c.more != len(c.asks) || s.Unasked() != c.more {
 			t.Errorf("%d questions are asked, and %d are not", len(asked), s.Unasked())
@@ -298,6 +300,44 @@ func TestOversizedCardFilesNameTheLimit(t *testing.T) {
 	} {
 		if _, err := c.read([]byte(c.file)); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("got %v, want %q", err, c.want)
+		}
+	}
+}
+
+// Sheets share their fixed text, so each must equal the sheet that its voter would get alone.
+func TestSheetsDoNotAffectEachOther(t *testing.T) {
+	t.Parallel()
+	about, voters := sample()
+	about.Weights = true
+	for i, v := range slices.Repeat(voters, 6) {
+		v.VoterID, v.Person.Name, v.Weight = fmt.Sprint("voter-", i), fmt.Sprint("Member ", i), int64(i)
+		switch {
+		case !v.Code.IsZero():
+			v.Code = election.NewCode()
+		case v.Desk != "":
+			v.Desk = fmt.Sprint("Desk ", i%2)
+		default:
+			v.Key[0] = byte(i)
+		}
+		switch i / 6 {
+		case 0:
+			v.Holder = fmt.Sprint("Holder ", i)
+		case 1:
+			v.Holds = []string{fmt.Sprint("Grantor ", i)}
+		default:
+			v.Language = language.German
+		}
+		voters = append(voters, v)
+	}
+	sheets := func(voters ...Voter) []string {
+		var out bytes.Buffer
+		must(t, Sheets(&out, about, voters))
+		return regexp.MustCompile(`(?s)<section .*?</section>`).FindAllString(out.String(), -1)
+	}
+	together := sheets(voters...)
+	for i, v := range voters {
+		if alone := sheets(v)[0]; together[i] != alone {
+			t.Errorf("sheet %d is\n%s\nwant\n%s", i, together[i], alone)
 		}
 	}
 }

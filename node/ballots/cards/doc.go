@@ -24,6 +24,7 @@
 //	small.go      several cards to a sheet, from small.html
 //	link.go       voters' links
 //	sheets.go     sheets, from sheets.html; qr.go draws their QR codes
+//	form.go       the text that sheets share
 //	refresh.go    updating sheets and the cards file after an amendment
 //	questions.go  fitting the ballot's questions on a sheet
 //	reminder.go   reminders to vote

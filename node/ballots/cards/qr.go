@@ -7,15 +7,12 @@ import (
 	"pyvnode/node/text/qr"
 )
 
-// dots is the size of a QR module in pixels. It is large enough that printers that smooth images
-// blur only the edges.
-const dots = 4
-
-// qrImage returns a QR code, including its quiet zone, as a data URL.
-func qrImage(text string) (template.URL, error) {
-	image, err := qr.PNG(text, dots)
+// qrImage returns a QR code, including its quiet zone, as the src attribute of an image. Base64
+// needs no escaping, and a template would spend longer on that than it takes to draw the code.
+func qrImage(text string) (template.HTMLAttr, error) {
+	image, err := qr.PNG(text)
 	if err != nil {
 		return "", err
 	}
-	return template.URL("data:image/png;base64," + base64.StdEncoding.EncodeToString(image)), nil
+	return template.HTMLAttr(`src="data:image/png;base64,` + base64.StdEncoding.EncodeToString(image) + `"`), nil
 }

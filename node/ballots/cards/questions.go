@@ -29,12 +29,12 @@ const (
 )
 
 // room returns how many lines a sheet has for the ballot.
-func (s *sheetData) room() int {
-	lines := freeLines - max(0, (len(s.Listed)+1)/2-usualRows)
+func (f *form) room() int {
+	lines := freeLines - max(0, (len(f.Listed)+1)/2-usualRows)
 	for _, more := range []struct {
 		needed bool
 		lines  int
-	}{{utf8.RuneCountInString(s.Title) > longTitle, 2}, {s.Test, 2}, {s.Page == "", 3}, {s.Overwrite >= 0, 1}, {s.Secret && s.Weights, 2}, {s.More > 0, 1}, {s.Holder != "", 2}, {len(s.Holds) > 0, 3}} {
+	}{{utf8.RuneCountInString(f.Title) > longTitle, 2}, {f.Test, 2}, {f.Page == "", 3}, {f.Overwrite >= 0, 1}, {f.Secret && f.Weights, 2}, {f.More > 0, 1}, {f.Held, 2}, {f.Holds, 3}} {
 		if more.needed {
 			lines -= more.lines
 		}
@@ -43,18 +43,18 @@ func (s *sheetData) room() int {
 }
 
 // Asked returns the leading questions that fit on the sheet.
-func (s *sheetData) Asked() (all []sheetQuestion) {
+func (f *form) Asked() (all []sheetQuestion) {
 	const between = " · "
-	room := s.room()
-	for i := range s.Questions {
-		q := &s.Questions[i]
+	room := f.room()
+	for i := range f.Questions {
+		q := &f.Questions[i]
 		a := sheetQuestion{Text: q.Text, Options: strings.Join(q.Options, between), Count: len(q.Options)}
-		if q.Text == s.Title {
+		if q.Text == f.Title {
 			a.Text = ""
 		}
 		needs := func(text string) int { return 1 + utf8.RuneCountInString(text)/lineLength }
 		left := 0 // reserve a line for the remaining questions
-		if i+1 < len(s.Questions) {
+		if i+1 < len(f.Questions) {
 			left = 1
 		}
 		if room-needs(a.Text+" "+a.Options) < left {
@@ -69,4 +69,4 @@ func (s *sheetData) Asked() (all []sheetQuestion) {
 }
 
 // Unasked returns the number of questions that do not fit.
-func (s *sheetData) Unasked() int { return len(s.Questions) - len(s.Asked()) }
+func (f *form) Unasked() int { return len(f.Questions) - len(f.Asked()) }

@@ -3,6 +3,7 @@ package cards
 import (
 	"bytes"
 	"io"
+	"slices"
 	"unicode"
 )
 
@@ -18,7 +19,7 @@ func render(to io.Writer, name string, data any) error {
 type printWriter struct{ to io.Writer }
 
 func (w printWriter) Write(text []byte) (int, error) {
-	if !bytes.ContainsFunc(text, unprintable) {
+	if plainASCII(text) {
 		return w.to.Write(text)
 	}
 	_, err := w.to.Write(bytes.Map(func(r rune) rune {
@@ -31,6 +32,11 @@ func (w printWriter) Write(text []byte) (int, error) {
 		return 0, err
 	}
 	return len(text), nil
+}
+
+// plainASCII reports whether text has only printable ASCII characters and newlines.
+func plainASCII(text []byte) bool {
+	return !slices.ContainsFunc(text, func(c byte) bool { return c < ' ' && c != '\n' || c > '~' })
 }
 
 // unprintable reports whether r is a control character other than a newline, or a bidirectional

@@ -68,18 +68,13 @@ func (s localizer) T(key string, pairs ...any) (template.HTML, error) {
 	return text, err
 }
 
-// mostParties is how many parties a sheet has room for.
-const mostParties = 10
-
-// sheetData is the data for the sheet template.
+// sheetData is the data for the templates that show one voter's details.
 type sheetData struct {
 	localizer
 	*About
 	*Voter
-	QR     template.URL // empty if there is nothing to scan
+	QR     template.HTMLAttr // empty if there is nothing to scan
 	OwnKey string
-	Listed []Party
-	More   int // parties that are not listed
 }
 
 // Sheets writes an A4 page for each voter.
@@ -87,13 +82,19 @@ func Sheets(to io.Writer, about *About, voters []Voter) error {
 	if err := render(to, "head", about); err != nil {
 		return err
 	}
-	languages := localizers{}
+	languages, forms := localizers{}, map[sheetKind]*form{}
 	for i := range voters {
 		s, err := newSheet(languages, about, &voters[i])
 		if err != nil {
 			return err
 		}
-		if err := render(to, "sheet", s); err != nil {
+		kind := sheetKind{spoken: about.spokenBy(s.Voter), Desk: s.Desk, OwnKey: s.OwnKey != "", Held: s.Holder != "", Holds: len(s.Holds) > 0}
+		if forms[kind] == nil {
+			if forms[kind], err = newForm(about, kind); err != nil {
+				return err
+			}
+		}
+		if err := forms[kind].fill(to, s); err != nil {
 			return err
 		}
 	}
@@ -101,8 +102,7 @@ func Sheets(to io.Writer, about *About, voters []Voter) error {
 }
 
 func newSheet(languages localizers, about *About, v *Voter) (s *sheetData, err error) {
-	s = &sheetData{localizer: languages.of(about.spokenBy(v)), About: about, Voter: v, Listed: about.Parties[:min(mostParties, len(about.Parties))]}
-	s.More = len(about.Parties) - len(s.Listed)
+	s = &sheetData{localizer: languages.of(about.spokenBy(v)), About: about, Voter: v}
 	if s.Key != (election.CardKey{}) {
 		s.OwnKey = s.Key.String()
 	}

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"sync"
 
-	"rsc.io/qr"
 	"rsc.io/qr/coding"
 )
 
@@ -34,17 +33,7 @@ func Modules(text string) ([][]bool, error) {
 	return rows, nil
 }
 
-// PNG returns the QR code of text with its margin, at scale pixels for each module.
-func PNG(text string, scale int) ([]byte, error) {
-	code, err := encode(text)
-	if err != nil {
-		return nil, err
-	}
-	code.Scale = scale
-	return code.PNG(), nil
-}
-
-// plans holds the module layout of each QR version. [qr.Encode] would compute it again for every
+// plans holds the module layout of each QR version. rsc.io/qr would compute it again for every
 // card of a roll, which takes longer than encoding the text.
 var plans = func() (all [coding.MaxVersion + 1]func() (*coding.Plan, error)) {
 	for v := range all {
@@ -54,7 +43,7 @@ var plans = func() (all [coding.MaxVersion + 1]func() (*coding.Plan, error)) {
 }()
 
 // encode returns the smallest code for text at error correction level M.
-func encode(text string) (*qr.Code, error) {
+func encode(text string) (*coding.Code, error) {
 	modes := []coding.Encoding{coding.Num(text), coding.Alpha(text), coding.String(text)} // the last takes any text
 	data := modes[slices.IndexFunc(modes, func(m coding.Encoding) bool { return m.Check() == nil })]
 	for v := coding.Version(coding.MinVersion); v <= coding.MaxVersion; v++ {
@@ -66,7 +55,7 @@ func encode(text string) (*qr.Code, error) {
 			return nil, err
 		}
 		if code, err := plan.Encode(data); err == nil { // its error could quote a secret
-			return &qr.Code{Bitmap: code.Bitmap, Size: code.Size, Stride: code.Stride}, nil
+			return code, nil
 		}
 	}
 	return nil, errors.New("the text is too long for a QR code")
