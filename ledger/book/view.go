@@ -199,6 +199,10 @@ func (v *Book) Transaction(i int) Posted {
 	return Posted{p.Transaction, id, at, p.reversed, p.refunded, ended}
 }
 
+// Body is like [Book.Transaction], but does not look up the entry. It is much faster in a scan of the
+// whole book.
+func (v *Book) Body(i int) *Transaction { return v.journal[i].Transaction }
+
 // Find returns the number of a transaction by its reference.
 func (v *Book) Find(ref string) (int, bool) {
 	i, ok := v.refs[ref]
@@ -418,6 +422,9 @@ type NearLimit struct {
 // NearLimit totals, per recipient, the payments above 90% of an approval threshold but not above
 // the threshold. They may indicate split payments that evade approval.
 func (v *Book) NearLimit() (all []NearLimit) {
+	if len(v.def.Above) == 0 {
+		return nil
+	}
 	type key struct {
 		recipient string
 		asset     Asset

@@ -344,6 +344,9 @@ func (v *bookView) motionUses() (all []motionUse) {
 
 func (v *bookView) ownMotionUses() (all []motionUse) {
 	for i := range v.Transactions() {
+		if v.Body(i).Type != book.Payment {
+			continue
+		}
 		t := v.Transaction(i)
 		if c := v.citationOf(&t); c != nil && !t.Reversed {
 			for _, paid := range v.paidBy(&t) {

@@ -170,7 +170,7 @@ func (v *bookView) notAsApproved() (all []BookBreach) {
 		approved[p.ID] = p.Proposal
 	}
 	for i := range v.Transactions() {
-		t := v.Transaction(i)
+		t := v.Body(i)
 		if t.Proposal == nil || approved[*t.Proposal] == nil {
 			continue
 		}

@@ -114,6 +114,9 @@ func (v *bookView) search(q *EntriesQuestion) (*BookEntries, error) {
 	hits := make([]hit, 0, v.Transactions())
 	var total flowSum
 	for i := range v.Transactions() {
+		if q.NoReceipt && v.Body(i).Type != book.Payment {
+			continue
+		}
 		t := v.Transaction(i)
 		lacks := v.lacksReceipt(&t)
 		if lacks {

@@ -48,7 +48,7 @@ type account struct {
 // items with the same public counterparty, then the oldest. Any remainder becomes an open item
 // itself.
 func (a *account) offset(v *book.Book, by *debtPosting, each func(of *debtPosting, units int64)) {
-	t := v.Transaction(by.transaction)
+	t := v.Body(by.transaction)
 	pay := func(i int) {
 		o := &a.items[i]
 		if o.units == 0 || by.units == 0 || (o.units < 0) == (by.units < 0) {
@@ -95,7 +95,7 @@ func debts(v *book.Book, on book.Date) (open map[book.Cell]*account, paid map[pl
 	var all []debtPosting
 	undone := map[int]bool{}
 	for i := range v.Transactions() {
-		t := v.Transaction(i)
+		t := v.Body(i)
 		if t.Type == book.Correction && t.Date <= on {
 			of, _ := v.FindID(*t.Target) // an accepted correction's target exists
 			undone[of] = true
@@ -149,7 +149,7 @@ func Owing(v *book.Book, on book.Date) (all []Open) {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Open) int {
-		return cmp.Or(bytes.Compare(a.Account[:], b.Account[:]), bytes.Compare(a.Fund[:], b.Fund[:]), cmp.Compare(v.Transaction(a.Transaction).Date, v.Transaction(b.Transaction).Date),
+		return cmp.Or(bytes.Compare(a.Account[:], b.Account[:]), bytes.Compare(a.Fund[:], b.Fund[:]), cmp.Compare(v.Body(a.Transaction).Date, v.Body(b.Transaction).Date),
 			cmp.Compare(a.Transaction, b.Transaction))
 	})
 	return all

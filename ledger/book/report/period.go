@@ -46,6 +46,9 @@ type Sum struct {
 // original income. The debts at the end of the period follow the closing balance.
 func Receipts(v *book.Book, since, until book.Date) []Sum {
 	s := flows(v, since, until, func(c book.Class) bool { return c == book.Holding })
+	if !hasDebts(v) {
+		return s.sorted()
+	}
 	s.payDebts(v, since, until)
 	for at, units := range owed(v, until) {
 		way := Owes
@@ -64,12 +67,22 @@ func Receipts(v *book.Book, since, until book.Date) []Sum {
 	return s.sorted()
 }
 
+// hasDebts reports whether the book has an account for debts.
+func hasDebts(v *book.Book) bool {
+	for _, a := range v.Accounts() {
+		if a.Class.Owed() {
+			return true
+		}
+	}
+	return false
+}
+
 // payDebts reclassifies settlements of bills and invoices from Debts to the original expense or
 // income.
 func (s sums) payDebts(v *book.Book, since, until book.Date) {
 	_, paid := debts(v, until)
 	for at, parts := range paid {
-		t := v.Transaction(at.transaction)
+		t := v.Body(at.transaction)
 		m := t.Moves[at.move]
 		from, to := v.Account(m.From), v.Account(m.To)
 		account, sign := m.From, int64(1)
@@ -127,12 +140,10 @@ func flows(v *book.Book, since, until book.Date, within func(book.Class) bool) s
 			of, other, units = m.To, to, -units
 		}
 		at := Sum{Fund: m.Fund, Asset: from.Asset}
-		s.add(at, Closed, units)
 		if t.date < since {
 			s.add(at, Opened, units)
 			return
 		}
-		s.add(at, Opened, 0)
 		way := wayOf(t.of.Type, other.Class)
 		if way == Received && v.EarnedBy(t.number, of) != "" {
 			way = Earned
@@ -142,6 +153,11 @@ func flows(v *book.Book, since, until book.Date, within func(book.Class) bool) s
 		}
 		s.add(at, way, units)
 	})
+	for line, units := range maps.Clone(s) {
+		at := Sum{Fund: line.Fund, Asset: line.Asset}
+		s.add(at, Opened, 0)
+		s.add(at, Closed, units)
+	}
 	return s
 }
 
@@ -197,7 +213,7 @@ func Spending(v *book.Book, since, until book.Date) (all []Spent) {
 // datedTransaction is the transaction that a move belongs to. For a correction it is the reversed
 // transaction, with the correction's date.
 type datedTransaction struct {
-	of     book.Posted
+	of     *book.Transaction
 	number int
 	date   book.Date
 }
@@ -208,20 +224,22 @@ func (t *datedTransaction) category(v *book.Book) string {
 		return t.of.Category
 	}
 	of, _ := v.FindID(*t.of.Target)
-	return v.Transaction(of).Category
+	return v.Body(of).Category
 }
 
 // each calls do for every move dated up to until. A correction yields the reversed moves with
 // negative units.
 func each(v *book.Book, until book.Date, do func(t *datedTransaction, m *book.Move, units int64)) {
+	var t datedTransaction // escapes, so it is allocated once
 	for i := range v.Transactions() {
-		t, sign := datedTransaction{of: v.Transaction(i), number: i}, int64(1)
+		t.of, t.number = v.Body(i), i
+		sign := int64(1)
 		if t.date = t.of.Date; t.date > until {
 			continue
 		}
 		if t.of.Type == book.Correction {
 			of, _ := v.FindID(*t.of.Target) // an accepted correction's target exists
-			t.of, t.number, sign = v.Transaction(of), of, -1
+			t.of, t.number, sign = v.Body(of), of, -1
 		}
 		for j := range t.of.Moves {
 			do(&t, &t.of.Moves[j], sign*t.of.Moves[j].Units)
