@@ -17,14 +17,31 @@ type activeRoll struct {
 }
 
 func (o *office) activeRoll(ctx context.Context, s *ballotState) (*activeRoll, error) {
+	return o.partOfRoll(ctx, s, func(*election.RegState) bool { return true })
+}
+
+// partOfRoll returns the active registrations that keep selects.
+func (o *office) partOfRoll(ctx context.Context, s *ballotState, keep func(*election.RegState) bool) (*activeRoll, error) {
 	registrations, err := o.registrations(ctx, s, VotersQuestion{}, nil)
 	a := &activeRoll{s, map[string]*election.RegState{}, map[string]*election.RegState{}, map[string]int{}}
 	for i := range registrations {
-		if r := &registrations[i]; isActive(r) {
+		if r := &registrations[i]; isActive(r) && keep(r) {
 			a.put(r)
 		}
 	}
 	return a, err
+}
+
+// concerning selects the registrations needed to validate a batch: those that share a voter ID,
+// commitment or proxy holder with it. Indexing a large roll for each batch would be slow.
+func concerning(batch []Registering) func(*election.RegState) bool {
+	voters, commits := map[string]bool{}, map[string]bool{}
+	for _, in := range batch {
+		voters[in.VoterID], voters[in.Proxy], commits[in.Commit] = true, true, true
+	}
+	return func(r *election.RegState) bool {
+		return voters[r.VoterID] || commits[r.Commit] || r.Proxy != "" && voters[r.Proxy]
+	}
 }
 
 // put adds a registration, replacing the voter's current one.

@@ -59,21 +59,20 @@ func (o *office) Voters(ctx context.Context, q VotersQuestion, p problem.Progres
 	}
 	var v Voter
 	replaced := map[record.ContentID]election.Action{} // actions under replaced registrations, keyed by the successor
-	actedWith := map[string]election.CardKey{}         // by voter ID
+	actedWith := map[string]election.CardKey{}         // the cards of those actions, by voter ID
 	former := map[record.ContentID][]election.CardKey{}
 	for i := range registrations {
 		r := &registrations[i]
 		if q.Voter != "" && r.VoterID != q.Voter {
 			continue
 		}
-		stands := replaced[r.ID]
+		stands, card := replaced[r.ID], actedWith[r.VoterID]
 		if r.Decides {
-			stands = r.Stands
-			actedWith[r.VoterID] = r.Card
+			stands, card = r.Stands, r.Card
 		}
 		if r.Replaced != nil {
 			if stands != "" {
-				replaced[*r.Replaced] = stands
+				replaced[*r.Replaced], actedWith[r.VoterID] = stands, card
 			}
 			if former[*r.Replaced] = former[r.ID]; r.Card != (election.CardKey{}) {
 				former[*r.Replaced] = append(former[r.ID], r.Card)
@@ -81,7 +80,7 @@ func (o *office) Voters(ctx context.Context, q VotersQuestion, p problem.Progres
 			continue
 		}
 		v = Voter{VoterID: r.VoterID, Reg: r.ID, At: records.Place(r.At), Commit: r.Commit, Weight: r.Weight, Class: r.Class, Proxy: s.Holder(r.Registration), Contested: r.Contested, Stands: stands, FormerCards: former[r.ID]}
-		if card := actedWith[r.VoterID]; stands == election.ActionCast && s.Meeting == nil {
+		if stands == election.ActionCast && s.Meeting == nil {
 			v.FormerVote = card != r.Card && card != election.CardKey{}
 		}
 		if r.Desk != (ledger.Origin{}) {
@@ -186,7 +185,7 @@ func (o *office) enter(ctx context.Context, ballot record.ContentID, toMake []re
 // newRegistrations validates all voters and returns the records to write for those not yet
 // registered.
 func (o *office) newRegistrations(ctx context.Context, s *ballotState, voters []Registering) (toMake []records.ToMake, err error) {
-	roll, err := o.activeRoll(ctx, s)
+	roll, err := o.partOfRoll(ctx, s, concerning(voters))
 	if err != nil {
 		return nil, err
 	}

@@ -15,7 +15,7 @@ func (p *Party) Elections() ballots.Elections {
 }
 
 // Act performs an action, and fails the test if it is rejected.
-func Act(t *testing.T, e ballots.Elections, a ballots.Act) *ballots.Acted {
+func Act(t testing.TB, e ballots.Elections, a ballots.Act) *ballots.Acted {
 	t.Helper()
 	done, err := e.Act(t.Context(), a, nil)
 	if err != nil {

@@ -75,6 +75,7 @@
 //	documents.go   JSON values that travel with the vault
 //	files.go       encrypted files, such as receipts
 //	match.go       a fast search of names and notes
+//	order.go       sorting by name
 //	codes.go       the codes of voting cards
 //	subkey.go      the keys of the outbox and the codes
 //	recovery.go    the recovery key

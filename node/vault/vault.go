@@ -61,6 +61,8 @@ type Vault struct {
 
 	chain     chain       // over the bytes read so far
 	withFiles []*memEntry // the entries that have a stored file
+
+	nameRanks map[ledger.Hash]int // cached by [Vault.NameRanks]
 }
 
 // memEntry is the in-memory form of an entry.
@@ -206,7 +208,7 @@ func (v *Vault) forgetAll() {
 	}
 	v.file, v.sealer, v.size, v.writes = nil, nil, 0, 0
 	v.chain = chain{}
-	v.withFiles = nil
+	v.withFiles, v.nameRanks = nil, nil
 	v.byID, v.byCommit, v.order = map[uuid.UUID]*memEntry{}, map[ledger.Hash]*memEntry{}, nil
 }
 
@@ -392,6 +394,7 @@ func (v *Vault) readFrames(f *os.File, acknowledged uint64) error {
 
 // take adds entries to the in-memory indexes.
 func (v *Vault) take(entries []storedEntry) {
+	v.nameRanks = nil
 	for _, e := range entries {
 		h := &memEntry{e.ID, e.Ballot, e.Salt, e.Person, commitment(v.network, e.ID, e.Salt, e.Person), e.Details, nil}
 		if n := len(v.order); n > 0 && v.order[n-1].ballot == h.ballot {

@@ -6,6 +6,7 @@
 // # Files
 //
 //	registry.go        listing, registering and looking up named voters
+//	page.go            one page of that list
 //	import.go          turning a voter list into registrations and cards
 //	members.go         registering the member list
 //	match.go           matching a list's rows to registered voters

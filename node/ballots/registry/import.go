@@ -141,10 +141,11 @@ type importer struct {
 // importRow pairs a row with the voter it describes.
 type importRow struct {
 	*roll.Row
-	voter   *ballots.Voter // nil if not registered yet
-	as      string         // commitment of the vault entry under which the voter is registered
-	changed bool           // that entry's details differ from the row
-	card    *cards.Voter   // of a new voter
+	voter   *ballots.Voter   // nil if not registered yet
+	as      string           // commitment of the vault entry under which the voter is registered
+	changed bool             // that entry's details differ from the row
+	card    *cards.Voter     // of a new voter
+	key     election.CardKey // of that card, once derived
 	entry   *vault.Entry
 }
 
@@ -437,12 +438,12 @@ func (e *importer) enter(ctx context.Context) error {
 	}
 	for i := range e.rows {
 		row := &e.rows[i]
-		if v := e.voters[e.commitmentOf(row)]; v == nil || row.voter == nil && !isRegisteredAs(v, row.card, e.about) {
+		if v := e.voters[e.commitmentOf(row)]; v == nil || row.voter == nil && !isRegisteredAs(v, row.card, row.key) {
 			return problem.Refuse(problem.ClassFailure, "changed", "run it again", "the roll was changed by somebody else meanwhile: voter %s is not registered as the cards say", row.voterID())
 		}
 	}
 	e.out.Status = "entered"
-	e.rows, e.voters, e.gone, e.ids = nil, nil, nil, nil // the sheets take most of the time, and need only the cards
+	e.rows, e.voters, e.gone, e.ids = nil, nil, nil, nil // the sheets need only the cards
 	return e.writeSheets(ctx)
 }
 
@@ -495,18 +496,23 @@ func (e *importer) enterPeople(ctx context.Context) error {
 	return nil
 }
 
-// isRegisteredAs reports whether a voter's registration matches a card or letter.
-func isRegisteredAs(v *ballots.Voter, card *cards.Voter, about *cards.About) bool {
+// isRegisteredAs reports whether a voter's registration matches a letter, or a card and its key.
+func isRegisteredAs(v *ballots.Voter, card *cards.Voter, key election.CardKey) bool {
 	if v.VoterID != card.VoterID {
 		return false
 	}
-	switch {
-	case v.Desk != nil:
+	if v.Desk != nil {
 		return card.Desk != ""
-	case card.Code.IsZero():
-		return card.Key == *v.Card
 	}
-	return about.CardKey(card) == *v.Card
+	return key == *v.Card
+}
+
+// keyOf returns the public key of a card. Deriving it from a code is slow.
+func (e *importer) keyOf(card *cards.Voter) election.CardKey {
+	if card.Code.IsZero() {
+		return card.Key
+	}
+	return e.about.CardKey(card)
 }
 
 // makeCards gives each new voter a voter ID and, if needed, a card, and saves them before anyone is
@@ -673,7 +679,7 @@ func (e *importer) cardOf(v *ballots.Voter, h cards.Held, entry *vault.Entry) (c
 	} else if h.Code.IsZero() {
 		card.Key = *v.Card
 	}
-	return card, isRegisteredAs(v, &card, e.about)
+	return card, isRegisteredAs(v, &card, e.keyOf(&card))
 }
 
 // register registers the new voters.
@@ -685,13 +691,11 @@ func (e *importer) register(ctx context.Context) error {
 			continue
 		}
 		in := ballots.Registering{VoterID: row.card.VoterID, Weight: row.Weight, Commit: e.commitmentOf(row)}
-		switch {
-		case row.Desk != "":
+		if row.Desk != "" {
 			in.Desk = e.desks[row.Desk].String()
-		case row.Key != election.CardKey{}:
-			in.Card = row.Key.String()
-		default:
-			in.Card = e.about.CardKey(row.card).String()
+		} else {
+			row.key = e.keyOf(row.card)
+			in.Card = row.key.String()
 		}
 		if row.Holder > 0 {
 			in.Proxy = e.rows[row.Holder-1].voterID()

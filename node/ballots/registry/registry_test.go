@@ -22,7 +22,7 @@ import (
 )
 
 // registryOf returns the office of a node, with an empty vault, and a ballot that is defined.
-func registryOf(t *testing.T, n *nodetest.Party, d *ballots.BallotDraft) (*registry.Registry, string) {
+func registryOf(t testing.TB, n *nodetest.Party, d *ballots.BallotDraft) (*registry.Registry, string) {
 	t.Helper()
 	key, err := vault.CreateKeyFile(filepath.Join(t.TempDir(), "key"), n.Dir)
 	nodetest.Must(t, err)
@@ -35,7 +35,7 @@ func registryOf(t *testing.T, n *nodetest.Party, d *ballots.BallotDraft) (*regis
 }
 
 // enter enters a list with a yes to all that it asks, and returns what became of it with its findings as text.
-func enter(t *testing.T, r *registry.Registry, ballot, dir, list string) (*registry.Entered, string, error) {
+func enter(t testing.TB, r *registry.Registry, ballot, dir, list string) (*registry.Entered, string, error) {
 	t.Helper()
 	ask := registry.EnterRoll{Ballot: ballot, Cards: dir, DryRun: true}
 	if shown, _ := r.EnterRoll(t.Context(), strings.NewReader(list), ask, nil); shown != nil {

@@ -3,6 +3,7 @@ package site
 import (
 	"errors"
 	"io"
+	"math"
 	"net/http"
 	"strconv"
 	"strings"
@@ -41,10 +42,15 @@ func SendPrintable(x *web.Exchange, document []byte) error {
 	return nil
 }
 
+// PageStart returns the number of rows that the parameter "after" skips.
+func PageStart(x *web.Exchange) int {
+	after, _ := strconv.Atoi(x.FormValue("after"))
+	return max(0, min(after, math.MaxInt-web.DefaultRows))
+}
+
 // PageOf returns the rows that the parameter "after" selects, and where the next page begins, or 0.
 func PageOf[T any](x *web.Exchange, all []T) (rows []T, next int) {
-	after, _ := strconv.Atoi(x.FormValue("after"))
-	after = max(0, min(after, len(all)))
+	after := min(PageStart(x), len(all))
 	if end := after + web.DefaultRows; end < len(all) {
 		return all[after:end], end
 	}

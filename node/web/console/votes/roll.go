@@ -59,12 +59,14 @@ func (h *Handlers) showRoll(x *web.Exchange) error {
 	}
 	data := rollData{View: b, Find: x.TypedForm().Value("find"), NotVoted: x.FormValue("show") == "not-voted"}
 	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
-		all, err := r.Voters(x.Context(), registry.OfVoters{Ballot: b.ID.String(), NotVoted: data.NotVoted, Find: data.Find}, nil)
-		if err != nil {
+		of, after := registry.OfVoters{Ballot: b.ID.String(), NotVoted: data.NotVoted, Find: data.Find}, site.PageStart(x)
+		if data.Voters, data.All, err = r.VoterPage(x.Context(), of, after, web.DefaultRows, nil); err != nil {
 			return err
 		}
-		data.Open, data.All = r.Vault != nil, len(all)
-		data.Voters, data.Next = site.PageOf(x, all)
+		if end := after + len(data.Voters); end < data.All {
+			data.Next = end
+		}
+		data.Open = r.Vault != nil
 		return x.ShowPage("roll", data)
 	})
 }
