@@ -17,7 +17,8 @@ import (
 )
 
 // BenchmarkImports imports a bank statement and a voter list of PYVNODE_ENTRIES rows, each in a
-// process of its own, and reports that process's peak resident size and processor time.
+// process of its own, and reports that process's peak resident size and processor time. The program
+// in PYVNODE_RELEASE, if any, imports the voter list too.
 func BenchmarkImports(b *testing.B) {
 	rows := ledgertest.Number(b, "PYVNODE_ENTRIES", 1000)
 	statement := writeRows(b, rows, "Date,Name,Description,Amount", func(i int) string {
@@ -31,19 +32,25 @@ func BenchmarkImports(b *testing.B) {
 	}
 	load := []string{"book", "import", "Relief", statement, "--account", "Bank"}
 	review := slices.Concat(load, []string{"--review"})
-	b.Run("statement", func(b *testing.B) { benchmarkImport(b, relief, fmt.Sprintf("%d booked", rows), load...) })
-	b.Run("review", func(b *testing.B) { benchmarkImport(b, relief, fmt.Sprintf("%d to answer", rows), review...) })
+	b.Run("statement", func(b *testing.B) { benchmarkImport(b, "pyvnode", relief, fmt.Sprintf("%d booked", rows), load...) })
+	b.Run("review", func(b *testing.B) {
+		benchmarkImport(b, "pyvnode", relief, fmt.Sprintf("%d to answer", rows), review...)
+	})
 	b.Run("inbox", func(b *testing.B) {
 		setup := slices.Concat(relief, []string{strings.Join(review, " ") + " --key-file key", "book inbox Relief --output plan.csv --key-file key"})
-		benchmarkImport(b, setup, fmt.Sprintf("%d booked", rows), "book", "inbox", "Relief", "--plan", "plan.csv")
+		benchmarkImport(b, "pyvnode", setup, fmt.Sprintf("%d booked", rows), "book", "inbox", "Relief", "--plan", "plan.csv")
 	})
-	b.Run("roll", func(b *testing.B) {
+	roll := func(b *testing.B, program string) {
 		file := writeRows(b, rows, "Name,Number,Email,Street,City", func(i int) string {
 			return fmt.Sprintf("Member%d Surname%d,%d,m%[1]d@example.org,%[4]d Road%d,Town%d", i, i%977, i+1, i%300, i%1013, i%40)
 		})
-		benchmarkImport(b, []string{"election define --title Roof --option Yes --option No --voters both --desk this"},
+		benchmarkImport(b, program, []string{"election define --title Roof --option Yes --option No --voters both --desk this"},
 			fmt.Sprintf("card: %d", rows), "election", "roll", file, "--ballot", "Roof", "--cards", "cards", "--otherwise", "card", "--page", "https://vote.example.org/")
-	})
+	}
+	b.Run("roll", func(b *testing.B) { roll(b, "pyvnode") })
+	if release := os.Getenv("PYVNODE_RELEASE"); release != "" {
+		b.Run("roll-release", func(b *testing.B) { roll(b, release) })
+	}
 }
 
 // writeRows writes a CSV file and returns its path.
@@ -61,12 +68,12 @@ func writeRows(b *testing.B, rows int, headings string, row func(int) string) st
 
 // benchmarkImport runs the setup commands on a new node with a vault, and then measures the command
 // args, whose output must contain want.
-func benchmarkImport(b *testing.B, setup []string, want string, args ...string) {
+func benchmarkImport(b *testing.B, program string, setup []string, want string, args ...string) {
 	for b.Loop() {
 		b.StopTimer()
 		dir := b.TempDir()
 		run := func(args ...string) (*os.ProcessState, []byte) {
-			cmd := exec.CommandContext(b.Context(), "pyvnode", append([]string{"--quiet", "--data", filepath.Join(dir, "data")}, args...)...)
+			cmd := exec.CommandContext(b.Context(), program, append([]string{"--quiet", "--data", filepath.Join(dir, "data")}, args...)...)
 			cmd.Dir, cmd.Env = dir, []string{"HOME=" + dir} // without GOGC and the like
 			out, err := cmd.CombinedOutput()
 			if waits := slices.Contains(args, "--review") && cmd.ProcessState.ExitCode() == 4; err != nil && !waits {

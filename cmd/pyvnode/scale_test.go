@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/x509"
 	"encoding/csv"
@@ -29,6 +30,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
+	"pyvnode/ledger/needtest"
 	"pyvnode/ledger/record"
 	"pyvnode/node"
 	"pyvnode/node/ballots"
@@ -48,17 +50,44 @@ type scaleRun struct {
 
 const scaleTitle = "Board"
 
-// TestScale holds a secret election with PYVNODE_VOTERS voters from the roll to an outsider's recount,
-// and prints the figures of docs/design/benchmarks.md. It checks the result, and never the times.
-func TestScale(t *testing.T) {
+// newScaleRun starts the nodes and defines the ballot. They run program, or this build if it is "".
+func newScaleRun(t *testing.T, program string) *scaleRun {
 	s := &scaleRun{voters: ledgertest.Number(t, "PYVNODE_VOTERS", 1000)}
 	s.parties = foundParties(t, func(doc *ledger.GenesisDoc) { doc.Cosigners, doc.Quorum = doc.Members, 3 }, "office", "north", "south", "audit")
-	s.office = s.all[0]
+	s.office, s.bin = s.all[0], cmp.Or(program, s.bin)
 	s.useTLS()
 	for _, p := range s.all {
 		s.pages = append(s.pages, s.startNode(p))
 	}
 	s.define()
+	return s
+}
+
+// TestScaleRoll times only the first step of [TestScale], beside the program in PYVNODE_RELEASE.
+func TestScaleRoll(t *testing.T) {
+	roll := func(t *testing.T, program string) {
+		s := newScaleRun(t, program)
+		s.timed("roll and cards", s.enterRoll)
+		s.until(s.office, "election", "open", scaleTitle, "--wait", "confirmed")
+		for _, p := range s.all {
+			p.stop()
+		}
+		s.all = nil // they have stopped, and keep more files than nothingLeft knows
+	}
+	t.Run("current", func(t *testing.T) { roll(t, "") })
+	t.Run("release", func(t *testing.T) {
+		release := os.Getenv("PYVNODE_RELEASE")
+		if release == "" {
+			needtest.Skip(t, "the absolute path of a release's program in PYVNODE_RELEASE")
+		}
+		roll(t, release)
+	})
+}
+
+// TestScale holds a secret election with PYVNODE_VOTERS voters from the roll to an outsider's recount,
+// and prints the figures of docs/design/benchmarks.md. It checks the result, and never the times.
+func TestScale(t *testing.T) {
+	s := newScaleRun(t, "")
 	s.timed("roll and cards", s.enterRoll)
 	s.until(s.office, "election", "open", scaleTitle, "--wait", "confirmed")
 	votes, verifying := s.prepareVotes()
