@@ -127,7 +127,7 @@ func NewServer(o Options) *Server {
 		WriteTimeout:      timeout,
 		IdleTimeout:       2 * time.Minute,
 		MaxHeaderBytes:    maxHeader,
-		ErrorLog:          slog.NewLogLogger(s.log.Handler(), slog.LevelDebug),
+		ErrorLog:          problem.HTTPErrorLog(s.log),
 	}
 	return s
 }

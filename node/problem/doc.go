@@ -23,6 +23,7 @@
 //	incomplete.go  marking results that lack earlier networks
 //	progress.go  progress of long operations
 //	moment.go    parsing and formatting times
+//	httplog.go   the log levels of an HTTP server's errors
 //	words.go     plurals
 //	percent.go   consistent rounding of percentages
 package problem

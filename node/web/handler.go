@@ -7,6 +7,8 @@ import (
 	"net/netip"
 	"net/url"
 	"strings"
+
+	"pyvnode/node/problem"
 )
 
 // NewHTTPServer returns a server with the timeouts and limits of all sites. Serve it on a listener
@@ -21,7 +23,7 @@ func NewHTTPServer(h http.Handler, log *slog.Logger) *http.Server {
 		MaxHeaderBytes:    maxHeader,
 		HTTP2:             &http.HTTP2Config{MaxConcurrentStreams: maxQueries},
 		ConnContext:       withConnection,
-		ErrorLog:          slog.NewLogLogger(log.Handler(), slog.LevelDebug),
+		ErrorLog:          problem.HTTPErrorLog(log),
 	}
 }
 
