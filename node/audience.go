@@ -22,11 +22,11 @@ func (r *Running) newVisitorGate(key ed25519.PrivateKey) *audience.Gate {
 	secret := hmac.New(sha256.New, key.Seed())
 	secret.Write([]byte("pyvnode/visitors/1"))
 	gate := &audience.Gate{
-		Access: r.node.readers, Node: ledger.OriginOf(key), Secret: secret.Sum(nil),
-		Networks: []audience.Network{{ID: g.Network(), Ballots: r.elections, Books: r.bookkeeping(nil)}},
+		Access: r.node.readers, Node: ledger.OriginOf(key), Secret: secret.Sum(nil), Suspended: r.suspension,
+		Networks: []audience.Network{{ID: g.Network(), Store: r.node.store, Ballots: r.elections, Books: r.bookkeeping(nil)}},
 	}
 	for _, e := range r.earlier {
-		gate.Networks = append(gate.Networks, audience.Network{ID: e.Genesis().Network(), Ballots: e.Ballots, Books: endedNode{e}.Books()})
+		gate.Networks = append(gate.Networks, audience.Network{ID: e.Genesis().Network(), Store: e.Store(), Ballots: e.Ballots, Books: endedNode{e}.Books()})
 	}
 	return gate
 }

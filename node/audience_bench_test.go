@@ -51,21 +51,32 @@ func (r *meetingRig) timeWebVote(voter string) time.Duration {
 	must(r, err)
 	vote, err := json.Marshal(casting.Request{Ballot: s.Ballot, Card: &card, Statement: s})
 	must(r, err)
+	var challenge string // comes with the page
+	if gate := r.nodes[0].visitors; gate != nil {
+		challenge = gate.Challenge(time.Now())
+	}
 
-	start, pass := time.Now(), ""
-	if r.genesis().Private {
-		pass, err = audience.RequestPass(r.Context(), http.DefaultClient, site, key, &r.id)
+	start := time.Now()
+	var login struct{ Pass string }
+	if challenge != "" {
+		answer, err := json.Marshal(audience.NewLogin(challenge, key, &r.id))
 		must(r, err)
+		must(r, json.Unmarshal(r.post(site+"/api/v1/passes", answer), &login))
 	}
 	for _, path := range []string{fmt.Sprintf("cards/%v/%v", r.id, card), "meetings/" + r.id.String(), fmt.Sprintf("cards/%v/%v", s.Ballot, card)} {
-		must(r, getJSON(r.Context(), http.DefaultClient, site+"/api/v1/"+path+"?pass="+pass, new(struct{})))
+		must(r, getJSON(r.Context(), http.DefaultClient, site+"/api/v1/"+path+"?pass="+login.Pass, new(struct{})))
 	}
-	response, err := http.Post(site+"/api/v1/votes", "application/json", bytes.NewReader(vote))
+	r.post(site+"/api/v1/votes", vote)
+	return time.Since(start)
+}
+
+func (r *meetingRig) post(url string, request []byte) []byte {
+	response, err := http.Post(url, "application/json", bytes.NewReader(request))
 	must(r, err)
 	body, err := io.ReadAll(response.Body)
 	must(r, errors.Join(err, response.Body.Close()))
 	if response.StatusCode != http.StatusOK {
 		r.Fatalf("%s: %s", response.Status, body)
 	}
-	return time.Since(start)
+	return body
 }

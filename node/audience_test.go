@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/libp2p/go-libp2p/core/host"
 
@@ -85,6 +86,7 @@ type markedSite struct {
 	ballotIDs            []record.ContentID
 	otherVote, book      record.ContentID
 	card, replaced, peer ed25519.PrivateKey // of the meeting, replaced in it, and of the other vote
+	replacedPasses       []string           // its own and the shared one, from before it was replaced
 	wildcards            map[string][]string
 }
 
@@ -132,6 +134,10 @@ func (s *markedSite) holdMeeting() {
 	member := marked("member")
 	s.convene(ballots.BallotDraft{Meeting: new(ballots.DraftMeeting)}, 1, func(_ int, in *ballots.Registering) { in.VoterID = member })
 	s.replaced = s.key(voterID(0))
+	if s.genesis().Private {
+		own := passAt(s, s.nodes[0], s.replaced, &s.id)
+		s.replacedPasses = []string{own, s.sharedPass(own)}
+	}
 	s.act(0, ballots.Act{Action: election.ActionRegister, Ballot: s.id.String(), Register: &ballots.Registering{Replaces: member, Card: s.newCard(member)}})
 	s.card = s.key(member)
 	s.attend([]string{member}, nil)
@@ -263,6 +269,14 @@ func passAt(t testing.TB, n *Running, key ed25519.PrivateKey, ballot *record.Con
 	return pass
 }
 
+// sharedPass polls the meeting with a pass, and returns the one for the next poll.
+func (r *meetingRig) sharedPass(pass string) string {
+	r.Helper()
+	var hall struct{ Pass string }
+	must(r, getJSON(r.Context(), http.DefaultClient, fmt.Sprintf("%s/api/v1/meetings/%v?pass=%s", r.nodes[0].pages.cast.URL(), r.id, pass), &hall))
+	return hall.Pass
+}
+
 func memberLinkOf(t testing.TB, n *Running, replace bool) ed25519.PrivateKey {
 	t.Helper()
 	link, err := n.audiences(n.node.Writer).Link(t.Context(), replace)
@@ -313,11 +327,11 @@ func TestAudienceOfPrivateNetwork(t *testing.T) {
 	s.walk(passAt(t, n, s.card, &s.id), s.card).want(t, "the meeting's card", meetingMarkers...)
 	s.walkCast(s.card).want(t, "the card's client", "motion", "secret-item", "member")
 	s.walk(passAt(t, n, s.peer, &s.otherVote), s.peer).want(t, "another vote's card", voteMarkers...)
-	s.walk(passAt(t, n, s.replaced, &s.id), s.replaced).want(t, "a replaced card")
+	s.walk(strings.Join(s.replacedPasses, "&pass="), s.replaced).want(t, "a replaced card")
 
 	memberLinkOf(t, n, true)
 	s.walk(pass, link).want(t, "an old link")
-	if got := passAt(t, n, link, nil) + passAt(t, n, s.peer, &s.id) + passAt(t, n, s.card, nil); got != "" {
+	if got := passAt(t, n, link, nil) + passAt(t, n, s.peer, &s.id) + passAt(t, n, s.card, nil) + passAt(t, n, s.replaced, &s.id); got != "" {
 		t.Errorf("a wrong key gets the pass %s", got)
 	}
 
@@ -361,6 +375,35 @@ func TestAudienceOfAmendedBallot(t *testing.T) {
 		}
 		_, _, err = c.CardOf(t.Context(), r.genesis().Network(), id, election.NewCode())
 		r.refused(err, string(casting.RefusedNotRegistered))
+	}
+}
+
+func TestAudienceAfterReplacingCard(t *testing.T) {
+	t.Parallel()
+	r := newMeetingRig(t, 1, true, privateIf(true))
+	r.convene(ballots.BallotDraft{Meeting: new(ballots.DraftMeeting)}, 2, nil)
+	ctx, n, network, lost := t.Context(), r.nodes[0], r.genesis().Network(), r.cards[voterID(0)]
+	other := passAt(t, n, r.key(voterID(1)), &r.id)
+	before := r.sharedPass(other)
+	r.act(0, ballots.Act{Action: election.ActionRegister, Ballot: r.id.String(), Register: &ballots.Registering{Replaces: voterID(0), Card: r.newCard(voterID(0))}})
+	if after := r.sharedPass(other); after == before || r.sharedPass(after) != after {
+		t.Errorf("another card's shared pass goes from %s to %s", before, after)
+	}
+
+	c, err := casting.Dial(ctx, *host.InfoFromHost(n.net.Host()))
+	must(t, err)
+	defer func() { must(t, c.Close()) }()
+	_, key, err := c.CardOf(ctx, network, r.id, lost)
+	r.refused(err, string(casting.RefusedReplaced))
+	p, err := c.ObjectionPaper(ctx, network, election.CardKeyOf(key), err)
+	must(t, err)
+	objection, _, err := p.Next(key, election.ActionChallenge, nil, "I lost no card", time.Now())
+	must(t, err)
+	must(t, objection.Sign(key))
+	receipt, err := c.Send(ctx, p.Genesis, objection, election.CardKeyOf(key), casting.Recorded)
+	must(t, err)
+	if !receipt.New || bytes.Contains(receipt.Entry.Record, []byte("General meeting")) {
+		t.Errorf("the receipt is %+v", receipt)
 	}
 }
 

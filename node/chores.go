@@ -84,6 +84,7 @@ func (r *Running) beginChores() {
 	r.chores.running.Go(func() { r.listUnconfirmed(r.chores.ctx) })
 	r.chores.running.Go(func() { r.fetchCheckpoints(r.chores.ctx) })
 	r.chores.running.Go(func() { r.findLostNames(r.chores.ctx) })
+	r.chores.running.Go(func() { r.watchAccess(r.chores.ctx) })
 	r.chores.running.Go(func() { r.carryBooks(r.chores.ctx) })
 	r.chores.running.Go(func() { r.destroySpentShares(r.chores.ctx) })
 	r.chores.begin(time.Minute, time.Minute, func(ctx context.Context) error {

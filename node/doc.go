@@ -40,6 +40,7 @@
 //	carry.go                      continuing books after a handover, and the records that missed it
 //	stolenkey.go                  the alarm for entries that the node did not write; revoking a key
 //	private.go                    the peers that may read a private network, and its defaults
+//	suspension.go                 refusing its readers while the access records may be outdated
 //	samekey.go                    refusing to run beside a node with the same key
 //	status.go, metrics.go         the node's status and Prometheus metrics
 //	reload.go                     reloading settings on SIGHUP

@@ -27,7 +27,12 @@ func (r *Running) readingPeers() map[peer.ID]bool {
 // mayFetchEarlier reports whether a peer may have the ledger of an earlier network, or a cut. A
 // former party gets the ledgers that named it, unless its key was frozen.
 func (r *Running) mayFetchEarlier(id peer.ID, wanted ledger.Hash) bool {
-	if !r.node.Genesis().Private || r.readingPeers()[id] {
+	switch {
+	case !r.node.Genesis().Private:
+		return true
+	case r.isSuspended(id):
+		return false
+	case r.readingPeers()[id]:
 		return true
 	}
 	key, err := ledger.ParseOrigin(id.String())
@@ -75,5 +80,5 @@ func (r *Running) accessWarnings() (all []health.Warning) {
 			})
 		}
 	}
-	return all
+	return append(all, health.SuspendedWarnings(r.o.Data)...)
 }

@@ -63,6 +63,11 @@ func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result
 		if err := errors.Join(noteGap(dir, r.Time), restoreBackupLog(dir, r.Manifest), o.report(ctx, dir, r).Write(dir)); err != nil {
 			return err
 		}
+		if g, err := store.ReadGenesisFile(dir); err == nil && g.Private {
+			if err := newStaleAccess(dir).unreviewed.set(true); err != nil {
+				return err
+			}
+		}
 		if o.Alone {
 			return nil
 		}

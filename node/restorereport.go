@@ -71,8 +71,9 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 		}
 	}
 	if g, err := store.ReadGenesisFile(dir); err == nil && g.Private {
-		report.Add(store.LedgerDir, "access is as of the backup until later records return: "+
-			"replace the member link, and check the observers and what everyone can read")
+		report.Add(store.LedgerDir, "access is as of the backup, so member links, observers and pages for everyone are suspended "+
+			"until the node has caught up with another party. Without one, replace the member link, "+
+			"check the observers and what everyone can read, and then dismiss this report")
 	}
 	for _, f := range r.Failures {
 		report.Add(f.Store, "the last backup could not include %v", f)

@@ -94,6 +94,7 @@ type Running struct {
 	tail           *feed.LogTail // recent log lines; nil without a console
 	casting        *casting.Server
 	visitors       *audience.Gate // nil in a public network
+	stale          *staleAccess
 	cosigning      *cosign.Service
 	tiles          *tiles.Logs
 	users          *users.Accounts
@@ -158,6 +159,7 @@ func Run(ctx context.Context, o RunOptions) (*Running, error) {
 	r := &Running{o: o, wanted: o.Network.Listen, started: time.Now(), failed: make(chan error, 5), again: make(chan struct{}, 1), audits: health.NewAudits(o.Data)}
 	r.backups, r.chores = &backups{r: r}, newChores()
 	r.carried = make(chan struct{})
+	r.stale = newStaleAccess(o.Data)
 	if o.Web != nil {
 		r.tail = feed.NewLogTail()
 		r.o.Logger = r.tail.Logger(r.o.Logger)

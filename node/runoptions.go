@@ -152,7 +152,7 @@ func (r *Running) networkOptions(key ed25519.PrivateKey, own peer.ID) p2p.Option
 	o.Alone, o.PeersFile = r.o.Alone, filepath.Join(r.o.Data, RememberedFile)
 	o.BacklogFile = filepath.Join(r.o.Data, health.BacklogFile)
 	o.Vacant, o.OtherNetwork, o.Earlier = r.vacant, r.parties.otherNetwork, r.parties.earlierNetworks()
-	o.Chain, o.Readers = r.parties.chain, r.readingPeers
+	o.Chain, o.Readers, o.Suspended = r.parties.chain, r.readingPeers, r.isSuspended
 	r.followReplacedKeys(&o)
 	forget := func() {
 		if err := forgetRestored(r.o.Data); err != nil {

@@ -294,6 +294,14 @@ var storeTable = []Store{
 		Contents: "stops a restored node from signing until peers have reported the end of its log",
 	},
 	{
+		Path: health.UnreviewedFile, Scope: ScopeNode, Backup: BackupNever,
+		Contents: "suspends a private network's readers after a restore",
+	},
+	{
+		Path: health.RefusedFile, Scope: ScopeNode, Backup: BackupNever,
+		Contents: "closes the pages of a node that the parties refuse",
+	},
+	{
 		Path: gapFile, Scope: ScopeChain, Backup: BackupPlain, Optional: true,
 		Check:    checkJSON,
 		Contents: "the time that a restore lost, until unfinished ballots have announced it",

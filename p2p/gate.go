@@ -23,7 +23,7 @@ var errNotReader = errors.New("the network is private, and the peer is neither a
 // and IHAVE ignore it.
 type gatedHost struct {
 	host.Host
-	admits func(peer.ID) bool
+	admits, serves func(peer.ID) bool
 }
 
 // restricted reports whether a protocol is for readers only, as any undeclared one is.
@@ -36,14 +36,18 @@ func (h gatedHost) NewStream(ctx context.Context, id peer.ID, names ...protocol.
 	if !slices.ContainsFunc(names, restricted) {
 		return h.Host.NewStream(ctx, id, names...)
 	}
-	if !h.admits(id) {
+	allowed := h.serves
+	if !slices.ContainsFunc(names, func(name protocol.ID) bool { return name != ProtocolID && name != OlderProtocolID }) {
+		allowed = h.admits // an outbound sync stream fetches
+	}
+	if !allowed(id) {
 		return nil, errNotReader
 	}
 	s, err := h.Host.NewStream(ctx, id, names...)
 	if err != nil {
 		return nil, err
 	}
-	return &gatedStream{s, id, h.admits}, nil
+	return &gatedStream{s, id, allowed}, nil
 }
 
 func (h gatedHost) SetStreamHandler(name protocol.ID, handle network.StreamHandler) {
@@ -59,8 +63,8 @@ func (h gatedHost) guard(handle network.StreamHandler) network.StreamHandler {
 		switch id := s.Conn().RemotePeer(); {
 		case !restricted(s.Protocol()):
 			handle(s)
-		case h.admits(id):
-			handle(&gatedStream{s, id, h.admits})
+		case h.serves(id):
+			handle(&gatedStream{s, id, h.serves})
 		default:
 			refuse(s)
 		}
@@ -97,6 +101,11 @@ func explainRefusal(err error) error {
 
 // admits reports whether a peer may read the ledger.
 func (n *Network) admits(id peer.ID) bool { return !n.genesis.Private || n.o.Readers()[id] }
+
+// serves is like admits, but excludes suspended readers.
+func (n *Network) serves(id peer.ID) bool {
+	return n.admits(id) && (!n.genesis.Private || n.o.Suspended == nil || !n.o.Suspended(id))
+}
 
 // observers returns the other readers of a private network that are not parties, sorted.
 func (n *Network) observers() (all []peer.ID) {

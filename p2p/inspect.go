@@ -40,9 +40,9 @@ func (n *Network) serveInspect(s network.Stream) {
 
 	key, signature := raw[:ed25519.PublicKeySize], raw[ed25519.PublicKeySize:]
 	reader := ledger.Origin(key).PeerID()
-	if !ed25519.Verify(key, DelegationMessage(s.Conn().RemotePeer(), n.host.ID()), signature) || !n.admits(reader) {
+	if !ed25519.Verify(key, DelegationMessage(s.Conn().RemotePeer(), n.host.ID()), signature) || !n.serves(reader) {
 		refuse(s)
 		return
 	}
-	n.serve(&gatedStream{s, reader, n.admits})
+	n.serve(&gatedStream{s, reader, n.serves})
 }

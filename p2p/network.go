@@ -142,7 +142,7 @@ func New(ctx context.Context, o Options) (*Network, error) {
 		verify:     make(chan struct{}, 1),
 	}
 	if genesis.Private {
-		n.host = gatedHost{h, n.admits}
+		n.host = gatedHost{Host: h, admits: n.admits, serves: n.serves}
 		n.o.DHT = false // it would list the nodes to anybody
 	}
 	n.announced, n.machine, local.n = announced, local, n

@@ -47,6 +47,8 @@ type Options struct {
 	// Readers returns the peers to which this node serves the ledger. A private network requires it,
 	// and calls it for every write to a peer. The result is not modified.
 	Readers func() map[peer.ID]bool
+	// Suspended, if not nil, reports whether a reader is refused for now. This node still fetches from it.
+	Suspended func(peer.ID) bool
 	// Earlier lists the networks that this one succeeds.
 	Earlier []ledger.Hash
 	// Chain, if not nil, holds the handovers that lead to this network. Relays follow them.

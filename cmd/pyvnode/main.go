@@ -106,7 +106,7 @@ func newRootCmd(a *cli.App) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "pyvnode",
 		Short: "A public ledger that independent parties keep together",
-		Long: `pyvnode keeps one node's copy of a public, append-only, hash-linked ledger: records that anyone can check and
+		Long: `pyvnode keeps one node's copy of a shared, append-only, hash-linked ledger: records that any reader can check and
 nobody, this node included, can change unnoticed.
 
 Start a node with "pyvnode run", store a record with "pyvnode put", and check everything with "pyvnode audit".`,

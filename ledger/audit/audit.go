@@ -50,6 +50,9 @@ type Options struct {
 	Workers int
 	// Progress is called periodically, from a single goroutine.
 	Progress func(Progress)
+	// NotAdmitted says that the parties of a private network refuse this node. Its copy may then end
+	// before a handover, which is reported as [WarnNotAdmitted] instead of a finding.
+	NotAdmitted bool
 }
 
 // Progress reports how far an audit has come.

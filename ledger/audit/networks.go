@@ -48,11 +48,12 @@ type Warning struct {
 
 // Reasons of warnings.
 const (
-	WarnBehind      = "behind"      // the node knows that its copy is incomplete
-	WarnNotAudited  = "not-audited" // an earlier ledger is not available
-	WarnUncertified = "uncertified" // a network was replaced without its parties' signatures
-	WarnSetAside    = "set-aside"   // a damaged copy of an earlier ledger was replaced, and is still on disk
-	WarnAlarm       = "alarm"       // an earlier network has an [Alarm]
+	WarnBehind      = "behind"       // the node knows that its copy is incomplete
+	WarnNotAudited  = "not-audited"  // an earlier ledger is not available
+	WarnNotAdmitted = "not-admitted" // see [Options]
+	WarnUncertified = "uncertified"  // a network was replaced without its parties' signatures
+	WarnSetAside    = "set-aside"    // a damaged copy of an earlier ledger was replaced, and is still on disk
+	WarnAlarm       = "alarm"        // an earlier network has an [Alarm]
 )
 
 func (r *Report) warn(reason, format string, args ...any) {
@@ -86,6 +87,9 @@ func Earlier(ctx context.Context, path string, r *Report, o Options, directory f
 		return nil
 	}
 	home := store.HomeOf(path, r.Network)
+	if o.NotAdmitted {
+		r.warn(WarnNotAdmitted, "the network is private, and its parties refuse this node: its copy ends where they stopped serving it")
+	}
 	handovers := r.readHandovers(home)
 	if handovers != nil && home == path {
 		if i := handovers.Index(r.Network); i >= 0 && i < len(handovers.Links) {
@@ -167,7 +171,7 @@ func (r *Report) addEarlier(handovers *handover.Chain, o Options, next func(ledg
 		if err != nil {
 			return err
 		}
-		g = r.addPredecessor(handovers, g, one)
+		g = r.addPredecessor(handovers, g, one, o.NotAdmitted && r.genesis.Private && r.Entries == 0)
 	}
 
 	r.Duration += time.Since(start)
@@ -177,7 +181,8 @@ func (r *Report) addEarlier(handovers *handover.Chain, o Options, next func(ledg
 
 // addPredecessor adds one, the report on the network before successor, and checks the handover. one
 // is nil if the ledger is not available. It returns that network's genesis document, if it is known.
-func (r *Report) addPredecessor(handovers *handover.Chain, successor *ledger.Genesis, one *Report) *ledger.Genesis {
+// With refused, the ledger need not be the final one.
+func (r *Report) addPredecessor(handovers *handover.Chain, successor *ledger.Genesis, one *Report, refused bool) *ledger.Genesis {
 	id := successor.Predecessor.Network
 	link := &Handover{Certified: handovers.Certifies(successor.Network())}
 	g := handovers.Find(id)
@@ -188,10 +193,12 @@ func (r *Report) addPredecessor(handovers *handover.Chain, successor *ledger.Gen
 		if one.Network == id {
 			g = one.genesis
 		}
-		link.Final = one.checkFinal(successor, link.Certified)
+		if cutShort := refused && one.Network == id && one.Digest != nil && *one.Digest != successor.Predecessor.Digest; !cutShort {
+			link.Final = one.checkFinal(successor, link.Certified)
+		}
 		n = one.summary()
 		r.merge(id, one)
-	case link.Certified:
+	case link.Certified && !refused:
 		n.Findings = 1
 		r.add(Finding{Ended: id, Where: "ledger", Reason: ReasonMissing, Detail: "this copy lacks it; a running node fetches it from its peers"})
 	case g == nil:

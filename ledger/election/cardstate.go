@@ -18,6 +18,7 @@ type CardState struct {
 	Replaced     bool   // replaced by another registration
 	Withdrawn    bool   // withdrawn by the card, or by the registrar before the opening
 	Spent        bool   // the vote was replaced as often as the ballot allows
+	Revoked      int    // registrations in the whole ballot that the registrar replaced or took off the roll
 	// Carriers holds one entry for each valid statement of the card, highest number first. Entries
 	// with the opening in their causal past are preferred.
 	Carriers []Carrier
@@ -42,7 +43,7 @@ func (l *Live) Card(card CardKey) (CardState, error) {
 		return CardState{}, err
 	}
 	s := t.card(card)
-	s.Closed = t.over()
+	s.Closed, s.Revoked = t.over(), t.revoked
 	return s, nil
 }
 

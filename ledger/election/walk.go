@@ -30,6 +30,8 @@ type walk struct {
 	severalElectronic map[string]bool   // voter IDs with several electronic IDs
 	electronicIDs     electronicIDIndex // see flags
 	flagged           int               // number of registrations in electronicIDs
+
+	revoked int // see [CardState]
 }
 
 // voterReg is an accepted registration.
@@ -233,6 +235,7 @@ func (t *tally) take(r voterReg, old int32) {
 	index := int32(len(t.regs))
 	if t.hold(t.def, r.Registration, 1); old >= 0 {
 		t.hold(t.def, t.regs[old].Registration, -1)
+		t.revoked++
 	}
 	switch {
 	case old < 0:
@@ -281,6 +284,7 @@ func (t *tally) withdraw(e *event) fate {
 	}
 	t.hold(t.def, r.Registration, -1)
 	t.removeVoter(r.voter)
+	t.revoked++
 	r.voter, r.class = -1, OffRoll
 	t.roll.Sub(Amount{1, r.Weight})
 	t.weight -= r.Weight

@@ -118,7 +118,7 @@ func (o *office) reschedule(p *recordPlan, s *ballotState, a *Act) (err error) {
 	p.warnOfEnd(now, s.Zone)
 	p.payload, err = now.Payload(s.ID)
 	if now.Closes != before.Closes {
-		p.changes("the planned end is %s; everybody can see that it was moved, and when", problem.TimeInZone(now.Closes, s.Zone))
+		p.changes("the planned end is %s; every reader can see that it was moved, and when", problem.TimeInZone(now.Closes, s.Zone))
 	}
 	if was, parsing := time.Parse(time.RFC3339, before.Closes); parsing == nil && end.Before(was) && s.word.Opened != nil {
 		p.warns("people were told that they could vote until %s, which is %s later", problem.TimeInZone(before.Closes, s.Zone), Span(was.Sub(end)))

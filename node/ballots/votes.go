@@ -300,7 +300,7 @@ func (o *office) vote(p *recordPlan, s *ballotState, a *Act) error {
 			return err
 		}
 		v.HasChoices = true
-		p.changes("the vote is open: everybody can see it, beside the voter ID")
+		p.changes("the vote is open: every reader can see it, beside the voter ID")
 		for i := range s.Questions {
 			q, what := &s.Questions[i], "chosen"
 			if len(s.Questions) > 1 {

@@ -57,7 +57,7 @@ func (v *bookView) privacyWarnings(t *book.Transaction) (warnings []string) {
 	}
 	for i := v.Transactions() - 1; i >= 0; i-- {
 		if other := v.Transaction(i); other.Type == t.Type && !other.Reversed && other.Promise != nil && *other.Promise == *t.Promise {
-			return append(warnings, "it settles the same promise as "+other.Ref+": everybody can see that both are from one person")
+			return append(warnings, "it settles the same promise as "+other.Ref+": every reader can see that both are from one person")
 		}
 	}
 	return warnings

@@ -18,6 +18,7 @@
 //	audits.go       the last audit, and background audits
 //	address.go      the public address, and its certificate
 //	backups.go      the last backup, and all destinations
+//	readers.go      why a private node suspends its readers
 //	restore.go      the report of a restore
 //	foreign.go      the alarm that someone else used the node's key
 //	refused.go      rejected records from original servers

@@ -89,8 +89,14 @@ func (r *RestoreReport) Write(data string) error {
 	return durable.WriteFile(filepath.Join(data, RestoreFile), append(raw, '\n'), 0o600)
 }
 
-// DismissRestoreReport removes the report, and reports whether there was one.
-func DismissRestoreReport(data string) (bool, error) { return dismiss(data, RestoreFile) }
+// DismissRestoreReport removes the report, and reports whether there was one. The readers of a
+// private network then count as reviewed.
+func DismissRestoreReport(data string) (bool, error) {
+	if _, err := dismiss(data, UnreviewedFile); err != nil {
+		return false, err
+	}
+	return dismiss(data, RestoreFile)
+}
 
 // PresumeNamesLost adds the records that are newer than the restored vault to the open report.
 func PresumeNamesLost(data string, later []LostName) error {

@@ -96,6 +96,9 @@ func (x *Exchange) sendError(err error) {
 	} else {
 		*p = *explain.Error(err)
 		status = statusOf(err, p)
+		if x.server.site.Public && p.Reason == "not-ready" {
+			status = http.StatusServiceUnavailable // the node cannot sign a checkpoint yet
+		}
 		if large, ok := errors.AsType[*http.MaxBytesError](err); ok && large.Limit >= MaxUpload {
 			p.Message = fmt.Sprintf("the file is too large: this form takes up to %d MiB", large.Limit>>20)
 			p.Hint = "use a smaller file; the command line takes larger ones"

@@ -38,7 +38,7 @@ test("a private meeting works through a relay", async (t) => {
   const meeting = (step, ...more) => node.json("meeting", step, "AGM", ...more);
   const { ballot } = (await node.json("meeting", "define", "--title", "AGM")).ballot;
   const register = (voter) => node.json("election", "register", "AGM", "--voter", voter, "--commit", "9f".repeat(32), "--new-card");
-  const [ana, ben] = [await register("ana"), await register("ben")];
+  const [ana, ben, cem] = [await register("ana"), await register("ben"), await register("cem")];
   await meeting("add", "--title", "Dismiss the caretaker", "--motion", "--sealed");
   await meeting("start");
   await meeting("check-in", "ana", "ben");
@@ -51,7 +51,22 @@ test("a private meeting works through a relay", async (t) => {
   await phone.route("**/api/v1/meetings/**", (route) => route.fulfill({ status: 403 }), { times: 1 });
   await enter(phone, `${site}/en`, ana.code);
   await press(phone, "Yes, it is mine");
+  await enter(guest, `${site}/en`, cem.code);
+  await Promise.all([guest.waitForRequest(/pass=roll/), press(guest, "Yes, it is mine")]);
+
+  // A replaced card stops reading, but can object. The other phones go on.
+  await node.json("election", "register", "AGM", "--replaces", "cem", "--commit", "9f".repeat(32), "--new-card");
   await meeting("open");
+  await shows(guest, "This card has been replaced");
+  await guest.route("**/api/v1/passes", (route) => route.fulfill({ status: 422, json: { error: { reason: "bad-signature" } } }), { times: 1 });
+  await guest.reload(); // as if the page's challenge had expired
+  await guest.locator("summary").getByText("Object on the record").click();
+  await looked(guest, "private-replaced");
+  await press(guest, "Object on the record");
+  await send(guest);
+  assert.doesNotMatch(await guest.content(), /Dismiss the caretaker/);
+  assert.match(await node.run(["vote", "-", "--ballot", ballot, "--node", node.ready.listen[0], "--challenge", "--yes"], cem.code), /^recorded/m);
+
   await choose(phone, "Yes");
   await send(phone);
   await node.run(["vote", "-", "--ballot", ballot, "--node", node.ready.listen[0], "--choice", "yes", "--yes"], ben.code);

@@ -48,13 +48,13 @@ test("a receipt of a real node holds, and a changed one does not, in both langua
   await page.give("receipt", receipt);
   await page.give("genesis", genesis);
   assert.equal(await page.judge(), "holds");
-  assert.match(await page.said(), /^This entry is in the public record of Relief <fund>\. Oak Party recorded it on .+, and [34] of 4 organisations confirmed it\.\s+This holds only if the founding document is genuine/);
+  assert.match(await page.said(), /^This entry is in the shared record of Relief <fund>\. Oak Party recorded it on .+, and [34] of 4 organisations confirmed it\.\s+This holds only if the founding document is genuine/);
   await page.locator("#network").fill(`${number}  genesis.json`); // as sha256sum prints it
   assert.equal(await page.judge(), "holds");
   assert.match(await page.said(), /matches the fingerprint you entered[^]*Amina \\u202e<b>Núñez<\/b>/);
   await looked(page, "verify-holds");
   await page.getByRole("button", { name: "العربية" }).click();
-  assert.match(await page.said(), /^هذا القيد موجود في السجل العام لـ Relief <fund>\. سجّله Oak Party/);
+  assert.match(await page.said(), /^هذا القيد موجود في السجل المشترك لـ Relief <fund>\. سجّله Oak Party/);
   await looked(page, "verify-holds-arabic");
 
   const lines = receipt.split("\n");

@@ -46,7 +46,7 @@ func recount(ctx context.Context, a *cli.App, path string, audited *audit.Report
 		return report, a.WithFileReader(ctx, path, count)
 	}
 	o := a.NodeOptions()
-	o.Data = path
+	o.Data = a.ReadableCopy(ctx, path)
 	n, err := node.OpenForReading(ctx, o)
 	return report, a.UseNode(n, err, func(n *node.Node) error { return count(n.Reader) })
 }

@@ -43,7 +43,7 @@ func newBookPledgeCmd(a *cli.App) *cobra.Command {
 		Use:   "pledge BOOK AMOUNT",
 		Short: "Record a donor's pledge",
 		Long: `Records a donor's pledge without changing any balance. When the money arrives, book it with "pyvnode
-book settle". Anyone can see that the pledge and the gifts that settle it have the same donor.` + aboutPeople,
+book settle". Readers can see that the pledge and the gifts that settle it have the same donor.` + aboutPeople,
 		Example: `  pyvnode book pledge "Relief fund" 500.00 --fund Wells --due 2027-03-31 --donor -
   pyvnode book settle "Relief fund" 4f1d22 200.00`,
 	}
@@ -149,7 +149,7 @@ func newBookCreateCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "create TITLE",
 		Short: "Create a book that this node writes",
-		Long: `Creates a book in this node's log. Only this node can change it; everybody can read it. If this node's key is lost, more
+		Long: `Creates a book in this node's log. Only this node can change it; the ledger's readers see it. If this node's key is lost, more
 than half of the trustees can let another node continue it; without trustees, nobody can.
 
 With --approver, transactions that take more than --above out of the holding accounts need that party's approval. The

@@ -150,12 +150,37 @@ func (a *App) warnIncomplete(warnings []health.Warning) {
 			continue
 		}
 		a.warnedIncomplete = true
-		if a.JSON() {
-			a.Log.Warn(w.Message, "reason", w.Reason, "hint", w.Hint)
-		} else {
-			_ = terminal.Pairs(a.Stderr, [2]string{"WARNING", w.Message}, [2]string{"", w.Hint}) // nowhere to report a failure
-		}
+		a.printWarning(w)
 	}
+}
+
+func (a *App) printWarning(w health.Warning) {
+	if a.JSON() {
+		a.Log.Warn(w.Message, "reason", w.Reason, "hint", w.Hint)
+	} else {
+		_ = terminal.Pairs(a.Stderr, [2]string{"WARNING", w.Message}, [2]string{"", w.Hint}) // nowhere to report a failure
+	}
+}
+
+// WarnOfSuspension warns if the node refuses readers that its access records admit.
+func (a *App) WarnOfSuspension() {
+	for _, w := range health.SuspendedWarnings(a.Config.Data()) {
+		a.printWarning(w)
+	}
+}
+
+// ReadableCopy returns the directory from which to read the records of a data directory. If that is
+// its [node.KeptCopy], it warns that results are incomplete.
+func (a *App) ReadableCopy(ctx context.Context, data string) string {
+	kept := node.KeptCopy(ctx, data)
+	if kept == "" {
+		return data
+	}
+	a.printWarning(health.Warning{
+		Reason: "not-admitted", Message: "newer records are left out: the parties refuse this node, so this is its last copy, " + kept,
+		Hint: "ask a party to admit this node as an observer",
+	})
+	return kept
 }
 
 // chainWarnings returns the warnings of the node that runs on data, if its network has a predecessor.

@@ -59,6 +59,7 @@ func (a *App) WithSource(ctx context.Context, s Source, there func(*localapi.Cli
 		}
 		options.Data = s.In
 	}
+	options.Data = a.ReadableCopy(ctx, options.Data)
 	c, err := localapi.Dial(ctx, options.Data)
 	if err == nil {
 		defer c.Close()
@@ -172,10 +173,17 @@ func (a *App) WithNode(ctx context.Context, do func(*node.Node) error) error {
 	return a.UseNode(n, err, do)
 }
 
-// WithFileReader is like [App.WithReader], but reads an entry file if file is not empty.
+// WithFileReader is like [App.WithReader], but reads an entry file or, if file is empty, the
+// [App.ReadableCopy].
 func (a *App) WithFileReader(ctx context.Context, file string, do func(*records.Reader) error) error {
 	if file == "" {
-		return a.WithReader(ctx, do)
+		if err := a.Config.DataError(); err != nil {
+			return err
+		}
+		o := a.NodeOptions()
+		o.Data = a.ReadableCopy(ctx, o.Data)
+		n, err := node.OpenForReading(ctx, o)
+		return a.UseNode(n, err, func(n *node.Node) error { return a.counting(n.Reader, do) })
 	}
 	p := a.Progress("reading the file", "entries", 0)
 	r, err := node.OpenEntries(ctx, file, a.NodeOptions(), func(now intake.ImportProgress) { p.Set(uint64(now.Entries)) })

@@ -15,7 +15,7 @@ func newElectionRegisterCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "register BALLOT --commit COMMITMENT {--new-card | --card KEY | --desk PEERID}",
 		Short: "Register a voter",
-		Long: `Registers one voter. This node must be the ballot's registrar. The voter ID is public, but only the
+		Long: `Registers one voter. This node must be the ballot's registrar. The voter ID is in the ledger, but only the
 election office knows whose it is. --commit publishes a commitment to the person's vault entry, which can later prove
 their identity.
 
@@ -48,7 +48,7 @@ until the new card is used.`,
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&r.VoterID, "voter", "", "voter ID, which is public (default: a random one)")
+	flags.StringVar(&r.VoterID, "voter", "", "voter ID, which is in the ledger (default: a random one)")
 	flags.Int64Var(&r.Weight, "weight", 0, "weight of the vote, 1 to 1000000 (default 1)")
 	flags.StringVar(&r.Commit, "commit", "", "salted commitment to the voter's personal data, 64 hex digits")
 	flags.BoolVar(&r.NewCard, "new-card", false, "make a card, and print its code")

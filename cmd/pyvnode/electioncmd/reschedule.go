@@ -17,7 +17,7 @@ func newElectionRescheduleCmd(a *cli.App) *cobra.Command {
 		Use:   "reschedule BALLOT [TIME]",
 		Short: "Move the planned end of a ballot",
 		Long: `Changes a ballot's planned end, even during voting. The old time, the new time and the time of the
-change are public.
+change are in the ledger.
 
 Voting continues past the planned end until you run "pyvnode election closing". With --autoclose, this node ends voting
 and closes the ballot at that time or, if it is stopped, when it next starts. --autoclose=false turns that off.

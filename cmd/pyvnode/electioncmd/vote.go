@@ -66,7 +66,7 @@ names no network, compare the one shown with the printed card.
 
 It asks each question, unless you give --choice or --blank; omitted questions stay blank. It then shows the vote, and
 signs and sends it once you confirm. A new vote replaces the previous one. --uncast retracts the vote, and --withdraw
-permanently ends the registration. --challenge publicly disputes the recorded vote, without changing the count.
+permanently ends the registration. --challenge disputes the recorded vote, without changing the count.
 
 In a meeting, the card votes on the current item. --check-in and --leave record your attendance.
 
@@ -99,7 +99,7 @@ device" page. --check does the same without asking, but is weaker, because the p
 	flags.BoolVar(&v.blank, "blank", false, "choose nothing in any question")
 	flags.BoolVar(&v.uncast, "uncast", false, "take the vote back")
 	flags.BoolVar(&v.withdraw, "withdraw", false, "end the registration and its vote, permanently")
-	flags.StringVar(&v.challenge, "challenge", "", "publicly dispute the recorded vote, optionally with your own text")
+	flags.StringVar(&v.challenge, "challenge", "", "dispute the recorded vote, optionally with your own text")
 	flags.Lookup("challenge").NoOptDefVal = "this is not what I did"
 	flags.BoolVar(&v.checkIn, "check-in", false, "in a meeting: say that you are present")
 	flags.BoolVar(&v.leave, "leave", false, "in a meeting: say that you have left")
@@ -392,6 +392,9 @@ func (v *voteCommand) askNode(ctx context.Context, c *casting.Client) (*casting.
 		}
 	}
 	p, key, err := c.CardOf(ctx, v.card.Network, v.card.Ballot, v.card.Code)
+	if err != nil && v.action == election.ActionChallenge {
+		p, err = c.ObjectionPaper(ctx, v.card.Network, election.CardKeyOf(key), err)
+	}
 	if err == nil && p.Registration == nil {
 		err = &casting.RefusedError{Refusal: casting.Refusal{Reason: casting.RefusedNotRegistered,
 			Message: fmt.Sprintf("no registration of this ballot that it knows names the card %v", election.CardKeyOf(key))}}
@@ -462,6 +465,9 @@ func (v *voteCommand) learnNetwork(ctx context.Context, c *casting.Client) error
 // showBallot prints the ballot and the card's last statement.
 func (v *voteCommand) showBallot(p *casting.Paper) error {
 	d := p.Definition
+	if p.Withheld {
+		return terminal.Pairs(v.Stdout, [2]string{"ballot ID", d.ID.String()}, [2]string{"network", p.Genesis.Name})
+	}
 	rows := [][2]string{
 		{"ballot", d.Title}, {"ballot ID", d.ID.String()},
 		{"network", p.Genesis.Name}, {"network ID", p.Genesis.Network().String()},
@@ -473,7 +479,7 @@ func (v *voteCommand) showBallot(p *casting.Paper) error {
 	if d.Test {
 		rows = append(rows, [2]string{"test", "this ballot is a test"})
 	}
-	rows = append(rows, secrecyRow(d))
+	rows = append(rows, secrecyRow(p))
 	if d.SoleTrustee() {
 		rows = append(rows, [2]string{"trustee", p.Genesis.Parties.List(d.Sealed.Trustees) + " holds the only key: you are trusting it not to read your vote"})
 	} else if d.Sealed != nil {
@@ -497,9 +503,14 @@ func (v *voteCommand) showBallot(p *casting.Paper) error {
 }
 
 // secrecyRow states whether the vote is open or secret. Every step shows it.
-func secrecyRow(d *election.Definition) [2]string {
-	if d.Sealed != nil {
+func secrecyRow(p *casting.Paper) [2]string {
+	switch {
+	case p.Withheld:
+		return [2]string{"card", "replaced or withdrawn: it no longer opens the ballot, but can challenge"}
+	case p.Definition.Sealed != nil:
 		return [2]string{"secret", "your choices are encrypted here, and only the totals are published"}
+	case p.Genesis.Private:
+		return [2]string{"open", "members, and anyone else who can read the result, can see this vote beside your voter ID"}
 	}
 	return [2]string{"open", "everybody can see this vote, beside your voter ID"}
 }
@@ -543,7 +554,7 @@ func (v *voteCommand) statement(ctx context.Context, p *casting.Paper, key ed255
 	out := new(pendingStatement)
 	var err error
 	if v.action == election.ActionCast {
-		if out.choices, err = v.chosen(ctx, p.Definition); err != nil {
+		if out.choices, err = v.chosen(ctx, p); err != nil {
 			return nil, err
 		}
 	}
@@ -573,7 +584,8 @@ func (v *voteCommand) warnOfLimit(p *casting.Paper) {
 }
 
 // chosen returns the choices from the command line, or prompts for them.
-func (v *voteCommand) chosen(ctx context.Context, d *election.Definition) (election.Choices, error) {
+func (v *voteCommand) chosen(ctx context.Context, p *casting.Paper) (election.Choices, error) {
+	d := p.Definition
 	if v.blank {
 		return election.Choices{}, nil
 	}
@@ -589,7 +601,7 @@ func (v *voteCommand) chosen(ctx context.Context, d *election.Definition) (elect
 	}
 	c := election.Choices{}
 	for i := range d.Questions {
-		ids, err := v.askQuestion(ctx, d, i)
+		ids, err := v.askQuestion(ctx, p, i)
 		if err != nil {
 			return nil, err
 		}
@@ -601,9 +613,10 @@ func (v *voteCommand) chosen(ctx context.Context, d *election.Definition) (elect
 }
 
 // askQuestion prompts until the answer is valid.
-func (v *voteCommand) askQuestion(ctx context.Context, d *election.Definition, i int) ([]string, error) {
+func (v *voteCommand) askQuestion(ctx context.Context, p *casting.Paper, i int) ([]string, error) {
+	d := p.Definition
 	q := &d.Questions[i]
-	if err := terminal.Pairs(v.Stdout, secrecyRow(d), [2]string{fmt.Sprintf("%d of %d:", i+1, len(d.Questions)), q.Text}); err != nil {
+	if err := terminal.Pairs(v.Stdout, secrecyRow(p), [2]string{fmt.Sprintf("%d of %d:", i+1, len(d.Questions)), q.Text}); err != nil {
 		return nil, err
 	}
 	if err := printWording(v.Stdout, q.Details, d.Rewords); err != nil {

@@ -22,7 +22,7 @@ import (
 // voteResult is the output of "vote": the signed statement and its state.
 type voteResult struct {
 	Title     string             `json:"title"`
-	Secret    bool               `json:"secret"`             // otherwise everybody can see the vote
+	Secret    bool               `json:"secret"`             // otherwise the ballot's readers can see the vote
 	Risks     []casting.Risk     `json:"risks,omitempty"`    // why the totals can reveal a secret vote
 	Restored  bool               `json:"restored,omitempty"` // a restore may have lost votes
 	Statement election.Statement `json:"statement"`
@@ -50,7 +50,7 @@ func newVoted(p *casting.Paper, s *pendingStatement, dryRun bool) *voteResult {
 
 // print shows the statement to sign, both in words and verbatim.
 func (o *voteResult) print(w io.Writer, p *casting.Paper, s *pendingStatement) error {
-	rows := [][2]string{secrecyRow(p.Definition), {"action", string(s.Action)}}
+	rows := [][2]string{secrecyRow(p), {"action", string(s.Action)}}
 	choices := s.choices
 	if s.Sealed == nil {
 		choices = s.Choices

@@ -45,7 +45,7 @@ func newObserverAdmitCmd(a *cli.App) *cobra.Command {
 
 func newObserverRemoveCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "remove PEERID",
+		Use:   "remove NAME|PEERID",
 		Short: "Stop serving an observer",
 		Long: `Removes an observer, whichever party admitted it, and then lists the others. Each party refuses the observer as soon as
 it receives the removal. The observer keeps what it has copied.`,
@@ -85,10 +85,10 @@ func readAccess(ctx context.Context, a *cli.App) (s *readers.State, parties ledg
 
 func changeObserver(ctx context.Context, a *cli.App, peer string, write func(records.Writer, operations.ObserverChange) error) (err error) {
 	var c operations.ObserverChange
-	if c.Peer, err = readers.ParsePeer(peer); err != nil {
+	if c.State, _, err = readAccess(ctx, a); err != nil {
 		return err
 	}
-	if c.State, _, err = readAccess(ctx, a); err != nil {
+	if c.Peer, err = c.State.FindPeer(peer); err != nil {
 		return err
 	}
 	if err := a.WithWriter(ctx, func(w *intake.Writer) error { return write(w, c) }); err != nil {
@@ -102,6 +102,7 @@ func printObservers(ctx context.Context, a *cli.App) error {
 	if err != nil {
 		return err
 	}
+	a.WarnOfSuspension()
 	all := s.Observers()
 	return a.Buffered(func(w io.Writer) error {
 		if a.JSON() {

@@ -46,6 +46,7 @@ Everyone includes recorded votes and all of a book's entries. Going back to memb
 }
 
 func printAudiences(a *cli.App, all ...audience.ListedSubject) error {
+	a.WarnOfSuspension()
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, map[string]any{"subjects": all})
 	}

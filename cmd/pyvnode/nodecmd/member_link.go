@@ -27,6 +27,7 @@ all records of the private network, at every party. Each party has its own link.
 				if err != nil {
 					return err
 				}
+				a.WarnOfSuspension()
 				if replace {
 					a.Talk("The old link no longer works here. Parties that are offline accept it until they catch up.")
 				}

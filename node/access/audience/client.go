@@ -83,6 +83,8 @@ func request(ctx context.Context, c *http.Client, method, target string, body []
 		switch {
 		case response.StatusCode == http.StatusForbidden:
 			return problem.Refuse(problem.ClassDenied, "denied", "ask your organisation for a current one", "%s does not accept this link or card", r.Host)
+		case response.StatusCode == http.StatusBadGateway:
+			return problem.Refuse(problem.ClassUnreachable, "unreachable", "try again later, or at another party", "%s cannot serve members at present", r.Host)
 		case response.StatusCode != http.StatusServiceUnavailable || retries == maxRetries:
 			return problem.Refuse(problem.ClassUnreachable, "unreachable", "check that these are the pages of a private network",
 				"%s answers with status %d", r.Host, response.StatusCode)

@@ -4,5 +4,5 @@
 //
 // Each vote, meeting and book is a subject, which is for members or for everyone. A card opens its own
 // subject, and any party's member link opens everything. Their public keys are in the ledger, so a
-// visitor signs a challenge, and gets a pass: a bearer token that names a scope but no voter.
+// visitor signs a challenge, and gets a pass: a bearer token that ends when its card or link does.
 package audience

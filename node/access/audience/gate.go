@@ -9,31 +9,63 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
+	"pyvnode/ledger/store"
 	"pyvnode/node/access/readers"
 	"pyvnode/node/ballots/casting"
 	"pyvnode/node/books"
+	"pyvnode/node/problem"
 )
 
 // Network holds the subjects of the current network or of an earlier one.
 type Network struct {
 	ID      ledger.Hash
+	Store   *store.Store
 	Ballots *livetally.Elections
 	Books   books.Reader
 }
 
 // Gate checks visitors' credentials. A public network has none.
 type Gate struct {
-	Access   *readers.Cache
-	Networks []Network // the current one first
-	Node     ledger.Origin
-	Secret   []byte // authenticates challenges and passes; it must survive a restart
+	Access    *readers.Cache
+	Networks  []Network // the current one first
+	Node      ledger.Origin
+	Secret    []byte // authenticates challenges and passes; it must survive a restart
+	Suspended func() Suspension
 }
 
-// published reports whether a subject's owner has opened it to everyone. The choice lapses with the
-// owner's key, because nobody could undo it afterwards. Unreadable records open nothing.
-func (g *Gate) published(ctx context.Context, owner ledger.Origin, subject record.ContentID) bool {
+// Suspension says whom a node refuses because its records may lack a removal.
+type Suspension int
+
+// The suspensions.
+const (
+	SuspendNone        Suspension = iota
+	SuspendAllButCards            // links and subjects for everyone; projectors work too
+	SuspendAll
+)
+
+// ErrSuspended refuses a visitor whom another node may admit.
+var ErrSuspended error = refusal(casting.RefusedCannot, "this node cannot tell at present who may read")
+
+// addAudience fills in whether a subject's owner has opened it to everyone. The choice lapses with
+// the owner's key, because nobody could undo it afterwards. Unreadable records open nothing.
+func (g *Gate) addAudience(ctx context.Context, s *Subject) *Subject {
+	current := g.Suspended() == SuspendNone
 	state, err := g.Access.State(ctx)
-	return err == nil && state.IsParty(owner) && state.Audience(owner, subject) == readers.Everyone
+	s.published = err == nil && state.IsParty(s.Owner) && state.Audience(s.Owner, s.ID) == readers.Everyone
+	s.Everyone = s.published && current
+	return s
+}
+
+// checkLink returns an error unless a member link's key opens the pages.
+func (g *Gate) checkLink(ctx context.Context, key election.CardKey) error {
+	switch {
+	case g.Suspended() != SuspendNone:
+		return ErrSuspended
+	case !g.hasLink(ctx, key):
+		return problem.Refuse(problem.ClassDenied, "unknown-link", "ask your organisation for the current one",
+			"the member link was replaced, or belongs to another network")
+	}
+	return nil
 }
 
 // hasLink reports whether a key is that of some party's current member link.
@@ -68,7 +100,8 @@ type Subject struct {
 	Network  ledger.Hash
 	Versions []record.ContentID // oldest first
 
-	ballots *livetally.Elections
+	published bool // like Everyone, but regardless of a suspension
+	in        Network
 }
 
 // Ballot returns the subject that a ballot belongs to, or nil if the ballot is unknown.
@@ -81,7 +114,7 @@ func (g *Gate) Ballot(ctx context.Context, id record.ContentID) (*Subject, error
 		if err != nil {
 			return nil, err
 		}
-		s := &Subject{Owner: d.Registrar, Network: n.ID, ballots: n.Ballots}
+		s := &Subject{Owner: d.Registrar, Network: n.ID, in: n}
 		for _, old := range d.Amends { // a definition can claim to amend any ballot
 			newest, err := n.Ballots.Newest(ctx, old)
 			if err != nil {
@@ -93,8 +126,7 @@ func (g *Gate) Ballot(ctx context.Context, id record.ContentID) (*Subject, error
 		}
 		s.Versions = append(s.Versions, d.ID)
 		s.ID = s.Versions[0]
-		s.Everyone = g.published(ctx, s.Owner, s.ID)
-		return s, nil
+		return g.addAudience(ctx, s), nil
 	}
 	return nil, nil
 }
@@ -135,7 +167,7 @@ func (g *Gate) Book(ctx context.Context, id record.ContentID) (*Subject, error) 
 			continue
 		}
 		b := all[slices.IndexFunc(all, func(b books.ListedBook) bool { return b.StableID == all[i].StableID })]
-		return &Subject{ID: b.StableID, Owner: b.Writer, Everyone: g.published(ctx, b.Writer, b.StableID)}, nil
+		return g.addAudience(ctx, &Subject{ID: b.StableID, Owner: b.Writer}), nil
 	}
 	return nil, nil
 }
@@ -146,21 +178,22 @@ func (g *Gate) AdmitCard(ctx context.Context, ballot record.ContentID, card *ele
 	if err != nil || s != nil && s.Everyone {
 		return err
 	}
-	return s.checkCard(ctx, card)
+	return g.checkCard(ctx, s, card)
 }
 
 // checkCard returns a [*casting.RefusedError] unless the card is on the subject's roll.
-func (s *Subject) checkCard(ctx context.Context, card *election.CardKey) error {
+func (g *Gate) checkCard(ctx context.Context, s *Subject, card *election.CardKey) error {
+	if g.Suspended() == SuspendAll {
+		return ErrSuspended
+	}
 	if s == nil {
 		return refusal(casting.RefusedNoBallot, "this node knows no such ballot")
 	}
 	if card == nil {
 		return refusal(casting.RefusedPrivate, "the ballot is for members, and the request does not prove that it comes from a card")
 	}
-	state, err := s.ballots.Card(ctx, s.Versions[len(s.Versions)-1], *card)
+	state, err := s.card(ctx, *card)
 	switch {
-	case errors.As(err, new(*livetally.BusyError)):
-		return refusal(casting.RefusedBusy, err.Error())
 	case err != nil:
 		return err
 	case state.Registration == nil:
@@ -168,11 +201,41 @@ func (s *Subject) checkCard(ctx context.Context, card *election.CardKey) error {
 		refused.Refusal.Versions = s.Versions
 		return refused
 	case state.Replaced:
-		return refusal(casting.RefusedReplaced, "the card was replaced, and no longer opens the ballot")
+		return s.allowObjection(ctx, *state.Registration, refusal(casting.RefusedReplaced, "the card was replaced, and no longer opens the ballot"))
 	case state.Withdrawn:
-		return refusal(casting.RefusedWithdrawn, "the registration was withdrawn")
+		return s.allowObjection(ctx, *state.Registration, refusal(casting.RefusedWithdrawn, "the registration was withdrawn"))
 	}
 	return nil
+}
+
+func (s *Subject) newest() record.ContentID { return s.Versions[len(s.Versions)-1] }
+
+// card returns the state of a card, which may be zero, on the roll of a vote or meeting.
+func (s *Subject) card(ctx context.Context, card election.CardKey) (election.CardState, error) {
+	state, err := s.in.Ballots.Card(ctx, s.newest(), card)
+	if errors.As(err, new(*livetally.BusyError)) {
+		err = refusal(casting.RefusedBusy, err.Error())
+	}
+	return state, err
+}
+
+// allowObjection adds the IDs that a refused card needs to object, so that the office cannot silence
+// a voter by replacing their card.
+func (s *Subject) allowObjection(ctx context.Context, registration election.Place, refused *casting.RefusedError) error {
+	e, err := s.in.Store.Exact(ctx, store.Ref{Origin: registration.Origin, Seq: registration.Seq}, registration.Hash)
+	if err != nil {
+		return err
+	}
+	r, err := record.Parse(e.Record)
+	if err != nil {
+		return err
+	}
+	id, err := r.ContentID()
+	if err != nil {
+		return err
+	}
+	refused.Refusal.Objection = &casting.Objection{Ballot: s.newest(), Reg: id}
+	return refused
 }
 
 func refusal(reason casting.RefusalReason, message string) *casting.RefusedError {

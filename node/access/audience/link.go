@@ -2,8 +2,6 @@ package audience
 
 import (
 	"crypto/ed25519"
-	"crypto/hmac"
-	"crypto/sha256"
 	"net/url"
 	"strings"
 
@@ -26,9 +24,7 @@ func LinkKey(code election.Code) ed25519.PrivateKey {
 // linkCode derives a link's code from the salt in its record, so that the node need not store it.
 func (g *Gate) linkCode(salt string) (code election.Code, err error) {
 	const alphabet = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
-	mac := hmac.New(sha256.New, g.Secret)
-	mac.Write([]byte("member link\n" + salt))
-	text := mac.Sum(nil)[:election.CodeLength-1]
+	text := g.mac("member link\n" + salt)[:election.CodeLength-1]
 	for i, b := range text {
 		text[i] = alphabet[int(b)%len(alphabet)]
 	}

@@ -13,16 +13,20 @@ import (
 
 var (
 	noon            = time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
-	here, elsewhere = &Gate{Secret: []byte("here")}, &Gate{Secret: []byte("elsewhere")}
+	here, elsewhere = &Gate{Secret: []byte("here"), Suspended: func() Suspension { return SuspendNone }}, &Gate{Secret: []byte("elsewhere")}
 	roof, fees      = &Subject{ID: record.ContentID{1}}, &Subject{ID: record.ContentID{2}}
 )
 
 func TestPassOpensOneSubjectUntilItExpires(t *testing.T) {
+	reads := func(v Visitor, s *Subject) bool {
+		_, ok, err := v.Reads(t.Context(), s)
+		return ok && err == nil
+	}
 	pass := here.ProjectorPass(roof.ID, noon)
-	if v := here.Visitor(t.Context(), []string{pass}, noon); !v.Reads(roof) || v.Reads(fees) || v.Reads(nil) || v.IsMember() {
+	if v := here.Visitor(t.Context(), []string{pass}, noon); !reads(v, roof) || reads(v, fees) || reads(v, nil) || v.IsMember() {
 		t.Errorf("the visitor is %+v", v)
 	}
-	if here.Visitor(t.Context(), []string{pass}, noon.Add(projectorLife)).Reads(roof) {
+	if reads(here.Visitor(t.Context(), []string{pass}, noon.Add(projectorLife)), roof) {
 		t.Error("an expired pass is accepted")
 	}
 	if pass != here.ProjectorPass(roof.ID, noon.Add(time.Hour)) {

@@ -91,7 +91,7 @@ func (s *Service) addAudience(ctx context.Context, l *ListedSubject) error {
 		find = s.Gate.Book
 	}
 	subject, err := find(ctx, l.ID)
-	if subject == nil || !subject.Everyone {
+	if subject == nil || !subject.published {
 		l.Audience = Members
 	}
 	if subject != nil {

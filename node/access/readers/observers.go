@@ -60,9 +60,19 @@ func (s *State) applyObserver(h *ledger.Header, r *record.Record, mayGrant bool)
 func ParsePeer(text string) (ledger.Origin, error) {
 	key, err := ledger.ParseOrigin(strings.TrimSpace(text))
 	if err != nil || !key.IsKey() {
-		return key, usage("give its peer ID, which begins with 12D3KooW: ask the observer, or list the admitted ones", "%q is not the key of a node", record.Shorten(text))
+		return key, problem.Refuse(problem.ClassUsage, "usage", "give its peer ID, which begins with 12D3KooW: ask the observer, or list the admitted ones",
+			"%q is not the key of a node", record.Shorten(text)).Try(problem.ListObservers)
 	}
 	return key, nil
+}
+
+// FindPeer is like [ParsePeer], but also accepts a name that exactly one observer has.
+func (s *State) FindPeer(text string) (ledger.Origin, error) {
+	key, err := ParsePeer(text)
+	if named := slices.DeleteFunc(s.Observers(), func(o Observer) bool { return o.Name != text }); err != nil && len(named) == 1 {
+		return named[0].Peer, nil
+	}
+	return key, err
 }
 
 // Admit lets a node copy the ledger from every party.

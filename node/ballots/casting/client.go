@@ -142,6 +142,8 @@ type Paper struct {
 	Registration *election.Registration
 	Ended        RefusalReason // why the card can no longer vote, according to the node
 	Restored     bool          // a restore may have lost votes, according to the node
+	// Withheld means that Definition and Registration have only IDs; see [Client.ObjectionPaper].
+	Withheld bool
 	// Item is the latest item of a meeting, according to the node; see [Client.Item].
 	Item *record.ContentID
 	// Known are statements that the card signed, highest number first. The node may know others.

@@ -47,6 +47,30 @@ func (c *Client) Genesis(ctx context.Context, ballot record.ContentID) (*ledger.
 	return p.Genesis, nil
 }
 
+// Objection holds the IDs that a card needs to sign a challenge in a ballot that it may not read.
+type Objection struct {
+	Ballot record.ContentID `json:"ballot"`
+	Reg    record.ContentID `json:"reg"`
+}
+
+// ObjectionPaper returns a paper that is good only for a challenge, if the error from [Client.CardOf]
+// has an [Objection]. Otherwise it returns that error.
+func (c *Client) ObjectionPaper(ctx context.Context, network ledger.Hash, card election.CardKey, cause error) (*Paper, error) {
+	refused, ok := errors.AsType[*RefusedError](cause)
+	if !ok || refused.Refusal.Objection == nil {
+		return nil, cause
+	}
+	g, err := records.FetchGenesis(ctx, c.to, &network)
+	if err != nil {
+		return nil, err
+	}
+	o := refused.Refusal.Objection
+	return &Paper{
+		Genesis: g, Withheld: true, Ended: refused.Refusal.Reason,
+		Definition: &election.Definition{ID: o.Ballot}, Registration: &election.Registration{ID: o.Reg, Card: card},
+	}, nil
+}
+
 // refusedAs returns the refusal in err if it has the given reason, and otherwise nil.
 func refusedAs(err error, reason RefusalReason) *Refusal {
 	if refused, ok := errors.AsType[*RefusedError](err); ok && refused.Refusal.Reason == reason {

@@ -48,6 +48,8 @@ type Refusal struct {
 	Message string        `json:"message"`
 	// Versions lists the IDs that cards of a private ballot can derive from, if this one is not registered.
 	Versions []record.ContentID `json:"versions,omitempty"`
+	// Objection is set for a replaced or withdrawn card of a private ballot.
+	Objection *Objection `json:"objection,omitempty"`
 }
 
 func refuse(reason RefusalReason, format string, args ...any) *Refusal {
@@ -72,10 +74,10 @@ var refusals = map[RefusalReason]struct {
 	RefusedForm:          {problem.ClassUsage, "ask for the ballot again, and vote again", ""},
 	RefusedProof:         {problem.ClassBad, "vote again; if it happens again, use another device", ""},
 	RefusedNumber:        {problem.ClassDenied, "this card has a newer vote; look at it, and vote again if it is not what you want", ""},
-	RefusedLimit:         {problem.ClassDenied, "the last vote with the card stays as it is; if it is wrong, say so in public", problem.ChallengeVote},
+	RefusedLimit:         {problem.ClassDenied, "the last vote with the card stays as it is; if it is wrong, challenge it", problem.ChallengeVote},
 	RefusedClosed:        {problem.ClassDenied, "nothing that is sent now counts", ""},
 	RefusedWithdrawn:     {problem.ClassDenied, "a withdrawal is final", ""},
-	RefusedReplaced:      {problem.ClassDenied, "vote with the new card, or at the desk; this card can still challenge, except in a private network", ""},
+	RefusedReplaced:      {problem.ClassDenied, "vote with the new card, or at the desk; this card can still challenge", ""},
 	RefusedTooMany:       {problem.ClassDenied, "try again later, or at another node", ""},
 	RefusedBusy:          {problem.ClassUnreachable, "try again, or at another node", ""},
 	RefusedCannot:        {problem.ClassUnreachable, "try again later, or at another node", ""},

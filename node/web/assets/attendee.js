@@ -85,14 +85,27 @@ export class Attendee {
     this.meeting = paper.ballot;
     this.page.fill('[data-meeting-title]', () => [bdi(paper.definition.title)]);
     for (const link of this.root.querySelectorAll('a[data-results]')) link.setAttribute('href', `${link.getAttribute('data-results')}/elections/${this.meeting}`);
-    let pass = this.box.passOf(keys.card);
-    const address = () => `${this.box.api}meetings/${this.meeting}?language=${document.documentElement.lang}${pass && `&pass=${pass}`}`;
+    // In a private network all phones share a pass, which ends when any card is replaced. A card's own pass gets the next.
+    let shared = '';
+    let refused = false;
+    const pass = () => shared || this.cards.map((card) => this.box.passOf(card.keys.card)).find(Boolean) || '';
+    const address = () => `${this.box.api}meetings/${this.meeting}?language=${document.documentElement.lang}${pass() && `&pass=${pass()}`}`;
     const renew = async () => {
-      for (const { keys: { card } } of this.cards) await this.box.renew(card).then(() => (pass = this.box.passOf(card)), () => {});
+      for (const card of shared ? [] : this.cards) {
+        if (!card.membership.withheld) card.membership = await this.box.paper(card.printed, card.keys.card);
+      }
+      [shared, refused] = ['', true];
+      this.advance();
     };
     // A member who is absent follows every change, to notice that staff have checked them in.
     const next = () => (this.cards.some(({ membership }) => !membership.present) ? { address: `${address()}&view=door`, pause: absentPause } : { address: address(), pause: 0 });
-    followHall(next, (hall) => this.update(hall), (connected) => (this.part('[data-offline]').hidden = connected), renew);
+    followHall(next, (hall) => {
+      shared = hall.pass ?? '';
+      this.update(hall);
+    }, (connected) => {
+      this.part('[data-offline]').hidden = connected || refused;
+      refused = false;
+    }, renew);
     return undefined;
   }
 

@@ -15,7 +15,7 @@ export class BallotBox {
   /**
    * @param {string} api the path of the API, ending in a slash
    * @param {string} network
-   * @param {{remember: boolean}} [login] set in a private network; see logIn
+   * @param {{remember: boolean, challenge: string}} [login] set in a private network; see logIn
    */
   constructor(api, network, login) {
     this.login = login;
@@ -37,7 +37,7 @@ export class BallotBox {
     try {
       const response = await fetch(this.api + path, { credentials: 'omit', ...options, signal: controller.signal });
       const body = await response.json();
-      if (!response.ok) throw new Refused(body.error.reason);
+      if (!response.ok) throw Object.assign(new Refused(body.error.reason), { objection: body.objection });
       return body;
     } finally {
       clearTimeout(timer);
@@ -69,14 +69,7 @@ export class BallotBox {
    */
   async paper(ballot, card) {
     const path = `cards/${ballot}/${card}`;
-    if (!this.login) return this.request(path);
-    try {
-      if (this.passOf(card)) return await this.request(`${path}?pass=${this.passOf(card)}`);
-    } catch (error) {
-      if (!(error instanceof Refused) || error.message !== 'members-only') throw error;
-    }
-    await this.renew(card);
-    return this.request(`${path}?pass=${this.passOf(card)}`);
+    return this.login ? (await import('./pass.js')).paperWithPass(this, path, card) : this.request(path);
   }
 
   /**
@@ -85,17 +78,6 @@ export class BallotBox {
    */
   passOf(card) {
     return this.holders.get(card)?.pass ?? '';
-  }
-
-  /**
-   * renew gets a new pass for a card that was looked up in a private network.
-   * @param {string} card
-   */
-  async renew(card) {
-    const holder = this.holders.get(card);
-    if (!holder?.keys || !this.login) return;
-    const { logIn } = await import('./pass.js');
-    holder.pass = await logIn(this, holder.keys, holder.printed, this.login.remember);
   }
 
   /**

@@ -17,9 +17,9 @@ const root = document.querySelector('[data-cast]');
 const find = (selector) => root.querySelector(selector);
 const all = (selector) => [...root.querySelectorAll(selector)];
 const fill = (selector, content) => all(selector).forEach((place) => place.replaceChildren(...content()));
-const { network } = root.dataset;
+const { network, challenge } = root.dataset;
 const atDesk = 'desk' in root.dataset;
-const box = new BallotBox(root.dataset.api, network, 'private' in document.documentElement.dataset ? { remember: !atDesk } : undefined);
+const box = new BallotBox(root.dataset.api, network, challenge && { remember: !atDesk, challenge });
 const guardTime = 1000; // ms in which Send ignores taps, so that a double tap on Review cannot send
 
 let step = 'card';
@@ -84,7 +84,8 @@ async function enter(text) {
 
 // take checks a card's paper against the signed definition, and shows the questions or why there are none.
 async function take(found) {
-  const { id, sealed, meeting } = await readBallot(found.printed, found.paper);
+  const { withheld } = found.paper; // the card can only object
+  const { id, sealed, meeting } = withheld ? { id: found.paper.ballot } : await readBallot(found.printed, found.paper);
   if (meeting && found.paper.ended !== 'card-replaced') return arrive(found);
   sealer?.end();
   sealer = sealed && new Sealer();
@@ -93,9 +94,9 @@ async function take(found) {
   [ballot, statement] = [id, undefined];
   const { definition: { title, test, questions, overwrite = -1, weights }, known, ended, open, votes, weight } = paper;
   find('[name=card]').value = '';
-  only('data-secrecy', ...(sealed ? ['secret', ...(paper.risks ?? [])] : ['open']));
+  only('data-secrecy', ...(sealed ? ['secret', ...(paper.risks ?? [])] : [!withheld && 'open']));
   only('data-if', test && 'test', sealed && 'sealed', ended ? 'ended' : 'early', paper.amended && 'amended',
-    sealed ? 'secret' : 'recorded');
+    sealed ? 'secret' : 'recorded', withheld ? 'withheld' : 'readable');
   fill('[data-title]', () => [bdi(title)]);
   fill('[data-ended]', () => (ended ? say(ended) : []));
   fill('[data-questions]', () => questions.map((question) => questionOf(question, { title, seed: keys.seed, shared: atDesk || attendee?.shared })));
@@ -130,7 +131,7 @@ async function join(shared) {
   for (const { code, printed: other } of shared ? [] : keptCards()) {
     if (code === arriving.code) continue;
     const found = await box.lookUp(code, other).catch((error) => {
-      if (!['not-registered', 'no-such-ballot', 'card-replaced', 'withdrawn'].includes(error.message)) throw error;
+      if (!['not-registered', 'no-such-ballot'].includes(error.message)) throw error;
     });
     if (found?.paper.ballot === arriving.found.paper.ballot && !found.paper.ended) cards.push({ code, found });
   }
@@ -147,6 +148,7 @@ async function addCard() {
   const other = parseCard(field.value);
   const found = (await box.find(other)).find((one) => one.paper.ballot === attendee.meeting);
   if (!found) throw new Refused('not-registered');
+  if (found.paper.withheld) throw new Refused(found.paper.ended);
   await readBallot(found.printed, found.paper);
   field.value = '';
   field.closest('details').open = false;
@@ -203,6 +205,7 @@ const says = ({ action, choices, sealed, text, tracker: of }) =>
 
 // review shows what will be signed. Nothing is signed or sent until the voter presses Send.
 async function review(action) {
+  if (paper.withheld && action !== 'challenge') return;
   const { definition: { title, questions }, known, reg } = paper;
   const choices = action === 'cast' ? choicesIn(questions) : {};
   if (!choices) return;
@@ -216,7 +219,7 @@ async function review(action) {
   [statement, outgoing] = [next, undefined];
   fill('[data-said]', () => (action === 'cast'
     ? questions.map((question) => summaryOf(question, choices, title))
-    : [element('h2', { class: 'hint' }, bdi(title)), element('p', {}, element('b', {}, say(`do-${action}`))), element('p', {}, next.text === undefined ? say(`${action}-help`) : bdi(next.text))]));
+    : [title && element('h2', { class: 'hint' }, bdi(title)), element('p', {}, element('b', {}, say(`do-${action}`))), element('p', {}, next.text === undefined ? say(`${action}-help`) : bdi(next.text))]));
   fill('[data-tracker]', () => (secret ? [showTracker(tracker)] : []));
   fill('[data-full-tracker]', () => (secret ? [code(tracker)] : []));
   find('[data-signed]').textContent = signedText(statement);

@@ -7,6 +7,7 @@
  * @property {string} tag identifies this state
  * @property {'defined' | 'open' | 'closing' | 'closed'} status
  * @property {string} [open] the ID of the item that is taking votes
+ * @property {string} [pass] for the next poll in a private network
  * @property {number} present
  * @property {number} [absent]
  * @property {string} [arrivals] in base64, a count of the members present for each first byte of a card's key

@@ -1,4 +1,5 @@
 // Logs in to a private network. The node gets a signature, never the card's code or the member link.
+import { Refused } from './ballotbox.js';
 import { hex, utf8 } from './bytes.js';
 import { sign } from './noble.js';
 
@@ -11,13 +12,49 @@ import { sign } from './noble.js';
  * @returns {Promise<string>}
  */
 export async function logIn(box, keys, ballot, remember) {
-  const { challenge } = await box.request('challenge');
-  const sig = hex(sign(utf8(`pyvnode/login/1\n${challenge}`), keys.seed));
-  const { pass } = await box.request('passes', {
-    method: 'POST',
-    credentials: remember ? 'same-origin' : 'omit',
-    headers: { 'Content-Type': 'application/json' },
-    body: JSON.stringify({ ballot, challenge, key: keys.card, sig }),
-  });
-  return pass;
+  const answer = async (/** @type {string} */ challenge) => {
+    const sig = hex(sign(utf8(`pyvnode/login/1\n${challenge}`), keys.seed));
+    const { pass } = await box.request('passes', {
+      method: 'POST',
+      credentials: remember ? 'same-origin' : 'omit',
+      headers: { 'Content-Type': 'application/json' },
+      body: JSON.stringify({ ballot, challenge, key: keys.card, sig }),
+    });
+    return pass;
+  };
+  try {
+    if (box.login?.challenge) return await answer(box.login.challenge);
+  } catch (error) {
+    if (!(error instanceof Refused) || error.message !== 'bad-signature') throw error; // else the page's challenge has expired
+  }
+  return answer((await box.request('challenge')).challenge);
+}
+
+/**
+ * paperWithPass fetches a card's paper, and logs in if necessary. A replaced or withdrawn card gets a paper without
+ * content, with which it can object.
+ * @param {import('./ballotbox.js').BallotBox} box
+ * @param {string} path
+ * @param {string} card the public key of a card that was looked up
+ * @returns {Promise<any>}
+ */
+export async function paperWithPass(box, path, card) {
+  const holder = box.holders.get(card);
+  const paper = () => box.request(`${path}?pass=${box.passOf(card)}`);
+  if (!holder?.keys) return paper();
+  const { keys, printed } = holder;
+  try {
+    if (holder.pass) return await paper();
+  } catch (error) {
+    if (!(error instanceof Refused) || error.message !== 'members-only') throw error;
+  }
+  try {
+    holder.pass = await logIn(box, keys, printed, Boolean(box.login?.remember));
+  } catch (error) {
+    const { objection, message } = /** @type {Refused & {objection?: {ballot: string, reg: string}}} */ (error);
+    if (!objection) throw error;
+    holder.pass = '';
+    return { ...objection, withheld: true, ended: message, known: [], definition: { title: '', questions: [] } };
+  }
+  return paper();
 }

@@ -36,7 +36,8 @@ async function enter(text) {
     else location.reload();
   } catch (error) {
     const wrong = error instanceof CardError || (error instanceof Refused && error.message !== 'busy');
-    problem.replaceChildren(...say(wrong ? 'wrong' : 'offline'));
+    const suspended = error instanceof Refused && error.message === 'cannot-store';
+    problem.replaceChildren(...say(suspended ? 'cannot-store' : wrong ? 'wrong' : 'offline'));
     problem.hidden = false;
     field.setAttribute('aria-invalid', 'true');
   }

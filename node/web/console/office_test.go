@@ -104,7 +104,7 @@ func TestElectionPagesEscapeInputAndKeepVotersPrivate(t *testing.T) {
 	s.Step(c, ballot+"/do/open", "4 members can vote", "Postpone")
 	s.Get(c, ballot).Want(t, http.StatusOK, "0 of 4 have voted")
 	s.Vote(c, ballot)
-	s.Step(c, ballot+"/do/reschedule?closes="+closes.AddDate(0, 0, 1).Format("2006-01-02T15:04"), "everybody can see that it was moved")
+	s.Step(c, ballot+"/do/reschedule?closes="+closes.AddDate(0, 0, 1).Format("2006-01-02T15:04"), "every reader can see that it was moved")
 	s.Get(c, ballot).Want(t, http.StatusOK, "Deadline moved", closes.AddDate(0, 0, 1).Format("2 January 2006, 15:04")+" UTC")
 
 	for _, path := range []string{"/votes", "/votes/new", "/voters", ballot, ballot + "/count", ballot + "/checks", ballot + "/voters", ballot + "/list", ballot + "/desk"} {

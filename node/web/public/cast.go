@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/netip"
 	"slices"
+	"time"
 
 	"golang.org/x/text/language"
 
@@ -75,6 +76,8 @@ type castData struct {
 	Public  string                  // address of the public pages; empty without them
 	Others  []string                // public pages of other members
 	Desk    bool                    // the screen is shared by many voters
+
+	Challenge string // saves the login to a private network a request
 }
 
 // DeskTablet is the path of the casting page on a screen that many voters use.
@@ -94,6 +97,9 @@ func (s *castingServer) showPage(x *web.Exchange, desk bool) error {
 	links := linksFor(x, s.node)
 	data := castData{Network: g.Network(), Quorum: g.Quorum, Refused: casting.Reasons(), Others: links.partners, Desk: desk, Ballots: open}
 	data.Public = links.public
+	if s.gate != nil {
+		data.Challenge = s.gate.Challenge(time.Now())
+	}
 	return x.ShowPage("cast", data)
 }
 

@@ -2,6 +2,7 @@ package public
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"strings"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"pyvnode/node/access/audience"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/casting"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/web"
 )
 
@@ -42,8 +44,9 @@ func (g guard) ifPrivate(handle func(*web.Exchange) error) func(*web.Exchange) e
 
 // privateData is the data of the page "private", which asks for a card or the member link.
 type privateData struct {
-	Subject *audience.Subject // may be nil
-	Home    bool              // go to the home page afterwards, instead of reloading
+	Subject   *audience.Subject // may be nil
+	Home      bool              // go to the home page afterwards, instead of reloading
+	Suspended bool
 }
 
 func showLogin(x *web.Exchange) error { return x.ShowPage("private", privateData{Home: true}) }
@@ -59,6 +62,9 @@ func (g guard) issuePass(x *web.Exchange) error {
 	}
 	x.AllowMoreTime()
 	pass, scope, err := g.gate.LogIn(x.Context(), login, time.Now())
+	if refused, ok := errors.AsType[*casting.RefusedError](err); ok && refused.Refusal.Objection != nil {
+		return x.SendJSONAs(http.StatusForbidden, map[string]any{"error": explain.Error(err), "objection": refused.Refusal.Objection})
+	}
 	if err != nil {
 		return err
 	}
@@ -95,16 +101,19 @@ func (g guard) admit(x *web.Exchange, a web.Audience) (ok bool, err error) {
 	case web.OfBook:
 		subject, err = subjectIn(x, "book", g.gate.Book)
 	}
-	switch {
-	case err != nil:
+	if err != nil {
 		return false, err
-	case v.Reads(subject):
-		x.Scope = v.PassFor(subject)
-		return true, nil
-	case strings.HasPrefix(x.URL.Path, "/api/"):
-		return false, errMembersOnly
 	}
-	return false, x.ShowPageAs(http.StatusForbidden, "private", privateData{Subject: subject})
+	if x.Scope, ok, err = v.Reads(x.Context(), subject); ok || err != nil {
+		return ok, err
+	}
+	switch suspended := g.gate.Suspended(); {
+	case !strings.HasPrefix(x.URL.Path, "/api/"):
+		return false, x.ShowPageAs(http.StatusForbidden, "private", privateData{Subject: subject, Suspended: suspended != audience.SuspendNone})
+	case suspended == audience.SuspendAll:
+		return false, audience.ErrSuspended
+	}
+	return false, errMembersOnly
 }
 
 // subjectFinder is [audience.Gate.Ballot] or [audience.Gate.Book].
@@ -127,7 +136,11 @@ func (g guard) reads(x *web.Exchange, find subjectFinder, id record.ContentID) b
 		return true
 	}
 	subject, err := find(x.Context(), id)
-	return err == nil && g.visitor(x).Reads(subject)
+	if err != nil {
+		return false
+	}
+	_, ok, _ := g.visitor(x).Reads(x.Context(), subject)
+	return ok
 }
 
 // hideTitles replaces the titles that the visitor may not read, in lists that voters need before

@@ -81,6 +81,7 @@ type hallUpdate struct {
 	Roll    int64             `json:"roll"` // voters of the open item
 	Door    bool              `json:"door,omitempty"`
 	HTML    string            `json:"html"`
+	Pass    string            `json:"pass,omitempty"` // for the next request, so that a relay can merge it
 	// Only the view "door" has these. See [ballots.Arrivals].
 	Absent   int64  `json:"absent,omitempty"`
 	Arrivals []byte `json:"arrivals,omitempty"`
@@ -99,7 +100,7 @@ func (s *castingServer) sendHall(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	out := hallUpdate{Tag: data.Step, Phase: data.Phase, Present: data.Attendance.Present.Number, Door: data.Door}
+	out := hallUpdate{Tag: data.Step, Phase: data.Phase, Present: data.Attendance.Present.Number, Door: data.Door, Pass: x.Scope}
 	if item := data.Item; item != nil && item.Phase == ballots.ItemOpen && item.Definition.By == "" {
 		out.Open, out.Roll = &item.Ballot, item.Registered
 	}

@@ -8,6 +8,7 @@ import (
 	"embed"
 
 	"pyvnode/node/access/audience"
+	"pyvnode/node/health"
 	"pyvnode/node/operations"
 	"pyvnode/node/records/intake"
 	"pyvnode/node/web"
@@ -45,6 +46,7 @@ type readersData struct {
 	Subjects  []audience.ListedSubject // Own also requires the user's role
 	KeepsLink bool
 	Replaced  bool
+	Suspended []health.Warning
 	Link      *audience.MemberLink // nil until the user asks for it
 }
 
@@ -62,7 +64,7 @@ func (h *Handlers) show(x *web.Exchange, link *audience.MemberLink) error {
 		all[i].Own = s.Own && x.HasRole(operations.AudienceRole(s.Kind))
 	}
 	return x.ShowPage("readers", readersData{Subjects: all, KeepsLink: x.HasRole(operations.LinkKeepers), Link: link,
-		Replaced: x.URL.Query().Has("replaced")})
+		Replaced: x.URL.Query().Has("replaced"), Suspended: health.SuspendedWarnings(h.Data)})
 }
 
 func (h *Handlers) setAudience(x *web.Exchange) error {

@@ -1,0 +1,160 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/peer"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/node/access/audience"
+	"pyvnode/node/health"
+	"pyvnode/node/records"
+)
+
+// marker is a file whose existence is checked for every request. Other processes may remove it but
+// never create it, so its absence is cached.
+type marker struct {
+	data, name string
+
+	mu     sync.Mutex
+	absent bool
+}
+
+func (m *marker) isSet() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.absent = m.absent || !health.HasMarker(m.data, m.name)
+	return !m.absent
+}
+
+func (m *marker) set(on bool) error {
+	if on == m.isSet() {
+		return nil
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	path := filepath.Join(m.data, m.name)
+	if m.absent = false; on {
+		return durable.WriteFile(path, nil, 0o600)
+	}
+	if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
+// staleAccess holds the reasons why a private node's access records may lack removals.
+type staleAccess struct{ restored, unreviewed, refused marker }
+
+func newStaleAccess(data string) *staleAccess {
+	return &staleAccess{
+		restored:   marker{data: data, name: RestoredFile},
+		unreviewed: marker{data: data, name: health.UnreviewedFile},
+		refused:    marker{data: data, name: health.RefusedFile},
+	}
+}
+
+// suspension implements [audience.Gate.Suspended]. It suspends cards only while the node can neither
+// store nor forward their votes.
+func (r *Running) suspension() audience.Suspension {
+	switch {
+	case r.stale.refused.isSet(), r.node.Genesis().MayWrite(*r.node.own) && r.stale.restored.isSet():
+		return audience.SuspendAll
+	case r.stale.unreviewed.isSet():
+		return audience.SuspendAllButCards
+	}
+	return audience.SuspendNone
+}
+
+// isSuspended implements [p2p.Options.Suspended]. Parties are exempt, or two restored nodes would
+// wait for each other.
+func (r *Running) isSuspended(id peer.ID) bool {
+	if r.suspension() == audience.SuspendNone {
+		return false
+	}
+	key, err := ledger.ParseOrigin(id.String())
+	return err != nil || key != *r.node.own && !r.node.Genesis().Names(key)
+}
+
+// watchAccess keeps the markers of r.stale up to date until ctx is done.
+func (r *Running) watchAccess(ctx context.Context) {
+	for r.node.Genesis().Private {
+		pause := caughtUpCheck
+		if err := r.updateStaleAccess(ctx); err != nil && ctx.Err() == nil {
+			r.log.Error("cannot record whether this node's access records are current", "error", err)
+			pause = time.Minute
+		}
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+func (r *Running) updateStaleAccess(ctx context.Context) error {
+	state, err := r.node.readers.State(ctx)
+	if err != nil {
+		return err
+	}
+	party := state.IsParty(*r.node.own)
+	if party && r.suspension() == audience.SuspendNone {
+		return nil
+	}
+
+	var served, caughtUp bool
+	for _, p := range r.net.Peers() {
+		if key, err := ledger.ParseOrigin(p.ID.String()); err == nil && state.IsParty(key) && p.Syncs && p.LastError == "" {
+			served, caughtUp = true, caughtUp || p.Agrees
+		}
+	}
+	switch {
+	case caughtUp:
+		return errors.Join(r.stale.refused.set(false), r.stale.unreviewed.set(false))
+	case party: // otherwise one party could close another's pages by refusing it
+		return r.stale.refused.set(false)
+	case !served && len(r.net.Overview().RefusedBy) > 0:
+		return r.stale.refused.set(true)
+	}
+	return nil
+}
+
+// KeptCopy returns the data directory of the last ledger that a refused node copied, if the node has
+// followed a handover since and cannot get the final ledger. Otherwise it returns "".
+func KeptCopy(ctx context.Context, data string) string {
+	if !health.HasMarker(data, health.RefusedFile) {
+		return ""
+	}
+	chain, err := ReadChain(data)
+	if err != nil {
+		return "" // reported when the ledger is opened
+	}
+	if entries, complete, err := inspectCopy(ctx, data); err != nil || entries > 0 || complete {
+		return ""
+	}
+	for _, link := range slices.Backward(chain.Links) {
+		dir := EarlierData(data, link.Genesis.Predecessor.Network)
+		if entries, _, err := inspectCopy(ctx, dir); err == nil && entries > 0 {
+			return dir
+		}
+	}
+	return ""
+}
+
+// inspectCopy returns the size of a data directory's ledger, and whether it has all earlier ones.
+func inspectCopy(ctx context.Context, dir string) (entries uint64, complete bool, err error) {
+	n, err := OpenForReading(ctx, Options{Data: dir, CacheBytes: records.EarlierCache, Frugal: true})
+	if err != nil {
+		return 0, false, err
+	}
+	entries, complete = n.Holding().Entries, records.Missing(ctx, n.Reader) == nil
+	return entries, complete, n.Close()
+}

@@ -1,0 +1,158 @@
+package node
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"filippo.io/age"
+
+	"pyvnode/ledger/election"
+	"pyvnode/node/access/audience"
+	"pyvnode/node/access/readers"
+	"pyvnode/node/ballots"
+	"pyvnode/node/health"
+	"pyvnode/node/tlog/tiles"
+)
+
+// readersRig is a private meeting that is published for everyone, with a member link and a card.
+type readersRig struct {
+	*meetingRig
+	link election.Code
+}
+
+func newReadersRig(t *testing.T, parties int) *readersRig {
+	r := &readersRig{meetingRig: newMeetingRig(t, parties, true, privateIf(true))}
+	r.convene(ballots.BallotDraft{Meeting: new(ballots.DraftMeeting)}, 1, nil)
+	n := r.nodes[0]
+	must(t, chooseAudience(t, n, "General meeting", audience.Everyone))
+	link, err := n.audiences(n.node.Writer).Link(t.Context(), false)
+	must(t, err)
+	r.link, err = election.ParseCode(link.Code)
+	must(t, err)
+	return r
+}
+
+// admitted lists the visitors who can read the meeting at a node.
+func (r *readersRig) admitted(node int) string {
+	n := r.nodes[node]
+	site := n.pages.cast.URL()
+	var all []string
+	if getJSON(r.Context(), http.DefaultClient, site+"/api/v1/ballots/"+r.id.String(), new(struct{})) == nil {
+		all = append(all, "stranger")
+	}
+	if _, err := audience.RequestPass(r.Context(), http.DefaultClient, site, audience.LinkKey(r.link), nil); err == nil {
+		all = append(all, "link")
+	}
+	if _, err := audience.RequestPass(r.Context(), http.DefaultClient, site, r.key(voterID(0)), &r.id); err == nil {
+		all = append(all, "card")
+	}
+	return strings.Join(all, " ")
+}
+
+func (r *readersRig) wantAdmitted(node int, want string) {
+	r.Helper()
+	if got := r.admitted(node); got != want {
+		r.Errorf("node %d admits %q, want %q", node, got, want)
+	}
+}
+
+// backUp backs up the office, and returns a function that restores and starts it.
+func (r *readersRig) backUp() (restore func()) {
+	key, err := age.GenerateX25519Identity()
+	must(r, err)
+	o := BackupOptions{Dir: r.TempDir(), Data: r.options[0].Data}
+	o.Recipients = []age.Recipient{key.Recipient()}
+	_, err = Backup(r.Context(), r.nodes[0].node, o)
+	must(r, err)
+	return func() {
+		r.stop(0)
+		r.options[0].Data += "-new"
+		_, err := Restore(r.Context(), o.Dir, RestoreOptions{
+			Options: Options{Data: r.options[0].Data},
+			Unlock:  func(bool) ([]age.Identity, error) { return []age.Identity{key}, nil },
+		})
+		must(r, err)
+		r.start(0)
+	}
+}
+
+func (r *readersRig) access() *readers.State {
+	s, err := r.nodes[0].node.readers.State(r.Context())
+	must(r, err)
+	return s
+}
+
+// addObserver starts an admitted observer as node 1.
+func (r *readersRig) addObserver() {
+	o := r.options[0]
+	o.Data += "-obs"
+	key, err := JoinNetwork(r.Context(), o.Data, r.genesis())
+	must(r, err)
+	must(r, r.access().Admit(r.Context(), r.nodes[0].node, key, "Auditors"))
+	r.options, r.nodes = append(r.options, o), append(r.nodes, nil)
+	r.start(1)
+	r.awaitAdmitted(1, "stranger link card")
+}
+
+func (r *readersRig) awaitAdmitted(node int, want string) {
+	r.Helper()
+	r.until(fmt.Sprintf("node %d admits %q", node, want), func() bool { return r.admitted(node) == want })
+}
+
+func TestSuspensionEndsWhenPartnerReturnsRecords(t *testing.T) {
+	t.Parallel()
+	r := newReadersRig(t, 2)
+	restore := r.backUp()
+	r.awaitAdmitted(1, "stranger link card")
+	memberLinkOf(t, r.nodes[0], true)
+	r.awaitAdmitted(1, "stranger card")
+	r.stop(1)
+
+	restore()
+	r.wantAdmitted(0, "")
+	log := tiles.Name(r.genesis().Network(), *r.nodes[0].node.own)
+	response, err := http.Get(fmt.Sprintf("%s/tlog/%v/checkpoint", r.nodes[0].pages.public.URL(), log))
+	must(t, err)
+	must(t, response.Body.Close())
+	if response.StatusCode != http.StatusServiceUnavailable {
+		t.Errorf("the checkpoint: %s", response.Status)
+	}
+	r.start(1)
+	r.awaitAdmitted(0, "stranger card")
+}
+
+func TestSuspensionOfSolePartyNeedsReview(t *testing.T) {
+	t.Parallel()
+	r := newReadersRig(t, 1)
+	r.addObserver()
+	restore := r.backUp()
+	memberLinkOf(t, r.nodes[0], true)
+	r.awaitAdmitted(1, "stranger card")
+
+	restore() // the observer returns records, but may have been removed since
+	r.until("the office can write", func() bool { return !restored(r.options[0].Data) })
+	r.wantAdmitted(0, "card")
+	r.awaitAdmitted(1, "")
+	_, err := health.DismissRestoreReport(r.options[0].Data)
+	must(t, err)
+	r.wantAdmitted(0, "stranger card")
+}
+
+func TestSuspensionOfRemovedObserver(t *testing.T) {
+	t.Parallel()
+	r := newReadersRig(t, 1)
+	r.addObserver()
+	observer := *r.nodes[1].node.own
+	must(t, r.access().Remove(t.Context(), r.nodes[0].node, observer))
+	r.awaitAdmitted(1, "")
+
+	r.stop(0)
+	r.stop(1)
+	r.start(1)
+	r.wantAdmitted(1, "")
+	r.start(0)
+	must(t, r.access().Admit(t.Context(), r.nodes[0].node, observer, "Auditors"))
+	r.awaitAdmitted(1, "stranger link card")
+}
