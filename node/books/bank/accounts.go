@@ -154,7 +154,11 @@ func (r *parser) markForeign() error {
 		for n := range rows {
 			of := &rows[n]
 			in := cmp.Or(r.currencyOf(of), p.currency)
-			if of.other = p.other || r.foreign(in); of.other {
+			of.other = p.other || r.foreign(in)
+			if mark := r.currencyMark(of); len(r.Marks) > 0 && mark != "" && r.Marks[currencyWord(currencyCode(mark))] == Skipped {
+				of.other, in = true, shorten(mark)
+			}
+			if of.other {
 				code = currencyCode(cmp.Or(p.currency, in))
 				of.currency = cmp.Or(in, code)
 			} else if of.state != summary {
@@ -170,29 +174,61 @@ func (r *parser) markForeign() error {
 		"choose the account in their currency"))
 }
 
-// warnMixedCurrencies reports a currency without an ISO code, such as $ or BTC, that differs between
-// rows or from the account's.
-func (r *parser) warnMixedCurrencies() {
-	if r.proven || r.has(Settled) {
-		return
-	}
-	var first [2]string
-	for _, of := range r.moving((*row).hasAmount) {
-		symbol := strings.TrimFunc(cmp.Or(r.cell(of, Amount), r.cell(of, In), r.cell(of, Out)), func(c rune) bool { return !unicode.Is(unicode.Sc, c) })
-		for i, mark := range [2]string{currencyCode(r.cell(of, Currency)), symbol} {
-			if first[i] = cmp.Or(first[i], mark); mark != "" && mark != first[i] {
-				r.warn("line %d is in %.20q and earlier ones are in %.20q, but all are read as %s. Write currencies as codes, such as EUR, or split the file",
-					of.line, mark, first[i], r.asset.Name())
-				return
-			}
+// currencyMark returns the currency that a row gives in its column, or else as a symbol in its amount.
+func (r *parser) currencyMark(of *row) string {
+	amount := cmp.Or(r.cell(of, Amount), r.cell(of, In), r.cell(of, Out))
+	return cmp.Or(r.cell(of, Currency), strings.TrimFunc(amount, func(c rune) bool { return !unicode.Is(unicode.Sc, c) }))
+}
+
+// sharedSymbols spells out the symbols of several currencies, which [key] would drop.
+var sharedSymbols = strings.NewReplacer("$", "dollar", "£", "pound", "¥", "yen")
+
+// currencyMeanings lists values that name currencies only in a currency column.
+var currencyMeanings = map[string][]string{
+	"978": {"EUR"}, "840": {"USD"}, "826": {"GBP"}, "756": {"CHF"}, "руб": {"RUB", "BYN"},
+}
+
+// currencyWord returns a currency mark's key in [Mapping.Marks].
+func currencyWord(mark string) string {
+	return cmp.Or(word(sharedSymbols.Replace(mark)), fmt.Sprintf("symbol%.8x", mark))
+}
+
+// raiseCurrencies asks about a currency without an ISO code, such as $ or BTC. Outside a review it only
+// warns, unless the currency column cannot mean the account's currency.
+func (r *parser) raiseCurrencies() error {
+	var marks []string
+	lines := map[string]int{} // the first with each mark
+	for _, of := range r.moving(func(of *row) bool { return of.hasAmount() && of.badAmount == "" }) {
+		if mark := currencyCode(r.currencyMark(of)); mark != "" && lines[mark] == 0 && len(marks) < maxCodes {
+			marks, lines[mark] = append(marks, mark), of.line
 		}
 	}
-
-	held, err := currency.ParseISO(r.asset.Name())
-	own := []string{"", held.String(), currencyCode(fmt.Sprint(currency.NarrowSymbol(held))), currencyCode(fmt.Sprint(currency.Symbol(held)))}
-	if mark := cmp.Or(first[0], first[1]); err == nil && !slices.Contains(own, currencyCode(mark)) {
-		r.warn("the file gives its currency as %.20q, but is read as %s. Check that this is the right account", mark, r.asset.Name())
+	held, unknown := currency.ParseISO(r.asset.Name())
+	if mixed := len(marks) > 1; r.has(Settled) || mixed && r.proven || !mixed && unknown != nil {
+		return nil
 	}
+
+	symbol := fmt.Sprint(currency.NarrowSymbol(held))
+	own := []string{currency.XXX.String(), currencyCode(r.asset.Name()), currencyCode(symbol), currencyCode(fmt.Sprint(currency.Symbol(held)))}
+	for _, mark := range marks {
+		name := currencyWord(mark)
+		if slices.Contains(own, mark) || r.Marks[name] == Booked {
+			continue
+		}
+		marked := func(as string) Mapping { return Mapping{Marks: map[string]string{name: as}} }
+		meanings, listed := currencyMeanings[name]
+		if slices.Contains(meanings, held.String()) {
+			continue
+		}
+		contradicts := listed || sharedSymbols.Replace(mark) != mark && !strings.ContainsAny(symbol, mark)
+		if r.Review || r.has(Currency) && contradicts {
+			return r.ask(fmt.Sprintf("line %d is in %.20q; is that %s?", lines[mark], mark, r.asset.Name()),
+				Choice{"it is", marked(Booked)}, Choice{"it is another currency", marked(Skipped)})
+		}
+		r.warn("line %d is in %.20q, but is read as %s. Confirm that with %s, or leave such lines out with %s",
+			lines[mark], mark, r.asset.Name(), r.Say(SayMarked, name+"="+Booked), r.Say(SayMarked, name+"="+Skipped))
+	}
+	return nil
 }
 
 // currencyOf returns the currency in which a row changed its account, or "" if it does not say.

@@ -21,6 +21,11 @@ type entry struct {
 	hasBalance bool
 }
 
+// withDates returns the entries that are not mere balances.
+func withDates(entries []entry) []entry {
+	return slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.Date == 0 })
+}
+
 // firstMismatch returns the number of the first line whose balance does not follow from the
 // preceding lines, or 0 if there is none.
 func firstMismatch(entries []entry) int {
@@ -50,7 +55,7 @@ func firstMismatch(entries []entry) int {
 // keepDailyBalances treats the balance of a day as its closing balance, if all of the day's rows that
 // have one agree on it.
 func keepDailyBalances(entries []entry) {
-	if dated := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.Date == 0 }); len(dated) > 0 && dated[0].Date > dated[len(dated)-1].Date {
+	if dated := withDates(entries); len(dated) > 0 && dated[0].Date > dated[len(dated)-1].Date {
 		slices.Reverse(entries)
 	}
 	for from, to := 0, 0; from < len(entries); from = to {
@@ -115,7 +120,7 @@ func findContradiction(opening *entry, entries []entry, closing *entry, ordered 
 	}
 	first, second := slices.Clone(entries), slices.Clone(entries)
 	slices.Reverse(second)
-	dated := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.Date == 0 })
+	dated := withDates(entries)
 	way := 0
 	if n := len(dated); n > 0 {
 		way = int(dated[n-1].Date) - int(dated[0].Date)
@@ -138,18 +143,21 @@ type Held struct {
 
 // heldAtEnd returns the balance after the newest line, or nil if the file does not give it.
 func heldAtEnd(opening *entry, entries []entry, closing *entry) *Held {
-	if len(entries) == 0 || slices.ContainsFunc(entries, func(e entry) bool { return e.gap }) {
+	dated := withDates(entries)
+	if len(dated) == 0 || slices.ContainsFunc(entries, func(e entry) bool { return e.gap }) {
 		return nil
 	}
 	backwards := slices.Clone(entries)
 	slices.Reverse(backwards)
-	switch first, last := entries[0], backwards[0]; {
+	first, last := entries[0], backwards[0]
+	first.Date, last.Date = dated[0].Date, dated[len(dated)-1].Date
+	switch {
 	case first.Date > last.Date, first.Date == last.Date && firstMismatch(entries) != 0:
 		entries = backwards
 	case first.Date == last.Date && opening == nil && closing == nil && first.hasBalance && first.balance != last.balance && firstMismatch(backwards) == 0:
 		return nil // either end could be the newest
 	}
-	at := &Held{Date: entries[len(entries)-1].Date}
+	at := &Held{Date: max(first.Date, last.Date)}
 	if closing != nil {
 		at.Units = closing.balance
 		return at
@@ -253,6 +261,19 @@ func heldAll(entries []entry) bool {
 		}
 	}
 	return moved > 1
+}
+
+// warnOfBalances reports balances that could hide a missing line.
+func (r *parser) warnOfBalances(how *reading) {
+	if how.owed && r.proven && !r.Card {
+		r.warn("the balances add up only as debts, so they are read as negative. Unless this is a card or a loan, a line is missing or wrong")
+	}
+	isUnreadable := func(of row) bool {
+		return of.state == summary && of.badAmount != "" && !of.hasBalance && heldWord(of.label) != 0
+	}
+	if at := slices.IndexFunc(r.rows, isUnreadable); at >= 0 {
+		r.warn("the balance in line %d cannot be read, so the lines are not checked against it", r.rows[at].line)
+	}
 }
 
 const broken = "the balance does not follow from the previous one: a line is missing here, or an amount is wrong"

@@ -225,8 +225,8 @@ func (r *parser) interpret(raw []byte) (*reading, error) {
 		return nil, err
 	}
 	r.warnUnread()
-	r.warnMixedCurrencies()
-	return how, r.raiseTypes(how)
+	r.warnOfBalances(how)
+	return how, cmp.Or(r.raiseCurrencies(), r.raiseTypes(how))
 }
 
 func (s *Statement) warn(format string, args ...any) {

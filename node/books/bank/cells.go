@@ -59,9 +59,10 @@ func (r *parser) foreign(word string) bool {
 	return unknown == nil && none == nil && code != held && code != currency.XXX
 }
 
-// renamed maps unofficial currency codes, and symbols of only one currency, to ISO codes.
+// renamed maps unofficial names of currencies to ISO codes, or to the symbol that several share.
 var renamed = map[string]string{"RUR": "RUB", "CNH": "CNY", "€": "EUR", "EURO": "EUR", "₹": "INR", "₽": "RUB", "US$": "USD",
-	"ZŁ": "PLN", "KČ": "CZK", "₺": "TRY", "₴": "UAH", "人民币": "CNY"}
+	"ZŁ": "PLN", "KČ": "CZK", "₺": "TRY", "₴": "UAH", "人民币": "CNY",
+	"EUROS": "EUR", "DOLLAR": "$", "DOLLARS": "$"}
 
 func currencyCode(word string) string {
 	word = strings.ToUpper(word)

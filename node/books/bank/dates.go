@@ -16,6 +16,8 @@ var clock = sheet.Pattern(`(?i)(,? +|T)\d{1,2}:\d{2}(:\d{2}(\.\d+)?)?( ?[AP]M)?(
 
 var ofxTime = sheet.Pattern(`^(\d{8})\d{6}(\.\d+)?\[.*\]$`)
 
+var spacedDate = sheet.Pattern(`^\d{4} \d\d \d\d$`)
+
 // readDate parses a line's date. It accepts two-digit years, and ignores a time of day and a value
 // date that follows "as of".
 func readDate(text string) (sheet.Date, sheet.BadDate) {
@@ -25,6 +27,9 @@ func readDate(text string) (sheet.Date, sheet.BadDate) {
 	}
 	if text = strings.TrimSpace(vault.ASCIIDigits(text)); strings.Contains(text, ":") {
 		text = clock().ReplaceAllString(text, "")
+	}
+	if strings.Contains(text, " ") && spacedDate().MatchString(text) {
+		text = strings.ReplaceAll(text, " ", "-")
 	}
 	d, bad := sheet.ReadDate(strings.TrimRight(text, ". "))
 	if bad == sheet.ShortYear {

@@ -8,16 +8,16 @@ import (
 	"pyvnode/node/vault"
 )
 
-// fees lists the terms for bank fees in English, German and French. A description must match one
+// FeeTexts lists the terms for bank fees in English, German and French. A description must match one
 // exactly, so "school fees" is not a bank fee.
-const fees = "fee,fees,bank fee,bank fees,bank charge,bank charges,charges,service charge,service fee,account fee,monthly fee,monthly account fee,maintenance fee," +
+const FeeTexts = "fee,fees,bank fee,bank fees,bank charge,bank charges,charges,service charge,service fee,account fee,monthly fee,monthly account fee,maintenance fee," +
 	"account maintenance fee,transaction fee,transfer fee,wire fee,overdraft fee,entgelt,entgelte,bankentgelt,kontoführung,kontoführungsentgelt,kontoführungsgebühr,kontofuehrung,kontofuehrungsentgelt," +
 	"kontofuehrungsgebuehr,abschlussentgelt,gebühr,gebühren,gebuehr,gebuehren,bankgebühren,bankgebuehren,frais,frais bancaires,frais de tenue de compte,frais de virement,commission bancaire"
 
-var knownFees = onceKeys(fees)
+var knownFees = onceKeys(FeeTexts)
 
 // IsFee reports whether a line is a bank fee: its description is a known term for one, or contains
-// a phrase from the mapping.
+// a phrase from the mapping. Imports use rules instead; package api promises this method and Transfer.
 func (m *Mapping) IsFee(l *Line) bool {
 	if l.Units >= 0 {
 		return false

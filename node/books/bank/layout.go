@@ -109,8 +109,14 @@ func (r *parser) keepOnly(column int) {
 }
 
 // dropRefutedHeadings forgets all amount headings if one stands above words only, as happens when
-// the headings are misaligned.
+// the headings are misaligned. If none names the amount, it forgets a heading such as "Debit/Credit"
+// that stands above money.
 func (r *parser) dropRefutedHeadings(sample []*row) {
+	for _, i := range r.indexes(Direction) {
+		if !hasAmounts(r.columns) && r.count(sample, i, isMoney) > 0 && r.count(sample, i, isNumber) == len(sample) {
+			r.setColumn(i, "")
+		}
+	}
 	columns := slices.Concat(r.indexes(Amount), r.indexes(In), r.indexes(Out), r.indexes(Balance))
 	isWord := func(cell string) bool {
 		return strings.ContainsFunc(cell, unicode.IsLetter) && !strings.ContainsFunc(cell, unicode.IsDigit)
@@ -182,7 +188,7 @@ func (r *parser) chooseAmounts(sample []*row) error {
 	}
 	numeric := r.unread(func(i int) bool {
 		return r.count(sample, i, func(cell string) bool { return isZero(cell) || isNumber(cell) }) == len(sample) &&
-			r.count(empty, i, isZero) < len(empty)
+			r.count(empty, i, isZero) < len(empty) && !r.headingRulesOut(sample, i)
 	})
 	money := slices.DeleteFunc(slices.Clone(numeric), func(i int) bool { return r.count(sample, i, isMoney) == 0 })
 	switch {
@@ -195,6 +201,9 @@ func (r *parser) chooseAmounts(sample []*row) error {
 	case len(money) == 0:
 		money = numeric
 	}
+	if err := checkAligned(sample, money); err != nil {
+		return err
+	}
 	if r.differing(sample, money, number) == nil {
 		money = money[:1]
 	}
@@ -205,6 +214,28 @@ func (r *parser) chooseAmounts(sample []*row) error {
 		return nil
 	}
 	return r.askAmounts(sample, money)
+}
+
+// headingRulesOut reports whether a numeric column is headed as an account number, or with the code of
+// another currency.
+func (r *parser) headingRulesOut(sample []*row, column int) bool {
+	words := strings.FieldsFunc(r.headings[column], func(c rune) bool { return !unicode.IsLetter(c) })
+	if n := len(words) - 1; n > 0 && words[n] == strings.ToUpper(words[n]) && r.foreign(words[n]) {
+		return true
+	}
+	return ownNumber()[key(r.headings[column])] && r.count(sample, column, isMoney) == 0
+}
+
+// checkAligned refuses a table in which only the longer rows reach the columns with money. An unquoted
+// separator has probably shifted their cells.
+func checkAligned(sample []*row, money []int) error {
+	short := slices.IndexFunc(sample, func(of *row) bool { return len(of.cells) <= money[0] && slices.ContainsFunc(of.cells, isMoney) })
+	long := slices.IndexFunc(sample, func(of *row) bool { return len(of.cells) > money[0] })
+	if short < 0 || long < 0 {
+		return nil
+	}
+	return sheet.Unreadable(fmt.Sprintf("line %d has more cells than line %d, so their amounts are in different columns", sample[long].line, sample[short].line),
+		"put quotation marks around any text that contains the separator")
 }
 
 func isSigned(cell string) bool {

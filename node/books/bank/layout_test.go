@@ -79,3 +79,39 @@ func TestLayout(t *testing.T) {
 		}
 	}
 }
+
+func TestAmountsUnderDirectionHeading(t *testing.T) {
+	t.Parallel()
+	s := mustRead(t, "Kontonummer;Buchungstag;Soll/Haben\n12345678;2026 06 13;-19,99\n12345678;2026 06 14;2,50\n", Mapping{})
+	if got := amounts(s); got != "06-13=-1999 06-14=250" {
+		t.Error(got)
+	}
+}
+
+func TestWrongColumnIsNotOffered(t *testing.T) {
+	t.Parallel()
+	for file, want := range map[string]string{
+		"2026-06-13,Lee,Ann,-5.00,EUR,9.00\n2026-06-14,Tom,2.00,EUR,11.00\n": "line 1 has more cells than line 2",
+		"Date,Name,Amount (USD)\n2026-06-13,Shop,-5.00\n":                    "no column has amounts in EUR",
+	} {
+		if _, err := Read(strings.NewReader(file), "EUR/2", Mapping{}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v, want %q", file, err, want)
+		}
+	}
+}
+
+func TestDoubtfulBalances(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		file, warning string
+		held          int64
+	}{
+		{"Date,Debit,Credit,Balance\n2026-06-14,,1.00,2.00\n2026-06-13,2.00,,3.00\n", "only as debts", -200},
+		{"Date,Description,Amount\n,Opening balance,9.00|\n2026-06-14,Shop,-2.00\n,Closing balance,5.00\n", "line 2 cannot be read", 500},
+	} {
+		s := mustRead(t, c.file, Mapping{})
+		if !strings.Contains(strings.Join(s.Warnings, " "), c.warning) || s.Held == nil || *s.Held != (Held{20260614, c.held}) {
+			t.Errorf("%q: balance %v, warnings %q", c.file, s.Held, s.Warnings)
+		}
+	}
+}

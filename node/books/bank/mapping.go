@@ -30,7 +30,7 @@ type Mapping struct {
 	// Number selects the account in files that contain several, by name or by the last digits of
 	// its number.
 	Number string `json:"number,omitempty"`
-	// Marks maps a status, or a label such as "Opening balance", to [Booked] or [Skipped].
+	// Marks maps a status, a currency, or a label such as "Opening balance", to [Booked] or [Skipped].
 	Marks map[string]string `json:"marks,omitempty"`
 	// Sheet selects the sheet of a workbook that has several tables.
 	Sheet string `json:"sheet,omitempty"`

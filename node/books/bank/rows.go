@@ -330,7 +330,11 @@ func (of *row) refunded(how *reading) int64 {
 // linesOf converts a row to lines. A fee, a refund and a matching gift each become their own.
 func (r *parser) linesOf(of *row, how *reading) []Line {
 	units, text := of.moved(&how.direction), r.description(of)
-	who := shorten(cmp.Or(r.who(of, units), nameIn(text, units)))
+	who := r.who(of, units)
+	if who == "" {
+		who = nameIn(text, units)
+	}
+	who = shorten(who)
 	main := Line{Line: of.line, Date: of.date, Units: units, Who: who, Text: shorten(text)}
 	r.describe(&main, of)
 	lines := []Line{main}

@@ -108,7 +108,8 @@ func (r *parser) labelOf(of *row) string {
 			continue
 		}
 		if cell := shown(of.at(i)); cell != "" && len(cell) <= longest {
-			if label := undated(cell); heldWords()[word(label)] != 0 || turnovers()[word(label)] {
+			label := undated(cell)
+			if w := word(label); heldWords()[w] != 0 || turnovers()[w] {
 				return label
 			}
 		}

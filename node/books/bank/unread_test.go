@@ -68,6 +68,11 @@ func TestAssumedSigns(t *testing.T) {
 	}
 	mustAsk(t, "Date,Amount\n2026-07-13,-5\n", Mapping{Card: true, Assumed: first.CardSign})
 
+	mustAsk(t, "Date,Description,Amount\n2026-06-13,Shop,5\n2026-06-14,Payment received,-5\n", Mapping{})
+	if got := amounts(mustRead(t, "Date,Amount,S/H\n2026-06-13,5,H\n2026-06-14,2,S\n", Mapping{Out: "-"})); got != "06-13=500 06-14=-200" {
+		t.Errorf("after an answer about a file without debits: %s", got)
+	}
+
 	const flagged = "Date,Name,Amount,Qq\n2026-06-13,Shop,5,\n2026-06-14,Bank,5,Y\n"
 	m := Mapping{Card: true}
 	if got := amounts(mustRead(t, flagged, m.With(mustAsk(t, flagged, m).Choices[2].Answer))); got != "06-13=-500 06-14=500" {
@@ -85,11 +90,24 @@ func TestAmountsInCents(t *testing.T) {
 	}
 }
 
-func TestMixedCurrencies(t *testing.T) {
+func TestUnknownCurrencies(t *testing.T) {
 	t.Parallel()
-	for _, rows := range []string{"2026-06-13,€1,\n2026-06-13,-£2,\n", "2026-06-13,1,EUR\n2026-06-13,-2,BTC\n"} {
-		if s := mustRead(t, "Date,Amount,Currency\n"+rows, Mapping{}); len(s.Warnings) != 1 || !strings.HasPrefix(s.Warnings[0], "line 3") {
-			t.Errorf("%q: %q", rows, s.Warnings)
+	const start = "Date,Amount,Currency\n2026-06-13,-1,EUR\n2026-06-14,"
+	for cells, alwaysAsks := range map[string]bool{"-2,$": true, "-2,dollars": true, "-2,руб.": true, "-2,840": true, "-2,BTC": false, "-2,₿": false, "-£2,": true} {
+		file := start + cells + "\n"
+		q := mustAsk(t, file, Mapping{Review: !alwaysAsks})
+		for i, want := range []string{"06-13=-100 06-14=-200", "06-13=-100"} {
+			if s := mustRead(t, file, q.Choices[i].Answer); amounts(s) != want || len(s.Warnings) > 0 {
+				t.Errorf("%s, if %s: %s, %q", cells, q.Choices[i].Label, amounts(s), s.Warnings)
+			}
+		}
+		if !alwaysAsks && len(mustRead(t, file, Mapping{}).Warnings) != 1 {
+			t.Errorf("%s: no warning", cells)
+		}
+	}
+	for _, cells := range []string{"-2,978", "-2,XXX", "-2,€", "-₹2,"} { // the last is not read at all
+		if _, err := Read(strings.NewReader(start+cells), "EUR/2", Mapping{Review: true}); err != nil {
+			t.Errorf("%s: %v", cells, err)
 		}
 	}
 }

@@ -15,12 +15,6 @@ const (
 	refundWords = "refund,refunded,reversal,returned,chargeback,retoure,rücklastschrift,ruecklastschrift,rückbuchung,storno," +
 		"stornering,impayé,rückzahlung,rückerstattung,erstattung,remboursement,terugbetaling,teruggave,devolución,reembolso," +
 		"estorno,rimborso,zwrot,återbetalning,tilbakebetaling,tilbagebetaling,iade"
-	// A description must equal one of these, so "school fees" is not a bank fee.
-	feeTexts = "fee,fees,bank fee,bank fees,bank charge,bank charges,charges,service charge,service fee,account fee," +
-		"monthly fee,monthly account fee,maintenance fee,account maintenance fee,transaction fee,transfer fee,wire fee," +
-		"overdraft fee,entgelt,entgelte,bankentgelt,kontoführung,kontoführungsentgelt,kontoführungsgebühr,kontofuehrung," +
-		"kontofuehrungsentgelt,kontofuehrungsgebuehr,abschlussentgelt,gebühr,gebühren,gebuehr,gebuehren,bankgebühren," +
-		"bankgebuehren,frais,frais bancaires,frais de tenue de compte,frais de virement,commission bancaire"
 	exchangeWords = "converted,exchanged to,exchanged from,currency exchange"
 	transferWords = "payout,own account,own accounts,internal transfer,to savings,from savings,topped up,umbuchung,sparkonto," +
 		"tagesgeld,tagesgeldkonto,virement interne,livret,spaarrekening,betaalrekening,girofondi"
@@ -82,7 +76,7 @@ func starterRules(b *books.BookBalance) []Rule {
 
 	add(words(refundWords), BothWays, AsRefund, "")
 	add(words(exchangeWords), BothWays, AsExchange, "")
-	add(Rule{Says: strings.ReplaceAll(feeTexts, ",", alternative), Field: fieldText}, Left, AsFee, "")
+	add(Rule{Says: strings.ReplaceAll(bank.FeeTexts, ",", alternative), Field: fieldText}, Left, AsFee, "")
 	add(words(cardBillWords), CameIn, AsTransfer, "")
 	own := map[book.Asset]int{}
 	if slices.ContainsFunc(b.Accounts, func(a books.BookAccount) bool {
