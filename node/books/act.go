@@ -270,7 +270,7 @@ func unprintable(payload *record.Dict) string {
 	odd = func(v record.Value) bool {
 		switch v := v.(type) {
 		case record.Text:
-			return strings.ContainsFunc(string(v), func(r rune) bool { return unicode.IsControl(r) || unicode.In(r, unicode.Zl, unicode.Zp) })
+			return strings.ContainsFunc(string(v), func(r rune) bool { return unicode.IsControl(r) || r == '\u2028' || r == '\u2029' })
 		case record.List:
 			return slices.ContainsFunc(v, odd)
 		case *record.Dict:
