@@ -115,6 +115,12 @@ var (
 			c.On = in.Book
 			return treasury.ImportAndRemember(ctx, t, in.Importing, in.File, in.Mapping, in.Deriver, c.Progress)
 		})
+	ReverseFile = define(changes("book import", users.Treasurer),
+		func(ctx context.Context, c *call, t *treasury.Treasury, in StatementFile) (*treasury.PastImport, error) {
+			c.On = in.Book
+			c.Detail = "reversed"
+			return treasury.ReverseFile(ctx, t, in.Importing, in.File, in.Mapping, in.Deriver, c.Progress)
+		})
 	ReverseImport = define(changes("book import", users.Treasurer),
 		func(ctx context.Context, c *call, t *treasury.Treasury, in BookItem) (*treasury.PastImport, error) {
 			c.On = in.Book

@@ -160,16 +160,15 @@ func (e *Erasure) entriesIn(v *vault.Vault) (all []vault.Entry, err error) {
 		}
 	}
 
-	names := map[string]func(*vault.Person) bool{}
+	names := map[string]bool{}
 	for _, entry := range all {
 		if len(notes) > 0 && !entry.HasFile() && !treasury.IsNote(&entry.Person) {
-			names[entry.Person.Name] = mentions(entry.Person.Name)
+			names[entry.Person.Name] = true
 		}
 	}
 	for _, note := range notes {
-		text := vault.Person{Notes: treasury.BookingNoteText(&note.Person)}
-		for _, named := range names {
-			if named(&text) {
+		for name := range names {
+			if treasury.BookingNoteNames(&note.Person, name) {
 				all = append(all, note)
 				break
 			}

@@ -125,7 +125,7 @@ The flags that you choose are saved for the account. Put your own profiles in
 	flags.StringVar(&s.plan, "plan", "", "book only the lines in this plan, as specified there")
 	flags.StringArrayVar(&s.columns, "map", nil, "meaning of a column, as HEADING=COLUMN; without headings, give its number; repeat for more")
 	flags.StringVar(&s.Out, "left", "", "marker of outgoing amounts, if not detected: a word beside them, + if they are positive, or - if they are negative")
-	flags.StringArrayVar(&s.marked, "marked", nil, "whether lines with a status or label moved money, as WORD=booked or WORD=skipped; repeat for more")
+	flags.StringArrayVar(&s.marked, "marked", nil, "whether lines with a status, currency or label moved money, as WORD=booked or WORD=skipped; repeat for more")
 	flags.StringArrayVar(&s.types, "type", nil, "meaning of a value in the type column, as VALUE=KIND; repeat for more")
 	flags.StringVar(&s.Sheet, "sheet", "", "sheet to read, if the workbook has several tables")
 	flags.BoolVar(&s.AnyDate, "any-date", false, "also book lines whose dates are in the future or implausibly old")
@@ -194,16 +194,18 @@ func takeStatement(ctx context.Context, a *cli.App, s *statementFlags, t *treasu
 func reverseImport(ctx context.Context, a *cli.App, s *statementFlags, t *treasury.Treasury, in io.Reader, d *vault.Deriver) error {
 	p := a.ShowProgress()
 	defer p.Stop()
-	id, err := t.ImportOf(ctx, s.Importing, in, d, p.Show)
-	if err != nil {
-		return err
-	}
-	done, err := operations.ReverseImport.Run(ctx, a.Caller().Showing(p.Show), t, operations.BookItem{Book: s.Book, ID: id, DryRun: s.DryRun})
+	done, err := operations.ReverseFile.Run(ctx, a.Caller().Showing(p.Show), t, operations.StatementFile{Importing: s.Importing, File: in, Mapping: s.Mapping, Deriver: d})
 	p.Stop()
 	if err != nil {
 		return err
 	}
-	a.Talk("This includes lines that a later, overlapping statement also had. Import that statement again to book them.")
+	if done.Shared > 0 {
+		a.Talk("%s, because another imported statement overlaps this one.", problem.Plural(done.Shared, "line stays", "lines stay"))
+	}
+	if done.Unrecorded {
+		a.Talk("The import was not recorded, so its lines were found by reading the file. Check the account's balance.")
+	}
+	a.Talk("If release 0.2.0 or older imported an overlapping statement, import that again.")
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, done)
 	}

@@ -293,6 +293,7 @@ func (d *Donors) Page() *paper.Page { return d.PageIn(paper.Words{}) }
 // PageIn is like Page but formats dates and amounts with w.
 func (d *Donors) PageIn(w paper.Words) *paper.Page {
 	p := &paper.Page{Title: "Donors of " + d.Title, About: [][2]string{{"period", d.Days.In(w)}}, Heads: paper.Heads("date,#amount,asset," + refHeading)}
+	p.About = append(p.About, books.OrganisationFacts(d.BookName)...)
 	for _, heading := range donorHeadings {
 		p.Heads = append(p.Heads, paper.Head{Name: heading, Spare: heading != donorHeadings[0]})
 	}

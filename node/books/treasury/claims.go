@@ -117,12 +117,13 @@ type Claim struct {
 // ClaimDraft is a claim with the details needed to complete and record it.
 type ClaimDraft struct {
 	Claim
-	Digest      string             `json:"digest"` // identifies its gifts and amounts; empty if there are none
+	Digest      string             `json:"digest"` // identifies its gifts and amounts; empty if it cannot be recorded
 	Unconfirmed []UnconfirmedDonor `json:"unconfirmed"`
 	Recorded    []RecordedClaim    `json:"recorded"` // the earlier claims, oldest first
 
 	history *claimHistory
 	amounts map[giftKey]int64 // what recording it adds to the history
+	guessed bool              // a row has an unconfirmed name or house
 }
 
 // OmittedGift is a gift that a claim leaves out.
@@ -224,7 +225,7 @@ func DraftClaim(ctx context.Context, t *Treasury, q books.BookQuestion, of books
 	if n := len(out.Unconfirmed); n > 0 {
 		out.Cautions = append(out.Cautions, "the name or house of "+problem.Plural(n, "donor", "donors")+" is not confirmed yet")
 	}
-	if len(out.amounts) > 0 {
+	if out.CheckRecordable() == nil {
 		out.Digest = fmt.Sprintf("%.16x", sha256.Sum256(fmt.Append(nil, out.amounts))) // maps are printed in key order
 	}
 	return out, nil
@@ -272,10 +273,12 @@ func (b *claimBuilder) addDonor(donor *donorGroup) {
 	if unconfirmed && len(rows) > 0 && (b.Scheme.Rules != hmrcRules || couldFitHMRC(&donor.person)) {
 		b.Unconfirmed = append(b.Unconfirmed, name)
 	}
+	before := len(b.Rows)
 	for _, period := range slices.Sorted(maps.Keys(rows)) {
 		slices.SortStableFunc(rows[period], func(a, b DonatedGift) int { return cmp.Compare(a.Date, b.Date) })
 		b.addRow(donor, &donorTotal{donor.person, name.ClaimName, declared, rows[period]}, name.Doubtful)
 	}
+	b.guessed = b.guessed || unconfirmed && len(b.Rows) > before
 }
 
 // giftFault returns why a gift cannot be claimed, or "".
@@ -379,6 +382,7 @@ func (c *Claim) PageIn(w paper.Words) *paper.Page {
 	}
 	if len(c.Omitted) > 0 {
 		p.Annex = c.OmittedPage(w)
+		p.Annex.About = nil // the claim names the organisation
 	}
 	return p
 }
@@ -398,7 +402,7 @@ func (c *ClaimDraft) PageIn(w paper.Words) *paper.Page {
 
 // OmittedPage returns the gifts that the claim leaves out, with the reasons.
 func (c *Claim) OmittedPage(w paper.Words) *paper.Page {
-	p := &paper.Page{Title: "Left out", Heads: paper.Heads("date,reference,name,#amount,asset,why")}
+	p := &paper.Page{Title: "Left out", About: books.OrganisationFacts(c.BookName), Heads: paper.Heads("date,reference,name,#amount,asset,why")}
 	for _, o := range c.Omitted {
 		p.Rows = append(p.Rows, []string{w.Date(o.Date), o.Ref, o.Donor, w.Amount(o.Kept), o.Asset.Name(), o.Reason})
 	}

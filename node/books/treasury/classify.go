@@ -102,6 +102,7 @@ func (s *statement) classifyAll() {
 		}
 	}
 	s.matchEntries(unmatched)
+	s.reserveEnds(unmatched)
 	s.learnFromAnswers(open)
 
 	// Within a day, a line comes after those that it can depend on.

@@ -20,7 +20,10 @@ type Decisions struct {
 	// Change overrides the suggestion for the accepted groups. With a What it replaces the suggestion, and
 	// otherwise only the fields that it has.
 	Change Answer `json:"change,omitzero"`
-	// Plan answers lines by reference. Its edited rows become rules.
+	// Parts splits each accepted line, in place of Change. Their amounts must add up to the line's.
+	Parts []Answer `json:"parts,omitempty"`
+	// Plan answers lines by reference. Its edited rows become rules. [Decide] may remove the answers that
+	// it has used, to free their memory.
 	Plan map[string]Answer `json:"-"`
 	// Rule is saved first. Undoing the import of the first line that it matches removes it.
 	Rule *Rule `json:"rule,omitempty"`
@@ -60,6 +63,15 @@ func (a Answer) changed(by Answer, line *ImportedLine) Answer {
 
 // resolve returns the answers by line, and the lines whose match is rejected.
 func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct map[string]bool, err error) {
+	if len(d.Parts) > 0 {
+		if d.Change != (Answer{}) || len(d.Parts) > MaxParts || d.Parts[0].What == "" {
+			return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "say what each part is", "a split has up to %d parts, and no other change", MaxParts)
+		}
+		d.Change = d.Parts[0].And(d.Parts[1:]...)
+	}
+	if len(d.Accept)+len(d.Reject) == 0 {
+		return d.Plan, nil, nil
+	}
 	answers = map[string]Answer{}
 	distinct = map[string]bool{}
 	maps.Copy(answers, d.Plan)
@@ -138,10 +150,13 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 		if err := s.plan(ctx, p); err != nil {
 			return nil, err
 		}
+		out.count(s.out.Lines, answers)
+		for _, l := range s.lines {
+			delete(answers, l.ref)
+		}
 		if err := s.write(ctx, p); err != nil {
 			return nil, err
 		}
-		out.count(s.out.Lines, answers)
 	}
 
 	if len(done) > 1 {

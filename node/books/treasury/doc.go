@@ -16,7 +16,9 @@
 //	statement.go     importing a bank statement
 //	references.go    recognising the lines that were imported before
 //	readings.go      remembering how statements are read, also for the next treasurer
-//	imports.go       recording and reversing whole imports
+//	imports.go       recording and listing whole imports
+//	overlap.go       lines that several imports have
+//	undo.go          reversing an import
 //	order.go         the order in which its lines are published
 //	lines.go         statement lines, and their storage in the vault
 //	index.go         the book's entries, indexed for matching

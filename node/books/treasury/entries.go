@@ -189,6 +189,7 @@ func (all *Entries) Page() *paper.Page {
 	p := &paper.Page{Title: "Entries of " + all.Title, Heads: paper.Heads("date,reference,who and what,fund,#in,#out,receipt")}
 	p.About = [][2]string{{"entries", problem.Plural(all.Total, "entry", "entries")}, {"in", amountsOf(all.In)}, {"out", amountsOf(all.Out)}}
 	p.About = slices.DeleteFunc(p.About, func(pair [2]string) bool { return pair[1] == "" })
+	p.About = append(p.About, books.OrganisationFacts(all.BookName)...)
 	for i := range all.Entries {
 		e, receipt := &all.Entries[i], ""
 		switch {

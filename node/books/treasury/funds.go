@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"pyvnode/node/books"
+	"pyvnode/node/text/sheet"
 	"pyvnode/node/vault"
 )
 
@@ -91,7 +92,8 @@ type fundMentions struct {
 	// certain is set for incoming money whose description names exactly one fund in full. A
 	// counterparty's name is never certain: Mr Wells may not mean the fund for wells.
 	certain bool
-	negated bool
+	// limited is set if the text suggests that some or all of the money is for something else.
+	limited bool
 }
 
 // mentions finds the funds that a line mentions.
@@ -105,14 +107,38 @@ func (s *statement) mentions(l *line) (m fundMentions) {
 			m.funds = append(m.funds, f)
 		}
 	}
+	m.limited = m.restricted() && l.Units > 0 && (s.itemises(l) || m.mixesZakat(foldedWords(l.Text)))
 	for i := 1; i < len(text); i++ {
 		next := text[i:min(i+3, len(text))]
-		m.negated = m.negated || slices.Contains(negations, text[i-1]) &&
+		m.limited = m.limited || slices.Contains(negations, text[i-1]) &&
 			slices.ContainsFunc(m.funds, func(f fundName) bool { return f.hintedIn(next) || f.namedIn(next) })
 	}
 	m.certain = l.Units > 0 && len(m.funds) == 1 && m.funds[0].namedIn(text) &&
-		!slices.ContainsFunc(foldedWords(l.Text), func(word string) bool { return slices.Contains(negations, word) }) && !m.negated
+		!slices.ContainsFunc(foldedWords(l.Text), func(word string) bool { return slices.Contains(negations, word) }) && !m.limited
 	return m
+}
+
+var amountInText = sheet.Pattern(`\d+([-/.,]\d+)*`)
+
+// itemises reports whether a line's text has amounts that add up to the line's, as in "roof 30 dues 20".
+func (s *statement) itemises(l *line) bool {
+	var items []*entry
+	for _, text := range amountInText().FindAllString(l.Text, MaxParts) {
+		if units, err := s.account.Asset.Units(strings.ReplaceAll(text, ",", ".")); err == nil && units > 0 && units < l.Units {
+			items = append(items, &entry{units: units})
+		}
+	}
+	return addingUpTo(items, l.Units) != nil
+}
+
+// voluntaryGiving has the folded words for gifts that are not Zakat.
+var voluntaryGiving = []string{"sadaqah", "sadaqa", "sadaka", "sadqa", "lillah"}
+
+// mixesZakat reports whether a text names both Zakat and another kind of gift that its fund does not take.
+func (m fundMentions) mixesZakat(text []string) bool {
+	isVoluntary := func(word string) bool { return slices.Contains(voluntaryGiving, word) }
+	return slices.Contains(text, zakatSpellings()[0]) && slices.ContainsFunc(text, isVoluntary) &&
+		!slices.ContainsFunc(m.funds[0].words, isVoluntary)
 }
 
 func (m fundMentions) restricted() bool {

@@ -61,8 +61,8 @@ func (s *statement) guardAccounts(l *line, d *decision) {
 func (s *statement) guardFunds(l *line, d *decision, m fundMentions) {
 	switch {
 	case d.fundKnown && (l.Kind != bank.KindPayment || !m.restrictedBesides(d.Fund, l.Fund)):
-	case len(m.funds) == 0, m.only(d.Fund) && !m.negated, d.Fund == "" && !m.restricted():
-	case d.rule != nil && d.rule.Fund != "" && m.coveredBy(d.rule.Rule) && !m.negated:
+	case len(m.funds) == 0, m.only(d.Fund) && !m.limited, d.Fund == "" && !m.restricted():
+	case d.rule != nil && d.rule.Fund != "" && m.coveredBy(d.rule.Rule) && !m.limited:
 	case m.certain && !d.fundKnown && (d.What == AsGift || d.What == AsIncome):
 		d.Fund = m.funds[0].Label
 		d.remark = "its text names the fund " + d.Fund

@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
-	"fmt"
 	"io"
 	"slices"
 	"strconv"
@@ -34,7 +33,8 @@ type importRecord struct {
 	Account string       `json:"account"`          // one of its aliases
 	Number  string       `json:"number,omitempty"` // the account at the bank, if the user selected one
 	Refs    []string     `json:"refs"`
-	IDs     []providerID `json:"ids,omitempty"` // one for each of Refs, or none
+	IDs     []providerID `json:"ids,omitempty"`    // one for each of Refs, or none
+	Shared  []string     `json:"shared,omitempty"` // in place of Refs: lines that another file has too
 }
 
 // SayReverse is the option to reverse an import.
@@ -79,7 +79,7 @@ func (t *Treasury) bookedLines(b *books.BookBalance) (lines map[string]bookedLin
 	lines = map[string]bookedLine{}
 	for _, e := range entries {
 		var r importRecord
-		if json.Unmarshal([]byte(e.Person.Notes), &r) != nil {
+		if json.Unmarshal([]byte(e.Person.Notes), &r) != nil || len(r.Refs) == 0 {
 			continue
 		}
 		source := &lineSource{Import: e.Person.Number, Account: r.Account, Number: r.Number}
@@ -120,13 +120,13 @@ func (s *statement) checkReading() error {
 // record returns the vault entries that list the lines about to be booked.
 func (s *statement) record(acts []bankAct) (entries []privateEntry, err error) {
 	var sources []*lineSource
-	bySource := map[*lineSource][]*line{}
+	bySource := map[*lineSource][]bankAct{}
 	size := refsPerRecord
 	for _, a := range acts {
 		if bySource[a.line.Source] == nil {
 			sources = append(sources, a.line.Source)
 		}
-		bySource[a.line.Source] = append(bySource[a.line.Source], a.line)
+		bySource[a.line.Source] = append(bySource[a.line.Source], a)
 		if a.line.ID != "" || a.line.Related != "" {
 			size = idsPerRecord
 		}
@@ -135,10 +135,10 @@ func (s *statement) record(acts []bankAct) (entries []privateEntry, err error) {
 	for _, source := range sources {
 		for some := range slices.Chunk(bySource[source], size) {
 			r := importRecord{Account: source.Account, Number: source.Number}
-			for _, l := range some {
-				r.Refs = append(r.Refs, s.out.Lines[l.at].Ref)
+			for _, a := range some {
+				r.Refs = append(r.Refs, a.ref)
 				if size == idsPerRecord {
-					r.IDs = append(r.IDs, l.providerID())
+					r.IDs = append(r.IDs, a.line.providerID())
 				}
 			}
 			e, err := newNote(s.balance, importNote, source.Import, r)
@@ -163,6 +163,11 @@ type PastImport struct {
 	Waiting int        `json:"waiting,omitempty"`
 	Matched int        `json:"matched,omitempty"`
 	Rules   int        `json:"rules,omitempty"` // those that it created
+	// Shared counts the lines that another imported statement has too. They stay until that is reversed too,
+	// and the other figures of a reversal exclude them.
+	Shared int `json:"shared,omitempty"`
+	// Unrecorded is set if its lines were found by reading the file again; see [ReverseFile].
+	Unrecorded bool `json:"unrecorded,omitempty"`
 
 	units int64
 	keys  map[string]bool // of its entries
@@ -182,12 +187,13 @@ func (t *Treasury) Imports(ctx context.Context, q books.BookQuestion, p problem.
 	if err != nil {
 		return nil, err
 	}
-	all, err := t.pastImports(ctx, q, b, p)
+	all, err := t.pastImports(ctx, q, b, new(undo), p)
 	return slices.DeleteFunc(all, func(i PastImport) bool { return i.Account == "" }), err
 }
 
-// pastImports is like Imports, but includes those that left nothing but rules.
-func (t *Treasury) pastImports(ctx context.Context, q books.BookQuestion, b *books.BookBalance, p problem.Progress) ([]PastImport, error) {
+// pastImports is like Imports, but includes those that left nothing but rules. It also fills in the
+// lines that u keeps.
+func (t *Treasury) pastImports(ctx context.Context, q books.BookQuestion, b *books.BookBalance, u *undo, p problem.Progress) ([]PastImport, error) {
 	_, sources, err := t.bookedLines(b)
 	if err != nil {
 		return nil, err
@@ -196,8 +202,12 @@ func (t *Treasury) pastImports(ctx context.Context, q books.BookQuestion, b *boo
 	if err != nil {
 		return nil, err
 	}
+	shares, err := t.sharedLines(b)
+	if err != nil {
+		return nil, err
+	}
 	rules, err := t.notes(b, ruleNote)
-	if err != nil || len(sources)+len(stored)+len(rules) == 0 {
+	if err != nil || len(sources)+len(stored)+len(rules)+len(shares.notes)+len(u.unrecorded) == 0 {
 		return nil, err
 	}
 	ix, err := t.indexBook(ctx, q, b, stored, p)
@@ -226,9 +236,36 @@ func (t *Treasury) pastImports(ctx context.Context, q books.BookQuestion, b *boo
 		i.Rules++
 		i.notes = append(i.notes, e.ID)
 	}
+	for _, e := range shares.notes {
+		i := get(e.Person.Number)
+		i.notes = append(i.notes, e.ID)
+	}
+	// share counts a line for all imports that have it, and returns the one that takes it over from u, if any.
+	share := func(a *ownAccount, ref string, date book.Date, owner *lineSource) *lineSource {
+		others := shares.besides(ref, owner)
+		if len(others) == 0 {
+			return nil
+		}
+		for _, source := range append(others, owner) {
+			if source != nil && slices.Contains(a.id.Keys(), source.Account) {
+				i := get(source.Import)
+				i.cover(a, date)
+				i.Shared++
+			}
+		}
+		if owner == nil || u.id == "" || owner.Import != u.id {
+			return nil
+		}
+		return others[0]
+	}
 	for _, a := range ix.own {
 		aliases := a.id.Keys()
 		for _, e := range a.entries {
+			e.record.source = cmp.Or(e.record.source, u.unrecorded[e.key])
+			if heir := share(a, e.key, e.date, e.record.source); heir != nil {
+				u.keepEntry(e, heir)
+				continue
+			}
 			if e.record.source == nil {
 				continue
 			}
@@ -240,6 +277,10 @@ func (t *Treasury) pastImports(ctx context.Context, q books.BookQuestion, b *boo
 			}
 		}
 		for _, l := range a.stored {
+			if heir := share(a, l.ref, l.Date, l.Source); heir != nil {
+				u.keepLine(l, heir)
+				continue
+			}
 			i := get(l.Source.Import)
 			if len(i.keys) == 0 { // otherwise the dates are those of the booked lines
 				i.cover(a, l.Date)
@@ -258,7 +299,7 @@ func (t *Treasury) pastImports(ctx context.Context, q books.BookQuestion, b *boo
 		if i.Account != "" {
 			i.Net = i.Asset.Text(i.units)
 		}
-		if i.ID != "" && i.Lines+len(i.notes) > 0 {
+		if i.ID != "" && i.Lines+i.Shared+len(i.notes) > 0 {
 			all = append(all, *i)
 		}
 	}
@@ -284,84 +325,4 @@ func (t *Treasury) ImportOf(ctx context.Context, in Importing, file io.Reader, d
 		return past[at].ID, nil
 	}
 	return ids[0], err
-}
-
-// reversal returns the correction after which a line can be imported again. It has the date of its
-// transaction, or today's if that period is closed.
-func reversal(b *books.BookBalance, ref string, date book.Date) *books.NewTransaction {
-	post := &books.NewTransaction{Type: string(book.Correction), Ref: ref + reversalSuffix, Target: ref}
-	if date > b.Closed {
-		post.Date = date.String()
-	}
-	return post
-}
-
-// ReverseImport reverses every transaction of an import, as amended, and removes its waiting lines,
-// matches and rules. If the book refuses one correction, nothing changes. Afterwards the lines can be
-// imported again, and other statements' lines that matched them wait in the inbox.
-func (t *Treasury) ReverseImport(ctx context.Context, q books.BookQuestion, id string, dryRun bool, p problem.Progress) (*PastImport, error) {
-	b, err := t.Books.Balance(ctx, q, p)
-	if err != nil {
-		return nil, err
-	}
-	all, err := t.pastImports(ctx, q, b, p)
-	if err != nil {
-		return nil, err
-	}
-	at := slices.IndexFunc(all, func(i PastImport) bool { return i.ID == id })
-	if at < 0 {
-		return nil, problem.Refuse(problem.ClassNotFound, "no-such-import", "give the same file, unchanged, and the same account as for the import",
-			"the account has no lines from this file, or they are reversed already")
-	}
-	found := &all[at]
-	act := books.BookAct{Book: b.ID.String(), DryRun: true}
-	err = t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
-		if found.keys[entryKey(one)] && !one.Reversed && one.Type != book.Correction {
-			act.Batch = append(act.Batch, books.BookAct{Book: act.Book, Post: reversal(b, one.Ref, one.Date)})
-		}
-		return nil
-	})
-	if err != nil {
-		return nil, err
-	}
-	slices.Reverse(act.Batch)
-	if err := t.reverseAll(ctx, act, dryRun, p); err != nil {
-		return nil, err
-	}
-	if dryRun {
-		return found, nil
-	}
-	if err := t.forgetMapping(ctx, id); err != nil {
-		return nil, err
-	}
-	if err := t.forgetNotes(ctx, found.notes); err != nil {
-		return nil, err
-	}
-	return found, t.updateInbox(ctx, q, false, p)
-}
-
-// reverseAll tries a batch of corrections, and then writes it.
-func (t *Treasury) reverseAll(ctx context.Context, act books.BookAct, dryRun bool, p problem.Progress) error {
-	if len(act.Batch) == 0 {
-		return nil
-	}
-	tried, err := t.Books.Act(ctx, act, p)
-	if err != nil {
-		return err
-	}
-	for i := range tried.Batch {
-		if why := tried.Batch[i].Refused; why != nil {
-			refused := *why
-			refused.Detail = fmt.Sprintf("%s cannot be reversed, so nothing was written: %s", act.Batch[i].Post.Target, why.Detail)
-			refused.Hint = "first reverse the later imports or transactions that depend on it"
-			return &refused
-		}
-	}
-	for done := 0; !dryRun && done < len(act.Batch); done += linesPerWrite {
-		part := books.BookAct{Book: act.Book, Batch: act.Batch[done:min(done+linesPerWrite, len(act.Batch))]}
-		if _, err := t.Books.Act(ctx, part, partProgress(p, done, len(act.Batch))); err != nil {
-			return err
-		}
-	}
-	return nil
 }

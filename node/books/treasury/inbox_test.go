@@ -333,3 +333,51 @@ func TestSplit(t *testing.T) {
 	y.script("Bank", file)
 	y.expectTotals(map[string]int64{"Gifts Zakat": 0, "Gifts General": 300})
 }
+
+func TestDividedGiftAndItsRefund(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.script("Bank", statementHeadings+"2025-03-01,Ann,zakat 30 dues 20.00,50\n2025-03-01,Ben,Zakat and sadaqah,50\n2025-03-01,Cy,zakat 2025 3/4,7\n")
+	parts := []treasury.Answer{{What: treasury.AsGift, Amount: "30", Fund: "Zakat"}, {What: treasury.AsGift, Amount: "20", Fund: "General"}}
+	y.decide(treasury.Decisions{Accept: y.expectInbox("2 gift, Gifts fund"), Parts: parts})
+
+	y.script("Bank", statementHeadings+"2025-03-05,Ann,refund,-50\n2025-03-05,Ben,refund,-10\n")
+	if left := y.acceptFirst("1 refund settles; 1 refund settles").Groups; len(left) != 1 || !strings.Contains(left[0].Why, "which part") {
+		t.Errorf("a partial refund: %+v", left)
+	}
+	y.expectTotals(map[string]int64{"Bank Zakat": 37, "Bank General": 20})
+}
+
+func TestTransferIsNotPairedWithEqualGift(t *testing.T) {
+	t.Parallel()
+	for _, arrival := range []string{"STRIPE UK,", ",internal transfer"} {
+		y := newCharity(t)
+		y.script("Stripe", statementHeadings+"2025-03-01,Ben,gift,97\n2025-03-02,,payout to bank,-97\n")
+		lines := y.review("Bank", statementHeadings+"2025-03-03,Ann,gift,97\n2025-03-04,"+arrival+",97\n").Lines
+		if lines[0].Answer.What != treasury.AsGift || lines[1].Doubt != treasury.DoubtTransfer {
+			t.Errorf("%s: %+v", arrival, lines)
+		}
+		for _, g := range y.inbox().Groups {
+			if g.Account == "Stripe" && g.Lines[0].Like != lines[1].Ref {
+				t.Errorf("%s: the payout is paired with %s", arrival, g.Lines[0].Evidence)
+			}
+		}
+	}
+}
+
+func TestBookingNoteNames(t *testing.T) {
+	t.Parallel()
+	for note, want := range map[string]bool{
+		`{"texts":{"who":"MRS LEE, ANN B 0042"}}`:                true,
+		`{"texts":{"who":"Tom Reed","text":"for Ann Lee"}}`:      true,
+		`{"says":"*Tom Reed | Ann Lee*"}`:                        true,
+		`{"says":"ORDER ANN LEE","who":"Ann Lee"}`:               true,
+		`{"says":"Ann Lee-Smith"}`:                               false,
+		`{"texts":{"who":"Mary Ann Lee","text":"MARY ANN LEE"}}`: false,
+		`{"texts":{"who":"Ann Reed","text":"Lee Road"}}`:         false,
+	} {
+		if got := treasury.BookingNoteNames(&vault.Person{Notes: note}, "Ann Lee"); got != want {
+			t.Errorf("%s: got %v", note, got)
+		}
+	}
+}

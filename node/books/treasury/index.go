@@ -21,9 +21,10 @@ type entry struct {
 	kind     book.Type
 	other    string // the counter-account
 	fund     string
-	crosses  bool  // it involves another own account, which has a line for it too
-	simple   bool  // a gift or payment with one move
-	refunded int64 // if simple
+	crosses  bool        // it involves another own account, which has a line for it too
+	simple   bool        // a gift or payment with one move
+	parts    []entryPart // the gifts or payments of a split line
+	refunded int64
 	record   bookedLine
 
 	party   string // a name or a private ID
@@ -33,6 +34,11 @@ type entry struct {
 	link  *line // the stored line that is matched with it
 	from  *line // the line of this run that books it
 	taken bool  // a line of this run is, or may be, this entry
+}
+
+type entryPart struct {
+	ref, fund string
+	units     int64
 }
 
 // lineRef matches the references of a line's transactions, with their versions and parts.
@@ -171,10 +177,17 @@ func (ix *bookIndex) add(t *books.BookTransaction, party string) {
 			a.entries = append(a.entries, e)
 		}
 		counter := ix.byLabel[accountKey{other, m.Asset}]
+		simple := counter == nil && len(t.Moves) == 1 && (t.Type == book.Donation || t.Type == book.Payment)
+		if again && e.simple {
+			e.parts = []entryPart{{e.ref, e.fund, e.units}}
+		}
+		if again && simple {
+			e.parts = append(e.parts, entryPart{t.Ref, m.Fund, units})
+		}
 		e.ref = t.Ref
 		e.units += units
 		e.crosses = e.crosses || t.Type == book.Exchange || counter != nil && isOwn(counter.BookAccount)
-		e.simple = !again && counter == nil && len(t.Moves) == 1 && (t.Type == book.Donation || t.Type == book.Payment)
+		e.simple = simple && !again
 		for _, back := range t.Refunded {
 			e.refunded += back.Units
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/ballots/roll"
 	"pyvnode/node/books"
 	"pyvnode/node/books/bank"
 	"pyvnode/node/vault"
@@ -289,14 +290,33 @@ func IsBookingNote(p *vault.Person) bool {
 	return p.Name == lineNote || p.Name == ruleNote || p.Name == oldRuleNote
 }
 
-// BookingNoteText returns the part of such an entry that can name a person.
-func BookingNoteText(p *vault.Person) string {
+// BookingNoteNames reports whether such an entry names a person. It does not if its own counterparty has a
+// longer name: Mary Ann Lee need not be Ann Lee.
+func BookingNoteNames(p *vault.Person, name string) bool {
 	var note struct {
 		Says, Who, Origin string
 		Texts             struct{ Who, Name, Text, Note string }
 	}
 	if json.Unmarshal([]byte(p.Notes), &note) != nil || note.Origin == StarterRule {
-		return ""
+		return false
 	}
-	return strings.Join([]string{note.Says, note.Who, note.Texts.Who, note.Texts.Name, note.Texts.Text, note.Texts.Note}, " ")
+	wanted, longer := nameWords(name), false
+	parties := append(strings.Split(note.Says, alternative), note.Who, note.Texts.Who, note.Texts.Name)
+	for _, party := range parties {
+		if words := nameWords(party); words.hasWords(wanted) {
+			if !slices.ContainsFunc(words.words(), func(w string) bool { return isNameWord(w) && !wanted.has(phraseOf(w)) }) {
+				return true
+			}
+			longer = true
+		}
+	}
+	return !longer && phraseOf(note.Texts.Text, note.Texts.Note).hasWords(wanted)
+}
+
+// nameWords returns the words of a name without titles.
+func nameWords(name string) phrase { return phraseOf(roll.PersonKey(name)) }
+
+// isNameWord reports whether a word is neither an initial nor a number.
+func isNameWord(word string) bool {
+	return len(word) > 1 && !strings.ContainsFunc(word, unicode.IsDigit)
 }

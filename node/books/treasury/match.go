@@ -48,12 +48,12 @@ func gradeName(name string, l *line, alias string) grade {
 	if name == "" || l.said.empty() {
 		return likely
 	}
-	full := phraseOf(roll.PersonKey(name))
-	if alias != "" && phraseOf(roll.PersonKey(alias)) == full {
+	full := nameWords(name)
+	if alias != "" && nameWords(alias) == full {
 		return exact
 	}
 	if l.said.hasWords(full) {
-		if party := phraseOf(roll.PersonKey(l.Party())); l.Units > 0 && party.hasWords(full) && !full.hasWords(party) {
+		if party := nameWords(l.Party()); l.Units > 0 && party.hasWords(full) && !full.hasWords(party) {
 			return likely // Mary Ann Lee need not be Ann Lee
 		}
 		return exact

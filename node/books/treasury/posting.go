@@ -15,7 +15,8 @@ import (
 // bankAct is a line that is to be booked. Its transactions pass or fail together.
 type bankAct struct {
 	line    *line
-	after   *line // see decision
+	ref     string // in the book
+	after   *line  // see decision
 	posts   []*books.NewTransaction
 	entries []lineEntry
 	units   int64 // their effect on the account
@@ -30,7 +31,7 @@ func (s *statement) addAct(l *line, d *decision) string {
 		return why
 	}
 	told := &s.out.Lines[l.at]
-	act := bankAct{line: l, after: d.after}
+	act := bankAct{line: l, ref: told.Ref, after: d.after}
 	if why := s.joinOtherEnd(&act, d.Answer); why != "" {
 		return why
 	}

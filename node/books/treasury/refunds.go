@@ -126,15 +126,17 @@ func (s *statement) followRelated(l *line, d *decision) {
 	}
 }
 
+func (e *entry) refundable() bool { return e.simple || e.parts != nil }
+
 // matchRefund finds the gift or payment that a line gives back. It proposes only what the book accepts.
 func (s *statement) matchRefund(l *line, d *decision) {
 	fits := func(e *entry) bool {
-		return e.simple && !s.isCard() && (e.units < 0) != (l.Units < 0) && max(e.units, -e.units)-e.refunded >= l.size() &&
+		return e.refundable() && !s.isCard() && (e.units < 0) != (l.Units < 0) && max(e.units, -e.units)-e.refunded >= l.size() &&
 			e.date <= l.Date.AddDays(daysApart) && (e.fund == "" || s.fund(e.fund) != nil)
 	}
 	related := s.related(l)
 	candidates := slices.DeleteFunc(slices.Clone(related), func(e *entry) bool { return !fits(e) })
-	if !slices.ContainsFunc(related, func(e *entry) bool { return e.simple }) && !l.Distinct {
+	if !slices.ContainsFunc(related, (*entry).refundable) && !l.Distinct {
 		named := s.originals.byName.get(roll.PersonKey(d.Who), s.originals.all, func(e *entry) []string {
 			return []string{roll.PersonKey(s.describe(e).Who)}
 		})
@@ -180,6 +182,10 @@ func (s *statement) matchRefund(l *line, d *decision) {
 		d.ask("its column is a running total, and part of that is refunded already. Skip the line, and refund the difference by hand")
 		return
 	}
+	if e.parts != nil {
+		s.refundParts(l, e, d)
+		return
+	}
 	d.Answer = Answer{What: AsRefund, Who: d.Who, Settles: e.ref}
 	d.by = ByMatch
 	d.refunds = e
@@ -195,6 +201,26 @@ func (s *statement) matchRefund(l *line, d *decision) {
 		e.refunded += l.size()
 	}
 	s.dependOn(e, d)
+}
+
+// refundParts suggests refunding each part of a split entry. Only a person can divide a partial refund.
+func (s *statement) refundParts(l *line, e *entry, d *decision) {
+	var parts []Answer
+	var choices []string
+	rest := l.Units
+	for _, p := range e.parts {
+		parts = append(parts, Answer{What: AsRefund, Who: d.Who, Fund: p.fund, Settles: p.ref, Amount: s.account.Asset.Text(-p.units)})
+		choices = append(choices, p.ref+" ("+p.fund+")")
+		rest += p.units
+	}
+	if rest == 0 && e.refunded == 0 {
+		d.Answer = parts[0].And(parts[1:]...)
+		d.ask("it seems to refund a split entry, so confirm its parts")
+		e.refunded = l.size()
+	} else {
+		d.ask("it seems to refund part of a split entry, so say which part it settles: " + strings.Join(choices, ", "))
+	}
+	d.doubtAbout(DoubtSettles, e.ref, s.summary(e))
 }
 
 // summary describes an entry for a person who compares a line with it.

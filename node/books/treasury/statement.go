@@ -83,9 +83,10 @@ type ImportedStatement struct {
 	// Warnings says what was assumed, with the number and total of those lines.
 	Warnings []string `json:"warnings,omitempty"`
 
-	options  problem.Options // how hints spell options for this caller
-	importID string
-	cardSign string // see [bank.Statement.CardSign]
+	options    problem.Options // how hints spell options for this caller
+	importID   string
+	unrecorded map[string]*lineSource // in a dry run; see findUnrecorded
+	cardSign   string                 // see [bank.Statement.CardSign]
 }
 
 // SayAlike is the option to book likely duplicates too.
@@ -146,6 +147,7 @@ type statement struct {
 	approved  []Proposal
 	originals originals
 	paired    map[string]bool // the references of the other ends of transfers
+	reserved  map[string]bool // see reserveEnds
 	pending   fundChanges     // those of this run's lines
 
 	out     *ImportedStatement
@@ -249,7 +251,11 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 		return s.out, s.unnamed
 	}
 	if in.DryRun {
+		s.out.unrecorded = s.findUnrecorded()
 		return s.out, s.unbooked(broken)
+	}
+	if err := s.recordShares(ctx); err != nil {
+		return nil, err
 	}
 
 	othersWait := len(s.acts) > 0 && slices.ContainsFunc(ix.own, func(a *ownAccount) bool { return a != s.account && len(a.waiting) > 0 })

@@ -111,6 +111,27 @@ func (s *statement) otherEnds(l *line, booked bool) (ends []otherEnd) {
 	return ends
 }
 
+// reserveEnds sets aside a waiting end for each line that looks like a transfer, so that an earlier gift or
+// payment of the same amount does not take it.
+func (s *statement) reserveEnds(lines []*line) {
+	s.reserved = map[string]bool{}
+	for _, l := range lines {
+		ends := s.otherEnds(l, false)
+		if len(ends) == 0 || l.twin.grade != unrelated {
+			continue
+		}
+		ruled := s.applyRules(s.ruleSet, l)
+		for _, end := range ends {
+			label := end.account.Label
+			byRule := ruled.What == AsTransfer && (ruled.Account == "" || strings.EqualFold(ruled.Account, label))
+			if !s.reserved[end.ref()] && (byRule || (ruled.rule == nil || ruled.rule.catchesAll()) && names(l.said, l.Party(), label)) {
+				s.reserved[end.ref()] = true
+				break
+			}
+		}
+	}
+}
+
 // matchOtherEnd suggests pairing a line with a waiting line of another account. It also holds up a
 // transfer whose other end is booked as a gift or payment, and offers the correction.
 func (s *statement) matchOtherEnd(l *line, d *decision) {
@@ -127,11 +148,16 @@ func (s *statement) matchOtherEnd(l *line, d *decision) {
 		}
 		party, said := s.endText(end)
 		switch {
+		case !isTransfer && s.reserved[end.ref()]:
+			return unrelated
 		case names(said, party, s.account.Label), end.line != nil && end.line.Kind == bank.KindTransfer:
 			return exact
 		case end.line != nil && end.line.Distinct:
 			return unrelated
 		case isTransfer && (d.Account == "" || d.Account == end.account.Label):
+			if party != "" && !slices.ContainsFunc(movingWords, said.has) {
+				return doubtful
+			}
 			return likely
 		case (party == "" || phraseOf(party) == phraseOf(l.Party())) && (suspect || s.in.Review && (party != "" || l.Party() == "")):
 			return doubtful

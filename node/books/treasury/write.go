@@ -153,13 +153,14 @@ func (s *statement) write(ctx context.Context, p problem.Progress) error {
 	for _, l := range s.stale {
 		gone = append(gone, l.notes...)
 	}
+	accounts := s.newAccounts()
 	s.release()
 
 	superseded, err := s.storeLines(ctx, s.balance, keep)
 	if err != nil {
 		return err
 	}
-	if err := s.writeActs(ctx, p); err != nil {
+	if err := s.writeActs(ctx, accounts, p); err != nil {
 		return err
 	}
 	if _, err := s.put(ctx, skipped); err != nil {
@@ -175,6 +176,9 @@ func (s *statement) write(ctx context.Context, p problem.Progress) error {
 
 // release drops what only classification needed. Memory peaks while a large statement is written.
 func (s *statement) release() {
+	if s.file == nil { // only an import reports each line
+		s.out.Lines = nil
+	}
 	s.lines = nil
 	s.account.stored = nil
 	s.account.waiting = nil
@@ -187,8 +191,8 @@ func (s *statement) release() {
 	}
 }
 
-func (s *statement) writeActs(ctx context.Context, p problem.Progress) error {
-	if accounts := s.newAccounts(); accounts != nil {
+func (s *statement) writeActs(ctx context.Context, accounts []books.BookAct, p problem.Progress) error {
+	if accounts != nil {
 		if _, err := s.Books.Act(ctx, s.batch(accounts, nil, false), nil); err != nil {
 			return err
 		}
@@ -201,6 +205,7 @@ func (s *statement) writeActs(ctx context.Context, p problem.Progress) error {
 		clear(part) // the book and the vault hold their own copies now
 		done += len(part)
 	}
+	s.acts = nil
 	return nil
 }
 

@@ -59,7 +59,8 @@ func TestWaitingLines(t *testing.T) {
 
 	api := s.As("script", users.Treasurer)
 	group := regexp.MustCompile(`"group": ?("\w+")`).FindStringSubmatch(api.Get(book[1:]+"/waiting").Want(t, http.StatusOK).Text)[1]
-	api.Send(http.MethodPost, book[1:]+"/waiting", `{"accept":[`+group+`]}`).Want(t, http.StatusOK, `"booked":1`)
+	api.Send(http.MethodPost, book[1:]+"/waiting", `{"accept":[`+group+`],"parts":[{"what":"gift","amount":"4"}]}`).Want(t, http.StatusUnprocessableEntity, "add up to 4.00")
+	api.Send(http.MethodPost, book[1:]+"/waiting", `{"accept":[`+group+`],"parts":[{"what":"gift","amount":"4"},{"what":"gift","amount":"5"}]}`).Want(t, http.StatusOK, `"booked":1`)
 	api.Send(http.MethodPut, book[1:]+"/rules", `{"dry_run":true,"rules":[{"says":"shop","way":"out"}]}`).Want(t, http.StatusOK, `"matches":[1,0`)
 	api.Get(book[1:]+"/rules").Want(t, http.StatusOK, `"rules":[]`, `"origin":"starter"`)
 
