@@ -4,7 +4,8 @@ import (
 	"crypto/rand"
 	"crypto/sha512"
 
-	"filippo.io/edwards25519"
+	"github.com/oasisprotocol/curve25519-voi/curve"
+	"github.com/oasisprotocol/curve25519-voi/curve/scalar"
 )
 
 // signatureBatch is the number of signatures verified at once. Larger batches are no faster.
@@ -42,22 +43,22 @@ func verifyBatch(entries []*Entry) bool {
 	weights := make([]byte, weightSize*len(entries))
 	rand.Read(weights) // never fails
 
-	ofBase := edwards25519.NewScalar()
-	scalars := append(make([]*edwards25519.Scalar, 0, len(entries)+2), ofBase)
-	points := append(make([]*edwards25519.Point, 0, len(entries)+2), edwards25519.NewGeneratorPoint())
+	ofBase := scalar.New()
+	scalars := append(make([]*scalar.Scalar, 0, len(entries)+2), ofBase)
+	points := append(make([]*curve.EdwardsPoint, 0, len(entries)+2), curve.ED25519_BASEPOINT_POINT)
 	// addTerm adds a point to the sum and returns its scalar, initially zero. It returns nil if
 	// encoded is not a valid point.
-	addTerm := func(encoded []byte) *edwards25519.Scalar {
-		point, err := new(edwards25519.Point).SetBytes(encoded)
+	addTerm := func(encoded []byte) *scalar.Scalar {
+		point, err := curve.NewEdwardsPoint().SetCompressedY((*curve.CompressedEdwardsY)(encoded))
 		if err != nil {
 			return nil
 		}
-		factor := edwards25519.NewScalar()
+		factor := scalar.New()
 		scalars, points = append(scalars, factor), append(points, point)
 		return factor
 	}
 
-	ofOrigins := map[Origin]*edwards25519.Scalar{}
+	ofOrigins := map[Origin]*scalar.Scalar{}
 	var hashed []byte
 	for i, e := range entries {
 		origin, r := e.Header.Origin, e.Signature[:32]
@@ -73,18 +74,15 @@ func verifyBatch(entries []*Entry) bool {
 		hashed = append(append(append(append(hashed[:0], r...), origin[:]...), signatureDomain...), e.RawHeader...)
 		digest := sha512.Sum512(hashed)
 
-		var s, k edwards25519.Scalar
+		var s, k scalar.Scalar
 		_, errZ := z.SetCanonicalBytes(weight[:])
-		_, errK := k.SetUniformBytes(digest[:])
+		_, errK := k.SetBytesModOrderWide(digest[:])
 		_, errS := s.SetCanonicalBytes(e.Signature[32:])
 		if errZ != nil || errK != nil || errS != nil {
 			return false
 		}
-		ofOrigin.MultiplyAdd(z, &k, ofOrigin)
-		ofBase.MultiplyAdd(z, &s, ofBase)
+		ofOrigin.Add(ofOrigin, k.Mul(z, &k))
+		ofBase.Sub(ofBase, s.Mul(z, &s))
 	}
-	ofBase.Negate(ofBase)
-
-	sum := edwards25519.NewIdentityPoint().VarTimeMultiScalarMult(scalars, points)
-	return sum.MultByCofactor(sum).Equal(edwards25519.NewIdentityPoint()) == 1
+	return curve.NewEdwardsPoint().MultiscalarMulVartime(scalars, points).IsSmallOrder()
 }

@@ -3,13 +3,13 @@ package ledger
 import (
 	"crypto"
 	"crypto/ed25519"
-	"crypto/sha512"
 	"errors"
 	"io"
+	"slices"
 	"sync"
 
-	"filippo.io/edwards25519"
 	"github.com/hdevalence/ed25519consensus"
+	voi "github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 )
 
 // Signatures are validated according to ZIP 215 (https://zips.z.cash/zip-0215). It settles the edge
@@ -36,15 +36,12 @@ func (e *Entry) CheckSignature() error {
 	return nil
 }
 
-// Signer produces the same signatures as crypto/ed25519, bit for bit (RFC 8032 §5.1.6), in about
-// five sixths of the time. That package encodes R twice, and each encoding's field inversion costs
-// a sixth of a signature. Signing limits how fast a log can grow. Signer implements [crypto.Signer]
-// and is safe for concurrent use.
+// Signer produces the same signatures as crypto/ed25519, bit for bit (RFC 8032 §5.1.6), and is
+// faster on processors with AVX2. That matters because a log's entries can only be signed one after
+// another. Signer implements [crypto.Signer] and is safe for concurrent use.
 type Signer struct {
 	public crypto.PublicKey // an ed25519.PublicKey
-	raw    []byte           // the same key as bytes
-	prefix []byte           // hashed with the message to derive the nonce
-	secret *edwards25519.Scalar
+	key    voi.PrivateKey
 }
 
 // NewSigner returns a Signer for key, which must be ed25519.PrivateKeySize bytes long.
@@ -52,12 +49,7 @@ func NewSigner(key ed25519.PrivateKey) (*Signer, error) {
 	if len(key) != ed25519.PrivateKeySize {
 		return nil, errors.New("invalid Ed25519 private key length")
 	}
-	h := sha512.Sum512(key.Seed())
-	secret, err := edwards25519.NewScalar().SetBytesWithClamping(h[:32])
-	if err != nil {
-		return nil, err
-	}
-	return &Signer{public: key.Public(), raw: key[ed25519.SeedSize:], prefix: h[32:], secret: secret}, nil
+	return &Signer{public: key.Public(), key: voi.PrivateKey(slices.Clone(key))}, nil
 }
 
 // Public returns the ed25519.PublicKey.
@@ -68,24 +60,7 @@ func (s *Signer) Sign(_ io.Reader, message []byte, opts crypto.SignerOpts) ([]by
 	if opts.HashFunc() != 0 {
 		return nil, errors.New("cannot sign a prehashed message with Ed25519")
 	}
-	var digest [sha512.Size]byte
-	h := sha512.New()
-	h.Write(s.prefix)
-	h.Write(message)
-	r, err := edwards25519.NewScalar().SetUniformBytes(h.Sum(digest[:0]))
-	if err != nil {
-		return nil, err
-	}
-	signature := append(make([]byte, 0, ed25519.SignatureSize), new(edwards25519.Point).ScalarBaseMult(r).Bytes()...)
-	h.Reset()
-	h.Write(signature)
-	h.Write(s.raw)
-	h.Write(message)
-	k, err := edwards25519.NewScalar().SetUniformBytes(h.Sum(digest[:0]))
-	if err != nil {
-		return nil, err
-	}
-	return append(signature, k.MultiplyAdd(k, s.secret, r).Bytes()...), nil
+	return voi.Sign(s.key, message), nil
 }
 
 // message is a reusable buffer for the signed bytes.
