@@ -32,7 +32,7 @@
 //	admission.go                  connection limits and eviction
 //	parties.go                    exchanging party addresses and detecting offline parties
 //	rules.go                      the counting rules that each party supports
-//	gossip.go, link.go            the two push paths; score.go tunes GossipSub
+//	gossip.go, link.go            the two push paths; score.go and pacer.go tune gossip
 //	intake.go                     validating pushed entries; limiter.go and parked.go support it
 //	neighbour.go                  the sync loop for one peer; session.go is the client side of a stream
 //	bisect.go, pull.go, cited.go  locating a fork, fetching missing entries, fetching disputed entries

@@ -29,9 +29,10 @@ type gossip struct {
 	n        *Network
 	entries  *pubsub.Topic
 	evidence *pubsub.Topic
-	in       *pubsub.Subscription
+	leave    pubsub.RelayCancelFunc // leaves the topic of entries
 	accused  *pubsub.Subscription
 	accuse   chan *proof.Evidence // evidence to publish
+	pace     pacer
 }
 
 func newGossip(n *Network) (*gossip, error) {
@@ -59,22 +60,23 @@ func newGossip(n *Network) (*gossip, error) {
 	if err != nil {
 		return nil, fmt.Errorf("gossip: %w", err)
 	}
-	join := func(name string, validate pubsub.ValidatorEx) (*pubsub.Topic, *pubsub.Subscription, error) {
+	join := func(name string, validate pubsub.ValidatorEx) (*pubsub.Topic, error) {
 		name += network
 		if err := ps.RegisterTopicValidator(name, validate, pubsub.WithValidatorConcurrency(queueLength)); err != nil {
-			return nil, nil, err
+			return nil, err
 		}
-		topic, err := ps.Join(name)
-		if err != nil {
-			return nil, nil, err
-		}
-		in, err := topic.Subscribe(pubsub.WithBufferSize(queueLength))
-		return topic, in, err
+		return ps.Join(name)
 	}
-	if g.entries, g.in, err = join(entriesTopic, g.validateEntries); err != nil {
+	if g.entries, err = join(entriesTopic, g.validateEntries); err != nil {
 		return nil, fmt.Errorf("gossip: %w", err)
 	}
-	if g.evidence, g.accused, err = join(evidenceTopic, g.validateEvidence); err != nil {
+	if g.leave, err = g.entries.Relay(); err != nil { // the validator consumes the messages
+		return nil, fmt.Errorf("gossip: %w", err)
+	}
+	if g.evidence, err = join(evidenceTopic, g.validateEvidence); err != nil {
+		return nil, fmt.Errorf("gossip: %w", err)
+	}
+	if g.accused, err = g.evidence.Subscribe(pubsub.WithBufferSize(queueLength)); err != nil {
 		return nil, fmt.Errorf("gossip: %w", err)
 	}
 	return g, nil
@@ -94,8 +96,8 @@ func (g *gossip) include(id peer.ID) error {
 }
 
 func (g *gossip) close() error {
-	if g.in != nil {
-		g.in.Cancel()
+	if g.leave != nil {
+		g.leave()
 	}
 	if g.accused != nil {
 		g.accused.Cancel()
@@ -141,9 +143,9 @@ func parseRun(message []byte) ([]*ledger.Entry, error) {
 	return run, nil
 }
 
-// validateEntries accepts a message for delivery and forwarding if the intake accepts it. An
-// ignored message is not redelivered until it expires from GossipSub's seen cache.
-func (g *gossip) validateEntries(_ context.Context, from peer.ID, m *pubsub.Message) pubsub.ValidationResult {
+// validateEntries passes a message to the intake, and lets GossipSub forward it if the intake accepts
+// it. An ignored message is not redelivered until it expires from GossipSub's seen cache.
+func (g *gossip) validateEntries(ctx context.Context, from peer.ID, m *pubsub.Message) pubsub.ValidationResult {
 	n := g.n
 	if from == n.host.ID() {
 		return pubsub.ValidationAccept // just read from the local ledger
@@ -164,25 +166,19 @@ func (g *gossip) validateEntries(_ context.Context, from peer.ID, m *pubsub.Mess
 	a := &arrival{run: run, from: from, route: store.ByGossip, hops: uncountedHops, counts: &n.received.gossip}
 	switch outcome, _ := n.intake.prepare(a); outcome {
 	case outcomeTaken:
-		m.ValidatorData = a
+		g.pace.received()
+		n.intake.submit(ctx, a)
+		if len(m.Data) >= largeMessage && originOf(from) == a.origin() {
+			select {
+			case <-time.After(forwardDelay):
+			case <-ctx.Done():
+			}
+		}
 		return pubsub.ValidationAccept
 	case outcomeInvalid:
 		return pubsub.ValidationReject
 	}
 	return pubsub.ValidationIgnore
-}
-
-// receive submits the messages that the validator accepted.
-func (g *gossip) receive(ctx context.Context) {
-	for {
-		m, err := g.in.Next(ctx)
-		if err != nil {
-			return
-		}
-		if a, ok := m.ValidatorData.(*arrival); ok { // this node's own messages carry no arrival
-			g.n.intake.submit(ctx, a)
-		}
-	}
 }
 
 // publish publishes this node's entries in order once they are durable. The first entry of a burst
@@ -193,13 +189,10 @@ func (g *gossip) publish(ctx context.Context) {
 	defer stop()
 	row, _ := g.n.store.Row(g.n.own)
 	next := row.Size()
-	var pause *time.Timer
 	var due <-chan time.Time // non-nil while entries are being batched
-	written := false         // the ledger changed since the last publish
 	for {
 		select {
 		case <-changed:
-			written = true
 		case <-due:
 			due = nil
 		case ev := <-g.accuse:
@@ -209,25 +202,22 @@ func (g *gossip) publish(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
-		if due != nil || !written {
+		if due != nil {
 			continue
 		}
-		written = false
 		row, _ := g.n.store.Row(g.n.own)
 		if row.Size() <= next {
+			continue
+		}
+		if wait := g.pace.remaining(); wait > 0 {
+			due = time.After(wait)
 			continue
 		}
 		if err := g.publishRuns(ctx, next, row.Size()); err != nil && ctx.Err() == nil {
 			g.n.log.Debug("cannot publish entries; peers will get them by sync", "error", err)
 		}
 		next = row.Size()
-		if pause == nil {
-			pause = time.NewTimer(gatherDelay)
-			defer pause.Stop()
-		} else {
-			pause.Reset(gatherDelay)
-		}
-		due = pause.C
+		g.pace.published()
 	}
 }
 

@@ -42,6 +42,8 @@ import (
 const (
 	// MaxMessage is the maximum size of a gossip message in bytes.
 	MaxMessage = 128 << 10
+	// largeMessage is the size from which declining a duplicate costs less than receiving it.
+	largeMessage = 8 << 10
 	// maxRun is the maximum number of entries in a gossip message.
 	maxRun = 64
 	// maxFrame is the maximum size of a sync frame in bytes, including the kind byte.
@@ -163,8 +165,14 @@ var relayVisits = Visits{All: 256, Address: 128, Rate: 20, Burst: 128}
 const (
 	// minStay is how long a new neighbour is protected from eviction.
 	minStay = time.Minute
-	// gatherDelay is how long this node's entries are batched after a gossip message is sent.
-	gatherDelay = 10 * time.Millisecond
+	// gatherDelay and maxGatherDelay bound how long this node's entries are batched after a gossip
+	// message is sent. See [pacer].
+	gatherDelay    = 10 * time.Millisecond
+	maxGatherDelay = 100 * time.Millisecond
+	// forwardDelay is how long a node waits before it forwards a large message that came straight
+	// from its origin. The origin has sent it to all its peers, so most neighbours decline the copy
+	// (IDONTWANT) in that time. The entries are stored at once.
+	forwardDelay = 100 * time.Millisecond
 	// settleTime is how long a node waits for a peer to show a newer entry of its own log after
 	// enough peers have confirmed its head. It waits up to settleMost for connected peers that have
 	// not answered, checking every settleStep.

@@ -192,7 +192,6 @@ func (n *Network) start() error {
 	n.VerifySoon() // finish verification left over from an earlier run
 	n.running.Go(func() { n.gossip.publish(n.ctx) })
 	n.running.Go(func() { n.intake.run(n.ctx) })
-	n.running.Go(func() { n.gossip.receive(n.ctx) })
 	n.running.Go(func() { n.gossip.receiveEvidence(n.ctx) })
 	for _, p := range n.o.Links {
 		if p.ID != n.host.ID() {

@@ -52,6 +52,6 @@ func scoreParams(n *Network) (*pubsub.PeerScoreParams, *pubsub.PeerScoreThreshol
 func gossipParams() pubsub.GossipSubParams {
 	p := pubsub.DefaultGossipSubParams()
 	p.D, p.Dlo, p.Dhi, p.Dscore, p.Dout = 4, 3, 6, 3, 1
-	p.IDontWantMessageThreshold = 16 << 10
+	p.IDontWantMessageThreshold = largeMessage
 	return p
 }
