@@ -9,9 +9,9 @@ import { login, looked, open, visitor } from "./browser.mjs";
 import { found, Node, until, user } from "./nodes.mjs";
 
 const passphrase = "a well for every village";
-const names = ["Amina Haddad", "Ida Marsh", "Ben Okafor", "Sample Glazing", "Example Timber", "Fran Testa"];
+const names = ["Amina Haddad", "Ida Marsh", "Ben Okafor", "Selby Glazing", "Hartley Timber", "Fran Doyle"];
 const motion = "Spend up to £800 on greenhouse glass";
-let network, browser, treasurer, board, tina, page, book, receipt;
+let network, browser, treasurer, board, tina, page, book, receipt, invoice;
 
 before(async () => {
   network = await found("Gardens", { cosigners: ["Garden Society", "Board"] }, "--web-public-listen", "127.0.0.1:0");
@@ -20,8 +20,12 @@ before(async () => {
   browser = await open();
   page = await visitor(browser, { viewport: { width: 1280, height: 800 } });
   const paper = await visitor(browser, { viewport: { width: 300, height: 200 } });
-  await paper.setContent("<pre>\n  SAMPLE RECEIPT 2291\n\n  Boards and glass\n  Delivery\n\n  PAID, THANK YOU</pre>");
-  receipt = { name: "receipt-2291.png", mimeType: "image/png", buffer: await paper.screenshot() };
+  const scan = async (name, text) => {
+    await paper.setContent(`<pre style="margin: 24px">${text}</pre>`);
+    return { name, mimeType: "image/png", buffer: await paper.screenshot() };
+  };
+  receipt = await scan("receipt-2291.png", "HARTLEY TIMBER\nReceipt 2291\n\n12 larch boards     168.00\nDelivery             18.00\n\nPaid               £186.00");
+  invoice = await scan("invoice-310.png", "SELBY GLAZING LTD\nInvoice 310\n\n24 toughened panes  660.00\nFitting             120.00\n\nTotal due          £780.00");
   await paper.leave();
   await login(page, treasurer, tina);
 });
@@ -74,7 +78,7 @@ test("donations and payments are entered, with names and a receipt", async () =>
   await press(page, "Add to the book");
   await choose(page, "New entry");
   await choose(page, "Payment");
-  await fill(page, { Amount: "186", "Paid from": "Cash", "Paid to": "Example Timber", Date: "2025-02-19", Description: "Boards for raised beds" });
+  await fill(page, { Amount: "186", "Paid from": "Cash", "Paid to": "Hartley Timber", Date: "2025-02-19", Description: "Boards for raised beds" });
   await press(page, "Review");
   await page.locator("#amount-error").getByText("Cash has 0.00 GBP available").waitFor();
   await looked(page, "book-refused");
@@ -83,7 +87,7 @@ test("donations and payments are entered, with names and a receipt", async () =>
   await page.getByLabel("Receipt or invoice").setInputFiles(receipt);
   await looked(page, "book-review");
   await press(page, "Add to the book");
-  await choose(page, "Example Timber");
+  await choose(page, "Hartley Timber");
   await showsReceipt(page);
   await page.getByText("Correct this entry").click();
   await looked(page, "book-entry");
@@ -97,10 +101,10 @@ test("the members carry a motion", async () => {
 
 test("the board sees the payee and the invoice, even after the treasurer has gone offline", async () => {
   await page.goto(`${book}/do/pay`);
-  await fill(page, { Amount: "780", Fund: "Greenhouse", "Paid to": "Sample Glazing", Description: "Greenhouse glass", "Authorised by": `Glass: ${motion}` });
+  await fill(page, { Amount: "780", Fund: "Greenhouse", "Paid to": "Selby Glazing", Description: "Greenhouse glass", "Authorised by": `Glass: ${motion}` });
   await press(page, "Review");
   await press(page, "Ask for approval");
-  await page.getByLabel("Receipt or invoice").setInputFiles(receipt);
+  await page.getByLabel("Receipt or invoice").setInputFiles(invoice);
   await press(page, "Send for approval");
   await page.getByText("Waiting for approval").waitFor();
 
@@ -110,7 +114,7 @@ test("the board sees the payee and the invoice, even after the treasurer has gon
   await treasurer.stop();
   await theirs.goto(board.ready.web);
   await choose(theirs, "Review 780.00 GBP");
-  await theirs.getByText("Sample Glazing").waitFor();
+  await theirs.getByText("Selby Glazing").waitFor();
   await theirs.getByText(motion).first().waitFor();
   await showsReceipt(theirs);
   await looked(theirs, "proposal");
@@ -147,8 +151,8 @@ txn_2,2025-06-23 10:00:00,gbp,-44.00,0.00,-44.00,payout,,
 
   await upload(page, "Bank", `date,payee,description,amount,balance
 2025-02-03,A Haddad,greenhouse,900.00,2900.00
-2025-02-20,EXAMPLE TIMBER,INV 2291,-186.00,2714.00
-2025-03-02,Fran Testa,not greenhouse,120.00,2834.00
+2025-02-20,HARTLEY TIMBER,INV 2291,-186.00,2714.00
+2025-03-02,Fran Doyle,not greenhouse,120.00,2834.00
 2025-03-05,SG LTD,INV 310,-780.00,2054.00
 2025-04-11,Ben Okafor,seeds repaid,-23.40,2030.60
 `);
@@ -161,7 +165,7 @@ txn_2,2025-06-23 10:00:00,gbp,-44.00,0.00,-44.00,payout,,
   await press(page.getByRole("form", { name: "Which fund is this for?" }), "Add to the book");
   await page.getByRole("heading", { name: "3 lines need your answer" }).waitFor();
   await acceptGroups(page, 3);
-  await page.getByRole("row", { name: "Sample Glazing" }).getByText("Attached").waitFor();
+  await page.getByRole("row", { name: "Selby Glazing" }).getByText("Attached").waitFor();
 
   await upload(page, "Bank", "date,payee,description,amount,balance\n2025-06-24,Stripe,payout,44.00,2074.60\n2025-11-30,Ben Okafor,twine,-4.60,2070.00\n");
   await press(page, "Yes, continue");
@@ -205,7 +209,7 @@ test("a donation that is corrected after the close stays in its year", async () 
   await tab(page, "Entries");
   const signed = await annualReport();
   await page.goto(book);
-  await choose(page, "Fran Testa");
+  await choose(page, "Fran Doyle");
   await page.getByText("Correct this entry").click();
   await fill(page, { Fund: "Greenhouse", Reason: "It was meant for the greenhouse" });
   await press(page, "Save correction");
@@ -224,7 +228,7 @@ test("a donation that is corrected after the close stays in its year", async () 
   await donor.leave();
 
   await page.goto(`${book}/report/donors?since=2025-01-01&until=2025-12-31`);
-  await page.getByRole("row", { name: "Fran Testa" }).getByText("120.00").waitFor();
+  await page.getByRole("row", { name: "Fran Doyle" }).getByText("120.00").waitFor();
   await looked(page, "donors");
   const letters = page.waitForEvent("popup");
   await press(page, "Print all letters");
@@ -238,7 +242,7 @@ test("a donation that is corrected after the close stays in its year", async () 
   await press(page, "Update donors");
   await page.getByText("The donor of 1 donation was updated.").waitFor();
   await page.goto(`${book}/report/tax-claim?since=2025-01-01&until=2025-12-31`);
-  await page.getByRole("row", { name: "Fran Testa" }).getByText("without a declaration").waitFor();
+  await page.getByRole("row", { name: "Fran Doyle" }).getByText("without a declaration").waitFor();
   assert.match(await readFile(await download(() => choose(page, "Download all that are left out")), "utf8"), /Amina Haddad,900\.00,GBP,a donor without a declaration/);
   await looked(page, "tax-claim");
   await page.getByLabel("First name or initial").fill("Idalia");
@@ -277,7 +281,7 @@ test("the annual report can be printed and downloaded", async () => {
 
 test("a donor follows a gift to its payment and the vote on the board's node, and sees what is overdue", async () => {
   await page.goto(book);
-  await choose(page, "Sample Glazing");
+  await choose(page, "Selby Glazing");
   await page.getByText("780.00 of 800.00 GBP has been paid.").waitFor();
   await looked(page, "book-cited");
   await page.goto(`${book}/inbox`);

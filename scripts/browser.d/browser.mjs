@@ -86,6 +86,16 @@ export async function accessible(page) {
   );
 }
 
+/**
+ * picture saves a screenshot of the whole page. Those that are in docs/images need realistic data.
+ * @param {import("playwright-core").Page} page
+ * @param {string} name
+ */
+export async function picture(page, name) {
+  await page.evaluate(() => scrollTo(0, 0)); // otherwise the sticky menu is drawn halfway down
+  await page.screenshot({ path: path.join(process.env.PICTURES, `${name}.png`), fullPage: true });
+}
+
 // looked checks a page in light, dark and on a telephone, and takes a picture of each and one right-to-left.
 export async function looked(page, name) {
   const size = page.viewportSize();
@@ -100,11 +110,11 @@ export async function looked(page, name) {
     await accessible(page);
     const wide = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
     assert.ok(wide <= 0, `${page.url()} is ${wide} px too wide at ${view.width} px`);
-    await page.screenshot({ path: path.join(process.env.PICTURES, `${name}${suffix}.png`), fullPage: true });
+    await picture(page, name + suffix);
   }
   const direction = await page.evaluate(() => document.dir);
   await page.evaluate(() => (document.dir = "rtl"));
-  await page.screenshot({ path: path.join(process.env.PICTURES, `${name}-mirrored.png`), fullPage: true });
+  await picture(page, `${name}-mirrored`);
   await page.evaluate((before) => (document.dir = before), direction);
   await page.emulateMedia({ colorScheme: "light" });
   await page.setViewportSize(size);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { after, before, test } from "node:test";
-import { accessible, login, looked, open, visitor } from "./browser.mjs";
+import { accessible, login, looked, open, picture, visitor } from "./browser.mjs";
 import { Node, found, proxy, until, user } from "./nodes.mjs";
 
 let network, browser, one, two, three;
@@ -62,11 +62,21 @@ test("what an original client puts at one node shows live at all three", async (
   for (const live of pages) await live.locator("[data-topic=records]").getByText("charity").first().waitFor();
   // What became of it since is there by itself.
   await page.locator("[data-topic=records] tr", { hasText: "charity" }).first().getByText("confirmed").waitFor();
-  await looked(page, "live");
+  await looked(page, "live-markup");
   // Its text is shown, and does nothing.
   await page.locator("[data-topic=records] tr", { hasText: "charity" }).first().getByRole("link").first().click();
   await page.getByText("<b>").first().waitFor();
-  await looked(page, "record");
+  await looked(page, "record-markup");
+
+  await go(page, "Live");
+  const gifts = { "Oak Street School": 310, "Harbour Choir": 85, "Mill Lane Bakery": 40, "Riverside Runners": 520, "Northfield Library": 125 };
+  for (const [i, [donor, amount]] of Object.entries(gifts).entries()) await network.nodes[i % 2].run(["put", "--kind", "charity", `donor=${donor}`, `amount:=${amount}`, "currency=USD"]);
+  const newest = page.locator("[data-topic=records] tr", { hasText: "Northfield Library" });
+  await newest.getByText("confirmed").waitFor();
+  await picture(page, "live");
+  await newest.getByRole("link").first().click();
+  await page.getByText("This record is intact.").waitFor();
+  await picture(page, "record");
   await page.leave();
 });
 

@@ -1,4 +1,4 @@
-// Members of a meeting who are not worth a browser each. They use the voting page's own modules and its HTTP routes.
+// Voters who are not worth a browser each. They use the voting page's own modules and its HTTP routes.
 import { cp, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { pathToFileURL } from "node:url";

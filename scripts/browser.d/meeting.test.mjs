@@ -18,7 +18,23 @@ const title = "Annual general meeting";
 const passphrase = "a plot for every member";
 const phone = { viewport: { width: 375, height: 720 } };
 const printedCode = /\b[0-9A-Z]{5}(?:[\s-][0-9A-Z]{5}){3}\b/;
-const candidates = ["Amira Sample", "Ben Example", "Chloe Specimen"];
+const candidates = ["Amira Khalil", "Ben Okafor", "Chloe Martin"];
+const motions = [
+  ["Build a new greenhouse", "That the society builds a shared greenhouse by the north gate."],
+  ["Adopt the accounts", "That last year’s accounts be adopted."],
+  ["Limit bonfires", "That bonfires be allowed only in November."],
+  ["Change the constitution", "That officers serve for two years."],
+  ["Renew the lease", "That the lease of the lower field be renewed."],
+  ["Raise the plot rent", "That the rent rises in line with inflation."],
+  ["Allow beehives", "That members may keep bees in the orchard."],
+  ["Go peat-free", "That the shop stops selling peat."],
+  ["Divide vacant plots", "That vacant plots be let in halves."],
+  ["Collect rainwater", "That every shed gets a water butt."],
+  ["Hold an open day", "That the gardens open to the public in June."],
+  ["Appoint the examiner", "That the independent examiner be reappointed."],
+];
+/** @type {(number: number) => string} */
+const motionTitle = (number) => motions[number - 1][0];
 // Encrypting 120 votes takes this process several seconds, so most motions are recorded votes.
 const secretMotions = [1, 9];
 const majorities = { 4: "At least two thirds", 5: "A majority of all members", 8: "A majority of those present" };
@@ -45,7 +61,7 @@ const listeners = async () => ["--web-listen", await freeAddress(), "--web-cast-
 /** alone starts one node, and takes its first user to the form of a new meeting. */
 async function alone(chair) {
   const home = await mkdtemp(path.join(tmpdir(), "pyvnode-browser-"));
-  const node = await new Node(home, "Sampleton Garden Society", "node").start(...(await listeners()));
+  const node = await new Node(home, "Millbrook Garden Society", "node").start(...(await listeners()));
   const end = () => node.stop().then(() => rm(home, { recursive: true }));
   const logIn = async () => {
     await chair.goto(node.ready.web);
@@ -67,8 +83,8 @@ async function alone(chair) {
 /** withPartners does the same with three organisations. */
 async function withPartners(chair) {
   const own = await listeners();
-  const names = ["Sampleton Garden Society", "Example Audit Group", "Sample County Federation"];
-  const network = await found("Sample County", { cosigners: names }, ...own.map((word, i) => (node) => (node.name === names[0] || i % 2 === 0 ? word : "127.0.0.1:0")));
+  const names = ["Millbrook Garden Society", "Northfield Audit Group", "Wendle County Federation"];
+  const network = await found("Wendle County", { cosigners: names }, ...own.map((word, i) => (node) => (node.name === names[0] || i % 2 === 0 ? word : "127.0.0.1:0")));
   const sam = await user(network.nodes[0], "sam", "officer");
   const logIn = () => login(chair, network.nodes[0], sam);
   return { ...network, logIn, begin: () => logIn().then(() => follow(chair, "New meeting")) };
@@ -165,7 +181,7 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
     /** motion holds a prepared motion, which must take the chair two clicks. */
     async function motion(number, yes, no, outcome, options = {}) {
       const clicks = used.clicks;
-      const name = options.title ?? `Motion ${number}`;
+      const name = options.title ?? motionTitle(number);
       await chair.getByRole("region", { name: "Current item" }).getByRole("heading", { name, exact: true }).waitFor();
       await press(chair, "Open voting");
       const votes = await everybodyVotes(split(yes, no), options);
@@ -196,8 +212,8 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
 
       await follow(chair, "Add an item");
       for (let number = 1; number <= 12; number++) {
-        await chair.getByLabel("Title", { exact: true }).fill(`Motion ${number}`);
-        await chair.getByLabel("Wording of the motion").fill(`That rule ${number} be changed.`);
+        await chair.getByLabel("Title", { exact: true }).fill(motionTitle(number));
+        await chair.getByLabel("Wording of the motion").fill(motions[number - 1][1]);
         if (majorities[number]) await chair.getByLabel(majorities[number]).check();
         if (!secretMotions.includes(number)) await chair.getByLabel("Everyone: a recorded vote").check();
         if (number === 5) await look(chair, "item");
@@ -347,7 +363,7 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
       await choose(leaver.phone, "No");
       await shows(leaver.phone, "Everybody can see this vote.");
       await chair.getByText("Someone has moved an amendment").click();
-      await chair.getByLabel("How would the motion read").fill("That rule 3 be deleted.");
+      await chair.getByLabel("How would the motion read").fill("That bonfires be banned.");
       await others.vote(members.slice(8, 20), await others.openItem(meeting), () => "No"); // they count for nothing
       await chair.getByRole("status").getByText("12 of 117").waitFor();
       await press(chair, "Stop and add the amendment");
@@ -356,7 +372,7 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
       await shows(chair, "Item 3a · Amendment");
       await press(chair, "Open voting");
       await close(await everybodyVotes(split(70, 40)));
-      await motion(3, 90, 20, "Carried", { title: "Motion 3, as amended", midway: () => shows(leaver.phone, "That rule 3 be deleted.") });
+      await motion(3, 90, 20, "Carried", { title: "Motion 3, as amended", midway: () => shows(leaver.phone, "That bonfires be banned.") });
     });
 
     step("a lost card is replaced while voting is open", async () => {
@@ -392,7 +408,7 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
       await shows(sleeper.phone, "No connection.");
       await motion(5, 58, 20, "Not carried", { missing: true, voters: [...present].filter((member) => member !== sleeper) }); // not most of 120
       await sleeper.phone.context().setOffline(false);
-      await sleeper.phone.getByRole("heading", { name: "Motion 5" }).waitFor();
+      await sleeper.phone.getByRole("heading", { name: motionTitle(5) }).waitFor();
     });
 
     step("a motion's tie is settled by the chair's casting vote", async () => {
@@ -441,7 +457,7 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
       await press(chair, "Open the run-off");
       await close(await everybodyVotes(({ n }) => candidates[n % 3 === 0 ? 0 : 1]));
       assert.equal(used.clicks - clicks, 2);
-      await shows(projector, "Ben Example is elected.");
+      await shows(projector, "Ben Okafor is elected.");
       await motion(12, 110, 0, "Carried");
     });
 
@@ -474,13 +490,13 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
       await until("there is a certificate", () => chair.reload().then(() => chair.getByRole("link", { name: "Save the certificate" }).isVisible()));
       await look(chair, "minutes");
       const [minutes] = await Promise.all([chair.waitForEvent("popup"), press(chair, "Print the minutes")]);
-      for (const text of ["Motion 12", "That rule 3 be deleted.", "Ben Example"]) await shows(minutes, text);
+      for (const text of [motionTitle(12), "That bonfires be banned.", "Ben Okafor"]) await shows(minutes, text);
       await minutes.close();
 
       await follow(holder.phone, "See all results");
-      await shows(holder.phone, "Ben Example is elected.");
+      await shows(holder.phone, "Ben Okafor is elected.");
       await look(holder.phone, "results");
-      await holder.phone.getByRole("link", { name: "Details, and find my vote Motion 12" }).click();
+      await holder.phone.getByRole("link", { name: `Details, and find my vote ${motionTitle(12)}` }).click();
       await follow(holder.phone, "Was my vote counted?");
       await holder.phone.getByLabel("Code on your card").fill(holder.code);
       await holder.phone.keyboard.press("Enter");

@@ -77,7 +77,7 @@ test("a ballot is defined, and its voters come from a list", async () => {
   ballot = page.url().split("/").at(-1);
 
   const list = path.join(network.home, "members.csv");
-  const rows = Array.from({ length: day }, (_, i) => `Member ${i + 1};${number(i + 1)};Club office;${i === 1 ? number(1) : ""}`);
+  const rows = Array.from({ length: day }, (_, i) => `${["Hannah Berg", "Tomas Novak"][i] ?? `Member ${i + 1}`};${number(i + 1)};Club office;${i === 1 ? number(1) : ""}`);
   await writeFile(list, ["Name;Number;Desk;Proxy", ...rows, "Yara;Y-1;Youth section;", "Carla;C-1;card;", ""].join("\n"));
   const doubtful = path.join(network.home, "doubtful.csv");
   await writeFile(doubtful, "Name;Number;Voter ID;Desk\nAna & Ben Lind;1;a.lind;card\nCem Özil;2;c.ozil;card\nTotal;2;;\n");
@@ -120,7 +120,7 @@ test("a voter moves to another desk, and back", async () => {
   }
   await page.goto(at("/voters"));
   await page.getByRole("row", { name: "Votes by proxy" }).getByRole("link").click();
-  await page.getByRole("link", { name: "Member 1", exact: true }).waitFor();
+  await page.getByRole("link", { name: "Hannah Berg", exact: true }).waitFor();
   await looked(page, "voter");
   await page.goto(at("/voters"));
   await page.getByRole("row", { name: "Carla" }).getByRole("link").click(); // who has lost her card
@@ -153,7 +153,7 @@ test("a day at a desk without the mouse", async () => {
     await page.keyboard.press("Enter");
     await focused("button");
     if (n === 1) {
-      await page.getByRole("heading", { name: "Member 1", exact: true }).waitFor();
+      await page.getByRole("heading", { name: "Hannah Berg", exact: true }).waitFor();
       await page.locator("main").getByText("Which boat do we buy?").waitFor();
       await looked(page, "desk-review");
     }
@@ -161,7 +161,7 @@ test("a day at a desk without the mouse", async () => {
     await page.getByRole("status").getByText("Saved.").waitFor();
     if (n === 1) { // who votes for another one too
       await page.getByText("Also votes as proxy for:").waitFor();
-      await page.getByRole("button", { name: "Member 2" }).waitFor();
+      await page.getByRole("button", { name: "Tomas Novak" }).waitFor();
       await looked(page, "desk-proxy");
     }
   }

@@ -344,7 +344,7 @@ test("the result is for everybody, and equal everywhere", async () => {
   }
   assert.equal(digests.size, 1);
   await page.getByText("This is not what I did.").first().waitFor();
-  await looked(page, "election");
+  await looked(page, "election-objection");
   await inArabic(page);
   await page.getByText("النتيجة النهائية").waitFor();
   await looked(page, "election-arabic");

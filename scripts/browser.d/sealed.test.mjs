@@ -73,7 +73,7 @@ test("a vote is encrypted in the telephone, and no choice leaves it in clear", a
   assert.ok(y >= 0 && y + height <= 667 && (await page.evaluate(() => scrollY)) === 0, "Send needs scrolling");
   assert.equal(await page.locator(".good:visible").count(), 0, "an unsent vote is green");
   await saysSecret(page);
-  await looked(page, "secret-review");
+  await looked(page, "secret-review-few-voters");
   assert.ok(asked.every(({ method }) => method === "GET"), "something was sent before the voter said so");
 
   await page.getByText("Test this device first").click();

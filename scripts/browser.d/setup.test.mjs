@@ -63,7 +63,10 @@ async function invite(founder, guest, look) {
   await theirs.getByText(`Call ${founder.name}`).waitFor();
   if (look) await looked(theirs, "setup-call");
   await page.getByText(`Call ${guest.name}`).waitFor(); // by itself, not by loading again
-  if (look) await looked(page, "setup-answered");
+  if (look) {
+    await page.locator("summary", { hasText: "How partners reach this computer" }).click(); // open, because the node listens on loopback
+    await looked(page, "setup-answered");
+  }
   assert.deepEqual(await phrase(page), await phrase(theirs));
   assert.equal((await phrase(page)).length, 4);
   await theirs.getByRole("button", { name: "The words are the same" }).click();
@@ -154,7 +157,7 @@ test("a partner sees a book's balance on its home page, and finds the book", asy
   await keep("pay", book, "90", "--purpose", "posters");
   const theirs = pages.get(elm);
   await theirs.getByText("160.00 EUR").waitFor();
-  await looked(theirs, "home");
+  await looked(theirs, "home-partner");
   await theirs.getByRole("searchbox").fill("campaign");
   await theirs.keyboard.press("Enter");
   await theirs.getByRole("heading", { name: "Campaign" }).waitFor();

@@ -1,5 +1,6 @@
 // The page that checks receipts: a file on disk, in a browser that reaches nothing.
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { after, before, test } from "node:test";
@@ -159,6 +160,7 @@ test("every node gives away the same file, and in a browser it can reach nothing
     await page.getByRole("link", { name: "Save the checker" }).click();
     assert.deepEqual(await readFile(await (await saving).path()), await readFile(file));
   }
+  assert.equal((await network.nodes[0].json("version")).verifier, createHash("sha256").update(await readFile(file)).digest("hex"));
   await page.goto(pathToFileURL(file).href);
   const refused = await page.evaluate((address) => new Promise((done) => {
     document.addEventListener("securitypolicyviolation", (event) => done(event.effectiveDirective));
