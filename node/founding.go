@@ -178,6 +178,7 @@ func (r *Running) Again(ctx context.Context, options func() (RunOptions, error))
 	if err != nil {
 		return nil, errors.Join(err, kept.Close())
 	}
+	o.fallbacks = r.o.fallbacks
 	wanted := o.Network.Listen
 	if slices.Equal(wanted, r.wanted) {
 		o.Network.Listen = listened

@@ -50,6 +50,29 @@ func (r *Running) listenWithFallback(setting string, listen func() error, move f
 	return wrapListenError(setting, listen())
 }
 
+// listener identifies a server by its setting and its configured address.
+type listener struct{ setting, address string }
+
+// listenTCP is [Running.listenWithFallback] for a HOST:PORT address. After [Running.Again], a server
+// that fell back stays where it was: the default port may be free only because its owner is
+// restarting too, as all nodes do when the parties change.
+func (r *Running) listenTCP(setting, address string, listen func(address string) (net.Addr, error)) error {
+	key := listener{setting, address}
+	if before, ok := r.o.fallbacks[key]; ok && slices.Contains(r.o.FallbackPorts, setting) {
+		address = before
+	}
+	return r.listenWithFallback(setting, func() error {
+		at, err := listen(address)
+		if err == nil && address != key.address {
+			if r.o.fallbacks == nil {
+				r.o.fallbacks = map[listener]string{}
+			}
+			r.o.fallbacks[key] = at.String()
+		}
+		return err
+	}, func() { address = anyPort(address) })
+}
+
 // anyPort replaces the port in HOST:PORT with 0.
 func anyPort(address string) string {
 	host, _, _ := net.SplitHostPort(address) // a default address, known to be valid

@@ -64,6 +64,7 @@ type RunOptions struct {
 	// FallbackPorts lists the listen settings left at their defaults. If the port is taken, a free
 	// one is used.
 	FallbackPorts []string
+	fallbacks     map[listener]string // the addresses used instead
 	// Progress is called while the proof of work for a new log is computed.
 	Progress func(done uint64, expected float64)
 

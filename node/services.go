@@ -59,8 +59,7 @@ func (r *Running) serveAll(ctx context.Context, registry *prometheus.Registry) e
 	if l, r.where, err = localapi.Listen(r.o.Data); err != nil {
 		return fmt.Errorf("local API: %w", err)
 	}
-	err = r.listenWithFallback(settings.LegacyListen, func() error { return r.serveOriginals(ctx) }, func() { r.o.Legacy.Address = anyPort(r.o.Legacy.Address) })
-	if err != nil {
+	if err := r.serveOriginals(ctx); err != nil {
 		_ = l.Close()
 		return err
 	}
@@ -115,12 +114,18 @@ func (r *Running) serveOriginals(ctx context.Context) error {
 	if r.o.Legacy == nil {
 		return nil
 	}
-	var err error
-	r.originals, err = original.Start(ctx, original.Options{
-		Server: *r.o.Legacy, Login: r.o.Replication, Reader: r.node.Reader, Writer: r.node.Writer,
-		Users: r.users, Journal: r.journal, Log: part(r.o.Logger, settings.PartLegacy),
+	return r.listenTCP(settings.LegacyListen, r.o.Legacy.Address, func(address string) (_ net.Addr, err error) {
+		server := *r.o.Legacy
+		server.Address = address
+		r.originals, err = original.Start(ctx, original.Options{
+			Server: server, Login: r.o.Replication, Reader: r.node.Reader, Writer: r.node.Writer,
+			Users: r.users, Journal: r.journal, Log: part(r.o.Logger, settings.PartLegacy),
+		})
+		if err != nil {
+			return nil, err
+		}
+		return r.originals.Addr(), nil
 	})
-	return err
 }
 
 // replication returns the replication status of the configured original servers.

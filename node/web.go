@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"io"
+	"net"
 	"net/netip"
 	"path/filepath"
 	"runtime"
@@ -229,7 +230,13 @@ func (r *Running) listenPages(ctx context.Context) error {
 			continue
 		}
 		o := r.withNode(*one.o)
-		err := r.listenWithFallback(one.setting, func() (err error) { *one.to, err = one.listen(ctx, o); return err }, func() { o.Listen = anyPort(o.Listen) })
+		err := r.listenTCP(one.setting, o.Listen, func(address string) (_ net.Addr, err error) {
+			o.Listen = address
+			if *one.to, err = one.listen(ctx, o); err != nil {
+				return nil, err
+			}
+			return (*one.to).Addr(), nil
+		})
 		if err != nil {
 			return err
 		}

@@ -282,6 +282,9 @@ func (s *Server) readEmbedded() (err error) {
 	return nil
 }
 
+// Addr returns the address of the listener.
+func (s *Server) Addr() net.Addr { return s.listener.Addr() }
+
 // URL returns the site's external URL, without a trailing slash.
 func (s *Server) URL() string {
 	u := url.URL{Scheme: "http", Host: s.listener.Addr().String(), Path: s.o.Base}
