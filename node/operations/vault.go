@@ -52,6 +52,11 @@ type (
 	}
 	// Copied counts the entries of a copy, and the receipts that the node lacked.
 	Copied struct{ Entries, Missing int }
+	// KeyChange gives a new key to the vault, and to the older vaults among Stores.
+	KeyChange struct {
+		Next   vault.Key
+		Stores []privacy.Store
+	}
 	// Recovery replaces a vault's lost key.
 	Recovery struct {
 		Secret string
@@ -110,8 +115,8 @@ var (
 // The operations on an open vault.
 var (
 	RotateVault = define(changes("vault rotate", VaultUsers),
-		func(ctx context.Context, _ *call, v *vault.Vault, next vault.Key) (overwritten bool, err error) {
-			return v.Rotate(ctx, next)
+		func(ctx context.Context, _ *call, v *vault.Vault, in KeyChange) (privacy.Rotation, error) {
+			return privacy.Rotate(ctx, v, in.Next, in.Stores)
 		})
 	PutPeople = define(changes("vault put", users.Officer),
 		func(ctx context.Context, c *call, v *vault.Vault, in People) ([]registry.Kept, error) {

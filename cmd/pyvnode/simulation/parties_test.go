@@ -129,8 +129,10 @@ func (w *world) newTreasurer([]string) {
 	m := w.invite("Office")
 	w.changeParties(append([]*machine{m}, w.partners...), "--add", m.party, "--remove", old.party, "--book-writer", book+"="+m.party)
 
-	m.unlocked("vault", "init")
-	m.run("vault", "import", archive, "--passphrase-file", passphrase, "--own-key-file", "vault.key")
+	m.run("vault", "import", archive, "--passphrase-file", passphrase)
+	m.run("vault", "rotate", "--passphrase-file", passphrase, "--new-key-file", "vault.key")
+	_, err := m.try("vault", "import", "--passphrase-file", passphrase, "--own-key-file", "vault.key")
+	require(hasReason(err, "no-vault"), "a second vault remains: %v", err)
 
 	maps.DeleteFunc(w.facts, func(f fact, _ string) bool { return f.kind == kindUser || f.kind == kindSetting })
 	m.stop()

@@ -42,8 +42,12 @@ another key, add --own-passphrase-file or --own-key-file, or type that passphras
 				earlier = node.EarlierData(a.Config.Data(), g.Predecessor.Network)
 			}
 			if len(args) > 0 {
+				// After a certified handover, the node's own vault serves the earlier network too.
+				chain := cli.ChainAt(a.Config.Data())
+				certified := chain != nil && len(chain.Links) > 0 && chain.Links[len(chain.Links)-1].Certified
+				keep := earlier != "" && !certified
 				return terminal.WithFile(args[0], func(f *os.File) error {
-					return importVault(cmd.Context(), a, &key, &own, operations.EarlierVault{Copy: f, Data: earlier, Keep: earlier != ""})
+					return importVault(cmd.Context(), a, &key, &own, operations.EarlierVault{Copy: f, Data: earlier, Keep: keep})
 				})
 			}
 

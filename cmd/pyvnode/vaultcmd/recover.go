@@ -5,7 +5,9 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node"
 	"pyvnode/node/operations"
+	"pyvnode/node/privacy"
 	"pyvnode/node/vault"
 )
 
@@ -40,7 +42,8 @@ If the command is abandoned, nothing changes.`,
 			if err := offerRecoveryKey(ctx, a, in.Next); err != nil {
 				return err
 			}
-			return printVault(a, vaultStatus{Status: "recovered"}, "the vault has another key")
+			remaining := privacy.Unrecovered(a.Config.Data(), node.PersonalStores(a.Config.Data()))
+			return printKeyChange(a, vaultStatus{Status: "recovered", Remaining: remaining})
 		},
 	}
 	secret.AddFlag(cmd.Flags())

@@ -5,8 +5,10 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node"
 	"pyvnode/node/backup"
 	"pyvnode/node/operations"
+	"pyvnode/node/privacy"
 	"pyvnode/node/vault"
 )
 
@@ -31,9 +33,10 @@ the old key or the new one. The recovery key is revoked; on a terminal, a new on
 				return err
 			}
 			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error {
-				var overwritten bool
+				var done privacy.Rotation
 				next, err := installKey(cmd.Context(), a, &fresh, file, func(next vault.Key) (err error) {
-					overwritten, err = operations.RotateVault.Run(cmd.Context(), a.Caller(), v, next)
+					in := operations.KeyChange{Next: next, Stores: node.PersonalStores(a.Config.Data())}
+					done, err = operations.RotateVault.Run(cmd.Context(), a.Caller(), v, in)
 					return err
 				})
 				if err != nil {
@@ -42,11 +45,11 @@ the old key or the new one. The recovery key is revoked; on a terminal, a new on
 				if notice := backup.ErasureNotice(a.Config.Data()); notice != "" {
 					a.Talk("%s", notice)
 				}
-				warnOfOldCopies(a, overwritten)
+				warnOfOldCopies(a, done.Overwritten)
 				if err := offerRecoveryKey(cmd.Context(), a, next); err != nil {
 					return err
 				}
-				return printVault(a, vaultStatus{Status: "rotated", Overwritten: &overwritten}, "the vault has another key")
+				return printKeyChange(a, vaultStatus{Status: "rotated", Overwritten: &done.Overwritten, Remaining: done.Remaining})
 			})
 		},
 	}
@@ -54,4 +57,11 @@ the old key or the new one. The recovery key is revoked; on a terminal, a new on
 	fresh.AddFlag(cmd.Flags())
 	cmd.Flags().StringVar(&file, "new-key-file", "", "open the vault with this key file from now on; it must be outside the data directory")
 	return cmd
+}
+
+func printKeyChange(a *cli.App, s vaultStatus) error {
+	for _, text := range s.Remaining {
+		a.Talk("%s", terminal.Printable(text))
+	}
+	return printVault(a, s, "the vault has another key")
 }

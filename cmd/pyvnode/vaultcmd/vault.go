@@ -79,7 +79,7 @@ type vaultStatus struct {
 	File        string      `json:"file,omitempty"`
 	Secret      string      `json:"secret,omitempty"` // a recovery key, or the passphrase of a copy
 	Warnings    []string    `json:"warnings,omitempty"`
-	Remaining   []string    `json:"remaining,omitempty"` // the copies that were not erased
+	Remaining   []string    `json:"remaining,omitempty"` // the copies that were not erased, or keep their key
 }
 
 // printVault prints the result of a vault command.

@@ -3,6 +3,7 @@ package members
 import (
 	"pyvnode/node/access/users"
 	"pyvnode/node/operations"
+	"pyvnode/node/privacy"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/site"
@@ -22,9 +23,10 @@ func (h *Handlers) recoveryRoutes() []web.Route {
 
 // recoveryKeyData is the data of the page "recoverykey", which asks for the passphrase or shows the key.
 type recoveryKeyData struct {
-	Form    *web.Form
-	Secret  string
-	Changed bool // the passphrase was just changed
+	Form      *web.Form
+	Secret    string
+	Changed   bool     // the passphrase was just changed
+	Remaining []string // warnings about older vaults that keep theirs
 }
 
 // makeRecoveryKey requires the passphrase even if the vault is unlocked, because the key can replace it.
@@ -33,16 +35,17 @@ func (h *Handlers) makeRecoveryKey(x *web.Exchange) error {
 	if h.checkPassphrase(x, form); form.Failed() {
 		return x.ShowPageAs(form.Status(), "recoverykey", recoveryKeyData{Form: form})
 	}
-	return h.showNewRecoveryKey(x, false)
+	return h.showNewRecoveryKey(x, recoveryKeyData{})
 }
 
-func (h *Handlers) showNewRecoveryKey(x *web.Exchange, changed bool) error {
+func (h *Handlers) showNewRecoveryKey(x *web.Exchange, data recoveryKeyData) error {
 	return h.Vault.Use(func(open *vault.Vault) error {
 		secret, err := operations.MakeRecoveryKey.Run(x.Context(), h.Caller(x), open, operations.None{})
 		if err != nil {
 			return err
 		}
-		return x.ShowPage("recoverykey", recoveryKeyData{Secret: secret, Changed: changed})
+		data.Secret = secret
+		return x.ShowPage("recoverykey", data)
 	})
 }
 
@@ -69,7 +72,7 @@ func (h *Handlers) recoverVault(x *web.Exchange) error {
 	if err := operations.UnlockVault.Do(x.Context(), h.Caller(x), h.Mail, x.PostFormValue("new")); err != nil {
 		return err
 	}
-	return h.showNewRecoveryKey(x, true)
+	return h.showNewRecoveryKey(x, recoveryKeyData{Changed: true, Remaining: privacy.Unrecovered(h.Data, h.PersonalStores())})
 }
 
 func (h *Handlers) setVaultAside(x *web.Exchange) error {

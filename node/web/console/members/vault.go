@@ -31,11 +31,16 @@ func (h *Handlers) changePassphrase(x *web.Exchange) error {
 	if form.Failed() {
 		return x.ShowPageAs(form.Status(), "passphrase", form)
 	}
-	err := h.Vault.Use(func(open *vault.Vault) error { return operations.RotateVault.Do(x.Context(), h.Caller(x), open, next) })
+	var done privacy.Rotation
+	err := h.Vault.Use(func(open *vault.Vault) (err error) {
+		in := operations.KeyChange{Next: next, Stores: h.PersonalStores()}
+		done, err = operations.RotateVault.Run(x.Context(), h.Caller(x), open, in)
+		return err
+	})
 	if err != nil {
 		return err
 	}
-	return h.showNewRecoveryKey(x, true)
+	return h.showNewRecoveryKey(x, recoveryKeyData{Changed: true, Remaining: done.Remaining})
 }
 
 func (h *Handlers) lockVault(x *web.Exchange) error {

@@ -59,3 +59,6 @@ func describeErasure(x *web.Exchange, kind privacy.Kind, r privacy.Report) (line
 	}
 	return append(lines, x.Text("step.erases-rest"))
 }
+
+// PersonalStores returns the node's files and directories that hold personal data.
+func (s *Site) PersonalStores() []privacy.Store { return s.node.PersonalStores() }
