@@ -223,7 +223,7 @@ func (s *statement) private(l *line, a *Answer, ref string) (all []lineEntry) {
 		switch a.What {
 		case AsGift:
 			add(asDonor, a.Who)
-		case AsPayment, AsFee, AsOwed, AsIncome:
+		case AsPayment, AsFee, AsOwed, AsIncome, AsRefund:
 			add(asRecipient, a.Who)
 		}
 	}

@@ -180,6 +180,7 @@ type inheritedLine struct {
 	books.PrivateDetails // empty if the vault lacks them
 	ref                  string
 	corrected            bool
+	internal             bool // between the book's own accounts, so no name was stored
 }
 
 // inheritReferences finds the fresh lines among those that earlier writers imported, and replaces
@@ -200,6 +201,7 @@ func (s *statement) inheritReferences(ctx context.Context, of *books.BookStateme
 		func(old inheritedLine, l *bank.Line) bool {
 			return old.Text == l.Text && (old.Who == l.Who || old.Who == l.Party())
 		},
+		func(old inheritedLine, l *bank.Line) bool { return old.internal && l.Text != "" && old.Text == l.Text },
 		// The matcher ignores corrected entries, so take these even if their names were changed or erased.
 		func(old inheritedLine, l *bank.Line) bool {
 			return old.corrected && (old.Text == l.Text || old.Text == "")
@@ -231,14 +233,20 @@ func (s *statement) loadInherited(ctx context.Context, of *books.BookStatement, 
 	if len(keys) == 0 {
 		return nil
 	}
+	cards := s.accounts(book.Payable)
+	parties := map[string]string{} // by reference
 	return s.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: s.question}, p, func(t *books.BookTransaction) error {
+		who := cmp.Or(t.Donor, t.Recipient, parties[t.Target]) // a refund may have no name of its own
+		parties[t.Ref] = who
 		key, ok := keys[t.Ref]
 		if !ok || t.Place.Origin == s.balance.Writer {
 			return nil
 		}
-		details, err := s.details(cmp.Or(t.Donor, t.Recipient), t.Commits)
+		details, err := s.details(who, t.Commits)
 		details.Text = bankText(details.Text)
-		into[key] = append(into[key], inheritedLine{details, derivedRef.FindString(t.Ref), t.Reversed})
+		paysCard := who == "" && slices.ContainsFunc(t.Moves, func(m books.BookMove) bool { return slices.Contains(cards, m.To) })
+		internal := t.Type == book.Transfer || t.Type == book.Exchange || paysCard
+		into[key] = append(into[key], inheritedLine{details, derivedRef.FindString(t.Ref), t.Reversed, internal})
 		return err
 	})
 }
