@@ -198,20 +198,41 @@ func (p *parties) LooseEnds(ctx context.Context) ([]string, error) {
 
 func (p *parties) uncertifiedResults(ctx context.Context) (loose []string, err error) {
 	if len(p.r.node.Genesis().Cosigners) == 0 {
-		return nil, nil // such a network has no certificates
+		return nil, nil // see UnsignedMinutes
 	}
 	office := p.r.office(nil)
 	all, err := office.List(ctx, ballots.ListBallots{}, nil)
 	for _, b := range all {
-		if !b.Official || b.Phase != election.PhaseClosed {
-			continue
-		}
-		var refused *problem.RefusedError
-		if _, err := office.Certificate(ctx, ballots.BallotQuestion{Ballot: b.ID.String()}, nil); errors.As(err, &refused) && refused.Reason == "no-certificate" {
+		if b.Official && b.Phase == election.PhaseClosed && lacksCertificate(ctx, office, b.ID) {
 			loose = append(loose, fmt.Sprintf("the result of %q has no certificate", b.Title))
 		}
 	}
 	return loose, err
+}
+
+// UnsignedMinutes are not loose ends, because scripts rely on a sole party's change completing by itself.
+func (p *parties) UnsignedMinutes(ctx context.Context) (warnings []string, err error) {
+	if g := p.r.node.Genesis(); len(g.Cosigners) > 0 || !ballots.OneParty(&g.Rules) {
+		return nil, nil
+	}
+	office := p.r.office(nil)
+	all, err := office.List(ctx, ballots.ListBallots{}, nil)
+	for _, b := range all {
+		switch {
+		case !b.Official || !b.IsMeeting || b.Phase == election.PhaseDefined:
+		case b.Phase != election.PhaseClosed:
+			warnings = append(warnings, fmt.Sprintf("the change will not wait for the minutes of %q, and nobody can sign them afterwards", b.Title))
+		case lacksCertificate(ctx, office, b.ID):
+			warnings = append(warnings, fmt.Sprintf("the minutes of %q are not signed, and nobody can sign them after the change", b.Title))
+		}
+	}
+	return warnings, err
+}
+
+func lacksCertificate(ctx context.Context, office ballots.Elections, ballot record.ContentID) bool {
+	_, err := office.Certificate(ctx, ballots.BallotQuestion{Ballot: ballot.String()}, nil)
+	refused, ok := errors.AsType[*problem.RefusedError](err)
+	return ok && refused.Reason == "no-certificate"
 }
 
 func (p *parties) books() books.Books { return books.NewBooks(p.r.node.Reader, nil, p.r.books, nil) }

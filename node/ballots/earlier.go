@@ -18,6 +18,10 @@ const noSuchBallot = "no-such-ballot"
 var errEnded = problem.Refuse(problem.ClassFailure, "network-ended", "if it was not counted, define it again",
 	"this ballot is from before the parties changed, and can only be read")
 
+// ErrNeverCertified refuses the certificate of a result that too few parties signed in an earlier network.
+var ErrNeverCertified = problem.Refuse(problem.ClassFailure, "no-certificate", "the result stands, and an audit can recount it",
+	"there is no certificate: the parties changed before enough of them had signed")
+
 // earlierOffice returns the read-only ballots of an earlier ledger.
 func earlierOffice(e *records.Earlier) *office {
 	return newOffice(e.Reader, ElectionOptions{Follows: e.Ballots, Secrets: trustee.In(e.Data)})
@@ -83,10 +87,17 @@ func (b ListedBallot) Interrupted() bool {
 	return !b.Ended.IsZero() && (b.Phase != election.PhaseClosed || b.Hidden)
 }
 
-// Interrupted reports whether the ballot's network ended before the ballot was closed and counted.
+// Interrupted is like [ListedBallot.Interrupted]. An item of a meeting that is void or was never
+// opened had no count to interrupt.
 func (b *BallotStatus) Interrupted() bool {
-	return !b.Ended.IsZero() && (b.Phase != election.PhaseClosed || b.Sealed != nil && b.Sealed.Hides())
+	return !b.Ended.IsZero() && b.uncounted() && !b.Item.Void() && !b.unopenedItem()
 }
+
+func (b *BallotStatus) uncounted() bool {
+	return b.Phase != election.PhaseClosed || b.Sealed != nil && b.Sealed.Hides()
+}
+
+func (b *BallotStatus) unopenedItem() bool { return b.Item != nil && b.Phase == election.PhaseDefined }
 
 // markEnded notes in the status of an earlier network's ballot that nothing more can happen to it.
 func (o *office) markEnded(b *BallotStatus) {
@@ -94,8 +105,10 @@ func (o *office) markEnded(b *BallotStatus) {
 		return
 	}
 	b.Awaited = []Awaited{}
-	if b.Interrupted() {
+	if b.uncounted() {
 		b.Roles = []string{}
+	}
+	if b.Interrupted() {
 		b.Warnings = []string{"interrupted: the parties changed before this ballot was counted, so it has to be defined again"}
 	}
 }

@@ -104,6 +104,10 @@ func (o *office) recount(ctx context.Context, c *Recounted, p problem.Progress) 
 	}
 
 	switch {
+	case s.unopenedItem():
+		c.Skipped = "this version of the item was not put to the vote"
+	case s.Item.Void() && s.uncounted():
+		c.Skipped = s.Item.Warning()
 	case s.Phase != election.PhaseClosed:
 		c.Skipped = "it is not closed"
 	case s.IsMeeting:

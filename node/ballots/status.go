@@ -458,6 +458,9 @@ func (o *office) Certificate(ctx context.Context, q BallotQuestion, p problem.Pr
 		stated = append(stated, e)
 	}
 	made, err := election.NewCertificate(o.reader.Genesis(), doc, stated)
+	if err != nil && !records.Ended(o.reader).IsZero() {
+		return nil, ErrNeverCertified
+	}
 	if err != nil {
 		return nil, problem.Refuse(problem.ClassFailure, "no-certificate", "officers of cosigners have to state the result", "there is no certificate yet: %v", err).Try(problem.StateResult, nameOf(s.Definition).Short())
 	}

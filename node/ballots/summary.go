@@ -40,6 +40,8 @@ type Summary struct {
 	Differ  []ledger.Origin `json:"differ"`  // those that signed a different summary as of the same entry
 	Needed  int             `json:"needed"`  // signatures for a certificate; 0 if the network can have none
 	Alone   bool            `json:"alone"`   // the office is the only party
+	// ReadOnly means that the parties have changed since, so nobody can sign any more.
+	ReadOnly bool `json:"read_only,omitempty"`
 	// Certificate is the certificate of format 2. It is empty until enough parties have signed.
 	Certificate []byte `json:"certificate,omitempty"`
 }
@@ -198,6 +200,7 @@ func (o *office) addSignatures(ctx context.Context, s *Summary) error {
 	g := o.reader.Genesis()
 	signers, needed := election.Certifiers(&g.Rules, s.Document.Office)
 	s.Signers, s.Needed = append([]ledger.Origin{}, signers...), needed
+	s.ReadOnly = !records.Ended(o.reader).IsZero()
 	s.Signed, s.Differ = []ledger.Origin{}, []ledger.Origin{}
 	var entries []*ledger.Entry
 	for _, c := range o.tallies.Certifications(s.ID) {
@@ -236,6 +239,9 @@ func SummaryCertificate(ctx context.Context, e Reader, q BallotQuestion, p probl
 func (s *Summary) AsCertificate() (*Certificate, error) {
 	if err := s.refuseContradicted(); err != nil {
 		return nil, err
+	}
+	if !s.Certified() && s.ReadOnly {
+		return nil, ErrNeverCertified
 	}
 	if !s.Certified() {
 		return nil, problem.Refuse(problem.ClassFailure, "no-certificate", "officers have to sign the summary", "there is no certificate yet: %v",

@@ -69,7 +69,9 @@ func printSummary(a *cli.App, s *ballots.Summary) error {
 	for _, party := range s.Differ {
 		rows = append(rows, [2]string{"warning", s.Parties.Of(party) + " signed a different summary"})
 	}
-	if s.Needed > 0 {
+	if s.Needed > 0 && s.ReadOnly && !s.Certified() {
+		rows = append(rows, [2]string{"signatures", fmt.Sprintf("%d of %d; the parties have changed, so nobody can sign any more", len(s.Signed), s.Needed)})
+	} else if s.Needed > 0 {
 		rows = append(rows, [2]string{"signatures", fmt.Sprintf("%d; a certificate needs %d", len(s.Signed), s.Needed)})
 	}
 	return a.Buffered(func(w io.Writer) error { return terminal.Pairs(w, rows...) })

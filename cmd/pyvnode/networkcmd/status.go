@@ -139,6 +139,7 @@ func proposalRows(p *change.Proposal) (rows [][2]string) {
 	if add("loose end", p.LooseEnds...); len(p.LooseEnds) > 0 {
 		add("hint", "nobody can complete these after the change: do it first, or have the proposer run \"pyvnode network finish\"")
 	}
+	add("warning", p.Warnings...)
 	if p.Stalled {
 		add("stalled", p.Assembler+" is away; if it does not return, all others run \"pyvnode network finish --by PARTY\"")
 	}

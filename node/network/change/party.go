@@ -62,6 +62,8 @@ type Node interface {
 	OpenBallots(ctx context.Context, except []ledger.Origin) ([]string, error)
 	// LooseEnds describes the results and payments that nobody can complete after a handover.
 	LooseEnds(ctx context.Context) ([]string, error)
+	// UnsignedMinutes warns of the meetings whose minutes a sole party has not signed.
+	UnsignedMinutes(ctx context.Context) ([]string, error)
 	// FindBook resolves a book's title or ID, and approval thresholds for it.
 	FindBook(ctx context.Context, name string, above []string) (record.ContentID, []handover.Amount, error)
 	// BookChanges describes the effects of the terms on the roles of books.

@@ -152,6 +152,8 @@ func (n *simNode) OpenBallots(_ context.Context, except []ledger.Origin) (titles
 
 func (n *simNode) LooseEnds(context.Context) ([]string, error) { return n.sim.loose, nil }
 
+func (n *simNode) UnsignedMinutes(context.Context) ([]string, error) { return nil, nil }
+
 func (n *simNode) FindBook(context.Context, string, []string) (record.ContentID, []handover.Amount, error) {
 	return record.ContentID{}, nil, store.ErrNotFound
 }

@@ -79,6 +79,8 @@ type Proposal struct {
 	// LooseEnds cannot be completed after the change. The proposer must accept that with Finish.
 	LooseEnds []string `json:"loose_ends,omitempty"`
 	Outdated  []string `json:"outdated,omitempty"` // nodes that are not known to support handovers
+	// Warnings are like LooseEnds, but do not delay the change.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // BookChange describes how a proposal changes the roles of a book.
@@ -214,6 +216,9 @@ func (p *Party) describe(ctx context.Context, s *livehandover.State, of *handove
 		return d, nil
 	}
 	if d.Waiting, err = p.obstacles(ctx, s, of); err != nil {
+		return nil, err
+	}
+	if d.Warnings, err = p.o.Node.UnsignedMinutes(ctx); err != nil {
 		return nil, err
 	}
 	if finish := p.decided().Finish; finish.IsZero() || finish != of.ID {

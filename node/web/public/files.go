@@ -45,8 +45,14 @@ func (s *server) sendChain(x *web.Exchange) error {
 // errCountHidden reports that a file is unavailable until the tally is decrypted.
 var errCountHidden = &web.Refusal{Status: http.StatusNotFound, Reason: "count-not-open", Text: "error.secret"}
 
-// errNoCertificate says that too few parties have signed the result.
-var errNoCertificate = &web.Refusal{Status: http.StatusNotFound, Reason: "no-certificate", Text: "error.certificate"}
+// noCertificate reports that too few parties have signed the result.
+func noCertificate(s *ballots.BallotStatus) error {
+	text := "error.certificate"
+	if !s.Ended.IsZero() {
+		text = "error.never-certified"
+	}
+	return &web.Refusal{Status: http.StatusNotFound, Reason: "no-certificate", Text: text}
+}
 
 // sendElectionFile answers with the result, the certificate or a table of an election.
 func (s *server) sendElectionFile(x *web.Exchange) error {
@@ -97,7 +103,7 @@ func (s *server) sendElectionFile(x *web.Exchange) error {
 	case "certificate.json":
 		c, err := e.Certificate(x.Context(), ballots.BallotQuestion{Ballot: id}, nil)
 		if err != nil {
-			return errNoCertificate
+			return noCertificate(p.Status)
 		}
 		return x.SendFile(name, "application/json", c.Bytes)
 	}

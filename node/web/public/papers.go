@@ -86,7 +86,7 @@ func (s *server) paperOf(ctx context.Context, p *published.Published, name, link
 		paper.Page, page, data, certified = link, name, paper, paper.Certified
 	}
 	if name == Certificate && !certified {
-		return "", nil, errNoCertificate
+		return "", nil, noCertificate(p.Status)
 	}
 	return page, data, nil
 }
@@ -166,6 +166,9 @@ func Paper(ctx context.Context, e ballots.Reader, g *ledger.Genesis, q ballots.B
 	}
 	paper := newPaper(g, s, t)
 	if name == Certificate && !paper.Certified {
+		if !s.Ended.IsZero() {
+			return nil, ballots.ErrNeverCertified
+		}
 		return nil, problem.Refuse(problem.ClassFailure, "no-certificate", "officers of cosigners have to state the result",
 			"there is no certificate yet: %d of the %d cosigners that are needed stated this result", len(s.Signed(t)), s.Quorum).Try(problem.StateResult, t.Short())
 	}

@@ -31,6 +31,6 @@ func (d Minutes) Signed(party ledger.Origin) bool {
 
 // MaySign reports whether the user can still sign for this node's party.
 func (d Minutes) MaySign() bool {
-	return d.Officer && slices.Contains(d.Summary.Signers, d.Node) && !d.Signed(d.Node) &&
+	return d.Officer && !d.Summary.ReadOnly && slices.Contains(d.Summary.Signers, d.Node) && !d.Signed(d.Node) &&
 		d.Summary.Decryption != election.DecryptionContradicted
 }

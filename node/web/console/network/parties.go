@@ -199,6 +199,7 @@ func (h *Handlers) confirmProposal(x *web.Exchange, title string, act func(dryRu
 		if !p.Own {
 			step.Warnings = []string{x.Text("parties.phone", "Party", p.Proposer)}
 		}
+		step.Warnings = append(step.Warnings, p.Warnings...)
 		return site.ShowStep(x, step)
 	}
 	p, err = act(false)

@@ -324,7 +324,7 @@ func (v voteProgress) decrypt() *Task {
 }
 
 func (v voteProgress) sign() *Task {
-	if !v.Is("cosigner") || v.Contradicted() {
+	if !v.Is("cosigner") || v.Contradicted() || !v.Ended.IsZero() && !v.HasSigned() {
 		return nil
 	}
 	t := v.task("tasks.sign", stateOf(v.HasSigned(), v.Counted()), v.action("tasks.sign-do", "/do/result"))
