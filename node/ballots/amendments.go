@@ -21,6 +21,12 @@ func (d *BallotDraft) fullWording() string {
 	return election.WordingOf(d.Title, q.Text, q.Details, q.Amount != "")
 }
 
+// IsAmendment reports whether a motion amends another. Release 0.2.0 left no sign of that but a derived
+// number, such as 2a. Run-offs are numbered alike, but are never motions.
+func IsAmendment(rewords *election.Rewording, number string) bool {
+	return rewords != nil || strings.Trim(number, "0123456789") != ""
+}
+
 // adopted returns the amendment whose wording a motion has now, or nil.
 func (m *sitting) adopted(motion string) (amendment *BallotDraft) {
 	if d := m.proceedings.Adopted[motion]; d != nil {

@@ -114,7 +114,7 @@ func (d *description) addQuestion(item *election.ItemSummary, i int) {
 		decision.setEffect(q, outcome.Elected)
 		d.add("", "  %s", q.DescribeDecision(decision))
 	}
-	if item.Rewords != nil {
+	if q.Motion && IsAmendment(item.Rewords, item.Number) {
 		d.add("", "  the amendment is %s", outcome.Motion)
 	} else if q.Motion {
 		d.add("", "  the motion is %s", outcome.Motion)

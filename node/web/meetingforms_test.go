@@ -125,7 +125,9 @@ func TestShowOfHandsAndNamedMinutes(t *testing.T) {
 		s.submit(s.path+"/agenda/item", "title", title, "votes", "recorded", "save", "yes").Want(t, http.StatusSeeOther)
 	}
 	s.submit(s.path+"/do/open").Want(t, http.StatusSeeOther)
-	s.Post(s.officer, s.path+"/voter/M2/proxy", "holder", "Ana Lee", "sure", "yes").Want(t, http.StatusSeeOther)
+	s.Post(s.officer, s.path+"/voter/M2/proxy", "holder", "Ana Lee").Want(t, http.StatusOK, "Ana Lee holds the vote of Ben Roe")
+	appointed := s.Post(s.officer, s.path+"/voter/M2/proxy", "holder", "Ana Lee", "sure", "yes").Want(t, http.StatusSeeOther)
+	s.Get(s.officer, appointed.Header.Get("Location")).Want(t, http.StatusOK, "Give it only to the proxy")
 	members, err := s.meetings.Attendees(t.Context(), ballots.AttendeesQuestion{Meeting: s.id}, nil)
 	nodetest.Must(t, err)
 	ana := members[slices.IndexFunc(members, func(a ballots.Attendee) bool { return a.Holds > 0 })]
@@ -135,6 +137,8 @@ func TestShowOfHandsAndNamedMinutes(t *testing.T) {
 	press := func(item int, action string, more ...string) webtest.Answer {
 		return s.Post(s.officer, s.path+"/chair", append(more, "item", items[item].ID, "action", action)...)
 	}
+	press(0, "announce").Want(t, http.StatusSeeOther)
+	s.WaitFor(s.officer, s.path+"/chair", "Changed since it was announced?")
 	press(0, "hands").Want(t, http.StatusSeeOther)
 	press(0, "close", "result", "carried").Want(t, http.StatusSeeOther)
 	s.WaitFor(s.officer, s.path+"/chair", "Declared by the chair")
@@ -162,4 +166,11 @@ func TestShowOfHandsAndNamedMinutes(t *testing.T) {
 	if page := public.Get(public.Browser(), "/en"+s.path+"/minutes").Want(t, http.StatusOK, "Boats"); strings.Contains(page.Text, "Ana Lee") {
 		t.Error("the public minutes have a name")
 	}
+}
+
+func TestCardsPageExplainsMissingCodes(t *testing.T) {
+	t.Parallel()
+	s := newMeetingSite(t)
+	s.Confirm(s.officer, s.path+"/cards/remove")
+	s.Get(s.officer, s.path+"/cards").Want(t, http.StatusOK, "backups never include them")
 }

@@ -307,7 +307,7 @@ func eventsText(t count.Tally) string {
 }
 
 func motionKind(t *ballots.Tally) string {
-	if t.Definition.Rewords != nil {
+	if ballots.IsAmendment(t.Definition.Rewords, t.Definition.Number) {
 		return "amendment"
 	}
 	return "motion"

@@ -42,7 +42,11 @@ the pending proposals and what each one still needs. The node must be running.`,
 func printChangeStatus(w io.Writer, s *change.Status) error {
 	blocks := [][][2]string{{{"first network", s.First.String()}, {"state", string(s.State)}}}
 	for _, warning := range s.Warnings {
-		blocks[0] = append(blocks[0], [2]string{"warning", warning.Message}, [2]string{"hint", problem.Commands(cli.CommandOf).Hint(warning.Hint, warning.ToDo)})
+		hint := problem.Commands(cli.CommandOf).Hint(warning.Hint, warning.ToDo)
+		if warning.ToDo != nil && warning.ToDo.Task == problem.ShowChange { // that is this command
+			hint = warning.Hint + " (details below)"
+		}
+		blocks[0] = append(blocks[0], [2]string{"warning", warning.Message}, [2]string{"hint", hint})
 	}
 	for _, period := range s.History {
 		rows := [][2]string{{"network", period.Network.String()}}

@@ -24,6 +24,14 @@ var ended = map[RefusalReason]string{
 	RefusedSecrecy:   "the card is for a secret ballot, and an amendment has made the votes less secret",
 }
 
+// RefuseEnded explains why a card can no longer vote in a ballot.
+func RefuseEnded(d *election.Definition, reason RefusalReason) *Refusal {
+	if reason == RefusedClosed && d.Item != nil {
+		return refuse(reason, "voting on this item was closed or stopped; keep the card for any further vote of the meeting")
+	}
+	return refuse(reason, "%s", cmp.Or(ended[reason], "this card can no longer vote"))
+}
+
 // refuseUseless refuses a new statement that could not count and would only fill the ledger. This
 // includes a reused number, because two votes with one number annul each other.
 func (b *ballot) refuseUseless(st *election.Statement, h *Held) *Refusal {
@@ -34,7 +42,7 @@ func (b *ballot) refuseUseless(st *election.Statement, h *Held) *Refusal {
 	case st.Action == election.ActionWithdraw && b.definition.InMeeting():
 		return refuse(RefusedMalformed, "a card cannot be withdrawn in a meeting: take the vote back, or leave")
 	case h.Ended != "":
-		return refuse(h.Ended, "%s", cmp.Or(ended[h.Ended], string(h.Ended)))
+		return RefuseEnded(b.definition, h.Ended)
 	case votes && b.open == nil:
 		return refuse(RefusedBeforeOpen, "the ballot is not open yet")
 	case votes && h.Spent:

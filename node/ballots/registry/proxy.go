@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"regexp"
 	"slices"
+	"strings"
 
 	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
@@ -114,6 +116,34 @@ func (r *Registry) sayProxies(ctx context.Context, b *ballots.BallotStatus, all 
 	for i := range all {
 		v := &all[i]
 		v.Holder, v.Holds = names[holders[v.VoterID]], slices.Sorted(slices.Values(holds[v.VoterID]))
+	}
+	return nil
+}
+
+// randomVoterID matches a generated voter ID in the description of an act.
+var randomVoterID = regexp.MustCompile(`voter [0-9a-f-]{36}`)
+
+// NameVoters replaces the generated voter IDs in a plan's changes and warnings by names, where the
+// vault has them.
+func (r *Registry) NameVoters(ctx context.Context, plan *ballots.Acted) error {
+	mentioned := randomVoterID.FindAllString(strings.Join(slices.Concat(plan.Changes, plan.Warnings), "\n"), -1)
+	if len(mentioned) == 0 {
+		return nil
+	}
+	var pairs []string
+	err := r.EachVoter(ctx, OfVoters{Ballot: plan.Ballot.ID.String()}, nil, func(v *NamedVoter) {
+		if id := "voter " + v.VoterID; v.Person != nil && v.Person.Name != "" && slices.Contains(mentioned, id) {
+			pairs = append(pairs, id, v.Person.Name)
+		}
+	})
+	if err != nil {
+		return err
+	}
+	names := strings.NewReplacer(pairs...)
+	for _, lines := range [][]string{plan.Changes, plan.Warnings} {
+		for i := range lines {
+			lines[i] = names.Replace(lines[i])
+		}
 	}
 	return nil
 }

@@ -7,7 +7,6 @@ package motions
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/election"
@@ -63,7 +62,7 @@ func stateOf(t *ballots.Tally, question int) books.MotionState {
 		return books.MotionRejected
 	case t.Decryption == election.DecryptionContradicted:
 		return books.MotionContradicted
-	case t.Definition.Rewords != nil, t.Item != nil && isAmendment(t.Item.Number):
+	case t.Item != nil && ballots.IsAmendment(t.Definition.Rewords, t.Item.Number):
 		return books.MotionAmendment
 	case t.Item != nil && t.Phase == election.PhaseClosed && !t.Item.Attendance.QuorumMet:
 		return books.MotionNoQuorum
@@ -74,10 +73,6 @@ func stateOf(t *ballots.Tally, question int) books.MotionState {
 	}
 	return books.MotionRejected
 }
-
-// isAmendment reports whether a motion's number derives from another, as 2a does. Release 0.2.0 left no
-// other sign of an amendment, and run-offs, which are numbered alike, are never motions.
-func isAmendment(number string) bool { return strings.Trim(number, "0123456789") != "" }
 
 // maxOffered is the number of meetings and closed ballots that [Finder.Carried] counts.
 const maxOffered = 50

@@ -87,11 +87,11 @@ func TestElectionPagesEscapeInputAndKeepVotersPrivate(t *testing.T) {
 	webtest.CheckPage(t, made, s.Get(c, made).Want(t, http.StatusOK, "The new card is ready").Text)
 	s.Post(c, ballot+"/cards/print", "voter", name).Want(t, http.StatusOK, "Zephyrine")
 	s.Post(c, ballot+"/voter/"+regOf("Ben")+"/proxy", "holder", "Nobody").Want(t, http.StatusNotFound)
-	confirm(ballot+"/voter/"+regOf("Ben")+"/proxy", "holds the vote of voter", "holder", "Carla")
+	confirm(ballot+"/voter/"+regOf("Ben")+"/proxy", "Carla holds the vote of Ben", "holder", "Carla")
 	s.Get(c, ballot+"/voter/"+regOf("Ben")).Want(t, http.StatusOK, "<dt>Proxy", "Carla</bdi>")
 	s.Get(c, ballot+"/voter/"+regOf("Carla")).Want(t, http.StatusOK, "Also votes for", "Ben</bdi>")
 	s.Get(c, ballot).Want(t, http.StatusOK, "Voting by proxy")
-	confirm(ballot+"/voter/"+regOf("Ben")+"/proxy", "does not hold the vote of voter")
+	confirm(ballot+"/voter/"+regOf("Ben")+"/proxy", "Carla does not hold the vote of Ben")
 	s.Post(c, ballot+"/move", "voter", regOf("Dana")).Want(t, http.StatusOK, "1 member is selected.")
 	s.Post(c, ballot+"/move", "from", "card", "to", "nowhere").Want(t, http.StatusOK, "The ballot has no desk")
 	for _, to := range []string{"card", "Desk"} {

@@ -27,6 +27,11 @@ func Asked(d *ballots.BallotDraft, weights bool) (all []Question) {
 	return all
 }
 
+// IsAmendment reports whether the question amends a motion.
+func (q Question) IsAmendment() bool {
+	return q.Motion && ballots.IsAmendment(q.Ballot.Rewords, q.Ballot.Number)
+}
+
 // Wording returns the question's details or, for an amendment, its changes to the motion. Invisible
 // characters are escaped, except for line breaks.
 func (q Question) Wording() []Passage {

@@ -3,6 +3,8 @@ package published
 import (
 	"strings"
 	"testing"
+
+	"pyvnode/node/ballots"
 )
 
 func TestDiffWords(t *testing.T) {
@@ -29,6 +31,20 @@ func TestDiffWords(t *testing.T) {
 		}
 		if got != c.want {
 			t.Errorf("got %q, want %q", got, c.want)
+		}
+	}
+}
+
+// Release 0.2.0 marked an amendment only by its number.
+func TestAmendmentWithoutRewording(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		number       string
+		motion, want bool
+	}{{"2a", true, true}, {"2", true, false}, {"", true, false}, {"2a", false, false}} {
+		d := &ballots.BallotDraft{Number: c.number, Questions: []ballots.DraftQuestion{{Motion: c.motion}}}
+		if got := Asked(d, false)[0].IsAmendment(); got != c.want {
+			t.Errorf("%+v: IsAmendment() = %v", c, got)
 		}
 	}
 }

@@ -103,6 +103,9 @@ func (h *Handlers) giveProxy(x *web.Exchange) error {
 			return err
 		}
 		if of.DryRun {
+			if err := r.NameVoters(x.Context(), done); err != nil {
+				return err
+			}
 			return site.ShowStep(x, site.Step{Do: do, Who: r.NameOf(done), Of: b.Title, Back: back, Kept: true, Changes: done.Changes, Warnings: done.Warnings})
 		}
 		return x.Redirect("/elections/" + b.ID.String() + "/voter/" + done.Reg)
@@ -127,6 +130,9 @@ func (h *Handlers) reissue(x *web.Exchange, r *registry.Registry, of registry.Re
 		return err
 	}
 	if of.DryRun {
+		if err := r.NameVoters(x.Context(), done); err != nil {
+			return err
+		}
 		return site.ShowStep(x, h.describeNewCard(x, r, done, site.Step{Do: do, Back: "/elections/" + of.Ballot + "/voter/" + of.Voter}))
 	}
 	return x.Redirect("/elections/" + of.Ballot + "/voter/" + url.PathEscape(done.Voter) + "?card=new")
