@@ -251,6 +251,9 @@ func (r *Running) restore(ctx context.Context, from string, alone bool, how back
 	return nil
 }
 
+// RestorePending reports whether a data directory holds a staged restore for [Settle] to put in place.
+func RestorePending(dir string) bool { return exists(filepath.Join(dir, restoringDir)) }
+
 // settleRestored moves a staged restore into the data directory. It resumes after an interruption.
 func settleRestored(ctx context.Context, dir string, log *slog.Logger) error {
 	making := filepath.Join(dir, restoringDir)

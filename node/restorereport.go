@@ -107,13 +107,25 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 		report.Add(store.LedgerDir, "the unfinished ballots could not be listed: %v", err)
 		return report
 	}
+	voting := s.unopened // cards are handed out before a ballot opens
 	for _, b := range s.Unfinished {
 		if b.Ended == (ledger.Hash{}) {
+			voting = true
 			report.Add(store.LedgerDir, "the ballot %q was unfinished, and may lack later votes", b.Title)
 		}
 	}
+	switch {
+	case voting && o.Alone:
+		report.Add(store.LedgerDir, outdatedRolls)
+	case voting:
+		report.Add(store.LedgerDir, "all of this applies only if no other node returns the later records: "+outdatedRolls)
+	}
 	return report
 }
+
+const outdatedRolls = "cards that were cancelled after the backup work again, and cards made after it do not. " +
+	"Before voting continues, repeat later card replacements, proxies, check-ins, and additions and removals of voters. " +
+	"Members who voted after the backup must vote again, even if voting had closed"
 
 // caughtUpCheck is the interval at which a restored node looks whether it has caught up.
 const caughtUpCheck = 250 * time.Millisecond
@@ -157,11 +169,23 @@ func commitmentsBetween(ctx context.Context, r *records.Reader, from, to time.Ti
 				continue
 			}
 			if commits := commitmentsOf(e); len(commits) > 0 {
-				all = append(all, health.LostName{Kind: e.Header.Kind, Record: e.Header.RecordUUID, Commits: commits})
+				all = append(all, lostName(e, commits))
 			}
 		}
 	}
 	return all, nil
+}
+
+// lostName describes an entry for the report, by its book and reference if it is a transaction.
+func lostName(e *ledger.Entry, commits []ledger.Hash) health.LostName {
+	name := health.LostName{Kind: e.Header.Kind, Record: e.Header.RecordUUID, Commits: commits}
+	if parsed, err := record.Parse(e.Record); err == nil && name.Kind == book.Kind {
+		event := book.Decode(name.Kind, parsed)
+		if t, ok := event.Body.(*book.Transaction); ok && event.Action == book.ActionPost {
+			name.Book, name.Ref = event.Book.String(), t.Ref
+		}
+	}
+	return name
 }
 
 // commitmentsOf returns the commitments of a book's record, or of a voter's registration.

@@ -139,13 +139,13 @@ var storeTable = []Store{
 	{
 		Path: vault.Dir + "/outbox*", Scope: ScopeChain, Backup: BackupNever, Private: true,
 		Contents: "sent and queued email, encrypted",
-		Loss:     "the record of sent and queued email is lost: the links that were sent still work, but letters may be sent twice",
+		Loss:     "the record of sent and queued email is lost: that cancels no voting link, but letters may be sent twice",
 	},
 	{
 		Path: vault.Dir + "/codes*", Scope: ScopeChain, Backup: BackupNever, Dir: true, Private: true,
 		Erase:    privacy.FromCards,
 		Contents: "the codes of voting cards made in the console, encrypted",
-		Loss:     "the stored codes are lost: cards that were handed out still work, but the others must be replaced",
+		Loss:     "the stored codes are lost, so cards cannot be printed again: replace those that were not handed out",
 	},
 	{
 		Path: vault.ImportPattern, Scope: ScopeTemporary, Backup: BackupNever, Dir: true, Private: true,

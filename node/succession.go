@@ -110,6 +110,8 @@ type Succession struct {
 	Predecessor ledger.Predecessor
 	// Unfinished lists the ballots that are open, or closed but not yet decrypted.
 	Unfinished []ballots.ListedBallot
+
+	unopened bool // a ballot has yet to open
 }
 
 // ReadSuccession describes the network in a data directory.
@@ -131,6 +133,9 @@ func (n *Node) succession(ctx context.Context, e ballots.Reader) (*Succession, e
 	return &Succession{
 		Old:         n.Genesis(),
 		Predecessor: ledger.Predecessor{Network: held.Network, Digest: held.Digest},
+		unopened: slices.ContainsFunc(all, func(b ballots.ListedBallot) bool {
+			return b.Official && b.Phase == election.PhaseDefined && b.Ended.IsZero()
+		}),
 		Unfinished: slices.DeleteFunc(all, func(b ballots.ListedBallot) bool {
 			// A ballot that never opened has no votes to lose.
 			return !b.Official || b.Phase == election.PhaseDefined || b.Phase == election.PhaseClosed && !b.Hidden

@@ -67,15 +67,19 @@ func newHeadCheck(n *Network) *headCheck {
 	return s
 }
 
-// nobodyToAsk reports whether no other node can be expected to hold this node's log. A party that
+// nobodyToAsk reports whether no other node can be expected to hold this node's log. A restored node
+// cannot tell, because others may have joined after the backup.
+func (s *headCheck) nobodyToAsk() bool { return s.knowsNoPeer() && !s.n.o.Restored }
+
+// knowsNoPeer reports whether the network is closed and has no peer whose vote counts. A party that
 // has left stays in the peer list, but may never run again.
-func (s *headCheck) nobodyToAsk() bool {
+func (s *headCheck) knowsNoPeer() bool {
 	for id := range s.others {
 		if !s.hasLeft(id) {
 			return false
 		}
 	}
-	return !s.n.genesis.Open && !s.n.o.Restored
+	return !s.n.genesis.Open
 }
 
 // hasLeft reports whether a peer was a party of an earlier network, and is none of this one.
@@ -95,10 +99,14 @@ func (s *headCheck) hasLeft(id peer.ID) bool {
 func (s *headCheck) wait() {
 	clear(s.knows)
 	s.stage = SigningWaiting
+	if s.n.o.Restored && s.confirmable() {
+		s.why = "it was restored from a backup, and cannot tell whether another node has newer records"
+		return
+	}
 	s.why = fmt.Sprintf("waiting for %d of the members, cosigners or configured peers to report which entries of this node's log they hold; "+
 		"a peer that holds none of a non-empty log counts only as part of a majority", s.wanted)
 	if s.n.o.Restored {
-		s.why += ". This directory was restored: only if no other node ever had the ledger, the setting alone lets it sign without asking"
+		s.why += `. This directory was restored: only if no other node ever had the ledger, start it once with the setting "alone"`
 	}
 	if len(s.n.configured) == 0 {
 		s.why += ". No peer is configured: list other nodes in bootstrap.json, unless they find this one"
@@ -127,19 +135,23 @@ func (n *Network) ConfirmOnlyCopy() error {
 	s := n.headCheck
 	s.mu.Lock()
 	s.followOwnLog()
-	if s.confirmable() {
+	confirmed := s.confirmable()
+	if confirmed {
 		s.stage = SigningReady
 		s.why = ""
 		n.log.Warn("signing without an answer from peers: the operator confirmed that this is the only copy of the node")
 	}
 	s.mu.Unlock()
+	if confirmed && n.o.Confirmed != nil {
+		n.o.Confirmed()
+	}
 	return n.MaySign()
 }
 
 // confirmable reports whether the node waits for peers without any sign that its log is outdated.
-// The caller holds mu.
+// A restore is such a sign, unless there is no peer to wait for. The caller holds mu.
 func (s *headCheck) confirmable() bool {
-	return s.stage == SigningWaiting && !s.n.o.Restored && s.returned == 0
+	return s.stage == SigningWaiting && s.returned == 0 && (!s.n.o.Restored || s.knowsNoPeer())
 }
 
 // check returns the reason why this node may not sign, or nil. Any stored evidence against its log

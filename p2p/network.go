@@ -490,6 +490,7 @@ func (n *Network) Overview() Overview {
 		s.SigningWhy = err.Why
 		s.Confirmable = err.Confirmable
 	}
+	s.Restored = n.o.Restored
 	s.Twin = n.twin.seenBy()
 	s.Received = n.received.load()
 	s.Absent = len(n.absent())

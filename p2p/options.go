@@ -65,10 +65,11 @@ type Options struct {
 	// entry of its own log.
 	Alone bool
 	// Restored indicates that the ledger was restored from a backup and no peer has confirmed it
-	// since. The node then refuses to sign even if it has no peers to ask, unless Alone is set.
+	// since. The node then refuses to sign even if it has no peers to ask, unless Alone is set or
+	// the operator calls [Network.ConfirmOnlyCopy].
 	Restored bool
-	// Confirmed, if not nil, is called when peers have confirmed the head of this node's log and it
-	// may sign.
+	// Confirmed, if not nil, is called when peers or the operator have confirmed the head of this
+	// node's log and it may sign.
 	Confirmed func()
 	// Confirmations is the number of members or configured peers that must report their head of
 	// this node's log before it signs. Zero means 1.

@@ -100,6 +100,7 @@ type Overview struct {
 	Signing     SigningState `json:"signing"`
 	SigningWhy  string       `json:"signing_why"`           // human-readable explanation of Signing, with advice
 	Confirmable bool         `json:"confirmable,omitempty"` // the node would sign if its operator confirmed that it is the only copy
+	Restored    bool         `json:"restored,omitempty"`    // the node started from a restored ledger whose head nobody had confirmed
 	Twin        peer.ID      `json:"twin,omitempty"`        // a peer that reports a second node with this node's key; empty if none
 	TooOld      []peer.ID    `json:"too_old,omitempty"`     // neighbours that are ignored until they are upgraded
 	TooNew      []peer.ID    `json:"too_new,omitempty"`     // neighbours that are ignored until this node is upgraded

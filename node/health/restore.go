@@ -56,6 +56,9 @@ type LostName struct {
 	Kind    string        `json:"kind"`
 	Record  uuid.UUID     `json:"record"`
 	Commits []ledger.Hash `json:"commits"`
+	// Book and Ref identify the record if it is a transaction.
+	Book string `json:"book,omitempty"`
+	Ref  string `json:"ref,omitempty"`
 }
 
 // ReadRestoreReport returns the open report of a data directory, or nil.
@@ -158,7 +161,8 @@ func RestoreWarnings(data string) []Warning {
 	return []Warning{w, {
 		Reason:  "restored-names",
 		Message: r.NamesMessage(),
-		Hint:    "unlock the vault to check, and enter them again; the report (" + RestoreFile + ") lists the records",
-		ToDo:    w.ToDo,
+		Hint: "unlock the vault to check, and enter them again, donors in the book's table of donors: " +
+			"importing a statement again does not restore names. The report (" + RestoreFile + ") lists the records",
+		ToDo: w.ToDo,
 	}}
 }

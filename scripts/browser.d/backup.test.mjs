@@ -1,4 +1,5 @@
 // Daily backups from the console: testing one, a failure on the home page, and the report of a restore.
+import assert from "node:assert/strict";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -49,13 +50,21 @@ test("a daily backup is tested, fails loudly, and restores with a report", async
   await page.locator("#dir").fill(disk);
   await page.locator("#secret").fill(key);
   await page.getByLabel("Number of the backup").fill("1");
-  await page.getByLabel("No other organisation").check();
   await looked(page, "restore-older");
   await page.getByRole("button", { name: "Restore the backup" }).click();
   await page.getByLabel("Password").fill(password, { timeout: 60_000 });
   await page.getByLabel("Name").fill("ana");
   await page.getByRole("button", { name: "Log in" }).click();
   await page.getByRole("navigation", { name: "Pages" }).waitFor();
+  assert.ok((await fresh.json("status")).backups.every, "daily backups resume without a restart");
+
+  // The form did not say that nobody else has a copy, so the home page asks.
+  await page.goto(fresh.ready.web);
+  await page.locator("main a[href$='only-copy']").click();
+  await page.getByLabel("No other organisation").check();
+  await looked(page, "restore-confirm");
+  await page.getByRole("button", { name: "Start working" }).click();
+  await page.getByText("You can work now.").waitFor();
   await page.goto(fresh.ready.web);
   await page.getByRole("link", { name: "Read the report" }).click();
   await page.getByRole("button", { name: "Dismiss this report" }).waitFor();

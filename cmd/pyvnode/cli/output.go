@@ -50,8 +50,8 @@ func (a *App) PrintReport(f *ReportFlags, answer Report) error {
 			return terminal.PrintJSON(w, answer)
 		}
 		page := answer.Page()
-		if f.As == "csv" {
-			a.WarnBesideFile(page.Warnings)
+		if f.As == "csv" || f.As == "html" && len(page.Sheets) > 0 {
+			a.WarnBesideFile(caveats(page))
 		}
 		return forms[f.As](page, w)
 	}
@@ -59,6 +59,21 @@ func (a *App) PrintReport(f *ReportFlags, answer Report) error {
 		return a.Buffered(write)
 	}
 	return a.WriteFile(f, write)
+}
+
+// caveats returns a page's warnings, and the lines of its heading that say that the table is
+// incomplete or doubtful. A spreadsheet or a set of letters shows neither.
+func caveats(p *paper.Page) []string {
+	all := slices.Clone(p.Warnings)
+	for _, fact := range p.About {
+		switch label, text := fact[0], fact[1]; label {
+		case "warning":
+			all = append(all, text)
+		case "left out", "to check":
+			all = append(all, label+": "+text)
+		}
+	}
+	return all
 }
 
 // WarnBesideFile prints warnings to standard error, for a format that has no place for them.

@@ -15,16 +15,19 @@ const onlyCopyRisk = `If another copy of this node has written since this one la
 the other parties reject its key for good. Do not confirm on a replaced computer, in a copied data
 directory or after rolling back a disk. New records exist only here until another node is back.`
 
+const restoredRisk = `After a restore, confirm only if no other node ever had the ledger, not even a reader or a party that
+joined after the backup. Otherwise writing here forks the node's log, which is then frozen for good.`
+
 func newConfirmOnlyCopyCmd(a *cli.App) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
 		Use:   "confirm-only-copy",
 		Short: "Let the running node write while all other parties are offline",
 		Long: `After a start, a node writes nothing until a peer has confirmed that its log is up to date. This command
-ends the wait, until the next start. A node that was restored from a backup keeps waiting. On a terminal
+ends the wait, until the next start. A restored node keeps waiting if it knows of any peer. On a terminal
 the command asks first.
 
-` + onlyCopyRisk,
+` + onlyCopyRisk + "\n\n" + restoredRisk,
 		Example: `  pyvnode confirm-only-copy`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -35,7 +38,11 @@ the command asks first.
 					return err
 				}
 				if s.Confirmable {
-					a.Talk("%s", strings.ReplaceAll(onlyCopyRisk, "\n", " "))
+					risk := onlyCopyRisk
+					if s.Restored {
+						risk = restoredRisk
+					}
+					a.Talk("%s", strings.ReplaceAll(risk, "\n", " "))
 					if !yes && !a.JSON() && terminal.IsTerminal(a.Stdin) && terminal.IsTerminal(a.Stderr) {
 						if sure, err := a.Asker().Yes(ctx, "Is this the only copy of the node?"); err != nil || !sure {
 							return err

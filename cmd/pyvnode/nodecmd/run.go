@@ -73,8 +73,16 @@ func runNode(ctx context.Context, a *cli.App, f runFlags, load func() (*settings
 	watch := &syncWatch{stop: f.untilSynced, pending: f.untilSynced || node.SyncPending(a.Config.Data())}
 	p := a.Progress("computing this node's proof of work", "hashes", 0)
 	options := func() (node.RunOptions, error) {
+		restoring := node.RestorePending(a.Config.Data())
 		if err := node.Settle(ctx, a.Config.Data(), a.Log); err != nil {
 			return node.RunOptions{}, err
+		}
+		if restoring { // the backup's settings have only now been put in place
+			c, err := load()
+			if err != nil {
+				return node.RunOptions{}, err
+			}
+			a.Config = c
 		}
 		o, err := node.RunOptionsOf(a.Config, a.Log, a.Levels)
 		o.Version, o.Commands = a.Version, cli.CommandOf

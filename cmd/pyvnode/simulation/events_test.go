@@ -68,6 +68,7 @@ var events = []event{
 	{"backup", 4, plugged, (*world).backUp, nil},
 	{"purge", 1, intact | upgraded | plugged, (*world).purge, nil},
 	{"restore", 3, upgraded, (*world).restore, nil},
+	{"restore", 0, upgraded, (*world).restore, [][]string{{"confirm"}}},
 	{"repair", 2, upgraded, (*world).repair, nil},
 	{"unplug", 1, upgraded, (*world).unplug, nil},
 	{"replug", 1, plugged, func(*world, []string) {}, nil},

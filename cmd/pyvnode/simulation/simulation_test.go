@@ -39,7 +39,7 @@ var fixedSequences = map[string]string{
 	"lost key":        "attach:0 erase-vote vote recover restore recover",
 	"links":           "symlink:vault symlink:identity.pem gift backup damage-backup:0:corrupt",
 	"missing disk":    "unplug rotate-key next-day replug next-day",
-	"lost votes":      "open vote backup vote setting user:0 restore vote crash close",
+	"lost votes":      "open vote backup vote setting user:0 restore:confirm vote crash close",
 	"lost names":      "add-party backup gift restore stop-partner restart gift",
 	"emailed cards":   "cards:hang-up move:0:list move:1:card crash deliver backup restore move:2:list cards:policy",
 	"upgrade outbox":  "cards:limit upgrade move:0:list",

@@ -91,17 +91,25 @@ func (w *world) freshDisk() *machine {
 }
 
 // restore replaces the office's computer. Every fact must come back, or be reported as lost.
-func (w *world) restore([]string) {
+// With an argument, a sole party confirms only afterwards that it has the only copy.
+func (w *world) restore(args []string) {
 	w.replug()
 	w.catchUpBackup()
 	w.office.kill()
 	w.office.data = w.freshDisk().data
 	w.damaged = nil
 	alone := len(w.partners) == 0
-	w.office.run("restore", w.backupDir(), "--identity", "backup.key", fmt.Sprint("--alone=", alone))
+	confirms := alone && len(args) > 0
+	w.office.run("restore", w.backupDir(), "--identity", "backup.key", fmt.Sprint("--alone=", alone && !confirms))
 	w.checkRestored(w.office.observe())
 	w.snapshot = w.copyOf(w.office.data)
 
+	if confirms {
+		w.office.startNode()
+		require(w.office.status().Signing == "waiting", "a restored node writes without asking")
+		w.office.run("confirm-only-copy")
+		w.office.stop() // the answer must outlast a restart
+	}
 	if !alone && len(w.online()) == 0 {
 		w.office.startNode()
 		_, err := w.office.try("confirm-only-copy")
@@ -125,6 +133,8 @@ func (w *world) restore([]string) {
 		}
 		for _, title := range got.ids(kindBallot) {
 			require(got[fact{kindBallot, title}] != "open" || got[fact{kindGap, title}] != "", "%s does not warn of lost votes", title)
+			require(!alone || got[fact{kindBallot, title}] != "open" || strings.Contains(fmt.Sprint(s.Warnings), "card replacements"),
+				"the report does not say what to repeat in %s: %v", title, s.Warnings)
 		}
 	})
 	w.adopt(got)

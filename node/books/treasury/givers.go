@@ -94,7 +94,7 @@ func (g *Givers) PageIn(w paper.Words) *paper.Page {
 	p := &paper.Page{Logo: []byte(g.head.Logo), Title: "Statements for donors of " + g.Title, About: [][2]string{{"period", g.Days.In(w)}, {"donors", strconv.Itoa(len(g.Givers))}}}
 	p.About = append(p.About, books.OrganisationFacts(g.BookName)...)
 	if g.Unnamed > 0 {
-		p.About = append(p.About, [2]string{"unnamed", problem.Plural(g.Unnamed, "gift", "gifts") + " of donors whom nobody knows"})
+		p.About = append(p.About, [2]string{"left out", problem.Plural(g.Unnamed, "gift", "gifts") + " without a donor's name"})
 	}
 	for _, heading := range donorHeadings {
 		p.Heads = append(p.Heads, paper.Head{Name: heading, Spare: heading != donorHeadings[0]})

@@ -86,11 +86,12 @@ func TestRestoreReportIsShownUntilDismissed(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	report := health.RestoreReport{Generation: 1, Losses: []health.Loss{{Message: "the cards are lost"}}}
+	report.Names = []health.LostName{{Book: "b00c", Ref: "gift-7"}}
 	nodetest.Must(t, report.Write(s.Dir))
 	admin := s.Login("anna", s.AddUser("anna", users.Administrator))
 
 	s.WaitFor(admin, "/", "Read the report")
-	webtest.CheckPage(t, "/backup/report", s.Get(admin, "/backup/report").Want(t, http.StatusOK, "cards are lost").Text)
+	webtest.CheckPage(t, "/backup/report", s.Get(admin, "/backup/report").Want(t, http.StatusOK, "cards are lost", "/books/b00c/entry?ref=gift-7").Text)
 	s.Post(s.Officer("olga", users.Officer), "/backup/report").Want(t, http.StatusForbidden)
 	s.Post(admin, "/backup/report").Want(t, http.StatusSeeOther)
 	s.Get(admin, "/backup/report").Want(t, http.StatusSeeOther)

@@ -4,6 +4,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node/access/readers"
 	"pyvnode/node/access/users"
+	"pyvnode/node/health"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
@@ -29,6 +30,7 @@ type observersData struct {
 	Own       ledger.Origin
 	MayChange bool
 	Refused   bool // by a party
+	Suspended []health.Warning
 }
 
 func (h *Handlers) showObservers(x *web.Exchange) error { return h.showObserversWith(x, nil) }
@@ -42,6 +44,7 @@ func (h *Handlers) showObserversWith(x *web.Exchange, form *web.Form) error {
 	return x.ShowPageAs(form.Status(), "observers", observersData{
 		Form: form, Genesis: h.Reader().Genesis(), Observers: s.Observers(), Own: own,
 		MayChange: x.HasRole(users.Admin) && s.IsParty(own), Refused: len(h.Node.Status().RefusedBy) > 0,
+		Suspended: health.SuspendedWarnings(h.Data),
 	})
 }
 

@@ -18,11 +18,11 @@ func (h *Handlers) onlyCopyRoutes() []web.Route {
 }
 
 // onlyCopyData is the data of the page "onlycopy".
-type onlyCopyData struct{ Ready, Confirmable bool }
+type onlyCopyData struct{ Ready, Confirmable, Restored bool }
 
 func (h *Handlers) showOnlyCopy(x *web.Exchange) error {
 	s := h.Node.Status()
-	return x.ShowPage("onlycopy", onlyCopyData{Ready: s.Signing == p2p.SigningReady, Confirmable: s.Confirmable})
+	return x.ShowPage("onlycopy", onlyCopyData{Ready: s.Signing == p2p.SigningReady, Confirmable: s.Confirmable, Restored: s.Restored})
 }
 
 func (h *Handlers) confirmOnlyCopy(x *web.Exchange) error {
