@@ -138,6 +138,29 @@ func (r *parser) raiseSigns(d *direction) error {
 	return nil
 }
 
+// askContradictedSide asks about a file whose only amounts are taken as money in, or as money out,
+// although another column marks both debits and credits.
+func (r *parser) askContradictedSide(d *direction) error {
+	amounts := slices.Concat(r.indexes(In), r.indexes(Out))
+	if len(amounts) != 1 || r.has(Amount) || r.proven {
+		return nil
+	}
+	rows := r.moving((*row).hasAmount)
+	for _, i := range slices.Concat(r.indexes(Direction), r.indexes(Type), r.indexes("")) {
+		words := wordsIn(rows, i)
+		if debits, _, credits := countSides(words); r.columns[i] != Direction && (debits == 0 || credits == 0) {
+			continue
+		}
+		for _, of := range rows {
+			if mark := shown(of.at(i)); int64(words[word(mark)])*of.moved(d) < 0 {
+				return r.ask(fmt.Sprintf("line %d is read as %s, but is marked %q: does that tell money in from money out?", of.line, r.asset.Text(of.moved(d)), mark),
+					Choice{"yes", r.mapped(amounts[0], Amount).With(r.mapped(i, Direction))}, Choice{"no", r.mapped(i, Ignore)})
+			}
+		}
+	}
+	return nil
+}
+
 // blankWord stands for an empty cell in [Mapping.Out].
 const blankWord = "blank"
 

@@ -305,7 +305,7 @@ func (r *parser) askAmounts(sample []*row, money []int) error {
 	}
 	var choices []Choice
 	for _, i := range filled(example) {
-		if r.count(sample, i, isSigned) > 0 {
+		if r.count(sample, i, isSigned) > 0 || r.has(Direction) {
 			choices = append(choices, r.columnChoice(example, i, Amount))
 			continue
 		}

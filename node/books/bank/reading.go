@@ -68,7 +68,7 @@ func (r *parser) chooseReading() (*reading, error) {
 	case differ(func(other reading) bool { return other.feeIncluded != how.feeIncluded }) && !r.confirmed(Fee):
 		return nil, r.askFee(fees[0])
 	}
-	return how, cmp.Or(r.askStatus(checks > 0), r.raiseSigns(&how.direction))
+	return how, cmp.Or(r.askStatus(checks > 0), r.askContradictedSide(&how.direction), r.raiseSigns(&how.direction))
 }
 
 // varied returns changed copies of the readings.

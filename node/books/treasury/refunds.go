@@ -128,6 +128,9 @@ func (s *statement) followRelated(l *line, d *decision) {
 
 func (e *entry) refundable() bool { return e.simple || e.parts != nil }
 
+// refundDays is the age above which an entry with the same name and amount may be a coincidence.
+const refundDays = 90
+
 // matchRefund finds the gift or payment that a line gives back. It proposes only what the book accepts.
 func (s *statement) matchRefund(l *line, d *decision) {
 	fits := func(e *entry) bool {
@@ -152,6 +155,8 @@ func (s *statement) matchRefund(l *line, d *decision) {
 			return sameID
 		case l.Related != "" && (e.record.id.ID != "" || e.from != nil && e.from.ID != ""):
 			return doubtful
+		case l.Kind != bank.KindRefund && e.date.AddDays(refundDays) < l.Date:
+			return likely
 		case e.units == -l.Units, len(candidates) == 1 && (l.Kind == bank.KindRefund || d.rule != nil && d.rule.isSpecific()):
 			return exact
 		}
@@ -192,7 +197,7 @@ func (s *statement) matchRefund(l *line, d *decision) {
 	if m.grade == doubtful {
 		d.ask("it refunds a payment with an unknown ID, but there is one with the same name")
 	} else if !m.certain() && len(candidates) == 1 {
-		s.assume(d, "only its name and a word suggest that it refunds part of an earlier entry")
+		s.assume(d, "only its name and a word suggest that it refunds an earlier entry")
 	} else if !m.certain() {
 		s.assume(d, "it could refund several entries with this name, of which the latest is taken")
 	}

@@ -389,6 +389,9 @@ func (s *statement) unbooked(broken bool) error {
 		return nil
 	}
 	hint, others := "follow the advice for each, and import the file again: what is booked is left alone", "the others were booked"
+	if s.out.Wrong == len(s.out.Lines) {
+		others = "nothing was booked"
+	}
 	switch {
 	case broken:
 		others = "nothing was written"
