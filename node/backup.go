@@ -243,6 +243,14 @@ func restored(data string) bool {
 	return err == nil
 }
 
+// awaitPartiesLine ends [RestoredFile] if the node waits for all parties.
+const awaitPartiesLine = "It waits for all parties.\n"
+
+func awaitsParties(data string) bool {
+	text, err := os.ReadFile(filepath.Join(data, RestoredFile))
+	return err == nil && strings.HasSuffix(string(text), awaitPartiesLine)
+}
+
 // forgetRestored removes [RestoredFile], once peers have reported the log's head or the operator
 // has declared that nobody has more of it.
 func forgetRestored(data string) error {

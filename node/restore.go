@@ -39,6 +39,10 @@ type RestoreOptions struct {
 	Generation int
 	Salvage    bool
 	Progress   func(done, total uint64)
+
+	// awaitParties makes the node wait for all parties, or ask. The console sets it. Commands only
+	// warn, because scripts rely on restoring while a party is offline.
+	awaitParties bool
 }
 
 func (o *RestoreOptions) backup() backup.RestoreOptions {
@@ -73,6 +77,9 @@ func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result
 		}
 		text := fmt.Sprintf("Restored from the backup of %s. As long as this file is here, the node signs nothing before others have said how far its own log goes.\n",
 			r.Time.Format(time.RFC3339))
+		if o.awaitParties {
+			text += awaitPartiesLine
+		}
 		return durable.WriteFile(filepath.Join(dir, RestoredFile), []byte(text), 0o600)
 	}
 	return backup.Restore(ctx, from, o.Data, opts)
@@ -238,6 +245,7 @@ func (r *Running) restore(ctx context.Context, from string, alone bool, how back
 		p.Tell(problem.Work{What: "restoring", Unit: "entries", Done: done, Total: total})
 	}}
 	o.Data, o.Alone, o.committed = filepath.Join(r.o.Data, restoringDir), alone, nil
+	o.awaitParties = true
 	if err := os.RemoveAll(o.Data); err != nil {
 		return err
 	}

@@ -58,13 +58,17 @@ func TestRestoreInPlace(t *testing.T) {
 	if err := r.restore(t.Context(), brought, true, open("another one"), nil); err == nil {
 		t.Error("it was restored with another passphrase")
 	}
-	must(t, r.restore(t.Context(), brought, true, open("four words of a friend"), nil))
+	must(t, r.restore(t.Context(), brought, false, open("four words of a friend"), nil))
 	if err := r.Wait(t.Context()); !errors.Is(err, ErrDecided) {
 		t.Fatal(err)
 	}
 	r, err = r.Again(t.Context(), options)
 	must(t, err)
 	defer func() { must(t, r.Close()) }()
+	if !awaitsParties(fresh) {
+		t.Error("after a restore in the console, the node would not wait for all parties")
+	}
+	must(t, r.confirmOnlyCopy())
 	if is := r.Status(); is.ID != was.ID || is.Digest != was.Digest || is.Entries != 1 || is.Signing != p2p.SigningReady {
 		t.Errorf("it was %v with %v, and is %v with %v and %d entries, %s", was.ID, was.Digest, is.ID, is.Digest, is.Entries, is.SigningWhy)
 	}

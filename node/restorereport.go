@@ -70,7 +70,12 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 			report.Add(IdentityFile, "the backup lacks the node's current key")
 		}
 	}
-	if g, err := store.ReadGenesisFile(dir); err == nil && g.Private {
+	g, err := store.ReadGenesisFile(dir)
+	if err == nil && len(g.Named()) > 2 && r.Origin != nil && g.Names(*r.Origin) && !o.Alone && !o.awaitParties {
+		report.Add(store.LedgerDir, `for the first start, set "confirmations" to %d, so that the node waits for all other parties: `+
+			"if only an offline party has its last records, it would fork its log, which is then frozen for good", len(g.Named())-1)
+	}
+	if err == nil && g.Private {
 		report.Add(store.LedgerDir, "access is as of the backup, so member links, observers and pages for everyone are suspended "+
 			"until the node has caught up with another party. Without one, replace the member link, "+
 			"check the observers and what everyone can read, and then dismiss this report")

@@ -161,6 +161,7 @@ func (r *Running) networkOptions(key ed25519.PrivateKey, own peer.ID) p2p.Option
 		}
 	}
 	o.Restored, o.Confirmed = restored(r.o.Data) && !o.Alone, forget
+	o.AwaitParties = o.Restored && awaitsParties(r.o.Data)
 	if o.Alone {
 		forget()
 	}

@@ -3,6 +3,8 @@ package p2p
 import (
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -99,7 +101,7 @@ func (s *headCheck) hasLeft(id peer.ID) bool {
 func (s *headCheck) wait() {
 	clear(s.knows)
 	s.stage = SigningWaiting
-	if s.n.o.Restored && s.confirmable() {
+	if s.n.o.Restored && s.knowsNoPeer() && s.confirmable() {
 		s.why = "it was restored from a backup, and cannot tell whether another node has newer records"
 		return
 	}
@@ -149,9 +151,24 @@ func (n *Network) ConfirmOnlyCopy() error {
 }
 
 // confirmable reports whether the node waits for peers without any sign that its log is outdated.
-// A restore is such a sign, unless there is no peer to wait for. The caller holds mu.
+// A restore is such a sign, unless there is no peer to wait for or enough have answered. The caller
+// holds mu.
 func (s *headCheck) confirmable() bool {
-	return s.stage == SigningWaiting && s.returned == 0 && (!s.n.o.Restored || s.knowsNoPeer())
+	return len(s.awaited()) > 0 || s.stage == SigningWaiting && s.returned == 0 && (!s.n.o.Restored || s.knowsNoPeer())
+}
+
+// awaited names the parties that only [Options.AwaitParties] still waits for. The caller holds mu.
+func (s *headCheck) awaited() (names []string) {
+	if !s.n.o.AwaitParties || s.stage != SigningWaiting || !s.enough() {
+		return nil
+	}
+	for _, o := range s.n.genesis.Named() {
+		if id := o.PeerID(); o != s.n.own && !s.knows[id] && !s.none[id] && s.n.store.EvidenceOf(o) == nil {
+			names = append(names, s.n.genesis.Parties.Of(o))
+		}
+	}
+	slices.Sort(names)
+	return names
 }
 
 // check returns the reason why this node may not sign, or nil. Any stored evidence against its log
@@ -161,9 +178,12 @@ func (s *headCheck) check() *NotReadyError {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.followOwnLog()
-	switch {
+	switch awaited := s.awaited(); {
 	case ev != nil:
 		return &NotReadyError{State: SigningStopped, Why: frozenWhy(ev)}
+	case len(awaited) > 0:
+		why := "it was restored from a backup, and these parties may have newer records but have not answered: " + strings.Join(awaited, ", ")
+		return &NotReadyError{State: s.stage, Why: why, Confirmable: true}
 	case s.stage != SigningReady:
 		return &NotReadyError{State: s.stage, Why: s.why, Confirmable: s.confirmable()}
 	}
@@ -197,7 +217,7 @@ func (s *headCheck) followOwnLog() {
 	case s.stage == SigningBehind && own.Missing == nil:
 		s.wait()
 	}
-	if s.stage == SigningWaiting && !s.settling && s.enough() {
+	if s.stage == SigningWaiting && !s.settling && s.enough() && len(s.awaited()) == 0 {
 		s.settling = true
 		s.n.running.Go(s.waitForNewerEntries)
 	}
@@ -232,7 +252,7 @@ func (s *headCheck) waitForNewerEntries() {
 		s.mu.Lock()
 		s.followOwnLog()
 		switch {
-		case s.stage != SigningWaiting || !s.enough():
+		case s.stage != SigningWaiting || !s.enough() || len(s.awaited()) > 0:
 			s.settling = false
 			s.mu.Unlock()
 			return

@@ -276,6 +276,50 @@ func TestOwnEntriesTurnUp(t *testing.T) {
 	}
 }
 
+// TestAwaitParties restores a node while the only party that has its last entry is offline.
+func TestAwaitParties(t *testing.T) {
+	t.Parallel()
+	for _, end := range []string{"the party returns", "the operator confirms"} {
+		t.Run(end, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				sim := p2ptest.NewSim(t, 1)
+				t.Cleanup(sim.Close)
+				g := ledgertest.Genesis(t, ledgertest.Doc("alice", "behind", "ahead"))
+				history := ledgertest.NewNetwork(t, g)
+				history.Put("alice")
+				history.Put("alice")
+				start := func(name string, entries int, o p2p.Options) *p2ptest.Node {
+					n := sim.Start(g, name, o)
+					_, err := n.Store.Ingest(t.Context(), history.Entries[:entries]...)
+					must(t, err)
+					time.Sleep(2 * time.Minute) // of fake time
+					return n
+				}
+				alice := start("alice", 1, p2p.Options{Restored: true, AwaitParties: true})
+				if alice.ConfirmOnlyCopy() == nil {
+					t.Fatal("the wait ended before any peer answered")
+				}
+				toAlice := p2p.Options{Peers: []peer.AddrInfo{alice.Info()}}
+				start("behind", 1, toAlice)
+				if s := alice.Overview(); s.Signing != p2p.SigningWaiting || !s.Confirmable {
+					t.Fatalf("with one party offline: signing %v, confirmable %v", s.Signing, s.Confirmable)
+				}
+
+				want := uint64(1)
+				if end == "the party returns" {
+					start("ahead", 2, toAlice)
+					want = 2
+				} else {
+					must(t, alice.ConfirmOnlyCopy())
+				}
+				if got := alice.Put(t, 100).Seq; got != want {
+					t.Errorf("the next entry is number %d, want %d", got, want)
+				}
+			})
+		})
+	}
+}
+
 func TestConfirmOnlyCopy(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))

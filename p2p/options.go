@@ -68,6 +68,9 @@ type Options struct {
 	// since. The node then refuses to sign even if it has no peers to ask, unless Alone is set or
 	// the operator calls [Network.ConfirmOnlyCopy].
 	Restored bool
+	// AwaitParties makes the node wait for every other party, since any of them may be the only one
+	// that has its last entries. Once Confirmations peers have answered, the operator can end the wait.
+	AwaitParties bool
 	// Confirmed, if not nil, is called when peers or the operator have confirmed the head of this
 	// node's log and it may sign.
 	Confirmed func()

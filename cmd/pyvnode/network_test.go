@@ -532,7 +532,10 @@ func TestOldBackup(t *testing.T) {
 		p.stop()
 	}
 	must(t, os.RemoveAll(ana.dir))
-	command("restore", backup, "--identity", keyFile)
+	out, err := ana.command("restore", backup, "--identity", keyFile).CombinedOutput()
+	if err != nil || !strings.Contains(string(out), "waits for all other parties") {
+		t.Fatalf("restore does not warn of offline parties: %v\n%s", err, out)
+	}
 
 	ana.start()
 	if acks, err := ana.tryPut(1); !errors.As(err, new(*p2p.NotReadyError)) {

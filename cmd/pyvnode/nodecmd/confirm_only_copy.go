@@ -15,7 +15,7 @@ const onlyCopyRisk = `If another copy of this node has written since this one la
 the other parties reject its key for good. Do not confirm on a replaced computer, in a copied data
 directory or after rolling back a disk. New records exist only here until another node is back.`
 
-const restoredRisk = `After a restore, confirm only if no other node ever had the ledger, not even a reader or a party that
+const restoredRisk = `After a restore, confirm only if no offline node can have newer records, not even a reader or a party that
 joined after the backup. Otherwise writing here forks the node's log, which is then frozen for good.`
 
 func newConfirmOnlyCopyCmd(a *cli.App) *cobra.Command {
@@ -24,7 +24,7 @@ func newConfirmOnlyCopyCmd(a *cli.App) *cobra.Command {
 		Use:   "confirm-only-copy",
 		Short: "Let the running node write while all other parties are offline",
 		Long: `After a start, a node writes nothing until a peer has confirmed that its log is up to date. This command
-ends the wait, until the next start. A restored node keeps waiting if it knows of any peer. On a terminal
+ends the wait, until the next start. A restored node that has peers still waits for one. On a terminal
 the command asks first.
 
 ` + onlyCopyRisk + "\n\n" + restoredRisk,
