@@ -18,7 +18,7 @@ import (
 
 // BenchmarkImports imports a bank statement and a voter list of PYVNODE_ENTRIES rows, each in a
 // process of its own, and reports that process's peak resident size and processor time. The program
-// in PYVNODE_RELEASE, if any, imports the voter list too.
+// in PYVNODE_RELEASE, if any, imports both too.
 func BenchmarkImports(b *testing.B) {
 	rows := ledgertest.Number(b, "PYVNODE_ENTRIES", 1000)
 	statement := writeRows(b, rows, "Date,Name,Description,Amount", func(i int) string {
@@ -33,6 +33,10 @@ func BenchmarkImports(b *testing.B) {
 	load := []string{"book", "import", "Relief", statement, "--account", "Bank"}
 	review := slices.Concat(load, []string{"--review"})
 	b.Run("statement", func(b *testing.B) { benchmarkImport(b, "pyvnode", relief, fmt.Sprintf("%d booked", rows), load...) })
+	release := os.Getenv("PYVNODE_RELEASE")
+	if release != "" {
+		b.Run("statement-release", func(b *testing.B) { benchmarkImport(b, release, relief, fmt.Sprintf("%d booked", rows), load...) })
+	}
 	b.Run("review", func(b *testing.B) {
 		benchmarkImport(b, "pyvnode", relief, fmt.Sprintf("%d to answer", rows), review...)
 	})
@@ -48,7 +52,7 @@ func BenchmarkImports(b *testing.B) {
 			fmt.Sprintf("card: %d", rows), "election", "roll", file, "--ballot", "Roof", "--cards", "cards", "--otherwise", "card", "--page", "https://vote.example.org/")
 	}
 	b.Run("roll", func(b *testing.B) { roll(b, "pyvnode") })
-	if release := os.Getenv("PYVNODE_RELEASE"); release != "" {
+	if release != "" {
 		b.Run("roll-release", func(b *testing.B) { roll(b, release) })
 	}
 }
