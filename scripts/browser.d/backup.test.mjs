@@ -61,7 +61,7 @@ test("a daily backup is tested, fails loudly, and restores with a report", async
   // The form did not say that nobody else has a copy, so the home page asks.
   await page.goto(fresh.ready.web);
   await page.locator("main a[href$='only-copy']").click();
-  await page.getByLabel("No other organisation").check();
+  await page.getByLabel("No other computer").check();
   await looked(page, "restore-confirm");
   await page.getByRole("button", { name: "Start working" }).click();
   await page.getByText("You can work now.").waitFor();
