@@ -8,7 +8,7 @@ import (
 
 // bulkMemory is the soft memory limit of commands that import a large file. An import of 50,000
 // rows has a live heap of up to 200 MiB, and the program's own pages add 35 MiB to its resident size.
-const bulkMemory = 300 << 20
+const bulkMemory = 280 << 20
 
 // LimitBulk keeps a bulk import within bulkMemory, unless the user tunes the collector. Such a
 // command holds the whole file, so DefaultPercent would triple a heap that is already large.
