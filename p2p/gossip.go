@@ -166,7 +166,7 @@ func (g *gossip) validateEntries(ctx context.Context, from peer.ID, m *pubsub.Me
 	a := &arrival{run: run, from: from, route: store.ByGossip, hops: uncountedHops, counts: &n.received.gossip}
 	switch outcome, _ := n.intake.prepare(a); outcome {
 	case outcomeTaken:
-		g.pace.received()
+		g.pace.received(a.origin())
 		n.intake.submit(ctx, a)
 		if len(m.Data) >= largeMessage && originOf(from) == a.origin() {
 			select {
@@ -209,15 +209,11 @@ func (g *gossip) publish(ctx context.Context) {
 		if row.Size() <= next {
 			continue
 		}
-		if wait := g.pace.remaining(); wait > 0 {
-			due = time.After(wait)
-			continue
-		}
 		if err := g.publishRuns(ctx, next, row.Size()); err != nil && ctx.Err() == nil {
 			g.n.log.Debug("cannot publish entries; peers will get them by sync", "error", err)
 		}
 		next = row.Size()
-		g.pace.published()
+		due = time.After(g.pace.pause())
 	}
 }
 

@@ -165,14 +165,14 @@ var relayVisits = Visits{All: 256, Address: 128, Rate: 20, Burst: 128}
 const (
 	// minStay is how long a new neighbour is protected from eviction.
 	minStay = time.Minute
-	// gatherDelay and maxGatherDelay bound how long this node's entries are batched after a gossip
-	// message is sent. See [pacer].
-	gatherDelay    = 10 * time.Millisecond
-	maxGatherDelay = 100 * time.Millisecond
+	// gatherDelay is how long this node's entries are batched after a gossip message is sent.
+	gatherDelay = 20 * time.Millisecond
+	// writerDelay is added to it for each other node that is writing. See [pacer].
+	writerDelay = 10 * time.Millisecond
 	// forwardDelay is how long a node waits before it forwards a large message that came straight
 	// from its origin. The origin has sent it to all its peers, so most neighbours decline the copy
 	// (IDONTWANT) in that time. The entries are stored at once.
-	forwardDelay = 100 * time.Millisecond
+	forwardDelay = 200 * time.Millisecond
 	// settleTime is how long a node waits for a peer to show a newer entry of its own log after
 	// enough peers have confirmed its head. It waits up to settleMost for connected peers that have
 	// not answered, checking every settleStep.

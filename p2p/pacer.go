@@ -1,32 +1,49 @@
 package p2p
 
 import (
-	"sync/atomic"
+	"maps"
+	"sync"
 	"time"
+
+	"pyvnode/ledger"
 )
 
-// pacer spaces this node's gossip messages, so that the network's message rate does not grow with
-// the number of writers. Each message costs every node a signature check, an fsync and several
-// packets, however few entries it holds.
-//
-// A pause follows each message. It lasts [gatherDelay], plus as much again for every message that
-// another node publishes meanwhile, up to [maxGatherDelay].
+const (
+	// writerWindow is how long another node counts as a writer after its last message.
+	writerWindow = 250 * time.Millisecond
+	// maxWriters bounds the pause, and the memory for tracking writers.
+	maxWriters = 15
+)
+
+// pacer spaces this node's gossip messages, so that the network's message rate hardly grows with the
+// number of writers. Each message costs every node a signature check, an fsync and several packets,
+// however few entries it holds. The zero value is ready for use.
 type pacer struct {
-	others atomic.Int64 // messages of other nodes since the last own one
-	last   time.Time    // of the last own message; only the publisher uses it
+	mu      sync.Mutex
+	writers map[ledger.Origin]time.Time // when each was last heard
 }
 
-// received notes a valid message of another node. It may be called concurrently.
-func (p *pacer) received() { p.others.Add(1) }
-
-// published starts a pause.
-func (p *pacer) published() {
-	p.others.Store(0)
-	p.last = time.Now()
+// received notes a valid message of another node.
+func (p *pacer) received(from ledger.Origin) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.writers == nil {
+		p.writers = map[ledger.Origin]time.Time{}
+	}
+	if p.activeWriters() < maxWriters {
+		p.writers[from] = time.Now()
+	}
 }
 
-// remaining returns the rest of the pause. It may grow while the caller waits.
-func (p *pacer) remaining() time.Duration {
-	pause := min(time.Duration(1+p.others.Load())*gatherDelay, maxGatherDelay)
-	return max(time.Until(p.last.Add(pause)), 0)
+// pause returns how long to batch entries after a message.
+func (p *pacer) pause() time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return gatherDelay + time.Duration(p.activeWriters())*writerDelay
+}
+
+// activeWriters forgets silent writers, and counts the rest. The caller holds mu.
+func (p *pacer) activeWriters() int {
+	maps.DeleteFunc(p.writers, func(_ ledger.Origin, heard time.Time) bool { return time.Since(heard) > writerWindow })
+	return len(p.writers)
 }

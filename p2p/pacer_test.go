@@ -4,6 +4,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"pyvnode/ledger"
 )
 
 func TestPacer(t *testing.T) {
@@ -12,23 +14,20 @@ func TestPacer(t *testing.T) {
 		var p pacer
 		expect := func(when string, want time.Duration) {
 			t.Helper()
-			if got := p.remaining(); got != want {
+			if got := p.pause(); got != want {
 				t.Errorf("%s: the pause is %v, want %v", when, got, want)
 			}
 		}
-		p.received()
-		expect("before the first message", 0)
-		p.published()
-		expect("with one writer", gatherDelay)
-		p.received()
-		p.received()
-		expect("with three writers", 3*gatherDelay)
-		for range 1000 {
-			p.received()
+		expect("as the only writer", gatherDelay)
+		for i := range byte(10) {
+			p.received(ledger.Origin{i % 2})
 		}
-		expect("in a flood", maxGatherDelay)
-		time.Sleep(maxGatherDelay)
-		p.received()
-		expect("after the longest pause", 0)
+		expect("with two others", gatherDelay+2*writerDelay)
+		for i := range byte(200) {
+			p.received(ledger.Origin{i})
+		}
+		expect("in a flood", gatherDelay+maxWriters*writerDelay)
+		time.Sleep(2 * writerWindow)
+		expect("after the others have stopped", gatherDelay)
 	})
 }
