@@ -41,7 +41,7 @@ were refunded since.`,
 	cli.AddPeriodFlags(cmd, &days)
 	cmd.Flags().StringVar(&scheme, "scheme", "", "tax scheme: "+strings.Join(treasury.Schemes(), ", ")+", or a file of your own")
 	cmd.Flags().BoolVar(&leftOut, "left-out", false, "list only the gifts that are left out, with the reasons")
-	cmd.Flags().BoolVar(&record, "record", false, "record the claim as sent, once it is written; its names and houses must be confirmed")
+	cmd.Flags().BoolVar(&record, "record", false, "record the claim as sent, once it is written")
 	cmd.Flags().IntVar(&withdraw, "withdraw", 0, "first withdraw the recorded claim with this number, so that its gifts count again")
 	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (cli.Report, error) {
 		s, err := schemeOf(scheme)
@@ -62,9 +62,6 @@ were refunded since.`,
 		if err != nil {
 			return nil, err
 		}
-		if err := claim.CheckRecordable(); record && err != nil {
-			return nil, err
-		}
 		if leftOut {
 			return omittedGifts{claim}, nil
 		}
@@ -75,7 +72,7 @@ were refunded since.`,
 		}
 		return followedReport{claim, func() error {
 			if !record {
-				if (claim.Digest != "" || len(claim.Rows) > 0) && !a.JSON() {
+				if claim.Digest != "" && !a.JSON() {
 					a.Talk("The claim is not recorded. If you send it, repeat this with --record.")
 				}
 				return nil

@@ -113,26 +113,14 @@ func (b *claimBuilder) reportOverclaims(gifts []GiftOf) {
 	slices.Sort(b.Cautions)
 }
 
-// CheckRecordable returns why the claim cannot be recorded, or nil.
-func (c *ClaimDraft) CheckRecordable() error {
-	switch {
-	case len(c.amounts) == 0:
-		return problem.Refuse(problem.ClassFailure, "unchanged", "see which gifts are left out", "the claim has no gifts, so nothing was recorded")
-	case c.guessed:
-		return problem.Refuse(problem.ClassUsage, "usage", "confirm each donor's first name, last name and house in the table of donors",
-			"the claim has names or houses that are only suggestions, so nothing was recorded")
-	}
-	return nil
-}
-
 // RecordClaim records that a claim is sent, so that later ones leave its gifts out. The digest is that of
 // the claim that the user saw.
 func RecordClaim(ctx context.Context, t *Treasury, c *ClaimDraft, digest string) (RecordedClaim, error) {
 	done := RecordedClaim{c.history.last + 1, book.DateOf(time.Now()), c.Total}
-	if err := c.CheckRecordable(); err != nil {
-		return done, err
-	}
-	if digest != c.Digest {
+	switch {
+	case len(c.amounts) == 0:
+		return done, problem.Refuse(problem.ClassFailure, "unchanged", "see which gifts are left out", "the claim has no gifts, so nothing was recorded")
+	case digest != c.Digest:
 		return done, problem.Refuse(problem.ClassFailure, "changed", "check it again", "the claim has changed since it was shown, so nothing was recorded")
 	}
 	var notes []vault.Entry

@@ -117,13 +117,12 @@ type Claim struct {
 // ClaimDraft is a claim with the details needed to complete and record it.
 type ClaimDraft struct {
 	Claim
-	Digest      string             `json:"digest"` // identifies its gifts and amounts; empty if it cannot be recorded
+	Digest      string             `json:"digest"` // identifies its gifts and amounts; empty if there are none
 	Unconfirmed []UnconfirmedDonor `json:"unconfirmed"`
 	Recorded    []RecordedClaim    `json:"recorded"` // the earlier claims, oldest first
 
 	history *claimHistory
 	amounts map[giftKey]int64 // what recording it adds to the history
-	guessed bool              // a row has an unconfirmed name or house
 }
 
 // OmittedGift is a gift that a claim leaves out.
@@ -225,7 +224,7 @@ func DraftClaim(ctx context.Context, t *Treasury, q books.BookQuestion, of books
 	if n := len(out.Unconfirmed); n > 0 {
 		out.Cautions = append(out.Cautions, "the name or house of "+problem.Plural(n, "donor", "donors")+" is not confirmed yet")
 	}
-	if out.CheckRecordable() == nil {
+	if len(out.amounts) > 0 {
 		out.Digest = fmt.Sprintf("%.16x", sha256.Sum256(fmt.Append(nil, out.amounts))) // maps are printed in key order
 	}
 	return out, nil
@@ -273,12 +272,10 @@ func (b *claimBuilder) addDonor(donor *donorGroup) {
 	if unconfirmed && len(rows) > 0 && (b.Scheme.Rules != hmrcRules || couldFitHMRC(&donor.person)) {
 		b.Unconfirmed = append(b.Unconfirmed, name)
 	}
-	before := len(b.Rows)
 	for _, period := range slices.Sorted(maps.Keys(rows)) {
 		slices.SortStableFunc(rows[period], func(a, b DonatedGift) int { return cmp.Compare(a.Date, b.Date) })
 		b.addRow(donor, &donorTotal{donor.person, name.ClaimName, declared, rows[period]}, name.Doubtful)
 	}
-	b.guessed = b.guessed || unconfirmed && len(b.Rows) > before
 }
 
 // giftFault returns why a gift cannot be claimed, or "".
