@@ -150,7 +150,7 @@ func completeSwitch(ctx context.Context, dir string, c *handover.Chain) error {
 			}
 		}
 		if link.Certified && slices.ContainsFunc(c.At(i).Named(), func(o ledger.Origin) bool { return !link.Genesis.Names(o) }) {
-			if err := replacePeers(ctx, dir, link.Genesis); err != nil {
+			if err := replacePeers(ctx, dir, c.At(i), link.Genesis); err != nil {
 				return err
 			}
 		}
@@ -158,19 +158,42 @@ func completeSwitch(ctx context.Context, dir string, c *handover.Chain) error {
 	return change.Clean(dir, c.Last().Network())
 }
 
-// replacePeers moves the addresses of the keys that were replaced when next was founded. It does
-// nothing while the cut is missing.
-func replacePeers(ctx context.Context, dir string, next *ledger.Genesis) error {
+// replacePeers moves the addresses of the keys that were replaced when next was founded. The cut
+// says which they are. A private network may refuse it to an observer, which then goes by the
+// parties' names, so that it can still reach them.
+func replacePeers(ctx context.Context, dir string, before, next *ledger.Genesis) error {
 	cut, err := openPredecessor(ctx, dir, next.Predecessor)
 	if err != nil {
+		if next.Private {
+			return moveAddresses(dir, keysByName(before, next))
+		}
 		return nil
 	}
 	terms, invalid := livehandover.TermsInForce(ctx, cut.store, next)
-	if err := cut.Close(); err != nil || invalid != nil || len(terms.Keys) == 0 {
+	if err := cut.Close(); err != nil || invalid != nil {
 		return err // the running node reports an invalid cut
 	}
+	return moveAddresses(dir, terms.Keys)
+}
+
+// keysByName maps each key that next has dropped to the new key with the same party name.
+func keysByName(before, next *ledger.Genesis) map[ledger.Origin]ledger.Origin {
+	keys := map[ledger.Origin]ledger.Origin{}
+	for from, name := range before.Parties {
+		if to, err := next.Parties.Parse(name); err == nil && !next.Names(from) && !before.Names(to) {
+			keys[from] = to
+		}
+	}
+	return keys
+}
+
+// moveAddresses gives each old key's configured and remembered addresses to its new key.
+func moveAddresses(dir string, keys map[ledger.Origin]ledger.Origin) error {
+	if len(keys) == 0 {
+		return nil
+	}
 	replaced := map[peer.ID]peer.ID{}
-	for from, to := range terms.Keys {
+	for from, to := range keys {
 		replaced[from.PeerID()] = to.PeerID()
 	}
 	return errors.Join(settings.ReplacePeers(dir, replaced), p2p.UpdatePeersFile(filepath.Join(dir, RememberedFile), replaced, nil))
