@@ -153,6 +153,10 @@ func (r *parser) askContradictedSide(d *direction) error {
 		}
 		for _, of := range rows {
 			if mark := shown(of.at(i)); int64(words[word(mark)])*of.moved(d) < 0 {
+				if r.columns[i] != Direction && !r.Review { // it may only tell debit cards from credit cards
+					r.warn("line %d is read as %s, but is marked %q; check its sign", of.line, r.asset.Text(of.moved(d)), mark)
+					return nil
+				}
 				return r.ask(fmt.Sprintf("line %d is read as %s, but is marked %q: does that tell money in from money out?", of.line, r.asset.Text(of.moved(d)), mark),
 					Choice{"yes", r.mapped(amounts[0], Amount).With(r.mapped(i, Direction))}, Choice{"no", r.mapped(i, Ignore)})
 			}
