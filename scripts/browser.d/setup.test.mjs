@@ -171,9 +171,11 @@ test("a backup in the browser brings back a lost node", async () => {
   for (const field of ["#passphrase", "#again"]) await page.locator(field).fill("four words for later");
   await page.locator("#code").fill(password);
   await page.getByRole("button", { name: "Make a backup" }).click();
-  const saving = page.waitForEvent("download");
+  const download = page.getByRole("link", { name: "Download the backup" });
+  await download.waitFor();
   await looked(page, "backup");
-  await page.getByRole("link", { name: "Download the backup" }).click();
+  const saving = page.waitForEvent("download");
+  await download.click();
   const file = path.join(home, "backup.tar");
   await (await saving).saveAs(file);
   await lost.stop();
