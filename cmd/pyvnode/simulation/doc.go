@@ -12,7 +12,7 @@
 //	model_test.go        the model, and reading the same facts from a node
 //	world_test.go        the servers and the initial state
 //	process_test.go      running the program
-//	work_test.go, vault_test.go, machine_test.go, storage_test.go, parties_test.go   the events
+//	the other files      the events, by subject
 //
 // This package is internal to pyvnode, and can change with every release.
 package simulation

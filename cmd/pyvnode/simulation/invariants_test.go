@@ -33,6 +33,7 @@ var invariants = []struct {
 	{"a repeated import or mailing changes nothing", (*world).officeRuns, (*world).checkRepeats},
 	{"the office has the model's facts", (*world).officeIntact, (*world).checkFacts},
 	{"the audit pack has every gift, and the right balance", (*world).officeRuns, (*world).checkAuditPack},
+	{"a recount confirms every meeting", func(w *world) bool { return len(w.meetings) > 0 && w.officeRuns() }, (*world).checkRecount},
 	{"no code reaches two addresses", func(*world) bool { return true }, (*world).checkCodes},
 	{"only an admitted observer reads", func(w *world) bool { return w.observer != nil && w.officeRuns() }, (*world).checkObserver},
 	{"the public address answers", (*world).officeRuns, (*world).checkAddress},
@@ -60,7 +61,12 @@ func (w *world) checkInvariants() {
 
 func (w *world) checkRepeats() {
 	// checkFacts notices if this books anything.
-	w.office.unlocked("book", "import", book, w.statement(w.importedGifts()...), "--account", "Bank")
+	out := w.office.unlocked("book", "import", book, w.statement(w.importedGifts()...), "--account", "Bank")
+	for _, line := range decode[struct {
+		Lines []struct{ Amount, State string }
+	}](out).Lines {
+		require(!strings.HasPrefix(line.Amount, "-") || line.State == "known", "a booked refund is %q", line.State)
+	}
 
 	plan := w.planMailing()
 	require(plan.Selected == len(w.unthanked()), "%d letters would be sent, want those for %q", plan.Selected, w.unthanked())

@@ -33,6 +33,7 @@ const (
 	kindBallot  kind = "ballot"  // its phase
 	kindVotes   kind = "votes"   // one option for each vote in a ballot
 	kindGap     kind = "gap"     // set if a ballot warns of a restore
+	kindMeeting kind = "meeting" // the digest of its summary
 	kindUser    kind = "user"    // set if the user exists
 	kindSetting kind = "setting" // its value
 
@@ -41,7 +42,7 @@ const (
 
 // onLedger reports whether partners replicate facts of this kind.
 func (k kind) onLedger() bool {
-	return k == kindGift || k == kindRefund || k == kindBallot || k == kindVotes || k == kindObserver
+	return k == kindGift || k == kindRefund || k == kindBallot || k == kindVotes || k == kindMeeting || k == kindObserver
 }
 
 // facts maps facts to their values, which are never empty.
@@ -81,6 +82,7 @@ type model struct {
 	claimed      bool                // a tax claim was recorded
 	erased       map[string]bool     // gifts whose donors were erased
 	cards        map[string][]string // by ballot
+	meetings     []string            // all that were held
 	mailing      *cardMailing        // of the open ballot; usually nil
 }
 
@@ -130,6 +132,7 @@ func (m *machine) observe() facts {
 	m.observeClaims(got)
 	m.observeInbox(got)
 	m.observeBallots(got)
+	m.observeMeetings(got)
 	m.observeObservers(got)
 	for _, user := range decodeLines[struct{ Name string }](m.run("user", "list")) {
 		got.put(fact{kindUser, user.Name}, "yes")
@@ -147,10 +150,14 @@ type entry struct {
 	Attached             []string
 }
 
+func (m *machine) entries() []entry {
+	return decode[struct{ Entries []entry }](m.unlocked("book", "entries", book)).Entries
+}
+
 // gifts returns the book's gifts by amount.
 func (m *machine) gifts() map[string]entry {
 	all := map[string]entry{}
-	for _, e := range decode[struct{ Entries []entry }](m.unlocked("book", "entries", book)).Entries {
+	for _, e := range m.entries() {
 		if e.Type == "donation" {
 			amount := e.Moves[0].Amount
 			require(all[amount].Ref == "", "the gift of %s is booked twice", amount)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
@@ -34,10 +35,15 @@ func (w *world) changeParties(next []*machine, flags ...string) {
 // switchTo is like changeParties, for parties that are in sync and have no open ballot.
 func (w *world) switchTo(next []*machine, flags ...string) {
 	old := w.office.status()
+	unsigned := w.unsignedMinutes()
 	proposal := decode[struct {
-		ID     string
-		Needed int
+		ID       string
+		Needed   int
+		Warnings []string
 	}](w.office.run(append([]string{"network", "propose"}, flags...)...))
+	for _, title := range unsigned {
+		require(strings.Contains(fmt.Sprint(proposal.Warnings), title), "no warning that %s is unsigned: %q", title, proposal.Warnings)
+	}
 	for _, m := range w.partners[:proposal.Needed-1] {
 		w.eventually("the proposal can be approved", func() { m.run("network", "approve", proposal.ID) })
 	}

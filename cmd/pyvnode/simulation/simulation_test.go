@@ -44,8 +44,9 @@ var fixedSequences = map[string]string{
 	"emailed cards":   "cards:hang-up move:0:list move:1:card crash deliver backup restore move:2:list cards:policy",
 	"upgrade outbox":  "cards:limit upgrade move:0:list",
 	"handover":        "refund:0 busy-switch amend:0 refund:0 import mail erase:0 backup purge damage-relay:empty",
-	"new treasurer":   "attach:0 add-party claim new-treasurer claim mail remove-party restart",
+	"new treasurer":   "attach:0 import-refund add-party claim new-treasurer claim mail remove-party restart",
 	"inbox":           "review add-party backup accept restore accept review new-treasurer review erase:2",
+	"meetings":        "meeting add-party backup meeting restore",
 	"private":         "observer rotate-key observer add-party backup observer restore",
 	"upgrade":         "attach:0 vote rotate-key import backup upgrade backup vote restore",
 }

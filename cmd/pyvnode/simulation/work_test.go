@@ -19,6 +19,7 @@ import (
 const (
 	giftDate = "2025-03-02"
 	options  = "abcd" // of every ballot; voter n votes for option n
+	members  = "Name,Member no.\nCleo Marsh,1\nDara Quinn,2\nEmil Voss,3\nFay Lund,4\n"
 )
 
 func (w *world) newGiftID() string { return fmt.Sprint(100+w.next(), ".00") }
@@ -61,12 +62,26 @@ func (w *world) statement(gifts ...string) string {
 	table := "Date,Cleared,Name,Description,Amount\n"
 	for _, id := range gifts {
 		table += fmt.Sprintf("2025-02-01,%s,%s,gift,%s\n", giftDate, donorOf(id), id)
+		if amount := w.facts[fact{kindRefund, id}]; amount != "" {
+			table += fmt.Sprintf("2025-02-01,%s,%s,refund of gift,-%s\n", giftDate, donorOf(id), amount)
+		}
 	}
 	return w.write("statement.csv", table)
 }
 
-func (w *world) importLine([]string) {
+func (w *world) importLine([]string) { w.importGift(w.newGiftID()) }
+
+// importRefund imports a gift, and then a statement in which 1.00 of it is given back.
+func (w *world) importRefund([]string) {
 	id := w.newGiftID()
+	w.importGift(id)
+	w.set(fact{kindRefund, id}, "1.00")
+	w.importGift(id)
+	named := slices.ContainsFunc(w.office.entries(), func(e entry) bool { return e.Type == "refund" && e.Who == donorOf(id) })
+	require(named, "the refund has no name")
+}
+
+func (w *world) importGift(id string) {
 	w.office.unlocked("book", "import", book, w.statement(id), "--account", "Bank", "--map", "Cleared=date", "--map", "Date=ignore")
 	w.imported[id] = true
 	w.set(fact{kindGift, id}, giftDate)
@@ -183,15 +198,24 @@ func (w *world) openBallot(args []string) {
 	}
 	w.office.run(define...)
 
-	roll := w.write("roll.csv", "Name,Member no.\nCleo Marsh,1\nDara Quinn,2\nEmil Voss,3\nFay Lund,4\n")
+	roll := w.write("roll.csv", members)
 	if len(args) > 0 {
 		roll = args[0]
 	}
-	w.office.unlocked("election", "roll", roll, "--ballot", title, "--cards", title)
-	w.cards[title] = cardText.FindAllString(string(must(os.ReadFile(w.path(title+"/cards.csv")))), -1)
+	w.cards[title] = w.issueCards(title, roll)
 	w.office.run("election", "open", title)
 	w.set(fact{kindBallot, title}, "open")
 	w.settle()
+}
+
+// issueCards registers the voters in a file, and returns their cards.
+func (w *world) issueCards(title, file string, flags ...string) []string {
+	w.office.unlocked(append([]string{"election", "roll", file, "--ballot", title, "--cards", title}, flags...)...)
+	return cardText.FindAllString(string(must(os.ReadFile(w.path(title+"/cards.csv")))), -1)
+}
+
+func (w *world) cast(card, option string) []byte {
+	return w.office.run("vote", w.write("card", card), "--choice", "q1="+option, "--yes", "--node", w.office.listen+"/p2p/"+w.office.status().ID)
 }
 
 func (w *world) vote([]string) {
@@ -200,8 +224,7 @@ func (w *world) vote([]string) {
 	}
 	votes := fact{kindVotes, w.currentBallot()}
 	n := len(w.facts[votes])
-	out := w.office.run("vote", w.write("card", w.cards[votes.id][n]), "--choice", "q1="+options[n:n+1], "--yes",
-		"--node", w.office.listen+"/p2p/"+w.office.status().ID)
+	out := w.cast(w.cards[votes.id][n], options[n:n+1])
 	warns := decode[struct{ Restored bool }](out).Restored
 	require(warns == (w.facts[fact{kindGap, votes.id}] != ""), "the vote command warns of a restore: %v", warns)
 	w.set(votes, options[:n+1])
