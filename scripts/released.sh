@@ -4,9 +4,9 @@
 built=${XDG_CACHE_HOME:-$HOME/.cache}/pyvnode-releases
 mkdir -p "$built" programs
 
-# releases prints the commits of the numbered releases, newest first. Since 0.2.0 their subject is "Release VERSION".
+# releases prints the commits of the numbered releases before this commit, newest first. Since 0.2.0 their subject is "Release VERSION".
 releases() {
-    git -C "$here/.." log --format='%H %s' | awk 'NF == 3 && $2 == "Release" && $3 ~ /^[0-9.]+$/ { print substr($1, 1, 7) }'
+    git -C "$here/.." log --skip=1 --format='%H %s' | awk 'NF == 3 && $2 == "Release" && $3 ~ /^[0-9.]+$/ { print substr($1, 1, 7) }'
     echo eaa4505 # 0.1.0
 }
 
