@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// summary is what the minutes of a meeting are printed from.
+// summary holds the output of "election summary".
 type summary struct {
 	Digest   string
 	ReadOnly bool `json:"read_only"`
@@ -73,7 +73,7 @@ func (m *machine) observeMeetings(got facts) {
 	}
 }
 
-// unsignedMinutes returns the meetings that nobody could sign after a change of parties.
+// unsignedMinutes returns the titles of the current network's meetings that nobody has signed.
 func (w *world) unsignedMinutes() []string {
 	return slices.DeleteFunc(w.facts.ids(kindMeeting), func(title string) bool {
 		s := w.office.summary(title)

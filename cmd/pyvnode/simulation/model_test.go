@@ -82,7 +82,7 @@ type model struct {
 	claimed      bool                // a tax claim was recorded
 	erased       map[string]bool     // gifts whose donors were erased
 	cards        map[string][]string // by ballot
-	meetings     []string            // all that were held
+	meetings     []string            // their titles, even if a restore lost them
 	mailing      *cardMailing        // of the open ballot; usually nil
 }
 
