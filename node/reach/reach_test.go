@@ -57,10 +57,9 @@ func connect(t *testing.T, a, b host.Host) {
 // freeAddress returns a loopback address that nothing listens on.
 func freeAddress(t *testing.T) netip.AddrPort {
 	t.Helper()
-	l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	port, err := acmetest.FreePort()
 	must(t, err)
-	must(t, l.Close())
-	return netip.MustParseAddrPort(l.Addr().String())
+	return netip.MustParseAddrPort("127.0.0.1:" + strconv.Itoa(port))
 }
 
 // start starts a service whose site responds with the visitor's IP address.

@@ -10,15 +10,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime/debug"
 	"strings"
-	"sync/atomic"
 	"syscall"
 	"time"
+
+	"pyvnode/node/reach/acmetest"
 )
 
 // failure is the panic value with which an event or a check gives up. Unlike t.Fatal, it can be
@@ -77,7 +77,7 @@ type machine struct {
 
 func (w *world) newMachine(role string) *machine {
 	name := fmt.Sprint(role, w.next())
-	m := &machine{w: w, party: name, data: w.path(name), listen: fmt.Sprint("/ip4/127.0.0.1/tcp/", freePort())}
+	m := &machine{w: w, party: name, data: w.path(name), listen: fmt.Sprint("/ip4/127.0.0.1/tcp/", must(acmetest.FreePort()))}
 	w.machines = append(w.machines, m)
 	return m
 }
@@ -180,19 +180,3 @@ func (m *machine) stop() {
 }
 
 func (m *machine) kill() { _ = m.signal(os.Kill) }
-
-var portsTried atomic.Int32
-
-// freePort returns a port below the ephemeral range, so that no other test is given it while its
-// node is stopped.
-func freePort() int {
-	const first, count = 12000, 20000
-	for range count {
-		port := first + (os.Getpid()%count*997+int(portsTried.Add(1)))%count
-		if l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port)); err == nil {
-			check(l.Close())
-			return port
-		}
-	}
-	panic(failure{errors.New("no free port")})
-}

@@ -86,7 +86,7 @@ func (w *world) setUp() {
 	w.backupKey = must(age.GenerateX25519Identity())
 	w.write("backup.key", w.backupKey.String()+"\n")
 	w.smtp = must(mailtest.Start(w.dir, mailtest.Options{Received: w.answerMail}))
-	w.publicPort = freePort()
+	w.publicPort = must(acmetest.FreePort())
 	w.ca = must(acmetest.Start(w.publicPort, 90*24*time.Hour))
 	w.write("roots.pem", string(w.ca.Roots))
 	w.relay = w.newMachine("Relay")
