@@ -129,7 +129,9 @@ func (b *Books) begin(ctx context.Context, next *store.Held) error {
 	if err := b.forget(ctx, next); err != nil {
 		return err
 	}
+	b.mu.Lock()
 	b.books.Grow(int(b.store.Count(book.Kind) + b.store.Count(book.KindCharity)))
+	b.mu.Unlock()
 	b.reached = next
 	b.read.Store(0)
 	return nil

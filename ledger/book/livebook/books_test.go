@@ -1,10 +1,12 @@
 package livebook
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"pyvnode/ledger"
@@ -154,5 +156,33 @@ func TestFollow(t *testing.T) {
 		if reached[want] == 0 {
 			t.Errorf("nothing is %s: %v", want, reached)
 		}
+	}
+}
+
+// Pages read a book while an import extends it. This test relies on the race detector.
+func TestViewDuringUpdate(t *testing.T) {
+	t.Parallel()
+	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob", "mallory", "trudy"))
+	k := &keeper{t: t, g: g, r: rand.New(rand.NewPCG(1, 1)), books: map[string][]record.ContentID{}}
+	entries := ledgertest.ForksOf(t, g, k.r, 140, k.says)
+	s, _, err := store.Open(t.Context(), store.NewMemory(), g, store.Options{})
+	must(t, err)
+	defer func() { must(t, s.Close()) }()
+	b := New(s, livecount.New(s, ledger.Origin{}))
+
+	var readers sync.WaitGroup
+	defer readers.Wait()
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	readers.Go(func() {
+		for ctx.Err() == nil {
+			b.View(func(books *book.Books, d *book.Domain) { books.Verdicts(d) })
+		}
+	})
+	for a := storetest.NewArrival(s, k.r, entries); a.Step(t); {
+		must(t, b.Update(ctx))
+	}
+	if got, want := said(t, b), said(t, New(s, livecount.New(s, ledger.Origin{}))); got != want {
+		t.Errorf("books after concurrent reads:\n%s\nwant\n%s", got, want)
 	}
 }
