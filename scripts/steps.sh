@@ -17,12 +17,18 @@ step() {
     set -e
     read -r elapsed user system <"$log.time"
     printf '%6d %8d %6d  %s\n' "$started" "$elapsed" $((user + system)) "$name" >>"$step_logs/times"
-    [ $status = 0 ] || { printf '\n=== FAILED: %s\n' "$name" && tail -n 40 "$log"; } >>"$step_logs/failures"
+    [ $status = 0 ] || { printf '\n=== FAILED: %s\n' "$name" && excerpt "$log"; } >>"$step_logs/failures"
     {
         flock 9
         printf '\n=== %s: exit status %d after %d s\n' "$name" $status "$elapsed"
         cat "$log"
     } 9>"$step_logs/lock"
+}
+
+# excerpt LOG prints the end of a log, and the accesses of its first data race, which are usually far above the end.
+excerpt() {
+    tail -n 40 "$1"
+    grep -a -m 2 -A 8 -iE '^(previous )?(read|write) at 0x' "$1" || true
 }
 
 # stop_if_failed ends the run if a step has failed.
