@@ -4,13 +4,14 @@ package main
 
 import (
 	"errors"
-	"net"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
 	"pyvnode/legacy/legacytest"
+	"pyvnode/node/reach/acmetest"
 )
 
 // TestMovingOver follows docs/operating/moving-over.md, every command of it, and checks that each says what
@@ -67,14 +68,9 @@ func TestMovingOver(t *testing.T) {
 // freePort returns a port of this machine on which nobody listens.
 func freePort(t *testing.T) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	port, err := acmetest.FreePort()
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = l.Close() }()
-	_, port, err := net.SplitHostPort(l.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	return port
+	return strconv.Itoa(port)
 }
