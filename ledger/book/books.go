@@ -49,13 +49,14 @@ func (e *event) isAuxiliary() bool {
 
 // book holds a book's events and states on all branches of its writer's log.
 type book struct {
-	id       record.ContentID
-	def      *Definition // nil until it is created
-	creates  []uint32    // accepted create events, at most one per branch
-	events   []uint32    // all events that refer to it
-	branches map[uint32]*state
-	cut      *state   // cached state at an earlier entry, usually because the log is frozen
-	cutAt    count.ID // that entry
+	id        record.ContentID
+	def       *Definition // nil until it is created
+	creates   []uint32    // accepted create events, at most one per branch
+	events    []uint32    // all events that refer to it
+	takeovers []uint32    // accepted proposals to continue it
+	branches  map[uint32]*state
+	cut       *state   // cached state at an earlier entry, usually because the log is frozen
+	cutAt     count.ID // that entry
 }
 
 // predecessorRef identifies the book, and the entry in it, that a successor book starts from.
@@ -197,10 +198,15 @@ func (b *Books) judge(i uint32) verdictCode {
 // agree indexes a proposal or approval unless it was refused.
 func (b *Books) agree(i uint32, out verdictCode) verdictCode {
 	if !out.refused() {
-		content := b.events[i].content
-		b.agreed[content] = append(b.agreed[content], i)
-		if a, ok := b.events[i].body.(*Approval); ok {
-			b.approved[a.Proposal] = append(b.approved[a.Proposal], i)
+		e := &b.events[i]
+		b.agreed[e.content] = append(b.agreed[e.content], i)
+		switch body := e.body.(type) {
+		case *Approval:
+			b.approved[body.Proposal] = append(b.approved[body.Proposal], i)
+		case *Proposal:
+			if body.Continues != nil {
+				e.book.takeovers = append(e.book.takeovers, i)
+			}
 		}
 	}
 	return out

@@ -25,12 +25,12 @@ type Agreed struct {
 // Continuations returns the proposals to take over the book, in the order they were added.
 func (v *Book) Continuations() (all []Continuation) {
 	b := v.books
-	for _, i := range b.books[v.ID].events {
+	for _, i := range b.books[v.ID].takeovers {
 		e := &b.events[i]
-		p, ok := e.body.(*Proposal)
-		if !ok || p.Continues == nil || e.verdict.refused() || !v.domain.Has(e.id) {
+		if !v.domain.Has(e.id) {
 			continue
 		}
+		p := e.body.(*Proposal)
 		c := Continuation{ID: e.content, Place: b.place(i), After: Place{v.def.Writer, p.Continues.Seq, p.Continues.Hash}}
 		agree := map[ledger.Origin]bool{}
 		for _, i := range b.approved[e.content] {
