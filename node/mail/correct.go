@@ -12,13 +12,35 @@ import (
 	"pyvnode/node/vault"
 )
 
-// listedAddress returns a voter's current address. The member list overrides the voter's entry.
-func listedAddress(v *vault.Vault, voter *vault.Entry) (string, error) {
-	member, err := v.Get(voter.Member)
-	if errors.Is(err, vault.ErrNoEntry) {
-		return cmp.Or(voter.CorrectedEmail, voter.Person.Email), nil
+// voterAddresses holds the address that a voter was registered with, and the current one.
+type voterAddresses struct{ registered, listed string }
+
+// readAddresses returns the addresses of the ballots' voters, by vault entry. The member list
+// overrides a voter's entry. It reads in bulk, because each single lookup checks the vault's files.
+func readAddresses(v *vault.Vault, ballots ...string) (map[uuid.UUID]voterAddresses, error) {
+	if len(ballots) == 0 {
+		return nil, nil
 	}
-	return member.Person.Email, err
+	members := map[uuid.UUID]string{}
+	for member, err := range v.Of(vault.MemberList) {
+		if err != nil {
+			return nil, err
+		}
+		members[member.ID] = member.Person.Email
+	}
+
+	all := map[uuid.UUID]voterAddresses{}
+	for voter, err := range v.Of(ballots...) {
+		if err != nil {
+			return nil, err
+		}
+		listed, ok := members[voter.Member]
+		if !ok {
+			listed = cmp.Or(voter.CorrectedEmail, voter.Person.Email)
+		}
+		all[voter.ID] = voterAddresses{voter.Person.Email, listed}
+	}
+	return all, nil
 }
 
 // saveAddress stores the address chosen for a card in the voter's entry and the member list, where

@@ -2,8 +2,8 @@ package mail
 
 import (
 	"cmp"
-	"errors"
 	"maps"
+	"slices"
 
 	"pyvnode/ledger/record"
 	"pyvnode/node/vault"
@@ -55,22 +55,26 @@ func (o *outbox) count(d *delivery, n int) {
 
 // countMoved updates [Summary.Moved], the one count that depends on the vault.
 func (o *outbox) countMoved(v *vault.Vault) error {
-	moved := map[string]int{}
+	var sent []*delivery
+	var ballots []string
 	for _, d := range o.deliveries {
 		if d.Kind != Card || d.Card == nil || d.Undelivered {
 			continue
 		}
-		voter, err := v.Get(d.Entry)
-		if errors.Is(err, vault.ErrNoEntry) {
-			continue
-		} else if err != nil {
-			return err
+		sent = append(sent, d)
+		if ballot := d.Subject.String(); !slices.Contains(ballots, ballot) {
+			ballots = append(ballots, ballot)
 		}
-		listed, err := listedAddress(v, &voter)
-		if err != nil {
-			return err
-		}
-		if listed != "" && listed != *cmp.Or(d.Listed, &voter.Person.Email) && !sameAddress(listed, d.Address) {
+	}
+	addresses, err := readAddresses(v, ballots...)
+	if err != nil {
+		return err
+	}
+
+	moved := map[string]int{}
+	for _, d := range sent {
+		a := addresses[d.Entry] // empty for an erased voter
+		if a.listed != "" && a.listed != *cmp.Or(d.Listed, &a.registered) && !sameAddress(a.listed, d.Address) {
 			moved[summaryKey(Card, d.Subject)]++
 		}
 	}

@@ -90,7 +90,7 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 	for i := range voters {
 		byID[voters[i].VoterID] = &voters[i]
 	}
-	changed, err := changedAddresses(v, b.First())
+	addresses, err := readAddresses(v, b.First().String())
 	if err != nil {
 		return nil, err
 	}
@@ -113,7 +113,7 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 		}
 
 		emailed := o.deliveries[deliveryKey{Card, b.First(), reader.VoterID}]
-		t := contact(reader, emailed, changed)
+		t := contact(reader, emailed, addresses)
 		t.ID = voter.VoterID
 		t.voted = voter.Stands == election.ActionCast && !b.IsMeeting
 		if held, ok := printed[deref(voter.Card)]; ok && t.card == nil {
@@ -154,15 +154,15 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 
 // contact returns a voter with the address that an officer gave last, in the member list or for their
 // card. emailed is the delivery of that card, if there is one.
-func contact(voter *registry.NamedVoter, emailed *delivery, changed map[uuid.UUID]string) *target {
+func contact(voter *registry.NamedVoter, emailed *delivery, addresses map[uuid.UUID]voterAddresses) *target {
 	t := &target{Recipient: Recipient{Name: voter.Name()}, person: voter.VoterID, commit: voter.Commit}
 	if voter.Person != nil {
 		t.registered = voter.Person.Email
 		t.entry = *voter.Entry
 	}
 	t.listed = t.registered
-	if address, ok := changed[t.entry]; ok {
-		t.listed = address
+	if a, ok := addresses[t.entry]; ok {
+		t.listed = a.listed
 	}
 
 	t.Address = t.listed
@@ -209,25 +209,6 @@ func (t *target) bindCard(voter *registry.NamedVoter, emailed *delivery) {
 // mayReach reports whether the target's code may be sent to an address.
 func (t *target) mayReach(address string) bool {
 	return t.trace == "" || t.trace == t.card.mac(address)
-}
-
-// changedAddresses returns the addresses that were corrected after the voters
-// were registered for a ballot, by the ballot's entry.
-func changedAddresses(v *vault.Vault, ballot record.ContentID) (map[uuid.UUID]string, error) {
-	changed := map[uuid.UUID]string{}
-	for e, err := range v.Of(ballot.String()) {
-		if err != nil {
-			return nil, err
-		}
-		address, err := listedAddress(v, &e)
-		if err != nil {
-			return nil, err
-		}
-		if address != e.Person.Email {
-			changed[e.ID] = address
-		}
-	}
-	return changed, nil
 }
 
 func deref(key *election.CardKey) election.CardKey {
