@@ -57,7 +57,7 @@ func BenchmarkLegacyRecords(b *testing.B) {
 			"rabs":   func(n int) []any { return []any{"rabs", "vote", strconv.Itoa(n * 7919 % len(headers))} },
 		} {
 			b.Run(fmt.Sprintf("%s/records=%d", name, count), func(b *testing.B) {
-				// The first question reads the index, which would otherwise count against one command.
+				// The first request reads the index, which would otherwise count against one command.
 				if _, err := c.Do(ctx, ask(0)...); err != nil {
 					b.Fatal(err)
 				}
