@@ -15,10 +15,10 @@ import (
 // voterAddresses holds the address that a voter was registered with, and the current one.
 type voterAddresses struct{ registered, listed string }
 
-// readAddresses returns the addresses of the ballots' voters, by vault entry. The member list
-// overrides a voter's entry. It reads in bulk, because each single lookup checks the vault's files.
-func readAddresses(v *vault.Vault, ballots ...string) (map[uuid.UUID]voterAddresses, error) {
-	if len(ballots) == 0 {
+// readAddresses returns the addresses of the voters with the given vault entries. The member list
+// overrides a voter's entry.
+func readAddresses(v *vault.Vault, entries []uuid.UUID) (map[uuid.UUID]voterAddresses, error) {
+	if len(entries) == 0 {
 		return nil, nil
 	}
 	members := map[uuid.UUID]string{}
@@ -30,7 +30,7 @@ func readAddresses(v *vault.Vault, ballots ...string) (map[uuid.UUID]voterAddres
 	}
 
 	all := map[uuid.UUID]voterAddresses{}
-	for voter, err := range v.Of(ballots...) {
+	for voter, err := range v.GetAll(entries...) {
 		if err != nil {
 			return nil, err
 		}

@@ -276,6 +276,36 @@ func TestSummaryCountsMovedVoters(t *testing.T) {
 	}
 }
 
+// A registration may reuse the commitment of an entry that the vault stores under another ballot.
+func TestMovedVoterWithReusedEntry(t *testing.T) {
+	t.Parallel()
+	o := openOffice(t, mailtest.Options{}, numbered(1))
+	o.withRegistry(func(r *registry.Registry) error {
+		ada := vault.Person{Name: "Ada", Email: "ada@example.org"}
+		member, err := r.Vault.Enter(t.Context(), vault.MemberList, ada)
+		nodetest.Must(t, err)
+		otherBallot := strings.Repeat("ab", 32)
+		voter, err := r.Vault.EnterWith(t.Context(), otherBallot, []vault.Person{ada}, []vault.Details{{Member: member[0].ID}})
+		nodetest.Must(t, err)
+		network := o.genesis.Network()
+		o.act(ballots.Act{Action: election.ActionRegister, Register: &ballots.Registering{
+			VoterID: "ada",
+			Commit:  voter[0].Commitment(network).String(),
+			Card:    election.CardKeyOf(election.NewCode().CardKey(network, o.ballot)).String(),
+		}})
+		return nil
+	})
+	o.send(o.newCardFor("Ada", ""), 1)
+
+	o.editMember("Ada", "new@example.org")
+	if r := o.recipient(mail.Reminder, "Ada"); r.Address != "new@example.org" {
+		t.Errorf("a reminder would go to %s", r.Address)
+	}
+	if sum := o.node.Mail().Summary(mail.Card, o.ballot); sum.Moved != 1 {
+		t.Errorf("%d voters have moved, want 1", sum.Moved)
+	}
+}
+
 func TestStatesOfStoppedCards(t *testing.T) {
 	t.Parallel()
 	o := openOffice(t, mailtest.Options{}, numbered(2))

@@ -3,7 +3,8 @@ package mail
 import (
 	"cmp"
 	"maps"
-	"slices"
+
+	"github.com/google/uuid"
 
 	"pyvnode/ledger/record"
 	"pyvnode/node/vault"
@@ -56,17 +57,15 @@ func (o *outbox) count(d *delivery, n int) {
 // countMoved updates [Summary.Moved], the one count that depends on the vault.
 func (o *outbox) countMoved(v *vault.Vault) error {
 	var sent []*delivery
-	var ballots []string
+	var entries []uuid.UUID
 	for _, d := range o.deliveries {
 		if d.Kind != Card || d.Card == nil || d.Undelivered {
 			continue
 		}
 		sent = append(sent, d)
-		if ballot := d.Subject.String(); !slices.Contains(ballots, ballot) {
-			ballots = append(ballots, ballot)
-		}
+		entries = append(entries, d.Entry)
 	}
-	addresses, err := readAddresses(v, ballots...)
+	addresses, err := readAddresses(v, entries)
 	if err != nil {
 		return err
 	}

@@ -87,10 +87,14 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 		return nil, err
 	}
 	byID := make(map[string]*registry.NamedVoter, len(voters))
+	var entries []uuid.UUID
 	for i := range voters {
 		byID[voters[i].VoterID] = &voters[i]
+		if entry := voters[i].Entry; entry != nil {
+			entries = append(entries, *entry)
+		}
 	}
-	addresses, err := readAddresses(v, b.First().String())
+	addresses, err := readAddresses(v, entries)
 	if err != nil {
 		return nil, err
 	}

@@ -596,6 +596,16 @@ func (v *Vault) Named(name string, ballots ...string) iter.Seq2[Entry, error] {
 	return v.filter(func(h *memEntry) bool { return string(h.field(nameKey)) == name && slices.Contains(ballots, h.ballot) })
 }
 
+// GetAll is like [Vault.All], but yields only the entries with the given IDs. For many IDs it is
+// faster than [Vault.Get], which checks the vault's files on every call.
+func (v *Vault) GetAll(ids ...uuid.UUID) iter.Seq2[Entry, error] {
+	wanted := make(map[uuid.UUID]bool, len(ids))
+	for _, id := range ids {
+		wanted[id] = true
+	}
+	return v.filter(func(h *memEntry) bool { return wanted[h.id] })
+}
+
 func (v *Vault) filter(keep func(*memEntry) bool) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		var ids []uuid.UUID
