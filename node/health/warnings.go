@@ -36,8 +36,6 @@ const onDay = "2 January 2006"
 const (
 	// auditAge is the maximum age of the last audit.
 	auditAge = 30 * 24 * time.Hour
-	// backupAge is the maximum age of the last backup, if none are scheduled.
-	backupAge = 30 * 24 * time.Hour
 	// clockSlack is the tolerated clock skew.
 	clockSlack = time.Minute
 	// clockPast is the maximum age of an entry used to estimate skew.
@@ -101,31 +99,6 @@ func (w *warnings) grave(reason, hint, format string, args ...any) *Warning {
 
 // try adds a task to the hint.
 func (w *Warning) try(t problem.Task, on ...string) { w.ToDo = problem.Do(t, on...) }
-
-func (w *warnings) ofWriting(s *Status) {
-	switch {
-	case s.Stopped != "":
-		w.grave("disk", "check the disk, then start the node again", "nothing is stored any more: %s", s.Stopped)
-	case s.Signing == p2p.SigningStopped:
-		w.grave("own-log-forked", "find out who else has this node's key: a copied or restored directory, or a thief",
-			"this node does not write any more: %s", s.SigningWhy)
-	case s.Space.Short(): // reported by ofSpace
-	case s.Signing == p2p.SigningBehind:
-		w.grave("not-writing", "wait: what is missing is being fetched, and then the node writes", "this node does not write yet: %s", s.SigningWhy)
-	case s.Confirmable && s.Restored:
-		w.grave("not-writing", "start the other nodes or, if none of them can have newer records, confirm that this is the only copy",
-			"this node does not write yet: %s", s.SigningWhy).try(problem.ConfirmOnlyCopy)
-	case s.Confirmable:
-		w.grave("not-writing", "start another party's node or, to work without it, confirm that this is the only copy of this node",
-			"this node does not write yet: it is waiting for another node to answer").try(problem.ConfirmOnlyCopy)
-	case s.Signing == p2p.SigningWaiting:
-		w.grave("not-writing", "check that other nodes run and can be reached", "this node does not write yet: %s", s.SigningWhy).try(problem.ShowPeers)
-	}
-	if s.Twin != "" {
-		w.grave("same-key", "stop one of them before both write: two nodes with one key sign two histories",
-			"%s says that another node runs with this node's key", w.partyName(s.Twin.String()))
-	}
-}
 
 func (w *warnings) ofSpace(s *store.Space) {
 	const hint = "move other files off the disk, or the data directory to a larger one"
@@ -356,26 +329,6 @@ func (w *warnings) ofAudit(audits *Audits) {
 		w.warn("old-audit", "run an audit", "the last audit was %d days ago", int(w.now.Sub(last.Time).Hours()/24)).try(problem.Audit)
 	case last == nil && w.now.Sub(audits.founded) > auditAge:
 		w.warn("old-audit", "run an audit", "nothing was ever audited here").try(problem.Audit)
-	}
-}
-
-// ofBackups warns of failed or old backups. It ignores a node that was never backed up, because
-// peers may have all its data.
-func (w *warnings) ofBackups(b *Backups) {
-	most := backupAge
-	if b != nil && b.Every > 0 {
-		most = 2 * b.Every
-	}
-	switch {
-	case b == nil:
-	case b.Error != "":
-		w.warn(BackupFailed, "fix that, then back up again", "the last backup failed: %s", b.Error).try(problem.BackUp)
-	case b.Last == nil: // the first backup is in progress
-	case w.now.Sub(b.Last.Time) > most:
-		w.warn("old-backup", "back this node up", "the last good backup is old: it is from %s", b.Last.Time.UTC().Format(onDay)).try(problem.BackUp, b.Last.Dir)
-	case !b.Last.Secrets.IsZero() && w.now.Sub(b.Last.Secrets) > most:
-		w.warn("old-backup", "back up with a recipient or a passphrase", "the secrets in the last backup, such as the vault, are old: they are from %s",
-			b.Last.Secrets.UTC().Format(onDay)).try(problem.BackUp, b.Last.Dir)
 	}
 }
 
