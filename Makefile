@@ -4,12 +4,12 @@
 GO ?= go
 VERSION ?= $(shell scripts/version)
 REVISION = $(shell scripts/version --revision)
-# The settings of a release, so that tests, lint and packages share compiled code. In a source archive, Go would
-# stamp the program with the commit of an enclosing repository.
+# The settings of a release, so that tests, lint and packages share compiled code. Leaving out debugging data makes
+# the compiler faster. In a source archive, Go would stamp the program with the commit of an enclosing repository.
 export CGO_ENABLED ?= 0
-export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath $(if $(wildcard .git),,-buildvcs=false)
+export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false $(if $(wildcard .git),,-buildvcs=false)
 
-.PHONY: help build test lint docs race race-build package release-check bench compare soak fuzz demo demo-election belenios demo-charity demo-resources interop releases natlab platforms browser pictures genservice instservice
+.PHONY: help build test test-long quick lint docs race race-build package release-check bench compare soak fuzz demo demo-election belenios demo-charity demo-resources interop releases natlab platforms browser pictures genservice instservice
 
 help: ## list the tasks
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-15s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
@@ -17,9 +17,21 @@ help: ## list the tasks
 build: ## build bin/pyvnode
 	GOGC=400 $(GO) build -ldflags "-X main.version=$(VERSION) -X main.revision=$(REVISION)" -o bin/pyvnode ./cmd/pyvnode
 
-# The slowest packages start first. "make lint" runs vet.
-test: ## run the Go tests, and list any that were skipped; about six minutes on two cores
-	GOGC=400 scripts/test $(GO) test -p 4 -vet=off -shuffle=on -timeout 20m ./cmd/pyvnode ./cmd/pyvnode/simulation ./p2p ./...
+# A long scenario is a test whose name ends in _Long. The slowest packages start first. "make lint" runs vet.
+GO_TEST = GOGC=400 scripts/test $(GO) test -p 4 -vet=off -timeout 30m
+LONG_PACKAGES = $(sort $(dir $(shell grep -rl --include='*_test.go' '^func Test.*_Long.t ' .)))
+
+test: ## run the Go tests of every package, without the long scenarios
+	$(GO_TEST) -shuffle=on -skip '_Long$$' ./cmd/pyvnode ./cmd/pyvnode/simulation ./p2p ./...
+	@printf '\n"make test-long" runs the long scenarios: simulations, walkthroughs and demos.\n'
+
+test-long: ## run the long scenarios: simulations, walkthroughs and demos
+	$(GO_TEST) -shuffle=on -run '_Long$$' $(LONG_PACKAGES)
+
+# Shuffling would disable Go's test cache. Two packages are left out, because the cache cannot see which files their
+# child processes read.
+quick: ## rerun only the tests that a change affects, without the command line's tests and the simulation
+	GOGC=400 $(GO) test -p 4 -vet=off -skip '_Long$$' $$($(GO) list ./... | grep -vE '/cmd/pyvnode(/simulation)?$$')
 
 # The race detector of Go 1.26 can crash when two timers of a synctest bubble fire at once. Go 1.27 fixes that
 # (https://github.com/golang/go/issues/78156).

@@ -53,8 +53,8 @@ func (d *bookDemo) run(t *testing.T) (events, linked int) {
 	})
 }
 
-// TestDemoResources runs the demo of a resource.
-func TestDemoResources(t *testing.T) {
+// TestDemoResources_Long runs the demo of a resource.
+func TestDemoResources_Long(t *testing.T) {
 	t.Parallel()
 	d := bookDemo{"demo-resources", "resources.entries", "status.json", map[string]string{"allocate": "3", "refuse": "5", "outsider": "7"}, func(b books.Books) (any, error) {
 		return books.StatusOfResource(t.Context(), b, books.BookQuestion{Book: "Lathe"}, nil)
@@ -64,8 +64,8 @@ func TestDemoResources(t *testing.T) {
 	}
 }
 
-// TestDemoCharity runs the demo of a charity's month. What an outsider comes to is the trace of a gift.
-func TestDemoCharity(t *testing.T) {
+// TestDemoCharity_Long runs the demo of a charity's month. What an outsider comes to is the trace of a gift.
+func TestDemoCharity_Long(t *testing.T) {
 	t.Parallel()
 	// Without hledger the demo leaves out one step, which must be listed as skipped.
 	t.Run("comparison with hledger", func(t *testing.T) { needtest.Program(t, "hledger") })

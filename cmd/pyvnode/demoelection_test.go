@@ -24,10 +24,10 @@ import (
 	"pyvnode/node/records"
 )
 
-// TestDemoElection runs the demo of an election, and then alters or leaves out each event in what an
+// TestDemoElection_Long runs the demo of an election, and then alters or leaves out each event in what an
 // outsider gets of it. It also breaks one step of the demo after the other and wants it to fail
 // there.
-func TestDemoElection(t *testing.T) {
+func TestDemoElection_Long(t *testing.T) {
 	t.Parallel()
 	pyvnode := filepath.Join(binary(t), "pyvnode")
 	run := func(t *testing.T, work, breakAt string) (string, error) {

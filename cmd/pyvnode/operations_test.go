@@ -34,9 +34,9 @@ systemctl() {
 }
 `
 
-// TestOperations follows docs/operating/operations.md on three machines, which are directories here, and
+// TestOperations_Long follows docs/operating/operations.md on three machines, which are directories here, and
 // checks that each command says what is written there.
-func TestOperations(t *testing.T) {
+func TestOperations_Long(t *testing.T) {
 	t.Parallel()
 	needtest.Program(t, "promtool")
 	const document = "docs/operating/operations.md"
