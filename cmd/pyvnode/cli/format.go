@@ -36,6 +36,20 @@ func LabelledRows(label string, texts []string) (rows [][2]string) {
 	return rows
 }
 
+// Party formats a peer ID with the name of its party, if it has one: "12D3KooW… (Name)". The ID is
+// complete and comes first, so that scripts can still read it.
+func Party(parties ledger.Parties, o ledger.Origin) string {
+	return o.String() + nameSuffix(parties[o])
+}
+
+// nameSuffix returns the text that follows a party's peer ID.
+func nameSuffix(name string) string {
+	if name == "" {
+		return ""
+	}
+	return " (" + name + ")"
+}
+
 // PartyText formats a member or cosigner as its party's name and its peer ID.
 func PartyText(g *ledger.Genesis, o ledger.Origin, own bool) string {
 	text := o.String()
