@@ -90,7 +90,9 @@ func (n consoleNode) BeginAudit() error { return n.r.beginAudit(max(1, runtime.G
 func (r *Running) beginAudit(workers int) error {
 	return r.audits.Begin(r.node.store.Snapshot, r.node.Genesis(), workers, func(report *audit.Report, err error) {
 		if err == nil {
-			err = compare.AuditError("the node's ledger", report)
+			acknowledged, _ := health.ReadAcknowledgements(r.o.Data) // an unreadable file acknowledges nothing
+			verdict := health.Judge(health.Checks{Report: report, Acknowledged: acknowledged})
+			err = compare.VerdictError("the node's ledger", verdict)
 		}
 		r.note("audit", err)
 	})

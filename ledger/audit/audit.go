@@ -25,6 +25,7 @@
 //	soundness.go   validation of disputed entries
 //	confirmed.go   backed and confirmed entries
 //	disputed.go    evidence, frozen logs and side branches, computed independently of the store
+//	forks.go       how serious each piece of evidence is
 //	files.go       entry files and JSON Lines exports
 //	networks.go    earlier networks and the handovers between them
 package audit
@@ -91,6 +92,8 @@ type Report struct {
 	Networks []Network `json:"networks"`
 	// Warnings names the limits of an audit. They are not findings.
 	Warnings []Warning `json:"warnings"`
+	// Forks classifies each piece of Evidence. A clean report can have grave forks.
+	Forks []Fork `json:"-"`
 
 	genesis   *ledger.Genesis  // nil if it is unreadable
 	handovers []handover.Entry // in the signers' logs
@@ -109,7 +112,8 @@ func (r Report) MarshalJSON() ([]byte, error) {
 	}{plain(r), r.Frontier.Shown()})
 }
 
-// Clean reports whether there are no findings.
+// Clean reports whether there are no findings, which means that the copy is undamaged. It says
+// nothing about the signers: see [Fork.Grave].
 func (r *Report) Clean() bool { return r.FindingsAll == 0 }
 
 // Finding is one problem found by an audit.

@@ -35,7 +35,7 @@ type Alarm struct {
 
 // Describe explains the alarm, with the names of the parties.
 func (a Alarm) Describe(parties ledger.Parties) string {
-	return fmt.Sprintf("two branches of the log of %s are both backed, by %s: more cosigners lied than the network withstands",
+	return fmt.Sprintf("two branches of the log of %s are both backed, by %s: more cosigners were dishonest than the network tolerates",
 		parties.Of(a.Origin), parties.List(a.Cosigners))
 }
 

@@ -157,6 +157,7 @@ func datastore(ctx context.Context, d store.Datastore, file *ledger.Genesis, o O
 	a.checkBranches(ctx, chain)
 	a.checkBranchSoundness(ctx, chain)
 	report.Counted = chain.count()
+	report.Forks = chain.forks()
 	a.checkHeads(chain)
 	a.checkCounts(ctx, positions, whole)
 	reading.Wait()

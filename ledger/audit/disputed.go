@@ -194,7 +194,7 @@ func (c *chain) evidence() []Evidence {
 	list := []Evidence{}
 	for _, o := range slices.SortedFunc(maps.Keys(c.frozen), ledger.Origin.Compare) {
 		if ev := c.frozen[o].evidence; ev != nil {
-			list = append(list, Evidence{Origin: ev.Origin(), Seq: ev.Seq(), Kind: ev.Kind().String(), ID: ev.ID(), What: ev.Reason()})
+			list = append(list, describeEvidence(ev))
 		}
 	}
 	return list

@@ -89,6 +89,7 @@ func fileNetwork(ctx context.Context, file *ledger.EntryFileReader, o Options) (
 	report.Frontier = chain.finish()
 	chain.checkDisputed()
 	report.Counted = chain.count()
+	report.Forks = chain.forks()
 	report.finish(start)
 	return report, nil
 }

@@ -266,6 +266,10 @@ func (r *Report) merge(network ledger.Hash, one *Report) {
 		ev.Ended = network
 		r.Evidence = append(r.Evidence, ev)
 	}
+	for _, f := range one.Forks {
+		f.Ended = network
+		r.Forks = append(r.Forks, f)
+	}
 	for _, f := range one.Findings {
 		f.Ended = network
 		r.add(f)

@@ -26,6 +26,11 @@ type Recounted struct {
 	Warnings []string    `json:"warnings"` // those of its status and tally
 	// Decryption says whether the totals of a secret ballot are proved, unproved or contradicted.
 	Decryption election.Decryption `json:"decryption,omitempty"`
+	Totals     []QuestionTotals    `json:"totals,omitempty"`
+	// Unverified says why the totals were taken on trust. It is empty if they were computed or proved.
+	Unverified string `json:"unverified,omitempty"`
+	// Tally is the whole count. It is nil for a meeting, and if the ballot was skipped.
+	Tally *Tally `json:"-"`
 }
 
 // Recount counts the official ballots and meetings of all networks, oldest first. It uses nothing
@@ -92,6 +97,11 @@ func (o *office) recount(ctx context.Context, c *Recounted, p problem.Progress) 
 		c.warn(t.Beside)
 		if c.Decryption == "" || t.Decryption == election.DecryptionContradicted {
 			c.Decryption = t.Decryption
+		}
+		if at == "" {
+			c.Tally = t
+			c.Totals = totalsOf(t)
+			c.Unverified = whyUnverified(t)
 		}
 		return t.Digest, nil
 	}

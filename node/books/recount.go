@@ -19,6 +19,7 @@ type Recounted struct {
 	Skipped      string       `json:"skipped,omitempty"` // why an opening was not compared
 	Failures     []string     `json:"failures"`
 	Check        *BookCheck   `json:"check"`
+	Balance      *BookBalance `json:"-"`
 }
 
 // Recount computes the official books of all networks. A book that was continued appears once.
@@ -48,6 +49,7 @@ func (r *Recounted) compute(ctx context.Context, b Books, p problem.Progress) er
 	if err != nil {
 		return err
 	}
+	r.Balance = part
 	r.Held = part.Held
 	if r.Check, err = b.Check(ctx, q, p); err != nil {
 		return err

@@ -11,7 +11,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/proof"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/store"
 	"pyvnode/node/problem"
 	"pyvnode/p2p"
@@ -54,12 +54,12 @@ func WarningsOf(ctx context.Context, held *store.Store, own *ledger.Origin, s *S
 	if s.Stopped == "" {
 		w.ofSpace(s.Space)
 	}
+	w.ofForks(held, s.Vouched, audits.dir)
 	w.ofVouching(s.Vouched, w.ofAway(s.Away, &held.Genesis().Rules))
 	w.ofPeers(s, held.Genesis())
 	w.ofBacklog(s)
 	w.ofRoutes(s)
 	w.ofReleases(s)
-	w.ofEvidence(held.Evidence(), s.ID.String())
 	w.ofClocks(measured(s.Named, clocks(ctx, held, own, now)))
 	w.ofAudit(audits)
 	w.ofBackups(s.Backups)
@@ -141,16 +141,11 @@ func (w *warnings) ofAway(away []p2p.Away, rules *ledger.Rules) (cosigners []led
 
 const awayHint = "call them: is their computer on and connected?"
 
-// ofVouching warns of forks and of silent or offline cosigners. Those in gone count as missing even
+// ofVouching warns of silent or offline cosigners. Those in gone count as missing even
 // if there is nothing to vouch for yet.
 func (w *warnings) ofVouching(v *Vouched, gone []ledger.Origin) {
 	if v == nil {
 		return
-	}
-	for _, a := range v.Alarms {
-		w.grave("alarm", "stop using this node, and compare your ledger with those of the other parties",
-			"two branches of the log of %s are both backed, by %s: more cosigners lied than the network withstands",
-			w.parties.Of(a.Origin), w.parties.List(a.Both)).try(problem.CompareLedgers)
 	}
 	if v.CutOff != nil {
 		w.grave("cut-off", "compare the digest with another party, by telephone; see who is connected",
@@ -225,19 +220,12 @@ func (w *warnings) partyNames(ids []peer.ID) string {
 	return strings.Join(names, ", ")
 }
 
-func (w *warnings) ofEvidence(held []*proof.Evidence, own string) {
-	for _, ev := range held {
-		switch o := ev.Origin(); {
-		case o.String() == own: // ofWriting reports a fork of the node's own log
-		case ev.IsRevocation():
-			w.warn("frozen-log", "ask them for a new key, and propose it as the replacement",
-				"the key of %s was revoked: its log is frozen from entry %d on", w.parties.Of(o), ev.Seq()).try(problem.ShowNetwork)
-		default:
-			w.warn("frozen-log", "ask them what happened, and show others the evidence",
-				"%s signed contradictory statements: its log is frozen, and its entries from %d on are disputed", w.parties.Of(o), ev.Seq()).
-				try(problem.ShowEvidence, ev.ID().Short())
-		}
+func (w *warnings) ofForks(held *store.Store, v *Vouched, data string) {
+	var alarms []livecount.Alarm
+	if v != nil {
+		alarms = v.Alarms
 	}
+	w.all = append(w.all, ForkWarnings(data, ForksIn(held, alarms))...)
 }
 
 // clock is a lower bound on another party's clock skew. ahead is negative if that clock is behind.
@@ -323,13 +311,28 @@ func (w *warnings) ofAudit(audits *Audits) {
 	case err != nil:
 		w.warn("old-audit", "run an audit", "the result of the last audit cannot be read: %v", err).try(problem.Audit)
 	case last != nil && !last.Report.Clean():
-		w.grave("audit-findings", "keep a copy as it is; import the entries from another node or an export into a new data directory",
-			"the audit of %s found damage: %s", last.Time.UTC().Format(onDay), problem.Plural(last.Report.FindingsAll, "finding", "findings"))
+		w.all = append(w.all, DamageWarnings(audits)...)
 	case last != nil && w.now.Sub(last.Time) > auditAge:
 		w.warn("old-audit", "run an audit", "the last audit was %d days ago", int(w.now.Sub(last.Time).Hours()/24)).try(problem.Audit)
 	case last == nil && w.now.Sub(audits.founded) > auditAge:
 		w.warn("old-audit", "run an audit", "nothing was ever audited here").try(problem.Audit)
 	}
+}
+
+// DamageWarnings returns a warning if the last stored audit found damage.
+func DamageWarnings(audits *Audits) []Warning {
+	last, err := audits.Last()
+	if err != nil || last == nil || last.Report.Clean() {
+		return nil
+	}
+
+	findings := problem.Plural(last.Report.FindingsAll, "finding", "findings")
+	return []Warning{{
+		Reason:  "audit-findings",
+		Message: fmt.Sprintf("the audit of %s found damage: %s", last.Time.UTC().Format(onDay), findings),
+		Hint:    repairHint(last.Report.Findings),
+		Grave:   true,
+	}}
 }
 
 // WarningsError returns an error if there are any warnings.

@@ -8,12 +8,15 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/audit"
 	"pyvnode/node/access/users"
 	"pyvnode/node/health"
 	"pyvnode/node/logo"
 	"pyvnode/node/problem"
+	"pyvnode/node/records"
 	"pyvnode/node/settings"
 )
 
@@ -77,6 +80,10 @@ var (
 		c.Detail = in.Address
 		return settings.SetPeer(data, in.Party.PeerID(), in.Address)
 	})
+	AddPeers = action(changes("peers added", users.Admin), func(_ context.Context, c *call, data string, addrs []string) error {
+		c.Detail = strings.Join(addrs, " ")
+		return settings.AddPeers(data, addrs...)
+	})
 	DismissKeyAlarm = define(changes("key alarm dismissed", users.Admin), func(_ context.Context, _ *call, data string, _ None) (bool, error) {
 		return health.DismissForeign(data)
 	})
@@ -104,6 +111,10 @@ var (
 	ConfirmOnlyCopy = action(changes("only copy confirmed", users.Admin), func(_ context.Context, _ *call, confirm func() error, _ None) error {
 		return confirm()
 	})
+	StopNode = action(changes("stop requested", users.Admin).lenient(), func(_ context.Context, _ *call, stop func(), _ None) error {
+		stop()
+		return nil
+	})
 	BeginAudit = action(changes("audit begun", anyUser), func(_ context.Context, _ *call, a Auditor, _ None) error {
 		return a.BeginAudit()
 	})
@@ -112,3 +123,16 @@ var (
 		return nil
 	})
 )
+
+// AcknowledgeEvidence ends the alerts about a piece of evidence, named by its ID or its accused.
+var AcknowledgeEvidence = define(changes("evidence acknowledged", users.Admin),
+	func(ctx context.Context, c *call, r *records.Reader, name string) (audit.Fork, error) {
+		fork, err := records.FindFork(ctx, r, name)
+		if err != nil {
+			return fork, err
+		}
+
+		c.On = fork.ID.String()
+		c.Detail = fork.Origin.String()
+		return fork, health.Acknowledge(c.Data, fork, time.Now())
+	})

@@ -44,6 +44,8 @@ const (
 	ShowStatus       Task = "show-status"
 	ShowStatusThere  Task = "show-status-there" // on another node, by its operator
 	TestAddress      Task = "test-address"
+
+	AcknowledgeEvidence Task = "acknowledge-evidence" // the ID
 )
 
 // Tasks for changing a network's parties.

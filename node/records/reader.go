@@ -94,9 +94,15 @@ func (r *Reader) Own() (o ledger.Origin, ok bool) {
 // Evidence returns the stored evidence, sorted by accused origin.
 func (r *Reader) Evidence() []*proof.Evidence { return r.s.Evidence() }
 
-// Warnings returns the node's health warnings. See [health.WarningsOf].
+// Warnings returns the node's health warnings: those of [health.WarningsOf], and forks in earlier
+// networks.
 func (r *Reader) Warnings(ctx context.Context, s *health.Status, audits *health.Audits, now time.Time) []health.Warning {
-	return health.WarningsOf(ctx, r.s, r.own, s, audits, now)
+	all := health.WarningsOf(ctx, r.s, r.own, s, audits, now)
+	if before := r.loadPast(ctx).before; before != nil {
+		all = append(all, ForkWarnings(ctx, before.Reader, s.Data)...)
+		health.SortWarnings(all)
+	}
+	return all
 }
 
 // Holding is a node's frontier with its digest, which identifies exactly what the node stores.

@@ -1,16 +1,18 @@
 package auditcmd
 
 import (
+	"context"
 	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/ledger/audit"
+	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
 	"pyvnode/node/records"
@@ -23,7 +25,7 @@ func newEvidenceCmd(a *cli.App) *cobra.Command {
 		Args:  terminal.SubcommandOnly,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.AddCommand(newEvidenceListCmd(a), newEvidenceShowCmd(a), newEvidenceVerifyCmd(a))
+	cmd.AddCommand(newEvidenceListCmd(a), newEvidenceShowCmd(a), newEvidenceVerifyCmd(a), newEvidenceAcknowledgeCmd(a))
 	return cmd
 }
 
@@ -37,33 +39,35 @@ change of parties is included, and names its network.`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.WithReader(cmd.Context(), func(r *records.Reader) error {
-				return a.Buffered(func(w io.Writer) error {
-					widths := []int{cli.PeerIDColumns, 0}
-					all := records.AllEvidence(cmd.Context(), r)
-					if len(all) == 0 && !a.JSON() {
-						return terminal.PrintLine(w, "none")
-					}
-					for i, ev := range all {
-						var err error
-						if x := records.AccusationOf(ev); a.JSON() {
-							err = terminal.PrintJSON(w, x)
-						} else {
-							if i == 0 {
-								err = terminal.Columns(w, widths, "ORIGIN", "FROZEN AT")
-							}
-							ended := records.Ended(records.InNetwork(cmd.Context(), r, x.Network))
-							err = errors.Join(err, terminal.Columns(w, widths, x.Origin.String(), fmt.Sprint(x.Seq)),
-								terminal.Indented(w, x.What), terminal.Indented(w, fmt.Sprintf("evidence %s, kind %s%s", x.ID.Short(), x.Kind, cli.InNetwork(ended))))
-						}
-						if err != nil {
-							return err
-						}
-					}
-					return nil
-				})
+				return a.Buffered(func(w io.Writer) error { return listEvidence(cmd.Context(), a, w, r) })
 			})
 		},
 	}
+}
+
+func listEvidence(ctx context.Context, a *cli.App, w io.Writer, r *records.Reader) error {
+	var all []records.Accusation
+	for _, ev := range records.AllEvidence(ctx, r) {
+		all = append(all, records.AccusationOf(ev))
+	}
+	if a.JSON() {
+		return terminal.EachJSON(w, all)
+	}
+	if len(all) == 0 {
+		return terminal.PrintLine(w, "none")
+	}
+
+	widths := []int{cli.PeerIDColumns, 0}
+	err := terminal.Columns(w, widths, "ORIGIN", "FROZEN AT")
+	for _, x := range all {
+		network := records.InNetwork(ctx, r, x.Network)
+		name := network.Genesis().Parties[x.Origin]
+		err = errors.Join(err,
+			terminal.Columns(w, widths, x.Origin.String(), fmt.Sprint(x.Seq)),
+			terminal.Indented(w, strings.TrimSpace(name+" "+x.What)),
+			terminal.Indented(w, fmt.Sprintf("evidence %s, kind %s%s", x.ID.Short(), x.Kind, cli.InNetwork(records.Ended(network)))))
+	}
+	return err
 }
 
 func newEvidenceShowCmd(a *cli.App) *cobra.Command {
@@ -98,7 +102,8 @@ the network's genesis document can check it with "pyvnode evidence verify", with
 					x.Bytes = ev.Bytes()
 					return terminal.PrintJSON(a.Stdout, x)
 				}
-				return printEvidence(a, ev, [2]string{"length", fmt.Sprintf("%d bytes", len(ev.Bytes()))})
+				g := records.InNetwork(cmd.Context(), r, ev.Network()).Genesis()
+				return printEvidence(a, g, ev, [2]string{"length", fmt.Sprintf("%d bytes", len(ev.Bytes()))})
 			})
 		},
 	}
@@ -124,9 +129,9 @@ func writeEvidence(a *cli.App, ev *proof.Evidence, output string, force bool) er
 	return nil
 }
 
-func printEvidence(a *cli.App, ev *proof.Evidence, more ...[2]string) error {
+func printEvidence(a *cli.App, g *ledger.Genesis, ev *proof.Evidence, more ...[2]string) error {
 	return terminal.Pairs(a.Stdout, append([][2]string{
-		{"accused", ev.Origin().String()},
+		{"accused", cli.Party(g.Parties, ev.Origin())},
 		{"what it did", ev.Reason()},
 		{"frozen at", fmt.Sprintf("entry %d", ev.Seq())},
 		{"kind", ev.Kind().String()},
@@ -157,7 +162,8 @@ file. The exit code is 4 if the evidence is invalid.`,
 			if a.JSON() {
 				return terminal.PrintJSON(a.Stdout, records.AccusationOf(ev))
 			}
-			return printEvidence(a, ev, [2]string{"result", "proven, for the network " + chain.Find(ev.Network()).Name})
+			g := chain.Find(ev.Network())
+			return printEvidence(a, g, ev, [2]string{"result", "proven, for the network " + g.Name})
 		},
 	}
 	cmd.Flags().StringVar(&genesis, "genesis", "", "genesis document, or entry file (default: of the data directory)")
@@ -170,14 +176,4 @@ func verifyEvidence(a *cli.App, file string, chain *handover.Chain) (ev *proof.E
 		return err
 	})
 	return ev, err
-}
-
-// printDisputes prints the evidence that an audit found.
-func printDisputes(w io.Writer, r *audit.Report) error {
-	for _, ev := range r.Evidence {
-		if err := terminal.PrintLine(w, "evidence: %v is frozen at entry %d%s: it %s (%s)", ev.Origin, ev.Seq, cli.InNetwork(ev.Ended), ev.What, ev.ID.Short()); err != nil {
-			return err
-		}
-	}
-	return nil
 }

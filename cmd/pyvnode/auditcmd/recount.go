@@ -3,84 +3,50 @@ package auditcmd
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/audit"
+	"pyvnode/ledger/election"
 	"pyvnode/node"
 	"pyvnode/node/ballots"
-	"pyvnode/node/books"
-	"pyvnode/node/books/motions"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/recount"
 )
 
-// recountReport is the result of audit --recount.
-type recountReport struct {
-	Ballots  []ballots.Recounted `json:"ballots"`
-	Books    []books.Recounted   `json:"books"`
-	Failures int                 `json:"failures"`
-	Skipped  string              `json:"skipped,omitempty"` // why nothing was recounted
-}
-
-// recount counts everything in an audited directory or entry file. It does so in this process even if
-// a node is running, so that it relies on none of the node's results.
-func recount(ctx context.Context, a *cli.App, path string, audited *audit.Report) (*recountReport, error) {
-	report := &recountReport{Ballots: []ballots.Recounted{}, Books: []books.Recounted{}}
+// recountLedger counts everything in an audited directory or entry file. It does so in this process
+// even if a node is running, so that it relies on none of the node's results.
+func recountLedger(ctx context.Context, a *cli.App, path string, audited *audit.Report) (report *recount.Report, err error) {
 	if !audited.Clean() {
-		report.Skipped = "the audit has findings"
-		return report, nil
+		return recount.Skip("the audit has findings"), nil
 	}
 	if audited.Network.IsZero() {
 		return nil, terminal.UsageError("--recount needs signed entries, and "+path+" has none", "make an entry file: pyvnode export --raw")
 	}
 
-	count := func(r *records.Reader) error {
+	count := func(r *records.Reader) (err error) {
 		p := a.ShowProgress()
 		defer p.Stop()
-		return report.count(ctx, r, p.Show)
+		report, err = recount.Run(ctx, r, p.Show)
+		return err
 	}
 	if info, err := os.Stat(path); err == nil && !info.IsDir() {
-		return report, a.WithFileReader(ctx, path, count)
+		err = a.WithFileReader(ctx, path, count)
+		return report, err
 	}
+
 	o := a.NodeOptions()
 	o.Data = a.ReadableCopy(ctx, path)
 	n, err := node.OpenForReading(ctx, o)
-	return report, a.UseNode(n, err, func(n *node.Node) error { return count(n.Reader) })
+	err = a.UseNode(n, err, func(n *node.Node) error { return count(n.Reader) })
+	return report, err
 }
 
-func (c *recountReport) count(ctx context.Context, r *records.Reader, p problem.Progress) (err error) {
-	if missing := records.Missing(ctx, r); missing != nil && missing.Certified {
-		return missing
-	}
-	if c.Ballots, err = ballots.Recount(ctx, r, p); err != nil {
-		return err
-	}
-	if c.Books, err = books.Recount(ctx, motions.Books(r, nil), p); err != nil {
-		return err
-	}
-
-	for _, b := range c.Ballots {
-		c.Failures += len(b.Failures)
-	}
-	for _, b := range c.Books {
-		c.Failures += len(b.Failures)
-	}
-	return nil
-}
-
-// err returns an error if the recount has failures. c may be nil.
-func (c *recountReport) err(path string) error {
-	if c == nil || c.Failures == 0 {
-		return nil
-	}
-	return problem.Refuse(problem.ClassBad, "recount-failed", "keep this copy, and do not rely on the results that failed",
-		"%s: the recount has %s", path, problem.Plural(c.Failures, "failure", "failures"))
-}
-
-func (c *recountReport) print(w io.Writer) (err error) {
+func printRecount(w io.Writer, c *recount.Report) (err error) {
 	if c.Skipped != "" {
 		return terminal.PrintLine(w, "nothing was recounted: %s", c.Skipped)
 	}
@@ -102,6 +68,9 @@ func (c *recountReport) print(w io.Writer) (err error) {
 
 	for _, b := range c.Ballots {
 		rows := [][2]string{cli.BallotRow(b.BallotName)}
+		for _, q := range b.Totals {
+			rows = append(rows, totalRows(q, b.Tally.Definition.Weights)...)
+		}
 		if !b.Digest.IsZero() {
 			rows = append(rows, [2]string{"digest", b.Digest.String()})
 		}
@@ -133,4 +102,32 @@ func (c *recountReport) print(w io.Writer) (err error) {
 	return errors.Join(err, terminal.PrintLine(w, ""), terminal.PrintLine(w, "recount of %s and %s: %s, %d skipped",
 		problem.Plural(len(c.Ballots), "ballot", "ballots"), problem.Plural(len(c.Books), "book", "books"),
 		problem.Plural(c.Failures, "failure", "failures"), skipped))
+}
+
+// totalRows lists the votes for each option of a question.
+func totalRows(q ballots.QuestionTotals, weighted bool) [][2]string {
+	amount := func(votes election.Amount) string {
+		switch {
+		case q.WeightsOnly:
+			return fmt.Sprintf("weight %d", votes.Weight)
+		case weighted:
+			return fmt.Sprintf("%d, weight %d", votes.Number, votes.Weight)
+		}
+		return fmt.Sprint(votes.Number)
+	}
+
+	title := q.Text
+	if q.Ranked {
+		title += " (first preferences)"
+	}
+	rows := [][2]string{{"totals", title}}
+
+	for _, o := range q.Options {
+		text := o.Label + ": " + amount(o.Votes)
+		if o.Outcome != "" {
+			text += " (" + o.Outcome + ")"
+		}
+		rows = append(rows, [2]string{"", text})
+	}
+	return append(rows, [2]string{"", "blank: " + amount(q.Blank)})
 }

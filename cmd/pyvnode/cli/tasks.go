@@ -42,6 +42,8 @@ var commands = map[problem.Task]string{
 	problem.ShowStatusThere:  "status",
 	problem.TestAddress:      "address --test",
 
+	problem.AcknowledgeEvidence: "evidence acknowledge ID",
+
 	problem.CreateNextKey:    "identity --next",
 	problem.FollowChange:     "network finish --follow",
 	problem.AnswerInvitation: "network answer FILE",

@@ -11,7 +11,6 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/durable"
-	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/upgrade"
 	"pyvnode/node/health"
@@ -135,32 +134,23 @@ func auditDirectory(ctx context.Context, path string, o Auditing) (*audit.Report
 	return report, nil
 }
 
-// CheckedNothing reports whether an audit was clean only because the ledger was empty.
-func CheckedNothing(r *audit.Report) bool { return r.Clean() && r.Entries == 0 && len(r.Evidence) == 0 }
-
-// AuditError returns an error if an audit had findings or nothing to check.
+// AuditError returns an error if an audit had findings, a grave fork or nothing to check.
 func AuditError(path string, r *audit.Report) error {
-	if CheckedNothing(r) {
-		class := problem.ClassBad
-		if info, err := os.Stat(path); err == nil && info.IsDir() {
-			class = problem.ClassNotFound
-		}
-		return problem.Empty(class, path, "nothing was audited: it has no entries or records")
-	}
-	if !r.Clean() {
-		return &problem.Problem{Class: problem.ClassBad, Reason: "audit-findings", Message: fmt.Sprintf("%s: %s", path, problem.Plural(r.FindingsAll, "finding", "findings")),
-			Hint: repairHint(r.Findings)}
-	}
-	return nil
+	return VerdictError(path, health.Judge(health.Checks{Report: r}))
 }
 
-// repairHint suggests a new data directory only if a finding needs one.
-func repairHint(findings []audit.Finding) string {
-	for _, f := range findings {
-		lostHandovers := f.Where == handover.ChainFile && f.Reason == audit.ReasonMissing
-		if f.Where != store.OwnLedgerDir && !lostHandovers {
-			return "keep an unmodified copy; import the entries from another node or an export into a new data directory"
-		}
+// VerdictError returns an error unless the ledger at path passed its checks.
+func VerdictError(path string, v *health.Verdict) error {
+	if v.Outcome != health.OutcomeEmpty {
+		return v.Err(path)
 	}
-	return "each finding says how to repair it; then audit again"
+
+	class := problem.ClassBad
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		class = problem.ClassNotFound
+	}
+	return problem.Empty(class, path, "nothing was audited: it has no entries or records")
 }
+
+// CheckedNothing is [health.CheckedNothing].
+func CheckedNothing(r *audit.Report) bool { return health.CheckedNothing(r) }

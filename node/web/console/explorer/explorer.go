@@ -63,6 +63,7 @@ func (h *Handlers) Routes() []web.Route {
 		{Pattern: "POST /records/search/stop", Handle: h.stopSearch},
 		{Pattern: "GET /audit", Handle: h.showAudit},
 		{Pattern: "POST /audit", Handle: h.startAudit},
+		{Pattern: "POST /audit/acknowledge", Needs: users.Admin, Handle: h.acknowledgeEvidence},
 		{Pattern: "POST /audit/stop", Handle: h.stopAudit},
 	}, h.recountRoutes())
 }

@@ -1,0 +1,74 @@
+package health
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/audit"
+	"pyvnode/ledger/durable"
+)
+
+// AcknowledgedFile is the file in a data directory that holds its [Acknowledgements].
+const AcknowledgedFile = "acknowledged.json"
+
+// maxAcknowledgedFile is the size limit of that file, enough for 100,000 pieces of evidence.
+const maxAcknowledgedFile = 16 << 20
+
+// Acknowledgements lists the evidence that a node's operator has looked into, by its ID. They are
+// local, and never part of the ledger: nobody can acknowledge a fork for another auditor.
+type Acknowledgements map[ledger.Hash]acknowledgement
+
+// acknowledgement records how serious a fork was when it was acknowledged.
+type acknowledgement struct {
+	Time   time.Time `json:"time"`
+	Grave  bool      `json:"grave"`
+	Alarms int       `json:"alarms"`
+}
+
+// ReadAcknowledgements returns the acknowledgements of a data directory, which need not exist.
+func ReadAcknowledgements(data string) (Acknowledgements, error) {
+	path := filepath.Join(data, AcknowledgedFile)
+	raw, err := durable.ReadFile(path, maxAcknowledgedFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return Acknowledgements{}, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read acknowledged evidence: %w", err)
+	}
+
+	var all Acknowledgements
+	if err := json.Unmarshal(raw, &all); err != nil || all == nil {
+		return nil, &durable.DamageError{Path: path, Detail: "it is not a list of acknowledged evidence"}
+	}
+	return all, nil
+}
+
+// Acknowledge adds a fork to the acknowledgements of a data directory.
+func Acknowledge(data string, f audit.Fork, now time.Time) error {
+	all, err := ReadAcknowledgements(data)
+	if err != nil {
+		return err
+	}
+	all[f.ID] = acknowledgement{Time: now.UTC().Truncate(time.Second), Grave: f.Grave(), Alarms: len(f.Alarms)}
+
+	raw, err := json.Marshal(all)
+	if err != nil {
+		return fmt.Errorf("encode acknowledged evidence: %w", err)
+	}
+	return durable.WriteFile(filepath.Join(data, AcknowledgedFile), raw, 0o600)
+}
+
+// when returns the time at which a fork was acknowledged. It returns zero if the fork was not, or has
+// become more serious since.
+func (all Acknowledgements) when(f audit.Fork) time.Time {
+	a := all[f.ID]
+	if len(f.Alarms) > a.Alarms || f.Grave() && !a.Grave {
+		return time.Time{}
+	}
+	return a.Time
+}
