@@ -61,7 +61,7 @@ func LeaveUnused(ctx context.Context, dir string, next *handover.Chain) (*ledger
 
 // SyncState reports how far the node has caught up with its peers.
 func (r *Running) SyncState() health.SyncState {
-	s := health.SyncStateOf(r.net.Overview(), r.net.Peers(), r.node.Genesis().Parties)
+	s := health.SyncStateOf(r.net.Overview(), r.net.Peers(), &r.node.Genesis().Rules)
 	s.Earlier = r.missingEarlier || r.parties.Chain().Last().Network() != r.node.Genesis().Network()
 	s.EarlierEntries = r.fetchedEarlier.Load()
 	if s.Earlier && s.Obstacle == "" {

@@ -117,6 +117,7 @@ type Running struct {
 	listened       []string      // the listen addresses given to the host
 	wanted         []string      // the configured listen addresses, before ports were pinned for a restart
 	again          chan struct{} // restart request; capacity 1
+	stopAsked      chan struct{} // closed when the operator asks the node to stop
 	mail           *mail.Service
 	audits         *health.Audits
 	backups        *backups
@@ -159,6 +160,7 @@ func Run(ctx context.Context, o RunOptions) (*Running, error) {
 	r := &Running{o: o, wanted: o.Network.Listen, started: time.Now(), failed: make(chan error, 5), again: make(chan struct{}, 1), audits: health.NewAudits(o.Data)}
 	r.backups, r.chores = &backups{r: r}, newChores()
 	r.carried = make(chan struct{})
+	r.stopAsked = make(chan struct{})
 	r.stale = newStaleAccess(o.Data)
 	if o.Web != nil {
 		r.tail = feed.NewLogTail()
@@ -254,7 +256,9 @@ func (r *Running) start(ctx context.Context) error {
 	}
 	r.parties.start()
 	r.beginChores()
-	r.startMail()
+	if !r.o.syncOnly {
+		r.startMail()
+	}
 	if registry != nil {
 		registry.MustRegister(warningsCollector{r.Status}) // last, because Status reads the listeners' addresses
 	}
@@ -265,8 +269,8 @@ func (r *Running) start(ctx context.Context) error {
 	return nil
 }
 
-// Wait blocks until ctx is done. It returns early with [ErrDecided] if the node must restart, or
-// with the error of a failed listener.
+// Wait blocks until ctx is done or the operator asks the node to stop. It returns early with
+// [ErrDecided] if the node must restart, or with the error of a failed listener.
 func (r *Running) Wait(ctx context.Context) error {
 	select {
 	case err := <-r.failed:
@@ -275,6 +279,8 @@ func (r *Running) Wait(ctx context.Context) error {
 		return ErrDecided
 	case <-r.again:
 		return ErrDecided
+	case <-r.stopAsked:
+		return nil
 	case <-ctx.Done():
 		return nil
 	}

@@ -73,6 +73,7 @@ type RunOptions struct {
 	Patience time.Duration
 
 	practice *Practice // set if this is a practice node
+	syncOnly bool      // see [RunOptions.SyncOnly]
 
 	join func(context.Context, p2p.Options) (network, error) // replaces p2p.New in tests
 }
@@ -144,6 +145,22 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 	list, err := c.PeerList()
 	o.Network.Peers = list.Peers
 	return o, err
+}
+
+// SyncOnly returns the options for a short run that only catches up with the network. Such a node
+// serves nobody but peers and commands, and starts no email, backup or audit.
+func (o RunOptions) SyncOnly() RunOptions {
+	return RunOptions{
+		Options:       o.Options,
+		Version:       o.Version,
+		Network:       o.Network,
+		Levels:        o.Levels,
+		WitnessAfter:  o.WitnessAfter,
+		ViewAfter:     o.ViewAfter,
+		FallbackPorts: o.FallbackPorts,
+		Patience:      o.Patience,
+		syncOnly:      true,
+	}
 }
 
 // networkOptions returns the options for the peer-to-peer layer.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"sync"
 
 	libp2pnet "github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/protocol"
@@ -40,6 +41,9 @@ func (r *Running) serveAll(ctx context.Context, registry *prometheus.Registry) e
 		Status: r.Status, Peers: r.peers, Links: r.net.Links, Replication: r.replication,
 		Address: r.address, Welcome: r.WelcomeLink, Levels: r.o.Levels, Log: part(r.o.Logger, settings.PartAPI),
 		ConfirmOnlyCopy: r.confirmOnlyCopy,
+		SyncState:       r.SyncState,
+		Connect:         r.net.Meet,
+		Stop:            sync.OnceFunc(func() { close(r.stopAsked) }),
 		Receipts:        r.tiles.ReceiptsIn,
 		Data:            r.o.Data,
 	}

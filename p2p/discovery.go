@@ -14,6 +14,7 @@ import (
 	dht "github.com/libp2p/go-libp2p-kad-dht"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/core/peerstore"
 	drouting "github.com/libp2p/go-libp2p/p2p/discovery/routing"
 	ma "github.com/multiformats/go-multiaddr"
 
@@ -56,15 +57,24 @@ func (n *Network) discover() error {
 // discoveryName is the name under which the network's nodes find each other by mDNS and in the DHT.
 func (n *Network) discoveryName() string { return "pyvnode-" + n.genesis.Network().Short() }
 
-// Meet connects to peers that were configured after the node started, and keeps them connected.
+// Meet connects to peers that were configured after the node started, and keeps them connected. A
+// peer that is configured already gains the addresses.
 func (n *Network) Meet(peers []peer.AddrInfo) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, p := range peers {
-		known := p.ID == n.host.ID() || n.configured[p.ID] || slices.ContainsFunc(n.met, func(m peer.AddrInfo) bool { return m.ID == p.ID })
-		if known || len(n.o.Peers)+len(n.met) >= MaxConfigured || n.ctx.Err() != nil {
+		if p.ID == n.host.ID() || n.ctx.Err() != nil {
 			continue
 		}
+		if n.configured[p.ID] || slices.ContainsFunc(n.met, func(m peer.AddrInfo) bool { return m.ID == p.ID }) {
+			n.host.Peerstore().AddAddrs(p.ID, p.Addrs, peerstore.PermanentAddrTTL)
+			n.running.Go(func() { n.dial(p) }) // the next regular attempt may be minutes away
+			continue
+		}
+		if len(n.o.Peers)+len(n.met) >= MaxConfigured {
+			continue
+		}
+
 		n.met = append(n.met, p)
 		n.host.ConnManager().Protect(p.ID, "configured")
 		n.running.Go(func() { n.keepConnected(p) })

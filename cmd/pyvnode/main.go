@@ -164,10 +164,10 @@ func wantsJSON(a *cli.App, args []string) bool {
 }
 
 var rootGroups = []terminal.CommandGroup{
-	{Title: "Set up and run a node", Commands: "practice init open run confirm-only-copy network invite identity service address audience member-link relay"},
+	{Title: "Set up and run a node", Commands: "practice init open run stop confirm-only-copy network invite identity service address audience member-link relay"},
 	{Title: "Hold elections and keep books", Commands: "members election meeting vote card book resource vault mail"},
 	{Title: "Store and read records", Commands: "put mint get have list log"},
-	{Title: "Verify the ledger", Commands: "audit download diff frontier evidence receipt verify"},
+	{Title: "Verify the ledger", Commands: "sync audit download diff frontier evidence receipt verify"},
 	{Title: "Back up and move data", Commands: "backup restore export import legacy"},
 	{Title: "Monitor a node", Commands: "status doctor peers links loglevel journal"},
 	{Title: "Manage users and settings", Commands: "user web logo config"},

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	ds "github.com/ipfs/go-datastore"
+	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
@@ -95,6 +96,9 @@ type Options struct {
 	Log   *slog.Logger
 	// ConfirmOnlyCopy ends the wait for peers after a start.
 	ConfirmOnlyCopy func() error
+	SyncState       func() health.SyncState
+	Connect         func([]peer.AddrInfo) // dials peers in the background
+	Stop            func()                // asks the node to shut down, without waiting
 }
 
 // Server serves the local API.
@@ -192,6 +196,9 @@ func (s *Server) routes() http.Handler {
 	})
 	handle("PUT /v1/levels", s.setLevels)
 	handle("POST "+onlyCopyPath, s.confirmOnlyCopy)
+	handle("POST "+stopPath, s.stopNode)
+	handle("POST "+connectPath, s.connect)
+	get(syncPath, func() any { return s.o.SyncState() })
 	get("/v1/web/welcome", func() any { return s.o.Welcome() })
 	handle("POST /v1/web/login", s.webLogin)
 	handle("POST /v1/records", s.putRecords)

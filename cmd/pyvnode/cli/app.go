@@ -79,14 +79,17 @@ func (a *App) Finish() {
 	}
 }
 
-// isServer reports whether cmd runs until it is stopped.
+// isServer reports whether cmd runs a node or a relay itself.
 func isServer(cmd *cobra.Command) bool {
-	return cmd.Parent() == cmd.Root() && slices.Contains([]string{"run", "open", "relay"}, cmd.Name())
+	return cmd.Parent() == cmd.Root() && slices.Contains([]string{"run", "open", "relay", "sync"}, cmd.Name())
 }
 
 // LoadConfig reads the settings that apply to cmd.
 func (a *App) LoadConfig(cmd *cobra.Command) (*settings.Config, error) {
 	src := settings.Sources{Environ: a.Environ, Flags: terminal.GivenSettings(cmd), ConfigDir: a.ConfigDir, Home: a.Home, OfNode: cmd.Name() != "run" && cmd.Name() != "open"}
+	if isServer(cmd) && cmd.Name() == "sync" { // like run, it does not inherit the flags of the last start
+		src.OfNode = false
+	}
 	if isServer(cmd) && cmd.Name() == "open" {
 		// The owner is about to use the set-up link, and uini needs no code.
 		src.Defaults = map[string]string{settings.LegacyUini: "false"}

@@ -150,11 +150,12 @@ func (a *App) warnIncomplete(warnings []health.Warning) {
 			continue
 		}
 		a.warnedIncomplete = true
-		a.printWarning(w)
+		a.PrintWarning(w)
 	}
 }
 
-func (a *App) printWarning(w health.Warning) {
+// PrintWarning prints a warning on standard error, even with --quiet.
+func (a *App) PrintWarning(w health.Warning) {
 	if a.JSON() {
 		a.Log.Warn(w.Message, "reason", w.Reason, "hint", w.Hint)
 	} else {
@@ -165,7 +166,7 @@ func (a *App) printWarning(w health.Warning) {
 // WarnOfSuspension warns if the node refuses readers that its access records admit.
 func (a *App) WarnOfSuspension() {
 	for _, w := range health.SuspendedWarnings(a.Config.Data()) {
-		a.printWarning(w)
+		a.PrintWarning(w)
 	}
 }
 
@@ -176,7 +177,7 @@ func (a *App) ReadableCopy(ctx context.Context, data string) string {
 	if kept == "" {
 		return data
 	}
-	a.printWarning(health.Warning{
+	a.PrintWarning(health.Warning{
 		Reason: "not-admitted", Message: "newer records are left out: the parties refuse this node, so this is its last copy, " + kept,
 		Hint: "ask a party to admit this node as an observer",
 	})

@@ -44,6 +44,7 @@ its peers. The list is not secret, but it decides which network a new node joins
 		},
 	}
 	cmd.Flags().BoolVar(&bootstrap, "bootstrap", false, "print a peer list from which other nodes can join")
+	cmd.AddCommand(newPeersAddCmd(a))
 	return cmd
 }
 

@@ -33,8 +33,8 @@ func newRunCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run",
 		Short: "Run a node, which keeps a ledger together with others",
-		Long: `Runs a node until it is stopped (Ctrl-C, SIGTERM). While it runs, the other commands work through it. Once it is
-listening, it prints "ready" and its addresses on one line of standard output.
+		Long: `Runs a node until it is stopped (Ctrl-C, SIGTERM, "pyvnode stop"). While it runs, the other commands work through it.
+Once it is listening, it prints "ready" and its addresses on one line of standard output.
 
 To join a network, give a peer list with --peers. A new node fetches the genesis document and any handovers, checks them
 against the network ID in the list, and syncs the ledger. So does a node that was initialised but never written to. A
@@ -157,7 +157,7 @@ func untilEnd(ctx context.Context, a *cli.App, changed <-chan struct{}, r *node.
 	var syncErr error
 	if watch.pending {
 		background.Go(func() {
-			syncErr = awaitSync(running, a, r.SyncState, watch.stop)
+			syncErr = watch.await(running, a, stateOf(r))
 			if watch.stop {
 				end()
 			} else if syncErr == nil {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/node"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
 )
@@ -13,6 +14,9 @@ const (
 	syncPoll = 100 * time.Millisecond
 	// syncGrace is how long to wait for silent peers, which may have more than those that answered.
 	syncGrace = 3 * time.Second
+	// partyGrace is how long to wait for the other parties once a peer agrees. One of them may hold
+	// another branch of a log, and the evidence takes a few exchanges.
+	partyGrace = 15 * time.Second
 	// syncPatience is how long a sync may make no progress before the cause is reported.
 	syncPatience = time.Minute
 	// earlierPatience replaces it for earlier ledgers, whose transfers time out and are retried slowly.
@@ -25,20 +29,62 @@ type syncWatch struct {
 	stop    bool // the node stops when the sync completes or stalls
 }
 
-// awaitSync shows a node's progress until it has caught up with its peers. If the sync stalls, it
-// returns the cause if giveUp is set, and otherwise prints it and keeps waiting.
-func awaitSync(ctx context.Context, a *cli.App, state func() health.SyncState, giveUp bool) error {
+// await waits for the sync of "run", and announces its end.
+func (w *syncWatch) await(ctx context.Context, a *cli.App, state syncSource) error {
+	mode := syncForever
+	if w.stop {
+		mode = syncAnyPeer
+	}
+	s, err := awaitSync(ctx, a, mode, state)
+	if err != nil {
+		return err
+	}
+
+	a.Talk("Synced: this node has the same ledger as %s. To check it: pyvnode audit%s",
+		problem.Plural(s.Agreeing, "peer", "peers"), a.DataFlag())
+	for _, w := range s.Warnings() {
+		a.Log.Warn(w.Message, "hint", w.Hint)
+	}
+	return nil
+}
+
+// syncMode says how long [awaitSync] waits.
+type syncMode int
+
+const (
+	syncForever    syncMode = iota // until a peer agrees; a stall is only logged
+	syncAnyPeer                    // until a peer agrees or the sync stalls
+	syncAllParties                 // the same, and then up to partyGrace for all parties to agree
+)
+
+// syncSource returns a node's current sync state.
+type syncSource func() (health.SyncState, error)
+
+func stateOf(r *node.Running) syncSource {
+	return func() (health.SyncState, error) { return r.SyncState(), nil }
+}
+
+// awaitSync shows a node's progress until it has caught up with its peers, and returns its last state.
+func awaitSync(ctx context.Context, a *cli.App, mode syncMode, state syncSource) (health.SyncState, error) {
 	bar := a.ShowProgress()
 	defer bar.Stop()
 
 	var (
 		start    = time.Now()
 		advanced = start
+		agreed   time.Time // when a peer first agreed
 		entries  uint64
 		reported string
 	)
 	for {
-		s := state()
+		s, err := state()
+		if err != nil {
+			return s, err
+		}
+
+		if s.Obstacle == "" && agreed.IsZero() {
+			agreed = time.Now()
+		}
 		if all := s.Entries + s.EarlierEntries; all > entries {
 			entries = all
 			advanced = time.Now()
@@ -49,18 +95,20 @@ func awaitSync(ctx context.Context, a *cli.App, state func() health.SyncState, g
 		}
 		stalled := time.Since(advanced) >= patience
 
+		heardAll := s.Unheard == 0 || time.Since(start) >= syncGrace
+		if mode == syncAllParties && !s.Unanimous() {
+			heardAll = time.Since(agreed) >= partyGrace
+		}
+
 		switch {
-		case s.Obstacle == "" && (s.Unheard == 0 || time.Since(start) >= syncGrace),
-			stalled && s.Withheld && s.Agreeing > 0 && !s.Earlier: // a false report must not block the sync for ever
-			bar.Stop()
-			a.Talk("Synced: this node has the same ledger as %s. To check it: pyvnode audit%s",
-				problem.Plural(s.Agreeing, "peer", "peers"), a.DataFlag())
-			if s.Withheld {
-				a.Log.Warn("a peer reports more entries but does not send them", "detail", s.Obstacle)
+		case s.Obstacle == "":
+			if heardAll {
+				return s, nil
 			}
-			return nil
-		case stalled && giveUp:
-			return problem.Refuse(problem.ClassUnreachable, "not-synced", "check the peer list and run the command again; it resumes",
+		case stalled && s.Withheld && s.Agreeing > 0 && !s.Earlier: // a false report must not block the sync for ever
+			return s, nil
+		case stalled && mode != syncForever:
+			return s, problem.Refuse(problem.ClassUnreachable, "not-synced", "check the peer list and run the command again; it resumes",
 				"the sync has stalled: %s", s.Obstacle)
 		case stalled && s.Obstacle != reported:
 			reported = s.Obstacle
@@ -74,7 +122,7 @@ func awaitSync(ctx context.Context, a *cli.App, state func() health.SyncState, g
 		select {
 		case <-time.After(syncPoll):
 		case <-ctx.Done():
-			return ctx.Err()
+			return s, ctx.Err()
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
 
@@ -41,7 +42,10 @@ func TestSyncCompletesOrSaysWhyNot(t *testing.T) {
 				a.Stderr = &out
 				a.Log = slog.New(slog.NewTextHandler(&out, nil))
 
-				err := awaitSync(t.Context(), a, func() health.SyncState { return health.SyncStateOf(c.overview, c.peers, nil) }, true)
+				watch := &syncWatch{stop: true}
+				err := watch.await(t.Context(), a, func() (health.SyncState, error) {
+					return health.SyncStateOf(c.overview, c.peers, new(ledger.Rules)), nil
+				})
 				if err != nil {
 					out.WriteString(err.Error())
 				}
@@ -49,6 +53,26 @@ func TestSyncCompletesOrSaysWhyNot(t *testing.T) {
 					t.Errorf("got %q, error %v; want %q, synced %v", &out, err, c.want, c.synced)
 				}
 			})
+		})
+	}
+}
+
+// The first peer to agree may be a stale reader, so "sync" gives the parties time to answer.
+func TestSyncWaitsForParties(t *testing.T) {
+	t.Parallel()
+	for delay, wantSame := range map[time.Duration]bool{0: true, 10 * time.Second: true, time.Hour: false} {
+		synctest.Test(t, func(t *testing.T) {
+			a := &cli.App{Config: new(settings.Config)}
+			a.Stderr = new(strings.Builder)
+
+			start := time.Now()
+			s, err := awaitSync(t.Context(), a, syncAllParties, func() (health.SyncState, error) {
+				party := health.PartySync{Same: time.Since(start) >= delay}
+				return health.SyncState{Peers: 1, Agreeing: 1, Parties: []health.PartySync{party}}, nil
+			})
+			if err != nil || s.Parties[0].Same != wantSame || (len(s.Warnings()) == 0) != wantSame {
+				t.Errorf("a party that answers after %v: %+v, warnings %v, error %v", delay, s, s.Warnings(), err)
+			}
 		})
 	}
 }

@@ -1,0 +1,71 @@
+package nodecmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/store"
+	"pyvnode/node/localapi"
+	"pyvnode/node/problem"
+)
+
+func newStopCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "stop",
+		Short: "Stop the running node",
+		Long: `Shuts down the node that runs on the data directory, as Ctrl-C does, and waits until it has closed its ledger. A node
+that runs as a systemd service stays stopped until you start the service, or the machine restarts.`,
+		Example: `  pyvnode stop`,
+		Args:    terminal.Arguments(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			ctx := cmd.Context()
+			if err := a.WithClient(ctx, func(c *localapi.Client) error { return c.Stop(ctx) }); err != nil {
+				return err
+			}
+			if err := awaitUnlocked(ctx, a.Config.Data()); err != nil {
+				return err
+			}
+
+			if a.JSON() {
+				return terminal.PrintJSON(a.Stdout, map[string]bool{"stopped": true})
+			}
+			return terminal.PrintLine(a.Stdout, "The node has stopped.")
+		},
+	}
+}
+
+// awaitUnlocked waits until no process has the ledger of a data directory open for writing.
+func awaitUnlocked(ctx context.Context, data string) error {
+	const (
+		patience = 2 * time.Minute
+		retry    = 50 * time.Millisecond
+	)
+	late := problem.Refuse(problem.ClassPending, "not-stopped", "read the end of its log",
+		"the node is still running %v after it was asked to stop", patience)
+	ctx, cancel := context.WithTimeoutCause(ctx, patience, late)
+	defer cancel()
+
+	for {
+		unlock, err := durable.LockDir(filepath.Join(data, store.LedgerDir), true)
+		if err == nil {
+			return unlock()
+		}
+		if !errors.Is(err, durable.ErrLocked) {
+			return fmt.Errorf("wait for the node to stop: %w", err)
+		}
+
+		select {
+		case <-time.After(retry):
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+	}
+}

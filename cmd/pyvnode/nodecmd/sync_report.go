@@ -1,0 +1,93 @@
+package nodecmd
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
+	"pyvnode/node/health"
+	"pyvnode/node/problem"
+)
+
+// syncReport is the result of "sync".
+type syncReport struct {
+	Synced   bool               `json:"synced"` // at least one peer has the same ledger
+	Network  ledger.Hash        `json:"network"`
+	Name     string             `json:"name"`
+	Entries  uint64             `json:"entries"`
+	Digest   ledger.Hash        `json:"digest"`
+	Agreeing int                `json:"agreeing"` // peers with that digest, including those that are not parties
+	Parties  []health.PartySync `json:"parties"`  // without this node
+	Warnings []health.Warning   `json:"warnings"`
+}
+
+// syncReasons are the reasons of the node's warnings that bear on a sync.
+var syncReasons = []string{"frozen-log", "alarm", "not-admitted", "other-network", "upgrade", "old-release"}
+
+// reportSync prints the result of a sync, and returns stalled, the reason why it failed.
+func reportSync(a *cli.App, state health.SyncState, status *health.Status, stalled error) error {
+	report := &syncReport{
+		Synced:   stalled == nil,
+		Network:  status.Network,
+		Name:     status.Name,
+		Entries:  state.Entries,
+		Digest:   state.Digest,
+		Agreeing: state.Agreeing,
+		Parties:  append([]health.PartySync{}, state.Parties...),
+		Warnings: []health.Warning{},
+	}
+	if report.Synced {
+		report.Warnings = append(report.Warnings, state.Warnings()...)
+	}
+	for _, w := range status.With(cli.CommandOf).Warnings {
+		if slices.Contains(syncReasons, w.Reason) {
+			report.Warnings = append(report.Warnings, w)
+		}
+	}
+
+	if a.JSON() {
+		return cmp.Or(terminal.PrintJSON(a.Stdout, report), stalled)
+	}
+	err := a.Buffered(func(w io.Writer) error { return report.print(w, status.Parties) })
+	for _, w := range report.Warnings {
+		a.PrintWarning(w)
+	}
+	return cmp.Or(err, stalled)
+}
+
+func (r *syncReport) print(w io.Writer, names ledger.Parties) error {
+	rows := [][2]string{
+		{"network", fmt.Sprintf("%s (%s)", r.Name, r.Network.Short())},
+		{"entries", fmt.Sprint(r.Entries)},
+		{"digest", r.Digest.String()},
+	}
+
+	same := 0
+	for _, p := range r.Parties {
+		label := "NOT reached"
+		switch {
+		case p.Same:
+			label = "reached"
+			same++
+		case p.Reached:
+			label = "DIFFERS"
+		}
+		rows = append(rows, [2]string{label, cli.Party(names, p.Origin)})
+	}
+	if err := terminal.Pairs(w, rows...); err != nil || !r.Synced {
+		return err
+	}
+
+	with := fmt.Sprintf("%d of %s", same, problem.Plural(len(r.Parties), "party", "parties"))
+	switch others := r.Agreeing - same; {
+	case len(r.Parties) == 0:
+		with = problem.Plural(others, "peer", "peers")
+	case others > 0:
+		with += " and " + problem.Plural(others, "other peer", "other peers")
+	}
+	return terminal.PrintLine(w, "Synced: this node has the same ledger as %s.", with)
+}
