@@ -27,10 +27,12 @@ export function looksFor(root, lookUp) {
 }
 
 // rowsOf returns the rows that a number names. The address takes the first bits of its hash.
+// In a private network the request needs the page's pass, which is in a cookie or in the query.
 export async function rowsOf(address, bits, number) {
   const hash = sha256(utf8(number));
-  const answer = await fetch(address + binary(hash).slice(0, bits), { credentials: 'private' in document.documentElement.dataset ? 'same-origin' : 'omit' });
+  const answer = await fetch(address + binary(hash).slice(0, bits) + location.search);
   if (answer.status === 404) location.reload(); // there is more than before
+  if (answer.status === 403) location.reload(); // the pass has expired, so the page asks for a card again
   if (!answer.ok) throw new Error(answer.status);
   const { rows } = await answer.json();
   return (rows ?? []).filter(({ name }) => name === hex(hash).slice(0, 16));

@@ -6,7 +6,8 @@ const every = 10_000; // ms
 
 async function renew(part) {
   if (document.hidden || part.contains(document.activeElement)) return;
-  const answer = await fetch(location.pathname, { credentials: 'private' in document.documentElement.dataset ? 'same-origin' : 'omit' });
+  const answer = await fetch(location.pathname + location.search);
+  if (answer.status === 403) location.reload(); // the pass has expired, so the page asks for a card again
   if (!answer.ok) return;
   const page = document.createElement('template');
   fragment(page, await answer.text());
