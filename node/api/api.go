@@ -526,7 +526,9 @@ func AwaitedText(a *livetally.Awaited, parties ledger.Parties, now time.Time) st
 }
 
 // CardFilesOf returns the location of a ballot's card files in a data directory.
-// See [registry.CardFilesOf].
+//
+// Deprecated: The console keeps card codes in the vault, so this directory no longer holds them.
+// Use the command "pyvnode election cards" to write a ballot's cards.
 func CardFilesOf(data string, ballot record.ContentID) CardFiles {
 	return registry.CardFilesOf(data, ballot)
 }

@@ -101,7 +101,7 @@ func TestMeetingPages(t *testing.T) {
 		t.Error("an open item shows how it stands")
 	}
 	public.Get(public.Browser(), "/files/"+running+"/results.csv").Want(t, http.StatusOK, "all,yes,Yes,,,", "all,,not voted,2,")
-	public.Get(public.Browser(), "/files/"+running+"/result.json").Want(t, http.StatusNotFound)
+	public.Get(public.Browser(), "/files/"+running+"/result.json").Want(t, http.StatusOK, running, `"yes"`)
 	s.Post(c, chair, "action", "close", "item", items[0].ID).Want(t, http.StatusOK, "2 members who are present have not voted")
 	s.Post(c, chair, "action", "close", "item", items[0].ID, "sure", "yes").Want(t, http.StatusSeeOther)
 	s.WaitFor(c, chair, "Not carried, 0 to 0")

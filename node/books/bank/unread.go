@@ -89,6 +89,31 @@ func (r *parser) headingSuggests(column int, meanings ...Column) bool {
 	})
 }
 
+var (
+	taxWords = onceKeys("vat,tax,taxes,gst,hst,pst,giftaid,mwst,ust,mehrwertsteuer,umsatzsteuer,tva,btw,iva,moms,kdv,ндс")
+
+	// taxQualifiers can accompany a tax's name in a heading without making the column a deduction.
+	taxQualifiers = onceKeys("amount,value,total,rate,sales,input,output,of,which,at,to,on,donation,paid,due,inc,incl,included," +
+		"ex,excl,claim,claimed,claimable,reclaim,reclaimed,reclaimable,eligible,estimated,expected," +
+		"betrag,satz,davon,enthaltene,montant,taux,dont,de,bedrag,importe")
+)
+
+// isTaxHeading reports whether a heading names only a tax or a tax relief, such as "VAT (20%)" or
+// "Gift Aid claimed". Such a column describes an amount without changing it. With any other word, as
+// in "Charge incl. VAT", it could be a fee.
+func isTaxHeading(heading string) bool {
+	found := false
+	for w := range strings.FieldsSeq(strings.ReplaceAll(vault.Fold(heading), "gift aid", "giftaid")) {
+		switch {
+		case taxWords()[w]:
+			found = true
+		case !taxQualifiers()[w] && !isNumber(w) && !isCurrency(w):
+			return false
+		}
+	}
+	return found
+}
+
 // doubtAmounts checks whether a column holds money that the lines lack.
 func (r *parser) doubtAmounts(rows []*row, column int) doubt {
 	if line := r.settledLine(column); line != 0 {
@@ -134,7 +159,8 @@ func (r *parser) doubtAmounts(rows []*row, column int) doubt {
 		return doubt{roles: append(slices.DeleteFunc([]Column{Out, In}, r.has), Amount, Fee, Refunded), line: alone}
 	case r.profile.Name != "" && (r.has(Net) || !money || !named && larger > 0), !money && larger > 0:
 		return doubt{}
-	case r.has(Net) && !r.headingSuggests(column, Refunded), !money, !named && larger+words > 0:
+	case r.has(Net) && !r.headingSuggests(column, Refunded), !money, !named && larger+words > 0,
+		isTaxHeading(r.headings[column]):
 		return doubt{roles: deductions}
 	}
 	return doubt{roles: deductions, line: part}

@@ -46,6 +46,27 @@ func TestUnreadColumns(t *testing.T) {
 	}
 }
 
+func TestTaxColumnWarnsAndPossibleFeeAsks(t *testing.T) {
+	t.Parallel()
+	const file = "Date,Description,Amount,%s\n2026-06-13,Gift,20.00,5.00\n2026-06-14,Ink,-24.00,4.00\n"
+	for _, heading := range []string{"VAT", "VAT amount (EUR)", "VAT 20%", "Gift Aid", "GiftAid claimed", "davon MwSt."} {
+		s := mustRead(t, fmt.Sprintf(file, heading), Mapping{})
+		if got, want := amounts(s), "06-13=2000 06-14=-2400"; got != want {
+			t.Errorf("%s: %s, want %s", heading, got, want)
+		}
+		if len(s.Warnings) != 1 || !strings.Contains(s.Warnings[0], heading) {
+			t.Errorf("%s: warnings %q, want one that names the column", heading, s.Warnings)
+		}
+	}
+
+	for _, heading := range []string{"Commission", "VAT on fees", "Charge incl. VAT", "Gift Aid fee", "Tax withheld"} {
+		mustAsk(t, fmt.Sprintf(file, heading), Mapping{})
+	}
+
+	// Ignoring the column would lose a row that has no other amount.
+	mustAsk(t, fmt.Sprintf(file, "Gift Aid")+"2026-06-15,Claim,,9.00\n", Mapping{})
+}
+
 func TestUnreadAccountColumn(t *testing.T) {
 	t.Parallel()
 	const file = "Date,Name,Amount,Qq\n2026-06-13,Ida,5,Main xx7301\n2026-06-14,Tom,2,Savings xx8842\n2026-06-15,Una,-7,Main xx7301\n"

@@ -68,9 +68,6 @@ func (s *server) sendElectionFile(x *web.Exchange) error {
 		if err != nil {
 			return errCountHidden
 		}
-		if p.Tally.WithholdsTotals() {
-			return errNoPaper
-		}
 		return x.SendFile(name, "application/json", document)
 	case sealed.ArchiveName(p.Status.ID):
 		if p.Status.Sealed == nil || p.Status.Sealed.Hides() {
