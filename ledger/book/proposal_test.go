@@ -64,6 +64,12 @@ func TestProposal(t *testing.T) {
 		t.Errorf("approved after all, it is rejected: %q", got)
 	}
 	proposal, approval := id(proposed), id(approved)
+
+	// An approval pays only its own proposal, even if another one has the same moves.
+	other := id(write(writer, of, "propose", &book.Proposal{Type: book.Payment, Moves: moves, Purpose: "a party"}))
+	unapproved := &book.Transaction{Ref: "2", Date: 20261218, Type: book.Payment, Moves: moves, Proposal: &other, Approval: &approval}
+	write(writer, of, "not-approved", unapproved, approved)
+
 	write(writer, of, "breach", &book.Transaction{Ref: "1", Date: 20261218, Type: book.Payment, Moves: moves, Proposal: &proposal, Approval: &approval}, approved)
 
 	if _, err := book.Payload(of, &book.Proposal{Type: book.Payment, Moves: moves, Purpose: strings.Repeat("x", book.MaxLabel+1)}); err == nil {

@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"testing"
 	"unicode/utf8"
 
 	"golang.org/x/crypto/argon2"
@@ -152,8 +153,11 @@ var recommended = derivation{Way: byPassphrase, Memory: 64 << 10, Time: 3, Threa
 var defaultDerivation = recommended
 
 // CheapInTests minimises the key derivation cost of new vaults, which would otherwise dominate test
-// time.
+// time. It panics outside tests.
 func CheapInTests() {
+	if !testing.Testing() {
+		panic("vault: CheapInTests called outside a test")
+	}
 	defaultDerivation = derivation{Way: byPassphrase, Memory: 8, Time: 1, Threads: 1}
 }
 

@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"golang.org/x/text/language"
 
@@ -22,8 +24,34 @@ func publicServer(t testing.TB, routes ...Route) *Server {
 	return s
 }
 
-// TestShared makes an answer once for many who ask, anew after a while, and remembers no error and not
-// all paths of the world.
+func TestSharedResponseIsCachedForTwoSeconds(t *testing.T) {
+	t.Parallel()
+	var renders atomic.Int64
+	s := publicServer(t, Route{Pattern: "GET /api/v1/n", Open: true, Shared: true, Handle: func(x *Exchange) error {
+		return x.SendJSON(renders.Add(1))
+	}})
+
+	synctest.Test(t, func(t *testing.T) {
+		start := time.Now()
+		for _, step := range []struct {
+			wait time.Duration
+			want string
+		}{
+			{0, "1\n"},
+			{2 * time.Second, "1\n"},
+			{time.Millisecond, "2\n"},
+			{2 * time.Second, "2\n"},
+		} {
+			time.Sleep(step.wait)
+			if got := s.ask(http.MethodGet, "/api/v1/n", nil, nil).Body.String(); got != step.want {
+				t.Errorf("after %v: rendering %q, want %q", time.Since(start), got, step.want)
+			}
+		}
+	})
+}
+
+// TestShared checks that requests share a response, that errors pass through, and that the cache is
+// bounded.
 func TestShared(t *testing.T) {
 	t.Parallel()
 	var made atomic.Int64

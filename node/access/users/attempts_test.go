@@ -127,20 +127,21 @@ func TestAddress(t *testing.T) {
 	must(t, login(t, a, "north", "pw"))
 }
 
-// TestWrongCodes limits codes however they come.
+// TestWrongCodes allows ten wrong codes from any addresses, and then one every five minutes. The
+// numbers are spelled out so that a weaker limit fails the test.
 func TestWrongCodes(t *testing.T) {
 	t.Parallel()
 	a, c, code := enrolled(t, t.TempDir())
 	from := elsewhere
-	for range CodeBurst {
+	for range 10 {
 		from = from.Next()
 		want(t, "wrong", a.VerifyCode(t.Context(), "bob", "x", from), ErrBadCode)
 	}
-	if wait := limited(t, a.VerifyCode(t.Context(), "bob", code(0), home)); wait != CodePeriod {
+	if wait := limited(t, a.VerifyCode(t.Context(), "bob", code(0), home)); wait != 5*time.Minute {
 		t.Errorf("wait %v", wait)
 	}
 	must(t, login(t, a, "bob", "pw"))
-	c.pass(CodePeriod)
+	c.pass(5 * time.Minute)
 	must(t, a.VerifyCode(t.Context(), "bob", code(0), home))
 	must(t, a.VerifyCode(t.Context(), "bob", code(1), home)) // successes cost nothing
 }

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"strings"
 	"sync/atomic"
+	"testing"
 
 	"golang.org/x/crypto/argon2"
 	"golang.org/x/text/unicode/norm"
@@ -46,7 +47,13 @@ var recommendedWork = work{memory: 19 << 10, time: 2, threads: 1}
 var todaysWork = recommendedWork
 
 // CheapInTests minimises the cost of new hashes, which would otherwise dominate test time.
-func CheapInTests() { todaysWork = work{memory: 64, time: 1, threads: 1} }
+// It panics outside tests.
+func CheapInTests() {
+	if !testing.Testing() {
+		panic("users: CheapInTests called outside a test")
+	}
+	todaysWork = work{memory: 64, time: 1, threads: 1}
+}
 
 const (
 	saltSize = 16

@@ -1,0 +1,19 @@
+// Cheap tries to lower the cost of argon2id outside a test, and prints each panic.
+package main
+
+import (
+	"fmt"
+
+	"pyvnode/node/access/users"
+	"pyvnode/node/vault"
+)
+
+func main() {
+	try(users.CheapInTests)
+	try(vault.CheapInTests)
+}
+
+func try(f func()) {
+	defer func() { fmt.Println(recover()) }()
+	f()
+}
