@@ -11,6 +11,9 @@
     verify.py summary FILE --result FILE [--blt FILE]…
                                                     attendance, valid items and outcomes of a meeting, from a whole ledger and its summary
 
+This is not a recount: outcome and summary take the totals from the document that they are given. Only count
+adds up votes, those in the archive of a secret ballot. To recount a ledger, run "pyvnode audit --recount".
+
 GENESIS is a genesis document, or the chain of handovers (handovers.json) of a network whose parties changed.
 
 It is written from docs/design/formats.md, and its parts stand in the same order. It needs Python 3.9 or newer and
@@ -36,6 +39,7 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
 import caveats
 import definitions
+import limits
 import motions
 import outcomes
 import proofs
@@ -581,6 +585,10 @@ class Evidence:
         except Fault:  # a header breaks the rules
             return False
 
+    def is_revocation(self) -> bool:
+        """Report whether the key's owner made this conflict on purpose, to freeze the log."""
+        return self.kind == 1 and all((e.kind, e.record_len, e.seq) == ("revocation", 0, self.seq) for e in self.statements)
+
     def conflict(self, g, first, second, third):
         a, b = claim(first, self.seq), claim(second, self.seq)
         by_accused = second.network == g.network and second.origin == self.accused and second.is_signed()
@@ -620,7 +628,7 @@ def claim(e, index):
 # --- Entry file -------------------------------------------------------------------------------------------
 
 
-Accusation = namedtuple("Accusation", "accused seq kind proven")
+Accusation = namedtuple("Accusation", "accused seq kind proven revocation")
 
 
 class Log:
@@ -647,7 +655,7 @@ class Export:
             need(not self.newest and (not self.evidence or self.evidence[-1].accused < ev.accused), "order", "evidence is out of order")
             proven = ev.proves(self.genesis)
             need(proven is not False, "evidence", f"evidence of the kind {KINDS[ev.kind - 1]} against {peer_id(ev.accused)} proves nothing")
-            self.evidence.append(Accusation(ev.accused, ev.seq, KINDS[ev.kind - 1], proven))
+            self.evidence.append(Accusation(ev.accused, ev.seq, KINDS[ev.kind - 1], proven, ev.is_revocation()))
             self.frozen[ev.accused] = min(ev.seq, MAX_SEQ)
             self.evidence_ids[ev.accused] = sha256(b"pyvnode/evidence/1\n", raw)
             return
@@ -884,17 +892,17 @@ class BallotRecords:
         return frozenset()
 
 
-def check_outcome(file: BinaryIO, result: bytes, blt_files: list[str]) -> tuple[Genesis, BallotRecords, list[outcomes.Outcome]]:
+def check_outcome(file: BinaryIO, result: bytes, blt_files: list[str]) -> tuple[Export, BallotRecords, list[outcomes.Outcome]]:
     """The outcome of each question. The result document is taken as it is: the votes are not counted here."""
     document = parse_json(result, "form")
     try:
         found = BallotRecords(document, sha256(canonical(document)).hex())
-        g = check_export(file, found.visit, document["network"]).genesis
-        need(document["network"] == g.network.hex(), "network", "the result is of another network")
+        export = check_export(file, found.visit, document["network"])
+        need(document["network"] == export.genesis.network.hex(), "network", "the result is of another network")
         need(document["close"] and bytes.fromhex(document["close"]) in found.pasts, "outcome", "the ledger lacks the close of this result")
         need(found.definition, "outcome", "the ledger lacks the definition of this ballot")
         definitions.check(found.definition)
-        return g, found, outcomes.outcomes(found.definition, document, found.decisions, blt_files)
+        return export, found, outcomes.outcomes(found.definition, document, found.decisions, blt_files)
     except ValueError as error:
         raise Fault("outcome", str(error)) from None
     except (KeyError, TypeError, AttributeError, ZeroDivisionError):
@@ -931,15 +939,16 @@ class OfficeLog:
         return branch[::-1]
 
 
-def check_summary(file: BinaryIO, raw: bytes, blt_files: list[str]) -> tuple[Genesis, dict]:
+def check_summary(file: BinaryIO, raw: bytes, blt_files: list[str]) -> tuple[Export, dict]:
     """Check a summary against a ledger. Its result documents are taken as they are: the votes are not counted here."""
     summary = parse_json(raw, "form")
     try:
         log = OfficeLog(summary["office"])
-        g = check_export(file, log.visit, summary["network"]).genesis
+        export = check_export(file, log.visit, summary["network"])
+        g = export.genesis
         need(summary["network"] == g.network.hex(), "network", "the summary is of another network")
         summaries.check(summary, log.up_to(bytes.fromhex(summary["at"])), [peer_id(key) for key in g.cosigners], g.quorum, blt_files)
-        return g, summary
+        return export, summary
     except ValueError as error:
         raise Fault("summary", str(error)) from None
     except (KeyError, TypeError, AttributeError, ZeroDivisionError):
@@ -974,12 +983,36 @@ def tell_receipt(file, g):
 
 def tell_export(file, wanted):
     lines = []  # printed only once the whole file is checked
+    forks = []
     for export in check_networks(file):
         g = export.genesis if lines else expected(export.genesis, wanted)
+        forks += failing_forks(export, newest=not lines)
         lines += tell_ledger(export, g)
+    need(not forks, "fork", f"{'; '.join(forks)}. No damage was found in this copy. A careless restore from a backup can also cause a fork.")
     yield from lines
     if g.predecessor:
         yield "earlier", f"NOT CHECKED: the file lacks the network {g.predecessor['network']}"
+
+
+def failing_forks(export: Export, newest: bool) -> Iterator[str]:
+    """Describe the proved evidence against a sole writer, or against a party of the newest network."""
+    g = export.genesis
+    cited = {export.held[name][0] for name, _ in export.disputed}
+    deeds = {"conflict": "signed two histories", "double-citation": "vouched for two histories", "bad-signature": "signed an invalid history"}
+    for a in export.evidence:
+        sole = [a.accused] in (g.members, g.cosigners)
+        party = newest and a.accused in g.members + g.cosigners
+        harmless = a.revocation and a.accused not in cited
+        if a.proven and (sole or party and not harmless):
+            deed = "revoked its key, which disputes its log" if a.revocation else deeds[a.kind]
+            yield f"{g.who(a.accused)} {deed} from entry {a.seq} on"
+
+
+def tell_evidence(export: Export) -> Iterator[tuple[str, str]]:
+    for a in export.evidence:
+        yield "evidence", f"{a.kind} by {export.genesis.who(a.accused)}, whose log is disputed from {a.seq} on{'' if a.proven else ': NOT CHECKED'}"
+    if export.evidence:
+        yield "WARNING", "a log is disputed. NOT CHECKED: the signatures of its disputed entries, and whether two branches were confirmed"
 
 
 def tell_ledger(export: Export, g: Genesis) -> Iterator[tuple[str, object]]:
@@ -987,8 +1020,7 @@ def tell_ledger(export: Export, g: Genesis) -> Iterator[tuple[str, object]]:
     yield from tell_network(g)
     for key, log in sorted(export.logs.items()):
         yield "log of", f"{g.who(key)}: {log.tree.size} entries, up to {log.head.hex()}"
-    for a in export.evidence:
-        yield "evidence", f"{a.kind} by {g.who(a.accused)}, whose log is disputed from {a.seq} on{'' if a.proven else ': NOT CHECKED'}"
+    yield from tell_evidence(export)
     yield "disputed", len(export.disputed)
 
 
@@ -1092,9 +1124,10 @@ def tell_items(summary: dict) -> Iterator[tuple[str, str]]:
 
 def tell_summary(file: BinaryIO, result: str, blt: list[str], wanted: Optional[Genesis]) -> Iterator[tuple[str, str]]:
     with open(result, "rb") as document:
-        g, summary = check_summary(file, document.read(MAX_CERTIFICATE + 1), read_texts(blt))
-    yield "summary", "attendance, items, decisions and outcomes follow from the ledger. The votes were not counted here."
-    yield from tell_network(expected(g, wanted))
+        export, summary = check_summary(file, document.read(MAX_CERTIFICATE + 1), read_texts(blt))
+    yield "summary", "attendance, items and decisions follow from the ledger, and outcomes from the summary's own totals. The votes were not counted here."
+    yield from tell_network(expected(export.genesis, wanted))
+    yield from tell_evidence(export)
     yield "digest", sha256(canonical(summary)).hex()
     yield from tell_caveats(summary)
     yield from tell_items(summary)
@@ -1102,10 +1135,11 @@ def tell_summary(file: BinaryIO, result: str, blt: list[str], wanted: Optional[G
 
 def tell_outcome(file: BinaryIO, result: str, blt: list[str], wanted: Optional[Genesis]) -> Iterator[tuple[str, str]]:
     with open(result, "rb") as document:
-        g, found, all_outcomes = check_outcome(file, document.read(MAX_CERTIFICATE + 1), read_texts(blt))
-    g = expected(g, wanted)
+        export, found, all_outcomes = check_outcome(file, document.read(MAX_CERTIFICATE + 1), read_texts(blt))
+    g = expected(export.genesis, wanted)
     yield "outcome", "follows from this result and the registrar's decisions. The votes were not counted here."
     yield from tell_network(g)
+    yield from tell_evidence(export)
     yield "digest", found.digest
     yield from tell_caveats(found.document)
     for question, outcome in zip(found.document["questions"], all_outcomes):
@@ -1171,7 +1205,7 @@ def main():
             with open(args.certificate, "rb") as file:
                 certificate = file.read(MAX_CERTIFICATE + 1)
         with open(args.file, "rb") as file:
-            for name, text in list(tell(file, g)):
+            for name, text in [*tell(file, g), *limits.describe(args.what)]:
                 print(f"{name:10} {text}")
     except Fault as fault:
         print(f"the {args.what} does not hold ({fault.reason}): {fault}", file=sys.stderr)
