@@ -65,6 +65,7 @@ function held({ genesis, header, dict, content, cosigned }, compared, network) {
   print.addEventListener('click', () => window.print());
   return [
     told(compared && !network.unapproved && cosigners.length > 0 ? 'good' : 'warn', cosigners.length > 0 ? say('holds', values) : say('holds-alone', values), trust(compared, network)),
+    element('p', { class: 'soft' }, say('receipt-not-checked')),
     facts('content', dict.get('PayLoad').pairs.map(([key, value]) => row(shown(key), shown(value)))),
     cosigners.length > 0 ? facts('vouch', cosigners.map((cosigner) => {
       const signature = cosigned.find(({ origin }) => origin === cosigner);
@@ -90,7 +91,7 @@ function certified({ genesis, document, digest, signed, alone, unproved }, ballo
   const values = { Signed: signed.length, Cosigners: genesis.cosigners.length, Network: seen(genesis.name) };
   const caveats = caveatsShown(document, genesis);
   return [
-    told(compared && !network.unapproved && !unproved && caveats.length === 0 ? 'good' : 'warn', alone ? say('certified-alone', values) : say('certified', values), trust(compared, network)),
+    told(compared && !network.unapproved && !alone && !unproved && caveats.length === 0 ? 'good' : 'warn', alone ? say('certified-alone', values) : say('certified', values), trust(compared, network)),
     unproved ? element('p', {}, element('b', {}, say('unproved'))) : '',
     ...caveats,
     ...(isSummary(document) ? summaryShown(document) : resultShown(document, ballot)),
