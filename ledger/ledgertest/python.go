@@ -43,25 +43,35 @@ func Verifier(tb testing.TB, g *ledger.Genesis, cases []Case) {
 	VerifierFile(tb, file)
 }
 
-// VerifierFile is like [Verifier], with the cases in a file. Unless CI is set, it skips the test if
-// Python or its cryptography package is missing.
+// VerifierFile is like [Verifier], with the cases in a file.
 func VerifierFile(tb testing.TB, file string) {
 	tb.Helper()
-	verifier := filepath.Join(root(tb), "docs", "design", "verifier")
-	if _, err := os.ReadDir(verifier); err != nil { // makes go test's cache depend on the verifier's files
+	python, dir := FindVerifier(tb)
+	out, err := exec.CommandContext(tb.Context(), python, "-B", filepath.Join(dir, "test_verify.py"), file).CombinedOutput()
+	if err != nil {
+		tb.Errorf("the Python verifier disagrees: %v\n%s", err, out)
+	}
+}
+
+// FindVerifier returns a Python interpreter and the absolute path of the verifier's directory. Unless
+// CI is set, it skips the test if Python or its cryptography package is missing.
+func FindVerifier(tb testing.TB) (python, dir string) {
+	tb.Helper()
+	dir, err := filepath.Abs(filepath.Join(root(tb), "docs", "design", "verifier"))
+	if err != nil {
 		tb.Fatal(err)
 	}
+	if _, err := os.ReadDir(dir); err != nil { // makes go test's cache depend on the verifier's files
+		tb.Fatal(err)
+	}
+
 	for _, python := range []string{"python3", "/usr/bin/python3"} {
-		if exec.CommandContext(tb.Context(), python, "-c", "import cryptography").Run() != nil {
-			continue
+		if exec.CommandContext(tb.Context(), python, "-c", "import cryptography").Run() == nil {
+			return python, dir
 		}
-		out, err := exec.CommandContext(tb.Context(), python, "-B", filepath.Join(verifier, "test_verify.py"), file).CombinedOutput()
-		if err != nil {
-			tb.Errorf("the Python verifier disagrees: %v\n%s", err, out)
-		}
-		return
 	}
 	needtest.Missing(tb, "Python with the cryptography package", "apt-get install python3-cryptography")
+	return "", ""
 }
 
 // root returns the directory of the module.

@@ -266,6 +266,7 @@ type BookCheck struct {
 	Overdue    []OverdueMoney  `json:"overdue,omitempty"` // money that funds hold for longer than they promised
 	Frozen     []ledger.Origin `json:"frozen,omitempty"`  // the writer and cosigners, if there is evidence against them
 	Opening    []string        `json:"opening,omitempty"` // differences from the book of an earlier network
+	Parties    ledger.Parties  `json:"parties,omitempty"`
 }
 
 // BookBreach is an overdraft or a violation of a fund's terms.

@@ -130,6 +130,7 @@ func (k *localBooks) Check(ctx context.Context, q BookQuestion, p problem.Progre
 	err = k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		out = &BookCheck{BookName: v.BookName, UpTo: records.Place(v.Newest()), Breaches: []BookBreach{}, Assertions: []BookAssertion{},
 			Doubtful: []string{}, NearLimit: []string{}, Proposals: []string{}, Successors: []string{}}
+		out.Parties = k.reader.Genesis().Parties
 		for b := range v.Breaches() {
 			told := v.toBreach(&b)
 			by := v.Transaction(b.Transaction)

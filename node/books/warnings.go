@@ -16,7 +16,7 @@ func (c *BookCheck) Findings() (all [][2]string) {
 		all = append(all, [2]string{label, fmt.Sprintf(format, args...)})
 	}
 	for _, origin := range c.Frozen {
-		add("ALARM", "there is evidence against %v, whose log is frozen", origin)
+		add("ALARM", "there is evidence against %s, whose log is frozen", c.Parties.Of(origin))
 	}
 	if len(c.Successors) > 1 {
 		add("ALARM", "its trustees agreed to more than one successor")

@@ -35,7 +35,8 @@ entry file, or the address of a running node with /p2p/PEERID. The result is one
   disputed  only one has the evidence against a node
 
 It also shows where each log first differs, and which entries each side lacks. The exit code is 0 if the ledgers are the
-same, 5 if not, and 6 if a peer is unreachable.`,
+same, 5 if not, and 6 if a peer is unreachable. Ledgers that are the same can still be damaged, forked or out of date:
+check them with "pyvnode audit".`,
 		Example: `  pyvnode diff ~/.pyvnode backup.entries
   pyvnode diff ~/.pyvnode /ip4/192.0.2.1/tcp/4711/p2p/12D3KooW...`,
 		Args: terminal.Arguments(cobra.ExactArgs(2)),
@@ -104,17 +105,22 @@ func printComparison(w io.Writer, c *compare.Comparison, nameA, nameB string) er
 	}
 	var errs []error
 	for _, l := range c.Logs {
-		errs = append(errs, print("log of %v: %s", l.Origin, logText(&l)))
+		errs = append(errs, print("log of %s: %s", cli.Party(c.Parties, l.Origin), logText(&l)))
 	}
 	if more := c.Differ - len(c.Logs); more > 0 {
 		errs = append(errs, print("and %s", problem.Plural(more, "more log", "more logs")))
 	}
 	for _, m := range c.Missing {
-		errs = append(errs, print("missing on %s: %s %v %v/%d", strings.ToUpper(m.On), m.Kind, m.Header, m.Origin, m.Seq))
+		place := cli.NamedPlace(c.Parties, m.Origin, m.Seq)
+		errs = append(errs, print("missing on %s: %s %v %s", strings.ToUpper(m.On), m.Kind, m.Header, place))
 	}
 	if more := c.A.Lacks + c.B.Lacks - uint64(len(c.Missing)); more > 0 {
 		errs = append(errs, print("and %d more missing", more))
 	}
+	for _, o := range c.Frozen {
+		errs = append(errs, print("WARNING: both have evidence against %s", cli.Party(c.Parties, o)))
+	}
+	errs = append(errs, terminal.Pairs(w, cli.NotCheckedRows(c.NotChecked)...))
 	return errors.Join(append(errs, print("%s", c.Verdict))...)
 }
 

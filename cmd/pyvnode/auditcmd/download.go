@@ -22,8 +22,9 @@ func newDownloadCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "download FILE",
 		Short: "Download a private network's records with a member link",
-		Long: `Downloads all records as an entry file, to audit and recount them. It needs no node. FILE holds the
-member link, or is - for standard input. The link is never an argument, which other users could see.`,
+		Long: `Downloads all records as an entry file, without checking them; "pyvnode audit --recount" does that. It needs
+no node. FILE holds the member link, or is - for standard input. The link is never an argument, which other users
+could see.`,
 		Example: `  pyvnode download link.txt --output chain.entries`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -36,20 +36,28 @@ first network's ID.`,
 				return err
 			}
 			from := cli.LineageOf(chain, receipt.Network)
+			limits := []string{"whether the record counts, or was later replaced or disputed", cli.UncheckedCopies}
+			if genesis != "" {
+				limits = append(limits, cli.UncheckedNetwork)
+			}
+
 			if a.JSON() {
 				return terminal.PrintJSON(a.Stdout, struct {
 					*records.Receipt
 					cli.Lineage
-				}{receipt, from})
+					NotChecked []string `json:"not_checked"`
+				}{receipt, from, limits})
 			}
-			return a.Buffered(func(w io.Writer) error { return printReceipt(w, chain.Find(receipt.Network), from, receipt) })
+			return a.Buffered(func(w io.Writer) error {
+				return printReceipt(w, chain.Find(receipt.Network), from, receipt, limits)
+			})
 		},
 	}
 	cmd.Flags().StringVar(&genesis, "genesis", "", "genesis document, chain of handovers or entry file (default: of the data directory)")
 	return cmd
 }
 
-func printReceipt(w io.Writer, g *ledger.Genesis, from cli.Lineage, r *records.Receipt) error {
+func printReceipt(w io.Writer, g *ledger.Genesis, from cli.Lineage, r *records.Receipt, limits []string) error {
 	rows := [][2]string{
 		{"receipt", "holds: " + signedBy(r)},
 		{"network", g.Name + ", " + r.Network.String()},
@@ -66,6 +74,7 @@ func printReceipt(w io.Writer, g *ledger.Genesis, from cli.Lineage, r *records.R
 	for _, c := range r.Cosigned {
 		rows = append(rows, [2]string{"signed by", cli.PartyText(g, c.Origin, false) + ", " + terminal.UTCAndLocal(c.Time.Time)})
 	}
+	rows = append(rows, cli.NotCheckedRows(limits)...)
 	if err := terminal.Pairs(w, rows...); err != nil {
 		return err
 	}

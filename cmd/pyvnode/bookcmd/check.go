@@ -12,6 +12,12 @@ import (
 	"pyvnode/node/problem"
 )
 
+// checkedBook is the result of "book check".
+type checkedBook struct {
+	*books.BookCheck
+	NotChecked []string `json:"not_checked"`
+}
+
 func newBookCheckCmd(a *cli.App) *cobra.Command {
 	return newBookQuestion(a, &cobra.Command{
 		Use:   "check BOOK",
@@ -21,9 +27,12 @@ invalidated ones, pending proposals, payments just below the approval limit, ove
 covered by their motions, and any takeover of the book.`,
 		Example: `  pyvnode book check "Relief fund"`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
-	}, func(ctx context.Context, b books.Books, args []string, p problem.Progress) (*books.BookCheck, error) {
-		return b.Check(ctx, books.BookQuestion{Book: args[0]}, p)
-	}, func(w io.Writer, c *books.BookCheck) error { return terminal.Pairs(w, cli.BookCheckRows(c)...) })
+	}, func(ctx context.Context, b books.Books, args []string, p problem.Progress) (checkedBook, error) {
+		c, err := b.Check(ctx, books.BookQuestion{Book: args[0]}, p)
+		return checkedBook{c, []string{"whether the stored ledger is intact: audit it", cli.UncheckedCopies}}, err
+	}, func(w io.Writer, c checkedBook) error {
+		return terminal.Pairs(w, append(cli.BookCheckRows(c.BookCheck), cli.NotCheckedRows(c.NotChecked)...)...)
+	})
 }
 
 // newBookQuestion builds a command that runs a query on books and prints the result.

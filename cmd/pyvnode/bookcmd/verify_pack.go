@@ -88,14 +88,23 @@ func verifyPack(ctx context.Context, a *cli.App, f *os.File, s cli.Source) (out 
 		out.Result, err = pack.Verify(ctx, motions.Books(r, nil), nil)
 		return err
 	})
-	return out, err
+	if err != nil {
+		return out, err
+	}
+
+	out.NotChecked = append(out.NotChecked, "whether other parties confirmed these entries, or hold a different history")
+	if s.Genesis == "" {
+		out.NotChecked = append(out.NotChecked, cli.UncheckedNetwork)
+	}
+	return out, nil
 }
 
 func (p *verifiedPack) rows() [][2]string {
 	rows := [][2]string{
 		{"verified", fmt.Sprintf("%s, %s and %s", problem.Plural(p.Entries, "entry", "entries"), problem.Plural(p.Names, "name", "names"), problem.Plural(p.Receipts, "receipt", "receipts"))},
 		{"book", p.Title}, {"book ID", p.StableID.String()}, {"period", p.Days.String()},
-		{"network", p.NetworkName}, {"network ID", p.Network.String()}, {"up to", cli.PlaceText(p.UpTo.Origin, p.UpTo.Seq)},
+		{"network", p.NetworkName}, {"network ID", p.Network.String()},
+		{"up to", cli.NamedPlace(p.Check.Parties, p.UpTo.Origin, p.UpTo.Seq)},
 	}
 	rows = append(rows, books.OrganisationFacts(p.BookName)...)
 	for _, held := range p.Held {
@@ -107,5 +116,5 @@ func (p *verifiedPack) rows() [][2]string {
 	if len(p.Withheld) > 0 {
 		rows = append(rows, [2]string{"warning", "receipts were attached to these entries, but are not in the pack: " + strings.Join(p.Withheld, ", ")})
 	}
-	return slices.Concat(rows, p.Check.Findings(), cli.LabelledRows("not checked", p.NotChecked))
+	return slices.Concat(rows, p.Check.Findings(), cli.NotCheckedRows(p.NotChecked))
 }

@@ -4,6 +4,9 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"io"
+
+	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
@@ -42,6 +45,35 @@ func Party(parties ledger.Parties, o ledger.Origin) string {
 	return o.String() + nameSuffix(parties[o])
 }
 
+// Peer is like [Party] for any peer.
+func Peer(parties ledger.Parties, id peer.ID) string {
+	return id.String() + nameSuffix(PeerName(parties, id))
+}
+
+// PeerName returns the name of a peer's party, or "" if it has none.
+func PeerName(parties ledger.Parties, id peer.ID) string {
+	for o, name := range parties {
+		if o.PeerID() == id {
+			return name
+		}
+	}
+	return ""
+}
+
+// NamedPlace is like [Party] for an entry's place: "12D3KooW…/7 (Name)".
+func NamedPlace(parties ledger.Parties, o ledger.Origin, seq uint64) string {
+	return PlaceText(o, seq) + nameSuffix(parties[o])
+}
+
+// PrintPartyName prints a party's name, if it has one, below its row of a table. Beside the ID it
+// would move the other columns.
+func PrintPartyName(w io.Writer, name string) error {
+	if name == "" {
+		return nil
+	}
+	return terminal.Indented(w, "party "+name)
+}
+
 // nameSuffix returns the text that follows a party's peer ID.
 func nameSuffix(name string) string {
 	if name == "" {
@@ -78,7 +110,7 @@ func BallotRow(b ballots.BallotName) [2]string {
 
 // BookCheckRows names a book and lists the results of its check.
 func BookCheckRows(c *books.BookCheck) [][2]string {
-	rows := [][2]string{{"book", c.Title}, {"up to", PlaceText(c.UpTo.Origin, c.UpTo.Seq)}}
+	rows := [][2]string{{"book", c.Title}, {"up to", NamedPlace(c.Parties, c.UpTo.Origin, c.UpTo.Seq)}}
 	rows = append(rows, c.Findings()...)
 	for _, a := range c.Assertions {
 		if !a.Unexplained() {

@@ -54,7 +54,11 @@ func (a *App) WithSource(ctx context.Context, s Source, there func(*localapi.Cli
 				if err := s.Check(r.Genesis()); err != nil {
 					return err
 				}
-				return here(r)
+				if err := here(r); err != nil {
+					return err
+				}
+				a.noteFileLimits(s, r.Genesis())
+				return nil
 			})
 		}
 		options.Data = s.In

@@ -54,6 +54,7 @@ func ballotRows(s *ballots.BallotStatus, now time.Time) [][2]string {
 			rows = append(rows, [2]string{"", c.String()})
 		}
 	}
+	rows = append(rows, [2]string{"registrar", cli.Party(s.Parties, s.Registrar)})
 	if len(s.Roles) > 0 {
 		rows = append(rows, [2]string{"this node", strings.Join(s.Roles, ", ")})
 	}

@@ -471,7 +471,7 @@ func (v *voteCommand) showBallot(p *casting.Paper) error {
 	rows := [][2]string{
 		{"ballot", d.Title}, {"ballot ID", d.ID.String()},
 		{"network", p.Genesis.Name}, {"network ID", p.Genesis.Network().String()},
-		{"registrar", d.Registrar.String()},
+		{"registrar", cli.Party(p.Genesis.Parties, d.Registrar)},
 	}
 	if p.Former != nil {
 		rows = append(rows, [2]string{"amended", "the ballot on the card was changed before it opened, and this is what it asks now"})

@@ -94,9 +94,14 @@ func printFinding(a *cli.App, w io.Writer, what string, f dataroot.Finding) erro
 }
 
 func printCheck(a *cli.App, w io.Writer, path string, r *dataroot.Report) error {
+	limits := []string{"whether a chain was rewritten or its newest records removed: its records are not signed"}
 	if a.JSON() {
-		return terminal.PrintJSON(w, r)
+		return terminal.PrintJSON(w, struct {
+			*dataroot.Report
+			NotChecked []string `json:"not_checked"`
+		}{r, limits})
 	}
+
 	rows := [][2]string{{"checked", path}}
 	var records uint64
 	for _, name := range slices.Sorted(maps.Keys(r.Kinds)) {
@@ -125,6 +130,7 @@ func printCheck(a *cli.App, w io.Writer, path string, r *dataroot.Report) error 
 		[2]string{"users' files", fmt.Sprintf("%d, %d bytes", r.Files, r.Bytes)},
 		[2]string{"time", fmt.Sprintf("%v, %.0f records per second", r.Duration.Round(time.Millisecond), float64(records)/max(r.Duration.Seconds(), 1e-6))},
 	)
+	rows = append(rows, cli.NotCheckedRows(limits)...)
 	if err := terminal.Pairs(w, rows...); err != nil {
 		return err
 	}

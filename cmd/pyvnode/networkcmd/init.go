@@ -87,7 +87,7 @@ func printInitialised(a *cli.App, g *ledger.Genesis, own ledger.Origin) error {
 	}
 	rows := [][2]string{
 		{"network", fmt.Sprintf("%s (%s)", g.Name, g.Network())},
-		{"origin", own.String()},
+		{"origin", cli.Party(g.Parties, own)},
 		{"writers", writers},
 	}
 	if g.Private {

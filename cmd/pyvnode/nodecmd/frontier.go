@@ -19,7 +19,7 @@ func newFrontierCmd(a *cli.App) *cobra.Command {
 		Short: "Print the newest entry of every log, and a digest of all",
 		Long: `Prints the newest entry of every log that this node stores, and one digest of them all. For a frozen log that is the
 newest entry before the freeze, followed by the evidence and any later entries that undisputed ones cite. Two nodes with
-the same digest have the same entries and evidence, to the byte.`,
+the same digest have the same entries and evidence, unless a copy is damaged. "pyvnode audit" checks for that.`,
 		Example: `  pyvnode frontier`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -29,7 +29,8 @@ the same digest have the same entries and evidence, to the byte.`,
 					return terminal.PrintJSON(a.Stdout, h)
 				}
 				return a.Buffered(func(w io.Writer) error {
-					if err := errors.Join(printFrontier(w, h.Logs), printFreezes(w, h.Logs)); err != nil {
+					parties := r.Genesis().Parties
+					if err := errors.Join(printFrontier(w, parties, h.Logs), printFreezes(w, parties, h.Logs)); err != nil {
 						return err
 					}
 					return terminal.Pairs(w,
@@ -42,7 +43,7 @@ the same digest have the same entries and evidence, to the byte.`,
 	}
 }
 
-func printFrontier(w io.Writer, f ledger.Frontier) error {
+func printFrontier(w io.Writer, parties ledger.Parties, f ledger.Frontier) error {
 	widths := []int{cli.PeerIDColumns, 12, 0}
 	for i, row := range f {
 		if i == 0 {
@@ -58,6 +59,9 @@ func printFrontier(w io.Writer, f ledger.Frontier) error {
 		if err == nil && hash != "" {
 			err = terminal.Indented(w, hash)
 		}
+		if err == nil {
+			err = cli.PrintPartyName(w, parties[row.Origin])
+		}
 		if err != nil {
 			return err
 		}
@@ -71,7 +75,7 @@ func printFrontier(w io.Writer, f ledger.Frontier) error {
 
 // printFreezes prints the other inputs to the digest for each frozen log: the first disputed entry,
 // the evidence, and a hash of the disputed entries that undisputed ones cite.
-func printFreezes(w io.Writer, f ledger.Frontier) error {
+func printFreezes(w io.Writer, parties ledger.Parties, f ledger.Frontier) error {
 	for _, row := range f {
 		if row.Frozen == nil {
 			continue
@@ -81,7 +85,7 @@ func printFreezes(w io.Writer, f ledger.Frontier) error {
 			cited = row.Frozen.Cited.String()
 		}
 		if err := terminal.Pairs(w,
-			[2]string{"frozen", row.Origin.String()},
+			[2]string{"frozen", cli.Party(parties, row.Origin)},
 			[2]string{"from entry", fmt.Sprint(row.Frozen.Seq)},
 			[2]string{"evidence", row.Frozen.Evidence.String()},
 			[2]string{"cited", cited}); err != nil {

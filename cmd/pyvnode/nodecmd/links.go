@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
 	"pyvnode/node/localapi"
 	"pyvnode/p2p"
 )
@@ -28,13 +29,17 @@ A link skips entries that have reached the network's hop limit, or whose hop cou
 				if err != nil {
 					return err
 				}
-				return a.Buffered(func(w io.Writer) error { return printLinks(a, w, links) })
+				g, err := a.OwnGenesis()
+				if err != nil {
+					return err
+				}
+				return a.Buffered(func(w io.Writer) error { return printLinks(a, w, g.Parties, links) })
 			})
 		},
 	}
 }
 
-func printLinks(a *cli.App, w io.Writer, links []p2p.LinkInfo) error {
+func printLinks(a *cli.App, w io.Writer, parties ledger.Parties, links []p2p.LinkInfo) error {
 	if a.JSON() {
 		return terminal.EachJSON(w, links)
 	}
@@ -54,6 +59,7 @@ func printLinks(a *cli.App, w io.Writer, links []p2p.LinkInfo) error {
 			state += fmt.Sprintf("; %d not sent because of the hop limit", l.NotSent)
 		}
 		err := errors.Join(terminal.Columns(w, widths, l.ID.String(), fmt.Sprint(l.Sent), fmt.Sprint(l.Pending)), terminal.Indented(w, state))
+		err = errors.Join(err, cli.PrintPartyName(w, cli.PeerName(parties, l.ID)))
 		if l.LastError != "" {
 			err = errors.Join(err, terminal.Indented(w, "last error: "+l.LastError))
 		}

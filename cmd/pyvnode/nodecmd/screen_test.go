@@ -56,13 +56,13 @@ func TestHostileValuesFitScreenAndAreEscaped(t *testing.T) {
 	if err := printPeers(a, &b, peers, now); err != nil {
 		t.Fatal(err)
 	}
-	if err := printLinks(a, &b, links); err != nil {
+	if err := printLinks(a, &b, nil, links); err != nil {
 		t.Fatal(err)
 	}
 	if err := terminal.Pairs(&b, statusRows(status, now)...); err != nil {
 		t.Fatal(err)
 	}
-	if err := printFrontier(&b, ledger.Frontier{{Citation: ledger.Citation{Seq: math.MaxUint64, Height: math.MaxUint64}}}); err != nil {
+	if err := printFrontier(&b, nil, ledger.Frontier{{Citation: ledger.Citation{Seq: math.MaxUint64, Height: math.MaxUint64}}}); err != nil {
 		t.Fatal(err)
 	}
 	if err := terminaltest.CheckScreen(b.String()); err != nil {

@@ -42,7 +42,7 @@ to write, and warnings.`,
 
 func statusRows(s *health.Status, now time.Time) [][2]string {
 	rows := [][2]string{
-		{"node", s.ID.String()},
+		{"node", cli.Peer(s.Parties, s.ID)},
 		{"network", fmt.Sprintf("%s (%s)", s.Name, s.Network)},
 	}
 	rows = append(rows, statusAddresses(*s)...)
@@ -68,7 +68,8 @@ func statusRows(s *health.Status, now time.Time) [][2]string {
 	}
 	rows = append(rows, routeRows(s)...)
 	if s.Syncing != nil {
-		rows = append(rows, [2]string{"fetching", fmt.Sprintf("%d of %s, from %s", s.Syncing.Done, problem.Plural(s.Syncing.Total, "entry", "entries"), s.Syncing.Peer)})
+		rows = append(rows, [2]string{"fetching", fmt.Sprintf("%d of %s, from %s",
+			s.Syncing.Done, problem.Plural(s.Syncing.Total, "entry", "entries"), cli.Peer(s.Parties, s.Syncing.Peer))})
 	}
 	if s.Parked > 0 {
 		rows = append(rows, [2]string{"parked", fmt.Sprintf("%s (%d bytes) that wait for others", problem.Plural(uint64(s.Parked), "entry", "entries"), s.ParkedBytes)})

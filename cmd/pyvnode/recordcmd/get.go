@@ -1,6 +1,7 @@
 package recordcmd
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"slices"
@@ -10,6 +11,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
 	"pyvnode/node/records"
 )
 
@@ -49,7 +51,8 @@ how the entry reached this node, with its hop count if that is known.`,
 				}
 				return a.Buffered(func(w io.Writer) error {
 					for i, f := range found {
-						if err := printFound(a, w, i, f, packed); err != nil {
+						parties := partiesOf(cmd.Context(), r, f.Ended)
+						if err := printFound(a, w, parties, i, f, packed); err != nil {
 							return err
 						}
 					}
@@ -64,7 +67,7 @@ how the entry reached this node, with its hop count if that is known.`,
 	return cmd
 }
 
-func printFound(a *cli.App, w io.Writer, i int, f records.Found, packed bool) error {
+func printFound(a *cli.App, w io.Writer, parties ledger.Parties, i int, f records.Found, packed bool) error {
 	if packed {
 		if terminal.IsTerminal(a.Stdout) {
 			w = terminal.PrintableWriter(w)
@@ -100,7 +103,7 @@ func printFound(a *cli.App, w io.Writer, i int, f records.Found, packed bool) er
 	}
 	rows = append(rows, [][2]string{
 		{"content", f.ContentID.String()},
-		{"place", cli.PlaceText(f.Origin, f.Seq)},
+		{"place", cli.NamedPlace(parties, f.Origin, f.Seq)},
 		{"entry", f.Hash.String()},
 		{"height", fmt.Sprint(f.Height)},
 		{"made", terminal.UTCAndLocal(f.RecordTime.Time)},
@@ -116,6 +119,11 @@ func printFound(a *cli.App, w io.Writer, i int, f records.Found, packed bool) er
 	}
 	_, err = io.WriteString(w, text+"\n")
 	return err
+}
+
+// partiesOf returns the parties of an earlier network, or the current ones if ended is zero.
+func partiesOf(ctx context.Context, r *records.Reader, ended ledger.Hash) ledger.Parties {
+	return records.InNetwork(ctx, r, ended).Genesis().Parties
 }
 
 func kindsOf(found []records.Found) []string {

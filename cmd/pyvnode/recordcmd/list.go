@@ -1,8 +1,11 @@
 package recordcmd
 
 import (
+	"context"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -43,24 +46,7 @@ An entry that the cosigners have not confirmed is followed by its state. Witness
 				return err
 			}
 			return a.WithChainReader(cmd.Context(), file, network, func(r *records.Reader) error {
-				return a.Buffered(func(w io.Writer) error {
-					count := 0
-					for e, err := range r.List(cmd.Context(), l) {
-						if err != nil {
-							return err
-						}
-						if err := printListed(a, w, count, e); err != nil {
-							return err
-						}
-						if count++; limit > 0 && count == limit {
-							break
-						}
-					}
-					if count == 0 && !a.JSON() {
-						return terminal.PrintLine(w, "none")
-					}
-					return nil
-				})
+				return listRecords(cmd.Context(), a, r, l, limit)
 			})
 		},
 	}
@@ -75,6 +61,41 @@ An entry that the cosigners have not confirmed is followed by its state. Witness
 	flags.BoolVar(&witness, "witness", false, "include witness entries, which only say that a node has seen others")
 	flags.BoolVar(&reverse, "reverse", false, "newest first; only with --by arrival")
 	return cmd
+}
+
+// listRecords prints up to limit records, or all if it is 0. A row has no room for its party's name,
+// so the names follow on standard error.
+func listRecords(ctx context.Context, a *cli.App, r *records.Reader, l records.Listing, limit int) error {
+	named := ledger.Parties{}
+	err := a.Buffered(func(w io.Writer) error {
+		count := 0
+		for e, err := range r.List(ctx, l) {
+			if err != nil {
+				return err
+			}
+			if err := printListed(a, w, count, e); err != nil {
+				return err
+			}
+			if name := partiesOf(ctx, r, e.Ended)[e.Origin]; name != "" {
+				named[e.Origin] = name
+			}
+			if count++; count == limit {
+				break
+			}
+		}
+		if count == 0 && !a.JSON() {
+			return terminal.PrintLine(w, "none")
+		}
+		return nil
+	})
+	if err != nil || a.JSON() {
+		return err
+	}
+
+	for _, o := range slices.SortedFunc(maps.Keys(named), ledger.Origin.Compare) {
+		a.Talk("%s is %s", o.Short(), cli.Party(named, o))
+	}
+	return nil
 }
 
 func checkListing(l *records.Listing, from, to string, limit int) error {

@@ -2,6 +2,7 @@ package vaultcmd
 
 import (
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -39,17 +40,23 @@ one yourself.`,
 			if err != nil {
 				return err
 			}
+
+			limits := []string{"whether this commitment is in the ledger, and whether the details are true"}
 			if a.JSON() {
-				return terminal.PrintJSON(a.Stdout, v)
+				return terminal.PrintJSON(a.Stdout, struct {
+					registry.Verified
+					NotChecked []string `json:"not_checked"`
+				}{v, limits})
 			}
 			rows := [][2]string{{"commitment", v.Commit.String()}, {"network", v.Network.String()}, {"id", v.ID.String()}}
-			if err := terminal.Pairs(a.Stdout, append(rows, personRows(&v.Person)...)...); err != nil {
+			rows = slices.Concat(rows, personRows(&v.Person), cli.NotCheckedRows(limits))
+			if err := terminal.Pairs(a.Stdout, rows...); err != nil {
 				return err
 			}
 			if published == "" {
 				a.Talk("This is what was committed to. Check that the commitment is the one that was published.")
 			} else {
-				a.Talk("This is what was committed to, and the commitment is the one that was published.")
+				a.Talk("This is what was committed to, and the commitment is the one given with --commit.")
 			}
 			return nil
 		},

@@ -227,7 +227,8 @@ func (e *importer) readBallot(ctx context.Context) (err error) {
 		return err
 	}
 	if !slices.Contains(e.ballot.Roles, "registrar") {
-		return problem.Refuse(problem.ClassDenied, "not-registrar", "do it on the registrar's node", "only the ballot's registrar, %v, can register voters", e.ballot.Registrar)
+		return problem.Refuse(problem.ClassDenied, "not-registrar", "do it on the registrar's node", "only the ballot's registrar, %v, can register voters",
+			e.ballot.Parties.Of(e.ballot.Registrar))
 	}
 	e.about = e.Registry.about(e.ballot)
 	e.desks = map[string]ledger.Origin{}

@@ -36,6 +36,12 @@ type Comparison struct {
 	Differ  int             `json:"differ"`  // logs that differ
 	Logs    []LogComparison `json:"logs"`    // up to MaxCompared of them
 	Missing []MissingEntry  `json:"missing"` // up to the requested limit
+	// Frozen lists up to MaxCompared origins against which both sides report evidence. Ledgers can be
+	// the same although a party signed two histories.
+	Frozen []ledger.Origin `json:"frozen,omitempty"`
+	// NotChecked lists the questions that the comparison leaves open.
+	NotChecked []string       `json:"not_checked"`
+	Parties    ledger.Parties `json:"parties,omitempty"` // set by [Sides.Compare]
 }
 
 // SideSummary summarises one side of a comparison.
@@ -104,6 +110,10 @@ func (e *SideError) Explain() *problem.Problem {
 func Compare(ctx context.Context, network ledger.Hash, a, b records.Side, limit int) (*Comparison, error) {
 	c := &comparer{ctx: ctx, network: network, limit: limit}
 	c.out = &Comparison{Verdict: Same, Logs: []LogComparison{}, Missing: []MissingEntry{}}
+	c.out.NotChecked = []string{
+		"whether the records, signatures and signed results are valid: audit each copy",
+		"whether other copies have newer entries or a different history",
+	}
 	c.sides = [2]comparedSide{{Side: a, name: "A", summary: &c.out.A}, {Side: b, name: "B", summary: &c.out.B}}
 	for i := range c.sides {
 		s := &c.sides[i]
@@ -178,6 +188,9 @@ func (c *comparer) log(o ledger.Origin, rows [2]*ledger.Row) error {
 		if row != nil {
 			sizes[i], freezes[i], encoded[i] = row.Size(), row.Frozen, row.Append(nil)
 		}
+	}
+	if freezes[0] != nil && freezes[1] != nil && len(c.out.Frozen) < MaxCompared {
+		c.out.Frozen = append(c.out.Frozen, o)
 	}
 	if bytes.Equal(encoded[0], encoded[1]) {
 		return nil

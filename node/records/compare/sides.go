@@ -65,7 +65,16 @@ func (s Sides) Compare(ctx context.Context, a, b string, limit int) (c *Comparis
 	if err != nil {
 		return nil, err
 	}
-	return Compare(ctx, sides[0].genesis.Network(), sides[0], sides[1], limit)
+
+	g := sides[0].genesis
+	if c, err = Compare(ctx, g.Network(), sides[0], sides[1], limit); err != nil {
+		return nil, err
+	}
+	c.Parties = g.Parties
+	if g.Predecessor != nil {
+		c.NotChecked = append(c.NotChecked, "the ledgers from before the parties changed")
+	}
+	return c, nil
 }
 
 // checkBehind returns an error if certified handovers lead from one side's network to the other's.
