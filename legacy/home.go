@@ -387,7 +387,7 @@ func (p *pendingFile) commit() error {
 		err = u.backup(p.target)
 	}
 	if err == nil {
-		err = u.root.Rename(p.name, p.target)
+		err = durable.RetryInUse(func() error { return u.root.Rename(p.name, p.target) })
 	}
 	if err != nil {
 		p.discard()
@@ -434,7 +434,7 @@ func (u *home) linkOrRename(target, name string) error {
 	if err := u.root.Link(target, name); err == nil {
 		return nil
 	}
-	return u.root.Rename(target, name)
+	return durable.RetryInUse(func() error { return u.root.Rename(target, name) })
 }
 
 // abort removes an uncommitted file. It does nothing after commit.

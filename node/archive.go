@@ -192,14 +192,14 @@ func replaceLedger(ctx context.Context, from, to string) error {
 			return err
 		}
 	}
-	if err := os.Rename(old, own); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := durable.Rename(old, own); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	if err := setAsideIfDamaged(ctx, own, filepath.Join(to, store.DamagedLedgerDir)); err != nil {
 		return err
 	}
 	for _, name := range []string{store.WatermarkFile, store.GenesisFile, store.LedgerDir} {
-		if err := os.Rename(filepath.Join(from, name), filepath.Join(to, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := durable.Rename(filepath.Join(from, name), filepath.Join(to, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}
@@ -214,7 +214,7 @@ func setAsideIfDamaged(ctx context.Context, database, aside string) error {
 	if err := os.RemoveAll(aside); err != nil {
 		return err
 	}
-	return os.Rename(database, aside)
+	return durable.Rename(database, aside)
 }
 
 // keepArrivals gives the ledger in the data directory final the arrival order of the one in own, so

@@ -150,7 +150,7 @@ func createKey(dir, name string, rand io.Reader) (key ed25519.PrivateKey, create
 		created = err == nil
 		err = os.Remove(fresh)
 	} else if _, missing := os.Lstat(file); errors.Is(missing, fs.ErrNotExist) { // a file system without hard links
-		created, err = true, os.Rename(fresh, file)
+		created, err = true, durable.Rename(fresh, file)
 	}
 	if err != nil {
 		return nil, false, err

@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 
@@ -50,7 +49,7 @@ func installNextKey(dir string, c *handover.Chain) error {
 			return err
 		}
 	}
-	if err := os.Rename(filepath.Join(dir, NextIdentityFile), filepath.Join(dir, IdentityFile)); err != nil {
+	if err := durable.Rename(filepath.Join(dir, NextIdentityFile), filepath.Join(dir, IdentityFile)); err != nil {
 		return err
 	}
 	return durable.SyncDir(dir)

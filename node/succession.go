@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -67,7 +66,7 @@ func moveToEarlier(dir string, now *ledger.Genesis, scopes ...Scope) error {
 		return err
 	}
 	for _, s := range storesIn(scopes...) {
-		if err := os.Rename(filepath.Join(dir, s.Path), filepath.Join(to, s.Path)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := durable.Rename(filepath.Join(dir, s.Path), filepath.Join(to, s.Path)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}

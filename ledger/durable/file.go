@@ -114,7 +114,7 @@ func (f *File) Commit() error {
 		err = vacant(f.path)
 	}
 	if err == nil {
-		err = os.Rename(f.Name(), f.path)
+		err = Rename(f.Name(), f.path)
 	}
 	if err != nil {
 		return errors.Join(err, f.Abort())

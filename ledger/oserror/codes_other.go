@@ -9,4 +9,5 @@ const readOnly = syscall.EROFS
 var (
 	addressInUse = []error{syscall.EADDRINUSE}
 	diskFull     = []error{syscall.ENOSPC, syscall.EDQUOT}
+	fileInUse    []error
 )

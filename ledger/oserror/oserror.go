@@ -27,3 +27,9 @@ func IsDiskFull(err error) bool {
 
 // IsReadOnly reports whether err says that a file system is read-only.
 func IsReadOnly(err error) bool { return errors.Is(err, readOnly) }
+
+// IsFileInUse reports whether err may mean that another program has a file open. Only Windows refuses
+// to rename such a file.
+func IsFileInUse(err error) bool {
+	return slices.ContainsFunc(fileInUse, func(code error) bool { return errors.Is(err, code) })
+}

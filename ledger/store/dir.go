@@ -108,7 +108,7 @@ func CreateDir(ctx context.Context, path string, g *ledger.Genesis) error {
 	if err := errors.Join(err, db.Close()); err != nil {
 		return err
 	}
-	if err := os.Rename(building, dir); err != nil {
+	if err := durable.Rename(building, dir); err != nil {
 		return err
 	}
 	return durable.WriteFile(file, g.Bytes(), 0o644)

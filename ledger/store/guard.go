@@ -153,7 +153,9 @@ func (g *guard) Link(oldname, newname string) error {
 }
 
 func (g *guard) Rename(oldname, newname string) error {
-	return g.change("rename", oldname, func() error { return g.FS.Rename(oldname, newname) })
+	return g.change("rename", oldname, func() error {
+		return durable.RetryInUse(func() error { return g.FS.Rename(oldname, newname) })
+	})
 }
 
 func (g *guard) MkdirAll(dir string, perm fs.FileMode) error {

@@ -109,7 +109,8 @@ func writeNew(files vfs.FS, dir, name string, data []byte) error {
 	if err := errors.Join(err, f.Sync(), f.Close(), chownToDir(files, name+durable.Unfinished+"0")); err != nil {
 		return err
 	}
-	if err := files.Rename(name+durable.Unfinished+"0", name); err != nil {
+	rename := func() error { return files.Rename(name+durable.Unfinished+"0", name) }
+	if err := durable.RetryInUse(rename); err != nil {
 		return err
 	}
 	d, err := files.OpenDir(dir)

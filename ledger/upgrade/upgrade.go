@@ -311,21 +311,21 @@ func (u *upgrade) rejoin(ctx context.Context) error {
 func (u *upgrade) swap() error {
 	fresh, old := filepath.Join(u.work, store.LedgerDir), filepath.Join(u.work, oldDir)
 	if !exists(old) {
-		if err := errors.Join(os.Rename(u.ledger, old), u.step("the old one away")); err != nil {
+		if err := errors.Join(durable.Rename(u.ledger, old), u.step("the old one away")); err != nil {
 			return err
 		}
 	}
 	if exists(fresh) {
-		if err := errors.Join(durable.SyncDir(u.work), os.Rename(fresh, u.ledger), durable.SyncDir(u.path), u.step("the new one there")); err != nil {
+		if err := errors.Join(durable.SyncDir(u.work), durable.Rename(fresh, u.ledger), durable.SyncDir(u.path), u.step("the new one there")); err != nil {
 			return err
 		}
 	}
 	if mark := filepath.Join(u.work, store.WatermarkFile); exists(mark) {
-		if err := errors.Join(os.Rename(mark, filepath.Join(u.path, store.WatermarkFile)), u.step("watermark")); err != nil {
+		if err := errors.Join(durable.Rename(mark, filepath.Join(u.path, store.WatermarkFile)), u.step("watermark")); err != nil {
 			return err
 		}
 	}
-	if err := errors.Join(os.Rename(u.work, u.work+doneSuffix), durable.SyncDir(u.path), os.RemoveAll(u.work+doneSuffix)); err != nil {
+	if err := errors.Join(durable.Rename(u.work, u.work+doneSuffix), durable.SyncDir(u.path), os.RemoveAll(u.work+doneSuffix)); err != nil {
 		return err
 	}
 	u.Logger.Info("the ledger has been upgraded", "took", time.Since(u.begin).Round(time.Millisecond))

@@ -87,7 +87,7 @@ func (b *Builder) Commit() error {
 		}
 	}
 	if err == nil {
-		err = errors.Join(b.root.Close(), os.Rename(b.tmp, b.path))
+		err = errors.Join(b.root.Close(), durable.Rename(b.tmp, b.path))
 	}
 	if err != nil {
 		return errors.Join(err, b.Abort())

@@ -190,7 +190,7 @@ func (w *writer) writeGeneration(ctx context.Context, held *store.Held) error {
 
 	for _, name := range w.unreadable { // a person may still recover something from them
 		path := filepath.Join(w.dir, name)
-		if err := os.Rename(path, path+damagedSuffix); err != nil {
+		if err := durable.Rename(path, path+damagedSuffix); err != nil {
 			return err
 		}
 	}

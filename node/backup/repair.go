@@ -22,7 +22,7 @@ func SetAside(path string) (string, error) {
 		if _, err := os.Lstat(aside); err == nil {
 			continue
 		}
-		err := os.Rename(path, aside)
+		err := durable.Rename(path, aside)
 		if errors.Is(err, fs.ErrNotExist) {
 			return "", nil
 		}
@@ -62,5 +62,5 @@ func Repair(ctx context.Context, from, name, target string, o RestoreOptions, ac
 	if aside, err = SetAside(target); err != nil {
 		return nil, "", err
 	}
-	return r.result(), aside, errors.Join(os.Rename(staged, target), durable.SyncDir(filepath.Dir(target)))
+	return r.result(), aside, errors.Join(durable.Rename(staged, target), durable.SyncDir(filepath.Dir(target)))
 }

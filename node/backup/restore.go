@@ -304,7 +304,7 @@ func PutInPlace(making, data string) error {
 		return err
 	}
 	up := func(name string) error {
-		return errors.Join(os.RemoveAll(filepath.Join(data, name)), os.Rename(filepath.Join(making, name), filepath.Join(data, name)))
+		return errors.Join(os.RemoveAll(filepath.Join(data, name)), durable.Rename(filepath.Join(making, name), filepath.Join(data, name)))
 	}
 	for _, e := range all {
 		if e.Name() == store.GenesisFile {

@@ -61,7 +61,7 @@ func Listen(dir string) (net.Listener, Endpoint, error) {
 		return nil, Endpoint{}, err
 	}
 	l.(*net.UnixListener).SetUnlinkOnClose(false)
-	if err := errors.Join(os.Chmod(fresh, 0o600), durable.Give(fresh, dir), os.Rename(fresh, socket)); err != nil {
+	if err := errors.Join(os.Chmod(fresh, 0o600), durable.Give(fresh, dir), durable.Rename(fresh, socket)); err != nil {
 		return nil, Endpoint{}, errors.Join(err, l.Close(), removeIfThere(fresh))
 	}
 	return &cleanupListener{l, socket}, Endpoint{Network: "unix", Address: socket}, nil

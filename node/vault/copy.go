@@ -116,7 +116,7 @@ func KeepCopy(v *Vault, earlier string) error {
 	if err := durable.MkdirAll(earlier); err != nil {
 		return err
 	}
-	return errors.Join(durable.Give(v.dir, earlier), os.Rename(v.dir, to))
+	return errors.Join(durable.Give(v.dir, earlier), durable.Rename(v.dir, to))
 }
 
 func (v *Vault) writeCopy(from io.Reader) error {

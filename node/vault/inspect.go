@@ -189,7 +189,7 @@ func MoveOutbox(from, to string) (left bool, err error) {
 	}
 
 	for _, name := range []string{outboxKeyFile, outboxFile, outboxWaiting, codesKeyFile, codesDir} {
-		if err := os.Rename(filepath.Join(from, name), filepath.Join(to, name)); replaced(err, fs.ErrNotExist, nil) != nil {
+		if err := durable.Rename(filepath.Join(from, name), filepath.Join(to, name)); replaced(err, fs.ErrNotExist, nil) != nil {
 			return true, err
 		}
 	}

@@ -18,7 +18,7 @@ const shredSuffix = ".shred"
 // a half-overwritten file under the original name.
 func Shred(path string) error {
 	doomed := strings.TrimSuffix(path, shredSuffix) + shredSuffix
-	if err := os.Rename(path, doomed); err != nil {
+	if err := durable.Rename(path, doomed); err != nil {
 		return replaced(err, fs.ErrNotExist, nil)
 	}
 	if err := overwrite(doomed); err != nil {

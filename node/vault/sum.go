@@ -124,7 +124,7 @@ func (v *Vault) saveSums(earlier []byte) {
 	next := v.path(sumFile + durable.Unfinished + "1")
 	raw, err := json.Marshal(sums)
 	if err == nil && writeNew(next, wrapSums(raw)) == nil && durable.Give(next, v.dir) == nil {
-		_ = os.Rename(next, v.path(sumFile))
+		_ = durable.Rename(next, v.path(sumFile))
 	}
 }
 

@@ -91,7 +91,7 @@ func (c cuts) add(ctx context.Context, in io.Reader, of *handover.Proposal, want
 	if err := errors.Join(err, d.Close()); err != nil || c.has(digest) {
 		return digest, err
 	}
-	if err := os.Rename(fresh, CutDir(c.data, digest)); err != nil {
+	if err := durable.Rename(fresh, CutDir(c.data, digest)); err != nil {
 		return digest, err
 	}
 	return digest, durable.SyncDir(filepath.Dir(fresh))
