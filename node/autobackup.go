@@ -1,11 +1,8 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"os"
-	"path/filepath"
 	"sync"
 	"time"
 
@@ -19,28 +16,20 @@ import (
 
 // backups manages a running node's scheduled backups.
 type backups struct {
-	r *Running
+	r     *Running
+	probe backupProbe
 
 	mu     sync.Mutex
-	failed error // error of the last attempt, if the backup log could not record it
-
-	nextKeyTried bool // owned by saveNextKey
+	failed error                  // error of the last attempt, if the backup log could not record it
+	tried  *health.BackupContents // the contents that the last attempt was to save
 }
 
-// scheduled returns the log's entry for the configured backup directory, or nil.
-func (b *backups) scheduled(log *health.BackupLog) *health.Destination {
-	dir, err := filepath.Abs(b.r.o.Backup.Dir)
-	if err != nil || b.r.o.Backup.Dir == "" {
-		return nil
-	}
-	return log.Destination(dir)
-}
-
-// last returns the time of the last scheduled backup. It is zero if that failed, or if the parties
-// have changed since.
+// last returns the time of the last scheduled backup. It is zero if that failed, is dated in the
+// future, or if the parties have changed since.
 func (b *backups) last() time.Time {
-	log, _ := health.ReadBackupLog(b.r.o.Data) // state reports damage
-	if d := b.scheduled(log); d != nil && d.Error == "" && d.Network == b.r.node.Genesis().Network() {
+	log, _ := health.ReadBackupLog(b.r.o.Data) // check reports damage
+	d := b.r.o.Backup.configured(log)
+	if d != nil && d.Error == "" && d.Network == b.r.node.Genesis().Network() && d.Time.Before(time.Now()) {
 		return d.Time
 	}
 	return time.Time{}
@@ -69,6 +58,10 @@ func (b *backups) once(ctx context.Context) error {
 
 // run backs up to the configured directory and recipients.
 func (b *backups) run(ctx context.Context, how backup.Options) (*backup.Result, error) {
+	b.mu.Lock()
+	b.tried = new(b.r.o.Backup.neededContents(b.r.node))
+	b.mu.Unlock()
+
 	select {
 	case <-b.r.carried: // a book that is half brought forward would be restored without its history
 	case <-ctx.Done():
@@ -77,7 +70,7 @@ func (b *backups) run(ctx context.Context, how backup.Options) (*backup.Result, 
 
 	o, began := b.r.o.Backup, time.Now()
 	log, err := health.ReadBackupLog(o.Data)
-	o.Expected = err != nil || b.scheduled(log) != nil
+	o.Expected = err != nil || b.r.o.Backup.configured(log) != nil
 	o.AcceptLoss = how.AcceptLoss
 	o.Purge = how.Purge
 	o.Progress = how.Progress
@@ -93,7 +86,7 @@ func (b *backups) run(ctx context.Context, how backup.Options) (*backup.Result, 
 		b.r.log.Error("the backup failed", "dir", o.Dir, "error", err)
 	}
 	if result == nil {
-		if log, _ := health.ReadBackupLog(o.Data); log.Error == "" || b.scheduled(log) == nil {
+		if log, _ := health.ReadBackupLog(o.Data); log.Error == "" || b.r.o.Backup.configured(log) == nil {
 			b.failed = err
 		}
 		return nil, err
@@ -116,52 +109,52 @@ func (b *backups) download(ctx context.Context, dir string, how backup.Options) 
 	return Backup(ctx, b.r.node, o)
 }
 
-// nextKeyCheck is the interval at which a node looks for a new next key.
-const nextKeyCheck = 5 * time.Second
+// newKeysCheck is the interval at which a node looks for keys that its scheduled backup lacks.
+const newKeysCheck = 5 * time.Second
 
-// saveNextKey backs up at once when a next key appears. An older backup would restore a key that the
-// network is about to retire.
-func (b *backups) saveNextKey(ctx context.Context) error {
-	if b.nextKeyTried || !nextKeyUnsaved(b.r.o.Data) {
+// saveNewKeys backs up at once when a key changes, since the old one may be gone before the next
+// scheduled backup. It makes one attempt for each change.
+func (b *backups) saveNewKeys(ctx context.Context) error {
+	o := &b.r.o.Backup
+	if len(o.Recipients) == 0 {
 		return nil
 	}
-	b.nextKeyTried = true
+	needed := o.neededContents(b.r.node)
+	log, _ := health.ReadBackupLog(o.Data) // check reports damage
+	if d := o.configured(log); d != nil && d.Contents.Lacks(needed) == "" {
+		return nil
+	}
+
+	b.mu.Lock()
+	tried := b.tried.Lacks(needed) == ""
+	b.mu.Unlock()
+	if tried || records.Missing(ctx, b.r.node.Reader) != nil { // see firstDue
+		return nil
+	}
 	return b.once(ctx)
 }
 
-// nextKeyUnsaved reports whether a data directory has a next key that is newer than its last backup.
-func nextKeyUnsaved(data string) bool {
-	info, err := os.Stat(filepath.Join(data, NextIdentityFile))
-	if err != nil {
-		return false
+// check returns the backup status, which is nil if the node has no backup and none is scheduled, and
+// the warnings of the [health.BackupCheck].
+func (b *backups) check() (*health.Backups, []health.Warning) {
+	if b.r.o.practice != nil {
+		return nil, nil
 	}
-	last, err := health.LastBackup(data)
-	return err != nil || last == nil || last.Time.Before(info.ModTime().Truncate(time.Second))
-}
+	o := b.r.o.Backup
+	o.Data = b.r.o.Data
+	c := o.check(b.r.node, b.r.o.BackupEvery, &b.probe)
 
-// state returns the backup status, or nil if the node has no backup and none is scheduled.
-func (b *backups) state() *health.Backups {
 	b.mu.Lock()
-	defer b.mu.Unlock()
-	s := &health.Backups{}
-	if b.r.o.Backup.Dir != "" {
-		s.Every = b.r.o.BackupEvery
-	}
-	log, err := health.ReadBackupLog(b.r.o.Data)
-	s.Last = log.Last()
-	s.Error = log.Error
-	if err != nil {
-		s.Error = err.Error()
-	} else if d := b.scheduled(log); d != nil { // success elsewhere must not hide its failure
-		s.Error = cmp.Or(d.Error, s.Error)
-	}
 	if b.failed != nil {
-		s.Error = problem.MessageOf(b.failed)
+		c.Status.Error = problem.MessageOf(b.failed)
 	}
-	if *s == (health.Backups{}) {
-		return nil
+	b.mu.Unlock()
+
+	warnings := c.Warnings(time.Now())
+	if *c.Status == (health.Backups{}) {
+		return nil, warnings
 	}
-	return s
+	return c.Status, warnings
 }
 
 // backupAge exports the age of the last backup to Prometheus.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"errors"
 	"io/fs"
 	"maps"
 	"os"
@@ -23,14 +22,9 @@ import (
 	"pyvnode/node/vault"
 )
 
-const (
-	// RestoredFile marks a restored data directory until peers have reported the head of the node's
-	// log. While it exists the node signs nothing, even if it is the network's only writer.
-	RestoredFile = "restored"
-	// SettingsFile is the name of the configuration file in a backup. It is restored into the data
-	// directory, where no node reads it.
-	SettingsFile = "config.json"
-)
+// SettingsFile is the name of the configuration file in a backup. It is restored into the data
+// directory, where no node reads it.
+const SettingsFile = "config.json"
 
 // BackupOptions configures [Backup].
 type BackupOptions struct {
@@ -39,6 +33,8 @@ type BackupOptions struct {
 	Config    string // the configuration file; empty if there is none
 	LegacyDir string // see [settings.Config.LegacyDir]
 	MinFree   uint64 // see [Options]
+	// Copied, if not nil, sets [health.Destination.Copied] for the directory.
+	Copied *bool
 	backup.Options
 
 	download bool // the directory is temporary, and so is not remembered
@@ -149,7 +145,8 @@ func Backup(ctx context.Context, n *Node, o BackupOptions) (*backup.Result, erro
 		}
 	}
 	o.Least = 2 * o.MinFree // stay above the threshold of the low-disk warning
-	if report, err := health.ReadRestoreReport(o.Data); report != nil || err != nil {
+	restore := health.ReadRestoreState(o.Data)
+	if restore.RestoreReport != nil {
 		o.KeepAll = true // the restored generation may have been the wrong one
 	}
 	log, _ := health.ReadBackupLog(o.Data) // a damaged one is replaced
@@ -166,6 +163,7 @@ func Backup(ctx context.Context, n *Node, o BackupOptions) (*backup.Result, erro
 		Predecessors:  predecessors(o.Data, n.Genesis()),
 		Omitted:       omittedStores(o.Data),
 		Destinations:  log.Dirs(),
+		GapFrom:       restore.Gap.From,
 	}
 	if d, err := DeriverOf(o.Data); err == nil { // otherwise no store is shared with the last generation
 		of.DigestKey = d.Key()
@@ -200,6 +198,9 @@ func (o *BackupOptions) record(dir string, r *backup.Result, err error) error {
 		log.Destinations = append(log.Destinations, health.Destination{Dir: dir})
 	}
 	d := cmp.Or(log.Destination(dir), new(health.Destination))
+	if o.Copied != nil {
+		d.Copied = *o.Copied
+	}
 
 	if r != nil {
 		err = r.Err() // a refused purge is no failure of the backup
@@ -208,12 +209,21 @@ func (o *BackupOptions) record(dir string, r *backup.Result, err error) error {
 		}
 		d.Time = r.Time
 		d.Network = r.Held.Network
+		d.Contents = contentsOf(r.Manifest)
 	}
 	if err != nil {
 		d.Error = problem.MessageOf(err)
 	} else {
 		d.Error = ""
-		log.BackedUp = health.BackedUp{Time: r.Time, Dir: dir, Secrets: r.Secrets()}
+		log = &health.BackupLog{
+			BackedUp:     health.BackedUp{Time: r.Time, Dir: dir, Secrets: r.Secrets()},
+			Destinations: log.Destinations,
+			Contents:     d.Contents,
+		}
+		if !o.download { // a download leaves this disk
+			log.Disk = backup.DiskOf(dir)
+			log.SameDisk = o.holdsData(log.Disk)
+		}
 	}
 	log.Error = d.Error
 	return log.Write(o.Data)
@@ -234,28 +244,4 @@ func predecessors(data string, g *ledger.Genesis) (all []ledger.Hash) {
 	}
 	slices.Reverse(all)
 	return all
-}
-
-// restored reports whether a data directory was restored and has not yet checked its log with
-// peers.
-func restored(data string) bool {
-	_, err := os.Lstat(filepath.Join(data, RestoredFile))
-	return err == nil
-}
-
-// awaitPartiesLine ends [RestoredFile] if the node waits for all parties.
-const awaitPartiesLine = "It waits for all parties.\n"
-
-func awaitsParties(data string) bool {
-	text, err := os.ReadFile(filepath.Join(data, RestoredFile))
-	return err == nil && strings.HasSuffix(string(text), awaitPartiesLine)
-}
-
-// forgetRestored removes [RestoredFile], once peers have reported the log's head or the operator
-// has declared that nobody has more of it.
-func forgetRestored(data string) error {
-	if err := os.Remove(filepath.Join(data, RestoredFile)); !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	return nil
 }

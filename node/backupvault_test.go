@@ -179,8 +179,7 @@ func TestRestoredNodeKeepsSettingsAndMissesItsDisk(t *testing.T) {
 	plant(t, b.Data, "cards/a/cards.csv", "")
 	b.backUp("")
 	b.Data = b.restore()
-	report, err := health.ReadRestoreReport(b.Data)
-	must(t, err)
+	report := health.ReadRestoreState(b.Data)
 	if !slices.ContainsFunc(report.Losses, func(l health.Loss) bool { return l.Store == "cards" }) {
 		t.Errorf("the report omits the cards: %+v", report.Losses)
 	}

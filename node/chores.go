@@ -107,7 +107,7 @@ func (r *Running) beginChores() {
 	}
 	if every := r.o.BackupEvery; r.o.Backup.Dir != "" && every > 0 {
 		r.chores.begin(r.backups.firstDue(r.chores.ctx, every), every, r.backups.once)
-		r.chores.begin(nextKeyCheck, nextKeyCheck, r.backups.saveNextKey)
+		r.chores.begin(newKeysCheck, newKeysCheck, r.backups.saveNewKeys)
 	}
 	if every := r.o.AuditEvery; every > 0 {
 		r.chores.begin(max(due(r.audits.Since(), every), min(every, auditAfter)), every, func(context.Context) error { return r.beginAudit(1) })

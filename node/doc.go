@@ -46,6 +46,7 @@
 //	reload.go                     reloading settings on SIGHUP
 //	identity.go, users.go         the node's key and user accounts
 //	backup.go, restore.go         backing up and restoring the stores
+//	backuphealth.go               gathering the facts for the check of the last backup
 //	restorereport.go              listing what a restore lost
 //	stores.go, storetable.go      the table of stores, and operations on all of them
 //	storechecks.go                checking stores for damage and wrong permissions

@@ -151,10 +151,14 @@ var descParty = prometheus.NewDesc("pyvnode_network_party_connection",
 var descWarnings = prometheus.NewDesc("pyvnode_warnings",
 	"Current warnings, as doctor lists them, by reason; grave is yes if something does not work until it is fixed.", []string{"reason", "grave"}, nil)
 
+var descRestorable = prometheus.NewDesc("pyvnode_backup_restorable",
+	"1 if there is a backup and doctor has no warning about it; otherwise 0.", nil, nil)
+
 // Describe implements [prometheus.Collector].
 func (c warningsCollector) Describe(to chan<- *prometheus.Desc) {
 	to <- descWarnings
 	to <- descParty
+	to <- descRestorable
 }
 
 // Collect implements [prometheus.Collector].
@@ -181,6 +185,12 @@ func (c warningsCollector) Collect(to chan<- prometheus.Metric) {
 	for l, n := range count {
 		to <- prometheus.MustNewConstMetric(descWarnings, prometheus.GaugeValue, float64(n), l.reason, l.grave)
 	}
+
+	restorable := 0.0
+	if s.Backups != nil && s.Backups.Last != nil && health.BackupWarning(s.Warnings) == nil {
+		restorable = 1
+	}
+	to <- prometheus.MustNewConstMetric(descRestorable, prometheus.GaugeValue, restorable)
 }
 
 // diskCollector exports database metrics to Prometheus.

@@ -21,7 +21,6 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
-	"pyvnode/node/health"
 	"pyvnode/node/network/change"
 	"pyvnode/node/problem"
 	"pyvnode/p2p"
@@ -281,16 +280,6 @@ func (p *parties) BookChanges(ctx context.Context, t *handover.Terms, next *ledg
 		all = append(all, c)
 	}
 	return all, err
-}
-
-// Warnings adds the warnings that package change cannot see.
-func (p *parties) Warnings(ctx context.Context) []health.Warning {
-	all := p.Party.Warnings(ctx)
-	if nextKeyUnsaved(p.r.o.Data) {
-		all = append(all, health.Warning{Reason: "next-key-unsaved", Message: "this node's next key is in no backup",
-			Hint: "back up now: once the key is replaced, older backups cannot write any more", ToDo: problem.Do(problem.BackUp)})
-	}
-	return all
 }
 
 // Status adds the state that package change cannot see.

@@ -39,10 +39,6 @@ type RestoreOptions struct {
 	Generation int
 	Salvage    bool
 	Progress   func(done, total uint64)
-
-	// awaitParties makes the node wait for all parties, or ask. The console sets it. Commands only
-	// warn, because scripts rely on restoring while a party is offline.
-	awaitParties bool
 }
 
 func (o *RestoreOptions) backup() backup.RestoreOptions {
@@ -56,33 +52,44 @@ func (o *RestoreOptions) backup() backup.RestoreOptions {
 	}
 }
 
-// Restore creates a data directory from a backup, with a [health.RestoreReport]; see [backup.Restore].
-// Unless o.Alone is set, the node signs nothing until peers have reported the head of its log.
+// Restore creates a data directory from a backup, with a [health.RestoreState]; see [backup.Restore].
+// Unless o.Alone is set, the node signs nothing until all parties have reported the head of its log.
 func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result, error) {
 	opts := o.backup()
 	opts.Finish = func(dir string, r *backup.Result) error {
 		if err := checkRestoredKey(dir, from, r.Origin); err != nil {
 			return err
 		}
-		if err := errors.Join(noteGap(dir, r.Time), restoreBackupLog(dir, r.Manifest), o.report(ctx, dir, r).Write(dir)); err != nil {
+		if err := restoreBackupLog(dir, from, r.Manifest); err != nil {
 			return err
 		}
-		if g, err := store.ReadGenesisFile(dir); err == nil && g.Private {
-			if err := newStaleAccess(dir).unreviewed.set(true); err != nil {
-				return err
-			}
+		g, err := store.ReadGenesisFile(dir)
+		if err != nil {
+			return err
 		}
-		if o.Alone {
-			return nil
-		}
-		text := fmt.Sprintf("Restored from the backup of %s. As long as this file is here, the node signs nothing before others have said how far its own log goes.\n",
-			r.Time.Format(time.RFC3339))
-		if o.awaitParties {
-			text += awaitPartiesLine
-		}
-		return durable.WriteFile(filepath.Join(dir, RestoredFile), []byte(text), 0o600)
+
+		report := o.report(ctx, dir, r)
+		return health.UpdateRestoreState(dir, func(s *health.RestoreState) {
+			s.RestoreReport = report
+			s.Waiting = !o.Alone
+			s.Unreviewed = g.Private
+			// The node may have been backed up before it had announced an earlier restore.
+			s.Gap = health.Gap{From: cmp.Or(r.GapFrom, s.Gap.From, r.Time), Until: time.Now()}
+		})
 	}
 	return backup.Restore(ctx, from, o.Data, opts)
+}
+
+// restored reports whether a data directory was restored and has not yet checked its log with peers.
+func restored(data string) bool { return health.ReadRestoreState(data).Waiting }
+
+// forgetRestored lets a restored node sign, once peers have reported the log's head or the operator
+// has declared that nobody has more of it.
+func forgetRestored(data string) error {
+	if !restored(data) {
+		return nil
+	}
+	return health.UpdateRestoreState(data, func(s *health.RestoreState) { s.Waiting = false })
 }
 
 // checkRestoredKey returns an error if the restored key is not that of the backed-up node. The secrets
@@ -116,9 +123,20 @@ func checkRestoredKey(dir, from string, want *ledger.Origin) error {
 	return &IdentityError{Path: from, Detail: fmt.Sprintf("it belongs to %v, but the backup is of %v", have, want)}
 }
 
-// restoreBackupLog makes a restored node expect its backups, so that it notices a missing disk.
-func restoreBackupLog(dir string, m *backup.Manifest) error {
-	var log health.BackupLog
+// restoreBackupLog records the restored backup as the last one. It also makes the node expect its
+// other backups, so that it notices a missing disk.
+func restoreBackupLog(dir, from string, m *backup.Manifest) error {
+	from, err := filepath.Abs(from)
+	if err != nil {
+		return err
+	}
+	log := health.BackupLog{
+		BackedUp: health.BackedUp{Time: m.Time, Dir: from, Secrets: m.Secrets()},
+		Contents: contentsOf(m),
+	}
+	if log.Contents.VaultKey == "" { // releases up to 0.3.0 did not record it
+		log.Contents.VaultKey = vault.KeyID(dir)
+	}
 	for _, d := range m.Destinations {
 		log.Destinations = append(log.Destinations, health.Destination{Dir: d})
 	}
@@ -228,11 +246,13 @@ func finishVaultRepair(data, aside string, r *backup.Result) error {
 		}
 	}
 
-	report := newRestoreReport(r)
-	if open, _ := health.ReadRestoreReport(data); open != nil { // a damaged report is replaced
-		report.Losses = append(open.Losses, report.Losses...)
-	}
-	return report.Write(data)
+	return health.UpdateRestoreState(data, func(s *health.RestoreState) {
+		report := newRestoreReport(r)
+		if s.RestoreReport != nil {
+			report.Losses = append(s.Losses, report.Losses...)
+		}
+		s.RestoreReport = report
+	})
 }
 
 // restore stages a backup and restarts the node to switch to it. The node must be unused. Unless
@@ -245,7 +265,6 @@ func (r *Running) restore(ctx context.Context, from string, alone bool, how back
 		p.Tell(problem.Work{What: "restoring", Unit: "entries", Done: done, Total: total})
 	}}
 	o.Data, o.Alone, o.committed = filepath.Join(r.o.Data, restoringDir), alone, nil
-	o.awaitParties = true
 	if err := os.RemoveAll(o.Data); err != nil {
 		return err
 	}

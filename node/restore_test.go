@@ -65,7 +65,7 @@ func TestRestoreInPlace(t *testing.T) {
 	r, err = r.Again(t.Context(), options)
 	must(t, err)
 	defer func() { must(t, r.Close()) }()
-	if !awaitsParties(fresh) {
+	if !restored(fresh) {
 		t.Error("after a restore in the console, the node would not wait for all parties")
 	}
 	must(t, r.confirmOnlyCopy())

@@ -70,12 +70,7 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 			report.Add(IdentityFile, "the backup lacks the node's current key")
 		}
 	}
-	g, err := store.ReadGenesisFile(dir)
-	if err == nil && len(g.Named()) > 2 && r.Origin != nil && g.Names(*r.Origin) && !o.Alone && !o.awaitParties {
-		report.Add(store.LedgerDir, `for the first start, set "confirmations" to %d, so that the node waits for all other parties: `+
-			"if only an offline party has its last records, it would fork its log, which is then frozen for good", len(g.Named())-1)
-	}
-	if err == nil && g.Private {
+	if g, err := store.ReadGenesisFile(dir); err == nil && g.Private {
 		report.Add(store.LedgerDir, "access is as of the backup, so member links, observers and pages for everyone are suspended "+
 			"until the node has caught up with another party. Without one, replace the member link, "+
 			"check the observers and what everyone can read, and then dismiss this report")
@@ -138,7 +133,7 @@ const caughtUpCheck = 250 * time.Millisecond
 // findLostNames waits until a restored node has its whole log again. It then adds the records whose
 // private details are newer than the restored vault to the restore report.
 func (r *Running) findLostNames(ctx context.Context) {
-	report, _ := health.ReadRestoreReport(r.o.Data) // the status reports a damaged file
+	report := health.ReadRestoreState(r.o.Data).RestoreReport
 	if report == nil {
 		return
 	}

@@ -720,6 +720,7 @@ func TestMetrics(t *testing.T) {
 	for _, want := range []string{
 		`pyvnode_ledger_records{kind="ballot"} 7`, `pyvnode_ledger_entries 7`, `pyvnode_ledger_logs 1`, `pyvnode_ledger_frozen_logs 0`,
 		`pyvnode_api_requests_total{route="/v1/status",status="200"} 1`, `pyvnode_ledger_digest_age_seconds`, "go_goroutines", "process_",
+		"pyvnode_backup_restorable 1\n",
 		"pyvnode_store_batch_entries_sum 7\n", `pyvnode_build_info{version="`, "pyvnode_network_peers 0\n", "pyvnode_network_may_sign 1\n",
 		`pyvnode_network_party_connection{connection="none",origin="` + bob.String() + `",via=""} 1`, `reason="alone"} 1`,
 		"pyvnode_network_received_entries_total{held=\"no\",way=\"gossip\"} 0\n",

@@ -98,13 +98,15 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 		PublicPages:  c.List(settings.WebOthers),
 		Replication:  original.Login{User: c.Text(settings.LegacyUser), PasswordFile: c.Text(settings.LegacyPassword)},
 		Network: p2p.Options{
-			Listen:        c.List(settings.Listen),
-			Announce:      c.List(settings.Announce),
-			MapPorts:      c.Bool(settings.PortMapping),
-			MDNS:          c.Bool(settings.MDNS),
-			DHT:           c.Bool(settings.DHT),
-			Confirmations: c.Int(settings.Confirmations),
+			Listen:   c.List(settings.Listen),
+			Announce: c.List(settings.Announce),
+			MapPorts: c.Bool(settings.PortMapping),
+			MDNS:     c.Bool(settings.MDNS),
+			DHT:      c.Bool(settings.DHT),
 		},
+	}
+	if c.Explicit(settings.Confirmations) { // otherwise a restored node waits for all parties
+		o.Network.Confirmations = c.Int(settings.Confirmations)
 	}
 	for _, name := range []string{settings.Listen, settings.LegacyListen, settings.WebListen, settings.WebPublicListen, settings.WebCastListen} {
 		if !c.Explicit(name) {
@@ -178,7 +180,6 @@ func (r *Running) networkOptions(key ed25519.PrivateKey, own peer.ID) p2p.Option
 		}
 	}
 	o.Restored, o.Confirmed = restored(r.o.Data) && !o.Alone, forget
-	o.AwaitParties = o.Restored && awaitsParties(r.o.Data)
 	if o.Alone {
 		forget()
 	}

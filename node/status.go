@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -13,6 +14,9 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+	"pyvnode/node/settings"
 	"pyvnode/p2p"
 )
 
@@ -50,6 +54,52 @@ func (r *Running) peers() (all []health.Peer) {
 		all = append(all, health.Peer{PeerInfo: p, Party: parties[p.ID], Cosigner: cosigners[p.ID], Silent: silent[p.ID]})
 	}
 	return all
+}
+
+// StoppedWarnings returns the warnings that need no running node, grave ones first. It checks neither
+// peers, nor clocks, email or the public address.
+func StoppedWarnings(ctx context.Context, c *settings.Config, o Options) []health.Warning {
+	all := slices.Concat(
+		new(storeMonitor).warnings(o.Data),
+		health.DamageWarnings(health.NewAudits(o.Data)),
+		health.RestoreWarnings(o.Data),
+		health.SuspendedWarnings(o.Data),
+	)
+
+	ofLedger, err := ledgerWarnings(ctx, c, o)
+	all = append(all, ofLedger...)
+	if err != nil {
+		all = append(all, health.Warning{
+			Reason:  "unchecked",
+			Message: "the ledger and the backup could not be checked: " + problem.MessageOf(err),
+			Hint:    "run an audit",
+			ToDo:    problem.Do(problem.Audit),
+			Grave:   true,
+		})
+	}
+	health.SortWarnings(all)
+	return all
+}
+
+// ledgerWarnings returns the part of [StoppedWarnings] that needs the ledger.
+func ledgerWarnings(ctx context.Context, c *settings.Config, o Options) (all []health.Warning, err error) {
+	n, err := OpenForReading(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, n.Close()) }()
+
+	backups := BackupOptionsOf(c)
+	every := time.Duration(c.Int(settings.BackupEvery)) * time.Hour
+	all = backups.check(n, every, new(backupProbe)).Warnings(time.Now())
+	all = append(all, records.ForkWarnings(ctx, n.Reader, o.Data)...)
+	all = append(all, MissingWarnings(n.Reader)...)
+	if n.own != nil {
+		all = append(all, health.ForeignWarnings(o.Data, *n.own)...)
+	}
+
+	shares, err := n.ShareWarnings(ctx)
+	return append(all, shares...), err
 }
 
 // restartHint is the hint for a ledger that has stopped writing.
@@ -103,8 +153,10 @@ func (r *Running) Status() health.Status {
 	if run, ok := r.audits.Run(); ok {
 		s.Audit = &run
 	}
-	s.Backups = r.backups.state()
 	s.Warnings = r.node.Warnings(context.Background(), &s, r.audits, time.Now())
+	backups, backupWarnings := r.backups.check()
+	s.Backups = backups // only now, or the call above would repeat a part of this check
+	s.Warnings = append(s.Warnings, backupWarnings...)
 	if r.mail != nil { // nil while the node starts
 		s.Warnings = append(s.Warnings, r.mail.Warnings()...)
 	}

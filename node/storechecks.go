@@ -95,7 +95,14 @@ func snapshotVault(ctx context.Context, dir string) (*backup.Snapshot, error) {
 		return nil, err
 	}
 
-	s := &backup.Snapshot{ID: v.ID.String(), Version: v.Version(), Extends: v.Extends, Files: v.Files, Main: vault.Sealed}
+	s := &backup.Snapshot{
+		ID:      v.ID.String(),
+		KeyID:   v.KeyID,
+		Version: v.Version(),
+		Extends: v.Extends,
+		Files:   v.Files,
+		Main:    vault.Sealed,
+	}
 	if !v.Checked {
 		s.Unchecked = "its checksums are out of date until it is next unlocked"
 	}

@@ -286,29 +286,34 @@ var storeTable = []Store{
 		Contents: "the alarm that someone else used this node's key",
 	},
 	{
+		Path: health.AcknowledgedFile, Scope: ScopeNode, Backup: BackupPlain, Optional: true,
+		Check:    checkJSON,
+		Contents: "the evidence that an auditor has acknowledged",
+	},
+	{
 		Path: health.BackupFile, Scope: ScopeNode, Backup: BackupNever,
 		Contents: "where and when the node was backed up; a restore recreates it",
-	},
-	{
-		Path: RestoredFile, Scope: ScopeNode, Backup: BackupNever,
-		Contents: "stops a restored node from signing until peers have reported the end of its log",
-	},
-	{
-		Path: health.UnreviewedFile, Scope: ScopeNode, Backup: BackupNever,
-		Contents: "suspends a private network's readers after a restore",
 	},
 	{
 		Path: health.RefusedFile, Scope: ScopeNode, Backup: BackupNever,
 		Contents: "closes the pages of a node that the parties refuse",
 	},
 	{
-		Path: gapFile, Scope: ScopeChain, Backup: BackupPlain, Optional: true,
-		Check:    checkJSON,
-		Contents: "the time that a restore lost, until unfinished ballots have announced it",
+		Path: health.RestoreFile, Scope: ScopeNode, Backup: BackupNever, Private: true,
+		Contents: "the state after a restore: its report, and whether the node may sign and admit readers. Never delete it",
 	},
 	{
-		Path: health.RestoreFile, Scope: ScopeNode, Backup: BackupNever, Private: true,
-		Contents: "what the last restore could not bring back",
+		Path: health.OldWaitingFile, Scope: ScopeNode, Backup: BackupNever,
+		Contents: "part of that state up to release 0.3.0: the node may not sign yet",
+	},
+	{
+		Path: health.OldUnreviewedFile, Scope: ScopeNode, Backup: BackupNever,
+		Contents: "part of that state in release 0.3.0: readers are suspended",
+	},
+	{
+		Path: health.OldGapFile, Scope: ScopeChain, Backup: BackupPlain, Optional: true,
+		Check:    checkJSON,
+		Contents: "part of that state in release 0.3.0: unfinished ballots must announce the restore",
 	},
 	{
 		Path: settings.LegacyDirName, Scope: ScopeNode, Backup: BackupSecret, Dir: true, Private: true,
@@ -363,7 +368,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: "*.lock", Scope: ScopeTemporary, Backup: BackupNever,
-		Contents: "empty locks: `accounts.lock`, `journal.lock`, `commands.lock` and `restart.lock`",
+		Contents: "empty locks: `accounts.lock`, `journal.lock`, `commands.lock`, `restart.lock` and `restore.lock`",
 	},
 	{
 		Path: durable.LockFile, Scope: ScopeTemporary, Backup: BackupNever,

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -52,23 +53,44 @@ func (m *marker) set(on bool) error {
 }
 
 // staleAccess holds the reasons why a private node's access records may lack removals.
-type staleAccess struct{ restored, unreviewed, refused marker }
+type staleAccess struct {
+	data    string
+	refused marker
+	settled atomic.Bool // no restore suspends anybody; that cannot change while the node runs
+}
 
 func newStaleAccess(data string) *staleAccess {
-	return &staleAccess{
-		restored:   marker{data: data, name: RestoredFile},
-		unreviewed: marker{data: data, name: health.UnreviewedFile},
-		refused:    marker{data: data, name: health.RefusedFile},
+	return &staleAccess{data: data, refused: marker{data: data, name: health.RefusedFile}}
+}
+
+// restore returns the parts of the [health.RestoreState] that suspend readers.
+func (a *staleAccess) restore() (waiting, unreviewed bool) {
+	if a.settled.Load() {
+		return false, false
 	}
+	s := health.ReadRestoreState(a.data)
+	a.settled.Store(!s.Waiting && !s.Unreviewed)
+	return s.Waiting, s.Unreviewed
+}
+
+// caughtUp records that the node has the same access records as another party.
+func (a *staleAccess) caughtUp() error {
+	if _, unreviewed := a.restore(); unreviewed {
+		if err := health.UpdateRestoreState(a.data, func(s *health.RestoreState) { s.Unreviewed = false }); err != nil {
+			return err
+		}
+	}
+	return a.refused.set(false)
 }
 
 // suspension implements [audience.Gate.Suspended]. It suspends cards only while the node can neither
 // store nor forward their votes.
 func (r *Running) suspension() audience.Suspension {
+	waiting, unreviewed := r.stale.restore()
 	switch {
-	case r.stale.refused.isSet(), r.node.Genesis().MayWrite(*r.node.own) && r.stale.restored.isSet():
+	case r.stale.refused.isSet(), r.node.Genesis().MayWrite(*r.node.own) && waiting:
 		return audience.SuspendAll
-	case r.stale.unreviewed.isSet():
+	case unreviewed:
 		return audience.SuspendAllButCards
 	}
 	return audience.SuspendNone
@@ -84,7 +106,7 @@ func (r *Running) isSuspended(id peer.ID) bool {
 	return err != nil || key != *r.node.own && !r.node.Genesis().Names(key)
 }
 
-// watchAccess keeps the markers of r.stale up to date until ctx is done.
+// watchAccess keeps r.stale up to date until ctx is done.
 func (r *Running) watchAccess(ctx context.Context) {
 	for r.node.Genesis().Private {
 		pause := caughtUpCheck
@@ -118,7 +140,7 @@ func (r *Running) updateStaleAccess(ctx context.Context) error {
 	}
 	switch {
 	case caughtUp:
-		return errors.Join(r.stale.refused.set(false), r.stale.unreviewed.set(false))
+		return r.stale.caughtUp()
 	case party: // otherwise one party could close another's pages by refusing it
 		return r.stale.refused.set(false)
 	case !served && len(r.net.Overview().RefusedBy) > 0:

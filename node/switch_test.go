@@ -16,6 +16,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
+	"pyvnode/node/health"
 	"pyvnode/node/mail"
 	"pyvnode/node/network/change"
 	"pyvnode/node/problem"
@@ -148,7 +149,7 @@ func TestRestoredNodeFollowsTwoHandovers(t *testing.T) {
 	answered, err := c.Parties().Answer(ctx, invitation)
 	must(t, err)
 	must(t, c.Close())
-	must(t, os.WriteFile(filepath.Join(dir("c"), RestoredFile), nil, 0o600))
+	must(t, os.WriteFile(filepath.Join(dir("c"), health.OldWaitingFile), nil, 0o600))
 	must(t, settings.AddPeers(dir("c"), b.Status().Listen...))
 	_, _, err = CreateNextIdentity(dir("a"))
 	must(t, err)

@@ -97,6 +97,8 @@ func (s *headCheck) hasLeft(id peer.ID) bool {
 	return false
 }
 
+const noPeerHint = ". No peer is configured: list other nodes in bootstrap.json, unless they find this one"
+
 // wait starts a new round of voting. The caller holds mu.
 func (s *headCheck) wait() {
 	clear(s.knows)
@@ -111,7 +113,7 @@ func (s *headCheck) wait() {
 		s.why += `. This directory was restored: only if no other node ever had the ledger, start it once with the setting "alone"`
 	}
 	if len(s.n.configured) == 0 {
-		s.why += ". No peer is configured: list other nodes in bootstrap.json, unless they find this one"
+		s.why += noPeerHint
 	}
 }
 
@@ -154,21 +156,31 @@ func (n *Network) ConfirmOnlyCopy() error {
 // A restore is such a sign, unless there is no peer to wait for or enough have answered. The caller
 // holds mu.
 func (s *headCheck) confirmable() bool {
-	return len(s.awaited()) > 0 || s.stage == SigningWaiting && s.returned == 0 && (!s.n.o.Restored || s.knowsNoPeer())
+	if len(s.awaited()) > 0 {
+		return s.enough()
+	}
+	return s.stage == SigningWaiting && s.returned == 0 && (!s.n.o.Restored || s.knowsNoPeer())
 }
 
-// awaited names the parties that only [Options.AwaitParties] still waits for. The caller holds mu.
+// awaited names the parties that a restored node still waits for. The caller holds mu.
 func (s *headCheck) awaited() (names []string) {
-	if !s.n.o.AwaitParties || s.stage != SigningWaiting || !s.enough() {
+	if !s.n.o.Restored || s.n.o.Confirmations > 0 || s.stage != SigningWaiting {
 		return nil
 	}
 	for _, o := range s.n.genesis.Named() {
-		if id := o.PeerID(); o != s.n.own && !s.knows[id] && !s.none[id] && s.n.store.EvidenceOf(o) == nil {
+		if id := o.PeerID(); o != s.n.own && !s.knows[id] && !s.none[id] && s.canAnswer(o) {
 			names = append(names, s.n.genesis.Parties.Of(o))
 		}
 	}
 	slices.Sort(names)
 	return names
+}
+
+// canAnswer reports whether a party's node can be expected to answer. A party that forked its log
+// still receives entries, unless the network is private.
+func (s *headCheck) canAnswer(party ledger.Origin) bool {
+	ev := s.n.store.EvidenceOf(party)
+	return ev == nil || !ev.IsRevocation() && !s.n.genesis.Private
 }
 
 // check returns the reason why this node may not sign, or nil. Any stored evidence against its log
@@ -183,7 +195,10 @@ func (s *headCheck) check() *NotReadyError {
 		return &NotReadyError{State: SigningStopped, Why: frozenWhy(ev)}
 	case len(awaited) > 0:
 		why := "it was restored from a backup, and these parties may have newer records but have not answered: " + strings.Join(awaited, ", ")
-		return &NotReadyError{State: s.stage, Why: why, Confirmable: true}
+		if len(s.n.configured) == 0 && !s.enough() {
+			why += noPeerHint
+		}
+		return &NotReadyError{State: s.stage, Why: why, Confirmable: s.confirmable()}
 	case s.stage != SigningReady:
 		return &NotReadyError{State: s.stage, Why: s.why, Confirmable: s.confirmable()}
 	}

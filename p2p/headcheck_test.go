@@ -276,8 +276,8 @@ func TestOwnEntriesTurnUp(t *testing.T) {
 	}
 }
 
-// TestAwaitParties restores a node while the only party that has its last entry is offline.
-func TestAwaitParties(t *testing.T) {
+// TestRestoredNodeAwaitsAllParties restores a node while the only party that has its last entry is offline.
+func TestRestoredNodeAwaitsAllParties(t *testing.T) {
 	t.Parallel()
 	for _, end := range []string{"the party returns", "the operator confirms"} {
 		t.Run(end, func(t *testing.T) {
@@ -295,7 +295,7 @@ func TestAwaitParties(t *testing.T) {
 					time.Sleep(2 * time.Minute) // of fake time
 					return n
 				}
-				alice := start("alice", 1, p2p.Options{Restored: true, AwaitParties: true})
+				alice := start("alice", 1, p2p.Options{Restored: true})
 				if alice.ConfirmOnlyCopy() == nil {
 					t.Fatal("the wait ended before any peer answered")
 				}

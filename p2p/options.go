@@ -65,17 +65,15 @@ type Options struct {
 	// entry of its own log.
 	Alone bool
 	// Restored indicates that the ledger was restored from a backup and no peer has confirmed it
-	// since. The node then refuses to sign even if it has no peers to ask, unless Alone is set or
-	// the operator calls [Network.ConfirmOnlyCopy].
+	// since. Unless Alone is set, the node then refuses to sign even if it has no peers to ask. Unless
+	// Confirmations is set, it waits for every other party, since any of them may be the only one that
+	// has its last entries. The operator can end both waits with [Network.ConfirmOnlyCopy].
 	Restored bool
-	// AwaitParties makes the node wait for every other party, since any of them may be the only one
-	// that has its last entries. Once Confirmations peers have answered, the operator can end the wait.
-	AwaitParties bool
 	// Confirmed, if not nil, is called when peers or the operator have confirmed the head of this
 	// node's log and it may sign.
 	Confirmed func()
 	// Confirmations is the number of members or configured peers that must report their head of
-	// this node's log before it signs. Zero means 1.
+	// this node's log before it signs. Zero means 1, or all parties if Restored is set.
 	Confirmations int
 	Logger        *slog.Logger
 	// Metrics, if not nil, registers the metrics.

@@ -7,11 +7,13 @@ import (
 	"testing"
 )
 
+const backupManual = "docs/operating/backup.md"
+
 // TestManualRestore runs the commands of docs/operating/backup.md, and checks that the restored ledger equals
 // the original.
 func TestManualRestore(t *testing.T) {
 	t.Parallel()
-	texts := shells(t, "docs/operating/backup.md", "")
+	texts := append(shells(t, backupManual, "Make a backup"), shells(t, backupManual, "Restore")...)
 	script := `export PYVNODE_DATA=$PWD/node
 pyvnode init --strength 1
 pyvnode put --kind ballot choice=yes

@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"iter"
 	"maps"
 	"math/rand/v2"
@@ -356,7 +355,7 @@ func holding(t *testing.T, n *node.Node) map[store.Ref]ledger.Hash {
 // needed.
 func (ps *parties) nothingLeft() {
 	known := []string{node.IdentityFile, store.GenesisFile, store.LedgerDir, "watermark.json", settings.BootstrapFile, node.RememberedFile, settings.StartedFile,
-		journal.File, journal.LockFile, health.BacklogFile, "commands.lock", "restart.lock", health.BackupFile, health.RestoreFile, "restore-gap.json"}
+		journal.File, journal.LockFile, health.BacklogFile, "commands.lock", "restart.lock", health.BackupFile, health.RestoreFile, "restore.lock"}
 	for _, p := range ps.all {
 		for _, name := range names(ps.t, p.dir) {
 			if !slices.Contains(known, name) && !ps.t.Failed() {
@@ -560,8 +559,8 @@ func TestOldBackup(t *testing.T) {
 	}
 	ps.agree(83, ps.all...)
 	ps.stopAll(acked)
-	if _, err := os.Stat(filepath.Join(ana.dir, node.RestoredFile)); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("others have said how far its log goes, and it does not remember that: %v", err)
+	if health.ReadRestoreState(ana.dir).Waiting {
+		t.Error("all parties have answered, but the node would wait again")
 	}
 }
 

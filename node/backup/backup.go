@@ -41,8 +41,9 @@ type Node struct {
 	// as the node has them.
 	Predecessors []ledger.Hash
 	Earlier      []*records.Reader
-	// Omitted and Destinations are copied to the [Manifest].
+	// Omitted, Destinations and GapFrom are copied to the [Manifest].
 	Omitted, Destinations []string
+	GapFrom               time.Time
 }
 
 // Options configures [Write].
@@ -136,7 +137,7 @@ func newWriter(dir string, n Node, o Options) (*writer, error) {
 	if len(c.Generations) > 0 {
 		w.last = c.Generations[0]
 	}
-	if !sameDisk(dir, n.Data) {
+	if !mayShareSpace(dir, n.Data) {
 		w.Least = 0
 	}
 	if w.Now == nil {
@@ -164,6 +165,7 @@ func (w *writer) write(ctx context.Context, held *store.Held) error {
 		Genesis:      w.Store.Genesis().Bytes(),
 		Omitted:      w.Omitted,
 		Destinations: w.Destinations,
+		GapFrom:      w.GapFrom,
 	}
 
 	if err := w.writeGeneration(ctx, held); err != nil {
@@ -280,8 +282,9 @@ func (w *writer) addFile(ctx context.Context, name string, write func(io.Writer)
 	return file, file.check(ctx, w.dir)
 }
 
-// sameDisk guesses whether two directories are on the same disk, by comparing disk sizes.
-func sameDisk(a, b string) bool {
+// mayShareSpace guesses whether two directories draw on the same free space, by comparing disk sizes.
+// Unlike [DiskOf], it errs towards yes, and so covers the volumes of a storage pool.
+func mayShareSpace(a, b string) bool {
 	_, sizeA, errA := durable.Disk(a)
 	_, sizeB, errB := durable.Disk(b)
 	return errA == nil && errB == nil && sizeA == sizeB

@@ -71,9 +71,25 @@ func TestRetentionKeeps23DailyWeeklyAndMonthlyGenerations(t *testing.T) {
 			t.Fatalf("day %d: %d generations, want 23", day, len(all))
 		}
 	}
-	add(Expiry(all[0].Time))
-	if len(all) != keepLatest {
-		t.Errorf("after a long pause: %d generations, want %d", len(all), keepLatest)
+
+	history := slices.Clone(all)
+	for _, months := range []int{6, 14, 1200} {
+		all = slices.Clone(history)
+		for day := range 5 {
+			add(history[0].Time.AddDate(0, months, day))
+		}
+		add(history[0].Time.AddDate(0, 0, 6))
+		if len(all) < 21 {
+			t.Errorf("a clock that was %d months ahead left %d generations", months, len(all))
+		}
+	}
+
+	all = history
+	for range 12 {
+		add(all[0].Time.AddDate(0, 3, 0))
+	}
+	if len(all) != 6 {
+		t.Errorf("quarterly backups keep %d generations, want 6", len(all))
 	}
 }
 

@@ -90,6 +90,24 @@ func encryptionFor(to ...age.Recipient) *encryption {
 	return &encryption{id: hex.EncodeToString(sum[:8]), to: to}
 }
 
+// RecipientsID identifies a set of recipients. It is empty if there are none.
+func RecipientsID(to []age.Recipient) string {
+	if len(to) == 0 {
+		return ""
+	}
+	return encryptionFor(to...).id
+}
+
+// RecipientsOf returns the [RecipientsID] for which a store is encrypted. It is empty if the store is
+// missing, unencrypted, or encrypted with a passphrase.
+func (m *Manifest) RecipientsOf(store string) string {
+	c := m.Store(store)
+	if c == nil || len(c.Items) == 0 || m.Keys[c.Items[0].Key] != "" {
+		return ""
+	}
+	return c.Items[0].Key
+}
+
 // newEncryption returns nil if there is neither a passphrase nor a recipient.
 func (w *writer) newEncryption() (*encryption, error) {
 	if w.Passphrase == "" {

@@ -57,6 +57,8 @@ type Manifest struct {
 	Omitted []string `json:"omitted,omitempty"`
 	// Destinations are the directories in which the node had backups.
 	Destinations []string `json:"destinations,omitempty"`
+	// GapFrom is the time of an earlier backup whose restore the node had not yet announced.
+	GapFrom time.Time `json:"gap_from,omitzero"`
 	// Predecessors is the number of networks before this one.
 	Predecessors int `json:"predecessors,omitempty"`
 	// Genesis is the genesis document, with which a node can rejoin even if every segment is lost.
@@ -74,8 +76,9 @@ type Copy struct {
 	Name string    `json:"name"`           // slash-separated path in a data directory
 	Time time.Time `json:"time"`           // when the store last had this content
 	From string    `json:"from,omitempty"` // the original path of an external store
-	// ID, Version, Unchecked and Main come from the store's [Snapshot].
+	// ID, KeyID, Version, Unchecked and Main come from the store's [Snapshot].
 	ID        string `json:"id,omitempty"`
+	KeyID     string `json:"key_id,omitempty"`
 	Version   string `json:"version,omitempty"`
 	Unchecked bool   `json:"unchecked,omitempty"`
 	Main      string `json:"main,omitempty"`

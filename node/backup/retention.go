@@ -33,6 +33,33 @@ var schedule = []struct {
 // Expiry returns the time after which a generation made at t is deleted, if backups go on succeeding.
 func Expiry(t time.Time) time.Time { return t.AddDate(0, 14, 0) }
 
+// Intervals between two successive generations.
+const (
+	usualInterval    = 62 * 24 * time.Hour  // the longest between two monthly generations
+	credibleInterval = 366 * 24 * time.Hour // the longest between two yearly backups
+)
+
+// expiryClock returns the time against which generations expire; all is sorted newest first.
+//
+// A clock that has jumped ahead looks like a long pause between two backups, and must not expire the
+// whole history. So pauses of over a year do not count, nor does the longest other unusual one. The
+// rest do, or the generations of a quarterly backup would never expire.
+func expiryClock(all []*Manifest) time.Time {
+	now := all[len(all)-1].Time
+	var longest time.Duration
+	for i, older := range all[1:] {
+		pause := all[i].Time.Sub(older.Time)
+		if pause > credibleInterval {
+			continue
+		}
+		now = now.Add(pause)
+		if pause > usualInterval {
+			longest = max(longest, pause)
+		}
+	}
+	return now.Add(-longest)
+}
+
 // retained selects the generations to keep from all, which is sorted newest first.
 func retained(all []*Manifest) map[*Manifest]bool {
 	keep := map[*Manifest]bool{}
@@ -56,8 +83,9 @@ func retained(all []*Manifest) map[*Manifest]bool {
 	}
 	keepNewest(hasOldSecrets)
 	newest := all[0]
+	now := expiryClock(all)
 	for i, m := range all {
-		keep[m] = i < keepLatest || keep[m] && Expiry(m.Time).After(newest.Time)
+		keep[m] = i < keepLatest || keep[m] && Expiry(m.Time).After(now)
 	}
 
 	// These may have the only good copy of something, however old they are.
@@ -182,7 +210,7 @@ func (w *writer) prune() error {
 		}
 	}
 	for _, sub := range append(w.subdirectories(), ".") {
-		if err := w.sweep(sub, needed); err != nil {
+		if err := w.sweep(sub, needed, expiryClock(all)); err != nil {
 			return err
 		}
 	}
@@ -191,7 +219,7 @@ func (w *writer) prune() error {
 
 // sweep deletes the backup files in a subdirectory that are not needed. Files that no manifest lists
 // may belong to a lost one, so they stay until it would have expired.
-func (w *writer) sweep(sub string, needed map[string]bool) error {
+func (w *writer) sweep(sub string, needed map[string]bool, now time.Time) error {
 	dir := filepath.Join(w.dir, sub)
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -209,7 +237,7 @@ func (w *writer) sweep(sub string, needed map[string]bool) error {
 		if err != nil || !ours || isNeeded || name == ManifestFile || !info.Mode().IsRegular() {
 			continue
 		}
-		if listed || w.Purge || Expiry(info.ModTime()).Before(w.next.Time) {
+		if listed || w.Purge || Expiry(info.ModTime()).Before(now) {
 			if err := w.remove(name); err != nil {
 				return err
 			}

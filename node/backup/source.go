@@ -36,6 +36,7 @@ type Describe func(name string) (Source, bool)
 // Snapshot is the checked state of a store that can be rolled back or replaced.
 type Snapshot struct {
 	ID      string // constant for the life of the store, wherever it moves; may be empty
+	KeyID   string // identifies the secrets that open the store, if it has its own
 	Version string
 	// Extends reports whether the store descends from an earlier version.
 	Extends func(version string) bool

@@ -114,7 +114,15 @@ func (w *writer) store(ctx context.Context, s *Source) error {
 	}
 
 	if err == nil {
-		c := Copy{Name: s.Name, Time: began, ID: snap.ID, Version: snap.Version, Main: snap.Main, Unchecked: snap.Unchecked != ""}
+		c := Copy{
+			Name:      s.Name,
+			Time:      began,
+			ID:        snap.ID,
+			KeyID:     snap.KeyID,
+			Version:   snap.Version,
+			Main:      snap.Main,
+			Unchecked: snap.Unchecked != "",
+		}
 		if c.Unchecked {
 			w.warn("%s was not fully checked: %s", s.Name, snap.Unchecked)
 		}

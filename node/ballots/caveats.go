@@ -15,7 +15,7 @@ import (
 // checks a result. verify.html and verify.py repeat [DocumentCaveats], and a test compares them.
 type Caveat struct {
 	// Kind is alarm, decryption, item, reversed, depends, no-view, no-shut, flags, challenges, later,
-	// frozen or restored. Show Text for any other.
+	// frozen, restored or roll. Show Text for any other.
 	Kind  string        `json:"kind"`
 	Text  string        `json:"text"`
 	Party ledger.Origin `json:"party,omitzero"`
@@ -38,6 +38,7 @@ const (
 	caveatLater      = "later"
 	caveatFrozen     = "frozen"
 	caveatRestored   = "restored"
+	caveatRoll       = "roll"
 )
 
 // notInCertificate lists the things that the check of a certificate file leaves open.
@@ -129,13 +130,15 @@ func (o *office) caveatsOf(r *election.Result, questions []election.QuestionResu
 	all.addTexts(caveatReversed, DraftOf(def).reversalWarnings()...)
 	all = append(all, DocumentCaveats(d, g.Parties)...)
 	all = append(all, o.gapCaveats(def.ID)...)
+	all = append(all, o.rollCaveats(def, r.Close)...)
 
 	if n := len(beside.Challenges) - len(r.Challenges); n > 0 {
 		all.add(Caveat{Kind: caveatLater, Count: n}, "%s came after %s", problem.Plural(n, "challenge", "challenges"), end)
 	}
 	for _, ev := range o.reader.Evidence() {
 		if origin := ev.Origin(); origin == def.Registrar || slices.Contains(def.Desks, origin) || slices.Contains(g.Cosigners, origin) {
-			all.add(Caveat{Kind: caveatFrozen, Party: origin}, "there is evidence against %v, whose log is frozen from entry %d on", origin, ev.Seq())
+			all.add(Caveat{Kind: caveatFrozen, Party: origin},
+				"there is evidence against %s, whose log is frozen from entry %d on", g.Parties.Of(origin), ev.Seq())
 		}
 	}
 	return all

@@ -72,19 +72,46 @@ func (o *office) mayLackVotes(ctx context.Context, b *livetally.Ballot, restored
 	return opened.Before(restored), err
 }
 
+const gapLayout = "2006-01-02 15:04 MST"
+
 // gapCaveats returns a caveat for each node that was restored during a ballot.
 func (o *office) gapCaveats(ballot record.ContentID) []Caveat {
-	const layout = "2006-01-02 15:04 MST"
-
 	var all caveats
 	gaps := o.tallies.Gaps(ballot)
 	for _, party := range slices.SortedFunc(maps.Keys(gaps), ledger.Origin.Compare) {
 		gap := gaps[party]
 		all.add(Caveat{Kind: caveatRestored, Party: party, From: gap.From, Until: gap.Until},
 			"the node of %s was restored from a backup: votes that it received between %s and %s may be missing",
-			o.reader.Genesis().Parties.Of(party), gap.From.Format(layout), gap.Until.Format(layout))
+			o.reader.Genesis().Parties.Of(party), gap.From.Format(gapLayout), gap.Until.Format(gapLayout))
 	}
 	return all
+}
+
+// rollCaveats returns a caveat if a restore of the registrar's node may have undone changes to the roll.
+// An item uses the roll of its meeting, unless it was closed before the restore. closed may be nil.
+func (o *office) rollCaveats(def *election.Definition, closed *election.Place) []Caveat {
+	roll := def.ID
+	if def.Item != nil {
+		roll = *def.Item
+		if closed != nil && !livetally.GapBefore(o.tallies, roll, *closed) {
+			return nil
+		}
+	}
+
+	var all caveats
+	if gap, ok := o.tallies.Gaps(roll)[def.Registrar]; ok {
+		all.add(Caveat{Kind: caveatRoll, Party: def.Registrar, From: gap.From, Until: gap.Until},
+			"the roll was restored from a backup: cards that were cancelled and voters who were removed between %s and %s may count",
+			gap.From.Format(gapLayout), gap.Until.Format(gapLayout))
+	}
+	return all
+}
+
+// warnOfRoll asks the officer to check a restored roll while it can still be corrected.
+func (o *office) warnOfRoll(p *recordPlan, s *ballotState) {
+	for _, c := range o.rollCaveats(s.Definition, nil) {
+		p.Warnings = append(p.Warnings, c.Text+". Check the roll, and replace those cards again")
+	}
 }
 
 // warnOfGaps warns before voting ends that voters can no longer repeat their lost votes afterwards.
@@ -92,4 +119,5 @@ func (o *office) warnOfGaps(p *recordPlan, s *ballotState) {
 	for _, c := range o.gapCaveats(s.ID) {
 		p.Warnings = append(p.Warnings, c.Text+". Voters can check and repeat their votes only while voting is open")
 	}
+	o.warnOfRoll(p, s)
 }

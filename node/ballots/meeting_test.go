@@ -301,6 +301,35 @@ func motionDraft(text, amount string, secret bool) []ballots.BallotDraft {
 	return []ballots.BallotDraft{d}
 }
 
+func TestRestoredRollAffectsOnlyLaterItems(t *testing.T) {
+	t.Parallel()
+	o := newMortalOffice(t)
+	o.attend([]string{"v0", "v1", "v2"}, nil)
+	hold := func(title string) {
+		add := chairElection()
+		add.Drafts[0].Title = title
+		add.Drafts[0].Sealed = nil
+		o.chair(add)
+		o.chair(ballots.Chairing{Action: ballots.ChairOpen})
+		o.chair(ballots.Chairing{Action: ballots.ChairClose})
+	}
+
+	hold("Before")
+	gap, err := (&election.Gap{Ballot: o.id, From: time.Now(), Until: time.Now()}).Payload()
+	nodetest.Must(t, err)
+	_, err = o.WriteOne(t.Context(), records.Make(t.Context(), o.Genesis(), records.ToMake{Kind: election.KindBallot, Payload: gap}))
+	nodetest.Must(t, err)
+	hold("After")
+
+	for title, want := range map[string]bool{"Before": false, "After": true} {
+		s, err := o.e.Status(t.Context(), ballots.BallotQuestion{Ballot: title}, nil)
+		nodetest.Must(t, err)
+		if strings.Contains(fmt.Sprint(s.Warnings), "the roll was restored") != want {
+			t.Errorf("%s has the warnings %q", title, s.Warnings)
+		}
+	}
+}
+
 func TestLedgerHidesTheOrderOfCheckIns(t *testing.T) {
 	t.Parallel()
 	o := newMortalOffice(t)

@@ -622,6 +622,7 @@ func (o *office) open(ctx context.Context, p *recordPlan, s *ballotState) (err e
 		return err
 	}
 	p.Warnings = append(p.Warnings, s.draft().reversalWarnings()...)
+	o.warnOfRoll(p, s)
 	if err := o.refuseWeakerSecrecy(ctx, s.Definition); err != nil { // 0.1.0 wrote such amendments
 		return err
 	}

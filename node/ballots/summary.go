@@ -111,6 +111,7 @@ func (o *office) Summary(ctx context.Context, q BallotQuestion, p problem.Progre
 	if def.Meeting != nil {
 		s.Gaps = o.gapCaveats(def.ID)
 		s.Warnings = append(s.Warnings, textsOf(s.Gaps)...)
+		s.Warnings = append(s.Warnings, textsOf(o.rollCaveats(def, nil))...)
 	}
 	for i, item := range made.Items {
 		if r := made.Results[i]; r != nil {

@@ -17,9 +17,6 @@ import (
 // BackupFile is the file in a data directory that records the last backup.
 const BackupFile = "last-backup.json"
 
-// BackupFailed is the reason of the warning about a failed or incomplete backup.
-const BackupFailed = "backup-failed"
-
 // BackedUp describes a completed backup.
 type BackedUp struct {
 	Time    time.Time `json:"time"` // when it started, in UTC
@@ -39,6 +36,12 @@ type BackupLog struct {
 	BackedUp                   // the last complete backup; zero if there was none
 	Error        string        `json:"error,omitempty"` // why the last attempt failed
 	Destinations []Destination `json:"destinations"`
+
+	// The other fields describe the last complete backup too. Releases up to 0.3.0 did not write them.
+	Contents *BackupContents `json:"contents,omitempty"`
+	Disk     string          `json:"disk,omitempty"`      // identifies its file system; empty if it was downloaded or restored
+	SameDisk bool            `json:"same_disk,omitempty"` // that file system also held the data directory
+	External bool            `json:"external,omitempty"`  // another program made it; see [KeepBackup]
 }
 
 // Destination is a directory that holds a backup of the node.
@@ -48,6 +51,10 @@ type Destination struct {
 	Time    time.Time   `json:"time,omitzero"`
 	Network ledger.Hash `json:"network,omitzero"`
 	Error   string      `json:"error,omitempty"` // why the last attempt there failed
+	// Contents describes its newest generation, if that is known.
+	Contents *BackupContents `json:"contents,omitempty"`
+	// Copied is the operator's word that another program copies the directory off this machine.
+	Copied bool `json:"copied,omitempty"`
 }
 
 // maxDestinations limits the remembered directories, since a script may use a new one every day.
@@ -128,11 +135,12 @@ func ForgetDestination(data, dir string) error {
 	return log.Write(data)
 }
 
-// KeepBackup records b in the data directory as the last backup.
+// KeepBackup records b in the data directory as the last backup. Only its age is checked afterwards.
 func KeepBackup(data string, b *BackedUp) error {
 	log, _ := ReadBackupLog(data) // a damaged one is replaced
 	log.BackedUp = *cmp.Or(b, new(BackedUp))
 	log.Error = ""
+	log.External = true
 	return log.Write(data)
 }
 

@@ -16,9 +16,14 @@
 //	connections.go  direct and relayed connections, and single points of failure
 //	vouched.go      confirmation progress and fault tolerance
 //	audits.go       the last audit, and background audits
+//	verdict.go      the conclusion of an audit
+//	forks.go        the severity of forks, and their remedies
+//	acknowledged.go evidence that the operator has looked into
 //	address.go      the public address, and its certificate
 //	backups.go      the last backup, and all destinations
+//	backupcheck.go  whether the last backup would restore the node
 //	readers.go      why a private node suspends its readers
+//	restorestate.go the steps that remain after a restore
 //	restore.go      the report of a restore
 //	foreign.go      the alarm that someone else used the node's key
 //	refused.go      rejected records from original servers

@@ -9,14 +9,9 @@ import (
 	"pyvnode/node/problem"
 )
 
-// Empty files that mark the access records of a private network as possibly outdated.
-const (
-	// UnreviewedFile exists from a restore until the node has caught up with another party, or the
-	// restore report is dismissed.
-	UnreviewedFile = "readers-unreviewed"
-	// RefusedFile exists from the parties' refusal of this node until one of them serves it again.
-	RefusedFile = "not-admitted"
-)
+// RefusedFile is an empty file that exists from the parties' refusal of this node until one of them
+// serves it again. Meanwhile the node's access records may be outdated.
+const RefusedFile = "not-admitted"
 
 // HasMarker reports whether a marker file exists in a data directory. It returns true if it cannot tell.
 func HasMarker(data, name string) bool {
@@ -31,7 +26,7 @@ func SuspendedWarnings(data string) []Warning {
 	case HasMarker(data, RefusedFile):
 		w.Message = "this node's pages show no votes or books, because the parties refuse it"
 		w.Hint = "they open again once a party serves this node"
-	case HasMarker(data, UnreviewedFile):
+	case ReadRestoreState(data).Unreviewed:
 		w.Message = "member links, observers and pages for everyone are suspended, because the restore may have undone removals"
 		w.Hint = "let the node catch up with another party; or replace the member link, check the observers and audiences, " +
 			"and dismiss the restore report"

@@ -1,11 +1,7 @@
 package health
 
 import (
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -13,21 +9,14 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/durable"
-	"pyvnode/ledger/jsonlimit"
 	"pyvnode/node/problem"
 )
-
-// RestoreFile is the file in a data directory that holds a [RestoreReport] until it is dismissed.
-const RestoreFile = "restore-report.json"
 
 // Restored is the reason of the warning that holds the report.
 const Restored = "restored"
 
-const (
-	maxRestoreFile = 16 << 20 // bytes
-	maxLostNames   = 2000     // records listed; the others are only counted
-)
+// maxLostNames is the number of records that a report lists. The others are only counted.
+const maxLostNames = 2000
 
 // RestoreReport says what a restore could not bring back.
 type RestoreReport struct {
@@ -61,67 +50,46 @@ type LostName struct {
 	Ref  string `json:"ref,omitempty"`
 }
 
-// ReadRestoreReport returns the open report of a data directory, or nil.
-func ReadRestoreReport(data string) (*RestoreReport, error) {
-	file := filepath.Join(data, RestoreFile)
-	raw, err := durable.ReadFile(file, maxRestoreFile)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	r := new(RestoreReport)
-	if jsonlimit.Unmarshal(raw, r) != nil {
-		return nil, &durable.DamageError{Path: file, Detail: "it is not a valid restore report"}
-	}
-	return r, nil
-}
-
 // Add appends a loss.
 func (r *RestoreReport) Add(store, format string, args ...any) {
 	r.Losses = append(r.Losses, Loss{store, fmt.Sprintf(format, args...)})
 }
 
-// Write stores the report in a data directory.
-func (r *RestoreReport) Write(data string) error {
-	raw, err := json.MarshalIndent(r, "", " ")
-	if err != nil {
-		return err
-	}
-	return durable.WriteFile(filepath.Join(data, RestoreFile), append(raw, '\n'), 0o600)
-}
-
 // DismissRestoreReport removes the report, and reports whether there was one. The readers of a
 // private network then count as reviewed.
 func DismissRestoreReport(data string) (bool, error) {
-	if _, err := dismiss(data, UnreviewedFile); err != nil {
-		return false, err
+	before := ReadRestoreState(data)
+	if before.RestoreReport == nil && !before.Unreviewed {
+		return false, nil
 	}
-	return dismiss(data, RestoreFile)
+	return before.RestoreReport != nil, UpdateRestoreState(data, func(s *RestoreState) {
+		s.RestoreReport = nil
+		s.Unreviewed = false
+	})
 }
 
 // PresumeNamesLost adds the records that are newer than the restored vault to the open report.
 func PresumeNamesLost(data string, later []LostName) error {
-	r, err := ReadRestoreReport(data)
-	if r == nil || r.Later == len(later) {
-		return err
-	}
-	r.Later = len(later)
-	r.Names = later[:min(len(later), maxLostNames)]
-	r.Verified = false
-	return r.Write(data)
+	return UpdateRestoreState(data, func(s *RestoreState) {
+		if r := s.RestoreReport; r != nil && r.Later != len(later) {
+			r.Later = len(later)
+			r.Names = later[:min(len(later), maxLostNames)]
+			r.Verified = false
+		}
+	})
 }
 
 // VerifyLostNames removes the records whose details an open vault has from the open report.
 func VerifyLostNames(data string, lacks func(commit ledger.Hash) bool) error {
-	r, err := ReadRestoreReport(data)
-	if r == nil || len(r.Names) == 0 || r.Verified {
-		return err
+	if r := ReadRestoreState(data).RestoreReport; r == nil || len(r.Names) == 0 || r.Verified {
+		return nil
 	}
-	r.Names = slices.DeleteFunc(r.Names, func(n LostName) bool { return !slices.ContainsFunc(n.Commits, lacks) })
-	r.Verified = true
-	return r.Write(data)
+	return UpdateRestoreState(data, func(s *RestoreState) {
+		if r := s.RestoreReport; r != nil {
+			r.Names = slices.DeleteFunc(r.Names, func(n LostName) bool { return !slices.ContainsFunc(n.Commits, lacks) })
+			r.Verified = true
+		}
+	})
 }
 
 // NamesMessage describes the lost private details, or returns "" if there are none.
@@ -141,11 +109,7 @@ func (r *RestoreReport) NamesMessage() string {
 // RestoreWarnings returns the open restore report as warnings.
 func RestoreWarnings(data string) []Warning {
 	w := Warning{Reason: Restored, Hint: "deal with each point, then dismiss the report", ToDo: problem.Do(problem.DismissRestore)}
-	r, err := ReadRestoreReport(data)
-	if err != nil {
-		w.Message = fmt.Sprintf("this node was restored from a backup, and the report is unreadable: %v", err)
-		return []Warning{w}
-	}
+	r := ReadRestoreState(data).RestoreReport
 	if r == nil {
 		return nil
 	}

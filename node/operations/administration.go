@@ -90,8 +90,6 @@ var (
 	DismissRestoreReport = define(changes("restore report dismissed", users.Admin), func(_ context.Context, _ *call, data string, _ None) (bool, error) {
 		return health.DismissRestoreReport(data)
 	})
-	// ConfirmKeySaved only writes the journal, where the home page looks for it.
-	ConfirmKeySaved = onName(changes("key saved elsewhere", users.Admin), func(data, file string) error { return nil })
 )
 
 // The operations on a running node.

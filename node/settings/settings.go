@@ -199,7 +199,8 @@ var Table = sync.OnceValue(func() []Setting {
 		{Name: Alone, Kind: KindBool, Run: true, Default: "false",
 			Help: "write without first asking other nodes how far this node's log goes"},
 		{Name: Confirmations, Kind: KindInteger, Run: true, Default: "1", Min: 1, Max: 64,
-			Help: "number of other nodes that must report how far this node's log goes before it writes"},
+			Help: "number of other nodes that must report how far this node's log goes before it writes; " +
+				"unless you set it, a restored node waits for all parties"},
 		{Name: WitnessAfter, Kind: KindInteger, Run: true, Default: "5", Min: 1, Max: 3600,
 			Help: "seconds after which a cosigner with nothing else to write vouches for others' entries"},
 		{Name: ViewAfter, Kind: KindInteger, Run: true, Default: "60", Min: 1, Max: 86400,

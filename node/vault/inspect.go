@@ -20,7 +20,8 @@ import (
 
 // Snapshot is a consistent copy of an encrypted vault, taken and checked without its key.
 type Snapshot struct {
-	ID uuid.UUID
+	ID    uuid.UUID
+	KeyID string // see [KeyID]
 	// Checked is false if the checksums are stale, so that only the file's structure was checked.
 	Checked bool
 	// Files maps slash-separated names in the vault's directory to functions that return their
@@ -81,7 +82,7 @@ func (v *Vault) inspect() (*Snapshot, error) {
 	}
 
 	var c chain
-	s := &Snapshot{ID: file.Vault, writes: file.Before}
+	s := &Snapshot{ID: file.Vault, KeyID: v.keyID(file), writes: file.Before}
 	size := 0
 	for part := file.raw; ; s.writes++ {
 		c.add(part)

@@ -8,6 +8,7 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/base32"
+	"encoding/hex"
 	"errors"
 	"io/fs"
 	"path/filepath"
@@ -119,4 +120,22 @@ func Recover(ctx context.Context, data string, network ledger.Hash, secret strin
 
 	_, err = v.Rotate(ctx, next)
 	return errors.Join(err, v.Close())
+}
+
+// KeyID identifies the secrets that open a data directory's vault: its passphrase or key file, and its
+// recovery key. It changes whenever one of them does, and reveals neither. It is empty if there is no
+// readable vault.
+func KeyID(data string) string {
+	v := &Vault{dir: filepath.Join(data, Dir), anyNetwork: true}
+	file, err := v.loadPreamble()
+	if err != nil {
+		return ""
+	}
+	return v.keyID(file)
+}
+
+func (v *Vault) keyID(file *preamble) string {
+	recovery, _ := durable.ReadFile(v.path(recoveryFile), recoverySize) // there may be none
+	sum := sha256.Sum256(append([]byte(file.Salt), recovery...))
+	return hex.EncodeToString(sum[:8])
 }

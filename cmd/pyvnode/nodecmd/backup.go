@@ -25,7 +25,7 @@ import (
 
 func newBackupCmd(a *cli.App) *cobra.Command {
 	var recipients, acceptLoss []string
-	var passphrase, list, purge bool
+	var passphrase, list, purge, copied bool
 	from := terminal.PasswordSource{Word: "passphrase"}
 	cmd := &cobra.Command{
 		Use:   "backup [DIR]",
@@ -38,7 +38,9 @@ backed up, and the exit code is 4. Repair it with "pyvnode restore --only", or g
 
 Secrets, such as the node's key, users and the vault, are encrypted with age (https://age-encryption.org) for a
 passphrase, for --recipient, or for the setting backup_recipients. Without any of these they are not backed up. Voting
-cards and key shares never are.`,
+cards and key shares never are.
+
+"pyvnode doctor" warns of a backup on the ledger's own disk, unless you have given --copied-elsewhere for DIR.`,
 		Example: `  pyvnode backup /mnt/usb/pyvnode --recipient age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p
   pyvnode backup /mnt/usb/pyvnode --passphrase --purge
   pyvnode backup /mnt/usb/pyvnode --list`,
@@ -77,12 +79,16 @@ cards and key shares never are.`,
 			o.WorkFactor = PassphraseWork
 			o.AcceptLoss = acceptLoss
 			o.Purge = purge
+			if cmd.Flags().Changed("copied-elsewhere") {
+				o.Copied = &copied
+			}
 			return a.WithNode(cmd.Context(), func(n *node.Node) error { return backUp(cmd.Context(), a, n, o) })
 		},
 	}
 	flags := cmd.Flags()
 	flags.BoolVar(&list, "list", false, "list the generations instead of adding one")
 	flags.BoolVar(&purge, "purge", false, "then delete all older generations, and with them any erased data")
+	flags.BoolVar(&copied, "copied-elsewhere", false, "remember that another program copies DIR off this machine")
 	flags.StringArrayVar(&acceptLoss, "accept-loss", nil, "stop keeping the last good copy of this `store`, such as vault; repeat for more")
 	flags.StringArrayVar(&recipients, "recipient", nil, "age public key to encrypt the secrets to, or a file of such keys; repeat for more")
 	flags.BoolVar(&passphrase, "passphrase", false, "ask for a passphrase to encrypt the secrets")
@@ -148,6 +154,11 @@ func backUp(ctx context.Context, a *cli.App, n *node.Node, o node.BackupOptions)
 		return err
 	}
 	printBackupWarnings(a, m.Warnings)
+	if a.Quiet && !a.JSON() { // cron should still send them
+		for _, w := range m.Warnings {
+			a.Log.Warn(w)
+		}
+	}
 	if shares, _ := trustee.In(o.Data).Ballots(); len(shares) > 0 {
 		a.Talk("The backup leaves out this node's %s of secret ballots. Save each with \"pyvnode election trustee save\".",
 			problem.Plural(len(shares), "key share", "key shares"))

@@ -22,10 +22,10 @@ func newConfirmOnlyCopyCmd(a *cli.App) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
 		Use:   "confirm-only-copy",
-		Short: "Let the running node write while all other parties are offline",
+		Short: "Let the running node write while other parties are offline",
 		Long: `After a start, a node writes nothing until a peer has confirmed that its log is up to date. This command
-ends the wait, until the next start. A restored node that has peers still waits for one. On a terminal
-the command asks first.
+ends the wait, until the next start. A restored node waits for all parties, and needs an answer from at
+least one peer, if it has any, before you can end that wait. On a terminal the command asks first.
 
 ` + onlyCopyRisk + "\n\n" + restoredRisk,
 		Example: `  pyvnode confirm-only-copy`,
@@ -40,6 +40,7 @@ the command asks first.
 				if s.Confirmable {
 					risk := onlyCopyRisk
 					if s.Restored {
+						a.Talk("The node is waiting: %s.", s.SigningWhy)
 						risk = restoredRisk
 					}
 					a.Talk("%s", strings.ReplaceAll(risk, "\n", " "))

@@ -1,26 +1,35 @@
 package nodecmd
 
 import (
+	"cmp"
+	"context"
+	"errors"
 	"io"
 
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
 )
 
 func newDoctorCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "doctor",
-		Short: "Show what is wrong with the running node, and how to fix it",
-		Long: `Lists the running node's warnings and how to fix them, the most serious first. The console shows the
-same list. The exit code is 1 if there are any.`,
+		Short: "Show what is wrong with the node, and how to fix it",
+		Long: `Lists the node's warnings and how to fix them, the most serious first. The console shows the same
+list. The exit code is 1 if there are any. One check is whether the last backup would restore the node
+after the loss of its disk.
+
+If the node is stopped, the command checks the data directory and the backup, and always exits with 6.`,
 		Example: `  pyvnode doctor`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.WithClient(cmd.Context(), func(c *localapi.Client) error {
+			err := a.WithClient(cmd.Context(), func(c *localapi.Client) error {
 				s, err := c.Status(cmd.Context())
 				if err != nil {
 					return err
@@ -31,8 +40,30 @@ same list. The exit code is 1 if there are any.`,
 				}
 				return health.WarningsError(s.Warnings)
 			})
+			if errors.As(err, new(*localapi.NotRunningError)) {
+				return cmp.Or(examineStopped(cmd.Context(), a), err)
+			}
+			return err
 		},
 	}
+}
+
+// examineStopped prints the warnings of a stopped node, if the data directory has a ledger.
+func examineStopped(ctx context.Context, a *cli.App) error {
+	if _, err := records.OwnGenesis(a.Config.Data()); errors.As(err, new(*records.NoLedgerError)) {
+		return nil
+	}
+	s := health.Status{Warnings: node.StoppedWarnings(ctx, a.Config, a.NodeOptions())}.With(cli.CommandOf)
+	if a.JSON() {
+		return terminal.EachJSON(a.Stdout, s.Warnings)
+	}
+
+	err := terminal.PrintLine(a.Stdout, "The node is stopped, so only its files and its backup were checked: %s.",
+		problem.Plural(len(s.Warnings), "warning", "warnings"))
+	if err != nil {
+		return err
+	}
+	return listWarnings(a.Stdout, s.Warnings)
 }
 
 func printWarnings(a *cli.App, w io.Writer, s *health.Status) error {
@@ -50,7 +81,11 @@ func printWarnings(a *cli.App, w io.Writer, s *health.Status) error {
 			}
 		}
 	}
-	for _, one := range s.Warnings {
+	return listWarnings(w, s.Warnings)
+}
+
+func listWarnings(w io.Writer, all []health.Warning) error {
+	for _, one := range all {
 		sign := "!"
 		if one.Grave {
 			sign = "✗"
@@ -62,5 +97,5 @@ func printWarnings(a *cli.App, w io.Writer, s *health.Status) error {
 			return err
 		}
 	}
-	return nil
+	return terminal.PrintLine(w, "Not checked: hashes, signatures and results. To check them: pyvnode audit --recount")
 }

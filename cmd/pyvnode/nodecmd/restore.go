@@ -16,6 +16,7 @@ import (
 	"pyvnode/cmd/pyvnode/gctune"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
+	"pyvnode/ledger/store"
 	"pyvnode/node"
 	"pyvnode/node/backup"
 	"pyvnode/node/health"
@@ -35,8 +36,9 @@ func newRestoreCmd(a *cli.App) *cobra.Command {
 		Long: `Restores the backup in DIR into an empty or missing data directory. Every file and entry is verified; if
 any is invalid, nothing is restored.
 
-Peers may hold entries that this node signed after the backup, so it signs nothing until it has caught up. Start it with
-"pyvnode run" and the same peers as before. Never run it alongside the old node.
+Peers may hold entries that this node signed after the backup, so it signs nothing until all other parties have
+answered. Start it with "pyvnode run" and the same peers as before. If a party is lost for good, end the wait with
+"pyvnode confirm-only-copy". Never run the restored node alongside the old one.
 
 Give --alone only if no other node ever had the ledger. Entries signed after the backup are then lost. If another node
 does hold them, this node forks its log, which is then frozen permanently.
@@ -206,14 +208,14 @@ func restore(ctx context.Context, a *cli.App, from string, o node.RestoreOptions
 	}
 	warnOfLostShares(ctx, a)
 	data, whose := a.Config.Data(), "without its key"
-	report, err := health.ReadRestoreReport(data)
-	if report == nil {
-		return err
-	}
+	report := cmp.Or(health.ReadRestoreState(data).RestoreReport, new(health.RestoreReport))
 	secrets := o.Unlock != nil && !m.Secrets().IsZero()
 	_, noKey := node.ReadIdentity(data)
 	if noKey == nil && m.Origin != nil {
 		whose = m.Origin.String()
+		if g, err := store.ReadGenesisFile(data); err == nil {
+			whose = cli.Party(g.Parties, *m.Origin)
+		}
 	}
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, struct {
@@ -249,7 +251,8 @@ func restore(ctx context.Context, a *cli.App, from string, o node.RestoreOptions
 	case a.Config.Bool(settings.Alone):
 		a.Talk("Next: pyvnode run%s. It goes on from here: what was signed after the backup is considered lost.", a.DataFlag())
 	default:
-		a.Talk("Next: pyvnode run%s. It signs nothing before others have said how far its log goes. Never run the old node again.", a.DataFlag())
+		a.Talk("Next: pyvnode run%s. It signs nothing before others have said how far its log goes, "+
+			"and waits for all other parties. Never run the old node again.", a.DataFlag())
 	}
 	return nil
 }

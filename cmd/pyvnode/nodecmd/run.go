@@ -7,12 +7,14 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/gctune"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/durable"
 	"pyvnode/node"
 	"pyvnode/node/health"
 	"pyvnode/node/operations"
@@ -62,6 +64,18 @@ terminal closes, unless it was started with nohup.`,
 	return cmd
 }
 
+// startNode is like [node.Run], but waits a moment for a command that has the ledger open. A script
+// may be polling with "pyvnode doctor" while the node starts.
+func startNode(ctx context.Context, o node.RunOptions) (*node.Running, error) {
+	const patience, pause = 3 * time.Second, 20 * time.Millisecond
+	for start := time.Now(); ; time.Sleep(pause) {
+		r, err := node.Run(ctx, o)
+		if !errors.Is(err, durable.ErrLocked) || time.Since(start) > patience || ctx.Err() != nil {
+			return r, err
+		}
+	}
+}
+
 // runNode runs a node until it stops. load rereads the settings. If ready is not nil, it is called
 // once the node is running.
 func runNode(ctx context.Context, a *cli.App, f runFlags, load func() (*settings.Config, error), ready func(*node.Running) error) error {
@@ -96,7 +110,7 @@ func runNode(ctx context.Context, a *cli.App, f runFlags, load func() (*settings
 	if err != nil {
 		return err
 	}
-	r, err := node.Run(ctx, o)
+	r, err := startNode(ctx, o)
 	founded := false
 	if errors.As(err, new(*records.NoLedgerError)) && len(o.Network.Peers) == 0 && len(o.Network.Links) == 0 { // with peers, the user means to join their network
 		if f.untilSynced {

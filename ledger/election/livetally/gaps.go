@@ -1,6 +1,8 @@
 package livetally
 
 import (
+	"slices"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
@@ -45,4 +47,20 @@ func (e *Elections) Gaps(ballot record.ContentID) map[ledger.Origin]election.Gap
 		}
 	}
 	return gaps
+}
+
+// GapBefore reports whether a log has a notice of a gap in a ballot before the given entry.
+func GapBefore(e *Elections, ballot record.ContentID, at election.Place) bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+
+	b := e.board.ballots[ballot]
+	if b == nil {
+		return false
+	}
+	precedes := func(f fact) bool { return f.at.Origin == at.Origin && f.at.Seq < at.Seq }
+	return slices.ContainsFunc(append([]record.ContentID{ballot}, b.Amends...), func(id record.ContentID) bool {
+		version := e.board.ballots[id]
+		return version != nil && slices.ContainsFunc(version.gaps, precedes)
+	})
 }

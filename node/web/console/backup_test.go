@@ -87,7 +87,7 @@ func TestRestoreReportIsShownUntilDismissed(t *testing.T) {
 	s := webtest.NewSite(t, web.Options{})
 	report := health.RestoreReport{Generation: 1, Losses: []health.Loss{{Message: "the cards are lost"}}}
 	report.Names = []health.LostName{{Book: "b00c", Ref: "gift-7"}}
-	nodetest.Must(t, report.Write(s.Dir))
+	nodetest.Must(t, health.UpdateRestoreState(s.Dir, func(state *health.RestoreState) { state.RestoreReport = &report }))
 	admin := s.Login("anna", s.AddUser("anna", users.Administrator))
 
 	s.WaitFor(admin, "/", "Read the report")

@@ -51,6 +51,7 @@ const (
 // backupData is what the page "backup" shows.
 type backupData struct {
 	Backups  *health.Backups // nil if there never was one
+	Doubt    *health.Warning // why the last backup would not restore the node; usually nil
 	Job      *site.Job
 	Ready    time.Time // creation time of the backup that is ready to download; zero if there is none
 	Daily    string    // directory of the automatic backups
@@ -65,7 +66,14 @@ type backupData struct {
 }
 
 func (h *Handlers) readBackup(*web.Exchange) (any, error) {
-	data := backupData{Backups: h.Node.Status().Backups, Job: h.Job(backupJob), Daily: h.Settings.Text(settings.BackupDir), Fixed: h.Settings.IsFixed(settings.BackupDir)}
+	status := h.Node.Status()
+	data := backupData{
+		Backups: status.Backups,
+		Doubt:   health.BackupWarning(status.Warnings),
+		Job:     h.Job(backupJob),
+		Daily:   h.Settings.Text(settings.BackupDir),
+		Fixed:   h.Settings.IsFixed(settings.BackupDir),
+	}
 	if data.Daily != "" {
 		if c, err := backup.List(data.Daily); err == nil { // the status explains a missing backup
 			data.Generations = c.Generations

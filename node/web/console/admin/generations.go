@@ -79,10 +79,7 @@ func (h *Handlers) testBackup(x *web.Exchange) error {
 }
 
 func (h *Handlers) showRestoreReport(x *web.Exchange) error {
-	report, err := health.ReadRestoreReport(h.Data)
-	if err != nil { // it must still be possible to dismiss it
-		report = &health.RestoreReport{Losses: []health.Loss{{Message: err.Error()}}}
-	}
+	report := health.ReadRestoreState(h.Data).RestoreReport
 	if report == nil {
 		return x.Redirect("/backup")
 	}

@@ -3,7 +3,6 @@ package home
 import (
 	"context"
 	"embed"
-	"sync/atomic"
 
 	"pyvnode/node/access/users"
 	"pyvnode/node/books"
@@ -49,8 +48,6 @@ type Handlers struct {
 	Treasuries *bookpage.Treasuries
 	// SettingUp reports whether the node still needs a network.
 	SettingUp func() bool
-
-	keySaved atomic.Pointer[bool] // nil until the journal has been searched
 }
 
 // Routes returns the package's pages and forms.
@@ -63,6 +60,5 @@ func (h *Handlers) Routes() []web.Route {
 		{Pattern: "POST /practice/end", Needs: operations.Staff, Handle: h.endPractice},
 		{Pattern: "GET /find", Handle: h.find},
 		{Pattern: "POST /find", Handle: h.find},
-		{Pattern: "POST /overview/key-saved", Needs: users.Admin, Handle: h.confirmKeySaved},
 	}
 }

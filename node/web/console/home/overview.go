@@ -2,12 +2,10 @@ package home
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/election"
-	"pyvnode/node/access/journal"
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
@@ -29,7 +27,6 @@ type overviewData struct {
 
 	Waiting     []pendingTask
 	Warnings    []health.Warning
-	FirstBackup bool // there are records, but no copy of the node's key
 	OfferFactor bool // the user logs in with a password alone
 
 	SeesVotes bool
@@ -40,11 +37,7 @@ type overviewData struct {
 
 // Needed returns the number of things that need the user.
 func (d overviewData) Needed() int {
-	n := len(d.Waiting) + len(d.Warnings)
-	if d.FirstBackup {
-		n++
-	}
-	return n
+	return len(d.Waiting) + len(d.Warnings)
 }
 
 // partnerSummary counts the other parties for the status line.
@@ -114,13 +107,6 @@ func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
 	if data.Practice != nil { // it needs neither partners nor backups
 		data.Warnings = nil
 	}
-	if data.Admin && s.Records > 0 {
-		saved, err := h.isKeySaved(x.Context(), s)
-		if err != nil {
-			return nil, err
-		}
-		data.FirstBackup = !saved
-	}
 	ctx, cancel := context.WithTimeout(x.Context(), waitingTime)
 	defer cancel()
 	if data.SeesVotes && (h.HasEarlier() || holdsKind(s, election.KindBallot)) {
@@ -170,32 +156,4 @@ func currentBooks(ctx context.Context, b books.Books) (shown []homeBook, err err
 		shown = append(shown, homeBook{one, balance})
 	}
 	return shown, nil
-}
-
-// isKeySaved reports whether the node's key is in a backup, or an operator has confirmed a copy.
-// It searches the journal only once.
-func (h *Handlers) isKeySaved(ctx context.Context, s *health.Status) (bool, error) {
-	if s.Backups != nil && s.Backups.Last != nil && !s.Backups.Last.Secrets.IsZero() {
-		return true, nil
-	}
-	if saved := h.keySaved.Load(); saved != nil {
-		return *saved, nil
-	}
-	saved := false
-	for e, err := range h.Journal.Read(ctx, journal.Query{}) {
-		if err != nil && !errors.As(err, new(*journal.LineError)) {
-			return false, err
-		}
-		saved = saved || e.What == operations.ConfirmKeySaved.Journal && e.Outcome == journal.Done
-	}
-	h.keySaved.CompareAndSwap(nil, &saved)
-	return saved, nil
-}
-
-func (h *Handlers) confirmKeySaved(x *web.Exchange) error {
-	if err := operations.ConfirmKeySaved.Do(x.Context(), h.Caller(x), h.Data, "identity.pem"); err != nil {
-		return err
-	}
-	h.keySaved.Store(new(true))
-	return x.Redirect("/")
 }

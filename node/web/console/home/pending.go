@@ -131,10 +131,20 @@ func (h *Handlers) waitingBallots(ctx context.Context, x *web.Exchange, s *healt
 			all = append(all, pendingTask{Do: x.Text("step.count"), Path: "/elections/" + item.ID.String() + "/do/count-sum", What: x.Text("chair.approval"), Of: item.Title})
 		}
 	}
+	restored := health.ReadRestoreState(h.Data).RestoreReport != nil
 	for _, one := range listed[:min(len(listed), waitingBallots)] {
 		b, err := e.Status(ctx, ballots.BallotQuestion{Ballot: one.ID.String()}, nil)
 		if err != nil {
 			return all, err
+		}
+		hasGap := slices.ContainsFunc(one.Gaps, func(c ballots.Caveat) bool { return c.Party == own })
+		if restored && hasGap && b.Registrar == own && b.Closing == nil {
+			all = append(all, pendingTask{
+				Do:   x.Text("overview.check-roll"),
+				Path: "/elections/" + b.ID.String() + "/voters",
+				What: x.Text("overview.roll-restored"),
+				Of:   b.Title,
+			})
 		}
 		kept := x.Text("overview.kept", "Party", b.Parties.Of(b.Registrar))
 		data := ballotpage.View{BallotStatus: b, Officer: true, Node: own}

@@ -1,0 +1,130 @@
+package node
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"filippo.io/age"
+
+	"pyvnode/node/health"
+	"pyvnode/node/vault"
+)
+
+// wantVerdict checks the reason of the backup's warning after some time has passed.
+func (b *backupRig) wantVerdict(after time.Duration, want string) {
+	b.t.Helper()
+	n, err := OpenForReading(b.t.Context(), Options{Data: b.Data})
+	must(b.t, err)
+	all := b.check(n, 0, new(backupProbe)).Warnings(time.Now().Add(after))
+	must(b.t, n.Close())
+	if got := cmp.Or(health.BackupWarning(all), new(health.Warning)); got.Reason != want {
+		b.t.Errorf("got the warnings %+v, want %q", all, want)
+	}
+}
+
+func (b *backupRig) rotateVault() {
+	key, err := vault.CreateKeyFile(filepath.Join(b.t.TempDir(), "key"), b.Data)
+	must(b.t, err)
+	_, err = b.open(b.Data).Rotate(b.t.Context(), key)
+	must(b.t, err)
+	b.vaultKey = key
+}
+
+func TestBackupCheck(t *testing.T) {
+	t.Parallel()
+	const day = 24 * time.Hour
+	nothing := func(*backupRig) {}
+	write := func(b *backupRig) { putNote(b.t, b.Data) }
+	notCopied := func(b *backupRig) {
+		b.Copied = new(false)
+		b.backUp("")
+	}
+
+	for name, c := range map[string]struct {
+		after  time.Duration
+		want   string
+		change func(*backupRig)
+	}{
+		"no change":         {3 * day, "", nothing},
+		"a recent record":   {day, "", write},
+		"an unsaved record": {3 * day, health.OldBackup, write},
+		"a wrong date":      {-3 * day, health.OldBackup, nothing},
+		"the same disk":     {0, health.BackupSameDisk, notCopied},
+		"a new vault key":   {0, health.BackupOutdated, (*backupRig).rotateVault},
+		"a new vault key, then a backup without secrets": {0, health.BackupOutdated, func(b *backupRig) {
+			b.rotateVault()
+			plain := *b
+			plain.Recipients = nil
+			plain.backUp("")
+		}},
+		"a new recovery key": {0, health.BackupOutdated, func(b *backupRig) {
+			_, err := vault.NewRecoveryKey(b.t.Context(), b.open(b.Data))
+			must(b.t, err)
+		}},
+		"a new recipient": {0, health.BackupOutdated, func(b *backupRig) {
+			key, err := age.GenerateX25519Identity()
+			must(b.t, err)
+			b.Recipients = []age.Recipient{key.Recipient()}
+		}},
+		"a next key": {0, health.NextKeyUnsaved, func(b *backupRig) {
+			_, _, err := CreateNextIdentity(b.Data)
+			must(b.t, err)
+		}},
+		"a record of release 0.3.0": {0, health.BackupOutdated, func(b *backupRig) {
+			plant(b.t, b.Data, health.BackupFile, fmt.Sprintf(`{"time":%q,"dir":%q}`, time.Now().Format(time.RFC3339), b.Dir))
+		}},
+		"a deleted backup": {0, health.BackupMissing, func(b *backupRig) {
+			notCopied(b)
+			must(b.t, os.RemoveAll(b.Dir))
+		}},
+		"a truncated file": {0, health.BackupMissing, func(b *backupRig) {
+			notCopied(b)
+			plant(b.t, b.Dir, b.backUp("").AllFiles()[0].Name, "")
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			b := newBackupRig(t)
+			b.wantVerdict(0, health.NoBackup)
+			b.Copied = new(true) // the test has only one disk
+			b.backUp("")
+
+			c.change(b)
+			b.wantVerdict(c.after, c.want)
+
+			b.Copied = new(true)
+			b.backUp("")
+			b.wantVerdict(0, "")
+		})
+	}
+}
+
+func TestNewKeyStartsScheduledBackup(t *testing.T) {
+	t.Parallel()
+	b := newBackupRig(t)
+	b.backUp("")
+	b.rotateVault()
+	r, _ := running(t, RunOptions{Options: Options{Data: b.Data}, Backup: b.BackupOptions})
+
+	wantWarning(t, r, health.BackupOutdated, true)
+	must(t, r.backups.saveNewKeys(t.Context()))
+	wantWarning(t, r, health.BackupOutdated, false)
+}
+
+func TestUnannouncedGapSurvivesAnotherRestore(t *testing.T) {
+	t.Parallel()
+	b := newBackupRig(t)
+	b.Now = func() time.Time { return time.Now().Add(-time.Hour) }
+	first := b.backUp("")
+	b.Data = b.restore()
+	b.Now = nil
+	b.backUp("")
+
+	if gap := health.ReadRestoreState(b.restore()).Gap; !gap.From.Equal(first.Time) {
+		t.Errorf("the gap begins at %v, want %v", gap.From, first.Time)
+	}
+}

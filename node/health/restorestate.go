@@ -1,0 +1,129 @@
+package health
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"time"
+
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/jsonlimit"
+	"pyvnode/ledger/store"
+)
+
+// RestoreFile is the file in a data directory that holds its [RestoreState].
+const RestoreFile = "restore-report.json"
+
+// Releases up to 0.3.0 kept parts of the state in these files. The next update removes them.
+const (
+	OldWaitingFile    = "restored"
+	OldUnreviewedFile = "readers-unreviewed"
+	OldGapFile        = "restore-gap.json"
+)
+
+const (
+	restoreLock    = "restore.lock"
+	maxRestoreFile = 16 << 20 // bytes
+)
+
+// RestoreState lists everything that remains to be done after a restore. Each part is cleared
+// separately, and the file is removed with the last one.
+type RestoreState struct {
+	// RestoreReport lists the things that a person must check. It is nil once they have dismissed it.
+	*RestoreReport
+	// Waiting stops the node from signing, even as the only writer, until its peers have reported the
+	// head of its log or the operator has confirmed that there is no newer copy.
+	Waiting bool `json:"waiting,omitempty"`
+	// Unreviewed suspends the readers of a private network until the node has caught up with another
+	// party, or the report is dismissed.
+	Unreviewed bool `json:"unreviewed,omitempty"`
+	// Gap is set until the node has announced it in its unfinished ballots.
+	Gap Gap `json:"gap,omitzero"`
+}
+
+// Gap is the time between a backup and its restore.
+type Gap struct {
+	From  time.Time `json:"from"`
+	Until time.Time `json:"until"`
+}
+
+// ReadRestoreState returns the state of a data directory, which is zero if nothing remains to be done.
+// An unreadable file gives a state with all safeguards on, whose report names the damage.
+func ReadRestoreState(data string) RestoreState {
+	// The old files come first, because an update removes them after it has written the new one.
+	var gap Gap
+	gapErr := readRestoreFile(filepath.Join(data, OldGapFile), &gap)
+	waiting := HasMarker(data, OldWaitingFile)
+	unreviewed := HasMarker(data, OldUnreviewedFile)
+
+	var s RestoreState
+	if err := cmp.Or(readRestoreFile(filepath.Join(data, RestoreFile), &s), gapErr); err != nil {
+		s.RestoreReport = cmp.Or(s.RestoreReport, new(RestoreReport))
+		s.Add("", "the record of the restore is unreadable, so tell the officers and voters of unfinished ballots about it: %v", err)
+		genesis, _ := store.ReadGenesisFile(data) // no node runs without it
+		waiting = true
+		unreviewed = genesis != nil && genesis.Private
+	}
+
+	s.Waiting = s.Waiting || waiting
+	s.Unreviewed = s.Unreviewed || unreviewed
+	s.Gap = cmp.Or(s.Gap, gap)
+	return s
+}
+
+// readRestoreFile decodes a JSON file, if it exists.
+func readRestoreFile(file string, into any) error {
+	raw, err := durable.ReadFile(file, maxRestoreFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if jsonlimit.Unmarshal(raw, into) != nil {
+		return &durable.DamageError{Path: file, Detail: "it is not a valid record of a restore"}
+	}
+	return nil
+}
+
+// UpdateRestoreState changes the state of a data directory. It takes a lock, because commands and the
+// running node clear different parts.
+func UpdateRestoreState(data string, change func(*RestoreState)) (err error) {
+	if data, err = filepath.Abs(data); err != nil { // see durable.Lock
+		return err
+	}
+	unlock, err := durable.Lock(context.Background(), filepath.Join(data, restoreLock))
+	if err != nil {
+		return fmt.Errorf("lock the record of the restore: %w", err)
+	}
+	defer func() { err = errors.Join(err, unlock()) }()
+
+	s := ReadRestoreState(data)
+	change(&s)
+	if err := s.write(data); err != nil {
+		return fmt.Errorf("update the record of the restore: %w", err)
+	}
+
+	for _, old := range []string{OldWaitingFile, OldUnreviewedFile, OldGapFile} {
+		if _, err := dismiss(data, old); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s RestoreState) write(data string) error {
+	if s == (RestoreState{}) {
+		_, err := dismiss(data, RestoreFile)
+		return err
+	}
+	raw, err := json.MarshalIndent(s, "", " ")
+	if err != nil {
+		return err
+	}
+	return durable.WriteFile(filepath.Join(data, RestoreFile), append(raw, '\n'), 0o600)
+}
