@@ -1,15 +1,12 @@
 package node
 
 import (
-	"context"
 	"errors"
 	"slices"
 
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"pyvnode/ledger"
-	"pyvnode/ledger/store"
 	"pyvnode/node/ballots/casting"
 	"pyvnode/node/records"
 	"pyvnode/node/settings"
@@ -29,13 +26,7 @@ func (r *Running) serveCards(registry *prometheus.Registry) {
 	o := casting.Options{
 		Host: r.net.Host(), Genesis: r.node.Genesis(), Counts: casting.Counted(r.elections, r.node.store), Vouching: records.Counting(r.live),
 		Writer: r.node.Writer, Forward: r.forwardVotesTo, Count: counted, Crowd: r.node.venue.Crowd, Log: part(r.o.Logger, settings.PartCast),
-		Entry: func(ctx context.Context, ref store.Ref) (*ledger.Entry, error) {
-			e, err := r.node.store.Get(ctx, ref)
-			if err != nil {
-				return nil, err
-			}
-			return e.Entry, nil
-		},
+		Entry: r.node.store.Exact,
 	}
 	if r.visitors != nil {
 		o.Gate = r.visitors

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/store"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/books"
@@ -44,8 +45,21 @@ func (r *Running) openHistory(ctx context.Context) {
 // earlierRecords returns the number of entries in earlier networks, without witness entries.
 func (r *Running) earlierRecords() (n uint64) {
 	for _, e := range r.earlier {
-		entries := e.Store().Held().Entries
-		n += entries - min(entries, e.Store().Count(ledger.KindWitness))
+		n += listedRecords(e.Store())
+	}
+	return n
+}
+
+// listedRecords returns the number of entries that lists show of a ledger, or 0 if it cannot be read.
+func listedRecords(s *store.Store) (n uint64) {
+	c, err := store.CatalogOf(context.Background(), s)
+	if err != nil {
+		return 0
+	}
+	for _, kind := range c.Kinds() {
+		if kind != ledger.KindWitness {
+			n += c.Count(kind)
+		}
 	}
 	return n
 }

@@ -61,9 +61,10 @@ func (c *ledgerCollector) Collect(to chan<- prometheus.Metric) {
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
 		to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}
-	if !c.store.Genesis().Private { // the port has no login, and kinds are ledger content
-		for _, kind := range c.store.Kinds() {
-			gauge(descRecords, float64(c.store.Count(kind)), kind)
+	catalog, err := store.CatalogOf(context.Background(), c.store) // on failure, the other metrics matter all the more
+	if err == nil && !c.store.Genesis().Private {                  // the port has no login, and kinds are ledger content
+		for _, kind := range catalog.Kinds() {
+			gauge(descRecords, float64(catalog.Count(kind)), kind)
 		}
 	}
 	f := c.store.Frontier()

@@ -1,6 +1,8 @@
 package election
 
 import (
+	"slices"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/count"
 	"pyvnode/ledger/record"
@@ -70,6 +72,16 @@ func (l *Live) Brief() (*Result, error) {
 		return nil, err
 	}
 	return t.begin().result, nil
+}
+
+// RegistrarIsDesk reports whether the registrar has validly opened the ballot and serves it. From then
+// on, it withdraws the voters of its own desk as their desk, and no longer as the registrar.
+func (l *Live) RegistrarIsDesk() (bool, error) {
+	t, err := l.settled()
+	if err != nil || t.opened == nil {
+		return false, err
+	}
+	return slices.ContainsFunc(t.servedIn(t.log), func(s serveRecord) bool { return s.ballot == t.number }), nil
 }
 
 // Overview is like [Live.Brief], but also fills in Flags and Beside.

@@ -14,7 +14,7 @@ import (
 
 // A disputed entry that arrived before the evidence stays in its log, on what this store treats as
 // the main branch. This file stores the entries of side branches. They are keyed by hash and are
-// not indexed. See evidence.go for an overview.
+// not indexed, so readers find them through a [Catalog]. See evidence.go for an overview.
 
 // IngestDisputed stores disputed entries that undisputed entries cite. Each entry must come after
 // its dependencies. Undisputed entries among them are handled as by [Store.Ingest], with the same

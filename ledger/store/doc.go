@@ -33,7 +33,9 @@
 //	committer.go   commits batches and publishes them to readers
 //	open.go        opening and crash recovery
 //	format.go      format versions and migration
-//	read.go        lookups by position, content, header and arrival; merge.go merges logs
+//	read.go        the on-disk indexes by position, content, header and arrival; merge.go merges logs
+//	catalog.go     the entries that readers see, whichever branch of a fork arrived first
+//	listing.go     one kind of a catalog in arrival order; indexpatch.go corrects its indexes
 //	records.go     deduplicated views of records
 //	earlier.go     records that the ledgers of earlier networks already hold
 //	arrivals.go    keeps the arrival order when one copy of a ledger replaces another

@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/record"
 	"pyvnode/ledger/store/raw"
 )
 
@@ -60,6 +61,8 @@ func HomeOf(data string, network ledger.Hash) string {
 type Earlier struct {
 	*Store
 	Own ledger.Origin // this node's key in that network
+
+	entries uint64 // of one kind; set by earlierWith
 }
 
 // SetEarlier tells s about the ledgers that precede it, oldest first, so that it neither appends nor
@@ -67,17 +70,41 @@ type Earlier struct {
 // and must always return the same ledgers.
 func SetEarlier(s *Store, earlier func(context.Context) []Earlier) { s.earlier = earlier }
 
+// FindContent returns an entry of any kind with a content ID, from s or an earlier ledger. It returns
+// nil if there is none.
+func FindContent(ctx context.Context, s *Store, id record.ContentID) (*Stored, error) {
+	ledgers := []Earlier{{Store: s}}
+	if s.earlier != nil {
+		ledgers = append(ledgers, s.earlier(ctx)...)
+	}
+
+	for _, l := range ledgers {
+		copies, err := Copies(ctx, l.Store, "", id)
+		if err != nil {
+			return nil, err
+		}
+		if len(copies) > 0 {
+			return copies[0], nil
+		}
+	}
+	return nil, nil
+}
+
 // earlierWith returns the earlier ledgers that have entries of a kind.
-func (s *Store) earlierWith(ctx context.Context, kind string) (some []Earlier) {
+func (s *Store) earlierWith(ctx context.Context, kind string) (some []Earlier, err error) {
 	if s.earlier == nil {
-		return nil
+		return nil, nil
 	}
 	for _, e := range s.earlier(ctx) {
-		if e.Count(kind) > 0 {
+		c, err := CatalogOf(ctx, e.Store)
+		if err != nil {
+			return nil, err
+		}
+		if e.entries = c.Count(kind); e.entries > 0 {
 			some = append(some, e)
 		}
 	}
-	return some
+	return some, nil
 }
 
 // mayHold reports false if no ledger has a record with the header. It compares timestamps in memory,
@@ -109,7 +136,7 @@ func holdsRecord(ctx context.Context, ledgers []Earlier, e *Stored) (bool, error
 	}
 
 	for _, l := range ledgers {
-		if refs, err := l.ByContent(ctx, e.Header.Kind, id); err != nil || len(refs) > 0 {
+		if copies, err := Copies(ctx, l.Store, e.Header.Kind, id); err != nil || len(copies) > 0 {
 			return err == nil, err
 		}
 	}
@@ -124,7 +151,10 @@ func (s *Store) checkEarlier(ctx context.Context, drafts []draft) error {
 			continue
 		}
 
-		err := d.compareWith(ctx, s.earlierWith(ctx, d.Kind))
+		earlier, err := s.earlierWith(ctx, d.Kind)
+		if err == nil {
+			err = d.compareWith(ctx, earlier)
+		}
 		if err != nil && ctx.Err() != nil {
 			return ctx.Err()
 		}
@@ -138,7 +168,7 @@ func (s *Store) checkEarlier(ctx context.Context, drafts []draft) error {
 // compareWith sets d.offset and d.repeats.
 func (d *draft) compareWith(ctx context.Context, ledgers []Earlier) error {
 	for _, e := range ledgers {
-		d.offset += e.Count(d.Kind)
+		d.offset += e.entries
 	}
 	if may, err := mayHold(ctx, ledgers, d.Kind, d.Facts.Header); !may {
 		return err

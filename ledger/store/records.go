@@ -3,14 +3,12 @@ package store
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sort"
-	"strconv"
 
 	"github.com/google/uuid"
-	ds "github.com/ipfs/go-datastore"
 
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store/raw"
@@ -20,7 +18,7 @@ import (
 // submitted it to several nodes. The functions in this file count it once, at the entry that
 // arrived here first. Records that share only a header are distinct; otherwise the first party to
 // use a header could hide what others publish under it. A record that an earlier network holds is
-// counted there; see [SetEarlier].
+// counted there; see [SetEarlier]. Entries and positions are those of the [Catalog].
 //
 // Besides the on-disk indexes they use an in-memory index per queried kind. It takes 8 bytes per
 // record and is built on first use, in about half a second per million records.
@@ -28,6 +26,7 @@ import (
 // recordIndex is the in-memory index of one kind's distinct records.
 type recordIndex struct {
 	busy    chan struct{} // a cancelable mutex for the fields below
+	listing *Listing      // the entries to index
 	seen    uint64        // number of entries indexed
 	skipped []uint64      // sorted positions of entries that repeat an earlier record
 	times   sortedTimes   // of the records' headers
@@ -39,110 +38,104 @@ func (x *recordIndex) rescan(behind uint64) bool { return behind > 16+x.seen/100
 
 // records locks a kind's index and brings it up to date. The caller must call release.
 func (s *Store) records(ctx context.Context, kind string) (x *recordIndex, release func(), err error) {
+	l, err := List(ctx, s, kind)
+	if err != nil {
+		return nil, nil, err
+	}
+	if l.Len() == 0 { // do not keep indexes for unknown kinds
+		return &recordIndex{listing: l}, func() {}, nil
+	}
+
 	s.mu.Lock()
 	if s.indexes == nil {
 		s.indexes = map[string]*recordIndex{}
 	}
 	if x = s.indexes[kind]; x == nil {
-		if s.kinds[kind] == 0 {
-			s.mu.Unlock() // do not allocate indexes for unknown kinds
-			return &recordIndex{}, func() {}, nil
-		}
-		x = &recordIndex{busy: make(chan struct{}, 1)}
+		x = &recordIndex{busy: make(chan struct{}, 1), listing: l}
 		s.indexes[kind] = x
 	}
 	s.mu.Unlock()
+
 	select {
 	case x.busy <- struct{}{}:
 	case <-ctx.Done():
 		return nil, nil, ctx.Err()
 	}
 	release = func() { <-x.busy }
-	if count := s.Count(kind); count > x.seen {
-		if x.rescan(count - x.seen) {
-			err = x.scan(ctx, s, kind)
-		}
-		for err == nil && x.seen < count {
-			err = x.next(ctx, s, kind)
-		}
-	}
-	if err != nil {
+
+	if err := x.update(ctx, s, kind); err != nil {
 		release()
 		return nil, nil, err
 	}
 	return x, release, nil
 }
 
-// scan rebuilds the index from the keys of the header index. On error the index is unchanged.
-func (x *recordIndex) scan(ctx context.Context, s *Store, kind string) error {
-	snapshot, err := s.Snapshot()
+// update brings a locked index up to date.
+func (x *recordIndex) update(ctx context.Context, s *Store, kind string) error {
+	l, err := List(ctx, s, kind)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = snapshot.Close() }()
-	fresh := recordIndex{}
-	earlier := s.earlierWith(ctx, kind)
-	value, err := snapshot.Get(ctx, raw.Key(raw.PrefixKind+kind))
-	if errors.Is(err, ds.ErrNotFound) {
-		return nil
+	if l.Revision() != x.listing.Revision() || x.rescan(l.Len()-x.seen) {
+		return x.scan(ctx, l.catalog, kind)
 	}
-	if err == nil {
-		fresh.seen, err = strconv.ParseUint(string(value), 10, 64)
-	}
-	if err != nil {
-		return damage(raw.PrefixKind+kind, "%v", err)
-	}
-	var id uuid.UUID
-	var places []raw.Place // of all records with this header
-	prefix := raw.PrefixHeader + kind + "/"
-	for pair, err := range snapshot.Scan(ctx, prefix, raw.After(prefix)) {
-		if err != nil {
+
+	x.listing = l
+	for x.seen < l.Len() {
+		if err := x.next(ctx, s); err != nil {
 			return err
 		}
-		next, p, err := parseHeaderRow(pair.Key[len(prefix):])
-		if err != nil {
-			return damage(string(pair.Key), "%v", err)
-		}
-		if next != id || len(places) == 0 {
-			if err := fresh.take(ctx, snapshot, earlier, kind, id, places); err != nil {
-				return err
-			}
-			id, places = next, places[:0]
-		}
-		places = append(places, p)
 	}
-	if err := fresh.take(ctx, snapshot, earlier, kind, id, places); err != nil {
-		return err
-	}
-	slices.Sort(fresh.skipped)
-	x.seen, x.skipped, x.times = fresh.seen, fresh.skipped, fresh.times
 	return nil
 }
 
-// take adds the records that share one header.
-func (x *recordIndex) take(ctx context.Context, snapshot Snapshot, earlier []Earlier, kind string, id uuid.UUID, places []raw.Place) error {
-	mayRepeat, err := mayHold(ctx, earlier, kind, id)
+// scan rebuilds the index from the keys of the header index. On error the index is unchanged.
+func (x *recordIndex) scan(ctx context.Context, c *Catalog, kind string) error {
+	c.s.mu.RLock()
+	indexed := c.s.kinds[kind]
+	heads := maps.Clone(c.s.logs)
+	c.s.mu.RUnlock()
+	arrivedSince := func(ref Ref) bool { return ref.Seq >= heads[ref.Origin].Size() }
+
+	l, err := c.listUpTo(ctx, kind, indexed)
 	if err != nil {
 		return err
 	}
-	if len(places) <= 1 && !mayRepeat {
-		for range places {
-			x.times.add(raw.UUIDTime(id))
-		}
-		return nil
+	earlier, err := c.s.earlierWith(ctx, kind)
+	if err != nil {
+		return err
 	}
-	entries := make([]*Stored, len(places))
-	for i, p := range places {
-		key := raw.EntryKey(p)
-		value, err := snapshot.Get(ctx, raw.Key(key))
+
+	fresh := recordIndex{listing: l}
+	for timed, err := range l.headers(ctx, TimeSpan{}) {
 		if err != nil {
-			return damage(key, "%v", err)
+			return err
 		}
-		if entries[i], err = decodeStored(key, slices.Clone(value)); err != nil {
+		if err := fresh.take(ctx, earlier, timed.Header, slices.DeleteFunc(timed.Refs, arrivedSince)); err != nil {
 			return err
 		}
 	}
-	firsts, later, err := splitDuplicates(ctx, entries, earlier)
+	slices.Sort(fresh.skipped)
+
+	x.listing = l
+	x.seen = l.Len()
+	x.skipped = fresh.skipped
+	x.times = fresh.times
+	return nil
+}
+
+// take adds the records that share one header. main has their entries on main branches.
+func (x *recordIndex) take(ctx context.Context, earlier []Earlier, id uuid.UUID, main []Ref) error {
+	mayRepeat, err := mayHold(ctx, earlier, x.listing.kind, id)
+	if err != nil {
+		return err
+	}
+	if len(main)+len(x.listing.patch.byHeader[id]) == 1 && !mayRepeat {
+		x.times.add(raw.UUIDTime(id))
+		return nil
+	}
+
+	firsts, later, err := splitDuplicates(ctx, x.listing, Timed{id, main}, earlier)
 	if err != nil {
 		return err
 	}
@@ -156,16 +149,12 @@ func (x *recordIndex) take(ctx context.Context, snapshot Snapshot, earlier []Ear
 }
 
 // next indexes the next entry.
-func (x *recordIndex) next(ctx context.Context, s *Store, kind string) error {
-	ref, err := s.At(ctx, kind, x.seen)
+func (x *recordIndex) next(ctx context.Context, s *Store) error {
+	e, err := x.listing.at(ctx, x.seen)
 	if err != nil {
 		return err
 	}
-	e, err := s.Get(ctx, ref)
-	if err != nil {
-		return err
-	}
-	known, err := s.arrivedBefore(ctx, e)
+	known, err := s.arrivedBefore(ctx, x.listing, e)
 	if err != nil {
 		return err
 	}
@@ -179,29 +168,21 @@ func (x *recordIndex) next(ctx context.Context, s *Store, kind string) error {
 }
 
 // arrivedBefore reports whether an earlier entry has the same record.
-func (s *Store) arrivedBefore(ctx context.Context, e *Stored) (bool, error) {
-	kind := e.Header.Kind
-	if held, err := holdsRecord(ctx, s.earlierWith(ctx, kind), e); held || err != nil {
-		return held, err
-	}
-	if named, err := s.ByHeader(ctx, kind, e.Header.RecordUUID); err != nil || len(named) == 1 { // fast path for the common case
-		return false, err
-	}
-	id, err := contentOf(e)
+func (s *Store) arrivedBefore(ctx context.Context, l *Listing, e *Stored) (bool, error) {
+	earlier, err := s.earlierWith(ctx, l.kind)
 	if err != nil {
 		return false, err
 	}
-	copies, err := s.ByContent(ctx, kind, id)
-	for _, ref := range copies {
-		if err != nil {
-			break
-		}
-		var other *Stored
-		if other, err = s.Get(ctx, ref); err == nil && other.Position < e.Position {
-			return true, nil
-		}
+	if held, err := holdsRecord(ctx, earlier, e); held || err != nil {
+		return held, err
 	}
-	return false, err
+
+	id := e.Header.RecordUUID
+	if named, err := s.ByHeader(ctx, l.kind, id); err != nil || len(named)+len(l.patch.byHeader[id]) == 1 { // the common case
+		return false, err
+	}
+	first, err := l.firstCopy(ctx, e)
+	return first < e.Position, err
 }
 
 func contentOf(e *Stored) (record.ContentID, error) {
@@ -212,10 +193,14 @@ func contentOf(e *Stored) (record.ContentID, error) {
 	return r.ContentID()
 }
 
-// splitDuplicates splits entries of one kind into the first copy of each record and the later duplicates,
-// both in arrival order. A record that one of the earlier ledgers holds has no first copy here.
-func splitDuplicates(ctx context.Context, entries []*Stored, earlier []Earlier) (firsts, later []*Stored, err error) {
-	slices.SortFunc(entries, func(a, b *Stored) int { return cmp.Compare(a.Position, b.Position) })
+// splitDuplicates splits the entries with one header into the first copy of each record and the later
+// duplicates, both in arrival order. A record that one of the earlier ledgers holds has no first copy here.
+func splitDuplicates(ctx context.Context, l *Listing, named Timed, earlier []Earlier) (firsts, later []*Stored, err error) {
+	entries, err := l.read(ctx, named.Refs, l.patch.byHeader[named.Header])
+	if err != nil || len(entries) <= 1 && len(earlier) == 0 {
+		return entries, nil, err
+	}
+
 	known := map[record.ContentID]bool{}
 	for _, e := range entries {
 		id, err := contentOf(e)
@@ -236,36 +221,26 @@ func splitDuplicates(ctx context.Context, entries []*Stored, earlier []Earlier) 
 	return firsts, later, nil
 }
 
-// firsts returns the first copy of each record among refs, in arrival order. The entries must all
-// have the same kind.
-func (s *Store) firsts(ctx context.Context, refs []Ref, earlier []Earlier) ([]*Stored, error) {
-	entries, err := s.GetAll(ctx, refs)
-	if err != nil || len(entries) <= 1 && len(earlier) == 0 {
-		return entries, err
-	}
-	firsts, _, err := splitDuplicates(ctx, entries, earlier)
-	return firsts, err
-}
-
 // Named returns the entry for the record with the given header, or [ErrNotFound]. If several
 // records share the header, it prefers the one in this node's log, so that clients read back what
 // they wrote, and otherwise the one that arrived first.
 func (s *Store) Named(ctx context.Context, kind string, id uuid.UUID) (*Stored, error) {
-	refs, err := s.ByHeader(ctx, kind, id)
-	if err == nil && len(refs) == 0 {
-		err = fmt.Errorf("record %v of kind %q: %w", id, kind, ErrNotFound)
-	}
+	c, err := CatalogOf(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	if own := slices.IndexFunc(refs, func(r Ref) bool { return r.Origin == s.origin }); own >= 0 {
-		return s.Get(ctx, refs[own])
-	}
-	firsts, err := s.firsts(ctx, refs, nil)
+	entries, err := c.ByHeader(ctx, kind, id)
 	if err != nil {
 		return nil, err
 	}
-	return firsts[0], nil
+	if len(entries) == 0 {
+		return nil, fmt.Errorf("record %v of kind %q: %w", id, kind, ErrNotFound)
+	}
+
+	if own := slices.IndexFunc(entries, func(e *Stored) bool { return e.Header.Origin == s.origin }); own >= 0 {
+		return entries[own], nil
+	}
+	return slices.MinFunc(entries, byPosition), nil
 }
 
 // RecordCount returns the number of distinct records of a kind.
@@ -279,19 +254,30 @@ func (s *Store) RecordCount(ctx context.Context, kind string) (uint64, error) {
 }
 
 // RecordAt returns the ref of a kind's n-th distinct record in arrival order, counting from 0, or
-// [ErrNotFound]. A record's number never changes.
+// [ErrNotFound]. A record's number changes only if a log is frozen.
 func (s *Store) RecordAt(ctx context.Context, kind string, n uint64) (Ref, error) {
-	x, release, err := s.records(ctx, kind)
+	e, err := Numbered(ctx, s, kind, n)
 	if err != nil {
 		return Ref{}, err
 	}
-	defer release()
-	if n >= x.seen-uint64(len(x.skipped)) {
-		return Ref{}, fmt.Errorf("record %d of kind %q: %w", n, kind, ErrNotFound)
+	return e.Ref(), nil
+}
+
+// Numbered is like [Store.RecordAt] but returns the entry, which a ref does not identify in a forked log.
+func Numbered(ctx context.Context, s *Store, kind string, n uint64) (*Stored, error) {
+	x, release, err := s.records(ctx, kind)
+	if err != nil {
+		return nil, err
 	}
-	// skipped[i]-i distinct records precede the i-th skipped position.
-	before := sort.Search(len(x.skipped), func(i int) bool { return x.skipped[i]-uint64(i) > n })
-	return s.At(ctx, kind, n+uint64(before))
+	l := x.listing
+	count := x.seen - uint64(len(x.skipped))
+	position := nthWithout(x.skipped, n)
+	release()
+
+	if n >= count {
+		return nil, fmt.Errorf("record %d of kind %q: %w", n, kind, ErrNotFound)
+	}
+	return l.at(ctx, position)
 }
 
 // RecordNumber returns the number by which [Store.RecordAt] finds a record, or [ErrNotFound].
@@ -305,30 +291,14 @@ func (s *Store) RecordNumber(ctx context.Context, kind string, id uuid.UUID) (ui
 
 // NumberOf is like [Store.RecordNumber] for the record of an entry, which may be from another ledger.
 func NumberOf(ctx context.Context, s *Store, of *Stored) (uint64, error) {
-	kind := of.Header.Kind
-	content, err := contentOf(of)
-	if err != nil {
-		return 0, err
-	}
-	refs, err := s.ByContent(ctx, kind, content)
-	if err != nil {
-		return 0, err
-	}
-	copies, err := s.GetAll(ctx, refs)
-	if err != nil {
-		return 0, err
-	}
-	if len(copies) == 0 {
-		return 0, fmt.Errorf("record %v of kind %q: %w", content, kind, ErrNotFound)
-	}
-	first := slices.MinFunc(copies, func(a, b *Stored) int { return cmp.Compare(a.Position, b.Position) })
-	x, release, err := s.records(ctx, kind)
+	x, release, err := s.records(ctx, of.Header.Kind)
 	if err != nil {
 		return 0, err
 	}
 	defer release()
-	before, _ := slices.BinarySearch(x.skipped, first.Position)
-	return first.Position - uint64(before), nil
+
+	position, err := x.listing.firstCopy(ctx, of)
+	return rankWithout(x.skipped, position), err
 }
 
 // RecordsIn returns how many records of a kind have headers with a time in a span.
@@ -349,17 +319,25 @@ func (s *Store) Latest(ctx context.Context, kind string, span TimeSpan, limit in
 	if err != nil || n > uint64(limit) {
 		return nil, err == nil, err
 	}
+	l, err := List(ctx, s, kind)
+	if err != nil {
+		return nil, false, err
+	}
+	earlier, err := s.earlierWith(ctx, kind)
+	if err != nil {
+		return nil, false, err
+	}
+
 	type arrived struct {
 		id       uuid.UUID
 		position uint64
 	}
 	var all []arrived
-	earlier := s.earlierWith(ctx, kind)
-	for timed, err := range s.ByTime(ctx, kind, span) {
+	for timed, err := range l.headers(ctx, span) {
 		if err != nil {
 			return nil, false, err
 		}
-		firsts, err := s.firsts(ctx, timed.Refs, earlier)
+		firsts, _, err := splitDuplicates(ctx, l, timed, earlier)
 		if err != nil {
 			return nil, false, err
 		}

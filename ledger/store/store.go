@@ -151,6 +151,7 @@ type Store struct {
 	version uint64        // incremented on each change to logs or frozen
 
 	heldCache    heldCache
+	catalogCache catalogCache
 	firstHeights firstHeights
 	watchers     map[chan struct{}]bool
 	indexes      map[string]*recordIndex // by kind; see records.go

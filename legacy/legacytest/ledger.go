@@ -195,7 +195,10 @@ func (l *Ledger) All(ctx context.Context, kind string) iter.Seq2[legacy.Record, 
 }
 
 // Kinds implements [replicate.Source].
-func (l *Ledger) Kinds() []string { return l.Store.Kinds() }
+func (l *Ledger) Kinds(context.Context) ([]string, error) { return l.Store.Kinds(), nil }
+
+// Revision implements [replicate.Source]. The ledger has one log, whose records never move.
+func (l *Ledger) Revision(context.Context, string) (string, error) { return "", nil }
 
 // Watch implements [replicate.Source].
 func (l *Ledger) Watch() (changed <-chan struct{}, stop func()) { return l.Store.Watch() }

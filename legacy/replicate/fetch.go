@@ -33,7 +33,10 @@ func (s *sender) fetchSome(ctx context.Context) error {
 	if err := s.connect(ctx); err != nil {
 		return err
 	}
-	kinds := s.r.source.Kinds()
+	kinds, err := s.r.source.Kinds(ctx)
+	if err != nil {
+		return err
+	}
 	if !slices.Contains(kinds, "vote") { // every original server has this kind
 		kinds = append(kinds, "vote")
 	}

@@ -28,7 +28,10 @@ import (
 // Source is the ledger interface that replication uses.
 type Source interface {
 	// Kinds returns the kinds that have records.
-	Kinds() []string
+	Kinds(ctx context.Context) ([]string, error)
+	// Revision returns a text that changes whenever records of a kind are inserted or removed
+	// anywhere but at the end.
+	Revision(ctx context.Context, kind string) (string, error)
 	Count(ctx context.Context, kind string) (uint64, error)
 	At(ctx context.Context, kind string, position uint64) (legacy.Record, error)
 	// Watch returns a channel that is signalled after each ledger change, until stop is called.
@@ -85,10 +88,11 @@ type target struct {
 
 // hostState is the persistent state of a host.
 type hostState struct {
-	Next    map[string]uint64    `json:"next"`           // by kind, the next local position to send
-	Fetched map[string]uint64    `json:"fetched"`        // by kind, the next remote position to fetch
-	Last    map[string]uuid.UUID `json:"last,omitempty"` // by kind, the header of the record before Next
-	Refused []refusedRecord      `json:"refused,omitempty"`
+	Next      map[string]uint64    `json:"next"`                // by kind, the next local position to send
+	Fetched   map[string]uint64    `json:"fetched"`             // by kind, the next remote position to fetch
+	Last      map[string]uuid.UUID `json:"last,omitempty"`      // by kind, the header of the record before Next
+	Revisions map[string]string    `json:"revisions,omitempty"` // by kind, the revision that Next refers to
+	Refused   []refusedRecord      `json:"refused,omitempty"`
 	Counts
 	State        HostState `json:"state"`
 	Why          string    `json:"why,omitempty"`
@@ -220,13 +224,18 @@ func (r *Replication) Hosts(ctx context.Context) ([]HostInfo, error) {
 		hosts[host] = t
 	}
 	r.mu.Unlock()
+
+	kinds, err := r.source.Kinds(ctx)
+	if err != nil {
+		return nil, err
+	}
 	all := []HostInfo{}
 	for host, t := range hosts {
 		t.mu.Lock()
 		s := HostInfo{Host: host, State: t.State, Why: t.Why, Refused: len(t.Refused), Counts: t.Counts, FailingSince: t.FailingSince}
 		next := maps.Clone(t.Next)
 		t.mu.Unlock()
-		for _, kind := range r.source.Kinds() {
+		for _, kind := range kinds {
 			count, err := r.source.Count(ctx, kind)
 			if errors.As(err, new(*legacy.RefusedError)) { // the host's state has the reason
 				break
@@ -319,6 +328,7 @@ func (r *Replication) save() error {
 		state.Refused = slices.Clone(state.Refused)
 		state.Next, state.Fetched = maps.Clone(state.Next), maps.Clone(state.Fetched)
 		state.Last = maps.Clone(state.Last)
+		state.Revisions = maps.Clone(state.Revisions)
 		t.mu.Unlock()
 		states[host] = &state
 	}
@@ -469,13 +479,20 @@ func (s *sender) connect(ctx context.Context) error {
 
 // sendAll sends all due retries and new records.
 func (s *sender) sendAll(ctx context.Context) error {
+	kinds, err := s.r.source.Kinds(ctx)
+	if err != nil {
+		return err
+	}
+	if err := s.checkRevisions(ctx, kinds); err != nil {
+		return err
+	}
 	if err := s.checkPositions(ctx); err != nil {
 		return err
 	}
 	if err := s.sendRefused(ctx); err != nil {
 		return err
 	}
-	for _, kind := range s.r.source.Kinds() {
+	for _, kind := range kinds {
 		count, err := s.r.source.Count(ctx, kind)
 		if err != nil {
 			return err
@@ -517,18 +534,44 @@ func (s *sender) checkPositions(ctx context.Context) error {
 		if err != nil && !errors.Is(err, legacy.ErrNotFound) {
 			return err
 		}
-		if rec.Header == header {
+		if rec.Header != header {
+			s.restart(kind)
+		}
+	}
+	return nil
+}
+
+// checkRevisions starts a kind afresh if a fork has changed its records. checkPositions would miss a
+// confirmed record that takes the position of one from the losing branch.
+func (s *sender) checkRevisions(ctx context.Context, kinds []string) error {
+	for _, kind := range kinds {
+		revision, err := s.r.source.Revision(ctx, kind)
+		if err != nil {
+			return err
+		}
+		if revision == s.t.Revisions[kind] { // only this goroutine writes it
 			continue
 		}
 
-		s.log.Info("records have moved; offering them all again", "kind", kind)
+		s.restart(kind)
 		s.r.change(s.t, func() {
-			delete(s.t.Next, kind)
-			delete(s.t.Last, kind)
-			s.t.Refused = slices.DeleteFunc(s.t.Refused, func(r refusedRecord) bool { return r.Kind == kind })
+			if s.t.Revisions == nil {
+				s.t.Revisions = map[string]string{}
+			}
+			s.t.Revisions[kind] = revision
 		})
 	}
 	return nil
+}
+
+// restart forgets which records of a kind were offered to the host.
+func (s *sender) restart(kind string) {
+	s.log.Info("records have moved; offering them all again", "kind", kind)
+	s.r.change(s.t, func() {
+		delete(s.t.Next, kind)
+		delete(s.t.Last, kind)
+		s.t.Refused = slices.DeleteFunc(s.t.Refused, func(r refusedRecord) bool { return r.Kind == kind })
+	})
 }
 
 // sendRefused retries the refused records that are due.

@@ -302,6 +302,36 @@ func TestReplicationFile(t *testing.T) {
 	}
 }
 
+// revised is a source whose records a fork has changed.
+type revised struct {
+	*legacytest.Ledger
+	revision string
+}
+
+func (r revised) Revision(context.Context, string) (string, error) { return r.revision, nil }
+
+// A confirmed record that replaces one of a losing branch reaches the server, although the last record
+// that was sent stays in its position.
+func TestReplicationAfterAFork(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		x, dir := newExchange(), t.TempDir()
+		w := inMemory(t)
+		x.set("a:1", w.listener)
+		for branch, revision := range []string{"", "forked"} {
+			source := legacytest.NewLedger(t)
+			putInto(t, source, branch, 0)
+			putInto(t, source, 2, 0)
+			r := replicating(t, x, dir, revised{source, revision}, "replicator", "a:1")
+			time.Sleep(time.Minute) // fake time
+			must(t, r.Close())
+		}
+		if n, err := w.ledger.Count(t.Context(), "vote"); n != 3 || err != nil {
+			t.Errorf("the server has %d of 3 records: %v", n, err)
+		}
+	})
+}
+
 // A record that takes the position of one already sent still reaches the server.
 func TestReplicationAfterRecordsMoved(t *testing.T) {
 	t.Parallel()

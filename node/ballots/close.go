@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/store"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 )
@@ -257,11 +258,15 @@ func (o *office) entry(ctx context.Context, name string) (election.Place, error)
 		if err != nil {
 			return at, problem.Refuse(problem.ClassUsage, "usage", "", "%v", err)
 		}
-		e, err := o.reader.Store().Get(ctx, *ref.Place)
+		entries, err := store.EntriesAt(ctx, o.reader.Store(), *ref.Place)
 		if err != nil {
 			return at, err
 		}
-		return election.Place{Origin: ref.Place.Origin, Seq: ref.Place.Seq, Hash: e.Hash}, nil
+		if len(entries) > 1 {
+			return at, problem.Refuse(problem.ClassUsage, "ambiguous", "name the entry by its hash",
+				"%q names %d entries, because its log is forked", name, len(entries))
+		}
+		return election.Place(records.PlaceOf(entries[0].Entry)), nil
 	}
 	lower, found := strings.ToLower(name), 0
 	if len(name) >= records.MinPrefix {

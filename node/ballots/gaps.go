@@ -10,13 +10,14 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
+	"pyvnode/ledger/store"
 )
 
 // AnnounceGap writes a notice for each ballot that may have lost votes, because a backup made at
 // from was restored at until. It skips ballots that have the notice, so it can be retried.
 func AnnounceGap(ctx context.Context, e Elections, from, until time.Time) error {
 	o, _ := e.(*office) // the type that NewElections returns
-	if o.reader.Store().Count(election.KindBallot) == 0 {
+	if !store.HasKind(ctx, o.reader.Store(), election.KindBallot) {
 		return nil
 	}
 	if err := o.countHeld(ctx, nil); err != nil {

@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed/ceremony"
+	"pyvnode/ledger/store"
 	"pyvnode/node/access/authority"
 	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/problem"
@@ -39,19 +40,18 @@ func shareReport(ballot record.ContentID, lost bool) *record.Dict {
 
 // reportedLost returns the trustees whose latest report says that their key share is lost.
 func (o *office) reportedLost(ctx context.Context, d *election.Definition) (map[ledger.Origin]bool, error) {
-	held := o.reader.Store()
-	refs, err := held.Arrivals(ctx, authority.KindKeyShare, 0, held.Count(authority.KindKeyShare))
+	reports, err := store.List(ctx, o.reader.Store(), authority.KindKeyShare)
 	if err != nil {
 		return nil, err
 	}
 	lost := map[ledger.Origin]bool{}
-	for _, ref := range refs { // the entries of one log arrive in order
-		if d.Trustee(ref.Origin) == 0 {
-			continue
-		}
-		entry, err := held.Get(ctx, ref)
+	for entry, err := range reports.All(ctx) { // the entries of one log arrive in order
 		if err != nil {
 			return nil, err
+		}
+		ref := entry.Ref()
+		if d.Trustee(ref.Origin) == 0 {
+			continue
 		}
 		if r, err := record.Parse(entry.Record); err == nil && records.TextField(r, fieldSubject) == d.ID.String() {
 			if delete(lost, ref.Origin); records.TextField(r, fieldState) == stateLost {
@@ -118,7 +118,7 @@ func (o *office) shareLoss(ctx context.Context, ballot record.ContentID) (*Share
 
 // LostShares returns the unfinished secret ballots for which key shares are lost.
 func LostShares(ctx context.Context, r *records.Reader, secrets *trustee.Secrets) ([]ShareLoss, error) {
-	if r.Store().Count(election.KindBallot) == 0 {
+	if !store.HasKind(ctx, r.Store(), election.KindBallot) {
 		return nil, nil
 	}
 	o := newOffice(r, ElectionOptions{Secrets: secrets})

@@ -21,31 +21,31 @@ type heldRecord struct {
 	event election.Event
 }
 
-// eachRecord visits all stored records of the given kinds in order of arrival.
+// eachRecord visits the ledger's records of the given kinds in order of arrival.
 func (o *office) eachRecord(ctx context.Context, p problem.Progress, visit func(h *heldRecord) error, kinds ...string) error {
-	const atOnce = 1024
+	const progressEvery = 1024
 	var d election.Decoder
 	for _, kind := range kinds {
-		total := o.reader.Store().Count(kind)
-		for from := uint64(0); from < total; from += atOnce {
-			refs, err := o.reader.Store().Arrivals(ctx, kind, from, min(from+atOnce, total))
+		entries, err := store.List(ctx, o.reader.Store(), kind)
+		if err != nil {
+			return err
+		}
+
+		for e, err := range entries.All(ctx) {
 			if err != nil {
 				return err
 			}
-			stored, err := o.reader.Store().GetAll(ctx, refs)
+			if e.Position%progressEvery == 0 {
+				p.Tell(problem.Work{What: "looking through records of kind " + kind, Unit: "records", Done: e.Position, Total: entries.Len()})
+			}
+
+			event, err := d.Decode(kind, e.Record, false)
 			if err != nil {
+				continue // a disputed entry, attributed to nobody
+			}
+			if err := visit(&heldRecord{e, event}); err != nil {
 				return err
 			}
-			for _, e := range stored {
-				event, err := d.Decode(kind, e.Record, false)
-				if err != nil {
-					continue // a disputed entry, attributed to nobody
-				}
-				if err := visit(&heldRecord{e, event}); err != nil {
-					return err
-				}
-			}
-			p.Tell(problem.Work{What: "looking through records of kind " + kind, Unit: "records", Done: from, Total: total})
 		}
 	}
 	return nil
@@ -95,23 +95,21 @@ func (o *office) readSomeEvents(ctx context.Context, s *ballotState, r *election
 	if err != nil {
 		return nil, err
 	}
-	refs := make([]store.Ref, len(some))
-	for i, of := range some {
-		refs[i] = store.Ref{Origin: of.At.Origin, Seq: of.At.Seq}
-	}
-	stored, err := o.reader.Store().GetAll(ctx, refs)
-	if err != nil {
-		return nil, err
-	}
+
 	var d election.Decoder
-	for i, e := range stored {
+	for _, of := range some {
+		e, err := o.reader.Store().Exact(ctx, store.Ref{Origin: of.At.Origin, Seq: of.At.Seq}, of.At.Hash)
+		if err != nil {
+			return nil, err
+		}
 		event, err := d.Decode(e.Header.Kind, e.Record, false)
-		if err != nil || e.Hash != some[i].At.Hash {
+		if err != nil {
 			continue // a disputed entry, attributed to nobody
 		}
-		h := &heldRecord{e, event}
-		if t.of[some[i].Event] = h; h.reg() != nil {
-			t.voters[*h.reg()], t.cards[*h.reg()] = some[i].Voter, some[i].Card
+
+		h := &heldRecord{&store.Stored{Entry: e}, event}
+		if t.of[of.Event] = h; h.reg() != nil {
+			t.voters[*h.reg()], t.cards[*h.reg()] = of.Voter, of.Card
 		}
 	}
 	return t, nil
@@ -270,7 +268,7 @@ func (o *office) Explain(ctx context.Context, q ExplainQuestion, p problem.Progr
 	}
 	name := q.What
 	if ref, err := records.ParseReference(name); err == nil && ref.Place != nil {
-		if at, err := o.reader.Store().Get(ctx, *ref.Place); err == nil {
+		if at, err := o.entry(ctx, name); err == nil {
 			name = at.Hash.String()
 		}
 	}

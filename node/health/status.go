@@ -49,7 +49,7 @@ type Status struct {
 	Stopped  string          `json:"stopped,omitempty"` // why the ledger rejects all writes, including entries from peers
 	Space    *store.Space    `json:"space,omitempty"`   // free space on the ledger's disk; omitted if unknown
 	Recovery *store.Recovery `json:"recovery"`
-	Records  uint64          `json:"records"`           // undisputed entries that are not witness entries
+	Records  uint64          `json:"records"`           // entries that lists show, without witness entries
 	Vouched  *Vouched        `json:"vouched,omitempty"` // omitted if the network has no cosigners
 	// Awaited lists the ballots that are closing, and the parties that each is waiting for.
 	Awaited []livetally.Awaited `json:"awaited,omitempty"`

@@ -82,10 +82,14 @@ func Export(ctx context.Context, r *records.Reader, b *dataroot.Builder, o Expor
 	if err := e.users(ctx); err != nil {
 		return nil, err
 	}
-	for _, kind := range e.from.Kinds() {
-		e.total += records.Count(ctx, r, kind)
+	kinds, err := e.from.Kinds(ctx)
+	if err != nil {
+		return nil, err
 	}
-	for _, kind := range e.from.Kinds() {
+	if e.total, err = records.Count(ctx, r, kinds...); err != nil {
+		return nil, err
+	}
+	for _, kind := range kinds {
 		if err := e.kind(ctx, kind); err != nil {
 			return nil, fmt.Errorf("kind %q: %w", kind, err)
 		}

@@ -121,7 +121,8 @@ func (l Ledger) explain(ctx context.Context, out *records.Outcome, by authority.
 
 // Known implements [legacy.Ledger]. As on an original server, the kind "vote" always exists.
 func (r ledgerRecords) Known(kind string) bool {
-	return kind == "vote" || records.Count(context.Background(), r.all.Reader, kind) > 0
+	n, err := records.Count(context.Background(), r.all.Reader, kind)
+	return kind == "vote" || n > 0 || err != nil // the query that follows reports the error
 }
 
 // Strength implements [legacy.Ledger].
@@ -207,7 +208,12 @@ func (r ledgerRecords) All(ctx context.Context, kind string) iter.Seq2[legacy.Re
 
 // Kinds implements [replicate.Source]. It omits witness entries, which mean nothing to original
 // servers and lack the proof of work they require.
-func (r ledgerRecords) Kinds() []string { return r.all.Kinds(context.Background()) }
+func (r ledgerRecords) Kinds(ctx context.Context) ([]string, error) { return r.all.Kinds(ctx) }
+
+// Revision implements [replicate.Source].
+func (r ledgerRecords) Revision(ctx context.Context, kind string) (string, error) {
+	return r.all.Revision(ctx, kind)
+}
 
 // Watch implements [replicate.Source].
 func (r ledgerRecords) Watch() (changed <-chan struct{}, stop func()) { return r.all.Reader.Watch() }

@@ -18,49 +18,92 @@ func (r *Reader) Watch() (changed <-chan struct{}, stop func()) { return r.s.Wat
 // however many arrive, so it never slows down storage. It is not safe for concurrent use.
 type Arrivals struct {
 	r    *Reader
-	seen map[string]uint64 // number of entries seen, by kind
+	seen map[string]sequence // by kind, as of the last call
 }
 
 // Arrivals returns a feed of the entries that arrive from now on.
 func (r *Reader) Arrivals() *Arrivals {
-	a := &Arrivals{r: r, seen: map[string]uint64{}}
-	a.arrived(context.Background())
+	a := &Arrivals{r: r, seen: map[string]sequence{}}
+	_, _ = a.arrived(context.Background()) // Next reports an error that persists
 	return a
 }
 
-// kindCount is the number of entries of a kind that arrived since the last call.
-type kindCount struct {
-	kind string
-	n    uint64
+// newEntries locates the entries of a kind that arrived since the last call.
+type newEntries struct {
+	in       sequence
+	tail     uint64   // all from this position on are new
+	inserted []uint64 // positions of new entries before it, in the current network's listing
 }
 
-func (a *Arrivals) arrived(ctx context.Context) (since []kindCount) {
-	for _, kind := range (Listing{}).kinds(ctx, a.r) {
-		if now := Count(ctx, a.r, kind); now > a.seen[kind] {
-			since = append(since, kindCount{kind, now - a.seen[kind]})
-			a.seen[kind] = now
-		}
+func (n newEntries) count() uint64 { return n.in.len() - n.tail + uint64(len(n.inserted)) }
+
+// read returns the given number of entries, preferring the newest.
+func (n newEntries) read(ctx context.Context, count uint64) ([]*store.Stored, error) {
+	end := n.in.len()
+	appended := min(count, end-n.tail)
+	entries, err := n.in.between(ctx, end-appended, end)
+	if err != nil {
+		return nil, err
 	}
-	return since
+
+	for _, position := range n.inserted[:count-appended] {
+		one, err := n.in.current().Range(ctx, position, position+1)
+		if err != nil {
+			return nil, err
+		}
+		entries = append(entries, one...)
+	}
+	return entries, nil
+}
+
+func (a *Arrivals) arrived(ctx context.Context) (since []newEntries, err error) {
+	kinds, err := Listing{}.kinds(ctx, a.r)
+	if err != nil {
+		return nil, err
+	}
+
+	seen := make(map[string]sequence, len(kinds))
+	for _, kind := range kinds {
+		now, err := a.r.sequenceOf(ctx, kind)
+		if err != nil {
+			return nil, err
+		}
+
+		n := newEntries{in: now}
+		if old := a.seen[kind]; old != nil {
+			n.tail, n.inserted = now.current().Since(old.current())
+			n.tail += now.offset()
+		}
+		if n.count() > 0 {
+			since = append(since, n)
+		}
+		seen[kind] = now
+	}
+	a.seen = seen
+	return since, nil
 }
 
 // Next returns the entries that arrived since the last call, newest first and excluding witness
 // entries. If there are more than most, it returns a sample across all kinds and the number
 // omitted. Entries that cannot be read are not retried.
 func (a *Arrivals) Next(ctx context.Context, most int) (entries []Listed, others uint64, err error) {
-	since := a.arrived(ctx)
-	slices.SortFunc(since, func(a, b kindCount) int { return cmp.Compare(a.n, b.n) })
+	since, err := a.arrived(ctx)
+	if err != nil {
+		return nil, 0, err
+	}
+	slices.SortFunc(since, func(a, b newEntries) int { return cmp.Compare(a.count(), b.count()) })
+
 	var stored []*store.Stored
 	for i, of := range since {
-		share := min(of.n, uint64((most-len(stored))/(len(since)-i))) // frequent kinds get the quota that rare kinds leave
-		to := a.seen[of.kind]
-		some, err := a.r.arrivals(ctx, of.kind, to-share, to)
+		share := min(of.count(), uint64((most-len(stored))/(len(since)-i))) // frequent kinds get the quota that rare kinds leave
+		some, err := of.read(ctx, share)
 		if err != nil {
 			return nil, 0, err
 		}
 		stored = append(stored, some...)
-		others += of.n - share
+		others += of.count() - share
 	}
+
 	slices.SortStableFunc(stored, func(x, y *store.Stored) int { return a.r.compare(ctx, y.Entry, x.Entry) })
 	for _, e := range stored {
 		l := a.r.listed(ctx, e.Entry)
@@ -68,29 +111,6 @@ func (a *Arrivals) Next(ctx context.Context, most int) (entries []Listed, others
 		entries = append(entries, l)
 	}
 	return entries, others, nil
-}
-
-// arrivals returns the entries of a kind with from ≤ position < to. Positions continue from each
-// network to the next.
-func (r *Reader) arrivals(ctx context.Context, kind string, from, to uint64) (all []*store.Stored, err error) {
-	for _, l := range Ledgers(ctx, r) {
-		refs, err := l.s.Arrivals(ctx, kind, from, to)
-		if err != nil {
-			return nil, err
-		}
-		if len(refs) > 0 {
-			entries, err := l.s.GetAll(ctx, refs)
-			if err != nil {
-				return nil, err
-			}
-			all = append(all, entries...)
-		}
-
-		n := l.s.Count(kind)
-		from -= min(from, n)
-		to -= min(to, n)
-	}
-	return all, ctx.Err()
 }
 
 // maxLine is the maximum length in bytes of a content preview.

@@ -23,11 +23,11 @@ type Checked struct {
 // Check re-verifies one stored entry from its bytes, step by step, as an audit does for all
 // entries: its record, its signature and its position in the log.
 func (r *Reader) Check(ctx context.Context, at store.Ref) ([]Checked, error) {
-	e, err := r.s.Get(ctx, at)
+	entries, err := store.EntriesAt(ctx, r.s, at)
 	if err != nil {
 		return nil, err
 	}
-	return r.check(ctx, e.Entry), nil
+	return r.check(ctx, entries[0].Entry), nil
 }
 
 // CheckFound is like [Reader.Check] for an entry that r found, which may be on a disputed branch or

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/google/uuid"
 
@@ -16,7 +17,7 @@ import (
 type Distinct struct{ Reader *Reader }
 
 // Kinds returns the kinds of all records, sorted. Witness entries are excluded.
-func (d Distinct) Kinds(ctx context.Context) []string { return Listing{}.kinds(ctx, d.Reader) }
+func (d Distinct) Kinds(ctx context.Context) ([]string, error) { return Listing{}.kinds(ctx, d.Reader) }
 
 // numbered returns the ledgers whose records are numbered. It fails with a [*MissingError] while the
 // node awaits an earlier ledger, because every number would change when that arrives. The
@@ -31,6 +32,20 @@ func (d Distinct) numbered(ctx context.Context) ([]*Reader, error) {
 // Count returns the number of records of a kind.
 func (d Distinct) Count(ctx context.Context, kind string) (uint64, error) {
 	return d.sum(ctx, func(s *store.Store) (uint64, error) { return s.RecordCount(ctx, kind) })
+}
+
+// Revision returns a text that changes whenever a frozen log renumbers the records of a kind.
+func (d Distinct) Revision(ctx context.Context, kind string) (string, error) {
+	all, err := d.Reader.sequenceOf(ctx, kind)
+	if err != nil {
+		return "", err
+	}
+
+	var revision strings.Builder
+	for _, l := range all {
+		revision.WriteString(l.Revision())
+	}
+	return revision.String(), nil
 }
 
 // CountIn returns the number of records of a kind whose header timestamp is in a span.
@@ -54,7 +69,8 @@ func (d Distinct) sum(ctx context.Context, count func(*store.Store) (uint64, err
 }
 
 // Named returns the record with a header, or [store.ErrNotFound]. Among several it prefers this
-// node's own, so that clients read back what they wrote, and otherwise the first to arrive.
+// node's own, so that clients read back what they wrote, and otherwise the first to arrive. A disputed
+// entry that is not backed is the last choice.
 func (d Distinct) Named(ctx context.Context, kind string, header uuid.UUID) (*store.Stored, error) {
 	entries, err := d.Reader.withHeader(ctx, kind, header)
 	if err != nil {
@@ -62,6 +78,14 @@ func (d Distinct) Named(ctx context.Context, kind string, header uuid.UUID) (*st
 	}
 	if len(entries) == 0 {
 		return nil, fmt.Errorf("record %v of kind %q: %w", header, kind, store.ErrNotFound)
+	}
+
+	counted, _, err := d.Reader.splitByBacking(ctx, entries)
+	if err != nil {
+		return nil, err
+	}
+	if len(counted) > 0 {
+		entries = counted
 	}
 
 	first := entries[0]
@@ -96,11 +120,7 @@ func (d Distinct) At(ctx context.Context, kind string, number uint64) (*store.St
 			return nil, err
 		}
 		if number < before+n {
-			ref, err := l.s.RecordAt(ctx, kind, number-before)
-			if err != nil {
-				return nil, err
-			}
-			return l.s.Get(ctx, ref)
+			return store.Numbered(ctx, l.s, kind, number-before)
 		}
 		before += n
 	}

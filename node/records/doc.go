@@ -4,7 +4,8 @@
 //
 // A [Reader] reads a data directory, a snapshot of a running node, or an entry file. It finds records
 // by header, content ID or position, and lists, searches and exports them. If the parties have
-// changed, it presents the whole chain of networks as one sequence of records.
+// changed, it presents the whole chain of networks as one sequence of records. Every query goes
+// through a [store.Catalog], so its records do not depend on which branch of a fork arrived first.
 //
 // This package never writes to a ledger. It defines the [Writer] interface, which package intake
 // implements.
@@ -14,7 +15,8 @@
 //	reader.go, find.go, list.go        the ledger's content; lookup; ordered listing
 //	history.go                         the chain of networks
 //	distinct.go                        counts and positions for the original protocol
-//	disputed.go                        lookup in frozen logs
+//	disputed.go                        choosing among the branches of a forked log
+//	sequence.go                        one kind in arrival order, across networks
 //	shortid.go                         lengths of abbreviated IDs
 //	arrivals.go, newest.go, paging.go  new entries; pagination
 //	search.go, kinds.go                full-text search; record counts by kind

@@ -138,8 +138,8 @@ func (r *Reader) Exported(ctx context.Context, file io.Reader) bool {
 		return false
 	}
 	return slices.ContainsFunc(Ledgers(ctx, r), func(in *Reader) bool {
-		held, err := in.s.Get(ctx, store.Ref{Origin: *l.Origin, Seq: *l.Seq})
-		return err == nil && held.Hash == *l.Hash
+		_, err := in.s.Exact(ctx, store.Ref{Origin: *l.Origin, Seq: *l.Seq}, *l.Hash)
+		return err == nil
 	})
 }
 

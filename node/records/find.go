@@ -99,7 +99,8 @@ type Found struct {
 }
 
 // Find returns the entries that match a reference, restricted to kind if it is not empty. They are in
-// canonical order, oldest network first. It returns [store.ErrNotFound] if there are none.
+// canonical order, oldest network first, except that disputed entries come last unless they are backed.
+// It returns [store.ErrNotFound] if there are none.
 func (r *Reader) Find(ctx context.Context, ref Reference, kind string) ([]Found, error) {
 	entries, err := r.locate(ctx, ref, kind)
 	if err != nil {
@@ -109,8 +110,13 @@ func (r *Reader) Find(ctx context.Context, ref Reference, kind string) ([]Found,
 		return nil, fmt.Errorf("%s: %w", ref, store.ErrNotFound)
 	}
 
+	counted, unbacked, err := r.splitByBacking(ctx, entries)
+	if err != nil {
+		return nil, err
+	}
+
 	found := make([]Found, len(entries))
-	for i, e := range entries {
+	for i, e := range slices.Concat(counted, unbacked) {
 		if found[i], err = r.describe(ctx, e); err != nil {
 			return nil, err
 		}
@@ -172,24 +178,25 @@ func Shadowed(ctx context.Context, r *Reader, ref Reference, found *Found) (netw
 		return nil
 	}
 	for e := range History(ctx, InNetwork(ctx, r, found.Ended)) {
-		if ref.Place.Seq < e.s.Held().Undisputed(ref.Place.Origin) {
+		if _, err := store.EntriesAt(ctx, e.s, *ref.Place); err == nil {
 			networks = append(networks, e.ended)
 		}
 	}
 	return networks
 }
 
-// withHeader returns the indexed entries of all networks with a kind and header, oldest network first.
+// withHeader returns the entries of all networks with a kind and header, oldest network first.
 func (r *Reader) withHeader(ctx context.Context, kind string, header uuid.UUID) (all []*store.Stored, err error) {
 	for _, l := range Ledgers(ctx, r) {
-		if l.s.Count(kind) == 0 {
-			continue
-		}
-		refs, err := l.s.ByHeader(ctx, kind, header)
+		c, err := store.CatalogOf(ctx, l.s)
 		if err != nil {
 			return nil, err
 		}
-		entries, err := l.s.GetAll(ctx, refs)
+		if c.Count(kind) == 0 {
+			continue
+		}
+
+		entries, err := c.ByHeader(ctx, kind, header)
 		if err != nil {
 			return nil, err
 		}
@@ -207,54 +214,31 @@ func (r *Reader) compare(ctx context.Context, a, b *ledger.Entry) int {
 	return cmp.Compare(slices.Index(all, r.holder(ctx, a)), slices.Index(all, r.holder(ctx, b)))
 }
 
-// matches returns the entries of this ledger that match a reference.
+// matches returns the entries of this ledger that match a reference, in canonical order.
 func (r *Reader) matches(ctx context.Context, ref Reference, kind string) ([]*store.Stored, error) {
-	places, err := r.places(ctx, ref, kind)
-	if err != nil {
-		return nil, err
-	}
-	entries, err := r.s.GetAll(ctx, places)
-	if err != nil {
-		return nil, err
-	}
-	disputed, err := r.disputed.find(ctx, r.s, ref)
-	if err != nil {
-		return nil, err
-	}
-	for _, d := range disputed {
-		if !slices.ContainsFunc(entries, func(e *store.Stored) bool { return e.Hash == d.Hash }) {
-			entries = append(entries, d)
-		}
-	}
-	slices.SortFunc(entries, func(a, b *store.Stored) int { return ledger.CompareCanonical(a.Entry, b.Entry) })
-	return slices.DeleteFunc(entries, func(e *store.Stored) bool { return kind != "" && e.Header.Kind != kind }), nil
-}
-
-// places returns the positions of the entries that may match a reference. A reference by position
-// may yield an entry of a different kind.
-func (r *Reader) places(ctx context.Context, ref Reference, kind string) ([]store.Ref, error) {
+	c, err := store.CatalogOf(ctx, r.s)
 	switch {
+	case err != nil:
+		return nil, err
 	case ref.Place != nil:
-		if ref.Place.Seq >= r.s.Held().Undisputed(ref.Place.Origin) {
-			return nil, nil
-		}
-		return []store.Ref{*ref.Place}, nil
+		entries, err := c.At(ctx, *ref.Place)
+		return slices.DeleteFunc(entries, func(e *store.Stored) bool { return kind != "" && e.Header.Kind != kind }), err
 	case ref.Content != nil:
-		return r.s.ByContent(ctx, kind, *ref.Content)
+		return c.ByContent(ctx, kind, *ref.Content)
+	case kind != "":
+		return c.ByHeader(ctx, kind, *ref.Header)
 	}
-	kinds := r.s.Kinds()
-	if kind != "" {
-		kinds = []string{kind}
-	}
-	var places []store.Ref
-	for _, k := range kinds {
-		of, err := r.s.ByHeader(ctx, k, *ref.Header)
+
+	var all []*store.Stored
+	for _, kind := range c.Kinds() {
+		entries, err := c.ByHeader(ctx, kind, *ref.Header)
 		if err != nil {
 			return nil, err
 		}
-		places = append(places, of...)
+		all = append(all, entries...)
 	}
-	return places, nil
+	slices.SortFunc(all, func(a, b *store.Stored) int { return ledger.CompareCanonical(a.Entry, b.Entry) })
+	return all, nil
 }
 
 // describe builds the result for an entry, checking for duplicates and header conflicts.
@@ -275,9 +259,12 @@ func (r *Reader) describe(ctx context.Context, e *store.Stored) (Found, error) {
 	if f.Record, err = parsed.MarshalJSON(); err != nil {
 		return Found{}, err
 	}
-	for before := range History(ctx, in) {
-		f.Position += before.s.Count(h.Kind)
+	ofKind, err := in.sequenceOf(ctx, h.Kind)
+	if err != nil {
+		return Found{}, err
 	}
+	f.Position += ofKind.offset()
+
 	standings, err := in.Standings(ctx, []Place{PlaceOf(e.Entry)})
 	if err != nil {
 		return Found{}, err

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/store"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
 )
@@ -13,15 +14,28 @@ import (
 // Kinds returns statistics for up to limit kinds, largest first, and the total number of kinds.
 // Witness entries are excluded.
 func (r *Reader) Kinds(ctx context.Context, limit int) (some []health.KindInfo, all int, err error) {
-	for _, kind := range (Listing{}).kinds(ctx, r) {
-		some = append(some, health.KindInfo{Kind: kind, Records: Count(ctx, r, kind)})
+	kinds, err := Listing{}.kinds(ctx, r)
+	if err != nil {
+		return nil, 0, err
 	}
+	for _, kind := range kinds {
+		n, err := Count(ctx, r, kind)
+		if err != nil {
+			return nil, 0, err
+		}
+		some = append(some, health.KindInfo{Kind: kind, Records: n})
+	}
+
 	all = len(some)
 	slices.SortStableFunc(some, func(a, b health.KindInfo) int { return cmp.Compare(b.Records, a.Records) })
 	some = some[:min(all, limit)]
 	for i := range some {
 		k := &some[i]
-		newest, err := r.arrivals(ctx, k.Kind, k.Records-1, k.Records)
+		entries, err := r.sequenceOf(ctx, k.Kind)
+		if err != nil {
+			return nil, 0, err
+		}
+		newest, err := entries.between(ctx, k.Records-1, k.Records)
 		if err != nil {
 			return nil, 0, err
 		}
@@ -32,10 +46,16 @@ func (r *Reader) Kinds(ctx context.Context, limit int) (some []health.KindInfo, 
 	return some, all, nil
 }
 
-// Count returns the number of entries of a kind in all networks.
-func Count(ctx context.Context, r *Reader, kind string) (n uint64) {
+// Count returns the number of entries of the given kinds in all networks.
+func Count(ctx context.Context, r *Reader, kinds ...string) (n uint64, err error) {
 	for _, l := range Ledgers(ctx, r) {
-		n += l.s.Count(kind)
+		c, err := store.CatalogOf(ctx, l.s)
+		if err != nil {
+			return 0, err
+		}
+		for _, kind := range kinds {
+			n += c.Count(kind)
+		}
 	}
-	return n
+	return n, nil
 }

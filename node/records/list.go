@@ -112,7 +112,12 @@ func (r *Reader) list(ctx context.Context, l Listing) iter.Seq2[*ledger.Entry, e
 func canonical(ctx context.Context, ledgers []*Reader) iter.Seq2[*ledger.Entry, error] {
 	return func(yield func(*ledger.Entry, error) bool) {
 		for _, l := range ledgers {
-			for e, err := range l.s.Chain(ctx) {
+			c, err := store.CatalogOf(ctx, l.s)
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			for e, err := range c.Chain(ctx) {
 				if !yield(e, err) || err != nil {
 					return
 				}
@@ -122,15 +127,19 @@ func canonical(ctx context.Context, ledgers []*Reader) iter.Seq2[*ledger.Entry, 
 }
 
 // kinds returns the selected kinds of all networks, sorted.
-func (l Listing) kinds(ctx context.Context, r *Reader) (kinds []string) {
+func (l Listing) kinds(ctx context.Context, r *Reader) (kinds []string, err error) {
 	if l.Kind != "" {
-		return []string{l.Kind}
+		return []string{l.Kind}, nil
 	}
 	for _, in := range Ledgers(ctx, r) {
-		kinds = append(kinds, in.s.Kinds()...)
+		c, err := store.CatalogOf(ctx, in.s)
+		if err != nil {
+			return nil, err
+		}
+		kinds = append(kinds, c.Kinds()...)
 	}
 	slices.Sort(kinds)
-	return slices.DeleteFunc(slices.Compact(kinds), l.excludes)
+	return slices.DeleteFunc(slices.Compact(kinds), l.excludes), nil
 }
 
 // excludes reports whether the listing excludes a kind.
@@ -141,15 +150,18 @@ func (l Listing) excludes(kind string) bool {
 	return kind == ledger.KindWitness && !l.Witness
 }
 
+// selects reports whether the listing includes a record.
+func (l Listing) selects(kind string, header uuid.UUID) bool {
+	made := record.HeaderTime(header)
+	return !l.excludes(kind) && !made.Before(l.From) && (l.To.IsZero() || made.Before(l.To))
+}
+
 // filter drops the entries that the listing does not select.
 func (l Listing) filter(entries iter.Seq2[*ledger.Entry, error]) iter.Seq2[*ledger.Entry, error] {
 	return func(yield func(*ledger.Entry, error) bool) {
 		for e, err := range entries {
-			if err == nil {
-				made := record.HeaderTime(e.Header.RecordUUID)
-				if l.excludes(e.Header.Kind) || made.Before(l.From) || !l.To.IsZero() && !made.Before(l.To) {
-					continue
-				}
+			if err == nil && !l.selects(e.Header.Kind, e.Header.RecordUUID) {
+				continue
 			}
 			if !yield(e, err) || err != nil {
 				return
@@ -165,8 +177,8 @@ const (
 	maxBlock   = 256
 )
 
-// entriesAt yields the entries for groups of positions, sorting each group in canonical order.
-func (r *Reader) entriesAt(ctx context.Context, groups iter.Seq2[store.Timed, error]) iter.Seq2[*ledger.Entry, error] {
+// undisputedAt yields the undisputed entries for groups of positions, sorting each group in canonical order.
+func (r *Reader) undisputedAt(ctx context.Context, c *store.Catalog, groups iter.Seq2[store.Timed, error]) iter.Seq2[*ledger.Entry, error] {
 	return func(yield func(*ledger.Entry, error) bool) {
 		var refs []store.Ref
 		var ends []int // end index of each group in refs
@@ -200,7 +212,7 @@ func (r *Reader) entriesAt(ctx context.Context, groups iter.Seq2[store.Timed, er
 				}
 				return
 			}
-			refs = append(refs, group.Refs...)
+			refs = append(refs, slices.DeleteFunc(group.Refs, c.IsDisputed)...)
 			ends = append(ends, len(refs))
 			if len(refs) >= size {
 				if !flush() {
@@ -215,26 +227,21 @@ func (r *Reader) entriesAt(ctx context.Context, groups iter.Seq2[store.Timed, er
 
 func (r *Reader) byArrival(ctx context.Context, l Listing) iter.Seq2[*ledger.Entry, error] {
 	return func(yield func(*ledger.Entry, error) bool) {
-		for _, kind := range l.kinds(ctx, r) {
-			count := Count(ctx, r, kind)
-			for done, size := uint64(0), uint64(firstBlock); done < count; done, size = done+size, min(2*size, maxBlock) {
-				size = min(size, count-done)
-				from := done
-				if l.Reverse {
-					from = count - done - size
-				}
-				entries, err := r.arrivals(ctx, kind, from, from+size)
-				if err != nil {
-					yield(nil, err)
+		kinds, err := l.kinds(ctx, r)
+		if err != nil {
+			yield(nil, err)
+			return
+		}
+
+		for _, kind := range kinds {
+			entries, err := r.sequenceOf(ctx, kind)
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			for e, err := range entries.all(ctx, l.Reverse) {
+				if !yield(e, err) || err != nil {
 					return
-				}
-				if l.Reverse {
-					slices.Reverse(entries)
-				}
-				for _, e := range entries {
-					if !yield(e.Entry, nil) {
-						return
-					}
 				}
 			}
 		}
@@ -245,12 +252,34 @@ func (r *Reader) byArrival(ctx context.Context, l Listing) iter.Seq2[*ledger.Ent
 func (r *Reader) byTime(ctx context.Context, l Listing) iter.Seq2[*ledger.Entry, error] {
 	var networks []iter.Seq2[*ledger.Entry, error]
 	for _, in := range Ledgers(ctx, r) {
-		networks = append(networks, in.entriesAt(ctx, in.refsByTime(ctx, l)))
+		networks = append(networks, in.networkByTime(ctx, l))
 	}
 	return merge(networks, func(a, b *ledger.Entry) int { return compareHeaders(a.Header.RecordUUID, b.Header.RecordUUID) })
 }
 
-// refsByTime merges the kinds of one network by header timestamp.
+// networkByTime yields the entries of one network by header timestamp, then by kind, then canonically.
+func (r *Reader) networkByTime(ctx context.Context, l Listing) iter.Seq2[*ledger.Entry, error] {
+	c, err := store.CatalogOf(ctx, r.s)
+	if err != nil {
+		return func(yield func(*ledger.Entry, error) bool) { yield(nil, err) }
+	}
+
+	undisputed := r.undisputedAt(ctx, c, r.refsByTime(ctx, l))
+	disputed := slices.DeleteFunc(c.Disputed(), func(d *store.DisputedEntry) bool { return !l.selects(d.Kind, d.Header) })
+	if len(disputed) == 0 {
+		return undisputed
+	}
+
+	slices.SortStableFunc(disputed, func(a, b *store.DisputedEntry) int {
+		return cmp.Or(compareHeaders(a.Header, b.Header), cmp.Compare(a.Kind, b.Kind))
+	})
+	return merge([]iter.Seq2[*ledger.Entry, error]{undisputed, c.Read(ctx, disputed)}, func(a, b *ledger.Entry) int {
+		x, y := &a.Header, &b.Header
+		return cmp.Or(compareHeaders(x.RecordUUID, y.RecordUUID), cmp.Compare(x.Kind, y.Kind), ledger.CompareCanonical(a, b))
+	})
+}
+
+// refsByTime merges the indexed kinds of one network by header timestamp.
 func (r *Reader) refsByTime(ctx context.Context, l Listing) iter.Seq2[store.Timed, error] {
 	span := store.TimeSpan{From: uuidTicks(l.From), To: uuidTicks(l.To)}
 	var kinds []iter.Seq2[store.Timed, error]

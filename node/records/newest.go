@@ -10,7 +10,7 @@ import (
 // Newest returns the latest arrivals at this node, newest first and sampled across all kinds, and
 // the number of older entries. Witness entries are excluded.
 func (r *Reader) Newest(ctx context.Context, most int) (entries []Listed, older uint64, err error) {
-	all := &Arrivals{r: r, seen: map[string]uint64{}}
+	all := &Arrivals{r: r, seen: map[string]sequence{}}
 	if entries, older, err = all.Next(ctx, most); err != nil {
 		return nil, 0, err
 	}
@@ -21,11 +21,19 @@ func (r *Reader) Newest(ctx context.Context, most int) (entries []Listed, older 
 // first. A position of 0 starts at the end. next is the position for the following page, or 0 if
 // there is none.
 func (r *Reader) Arrived(ctx context.Context, kind string, before uint64, most int) (entries []Listed, next uint64, err error) {
-	if held := Count(ctx, r, kind); before == 0 || before > held {
+	all, err := r.sequenceOf(ctx, kind)
+	if err != nil {
+		return nil, 0, err
+	}
+	return r.listBefore(ctx, all, before, most)
+}
+
+func (r *Reader) listBefore(ctx context.Context, all sequence, before uint64, most int) (entries []Listed, next uint64, err error) {
+	if held := all.len(); before == 0 || before > held {
 		before = held
 	}
 	from := before - min(before, uint64(most))
-	stored, err := r.arrivals(ctx, kind, from, before)
+	stored, err := all.between(ctx, from, before)
 	if err != nil {
 		return nil, 0, err
 	}

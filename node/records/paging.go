@@ -3,7 +3,10 @@ package records
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"iter"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -38,22 +41,45 @@ func (r *Reader) Page(ctx context.Context, p Paged) (entries []Listed, next stri
 	case !p.From.IsZero() || !p.To.IsZero():
 		return r.pageByTime(ctx, p)
 	case p.Kind != "":
-		var before uint64
-		if p.After != "" {
-			if before, err = strconv.ParseUint(p.After, 10, 64); err != nil || before == 0 {
-				return nil, "", errAfter
-			}
-		}
-		entries, before, err = r.Arrived(ctx, p.Kind, before, p.Rows)
-		if before > 0 {
-			next = strconv.FormatUint(before, 10)
-		}
-		return entries, next, err
+		return r.pageOfKind(ctx, p)
 	}
 	return r.pageOfAll(ctx, p)
 }
 
 var errAfter = &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "after is not a valid position in this list", Hint: "use the value of next from the previous page, or leave it out"}
+
+// pageOfKind pages backwards by arrival. The cursor is a position, followed by the listing's corrections
+// if it has any. Each disputed entry that appears between two pages may move older entries up by one,
+// so the next page starts that much higher, and repeats entries rather than skipping them.
+func (r *Reader) pageOfKind(ctx context.Context, p Paged) (entries []Listed, next string, err error) {
+	all, err := r.sequenceOf(ctx, p.Kind)
+	if err != nil {
+		return nil, "", err
+	}
+	inserted, dropped := all.current().Corrections()
+
+	var before uint64
+	if p.After != "" {
+		var cursor [3]uint64 // position, inserted, dropped
+		for i, part := range strings.SplitN(p.After, ".", len(cursor)) {
+			if cursor[i], err = strconv.ParseUint(part, 10, 64); err != nil || cursor[0] == 0 {
+				return nil, "", errAfter
+			}
+		}
+		appeared := inserted - min(inserted, cursor[1]) + cursor[2] - min(cursor[2], dropped)
+		before = min(cursor[0], all.len()) + appeared
+	}
+
+	entries, before, err = r.listBefore(ctx, all, before, p.Rows)
+	switch {
+	case before == 0:
+	case inserted+dropped == 0:
+		next = strconv.FormatUint(before, 10)
+	default:
+		next = fmt.Sprintf("%d.%d.%d", before, inserted, dropped)
+	}
+	return entries, next, err
+}
 
 // pageByTime pages by header timestamp. Copies of a record are adjacent, so the cursor is a header
 // and the number of its entries already shown.
@@ -144,9 +170,9 @@ func (b *reverseCursor) fill(ctx context.Context, s *store.Store) (err error) {
 	return err
 }
 
-// pageOfAll merges the logs of each network backwards from their heads, newest network first. The
-// cursor identifies the first entry of the following page, as NETWORK-HEIGHT.ORIGIN. Cursors of
-// release 0.2.0 have no network.
+// pageOfAll lists each network in reverse canonical order, newest network first. The cursor identifies
+// the first entry of the following page, as NETWORK-HEIGHT.ORIGIN. For a disputed entry, .SEQ.HASH
+// follows, since branches can have entries of equal height. Cursors of release 0.2.0 have no network.
 func (r *Reader) pageOfAll(ctx context.Context, p Paged) (entries []Listed, next string, err error) {
 	newest := r
 	if network, rest, ok := strings.Cut(p.After, "-"); ok {
@@ -158,51 +184,102 @@ func (r *Reader) pageOfAll(ctx context.Context, p Paged) (entries []Listed, next
 
 	looked := 0
 	for _, in := range slices.Backward(Ledgers(ctx, newest)) {
-		logs, err := in.reverseCursors(ctx, p.After)
+		older, err := in.backward(ctx, p.After)
 		if err != nil {
 			return nil, "", err
 		}
 		p.After = ""
 
-		for ; len(logs) > 0; looked++ {
-			at := slices.MaxFunc(logs, (*reverseCursor).compare)
-			if len(entries) == p.Rows || looked == maxScanned {
-				next = fmt.Sprintf("%s-%d.%v", in.Genesis().Network().Short(), at.height, at.origin)
-				return entries, next, r.addStandings(ctx, entries)
-			}
-			e, err := at.next(ctx, in.s)
+		for e, err := range older {
 			if err != nil {
 				return nil, "", err
 			}
+			if len(entries) == p.Rows || looked == maxScanned {
+				return entries, in.cursorAt(e), r.addStandings(ctx, entries)
+			}
 			if e.Header.Kind != ledger.KindWitness {
 				entries = append(entries, in.listed(ctx, e))
+			}
+			looked++
+		}
+	}
+	return entries, "", r.addStandings(ctx, entries)
+}
+
+func (r *Reader) cursorAt(e *ledger.Entry) string {
+	h := &e.Header
+	cursor := fmt.Sprintf("%s-%d.%v", h.Network.Short(), h.Height, h.Origin)
+	if r.s.Disputed(store.Ref{Origin: h.Origin, Seq: h.Seq}) {
+		cursor += fmt.Sprintf(".%d.%v", h.Seq, e.Hash)
+	}
+	return cursor
+}
+
+// parseCursor parses a cursor without its network. Absent parts get values that exclude no entry.
+func parseCursor(text string) (ledger.Citation, error) {
+	at := ledger.Citation{Height: math.MaxUint64, Seq: math.MaxUint64}
+	if text == "" {
+		return at, nil
+	}
+	parts := strings.SplitN(text, ".", 4)
+	if len(parts) != 2 && len(parts) != 4 {
+		return at, errAfter
+	}
+
+	var errs [4]error
+	at.Height, errs[0] = strconv.ParseUint(parts[0], 10, 64)
+	at.Origin, errs[1] = ledger.ParseOrigin(parts[1])
+	if len(parts) == 4 {
+		at.Seq, errs[2] = strconv.ParseUint(parts[2], 10, 64)
+		at.Hash, errs[3] = ledger.ParseHash(parts[3])
+	}
+	if errors.Join(errs[:]...) != nil {
+		return at, errAfter
+	}
+	return at, nil
+}
+
+// backward yields the entries of one network in reverse canonical order, starting at a page cursor.
+func (r *Reader) backward(ctx context.Context, cursor string) (iter.Seq2[*ledger.Entry, error], error) {
+	from, err := parseCursor(cursor)
+	if err != nil {
+		return nil, err
+	}
+	c, err := store.CatalogOf(ctx, r.s)
+	if err != nil {
+		return nil, err
+	}
+	logs, err := r.reverseCursors(ctx, c, &reverseCursor{origin: from.Origin, height: from.Height})
+	if err != nil {
+		return nil, err
+	}
+
+	undisputed := func(yield func(*ledger.Entry, error) bool) {
+		for len(logs) > 0 {
+			at := slices.MaxFunc(logs, (*reverseCursor).compare)
+			if e, err := at.next(ctx, r.s); !yield(e, err) || err != nil {
+				return
 			}
 			if at.left == 0 && len(at.read) == 0 {
 				logs = slices.DeleteFunc(logs, func(b *reverseCursor) bool { return b == at })
 			}
 		}
 	}
-	return entries, "", r.addStandings(ctx, entries)
+
+	bound := &store.DisputedEntry{Citation: from}
+	disputed := slices.DeleteFunc(c.Disputed(), func(d *store.DisputedEntry) bool { return d.Compare(bound) > 0 })
+	slices.Reverse(disputed)
+
+	both := []iter.Seq2[*ledger.Entry, error]{undisputed, c.Read(ctx, disputed)}
+	return merge(both, func(a, b *ledger.Entry) int { return ledger.CompareCanonical(b, a) }), nil
 }
 
-// reverseCursors returns a cursor for each log, positioned at the page cursor from, or at the head
-// if from is empty.
-func (r *Reader) reverseCursors(ctx context.Context, from string) ([]*reverseCursor, error) {
-	bound := &reverseCursor{height: 1<<64 - 1}
-	if from != "" {
-		height, origin, _ := strings.Cut(from, ".")
-		var err error
-		if bound.height, err = strconv.ParseUint(height, 10, 64); err == nil {
-			bound.origin, err = ledger.ParseOrigin(origin)
-		}
-		if err != nil {
-			return nil, errAfter
-		}
-	}
+// reverseCursors returns a cursor for each log, at its last undisputed entry that is not after bound.
+func (r *Reader) reverseCursors(ctx context.Context, c *store.Catalog, bound *reverseCursor) ([]*reverseCursor, error) {
 	var logs []*reverseCursor
 	for _, l := range r.s.Logs() {
-		b := &reverseCursor{origin: l.Origin, left: l.Seq + 1, height: l.Height}
-		if b.compare(bound) > 0 {
+		b := &reverseCursor{origin: l.Origin, left: min(l.Seq+1, c.Undisputed(l.Origin)), height: l.Height}
+		if b.left <= l.Seq || b.compare(bound) > 0 {
 			if err := r.seek(ctx, b, bound); err != nil {
 				return nil, err
 			}
@@ -217,7 +294,7 @@ func (r *Reader) reverseCursors(ctx context.Context, from string) ([]*reverseCur
 // seek positions b at the log's last entry that is not after bound. It uses binary search, since
 // heights increase within a log.
 func (r *Reader) seek(ctx context.Context, b, bound *reverseCursor) error {
-	low, high := uint64(0), b.left-1 // entries below low are not after bound; the entry at high is
+	low, high := uint64(0), b.left // entries below low are not after bound; those from high on are excluded
 	for low < high {
 		mid := low + (high-low)/2
 		e, err := r.s.Get(ctx, store.Ref{Origin: b.origin, Seq: mid})

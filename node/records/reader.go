@@ -25,7 +25,6 @@ type Reader struct {
 	s        *store.Store
 	own      *ledger.Origin
 	vouching Vouching // nil if the network has no cosigners
-	disputed *disputedIndex
 
 	past     *past                     // nil unless [Link] was called
 	counting *func(counted, of uint64) // see [Reader.ShowCounting]; a pointer, so that readers stay comparable
@@ -35,7 +34,7 @@ type Reader struct {
 // NewReader returns a reader for a store. own is the origin of the data directory's key, or nil if
 // there is no usable key.
 func NewReader(s *store.Store, own *ledger.Origin) *Reader {
-	r := &Reader{s: s, own: own, disputed: new(disputedIndex)}
+	r := &Reader{s: s, own: own}
 	if s.Genesis().Quorum > 0 {
 		r.vouching = &localVouching{l: livecount.New(s, ledger.Origin{}), asked: true}
 	}
@@ -139,13 +138,32 @@ type LogInfo struct {
 	Ended    ledger.Hash   `json:"ended,omitzero"` // its network, if that is an earlier one
 }
 
-// Logs returns all stored logs.
+// Logs returns all logs that have entries. The head of a forked log is its last entry in canonical order.
 func (r *Reader) Logs() []LogInfo {
 	var logs []LogInfo
-	for _, l := range r.s.Logs() {
+	held := r.s.Held()
+	for _, row := range held.Frontier {
+		head, entries := row.Citation, row.Size()
+		stored, ok := r.s.LogInfo(row.Origin)
+		if ok && store.KeepsDisputed(r.Genesis(), row.Origin) {
+			head = stored.Citation
+			entries = stored.Seq + 1
+		} else if cited := held.Cited(row.Origin); len(cited) > 0 {
+			head = cited[len(cited)-1]
+			entries += uint64(len(cited))
+		}
+		if entries == 0 {
+			continue
+		}
+
 		logs = append(logs, LogInfo{
-			Origin: l.Origin, Entries: l.Seq + 1, Height: l.Height, Head: l.Hash, Verified: l.Verified,
-			Own: r.own != nil && l.Origin == *r.own, Ended: r.ended,
+			Origin:   row.Origin,
+			Entries:  entries,
+			Height:   head.Height,
+			Head:     head.Hash,
+			Verified: held.Verified(row.Origin),
+			Own:      r.own != nil && row.Origin == *r.own,
+			Ended:    r.ended,
 		})
 	}
 	return logs
@@ -172,20 +190,42 @@ type LogEntry struct {
 	RecordHash ledger.Hash       `json:"record_hash"`
 	RecordLen  uint32            `json:"record_len"`
 	Seen       []ledger.Citation `json:"seen"`
+	Disputed   bool              `json:"disputed,omitempty"`
 }
 
-// Log returns the entries of a log with from ≤ seq < to, in order. It returns [store.ErrNotFound]
-// if the log is not stored or ends before from.
+// Log returns the entries of a log with from ≤ seq < to, in canonical order. It returns
+// [store.ErrNotFound] if the log is not stored or ends before from.
 func (r *Reader) Log(ctx context.Context, o ledger.Origin, from, to uint64) (iter.Seq2[LogEntry, error], error) {
 	row, ok := r.s.Frontier().Row(o)
 	if !ok {
 		return nil, fmt.Errorf("log of %v: %w", o, store.ErrNotFound)
 	}
-	if from > row.Seq && from < to {
-		return nil, fmt.Errorf("entry %d of %v, whose log ends with %d: %w", from, o, row.Seq, store.ErrNotFound)
+	c, err := store.CatalogOf(ctx, r.s)
+	if err != nil {
+		return nil, err
+	}
+
+	last := row.Seq
+	var disputed []*store.DisputedEntry
+	for _, d := range c.Disputed() {
+		if d.Origin != o {
+			continue
+		}
+		last = max(last, d.Seq)
+		if from <= d.Seq && d.Seq < to {
+			disputed = append(disputed, d)
+		}
+	}
+	if from > last && from < to {
+		return nil, fmt.Errorf("entry %d of %v, whose log ends with %d: %w", from, o, last, store.ErrNotFound)
+	}
+
+	entries := r.s.Log(ctx, o, from, min(to, c.Undisputed(o)))
+	if len(disputed) > 0 {
+		entries = ledger.Chain(entries, c.Read(ctx, disputed))
 	}
 	return func(yield func(LogEntry, error) bool) {
-		for e, err := range r.s.Log(ctx, o, from, to) {
+		for e, err := range entries {
 			if err != nil {
 				yield(LogEntry{}, err)
 				return
@@ -194,7 +234,7 @@ func (r *Reader) Log(ctx context.Context, o ledger.Origin, from, to uint64) (ite
 			if !yield(LogEntry{
 				Network: h.Network, Origin: h.Origin, Seq: h.Seq, Hash: e.Hash, Prev: h.Prev, Root: h.Root, Height: h.Height,
 				Time: problem.Moment{Time: ledger.EntryTime(h)}, Kind: h.Kind, Header: h.RecordUUID, RecordHash: h.RecordHash, RecordLen: h.RecordLen,
-				Seen: append([]ledger.Citation{}, h.Seen...),
+				Seen: append([]ledger.Citation{}, h.Seen...), Disputed: c.IsDisputed(store.Ref{Origin: o, Seq: h.Seq}),
 			}, nil) {
 				return
 			}

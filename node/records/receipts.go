@@ -76,7 +76,12 @@ func (r *Reader) Receipt(ctx context.Context, ref Reference, kind string, receip
 	if err != nil {
 		return nil, err
 	}
-	return CheckReceipt(InNetwork(ctx, r, found[0].Ended).Genesis(), raw) // never hand out a receipt that does not verify
+
+	receipt, err := CheckReceipt(InNetwork(ctx, r, found[0].Ended).Genesis(), raw) // never hand out a receipt that does not verify
+	if err == nil && receipt.Place.Hash != found[0].Hash {
+		return nil, fmt.Errorf("receipt of %s, which is on another branch of a forked log: %w", ref, store.ErrNotFound)
+	}
+	return receipt, err
 }
 
 // ReceiptsPath returns the URL path below which a network's receipts are served by their places.
@@ -91,8 +96,12 @@ func (r *Receipt) Page(record, public string) *paper.Page {
 		Title: "Receipt of a record", Scan: place + " of " + r.Network.String(),
 		About: [][2]string{{"kind", r.Kind}, {"stored", r.Stored.UTC().Format("2 January 2006, 15:04 UTC")}, {"log of", cmp.Or(r.Party, r.Place.Origin.String())},
 			{"place", place}, {"content", r.ContentID.String()}, {"network", r.Network.String()}},
-		Notes: []string{"This proves that the record is in the ledger of the network, whoever shows it to you. The program pyvnode can verify it without the internet. " +
-			"It needs the text at the end as a file, and the genesis document of the network."},
+		Notes: []string{
+			"This page proves nothing until its receipt is verified. The program pyvnode can do that without the internet. " +
+				"It needs the text at the end as a file, and the genesis document of the network.",
+			"A valid receipt proves that the record was entered in the ledger. " +
+				"It does not show whether the record counts, or was later replaced or disputed.",
+		},
 	}
 	if public != "" {
 		p.Scan = public + ReceiptsPath(r.Network) + place

@@ -45,8 +45,8 @@ func NewSearches(r *Reader) *Searches { return &Searches{r: r} }
 // ErrSearching indicates that a search is already running.
 var ErrSearching = problem.New(problem.ClassFailure, "searching", "a search is under way already", "wait until it has ended, or stop it")
 
-// Begin starts a search, which stops if ctx is cancelled. The error is [ErrSearching] or a
-// [*problem.Problem].
+// Begin starts a search, which stops if ctx is cancelled. The error is [ErrSearching], a
+// [*problem.Problem], or comes from the store.
 func (s *Searches) Begin(ctx context.Context, text, kind string) error {
 	const longest = 256 // bytes
 	text = strings.TrimSpace(text)
@@ -60,9 +60,14 @@ func (s *Searches) Begin(ctx context.Context, text, kind string) error {
 	}
 	l := Listing{Kind: kind, Order: ByArrival, Reverse: true}
 	is := &Search{Text: text, Kind: kind, Begun: time.Now().UTC(), Under: true, Hits: []Listed{}}
-	for _, k := range l.kinds(ctx, s.r) {
-		is.Total += Count(ctx, s.r, k)
+	kinds, err := l.kinds(ctx, s.r)
+	if err != nil {
+		return err
 	}
+	if is.Total, err = Count(ctx, s.r, kinds...); err != nil {
+		return err
+	}
+
 	ctx, s.stop = context.WithCancel(ctx)
 	s.is, s.done = is, make(chan struct{})
 	go s.run(ctx, is, l, s.done)

@@ -58,7 +58,7 @@ Logs restart at 0 when the parties change, and each network's part is shown in t
 					return listLogs(ctx, a, r)
 				}
 				if ranged {
-					parts = []logPart{partWith(parts, from)}
+					parts = []logPart{partWith(ctx, parts, from)}
 				}
 				return a.Buffered(func(w io.Writer) error { return printLog(ctx, a, w, parts, from, to) })
 			})
@@ -93,9 +93,9 @@ func logParts(ctx context.Context, r *records.Reader, origin *ledger.Origin) (pa
 }
 
 // partWith returns the newest part that has an entry, or else the newest of all.
-func partWith(parts []logPart, seq uint64) logPart {
+func partWith(ctx context.Context, parts []logPart, seq uint64) logPart {
 	for _, p := range slices.Backward(parts) {
-		if seq < p.Store().Held().Undisputed(p.origin) {
+		if _, err := store.EntriesAt(ctx, p.Store(), store.Ref{Origin: p.origin, Seq: seq}); err == nil {
 			return p
 		}
 	}
@@ -114,9 +114,11 @@ func printLog(ctx context.Context, a *cli.App, w io.Writer, parts []logPart, fro
 		if err != nil {
 			return err
 		}
+		first := true
 		for e, err := range entries {
 			if err == nil {
-				err = printLogged(a, w, e, e.Seq == from)
+				err = printLogged(a, w, e, first)
+				first = false
 			}
 			if err != nil {
 				return err
@@ -145,7 +147,8 @@ func listLogs(ctx context.Context, a *cli.App, r *records.Reader) error {
 					err = terminal.Columns(w, widths, "ORIGIN", "ENTRIES", "HEIGHT")
 				}
 				err = errors.Join(err, terminal.Columns(w, widths, info.Origin.String(), fmt.Sprint(info.Entries), fmt.Sprint(info.Height)),
-					terminal.Indented(w, fmt.Sprintf("head %s, %s verified", info.Head.Short(), problem.Plural(info.Verified, "signature", "signatures"))+cli.InNetwork(info.Ended)))
+					terminal.Indented(w, fmt.Sprintf("head %s, %s verified", info.Head.Short(), problem.Plural(info.Verified, "signature", "signatures"))+cli.InNetwork(info.Ended)),
+					cli.PrintPartyName(w, partiesOf(ctx, r, info.Ended)[info.Origin]))
 			}
 			if err != nil {
 				return err
@@ -165,7 +168,12 @@ func printLogged(a *cli.App, w io.Writer, e records.LogEntry, first bool) error 
 			return err
 		}
 	}
+
+	detail := fmt.Sprintf("hash %s, height %d, cites %s", e.Hash.Short(), e.Height, problem.Plural(len(e.Seen), "log", "logs"))
+	if e.Disputed {
+		detail += ", disputed"
+	}
 	return errors.Join(
 		terminal.Columns(w, widths, fmt.Sprint(e.Seq), terminal.ShortUTC(e.Time.Time), e.Header.String(), e.Kind),
-		terminal.Indented(w, fmt.Sprintf("hash %s, height %d, cites %s", e.Hash.Short(), e.Height, problem.Plural(len(e.Seen), "log", "logs"))))
+		terminal.Indented(w, detail))
 }

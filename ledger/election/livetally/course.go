@@ -92,7 +92,7 @@ func (e *Elections) Course(ctx context.Context, ballot record.ContentID) (*Cours
 
 // TimeOf returns when an entry was written, according to its author's clock.
 func (e *Elections) TimeOf(ctx context.Context, at election.Place) (time.Time, error) {
-	stored, err := e.store.Get(ctx, store.Ref{Origin: at.Origin, Seq: at.Seq})
+	stored, err := e.store.Exact(ctx, store.Ref{Origin: at.Origin, Seq: at.Seq}, at.Hash)
 	if err != nil {
 		return time.Time{}, err
 	}

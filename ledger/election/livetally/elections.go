@@ -3,6 +3,7 @@ package livetally
 import (
 	"context"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -294,30 +295,25 @@ func eventOf(d *election.Decoder, entry *ledger.Entry, checked bool) *election.E
 	return &event
 }
 
-// registration reads a registration from the log of a ballot's registrar. It returns nil if there
-// is none.
-func (e *Elections) registration(ctx context.Context, d *election.Definition, id record.ContentID) (*election.Registration, store.Ref, error) {
-	refs, err := e.store.ByContent(ctx, election.KindVote, id)
-	if err != nil {
-		return nil, store.Ref{}, err
+// registration returns the entry with a registration in the log of a ballot's registrar, or nil if
+// there is none. Of several on different branches, it prefers a backed one.
+func (e *Elections) registration(ctx context.Context, d *election.Definition, id record.ContentID) (*store.Stored, error) {
+	copies, err := store.Copies(ctx, e.store, election.KindVote, id)
+	copies = slices.DeleteFunc(copies, func(c *store.Stored) bool { return c.Header.Origin != d.Registrar })
+	if err != nil || len(copies) == 0 {
+		return nil, err
 	}
-	for _, ref := range refs {
-		if ref.Origin != d.Registrar {
-			continue
-		}
-		stored, err := e.store.Get(ctx, ref)
-		if err != nil {
-			return nil, ref, err
-		}
-		r, err := record.Parse(stored.Record)
-		if err != nil {
-			return nil, ref, err
-		}
-		if event := election.Decode(election.KindVote, r); event.Registration != nil && event.Registration.Ballot == d.ID {
-			return event.Registration, ref, nil
+
+	event := eventOf(new(election.Decoder), copies[0].Entry, false)
+	if event == nil || event.Registration == nil || event.Registration.Ballot != d.ID {
+		return nil, nil
+	}
+	for _, c := range copies[1:] {
+		if e.counted.Standing(d.Registrar, c.Header.Seq, c.Hash).Backed {
+			return c, nil
 		}
 	}
-	return nil, store.Ref{}, nil
+	return copies[0], nil
 }
 
 // decode decodes the entries that are about to join the domain.
@@ -379,7 +375,7 @@ func (e *Elections) carry(ctx context.Context, batch []decodedEntry) error {
 		if ballot == nil || known {
 			continue
 		}
-		registration, _, err := e.registration(ctx, ballot.Definition, a.event.Statement.Reg)
+		registration, err := e.registration(ctx, ballot.Definition, a.event.Statement.Reg)
 		if err != nil {
 			return err
 		}

@@ -179,8 +179,14 @@ func (e *Elections) resultOfSum(ctx context.Context, def *election.Definition, s
 		return closes[i], nil
 	}
 	for _, ref := range sum.records {
-		if r, err := e.countHinted(ctx, def.ID, ref); err != nil || matches(r) {
-			return r, err
+		hinted, err := e.hintedPlaces(ctx, ref)
+		if err != nil {
+			return nil, err
+		}
+		for _, at := range hinted {
+			if r, err := e.CountAt(ctx, def.ID, at, nil); ignoreMissing(err) != nil || matches(r) {
+				return r, err
+			}
 		}
 	}
 	if r, err := e.Result(ctx, def.ID, nil); err != nil || matches(r) { // 0.1.0 wrote no hint
@@ -189,28 +195,36 @@ func (e *Elections) resultOfSum(ctx context.Context, def *election.Definition, s
 	return nil, nil
 }
 
-// countHinted counts the causal past that a count-sum record points to. It returns nil if there is
-// no hint or the entry is missing.
-func (e *Elections) countHinted(ctx context.Context, ballot record.ContentID, ref store.Ref) (*election.Result, error) {
-	named, err := e.store.Get(ctx, ref)
+// hintedPlaces returns the stored entry that the count-sum record at ref points to, if any. Forked
+// logs can make that several.
+func (e *Elections) hintedPlaces(ctx context.Context, ref store.Ref) (places []election.Place, err error) {
+	sums, err := store.EntriesAt(ctx, e.store, ref)
 	if err != nil {
 		return nil, ignoreMissing(err)
 	}
-	r, err := record.Parse(named.Record)
-	if err != nil {
-		return nil, err
+
+	hints := map[store.Ref]bool{}
+	for _, sum := range sums {
+		r, err := record.Parse(sum.Record)
+		if err != nil {
+			return nil, err
+		}
+		f := count.Fields{Dict: r.Payload()}
+		at := store.Ref{Origin: f.Origin(fieldAtOrigin), Seq: uint64(f.Number(fieldAtSeq, 0, ledger.MaxSeq, nil))}
+		if f.Why != "" || hints[at] {
+			continue
+		}
+		hints[at] = true
+
+		summed, err := store.EntriesAt(ctx, e.store, at)
+		if ignoreMissing(err) != nil {
+			return nil, err
+		}
+		for _, entry := range summed {
+			places = append(places, election.Place{Origin: at.Origin, Seq: at.Seq, Hash: entry.Hash})
+		}
 	}
-	f := count.Fields{Dict: r.Payload()}
-	at := store.Ref{Origin: f.Origin(fieldAtOrigin), Seq: uint64(f.Number(fieldAtSeq, 0, ledger.MaxSeq, nil))}
-	if f.Why != "" {
-		return nil, nil
-	}
-	summed, err := e.store.Get(ctx, at)
-	if err != nil {
-		return nil, ignoreMissing(err)
-	}
-	result, err := e.CountAt(ctx, ballot, election.Place{Origin: at.Origin, Seq: at.Seq, Hash: summed.Hash}, nil)
-	return result, ignoreMissing(err)
+	return places, nil
 }
 
 // ignoreMissing drops the errors that a wrong hint causes.

@@ -203,6 +203,18 @@ func (e *Elections) Brief(ctx context.Context, ballot record.ContentID, word boo
 	return r, err
 }
 
+// RegistrarIsDesk is [election.Live.RegistrarIsDesk] for all stored entries, backed or not.
+func RegistrarIsDesk(ctx context.Context, e *Elections, ballot record.ContentID) (is bool, err error) {
+	if err := e.Update(ctx); err != nil {
+		return false, err
+	}
+	err = e.count(ctx, countKey{ballot, true}, nil, func(l *election.Live) (err error) {
+		is, err = l.RegistrarIsDesk()
+		return err
+	})
+	return is, err
+}
+
 // Overview is like [Elections.Brief] under the normal rules, and adds flags, challenges and stated
 // results.
 func (e *Elections) Overview(ctx context.Context, ballot record.ContentID, progress func(done, total uint64)) (r *election.Result, err error) {
@@ -721,12 +733,12 @@ func (e *Elections) Safe(ctx context.Context, at election.Place) (Safety, error)
 	if err := e.ensureLoaded(ctx); err != nil {
 		return s, err
 	}
-	stored, err := e.store.Get(ctx, store.Ref{Origin: at.Origin, Seq: at.Seq})
+	entry, err := e.store.Exact(ctx, store.Ref{Origin: at.Origin, Seq: at.Seq}, at.Hash)
 	if err != nil {
 		return s, err
 	}
-	event := eventOf(new(election.Decoder), stored.Entry, false)
-	if stored.Hash != at.Hash || event == nil || !event.NamesBallot {
+	event := eventOf(new(election.Decoder), entry, false)
+	if event == nil || !event.NamesBallot {
 		return s, &NotFoundError{store.Ref{Origin: at.Origin, Seq: at.Seq}}
 	}
 	e.mu.Lock()
@@ -745,15 +757,11 @@ func (e *Elections) Safe(ctx context.Context, at election.Place) (Safety, error)
 	if !ok {
 		return s, nil
 	}
-	registration, ref, err := e.registration(ctx, ballot.Definition, reg)
-	if err != nil || registration == nil {
+	registered, err := e.registration(ctx, ballot.Definition, reg)
+	if err != nil || registered == nil {
 		return s, err
 	}
-	registered, err := e.store.Get(ctx, ref)
-	if err != nil {
-		return s, err
-	}
-	s.Registration = e.counted.Standing(ref.Origin, ref.Seq, registered.Hash)
+	s.Registration = e.counted.Standing(registered.Header.Origin, registered.Header.Seq, registered.Hash)
 	return s, nil
 }
 

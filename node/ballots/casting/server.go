@@ -32,7 +32,7 @@ type Options struct {
 	Counts   Counts
 	Gate     Gate // nil in a public network
 	Vouching records.Vouching
-	Entry    func(context.Context, store.Ref) (*ledger.Entry, error)
+	Entry    func(context.Context, store.Ref, ledger.Hash) (*ledger.Entry, error)
 	Writer   records.Writer // appends to the node's own log
 	// Forward, if not nil, returns the parties that store statements for this node. It returns none
 	// if the node may write them itself.
@@ -286,14 +286,12 @@ func (s *Server) storeStatement(ctx context.Context, q *Request, h *Held) (*stor
 	} else if out.at, out.New, refused = s.storing.store(ctx, id, q.Statement, b, h); refused != nil {
 		return nil, refused
 	}
-	entry, err := s.opts.Entry(ctx, store.Ref{Origin: out.at.Origin, Seq: out.at.Seq})
+	entry, err := s.opts.Entry(ctx, store.Ref{Origin: out.at.Origin, Seq: out.at.Seq}, out.at.Hash)
 	if err != nil {
 		return nil, out.cannotDescribe(err)
 	}
 	out.Entry = entry.Append(nil)
-	if entry.Hash == out.at.Hash { // a forked log may have another entry there
-		out.own = entry
-	}
+	out.own = entry
 	return out, s.addStandings(ctx, out)
 }
 

@@ -97,13 +97,7 @@ func newWorld(tb testing.TB, o worldOptions) *world {
 	w.counts = &naiveCounts{w: w}
 	w.server = Serve(Options{
 		Host: o.host, Genesis: w.g, Counts: w.counts, Vouching: w.vouched, Writer: intake.NewWriter(w.g, o.submit, authority.Author{}), Log: slog.New(slog.DiscardHandler),
-		Entry: func(ctx context.Context, ref store.Ref) (*ledger.Entry, error) {
-			e, err := w.store.Get(ctx, ref)
-			if err != nil {
-				return nil, err
-			}
-			return e.Entry, nil
-		},
+		Entry: w.store.Exact,
 		Count: w.counted.count,
 	})
 	tb.Cleanup(w.server.Close)

@@ -2,6 +2,7 @@ package explorer
 
 import (
 	"encoding/json"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -59,7 +60,7 @@ func (h *Handlers) showRecord(x *web.Exchange) error {
 		one.Fields = payloadFields(f.Record)
 		g := h.GenesisOf(x, f.Ended)
 		one.Network = g.Network()
-		if f.Ended.IsZero() { // nobody vouches in an earlier network any more
+		if f.Ended.IsZero() && !f.Disputed { // the node tracks vouchers only for these
 			vouch := h.Node.Vouchers(f.Origin, f.Seq)
 			for _, o := range g.Cosigners {
 				one.Vouchers = append(one.Vouchers, voucher{o, vouch[o]})
@@ -115,7 +116,9 @@ func (h *Handlers) sendRecord(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	f := found[0]
+
+	hash := x.URL.Query().Get("hash") // a forked log can have several entries in one place
+	f := found[max(0, slices.IndexFunc(found, func(f records.Found) bool { return f.Hash.String() == hash }))]
 	if x.URL.Query().Get("form") == "packed" {
 		return x.SendFile(f.Header.String()+".record", "application/octet-stream", f.Packed)
 	}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"html/template"
 	"net/url"
-	"strconv"
 	"strings"
 
 	"pyvnode/node/health"
@@ -22,7 +21,7 @@ type recordsData struct {
 	Kind    string // the kind to show; empty for all
 	Kinds   []health.KindInfo
 	Found   *feed.Rows[records.Listed]
-	Next    uint64 // where the next page begins; 0 at the end
+	Next    string // where the next page begins; 0 at the end
 }
 
 func (h *Handlers) showRecords(x *web.Exchange) error {
@@ -53,13 +52,7 @@ func (h *Handlers) showRecords(x *web.Exchange) error {
 	if data.Kind == "" {
 		data.Found.Rows, data.Found.More, err = r.Newest(x.Context(), p.Rows)
 	} else {
-		var before uint64
-		if p.After != "" {
-			if before, err = strconv.ParseUint(p.After, 10, 64); err != nil {
-				return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "after is not a place in this list", Hint: "start from its first page"}
-			}
-		}
-		data.Found.Rows, data.Next, err = r.Arrived(x.Context(), data.Kind, before, p.Rows)
+		data.Found.Rows, data.Next, err = r.Page(x.Context(), records.Paged{Kind: data.Kind, After: p.After, Rows: p.Rows})
 	}
 	if err != nil {
 		return err
