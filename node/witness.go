@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/health"
 	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
 	"pyvnode/node/settings"
 	"pyvnode/node/tlog/cosign"
 	"pyvnode/node/tlog/tiles"
@@ -28,6 +29,7 @@ func (r *Running) vouch() {
 	r.elections = livetally.New(r.node.store, r.live, *r.node.own)
 	r.elections.Remember(livetally.OpenChecked(filepath.Join(r.o.Data, CheckedFile), r.log))
 	proofs := livetally.CacheProofs(r.elections, filepath.Join(r.o.Data, ProofsFile), r.log)
+	intake.ShareTallies(r.node.desk, r.elections)
 	r.node.VouchedBy(records.Counting(r.live))
 	ctx, stop := context.WithCancel(context.Background())
 	r.stopVouching = stop

@@ -18,7 +18,12 @@ func Decode(kind string, r *record.Record) Event {
 	if err != nil {
 		return Event{Kind: kind, Malformed: err.Error()}
 	}
-	return decode(kind, id, newFields(r.Payload()))
+	return DecodePayload(kind, id, r.Payload())
+}
+
+// DecodePayload is like [Decode] for a record that is given by its content ID and payload.
+func DecodePayload(kind string, id record.ContentID, payload *record.Dict) Event {
+	return decode(kind, id, newFields(payload))
 }
 
 // Decoder decodes packed records, caching common parts between calls. The zero value is ready to

@@ -214,6 +214,10 @@ func (d *BallotDraft) Definition(own ledger.Origin, parties ledger.Parties) (*el
 	bad := func(format string, args ...any) error {
 		return &records.InputError{Reason: records.BadDraft, Detail: "this ballot cannot be defined: " + fmt.Sprintf(format, args...)}
 	}
+	if err := d.checkSize(); err != nil {
+		return nil, bad("%v", err)
+	}
+
 	sealed, err := d.Sealed.trustees(own, parties)
 	if err != nil {
 		return nil, bad("%v", err)
@@ -295,6 +299,23 @@ func (d *BallotDraft) Definition(own ledger.Origin, parties ledger.Parties) (*el
 			"divide the questions among several ballots, or take votes at desks only (voters: desk)", size, election.MaxCast)
 	}
 	return def, nil
+}
+
+// checkSize rejects lists that are too long for any definition, before they are expanded.
+func (d *BallotDraft) checkSize() error {
+	switch {
+	case len(d.Questions) > election.MaxQuestions:
+		return fmt.Errorf("there are %d questions; want 1 to %d", len(d.Questions), election.MaxQuestions)
+	case len(d.Desks) > election.MaxDesks:
+		return fmt.Errorf("there are %d desks, at most %d are allowed", len(d.Desks), election.MaxDesks)
+	}
+
+	for i := range d.Questions {
+		if n := len(d.Questions[i].Options); n > election.MaxOptions {
+			return fmt.Errorf("question %d: there are %d options; want 1 to %d", i+1, n, election.MaxOptions)
+		}
+	}
+	return nil
 }
 
 func isNone(o election.Option) bool { return o.Label == "None" }

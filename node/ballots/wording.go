@@ -97,6 +97,10 @@ func (d *BallotDraft) Wording(question int) string {
 // Normalised returns a copy of the draft whose questions are as a defined ballot reports them: with
 // their IDs, options and defaults. The error is an [*records.InputError].
 func (d *BallotDraft) Normalised(lang string) (*BallotDraft, error) {
+	if err := d.checkSize(); err != nil {
+		return nil, &records.InputError{Reason: records.BadDraft, Detail: "this ballot cannot be defined: " + err.Error()}
+	}
+
 	out := *d
 	out.Title, out.Questions = strings.TrimSpace(d.Title), slices.Clone(d.Questions)
 	for i, q := range out.Questions {

@@ -48,7 +48,7 @@ func rpcHandler(s *Server, service any, op *operations.Entry) func(http.Response
 			return errors.ErrUnsupported
 		}
 		in := op.NewInput()
-		if err := op.Decode(r.Body, in); err != nil {
+		if err := op.Decode(s.caller(r), r.Body, in); err != nil {
 			return &requestError{err}
 		}
 		out, end, err := s.stream(w, r)

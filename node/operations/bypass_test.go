@@ -133,6 +133,13 @@ func TestFrontEndsDoNotBypassTheTable(t *testing.T) {
 		}
 	}
 
+	// "election check" opens the vault too, but prints only IDs.
+	for entry, names := range s.entries {
+		if needed[entry] && entry != "electioncmd.newElectionCheckCmd" && slices.Contains(s.reach(names...), "(*pyvnode/cmd/pyvnode/cli.App).WithVault") {
+			t.Errorf("%s opens the vault, but runs no operation that could journal it", entry)
+		}
+	}
+
 	inTable := func(name string) bool { return strings.Contains(name, "pyvnode/node/operations.") }
 	work := map[string]bool{}
 	for name := range s.uses {

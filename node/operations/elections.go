@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"pyvnode/node/access/authority"
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/problem"
@@ -15,10 +16,10 @@ var (
 		Socket: "/v1/elections/list", Route: "GET /elections", Query: "earlier",
 		Summary: "Ballots, including those from before the parties changed.",
 	})
-	ActInBallot = unary(actInBallot, Spec{
-		Effect: Records, Socket: "/v1/elections/act", Route: "POST /elections", AnyUser: true,
+	ActInBallot = define(Spec{
+		Effect: Records, Socket: "/v1/elections/act", Route: "POST /elections", AnyUser: true, LargeNeeds: users.Officer,
 		Summary: "Write one record of an officer or a desk, if the count would not refuse it.",
-	})
+	}, actInBallot)
 	BallotStatus = unary(ballots.Elections.Status, Spec{
 		Socket: "/v1/elections/status", Route: "GET /elections/{ballot}",
 		Summary: "A ballot's progress. It is named by the beginning of its content ID, or its title.",
@@ -53,8 +54,13 @@ var (
 	Archive = stream(archive, Spec{Socket: "/v1/elections/archive"})
 )
 
-func actInBallot(e ballots.Elections, ctx context.Context, a ballots.Act, p problem.Progress) (*ballots.Acted, error) {
-	done, err := e.Act(ctx, a, p)
+// actInBallot checks the role itself, because that depends on the action.
+func actInBallot(ctx context.Context, c *call, e ballots.Elections, a ballots.Act) (*ballots.Acted, error) {
+	if err := authority.CheckAct(authority.Author{Roles: c.Roles}, a.Action); err != nil {
+		return nil, err
+	}
+
+	done, err := e.Act(ctx, a, c.Progress)
 	if err == nil {
 		done.Warnings = append(done.Warnings, ballotEffects(&a).Warnings(a)...)
 		if a.Register != nil {

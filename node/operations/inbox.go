@@ -13,6 +13,7 @@ import (
 var (
 	ListInbox   = define(exports("book inbox", users.Treasurer), listInbox)
 	AnswerInbox = define(changes("book import", users.Treasurer), answerInbox)
+	ListRules   = define(exports("book rules listed", users.Treasurer), listRules)
 	EditRules   = define(changes("book rules", users.Treasurer), editRules)
 )
 
@@ -25,6 +26,11 @@ func answerInbox(ctx context.Context, c *call, t *treasury.Treasury, in treasury
 	c.On = in.Book
 	c.Detail = "waiting lines"
 	return treasury.Decide(ctx, t, in, c.Progress)
+}
+
+func listRules(ctx context.Context, c *call, t *treasury.Treasury, q books.BookQuestion) (*treasury.Rules, error) {
+	c.On = q.Book
+	return t.Rules(ctx, q, c.Progress)
 }
 
 func editRules(ctx context.Context, c *call, t *treasury.Treasury, in treasury.RuleEdit) (*treasury.Rules, error) {
@@ -43,11 +49,7 @@ var (
 	_ = unlocked(ListInbox.inAPI("GET /books/{book}/waiting", "The statement lines that need an answer, grouped by suggestion."), listInbox)
 	_ = unlocked(AnswerInbox.inAPI("POST /books/{book}/waiting", "Answer groups of waiting lines, or add a rule for them."), answerInbox)
 	_ = unlocked(EditRules.inAPI("PUT /books/{book}/rules", "Replace the rules for statement lines, or try them."), editRules)
-	_ = unlocked(exports("book rules listed", users.Treasurer).inAPI("GET /books/{book}/rules", "The rules for statement lines."),
-		func(ctx context.Context, c *call, t *treasury.Treasury, q books.BookQuestion) (*treasury.Rules, error) {
-			c.On = q.Book
-			return t.Rules(ctx, q, c.Progress)
-		})
+	_ = unlocked(ListRules.inAPI("GET /books/{book}/rules", "The rules for statement lines."), listRules)
 )
 
 func unlocked[In, Out any](s Spec, do func(context.Context, *call, *treasury.Treasury, In) (Out, error)) Operation[VaultBooks, In, Out] {

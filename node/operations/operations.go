@@ -15,12 +15,16 @@ import (
 	"slices"
 
 	"pyvnode/ledger/jsonlimit"
+	"pyvnode/ledger/record"
 	"pyvnode/node/access/users"
 	"pyvnode/node/problem"
 )
 
 // defaultMaxBody is the default size limit of a request in bytes. A ballot draft is the largest.
 const defaultMaxBody = 2 << 20
+
+// smallBody is the size in bytes above which [Spec.LargeNeeds] applies. It is twice the largest record.
+const smallBody = 2 * record.MaxRecord
 
 // Effect says what an operation does, and so how it is journalled.
 type Effect int
@@ -55,6 +59,9 @@ type Spec struct {
 	AnyUser bool
 	// MaxBody is the size limit of the encoded input in bytes; 0 means 2 MiB.
 	MaxBody int64
+	// LargeNeeds is like Needs, for inputs above 120 KiB. It protects an operation whose role depends
+	// on its input, since decoding can take a hundred times the input's size.
+	LargeNeeds users.Roles
 
 	// Socket is the operation's path on the local socket, or empty if it is not served there.
 	Socket string
@@ -93,13 +100,19 @@ func On[T any]() []*Entry {
 // NewInput returns a pointer to a zero input.
 func (e *Entry) NewInput() any { return reflect.New(e.Input).Interface() }
 
-// Decode reads a JSON input within the operation's limits. It rejects unknown and repeated fields,
-// which would have no effect.
-func (e *Entry) Decode(body io.ReadCloser, in any) error {
+// Decode reads a caller's JSON input within the operation's limits. It rejects unknown and repeated
+// fields, which would have no effect.
+func (e *Entry) Decode(c Caller, body io.ReadCloser, in any) error {
 	raw, err := io.ReadAll(http.MaxBytesReader(nil, body, e.MaxBody))
 	if err != nil {
 		return err
 	}
+	if len(raw) > smallBody {
+		if err := c.require(e.LargeNeeds); err != nil {
+			return err
+		}
+	}
+
 	if err := jsonlimit.UnmarshalStrict(raw, in); err != nil {
 		return err
 	}

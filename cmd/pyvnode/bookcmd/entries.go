@@ -9,6 +9,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 )
 
@@ -38,6 +39,8 @@ because other users of the machine can see arguments.
 			return nil, err
 		}
 		q.Book = args[0]
-		return t.Search(ctx, q, p)
+		return operations.ReadBookNames(ctx, a.Caller(), t, q.Book, "entries", func() (*treasury.Entries, error) {
+			return t.Search(ctx, q, p)
+		})
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 )
 
@@ -32,7 +33,10 @@ approver's node fetches them from there. Save the invoices with "pyvnode book re
 			return withNames(cmd.Context(), a, s, &key, names, func(t *treasury.Treasury) error {
 				p := a.ShowProgress()
 				defer p.Stop()
-				all, err := t.Proposals(cmd.Context(), strings.Join(args, ""), p.Show)
+				book := strings.Join(args, "")
+				all, err := operations.ReadBookNames(cmd.Context(), a.Caller(), t, book, "proposals", func() ([]treasury.Proposal, error) {
+					return t.Proposals(cmd.Context(), book, p.Show)
+				})
 				p.Stop()
 				if err != nil {
 					return err

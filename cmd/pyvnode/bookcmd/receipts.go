@@ -28,7 +28,9 @@ To list the payments that have no receipt, use "pyvnode book entries --no-receip
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return withNames(cmd.Context(), a, cli.Source{}, &key, true, func(t *treasury.Treasury) error {
-				all, err := t.ReceiptsOf(cmd.Context(), books.BookQuestion{Book: args[0]}, args[1], nil)
+				all, err := operations.ReadBookNames(cmd.Context(), a.Caller(), t, args[0], "receipts", func() ([]treasury.Receipt, error) {
+					return t.ReceiptsOf(cmd.Context(), books.BookQuestion{Book: args[0]}, args[1], nil)
+				})
 				if err == nil && dir != "" {
 					err = saveReceipts(cmd.Context(), a, t, all, dir)
 				}

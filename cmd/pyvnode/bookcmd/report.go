@@ -9,6 +9,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 )
 
@@ -49,7 +50,9 @@ the period.
 		q.Book, q.Kind = args[0], args[1]
 		t.Books = treasury.WithBacklog(books.WithWarnings(t.Books), a.Config.Data())
 		if named(args) {
-			return t.Owed(ctx, q, p)
+			return operations.ReadBookNames(ctx, a.Caller(), t, q.Book, q.Kind, func() (*books.BookReport, error) {
+				return t.Owed(ctx, q, p)
+			})
 		}
 		return t.Books.Report(ctx, q, p)
 	})

@@ -49,7 +49,7 @@ Rules contain names, so they are stored in the vault.`,
 		}
 		var edit treasury.RuleEdit
 		if table == "" {
-			if out, err = t.Rules(ctx, q, p); err != nil || !dryRun {
+			if out, err = operations.ListRules.Run(ctx, a.Caller().Showing(p), t, q); err != nil || !dryRun {
 				return out, err
 			}
 			edit.Rules = out.All()

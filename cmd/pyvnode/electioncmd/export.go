@@ -13,6 +13,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
 )
@@ -120,7 +121,7 @@ func exportElection(a *cli.App, cmd *cobra.Command, s cli.Source, q ballots.Ball
 			}
 			return printExported(cmd.Context(), a, e, q, files)
 		}
-		out, err := registry.ExportToOriginal(cmd.Context(), e, *original, p.Show)
+		out, err := operations.ExportToOriginal.Run(cmd.Context(), a.Caller().Showing(p.Show), e, *original)
 		p.Stop()
 		if err != nil {
 			return err

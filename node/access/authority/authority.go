@@ -11,15 +11,19 @@
 //	kind     record                                                  author
 //	ballot   with Action shut or view, or key-deal, key-ready or
 //	         key-complaint of a trustee                              the node itself
-//	ballot   with another Action, or with questions                  officer
+//	ballot   with another Action, questions or ballot ID             officer
 //	vote     register, if it names a ballot                          officer
 //	vote     withdraw or unregister of a ballot, no card's signature officer; desk for its own voters
 //	vote     of a served ballot, no card's signature, no challenge   desk
 //	book     all, and kinds book-rejection and book-note             treasurer
 //	witness  all, and kind key-share if its subject is a content ID  the node itself
-//	access   in a private network: Action audience                   officer, treasurer or admin
+//	access   in a private network: Action audience                   officer; treasurer for a book
 //	access   in a private network: any other                         admin
+//	handover a well-formed step                                      admin
 //	other                                                            any user who can log in
+//
+// Records are read with the parsers of the counts; see [Claims]. A malformed record counts nowhere, and
+// gets no exemption for a signature that it claims to carry.
 //
 // A record names a ballot if it has a "ballot" field, whatever its value. The original server's
 // programs write no such field, and their ballots have neither Action nor questions, so their
@@ -38,6 +42,10 @@ import (
 	"strings"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/record"
 	"pyvnode/node/access/users"
 )
 
@@ -59,24 +67,21 @@ func Node() Author { return Author{Who: "the node", Node: true} }
 type Need struct {
 	Action   string      // the record's Action field
 	Roles    users.Roles // any one of these suffices; zero means no role is required
+	All      bool        // every one of Roles is required
 	NodeOnly bool        // only the node itself may write it
 }
 
 // None reports whether anyone may write the record.
 func (n Need) None() bool { return n.Roles == 0 && !n.NodeOnly }
 
-// Served reports whether the node is a desk for a ballot, identified by its definition's content ID
-// or, if that is empty, by the UUID that the original programs use. A nil Served serves no ballots.
-type Served func(ballot, buuid string) bool
-
-// The record kinds that can carry authority, besides [ledger.KindWitness].
-const (
-	kindBallot    = "ballot"
-	kindVote      = "vote"
-	kindBook      = "book"
-	kindRejection = "book-rejection"
-	kindNote      = "book-note"
-)
+// Context is what the ledger says about a record.
+type Context struct {
+	Private bool // the network is private
+	// AtDesk is set for a vote that counts would take as this node's word in its role as a desk.
+	AtDesk bool
+	// Subject is the record that a choice of audience is about, or nil if it is not stored.
+	Subject *record.Record
+}
 
 // KindKeyShare is the kind of the records in which a trustee's node reports that it has lost or
 // recovered its key share. Users may store other records under the same kind.
@@ -89,76 +94,110 @@ const KindAccess = "access"
 // ActionAudience is the action of an access record that sets the audience of one subject.
 const ActionAudience = "audience"
 
-// Needs returns the authorization required for a record with this kind and these claims.
-func Needs(kind string, c *Claims, served Served) Need {
-	switch kind {
-	case kindBallot:
-		return ballotNeeds(c)
-	case kindVote:
-		return voteNeeds(c, served)
-	case kindBook, kindRejection, kindNote:
-		return Need{Action: c.Action, Roles: users.Treasurer}
+// Needs returns the authorization that a record requires.
+func Needs(c *Claims, in Context) Need {
+	var need Need
+	switch c.Kind {
+	case election.KindBallot:
+		if c.Event.Action != "" || c.Event.Malformed != "" {
+			need = ballotNeeds(c.Event.Action)
+		}
+	case election.KindVote:
+		need.Roles = voteRoles(c, in)
+	case book.Kind, book.KindRejection, book.KindNote:
+		need.Roles = users.Treasurer
 	case KindAccess:
-		return accessNeeds(c)
+		need = accessNeeds(c, in)
+	case handover.Kind:
+		if c.Handover {
+			need.Roles = users.Admin
+		}
 	case KindKeyShare:
-		return Need{NodeOnly: c.NamesBallot}
+		need.NodeOnly = c.Subject != nil
 	case ledger.KindWitness:
+		need.NodeOnly = true
+	}
+
+	need.Action = c.Action
+	return need
+}
+
+// accessNeeds goes by the content of the subject, because anyone can copy that under another kind.
+func accessNeeds(c *Claims, in Context) Need {
+	switch {
+	case !in.Private:
+		return Need{}
+	case c.Action != ActionAudience:
+		return Need{Roles: users.Admin}
+	case in.Subject == nil:
+	case election.Decode(election.KindBallot, in.Subject).Definition != nil:
+		return Need{Roles: users.Officer}
+	case book.Decode(book.Kind, in.Subject).Action == book.ActionCreate:
+		return Need{Roles: users.Treasurer}
+	}
+	return Need{Roles: users.Officer | users.Treasurer, All: true} // it may turn out to be either
+}
+
+// ballotNeeds reserves the actions that a node takes automatically as a desk, cosigner or trustee.
+func ballotNeeds(a election.Action) Need {
+	switch a {
+	case election.ActionShut, election.ActionView, election.ActionKeyDeal, election.ActionKeyReady, election.ActionKeyComplaint:
 		return Need{NodeOnly: true}
 	}
-	return Need{}
+	return Need{Roles: users.Officer}
 }
 
-func accessNeeds(c *Claims) Need {
-	switch {
-	case !c.PrivateNetwork:
-		return Need{}
-	case c.Action == ActionAudience:
-		return Need{Action: c.Action, Roles: users.Officer | users.Treasurer | users.Admin}
-	}
-	return Need{Action: c.Action, Roles: users.Admin}
-}
-
-// nodeActions are the ballot actions that a node takes automatically as a desk, cosigner or
-// trustee.
-var nodeActions = map[string]bool{"shut": true, "view": true, "key-deal": true, "key-ready": true, "key-complaint": true}
-
-func ballotNeeds(c *Claims) Need {
-	need := Need{Action: c.Action}
-	switch {
-	case nodeActions[c.Action]:
-		need.NodeOnly = true
-	case c.HasAction || c.HasQuestions:
-		need.Roles = users.Officer
-	}
-	return need
-}
-
-// voteNeeds does not verify a claimed card signature. Such a record contains only the signed
-// statement, and every count rejects a forged one, so a false claim gains nothing.
-func voteNeeds(c *Claims, served Served) Need {
-	need := Need{Action: c.Action}
-	switch {
-	case c.Action == "register":
-		if c.NamesBallot {
-			need.Roles = users.Officer
+// voteRoles does not verify a card's signature. Such a record contains only the signed statement, and
+// every count rejects a forged one, so a false claim gains nothing.
+func voteRoles(c *Claims, in Context) users.Roles {
+	switch e := &c.Event; {
+	case c.Action == string(election.ActionRegister):
+		if c.HasBallot {
+			return users.Officer
 		}
-	case c.Signed, c.Action == "challenge": // the voter's own statement; a challenge changes no count
-	case served != nil && served(c.Ballot, c.BUUID):
-		need.Roles = users.Desk
-	case (c.NamesBallot || c.Registration != "") && c.Withdraws():
-		need.Roles = users.Officer
+	case e.Statement != nil, e.Action == election.ActionChallenge: // the voter's own word; a challenge changes no count
+	case in.AtDesk:
+		return users.Desk
+	case e.Action == election.ActionWithdraw && c.HasBallot:
+		return users.Officer
 	}
-	return need
+	return 0
 }
 
-// Check returns the authorization that a record requires, and a [*DeniedError] if the author lacks
-// it.
-func Check(by Author, kind string, c *Claims, served Served) (Need, error) {
-	need := Needs(kind, c, served)
-	if need.None() || by.Node || !need.NodeOnly && (by.Operator || by.Roles.Any(need.Roles)) {
-		return need, nil
+// CheckAct returns a [*DeniedError] if no record for an action in a ballot could be admitted from the
+// author. It lets a caller refuse a request before building the record, which is then checked as usual.
+func CheckAct(by Author, a election.Action) error {
+	kind := election.KindVote
+	need := Need{Action: string(a), Roles: users.Officer}
+	switch a {
+	case election.ActionChallenge:
+		return nil
+	case election.ActionCast, election.ActionUncast:
+		need.Roles = users.Desk
+	case election.ActionWithdraw:
+		need.Roles |= users.Desk
+	case election.ActionRegister:
+	default:
+		kind = election.KindBallot
 	}
-	return need, &DeniedError{Kind: kind, Action: clip(need.Action), Roles: need.Roles, NodeOnly: need.NodeOnly}
+	return need.Check(by, kind)
+}
+
+// Check returns a [*DeniedError] if the author of a record of a kind lacks the authorization.
+func (n Need) Check(by Author, kind string) error {
+	denied := func(roles users.Roles) error {
+		return &DeniedError{Kind: kind, Action: clip(n.Action), Roles: roles, NodeOnly: n.NodeOnly}
+	}
+
+	switch missing := n.Roles &^ by.Roles; {
+	case n.None(), by.Node, by.Operator && !n.NodeOnly:
+		return nil
+	case !by.Roles.Any(n.Roles):
+		return denied(n.Roles)
+	case n.All && missing != 0:
+		return denied(missing)
+	}
+	return nil
 }
 
 // Says describes a record's kind and action for the journal.

@@ -19,10 +19,20 @@ func fields(pairs ...string) *record.Dict {
 	return d
 }
 
-// claims reads what a payload says.
-func claims(kind string, payload *record.Dict) *Claims {
+// servedID is the ID of the one served ballot, whose buuid is "s".
+var servedID = record.ContentID{1}
+
+// check checks a record in a public network.
+func check(by Author, kind string, payload *record.Dict) error {
 	c := ReadClaims(kind, payload)
-	return &c
+	atDesk := c.Event.Ballot == servedID || !c.Event.NamesBallot && c.Event.BUUID == "s"
+	return Needs(&c, Context{AtDesk: atDesk}).Check(by, kind)
+}
+
+// signed returns a well-formed statement of a card in the served ballot.
+func signed(action string) *record.Dict {
+	return fields("Action", action, "ballot", servedID.String(), "reg", servedID.String(), "sig", strings.Repeat("0", 128)).
+		Set(record.Text("n"), record.NewInt(1))
 }
 
 const (
@@ -31,10 +41,10 @@ const (
 )
 
 // TestTable is the whole of who may write what: each record, by each role alone, by none, and by
-// the operator. The ballot "S" and the buuid "s" are served.
+// the operator.
 func TestTable(t *testing.T) {
 	t.Parallel()
-	served := func(ballot, buuid string) bool { return ballot == "S" || ballot == "" && buuid == "s" }
+	served := servedID.String()
 	withQuestions := fields("title", "x")
 	withQuestions.Set(record.Text("questions"), record.List{})
 	oddAction := (&record.Dict{}).Set(record.Text("Action"), record.NewInt(1))
@@ -72,7 +82,7 @@ func TestTable(t *testing.T) {
 		{"ballot", fields("Action", "key-complaint"), nodeOnly},
 		{"ballot", fields("Action", "count-sum"), "officer"},
 		{"ballot", fields("Action", "count-share"), "officer"},
-		{"ballot", bytesAction, nodeOnly},
+		{"ballot", bytesAction, "officer"},
 		{"ballot", fields("Action", "view", "questions", ""), nodeOnly},
 		{"witness", nil, nodeOnly},
 		{"witness", fields("x", "y"), nodeOnly},
@@ -86,22 +96,29 @@ func TestTable(t *testing.T) {
 		{"vote", fields("Action", "register", "ballot", ""), "officer"},
 		{"vote", oddBallot, "officer"},
 		{"vote", fields("Action", "register", "ballot", "b", "sig", "x"), "officer"}, // a signature of a card registers nobody
-		{"vote", fields("Action", "register", "ballot", "S"), "officer"},
+		{"vote", fields("Action", "register", "ballot", served), "officer"},
 		{"vote", fields("Action", "withdraw", "ballot", "b"), "officer"},
 		{"vote", fields("Action", "withdraw", "ballot", "b", "sig", ""), "officer"},
-		{"vote", fields("Action", "withdraw", "ballot", "b", "sig", "x"), all},
+		{"vote", fields("Action", "withdraw", "ballot", "b", "sig", "x"), "officer"},
 		{"vote", fields("Action", "unregister", "ballot", "b"), "officer"},
-		{"vote", fields("Action", "withdraw", "ballot", "S"), "desk"},
-		{"vote", fields("Action", "withdraw", "ballot", "S", "sig", "x"), all},
+		{"vote", fields("Action", "withdraw", "ballot", served), "desk"},
+		{"vote", signed("withdraw"), all},
 		{"vote", fields("Action", "cast", "ballot", "b"), all},
-		{"vote", fields("Action", "cast", "ballot", "S"), "desk"},
-		{"vote", fields("Action", "cast", "ballot", "S", "sig", "x"), all},
-		{"vote", fields("Action", "uncast", "ballot", "S"), "desk"},
-		{"vote", fields("Action", "challenge", "ballot", "S", "code", "x"), all},
+		{"vote", fields("Action", "cast", "ballot", served), "desk"},
+		{"vote", fields("Action", "cast", "ballot", served, "sig", "x"), "desk"},
+		{"vote", signed("cast"), all},
+		{"vote", fields("vprim", "A", "buuid", "s", "ballot", "x"), "desk"},
+		{"vote", fields("Action", "uncast", "ballot", served), "desk"},
+		{"vote", fields("Action", "challenge", "ballot", served, "code", "x"), all},
 		{"vote", fields("vprim", "A", "buuid", "s"), "desk"},
 		{"vote", fields("Action", "unregister", "buuid", "s"), "desk"},
 		{"vote", fields("Action", "register", "buuid", "s"), all},
 
+		{"handover", fields("Action", "approve", "proposal", served, "sig", served+served), "admin"},
+		{"handover", fields("keys", "boathouse"), all},
+
+		{"book-note", nil, "treasurer"},
+		{"book-rejection", nil, "treasurer"},
 		{"book", nil, "treasurer"},
 		{"book", fields("Action", "create"), "treasurer"},
 		{"book", fields("Action", "approve"), "treasurer"},
@@ -124,7 +141,7 @@ func TestTable(t *testing.T) {
 					may = may || by.Who == want
 				}
 			}
-			_, err := Check(by, c.kind, claims(c.kind, c.payload), served)
+			err := check(by, c.kind, c.payload)
 			var denied *DeniedError
 			if may != (err == nil) || err != nil && !errors.As(err, &denied) {
 				t.Errorf("%s by %s: %v, want may %v", name, by.Who, err, may)
@@ -133,27 +150,18 @@ func TestTable(t *testing.T) {
 	}
 }
 
-// TestNothingServed: without desks a vote without a signature is everybody's, as it was before
-// there were any.
-func TestNothingServed(t *testing.T) {
-	t.Parallel()
-	if _, err := Check(Author{}, "vote", claims("vote", fields("Action", "cast", "ballot", "S")), nil); err != nil {
-		t.Error(err)
-	}
-}
-
 // TestDeniedError: the words name what is missing, and hold little of what a stranger wrote.
 func TestDeniedError(t *testing.T) {
 	t.Parallel()
-	_, err := Check(Author{}, "ballot", claims("ballot", fields("Action", strings.Repeat("ä", 5000)+"\x1b[2J")), nil)
+	err := check(Author{}, "ballot", fields("Action", strings.Repeat("ä", 5000)+"\x1b[2J"))
 	if err == nil || len(err.Error()) > 300 || !strings.Contains(err.Error(), "officer") || strings.Contains(err.Error(), "\x1b") {
 		t.Errorf("error %q", err)
 	}
-	_, err = Check(Author{}, "vote", claims("vote", fields("Action", "withdraw", "ballot", "b")), nil)
+	err = check(Author{}, "vote", fields("Action", "withdraw", "ballot", "b"))
 	if err == nil || !strings.HasSuffix(err.Error(), "needs the role officer") {
 		t.Errorf("error %v", err)
 	}
-	_, err = Check(Operator(), "ballot", claims("ballot", fields("Action", "view")), nil)
+	err = check(Operator(), "ballot", fields("Action", "view"))
 	if err == nil || !strings.Contains(err.Error(), "written by the node itself only") {
 		t.Errorf("error %v", err)
 	}
@@ -163,10 +171,16 @@ func TestAccessIsReservedOnlyInPrivateNetworks(t *testing.T) {
 	t.Parallel()
 	for _, action := range []string{"observer", "link", ActionAudience, ""} {
 		c := ReadClaims(KindAccess, fields("Action", action))
-		for _, c.PrivateNetwork = range []bool{false, true} {
-			for roles, want := range map[users.Roles]bool{0: false, users.Desk: false, users.Treasurer: action == ActionAudience, users.Admin: true} {
-				if _, err := Check(Author{Roles: roles}, KindAccess, &c, nil); (err == nil) != (want || !c.PrivateNetwork) {
-					t.Errorf("%q by %v, private=%v: %v", action, roles.Names(), c.PrivateNetwork, err)
+		for _, private := range []bool{false, true} {
+			// The subject is unknown, so it may be a ballot or a book.
+			for roles, want := range map[users.Roles]bool{
+				0:                               false,
+				users.Treasurer:                 false,
+				users.Officer | users.Treasurer: action == ActionAudience,
+				users.Admin:                     action != ActionAudience,
+			} {
+				if err := Needs(&c, Context{Private: private}).Check(Author{Roles: roles}, KindAccess); (err == nil) != (want || !private) {
+					t.Errorf("%q by %v, private=%v: %v", action, roles.Names(), private, err)
 				}
 			}
 		}

@@ -4,42 +4,32 @@ import (
 	"strings"
 	"unicode"
 
-	"pyvnode/ledger"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/record"
 )
 
-// Claims holds the record fields that admission to a node's own log depends on. They are parsed
-// once for all rules, and byte strings are treated as text. Counting later determines whether the
-// claims are true and the record is well formed.
+// Claims is what admission to a node's own log needs to know about a record. It is read with the parser
+// that gives the record its effect, so a record cannot mean one thing here and another in a count.
 type Claims struct {
-	Action       string
-	HasAction    bool // with any value
-	HasQuestions bool
-	NamesBallot  bool   // has a "ballot" field, with any value; or is a report on a key share
-	Ballot       string // the content ID of a ballot's definition
-	BUUID        string // the ballot's UUID, as the original programs name it
-	Registration string // the content ID of the voter's registration
-	Signed       bool   // claims to carry a statement signed by a card
-	Personal     string // the field of a vote that identifies the voter, or ""
+	Kind   string
+	Action string // the record's Action field, if that is text
 
-	// PrivateNetwork is not read from the record. The caller sets it from the genesis document.
-	PrivateNetwork bool
+	Event     election.Event    // for a ballot or a vote
+	HasBallot bool              // a vote has a "ballot" field, even one that counts ignore
+	Personal  string            // the field of a vote that identifies the voter, or ""
+	Subject   *record.ContentID // of a choice of audience, or a report on a key share
+	Handover  bool              // it is a well-formed step of a handover
 }
-
-// Withdraws reports whether a vote's action ends a registration.
-func (c *Claims) Withdraws() bool { return c.Action == "withdraw" || c.Action == "unregister" }
 
 // Payload fields that admission depends on.
 const (
-	fieldAction    = record.Text("Action")
-	fieldQuestions = record.Text("questions")
-	fieldBallot    = record.Text("ballot")
-	fieldBUUID     = record.Text("buuid")
-	fieldReg       = record.Text("reg")
-	fieldSignature = record.Text("sig")
-	fieldVoterID   = record.Text("nuuid")
+	fieldAction  = record.Text("Action")
+	fieldBallot  = record.Text("ballot")
+	fieldBUUID   = record.Text("buuid")
+	fieldVoterID = record.Text("nuuid")
 
-	// FieldSubject is the ballot's ID in a report of kind [KindKeyShare].
+	// FieldSubject is the content ID that a record of kind [KindKeyShare] or [KindAccess] is about.
 	FieldSubject = "subject"
 
 	// The original programs put a voter's personal data in these fields.
@@ -49,27 +39,36 @@ const (
 
 // ReadClaims extracts the claims from a payload, which may be nil. Most kinds have no claims.
 func ReadClaims(kind string, payload *record.Dict) Claims {
+	c := Claims{Kind: kind, Action: text(payload, fieldAction)}
 	switch kind {
-	case kindBallot, kindVote, kindBook, kindRejection, KindAccess, ledger.KindWitness:
-	case KindKeyShare:
-		_, err := record.ParseContentID(text(payload, FieldSubject))
-		return Claims{NamesBallot: err == nil}
-	default:
-		return Claims{}
-	}
-	c := Claims{Action: text(payload, fieldAction), HasAction: has(payload, fieldAction), HasQuestions: has(payload, fieldQuestions),
-		NamesBallot: has(payload, fieldBallot), Ballot: text(payload, fieldBallot), BUUID: text(payload, fieldBUUID)}
-	if kind == kindVote {
-		c.Registration = text(payload, fieldReg)
-		c.Signed = text(payload, fieldSignature) != ""
-		switch {
-		case hasBirthDate(payload):
-			c.Personal = FieldBorn
-		case hasName(payload):
-			c.Personal = FieldName
+	case election.KindBallot:
+		c.Event = election.DecodePayload(kind, record.ContentID{}, payload) // no role depends on the ID
+	case election.KindVote:
+		c.readVote(payload)
+	case KindAccess, KindKeyShare:
+		if id, err := record.ParseContentID(text(payload, FieldSubject)); err == nil {
+			c.Subject = &id
 		}
+	case handover.Kind:
+		_, err := handover.Decode(payload)
+		c.Handover = err == nil
 	}
 	return c
+}
+
+func (c *Claims) readVote(payload *record.Dict) {
+	c.Event = election.DecodePayload(c.Kind, record.ContentID{}, payload)
+	c.HasBallot = has(payload, fieldBallot)
+	if c.Event.Malformed != "" { // the parser may have stopped early, but the ballot's privacy rule still applies
+		c.Event.BUUID = text(payload, fieldBUUID)
+	}
+
+	switch {
+	case hasBirthDate(payload):
+		c.Personal = FieldBorn
+	case hasName(payload):
+		c.Personal = FieldName
+	}
 }
 
 func has(payload *record.Dict, key record.Text) bool {
@@ -77,15 +76,11 @@ func has(payload *record.Dict, key record.Text) bool {
 	return found
 }
 
-// text returns the value of a text or bytes field, and "" for any other type.
+// text returns the value of a text field, and "" for any other type.
 func text(payload *record.Dict, key record.Text) string {
-	switch v, _ := payload.Get(key); v := v.(type) {
-	case record.Text:
-		return string(v)
-	case record.Bytes:
-		return string(v)
-	}
-	return ""
+	v, _ := payload.Get(key)
+	t, _ := v.(record.Text)
+	return string(t)
 }
 
 // hasBirthDate reports whether a vote contains a birth date. All zeros, which the original programs

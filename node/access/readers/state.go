@@ -115,7 +115,7 @@ func (s *State) applyLedger(ctx context.Context, held *store.Store) error {
 // apply applies one record. A frozen key's records can take access away, but grant none.
 func (s *State) apply(h *ledger.Header, r *record.Record, frozen bool) {
 	mayGrant := !frozen && s.genesis.Names(h.Origin)
-	switch records.TextField(r, fieldAction) {
+	switch claims := authority.ReadClaims(h.Kind, r.Payload()); claims.Action {
 	case actionObserver:
 		s.applyObserver(h, r, mayGrant)
 	case actionLink:
@@ -124,8 +124,8 @@ func (s *State) apply(h *ledger.Header, r *record.Record, frozen bool) {
 			s.Links[h.Origin], s.Salts[h.Origin] = key, records.TextField(r, fieldSalt)
 		}
 	case authority.ActionAudience:
-		if subject, err := record.ParseContentID(records.TextField(r, fieldSubject)); err == nil {
-			s.published[ownedSubject{h.Origin, subject}] = !frozen && Audience(records.TextField(r, fieldAudience)) == Everyone
+		if claims.Subject != nil {
+			s.published[ownedSubject{h.Origin, *claims.Subject}] = !frozen && Audience(records.TextField(r, fieldAudience)) == Everyone
 		}
 	}
 }

@@ -28,6 +28,7 @@ import (
 	"pyvnode/node/books"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
 )
 
 const (
@@ -57,6 +58,8 @@ type Record struct {
 // List returns the records of the node's own log that missed the end of an earlier network, oldest
 // first, and that were neither resubmitted nor dismissed.
 func List(ctx context.Context, r *records.Reader, b books.Reader) (all []Record, err error) {
+	own, _ := r.Own()
+	desk := intake.NewDesk(r.Store(), own)
 	for _, e := range slices.Backward(slices.Collect(records.History(ctx, r))) {
 		if dismissed(e.Data) {
 			continue
@@ -65,7 +68,7 @@ func List(ctx context.Context, r *records.Reader, b books.Reader) (all []Record,
 			if done, _, err := r.WrittenUnder(ctx, entry.Header.Kind, &entry.Header.RecordUUID); done != nil || err != nil {
 				return true, err
 			}
-			if one := describe(ctx, e, entry, b); one != nil {
+			if one := describe(ctx, e, entry, b, r.Genesis(), desk); one != nil {
 				all = append(all, *one)
 			}
 			return len(all) < Max, nil
@@ -121,16 +124,21 @@ func isBacked(ctx context.Context, e *records.Earlier, entry *ledger.Entry) (boo
 	return err == nil && standings[0] != nil && standings[0].State.AtLeast(records.Backed), err
 }
 
-// describe returns the listing of an entry, or nil if no person wrote it.
-func describe(ctx context.Context, e *records.Earlier, entry *ledger.Entry, b books.Reader) *Record {
+// describe returns the listing of an entry, or nil if no person wrote it. current and desk belong
+// to the current network.
+func describe(ctx context.Context, e *records.Earlier, entry *ledger.Entry, b books.Reader, current *ledger.Genesis, desk *intake.Desk) *Record {
 	h := &entry.Header
 	parsed, err := record.Parse(entry.Record)
 	if err != nil {
 		return nil
 	}
+
+	// A record that any user could write then must not gain authority by being resubmitted now.
 	claims := authority.ReadClaims(h.Kind, parsed.Payload())
-	claims.PrivateNetwork = e.Genesis().Private
-	need := authority.Needs(h.Kind, &claims, nil)
+	need := authority.Needs(&claims, authority.Context{
+		Private: e.Genesis().Private || current.Private,
+		AtDesk:  h.Kind == election.KindVote && desk.Serves("", claims.Event.BUUID),
+	})
 	if need.NodeOnly || h.Kind == handover.Kind {
 		return nil
 	}
@@ -145,7 +153,7 @@ func describe(ctx context.Context, e *records.Earlier, entry *ledger.Entry, b bo
 		if one.act, one.Says, err = books.Repost(ctx, b, event.Book, t); err != nil {
 			one.Why = problem.MessageOf(err)
 		}
-	case !need.None() || h.Kind == election.KindVote && claims.NamesBallot:
+	case !need.None() || claims.HasBallot:
 		one.Why = "it belongs to the earlier network, so it has to be entered again"
 	default:
 		one.packed = entry.Record

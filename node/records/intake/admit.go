@@ -17,6 +17,10 @@ type pendingRecord struct {
 	out   records.Outcome
 	draft *ledger.Draft // nil if it was refused
 	need  authority.Need
+
+	// For [Writer.enqueue]:
+	changesDesk bool
+	recheck     *authority.Claims // set for a user's vote whose role depends on the desk
 }
 
 // admit is the admission check for every record that enters the node's own log, whatever its
@@ -31,7 +35,6 @@ func (w *Writer) admit(ctx context.Context, checker *ledger.Checker, one *pendin
 	}
 	out.Header, out.ContentID = d.Facts.Header, d.Facts.ContentID
 	claims := authority.ReadClaims(d.Kind, d.Payload)
-	claims.PrivateNetwork = w.Genesis().Private
 	if one.need, out.Err = w.check(ctx, in, d, &claims); out.Err != nil {
 		return
 	}
@@ -41,9 +44,14 @@ func (w *Writer) admit(ctx context.Context, checker *ledger.Checker, one *pendin
 		}
 	}
 	if d.Hops, d.MustCite = in.Hops, in.MustCite; d.MustCite == nil {
-		d.MustCite = w.desk.cites(ctx, d.Kind, &claims)
+		d.MustCite = w.desk.cites(ctx, &claims)
 	}
+
 	one.draft = d
+	one.changesDesk = changesDesk(&claims)
+	if dependsOnDesk(&claims) && !w.hasEveryRole() {
+		one.recheck = new(claims)
+	}
 }
 
 // read parses an input into a draft.
@@ -82,11 +90,7 @@ func (w *Writer) check(ctx context.Context, in *records.Input, d *ledger.Draft, 
 	if err := records.CheckKept(in.KeptAs, d.Facts.Header); err != nil {
 		return need, err
 	}
-	served := w.Serves
-	if w.desk.editsRoll(ctx, claims) {
-		served = nil // the count takes it as the registrar's word, not the desk's
-	}
-	if need, err = authority.Check(w.by, d.Kind, claims, served); err != nil {
+	if need, err = w.authorize(ctx, claims); err != nil {
 		return need, err
 	}
 	if w.privacy == NoPersonalVotesServed {
@@ -116,6 +120,8 @@ func (w *pendingRecord) setOutcome(a store.Appended) {
 	case errors.As(a.Err, &conflict):
 		out.Fate, out.Held = records.Conflict, conflict.Ref
 		out.Ended = conflict.Ended
+	case errors.As(a.Err, new(*authority.DeniedError)):
+		out.Fate = records.Refused
 	default:
 		out.Fate = records.Failed
 	}

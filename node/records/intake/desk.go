@@ -1,13 +1,15 @@
 package intake
 
 import (
-	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/access/authority"
@@ -21,87 +23,112 @@ type Desk struct {
 	s   *store.Store
 	own ledger.Origin
 
+	// order is locked while a serve or open record is stored, and read-locked from the last check of a
+	// user's vote until it is queued. See [Writer.enqueue].
+	order sync.RWMutex
+
 	mu      sync.Mutex
 	done    uint64 // ballot records processed, in arrival order
-	ballots map[string]bool
-	uuids   map[string]string    // maps the UUID of a served ballot to its content ID
-	opened  map[string]store.Ref // by ballot, the newest opening in its registrar's log
+	ballots map[record.ContentID]bool
+	uuids   map[string]record.ContentID    // served ballots by UUID
+	opened  map[record.ContentID]store.Ref // by ballot, the newest opening in its registrar's log
+	tallies *livetally.Elections           // nil until it is shared or needed
 }
 
 // NewDesk returns the desk for a node.
 func NewDesk(s *store.Store, own ledger.Origin) *Desk {
-	return &Desk{s: s, own: own, ballots: map[string]bool{}, uuids: map[string]string{}, opened: map[string]store.Ref{}}
+	return &Desk{
+		s:       s,
+		own:     own,
+		ballots: map[record.ContentID]bool{},
+		uuids:   map[string]record.ContentID{},
+		opened:  map[record.ContentID]store.Ref{},
+	}
 }
 
-// Serves implements [authority.Served]. It fails closed: if the ledger cannot be read, it returns
-// true, so that a role is required even where none may be needed. A nil Desk serves nothing.
+// ShareTallies gives d the count of a running node, so that it need not keep its own.
+func ShareTallies(d *Desk, tallies *livetally.Elections) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.tallies = tallies
+}
+
+// Serves reports whether the node serves the ballot of a vote with these values in its fields ballot
+// and buuid. It fails closed: if the ledger cannot be read, it returns true. A nil Desk serves nothing.
 func (d *Desk) Serves(ballot, buuid string) bool {
+	payload := new(record.Dict).Set(record.Text("ballot"), record.Text(ballot)).Set(record.Text("buuid"), record.Text(buuid))
+	vote := election.DecodePayload(election.KindVote, record.ContentID{}, payload)
+	_, served, err := d.ballotOf(context.Background(), &vote)
+	return served || err != nil
+}
+
+// ballotOf returns the ballot in which a count would consider a vote, and whether the node serves it.
+// The original's programs refer to a ballot by UUID, which can be resolved only for served ballots.
+func (d *Desk) ballotOf(ctx context.Context, vote *election.Event) (ballot record.ContentID, served bool, err error) {
 	if d == nil {
-		return false
+		return ballot, false, nil
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if err := d.readBallots(context.Background()); err != nil {
-		return true
+	if err := d.readBallots(ctx); err != nil {
+		return ballot, false, fmt.Errorf("read the ballots that this node serves: %w", err)
 	}
-	if ballot != "" {
-		return d.ballots[ballot]
+
+	if vote.NamesBallot {
+		return vote.Ballot, d.ballots[vote.Ballot], nil
 	}
-	return d.uuids[buuid] != ""
+	ballot, served = d.uuids[vote.BUUID]
+	return ballot, served, nil
 }
 
 // cites returns the citation that a vote's entry needs, whoever submits it: the opening of its
 // ballot, without which the vote does not count. It returns nil for other records and if there is
 // nothing to cite.
-func (d *Desk) cites(ctx context.Context, kind string, vote *authority.Claims) map[ledger.Origin]uint64 {
-	if d == nil || kind != election.KindVote {
+func (d *Desk) cites(ctx context.Context, vote *authority.Claims) map[ledger.Origin]uint64 {
+	if d == nil || vote.Kind != election.KindVote {
 		return nil
 	}
+	ballot, _, err := d.ballotOf(ctx, &vote.Event)
+	if err != nil {
+		return nil
+	}
+
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if err := d.readBallots(ctx); err != nil {
-		return nil
-	}
-	at, ok := d.opened[d.ballotOf(vote)]
+	at, ok := d.opened[ballot]
 	if !ok || at.Origin == d.own || d.s.Disputed(at) {
 		return nil
 	}
 	return map[ledger.Origin]uint64{at.Origin: at.Seq}
 }
 
-// editsRoll reports whether a vote is a withdrawal by this node as the ballot's registrar: one before
-// the opening, or of a voter who is not its desk's. It returns true if the ledger cannot be read.
-func (d *Desk) editsRoll(ctx context.Context, vote *authority.Claims) bool {
-	if d == nil || vote.Registration == "" || vote.Signed || !vote.Withdraws() {
-		return false
+// editsRoll reports whether a count would take a vote as a withdrawal by this node as the ballot's
+// registrar, and not as the voter's desk. That depends on which open and serve records are valid, so
+// it asks the count.
+func (d *Desk) editsRoll(ctx context.Context, vote *election.Event) (bool, error) {
+	if vote.Action != election.ActionWithdraw || vote.Vote == nil || !vote.Vote.HasReg {
+		return false, nil
 	}
-	id, err := record.ParseContentID(vote.Registration)
-	if err != nil {
-		return false // every count rejects it
+	definition, err := d.event(ctx, election.KindBallot, vote.Ballot)
+	if err != nil || definition.Definition == nil || definition.Definition.Registrar != d.own {
+		return false, err
 	}
-	refs, err := d.s.ByContent(ctx, election.KindVote, id)
-	if err != nil {
-		return true
-	}
-	i := slices.IndexFunc(refs, func(at store.Ref) bool { return at.Origin == d.own })
-	if i < 0 {
-		return false
+	voter, err := d.event(ctx, election.KindVote, vote.Vote.Reg)
+	if err != nil || voter.Registration == nil || voter.Registration.Desk != d.own {
+		return true, err
 	}
 
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	registration, err := d.read(ctx, refs[i])
-	if err != nil || d.readBallots(ctx) != nil {
-		return true
-	}
-	_, opened := d.opened[d.ballotOf(vote)]
-	return !opened || records.TextField(registration, "desk") != d.own.String()
+	asDesk, err := livetally.RegistrarIsDesk(ctx, d.count(), vote.Ballot)
+	return !asDesk, err
 }
 
-// ballotOf returns the content ID of a vote's ballot. The original's programs refer to a ballot by
-// UUID, which can be resolved only for ballots that this node serves.
-func (d *Desk) ballotOf(vote *authority.Claims) string {
-	return cmp.Or(vote.Ballot, d.uuids[vote.BUUID])
+func (d *Desk) count() *livetally.Elections {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.tallies == nil {
+		d.tallies = livetally.New(d.s, livecount.New(d.s, d.own), d.own)
+	}
+	return d.tallies
 }
 
 // readBallots processes the ballot records that arrived since the last call.
@@ -126,45 +153,50 @@ func (d *Desk) readBallots(ctx context.Context) error {
 	return nil
 }
 
-// learn processes an open record, or a serve record in the node's own log.
+// learn processes an open record, or a serve record in the node's own log. It does not judge whether
+// they are valid, so at worst a role or citation is required in vain.
 func (d *Desk) learn(ctx context.Context, ref store.Ref) error {
-	r, err := d.read(ctx, ref)
+	entry, err := d.s.Get(ctx, ref)
 	if err != nil {
 		return err
 	}
-	action, ballot := records.TextField(r, "Action"), records.TextField(r, "ballot")
-	serves := action == "serve" && ref.Origin == d.own
+	e, err := new(election.Decoder).Decode(election.KindBallot, entry.Record, false)
+	serves := e.Action == election.ActionServe && ref.Origin == d.own
+	if err != nil || !e.NamesBallot || !serves && e.Action != election.ActionOpen {
+		return err
+	}
 	if serves {
-		d.ballots[ballot] = true
+		d.ballots[e.Ballot] = true
 	}
-	id, err := record.ParseContentID(ballot)
-	if err != nil || !serves && action != "open" {
-		return nil
-	}
-	defined, err := d.s.ByContent(ctx, election.KindBallot, id)
+
+	defined, err := store.Copies(ctx, d.s, election.KindBallot, e.Ballot)
 	if err != nil || len(defined) == 0 {
 		return err
 	}
-	if action == "open" {
-		if slices.ContainsFunc(defined, func(at store.Ref) bool { return at.Origin == ref.Origin }) {
-			d.opened[ballot] = ref
+	if !serves {
+		if slices.ContainsFunc(defined, func(at *store.Stored) bool { return at.Header.Origin == ref.Origin }) {
+			d.opened[e.Ballot] = ref
 		}
 		return nil
 	}
-	if r, err = d.read(ctx, defined[0]); err != nil {
+
+	// Other nodes may count a definition whose rules are too new for this one, so take only its UUID.
+	definition, _, err := records.ContentOf(defined[0])
+	if err != nil {
 		return err
 	}
-	if uuid := records.TextField(r, "uuid"); uuid != "" && d.uuids[uuid] == "" {
-		d.uuids[uuid] = ballot
+	uuid := records.TextField(definition, "uuid")
+	if _, taken := d.uuids[uuid]; uuid != "" && !taken {
+		d.uuids[uuid] = e.Ballot
 	}
 	return nil
 }
 
-func (d *Desk) read(ctx context.Context, ref store.Ref) (*record.Record, error) {
-	e, err := d.s.Get(ctx, ref)
-	if err != nil {
-		return nil, err
+// event decodes the record with a kind and content ID. It returns the zero event if there is none.
+func (d *Desk) event(ctx context.Context, kind string, id record.ContentID) (election.Event, error) {
+	copies, err := store.Copies(ctx, d.s, kind, id)
+	if err != nil || len(copies) == 0 {
+		return election.Event{}, err
 	}
-	r, _, err := records.ContentOf(e)
-	return r, err
+	return new(election.Decoder).Decode(kind, copies[0].Record, false)
 }

@@ -1,15 +1,19 @@
 package intake_test
 
 import (
+	"context"
 	"maps"
 	"strings"
 	"testing"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
+	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/access/authority"
 	"pyvnode/node/access/users"
+	"pyvnode/node/ballots"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
@@ -34,7 +38,7 @@ func TestDesk(t *testing.T) {
 	nodetest.Must(t, err)
 	_, err = put(w, "ballot", "Action", "serve", "ballot", ballot)
 	nodetest.Must(t, err)
-	for _, named := range [][]string{{"ballot", ballot}, {"buuid", "u-1"}} {
+	for _, named := range [][]string{{"ballot", ballot}, {"buuid", "u-1"}, {"buuid", "u-1", "ballot", "x"}} {
 		_, err = put(w.By(user), "vote", append([]string{"Action", "cast"}, named...)...)
 		if err == nil || !strings.Contains(err.Error(), "needs the role desk") {
 			t.Errorf("%v by a user without role: %v", named, err)
@@ -50,34 +54,64 @@ func TestDesk(t *testing.T) {
 
 func TestDeskStaffWithdrawOnlyTheirOwnVotersInAnOpenBallot(t *testing.T) {
 	t.Parallel()
-	n := nodetest.NewNode(t)
-	w := n.Writer.Serving(intake.NewDesk(n.S, n.Own))
-	put := func(kind string, pairs ...string) string {
-		out, err := w.WriteOne(t.Context(), records.Input{Kind: kind, Text: ledgertest.Fresh(t, ledgertest.Texts(pairs...))})
-		nodetest.Must(t, err)
-		return out.ContentID.String()
-	}
-	ballot := put("ballot", "Action", "define", "uuid", "u-1")
-	put("ballot", "Action", "serve", "ballot", ballot)
-	atDesk := put("vote", "Action", "register", "ballot", ballot, "desk", n.Own.String())
-	byCard := put("vote", "Action", "register", "ballot", ballot)
+	n := newOffice(t, ledgertest.Genesis(t, ledgertest.Doc("alice")))
+	ballot := nodetest.Act(t, n.elections, ballots.Act{Action: election.ActionDefine, Draft: nodetest.Roof()}).Ballot.ID
+	nodetest.Act(t, n.elections, ballots.Act{Action: election.ActionServe, Ballot: "Roof"})
 
+	register := func(r ballots.Registering) string {
+		r.Commit = nodetest.Commitment
+		return nodetest.Act(t, n.elections, ballots.Act{Action: election.ActionRegister, Ballot: "Roof", Register: &r}).Reg
+	}
 	wantRole := func(reg string, want users.Roles) {
 		t.Helper()
 		for _, role := range []users.Roles{users.Desk, users.Officer} {
-			for field, value := range map[string]string{"ballot": ballot, "buuid": "u-1"} {
-				text := ledgertest.Fresh(t, ledgertest.Texts("Action", "withdraw", field, value, "reg", reg))
-				_, err := w.By(authority.Author{Roles: role}).WriteOne(t.Context(), records.Input{Kind: "vote", Text: text})
-				if (err == nil) != (role == want) {
-					t.Errorf("a withdrawal with %s by the role %v: %v; want it to need %v", field, role, err, want)
-				}
+			text := ledgertest.Fresh(t, ledgertest.Texts("Action", "withdraw", "ballot", ballot.String(), "reg", reg))
+			_, err := n.writer.By(authority.Author{Roles: role}).WriteOne(t.Context(), records.Input{Kind: "vote", Text: text})
+			if (err == nil) != (role == want) {
+				t.Errorf("a withdrawal by the role %v: %v; want it to need %v", role, err, want)
 			}
 		}
 	}
-	wantRole(atDesk, users.Officer)
-	put("ballot", "Action", "open", "ballot", ballot)
+	wantRole(register(ballots.Registering{VoterID: "early", Desk: "this"}), users.Officer)
+
+	// An opening that misstates the roll opens nothing.
+	invalid, err := (&election.Open{Registered: 9, Weight: 9}).Payload(ballot)
+	nodetest.Must(t, err)
+	_, err = n.writer.WriteOne(t.Context(), records.Input{Kind: "ballot", Text: ledgertest.Fresh(t, invalid)})
+	nodetest.Must(t, err)
+	wantRole(register(ballots.Registering{VoterID: "still early", Desk: "this"}), users.Officer)
+
+	atDesk := register(ballots.Registering{VoterID: "desk", Desk: "this"})
+	byCard := register(ballots.Registering{VoterID: "card", NewCard: true})
+	nodetest.Act(t, n.elections, ballots.Act{Action: election.ActionOpen, Ballot: "Roof"})
 	wantRole(atDesk, users.Desk)
 	wantRole(byCard, users.Officer)
+}
+
+func TestVoteIsCheckedAgainIfItsBallotIsServedMeanwhile(t *testing.T) {
+	t.Parallel()
+	n := nodetest.NewNode(t)
+	w := n.Serving(intake.NewDesk(n.S, n.Own))
+	input := func(kind, action string, ballot record.ContentID) records.Input {
+		return records.Input{Kind: kind, Text: ledgertest.Fresh(t, ledgertest.Texts("Action", action, "ballot", ballot.String()))}
+	}
+
+	vote := input("vote", "cast", record.ContentID{1})
+	vote.Admitted = func(ctx context.Context) error {
+		_, err := w.WriteOne(ctx, input("ballot", "serve", record.ContentID{1}))
+		return err
+	}
+	if out, err := w.By(authority.Author{}).WriteOne(t.Context(), vote); out.Fate != records.Refused {
+		t.Errorf("a vote that a serve record overtook is %s: %v", out.Fate, err)
+	}
+
+	both := func(yield func(records.Input, error) bool) {
+		_ = yield(input("ballot", "serve", record.ContentID{2}), nil) && yield(input("vote", "cast", record.ContentID{2}), nil)
+	}
+	sum, err := w.By(authority.Author{Roles: users.Officer}).Write(t.Context(), both, false, func(records.Outcome) error { return nil })
+	if err != nil || sum != (records.Summary{Stored: 1, Refused: 1}) {
+		t.Errorf("an officer's serve record and vote in one stream: %+v, %v", sum, err)
+	}
 }
 
 // TestVotesCiteTheOpening: a vote that somebody brings, with the ballot's ID or, at its desk, with

@@ -13,6 +13,7 @@
 // # Files
 //
 //	writer.go, admit.go          writing one record; the admission checks
+//	authorize.go                 the role that a record needs, given the ledger
 //	stream.go                    the pipeline for writing many records
 //	put.go                       a record or bare payload submitted through the API
 //	desk.go, personal.go         rules for votes in the ballots that this node serves

@@ -83,26 +83,10 @@ func (d *Desk) checkPersonal(ctx context.Context, vote *authority.Claims) error 
 // forbidsPersonal reports whether this node serves the vote's ballot and that ballot forbids
 // publishing birth dates and names.
 func (d *Desk) forbidsPersonal(ctx context.Context, vote *authority.Claims) (bool, error) {
-	if d == nil {
-		return false, nil
-	}
-	d.mu.Lock()
-	err := d.readBallots(ctx)
-	ballot := d.ballotOf(vote)
-	serves := d.ballots[ballot]
-	d.mu.Unlock()
-	id, bad := record.ParseContentID(ballot)
-	if err != nil || bad != nil || !serves {
+	ballot, served, err := d.ballotOf(ctx, &vote.Event)
+	if err != nil || !served {
 		return false, err
 	}
-	defined, err := d.s.ByContent(ctx, election.KindBallot, id)
-	if err != nil || len(defined) == 0 {
-		return false, err
-	}
-	r, err := d.read(ctx, defined[0])
-	if err != nil {
-		return false, err
-	}
-	e := election.Decode(election.KindBallot, r)
-	return e.Definition == nil || !e.Definition.Personal, nil
+	e, err := d.event(ctx, election.KindBallot, ballot)
+	return e.Definition == nil || !e.Definition.Personal, err
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger/record"
+	"pyvnode/node/access/authority"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 )
@@ -61,6 +62,12 @@ func (w *Writer) mint(ctx context.Context, req *PutRequest) records.Input {
 	if !ok {
 		return records.Input{Err: &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "the payload is not a JSON object", Hint: `such as {"name": "Ana"}`}}
 	}
+
+	claims := authority.ReadClaims(req.Kind, payload)
+	if _, err := w.authorize(ctx, &claims); err != nil { // before the costly proof of work
+		return records.Input{Err: err}
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, mintTimeout)
 	defer cancel()
 	in := records.Make(ctx, w.genesis, records.ToMake{Kind: req.Kind, Payload: payload, Header: req.Header})

@@ -198,20 +198,37 @@ func (w *Writer) submitRuns(ctx context.Context, failFast bool, inOrder <-chan *
 		if last {
 			r.cutAfterRefused()
 		}
-		if len(r.drafts) > 0 {
-			var err error
-			if r.wait, err = w.submit(ctx, r.drafts...); err != nil {
-				if ctx.Err() != nil {
-					return
+		for _, part := range r.split() {
+			if len(part.drafts) > 0 {
+				var err error
+				if part.wait, err = w.enqueue(ctx, part.records, part.drafts...); err != nil {
+					if ctx.Err() != nil {
+						return
+					}
+					part.setOutcomes(slices.Repeat([]store.Appended{{Err: err}}, len(part.drafts)))
 				}
-				r.setOutcomes(slices.Repeat([]store.Appended{{Err: err}}, len(r.drafts)))
 			}
+			submitted <- part
 		}
-		submitted <- r
 		if last {
 			return
 		}
 	}
+}
+
+// split divides a run after each serve or open record, which can change the role that later votes need.
+func (r *run) split() (parts []*run) {
+	var start, firstDraft, drafts int
+	for i := range r.records {
+		if r.records[i].draft != nil {
+			drafts++
+		}
+		if r.records[i].changesDesk || i == len(r.records)-1 {
+			parts = append(parts, &run{records: r.records[start : i+1], drafts: r.drafts[firstDraft:drafts]})
+			start, firstDraft = i+1, drafts
+		}
+	}
+	return parts
 }
 
 // cutAfterRefused drops everything after the first record that was refused.

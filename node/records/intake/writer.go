@@ -103,18 +103,19 @@ func (w *Writer) Serves(ballot, buuid string) bool { return w.desk.Serves(ballot
 
 // WriteOne appends one record to the node's own log.
 func (w *Writer) WriteOne(ctx context.Context, in records.Input) (records.Outcome, error) {
-	one := pendingRecord{in: in}
-	w.admit(ctx, &ledger.Checker{Genesis: w.genesis}, &one)
+	all := []pendingRecord{{in: in}}
+	one := &all[0]
+	w.admit(ctx, &ledger.Checker{Genesis: w.genesis}, one)
 	if one.draft == nil {
 		return one.out, one.out.Err
 	}
-	wait, err := w.submit(ctx, one.draft)
+	wait, err := w.enqueue(ctx, all, one.draft)
 	if err != nil {
-		one.out.Fate, one.out.Err = records.Failed, err
+		one.setOutcome(store.Appended{Err: err})
 	} else {
 		one.setOutcome(wait(context.WithoutCancel(ctx))[0]) // a submitted record is stored even if ctx is cancelled
 	}
-	if noting := w.noteInJournal(ctx, &one); noting != nil {
+	if noting := w.noteInJournal(ctx, one); noting != nil {
 		return one.out, errors.Join(one.out.Err, noting)
 	}
 	return one.out, one.out.Err
@@ -144,6 +145,6 @@ func (w *Writer) Submit(ctx context.Context, drafts ...*ledger.Draft) (records.W
 func (w *Writer) Cite(ctx context.Context, d *ledger.Draft) {
 	if d.MustCite == nil {
 		claims := authority.ReadClaims(d.Kind, d.Payload)
-		d.MustCite = w.desk.cites(ctx, d.Kind, &claims)
+		d.MustCite = w.desk.cites(ctx, &claims)
 	}
 }

@@ -118,6 +118,10 @@ func (h *Handlers) sendJournal(x *web.Exchange) error {
 	if err := table.Flush(); err != nil {
 		return err
 	}
+	if err := operations.DownloadJournal.Begin(x.Context(), h.Caller(x), "", ""); err != nil {
+		return err
+	}
+
 	return x.SendFile("journal.csv", "text/csv; charset=utf-8", out.Bytes())
 }
 

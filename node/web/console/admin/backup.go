@@ -158,6 +158,10 @@ func (h *Handlers) sendBackup(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
+	if err := operations.DownloadBackup.Begin(x.Context(), h.Caller(x), "", ""); err != nil {
+		return err
+	}
+
 	x.SetFileHeaders("backup "+site.FileName(m.Name)+" "+m.Time.Format(time.DateOnly)+".tar", "application/x-tar")
 	if err := backup.Pack(x.Context(), dir, x.LongAnswer()); err != nil {
 		h.Log.Warn("a backup was not saved completely", x.LogAttr(), "error", err)

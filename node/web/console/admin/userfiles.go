@@ -48,6 +48,10 @@ func (h *Handlers) sendUserFile(x *web.Exchange) error {
 		return explainUserFile(err)
 	}
 	defer func() { _ = f.Close() }()
+	if err := operations.DownloadUserFile.Begin(x.Context(), h.Caller(x), x.URL.Query().Get("user"), name); err != nil {
+		return err
+	}
+
 	x.SetFileHeaders(path.Base(name), "application/octet-stream")
 	x.Answer.Header().Set("Content-Length", strconv.FormatInt(size, 10))
 	_, _ = io.CopyN(x.LongAnswer(), f, size) // the client may be gone

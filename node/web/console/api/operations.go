@@ -19,6 +19,7 @@ import (
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/mail"
 	"pyvnode/node/operations"
+	"pyvnode/node/problem"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/site"
 )
@@ -60,7 +61,7 @@ func routesOf[T any](h *Handlers, service func(*web.Exchange) T) (routes []opera
 		}
 		r.Handle = func(x *web.Exchange) error {
 			in := op.NewInput()
-			if err := readInput(x, op, in); err != nil {
+			if err := readInput(x, h.Caller(x), op, in); err != nil {
 				return err
 			}
 			x.AllowMoreTime()
@@ -83,9 +84,13 @@ func takesBody(method string, input reflect.Type) bool {
 }
 
 // readInput fills the struct that in points to from the request's body, path and query.
-func readInput(x *web.Exchange, op *operations.Entry, in any) error {
+func readInput(x *web.Exchange, c operations.Caller, op *operations.Entry, in any) error {
 	if takesBody(x.Method, op.Input) {
-		if err := op.Decode(x.Body, in); err != nil {
+		err := op.Decode(c, x.Body, in)
+		if refused, ok := errors.AsType[*problem.RefusedError](err); ok && refused.Class == problem.ClassDenied {
+			return err
+		}
+		if err != nil {
 			return web.BadBody(err)
 		}
 	}

@@ -142,8 +142,21 @@ func (h *Handlers) readReport(x *web.Exchange, d *reportData) error {
 		return err
 	}
 	d.Locked = d.Own && h.Treasuries.NamesLocked()
-	return h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
+	return h.withReportNames(x, of.Book, func(t *treasury.Treasury) error {
 		return t.AddNames(x.Context(), books.EntriesQuestion{BookQuestion: of}, d.Sheet, nil)
+	})
+}
+
+// withReportNames is like WithNames, but journals a report that is downloaded or printed.
+func (h *Handlers) withReportNames(x *web.Exchange, book string, do func(*treasury.Treasury) error) error {
+	return h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
+		if x.URL.Query().Get("as") == "" {
+			return do(t)
+		}
+		_, err := operations.ReadBookNames(x.Context(), h.Caller(x), t, book, x.PathValue("report"), func() (operations.None, error) {
+			return operations.None{}, do(t)
+		})
+		return err
 	})
 }
 
@@ -162,7 +175,7 @@ func (h *Handlers) readAnnualReport(x *web.Exchange, d *reportData) error {
 
 // owed lists the open items, with names if the vault is unlocked.
 func (h *Handlers) owed(x *web.Exchange, of books.ReportQuestion) (out *books.BookReport, err error) {
-	err = h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
+	err = h.withReportNames(x, of.Book, func(t *treasury.Treasury) error {
 		out, err = t.Owed(x.Context(), of, nil)
 		return err
 	})
