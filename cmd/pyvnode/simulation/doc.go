@@ -12,6 +12,7 @@
 //	model_test.go        the model, and reading the same facts from a node
 //	world_test.go        the servers and the initial state
 //	process_test.go      running the program
+//	careless_test.go     late and misplaced backups, badly timed restores, and forks
 //	the other files      the events, by subject
 //
 // This package is internal to pyvnode, and can change with every release.

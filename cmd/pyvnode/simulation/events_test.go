@@ -3,6 +3,7 @@
 package simulation
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -79,6 +80,15 @@ var events = []event{
 	{"damage", 2, upgraded, (*world).damage, [][]string{{"vault", "vault/sealed", "ledger"}, {"rollback", "remove"}}},
 	{"damage-backup", 2, intact | upgraded | plugged, (*world).damageBackup, [][]string{index, harms}},
 	{"damage-relay", 1, upgraded, (*world).damageRelay, [][]string{harms}},
+
+	{"unschedule", 3, intact | upgraded, (*world).unschedule, nil},
+	{"blind-backup", 2, running | upgraded, (*world).blindBackup, nil},
+	{"backup-during", 2, everyone | upgraded | plugged, (*world).backUpDuring, [][]string{slices.Sorted(maps.Keys(overlapping))}},
+	{"note", 2, running, func(w *world, args []string) { w.note(pick(w.online(), args[0])) }, [][]string{index[:3]}},
+	{"restore-partner", 2, intact | upgraded, (*world).restorePartner, [][]string{index[:2]}},
+	{"restore-behind", 2, everyone | upgraded | plugged, (*world).restoreBehind, [][]string{index[:3]}},
+	{"revive-card", 1, everyone | upgraded | plugged, (*world).reviveCard, nil},
+	{"fork", 1, everyone | upgraded | plugged, (*world).fork, nil},
 
 	{"add-party", 2, everyone, (*world).addParty, nil},
 	{"remove-party", 1, everyone, (*world).removeParty, nil},

@@ -17,10 +17,14 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
+	"pyvnode/ledger"
+	"pyvnode/ledger/store"
 	"pyvnode/node"
+	"pyvnode/node/health"
 )
 
 // invariants must hold after every event. Nodes work in the background, so a check is repeated until
@@ -38,8 +42,10 @@ var invariants = []struct {
 	{"only an admitted observer reads", func(w *world) bool { return w.observer != nil && w.officeRuns() }, (*world).checkObserver},
 	{"the public address answers", (*world).officeRuns, (*world).checkAddress},
 	{"every file has a row in the table of stores, and its mode", (*world).officeIntact, (*world).checkFiles},
-	{"no backup goes to a missing disk", func(w *world) bool { return w.unplugged }, (*world).checkMountPoint},
-	{"the backup restores all that it was given", func(w *world) bool { return !w.unplugged }, (*world).checkBackup},
+	{"no scheduled backup goes to a missing disk", func(w *world) bool { return w.unplugged && !w.strayBackup }, (*world).checkMountPoint},
+	{"the backup restores all that it was given", func(*world) bool { return true }, (*world).checkBackup},
+	{"if doctor accepts the backup, it restores this node", (*world).officeIntact, (*world).checkDoctor},
+	{"a confirmed record never disappears", func(w *world) bool { return len(w.confirmed) > 0 }, (*world).checkConfirmed},
 	{"another backup loses nothing", func(w *world) bool { return !w.unplugged && !w.officeRuns() }, (*world).checkNextBackup},
 }
 
@@ -137,13 +143,39 @@ func (w *world) checkMountPoint() {
 }
 
 func (w *world) checkBackup() {
+	dir := filepath.Join(w.disk(), "pyvnode")
 	listing := ""
-	for _, file := range filesIn(w.backupDir()) {
+	for _, file := range filesIn(dir) {
 		listing += fmt.Sprintln(file, must(os.Stat(file)).ModTime())
 	}
 	if listing == "" || listing != w.verified {
-		w.testRestore(w.backupDir())
+		w.saved = w.testRestore(dir)
 		w.verified = listing
+	}
+}
+
+// checkDoctor compares doctor's verdict with the backup that would survive the loss of the office's disk.
+func (w *world) checkDoctor() {
+	out, err := w.office.try("doctor")
+	require(err == nil || hasReason(err, "warnings") || hasReason(err, "not-running"), "%w", err)
+	if health.BackupWarning(decodeLines[health.Warning](out)) != nil {
+		return
+	}
+
+	require(!w.strayBackup, "the last backup went to the empty mount point")
+	w.checkBackup() // a scheduled backup may have just ended
+	now := w.office.identify()
+	require(w.saved.identity == now, "it restores %+v, but the office is %+v", w.saved.identity, now)
+	last := must(health.LastBackup(w.office.data))
+	require(last != nil && !w.saved.time.Before(last.Time), "it is from %v, but the office relies on %+v", w.saved.time, last)
+}
+
+func (w *world) checkConfirmed() {
+	for _, m := range w.online() {
+		notes := string(m.run("list", "--kind", "note"))
+		for _, id := range w.confirmed {
+			require(strings.Contains(notes, id.String()), "%s lacks the note %v", m.party, id)
+		}
 	}
 }
 
@@ -160,9 +192,28 @@ func (w *world) checkNextBackup() {
 	w.testRestore(disk)
 }
 
-func (w *world) testRestore(backup string) {
+// identity is the key and the network with which a node writes.
+type identity struct{ key, network string }
+
+// identify reads a data directory's identity. The key is empty if there is none.
+func (m *machine) identify() identity {
+	id := identity{network: must(store.ReadGenesisFile(m.data)).Network().String()}
+	if key, err := node.ReadIdentity(m.data); err == nil {
+		id.key = ledger.OriginOf(key).String()
+	}
+	return id
+}
+
+// restoredNode describes the result of a restore.
+type restoredNode struct {
+	identity
+	time time.Time // of the backup
+}
+
+func (w *world) testRestore(backup string) restoredNode {
 	m := w.freshDisk()
 	defer os.RemoveAll(m.data)
-	m.run("restore", backup, "--identity", "backup.key")
-	w.checkRestored(m.observe())
+	out := m.run("restore", backup, "--identity", "backup.key")
+	w.checkRestored(m.observe()) // this opens the vault with the current key
+	return restoredNode{m.identify(), decode[struct{ Time time.Time }](out).Time}
 }

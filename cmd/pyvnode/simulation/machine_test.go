@@ -15,6 +15,7 @@ import (
 type status struct {
 	ID, Network, Digest, Signing string
 	Frozen                       int
+	Confirmable                  bool
 	Warnings                     []struct{ Reason, Message string }
 	Vouched                      struct {
 		Events struct{ Entries, Confirmed int }
@@ -32,7 +33,11 @@ func (s status) warns(reason string) bool {
 }
 
 func (m *machine) startNode() {
-	m.spawn("run", "--legacy-listen", "off", "--web-listen", "off", "--witness-after", "1", "--mail-ca", m.w.smtp.CAFile)
+	args := []string{"run", "--legacy-listen", "off", "--web-listen", "off", "--witness-after", "1", "--mail-ca", m.w.smtp.CAFile}
+	if m.w.unscheduled {
+		args = append(args, "--backup-every", "0")
+	}
+	m.spawn(args...)
 }
 
 // start starts those of the nodes that are stopped, and waits until they can write.
@@ -54,7 +59,8 @@ func (w *world) start(nodes ...*machine) {
 	w.settle()
 }
 
-// settle waits until the running nodes can write and have the same ledger, without a fork.
+// settle waits until the running nodes can write and have the same ledger. No honest party may
+// have forked its log.
 func (w *world) settle() {
 	online := w.online()
 	if w.office.process == nil {
@@ -65,7 +71,7 @@ func (w *world) settle() {
 		for _, m := range online {
 			s := m.status()
 			digest = cmp.Or(digest, s.Digest)
-			require(s.Frozen == 0, "%s knows of a forked log", m.party)
+			require(s.Frozen == w.frozen, "%s knows of %d forked logs, want %d", m.party, s.Frozen, w.frozen)
 			require(s.Signing == "ready", "%s is %s: %v", m.party, s.Signing, s.Warnings)
 			require(s.Digest == digest, "%s has another ledger: %v", m.party, s.Warnings)
 			if len(online) == len(w.parties()) {
@@ -129,6 +135,7 @@ var timestamp = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z`)
 // node's record of its backups.
 func (w *world) nextDay([]string) {
 	w.office.stop()
+	w.unscheduled = false
 	record := w.office.path("last-backup.json")
 	if raw, err := os.ReadFile(record); err == nil {
 		aged := timestamp.ReplaceAllStringFunc(string(raw), func(text string) string {
@@ -141,7 +148,7 @@ func (w *world) nextDay([]string) {
 	w.eventually("the scheduled backup runs, or fails loudly without its disk", func() {
 		s := w.office.status()
 		if w.unplugged {
-			require(s.warns("backup-failed"), "no warning: %+v", s)
+			require(s.warns("backup-failed") || w.strayBackup && s.warns("backup-same-disk"), "no warning: %+v", s)
 		} else {
 			require(s.Backups.Error == "" && time.Since(s.Backups.Last.Time) < 24*time.Hour, "%+v", s.Backups)
 		}

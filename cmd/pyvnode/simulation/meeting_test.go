@@ -82,7 +82,7 @@ func (w *world) unsignedMinutes() []string {
 }
 
 func (w *world) checkRecount() {
-	out := string(w.office.run("audit", "--recount"))
+	out := string(w.office.audit("--recount"))
 	require(!strings.Contains(out, "interrupted"), "a finished item is called interrupted: %s", out)
 	for _, title := range w.facts.ids(kindMeeting) {
 		require(strings.Contains(out, w.facts[fact{kindMeeting, title}]), "%s has another result: %s", title, out)

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/google/uuid"
+
 	"pyvnode/node/settings"
 )
 
@@ -82,6 +84,7 @@ type model struct {
 	claimed      bool                // a tax claim was recorded
 	erased       map[string]bool     // gifts whose donors were erased
 	cards        map[string][]string // by ballot
+	confirmed    []uuid.UUID         // the notes that were confirmed
 	meetings     []string            // their titles, even if a restore lost them
 	mailing      *cardMailing        // of the open ballot; usually nil
 }
@@ -186,9 +189,11 @@ func (m *machine) observeBook(got facts) {
 	}
 }
 
+type caveat struct{ Kind string }
+
 type tally struct {
 	Status   string
-	Caveats  []struct{ Kind string }
+	Caveats  []caveat
 	Document struct {
 		Questions []struct {
 			All struct {

@@ -58,15 +58,22 @@ func (w *world) switchTo(next []*machine, flags ...string) {
 	w.office = next[0]
 	w.partners = next[1:]
 	w.replicated = nil
+	w.frozen = 0
+	w.network = w.office.status().Network
 	w.eventually("the book is carried forward", func() {
 		w.office.run("book", "donate", book, "1.00", "--to", "Bank", "--dry-run")
 	})
 	for _, m := range next {
-		w.eventually("every party has the earlier ledgers", func() { m.run("audit") })
+		w.eventually("every party has the earlier ledgers", func() { m.audit() })
 	}
 	w.settle()
 	if w.facts[observerFact] == admitted && w.office.status().ID != old.ID {
 		w.set(observerFact, lapsed)
+	}
+	for _, m := range w.partners { // a partner backs up only when it joins, or loses a peer
+		if !slices.Contains(former, m) || len(next) <= len(former) {
+			check(m.backUpTo(m.ownBackup()))
+		}
 	}
 	for _, m := range former {
 		if !slices.Contains(next, m) {

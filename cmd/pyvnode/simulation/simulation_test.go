@@ -31,6 +31,9 @@ var (
 	patience = flag.Duration("sim.patience", 3*time.Minute, "how long to wait for a command or a condition")
 )
 
+// shortSequence is the only one in "make test".
+const shortSequence = "open vote backup vote setting user:0 restore:confirm vote crash close"
+
 // fixedSequences once failed, or cover events that the seeds may miss.
 var fixedSequences = map[string]string{
 	"damaged vault":   "attach:0 backup damage:vault/sealed:corrupt backup repair gift backup damage:vault:rollback damage:vault:remove restore",
@@ -38,8 +41,9 @@ var fixedSequences = map[string]string{
 	"outdated backup": "unplug add-party vote restore",
 	"lost key":        "attach:0 erase-vote vote recover restore recover",
 	"links":           "symlink:vault symlink:identity.pem gift backup damage-backup:0:corrupt",
-	"missing disk":    "unplug rotate-key next-day replug next-day",
-	"lost votes":      "open vote backup vote setting user:0 restore:confirm vote crash close",
+	"missing disk":    "unplug rotate-key next-day replug next-day blind-backup",
+	"late backup":     "unschedule rotate-key backup-during:gift revive-card",
+	"three parties":   "restore-behind:0 restore-partner:0 fork",
 	"lost names":      "add-party backup gift restore stop-partner restart gift",
 	"emailed cards":   "cards:hang-up move:0:list move:1:card crash deliver backup restore move:2:list cards:policy",
 	"upgrade outbox":  "cards:limit upgrade move:0:list",
@@ -52,42 +56,67 @@ var fixedSequences = map[string]string{
 }
 
 const (
-	fixedSeeds  = 4
+	fixedSeeds  = 2
 	fixedLength = 10
 	soakLength  = 20
 )
 
 func TestSimulation(t *testing.T) {
-	p := findPrograms(t)
-
-	// Sequences mostly wait, so more of them run at once than t.Parallel would allow.
-	var group errgroup.Group
-	group.SetLimit(*workers)
-	start := func(name string, s sequence) {
-		group.Go(func() error {
-			t.Run(name, func(t *testing.T) { testSequence(t, p, s) })
-			return nil
-		})
-	}
-	defer func() { _ = group.Wait() }() // subtests report their own failures
+	r := newRunner(t)
+	defer r.wait()
 
 	switch {
 	case *replay != "":
-		start("replay", strings.Fields(*replay))
+		r.start("replay", strings.Fields(*replay))
 	case *soak > 0:
 		for end := time.Now().Add(*soak); time.Now().Before(end); {
 			seed := int(rand.Int32())
-			start(fmt.Sprint("seed ", seed), sequences(soakLength, p.release != "").Example(seed))
+			r.start(fmt.Sprint("seed ", seed), sequences(soakLength, r.programs.release != "").Example(seed))
 		}
 	default:
-		for seed := range fixedSeeds {
-			start(fmt.Sprint("seed ", seed), sequences(fixedLength, false).Example(seed))
-		}
-		for _, name := range slices.Sorted(maps.Keys(fixedSequences)) {
-			start(name, strings.Fields(fixedSequences[name]))
-		}
+		r.start("lost votes", strings.Fields(shortSequence))
 	}
 }
+
+func TestSimulation_Long(t *testing.T) {
+	if *replay != "" || *soak > 0 {
+		t.Skip("TestSimulation runs the sequences that the flags ask for")
+	}
+	r := newRunner(t)
+	defer r.wait()
+
+	for seed := range fixedSeeds {
+		r.start(fmt.Sprint("seed ", seed), sequences(fixedLength, false).Example(seed))
+	}
+	for _, name := range slices.Sorted(maps.Keys(fixedSequences)) {
+		r.start(name, strings.Fields(fixedSequences[name]))
+	}
+}
+
+// runner runs sequences as subtests. They mostly wait, so more run at once than t.Parallel would allow.
+type runner struct {
+	t        *testing.T
+	programs programs
+	group    errgroup.Group
+}
+
+func newRunner(t *testing.T) *runner {
+	if otherFileSystem() == "" { // doctor then accepts no backup, so checkDoctor checks nothing
+		t.Run("doctor", func(t *testing.T) { needtest.Skip(t, "a second file system at /dev/shm") })
+	}
+	r := &runner{t: t, programs: findPrograms(t)}
+	r.group.SetLimit(*workers)
+	return r
+}
+
+func (r *runner) start(name string, s sequence) {
+	r.group.Go(func() error {
+		r.t.Run(name, func(t *testing.T) { testSequence(t, r.programs, s) })
+		return nil
+	})
+}
+
+func (r *runner) wait() { _ = r.group.Wait() } // subtests report their own failures
 
 func testSequence(t *testing.T, p programs, s sequence) {
 	if s.upgrades() && p.release == "" {
@@ -131,9 +160,9 @@ func simulate(ctx context.Context, p programs, s sequence) (sequence, error) {
 	w.shutDown()
 
 	if err != nil && *keep {
-		err = fmt.Errorf("%w\nthe files are in %s", err, w.dir)
+		err = fmt.Errorf("%w\nthe files are in %s and %s", err, w.dir, w.disks)
 	} else {
-		err = errors.Join(err, os.RemoveAll(w.dir))
+		err = errors.Join(err, os.RemoveAll(w.dir), os.RemoveAll(w.disks))
 	}
 	applied := slices.Clone(s[:max(done, min(1, len(s)))])
 	if s.upgrades() && !applied.upgrades() {

@@ -13,7 +13,20 @@ import (
 	"strings"
 
 	"pyvnode/node"
+	"pyvnode/node/backup"
 )
+
+// otherFileSystem returns a directory on another file system than the temporary one, or "".
+func otherFileSystem() string {
+	const shared = "/dev/shm"
+	if _, err := os.Stat(shared); err != nil || backup.DiskOf(shared) == backup.DiskOf(os.TempDir()) {
+		return ""
+	}
+	return shared
+}
+
+// disk returns the office's backup disk. A symbolic link at the mount point stands for mounting it.
+func (w *world) disk() string { return filepath.Join(w.disks, w.office.party) }
 
 func (w *world) mountPoint() string { return w.path(w.office.party + "-disk") }
 
@@ -22,7 +35,7 @@ func (w *world) backupDir() string { return filepath.Join(w.mountPoint(), "pyvno
 // unplug leaves an empty mount point.
 func (w *world) unplug([]string) {
 	if !w.unplugged {
-		check(os.Rename(w.mountPoint(), w.path("drawer")))
+		check(os.Remove(w.mountPoint()))
 		check(os.Mkdir(w.mountPoint(), 0o700))
 		w.unplugged = true
 	}
@@ -30,8 +43,9 @@ func (w *world) unplug([]string) {
 
 func (w *world) replug() {
 	if w.unplugged {
-		check(os.Remove(w.mountPoint()))
-		check(os.Rename(w.path("drawer"), w.mountPoint()))
+		check(os.Rename(w.mountPoint(), w.path(fmt.Sprint("hidden", w.next()))))
+		check(os.Symlink(w.disk(), w.mountPoint()))
+		w.strayBackup = false
 		w.unplugged = false
 	}
 }
@@ -62,7 +76,8 @@ func (w *world) backUp(flags []string) {
 	}
 }
 
-// catchUpBackup makes the backup that the manual asks for after a change of parties.
+// catchUpBackup makes a backup at the last moment, if the old one cannot restore a working node. Until
+// then, checkDoctor requires a warning.
 func (w *world) catchUpBackup() {
 	if w.backupDue {
 		w.replug()
@@ -110,13 +125,13 @@ func (w *world) restore(args []string) {
 		w.office.run("confirm-only-copy")
 		w.office.stop() // the answer must outlast a restart
 	}
-	if !alone && len(w.online()) == 0 {
+	if !alone && len(w.online()) == 0 && w.office.identify().network == w.network {
 		w.office.startNode()
 		_, err := w.office.try("confirm-only-copy")
 		require(hasReason(err, "not-ready"), "a restored node does not wait for its peers: %v", err)
 	}
 	replicated := w.replicated
-	w.start(w.parties()...)
+	w.startRestored(w.office)
 
 	var got facts
 	w.eventually("the restored node catches up, and reports its losses", func() {

@@ -37,6 +37,9 @@ type world struct {
 	office   *machine // keeps the book, holds the ballots, and suffers the accidents
 	firstKey string   // its peer ID at the start
 	partners []*machine
+	network  string   // the ID after the last change of parties
+	cheats   []string // peer IDs of the parties that forked their logs on purpose
+	frozen   int      // the number of those logs in the current network
 	relay    *machine
 	observer *machine   // only a key; nil until the network becomes private
 	machines []*machine // all that ever existed
@@ -47,12 +50,16 @@ type world struct {
 	relayCode  string
 	publicPort int
 
-	backupKey *age.X25519Identity
-	unplugged bool
-	backupDue bool     // the backup has a retired key, or a network that no partner can update
-	verified  string   // listing of the backup that was last restored as a test
-	damaged   []string // paths in the office's data directory
-	snapshot  string   // an older copy of that directory, for rollbacks
+	backupKey   *age.X25519Identity
+	disks       string // holds the backup disks; see otherFileSystem
+	unplugged   bool
+	unscheduled bool         // automatic backups are off
+	strayBackup bool         // a backup went to the empty mount point
+	backupDue   bool         // the backup has a retired key, or a network that no partner can update
+	verified    string       // listing of the backup that was last restored as a test
+	saved       restoredNode // the result of that test
+	damaged     []string     // paths in the office's data directory
+	snapshot    string       // an older copy of that directory, for rollbacks
 }
 
 // next returns a number that has not been used in this world.
@@ -82,6 +89,7 @@ func (w *world) online() []*machine {
 // setUp creates a sole party with a donor, an amended statement, a sent mailing and a backup.
 func (w *world) setUp() {
 	w.dir = must(os.MkdirTemp("", "sim")) // t.TempDir is too long for a socket's path
+	w.disks = must(os.MkdirTemp(otherFileSystem(), "sim"))
 	w.log = must(os.Create(w.path("commands.log")))
 	w.backupKey = must(age.GenerateX25519Identity())
 	w.write("backup.key", w.backupKey.String()+"\n")
@@ -109,7 +117,8 @@ func (w *world) setUp() {
 // equipOffice gives a stopped office a backup disk, the public address and a mailbox, and starts it.
 func (w *world) equipOffice() {
 	w.snapshot = w.copyOf(w.office.data)
-	check(os.Mkdir(w.mountPoint(), 0o700))
+	check(os.Mkdir(w.disk(), 0o700))
+	check(os.Symlink(w.disk(), w.mountPoint()))
 	w.choose(settings.Relays, w.relayCode)
 	w.choose(settings.BackupDir, w.backupDir())
 	w.choose(settings.BackupRecipients, w.backupKey.Recipient().String())
