@@ -11,6 +11,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
@@ -65,6 +66,9 @@ func StoppedWarnings(ctx context.Context, c *settings.Config, o Options) []healt
 		health.RestoreWarnings(o.Data),
 		health.SuspendedWarnings(o.Data),
 	)
+	if free, _, err := durable.Disk(filepath.Join(o.Data, store.LedgerDir)); err == nil {
+		all = append(all, health.SpaceWarnings(&store.Space{Free: free, Least: o.MinFree})...)
+	}
 
 	ofLedger, err := ledgerWarnings(ctx, c, o)
 	all = append(all, ofLedger...)

@@ -40,7 +40,7 @@ start() {
 }
 stop() { for party; do kill "$(<"$party.pid")"; wait "$(<"$party.pid")"; done; }
 step() {
-    export PYVNODE_DATA=$1
+    export PYVNODE_DATA=$1 DATA=$1
     retry eval "$2"
     if [[ $2 = *propose* ]]; then PROPOSAL=$(awk '$1 == "proposal" { print $2; exit }' said); fi
 }
@@ -50,7 +50,7 @@ keep_book() {
     at "$1" book donate Fees 7.00 --to Bank --donor Amina --key-file vault.key --wait confirmed
 }
 
-BACKUP=disk BOOK=Fees DATA=Office
+BACKUP=disk BOOK=Fees
 NORTH=$(at North identity --create)
 at Office network create --name Club --strength 1 --party Office --member "North=$NORTH" --member "South=$(at South identity --create)"
 ADDRESS=/ip4/127.0.0.1/tcp/$PORT_Office/p2p/$(at Office identity)
@@ -93,11 +93,21 @@ start Office North
 retry says Amina Office book entries Fees --key-file vault.key
 at Office book donate Fees 1.00 --to Bank --wait confirmed
 `,
-	"restore without a party": `
+	"damaged ledger, then a restore without that party": `
+at South put --kind note text=early --wait confirmed
+stop South
+rm South/ledger/*.log
+@ A damaged ledger 1
+rm -r South
+mv rebuilt South
+PYVNODE_CONFIRMATIONS=2 start South
+ready South
+at South put --kind note text=rebuilt --wait confirmed
+
 at Office backup disk --recipient "$RECIPIENT"
+stop South
 at Office put --kind note text=later --wait confirmed
-retry says '"kind":"note"' North list
-stop South Office
+stop Office
 rm -r South Office
 at Office restore disk --identity key.txt
 start Office
@@ -141,7 +151,7 @@ func emergencySteps(t *testing.T) *strings.Replacer {
 	scripts := strings.Join(slices.Collect(maps.Values(emergencies)), "")
 
 	var pairs []string
-	for _, section := range []string{"A stolen key", "A lost key", "A lost party", "A lost quorum"} {
+	for _, section := range []string{"A damaged ledger", "A stolen key", "A lost key", "A lost party", "A lost quorum"} {
 		for i, block := range shells(t, "docs/operating/operations.md", section) {
 			line := fmt.Sprintf("@ %s %d\n", section, i+1)
 			if !strings.Contains(scripts, line) {

@@ -100,6 +100,13 @@ func (w *warnings) grave(reason, hint, format string, args ...any) *Warning {
 // try adds a task to the hint.
 func (w *Warning) try(t problem.Task, on ...string) { w.ToDo = problem.Do(t, on...) }
 
+// SpaceWarnings warns of a disk that is full, or nearly so.
+func SpaceWarnings(s *store.Space) []Warning {
+	var w warnings
+	w.ofSpace(s)
+	return w.all
+}
+
 func (w *warnings) ofSpace(s *store.Space) {
 	const hint = "move other files off the disk, or the data directory to a larger one"
 	switch {

@@ -1,0 +1,49 @@
+// After a restore by command, the officer is asked to check the roll, and the pages doubt the backup.
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { test } from "node:test";
+import { firstUser, looked, open, visitor } from "./browser.mjs";
+import { Node } from "./nodes.mjs";
+
+const password = "correct horse battery";
+
+test("a restored roll is pointed out to the officer and in the result", async (t) => {
+  const home = await mkdtemp(path.join(tmpdir(), "pyvnode-browser-"));
+  const lost = new Node(home, "Club", "lost");
+  const fresh = new Node(home, "Club", "fresh");
+  const browser = await open();
+  t.after(async () => {
+    await Promise.all([browser.close(), lost.stop(), fresh.stop()]);
+    await rm(home, { recursive: true });
+  });
+  const disk = path.join(home, "disk");
+  const page = await visitor(browser);
+  await firstUser(page, await lost.start(), "ana", password);
+  await lost.run(["election", "define", "--title", "Roof", "--motion", "--voters", "card"]);
+  await lost.run(["election", "register", "Roof", "--commit", "ab".repeat(32), "--new-card"]);
+  await lost.run(["election", "open", "Roof"]);
+  await lost.run(["backup", disk, "--passphrase-file", "-"], password);
+  await lost.stop();
+
+  await fresh.run(["restore", disk, "--alone", "--passphrase-file", "-"], password);
+  await fresh.start("--web-public-listen", "127.0.0.1:0");
+  await page.goto(fresh.ready.web);
+  await page.getByLabel("Name").fill("ana");
+  await page.getByLabel("Password").fill(password);
+  await page.getByRole("button", { name: "Log in" }).click();
+  await page.getByRole("link", { name: "Check who can vote" }).waitFor();
+  await looked(page, "home-restored");
+
+  await page.getByRole("link", { name: "Back up now" }).click();
+  await page.getByRole("button", { name: "Make a backup" }).waitFor();
+  await page.getByText("on the same disk as the records").waitFor();
+  await looked(page, "backup-same-disk");
+
+  await fresh.run(["election", "closing", "Roof"]);
+  await fresh.run(["election", "close", "Roof"]);
+  await page.goto((await fresh.json("status")).web_public);
+  await page.getByRole("link", { name: "Roof" }).first().click();
+  await page.getByText("Cards that were cancelled").waitFor();
+  await looked(page, "result-restored");
+});
