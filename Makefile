@@ -9,7 +9,7 @@ REVISION = $(shell scripts/version --revision)
 export CGO_ENABLED ?= 0
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false $(if $(wildcard .git),,-buildvcs=false)
 
-.PHONY: help build test test-long quick lint docs race race-build package release-check bench compare soak fuzz demo demo-election belenios demo-charity demo-resources interop releases natlab platforms browser pictures genservice instservice
+.PHONY: help build test test-long quick lint docs race race-core race-build package release-check bench compare soak fuzz demo demo-election belenios demo-charity demo-resources interop releases natlab platforms browser pictures genservice instservice
 
 help: ## list the tasks
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-15s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
@@ -45,11 +45,16 @@ UNRACED = cmd/pyvnode cmd/pyvnode/% ledger/book/report ledger/count \
 RACE_GO = GOGC=400 GOTOOLCHAIN=go1.27.3+auto CGO_ENABLED=1 $(GO)
 race: ## run the tests of concurrent code with the race detector; needs a C compiler, and downloads a newer Go
 	$(RACE_GO) test -race -vet=off -p 3 -shuffle=on -timeout 20m ./p2p $(filter-out $(addprefix $(shell $(GO) list -m)/,$(UNRACED)),$(shell $(GO) list ./...))
-	$(RACE_GO) test -race -vet=off -run '^TestNodesKilled$$' ./cmd/pyvnode
+	$(RACE_GO) test -race -vet=off -run '^TestNodesKilled_Long$$' ./cmd/pyvnode
 
-# CI compiles ahead, while other tests wait.
+# CI races only the packages in which most goroutines meet, and compiles them ahead while other tests wait.
+RACE_CORE = ./p2p ./p2p/relay ./node ./ledger/store ./ledger/count/livecount ./legacy ./node/records/intake \
+	./node/ballots/casting ./node/tlog/cosign ./node/web/console/feed
+race-core: ## run the race detector on the most concurrent packages only, as CI does
+	$(RACE_GO) test -race -vet=off -p 2 -shuffle=on -timeout 30m -skip '_Long$$' $(RACE_CORE)
+
 race-build:
-	$(RACE_GO) build -race ./...
+	$(RACE_GO) build -race $(RACE_CORE)
 
 lint: ## run the linters and the API check; needs git, curl, Node.js, Python and shellcheck
 	GOGC=400 scripts/lint
@@ -63,7 +68,7 @@ docs: ## regenerate the command reference, openapi.json and the tables of verdic
 package: ## build archives, Debian packages and container images in dist/; needs git, dpkg-deb and zip
 	GOGC=400 scripts/package
 
-release-check: build ## run the checks that CI leaves for a release: all packages and platforms, and older releases; needs root
+release-check: build ## run the checks that CI leaves for a release: all packages, platforms, releases, routers and races; needs root
 	scripts/release-check
 
 demo: build ## run nodes that sync, recover from an outage and catch a cheat

@@ -86,10 +86,10 @@ func ingest(t *testing.T, n *p2ptest.Node, e ...*ledger.Entry) error {
 	return err
 }
 
-// TestManyStallingPeers: however many strangers make a node wait, whether each brings nothing, or
+// TestManyStallingPeers_Long: however many strangers make a node wait, whether each brings nothing, or
 // what cites an entry that nobody has, or rows, one after the other, an honest peer's entries come
 // soon; and the strangers are asked less and less.
-func TestManyStallingPeers(t *testing.T) {
+func TestManyStallingPeers_Long(t *testing.T) {
 	for how, stalling := range map[string]int{"nothing": 20, "citations of what nobody has": 40, "rows": 10} {
 		t.Run(how, func(t *testing.T) {
 			t.Parallel()

@@ -190,10 +190,10 @@ func TestSlowPullIsVerified(t *testing.T) {
 	})
 }
 
-// TestDeepFork: both branches of a fork are thousands of entries long, and honest nodes built on
+// TestDeepFork_Long: both branches of a fork are thousands of entries long, and honest nodes built on
 // each before they met, over links of 40 ms there and back. What is cited comes by the hundred, or
 // it would never come within a turn.
-func TestDeepFork(t *testing.T) {
+func TestDeepFork_Long(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sim := p2ptest.NewSim(t, 7)

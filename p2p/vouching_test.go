@@ -354,11 +354,11 @@ func (w *town) confirmed(what string, all []place, within time.Duration) time.Du
 	return time.Since(begin)
 }
 
-// TestConfirmed: whatever liars among the cosigners tell whom, and whoever is away, cut off, slow
+// TestConfirmed_Long: whatever liars among the cosigners tell whom, and whoever is away, cut off, slow
 // or restarted: what was confirmed stays backed, never are two branches backed, nobody honest is
 // accused, and in the end all honest nodes say the same of every entry, have confirmed all of it in
 // time, and fall silent.
-func TestConfirmed(t *testing.T) {
+func TestConfirmed_Long(t *testing.T) {
 	for _, size := range []struct{ honest, members, liars, copies, steps, part int }{
 		{5, 0, 2, 0, 60, 2}, {5, 0, 1, 1, 60, 2}, {14, 0, 5, 1, 40, 4}, {18, 25, 4, 3, 10, 8},
 	} {

@@ -31,7 +31,7 @@ func TestClaims(t *testing.T) {
 		}
 		for ref := range strings.SplitSeq(evidence, "; ") {
 			file, text, _ := strings.Cut(ref, ": ")
-			if !tests[ref] && (texts[file] == "" || !containsWords(texts[file], text)) {
+			if !tests[ref] && (text == "" || !containsWords(texts[file], text)) {
 				t.Errorf("%q rests on %q, which does not exist", claim, ref)
 			}
 		}

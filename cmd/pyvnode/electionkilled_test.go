@@ -14,10 +14,10 @@ import (
 	"pyvnode/p2p"
 )
 
-// TestElectionKilled holds an election whose nodes are killed all the time: after each step the one
+// TestElectionKilled_Long holds an election whose nodes are killed all the time: after each step the one
 // that wrote, which has just acknowledged it, and another one by turns. Nothing is said twice, and in the
 // end all have the same final result.
-func TestElectionKilled(t *testing.T) {
+func TestElectionKilled_Long(t *testing.T) {
 	t.Parallel()
 	ps := foundParties(t, func(doc *ledger.GenesisDoc) { doc.Cosigners, doc.Quorum = doc.Members, 2 }, "registrar", "desk", "cosigner")
 	registrar, desk, cosigner := ps.all[0], ps.all[1], ps.all[2]

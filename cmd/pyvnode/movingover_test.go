@@ -14,12 +14,12 @@ import (
 	"pyvnode/node/reach/acmetest"
 )
 
-// TestMovingOver follows docs/operating/moving-over.md, every command of it, and checks that each says what
+// TestMovingOver_Long follows docs/operating/moving-over.md, every command of it, and checks that each says what
 // is written there.
 //
 // The original server is the one in the directory that PYVSERV_BIN names (scripts/interop does),
 // else one that stands in for it: testdata/original.
-func TestMovingOver(t *testing.T) {
+func TestMovingOver_Long(t *testing.T) {
 	t.Parallel()
 	original := os.Getenv("PYVSERV_BIN")
 	if original == "" {

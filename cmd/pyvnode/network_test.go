@@ -385,10 +385,10 @@ func names(t *testing.T, dir string) (names []string) {
 	return names
 }
 
-// TestNodesKilled kills nodes with kill -9 while records are put into all of them, over and over:
+// TestNodesKilled_Long kills nodes with kill -9 while records are put into all of them, over and over:
 // some of them, or all, each at a random acknowledgement, and now and then once more while it
 // starts. The others go on. In the end every record that was acknowledged is everywhere.
-func TestNodesKilled(t *testing.T) {
+func TestNodesKilled_Long(t *testing.T) {
 	t.Parallel()
 	rounds := 3
 	if n, err := strconv.Atoi(os.Getenv("PYVNODE_NODE_KILLS")); err == nil {

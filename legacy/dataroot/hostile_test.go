@@ -61,9 +61,9 @@ func frame(key, data string, right bool) []byte {
 	return out
 }
 
-// TestCheckHostile has directories that were made to take memory, output and time: each is checked
+// TestCheckHostile_Long has directories that were made to take memory, output and time: each is checked
 // within bounds, and what is wrong with it is counted and named.
-func TestCheckHostile(t *testing.T) { // alone, since it measures memory
+func TestCheckHostile_Long(t *testing.T) { // alone, since it measures memory
 	for name, c := range map[string]struct {
 		make func(t *testing.T, dir string)
 		want string // in a finding

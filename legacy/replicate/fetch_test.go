@@ -85,8 +85,8 @@ func TestFetch(t *testing.T) {
 	})
 }
 
-// TestFetchLong: fetching many records does not keep new ones from being sent.
-func TestFetchLong(t *testing.T) {
+// TestFetchLargeChain_Long: fetching many records does not keep new ones from being sent.
+func TestFetchLargeChain_Long(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		x := newExchange()

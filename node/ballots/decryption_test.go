@@ -130,7 +130,7 @@ func (n *secretNode) reports(state election.Decryption, warning string) {
 	}
 }
 
-func TestLateProofContradictsResult(t *testing.T) {
+func TestLateProofContradictsResult_Long(t *testing.T) {
 	t.Parallel()
 	n := newRiggedNode(t, 3)
 	n.play("anna:shifted bert:proved2 settle settle")

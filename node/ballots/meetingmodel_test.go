@@ -255,7 +255,7 @@ func (m *meetingModel) checkMinutes() {
 	}
 }
 
-func TestRandomMeetings(t *testing.T) {
+func TestRandomMeetings_Long(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(ledgertest.Number(t, "PYVNODE_MEETINGS", 4)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

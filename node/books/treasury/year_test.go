@@ -169,7 +169,7 @@ func (y *importer) workThroughInbox() {
 	}
 }
 
-func TestYearInAnyOrder(t *testing.T) {
+func TestYearInAnyOrder_Long(t *testing.T) {
 	t.Parallel()
 	for seed := range ledgertest.Number(t, "PYVNODE_YEARS", 4) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

@@ -53,8 +53,8 @@ func TestChanges(t *testing.T) {
 	}
 }
 
-// TestPartyLost stops or freezes the proposer, or another party, after each of its steps.
-func TestPartyLost(t *testing.T) {
+// TestPartyLost_Long stops or freezes the proposer, or another party, after each of its steps.
+func TestPartyLost_Long(t *testing.T) {
 	t.Parallel()
 	for _, lost := range []string{"a", "b"} {
 		for _, frozen := range []bool{false, true} {
