@@ -1,5 +1,6 @@
-# Alert rules for Prometheus, for nodes that are scraped as the job "pyvnode". What is wrong a node says itself, by the same
-# measure as "pyvnode doctor", which also says what to do. The reasons are in the manual; silence one if you know of it.
+# Alert rules for Prometheus, for nodes that are scraped as the job "pyvnode". They fire on the warnings of "pyvnode doctor",
+# which also says what to do. Damage to the ledger raises an alert once an audit has found it.
+# No alert recounts ballots or books: schedule "pyvnode audit --recount" for that.
 groups:
   - name: pyvnode
     rules:
@@ -13,6 +14,7 @@ groups:
           description: "On its machine, journalctl -u pyvnode says what happened and what to do."
 
       # Such as not-writing, own-log-forked, disk-full, cut-off, or cosigner-away when nothing more is confirmed.
+      # A fork that fails the audit is frozen-log or alarm, until "pyvnode evidence acknowledge" ends the alert.
       - alert: PyvnodeFails
         expr: pyvnode_warnings{grave="yes"} > 0
         for: 2m
@@ -20,9 +22,9 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }}: {{ $labels.reason }}"
-          description: "Something does not work until it is mended. pyvnode doctor says what to do."
+          description: "Something does not work until it is fixed. pyvnode doctor says what to do."
 
-      # Such as alone, behind, frozen-log, disk-low, clock, or cosigner-away when the others are enough.
+      # Such as alone, behind, a stranger's frozen-log, disk-low, clock, or cosigner-away when the others are enough.
       - alert: PyvnodeWarns
         expr: pyvnode_warnings{grave="no"} > 0
         for: 30m

@@ -515,7 +515,7 @@ func Audit(ctx context.Context, path string, o Auditing) (*audit.Report, error) 
 	return compare.Audit(ctx, path, o)
 }
 
-// AuditError returns an error if an audit had findings or nothing to check.
+// AuditError returns an error if an audit had findings, a grave fork or nothing to check.
 // See [compare.AuditError].
 func AuditError(path string, r *audit.Report) error { return compare.AuditError(path, r) }
 
@@ -564,8 +564,8 @@ func CheckReceipt(g *ledger.Genesis, raw []byte) (*Receipt, error) {
 }
 
 // CheckedNothing reports whether an audit was clean only because the ledger was empty.
-// See [compare.CheckedNothing].
-func CheckedNothing(r *audit.Report) bool { return compare.CheckedNothing(r) }
+// See [health.CheckedNothing].
+func CheckedNothing(r *audit.Report) bool { return health.CheckedNothing(r) }
 
 // Compare finds where two ledgers of one network differ, and lists up to limit missing entries.
 // See [compare.Compare].

@@ -18,6 +18,7 @@
 //	audits.go       the last audit, and background audits
 //	verdict.go      the conclusion of an audit
 //	forks.go        the severity of forks, and their remedies
+//	dropped.go      forks that a handover left out of the final ledger
 //	acknowledged.go evidence that the operator has looked into
 //	address.go      the public address, and its certificate
 //	backups.go      the last backup, and all destinations

@@ -110,15 +110,18 @@ func forkRemedy(f audit.Fork) string {
 
 // ForksIn classifies the evidence in one network's ledger, given the alarms of its count.
 func ForksIn(s *store.Store, counted []livecount.Alarm) (forks []audit.Fork) {
-	var alarms []audit.Alarm
-	for _, a := range counted {
-		alarms = append(alarms, audit.Alarm{Origin: a.Origin, Seqs: [2]uint64{a.A.Seq, a.B.Seq}, Cosigners: a.Both})
-	}
-
+	alarms := auditAlarms(counted)
 	for _, ev := range s.Evidence() {
 		forks = append(forks, audit.ForkOf(ev, s.Genesis(), s.Held().Frontier, alarms))
 	}
 	return forks
+}
+
+func auditAlarms(counted []livecount.Alarm) (alarms []audit.Alarm) {
+	for _, a := range counted {
+		alarms = append(alarms, audit.Alarm{Origin: a.Origin, Seqs: [2]uint64{a.A.Seq, a.B.Seq}, Cosigners: a.Both})
+	}
+	return alarms
 }
 
 // ForkWarnings returns a warning for each fork that is not settled in the data directory.

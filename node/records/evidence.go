@@ -7,7 +7,6 @@ import (
 	"encoding/base64"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"pyvnode/ledger"
@@ -38,8 +37,12 @@ func AccusationOf(ev *proof.Evidence) Accusation {
 
 // AllEvidence returns the evidence of all networks, newest network first.
 func AllEvidence(ctx context.Context, r *Reader) (all []*proof.Evidence) {
-	for _, l := range slices.Backward(Ledgers(ctx, r)) {
-		all = append(all, l.Evidence()...)
+	all = r.Evidence()
+	for e := range History(ctx, r) {
+		all = append(all, e.Evidence()...)
+		for _, f := range e.droppedForks(ctx) {
+			all = append(all, f.Proof)
+		}
 	}
 	return all
 }

@@ -3,6 +3,7 @@ package records
 import (
 	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	"pyvnode/ledger"
@@ -13,15 +14,42 @@ import (
 )
 
 // Forks classifies the evidence of all networks as an audit does, but trusts the store.
-func Forks(ctx context.Context, r *Reader) (all []audit.Fork, err error) {
-	for _, l := range Ledgers(ctx, r) {
-		forks, err := l.forks(ctx)
+func Forks(ctx context.Context, r *Reader) ([]audit.Fork, error) {
+	current, err := r.forks(ctx)
+	if err != nil {
+		return nil, err
+	}
+	earlier, err := earlierForks(ctx, r)
+	return append(current, earlier...), err
+}
+
+func earlierForks(ctx context.Context, r *Reader) (all []audit.Fork, err error) {
+	for e := range History(ctx, r) {
+		forks, err := e.forks(ctx)
 		if err != nil {
 			return nil, err
 		}
 		all = append(all, forks...)
+
+		for _, f := range e.droppedForks(ctx) {
+			all = append(all, f.Fork)
+		}
 	}
 	return all, nil
+}
+
+// droppedForks caches [health.DroppedForks], which cannot change while the ledger is open.
+type droppedForks struct {
+	once sync.Once
+	all  []health.DroppedFork
+}
+
+func (e *Earlier) droppedForks(ctx context.Context) []health.DroppedFork {
+	e.dropped.once.Do(func() {
+		// The chain does not need the replaced copy. An audit says so if it cannot be read.
+		e.dropped.all, _ = health.DroppedForks(context.WithoutCancel(ctx), e.Data, e.s)
+	})
+	return e.dropped.all
 }
 
 // FindFork is like [Reader.FindEvidence], and classifies the evidence.
@@ -30,7 +58,7 @@ func FindFork(ctx context.Context, r *Reader, name string) (audit.Fork, error) {
 	if err != nil {
 		return audit.Fork{}, err
 	}
-	forks, err := InNetwork(ctx, r, ev.Network()).forks(ctx)
+	forks, err := Forks(ctx, r)
 	if err != nil {
 		return audit.Fork{}, err
 	}
@@ -47,6 +75,10 @@ func FindFork(ctx context.Context, r *Reader, name string) (audit.Fork, error) {
 // ForkWarnings warns of the forks in all networks that are not settled in the data directory.
 func ForkWarnings(ctx context.Context, r *Reader, data string) []health.Warning {
 	forks, err := Forks(ctx, r)
+	return warnOfForks(data, forks, err)
+}
+
+func warnOfForks(data string, forks []audit.Fork, err error) []health.Warning {
 	if err != nil {
 		return []health.Warning{{
 			Reason:  "frozen-log",

@@ -33,6 +33,8 @@ type Earlier struct {
 	Counted *livecount.Ledger
 	Books   *livebook.Books
 	Ballots *livetally.Elections
+
+	dropped droppedForks
 }
 
 // newEarlier marks r as the final ledger of its network.

@@ -97,10 +97,10 @@ func (r *Reader) Evidence() []*proof.Evidence { return r.s.Evidence() }
 // networks.
 func (r *Reader) Warnings(ctx context.Context, s *health.Status, audits *health.Audits, now time.Time) []health.Warning {
 	all := health.WarningsOf(ctx, r.s, r.own, s, audits, now)
-	if before := r.loadPast(ctx).before; before != nil {
-		all = append(all, ForkWarnings(ctx, before.Reader, s.Data)...)
-		health.SortWarnings(all)
-	}
+	earlier, err := earlierForks(ctx, r)
+	all = append(all, warnOfForks(s.Data, earlier, err)...)
+
+	health.SortWarnings(all)
 	return all
 }
 

@@ -87,8 +87,10 @@ func isServer(cmd *cobra.Command) bool {
 // LoadConfig reads the settings that apply to cmd.
 func (a *App) LoadConfig(cmd *cobra.Command) (*settings.Config, error) {
 	src := settings.Sources{Environ: a.Environ, Flags: terminal.GivenSettings(cmd), ConfigDir: a.ConfigDir, Home: a.Home, OfNode: cmd.Name() != "run" && cmd.Name() != "open"}
-	if isServer(cmd) && cmd.Name() == "sync" { // like run, it does not inherit the flags of the last start
+	if isServer(cmd) && cmd.Name() == "sync" {
+		// Like run, it does not inherit the flags of the last start. Cron would mail every log line.
 		src.OfNode = false
+		src.Defaults = map[string]string{settings.LogLevel: "error"}
 	}
 	if isServer(cmd) && cmd.Name() == "open" {
 		// The owner is about to use the set-up link, and uini needs no code.

@@ -59,7 +59,7 @@ func syncRunning(ctx context.Context, a *cli.App, c *localapi.Client, trust cli.
 	if err != nil {
 		return err
 	}
-	if err := checkExpectedNetwork(a, trust, list); err != nil {
+	if err := checkExpectedNetwork(a, trust); err != nil {
 		return err
 	}
 	if err := c.Connect(ctx, list.Addrs); err != nil {
@@ -79,7 +79,11 @@ func syncRunning(ctx context.Context, a *cli.App, c *localapi.Client, trust cli.
 
 // checkExpectedNetwork returns an error if the flags or the peer list name a network that is not in
 // the data directory's chain.
-func checkExpectedNetwork(a *cli.App, trust cli.TrustFlags, list settings.PeerList) error {
+func checkExpectedNetwork(a *cli.App, trust cli.TrustFlags) error {
+	list, err := a.Config.PeerList()
+	if err != nil {
+		return err
+	}
 	want, err := trust.Expected(list.Network)
 	if err != nil || want == nil {
 		return err
@@ -121,7 +125,7 @@ func syncStopped(ctx context.Context, a *cli.App, trust cli.TrustFlags) error {
 	}
 	for err == nil {
 		if err := syncNetwork(ctx, a, r); !errors.Is(err, node.ErrDecided) {
-			return errors.Join(err, r.Close())
+			return cmp.Or(err, r.Close(), checkExpectedNetwork(a, trust))
 		}
 		r, err = r.Again(ctx, options)
 	}

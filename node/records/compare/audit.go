@@ -151,6 +151,3 @@ func VerdictError(path string, v *health.Verdict) error {
 	}
 	return problem.Empty(class, path, "nothing was audited: it has no entries or records")
 }
-
-// CheckedNothing is [health.CheckedNothing].
-func CheckedNothing(r *audit.Report) bool { return health.CheckedNothing(r) }

@@ -83,7 +83,7 @@ func (h *Handlers) startRecount(x *web.Exchange) (err error) {
 	takes := x.PostFormValue("take") != ""
 	err = h.StartJob(recountJob, site.RemoveAfter(path, h.StepJob(x, operations.CheckCopy, "", func(ctx context.Context, p problem.Progress) (any, error) {
 		found, err := h.checkCopy(ctx, path, p)
-		if err == nil && takes && found.Report.Clean() && !found.OtherNetwork {
+		if err == nil && takes && found.Report.Clean() && !found.OtherNetwork && len(found.Conflicts) == 0 {
 			found.Took = true
 			found.Taken, err = h.importCopy(ctx, path)
 		}
