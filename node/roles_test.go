@@ -97,6 +97,11 @@ func TestAuthority(t *testing.T) {
 		}
 	}
 
+	ballot := record.ContentID{1}.String()
+	signed := func(action string) *record.Dict {
+		return ledgertest.Texts("Action", action, "ballot", ballot, "reg", ballot, "sig", ballot+ballot).Set(record.Text("n"), record.NewInt(1))
+	}
+
 	operator := []string{"operator, socket", "operator, directory"}
 	for _, c := range []struct {
 		kind    string
@@ -107,7 +112,7 @@ func TestAuthority(t *testing.T) {
 		{"ballot", ledgertest.Texts("name", "Mayor", "can1", "A"), nil},
 		{"vote", ledgertest.Texts("buuid", "b", "vprim", "A"), nil},
 		{"vote", ledgertest.Texts("Action", "register", "buuid", "b"), nil},
-		{"vote", ledgertest.Texts("Action", "withdraw", "ballot", "b", "sig", "x"), nil},
+		{"vote", signed("withdraw"), nil},
 		{"ballot", ledgertest.Texts("Action", "open"), append([]string{"user officer"}, operator...)},
 		{"ballot", ledgertest.Texts("questions", "x"), append([]string{"user officer"}, operator...)},
 		{"vote", ledgertest.Texts("Action", "register", "ballot", "b"), append([]string{"user officer"}, operator...)},
@@ -117,10 +122,10 @@ func TestAuthority(t *testing.T) {
 		{"ballot", ledgertest.Texts("Action", "view"), []string{}},
 		{"witness", ledgertest.Texts(), []string{}},
 
-		{"vote", ledgertest.Texts("Action", "cast", "ballot", "S"), nil},
-		{"ballot", ledgertest.Texts("Action", "serve", "ballot", "S"), append([]string{"user officer"}, operator...)},
-		{"vote", ledgertest.Texts("Action", "cast", "ballot", "S"), append([]string{"user desk"}, operator...)},
-		{"vote", ledgertest.Texts("Action", "cast", "ballot", "S", "sig", "x"), nil},
+		{"vote", ledgertest.Texts("Action", "cast", "ballot", ballot), nil},
+		{"ballot", ledgertest.Texts("Action", "serve", "ballot", ballot), append([]string{"user officer"}, operator...)},
+		{"vote", ledgertest.Texts("Action", "cast", "ballot", ballot), append([]string{"user desk"}, operator...)},
+		{"vote", signed("cast"), nil},
 	} {
 		for way, put := range ways {
 			before := r.node.RecordCountOf(t, c.kind)

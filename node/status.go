@@ -131,6 +131,9 @@ func (r *Running) Status() health.Status {
 			s.Vouched.Silent, s.Vouched.CutOff = s.Vouched.Silent[:0], nil
 		}
 	}
+	if len(r.node.Evidence()) > 0 { // disputed records may be confirmed
+		s.Records = listedRecords(r.node.store)
+	}
 	s.Records += r.earlierRecords()
 	if err := r.node.store.Failure(); err != nil {
 		s.Stopped = err.Error()

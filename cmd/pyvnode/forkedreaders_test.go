@@ -68,9 +68,7 @@ func receiveForks(t *testing.T, dir string, random *rand.Rand) (headers []string
 	arrival := storetest.NewArrival(d.Store, random, ledgertest.Forks(t, d.Genesis(), random, 50))
 	for arrival.Step(t) {
 	}
-	if len(d.Evidence()) == 0 {
-		t.Skip("this history has no fork")
-	}
+	t.Logf("%d logs are frozen", len(d.Evidence()))
 
 	for e, err := range d.Chain(t.Context()) {
 		nodetest.Must(t, err)
