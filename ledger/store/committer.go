@@ -27,8 +27,7 @@ func (s *Store) commitAll() {
 		answered := b.requests
 		if err == nil {
 			s.freezer.mu.Lock()
-			s.publish(b)
-			err = s.freeze(context.Background(), b)
+			err = s.publishWhole(b)
 			if err == nil {
 				answered = s.freezer.holdBack(answered)
 			}
@@ -44,6 +43,16 @@ func (s *Store) commitAll() {
 			close(r.done)
 		}
 	}
+}
+
+// publishWhole publishes a batch together with the disputed entries that it cites. A view taken
+// between the two steps would have entries without their dependencies, so views wait.
+func (s *Store) publishWhole(b *batch) error {
+	s.heldCache.mu.Lock()
+	defer s.heldCache.mu.Unlock()
+
+	s.publish(b)
+	return s.freeze(context.Background(), b)
 }
 
 func (s *Store) writeFailure() error {
