@@ -191,6 +191,7 @@ func (c *cheatingTest) makeCopies() {
 
 	proposal := c.field(c.ask(ash, "network propose --remove Elm"), "id")
 	c.await(oak, "network approve "+proposal, proposal)
+	c.await(ash, "network finish", "") // the result has no certificate, so the change needs this consent
 	c.await(ash, "status", "in the earlier network")
 	c.keep("two-confirmed-removed", ash)
 	ash.stop()
@@ -216,6 +217,7 @@ func (c *cheatingTest) holdVote(office *party) string {
 	} {
 		c.ask(office, command)
 	}
+	c.await(office, "election close Fee", "close")
 	c.await(office, "election status Fee", `"final":"final"`)
 	c.ask(office, "election result Fee --sign --wait confirmed")
 	return c.ask(office, "election result Fee --format text")

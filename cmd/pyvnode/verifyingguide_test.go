@@ -26,7 +26,8 @@ for n in 1 2 3; do office election register Roof --desk this --voter $n --commit
 office election open Roof
 for vote in '1 yes' '2 yes' '3 no'; do office election cast Roof $vote; done
 office election closing Roof
-until office election status Roof --format json | grep '"status":"closed"'; do sleep 0.2; done
+until office election events Roof | grep shut; do sleep 0.2; done
+office election close Roof
 office stop; wait
 cp -R office earlier
 office put --kind gift amount=1000
