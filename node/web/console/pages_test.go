@@ -62,7 +62,7 @@ func TestPagesShowPartnerConnectionAndEquivocation(t *testing.T) {
 	s.WaitFor(c, "/", "1 partner is offline.")
 
 	s.Accuse(g, key)
-	s.Get(c, "/").Want(t, http.StatusOK, "South signed contradictory statements")
+	s.Get(c, "/").Want(t, http.StatusOK, "South signed two histories")
 	page := s.Get(c, "/network").Want(t, http.StatusOK, "signed two different entries")
 	file := regexp.MustCompile(`/network/evidence/[0-9a-f]+`).FindString(page.Text)
 	_, err = records.VerifyEvidence(strings.NewReader(s.Get(c, file).Want(t, http.StatusOK).Text), "evidence", g)
