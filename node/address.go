@@ -39,7 +39,7 @@ func (r *Running) newAddress() *reach.Service {
 	config.ExtraConnections = r.extraConnections
 	return reach.New(reach.Options{
 		Config: config, Dir: r.o.Data, Host: r.net.Host(), Parties: parties, Relays: relays, Replaced: r.replacedKeys(),
-		Site: r.site, Votes: r.o.Cast, Voting: r.voting, Cards: r.cardPages, Log: part(r.o.Logger, settings.PartWeb),
+		Site: r.site, Votes: r.o.Cast, Voting: r.voting, Cards: r.cardPages, Log: settings.PartLogger(r.o.Logger, settings.PartWeb),
 		Separate: func() (voting, pages string) {
 			_, pages, voting = r.pages.addresses()
 			return voting, pages

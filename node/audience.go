@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/access/audience"
+	"pyvnode/node/ballots"
 	"pyvnode/node/books"
 	"pyvnode/node/books/motions"
 	"pyvnode/node/records"
@@ -26,7 +27,7 @@ func (r *Running) newVisitorGate(key ed25519.PrivateKey) *audience.Gate {
 		Networks: []audience.Network{{ID: g.Network(), Store: r.node.store, Ballots: r.elections, Books: r.bookkeeping(nil)}},
 	}
 	for _, e := range r.earlier {
-		gate.Networks = append(gate.Networks, audience.Network{ID: e.Genesis().Network(), Store: e.Store(), Ballots: e.Ballots, Books: endedNode{e}.Books()})
+		gate.Networks = append(gate.Networks, audience.Network{ID: e.Genesis().Network(), Store: e.Store(), Ballots: ballots.TallyOf(e.Earlier), Books: endedNode{e}.Books()})
 	}
 	return gate
 }

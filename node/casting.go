@@ -25,7 +25,7 @@ func (r *Running) serveCards(registry *prometheus.Registry) {
 	}
 	o := casting.Options{
 		Host: r.net.Host(), Genesis: r.node.Genesis(), Counts: casting.Counted(r.elections, r.node.store), Vouching: records.Counting(r.live),
-		Writer: r.node.Writer, Forward: r.forwardVotesTo, Count: counted, Crowd: r.node.venue.Crowd, Log: part(r.o.Logger, settings.PartCast),
+		Writer: r.node.Writer, Forward: r.forwardVotesTo, Count: counted, Crowd: r.node.venue.Crowd, Log: settings.PartLogger(r.o.Logger, settings.PartCast),
 		Entry: r.node.store.Exact,
 	}
 	if r.visitors != nil {

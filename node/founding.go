@@ -321,7 +321,7 @@ func (r *Running) startFounding() error {
 	key, err := ReadIdentity(r.o.Data)
 	if err == nil {
 		r.founding = founding.Start(founding.Options{
-			Dir: r.o.Data, Key: key, Host: r.net.Host(), Network: r.node.Genesis().Network(), Vacant: r.vacant, Log: part(r.o.Logger, settings.PartNode),
+			Dir: r.o.Data, Key: key, Host: r.net.Host(), Network: r.node.Genesis().Network(), Vacant: r.vacant, Log: settings.PartLogger(r.o.Logger, settings.PartNode),
 			KeyFor: r.keyFor, PartyAddrs: r.partyAddrs, Private: r.node.Genesis().Private,
 			Addrs: func() []string { return withoutLoopback(r.net.Overview().Listen) },
 		})

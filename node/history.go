@@ -144,7 +144,7 @@ type endedNode struct{ e *earlierNetwork }
 
 func (n endedNode) Ledger() public.Ledger { return n.e.Reader }
 func (n endedNode) bookkeeping() books.Books {
-	return motions.Check(books.NewBooks(n.e.Reader, nil, n.e.Books, nil), n.Elections())
+	return motions.Check(books.NewBooks(n.e.Reader, nil, books.BalancesOf(n.e.Earlier), nil), n.Elections())
 }
 
 func (n endedNode) Books() books.Reader      { return n.bookkeeping() }
@@ -155,7 +155,7 @@ func (n endedNode) Partners(string) []string { return nil }
 func (n endedNode) CastingPage() string      { return "" }
 
 func (n endedNode) Elections() ballots.Reader {
-	return ballots.NewElections(n.e.Reader, ballots.ElectionOptions{Follows: n.e.Ballots})
+	return ballots.NewElections(n.e.Reader, ballots.ElectionOptions{Follows: ballots.TallyOf(n.e.Earlier)})
 }
 
 func (n endedNode) Status() health.Status {

@@ -16,7 +16,7 @@ import (
 func (r *Running) newMail(key ed25519.PrivateKey) (*mail.Service, error) {
 	g := r.node.Genesis()
 	return mail.New(mail.Options{
-		Data: r.o.Data, Secret: key.Seed(), Sendmail: r.o.Sendmail, CAFile: r.o.MailCA, Log: part(r.o.Logger, settings.PartNode),
+		Data: r.o.Data, Secret: key.Seed(), Sendmail: r.o.Sendmail, CAFile: r.o.MailCA, Log: settings.PartLogger(r.o.Logger, settings.PartNode),
 		Genesis: g, Elections: r.office(nil), Books: books.NewBooks(r.node.Reader, nil, r.books, nil), Status: r.Status,
 		VerifyAddress: func(ctx context.Context) error { return r.address.Verify(ctx) },
 		Links:         func() (voting, pages string) { return r.address.Links() },

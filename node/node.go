@@ -20,6 +20,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/upgrade"
 	"pyvnode/legacy/dataroot"
+	"pyvnode/node/access/admission"
 	"pyvnode/node/access/authority"
 	"pyvnode/node/access/readers"
 	"pyvnode/node/ballots"
@@ -143,7 +144,7 @@ func OpenForWriting(ctx context.Context, o Options, progress func(done uint64, e
 		}
 	}
 	if err == nil && asks {
-		part(o.Logger, settings.PartNode).Warn("signing without checking peers for newer entries of this node's log: if this directory is a copy or a restored backup, this forks the log")
+		settings.PartLogger(o.Logger, settings.PartNode).Warn("signing without checking peers for newer entries of this node's log: if this directory is a copy or a restored backup, this forks the log")
 	}
 	return n, err
 }
@@ -171,7 +172,7 @@ func openOwn(ctx context.Context, o Options, g *ledger.Genesis, key ed25519.Priv
 func open(ctx context.Context, o Options, key ed25519.PrivateKey, opts store.Options) (*Node, error) {
 	var d *store.Dir
 	var recovery *store.Recovery
-	err := upgrade.Ledger(ctx, o.Data, upgrade.Options{Logger: part(o.Logger, settings.PartStore)}, func() (err error) {
+	err := upgrade.Ledger(ctx, o.Data, upgrade.Options{Logger: settings.PartLogger(o.Logger, settings.PartStore)}, func() (err error) {
 		d, recovery, err = store.OpenDir(ctx, o.Data, o.store(opts))
 		return err
 	})
@@ -196,7 +197,7 @@ func KnownBallotRules(data string) ballots.RuleSupport {
 
 // store returns the options for opening the ledger's directory.
 func (o *Options) store(opts store.Options) store.DirOptions {
-	opts.Logger, opts.Committed, opts.MinFree = part(o.Logger, settings.PartStore), o.committed, o.MinFree
+	opts.Logger, opts.Committed, opts.MinFree = settings.PartLogger(o.Logger, settings.PartStore), o.committed, o.MinFree
 	return store.DirOptions{Options: opts, CacheBytes: o.CacheBytes, Frugal: o.Frugal}
 }
 
@@ -205,7 +206,7 @@ func assemble(s *store.Store, key ed25519.PrivateKey, recovery *store.Recovery, 
 	n.Reader, n.Importer = records.NewReader(s, n.own), intake.NewImporter(s)
 	n.readers = readers.NewCache(n.Reader)
 	if n.own != nil {
-		n.desk, n.gate = intake.NewDesk(s, *n.own), change.NewGate(s, *n.own)
+		n.desk, n.gate = admission.NewDesk(s, *n.own), change.NewGate(s, *n.own)
 	}
 	n.submitTo(n.gated(s.Submit))
 	return n
@@ -213,7 +214,7 @@ func assemble(s *store.Store, key ed25519.PrivateKey, recovery *store.Recovery, 
 
 // submitTo sets the function through which records reach the node's own log.
 func (n *Node) submitTo(submit func(context.Context, ...*ledger.Draft) (store.Pending, error)) {
-	n.Writer = intake.NewWriter(n.store.Genesis(), intake.SubmitTo(submit), authority.Operator()).Serving(n.desk)
+	n.Writer = admission.NewWriter(n.store.Genesis(), intake.SubmitTo(submit), authority.Operator()).Serving(n.desk)
 }
 
 // originOf returns the origin of key, or nil if key is nil.
@@ -237,14 +238,6 @@ func OpenEntries(ctx context.Context, path string, o Options, progress func(inta
 		key, _ = ReadIdentity(o.Data) // optional; only identifies the node's own log
 	}
 	return intake.OpenEntries(ctx, path, o.store(store.Options{}), originOf(key), progress)
-}
-
-// part returns the logger for a component of the node.
-func part(l *slog.Logger, name string) *slog.Logger {
-	if l == nil {
-		l = slog.New(slog.DiscardHandler)
-	}
-	return l.With(settings.PartKey, name)
 }
 
 // originProof computes the proof of work for a new log. It returns nil if the log has entries.
@@ -431,7 +424,7 @@ func openSnapshot(ctx context.Context, o Options, locked error) (*Node, error) {
 		defer c.Close()
 		return snapshot.Close()
 	}
-	s, recovery, err := store.Open(ctx, store.ReadOnly(snapshot), g, store.Options{ReadOnly: true, Logger: part(o.Logger, settings.PartStore)})
+	s, recovery, err := store.Open(ctx, store.ReadOnly(snapshot), g, store.Options{ReadOnly: true, Logger: settings.PartLogger(o.Logger, settings.PartStore)})
 	if err != nil {
 		return nil, errors.Join(err, closing())
 	}

@@ -41,7 +41,7 @@ func StartRelay(ctx context.Context, data string, o p2p.RelayOptions, address re
 		return nil, err
 	}
 	o.MembersFile = filepath.Join(dir, relayMembersFile)
-	setAsideDamagedCaches(data, true, part(o.Logger, settings.PartNode))
+	setAsideDamagedCaches(data, true, settings.PartLogger(o.Logger, settings.PartNode))
 	r := new(Relay)
 	if r.Relay, err = p2p.StartRelay(o); err != nil {
 		return nil, err

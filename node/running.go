@@ -166,7 +166,7 @@ func Run(ctx context.Context, o RunOptions) (*Running, error) {
 		r.tail = feed.NewLogTail()
 		r.o.Logger = r.tail.Logger(r.o.Logger)
 	}
-	r.log = part(r.o.Logger, settings.PartNode)
+	r.log = settings.PartLogger(r.o.Logger, settings.PartNode)
 	if err := r.start(ctx); err != nil {
 		return nil, errors.Join(err, r.Close())
 	}

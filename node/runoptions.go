@@ -168,7 +168,7 @@ func (o RunOptions) SyncOnly() RunOptions {
 // networkOptions returns the options for the peer-to-peer layer.
 func (r *Running) networkOptions(key ed25519.PrivateKey, own peer.ID) p2p.Options {
 	o := r.o.Network
-	o.Store, o.Key, o.Logger = r.node.store, key, part(r.o.Logger, settings.PartP2P)
+	o.Store, o.Key, o.Logger = r.node.store, key, settings.PartLogger(r.o.Logger, settings.PartP2P)
 	o.Alone, o.PeersFile = r.o.Alone, filepath.Join(r.o.Data, RememberedFile)
 	o.BacklogFile = filepath.Join(r.o.Data, health.BacklogFile)
 	o.Vacant, o.OtherNetwork, o.Earlier = r.vacant, r.parties.otherNetwork, r.parties.earlierNetworks()

@@ -39,7 +39,7 @@ func (r *Running) serveAll(ctx context.Context, registry *prometheus.Registry) e
 		Parties:   r.parties,
 		Importer:  r.node.Importer, Vouching: records.Counting(r.live), Snapshot: r.node.store.Snapshot,
 		Status: r.Status, Peers: r.peers, Links: r.net.Links, Replication: r.replication,
-		Address: r.address, Welcome: r.WelcomeLink, Levels: r.o.Levels, Log: part(r.o.Logger, settings.PartAPI),
+		Address: r.address, Welcome: r.WelcomeLink, Levels: r.o.Levels, Log: settings.PartLogger(r.o.Logger, settings.PartAPI),
 		ConfirmOnlyCopy: r.confirmOnlyCopy,
 		SyncState:       r.SyncState,
 		Connect:         r.net.Meet,
@@ -123,7 +123,7 @@ func (r *Running) serveOriginals(ctx context.Context) error {
 		server.Address = address
 		r.originals, err = original.Start(ctx, original.Options{
 			Server: server, Login: r.o.Replication, Reader: r.node.Reader, Writer: r.node.Writer,
-			Users: r.users, Journal: r.journal, Log: part(r.o.Logger, settings.PartLegacy),
+			Users: r.users, Journal: r.journal, Log: settings.PartLogger(r.o.Logger, settings.PartLegacy),
 		})
 		if err != nil {
 			return nil, err

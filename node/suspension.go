@@ -15,7 +15,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
-	"pyvnode/node/access/audience"
+	"pyvnode/node/access/readers"
 	"pyvnode/node/health"
 	"pyvnode/node/records"
 )
@@ -85,21 +85,21 @@ func (a *staleAccess) caughtUp() error {
 
 // suspension implements [audience.Gate.Suspended]. It suspends cards only while the node can neither
 // store nor forward their votes.
-func (r *Running) suspension() audience.Suspension {
+func (r *Running) suspension() readers.Suspension {
 	waiting, unreviewed := r.stale.restore()
 	switch {
 	case r.stale.refused.isSet(), r.node.Genesis().MayWrite(*r.node.own) && waiting:
-		return audience.SuspendAll
+		return readers.SuspendAll
 	case unreviewed:
-		return audience.SuspendAllButCards
+		return readers.SuspendAllButCards
 	}
-	return audience.SuspendNone
+	return readers.SuspendNone
 }
 
 // isSuspended implements [p2p.Options.Suspended]. Parties are exempt, or two restored nodes would
 // wait for each other.
 func (r *Running) isSuspended(id peer.ID) bool {
-	if r.suspension() == audience.SuspendNone {
+	if r.suspension() == readers.SuspendNone {
 		return false
 	}
 	key, err := ledger.ParseOrigin(id.String())
@@ -128,7 +128,7 @@ func (r *Running) updateStaleAccess(ctx context.Context) error {
 		return err
 	}
 	party := state.IsParty(*r.node.own)
-	if party && r.suspension() == audience.SuspendNone {
+	if party && r.suspension() == readers.SuspendNone {
 		return nil
 	}
 

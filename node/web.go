@@ -248,7 +248,7 @@ func (r *Running) listenPages(ctx context.Context) error {
 
 // withNode fills in the options that come from the node.
 func (r *Running) withNode(o web.Options) web.Options {
-	o.Genesis, o.Users, o.Log, o.Commands = r.node.Genesis(), r.users, part(r.o.Logger, settings.PartWeb), r.o.Commands
+	o.Genesis, o.Users, o.Log, o.Commands = r.node.Genesis(), r.users, settings.PartLogger(r.o.Logger, settings.PartWeb), r.o.Commands
 	o.Own, _ = r.node.Reader.Own()
 	o.Private = o.Genesis.Private
 	o.Former = r.formerParties()

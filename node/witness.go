@@ -13,9 +13,9 @@ import (
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
+	"pyvnode/node/access/admission"
 	"pyvnode/node/health"
 	"pyvnode/node/records"
-	"pyvnode/node/records/intake"
 	"pyvnode/node/settings"
 	"pyvnode/node/tlog/cosign"
 	"pyvnode/node/tlog/tiles"
@@ -29,7 +29,7 @@ func (r *Running) vouch() {
 	r.elections = livetally.New(r.node.store, r.live, *r.node.own)
 	r.elections.Remember(livetally.OpenChecked(filepath.Join(r.o.Data, CheckedFile), r.log))
 	proofs := livetally.CacheProofs(r.elections, filepath.Join(r.o.Data, ProofsFile), r.log)
-	intake.ShareTallies(r.node.desk, r.elections)
+	admission.ShareTallies(r.node.Writer, r.elections)
 	r.node.VouchedBy(records.Counting(r.live))
 	ctx, stop := context.WithCancel(context.Background())
 	r.stopVouching = stop
@@ -58,7 +58,7 @@ func (r *Running) cosign(key crypto.Signer) {
 	r.cosigning = cosign.Serve(cosign.Options{
 		Host: r.net.Host(), Genesis: r.node.Genesis(), Own: *r.node.own, Key: key, Store: r.node.store, Live: r.live,
 		MaySign: r.net.MaySign, File: filepath.Join(r.o.Data, CosignedFile), Saved: filepath.Join(r.o.Data, CheckpointsFile),
-		Log: part(r.o.Logger, settings.PartAPI),
+		Log: settings.PartLogger(r.o.Logger, settings.PartAPI),
 	})
 	r.tiles = tiles.New(r.node.store, r.cosigning.Checkpoint, r.cosigning.Covered)
 }

@@ -21,6 +21,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node"
+	"pyvnode/node/access/admission"
 	"pyvnode/node/access/authority"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/cards"
@@ -682,7 +683,7 @@ func NewBooks(r *Reader, w *Writer, follows *livebook.Books) Books {
 }
 
 // NewDesk returns the desk for a node. See [intake.NewDesk].
-func NewDesk(s *store.Store, own ledger.Origin) *Desk { return intake.NewDesk(s, own) }
+func NewDesk(s *store.Store, own ledger.Origin) *Desk { return admission.NewDesk(s, own) }
 
 // ElectionOptions configures [NewElections]. See [ballots.ElectionOptions].
 type ElectionOptions struct {
@@ -712,7 +713,7 @@ func NewSearches(r *Reader) *Searches { return records.NewSearches(r) }
 
 // NewWriter returns a writer for records submitted by the given author. See [intake.NewWriter].
 func NewWriter(g *ledger.Genesis, submit Submitter, by authority.Author) *Writer {
-	return intake.NewWriter(g, submit, by)
+	return admission.NewWriter(g, submit, by)
 }
 
 // OfSource prefixes an [*InputError] with the name of its source and returns other errors

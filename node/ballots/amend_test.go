@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"pyvnode/ledger/election"
+	"pyvnode/node/access/admission"
 	"pyvnode/node/ballots"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/records"
-	"pyvnode/node/records/intake"
 )
 
 // votersOf returns who is on the roll, without what belongs to one ballot.
@@ -106,7 +106,7 @@ func TestAmend(t *testing.T) {
 	// The second time it is interrupted, after the desk has begun to serve it.
 	nodetest.Act(t, e, ballots.Act{Action: election.ActionServe, Ballot: second})
 	changed.Title = "Roof"
-	if _, err := ballots.NewElections(n.Reader, ballots.ElectionOptions{Writer: halting{n.Writer.Serving(intake.NewDesk(n.S, n.Own))}}).
+	if _, err := ballots.NewElections(n.Reader, ballots.ElectionOptions{Writer: halting{n.Writer.Serving(admission.NewDesk(n.S, n.Own))}}).
 		Act(t.Context(), ballots.Act{Action: ballots.ActionAmend, Ballot: second, Draft: &changed}, nil); !errors.Is(err, errHalted) {
 		t.Errorf("an amendment was not interrupted: %v", err)
 	}

@@ -63,4 +63,5 @@
 //	conductor.go           the work that a node does automatically in a meeting
 //	strays.go              votes that belong to no ballot
 //	recount.go             recounting every ballot for an audit
+//	hints.go               hints for the errors of the count
 package ballots

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -24,7 +25,7 @@ var ErrNeverCertified = problem.Refuse(problem.ClassFailure, "no-certificate", "
 
 // earlierOffice returns the read-only ballots of an earlier ledger.
 func earlierOffice(e *records.Earlier) *office {
-	return newOffice(e.Reader, ElectionOptions{Follows: e.Ballots, Secrets: trustee.In(e.Data)})
+	return newOffice(e.Reader, ElectionOptions{Follows: TallyOf(e), Secrets: trustee.In(e.Data)})
 }
 
 // holder returns the office of the newest ledger that has an official ballot with the given name, or
@@ -136,4 +137,12 @@ func DestroySpentShares(ctx context.Context, e *records.Earlier) (kept []BallotN
 		}
 	}
 	return kept, nil
+}
+
+// TallyOf returns the count of an earlier ledger's ballots, which all its readers share.
+func TallyOf(e *records.Earlier) *livetally.Elections {
+	return records.Shared(e, func() *livetally.Elections {
+		own, _ := e.Own()
+		return livetally.New(e.Store(), e.Counted, own)
+	})
 }

@@ -153,7 +153,7 @@ func (n *network) balance(who string) *books.BookBalance {
 
 func (n *network) forwarding(who string) *books.Forwarding {
 	before := slices.Collect(records.History(n.t.Context(), n.parties[who].Reader))[0]
-	return &books.Forwarding{Now: n.books[who], Before: books.NewBooks(before.Reader, nil, before.Books, nil), Here: n.genesis, Own: ledgertest.Origin(who)}
+	return &books.Forwarding{Now: n.books[who], Before: books.NewBooks(before.Reader, nil, books.BalancesOf(before), nil), Here: n.genesis, Own: ledgertest.Origin(who)}
 }
 
 func (n *network) bring(who string, roles books.NewBook) {

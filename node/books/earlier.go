@@ -36,12 +36,12 @@ func (k *localBooks) shelves(ctx context.Context, p problem.Progress, look func(
 	}
 	all, followed := []*shelf{{reader: k.reader, genesis: k.reader.Genesis(), ended: records.Ended(k.reader)}}, []*livebook.Books{k.live}
 	for e := range records.History(ctx, k.reader) {
-		if err := (&localBooks{live: e.Books}).update(ctx, p); err != nil {
+		if err := (&localBooks{live: BalancesOf(e)}).update(ctx, p); err != nil {
 			return err
 		}
 		s := &shelf{reader: e.Reader, genesis: e.Genesis(), ended: e.Genesis().Network(), terms: e.Terms}
 		all[len(all)-1].before = s
-		all, followed = append(all, s), append(followed, e.Books)
+		all, followed = append(all, s), append(followed, BalancesOf(e))
 	}
 	missing := records.Missing(ctx, k.reader)
 	for _, s := range all {
@@ -297,4 +297,9 @@ func (v *bookView) falseAdjustments() (all []BookBreach) {
 		}
 	}
 	return all
+}
+
+// BalancesOf returns the count of an earlier ledger's books, which all its readers share.
+func BalancesOf(e *records.Earlier) *livebook.Books {
+	return records.Shared(e, func() *livebook.Books { return livebook.New(e.Store(), e.Counted) })
 }

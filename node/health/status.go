@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/count/closings"
 	"pyvnode/ledger/count/livecount"
-	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/store"
 	"pyvnode/node/problem"
 	"pyvnode/p2p"
@@ -52,7 +52,7 @@ type Status struct {
 	Records  uint64          `json:"records"`           // entries that lists show, without witness entries
 	Vouched  *Vouched        `json:"vouched,omitempty"` // omitted if the network has no cosigners
 	// Awaited lists the ballots that are closing, and the parties that each is waiting for.
-	Awaited []livetally.Awaited `json:"awaited,omitempty"`
+	Awaited []closings.Awaited `json:"awaited,omitempty"`
 	// NotTaken is omitted if no record from an original server was rejected.
 	NotTaken *NotTaken  `json:"not_taken,omitempty"`
 	Named    []Party    `json:"named"`             // this node and the parties in the genesis document
@@ -89,7 +89,7 @@ func (l *WebLogin) Page() string {
 }
 
 // AwaitedText describes the steps that a ballot is waiting for, from whom and for how long.
-func AwaitedText(a *livetally.Awaited, parties ledger.Parties, now time.Time) string {
+func AwaitedText(a *closings.Awaited, parties ledger.Parties, now time.Time) string {
 	var parts []string
 	if len(a.Shuts) > 0 {
 		parts = append(parts, fmt.Sprintf("the shut of %s %s", problem.Plural(uint64(len(a.Shuts)), "desk", "desks"), parties.List(a.Shuts)))

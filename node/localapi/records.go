@@ -16,6 +16,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/node/access/admission"
 	"pyvnode/node/access/authority"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
@@ -70,7 +71,7 @@ func (c *Client) Writer(ctx context.Context) (*Writer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Writer{Writer: intake.NewWriter(g, sink.submit, authority.Operator()), sink: sink}, nil
+	return &Writer{Writer: admission.NewWriter(g, sink.submit, authority.Operator()), sink: sink}, nil
 }
 
 // Close ends the stream and waits for the outcomes of all records sent.

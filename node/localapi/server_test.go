@@ -21,6 +21,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/node/access/admission"
 	"pyvnode/node/access/authority"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
@@ -48,7 +49,7 @@ func over(tb testing.TB, d store.Datastore, g *ledger.Genesis) *served {
 
 func serverOf(tb testing.TB, s *store.Store) *served {
 	own := ledgertest.Origin("alice")
-	w := intake.NewWriter(s.Genesis(), intake.SubmitTo(s.Submit), authority.Operator())
+	w := admission.NewWriter(s.Genesis(), intake.SubmitTo(s.Submit), authority.Operator())
 	return &served{NewServer(Options{
 		Data:   tb.TempDir(),
 		Writer: w, Elections: ballots.NewElections(records.NewReader(s, &own), ballots.ElectionOptions{Writer: w}),

@@ -3,15 +3,15 @@ package nodetest
 import (
 	"testing"
 
+	"pyvnode/node/access/admission"
 	"pyvnode/node/ballots"
-	"pyvnode/node/records/intake"
 )
 
 const Commitment = "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"
 
 // Elections returns the election interface of the party's ledger.
 func (p *Party) Elections() ballots.Elections {
-	return ballots.NewElections(p.Reader, ballots.ElectionOptions{Writer: p.Writer.Serving(intake.NewDesk(p.S, p.Own))})
+	return ballots.NewElections(p.Reader, ballots.ElectionOptions{Writer: p.Writer.Serving(admission.NewDesk(p.S, p.Own))})
 }
 
 // Act performs an action, and fails the test if it is rejected.

@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/node/access/admission"
 	"pyvnode/node/access/authority"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
@@ -48,7 +49,7 @@ func Opened(t testing.TB, g *ledger.Genesis, o store.Options) *Party {
 	Must(t, err)
 	p.S, p.Close = d.Store, sync.OnceValue(d.Close)
 	p.Reader, p.Importer = records.NewReader(p.S, &p.Own), intake.NewImporter(p.S)
-	p.Writer = intake.NewWriter(g, intake.SubmitTo(p.S.Submit), authority.Operator())
+	p.Writer = admission.NewWriter(g, intake.SubmitTo(p.S.Submit), authority.Operator())
 	t.Cleanup(func() { Must(t, p.Close()) })
 	return p
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"pyvnode/node/access/admission"
 	"pyvnode/node/access/authority"
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
@@ -56,7 +57,7 @@ var (
 
 // actInBallot checks the role itself, because that depends on the action.
 func actInBallot(ctx context.Context, c *call, e ballots.Elections, a ballots.Act) (*ballots.Acted, error) {
-	if err := authority.CheckAct(authority.Author{Roles: c.Roles}, a.Action); err != nil {
+	if err := admission.CheckAct(authority.Author{Roles: c.Roles}, a.Action); err != nil {
 		return nil, err
 	}
 

@@ -9,9 +9,9 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
 	"pyvnode/legacy"
+	"pyvnode/node/access/admission"
 	"pyvnode/node/access/authority"
 	"pyvnode/node/records"
-	"pyvnode/node/records/intake"
 )
 
 // BenchmarkPut takes votes as a client of the original server sends them, in a ballot that is open: all that is done
@@ -35,7 +35,7 @@ func BenchmarkPut(b *testing.B) {
 	stored := func(_ context.Context, drafts ...*ledger.Draft) (records.Waiter, error) {
 		return func(context.Context) []store.Appended { return make([]store.Appended, len(drafts)) }, nil
 	}
-	p.Writer = intake.NewWriter(p.s.Genesis(), stored, authority.Operator()).Serving(intake.NewDesk(p.s, ledgertest.Origin("alice")))
+	p.Writer = admission.NewWriter(p.s.Genesis(), stored, authority.Operator()).Serving(admission.NewDesk(p.s, ledgertest.Origin("alice")))
 	l := p.ledger()
 	ctx := legacy.WithRequester(b.Context(), legacy.Requester{User: legacy.User{Name: u.Name, Generation: u.Generation}})
 	vote := ledgertest.Fresh(b, ledgertest.Texts("buuid", "u-1", "nuuid", "v1", "vprim", "Yes", "name", "None", "ndob", "0000/00/00", "vnotes", fmt.Sprintf("%200d", 1)))

@@ -20,6 +20,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/legacy"
+	"pyvnode/node/access/admission"
 	"pyvnode/node/access/authority"
 	"pyvnode/node/access/journal"
 	"pyvnode/node/access/users"
@@ -51,7 +52,7 @@ func newParty(t testing.TB, strength int, private ...string) *party {
 	accounts, err := users.Open(data, users.Options{})
 	must(t, err)
 	t.Cleanup(func() { must(t, accounts.Close()) })
-	w := intake.NewWriter(g, intake.SubmitTo(d.Submit), authority.Operator())
+	w := admission.NewWriter(g, intake.SubmitTo(d.Submit), authority.Operator())
 	notes, err := journal.Open(data, nil)
 	must(t, err)
 	return &party{w, d.Store, filepath.Join(data, settings.LegacyDirName), accounts, notes}
@@ -207,7 +208,7 @@ func TestNoRoom(t *testing.T) {
 	t.Parallel()
 	p := newParty(t, 1)
 	full := func(context.Context, ...*ledger.Draft) (records.Waiter, error) { return nil, &store.SpaceError{} }
-	p.Writer = intake.NewWriter(p.s.Genesis(), full, authority.Operator())
+	p.Writer = admission.NewWriter(p.s.Genesis(), full, authority.Operator())
 	var refused *legacy.RefusedError
 	if err := p.ledger().Put(t.Context(), "note", ledgertest.Fresh(t, ledgertest.Texts("n", "1")), 0); !errors.As(err, &refused) || !refused.NotNow {
 		t.Errorf("on a disk that is nearly full: %v", err)

@@ -5,15 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/book/livebook"
 	"pyvnode/ledger/count/livecount"
-	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/handover/livehandover"
 	"pyvnode/ledger/record"
@@ -31,8 +30,7 @@ type Earlier struct {
 
 	// The ledger never changes, so all readers share one count of it.
 	Counted *livecount.Ledger
-	Books   *livebook.Books
-	Ballots *livetally.Elections
+	shared  sync.Map // see [Shared]
 
 	dropped droppedForks
 }
@@ -46,7 +44,14 @@ func newEarlier(r *Reader, data string, terms *handover.Terms) *Earlier {
 	}
 	r.ended = r.Genesis().Network()
 	r.VouchedBy(&localVouching{l: counted, asked: true})
-	return &Earlier{Reader: r, Data: data, Terms: terms, Counted: counted, Books: livebook.New(r.s, counted), Ballots: livetally.New(r.s, counted, own)}
+	return &Earlier{Reader: r, Data: data, Terms: terms, Counted: counted}
+}
+
+// Shared returns the one value of type T that belongs to e, and builds it on first use. Applications
+// keep their counts of the ledger there.
+func Shared[T any](e *Earlier, build func() *T) *T {
+	get, _ := e.shared.LoadOrStore(reflect.TypeFor[T](), sync.OnceValue(build))
+	return get.(func() *T)()
 }
 
 // Certified reports whether a quorum of the network's parties signed its successor.

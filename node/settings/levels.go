@@ -136,3 +136,11 @@ func (h *levelHandler) WithGroup(name string) slog.Handler {
 	next.grouped = next.grouped || name != ""
 	return &next
 }
+
+// PartLogger returns the logger for a part of the node. If l is nil, it discards everything.
+func PartLogger(l *slog.Logger, part string) *slog.Logger {
+	if l == nil {
+		l = slog.New(slog.DiscardHandler)
+	}
+	return l.With(PartKey, part)
+}

@@ -9,8 +9,8 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/count"
+	"pyvnode/ledger/count/closings"
 	"pyvnode/ledger/election"
-	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 )
 
@@ -182,18 +182,7 @@ func newest(held *store.Held, logs []ledger.Origin) map[ledger.Origin]uint64 {
 }
 
 // Awaited describes a ballot whose end was announced, and the parties it is still waiting for.
-type Awaited struct {
-	Ballot  record.ContentID `json:"ballot"`
-	Title   string           `json:"title"`
-	Closing ledger.Hash      `json:"closing"` // hash of the closing entry
-	Since   time.Time        `json:"since"`   // when this node first saw the closing; never earlier than the node's start
-	Shuts   []ledger.Origin  `json:"shuts"`   // desks that serve the ballot, are not frozen and have not shut
-	Views   []ledger.Origin  `json:"views"`   // cosigners that have not written a view
-	Viewed  int              `json:"viewed"`
-	Quorum  int              `json:"quorum"` // number of views that the close needs
-	// Close is the registrar, which has not closed the ballot yet.
-	Close ledger.Origin `json:"close"`
-}
+type Awaited = closings.Awaited
 
 // maxAwaited is the maximum number of waiting ballots that are listed.
 const maxAwaited = 64

@@ -30,18 +30,8 @@ type Gate struct {
 	Networks  []Network // the current one first
 	Node      ledger.Origin
 	Secret    []byte // authenticates challenges and passes; it must survive a restart
-	Suspended func() Suspension
+	Suspended func() readers.Suspension
 }
-
-// Suspension says whom a node refuses because its records may lack a removal.
-type Suspension int
-
-// The suspensions.
-const (
-	SuspendNone        Suspension = iota
-	SuspendAllButCards            // links and subjects for everyone; projectors work too
-	SuspendAll
-)
 
 // ErrSuspended refuses a visitor whom another node may admit.
 var ErrSuspended error = refusal(casting.RefusedCannot, "this node cannot tell at present who may read")
@@ -49,7 +39,7 @@ var ErrSuspended error = refusal(casting.RefusedCannot, "this node cannot tell a
 // addAudience fills in whether a subject's owner has opened it to everyone. The choice lapses with
 // the owner's key, because nobody could undo it afterwards. Unreadable records open nothing.
 func (g *Gate) addAudience(ctx context.Context, s *Subject) *Subject {
-	current := g.Suspended() == SuspendNone
+	current := g.Suspended() == readers.SuspendNone
 	state, err := g.Access.State(ctx)
 	s.published = err == nil && state.IsParty(s.Owner) && state.Audience(s.Owner, s.ID) == readers.Everyone
 	s.Everyone = s.published && current
@@ -59,7 +49,7 @@ func (g *Gate) addAudience(ctx context.Context, s *Subject) *Subject {
 // checkLink returns an error unless a member link's key opens the pages.
 func (g *Gate) checkLink(ctx context.Context, key election.CardKey) error {
 	switch {
-	case g.Suspended() != SuspendNone:
+	case g.Suspended() != readers.SuspendNone:
 		return ErrSuspended
 	case !g.hasLink(ctx, key):
 		return problem.Refuse(problem.ClassDenied, "unknown-link", "ask your organisation for the current one",
@@ -183,7 +173,7 @@ func (g *Gate) AdmitCard(ctx context.Context, ballot record.ContentID, card *ele
 
 // checkCard returns a [*casting.RefusedError] unless the card is on the subject's roll.
 func (g *Gate) checkCard(ctx context.Context, s *Subject, card *election.CardKey) error {
-	if g.Suspended() == SuspendAll {
+	if g.Suspended() == readers.SuspendAll {
 		return ErrSuspended
 	}
 	if s == nil {

@@ -8,12 +8,13 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
+	"pyvnode/node/access/readers"
 	"pyvnode/node/ballots/casting"
 )
 
 var (
 	noon            = time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
-	here, elsewhere = &Gate{Secret: []byte("here"), Suspended: func() Suspension { return SuspendNone }}, &Gate{Secret: []byte("elsewhere")}
+	here, elsewhere = &Gate{Secret: []byte("here"), Suspended: func() readers.Suspension { return readers.SuspendNone }}, &Gate{Secret: []byte("elsewhere")}
 	roof, fees      = &Subject{ID: record.ContentID{1}}, &Subject{ID: record.ContentID{2}}
 )
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"pyvnode/ledger/election"
+	"pyvnode/node/access/readers"
 )
 
 // Visitor holds a request's authentic passes. The zero value is a stranger.
@@ -21,7 +22,7 @@ type Visitor struct {
 // Visitor verifies passes, and skips the invalid ones. A link's passes end when it is replaced.
 func (g *Gate) Visitor(ctx context.Context, passes []string, now time.Time) Visitor {
 	v := Visitor{gate: g}
-	if g.Suspended() == SuspendAll {
+	if g.Suspended() == readers.SuspendAll {
 		return v
 	}
 	for _, pass := range passes {

@@ -23,7 +23,8 @@
 //	other                                                            any user who can log in
 //
 // Records are read with the parsers of the counts; see [Claims]. A malformed record counts nowhere, and
-// gets no exemption for a signature that it claims to carry.
+// gets no exemption for a signature that it claims to carry. A node without a [Parser] cannot tell what
+// other nodes would count, so it accepts no ballot or vote from anybody.
 //
 // A record names a ballot if it has a "ballot" field, whatever its value. The original server's
 // programs write no such field, and their ballots have neither Action nor questions, so their
@@ -42,10 +43,7 @@ import (
 	"strings"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/book"
-	"pyvnode/ledger/election"
 	"pyvnode/ledger/handover"
-	"pyvnode/ledger/record"
 	"pyvnode/node/access/users"
 )
 
@@ -79,8 +77,8 @@ type Context struct {
 	Private bool // the network is private
 	// AtDesk is set for a vote that counts would take as this node's word in its role as a desk.
 	AtDesk bool
-	// Subject is the record that a choice of audience is about, or nil if it is not stored.
-	Subject *record.Record
+	// Subject is what a choice of audience is about. It is unknown if that record is not stored.
+	Subject Subject
 }
 
 // KindKeyShare is the kind of the records in which a trustee's node reports that it has lost or
@@ -94,17 +92,22 @@ const KindAccess = "access"
 // ActionAudience is the action of an access record that sets the audience of one subject.
 const ActionAudience = "audience"
 
+// actionRegister is the action of a vote record that registers a voter.
+const actionRegister = "register"
+
 // Needs returns the authorization that a record requires.
 func Needs(c *Claims, in Context) Need {
+	if c.unparsed {
+		return Need{Action: c.Action, NodeOnly: true}
+	}
+
 	var need Need
 	switch c.Kind {
-	case election.KindBallot:
-		if c.Event.Action != "" || c.Event.Malformed != "" {
-			need = ballotNeeds(c.Event.Action)
-		}
-	case election.KindVote:
+	case KindBallot:
+		need = ballotNeeds(&c.Event)
+	case KindVote:
 		need.Roles = voteRoles(c, in)
-	case book.Kind, book.KindRejection, book.KindNote:
+	case kindBook, kindBookRejection, kindBookNote:
 		need.Roles = users.Treasurer
 	case KindAccess:
 		need = accessNeeds(c, in)
@@ -129,58 +132,40 @@ func accessNeeds(c *Claims, in Context) Need {
 		return Need{}
 	case c.Action != ActionAudience:
 		return Need{Roles: users.Admin}
-	case in.Subject == nil:
-	case election.Decode(election.KindBallot, in.Subject).Definition != nil:
+	case in.Subject == SubjectBallot:
 		return Need{Roles: users.Officer}
-	case book.Decode(book.Kind, in.Subject).Action == book.ActionCreate:
+	case in.Subject == SubjectBook:
 		return Need{Roles: users.Treasurer}
 	}
 	return Need{Roles: users.Officer | users.Treasurer, All: true} // it may turn out to be either
 }
 
 // ballotNeeds reserves the actions that a node takes automatically as a desk, cosigner or trustee.
-func ballotNeeds(a election.Action) Need {
-	switch a {
-	case election.ActionShut, election.ActionView, election.ActionKeyDeal, election.ActionKeyReady, election.ActionKeyComplaint:
+func ballotNeeds(e *Event) Need {
+	switch {
+	case e.Step == StepAutomatic:
 		return Need{NodeOnly: true}
+	case e.Step != StepNone, e.Malformed:
+		return Need{Roles: users.Officer}
 	}
-	return Need{Roles: users.Officer}
+	return Need{}
 }
 
 // voteRoles does not verify a card's signature. Such a record contains only the signed statement, and
 // every count rejects a forged one, so a false claim gains nothing.
 func voteRoles(c *Claims, in Context) users.Roles {
 	switch e := &c.Event; {
-	case c.Action == string(election.ActionRegister):
+	case c.Action == actionRegister:
 		if c.HasBallot {
 			return users.Officer
 		}
-	case e.Statement != nil, e.Action == election.ActionChallenge: // the voter's own word; a challenge changes no count
+	case e.Signed, e.Step == StepChallenge: // the voter's own word; a challenge changes no count
 	case in.AtDesk:
 		return users.Desk
-	case e.Action == election.ActionWithdraw && c.HasBallot:
+	case e.Step == StepWithdraw && c.HasBallot:
 		return users.Officer
 	}
 	return 0
-}
-
-// CheckAct returns a [*DeniedError] if no record for an action in a ballot could be admitted from the
-// author. It lets a caller refuse a request before building the record, which is then checked as usual.
-func CheckAct(by Author, a election.Action) error {
-	kind := election.KindVote
-	need := Need{Action: string(a), Roles: users.Officer}
-	switch a {
-	case election.ActionChallenge:
-		return nil
-	case election.ActionCast, election.ActionUncast:
-		need.Roles = users.Desk
-	case election.ActionWithdraw:
-		need.Roles |= users.Desk
-	case election.ActionRegister:
-	default:
-		kind = election.KindBallot
-	}
-	return need.Check(by, kind)
 }
 
 // Check returns a [*DeniedError] if the author of a record of a kind lacks the authorization.

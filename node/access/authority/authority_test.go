@@ -1,4 +1,4 @@
-package authority
+package authority_test
 
 import (
 	"errors"
@@ -6,7 +6,11 @@ import (
 	"strings"
 	"testing"
 
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
+	"pyvnode/node/access/admission"
+	"pyvnode/node/access/authority"
 	"pyvnode/node/access/users"
 )
 
@@ -23,10 +27,10 @@ func fields(pairs ...string) *record.Dict {
 var servedID = record.ContentID{1}
 
 // check checks a record in a public network.
-func check(by Author, kind string, payload *record.Dict) error {
-	c := ReadClaims(kind, payload)
+func check(by authority.Author, kind string, payload *record.Dict) error {
+	c := authority.ReadClaims(kind, payload, admission.Rules)
 	atDesk := c.Event.Ballot == servedID || !c.Event.NamesBallot && c.Event.BUUID == "s"
-	return Needs(&c, Context{AtDesk: atDesk}).Check(by, kind)
+	return authority.Needs(&c, authority.Context{AtDesk: atDesk}).Check(by, kind)
 }
 
 // signed returns a well-formed statement of a card in the served ballot.
@@ -125,13 +129,13 @@ func TestTable(t *testing.T) {
 		{"book", fields("sig", "x"), "treasurer"},
 	} {
 		name := fmt.Sprintf("%s %v", c.kind, c.payload)
-		authors := []Author{{Who: "nobody"}, Operator(), Node()}
+		authors := []authority.Author{{Who: "nobody"}, authority.Operator(), authority.Node()}
 		for _, role := range users.RoleNames() {
 			r, err := users.ParseRole(role)
 			if err != nil {
 				t.Fatal(err)
 			}
-			authors = append(authors, Author{Who: role, Roles: r})
+			authors = append(authors, authority.Author{Who: role, Roles: r})
 		}
 		for _, by := range authors {
 			may := c.want == all || by.Node
@@ -142,7 +146,7 @@ func TestTable(t *testing.T) {
 				}
 			}
 			err := check(by, c.kind, c.payload)
-			var denied *DeniedError
+			var denied *authority.DeniedError
 			if may != (err == nil) || err != nil && !errors.As(err, &denied) {
 				t.Errorf("%s by %s: %v, want may %v", name, by.Who, err, may)
 			}
@@ -153,15 +157,15 @@ func TestTable(t *testing.T) {
 // TestDeniedError: the words name what is missing, and hold little of what a stranger wrote.
 func TestDeniedError(t *testing.T) {
 	t.Parallel()
-	err := check(Author{}, "ballot", fields("Action", strings.Repeat("ä", 5000)+"\x1b[2J"))
+	err := check(authority.Author{}, "ballot", fields("Action", strings.Repeat("ä", 5000)+"\x1b[2J"))
 	if err == nil || len(err.Error()) > 300 || !strings.Contains(err.Error(), "officer") || strings.Contains(err.Error(), "\x1b") {
 		t.Errorf("error %q", err)
 	}
-	err = check(Author{}, "vote", fields("Action", "withdraw", "ballot", "b"))
+	err = check(authority.Author{}, "vote", fields("Action", "withdraw", "ballot", "b"))
 	if err == nil || !strings.HasSuffix(err.Error(), "needs the role officer") {
 		t.Errorf("error %v", err)
 	}
-	err = check(Operator(), "ballot", fields("Action", "view"))
+	err = check(authority.Operator(), "ballot", fields("Action", "view"))
 	if err == nil || !strings.Contains(err.Error(), "written by the node itself only") {
 		t.Errorf("error %v", err)
 	}
@@ -169,20 +173,39 @@ func TestDeniedError(t *testing.T) {
 
 func TestAccessIsReservedOnlyInPrivateNetworks(t *testing.T) {
 	t.Parallel()
-	for _, action := range []string{"observer", "link", ActionAudience, ""} {
-		c := ReadClaims(KindAccess, fields("Action", action))
+	for _, action := range []string{"observer", "link", authority.ActionAudience, ""} {
+		c := authority.ReadClaims(authority.KindAccess, fields("Action", action), admission.Rules)
 		for _, private := range []bool{false, true} {
 			// The subject is unknown, so it may be a ballot or a book.
 			for roles, want := range map[users.Roles]bool{
 				0:                               false,
 				users.Treasurer:                 false,
-				users.Officer | users.Treasurer: action == ActionAudience,
-				users.Admin:                     action != ActionAudience,
+				users.Officer | users.Treasurer: action == authority.ActionAudience,
+				users.Admin:                     action != authority.ActionAudience,
 			} {
-				if err := Needs(&c, Context{Private: private}).Check(Author{Roles: roles}, KindAccess); (err == nil) != (want || !private) {
+				if err := authority.Needs(&c, authority.Context{Private: private}).Check(authority.Author{Roles: roles}, authority.KindAccess); (err == nil) != (want || !private) {
 					t.Errorf("%q by %v, private=%v: %v", action, roles.Names(), private, err)
 				}
 			}
+		}
+	}
+}
+
+func TestKindsAreThoseOfTheCounts(t *testing.T) {
+	t.Parallel()
+	for _, kind := range []string{election.KindBallot, election.KindVote, book.Kind, book.KindRejection, book.KindNote} {
+		if check(authority.Author{}, kind, fields("Action", string(election.ActionRegister), "ballot", "b")) == nil {
+			t.Errorf("kind %s needs no role", kind)
+		}
+	}
+}
+
+func TestBallotsAndVotesNeedAParser(t *testing.T) {
+	t.Parallel()
+	for kind, want := range map[string]bool{election.KindBallot: false, election.KindVote: false, "note": true} {
+		c := authority.ReadClaims(kind, fields("name", "Mayor"), nil)
+		if err := authority.Needs(&c, authority.Context{}).Check(authority.Operator(), kind); (err == nil) != want {
+			t.Errorf("kind %s: %v", kind, err)
 		}
 	}
 }

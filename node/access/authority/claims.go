@@ -4,7 +4,6 @@ import (
 	"strings"
 	"unicode"
 
-	"pyvnode/ledger/election"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/record"
 )
@@ -15,11 +14,13 @@ type Claims struct {
 	Kind   string
 	Action string // the record's Action field, if that is text
 
-	Event     election.Event    // for a ballot or a vote
+	Event     Event             // for a ballot or a vote
 	HasBallot bool              // a vote has a "ballot" field, even one that counts ignore
 	Personal  string            // the field of a vote that identifies the voter, or ""
 	Subject   *record.ContentID // of a choice of audience, or a report on a key share
 	Handover  bool              // it is a well-formed step of a handover
+
+	unparsed bool // it is a ballot or vote, and there was no parser
 }
 
 // Payload fields that admission depends on.
@@ -37,13 +38,15 @@ const (
 	FieldName = "name"
 )
 
-// ReadClaims extracts the claims from a payload, which may be nil. Most kinds have no claims.
-func ReadClaims(kind string, payload *record.Dict) Claims {
+// ReadClaims extracts the claims from a payload, which may be nil. Most kinds have no claims. The
+// parser is used only for [Claims.Event], and may be nil.
+func ReadClaims(kind string, payload *record.Dict, p Parser) Claims {
 	c := Claims{Kind: kind, Action: text(payload, fieldAction)}
 	switch kind {
-	case election.KindBallot:
-		c.Event = election.DecodePayload(kind, record.ContentID{}, payload) // no role depends on the ID
-	case election.KindVote:
+	case KindBallot:
+		c.readEvent(payload, p)
+	case KindVote:
+		c.readEvent(payload, p)
 		c.readVote(payload)
 	case KindAccess, KindKeyShare:
 		if id, err := record.ParseContentID(text(payload, FieldSubject)); err == nil {
@@ -56,10 +59,17 @@ func ReadClaims(kind string, payload *record.Dict) Claims {
 	return c
 }
 
+func (c *Claims) readEvent(payload *record.Dict, p Parser) {
+	if p == nil {
+		c.unparsed = true
+		return
+	}
+	c.Event = p.Event(c.Kind, payload)
+}
+
 func (c *Claims) readVote(payload *record.Dict) {
-	c.Event = election.DecodePayload(c.Kind, record.ContentID{}, payload)
 	c.HasBallot = has(payload, fieldBallot)
-	if c.Event.Malformed != "" { // the parser may have stopped early, but the ballot's privacy rule still applies
+	if c.Event.Malformed { // the parser may have stopped early, but the ballot's privacy rule still applies
 		c.Event.BUUID = text(payload, fieldBUUID)
 	}
 

@@ -115,7 +115,7 @@ func (s *State) applyLedger(ctx context.Context, held *store.Store) error {
 // apply applies one record. A frozen key's records can take access away, but grant none.
 func (s *State) apply(h *ledger.Header, r *record.Record, frozen bool) {
 	mayGrant := !frozen && s.genesis.Names(h.Origin)
-	switch claims := authority.ReadClaims(h.Kind, r.Payload()); claims.Action {
+	switch claims := authority.ReadClaims(h.Kind, r.Payload(), nil); claims.Action {
 	case actionObserver:
 		s.applyObserver(h, r, mayGrant)
 	case actionLink:

@@ -25,6 +25,7 @@ import (
 	"pyvnode/ledger/sealed"
 	"pyvnode/ledger/sealed/ceremony"
 	"pyvnode/ledger/store"
+	"pyvnode/node/access/admission"
 	"pyvnode/node/access/authority"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
@@ -96,7 +97,7 @@ func newWorld(tb testing.TB, o worldOptions) *world {
 	}
 	w.counts = &naiveCounts{w: w}
 	w.server = Serve(Options{
-		Host: o.host, Genesis: w.g, Counts: w.counts, Vouching: w.vouched, Writer: intake.NewWriter(w.g, o.submit, authority.Author{}), Log: slog.New(slog.DiscardHandler),
+		Host: o.host, Genesis: w.g, Counts: w.counts, Vouching: w.vouched, Writer: admission.NewWriter(w.g, o.submit, authority.Author{}), Log: slog.New(slog.DiscardHandler),
 		Entry: w.store.Exact,
 		Count: w.counted.count,
 	})

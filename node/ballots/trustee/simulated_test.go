@@ -21,6 +21,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed/ceremony"
 	"pyvnode/ledger/store"
+	"pyvnode/node/access/admission"
 	"pyvnode/node/access/authority"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/trustee"
@@ -124,7 +125,7 @@ func (p *party) start(alone bool) {
 		trustee.Run(ctx, trustee.Options{Secrets: secrets, Elections: p.elections, Own: p.own, Write: write, MaySign: node.MaySign, Logger: log})
 	})
 	p.office = ballots.NewElections(records.NewReader(s, &p.own), ballots.ElectionOptions{
-		Writer: intake.NewWriter(p.g, intake.SubmitTo(node.Submit), authority.Operator()), Follows: p.elections, Secrets: secrets})
+		Writer: admission.NewWriter(p.g, intake.SubmitTo(node.Submit), authority.Operator()), Follows: p.elections, Secrets: secrets})
 	p.stop = func() {
 		cancel()
 		running.Wait()

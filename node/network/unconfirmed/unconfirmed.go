@@ -24,6 +24,7 @@ import (
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/node/access/admission"
 	"pyvnode/node/access/authority"
 	"pyvnode/node/books"
 	"pyvnode/node/problem"
@@ -59,7 +60,7 @@ type Record struct {
 // first, and that were neither resubmitted nor dismissed.
 func List(ctx context.Context, r *records.Reader, b books.Reader) (all []Record, err error) {
 	own, _ := r.Own()
-	desk := intake.NewDesk(r.Store(), own)
+	desk := admission.NewDesk(r.Store(), own)
 	for _, e := range slices.Backward(slices.Collect(records.History(ctx, r))) {
 		if dismissed(e.Data) {
 			continue
@@ -134,7 +135,7 @@ func describe(ctx context.Context, e *records.Earlier, entry *ledger.Entry, b bo
 	}
 
 	// A record that any user could write then must not gain authority by being resubmitted now.
-	claims := authority.ReadClaims(h.Kind, parsed.Payload())
+	claims := authority.ReadClaims(h.Kind, parsed.Payload(), admission.Rules)
 	need := authority.Needs(&claims, authority.Context{
 		Private: e.Genesis().Private || current.Private,
 		AtDesk:  h.Kind == election.KindVote && desk.Serves("", claims.Event.BUUID),

@@ -8,8 +8,6 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
-	"pyvnode/ledger/election"
-	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/oserror"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
@@ -30,7 +28,7 @@ func Error(err error) *problem.Problem {
 		return p
 	}
 	for _, explain := range []func(error) *problem.Problem{
-		explainItself, explainReceipts, explainInput, explainNode, explainAccounts, explainRunning, explainElections, explainStore, explainSystem,
+		explainItself, explainReceipts, explainInput, explainNode, explainAccounts, explainRunning, explainRegistered, explainStore, explainSystem,
 	} {
 		if p := explain(err); p != nil {
 			if p.Message == "" {
@@ -206,13 +204,18 @@ func explainSigning(e *p2p.NotReadyError) *problem.Problem {
 	return problem.Because(problem.ClassFailure, "not-ready", "the node can write once its peers have reported how far its log goes; see who is connected").Try(problem.ShowPeers)
 }
 
-// explainElections maps errors from ballot queries.
-func explainElections(err error) *problem.Problem {
-	if errors.As(err, new(*livetally.NotFoundError)) {
-		return problem.Because(problem.ClassNotFound, "not-found", "see how much of that log this node holds").Try(problem.ShowHeld)
-	}
-	if errors.As(err, new(*election.UnknownBallotError)) {
-		return problem.Because(problem.ClassNotFound, "no-such-ballot", "if you are counting up to an entry, name a later one; or list the ballots").Try(problem.ListBallots)
+// registered holds the functions given to [Register].
+var registered []func(error) *problem.Problem
+
+// Register adds an application's errors to those that [Error] explains. The function returns nil for
+// an error that it does not know. Call Register only from an init function.
+func Register(explain func(error) *problem.Problem) { registered = append(registered, explain) }
+
+func explainRegistered(err error) *problem.Problem {
+	for _, explain := range registered {
+		if p := explain(err); p != nil {
+			return p
+		}
 	}
 	return nil
 }

@@ -34,7 +34,7 @@ func (w *Writer) admit(ctx context.Context, checker *ledger.Checker, one *pendin
 		return
 	}
 	out.Header, out.ContentID = d.Facts.Header, d.Facts.ContentID
-	claims := authority.ReadClaims(d.Kind, d.Payload)
+	claims := authority.ReadClaims(d.Kind, d.Payload, w.rules)
 	if one.need, out.Err = w.check(ctx, in, d, &claims); out.Err != nil {
 		return
 	}

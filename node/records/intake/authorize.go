@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/access/authority"
@@ -20,7 +19,7 @@ func (w *Writer) authorize(ctx context.Context, claims *authority.Claims) (autho
 	case dependsOnDesk(claims):
 		in.AtDesk, err = w.atDesk(ctx, &claims.Event)
 	case claims.Kind == authority.KindAccess && claims.Subject != nil && in.Private:
-		in.Subject, err = findRecord(ctx, w.desk.s, *claims.Subject)
+		in.Subject, err = w.desk.subject(ctx, *claims.Subject)
 	}
 	if err != nil {
 		return authority.Need{}, err
@@ -34,7 +33,7 @@ func (w *Writer) authorize(ctx context.Context, claims *authority.Claims) (autho
 func (w *Writer) hasEveryRole() bool { return w.by.Operator || w.by.Node }
 
 // atDesk reports whether a count would take a vote as this node's word in its role as a desk.
-func (w *Writer) atDesk(ctx context.Context, vote *election.Event) (bool, error) {
+func (w *Writer) atDesk(ctx context.Context, vote *authority.Event) (bool, error) {
 	_, served, err := w.desk.ballotOf(ctx, vote)
 	if err != nil || !served || w.hasEveryRole() { // telling the desk from the registrar can take a count
 		return served, err
@@ -43,22 +42,27 @@ func (w *Writer) atDesk(ctx context.Context, vote *election.Event) (bool, error)
 	return !editsRoll, err
 }
 
-func findRecord(ctx context.Context, s *store.Store, id record.ContentID) (*record.Record, error) {
-	e, err := store.FindContent(ctx, s, id)
+// subject reports what the record with a content ID defines.
+func (d *Desk) subject(ctx context.Context, id record.ContentID) (authority.Subject, error) {
+	e, err := store.FindContent(ctx, d.s, id)
 	if e == nil || err != nil {
-		return nil, err
+		return authority.SubjectUnknown, err
 	}
-	return record.Parse(e.Record)
+	r, err := record.Parse(e.Record)
+	if err != nil {
+		return authority.SubjectUnknown, err
+	}
+	return d.rules.Subject(r), nil
 }
 
 // dependsOnDesk reports whether a record's role can change when the node serves or opens a ballot.
 func dependsOnDesk(c *authority.Claims) bool {
-	return c.Kind == election.KindVote && c.Event.Statement == nil
+	return c.Kind == authority.KindVote && !c.Event.Signed
 }
 
 // changesDesk reports whether a record serves or opens a ballot.
 func changesDesk(c *authority.Claims) bool {
-	return c.Kind == election.KindBallot && (c.Event.Action == election.ActionServe || c.Event.Action == election.ActionOpen)
+	return c.Kind == authority.KindBallot && (c.Event.Step == authority.StepServe || c.Event.Step == authority.StepOpen)
 }
 
 // enqueue submits the drafts of the admitted records.

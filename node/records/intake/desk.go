@@ -7,9 +7,6 @@ import (
 	"sync"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/count/livecount"
-	"pyvnode/ledger/election"
-	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/access/authority"
@@ -20,8 +17,9 @@ import (
 // also tracks the entries in which named registrars opened their ballots, which the node's vote
 // entries must cite.
 type Desk struct {
-	s   *store.Store
-	own ledger.Origin
+	s     *store.Store
+	own   ledger.Origin
+	rules Rules
 
 	// order is locked while a serve or open record is stored, and read-locked from the last check of a
 	// user's vote until it is queued. See [Writer.enqueue].
@@ -32,39 +30,46 @@ type Desk struct {
 	ballots map[record.ContentID]bool
 	uuids   map[string]record.ContentID    // served ballots by UUID
 	opened  map[record.ContentID]store.Ref // by ballot, the newest opening in its registrar's log
-	tallies *livetally.Elections           // nil until it is shared or needed
+	tallies Count                          // nil until it is shared or needed
 }
 
-// NewDesk returns the desk for a node.
-func NewDesk(s *store.Store, own ledger.Origin) *Desk {
+// NewDesk returns the desk for a node. Without rules, it returns nil, which serves nothing.
+func NewDesk(s *store.Store, own ledger.Origin, rules Rules) *Desk {
+	if rules == nil {
+		return nil
+	}
 	return &Desk{
 		s:       s,
 		own:     own,
+		rules:   rules,
 		ballots: map[record.ContentID]bool{},
 		uuids:   map[string]record.ContentID{},
 		opened:  map[record.ContentID]store.Ref{},
 	}
 }
 
-// ShareTallies gives d the count of a running node, so that it need not keep its own.
-func ShareTallies(d *Desk, tallies *livetally.Elections) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.tallies = tallies
+// ShareCount gives the desk of w the count of a running node, so that it need not keep its own.
+func ShareCount(w *Writer, c Count) {
+	w.desk.mu.Lock()
+	defer w.desk.mu.Unlock()
+	w.desk.tallies = c
 }
 
 // Serves reports whether the node serves the ballot of a vote with these values in its fields ballot
 // and buuid. It fails closed: if the ledger cannot be read, it returns true. A nil Desk serves nothing.
 func (d *Desk) Serves(ballot, buuid string) bool {
+	if d == nil {
+		return false
+	}
 	payload := new(record.Dict).Set(record.Text("ballot"), record.Text(ballot)).Set(record.Text("buuid"), record.Text(buuid))
-	vote := election.DecodePayload(election.KindVote, record.ContentID{}, payload)
+	vote := d.rules.Event(authority.KindVote, payload)
 	_, served, err := d.ballotOf(context.Background(), &vote)
 	return served || err != nil
 }
 
 // ballotOf returns the ballot in which a count would consider a vote, and whether the node serves it.
 // The original's programs refer to a ballot by UUID, which can be resolved only for served ballots.
-func (d *Desk) ballotOf(ctx context.Context, vote *election.Event) (ballot record.ContentID, served bool, err error) {
+func (d *Desk) ballotOf(ctx context.Context, vote *authority.Event) (ballot record.ContentID, served bool, err error) {
 	if d == nil {
 		return ballot, false, nil
 	}
@@ -85,7 +90,7 @@ func (d *Desk) ballotOf(ctx context.Context, vote *election.Event) (ballot recor
 // ballot, without which the vote does not count. It returns nil for other records and if there is
 // nothing to cite.
 func (d *Desk) cites(ctx context.Context, vote *authority.Claims) map[ledger.Origin]uint64 {
-	if d == nil || vote.Kind != election.KindVote {
+	if d == nil || vote.Kind != authority.KindVote {
 		return nil
 	}
 	ballot, _, err := d.ballotOf(ctx, &vote.Event)
@@ -105,28 +110,28 @@ func (d *Desk) cites(ctx context.Context, vote *authority.Claims) map[ledger.Ori
 // editsRoll reports whether a count would take a vote as a withdrawal by this node as the ballot's
 // registrar, and not as the voter's desk. That depends on which open and serve records are valid, so
 // it asks the count.
-func (d *Desk) editsRoll(ctx context.Context, vote *election.Event) (bool, error) {
-	if vote.Action != election.ActionWithdraw || vote.Vote == nil || !vote.Vote.HasReg {
+func (d *Desk) editsRoll(ctx context.Context, vote *authority.Event) (bool, error) {
+	if vote.Step != authority.StepWithdraw || vote.Registration == nil {
 		return false, nil
 	}
-	definition, err := d.event(ctx, election.KindBallot, vote.Ballot)
+	definition, err := d.event(ctx, authority.KindBallot, vote.Ballot)
 	if err != nil || definition.Definition == nil || definition.Definition.Registrar != d.own {
 		return false, err
 	}
-	voter, err := d.event(ctx, election.KindVote, vote.Vote.Reg)
-	if err != nil || voter.Registration == nil || voter.Registration.Desk != d.own {
+	voter, err := d.event(ctx, authority.KindVote, *vote.Registration)
+	if err != nil || voter.Desk == nil || *voter.Desk != d.own {
 		return true, err
 	}
 
-	asDesk, err := livetally.RegistrarIsDesk(ctx, d.count(), vote.Ballot)
+	asDesk, err := d.count().RegistrarIsDesk(ctx, vote.Ballot)
 	return !asDesk, err
 }
 
-func (d *Desk) count() *livetally.Elections {
+func (d *Desk) count() Count {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.tallies == nil {
-		d.tallies = livetally.New(d.s, livecount.New(d.s, d.own), d.own)
+		d.tallies = d.rules.NewCount(d.s, d.own)
 	}
 	return d.tallies
 }
@@ -134,9 +139,9 @@ func (d *Desk) count() *livetally.Elections {
 // readBallots processes the ballot records that arrived since the last call.
 func (d *Desk) readBallots(ctx context.Context) error {
 	const atOnce = 1024
-	for now := d.s.Count(election.KindBallot); d.done < now; {
+	for now := d.s.Count(authority.KindBallot); d.done < now; {
 		to := min(now, d.done+atOnce)
-		refs, err := d.s.Arrivals(ctx, election.KindBallot, d.done, to)
+		refs, err := d.s.Arrivals(ctx, authority.KindBallot, d.done, to)
 		if err != nil {
 			return err
 		}
@@ -160,16 +165,16 @@ func (d *Desk) learn(ctx context.Context, ref store.Ref) error {
 	if err != nil {
 		return err
 	}
-	e, err := new(election.Decoder).Decode(election.KindBallot, entry.Record, false)
-	serves := e.Action == election.ActionServe && ref.Origin == d.own
-	if err != nil || !e.NamesBallot || !serves && e.Action != election.ActionOpen {
+	e, err := d.decode(authority.KindBallot, entry.Record)
+	serves := e.Step == authority.StepServe && ref.Origin == d.own
+	if err != nil || !e.NamesBallot || !serves && e.Step != authority.StepOpen {
 		return err
 	}
 	if serves {
 		d.ballots[e.Ballot] = true
 	}
 
-	defined, err := store.Copies(ctx, d.s, election.KindBallot, e.Ballot)
+	defined, err := store.Copies(ctx, d.s, authority.KindBallot, e.Ballot)
 	if err != nil || len(defined) == 0 {
 		return err
 	}
@@ -193,10 +198,18 @@ func (d *Desk) learn(ctx context.Context, ref store.Ref) error {
 }
 
 // event decodes the record with a kind and content ID. It returns the zero event if there is none.
-func (d *Desk) event(ctx context.Context, kind string, id record.ContentID) (election.Event, error) {
+func (d *Desk) event(ctx context.Context, kind string, id record.ContentID) (authority.Event, error) {
 	copies, err := store.Copies(ctx, d.s, kind, id)
 	if err != nil || len(copies) == 0 {
-		return election.Event{}, err
+		return authority.Event{}, err
 	}
-	return new(election.Decoder).Decode(kind, copies[0].Record, false)
+	return d.decode(kind, copies[0].Record)
+}
+
+func (d *Desk) decode(kind string, packed []byte) (authority.Event, error) {
+	_, payload, err := new(record.Checker).Content(packed)
+	if err != nil {
+		return authority.Event{}, err
+	}
+	return d.rules.Event(kind, payload), nil
 }

@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/node/access/admission"
 	"pyvnode/node/access/authority"
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
@@ -30,8 +31,8 @@ func TestDesk(t *testing.T) {
 	defined, err := put(n.Writer, "ballot", "Action", "define", "title", "Board", "uuid", "u-1")
 	nodetest.Must(t, err)
 	ballot := defined.ContentID.String()
-	w := n.Writer.Serving(intake.NewDesk(n.S, n.Own))
-	foreign := n.Writer.Serving(intake.NewDesk(n.S, ledgertest.Origin("bob")))
+	w := n.Writer.Serving(admission.NewDesk(n.S, n.Own))
+	foreign := n.Writer.Serving(admission.NewDesk(n.S, ledgertest.Origin("bob")))
 	user, desk := authority.Author{Who: "user"}, authority.Author{Who: "desk", Roles: users.Desk}
 
 	_, err = put(w.By(user), "vote", "Action", "cast", "ballot", ballot)
@@ -91,7 +92,7 @@ func TestDeskStaffWithdrawOnlyTheirOwnVotersInAnOpenBallot(t *testing.T) {
 func TestVoteIsCheckedAgainIfItsBallotIsServedMeanwhile(t *testing.T) {
 	t.Parallel()
 	n := nodetest.NewNode(t)
-	w := n.Serving(intake.NewDesk(n.S, n.Own))
+	w := n.Serving(admission.NewDesk(n.S, n.Own))
 	input := func(kind, action string, ballot record.ContentID) records.Input {
 		return records.Input{Kind: kind, Text: ledgertest.Fresh(t, ledgertest.Texts("Action", action, "ballot", ballot.String()))}
 	}
@@ -140,7 +141,7 @@ func TestVotesCiteTheOpening(t *testing.T) {
 	alice, bob := by["alice"], by["bob"]
 	defined := put(bob, "Action", "define", "title", "Board", "uuid", "u-1")
 	ballot := defined.ContentID.String()
-	w := alice.Writer.Serving(intake.NewDesk(alice.S, alice.Own))
+	w := alice.Writer.Serving(admission.NewDesk(alice.S, alice.Own))
 	cites := func(pairs ...string) map[ledger.Origin]uint64 {
 		t.Helper()
 		d, err := (&ledger.Checker{Genesis: g}).Draft("vote", ledgertest.Fresh(t, ledgertest.Texts(pairs...)))

@@ -16,6 +16,7 @@
 //	authorize.go                 the role that a record needs, given the ledger
 //	stream.go                    the pipeline for writing many records
 //	put.go                       a record or bare payload submitted through the API
+//	rules.go                     the interface to the parsers of elections and books
 //	desk.go, personal.go         rules for votes in the ballots that this node serves
 //	import.go, disputes.go       importing other nodes' entries
 //	earlier.go                   importing the ledgers of earlier networks

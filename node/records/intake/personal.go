@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/node/access/authority"
 	"pyvnode/node/problem"
@@ -48,14 +47,14 @@ func anonymousOnly(field string) error {
 // CheckAnonymous returns an [*records.InputError] if a record from an original server would
 // identify a voter. It ignores malformed records, which other checks reject.
 func CheckAnonymous(kind string, packed []byte) error {
-	if kind != election.KindVote {
+	if kind != authority.KindVote {
 		return nil
 	}
 	r, err := record.Parse(packed)
 	if err != nil {
 		return nil
 	}
-	if claims := authority.ReadClaims(kind, r.Payload()); claims.Personal != "" {
+	if claims := authority.ReadClaims(kind, r.Payload(), nil); claims.Personal != "" {
 		return anonymousOnly(claims.Personal)
 	}
 	return nil
@@ -64,7 +63,7 @@ func CheckAnonymous(kind string, packed []byte) error {
 // CheckPersonal applies the [NoPersonalVotesServed] rule to a vote. The error is a
 // [*PersonalDataError] or comes from the store.
 func (w *Writer) CheckPersonal(ctx context.Context, d *ledger.Draft) error {
-	claims := authority.ReadClaims(d.Kind, d.Payload)
+	claims := authority.ReadClaims(d.Kind, d.Payload, w.rules)
 	return w.desk.checkPersonal(ctx, &claims)
 }
 
@@ -87,6 +86,6 @@ func (d *Desk) forbidsPersonal(ctx context.Context, vote *authority.Claims) (boo
 	if err != nil || !served {
 		return false, err
 	}
-	e, err := d.event(ctx, election.KindBallot, ballot)
+	e, err := d.event(ctx, authority.KindBallot, ballot)
 	return e.Definition == nil || !e.Definition.Personal, err
 }

@@ -63,7 +63,7 @@ func (w *Writer) mint(ctx context.Context, req *PutRequest) records.Input {
 		return records.Input{Err: &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "the payload is not a JSON object", Hint: `such as {"name": "Ana"}`}}
 	}
 
-	claims := authority.ReadClaims(req.Kind, payload)
+	claims := authority.ReadClaims(req.Kind, payload, w.rules)
 	if _, err := w.authorize(ctx, &claims); err != nil { // before the costly proof of work
 		return records.Input{Err: err}
 	}

@@ -16,6 +16,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/node/access/admission"
 	"pyvnode/node/access/authority"
 	"pyvnode/node/access/readers"
 	"pyvnode/node/access/users"
@@ -71,7 +72,7 @@ func newOffice(t *testing.T, g *ledger.Genesis) *office {
 	n := nodetest.Opened(t, g, store.Options{Key: ledgertest.Key("alice")})
 	return &office{
 		Party:     n,
-		writer:    n.Serving(intake.NewDesk(n.S, n.Own)),
+		writer:    n.Serving(admission.NewDesk(n.S, n.Own)),
 		tallies:   livetally.New(n.S, livecount.New(n.S, n.Own), n.Own),
 		elections: n.Elections(),
 		books:     books.NewBooks(n.Reader, n.Writer, nil, nil),

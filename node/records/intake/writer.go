@@ -35,6 +35,7 @@ type Writer struct {
 	genesis *ledger.Genesis
 	submit  records.Submitter
 	by      authority.Author
+	rules   Rules
 	privacy Privacy
 	desk    *Desk            // nil without a key
 	journal *journal.Journal // nil if writes are not journalled
@@ -42,13 +43,13 @@ type Writer struct {
 }
 
 // NewWriter returns a writer for records submitted by the given author.
-func NewWriter(g *ledger.Genesis, submit records.Submitter, by authority.Author) *Writer {
-	return &Writer{genesis: g, submit: submit, by: by}
+func NewWriter(g *ledger.Genesis, submit records.Submitter, by authority.Author, rules Rules) *Writer {
+	return &Writer{genesis: g, submit: submit, by: by, rules: rules}
 }
 
 // By returns a writer for a different author.
 func (w *Writer) By(who authority.Author) *Writer {
-	by := NewWriter(w.genesis, w.submit, who)
+	by := NewWriter(w.genesis, w.submit, who, w.rules)
 	by.desk = w.desk
 	return by
 }
@@ -144,7 +145,7 @@ func (w *Writer) Submit(ctx context.Context, drafts ...*ledger.Draft) (records.W
 // Cite sets a draft's required citations unless it already has some.
 func (w *Writer) Cite(ctx context.Context, d *ledger.Draft) {
 	if d.MustCite == nil {
-		claims := authority.ReadClaims(d.Kind, d.Payload)
+		claims := authority.ReadClaims(d.Kind, d.Payload, w.rules)
 		d.MustCite = w.desk.cites(ctx, &claims)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/ledger/record"
 	"pyvnode/node/access/audience"
+	"pyvnode/node/access/readers"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/casting"
 	"pyvnode/node/problem/explain"
@@ -109,8 +110,8 @@ func (g guard) admit(x *web.Exchange, a web.Audience) (ok bool, err error) {
 	}
 	switch suspended := g.gate.Suspended(); {
 	case !strings.HasPrefix(x.URL.Path, "/api/"):
-		return false, x.ShowPageAs(http.StatusForbidden, "private", privateData{Subject: subject, Suspended: suspended != audience.SuspendNone})
-	case suspended == audience.SuspendAll:
+		return false, x.ShowPageAs(http.StatusForbidden, "private", privateData{Subject: subject, Suspended: suspended != readers.SuspendNone})
+	case suspended == readers.SuspendAll:
 		return false, audience.ErrSuspended
 	}
 	return false, errMembersOnly
