@@ -43,9 +43,9 @@ func (n consoleNode) Audiences(w *intake.Writer) *audience.Service { return n.r.
 func (n consoleNode) Visitors() *audience.Gate                     { return n.r.visitors }
 
 func (n publicNode) RedactedBooks(g *audience.Gate) books.Reader {
-	return books.WithMotions(n.r.bookkeeping(nil), g.Redact(motions.Finder{Ballots: n.Elections()}))
+	return n.r.bookkeeping(nil).WithMotions(g.Redact(motions.Finder{Ballots: n.Elections()}))
 }
 
 func (n endedNode) RedactedBooks(g *audience.Gate) books.Reader {
-	return books.WithMotions(n.bookkeeping(), g.Redact(motions.Finder{Ballots: n.Elections()}))
+	return n.bookkeeping().WithMotions(g.Redact(motions.Finder{Ballots: n.Elections()}))
 }

@@ -31,13 +31,13 @@ func (r *Running) carryBooks(ctx context.Context) {
 	defer time.AfterFunc(carryPatience, release).Stop()
 	carry := func() (bool, error) {
 		defer release()
-		return books.Carry(ctx, b)
+		return b.Carry(ctx)
 	}
 	for len(r.earlier) > 0 && r.node.Genesis().MayWrite(*r.node.own) {
 		pause, changed := carryPause, r.live.Changed()
 		if r.mayWrite() != nil {
 			changed = nil
-			if must, _ := books.MustCarry(ctx, b); !must { // carrying reports any error
+			if must, _ := b.MustCarry(ctx); !must { // carrying reports any error
 				release()
 			}
 		} else if waiting, err := carry(); ctx.Err() != nil {

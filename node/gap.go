@@ -10,12 +10,12 @@ import (
 )
 
 // announceGap publishes the gap that a restore left, if there is one.
-func announceGap(ctx context.Context, data string, e ballots.Elections) error {
+func announceGap(ctx context.Context, data string, e *ballots.Office) error {
 	gap := health.ReadRestoreState(data).Gap
 	if gap.Until.IsZero() {
 		return nil
 	}
-	if err := ballots.AnnounceGap(ctx, e, gap.From, gap.Until); err != nil {
+	if err := e.AnnounceGap(ctx, gap.From, gap.Until); err != nil {
 		return fmt.Errorf("announce the restore in unfinished ballots: %w", err)
 	}
 	return health.UpdateRestoreState(data, func(s *health.RestoreState) { s.Gap = health.Gap{} })

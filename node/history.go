@@ -143,7 +143,7 @@ func (r *Running) keptShareWarnings() (all []health.Warning) {
 type endedNode struct{ e *earlierNetwork }
 
 func (n endedNode) Ledger() public.Ledger { return n.e.Reader }
-func (n endedNode) bookkeeping() books.Books {
+func (n endedNode) bookkeeping() *books.Local {
 	return motions.Check(books.NewBooks(n.e.Reader, nil, books.BalancesOf(n.e.Earlier), nil), n.Elections())
 }
 

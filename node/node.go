@@ -139,7 +139,7 @@ func OpenForWriting(ctx context.Context, o Options, progress func(done uint64, e
 		}
 	}
 	if err == nil {
-		if err = announceGap(ctx, o.Data, n.Elections(nil)); err != nil {
+		if err = announceGap(ctx, o.Data, n.office(nil)); err != nil {
 			return nil, errors.Join(err, n.Close())
 		}
 	}
@@ -227,7 +227,9 @@ func originOf(key ed25519.PrivateKey) *ledger.Origin {
 }
 
 // Elections returns the ledger's ballots. If w is nil, they are read-only.
-func (n *Node) Elections(w records.Writer) ballots.Elections {
+func (n *Node) Elections(w records.Writer) ballots.Elections { return n.office(w) }
+
+func (n *Node) office(w records.Writer) *ballots.Office {
 	return ballots.NewElections(n.Reader, ballots.ElectionOptions{Writer: w, NodeWrite: n.writeAsNode, Secrets: n.secrets, Venue: n.venue, Rules: n.rules})
 }
 

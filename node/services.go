@@ -89,7 +89,7 @@ func (r *Running) ready() error {
 func (r *Running) Answers(ctx context.Context) error { return r.node.store.Answers(ctx) }
 
 // office returns the running node's ballots. If w is nil, they are read-only.
-func (r *Running) office(w records.Writer) ballots.Elections {
+func (r *Running) office(w records.Writer) *ballots.Office {
 	return ballots.NewElections(r.node.Reader, ballots.ElectionOptions{
 		Writer: w, NodeWrite: r.write, Follows: r.elections, ViewAfter: r.o.ViewAfter, Acting: &r.acting, Secrets: r.node.secrets,
 		Rules: func(version int) records.Counts { return r.counts(p2p.BallotRulesProtocol(version)) },

@@ -48,9 +48,9 @@ const DownloadsDir = "downloads"
 const WelcomeFile = "setup.html"
 
 // bookkeeping returns the running node's books. If w is nil, they are read-only.
-func (r *Running) bookkeeping(w records.Writer) books.Books {
+func (r *Running) bookkeeping(w records.Writer) *books.Local {
 	b := books.NewBooks(r.node.Reader, w, r.books, r.counts(p2p.BooksProtocolID))
-	return motions.Check(books.AfterCarry(b, r.carried), r.office(nil))
+	return motions.Check(b.AfterCarry(r.carried), r.office(nil))
 }
 
 // consoleNode adapts a running node for the console.
@@ -64,11 +64,7 @@ func (n consoleNode) Replication(ctx context.Context) ([]replicate.HostInfo, err
 	return n.r.replication(ctx)
 }
 
-func (n consoleNode) Writer() *intake.Writer                       { return n.r.node.Writer }
-func (n consoleNode) Elections(w *intake.Writer) ballots.Elections { return n.r.office(w) }
-func (n consoleNode) Books(w *intake.Writer) books.Books {
-	return n.r.bookkeeping(w)
-}
+func (n consoleNode) Writer() *intake.Writer   { return n.r.node.Writer }
 func (n consoleNode) Audits() *health.Audits   { return n.r.audits }
 func (n consoleNode) Levels() *settings.Levels { return n.r.o.Levels }
 
@@ -266,6 +262,7 @@ func (r *Running) listenConsole(ctx context.Context, o web.Options) (*web.Server
 		return r.journal.Do(ctx, journal.Entry{Way: journal.Web, Who: name, From: from, What: "first administrator", On: name}, do)
 	}
 	return console.Listen(ctx, o, console.Options{
+		Apps: site.Apps{Elections: r.office, Books: r.bookkeeping},
 		Node: consoleNode{r}, Data: r.o.Data, Settings: r.o.Settings, Journal: r.journal, Tail: r.tail, Mail: r.mail,
 		Deriver:     func() (vault.Deriver, error) { return DeriverOf(r.o.Data) },
 		Disclosures: func() (*disclosure.Reader, error) { return DisclosuresOf(r.o.Data) },

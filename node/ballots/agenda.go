@@ -171,7 +171,7 @@ func (a *agenda) renumber(amendmentTitle string) {
 }
 
 // saveAgenda validates and stores the changed agenda of a meeting.
-func (o *office) saveAgenda(m *sitting) error {
+func (o *Office) saveAgenda(m *sitting) error {
 	if err := m.agenda.validate(); err != nil {
 		return badAgenda("%v", err)
 	}
@@ -200,7 +200,7 @@ func (m *sitting) position(before string) (int, error) {
 
 // checkedDraft returns the parts of a draft that an item uses, normalised, if they make a valid one.
 // rewords is nil unless the item is an amendment.
-func (o *office) checkedDraft(m *sitting, d *BallotDraft, rewords *election.Rewording) (BallotDraft, error) {
+func (o *Office) checkedDraft(m *sitting, d *BallotDraft, rewords *election.Rewording) (BallotDraft, error) {
 	if d.By != "" {
 		return BallotDraft{}, badAgenda("hands or paper are chosen when an item is opened, not in its draft")
 	}
@@ -218,7 +218,7 @@ func (o *office) checkedDraft(m *sitting, d *BallotDraft, rewords *election.Rewo
 	return out, err
 }
 
-func (o *office) addItems(m *sitting, c *Chairing) error {
+func (o *Office) addItems(m *sitting, c *Chairing) error {
 	at, err := m.position(c.Before)
 	if err != nil {
 		return err
@@ -237,7 +237,7 @@ func (o *office) addItems(m *sitting, c *Chairing) error {
 }
 
 // changeItem edits, moves or removes an item on which no vote stands.
-func (o *office) changeItem(m *sitting, c *Chairing) error {
+func (o *Office) changeItem(m *sitting, c *Chairing) error {
 	item, err := m.pending(c.Item)
 	if err != nil {
 		return err
@@ -271,7 +271,7 @@ func (o *office) changeItem(m *sitting, c *Chairing) error {
 
 // editedDraft checks the new version of an item. An amendment keeps its base: only restating it
 // confirms that the chair has seen the current motion.
-func (o *office) editedDraft(m *sitting, item *AgendaItem, d BallotDraft) (BallotDraft, error) {
+func (o *Office) editedDraft(m *sitting, item *AgendaItem, d BallotDraft) (BallotDraft, error) {
 	if err := m.refuseEdit(item); err != nil {
 		return d, err
 	}
@@ -297,7 +297,7 @@ func (o *office) editedDraft(m *sitting, item *AgendaItem, d BallotDraft) (Ballo
 }
 
 // withdrawItem takes an item off the agenda, with a note in the minutes.
-func (o *office) withdrawItem(ctx context.Context, m *sitting, c *Chairing) error {
+func (o *Office) withdrawItem(ctx context.Context, m *sitting, c *Chairing) error {
 	item, err := o.reopenable(ctx, m, c.Item)
 	if err != nil {
 		return err
@@ -326,7 +326,7 @@ func (m *sitting) withdrawalNote(item *AgendaItem) string {
 }
 
 // writeNote adds a note to the minutes. withdraws is the ID of the item that it withdraws, if any.
-func (o *office) writeNote(ctx context.Context, m *sitting, text, withdraws string) error {
+func (o *Office) writeNote(ctx context.Context, m *sitting, text, withdraws string) error {
 	if err := m.mustBeOpen(); err != nil {
 		return err
 	}
@@ -342,7 +342,7 @@ func (o *office) writeNote(ctx context.Context, m *sitting, text, withdraws stri
 
 // addRunOff records that a tie goes to a run-off, and puts that after the tied item. It returns the
 // run-off's ID. It skips what an interrupted call has done.
-func (o *office) addRunOff(ctx context.Context, m *sitting, c *Chairing) (string, error) {
+func (o *Office) addRunOff(ctx context.Context, m *sitting, c *Chairing) (string, error) {
 	name := c.Item
 	if name == "" && len(m.items) > 0 {
 		name = m.items[len(m.items)-1].Definition.UUID

@@ -18,7 +18,7 @@ import (
 const ActionAmend election.Action = "amend"
 
 // amend plans the replacement of a ballot that is not open yet.
-func (o *office) amend(ctx context.Context, s *ballotState, d *BallotDraft, progress problem.Progress) (*recordPlan, error) {
+func (o *Office) amend(ctx context.Context, s *ballotState, d *BallotDraft, progress problem.Progress) (*recordPlan, error) {
 	if err := s.asRegistrar("amend it"); err != nil {
 		return nil, err
 	}
@@ -107,7 +107,7 @@ func sameTrustees(a, b *election.Sealed) bool {
 
 // inherited fills in the fields that officers omit from a draft with the old ballot's values: the
 // uuid, the trustees, and the IDs of questions and options.
-func (o *office) inherited(ctx context.Context, s *ballotState, d *BallotDraft) (*BallotDraft, error) {
+func (o *Office) inherited(ctx context.Context, s *ballotState, d *BallotDraft) (*BallotDraft, error) {
 	out, old := *d, s.draft()
 	if out.Sealed != nil && len(out.Sealed.Trustees) == 0 && old.Sealed != nil {
 		out.Sealed = old.Sealed
@@ -154,7 +154,7 @@ func (o *office) inherited(ctx context.Context, s *ballotState, d *BallotDraft) 
 
 // refuseWeakerSecrecy refuses an amendment under which cards for a secret ballot would cast less
 // secret votes.
-func (o *office) refuseWeakerSecrecy(ctx context.Context, def *election.Definition) error {
+func (o *Office) refuseWeakerSecrecy(ctx context.Context, def *election.Definition) error {
 	weakened, err := o.tallies.Weakened(ctx, def)
 	if err != nil {
 		return err
@@ -174,7 +174,7 @@ func (o *office) refuseWeakerSecrecy(ctx context.Context, def *election.Definiti
 }
 
 // refuseVoters rejects an amendment that would leave a registered voter unable to vote.
-func (o *office) refuseVoters(s *ballotState, def *election.Definition, roll []*election.Registration) error {
+func (o *Office) refuseVoters(s *ballotState, def *election.Definition, roll []*election.Registration) error {
 	cards, holds := map[election.CardKey]bool{}, map[string]int{}
 	for _, r := range roll {
 		var why string
@@ -203,7 +203,7 @@ func (o *office) refuseVoters(s *ballotState, def *election.Definition, roll []*
 
 // warnOfOlderNodes warns about older nodes, which would tell voters with printed cards that their
 // ballot is not open.
-func (o *office) warnOfOlderNodes(p *recordPlan, def *election.Definition, roll []*election.Registration) {
+func (o *Office) warnOfOlderNodes(p *recordPlan, def *election.Definition, roll []*election.Registration) {
 	if !slices.ContainsFunc(roll, func(r *election.Registration) bool { return r.Card != election.CardKey{} }) {
 		return
 	}
@@ -214,7 +214,7 @@ func (o *office) warnOfOlderNodes(p *recordPlan, def *election.Definition, roll 
 
 // rollOfFormer returns the active registrations of the superseded ballots, in the order of
 // [SortRegistrations]. For each voter, the newest ballot that registered them decides.
-func (o *office) rollOfFormer(ctx context.Context, former []record.ContentID) (roll []*election.Registration, err error) {
+func (o *Office) rollOfFormer(ctx context.Context, former []record.ContentID) (roll []*election.Registration, err error) {
 	at := map[string]int{} // by voter ID
 	for _, id := range former {
 		registrations, err := o.tallies.Registrations(ctx, id, "")
@@ -239,7 +239,7 @@ func (o *office) rollOfFormer(ctx context.Context, former []record.ContentID) (r
 }
 
 // leftBehind returns the voters of the superseded ballots who have never been registered in d.
-func (o *office) leftBehind(ctx context.Context, d *election.Definition) ([]*election.Registration, error) {
+func (o *Office) leftBehind(ctx context.Context, d *election.Definition) ([]*election.Registration, error) {
 	if len(d.Amends) == 0 {
 		return nil, nil
 	}
@@ -259,7 +259,7 @@ func (o *office) leftBehind(ctx context.Context, d *election.Definition) ([]*ele
 }
 
 // takeOver registers the voters that leftBehind returns. It resumes an interrupted run.
-func (o *office) takeOver(ctx context.Context, ballot record.ContentID, p problem.Progress) (*Enrolled, error) {
+func (o *Office) takeOver(ctx context.Context, ballot record.ContentID, p problem.Progress) (*Enrolled, error) {
 	def, err := o.tallies.Definition(ctx, ballot)
 	if err != nil {
 		return nil, err
@@ -282,7 +282,7 @@ func (o *office) takeOver(ctx context.Context, ballot record.ContentID, p proble
 }
 
 // finishAmending carries over the rest of an amended ballot's roll.
-func (o *office) finishAmending(ctx context.Context, a *Act, p problem.Progress) (*Acted, error) {
+func (o *Office) finishAmending(ctx context.Context, a *Act, p problem.Progress) (*Acted, error) {
 	s, err := o.loadState(ctx, a.Ballot, p)
 	if err != nil {
 		return nil, err
@@ -316,7 +316,7 @@ func (o *office) finishAmending(ctx context.Context, a *Act, p problem.Progress)
 }
 
 // refusePartOfRoll refuses to open a ballot until its whole roll has been carried over.
-func (o *office) refusePartOfRoll(ctx context.Context, s *ballotState) error {
+func (o *Office) refusePartOfRoll(ctx context.Context, s *ballotState) error {
 	left, err := o.leftBehind(ctx, s.Definition)
 	if err != nil || len(left) == 0 {
 		return err
@@ -334,7 +334,7 @@ type Amendment struct {
 }
 
 // amendments returns a ballot's amendments, oldest first.
-func (o *office) amendments(ctx context.Context, s *ballotState) (all []Amendment, err error) {
+func (o *Office) amendments(ctx context.Context, s *ballotState) (all []Amendment, err error) {
 	before := make([]*election.Definition, 0, len(s.Amends)+1)
 	for _, id := range s.Amends {
 		newest, err := o.tallies.Newest(ctx, id)

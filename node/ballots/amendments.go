@@ -111,7 +111,7 @@ func (m *sitting) refuseEdit(item *AgendaItem) error {
 }
 
 // checkedAmendment gives a draft the wording and amount that the chair entered for a motion.
-func (o *office) checkedAmendment(m *sitting, motion *AgendaItem, d BallotDraft, c *Chairing) (BallotDraft, error) {
+func (o *Office) checkedAmendment(m *sitting, motion *AgendaItem, d BallotDraft, c *Chairing) (BallotDraft, error) {
 	q := d.Questions[0]
 	q.Text, q.Details, q.Amount = d.Title, cleanParagraphs(c.Text), strings.TrimSpace(c.Amount)
 	switch limit := motion.Draft.Questions[0].Amount; {
@@ -127,7 +127,7 @@ func (o *office) checkedAmendment(m *sitting, motion *AgendaItem, d BallotDraft,
 }
 
 // amendItem stops a motion if it is open, and puts an amendment before it.
-func (o *office) amendItem(ctx context.Context, m *sitting, c *Chairing) error {
+func (o *Office) amendItem(ctx context.Context, m *sitting, c *Chairing) error {
 	motion, err := m.named(c.Item)
 	if err == nil && motion.Phase != ItemOpen {
 		_, err = m.pending(motion.ID)
@@ -160,7 +160,7 @@ func (o *office) amendItem(ctx context.Context, m *sitting, c *Chairing) error {
 }
 
 // restateItem gives a waiting amendment a new wording, against its motion as that reads now.
-func (o *office) restateItem(m *sitting, c *Chairing) error {
+func (o *Office) restateItem(m *sitting, c *Chairing) error {
 	item, err := m.pending(c.Item)
 	if err != nil {
 		return err
@@ -180,7 +180,7 @@ func (o *office) restateItem(m *sitting, c *Chairing) error {
 
 // publishMotion defines the motion that an item amends, unless the ledger has its wording. It reports
 // whether it wrote a record.
-func (o *office) publishMotion(ctx context.Context, m *sitting, item *AgendaItem) (bool, error) {
+func (o *Office) publishMotion(ctx context.Context, m *sitting, item *AgendaItem) (bool, error) {
 	if item.Amends == "" || m.proceedings.Adopted[item.Amends] != nil {
 		return false, nil
 	}
@@ -206,7 +206,7 @@ func (o *office) publishMotion(ctx context.Context, m *sitting, item *AgendaItem
 
 // citeAmendments puts the results of the secret amendments on which an item builds into the causal
 // past of its opening. They would lapse otherwise.
-func (o *office) citeAmendments(ctx context.Context, p *recordPlan, m *sitting, item *election.Definition) error {
+func (o *Office) citeAmendments(ctx context.Context, p *recordPlan, m *sitting, item *election.Definition) error {
 	for _, earlier := range m.items {
 		d := earlier.Definition
 		if d.Sealed == nil || d.Rewords == nil || earlier.Followed != nil || !item.Concerns(d.Rewords.Motion) {
@@ -224,7 +224,7 @@ func (o *office) citeAmendments(ctx context.Context, p *recordPlan, m *sitting, 
 }
 
 // refuseLapsed refuses to settle the tie of an amendment after the meeting has gone on without it.
-func (o *office) refuseLapsed(ctx context.Context, d *election.Definition) error {
+func (o *Office) refuseLapsed(ctx context.Context, d *election.Definition) error {
 	item, err := o.tallies.Item(ctx, d)
 	if err != nil || item == nil || item.Followed == nil {
 		return err

@@ -17,7 +17,7 @@ type arrivals struct {
 }
 
 // loadAgenda adds the office's agenda to a meeting's state, and counts queued arrivals as present.
-func (o *office) loadAgenda(m *sitting) (err error) {
+func (o *Office) loadAgenda(m *sitting) (err error) {
 	m.agenda = &agenda{Version: agendaVersion}
 	if !m.isOffice() {
 		return nil
@@ -54,7 +54,7 @@ func (o *office) loadAgenda(m *sitting) (err error) {
 }
 
 // setArrivals stores the queue, if it has changed. It sorts voters in place.
-func (o *office) setArrivals(m *sitting, voters []string) error {
+func (o *Office) setArrivals(m *sitting, voters []string) error {
 	slices.Sort(voters)
 	if voters = slices.Compact(voters); slices.Equal(voters, m.agenda.Arrivals.Voters) {
 		return nil
@@ -64,7 +64,7 @@ func (o *office) setArrivals(m *sitting, voters []string) error {
 }
 
 // flushArrivals writes the queued check-ins.
-func (o *office) flushArrivals(ctx context.Context, m *sitting) error {
+func (o *Office) flushArrivals(ctx context.Context, m *sitting) error {
 	changes := map[string]presence{}
 	for _, id := range m.agenda.Arrivals.Voters {
 		changes[id] = presence{present: true}
@@ -74,7 +74,7 @@ func (o *office) flushArrivals(ctx context.Context, m *sitting) error {
 
 // settleAttendance writes the attendance that must precede a record about a meeting: the queue before
 // its closing, and a member's departure before their proxy is granted or ended.
-func (o *office) settleAttendance(ctx context.Context, p *recordPlan) error {
+func (o *Office) settleAttendance(ctx context.Context, p *recordPlan) error {
 	if !p.Ballot.IsMeeting || p.Action != election.ActionClosing && !p.changesProxy {
 		return nil
 	}

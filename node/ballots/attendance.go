@@ -13,7 +13,7 @@ import (
 )
 
 // Attendees implements [Meetings].
-func (o *office) Attendees(ctx context.Context, q AttendeesQuestion, p problem.Progress) ([]Attendee, error) {
+func (o *Office) Attendees(ctx context.Context, q AttendeesQuestion, p problem.Progress) ([]Attendee, error) {
 	o, err := o.holder(ctx, q.Meeting, p)
 	if err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ func (o *office) Attendees(ctx context.Context, q AttendeesQuestion, p problem.P
 }
 
 // attendees describes the members of a meeting, in their order.
-func (o *office) attendees(ctx context.Context, m *sitting) ([]Attendee, error) {
+func (o *Office) attendees(ctx context.Context, m *sitting) ([]Attendee, error) {
 	all, byID := make([]Attendee, len(m.members)), make(map[string]*Attendee, len(m.members))
 	for i, r := range m.members {
 		all[i] = Attendee{VoterID: r.VoterID, Commit: r.Commit, Weight: r.Weight, Proxy: m.Holder(r.Registration), Present: r.present}
@@ -89,7 +89,7 @@ func (o *office) attendees(ctx context.Context, m *sitting) ([]Attendee, error) 
 }
 
 // Attend implements [Meetings].
-func (o *office) Attend(ctx context.Context, a Attending, p problem.Progress) (*MeetingStatus, error) {
+func (o *Office) Attend(ctx context.Context, a Attending, p problem.Progress) (*MeetingStatus, error) {
 	err := o.asOffice(ctx, a.Meeting, p, func(m *sitting) error {
 		changes, err := m.staffChanges(&a)
 		if err != nil {
@@ -114,7 +114,7 @@ func (o *office) Attend(ctx context.Context, a Attending, p problem.Progress) (*
 
 // overrule writes the changes that staff made. It answers those members' own statements too, or one of
 // them could later undo a change.
-func (o *office) overrule(ctx context.Context, m *sitting, changes map[string]presence) error {
+func (o *Office) overrule(ctx context.Context, m *sitting, changes map[string]presence) error {
 	if len(changes) == 0 {
 		return nil
 	}
@@ -178,7 +178,7 @@ func (m *sitting) staffChanges(a *Attending) (map[string]presence, error) {
 }
 
 // unanswered returns the members' statements that the office has not acted on.
-func (o *office) unanswered(ctx context.Context, m *sitting) ([]election.CheckIn, error) {
+func (o *Office) unanswered(ctx context.Context, m *sitting) ([]election.CheckIn, error) {
 	all, err := o.tallies.CheckIns(ctx, m.ID)
 	if err != nil {
 		return nil, err
@@ -190,7 +190,7 @@ func (o *office) unanswered(ctx context.Context, m *sitting) ([]election.CheckIn
 }
 
 // answerCheckIns turns the members' new statements into attendance, and reports whether there were any.
-func (o *office) answerCheckIns(ctx context.Context, m *sitting) (bool, error) {
+func (o *Office) answerCheckIns(ctx context.Context, m *sitting) (bool, error) {
 	if m.agenda.Door {
 		return false, nil
 	}
@@ -206,7 +206,7 @@ func (o *office) answerCheckIns(ctx context.Context, m *sitting) (bool, error) {
 }
 
 // writeAttendance writes the attend records for changes by voter ID, which replace queued check-ins.
-func (o *office) writeAttendance(ctx context.Context, m *sitting, changes map[string]presence) error {
+func (o *Office) writeAttendance(ctx context.Context, m *sitting, changes map[string]presence) error {
 	const overhead, perVoter = 1024, election.MaxName + 80 // bytes
 	queued := slices.DeleteFunc(slices.Clone(m.agenda.Arrivals.Voters), func(id string) bool {
 		_, changed := changes[id]

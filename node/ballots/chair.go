@@ -39,7 +39,7 @@ const (
 // On a running node, the conductor also performs stage 5 in the background. Progress is
 // always read from the ledger (sitting.go), so it survives a crash. Records that any ballot has
 // are validated and written by perform.
-func (o *office) Chair(ctx context.Context, c Chairing, p problem.Progress) (*MeetingStatus, error) {
+func (o *Office) Chair(ctx context.Context, c Chairing, p problem.Progress) (*MeetingStatus, error) {
 	var ended *record.ContentID
 	var warnings []string
 	err := o.asOffice(ctx, c.Meeting, p, func(m *sitting) (err error) {
@@ -73,7 +73,7 @@ func (o *office) Chair(ctx context.Context, c Chairing, p problem.Progress) (*Me
 }
 
 // chairWarnings returns the consequences of an action that the chair may not expect.
-func (o *office) chairWarnings(ctx context.Context, m *sitting, c *Chairing) (all []string, err error) {
+func (o *Office) chairWarnings(ctx context.Context, m *sitting, c *Chairing) (all []string, err error) {
 	item, _ := m.named(c.Item) // the action itself reports a wrong name
 	switch {
 	case c.Action == ChairEnd:
@@ -107,7 +107,7 @@ func (o *office) chairWarnings(ctx context.Context, m *sitting, c *Chairing) (al
 
 // applyChairing calls the function that checks and writes an action. It returns the ballot that the
 // action ended, if any.
-func (o *office) applyChairing(ctx context.Context, m *sitting, c *Chairing) (ended *record.ContentID, err error) {
+func (o *Office) applyChairing(ctx context.Context, m *sitting, c *Chairing) (ended *record.ContentID, err error) {
 	if m.closing != nil && c.Action != ChairEnd && c.Action != ChairClose {
 		return nil, m.mustBeOpen()
 	}
@@ -142,7 +142,7 @@ func (o *office) applyChairing(ctx context.Context, m *sitting, c *Chairing) (en
 
 // asOffice calls do with the current state of a meeting, which nothing else changes meanwhile. It
 // refuses on any node but the office.
-func (o *office) asOffice(ctx context.Context, meeting string, p problem.Progress, do func(*sitting) error) error {
+func (o *Office) asOffice(ctx context.Context, meeting string, p problem.Progress, do func(*sitting) error) error {
 	if err := records.MayWrite(o.reader); err != nil {
 		return err
 	}
@@ -167,7 +167,7 @@ func (o *office) asOffice(ctx context.Context, meeting string, p problem.Progres
 
 // openItem completes the preparation of an item, and opens it unless it is only announced. Members may
 // arrive while it waits for the key, so each step starts from the current state.
-func (o *office) openItem(ctx context.Context, c *Chairing, p problem.Progress) error {
+func (o *Office) openItem(ctx context.Context, c *Chairing, p problem.Progress) error {
 	for last := time.Now(); ; {
 		changed, done := o.tallies.Changed(), false
 		var step preparation
@@ -223,7 +223,7 @@ func (m *sitting) mayOpen(withoutQuorum bool) error {
 }
 
 // itemToOpen returns the item that the chair opens or announces, if that is possible now.
-func (o *office) itemToOpen(ctx context.Context, m *sitting, c *Chairing) (*AgendaItem, error) {
+func (o *Office) itemToOpen(ctx context.Context, m *sitting, c *Chairing) (*AgendaItem, error) {
 	if err := m.mayOpen(c.WithoutQuorum || c.Action == ChairAnnounce); err != nil {
 		return nil, err
 	}
@@ -246,7 +246,7 @@ func (o *office) itemToOpen(ctx context.Context, m *sitting, c *Chairing) (*Agen
 }
 
 // writeOpening opens a prepared item.
-func (o *office) writeOpening(ctx context.Context, m *sitting, item *election.Definition, p problem.Progress) (err error) {
+func (o *Office) writeOpening(ctx context.Context, m *sitting, item *election.Definition, p problem.Progress) (err error) {
 	plan := &recordPlan{Acted: &Acted{Kind: election.KindBallot}}
 	if item.By == "" {
 		plan, err = o.plan(ctx, &Act{Action: election.ActionOpen, Ballot: item.ID.String()}, p)
@@ -264,7 +264,7 @@ func (o *office) writeOpening(ctx context.Context, m *sitting, item *election.De
 
 // endItem closes or stops the open item, and returns its ID. If none is open, closing continues with
 // the last item, unless that has its result.
-func (o *office) endItem(ctx context.Context, m *sitting, c *Chairing) (*record.ContentID, error) {
+func (o *Office) endItem(ctx context.Context, m *sitting, c *Chairing) (*record.ContentID, error) {
 	item := m.openItem()
 	if item == nil && len(m.items) > 0 {
 		item = &m.items[len(m.items)-1]
@@ -292,7 +292,7 @@ func (o *office) endItem(ctx context.Context, m *sitting, c *Chairing) (*record.
 	return row.Ballot, err
 }
 
-func (o *office) stopItem(ctx context.Context, item *AgendaItem) error {
+func (o *Office) stopItem(ctx context.Context, item *AgendaItem) error {
 	payload, err := election.StopPayload(*item.Ballot)
 	if err != nil {
 		return err
@@ -300,7 +300,7 @@ func (o *office) stopItem(ctx context.Context, item *AgendaItem) error {
 	return o.put(ctx, payload)
 }
 
-func (o *office) endMeeting(ctx context.Context, m *sitting) error {
+func (o *Office) endMeeting(ctx context.Context, m *sitting) error {
 	if m.phase == election.PhaseClosing {
 		return nil
 	}
@@ -309,7 +309,7 @@ func (o *office) endMeeting(ctx context.Context, m *sitting) error {
 }
 
 // refuseOpenItem refuses to end a meeting while one of its items is open.
-func (o *office) refuseOpenItem(ctx context.Context, s *ballotState) error {
+func (o *Office) refuseOpenItem(ctx context.Context, s *ballotState) error {
 	if s.Meeting == nil {
 		return nil
 	}
@@ -321,7 +321,7 @@ func (o *office) refuseOpenItem(ctx context.Context, s *ballotState) error {
 }
 
 // put writes a ballot record that needs no citations.
-func (o *office) put(ctx context.Context, payload *record.Dict) error {
+func (o *Office) put(ctx context.Context, payload *record.Dict) error {
 	return o.write(ctx, &recordPlan{Acted: &Acted{Kind: election.KindBallot}, payload: payload}, nil)
 }
 

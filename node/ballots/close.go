@@ -20,7 +20,7 @@ const waitsFactor = 2
 // awaitViews waits until every cosigner has published its view of the closing, or until a timeout.
 // The timeout runs from the closing, or from now while there are too few views to close. It returns
 // at once if there are no cosigners, there is no closing, or the node is not running.
-func (o *office) awaitViews(ctx context.Context, ballot string, p problem.Progress) error {
+func (o *Office) awaitViews(ctx context.Context, ballot string, p problem.Progress) error {
 	if o.opts.Follows == nil {
 		return nil
 	}
@@ -71,7 +71,7 @@ func (o *office) awaitViews(ctx context.Context, ballot string, p problem.Progre
 }
 
 // timeOf returns the time at which an entry was written, by its author's clock.
-func (o *office) timeOf(ctx context.Context, at election.Place) (time.Time, error) {
+func (o *Office) timeOf(ctx context.Context, at election.Place) (time.Time, error) {
 	return o.tallies.TimeOf(ctx, at)
 }
 
@@ -87,7 +87,7 @@ func (s *ballotState) awaitedWords(left time.Duration) (words []string) {
 }
 
 // close plans the close.
-func (o *office) close(ctx context.Context, p *recordPlan, s *ballotState) (err error) {
+func (o *Office) close(ctx context.Context, p *recordPlan, s *ballotState) (err error) {
 	if err := s.asRegistrar("close it"); err != nil {
 		return err
 	}
@@ -125,7 +125,7 @@ func (o *office) close(ctx context.Context, p *recordPlan, s *ballotState) (err 
 
 // refuseEarlyClose refuses a close that would be invalid because it is too early, and names the
 // missing parties.
-func (o *office) refuseEarlyClose(ctx context.Context, p *recordPlan, s *ballotState) error {
+func (o *Office) refuseEarlyClose(ctx context.Context, p *recordPlan, s *ballotState) error {
 	k := s.course.Quorum
 	if k == 0 {
 		return nil
@@ -151,7 +151,7 @@ func (o *office) refuseEarlyClose(ctx context.Context, p *recordPlan, s *ballotS
 }
 
 // stateResult plans a cosigner's statement of the result.
-func (o *office) stateResult(ctx context.Context, p *recordPlan, s *ballotState, at string) error {
+func (o *Office) stateResult(ctx context.Context, p *recordPlan, s *ballotState, at string) error {
 	rules := &o.reader.Genesis().Rules
 	cosigns := false
 	for _, c := range rules.Cosigners {
@@ -212,7 +212,7 @@ func (o *office) stateResult(ctx context.Context, p *recordPlan, s *ballotState,
 
 // withoutRegistrar explains how officers can agree on a result if the registrar will never close
 // the ballot. They must all name the same entry, and only each cosigner's first statement counts.
-func (o *office) withoutRegistrar(stated []election.StatedResult) string {
+func (o *Office) withoutRegistrar(stated []election.StatedResult) string {
 	if len(stated) > 0 {
 		return fmt.Sprintf("if its registrar will never close it, count up to the same entry as %s", o.reader.Genesis().Parties.Of(stated[0].Entry.Origin))
 	}
@@ -230,7 +230,7 @@ func agreedEntry(stated []election.StatedResult) string {
 
 // countAt counts a ballot as of the named entry. If at is empty, it counts as of the close or,
 // without one, as of now.
-func (o *office) countAt(ctx context.Context, s *ballotState, at string, p problem.Progress) (*election.Result, Finality, error) {
+func (o *Office) countAt(ctx context.Context, s *ballotState, at string, p problem.Progress) (*election.Result, Finality, error) {
 	if at != "" {
 		place, err := o.entry(ctx, at)
 		if err != nil {
@@ -251,7 +251,7 @@ func (o *office) countAt(ctx context.Context, s *ballotState, at string, p probl
 }
 
 // entry looks up an entry by its position (ORIGIN/SEQ) or a prefix of its hash.
-func (o *office) entry(ctx context.Context, name string) (election.Place, error) {
+func (o *Office) entry(ctx context.Context, name string) (election.Place, error) {
 	var at election.Place
 	if strings.Contains(name, "/") {
 		ref, err := records.ParseReference(name)

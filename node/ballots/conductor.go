@@ -24,8 +24,7 @@ const (
 // joins the key generation of items. Due work is derived from the ledger and the agenda, so it resumes
 // after a crash. It uses the Elections, MaySign and Logger of o.
 func RunMeetings(ctx context.Context, o SchedulerOptions) {
-	of, _ := o.Elections.(*office) // the type that NewElections returns
-	c := &conductor{office: of, maySign: o.MaySign, log: o.Logger, told: map[record.ContentID]string{}}
+	c := &conductor{Office: o.Elections, maySign: o.MaySign, log: o.Logger, told: map[record.ContentID]string{}}
 	for {
 		changed, edited := c.tallies.Changed(), c.opts.Venue.agendaChanged()
 		wait, tick := pause, DefaultInterval
@@ -50,7 +49,7 @@ func RunMeetings(ctx context.Context, o SchedulerOptions) {
 
 // conductor holds the state of [RunMeetings] between turns.
 type conductor struct {
-	*office
+	*Office
 	maySign func() error
 	log     *slog.Logger
 	told    map[record.ContentID]string // the last error logged for each meeting

@@ -24,18 +24,18 @@ var ErrNeverCertified = problem.Refuse(problem.ClassFailure, "no-certificate", "
 	"there is no certificate: the parties changed before enough of them had signed")
 
 // earlierOffice returns the read-only ballots of an earlier ledger.
-func earlierOffice(e *records.Earlier) *office {
-	return newOffice(e.Reader, ElectionOptions{Follows: TallyOf(e), Secrets: trustee.In(e.Data)})
+func earlierOffice(e *records.Earlier) *Office {
+	return NewElections(e.Reader, ElectionOptions{Follows: TallyOf(e), Secrets: trustee.In(e.Data)})
 }
 
 // holder returns the office of the newest ledger that has an official ballot with the given name, or
 // o if none has. Any writer can store an unofficial copy, so that must not hide an earlier ballot. Each
 // query of one ballot starts here.
-func (o *office) holder(ctx context.Context, name string, p problem.Progress) (*office, error) {
+func (o *Office) holder(ctx context.Context, name string, p problem.Progress) (*Office, error) {
 	if o.reader.Genesis().Predecessor == nil {
 		return o, o.countHeld(ctx, p)
 	}
-	found, err := records.Locate(ctx, o.reader, func(e *records.Earlier) (*office, error) {
+	found, err := records.Locate(ctx, o.reader, func(e *records.Earlier) (*Office, error) {
 		at := o
 		if e != nil {
 			at = earlierOffice(e)
@@ -57,13 +57,13 @@ func (o *office) holder(ctx context.Context, name string, p problem.Progress) (*
 }
 
 // knows reports whether name is a ballot of this ledger, as far as that has been counted.
-func (o *office) knows(ctx context.Context, name string) bool {
+func (o *Office) knows(ctx context.Context, name string) bool {
 	_, _, err := o.find(ctx, name)
 	return err == nil
 }
 
 // refuseEnded returns errEnded if name is a ballot of an earlier network.
-func (o *office) refuseEnded(ctx context.Context, name string, p problem.Progress) error {
+func (o *Office) refuseEnded(ctx context.Context, name string, p problem.Progress) error {
 	of, err := o.holder(ctx, name, p)
 	if err == nil && of != o && name != "" {
 		return errEnded
@@ -72,7 +72,7 @@ func (o *office) refuseEnded(ctx context.Context, name string, p problem.Progres
 }
 
 // listEarlier returns the official ballots of earlier networks that were opened, oldest first.
-func (o *office) listEarlier(ctx context.Context, p problem.Progress) (all []ListedBallot, err error) {
+func (o *Office) listEarlier(ctx context.Context, p problem.Progress) (all []ListedBallot, err error) {
 	for e := range records.History(ctx, o.reader) {
 		some, err := earlierOffice(e).List(ctx, ListBallots{}, p)
 		if err != nil {
@@ -101,7 +101,7 @@ func (b *BallotStatus) uncounted() bool {
 func (b *BallotStatus) unopenedItem() bool { return b.Item != nil && b.Phase == election.PhaseDefined }
 
 // markEnded notes in the status of an earlier network's ballot that nothing more can happen to it.
-func (o *office) markEnded(b *BallotStatus) {
+func (o *Office) markEnded(b *BallotStatus) {
 	if b.Ended = records.Ended(o.reader); b.Ended.IsZero() {
 		return
 	}

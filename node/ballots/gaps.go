@@ -15,8 +15,7 @@ import (
 
 // AnnounceGap writes a notice for each ballot that may have lost votes, because a backup made at
 // from was restored at until. It skips ballots that have the notice, so it can be retried.
-func AnnounceGap(ctx context.Context, e Elections, from, until time.Time) error {
-	o, _ := e.(*office) // the type that NewElections returns
+func (o *Office) AnnounceGap(ctx context.Context, from, until time.Time) error {
 	if !store.HasKind(ctx, o.reader.Store(), election.KindBallot) {
 		return nil
 	}
@@ -56,7 +55,7 @@ func AnnounceGap(ctx context.Context, e Elections, from, until time.Time) error 
 
 // mayLackVotes reports whether this node could have taken votes in a ballot that was unfinished when
 // the node was restored.
-func (o *office) mayLackVotes(ctx context.Context, b *livetally.Ballot, restored time.Time) (bool, error) {
+func (o *Office) mayLackVotes(ctx context.Context, b *livetally.Ballot, restored time.Time) (bool, error) {
 	if b.Standing != livetally.Official || b.Newest != b.ID || b.Phase == election.PhaseClosed {
 		return false, nil
 	}
@@ -76,7 +75,7 @@ func (o *office) mayLackVotes(ctx context.Context, b *livetally.Ballot, restored
 const gapLayout = "2006-01-02 15:04 MST"
 
 // gapCaveats returns a caveat for each node that was restored during a ballot.
-func (o *office) gapCaveats(ballot record.ContentID) []Caveat {
+func (o *Office) gapCaveats(ballot record.ContentID) []Caveat {
 	var all caveats
 	gaps := o.tallies.Gaps(ballot)
 	for _, party := range slices.SortedFunc(maps.Keys(gaps), ledger.Origin.Compare) {
@@ -90,7 +89,7 @@ func (o *office) gapCaveats(ballot record.ContentID) []Caveat {
 
 // rollCaveats returns a caveat if a restore of the registrar's node may have undone changes to the roll.
 // An item uses the roll of its meeting, unless it was closed before the restore. closed may be nil.
-func (o *office) rollCaveats(def *election.Definition, closed *election.Place) []Caveat {
+func (o *Office) rollCaveats(def *election.Definition, closed *election.Place) []Caveat {
 	roll := def.ID
 	if def.Item != nil {
 		roll = *def.Item
@@ -109,14 +108,14 @@ func (o *office) rollCaveats(def *election.Definition, closed *election.Place) [
 }
 
 // warnOfRoll asks the officer to check a restored roll while it can still be corrected.
-func (o *office) warnOfRoll(p *recordPlan, s *ballotState) {
+func (o *Office) warnOfRoll(p *recordPlan, s *ballotState) {
 	for _, c := range o.rollCaveats(s.Definition, nil) {
 		p.Warnings = append(p.Warnings, c.Text+". Check the roll, and replace those cards again")
 	}
 }
 
 // warnOfGaps warns before voting ends that voters can no longer repeat their lost votes afterwards.
-func (o *office) warnOfGaps(p *recordPlan, s *ballotState) {
+func (o *Office) warnOfGaps(p *recordPlan, s *ballotState) {
 	for _, c := range o.gapCaveats(s.ID) {
 		p.Warnings = append(p.Warnings, c.Text+". Voters can check and repeat their votes only while voting is open")
 	}

@@ -16,11 +16,11 @@ import (
 const itemWaitsFactor = 3
 
 // itemPause returns how long votes that nodes accepted before an item's closing have to arrive.
-func (o *office) itemPause() time.Duration { return min(o.opts.ViewAfter, livetally.ItemViewAfter) }
+func (o *Office) itemPause() time.Duration { return min(o.opts.ViewAfter, livetally.ItemViewAfter) }
 
 // finish waits a limited time until a ballot of a meeting, which may be nil, is closed and counted. If
 // the node is not running, it does instead what the node would do now.
-func (o *office) finish(ctx context.Context, meeting string, ballot *record.ContentID, p problem.Progress) error {
+func (o *Office) finish(ctx context.Context, meeting string, ballot *record.ContentID, p problem.Progress) error {
 	for start := time.Now(); ; {
 		changed, done := o.tallies.Changed(), true
 		err := o.asOffice(ctx, meeting, p, func(m *sitting) error {
@@ -54,7 +54,7 @@ func (o *office) finish(ctx context.Context, meeting string, ballot *record.Cont
 
 // closeDue writes the closes that are due in a meeting and its items, and reports whether any is still
 // to come. The caller holds acting.
-func (o *office) closeDue(ctx context.Context, meeting record.ContentID) (waits bool, err error) {
+func (o *Office) closeDue(ctx context.Context, meeting record.ContentID) (waits bool, err error) {
 	all, err := o.tallies.Ballots(ctx)
 	if err != nil {
 		return false, err
@@ -75,7 +75,7 @@ func (o *office) closeDue(ctx context.Context, meeting record.ContentID) (waits 
 
 // closeIfDue closes an item or a meeting once all cosigners have written their views, or a quorum has
 // and the others are late.
-func (o *office) closeIfDue(ctx context.Context, ballot record.ContentID) (closed bool, err error) {
+func (o *Office) closeIfDue(ctx context.Context, ballot record.ContentID) (closed bool, err error) {
 	course, err := o.tallies.Course(ctx, ballot)
 	if err != nil || course.Closing == nil || len(course.Views) < course.Quorum {
 		return false, err
@@ -101,7 +101,7 @@ func (o *office) closeIfDue(ctx context.Context, ballot record.ContentID) (close
 }
 
 // advanceItemKeys takes a sole trustee's steps in those items of a meeting whose keys still exist.
-func (o *office) advanceItemKeys(ctx context.Context, m *sitting) error {
+func (o *Office) advanceItemKeys(ctx context.Context, m *sitting) error {
 	if o.opts.Secrets == nil {
 		return nil
 	}

@@ -45,7 +45,7 @@ func (v *Venue) stalled(item *election.Definition, key *ceremony.KeyState) bool 
 }
 
 // trusteesOf describes the trustees of a meeting.
-func (o *office) trusteesOf(m *sitting) []MeetingTrustee {
+func (o *Office) trusteesOf(m *sitting) []MeetingTrustee {
 	all := []MeetingTrustee{}
 	if m.Meeting.Sealed == nil {
 		return all
@@ -60,7 +60,7 @@ func (o *office) trusteesOf(m *sitting) []MeetingTrustee {
 }
 
 // availableTrustees returns the trustees who can make a key now, and a refusal if they are too few.
-func (o *office) availableTrustees(m *sitting) (available []ledger.Origin, err error) {
+func (o *Office) availableTrustees(m *sitting) (available []ledger.Origin, err error) {
 	var missing []string
 	for _, t := range o.trusteesOf(m) {
 		switch {
@@ -82,7 +82,7 @@ func (o *office) availableTrustees(m *sitting) (available []ledger.Origin, err e
 // newTrustees returns the trustees with which a secret item must be defined, or nil if its prepared
 // definition, which may be nil, is still good. Key generation needs every listed trustee, so absent
 // ones are omitted. The threshold is always kept.
-func (o *office) newTrustees(ctx context.Context, m *sitting, prepared *election.Definition) ([]ledger.Origin, error) {
+func (o *Office) newTrustees(ctx context.Context, m *sitting, prepared *election.Definition) ([]ledger.Origin, error) {
 	available, tooFew := o.availableTrustees(m)
 	if prepared == nil {
 		return available, tooFew
@@ -127,7 +127,7 @@ func (o *office) newTrustees(ctx context.Context, m *sitting, prepared *election
 
 // refuseItemKey refuses to make a key for an item, unless this node's officer consented to its meeting
 // and the item is as secret as the meeting promises.
-func (o *office) refuseItemKey(ctx context.Context, item *election.Definition) error {
+func (o *Office) refuseItemKey(ctx context.Context, item *election.Definition) error {
 	var why error
 	err := o.tallies.Meeting(ctx, *item.Item, func(log *election.MeetingLog) {
 		i := slices.IndexFunc(log.Defined, func(d *election.Definition) bool { return d.ID == item.ID })
@@ -152,7 +152,7 @@ func (o *office) refuseItemKey(ctx context.Context, item *election.Definition) e
 }
 
 // joinKey offers this node's part in the key of an item, if that is awaited. The caller holds acting.
-func (o *office) joinKey(ctx context.Context, item *election.Definition) error {
+func (o *Office) joinKey(ctx context.Context, item *election.Definition) error {
 	own, _ := o.reader.Own()
 	if item.Trustee(own) == 0 {
 		return nil

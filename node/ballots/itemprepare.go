@@ -20,7 +20,7 @@ type preparation struct {
 }
 
 // prepare takes the next step toward opening an item: defining it, copying the roll, or making its key.
-func (o *office) prepare(ctx context.Context, m *sitting, item *AgendaItem, p problem.Progress) (step preparation, err error) {
+func (o *Office) prepare(ctx context.Context, m *sitting, item *AgendaItem, p problem.Progress) (step preparation, err error) {
 	want, err := m.definitionOf(item)
 	if err != nil {
 		return step, err

@@ -28,7 +28,7 @@ func (r member) copyTo(item *election.Definition) *election.Registration {
 }
 
 // loadRoll returns the active registrations of an item.
-func (o *office) loadRoll(ctx context.Context, item *election.Definition) (*activeRoll, error) {
+func (o *Office) loadRoll(ctx context.Context, item *election.Definition) (*activeRoll, error) {
 	s, err := o.loadState(ctx, item.ID.String(), nil)
 	if err != nil {
 		return nil, err
@@ -38,7 +38,7 @@ func (o *office) loadRoll(ctx context.Context, item *election.Definition) (*acti
 
 // updateRoll writes a batch of the records that make an unopened item's roll equal the members
 // present. It reports whether the roll was equal already.
-func (o *office) updateRoll(ctx context.Context, m *sitting, item *election.Definition, p problem.Progress) (equal bool, err error) {
+func (o *Office) updateRoll(ctx context.Context, m *sitting, item *election.Definition, p problem.Progress) (equal bool, err error) {
 	roll, err := o.loadRoll(ctx, item)
 	if err != nil {
 		return false, err
@@ -80,7 +80,7 @@ func (o *office) updateRoll(ctx context.Context, m *sitting, item *election.Defi
 
 // admitArrivals copies the members who have arrived, and replaced cards, to the open item. Members who
 // have left stay on its roll.
-func (o *office) admitArrivals(ctx context.Context, m *sitting) error {
+func (o *Office) admitArrivals(ctx context.Context, m *sitting) error {
 	open := m.openItem()
 	if open == nil || open.Fault != "" || !open.Definition.Late {
 		return nil
@@ -118,7 +118,7 @@ func (o *office) admitArrivals(ctx context.Context, m *sitting) error {
 	return o.writeRoll(ctx, open.Definition, batch)
 }
 
-func (o *office) writeRoll(ctx context.Context, item *election.Definition, batch []records.ToMake) error {
+func (o *Office) writeRoll(ctx context.Context, item *election.Definition, batch []records.ToMake) error {
 	if len(batch) == 0 {
 		return nil
 	}

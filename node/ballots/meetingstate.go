@@ -62,7 +62,7 @@ func (v *Venue) watch(meeting record.ContentID) *stateWatch {
 }
 
 // State implements [Meetings].
-func (o *office) State(ctx context.Context, q MeetingQuestion, p problem.Progress) (*MeetingState, error) {
+func (o *Office) State(ctx context.Context, q MeetingQuestion, p problem.Progress) (*MeetingState, error) {
 	if q.After == "" || o.opts.Follows == nil || !o.knows(ctx, q.Meeting) {
 		var err error
 		if o, err = o.holder(ctx, q.Meeting, p); err != nil {
@@ -124,7 +124,7 @@ func awaitOutdated(ctx context.Context, s *watchedState, done <-chan struct{}) b
 }
 
 // refresh brings a watched state up to date. Concurrent callers share one computation.
-func (o *office) refresh(ctx context.Context, w *stateWatch, meeting record.ContentID) error {
+func (o *Office) refresh(ctx context.Context, w *stateWatch, meeting record.ContentID) error {
 	asked := time.Now()
 	w.computing.Lock()
 	defer w.computing.Unlock()
@@ -155,7 +155,7 @@ func (o *office) refresh(ctx context.Context, w *stateWatch, meeting record.Cont
 }
 
 // stateOf returns the public state of a meeting.
-func (o *office) stateOf(ctx context.Context, m *sitting) (*MeetingState, error) {
+func (o *Office) stateOf(ctx context.Context, m *sitting) (*MeetingState, error) {
 	s := &MeetingState{BallotName: nameOf(m.Definition), Phase: m.phase, Attendance: m.attendance, Door: m.agenda.Door}
 	for _, r := range m.members {
 		if r.present {
@@ -183,7 +183,7 @@ func (o *office) stateOf(ctx context.Context, m *sitting) (*MeetingState, error)
 func Arrivals(s *MeetingState) []byte { return s.arrivals[:] }
 
 // itemState returns the public state of a valid item, or nil until its opening is backed.
-func (o *office) itemState(ctx context.Context, item *election.Item, c *itemCount) (*ItemState, error) {
+func (o *Office) itemState(ctx context.Context, item *election.Item, c *itemCount) (*ItemState, error) {
 	d, roll := item.Definition, c.roll
 	if roll == nil {
 		r, err := o.tallies.Brief(ctx, d.ID, false, nil)
@@ -216,7 +216,7 @@ func (s *MeetingState) setVersions() error {
 }
 
 // Meeting implements [Meetings].
-func (o *office) Meeting(ctx context.Context, q MeetingQuestion, p problem.Progress) (*MeetingStatus, error) {
+func (o *Office) Meeting(ctx context.Context, q MeetingQuestion, p problem.Progress) (*MeetingStatus, error) {
 	o, err := o.holder(ctx, q.Meeting, p)
 	if err != nil {
 		return nil, err

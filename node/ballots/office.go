@@ -22,8 +22,8 @@ import (
 	"pyvnode/node/records"
 )
 
-// office is the in-process implementation of [Elections].
-type office struct {
+// Office is the in-process implementation of [Elections].
+type Office struct {
 	reader  *records.Reader
 	writer  records.Writer // nil if read-only
 	tallies *livetally.Elections
@@ -57,9 +57,7 @@ type ElectionOptions struct {
 }
 
 // NewElections returns the [Elections] of an open ledger.
-func NewElections(r *records.Reader, o ElectionOptions) Elections { return newOffice(r, o) }
-
-func newOffice(r *records.Reader, o ElectionOptions) *office {
+func NewElections(r *records.Reader, o ElectionOptions) *Office {
 	if o.ViewAfter == 0 {
 		o.ViewAfter = livetally.DefaultViewAfter
 	}
@@ -74,11 +72,11 @@ func newOffice(r *records.Reader, o ElectionOptions) *office {
 	if o.Venue == nil {
 		o.Venue = NewVenue("")
 	}
-	return &office{reader: r, writer: o.Writer, tallies: b, opts: o, acting: o.Acting}
+	return &Office{reader: r, writer: o.Writer, tallies: b, opts: o, acting: o.Acting}
 }
 
 // countHeld brings the tally up to date with the stored entries. The first call can be slow.
-func (o *office) countHeld(ctx context.Context, p problem.Progress) error {
+func (o *Office) countHeld(ctx context.Context, p problem.Progress) error {
 	counted := make(chan error, 1)
 	go func() { counted <- o.tallies.Update(ctx) }()
 	tick := time.NewTicker(problem.ReportEvery)
@@ -104,7 +102,7 @@ func nameOf(d *election.Definition) BallotName {
 
 // find looks up an official ballot by name. If that ballot was superseded, find returns the current
 // version, and the named one as former.
-func (o *office) find(ctx context.Context, name string) (b, former *livetally.Ballot, err error) {
+func (o *Office) find(ctx context.Context, name string) (b, former *livetally.Ballot, err error) {
 	all, err := o.tallies.Ballots(ctx)
 	if err != nil {
 		return nil, nil, err
@@ -187,7 +185,7 @@ type ballotState struct {
 }
 
 // loadState looks up a ballot by name and loads its state.
-func (o *office) loadState(ctx context.Context, name string, p problem.Progress) (*ballotState, error) {
+func (o *Office) loadState(ctx context.Context, name string, p problem.Progress) (*ballotState, error) {
 	b, former, err := o.find(ctx, name)
 	if err != nil {
 		return nil, err
@@ -224,7 +222,7 @@ func (s *ballotState) phase() election.Phase {
 }
 
 // findClose sets s.closed and s.worth. Only a valid close by the registrar closes a ballot.
-func (o *office) findClose(ctx context.Context, ballot record.ContentID, s *ballotState, p problem.Progress) error {
+func (o *Office) findClose(ctx context.Context, ballot record.ContentID, s *ballotState, p problem.Progress) error {
 	s.worth = Provisional
 	if s.course.Quorum == 0 {
 		s.worth = OnePartysWord
@@ -325,7 +323,7 @@ func Span(d time.Duration) string {
 }
 
 // Act implements [Elections].
-func (o *office) Act(ctx context.Context, a Act, p problem.Progress) (*Acted, error) {
+func (o *Office) Act(ctx context.Context, a Act, p problem.Progress) (*Acted, error) {
 	if err := records.MayWrite(o.reader); err != nil {
 		return nil, err
 	}
@@ -352,7 +350,7 @@ func (o *office) Act(ctx context.Context, a Act, p problem.Progress) (*Acted, er
 }
 
 // perform validates an act and writes its record. The caller holds acting.
-func (o *office) perform(ctx context.Context, a *Act, p problem.Progress) (*Acted, error) {
+func (o *Office) perform(ctx context.Context, a *Act, p problem.Progress) (*Acted, error) {
 	plan, err := o.plan(ctx, a, p)
 	if err != nil {
 		return nil, err
@@ -382,7 +380,7 @@ func (o *office) perform(ctx context.Context, a *Act, p problem.Progress) (*Acte
 }
 
 // writtenBefore returns the record already written with the act's header, or nil if there is none.
-func (o *office) writtenBefore(ctx context.Context, a *Act) (*Acted, error) {
+func (o *Office) writtenBefore(ctx context.Context, a *Act) (*Acted, error) {
 	kind := kindOf(a.Action)
 	put, r, err := o.reader.WrittenUnder(ctx, kind, a.Header)
 	if put == nil || err != nil {
@@ -406,7 +404,7 @@ func kindOf(a election.Action) string {
 }
 
 // write makes the record and stores it.
-func (o *office) write(ctx context.Context, plan *recordPlan, header *uuid.UUID) error {
+func (o *Office) write(ctx context.Context, plan *recordPlan, header *uuid.UUID) error {
 	cite := map[ledger.Origin]uint64{}
 	for _, at := range plan.MustCite {
 		cite[at.Origin] = at.Seq
@@ -437,7 +435,7 @@ func (o *office) write(ctx context.Context, plan *recordPlan, header *uuid.UUID)
 }
 
 // plan validates an act and returns the record that it would write.
-func (o *office) plan(ctx context.Context, a *Act, progress problem.Progress) (*recordPlan, error) {
+func (o *Office) plan(ctx context.Context, a *Act, progress problem.Progress) (*recordPlan, error) {
 	if a.Action == election.ActionDefine {
 		p, _, err := o.newBallot(ctx, a.Draft, nil)
 		return p, err
@@ -492,7 +490,7 @@ func (o *office) plan(ctx context.Context, a *Act, progress problem.Progress) (*
 }
 
 // newBallot plans a new ballot. It supersedes former, unless that is nil.
-func (o *office) newBallot(ctx context.Context, d *BallotDraft, former *ballotState) (*recordPlan, *election.Definition, error) {
+func (o *Office) newBallot(ctx context.Context, d *BallotDraft, former *ballotState) (*recordPlan, *election.Definition, error) {
 	own, _ := o.reader.Own()
 	if !o.reader.Genesis().Names(own) {
 		return nil, nil, problem.Refuse(problem.ClassDenied, "not-named", "define it on the node of a member or a cosigner; see who they are",
@@ -571,7 +569,7 @@ func (s *ballotState) notClosed() error {
 func placeText(p election.Place) string { return fmt.Sprintf("%v/%d", p.Origin, p.Seq) }
 
 // serve plans the record that makes this node a desk.
-func (o *office) serve(ctx context.Context, p *recordPlan, s *ballotState) error {
+func (o *Office) serve(ctx context.Context, p *recordPlan, s *ballotState) error {
 	if !slices.Contains(s.Desks, s.own) {
 		return problem.Refuse(problem.ClassDenied, "not-a-desk", "see which desks it has", "this node, %s, is not a desk of the ballot", s.parties.Of(s.own)).Try(problem.ShowBallot, p.Ballot.Short())
 	}
@@ -607,7 +605,7 @@ func (o *office) serve(ctx context.Context, p *recordPlan, s *ballotState) error
 func (s *ballotState) serves(desk ledger.Origin) bool { return s.course.Serves(desk) }
 
 // open plans the opening.
-func (o *office) open(ctx context.Context, p *recordPlan, s *ballotState) (err error) {
+func (o *Office) open(ctx context.Context, p *recordPlan, s *ballotState) (err error) {
 	if err := s.asRegistrar("open it"); err != nil {
 		return err
 	}
@@ -673,7 +671,7 @@ func (o *office) open(ctx context.Context, p *recordPlan, s *ballotState) (err e
 func isActive(r *election.RegState) bool { return r.Class != election.OffRoll && r.Replaced == nil }
 
 // closing plans the announcement that voting ends.
-func (o *office) closing(p *recordPlan, s *ballotState) (err error) {
+func (o *Office) closing(p *recordPlan, s *ballotState) (err error) {
 	if err := errors.Join(s.asRegistrar("announce its end"), s.notClosed()); err != nil {
 		return err
 	}

@@ -16,12 +16,12 @@ type OutlookReader interface {
 }
 
 // Outlook implements [OutlookReader].
-func (o *office) Outlook(ctx context.Context, ballot record.ContentID, vote records.Place) (livetally.Outlook, error) {
+func (o *Office) Outlook(ctx context.Context, ballot record.ContentID, vote records.Place) (livetally.Outlook, error) {
 	return o.tallies.Outlook(ctx, ballot, election.Place(vote))
 }
 
 // warnOfNamedSum explains why a secret ballot without a close takes no more votes.
-func (o *office) warnOfNamedSum(ctx context.Context, b *BallotStatus, s *ballotState) error {
+func (o *Office) warnOfNamedSum(ctx context.Context, b *BallotStatus, s *ballotState) error {
 	if s.closed != nil {
 		return nil
 	}

@@ -19,7 +19,7 @@ type disposalKey struct {
 }
 
 // disposal returns what became of an opened item. It is cached like the result.
-func (o *office) disposal(ctx context.Context, item *election.Item) (d election.Disposal, err error) {
+func (o *Office) disposal(ctx context.Context, item *election.Item) (d election.Disposal, err error) {
 	if item.Closing == nil || item.Stopped {
 		return item.Disposal(nil, nil)
 	}
@@ -50,7 +50,7 @@ func (o *office) disposal(ctx context.Context, item *election.Item) (d election.
 }
 
 // decisionsOn returns the decisions about a closed ballot, including those that are not confirmed yet.
-func (o *office) decisionsOn(ctx context.Context, r *election.Result, upTo *election.Place) (all []election.Decision, err error) {
+func (o *Office) decisionsOn(ctx context.Context, r *election.Result, upTo *election.Place) (all []election.Decision, err error) {
 	document, err := o.tallies.Document(r)
 	if err != nil {
 		return nil, err
@@ -68,7 +68,7 @@ func (o *office) decisionsOn(ctx context.Context, r *election.Result, upTo *elec
 
 // proceedingsOf derives the wording of a meeting's motions. It also marks the items that contradict
 // earlier ones as invalid, and superseded ones as stopped.
-func (o *office) proceedingsOf(ctx context.Context, items []election.Item) (*election.Proceedings, error) {
+func (o *Office) proceedingsOf(ctx context.Context, items []election.Item) (*election.Proceedings, error) {
 	p, err := election.NewProceedings(items, func(i int) (election.Disposal, error) { return o.disposal(ctx, &items[i]) })
 	if err != nil {
 		return nil, err
@@ -90,7 +90,7 @@ func (o *office) proceedingsOf(ctx context.Context, items []election.Item) (*ele
 }
 
 // contradiction returns the reason why an item of a meeting contradicts the earlier ones, or "".
-func (o *office) contradiction(ctx context.Context, d *election.Definition) (string, error) {
+func (o *Office) contradiction(ctx context.Context, d *election.Definition) (string, error) {
 	var items []election.Item
 	if err := o.tallies.Meeting(ctx, *d.Item, func(log *election.MeetingLog) { items = slices.Clone(log.Items) }); err != nil {
 		return "", err
@@ -104,7 +104,7 @@ func (o *office) contradiction(ctx context.Context, d *election.Definition) (str
 
 // supersede gives up a secret item that is closed but not decrypted, so that it can be repeated or
 // withdrawn. It refuses if the office could know the result.
-func (o *office) supersede(ctx context.Context, m *sitting, item *AgendaItem) error {
+func (o *Office) supersede(ctx context.Context, m *sitting, item *AgendaItem) error {
 	s, err := o.loadState(ctx, item.Ballot.String(), nil)
 	if err != nil {
 		return err
@@ -130,7 +130,7 @@ func (o *office) supersede(ctx context.Context, m *sitting, item *AgendaItem) er
 
 // canDecrypt reports whether this node's key share and the published partial decryptions suffice for
 // a closed item. A sole trustee's share always would, so it may decline to expose very few votes.
-func (o *office) canDecrypt(ctx context.Context, s *ballotState) (bool, error) {
+func (o *Office) canDecrypt(ctx context.Context, s *ballotState) (bool, error) {
 	if s.SoleTrustee() && needsApproval(s.closed) {
 		return false, nil
 	}
@@ -155,7 +155,7 @@ func needsApproval(r *election.Result) bool {
 }
 
 // reopenable is like [sitting.pending], but first supersedes an item whose count is stuck.
-func (o *office) reopenable(ctx context.Context, m *sitting, name string) (*AgendaItem, error) {
+func (o *Office) reopenable(ctx context.Context, m *sitting, name string) (*AgendaItem, error) {
 	if item, err := m.named(name); err == nil && item.Phase == ItemCounting {
 		return item, o.supersede(ctx, m, item)
 	}
@@ -164,7 +164,7 @@ func (o *office) reopenable(ctx context.Context, m *sitting, name string) (*Agen
 
 // stopIfKeyLost stops the open item if it needs a key share that this node has lost, as by restoring
 // a backup. It reports whether it did.
-func (o *office) stopIfKeyLost(ctx context.Context, m *sitting) (bool, error) {
+func (o *Office) stopIfKeyLost(ctx context.Context, m *sitting) (bool, error) {
 	open := m.openItem()
 	if open == nil || o.opts.Secrets == nil {
 		return false, nil

@@ -36,7 +36,7 @@ type Recounted struct {
 // Recount counts the official ballots and meetings of all networks, oldest first. It uses nothing
 // that a node has cached.
 func Recount(ctx context.Context, r *records.Reader, p problem.Progress) ([]Recounted, error) {
-	offices := []*office{newOffice(r, ElectionOptions{})}
+	offices := []*Office{NewElections(r, ElectionOptions{})}
 	for e := range records.History(ctx, r) {
 		offices = append(offices, earlierOffice(e))
 	}
@@ -77,7 +77,7 @@ func isRefusal(err error) bool {
 	return errors.As(err, new(*problem.RefusedError)) || errors.As(err, new(*election.UnknownBallotError))
 }
 
-func (o *office) recount(ctx context.Context, c *Recounted, p problem.Progress) error {
+func (o *Office) recount(ctx context.Context, c *Recounted, p problem.Progress) error {
 	id := c.ID.String()
 	s, err := o.Status(ctx, BallotQuestion{Ballot: id}, p)
 	if err != nil {

@@ -51,7 +51,7 @@ type partyReleases struct {
 	quorumPossible bool
 }
 
-func (o *office) partyReleases(d *election.Definition) partyReleases {
+func (o *Office) partyReleases(d *election.Definition) partyReleases {
 	genesis := o.reader.Genesis()
 	parties := slices.Concat(genesis.Cosigners, d.Desks)
 	if d.Sealed != nil {
@@ -82,7 +82,7 @@ func needsNewestRules(d *election.Definition) string {
 // chooseRules gives a new ballot with trustees or tellers rules 5, unless older ones are requested or
 // its parties lack them. It never falls back silently, because a trustee can pretend to run
 // an old release.
-func (o *office) chooseRules(p *recordPlan, d *election.Definition, older, tellers bool) error {
+func (o *Office) chooseRules(p *recordPlan, d *election.Definition, older, tellers bool) error {
 	warning := OlderRulesWarning
 	if d.Trustees() == nil {
 		if !tellers {
@@ -111,7 +111,7 @@ func (o *office) chooseRules(p *recordPlan, d *election.Definition, older, telle
 // chooseOlderRules gives a new ballot rules 4 only if it needs them, and else rules 3 if all its parties
 // support them. Otherwise it falls back to the oldest rules that cover the ballot, or refuses a ballot
 // that might never close.
-func (o *office) chooseOlderRules(p *recordPlan, d *election.Definition) error {
+func (o *Office) chooseOlderRules(p *recordPlan, d *election.Definition) error {
 	if version := d.OldestRules(); version >= election.MeetingRulesVersion {
 		lacking := o.opts.Rules.lacking(version, o.reader.Genesis(), d)
 		if len(lacking) == 0 {
@@ -148,7 +148,7 @@ const olderRulesCaveat = "Its result may be flagged as depending on late, replac
 
 // outdatedParties returns a warning about the parties whose release may not support a defined ballot,
 // and reports whether enough cosigners remain to close it.
-func (o *office) outdatedParties(d *election.Definition) (warning string, closable bool) {
+func (o *Office) outdatedParties(d *election.Definition) (warning string, closable bool) {
 	s := o.partyReleases(d)
 	if d.Rules() == election.RulesVersion || len(s.older) == 0 {
 		return "", true
@@ -158,7 +158,7 @@ func (o *office) outdatedParties(d *election.Definition) (warning string, closab
 }
 
 // checkReleases refuses to open a ballot that too few cosigners could close.
-func (o *office) checkReleases(p *recordPlan, d *election.Definition) error {
+func (o *Office) checkReleases(p *recordPlan, d *election.Definition) error {
 	warning, closable := o.outdatedParties(d)
 	if !closable {
 		return problem.Refuse(problem.ClassFailure, "older-nodes", "open it after the upgrade", "too few cosigners could close the ballot: %s", warning)

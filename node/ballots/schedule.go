@@ -93,7 +93,7 @@ func (p *recordPlan) warnOfEnd(plan election.Schedule, zone string) {
 
 // checkEndAtOpening refuses to open a ballot that the running node would close before anybody could
 // vote. Without a running node it only warns, so that a past paper vote can be entered.
-func (o *office) checkEndAtOpening(p *recordPlan, s *ballotState) error {
+func (o *Office) checkEndAtOpening(p *recordPlan, s *ballotState) error {
 	plan := s.plan()
 	end, err := time.Parse(time.RFC3339, plan.Closes)
 	if o.opts.Follows == nil || !plan.Autoclose || err != nil || time.Now().Before(end) {

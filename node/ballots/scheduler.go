@@ -19,7 +19,7 @@ import (
 
 // SchedulerOptions configures [RunScheduler].
 type SchedulerOptions struct {
-	Elections Elections // from [NewElections]; writes the records that are due
+	Elections *Office // writes the records that are due
 	// MaySign returns an error if this node may not sign yet, for example because it has not
 	// recovered the end of its own log.
 	MaySign func() error
@@ -48,9 +48,8 @@ func RunScheduler(ctx context.Context, o SchedulerOptions) {
 	if o.Interval == 0 {
 		o.Interval = DefaultInterval
 	}
-	of, _ := o.Elections.(*office) // the type that NewElections returns
-	a := &scheduler{SchedulerOptions: o, office: of, whole: map[record.ContentID]bool{}, told: map[record.ContentID]string{}, closing: map[record.ContentID]bool{}}
-	a.shares = shareWatcher{office: of, report: a.reportShare}
+	a := &scheduler{SchedulerOptions: o, Office: o.Elections, whole: map[record.ContentID]bool{}, told: map[record.ContentID]string{}, closing: map[record.ContentID]bool{}}
+	a.shares = shareWatcher{Office: o.Elections, report: a.reportShare}
 	defer a.running.Wait()
 	for {
 		changed := a.tallies.Changed()
@@ -76,7 +75,7 @@ func RunScheduler(ctx context.Context, o SchedulerOptions) {
 // scheduler holds the state of [RunScheduler] between checks.
 type scheduler struct {
 	SchedulerOptions
-	*office
+	*Office
 	whole  map[record.ContentID]bool // amended ballots that need no more work before they open
 	shares shareWatcher
 

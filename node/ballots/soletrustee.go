@@ -27,7 +27,7 @@ func OneParty(rules *ledger.Rules) bool { return len(rules.Named()) == 1 }
 func (s *SealedStatus) Sole() bool { return s != nil && len(s.Trustees) == 1 }
 
 // refuseSoleTrustee returns a refusal if a ballot has a sole trustee although the key could be shared.
-func (o *office) refuseSoleTrustee(d *election.Definition) error {
+func (o *Office) refuseSoleTrustee(d *election.Definition) error {
 	own, _ := o.reader.Own()
 	if s := d.Trustees(); s == nil || len(s.Trustees) > 1 || OneParty(&o.reader.Genesis().Rules) && s.Trustees[0] == own {
 		return nil
@@ -37,7 +37,7 @@ func (o *office) refuseSoleTrustee(d *election.Definition) error {
 }
 
 // planSoleTrustee completes the plan of a definition that makes this node the sole trustee.
-func (o *office) planSoleTrustee(p *recordPlan) {
+func (o *Office) planSoleTrustee(p *recordPlan) {
 	p.warns(SoleTrusteeWarning)
 	p.Next, p.ToDo = "register the voters, then open the ballot", problem.Do(problem.EnterRoll)
 	if o.opts.Secrets == nil || o.opts.NodeWrite == nil {
@@ -47,7 +47,7 @@ func (o *office) planSoleTrustee(p *recordPlan) {
 
 // owesOffer reports whether this node has defined a ballot as its sole trustee, which accepts the role,
 // but has not written its offer yet.
-func (o *office) owesOffer(ctx context.Context, d *election.Definition) (bool, error) {
+func (o *Office) owesOffer(ctx context.Context, d *election.Definition) (bool, error) {
 	if !d.SoleTrustee() || o.refuseSoleTrustee(d) != nil {
 		return false, nil
 	}
@@ -58,7 +58,7 @@ func (o *office) owesOffer(ctx context.Context, d *election.Definition) (bool, e
 // followUp takes a sole trustee's steps right after the record that makes them due, so that they are
 // done when the officer's request returns, even if the node is not running. The record is written by
 // then, so a failure is only a warning: a running node retries.
-func (o *office) followUp(ctx context.Context, p *recordPlan) {
+func (o *Office) followUp(ctx context.Context, p *recordPlan) {
 	switch p.Action {
 	case election.ActionDefine, ActionAmend, election.ActionKeyOffer, election.ActionClose, election.ActionCountSum:
 		if err := o.advanceSoleTrustee(ctx, p.Ballot.ID); err != nil {
@@ -67,7 +67,7 @@ func (o *office) followUp(ctx context.Context, p *recordPlan) {
 	}
 }
 
-func (o *office) advanceSoleTrustee(ctx context.Context, ballot record.ContentID) error {
+func (o *Office) advanceSoleTrustee(ctx context.Context, ballot record.ContentID) error {
 	d, err := o.tallies.Definition(ctx, ballot)
 	if err != nil || !d.SoleTrustee() || o.opts.Secrets == nil || o.opts.NodeWrite == nil {
 		return err
@@ -93,7 +93,7 @@ func (o *office) advanceSoleTrustee(ctx context.Context, ballot record.ContentID
 }
 
 // planSoleDecryption says what follows the close of a ballot with a sole trustee.
-func (o *office) planSoleDecryption(ctx context.Context, p *recordPlan, s *ballotState) error {
+func (o *Office) planSoleDecryption(ctx context.Context, p *recordPlan, s *ballotState) error {
 	closing, err := o.timeOf(ctx, *s.word.Closing)
 	if err != nil {
 		return err

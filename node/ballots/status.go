@@ -18,7 +18,7 @@ import (
 )
 
 // List implements [Elections].
-func (o *office) List(ctx context.Context, q ListBallots, p problem.Progress) ([]ListedBallot, error) {
+func (o *Office) List(ctx context.Context, q ListBallots, p problem.Progress) ([]ListedBallot, error) {
 	if err := o.countHeld(ctx, p); err != nil {
 		return nil, err
 	}
@@ -97,7 +97,7 @@ func rollOf(r *election.Result) (roll Roll) {
 }
 
 // Status implements [Elections].
-func (o *office) Status(ctx context.Context, q BallotQuestion, p problem.Progress) (*BallotStatus, error) {
+func (o *Office) Status(ctx context.Context, q BallotQuestion, p problem.Progress) (*BallotStatus, error) {
 	o, err := o.holder(ctx, q.Ballot, p)
 	if err != nil {
 		return nil, err
@@ -191,7 +191,7 @@ func (b *BallotStatus) Is(role string) bool { return slices.Contains(b.Roles, ro
 
 // addSteps adds the records that advanced the ballot, with their confirmation states. It includes
 // records that are not vouched for yet.
-func (o *office) addSteps(ctx context.Context, b *BallotStatus, s *ballotState) error {
+func (o *Office) addSteps(ctx context.Context, b *BallotStatus, s *ballotState) error {
 	named := []*election.Place{&s.at, s.word.Opened, s.word.Closing, nil}
 	if s.closed != nil {
 		named[3] = s.closed.Close
@@ -221,7 +221,7 @@ func (o *office) addSteps(ctx context.Context, b *BallotStatus, s *ballotState) 
 }
 
 // statedResults lists the results that officers stated and compares each with this node's count.
-func (o *office) statedResults(beside *election.Beside, r *election.Result) ([]StatedResult, error) {
+func (o *Office) statedResults(beside *election.Beside, r *election.Result) ([]StatedResult, error) {
 	list := []StatedResult{}
 	if len(beside.Results) == 0 {
 		return list, nil
@@ -251,7 +251,7 @@ func (o *office) statedResults(beside *election.Beside, r *election.Result) ([]S
 }
 
 // addAwaited adds the actions that the ballot is waiting for.
-func (o *office) addAwaited(b *BallotStatus, s *ballotState) {
+func (o *Office) addAwaited(b *BallotStatus, s *ballotState) {
 	add := func(from ledger.Origin, since problem.Moment, format string, args ...any) {
 		b.Awaited = append(b.Awaited, Awaited{What: fmt.Sprintf(format, args...), From: from, Since: since})
 	}
@@ -348,7 +348,7 @@ func (b *BallotStatus) Certifies(t *Tally) bool {
 }
 
 // Tally implements [Elections].
-func (o *office) Tally(ctx context.Context, q TallyQuestion, p problem.Progress) (*Tally, error) {
+func (o *Office) Tally(ctx context.Context, q TallyQuestion, p problem.Progress) (*Tally, error) {
 	o, err := o.holder(ctx, q.Ballot, p)
 	if err != nil {
 		return nil, err
@@ -406,7 +406,7 @@ func (o *office) Tally(ctx context.Context, q TallyQuestion, p problem.Progress)
 }
 
 // resultFor returns the count that q requests.
-func (o *office) resultFor(ctx context.Context, q BallotQuestion, p problem.Progress) (*ballotState, *election.Result, Finality, error) {
+func (o *Office) resultFor(ctx context.Context, q BallotQuestion, p problem.Progress) (*ballotState, *election.Result, Finality, error) {
 	if err := o.countHeld(ctx, p); err != nil {
 		return nil, nil, "", err
 	}
@@ -419,7 +419,7 @@ func (o *office) resultFor(ctx context.Context, q BallotQuestion, p problem.Prog
 }
 
 // Certificate implements [Elections].
-func (o *office) Certificate(ctx context.Context, q BallotQuestion, p problem.Progress) (*Certificate, error) {
+func (o *Office) Certificate(ctx context.Context, q BallotQuestion, p problem.Progress) (*Certificate, error) {
 	o, err := o.holder(ctx, q.Ballot, p)
 	if err != nil {
 		return nil, err

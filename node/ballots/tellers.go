@@ -40,7 +40,7 @@ func (m *sitting) withMethod(item *AgendaItem, by election.Method) (*AgendaItem,
 }
 
 // writeCount writes the tellers' count of the open item, if it is not voted on by card.
-func (o *office) writeCount(ctx context.Context, m *sitting, item *election.Item, c *Chairing) error {
+func (o *Office) writeCount(ctx context.Context, m *sitting, item *election.Item, c *Chairing) error {
 	d := item.Definition
 	switch given := len(c.Figures) > 0 || c.Declared != ""; {
 	case !given && (d.By == "" || item.Tellers != nil):

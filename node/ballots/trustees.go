@@ -30,7 +30,7 @@ func (s *ballotState) asTrustee() (number int, err error) {
 }
 
 // secret returns this node's trustee secret for a ballot, or nil if it has none.
-func (o *office) secret(ballot record.ContentID) (*trustee.Secret, error) {
+func (o *Office) secret(ballot record.ContentID) (*trustee.Secret, error) {
 	if o.opts.Secrets == nil {
 		return nil, nil
 	}
@@ -49,7 +49,7 @@ func (s *ballotState) noSecret() error {
 
 // accept plans that this node becomes a trustee. Its secret is saved after the request is
 // authorised, and before the offer is written.
-func (o *office) accept(ctx context.Context, p *recordPlan, s *ballotState) error {
+func (o *Office) accept(ctx context.Context, p *recordPlan, s *ballotState) error {
 	number, err := s.asTrustee()
 	if err != nil {
 		return err
@@ -108,7 +108,7 @@ func (o *office) accept(ctx context.Context, p *recordPlan, s *ballotState) erro
 
 // decideCount plans an officer's approval to decrypt a tally: the one as of the close or, without
 // the registrar, as of an entry on which officers agree.
-func (o *office) decideCount(ctx context.Context, p *recordPlan, s *ballotState, a *Act, progress problem.Progress) error {
+func (o *Office) decideCount(ctx context.Context, p *recordPlan, s *ballotState, a *Act, progress problem.Progress) error {
 	if _, err := s.asTrustee(); err != nil {
 		return err
 	}
@@ -204,7 +204,7 @@ func (s *ballotState) refuseWhileVoting(r *election.Result, registrarLost bool) 
 
 // refuseSum refuses to approve a sum if that is redundant, or if this trustee has partially
 // decrypted a different one.
-func (o *office) refuseSum(ctx context.Context, s *ballotState, c *trustee.Count, secret *trustee.Secret, counted *election.Place) error {
+func (o *Office) refuseSum(ctx context.Context, s *ballotState, c *trustee.Count, secret *trustee.Secret, counted *election.Place) error {
 	ballot := nameOf(s.Definition).Short()
 	if c.Opening.Stage == ceremony.Opened {
 		return problem.Refuse(problem.ClassFailure, "already", "see the result", "the count is open already").Try(problem.CountBallot, ballot)
@@ -232,7 +232,7 @@ func otherSum(gave ledger.Hash) error {
 }
 
 // refuseEarlyResult refuses to count as of an entry that has too few cosigners' views in its past.
-func (o *office) refuseEarlyResult(r *election.Result) error {
+func (o *Office) refuseEarlyResult(r *election.Result) error {
 	rules := &o.reader.Genesis().Rules
 	if have := len(rules.Cosigners) - len(r.Missing.Cosigners); r.Close == nil && r.Closing != nil && have < rules.Quorum {
 		return problem.Refuse(problem.ClassFailure, "early-close", "name a later entry, the same as the other officers",
@@ -243,7 +243,7 @@ func (o *office) refuseEarlyResult(r *election.Result) error {
 
 // mayDecide is a cheap check of whether this node's officer might have a decision to make as a
 // trustee.
-func (o *office) mayDecide(ctx context.Context, b *livetally.Ballot) (bool, error) {
+func (o *Office) mayDecide(ctx context.Context, b *livetally.Ballot) (bool, error) {
 	own, _ := o.reader.Own()
 	if b.Standing != livetally.Official || b.Phase != election.PhaseClosed && b.ItemOf != nil {
 		return false, nil
@@ -281,7 +281,7 @@ func (s *SealedStatus) decides() election.Action {
 
 // checkKey warns against registering voters before key generation is complete, and refuses if it
 // has failed.
-func (o *office) checkKey(ctx context.Context, p *recordPlan, s *ballotState) error {
+func (o *Office) checkKey(ctx context.Context, p *recordPlan, s *ballotState) error {
 	if s.Sealed == nil {
 		return nil
 	}
@@ -301,7 +301,7 @@ func (o *office) checkKey(ctx context.Context, p *recordPlan, s *ballotState) er
 // payload identifies the trustee, so any party can write it. This lets a trustee contribute even if
 // its own log is frozen.
 func ShareElsewhere(ctx context.Context, r *records.Reader, secrets *trustee.Secrets, ballot string, p problem.Progress) (*record.Dict, error) {
-	o := newOffice(r, ElectionOptions{Secrets: secrets})
+	o := NewElections(r, ElectionOptions{Secrets: secrets})
 	if err := o.countHeld(ctx, p); err != nil {
 		return nil, err
 	}

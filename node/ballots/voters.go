@@ -44,7 +44,7 @@ type Voter struct {
 }
 
 // Voters implements [Elections].
-func (o *office) Voters(ctx context.Context, q VotersQuestion, p problem.Progress, each func(*Voter) error) error {
+func (o *Office) Voters(ctx context.Context, q VotersQuestion, p problem.Progress, each func(*Voter) error) error {
 	o, err := o.holder(ctx, q.Ballot, p)
 	if err != nil {
 		return err
@@ -97,7 +97,7 @@ func (o *office) Voters(ctx context.Context, q VotersQuestion, p problem.Progres
 
 // registrations returns the registrations accepted from the registrar's log, as of q.At if set. If
 // q names a voter, other voters' may be omitted. Registrations that missed the close are excluded.
-func (o *office) registrations(ctx context.Context, s *ballotState, q VotersQuestion, p problem.Progress) ([]election.RegState, error) {
+func (o *Office) registrations(ctx context.Context, s *ballotState, q VotersQuestion, p problem.Progress) ([]election.RegState, error) {
 	if q.At != "" {
 		r, _, err := o.countAt(ctx, s, q.At, p)
 		if err != nil {
@@ -128,7 +128,7 @@ type Enrolled struct {
 }
 
 // Enroll implements [Elections].
-func (o *office) Enroll(ctx context.Context, e Enrolling, p problem.Progress) (*Enrolled, error) {
+func (o *Office) Enroll(ctx context.Context, e Enrolling, p problem.Progress) (*Enrolled, error) {
 	if err := records.MayWrite(o.reader); err != nil {
 		return nil, err
 	}
@@ -165,7 +165,7 @@ func (o *office) Enroll(ctx context.Context, e Enrolling, p problem.Progress) (*
 }
 
 // enter writes registrations to the ledger, skipping those that are already stored.
-func (o *office) enter(ctx context.Context, ballot record.ContentID, toMake []records.ToMake, p problem.Progress) (*Enrolled, error) {
+func (o *Office) enter(ctx context.Context, ballot record.ContentID, toMake []records.ToMake, p problem.Progress) (*Enrolled, error) {
 	done := &Enrolled{}
 	err := o.writer.NotedOnce(ctx, ballot.String(), func(w records.Writer) (string, error) {
 		_, err := w.Write(ctx, records.MakeAll(ctx, w.Genesis(), toMake), true, func(out records.Outcome) error {
@@ -184,7 +184,7 @@ func (o *office) enter(ctx context.Context, ballot record.ContentID, toMake []re
 
 // newRegistrations validates all voters and returns the records to write for those not yet
 // registered.
-func (o *office) newRegistrations(ctx context.Context, s *ballotState, voters []Registering) (toMake []records.ToMake, err error) {
+func (o *Office) newRegistrations(ctx context.Context, s *ballotState, voters []Registering) (toMake []records.ToMake, err error) {
 	roll, err := o.partOfRoll(ctx, s, concerning(voters))
 	if err != nil {
 		return nil, err

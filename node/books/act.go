@@ -21,7 +21,7 @@ import (
 )
 
 // Act implements [Books].
-func (k *localBooks) Act(ctx context.Context, a BookAct, p problem.Progress) (*BookActed, error) {
+func (k *Local) Act(ctx context.Context, a BookAct, p problem.Progress) (*BookActed, error) {
 	if err := records.MayWrite(k.reader); err != nil {
 		return nil, err
 	}
@@ -101,7 +101,7 @@ func partHeader(of *uuid.UUID, part int) *uuid.UUID {
 
 // writtenBefore returns the result of an earlier write with the act's header, or nil if there was
 // none. This makes retries idempotent.
-func (k *localBooks) writtenBefore(ctx context.Context, a *BookAct) (*BookActed, error) {
+func (k *Local) writtenBefore(ctx context.Context, a *BookAct) (*BookActed, error) {
 	put, r, err := k.reader.WrittenUnder(ctx, a.kind(), a.Header)
 	if put == nil || err != nil {
 		return nil, err
@@ -119,7 +119,7 @@ func (k *localBooks) writtenBefore(ctx context.Context, a *BookAct) (*BookActed,
 }
 
 // planOne plans a single record. It returns the predicted result and the record to mint.
-func (k *localBooks) planOne(ctx context.Context, a *BookAct) (plan *BookActed, toMake records.ToMake, err error) {
+func (k *Local) planOne(ctx context.Context, a *BookAct) (plan *BookActed, toMake records.ToMake, err error) {
 	own, _ := k.reader.Own()
 	plan = &BookActed{Balances: []BalanceChange{}, Warnings: []string{}, MustCite: []records.Place{}}
 	if a.Create != nil {
@@ -135,7 +135,7 @@ func (k *localBooks) planOne(ctx context.Context, a *BookAct) (plan *BookActed, 
 }
 
 // planBook plans the creation of a book.
-func (k *localBooks) planBook(ctx context.Context, plan *BookActed, own ledger.Origin, a *BookAct) (toMake records.ToMake, err error) {
+func (k *Local) planBook(ctx context.Context, plan *BookActed, own ledger.Origin, a *BookAct) (toMake records.ToMake, err error) {
 	def, err := a.Create.definition(own, k.reader.Genesis().Parties)
 	if err != nil {
 		return toMake, err

@@ -19,7 +19,7 @@ import (
 const Booking = "booking"
 
 // actBatch writes a batch, or only simulates it in a dry run.
-func (k *localBooks) actBatch(ctx context.Context, a *BookAct, p problem.Progress) (*BookActed, error) {
+func (k *Local) actBatch(ctx context.Context, a *BookAct, p problem.Progress) (*BookActed, error) {
 	out := &BookActed{DryRun: a.DryRun, Balances: []BalanceChange{}, Warnings: []string{}, MustCite: []records.Place{}, Batch: make([]BatchedAct, len(a.Batch))}
 	toMake, err := k.simulateBatch(ctx, a, out)
 	if err == nil {
@@ -57,7 +57,7 @@ func (k *localBooks) actBatch(ctx context.Context, a *BookAct, p problem.Progres
 
 // simulateBatch applies the records of a batch in order to a copy of the book, and returns the
 // records to mint. It skips records whose header has already been written.
-func (k *localBooks) simulateBatch(ctx context.Context, a *BookAct, out *BookActed) (toMake []records.ToMake, err error) {
+func (k *Local) simulateBatch(ctx context.Context, a *BookAct, out *BookActed) (toMake []records.ToMake, err error) {
 	own, _ := k.reader.Own()
 	err = k.view(ctx, a.Book, nil, func(v *bookView) error {
 		out.Book = v.BookName

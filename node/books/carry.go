@@ -16,11 +16,7 @@ import (
 // Carry does a node's part in continuing books after a certified handover. It brings forward the books
 // whose writer the node is, and confirms the openings of those whose trustee it is, if they match. It
 // is idempotent, and reports whether it still waits for another party.
-func Carry(ctx context.Context, b Books) (waiting bool, err error) {
-	k, ok := b.(*localBooks)
-	if !ok {
-		return false, errors.ErrUnsupported
-	}
+func (k *Local) Carry(ctx context.Context) (waiting bool, err error) {
 	own, _ := k.reader.Own()
 	var failed []error
 	for tried := map[record.ContentID]bool{}; ; {
@@ -39,9 +35,8 @@ func Carry(ctx context.Context, b Books) (waiting bool, err error) {
 	}
 }
 
-// MustCarry reports whether [Carry] has a book to bring forward. b must be in-process.
-func MustCarry(ctx context.Context, b Books) (must bool, err error) {
-	k := b.(*localBooks)
+// MustCarry reports whether [Local.Carry] has a book to bring forward.
+func (k *Local) MustCarry(ctx context.Context) (must bool, err error) {
 	own, _ := k.reader.Own()
 	err = k.shelves(ctx, nil, func(s *shelf) error {
 		for seen := map[record.ContentID]bool{}; !must; {
@@ -56,15 +51,15 @@ func MustCarry(ctx context.Context, b Books) (must bool, err error) {
 	return must, err
 }
 
-// AfterCarry returns a copy of b whose calls wait until carried is closed, so that they never see a book
-// that is half brought forward. b must be in-process.
-func AfterCarry(b Books, carried <-chan struct{}) Books {
-	k := *b.(*localBooks)
-	k.carried = carried
-	return &k
+// AfterCarry returns a copy of k whose calls wait until carried is closed, so that they never see a book
+// that is half brought forward.
+func (k *Local) AfterCarry(carried <-chan struct{}) *Local {
+	other := *k
+	other.carried = carried
+	return &other
 }
 
-func (k *localBooks) awaitCarry(ctx context.Context) error {
+func (k *Local) awaitCarry(ctx context.Context) error {
 	if k.carried == nil {
 		return nil
 	}
@@ -154,7 +149,7 @@ func (s *shelf) titleFor(old *book.Book, roles Roles) string {
 	}
 }
 
-func (d *duty) do(ctx context.Context, k *localBooks, own ledger.Origin) error {
+func (d *duty) do(ctx context.Context, k *Local, own ledger.Origin) error {
 	if d.create == nil {
 		_, err := k.Act(ctx, BookAct{Book: d.confirm.String(), Compared: true}, nil)
 		return err
@@ -172,12 +167,8 @@ func (d *duty) do(ctx context.Context, k *localBooks, own ledger.Origin) error {
 }
 
 // Repost returns the act that books a transaction again, after it missed the end of its book's network,
-// and a description of the transaction. b must be in-process.
-func Repost(ctx context.Context, b Reader, old record.ContentID, t *book.Transaction) (act *BookAct, says string, err error) {
-	k, ok := b.(*localBooks)
-	if !ok {
-		return nil, "", errors.ErrUnsupported
-	}
+// and a description of the transaction.
+func (k *Local) Repost(ctx context.Context, old record.ContentID, t *book.Transaction) (act *BookAct, says string, err error) {
 	says = fmt.Sprintf("%s %s of %v", t.Type, t.Ref, t.Date)
 	refuse := func(why string) error {
 		return problem.Refuse(problem.ClassFailure, "enter-again", "", "%s, so it has to be entered again", why)

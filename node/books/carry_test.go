@@ -27,7 +27,7 @@ type network struct {
 	t       *testing.T
 	genesis *ledger.Genesis
 	parties map[string]*nodetest.Party
-	books   map[string]books.Books
+	books   map[string]*books.Local
 	chain   *handover.Chain
 	cuts    []*store.Store // of the earlier networks
 }
@@ -56,7 +56,7 @@ func firstNetwork(t *testing.T, members ...string) *network {
 }
 
 func newNetwork(t *testing.T, chain *handover.Chain, cuts []*store.Store, members ...string) *network {
-	n := &network{t, chain.Last(), map[string]*nodetest.Party{}, map[string]books.Books{}, chain, cuts}
+	n := &network{t, chain.Last(), map[string]*nodetest.Party{}, map[string]*books.Local{}, chain, cuts}
 	upToDate := func(ledger.Origin) (bool, bool) { return true, true }
 	if len(cuts) > 0 {
 		upToDate = func(ledger.Origin) (bool, bool) { return false, false } // everybody else is offline
@@ -138,7 +138,7 @@ func (n *network) act(who string, acts ...books.BookAct) {
 
 func (n *network) carry(who string) (waiting bool) {
 	n.t.Helper()
-	waiting, err := books.Carry(n.t.Context(), n.books[who])
+	waiting, err := n.books[who].Carry(n.t.Context())
 	nodetest.Must(n.t, err)
 	n.sync()
 	return waiting

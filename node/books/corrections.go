@@ -48,7 +48,7 @@ type preparedBody struct {
 }
 
 // correct writes the records of a correction as one batch.
-func (k *localBooks) correct(ctx context.Context, a *BookAct, p problem.Progress) (*BookActed, error) {
+func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*BookActed, error) {
 	if err := a.ensureHeader(); err != nil {
 		return nil, err
 	}
@@ -95,7 +95,7 @@ func (k *localBooks) correct(ctx context.Context, a *BookAct, p problem.Progress
 
 // bestOrder simulates the parts of a correction. It swaps them, and their proposals, if that avoids
 // a passing overdraft, as it does for a gift that has been spent.
-func (k *localBooks) bestOrder(ctx context.Context, name string, parts, proposals []BookAct) (*BookActed, error) {
+func (k *Local) bestOrder(ctx context.Context, name string, parts, proposals []BookAct) (*BookActed, error) {
 	try := func(parts []BookAct) (tried *BookActed, faults int, err error) {
 		if tried, err = k.actBatch(ctx, &BookAct{Book: name, DryRun: true, Batch: parts}, nil); err != nil {
 			return nil, 0, err

@@ -14,7 +14,7 @@ import (
 	"pyvnode/node/records"
 )
 
-// shelf holds the books of one network. It is valid only during a call to [localBooks.shelves].
+// shelf holds the books of one network. It is valid only during a call to [Local.shelves].
 type shelf struct {
 	reader  *records.Reader
 	genesis *ledger.Genesis
@@ -27,7 +27,7 @@ type shelf struct {
 }
 
 // shelves calls look with the books of k's ledger, which lead to those of earlier networks.
-func (k *localBooks) shelves(ctx context.Context, p problem.Progress, look func(*shelf) error) error {
+func (k *Local) shelves(ctx context.Context, p problem.Progress, look func(*shelf) error) error {
 	if err := k.awaitCarry(ctx); err != nil {
 		return err
 	}
@@ -36,7 +36,7 @@ func (k *localBooks) shelves(ctx context.Context, p problem.Progress, look func(
 	}
 	all, followed := []*shelf{{reader: k.reader, genesis: k.reader.Genesis(), ended: records.Ended(k.reader)}}, []*livebook.Books{k.live}
 	for e := range records.History(ctx, k.reader) {
-		if err := (&localBooks{live: BalancesOf(e)}).update(ctx, p); err != nil {
+		if err := (&Local{live: BalancesOf(e)}).update(ctx, p); err != nil {
 			return err
 		}
 		s := &shelf{reader: e.Reader, genesis: e.Genesis(), ended: e.Genesis().Network(), terms: e.Terms}

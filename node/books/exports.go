@@ -75,12 +75,12 @@ func (q *ExportQuestion) journalDetails() map[string]string {
 }
 
 // Journal implements [Books].
-func (k *localBooks) Journal(ctx context.Context, q BookQuestion, p problem.Progress, each func(part string) error) error {
+func (k *Local) Journal(ctx context.Context, q BookQuestion, p problem.Progress, each func(part string) error) error {
 	return k.Export(ctx, ExportQuestion{BookQuestion: q}, p, each)
 }
 
 // Export implements [Books].
-func (k *localBooks) Export(ctx context.Context, q ExportQuestion, p problem.Progress, each func(part string) error) error {
+func (k *Local) Export(ctx context.Context, q ExportQuestion, p problem.Progress, each func(part string) error) error {
 	const atOnce = 64 << 10
 	days, err := q.Days()
 	if err != nil {

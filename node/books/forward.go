@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -120,7 +119,7 @@ func (v *bookView) opening() (all []OpeningBalance) {
 // Forwarding brings books forward from an earlier network and verifies their opening balances.
 type Forwarding struct {
 	Now    Books
-	Before Reader // reads the earlier ledger; must be in-process
+	Before *Local // reads the earlier ledger
 	Here   *ledger.Genesis
 	Own    ledger.Origin
 
@@ -129,11 +128,7 @@ type Forwarding struct {
 
 // viewEarlier calls look with a book of the earlier network.
 func (f *Forwarding) viewEarlier(ctx context.Context, name string, p problem.Progress, look func(*bookView) error) error {
-	k, ok := f.Before.(*localBooks)
-	if !ok {
-		return errors.ErrUnsupported
-	}
-	return k.unjoinedIf(true).view(ctx, name, p, look)
+	return f.Before.unjoinedIf(true).view(ctx, name, p, look)
 }
 
 // Bring creates a book on this node that continues a book of the earlier network. It is idempotent,

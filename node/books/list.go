@@ -15,7 +15,7 @@ import (
 )
 
 // Transactions implements [Books].
-func (k *localBooks) Transactions(ctx context.Context, q TransactionsQuestion, p problem.Progress, each func(*BookTransaction) error) error {
+func (k *Local) Transactions(ctx context.Context, q TransactionsQuestion, p problem.Progress, each func(*BookTransaction) error) error {
 	var all []BookTransaction // buffered, so that a slow reader does not hold the lock
 	err := k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		people := map[string]bool{}
@@ -104,7 +104,7 @@ func (v *bookView) promises() []OpenPromise {
 }
 
 // Inbox implements [Books].
-func (k *localBooks) Inbox(ctx context.Context, q BookQuestion, p problem.Progress) ([]BookIncoming, error) {
+func (k *Local) Inbox(ctx context.Context, q BookQuestion, p problem.Progress) ([]BookIncoming, error) {
 	all := []BookIncoming{}
 	err := k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		for _, in := range v.Inbox() {
@@ -125,7 +125,7 @@ func (k *localBooks) Inbox(ctx context.Context, q BookQuestion, p problem.Progre
 }
 
 // Check implements [Books].
-func (k *localBooks) Check(ctx context.Context, q BookQuestion, p problem.Progress) (out *BookCheck, err error) {
+func (k *Local) Check(ctx context.Context, q BookQuestion, p problem.Progress) (out *BookCheck, err error) {
 	var uses []motionUse
 	err = k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		out = &BookCheck{BookName: v.BookName, UpTo: records.Place(v.Newest()), Breaches: []BookBreach{}, Assertions: []BookAssertion{},

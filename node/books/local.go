@@ -18,8 +18,8 @@ import (
 	"pyvnode/node/text/paper"
 )
 
-// localBooks is the in-process implementation of [Books].
-type localBooks struct {
+// Local is the in-process implementation of [Books].
+type Local struct {
 	reader *records.Reader
 	writer records.Writer // nil if read-only
 	live   *livebook.Books
@@ -27,19 +27,15 @@ type localBooks struct {
 	unjoined bool            // see [BookQuestion]
 	counts   records.Counts  // nil if this node has no peers
 	words    paper.Words     // formats dates and amounts in messages
-	carried  <-chan struct{} // see [AfterCarry]; may be nil
+	carried  <-chan struct{} // see [Local.AfterCarry]; may be nil
 
 	motions Motions            // nil if ballots cannot be looked up
 	named   map[string]*Motion // the motions that the current act cites, by the names that it gives
 }
 
-// In returns a copy of b that formats the dates and amounts in human-readable text with w. Other
+// In returns a copy of k that formats the dates and amounts in human-readable text with w. Other
 // fields are not affected.
-func In(b Books, w paper.Words) Books {
-	k, ok := b.(*localBooks)
-	if !ok {
-		return b
-	}
+func (k *Local) In(w paper.Words) *Local {
 	other := *k
 	other.words = w
 	return &other
@@ -49,16 +45,16 @@ func In(b Books, w paper.Words) Books {
 //
 // A running node supplies follows and counts. If follows is nil, the ledger is read on demand. If
 // counts is nil, nothing is known about other nodes.
-func NewBooks(r *records.Reader, w records.Writer, follows *livebook.Books, counts records.Counts) Books {
+func NewBooks(r *records.Reader, w records.Writer, follows *livebook.Books, counts records.Counts) *Local {
 	if follows == nil {
 		own, _ := r.Own()
 		follows = livebook.New(r.Store(), livecount.New(r.Store(), own))
 	}
-	return &localBooks{reader: r, writer: w, live: follows, counts: counts}
+	return &Local{reader: r, writer: w, live: follows, counts: counts}
 }
 
 // update processes new ledger entries. The first call can be slow.
-func (k *localBooks) update(ctx context.Context, p problem.Progress) error {
+func (k *Local) update(ctx context.Context, p problem.Progress) error {
 	followed := make(chan error, 1)
 	go func() { followed <- k.live.Update(ctx) }()
 	tick := time.NewTicker(problem.ReportEvery)
@@ -88,12 +84,12 @@ type bookView struct {
 
 	attachments map[record.ContentID][]ledger.Hash  // by transaction or proposal; nil until it is needed
 	cited       map[record.ContentID]*book.Citation // by transaction; likewise
-	named       map[string]*Motion                  // as in localBooks
+	named       map[string]*Motion                  // as in Local
 	all         func() []*book.Book                 // the books of the ledger
 }
 
 // unjoinedIf returns k, or a copy that shows each network's part of a book by itself.
-func (k *localBooks) unjoinedIf(unjoined bool) *localBooks {
+func (k *Local) unjoinedIf(unjoined bool) *Local {
 	if !unjoined {
 		return k
 	}
@@ -103,7 +99,7 @@ func (k *localBooks) unjoinedIf(unjoined bool) *localBooks {
 }
 
 // view looks up a book by name, also in earlier networks, and calls look with it.
-func (k *localBooks) view(ctx context.Context, name string, p problem.Progress, look func(*bookView) error) error {
+func (k *Local) view(ctx context.Context, name string, p problem.Progress, look func(*bookView) error) error {
 	return k.shelves(ctx, p, func(s *shelf) error {
 		v, err := s.find(ctx, name, !k.unjoined)
 		if err != nil {
@@ -123,7 +119,7 @@ func (k *localBooks) view(ctx context.Context, name string, p problem.Progress, 
 }
 
 // List implements [Books].
-func (k *localBooks) List(ctx context.Context, q ListBooks, p problem.Progress) ([]ListedBook, error) {
+func (k *Local) List(ctx context.Context, q ListBooks, p problem.Progress) ([]ListedBook, error) {
 	all := []ListedBook{}
 	own, _ := k.reader.Own()
 	err := k.shelves(ctx, p, func(now *shelf) error {
@@ -149,7 +145,7 @@ func (k *localBooks) List(ctx context.Context, q ListBooks, p problem.Progress) 
 }
 
 // Balance implements [Books].
-func (k *localBooks) Balance(ctx context.Context, q BookQuestion, p problem.Progress) (out *BookBalance, err error) {
+func (k *Local) Balance(ctx context.Context, q BookQuestion, p problem.Progress) (out *BookBalance, err error) {
 	err = k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		out = &BookBalance{BookName: v.BookName, UpTo: records.Place(v.Newest()), Rules: v.Definition().RulesOf(), Closed: v.Closed(), YearStart: v.YearStart(), Before: v.Predecessors(), After: v.Successors(), Accounts: []BookAccount{}, Balances: []FundBalance{}, Promises: v.promises(), Templates: v.toTemplates(), Bookings: v.bookings(), Trustees: v.Definition().Trustees}
 		if approver := v.Definition().Approver; approver != (ledger.Origin{}) {

@@ -22,13 +22,9 @@ type Motions interface {
 	Of(ctx context.Context, ballot string, p problem.Progress) ([]Motion, error)
 }
 
-// WithMotions returns a copy of b that can cite and check motions. Without them, every citation is
+// WithMotions returns a copy of k that can cite and check motions. Without them, every citation is
 // [MotionUnknown].
-func WithMotions(b Books, m Motions) Books {
-	k, ok := b.(*localBooks)
-	if !ok {
-		return b
-	}
+func (k *Local) WithMotions(m Motions) *Local {
 	other := *k
 	other.motions = m
 	return &other
@@ -134,7 +130,7 @@ const (
 
 // withNamedMotions returns a copy of k that has the motions which an act cites. They are looked up
 // first, because counting a ballot must not block the books.
-func (k *localBooks) withNamedMotions(ctx context.Context, a *BookAct, p problem.Progress) (*localBooks, error) {
+func (k *Local) withNamedMotions(ctx context.Context, a *BookAct, p problem.Progress) (*Local, error) {
 	other := *k
 	other.named = map[string]*Motion{}
 	names := []string{a.motion()}
@@ -172,7 +168,7 @@ func (a *BookAct) motion() string {
 	return ""
 }
 
-func (k *localBooks) findMotion(ctx context.Context, name string, p problem.Progress) (*Motion, error) {
+func (k *Local) findMotion(ctx context.Context, name string, p problem.Progress) (*Motion, error) {
 	if k.motions == nil {
 		return nil, errors.ErrUnsupported
 	}
@@ -379,7 +375,7 @@ func (v *bookView) ownMotionUses() (all []motionUse) {
 
 // checkMotions adds the cited motions to a check, with a breach for each payment or budget that its
 // motion does not cover.
-func (k *localBooks) checkMotions(ctx context.Context, out *BookCheck, uses []motionUse, p problem.Progress) error {
+func (k *Local) checkMotions(ctx context.Context, out *BookCheck, uses []motionUse, p problem.Progress) error {
 	listed, err := k.lookUpCited(ctx, out, uses, p)
 	if err != nil {
 		return err
@@ -437,7 +433,7 @@ func textIfAny(a book.Asset, units int64) string {
 }
 
 // lookUpCited adds the motions that the book itself cites to a check, and returns their indexes.
-func (k *localBooks) lookUpCited(ctx context.Context, out *BookCheck, uses []motionUse, p problem.Progress) (map[book.Citation]int, error) {
+func (k *Local) lookUpCited(ctx context.Context, out *BookCheck, uses []motionUse, p problem.Progress) (map[book.Citation]int, error) {
 	listed, ballots := map[book.Citation]int{}, map[record.ContentID][]Motion{}
 	for _, u := range uses {
 		if _, ok := listed[u.Citation]; ok || u.elsewhere {

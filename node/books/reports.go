@@ -62,7 +62,7 @@ func (v *bookView) linesOf(of record.ContentID) (lines []statementLine) {
 }
 
 // Statement implements [Books].
-func (k *localBooks) Statement(ctx context.Context, q StatementQuestion, p problem.Progress) (out *BookStatement, err error) {
+func (k *Local) Statement(ctx context.Context, q StatementQuestion, p problem.Progress) (out *BookStatement, err error) {
 	days, err := q.Days()
 	if err != nil {
 		return nil, err
@@ -149,7 +149,7 @@ func (v *bookView) reportDays(q *ReportQuestion, given Days) (Days, error) {
 }
 
 // Report implements [Books].
-func (k *localBooks) Report(ctx context.Context, q ReportQuestion, p problem.Progress) (out *BookReport, err error) {
+func (k *Local) Report(ctx context.Context, q ReportQuestion, p problem.Progress) (out *BookReport, err error) {
 	days, err := q.Days()
 	if err != nil {
 		return nil, err

@@ -140,7 +140,7 @@ type PlannedRoles struct {
 
 // PlanRoles returns the books whose roles the terms would change, or try to, in the successor next.
 func PlanRoles(ctx context.Context, r *records.Reader, follows *livebook.Books, terms *handover.Terms, next *ledger.Genesis) (all []PlannedRoles, err error) {
-	k := &localBooks{reader: r, live: follows}
+	k := &Local{reader: r, live: follows}
 	names := ledger.Parties{} // a party that is only renamed keeps its roles
 	for _, o := range r.Genesis().Named() {
 		names[o] = r.Genesis().Parties[o]

@@ -13,7 +13,7 @@ import (
 // newestRules sets the newest rules on a new book if its cosigners, trustees and approver all
 // support them. Otherwise it returns what must happen first. A node cannot evaluate a book whose
 // rules it does not know.
-func (k *localBooks) newestRules(d *book.Definition) (why string) {
+func (k *Local) newestRules(d *book.Definition) (why string) {
 	genesis := k.reader.Genesis()
 	parties := slices.Concat(genesis.Cosigners, d.Trustees)
 	if d.Approver != (ledger.Origin{}) {

@@ -93,7 +93,7 @@ func Search(ctx context.Context, r Reader, q EntriesQuestion, p problem.Progress
 }
 
 // Search implements [Searcher].
-func (k *localBooks) Search(ctx context.Context, q EntriesQuestion, p problem.Progress) (out *BookEntries, err error) {
+func (k *Local) Search(ctx context.Context, q EntriesQuestion, p problem.Progress) (out *BookEntries, err error) {
 	err = k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		out, err = v.search(&q)
 		return err

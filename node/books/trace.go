@@ -12,7 +12,7 @@ import (
 )
 
 // Trace implements [Books].
-func (k *localBooks) Trace(ctx context.Context, q TraceQuestion, p problem.Progress) (out *BookTrace, err error) {
+func (k *Local) Trace(ctx context.Context, q TraceQuestion, p problem.Progress) (out *BookTrace, err error) {
 	err = k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		of, ok := v.Find(q.Ref)
 		if !ok {

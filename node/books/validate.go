@@ -56,7 +56,7 @@ var actionFields = slices.DeleteFunc(reflect.VisibleFields(reflect.TypeFor[BookA
 
 // checkBatchBooks rejects a batch whose records name another book. One book has several names: its
 // title, and any prefix of its ID.
-func (k *localBooks) checkBatchBooks(ctx context.Context, a *BookAct, id record.ContentID) error {
+func (k *Local) checkBatchBooks(ctx context.Context, a *BookAct, id record.ContentID) error {
 	checked := map[string]bool{"": true, a.Book: true}
 	for i := range a.Batch {
 		name := a.Batch[i].Book

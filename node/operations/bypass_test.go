@@ -21,9 +21,15 @@ type source struct {
 	entries  map[string][]string // what each command, and each route other than GET, refers to
 }
 
+// byInterface names the methods of the in-process services as the table calls them.
+var byInterface = strings.NewReplacer(
+	"(*pyvnode/node/books.Local)", "(pyvnode/node/books.Books)",
+	"(*pyvnode/node/ballots.Office)", "(pyvnode/node/ballots.Elections)",
+)
+
 func fullName(o types.Object) string {
 	if f, ok := o.(*types.Func); ok {
-		return f.Origin().FullName()
+		return byInterface.Replace(f.Origin().FullName())
 	}
 	if o == nil || o.Pkg() == nil || o.Parent() != o.Pkg().Scope() {
 		return ""

@@ -20,7 +20,7 @@ import (
 type Finder struct{ Ballots ballots.Reader }
 
 // Check returns a copy of b that checks its citations against e, which must read the same ledger.
-func Check(b books.Books, e ballots.Reader) books.Books { return books.WithMotions(b, Finder{e}) }
+func Check(b *books.Local, e ballots.Reader) *books.Local { return b.WithMotions(Finder{e}) }
 
 // Books returns the books of a ledger that no running node follows, with their citations checked.
 // If w is nil, they are read-only.

@@ -58,7 +58,7 @@ type Record struct {
 
 // List returns the records of the node's own log that missed the end of an earlier network, oldest
 // first, and that were neither resubmitted nor dismissed.
-func List(ctx context.Context, r *records.Reader, b books.Reader) (all []Record, err error) {
+func List(ctx context.Context, r *records.Reader, b *books.Local) (all []Record, err error) {
 	own, _ := r.Own()
 	desk := admission.NewDesk(r.Store(), own)
 	for _, e := range slices.Backward(slices.Collect(records.History(ctx, r))) {
@@ -127,7 +127,7 @@ func isBacked(ctx context.Context, e *records.Earlier, entry *ledger.Entry) (boo
 
 // describe returns the listing of an entry, or nil if no person wrote it. current and desk belong
 // to the current network.
-func describe(ctx context.Context, e *records.Earlier, entry *ledger.Entry, b books.Reader, current *ledger.Genesis, desk *intake.Desk) *Record {
+func describe(ctx context.Context, e *records.Earlier, entry *ledger.Entry, b *books.Local, current *ledger.Genesis, desk *intake.Desk) *Record {
 	h := &entry.Header
 	parsed, err := record.Parse(entry.Record)
 	if err != nil {
@@ -151,7 +151,7 @@ func describe(ctx context.Context, e *records.Earlier, entry *ledger.Entry, b bo
 	event := book.Decode(h.Kind, parsed)
 	switch t, isTransaction := event.Body.(*book.Transaction); {
 	case isTransaction:
-		if one.act, one.Says, err = books.Repost(ctx, b, event.Book, t); err != nil {
+		if one.act, one.Says, err = b.Repost(ctx, event.Book, t); err != nil {
 			one.Why = problem.MessageOf(err)
 		}
 	case !need.None() || claims.HasBallot:

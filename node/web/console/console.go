@@ -47,7 +47,6 @@ type Node interface {
 	admin.Node
 	api.Node
 	ballotpage.Node
-	books.Node
 	explorer.Node
 	feed.Node
 	home.Node
@@ -62,6 +61,7 @@ type Node interface {
 // Options configures the console.
 type Options struct {
 	Node     Node
+	Apps     site.Apps
 	Data     string           // the node's directory, which has the vault
 	Settings []settings.Value // of the node
 	Journal  *journal.Journal
@@ -125,7 +125,7 @@ func Routes() []web.Route { return assemble(web.Options{}, Options{}, nil).route
 
 // assemble gives each package its dependencies, and collects the routes.
 func assemble(w web.Options, o Options, searches *records.Searches) console {
-	s := site.New(o.Node, o.Data, o.Journal, o.Mail, w)
+	s := site.New(o.Node, o.Apps, o.Data, o.Journal, o.Mail, w)
 	live := feed.New(s, o.Node, o.Tail, searches)
 	ballots := &ballotpage.Loader{Site: s, Node: o.Node}
 	editor := &ballotform.Editor{Site: s}
@@ -137,7 +137,7 @@ func assemble(w web.Options, o Options, searches *records.Searches) console {
 	votePages := &votes.Handlers{Site: s, Node: o.Node, Ballots: ballots, Editor: editor, Tasks: tasks, Mail: o.Mail}
 	meetingPages := &meetings.Handlers{Site: s, Node: o.Node, Ballots: ballots, Editor: editor}
 	memberPages := &members.Handlers{Site: s, Ballots: ballots, Mail: o.Mail}
-	bookPages := &books.Handlers{Site: s, Node: o.Node, Treasuries: treasuries, Deriver: o.Deriver}
+	bookPages := &books.Handlers{Site: s, Treasuries: treasuries, Deriver: o.Deriver}
 	mailPages := &mailpages.Handlers{Site: s, Mail: o.Mail}
 	networkPages := &network.Handlers{Site: s, Node: o.Node, Settings: o.Settings, Feed: live}
 	explorerPages := &explorer.Handlers{Site: s, Node: o.Node, Feed: live, Tail: o.Tail, Searches: searches}

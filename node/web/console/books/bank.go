@@ -210,7 +210,7 @@ func (h *Handlers) bookStatement(x *web.Exchange) error {
 		return h.tryStatement(x, data, raw)
 	}
 	data.Typed.DryRun = false
-	books := h.Node.Books(h.Writer(x))
+	books := h.BooksFor(h.Writer(x))
 	caller := h.Caller(x)
 	err = h.StartJob(importing(data.ID), func(ctx context.Context, p problem.Progress) (any, error) {
 		return h.importStatement(ctx, data, books, raw, caller.Showing(p))
@@ -230,7 +230,7 @@ func (h *Handlers) reverseImport(x *web.Exchange) error {
 	if h.Vault.Locked() {
 		return vault.ErrLocked
 	}
-	id, writing := x.PostFormValue("import"), h.Node.Books(h.Writer(x))
+	id, writing := x.PostFormValue("import"), h.BooksFor(h.Writer(x))
 	caller := h.Caller(x)
 	err = h.StartJob(importing(b.ID), func(ctx context.Context, p problem.Progress) (done any, err error) {
 		err = h.Vault.Use(func(open *vault.Vault) (err error) {

@@ -5,9 +5,7 @@ import (
 	"slices"
 
 	"pyvnode/node/access/users"
-	"pyvnode/node/ballots"
 	"pyvnode/node/books"
-	"pyvnode/node/records/intake"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/bookpage"
@@ -19,16 +17,9 @@ import (
 //go:embed templates/*.html texts/*.json
 var Files embed.FS
 
-// Node is the part of the running node that this package uses.
-type Node interface {
-	Elections(*intake.Writer) ballots.Elections
-	Books(*intake.Writer) books.Books
-}
-
 // Handlers serves the package's routes.
 type Handlers struct {
 	*site.Site
-	Node       Node
 	Treasuries *bookpage.Treasuries
 	Deriver    func() (vault.Deriver, error) // derives private IDs, the same for a repeated import
 }

@@ -69,7 +69,7 @@ func (h *Handlers) readEntryForm(x *web.Exchange) (*entryData, error) {
 		data.Open = found.Lines
 	}
 	if data.has(kindCarried) {
-		if data.Motions, err = (motions.Finder{Ballots: h.Node.Elections(nil)}).Carried(x.Context()); err != nil {
+		if data.Motions, err = (motions.Finder{Ballots: h.ElectionsFor(nil)}).Carried(x.Context()); err != nil {
 			return nil, err
 		}
 	}

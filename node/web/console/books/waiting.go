@@ -201,7 +201,7 @@ func (h *Handlers) decide(x *web.Exchange, b bookData, d treasury.Decisions) (*p
 		return nil, err
 	}
 	d.Deriver = &deriver
-	writing, caller := h.Node.Books(h.Writer(x)), h.Caller(x)
+	writing, caller := h.BooksFor(h.Writer(x)), h.Caller(x)
 	err = h.StartJob(importing(b.ID), func(ctx context.Context, p problem.Progress) (any, error) {
 		var out *treasury.Decided
 		err := h.Vault.Use(func(open *vault.Vault) (err error) {

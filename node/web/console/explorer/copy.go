@@ -128,7 +128,7 @@ func (c *checkedCopy) compareEntries(ctx context.Context, copied, ours *records.
 }
 
 func (h *Handlers) matchBallot(ctx context.Context, b ballots.Recounted) localMatch {
-	here, q := h.Node.Elections(nil), ballots.BallotQuestion{Ballot: b.ID.String()}
+	here, q := h.ElectionsFor(nil), ballots.BallotQuestion{Ballot: b.ID.String()}
 	own, err := here.Tally(ctx, ballots.TallyQuestion{BallotQuestion: q}, nil)
 	if err != nil {
 		return localMatch{}
@@ -144,7 +144,7 @@ func (h *Handlers) matchBallot(ctx context.Context, b ballots.Recounted) localMa
 func (h *Handlers) matchBook(ctx context.Context, b books.Recounted) localMatch {
 	// A copy that lacks the earlier networks has only the book's newest part.
 	joined := b.Balance.Forward != nil && b.Balance.Forward.Joined
-	own, err := h.Node.Books(nil).Balance(ctx, books.BookQuestion{Book: b.ID.String(), Unjoined: !joined}, nil)
+	own, err := h.BooksFor(nil).Balance(ctx, books.BookQuestion{Book: b.ID.String(), Unjoined: !joined}, nil)
 	if err != nil {
 		return localMatch{}
 	}

@@ -8,8 +8,6 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/access/users"
-	"pyvnode/node/ballots"
-	"pyvnode/node/books"
 	"pyvnode/node/health"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
@@ -30,8 +28,6 @@ type Node interface {
 	Audits() *health.Audits
 	BeginAudit() error
 	Levels() *settings.Levels
-	Elections(*intake.Writer) ballots.Elections
-	Books(*intake.Writer) books.Books
 	Tiles() *tiles.Logs
 	// Vouchers returns the cosigners that vouch for an entry.
 	Vouchers(o ledger.Origin, seq uint64) map[ledger.Origin]bool

@@ -5,11 +5,9 @@ import (
 	"embed"
 
 	"pyvnode/node/access/users"
-	"pyvnode/node/books"
 	"pyvnode/node/network/founding"
 	"pyvnode/node/operations"
 	"pyvnode/node/practice"
-	"pyvnode/node/records/intake"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/ballotpage"
 	"pyvnode/node/web/console/bookpage"
@@ -24,7 +22,6 @@ var Files embed.FS
 
 // Node is the part of the running node that this package uses.
 type Node interface {
-	Books(*intake.Writer) books.Books
 	Founding() *founding.Service
 	// Vacant reports whether the node has no chosen network and no records.
 	Vacant() bool

@@ -106,7 +106,7 @@ func (h *Handlers) forwarding(x *web.Exchange) (*books.Forwarding, error) {
 	r := h.Reader()
 	own, _ := r.Own()
 	x.AllowMoreTime()
-	return &books.Forwarding{Now: h.Node.Books(h.Writer(x)), Before: all[0].Books, Here: r.Genesis(), Own: own}, nil
+	return &books.Forwarding{Now: h.BooksFor(h.Writer(x)), Before: all[0].Books, Here: r.Genesis(), Own: own}, nil
 }
 
 // bringForward carries a book forward, after showing its opening balances for confirmation.

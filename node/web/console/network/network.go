@@ -8,7 +8,6 @@ import (
 
 	"pyvnode/node/access/users"
 	"pyvnode/node/backup"
-	"pyvnode/node/books"
 	"pyvnode/node/health"
 	"pyvnode/node/network/change"
 	"pyvnode/node/network/founding"
@@ -30,7 +29,6 @@ var Files embed.FS
 // Node is the part of the running node that this package uses.
 type Node interface {
 	Status() health.Status
-	Books(*intake.Writer) books.Books
 	Address() *reach.Service
 	Parties() change.Service
 	Founding() *founding.Service

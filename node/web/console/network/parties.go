@@ -85,7 +85,7 @@ func (h *Handlers) partiesData(x *web.Exchange) (d partiesData, err error) {
 			d.Holders = append(d.Holders, guest.Party)
 		}
 	}
-	d.Books, err = h.Node.Books(nil).List(x.Context(), books.ListBooks{}, nil)
+	d.Books, err = h.BooksFor(nil).List(x.Context(), books.ListBooks{}, nil)
 	d.Books = slices.DeleteFunc(d.Books, func(b books.ListedBook) bool { return !b.Official || b.Continued })
 	return d, err
 }

@@ -24,7 +24,7 @@ type unconfirmedData struct {
 }
 
 func (h *Handlers) listUnconfirmed(x *web.Exchange) ([]unconfirmed.Record, error) {
-	return unconfirmed.List(x.Context(), h.Reader(), h.Books(x))
+	return unconfirmed.List(x.Context(), h.Reader(), h.LocalBooks(x))
 }
 
 func (h *Handlers) showUnconfirmed(x *web.Exchange) error {

@@ -31,11 +31,15 @@ var Files embed.FS
 type Node interface {
 	Reader() *records.Reader
 	Status() health.Status
-	Elections(*intake.Writer) ballots.Elections
-	Books(*intake.Writer) books.Books
 	// Writer writes to the node's own log, as the operator: see [intake.Writer.By].
 	Writer() *intake.Writer
 	PersonalStores() []privacy.Store
+}
+
+// Apps gives the console the services of the node's applications, acting through a writer.
+type Apps struct {
+	Elections func(records.Writer) *ballots.Office
+	Books     func(records.Writer) *books.Local
 }
 
 // Site is the state that all pages of the console share.
@@ -48,13 +52,14 @@ type Site struct {
 	Vault       vault.Keeper
 
 	node Node
+	apps Apps
 	mail *mail.Service // resumed whenever the vault is unlocked
 	jobs jobs
 }
 
 // New returns a site with a locked vault.
-func New(node Node, data string, j *journal.Journal, m *mail.Service, w web.Options) *Site {
-	return &Site{Data: data, Journal: j, Log: w.Log, Commands: w.Commands, node: node, mail: m}
+func New(node Node, apps Apps, data string, j *journal.Journal, m *mail.Service, w web.Options) *Site {
+	return &Site{Data: data, Journal: j, Log: w.Log, Commands: w.Commands, node: node, apps: apps, mail: m}
 }
 
 // Require restricts all routes to users with one of the roles, and returns the routes.
@@ -77,14 +82,23 @@ func (s *Site) Writer(x *web.Exchange) *intake.Writer {
 // Elections returns the elections service, acting as the request's user.
 func (s *Site) Elections(x *web.Exchange) ballots.Elections {
 	x.AllowMoreTime()
-	return s.node.Elections(s.Writer(x))
+	return s.ElectionsFor(s.Writer(x))
 }
 
+// ElectionsFor returns the elections service for a writer. Unlike a request, it may be kept for a job.
+func (s *Site) ElectionsFor(w *intake.Writer) ballots.Elections { return s.apps.Elections(w) }
+
 // Books returns the bookkeeping service, acting as the request's user.
-func (s *Site) Books(x *web.Exchange) books.Books {
+func (s *Site) Books(x *web.Exchange) books.Books { return s.LocalBooks(x) }
+
+// LocalBooks is like [Site.Books], with the methods that only work in the node's own process.
+func (s *Site) LocalBooks(x *web.Exchange) *books.Local {
 	x.AllowMoreTime()
-	return books.In(s.node.Books(s.Writer(x)), printed.Words{Format: x.Format()})
+	return s.apps.Books(s.Writer(x)).In(printed.Words{Format: x.Format()})
 }
+
+// BooksFor returns the bookkeeping service for a writer.
+func (s *Site) BooksFor(w *intake.Writer) books.Books { return s.apps.Books(w) }
 
 // Status returns the node's current status.
 func (s *Site) Status() *health.Status {
@@ -96,7 +110,7 @@ type Earlier struct {
 	Genesis *ledger.Genesis
 	Data    string // its data directory
 	Ballots ballots.Reader
-	Books   books.Books // read-only
+	Books   *books.Local // read-only
 }
 
 // HasEarlier reports whether the node's network succeeds another one.

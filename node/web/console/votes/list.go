@@ -141,7 +141,7 @@ func (h *Handlers) enterList(x *web.Exchange) error {
 		}
 	}
 	ask := h.enterRollRequest(&data)
-	r := &registry.Registry{Elections: h.Node.Elections(h.Writer(x)), Genesis: h.Reader().Genesis(), Names: h.Ballots.DeskNames(x), Commands: h.Commands}
+	r := &registry.Registry{Elections: h.ElectionsFor(h.Writer(x)), Genesis: h.Reader().Genesis(), Names: h.Ballots.DeskNames(x), Commands: h.Commands}
 	if err := h.setVotingPage(x, r); err != nil {
 		return err
 	}

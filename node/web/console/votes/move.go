@@ -83,7 +83,7 @@ func (h *Handlers) moveVoters(x *web.Exchange) error {
 			return site.ShowStep(x, h.describeMove(x, r, &data, &ask, plan))
 		})
 	}
-	r := &registry.Registry{Elections: h.Node.Elections(h.Writer(x)), Genesis: h.Reader().Genesis(), Names: h.Ballots.DeskNames(x), Commands: h.Commands}
+	r := &registry.Registry{Elections: h.ElectionsFor(h.Writer(x)), Genesis: h.Reader().Genesis(), Names: h.Ballots.DeskNames(x), Commands: h.Commands}
 	if err := h.setVotingPage(x, r); err != nil {
 		return err
 	}

@@ -194,7 +194,7 @@ func (h *Handlers) startClosing(x *web.Exchange, a ballots.Act) error {
 	if err != nil {
 		return err
 	}
-	elections := h.Node.Elections(h.Writer(x))
+	elections := h.ElectionsFor(h.Writer(x))
 	caller := h.Caller(x)
 	approved := site.IsConfirmed(x) && x.PostFormValue(approveField) != ""
 	err = h.StartJob(ballotpage.ClosingJobName(s.ID), func(ctx context.Context, p problem.Progress) (any, error) {

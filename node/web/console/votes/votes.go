@@ -10,7 +10,6 @@ import (
 	"pyvnode/node/ballots/drafts"
 	"pyvnode/node/mail"
 	"pyvnode/node/reach"
-	"pyvnode/node/records/intake"
 	"pyvnode/node/tlog/tiles"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/ballotform"
@@ -26,7 +25,6 @@ var Files embed.FS
 
 // Node is the part of the running node that this package uses.
 type Node interface {
-	Elections(*intake.Writer) ballots.Elections
 	Tiles() *tiles.Logs
 	Address() *reach.Service
 	// Earlier returns the predecessor networks whose ledgers are stored here, newest first.
