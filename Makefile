@@ -48,7 +48,7 @@ race: ## run the tests of concurrent code with the race detector; needs a C comp
 	$(RACE_GO) test -race -vet=off -run '^TestNodesKilled_Long$$' ./cmd/pyvnode
 
 # CI races only the packages in which most goroutines meet, and compiles them ahead while other tests wait.
-RACE_CORE = ./p2p ./p2p/relay ./node ./ledger/store ./ledger/count/livecount ./legacy ./node/records/intake \
+RACE_CORE = ./p2p ./p2p/relay ./node ./node/core ./ledger/store ./ledger/count/livecount ./legacy ./node/records/intake \
 	./node/ballots/casting ./node/tlog/cosign ./node/web/console/feed
 race-core: ## run the race detector on the most concurrent packages only, as CI does
 	$(RACE_GO) test -race -vet=off -p 2 -shuffle=on -timeout 30m -skip '_Long$$' $(RACE_CORE)
@@ -62,7 +62,7 @@ lint: ## run the linters and the API check; needs git, curl, Node.js, Python and
 docs: ## regenerate the command reference, openapi.json and the tables of verdicts and stores
 	$(GO) test -run '^TestManual$$' ./cmd/pyvnode -update
 	$(GO) test -run '^TestOpenAPI$$' ./node/web/console/api -update
-	$(GO) test -run '^TestStoreTable$$' ./node -update-docs
+	$(GO) test -run '^TestStoreTable$$' ./node/stores -update-docs
 	$(GO) test -run '^TestVerdictTable$$' ./ledger/election ./ledger/book -update-docs
 
 package: ## build archives, Debian packages and container images in dist/; needs git, dpkg-deb and zip

@@ -2,27 +2,23 @@ package node
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 
 	"github.com/libp2p/go-libp2p/core/peer"
 
-	"pyvnode/ledger/election"
-	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/registry"
 	"pyvnode/node/reach"
 	"pyvnode/node/settings"
+	"pyvnode/node/stores"
 	"pyvnode/node/web"
 	"pyvnode/node/web/public"
 )
 
 // newAddress returns the service for the public address. It is not started yet.
 func (r *Running) newAddress() *reach.Service {
-	g := r.node.Genesis()
+	g := r.host.Genesis()
 	parties := map[peer.ID]string{}
 	for _, o := range g.Named() {
 		parties[o.PeerID()] = g.Parties[o]
@@ -36,10 +32,19 @@ func (r *Running) newAddress() *reach.Service {
 	}
 	r.site = &addressSite{r: r}
 	config := r.o.Address
-	config.ExtraConnections = r.extraConnections
+	config.ExtraConnections = r.elections.ExtraConnections
 	return reach.New(reach.Options{
-		Config: config, Dir: r.o.Data, Host: r.net.Host(), Parties: parties, Relays: relays, Replaced: r.replacedKeys(),
-		Site: r.site, Votes: r.o.Cast, Voting: r.voting, Cards: r.cardPages, Log: settings.PartLogger(r.o.Logger, settings.PartWeb),
+		Config:   config,
+		Dir:      r.o.Data,
+		Host:     r.host.Streams,
+		Parties:  parties,
+		Relays:   relays,
+		Replaced: r.core.ReplacedKeys(),
+		Site:     r.site,
+		Votes:    r.o.Cast,
+		Voting:   r.elections.Voting,
+		Cards:    r.elections.CardPages,
+		Log:      r.logger(settings.PartWeb),
 		Separate: func() (voting, pages string) {
 			_, pages, voting = r.pages.addresses()
 			return voting, pages
@@ -47,36 +52,17 @@ func (r *Running) newAddress() *reach.Service {
 	})
 }
 
-// exposeConsole sets the options for serving the console at the public address. That address must be
-// the operator's own, so that no choice in the console can move logins to plain HTTP or to a relay.
-func (o *RunOptions) exposeConsole() error {
-	u := o.Address.Address.URL
-	if o.Web == nil || !o.Address.Fixed || u == nil || u.Scheme != "https" || o.Web.URL != nil || o.Web.Base != "" {
-		return &settings.Error{Where: settings.PublicConsole, Detail: "the console cannot be served at the public address",
-			Hint: "set " + settings.PublicAddress + " to a name with HTTPS, and leave " + settings.WebURL + " and " + settings.WebBase + " unset"}
-	}
-	o.PublicConsole, o.Web.URL, o.Web.Base = true, u, "/console"
-	return nil
-}
-
 // Address returns the node's public address.
 func (r *Running) Address() *reach.Service { return r.address }
 
-// voting reports whether an official ballot is open.
-func (r *Running) voting(ctx context.Context) bool {
-	all, err := r.office(nil).List(ctx, ballots.ListBallots{}, nil)
-	return err != nil || slices.ContainsFunc(all, func(b ballots.ListedBallot) bool { return b.Official && b.Phase == election.PhaseOpen })
-}
+func (r *Running) serveAddress(context.Context) error { return r.address.Start() }
 
-// cardPages returns the voting pages on the cards of the ballots that have not ended.
-func (r *Running) cardPages(ctx context.Context) (pages []string) {
-	all, _ := r.office(nil).List(ctx, ballots.ListBallots{}, nil) // the next check tries again
-	for _, b := range all {
-		if b.Phase == election.PhaseDefined || b.Phase == election.PhaseOpen {
-			pages = append(pages, registry.CardPages(registry.CardFilesOf(r.o.Data, b.First()))...)
-		}
+func (r *Running) closeAddress() error {
+	if r.address == nil {
+		return nil
 	}
-	return pages
+	r.address.Close()
+	return r.site.close()
 }
 
 // addressSite serves the public address: the voting page at the root, and the public pages below
@@ -96,7 +82,7 @@ func (s *addressSite) open() {
 	}
 	if s.err == nil {
 		o.Base = reach.ResultsPath
-		s.pages.public, s.err = public.Listen(context.Background(), o, r.publicOptions(filepath.Join(r.o.Data, DownloadsDir, "address")))
+		s.pages.public, s.err = public.Listen(context.Background(), o, r.publicOptions(filepath.Join(r.o.Data, stores.DownloadsDir, "address")))
 	}
 	if s.err != nil {
 		r.log.Error("cannot set up the pages of the public address", "error", s.err)
@@ -118,10 +104,7 @@ func (s *addressSite) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // close ends the sites' background work.
-func (s *addressSite) close() (err error) {
+func (s *addressSite) close() error {
 	s.once.Do(func() { s.err = http.ErrServerClosed })
-	for _, site := range s.pages.all() {
-		err = errors.Join(err, site.Shutdown())
-	}
-	return err
+	return s.pages.shutdown()
 }

@@ -16,12 +16,14 @@ import (
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/health"
 	"pyvnode/node/network/change"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/records"
 	"pyvnode/node/records/compare"
 	"pyvnode/node/records/intake"
+	"pyvnode/node/stores"
 	"pyvnode/p2p"
 )
 
@@ -69,7 +71,7 @@ func TestChainReadsLikeOneNetwork(t *testing.T) {
 
 	path := filepath.Join(t.TempDir(), "all.entries")
 	must(t, os.WriteFile(path, exportChain(t, three), 0o600))
-	file, err := OpenEntries(t.Context(), path, Options{}, nil)
+	file, err := datadir.OpenEntries(t.Context(), path, Options{}, nil)
 	must(t, err)
 	defer func() { must(t, file.Close()) }()
 
@@ -159,7 +161,7 @@ func TestAuditCoversTheChain(t *testing.T) {
 	t.Parallel()
 	sound, chain := smallChain(t)
 	other, _ := smallChain(t) // its first network has the same ID, but other entries
-	first := func(dir string) string { return EarlierData(dir, chain.First.Network()) }
+	first := func(dir string) string { return store.EarlierData(dir, chain.First.Network()) }
 
 	for name, c := range map[string]struct {
 		change  func(t *testing.T, dir string)
@@ -176,7 +178,7 @@ func TestAuditCoversTheChain(t *testing.T) {
 			zeroTables(t, own)
 		}},
 		"deleted": {finding: audit.ReasonMissing, change: func(t *testing.T, dir string) {
-			must(t, os.RemoveAll(EarlierData(dir, chain.At(1).Network())))
+			must(t, os.RemoveAll(store.EarlierData(dir, chain.At(1).Network())))
 		}},
 		"swapped": {finding: audit.ReasonHandover, change: func(t *testing.T, dir string) {
 			must(t, os.RemoveAll(first(dir)))
@@ -251,10 +253,10 @@ func TestImportChain(t *testing.T) {
 	from, chain := smallChain(t)
 	other, _ := smallChain(t)
 	whole := exportChain(t, from)
-	forged := slices.Concat(whole[:bytes.LastIndex(whole, []byte("pyvnode-entries-2"))], exportChain(t, EarlierData(other, chain.First.Network())))
+	forged := slices.Concat(whole[:bytes.LastIndex(whole, []byte("pyvnode-entries-2"))], exportChain(t, store.EarlierData(other, chain.First.Network())))
 
 	dir := t.TempDir()
-	_, err := JoinNetwork(ctx, dir, chain.Last())
+	_, err := stores.Dir(dir).Join(ctx, chain.Last())
 	must(t, err)
 	take := func(file []byte) (sum intake.EntrySummary, imported, counted error) {
 		n, err := OpenForImport(ctx, Options{Data: dir})
@@ -284,7 +286,7 @@ func TestReplacedLedgerPassesTheAudit(t *testing.T) {
 	from, chain := smallChain(t)
 	dir := t.TempDir()
 	copyData(t, from, dir)
-	zeroTables(t, filepath.Join(EarlierData(dir, chain.First.Network()), store.LedgerDir))
+	zeroTables(t, filepath.Join(store.EarlierData(dir, chain.First.Network()), store.LedgerDir))
 
 	n, err := OpenForImport(t.Context(), Options{Data: dir})
 	must(t, err)

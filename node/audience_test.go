@@ -111,7 +111,7 @@ func newMarkedSite(t *testing.T, private bool) *markedSite {
 	s.ballotIDs = append(s.ballotIDs, s.id, s.otherVote)
 
 	n := s.nodes[0]
-	b := n.bookkeeping(n.node.Writer)
+	b := n.books.Books(n.host.Writer)
 	_, err := books.Start(t.Context(), b, books.Setup{NewBook: books.NewBook{Title: marked("book")}, Currency: "GBP"}, nil)
 	must(t, err)
 	for _, post := range []*books.NewTransaction{
@@ -124,7 +124,7 @@ func newMarkedSite(t *testing.T, private bool) *markedSite {
 	}
 	note := new(record.Dict)
 	note.Set(record.Text("text"), record.Text(marked("note")))
-	last, err := n.node.WriteOne(t.Context(), records.Make(t.Context(), s.genesis(), records.ToMake{Kind: "note", Payload: note}))
+	last, err := n.host.Writer.WriteOne(t.Context(), records.Make(t.Context(), s.genesis(), records.ToMake{Kind: "note", Payload: note}))
 	must(t, err)
 	s.fillWildcards(last.Ack.Origin, last.Ack.Seq)
 	return s
@@ -236,7 +236,7 @@ func (s *markedSite) fetch(method, url string) (body []byte) {
 // walkCast asks about every card in every ballot, with the visitor's own card as the proof. It reads
 // the raw answers, of which a client would drop parts.
 func (s *markedSite) walkCast(own ed25519.PrivateKey) sightings {
-	seen, node := sightings{}, s.nodes[0].net.Host()
+	seen, node := sightings{}, s.nodes[0].host.Streams
 	client, err := p2p.NewClientHost()
 	must(s, err)
 	defer func() { must(s, client.Close()) }()
@@ -279,7 +279,7 @@ func (r *meetingRig) sharedPass(pass string) string {
 
 func memberLinkOf(t testing.TB, n *Running, replace bool) ed25519.PrivateKey {
 	t.Helper()
-	link, err := n.audiences(n.node.Writer).Link(t.Context(), replace)
+	link, err := n.audiences(n.host.Writer).Link(t.Context(), replace)
 	must(t, err)
 	_, code, err := audience.ParseLink(link.URL)
 	must(t, err)
@@ -288,7 +288,7 @@ func memberLinkOf(t testing.TB, n *Running, replace bool) ed25519.PrivateKey {
 
 func chooseAudience(t testing.TB, n *Running, name, to string) error {
 	t.Helper()
-	s := n.audiences(n.node.Writer)
+	s := n.audiences(n.host.Writer)
 	subject, err := s.Find(t.Context(), name)
 	must(t, err)
 	return s.Set(t.Context(), subject, to)
@@ -364,7 +364,7 @@ func TestAudienceOfAmendedBallot(t *testing.T) {
 	r.id = r.act(0, ballots.Act{Action: election.ActionDefine, Draft: new(motion("Rof", false))}).Ballot.ID
 	r.act(0, ballots.Act{Action: election.ActionRegister, Ballot: "Rof", Register: &ballots.Registering{Commit: strings.Repeat("0", 64), Card: r.newCard("ana")}})
 	amended := r.act(0, ballots.Act{Action: ballots.ActionAmend, Ballot: "Rof", Draft: new(motion("Roof", false))}).Ballot.ID
-	c, err := casting.Dial(t.Context(), *host.InfoFromHost(r.nodes[0].net.Host()))
+	c, err := casting.Dial(t.Context(), *host.InfoFromHost(r.nodes[0].host.Streams))
 	must(t, err)
 	defer func() { must(t, c.Close()) }()
 	for _, id := range []record.ContentID{amended, r.id} {
@@ -390,7 +390,7 @@ func TestAudienceAfterReplacingCard(t *testing.T) {
 		t.Errorf("another card's shared pass goes from %s to %s", before, after)
 	}
 
-	c, err := casting.Dial(ctx, *host.InfoFromHost(n.net.Host()))
+	c, err := casting.Dial(ctx, *host.InfoFromHost(n.host.Streams))
 	must(t, err)
 	defer func() { must(t, c.Close()) }()
 	_, key, err := c.CardOf(ctx, network, r.id, lost)
@@ -425,23 +425,23 @@ func TestAudienceAfterHandover(t *testing.T) {
 	old, _, err := FoundNetwork(t.Context(), dir, ledger.GenesisDoc{Name: "Choir", Private: true, Strength: 1, Parties: ledger.Parties{{}: "Office"}})
 	must(t, err)
 	p := runParty(t, dir)
-	e := p.office(p.node.Writer)
+	e := p.elections.Office(p.host.Writer)
 	roof := nodetest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: nodetest.Roof()}).Ballot.ID.String()
 	nodetest.VoteAtDesk(t, e, roof, nodetest.Choosing("Yes")...)
 	nodetest.Act(t, e, ballots.Act{Action: election.ActionClosing, Ballot: roof})
 	nodetest.Act(t, e, ballots.Act{Action: election.ActionClose, Ballot: roof})
-	fees, err := p.bookkeeping(p.node.Writer).Act(t.Context(), books.BookAct{Create: &books.NewBook{Title: "Fees"}}, nil)
+	fees, err := p.books.Books(p.host.Writer).Act(t.Context(), books.BookAct{Create: &books.NewBook{Title: "Fees"}}, nil)
 	must(t, err)
 	must(t, chooseAudience(t, p.Running, "Fees", audience.Everyone))
 	link := memberLinkOf(t, p.Running, false)
 	pass := passAt(t, p.Running, link, nil)
 
-	_, err = p.Parties().Propose(t.Context(), change.Plan{Name: "Choir of the town"})
+	_, err = p.core.Parties().Propose(t.Context(), change.Plan{Name: "Choir of the town"})
 	must(t, err)
 	await(t, "the handover finishes", func() bool {
-		return p.Parties().Finish(t.Context(), change.Finishing{}) == nil || len(p.Running.again) > 0
+		return p.core.Parties().Finish(t.Context(), change.Finishing{}) == nil || len(p.core.Restarts()) > 0
 	})
-	for len(p.earlier) == 0 {
+	for len(p.core.Earlier()) == 0 {
 		p.again(t)
 	}
 	site := p.Status().Public

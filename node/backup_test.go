@@ -17,6 +17,7 @@ import (
 	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/recovery"
 	"pyvnode/node/vault"
 )
 
@@ -36,7 +37,7 @@ func TestBackup(t *testing.T) {
 	must(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, card)), 0o700))
 	must(t, os.WriteFile(filepath.Join(dir, card), nil, 0o600))
 	must(t, trustee.In(dir).Keep(t.Context(), trustee.New(g.Network(), record.ContentID{1}, 1)))
-	o := BackupOptions{Dir: filepath.Join(dir, "..", "backup"), Data: dir, LegacyDir: filepath.Join(dir, "legacy")}
+	o := recovery.BackupOptions{Dir: filepath.Join(dir, "..", "backup"), Data: dir, LegacyDir: filepath.Join(dir, "legacy")}
 	o.Recipients = []age.Recipient{key.Recipient()}
 	r, _ := running(t, RunOptions{Options: Options{Data: dir}, Backup: o, BackupEvery: time.Hour})
 	ended := make(chan struct{})
@@ -45,7 +46,7 @@ func TestBackup(t *testing.T) {
 	writing.Go(func() {
 		defer close(acked)
 		for n := 0; n < cap(acked); n++ {
-			ack, err := r.node.store.Append(t.Context(), ledgertest.Draft(t, g, "vote", n))
+			ack, err := r.host.Reader.Store().Append(t.Context(), ledgertest.Draft(t, g, "vote", n))
 			if err != nil {
 				t.Error(err)
 				return
@@ -69,7 +70,7 @@ func TestBackup(t *testing.T) {
 		before = append(before, <-acked)
 		n, err := OpenForReading(t.Context(), Options{Data: dir})
 		must(t, err)
-		_, err = Backup(t.Context(), n, o)
+		_, err = recovery.Backup(t.Context(), n.Reader, o)
 		must(t, err)
 		must(t, n.Close())
 	}
@@ -77,7 +78,7 @@ func TestBackup(t *testing.T) {
 	writing.Wait()
 
 	to := filepath.Join(shortTemp(t), "new")
-	_, err = Restore(t.Context(), o.Dir, RestoreOptions{Options: Options{Data: to}, Unlock: func(bool) ([]age.Identity, error) { return []age.Identity{key}, nil }})
+	_, err = recovery.Restore(t.Context(), o.Dir, recovery.RestoreOptions{Options: Options{Data: to}, Unlock: func(bool) ([]age.Identity, error) { return []age.Identity{key}, nil }})
 	must(t, err)
 	if v, err := vault.Open(t.Context(), to, g.Network(), secret); err != nil {
 		t.Errorf("the vault: %v", err)
@@ -97,7 +98,7 @@ func TestBackup(t *testing.T) {
 	n, err := OpenForWriting(t.Context(), Options{Data: to, Alone: true}, nil)
 	must(t, err)
 	for _, ack := range before {
-		if e, err := n.store.Get(t.Context(), ack.Ref); err != nil || e.Hash != ack.Hash {
+		if e, err := n.Store().Get(t.Context(), ack.Ref); err != nil || e.Hash != ack.Hash {
 			t.Errorf("%v was acknowledged, and is not in the backup: %v", ack.Ref, err)
 		}
 	}

@@ -10,7 +10,10 @@ import (
 
 	"filippo.io/age"
 
+	"pyvnode/node/backup"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/health"
+	"pyvnode/node/recovery"
 	"pyvnode/node/vault"
 )
 
@@ -19,7 +22,7 @@ func (b *backupRig) wantVerdict(after time.Duration, want string) {
 	b.t.Helper()
 	n, err := OpenForReading(b.t.Context(), Options{Data: b.Data})
 	must(b.t, err)
-	all := b.check(n, 0, new(backupProbe)).Warnings(time.Now().Add(after))
+	all := b.Warnings(n.Reader, 0, time.Now().Add(after))
 	must(b.t, n.Close())
 	if got := cmp.Or(health.BackupWarning(all), new(health.Warning)); got.Reason != want {
 		b.t.Errorf("got the warnings %+v, want %q", all, want)
@@ -71,7 +74,7 @@ func TestBackupCheck(t *testing.T) {
 			b.Recipients = []age.Recipient{key.Recipient()}
 		}},
 		"a next key": {0, health.NextKeyUnsaved, func(b *backupRig) {
-			_, _, err := CreateNextIdentity(b.Data)
+			_, _, err := identity.CreateNext(b.Data)
 			must(b.t, err)
 		}},
 		"a record of release 0.3.0": {0, health.BackupOutdated, func(b *backupRig) {
@@ -111,7 +114,7 @@ func TestNewKeyStartsScheduledBackup(t *testing.T) {
 	r, _ := running(t, RunOptions{Options: Options{Data: b.Data}, Backup: b.BackupOptions})
 
 	wantWarning(t, r, health.BackupOutdated, true)
-	must(t, r.backups.saveNewKeys(t.Context()))
+	must(t, r.backups.SaveNewKeys(t.Context()))
 	wantWarning(t, r, health.BackupOutdated, false)
 }
 
@@ -126,5 +129,28 @@ func TestUnannouncedGapSurvivesAnotherRestore(t *testing.T) {
 
 	if gap := health.ReadRestoreState(b.restore()).Gap; !gap.From.Equal(first.Time) {
 		t.Errorf("the gap begins at %v, want %v", gap.From, first.Time)
+	}
+}
+
+func TestScheduledBackupWaitsForBooks(t *testing.T) {
+	t.Parallel()
+	b := newBackupRig(t)
+	r, _ := running(t, RunOptions{Options: Options{Data: b.Data}, Backup: b.BackupOptions})
+	if r.backups.Ready != r.books.Carried() {
+		t.Error("the node's backups do not wait for its books")
+	}
+
+	ready := make(chan struct{})
+	s := &recovery.Scheduler{Options: b.BackupOptions, Reader: r.host.Reader, Ready: ready, Log: quietLog}
+	done := make(chan error, 1)
+	go func() {
+		_, err := s.BackUp(t.Context(), backup.Options{})
+		done <- err
+	}()
+	select {
+	case ready <- struct{}{}:
+		must(t, <-done)
+	case err := <-done:
+		t.Errorf("the backup did not wait, and returned %v", err)
 	}
 }

@@ -11,16 +11,20 @@ import (
 	"filippo.io/age"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/store"
 	"pyvnode/node/backup"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/health"
+	"pyvnode/node/network/founder"
 	"pyvnode/node/problem/explain"
+	"pyvnode/node/recovery"
 	"pyvnode/node/settings"
 	"pyvnode/node/vault"
 )
 
 // backupRig is a stopped node with a vault, and a place for its backups.
 type backupRig struct {
-	BackupOptions
+	recovery.BackupOptions
 	t        *testing.T
 	network  ledger.Hash
 	vaultKey vault.Key
@@ -29,13 +33,13 @@ type backupRig struct {
 
 func newBackupRig(t *testing.T) *backupRig {
 	t.Helper()
-	b := &backupRig{t: t, BackupOptions: BackupOptions{Data: founded(t), Dir: t.TempDir()}}
+	b := &backupRig{t: t, BackupOptions: recovery.BackupOptions{Data: founded(t), Dir: t.TempDir()}}
 	key, err := age.GenerateX25519Identity()
 	must(t, err)
 	b.Recipients = []age.Recipient{key.Recipient()}
 	b.secret = key.String()
 
-	chain, err := ReadChain(b.Data)
+	chain, err := datadir.ReadChain(b.Data)
 	must(t, err)
 	b.network = chain.First.Network()
 	b.vaultKey, err = vault.CreateKeyFile(filepath.Join(t.TempDir(), "key"), b.Data)
@@ -64,7 +68,7 @@ func (b *backupRig) backUp(reason string) *backup.Result {
 	b.t.Helper()
 	n, err := OpenForReading(b.t.Context(), Options{Data: b.Data})
 	must(b.t, err)
-	r, err := Backup(b.t.Context(), n, b.BackupOptions)
+	r, err := recovery.Backup(b.t.Context(), n.Reader, b.BackupOptions)
 	must(b.t, n.Close())
 	if (err == nil) != (reason == "") || err != nil && explain.Error(err).Reason != reason {
 		b.t.Fatalf("got error %v, want reason %q", err, reason)
@@ -74,8 +78,8 @@ func (b *backupRig) backUp(reason string) *backup.Result {
 
 func (b *backupRig) restore() string {
 	b.t.Helper()
-	o := RestoreOptions{Options: Options{Data: filepath.Join(shortTemp(b.t), "new")}, Unlock: backup.UnlockWith(b.secret)}
-	_, err := Restore(b.t.Context(), b.Dir, o)
+	o := recovery.RestoreOptions{Options: Options{Data: filepath.Join(shortTemp(b.t), "new")}, Unlock: backup.UnlockWith(b.secret)}
+	_, err := recovery.Restore(b.t.Context(), b.Dir, o)
 	must(b.t, err)
 	return o.Data
 }
@@ -156,7 +160,7 @@ func TestBackupFollowsErasureAndASetAsideVault(t *testing.T) {
 	}
 	b.open(b.Data)
 
-	s, err := ReadSuccession(t.Context(), Options{Data: b.Data})
+	s, err := founder.ReadSuccession(t.Context(), Options{Data: b.Data})
 	must(t, err)
 	var doc ledger.GenesisDoc
 	s.Inherit(&doc)
@@ -166,7 +170,7 @@ func TestBackupFollowsErasureAndASetAsideVault(t *testing.T) {
 	if r := b.backUp(""); len(r.Warnings) > 0 {
 		t.Errorf("warnings: %q", r.Warnings)
 	}
-	b.wantFile(EarlierData(b.restore(), b.network), kept)
+	b.wantFile(store.EarlierData(b.restore(), b.network), kept)
 	if left, _ := fs.Glob(os.DirFS(b.Dir), "*"+erased.ID.String()+"*"); len(left) > 0 {
 		t.Errorf("the purge left %q", left)
 	}
@@ -189,7 +193,7 @@ func TestRestoredNodeKeepsSettingsAndMissesItsDisk(t *testing.T) {
 
 	must(t, os.RemoveAll(b.Dir))
 	r, _ := running(t, RunOptions{Options: Options{Data: b.Data}, Backup: b.BackupOptions})
-	if err := r.backups.once(t.Context()); err == nil || exists(b.Dir) {
+	if _, err := r.backups.BackUp(t.Context(), backup.Options{}); err == nil || exists(b.Dir) {
 		t.Errorf("a backup to the missing disk returned %v", err)
 	}
 	b.Dir = t.TempDir()

@@ -11,10 +11,14 @@ import (
 	"testing"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/network/founding"
 	"pyvnode/node/records"
+	"pyvnode/node/stores"
 	"pyvnode/node/web"
 	"pyvnode/p2p"
 )
@@ -28,21 +32,21 @@ func TestAgain(t *testing.T) {
 	dir, err := os.MkdirTemp("", "n") // short enough for a socket
 	must(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	made, err := FoundMadeUp(t.Context(), dir)
+	made, err := stores.Dir(dir).FoundProvisional(t.Context())
 	must(t, err)
 	options := func() (RunOptions, error) {
 		o := RunOptions{Options: Options{Data: dir, Logger: quietLog}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}, Web: &web.Options{Listen: "127.0.0.1:0"}}
-		return o, Settle(t.Context(), dir, quietLog)
+		return o, stores.Dir(dir).Settle(t.Context(), quietLog)
 	}
 	o, err := options()
 	must(t, err)
 	r, err := Run(t.Context(), o)
 	must(t, err)
 	before := r.Status()
-	if !r.vacant() || before.Name != made.Name || r.WelcomeLink() == "" {
-		t.Errorf("the node runs in %q, vacant %v, with the link %q", before.Name, r.vacant(), r.WelcomeLink())
+	if !r.core.Vacant() || before.Name != made.Name || r.WelcomeLink() == "" {
+		t.Errorf("the node runs in %q, vacant %v, with the link %q", before.Name, r.core.Vacant(), r.WelcomeLink())
 	}
-	must(t, r.foundAlone("Village poll", "Office", false))
+	must(t, r.consoleNode().FoundAlone("Village poll", "Office", false))
 	if err := r.Wait(t.Context()); !errors.Is(err, ErrDecided) {
 		t.Fatalf("it goes on: %v", err)
 	}
@@ -50,7 +54,7 @@ func TestAgain(t *testing.T) {
 	must(t, err)
 	defer func() { must(t, r.Close()) }()
 	after := r.Status()
-	if after.Name != "Village poll" || after.Parties[*r.node.own] != "Office" || after.ID != before.ID || after.Web != before.Web || after.Listen[0] != before.Listen[0] || r.vacant() {
+	if after.Name != "Village poll" || after.Parties[r.host.Own] != "Office" || after.ID != before.ID || after.Web != before.Web || after.Listen[0] != before.Listen[0] || r.core.Vacant() {
 		t.Errorf("before %+v\nafter %+v", before, after)
 	}
 	answer, err := http.Get(after.Web + "/welcome")
@@ -59,7 +63,7 @@ func TestAgain(t *testing.T) {
 	if answer.StatusCode != http.StatusOK {
 		t.Errorf("its console answers %s", answer.Status)
 	}
-	if err := r.foundAlone("Another", "Office", false); err == nil {
+	if err := r.consoleNode().FoundAlone("Another", "Office", false); err == nil {
 		t.Error("a network that was chosen was replaced")
 	}
 }
@@ -79,11 +83,14 @@ func TestSettle(t *testing.T) {
 		prepare func(t *testing.T, dir string)
 		settles bool
 	}{
-		{"made up", func(t *testing.T, dir string) { _, err := FoundMadeUp(t.Context(), dir); must(t, err) }, true},
+		{"made up", func(t *testing.T, dir string) { _, err := stores.Dir(dir).FoundProvisional(t.Context()); must(t, err) }, true},
 		{"interrupted", func(t *testing.T, dir string) {
-			_, err := FoundMadeUp(t.Context(), dir)
+			_, err := stores.Dir(dir).FoundProvisional(t.Context())
 			must(t, err)
-			must(t, discard(dir))
+			other := handover.NewChain(ledgertest.Genesis(t, ledgertest.Doc("alice")))
+			if left, err := stores.Dir(dir).LeaveUnused(t.Context(), other); left == nil || err != nil {
+				t.Fatalf("the provisional network was not discarded: %v", err)
+			}
 		}, true},
 		{"named", func(t *testing.T, dir string) {
 			_, _, err := FoundNetwork(t.Context(), dir, ledger.GenesisDoc{Name: "Mine"})
@@ -99,20 +106,20 @@ func TestSettle(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
 			c.prepare(t, dir)
-			key, err := ReadIdentity(dir)
+			key, err := identity.Read(dir)
 			must(t, err)
-			doc := DefaultGenesis()
+			doc := datadir.DefaultGenesis()
 			doc.Name = "Decided"
-			g, err := newGenesis(ledger.OriginOf(key), doc)
+			g, err := datadir.NewGenesis(ledger.OriginOf(key), doc)
 			must(t, err)
 			must(t, (&founding.State{Decided: g.Bytes()}).Write(dir))
 			for range 2 { // the second time, there is nothing to do
-				must(t, Settle(t.Context(), dir, quietLog))
+				must(t, stores.Dir(dir).Settle(t.Context(), quietLog))
 				if got := network(dir) == "Decided"; got != c.settles {
 					t.Errorf("it is in %q", network(dir))
 				}
 			}
-			if now, err := ReadIdentity(dir); err != nil || !now.Equal(key) {
+			if now, err := identity.Read(dir); err != nil || !now.Equal(key) {
 				t.Errorf("the key has changed: %v", err)
 			}
 		})
@@ -124,14 +131,14 @@ func TestSettle(t *testing.T) {
 func TestJoinOverMadeUp(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	_, err := FoundMadeUp(t.Context(), dir)
+	_, err := stores.Dir(dir).FoundProvisional(t.Context())
 	must(t, err)
 	_, _, err = FoundNetwork(t.Context(), dir, ledger.GenesisDoc{})
 	must(t, err)
 	if _, _, err = FoundNetwork(t.Context(), dir, ledger.GenesisDoc{}); !errors.Is(err, store.ErrLedgerExists) {
 		t.Errorf("a network that was created is gone: %v", err)
 	}
-	if _, err := os.Stat(filepath.Join(dir, IdentityFile)); err != nil {
+	if _, err := os.Stat(filepath.Join(dir, identity.File)); err != nil {
 		t.Error(err)
 	}
 }
@@ -155,7 +162,7 @@ func TestJoinToRead(t *testing.T) {
 	run := func(name string) (*Running, func() (RunOptions, error)) {
 		dir := filepath.Join(home, name)
 		options := func() (RunOptions, error) {
-			return RunOptions{Options: Options{Data: dir, Logger: quietLog}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}}, Settle(t.Context(), dir, quietLog)
+			return RunOptions{Options: Options{Data: dir, Logger: quietLog}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}}, stores.Dir(dir).Settle(t.Context(), quietLog)
 		}
 		o, err := options()
 		must(t, err)
@@ -165,19 +172,19 @@ func TestJoinToRead(t *testing.T) {
 	}
 	_, _, err = FoundNetwork(t.Context(), filepath.Join(home, "a"), ledger.GenesisDoc{Name: "Village", Parties: ledger.Parties{{}: "Office"}})
 	must(t, err)
-	_, err = FoundMadeUp(t.Context(), filepath.Join(home, "b"))
+	_, err = stores.Dir(filepath.Join(home, "b")).FoundProvisional(t.Context())
 	must(t, err)
 	office, _ := run("a")
 	defer func() { must(t, office.Close()) }()
 	reader, options := run("b")
-	i, err := founding.Parse(office.founding.ToRead(office.node.Genesis()).String())
+	i, err := founding.Parse(office.core.Founding().ToRead(office.host.Genesis()).String())
 	must(t, err)
 	wrong := *i
-	wrong.Founded = new(reader.node.Genesis().Network())
-	if err := reader.founding.JoinFounded(t.Context(), &wrong); err == nil {
+	wrong.Founded = new(reader.host.Genesis().Network())
+	if err := reader.core.Founding().JoinFounded(t.Context(), &wrong); err == nil {
 		t.Error("another network than that of the invitation was joined")
 	}
-	must(t, reader.founding.JoinFounded(t.Context(), i))
+	must(t, reader.core.Founding().JoinFounded(t.Context(), i))
 	if err := reader.Wait(t.Context()); !errors.Is(err, ErrDecided) {
 		t.Fatal(err)
 	}
@@ -199,7 +206,7 @@ func TestAgainAfterCommand(t *testing.T) {
 			dir, err := os.MkdirTemp("", "n") // short enough for a socket
 			must(t, err)
 			t.Cleanup(func() { _ = os.RemoveAll(dir) })
-			_, err = FoundMadeUp(t.Context(), dir)
+			_, err = stores.Dir(dir).FoundProvisional(t.Context())
 			must(t, err)
 			var command *Node
 			waited := false
@@ -212,7 +219,7 @@ func TestAgainAfterCommand(t *testing.T) {
 			o := RunOptions{Options: Options{Data: dir, Logger: log}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}}
 			r, err := Run(t.Context(), o)
 			must(t, err)
-			must(t, r.foundAlone("Village poll", "Office", false))
+			must(t, r.consoleNode().FoundAlone("Village poll", "Office", false))
 			intrude := func(now string) {
 				if now == when && command == nil {
 					command, err = OpenForReading(t.Context(), Options{Data: dir})
@@ -222,7 +229,7 @@ func TestAgainAfterCommand(t *testing.T) {
 			r, err = r.Again(t.Context(), func() (RunOptions, error) {
 				intrude("before")
 				defer intrude("after")
-				return o, Settle(t.Context(), dir, quietLog)
+				return o, stores.Dir(dir).Settle(t.Context(), quietLog)
 			})
 			must(t, err)
 			defer func() { must(t, r.Close()) }()
@@ -244,7 +251,7 @@ func (l logLines) Write(line []byte) (int, error) {
 func TestRestartSurvivesLosingItsRandomPort(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	_, err := FoundMadeUp(t.Context(), dir)
+	_, err := stores.Dir(dir).FoundProvisional(t.Context())
 	must(t, err)
 	o := RunOptions{Options: Options{Data: dir, Logger: quietLog}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}}
 	r, err := Run(t.Context(), o)

@@ -17,6 +17,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/records"
 	"pyvnode/node/settings"
+	"pyvnode/node/stores"
 	"pyvnode/p2p"
 )
 
@@ -37,7 +38,7 @@ func TestJoinFromPeer(t *testing.T) {
 		return r
 	}
 	first := run(founded(t))
-	_, err := first.node.Write(t.Context(), inputs("ballot", ledgertest.Records(t, 20, 3)), false, func(records.Outcome) error { return nil })
+	_, err := first.host.Writer.Write(t.Context(), inputs("ballot", ledgertest.Records(t, 20, 3)), false, func(records.Outcome) error { return nil })
 	must(t, err)
 	address := first.Status().Listen[0]
 	from, err := settings.ParsePeers([]string{address})
@@ -60,17 +61,17 @@ func TestJoinFromPeer(t *testing.T) {
 	dir := filepath.Join(shortTemp(t), "second")
 	must(t, os.MkdirAll(dir, 0o700))
 	must(t, settings.AddPeers(dir, "/ip4/127.0.0.1/tcp/1/p2p/"+otherPeer)) // was there before, and stays
-	_, err = JoinNetwork(t.Context(), dir, g, address)
+	_, err = stores.Dir(dir).Join(t.Context(), g, address)
 	must(t, err)
 	if list, err := settings.ReadPeers(filepath.Join(dir, settings.BootstrapFile)); err != nil || len(list) != 2 {
 		t.Errorf("peers: %v, %v", list, err)
 	}
 	written, err := os.ReadFile(filepath.Join(dir, store.GenesisFile))
-	if err != nil || !bytes.Equal(written, first.node.Genesis().Bytes()) {
+	if err != nil || !bytes.Equal(written, first.host.Genesis().Bytes()) {
 		t.Errorf("the document is not the same: %v", err)
 	}
 	second := run(dir)
-	changed, stop := second.node.store.Watch()
+	changed, stop := second.host.Reader.Store().Watch()
 	defer stop()
 	for second.Status().Digest != first.Status().Digest {
 		<-changed

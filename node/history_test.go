@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/store"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/books"
@@ -28,7 +29,7 @@ func TestHistoryAfterHandover(t *testing.T) {
 	old, own, err := FoundNetwork(t.Context(), dir, ledger.GenesisDoc{Name: "Choir", Strength: 1, Parties: ledger.Parties{{}: "Office"}})
 	must(t, err)
 	p := runParty(t, dir)
-	e := p.office(p.node.Writer)
+	e := p.elections.Office(p.host.Writer)
 	roof := nodetest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: nodetest.Roof()}).Ballot.ID.String()
 	nodetest.VoteAtDesk(t, e, roof, nodetest.Choosing("Yes", "Yes", "No")...)
 	nodetest.Act(t, e, ballots.Act{Action: election.ActionClosing, Ballot: roof})
@@ -40,8 +41,8 @@ func TestHistoryAfterHandover(t *testing.T) {
 		return err == nil
 	})
 	spent := trustee.New(old.Network(), [32]byte{1}, 1) // of a ballot that the final ledger lacks
-	must(t, p.node.secrets.Keep(t.Context(), spent))
-	made, err := books.NewBooks(p.node.Reader, p.node.Writer, p.books, nil).Act(t.Context(), books.BookAct{Create: &books.NewBook{Title: "Fees"}}, nil)
+	must(t, trustee.In(p.o.Data).Keep(t.Context(), spent))
+	made, err := p.books.Books(p.host.Writer).Act(t.Context(), books.BookAct{Create: &books.NewBook{Title: "Fees"}}, nil)
 	must(t, err)
 
 	log := "/tlog/" + tiles.Name(old.Network(), own).String()
@@ -64,12 +65,12 @@ func TestHistoryAfterHandover(t *testing.T) {
 	}
 	check("before")
 
-	_, err = p.Parties().Propose(t.Context(), change.Plan{Name: "Choir of the town", Abandon: []string{"Office"}})
+	_, err = p.core.Parties().Propose(t.Context(), change.Plan{Name: "Choir of the town", Abandon: []string{"Office"}})
 	must(t, err)
 	await(t, "the handover finishes", func() bool {
-		return p.Parties().Finish(t.Context(), change.Finishing{}) == nil || len(p.Running.again) > 0
+		return p.core.Parties().Finish(t.Context(), change.Finishing{}) == nil || len(p.core.Restarts()) > 0
 	})
-	for len(p.earlier) == 0 {
+	for len(p.core.Earlier()) == 0 {
 		p.again(t)
 	}
 	await(t, "the book is carried", func() bool { return strings.Contains(page(t, p.Status().Public+"/en"), "Fees") })
@@ -80,14 +81,14 @@ func TestHistoryAfterHandover(t *testing.T) {
 
 	// Both networks now have an entry 0 of this node.
 	place := fmt.Sprintf("%v/0", own)
-	for path, g := range map[string]*ledger.Genesis{"/receipts/": old, records.ReceiptsPath(old.Network()): old, records.ReceiptsPath(p.node.Genesis().Network()): p.node.Genesis()} {
+	for path, g := range map[string]*ledger.Genesis{"/receipts/": old, records.ReceiptsPath(old.Network()): old, records.ReceiptsPath(p.host.Genesis().Network()): p.host.Genesis()} {
 		_, text, _ := strings.Cut(page(t, p.Status().Public+path+place), "\n")
 		if _, err := records.CheckReceipt(g, []byte(text)); err != nil {
 			t.Errorf("%s is not a receipt of %q: %v", path, g.Name, err)
 		}
 	}
 
-	e = p.office(p.node.Writer)
+	e = p.elections.Office(p.host.Writer)
 	listed, err := e.List(t.Context(), ballots.ListBallots{Earlier: true}, nil)
 	must(t, err)
 	if len(listed) != 2 || listed[0].Voted != 3 || listed[0].Interrupted() || !listed[1].Interrupted() {
@@ -96,8 +97,8 @@ func TestHistoryAfterHandover(t *testing.T) {
 	if _, err := e.Act(t.Context(), ballots.Act{Action: election.ActionClosing, Ballot: "Chair"}, nil); err == nil || !strings.Contains(err.Error(), "can only be read") {
 		t.Errorf("closing an earlier network's ballot: %v", err)
 	}
-	await(t, "the key share is reported", func() bool { return len(p.keptShareWarnings()) == 1 })
-	secrets := trustee.In(EarlierData(dir, old.Network()))
+	await(t, "the key share is reported", func() bool { return len(p.elections.Warnings()) == 1 })
+	secrets := trustee.In(store.EarlierData(dir, old.Network()))
 	if left, err := secrets.Ballots(); err != nil || len(left) != 1 || left[0] != chair {
 		t.Errorf("key shares of %v are left: %v", left, err)
 	}
@@ -106,7 +107,7 @@ func TestHistoryAfterHandover(t *testing.T) {
 	share, err := ballots.KeyPartOf(status, secrets)
 	must(t, err)
 	must(t, share.Forget(t.Context(), false))
-	if left := p.keptShareWarnings(); len(left) > 0 {
+	if left := p.elections.Warnings(); len(left) > 0 {
 		t.Errorf("after it was destroyed: %v", left)
 	}
 }

@@ -116,7 +116,7 @@ func TestJournalUnwritable(t *testing.T) {
 	if _, err := w.WriteOne(t.Context(), records.Input{Kind: "ballot", Text: ledgertest.Fresh(t, ledgertest.Texts("n", "1"))}); err != nil {
 		t.Errorf("without authority: %v", err)
 	}
-	if books := n.RecordCountOf(t, "book"); books != 0 {
+	if books := recordCount(t, n.Reader, "book"); books != 0 {
 		t.Errorf("%d books are stored", books)
 	}
 }

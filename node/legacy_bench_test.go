@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/legacy"
 	"pyvnode/legacy/client"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/settings"
 	"pyvnode/p2p"
 )
@@ -77,7 +78,7 @@ func BenchmarkLegacyRecords(b *testing.B) {
 
 // fill puts records into the ledger of a data directory.
 func fill(b *testing.B, dir string, g *ledger.Genesis, count int) (headers []string) {
-	key, err := ReadIdentity(dir)
+	key, err := identity.Read(dir)
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -25,9 +25,11 @@ import (
 	"pyvnode/legacy/legacytest"
 	"pyvnode/legacy/replicate"
 	"pyvnode/node/access/users"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/original"
 	"pyvnode/node/records"
 	"pyvnode/node/settings"
+	"pyvnode/node/stores"
 	"pyvnode/p2p"
 )
 
@@ -71,7 +73,7 @@ func TestLegacyReplay(t *testing.T) {
 	dir := foundedFor(t)
 	r, address := legacyNode(t, dir, func(o *RunOptions) { o.Legacy.ThrottleOff = false })
 	legacytest.Replay(t, address)
-	held := r.node.RecordCountOf(t, "vote") + r.node.RecordCountOf(t, "charity")
+	held := recordCount(t, r.host.Reader, "vote") + recordCount(t, r.host.Reader, "charity")
 	if held != 6 {
 		t.Errorf("%d records are in the ledger, want 6", held)
 	}
@@ -91,10 +93,9 @@ func TestLegacyReplay(t *testing.T) {
 	}
 }
 
-// RecordCountOf is RecordCount for tests.
-func (n *Node) RecordCountOf(t *testing.T, kind string) uint64 {
+func recordCount(t *testing.T, r *records.Reader, kind string) uint64 {
 	t.Helper()
-	count, err := n.store.RecordCount(t.Context(), kind)
+	count, err := r.Store().RecordCount(t.Context(), kind)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -108,7 +109,7 @@ func twoNodes(t *testing.T, change func(*RunOptions)) (dirs [2]string, peers [2]
 	if err := os.MkdirAll(second, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	key, _, err := CreateIdentity(second, rand.Reader)
+	key, _, err := identity.Create(second, rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -117,7 +118,7 @@ func twoNodes(t *testing.T, change func(*RunOptions)) (dirs [2]string, peers [2]
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := JoinNetwork(t.Context(), second, g); err != nil {
+	if _, err := stores.Dir(second).Join(t.Context(), g); err != nil {
 		t.Fatal(err)
 	}
 	alone := func(o *RunOptions) {
@@ -328,7 +329,7 @@ func TestLegacyRefusals(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := JoinNetwork(t.Context(), stranger, g); err != nil {
+	if _, err := stores.Dir(stranger).Join(t.Context(), g); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct{ name, dir, kind, want string }{
@@ -344,7 +345,7 @@ func TestLegacyRefusals(t *testing.T) {
 			if text := legacytest.Show(reply); !legacytest.IsError(reply) || !strings.Contains(text, c.want) {
 				t.Errorf("answers %s, want an ERR with %q", text, c.want)
 			}
-			if n := r.node.RecordCountOf(t, c.kind); n != 0 {
+			if n := recordCount(t, r.host.Reader, c.kind); n != 0 {
 				t.Errorf("%d records are stored", n)
 			}
 		})

@@ -7,6 +7,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
 	"pyvnode/node/records"
+	"pyvnode/node/stores"
 )
 
 // BenchmarkList lists a ledger in every order, from its directory and through the node that runs on
@@ -17,7 +18,7 @@ func BenchmarkList(b *testing.B) {
 	n := ledgertest.NewNetwork(b, g)
 	n.Random(1, count, "alice", "bob")
 	dir := filepath.Join(shortTemp(b), "node")
-	if _, err := JoinNetwork(b.Context(), dir, g); err != nil {
+	if _, err := stores.Dir(dir).Join(b.Context(), g); err != nil {
 		b.Fatal(err)
 	}
 	o := Options{Data: dir}
@@ -26,7 +27,7 @@ func BenchmarkList(b *testing.B) {
 		b.Fatal(err)
 	}
 	for from := 0; from < count; from += store.RangeEntries {
-		if _, err := importing.store.IngestRange(b.Context(), n.Entries[from:min(from+store.RangeEntries, count)]); err != nil {
+		if _, err := importing.Store().IngestRange(b.Context(), n.Entries[from:min(from+store.RangeEntries, count)]); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -3,40 +3,41 @@ package node
 import (
 	"cmp"
 	"context"
-	"crypto/ed25519"
 
 	"pyvnode/node/access/users"
-	"pyvnode/node/books"
 	"pyvnode/node/logo"
 	"pyvnode/node/mail"
 	"pyvnode/node/settings"
 )
 
-// newMail returns the email service. It is not started yet.
-func (r *Running) newMail(key ed25519.PrivateKey) (*mail.Service, error) {
-	g := r.node.Genesis()
-	return mail.New(mail.Options{
-		Data: r.o.Data, Secret: key.Seed(), Sendmail: r.o.Sendmail, CAFile: r.o.MailCA, Log: settings.PartLogger(r.o.Logger, settings.PartNode),
-		Genesis: g, Elections: r.office(nil), Books: books.NewBooks(r.node.Reader, nil, r.books, nil), Status: r.Status,
+// openMail creates the email service. It sends nothing until the chores start.
+func (r *Running) openMail(context.Context) (err error) {
+	g := r.host.Genesis()
+	r.mail, err = mail.New(mail.Options{
+		Data:          r.o.Data,
+		Secret:        r.core.Key().Seed(),
+		Sendmail:      r.o.Sendmail,
+		CAFile:        r.o.MailCA,
+		Log:           r.logger(settings.PartNode),
+		Genesis:       g,
+		Elections:     r.elections.Office(nil),
+		Books:         r.books.Unchecked(),
+		Status:        r.Status,
 		VerifyAddress: func(ctx context.Context) error { return r.address.Verify(ctx) },
 		Links:         func() (voting, pages string) { return r.address.Links() },
-		Entries:       func() uint64 { return r.node.store.Frontier().Entries() },
+		Entries:       func() uint64 { return r.host.Reader.Store().Frontier().Entries() },
 		HidesBook:     r.visitors.HidesBook,
 		IsOfficer:     r.isOfficer,
 		Branding: func() mail.Branding {
 			image, _ := logo.Read(r.o.Data) // a message is better sent without it than not at all
-			return mail.Branding{Name: cmp.Or(g.Parties[*r.node.own], g.Name), Logo: image}
+			return mail.Branding{Name: cmp.Or(g.Parties[r.host.Own], g.Name), Logo: image}
 		},
 	})
+	return err
 }
 
 // Mail returns the node's email service.
 func (r *Running) Mail() *mail.Service { return r.mail }
-
-// startMail sends email until the node is closed.
-func (r *Running) startMail() {
-	r.chores.running.Go(func() { r.mail.Run(r.chores.ctx) })
-}
 
 // isOfficer reports whether a user is an enabled administrator, officer or treasurer.
 func (r *Running) isOfficer(ctx context.Context, name string) bool {

@@ -121,7 +121,7 @@ func TestMeetingOnOneNode(t *testing.T) {
 	r.refused(err, "no-such-ballot") // it is private until it is announced
 	r.chair(ballots.Chairing{Action: ballots.ChairAnnounce})
 	r.until("the next item is prepared", func() bool {
-		kept, _ := r.nodes[0].node.secrets.Ballots()
+		kept, _ := trustee.In(r.nodes[0].o.Data).Ballots()
 		return slices.ContainsFunc(kept, func(id record.ContentID) bool { return id != runOff.Ballot })
 	})
 	r.chair(ballots.Chairing{Action: ballots.ChairWithdraw, Item: "4"})
@@ -219,7 +219,7 @@ func TestStalledTrusteeIsOmitted(t *testing.T) {
 	r.convene(ballots.BallotDraft{Meeting: new(ballots.DraftMeeting)}, 7, nil)
 	r.attend(voterIDs(0, 7), nil)
 	r.add(motion("Committee", true))
-	if s := r.open().Definition.Sealed; len(s.Trustees) != 2 || s.Threshold != 2 || slices.Contains(s.Trustees, r.nodes[2].node.own.String()) {
+	if s := r.open().Definition.Sealed; len(s.Trustees) != 2 || s.Threshold != 2 || slices.Contains(s.Trustees, r.nodes[2].host.Own.String()) {
 		t.Errorf("the item has %+v", s)
 	}
 	r.vote(2, "yes", voterIDs(0, 7)...)
@@ -227,13 +227,13 @@ func TestStalledTrusteeIsOmitted(t *testing.T) {
 
 	// Both trustees are needed, so the partner's share must follow the office's.
 	var shares []ledger.Origin
-	for e, err := range r.nodes[1].node.store.Chain(t.Context()) {
+	for e, err := range r.nodes[1].host.Reader.Store().Chain(t.Context()) {
 		must(t, err)
 		if rec, err := record.Parse(e.Record); err == nil && election.Decode(e.Header.Kind, rec).Action == election.ActionCountShare {
 			shares = append(shares, e.Header.Origin)
 		}
 	}
-	if !slices.Equal(shares, []ledger.Origin{*r.nodes[0].node.own, *r.nodes[1].node.own}) {
+	if !slices.Equal(shares, []ledger.Origin{r.nodes[0].host.Own, r.nodes[1].host.Own}) {
 		t.Errorf("the partial decryptions came from %v", shares)
 	}
 }
@@ -252,7 +252,7 @@ func TestModifiedOffice(t *testing.T) {
 	write := func(kind string, payload *record.Dict, err error) record.ContentID {
 		t.Helper()
 		must(t, err)
-		out, err := office.node.Writer.WriteOne(t.Context(), records.Make(t.Context(), r.genesis(), records.ToMake{Kind: kind, Payload: payload}))
+		out, err := office.host.Writer.WriteOne(t.Context(), records.Make(t.Context(), r.genesis(), records.ToMake{Kind: kind, Payload: payload}))
 		must(t, err)
 		return out.ContentID
 	}
@@ -267,10 +267,10 @@ func TestModifiedOffice(t *testing.T) {
 		t.Helper()
 		for _, n := range r.nodes {
 			r.until("the node has seen the item", func() bool {
-				s, err := n.office(nil).Status(t.Context(), ballots.BallotQuestion{Ballot: item.String()}, nil)
+				s, err := n.elections.Office(nil).Status(t.Context(), ballots.BallotQuestion{Ballot: item.String()}, nil)
 				return err == nil && s.Item.Invalid != "" && s.Opened.Standing.State.AtLeast(records.Backed)
 			})
-			must(t, n.elections.Update(t.Context()))
+			must(t, n.elections.Tally().Update(t.Context()))
 			_, err := n.casting.Client(hallAddress).Ballot(t.Context(), r.genesis().Network(), item)
 			r.refused(err, "no-such-ballot")
 		}
@@ -283,7 +283,7 @@ func TestModifiedOffice(t *testing.T) {
 	r.act(0, ballots.Act{Action: election.ActionClosing, Ballot: honest.Ballot.String()})
 	for i, n := range r.nodes {
 		r.until("the key share is destroyed", func() bool {
-			_, err := n.node.secrets.Of(honest.Ballot)
+			_, err := trustee.In(n.o.Data).Of(honest.Ballot)
 			return errors.Is(err, fs.ErrNotExist)
 		})
 		r.until("the item is closed", func() bool {
@@ -302,7 +302,7 @@ func TestModifiedOffice(t *testing.T) {
 	// It repeats the item without secrecy, and then with a trustee of its own choice.
 	open := *honest.Definition
 	open.Sealed = nil
-	def, err := open.Definition(*office.node.own, nil)
+	def, err := open.Definition(office.host.Own, nil)
 	must(t, err)
 	payload, err := def.Payload()
 	id := write(election.KindBallot, payload, err)
@@ -316,7 +316,7 @@ func TestModifiedOffice(t *testing.T) {
 		t.Errorf("phones are told of %+v", s.Item)
 	}
 
-	def.Sealed, def.Overwrite = &election.Sealed{Trustees: []ledger.Origin{*r.nodes[1].node.own, ledgertest.Origin("accomplice")}, Threshold: 2}, 1
+	def.Sealed, def.Overwrite = &election.Sealed{Trustees: []ledger.Origin{r.nodes[1].host.Own, ledgertest.Origin("accomplice")}, Threshold: 2}, 1
 	payload, err = def.Payload()
 	id = write(election.KindBallot, payload, err)
 	r.until("the partner refuses to make the key", func() bool {

@@ -12,17 +12,21 @@ import (
 	"testing"
 	"time"
 
+	"github.com/libp2p/go-libp2p/core/host"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/casting"
+	"pyvnode/node/ballots/trustee"
+	"pyvnode/node/core/identity"
+	"pyvnode/node/network/founder"
 	"pyvnode/node/problem/explain"
+	"pyvnode/node/stores"
 	"pyvnode/node/web"
 	"pyvnode/p2p"
-
-	"github.com/libp2p/go-libp2p/core/host"
 )
 
 // meetingRig is a meeting on real nodes, of which the first is the office. Several nodes all cosign.
@@ -38,7 +42,7 @@ type meetingRig struct {
 func newMeetingRig(t testing.TB, parties int, quick bool, options ...func(*ledger.GenesisDoc, *RunOptions)) *meetingRig {
 	t.Helper()
 	r := &meetingRig{TB: t, nodes: make([]*Running, parties), cards: map[string]election.Code{}}
-	doc := consoleGenesis()
+	doc := founder.ConsoleGenesis()
 	if doc.Parties = (ledger.Parties{}); quick {
 		doc.Strength = 0
 	}
@@ -54,7 +58,7 @@ func newMeetingRig(t testing.TB, parties int, quick bool, options ...func(*ledge
 			apply(&doc, &o)
 		}
 		must(t, durable.MkdirAll(o.Data))
-		key, _, err := CreateIdentity(o.Data, rand.Reader)
+		key, _, err := identity.Create(o.Data, rand.Reader)
 		must(t, err)
 		doc.Members, doc.Parties[ledger.OriginOf(key)] = append(doc.Members, ledger.OriginOf(key)), fmt.Sprint("party ", i)
 		r.options = append(r.options, o)
@@ -68,14 +72,14 @@ func newMeetingRig(t testing.TB, parties int, quick bool, options ...func(*ledge
 	})
 	for i := range parties {
 		if i > 0 {
-			_, err := JoinNetwork(t.Context(), r.options[i].Data, g)
+			_, err := stores.Dir(r.options[i].Data).Join(t.Context(), g)
 			must(t, err)
 		}
 		r.start(i)
 	}
 	r.until("the nodes know each other", func() bool {
 		return !slices.ContainsFunc(doc.Members, func(o ledger.Origin) bool {
-			counts, _ := r.nodes[0].net.Counts(o, p2p.Ballots5ProtocolID)
+			counts, _ := r.nodes[0].host.Supports(p2p.Ballots5ProtocolID)(o)
 			return !counts
 		})
 	})
@@ -87,7 +91,7 @@ func (r *meetingRig) start(i int) {
 	o := r.options[i]
 	for _, other := range r.nodes {
 		if other != nil {
-			o.Network.Peers = append(o.Network.Peers, *host.InfoFromHost(other.net.Host()))
+			o.Network.Peers = append(o.Network.Peers, *host.InfoFromHost(other.host.Streams))
 		}
 	}
 	var err error
@@ -112,7 +116,7 @@ func (r *meetingRig) until(what string, done func() bool) {
 }
 
 func (r *meetingRig) elections(i int) ballots.Elections {
-	return r.nodes[i].office(r.nodes[i].node.Writer)
+	return r.nodes[i].elections.Office(r.nodes[i].host.Writer)
 }
 
 func (r *meetingRig) meetings(i int) ballots.Meetings { return ballots.MeetingsOf(r.elections(i)) }
@@ -144,7 +148,7 @@ func (r *meetingRig) key(voter string) ed25519.PrivateKey {
 }
 
 func (r *meetingRig) genesis() *ledger.Genesis {
-	return r.nodes[slices.IndexFunc(r.nodes, func(n *Running) bool { return n != nil })].node.Genesis()
+	return r.nodes[slices.IndexFunc(r.nodes, func(n *Running) bool { return n != nil })].host.Genesis()
 }
 
 // convene defines and opens a meeting to which every trustee consents. change may edit the members.
@@ -319,7 +323,7 @@ func (r *meetingRig) keysDestroyed() {
 	r.Helper()
 	r.until("the keys are destroyed", func() bool {
 		return !slices.ContainsFunc(r.nodes, func(n *Running) bool {
-			kept, err := n.node.secrets.Ballots()
+			kept, err := trustee.In(n.o.Data).Ballots()
 			return err != nil || len(kept) > 0
 		})
 	})

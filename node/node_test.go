@@ -2,10 +2,11 @@ package node
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"iter"
 	"log/slog"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -14,6 +15,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/stores"
 )
 
 func must(t testing.TB, err error) {
@@ -59,38 +61,19 @@ func TestOpenErrors(t *testing.T) {
 	}
 	n := newNode(t)
 	dir := t.TempDir()
-	if _, err := JoinNetwork(t.Context(), dir, n.Genesis()); err != nil {
+	if _, err := stores.Dir(dir).Join(t.Context(), n.Genesis()); err != nil {
 		t.Fatal(err)
 	}
 	var stranger *problem.NotMemberError
 	if _, err := OpenForWriting(t.Context(), Options{Data: dir}, nil); !errors.As(err, &stranger) {
 		t.Errorf("a stranger: %v", err)
 	}
-	if _, err := JoinNetwork(t.Context(), dir, n.Genesis()); !errors.Is(err, store.ErrLedgerExists) {
+	if _, err := stores.Dir(dir).Join(t.Context(), n.Genesis()); !errors.Is(err, store.ErrLedgerExists) {
 		t.Errorf("joining twice: %v", err)
 	}
 	var genesis *records.GenesisError
 	if _, _, err := FoundNetwork(t.Context(), t.TempDir(), ledger.GenesisDoc{Strength: -1}); !errors.As(err, &genesis) {
 		t.Errorf("a bad genesis document: %v", err)
-	}
-}
-
-func TestFindOriginProof(t *testing.T) {
-	t.Parallel()
-	g, err := ledger.NewGenesis(ledger.GenesisDoc{Format: ledger.GenesisFormat, Name: "open", Nonce: make([]byte, 16), Open: true, OriginBits: 10})
-	if err != nil {
-		t.Fatal(err)
-	}
-	var own ledger.Origin
-	proof, err := FindOriginProof(t.Context(), g, own, nil)
-	if err != nil || proof.Bits(g.Network(), own) < 10 {
-		t.Errorf("%d zero bits, %v", proof.Bits(g.Network(), own), err)
-	}
-	g.OriginBits = 48
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	if _, err := FindOriginProof(ctx, g, own, nil); !errors.Is(err, context.Canceled) {
-		t.Errorf("interrupted: %v", err)
 	}
 }
 
@@ -128,4 +111,16 @@ func TestWritingNeedsANode(t *testing.T) {
 			}
 		})
 	}
+}
+
+func writeFile(t *testing.T, dir, name, text string) {
+	t.Helper()
+	if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func exists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
 }

@@ -5,16 +5,14 @@ import (
 	"crypto/rand"
 	"errors"
 	"log/slog"
-	"os"
-	"path/filepath"
 	"sync"
 	"sync/atomic"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/durable"
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots/registry"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/network/founder"
 	"pyvnode/node/practice"
 	"pyvnode/node/reach"
 	"pyvnode/node/vault"
@@ -22,21 +20,16 @@ import (
 	"pyvnode/p2p"
 )
 
-const (
-	// PracticeUser is the only user of a practice node. They are no administrator, so they cannot set up
-	// email, backups or partners, or reach the machine's files.
-	PracticeUser = "practice"
-
-	practicePattern = "pyvnode-practice-*"
-)
+// PracticeUser is the only user of a practice node. They are no administrator, so they cannot set up
+// email, backups or partners, or reach the machine's files.
+const PracticeUser = "practice"
 
 // Practice is an ordinary node with sample data in a temporary directory. It reads no settings, and has
 // no peers.
 type Practice struct {
 	Password string // of [PracticeUser]
 
-	dir     string
-	unlock  func() error
+	dir     *practice.Dir
 	node    *Running
 	meeting atomic.Pointer[practice.Meeting]
 }
@@ -44,13 +37,9 @@ type Practice struct {
 // StartPractice starts a practice node. It listens on this machine only, unless lan lets phones reach its
 // voting page. The caller must close it.
 func StartPractice(ctx context.Context, lan bool) (_ *Practice, err error) {
-	removeAbandonedPractice()
 	p := &Practice{Password: rand.Text()}
-	if p.dir, err = os.MkdirTemp("", practicePattern); err != nil {
+	if p.dir, err = practice.NewDir(); err != nil {
 		return nil, err
-	}
-	if p.unlock, err = durable.LockDir(p.dir, false); err != nil {
-		return nil, errors.Join(err, os.RemoveAll(p.dir))
 	}
 	if err := p.start(ctx, lan); err != nil {
 		return nil, errors.Join(err, p.Close())
@@ -58,30 +47,11 @@ func StartPractice(ctx context.Context, lan bool) (_ *Practice, err error) {
 	return p, nil
 }
 
-func practiceData(dir string) string { return filepath.Join(dir, "node") }
-
-// removeAbandonedPractice deletes the directories of practice nodes that were killed. It ignores errors,
-// because some may belong to other users.
-func removeAbandonedPractice() {
-	dirs, _ := durable.Glob(os.TempDir(), practicePattern)
-	for _, dir := range dirs {
-		if info, err := os.Lstat(dir); err != nil || !info.IsDir() || !exists(practiceData(dir)) {
-			continue // a node that is starting has not locked its directory yet
-		}
-		if unlock, err := durable.LockDir(dir, false); err == nil {
-			_ = errors.Join(unlock(), os.RemoveAll(dir))
-		}
-	}
-}
-
 func (p *Practice) start(ctx context.Context, lan bool) error {
-	data, doc := practiceData(p.dir), consoleGenesis()
+	data, doc := p.dir.Data(), founder.ConsoleGenesis()
 	doc.Name, doc.Strength = "Practice", 1
-	_, _, err := initialise(ctx, data, &doc, func(own ledger.Origin) (*ledger.Genesis, error) {
-		doc.Parties = ledger.Parties{own: "Sampleton Garden Society"}
-		return newGenesis(own, doc)
-	})
-	if err != nil {
+	doc.Parties = ledger.Parties{{}: "Sampleton Garden Society"}
+	if _, _, err := FoundNetwork(ctx, data, doc); err != nil {
 		return err
 	}
 	key, err := vault.Passphrase(practice.Passphrase)
@@ -111,7 +81,7 @@ func (p *Practice) start(ctx context.Context, lan bool) error {
 func (p *Practice) options(lan bool) RunOptions {
 	local := &web.Options{Listen: "127.0.0.1:0"}
 	o := RunOptions{
-		Options:  Options{Data: practiceData(p.dir), Logger: slog.New(slog.DiscardHandler)},
+		Options:  Options{Data: p.dir.Data(), Logger: slog.New(slog.DiscardHandler)},
 		Network:  p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}},
 		Address:  reach.Config{Fixed: true},
 		Web:      local,
@@ -133,13 +103,17 @@ func (p *Practice) addSamples(ctx context.Context, v *vault.Vault) error {
 		return errors.New("this computer is on no local network, so phones cannot join")
 	}
 	m, err := practice.AddMeeting(ctx, &registry.Registry{
-		Elections: r.office(r.node.Writer), Genesis: r.node.Genesis(), Vault: v, Page: page + "/", ShortLinks: true,
+		Elections:  r.elections.Office(r.host.Writer),
+		Genesis:    r.host.Genesis(),
+		Vault:      v,
+		Page:       page + "/",
+		ShortLinks: true,
 	})
 	if err != nil {
 		return err
 	}
 	p.meeting.Store(m)
-	return practice.AddBook(ctx, &treasury.Treasury{Books: r.bookkeeping(r.node.Writer), Vault: v})
+	return practice.AddBook(ctx, &treasury.Treasury{Books: r.books.Books(r.host.Writer), Vault: v})
 }
 
 // Link returns a link that logs in to the practice node's console once.
@@ -162,7 +136,7 @@ func (p *Practice) Close() (err error) {
 	if p.node != nil {
 		err = p.node.Close()
 	}
-	return errors.Join(err, p.unlock(), os.RemoveAll(p.dir))
+	return errors.Join(err, p.dir.Remove())
 }
 
 // practiceSlot holds the practice node that a real node's console has started.
@@ -171,8 +145,7 @@ type practiceSlot struct {
 	current *Practice
 }
 
-func (n consoleNode) StartPractice(ctx context.Context, lan bool) (err error) {
-	slot := &n.r.practice
+func (slot *practiceSlot) StartPractice(ctx context.Context, lan bool) (err error) {
 	slot.mu.Lock()
 	defer slot.mu.Unlock()
 	if slot.current == nil {
@@ -181,8 +154,7 @@ func (n consoleNode) StartPractice(ctx context.Context, lan bool) (err error) {
 	return err
 }
 
-func (n consoleNode) PracticeLink(ctx context.Context) (string, error) {
-	slot := &n.r.practice
+func (slot *practiceSlot) PracticeLink(ctx context.Context) (string, error) {
 	slot.mu.Lock()
 	defer slot.mu.Unlock()
 	if slot.current == nil {
@@ -191,18 +163,10 @@ func (n consoleNode) PracticeLink(ctx context.Context) (string, error) {
 	return slot.current.Link(ctx)
 }
 
-func (n consoleNode) EndPractice() error {
-	slot := &n.r.practice
+func (slot *practiceSlot) EndPractice() error {
 	slot.mu.Lock()
 	defer slot.mu.Unlock()
 	err := slot.current.Close()
 	slot.current = nil
 	return err
-}
-
-func (n consoleNode) PracticeMeeting() *practice.Meeting {
-	if n.r.o.practice == nil {
-		return nil
-	}
-	return n.r.o.practice.meeting.Load()
 }

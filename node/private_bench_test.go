@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/stores"
 	"pyvnode/p2p"
 )
 
@@ -49,30 +50,29 @@ func syncSource(b *testing.B, private bool, entries int) *Running {
 		drafts[i] = ledgertest.Draft(b, g, "note", i)
 	}
 	for batch := range slices.Chunk(drafts, store.RangeEntries) {
-		pending, err := r.submit(b.Context(), batch...)
+		wait, err := r.host.Writer.Submit(b.Context(), batch...)
 		nodetest.Must(b, err)
-		_, err = pending.Wait(b.Context())
-		nodetest.Must(b, err)
+		nodetest.Must(b, wait(b.Context())[len(batch)-1].Err)
 	}
 	return r
 }
 
 func timeSync(b *testing.B, source *Running) time.Duration {
-	ctx, dir, g := b.Context(), shortTemp(b), source.node.Genesis()
-	key, err := JoinNetwork(ctx, dir, g)
+	ctx, dir, g := b.Context(), shortTemp(b), source.host.Genesis()
+	key, err := stores.Dir(dir).Join(ctx, g)
 	nodetest.Must(b, err)
 	if g.Private {
-		s, err := source.node.readers.State(ctx)
+		s, err := source.core.Access().Records.State(ctx)
 		nodetest.Must(b, err)
-		nodetest.Must(b, s.Admit(ctx, source.node, key, "Observer"))
+		nodetest.Must(b, s.Admit(ctx, source.host.Writer, key, "Observer"))
 	}
 
 	start := time.Now()
-	r := runOnLoopback(b, dir, *host.InfoFromHost(source.net.Host()))
+	r := runOnLoopback(b, dir, *host.InfoFromHost(source.host.Streams))
 	defer r.Close()
-	changed, stop := r.node.store.Watch()
+	changed, stop := r.host.Reader.Store().Watch()
 	defer stop()
-	for r.node.store.Held().Entries < source.node.store.Held().Entries {
+	for r.host.Reader.Store().Held().Entries < source.host.Reader.Store().Held().Entries {
 		<-changed
 	}
 	return time.Since(start)

@@ -23,6 +23,7 @@ import (
 	"pyvnode/legacy"
 	"pyvnode/legacy/legacytest"
 	"pyvnode/node/access/readers"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/network/change"
 	"pyvnode/node/settings"
 	"pyvnode/p2p"
@@ -34,7 +35,7 @@ const peerMarker = "salary-of-the-caretaker"
 func plantPeerMarkers(t *testing.T, r *Running) {
 	t.Helper()
 	for _, kind := range []string{"ballot", "vote", "book", "book-note", "book-rejection", "key-share", "access", peerMarker} {
-		must(t, r.write(t.Context(), kind, ledgertest.Texts("text", peerMarker), nil))
+		must(t, r.host.Write(t.Context(), kind, ledgertest.Texts("text", peerMarker), nil))
 	}
 }
 
@@ -64,9 +65,9 @@ func askProtocol(ctx context.Context, h host.Host, to peer.ID, name protocol.ID,
 // TestGate in package p2p does the same for the frames of sync, gossip and links.
 func walkProtocols(t *testing.T, r *Running, key ed25519.PrivateKey) (found []protocol.ID) {
 	t.Helper()
-	ctx, g, to := t.Context(), r.node.Genesis(), *host.InfoFromHost(r.net.Host())
+	ctx, g, to := t.Context(), r.host.Genesis(), *host.InfoFromHost(r.host.Streams)
 	if c, err := p2p.DialAs(ctx, to, g, key); err == nil {
-		for e, err := range c.Entries(ctx, *r.node.own, 0, 1) {
+		for e, err := range c.Entries(ctx, r.host.Own, 0, 1) {
 			if must(t, err); hasPeerMarker(e.Record) {
 				found = append(found, p2p.InspectProtocolID)
 			}
@@ -74,7 +75,7 @@ func walkProtocols(t *testing.T, r *Running, key ed25519.PrivateKey) (found []pr
 		must(t, c.Close())
 	}
 
-	for _, name := range r.net.Host().Mux().Protocols() {
+	for _, name := range r.host.Streams.Mux().Protocols() {
 		audience := p2p.AudienceOf(name)
 		if audience == p2p.AudienceUndeclared {
 			t.Errorf("%s has no audience: add it to p2p.AudienceOf", name)
@@ -87,7 +88,7 @@ func walkProtocols(t *testing.T, r *Running, key ed25519.PrivateKey) (found []pr
 		must(t, h.Connect(ctx, to))
 		for _, request := range [][]byte{nil, g.Predecessor.Network[:], g.Predecessor.Digest[:], []byte("{}\n")} {
 			answer := askProtocol(ctx, h, to.ID, name, request)
-			refused := g.Private && audience == p2p.AudienceReaders && !r.readingPeers()[h.ID()]
+			refused := g.Private && audience == p2p.AudienceReaders && !r.core.Access().ReadingPeers()[h.ID()]
 			if hasPeerMarker(answer) || refused && len(answer) > 0 {
 				found = append(found, name)
 				break
@@ -108,22 +109,22 @@ func TestProtocolWalk(t *testing.T) {
 			must(t, err)
 			p := runParty(t, dir)
 			plantPeerMarkers(t, p.Running)
-			retired, err := ReadIdentity(dir)
+			retired, err := identity.Read(dir)
 			must(t, err)
-			_, _, err = CreateNextIdentity(dir)
+			_, _, err = identity.CreateNext(dir)
 			must(t, err)
-			_, err = p.Parties().Propose(ctx, change.Plan{Replace: []string{p.node.own.String()}})
+			_, err = p.core.Parties().Propose(ctx, change.Plan{Replace: []string{p.host.Own.String()}})
 			must(t, err)
 			p.again(t)
 			if private {
 				state := func() *readers.State {
-					s, err := p.node.readers.State(ctx)
+					s, err := p.core.Access().Records.State(ctx)
 					must(t, err)
 					return s
 				}
-				must(t, state().Admit(ctx, p.node, ledgertest.Origin("observer"), peerMarker))
-				must(t, state().Admit(ctx, p.node, ledgertest.Origin("removed"), peerMarker))
-				must(t, state().Remove(ctx, p.node, ledgertest.Origin("removed")))
+				must(t, state().Admit(ctx, p.host.Writer, ledgertest.Origin("observer"), peerMarker))
+				must(t, state().Admit(ctx, p.host.Writer, ledgertest.Origin("removed"), peerMarker))
+				must(t, state().Remove(ctx, p.host.Writer, ledgertest.Origin("removed")))
 			}
 			must(t, p.Close())
 

@@ -9,6 +9,8 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/backup"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/stores"
 	"pyvnode/p2p"
 )
 
@@ -21,7 +23,7 @@ func TestRestoreInPlace(t *testing.T) {
 	run := func(dir string) (*Running, func() (RunOptions, error)) {
 		options := func() (RunOptions, error) {
 			o := RunOptions{Options: Options{Data: dir, Logger: quietLog}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}}
-			return o, Settle(t.Context(), dir, quietLog)
+			return o, stores.Dir(dir).Settle(t.Context(), quietLog)
 		}
 		o, err := options()
 		must(t, err)
@@ -35,7 +37,7 @@ func TestRestoreInPlace(t *testing.T) {
 	putNote(t, lost)
 	old, _ := run(lost)
 	saved, brought := filepath.Join(home, "saved"), filepath.Join(home, "brought")
-	_, err = old.backups.download(t.Context(), saved, backup.Options{Passphrase: "four words of a friend", WorkFactor: 10})
+	_, err = old.backups.BackUpTo(t.Context(), saved, backup.Options{Passphrase: "four words of a friend", WorkFactor: 10})
 	must(t, err)
 	was := old.Status()
 	must(t, old.Close())
@@ -49,26 +51,26 @@ func TestRestoreInPlace(t *testing.T) {
 	must(t, os.Mkdir(brought, 0o700))
 	must(t, backup.Unpack(t.Context(), &file, brought))
 
-	_, err = FoundMadeUp(t.Context(), fresh)
+	_, err = stores.Dir(fresh).FoundProvisional(t.Context())
 	must(t, err)
 	r, options := run(fresh)
 	open := func(passphrase string) backup.RestoreOptions {
 		return backup.RestoreOptions{Unlock: backup.UnlockWith(passphrase)}
 	}
-	if err := r.restore(t.Context(), brought, true, open("another one"), nil); err == nil {
+	if err := r.consoleNode().Restore(t.Context(), brought, true, open("another one"), nil); err == nil {
 		t.Error("it was restored with another passphrase")
 	}
-	must(t, r.restore(t.Context(), brought, false, open("four words of a friend"), nil))
+	must(t, r.consoleNode().Restore(t.Context(), brought, false, open("four words of a friend"), nil))
 	if err := r.Wait(t.Context()); !errors.Is(err, ErrDecided) {
 		t.Fatal(err)
 	}
 	r, err = r.Again(t.Context(), options)
 	must(t, err)
 	defer func() { must(t, r.Close()) }()
-	if !restored(fresh) {
+	if !datadir.Restored(fresh) {
 		t.Error("after a restore in the console, the node would not wait for all parties")
 	}
-	must(t, r.confirmOnlyCopy())
+	must(t, r.core.ConfirmOnlyCopy())
 	if is := r.Status(); is.ID != was.ID || is.Digest != was.Digest || is.Entries != 1 || is.Signing != p2p.SigningReady {
 		t.Errorf("it was %v with %v, and is %v with %v and %d entries, %s", was.ID, was.Digest, is.ID, is.Digest, is.Entries, is.SigningWhy)
 	}

@@ -48,7 +48,7 @@ func TestAuthority(t *testing.T) {
 			return err
 		},
 		"fetched": func(kind string, packed []byte) error {
-			return original.NewLedger(original.Options{Reader: r.node.Reader, Writer: r.node.Writer, Users: r.users, Log: r.log}).Put(t.Context(), kind, packed, 1)
+			return original.NewLedger(original.Options{Reader: r.host.Reader, Writer: r.host.Writer, Users: r.users, Log: r.log}).Put(t.Context(), kind, packed, 1)
 		},
 		"data directory": func(kind string, packed []byte) error {
 			source := filepath.Join(t.TempDir(), "source")
@@ -128,7 +128,7 @@ func TestAuthority(t *testing.T) {
 		{"vote", signed("cast"), nil},
 	} {
 		for way, put := range ways {
-			before := r.node.RecordCountOf(t, c.kind)
+			before := recordCount(t, r.host.Reader, c.kind)
 			packed := ledgertest.Fresh(t, c.payload)
 			err := put(c.kind, packed)
 			may := c.may == nil || slices.Contains(c.may, way)
@@ -138,7 +138,7 @@ func TestAuthority(t *testing.T) {
 			if err != nil && !strings.Contains(err.Error(), "role") && !strings.Contains(err.Error(), "by the node itself") {
 				t.Errorf("%s by %s: %v does not say why", c.kind, way, err)
 			}
-			if after := r.node.RecordCountOf(t, c.kind); err != nil && after != before {
+			if after := recordCount(t, r.host.Reader, c.kind); err != nil && after != before {
 				t.Errorf("%s %v by %s: refused, and stored", c.kind, c.payload, way)
 			}
 		}

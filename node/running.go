@@ -3,270 +3,151 @@ package node
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
-	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
-	"github.com/libp2p/go-libp2p/core/host"
-	"github.com/libp2p/go-libp2p/core/peer"
-	"github.com/libp2p/go-libp2p/core/protocol"
-	"github.com/prometheus/client_golang/prometheus"
-
-	"pyvnode/ledger"
-	"pyvnode/ledger/book/livebook"
-	"pyvnode/ledger/count/livecount"
-	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election/livetally"
-	"pyvnode/ledger/handover"
-	"pyvnode/ledger/store"
+	"pyvnode/node/access/admission"
 	"pyvnode/node/access/audience"
-	"pyvnode/node/access/journal"
 	"pyvnode/node/access/users"
-	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/casting"
-	"pyvnode/node/health"
-	"pyvnode/node/localapi"
+	"pyvnode/node/ballots/electionapp"
+	"pyvnode/node/books/bookapp"
+	"pyvnode/node/books/motions"
+	"pyvnode/node/chores"
+	"pyvnode/node/core"
+	"pyvnode/node/core/listen"
 	"pyvnode/node/mail"
-	"pyvnode/node/network/earlier"
-	"pyvnode/node/network/founding"
+	"pyvnode/node/metrics"
 	"pyvnode/node/network/unconfirmed"
-	"pyvnode/node/original"
 	"pyvnode/node/reach"
 	"pyvnode/node/records"
+	"pyvnode/node/recovery"
 	"pyvnode/node/settings"
-	"pyvnode/node/tlog/cosign"
-	"pyvnode/node/tlog/tiles"
+	"pyvnode/node/stores"
 	"pyvnode/node/web/console/feed"
 	"pyvnode/p2p"
 )
 
-// RememberedFile is the file in which a node keeps peer addresses between runs.
-const RememberedFile = "peers.json"
-
-// CosignedFile is the file in which a node records the checkpoints that it cosigned.
-const CosignedFile = "cosigned.json"
-
-// CheckedFile is the file in which a node caches verified card signatures.
-const CheckedFile = "checked-cards"
-
-// ProofsFile is the file in which a node caches which secret votes it has verified.
-const ProofsFile = "checked-proofs"
-
-// network is the part of [p2p.Network] that a running node uses.
-type network interface {
-	Submit(ctx context.Context, drafts ...*ledger.Draft) (store.Pending, error)
-	MaySign() error
-	ConfirmOnlyCopy() error
-	Overview() p2p.Overview
-	Peers() []p2p.PeerInfo
-	Links() []p2p.LinkInfo
-	Host() host.Host
-	Meet(peers []peer.AddrInfo)
-	EnrolSuccessor(context.Context, *handover.Chain)
-	Counts(party ledger.Origin, name protocol.ID) (counts, known bool)
-	Close() error
-}
-
-func join(ctx context.Context, o p2p.Options) (network, error) {
-	n, err := p2p.New(ctx, o)
-	if err != nil {
-		return nil, err // a nil *p2p.Network would make a non-nil interface
-	}
-	return n, nil
-}
-
-// Running is a running node: its ledger is open and locked, it is connected to its network, and it
-// serves the local API.
+// Running is a running node: the ledger core, its applications, and their front ends. Its fields do not
+// change after [Run] has returned. Parts that are disabled are nil.
 type Running struct {
-	o              RunOptions
-	node           *Node
-	net            network
-	api            *localapi.Server
-	where          localapi.Endpoint
-	metrics        *metricsServer
-	originals      *original.Server
-	pages          pages
-	address        *reach.Service
-	site           *addressSite  // served at the address
-	tail           *feed.LogTail // recent log lines; nil without a console
-	casting        *casting.Server
-	visitors       *audience.Gate // nil in a public network
-	stale          *staleAccess
-	cosigning      *cosign.Service
-	tiles          *tiles.Logs
-	users          *users.Accounts
-	journal        *journal.Journal
-	live           *livecount.Ledger
-	elections      *livetally.Elections
-	books          *livebook.Books
-	acting         sync.Mutex                           // serialises election actions
-	lostShares     atomic.Pointer[[]ballots.ShareLoss]  // as of the scheduler's last check
-	carryFailed    atomic.Pointer[error]                // as of the last attempt
-	carried        chan struct{}                        // closed when users need not wait for books to be carried
-	unconfirmed    atomic.Pointer[[]unconfirmed.Record] // as of the start
-	keptShares     atomic.Pointer[[]keptShare]
-	founding       *founding.Service
-	earlier        []*earlierNetwork // predecessors, newest first
-	handing        *earlier.Service  // serves their ledgers, and cuts
-	missingEarlier bool              // one of those ledgers is being fetched
-	fetchedEarlier atomic.Uint64     // entries of those ledgers received so far
-	parties        *parties
-	listened       []string      // the listen addresses given to the host
-	wanted         []string      // the configured listen addresses, before ports were pinned for a restart
-	again          chan struct{} // restart request; capacity 1
-	stopAsked      chan struct{} // closed when the operator asks the node to stop
-	mail           *mail.Service
-	audits         *health.Audits
-	backups        *backups
-	stores         storeMonitor
-	chores         *chores
-	practice       practiceSlot
-	started        time.Time
-	log            *slog.Logger
+	o       RunOptions
+	log     *slog.Logger
+	ports   *listen.Ports
+	metrics *metrics.Registry
+	users   *users.Accounts
 
-	serving sync.WaitGroup
-	failed  chan error // errors of listeners that failed
-	close   sync.Once
-	closed  error
+	core      *core.Node
+	host      *core.Host
+	elections *electionapp.App
+	books     *bookapp.App
 
-	stopVouching func()
-	runs         bool        // startup completed
-	opened       atomic.Bool // node is set
-	listens      atomic.Bool
+	// Front ends.
+	visitors *audience.Gate // nil in a public network
+	casting  *casting.Server
+	mail     *mail.Service
+	pages    pages
+	address  *reach.Service
+	site     *addressSite // served at the address
+	socket   socket
+	exporter *metrics.Server
+	practice practiceSlot
+
+	// Housekeeping.
+	chores      *chores.Runner
+	backups     *recovery.Scheduler
+	stores      stores.Monitor
+	unconfirmed *unconfirmed.Monitor
+
+	lifecycle
 }
 
-// note records a node event in the journal. Failure is only logged, so that a node can start and
-// stop on a full disk.
-func (r *Running) note(what string, ended error) {
-	if err := r.journal.Note(context.Background(), journal.Entry{Way: journal.Itself, Who: "node", What: what}, ended); err != nil {
-		r.log.Warn("not recorded in the journal", "what", what, "error", err)
-	}
+// lifecycle is the state of a node's start and end.
+type lifecycle struct {
+	started       atomic.Bool // startup has completed
+	serving       sync.WaitGroup
+	failed        chan error    // errors of listeners that failed
+	stopAsked     chan struct{} // closed when the operator asks the node to stop
+	stopElections context.CancelFunc
+	close         func() error
+	wanted        []string // the configured listen addresses, before ports were pinned for a restart
 }
 
 // Run starts a node and returns once all its listeners are up. The node runs until [Running.Close],
 // even if ctx is cancelled. A node that is not allowed to write still serves its ledger.
 //
-// Run may return a [*records.NoLedgerError], an error from [ReadIdentity], or [durable.ErrLocked].
+// Run may return a [*records.NoLedgerError], an error from [identity.Read], or [durable.ErrLocked].
 func Run(ctx context.Context, o RunOptions) (*Running, error) {
-	if o.join == nil {
-		o.join = join
+	g, err := records.OwnGenesis(o.Data)
+	if err != nil {
+		return nil, err
 	}
-	if o.Levels == nil {
-		o.Levels = settings.NewLevels(slog.LevelInfo)
+	if g.Private {
+		o.applyPrivateDefaults()
 	}
-	r := &Running{o: o, wanted: o.Network.Listen, started: time.Now(), failed: make(chan error, 5), again: make(chan struct{}, 1), audits: health.NewAudits(o.Data)}
-	r.backups, r.chores = &backups{r: r}, newChores()
-	r.carried = make(chan struct{})
-	r.stopAsked = make(chan struct{})
-	r.stale = newStaleAccess(o.Data)
-	if o.Web != nil {
-		r.tail = feed.NewLogTail()
-		r.o.Logger = r.tail.Logger(r.o.Logger)
-	}
-	r.log = settings.PartLogger(r.o.Logger, settings.PartNode)
+
+	r := newRunning(o)
 	if err := r.start(ctx); err != nil {
 		return nil, errors.Join(err, r.Close())
 	}
+	r.started.Store(true)
+	r.core.Note("node started", nil)
+	r.log.Info("node runs", "id", r.host.Own.PeerID(), "network", g.Name,
+		"entries", r.core.Recovery().Entries, "api", r.socket.where.Address)
 	return r, nil
 }
 
+// start starts the parts in order. Each may use those before it.
 func (r *Running) start(ctx context.Context) error {
-	data := r.o.Data
-	g, err := records.OwnGenesis(data)
-	if err != nil {
-		return err
-	}
-	key, err := ReadIdentity(data)
-	if err != nil {
-		return err
-	}
-	if r.journal, err = journal.Open(data, nil); err != nil {
-		return err
-	}
-	if g.Private {
-		r.o.applyPrivateDefaults()
-	}
-	if r.o.Legacy != nil || r.o.Web != nil {
-		if r.users, err = OpenAccounts(Options{Data: data, Logger: r.log}); err != nil {
+	for _, step := range []func(context.Context) error{
+		r.openAccounts,
+		r.openCore,
+		r.openApps,
+		r.serveCards,
+		r.openMail,
+		r.listenPages,
+		r.serveMetrics,
+		r.listenSocket,
+		r.serveOriginals,
+		r.serveAddress,
+	} {
+		if err := step(ctx); err != nil {
 			return err
 		}
 	}
-	var registry *prometheus.Registry
-	if r.o.Metrics != "" {
-		registry = newRegistry(r.o.Version)
-		r.o.committed = countCommits(registry)
-	}
-	r.watchOwnLog()
-	if r.node, err = openOwn(ctx, r.o.Options, g, key, r.o.Progress); err != nil {
-		return err
-	}
-	r.opened.Store(true)
-	setAsideDamagedCaches(data, false, r.log)
-	if err := durable.RemoveUnfinished(data, RememberedFile, CosignedFile, health.BacklogFile, settings.StartedFile); err != nil {
-		r.log.Warn("cannot remove the temporary files of a killed process", "error", err)
-	}
-	if r.node.Recovery.Unclean {
-		r.log.Warn("the last run did not shut down cleanly; the newest entries were checked and are sound", "checked", r.node.Recovery.Checked)
-	}
-	for _, what := range r.node.Recovery.Mended {
-		r.log.Warn("repaired after a crash", "what", what)
-	}
 
-	if r.parties, err = r.newParties(key); err != nil {
-		return err
-	}
-	own := r.node.own.PeerID()
-	o := r.networkOptions(key, own)
-	if registry != nil {
-		registry.MustRegister(&ledgerCollector{store: r.node.store, changed: time.Now()}, diskCollector{r.node.store}, backupAge{data})
-		o.Metrics = registry
-	}
-	err = r.listenWithFallback(settings.Listen, func() error { return checkFree(ctx, o.Listen, r.log) }, func() { o.Listen = anyPorts(o.Listen) })
-	if err != nil {
-		return err
-	}
-	if err := checkAlone(ctx, own, slices.Concat(r.o.Network.Peers, r.o.Network.Links)); err != nil {
-		return err
-	}
-	r.listened = o.Listen
-	if r.net, err = r.o.join(ctx, o); err != nil {
-		return wrapListenError(settings.Listen, fmt.Errorf("join the network: %w", err))
-	}
-	r.node.submitTo(r.submit)
-	r.vouch()
-	r.cosign(key)
-	if registry != nil {
-		registry.MustRegister(networkCollector{r.overview}, vouchingCollector{r.live, r.witnessAfter()})
-	}
-
-	if err := r.startFounding(); err != nil {
-		return err
-	}
-	r.openEarlier(ctx)
-	r.visitors = r.newVisitorGate(key)
-	r.serveCards(registry)
-	if r.mail, err = r.newMail(key); err != nil {
-		return err
-	}
-	if err := r.serveAll(ctx, registry); err != nil {
-		return err
-	}
-	r.parties.start()
-	r.beginChores()
-	if !r.o.syncOnly {
-		r.startMail()
-	}
-	if registry != nil {
-		registry.MustRegister(warningsCollector{r.Status}) // last, because Status reads the listeners' addresses
-	}
-	r.runs = true
-	r.listens.Store(true)
-	r.note("node started", nil)
-	r.log.Info("node runs", "id", own, "network", g.Name, "entries", r.node.Recovery.Entries, "api", r.where.Address)
+	// Nothing can fail from here on, so no book is left half carried. The books stop with the chores,
+	// after the pages that wait for them.
+	r.core.Attach(r.chores.Context(), r.books)
+	r.serveRequests()
+	r.core.Start()
+	r.startChores()
+	r.metrics.WatchStatus(r.Status)
 	return nil
+}
+
+// stop ends the node's automatic work, then lets requests finish, and closes the ledger last. It also
+// cleans up after a start that has failed.
+func (r *Running) stop() error {
+	if r.core == nil {
+		return r.closeAccounts()
+	}
+
+	r.core.Stop()
+	r.stopElections()
+	r.closeCards()
+	err := errors.Join(r.closeAddress(), r.pages.shutdown(), r.practice.EndPractice())
+	r.chores.Stop()
+	err = errors.Join(err, r.socket.close(), r.closeMetrics())
+	r.serving.Wait()
+	err = errors.Join(err, r.core.Close(), r.closeAccounts())
+
+	if r.started.Load() {
+		r.core.Note("node stopped", err)
+	}
+	return err
 }
 
 // Wait blocks until ctx is done or the operator asks the node to stop. It returns early with
@@ -275,9 +156,9 @@ func (r *Running) Wait(ctx context.Context) error {
 	select {
 	case err := <-r.failed:
 		return err
-	case <-r.founding.Decided():
+	case <-r.core.Founding().Decided():
 		return ErrDecided
-	case <-r.again:
+	case <-r.core.Restarts():
 		return ErrDecided
 	case <-r.stopAsked:
 		return nil
@@ -288,60 +169,154 @@ func (r *Running) Wait(ctx context.Context) error {
 
 // Close shuts the node down gracefully: it finishes requests in flight, leaves the network, and
 // closes and unlocks the ledger. It returns once all the node's goroutines have ended.
-func (r *Running) Close() error {
-	r.close.Do(func() {
-		var errs []error
-		if r.parties != nil {
-			r.parties.close()
-		}
-		if r.stopVouching != nil {
-			r.stopVouching()
-		}
-		if r.casting != nil {
-			r.casting.Close()
-		}
-		if r.cosigning != nil {
-			r.cosigning.Close()
-		}
-		if r.founding != nil {
-			r.founding.Close()
-		}
-		if r.handing != nil {
-			r.handing.Close()
-		}
-		if r.address != nil {
-			r.address.Close()
-			errs = append(errs, r.site.close())
-		}
-		for _, s := range r.pages.all() {
-			errs = append(errs, s.Shutdown())
-		}
-		errs = append(errs, consoleNode{r}.EndPractice())
-		r.chores.end()
-		r.audits.Stop()
-		if r.originals != nil {
-			errs = append(errs, r.originals.Close())
-		}
-		if r.api != nil {
-			errs = append(errs, r.api.Shutdown())
-		}
-		if r.metrics != nil {
-			errs = append(errs, r.metrics.shutdown())
-		}
-		r.serving.Wait()
-		if r.net != nil {
-			errs = append(errs, r.net.Close())
-		}
-		if r.users != nil {
-			errs = append(errs, r.users.Close())
-		}
-		if r.node != nil {
-			errs = append(errs, r.node.Close())
-		}
-		r.closed = errors.Join(errs...)
-		if r.runs {
-			r.note("node stopped", r.closed)
+func (r *Running) Close() error { return r.close() }
+
+// Core returns the ledger node.
+func (r *Running) Core() *core.Node { return r.core }
+
+func newRunning(o RunOptions) *Running {
+	r := &Running{o: o, chores: chores.New(context.Background())}
+	if o.Levels == nil {
+		r.o.Levels = settings.NewLevels(slog.LevelInfo)
+	}
+	if o.Web != nil {
+		r.pages.tail = feed.NewLogTail()
+		r.o.Logger = r.pages.tail.Logger(o.Logger)
+	}
+	if o.Metrics != "" {
+		r.metrics = metrics.New(o.Version)
+	}
+	r.o.Backup.Data = o.Data
+	r.log = r.logger(settings.PartNode)
+	r.ports = listen.NewPorts(o.FallbackPorts, o.portsBefore, r.log)
+
+	r.lifecycle = lifecycle{
+		failed:    make(chan error, 5), // room for every listener
+		stopAsked: make(chan struct{}),
+		close:     sync.OnceValue(r.stop),
+		wanted:    o.Network.Listen,
+	}
+	return r
+}
+
+func (r *Running) logger(part string) *slog.Logger { return settings.PartLogger(r.o.Logger, part) }
+
+func (r *Running) openAccounts(context.Context) (err error) {
+	if r.o.Legacy != nil || r.o.Web != nil {
+		r.users, err = OpenAccounts(Options{Data: r.o.Data, Logger: r.log})
+	}
+	return err
+}
+
+func (r *Running) closeAccounts() error {
+	if r.users == nil {
+		return nil
+	}
+	return r.users.Close()
+}
+
+func (r *Running) openCore(ctx context.Context) (err error) {
+	network := r.o.Network
+	network.Visits = p2p.Visits{}
+	if r.o.Cast {
+		network.Visits = casting.Visits
+	}
+
+	r.core, err = core.Open(ctx, core.Options{
+		Options:           r.o.Options,
+		Network:           network,
+		Rules:             admission.Rules,
+		WitnessAfter:      r.o.WitnessAfter,
+		HastyWitnessAfter: livetally.ItemWitnessAfter,
+		Patience:          r.o.Patience,
+		Ports:             r.ports,
+		Metrics:           r.metrics,
+		Join:              r.o.join,
+		Hooks: core.Hooks{
+			Progress:  r.o.Progress,
+			Locked:    func() { stores.SetAsideDamagedCaches(r.o.Data, false, r.log) },
+			Submitted: noteSubmitted,
+			Retiring:  func(ctx context.Context) { r.address.Release(ctx) },
+		},
+	})
+	return err
+}
+
+// openApps builds the applications, and the housekeeping that depends on them. Elections start at
+// once, so that the count is under way before the first voter connects.
+func (r *Running) openApps(context.Context) error {
+	r.host = r.core.Host()
+	r.elections = electionapp.New(r.host, r.o.ViewAfter)
+	r.books = bookapp.New(r.host, motions.Finder{Ballots: r.elections.Office(nil)})
+	r.core.SetBookRoles(r.books)
+
+	ctx, cancel := context.WithCancel(context.Background())
+	r.stopElections = cancel
+	r.core.Attach(ctx, r.elections)
+
+	r.unconfirmed = &unconfirmed.Monitor{Reader: r.host.Reader, Books: r.books.Unchecked(), Log: r.log}
+	r.backups = &recovery.Scheduler{
+		Options: r.o.Backup,
+		Every:   r.o.BackupEvery,
+		Reader:  r.host.Reader,
+		Ready:   r.books.Carried(),
+		Log:     r.log,
+	}
+	return nil
+}
+
+func (r *Running) serveCards(context.Context) error {
+	r.visitors = r.newVisitorGate()
+	o := electionapp.CardOptions{
+		Gate:  r.visitors,
+		Count: r.metrics.CountStatements(), // the series exist even if no cards are accepted
+		Log:   r.logger(settings.PartCast),
+	}
+	if r.o.Cast {
+		r.casting = r.elections.ServeCards(o)
+	}
+	return nil
+}
+
+func (r *Running) closeCards() {
+	if r.casting != nil {
+		r.casting.Close()
+	}
+}
+
+func (r *Running) serveOriginals(ctx context.Context) error {
+	if r.o.Legacy == nil {
+		return nil
+	}
+	return r.core.ServeOriginals(ctx, *r.o.Legacy, r.users, r.o.Replication)
+}
+
+// serveRequests lets commands and browsers in, now that every part exists.
+func (r *Running) serveRequests() {
+	r.socket.served = true
+	r.serve(func() error { return r.socket.server.Serve(r.socket.listener) })
+	for _, s := range r.pages.all() {
+		r.serve(s.Serve)
+	}
+}
+
+func (r *Running) serve(serve func() error) {
+	r.serving.Go(func() {
+		if err := serve(); err != nil {
+			r.log.Error("a listener failed", "error", err)
+			r.failed <- err
 		}
 	})
-	return r.closed
+}
+
+func (r *Running) startChores() {
+	r.chores.Go(r.unconfirmed.Find)
+	r.chores.Go(func(ctx context.Context) { recovery.FindLostNames(ctx, r.o.Data, r.host.Reader, r.log) })
+	r.backups.Start(r.chores)
+	if r.o.AuditEvery > 0 {
+		r.core.ScheduleAudits(r.chores, r.o.AuditEvery)
+	}
+	if !r.o.syncOnly {
+		r.chores.Go(r.mail.Run)
+	}
 }

@@ -34,12 +34,17 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/legacy"
+	"pyvnode/node/core"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/identity"
+	"pyvnode/node/core/listen"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
 	"pyvnode/node/settings"
+	"pyvnode/node/stores"
 	"pyvnode/node/web"
 	"pyvnode/p2p"
 )
@@ -153,7 +158,7 @@ func shortTemp(t testing.TB) string {
 func running(t testing.TB, o RunOptions) (*Running, *stubNetwork) {
 	t.Helper()
 	var stub *stubNetwork
-	o.join = func(_ context.Context, o p2p.Options) (_ network, err error) {
+	o.join = func(_ context.Context, o p2p.Options) (_ core.Network, err error) {
 		stub, err = newStub(o)
 		return stub, err
 	}
@@ -192,7 +197,7 @@ func TestRun(t *testing.T) {
 		Listen: []string{"/ip4/127.0.0.1/tcp/0"},
 		Peers:  []peer.AddrInfo{{ID: mustPeer(otherPeer)}},
 	}})
-	if stub.o.PeersFile != filepath.Join(dir, RememberedFile) || len(stub.o.Peers) != 1 || stub.o.Key == nil || stub.o.Store == nil {
+	if stub.o.PeersFile != filepath.Join(dir, datadir.RememberedFile) || len(stub.o.Peers) != 1 || stub.o.Key == nil || stub.o.Store == nil {
 		t.Errorf("the network is asked for %+v", stub.o)
 	}
 	if info, err := os.Stat(filepath.Join(dir, localapi.Socket)); err != nil || info.Mode().Perm() != 0o600 {
@@ -200,7 +205,7 @@ func TestRun(t *testing.T) {
 	}
 	c := dial(t, dir)
 	s, err := c.Status(t.Context())
-	if err != nil || s.Version != "v1" || s.ID != r.Status().ID || s.Network != r.node.Genesis().Network() || !filepath.IsAbs(s.API) || s.Process != os.Getpid() {
+	if err != nil || s.Version != "v1" || s.ID != r.Status().ID || s.Network != r.host.Genesis().Network() || !filepath.IsAbs(s.API) || s.Process != os.Getpid() {
 		t.Errorf("status: %+v, %v", s, err)
 	}
 	if peers, err := c.Peers(t.Context()); err != nil || len(peers) != 1 || peers[0].ID != mustPeer(otherPeer) {
@@ -242,11 +247,11 @@ func TestRunRefused(t *testing.T) {
 	}
 	dir := founded(t)
 	oops := errors.New("oops")
-	failing := func(context.Context, p2p.Options) (network, error) { return nil, oops }
+	failing := func(context.Context, p2p.Options) (core.Network, error) { return nil, oops }
 	if _, err := Run(t.Context(), RunOptions{Options: Options{Data: dir}, join: failing}); !errors.Is(err, oops) {
 		t.Errorf("a network that cannot be joined: %v", err)
 	}
-	if _, err := Run(t.Context(), RunOptions{Options: Options{Data: dir}, Metrics: "127.0.0.1:99999", join: func(_ context.Context, o p2p.Options) (network, error) {
+	if _, err := Run(t.Context(), RunOptions{Options: Options{Data: dir}, Metrics: "127.0.0.1:99999", join: func(_ context.Context, o p2p.Options) (core.Network, error) {
 		return newStub(o)
 	}}); err == nil || !strings.Contains(err.Error(), "metrics") {
 		t.Errorf("a bad address for metrics: %v", err)
@@ -270,10 +275,10 @@ func TestRunRefused(t *testing.T) {
 		}
 	}
 	openNode(t, dir) // none left it locked
-	if err := os.Remove(filepath.Join(dir, IdentityFile)); err != nil {
+	if err := os.Remove(filepath.Join(dir, identity.File)); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Run(t.Context(), RunOptions{Options: Options{Data: dir}}); !errors.Is(err, ErrNoIdentity) {
+	if _, err := Run(t.Context(), RunOptions{Options: Options{Data: dir}}); !errors.Is(err, identity.ErrMissing) {
 		t.Errorf("no key: %v", err)
 	}
 }
@@ -292,11 +297,11 @@ func TestGivingWay(t *testing.T) {
 	o := func(giveWay []string) RunOptions {
 		return RunOptions{Options: Options{Data: dir}, FallbackPorts: giveWay, Network: p2p.Options{Listen: []string{p2pAt}},
 			Legacy: &legacy.Options{Address: at, Dir: filepath.Join(dir, "legacy")}, Web: &web.Options{Listen: at},
-			join: func(_ context.Context, o p2p.Options) (network, error) { return newStub(o) }}
+			join: func(_ context.Context, o p2p.Options) (core.Network, error) { return newStub(o) }}
 	}
 	for i, asked := range all {
 		_, err := Run(t.Context(), o(slices.Delete(slices.Clone(all), i, i+1)))
-		var refused *ListenError
+		var refused *listen.Error
 		if !errors.As(err, &refused) || refused.Setting != asked {
 			t.Errorf("%s was asked for, and is taken: %v", asked, err)
 		}
@@ -371,7 +376,7 @@ func TestPutThroughRunning(t *testing.T) {
 	if _, err := w.WriteOne(t.Context(), records.Input{Kind: "ballot", Text: packed[7]}); err == nil {
 		t.Error("a closed writer writes")
 	}
-	if n := r.node.store.Count("ballot"); n != 1200 {
+	if n := r.host.Reader.Store().Count("ballot"); n != 1200 {
 		t.Errorf("%d ballots are held", n)
 	}
 }
@@ -385,11 +390,11 @@ func TestPatience(t *testing.T) {
 	stub.mu.Lock()
 	stub.relents = 3
 	stub.mu.Unlock()
-	if _, err := r.node.WriteOne(t.Context(), records.Input{Kind: "ballot", Text: packed[0]}); err != nil {
+	if _, err := r.host.Writer.WriteOne(t.Context(), records.Input{Kind: "ballot", Text: packed[0]}); err != nil {
 		t.Errorf("the node may write by now: %v", err)
 	}
 	stub.refuseWith(&p2p.NotReadyError{State: p2p.SigningStopped})
-	if _, err := r.node.WriteOne(t.Context(), records.Input{Kind: "ballot", Text: packed[1]}); !errors.As(err, new(*p2p.NotReadyError)) {
+	if _, err := r.host.Writer.WriteOne(t.Context(), records.Input{Kind: "ballot", Text: packed[1]}); !errors.As(err, new(*p2p.NotReadyError)) {
 		t.Errorf("the node never writes again, and says %v", err)
 	}
 }
@@ -434,7 +439,7 @@ func TestStopWhileStoring(t *testing.T) {
 	if err := errors.Join(w.Close(), r.Close()); err != nil {
 		t.Error(err)
 	}
-	if n := openNode(t, dir).store.Count("ballot"); n < uint64(stored) || stored < 100 {
+	if n := openNode(t, dir).Store().Count("ballot"); n < uint64(stored) || stored < 100 {
 		t.Errorf("%d were reported as stored, %d are", stored, n)
 	}
 }
@@ -446,7 +451,7 @@ func TestReadBesideRunning(t *testing.T) {
 	r, _ := running(t, RunOptions{Options: Options{Data: dir}})
 	packed := ledgertest.Records(t, 13, 900)
 	write := func(kind string, packed [][]byte) {
-		if sum, err := r.node.Write(t.Context(), inputs(kind, packed), false, func(records.Outcome) error { return nil }); err != nil || sum.Bad() > 0 {
+		if sum, err := r.host.Writer.Write(t.Context(), inputs(kind, packed), false, func(records.Outcome) error { return nil }); err != nil || sum.Bad() > 0 {
 			t.Fatal(sum, err)
 		}
 	}
@@ -456,8 +461,8 @@ func TestReadBesideRunning(t *testing.T) {
 		t.Fatal(err)
 	}
 	write("b", packed[600:])
-	if own, ok := n.Own(); !ok || own != *r.node.own || n.store.Frontier().Entries() != 600 || r.node.store.Frontier().Entries() != 900 {
-		t.Errorf("the snapshot has %v", n.store.Frontier())
+	if own, ok := n.Own(); !ok || own != r.host.Own || n.Store().Frontier().Entries() != 600 || r.host.Reader.Store().Frontier().Entries() != 900 {
+		t.Errorf("the snapshot has %v", n.Store().Frontier())
 	}
 	count := func(entries iter.Seq2[records.Listed, error]) (n int) {
 		for _, err := range entries {
@@ -476,7 +481,7 @@ func TestReadBesideRunning(t *testing.T) {
 	if got := count(n.List(t.Context(), records.Listing{Kind: "b"})); got != 0 {
 		t.Errorf("the snapshot lists %d that came later", got)
 	}
-	ref, err := records.ParseReference(r.node.own.String() + "/599")
+	ref, err := records.ParseReference(r.host.Own.String() + "/599")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -505,12 +510,12 @@ func TestListThroughRunning(t *testing.T) {
 		}
 	}
 	dir := filepath.Join(shortTemp(t), "node")
-	_, err := JoinNetwork(t.Context(), dir, g)
+	_, err := stores.Dir(dir).Join(t.Context(), g)
 	must(t, err)
 	o := Options{Data: dir}
 	here, err := OpenForImport(t.Context(), o)
 	must(t, err)
-	_, err = here.store.Ingest(t.Context(), n.Entries...)
+	_, err = here.Store().Ingest(t.Context(), n.Entries...)
 	must(t, err)
 	list := func(n *Node, l records.Listing) (hashes []ledger.Hash) {
 		for e, err := range n.List(t.Context(), l) {
@@ -576,7 +581,7 @@ func TestImportThroughRunning(t *testing.T) {
 	}
 	n := exported(700)
 	dir := filepath.Join(shortTemp(t), "node")
-	if _, err := JoinNetwork(t.Context(), dir, n.Genesis()); err != nil {
+	if _, err := stores.Dir(dir).Join(t.Context(), n.Genesis()); err != nil {
 		t.Fatal(err)
 	}
 	r, _ := running(t, RunOptions{Options: Options{Data: dir}})
@@ -590,7 +595,7 @@ func TestImportThroughRunning(t *testing.T) {
 		t.Errorf("the whole file: %+v, %v", all, err)
 	}
 	network := n.Genesis().Network()
-	if r.node.store.Frontier().Digest(network) != n.store.Frontier().Digest(network) {
+	if r.host.Reader.Store().Frontier().Digest(network) != n.Store().Frontier().Digest(network) {
 		t.Error("the two hold different ledgers")
 	}
 	file.Reset()
@@ -694,7 +699,7 @@ func TestMetrics(t *testing.T) {
 	if stub.o.Metrics == nil {
 		t.Error("the network has nobody to count for")
 	}
-	if sum, err := r.node.Write(t.Context(), inputs("ballot", ledgertest.Records(t, 15, 7)), false, func(records.Outcome) error { return nil }); err != nil || sum.Stored != 7 {
+	if sum, err := r.host.Writer.Write(t.Context(), inputs("ballot", ledgertest.Records(t, 15, 7)), false, func(records.Outcome) error { return nil }); err != nil || sum.Stored != 7 {
 		t.Fatal(sum, err)
 	}
 	must(t, health.KeepBackup(dir, &health.BackedUp{Time: time.Now()}))
@@ -781,8 +786,8 @@ func TestMetrics(t *testing.T) {
 func TestRunRemovesUnfinished(t *testing.T) {
 	t.Parallel()
 	dir := founded(t)
-	left := []string{RememberedFile + ".unfinished-1", localapi.File + ".unfinished-2", store.WatermarkFile + ".unfinished-3"}
-	kept := []string{RememberedFile + ".1", settings.BootstrapFile + ".unfinished-1"}
+	left := []string{datadir.RememberedFile + ".unfinished-1", localapi.File + ".unfinished-2", store.WatermarkFile + ".unfinished-3"}
+	kept := []string{datadir.RememberedFile + ".1", settings.BootstrapFile + ".unfinished-1"}
 	for _, name := range slices.Concat(left, kept) {
 		must(t, os.WriteFile(filepath.Join(dir, name), nil, 0o600))
 	}

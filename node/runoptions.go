@@ -2,21 +2,19 @@ package node
 
 import (
 	"context"
-	"crypto/ed25519"
 	"log/slog"
 	"net/netip"
-	"path/filepath"
 	"slices"
 	"time"
 
-	"github.com/libp2p/go-libp2p/core/peer"
-
 	"pyvnode/legacy"
-	"pyvnode/node/ballots/casting"
-	"pyvnode/node/health"
+	"pyvnode/node/core"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/listen"
 	"pyvnode/node/original"
 	"pyvnode/node/problem"
 	"pyvnode/node/reach"
+	"pyvnode/node/recovery"
 	"pyvnode/node/settings"
 	"pyvnode/node/web"
 	"pyvnode/p2p"
@@ -56,7 +54,7 @@ type RunOptions struct {
 	ViewAfter time.Duration
 	// Backup and BackupEvery configure scheduled backups, which need both a directory and an
 	// interval.
-	Backup      BackupOptions
+	Backup      recovery.BackupOptions
 	BackupEvery time.Duration
 	AuditEvery  time.Duration // interval of scheduled audits; 0 disables them
 	// Sendmail and MailCA configure email; see [mail.Options].
@@ -64,7 +62,7 @@ type RunOptions struct {
 	// FallbackPorts lists the listen settings left at their defaults. If the port is taken, a free
 	// one is used.
 	FallbackPorts []string
-	fallbacks     map[listener]string // the addresses used instead
+	portsBefore   *listen.Ports // set by a restart
 	// Progress is called while the proof of work for a new log is computed.
 	Progress func(done uint64, expected float64)
 
@@ -75,20 +73,20 @@ type RunOptions struct {
 	practice *Practice // set if this is a practice node
 	syncOnly bool      // see [RunOptions.SyncOnly]
 
-	join func(context.Context, p2p.Options) (network, error) // replaces p2p.New in tests
+	join func(context.Context, p2p.Options) (core.Network, error) // replaces p2p.New in tests
 }
 
 // RunOptionsOf returns the options for a configuration. It reads the list of peers.
 func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Levels) (RunOptions, error) {
 	o := RunOptions{
-		Options:      OptionsOf(c, logger),
+		Options:      datadir.OptionsOf(c, logger),
 		Levels:       levels,
 		Cast:         c.Bool(settings.Cast),
 		Metrics:      c.Text(settings.Metrics),
 		WitnessAfter: time.Duration(c.Int(settings.WitnessAfter)) * time.Second,
 		ViewAfter:    time.Duration(c.Int(settings.ViewAfter)) * time.Second,
 		Legacy:       original.OptionsOf(c),
-		Backup:       BackupOptionsOf(c),
+		Backup:       recovery.BackupOptionsOf(c),
 		BackupEvery:  time.Duration(c.Int(settings.BackupEvery)) * time.Hour,
 		AuditEvery:   time.Duration(c.Int(settings.AuditEvery)) * 24 * time.Hour,
 		Sendmail:     c.Text(settings.MailSendmail),
@@ -132,7 +130,11 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 		}
 	}
 	if o.CastPage != nil && !o.Cast {
-		return o, &settings.Error{Where: settings.WebCastListen, Detail: "this node takes no votes by card", Hint: "set " + settings.Cast + " to true, or leave the page out"}
+		return o, &settings.Error{
+			Where:  settings.WebCastListen,
+			Detail: "this node takes no votes by card",
+			Hint:   "set " + settings.Cast + " to true, or leave the page out",
+		}
 	}
 	if o.Network.Links, err = settings.ParsePeers(c.List(settings.Links)); err != nil {
 		return o, &settings.Error{Where: settings.Links, Detail: err.Error()}
@@ -149,6 +151,33 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 	return o, err
 }
 
+// exposeConsole sets the options for serving the console at the public address. That address must be
+// the operator's own, so that no choice in the console can move logins to plain HTTP or to a relay.
+func (o *RunOptions) exposeConsole() error {
+	u := o.Address.Address.URL
+	if o.Web == nil || !o.Address.Fixed || u == nil || u.Scheme != "https" || o.Web.URL != nil || o.Web.Base != "" {
+		return &settings.Error{Where: settings.PublicConsole, Detail: "the console cannot be served at the public address",
+			Hint: "set " + settings.PublicAddress + " to a name with HTTPS, and leave " + settings.WebURL + " and " + settings.WebBase + " unset"}
+	}
+	o.PublicConsole, o.Web.URL, o.Web.Base = true, u, "/console"
+	return nil
+}
+
+// applyPrivateDefaults turns off those parts of the original protocol that no setting asks for.
+func (o *RunOptions) applyPrivateDefaults() {
+	unset := func(name string) bool {
+		return slices.ContainsFunc(o.Settings, func(v settings.Value) bool { return v.Name == name && v.Source == settings.FromDefault })
+	}
+	if o.Legacy == nil || unset(settings.LegacyListen) {
+		o.Legacy = nil
+		return
+	}
+	server := *o.Legacy
+	server.ReplicationOff = server.ReplicationOff || unset(settings.LegacyReplication)
+	server.UiniOff = server.UiniOff || unset(settings.LegacyUini)
+	o.Legacy = &server
+}
+
 // SyncOnly returns the options for a short run that only catches up with the network. Such a node
 // serves nobody but peers and commands, and starts no email, backup or audit.
 func (o RunOptions) SyncOnly() RunOptions {
@@ -163,30 +192,4 @@ func (o RunOptions) SyncOnly() RunOptions {
 		Patience:      o.Patience,
 		syncOnly:      true,
 	}
-}
-
-// networkOptions returns the options for the peer-to-peer layer.
-func (r *Running) networkOptions(key ed25519.PrivateKey, own peer.ID) p2p.Options {
-	o := r.o.Network
-	o.Store, o.Key, o.Logger = r.node.store, key, settings.PartLogger(r.o.Logger, settings.PartP2P)
-	o.Alone, o.PeersFile = r.o.Alone, filepath.Join(r.o.Data, RememberedFile)
-	o.BacklogFile = filepath.Join(r.o.Data, health.BacklogFile)
-	o.Vacant, o.OtherNetwork, o.Earlier = r.vacant, r.parties.otherNetwork, r.parties.earlierNetworks()
-	o.Chain, o.Readers, o.Suspended = r.parties.chain, r.readingPeers, r.isSuspended
-	r.followReplacedKeys(&o)
-	forget := func() {
-		if err := forgetRestored(r.o.Data); err != nil {
-			r.log.Warn("the node will ask others again when it starts next", "error", err)
-		}
-	}
-	o.Restored, o.Confirmed = restored(r.o.Data) && !o.Alone, forget
-	if o.Alone {
-		forget()
-	}
-	if o.Visits = (p2p.Visits{}); r.o.Cast {
-		o.Visits = casting.Visits
-	}
-	notOwn := func(p peer.AddrInfo) bool { return p.ID == own } // all nodes may share one list of peers
-	o.Peers, o.Links = slices.DeleteFunc(slices.Clone(o.Peers), notOwn), slices.DeleteFunc(slices.Clone(o.Links), notOwn)
-	return o
 }

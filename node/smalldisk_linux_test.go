@@ -13,7 +13,10 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/needtest"
 	"pyvnode/ledger/store"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/problem/explain"
+	"pyvnode/node/records"
+	"pyvnode/node/recovery"
 	"pyvnode/node/settings"
 )
 
@@ -49,8 +52,8 @@ func smallDisk(t *testing.T, disk string) {
 	dir := filepath.Join(disk, "node")
 	c, err := settings.Load(settings.Sources{Flags: map[string]string{settings.Data: dir}})
 	must(t, err)
-	o := OptionsOf(c, nil)
-	if set, err := settings.Load(settings.Sources{Flags: map[string]string{settings.Data: dir, settings.MinFree: "200"}}); err != nil || OptionsOf(set, nil).MinFree != 200<<20 {
+	o := datadir.OptionsOf(c, nil)
+	if set, err := settings.Load(settings.Sources{Flags: map[string]string{settings.Data: dir, settings.MinFree: "200"}}); err != nil || datadir.OptionsOf(set, nil).MinFree != 200<<20 {
 		t.Errorf("the reserve that was asked for does not hold: %v", err)
 	}
 	_, _, err = FoundNetwork(t.Context(), dir, ledger.GenesisDoc{Strength: 1})
@@ -60,7 +63,7 @@ func smallDisk(t *testing.T, disk string) {
 	n := 0
 	put := func() error {
 		n++
-		wait, err := r.node.Submit(t.Context(), ledgertest.Draft(t, r.node.Genesis(), "vote", n))
+		wait, err := r.host.Writer.Submit(t.Context(), ledgertest.Draft(t, r.host.Genesis(), "vote", n))
 		if err != nil {
 			return err
 		}
@@ -90,7 +93,7 @@ func smallDisk(t *testing.T, disk string) {
 		if p := explain.Error(err); p.Reason != "disk-full" || len(acks) == before {
 			t.Fatalf("round %d, after %d records: %v", round, len(acks)-before, err)
 		}
-		held(r.node.store)
+		held(r.host.Reader.Store())
 		if s := r.Status(); s.Stopped != "" || !s.Space.Short() || s.Warnings[0].Reason != "disk-full" {
 			t.Fatalf("round %d: %q, %+v, %+v", round, s.Stopped, s.Space, s.Warnings)
 		}
@@ -99,7 +102,7 @@ func smallDisk(t *testing.T, disk string) {
 			t.Fatalf("round %d, when there is room again: %v", round, err)
 		}
 	}
-	fullBackup(t, r.node, dir)
+	fullBackup(t, r.host.Reader, dir)
 	must(t, r.Close())
 
 	// The disk is read-only for a while, as after an error: all is read, and nothing is written.
@@ -109,39 +112,39 @@ func smallDisk(t *testing.T, disk string) {
 	}
 	reader, err := OpenForReading(t.Context(), Options{Data: dir})
 	must(t, err)
-	held(reader.store)
+	held(reader.Store())
 	must(t, reader.Close())
 	must(t, syscall.Mount("", disk, "", syscall.MS_REMOUNT, size))
-	held(openNode(t, dir).store)
+	held(openNode(t, dir).Store())
 }
 
 // fullBackup backs up to a disk that is full, and has room again.
-func fullBackup(t *testing.T, n *Node, data string) {
+func fullBackup(t *testing.T, n *records.Reader, data string) {
 	t.Helper()
 	disk := filepath.Join(data, "backups")
 	must(t, os.Mkdir(disk, 0o700))
 	must(t, syscall.Mount("none", disk, "tmpfs", 0, "size=1m"))
-	o := BackupOptions{Dir: filepath.Join(disk, "b"), Data: data, LegacyDir: filepath.Join(data, "legacy"), MinFree: 1 << 40}
-	first, err := Backup(t.Context(), n, o)
+	o := recovery.BackupOptions{Dir: filepath.Join(disk, "b"), Data: data, LegacyDir: filepath.Join(data, "legacy"), MinFree: 1 << 40}
+	first, err := recovery.Backup(t.Context(), n, o)
 	must(t, err)
-	_, err = n.store.Append(t.Context(), ledgertest.Draft(t, n.Genesis(), "vote", 1<<20))
+	_, err = n.Store().Append(t.Context(), ledgertest.Draft(t, n.Genesis(), "vote", 1<<20))
 	must(t, err)
 	other := filepath.Join(disk, "other")
 	if err := os.WriteFile(other, make([]byte, 2<<20), 0o600); !errors.Is(err, syscall.ENOSPC) {
 		t.Fatal(err)
 	}
-	if _, err := Backup(t.Context(), n, o); explain.Error(err).Reason != "disk-full" {
+	if _, err := recovery.Backup(t.Context(), n, o); explain.Error(err).Reason != "disk-full" {
 		t.Errorf("to a full disk: %v", err)
 	}
-	restored, err := Restore(t.Context(), o.Dir, RestoreOptions{Options: Options{Data: filepath.Join(data, "new")}})
+	restored, err := recovery.Restore(t.Context(), o.Dir, recovery.RestoreOptions{Options: Options{Data: filepath.Join(data, "new")}})
 	if err != nil || restored.Number != first.Number {
 		t.Errorf("the last good one: %+v, %v", restored, err)
 	}
 	must(t, os.Remove(other))
-	_, err = Backup(t.Context(), n, o)
+	_, err = recovery.Backup(t.Context(), n, o)
 	must(t, err)
 	must(t, syscall.Unmount(disk, 0))
-	if _, err := Backup(t.Context(), n, o); explain.Error(err).Reason != "disk-full" {
+	if _, err := recovery.Backup(t.Context(), n, o); explain.Error(err).Reason != "disk-full" {
 		t.Errorf("to the ledger's own disk, where it would take its room: %v", err)
 	}
 }

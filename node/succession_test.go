@@ -14,6 +14,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node/network/founding"
 	"pyvnode/node/settings"
+	"pyvnode/node/stores"
 	"pyvnode/node/web"
 	"pyvnode/p2p"
 )
@@ -28,7 +29,7 @@ func runParty(t *testing.T, dir string) *party {
 	t.Helper()
 	p := &party{options: func() (RunOptions, error) {
 		o := RunOptions{Options: Options{Data: dir, Logger: quietLog}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}, Public: &web.Options{Listen: "127.0.0.1:0"}, WitnessAfter: time.Second}
-		err := Settle(t.Context(), dir, quietLog)
+		err := stores.Dir(dir).Settle(t.Context(), quietLog)
 		o.Network.Peers, _ = settings.ReadPeers(filepath.Join(dir, settings.BootstrapFile)) // there are none before
 		return o, err
 	}}
@@ -63,33 +64,33 @@ func TestSucceed(t *testing.T) {
 	old, _, err := FoundNetwork(t.Context(), board, ledger.GenesisDoc{Name: "Relief 2026", Strength: 1, PrivateKinds: []string{"patient"}, Parties: ledger.Parties{{}: "Board"}})
 	must(t, err)
 	putNote(t, board)
-	_, err = FoundMadeUp(t.Context(), next)
+	_, err = stores.Dir(next).FoundProvisional(t.Context())
 	must(t, err)
 	a, b := runParty(t, board), runParty(t, next)
-	held := a.node.Holding()
+	held := a.host.Reader.Holding()
 
-	must(t, a.founding.Begin("Relief 2027", "Board", []string{"Nadia"}, false))
-	guest := a.founding.State().Plan.Guests[0]
-	i, err := founding.Parse(a.founding.Invitation(guest.ID()).String())
+	must(t, a.core.Founding().Begin("Relief 2027", "Board", []string{"Nadia"}, false))
+	guest := a.core.Founding().State().Plan.Guests[0]
+	i, err := founding.Parse(a.core.Founding().Invitation(guest.ID()).String())
 	must(t, err)
-	must(t, b.founding.Answer(t.Context(), i, "Nadia"))
-	must(t, b.founding.Compared(true))
-	must(t, a.founding.Confirm(guest.ID(), b.founding.State().Joining.Phrase))
-	must(t, a.found(t.Context(), false))
+	must(t, b.core.Founding().Answer(t.Context(), i, "Nadia"))
+	must(t, b.core.Founding().Compared(true))
+	must(t, a.core.Founding().Confirm(guest.ID(), b.core.Founding().State().Joining.Phrase))
+	must(t, a.consoleNode().Found(t.Context(), false))
 	a.again(t)
-	for len(b.earlier) == 0 { // in the new network, and then with its chain and the earlier ledger
+	for len(b.core.Earlier()) == 0 { // in the new network, and then with its chain and the earlier ledger
 		b.again(t)
 	}
 	for _, one := range []*party{a, b} {
-		g := one.node.Genesis()
+		g := one.host.Genesis()
 		if g.Name != "Relief 2027" || g.Predecessor == nil || *g.Predecessor != (ledger.Predecessor{Network: old.Network(), Digest: held.Digest}) {
 			t.Errorf("it is in %q, which succeeds %v", g.Name, g.Predecessor)
 		}
 		if g.Strength != 1 || !g.IsPrivate("patient") {
 			t.Errorf("the successor has strength %d and private kinds %q", g.Strength, g.PrivateKinds)
 		}
-		if len(one.earlier) != 1 || one.earlier[0].Holding().Digest != held.Digest {
-			t.Fatalf("it has the ledgers of %d earlier networks", len(one.earlier))
+		if len(one.core.Earlier()) != 1 || one.core.Earlier()[0].Holding().Digest != held.Digest {
+			t.Fatalf("it has the ledgers of %d earlier networks", len(one.core.Earlier()))
 		}
 		for path, want := range map[string]string{"/en": "Relief 2026", "/earlier/" + old.Network().Short() + "/en": "Relief 2027", "/earlier/" + old.Network().Short() + "/en/check": old.Network().String()} {
 			if text := page(t, one.Status().Public+path); !strings.Contains(text, want) {
@@ -97,7 +98,7 @@ func TestSucceed(t *testing.T) {
 			}
 		}
 	}
-	if err := b.founding.Answer(t.Context(), &founding.Invitation{Node: a.Status().ID, Network: "Another"}, "Nadia"); !errors.Is(err, founding.ErrInUse) {
+	if err := b.core.Founding().Answer(t.Context(), &founding.Invitation{Node: a.Status().ID, Network: "Another"}, "Nadia"); !errors.Is(err, founding.ErrInUse) {
 		t.Errorf("it would leave for a network that goes on with nothing: %v", err)
 	}
 }

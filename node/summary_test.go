@@ -58,7 +58,7 @@ func TestPartiesCertifyMeeting(t *testing.T) {
 		t.Errorf("%v signed %+v", signed, checked.Items[0])
 	}
 	var export bytes.Buffer
-	_, err = r.nodes[2].node.Reader.ExportEntries(t.Context(), &export, nil)
+	_, err = r.nodes[2].host.Reader.ExportEntries(t.Context(), &export, nil)
 	must(t, err)
 	ledgertest.Verifier(t, r.genesis(), []ledgertest.Case{
 		{Name: "summary", Export: export.Bytes(), Summary: s.Bytes},

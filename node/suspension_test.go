@@ -12,7 +12,10 @@ import (
 	"pyvnode/node/access/audience"
 	"pyvnode/node/access/readers"
 	"pyvnode/node/ballots"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/health"
+	"pyvnode/node/recovery"
+	"pyvnode/node/stores"
 	"pyvnode/node/tlog/tiles"
 )
 
@@ -27,7 +30,7 @@ func newReadersRig(t *testing.T, parties int) *readersRig {
 	r.convene(ballots.BallotDraft{Meeting: new(ballots.DraftMeeting)}, 1, nil)
 	n := r.nodes[0]
 	must(t, chooseAudience(t, n, "General meeting", audience.Everyone))
-	link, err := n.audiences(n.node.Writer).Link(t.Context(), false)
+	link, err := n.audiences(n.host.Writer).Link(t.Context(), false)
 	must(t, err)
 	r.link, err = election.ParseCode(link.Code)
 	must(t, err)
@@ -62,14 +65,14 @@ func (r *readersRig) wantAdmitted(node int, want string) {
 func (r *readersRig) backUp() (restore func()) {
 	key, err := age.GenerateX25519Identity()
 	must(r, err)
-	o := BackupOptions{Dir: r.TempDir(), Data: r.options[0].Data}
+	o := recovery.BackupOptions{Dir: r.TempDir(), Data: r.options[0].Data}
 	o.Recipients = []age.Recipient{key.Recipient()}
-	_, err = Backup(r.Context(), r.nodes[0].node, o)
+	_, err = recovery.Backup(r.Context(), r.nodes[0].host.Reader, o)
 	must(r, err)
 	return func() {
 		r.stop(0)
 		r.options[0].Data += "-new"
-		_, err := Restore(r.Context(), o.Dir, RestoreOptions{
+		_, err := recovery.Restore(r.Context(), o.Dir, recovery.RestoreOptions{
 			Options: Options{Data: r.options[0].Data},
 			Unlock:  func(bool) ([]age.Identity, error) { return []age.Identity{key}, nil },
 		})
@@ -79,7 +82,7 @@ func (r *readersRig) backUp() (restore func()) {
 }
 
 func (r *readersRig) access() *readers.State {
-	s, err := r.nodes[0].node.readers.State(r.Context())
+	s, err := r.nodes[0].core.Access().Records.State(r.Context())
 	must(r, err)
 	return s
 }
@@ -88,9 +91,9 @@ func (r *readersRig) access() *readers.State {
 func (r *readersRig) addObserver() {
 	o := r.options[0]
 	o.Data += "-obs"
-	key, err := JoinNetwork(r.Context(), o.Data, r.genesis())
+	key, err := stores.Dir(o.Data).Join(r.Context(), r.genesis())
 	must(r, err)
-	must(r, r.access().Admit(r.Context(), r.nodes[0].node, key, "Auditors"))
+	must(r, r.access().Admit(r.Context(), r.nodes[0].host.Writer, key, "Auditors"))
 	r.options, r.nodes = append(r.options, o), append(r.nodes, nil)
 	r.start(1)
 	r.awaitAdmitted(1, "stranger link card")
@@ -112,7 +115,7 @@ func TestSuspensionEndsWhenPartnerReturnsRecords(t *testing.T) {
 
 	restore()
 	r.wantAdmitted(0, "")
-	log := tiles.Name(r.genesis().Network(), *r.nodes[0].node.own)
+	log := tiles.Name(r.genesis().Network(), r.nodes[0].host.Own)
 	response, err := http.Get(fmt.Sprintf("%s/tlog/%v/checkpoint", r.nodes[0].pages.public.URL(), log))
 	must(t, err)
 	must(t, response.Body.Close())
@@ -132,7 +135,7 @@ func TestSuspensionOfSolePartyNeedsReview(t *testing.T) {
 	r.awaitAdmitted(1, "stranger card")
 
 	restore() // the observer returns records, but may have been removed since
-	r.until("the office can write", func() bool { return !restored(r.options[0].Data) })
+	r.until("the office can write", func() bool { return !datadir.Restored(r.options[0].Data) })
 	r.wantAdmitted(0, "card")
 	r.awaitAdmitted(1, "")
 	_, err := health.DismissRestoreReport(r.options[0].Data)
@@ -144,8 +147,8 @@ func TestSuspensionOfRemovedObserver(t *testing.T) {
 	t.Parallel()
 	r := newReadersRig(t, 1)
 	r.addObserver()
-	observer := *r.nodes[1].node.own
-	must(t, r.access().Remove(t.Context(), r.nodes[0].node, observer))
+	observer := r.nodes[1].host.Own
+	must(t, r.access().Remove(t.Context(), r.nodes[0].host.Writer, observer))
 	r.awaitAdmitted(1, "")
 
 	r.stop(0)
@@ -153,6 +156,6 @@ func TestSuspensionOfRemovedObserver(t *testing.T) {
 	r.start(1)
 	r.wantAdmitted(1, "")
 	r.start(0)
-	must(t, r.access().Admit(t.Context(), r.nodes[0].node, observer, "Auditors"))
+	must(t, r.access().Admit(t.Context(), r.nodes[0].host.Writer, observer, "Auditors"))
 	r.awaitAdmitted(1, "stranger link card")
 }

@@ -13,14 +13,19 @@ import (
 	"testing"
 	"time"
 
+	"github.com/libp2p/go-libp2p/core/peer"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/health"
 	"pyvnode/node/mail"
 	"pyvnode/node/network/change"
 	"pyvnode/node/problem"
 	"pyvnode/node/settings"
+	"pyvnode/node/stores"
 )
 
 // shortTempDir returns a directory whose path is short enough for a socket.
@@ -46,19 +51,19 @@ func TestSwitchResumes(t *testing.T) {
 	old, _, err := FoundNetwork(ctx, dir, ledger.GenesisDoc{Name: "Relief", Strength: 1, Parties: ledger.Parties{{}: "Board"}})
 	must(t, err)
 	putNote(t, dir)
-	next, _, err := CreateNextIdentity(dir)
+	next, _, err := identity.CreateNext(dir)
 	must(t, err)
-	deriver, err := DeriverOf(dir)
+	deriver, err := identity.Deriver(dir)
 	must(t, err)
 	p := runParty(t, dir)
 	must(t, p.Mail().Configure(mail.Setup{Mailbox: mail.Mailbox{From: "board@example.org", Host: "127.0.0.1", Port: 1}}))
-	_, err = p.Parties().Propose(ctx, change.Plan{Replace: []string{"Board"}})
+	_, err = p.core.Parties().Propose(ctx, change.Plan{Replace: []string{"Board"}})
 	must(t, err)
 	if err := p.Wait(ctx); !errors.Is(err, ErrDecided) {
 		t.Fatal(err)
 	}
 	must(t, p.Close())
-	chain, err := readStoredChain(dir)
+	chain, err := datadir.ReadStoredChain(dir)
 	must(t, err)
 
 	_, _, err = FoundNetwork(ctx, dir, ledger.GenesisDoc{Predecessor: chain.Last().Predecessor})
@@ -66,7 +71,7 @@ func TestSwitchResumes(t *testing.T) {
 		t.Errorf("founding another successor: %v", err)
 	}
 
-	earlier, cut := EarlierData(dir, old.Network()), change.CutDir(dir, chain.Last().Predecessor.Digest)
+	earlier, cut := store.EarlierData(dir, old.Network()), change.CutDir(dir, chain.Last().Predecessor.Digest)
 	move := func(from, to, name string) func() error {
 		return func() error { return os.Rename(filepath.Join(from, name), filepath.Join(to, name)) }
 	}
@@ -74,9 +79,16 @@ func TestSwitchResumes(t *testing.T) {
 		func() error { return os.MkdirAll(earlier, 0o700) },
 		move(dir, earlier, store.WatermarkFile),
 		move(dir, earlier, store.LedgerDir),
-		func() error { return moveToEarlier(dir, old, ScopeNetwork) },
-		func() error { return keepDeriver(dir) },
-		func() error { return installNextKey(dir, chain) },
+		func() (err error) {
+			for _, s := range stores.Dir(dir).Stores {
+				if !s.Inherited && exists(filepath.Join(dir, s.Name)) {
+					err = errors.Join(err, move(dir, earlier, s.Name)())
+				}
+			}
+			return err
+		},
+		func() error { return identity.KeepDeriver(dir) },
+		func() error { return stores.Dir(dir).InstallNextKey(chain) },
 		func() error { return store.CreateDir(ctx, dir, chain.Last()) },
 		func() error {
 			return os.Rename(filepath.Join(earlier, store.LedgerDir), filepath.Join(earlier, "ledger.own"))
@@ -90,13 +102,13 @@ func TestSwitchResumes(t *testing.T) {
 			killed := filepath.Join(shortTempDir(t), "d")
 			copyData(t, dir, killed)
 			p := runParty(t, killed)
-			if p.node.Genesis().Network() != chain.Last().Network() || *p.node.own != ledger.OriginOf(next) || len(p.earlier) != 1 {
-				t.Fatalf("it runs as %v in %v, with %d earlier ledgers", p.node.own, p.node.Genesis().Network(), len(p.earlier))
+			if p.host.Genesis().Network() != chain.Last().Network() || p.host.Own != ledger.OriginOf(next) || len(p.core.Earlier()) != 1 {
+				t.Fatalf("it runs as %v in %v, with %d earlier ledgers", p.host.Own, p.host.Genesis().Network(), len(p.core.Earlier()))
 			}
-			if exists(filepath.Join(killed, NextIdentityFile)) || exists(filepath.Join(killed, change.Dir)) {
+			if exists(filepath.Join(killed, identity.NextFile)) || exists(filepath.Join(killed, change.Dir)) {
 				t.Error("files of the handover are left")
 			}
-			if now, err := DeriverOf(killed); err != nil || !bytes.Equal(now.Key(), deriver.Key()) {
+			if now, err := identity.Deriver(killed); err != nil || !bytes.Equal(now.Key(), deriver.Key()) {
 				t.Errorf("the deriver has changed: %v", err)
 			}
 			if p.Mail().Status().Mailbox == nil {
@@ -131,7 +143,7 @@ func TestRestoredNodeFollowsTwoHandovers(t *testing.T) {
 	dir := func(name string) string { return filepath.Join(home, name) }
 	doc := ledger.GenesisDoc{Name: "Relief", Parties: ledger.Parties{{}: "a"}}
 	for _, name := range []string{"b", "c"} {
-		key, _, err := CreateIdentity(dir(name), rand.Reader)
+		key, _, err := identity.Create(dir(name), rand.Reader)
 		must(t, err)
 		doc.Members, doc.Parties[ledger.OriginOf(key)] = append(doc.Members, ledger.OriginOf(key)), name
 	}
@@ -139,29 +151,29 @@ func TestRestoredNodeFollowsTwoHandovers(t *testing.T) {
 	must(t, err)
 	a := runParty(t, dir("a"))
 	join := func(name string) *party {
-		_, err := JoinNetwork(ctx, dir(name), first, a.Status().Listen...)
+		_, err := stores.Dir(dir(name)).Join(ctx, first, a.Status().Listen...)
 		must(t, err)
 		return runParty(t, dir(name))
 	}
 	b, c := join("b"), join("c")
-	invitation, err := a.Parties().Invite(ctx, "c")
+	invitation, err := a.core.Parties().Invite(ctx, "c")
 	must(t, err)
-	answered, err := c.Parties().Answer(ctx, invitation)
+	answered, err := c.core.Parties().Answer(ctx, invitation)
 	must(t, err)
 	must(t, c.Close())
 	must(t, os.WriteFile(filepath.Join(dir("c"), health.OldWaitingFile), nil, 0o600))
 	must(t, settings.AddPeers(dir("c"), b.Status().Listen...))
-	_, _, err = CreateNextIdentity(dir("a"))
+	_, _, err = identity.CreateNext(dir("a"))
 	must(t, err)
 
 	for _, plan := range []change.Plan{{Replace: []string{"a", "c"}}, {Name: "Relief 2"}} {
 		var proposal *change.Proposal
 		eventually(t, "a proposes", func() bool {
-			proposal, err = a.Parties().Propose(ctx, plan)
+			proposal, err = a.core.Parties().Propose(ctx, plan)
 			return err == nil
 		})
 		eventually(t, "b approves", func() bool {
-			_, err := b.Parties().Approve(ctx, change.Approval{Proposal: proposal.ID.String()})
+			_, err := b.core.Parties().Approve(ctx, change.Approval{Proposal: proposal.ID.String()})
 			return err == nil
 		})
 		a.again(t)
@@ -169,18 +181,23 @@ func TestRestoredNodeFollowsTwoHandovers(t *testing.T) {
 	}
 
 	c = runParty(t, dir("c"))
-	for len(c.earlier) < 2 {
+	for len(c.core.Earlier()) < 2 {
 		c.again(t)
 	}
-	status, err := c.Parties().Status(ctx)
+	status, err := c.core.Parties().Status(ctx)
 	must(t, err)
-	if *c.node.own != answered.Key || c.node.Genesis().Name != "Relief 2" || status.First != first.Network() || status.State != change.Active {
-		t.Errorf("it runs as %v in %q, with the status %+v", c.node.own, c.node.Genesis().Name, status)
+	if c.host.Own != answered.Key || c.host.Genesis().Name != "Relief 2" || status.First != first.Network() || status.State != change.Active {
+		t.Errorf("it runs as %v in %q, with the status %+v", c.host.Own, c.host.Genesis().Name, status)
 	}
 	peers, err := settings.ReadPeers(filepath.Join(dir("c"), settings.BootstrapFile))
 	must(t, err)
-	if !slices.Contains(addrsOf(peers...), a.Status().Listen[0]) {
+	want, err := peer.AddrInfoFromString(a.Status().Listen[0])
+	must(t, err)
+	isWanted := func(p peer.AddrInfo) bool {
+		return p.ID == want.ID && slices.ContainsFunc(p.Addrs, want.Addrs[0].Equal)
+	}
+	if !slices.ContainsFunc(peers, isWanted) {
 		t.Errorf("its peers are %v, without the new key of a", peers)
 	}
-	eventually(t, "c may write", func() bool { return c.mayWrite() == nil })
+	eventually(t, "c may write", func() bool { return c.host.MayWrite() == nil })
 }

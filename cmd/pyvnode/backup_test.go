@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node"
 	"pyvnode/node/records"
+	"pyvnode/node/recovery"
 	"pyvnode/node/settings"
 )
 
@@ -36,7 +37,7 @@ func TestBackupKilled(t *testing.T) {
 	restores := func(want ledger.Hash) {
 		t.Helper()
 		o := node.Options{Data: filepath.Join(t.TempDir(), "new")}
-		_, err := node.Restore(t.Context(), to, node.RestoreOptions{Options: o})
+		_, err := recovery.Restore(t.Context(), to, recovery.RestoreOptions{Options: o})
 		must(t, err)
 		n, err := node.OpenForReading(t.Context(), o)
 		must(t, err)

@@ -19,8 +19,8 @@ import (
 	"testing"
 
 	"pyvnode/ledger"
-	"pyvnode/node"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/stores"
 	"pyvnode/p2p"
 )
 
@@ -83,7 +83,7 @@ func TestChangeOfPartiesIsInvisible(t *testing.T) {
 	}
 
 	elm := ps.add("elm")
-	_, err := node.FoundMadeUp(t.Context(), elm.dir)
+	_, err := stores.Dir(elm.dir).FoundProvisional(t.Context())
 	must(t, err)
 	c.start(elm)
 	c.save("INVITATION", c.ask(office, "network invite Elm --format text"))

@@ -23,7 +23,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/raw"
-	"pyvnode/node"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/nodetest"
 	"pyvnode/p2p"
 )
@@ -246,7 +246,7 @@ func (c *cheatingTest) clone(name string, from *party) *party {
 	p := c.ps.add(name)
 	p.own = from.own
 	copyTree(c.T, from.dir, p.dir)
-	must(c.T, os.RemoveAll(filepath.Join(p.dir, node.RememberedFile)))
+	must(c.T, os.RemoveAll(filepath.Join(p.dir, datadir.RememberedFile)))
 	return p
 }
 

@@ -21,6 +21,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node"
 	"pyvnode/node/ballots"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/records"
 )
 
@@ -188,7 +189,7 @@ func alterEvents(t *testing.T, x *exported, kinds []string, outcome []byte, reco
 	t.Helper()
 	var all, digest ledger.Hash // of all that an export holds
 	check := func(file string) error {
-		r, err := node.OpenEntries(t.Context(), file, node.Options{}, nil)
+		r, err := datadir.OpenEntries(t.Context(), file, node.Options{}, nil)
 		if err != nil {
 			return err
 		}

@@ -20,6 +20,7 @@ import (
 	"pyvnode/node"
 	"pyvnode/node/access/users"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/stores"
 	"pyvnode/node/web"
 	"pyvnode/node/web/webtest"
 )
@@ -54,7 +55,7 @@ func joinedNode(t *testing.T, g *ledger.Genesis) *garbled {
 	nodetest.Must(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 
-	_, err = node.JoinNetwork(t.Context(), dir, g)
+	_, err = stores.Dir(dir).Join(t.Context(), g)
 	nodetest.Must(t, err)
 	return &garbled{t: t, dir: dir}
 }

@@ -126,6 +126,28 @@ func TestLayers(t *testing.T) {
 	if seen < 8 {
 		t.Errorf("only %d packages were looked at", seen)
 	}
+	checkCoreStandsAlone(t)
+}
+
+// checkCoreStandsAlone fails if the ledger core or its tests reach an application or a front end.
+func checkCoreStandsAlone(t *testing.T) {
+	out, err := exec.CommandContext(t.Context(), "go", "list", "-deps", "-test", "../../node/core/...").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	deps := strings.Fields(string(out))
+	if !slices.Contains(deps, "pyvnode/node/original") {
+		t.Fatalf("the core's dependencies are incomplete: %q", deps)
+	}
+
+	barred := []string{"ledger/election", "ledger/sealed", "ledger/book", "node/ballots", "node/books", "node/mail", "node/web"}
+	for _, dep := range deps {
+		for _, tree := range barred {
+			if strings.HasPrefix(dep+"/", "pyvnode/"+tree+"/") {
+				t.Errorf("the ledger core imports %s", dep)
+			}
+		}
+	}
 }
 
 // For example, "election tally" is in electioncmd/tally.go, and "meeting add" in

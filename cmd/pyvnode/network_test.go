@@ -32,10 +32,13 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node"
 	"pyvnode/node/access/journal"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
 	"pyvnode/node/records"
 	"pyvnode/node/settings"
+	"pyvnode/node/stores"
 	"pyvnode/p2p"
 )
 
@@ -92,7 +95,7 @@ func foundParties(t *testing.T, change func(*ledger.GenesisDoc), names ...string
 	doc := ledger.GenesisDoc{Name: t.Name(), Strength: 1}
 	for _, name := range names {
 		p := ps.add(name)
-		key, _, err := node.CreateIdentity(p.dir, crand.Reader)
+		key, _, err := identity.Create(p.dir, crand.Reader)
 		must(t, err)
 		p.own = ledger.OriginOf(key)
 		doc.Members = append(doc.Members, p.own)
@@ -101,7 +104,7 @@ func foundParties(t *testing.T, change func(*ledger.GenesisDoc), names ...string
 	g, _, err := node.FoundNetwork(t.Context(), ps.all[0].dir, doc)
 	must(t, err)
 	for _, p := range ps.all[1:] {
-		_, err := node.JoinNetwork(t.Context(), p.dir, g)
+		_, err := stores.Dir(p.dir).Join(t.Context(), g)
 		must(t, err)
 	}
 	return ps
@@ -354,7 +357,7 @@ func holding(t *testing.T, n *node.Node) map[store.Ref]ledger.Hash {
 // nothingLeft checks that the processes left nothing: neither themselves nor a file that only they
 // needed.
 func (ps *parties) nothingLeft() {
-	known := []string{node.IdentityFile, store.GenesisFile, store.LedgerDir, "watermark.json", settings.BootstrapFile, node.RememberedFile, settings.StartedFile,
+	known := []string{identity.File, store.GenesisFile, store.LedgerDir, "watermark.json", settings.BootstrapFile, datadir.RememberedFile, settings.StartedFile,
 		journal.File, journal.LockFile, health.BacklogFile, "commands.lock", "restart.lock", health.BackupFile, health.RestoreFile, "restore.lock"}
 	for _, p := range ps.all {
 		for _, name := range names(ps.t, p.dir) {
@@ -567,7 +570,7 @@ func TestOldBackup(t *testing.T) {
 func copyTree(t *testing.T, from, to string) {
 	t.Helper()
 	must(t, os.CopyFS(to, os.DirFS(from)))
-	must(t, os.Chmod(filepath.Join(to, node.IdentityFile), 0o600)) // the copy of a careful owner, or thief
+	must(t, os.Chmod(filepath.Join(to, identity.File), 0o600)) // the copy of a careful owner, or thief
 }
 
 // TestClonedDirectory runs a node and a copy of it at the same time. The first entries that the two

@@ -104,7 +104,7 @@ func TestScale(t *testing.T) {
 		s.awaitTurnout(restarted)
 	})
 	// The cache gets an ID for every check that runs: one for each card, and one for each vote.
-	proofs, err := os.Stat(filepath.Join(restarted.dir, node.ProofsFile))
+	proofs, err := os.Stat(filepath.Join(restarted.dir, electionapp.ProofsFile))
 	must(t, err)
 	if checks := int(proofs.Size() / ledger.HashSize); checks != 2*s.voters {
 		t.Errorf("the restarted node has run %d checks, want %d", checks, 2*s.voters)

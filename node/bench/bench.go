@@ -31,6 +31,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node"
+	"pyvnode/node/core/identity"
 	"pyvnode/p2p"
 )
 
@@ -546,7 +547,7 @@ func Probe(ctx context.Context, dir string) (ProbeResult, error) {
 
 // run starts a node and measures it while idle.
 func (p *ProbeResult) run(ctx context.Context, dir string) (err error) {
-	if _, _, err := node.CreateIdentity(dir, bytes.NewReader(someKey(0).Seed())); err != nil {
+	if _, _, err := identity.Create(dir, bytes.NewReader(someKey(0).Seed())); err != nil {
 		return err
 	}
 	start := time.Now()

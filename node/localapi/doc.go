@@ -57,4 +57,5 @@
 //	restart.go       keeping commands apart from the node's own restarts
 //	switch.go        repeating a write after a change of parties
 //	auth.go          mutual authentication on a TCP port
+//	open.go          opening a ledger whether or not a node is running
 package localapi

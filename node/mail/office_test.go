@@ -22,6 +22,7 @@ import (
 	"pyvnode/node"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/localapi"
 	"pyvnode/node/mail"
 	"pyvnode/node/mail/mailtest"
@@ -165,7 +166,7 @@ func (o *office) withRegistry(do func(*registry.Registry) error) {
 	v, err := registry.OpenVault(o.Context(), o.data, o.key)
 	nodetest.Must(o, err)
 	defer func() { _ = v.Close() }()
-	own, err := node.ReadIdentity(o.data)
+	own, err := identity.Read(o.data)
 	nodetest.Must(o, err)
 	names := map[ledger.Origin]string{ledger.OriginOf(own): "Hall"}
 	nodetest.Must(o, do(&registry.Registry{Elections: o.client.Elections(), Genesis: o.genesis, Vault: v, Names: names}))

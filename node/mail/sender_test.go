@@ -22,6 +22,7 @@ import (
 	"pyvnode/node/mail"
 	"pyvnode/node/mail/mailtest"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/recovery"
 	"pyvnode/node/web/webtest"
 )
 
@@ -272,12 +273,12 @@ func (o *office) restore() {
 	nodetest.Must(o, err)
 	n, err := node.OpenForReading(o.Context(), node.Options{Data: o.data})
 	nodetest.Must(o, err)
-	backup := node.BackupOptions{Dir: o.TempDir(), Data: o.data, LegacyDir: filepath.Join(o.data, "legacy")}
+	backup := recovery.BackupOptions{Dir: o.TempDir(), Data: o.data, LegacyDir: filepath.Join(o.data, "legacy")}
 	backup.Recipients = []age.Recipient{identity.Recipient()}
-	_, err = node.Backup(o.Context(), n, backup)
+	_, err = recovery.Backup(o.Context(), n.Reader, backup)
 	nodetest.Must(o, errors.Join(err, n.Close()))
 	o.data += "2"
-	_, err = node.Restore(o.Context(), backup.Dir, node.RestoreOptions{Options: node.Options{Data: o.data, Alone: true},
+	_, err = recovery.Restore(o.Context(), backup.Dir, recovery.RestoreOptions{Options: node.Options{Data: o.data, Alone: true},
 		Unlock: func(bool) ([]age.Identity, error) { return []age.Identity{identity}, nil }})
 	nodetest.Must(o, err)
 

@@ -19,6 +19,7 @@ import (
 	"pyvnode/node"
 	"pyvnode/node/access/users"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/stores"
 	"pyvnode/node/web"
 	"pyvnode/node/web/webtest"
 )
@@ -102,7 +103,7 @@ func newLedger(b *testing.B, entries int) (console, public *webtest.Site, l *ele
 	doc := ledgertest.Doc(append(names, "erin", "frank")...)
 	doc.Cosigners, doc.Quorum = doc.Members[:4], 3
 	g := ledgertest.Genesis(b, doc)
-	_, err = node.JoinNetwork(b.Context(), dir, g)
+	_, err = stores.Dir(dir).Join(b.Context(), g)
 	nodetest.Must(b, err)
 	d, _, err := store.OpenDir(b.Context(), dir, store.DirOptions{})
 	nodetest.Must(b, err)

@@ -13,6 +13,7 @@ import (
 	"pyvnode/node/access/users"
 	"pyvnode/node/network/change"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/stores"
 	"pyvnode/node/web"
 	"pyvnode/node/web/webtest"
 )
@@ -35,13 +36,13 @@ func TestUnsignedMinutes(t *testing.T) {
 
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	_, err := s.Node.Parties().Propose(ctx, change.Plan{Party: "Club"})
+	_, err := s.Node.Core().Parties().Propose(ctx, change.Plan{Party: "Club"})
 	nodetest.Must(t, err)
 	if err := s.Node.Wait(ctx); !errors.Is(err, node.ErrDecided) {
 		t.Fatalf("the parties did not change: %v", err)
 	}
 	nodetest.Must(t, s.Node.Close())
-	nodetest.Must(t, node.Settle(ctx, s.Dir, slog.New(slog.DiscardHandler)))
+	nodetest.Must(t, stores.Dir(s.Dir).Settle(ctx, slog.New(slog.DiscardHandler)))
 
 	s = webtest.RunSite(t, s.Dir, web.Options{})
 	c = s.Officer("omar", users.Officer)

@@ -13,6 +13,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/node"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/records/compare"
@@ -61,7 +62,7 @@ func checkLimit(limit int) error {
 
 // diff prints the differences between two ledgers, and returns an error if there are any.
 func diff(ctx context.Context, a *cli.App, nameA, nameB string, limit int) error {
-	key, _ := node.ReadIdentity(a.Config.Data()) // without one, a private network refuses and says why
+	key, _ := identity.Read(a.Config.Data()) // without one, a private network refuses and says why
 	sides := compare.Sides{
 		Key: key,
 		Open: func(ctx context.Context, dir string) (*records.Reader, func() error, error) {

@@ -11,8 +11,10 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
+	"pyvnode/ledger/store"
 	"pyvnode/node"
 	"pyvnode/node/books"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -31,9 +33,9 @@ func forwarding(ctx context.Context, a *cli.App, earlier string, w *cli.ActionFl
 		if g.Predecessor == nil {
 			return terminal.UsageError(fmt.Sprintf("the network %q has no predecessor", g.Name), "name a ledger with --earlier")
 		}
-		earlier = node.EarlierData(a.Config.Data(), g.Predecessor.Network)
+		earlier = store.EarlierData(a.Config.Data(), g.Predecessor.Network)
 	}
-	own, err := node.ReadIdentity(a.Config.Data())
+	own, err := identity.Read(a.Config.Data())
 	if err != nil {
 		return err
 	}

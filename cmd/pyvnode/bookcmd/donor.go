@@ -7,8 +7,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node"
 	"pyvnode/node/books"
+	"pyvnode/node/books/bookapp"
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/logo"
 	"pyvnode/node/operations"
@@ -81,7 +81,7 @@ func withNames(ctx context.Context, a *cli.App, s cli.Source, key *cli.KeySource
 	if err := a.Config.DataError(); err != nil {
 		return err
 	}
-	t.Disclosed, _ = node.DisclosuresOf(a.Config.Data()) // a node without a key has none
+	t.Disclosed, _ = bookapp.Disclosures(a.Config.Data()) // a node without a key has none
 	png, err := logo.Read(a.Config.Data())
 	if err != nil {
 		return err

@@ -12,10 +12,10 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node"
 	"pyvnode/node/books"
 	"pyvnode/node/books/bank"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/text/sheet"
@@ -152,7 +152,7 @@ func importStatement(ctx context.Context, a *cli.App, s *statementFlags) error {
 		return vault.ErrNoVault
 	}
 	a.LimitBulkMemory()
-	d, err := node.DeriverOf(a.Config.Data())
+	d, err := identity.Deriver(a.Config.Data())
 	if err != nil {
 		return err
 	}

@@ -12,9 +12,9 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
@@ -107,7 +107,7 @@ func readPlan(a *cli.App, file string) (answers map[string]treasury.Answer, err 
 }
 
 func (f *waitingFlags) answer(ctx context.Context, a *cli.App, t *treasury.Treasury) error {
-	d, err := node.DeriverOf(a.Config.Data())
+	d, err := identity.Deriver(a.Config.Data())
 	if err != nil {
 		return err
 	}

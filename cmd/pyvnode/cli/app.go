@@ -20,6 +20,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/store"
 	"pyvnode/node"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/localapi"
 	"pyvnode/node/settings"
 )
@@ -126,7 +127,7 @@ func (a *App) RequireData(*cobra.Command, []string) error { return a.Config.Data
 
 // NodeOptions returns the options for opening this node.
 func (a *App) NodeOptions() node.Options {
-	o := node.OptionsOf(a.Config, a.Log)
+	o := datadir.OptionsOf(a.Config, a.Log)
 	if a.bulk {
 		useBulkBuffers(&o)
 	}

@@ -16,11 +16,12 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
-	"pyvnode/node"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/stores"
 )
 
 // ReadChain returns the chain of handovers in file, which may also be a genesis document or an entry
@@ -32,7 +33,7 @@ func (a *App) ReadChain(file string) (*handover.Chain, error) {
 	if err := a.Config.DataError(); err != nil {
 		return nil, err
 	}
-	chain, err := node.ReadChain(a.Config.Data())
+	chain, err := datadir.ReadChain(a.Config.Data())
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, terminal.UsageError(err.Error(), "name the genesis document of the network with --genesis")
 	}
@@ -42,7 +43,7 @@ func (a *App) ReadChain(file string) (*handover.Chain, error) {
 // ChainAt returns the chain of a data directory or an entry file, or nil if it cannot be read.
 // Opening or auditing the ledger reports why.
 func ChainAt(path string) *handover.Chain {
-	read := node.ReadChain
+	read := datadir.ReadChain
 	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
 		read = records.ReadChain
 	}
@@ -128,9 +129,9 @@ func (a *App) WithChainReader(ctx context.Context, file, network string, do func
 // is printed, since an import can complete the chain. Call the returned function before closing r.
 func (a *App) qualify(r *records.Reader) (warn func()) {
 	if r.Genesis().Predecessor != nil {
-		a.MarkResults(func() bool { return len(node.MissingWarnings(r)) > 0 })
+		a.MarkResults(func() bool { return len(datadir.MissingWarnings(r)) > 0 })
 	}
-	return func() { a.warnIncomplete(node.MissingWarnings(r)) }
+	return func() { a.warnIncomplete(datadir.MissingWarnings(r)) }
 }
 
 // qualifyRunning is like [App.qualify] for the node that runs on data.
@@ -171,9 +172,9 @@ func (a *App) WarnOfSuspension() {
 }
 
 // ReadableCopy returns the directory from which to read the records of a data directory. If that is
-// its [node.KeptCopy], it warns that results are incomplete.
+// its [datadir.Dir.KeptCopy], it warns that results are incomplete.
 func (a *App) ReadableCopy(ctx context.Context, data string) string {
-	kept := node.KeptCopy(ctx, data)
+	kept := stores.Dir(data).KeptCopy(ctx)
 	if kept == "" {
 		return data
 	}

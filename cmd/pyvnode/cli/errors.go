@@ -9,7 +9,7 @@ import (
 	"pyvnode/ledger/oserror"
 	"pyvnode/legacy"
 	"pyvnode/legacy/dataroot"
-	"pyvnode/node"
+	"pyvnode/node/core/listen"
 	"pyvnode/node/original"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
@@ -28,7 +28,7 @@ func FailureOf(err error) *terminal.Failure {
 	set := func(code int, reason, hint string) *terminal.Failure {
 		return &terminal.Failure{Code: code, Reason: reason, Message: problem.MessageOf(err), Hint: hint}
 	}
-	var listen *node.ListenError
+	var listen *listen.Error
 	if errors.As(err, &listen) {
 		return explainListening(listen, set)
 	}
@@ -46,7 +46,7 @@ func FailureOf(err error) *terminal.Failure {
 }
 
 // explainListening explains a listen error and names the flag that changes the address.
-func explainListening(e *node.ListenError, set terminal.Setter) *terminal.Failure {
+func explainListening(e *listen.Error, set terminal.Setter) *terminal.Failure {
 	flag := settings.Setting{Name: e.Setting}.Flag()
 	other := fmt.Sprintf("choose another port with --%s, or port 0 for any free one", flag)
 	switch e.Setting {

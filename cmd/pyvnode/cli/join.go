@@ -10,11 +10,12 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
-	"pyvnode/node"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/settings"
+	"pyvnode/node/stores"
 )
 
 // TrustFlags says how to decide that a genesis document is the right one.
@@ -97,7 +98,7 @@ func (a *App) FetchChain(ctx context.Context, list settings.PeerList, trust Trus
 func (a *App) JoinChain(ctx context.Context, chain *handover.Chain, peers []string) (own ledger.Origin, err error) {
 	err = operations.JoinNetwork.Do(ctx, a.Caller(), chain.Last().Name, func(n *operations.Note) error {
 		n.Detail = chain.Last().Network().String()
-		left, err := node.LeaveUnused(ctx, a.Config.Data(), chain)
+		left, err := stores.Dir(a.Config.Data()).LeaveUnused(ctx, chain)
 		if err != nil {
 			return err
 		}
@@ -105,9 +106,9 @@ func (a *App) JoinChain(ctx context.Context, chain *handover.Chain, peers []stri
 			a.Talk("Left the network %q, in which this node had stored nothing. The node keeps its key.", left.Name)
 		}
 
-		own, err = node.JoinChain(ctx, a.Config.Data(), chain, peers...)
+		own, err = stores.Dir(a.Config.Data()).JoinChain(ctx, chain, peers...)
 		if err == nil && len(peers) > 0 {
-			err = node.MarkNeverSynced(a.Config.Data())
+			err = datadir.MarkNeverSynced(a.Config.Data())
 		}
 		return err
 	})

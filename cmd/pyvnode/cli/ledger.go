@@ -16,8 +16,10 @@ import (
 	"pyvnode/node/access/journal"
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/electionapp"
 	"pyvnode/node/books"
 	"pyvnode/node/books/motions"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/localapi"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -190,7 +192,7 @@ func (a *App) WithFileReader(ctx context.Context, file string, do func(*records.
 		return a.UseNode(n, err, func(n *node.Node) error { return a.counting(n.Reader, do) })
 	}
 	p := a.Progress("reading the file", "entries", 0)
-	r, err := node.OpenEntries(ctx, file, a.NodeOptions(), func(now intake.ImportProgress) { p.Set(uint64(now.Entries)) })
+	r, err := datadir.OpenEntries(ctx, file, a.NodeOptions(), func(now intake.ImportProgress) { p.Set(uint64(now.Entries)) })
 	p.Stop()
 	if err != nil {
 		return err
@@ -322,7 +324,7 @@ func (a *App) WithElections(ctx context.Context, s Source, do func(ballots.Elect
 		func(r *records.Reader) error {
 			var o ballots.ElectionOptions
 			if data := a.Config.Data(); data != "" {
-				o.Rules = node.KnownBallotRules(data)
+				o.Rules = electionapp.KnownRules(data)
 			}
 			return do(ballots.NewElections(r, o))
 		})

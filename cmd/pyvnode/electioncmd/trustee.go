@@ -12,7 +12,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
-	"pyvnode/node"
+	"pyvnode/ledger/store"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/operations"
@@ -163,7 +163,7 @@ func keyPart(ctx context.Context, a *cli.App, name string) (s *ballots.BallotSta
 	}
 	data := a.Config.Data()
 	if !s.Ended.IsZero() {
-		data = node.EarlierData(data, s.Ended)
+		data = store.EarlierData(data, s.Ended)
 	}
 	part, err = ballots.KeyPartOf(s, trustee.In(data))
 	return s, part, err

@@ -12,6 +12,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/node"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/operations"
 )
 
@@ -27,7 +28,7 @@ type networkFlags struct {
 }
 
 func (f *networkFlags) addFlags(flags *pflag.FlagSet) {
-	f.doc = node.DefaultGenesis()
+	f.doc = datadir.DefaultGenesis()
 	flags.StringVar(&f.doc.Name, "name", "", "display name of the new network")
 	flags.StringVar(&f.party, "party", "", "display name of this node's party")
 	flags.BoolVar(&f.doc.Open, "open", false, "let everyone write in the new network")

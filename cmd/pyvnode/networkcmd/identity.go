@@ -11,7 +11,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
-	"pyvnode/node"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/operations"
 )
 
@@ -50,15 +50,15 @@ refuses unless a quorum remains to approve that.
 			case dismiss:
 				return dismissAlarm(cmd.Context(), a)
 			}
-			key, err := node.ReadIdentity(a.Config.Data())
-			created, name := false, node.IdentityFile
-			if next || create && errors.Is(err, node.ErrNoIdentity) {
+			key, err := identity.Read(a.Config.Data())
+			created, name := false, identity.File
+			if next || create && errors.Is(err, identity.ErrMissing) {
 				err = operations.CreateKey.Do(cmd.Context(), a.Caller(), "", func(n *operations.Note) (err error) {
 					if next {
-						name = node.NextIdentityFile
-						key, created, err = node.CreateNextIdentity(a.Config.Data())
+						name = identity.NextFile
+						key, created, err = identity.CreateNext(a.Config.Data())
 					} else {
-						key, created, err = node.CreateIdentity(a.Config.Data(), rand.Reader)
+						key, created, err = identity.Create(a.Config.Data(), rand.Reader)
 					}
 					if err != nil || !created {
 						n.What = ""

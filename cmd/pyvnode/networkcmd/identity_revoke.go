@@ -10,6 +10,8 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
+	"pyvnode/node/core"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
 	"pyvnode/node/operations"
@@ -24,7 +26,7 @@ type revokeFlags struct {
 
 // revokeKey freezes the log of a key in this node's ledger, from which the evidence spreads.
 func revokeKey(ctx context.Context, a *cli.App, f revokeFlags) error {
-	key, err := node.ReadKeyFile(cmp.Or(f.key, filepath.Join(a.Config.Data(), node.IdentityFile)))
+	key, err := identity.ReadFile(cmp.Or(f.key, filepath.Join(a.Config.Data(), identity.File)))
 	if err != nil {
 		return err
 	}
@@ -35,10 +37,10 @@ func revokeKey(ctx context.Context, a *cli.App, f revokeFlags) error {
 			return err
 		}
 	}
-	var r *node.Revocation
+	var r *core.Revocation
 	var party string
 	err = a.WithNode(ctx, func(n *node.Node) (err error) {
-		if r, err = node.Revoke(n, key, running); err == nil {
+		if r, err = core.Revoke(n.Reader, key, running); err == nil {
 			party = n.Genesis().Parties.Of(r.Origin)
 		}
 		return err

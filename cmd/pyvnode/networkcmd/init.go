@@ -10,7 +10,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
-	"pyvnode/node"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
 )
@@ -72,7 +72,7 @@ func printInitialised(a *cli.App, g *ledger.Genesis, own ledger.Origin) error {
 		Open: g.Open, Private: g.Private, Members: g.Members, Cosigners: g.Cosigners, Quorum: g.Quorum,
 		Vouching: health.ResilienceOf(&g.Rules), Strength: g.Strength,
 	}
-	for _, name := range []string{node.IdentityFile, store.GenesisFile, store.LedgerDir} {
+	for _, name := range []string{identity.File, store.GenesisFile, store.LedgerDir} {
 		out.Files = append(out.Files, filepath.Join(dir, name))
 	}
 	if a.JSON() {

@@ -6,7 +6,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/handover"
-	"pyvnode/node"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/records"
 	"pyvnode/node/records/compare"
 	"pyvnode/node/settings"
@@ -41,7 +41,7 @@ func joinNetwork(a *cli.App, cmd *cobra.Command, j joinFlags) error {
 	if err != nil {
 		return err
 	}
-	if ended != nil && node.Extension(a.Config.Data(), chain) == nil {
+	if ended != nil && datadir.Extension(a.Config.Data(), chain) == nil {
 		if proceed, err := confirmSuccession(cmd.Context(), a, ended, &g.GenesisDoc, false); err != nil || !proceed {
 			return err
 		}

@@ -12,7 +12,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
-	"pyvnode/node"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -61,7 +61,7 @@ the network: two nodes are in the same network if it is the same.
 
 func printGenesis(a *cli.App, g *ledger.Genesis, file string) error {
 	own, hasKey := ledger.Origin{}, false
-	if key, err := node.ReadIdentity(a.Config.Data()); err == nil && a.Config.Data() != "" {
+	if key, err := identity.Read(a.Config.Data()); err == nil && a.Config.Data() != "" {
 		own, hasKey = ledger.OriginOf(key), true
 	}
 	if a.JSON() {

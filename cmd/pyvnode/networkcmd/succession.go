@@ -11,7 +11,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
-	"pyvnode/node"
+	"pyvnode/node/network/founder"
 	"pyvnode/node/records"
 )
 
@@ -42,7 +42,7 @@ func planSuccessor(a *cli.App, cmd *cobra.Command, f *networkFlags) (proceed boo
 
 // readPredecessor parses the value of --successor-of. The succession is nil if the old ledger is
 // not available locally.
-func readPredecessor(ctx context.Context, a *cli.App, text string) (*ledger.Predecessor, *node.Succession, error) {
+func readPredecessor(ctx context.Context, a *cli.App, text string) (*ledger.Predecessor, *founder.Succession, error) {
 	usage := func(err error) error {
 		return terminal.UsageError(fmt.Sprintf("--successor-of: %v", err),
 			`give the old network's data directory, or NETWORK:DIGEST as "pyvnode frontier" prints them there`)
@@ -59,7 +59,7 @@ func readPredecessor(ctx context.Context, a *cli.App, text string) (*ledger.Pred
 	}
 	o := a.NodeOptions()
 	o.Data = text
-	s, err := node.ReadSuccession(ctx, o)
+	s, err := founder.ReadSuccession(ctx, o)
 	if errors.As(err, new(*records.NoLedgerError)) {
 		err = usage(err)
 	}
@@ -71,22 +71,22 @@ func readPredecessor(ctx context.Context, a *cli.App, text string) (*ledger.Pred
 
 // localSuccession describes the network in the data directory if it is the named predecessor, and
 // returns nil otherwise.
-func localSuccession(ctx context.Context, a *cli.App, named *ledger.Predecessor) (*node.Succession, error) {
+func localSuccession(ctx context.Context, a *cli.App, named *ledger.Predecessor) (*founder.Succession, error) {
 	g, err := a.OwnGenesis()
 	if err != nil || named == nil || g.Network() != named.Network {
 		return nil, nil
 	}
-	s, err := node.ReadSuccession(ctx, a.NodeOptions())
+	s, err := founder.ReadSuccession(ctx, a.NodeOptions())
 	if err != nil && ctx.Err() == nil {
 		// A damaged ledger is one reason to start a successor, so it must not prevent one.
 		a.Talk("The old ledger cannot be read, so its ballots are not checked: %v", err)
-		return &node.Succession{Old: g, Predecessor: *named}, nil
+		return &founder.Succession{Old: g, Predecessor: *named}, nil
 	}
 	return s, err
 }
 
 // confirmSuccession names the network that ends and, on a terminal, asks whether to go ahead.
-func confirmSuccession(ctx context.Context, a *cli.App, s *node.Succession, next *ledger.GenesisDoc, force bool) (bool, error) {
+func confirmSuccession(ctx context.Context, a *cli.App, s *founder.Succession, next *ledger.GenesisDoc, force bool) (bool, error) {
 	a.Talk("This ends the network %q (%s).", s.Old.Name, s.Old.Network().Short())
 	a.Talk("Its parties did not approve the successor: nobody signs it, and other nodes do not follow by themselves.")
 	for _, warning := range s.Warnings(next) {

@@ -20,6 +20,7 @@ import (
 	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
+	"pyvnode/node/recovery"
 	"pyvnode/node/settings"
 )
 
@@ -46,7 +47,7 @@ cards and key shares never are.
   pyvnode backup /mnt/usb/pyvnode --list`,
 		Args: terminal.Arguments(cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			o := node.BackupOptionsOf(a.Config)
+			o := recovery.BackupOptionsOf(a.Config)
 			if len(args) > 0 {
 				o.Dir = args[0]
 			}
@@ -140,13 +141,13 @@ func readRecipients(text string) (all []age.Recipient, err error) {
 	return all, err
 }
 
-func backUp(ctx context.Context, a *cli.App, n *node.Node, o node.BackupOptions) error {
+func backUp(ctx context.Context, a *cli.App, n *node.Node, o recovery.BackupOptions) error {
 	p := a.Progress("backing up", "entries", 0)
 	o.Progress = p.Tell
 	var m *backup.Result
 	err := backupStep(&o).Do(ctx, a.Caller(), o.Dir, func(note *operations.Note) (err error) {
 		note.Detail = strings.Join(o.AcceptLoss, ", ")
-		m, err = node.Backup(ctx, n, o)
+		m, err = recovery.Backup(ctx, n.Reader, o)
 		return err
 	})
 	p.Stop()
@@ -167,7 +168,7 @@ func backUp(ctx context.Context, a *cli.App, n *node.Node, o node.BackupOptions)
 }
 
 // backupStep returns the operation under which the journal records a backup.
-func backupStep(o *node.BackupOptions) operations.Step {
+func backupStep(o *recovery.BackupOptions) operations.Step {
 	switch {
 	case o.Purge:
 		return operations.PurgeBackups

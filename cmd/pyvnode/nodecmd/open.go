@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/localapi"
 	"pyvnode/node/problem"
 	"pyvnode/node/settings"
+	"pyvnode/node/stores"
 )
 
 func newOpenCmd(a *cli.App) *cobra.Command {
@@ -55,7 +56,7 @@ func openConsole(a *cli.App, console, welcome string) error {
 	}
 	to := console
 	if welcome != "" {
-		file, err := filepath.Abs(filepath.Join(a.Config.Data(), node.WelcomeFile))
+		file, err := filepath.Abs(filepath.Join(a.Config.Data(), stores.WelcomeFile))
 		if err != nil {
 			return err
 		}

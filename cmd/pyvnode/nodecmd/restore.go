@@ -19,13 +19,16 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node"
 	"pyvnode/node/backup"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/health"
 	"pyvnode/node/operations"
+	"pyvnode/node/recovery"
 	"pyvnode/node/settings"
 )
 
 func newRestoreCmd(a *cli.App) *cobra.Command {
-	var o node.RestoreOptions
+	var o recovery.RestoreOptions
 	var identities fileList
 	var only string
 	var noSecrets, dryRun, dismiss bool
@@ -139,10 +142,10 @@ func readIdentities(files []string) (keys []age.Identity, err error) {
 	return keys, nil
 }
 
-func testBackup(ctx context.Context, a *cli.App, from string, o node.RestoreOptions) error {
+func testBackup(ctx context.Context, a *cli.App, from string, o recovery.RestoreOptions) error {
 	p := a.Progress("testing", "entries", 0)
 	o.Progress = p.Tell
-	r, err := node.VerifyBackup(ctx, from, o)
+	r, err := recovery.VerifyBackup(ctx, from, o)
 	p.Stop()
 	if err != nil {
 		return err
@@ -156,11 +159,11 @@ func testBackup(ctx context.Context, a *cli.App, from string, o node.RestoreOpti
 	return nil
 }
 
-func restoreStore(ctx context.Context, a *cli.App, from, store string, o node.RestoreOptions) error {
+func restoreStore(ctx context.Context, a *cli.App, from, store string, o recovery.RestoreOptions) error {
 	var r *backup.Result
 	err := operations.Restore.Do(ctx, a.Caller(), from, func(n *operations.Note) (err error) {
 		n.Detail = "only " + store
-		r, err = node.RestoreStore(ctx, from, store, o)
+		r, err = recovery.RestoreStore(ctx, from, store, o)
 		return err
 	})
 	if err != nil {
@@ -191,13 +194,13 @@ func dismissRestoreReport(ctx context.Context, a *cli.App) error {
 	return terminal.PrintLine(a.Stdout, "there is no report")
 }
 
-func restore(ctx context.Context, a *cli.App, from string, o node.RestoreOptions) error {
+func restore(ctx context.Context, a *cli.App, from string, o recovery.RestoreOptions) error {
 	gctune.SetPercent(50) // the machine may have little memory
 	p := a.Progress("restoring", "entries", 0)
 	o.Progress = p.Tell
 	var m *backup.Result
 	err := operations.Restore.Do(ctx, a.Caller(), from, func(n *operations.Note) (err error) {
-		if m, err = node.Restore(ctx, from, o); err == nil {
+		if m, err = recovery.Restore(ctx, from, o); err == nil {
 			n.Detail = m.Time.Format(time.RFC3339)
 		}
 		return err
@@ -210,7 +213,7 @@ func restore(ctx context.Context, a *cli.App, from string, o node.RestoreOptions
 	data, whose := a.Config.Data(), "without its key"
 	report := cmp.Or(health.ReadRestoreState(data).RestoreReport, new(health.RestoreReport))
 	secrets := o.Unlock != nil && !m.Secrets().IsZero()
-	_, noKey := node.ReadIdentity(data)
+	_, noKey := identity.Read(data)
 	if noKey == nil && m.Origin != nil {
 		whose = m.Origin.String()
 		if g, err := store.ReadGenesisFile(data); err == nil {
@@ -234,7 +237,7 @@ func restore(ctx context.Context, a *cli.App, from string, o node.RestoreOptions
 		{"network", fmt.Sprintf("%s (%s)", m.Name, m.Held.Network)},
 		{"entries", fmt.Sprintf("%d, as of %s", m.TotalEntries(), terminal.UTC(m.Time))},
 	}
-	if chain, err := node.ReadChain(data); err == nil { // the report names a chain that was not restored
+	if chain, err := datadir.ReadChain(data); err == nil { // the report names a chain that was not restored
 		rows = append(rows, cli.LineageOf(chain, m.Held.Network).Rows()...)
 	}
 	if err := terminal.Pairs(a.Stdout, rows...); err != nil {

@@ -16,11 +16,13 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
 	"pyvnode/node"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/health"
 	"pyvnode/node/operations"
 	"pyvnode/node/records"
 	"pyvnode/node/service"
 	"pyvnode/node/settings"
+	"pyvnode/node/stores"
 	"pyvnode/p2p"
 )
 
@@ -84,11 +86,11 @@ func runNode(ctx context.Context, a *cli.App, f runFlags, load func() (*settings
 	if err := joinBeforeRun(ctx, a, f.trust); err != nil {
 		return err
 	}
-	watch := &syncWatch{stop: f.untilSynced, pending: f.untilSynced || node.SyncPending(a.Config.Data())}
+	watch := &syncWatch{stop: f.untilSynced, pending: f.untilSynced || datadir.SyncPending(a.Config.Data())}
 	p := a.Progress("computing this node's proof of work", "hashes", 0)
 	options := func() (node.RunOptions, error) {
-		restoring := node.RestorePending(a.Config.Data())
-		if err := node.Settle(ctx, a.Config.Data(), a.Log); err != nil {
+		restoring := datadir.RestorePending(a.Config.Data())
+		if err := stores.Dir(a.Config.Data()).Settle(ctx, a.Log); err != nil {
 			return node.RunOptions{}, err
 		}
 		if restoring { // the backup's settings have only now been put in place
@@ -213,7 +215,7 @@ func reloadWhen(ctx context.Context, a *cli.App, changed <-chan struct{}, r *nod
 // foundOwn creates a network with this node as its only member.
 func foundOwn(ctx context.Context, a *cli.App) error {
 	return operations.CreateNetwork.Do(ctx, a.Caller(), "", func(n *operations.Note) error {
-		g, err := node.FoundMadeUp(ctx, a.Config.Data())
+		g, err := stores.Dir(a.Config.Data()).FoundProvisional(ctx)
 		if err == nil {
 			n.On = g.Name
 			n.Detail = g.Network().String()

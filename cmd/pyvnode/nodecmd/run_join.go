@@ -9,9 +9,11 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
-	"pyvnode/node"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/problem"
 	"pyvnode/node/settings"
+	"pyvnode/node/stores"
 )
 
 // localPeerList is the peer list that a new node looks for in the working directory.
@@ -19,10 +21,10 @@ const localPeerList = "./" + settings.BootstrapFile
 
 // joinBeforeRun joins the network of the node's peer list, if the data directory is new or unused.
 func joinBeforeRun(ctx context.Context, a *cli.App, trust cli.TrustFlags) error {
-	if err := node.Settle(ctx, a.Config.Data(), a.Log); err != nil {
+	if err := stores.Dir(a.Config.Data()).Settle(ctx, a.Log); err != nil {
 		return err
 	}
-	own, err := node.ReadChain(a.Config.Data())
+	own, err := datadir.ReadChain(a.Config.Data())
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil // starting the node reports the damage
 	}
@@ -60,7 +62,7 @@ func chainToJoin(ctx context.Context, a *cli.App, own *handover.Chain, list sett
 		return nil, nil
 	case network == nil && (!trust.Peer || !onlyWriter(a, own)): // peers are trusted on first use only
 		return nil, nil
-	case node.Unused(ctx, a.Config.Data()):
+	case stores.Dir(a.Config.Data()).Unused(ctx):
 		chain, err := a.FetchChain(ctx, list, trust)
 		if err != nil || chain.Index(own.Last().Network()) >= 0 {
 			return nil, err
@@ -83,7 +85,7 @@ func chainToJoin(ctx context.Context, a *cli.App, own *handover.Chain, list sett
 
 // onlyWriter reports whether only this node may write in the last network of its chain.
 func onlyWriter(a *cli.App, own *handover.Chain) bool {
-	key, err := node.ReadIdentity(a.Config.Data())
+	key, err := identity.Read(a.Config.Data())
 	return err == nil && own.Last().OnlyWriter(ledger.OriginOf(key))
 }
 
@@ -97,7 +99,7 @@ func findLocalPeerList(ctx context.Context, a *cli.App, own *handover.Chain, tru
 	command := "pyvnode run" + a.DataFlag() + " --peers " + settings.BootstrapFile
 
 	switch {
-	case own != nil && (len(list.Peers) == 0 || !node.Unused(ctx, a.Config.Data())):
+	case own != nil && (len(list.Peers) == 0 || !stores.Dir(a.Config.Data()).Unused(ctx)):
 	case err != nil:
 		a.Talk("Not using %s: %v", localPeerList, err)
 	case len(list.Peers) == 0:

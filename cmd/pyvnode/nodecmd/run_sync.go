@@ -61,7 +61,7 @@ const (
 type syncSource func() (health.SyncState, error)
 
 func stateOf(r *node.Running) syncSource {
-	return func() (health.SyncState, error) { return r.SyncState(), nil }
+	return func() (health.SyncState, error) { return r.Core().SyncState(), nil }
 }
 
 // awaitSync shows a node's progress until it has caught up with its peers, and returns its last state.

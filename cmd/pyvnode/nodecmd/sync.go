@@ -18,6 +18,7 @@ import (
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/settings"
+	"pyvnode/node/stores"
 )
 
 func newSyncCmd(a *cli.App) *cobra.Command {
@@ -107,7 +108,7 @@ func syncStopped(ctx context.Context, a *cli.App, trust cli.TrustFlags) error {
 	}
 
 	options := func() (node.RunOptions, error) {
-		if err := node.Settle(ctx, a.Config.Data(), a.Log); err != nil {
+		if err := stores.Dir(a.Config.Data()).Settle(ctx, a.Log); err != nil {
 			return node.RunOptions{}, err
 		}
 		o, err := node.RunOptionsOf(a.Config, a.Log, a.Levels)

@@ -11,7 +11,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node"
+	"pyvnode/node/network/catchup"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -69,7 +69,7 @@ func importFrom(ctx context.Context, a *cli.App, r io.Reader, name string, size 
 		if kind != "" {
 			return terminal.UsageError("--kind cannot be used with an entry file: its entries name their kinds", "")
 		}
-		in, switched, err := node.FollowFile(ctx, a.Caller(), a.Config.Data(), in)
+		in, switched, err := catchup.FollowFile(ctx, a.Caller(), a.Config.Data(), in)
 		if err != nil {
 			return err
 		}

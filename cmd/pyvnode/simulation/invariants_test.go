@@ -23,8 +23,9 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
-	"pyvnode/node"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/health"
+	"pyvnode/node/stores"
 )
 
 // invariants must hold after every event. Nodes work in the background, so a check is repeated until
@@ -125,10 +126,10 @@ func (w *world) checkAddress() {
 func (w *world) checkFiles() {
 	for _, m := range append(w.parties(), w.relay) {
 		for _, file := range filesIn(m.data) {
-			_, found := node.StoreOf(must(filepath.Rel(m.data, file)))
+			_, found := stores.Of(must(filepath.Rel(m.data, file)))
 			require(found, "%s has no row", file)
 		}
-		for _, store := range node.Stores() {
+		for _, store := range stores.All() {
 			for _, path := range must(filepath.Glob(m.path(store.Path))) {
 				mode := must(os.Stat(path)).Mode()
 				require(!store.Private || mode&0o077 == 0, "%s has mode %v", path, mode)
@@ -165,7 +166,7 @@ func (w *world) checkDoctor() {
 	require(!w.strayBackup, "the last backup went to the empty mount point")
 	w.checkBackup() // a scheduled backup may have just ended
 	now := w.office.identify()
-	require(w.saved.identity == now, "it restores %+v, but the office is %+v", w.saved.identity, now)
+	require(w.saved.signer == now, "it restores %+v, but the office is %+v", w.saved.signer, now)
 	last := must(health.LastBackup(w.office.data))
 	require(last != nil && !w.saved.time.Before(last.Time), "it is from %v, but the office relies on %+v", w.saved.time, last)
 }
@@ -192,13 +193,13 @@ func (w *world) checkNextBackup() {
 	w.testRestore(disk)
 }
 
-// identity is the key and the network with which a node writes.
-type identity struct{ key, network string }
+// signer is the key and the network with which a node writes.
+type signer struct{ key, network string }
 
-// identify reads a data directory's identity. The key is empty if there is none.
-func (m *machine) identify() identity {
-	id := identity{network: must(store.ReadGenesisFile(m.data)).Network().String()}
-	if key, err := node.ReadIdentity(m.data); err == nil {
+// identify reads a data directory's signer. The key is empty if there is none.
+func (m *machine) identify() signer {
+	id := signer{network: must(store.ReadGenesisFile(m.data)).Network().String()}
+	if key, err := identity.Read(m.data); err == nil {
 		id.key = ledger.OriginOf(key).String()
 	}
 	return id
@@ -206,7 +207,7 @@ func (m *machine) identify() identity {
 
 // restoredNode describes the result of a restore.
 type restoredNode struct {
-	identity
+	signer
 	time time.Time // of the backup
 }
 

@@ -12,8 +12,8 @@ import (
 	"strconv"
 	"strings"
 
-	"pyvnode/node"
 	"pyvnode/node/backup"
+	"pyvnode/node/stores"
 )
 
 // otherFileSystem returns a directory on another file system than the temporary one, or "".
@@ -234,7 +234,7 @@ func (w *world) damage(args []string) {
 		} else {
 			harm(w.office.path(name), args[1])
 		}
-		if store, _ := node.StoreOf(name); !store.Cache {
+		if store, _ := stores.Of(name); !store.Cache {
 			w.damaged = append(w.damaged, name)
 		}
 	}
@@ -245,7 +245,7 @@ func (w *world) damage(args []string) {
 
 // stores returns the patterns of the stores that have content in the data directory.
 func (m *machine) stores() (patterns []string) {
-	for _, store := range node.Stores() {
+	for _, store := range stores.All() {
 		if slices.ContainsFunc(must(filepath.Glob(m.path(store.Path))), func(path string) bool { return len(filesIn(path)) > 0 }) {
 			patterns = append(patterns, store.Path)
 		}

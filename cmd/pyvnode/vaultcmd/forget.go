@@ -10,10 +10,10 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node"
 	"pyvnode/node/operations"
 	"pyvnode/node/privacy"
 	"pyvnode/node/problem"
+	"pyvnode/node/stores"
 	"pyvnode/node/vault"
 )
 
@@ -71,7 +71,7 @@ a while.`,
 }
 
 func forget(ctx context.Context, a *cli.App, v *vault.Vault, r privacy.Request) error {
-	r.Stores = node.PersonalStores(a.Config.Data())
+	r.Stores = stores.Personal(a.Config.Data())
 	report, err := operations.ForgetPeople.Run(ctx, a.Caller(), v, operations.Erasure{Request: r})
 	if err != nil {
 		return err

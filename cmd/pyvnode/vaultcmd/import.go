@@ -8,7 +8,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node"
+	"pyvnode/ledger/store"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
@@ -39,7 +39,7 @@ another key, add --own-passphrase-file or --own-key-file, or type that passphras
 			}
 			var earlier string
 			if g.Predecessor != nil {
-				earlier = node.EarlierData(a.Config.Data(), g.Predecessor.Network)
+				earlier = store.EarlierData(a.Config.Data(), g.Predecessor.Network)
 			}
 			if len(args) > 0 {
 				// After a certified handover, the node's own vault serves the earlier network too.

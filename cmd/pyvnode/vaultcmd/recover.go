@@ -5,9 +5,9 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node"
 	"pyvnode/node/operations"
 	"pyvnode/node/privacy"
+	"pyvnode/node/stores"
 	"pyvnode/node/vault"
 )
 
@@ -42,7 +42,7 @@ If the command is abandoned, nothing changes.`,
 			if err := offerRecoveryKey(ctx, a, in.Next); err != nil {
 				return err
 			}
-			remaining := privacy.Unrecovered(a.Config.Data(), node.PersonalStores(a.Config.Data()))
+			remaining := privacy.Unrecovered(a.Config.Data(), stores.Personal(a.Config.Data()))
 			return printKeyChange(a, vaultStatus{Status: "recovered", Remaining: remaining})
 		},
 	}

@@ -5,10 +5,10 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node"
 	"pyvnode/node/backup"
 	"pyvnode/node/operations"
 	"pyvnode/node/privacy"
+	"pyvnode/node/stores"
 	"pyvnode/node/vault"
 )
 
@@ -35,7 +35,7 @@ the old key or the new one. The recovery key is revoked; on a terminal, a new on
 			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error {
 				var done privacy.Rotation
 				next, err := installKey(cmd.Context(), a, &fresh, file, func(next vault.Key) (err error) {
-					in := operations.KeyChange{Next: next, Stores: node.PersonalStores(a.Config.Data())}
+					in := operations.KeyChange{Next: next, Stores: stores.Personal(a.Config.Data())}
 					done, err = operations.RotateVault.Run(cmd.Context(), a.Caller(), v, in)
 					return err
 				})

@@ -13,6 +13,7 @@
 //	plan.go      turning an administrator's request into terms
 //	actions.go   the administrator's actions: propose, approve, withdraw, finish
 //	steps.go     the automatic steps: seal, assemble, sign, collect signatures
+//	work.go      the unfinished work of applications, which can delay a change
 //	gate.go      refusing writes after a seal
 //	cuts.go      storing, checking and serving cuts
 //	follow.go    adopting chains, and alarms about them

@@ -58,12 +58,8 @@ type Node interface {
 	Outdated() []string
 	// SupportsPrivate reports whether a party's node is known to support private networks.
 	SupportsPrivate(ledger.Origin) bool
-	// OpenBallots names the open or uncounted ballots of all registrars but the given ones.
-	OpenBallots(ctx context.Context, except []ledger.Origin) ([]string, error)
-	// LooseEnds describes the results and payments that nobody can complete after a handover.
-	LooseEnds(ctx context.Context) ([]string, error)
-	// UnsignedMinutes warns of the meetings whose minutes a sole party has not signed.
-	UnsignedMinutes(ctx context.Context) ([]string, error)
+	// Unfinished lists the work of one kind that a handover would interrupt.
+	Unfinished(ctx context.Context, kind WorkKind) ([]Unfinished, error)
 	// FindBook resolves a book's title or ID, and approval thresholds for it.
 	FindBook(ctx context.Context, name string, above []string) (record.ContentID, []handover.Amount, error)
 	// BookChanges describes the effects of the terms on the roles of books.

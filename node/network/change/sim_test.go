@@ -141,18 +141,19 @@ func (n *simNode) SupportsPrivate(ledger.Origin) bool { return true }
 
 func (n *simNode) Outdated() []string { return nil }
 
-func (n *simNode) OpenBallots(_ context.Context, except []ledger.Origin) (titles []string, _ error) {
-	for registrar, title := range n.sim.ballots {
-		if !slices.Contains(except, ledgertest.Origin(registrar)) {
-			titles = append(titles, title)
+func (n *simNode) Unfinished(_ context.Context, kind WorkKind) (all []Unfinished, _ error) {
+	switch kind {
+	case Blocking:
+		for registrar, title := range n.sim.ballots {
+			all = append(all, Unfinished{Text: title, Party: ledgertest.Origin(registrar)})
+		}
+	case LooseEnd:
+		for _, text := range n.sim.loose {
+			all = append(all, Unfinished{Text: text})
 		}
 	}
-	return titles, nil
+	return all, nil
 }
-
-func (n *simNode) LooseEnds(context.Context) ([]string, error) { return n.sim.loose, nil }
-
-func (n *simNode) UnsignedMinutes(context.Context) ([]string, error) { return nil, nil }
 
 func (n *simNode) FindBook(context.Context, string, []string) (record.ContentID, []handover.Amount, error) {
 	return record.ContentID{}, nil, store.ErrNotFound

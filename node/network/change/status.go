@@ -218,11 +218,11 @@ func (p *Party) describe(ctx context.Context, s *livehandover.State, of *handove
 	if d.Waiting, err = p.obstacles(ctx, s, of); err != nil {
 		return nil, err
 	}
-	if d.Warnings, err = p.o.Node.UnsignedMinutes(ctx); err != nil {
+	if d.Warnings, err = p.unfinished(ctx, Notice); err != nil {
 		return nil, err
 	}
 	if finish := p.decided().Finish; finish.IsZero() || finish != of.ID {
-		d.LooseEnds, err = p.o.Node.LooseEnds(ctx)
+		d.LooseEnds, err = p.unfinished(ctx, LooseEnd)
 	}
 	return d, err
 }

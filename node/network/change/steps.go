@@ -189,7 +189,7 @@ func (p *Party) sealOwnProposal(ctx context.Context, s *livehandover.State) erro
 		return err
 	}
 	if p.decided().Finish != own.ID {
-		if loose, err := p.o.Node.LooseEnds(ctx); err != nil || len(loose) > 0 {
+		if loose, err := p.unfinished(ctx, LooseEnd); err != nil || len(loose) > 0 {
 			return err
 		}
 	}
@@ -221,11 +221,8 @@ func (p *Party) obstacles(ctx context.Context, s *livehandover.State, of *handov
 	if len(signers)-len(away) < s.Quorum {
 		waiting = append(waiting, fmt.Sprintf("%d signers must be online with a current release; away: %s", s.Quorum, p.genesis.Parties.List(away)))
 	}
-	ballots, err := p.o.Node.OpenBallots(ctx, of.Terms.Abandon)
-	for _, title := range ballots {
-		waiting = append(waiting, fmt.Sprintf("the ballot %q must be closed and counted", title))
-	}
-	return waiting, err
+	blocking, err := p.unfinished(ctx, Blocking, of.Terms.Abandon...)
+	return append(waiting, blocking...), err
 }
 
 func (p *Party) seal(ctx context.Context, proposal ledger.Hash, cite ...handover.Entry) error {

@@ -22,7 +22,8 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
-	"pyvnode/node"
+	"pyvnode/node/core/identity"
+	"pyvnode/node/stores"
 )
 
 // Texts are hostile values for free-text fields.
@@ -59,8 +60,8 @@ func New(tb testing.TB, dir string, seed uint64) {
 	der, err := x509.MarshalPKCS8PrivateKey(w.keys[0])
 	w.must(err)
 	w.must(os.MkdirAll(dir, 0o700))
-	w.must(os.WriteFile(filepath.Join(dir, node.IdentityFile), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), 0o600))
-	_, err = node.JoinNetwork(tb.Context(), dir, w.g)
+	w.must(os.WriteFile(filepath.Join(dir, identity.File), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), 0o600))
+	_, err = stores.Dir(dir).Join(tb.Context(), w.g)
 	w.must(err)
 	d, _, err := store.OpenDir(tb.Context(), dir, store.DirOptions{})
 	w.must(err)

@@ -15,6 +15,7 @@ import (
 	"pyvnode/node/backup"
 	"pyvnode/node/health"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/recovery"
 	"pyvnode/node/settings"
 	"pyvnode/node/web"
 	"pyvnode/node/web/webtest"
@@ -50,7 +51,7 @@ func TestDailyBackupIsListedTestedAndPurged(t *testing.T) {
 	nodetest.Must(t, err)
 	disk := t.TempDir()
 	s := webtest.NewSite(t, web.Options{}, func(o *node.RunOptions) {
-		o.Backup = node.BackupOptions{Dir: disk, Data: o.Data, Options: backup.Options{Recipients: []age.Recipient{key.Recipient()}}}
+		o.Backup = recovery.BackupOptions{Dir: disk, Data: o.Data, Options: backup.Options{Recipients: []age.Recipient{key.Recipient()}}}
 		o.Settings = []settings.Value{{Setting: settings.Setting{Name: settings.BackupDir}, Text: disk}}
 	})
 	admin := s.Login("anna", s.AddUser("anna", users.Administrator))

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
-
 	"github.com/pquerna/otp/totp"
 
 	"pyvnode/ledger"
@@ -21,9 +20,11 @@ import (
 	"pyvnode/legacy/legacytest"
 	"pyvnode/node"
 	"pyvnode/node/access/users"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/health"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/records"
+	"pyvnode/node/stores"
 	"pyvnode/node/web"
 	"pyvnode/node/web/webtest"
 	"pyvnode/p2p"
@@ -35,7 +36,7 @@ func TestPagesShowPartnerConnectionAndEquivocation(t *testing.T) {
 	nodetest.Must(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(home) })
 	north, south := filepath.Join(home, "n"), filepath.Join(home, "s")
-	key, _, err := node.CreateIdentity(south, rand.Reader)
+	key, _, err := identity.Create(south, rand.Reader)
 	nodetest.Must(t, err)
 	g, _, err := node.FoundNetwork(t.Context(), north, ledger.GenesisDoc{
 		Name: "City", Strength: 1, Members: []ledger.Origin{ledger.OriginOf(key)},
@@ -47,7 +48,7 @@ func TestPagesShowPartnerConnectionAndEquivocation(t *testing.T) {
 	s.Get(c, "/").Want(t, http.StatusOK, "1 partner is offline.", "Alone: no other node is connected, and no peers are configured.")
 	s.Get(c, "/network").Want(t, http.StatusOK, "North &lt;b&gt;", "South")
 
-	_, err = node.JoinNetwork(t.Context(), south, g, s.Node.Status().Listen...)
+	_, err = stores.Dir(south).Join(t.Context(), g, s.Node.Status().Listen...)
 	nodetest.Must(t, err)
 	first, err := peer.AddrInfoFromString(s.Node.Status().Listen[0])
 	nodetest.Must(t, err)

@@ -15,6 +15,7 @@ import (
 	"pyvnode/node/access/users"
 	"pyvnode/node/localapi"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/stores"
 	"pyvnode/node/web"
 	"pyvnode/node/web/webtest"
 )
@@ -81,7 +82,7 @@ func observe(t *testing.T, secret *electiontest.Secret) (*open, *webtest.Site, f
 	nodetest.Must(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	dir = filepath.Join(dir, "node")
-	_, err = node.JoinNetwork(t.Context(), dir, secret.Network.Genesis)
+	_, err = stores.Dir(dir).Join(t.Context(), secret.Network.Genesis)
 	nodetest.Must(t, err)
 	console := webtest.RunSite(t, dir, web.Options{}, func(o *node.RunOptions) { o.Public = &web.Options{Listen: "127.0.0.1:0"} })
 	o := &open{Site: &webtest.Site{T: t, URL: console.Node.Status().Public, Dir: dir, Node: console.Node}}

@@ -1,0 +1,107 @@
+package core_test
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"pyvnode/ledger/ledgertest"
+	"pyvnode/ledger/record"
+	"pyvnode/legacy/legacytest"
+	"pyvnode/node/network/change"
+	"pyvnode/node/records/compare"
+	"pyvnode/p2p"
+)
+
+// TestCoreAlone takes a record from an original client to every node's audit, across a change of
+// parties. No application is attached, or even linked.
+func TestCoreAlone(t *testing.T) {
+	t.Parallel()
+	c := &cluster{t: t}
+	all := c.found("Office", "North", "South")
+	office, north, south := all[0], all[1], all[2]
+	office.serveOriginals(t)
+	south.serveOriginals(t)
+	c.start(all...)
+
+	note := legacytest.Record(t, 1)
+	header, _ := note.Get(record.Text(record.KeyHeader))
+	if reply := office.dial(t).Call(t, "rput", "note", note); !legacytest.IsOK(reply) {
+		t.Fatalf("rput answers %s", legacytest.Show(reply))
+	}
+	c.awaitConfirmed()
+	readBack := func() {
+		t.Helper()
+		if reply := south.dial(t).Call(t, "rget", "note", header); !legacytest.IsOK(reply) {
+			t.Errorf("at another node, rget answers %s", legacytest.Show(reply))
+		}
+	}
+	readBack()
+
+	west := c.addParty("West", office, north)
+	west.writeNote(t, "hello")
+	c.awaitConfirmed()
+	readBack()
+
+	for _, p := range c.running {
+		must(t, p.Close())
+		report, err := compare.Audit(t.Context(), p.dir.Path, compare.Auditing{})
+		must(t, err)
+		if !report.Clean() || len(report.Networks) != 2 {
+			t.Errorf("the audit covers %d networks, and finds %v", len(report.Networks), report.Findings)
+		}
+	}
+}
+
+// addParty invites a new node, and waits until all nodes are in the successor network.
+func (c *cluster) addParty(name string, proposer, approver *party) *party {
+	t, ctx := c.t, c.t.Context()
+	newcomer, _ := c.newParty()
+	_, err := newcomer.dir.FoundProvisional(ctx)
+	must(t, err)
+	c.start(newcomer)
+
+	invitation, err := proposer.Parties().Invite(ctx, name)
+	must(t, err)
+	_, err = newcomer.Parties().Answer(ctx, invitation)
+	must(t, err)
+	proposal, err := proposer.Parties().Propose(ctx, change.Plan{Add: []string{name}})
+	must(t, err)
+	c.await("the proposal is approved", func() bool {
+		_, err := approver.Parties().Approve(ctx, change.Approval{Proposal: proposal.ID.String()})
+		return err == nil
+	})
+
+	for _, p := range c.running {
+		c.await("every node has switched", func() bool { return len(p.Earlier()) == 1 && p.Host().MayWrite() == nil })
+	}
+	return newcomer
+}
+
+func TestHasteShortensTheWitnessDelay(t *testing.T) {
+	t.Parallel()
+	c := &cluster{t: t}
+	all := c.found("Office", "North")
+	for _, p := range all {
+		p.options.WitnessAfter = time.Hour
+		p.options.HastyWitnessAfter = 50 * time.Millisecond
+		c.start(p)
+		p.Host().Haste.Until(time.Now().Add(time.Hour))
+	}
+	all[0].writeNote(t, "urgent")
+	c.awaitConfirmed()
+}
+
+// An application must not be able to fork the node's log.
+func TestHostWritesOnlyAfterTheHeadCheck(t *testing.T) {
+	t.Parallel()
+	c := &cluster{t: t}
+	office := c.found("Office", "North")[0]
+	office.options.Patience = 0
+	c.start(office)
+
+	err := office.Host().Write(t.Context(), "note", ledgertest.Texts("text", "early"), nil)
+	if !errors.As(err, new(*p2p.NotReadyError)) {
+		t.Errorf("before any peer has answered, the write returns %v", err)
+	}
+}

@@ -1,0 +1,71 @@
+package datadir
+
+import (
+	"crypto/rand"
+	"maps"
+
+	"pyvnode/ledger"
+	"pyvnode/node/records"
+)
+
+// DefaultGenesis returns the default parameters of a new network.
+func DefaultGenesis() ledger.GenesisDoc {
+	return ledger.GenesisDoc{Strength: ledger.DefaultStrength, PrivateKinds: []string{"voter"}, MaxHops: 1}
+}
+
+// NewGenesis fills in the defaults of a network that own founds.
+func NewGenesis(own ledger.Origin, doc ledger.GenesisDoc) (*ledger.Genesis, error) {
+	doc.Format = ledger.GenesisFormat
+	doc.Nonce = make([]byte, 16)
+	if _, err := rand.Read(doc.Nonce); err != nil {
+		return nil, err
+	}
+	if doc.Name == "" {
+		doc.Name = defaultNetworkName(own)
+	}
+	if !doc.Open {
+		members := []ledger.Origin{own}
+		for _, m := range doc.Members {
+			if m != own {
+				members = append(members, m)
+			}
+		}
+		doc.Members = members
+	}
+	addCosigners(&doc)
+	if party, ok := doc.Parties[ledger.Origin{}]; ok {
+		doc.Parties = maps.Clone(doc.Parties)
+		delete(doc.Parties, ledger.Origin{})
+		doc.Parties[own] = party
+	}
+	g, err := ledger.NewGenesis(doc)
+	if err != nil {
+		return nil, &records.GenesisError{Err: err}
+	}
+	return g, nil
+}
+
+// addCosigners fills in the default cosigners, quorum and witness strength. doc.Members must be
+// complete.
+func addCosigners(doc *ledger.GenesisDoc) {
+	if doc.Cosigners == nil && len(doc.Members) > 1 {
+		doc.Cosigners = doc.Members
+	}
+	if len(doc.Cosigners) == 0 {
+		return
+	}
+	if doc.Quorum == 0 {
+		doc.Quorum = ledger.DefaultQuorum(len(doc.Cosigners))
+	}
+	strength := map[string]int{ledger.KindWitness: 0}
+	maps.Copy(strength, doc.KindStrength)
+	doc.KindStrength = strength
+}
+
+// Provisional reports whether g is public, with a generated name, no named parties and a single member.
+func Provisional(g *ledger.Genesis) bool {
+	return !g.Private && len(g.Members) == 1 && len(g.Parties) == 0 && g.Name == defaultNetworkName(g.Members[0])
+}
+
+// defaultNetworkName returns the generated name of an unnamed network.
+func defaultNetworkName(own ledger.Origin) string { return "network-" + own.Short() }

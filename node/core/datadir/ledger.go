@@ -1,0 +1,201 @@
+package datadir
+
+import (
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"log/slog"
+	"math"
+	"path/filepath"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/store"
+	"pyvnode/ledger/upgrade"
+	"pyvnode/node/access/authority"
+	"pyvnode/node/core/identity"
+	"pyvnode/node/network/change"
+	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
+	"pyvnode/node/settings"
+)
+
+// Options configures how a node is opened.
+type Options struct {
+	Data       string // the data directory
+	CacheBytes int64  // database cache size; 0 means store.DefaultCacheBytes
+	MinFree    uint64 // disk space to keep free, in bytes; see store.Options
+	Alone      bool   // sign without first asking peers for the head of the node's log
+	Frugal     bool   // save memory with smaller write buffers; see store.PebbleOptions
+	Logger     *slog.Logger
+
+	_ [0]func() // keeps the promised type free to gain fields of any type
+}
+
+// OptionsOf returns the options for a configuration.
+func OptionsOf(c *settings.Config, logger *slog.Logger) Options {
+	return Options{
+		Data:       c.Data(),
+		CacheBytes: c.CacheBytes(),
+		MinFree:    MinFree(c),
+		Alone:      c.Bool(settings.Alone),
+		Logger:     logger,
+	}
+}
+
+// MinFree returns the disk space to keep free. The data directory need not exist yet.
+func MinFree(c *settings.Config) uint64 {
+	for dir := filepath.Join(c.Data(), store.LedgerDir); ; dir = filepath.Dir(dir) {
+		if _, all, err := durable.Disk(dir); err == nil {
+			return c.MinFreeBytes(all)
+		}
+		if dir == filepath.Dir(dir) {
+			return c.MinFreeBytes(math.MaxUint64)
+		}
+	}
+}
+
+// StoreOptions returns the options for opening the ledger's directory.
+func StoreOptions(o Options, opts store.Options) store.DirOptions {
+	opts.Logger = settings.PartLogger(o.Logger, settings.PartStore)
+	opts.MinFree = o.MinFree
+	return store.DirOptions{Options: opts, CacheBytes: o.CacheBytes, Frugal: o.Frugal}
+}
+
+// Ledger is an open ledger, with those of its earlier networks.
+type Ledger struct {
+	*records.Reader
+	Importer *intake.Importer
+	Recovery *store.Recovery
+	Gate     *change.Gate // refuses writes during a handover; nil without a key
+	Archive  *Archive     // nil in a first network
+	Snapshot bool         // it was read from a running node
+
+	close func() error
+}
+
+// OpenForReading opens a ledger read-only, without creating files. It returns [durable.ErrLocked] while
+// a node is running.
+func OpenForReading(ctx context.Context, o Options) (*Ledger, error) {
+	return open(ctx, o, ownOrigin(o.Data), store.Options{ReadOnly: true})
+}
+
+// OpenForImport opens a ledger for importing other nodes' entries, which needs no key.
+func OpenForImport(ctx context.Context, o Options) (*Ledger, error) {
+	o.Frugal = true // imports can be large and machines small
+	return open(ctx, o, nil, store.Options{})
+}
+
+// Signer is the node that appends to a ledger.
+type Signer struct {
+	Key ed25519.PrivateKey
+	// Progress is called while the proof of work for a new log is computed. It may be nil.
+	Progress func(done uint64, expected float64)
+	// Committed is called after each batch. It may be nil.
+	Committed func(store.Commit)
+}
+
+// OpenForSigning opens the ledger of the network g with the node's key, whether or not the network lets
+// it write.
+func OpenForSigning(ctx context.Context, o Options, g *ledger.Genesis, s Signer) (l *Ledger, err error) {
+	own := ledger.OriginOf(s.Key)
+	opts := store.Options{Key: s.Key, Committed: s.Committed}
+	if g.Open && g.OriginBits > 0 {
+		if opts.OriginProof, err = originProof(ctx, o, g, own, s.Progress); err != nil {
+			return nil, err
+		}
+	}
+	chain, err := ReadStoredChain(o.Data)
+	if err != nil {
+		return nil, err
+	}
+
+	l, err = open(ctx, o, &own, opts)
+	if err == nil && CertifiedSuccessor(chain, g) != nil {
+		l.Gate.End()
+	}
+	return l, err
+}
+
+// FromSnapshot returns the ledger in a running node's snapshot s. Closing the ledger calls release.
+func FromSnapshot(o Options, s *store.Store, recovery *store.Recovery, release func() error) *Ledger {
+	l := newLedger(o, s, ownOrigin(o.Data), recovery, release)
+	l.Snapshot = true
+	return l
+}
+
+// OpenEntries opens an entry file for reading; see [intake.OpenEntries].
+func OpenEntries(ctx context.Context, path string, o Options, progress func(intake.ImportProgress)) (*intake.FileReader, error) {
+	var own *ledger.Origin
+	if o.Data != "" {
+		own = ownOrigin(o.Data)
+	}
+	return intake.OpenEntries(ctx, path, StoreOptions(o, store.Options{}), own, progress)
+}
+
+// ownOrigin identifies the node's own log. It returns nil without a usable key, which readers do not need.
+func ownOrigin(data string) *ledger.Origin {
+	key, err := identity.Read(data)
+	if err != nil {
+		return nil
+	}
+	return new(ledger.OriginOf(key))
+}
+
+func open(ctx context.Context, o Options, own *ledger.Origin, opts store.Options) (*Ledger, error) {
+	var d *store.Dir
+	var recovery *store.Recovery
+	dirOptions := StoreOptions(o, opts)
+	err := upgrade.Ledger(ctx, o.Data, upgrade.Options{Logger: dirOptions.Logger}, func() (err error) {
+		d, recovery, err = store.OpenDir(ctx, o.Data, dirOptions)
+		return err
+	})
+	if err != nil {
+		return nil, records.MissingLedger(o.Data, err)
+	}
+	return newLedger(o, d.Store, own, recovery, d.Close), nil
+}
+
+func newLedger(o Options, s *store.Store, own *ledger.Origin, recovery *store.Recovery, release func() error) *Ledger {
+	l := &Ledger{
+		Reader:   records.NewReader(s, own),
+		Importer: intake.NewImporter(s),
+		Recovery: recovery,
+		close:    release,
+	}
+	if own != nil {
+		l.Gate = change.NewGate(s, *own)
+	}
+	if g := s.Genesis(); g.Predecessor != nil {
+		l.Archive = newArchive(store.HomeOf(o.Data, g.Network()), o.MinFree)
+		l.Importer = intake.NewChainImporter(s, l.Archive)
+		records.Link(l.Reader, l.Archive)
+	}
+	return l
+}
+
+// NewWriter returns the operator's writer, which passes the records that it admits to submit.
+func (l *Ledger) NewWriter(rules intake.Rules, submit change.Submit) *intake.Writer {
+	w := intake.NewWriter(l.Genesis(), intake.SubmitTo(submit), authority.Operator(), rules)
+	if own, ok := l.Own(); ok {
+		return w.Serving(intake.NewDesk(l.Store(), own, rules))
+	}
+	return w
+}
+
+// SubmitOffline appends to the node's own log, unless the network is changing its parties. It does not
+// ask peers for the head of the log, so a running node must not use it.
+func (l *Ledger) SubmitOffline(ctx context.Context, drafts ...*ledger.Draft) (store.Pending, error) {
+	if l.Gate == nil {
+		return l.Store().Submit(ctx, drafts...)
+	}
+	return l.Gate.Submit(ctx, l.Store().Submit, drafts...)
+}
+
+// Close closes the ledger and unlocks its directory.
+func (l *Ledger) Close() error {
+	if l.Archive == nil {
+		return l.close()
+	}
+	return errors.Join(l.close(), l.Archive.close())
+}

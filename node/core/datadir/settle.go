@@ -1,0 +1,83 @@
+package datadir
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+
+	"pyvnode/ledger/store"
+	"pyvnode/node/backup"
+	"pyvnode/node/network/founding"
+)
+
+// A node that finds no ledger creates a provisional network, so that it is usable at once. Until
+// something is written there, an administrator can found or join another network instead. The
+// choice is stored in [founding.File], and [Dir.Settle] applies it before the node restarts.
+
+// Settle completes the switch to a certified successor, and then moves the node into the network
+// chosen in the console, if it is not there yet. Unless the choice is a successor, it does nothing if
+// the current network was chosen deliberately or has entries.
+func (d Dir) Settle(ctx context.Context, log *slog.Logger) error {
+	if err := d.followChain(ctx, log); err != nil {
+		return err
+	}
+	state, err := founding.Read(d.Path)
+	if err != nil {
+		return nil // treat as undecided; founding.Start logs the error
+	}
+	if state.Restored {
+		if err := d.settleRestored(ctx, log); err != nil {
+			return err
+		}
+		return (&founding.State{}).Write(d.Path)
+	}
+	decided, err := state.Genesis()
+	if err != nil || decided == nil {
+		return err
+	}
+	now, err := store.ReadGenesisFile(d.Path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+	case err != nil:
+		return err
+	case now.Network() == decided.Network():
+		return nil
+	case succeeds(decided, now):
+		if state.Plan != nil { // this node is the founder
+			if decided, err = d.seal(ctx, state, decided); err != nil {
+				return err
+			}
+		}
+	default:
+		if err := d.checkUnused(ctx, now); err != nil {
+			log.Warn("the node stays in its current network; the choice made in the console is discarded", "decided", decided.Name, "reason", err)
+			return (&founding.State{}).Write(d.Path)
+		}
+		if err := d.discard(); err != nil {
+			return err
+		}
+	}
+	_, err = d.Join(ctx, decided, state.Peers...)
+	return err
+}
+
+// settleRestored moves a staged restore into the data directory. It resumes after an interruption.
+func (d Dir) settleRestored(ctx context.Context, log *slog.Logger) error {
+	making := filepath.Join(d.Path, RestoringDir)
+	if _, err := os.Lstat(filepath.Join(making, store.GenesisFile)); errors.Is(err, fs.ErrNotExist) {
+		return os.RemoveAll(making) // everything is already in place
+	}
+	if now, err := store.ReadGenesisFile(d.Path); err == nil {
+		if err := d.checkUnused(ctx, now); err != nil { // the node wrote something during the restore
+			log.Warn("the node stays as it is; the backup that was restored is not put in its place", "reason", err)
+			return os.RemoveAll(making)
+		}
+	}
+	if err := d.discard(); err != nil {
+		return err
+	}
+	return backup.PutInPlace(making, d.Path)
+}

@@ -1,0 +1,155 @@
+package core
+
+import (
+	"context"
+	"io"
+	"maps"
+	"path/filepath"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/peer"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/store"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/network/earlier"
+	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
+	"pyvnode/node/tlog/cosign"
+	"pyvnode/node/tlog/tiles"
+	"pyvnode/p2p"
+)
+
+// Earlier is a running node's view of an earlier network.
+type Earlier struct {
+	*records.Earlier
+	Tiles *tiles.Logs
+
+	checkpoints *cosign.Ended
+}
+
+// history holds the final ledgers of the node's earlier networks.
+type history struct {
+	networks []*Earlier       // newest first
+	service  *earlier.Service // serves their ledgers, and cuts
+	missing  bool             // one of those ledgers is being fetched
+	fetched  atomic.Uint64    // entries of those ledgers received so far
+}
+
+// Earlier returns the earlier networks whose ledgers the node has, newest first.
+func (n *Node) Earlier() []*Earlier { return n.history.networks }
+
+// EarlierMissing reports whether the node is still fetching the ledger of an earlier network.
+func (n *Node) EarlierMissing() bool { return n.history.missing }
+
+// FormerParties returns the names that parties had in earlier networks.
+func (n *Node) FormerParties() ledger.Parties {
+	all := ledger.Parties{}
+	for _, e := range slices.Backward(n.history.networks) {
+		maps.Copy(all, e.Genesis().Parties)
+	}
+	return all
+}
+
+// openHistory opens the ledgers of all earlier networks and serves them to peers. If some are missing,
+// the node fetches them and restarts.
+func (n *Node) openHistory(ctx context.Context) {
+	n.history = new(history)
+	o := earlier.Options{
+		Host:       n.net.Host(),
+		Ledgers:    map[ledger.Hash]earlier.Ledger{},
+		MayFetch:   n.access.mayFetchEarlier,
+		Cut:        n.parties.ExportCut,
+		Neighbours: func() []peer.ID { return n.neighbours(p2p.EarlierProtocolID) },
+		Log:        n.log,
+	}
+	for e := range records.History(ctx, n.ledger.Reader) {
+		saved := n.cosigning.AddEnded(e.Store(), filepath.Join(e.Data, datadir.CheckpointsFile))
+		logs := n.tiles.AddEarlier(e.Store(), saved.Checkpoint, e.Certified())
+		n.history.networks = append(n.history.networks, &Earlier{e, logs, saved})
+		o.Ledgers[e.Genesis().Network()] = e
+	}
+
+	// An imported file can bring handovers and earlier ledgers too.
+	intake.OnBehind(n.ledger.Importer, func(c *handover.Chain) (bool, error) {
+		err := n.parties.Adopt(c)
+		return n.parties.Chain().Index(c.Last().Network()) >= 0, err
+	})
+	if n.ledger.Archive != nil {
+		n.ledger.Archive.RestartWith(n.Restart)
+	}
+
+	if missing := records.Missing(ctx, n.ledger.Reader); missing != nil {
+		n.log.Info("an earlier network's ledger is missing; requesting it from other parties",
+			"network", missing.Network.Short(), "reason", missing.Cause)
+		n.history.missing = true
+		o.FetchMissing = func(ctx context.Context, s *earlier.Service) error {
+			return n.fetchEarlier(ctx, s, &missing.Predecessor)
+		}
+	}
+	n.history.service = earlier.Start(o)
+}
+
+// fetchEarlier fetches the missing ledgers from want backwards, and restarts the node if it got any.
+func (n *Node) fetchEarlier(ctx context.Context, s *earlier.Service, want *ledger.Predecessor) error {
+	a := n.ledger.Archive
+	defer a.Done()
+
+	for ; want != nil; want = a.FirstMissing(ctx, want) {
+		before := n.history.fetched.Load()
+		progress := func(p intake.ImportProgress) { n.history.fetched.Store(before + uint64(p.Entries)) }
+		err := s.Fetch(ctx, want.Network, func(ctx context.Context, in io.Reader) error {
+			f, err := ledger.NewEntryFileReader(in)
+			if err == nil {
+				_, err = a.Import(ctx, f, want, progress)
+			}
+			return err
+		})
+		if err != nil {
+			n.history.fetched.Store(before)
+			return err
+		}
+		n.log.Info("received an earlier network's ledger", "network", want.Network.Short())
+	}
+	n.Restart() // also if the ledger has arrived by other means
+	return nil
+}
+
+// fetchCheckpoints gets the checkpoints of earlier networks that this node lacks from its peers. Some
+// may exist nowhere, so it doubles the pause after each attempt and gives up after about an hour.
+func (h *history) fetchCheckpoints(ctx context.Context) {
+	missing := slices.Clone(h.networks)
+	for pause := 2 * time.Second; len(missing) > 0 && pause < time.Hour; pause *= 2 {
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return
+		}
+		missing = slices.DeleteFunc(missing, func(e *Earlier) bool { return e.checkpoints.Fetch(ctx) })
+	}
+}
+
+// records returns the number of entries in earlier networks, without witness entries.
+func (h *history) records() (n uint64) {
+	for _, e := range h.networks {
+		n += listedRecords(e.Store())
+	}
+	return n
+}
+
+// listedRecords returns the number of entries that lists show of a ledger, or 0 if it cannot be read.
+func listedRecords(s *store.Store) (n uint64) {
+	c, err := store.CatalogOf(context.Background(), s)
+	if err != nil {
+		return 0
+	}
+	for _, kind := range c.Kinds() {
+		if kind != ledger.KindWitness {
+			n += c.Count(kind)
+		}
+	}
+	return n
+}

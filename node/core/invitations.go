@@ -1,0 +1,219 @@
+package core
+
+import (
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/multiformats/go-multiaddr"
+	manet "github.com/multiformats/go-multiaddr/net"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/identity"
+	"pyvnode/node/network/change"
+	"pyvnode/node/network/founding"
+	"pyvnode/node/problem"
+	"pyvnode/node/settings"
+)
+
+// startFounding starts the service that sends and answers invitations.
+func (n *Node) startFounding() {
+	g := n.ledger.Genesis()
+	n.founding = founding.Start(founding.Options{
+		Dir:        n.o.Data,
+		Key:        n.key,
+		Host:       n.net.Host(),
+		Network:    g.Network(),
+		Private:    g.Private,
+		Vacant:     n.Vacant,
+		KeyFor:     n.keyFor,
+		Addrs:      func() []string { return withoutLoopback(n.net.Overview().Listen) },
+		PartyAddrs: n.partyAddrs,
+		Log:        n.log,
+	})
+}
+
+// Founding returns the service that sends and answers invitations.
+func (n *Node) Founding() *founding.Service { return n.founding }
+
+// Vacant reports whether the node can still switch to another network.
+func (n *Node) Vacant() bool {
+	return datadir.Provisional(n.ledger.Genesis()) && len(n.ledger.Store().Frontier()) == 0
+}
+
+// A newcomer asks for the chain at these intervals: often at first, and less often while the
+// approvals take their time. Once it is a party, the others also connect to it.
+const (
+	admissionSoon  = time.Second
+	admissionLater = 20 * time.Second
+)
+
+// Invite implements [change.Service].
+func (p *parties) Invite(ctx context.Context, party string) (string, error) {
+	if err := p.CheckProposer(ctx); err != nil {
+		return "", err
+	}
+	i, err := p.node.founding.InviteKey(p.node.ledger.Genesis(), party)
+	if err != nil {
+		return "", err
+	}
+	return i.String(), nil
+}
+
+// Invited implements [change.Node].
+func (p *parties) Invited() (all []change.Invited) {
+	plan := p.node.founding.State().HandoverPlan(p.node.ledger.Genesis().Network())
+	if plan == nil {
+		return nil
+	}
+	for _, g := range plan.Guests {
+		i := change.Invited{Party: g.Name, ID: g.ID(), Contested: g.Others}
+		if g.Answer != nil {
+			if key, err := ledger.ParseOrigin(g.Answer.Node.String()); err == nil {
+				i.Key = &key
+			}
+		}
+		all = append(all, i)
+	}
+	return all
+}
+
+// Answer implements [change.Service].
+func (p *parties) Answer(ctx context.Context, text string) (*change.Answered, error) {
+	i, err := founding.Parse(text)
+	if err != nil {
+		return nil, err
+	}
+	if !i.Handover {
+		return nil, problem.Refuse(problem.ClassUsage, "invitation", "answer it in the console", "this invitation is not for a change of parties")
+	}
+	if err := p.node.founding.Answer(ctx, i, i.To); err != nil {
+		return nil, err
+	}
+	return p.answered(), nil
+}
+
+func (p *parties) answered() *change.Answered {
+	j := p.node.founding.State().HandoverAnswer()
+	if j == nil {
+		return nil
+	}
+	i := j.Invitation
+	return &change.Answered{Network: i.Network, ID: *i.Succeeds, From: i.From, Party: j.Party, Key: j.Key, Expired: j.Withdrawn}
+}
+
+// keyFor returns the key that answers an invitation. A party answers with its next key.
+func (n *Node) keyFor(i *founding.Invitation) (ed25519.PrivateKey, error) {
+	if g := n.ledger.Genesis(); *i.Succeeds == g.Network() && g.Names(n.own) {
+		if party := g.Parties.Of(n.own); party != i.To {
+			return nil, problem.Refuse(problem.ClassUsage, "invitation", "pass it on to them", "this invitation is for %s, but this node is %s", i.To, party)
+		}
+		key, _, err := identity.CreateNext(n.o.Data)
+		return key, err
+	}
+	key, err := identity.ReadNext(n.o.Data)
+	if errors.Is(err, identity.ErrMissing) {
+		return identity.Read(n.o.Data)
+	}
+	return key, err
+}
+
+// partyAddrs returns an address of each connected party.
+func (n *Node) partyAddrs() (all []string) {
+	for _, o := range n.ledger.Genesis().Named() {
+		if info := n.net.Host().Peerstore().PeerInfo(o.PeerID()); o != n.own {
+			addrs := withoutLoopback(addrsOf(info))
+			all = append(all, addrs[:min(len(addrs), 2)]...)
+		}
+	}
+	return all
+}
+
+func addrsOf(peers ...peer.AddrInfo) (all []string) {
+	for _, p := range peers {
+		for _, addr := range p.Addrs {
+			all = append(all, addr.String()+"/p2p/"+p.ID.String())
+		}
+	}
+	return all
+}
+
+// awaited returns the invitation that this node has answered from outside the network, or nil.
+func (p *parties) awaited() *founding.Joining {
+	j := p.node.founding.State().HandoverAnswer()
+	if j == nil || j.Withdrawn || *j.Invitation.Succeeds == p.node.ledger.Genesis().Network() || !p.node.Vacant() {
+		return nil
+	}
+	return j
+}
+
+// awaitAdmission polls a newcomer's contacts for the chain, until ctx is done.
+func (p *parties) awaitAdmission(ctx context.Context) {
+	for pause := admissionSoon; ; {
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return
+		}
+		j := p.awaited()
+		if j == nil {
+			pause = admissionSoon
+			continue
+		}
+		pause = min(pause+pause/10, admissionLater)
+		for _, contact := range j.Contacts() {
+			if _, err := p.exchange.Ask(ctx, contact); err != nil {
+				p.node.log.Debug("cannot ask for the change of parties", "peer", contact.ID, "error", err)
+			}
+		}
+	}
+}
+
+// adopt handles a peer's chain. A newcomer joins once certified links lead from the network of its
+// invitation to one that names its key.
+func (p *parties) adopt(theirs *handover.Chain) error {
+	p.joining.Lock()
+	defer p.joining.Unlock()
+	j := p.awaited()
+	if j == nil {
+		return p.Adopt(theirs)
+	}
+	inviting := theirs.Find(*j.Invitation.Succeeds)
+	if inviting == nil {
+		return nil
+	}
+	c := handover.NewChain(inviting).Merge(theirs)
+	later := c.Links[c.Index(inviting.Network()):]
+	if len(later) == 0 {
+		return nil
+	}
+	if !slices.ContainsFunc(later, func(l handover.Link) bool { return l.Genesis.Names(j.Key) }) {
+		return p.node.founding.Expire()
+	}
+	if err := settings.AddPeers(p.node.o.Data, addrsOf(j.Contacts()...)...); err != nil {
+		return err
+	}
+	if err := change.WriteChain(p.node.o.Data, c); err != nil {
+		return err
+	}
+	p.node.ledger.Gate.End() // a record in the provisional network would keep the node there
+	p.node.Restart()
+	return nil
+}
+
+// withoutLoopback removes loopback addresses, unless there are no others.
+func withoutLoopback(addrs []string) []string {
+	others := slices.DeleteFunc(slices.Clone(addrs), func(text string) bool {
+		addr, err := multiaddr.NewMultiaddr(text)
+		return err != nil || manet.IsIPLoopback(addr)
+	})
+	if len(others) == 0 {
+		return addrs
+	}
+	return others
+}

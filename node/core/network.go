@@ -1,0 +1,145 @@
+package core
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/libp2p/go-libp2p/core/host"
+	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/core/protocol"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/store"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/identity"
+	"pyvnode/node/core/listen"
+	"pyvnode/node/health"
+	"pyvnode/node/settings"
+	"pyvnode/p2p"
+	"pyvnode/p2p/relay"
+)
+
+// Network is the part of [p2p.Network] that a running node uses.
+type Network interface {
+	Submit(ctx context.Context, drafts ...*ledger.Draft) (store.Pending, error)
+	MaySign() error
+	ConfirmOnlyCopy() error
+	Overview() p2p.Overview
+	Peers() []p2p.PeerInfo
+	Links() []p2p.LinkInfo
+	Host() host.Host
+	Meet(peers []peer.AddrInfo)
+	EnrolSuccessor(context.Context, *handover.Chain)
+	Counts(party ledger.Origin, name protocol.ID) (counts, known bool)
+	Close() error
+}
+
+func join(ctx context.Context, o p2p.Options) (Network, error) {
+	n, err := p2p.New(ctx, o)
+	if err != nil {
+		return nil, err // a nil *p2p.Network would make a non-nil interface
+	}
+	return n, nil
+}
+
+func (n *Node) joinNetwork(ctx context.Context) (err error) {
+	if n.o.Alone {
+		n.endRestoreWait()
+	}
+	o := n.networkOptions()
+	if o.Listen, err = n.o.Ports.Multiaddrs(ctx, o.Listen); err != nil {
+		return err
+	}
+	if err := checkAlone(ctx, n.own.PeerID(), slices.Concat(n.o.Network.Peers, n.o.Network.Links)); err != nil {
+		return err
+	}
+
+	n.listened = o.Listen
+	if n.net, err = n.o.Join(ctx, o); err != nil {
+		return listen.WrapError(settings.Listen, fmt.Errorf("join the network: %w", err))
+	}
+	return nil
+}
+
+// networkOptions returns the options for the peer-to-peer layer.
+func (n *Node) networkOptions() p2p.Options {
+	o := n.o.Network
+	o.Store = n.ledger.Store()
+	o.Key = n.key
+	o.Logger = settings.PartLogger(n.o.Logger, settings.PartP2P)
+	o.Metrics = n.o.Metrics.Registerer()
+	o.PeersFile = filepath.Join(n.o.Data, datadir.RememberedFile)
+	o.BacklogFile = filepath.Join(n.o.Data, health.BacklogFile)
+
+	o.Alone = n.o.Alone
+	o.Restored = datadir.Restored(n.o.Data) && !o.Alone
+	o.Confirmed = n.endRestoreWait
+
+	o.Readers = n.access.ReadingPeers
+	o.Suspended = n.access.isSuspended
+
+	o.Vacant = n.Vacant
+	o.Chain = n.parties.chain
+	o.Earlier = n.parties.earlierNetworks()
+	o.OtherNetwork = n.parties.otherNetwork
+	n.followReplacedKeys(&o)
+
+	isOwn := func(p peer.AddrInfo) bool { return p.ID == n.own.PeerID() } // all nodes may share one list
+	o.Peers = slices.DeleteFunc(slices.Clone(o.Peers), isOwn)
+	o.Links = slices.DeleteFunc(slices.Clone(o.Links), isOwn)
+	return o
+}
+
+func (n *Node) endRestoreWait() {
+	if err := datadir.ForgetRestored(n.o.Data); err != nil {
+		n.log.Warn("the node will ask others again when it starts next", "error", err)
+	}
+}
+
+// Meet connects the node to more peers.
+func (n *Node) Meet(peers []peer.AddrInfo) { n.net.Meet(peers) }
+
+// Links returns the state of the configured links.
+func (n *Node) Links() []p2p.LinkInfo { return n.net.Links() }
+
+// ListenAddrs returns the listen addresses with the ports in use, so that a restart can keep them.
+func (n *Node) ListenAddrs() []string { return listen.SamePorts(n.listened, n.net.Host()) }
+
+// RelayCode returns the code with which a founder can use this node as its relay. It is empty once
+// the node has a network, and if it has no direct address.
+func (n *Node) RelayCode() string {
+	key, err := identity.Read(n.o.Data)
+	addrs := n.net.Overview().Listen
+	if err != nil || !n.Vacant() || len(addrs) == 0 {
+		return ""
+	}
+	code := addrs[0] + "#" + relay.Token(key)
+	if _, err := relay.ParseCode(code); err != nil {
+		return ""
+	}
+	return code
+}
+
+// neighbours returns the connected peers that support a protocol, parties first.
+func (n *Node) neighbours(name protocol.ID) []peer.ID {
+	var named, others []peer.ID
+	for _, id := range n.net.Host().Network().Peers() {
+		if !n.speaks(id, name) {
+			continue
+		}
+		if o, err := ledger.ParseOrigin(id.String()); err == nil && n.ledger.Genesis().Names(o) {
+			named = append(named, id)
+		} else {
+			others = append(others, id)
+		}
+	}
+	return append(named, others...)
+}
+
+func (n *Node) speaks(id peer.ID, name protocol.ID) bool {
+	supported, _ := n.net.Host().Peerstore().SupportsProtocols(id, name) // an unknown peer supports none
+	return len(supported) > 0
+}

@@ -1,0 +1,64 @@
+package core
+
+import (
+	"context"
+	"time"
+
+	"pyvnode/ledger/count/livecount"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/listen"
+	"pyvnode/node/metrics"
+	"pyvnode/node/records/intake"
+	"pyvnode/node/settings"
+	"pyvnode/p2p"
+)
+
+// Options configures [Open]. Only the data directory and a listen address are required.
+type Options struct {
+	datadir.Options
+	// Network configures the peer-to-peer layer. Open sets the fields that come from the ledger, the key
+	// and the data directory.
+	Network p2p.Options
+	// Rules reads ballots and votes for admission. Without it, the node replicates them but writes none.
+	Rules intake.Rules
+
+	// WitnessAfter is the delay before a witness entry vouches for a new entry; 0 means the default.
+	WitnessAfter time.Duration
+	// HastyWitnessAfter limits that delay while an application asks for haste; see [Host].
+	HastyWitnessAfter time.Duration
+	// Patience is the period after startup in which writes wait for the node to become ready, instead
+	// of failing.
+	Patience time.Duration
+
+	Ports   *listen.Ports // nil allows no fallback ports
+	Metrics *metrics.Registry
+	Hooks   Hooks
+
+	// Join connects the node to its network; nil means [p2p.New].
+	Join func(context.Context, p2p.Options) (Network, error)
+}
+
+// Hooks tell the program of events in the core. Each may be nil.
+type Hooks struct {
+	// Progress is called while the proof of work for a new log is computed.
+	Progress func(done uint64, expected float64)
+	// Locked is called once the node owns its data directory, and before it reads any cache.
+	Locked func()
+	// Submitted is called with the writer's context after records were queued, or refused with err.
+	Submitted func(ctx context.Context, err error)
+	// Retiring is called when the node stops in order to switch to a network without its key. The node
+	// is still connected.
+	Retiring func(context.Context)
+}
+
+func (o *Options) setDefaults() {
+	if o.WitnessAfter <= 0 {
+		o.WitnessAfter = livecount.DefaultWitnessAfter
+	}
+	if o.Ports == nil {
+		o.Ports = listen.NewPorts(nil, nil, settings.PartLogger(o.Logger, settings.PartNode))
+	}
+	if o.Join == nil {
+		o.Join = join
+	}
+}

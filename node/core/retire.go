@@ -1,0 +1,62 @@
+package core
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/peer"
+
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/records"
+	"pyvnode/p2p"
+)
+
+// retireTime limits how long an unresponsive relay delays the switch to the next network.
+const retireTime = 5 * time.Second
+
+// retireKey frees the relay's address if the node is about to switch to a network without its key. A
+// relay of release 0.2.0 does not follow handovers, and takes this only from the old key.
+func (n *Node) retireKey() {
+	own := n.own
+	c, _ := datadir.ReadStoredChain(n.o.Data) // the next start reports damage
+	if g := n.ledger.Genesis(); datadir.CertifiedSuccessor(c, g) == nil || !g.Names(own) || c.Last().Names(own) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), retireTime)
+	defer cancel()
+	if n.o.Hooks.Retiring != nil {
+		n.o.Hooks.Retiring(ctx)
+	}
+	n.net.EnrolSuccessor(ctx, c)
+}
+
+// ReplacedKeys maps each key that a handover has replaced to its party's current key.
+func (n *Node) ReplacedKeys() map[peer.ID]peer.ID {
+	all := map[peer.ID]peer.ID{}
+	for e := range records.History(context.Background(), n.ledger.Reader) { // newest first
+		if !e.Certified() {
+			break
+		}
+		for old, next := range e.Terms.Keys {
+			if !n.ledger.Genesis().Names(old) {
+				all[old.PeerID()] = cmp.Or(all[next.PeerID()], next.PeerID())
+			}
+		}
+	}
+	return all
+}
+
+// followReplacedKeys updates the relays and links that settings name by a replaced key.
+func (n *Node) followReplacedKeys(o *p2p.Options) {
+	replaced := n.ReplacedKeys()
+	o.Relays = slices.Clone(o.Relays)
+	for i, code := range o.Relays {
+		o.Relays[i].ID = cmp.Or(replaced[code.ID], code.ID)
+	}
+	o.Links = slices.Clone(o.Links)
+	for i, link := range o.Links {
+		o.Links[i].ID = cmp.Or(replaced[link.ID], link.ID)
+	}
+}

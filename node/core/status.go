@@ -1,0 +1,139 @@
+package core
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/peer"
+
+	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/store"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/health"
+	"pyvnode/p2p"
+)
+
+// restartHint is the hint for a ledger that has stopped writing.
+const restartHint = "check the disk, then start the node again"
+
+// kindsShown is the maximum number of record kinds in a status.
+const kindsShown = 20
+
+// Status returns a snapshot of the node's state. The program adds its own parts, and then the
+// [Node.Warnings] that follow from the whole.
+func (n *Node) Status() health.Status {
+	g := n.ledger.Genesis()
+	held := n.ledger.Store()
+	data, err := filepath.Abs(n.o.Data)
+	if err != nil {
+		data = n.o.Data
+	}
+
+	s := health.Status{
+		Overview: n.overview(),
+		Name:     g.Name,
+		Parties:  g.Parties,
+		Network:  g.Network(),
+		Process:  os.Getpid(),
+		Data:     data,
+		Started:  n.started.UTC(),
+		Recovery: n.ledger.Recovery,
+		Vouched:  health.VouchedIn(n.host.Live, time.Now(), n.o.WitnessAfter),
+		Space:    held.Space(),
+	}
+	if s.Records = s.Entries; s.Vouched != nil {
+		s.Records = s.Vouched.Events.Entries
+		if s.Signing == p2p.SigningSealed { // sealed cosigners are silent by design
+			s.Vouched.Silent, s.Vouched.CutOff = s.Vouched.Silent[:0], nil
+		}
+	}
+	if len(n.ledger.Evidence()) > 0 { // disputed records may be confirmed
+		s.Records = listedRecords(n.ledger.Store())
+	}
+	s.Records += n.history.records()
+	if err := held.Failure(); err != nil {
+		s.Stopped = err.Error()
+	}
+	if n.originals != nil {
+		s.Legacy = n.originals.Addr().String()
+		s.NotTaken = n.originals.NotTaken()
+	}
+
+	s.Named = health.PartiesOf(held, n.host.Live, n.own, &s.Overview, s.Vouched, n.Peers())
+	if s.Kinds, s.KindsAll, err = n.ledger.Kinds(context.Background(), kindsShown); err != nil {
+		n.log.Warn("cannot count the records of each kind", "error", err)
+	}
+	if run, ok := n.audits.Run(); ok {
+		s.Audit = &run
+	}
+	return s
+}
+
+// Warnings returns the warnings for a status, grave ones first. It includes those of the applications,
+// and any more that the program has.
+func (n *Node) Warnings(s *health.Status, more ...health.Warning) []health.Warning {
+	ctx := context.Background()
+	all := n.ledger.Warnings(ctx, s, n.audits, time.Now())
+	all = append(all, slices.Concat(
+		more,
+		n.apps.warnings(),
+		health.RestoreWarnings(n.o.Data),
+		n.access.warnings(),
+		health.ForeignWarnings(n.o.Data, n.own),
+		n.parties.Warnings(ctx),
+		datadir.MissingWarnings(n.ledger.Reader),
+	)...)
+	health.SortWarnings(all)
+	return all
+}
+
+// overview returns the node's network status. A store that rejects writes overrides the signing
+// state.
+func (n *Node) overview() p2p.Overview {
+	s := n.net.Overview()
+	if err := n.ledger.Store().Taking(); err != nil && s.Signing != p2p.SigningNever && s.Signing != p2p.SigningStopped {
+		s.Signing, s.SigningWhy = p2p.SigningWaiting, err.Error()
+		if errors.Is(err, store.ErrFailed) {
+			s.SigningWhy += "; " + restartHint
+		}
+	}
+	var sealed *p2p.NotReadyError
+	if s.Signing == p2p.SigningReady && errors.As(n.ledger.Gate.Check(context.Background()), &sealed) {
+		s.Signing, s.SigningWhy = sealed.State, sealed.Why
+	}
+	return s
+}
+
+// Peers returns the node's peers, with their party names and cosigner states.
+func (n *Node) Peers() (all []health.Peer) {
+	rules := n.host.Live.Rules()
+	cosigners, parties, silent := map[peer.ID]bool{}, map[peer.ID]string{}, map[peer.ID]*livecount.Since{}
+	for _, o := range rules.Cosigners {
+		cosigners[o.PeerID()] = true
+	}
+	for o, name := range rules.Parties {
+		parties[o.PeerID()] = name
+	}
+	for _, s := range health.Silent(n.host.Live, time.Now(), n.o.WitnessAfter) {
+		silent[s.Origin.PeerID()] = &s.Since
+	}
+	for _, p := range n.net.Peers() {
+		all = append(all, health.Peer{PeerInfo: p, Party: parties[p.ID], Cosigner: cosigners[p.ID], Silent: silent[p.ID]})
+	}
+	return all
+}
+
+// SyncState reports how far the node has caught up with its peers.
+func (n *Node) SyncState() health.SyncState {
+	s := health.SyncStateOf(n.net.Overview(), n.net.Peers(), &n.ledger.Genesis().Rules)
+	s.Earlier = n.history.missing || n.parties.Chain().Last().Network() != n.ledger.Genesis().Network()
+	s.EarlierEntries = n.history.fetched.Load()
+	if s.Earlier && s.Obstacle == "" {
+		s.Obstacle = "no peer has sent the ledger from before the parties changed"
+	}
+	return s
+}

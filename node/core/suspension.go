@@ -1,0 +1,152 @@
+package core
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/peer"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/node/access/readers"
+	"pyvnode/node/health"
+)
+
+// Suspension returns whom the node refuses now. It suspends cards only while the node can neither
+// store nor forward their votes.
+func (a *Access) Suspension() readers.Suspension {
+	waiting, unreviewed := a.stale.restore()
+	switch {
+	case a.stale.refused.isSet(), a.reader.Genesis().MayWrite(a.own) && waiting:
+		return readers.SuspendAll
+	case unreviewed:
+		return readers.SuspendAllButCards
+	}
+	return readers.SuspendNone
+}
+
+// isSuspended implements [p2p.Options.Suspended]. Parties are exempt, or two restored nodes would
+// wait for each other.
+func (a *Access) isSuspended(id peer.ID) bool {
+	if a.Suspension() == readers.SuspendNone {
+		return false
+	}
+	key, err := ledger.ParseOrigin(id.String())
+	return err != nil || key != a.own && !a.reader.Genesis().Names(key)
+}
+
+// accessCheck is the interval at which a private node looks whether its access records are current.
+const accessCheck = 250 * time.Millisecond
+
+// watch keeps a.stale up to date until ctx is done.
+func (a *Access) watch(ctx context.Context, net Network, log *slog.Logger) {
+	for a.reader.Genesis().Private {
+		pause := accessCheck
+		if err := a.update(ctx, net); err != nil && ctx.Err() == nil {
+			log.Error("cannot record whether this node's access records are current", "error", err)
+			pause = time.Minute
+		}
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+func (a *Access) update(ctx context.Context, net Network) error {
+	state, err := a.Records.State(ctx)
+	if err != nil {
+		return err
+	}
+	party := state.IsParty(a.own)
+	if party && a.Suspension() == readers.SuspendNone {
+		return nil
+	}
+
+	var served, caughtUp bool
+	for _, p := range net.Peers() {
+		if key, err := ledger.ParseOrigin(p.ID.String()); err == nil && state.IsParty(key) && p.Syncs && p.LastError == "" {
+			served, caughtUp = true, caughtUp || p.Agrees
+		}
+	}
+	switch {
+	case caughtUp:
+		return a.stale.caughtUp()
+	case party: // otherwise one party could close another's pages by refusing it
+		return a.stale.refused.set(false)
+	case !served && len(net.Overview().RefusedBy) > 0:
+		return a.stale.refused.set(true)
+	}
+	return nil
+}
+
+// staleAccess holds the reasons why a private node's access records may lack removals.
+type staleAccess struct {
+	data    string
+	refused marker
+	settled atomic.Bool // no restore suspends anybody; that cannot change while the node runs
+}
+
+func newStaleAccess(data string) *staleAccess {
+	return &staleAccess{data: data, refused: marker{data: data, name: health.RefusedFile}}
+}
+
+// restore returns the parts of the [health.RestoreState] that suspend readers.
+func (a *staleAccess) restore() (waiting, unreviewed bool) {
+	if a.settled.Load() {
+		return false, false
+	}
+	s := health.ReadRestoreState(a.data)
+	a.settled.Store(!s.Waiting && !s.Unreviewed)
+	return s.Waiting, s.Unreviewed
+}
+
+// caughtUp records that the node has the same access records as another party.
+func (a *staleAccess) caughtUp() error {
+	if _, unreviewed := a.restore(); unreviewed {
+		if err := health.UpdateRestoreState(a.data, func(s *health.RestoreState) { s.Unreviewed = false }); err != nil {
+			return err
+		}
+	}
+	return a.refused.set(false)
+}
+
+// marker is a file whose existence is checked for every request. Other processes may remove it but
+// never create it, so its absence is cached.
+type marker struct {
+	data, name string
+
+	mu     sync.Mutex
+	absent bool
+}
+
+func (m *marker) isSet() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.absent = m.absent || !health.HasMarker(m.data, m.name)
+	return !m.absent
+}
+
+func (m *marker) set(on bool) error {
+	if on == m.isSet() {
+		return nil
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	path := filepath.Join(m.data, m.name)
+	if m.absent = false; on {
+		return durable.WriteFile(path, nil, 0o600)
+	}
+	if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}

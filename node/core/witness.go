@@ -1,0 +1,70 @@
+package core
+
+import (
+	"context"
+	"path/filepath"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/record"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/records"
+	"pyvnode/node/settings"
+	"pyvnode/node/tlog/cosign"
+	"pyvnode/node/tlog/tiles"
+)
+
+// startWitnessing tracks which entries are backed and confirmed. If the node is a cosigner, it also
+// writes the witness entries that vouch for them.
+func (n *Node) startWitnessing() {
+	h := n.host
+	h.Reader.VouchedBy(records.Counting(h.Live))
+	o := livecount.Options{
+		WitnessAfter: h.WitnessAfter,
+		Haste:        h.Haste,
+		Logger:       n.log,
+		Vouch: func(ctx context.Context, cite map[ledger.Origin]uint64) error {
+			return h.Write(ctx, ledger.KindWitness, new(record.Dict), cite)
+		},
+	}
+
+	n.tasks.Go(func(ctx context.Context) {
+		if err := h.Live.Run(ctx, o); err != nil {
+			n.log.Error("confirmation tracking has stopped", "error", err) // the node keeps serving
+		}
+	})
+}
+
+// startCosigning starts signing checkpoints: the node's own and, if it is a cosigner, those of others.
+func (n *Node) startCosigning() {
+	n.cosigning = cosign.Serve(cosign.Options{
+		Host:    n.net.Host(),
+		Genesis: n.ledger.Genesis(),
+		Own:     n.own,
+		Key:     n.key,
+		Store:   n.ledger.Store(),
+		Live:    n.host.Live,
+		MaySign: n.net.MaySign,
+		File:    filepath.Join(n.o.Data, datadir.CosignedFile),
+		Saved:   filepath.Join(n.o.Data, datadir.CheckpointsFile),
+		Log:     settings.PartLogger(n.o.Logger, settings.PartAPI),
+	})
+	n.tiles = tiles.New(n.ledger.Store(), n.cosigning.Checkpoint, n.cosigning.Covered)
+}
+
+// Tiles returns the logs as transparency logs, from which receipts are made.
+func (n *Node) Tiles() *tiles.Logs { return n.tiles }
+
+// checkpointsTime limits how long a node collects checkpoints before its network ends.
+const checkpointsTime = 10 * time.Second
+
+// SaveCheckpoints saves each log's newest cosigned checkpoint, so that receipts can still be made
+// after the network has ended.
+func (n *Node) SaveCheckpoints(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, checkpointsTime)
+	defer cancel()
+	if err := n.cosigning.SaveAll(ctx); err != nil {
+		n.log.Warn("cannot save the checkpoints for later receipts", "error", err)
+	}
+}

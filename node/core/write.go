@@ -1,0 +1,84 @@
+package core
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/store"
+	"pyvnode/node/access/authority"
+	"pyvnode/node/network/change"
+	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
+	"pyvnode/p2p"
+)
+
+// writePath takes admitted records to the node's own log. The gate refuses them once the log is sealed
+// for a handover. The network refuses them while signing could fork the log, and gossips the others.
+type writePath struct {
+	gate  *change.Gate
+	net   Network
+	store *store.Store
+
+	patientUntil time.Time                    // see [Options.Patience]
+	submitted    func(context.Context, error) // see [Hooks]; may be nil
+}
+
+func (n *Node) newWritePath() *writePath {
+	return &writePath{
+		gate:         n.ledger.Gate,
+		net:          n.net,
+		store:        n.ledger.Store(),
+		patientUntil: n.started.Add(n.o.Patience),
+		submitted:    n.o.Hooks.Submitted,
+	}
+}
+
+// submit appends to the node's own log.
+func (w *writePath) submit(ctx context.Context, drafts ...*ledger.Draft) (store.Pending, error) {
+	if err := w.awaitHeadCheck(ctx); err != nil {
+		return store.Pending{}, err
+	}
+	pending, err := w.gate.Submit(ctx, w.net.Submit, drafts...)
+	if w.submitted != nil {
+		w.submitted(ctx, err)
+	}
+	return pending, err
+}
+
+// awaitHeadCheck waits while a node that has just started asks its peers for the head of its log, so
+// that writers need not retry.
+func (w *writePath) awaitHeadCheck(ctx context.Context) error {
+	returned := w.store.OwnLog().Returned
+	for time.Now().Before(w.patientUntil) {
+		var notYet *p2p.NotReadyError
+		if !errors.As(w.net.MaySign(), &notYet) || notYet.State != p2p.SigningWaiting {
+			break
+		}
+		select {
+		case <-time.After(100 * time.Millisecond):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+		if w.store.OwnLog().Returned != returned {
+			return notYet // the drafts may conflict with entries just recovered from peers
+		}
+	}
+	return nil
+}
+
+// check returns an error if the node cannot write records now.
+func (w *writePath) check() error {
+	return cmp.Or(w.net.MaySign(), w.store.Taking(), w.gate.Check(context.Background()))
+}
+
+// ConfirmOnlyCopy ends the wait for peers, and returns an error if the node still cannot write.
+func (n *Node) ConfirmOnlyCopy() error { return cmp.Or(n.net.ConfirmOnlyCopy(), n.writes.check()) }
+
+// WriteAsNode appends a record whose author is the node itself, following its rules.
+func WriteAsNode(ctx context.Context, w *intake.Writer, content records.ToMake) error {
+	_, err := w.By(authority.Node()).WriteOne(ctx, records.Make(ctx, w.Genesis(), content))
+	return err
+}

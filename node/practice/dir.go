@@ -1,0 +1,55 @@
+package practice
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+
+	"pyvnode/ledger/durable"
+)
+
+const dirPattern = "pyvnode-practice-*"
+
+// Dir is the temporary directory of a practice node. It is locked while it is in use.
+type Dir struct {
+	path   string
+	unlock func() error
+}
+
+// NewDir creates a directory, and deletes those that killed processes left behind.
+func NewDir() (*Dir, error) {
+	removeAbandoned()
+	path, err := os.MkdirTemp("", dirPattern)
+	if err != nil {
+		return nil, err
+	}
+	unlock, err := durable.LockDir(path, false)
+	if err != nil {
+		return nil, errors.Join(err, os.RemoveAll(path))
+	}
+	return &Dir{path, unlock}, nil
+}
+
+// Data returns the node's data directory.
+func (d *Dir) Data() string { return filepath.Join(d.path, "node") }
+
+// Remove deletes the directory.
+func (d *Dir) Remove() error { return errors.Join(d.unlock(), os.RemoveAll(d.path)) }
+
+// removeAbandoned ignores errors, because some directories may belong to other users.
+func removeAbandoned() {
+	paths, _ := durable.Glob(os.TempDir(), dirPattern)
+	for _, path := range paths {
+		info, err := os.Lstat(path)
+		if err != nil || !info.IsDir() {
+			continue
+		}
+		d := &Dir{path: path}
+		if _, err := os.Lstat(d.Data()); err != nil {
+			continue // a node that is starting has not locked its directory yet
+		}
+		if d.unlock, err = durable.LockDir(path, false); err == nil {
+			_ = d.Remove()
+		}
+	}
+}

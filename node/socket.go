@@ -1,0 +1,97 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"sync"
+
+	"pyvnode/node/access/journal"
+	"pyvnode/node/core/listen"
+	"pyvnode/node/localapi"
+	"pyvnode/node/metrics"
+	"pyvnode/node/records"
+	"pyvnode/node/settings"
+)
+
+// socket is the server through which commands reach the node.
+type socket struct {
+	server   *localapi.Server
+	listener net.Listener
+	where    localapi.Endpoint
+	served   bool // the server owns the listener
+}
+
+func (s *socket) close() (err error) {
+	if s.listener != nil && !s.served {
+		err = s.listener.Close()
+	}
+	if s.server != nil {
+		err = errors.Join(err, s.server.Shutdown())
+	}
+	return err
+}
+
+func (r *Running) listenSocket(context.Context) error {
+	r.socket.server = localapi.NewServer(r.socketOptions())
+	l, where, err := localapi.Listen(r.o.Data)
+	if err != nil {
+		return fmt.Errorf("local API: %w", err)
+	}
+	r.socket.listener, r.socket.where = l, where
+	return nil
+}
+
+func (r *Running) socketOptions() localapi.Options {
+	writer := r.host.Writer.Noting(r.host.Journal, journal.Entry{Way: journal.Socket, Who: "operator"})
+	o := localapi.Options{
+		Writer:          writer,
+		Elections:       r.elections.Office(writer),
+		Books:           r.books.Books(writer),
+		Audiences:       r.audiences(writer),
+		Mail:            r.mail,
+		Parties:         r.core.Parties(),
+		Importer:        r.core.Importer(),
+		Vouching:        records.Counting(r.host.Live),
+		Snapshot:        r.host.Reader.Store().Snapshot,
+		Status:          r.Status,
+		Peers:           r.core.Peers,
+		Links:           r.core.Links,
+		Replication:     r.core.Replication,
+		Address:         r.address,
+		Welcome:         r.WelcomeLink,
+		Levels:          r.o.Levels,
+		Log:             r.logger(settings.PartAPI),
+		ConfirmOnlyCopy: r.core.ConfirmOnlyCopy,
+		SyncState:       r.core.SyncState,
+		Connect:         r.core.Meet,
+		Stop:            sync.OnceFunc(func() { close(r.stopAsked) }),
+		Receipts:        r.core.Tiles().ReceiptsIn,
+		Data:            r.o.Data,
+		Count:           r.metrics.CountRequests(),
+	}
+	if r.pages.console != nil {
+		o.WebLogin = r.pages.console.LoginCode
+	}
+	return o
+}
+
+func (r *Running) serveMetrics(context.Context) (err error) {
+	if r.metrics == nil {
+		return nil
+	}
+	r.metrics.WatchBackups(r.o.Data)
+	if r.exporter, err = metrics.Listen(r.o.Metrics, r.metrics, r.ready); err != nil {
+		return listen.WrapError(settings.Metrics, err)
+	}
+	r.serve(r.exporter.Serve)
+	return nil
+}
+
+func (r *Running) closeMetrics() error {
+	if r.exporter == nil {
+		return nil
+	}
+	return r.exporter.Shutdown()
+}
