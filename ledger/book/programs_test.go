@@ -20,7 +20,7 @@ import (
 type program struct {
 	name     string
 	seeds    int // of histories; some programs take a second for each book
-	write    func(io.Writer, *book.Book) error
+	write    func(io.Writer, *book.Book, map[string]string) error
 	balances func(t *testing.T, journal string) map[string]string // by account and asset
 }
 
@@ -107,7 +107,7 @@ func (p *program) agrees(t *testing.T, v *book.Book) int {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "journal")
 	var journal bytes.Buffer
-	must(t, p.write(&journal, v))
+	must(t, p.write(&journal, v, nil))
 	must(t, os.WriteFile(file, journal.Bytes(), 0o600))
 	want, names := map[string]string{}, report.NamesOf(v)
 	for at, b := range v.Balances() {

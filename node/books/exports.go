@@ -90,9 +90,9 @@ func (k *Local) Export(ctx context.Context, q ExportQuestion, p problem.Progress
 	if err := k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		switch q.As {
 		case "", AsHledger:
-			return report.WriteHledgerWith(&out, v.Book, q.journalDetails())
+			return report.WriteHledger(&out, v.Book, q.journalDetails())
 		case AsBeancount:
-			return report.WriteBeancountWith(&out, v.Book, q.journalDetails())
+			return report.WriteBeancount(&out, v.Book, q.journalDetails())
 		case AsTable:
 			return v.writeTable(&out, days, q.private())
 		case AsGrants, AsGrantsCSV:

@@ -81,7 +81,7 @@ func askHledger(b *testing.B, v *book.Book) {
 	file := filepath.Join(b.TempDir(), "journal")
 	journal, err := os.Create(file)
 	must(b, err)
-	must(b, report.WriteHledger(journal, v))
+	must(b, report.WriteHledger(journal, v, nil))
 	must(b, journal.Close())
 	begin := time.Now()
 	out, err := exec.CommandContext(b.Context(), "hledger", "-f", file, "balance", "--flat", "-N").CombinedOutput()

@@ -21,19 +21,14 @@ type journal struct {
 }
 
 // WriteHledger writes a book as an hledger journal with the same balances. Each account and fund
-// pair becomes one hledger account, named by [Names].
-func WriteHledger(to io.Writer, v *book.Book) error { return writeJournal(to, v, false, nil) }
-
-// WriteBeancount is like WriteHledger, for beancount.
-func WriteBeancount(to io.Writer, v *book.Book) error { return writeJournal(to, v, true, nil) }
-
-// WriteHledgerWith is like WriteHledger, and adds details, given by reference, to the transactions.
-func WriteHledgerWith(to io.Writer, v *book.Book, details map[string]string) error {
+// pair becomes one hledger account, named by [Names]. Any details, given by reference, are added to the
+// transactions.
+func WriteHledger(to io.Writer, v *book.Book, details map[string]string) error {
 	return writeJournal(to, v, false, details)
 }
 
-// WriteBeancountWith is like WriteHledgerWith, for beancount.
-func WriteBeancountWith(to io.Writer, v *book.Book, details map[string]string) error {
+// WriteBeancount is like WriteHledger, for beancount.
+func WriteBeancount(to io.Writer, v *book.Book, details map[string]string) error {
 	return writeJournal(to, v, true, details)
 }
 
