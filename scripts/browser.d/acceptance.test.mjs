@@ -5,10 +5,13 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { looked, meter, open, picture, visitor } from "./browser.mjs";
+import { asMember, looked, meter, open, picture, visitor } from "./browser.mjs";
 import { crowd } from "./crowd.mjs";
+import { expectOutages } from "./failures.mjs";
 import { Node, until } from "./nodes.mjs";
 import { received } from "./voting.mjs";
+
+expectOutages(); // a node restarts when it enters a new network
 
 const budget = { screens: 12, clicks: 20, taps: 3 };
 const names = ["Erin", "Femi", "Gita", "Hugo", "Ines", "Jon", "Kofi"].flatMap((first) => ["Marsh", "Osei", "Patel", "Reid", "Silva", "Wong"].map((last) => `${first} ${last}`));
@@ -59,7 +62,6 @@ test("from the first start to an open vote with members and cards", async (t) =>
   await press("Continue");
   await follow("Hold a vote");
   await page.getByLabel("Just us").check();
-  await page.getByLabel("For public elections").check();
   await page.getByLabel("Name of your organisation").fill(node.name);
   await press("Continue");
 
@@ -97,7 +99,7 @@ test("from the first start to an open vote with members and cards", async (t) =>
   assert.ok(used.clicks <= budget.clicks, `${used.clicks} clicks`);
 });
 
-test("a member with a link votes in three taps", async () => {
+test("a member with a link votes in three taps, and finds that the vote counts", async () => {
   const phone = await visitor(browser, { viewport: { width: 375, height: 667 } });
   const used = await meter(phone);
   await phone.goto(links[0]);
@@ -108,6 +110,14 @@ test("a member with a link votes in three taps", async () => {
   await phone.locator("[data-step=review] .go").click();
   await received(phone);
   assert.equal(used.clicks, budget.taps);
+
+  const tracker = await phone.locator("[data-step=done] [data-tracker]").innerText();
+  await phone.goto(viaLoopback(await phone.locator("a[href*=my-vote]").first().evaluate((link) => link.href)));
+  await until("the vote is found", async () => {
+    await phone.getByLabel("Tracking code").fill(tracker);
+    await phone.getByRole("button", { name: "Find my vote" }).click();
+    return (await phone.locator("[data-found] .note").innerText()).includes("Your vote counts");
+  });
   await phone.leave();
   await page.getByText("1 of 42 have voted").waitFor();
   await looked(page, "tasks-open");
@@ -130,10 +140,12 @@ test("the home page shows the turnout and a book's balance", async (t) => {
   await node.run(["book", "donate", book, "4386.50"]);
 
   // With a backup and an observer, there is nothing to warn about.
-  await node.run(["backup", path.join(home, "backup"), "--passphrase-file", "-"], "four words for later\n");
+  await node.run(["backup", path.join(home, "backup"), "--copied-elsewhere", "--passphrase-file", "-"], "four words for later\n");
   const peers = path.join(home, "peers.json");
   await writeFile(peers, await node.run(["peers", "--bootstrap"]));
-  const observer = await new Node(home, "Observer", "observer").start("--peers", peers);
+  const observer = new Node(home, "Observer", "observer");
+  await node.run(["network", "observer", "admit", observer.name, (await observer.json("identity", "--create")).origin]);
+  await observer.start("--peers", peers);
   t.after(() => observer.stop());
   await until("the warnings are gone", async () => !(await node.json("status")).warnings?.length);
   await page.goto(node.ready.web);
@@ -149,7 +161,9 @@ test("the organiser closes voting and sees the result", async () => {
   await follow("See the result");
   await page.getByRole("row", { name: "Amira Khalil" }).getByText("elected").waitFor();
   await looked(page, "result");
-  await page.goto(viaLoopback(await page.getByRole("link", { name: "Result page" }).getAttribute("href")));
+  const result = viaLoopback(await page.getByRole("link", { name: "Result page" }).getAttribute("href"));
+  await asMember(page, node);
+  await page.goto(result);
   await page.getByRole("heading", { name: "Elect the chair" }).first().waitFor();
   await page.getByText("Amira Khalil is elected.").waitFor();
   await picture(page, "election");

@@ -8,8 +8,11 @@ import { createInterface } from "node:readline";
 import { after, before, test } from "node:test";
 import { login, looked, open, visitor } from "./browser.mjs";
 import { freePort, startCA } from "./ca.mjs";
+import { expectFailures, expectOutages } from "./failures.mjs";
 import { Node, found, until, user } from "./nodes.mjs";
 import { vote } from "./voting.mjs";
+
+expectOutages(); // a node is stopped while its pages are open
 
 const passphrase = "a boat for every member";
 let network, browser, ca, relay, office, follower, page, ballot, key;
@@ -23,7 +26,8 @@ before(async () => {
   const [ready] = await once(createInterface({ input: relay.stdout }), "line");
 
   follower = new Node(network.home, "Follower", "follower");
-  await follower.json("identity", "--create");
+  const { origin } = await follower.json("identity", "--create");
+  await office.run(["network", "observer", "admit", follower.name, origin]);
   await follower.json("network", "join", path.join(office.data, "genesis.json"));
   await follower.start("--public-address", `http://127.0.0.1:${await freePort()}`);
   await office.stop();
@@ -117,6 +121,7 @@ test("a dead address stops the cards", async () => {
 });
 
 test("the console is at the public address only when asked for", async () => {
+  expectFailures(/^404 GET \/console\/login$/);
   const guest = await visitor(browser, { ignoreHTTPSErrors: true });
   relay.kill();
   await once(relay, "exit");

@@ -5,7 +5,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { test } from "node:test";
 import { firstUser, looked, open, visitor } from "./browser.mjs";
+import { expectOutages } from "./failures.mjs";
 import { Node, until } from "./nodes.mjs";
+
+expectOutages(); // a node is stopped while its pages are open
 
 const password = "correct horse battery";
 

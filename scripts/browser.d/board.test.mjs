@@ -3,12 +3,13 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { choose, fill, press, tab, write } from "./bookkeeping.mjs";
 import { login, looked, open, reauthenticate, visitor } from "./browser.mjs";
+import { expectFailures } from "./failures.mjs";
 import { found, until, user } from "./nodes.mjs";
 
 let network, browser, treasurer, board, tina, ben;
 
 before(async () => {
-  network = await found("Relief", { cosigners: ["Treasurer", "Board"] });
+  network = await found("Relief", ["Treasurer", "Board"]);
   [treasurer, board] = network.nodes;
   const keep = (...args) => treasurer.json("book", ...args);
   await keep("create", "Relief fund", "--approver", "Board", "--above", "500.00 USD/2", "--trustee", "Board");
@@ -39,6 +40,7 @@ async function propose(page, amount, recipient, purpose) {
 }
 
 test("the board sees what waits, and approves or rejects it with one button", async () => {
+  expectFailures(/^403 GET \/books$/); // until the user has the role
   const page = await visitor(browser);
   await login(page, treasurer, tina);
   await propose(page, "650", "Hill Street Shop", "two pumps");

@@ -5,8 +5,11 @@ import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { after, before, test } from "node:test";
 import { acceptGroups, choose, fill, openWaiting, press, tab, upload, write } from "./bookkeeping.mjs";
-import { login, looked, open, visitor } from "./browser.mjs";
+import { asMember, login, looked, open, picture, visitor } from "./browser.mjs";
+import { expectFailures, expectOutages } from "./failures.mjs";
 import { found, Node, until, user } from "./nodes.mjs";
+
+expectOutages(); // a node is stopped while its pages are open
 
 const passphrase = "a well for every village";
 const names = ["Amina Haddad", "Ida Marsh", "Ben Okafor", "Selby Glazing", "Hartley Timber", "Fran Doyle"];
@@ -14,7 +17,7 @@ const motion = "Spend up to £800 on greenhouse glass";
 let network, browser, treasurer, board, tina, page, book, receipt, invoice;
 
 before(async () => {
-  network = await found("Gardens", { cosigners: ["Garden Society", "Board"] }, "--web-public-listen", "127.0.0.1:0");
+  network = await found("Gardens", ["Garden Society", "Board"], "--web-public-listen", "127.0.0.1:0");
   [treasurer, board] = network.nodes;
   tina = await user(treasurer, "tina", "treasurer");
   browser = await open();
@@ -46,6 +49,7 @@ async function download(click) {
 const showsReceipt = (on) => until("the receipt is shown", () => on.getByRole("img", { name: "Picture of the receipt" }).evaluate((image) => image.naturalWidth === 300));
 
 test("a book is started with one form", async () => {
+  expectFailures(/^422 POST \/books\/new$/);
   await choose(page, "Books");
   await choose(page, "Start a book");
   await fill(page, { "Name of the book": "Society accounts", Currency: "pounds", "Money in the bank": "2,000.00", "On this date": "2024-12-31", "Approved by": "Board", "Approval needed above": "500" });
@@ -67,6 +71,7 @@ test("a book is started with one form", async () => {
 });
 
 test("donations and payments are entered, with names and a receipt", async () => {
+  expectFailures(/^422 POST .*\/do\/pay$/);
   await choose(page, "New entry");
   await looked(page, "book-kinds");
   await choose(page, "Donation");
@@ -100,6 +105,7 @@ test("the members carry a motion", async () => {
 });
 
 test("the board sees the payee and the invoice, even after the treasurer has gone offline", async () => {
+  expectFailures(/^422 POST .*\/do\/pay$/);
   await page.goto(`${book}/do/pay`);
   await fill(page, { Amount: "780", Fund: "Greenhouse", "Paid to": "Selby Glazing", Description: "Greenhouse glass", "Authorised by": `Glass: ${motion}` });
   await press(page, "Review");
@@ -217,6 +223,7 @@ test("a donation that is corrected after the close stays in its year", async () 
   await looked(page, "book-corrected");
   const corrected = page.url();
   assert.equal(await annualReport(), signed);
+  await treasurer.run(["audience", "Society accounts", "everyone"]); // otherwise letters have no link
   await page.goto(corrected);
   await choose(page, "Letter for the donor");
   await page.getByText("2 March 2025").waitFor();
@@ -226,6 +233,7 @@ test("a donation that is corrected after the close stays in its year", async () 
   await donor.goto(link);
   await donor.getByText("120.00 GBP").first().waitFor();
   await donor.leave();
+  await treasurer.run(["audience", "Society accounts", "members"]);
 
   await page.goto(`${book}/report/donors?since=2025-01-01&until=2025-12-31`);
   await page.getByRole("row", { name: "Fran Doyle" }).getByText("120.00").waitFor();
@@ -275,7 +283,7 @@ test("the annual report can be printed and downloaded", async () => {
   const [printed] = await Promise.all([page.waitForEvent("popup"), press(page, "Print for signing")]);
   await printed.getByText("Approved by the board on").waitFor();
   assert.doesNotMatch(await printed.locator("main").innerText(), /draft/);
-  await printed.screenshot({ path: path.join(process.env.PICTURES, "book-annual-print.png"), fullPage: true });
+  await picture(printed, "book-annual-print");
   await printed.close();
 });
 
@@ -289,6 +297,7 @@ test("a donor follows a gift to its payment and the vote on the board's node, an
   await looked(page, "book-overdue");
 
   const donor = await visitor(browser, { viewport: { width: 1280, height: 800 } });
+  await asMember(donor, board);
   const shown = (language, below = "") => `${board.ready.web_public}/${language}${new URL(book).pathname}${below}`;
   await until("the board has the correction", async () => (await donor.goto(shown("en"))) && donor.getByText("240.00 GBP in Greenhouse is overdue").isVisible());
   await donor.getByText("780.00 of 800.00 GBP has been paid.").waitFor();
@@ -334,6 +343,7 @@ test("the audit pack verifies, hledger and beancount agree, and no name is publi
   }
 
   const open = [await treasurer.run(["export"]), await readFile(treasurer.log, "utf8"), await readFile(board.log, "utf8")];
+  await asMember(page, treasurer);
   const at = new URL(book).pathname;
   const files = ["annual.csv", "balances.csv", "receipts.csv", "spending.csv", "owed.csv", "ledger.csv", "book.journal", "book.beancount"];
   for (const address of [...["", "/my-gift", "/gifts/all"].map((below) => `/en${at}${below}`), `/api/v1${at}/gifts/b`, ...files.map((name) => `/files${at}/${name}`)]) {

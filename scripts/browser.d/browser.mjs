@@ -5,11 +5,12 @@ import { createRequire } from "node:module";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
+import { expectFailures, plain, watch } from "./failures.mjs";
+import { until } from "./nodes.mjs";
 
 const axe = await readFile(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 
-// plain is a name of this machine that the browser trusts no more than any site on the internet that has no TLS.
-export const plain = "node.example";
+export { plain };
 
 // open starts the browser. It must be closed.
 export const open = () =>
@@ -18,27 +19,27 @@ export const open = () =>
     args: [`--host-resolver-rules=MAP ${plain} 127.0.0.1`, "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"],
   });
 
-// visitor returns a page of somebody with a browser of his own. What goes wrong in the page, and any
-// request that leaves this machine, fails the test at the end of the visit.
+// visitor returns a page of somebody with a browser of their own. Anything that goes wrong in it fails the current test.
 export async function visitor(browser, options = {}) {
   const context = await browser.newContext({ locale: "en-GB", timezoneId: "Africa/Cairo", viewport: { width: 1280, height: 800 }, ...options });
+  context.setDefaultTimeout(60_000); // other checks may be using the processor
+  watch(context);
   const page = await context.newPage();
-  const wrong = [];
-  page.on("pageerror", (error) => wrong.push(`error in ${page.url()}: ${error}`));
-  page.on("console", (message) => {
-    if (message.type() === "error" && !/status of (4|5)\d\d|Opener-Policy header has been ignored/.test(message.text())) wrong.push(`${page.url()}: ${message.text()}`);
-  });
-  context.on("request", (request) => {
-    const url = new URL(request.url());
-    if (!["data:", "blob:", "file:"].includes(url.protocol) && !["127.0.0.1", "localhost", "[::1]", plain].includes(url.hostname) && !url.hostname.endsWith(".localhost")) {
-      wrong.push(`asks ${url.host}`);
-    }
-  });
-  page.leave = async () => {
-    await context.close();
-    assert.deepEqual(wrong, []);
-  };
+  page.leave = () => context.close();
   return page;
+}
+
+/**
+ * asMember opens a node's member link, after which the visitor can read all its public pages.
+ * @param {import("playwright-core").Page} page
+ * @param {import("./nodes.mjs").Node} node
+ */
+export async function asMember(page, node) {
+  const { code, url } = await until("the node can make a member link", () => node.json("member-link"));
+  const link = new URL(url || `${(await node.json("status")).web_public}/en/members#${code}`);
+  link.hostname = "127.0.0.1";
+  await page.goto(link.href, { waitUntil: "commit" });
+  await page.locator("[data-poll]").waitFor(); // the home page
 }
 
 // login logs a user in at the console of a node.
@@ -70,6 +71,7 @@ export async function firstUser(page, node, name, password) {
 export async function reauthenticate(page, code) {
   await page.waitForLoadState();
   if (!(await page.getByRole("heading", { name: "Confirm that it is you" }).isVisible())) return;
+  expectFailures(new RegExp(`^403 \\w+ ${new URL(page.url()).pathname}$`));
   await page.getByLabel("Code", { exact: true }).fill(await code());
   await page.getByRole("button", { name: "Confirm" }).click();
 }
@@ -77,7 +79,7 @@ export async function reauthenticate(page, code) {
 // accessible fails if axe finds something in the page.
 export async function accessible(page) {
   // The page's own policy lets no script in but its own, so this one comes by the debugger.
-  await page.evaluate(`(() => { ${axe}; globalThis.axe = axe; })()`);
+  if (!(await page.evaluate(() => "axe" in globalThis))) await page.evaluate(`(() => { ${axe}; globalThis.axe = axe; })()`);
   const { violations } = await page.evaluate(() => globalThis.axe.run(document, { resultTypes: ["violations"] }));
   assert.deepEqual(
     violations.map((v) => `${v.id}: ${v.help}: ${v.nodes.map((n) => n.html.slice(0, 160)).join(" | ")}`),
@@ -87,13 +89,13 @@ export async function accessible(page) {
 }
 
 /**
- * picture saves a screenshot of the whole page. Those that are in docs/images need realistic data.
+ * picture saves a screenshot of the whole page, if --pictures asks for them. Those that are in docs/images need realistic data.
  * @param {import("playwright-core").Page} page
  * @param {string} name
  */
 export async function picture(page, name) {
   await page.evaluate(() => scrollTo(0, 0)); // otherwise the sticky menu is drawn halfway down
-  await page.screenshot({ path: path.join(process.env.PICTURES, `${name}.png`), fullPage: true });
+  if (process.env.ALL_PICTURES) await page.screenshot({ path: path.join(process.env.PICTURES, `${name}.png`), fullPage: true });
 }
 
 // looked checks a page in light, dark and on a telephone, and takes a picture of each and one right-to-left.

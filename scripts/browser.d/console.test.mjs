@@ -4,7 +4,10 @@ import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { after, before, test } from "node:test";
 import { accessible, login, looked, open, picture, visitor } from "./browser.mjs";
+import { expectFailures, expectOutages } from "./failures.mjs";
 import { Node, found, proxy, until, user } from "./nodes.mjs";
+
+expectOutages(); // a node is stopped while its pages are open
 
 let network, browser, one, two, three;
 const users = new Map(); // of each node, who logs in there
@@ -34,6 +37,7 @@ async function go(page, name) {
 }
 
 test("only who has password and second factor gets in", async () => {
+  expectFailures(/^403 POST \/node1\/login$/);
   const page = await visitor(browser);
   await page.goto(one.ready.web);
   await looked(page, "login");
@@ -81,6 +85,7 @@ test("what an original client puts at one node shows live at all three", async (
 });
 
 test("every page is for everybody: light, dark, on a telephone", async () => {
+  expectFailures(/^404 GET \/no-such-page$/);
   const page = await visitor(browser);
   await enter(page, one);
   await looked(page, "overview");

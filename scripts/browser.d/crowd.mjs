@@ -15,10 +15,12 @@ export async function crowd(home, site) {
   const assets = path.join(home, "assets");
   await cp(path.join(process.env.PAGES, "assets"), assets, { recursive: true });
   await writeFile(path.join(assets, "package.json"), '{"type":"module"}');
-  const [{ BallotBox }, { base64 }, { cardKey, nextNumber, parseCard, signed }, { encrypt, readElection }] =
+  const [{ BallotBox }, { base64 }, { nextNumber, parseCard, signed }, { encrypt, readElection }] =
     await Promise.all(["ballotbox", "bytes", "card", "sealed"].map((name) => import(pathToFileURL(path.join(assets, `${name}.js`)))));
-  const [, network, quorum] = /data-network="(\w+)" data-quorum="(\d+)"/.exec(await (await fetch(`${site}/en`)).text());
-  const box = new BallotBox(`${site}/api/v1/`, network);
+  const html = await (await fetch(`${site}/en`)).text();
+  const [, network, quorum] = /data-network="(\w+)" data-quorum="(\d+)"/.exec(html);
+  const [, challenge] = /data-challenge="([^"]+)"/.exec(html);
+  const box = new BallotBox(`${site}/api/v1/`, network, { remember: false, challenge });
   const keys = new Map(), elections = new Map();
 
   /**
@@ -29,7 +31,7 @@ export async function crowd(home, site) {
    */
   async function cast(link, item, chosen) {
     const { code, ballot: meeting } = parseCard(link);
-    if (!keys.has(link)) keys.set(link, cardKey(code, network, meeting));
+    if (!keys.has(link)) keys.set(link, (await until("the card is known", () => box.lookUp(code, meeting))).keys);
     const { seed, card } = keys.get(link);
     const paper = await until("the card has a paper", () => box.paper(item ?? meeting, card));
     const [question] = paper.definition.questions;
@@ -60,7 +62,11 @@ export async function crowd(home, site) {
     /** @param {{link: string}[]} members */
     checkIn: (members) => everyone(members, ({ link }) => cast(link, undefined, () => true)),
     /** @param {string} meeting @returns {Promise<string>} the ID of the item that is taking votes, once there is one */
-    openItem: (meeting) => until("an item is open", async () => (await box.request(`meetings/${meeting}`)).open),
+    openItem: (meeting) => until("an item is open", async () => {
+      const [{ card }] = keys.values();
+      await box.paper(meeting, card); // renews the card's pass
+      return (await box.request(`meetings/${meeting}?pass=${box.passOf(card)}`)).open;
+    }),
     /** @param {{link: string}[]} members @param {string} item @param {(member: any) => string} answer a label */
     vote: (members, item, answer) => everyone(members, (member) => cast(member.link, item, ({ label }) => label === answer(member))),
   };

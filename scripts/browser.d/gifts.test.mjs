@@ -1,7 +1,8 @@
-// What donors and everybody else see of a charity's book, at a node that is not the treasurer's.
+// What donors and members see of a charity's book, at a node that is not the treasurer's.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { accessible, looked, open, visitor } from "./browser.mjs";
+import { accessible, asMember, looked, open, visitor } from "./browser.mjs";
+import { expectFailures } from "./failures.mjs";
 import { found, until } from "./nodes.mjs";
 
 const telephone = { viewport: { width: 375, height: 720 } };
@@ -9,7 +10,7 @@ const amina = "4e8b3f0a-51a3-4b9d-9d35-0d9c1c1f7a10"; // in public only the trea
 let network, browser, treasurer, auditors, book;
 
 before(async () => {
-  network = await found("Relief fund", { cosigners: ["Treasurer", "Board", "Auditors", "Sister charity"] }, "--web-listen", "off", "--web-public-listen", "127.0.0.1:0");
+  network = await found("Relief fund", ["Treasurer", "Board", "Auditors", "Sister charity"], "--web-listen", "off", "--web-public-listen", "127.0.0.1:0");
   [treasurer, , auditors] = network.nodes;
   const keep = (...args) => treasurer.json("book", ...args);
   book = (await keep("create", "Relief fund", "--trustee", "Board", "--trustee", "Auditors")).book.book;
@@ -40,8 +41,9 @@ async function sees(page, lang, number, text) {
   });
 }
 
-test("everybody finds the book and sees what it was spent on", async () => {
+test("a member finds the book and sees what it was spent on", async () => {
   const page = await visitor(browser);
+  await asMember(page, auditors);
   await until("the book is there", async () => {
     await page.goto(`${auditors.ready.web_public}/en`);
     return page.getByRole("link", { name: "Relief fund", exact: true }).isVisible();
@@ -63,6 +65,7 @@ test("everybody finds the book and sees what it was spent on", async () => {
 
 test("a donor sees where a gift went, and the node does not learn who looks", async () => {
   const page = await visitor(browser, telephone);
+  await asMember(page, auditors);
   const asked = [];
   page.on("request", (request) => asked.push(request.url().split("#")[0] + (request.postData() ?? "")));
   await sees(page, "en", "A17", "Confirmed by");
@@ -85,9 +88,30 @@ test("a donor sees where a gift went, and the node does not learn who looks", as
   await page.leave();
 });
 
-test("without JavaScript there is a list of gifts", async () => {
+test("the book's page refreshes itself, and pages ask for the member link again when the pass has expired", async () => {
+  const page = await visitor(browser);
+  await page.clock.install();
+  await asMember(page, auditors);
+  await page.goto(`${auditors.ready.web_public}/en/books/${book}`);
+  await treasurer.run(["book", "donate", book, "5.00", "--fund", "General", "--date", "2026-12-06"]);
+  const refreshesTo = (locator) => until("the page refreshes", () => page.clock.fastForward(10_000).then(() => locator.isVisible()));
+  await refreshesTo(page.locator("[data-totals]").getByText("355.00"));
+
+  const lookup = await page.context().newPage();
+  await lookup.goto(`${page.url()}/my-gift`);
+  expectFailures(/^403 GET \/(en|api\/v1)\/books\//);
+  await page.context().clearCookies();
+  await refreshesTo(page.locator("[data-login]"));
+  await lookup.locator("#gift").fill("A17");
+  await lookup.keyboard.press("Enter");
+  await lookup.locator("[data-login]").waitFor();
+  await page.leave();
+});
+
+test("without JavaScript there is a list of gifts, once the book is open to everyone", async () => {
+  await treasurer.run(["audience", book, "everyone"]);
   const page = await visitor(browser, { ...telephone, javaScriptEnabled: false });
-  await page.goto(`${auditors.ready.web_public}/en/books/${book}/my-gift`);
+  await until("the book is open", async () => (await page.goto(`${auditors.ready.web_public}/en/books/${book}/my-gift`)).ok());
   await page.getByRole("link", { name: "List of donations" }).click();
   const gift = page.locator("tr", { hasText: "A17" });
   await gift.getByText("Spent: 82.50 USD").click();
@@ -97,6 +121,7 @@ test("without JavaScript there is a list of gifts", async () => {
 
 test("the list of gifts reads well", async () => {
   const page = await visitor(browser);
+  await asMember(page, auditors);
   await page.goto(`${auditors.ready.web_public}/en/books/${book}/gifts/all`);
   await page.locator("main summary").first().click();
   await accessible(page);

@@ -5,8 +5,11 @@ import path from "node:path";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { choose, write } from "./bookkeeping.mjs";
-import { login, looked, open, visitor } from "./browser.mjs";
+import { asMember, login, looked, open, visitor } from "./browser.mjs";
+import { expectOutages } from "./failures.mjs";
 import { found, until, user } from "./nodes.mjs";
+
+expectOutages(); // a node is stopped while its pages are open
 
 let network, office, north, south, browser, ours, anna, first, book;
 
@@ -74,6 +77,7 @@ test("the book, its gifts and their receipts span an approved change", async () 
   assert.equal((await office.json("book", "balance", "Wells")).held[0].balance, "90.00");
 
   const page = await visitor(browser);
+  await asMember(page, office);
   const site = (await office.json("status")).web_public;
   await page.goto(`${site}/ar/books/${book}`);
   await looked(page, "history-public-book-ar");
@@ -81,7 +85,7 @@ test("the book, its gifts and their receipts span an approved change", async () 
   await page.getByRole("textbox").fill("G1");
   await page.keyboard.press("Enter");
   const link = await page.locator(`a[href*="/receipts/${first}/"]`).getAttribute("href");
-  const receipt = await (await fetch(new URL(link, site))).text();
+  const receipt = await (await page.request.get(new URL(link, site).href)).text();
 
   // The offline page checks a receipt of the later network against the first ID.
   const { header } = await office.json("put", "--kind", "note", "text=later");
@@ -103,7 +107,7 @@ test("after a change that nobody approved, late records wait for the administrat
   await north.stop();
   const { header } = await office.json("put", "--kind", "note", "text=too late");
   await office.stop();
-  await north.json("network", "create", "--name", "Relief again", "--party", "North", "--member", `Office=${office.ready.id}`, "--successor-of", north.data);
+  await north.json("network", "create", "--name", "Relief again", "--private", "--party", "North", "--member", `Office=${office.ready.id}`, "--successor-of", north.data);
   await office.json("network", "join", path.join(north.data, "genesis.json"));
   await north.start();
   await office.peers(north);
@@ -124,7 +128,7 @@ test("after a change that nobody approved, late records wait for the administrat
   await visit(ours, office, "earlier");
   await ours.getByText("The earlier partners did not approve this change.").waitFor();
   await looked(ours, "history-unapproved");
-  await ours.goto(`${(await office.json("status")).web_public}/en`);
+  await asMember(ours, office);
   await ours.getByText("Its partners did not approve the change.").waitFor();
   await looked(ours, "history-public-home");
 });

@@ -19,7 +19,7 @@ function statement(month) {
 }
 
 test("a second month of 200 lines takes at most ten clicks", async (t) => {
-  const network = await found("Relief", { cosigners: ["Relief", "Board"] });
+  const network = await found("Relief", ["Relief", "Board"]);
   t.after(() => network.end());
   const browser = await open();
   t.after(() => browser.close());

@@ -1,10 +1,12 @@
 // What the console costs: an idle node with its Live page open, and the page while a thousand records a
 // second come in for a minute. Prints figures; see docs/design/benchmarks.md.
+import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { login, open, visitor } from "./browser.mjs";
+import { takeFailures } from "./failures.mjs";
 import { Node, user } from "./nodes.mjs";
 
 const rate = 1000; // records a second
@@ -75,6 +77,7 @@ try {
   console.log(`tasks over 50 ms              ${long}${long ? `, the longest ${longest} ms` : ""}`);
   console.log(`the page's memory             ${before.heap} MiB before, ${await heap()} MiB after`);
   await page.leave();
+  assert.deepEqual(takeFailures(), []);
 } finally {
   await browser.close();
   await node.stop();

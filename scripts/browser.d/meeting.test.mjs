@@ -8,8 +8,11 @@ import path from "node:path";
 import { after, before, describe, test } from "node:test";
 import { firstUser, login, looked, meter, open, visitor } from "./browser.mjs";
 import { crowd } from "./crowd.mjs";
+import { expectFailures, expectOutages } from "./failures.mjs";
 import { Node, found, until, user } from "./nodes.mjs";
 import { choose, enter, send } from "./voting.mjs";
+
+expectOutages(); // a node is stopped while its pages are open
 
 /** @typedef {import("playwright-core").Page} Page */
 /** @typedef {{n: number, name: string, link: string, code: string, phone?: Page}} Member */
@@ -73,7 +76,6 @@ async function alone(chair) {
     await firstUser(chair, node, "sam", passphrase);
     await chair.getByRole("link", { name: "Hold a meeting" }).click();
     await chair.getByLabel("Just us").check();
-    await chair.getByLabel("For public elections").check();
     await chair.getByLabel("Name of your organisation").fill(node.name);
     await press(chair, "Continue");
   };
@@ -84,7 +86,7 @@ async function alone(chair) {
 async function withPartners(chair) {
   const own = await listeners();
   const names = ["Millbrook Garden Society", "Northfield Audit Group", "Wendle County Federation"];
-  const network = await found("Wendle County", { cosigners: names }, ...own.map((word, i) => (node) => (node.name === names[0] || i % 2 === 0 ? word : "127.0.0.1:0")));
+  const network = await found("Wendle County", names, ...own.map((word, i) => (node) => (node.name === names[0] || i % 2 === 0 ? word : "127.0.0.1:0")));
   const sam = await user(network.nodes[0], "sam", "officer");
   const logIn = () => login(chair, network.nodes[0], sam);
   return { ...network, logIn, begin: () => logIn().then(() => follow(chair, "New meeting")) };
@@ -110,15 +112,14 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
     });
     after(() => network?.end());
 
-    /** step is a test that builds on the ones before it. If it fails, it takes pictures, and the others fail at once. */
+    /** step is a test that builds on the ones before it. If it fails, the others fail at once. */
     let failed;
     const step = (what, run) => test(what, async (t) => {
       assert.ok(!failed, `"${failed}" has failed`);
+      // Phones keep polling, and are refused while their member is absent or their pass is out of date.
+      expectFailures(/^403 GET \/api\/v1\/(cards|meetings)\//);
       await run(t).catch(async (error) => {
         failed = what;
-        for (const [i, page] of [chair, projector, tablet, ...members.slice(0, 5).map((member) => member.phone)].entries()) {
-          await page?.screenshot({ path: path.join(process.env.PICTURES, `meeting-failed-${i}.png`), fullPage: true }).catch(() => {});
-        }
         t.diagnostic(await chair.locator("main").innerText());
         throw error;
       });
@@ -215,7 +216,7 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
         await chair.getByLabel("Title", { exact: true }).fill(motionTitle(number));
         await chair.getByLabel("Wording of the motion").fill(motions[number - 1][1]);
         if (majorities[number]) await chair.getByLabel(majorities[number]).check();
-        if (!secretMotions.includes(number)) await chair.getByLabel("Everyone: a recorded vote").check();
+        if (!secretMotions.includes(number)) await chair.getByLabel("Everyone who can read the result: a recorded vote").check();
         if (number === 5) await look(chair, "item");
         await press(chair, "Add, and write another");
         await shows(chair, `The agenda has ${number} item`);
@@ -361,7 +362,7 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
     step("an amendment stops the vote, and changes the motion", async () => {
       await press(chair, "Open voting");
       await choose(leaver.phone, "No");
-      await shows(leaver.phone, "Everybody can see this vote.");
+      await shows(leaver.phone, "Anyone who can read the result can see this vote.");
       await chair.getByText("Someone has moved an amendment").click();
       await chair.getByLabel("How would the motion read").fill("That bonfires be banned.");
       await others.vote(members.slice(8, 20), await others.openItem(meeting), () => "No"); // they count for nothing
@@ -376,6 +377,7 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
     });
 
     step("a lost card is replaced while voting is open", async () => {
+      expectFailures(/^403 POST \/api\/v1\/(votes|passes)$/);
       await motion(4, 70, 40, "Not carried", { // less than two thirds
         midway: async () => {
           await choose(careless.phone, "Abstain"); // whoever finds the phone
@@ -404,6 +406,7 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
     });
 
     step("a phone that was offline for a whole item catches up by itself", async () => {
+      expectFailures(/^net::ERR_INTERNET_DISCONNECTED /);
       await sleeper.phone.context().setOffline(true);
       await shows(sleeper.phone, "No connection.");
       await motion(5, 58, 20, "Not carried", { missing: true, voters: [...present].filter((member) => member !== sleeper) }); // not most of 120

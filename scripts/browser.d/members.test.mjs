@@ -2,11 +2,13 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { login, looked, open, visitor } from "./browser.mjs";
+import { expectFailures } from "./failures.mjs";
 import { found, user } from "./nodes.mjs";
 
 const list = (text) => ({ name: "members.csv", mimeType: "text/csv", buffer: Buffer.from(text) });
 
 test("a member list is imported, edited, updated and used", async (t) => {
+  expectFailures(/^422 POST \/members\//);
   const network = await found("Garden Society", ["Garden Society"]);
   t.after(network.end);
   const [node] = network.nodes;

@@ -16,7 +16,7 @@ test("a meeting records what was decided, and the books follow it", async (t) =>
   const node = new Node(home, "Sampleton Garden Society", "node");
   const browser = await open();
   t.after(() => browser.close().then(() => node.stop()).then(() => rm(home, { recursive: true })));
-  await node.run(["network", "create", "--name", node.name, "--party", node.name, "--strength", "0"]);
+  await node.run(["network", "create", "--name", node.name, "--party", node.name, "--strength", "0", "--private"]);
   await node.start("--web-cast-listen", "127.0.0.1:0");
   const meeting = (step, ...args) => node.json("meeting", step, "AGM", ...args);
 
@@ -37,7 +37,7 @@ test("a meeting records what was decided, and the books follow it", async (t) =>
   await login(chair, node, await user(node, "sam", "officer"));
   await chair.goto(new URL(`elections/${ballot}/chair`, node.ready.web).href);
   const projector = await visitor(browser, { viewport: { width: 1280, height: 720 } });
-  await projector.goto(`${node.ready.web_cast}/en/meetings/${ballot}`);
+  await projector.goto(await chair.getByRole("link", { name: "Projector view" }).getAttribute("href"));
   await projector.locator(".qr").waitFor();
   await looked(projector, "motions-address");
   const phone = await visitor(browser, { viewport: { width: 375, height: 720 } });

@@ -4,8 +4,11 @@ import { readdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { firstUser, login, open, plain, reauthenticate, visitor } from "./browser.mjs";
+import { asMember, firstUser, login, open, plain, reauthenticate, visitor } from "./browser.mjs";
+import { expectFailures, expectOutages } from "./failures.mjs";
 import { Node, found, until, user } from "./nodes.mjs";
+
+expectOutages(); // a node restarts when it enters a new network
 
 const telephone = { viewport: { width: 375, height: 720 } };
 const long = "Donaudampfschifffahrtsgesellschaftskapitänswitwenrentenauszahlungsstelle"; // one word, and a real one
@@ -93,6 +96,12 @@ async function follow(page, from, ...also) {
 }
 
 test("no page of the console is wider than a telephone", async () => {
+  expectFailures( // refusals are pages too
+    /^404 GET \/no-such-page$/,
+    /^403 GET \/books$/,
+    /^40[49] GET \/elections\/\w+\/do\//, // a step that the ballot's phase does not allow
+    /^409 GET .*\/report\/budget$/, // the book has no budget
+  );
   const page = await visitor(browser, telephone);
   const wrong = [];
   await page.goto(node.ready.web);
@@ -145,7 +154,6 @@ test("no page of a node that is being set up is wider than a telephone", async (
   wrong.push(...(await fits(page)));
   await page.getByRole("link", { name: "Keep books" }).click();
   await page.getByLabel("Us and partner organisations").check();
-  await page.getByLabel("For public elections").check();
   await page.getByLabel("Name of your organisation").fill(long);
   wrong.push(...(await fits(page)));
   await page.getByRole("button", { name: "Continue" }).click();
@@ -173,6 +181,7 @@ test("no page of a node that is being set up is wider than a telephone", async (
 test("no page for everybody is wider than a telephone", async () => {
   const page = await visitor(browser, telephone);
   const wrong = [];
+  await asMember(page, node);
   const device = `${node.ready.web_public}/en/check-device`; // the first page links to it only if a ballot is secret
   const projector = `${node.ready.web_cast}/en/meetings/${meeting}`;
   for (const site of [node.ready.web_public, node.ready.web_cast]) wrong.push(...(await follow(page, `${site}/en`, device, projector))); // which links to all languages

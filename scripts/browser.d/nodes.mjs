@@ -12,15 +12,23 @@ import { promisify } from "node:util";
 const pyvnode = process.env.PYVNODE;
 const patience = 60_000; // milliseconds until something that should happen has not
 
+let probes = 0; // in progress
+
+// isRetrying reports whether until is making an attempt, which is allowed to fail.
+export const isRetrying = () => probes > 0;
+
 // until calls a function again and again until it returns something true, and returns that.
 export async function until(what, probe) {
   const end = Date.now() + patience;
   for (let last; ; ) {
+    probes++;
     try {
       const got = await probe();
       if (got) return got;
     } catch (error) {
       last = error;
+    } finally {
+      probes--;
     }
     if (Date.now() > end) throw new Error(`waited in vain: ${what}`, { cause: last });
     await new Promise((wake) => setTimeout(wake, 100));
@@ -99,16 +107,16 @@ export class Node {
 }
 
 // found makes a network of which all are members, runs their nodes, and waits until they are
-// connected. Options are those of every node; a function makes one for each. Names are those of the
-// members, or { cosigners: names } of members who all vouch for each other.
+// connected. Options are those of every node; a function makes one for each. Who lists the members' names.
+// Only members can read the network, as is the console's default. With { open: names }, anybody can read and write.
 export async function found(title, who, ...options) {
-  const names = who.cosigners ?? who;
+  const names = who.open ?? who;
   const home = await mkdtemp(path.join(tmpdir(), "pyvnode-browser-"));
   const nodes = names.map((name, i) => new Node(home, name, `node${i + 1}`));
   const [first, ...others] = nodes;
   const members = [];
-  for (const node of who.cosigners ? nodes : others) members.push(who.cosigners ? "--cosigner" : "--member", `${node.name}=${(await node.json("identity", "--create")).origin}`);
-  members.push(...(who.cosigners ? ["--open"] : ["--party", first.name]));
+  for (const node of who.open ? nodes : others) members.push(who.open ? "--cosigner" : "--member", `${node.name}=${(await node.json("identity", "--create")).origin}`);
+  members.push(...(who.open ? ["--open"] : ["--private", "--party", first.name]));
   await first.json("network", "create", "--name", title, "--strength", "1", ...members);
   for (const node of others) await node.json("network", "join", path.join(first.data, "genesis.json"));
   for (const [i, node] of nodes.entries()) {

@@ -5,7 +5,10 @@ import path from "node:path";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { looked, open, visitor } from "./browser.mjs";
+import { expectOutages } from "./failures.mjs";
 import { Node, until } from "./nodes.mjs";
+
+expectOutages(); // a node restarts when it enters a new network
 
 let home, club, auditors, browser;
 

@@ -4,7 +4,8 @@ import assert from "node:assert/strict";
 import path from "node:path";
 import { after, before, test } from "node:test";
 import { writeFile } from "node:fs/promises";
-import { accessible, login, looked, open, visitor } from "./browser.mjs";
+import { accessible, asMember, login, looked, open, visitor } from "./browser.mjs";
+import { expectFailures } from "./failures.mjs";
 import { found, until, user } from "./nodes.mjs";
 import { vote } from "./voting.mjs";
 
@@ -13,7 +14,7 @@ const all = day + 2;
 let network, browser, page, watching, office, school, harbour, auditors, ballot, card;
 
 before(async () => {
-  network = await found("Sailing club", { cosigners: ["Club office", "Youth section", "Harbour", "Auditors"] },
+  network = await found("Sailing club", ["Club office", "Youth section", "Harbour", "Auditors"],
     "--legacy-listen", "127.0.0.1:0", "--web-public-listen", "127.0.0.1:0", "--web-cast-listen", "127.0.0.1:0", "--view-after", "1");
   [office, school, harbour, auditors] = network.nodes;
   browser = await open();
@@ -42,6 +43,7 @@ async function act(step, says) {
 }
 
 test("a ballot is defined, and its voters come from a list", async () => {
+  expectFailures(/^422 POST \/votes\/new$/);
   await page.goto(new URL("votes/new", office.ready.web).href);
   await page.getByLabel("Title", { exact: true }).fill("New boat");
   for (const [i, name] of ["Dinghy", "Cuter", "Neither"].entries()) await page.getByLabel(`Candidate ${i + 1}`, { exact: true }).fill(name);
@@ -60,7 +62,7 @@ test("a ballot is defined, and its voters come from a list", async () => {
   await page.locator("#votes-error").getByText("need a recorded vote").waitFor();
   await looked(page, "define-errors");
   await page.locator("[aria-invalid=true]").fill("https://boats.example/dinghy");
-  await page.getByLabel("Everyone: a recorded vote").check();
+  await page.getByLabel("Everyone who can read the result: a recorded vote").check();
   await press("Save and continue");
   await press("Publish");
   await page.getByRole("link", { name: "New boat" }).click();
@@ -137,6 +139,7 @@ test("a voter moves to another desk, and back", async () => {
 });
 
 test("a day at a desk without the mouse", async () => {
+  expectFailures(/^4\d\d POST .*\/desk/); // two members come to the wrong desk
   await until("the other desk has the ballot", () => school.run(["election", "serve", ballot]));
   await act("serve", "Open voting");
   await until("the other desk serves", async () => (await office.json("election", "status", ballot)).desks.every(({ serves }) => serves));
@@ -186,6 +189,7 @@ test("a day at a desk without the mouse", async () => {
 });
 
 test("an original client votes at the other desk, a card in a telephone, and a fourth party sees it", async () => {
+  expectFailures(/^403 POST \/api\/v1\/passes$/); // a typed code is tried in both versions of the amended ballot
   watching = await visitor(browser);
   await login(watching, auditors, await user(auditors, "ada", "officer"));
   await watching.goto(new URL(`elections/${ballot}`, auditors.ready.web).href);
@@ -226,6 +230,7 @@ test("the office closes it, and all come to one result", async () => {
   await page.leave();
   const digests = new Set();
   for (const node of network.nodes) {
+    await asMember(watching, node);
     await until("the result is final", async () => {
       await watching.goto(`${node.ready.web_public}/en/elections/${ballot}`);
       return watching.getByText("Final result", { exact: true }).isVisible();

@@ -5,7 +5,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
 import { firstUser, looked, open, visitor } from "./browser.mjs";
+import { expectFailures, expectOutages } from "./failures.mjs";
 import { Node, until } from "./nodes.mjs";
+
+expectOutages(); // a node restarts when it enters a new network
 
 let home, browser, office, oak, ours, theirs;
 
@@ -42,6 +45,7 @@ async function switched(changes) {
 }
 
 test("a newcomer answers an invitation, and is added", async () => {
+  expectFailures(/^422 POST \/parties\/propose$/);
   await ours.goto(new URL("network", office.ready.web).href);
   await ours.getByRole("link", { name: "Partners", exact: true }).click();
   await press(ours, "Review the change");

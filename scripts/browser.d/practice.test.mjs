@@ -8,7 +8,10 @@ import path from "node:path";
 import { createInterface } from "node:readline";
 import { test } from "node:test";
 import { looked, open, visitor } from "./browser.mjs";
+import { expectOutages } from "./failures.mjs";
 import { choose, send } from "./voting.mjs";
+
+expectOutages(); // a node is stopped while its pages are open
 
 test("practice needs no set-up, and leaves nothing behind", async (t) => {
   const home = await mkdtemp(path.join(tmpdir(), "pyvnode-browser-"));

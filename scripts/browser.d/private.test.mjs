@@ -9,6 +9,7 @@ import { createInterface } from "node:readline";
 import { test } from "node:test";
 import { login, looked, open, visitor } from "./browser.mjs";
 import { freePort } from "./ca.mjs";
+import { expectFailures } from "./failures.mjs";
 import { Node, until, user } from "./nodes.mjs";
 import { choose, enter, send } from "./voting.mjs";
 
@@ -18,6 +19,7 @@ const press = (page, name) => page.getByRole("button", { name, exact: true }).cl
 const shows = (page, text) => page.getByText(text).locator("visible=true").first().waitFor();
 
 test("a private meeting works through a relay", async (t) => {
+  expectFailures(/^403 GET \/(api\/v1\/(meetings|cards)|results\/en\/elections)\//, /^4\d\d POST .*\/passes$/); // revoked cards and links
   const home = await mkdtemp(path.join(tmpdir(), "pyvnode-browser-"));
   const site = `http://127.0.0.1:${await freePort()}`;
   const node = new Node(home, "Sampleton Housing", "node");

@@ -1,18 +1,20 @@
-// What voters and everybody else see: a card that votes in a telephone at one node, and pages at others.
+// What voters and everybody else see in a network that anybody can read: a card that votes in a telephone at one node, and pages at others.
 import assert from "node:assert/strict";
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { accessible, looked, open, visitor } from "./browser.mjs";
+import { expectFailures } from "./failures.mjs";
 import { found, until } from "./nodes.mjs";
 import { choose, enter, received, send, vote } from "./voting.mjs";
 
 const telephone = { viewport: { width: 375, height: 667 } };
+const otherBallots = /^403 GET \/api\/v1\/cards\//; // a typed code is tried in every version of every ballot
 let network, browser, office, oak, observers, ballot, former, cards;
 
 before(async () => {
-  network = await found("Town council", { cosigners: ["Electoral office", "Oak Party", "Maple Party", "Observers"] },
+  network = await found("Town council", { open: ["Electoral office", "Oak Party", "Maple Party", "Observers"] },
     "--web-listen", "off", "--web-public-listen", "127.0.0.1:0", "--web-cast-listen", "127.0.0.1:0", "--view-after", "1");
   [office, oak, , observers] = network.nodes;
   const draft = path.join(network.home, "draft.json");
@@ -143,6 +145,7 @@ test("a card votes in a telephone at one node, and another one shows it, in Arab
 });
 
 test("the card votes again by keyboard, and objects", async () => {
+  expectFailures(otherBallots);
   const page = await visitor(browser);
   await page.goto(`${observers.ready.web_cast}/en`); // another node, where the code is typed
   await page.keyboard.press("Tab");
@@ -263,6 +266,7 @@ test("a page opened early notices the opening, and a motion takes three taps", a
 });
 
 test("a typed code finds its ballot, whose limits, statements and random order the page shows", async () => {
+  expectFailures(otherBallots);
   const names = Array.from("ABCDEFGHIJKLMN", (letter) => `Candidate ${letter}`);
   const options = names.map((label, i) => (i > 0 ? label : { label, statement: "I will <b>finish</b> the greenhouse.", link: "https://example.org/a" }));
   const { id, codes } = await register({ title: "Committee", questions: [{ text: "Who sits on the committee?", min: 2, max: 3, seats: 3, shuffle: true, options }] }, 2);
@@ -296,6 +300,7 @@ test("a typed code finds its ballot, whose limits, statements and random order t
 });
 
 test("a code that is good for two ballots asks which, and candidates are ranked in a weighted one", async () => {
+  expectFailures(otherBallots);
   const { id } = await register({ title: "Chair", weights: true, questions: [{ text: "Who chairs?", rule: "instant-runoff", shuffle: true, options: ["Ana", "Ben", "Cem"] }] }, 1);
   const page = await visitor(browser, telephone);
   const [address, code] = [`${office.ready.web_cast}/en`, /code=([^&]*)/.exec(cards[2])[1]];
@@ -331,6 +336,7 @@ test("a voter makes a card at home", async () => {
 });
 
 test("the result is for everybody, and equal everywhere", async () => {
+  expectFailures(otherBallots);
   const page = await visitor(browser);
   await office.run(["election", "closing", ballot]);
   await until("it is closed", () => office.run(["election", "close", ballot]));
@@ -392,7 +398,7 @@ test("minutes and certificate print on A4, and a stranger checks the certificate
   }, files);
   await until("the files are read", async () => (await page.locator("#certificate").inputValue()) && (await page.locator("#receipt").inputValue()) && page.locator("#genesis").inputValue());
   await press(page, "Check");
-  await page.getByText("3 of 4 organisations of Town council counted this result and signed it.").waitFor();
+  await page.getByText("3 of 4 organisations of Town council signed this result.").waitFor();
   await page.getByRole("row", { name: "Maple Party 1 elected" }).waitFor();
   await looked(page, "verify-certificate");
   await page.leave();

@@ -7,7 +7,10 @@ import path from "node:path";
 import { after, before, test } from "node:test";
 import { acceptGroups, openWaiting, choose, fill, press, tab, upload, write } from "./bookkeeping.mjs";
 import { login, open, visitor } from "./browser.mjs";
+import { expectOutages } from "./failures.mjs";
 import { Node, found, until, user } from "./nodes.mjs";
+
+expectOutages(); // a node restarts when it enters a new network
 
 const passphrase = "a well for every village";
 const donors = ["Ben Okafor", "Amina Haddad", "Jonas Weber", "Grace Lim", "Omar Said"];
@@ -16,7 +19,7 @@ let network, next, browser;
 const people = new Map();
 
 before(async () => {
-  network = await found("Relief 2026", { cosigners: ["Treasurer", "Board", "Auditors"] });
+  network = await found("Relief 2026", { open: ["Treasurer", "Board", "Auditors"] });
   for (const node of network.nodes) people.set(node, await user(node, "tina", "admin", "treasurer", "officer"));
   next = await new Node(network.home, "Nadia", "next").start();
   people.set(next, await user(next, "tina", "admin", "treasurer", "officer"));

@@ -7,6 +7,7 @@ import path from "node:path";
 import { createInterface } from "node:readline";
 import { after, before, test } from "node:test";
 import { login, looked, open, visitor } from "./browser.mjs";
+import { expectFailures } from "./failures.mjs";
 import { found, until, user } from "./nodes.mjs";
 
 let network, browser, relay, code, page, office;
@@ -36,6 +37,7 @@ const shows = (text) => until(text, async () => {
 });
 
 test("a relay code that is cut short is refused", async () => {
+  expectFailures(/^400 POST \/setup\/relay$/);
   await shows("Relay code");
   await page.getByLabel("Relay code").fill(code.slice(0, 30));
   await page.getByRole("button", { name: "Use this relay" }).click();

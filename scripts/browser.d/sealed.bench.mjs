@@ -1,8 +1,10 @@
 // How long a telephone takes to encrypt a sealed vote of ten options: the processor of the browser is
 // slowed down four times. Prints figures; see docs/design/benchmarks.md.
+import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { open, visitor } from "./browser.mjs";
+import { takeFailures } from "./failures.mjs";
 
 const slower = 4;
 const visits = 9; // each as a voter's first
@@ -38,6 +40,7 @@ async function visit() {
     return { reading, encrypting, checking };
   }, election);
   await page.leave();
+  assert.deepEqual(takeFailures(), []);
   return took;
 }
 

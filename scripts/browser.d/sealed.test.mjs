@@ -3,15 +3,17 @@ import assert from "node:assert/strict";
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { after, before, test } from "node:test";
-import { login, looked, open, plain, visitor } from "./browser.mjs";
+import { asMember, login, looked, open, plain, visitor } from "./browser.mjs";
+import { expectFailures } from "./failures.mjs";
 import { found, until, user } from "./nodes.mjs";
 import { choose, enter, meter, received, send } from "./voting.mjs";
 
 const telephone = { viewport: { width: 375, height: 667 } };
+const otherVersion = /^403 POST \/api\/v1\/passes$/; // a typed code is tried in both versions of the amended ballot
 let network, browser, office, oak, observers, ballot, cards;
 
 before(async () => {
-  network = await found("Sailing club", { cosigners: ["Office", "Oak", "Maple", "Observers"] }, "--web-public-listen", "127.0.0.1:0", "--web-cast-listen", "127.0.0.1:0", "--web-hosts", plain, "--view-after", "1");
+  network = await found("Sailing club", ["Office", "Oak", "Maple", "Observers"], "--web-public-listen", "127.0.0.1:0", "--web-cast-listen", "127.0.0.1:0", "--web-hosts", plain, "--view-after", "1");
   [office, oak, , observers] = network.nodes;
   const draft = path.join(network.home, "draft.json");
   await writeFile(draft, JSON.stringify({
@@ -40,6 +42,7 @@ after(async () => {
 });
 
 const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
+const isLogin = ({ url }) => url.endsWith("/api/v1/passes");
 const codeOf = (card) => /code=([^&]*)/.exec(card)[1];
 
 /**
@@ -58,6 +61,7 @@ function listens(page) {
 }
 
 test("a vote is encrypted in the telephone, and no choice leaves it in clear", async () => {
+  expectFailures(/^502 POST \/api\/v1\/votes$/);
   const page = await visitor(browser, telephone);
   const asked = listens(page);
   await page.goto(`${oak.ready.web_cast}/en#${cards[0]}`);
@@ -74,7 +78,7 @@ test("a vote is encrypted in the telephone, and no choice leaves it in clear", a
   assert.equal(await page.locator(".good:visible").count(), 0, "an unsent vote is green");
   await saysSecret(page);
   await looked(page, "secret-review-few-voters");
-  assert.ok(asked.every(({ method }) => method === "GET"), "something was sent before the voter said so");
+  assert.ok(asked.every((request) => request.method === "GET" || isLogin(request)), "something was sent before the voter said so");
 
   await page.getByText("Test this device first").click();
   await press(page, "Test this vote");
@@ -107,7 +111,7 @@ test("a vote is encrypted in the telephone, and no choice leaves it in clear", a
   await saysSecret(page);
   await looked(page, "secret-receipt");
 
-  const votes = asked.filter(({ method }) => method !== "GET").map(({ url, body }) => [url, JSON.parse(body)]);
+  const votes = asked.filter((request) => request.method !== "GET" && !isLogin(request)).map(({ url, body }) => [url, JSON.parse(body)]);
   assert.ok(votes.length >= 2);
   for (const [url, { ballot: of, card, statement, wait, ...more }] of votes) {
     assert.equal(url, `${oak.ready.web_cast}/api/v1/votes`);
@@ -120,7 +124,7 @@ test("a vote is encrypted in the telephone, and no choice leaves it in clear", a
   assert.notEqual(sealed, JSON.parse(opened).sealed, "the opened vote was sent");
   for (const { url, body } of asked) {
     const { pathname, search } = new URL(url);
-    if (!url.startsWith("blob:")) assert.match(pathname + search, /^\/(en|assets\/\w+\/[\w.]+|api\/v1\/(votes|cards\/[0-9a-f]{64}\/[0-9a-f]{64}))$/);
+    if (!url.startsWith("blob:")) assert.match(pathname + search, /^\/(en|assets\/\w+\/[\w.]+|api\/v1\/(passes|votes|cards\/[0-9a-f]{64}\/[0-9a-f]{64}\?pass=[^&]+))$/);
     assert.ok(!body.includes(codeOf(cards[0])) && !/(?<![\w+/-])(alder|birch|jetty)\b/i.test(body), "a choice or the code left the browser");
   }
 
@@ -128,6 +132,7 @@ test("a vote is encrypted in the telephone, and no choice leaves it in clear", a
   assert.equal(await page.locator("[data-step=choose] [data-before] code").innerText(), second);
   const third = await choose(page, "Alder", "Jetty");
   await send(page);
+  await asMember(page, observers);
   for (const [code, answer] of [[third.toLowerCase(), "Your vote counts"], [second, "That vote was replaced."]]) {
     await until(answer, async () => {
       await page.goto(`${observers.ready.web_public}/en/elections/${ballot}/my-vote`);
@@ -145,7 +150,7 @@ test("a vote is encrypted in the telephone, and no choice leaves it in clear", a
 // checks has another party's page look into an opened vote, as it is and changed.
 async function checks(link, opened, tracker) {
   const page = await visitor(browser, telephone);
-  await page.goto(`${observers.ready.web_public}/en`);
+  await asMember(page, observers);
   await page.getByRole("link", { name: "Test a device" }).click();
   await page.getByRole("heading", { name: "Test a device" }).waitFor();
   const says = async (text, noted, mood, sentence) => {
@@ -175,6 +180,7 @@ async function checks(link, opened, tracker) {
 }
 
 test("a first visit loads at most 150 KB, up to the encrypted vote", async (t) => {
+  expectFailures(otherVersion);
   const site = await meter(oak.ready.web_cast);
   const page = await visitor(browser, telephone);
   await enter(page, `${site.address}/ur`, codeOf(cards[3])); // the language with the longest texts
@@ -231,6 +237,7 @@ test("a node cannot pass a secret ballot off as an open one", async () => {
 });
 
 test("at a desk voters vote on a tablet, and each finds nothing of the one before", async () => {
+  expectFailures(otherVersion);
   const helper = await visitor(browser);
   await login(helper, oak, await user(oak, "dora", "desk"));
   await helper.goto(`${oak.ready.web}/elections/${ballot}/desk`);

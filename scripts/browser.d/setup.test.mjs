@@ -5,8 +5,11 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { firstUser, looked, open, visitor } from "./browser.mjs";
+import { asMember, firstUser, looked, open, visitor } from "./browser.mjs";
+import { expectOutages } from "./failures.mjs";
 import { Node, until } from "./nodes.mjs";
+
+expectOutages(); // a node restarts when it enters a new network
 
 const names = ["Electoral office", "Oak Party", "Elm Party", "Observers"];
 let home, browser, nodes;
@@ -82,7 +85,6 @@ test("one invites the others, they compare words, and it founds the network", as
   await page.getByRole("link", { name: "Hold a vote" }).click();
   await looked(page, "start-who");
   await page.getByLabel("Us and partner organisations").check();
-  await page.getByLabel("For public elections").check();
   await page.getByLabel("Name of your organisation").fill(founder.name);
   await page.getByRole("button", { name: "Continue" }).click();
   await page.getByLabel("Name for your shared record").fill("City election");
@@ -245,8 +247,8 @@ test("the treasurer leaves, and another party goes on with the book in a new net
     return theirs.getByText(`Confirmed by ${elm.name}`).isVisible();
   });
 
-  // Everybody finds the election of before, and its result.
-  await theirs.goto((await next.json("status")).web_public);
+  // Members find the election of before, and its result.
+  await asMember(theirs, next);
   await theirs.getByRole("link", { name: "City election", exact: true }).click();
   await theirs.getByRole("link", { name: "City council" }).waitFor();
   await looked(theirs, "earlier-public");

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import path from "node:path";
 import { after, before, test } from "node:test";
-import { open, plain } from "./browser.mjs";
+import { open, plain, visitor } from "./browser.mjs";
 
 // Every encoding of a point of small order, canonical or not.
 const smallOrder = [
@@ -40,7 +40,7 @@ after(() => browser?.close());
 
 for (const [host, webCrypto] of [["localhost", true], [plain, false]]) {
   test(`signatures are checked by ZIP 215 ${webCrypto ? "with" : "without"} WebCrypto`, async () => {
-    const page = await browser.newPage();
+    const page = await visitor(browser);
     await page.route("**/*", (route) => {
       const { pathname } = new URL(route.request().url());
       return route.fulfill(pathname.endsWith(".js") ? { path: path.join(process.env.PAGES, pathname) } : { contentType: "text/html", body: "" });
@@ -53,6 +53,6 @@ for (const [host, webCrypto] of [["localhost", true], [plain, false]]) {
       return all.filter(({ valid }, i) => verdicts[i] !== valid);
     }, cases);
     assert.deepEqual(wrong, []);
-    await page.close();
+    await page.leave();
   });
 }

@@ -5,9 +5,12 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { looked, open, visitor } from "./browser.mjs";
+import { asMember, looked, open, visitor } from "./browser.mjs";
+import { expectOutages } from "./failures.mjs";
 import { Node } from "./nodes.mjs";
 import { choose, enter, send } from "./voting.mjs";
+
+expectOutages(); // a node restarts when it enters a new network
 
 let home, node, browser, page;
 
@@ -36,7 +39,6 @@ test("one laptop holds a secret ballot, and a lot settles its tie", async () => 
   await press("Continue");
   await follow("Hold a vote");
   await page.getByLabel("Just us").check();
-  await page.getByLabel("For public elections").check();
   await page.getByLabel("Name of your organisation").fill(node.name);
   await press("Continue");
 
@@ -96,6 +98,7 @@ test("one laptop holds a secret ballot, and a lot settles its tie", async () => 
   await looked(page, "tie-settled");
 
   const result = Object.assign(new URL(await page.getByRole("link", { name: "Result page" }).getAttribute("href")), { hostname: "127.0.0.1" });
+  await asMember(page, node);
   for (const [name, url] of [["tie-public", result.href], ["tie-minutes", `${result.href}/minutes`], ["tie-arabic", result.href.replace("/en/", "/ar/")]]) {
     await page.goto(url);
     await page.getByText("Drawn by the treasurer").waitFor();

@@ -11,7 +11,7 @@ import { Node, found, until } from "./nodes.mjs";
 let network, browser, file, receipt, genesis, number;
 
 before(async () => {
-  network = await found("Relief <fund>", { cosigners: ["Treasurer", "Oak Party", "Maple Party", "Observers"] }, "--web-listen", "off", "--web-public-listen", "127.0.0.1:0");
+  network = await found("Relief <fund>", ["Treasurer", "Oak Party", "Maple Party", "Observers"], "--web-listen", "off", "--web-public-listen", "127.0.0.1:0");
   const [, oak] = network.nodes;
   const { origin, seq } = await oak.json("put", "--kind", "gift", "donor=Amina \u202e<b>Núñez</b>", "amount:=125", "purpose=a well", 'parts:=["pump",{"depth":40}]');
   receipt = await until("there is a receipt", () => oak.run(["receipt", `${origin}/${seq}`]));
@@ -50,6 +50,7 @@ test("a receipt of a real node holds, and a changed one does not, in both langua
   await page.give("genesis", genesis);
   assert.equal(await page.judge(), "holds");
   assert.match(await page.said(), /^This entry is in the shared record of Relief <fund>\. Oak Party recorded it on .+, and [34] of 4 organisations confirmed it\.\s+This holds only if the founding document is genuine/);
+  assert.match(await page.said(), /Not checked: whether this entry counts/);
   await page.locator("#network").fill(`${number}  genesis.json`); // as sha256sum prints it
   assert.equal(await page.judge(), "holds");
   assert.match(await page.said(), /matches the fingerprint you entered[^]*Amina \\u202e<b>Núñez<\/b>/);
