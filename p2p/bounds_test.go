@@ -23,18 +23,19 @@ import (
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/raw"
+	"pyvnode/ledger/store/storetest"
 	"pyvnode/p2p"
 	"pyvnode/p2p/p2ptest"
 )
 
 // alone is a node that has met nobody yet.
-func alone(t *testing.T, history int) (*hostile, *store.Memory) {
+func alone(t *testing.T, history int) (*hostile, *storetest.Memory) {
 	h := &hostile{genesis: ledgertest.Genesis(t, ledgertest.Doc("alice", "bob", "carol", "mallory")), records: 100_000}
 	h.history, h.mallory = ledgertest.NewNetwork(t, h.genesis), ledgertest.NewNetwork(t, h.genesis)
 	for range history {
 		h.history.Put("carol")
 	}
-	d := store.NewMemory()
+	d := storetest.NewMemory()
 	s, _, err := store.Open(t.Context(), d, h.genesis, store.Options{Key: ledgertest.Key("alice")})
 	must(t, err)
 	t.Cleanup(func() { _ = s.Close() })

@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 	"pyvnode/p2p"
 	"pyvnode/p2p/p2ptest"
 )
@@ -41,7 +42,7 @@ func TestFullDisk(t *testing.T) {
 		t.Cleanup(sim.Close)
 		g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob", "carol"))
 		history := aliceSigned(t, g, 10)
-		disk := &fullDisk{Datastore: store.NewMemory()}
+		disk := &fullDisk{Datastore: storetest.NewMemory()}
 		s, _, err := store.Open(t.Context(), disk, g, store.Options{Key: ledgertest.Key("bob")})
 		must(t, err)
 		t.Cleanup(func() { _ = s.Close() })
@@ -77,7 +78,7 @@ func TestNearlyFullDisk(t *testing.T) {
 		t.Cleanup(sim.Close)
 		g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))
 		var free atomic.Uint64
-		s, _, err := store.Open(t.Context(), store.NewMemory(), g, store.Options{Key: ledgertest.Key("bob"), MinFree: 100,
+		s, _, err := store.Open(t.Context(), storetest.NewMemory(), g, store.Options{Key: ledgertest.Key("bob"), MinFree: 100,
 			Free: func() (uint64, error) { return free.Load(), nil }})
 		must(t, err)
 		t.Cleanup(func() { _ = s.Close() })

@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 	"pyvnode/p2p"
 	"pyvnode/p2p/p2ptest"
 )
@@ -83,7 +84,7 @@ func TestFrozenBesides(t *testing.T) {
 // restored starts alice's node with the first four of the ten entries that she has signed.
 func restored(t *testing.T, sim *p2ptest.Sim, history *ledgertest.Network, g *ledger.Genesis, o p2p.Options) *p2ptest.Node {
 	t.Helper()
-	s, _, err := store.Open(t.Context(), store.NewMemory(), g, store.Options{Key: ledgertest.Key("alice")})
+	s, _, err := store.Open(t.Context(), storetest.NewMemory(), g, store.Options{Key: ledgertest.Key("alice")})
 	must(t, err)
 	t.Cleanup(func() { _ = s.Close() })
 	_, err = s.Ingest(t.Context(), history.Entries[:4]...)

@@ -19,6 +19,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 	"pyvnode/p2p"
 	"pyvnode/p2p/p2ptest"
 )
@@ -292,7 +293,7 @@ func TestOldBackup(t *testing.T) {
 	bob := p2ptest.Start(t, g, "bob", p2p.Options{})
 	_, err := bob.Store.Ingest(ctx, history.Entries...)
 	must(t, err)
-	s, _, err := store.Open(ctx, store.NewMemory(), g, store.Options{Key: ledgertest.Key("alice")})
+	s, _, err := store.Open(ctx, storetest.NewMemory(), g, store.Options{Key: ledgertest.Key("alice")})
 	must(t, err)
 	defer func() { must(t, s.Close()) }()
 	_, err = s.Ingest(ctx, history.Entries[:4]...)
@@ -469,7 +470,7 @@ func TestSignedMeanwhile(t *testing.T) {
 		for range 6 {
 			history.Put("bob")
 		}
-		d := &meanwhile{Datastore: store.NewMemory()}
+		d := &meanwhile{Datastore: storetest.NewMemory()}
 		s, _, err := store.Open(t.Context(), d, g, store.Options{Key: ledgertest.Key("alice")})
 		must(t, err)
 		t.Cleanup(func() { _ = s.Close() })

@@ -17,6 +17,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 )
 
 // pipeStream is a stream between two goroutines.
@@ -99,7 +100,7 @@ func asks(t *testing.T, theirs *view) (s *session, questions, rows *int) {
 func TestOutline(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice"))
-	s, _, err := store.Open(t.Context(), store.NewMemory(), g, store.Options{})
+	s, _, err := store.Open(t.Context(), storetest.NewMemory(), g, store.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -177,7 +178,7 @@ func TestPullOfRanges(t *testing.T) {
 			network.Put(name)
 		}
 	}
-	s, _, err := store.Open(t.Context(), store.NewMemory(), network.Genesis, store.Options{})
+	s, _, err := store.Open(t.Context(), storetest.NewMemory(), network.Genesis, store.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,6 +21,7 @@ import (
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 	"pyvnode/p2p"
 	"pyvnode/p2p/p2ptest"
 )
@@ -42,10 +43,10 @@ type party struct {
 	town      *town
 	live      *livecount.Ledger
 	elections *livetally.Elections
-	data      *store.Memory
-	old       *store.Memory // a copy of the data, of some time ago
-	stop      func()        // nil while it is away
-	ahead     time.Duration // by which its clock is wrong
+	data      *storetest.Memory
+	old       *storetest.Memory // a copy of the data, of some time ago
+	stop      func()            // nil while it is away
+	ahead     time.Duration     // by which its clock is wrong
 
 	held  *store.Held // what was looked at
 	known []place     // all that was held at some time
@@ -115,7 +116,7 @@ func found(t *testing.T, seed uint64, cosigners, members, liars []string) *town 
 
 // add starts a party's node, with other options than usual if some are given.
 func (w *town) add(name string, o ...p2p.Options) *party {
-	p := &party{town: w, data: store.NewMemory(), Node: &p2ptest.Node{Name: name}, stood: map[place]livecount.EntryStatus{}}
+	p := &party{town: w, data: storetest.NewMemory(), Node: &p2ptest.Node{Name: name}, stood: map[place]livecount.EntryStatus{}}
 	p.start(append(o, p2p.Options{Alone: true})[0])
 	w.t.Cleanup(func() { p.leave() })
 	return p
@@ -250,7 +251,7 @@ func (p *party) reopen() {
 	}
 	killed := clone(t, p.data)
 	p.stop()
-	for _, data := range []*store.Memory{killed, p.data} {
+	for _, data := range []*storetest.Memory{killed, p.data} {
 		s, _, err := store.Open(t.Context(), data, p.town.g, store.Options{})
 		must(t, err)
 		l := livecount.New(s, ledger.Origin{})
@@ -268,8 +269,8 @@ func (p *party) reopen() {
 }
 
 // clone copies what a datastore holds.
-func clone(t *testing.T, m *store.Memory) *store.Memory {
-	to := store.NewMemory()
+func clone(t *testing.T, m *storetest.Memory) *storetest.Memory {
+	to := storetest.NewMemory()
 	for pair, err := range m.Scan(t.Context(), "\x00", "\xff") {
 		must(t, err)
 		must(t, to.Put(t.Context(), ds.RawKey(string(pair.Key)), pair.Value))

@@ -24,6 +24,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/raw"
+	"pyvnode/ledger/store/storetest"
 )
 
 func must(t testing.TB, err error) {
@@ -225,7 +226,7 @@ func TestFindsDamage(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			d := store.NewMemory()
+			d := storetest.NewMemory()
 			fill(t, d, n)
 			c.damage(t, d)
 			report, err := audit.Datastore(t.Context(), d, n.Genesis, audit.Options{})
@@ -351,7 +352,7 @@ func TestForgedEntriesSayNothing(t *testing.T) {
 func TestReadErrorDoesNotLoop(t *testing.T) {
 	t.Parallel()
 	n := network(t, 20)
-	d := store.NewMemory()
+	d := storetest.NewMemory()
 	fill(t, d, n)
 	report, err := audit.Datastore(t.Context(), &stumbling{d}, n.Genesis, audit.Options{})
 	must(t, err)

@@ -170,7 +170,7 @@ func text(f ledger.Frontier) (s string) {
 // disputed.
 func forked(t testing.TB) (d store.Datastore, s *store.Store, bob *ledger.Entry) {
 	m := newStory(t)
-	d = store.NewMemory()
+	d = storetest.NewMemory()
 	s = openStore(t, d, m.genesis)
 	log := emptyLog("mallory")
 	entries := []*ledger.Entry{m.put("mallory", log), m.put("mallory", log)}
@@ -218,7 +218,7 @@ func TestRandomForks(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed/3, 3))
 			m := []func(testing.TB) *story{newStory, newOpenStory, newCosignedStory}[seed%3](t)
 			entries := ledgertest.Forks(t, m.genesis, r, 60)
-			d := store.NewMemory()
+			d := storetest.NewMemory()
 			s := openStore(t, d, m.genesis)
 			held := map[ledger.Hash]bool{{}: true}
 			for fed := 1; len(entries) > 0; fed++ {
@@ -339,7 +339,7 @@ func TestUnsignedInside(t *testing.T) {
 		}
 		entries = append(entries, e)
 	}
-	d := store.NewMemory()
+	d := storetest.NewMemory()
 	s := openStore(t, d, m.genesis)
 	_, err := s.IngestRange(t.Context(), entries)
 	must(t, err)
@@ -363,7 +363,7 @@ func TestUnsignedInside(t *testing.T) {
 func TestFrozenWithoutLog(t *testing.T) {
 	t.Parallel()
 	m := newStory(t)
-	d := store.NewMemory()
+	d := storetest.NewMemory()
 	s := openStore(t, d, m.genesis)
 	ev, err := proof.Fork(m.genesis, m.put("trudy", emptyLog("trudy")), m.put("trudy", emptyLog("trudy")))
 	must(t, err)

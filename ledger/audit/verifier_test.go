@@ -46,7 +46,7 @@ func TestVerifier(t *testing.T) {
 	for seed := range uint64(ledgertest.Number(t, "PYVNODE_STORIES", 3)) {
 		r := rand.New(rand.NewPCG(seed, 4))
 		g = []func(testing.TB) *story{newStory, newOpenStory, newCosignedStory}[seed%3](t).genesis
-		s := openStore(t, store.NewMemory(), g)
+		s := openStore(t, storetest.NewMemory(), g)
 		for _, e := range ledgertest.Forks(t, g, r, 24) {
 			_, err := s.IngestDisputed(t.Context(), e)
 			if ev := storetest.Evidence(t, s, err); ev != nil {

@@ -315,7 +315,7 @@ func TestSealedBallot(t *testing.T) {
 		t.Helper()
 		a, err := r.Archive()
 		s.must(err)
-		s.must(a.Verify(sealed.InTurn))
+		s.must(a.Verify(ledgertest.InTurn))
 		var b bytes.Buffer
 		s.must(a.Write(&b))
 		return b.Bytes()
@@ -494,7 +494,7 @@ func TestSealedByWeight(t *testing.T) {
 	}
 	a, err := r.Archive()
 	s.must(err)
-	s.must(a.Verify(sealed.InTurn))
+	s.must(a.Verify(ledgertest.InTurn))
 	d, err := r.Document(s.net.Genesis.Network())
 	s.must(err)
 	if !slices.Equal(d.Questions[0].Elected, []string{"b"}) || *d.Questions[0].Margin != 10 {

@@ -34,22 +34,12 @@ func compareCards(a, b Point) int {
 	return bytes.Compare(a[:], b[:])
 }
 
-// InTurn calls do for each i from 0 to n−1 in order, stopping at the first error.
-func InTurn(n int, do func(i int) error) error {
-	for i := range n {
-		if err := do(i); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // votesPerTask is the number of votes verified per task.
 const votesPerTask = 16
 
 // Verify verifies the whole archive, from the key to the totals. Verifying the votes takes nearly
-// all the time, so the caller supplies inTurn to run those tasks: either [InTurn] or a parallel
-// equivalent, which may use any order.
+// all the time, so the caller supplies inTurn to run those tasks: one after the other, or in
+// parallel and in any order.
 //
 // An archive has no share proofs, so Verify does not show that the totals are the true ones.
 func (a *Archive) Verify(inTurn func(n int, do func(i int) error) error) error {

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/needtest"
 )
 
@@ -91,7 +92,7 @@ func TestArchive(t *testing.T) {
 			t.Fatal(err)
 		}
 		read.Shares = append(read.Shares, Share{Trustee: 2, Share: []byte("unchecked")})
-		if read.Verify(InTurn) == nil {
+		if read.Verify(ledgertest.InTurn) == nil {
 			t.Error("a share passes that nobody needs")
 		}
 		if seed == 0 { // without weights nothing says that one was changed
@@ -102,7 +103,7 @@ func TestArchive(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s: %v", how, err)
 			}
-			err = read.Verify(InTurn)
+			err = read.Verify(ledgertest.InTurn)
 			if err == nil {
 				t.Errorf("%s passes", how)
 			}

@@ -35,10 +35,6 @@ func (e *Election) ballot(card Point, v *vote) []byte {
 	return append(v.signature.appendJSON(b), "}}"...)
 }
 
-// maxBallotSize bounds the size of a ballot's JSON. Its digits and punctuation take less than four
-// bytes for each byte of the sealed vote.
-func (e *Election) maxBallotSize() int { return 4*e.VoteSize() + 1024 }
-
 // unsignedBallot returns the ballot's JSON without the signature and the closing brace.
 func (e *Election) unsignedBallot(card Point, v *vote) []byte {
 	b := make([]byte, 0, 3*e.VoteSize()+512)

@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/ledgertest"
 )
 
 type countVectors struct {
@@ -117,7 +118,7 @@ func TestCountVectors(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := read.Verify(InTurn); err != nil {
+	if err := read.Verify(ledgertest.InTurn); err != nil {
 		t.Error(err)
 	}
 }

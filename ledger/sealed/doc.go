@@ -42,7 +42,7 @@
 //  5. Once the set of counted votes is final, they are added into a [Sum]. Trustees agree on it by
 //     [Sum.Hash] and publish partial decryptions ([Trustee.Share], [Sum.CheckProvedShare]). Any
 //     threshold of these yields the [Totals].
-//  6. All public data forms an [Archive], which [ReadArchive] and [Archive.Verify] check. So can
+//  6. All public data forms an [Archive], which [Archive.Verify] checks. So can
 //     Belenios's own tools; see scripts/belenios. The share proofs, without which the totals are not
 //     proved, are in a separate file ([Election.ProofsFile]).
 //

@@ -119,20 +119,3 @@ func (k *Key) Complete(keys []VerificationKey) error {
 func (k *Key) Document() []byte {
 	return slices.Concat([]byte(`[["Pedersen",`), mustJSON(k.document), []byte(`]]`))
 }
-
-// ParseKey parses and fully verifies the output of [Key.Document].
-func ParseKey(document []byte) (*Key, error) {
-	const before, after = `[["Pedersen",`, `]]`
-	k := new(Key)
-	if n := len(document); n < len(before)+len(after) || n > maxDocument || string(document[:len(before)]) != before || string(document[n-len(after):]) != after {
-		return nil, errors.New("the trustees document must contain exactly one threshold (Pedersen) group")
-	}
-	if err := decodeJSON(document[len(before):len(document)-len(after)], &k.document); err != nil {
-		return nil, fmt.Errorf("the trustees: %w", err)
-	}
-	keys := k.document.VerificationKeys
-	if err := k.compute(); err != nil {
-		return nil, err
-	}
-	return k, k.Complete(keys)
-}

@@ -14,7 +14,6 @@ const (
 
 // Limits on parsed input.
 const (
-	maxMessage  = 16 << 10  // bytes of a trustee's message, which has at most one point per trustee
-	maxDocument = 8 << 20   // bytes of an election's or a key's document
-	maxMember   = 256 << 20 // bytes of an archive member; fits a list of three million voters
+	maxMessage  = 16 << 10 // bytes of a trustee's message, which has at most one point per trustee
+	maxDocument = 8 << 20  // bytes of an election's or a key's document
 )

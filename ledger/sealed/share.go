@@ -148,33 +148,3 @@ func (e *Election) shareDocument(s *Share) ([]byte, error) {
 	}
 	return append(b, "]}"...), nil
 }
-
-// parseShare parses the output of shareDocument.
-func (e *Election) parseShare(document []byte) ([]byte, error) {
-	r := &jsonReader{rest: document}
-	var points, proofs []byte
-	r.literal(`{"decryption_factors":[`)
-	for i := range e.Questions {
-		r.comma(i)
-		r.literal("[")
-		for n := range e.Questions[i].choices() {
-			r.comma(n)
-			r.literal(`"`)
-			p := r.point()
-			points = append(points, p[:]...)
-			r.literal(`"`)
-		}
-		r.literal("]")
-	}
-	r.literal(`],"decryption_proofs":[`)
-	for i := range e.Questions {
-		r.comma(i)
-		all := make([]Proof, e.Questions[i].choices())
-		r.proofs(all)
-		for _, p := range all {
-			proofs = p.appendBytes(proofs)
-		}
-	}
-	r.literal("]}")
-	return append(points, proofs...), r.end()
-}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 )
 
@@ -158,13 +159,13 @@ func (w *world) hold(t testing.TB, voters, votes int, weights bool) *Archive {
 	return a
 }
 
-// onBothCores is InTurn with two goroutines.
+// onBothCores is ledgertest.InTurn with two goroutines.
 func onBothCores(n int, do func(i int) error) error {
 	errs := make([]error, 2)
 	var wg sync.WaitGroup
 	for core := range errs {
 		wg.Go(func() {
-			errs[core] = InTurn((n-core+1)/2, func(i int) error { return do(2*i + core) })
+			errs[core] = ledgertest.InTurn((n-core+1)/2, func(i int) error { return do(2*i + core) })
 		})
 	}
 	wg.Wait()

@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 )
 
 // put stores record number n and returns the entry.
@@ -52,7 +53,7 @@ func TestBusyLogIsCited(t *testing.T) {
 			doc = ledgertest.Cosigned(doc)
 		}
 		g := ledgertest.Genesis(t, doc)
-		d := store.NewMemory()
+		d := storetest.NewMemory()
 		s := open(t, d, g, "alice")
 		log := &ledger.Log{Origin: ledgertest.Origin("bob")}
 		bobs := run(t, g, "bob", log, 100, 9)
@@ -100,7 +101,7 @@ func TestFrozenLogIsCited(t *testing.T) {
 			doc = ledgertest.Cosigned(doc)
 		}
 		g := ledgertest.Genesis(t, doc)
-		s := open(t, store.NewMemory(), g, "alice")
+		s := open(t, storetest.NewMemory(), g, "alice")
 		log := &ledger.Log{Origin: ledgertest.Origin("mallory")}
 		main := run(t, g, "mallory", log, 100, 8)
 		fork := func(at int) {
@@ -160,7 +161,7 @@ func TestMustCite(t *testing.T) {
 			doc = ledgertest.Cosigned(doc)
 		}
 		g := ledgertest.Genesis(t, doc)
-		s := open(t, store.NewMemory(), g, "alice")
+		s := open(t, storetest.NewMemory(), g, "alice")
 		log, mallorys := &ledger.Log{Origin: ledgertest.Origin("bob")}, &ledger.Log{Origin: ledgertest.Origin("mallory")}
 		bobs, main := run(t, g, "bob", log, 100, 6), run(t, g, "mallory", mallorys, 200, 5)
 		other := main[3].Header

@@ -28,7 +28,7 @@ type history struct {
 }
 
 func newHistory(t *testing.T, g *ledger.Genesis, r *rand.Rand, entries int) *history {
-	h := &history{g: g, s: open(t, store.NewMemory(), g, ""), r: r,
+	h := &history{g: g, s: open(t, storetest.NewMemory(), g, ""), r: r,
 		all: map[ledger.Hash]*ledger.Entry{}, taken: map[ledger.Hash]bool{}, known: map[ledger.Hash]bool{}}
 	h.left = ledgertest.Forks(t, g, r, entries)
 	for _, e := range h.left {
@@ -261,7 +261,7 @@ func TestDifferences(t *testing.T) {
 func TestNoDifference(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "mallory"))
-	d := &gated{Datastore: store.NewMemory()}
+	d := &gated{Datastore: storetest.NewMemory()}
 	s := open(t, d, g, "alice")
 	appendMany(t, g, s, 0, 500)
 	older := s.Held()

@@ -12,6 +12,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 )
 
 // branches is a log of mallory that forks at 2, held with both of its branches, and again at 4 on
@@ -83,7 +84,7 @@ func TestDoubleCitation(t *testing.T) {
 					doc = ledgertest.Cosigned(doc)
 				}
 				g := ledgertest.Genesis(t, doc)
-				d := store.NewMemory()
+				d := storetest.NewMemory()
 				s := open(t, d, g, "")
 				b := newBranches(t, g, s)
 				log, bad := &ledger.Log{Origin: ledgertest.Origin("bob")}, c.bad
@@ -158,7 +159,7 @@ func refusedDouble(t *testing.T, s *store.Store, err error, log []*ledger.Entry,
 func TestUnprovenDoubleCitation(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("bob", "mallory")))
-	d := store.NewMemory()
+	d := storetest.NewMemory()
 	s := open(t, d, g, "")
 	b := newBranches(t, g, s)
 	h := b.second[5].Header
@@ -200,7 +201,7 @@ func TestDoubleCitationsConverge(t *testing.T) {
 				t.Fatalf("seed %d: %s is not honest", seed, honest)
 			}
 		}
-		two := &history{g: g, s: open(t, store.NewMemory(), g, ""), r: rand.New(rand.NewPCG(seed, 12)),
+		two := &history{g: g, s: open(t, storetest.NewMemory(), g, ""), r: rand.New(rand.NewPCG(seed, 12)),
 			all: one.all, left: slices.Clone(one.left), taken: map[ledger.Hash]bool{}, known: map[ledger.Hash]bool{}}
 		r.Shuffle(len(two.left), func(i, j int) { two.left[i], two.left[j] = two.left[j], two.left[i] })
 		for _, h := range []*history{one, two} {
@@ -278,7 +279,7 @@ func TestLongBranches(t *testing.T) {
 	t.Parallel()
 	const length = 300
 	g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("bob", "mallory")))
-	d := &reading{Datastore: store.NewMemory()}
+	d := &reading{Datastore: storetest.NewMemory()}
 	s := open(t, d, g, "")
 	log := &ledger.Log{Origin: ledgertest.Origin("mallory")}
 	other := log.Clone()

@@ -17,6 +17,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 )
 
 // fault is what happens to one write.
@@ -188,7 +189,7 @@ func TestFaultTable(t *testing.T) {
 		for at := 0; ; at++ {
 			happened := true
 			for keep := 0; ; keep++ {
-				under := store.NewMemory()
+				under := storetest.NewMemory()
 				d := &faulty{Datastore: under, fault: f, at: at, keep: keep}
 				s, _, err := store.Open(context.Background(), d, g, store.Options{Key: ledgertest.Key("alice")})
 				what := fmt.Sprintf("fault %d at write %d, %d keys kept", f, at, keep)

@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 )
 
 // TestFloor: once somebody has shown an entry that this node's key signed, nothing is signed until
@@ -23,7 +24,7 @@ func TestFloor(t *testing.T) {
 	for range 10 {
 		history.Put("alice")
 	}
-	d := store.NewMemory()
+	d := storetest.NewMemory()
 	s := open(t, d, g, "alice")
 	_, err := s.Ingest(ctx, history.Entries[:4]...)
 	must(t, err)
@@ -85,7 +86,7 @@ func TestFloorByEntries(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := open(t, store.NewMemory(), g, "alice")
+			s := open(t, storetest.NewMemory(), g, "alice")
 			var missing *store.MissingError
 			if err := ingest(s); !errors.As(err, &missing) {
 				t.Fatalf("an entry without those before it: %v", err)
@@ -111,7 +112,7 @@ func TestFloorRefuses(t *testing.T) {
 	history.Put("bob")
 	forged := statement(t, history.Entries[0])
 	forged.Signature[0] ^= 1
-	s := open(t, store.NewMemory(), g, "alice")
+	s := open(t, storetest.NewMemory(), g, "alice")
 	if err := s.NoteSigned(ctx, statement(t, other.Put("alice"))); !errors.Is(err, store.ErrOtherNetwork) {
 		t.Errorf("an entry of another network: %v", err)
 	}
@@ -135,7 +136,7 @@ func TestFloorDamaged(t *testing.T) {
 	history := ledgertest.NewNetwork(t, g)
 	history.Put("alice")
 	history.Put("alice")
-	d := store.NewMemory()
+	d := storetest.NewMemory()
 	s := open(t, d, g, "alice")
 	must(t, s.NoteSigned(t.Context(), statement(t, history.Entries[1])))
 	must(t, s.Close())

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"pyvnode/ledger/ledgertest"
-	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/raw"
+	"pyvnode/ledger/store/storetest"
 )
 
 // TestRejoin: entries that stood beside their log, because of evidence that is gone, go on where it ends.
@@ -17,7 +17,7 @@ func TestRejoin(t *testing.T) {
 	history.Put("alice")
 	history.Put("bob", "alice")
 	history.Put("alice", "bob")
-	d := store.NewMemory()
+	d := storetest.NewMemory()
 	s := open(t, d, g, "bob")
 	_, err := s.Ingest(t.Context(), history.Entries[0])
 	must(t, err)

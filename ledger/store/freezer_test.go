@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 )
 
 // gated is a datastore that counts the entries that are read by scans, and lets none be read while
@@ -98,7 +99,7 @@ func appendMany(t *testing.T, g *ledger.Genesis, s *store.Store, from, to int) {
 func TestEvidenceDoesNotStopWrites(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "mallory"))
-	d := &gated{Datastore: store.NewMemory()}
+	d := &gated{Datastore: storetest.NewMemory()}
 	s := open(t, d, g, "alice")
 	pieces := forks(t, g, s, 3)
 	appendMany(t, g, s, 0, 20)

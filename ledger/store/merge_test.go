@@ -9,6 +9,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 )
 
 // manyLogs returns the entries of many logs of an open network, which cite each other.
@@ -31,7 +32,7 @@ func TestMerge(t *testing.T) {
 		t.Run(fmt.Sprint(logs), func(t *testing.T) {
 			t.Parallel()
 			g, n := manyLogs(t, logs, 1500)
-			s, _, err := store.Open(t.Context(), store.NewMemory(), g, store.Options{})
+			s, _, err := store.Open(t.Context(), storetest.NewMemory(), g, store.Options{})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -72,7 +73,7 @@ func TestMerge(t *testing.T) {
 func TestHeld(t *testing.T) {
 	t.Parallel()
 	g, n := manyLogs(t, 50, 120)
-	s, _, err := store.Open(t.Context(), store.NewMemory(), g, store.Options{})
+	s, _, err := store.Open(t.Context(), storetest.NewMemory(), g, store.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -108,7 +109,7 @@ func TestVerifyManyLogs(t *testing.T) {
 	const logs = 2100
 	g, n := manyLogs(t, logs, logs)
 	commits := 0
-	s, _, err := store.Open(t.Context(), store.NewMemory(), g, store.Options{Committed: func(store.Commit) { commits++ }})
+	s, _, err := store.Open(t.Context(), storetest.NewMemory(), g, store.Options{Committed: func(store.Commit) { commits++ }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -131,7 +132,7 @@ func TestVerifyManyLogs(t *testing.T) {
 // BenchmarkHeld measures what it costs to look at one row, and at all that is held, of many logs.
 func BenchmarkHeld(b *testing.B) {
 	g, n := manyLogs(b, 10_000, 10_000)
-	s, _, err := store.Open(b.Context(), store.NewMemory(), g, store.Options{})
+	s, _, err := store.Open(b.Context(), storetest.NewMemory(), g, store.Options{})
 	if err != nil {
 		b.Fatal(err)
 	}

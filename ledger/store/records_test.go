@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 )
 
 // TestRecords compares the view of records, of which several entries may be one, with a list of all
@@ -33,7 +34,7 @@ func TestRecords(t *testing.T) {
 	}
 	rapid.Check(t, func(rt *rapid.T) {
 		ctx := t.Context()
-		d := store.NewMemory()
+		d := storetest.NewMemory()
 		s := open(t, d, g, "alice")
 		defer func() { _ = s.Close() }()
 		history := ledgertest.NewNetwork(t, g)
@@ -137,7 +138,7 @@ func TestRecords(t *testing.T) {
 func TestRecordsManyBehind(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice"))
-	s := open(t, store.NewMemory(), g, "alice")
+	s := open(t, storetest.NewMemory(), g, "alice")
 	defer func() { _ = s.Close() }()
 	const many = 3000
 	var times []uint64

@@ -7,6 +7,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/raw"
+	"pyvnode/ledger/store/storetest"
 )
 
 // TestRoute checks that a route survives a restart, and that only a route raises the format.
@@ -16,7 +17,7 @@ func TestRoute(t *testing.T) {
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))
 	history := ledgertest.NewNetwork(t, g)
 	alice := ledgertest.Origin("alice")
-	d := store.NewMemory()
+	d := storetest.NewMemory()
 
 	for seq, c := range []struct {
 		route  store.Route

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 	ds "github.com/ipfs/go-datastore"
@@ -111,16 +110,4 @@ func (s pebbleSnapshot) Get(_ context.Context, key ds.Key) ([]byte, error) {
 
 func (s pebbleSnapshot) Scan(ctx context.Context, lower, upper string) iter.Seq2[Pair, error] {
 	return scanPebble(ctx, s.Snapshot, lower, upper)
-}
-
-// Snapshot returns a full copy, which is good enough for tests.
-func (m *Memory) Snapshot() Snapshot {
-	frozen := NewMemory()
-	m.mu.RLock()
-	defer m.mu.RUnlock()
-	all, _ := m.m.Query(context.Background(), query.Query{}) // the map's Query cannot fail
-	for r := range all.Next() {
-		_ = frozen.m.Put(context.Background(), ds.RawKey(r.Key), slices.Clone(r.Value))
-	}
-	return frozen
 }

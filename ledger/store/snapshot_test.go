@@ -10,13 +10,14 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 )
 
 // TestSnapshot opens the ledger of a snapshot while its store goes on writing.
 func TestSnapshot(t *testing.T) {
 	t.Parallel()
 	for name, open := range map[string]func(t *testing.T) store.Datastore{
-		"memory": func(*testing.T) store.Datastore { return store.NewMemory() },
+		"memory": func(*testing.T) store.Datastore { return storetest.NewMemory() },
 		"pebble": func(t *testing.T) store.Datastore {
 			d, err := store.OpenPebble(t.TempDir(), store.PebbleOptions{})
 			if err != nil {

@@ -7,7 +7,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
-	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 )
 
 // TestSoundness: of the disputed entries that a store holds it is found out which are sound, on all
@@ -15,7 +15,7 @@ import (
 func TestSoundness(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("bob", "mallory")))
-	d := store.NewMemory()
+	d := storetest.NewMemory()
 	s := open(t, d, g, "")
 	b := newBranches(t, g, s)
 	change := func(e *ledger.Entry, key string, change func(h *ledger.Header)) *ledger.Entry {

@@ -8,6 +8,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 )
 
 // TestSpace fills the disk under a store and empties it: below the least room neither records nor
@@ -16,7 +17,7 @@ func TestSpace(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))
 	var free atomic.Uint64
-	s, _, err := store.Open(t.Context(), store.NewMemory(), g, store.Options{Key: ledgertest.Key("alice"), MinFree: 100 << 20,
+	s, _, err := store.Open(t.Context(), storetest.NewMemory(), g, store.Options{Key: ledgertest.Key("alice"), MinFree: 100 << 20,
 		Free: func() (uint64, error) { return free.Load() << 20, nil }})
 	must(t, err)
 	t.Cleanup(func() { must(t, s.Close()) })

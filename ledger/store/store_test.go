@@ -32,7 +32,7 @@ import (
 
 func TestMemory(t *testing.T) {
 	t.Parallel()
-	storetest.Run(t, func(*testing.T) store.Datastore { return store.NewMemory() })
+	storetest.Run(t, func(*testing.T) store.Datastore { return storetest.NewMemory() })
 }
 
 func TestPebble(t *testing.T) {
@@ -75,7 +75,7 @@ func TestAppendRefuses(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))
-	s := open(t, store.NewMemory(), g, "alice")
+	s := open(t, storetest.NewMemory(), g, "alice")
 	first := ledgertest.Draft(t, g, "vote", 1)
 	ack, err := s.Append(ctx, first)
 	must(t, err)
@@ -88,7 +88,7 @@ func TestAppendRefuses(t *testing.T) {
 	if _, err := s.Append(ctx, sameHeader(t, g, "vote", 1, "changed")); !errors.As(err, &conflict) || conflict.Ref != ack.Ref {
 		t.Errorf("another record with the same header: %v", err)
 	}
-	stranger, _, err := store.Open(ctx, store.NewMemory(), g, store.Options{Key: ledgertest.Key("mallory")})
+	stranger, _, err := store.Open(ctx, storetest.NewMemory(), g, store.Options{Key: ledgertest.Key("mallory")})
 	must(t, err)
 	defer func() { must(t, stranger.Close()) }()
 	if _, err := stranger.Append(ctx, first); !errors.Is(err, store.ErrReadOnly) {
@@ -132,7 +132,7 @@ func TestStrangersCopyKeepsNothingOut(t *testing.T) {
 	twisted := n.PutDraft("mallory", sameHeader(t, g, "gift", 2, "twisted"))
 	known := n.PutDraft("bob", ledgertest.Draft(t, g, "gift", 3))
 
-	s := open(t, store.NewMemory(), g, "alice")
+	s := open(t, storetest.NewMemory(), g, "alice")
 	_, err := s.Ingest(ctx, copied, twisted, known)
 	must(t, err)
 	for _, d := range []*ledger.Draft{mine, theirs} {
@@ -160,7 +160,7 @@ func TestOtherKindIsAnotherRecord(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))
-	d := store.NewMemory()
+	d := storetest.NewMemory()
 	s := open(t, d, g, "alice")
 	n := ledgertest.NewNetwork(t, g)
 	first := n.PutDraft("bob", ledgertest.Draft(t, g, "aaa", 1))
@@ -202,7 +202,7 @@ func TestOthersCopies(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))
-	s := open(t, store.NewMemory(), g, "alice")
+	s := open(t, storetest.NewMemory(), g, "alice")
 	n := ledgertest.NewNetwork(t, g)
 	before := n.Log("bob")
 	other, err := before.Sign(g, ledgertest.Key("bob"), ledgertest.Draft(t, g, "vote", 0), nil, 0, nil)
@@ -303,7 +303,7 @@ func TestIngestRefuses(t *testing.T) {
 		{"fork", resign(b0, func(h *ledger.Header) { h.Time++ }), fork},
 	}
 	for _, mode := range []string{"one by one", "range"} {
-		d := store.NewMemory()
+		d := storetest.NewMemory()
 		s := open(t, d, g, "alice")
 		_, err := s.Ingest(ctx, b0, c0)
 		must(t, err)
@@ -345,7 +345,7 @@ func TestRangeIsAllOrNothing(t *testing.T) {
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob", "carol"))
 	n := ledgertest.NewNetwork(t, g)
 	n.Random(3, 40, "bob", "carol")
-	s := open(t, store.NewMemory(), g, "alice")
+	s := open(t, storetest.NewMemory(), g, "alice")
 	for at := range n.Entries {
 		broken := slices.Clone(n.Entries)
 		e := *broken[at]
@@ -386,7 +386,7 @@ func TestBadInnerSignature(t *testing.T) {
 		log.Advance(e)
 		entries = append(entries, e)
 	}
-	d := store.NewMemory()
+	d := storetest.NewMemory()
 	s := open(t, d, g, "alice")
 	if _, err := s.IngestRange(ctx, entries); err != nil {
 		t.Fatal(err)
@@ -415,7 +415,7 @@ func TestRangeNeedsTheNewestSignature(t *testing.T) {
 	unsigned.Signature = [64]byte{}
 	forged, err := ledger.DecodeEntry(unsigned.Append(nil))
 	must(t, err)
-	s := open(t, store.NewMemory(), g, "alice")
+	s := open(t, storetest.NewMemory(), g, "alice")
 	_, err = s.Ingest(ctx, b0, b1)
 	must(t, err)
 	for _, order := range [][]*ledger.Entry{{forged, b1}, {b0, forged, b1, b0}, {forged}} {
@@ -435,7 +435,7 @@ func TestRefusalIsDurableToo(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice"))
-	d := &counting{Datastore: store.NewMemory(), gate: make(chan struct{})}
+	d := &counting{Datastore: storetest.NewMemory(), gate: make(chan struct{})}
 	close(d.gate)
 	s := open(t, d, g, "alice")
 	d.gate = make(chan struct{})
@@ -465,7 +465,7 @@ func TestFilter(t *testing.T) {
 	store.SetFirstLayer(t, 1) // not parallel, because of this
 	ctx := t.Context()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice"))
-	d := &slowScan{Datastore: store.NewMemory(), open: make(chan struct{})}
+	d := &slowScan{Datastore: storetest.NewMemory(), open: make(chan struct{})}
 	s := open(t, d, g, "alice")
 	again := func(until int) {
 		t.Helper()
@@ -530,7 +530,7 @@ func TestGroupCommit(t *testing.T) {
 func testGroupCommit(t *testing.T) {
 	ctx := t.Context()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice"))
-	d := &counting{Datastore: store.NewMemory(), gate: make(chan struct{})}
+	d := &counting{Datastore: storetest.NewMemory(), gate: make(chan struct{})}
 	const writers, each = 16, 20
 	drafts := make([]*ledger.Draft, writers*each)
 	for i := range drafts {
@@ -634,7 +634,7 @@ func TestBetterEvidence(t *testing.T) {
 		all = append(all, ev)
 	}
 	slices.SortFunc(all, func(a, b *proof.Evidence) int { return b.Compare(a) })
-	d := &reading{Datastore: store.NewMemory()}
+	d := &reading{Datastore: storetest.NewMemory()}
 	s := open(t, d, g, "alice")
 	_, err := s.Ingest(t.Context(), history.Entries...)
 	must(t, err)
@@ -668,7 +668,7 @@ func TestByTime(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice"))
-	s := open(t, store.NewMemory(), g, "alice")
+	s := open(t, storetest.NewMemory(), g, "alice")
 	var headers []uuid.UUID
 	for _, i := range []int{3, 1, 2, 0} {
 		d := ledgertest.Draft(t, g, "vote", i*1000)
@@ -718,7 +718,7 @@ func TestModel(t *testing.T) {
 	}
 	rapid.Check(t, func(rt *rapid.T) {
 		ctx := t.Context()
-		d := store.NewMemory()
+		d := storetest.NewMemory()
 		s := open(t, d, g, "alice")
 		n := ledgertest.NewNetwork(t, g) // the others
 		type where struct {
@@ -842,7 +842,7 @@ func TestConverge(t *testing.T) {
 	var want []ledger.Hash
 	for i, order := range [][]*ledger.Entry{n.Entries, canonical} {
 		for _, cut := range []int{1, 7, 80} {
-			s, _, err := store.Open(ctx, store.NewMemory(), g, store.Options{})
+			s, _, err := store.Open(ctx, storetest.NewMemory(), g, store.Options{})
 			must(t, err)
 			for part := range slices.Chunk(order, cut) {
 				_, err := s.IngestRange(ctx, part)
@@ -870,7 +870,7 @@ func TestCitations(t *testing.T) {
 	}
 	g := ledgertest.Genesis(t, ledgertest.Doc(parties...))
 	n := ledgertest.NewNetwork(t, g)
-	d := store.NewMemory()
+	d := storetest.NewMemory()
 	s := open(t, d, g, "alice")
 	for _, p := range parties[1:] {
 		n.Put(p)
@@ -906,7 +906,7 @@ func TestPipelineFirstError(t *testing.T) {
 	t.Parallel()
 	n := ledgertest.NewNetwork(t, ledgertest.Genesis(t, ledgertest.Doc("alice")))
 	n.Random(1, 6, "alice")
-	s, _, err := store.Open(t.Context(), store.NewMemory(), n.Genesis, store.Options{})
+	s, _, err := store.Open(t.Context(), storetest.NewMemory(), n.Genesis, store.Options{})
 	must(t, err)
 	bad := *n.Entries[5]
 	bad.Record = bytes.Clone(bad.Record)
@@ -980,7 +980,7 @@ func TestArrivals(t *testing.T) {
 	t.Parallel()
 	n := ledgertest.NewNetwork(t, ledgertest.Genesis(t, ledgertest.Doc("alice", "bob")))
 	n.Random(1, 30, "alice", "bob")
-	d := store.NewMemory()
+	d := storetest.NewMemory()
 	s, _, err := store.Open(t.Context(), d, n.Genesis, store.Options{})
 	must(t, err)
 	_, err = s.Ingest(t.Context(), n.Entries...)

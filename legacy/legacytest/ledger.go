@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 	"pyvnode/legacy"
 )
 
@@ -43,7 +44,7 @@ func NewLedger(tb testing.TB) *Ledger {
 	doc := ledgertest.Doc("a")
 	doc.Strength = record.DefaultStrength
 	g := ledgertest.Genesis(tb, doc)
-	s, _, err := store.Open(context.Background(), store.NewMemory(), g, store.Options{Key: ledgertest.Key("a")})
+	s, _, err := store.Open(context.Background(), storetest.NewMemory(), g, store.Options{Key: ledgertest.Key("a")})
 	if err != nil {
 		tb.Fatal(err)
 	}

@@ -38,7 +38,7 @@ func must(t *testing.T, err error) {
 func node(t *testing.T) Node {
 	t.Helper()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob", "mallory", "trudy"))
-	s, _, err := store.Open(t.Context(), store.NewMemory(), g, store.Options{Key: ledgertest.Key("alice")})
+	s, _, err := store.Open(t.Context(), storetest.NewMemory(), g, store.Options{Key: ledgertest.Key("alice")})
 	must(t, err)
 	t.Cleanup(func() { must(t, s.Close()) })
 	dir, own := t.TempDir(), ledgertest.Origin("alice")
@@ -135,7 +135,7 @@ func TestLiars(t *testing.T) {
 					a.Step(t)
 				}
 				must(t, w.write(t.Context(), held))
-				restored, _, err := store.Open(t.Context(), store.NewMemory(), n.Store.Genesis(), store.Options{})
+				restored, _, err := store.Open(t.Context(), storetest.NewMemory(), n.Store.Genesis(), store.Options{})
 				must(t, err)
 				for _, f := range w.next.of(segment) {
 					_, err := importSegment(t.Context(), restored, &f, dir, func(uint64) {})

@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 	"pyvnode/node/records"
 )
 
@@ -41,7 +42,7 @@ func TestLinkedSecretsAreBackedUpAndSurviveAnUnmountedDisk(t *testing.T) {
 func TestBackupKeepsAnEarlierLedgerThatTheNodeLost(t *testing.T) {
 	t.Parallel()
 	n, dir := node(t), t.TempDir()
-	old, _, err := store.Open(t.Context(), store.NewMemory(), ledgertest.Genesis(t, ledgertest.Doc("alice")), store.Options{})
+	old, _, err := store.Open(t.Context(), storetest.NewMemory(), ledgertest.Genesis(t, ledgertest.Doc("alice")), store.Options{})
 	must(t, err)
 	t.Cleanup(func() { must(t, old.Close()) })
 	n.Predecessors = []ledger.Hash{old.Genesis().Network()}

@@ -174,11 +174,8 @@ func TestSecretBallot(t *testing.T) {
 	var archive bytes.Buffer
 	nodetest.Must(t, ballots.WriteArchive(t.Context(), n.e, n.q, nil, &archive))
 	ledgertest.Verifier(t, n.Network.Genesis, append(n.forged(), ledgertest.Case{Name: "the count with its certificate", Archive: archive.Bytes(), Certificate: certificate.Bytes}))
-	read, err := sealed.ReadArchive(&archive)
-	nodetest.Must(t, err)
-	nodetest.Must(t, read.Verify(sealed.InTurn))
-	if !slices.Equal(read.Totals[0], []int64{1, 7, 3}) {
-		t.Errorf("the archive has the totals %v", read.Totals)
+	if want := `{"result":[[1,7,3]`; !bytes.Contains(archive.Bytes(), []byte(want)) {
+		t.Errorf("the archive lacks the totals %s", want)
 	}
 }
 
@@ -205,7 +202,7 @@ func (n *secretNode) forged() (cases []ledgertest.Case) {
 			a.Shares = append(a.Shares, n.Share(number, 0, sum).Share)
 		}
 		change(a)
-		if err := a.Verify(sealed.InTurn); (err == nil) != (reason == "") {
+		if err := a.Verify(ledgertest.InTurn); (err == nil) != (reason == "") {
 			n.t.Errorf("%s: %v", name, err)
 		}
 		var out bytes.Buffer

@@ -19,6 +19,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 	"pyvnode/node/records"
 )
 
@@ -73,7 +74,7 @@ func FuzzAPIRecords(f *testing.F) {
 	f.Add([]byte("\x04vote\x03pg \x04vote\x00\x00\x02{}"))
 	f.Add([]byte("\x04vote\xff\xff\xff\xff\xff\xff\xff\xff\x7f"))
 	f.Fuzz(func(t *testing.T, body []byte) {
-		a := over(t, store.NewMemory(), g)
+		a := over(t, storetest.NewMemory(), g)
 		answers := lines(t, a.ask(t, http.MethodPost, "/v1/records", body), func(o *outcomeLine) bool { return o.End })
 		stored, last := 0, 0
 		for _, o := range answers[:len(answers)-1] {
@@ -124,7 +125,7 @@ func FuzzAPIEntries(f *testing.F) {
 	f.Add(file(nil, append(n.Entries, fork[0], fork[1])...))
 	f.Add(bytes.Replace(file(nil), []byte("entries-2"), []byte("entries-1"), 1))
 	f.Fuzz(func(t *testing.T, body []byte) {
-		d := store.NewMemory()
+		d := storetest.NewMemory()
 		a := over(t, d, g)
 		answers := lines(t, a.ask(t, http.MethodPost, "/v1/entries", body), func(i *importLine) bool { return i.End })
 		sum := answers[len(answers)-1].Summary

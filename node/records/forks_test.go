@@ -35,7 +35,7 @@ func TestQueriesReturnWhatTheDigestCovers(t *testing.T) {
 	for seed := range uint64(ledgertest.Number(t, "PYVNODE_HISTORIES", 4)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 3))
-			disk := store.NewMemory()
+			disk := storetest.NewMemory()
 			early := openReader(t, disk, g)
 			feed := early.Arrivals()
 
@@ -54,14 +54,14 @@ func TestQueriesReturnWhatTheDigestCovers(t *testing.T) {
 			var file bytes.Buffer
 			_, err := early.ExportEntries(t.Context(), &file, nil)
 			nodetest.Must(t, err)
-			late := openReader(t, store.NewMemory(), g)
+			late := openReader(t, storetest.NewMemory(), g)
 			_, err = intake.NewImporter(late.Store()).ImportEntries(t.Context(), &file, nil)
 			nodetest.Must(t, err)
 			checkQueries(t, late, before)
 
 			next := doc
 			next.Predecessor = &ledger.Predecessor{Network: g.Network(), Digest: late.Holding().Digest}
-			successor := openReader(t, store.NewMemory(), ledgertest.Genesis(t, next))
+			successor := openReader(t, storetest.NewMemory(), ledgertest.Genesis(t, next))
 			records.Link(successor, predecessor{late.Store()})
 			checkQueries(t, successor, before)
 
@@ -81,7 +81,7 @@ func TestSolePartyCannotHideRecordsByForking(t *testing.T) {
 	for i := range 4 {
 		n.PutDraft("alice", ledgertest.Draft(t, g, forkKinds[i%2], i))
 	}
-	auditor := openReader(t, store.NewMemory(), g)
+	auditor := openReader(t, storetest.NewMemory(), g)
 	ingest(t, auditor, n.Entries...)
 
 	fork(t, auditor, n.Entries[0], ledgertest.Sign(t, g, "alice", &ledger.Log{Origin: ledgertest.Origin("alice")}, 99))
@@ -95,7 +95,7 @@ func TestPagingSkipsNothingWhenABranchArrives(t *testing.T) {
 	for range 6 {
 		n.Put("alice")
 	}
-	r := openReader(t, store.NewMemory(), g)
+	r := openReader(t, storetest.NewMemory(), g)
 	ingest(t, r, n.Entries...)
 	_, next, err := r.Page(t.Context(), records.Paged{Kind: "vote", Rows: 2})
 	nodetest.Must(t, err)
@@ -121,7 +121,7 @@ func TestBackedBranchComesFirst(t *testing.T) {
 
 	// The losing entry has the same header and place, is lower, and arrives first.
 	losing := ledgertest.Sign(t, g, "mallory", &ledger.Log{Origin: ledgertest.Origin("mallory")}, 99)
-	r := openReader(t, store.NewMemory(), g)
+	r := openReader(t, storetest.NewMemory(), g)
 	ingest(t, r, losing, ledgertest.Sign(t, g, "dave", &ledger.Log{Origin: ledgertest.Origin("dave")}, 98, losing.Citation()))
 	fork(t, r, losing, backed)
 	ingest(t, r, n.Entries...)

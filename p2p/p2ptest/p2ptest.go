@@ -28,6 +28,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 	"pyvnode/p2p"
 )
 
@@ -50,7 +51,7 @@ func Start(tb testing.TB, g *ledger.Genesis, name string, o p2p.Options) *Node {
 	tb.Helper()
 	key := ledgertest.Key(name)
 	if o.Store == nil {
-		s, _, err := store.Open(tb.Context(), store.NewMemory(), g, store.Options{Key: key})
+		s, _, err := store.Open(tb.Context(), storetest.NewMemory(), g, store.Options{Key: key})
 		if err != nil {
 			tb.Fatal(err)
 		}

@@ -118,7 +118,7 @@ func TestFollow(t *testing.T) {
 		var first string
 		for run := range uint64(2) {
 			r := rand.New(rand.NewPCG(seed, 2+run))
-			s, _, err := store.Open(t.Context(), store.NewMemory(), g, store.Options{})
+			s, _, err := store.Open(t.Context(), storetest.NewMemory(), g, store.Options{})
 			must(t, err)
 			begin := func() *Books { return New(s, livecount.New(s, ledger.Origin{})) }
 			b := begin()
@@ -165,7 +165,7 @@ func TestViewDuringUpdate(t *testing.T) {
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob", "mallory", "trudy"))
 	k := &keeper{t: t, g: g, r: rand.New(rand.NewPCG(1, 1)), books: map[string][]record.ContentID{}}
 	entries := ledgertest.ForksOf(t, g, k.r, 140, k.says)
-	s, _, err := store.Open(t.Context(), store.NewMemory(), g, store.Options{})
+	s, _, err := store.Open(t.Context(), storetest.NewMemory(), g, store.Options{})
 	must(t, err)
 	defer func() { must(t, s.Close()) }()
 	b := New(s, livecount.New(s, ledger.Origin{}))

@@ -48,7 +48,7 @@ func TestLive(t *testing.T) {
 		entries := ledgertest.Forks(t, g, rand.New(rand.NewPCG(seed, 1)), 60)
 		var first map[ledger.Hash]livecount.EntryStatus
 		for run := range uint64(2) {
-			d := store.NewMemory()
+			d := storetest.NewMemory()
 			r := rand.New(rand.NewPCG(seed, 2+run))
 			a := storetest.NewArrival(open(t, d, g, store.Options{}), r, entries)
 			l := livecount.New(a.Store, ledgertest.Origin("alice"))
@@ -113,7 +113,7 @@ func TestUnsoundDoesNotVouch(t *testing.T) {
 		"a record again":    func(*ledger.Header) {},
 	} {
 		g := cosigned(t, 3, "alice", "bob", "carol", "mallory")
-		d := store.NewMemory()
+		d := storetest.NewMemory()
 		s := open(t, d, g, store.Options{})
 		sign := func(party string, log *ledger.Log, n int, seen ...*ledger.Entry) *ledger.Entry {
 			var cites []ledger.Citation

@@ -17,6 +17,7 @@ import (
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 )
 
 // network is some nodes' stores and views of them in one bubble of fake time. What a store gets
@@ -42,7 +43,7 @@ func start(t *testing.T, g *ledger.Genesis, delay time.Duration, names ...string
 	ctx, cancel := context.WithCancel(t.Context())
 	var running sync.WaitGroup
 	for _, name := range names { // all before any of them runs
-		s, _, err := store.Open(ctx, store.NewMemory(), g, store.Options{Key: ledgertest.Key(name)})
+		s, _, err := store.Open(ctx, storetest.NewMemory(), g, store.Options{Key: ledgertest.Key(name)})
 		must(t, err)
 		n.store = append(n.store, s)
 		n.live = append(n.live, livecount.New(s, ledgertest.Origin(name)))
@@ -411,7 +412,7 @@ func TestManyNamed(t *testing.T) {
 func TestProgress(t *testing.T) {
 	t.Parallel()
 	written := ledgertest.Vouching(t, 40)
-	s := open(t, store.NewMemory(), written.Genesis, store.Options{})
+	s := open(t, storetest.NewMemory(), written.Genesis, store.Options{})
 	_, err := s.Ingest(t.Context(), written.Entries...)
 	must(t, err)
 	l := livecount.New(s, ledger.Origin{})

@@ -17,6 +17,7 @@ import (
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 )
 
 func must(t testing.TB, err error) {
@@ -31,7 +32,7 @@ type world struct {
 	t         testing.TB
 	g         *ledger.Genesis
 	own       string
-	data      *store.Memory
+	data      *storetest.Memory
 	store     *store.Store
 	elections *Elections
 	others    *ledgertest.Network
@@ -50,7 +51,7 @@ func newWorld(t testing.TB, own string, members []string, cosigners, quorum int)
 
 func worldOf(t testing.TB, own string, doc ledger.GenesisDoc) *world {
 	g := ledgertest.Genesis(t, doc)
-	w := &world{t: t, g: g, own: own, data: store.NewMemory(), others: ledgertest.NewNetwork(t, g), now: time.Now()}
+	w := &world{t: t, g: g, own: own, data: storetest.NewMemory(), others: ledgertest.NewNetwork(t, g), now: time.Now()}
 	w.reopen()
 	return w
 }

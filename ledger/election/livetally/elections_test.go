@@ -164,7 +164,7 @@ func TestFollow(t *testing.T) {
 		var first string
 		for run := range uint64(2) {
 			r := rand.New(rand.NewPCG(seed, 2+run))
-			s, _, err := store.Open(t.Context(), store.NewMemory(), g, store.Options{})
+			s, _, err := store.Open(t.Context(), storetest.NewMemory(), g, store.Options{})
 			must(t, err)
 			a := storetest.NewArrival(s, r, entries)
 			bob := ledgertest.Origin("bob")
@@ -218,7 +218,7 @@ func TestAskedMeanwhile(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 1))
 	o := newOffice(t, g, r)
 	entries := ledgertest.ForksOf(t, g, r, 200, o.says)
-	s, _, err := store.Open(t.Context(), store.NewMemory(), g, store.Options{})
+	s, _, err := store.Open(t.Context(), storetest.NewMemory(), g, store.Options{})
 	must(t, err)
 	defer func() { must(t, s.Close()) }()
 	bob := ledgertest.Origin("bob")

@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 )
 
 // TestChecked: after a restart no signature of a card is checked again that was right. What is
@@ -25,7 +26,7 @@ func TestChecked(t *testing.T) {
 	file, log := filepath.Join(t.TempDir(), "checked"), slog.New(slog.DiscardHandler)
 	elections := func(seed uint64) *Elections {
 		o := newOffice(t, g, rand.New(rand.NewPCG(seed, 9)))
-		s, _, err := store.Open(t.Context(), store.NewMemory(), g, store.Options{})
+		s, _, err := store.Open(t.Context(), storetest.NewMemory(), g, store.Options{})
 		must(t, err)
 		t.Cleanup(func() { must(t, s.Close()) })
 		n := ledgertest.NewNetwork(t, g)

@@ -1,6 +1,6 @@
 // Package storetest is a conformance suite for implementations of [store.Datastore], and for a
 // store built on them. [Run] runs it against any backend. [Evidence] helps tests that feed stores
-// with entries from Byzantine parties.
+// with entries from Byzantine parties, and [Memory] is a backend for tests that need no disk.
 //
 // This package is internal to pyvnode, and can change with every release.
 package storetest

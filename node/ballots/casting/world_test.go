@@ -25,6 +25,7 @@ import (
 	"pyvnode/ledger/sealed"
 	"pyvnode/ledger/sealed/ceremony"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 	"pyvnode/node/access/admission"
 	"pyvnode/node/access/authority"
 	"pyvnode/node/records"
@@ -70,7 +71,7 @@ func newWorld(tb testing.TB, o worldOptions) *world {
 	w := &world{tb: tb, g: ledgertest.Genesis(tb, doc), vouched: newVouched()}
 	w.office = ledgertest.NewNetwork(tb, w.g)
 	var err error
-	if w.store, _, err = store.Open(tb.Context(), store.NewMemory(), w.g, store.Options{Key: ledgertest.Key("node")}); err != nil {
+	if w.store, _, err = store.Open(tb.Context(), storetest.NewMemory(), w.g, store.Options{Key: ledgertest.Key("node")}); err != nil {
 		tb.Fatal(err)
 	}
 	tb.Cleanup(func() { _ = w.store.Close() })

@@ -21,6 +21,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed/ceremony"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 	"pyvnode/node/access/admission"
 	"pyvnode/node/access/authority"
 	"pyvnode/node/ballots"
@@ -37,7 +38,7 @@ type party struct {
 	*world
 	name      string
 	own       ledger.Origin
-	data      *store.Memory
+	data      *storetest.Memory
 	dir       string // of its secrets
 	node      *p2ptest.Node
 	elections *livetally.Elections
@@ -67,7 +68,7 @@ func newWorld(t *testing.T, seed uint64, names ...string) *world {
 	w := &world{T: t, g: ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc(names...))), sim: p2ptest.NewSim(t, seed)}
 	t.Cleanup(w.sim.Close)
 	for _, name := range names {
-		p := &party{world: w, name: name, own: ledgertest.Origin(name), data: store.NewMemory(), dir: t.TempDir()}
+		p := &party{world: w, name: name, own: ledgertest.Origin(name), data: storetest.NewMemory(), dir: t.TempDir()}
 		w.parties = append(w.parties, p)
 		t.Cleanup(func() {
 			if p.stop != nil {
@@ -172,8 +173,8 @@ func (p *party) restart() {
 }
 
 // copied returns a copy of what the party's node holds.
-func (p *party) copied() *store.Memory {
-	to := store.NewMemory()
+func (p *party) copied() *storetest.Memory {
+	to := storetest.NewMemory()
 	for pair, err := range p.data.Scan(p.Context(), "\x00", "\xff") {
 		p.must(err)
 		p.must(to.Put(p.Context(), ds.RawKey(string(pair.Key)), pair.Value))

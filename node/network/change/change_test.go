@@ -14,6 +14,7 @@ import (
 	"pyvnode/ledger/handover/handovertest"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 	"pyvnode/node/health"
 	"pyvnode/p2p"
 )
@@ -360,7 +361,7 @@ func TestForgottenSignature(t *testing.T) {
 			a.turn()
 			s.must(os.RemoveAll(b.dir))
 			s.must(os.Mkdir(b.dir, 0o700))
-			b.disk, b.restored = store.NewMemory(), restored
+			b.disk, b.restored = storetest.NewMemory(), restored
 			b.turn()
 			if hasWarning(b, "foreign-signature") == restored || (b.storedChain() != nil) != restored {
 				t.Fatalf("the warnings are %v", b.Warnings(t.Context()))

@@ -22,6 +22,7 @@ import (
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 	"pyvnode/node/problem"
 	"pyvnode/node/records/intake"
 	"pyvnode/p2p"
@@ -46,7 +47,7 @@ type simNode struct {
 	sim      *sim
 	name     string
 	dir      string
-	disk     *store.Memory
+	disk     *storetest.Memory
 	store    *store.Store
 	down     bool
 	restored bool
@@ -69,7 +70,7 @@ func newSim(t *testing.T, signers string, readers ...string) *sim {
 	}
 	s := &sim{t: t, genesis: ledgertest.Genesis(t, doc), linked: func(_, _ string) bool { return true }}
 	for _, name := range append(names, readers...) {
-		n := &simNode{sim: s, name: name, dir: t.TempDir(), disk: store.NewMemory()}
+		n := &simNode{sim: s, name: name, dir: t.TempDir(), disk: storetest.NewMemory()}
 		n.restart()
 		t.Cleanup(func() { s.must(n.store.Close()) })
 		s.nodes = append(s.nodes, n)
@@ -337,7 +338,7 @@ func (s *sim) complete() *ledger.Genesis {
 		s.t.Fatal("the handover does not complete")
 	}
 	next := s.up()[0].storedChain().Last()
-	all, _, err := store.Open(s.t.Context(), store.NewMemory(), s.genesis, store.Options{})
+	all, _, err := store.Open(s.t.Context(), storetest.NewMemory(), s.genesis, store.Options{})
 	s.must(err)
 	defer func() { s.must(all.Close()) }()
 	var holder *simNode

@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/records"
 	"pyvnode/node/records/compare"
@@ -32,7 +33,7 @@ func (s *memorySide) Entries(ctx context.Context, o ledger.Origin, from, to uint
 
 func sideOf(t *testing.T, g *ledger.Genesis, entries []*ledger.Entry) *memorySide {
 	t.Helper()
-	s, _, err := store.Open(t.Context(), store.NewMemory(), g, store.Options{})
+	s, _, err := store.Open(t.Context(), storetest.NewMemory(), g, store.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -140,7 +141,7 @@ func TestCompareDisputed(t *testing.T) {
 		t.Fatal(err)
 	}
 	knowing := func() records.Side {
-		s, _, err := store.Open(t.Context(), store.NewMemory(), g, store.Options{})
+		s, _, err := store.Open(t.Context(), storetest.NewMemory(), g, store.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -19,6 +19,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 	"pyvnode/node/records"
 )
 
@@ -64,7 +65,7 @@ func newWorld(t *testing.T) *world {
 
 func (w *world) start(t *testing.T, name string, entries []*ledger.Entry) {
 	t.Helper()
-	s, _, err := store.Open(t.Context(), store.NewMemory(), w.g, store.Options{Key: ledgertest.Key(name)})
+	s, _, err := store.Open(t.Context(), storetest.NewMemory(), w.g, store.Options{Key: ledgertest.Key(name)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,6 +25,7 @@ import (
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 	"pyvnode/p2p"
 	"pyvnode/p2p/p2ptest"
 )
@@ -60,7 +61,7 @@ func (p pen) Sign(r io.Reader, text []byte, o crypto.SignerOpts) ([]byte, error)
 type cosigner struct {
 	name string
 	node *p2ptest.Node
-	data *store.Memory
+	data *storetest.Memory
 	*Service
 	stop func()
 }
@@ -177,7 +178,7 @@ func simulate(t *testing.T, seed uint64) {
 		signed: &signatures{t: t, all: map[string]string{}}}
 	t.Cleanup(w.sim.Close)
 	for _, name := range names {
-		w.honest = append(w.honest, &cosigner{name: name, data: store.NewMemory()})
+		w.honest = append(w.honest, &cosigner{name: name, data: storetest.NewMemory()})
 	}
 	for _, c := range w.honest {
 		w.start(c, true)
@@ -189,7 +190,7 @@ func simulate(t *testing.T, seed uint64) {
 		w.mallory.Peerstore().AddAddrs(c.node.Host().ID(), c.node.Host().Addrs(), time.Hour)
 	}
 	var lies []*ledger.Entry
-	old := map[string]*store.Memory{}
+	old := map[string]*storetest.Memory{}
 	for step := range 12 {
 		sides := map[string]int{"mallory": p2ptest.EverySide}
 		for _, c := range w.honest {
@@ -224,8 +225,8 @@ func simulate(t *testing.T, seed uint64) {
 }
 
 // clone copies what a datastore holds.
-func clone(t *testing.T, m *store.Memory) *store.Memory {
-	to := store.NewMemory()
+func clone(t *testing.T, m *storetest.Memory) *storetest.Memory {
+	to := storetest.NewMemory()
 	for pair, err := range m.Scan(t.Context(), "\x00", "\xff") {
 		if err == nil {
 			err = to.Put(t.Context(), ds.RawKey(string(pair.Key)), pair.Value)

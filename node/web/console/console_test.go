@@ -18,6 +18,7 @@ import (
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/storetest"
 	"pyvnode/node/access/journal"
 	"pyvnode/node/access/users"
 	"pyvnode/node/health"
@@ -97,7 +98,7 @@ func (s *listening) ask(method, path string, cookie *http.Cookie, form url.Value
 type auditedNode struct {
 	Node
 	audits *health.Audits
-	ledger *store.Memory
+	ledger *storetest.Memory
 	g      *ledger.Genesis
 }
 
@@ -112,7 +113,7 @@ func (n *auditedNode) BeginAudit() error {
 }
 
 // endless is a ledger whose scans block until they are cancelled.
-type endless struct{ *store.Memory }
+type endless struct{ *storetest.Memory }
 
 func (endless) Close() error { return nil }
 
@@ -125,7 +126,7 @@ func (endless) Scan(ctx context.Context, _, _ string) iter.Seq2[store.Pair, erro
 
 func TestStoppedAuditIsDiscardedAndJournaled(t *testing.T) {
 	t.Parallel()
-	n := &auditedNode{audits: health.NewAudits(t.TempDir()), ledger: store.NewMemory(), g: ledgertest.Genesis(t, ledgertest.Doc("alice"))}
+	n := &auditedNode{audits: health.NewAudits(t.TempDir()), ledger: storetest.NewMemory(), g: ledgertest.Genesis(t, ledgertest.Doc("alice"))}
 	_, _, err := store.Open(t.Context(), n.ledger, n.g, store.Options{})
 	must(t, err)
 	data := t.TempDir()

@@ -10,6 +10,7 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/electiontest"
+	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/sealed"
 	"pyvnode/node"
 	"pyvnode/node/access/users"
@@ -64,14 +65,13 @@ func TestSecretPages(t *testing.T) {
 	if !seen[files+archive] || !seen[files+"result.json"] {
 		t.Errorf("no page leads to the archive, or to the result: %v", seen)
 	}
-	read, err := sealed.ReadArchive(strings.NewReader(o.Get(o.Browser(), files+archive).Want(t, http.StatusOK).Text))
-	nodetest.Must(t, err)
-	nodetest.Must(t, read.Verify(sealed.InTurn))
+	published := o.Get(o.Browser(), files+archive).Want(t, http.StatusOK).Text
 	console.Get(officer, office+"/count").Want(t, http.StatusOK, "elected", archive)
 	if saved := console.Get(officer, office+"/files/"+archive).Want(t, http.StatusOK); !strings.HasPrefix(saved.Text, "BELENIOS") {
 		t.Error("the console has another archive")
 	}
 	program.Get(api+"/tally").Want(t, http.StatusOK).Check(t)
+	ledgertest.Verifier(t, secret.Network.Genesis, []ledgertest.Case{{Name: "published archive", Archive: []byte(published)}})
 }
 
 // observe runs a node in the network of a simulated ballot. It returns its public site, its console,
