@@ -150,7 +150,8 @@ func promises(t *testing.T) (all []promise) {
 		flags := "flags"
 		cmd.LocalFlags().VisitAll(func(f *pflag.Flag) { flags += fmt.Sprintf(" --%s %s", f.Name, f.Value.Type()) })
 		all = append(all, promise{flags, cmp.Or(path, "(all)")})
-		if cmd.RunE != nil && !cmd.HasSubCommands() {
+		isGroup := cmd.HasSubCommands() && path != "peers" // which lists peers itself
+		if cmd.RunE != nil && !isGroup {
 			if printed := src.PrintedBy(constructor(cmd.RunE)); len(printed) > 0 {
 				all = append(all, promise{"json " + printed.String(), path})
 			}

@@ -26,4 +26,5 @@
 //	lock.go      file and directory locks; lock_unix.go and lock_other.go have the platform parts
 //	owner_linux.go, owner_other.go  file ownership
 //	private.go   permission checks for private files
+//	rename.go    renames that are retried while a file is in use
 package durable

@@ -28,4 +28,5 @@
 //	extract.go    decrypting stores
 //	repair.go     restoring one store
 //	pack.go       a generation as a single file
+//	disk*.go      whether two directories are on one disk
 package backup

@@ -64,4 +64,6 @@
 //	strays.go              votes that belong to no ballot
 //	recount.go             recounting every ballot for an audit
 //	hints.go               hints for the errors of the count
+//	totals.go              the totals that a recount reports
+//	certificaterecount.go  comparing a certificate with a recount
 package ballots

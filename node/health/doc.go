@@ -29,4 +29,5 @@
 //	foreign.go      the alarm that someone else used the node's key
 //	refused.go      rejected records from original servers
 //	invitation.go   the details that another party needs to join
+//	signingwarnings.go  why the node does not write
 package health

@@ -58,4 +58,5 @@
 //	switch.go        repeating a write after a change of parties
 //	auth.go          mutual authentication on a TCP port
 //	open.go          opening a ledger whether or not a node is running
+//	control.go       stopping the node, adding peers and following its sync
 package localapi

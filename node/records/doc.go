@@ -32,4 +32,5 @@
 //	route.go                           how a record reached this node
 //	peerlist.go                        fetching a chain of networks from a peer list
 //	genesis.go                         loading a genesis document from a directory, file or peer
+//	forks.go                           the forks of all networks
 package records
