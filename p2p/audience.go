@@ -30,7 +30,7 @@ func AudienceOf(name protocol.ID) Audience {
 	switch name {
 	case ProtocolID, OlderProtocolID, LinkProtocolID, PartiesProtocolID, CosignProtocolID, DisclosureProtocolID:
 		return AudienceReaders
-	case CastProtocolID, PagesProtocolID, EarlierProtocolID, InspectProtocolID:
+	case CastProtocolID, PagesProtocolID, EarlierProtocolID, InspectProtocolID, LapseProtocolID:
 		return AudienceHandler
 	case GenesisProtocolID, HandoverProtocolID, InviteProtocolID, AddressProtocolID,
 		relay.ProtocolID, circuit.ProtoIDv2Hop, circuit.ProtoIDv2Stop,

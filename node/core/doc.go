@@ -26,6 +26,7 @@
 //	status.go, audit.go  the node's status, and audits of its own ledger
 //	access.go            who may read a private network
 //	suspension.go        refusing readers while the access records may be outdated
+//	lapse.go             showing a refused observer the fork that ended its admission
 //	history.go           reading, serving and fetching the ledgers of earlier networks
 //	parties.go           the node's part in a change of parties
 //	invitations.go       inviting new keys, and answering invitations

@@ -168,6 +168,7 @@ func (n *Node) Start() {
 	n.parties.start()
 	n.tasks.Go(n.history.fetchCheckpoints)
 	n.tasks.Go(func(ctx context.Context) { n.access.watch(ctx, n.net, n.log) })
+	n.tasks.Go(func(ctx context.Context) { n.access.exchangeLapses(ctx, n.net, n.log) })
 }
 
 // Stop ends the node's duties to its peers. The ledger stays open for requests that are in flight.
