@@ -106,6 +106,24 @@ func TestBackupCheck(t *testing.T) {
 	}
 }
 
+func TestBackupCheckNoticesReplacedBackup(t *testing.T) {
+	t.Parallel()
+	b, stranger := newBackupRig(t), newBackupRig(t)
+	stranger.backUp("")
+	b.backUp("")
+	older := filepath.Join(t.TempDir(), "older")
+	must(t, os.CopyFS(older, os.DirFS(b.Dir)))
+	b.rotateVault()
+	b.backUp("")
+	b.wantVerdict(0, health.BackupSameDisk)
+
+	for _, replacement := range []string{older, stranger.Dir} {
+		must(t, os.RemoveAll(b.Dir))
+		must(t, os.Rename(replacement, b.Dir))
+		b.wantVerdict(0, health.BackupMissing)
+	}
+}
+
 func TestNewKeyStartsScheduledBackup(t *testing.T) {
 	t.Parallel()
 	b := newBackupRig(t)

@@ -7,9 +7,11 @@ import (
 	"slices"
 	"time"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
 	"pyvnode/node/problem"
@@ -105,10 +107,33 @@ func ledgerWarnings(ctx context.Context, c *settings.Config, o Options) (all []h
 	all = backups.Warnings(n.Reader, every, time.Now())
 	all = append(all, records.ForkWarnings(ctx, n.Reader, o.Data)...)
 	all = append(all, datadir.MissingWarnings(n.Reader)...)
-	if own, ok := n.Own(); ok {
-		all = append(all, health.ForeignWarnings(o.Data, own)...)
-	}
+	all = append(all, keyWarnings(o.Data, n.Genesis())...)
 
 	shares, err := n.ShareWarnings(ctx)
 	return append(all, shares...), err
+}
+
+// keyWarnings says why a stopped node could not sign with its key after a start.
+func keyWarnings(data string, g *ledger.Genesis) []health.Warning {
+	key, err := identity.Read(data)
+	if err != nil {
+		return []health.Warning{{
+			Reason:  "no-key",
+			Message: "the node cannot start: " + problem.MessageOf(err),
+			Hint:    "if the key is lost or damaged, restore it from a backup",
+			Grave:   true,
+		}}
+	}
+
+	own := ledger.OriginOf(key)
+	all := health.ForeignWarnings(data, own)
+	if g.MayWrite(own) && health.ReadRestoreState(data).Waiting {
+		all = append(all, health.Warning{
+			Reason:  "not-writing",
+			Message: "this node was restored, and signs nothing until the other parties have answered",
+			Hint:    "start it to see whom it waits for",
+			ToDo:    problem.Do(problem.RunNode, data),
+		})
+	}
+	return all
 }

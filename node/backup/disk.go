@@ -23,22 +23,22 @@ func DiskOf(path string) string {
 	}
 }
 
-// CheckFiles returns an error unless the newest generation in dir has all its files, with the right
-// sizes. Unlike [Verify], it does not read them.
-func CheckFiles(dir string) error {
+// CheckFiles returns the newest generation in dir, or an error unless it has all its files with the
+// right sizes. Unlike [Verify], it does not read them.
+func CheckFiles(dir string) (*Manifest, error) {
 	m, err := Read(dir)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	for _, f := range m.AllFiles() {
 		path := filepath.Join(dir, f.Name)
 		info, err := os.Stat(path)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if info.Size() != f.Size {
-			return damaged(path, "it has the wrong size")
+			return nil, damaged(path, "it has the wrong size")
 		}
 	}
-	return nil
+	return m, nil
 }

@@ -115,10 +115,24 @@ func (o *BackupOptions) check(reader *records.Reader, every time.Duration, probe
 	found := probe.look(log.Dir)
 	scheduled := destination == configured && every > 0
 	if found.exists || scheduled || log.Disk != "" && log.Disk == found.disk {
-		c.Missing = found.err
+		c.Missing = cmp.Or(found.err, checkUnreplaced(log, found.newest))
 	}
 	c.SameDisk = log.SameDisk || found.exists && o.holdsData(found.disk)
 	return c
+}
+
+// checkUnreplaced returns an error if the generation that a directory holds now is older than the
+// last backup there, or belongs to another node. newest is nil if it is unknown.
+func checkUnreplaced(log *health.BackupLog, newest *backup.Manifest) error {
+	if newest == nil || log.Disk == "" { // a restore may have chosen any generation
+		return nil
+	}
+
+	found := contentsOf(newest)
+	if newest.Time.Before(log.Time) || found.Entries < log.Contents.Entries || found.Lacks(*log.Contents) != "" {
+		return fmt.Errorf("%s now holds another backup, made on %s", log.Dir, newest.Time.Format(time.DateOnly))
+	}
+	return nil
 }
 
 // holdsData reports whether a disk is that of the data directory.
@@ -144,6 +158,7 @@ type probeResult struct {
 	exists bool   // the directory has files of a backup
 	disk   string // see [backup.DiskOf]
 	err    error  // see [backup.CheckFiles]
+	newest *backup.Manifest
 
 	stamp string // identifies the directory and its last change
 	until time.Time
@@ -181,7 +196,7 @@ func (p *backupProbe) refresh(dir string) probeResult {
 
 	found.exists = backup.Exists(dir)
 	// Another user, such as root in a cron job, may have written files that the node cannot read.
-	if err := backup.CheckFiles(dir); errors.Is(err, fs.ErrPermission) {
+	if found.newest, err = backup.CheckFiles(dir); errors.Is(err, fs.ErrPermission) {
 		found.err = nil
 	} else if found.exists {
 		found.err = err

@@ -36,8 +36,11 @@ func FailureOf(err error) *terminal.Failure {
 		return f
 	}
 	p := explain.Error(err)
+	needsNode, _ := errors.AsType[*problem.NeedsNodeError](err)
 	switch { // add hints that name flags
-	case errors.As(err, new(*problem.NeedsNodeError)):
+	case needsNode != nil && needsNode.Restored:
+		p.Hint = "--alone would fork the log for good if any other node has newer entries of it; to be safe, " + p.Hint
+	case needsNode != nil:
 		p.Hint = "if this directory is the only copy and the newest, give --alone; otherwise " + p.Hint
 	case errors.As(err, new(*records.NoLedgerError)):
 		p.Hint = "name the node's directory with --data; a new node has to join a network first"
