@@ -135,17 +135,10 @@ func CompleteAudit(ctx context.Context, dir string, r *audit.Report, o audit.Opt
 			one, err = audit.Directory(ctx, dir, o)
 			return err
 		})
-		if err != nil {
-			return nil, err
+		if err == nil && one.Clean() {
+			r.Warnings = append(r.Warnings, auditDropped(ctx, dir, one)...)
 		}
-
-		if err := addDroppedForks(ctx, dir, one); err != nil {
-			r.Warnings = append(r.Warnings, audit.Warning{
-				Reason:  audit.WarnNotAudited,
-				Message: fmt.Sprintf("the final ledger of network %s was not compared with the copy that it replaced: %v", one.Network.Short(), err),
-			})
-		}
-		return one, nil
+		return one, err
 	})
 }
 

@@ -13,8 +13,10 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
+	"pyvnode/node/problem"
 )
 
 // Parties could hide a rewrite by handing the rewritten ledger over to a successor network: a node
@@ -27,26 +29,37 @@ type DroppedFork struct {
 	Proof *proof.Evidence
 }
 
+// Dropped is the difference between an earlier network's final ledger and the copy that it replaced.
+type Dropped struct {
+	Forks []DroppedFork
+	// Omissions warns of records that were final in the copy, and that the final ledger simply lacks.
+	// Nobody signed anything that contradicts them, so there is no evidence.
+	Omissions []Warning
+}
+
+// RecordsDropped is the reason of [Dropped.Omissions].
+const RecordsDropped = "records-dropped"
+
 // droppedCache is the database cache for comparing two copies, in bytes. Few entries are read.
 const droppedCache = 1 << 20
 
-// DroppedForks compares an earlier network's final ledger with the copy that it replaced, if there is
+// FindDropped compares an earlier network's final ledger with the copy that it replaced, if there is
 // one in data, that network's data directory.
-func DroppedForks(ctx context.Context, data string, final *store.Store) (all []DroppedFork, err error) {
+func FindDropped(ctx context.Context, data string, final *store.Store) (d Dropped, err error) {
 	if !hasReplacedCopy(data) {
-		return nil, nil
+		return d, nil
 	}
 	options := store.PebbleOptions{ReadOnly: true, MustExist: true, Frugal: true, CacheBytes: droppedCache}
 	db, err := store.OpenPebble(filepath.Join(data, store.OwnLedgerDir), options)
 	if err != nil {
-		return nil, err
+		return d, err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
 
 	g := final.Genesis()
 	own, _, err := store.Open(ctx, db, g, store.Options{ReadOnly: true})
 	if err != nil {
-		return nil, err
+		return d, err
 	}
 	defer func() { err = errors.Join(err, own.Close()) }()
 
@@ -54,13 +67,59 @@ func DroppedForks(ctx context.Context, data string, final *store.Store) (all []D
 	for _, party := range slices.SortedFunc(slices.Values(g.Named()), ledger.Origin.Compare) {
 		fork, err := droppedFork(ctx, party, own, final, counted)
 		if err != nil {
-			return all, fmt.Errorf("log of %s: %w", g.Parties.Of(party), err)
+			return d, fmt.Errorf("compare the log of %s: %w", g.Parties.Of(party), err)
 		}
 		if fork != nil {
-			all = append(all, *fork)
+			d.Forks = append(d.Forks, *fork)
+			continue
+		}
+
+		omitted, err := countOmitted(ctx, party, own, final, counted)
+		if err != nil {
+			return d, fmt.Errorf("read the log of %s: %w", g.Parties.Of(party), err)
+		}
+		if omitted > 0 {
+			d.Omissions = append(d.Omissions, omissionWarning(data, g, party, omitted))
 		}
 	}
-	return all, nil
+	return d, nil
+}
+
+// countOmitted returns how many records of a party were final in own, and come after the end of its log
+// in final.
+func countOmitted(ctx context.Context, party ledger.Origin, own, final *store.Store, counted *livecount.Ledger) (n int, err error) {
+	from, to := final.Held().Undisputed(party), own.Held().Undisputed(party)
+	if from >= to || final.EvidenceOf(party) != nil {
+		return 0, nil
+	}
+
+	g := own.Genesis()
+	for e, err := range own.Log(ctx, party, from, to) {
+		if err != nil {
+			return 0, err
+		}
+		if e.Header.Kind == ledger.KindWitness || e.Header.Kind == handover.Kind {
+			continue
+		}
+
+		if _, err := counted.Update(ctx, time.Now()); err != nil {
+			return 0, err
+		}
+		if g.OnlyWriter(party) || g.Quorum > 0 && counted.Standing(party, e.Header.Seq, e.Hash).Confirmed {
+			n++
+		}
+	}
+	return n, nil
+}
+
+func omissionWarning(data string, g *ledger.Genesis, party ledger.Origin, records int) Warning {
+	return Warning{
+		Reason: RecordsDropped,
+		Message: fmt.Sprintf("the successor of network %s leaves out %s of %s that this node had",
+			g.Network().Short(), problem.Plural(records, "final record", "final records"), g.Parties.Of(party)),
+		Hint: "ask its founder why. The records are still in " + filepath.Join(data, store.OwnLedgerDir) +
+			"; to end this warning, stop the node and move that directory to a safe place",
+	}
 }
 
 func hasReplacedCopy(data string) bool {
@@ -118,21 +177,36 @@ func firstDifference(ctx context.Context, o ledger.Origin, a, b *store.Store) (i
 	return inA, inB, nil
 }
 
-// addDroppedForks adds the dropped forks in an earlier network's data directory to its audit.
-func addDroppedForks(ctx context.Context, data string, r *audit.Report) error {
-	if !r.Clean() || !hasReplacedCopy(data) {
-		return nil
+// findDroppedIn is like [FindDropped], and opens the final ledger itself.
+func findDroppedIn(ctx context.Context, data string) (Dropped, error) {
+	if !hasReplacedCopy(data) {
+		return Dropped{}, nil
 	}
 	options := store.DirOptions{Options: store.Options{ReadOnly: true}, Frugal: true, CacheBytes: droppedCache}
 	final, _, err := store.OpenDir(ctx, data, options)
 	if err != nil {
-		return err
+		return Dropped{}, err
 	}
 
-	dropped, err := DroppedForks(ctx, data, final.Store)
-	for _, f := range dropped {
+	d, err := FindDropped(ctx, data, final.Store)
+	return d, errors.Join(err, final.Close())
+}
+
+// auditDropped adds the dropped forks in an earlier network's data directory to its audit, and returns
+// the warnings for the audit of the whole chain.
+func auditDropped(ctx context.Context, data string, r *audit.Report) (warnings []audit.Warning) {
+	d, err := findDroppedIn(ctx, data)
+	for _, f := range d.Forks {
 		r.Evidence = append(r.Evidence, f.Evidence)
 		r.Forks = append(r.Forks, f.Fork)
 	}
-	return errors.Join(err, final.Close())
+	for _, w := range d.Omissions {
+		warnings = append(warnings, audit.Warning{Reason: w.Reason, Message: w.Message})
+	}
+
+	if err != nil {
+		const format = "the final ledger of network %s was not compared with the copy that it replaced: %v"
+		warnings = append(warnings, audit.Warning{Reason: audit.WarnNotAudited, Message: fmt.Sprintf(format, r.Network.Short(), err)})
+	}
+	return warnings
 }

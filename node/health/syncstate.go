@@ -112,6 +112,8 @@ func SyncStateOf(o p2p.Overview, peers []p2p.PeerInfo, rules *ledger.Rules) Sync
 	case s.Agreeing > 0:
 	case s.Peers > 0:
 		s.Obstacle = "no connected peer has the same entries"
+	case len(o.RefusedBy) > 0:
+		s.Obstacle = "the network is private, and its parties refuse this node"
 	case len(o.OtherNetwork) > 0:
 		s.Obstacle = fmt.Sprintf("%s to another network", problem.Plural(len(o.OtherNetwork), "peer belongs", "peers belong"))
 	case o.NoPeers:

@@ -40,7 +40,7 @@ func AllEvidence(ctx context.Context, r *Reader) (all []*proof.Evidence) {
 	all = r.Evidence()
 	for e := range History(ctx, r) {
 		all = append(all, e.Evidence()...)
-		for _, f := range e.droppedForks(ctx) {
+		for _, f := range e.Dropped(ctx).Forks {
 			all = append(all, f.Proof)
 		}
 	}
@@ -73,12 +73,17 @@ func VerifyEvidenceIn(in io.Reader, file string, chain *handover.Chain) (*proof.
 		return nil, err
 	}
 	ev, err := proof.ParseEvidence(raw)
+	hint := "do not trust any claim based on it"
 	if err == nil {
-		err = ev.Verify(cmp.Or(chain.Find(ev.Network()), chain.Last()))
+		g := chain.Find(ev.Network())
+		if g == nil {
+			hint = "if that is an earlier network of these parties, check it with their handovers.json or an entry file instead"
+		}
+		err = ev.Verify(cmp.Or(g, chain.Last()))
 	}
 	if err != nil {
 		return nil, &problem.Problem{Class: problem.ClassBad, Reason: string(audit.ReasonEvidence), Message: fmt.Sprintf("%s proves nothing: %v", file, err),
-			Hint: "do not trust any claim based on it"}
+			Hint: hint}
 	}
 	return ev, nil
 }

@@ -31,25 +31,26 @@ func earlierForks(ctx context.Context, r *Reader) (all []audit.Fork, err error) 
 		}
 		all = append(all, forks...)
 
-		for _, f := range e.droppedForks(ctx) {
+		for _, f := range e.Dropped(ctx).Forks {
 			all = append(all, f.Fork)
 		}
 	}
 	return all, nil
 }
 
-// droppedForks caches [health.DroppedForks], which cannot change while the ledger is open.
-type droppedForks struct {
-	once sync.Once
-	all  []health.DroppedFork
+// droppedCache holds the result of [Earlier.Dropped], which cannot change while the ledger is open.
+type droppedCache struct {
+	once  sync.Once
+	found health.Dropped
 }
 
-func (e *Earlier) droppedForks(ctx context.Context) []health.DroppedFork {
+// Dropped returns the forks and final records that this node had, and that the final ledger lacks.
+func (e *Earlier) Dropped(ctx context.Context) health.Dropped {
 	e.dropped.once.Do(func() {
 		// The chain does not need the replaced copy. An audit says so if it cannot be read.
-		e.dropped.all, _ = health.DroppedForks(context.WithoutCancel(ctx), e.Data, e.s)
+		e.dropped.found, _ = health.FindDropped(context.WithoutCancel(ctx), e.Data, e.s)
 	})
-	return e.dropped.all
+	return e.dropped.found
 }
 
 // FindFork is like [Reader.FindEvidence], and classifies the evidence.
@@ -74,8 +75,18 @@ func FindFork(ctx context.Context, r *Reader, name string) (audit.Fork, error) {
 
 // ForkWarnings warns of the forks in all networks that are not settled in the data directory.
 func ForkWarnings(ctx context.Context, r *Reader, data string) []health.Warning {
-	forks, err := Forks(ctx, r)
-	return warnOfForks(data, forks, err)
+	forks, err := r.forks(ctx)
+	return append(warnOfForks(data, forks, err), earlierWarnings(ctx, r, data)...)
+}
+
+// earlierWarnings warns of the forks in earlier networks, and of records that their successors left out.
+func earlierWarnings(ctx context.Context, r *Reader, data string) []health.Warning {
+	forks, err := earlierForks(ctx, r)
+	all := warnOfForks(data, forks, err)
+	for e := range History(ctx, r) {
+		all = append(all, e.Dropped(ctx).Omissions...)
+	}
+	return all
 }
 
 func warnOfForks(data string, forks []audit.Fork, err error) []health.Warning {

@@ -32,7 +32,7 @@ type Earlier struct {
 	Counted *livecount.Ledger
 	shared  sync.Map // see [Shared]
 
-	dropped droppedForks
+	dropped droppedCache
 }
 
 // newEarlier marks r as the final ledger of its network.

@@ -94,8 +94,15 @@ func snapshotVault(ctx context.Context, dir string) (*backup.Snapshot, error) {
 	return s, nil
 }
 
-// hasUnconfirmed reports whether records may be waiting that missed the end of an earlier network.
-func hasUnconfirmed(ctx context.Context, r *records.Reader) bool {
+// needsOwnCopy reports whether the copy that a final ledger replaced may hold anything of value: the
+// proof of a rewrite, or records that missed the end of their network.
+func needsOwnCopy(ctx context.Context, r *records.Reader) bool {
+	for e := range records.History(ctx, r) {
+		if d := e.Dropped(ctx); len(d.Forks) > 0 || len(d.Omissions) > 0 {
+			return true
+		}
+	}
+
 	waiting, err := unconfirmed.List(ctx, r, books.NewBooks(r, nil, nil, nil))
 	return err != nil || len(waiting) > 0
 }

@@ -97,8 +97,8 @@ var storeTable = []Store{
 	},
 	{
 		Path: earlierPattern + store.OwnLedgerDir, Scope: ScopeNode, Backup: BackupSecret, Dir: true, Optional: true,
-		Needed:   hasUnconfirmed,
-		Contents: "this node's own copy; backed up while records that came too late wait",
+		Needed:   needsOwnCopy,
+		Contents: "this node's own copy; backed up while records that came too late wait, or if it shows that history was rewritten",
 	},
 	{
 		Path: earlierPattern + store.DamagedLedgerDir, Scope: ScopeNode, Backup: BackupNever, Dir: true,

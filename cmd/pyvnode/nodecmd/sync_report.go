@@ -26,7 +26,9 @@ type syncReport struct {
 }
 
 // syncReasons are the reasons of the node's warnings that bear on a sync.
-var syncReasons = []string{"frozen-log", "alarm", "not-admitted", "other-network", "upgrade", "old-release"}
+var syncReasons = []string{
+	"frozen-log", "alarm", health.RecordsDropped, "not-admitted", "other-network", "upgrade", "old-release",
+}
 
 // reportSync prints the result of a sync, and returns stalled, the reason why it failed.
 func reportSync(a *cli.App, state health.SyncState, status *health.Status, stalled error) error {
@@ -62,7 +64,7 @@ func reportSync(a *cli.App, state health.SyncState, status *health.Status, stall
 func (r *syncReport) print(w io.Writer, names ledger.Parties) error {
 	rows := [][2]string{
 		{"network", fmt.Sprintf("%s (%s)", r.Name, r.Network.Short())},
-		{"entries", fmt.Sprint(r.Entries)},
+		{"entries", fmt.Sprintf("%d in this network", r.Entries)},
 		{"digest", r.Digest.String()},
 	}
 

@@ -25,7 +25,7 @@ var exitMeanings = [...]string{
 	ExitFailure:     "failure: a single duplicate, a header conflict, a disk error, interrupted",
 	ExitUsage:       "wrong use: unknown command or flag, bad value, bad configuration",
 	ExitNotFound:    "not found: a record, a log, a file, a ledger, an entry to audit or to compare",
-	ExitBad:         "invalid data: a bad record, a damaged or empty file, a damaged ledger, another network, audit findings",
+	ExitBad:         "invalid data: a bad record, a damaged or empty file, a damaged ledger, another network, an audit that found damage or a fork",
 	ExitDisagree:    "nodes disagree: two ledgers differ, another node runs or signs with this node's key, or an origin's log is frozen",
 	ExitUnreachable: "unreachable: no node runs on the data directory, or a peer does not answer",
 	ExitDenied:      "denied: directory locked, key missing or readable by others, not a member, private kind, no node to write through",

@@ -212,7 +212,8 @@ func (c *Comparison) Err(a, b string) error {
 		p.Hint = "connected nodes exchange evidence automatically"
 	default:
 		p.Message = "not the same: an origin has signed two different entries for one place"
-		p.Hint = "keep both ledgers as they are: the two entries together prove it"
+		p.Hint = "keep both ledgers as they are: the two entries together prove it. A careless restore can also " +
+			"cause a fork. Nodes that sync with each other record the evidence, and their audits then name the remedy"
 	}
 	return p
 }
