@@ -172,7 +172,7 @@ func TestAuditCoversTheChain(t *testing.T) {
 		"damaged": {finding: audit.ReasonUnreadable, change: func(t *testing.T, dir string) {
 			zeroTables(t, filepath.Join(first(dir), store.LedgerDir))
 		}},
-		"own copy damaged": {finding: audit.ReasonUnreadable, change: func(t *testing.T, dir string) {
+		"own copy damaged": {finding: audit.ReasonUnreadable, warning: audit.WarnNotAudited, change: func(t *testing.T, dir string) {
 			own := filepath.Join(first(dir), store.OwnLedgerDir)
 			copyData(t, filepath.Join(first(dir), store.LedgerDir), own)
 			zeroTables(t, own)

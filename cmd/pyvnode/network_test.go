@@ -534,7 +534,7 @@ func TestOldBackup(t *testing.T) {
 		p.stop()
 	}
 	must(t, os.RemoveAll(ana.dir))
-	out, err := ana.command("restore", backup, "--identity", keyFile).CombinedOutput()
+	out, err := ana.command("restore", backup, "--identity", keyFile, "--format", "text").CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "waits for all other parties") {
 		t.Fatalf("restore does not warn of offline parties: %v\n%s", err, out)
 	}

@@ -30,7 +30,7 @@ tests:
           - exp_labels: {severity: critical, instance: north, reason: not-writing, grave: "yes"}
             exp_annotations:
               summary: "north: not-writing"
-              description: "Something does not work until it is mended. pyvnode doctor says what to do."
+              description: "Something does not work until it is fixed. pyvnode doctor says what to do."
       - {alertname: PyvnodeWarns, eval_time: 29m}
       - alertname: PyvnodeWarns
         eval_time: 30m
