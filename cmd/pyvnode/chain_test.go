@@ -316,6 +316,11 @@ func (c *chainTest) request(method, address, token, body string) (string, error)
 func (c *chainTest) compare(p *party, queries []string, before map[string]string, ignored []string) {
 	c.Helper()
 	for _, q := range queries {
+		ignored := ignored
+		if strings.Contains(q, "check") { // a book's check names the current parties
+			ignored = append(slices.Clip(ignored), "parties")
+		}
+
 		answer, err := c.try(p, q)
 		if got, want := normaliseAnswer(answer, ignored), normaliseAnswer(before[q], ignored); err != nil || got != want {
 			c.Errorf("%s: %s: %v\n got %s\nwant %s", p.name, q, err, got, want)

@@ -62,7 +62,7 @@ func TestEveryCheckAgainstEveryCheat_Long(t *testing.T) {
 	type row struct{ audit, recount, against, console, doctor, alerts, python finding }
 	damage := row{
 		audit: damaged, recount: damaged, against: damaged, console: damaged,
-		doctor: reports("found damage"), alerts: reports("audit-findings"), python: reports("does not hold"),
+		doctor: reports("damaged"), alerts: reports("the ledger is damaged"), python: reports("does not hold"),
 	}
 
 	for name, want := range map[string]row{
@@ -112,6 +112,12 @@ func TestEveryCheckAgainstEveryCheat_Long(t *testing.T) {
 		check("console", c.checkInConsole(file), want.console)
 		check("Python", runCheck(t, exec.Command(c.python, "-B", c.verifier, "export", file)), want.python)
 
+		check("doctor of the stopped node", c.doctor(suspect), stoppedDoctor(want.doctor))
+		if want == damage { // the node refuses to start, which raises the alert PyvnodeDown
+			check("alerts", c.run(suspect, "run"), want.alerts)
+			continue
+		}
+
 		suspect.start("--metrics", "127.0.0.1:0")
 		check("audit of the running node", c.run(suspect, "audit"), want.audit)
 		check("doctor", c.doctor(suspect), want.doctor)
@@ -121,6 +127,14 @@ func TestEveryCheckAgainstEveryCheat_Long(t *testing.T) {
 
 	c.reference.stop()
 	c.ps.all = nil // their directories rightly hold more files than nothingLeft allows
+}
+
+// stoppedDoctor adapts an expectation of doctor to a stopped node, which knows nothing of its peers.
+func stoppedDoctor(running finding) finding {
+	if running.fails {
+		return running
+	}
+	return says("Not checked")
 }
 
 // cheatingTest has verifying nodes with various copies of one network's ledger. They have no origin,
@@ -289,7 +303,7 @@ func runCheck(t *testing.T, cmd *exec.Cmd) finding {
 
 var (
 	graveAdvice = regexp.MustCompile(`✗ .*(histories|damage)`)
-	graveAlert  = regexp.MustCompile(`grave="yes",reason="(frozen-log|alarm|audit-findings)"`)
+	graveAlert  = regexp.MustCompile(`grave="yes",reason="(frozen-log|alarm)"`)
 )
 
 func (c *cheatingTest) doctor(p *party) finding {

@@ -106,7 +106,7 @@ func (h *Handlers) allProposals(ctx context.Context, b books.Books) ([]books.Pro
 	proposals, err := books.Proposals(ctx, b, "", nil)
 	if ctx.Err() != nil {
 		_ = h.StartJob("read books", func(ctx context.Context, p problem.Progress) (any, error) { // fails only if it runs already, or the node stops
-			return h.BooksFor(nil).List(ctx, books.ListBooks{}, p)
+			return b.List(ctx, books.ListBooks{}, p)
 		})
 	}
 	return proposals, err

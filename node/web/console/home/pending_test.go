@@ -12,7 +12,6 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node/books"
 	"pyvnode/node/problem"
-	"pyvnode/node/records/intake"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/site"
 )
@@ -32,13 +31,6 @@ func (b *largeBooks) List(ctx context.Context, _ books.ListBooks, _ problem.Prog
 	return nil, nil
 }
 
-type nodeWithBooks struct {
-	Node
-	books books.Books
-}
-
-func (n *nodeWithBooks) Books(*intake.Writer) books.Books { return n.books }
-
 func TestSlowBooksFinishLoadingInBackground(t *testing.T) {
 	t.Parallel()
 	large := new(largeBooks)
@@ -47,7 +39,7 @@ func TestSlowBooksFinishLoadingInBackground(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h := &Handlers{Site: &site.Site{Server: server}, Node: &nodeWithBooks{books: large}}
+	h := &Handlers{Site: &site.Site{Server: server}}
 	late, cancel := context.WithTimeout(t.Context(), 0)
 	defer cancel()
 	if _, err := h.allProposals(late, large); !errors.Is(err, context.DeadlineExceeded) {
