@@ -32,9 +32,9 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/needtest"
 	"pyvnode/ledger/record"
-	"pyvnode/node"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/casting"
+	"pyvnode/node/ballots/electionapp"
 )
 
 // scaleRun is a secret election on four real nodes, of which each step is timed.
