@@ -363,5 +363,7 @@ func (c *cheatingTest) checkInConsole(file string) finding {
 		page = c.mainOf(c.browser.Get(address))
 		return !strings.Contains(page, "<progress"), page
 	})
-	return finding{strings.Contains(page, `class="note bad"`), strings.Replace(page, "This copy", "this copy", 1)}
+
+	text := strings.NewReplacer("This copy", "this copy", "<bdi>", "", "</bdi>", "").Replace(page)
+	return finding{strings.Contains(page, `class="note bad"`), text}
 }
