@@ -99,7 +99,7 @@ func walkProtocols(t *testing.T, r *Running, key ed25519.PrivateKey) (found []pr
 	return found
 }
 
-func TestProtocolWalk(t *testing.T) {
+func TestProtocolWalk_Long(t *testing.T) {
 	t.Parallel()
 	for _, private := range []bool{false, true} {
 		t.Run(fmt.Sprint("private=", private), func(t *testing.T) {

@@ -135,9 +135,9 @@ func eventually(t *testing.T, what string, holds func() bool) {
 	}
 }
 
-// TestRestoredNodeFollowsTwoHandovers replaces the key of a party and then renames the network, while
+// TestRestoredNodeFollowsTwoHandovers_Long replaces the key of a party and then renames the network, while
 // that party's node is lost. Its backup then catches up, through a party that has a new key too.
-func TestRestoredNodeFollowsTwoHandovers(t *testing.T) {
+func TestRestoredNodeFollowsTwoHandovers_Long(t *testing.T) {
 	t.Parallel()
 	ctx, home := t.Context(), shortTempDir(t)
 	dir := func(name string) string { return filepath.Join(home, name) }

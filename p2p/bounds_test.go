@@ -231,8 +231,8 @@ func rowsBody(rows ledger.Frontier) (body []byte) {
 	return body
 }
 
-// TestForgedDisputes: nobody but its origin adds to the disputed part of a log.
-func TestForgedDisputes(t *testing.T) {
+// TestForgedDisputes_Long: nobody but its origin adds to the disputed part of a log.
+func TestForgedDisputes_Long(t *testing.T) {
 	t.Parallel()
 	h, d := alone(t, 1)
 	mallory := h.branch(t, 2)

@@ -47,10 +47,10 @@ func openGenesis(tb testing.TB, members ...string) *ledger.Genesis {
 	return ledgertest.Genesis(tb, doc)
 }
 
-// TestManyLogs: a newcomer gets all of a network of many logs, of which everyone cites others, from
+// TestManyLogs_Long: a newcomer gets all of a network of many logs, of which everyone cites others, from
 // one node that has them; and whatever part it holds already, the rest. PYVNODE_LOGS is how many
 // logs the greatest network has.
-func TestManyLogs(t *testing.T) {
+func TestManyLogs_Long(t *testing.T) {
 	most := ledgertest.Number(t, "PYVNODE_LOGS", 3000)
 	for _, logs := range []int{1200, most}[:1+1/ledgertest.Stride] {
 		for _, held := range []string{"nothing", "the first half", "every other"} {

@@ -149,9 +149,9 @@ func TestFork(t *testing.T) {
 	p2ptest.Agree(t, nodes, 11)
 }
 
-// TestSlowPullIsVerified: what comes in one pull with entries that cite disputed ones has its
+// TestSlowPullIsVerified_Long: what comes in one pull with entries that cite disputed ones has its
 // signatures checked too, even if nothing comes after it.
-func TestSlowPullIsVerified(t *testing.T) {
+func TestSlowPullIsVerified_Long(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sim := p2ptest.NewSim(t, 12)

@@ -498,12 +498,12 @@ func (w *town) settle(copies []*party) {
 		len(w.honest[0].known), events, slices.Max(written), len(w.honest[0].Store.Evidence()), disputed, w.lapsed, agreed.Round(time.Millisecond), took.Round(time.Millisecond))
 }
 
-// TestTwoFaces: liars show each half of the honest cosigners, which cannot hear each other, another
+// TestTwoFaces_Long: liars show each half of the honest cosigners, which cannot hear each other, another
 // branch of one log, and vouch for both. If there are no more of them than the network withstands,
 // only the branch that is shown to more of the others is backed and confirmed. When the liars are
 // frozen it lapses, where they are needed, and is confirmed again. With one liar more both branches are confirmed where they were
 // shown. Then there is an alarm on every honest node, and it names all liars and nobody else.
-func TestTwoFaces(t *testing.T) {
+func TestTwoFaces_Long(t *testing.T) {
 	for _, cosigners := range []int{4, 7, 10, 20}[:min(4, 1+sims(t)/2)] {
 		for more := range 2 {
 			t.Run(fmt.Sprintf("%d cosigners, %d too many", cosigners, more), func(t *testing.T) {
@@ -829,10 +829,10 @@ func TestBothBranches(t *testing.T) {
 	})
 }
 
-// TestWitnessFlood: no number of witness entries of a liar makes honest cosigners write any. And
+// TestWitnessFlood_Long: no number of witness entries of a liar makes honest cosigners write any. And
 // however many events it writes, they write no more than the bound in a time, and what others write
 // meanwhile is confirmed as soon as ever.
-func TestWitnessFlood(t *testing.T) {
+func TestWitnessFlood_Long(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := found(t, 5, names("node", 4), nil, names("liar", 1))

@@ -17,9 +17,9 @@ import (
 	"pyvnode/node/settings"
 )
 
-// TestBackupKilled kills a backup when the new entries are written and the manifest is not. The last good
+// TestBackupKilled_Long kills a backup when the new entries are written and the manifest is not. The last good
 // one is restored, and the next backup goes on.
-func TestBackupKilled(t *testing.T) {
+func TestBackupKilled_Long(t *testing.T) {
 	t.Parallel()
 	work, bin := t.TempDir(), filepath.Join(binary(t), "pyvnode")
 	data, to := filepath.Join(work, "data"), filepath.Join(work, "backup")

@@ -61,7 +61,7 @@ var localQueries = []string{
 }
 
 // A party joins and another replaces its key. Readers notice neither.
-func TestChangeOfPartiesIsInvisible(t *testing.T) {
+func TestChangeOfPartiesIsInvisible_Long(t *testing.T) {
 	t.Parallel()
 	ps := foundParties(t, func(doc *ledger.GenesisDoc) {
 		doc.Parties = ledger.Parties{doc.Members[0]: "Office", doc.Members[1]: "Oak"}

@@ -13,10 +13,10 @@ import (
 	"pyvnode/node/ballots/cards"
 )
 
-// TestRollLeaksNothing enters planted people into a roll, through a node that runs, and looks for them
+// TestRollLeaksNothing_Long enters planted people into a roll, through a node that runs, and looks for them
 // and for their codes in all that is said, in the ledger, its exports, the journal, logs, and every
 // file that nobody asked for.
-func TestRollLeaksNothing(t *testing.T) {
+func TestRollLeaksNothing_Long(t *testing.T) {
 	t.Parallel()
 	work, private := t.TempDir(), t.TempDir()
 	s := &vaultSite{t: t, work: work, bin: binary(t)}

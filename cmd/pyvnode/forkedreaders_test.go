@@ -26,7 +26,7 @@ import (
 )
 
 // Nodes that received the same forks in different orders show the same records through every front end.
-func TestEqualDigestsShowEqualRecords(t *testing.T) {
+func TestEqualDigestsShowEqualRecords_Long(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("alice", "bob", "mallory", "trudy")))
 

@@ -573,9 +573,9 @@ func copyTree(t *testing.T, from, to string) {
 	must(t, os.Chmod(filepath.Join(to, identity.File), 0o600)) // the copy of a careful owner, or thief
 }
 
-// TestClonedDirectory runs a node and a copy of it at the same time. The first entries that the two
+// TestClonedDirectory_Long runs a node and a copy of it at the same time. The first entries that the two
 // sign for one place end both, and nobody else.
-func TestClonedDirectory(t *testing.T) {
+func TestClonedDirectory_Long(t *testing.T) {
 	t.Parallel()
 	ps := newParties(t, "ana", "ben", "cem")
 	ana, others := ps.all[0], ps.all[1:]

@@ -80,10 +80,10 @@ func (s *vaultSite) run(shows bool, code int, stdin string, args ...string) stri
 	return out.String()
 }
 
-// TestVaultLeaksNothing plants people in a vault, and looks for them in the ledger, its exports, the
+// TestVaultLeaksNothing_Long plants people in a vault, and looks for them in the ledger, its exports, the
 // journal, the logs of commands and of the node, errors, the process list, files for a moment, and every file of the
 // data directory.
-func TestVaultLeaksNothing(t *testing.T) {
+func TestVaultLeaksNothing_Long(t *testing.T) {
 	t.Parallel()
 	work, inputs := t.TempDir(), t.TempDir()
 	s := &vaultSite{t: t, work: work, bin: binary(t)}

@@ -299,7 +299,7 @@ func TestCarryMapsRoles(t *testing.T) {
 }
 
 // The writer's node stops after any record, and then misses a second change of parties or not.
-func TestCarryResumes(t *testing.T) {
+func TestCarryResumes_Long(t *testing.T) {
 	t.Parallel()
 	first := reliefNetwork(t)
 	first.act("alice", books.BookAct{Pledge: &books.NewPromise{Amount: "40", Asset: "USD/2"}}, books.BookAct{Pledge: &books.NewPromise{Amount: "7", Asset: "USD/2"}}, books.BookAct{Close: "2026-01-31"})
