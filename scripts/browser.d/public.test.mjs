@@ -153,7 +153,11 @@ test("the card votes again by keyboard, and objects", async () => {
   await page.locator("#card").focus();
   await page.keyboard.type(/code=([^&]*)/.exec(cards[0])[1].toLowerCase());
   await page.keyboard.press("Enter");
-  await page.getByText("You voted: Oak Party").last().waitFor();
+  await heading(page, "Your vote is in");
+  assert.doesNotMatch(await page.locator("main").innerText(), /You voted/, "the choice is not folded away");
+  await page.getByText("Show what I chose").click();
+  await page.locator("[data-choice]").getByText("You voted: Oak Party").waitFor();
+  await looked(page, "cast-in");
   await page.getByText("Take back my vote, withdraw or object").click();
   for (const [name, what] of [["Take my vote back", "Take my vote back"], ["Withdraw from this vote", "Withdraw from this vote"], ["Object in public", "This is not what I did."]]) {
     await press(page, name);
@@ -161,6 +165,8 @@ test("the card votes again by keyboard, and objects", async () => {
     assert.ok(!(await page.locator("[data-said]").innerText()).includes("[object"), "what is signed is said in words");
     await page.getByRole("button", { name: "Back", exact: true }).click();
   }
+  await press(page, "Change my vote");
+  await page.locator("[data-step=choose]").waitFor();
   assert.equal(await page.locator("[data-question] :checked").count(), 0, "nothing is chosen beforehand");
   await page.getByLabel("Oak Party").focus();
   for (const key of ["Space", "Enter"]) await page.keyboard.press(key);
@@ -186,9 +192,10 @@ test("the card votes again by keyboard, and objects", async () => {
   await page.locator("[data-level=recorded]:not(.good)").getByText("Waiting for confirmation").waitFor();
   await looked(page, "cast-sent");
   go();
-  await page.locator(".good[data-level=safe]").getByText("Vote received").waitFor();
+  await page.locator(".good[data-level=safe]").getByText("Your vote is in").waitFor();
   await sees(page, "en", "member-1", "You chose: Who takes the chair? Maple Party");
   await page.goto(cards[0].replace(oak.ready.web_cast, observers.ready.web_cast));
+  await heading(page, "A newer vote has replaced an earlier one");
   await page.getByText("Take back my vote, withdraw or object").click();
   await press(page, "Object in public");
   await send(page);
@@ -338,6 +345,8 @@ test("a voter makes a card at home", async () => {
 test("the result is for everybody, and equal everywhere", async () => {
   expectFailures(otherBallots);
   const page = await visitor(browser);
+  const phone = await visitor(browser, telephone);
+  await vote(phone, cards[2], "Maple Party", "Mill Lane");
   await office.run(["election", "closing", ballot]);
   await until("it is closed", () => office.run(["election", "close", ballot]));
   const digests = new Set();
@@ -360,11 +369,20 @@ test("the result is for everybody, and equal everywhere", async () => {
   await looked(page, "check-arabic");
   await page.goto(`${observers.ready.web_public}/en/elections/${ballot}/voters/all`);
   await looked(page, "public-voters");
-  await until("a typed code learns that voting has closed", async () => {
-    await enter(page, `${observers.ready.web_cast}/en`, /code=([^&]*)/.exec(cards[0])[1]);
-    return page.locator("[data-ended]").getByText("Voting has closed.").waitFor({ timeout: 3000 }).then(() => true);
-  });
-  await looked(page, "cast-closed");
+
+  await heading(phone, "Your vote was counted"); // without a reload
+  await phone.locator("[data-result]").getByText("Maple Party is elected.").waitFor();
+  await looked(phone, "cast-counted");
+  await phone.getByRole("link", { name: "Check my vote in the record" }).click();
+  await phone.locator("[data-found]").getByText("Your vote counts.").waitFor();
+  await phone.leave();
+
+  await enter(page, cards[0].replace("/#", "/ar#"));
+  for (const name of ["حلّ صوت أحدث محل صوت سابق", "احتُسب صوتك"]) await heading(page, name);
+  await looked(page, "cast-counted-arabic");
+  await enter(page, `${observers.ready.web_cast}/en`, /code=([^&]*)/.exec(cards[1])[1]);
+  await heading(page, "No vote was counted for this card");
+  await page.getByText("The voter withdrew.").waitFor();
   await page.leave();
 });
 
@@ -399,7 +417,7 @@ test("minutes and certificate print on A4, and a stranger checks the certificate
   await until("the files are read", async () => (await page.locator("#certificate").inputValue()) && (await page.locator("#receipt").inputValue()) && page.locator("#genesis").inputValue());
   await press(page, "Check");
   await page.getByText("3 of 4 organisations of Town council signed this result.").waitFor();
-  await page.getByRole("row", { name: "Maple Party 1 elected" }).waitFor();
+  await page.getByRole("row", { name: "Maple Party 2 elected" }).waitFor();
   await looked(page, "verify-certificate");
   await page.leave();
 });
@@ -410,6 +428,15 @@ test("without JavaScript there is a list, and a word about cards", async () => {
   await page.getByRole("link", { name: "List of voters" }).click();
   await page.locator("tr", { hasText: "member-1" }).getByText("Counted").waitFor();
   await page.goto(`${observers.ready.web_cast}/en`);
-  await page.getByText("Turn on JavaScript").waitFor();
+  assert.match(await page.locator("main").innerText(), /Turn on JavaScript/);
+  await page.leave();
+});
+
+test("a slow connection is not told to turn on JavaScript", async () => {
+  const page = await visitor(browser, telephone);
+  await page.route("**/cast.js", () => {}); // it never arrives
+  await page.goto(cards[0], { waitUntil: "commit" });
+  await page.getByText("Loading…").waitFor();
+  assert.doesNotMatch(await page.locator("main").innerText(), /JavaScript/);
   await page.leave();
 });

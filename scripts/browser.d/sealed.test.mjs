@@ -124,14 +124,24 @@ test("a vote is encrypted in the telephone, and no choice leaves it in clear", a
   assert.notEqual(sealed, JSON.parse(opened).sealed, "the opened vote was sent");
   for (const { url, body } of asked) {
     const { pathname, search } = new URL(url);
-    if (!url.startsWith("blob:")) assert.match(pathname + search, /^\/(en|assets\/\w+\/[\w.]+|api\/v1\/(passes|votes|cards\/[0-9a-f]{64}\/[0-9a-f]{64}\?pass=[^&]+))$/);
+    if (!url.startsWith("blob:")) assert.match(pathname + search, /^\/(en|assets\/\w+\/[\w.]+|api\/v1\/(ballots|passes|votes|cards\/[0-9a-f]{64}\/[0-9a-f]{64}\?pass=[^&]+))$/);
     assert.ok(!body.includes(codeOf(cards[0])) && !/(?<![\w+/-])(alder|birch|jetty)\b/i.test(body), "a choice or the code left the browser");
   }
 
   await page.goto(`${oak.ready.web_cast}/en#${cards[0]}`); // somebody comes back, and finds the tracker
-  assert.equal(await page.locator("[data-step=choose] [data-before] code").innerText(), second);
+  assert.equal(await page.locator("[data-votes] code").innerText(), second);
+  await press(page, "Change my vote");
   const third = await choose(page, "Alder", "Jetty");
   await send(page);
+  await page.getByText("Not your phone?").click();
+  await press(page, "Sign out");
+  await page.getByLabel("Code on your voting card").waitFor();
+  assert.deepEqual(await page.context().cookies(), []);
+
+  await page.goto(`${oak.ready.web_cast}/en#${cards[0]}`);
+  await page.getByRole("heading", { name: "A newer vote has replaced an earlier one" }).waitFor();
+  assert.deepEqual(await page.locator("[data-votes] code").allInnerTexts(), [third, second]);
+  await looked(page, "secret-replaced");
   await asMember(page, observers);
   for (const [code, answer] of [[third.toLowerCase(), "Your vote counts"], [second, "That vote was replaced."]]) {
     await until(answer, async () => {
@@ -344,5 +354,7 @@ test("officers hold it in their consoles, and together open the count of few vot
     });
   }
   await looked(page, "count-opened");
+  await enter(page, `${oak.ready.web_cast}/en#${cards[1]}`);
+  await page.getByRole("heading", { name: "Your vote was counted" }).waitFor();
   for (const [, theirs] of officers) await theirs.leave();
 });

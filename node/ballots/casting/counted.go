@@ -168,6 +168,7 @@ func (c *counted) known(ctx context.Context, carrier election.Carrier) (k Known,
 	}
 	k.Statement = *ev.Statement // a carrier always has one
 	k.Statement.Network = c.store.Genesis().Network()
+	k.Received = ledger.EntryTime(&e.Header)
 	if carrier.Opened || k.Statement.Action != election.ActionCast {
 		at := records.PlaceOf(e)
 		k.Place = &at

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
 
@@ -92,6 +93,8 @@ type Known struct {
 	Statement election.Statement `json:"statement"`
 	// Place is the position of an entry that carries it, or nil if no such entry counts.
 	Place *records.Place `json:"place,omitempty"`
+	// Received is the time of the entry that carries it. Only in-process clients get it.
+	Received time.Time `json:"-"`
 }
 
 // Stored describes a stored statement.

@@ -322,7 +322,7 @@ func (c *naiveCounts) Held(ctx context.Context, ballot record.ContentID, card *e
 			ev.Statement.Network = c.w.g.Network()
 			if ev.Statement.Check(*card) {
 				at := records.PlaceOf(e)
-				h.Statements = append(h.Statements, Known{*ev.Statement, &at})
+				h.Statements = append(h.Statements, Known{Statement: *ev.Statement, Place: &at})
 			}
 		}
 	}

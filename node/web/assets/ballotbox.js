@@ -1,7 +1,8 @@
 // The voting page's requests. They carry a card's public key and signed statements, never its code.
 import { cardKey, isForNetwork } from './card.js';
 
-/** @typedef {{ballot: string, amends?: string[], status: string}} ListedBallot */
+/** @typedef {{ballot: string, amends?: string[], status: string, counted?: boolean}} ListedBallot */
+/** @typedef {{verdict: string, html: string}} Outcome */
 /** @typedef {{printed: string, keys: {seed: Uint8Array, card: string}, paper: any}} Found */
 
 const timeout = 60_000; // ms; a node answers within 40 seconds
@@ -70,6 +71,26 @@ export class BallotBox {
   async paper(ballot, card) {
     const path = `cards/${ballot}/${card}`;
     return this.login ? (await import('./pass.js')).paperWithPass(this, path, card) : this.request(path);
+  }
+
+  /**
+   * outcome fetches the verdict on a card that was just looked up, and the result.
+   * @param {Found} found
+   * @returns {Promise<Outcome>}
+   */
+  async outcome({ printed, keys: { card } }) {
+    const pass = this.login ? `&pass=${this.passOf(card)}` : '';
+    try {
+      return await this.request(`cards/${printed}/${card}/outcome?language=${document.documentElement.lang}${pass}`);
+    } catch (error) {
+      if (error instanceof Refused && error.message === 'counting') return { verdict: 'counting', html: '' };
+      throw error;
+    }
+  }
+
+  /** logOut deletes the cookies that open a private network's pages. */
+  async logOut() {
+    if (this.login) await this.request('logout', { method: 'POST', credentials: 'same-origin', headers: { 'Content-Type': 'application/json' }, body: '{}' });
   }
 
   /**

@@ -1,4 +1,4 @@
-// The voting page: choose, review, done. The card's code and the keys derived from it stay in the browser, and so do
+// The voting page: from the ballot to the result. The card's code and the keys derived from it stay in the browser, and so do
 // the choices of a secret ballot.
 import { Attendee } from './attendee.js';
 import { BallotBox, Refused } from './ballotbox.js';
@@ -6,6 +6,8 @@ import { CardError, eventID, nextNumber, parseCard, signed, signedText } from '.
 import { fact } from './components.js';
 import { readBallot } from './definition.js';
 import { bdi, code, element, seen, when } from './elements.js';
+import { hasClosed, isOutdated, partsOf, voteItems, votesOf } from './mycard.js';
+import { fragment } from './page.js';
 import { choicesIn, chosenText, questionOf, summaryOf } from './questions.js';
 import { clearItself, nextVoter } from './tablet.js';
 import { showTracker } from './tracker.js';
@@ -21,6 +23,7 @@ const { network, challenge } = root.dataset;
 const atDesk = 'desk' in root.dataset;
 const box = new BallotBox(root.dataset.api, network, challenge && { remember: !atDesk, challenge });
 const guardTime = 1000; // ms in which Send ignores taps, so that a double tap on Review cannot send
+const watchInterval = 5000; // ms between checks for the result
 
 let step = 'card';
 let given = ''; // the card as it was entered, for the same page in another language
@@ -31,6 +34,9 @@ let last = 0; // number of the newest statement: each is used once, also if it w
 let sealer, tracker; // of a secret ballot
 let unsent = false; // whether leaving the page would lose something
 let guard;
+let outcome; // the verdict and the result, once voting has closed
+let home; // the step to which Back returns
+const sentHere = new Set(); // numbers of the statements that this page has sent
 let attendee, arriving; // at a meeting: the member, and a card whose holder is being asked about the phone
 
 // only shows the elements whose attribute lists one of the names, and hides the others.
@@ -45,7 +51,6 @@ function show(name) {
   only('data-at', attendee ? 'meeting' : 'single');
   find('[data-problem]').hidden = true;
   const heading = all(`[data-step=${name}] h1`).find((one) => !one.closest('[hidden]'));
-  document.title = heading.textContent;
   heading.focus({ preventScroll: true });
   scrollTo(0, 0);
 }
@@ -82,11 +87,13 @@ async function enter(text) {
   return show('which');
 }
 
-// take checks a card's paper against the signed definition, and shows the questions or why there are none.
-async function take(found) {
+// take checks a card's paper against the signed definition, and shows the questions or the card's state.
+// With revote, a card that has voted gets the questions again.
+async function take(found, revote = false) {
   const { withheld } = found.paper; // the card can only object
   const { id, sealed, meeting } = withheld ? { id: found.paper.ballot } : await readBallot(found.printed, found.paper);
   if (meeting && found.paper.ended !== 'card-replaced') return arrive(found);
+  outcome = !attendee && !withheld && hasClosed(found.paper) ? found.outcome ?? await box.outcome(found) : undefined;
   sealer?.end();
   sealer = sealed && new Sealer();
   if (sealer) await readSecret(found);
@@ -95,21 +102,63 @@ async function take(found) {
   const { definition: { title, test, questions, overwrite = -1, weights }, known, ended, open, votes, weight } = paper;
   find('[name=card]').value = '';
   only('data-secrecy', ...(sealed ? ['secret', ...(paper.risks ?? [])] : [!withheld && 'open']));
-  only('data-if', test && 'test', sealed && 'sealed', ended ? 'ended' : 'early', paper.amended && 'amended',
+  only('data-if', test && 'test', sealed && 'sealed', ended ? 'ended' : 'usable', paper.amended && 'amended',
     sealed ? 'secret' : 'recorded', withheld ? 'withheld' : 'readable');
   fill('[data-title]', () => [bdi(title)]);
   fill('[data-ended]', () => (ended ? say(ended) : []));
   fill('[data-questions]', () => questions.map((question) => questionOf(question, { title, seed: keys.seed, shared: atDesk || attendee?.shared })));
   const before = [];
-  if (known.length > 0 && !meeting) before.push([says(known[0]), known[0].action === 'cast' && !ended ? [' ', say('replaces')] : '']);
+  if (known.length > 0 && !meeting && !ended) before.push([says(known[0]), known[0].action === 'cast' ? [' ', say('replaces')] : '']);
   if (!ended && overwrite >= 0 && votes > overwrite) before.push(say('limit'));
   if (weights) before.push(say('weight', { weight: String(weight) }));
   const lines = before.map((line) => element('p', {}, line));
   fill('[data-before]', () => lines.map((line) => line.cloneNode(true)));
   for (const note of all('[data-before]')) note.parentNode.hidden = lines.length === 0;
-  for (const link of all('[data-finder]')) link.href = `${link.dataset.finder}/elections/${ballot}/my-vote`;
-  show(open && !ended ? 'choose' : 'wait');
+  for (const link of all('[data-finder]')) link.href = `${link.dataset.finder}/elections/${ballot}/my-vote#${keys.card}`;
+  const voted = !attendee && !ended && votesOf(paper).length > 0;
+  if (outcome || (voted && !revote)) return showMine();
+  home = open && !ended ? 'choose' : 'wait';
+  show(home);
   if (!open && !ended && !attendee) awaitOpening();
+}
+
+// showMine shows the card's votes and, after the count, the result.
+function showMine() {
+  const votes = votesOf(paper);
+  only('data-mine', ...partsOf(paper, outcome, sentHere));
+  fill('[data-votes]', () => voteItems(votes));
+  fill('[data-choice]', () => (votes.length > 0 ? says(votes[0]) : []));
+  fragment(find('[data-result]'), outcome?.html ?? '');
+  home = 'mine';
+  show(home);
+}
+
+// awaitsNews reports whether the member is looking at a vote whose state can still change.
+function awaitsNews() {
+  if (attendee || document.hidden) return false;
+  if (step === 'done') return statement?.action === 'cast';
+  return step === 'mine' && (!outcome || outcome.verdict === 'counting');
+}
+
+// update fetches the card's state. It redraws only after a change, which would otherwise move the focus.
+async function update() {
+  const found = await box.lookUp(card.code, printed);
+  if (hasClosed(found.paper)) found.outcome = await box.outcome(found);
+  if (!awaitsNews()) return;
+  const shown = step === 'done' ? statement : votesOf(paper)[0];
+  const changed = found.paper.ended !== paper.ended || found.outcome?.verdict !== outcome?.verdict ||
+    votesOf(found.paper)[0]?.n !== shown?.n || (step === 'mine' && found.paper.unconfirmed !== paper.unconfirmed);
+  if (changed) await take(found);
+}
+
+// watch moves on to the result when voting closes.
+async function watch() {
+  try {
+    if (awaitsNews() && isOutdated(paper, (await box.ballots()).find((listed) => listed.ballot === ballot))) await update();
+  } catch {
+    // The organiser's laptop may be asleep. It is asked again.
+  }
+  setTimeout(watch, watchInterval);
 }
 
 const refresh = async () => (attendee ? attendee.resume() : take(await box.lookUp(card.code, printed)));
@@ -248,7 +297,7 @@ async function encrypt(choices, n) {
 
 function back() {
   if (statement && statement.action !== 'cast') unsent = false;
-  show(paper.open && !paper.ended ? 'choose' : 'wait');
+  show(home);
 }
 
 // audit opens the vote to test this device. It can never be sent then.
@@ -276,6 +325,7 @@ function fail(error) {
 
 async function send() {
   const sent = (outgoing = outgoing ?? signed(statement, keys.seed));
+  sentHere.add(sent.n);
   show('sending'); // which has no way back to the test: a vote that may have been sent must not be opened
   try {
     sealer?.do('forget').catch(() => {}); // not awaited: a shared device may end the worker meanwhile
@@ -309,6 +359,7 @@ function confirm({ standing, level, time, party, place, header, content_id: cont
     fact(say('event'), code(eventID(statement))),
   ]);
   for (const link of all('[data-finder]')) link.hash = encodeURIComponent(tracker ?? keys.card);
+  if (statement.action === 'withdraw') all('[data-if=usable]').forEach((part) => (part.hidden = true));
   if (changed) show('done');
   return state;
 }
@@ -362,11 +413,14 @@ onClick('[data-action]', ({ dataset }) => review(dataset.action));
 onClick('[data-check]', audit);
 onClick('[data-back]', back);
 onClick('[data-refresh]', refresh);
+onClick('[data-change]', async () => take(await box.lookUp(card.code, printed), true));
 onClick('[data-again]', nextVoter);
 onClick('[data-own]', ({ dataset }) => join(dataset.own === 'no'));
 onClick('[data-attend]', ({ dataset }) => attendee.attend(dataset.attend === 'in'));
-onClick('[data-forget]', () => {
+onClick('[data-sign-out]', async () => {
   keepCards([]);
+  root.hidden = true;
+  await box.logOut().catch(() => {}); // the keys must go even without a connection; clearing the history removes the cookie
   leave();
 });
 find('[data-add-card]').addEventListener('submit', (event) => {
@@ -374,6 +428,7 @@ find('[data-add-card]').addEventListener('submit', (event) => {
   attempt(event.target.querySelector('button'), addCard);
 });
 addEventListener('popstate', () => ['review', 'opened'].includes(step) && !fromLink() && back());
+document.addEventListener('visibilitychange', () => awaitsNews() && update().catch(() => {}));
 addEventListener('beforeprint', () => (find('[data-receipt]').parentNode.open = true));
 addEventListener('beforeunload', (event) => {
   if (!unsent) return;
@@ -386,12 +441,13 @@ const fromLink = () => (location.hash === '#main' ? '' : location.hash.slice(1))
 
 carries(() => given);
 root.hidden = false;
-document.querySelector('[data-no-script]').hidden = true; // it is for browsers that cannot run this, for whatever reason
+document.querySelector('[data-no-script]').hidden = true;
+watch();
 if (atDesk) clearWhenIdle();
 addEventListener('hashchange', () => fromLink() && location.reload()); // another card was scanned into this page
 if (fromLink()) {
   const link = fromLink();
-  history.replaceState(null, '', location.pathname); // nor does it stay in the history
+  history.replaceState(null, '', location.pathname); // Back cannot return to it, but the browser's list of visited pages keeps it
   show('loading');
   attempt(undefined, () => enter((find('[name=card]').value = decodeURIComponent(link))));
 } else if (!atDesk && keptCards().length > 0) {

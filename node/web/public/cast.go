@@ -34,23 +34,21 @@ type BallotBox interface {
 
 // castingServer serves the page on which cards vote.
 type castingServer struct {
-	*web.Server
-	guard
-	node Node
-	box  BallotBox
+	*server // for its cache of results; its routes are not served
+	box     BallotBox
 }
 
 // ListenForVotes serves the page on which voters vote with a card. Their browsers sign the votes. The rules and limits
 // are those of package casting.
 func ListenForVotes(ctx context.Context, w web.Options, o Options, box BallotBox) (*web.Server, error) {
-	s := &castingServer{guard: guard{o.Gate}, node: o.Node, box: box}
+	s := &castingServer{server: newServer(o.Node, o.Gate), box: box}
 	var err error
 	s.Server, err = web.Listen(ctx, w, web.Site{Name: "casting page", Public: true, Admit: s.admit, Languages: locale.Languages(), Routes: s.routes(), Files: []fs.FS{files}})
 	return s.Server, err
 }
 
 // CastingRoutes returns the routes of the casting page.
-func CastingRoutes() []web.Route { return new(castingServer).routes() }
+func CastingRoutes() []web.Route { return (&castingServer{server: new(server)}).routes() }
 
 func (s *castingServer) routes() []web.Route {
 	return slices.Concat(s.loginRoutes(), []web.Route{
@@ -63,6 +61,8 @@ func (s *castingServer) routes() []web.Route {
 		{Pattern: "GET /api/v1/ballots", Open: true, Audience: web.Anybody, Shared: true, Handle: s.sendBallots},
 		{Pattern: "GET /api/v1/ballots/{ballot}", Open: true, Audience: web.OfBallot, Handle: s.sendBallot},
 		{Pattern: "GET /api/v1/cards/{ballot}/{card}", Open: true, Audience: web.OfBallot, Handle: s.sendCard},
+		{Pattern: "GET /api/v1/cards/{ballot}/{card}/outcome", Open: true, Audience: web.OfBallot, Query: "language", Handle: s.sendOutcome},
+		{Pattern: "POST /api/v1/logout", Open: true, Audience: web.Anybody, Handle: clearPasses},
 		{Pattern: "POST /api/v1/votes", Open: true, Audience: web.Anybody, Handle: s.takeVote},
 	})
 }
@@ -165,6 +165,8 @@ type cardPaper struct {
 	Weight int64                 `json:"weight"`
 	Votes  int                   `json:"votes"` // known ones, see [casting.Paper.Votes]
 	Known  []knownStatement      `json:"known"` // the newest first
+	// Unconfirmed means that the card's latest vote can still be lost. It is not set in a meeting.
+	Unconfirmed bool `json:"unconfirmed,omitempty"`
 	// In a meeting: whether the member is present, and whether a proxy holds the card.
 	Present bool `json:"present,omitempty"`
 	Proxy   bool `json:"proxy,omitempty"`
@@ -173,22 +175,28 @@ type cardPaper struct {
 // knownStatement is a statement that a card has signed.
 type knownStatement struct {
 	election.Statement
-	Tracker string `json:"tracker,omitempty"` // of a secret vote
+	Tracker  string         `json:"tracker,omitempty"` // of a secret vote
+	Received problem.Moment `json:"received,omitzero"` // zero for a vote that arrived before the opening
 }
 
 func cardPaperOf(p *casting.Paper) cardPaper {
 	out := cardPaper{ballotPaper: paperOf(p), Ended: p.Ended, Reg: p.Registration.ID, Weight: p.Registration.Weight, Votes: p.Votes(), Known: []knownStatement{}}
 	for _, k := range p.Known {
-		out.Known = append(out.Known, knownStatement{k.Statement, p.Tracker(&k.Statement, p.Registration.Card)})
+		known := knownStatement{Statement: k.Statement, Tracker: p.Tracker(&k.Statement, p.Registration.Card)}
+		if k.Place != nil {
+			known.Received.Time = k.Received
+		}
+		out.Known = append(out.Known, known)
 	}
 	return out
 }
 
-// listedBallot lets the voting page find the ballot of a typed code, and notice when it opens.
+// listedBallot lets the voting page find the ballot of a typed code, and notice when it moves on.
 type listedBallot struct {
-	Ballot record.ContentID   `json:"ballot"`
-	Amends []record.ContentID `json:"amends,omitempty"` // earlier versions, whose cards stay valid
-	Phase  election.Phase     `json:"status"`
+	Ballot  record.ContentID   `json:"ballot"`
+	Amends  []record.ContentID `json:"amends,omitempty"` // earlier versions, whose cards stay valid
+	Phase   election.Phase     `json:"status"`
+	Counted bool               `json:"counted,omitempty"` // it is closed, and its totals are not encrypted
 }
 
 // sendBallots responds with the official ballots, newest first.
@@ -200,7 +208,8 @@ func (s *castingServer) sendBallots(x *web.Exchange) error {
 	rows := []listedBallot{}
 	for _, b := range slices.Backward(all) {
 		if b.Official {
-			rows = append(rows, listedBallot{b.ID, b.Amends, b.Phase})
+			counted := b.Phase == election.PhaseClosed && !b.Hidden
+			rows = append(rows, listedBallot{b.ID, b.Amends, b.Phase, counted})
 		}
 	}
 	return x.SendJSON(web.Rows[listedBallot]{Rows: rows})
@@ -220,27 +229,41 @@ func (s *castingServer) sendBallot(x *web.Exchange) error {
 	return x.SendPublicJSON(paperOf(p))
 }
 
-// sendCard responds with a [cardPaper].
-func (s *castingServer) sendCard(x *web.Exchange) error {
+// cardInPath returns the paper of the registered card that the path names.
+func (s *castingServer) cardInPath(x *web.Exchange) (*casting.Paper, error) {
 	ballot, err := record.ParseContentID(x.PathValue("ballot"))
 	if err != nil {
-		return web.BadRequest("", "%v", err)
+		return nil, web.BadRequest("", "%v", err)
 	}
 	card, err := election.ParseCardKey(x.PathValue("card"))
 	if err != nil {
-		return web.BadRequest("", "%v", err)
+		return nil, web.BadRequest("", "%v", err)
 	}
+
 	x.AllowMoreTime()
 	p, err := s.box.Card(x.Context(), x.From, ballot, card)
-	switch {
-	case err != nil:
-		return err
-	case p.Registration == nil:
-		return &casting.RefusedError{Refusal: casting.Refusal{Reason: casting.RefusedNotRegistered, Message: "no registration that is held here names this card"}}
+	if err == nil && p.Registration == nil {
+		return nil, &casting.RefusedError{Refusal: casting.Refusal{
+			Reason:  casting.RefusedNotRegistered,
+			Message: "no registration that is held here names this card",
+		}}
 	}
+	return p, err
+}
+
+// sendCard responds with a [cardPaper].
+func (s *castingServer) sendCard(x *web.Exchange) error {
+	p, err := s.cardInPath(x)
+	if err != nil {
+		return err
+	}
+
 	out := cardPaperOf(p)
+	if out.Unconfirmed, err = s.awaitsConfirmation(x, p); err != nil {
+		return err
+	}
 	if p.Definition.Meeting != nil {
-		found, err := ballots.MeetingsOf(s.node.Elections()).Attendees(x.Context(), ballots.AttendeesQuestion{Meeting: p.Definition.ID.String(), Card: &card}, nil)
+		found, err := ballots.MeetingsOf(s.node.Elections()).Attendees(x.Context(), ballots.AttendeesQuestion{Meeting: p.Definition.ID.String(), Card: &p.Registration.Card}, nil)
 		if err != nil {
 			return err
 		}

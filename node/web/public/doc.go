@@ -53,6 +53,7 @@
 //	mygift.go     looking up one's own gift
 //	gifts.go      the list of gifts
 //	cast.go       the casting page
+//	mycard.go     whether a card's vote is confirmed, and whether it was counted
 //	hall.go       the long poll that phones follow in a meeting, and the projector page
 //	owncard.go    generating a card in the voter's browser
 //	device.go     auditing a device that encrypts votes

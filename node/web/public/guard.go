@@ -78,6 +78,16 @@ func (g guard) issuePass(x *web.Exchange) error {
 	return x.SendJSON(map[string]string{"pass": pass})
 }
 
+// clearPasses deletes the browser's pass cookies, which scripts cannot reach.
+func clearPasses(x *web.Exchange) error {
+	for _, c := range x.Cookies() {
+		if strings.HasPrefix(c.Name, passCookie) {
+			http.SetCookie(x.Answer, &http.Cookie{Name: c.Name, Path: "/", MaxAge: -1})
+		}
+	}
+	return x.SendJSON(struct{}{})
+}
+
 func (g guard) visitor(x *web.Exchange) audience.Visitor {
 	passes := x.URL.Query()[audience.PassParameter]
 	for _, c := range x.Cookies() {

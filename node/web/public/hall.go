@@ -87,13 +87,23 @@ type hallUpdate struct {
 	Arrivals []byte `json:"arrivals,omitempty"`
 }
 
+// languageInQuery returns the language that a script asks for. The browser's preference is ignored,
+// because a relay shares answers by URL.
+func (s *castingServer) languageInQuery(x *web.Exchange) (string, error) {
+	language := cmp.Or(x.URL.Query().Get("language"), "en")
+	if !s.Speaks(language) {
+		return "", &web.Refusal{Status: http.StatusNotFound, Reason: "no-such-language", Text: "error.page"}
+	}
+	return language, nil
+}
+
 // sendHall answers a long poll. By default it wakes only when the meeting moves on, so that a vote
 // does not cause a request from every phone. The views "door" and "projector" wake at every change.
 func (s *castingServer) sendHall(x *web.Exchange) error {
 	query := x.URL.Query()
-	language := cmp.Or(query.Get("language"), "en") // not the browser's: a relay shares answers by URL
-	if !s.Speaks(language) {
-		return &web.Refusal{Status: http.StatusNotFound, Reason: "no-such-language", Text: "error.page"}
+	language, err := s.languageInQuery(x)
+	if err != nil {
+		return err
 	}
 	defer web.HoldPoll(x.Context())()
 	data, err := s.readHall(x, query.Get("after"))

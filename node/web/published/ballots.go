@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/ledger/count"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed"
 	"pyvnode/node/ballots"
 	"pyvnode/node/problem"
@@ -35,11 +36,23 @@ type publishedVoter struct {
 type publishedEvent struct {
 	at      records.Place
 	time    int64 // in nanoseconds of Unix time
+	reg     shortReg
+	n       uint64
 	verdict *election.Words
 	action  election.Action
 	chosen  []ballots.ChosenIn
 	tracker string
 	text    string
+}
+
+// shortReg is the start of a registration's ID, which tells one voter's registrations apart.
+type shortReg [16]byte
+
+func shortRegOf(id *record.ContentID) shortReg {
+	if id == nil {
+		return shortReg{}
+	}
+	return shortReg(id[:])
 }
 
 // StoryOf is a voter's history, as shown when they look up their vote.
@@ -60,7 +73,13 @@ type StoryEvent struct {
 	Text     string             `json:"text,omitempty"`
 	At       records.Place      `json:"at"`
 	Standing *records.Standing  `json:"standing,omitempty"` // set for events that count, if the network has cosigners
+	N        uint64             `json:"-"`                  // the sequence number of a card's statement
+
+	reg shortReg
 }
+
+// Uses reports whether the event was made with the card or at the desk of a registration.
+func (e *StoryEvent) Uses(reg record.ContentID) bool { return e.reg == shortRegOf(&reg) }
 
 // TrackingCode returns the short form of a secret vote's tracker.
 func (e *StoryEvent) TrackingCode() string { return sealed.TrackingCode(e.Tracker) }
@@ -98,7 +117,7 @@ func Publish(ctx context.Context, e ballots.Reader, ballot string) (*Published, 
 			same[t.Chosen] = chosen
 		}
 		p.voters[i].events = append(p.voters[i].events, publishedEvent{at: *t.At, time: t.Time.UnixNano(), verdict: election.WordsOf(t.Class, t.Reason),
-			action: t.Action, chosen: chosen, tracker: t.Tracker, text: t.Text})
+			reg: shortRegOf(t.Reg), n: t.N, action: t.Action, chosen: chosen, tracker: t.Tracker, text: t.Text})
 		return nil
 	})
 	if err != nil {
@@ -162,6 +181,17 @@ func (p *Published) Bucket(prefix string) (found []StoryOf, ok bool) {
 	return found, ok
 }
 
+// Story returns the history of the voter with an ID. It has no events if there is no such voter.
+func (p *Published) Story(voter string) StoryOf {
+	i, found := slices.BinarySearchFunc(p.voters, voter, func(v publishedVoter, id string) int {
+		return strings.Compare(v.id, id)
+	})
+	if !found {
+		return StoryOf{Voter: voter}
+	}
+	return p.voters[i].story()
+}
+
 // Len returns how many voters there are.
 func (p *Published) Len() int { return len(p.voters) }
 
@@ -180,7 +210,18 @@ func (v *publishedVoter) story() StoryOf {
 	s := StoryOf{Voter: v.id, Events: make([]StoryEvent, len(v.events))}
 	for i := range v.events {
 		e := &v.events[i]
-		s.Events[i] = StoryEvent{Action: e.action, Class: e.verdict.Class, Reason: e.verdict.Reason, Time: problem.Moment{Time: time.Unix(0, e.time)}, Chosen: e.chosen, Tracker: e.tracker, Text: e.text, At: e.at}
+		s.Events[i] = StoryEvent{
+			Action:  e.action,
+			Class:   e.verdict.Class,
+			Reason:  e.verdict.Reason,
+			Time:    problem.Moment{Time: time.Unix(0, e.time)},
+			Chosen:  e.chosen,
+			Tracker: e.tracker,
+			Text:    e.text,
+			At:      e.at,
+			N:       e.n,
+			reg:     e.reg,
+		}
 	}
 	return s
 }
