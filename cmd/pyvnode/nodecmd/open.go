@@ -31,6 +31,7 @@ Double-clicking the program runs this command.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := localapi.Dial(cmd.Context(), a.Config.Data())
 			if err != nil {
+				defer removeSetupCopy()
 				return runNode(cmd.Context(), a, runFlags{}, func() (*settings.Config, error) { return a.LoadConfig(cmd) }, func(r *node.Running) error { return openConsole(a, r.Status().Web, r.WelcomeLink()) })
 			}
 			defer c.Close()
@@ -54,6 +55,7 @@ func openConsole(a *cli.App, console, welcome string) error {
 	if console == "" {
 		return problem.ErrNoConsole
 	}
+	removeSetupCopy()
 	to := console
 	if welcome != "" {
 		file, err := filepath.Abs(filepath.Join(a.Config.Data(), stores.WelcomeFile))
@@ -61,6 +63,11 @@ func openConsole(a *cli.App, console, welcome string) error {
 			return err
 		}
 		to = file
+		if copied, err := copyForSnaps(file); err != nil {
+			a.Talk("A sandboxed browser may not be able to open the set-up page: %v", err)
+		} else if copied != "" {
+			to = copied
+		}
 		a.Talk("If the browser does not show the page, open this link in it: %s", welcome)
 	}
 	if err := startBrowser(context.Background(), to); err != nil {
