@@ -42,6 +42,8 @@ func (n consoleNode) Writer() *intake.Writer { return n.r.host.Writer }
 
 func (n consoleNode) Status() health.Status { return n.r.Status() }
 
+func (n consoleNode) RequestStop() { n.r.requestStop() }
+
 func (n consoleNode) Levels() *settings.Levels { return n.r.o.Levels }
 
 func (n consoleNode) Address() *reach.Service { return n.r.address }

@@ -69,7 +69,7 @@ type lifecycle struct {
 	started       atomic.Bool // startup has completed
 	serving       sync.WaitGroup
 	failed        chan error    // errors of listeners that failed
-	stopAsked     chan struct{} // closed when the operator asks the node to stop
+	stopAsked     chan struct{} // receives a value when the operator asks the node to stop
 	stopElections context.CancelFunc
 	close         func() error
 	wanted        []string // the configured listen addresses, before ports were pinned for a restart
@@ -167,6 +167,14 @@ func (r *Running) Wait(ctx context.Context) error {
 	}
 }
 
+// requestStop makes [Running.Wait] return.
+func (r *Running) requestStop() {
+	select {
+	case r.stopAsked <- struct{}{}:
+	default: // a request is already pending
+	}
+}
+
 // Close shuts the node down gracefully: it finishes requests in flight, leaves the network, and
 // closes and unlocks the ledger. It returns once all the node's goroutines have ended.
 func (r *Running) Close() error { return r.close() }
@@ -192,7 +200,7 @@ func newRunning(o RunOptions) *Running {
 
 	r.lifecycle = lifecycle{
 		failed:    make(chan error, 5), // room for every listener
-		stopAsked: make(chan struct{}),
+		stopAsked: make(chan struct{}, 1),
 		close:     sync.OnceValue(r.stop),
 		wanted:    o.Network.Listen,
 	}

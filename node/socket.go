@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"sync"
 
 	"pyvnode/node/access/journal"
 	"pyvnode/node/core/listen"
@@ -66,7 +65,7 @@ func (r *Running) socketOptions() localapi.Options {
 		ConfirmOnlyCopy: r.core.ConfirmOnlyCopy,
 		SyncState:       r.core.SyncState,
 		Connect:         r.core.Meet,
-		Stop:            sync.OnceFunc(func() { close(r.stopAsked) }),
+		Stop:            r.requestStop,
 		Receipts:        r.core.Tiles().ReceiptsIn,
 		Data:            r.o.Data,
 		Count:           r.metrics.CountRequests(),

@@ -31,6 +31,8 @@ type Node interface {
 	VerifyBackup(ctx context.Context, dir string, o backup.RestoreOptions) (*backup.Result, error)
 	// Restart restarts the node with the settings chosen in the console.
 	Restart()
+	// RequestStop asks the program to shut the node down, once the requests in flight are answered.
+	RequestStop()
 }
 
 // Handlers serves the package's routes.
@@ -43,5 +45,5 @@ type Handlers struct {
 
 // Routes returns the package's pages and forms.
 func (h *Handlers) Routes() []web.Route {
-	return slices.Concat(h.administrationRoutes(), h.accountRoutes(), h.backupRoutes())
+	return slices.Concat(h.administrationRoutes(), h.accountRoutes(), h.backupRoutes(), h.stopRoutes())
 }
