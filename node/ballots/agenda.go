@@ -40,6 +40,7 @@ type agendaEntry struct {
 	Amends    string      `json:"amends,omitempty"`
 	RunOffOf  string      `json:"run_off_of,omitempty"`
 	Withdrawn bool        `json:"withdrawn,omitempty"`
+	NoVote    bool        `json:"no_vote,omitempty"`
 }
 
 // clone returns a copy that shares only the drafts and the list of arrivals, which are never modified.
@@ -53,10 +54,10 @@ func (a *agenda) index(id string) int {
 	return slices.IndexFunc(a.Entries, func(e agendaEntry) bool { return e.ID == id })
 }
 
-// validate checks that every entry has a question, and that amendments precede their motions.
+// validate checks that every vote has a question, and that amendments precede their motions.
 func (a *agenda) validate() error {
 	for i, e := range a.Entries {
-		if len(e.Draft.Questions) == 0 {
+		if len(e.Draft.Questions) == 0 && !e.NoVote {
 			return fmt.Errorf("item %s has no question", e.Number)
 		}
 		if e.Amends != "" && a.index(e.Amends) <= i {
@@ -98,9 +99,8 @@ func (a *agenda) adopt(items []election.Item) {
 func (a *agenda) adoptWithdrawals(notes []election.RecordedNote, word string) {
 	a.withdrawn = nil
 	for _, note := range notes {
-		rest, isWithdrawal := strings.CutPrefix(note.Text, word+": ")
-		number, _, hasNumber := strings.Cut(rest+" ", ". ")
-		if !isWithdrawal || !hasNumber {
+		number, ok := withdrawnNumber(note.Text, word)
+		if !ok {
 			continue
 		}
 
@@ -236,9 +236,43 @@ func (o *Office) addItems(m *sitting, c *Chairing) error {
 	return o.saveAgenda(m)
 }
 
+// addTopic adds an item without a vote. It is never published.
+func (o *Office) addTopic(m *sitting, c *Chairing) error {
+	at, err := m.position(c.Before)
+	if err != nil {
+		return err
+	}
+	title := strings.TrimSpace(c.Text)
+	if title == "" || len(title) > election.MaxLabel {
+		return badAgenda("a title must be 1 to %d bytes long", election.MaxLabel)
+	}
+
+	m.agenda.Entries = slices.Insert(m.agenda.Entries, at, agendaEntry{
+		ID:     uuid.NewString(),
+		Number: m.agenda.freeNumber(""),
+		Draft:  BallotDraft{Title: title, Questions: []DraftQuestion{}},
+		NoVote: true,
+	})
+	return o.saveAgenda(m)
+}
+
+// changesTopic reports whether an action adds, moves or removes an item without a vote. That stays
+// possible after the meeting, when the minutes are written.
+func (m *sitting) changesTopic(c *Chairing) bool {
+	if c.Action != ChairMove && c.Action != ChairRemove {
+		return c.Action == ChairTopic
+	}
+	item, err := m.named(c.Item)
+	return err == nil && item.Phase == ItemNoVote
+}
+
 // changeItem edits, moves or removes an item on which no vote stands.
 func (o *Office) changeItem(m *sitting, c *Chairing) error {
-	item, err := m.pending(c.Item)
+	find := m.pending
+	if m.changesTopic(c) {
+		find = m.named
+	}
+	item, err := find(c.Item)
 	if err != nil {
 		return err
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"pyvnode/ledger/election"
@@ -108,12 +107,14 @@ func (o *Office) chairWarnings(ctx context.Context, m *sitting, c *Chairing) (al
 // applyChairing calls the function that checks and writes an action. It returns the ballot that the
 // action ended, if any.
 func (o *Office) applyChairing(ctx context.Context, m *sitting, c *Chairing) (ended *record.ContentID, err error) {
-	if m.closing != nil && c.Action != ChairEnd && c.Action != ChairClose {
+	if m.closing != nil && c.Action != ChairEnd && c.Action != ChairClose && !m.changesTopic(c) {
 		return nil, m.mustBeOpen()
 	}
 	switch c.Action {
 	case ChairAdd:
 		return nil, o.addItems(m, c)
+	case ChairTopic:
+		return nil, o.addTopic(m, c)
 	case ChairEdit, ChairMove, ChairRemove:
 		return nil, o.changeItem(m, c)
 	case ChairDoor:
@@ -122,7 +123,7 @@ func (o *Office) applyChairing(ctx context.Context, m *sitting, c *Chairing) (en
 	case ChairWithdraw:
 		return nil, o.withdrawItem(ctx, m, c)
 	case ChairNote:
-		return nil, o.writeNote(ctx, m, strings.TrimSpace(c.Text), "")
+		return nil, o.addNote(ctx, m, c)
 	case ChairAmend:
 		return nil, o.amendItem(ctx, m, c)
 	case ChairRunOff:

@@ -52,6 +52,7 @@
 //	amendments.go          amendments to the motions of a meeting
 //	proceedings.go         the effects of items on each other, and giving up a count
 //	tellers.go             items that are voted on by hands or on paper
+//	notes.go               the chair's notes, and the items that they belong to
 //	particulars.go         the names in a meeting's minutes
 //	arrivals.go            check-ins that wait for the next item
 //	attendance.go          checking members in and out

@@ -241,15 +241,16 @@ func (m *meetingModel) checkVote(v modelVote, summary *election.ItemSummary) {
 func (m *meetingModel) checkMinutes() {
 	raw, err := public.Paper(m.Context(), m.e, m.Genesis(), ballots.BallotQuestion{Ballot: "Meeting"}, public.Minutes, language.English, nil)
 	nodetest.Must(m.T, err)
-	text := regexp.MustCompile(`(?s)<del>.*?</del>|<[^>]*>`).ReplaceAllString(string(raw), "")
-	sections := strings.Split(text, "Present: ")[1:]
-	if len(sections) != len(m.votes) {
-		m.Fatalf("the minutes have %d of %d votes", len(sections), len(m.votes))
+	decisions := regexp.MustCompile(`(?s)<div class="decision">.*?</p>`).FindAllString(string(raw), -1)
+	rows := strings.Split(string(raw), "Present: ")[1:]
+	if len(decisions) != len(m.votes) || len(rows) != len(m.votes) {
+		m.Fatalf("the minutes have %d decisions and %d rows for %d votes", len(decisions), len(rows), len(m.votes))
 	}
 	for i, v := range m.votes {
-		s := sections[i]
-		if !strings.HasPrefix(s, fmt.Sprint(v.present, " of 6")) || !strings.Contains(s, v.wording.String()) ||
-			strings.Contains(s, "is carried") != (v.outcome == election.Carried) || strings.Contains(s, "is not carried") != (v.outcome == election.Rejected) {
+		s := decisions[i]
+		wording := strings.ReplaceAll(v.wording.String(), "\n", " ")
+		if !strings.HasPrefix(rows[i], fmt.Sprint(v.present, " of 6")) || !strings.Contains(s, wording) ||
+			strings.Contains(s, "<b>carried") != (v.outcome == election.Carried) || strings.Contains(s, "<b>lost") != (v.outcome == election.Rejected) {
 			m.Errorf("the minutes have %q, want %+v", s, v)
 		}
 	}

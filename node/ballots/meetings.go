@@ -107,6 +107,7 @@ const (
 	ItemStopped   ItemPhase = "stopped" // abandoned without a count; it can be opened again
 	ItemWithdrawn ItemPhase = "withdrawn"
 	ItemInvalid   ItemPhase = "invalid"
+	ItemNoVote    ItemPhase = "no-vote" // a topic, such as a report; its draft has only a title
 )
 
 // ItemState is the public state of an opened item.
@@ -216,9 +217,10 @@ type Attending struct {
 // ChairAction is something that the chair does.
 type ChairAction string
 
-// The chair's actions. The first six change only the office's local agenda.
+// The chair's actions. The first seven change only the office's local agenda.
 const (
 	ChairAdd      ChairAction = "add"      // Drafts, Before
+	ChairTopic    ChairAction = "topic"    // Text, Before; adds an item without a vote
 	ChairEdit     ChairAction = "edit"     // Item, and one of Drafts
 	ChairMove     ChairAction = "move"     // Item, Before
 	ChairRemove   ChairAction = "remove"   // Item, which was never opened
@@ -226,7 +228,7 @@ const (
 	ChairRestate  ChairAction = "restate"  // Item, which is an amendment; Text and Amount as for amend
 	ChairAnnounce ChairAction = "announce" // Item; publishes and prepares it, so that it opens quickly
 	ChairWithdraw ChairAction = "withdraw" // Item, Text; the minutes say so
-	ChairNote     ChairAction = "note"     // Text for the minutes
+	ChairNote     ChairAction = "note"     // Text for the minutes, About
 	ChairOpen     ChairAction = "open"     // Item, By, WithoutQuorum
 	ChairClose    ChairAction = "close"    // Figures or Declared, NoWait
 	ChairStop     ChairAction = "stop"     // abandons the open item, or an Item that cannot be decrypted
@@ -245,6 +247,7 @@ type Chairing struct {
 	Before        string        `json:"before,omitempty"` // another item; empty means at the end
 	Drafts        []BallotDraft `json:"drafts,omitempty"` // title, questions, sealed and unopposed; the meeting sets the rest
 	Text          string        `json:"text,omitempty"`
+	About         string        `json:"about,omitempty"`    // the item that a note belongs to
 	Question      string        `json:"question,omitempty"` // its ID; default: the only one with a tie
 	Door          bool          `json:"door,omitempty"`
 	WithoutQuorum bool          `json:"without_quorum,omitempty"` // open although the quorum is missed

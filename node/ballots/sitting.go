@@ -96,6 +96,11 @@ func (o *Office) addRows(ctx context.Context, m *sitting) error {
 	m.rows = make([]AgendaItem, 0, len(m.agenda.Entries))
 	for _, e := range m.agenda.Entries {
 		row := AgendaItem{ID: e.ID, Number: e.Number, Draft: &e.Draft, Phase: ItemWaiting, Amends: e.Amends, RunOffOf: e.RunOffOf}
+		if e.NoVote {
+			row.Phase = ItemNoVote
+			m.rows = append(m.rows, row)
+			continue
+		}
 		if item := m.latest(e.ID); item != nil {
 			c, err := o.countItem(ctx, item)
 			if err != nil {
@@ -204,6 +209,9 @@ func (m *sitting) named(name string) (*AgendaItem, error) {
 // pending is like named, but refuses an item that is not waiting for a vote.
 func (m *sitting) pending(name string) (*AgendaItem, error) {
 	item, err := m.named(name)
+	if err == nil && item.Phase == ItemNoVote {
+		return item, badAgenda("item %s has no vote, so it can only be moved or removed", item.Number)
+	}
 	if err == nil && !item.isPending() {
 		err = problem.Refuse(problem.ClassFailure, "already", "see the agenda", "item %s is %s", item.Number, item.Phase).Try(problem.ShowMeeting, m.short())
 	}

@@ -43,10 +43,11 @@ func chairEffects(c *ballots.Chairing) ignored.Effects {
 	is := func(actions ...ballots.ChairAction) bool { return slices.Contains(actions, c.Action) }
 	opens := is(ballots.ChairOpen, ballots.ChairAnnounce, ballots.ChairRunOff)
 	return ignored.Effects{
-		"item":           !is(ballots.ChairAdd, ballots.ChairDoor, ballots.ChairNote, ballots.ChairEnd),
-		"before":         is(ballots.ChairAdd, ballots.ChairMove),
+		"item":           !is(ballots.ChairAdd, ballots.ChairTopic, ballots.ChairDoor, ballots.ChairNote, ballots.ChairEnd),
+		"before":         is(ballots.ChairAdd, ballots.ChairTopic, ballots.ChairMove),
 		"drafts":         is(ballots.ChairAdd, ballots.ChairEdit),
-		"text":           is(ballots.ChairNote, ballots.ChairWithdraw, ballots.ChairAmend, ballots.ChairRestate),
+		"text":           is(ballots.ChairTopic, ballots.ChairNote, ballots.ChairWithdraw, ballots.ChairAmend, ballots.ChairRestate),
+		"about":          is(ballots.ChairNote),
 		"question":       is(ballots.ChairRunOff),
 		"door":           is(ballots.ChairDoor),
 		"without_quorum": opens,

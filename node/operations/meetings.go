@@ -21,7 +21,7 @@ var (
 	})
 	Chair = unary(chair, Spec{
 		Effect: Records, Socket: "/v1/meetings/chair", Route: "POST /meetings/{meeting}", Needs: users.Officer,
-		Summary: "Act as the chair: add, edit, move, remove, withdraw, announce, open, close, stop, amend, restate, run-off, note, door or end.",
+		Summary: "Act as the chair: add, topic, edit, move, remove, withdraw, announce, open, close, stop, amend, restate, run-off, note, door or end.",
 	})
 	Attendees = unary(ballots.Meetings.Attendees, Spec{
 		Socket: "/v1/meetings/attendees", Route: "GET /meetings/{meeting}/attendance", Needs: users.Officer,

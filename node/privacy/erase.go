@@ -140,7 +140,7 @@ func (c Compartment) warnings(whole, dryRun bool) (all []string) {
 
 func minutesWarning(dryRun bool) string {
 	if dryRun {
-		return "The minutes lose their names. Save them first."
+		return "The minutes lose their names and notes. Save them first."
 	}
 	return "The minutes have lost their names."
 }
@@ -148,7 +148,7 @@ func minutesWarning(dryRun bool) string {
 // entriesIn returns the selected entries of the vault, or of a copy of it, with the waiting statement
 // lines and rules that name those people.
 func (e *Erasure) entriesIn(v *vault.Vault) (all []vault.Entry, err error) {
-	var notes []vault.Entry
+	var notes, particulars []vault.Entry
 	for entry, err := range v.Of(e.tags...) {
 		if err != nil {
 			return nil, err
@@ -157,6 +157,18 @@ func (e *Erasure) entriesIn(v *vault.Vault) (all []vault.Entry, err error) {
 			all = append(all, entry)
 		} else if treasury.IsBookingNote(&entry.Person) {
 			notes = append(notes, entry)
+		} else if entry.Person.Name == registry.ParticularsDocument {
+			particulars = append(particulars, entry)
+		}
+	}
+
+	// Long minutes take several entries, which are unreadable once one is gone.
+	for _, part := range particulars {
+		sameDocument := func(other vault.Entry) bool {
+			return other.Ballot == part.Ballot && other.Person.Name == part.Person.Name
+		}
+		if slices.ContainsFunc(all, sameDocument) {
+			all = append(all, part)
 		}
 	}
 
@@ -185,7 +197,7 @@ func (e *Erasure) count() {
 			e.report.Receipts++
 		case entry.Person.Name == registry.ParticularsDocument:
 			if !e.whole() {
-				e.warn("The place, and the names of the chair, secretary, movers and tellers, are erased together.")
+				e.warn("The place, the apologies, the notes on all items, and the names of the chair, secretary, movers and tellers, are erased together.")
 			}
 		case treasury.IsNote(&entry.Person):
 			e.report.Notes++

@@ -53,6 +53,9 @@ func markup(value any) string {
 	return escapeVisibly(fmt.Sprint(value))
 }
 
+// bold emphasises a value that goes into a text.
+func bold(text any) template.HTML { return template.HTML("<b>" + markup(text) + "</b>") }
+
 // tag renders a state in a word or two. The kind is good, warn, bad or now; any other is neutral.
 func tag(kind, text any) template.HTML {
 	class := strings.TrimSpace("tag " + html.EscapeString(fmt.Sprint(kind)))

@@ -42,6 +42,7 @@
 //	{{phrase .Message}}                   a message as a sentence
 //	{{hint .Hint .ToDo}}                  a problem's hint, linked to the page that resolves it
 //	{{party .Origin}}                     a party's name, or the end of its peer ID
+//	{{t "key" "Word" (bold .Word)}}           a text with an emphasised value
 //	{{icon "check"}}, {{tag "good" .Text}}    an icon; a state in a word or two
 //	{{note "warn" .First .More}}          a message; {{template "problem" .Problem}} shows an error
 //	{{back "/votes" .Text}}               the link to the parent page

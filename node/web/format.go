@@ -45,6 +45,7 @@ func (w *texts) functions() template.FuncMap {
 		"state":  w.state,
 		"form":   NewForm,
 		"icon":   icon,
+		"bold":   bold,
 		"tag":    tag,
 		"note":   note,
 

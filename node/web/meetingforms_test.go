@@ -52,6 +52,7 @@ func newMeetingSite(t *testing.T) *meetingSite {
 func (s *meetingSite) submit(path string, edits ...string) webtest.Answer {
 	s.T.Helper()
 	action, _, _ := strings.Cut(path, "?")
+	action = strings.Replace(action, "/count", "/minutes/names", 1)
 	return s.Post(s.officer, action, s.Get(s.officer, path).Want(s.T, http.StatusOK).FilledForm(s.T, edits...)...)
 }
 
@@ -81,17 +82,17 @@ func TestUnchangedMeetingFormsChangeNothing(t *testing.T) {
 	if title := agenda[1].Draft.Title; title != "Amendment to motion 2" {
 		t.Errorf("after its motion has moved, the amendment is called %q", title)
 	}
-	s.submit(s.path+"/minutes/names", "place", "Mill Lane", "mover-"+agenda[0].ID, "Ana Lee").Want(t, http.StatusSeeOther)
+	s.submit(s.path+"/count", "place", "Mill Lane", "mover-"+agenda[0].ID, "Ana Lee", "notes-"+agenda[0].ID, "One.\r\nTwo.").Want(t, http.StatusSeeOther)
 	member := regexp.MustCompile(`/members/[0-9a-f-]{36}`).FindString(s.Get(s.officer, "/members").Text)
 	s.Get(s.officer, member).Want(t, http.StatusOK, `value="60"`) // although this meeting votes by head
 
 	state := func() string {
 		raw, err := json.Marshal(s.status())
 		nodetest.Must(t, err)
-		typed := slices.Concat(s.Get(s.officer, member).FilledForm(t), s.Get(s.officer, s.path+"/minutes/names").FilledForm(t))
+		typed := slices.Concat(s.Get(s.officer, member).FilledForm(t), s.Get(s.officer, s.path+"/count").FilledForm(t))
 		return fmt.Sprint(string(raw), slices.Sorted(slices.Values(typed)))
 	}
-	before, forms := state(), []string{member, s.path + "/minutes/names"}
+	before, forms := state(), []string{member, s.path + "/count"}
 	for _, item := range agenda {
 		forms = append(forms, s.path+"/agenda/item?item="+item.ID)
 	}
@@ -156,7 +157,9 @@ func TestShowOfHandsAndNamedMinutes(t *testing.T) {
 		public.Get(public.Browser(), "/en"+page).Want(t, http.StatusOK, "attested")
 	}
 
-	s.submit(s.path+"/minutes/names", "place", "Mill Lane", "mover-"+items[1].ID, "Ana Lee").Want(t, http.StatusSeeOther)
+	s.Post(s.officer, s.path+"/agenda/topic", "topic", " ").Want(t, http.StatusUnprocessableEntity, "title must be")
+	s.submit(s.path+"/count", "started", "noon", "apologies", "Di").Want(t, http.StatusUnprocessableEntity, "date and time", `value="Di"`)
+	s.submit(s.path+"/count", "place", "Mill Lane", "mover-"+items[1].ID, "Ana Lee").Want(t, http.StatusSeeOther)
 	minutes := s.Post(s.officer, s.path+"/minutes/print").Want(t, http.StatusOK).Text
 	inOrder := regexp.MustCompile(`(?s)Mill Lane.*Accounts.*treasurer reported.*Boats.*Moved by.*Ana Lee.*Ben Roe.*Represented by`)
 	if !inOrder.MatchString(minutes) || strings.Contains(minutes, "Cy Doe") || strings.Contains(minutes, ana.VoterID) {
@@ -166,6 +169,12 @@ func TestShowOfHandsAndNamedMinutes(t *testing.T) {
 	if page := public.Get(public.Browser(), "/en"+s.path+"/minutes").Want(t, http.StatusOK, "Boats"); strings.Contains(page.Text, "Ana Lee") {
 		t.Error("the public minutes have a name")
 	}
+
+	s.Post(s.officer, "/voters/lock").Want(t, http.StatusSeeOther)
+	if page := s.Get(s.officer, s.path+"/count").Want(t, http.StatusOK, "Unlock"); strings.Contains(page.Text, "Mill Lane") {
+		t.Error("the page shows the place while the vault is locked")
+	}
+	s.Post(s.officer, s.path+"/minutes/names", "place", "The hall").Want(t, http.StatusUnprocessableEntity, "not saved yet", "The hall")
 }
 
 func TestCardsPageExplainsMissingCodes(t *testing.T) {

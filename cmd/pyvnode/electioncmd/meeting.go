@@ -26,7 +26,8 @@ MEETING is the meeting's title or a prefix of its ID. ITEM is an agenda number, 
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(
-		newMeetingDefineCmd(a), newMeetingConsentCmd(a), newMeetingAddCmd(a), newMeetingEditCmd(a), newMeetingMoveCmd(a), newMeetingRemoveCmd(a),
+		newMeetingDefineCmd(a), newMeetingConsentCmd(a), newMeetingAddCmd(a), newMeetingTopicCmd(a),
+		newMeetingEditCmd(a), newMeetingMoveCmd(a), newMeetingRemoveCmd(a),
 		newMeetingStartCmd(a), newMeetingCheckInCmd(a), newMeetingCheckOutCmd(a), newMeetingDoorCmd(a), newMeetingAttendanceCmd(a),
 		newMeetingOpenCmd(a), newMeetingCloseCmd(a), newMeetingStopCmd(a), newMeetingAmendCmd(a), newMeetingRunOffCmd(a),
 		newMeetingWithdrawCmd(a), newMeetingNoteCmd(a), newMeetingEndCmd(a), newMeetingStatusCmd(a),
@@ -190,6 +191,24 @@ statements that members have made meanwhile.`,
 	}
 }
 
+func newMeetingTopicCmd(a *cli.App) *cobra.Command {
+	c := ballots.Chairing{Action: ballots.ChairTopic}
+	cmd := &cobra.Command{
+		Use:   "topic MEETING TITLE",
+		Short: "Add an item without a vote to the agenda",
+		Long: `Adds a report or a discussion, before, during or after the meeting. Its title stays on this node, and appears in
+"pyvnode election minutes --names". Write its text with "pyvnode meeting names --notes".`,
+		Example: `  pyvnode meeting topic 4f1d22 "Report of the chair" --before 2`,
+		Args:    terminal.Arguments(cobra.ExactArgs(2)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			c.Meeting, c.Text = args[0], args[1]
+			return chair(cmd.Context(), a, c)
+		},
+	}
+	cmd.Flags().StringVar(&c.Before, "before", "", "item that follows it (default: none)")
+	return cmd
+}
+
 func newMeetingEditCmd(a *cli.App) *cobra.Command {
 	var d draftFlags
 	cmd := &cobra.Command{
@@ -244,16 +263,19 @@ func newMeetingWithdrawCmd(a *cli.App) *cobra.Command {
 }
 
 func newMeetingNoteCmd(a *cli.App) *cobra.Command {
-	return &cobra.Command{
+	var item string
+	cmd := &cobra.Command{
 		Use:     "note MEETING TEXT",
 		Short:   "Add a note to the minutes",
 		Long:    "Publishes a note of up to 500 bytes. It cannot be changed, so it should hold no personal data.",
 		Example: `  pyvnode meeting note 4f1d22 "Adjourned for ten minutes"`,
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return chair(cmd.Context(), a, ballots.Chairing{Meeting: args[0], Action: ballots.ChairNote, Text: args[1]})
+			return chair(cmd.Context(), a, ballots.Chairing{Meeting: args[0], Action: ballots.ChairNote, Text: args[1], About: item})
 		},
 	}
+	cmd.Flags().StringVar(&item, "item", "", "item under which the minutes show it (default: none)")
+	return cmd
 }
 
 func addOpeningFlags(cmd *cobra.Command, c *ballots.Chairing) *cobra.Command {
@@ -347,7 +369,7 @@ func newMeetingEndCmd(a *cli.App) *cobra.Command {
 }
 
 var meetingGroups = []terminal.CommandGroup{
-	{Title: "Prepare a meeting", Commands: "define consent add edit move remove names"},
+	{Title: "Prepare a meeting", Commands: "define consent add topic edit move remove names"},
 	{Title: "Record who is present", Commands: "start check-in check-out door attendance"},
 	{Title: "Take the votes", Commands: "announce open close stop amend run-off withdraw note end status"},
 }

@@ -26,7 +26,8 @@ type namesFlags struct {
 
 var (
 	meetingNameFlags = []string{"place", "chair", "secretary"}
-	itemNameFlags    = []string{"mover", "seconder", "tellers"}
+	heldMeetingFlags = []string{"start", "apologies"}
+	itemNameFlags    = []string{"mover", "seconder", "tellers", "notes"}
 )
 
 func addNamesFlags(cmd *cobra.Command, names ...string) *namesFlags {
@@ -47,7 +48,8 @@ func (n *namesFlags) save(ctx context.Context, a *cli.App, r *registry.Registry,
 		of := p.Items[item]
 		for name, text := range map[string]*string{
 			"place": &p.Place, "chair": &p.Chair, "secretary": &p.Secretary,
-			"mover": &of.Mover, "seconder": &of.Seconder, "tellers": &of.Tellers,
+			"start": &p.Started, "apologies": &p.Apologies,
+			"mover": &of.Mover, "seconder": &of.Seconder, "tellers": &of.Tellers, "notes": (*string)(&of.Notes),
 		} {
 			if n.flags.Changed(name) {
 				*text = strings.TrimSpace(n.flags.Lookup(name).Value.String())
@@ -104,17 +106,18 @@ func (n *namesFlags) define(ctx context.Context, a *cli.App, w *cli.ActionFlags,
 func newMeetingNamesCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "names MEETING [ITEM]",
-		Short: "Enter or correct the place and the names in the minutes",
-		Long: `Stores the place, chair and secretary of a meeting, or the mover, seconder and tellers of an item. They
-stay in the vault, and appear only in "pyvnode election minutes --names". An empty value removes a name.`,
+		Short: "Enter or correct the names and notes in the minutes",
+		Long: `Stores the place, start, chair, secretary and apologies of a meeting, or an item's mover, seconder, tellers and notes.
+They stay in the vault, and appear only in "pyvnode election minutes --names". An empty value removes a name.`,
 		Example: `  pyvnode meeting names 4f1d22 --place "Village hall" --chair "Ana Núñez"
-  pyvnode meeting names 4f1d22 2a --mover "Ben Okoro"`,
+  pyvnode meeting names 4f1d22 2a --mover "Ben Okoro" --notes "Members asked about the cost."
+  pyvnode meeting names 4f1d22 --start 2027-03-13T14:00 --apologies "Chloe Tan"`,
 		Args: terminal.Arguments(cobra.RangeArgs(1, 2)),
 	}
-	n := addNamesFlags(cmd, slices.Concat(meetingNameFlags, itemNameFlags)...)
+	n := addNamesFlags(cmd, slices.Concat(meetingNameFlags, heldMeetingFlags, itemNameFlags)...)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if !n.given() || slices.ContainsFunc(itemNameFlags, n.flags.Changed) != (len(args) == 2) {
-			return terminal.UsageError("give --place, --chair or --secretary, or an item with --mover, --seconder or --tellers", terminal.HelpHint(cmd))
+			return terminal.UsageError("give --place, --start, --chair, --secretary or --apologies, or an item with --mover, --seconder, --tellers or --notes", terminal.HelpHint(cmd))
 		}
 		return n.withMeeting(cmd.Context(), a, args[0], func(r *registry.Registry, s *ballots.MeetingStatus) error {
 			item := ""

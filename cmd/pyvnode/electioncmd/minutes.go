@@ -15,6 +15,7 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/localapi"
 	"pyvnode/node/records"
+	"pyvnode/node/text/docx"
 	"pyvnode/node/web/public"
 )
 
@@ -26,6 +27,7 @@ func newElectionMinutesCmd(a *cli.App) *cobra.Command {
 		output string
 		in     string
 		named  bool
+		word   bool
 		r      rollRegistry
 	)
 	cmd := &cobra.Command{
@@ -35,14 +37,18 @@ func newElectionMinutesCmd(a *cli.App) *cobra.Command {
 the results with any ranked rounds, objections, uncounted votes with reasons, and the parties that signed. Space is left
 for a drawing of lots, remarks and signatures.
 
-A meeting's minutes have its attendance, every item with its result, and the chair's notes.
+A meeting's minutes give each decision in a sentence or two, with the evidence in an annex.
 
-The file is self-contained HTML. Print it on A4 from a browser, or edit it in a word processor. Every party gets the
-same minutes from its own copy of the ledger.`,
+The file is self-contained HTML, to print on A4 from a browser. With --docx, it is a document to edit in Word or
+LibreOffice. Every party gets the same minutes from its own copy of the ledger.`,
 		Example: `  pyvnode election minutes 4f1d22 --output minutes.html
-  pyvnode election minutes "New roof" --language de --output protokoll.html`,
+  pyvnode election minutes "New roof" --language de --output protokoll.html
+  pyvnode election minutes AGM --names --docx --output minutes.docx`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if word && output == "" {
+				return terminal.UsageError("--docx needs --output", terminal.HelpHint(cmd))
+			}
 			q.Ballot = args[0]
 			spoken, err := cli.ParseLanguage(in)
 			if err != nil {
@@ -55,6 +61,9 @@ same minutes from its own copy of the ledger.`,
 				}
 			}
 			raw, err := paper(cmd.Context(), a, s, q, public.Minutes, spoken, names)
+			if err == nil && word {
+				raw, err = docx.FromHTML(raw)
+			}
 			if err != nil {
 				return err
 			}
@@ -71,7 +80,8 @@ same minutes from its own copy of the ledger.`,
 	flags.StringVarP(&output, "output", "o", "", "file to write (default: standard output)")
 	flags.BoolVar(&force, "force", false, "replace an existing file")
 	flags.StringVar(&q.At, "at", "", "count as of this entry, if the ballot is not closed")
-	flags.BoolVar(&named, "names", false, "for a meeting: add its place, officers, movers and attendance list from the vault")
+	flags.BoolVar(&named, "names", false, "for a meeting: add its place, names, notes and items without a vote")
+	flags.BoolVar(&word, "docx", false, "write a Word document instead of HTML")
 	r.key.AddFlags(flags)
 	cli.AddLanguageFlag(flags, &in, "the minutes", ofBallot)
 	s.AddFlags(flags)

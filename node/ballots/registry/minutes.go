@@ -9,7 +9,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
@@ -52,12 +51,8 @@ func EditParticulars(ctx context.Context, r *Registry, meeting string, edit func
 	}
 	edit(of)
 	maps.DeleteFunc(of.Items, func(_ string, item ballots.ItemParticulars) bool { return item == ballots.ItemParticulars{} })
-	texts := []string{of.Place, of.Chair, of.Secretary}
-	for _, item := range of.Items {
-		texts = append(texts, item.Mover, item.Seconder, item.Tellers)
-	}
-	if slices.ContainsFunc(texts, func(text string) bool { return len(text) > election.MaxLabel }) {
-		return problem.Refuse(problem.ClassUsage, "bad-text", "", "a name or place has at most %d bytes", election.MaxLabel)
+	if err := of.Validate(); err != nil {
+		return err
 	}
 
 	var old []uuid.UUID
@@ -74,13 +69,17 @@ func EditParticulars(ctx context.Context, r *Registry, meeting string, edit func
 	return err
 }
 
-// MeetingNames returns the particulars of a meeting and its attendance list.
+// MeetingNames returns the particulars of a meeting, its agenda and its attendance list.
 func MeetingNames(ctx context.Context, r *Registry, meeting string, p problem.Progress) (*ballots.MeetingNames, error) {
 	particulars, err := Particulars(ctx, r, meeting)
 	if err != nil {
 		return nil, err
 	}
 	attendees, err := ballots.MeetingsOf(r.Elections).Attendees(ctx, ballots.AttendeesQuestion{Meeting: meeting}, p)
+	if err != nil {
+		return nil, err
+	}
+	status, err := ballots.MeetingsOf(r.Elections).Meeting(ctx, ballots.MeetingQuestion{Meeting: meeting}, p)
 	if err != nil {
 		return nil, err
 	}
@@ -95,7 +94,7 @@ func MeetingNames(ctx context.Context, r *Registry, meeting string, p problem.Pr
 		}
 	}
 
-	names := &ballots.MeetingNames{Particulars: *particulars}
+	names := &ballots.MeetingNames{Particulars: *particulars, Agenda: status.Agenda}
 	for _, a := range attendees {
 		switch person, known := people[a.VoterID]; {
 		case !a.Came && a.RepresentedBy == "":

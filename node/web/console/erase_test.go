@@ -108,7 +108,7 @@ func TestErasedNamesAreInNoStore(t *testing.T) {
 	s.Post(officer, meeting+"/list/enter", "file", preview.Value(t, "file")).Want(t, http.StatusSeeOther)
 	s.WaitFor(officer, meeting, "2 members can vote")
 	submit(meeting+"/agenda/item", "title", "Thank Zephyrine", "votes", "recorded", "save", "yes")
-	submit(meeting+"/minutes/names", "chair", webtest.PlantedName)
+	s.Post(officer, meeting+"/minutes/names", "chair", webtest.PlantedName).Want(t, http.StatusSeeOther)
 	submit(meeting + "/do/open")
 	s.Post(officer, meeting+"/chair", "action", "end", "sure", "yes").Want(t, http.StatusSeeOther)
 	s.WaitFor(officer, meeting+"/count", "summary.json")

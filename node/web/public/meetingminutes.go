@@ -4,53 +4,36 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
+	"time"
 
 	"golang.org/x/text/language"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/minutes"
 	"pyvnode/node/problem"
 	"pyvnode/node/text/locale"
 	"pyvnode/node/web/published"
 )
 
+// meetingMinutesPage is the name of the page that renders [meetingMinutes].
+const meetingMinutesPage = "meetingminutes"
+
+// maxQuotedWords is the length of the longest motion that the minutes quote. Longer ones are in the annex.
+const maxQuotedWords = 50
+
 // meetingMinutes is the data of a meeting's minutes, which also serve as its printed certificate.
-// Apart from times and signatures, it renders the summary.
 type meetingMinutes struct {
 	Page      string // as in [paperData]
 	Network   *ledger.Genesis
 	Status    *ballots.BallotStatus
 	Summary   *ballots.Summary
-	Items     []minutedItem
-	LastNotes []string              // those after the last item
 	Names     *ballots.MeetingNames // nil in the public copy
 	Signers   []signer
 	Certified bool
 }
-
-// minutedItem is an item of a meeting, with its result if it has one.
-type minutedItem struct {
-	*election.ItemSummary
-	ballots.SummaryItem
-	Results []shownQuestion
-	Asked   []published.Question // instead of Results, if it has none
-	Notes   []string             // those since the previous item
-	AsMoved *movedMotion         // the motion that it amends, unless the minutes have shown that already
-	Names   ballots.ItemParticulars
-	// Undecided marks the last amendment to a motion on which the meeting ended without voting.
-	Undecided bool
-}
-
-// movedMotion is a motion before its amendments.
-type movedMotion struct {
-	*ballots.BallotDraft
-	Asked []published.Question
-	Names ballots.ItemParticulars
-}
-
-// meetingMinutesPage is the name of the page that renders [meetingMinutes].
-const meetingMinutesPage = "meetingminutes"
 
 func newMeetingMinutes(ctx context.Context, e ballots.Reader, g *ledger.Genesis, status *ballots.BallotStatus, at string, p problem.Progress) (*meetingMinutes, error) {
 	s, err := ballots.SummaryOf(ctx, e, ballots.BallotQuestion{Ballot: status.ID.String(), At: at}, p)
@@ -58,46 +41,112 @@ func newMeetingMinutes(ctx context.Context, e ballots.Reader, g *ledger.Genesis,
 		return nil, err
 	}
 	m := &meetingMinutes{Network: g, Status: status, Summary: s, Certified: s.Certified()}
-	notes, noted := s.Document.Meeting.Notes, 0
-	shown := map[string]bool{} // by uuid
-	for i, details := range s.Items {
-		if details.Definition == nil { // the running node is still of release 0.2.0
-			details.Definition = new(ballots.BallotDraft)
-		}
-		item := minutedItem{ItemSummary: &s.Document.Items[i], SummaryItem: details}
-		if details.Tally != nil {
-			item.Results = questionsShown(details.Tally)
-			for n := range item.Results {
-				item.Results[n].Zone = cmp.Or(status.Definition.Zone, "UTC")
-			}
-		} else {
-			item.Asked = published.Asked(details.Definition, status.Definition.Weights)
-		}
-		if d := details.Moved; d != nil && !shown[d.UUID] {
-			item.AsMoved, shown[d.UUID] = &movedMotion{BallotDraft: d, Asked: published.Asked(d, d.Weights)}, true
-		}
-		shown[details.Definition.UUID] = true
-		item.Undecided = s.Ended && details.Moved != nil && !returnsTo(s.Items[i+1:], details.Moved.UUID)
-		item.Notes, noted = notes[noted:details.NotesBefore], details.NotesBefore
-		m.Items = append(m.Items, item)
-	}
-	m.LastNotes = notes[noted:]
 	for _, o := range s.Signers {
 		m.Signers = append(m.Signers, signer{o, slices.Contains(s.Signed, o), slices.Contains(s.Differ, o)})
 	}
 	return m, nil
 }
 
-// returnsTo reports whether any of the items is a motion, given by its uuid, or an amendment to it.
-func returnsTo(items []ballots.SummaryItem, motion string) bool {
-	return slices.ContainsFunc(items, func(i ballots.SummaryItem) bool {
-		return i.Definition != nil && i.Definition.UUID == motion || i.Moved != nil && i.Moved.UUID == motion
-	})
+// Sections returns the body of the minutes.
+func (m *meetingMinutes) Sections() []*minutes.Section { return minutes.Arrange(m.Summary, m.Names) }
+
+// Started returns the start that the secretary entered, or else that of the check-in.
+func (m *meetingMinutes) Started() time.Time {
+	zone, err := time.LoadLocation(m.Status.Definition.Zone)
+	if err != nil {
+		zone = time.UTC
+	}
+	if m.Names != nil {
+		if entered, err := time.ParseInLocation(ballots.StartLayout, m.Names.Started, zone); err == nil {
+			return entered
+		}
+	}
+	if m.Status.Opened == nil {
+		return time.Time{}
+	}
+	return m.Status.Opened.Time.Time
+}
+
+// AlwaysQuorate reports whether there were votes, and each had a quorum.
+func (m *meetingMinutes) AlwaysQuorate() bool {
+	items := m.Summary.Document.Items
+	return len(items) > 0 && !slices.ContainsFunc(items, func(i election.ItemSummary) bool { return !i.Attendance.QuorumMet })
 }
 
 // HasSecretItem reports whether any vote of the meeting was secret.
 func (m *meetingMinutes) HasSecretItem() bool {
-	return slices.ContainsFunc(m.Items, func(i minutedItem) bool { return i.Secret })
+	return slices.ContainsFunc(m.Summary.Document.Items, func(i election.ItemSummary) bool { return i.Secret })
+}
+
+// HasAttestedItem reports whether any vote was by hands or on paper.
+func (m *meetingMinutes) HasAttestedItem() bool {
+	return slices.ContainsFunc(m.Summary.Document.Items, func(i election.ItemSummary) bool { return i.By != "" })
+}
+
+// Asked returns the questions of a motion or vote, without results.
+func (m *meetingMinutes) Asked(d *ballots.BallotDraft) (all []minutedQuestion) {
+	for _, q := range published.Asked(d, m.Status.Definition.Weights) {
+		all = append(all, minutedQuestion{shownQuestion{Question: q}})
+	}
+	return all
+}
+
+// Questions returns the questions of a vote, with their results if it was counted.
+func (m *meetingMinutes) Questions(v *minutes.Vote) (all []minutedQuestion) {
+	if v.Tally == nil {
+		return m.Asked(v.Definition)
+	}
+	for _, q := range questionsShown(v.Tally) {
+		q.Zone = cmp.Or(m.Status.Definition.Zone, "UTC")
+		all = append(all, minutedQuestion{q})
+	}
+	return all
+}
+
+// minutedQuestion is a question in the minutes. Its Result is nil unless it was counted.
+type minutedQuestion struct{ shownQuestion }
+
+// Quotation returns a motion's wording on one line, or "" if it is too long to quote.
+func (q minutedQuestion) Quotation() string {
+	words := strings.Fields(election.WordingOf(q.Ballot.Title, q.Text, q.Details, q.Amount != ""))
+	if len(words) > maxQuotedWords && q.Details != "" {
+		return ""
+	}
+	return strings.TrimSuffix(strings.Join(words, " "), ".")
+}
+
+// Votes returns the votes for the answer of a motion that has a role: for, against or abstain.
+func (q minutedQuestion) Votes(role string) int64 {
+	for _, o := range q.Figures.Options {
+		if o.Role == role {
+			return o.Votes
+		}
+	}
+	return 0
+}
+
+// Names returns the labels of the options with the given IDs.
+func (q minutedQuestion) Names(ids []string) string { return strings.Join(q.Labels(ids), ", ") }
+
+// HasSpecialMajority reports whether winning takes more than a simple majority or a plurality.
+func (q minutedQuestion) HasSpecialMajority() bool {
+	simple := ballots.DraftThreshold{Of: election.OfForAndAgainst, More: [2]int64{1, 2}}
+	return q.Threshold != nil && *q.Threshold != simple
+}
+
+// HasAnnexedWording reports whether the annex has text that the body leaves out.
+func (q minutedQuestion) HasAnnexedWording() bool {
+	if !q.Motion {
+		return q.Details != ""
+	}
+	return q.Quotation() == "" || q.Ballot.Rewords != nil
+}
+
+// NeedsExplaining reports whether the annex has more to say than the figures in its table.
+func (q minutedQuestion) NeedsExplaining() bool {
+	hasRules := q.HasSpecialMajority() || q.Turnout != nil || q.Rule != "" || len(q.Lot) > 0
+	wasSettled := len(q.Decisions)+len(q.LeftOut)+len(q.Unvoted) > 0 || q.Differs
+	return q.HasAnnexedWording() || q.Result != nil && (hasRules || wasSettled || len(q.Apart) > 0)
 }
 
 // NamedMinutes is like [Paper] for the office's copy of a meeting's minutes. The public site never
@@ -114,12 +163,5 @@ func NamedMinutes(
 		return nil, err
 	}
 	m.Names = names
-	for i := range m.Items {
-		item := &m.Items[i]
-		item.Names = names.Items[item.Definition.UUID]
-		if item.AsMoved != nil {
-			item.AsMoved.Names = names.Items[item.AsMoved.UUID]
-		}
-	}
 	return printPaper(g, meetingMinutesPage, m, cmp.Or(tag, locale.Spoken(s.Language), language.English))
 }

@@ -15,11 +15,17 @@ func (h *Handlers) showAgenda(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	return x.ShowPage("agenda", agendaData{b})
+	return x.ShowPage("agenda", agendaData{View: b, Form: web.NewForm()})
 }
 
 // agendaData is the data of the page "agenda".
-type agendaData struct{ ballotpage.View }
+type agendaData struct {
+	ballotpage.View
+	Form *web.Form // for an item without a vote
+}
+
+// EditsTopics reports whether the user can add and remove items without a vote.
+func (d agendaData) EditsTopics() bool { return d.Registers() && d.Ended.IsZero() }
 
 // agendaRow is an item, with the places that it can move to.
 type agendaRow struct {
@@ -35,6 +41,9 @@ func (d agendaData) Rows() []agendaRow {
 	rows := make([]agendaRow, len(d.Meeting.Agenda))
 	for i, item := range d.Meeting.Agenda {
 		rows[i] = agendaRow{AgendaItem: item, Editable: d.Chairs() && item.Phase == ballots.ItemWaiting}
+		if item.Phase == ballots.ItemNoVote {
+			rows[i].Editable = d.EditsTopics()
+		}
 		if i > 0 && rows[i].Editable && rows[i-1].Editable {
 			rows[i].Up, rows[i-1].Down = rows[i-1].ID, item.ID
 		}
@@ -68,6 +77,21 @@ func (h *Handlers) changeAgenda(x *web.Exchange) error {
 	return x.Redirect(b.Path() + "/agenda")
 }
 
+// addTopic adds an item without a vote.
+func (h *Handlers) addTopic(x *web.Exchange) error {
+	b, err := h.meetingOf(x, "agenda")
+	if err != nil {
+		return err
+	}
+	form := x.TypedForm()
+	ask := ballots.Chairing{Meeting: b.ID.String(), Action: ballots.ChairTopic, Text: form.Value("topic"), Before: form.Value("before")}
+	if _, err := operations.Chair.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ask); err != nil {
+		form.FailWith("topic", err)
+		return x.ShowPageAs(form.Status(), "agenda", agendaData{View: b, Form: form})
+	}
+	return x.Redirect(b.Path() + "/agenda")
+}
+
 // newItemPage returns the data of the form for an agenda item, without the form's values.
 func (h *Handlers) newItemPage(x *web.Exchange) (*ballotform.Page, error) {
 	b, err := h.meetingOf(x, "define")
@@ -77,7 +101,7 @@ func (h *Handlers) newItemPage(x *web.Exchange) (*ballotform.Page, error) {
 	data := &ballotform.Page{Stored: new(ballots.BallotDraft), Meeting: b.Meeting, Sole: ballots.OneParty(&h.Reader().Genesis().Rules)}
 	if id := x.FormValue("item"); id != "" {
 		item := findItem(b.Meeting, id)
-		if item == nil {
+		if item == nil || item.Phase == ballots.ItemNoVote {
 			return nil, web.ErrNoPage
 		}
 		data.Item, data.Stored = item.ID, item.Draft

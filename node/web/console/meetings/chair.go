@@ -174,6 +174,7 @@ func (h *Handlers) chair(x *web.Exchange) error {
 	ask := ballots.Chairing{
 		Meeting: data.ID.String(), Action: action, Item: form.Value("item"), Question: form.Value("question"),
 		Text: strings.ReplaceAll(form.Value("text"), "\r\n", "\n"), Amount: form.Value("amount"),
+		About:         form.Value("about"),
 		WithoutQuorum: form.Value("without-quorum") != "",
 		NoWait:        action == ballots.ChairClose, // the page follows the count
 	}

@@ -43,12 +43,12 @@ func (h *Handlers) Routes() []web.Route {
 		{Pattern: "POST /elections/{ballot}/agenda", Handle: h.changeAgenda},
 		{Pattern: "GET /elections/{ballot}/agenda/item", Handle: h.showItemForm},
 		{Pattern: "POST /elections/{ballot}/agenda/item", MaxBody: ballotform.MaxBody, Handle: h.submitItemForm},
+		{Pattern: "POST /elections/{ballot}/agenda/topic", Handle: h.addTopic},
 		{Pattern: "GET /elections/{ballot}/chair", Handle: h.showChair},
 		{Pattern: "POST /elections/{ballot}/chair", Handle: h.chair},
 		{Pattern: "GET /api/parts/elections/{ballot}/chair", Quiet: true, Handle: h.followChair},
 		{Pattern: "GET /elections/{ballot}/attendance", Handle: h.showAttendance},
 		{Pattern: "POST /elections/{ballot}/attendance", Handle: h.changeAttendance},
-		{Pattern: "GET /elections/{ballot}/minutes/names", Handle: h.showNames},
 		{Pattern: "POST /elections/{ballot}/minutes/names", MaxBody: ballotform.MaxBody, Handle: h.saveNames},
 		{Pattern: "POST /elections/{ballot}/minutes/print", Handle: h.sendNamed},
 	})

@@ -2,51 +2,52 @@ package meetings
 
 import (
 	"bytes"
+	"errors"
 
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
 	"pyvnode/node/operations"
+	"pyvnode/node/text/docx"
 	"pyvnode/node/text/locale"
+	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/ballotpage"
 	"pyvnode/node/web/console/site"
 	"pyvnode/node/web/public"
 )
 
-// namesData is the data of the page "minutesnames", the form for the place and names in the minutes.
-type namesData struct {
-	ballotpage.View
-	Form *web.Form
-}
-
-// eachParticular calls visit with every field of that form and its stored text, which it may change.
+// eachParticular calls visit with every field of the minutes' form and its stored text, which it may change.
 func eachParticular(p *ballots.Particulars, agenda []ballots.AgendaItem, visit func(field string, text *string)) {
 	visit("place", &p.Place)
 	visit("chair", &p.Chair)
 	visit("secretary", &p.Secretary)
+	visit("started", &p.Started)
+	visit("apologies", &p.Apologies)
 	for _, item := range agenda {
 		of := p.Items[item.ID]
 		visit("mover-"+item.ID, &of.Mover)
 		visit("seconder-"+item.ID, &of.Seconder)
 		visit("tellers-"+item.ID, &of.Tellers)
+		visit("notes-"+item.ID, (*string)(&of.Notes))
 		p.Items[item.ID] = of
 	}
 }
 
-func (h *Handlers) showNames(x *web.Exchange) error {
-	b, err := h.meetingOf(x, "minutes")
-	if err != nil {
-		return err
-	}
-	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
+// particularsForm returns the form with the stored names and notes, or nil if the vault is locked.
+func (h *Handlers) particularsForm(x *web.Exchange, b ballotpage.View) (form *web.Form, err error) {
+	err = h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
+		if r.Vault == nil {
+			return nil
+		}
 		p, err := registry.Particulars(x.Context(), r, b.ID.String())
 		if err != nil {
 			return err
 		}
-		form := web.NewForm()
+		form = web.NewForm()
 		eachParticular(p, b.Meeting.Agenda, func(field string, text *string) { form.Values.Set(field, *text) })
-		return x.ShowPage("minutesnames", namesData{b, form})
+		return nil
 	})
+	return form, err
 }
 
 func (h *Handlers) saveNames(x *web.Exchange) error {
@@ -67,9 +68,9 @@ func (h *Handlers) saveNames(x *web.Exchange) error {
 	})
 	if err != nil {
 		form.FailWith("", err)
-		return x.ShowPageAs(form.Status(), "minutesnames", namesData{b, form})
+		return h.showMinutesWith(x, b, minutesData{Form: form, Locked: errors.Is(err, vault.ErrLocked)})
 	}
-	return x.Redirect(b.Path() + "/count")
+	return x.Redirect(b.Path() + "/count?saved=yes")
 }
 
 // sendNamed sends the minutes with names, or the attendance list.
@@ -99,5 +100,11 @@ func (h *Handlers) sendNamed(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	return site.SendPrintable(x, raw)
+	if x.PostFormValue("as") != "docx" {
+		return site.SendPrintable(x, raw)
+	}
+	if raw, err = docx.FromHTML(raw); err != nil {
+		return err
+	}
+	return x.SendFile("minutes.docx", docx.MediaType, raw)
 }
