@@ -123,6 +123,10 @@ type builder struct {
 	evidence map[ledger.Origin]*proof.Evidence
 	floor    *ledger.Entry // see floor.go; nil once the entry is stored
 
+	// verifiedTail holds, for a log with unverified entries, the position from which all later entries
+	// were verified on arrival. Without it, verification could never catch up with a growing log.
+	verifiedTail map[ledger.Origin]uint64
+
 	citing    citationState
 	branching *branchCache                  // shared with dry runs
 	ahead     []*checkedEntry               // in a dry run: the entries accepted so far
@@ -139,16 +143,17 @@ const maxRecent = 4096
 
 func newBuilder(s *Store) *builder {
 	b := &builder{
-		s:         s,
-		logs:      map[ledger.Origin]*raw.Head{},
-		kinds:     maps.Clone(s.kinds),
-		evidence:  map[ledger.Origin]*proof.Evidence{},
-		floor:     s.floor,
-		cur:       newBatch(0),
-		citing:    newCiting(),
-		branching: newBranching(),
-		recent:    map[raw.Place]ledger.Citation{},
-		filled:    make(chan *filter, 1),
+		s:            s,
+		logs:         map[ledger.Origin]*raw.Head{},
+		kinds:        maps.Clone(s.kinds),
+		evidence:     map[ledger.Origin]*proof.Evidence{},
+		floor:        s.floor,
+		cur:          newBatch(0),
+		verifiedTail: map[ledger.Origin]uint64{},
+		citing:       newCiting(),
+		branching:    newBranching(),
+		recent:       map[raw.Place]ledger.Citation{},
+		filled:       make(chan *filter, 1),
 	}
 	for o, f := range s.frozen {
 		b.evidence[o] = f.evidence
@@ -470,9 +475,7 @@ func (b *builder) add(e *checkedEntry, verified bool) (position uint64) {
 
 	b.kinds[kind]++
 	b.cur.kinds[kind] = b.kinds[kind]
-	if verified && h.Verified == h.Log.Size() {
-		h.Verified++
-	}
+	b.noteSignature(h, verified)
 	h.Log.Advance(e.Entry)
 	b.cur.cites = append(b.cur.cites, e.Header.Seen...)
 	b.noteCitations(e.Entry)
@@ -482,11 +485,29 @@ func (b *builder) add(e *checkedEntry, verified bool) (position uint64) {
 	return position
 }
 
+// noteSignature records whether the signature of a log's next entry has been verified.
+func (b *builder) noteSignature(h *raw.Head, verified bool) {
+	o := h.Log.Origin
+	switch {
+	case !verified:
+		delete(b.verifiedTail, o)
+	case h.Verified == h.Log.Size():
+		h.Verified++
+	case b.verifiedTail[o] == 0:
+		b.verifiedTail[o] = h.Log.Size()
+	}
+}
+
 // mark records how far each log's signatures have been verified.
 func (b *builder) mark(r *request) {
 	for o, to := range r.mark {
-		if h := b.logForWriting(o); h.Verified < to && to <= h.Log.Size() {
+		h := b.logForWriting(o)
+		if h.Verified < to && to <= h.Log.Size() {
 			h.Verified = to
+		}
+		if tail, ok := b.verifiedTail[o]; ok && h.Verified >= tail {
+			h.Verified = h.Log.Size()
+			delete(b.verifiedTail, o)
 		}
 	}
 }
