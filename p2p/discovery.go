@@ -81,15 +81,6 @@ func (n *Network) Meet(peers []peer.AddrInfo) {
 	}
 }
 
-// mdnsNotifee receives the peers that mDNS finds.
-type mdnsNotifee func(peer.AddrInfo)
-
-// HandlePeerFound implements [mdns.Notifee].
-func (f mdnsNotifee) HandlePeerFound(p peer.AddrInfo) { f(p) }
-
-// nearby dials a peer found on the local network, unless the node is closing.
-func (n *Network) nearby(p peer.AddrInfo) { n.spawn(func() { _ = n.dial(p) }) }
-
 // search advertises this node in the network's DHT and dials the nodes it finds there.
 func (n *Network) search(name string) error {
 	d, err := dht.New(n.host, dht.Mode(dht.ModeAutoServer), dht.ProtocolPrefix("/pyvnode"), dht.BootstrapPeers(n.o.Peers...))

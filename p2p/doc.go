@@ -23,6 +23,7 @@
 //	network.go                    joining and leaving, and appending to this node's log
 //	options.go, overview.go       configuration and status; received.go counts incoming entries
 //	host.go, discovery.go         the libp2p host and peer discovery; reach.go tracks failed dials
+//	mdns.go                       discovery on the local network
 //	addrs.go, redial.go           this node's own addresses; staying connected to peers
 //	relays.go, routes.go          being reachable through relays; direct and relayed routes
 //	machine.go                    following interface changes, sleep and new public addresses

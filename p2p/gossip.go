@@ -32,12 +32,13 @@ type gossip struct {
 	leave    pubsub.RelayCancelFunc // leaves the topic of entries
 	accused  *pubsub.Subscription
 	accuse   chan *proof.Evidence // evidence to publish
-	pace     pacer
+	pace     *pacer
 }
 
 func newGossip(n *Network) (*gossip, error) {
 	g := &gossip{
 		n:      n,
+		pace:   newPacer(),
 		accuse: make(chan *proof.Evidence, 64),
 	}
 	network := n.genesis.Network().String()
@@ -143,8 +144,8 @@ func parseRun(message []byte) ([]*ledger.Entry, error) {
 	return run, nil
 }
 
-// validateEntries passes a message to the intake, and lets GossipSub forward it if the intake accepts
-// it. An ignored message is not redelivered until it expires from GossipSub's seen cache.
+// validateEntries passes a message to the intake, and tells GossipSub whether to forward it.
+// An ignored message is not redelivered until it expires from GossipSub's seen cache.
 func (g *gossip) validateEntries(ctx context.Context, from peer.ID, m *pubsub.Message) pubsub.ValidationResult {
 	n := g.n
 	if from == n.host.ID() {
@@ -168,21 +169,35 @@ func (g *gossip) validateEntries(ctx context.Context, from peer.ID, m *pubsub.Me
 	case outcomeTaken:
 		g.pace.received(a.origin())
 		n.intake.submit(ctx, a)
-		if len(m.Data) >= largeMessage && originOf(from) == a.origin() {
-			select {
-			case <-time.After(forwardDelay):
-			case <-ctx.Done():
-			}
-		}
-		return pubsub.ValidationAccept
+		return g.forward(ctx, a, len(m.Data))
 	case outcomeInvalid:
 		return pubsub.ValidationReject
 	}
 	return pubsub.ValidationIgnore
 }
 
-// publish publishes this node's entries in order once they are durable. The first entry of a burst
-// is sent immediately, and those written just after it are batched. Entries written before the node
+// forward decides whether GossipSub passes on a valid message. An origin sends its messages to all its
+// peers, so forwarding helps only neighbours that are not among them. If an origin leaves a peer out,
+// the next comparison of digests shows it.
+func (g *gossip) forward(ctx context.Context, a *arrival, size int) pubsub.ValidationResult {
+	if originOf(a.from) != a.origin() {
+		return pubsub.ValidationAccept
+	}
+	if g.n.parties.reachesAllNeighbours(a.from) {
+		return pubsub.ValidationIgnore
+	}
+
+	if size >= largeMessage {
+		select {
+		case <-time.After(forwardDelay):
+		case <-ctx.Done():
+		}
+	}
+	return pubsub.ValidationAccept
+}
+
+// publish publishes this node's entries in order once they are durable. They are sent immediately
+// unless the node is busy, when the [pacer] batches them. Entries written before the node
 // started are not published; peers get them by sync.
 func (g *gossip) publish(ctx context.Context) {
 	changed, stop := g.n.store.Watch()
@@ -212,8 +227,10 @@ func (g *gossip) publish(ctx context.Context) {
 		if err := g.publishRuns(ctx, next, row.Size()); err != nil && ctx.Err() == nil {
 			g.n.log.Debug("cannot publish entries; peers will get them by sync", "error", err)
 		}
+		if pause := g.pace.sent(int(row.Size() - next)); pause > 0 {
+			due = time.After(pause)
+		}
 		next = row.Size()
-		due = time.After(g.pace.pause())
 	}
 }
 

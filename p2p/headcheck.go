@@ -284,6 +284,13 @@ func (s *headCheck) waitForNewerEntries() {
 	}
 }
 
+// underWay reports whether the check still needs answers from peers.
+func (s *headCheck) underWay() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.stage == SigningWaiting || s.stage == SigningBehind
+}
+
 func (s *headCheck) answered(id peer.ID) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

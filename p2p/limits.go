@@ -27,7 +27,7 @@ import (
 //	320  gossip messages that peers do not read: the admitted traffic ([allRate]) of the 30 s
 //	     until GossipSub discards them
 //
-// The total is 1.2 GiB, plus up to 0.5 GiB of libp2p stream buffers ([allWindows]). TestWorstPeers
+// The total is 1.2 GiB, plus up to 0.5 GiB of libp2p stream buffers ([allWindows]). TestWorstPeers_Long
 // exercises the part held by streams.
 //
 // CPU: requests take half a core ([requestRate] for 48 peers), gossip and links one core
@@ -165,7 +165,7 @@ var relayVisits = Visits{All: 256, Address: 128, Rate: 20, Burst: 128}
 const (
 	// minStay is how long a new neighbour is protected from eviction.
 	minStay = time.Minute
-	// gatherDelay is how long this node's entries are batched after a gossip message is sent.
+	// gatherDelay is how long a busy node's entries are batched after a gossip message is sent.
 	gatherDelay = 20 * time.Millisecond
 	// writerDelay is added to it for each other node that is writing. See [pacer].
 	writerDelay = 10 * time.Millisecond
@@ -184,10 +184,14 @@ const (
 	partiesInterval = 10 * time.Minute
 	// awayTime is how long a party may be offline before it is reported. It allows for a restart.
 	awayTime = 5 * time.Second
-	// haveInterval is how often neighbours compare digests when nothing changes.
-	haveInterval = 10 * time.Second
-	// changeDelay is how long changes are batched before neighbours are notified.
+	// haveInterval is how often neighbours compare digests when nothing changes. If they agree, and have
+	// been connected for agreedInterval, they compare only that often. It must be less than twinTime.
+	haveInterval   = 10 * time.Second
+	agreedInterval = 45 * time.Second
+	// Neighbours are notified once the ledger has not changed for changeDelay, and at the latest
+	// changeMost after a change. Until then, gossip is still under way and digests differ anyway.
 	changeDelay = 200 * time.Millisecond
+	changeMost  = time.Second
 	// compareDelay is the minimum interval between comparisons with one neighbour.
 	compareDelay = 500 * time.Millisecond
 	// viewShare limits the time spent recomputing the view and scanning parked entries: after each
@@ -236,9 +240,18 @@ const (
 	punchRetry = 45 * time.Second
 	// routesSettle is how long connections must be unchanged before a single point of failure is reported.
 	routesSettle = 15 * time.Second
-	// interfacePoll is how often the machine's addresses are checked. Connections to relays are probed
-	// every probeInterval, and closed after probeTimeout without an answer.
+	// interfacePoll is how often the machine's addresses are checked. Connections to relays beyond the
+	// local network are probed every probeInterval, and closed after probeTimeout without an answer.
 	interfacePoll, probeInterval, probeTimeout = 2 * time.Second, 10 * time.Second, 6 * time.Second
+	// silenceTime is how long a comparison may go unanswered before the peer's connections are probed.
+	silenceTime = 2 * time.Second
+	// A node searches its local network every nearbyMax, or every nearbyMin while it has no neighbour.
+	nearbyMin = time.Minute
+	nearbyMax = 15 * time.Minute
+	// A search lasts nearbySearch. The first is long enough to repeat its query, because multicast
+	// is often lost on an interface that has just come up.
+	nearbySearch      = 3 * time.Second
+	firstNearbySearch = 20 * time.Second
 	// dialTimeout limits one attempt to reach a peer at all its addresses.
 	dialTimeout = 10 * time.Second
 	// partyRetryMax caps the backoff for parties and relays. It is well below the 30 seconds for which

@@ -2,16 +2,15 @@ package p2p
 
 import (
 	"context"
+	"net"
 	"net/netip"
 	"slices"
 	"sync"
 	"time"
 
-	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
-	"github.com/libp2p/go-libp2p/p2p/discovery/mdns"
+	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/p2p/protocol/ping"
-	ma "github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
 	"github.com/multiformats/go-multistream"
 
@@ -22,9 +21,9 @@ import (
 // public address. Left to themselves, dead connections take most of a minute to time out, and block
 // new ones meanwhile.
 type machine struct {
-	n      *Network
-	mapper *portmap.Mapper // nil if ports are not mapped; set before start
-	mdns   mdns.Service    // nil while mDNS is off; owned by run
+	n        *Network
+	mapper   *portmap.Mapper    // nil if ports are not mapped; set before start
+	stopMDNS context.CancelFunc // owned by run
 
 	mu  sync.Mutex
 	ips []netip.Addr
@@ -45,7 +44,7 @@ func (m *machine) run() {
 	n.host.Network().Notify(reconnected)
 	defer n.host.Network().StopNotify(reconnected)
 	m.startMDNS()
-	defer m.stopMDNS()
+	defer func() { m.stopMDNS() }()
 	poll, keepalive := time.NewTicker(interfacePoll), time.NewTicker(probeInterval)
 	defer poll.Stop()
 	defer keepalive.Stop()
@@ -59,7 +58,7 @@ func (m *machine) run() {
 			last = time.Now()
 		case <-keepalive.C:
 			// A new public address is invisible on this machine. It only shows as dead connections.
-			m.probe(n.relays.reservedConns())
+			m.probe(beyondLAN(n.relays.reservedConns()))
 		case <-n.ctx.Done():
 			return
 		}
@@ -97,6 +96,26 @@ func (m *machine) checkInterfaces(slept bool) {
 
 func onLoopback(c network.Conn) bool { return manet.IsIPLoopback(c.RemoteMultiaddr()) }
 
+// beyondLAN drops the connections within this machine's private subnets, which cross no router.
+func beyondLAN(conns []network.Conn) []network.Conn {
+	subnets, _ := net.InterfaceAddrs() // without the list, all connections are kept
+	return slices.DeleteFunc(conns, func(c network.Conn) bool {
+		ip, err := manet.ToIP(c.RemoteMultiaddr())
+		if err != nil || ip.To4() != nil && !ip.IsPrivate() {
+			return false
+		}
+		return slices.ContainsFunc(subnets, func(a net.Addr) bool {
+			subnet, ok := a.(*net.IPNet)
+			return ok && subnet.Contains(ip)
+		})
+	})
+}
+
+// probePeer probes the direct connections to a trusted peer that has gone silent.
+func (m *machine) probePeer(id peer.ID) {
+	m.probe(slices.DeleteFunc(m.n.relays.reservedConns(), func(c network.Conn) bool { return c.RemotePeer() != id }))
+}
+
 // probe closes, in the background, those of conns on which the peer does not answer in time.
 func (m *machine) probe(conns []network.Conn) {
 	for _, c := range slices.DeleteFunc(conns, onLoopback) {
@@ -124,38 +143,13 @@ func answers(ctx context.Context, c network.Conn) bool {
 	return err == nil || time.Now().Before(deadline)
 }
 
-// startMDNS searches the local networks for nodes. The service binds to the interfaces that exist
-// when it starts.
+// startMDNS starts discovery on the local networks. It binds to the interfaces that exist now.
 func (m *machine) startMDNS() {
 	n := m.n
-	addrs := localAddrs(n.host, m.currentIPs())
-	if !n.o.MDNS || loopbackOnly(addrs) {
-		return
-	}
-	m.mdns = mdns.NewMdnsService(mdnsHost{n.host, addrs}, n.discoveryName(), mdnsNotifee(n.nearby))
-	if err := m.mdns.Start(); err != nil {
-		n.log.Warn("cannot search the local network for nodes", "error", err)
+	ctx, stop := context.WithCancel(n.ctx)
+	m.stopMDNS = stop
+
+	if addrs := localAddrs(n.host, m.currentIPs()); n.o.MDNS && !loopbackOnly(addrs) {
+		n.spawn(func() { n.runMDNS(ctx, addrs) })
 	}
 }
-
-func (m *machine) stopMDNS() {
-	if m.mdns != nil {
-		_ = m.mdns.Close()
-		m.mdns = nil
-	}
-}
-
-// mdnsHost makes mDNS advertise current addresses instead of libp2p's cached ones.
-type mdnsHost struct {
-	host.Host
-	addrs []ma.Multiaddr
-}
-
-func (h mdnsHost) Network() network.Network { return mdnsNetwork{h.Host.Network(), h.addrs} }
-
-type mdnsNetwork struct {
-	network.Network
-	addrs []ma.Multiaddr
-}
-
-func (n mdnsNetwork) InterfaceListenAddresses() ([]ma.Multiaddr, error) { return n.addrs, nil }

@@ -29,6 +29,7 @@ type neighbour struct {
 	mu      sync.Mutex
 	syncs   bool
 	digest  *ledger.Hash // the frontier digest the peer last reported
+	told    ledger.Hash  // the digest that this node last reported to the peer
 	entries uint64
 	heard   time.Time
 	failed  error
@@ -56,8 +57,40 @@ func (b *neighbour) kick() {
 	}
 }
 
-// run compares frontiers immediately, then on every change and every [haveInterval]. It waits at
-// least [compareDelay] between comparisons and backs off while they yield nothing.
+// notify schedules a comparison after a change, unless the peer starts one first. The random delay
+// makes it unlikely that both do.
+func (b *neighbour) notify() {
+	time.AfterFunc(rand.N(changeDelay), func() {
+		if b.ctx.Err() == nil && !b.agrees() {
+			b.kick()
+		}
+	})
+}
+
+// agrees reports whether a comparison would tell neither side anything new.
+func (b *neighbour) agrees() bool {
+	if b.n.headCheck.underWay() { // it asks peers after each comparison
+		return false
+	}
+	own := b.n.store.Held().Digest
+
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.failed == nil && b.told == own && b.digest != nil && *b.digest == own
+}
+
+// idleTime returns how long to wait for the next comparison if nothing changes. The jitter keeps
+// neighbours from synchronising.
+func (b *neighbour) idleTime() time.Duration {
+	interval := haveInterval
+	if time.Since(b.since) > agreedInterval && b.agrees() {
+		interval = agreedInterval
+	}
+	return interval - interval/10 + rand.N(interval/5)
+}
+
+// run compares frontiers immediately, then after changes and after each [neighbour.idleTime]. It waits
+// at least [compareDelay] between comparisons and backs off while they yield nothing.
 func (b *neighbour) run() {
 	defer b.stop()
 	for {
@@ -79,8 +112,7 @@ func (b *neighbour) run() {
 			pause.Stop()
 			return
 		}
-		// Add jitter so that neighbours do not synchronise.
-		idle := time.NewTimer(haveInterval - haveInterval/10 + rand.N(haveInterval/5))
+		idle := time.NewTimer(b.idleTime())
 		select {
 		case <-b.wake:
 		case <-idle.C:
@@ -119,6 +151,7 @@ func (b *neighbour) hear(h *have) (news bool) {
 func (b *neighbour) have(v *view) have {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	b.told = v.Digest
 	h := v.have()
 	h.twin = b.runs.twin(time.Now())
 	return h
@@ -172,7 +205,9 @@ func (b *neighbour) compare() (err error) {
 		own.known = &b.rowsDigest
 	}
 	s.until = time.Now().Add(rowsTime)
+	silent := time.AfterFunc(silenceTime, func() { n.machine.probePeer(b.id) })
 	theirs, err := s.have(&own, b.rows)
+	silent.Stop()
 	if errors.Is(err, store.ErrOtherNetwork) {
 		b.inOtherNetwork(theirs.network)
 		return err

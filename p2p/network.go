@@ -350,12 +350,12 @@ func (n *Network) allNeighbours() []*neighbour {
 	return all
 }
 
-// followStore reacts to ledger changes: it retries parked entries and notifies neighbours, at most
-// once per changeDelay.
+// followStore reacts to ledger changes: it retries parked entries and notifies neighbours.
 func (n *Network) followStore() {
 	changed, stop := n.store.Watch()
 	defer stop()
-	var tell, later <-chan time.Time
+	var admit, tell, later <-chan time.Time
+	var tellBy time.Time
 	// Parked entries are not scanned before this time, which limits the CPU spent on them.
 	var rest time.Time
 	unpark := func() {
@@ -379,15 +379,21 @@ func (n *Network) followStore() {
 		case <-changed:
 			unpark()
 			_ = n.MaySign() // entries of this node's own log may have arrived
-			if tell == nil {
-				tell = time.After(changeDelay)
+			if admit == nil {
+				admit = time.After(changeDelay)
 			}
+			if tell == nil {
+				tellBy = time.Now().Add(changeMost)
+			}
+			tell = time.After(min(changeDelay, time.Until(tellBy)))
+		case <-admit:
+			admit = nil
+			n.followReaders()
 		case <-tell:
 			tell = nil
-			n.followReaders()
 			n.history.note(n.view())
 			for _, b := range n.allNeighbours() {
-				b.kick()
+				b.notify()
 			}
 		case <-n.ctx.Done():
 			return

@@ -5,6 +5,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"pyvnode/ledger"
 )
 
@@ -13,30 +15,40 @@ const (
 	writerWindow = 250 * time.Millisecond
 	// maxWriters bounds the pause, and the memory for tracking writers.
 	maxWriters = 15
+	// A node is busy if it writes more than quietRate entries a second, after a burst of quietBurst.
+	quietRate  = 20
+	quietBurst = 8
 )
 
-// pacer spaces this node's gossip messages, so that the network's message rate hardly grows with the
+// pacer spaces a busy node's gossip messages, so that the network's message rate hardly grows with the
 // number of writers. Each message costs every node a signature check, an fsync and several packets,
-// however few entries it holds. The zero value is ready for use.
+// however few entries it holds.
 type pacer struct {
+	quiet *rate.Limiter
+
 	mu      sync.Mutex
 	writers map[ledger.Origin]time.Time // when each was last heard
+}
+
+func newPacer() *pacer {
+	return &pacer{quiet: rate.NewLimiter(quietRate, quietBurst), writers: map[ledger.Origin]time.Time{}}
 }
 
 // received notes a valid message of another node.
 func (p *pacer) received(from ledger.Origin) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.writers == nil {
-		p.writers = map[ledger.Origin]time.Time{}
-	}
 	if p.activeWriters() < maxWriters {
 		p.writers[from] = time.Now()
 	}
 }
 
-// pause returns how long to batch entries after a message.
-func (p *pacer) pause() time.Duration {
+// sent notes that entries were published, and returns how long to batch the next ones.
+func (p *pacer) sent(entries int) time.Duration {
+	if p.quiet.AllowN(time.Now(), entries) {
+		return 0
+	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return gatherDelay + time.Duration(p.activeWriters())*writerDelay

@@ -11,13 +11,14 @@ import (
 func TestPacer(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		var p pacer
+		p := newPacer()
 		expect := func(when string, want time.Duration) {
 			t.Helper()
-			if got := p.pause(); got != want {
+			if got := p.sent(quietBurst); got != want {
 				t.Errorf("%s: the pause is %v, want %v", when, got, want)
 			}
 		}
+		expect("in a short burst", 0)
 		expect("as the only writer", gatherDelay)
 		for i := range byte(10) {
 			p.received(ledger.Origin{i % 2})
@@ -28,6 +29,7 @@ func TestPacer(t *testing.T) {
 		}
 		expect("in a flood", gatherDelay+maxWriters*writerDelay)
 		time.Sleep(2 * writerWindow)
+		expect("after a rest", 0)
 		expect("after the others have stopped", gatherDelay)
 	})
 }

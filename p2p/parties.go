@@ -451,6 +451,19 @@ func (p *parties) away() (all []Away) {
 	return all
 }
 
+// reachesAllNeighbours reports whether every other neighbour has reported a connection to a party.
+func (p *parties) reachesAllNeighbours(party peer.ID) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	for id := range p.sent {
+		if id != party && !p.reports[id].connected[party] {
+			return false
+		}
+	}
+	return p.news[party] != nil
+}
+
 // counts maps each of [rulesProtocols] to the message's list of parties that support it.
 func (m *partiesMessage) counts() map[protocol.ID]*[]peer.ID {
 	return map[protocol.ID]*[]peer.ID{
