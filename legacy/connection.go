@@ -119,13 +119,13 @@ func (c *connection) serveMessage() error {
 // receive reads and decodes the next frame. It returns nil for an empty frame. The connection
 // remains usable after an [errMessage]; other errors are fatal.
 func (c *connection) receive() (record.Value, error) {
-	if err := c.readBefore(c.session.timeout); err != nil {
+	if err := c.readBefore(c.session.idleTimeout()); err != nil {
 		return nil, err
 	}
 	if _, err := c.in.Peek(1); err != nil {
 		return nil, c.readError(err)
 	}
-	if err := c.readBefore(min(frameTimeout, c.session.timeout)); err != nil {
+	if err := c.readBefore(min(frameTimeout, c.session.idleTimeout())); err != nil {
 		return nil, err
 	}
 	payload, err := wire.ReadFrame(c.in, c.small[:])

@@ -339,10 +339,10 @@ func TestSecondFactor(t *testing.T) {
 func TestIdle(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w, dial := piped(t)
+		_, dial := piped(t)
 		p := dial()
 		p.Login(t, "bob", "pw")
-		time.Sleep(legacy.DefaultTimeout - time.Second)
+		time.Sleep(legacy.LoggedInTimeout - time.Second)
 		wantReply(t, p.Call(t, "tout", "3"), "(['OK', 'Timeout set to ', '3'],)")
 		time.Sleep(2 * time.Second)
 		wantOK(t, p.Call(t, "mkdir", "in-time"))
@@ -365,8 +365,8 @@ func TestIdle(t *testing.T) {
 				t.Errorf("tout %v: %s", n, legacytest.Show(reply))
 			}
 		}
-		wantReply(t, p.Call(t, "tout"), "(['OK', 'Current timeout', '20'],)")
-		_ = w
+		wantReply(t, p.Call(t, "tout"), "(['OK', 'Current timeout', '120'],)")
+		wantReply(t, dial().Call(t, "tout"), "(['OK', 'Current timeout', '20'],)")
 	})
 }
 

@@ -13,8 +13,12 @@ const DefaultAddress = "127.0.0.1:6666"
 // Version is the protocol version that the server reports in its greeting and in `ver`.
 const Version = "1.2.0"
 
-// DefaultTimeout is the idle timeout of a connection unless `tout` changes it.
-const DefaultTimeout = 20 * time.Second
+// The idle timeouts of a connection, unless [Options] or `tout` set one.
+const (
+	DefaultTimeout = 20 * time.Second
+	// LoggedInTimeout is longer, because original clients compute their proof of work after logging in.
+	LoggedInTimeout = 120 * time.Second
+)
 
 // Options configure [Start].
 type Options struct {
@@ -28,7 +32,7 @@ type Options struct {
 	// Production requires the second factor for `rput` and `rcheck`. Otherwise the server runs in
 	// development mode, the original's default, and logs a warning.
 	Production bool
-	// Timeout is the idle timeout of a connection. Zero means [DefaultTimeout].
+	// Timeout is the idle timeout of a connection. Zero means [DefaultTimeout] or [LoggedInTimeout].
 	Timeout time.Duration
 	// ThrottleOff disables the greeting delay for addresses that connect often. Administrators can
 	// change this at run time.
@@ -51,7 +55,6 @@ type Options struct {
 
 func (o Options) withDefaults() Options {
 	setDefault(&o.Address, DefaultAddress)
-	setDefault(&o.Timeout, DefaultTimeout)
 	o.Limits = o.Limits.withDefaults()
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)

@@ -35,8 +35,8 @@ type session struct {
 
 	key     wire.SessionKey // "" until `sess`
 	offered *wire.PrivateKey
-	timeout time.Duration
-	chunk   int // frame size for downloads
+	timeout time.Duration // 0 unless the options or `tout` set it
+	chunk   int           // frame size for downloads
 
 	state     state
 	candidate string // the name given to `user`
@@ -100,11 +100,22 @@ func (s *session) dmode(context.Context, request) reply {
 	return ok("1")
 }
 
+// idleTimeout returns how long the client may take to send its next command.
+func (s *session) idleTimeout() time.Duration {
+	switch {
+	case s.timeout > 0:
+		return s.timeout
+	case s.state >= statePassword:
+		return LoggedInTimeout
+	}
+	return DefaultTimeout
+}
+
 // tout shows or sets the idle timeout. The reply is a list inside a tuple.
 func (s *session) tout(_ context.Context, in request) reply {
 	answer := func(words ...any) reply { return reply{value: record.Tuple{list("OK", words...)}} }
 	if !in.has(0) {
-		return answer("Current timeout", strconv.Itoa(int(s.timeout/time.Second)))
+		return answer("Current timeout", strconv.Itoa(int(s.idleTimeout()/time.Second)))
 	}
 	n, isInteger := Integer(in.args[0])
 	if !isInteger {

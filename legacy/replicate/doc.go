@@ -9,4 +9,6 @@
 //
 // [Sync] is a one-off copy of the records that one server lacks from another (sync.go,
 // syncside.go). Neither side needs to be a node.
+//
+// Both send records with [Put], which adds the proof of work that a server asks for (put.go).
 package replicate

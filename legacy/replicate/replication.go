@@ -658,18 +658,16 @@ func (s *sender) send(ctx context.Context, kind string, rec legacy.Record) (outc
 	if err != nil {
 		return 0, "", err
 	}
-	reply, err := s.conn.Call(ctx, "rput", kind, fields)
-	if err != nil {
-		return 0, "", err
+
+	err = Put(ctx, s.conn, kind, fields)
+	refused := refusal(err)
+	if refused == nil {
+		return sentNow, "", err
 	}
-	if client.Refusal("rput", reply) == nil {
-		return sentNow, "", nil
-	}
-	text := client.Refusal("rput", reply).Error()
-	if items := client.Items(reply); len(items) > 1 {
+	if items := client.Items(refused.Reply); len(items) > 1 {
 		if said, _ := items[1].(record.Text); strings.HasPrefix(string(said), "Duplicate") {
 			return sentBefore, "", nil
 		}
 	}
-	return sentRefused, text, nil
+	return sentRefused, refused.Error(), nil
 }

@@ -53,13 +53,18 @@ func containsAny(err error, words ...string) bool {
 	return false
 }
 
-// ask calls Do with the kind as first argument, and wraps authorisation failures in a deniedError.
+// ask calls Do with the kind as first argument.
 func (s syncSide) ask(ctx context.Context, command string, args ...any) ([]record.Value, error) {
 	reply, err := s.Do(ctx, append([]any{command, s.kind}, args...)...)
+	return client.Items(reply), markDenied(err)
+}
+
+// markDenied wraps an authorisation failure in a deniedError, and returns other errors unchanged.
+func markDenied(err error) error {
 	if refused := refusal(err); refused != nil && containsAny(err, "Out of Sequence", "cannot use this command", "No Access", "Timeout occured") {
-		return nil, &deniedError{refused}
+		return &deniedError{refused}
 	}
-	return client.Items(reply), err
+	return err
 }
 
 // size returns the server's number of records, or [ErrNoKind].
@@ -240,7 +245,7 @@ const (
 // put sends a record. If the server refuses it, why is the server's message. The error may be
 // [ErrNotProven] or [ErrPrivate].
 func (s syncSide) put(ctx context.Context, fields *record.Dict) (outcome putOutcome, why string, err error) {
-	_, err = s.ask(ctx, "rput", fields)
+	err = markDenied(Put(ctx, s.Caller, s.kind, fields))
 	refused := refusal(err)
 	switch {
 	case err == nil:

@@ -28,11 +28,16 @@ func OptionsOf(c *settings.Config) *legacy.Options {
 	if address == settings.Off {
 		return nil
 	}
+
+	var timeout time.Duration
+	if c.Explicit(settings.LegacyTimeout) { // otherwise it depends on whether the client has logged in
+		timeout = time.Duration(c.Int(settings.LegacyTimeout)) * time.Second
+	}
 	return &legacy.Options{
 		Address:        address,
 		Dir:            c.LegacyDir(),
 		Production:     c.Text(settings.LegacyMode) == settings.LegacyProduction,
-		Timeout:        time.Duration(c.Int(settings.LegacyTimeout)) * time.Second,
+		Timeout:        timeout,
 		ThrottleOff:    !c.Bool(settings.LegacyThrottle),
 		UiniOff:        !c.Bool(settings.LegacyUini),
 		ReplicationOff: !c.Bool(settings.LegacyReplication),

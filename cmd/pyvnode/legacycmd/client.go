@@ -23,6 +23,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/record"
 	"pyvnode/legacy/client"
+	"pyvnode/legacy/replicate"
 	"pyvnode/legacy/wire"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -459,7 +460,7 @@ func (c *session) rputOne(ctx context.Context, kind string, r *record.Record) er
 		r.Set(record.KeyReplicated, record.NewInt(0)) // the original server increments this field
 	}
 	fate := records.Stored
-	_, err = c.conn.Do(ctx, "rput", kind, r.Dict())
+	err = replicate.Put(ctx, c.conn, kind, r.Dict())
 	if duplicate(err) {
 		fate, err = records.Duplicate, nil
 	}

@@ -1,0 +1,51 @@
+package replicate
+
+import (
+	"context"
+	"fmt"
+
+	"pyvnode/ledger/record"
+	"pyvnode/legacy/client"
+)
+
+// Put sends a record with `rput`. If the server finds its proof of work too weak, Put adds the work
+// that original servers require, and sends it again. The content ID excludes the proof, so it remains
+// the same record. A refusal is a [*client.RefusedError].
+func Put(ctx context.Context, server Caller, kind string, fields *record.Dict) error {
+	_, err := server.Do(ctx, "rput", kind, fields)
+	if refusal(err) == nil || !containsAny(err, "Insufficient hash strength", "ends in zeros") {
+		return err
+	}
+
+	weak := weakRecord(fields)
+	if weak == nil {
+		return err
+	}
+	if _, linked := weak.Get(record.KeyLink); linked {
+		return &client.RefusedError{Command: "rput", Reply: record.List{record.Text("ERR"), record.Text(weakAndLinked)}}
+	}
+
+	minter := record.Minter{Workers: 1} // leaves the other processors to the node
+	if err := minter.Mint(ctx, weak); err != nil {
+		return fmt.Errorf("add proof of work: %w", err)
+	}
+	_, err = server.Do(ctx, "rput", kind, weak.Dict())
+	return err
+}
+
+const weakAndLinked = "the proof of work is too weak for this server, and adding more would change the record's _Link"
+
+// weakRecord returns a copy of a record whose only fault is too little proof of work for an original
+// server, or nil. Minting recomputes all hashes, so it would make an altered record look intact.
+func weakRecord(fields *record.Dict) *record.Record {
+	packed, err := record.AppendPack(nil, fields)
+	if err != nil {
+		return nil
+	}
+	if _, facts, err := record.Check(packed, 0); err != nil || facts.Strength >= record.DefaultStrength {
+		return nil
+	}
+
+	weak, _ := record.Parse(packed) // Check has parsed it
+	return weak
+}
