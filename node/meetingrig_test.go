@@ -21,8 +21,8 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/casting"
 	"pyvnode/node/ballots/trustee"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/network/founder"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/stores"
 	"pyvnode/node/web"
@@ -42,7 +42,7 @@ type meetingRig struct {
 func newMeetingRig(t testing.TB, parties int, quick bool, options ...func(*ledger.GenesisDoc, *RunOptions)) *meetingRig {
 	t.Helper()
 	r := &meetingRig{TB: t, nodes: make([]*Running, parties), cards: map[string]election.Code{}}
-	doc := founder.ConsoleGenesis()
+	doc := datadir.DefaultGenesis()
 	if doc.Parties = (ledger.Parties{}); quick {
 		doc.Strength = 0
 	}

@@ -12,7 +12,7 @@ import (
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots/registry"
 	"pyvnode/node/books/treasury"
-	"pyvnode/node/network/founder"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/practice"
 	"pyvnode/node/reach"
 	"pyvnode/node/vault"
@@ -48,8 +48,8 @@ func StartPractice(ctx context.Context, lan bool) (_ *Practice, err error) {
 }
 
 func (p *Practice) start(ctx context.Context, lan bool) error {
-	data, doc := p.dir.Data(), founder.ConsoleGenesis()
-	doc.Name, doc.Strength = "Practice", 1
+	data, doc := p.dir.Data(), datadir.DefaultGenesis()
+	doc.Name = "Practice"
 	doc.Parties = ledger.Parties{{}: "Sampleton Garden Society"}
 	if _, _, err := FoundNetwork(ctx, data, doc); err != nil {
 		return err

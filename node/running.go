@@ -236,6 +236,7 @@ func (r *Running) openCore(ctx context.Context) (err error) {
 		Rules:             admission.Rules,
 		WitnessAfter:      r.o.WitnessAfter,
 		HastyWitnessAfter: livetally.ItemWitnessAfter,
+		UserRate:          r.o.UserRate,
 		Patience:          r.o.Patience,
 		Ports:             r.ports,
 		Metrics:           r.metrics,

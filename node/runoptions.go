@@ -46,9 +46,10 @@ type RunOptions struct {
 	Metrics     string           // listen address for Prometheus; empty disables metrics
 	Levels      *settings.Levels // log levels; nil if they cannot be changed
 	Commands    problem.Commands // command lines for hints in the console and its API; may be nil
-	// WitnessAfter is the delay before a witness entry vouches for a new entry; 0 means the
-	// default.
+	// WitnessAfter is the delay before a witness entry vouches for a new entry; 0 means none.
 	WitnessAfter time.Duration
+	// UserRate limits the records a second of each user without a role; 0 means no limit.
+	UserRate int
 	// ViewAfter is how long this node waits for desks to shut before it publishes its view of a
 	// ballot; 0 means the default.
 	ViewAfter time.Duration
@@ -84,6 +85,7 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 		Cast:         c.Bool(settings.Cast),
 		Metrics:      c.Text(settings.Metrics),
 		WitnessAfter: time.Duration(c.Int(settings.WitnessAfter)) * time.Second,
+		UserRate:     c.Int(settings.UserRate),
 		ViewAfter:    time.Duration(c.Int(settings.ViewAfter)) * time.Second,
 		Legacy:       original.OptionsOf(c),
 		Backup:       recovery.BackupOptionsOf(c),

@@ -45,7 +45,7 @@ type Host struct {
 	Streams host.Host         // libp2p, behind the private network's gate
 
 	WitnessAfter time.Duration    // see [Options]
-	Haste        *livecount.Haste // shortens WitnessAfter for a while
+	Haste        *livecount.Haste // shortens the witness interval for a while
 
 	net    Network
 	writes *writePath
@@ -57,7 +57,7 @@ func (n *Node) newHost() *Host {
 		Own:          n.own,
 		Log:          n.log,
 		Reader:       n.ledger.Reader,
-		Writer:       n.ledger.NewWriter(n.o.Rules, n.writes.submit),
+		Writer:       n.ledger.NewWriter(n.o.Rules, n.writes.submit).Throttling(n.o.UserRate),
 		Journal:      n.journal,
 		Live:         livecount.New(n.ledger.Store(), n.own),
 		Streams:      n.net.Host(),

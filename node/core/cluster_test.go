@@ -65,10 +65,9 @@ func (c *cluster) newParty() (*party, ledger.Origin) {
 		},
 	}}
 	p.options = core.Options{
-		Options:      datadir.Options{Data: p.dir.Path},
-		Network:      p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}},
-		WitnessAfter: 50 * time.Millisecond,
-		Patience:     time.Minute,
+		Options:  datadir.Options{Data: p.dir.Path},
+		Network:  p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}},
+		Patience: time.Minute,
 	}
 
 	key, _, err := identity.Create(p.dir.Path, rand.Reader)

@@ -106,7 +106,7 @@ func (n *Node) openParts(ctx context.Context) (err error) {
 
 	n.o.Metrics.WatchStore(n.ledger.Store())
 	n.o.Metrics.WatchNetwork(n.overview)
-	n.o.Metrics.WatchConfirmations(n.host.Live, n.o.WitnessAfter)
+	n.o.Metrics.WatchConfirmations(n.host.Live, n.o.witnessInterval())
 	return nil
 }
 

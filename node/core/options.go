@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -22,10 +23,12 @@ type Options struct {
 	// Rules reads ballots and votes for admission. Without it, the node replicates them but writes none.
 	Rules intake.Rules
 
-	// WitnessAfter is the delay before a witness entry vouches for a new entry; 0 means the default.
+	// WitnessAfter is the delay before a witness entry vouches for a new entry; 0 means none.
 	WitnessAfter time.Duration
-	// HastyWitnessAfter limits that delay while an application asks for haste; see [Host].
+	// HastyWitnessAfter limits the witness interval while an application asks for haste; see [Host].
 	HastyWitnessAfter time.Duration
+	// UserRate limits the records a second of each user without a role; 0 means no limit.
+	UserRate int
 	// Patience is the period after startup in which writes wait for the node to become ready, instead
 	// of failing.
 	Patience time.Duration
@@ -51,10 +54,12 @@ type Hooks struct {
 	Retiring func(context.Context)
 }
 
+// witnessInterval returns the interval that paces views, retries and reports of silent cosigners.
+func (o *Options) witnessInterval() time.Duration {
+	return cmp.Or(o.WitnessAfter, livecount.DefaultWitnessAfter)
+}
+
 func (o *Options) setDefaults() {
-	if o.WitnessAfter <= 0 {
-		o.WitnessAfter = livecount.DefaultWitnessAfter
-	}
 	if o.Ports == nil {
 		o.Ports = listen.NewPorts(nil, nil, settings.PartLogger(o.Logger, settings.PartNode))
 	}

@@ -42,7 +42,7 @@ func (n *Node) Status() health.Status {
 		Data:     data,
 		Started:  n.started.UTC(),
 		Recovery: n.ledger.Recovery,
-		Vouched:  health.VouchedIn(n.host.Live, time.Now(), n.o.WitnessAfter),
+		Vouched:  health.VouchedIn(n.host.Live, time.Now(), n.o.witnessInterval()),
 		Space:    held.Space(),
 	}
 	if s.Records = s.Entries; s.Vouched != nil {
@@ -118,7 +118,7 @@ func (n *Node) Peers() (all []health.Peer) {
 	for o, name := range rules.Parties {
 		parties[o.PeerID()] = name
 	}
-	for _, s := range health.Silent(n.host.Live, time.Now(), n.o.WitnessAfter) {
+	for _, s := range health.Silent(n.host.Live, time.Now(), n.o.witnessInterval()) {
 		silent[s.Origin.PeerID()] = &s.Since
 	}
 	for _, p := range n.net.Peers() {

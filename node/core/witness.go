@@ -23,6 +23,7 @@ func (n *Node) startWitnessing() {
 	o := livecount.Options{
 		WitnessAfter: h.WitnessAfter,
 		Haste:        h.Haste,
+		MaySign:      n.net.MaySign,
 		Logger:       n.log,
 		Vouch: func(ctx context.Context, cite map[ledger.Origin]uint64) error {
 			return h.Write(ctx, ledger.KindWitness, new(record.Dict), cite)

@@ -63,7 +63,12 @@ func (l Ledger) author(ctx context.Context) authority.Author {
 // Put implements [legacy.Ledger].
 func (l Ledger) Put(ctx context.Context, kind string, packed []byte, hops uint32) error {
 	by := l.author(ctx)
-	w := l.w.By(by).Guarding(intake.NoPersonalVotesServed).Noting(l.notes, byClient(ctx))
+	w := l.w.By(by)
+	if c, ok := legacy.RequesterOf(ctx); ok && !c.Server { // an administrator chose each server
+		w = l.w.ByUser(by)
+	}
+
+	w = w.Guarding(intake.NoPersonalVotesServed).Noting(l.notes, byClient(ctx))
 	out, err := w.WriteOne(ctx, records.Input{Kind: kind, Packed: true, Text: packed, Hops: hops})
 	if err != nil {
 		err = l.explain(ctx, &out, by, err)

@@ -88,6 +88,7 @@ const (
 	Alone         = "alone"
 	Confirmations = "confirmations"
 	WitnessAfter  = "witness_after"
+	UserRate      = "user_rate"
 	ViewAfter     = "view_after"
 	Cast          = "cast"
 	Metrics       = "metrics"
@@ -201,8 +202,10 @@ var Table = sync.OnceValue(func() []Setting {
 		{Name: Confirmations, Kind: KindInteger, Run: true, Default: "1", Min: 1, Max: 64,
 			Help: "number of other nodes that must report how far this node's log goes before it writes; " +
 				"unless you set it, a restored node waits for all parties"},
-		{Name: WitnessAfter, Kind: KindInteger, Run: true, Default: "5", Min: 1, Max: 3600,
-			Help: "seconds after which a cosigner with nothing else to write vouches for others' entries"},
+		{Name: WitnessAfter, Kind: KindInteger, Run: true, Default: "0", Max: 3600,
+			Help: "seconds after which a cosigner with nothing else to write vouches for others' entries; 0 means at once"},
+		{Name: UserRate, Kind: KindInteger, Run: true, Default: "50", Max: 1_000_000,
+			Help: "records a second that each user without a role may write where no proof of work is required; 0 means no limit"},
 		{Name: ViewAfter, Kind: KindInteger, Run: true, Default: "60", Min: 1, Max: 86400,
 			Help: "seconds that a cosigner waits for the desks of a closing ballot to shut before it states what it has seen"},
 		{Name: Cast, Kind: KindBool, Run: true, Default: "true",
@@ -266,7 +269,7 @@ var Table = sync.OnceValue(func() []Setting {
 		{Name: LegacyDir, Kind: KindPath, Run: true, Unset: LegacyDirName + " in the data directory",
 			Help: "directory for the keys and users' files of original clients"},
 		{Name: LegacyTimeout, Kind: KindInteger, Run: true, Default: "20", Min: 1, Max: 3600,
-			Help: "seconds after which an idle original client is disconnected"},
+			Help: "seconds after which an idle original client is disconnected; unless you set it, a client that has logged in gets 120"},
 		{Name: LegacyThrottle, Kind: KindBool, Run: true, Default: "true",
 			Help: "make addresses that connect more than 6 times in 5 seconds wait 3 seconds"},
 		{Name: LegacyUini, Kind: KindBool, Run: true, Default: "true",

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -25,8 +26,8 @@ func (a *App) Mint(ctx context.Context, payload *record.Dict, strength int) (*re
 	return r, record.Minter{Strength: max(strength, 1), Workers: a.Config.Workers(), Progress: p.Set}.Mint(ctx, r)
 }
 
-// StrengthOf returns the proof-of-work strength that the network requires for kind, or the default
-// if there is no data directory.
+// StrengthOf returns the proof of work for a record that is printed instead of stored. If there is no
+// network, or it requires none, that is the strength of original servers, where the record may be sent.
 func (a *App) StrengthOf(kind string) (int, error) {
 	if a.Config.Data() == "" {
 		return ledger.DefaultStrength, nil
@@ -38,7 +39,7 @@ func (a *App) StrengthOf(kind string) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	return max(g.StrengthOf(kind), 1), nil
+	return cmp.Or(g.StrengthOf(kind), ledger.DefaultStrength), nil
 }
 
 // MintedLine encodes a record as a line that "put" accepts.

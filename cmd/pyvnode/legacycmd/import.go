@@ -93,6 +93,11 @@ new key pairs after a restart.`,
 
 func takeOver(ctx context.Context, a *cli.App, w *intake.Writer, o original.ImportOptions) error {
 	gctune.SetPercent(400) // trades about 100 MiB for a tenth less CPU
+	if w.Genesis().Strength == 0 {
+		a.Talk("Unlike the original server, this network requires no proof of work. " +
+			"To keep that rule, import into a network that was created with --strength 4.")
+	}
+
 	p := a.Progress("importing", "records", 0)
 	o.Progress = p.Set
 	var sum *original.Imported

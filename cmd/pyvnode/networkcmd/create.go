@@ -40,7 +40,7 @@ func (f *networkFlags) addFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.noCosigners, "no-cosigners", false, "create the network without cosigners")
 	flags.StringVar(&f.successorOf, "successor-of", "", "network that the new one succeeds: its data directory, or NETWORK:DIGEST")
 	flags.BoolVar(&f.force, "force", false, "with --successor-of: do not ask")
-	flags.IntVar(&f.doc.Strength, "strength", f.doc.Strength, "proof of work that each record needs, in zero hex digits")
+	flags.IntVar(&f.doc.Strength, "strength", f.doc.Strength, "proof of work that each record needs, in zero hex digits (default: none, or 4 with --open)")
 	flags.IntVar(&f.doc.MaxHops, "max-hops", f.doc.MaxHops, "how many replication links a record may cross, 0 to 16")
 	flags.StringArrayVar(&f.doc.PrivateKinds, "private-kind", f.doc.PrivateKinds, "kind of records that must never be published; repeat for more")
 }
@@ -72,6 +72,9 @@ func foundNetwork(a *cli.App, cmd *cobra.Command, f *networkFlags) error {
 	}
 	if f.noCosigners {
 		f.doc.Cosigners = []ledger.Origin{}
+	}
+	if !cmd.Flags().Changed("strength") && (f.doc.Open || f.successorOf != "") {
+		f.doc.Strength = ledger.DefaultStrength // a successor inherits instead, if its predecessor is here
 	}
 	if f.successorOf != "" {
 		if proceed, err := planSuccessor(a, cmd, f); err != nil || !proceed {
@@ -129,6 +132,8 @@ every --member may write. An existing key is reused; an existing ledger is never
 Cosigners confirm entries: once a quorum of them has seen an entry, its writer can no longer take it back. If there are
 several members, all are cosigners by default; --cosigner chooses them, also in an open network. The command prints how
 many cosigners may be dishonest, and how many may be offline.
+
+Named writers need no proof of work. Choose --strength 4 if the network replaces a PyvServer or runs beside one.
 
 --max-hops limits forwarding over replication links and to original servers. It does not limit gossip and sync, which
 bring every entry to every node.

@@ -46,6 +46,7 @@ func parseBookRoles(cmd *cobra.Command) (all []change.BookRoles, err error) {
 
 func newNetworkProposeCmd(a *cli.App) *cobra.Command {
 	var plan change.Plan
+	var strength int
 	cmd := &cobra.Command{
 		Use:   "propose",
 		Short: "Propose to add or remove parties, or to replace keys",
@@ -63,6 +64,9 @@ automatically. A single party needs nobody's approval. On a terminal the command
 			if plan.Books, err = parseBookRoles(cmd); err != nil {
 				return err
 			}
+			if cmd.Flags().Changed("strength") {
+				plan.Strength = &strength
+			}
 			return confirmProposal(cmd.Context(), a, "Propose this change?", plan.DryRun,
 				func(s localapi.Parties, dryRun bool) (*change.Proposal, error) {
 					plan.DryRun = dryRun
@@ -77,6 +81,7 @@ automatically. A single party needs nobody's approval. On a terminal the command
 	flags.StringVar(&plan.Name, "name", "", "new display name of the network")
 	flags.StringVar(&plan.Party, "party", "", "new display name of this node's party")
 	flags.IntVar(&plan.Quorum, "quorum", 0, "how many cosigners confirm an entry (default: as for a new network, if their number changes)")
+	flags.IntVar(&strength, "strength", 0, "lower the proof of work to this many zero hex digits; 0 ends it (default: unchanged)")
 	flags.StringArrayVar(&plan.Abandon, "abandon", nil, "party whose unfinished ballots are interrupted rather than awaited; repeat for more")
 	for _, flag := range bookRoleFlags {
 		flags.StringArray(flag.name, nil, flag.usage)

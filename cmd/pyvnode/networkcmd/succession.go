@@ -31,7 +31,9 @@ func planSuccessor(a *cli.App, cmd *cobra.Command, f *networkFlags) (proceed boo
 	}
 	given := f.doc
 	s.Inherit(&f.doc)
-	if f.doc.Predecessor = named; cmd.Flags().Changed("strength") {
+	f.doc.Predecessor = named
+	opensUp := f.doc.Open && !s.Old.Open && f.doc.Strength == 0 // strangers must not inherit the members' trust
+	if opensUp || cmd.Flags().Changed("strength") {
 		f.doc.Strength = given.Strength
 	}
 	if cmd.Flags().Changed("max-hops") {

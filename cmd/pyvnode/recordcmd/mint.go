@@ -29,7 +29,8 @@ func newMintCmd(a *cli.App) *cobra.Command {
 one line, which "pyvnode put --file" accepts.
 
 key=value is text, key:=JSON a typed value: amount:=125, rate:=1.5, tags:='["a","bc"]', blob:='{"bytes":"AAH+"}'.
-Without a data directory, records get the strength that original servers require, which is 4.`,
+If there is no network, or it requires no proof of work, records get the strength that original servers require, which
+is 4. For many records that only nodes will see, --strength 1 is much faster.`,
 		Example: `  pyvnode mint --kind ballot choice=yes
   pyvnode mint --kind charity donor=Anna amount:=125 > gift.ndjson`,
 		Args: terminal.Arguments(cobra.ArbitraryArgs),
@@ -72,7 +73,7 @@ Without a data directory, records get the strength that original servers require
 	flags := cmd.Flags()
 	flags.StringVar(&kind, "kind", "", "kind of the record, which the line then includes")
 	flags.StringVar(&payload, "payload", "", "the payload as one JSON object")
-	flags.IntVar(&strength, "strength", ledger.DefaultStrength, "proof of work in zero hex digits; defaults to the network's requirement")
+	flags.IntVar(&strength, "strength", ledger.DefaultStrength, "proof of work in zero hex digits; defaults to the network's requirement, if it has one")
 	flags.IntVar(&count, "count", 1, "make this many records of the same payload, each with its own header")
 	flags.BoolVar(&packed, "packed", false, "print the packed text of the original protocol instead of JSON")
 	return cmd

@@ -10,7 +10,7 @@
 // # Witness entries
 //
 // A cosigner vouches for entries by citing them in its regular entries. If it has nothing to write,
-// it writes a witness entry: an empty entry of kind "witness". It does so when, for some time, an
+// it writes a witness entry: an empty entry of kind "witness". It does so when an
 // entry other than a witness entry
 //
 //   - is undisputed and not cited by its own log, or
@@ -25,7 +25,8 @@
 //	ledger.go    incremental counting and status queries
 //	validity.go  signature and validity checks before counting
 //	lapsed.go    entries that were confirmed until a confirmer was frozen
-//	witness.go   this node's duties as a cosigner, and their rate limits
+//	witness.go   this node's duties as a cosigner
+//	budget.go    how often it may write witness entries
 //	draft.go     records that the node writes itself
 //	run.go       the background loop
 package livecount

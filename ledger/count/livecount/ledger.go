@@ -26,15 +26,16 @@ type Ledger struct {
 	needed chan struct{} // closed by Need
 	need   sync.Once
 
-	mu      sync.RWMutex
-	held    *store.Held  // the counted view; nil before the first update
-	graph   *count.Graph // every entry ever counted; IDs survive recounts
-	counter *count.Counter
-	wider   *count.Counter // see lapsed.go; usually nil
-	alarms  []count.Alarm
-	duties  duties
-	seen    observations
-	changed chan struct{} // closed by the next update
+	mu       sync.RWMutex
+	held     *store.Held  // the counted view; nil before the first update
+	graph    *count.Graph // every entry ever counted; IDs survive recounts
+	counter  *count.Counter
+	wider    *count.Counter // see lapsed.go; usually nil
+	alarms   []count.Alarm
+	duties   duties
+	activity activity
+	seen     observations
+	changed  chan struct{} // closed by the next update
 }
 
 // New returns a Ledger for s that has not counted anything yet. If own is a cosigner, the Ledger
@@ -269,6 +270,7 @@ func (l *Ledger) count(ctx context.Context, entries []store.HeldEntry, counters 
 				c.Add(id)
 			}
 		}
+		l.noteActivity(&e.Header)
 	}
 	return nil
 }

@@ -1,25 +1,33 @@
 package livecount
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"pyvnode/ledger"
 )
 
-// DefaultWitnessAfter is how long the node waits for a regular entry to cite an event before it
-// writes a witness entry.
+// DefaultWitnessAfter is the default witness interval. It paces the witnessing of strangers, retries,
+// the views of ballots and the reports of silent cosigners.
 const DefaultWitnessAfter = 5 * time.Second
 
 const (
-	// debounceDelay is the debounce delay between a change and counting it.
-	debounceDelay = 20 * time.Millisecond
-	// verifyTimeout is how long counting waits for background signature verification before it verifies
-	// the signatures itself.
+	// Changes are counted at once, up to countBurst in a row. After that the node is busy, and counts
+	// once per countInterval.
+	countBurst    = 32
+	countInterval = 20 * time.Millisecond
+	// Counting verifies up to fewUnverified signatures itself. For more, it waits up to verifyTimeout
+	// for the verification in the background.
+	fewUnverified = 1024
 	verifyTimeout = 10 * time.Second
+	// signingPoll is how often a node that owes a witness entry checks whether it may sign yet.
+	signingPoll = 250 * time.Millisecond
 	// After a full recount, counting pauses for recountShare times as long as the recount took,
 	// because a Byzantine party can trigger recounts.
 	recountShare = 9
@@ -27,13 +35,16 @@ const (
 
 // Options configure [Ledger.Run].
 type Options struct {
-	// WitnessAfter is how long a duty may be outstanding before a witness entry is written; 0 means
+	// WitnessAfter is how long a duty may be outstanding before a witness entry is written. With 0,
+	// members and cosigners are witnessed at once, within a budget, and strangers after
 	// [DefaultWitnessAfter]. Nodes need not agree on it.
 	WitnessAfter time.Duration
 	// Vouch writes a witness entry that cites each given log at or after the given sequence number.
 	// If it is nil, Run only counts.
 	Vouch func(ctx context.Context, cite map[ledger.Origin]uint64) error
-	// Haste can shorten WitnessAfter for a while. It may be nil.
+	// MaySign returns an error while Vouch would fail or block. It may be nil.
+	MaySign func() error
+	// Haste can shorten the witness interval for a while. It may be nil.
 	Haste  *Haste
 	Logger *slog.Logger
 }
@@ -50,10 +61,7 @@ func (l *Ledger) Run(ctx context.Context, o Options) error {
 	}
 	changed, stop := l.store.Watch()
 	defer stop()
-	r := runLoop{Ledger: l, Options: o}
-	if r.WitnessAfter == 0 {
-		r.WitnessAfter = DefaultWitnessAfter
-	}
+	r := newRunLoop(l, o)
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
@@ -71,7 +79,7 @@ func (l *Ledger) Run(ctx context.Context, o Options) error {
 		}
 		select {
 		case <-changed:
-			if !sleep(ctx, r.pause) {
+			if !r.rest(ctx) {
 				return nil
 			}
 		case <-ring:
@@ -82,7 +90,8 @@ func (l *Ledger) Run(ctx context.Context, o Options) error {
 	}
 }
 
-// Haste is a temporary limit on [Options.WitnessAfter]. It is safe for concurrent use.
+// Haste is a temporary limit on the witness interval. It also refills the budget faster. It is
+// safe for concurrent use.
 type Haste struct {
 	after time.Duration
 	until atomic.Pointer[time.Time]
@@ -126,18 +135,51 @@ func (h *Haste) limit(d time.Duration, now time.Time) time.Duration {
 type runLoop struct {
 	*Ledger
 	Options
-	pace    rateLimiter
+
+	immediate budget // for named origins, unless WitnessAfter is set
+	delayed   window // for named origins otherwise
+	strangers window
+	witnessed time.Time // when the last witness entry was written
+
+	turns   *rate.Limiter
+	busy    bool          // changes arrive faster than turns allows
 	waiting time.Time     // when counting began to wait for signatures
 	pause   time.Duration // before the next turn
 	counted bool
 }
 
-// turn counts new entries and writes any witness entries that are due. It returns when to run again
-// if nothing changes.
+func newRunLoop(l *Ledger, o Options) *runLoop {
+	return &runLoop{
+		Ledger:    l,
+		Options:   o,
+		delayed:   window{limit: namedWitnesses},
+		strangers: window{limit: strangerWitnesses},
+		turns:     rate.NewLimiter(rate.Every(countInterval), countBurst),
+	}
+}
+
+// rest waits until a change may be counted. It returns false if ctx is done first.
+func (r *runLoop) rest(ctx context.Context) bool {
+	wait := max(r.pause, r.turns.Reserve().Delay())
+	r.busy = r.turns.Tokens() < countBurst/2
+	if wait == 0 {
+		return true
+	}
+
+	select {
+	case <-time.After(wait):
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// turn counts new entries and writes a witness entry if one is due. It returns when to run again if
+// nothing changes.
 func (r *runLoop) turn(ctx context.Context) (again time.Time, err error) {
 	begin := time.Now()
-	r.pause = debounceDelay
-	if r.store.Unverified() > 0 {
+	r.pause = 0
+	if r.store.Unverified() > fewUnverified {
 		if r.waiting.IsZero() {
 			r.waiting = begin
 		}
@@ -146,48 +188,57 @@ func (r *runLoop) turn(ctx context.Context) (again time.Time, err error) {
 		}
 	}
 	r.waiting = time.Time{}
+
 	anew, err := r.Update(ctx, begin)
 	if err != nil {
 		return again, err
 	}
 	if anew && r.counted {
-		r.pause = max(debounceDelay, recountShare*time.Since(begin))
+		r.pause = recountShare * time.Since(begin)
 	}
 	r.counted = true
-	look := r.review(time.Now())
-	for r.Vouch != nil {
-		now := time.Now()
-		due, next := r.due(&r.pace, now, r.Haste.limit(r.WitnessAfter, now))
-		if due == nil {
-			again = next
-			break
-		}
-		if due.named {
-			r.pace.named = recordWrite(r.pace.named, namedWitnesses, now)
-		} else {
-			r.pace.strangers = recordWrite(r.pace.strangers, strangerWitnesses, now)
-		}
-		if err := r.Vouch(ctx, due.cite); err != nil {
-			// The store may not be allowed to sign yet, or a required citation became disputed.
-			r.Logger.Debug("no witness entry could be written", "error", err)
-			again = now.Add(r.Haste.limit(r.WitnessAfter, now))
-			break
-		}
-		if _, err := r.Update(ctx, time.Now()); err != nil {
-			return again, err
-		}
-	}
-	if again.IsZero() || !look.IsZero() && look.Before(again) {
-		again = look
+
+	again = r.review(time.Now())
+	if r.Vouch != nil && len(r.rules.Cosigners) > 0 {
+		again = sooner(again, r.witness(ctx))
 	}
 	return again, nil
 }
 
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
+// witness writes a witness entry if one is due, and returns when to check again if nothing changes.
+func (r *runLoop) witness(ctx context.Context) (again time.Time) {
+	now := time.Now()
+	interval := r.Haste.limit(cmp.Or(r.WitnessAfter, DefaultWitnessAfter), now)
+	recent := r.takeActivity()
+	r.strangers.interval = interval
+
+	due, again := r.due(r.namedPace(interval, recent), &r.strangers, now, interval)
+	switch {
+	case due == nil:
+		return again
+	case r.MaySign != nil && r.MaySign() != nil:
+		return now.Add(signingPoll)
+	case r.busy && recent.own > 0 && now.Sub(r.witnessed) < witnessRefill:
+		return now.Add(countInterval) // this node's next record probably cites the same entries
 	}
+
+	due.pace.spend(now)
+	r.witnessed = now
+	if err := r.Vouch(ctx, due.cite); err != nil {
+		// The log may be sealed, or a required citation became disputed.
+		r.Logger.Debug("no witness entry could be written", "error", err)
+	}
+	return now.Add(interval) // a stored entry is a change, which starts the next turn sooner
+}
+
+// namedPace updates and returns the pace for the logs of members and cosigners.
+func (r *runLoop) namedPace(interval time.Duration, recent activity) pace {
+	if r.WitnessAfter > 0 {
+		r.delayed.interval = interval
+		return &r.delayed
+	}
+
+	r.immediate.refill = min(witnessRefill, max(countInterval, interval/namedWitnesses))
+	r.immediate.earn(float64(recent.named) / float64(recordsPerWitness*len(r.rules.Cosigners)))
+	return &r.immediate
 }

@@ -56,8 +56,8 @@ func (l *Ledger) owed(group map[ledger.Origin]time.Time, now time.Time, after ti
 	for o, since := range group {
 		if at := since.Add(after); !at.After(now) {
 			logs = append(logs, o)
-		} else if next.IsZero() || at.Before(next) {
-			next = at
+		} else {
+			next = sooner(next, at)
 		}
 	}
 	slices.SortFunc(logs, func(a, b ledger.Origin) int { return cmp.Or(group[a].Compare(group[b]), a.Compare(b)) })
@@ -106,66 +106,74 @@ func (l *Ledger) mustCite(logs []ledger.Origin) map[ledger.Origin]uint64 {
 	return cite
 }
 
-// Rate limits for witness entries, per WitnessAfter interval.
-const (
-	namedWitnesses    = 4 // for the logs of members and cosigners
-	strangerWitnesses = 1 // for all other logs together
-)
-
-// rateLimiter holds the times of recent witness entries, for rate limiting.
-type rateLimiter struct{ named, strangers []time.Time }
-
-// nextAllowed returns the earliest time at which the rate limit allows another witness entry.
-func nextAllowed(written []time.Time, most int, now time.Time, after time.Duration) time.Time {
-	if len(written) < most {
-		return now
-	}
-	return written[len(written)-most].Add(after)
-}
-
-func recordWrite(written []time.Time, most int, now time.Time) []time.Time {
-	written = append(written, now)
-	return written[max(0, len(written)-most):]
-}
-
 // dueWitness is a witness entry to be written now.
 type dueWitness struct {
-	cite  map[ledger.Origin]uint64
-	named bool
+	cite map[ledger.Origin]uint64
+	pace pace // the one that allows it
 }
 
 // due returns the witness entry to write now, or nil, and when to check again, or zero if that can
-// wait for the next change.
-func (l *Ledger) due(p *rateLimiter, now time.Time, after time.Duration) (*dueWitness, time.Time) {
+// wait for the next change. Strangers have a pace of their own, so they cannot delay named origins.
+func (l *Ledger) due(named, strangers pace, now time.Time, retry time.Duration) (*dueWitness, time.Time) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
+
 	var again time.Time
-	soonest := func(t time.Time) {
-		if !t.IsZero() && (again.IsZero() || t.Before(again)) {
-			again = t
-		}
-	}
 	for _, group := range []struct {
-		logs    map[ledger.Origin]time.Time
-		named   bool
-		written []time.Time
-		most    int
-	}{{l.duties.named, true, p.named, namedWitnesses}, {l.duties.strangers, false, p.strangers, strangerWitnesses}} {
+		logs map[ledger.Origin]time.Time
+		pace pace
+	}{{l.duties.named, named}, {l.duties.strangers, strangers}} {
 		if len(group.logs) == 0 {
 			continue
 		}
-		if at := nextAllowed(group.written, group.most, now, after); at.After(now) {
-			soonest(at)
+		if at := group.pace.next(now); at.After(now) {
+			again = sooner(again, at)
 			continue
 		}
-		logs, next := l.owed(group.logs, now, after)
-		soonest(next)
+
+		logs, next := l.owed(group.logs, now, group.pace.delay())
+		again = sooner(again, next)
 		if cite := l.mustCite(logs); len(cite) > 0 {
-			return &dueWitness{cite, group.named}, now
+			return &dueWitness{cite, group.pace}, now
 		}
 		if len(logs) > 0 {
-			soonest(now.Add(after))
+			again = sooner(again, now.Add(retry))
 		}
 	}
 	return nil, again
+}
+
+// sooner returns the earlier of two times, where zero means never.
+func sooner(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}
+
+// activity counts the records that have arrived, which excludes witness entries.
+type activity struct {
+	named int // in the logs of members and cosigners
+	own   int // in this node's log
+}
+
+// noteActivity counts a new entry. The caller holds mu.
+func (l *Ledger) noteActivity(h *ledger.Header) {
+	if h.Kind == ledger.KindWitness || !l.rules.Names(h.Origin) {
+		return
+	}
+	l.activity.named++
+	if h.Origin == l.own {
+		l.activity.own++
+	}
+}
+
+// takeActivity returns the activity since the last call.
+func (l *Ledger) takeActivity() activity {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	recent := l.activity
+	l.activity = activity{}
+	return recent
 }

@@ -8,9 +8,10 @@ import (
 	"pyvnode/node/records"
 )
 
-// DefaultGenesis returns the default parameters of a new network.
+// DefaultGenesis returns the default parameters of a new network of named writers. It needs no proof of
+// work, because each writer signs its entries and limits its own users.
 func DefaultGenesis() ledger.GenesisDoc {
-	return ledger.GenesisDoc{Strength: ledger.DefaultStrength, PrivateKinds: []string{"voter"}, MaxHops: 1}
+	return ledger.GenesisDoc{PrivateKinds: []string{"voter"}, MaxHops: 1}
 }
 
 // NewGenesis fills in the defaults of a network that own founds.

@@ -27,6 +27,8 @@ type Plan struct {
 	Books   []BookRoles `json:"books,omitempty"`
 	// Private makes the successor a private network, for good.
 	Private bool `json:"private,omitempty"`
+	// Strength lowers the proof of work that records need. If it is nil, the successor keeps it.
+	Strength *int `json:"strength,omitempty"`
 	// Force proposes although this node has approved another pending proposal.
 	Force  bool `json:"force,omitempty"`
 	DryRun bool `json:"dry_run,omitempty"`
@@ -76,6 +78,11 @@ func (p *Party) termsOf(ctx context.Context, plan *Plan) (*handover.Terms, error
 		}
 	}
 	setQuorum(old, &doc, plan.Quorum)
+	if plan.Strength != nil {
+		if err := lowerStrength(&doc, *plan.Strength); err != nil {
+			return nil, err
+		}
+	}
 	next, err := ledger.NewGenesis(doc)
 	if err != nil {
 		return nil, usage("", "the resulting network is invalid: %v", err)
@@ -100,6 +107,21 @@ func (p *Party) termsOf(ctx context.Context, plan *Plan) (*handover.Terms, error
 		}
 	}
 	return t, err
+}
+
+// lowerStrength caps the proof of work of every kind. Raising it would make the checks of original
+// clients report earlier records as faulty.
+func lowerStrength(doc *ledger.GenesisDoc, strength int) error {
+	if strength > doc.Strength {
+		return usage("", "a change of parties can only lower the proof of work, which is now %d", doc.Strength)
+	}
+
+	doc.Strength = strength
+	doc.KindStrength = maps.Clone(doc.KindStrength)
+	for kind, own := range doc.KindStrength {
+		doc.KindStrength[kind] = min(own, strength)
+	}
+	return nil
 }
 
 // makePrivate makes the successor doc private, unless a party that stays could not follow.

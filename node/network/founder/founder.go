@@ -10,7 +10,6 @@ import (
 	"slices"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
 	"pyvnode/node/core"
 	"pyvnode/node/core/datadir"
@@ -50,7 +49,7 @@ func (f *Founder) FoundAlone(network, party string, private bool) error {
 	if !f.node.Vacant() {
 		return founding.ErrInUse
 	}
-	doc := ConsoleGenesis()
+	doc := datadir.DefaultGenesis()
 	doc.Name, doc.Parties = network, ledger.Parties{f.host.Own: party}
 	doc.Private = private
 	return f.decide(doc)
@@ -72,7 +71,7 @@ func (f *Founder) plannedGenesis(ctx context.Context) (doc ledger.GenesisDoc, pe
 	if plan == nil || plan.Handover || !f.node.Vacant() && (plan.Succeeds == nil || *plan.Succeeds != f.host.Genesis().Network()) {
 		return doc, nil, nil, founding.ErrInUse
 	}
-	doc = ConsoleGenesis()
+	doc = datadir.DefaultGenesis()
 	if doc.Parties, peers, err = plan.Members(); err != nil {
 		return doc, nil, nil, err
 	}
@@ -94,12 +93,4 @@ func (f *Founder) decide(doc ledger.GenesisDoc, peers ...string) error {
 		return err
 	}
 	return f.node.Founding().Decide(g, peers...)
-}
-
-// ConsoleGenesis returns the parameters of a network that is founded in the console. Votes and
-// registrations need no proof of work, because each item of a meeting copies the whole roll.
-func ConsoleGenesis() ledger.GenesisDoc {
-	doc := datadir.DefaultGenesis()
-	doc.KindStrength = map[string]int{election.KindVote: 0}
-	return doc
 }

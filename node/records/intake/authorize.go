@@ -71,6 +71,10 @@ func changesDesk(c *authority.Claims) bool {
 // user's vote could otherwise be admitted without a role just before the node serves its ballot, and be
 // stored just after. So enqueue checks such votes again, while no serve or open record is under way.
 func (w *Writer) enqueue(ctx context.Context, all []pendingRecord, drafts ...*ledger.Draft) (records.Waiter, error) {
+	if err := w.awaitTurn(ctx, drafts); err != nil {
+		return nil, err
+	}
+
 	var changes, depends bool
 	for i := range all {
 		changes = changes || all[i].changesDesk

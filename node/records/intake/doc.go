@@ -14,6 +14,7 @@
 //
 //	writer.go, admit.go          writing one record; the admission checks
 //	authorize.go                 the role that a record needs, given the ledger
+//	throttle.go                  the rate limit for users without a role
 //	stream.go                    the pipeline for writing many records
 //	put.go                       a record or bare payload submitted through the API
 //	rules.go                     the interface to the parsers of elections and books

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"slices"
 
+	"golang.org/x/time/rate"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
 	"pyvnode/node/access/authority"
@@ -40,6 +42,9 @@ type Writer struct {
 	desk    *Desk            // nil without a key
 	journal *journal.Journal // nil if writes are not journalled
 	as      journal.Entry
+
+	throttle *throttle     // nil if no user is limited
+	limiter  *rate.Limiter // nil if the author is not limited
 }
 
 // NewWriter returns a writer for records submitted by the given author.

@@ -76,7 +76,7 @@ func (s *Site) Reader() *records.Reader { return s.node.Reader() }
 // Writer returns a writer for records of the user.
 func (s *Site) Writer(x *web.Exchange) *intake.Writer {
 	by := authority.Author{Who: x.User.Name, Roles: x.User.Roles()}
-	return s.node.Writer().By(by).Noting(s.Journal, s.Caller(x).Entry())
+	return s.node.Writer().ByUser(by).Noting(s.Journal, s.Caller(x).Entry())
 }
 
 // Elections returns the elections service, acting as the request's user.

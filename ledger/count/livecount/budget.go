@@ -1,0 +1,79 @@
+package livecount
+
+import "time"
+
+// A pace decides when a cosigner may write a witness entry about a group of logs.
+type pace interface {
+	// delay returns how long a duty waits for a regular entry to fulfil it.
+	delay() time.Duration
+	// next returns the earliest time for another witness entry.
+	next(now time.Time) time.Time
+	// spend records a witness entry.
+	spend(now time.Time)
+}
+
+// The limits of a [window], in witness entries per interval.
+const (
+	namedWitnesses    = 4 // for the logs of members and cosigners
+	strangerWitnesses = 1 // for all other logs together
+)
+
+// window is the pace of delayed witnessing: each duty waits for one interval, and each interval has a
+// limited number of witness entries.
+type window struct {
+	limit    int
+	interval time.Duration
+	written  []time.Time // the newest entries, at most limit
+}
+
+func (w *window) delay() time.Duration { return w.interval }
+
+func (w *window) next(now time.Time) time.Time {
+	if len(w.written) < w.limit {
+		return now
+	}
+	return w.written[0].Add(w.interval)
+}
+
+func (w *window) spend(now time.Time) {
+	w.written = append(w.written, now)
+	w.written = w.written[max(0, len(w.written)-w.limit):]
+}
+
+// The parameters of a [budget].
+const (
+	// witnessBurst is enough for ten records in a row, which need two witness entries each.
+	witnessBurst = 20
+	// witnessRefill is the time in which one witness entry is earned. With an empty budget, a record is
+	// confirmed after two of these.
+	witnessRefill = 500 * time.Millisecond
+	// recordsPerWitness is how many records earn one more witness entry, for all cosigners together.
+	recordsPerWitness = 8
+)
+
+// budget is the pace of immediate witnessing. It is a token bucket that fills with time and with
+// records, so a busy network confirms quickly while witness entries stay a small part of its ledger.
+type budget struct {
+	refill time.Duration // time per token
+
+	used    float64   // tokens missing from a full bucket
+	updated time.Time // when used was computed
+}
+
+func (b *budget) delay() time.Duration { return 0 }
+
+func (b *budget) next(now time.Time) time.Time {
+	missing := b.used + 1 - witnessBurst
+	if missing <= 0 {
+		return now
+	}
+	return b.updated.Add(time.Duration(missing * float64(b.refill)))
+}
+
+func (b *budget) spend(now time.Time) {
+	b.earn(float64(now.Sub(b.updated)) / float64(b.refill))
+	b.used++
+	b.updated = now
+}
+
+func (b *budget) earn(tokens float64) { b.used = max(0, b.used-tokens) }
