@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"runtime"
 	"slices"
 
 	"pyvnode/ledger"
@@ -182,6 +183,9 @@ func (b *builder) run() {
 		if b.cur.count >= maxBatchEntries || b.cur.bytes >= maxBatchBytes {
 			in = nil
 		}
+		if in != nil && out != nil && b.canGather() {
+			out = nil
+		}
 		select {
 		case r, open := <-in:
 			if !open { // the store is closing, and all queued requests have been served
@@ -201,6 +205,21 @@ func (b *builder) run() {
 			b.takeFilter(f)
 		}
 	}
+}
+
+// gatherRequests is the size up to which a batch prefers another request to an idle committer.
+const gatherRequests = 16
+
+// canGather reports whether a small batch can grow without waiting. It first lets other runnable
+// writers submit, so a busy node syncs less often while an idle one loses no time.
+func (b *builder) canGather() bool {
+	if max(len(b.cur.requests), b.cur.count) >= gatherRequests {
+		return false
+	}
+	if len(b.s.reqs) == 0 {
+		runtime.Gosched()
+	}
+	return len(b.s.reqs) > 0
 }
 
 // fill starts building the filter in the background. Prefixes written in the meantime are collected

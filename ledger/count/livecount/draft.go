@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"runtime"
+	"strings"
 	"sync"
 	"time"
 
@@ -35,8 +36,7 @@ func DraftAs(
 	if err != nil {
 		return nil, err
 	}
-	minter := record.Minter{Strength: max(1, g.StrengthOf(kind)), Workers: workers}
-	if err := minter.Mint(ctx, r); err != nil {
+	if err := prove(ctx, r, g.StrengthOf(kind), workers); err != nil {
 		return nil, err
 	}
 	packed, err := r.Normal()
@@ -52,4 +52,23 @@ func DraftAs(
 	}
 	d.MustCite = cite
 	return d, nil
+}
+
+// prove gives a new record its proof of work. The format requires a proof even where the network asks
+// for no work, but then any nonce will do.
+func prove(ctx context.Context, r *record.Record, strength, workers int) error {
+	if strength > 0 {
+		return record.Minter{Strength: strength, Workers: workers}.Mint(ctx, r)
+	}
+	if err := context.Cause(ctx); err != nil {
+		return err
+	}
+
+	r.Set(record.KeyPowRand, record.Bytes(strings.Repeat("0", record.NonceSize)))
+	proof, err := r.ComputeProof()
+	if err != nil {
+		return err
+	}
+	r.Set(record.KeyProof, record.Text(proof))
+	return nil
 }
