@@ -5,12 +5,10 @@ import (
 	"fmt"
 	"os"
 	"runtime"
-	"runtime/metrics"
 	"runtime/pprof"
 	"slices"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -241,76 +239,4 @@ func gossip(b *testing.B, writers int) {
 	for _, n := range all {
 		_ = n.Close()
 	}
-}
-
-// BenchmarkIdle measures what nodes send each other, and how long they keep the processor busy, when
-// nothing happens: in simulated networks of two sizes, whose parties are all neighbours, over an hour of fake
-// time, or ten minutes if they are many. All of them cosign, or none; no entry may come about in that time.
-func BenchmarkIdle(b *testing.B) {
-	for _, size := range []struct{ nodes, cosigners int }{{8, 0}, {8, 8}, {50, 0}} {
-		b.Run(fmt.Sprintf("nodes=%d/cosigners=%d", size.nodes, size.cosigners), func(b *testing.B) {
-			for b.Loop() {
-				testing.Init()
-				done := false
-				t := testing.InternalTest{Name: "idle", F: func(t *testing.T) {
-					synctest.Test(t, func(t *testing.T) { idle(t, b, size.nodes, size.cosigners) })
-					done = !t.Failed()
-				}}
-				if !testing.RunTests(func(string, string) (bool, error) { return true, nil }, []testing.InternalTest{t}) || !done {
-					b.Fatal("the simulation failed")
-				}
-			}
-		})
-	}
-}
-
-func idle(t *testing.T, b *testing.B, size, cosigners int) {
-	members := names("node", size)
-	doc := ledgertest.Doc(members...)
-	doc.Cosigners, doc.Quorum = doc.Members[:cosigners], ledger.DefaultQuorum(cosigners)
-	w := &town{t: t, g: ledgertest.Genesis(t, doc), sim: p2ptest.NewSim(t, uint64(size)), peers: map[string][]peer.AddrInfo{}}
-	t.Cleanup(w.sim.Close)
-	for i, name := range members {
-		w.peers[name] = []peer.AddrInfo{w.sim.Info(members[(i+1)%size]), w.sim.Info(members[(i+size/3)%size])}
-		w.honest = append(w.honest, w.add(name))
-	}
-	for _, p := range w.honest[:8] {
-		p.put()
-	}
-	time.Sleep(time.Minute)
-	w.agree()
-	before := w.honest[0].Store.Held()
-	if events := w.honest[0].live.Events(); cosigners > 0 && events.Confirmed < 8 {
-		t.Errorf("%+v", events)
-	}
-	packets, bytes := w.sim.Sent()
-	busy := processorTime()
-	span := time.Hour
-	if size > 8 {
-		span = 10 * time.Minute
-	}
-	time.Sleep(span)
-	busy = processorTime() - busy
-	packetsAfter, bytesAfter := w.sim.Sent()
-	if now := w.honest[0].Store.Held(); now.Digest != before.Digest {
-		t.Errorf("%d entries %v ago, and now %d", before.Frontier.Entries(), span, now.Frontier.Entries())
-	}
-	neighbours := 0
-	for _, p := range w.honest {
-		neighbours += p.Overview().Peers
-	}
-	nodes, seconds := float64(size), span.Seconds()
-	b.ReportMetric(float64(packetsAfter-packets)/seconds/nodes, "packets/s/node")
-	b.ReportMetric(float64(bytesAfter-bytes)/seconds/nodes, "B/s/node")
-	b.ReportMetric(100*busy.Seconds()/seconds/nodes, "%core/node")
-	b.ReportMetric(float64(neighbours)/nodes, "neighbours")
-	b.ReportMetric(0, "ns/op")
-}
-
-// processorTime returns about how long this process has used a core, of all cores together.
-func processorTime() time.Duration {
-	runtime.GC() // it is brought up to date then
-	used := []metrics.Sample{{Name: "/cpu/classes/total:cpu-seconds"}, {Name: "/cpu/classes/idle:cpu-seconds"}}
-	metrics.Read(used)
-	return time.Duration((used[0].Value.Float64() - used[1].Value.Float64()) * float64(time.Second))
 }

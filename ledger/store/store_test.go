@@ -403,6 +403,40 @@ func TestBadInnerSignature(t *testing.T) {
 	}
 }
 
+// Entries that arrive verified during a pass must not need another pass, or a busy log would never be
+// verified to its end.
+func TestVerificationCatchesUp(t *testing.T) {
+	t.Parallel()
+	for name, rangeFollows := range map[string]bool{"only gossip follows": false, "another range follows": true} {
+		t.Run(name, func(t *testing.T) {
+			ctx := t.Context()
+			g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))
+			n := ledgertest.NewNetwork(t, g)
+			s := open(t, storetest.NewMemory(), g, "alice")
+			for range 1025 { // one more than a batch
+				n.Put("bob")
+			}
+			_, err := s.IngestRange(ctx, n.Entries)
+			must(t, err)
+
+			must(t, s.VerifySignatures(ctx, func(done uint64) {
+				if done == 1025 {
+					return
+				}
+				_, err := s.Ingest(ctx, n.Put("bob"))
+				must(t, err)
+				if rangeFollows {
+					_, err := s.IngestRange(ctx, []*ledger.Entry{n.Put("bob"), n.Put("bob")})
+					must(t, err)
+				}
+			}))
+			if left := s.Unverified(); (left > 0) != rangeFollows {
+				t.Errorf("%d entries are unverified", left)
+			}
+		})
+	}
+}
+
 // TestRangeNeedsTheNewestSignature: what vouches for a range is the signature of its newest entry,
 // whichever comes last.
 func TestRangeNeedsTheNewestSignature(t *testing.T) {

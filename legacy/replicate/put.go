@@ -3,6 +3,7 @@ package replicate
 import (
 	"context"
 	"fmt"
+	"regexp"
 
 	"pyvnode/ledger/record"
 	"pyvnode/legacy/client"
@@ -13,7 +14,7 @@ import (
 // the same record. A refusal is a [*client.RefusedError].
 func Put(ctx context.Context, server Caller, kind string, fields *record.Dict) error {
 	_, err := server.Do(ctx, "rput", kind, fields)
-	if refusal(err) == nil || !containsAny(err, "Insufficient hash strength", "ends in zeros") {
+	if refusal(err) == nil || !wantsWork.MatchString(err.Error()) {
 		return err
 	}
 
@@ -32,6 +33,9 @@ func Put(ctx context.Context, server Caller, kind string, fields *record.Dict) e
 	_, err = server.Do(ctx, "rput", kind, weak.Dict())
 	return err
 }
+
+// wantsWork matches the refusal of an original server, and that of a node that asks for no more work.
+var wantsWork = regexp.MustCompile(`Insufficient hash strength|ends in zeros: \d, want at least [1-4]\b`)
 
 const weakAndLinked = "the proof of work is too weak for this server, and adding more would change the record's _Link"
 

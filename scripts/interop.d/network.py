@@ -141,6 +141,7 @@ def run(report, work, pyvnode):
         calm(report, network)
         trouble(report, network)
         at_last(report, network)
+        without_work(report, network)
     finally:
         network.close()
 
@@ -237,3 +238,18 @@ def at_last(report, network):
     report.check("pyvnode", "entries that came to one from two: what was put there and at B, each once", (len([*at_b, FROM_TWO, MEANWHILE_B, LATE]), 0), received(one))
     report.check("pyvnode", "and to two from one since it is back: what was put meanwhile, and what one fetched from A", (2, 0), received(two))
     report.check("pyvnode", "both hold the same", one["digest"], two["digest"])
+
+
+def without_work(report, network):
+    report.heading("A record from \"pyvnode put\" gets its proof of work on the way to the original servers:")
+    one = network.servers["one"]
+    stored = json.loads(one.do("--format", "json", "put", "--kind", "vote", "choice=yes").splitlines()[0])
+    what = "put by the command"
+    network.headers[what] = stored["header"]
+    before = network.sessions["one"].ask("rget", "vote", stored["header"])
+    report.check("pyvnode", "it comes to all four", {"one": 0, "two": 1, "A": 1, "B": 1}, network.spread(what))
+    for name in "A", "B":
+        wait_until(f"the replicator of {name}", network.replicators[name].idle)
+        report.check("pyvserv", f"rcheck proof of {name}", ["OK", "No errors."], network.sessions[name].ask("rcheck", "vote", "proof")[:2])
+    report.check("pyvnode", "the node keeps its own bytes", before, network.sessions["one"].ask("rget", "vote", stored["header"]))
+    report.check("pyvnode", "and takes no second copy", len(network.headers), network.status("one")["entries"])

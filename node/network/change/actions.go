@@ -65,7 +65,7 @@ func (p *Party) Propose(ctx context.Context, plan Plan) (*Proposal, error) {
 	if err := p.checkApproving(ctx, s, plan.Force); err != nil {
 		return nil, err
 	}
-	if len(plan.Add)+len(plan.Replace)+len(plan.Remove)+len(plan.Books)+plan.Quorum == 0 && plan.Name+plan.Party == "" && !plan.Private {
+	if plan.changesNothing(p.genesis) {
 		return nil, usage("name a party to add, replace or remove", "the proposal changes nothing")
 	}
 	t, err := p.termsOf(ctx, &plan)

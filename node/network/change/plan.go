@@ -34,6 +34,14 @@ type Plan struct {
 	DryRun bool `json:"dry_run,omitempty"`
 }
 
+// changesNothing reports whether the plan asks for a network like old.
+func (p *Plan) changesNothing(old *ledger.Genesis) bool {
+	sameParties := len(p.Add)+len(p.Replace)+len(p.Remove)+len(p.Books) == 0
+	sameNames := p.Name == "" && p.Party == ""
+	sameStrength := p.Strength == nil || *p.Strength == old.Strength
+	return sameParties && sameNames && sameStrength && p.Quorum == 0 && !p.Private
+}
+
 // BookRoles assigns the roles of a book to parties of the successor.
 type BookRoles struct {
 	Book     string   `json:"book"`
