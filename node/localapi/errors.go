@@ -54,6 +54,7 @@ var errorCodecs = []carrier{
 	sentinel("no-user", users.ErrNoUser),
 	sentinel("user-disabled", users.ErrDisabled),
 	sentinel("replicator", users.ErrNoSecondFactor),
+	sentinel("program", users.ErrProgram),
 	sentinel("not-enrolled", users.ErrNotEnrolled),
 	sentinel("imported-password", users.ErrImportedPassword),
 	sentinel("no-console", problem.ErrNoConsole),

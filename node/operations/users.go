@@ -43,6 +43,11 @@ type (
 		Days     int
 		ReadOnly bool
 	}
+	// NewProgram asks for a program's account, with its first token.
+	NewProgram struct {
+		TokenRequest
+		Roles users.Roles
+	}
 	// NewToken is an API token with its secret.
 	NewToken struct {
 		users.Token
@@ -53,6 +58,7 @@ type (
 // The operations on users.
 var (
 	AddUser     = action(changes("user added", users.Admin), addUser)
+	AddProgram  = define(changes("user added", users.Admin), addProgram)
 	ChangeRoles = define(changes("user role", users.Admin), changeRoles)
 
 	DeleteUser = action(changes("user deleted", users.Admin), func(ctx context.Context, c *call, a *users.Accounts, name string) error {
@@ -106,7 +112,7 @@ var (
 		func(ctx context.Context, c *call, a *users.Accounts, in TokenRequest) (t NewToken, err error) {
 			c.On = in.Name
 			c.Detail = "for " + problem.Plural(in.Days, "day", "days")
-			t.Token, t.Text, err = a.AddToken(ctx, in.Name, time.Duration(in.Days)*24*time.Hour, in.ReadOnly)
+			t.Token, t.Text, err = a.AddToken(ctx, in.Name, in.life(), in.ReadOnly)
 			return t, err
 		})
 	RevokeToken = define(changes("web token revoked", users.Admin),
@@ -130,6 +136,15 @@ func addUser(ctx context.Context, c *call, a *users.Accounts, in Login) error {
 		return a.AddReplicator(ctx, in.Name, in.Password, in.From)
 	}
 	return a.Add(ctx, in.Name, in.Password, in.Flags)
+}
+
+func (r TokenRequest) life() time.Duration { return time.Duration(r.Days) * 24 * time.Hour }
+
+func addProgram(ctx context.Context, c *call, a *users.Accounts, in NewProgram) (t NewToken, err error) {
+	c.On = in.Name
+	c.Detail = fmt.Sprintf("a program with the roles %v, and a token for %s", in.Roles, problem.Plural(in.Days, "day", "days"))
+	t.Token, t.Text, err = users.AddProgram(ctx, a, in.Name, in.Roles, in.life(), in.ReadOnly)
+	return t, err
 }
 
 func changeRoles(ctx context.Context, c *call, a *users.Accounts, in RoleChange) (users.User, error) {

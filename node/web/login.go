@@ -96,7 +96,7 @@ func (x *Exchange) logIn() error {
 func isLoginRefusal(err error) bool {
 	for _, why := range []error{
 		users.ErrNoUser, users.ErrBadPassword, users.ErrDisabled, users.ErrAddress, users.ErrBadCode, users.ErrNotEnrolled,
-		users.ErrNoSecondFactor, users.ErrImportedPassword, users.ErrShortPassword,
+		users.ErrNoSecondFactor, users.ErrImportedPassword, users.ErrShortPassword, users.ErrProgram,
 	} {
 		if errors.Is(err, why) {
 			return true

@@ -1,8 +1,10 @@
 package usercmd
 
 import (
+	"context"
 	"fmt"
 	"net/netip"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -17,20 +19,33 @@ func newUserAddCmd(a *cli.App) *cobra.Command {
 		admin, replicator, webOnly bool
 		from                       []string
 		password                   terminal.PasswordSource
+		program                    programFlags
 	)
 	cmd := &cobra.Command{
-		Use:   "add NAME [--admin] [--web-only] | add NAME --replicator --from PREFIX …",
+		Use:   "add NAME [--admin] [--web-only] | add NAME --program [--role ROLE …] | add NAME --replicator --from PREFIX …",
 		Short: "Add a user",
 		Long: `Adds a user. The password is prompted for twice, or read from the first line of a file; it is never an
 argument, which other users could see. A replicator is a restricted account for a server that pushes records here: it
 can log in only from the listed addresses, and has no second factor.
 
 Logins over the original protocol can be intercepted. --web-only protects the password by barring the user from that
-protocol.`,
+protocol.
+
+--program creates an account for an application, and prints its API token once. It has no password, and cannot log in
+to the console. In a private network it needs a role; "records" is enough to put, get, follow and prove records. Renew or
+revoke its tokens with "pyvnode web token".`,
 		Example: `  pyvnode user add anna --admin
+  pyvnode user add shipping --program --role records --days 365
   pyvnode user add north --replicator --from 192.0.2.7 --from 2001:db8::/32 --password-file north.txt`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := program.check(cmd); err != nil {
+				return err
+			}
+			if program.wanted {
+				return program.add(cmd.Context(), a, args[0])
+			}
+
 			if (admin || webOnly) && replicator {
 				return terminal.UsageError("--admin and --web-only cannot be used with --replicator", terminal.HelpHint(cmd))
 			}
@@ -70,7 +85,62 @@ protocol.`,
 	flags.BoolVar(&replicator, "replicator", false, "a restricted account for a server that pushes records here")
 	flags.StringArrayVar(&from, "from", nil, "address, or prefix such as 192.0.2.0/24, from which a replicator may log in; repeat for more")
 	password.AddFlag(flags)
+	program.addFlags(cmd)
 	return cmd
+}
+
+// programFlags implements "user add --program".
+type programFlags struct {
+	wanted bool
+	roles  []string
+	token  operations.TokenRequest
+}
+
+func (p *programFlags) addFlags(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&p.wanted, "program", false, "an account for an application, with an API token and no login")
+	cmd.Flags().StringSliceVar(&p.roles, "role", nil, `a role of the program, as in "pyvnode user role"; repeat for more`)
+	addTokenFlags(cmd, &p.token)
+}
+
+// check rejects flags that would have no effect.
+func (p *programFlags) check(cmd *cobra.Command) error {
+	unusable := []string{"role", "days", "read-only"}
+	why := "requires --program"
+	if p.wanted {
+		unusable = []string{"admin", "web-only", "replicator", "from", "password-file"}
+		why = "cannot be used with --program"
+	}
+	if i := slices.IndexFunc(unusable, cmd.Flags().Changed); i >= 0 {
+		return terminal.UsageError(fmt.Sprintf("--%s %s", unusable[i], why), terminal.HelpHint(cmd))
+	}
+	return checkTokenDays(p.token.Days)
+}
+
+func (p *programFlags) add(ctx context.Context, a *cli.App, name string) error {
+	request := operations.NewProgram{TokenRequest: p.token}
+	request.Name = name
+	for _, text := range p.roles {
+		role, err := parseRole(text)
+		if err != nil {
+			return err
+		}
+		request.Roles |= role
+	}
+	g, err := a.OwnGenesis()
+	if err != nil {
+		return err
+	}
+
+	return a.WithAccounts(func(accounts *users.Accounts) error {
+		made, err := operations.AddProgram.Run(ctx, a.Caller(), accounts, request)
+		if err != nil {
+			return ofUser(name, err)
+		}
+		if g.Private && request.Roles == 0 {
+			a.Log.Warn("this network is private, so the program is refused until it has a role", "hint", "pyvnode user role NAME +records")
+		}
+		return printToken(a, "added", made)
+	})
 }
 
 // parsePrefixes parses IP addresses and CIDR prefixes.

@@ -31,6 +31,7 @@ func newUserRoleCmd(a *cli.App) *cobra.Command {
   officer     runs elections: ballots, the roll, opening and closing
   desk        casts votes for voters who come to a desk
   treasurer   keeps books
+  records     reads a private network, and stores records that carry no authority at any rate
 
 A user without a role can still store records that carry no authority. The role replicator belongs to accounts made with
 "pyvnode user add --replicator". A user who loses a role is logged out.`,
@@ -66,9 +67,9 @@ A user without a role can still store records that carry no authority. The role 
 		}
 		name = cmd.Flags().Arg(0)
 		for _, word := range roles {
-			role, err := users.ParseRole(word[1:])
+			role, err := parseRole(word[1:])
 			if err != nil {
-				return terminal.UsageError(err.Error(), "the roles are: "+strings.Join(users.RoleNames(), ", "))
+				return err
 			}
 			if word[0] == '+' {
 				give |= role
@@ -79,6 +80,14 @@ A user without a role can still store records that carry no authority. The role 
 		return nil
 	}
 	return cmd
+}
+
+func parseRole(name string) (users.Roles, error) {
+	role, err := users.ParseRole(name)
+	if err != nil {
+		return 0, terminal.UsageError(err.Error(), "the roles are: "+strings.Join(users.RoleNames(), ", "))
+	}
+	return role, nil
 }
 
 // splitRoles separates +ROLE and -ROLE arguments from the rest. One-letter flags are not roles.

@@ -88,7 +88,7 @@ func prepareForWeb(ctx context.Context, a *cli.App, accounts *users.Accounts, na
 	switch {
 	case err != nil:
 		return err
-	case u.Flags.Has(users.Disabled), u.Flags.Has(users.Replicator):
+	case u.Flags.Has(users.Disabled), u.Flags.Has(users.Replicator), u.Flags.Has(users.Program):
 		return u.MayEnter()
 	case u.Imported:
 		a.Talk("%s still has the password of an original server. Give them another one.", terminal.Printable(name))
@@ -180,45 +180,62 @@ func enrolWithCode(ctx context.Context, a *cli.App, accounts *users.Accounts, na
 }
 
 func newWebTokenCmd(a *cli.App) *cobra.Command {
-	var days int
-	var readOnly bool
+	var request operations.TokenRequest
 	cmd := &cobra.Command{
 		Use:   "token NAME [--days N] [--read-only]",
 		Short: "Create a token for a program that uses the console's API",
 		Long: `Creates an API token that acts with this user's current roles. It is printed once and not stored, so
-keep it where only your program can read it. Send it with each request in the header "Authorization: Bearer TOKEN".`,
+keep it where only your program can read it. Send it with each request in the header "Authorization: Bearer TOKEN".
+
+A person needs a second factor first. To give a program an account of its own, use "pyvnode user add --program".`,
 		Example: `  pyvnode web token anna --days 30 --read-only
   pyvnode web token list
   pyvnode web token revoke 4KQ2M7XWZA`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if days < 1 || days > maxTokenDays {
-				return terminal.UsageError(fmt.Sprintf("--days is %d; want 1 to %d", days, maxTokenDays), "")
+			if err := checkTokenDays(request.Days); err != nil {
+				return err
 			}
+			request.Name = args[0]
 			var made operations.NewToken
 			err := a.WithAccounts(func(accounts *users.Accounts) (err error) {
-				made, err = operations.MakeToken.Run(cmd.Context(), a.Caller(), accounts, operations.TokenRequest{Name: args[0], Days: days, ReadOnly: readOnly})
+				made, err = operations.MakeToken.Run(cmd.Context(), a.Caller(), accounts, request)
 				return err
 			})
 			if err != nil {
 				return ofUser(args[0], err)
 			}
-			if a.JSON() {
-				return terminal.PrintJSON(a.Stdout, struct {
-					Status string `json:"status"`
-					operations.NewToken
-				}{"token-made", made})
-			}
-			return terminal.Pairs(a.Stdout, [2]string{"id", made.ID}, [2]string{"user", made.User}, [2]string{"until", terminal.UTC(made.Ends)}, [2]string{"token", made.Text})
+			return printToken(a, "token-made", made)
 		},
 	}
-	cmd.Flags().IntVar(&days, "days", 90, "days until the token expires")
-	cmd.Flags().BoolVar(&readOnly, "read-only", false, "allow only reading")
+	addTokenFlags(cmd, &request)
 	cmd.AddCommand(newWebTokenListCmd(a), newWebTokenRevokeCmd(a))
 	return cmd
 }
 
-const maxTokenDays = 3650
+func addTokenFlags(cmd *cobra.Command, request *operations.TokenRequest) {
+	cmd.Flags().IntVar(&request.Days, "days", 90, "days until the token expires")
+	cmd.Flags().BoolVar(&request.ReadOnly, "read-only", false, "the token allows only reading")
+}
+
+func checkTokenDays(days int) error {
+	const maxDays = 3650
+	if days < 1 || days > maxDays {
+		return terminal.UsageError(fmt.Sprintf("--days is %d; want 1 to %d", days, maxDays), "")
+	}
+	return nil
+}
+
+func printToken(a *cli.App, status string, made operations.NewToken) error {
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, struct {
+			Status string `json:"status"`
+			operations.NewToken
+		}{status, made})
+	}
+	rows := [][2]string{{"id", made.ID}, {"user", made.User}, {"until", terminal.UTC(made.Ends)}, {"token", made.Text}}
+	return terminal.Pairs(a.Stdout, rows...)
+}
 
 func newWebTokenListCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{

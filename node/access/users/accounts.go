@@ -457,6 +457,9 @@ func (a *Accounts) setPassword(ctx context.Context, name, password string, same 
 		if !same(u) {
 			return ErrNoUser
 		}
+		if u.Flags.Has(Program) {
+			return ErrProgram
+		}
 		u.Password = fresh
 		u.renew()
 		changed = u.user()
@@ -472,6 +475,9 @@ func (a *Accounts) Enrol(ctx context.Context, name string) (*Enrolment, error) {
 	err := a.change(ctx, name, func(u *account) (err error) {
 		if u.Flags.Has(Replicator) {
 			return ErrNoSecondFactor
+		}
+		if u.Flags.Has(Program) {
+			return ErrProgram
 		}
 		u.Second = &secondFactor{Secret: newSecret()}
 		u.renew()

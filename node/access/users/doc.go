@@ -60,6 +60,7 @@
 //	web.go                      web logins, which require both
 //	first.go                    the first administrator, created in the browser
 //	token.go                    API tokens
+//	program.go                  accounts that have only tokens
 //	password.go                 password hashing
 //	secondfactor.go             TOTP secrets and codes
 //	attempts.go                 rate limiting of failed attempts

@@ -20,14 +20,15 @@ const (
 	Desk                        // casts votes for voters at a desk
 	Treasurer                   // keeps books
 	Pusher                      // "replicator": a server that pushes records here
+	Records                     // reads a private network, and stores records that carry no authority at any rate
 
 	noRoles     Roles = 0
-	allRoles          = Admin | Officer | Desk | Treasurer | Pusher
-	grantable         = Officer | Desk | Treasurer // the roles that [User.Granted] may contain
+	allRoles          = Admin | Officer | Desk | Treasurer | Pusher | Records
+	grantable         = Officer | Desk | Treasurer | Records // the roles that [User.Granted] may contain
 	flaggedRole       = Admin | Pusher
 )
 
-var roleNames = []string{"admin", "officer", "desk", "treasurer", "replicator"}
+var roleNames = []string{"admin", "officer", "desk", "treasurer", "replicator", "records"}
 
 // RoleNames returns the names of all roles.
 func RoleNames() []string { return append([]string(nil), roleNames...) }

@@ -59,22 +59,26 @@ func (t *token) check() error {
 	return nil
 }
 
+func newToken(now time.Time, life time.Duration, readOnly bool) (t token, text string) {
+	id := rand.Text()[:tokenID]
+	text = tokenPrefix + id + "_" + rand.Text()
+	now = now.UTC().Truncate(time.Second)
+	return token{ID: id, Hash: hashToken(text), Made: now, Ends: now.Add(life), ReadOnly: readOnly}, text
+}
+
 // AddToken creates a token that is valid for life, and returns its text, which is not stored. It
 // also deletes the user's expired tokens. It may return [ErrNoUser], [ErrTooManyTokens] or an error
 // from [User.MayEnter].
 func (a *Accounts) AddToken(ctx context.Context, name string, life time.Duration, readOnly bool) (t Token, text string, err error) {
-	id := rand.Text()[:tokenID]
-	text = tokenPrefix + id + "_" + rand.Text()
-	now := a.opts.Now().UTC().Truncate(time.Second)
+	made, text := newToken(a.opts.Now(), life, readOnly)
 	err = a.change(ctx, name, func(u *account) error {
-		if err := u.user().MayEnter(); err != nil {
+		if err := u.user().mayUseTokens(); err != nil {
 			return err
 		}
-		tokens := slices.DeleteFunc(slices.Clone(u.Tokens), func(t token) bool { return !now.Before(t.Ends) })
+		tokens := slices.DeleteFunc(slices.Clone(u.Tokens), func(t token) bool { return !made.Made.Before(t.Ends) })
 		if len(tokens) >= MaxTokens {
 			return ErrTooManyTokens
 		}
-		made := token{ID: id, Hash: hashToken(text), Made: now, Ends: now.Add(life), ReadOnly: readOnly}
 		u.Tokens = append(tokens, made)
 		t = made.of(u)
 		return nil
@@ -134,7 +138,7 @@ func (a *Accounts) ByToken(_ context.Context, text string) (User, Token, error) 
 	for i := range u.Tokens {
 		one := &u.Tokens[i]
 		if one.ID == id && subtle.ConstantTimeCompare([]byte(one.Hash), []byte(hashToken(text))) == 1 && a.opts.Now().Before(one.Ends) {
-			return u.user(), one.of(u), u.user().MayEnter()
+			return u.user(), one.of(u), u.user().mayUseTokens()
 		}
 	}
 	return User{}, Token{}, ErrNoToken

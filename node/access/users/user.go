@@ -27,8 +27,10 @@ const (
 	Replicator Flags = 8
 	// WebOnly hides the user from the original protocol, whose logins can be eavesdropped on.
 	WebOnly Flags = 16
+	// Program is an account that has only API tokens. It is always [WebOnly] too.
+	Program Flags = 32
 
-	allFlags = Initial | Administrator | Disabled | Replicator | WebOnly
+	allFlags = Initial | Administrator | Disabled | Replicator | WebOnly | Program
 )
 
 // Has reports whether all of flags are set.
@@ -37,7 +39,7 @@ func (f Flags) Has(flags Flags) bool { return f&flags == flags }
 // String returns the comma-separated flag names, or "user" if none is set.
 func (f Flags) String() string {
 	var names []string
-	for i, name := range []string{"initial", "administrator", "disabled", "replicator", "web-only"} {
+	for i, name := range []string{"initial", "administrator", "disabled", "replicator", "web-only", "program"} {
 		if f.Has(1 << i) {
 			names = append(names, name)
 		}
@@ -58,6 +60,8 @@ func (f Flags) check(from []netip.Prefix) error {
 		return fmt.Errorf("%w: flags %d", ErrFlags, f)
 	case f.Has(Replicator) && f&(Initial|Administrator) != 0:
 		return fmt.Errorf("%w: a replicator is neither the initial user nor an administrator", ErrFlags)
+	case f.Has(Program) && !f.Has(WebOnly):
+		return ErrProgram
 	case f.Has(Replicator | WebOnly):
 		return fmt.Errorf("%w: a replicator uses the original protocol, not the web", ErrFlags)
 	case f.Has(Replicator) && len(from) == 0:
@@ -83,7 +87,7 @@ type User struct {
 	Proven   bool           // has used a TOTP code
 	Imported bool           // still has the password hash from an original server
 	From     []netip.Prefix // the addresses a replicator may log in from
-	Granted  Roles          // [Officer], [Desk] and [Treasurer]; see [User.Roles] for all
+	Granted  Roles          // [Officer], [Desk], [Treasurer] and [Records]; see [User.Roles] for all
 	// Generation changes when the password, second factor or flags change, a role is revoked, or
 	// the user is deleted and recreated. Servers compare it on every request to invalidate old
 	// sessions.
@@ -156,8 +160,10 @@ func (u *account) renew() {
 	}
 }
 
-// administers reports whether the user is an enabled administrator.
-func (u *account) administers() bool { return u.Flags.Has(Administrator) && !u.Flags.Has(Disabled) }
+// administers reports whether the user is an administrator who can log in.
+func (u *account) administers() bool {
+	return u.Flags.Has(Administrator) && u.Flags&(Disabled|Program) == 0
+}
 
 // check validates a stored account.
 func (u *account) check() error {

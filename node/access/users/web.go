@@ -21,13 +21,15 @@ var byLocalWeb = loginPolicy{
 }
 
 // MayEnter returns an error if the user cannot log in on the web with any password: [ErrDisabled],
-// [ErrNoSecondFactor] for a replicator, [ErrImportedPassword] or [ErrNotEnrolled].
+// [ErrNoSecondFactor] for a replicator, [ErrProgram], [ErrImportedPassword] or [ErrNotEnrolled].
 func (u User) MayEnter() error {
 	switch {
 	case u.Flags.Has(Disabled):
 		return ErrDisabled
 	case u.Flags.Has(Replicator):
 		return ErrNoSecondFactor
+	case u.Flags.Has(Program):
+		return ErrProgram
 	case u.Imported:
 		return ErrImportedPassword
 	case !u.Enrolled:

@@ -245,6 +245,9 @@ func (h *Handlers) endSession(x *web.Exchange) error {
 	return x.Redirect("/administration")
 }
 
+// IsProgram reports whether an account has only API tokens.
+func (administrationData) IsProgram(u users.User) bool { return u.Flags.Has(users.Program) }
+
 // Has reports whether a user has a role, by its name.
 func (administrationData) Has(u users.User, role string) bool {
 	return slices.Contains(u.Roles().Names(), role)
