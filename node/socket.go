@@ -53,6 +53,7 @@ func (r *Running) socketOptions() localapi.Options {
 		Parties:         r.core.Parties(),
 		Importer:        r.core.Importer(),
 		Vouching:        records.Counting(r.host.Live),
+		Ledger:          r.core.Ledger(writer),
 		Snapshot:        r.host.Reader.Store().Snapshot,
 		Status:          r.Status,
 		Peers:           r.core.Peers,

@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -85,7 +86,8 @@ func TestLayers(t *testing.T) {
 	for line := range strings.Lines(string(out)) {
 		path, deps, _ := strings.Cut(strings.TrimSpace(line), ": ")
 		from := layer(path)
-		if from == "scripts" { // they import nothing of ours
+		if from == "scripts" { // they import nothing of a node but its client
+			deps = strings.Replace(deps, "pyvnode/node/client", "", 1)
 			from = "ledger"
 		}
 		if _, ok := allowed[from]; !ok {
@@ -127,6 +129,23 @@ func TestLayers(t *testing.T) {
 		t.Errorf("only %d packages were looked at", seen)
 	}
 	checkCoreStandsAlone(t)
+	checkClientIsSmall(t)
+}
+
+// checkClientIsSmall fails if package client links more than the formats and their verifiers. Those
+// need libp2p's keys and peer IDs, but no host.
+func checkClientIsSmall(t *testing.T) {
+	out, err := exec.CommandContext(t.Context(), "go", "list", "-deps", "../../node/client").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	heavy := regexp.MustCompile(`^pyvnode/|/go-libp2p|/pebble|/go-datastore`)
+	allowed := regexp.MustCompile(`^pyvnode/(node/client|ledger(/(record|proof|count|handover|document))?)$|/go-libp2p/core/(crypto|peer|record|internal)(/|$)`)
+	for dep := range strings.FieldsSeq(string(out)) {
+		if heavy.MatchString(dep) && !allowed.MatchString(dep) {
+			t.Errorf("package client links %s", dep)
+		}
+	}
 }
 
 // checkCoreStandsAlone fails if the ledger core or its tests reach an application or a front end.

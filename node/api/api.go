@@ -3,6 +3,7 @@ package api
 import (
 	"bufio"
 	"context"
+	"errors"
 	"io"
 	"iter"
 	"sync"
@@ -15,6 +16,7 @@ import (
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/book/livebook"
 	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/proof"
@@ -30,6 +32,7 @@ import (
 	"pyvnode/node/books/motions"
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/health"
+	"pyvnode/node/localapi"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/records"
@@ -55,9 +58,35 @@ func OpenForReading(ctx context.Context, o Options) (*Node, error) {
 
 // OpenForWriting opens a node that appends records to its own log. If the network requires proof of
 // work for a new log, it computes that first and reports the hashes tried and expected to progress.
+// It fails while a node runs on the directory; package [pyvnode/node/client] writes through that node.
 // See [node.OpenForWriting].
 func OpenForWriting(ctx context.Context, o Options, progress func(done uint64, expected float64)) (*Node, error) {
-	return node.OpenForWriting(ctx, o, progress)
+	n, err := node.OpenForWriting(ctx, o, progress)
+	if errors.Is(err, durable.ErrLocked) || errors.As(err, new(*NeedsNodeError)) {
+		if c, dialErr := localapi.Dial(ctx, o.Data); dialErr == nil {
+			c.Close()
+			return nil, &nodeRunsError{o.Data, err}
+		}
+	}
+	return n, err
+}
+
+// nodeRunsError rewords the error of opening a running node's ledger. Callers can still test for the cause.
+type nodeRunsError struct {
+	data  string
+	cause error
+}
+
+func (e *nodeRunsError) Error() string {
+	return "a node is running on " + e.data + ": write through it with package node/client"
+}
+
+func (e *nodeRunsError) Unwrap() error { return e.cause }
+
+// Explain implements [problem.Explained].
+func (e *nodeRunsError) Explain() *Problem {
+	p := Explain(e.cause)
+	return problem.Because(p.Class, p.Reason, "see docs/guides/build-on-the-ledger.md")
 }
 
 // FoundNetwork creates a network from doc and initialises dir as its first node. It returns the

@@ -5,4 +5,7 @@
 // To read a ledger, open it with [OpenForReading] or [OpenEntries], and use the [Reader]. To write,
 // use [OpenForWriting]. [Elections] and [Books] work with ballots and books. [Explain] turns any
 // error into a message and a hint.
+//
+// This package does not grow, and cannot write while a node runs. An application that stores its own
+// records should use package [pyvnode/node/client].
 package api

@@ -43,7 +43,7 @@ type Snapshot struct {
 	// Unchecked, if not empty, says why damage may have gone unnoticed.
 	Unchecked string
 	// Files returns the checked content of each file of a directory. A function returns nil, nil for a
-	// file that the store refers to but never had.
+	// file that the store refers to but never had. A store that is one file has the name "".
 	Files map[string]func() ([]byte, error)
 	// Main names the one file without which the others are useless.
 	Main string

@@ -4,21 +4,17 @@ import (
 	"context"
 	"io"
 	"maps"
-	"path/filepath"
 	"slices"
 	"sync/atomic"
-	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
-	"pyvnode/node/core/datadir"
 	"pyvnode/node/network/earlier"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
-	"pyvnode/node/tlog/cosign"
 	"pyvnode/node/tlog/tiles"
 	"pyvnode/p2p"
 )
@@ -27,8 +23,6 @@ import (
 type Earlier struct {
 	*records.Earlier
 	Tiles *tiles.Logs
-
-	checkpoints *cosign.Ended
 }
 
 // history holds the final ledgers of the node's earlier networks.
@@ -67,9 +61,9 @@ func (n *Node) openHistory(ctx context.Context) {
 		Log:        n.log,
 	}
 	for e := range records.History(ctx, n.ledger.Reader) {
-		saved := n.cosigning.AddEnded(e.Store(), filepath.Join(e.Data, datadir.CheckpointsFile))
+		saved := n.cosigning.AddEnded(e.Store(), e.Certified(), checkpointFiles(e.Data))
 		logs := n.tiles.AddEarlier(e.Store(), saved.Checkpoint, e.Certified())
-		n.history.networks = append(n.history.networks, &Earlier{e, logs, saved})
+		n.history.networks = append(n.history.networks, &Earlier{e, logs})
 		o.Ledgers[e.Genesis().Network()] = e
 	}
 
@@ -116,20 +110,6 @@ func (n *Node) fetchEarlier(ctx context.Context, s *earlier.Service, want *ledge
 	}
 	n.Restart() // also if the ledger has arrived by other means
 	return nil
-}
-
-// fetchCheckpoints gets the checkpoints of earlier networks that this node lacks from its peers. Some
-// may exist nowhere, so it doubles the pause after each attempt and gives up after about an hour.
-func (h *history) fetchCheckpoints(ctx context.Context) {
-	missing := slices.Clone(h.networks)
-	for pause := 2 * time.Second; len(missing) > 0 && pause < time.Hour; pause *= 2 {
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-			return
-		}
-		missing = slices.DeleteFunc(missing, func(e *Earlier) bool { return e.checkpoints.Fetch(ctx) })
-	}
 }
 
 // records returns the number of entries in earlier networks, without witness entries.

@@ -19,7 +19,9 @@ import (
 	"pyvnode/node/network/founding"
 	"pyvnode/node/original"
 	"pyvnode/node/records"
+	"pyvnode/node/records/follow"
 	"pyvnode/node/records/intake"
+	"pyvnode/node/records/ledgerapi"
 	"pyvnode/node/settings"
 	"pyvnode/node/tlog/cosign"
 	"pyvnode/node/tlog/tiles"
@@ -147,7 +149,7 @@ func (n *Node) cleanUp() {
 	if n.o.Hooks.Locked != nil {
 		n.o.Hooks.Locked()
 	}
-	files := []string{datadir.RememberedFile, datadir.CosignedFile, health.BacklogFile, settings.StartedFile}
+	files := []string{datadir.RememberedFile, datadir.CosignedFile, datadir.CheckpointsFile, health.BacklogFile, settings.StartedFile}
 	if err := durable.RemoveUnfinished(n.o.Data, files...); err != nil {
 		n.log.Warn("cannot remove the temporary files of a killed process", "error", err)
 	}
@@ -166,7 +168,7 @@ func (n *Node) cleanUp() {
 // overlooks their unfinished work.
 func (n *Node) Start() {
 	n.parties.start()
-	n.tasks.Go(n.history.fetchCheckpoints)
+	n.tasks.Go(n.cosigning.Run)
 	n.tasks.Go(func(ctx context.Context) { n.access.watch(ctx, n.net, n.log) })
 	n.tasks.Go(func(ctx context.Context) { n.access.exchangeLapses(ctx, n.net, n.log) })
 }
@@ -220,6 +222,15 @@ func (n *Node) Restarts() <-chan struct{} { return n.restarts }
 
 // Key returns the node's key.
 func (n *Node) Key() ed25519.PrivateKey { return n.key }
+
+// Ledger returns the service with which programs put, follow and prove records. It writes through w.
+func (n *Node) Ledger(w *intake.Writer) *ledgerapi.Service {
+	return &ledgerapi.Service{
+		Source:   follow.Source{Reader: n.ledger.Reader, Live: n.host.Live, Chain: n.parties.chain},
+		Writer:   w,
+		Receipts: n.tiles.ReceiptsIn,
+	}
+}
 
 // Importer returns the importer for other nodes' entries.
 func (n *Node) Importer() *intake.Importer { return n.ledger.Importer }

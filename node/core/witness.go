@@ -41,17 +41,23 @@ func (n *Node) startWitnessing() {
 func (n *Node) startCosigning() {
 	n.cosigning = cosign.Serve(cosign.Options{
 		Host:    n.net.Host(),
-		Genesis: n.ledger.Genesis(),
 		Own:     n.own,
 		Key:     n.key,
 		Store:   n.ledger.Store(),
 		Live:    n.host.Live,
 		MaySign: n.net.MaySign,
-		File:    filepath.Join(n.o.Data, datadir.CosignedFile),
-		Saved:   filepath.Join(n.o.Data, datadir.CheckpointsFile),
+		Files:   checkpointFiles(n.o.Data),
 		Log:     settings.PartLogger(n.o.Logger, settings.PartAPI),
 	})
 	n.tiles = tiles.New(n.ledger.Store(), n.cosigning.Checkpoint, n.cosigning.Covered)
+}
+
+// checkpointFiles returns the files in the data directory of the current or an earlier network.
+func checkpointFiles(data string) cosign.Files {
+	return cosign.Files{
+		Signed: filepath.Join(data, datadir.CosignedFile),
+		Kept:   filepath.Join(data, datadir.CheckpointsFile),
+	}
 }
 
 // Tiles returns the logs as transparency logs, from which receipts are made.
@@ -65,7 +71,5 @@ const checkpointsTime = 10 * time.Second
 func (n *Node) SaveCheckpoints(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, checkpointsTime)
 	defer cancel()
-	if err := n.cosigning.SaveAll(ctx); err != nil {
-		n.log.Warn("cannot save the checkpoints for later receipts", "error", err)
-	}
+	n.cosigning.CollectAll(ctx)
 }

@@ -45,6 +45,7 @@
 //	onlycopy.go      ending the wait for peers, client and server
 //	records.go       streaming records into the node's log, client and server
 //	confirmation.go  confirmation states and receipts, client and server
+//	follow.go        the client for following records
 //	rpc.go           serving and calling the operations of package operations
 //	audience.go      audiences and the member link
 //	address.go       the public address, client and server

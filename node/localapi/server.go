@@ -35,6 +35,7 @@ import (
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
+	"pyvnode/node/records/ledgerapi"
 	"pyvnode/node/settings"
 	"pyvnode/p2p"
 )
@@ -72,8 +73,9 @@ type Options struct {
 	Writer      *intake.Writer // writes as the operator, the only user who can reach the server
 	Importer    *intake.Importer
 	Vouching    records.Vouching
-	Elections   ballots.Elections // nil if not offered
-	Books       books.Books       // nil if not offered
+	Ledger      *ledgerapi.Service // nil if not offered
+	Elections   ballots.Elections  // nil if not offered
+	Books       books.Books        // nil if not offered
 	Audiences   *audience.Service
 	Address     operations.Address
 	Parties     change.Service
@@ -219,6 +221,9 @@ func (s *Server) routes() http.Handler {
 	serveRPCs(s, handle, s.o.Books)
 	if s.o.Audiences != nil {
 		serveRPCs(s, handle, s.o.Audiences)
+	}
+	if s.o.Ledger != nil {
+		serveRPCs(s, handle, s.o.Ledger)
 	}
 	serveRPCs(s, handle, s.o.Address)
 	serveRPCs(s, handle, s.o.Parties)

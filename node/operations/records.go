@@ -4,8 +4,11 @@ import (
 	"context"
 	"iter"
 
+	"pyvnode/node/client"
 	"pyvnode/node/records"
+	"pyvnode/node/records/follow"
 	"pyvnode/node/records/intake"
+	"pyvnode/node/records/ledgerapi"
 )
 
 // RecordStream is many records to store. Report receives the outcome of each.
@@ -28,4 +31,20 @@ var (
 	PutRecords = define(plainRecords, func(ctx context.Context, _ *call, w *intake.Writer, in RecordStream) (records.Summary, error) {
 		return w.Write(ctx, in.Inputs, in.FailFast, in.Report)
 	})
+)
+
+// The operations of package client. It gets a record with [records.Reader.Find].
+var (
+	PutBatch = define(Spec{Effect: Records, AnyUser: true, MaxBody: ledgerapi.MaxBatchBytes},
+		func(ctx context.Context, _ *call, s *ledgerapi.Service, in ledgerapi.BatchRequest) (*ledgerapi.BatchResponse, error) {
+			return s.Put(ctx, in)
+		})
+	Follow = define(Spec{Socket: "/v1/follow", MaxBody: follow.MaxCursor + smallBody},
+		func(ctx context.Context, _ *call, s *ledgerapi.Service, in ledgerapi.FollowRequest) (*client.Page, error) {
+			return s.Follow(ctx, in)
+		})
+	GetReceipt = define(Spec{},
+		func(ctx context.Context, _ *call, s *ledgerapi.Service, in ledgerapi.Lookup) (*client.Receipt, error) {
+			return s.Receipt(ctx, in)
+		})
 )

@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/store"
 )
 
 // State is an entry's confirmation level, which depends on the cosigners that vouch for it. See
@@ -122,4 +123,33 @@ func stateOf(s livecount.EntryStatus) State {
 		return Backed
 	}
 	return Recorded
+}
+
+// Await calls met now, and after each change of a store or of its count, until it returns true. It
+// reports false if ctx is done first.
+func Await(ctx context.Context, s *store.Store, live *livecount.Ledger, met func() bool) bool {
+	stored, stop := s.Watch()
+	defer stop()
+	for {
+		counted := live.Changed()
+		if met() {
+			return true
+		}
+		select {
+		case <-stored:
+		case <-counted:
+		case <-ctx.Done():
+			return false
+		}
+	}
+}
+
+// isFinal reports whether an entry is undisputed in an earlier ledger that a quorum signed.
+func (r *Reader) isFinal(ctx context.Context, ended ledger.Hash, at store.Ref) bool {
+	for e := range History(ctx, r) {
+		if e.ended == ended {
+			return e.Certified() && !e.s.Disputed(at)
+		}
+	}
+	return false
 }

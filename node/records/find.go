@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/document"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/problem"
@@ -93,9 +94,12 @@ type Found struct {
 	Arrival    string           `json:"arrival"` // local, link, original-server, gossip, sync, import or unknown
 	Disputed   bool             `json:"disputed,omitempty"`
 	Standing   *Standing        `json:"standing,omitempty"` // omitted if the network has no cosigners
-	Ended      ledger.Hash      `json:"ended,omitzero"`     // the earlier network that holds it, if not the current one
+	Network    ledger.Hash      `json:"network"`
+	Ended      ledger.Hash      `json:"ended,omitzero"`  // the earlier network that holds it, if not the current one
+	Final      bool             `json:"final,omitempty"` // a quorum signed that network's final ledger, so it stays whatever its standing
 	Record     json.RawMessage  `json:"record"`
-	Packed     []byte           `json:"-"` // the record in the original protocol's packed form
+	JSON       json.RawMessage  `json:"json,omitempty"` // the record's JSON document, if it has one
+	Packed     []byte           `json:"-"`              // the record in the original protocol's packed form
 }
 
 // Find returns the entries that match a reference, restricted to kind if it is not empty. They are in
@@ -253,7 +257,10 @@ func (r *Reader) describe(ctx context.Context, e *store.Stored) (Found, error) {
 		Fate: Held, Kind: h.Kind, Header: h.RecordUUID, ContentID: id, Origin: h.Origin, Seq: h.Seq, Hash: e.Hash, Height: h.Height,
 		Time: problem.Moment{Time: ledger.EntryTime(h)}, RecordTime: problem.Moment{Time: record.HeaderTime(h.RecordUUID)},
 		Position: e.Position, Packed: e.Record, Disputed: in.s.Disputed(store.Ref{Origin: h.Origin, Seq: h.Seq}),
-		Ended: in.ended,
+		Network: h.Network,
+		Ended:   in.ended,
+		Final:   r.isFinal(ctx, in.ended, e.Ref()),
+		JSON:    document.Of(h.Kind, parsed.Payload()),
 	}
 	f.setArrival(in, e)
 	if f.Record, err = parsed.MarshalJSON(); err != nil {

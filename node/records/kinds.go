@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
@@ -59,3 +60,7 @@ func Count(ctx context.Context, r *Reader, kinds ...string) (n uint64, err error
 	}
 	return n, nil
 }
+
+// IsProtocolKind reports whether nodes write entries of a kind only to confirm others or to change the
+// parties.
+func IsProtocolKind(kind string) bool { return kind == ledger.KindWitness || kind == handover.Kind }

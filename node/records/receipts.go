@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -65,6 +66,12 @@ type Cosigned struct {
 // Receipt returns a receipt for the first copy of the record that matches a reference. receipts must
 // serve the network that holds the record; see [Found.Ended].
 func (r *Reader) Receipt(ctx context.Context, ref Reference, kind string, receipts Receipts) (*Receipt, error) {
+	return FindReceipt(ctx, r, ref, kind, func(ledger.Hash) Receipts { return receipts })
+}
+
+// FindReceipt returns a receipt for the record that matches a reference. If several parties stored it,
+// any copy will do. in returns the receipts of an earlier network, or of the current one for zero.
+func FindReceipt(ctx context.Context, r *Reader, ref Reference, kind string, in func(ended ledger.Hash) Receipts) (*Receipt, error) {
 	found, err := r.Find(ctx, ref, kind)
 	if err != nil {
 		return nil, err
@@ -72,17 +79,60 @@ func (r *Reader) Receipt(ctx context.Context, ref Reference, kind string, receip
 	if i := slices.IndexFunc(found, func(f Found) bool { return f.Kind != found[0].Kind }); i > 0 {
 		return nil, &problem.Problem{Class: problem.ClassUsage, Reason: "several-kinds", Message: fmt.Sprintf("%s names a %s and a %s", ref, found[0].Kind, found[i].Kind), Hint: "say which kind is meant", ToDo: problem.Do(problem.GiveOption, "kind")}
 	}
-	raw, err := receipts(ctx, store.Ref{Origin: found[0].Origin, Seq: found[0].Seq})
+
+	var firstErr error
+	for _, f := range found {
+		if f.ContentID != found[0].ContentID {
+			continue
+		}
+		receipt, err := r.receiptOf(ctx, &f, in(f.Ended))
+		if err == nil {
+			return receipt, nil
+		}
+		firstErr = cmp.Or(firstErr, err)
+	}
+	return nil, firstErr
+}
+
+func (r *Reader) receiptOf(ctx context.Context, f *Found, receipts Receipts) (*Receipt, error) {
+	at := store.Ref{Origin: f.Origin, Seq: f.Seq}
+	raw, err := receipts(ctx, at)
 	if err != nil {
 		return nil, err
 	}
 
-	receipt, err := CheckReceipt(InNetwork(ctx, r, found[0].Ended).Genesis(), raw) // never hand out a receipt that does not verify
-	if err == nil && receipt.Place.Hash != found[0].Hash {
-		return nil, fmt.Errorf("receipt of %s, which is on another branch of a forked log: %w", ref, store.ErrNotFound)
+	receipt, err := CheckReceipt(InNetwork(ctx, r, f.Ended).Genesis(), raw) // never hand out a receipt that does not verify
+	if err == nil && receipt.Place.Hash != f.Hash {
+		return nil, fmt.Errorf("receipt of %v, which is not on the cosigned branch of its forked log: %w", at, store.ErrNotFound)
 	}
 	return receipt, err
 }
+
+// receiptRetry is the pause between attempts to get a receipt.
+const receiptRetry = 500 * time.Millisecond
+
+// AwaitReceipt waits until a confirmed entry has a receipt, or ctx is done.
+func AwaitReceipt(ctx context.Context, receipts Receipts, at store.Ref) error {
+	for {
+		_, err := receipts(ctx, at)
+		if err == nil {
+			return nil
+		}
+		if refused, ok := errors.AsType[*problem.RefusedError](err); ok && refused.Reason == NoCheckpoint {
+			return err
+		}
+
+		select {
+		case <-time.After(receiptRetry):
+		case <-ctx.Done():
+			return problem.Refuse(problem.ClassPending, "not-cosigned", "ask for the receipt when its writer and enough cosigners are online",
+				"the record is confirmed, but has no receipt yet")
+		}
+	}
+}
+
+// NoCheckpoint is the reason code for an entry whose writer can no longer sign a checkpoint for it.
+const NoCheckpoint = "no-checkpoint"
 
 // ReceiptsPath returns the URL path below which a network's receipts are served by their places.
 // Each network numbers its logs from zero, so the path names the network.

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"encoding/json"
+	"errors"
 	"io/fs"
 	"maps"
 	"os"
@@ -35,7 +37,26 @@ type BackupOptions struct {
 	Copied *bool
 	backup.Options
 
-	download bool // the directory is temporary, and so is not remembered
+	download    bool                                                    // the directory is temporary, and so is not remembered
+	checkpoints func(context.Context, string) (*backup.Snapshot, error) // see ReadCheckpoints
+}
+
+// ReadCheckpoints reads the cosigned checkpoints that the backup will hold. A checkpoint is useless
+// without all its entries, so call it before taking a snapshot of the ledger. [Backup] calls it otherwise.
+func (o *BackupOptions) ReadCheckpoints() {
+	raw, err := os.ReadFile(filepath.Join(o.Data, datadir.CheckpointsFile))
+	o.checkpoints = func(context.Context, string) (*backup.Snapshot, error) {
+		switch {
+		case errors.Is(err, fs.ErrNotExist):
+			return nil, nil
+		case err != nil:
+			return nil, err
+		case !json.Valid(raw):
+			return nil, errors.New("it is damaged")
+		}
+		content := func() ([]byte, error) { return raw, nil }
+		return &backup.Snapshot{Files: map[string]func() ([]byte, error){"": content}}, nil
+	}
 }
 
 // BackupOptionsOf returns the backup options for a configuration.
@@ -102,6 +123,9 @@ func (o *BackupOptions) sources(ctx context.Context, reader *records.Reader) (al
 		for _, name := range slices.Sorted(maps.Keys(found)) {
 			if source, ok := describeStore(name); ok {
 				source.Path = found[name]
+				if name == datadir.CheckpointsFile {
+					source.Snapshot = o.checkpoints
+				}
 				all = append(all, source)
 			}
 		}
@@ -150,6 +174,9 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 	log, _ := health.ReadBackupLog(o.Data) // a damaged one is replaced
 	vanished := log.Destination(dir) != nil && !backup.Exists(dir)
 
+	if o.checkpoints == nil {
+		o.ReadCheckpoints()
+	}
 	of := backup.Node{
 		Store:         reader.Store(),
 		Data:          o.Data,

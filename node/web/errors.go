@@ -102,6 +102,9 @@ func (x *Exchange) sendError(err error) {
 		if large, ok := errors.AsType[*http.MaxBytesError](err); ok && large.Limit >= MaxUpload {
 			p.Message = fmt.Sprintf("the file is too large: this form takes up to %d MiB", large.Limit>>20)
 			p.Hint = "use a smaller file; the command line takes larger ones"
+		} else if ok && x.isAPI() {
+			p.Message = fmt.Sprintf("the request's body is too large: the limit is %d KiB", large.Limit>>10)
+			p.Hint = "send less at a time; nothing was done"
 		}
 	}
 	switch status {

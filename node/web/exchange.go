@@ -33,6 +33,8 @@ type Route struct {
 	Audience Audience
 	// Quiet marks background requests by scripts, which do not extend the session.
 	Quiet bool
+	// ReadOnly marks a POST that changes nothing, and so accepts read-only tokens.
+	ReadOnly bool
 	// Localized pages exist in all of the site's languages. Their path begins with the language,
 	// and a request without one is redirected.
 	Localized bool

@@ -198,7 +198,7 @@ func (x *Exchange) authenticate() (ok bool, err error) {
 		return false, nil
 	case err != nil:
 		return false, err
-	case token.ReadOnly && x.Method != http.MethodGet && x.Method != http.MethodHead:
+	case token.ReadOnly && !x.route.ReadOnly && x.Method != http.MethodGet && x.Method != http.MethodHead:
 		return false, &Refusal{Status: http.StatusForbidden, Reason: "read-only-token", Text: "error.read-only", Task: problem.CreateToken}
 	}
 	x.User, x.SessionID = u, token.ID

@@ -27,7 +27,7 @@ import (
 // promised lists the packages that other programs may import.
 var promised = []string{
 	"./ledger", "./ledger/record", "./ledger/proof", "./ledger/audit", "./ledger/count", "./ledger/election",
-	"./ledger/book", "./legacy/client", "./node/api",
+	"./ledger/book", "./legacy/client", "./node/api", "./node/client",
 }
 
 func main() {

@@ -33,7 +33,9 @@ func newReceiptCmd(a *cli.App) *cobra.Command {
 with the record, its signed header and enough cosigners' signatures to prove that it is in the ledger. Anyone with the
 genesis document can check it offline with "pyvnode verify", even years later, without trusting the sender.
 
-The record must be confirmed, and the node must be running to collect the signatures.`,
+The record must be confirmed, and the node must be running. Any node can give the receipt, also while the record's
+writer is offline. If the writer left before it had collected the signatures, there is none. "pyvnode export --raw" then
+writes the whole ledger, with which anyone can verify the record.`,
 		Example: `  pyvnode receipt 37e108b0-e613-11f1-aa1b-02fc00000001 --output gift.receipt
   pyvnode verify gift.receipt`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
@@ -115,11 +117,8 @@ func makeReceipt(a *cli.App, cmd *cobra.Command, network ledger.Hash, ref record
 	return a.WithClient(cmd.Context(), func(c *localapi.Client) error {
 		return a.WithReader(cmd.Context(), func(r *records.Reader) error {
 			r = records.InNetwork(cmd.Context(), r, network)
-			found, err := r.Find(cmd.Context(), ref, kind)
-			if err != nil {
-				return err
-			}
-			receipt, err := r.Receipt(cmd.Context(), ref, kind, localapi.ReceiptsIn(c, found[0].Ended))
+			receipts := func(ended ledger.Hash) records.Receipts { return localapi.ReceiptsIn(c, ended) }
+			receipt, err := records.FindReceipt(cmd.Context(), r, ref, kind, receipts)
 			if err != nil {
 				return err
 			}

@@ -75,9 +75,7 @@ func (a *App) Configure(cmd *cobra.Command) error {
 
 // Finish tells a running node that the command has ended, so that the node may restart.
 func (a *App) Finish() {
-	if a.endCommand != nil {
-		a.endCommand()
-	}
+	a.AllowRestarts()
 }
 
 // isServer reports whether cmd runs a node or a relay itself.
@@ -148,5 +146,13 @@ func useBulkBuffers(o *node.Options) {
 	o.Frugal = true
 	if o.CacheBytes == store.DefaultCacheBytes {
 		o.CacheBytes = bulkCacheBytes
+	}
+}
+
+// AllowRestarts stops a long-running command from delaying the node's restarts.
+func (a *App) AllowRestarts() {
+	if a.endCommand != nil {
+		a.endCommand()
+		a.endCommand = nil
 	}
 }

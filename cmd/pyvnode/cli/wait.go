@@ -23,7 +23,13 @@ type WaitFlags struct {
 	timeout time.Duration
 	newest  map[logID]uint64
 	Others  []records.Place // additional entries to wait for
+	// LikeAPI counts recorded entries as confirmed if the network has no cosigners. Otherwise waiting
+	// there is a usage error, as it has been in all releases.
+	LikeAPI bool
 }
+
+// waitReceipt is the value of --wait that asks for confirmation and then for a receipt.
+const waitReceipt = "receipt"
 
 // logID names a log in the current network, or in an earlier one.
 type logID struct {
@@ -57,12 +63,15 @@ func (w *WaitFlags) Add(out records.Outcome) {
 // PutAndWait calls put and then waits as --wait asks. It fails before put if the wait could never
 // succeed.
 func (a *App) PutAndWait(ctx context.Context, w *WaitFlags, put func() error) error {
-	if w.Want == "" {
+	if w.Want == "" || w.Want == string(records.Recorded) {
 		return put()
 	}
 	want := records.State(w.Want)
+	if w.Want == waitReceipt {
+		want = records.Confirmed
+	}
 	if want != records.Backed && want != records.Confirmed {
-		return terminal.UsageError(fmt.Sprintf("--wait %q: want backed or confirmed", w.Want), "")
+		return terminal.UsageError(fmt.Sprintf("--wait %q: want backed or confirmed", w.Want), "recorded and receipt are valid too")
 	}
 	if w.timeout <= 0 {
 		return terminal.UsageError(fmt.Sprintf("--timeout %v: want a time such as 30s", w.timeout), "")
@@ -71,6 +80,9 @@ func (a *App) PutAndWait(ctx context.Context, w *WaitFlags, put func() error) er
 	if err != nil {
 		return err
 	}
+	if g.Quorum == 0 && (w.LikeAPI || w.Want == waitReceipt) { // the node signs receipts by itself
+		return put()
+	}
 	if g.Quorum == 0 {
 		return terminal.UsageError("--wait: nobody cosigns in this network, so nothing is ever backed", "see: pyvnode network show")
 	}
@@ -78,8 +90,30 @@ func (a *App) PutAndWait(ctx context.Context, w *WaitFlags, put func() error) er
 		if err := put(); err != nil {
 			return err
 		}
-		return a.wait(ctx, c, w, want)
+
+		deadline := time.Now().Add(w.timeout)
+		if err := a.wait(ctx, c, w, want); err != nil || w.Want != waitReceipt {
+			return err
+		}
+		ctx, cancel := context.WithDeadline(ctx, deadline)
+		defer cancel()
+		return w.awaitReceipts(ctx, c)
 	})
+}
+
+// awaitReceipts waits until each tracked entry has a receipt.
+func (w *WaitFlags) awaitReceipts(ctx context.Context, c *localapi.Client) error {
+	for id, seq := range w.newest {
+		if err := records.AwaitReceipt(ctx, localapi.ReceiptsIn(c, id.ended), store.Ref{Origin: id.origin, Seq: seq}); err != nil {
+			return err
+		}
+	}
+	for _, at := range w.Others {
+		if err := records.AwaitReceipt(ctx, c.Receipt, store.Ref{Origin: at.Origin, Seq: at.Seq}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // wait waits for each tracked entry to reach the wanted state, and prints it when it does.
@@ -93,7 +127,7 @@ func (a *App) wait(ctx context.Context, c *localapi.Client, w *WaitFlags, want r
 		case err != nil:
 		case id.ended.IsZero():
 			places = append(places, records.Place{Origin: f.Origin, Seq: seq, Hash: f.Hash})
-		case f.Standing == nil: // its network had no cosigners
+		case f.Standing == nil, f.Final && !f.Standing.State.AtLeast(want): // no cosigner will vouch for it, or needs to
 			a.Talk("%s is final%s", PlaceText(f.Origin, seq), InNetwork(id.ended))
 		case f.Standing.State.AtLeast(want):
 			err = a.printStanding(f.Origin, seq, *f.Standing)

@@ -83,6 +83,7 @@ cards and key shares never are.
 			if cmd.Flags().Changed("copied-elsewhere") {
 				o.Copied = &copied
 			}
+			o.ReadCheckpoints()
 			return a.WithNode(cmd.Context(), func(n *node.Node) error { return backUp(cmd.Context(), a, n, o) })
 		},
 	}

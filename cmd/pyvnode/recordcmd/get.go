@@ -87,6 +87,9 @@ func printFound(a *cli.App, w io.Writer, parties ledger.Parties, i int, f record
 	if f.Conflict {
 		status += ", header-conflict"
 	}
+	if f.Final && f.Standing != nil && f.Standing.State != records.Confirmed {
+		status += ", final"
+	}
 	if f.Disputed {
 		status += ", disputed"
 	}
@@ -113,7 +116,11 @@ func printFound(a *cli.App, w io.Writer, parties ledger.Parties, i int, f record
 	if err := terminal.Pairs(w, rows...); err != nil {
 		return err
 	}
-	text, err := cli.PrettyRecord(f.Record)
+	content := f.Record
+	if f.JSON != nil {
+		content = f.JSON
+	}
+	text, err := cli.PrettyRecord(content)
 	if err != nil {
 		return err
 	}

@@ -22,6 +22,7 @@ func newListCmd(a *cli.App) *cobra.Command {
 		kind, from, to, by, file, network string
 		limit                             int
 		reverse, witness                  bool
+		following                         follower
 	)
 	cmd := &cobra.Command{
 		Use:   "list",
@@ -35,15 +36,27 @@ func newListCmd(a *cli.App) *cobra.Command {
 Write times as 2026-11-22 or 2026-11-22T18:00:00Z. --from is inclusive and --to is exclusive, but a date given to --to
 includes that whole day in UTC.
 
-An entry that the cosigners have not confirmed is followed by its state. Witness entries are shown only with --witness.`,
+An entry that the cosigners have not confirmed is followed by its state. Witness entries are shown only with --witness.
+
+--follow prints every confirmed record with its contents, and then waits for new ones. The node must be running; the
+command outlasts its restarts, and changes of parties. Each writer's records are in order. --cursor-file saves the
+progress after each page, so that the next run, on any node, misses nothing; after a crash it may repeat that page.
+Without --follow, --cursor-file prints only the records that are new since the last run.`,
 		Example: `  pyvnode list --kind ballot --by time --from 2026-11-22 --to 2026-11-22
   pyvnode list --by arrival --reverse --limit 10
-  pyvnode list --file backup.entries --kind vote`,
+  pyvnode list --file backup.entries --kind vote
+  pyvnode list --follow --kind delivery --cursor-file deliveries.cursor --format json`,
 		Args: terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			l := records.Listing{Kind: kind, Order: records.Order(by), Reverse: reverse, Witness: witness}
 			if err := checkListing(&l, from, to, limit); err != nil {
 				return err
+			}
+			if err := following.checkFlags(cmd.Flags()); err != nil {
+				return err
+			}
+			if following.wanted() {
+				return following.run(cmd.Context(), a, kind, limit)
 			}
 			return a.WithChainReader(cmd.Context(), file, network, func(r *records.Reader) error {
 				return listRecords(cmd.Context(), a, r, l, limit)
@@ -60,6 +73,7 @@ An entry that the cosigners have not confirmed is followed by its state. Witness
 	cli.AddNetworkFlag(cmd, &network)
 	flags.BoolVar(&witness, "witness", false, "include witness entries, which only say that a node has seen others")
 	flags.BoolVar(&reverse, "reverse", false, "newest first; only with --by arrival")
+	following.addFlags(flags)
 	return cmd
 }
 

@@ -35,20 +35,32 @@ func putResultOf(r records.PutResult) putResult {
 	return out
 }
 
+var errNoKind = terminal.UsageError("no kind given", "name the kind of the record with --kind")
+
+// fileFlags says where and how "put" reads many records.
+type fileFlags struct {
+	files    []string // standard input if empty
+	batch    bool
+	failFast bool
+}
+
 func newPutCmd(a *cli.App) *cobra.Command {
 	var (
 		kind, payload string
-		files         []string
 		stdin         bool
-		failFast      bool
+		source        fileFlags
+		document      documentFlags
 		waiting       cli.WaitFlags
 	)
 	cmd := &cobra.Command{
-		Use:   "put --kind KIND {KEY=VALUE … | --payload JSON} | put [--kind KIND] {--file FILE … | --stdin}",
+		Use:   "put --kind KIND {KEY=VALUE … | --payload JSON | --json JSON} | put [--kind KIND] [--batch] {--file FILE … | --stdin}",
 		Short: "Store records in this node's log",
 		Long: `Stores records in this node's log. key=value arguments or --payload create one record; see "pyvnode
 mint" for the syntax. --file and --stdin read one record per line: output of "pyvnode mint" or "pyvnode export", or,
 with --kind, record objects or packed text.
+
+--json stores any JSON document. With --key and --time, repeating the command stores nothing new, on any node. With
+--batch, each line of --file or --stdin is such a request: {"kind": …, "json": …, "key": …, "time": …}.
 
 A record is reported as stored once it would survive a power cut. Storing it again changes nothing. A failed line does
 not stop the others unless you give --fail-fast.
@@ -56,8 +68,10 @@ not stop the others unless you give --fail-fast.
 If the network has other writers, the node must be running, because it checks its log against its peers before signing.
 --alone skips this, and forks the log unless this directory is the only and newest copy.
 
---wait waits until the cosigners vouch for the records. On a timeout they are still stored, and the exit code is 8.`,
+--wait waits until the cosigners vouch for the records. On a timeout they are still stored, and the exit code is 8.
+--wait receipt also waits for the signatures of their receipts, so that other nodes can give those while this one is offline.`,
 		Example: `  pyvnode put --kind ballot choice=yes
+  pyvnode put --kind delivery --json '{"intact": true}' --key order-17 --time 2026-11-22T18:00:00Z
   pyvnode put --file gifts.ndjson
   pyvnode mint --kind ballot choice=no | pyvnode put --stdin`,
 		Args: terminal.Arguments(cobra.ArbitraryArgs),
@@ -67,16 +81,24 @@ If the network has other writers, the node must be running, because it checks it
 					return terminal.UsageError("--kind: "+err.Error(), "")
 				}
 			}
-			if len(files) == 0 && !stdin {
+			if err := document.check(cmd, args); err != nil {
+				return err
+			}
+
+			waiting.LikeAPI = source.batch || cmd.Flags().Changed("json")
+			if cmd.Flags().Changed("json") {
+				return a.PutAndWait(cmd.Context(), &waiting, func() error { return document.put(cmd.Context(), a, kind, &waiting) })
+			}
+			if len(source.files) == 0 && !stdin {
 				return a.PutAndWait(cmd.Context(), &waiting, func() error { return putOne(a, cmd, kind, args, payload, &waiting) })
 			}
-			if len(args) > 0 || cmd.Flags().Changed("payload") || len(files) > 0 && stdin {
+			if len(args) > 0 || cmd.Flags().Changed("payload") || len(source.files) > 0 && stdin {
 				return terminal.UsageError("give one of: key=value arguments, --payload, --file, --stdin", terminal.HelpHint(cmd))
 			}
 			return a.PutAndWait(cmd.Context(), &waiting, func() error {
 				localapi.AwaitSwitch(cmd.Context(), a.Config.Data()) // the input cannot be read twice
 				return a.WithWriter(cmd.Context(), func(w *intake.Writer) error {
-					return putFiles(cmd.Context(), a, w, kind, files, failFast, &waiting)
+					return putFiles(cmd.Context(), a, w, kind, source, &waiting)
 				})
 			})
 		},
@@ -84,11 +106,14 @@ If the network has other writers, the node must be running, because it checks it
 	flags := cmd.Flags()
 	flags.StringVar(&kind, "kind", "", "kind of the records")
 	flags.StringVar(&payload, "payload", "", "make one record of this JSON object and store it")
-	flags.StringArrayVar(&files, "file", nil, "store the records in this file; repeat for more")
+	flags.StringArrayVar(&source.files, "file", nil, "store the records in this file; repeat for more")
 	flags.BoolVar(&stdin, "stdin", false, "store the records on standard input")
 	terminal.AddSettings(flags, terminal.OfWriting)
-	flags.BoolVar(&failFast, "fail-fast", false, "stop at the first record that cannot be stored")
+	flags.BoolVar(&source.failFast, "fail-fast", false, "stop at the first record that cannot be stored")
+	flags.BoolVar(&source.batch, "batch", false, "each line is a request with a JSON document, as in the HTTP API's batches")
+	document.addFlags(flags)
 	waiting.AddFlags(flags)
+	flags.Lookup("wait").Usage = "wait until the records are recorded, backed or confirmed, or have a receipt"
 	return cmd
 }
 
@@ -98,7 +123,7 @@ func putOne(a *cli.App, cmd *cobra.Command, kind string, args []string, payload 
 		return err
 	}
 	if kind == "" {
-		return terminal.UsageError("no kind given", "name the kind of the record with --kind")
+		return errNoKind
 	}
 	ctx := cmd.Context()
 	put := func(w *intake.Writer) error {
@@ -123,8 +148,8 @@ func putOne(a *cli.App, cmd *cobra.Command, kind string, args []string, payload 
 	return localapi.AcrossSwitch(ctx, a.Config.Data(), func() error { return a.WithWriter(ctx, put) })
 }
 
-// putFiles stores the records in files, or those on standard input if files is empty.
-func putFiles(ctx context.Context, a *cli.App, w *intake.Writer, kind string, files []string, failFast bool, waiting *cli.WaitFlags) error {
+// putFiles stores the records in files or on standard input.
+func putFiles(ctx context.Context, a *cli.App, w *intake.Writer, kind string, source fileFlags, waiting *cli.WaitFlags) error {
 	if kind != "" {
 		if err := w.CheckWritable(kind); err != nil {
 			return err
@@ -135,8 +160,13 @@ func putFiles(ctx context.Context, a *cli.App, w *intake.Writer, kind string, fi
 	put := func(name string, in io.Reader) error {
 		p := a.Progress("storing", "records", 0)
 		defer p.Stop()
+		inputs := records.Lines(in, kind)
+		if source.batch {
+			inputs = intake.Requests(ctx, w, inputs)
+		}
+
 		var done uint64
-		sum, err := operations.PutRecords.Run(ctx, a.Caller(), w, operations.RecordStream{Inputs: records.Lines(in, kind), FailFast: failFast, Report: func(out records.Outcome) error {
+		sum, err := operations.PutRecords.Run(ctx, a.Caller(), w, operations.RecordStream{Inputs: inputs, FailFast: source.failFast, Report: func(out records.Outcome) error {
 			done++
 			p.Set(done)
 			waiting.Add(out)
@@ -149,11 +179,11 @@ func putFiles(ctx context.Context, a *cli.App, w *intake.Writer, kind string, fi
 		return records.OfSource(cmp.Or(name, standardInput), err)
 	}
 	var err error
-	if len(files) == 0 {
+	if len(source.files) == 0 {
 		err = put("", a.Stdin)
 	}
-	for _, name := range files {
-		if err == nil && (!failFast || all.Bad() == 0) {
+	for _, name := range source.files {
+		if err == nil && (!source.failFast || all.Bad() == 0) {
 			err = terminal.WithFile(name, func(f *os.File) error { return put(name, f) })
 		}
 	}

@@ -63,7 +63,11 @@ func (w *world) note(m *machine) {
 		m.run(put...)
 		return
 	}
-	out := m.run(append(put, "--wait", "confirmed")...)
+	wait := "receipt"
+	if w.upgrades {
+		wait = "confirmed"
+	}
+	out := m.run(append(put, "--wait", wait)...)
 	w.confirmed = append(w.confirmed, decodeLines[struct{ Header uuid.UUID }](out)[0].Header)
 }
 
@@ -191,6 +195,9 @@ func (w *world) fork([]string) {
 		require(m.status().warns("frozen-log"), "%s does not warn of the fork", m.party)
 	}
 	w.checkConfirmed()
+	if w.followable() {
+		w.eventually("the fork stops neither followers nor receipts", w.checkFollower)
+	}
 	w.backUp(nil)
 
 	w.office.run("evidence", "acknowledge", key) // the other partner goes on without that

@@ -47,6 +47,7 @@ var invariants = []struct {
 	{"the backup restores all that it was given", func(*world) bool { return true }, (*world).checkBackup},
 	{"if doctor accepts the backup, it restores this node", (*world).officeIntact, (*world).checkDoctor},
 	{"a confirmed record never disappears", func(w *world) bool { return len(w.confirmed) > 0 }, (*world).checkConfirmed},
+	{"a follower gets every confirmed record, and any node proves it", (*world).followable, (*world).checkFollower},
 	{"another backup loses nothing", func(w *world) bool { return !w.unplugged && !w.officeRuns() }, (*world).checkNextBackup},
 }
 

@@ -72,6 +72,7 @@ type machine struct {
 	party   string
 	data    string
 	listen  string    // multiaddr
+	console string    // host and port; empty if it is off
 	process *exec.Cmd // nil while stopped
 }
 

@@ -36,6 +36,7 @@ const shortSequence = "open vote backup vote setting user:0 restore:confirm vote
 
 // fixedSequences once failed, or cover events that the seeds may miss.
 var fixedSequences = map[string]string{
+	"application":     "application:600",
 	"damaged vault":   "attach:0 backup damage:vault/sealed:corrupt backup repair gift backup damage:vault:rollback damage:vault:remove restore",
 	"earlier ledger":  "rotate-key backup damage:earlier/*/ledger:empty backup restore",
 	"outdated backup": "unplug add-party vote restore",

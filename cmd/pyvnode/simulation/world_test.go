@@ -43,6 +43,7 @@ type world struct {
 	relay    *machine
 	observer *machine   // only a key; nil until the network becomes private
 	machines []*machine // all that ever existed
+	followed string     // everything that the follower of the notes has printed
 
 	ca         *acmetest.CA
 	smtp       *mailtest.Server

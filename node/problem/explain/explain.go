@@ -69,7 +69,8 @@ func explainReceipts(err error) *problem.Problem {
 		}
 		return problem.Because(problem.ClassBad, "receipt-"+string(bad.Reason), hint)
 	case errors.As(err, new(*proof.CosignersError)):
-		return problem.Because(problem.ClassPending, "not-cosigned", "try again when enough of them are online; check which are offline").Try(problem.ShowStatus)
+		return problem.Because(problem.ClassPending, "not-cosigned", "try again when the writer and enough cosigners are online; "+
+			"otherwise an export of the ledger lets anyone verify the record").Try(problem.ExportEntries)
 	}
 	return nil
 }

@@ -16,7 +16,8 @@
 //	authorize.go                 the role that a record needs, given the ledger
 //	throttle.go                  the rate limit for users without a role
 //	stream.go                    the pipeline for writing many records
-//	put.go                       a record or bare payload submitted through the API
+//	put.go                       a record, payload or JSON document submitted through the API
+//	batch.go                     many such requests, from the API or a file
 //	rules.go                     the interface to the parsers of elections and books
 //	desk.go, personal.go         rules for votes in the ballots that this node serves
 //	import.go, disputes.go       importing other nodes' entries

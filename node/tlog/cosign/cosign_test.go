@@ -88,7 +88,7 @@ func (w *world) start(t *testing.T, name string, entries []*ledger.Entry) {
 	t.Cleanup(func() { _ = h.Close() })
 	w.hosts[name] = h
 	w.services[name] = Serve(Options{
-		Host: h, Genesis: w.g, Own: ledgertest.Origin(name), Key: ledgertest.Key(name), Store: s, Live: l,
+		Host: h, Own: ledgertest.Origin(name), Key: ledgertest.Key(name), Store: s, Live: l,
 		MaySign: func() error { return nil }, Log: slog.New(slog.DiscardHandler),
 	})
 	t.Cleanup(w.services[name].Close)
@@ -164,7 +164,7 @@ func TestRefusals(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if _, err := w.services[test.from].ask(t.Context(), ledgertest.Origin("bob"), &test.q); err == nil || !strings.Contains(err.Error(), test.why) {
+			if _, err := w.services[test.from].ask(t.Context(), ledgertest.Origin("bob").PeerID(), w.g, &test.q); err == nil || !strings.Contains(err.Error(), test.why) {
 				t.Errorf("got %v, want %q", err, test.why)
 			}
 		})
@@ -181,7 +181,7 @@ func TestNotReady(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := w.services["alice"].ask(t.Context(), ledgertest.Origin("bob"), &request{Sign: c.Note}); err == nil || !strings.Contains(err.Error(), waits.Error()) {
+	if _, err := w.services["alice"].ask(t.Context(), ledgertest.Origin("bob").PeerID(), w.g, &request{Sign: c.Note}); err == nil || !strings.Contains(err.Error(), waits.Error()) {
 		t.Errorf("bob: %v", err)
 	}
 	if c, err := w.checkpoint(t, "alice", 2); err != nil || len(c.Cosigned) != 3 {
@@ -202,7 +202,7 @@ func TestNoOlderState(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, err := w.services["alice"].ask(t.Context(), ledgertest.Origin("bob"), &request{Sign: c.Note})
+		s, err := w.services["alice"].ask(t.Context(), ledgertest.Origin("bob").PeerID(), w.g, &request{Sign: c.Note})
 		if err == nil && s.Cosigned[ledgertest.Origin("bob")].IsZero() {
 			t.Errorf("%d entries: bob did not sign what he sent", size)
 		}

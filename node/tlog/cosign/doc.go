@@ -4,8 +4,10 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// A node signs a checkpoint of its own log and asks the cosigners to sign it too. This happens only
-// when a receipt is requested, and nothing is written to the ledger.
+// A node signs a checkpoint of its own log and asks the cosigners to sign it too. It does so soon
+// after each confirmed record, and sends them the result. Any node that still lacks the checkpoint asks
+// for it, and all save it, so that they can give receipts without the writer. Nothing is written to the
+// ledger. Witness entries cause no requests, and background work never dials.
 //
 // # When a cosigner signs
 //
@@ -19,4 +21,15 @@
 // A quorum of signatures therefore means that the entries are confirmed. A cosigner's decisions
 // follow from its own log, which all other nodes replicate. One that is restored from an old backup
 // cannot equivocate, because it neither writes nor signs until it has recovered its log.
+//
+// Once a quorum has signed a network's final ledger, the first rule is that the entries are undisputed
+// in that ledger. Records written just before a change of parties get their receipts this way.
+//
+// # Files
+//
+//	cosign.go, wire.go  serving and sending requests
+//	checkpoints.go      finding a checkpoint for an entry
+//	sign.go, last.go    signing and cosigning
+//	kept.go             the saved checkpoints
+//	background.go       collecting checkpoints before anybody needs them
 package cosign

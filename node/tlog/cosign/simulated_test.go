@@ -102,7 +102,7 @@ func (w *simulation) start(c *cosigner, alone bool) {
 			w.t.Errorf("%s: %v", c.name, err)
 		}
 	})
-	c.Service = Serve(Options{Host: node.Host(), Genesis: w.g, Own: own, Key: pen{key, c.name, w.signed}, Store: s, Live: l,
+	c.Service = Serve(Options{Host: node.Host(), Own: own, Key: pen{key, c.name, w.signed}, Store: s, Live: l,
 		MaySign: node.MaySign, Log: slog.New(slog.DiscardHandler)})
 	service := c.Service
 	c.stop = func() {
@@ -144,7 +144,7 @@ func (w *simulation) lie(r *rand.Rand, common []*ledger.Entry, sides map[string]
 		}
 	}
 	time.Sleep(time.Duration(r.Int64N(int64(3 * livecount.DefaultWitnessAfter))))
-	asking := &Service{o: Options{Host: w.mallory, Genesis: w.g}}
+	asking := &Service{o: Options{Host: w.mallory, Log: slog.New(slog.DiscardHandler)}}
 	for _, branch := range branches {
 		var tree ledger.Tree
 		for _, e := range branch {
@@ -152,7 +152,7 @@ func (w *simulation) lie(r *rand.Rand, common []*ledger.Entry, sides map[string]
 			c, err := proof.SignCheckpoint(w.g, ledgertest.Key("mallory"), proof.Checkpoint{Origin: ledgertest.Origin("mallory"), Size: tree.Size(), Root: tree.Root()})
 			w.must(err)
 			for _, honest := range w.honest {
-				_, _ = asking.ask(w.t.Context(), ledgertest.Origin(honest.name), &request{Sign: c.Note})
+				_, _ = asking.ask(w.t.Context(), ledgertest.Origin(honest.name).PeerID(), w.g, &request{Sign: c.Note})
 			}
 		}
 	}

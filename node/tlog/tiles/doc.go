@@ -14,4 +14,7 @@
 //
 // Tiles are computed on demand. The tree hashes, 64 bytes of memory per entry, are loaded when a
 // log is first requested.
+//
+// Tiles never change, so after a fork they go on showing the branch that this node received first.
+// Receipts follow the branch that the cosigners signed.
 package tiles

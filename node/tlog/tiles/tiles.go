@@ -5,8 +5,9 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
+	"errors"
 	"fmt"
-	"iter"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -23,6 +24,7 @@ import (
 const (
 	height   = 8       // tile height, fixed by C2SP tlog-tiles
 	maxLevel = 5       // highest tile level; no log has 2^48 entries
+	maxSides = 16      // side branches whose tree hashes are cached
 	maxLogs  = 1 << 12 // logs whose tree hashes are cached
 )
 
@@ -40,13 +42,21 @@ type Logs struct {
 
 	mu    sync.Mutex
 	names map[ledger.Hash]ledger.Origin
-	nodes map[ledger.Origin]*proof.Nodes
+	main  map[ledger.Origin]*branch
+	side  map[proof.Checkpoint]*branch
 }
 
 // New returns the logs of a store. confirmed returns the number of entries of a log that a
 // checkpoint can cover.
 func New(s *store.Store, cosigned Cosigned, confirmed func(ledger.Origin) uint64) *Logs {
-	return &Logs{store: s, cosigned: cosigned, confirmed: confirmed, names: map[ledger.Hash]ledger.Origin{}, nodes: map[ledger.Origin]*proof.Nodes{}}
+	return &Logs{
+		store:     s,
+		cosigned:  cosigned,
+		confirmed: confirmed,
+		names:     map[ledger.Hash]ledger.Origin{},
+		main:      map[ledger.Origin]*branch{},
+		side:      map[proof.Checkpoint]*branch{},
+	}
 }
 
 // AddEarlier appends the final logs of an earlier network. Call it for the newest network first, and
@@ -76,7 +86,7 @@ func (l *Logs) in(network string) (*Logs, error) {
 // Across an uncertified link the newer network wins, as it did in release 0.1.0.
 func (l *Logs) holding(at store.Ref) *Logs {
 	info, ok := l.store.LogInfo(at.Origin)
-	here := ok && at.Seq <= info.Seq
+	here := ok && at.Seq <= info.Seq || l.citesDisputed(at)
 	if l.earlier != nil && (!here || l.earlier.certified) {
 		if older := l.earlier.holding(at); older != nil {
 			return older
@@ -126,56 +136,72 @@ func (l *Logs) Find(name string) (ledger.Origin, error) {
 	return o, nil
 }
 
-// nodesOf returns the cached Merkle tree nodes of a log.
-func (l *Logs) nodesOf(o ledger.Origin) *proof.Nodes {
+// citesDisputed reports whether the ledger cites a disputed entry at a place, on any branch.
+func (l *Logs) citesDisputed(at store.Ref) bool {
+	return l.store.Disputed(at) &&
+		slices.ContainsFunc(l.store.Held().Cited(at.Origin), func(c ledger.Citation) bool { return c.Seq == at.Seq })
+}
+
+// mainOf returns the main branch of a log, with its cached Merkle tree.
+func (l *Logs) mainOf(o ledger.Origin) *branch {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	n := l.nodes[o]
-	if n == nil {
-		if len(l.nodes) >= maxLogs {
-			clear(l.nodes)
+	if l.main[o] == nil {
+		if len(l.main) >= maxLogs {
+			clear(l.main)
 		}
-		n = new(proof.Nodes)
-		l.nodes[o] = n
+		l.main[o] = mainBranch(l.store, o)
 	}
-	return n
+	return l.main[o]
 }
 
-func (l *Logs) leaves(ctx context.Context, o ledger.Origin) proof.Leaves {
-	return func(from, to uint64) iter.Seq2[ledger.Hash, error] {
-		return func(yield func(ledger.Hash, error) bool) {
-			for e, err := range l.store.Log(ctx, o, from, to) {
-				if err != nil {
-					yield(ledger.Hash{}, err)
-					return
-				}
-				if !yield(e.Hash, nil) {
-					return
-				}
-			}
-		}
+// branchOf returns the branch that a checkpoint covers.
+func (l *Logs) branchOf(ctx context.Context, c proof.Checkpoint) (*branch, error) {
+	if ok, err := onMainBranch(ctx, l.store, c); ok || err != nil {
+		return l.mainOf(c.Origin), err
 	}
-}
+	l.mu.Lock()
+	b := l.side[c]
+	l.mu.Unlock()
+	if b != nil {
+		return b, nil
+	}
 
-// Receipt returns an entry's receipt, encoded as a [proof.Receipt]. The error may be
-// [store.ErrNotFound] or one from [Cosigned].
-func (l *Logs) Receipt(ctx context.Context, at store.Ref) ([]byte, error) {
-	e, err := l.store.Get(ctx, at)
+	b, err := findSideBranch(ctx, l.store, c)
 	if err != nil {
 		return nil, err
 	}
-	if l.confirmed != nil && at.Seq >= l.confirmed(at.Origin) {
-		return nil, &records.UnconfirmedError{Origin: at.Origin, Seq: at.Seq}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(l.side) >= maxSides {
+		clear(l.side)
+	}
+	l.side[c] = b
+	return b, nil
+}
+
+// Receipt returns an entry's receipt, encoded as a [proof.Receipt]. In a forked log, that is the entry
+// on the cosigned branch. The error may be [store.ErrNotFound] or one from [Cosigned].
+func (l *Logs) Receipt(ctx context.Context, at store.Ref) ([]byte, error) {
+	if _, err := l.store.Get(ctx, at); err != nil && !l.citesDisputed(at) {
+		return nil, err
 	}
 	c, err := l.cosigned(ctx, at.Origin, at.Seq)
 	if err != nil {
 		return nil, err
 	}
-	path, err := l.nodesOf(at.Origin).Inclusion(at.Seq, c.Size, l.leaves(ctx, at.Origin))
+	b, err := l.branchOf(ctx, c.Checkpoint)
 	if err != nil {
 		return nil, err
 	}
-	r := proof.Receipt{Entry: e.Entry, Path: path, Checkpoint: c.Note}
+
+	r := proof.Receipt{Checkpoint: c.Note}
+	if r.Entry, err = b.entry(ctx, at.Seq); err != nil {
+		return nil, err
+	}
+	if r.Path, err = b.nodes.Inclusion(at.Seq, c.Size, b.leaves(ctx)); err != nil {
+		return nil, err
+	}
 	return r.Append(nil), nil
 }
 
@@ -210,18 +236,30 @@ func (l *Logs) ReceiptAt(ctx context.Context, network, origin, seq string) ([]by
 	return l.Receipt(ctx, *ref.Place)
 }
 
-// Checkpoint returns a checkpoint of the confirmed part of a log. Errors are as for [Logs.Receipt].
+// Checkpoint returns a checkpoint of the confirmed part of a log, or an older one if its writer is
+// offline. It always matches the tiles. Errors are as for [Logs.Receipt].
 func (l *Logs) Checkpoint(ctx context.Context, o ledger.Origin) ([]byte, error) {
-	size := uint64(1) // an ended network has one checkpoint of each log
+	var newest uint64 // for an ended network, the kept checkpoint will do
 	if l.confirmed != nil {
-		size = l.confirmed(o)
+		newest = max(l.confirmed(o), 1) - 1
 	}
-	if size == 0 {
+	c, err := l.cosigned(ctx, o, newest)
+	if err != nil && newest > 0 {
+		c, err = l.cosigned(ctx, o, 0)
+	}
+	if errors.As(err, new(*records.UnconfirmedError)) {
 		return nil, fmt.Errorf("no checkpoint of %v, which has no confirmed entries yet: %w", o, store.ErrNotFound)
 	}
-	c, err := l.cosigned(ctx, o, size-1)
 	if err != nil {
 		return nil, err
+	}
+
+	matches, err := onMainBranch(ctx, l.store, c.Checkpoint)
+	if err != nil {
+		return nil, err
+	}
+	if !matches {
+		return nil, fmt.Errorf("no checkpoint of the branch of %v that this node's tiles show: %w", o, store.ErrNotFound)
 	}
 	return c.Note, nil
 }
@@ -244,7 +282,8 @@ func (l *Logs) Tile(ctx context.Context, o ledger.Origin, path string) ([]byte, 
 	if t.L < 0 {
 		return l.entries(ctx, o, first, first+uint64(t.W))
 	}
-	return l.nodesOf(o).Tile(t, l.leaves(ctx, o))
+	b := l.mainOf(o)
+	return b.nodes.Tile(t, b.leaves(ctx))
 }
 
 // Record returns the record of the entry with the given sequence number, in normal form.

@@ -26,7 +26,8 @@ func TestChangingRoutesNeedARole(t *testing.T) {
 	anyUser := []string{
 		"/logout", "/find", "/records/search", "/records/search/stop", "/api/v1/search", "/audit", "/audit/stop", "/api/v1/audit",
 		"/account/password", "/account/factor", // they change only the user's own login, after reauthentication
-		"/api/v1/records", "/api/v1/elections", // the role depends on the record, and admission checks it
+		"/api/v1/records/follow",                                        // it only reads
+		"/api/v1/records", "/api/v1/records/batch", "/api/v1/elections", // the role depends on the record, and admission checks it
 	}
 	for _, r := range console.Routes() {
 		method, path, _ := strings.Cut(r.Pattern, " ")

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	_ "embed"
 	"errors"
 	"math"
@@ -22,6 +23,7 @@ import (
 	"pyvnode/node/reach"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
+	"pyvnode/node/records/ledgerapi"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/feed"
@@ -32,6 +34,7 @@ import (
 // Node is the part of the running node that this package uses.
 type Node interface {
 	Audiences(*intake.Writer) *audience.Service
+	Ledger(*intake.Writer) *ledgerapi.Service
 	Address() *reach.Service
 	Status() health.Status
 	Peers() []health.Peer
@@ -76,6 +79,7 @@ func (h *Handlers) Routes() []web.Route {
 		{Pattern: "GET /api/v1/records/{ref}", Query: "kind", Handle: h.apiRecord},
 		{Pattern: "GET /api/v1/records/{origin}/{seq}", Query: "network", Handle: h.apiRecord},
 		{Pattern: "GET /api/v1/records/{origin}/{seq}/raw", Query: "network", Handle: h.apiRawRecord},
+		{Pattern: "GET /api/v1/records/{network}/{origin}/{seq}", Handle: h.apiRecord},
 		{Pattern: "GET /api/v1/search", Handle: h.apiSearch},
 		{Pattern: "POST /api/v1/search", Handle: h.apiStartSearch},
 		{Pattern: "DELETE /api/v1/search", Handle: h.apiStopSearch},
@@ -86,7 +90,7 @@ func (h *Handlers) Routes() []web.Route {
 		{Pattern: "GET /api/v1/journal", Query: "after rows", Needs: users.Admin, Handle: h.apiJournal},
 		{Pattern: "GET /api/v1/users", Needs: users.Admin, Handle: h.apiUsers},
 	}
-	routes = append(routes, h.SubjectRoutes...)
+	routes = slices.Concat(routes, h.ledgerRoutes(), h.SubjectRoutes)
 	for _, op := range h.operationRoutes() {
 		routes = append(routes, op.Route)
 	}
@@ -179,7 +183,7 @@ func (h *Handlers) recordReference(x *web.Exchange) (records.Reference, error) {
 	if origin := x.PathValue("origin"); origin != "" {
 		text = origin + "/" + x.PathValue("seq")
 	}
-	if network := x.URL.Query().Get("network"); network != "" {
+	if network := cmp.Or(x.PathValue("network"), x.URL.Query().Get("network")); network != "" {
 		text = network + "/" + text
 	}
 	ref, err := records.ParseReference(text)

@@ -20,10 +20,12 @@ import (
 
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/election"
+	"pyvnode/node/client"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
+	"pyvnode/node/records/ledgerapi"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/feed"
 	"pyvnode/node/web/console/votes"
@@ -76,7 +78,7 @@ func describe(op operationRoute) description {
 var described = map[string]description{
 	"GET /api/v1/openapi.json": {summary: "This file.", answer: map[string]any{}},
 	"GET /api/v1/status":       {summary: "How the node is.", answer: health.Status{}},
-	"GET /api/v1/events": {summary: "What is new, as a stream of server-sent events of which each has this JSON as its data. With \"Accept: application/json\", " +
+	"GET /api/v1/events": {summary: "The console's feed, which skips records in a burst. It is a stream of server-sent events of which each has this JSON as its data. With \"Accept: application/json\", " +
 		"what is new until now.", answer: feed.News{}, media: "text/event-stream"},
 	"GET /api/v1/parties":       {summary: "This node, and those whom the genesis document names.", answer: listed[health.Party]{}},
 	"GET /api/v1/peers":         {summary: "Neighbours.", answer: listed[health.Peer]{}},
@@ -88,6 +90,19 @@ var described = map[string]description{
 		answer: web.Rows[records.Listed]{}},
 	"POST /api/v1/records": {summary: "Store a record, or make one of a payload and store it. It answers 201 once the record is durable, and 200 if it was held before.",
 		takes: intake.PutRequest{}, answer: records.PutResult{}, status: "201"},
+	"POST /api/v1/records/batch": {
+		summary: "Store up to 256 records in order, and optionally wait for them. The batch is not atomic: check complete, and each result.",
+		takes:   ledgerapi.BatchRequest{}, answer: ledgerapi.BatchResponse{},
+	},
+	"POST /api/v1/records/follow": {
+		summary: "Wait for the records after a cursor. Every record is delivered at least once. Read-only tokens may use it.",
+		takes:   ledgerapi.FollowRequest{}, answer: client.Page{},
+	},
+	"GET /api/v1/receipts/{ref}":                    {summary: "The receipt of the record with a header or a content ID.", answer: client.Receipt{}},
+	"GET /api/v1/receipts/{origin}/{seq}":           {summary: "The receipt of the entry at a place.", answer: client.Receipt{}},
+	"GET /api/v1/receipts/{network}/{origin}/{seq}": {summary: "The receipt of the entry at a place in one network.", answer: client.Receipt{}},
+	"GET /api/v1/records/{network}/{origin}/{seq}":  {summary: "The entry at a place in one network.", answer: listed[records.Found]{}},
+
 	"GET /api/v1/records/{ref}":              {summary: "All entries of the records with a header or a content ID.", answer: listed[records.Found]{}},
 	"GET /api/v1/records/{origin}/{seq}":     {summary: "The entry at a place.", answer: listed[records.Found]{}},
 	"GET /api/v1/records/{origin}/{seq}/raw": {summary: "The record at a place, as the original protocol has it.", media: "application/octet-stream"},

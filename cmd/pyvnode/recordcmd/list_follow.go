@@ -1,0 +1,182 @@
+package recordcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"strings"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/durable"
+	"pyvnode/node/client"
+	"pyvnode/node/localapi"
+	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
+	"pyvnode/node/records/follow"
+	"pyvnode/node/records/ledgerapi"
+)
+
+const reconnectPause = 500 * time.Millisecond
+
+// follower implements "list --follow" and "list --cursor-file".
+type follower struct {
+	keepGoing   bool
+	cursorFile  string
+	unconfirmed bool
+
+	request   ledgerapi.FollowRequest
+	connected bool // the node has answered at least once
+	behind    bool
+}
+
+func (f *follower) addFlags(flags *pflag.FlagSet) {
+	flags.BoolVar(&f.keepGoing, "follow", false, "print confirmed records with their contents, and wait for more")
+	flags.StringVar(&f.cursorFile, "cursor-file", "", "resume at the cursor in this file, and save the progress there")
+	flags.BoolVar(&f.unconfirmed, "unconfirmed", false, "also follow records that are not confirmed, and so may be retracted")
+}
+
+func (f *follower) wanted() bool { return f.keepGoing || f.cursorFile != "" }
+
+func (f *follower) checkFlags(flags *pflag.FlagSet) error {
+	if f.unconfirmed && !f.wanted() {
+		return terminal.UsageError("--unconfirmed requires --follow or --cursor-file", "a plain list has all records")
+	}
+	for _, name := range []string{"from", "to", "by", "file", "network", "witness", "reverse"} {
+		if f.wanted() && flags.Changed(name) {
+			return terminal.UsageError(fmt.Sprintf("--%s cannot be used with --follow or --cursor-file", name), "")
+		}
+	}
+	return nil
+}
+
+// run prints pages until it has printed limit records, if that is not 0.
+func (f *follower) run(ctx context.Context, a *cli.App, kind string, limit int) error {
+	f.request.Query = follow.Query{Confirmed: new(!f.unconfirmed), Limit: limit}
+	if kind != "" {
+		f.request.Kinds = []string{kind}
+	}
+	f.request.Timeout = new(0.0)
+	if err := f.loadCursor(); err != nil {
+		return err
+	}
+
+	for {
+		page, err := f.next(ctx, a)
+		if err != nil {
+			return err
+		}
+		printed, err := f.print(a, page)
+		if err != nil {
+			return err
+		}
+		if err := f.saveCursor(page.Cursor); err != nil {
+			return err
+		}
+
+		if limit > 0 {
+			f.request.Limit -= printed
+		}
+		if limit > 0 && f.request.Limit == 0 || !f.keepGoing && !page.More {
+			return nil
+		}
+		if f.keepGoing {
+			f.request.Timeout = nil
+			a.AllowRestarts()
+		}
+	}
+}
+
+// next returns the next page. With --follow, it waits for a node that restarts.
+func (f *follower) next(ctx context.Context, a *cli.App) (page *client.Page, err error) {
+	for attempt := 0; ; attempt++ {
+		err = a.WithClient(ctx, func(c *localapi.Client) (err error) {
+			page, err = localapi.Follow(ctx, c, f.request)
+			return err
+		})
+		f.connected = f.connected || err == nil
+		if err == nil || !f.keepGoing || !f.connected || !isOutage(err) {
+			return page, err
+		}
+
+		if attempt == 0 {
+			a.Talk("Waiting for the node: %v", err)
+		}
+		select {
+		case <-time.After(reconnectPause):
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		}
+	}
+}
+
+func isOutage(err error) bool {
+	p := explain.Error(err)
+	return p.Class == problem.ClassUnreachable || p.Reason == problem.EarlierMissing ||
+		errors.Is(err, problem.ErrConnectionLost) || errors.Is(err, problem.ErrStopping) || errors.Is(err, problem.ErrBusy)
+}
+
+func (f *follower) loadCursor() error {
+	if f.cursorFile == "" {
+		return nil
+	}
+	raw, err := durable.ReadFile(f.cursorFile, follow.MaxCursor)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("read the cursor: %w", err)
+	}
+	f.request.Cursor = strings.TrimSpace(string(raw))
+	return nil
+}
+
+func (f *follower) saveCursor(cursor string) error {
+	if f.cursorFile != "" && cursor != f.request.Cursor {
+		if err := durable.WriteFile(f.cursorFile, []byte(cursor+"\n"), 0o600); err != nil {
+			return fmt.Errorf("save the cursor: %w", err)
+		}
+	}
+	f.request.Cursor = cursor
+	return nil
+}
+
+// print prints a page, and returns its number of records.
+func (f *follower) print(a *cli.App, page *client.Page) (records int, err error) {
+	if page.Behind && !f.behind {
+		a.Talk("This node lacks entries that the cursor has passed. Their logs continue once it has caught up.")
+	}
+	f.behind = page.Behind
+
+	err = a.Buffered(func(w io.Writer) error {
+		for _, e := range page.Events {
+			if e.Type == client.EventRecord {
+				records++
+			}
+			if err := printEvent(a, w, &e); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	return records, err
+}
+
+func printEvent(a *cli.App, w io.Writer, e *client.Event) error {
+	switch {
+	case a.JSON():
+		return terminal.PrintJSON(w, e)
+	case e.Type == client.EventNetwork:
+		return terminal.PrintLine(w, "network %s", e.Network)
+	case e.Type != client.EventRecord:
+		return terminal.PrintLine(w, "%s %s/%d", e.Type, e.Origin, e.Seq)
+	}
+
+	state := string(e.State)
+	if e.Disputed {
+		state += ",disputed"
+	}
+	return terminal.PrintLine(w, "%s %s %s %s", state, e.Ref, e.Kind, terminal.Printable(string(e.JSON)+string(e.Payload)))
+}

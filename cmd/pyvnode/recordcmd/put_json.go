@@ -1,0 +1,62 @@
+package recordcmd
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/localapi"
+	"pyvnode/node/operations"
+	"pyvnode/node/problem"
+	"pyvnode/node/records/intake"
+)
+
+// documentFlags implements "put --json".
+type documentFlags struct{ json, key, time string }
+
+func (d *documentFlags) addFlags(flags *pflag.FlagSet) {
+	flags.StringVar(&d.json, "json", "", "store this JSON document, which can be any value")
+	flags.StringVar(&d.key, "key", "", "with --json and --time: an idempotency key, which makes the command safe to repeat")
+	flags.StringVar(&d.time, "time", "", "with --json: the event's own time, the same on every retry (default: now)")
+}
+
+// check rejects flags that would have no effect.
+func (d *documentFlags) check(cmd *cobra.Command, args []string) error {
+	given := cmd.Flags().Changed
+	switch {
+	case given("json") && (len(args) > 0 || given("payload") || given("file") || given("stdin")):
+		return terminal.UsageError("give one of: --json, key=value arguments, --payload, --file, --stdin", terminal.HelpHint(cmd))
+	case !given("json") && (given("key") || given("time")):
+		return terminal.UsageError("--key and --time require --json", terminal.HelpHint(cmd))
+	case given("key") && d.key == "":
+		return terminal.UsageError("--key is empty", "")
+	case given("batch") && !given("file") && !given("stdin"):
+		return terminal.UsageError("--batch requires --file or --stdin", terminal.HelpHint(cmd))
+	}
+	return nil
+}
+
+func (d *documentFlags) put(ctx context.Context, a *cli.App, kind string, waiting *cli.WaitFlags) (err error) {
+	if kind == "" {
+		return errNoKind
+	}
+	req := intake.PutRequest{Kind: kind, JSON: []byte(d.json), Key: d.key}
+	if d.time != "" {
+		if req.Time, err = problem.ParseMoment(d.time, false); err != nil {
+			return terminal.UsageError("--time: "+err.Error(), "")
+		}
+	}
+
+	put := func(w *intake.Writer) error {
+		out, err := operations.PutRecord.Run(ctx, a.Caller(), w, req)
+		if err != nil {
+			return err
+		}
+		waiting.Add(out)
+		return printPut(a, a.Stdout, "", out)
+	}
+	return localapi.AcrossSwitch(ctx, a.Config.Data(), func() error { return a.WithWriter(ctx, put) })
+}

@@ -1,0 +1,184 @@
+package client
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"iter"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"pyvnode/ledger"
+)
+
+const (
+	maxWait        = 30 * time.Second // how long a node is asked to wait
+	requestTimeout = 2 * time.Minute  // for a node that stops responding
+	retryPause     = time.Second
+	maxResponse    = 64 << 20 // bytes
+
+	batchPath  = "/records/batch"
+	followPath = "/records/follow"
+)
+
+// Client talks to one node. It is safe for concurrent use.
+type Client struct {
+	// HTTP sends the requests. Replace it before the first call, for example to trust a private CA.
+	HTTP *http.Client
+
+	api     string
+	token   string
+	network string
+}
+
+// New returns a client for the node whose console is at nodeURL, such as "http://127.0.0.1:4780". It
+// sends no request. network is the ID from which receipts are verified; see [Verify].
+func New(nodeURL, token, network string) (*Client, error) {
+	u, err := url.Parse(nodeURL)
+	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+		return nil, fmt.Errorf("node address %q: want a URL such as http://127.0.0.1:4780", nodeURL)
+	}
+	if _, err := ledger.ParseHash(network); err != nil {
+		return nil, fmt.Errorf("network ID: %w", err)
+	}
+
+	const api = "/api/v1"
+	return &Client{
+		HTTP:    &http.Client{Timeout: requestTimeout},
+		api:     strings.TrimSuffix(strings.TrimSuffix(nodeURL, "/"), api) + api,
+		token:   strings.TrimSpace(token),
+		network: network,
+	}, nil
+}
+
+// Put stores up to [MaxBatch] records of up to 4 MiB in all, in order. It waits until they reach a state,
+// for 30 seconds or until shortly before the deadline of ctx.
+//
+// The error is nil only if every record reached that state. A batch is not atomic: if the node
+// processed it, Put returns one result for each record, even with an error. See [Temporary] for retries.
+func (c *Client) Put(ctx context.Context, records []Record, wait State) ([]Result, error) {
+	request := map[string]any{"records": records, "wait": wait, "timeout": waitSeconds(ctx)}
+	var response struct{ Results []Result }
+	if err := c.call(ctx, http.MethodPost, batchPath, request, &response); err != nil {
+		return nil, err
+	}
+	if len(response.Results) != len(records) {
+		return nil, fmt.Errorf("the node sent %d results for %d records", len(response.Results), len(records))
+	}
+
+	var err error
+	for i, r := range response.Results {
+		if r.Error != nil && (err == nil || Temporary(err) && !Temporary(r.Error)) { // a permanent error matters more
+			err = fmt.Errorf("record %d of %d: %w", i+1, len(records), r.Error)
+		}
+	}
+	return response.Results, err
+}
+
+// Follow yields the records after a cursor, and then new ones as they arrive. An empty cursor starts at
+// the beginning of the ledger, and a network's ID at the beginning of that network. The first page comes
+// at once, and any page can be empty.
+//
+// Every record is delivered at least once, and each writer's records are in order. If a retry went to
+// another party, both may have stored the record, so deduplicate by Kind and ID.
+//
+// If the loop continues after a [Temporary] error, Follow pauses and resumes where it was. Any other
+// error is the last value, as is the error of ctx.
+func (c *Client) Follow(ctx context.Context, cursor string, filter Filter) iter.Seq2[Page, error] {
+	return func(yield func(Page, error) bool) {
+		request := map[string]any{"cursor": cursor, "kinds": filter.Kinds, "confirmed": !filter.Unconfirmed, "timeout": 0}
+		for {
+			var page Page
+			err := c.call(ctx, http.MethodPost, followPath, request, &page)
+			last := err != nil && (ctx.Err() != nil || !Temporary(err))
+			if err != nil {
+				page = Page{Cursor: request["cursor"].(string)}
+			}
+			if !yield(page, err) || last {
+				return
+			}
+
+			request["cursor"] = page.Cursor
+			request["timeout"] = maxWait.Seconds()
+			if err != nil {
+				select {
+				case <-time.After(retryPause):
+				case <-ctx.Done():
+				}
+			}
+		}
+	}
+}
+
+// waitSeconds returns how long the node may wait, so that its response arrives before ctx expires.
+func waitSeconds(ctx context.Context) float64 {
+	wait := maxWait
+	if deadline, ok := ctx.Deadline(); ok {
+		wait = min(wait, max(0, time.Until(deadline)/5*4))
+	}
+	return wait.Seconds()
+}
+
+// call sends a request, with in as its body unless that is nil, and decodes the response into out.
+func (c *Client) call(ctx context.Context, method, path string, in, out any) error {
+	var body bytes.Buffer
+	if in != nil {
+		encoder := json.NewEncoder(&body)
+		encoder.SetEscapeHTML(false) // documents are stored as they are sent
+		if err := encoder.Encode(in); err != nil {
+			return fmt.Errorf("encode the request: %w", err)
+		}
+	}
+	request, err := http.NewRequestWithContext(ctx, method, c.api+path, &body)
+	if err != nil {
+		return err
+	}
+	request.Header.Set("Authorization", "Bearer "+c.token)
+	request.Header.Set("Content-Type", "application/json")
+	if path == followPath {
+		request.Header["Idempotency-Key"] = nil // lets net/http retry if a restarting node closes the connection
+	}
+
+	response, err := c.HTTP.Do(request)
+	if err != nil {
+		return transportError{err}
+	}
+	defer func() { _ = response.Body.Close() }()
+	return decodeResponse(response, out)
+}
+
+func decodeResponse(response *http.Response, out any) error {
+	raw, err := io.ReadAll(io.LimitReader(response.Body, maxResponse+1))
+	switch {
+	case err != nil:
+		return transportError{fmt.Errorf("read the node's response: %w", err)}
+	case len(raw) > maxResponse:
+		return fmt.Errorf("the node's response exceeds %d MiB", maxResponse>>20)
+	case response.StatusCode != http.StatusOK:
+		return decodeError(response, raw)
+	}
+	if err := json.Unmarshal(raw, out); err != nil {
+		return fmt.Errorf("decode the node's response: %w", err)
+	}
+	return nil
+}
+
+func decodeError(response *http.Response, raw []byte) *Error {
+	var body struct{ Error Error }
+	e := &body.Error
+	if json.Unmarshal(raw, &body) != nil || e.Reason == "" { // from a proxy, for example
+		e = &Error{Reason: "failure", Message: "the server responded with " + response.Status}
+	}
+	if e.Reason == "no-such-page" || e.Reason == "method" {
+		e.Hint = "check the node's address, and that its release is newer than 0.3.0"
+	}
+	if response.StatusCode == http.StatusRequestEntityTooLarge && strings.HasSuffix(response.Request.URL.Path, batchPath) {
+		e = &Error{Reason: "batch-too-large", Message: "the batch exceeds 4 MiB, or the limit of a proxy", Hint: "split it; nothing was stored"}
+	}
+	e.status = response.StatusCode
+	return e
+}

@@ -1,0 +1,47 @@
+package client
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"net/http"
+)
+
+// Error is a node's refusal of a request or a record.
+type Error struct {
+	Reason  string `json:"reason"` // a stable code, such as "header-conflict"
+	Message string `json:"message"`
+	Hint    string `json:"hint,omitempty"`
+
+	status int // of the HTTP response; 0 for one record of a batch
+}
+
+func (e *Error) Error() string {
+	if e.Hint == "" {
+		return e.Message
+	}
+	return e.Message + " (" + e.Hint + ")"
+}
+
+// transportError means that no complete response arrived. The request may have had its effect.
+type transportError struct{ error }
+
+func (e transportError) Unwrap() error { return e.error }
+
+// Temporary reports whether repeating a call may succeed, for example because the node was restarting.
+// Repeat a [Client.Put] only if its records have keys, since they may have been stored.
+func Temporary(err error) bool {
+	if errors.As(err, new(transportError)) {
+		return !errors.Is(err, context.Canceled) && !errors.As(err, new(*tls.CertificateVerificationError))
+	}
+	e, ok := errors.AsType[*Error](err)
+	if !ok || e == nil {
+		return false
+	}
+
+	switch e.Reason {
+	case "not-ready", "not-confirmed", "not-cosigned", "earlier-missing":
+		return true
+	}
+	return e.status == http.StatusTooManyRequests || e.status >= http.StatusInternalServerError
+}

@@ -1,0 +1,108 @@
+package client
+
+import (
+	"encoding/json"
+	"time"
+)
+
+// MaxBatch is the maximum number of records in one call of [Client.Put].
+const MaxBatch = 256
+
+// Record is a JSON document to store.
+type Record struct {
+	// Kind is the application's name for the type of record, such as "delivery".
+	Kind string `json:"kind"`
+	// JSON is any value that encoding/json can marshal into about 59 KiB.
+	JSON any `json:"json"`
+	// Key makes retries safe: records with the same Kind, Key and Time are the same record, for all
+	// parties. Its hash is published, so it must not contain a secret.
+	Key string `json:"key,omitempty"`
+	// Time is the event's own time. With a Key it is required, and must be identical on every retry.
+	// Otherwise it defaults to the node's clock.
+	Time time.Time `json:"time,omitzero"`
+}
+
+// State says how safe a stored record is.
+type State string
+
+// The states, in increasing order.
+const (
+	// Recorded means that the record is durable on one node.
+	Recorded State = "recorded"
+	// Confirmed means that a quorum vouches for the record, so that its writer cannot take it back. In a
+	// network without cosigners, every recorded entry counts as confirmed.
+	Confirmed State = "confirmed"
+	// Provable means that the record is confirmed, and that the signatures for its receipt exist.
+	Provable State = "receipt"
+)
+
+// Result is the outcome of storing one record.
+type Result struct {
+	Ref       string `json:"ref,omitempty"` // the record's place, as NETWORK/ORIGIN/SEQ
+	ID        string `json:"content_id,omitempty"`
+	Header    string `json:"header,omitempty"`
+	State     State  `json:"state,omitempty"`     // empty if the record was not stored
+	Duplicate bool   `json:"duplicate,omitempty"` // it was stored before
+	Error     *Error `json:"error,omitempty"`     // why it was not stored, or did not reach the wanted state
+}
+
+// Entry is a record in the ledger.
+type Entry struct {
+	Ref    string `json:"ref,omitempty"`    // the record's place, as NETWORK/ORIGIN/SEQ
+	Origin string `json:"origin,omitempty"` // the peer ID of the node that wrote it
+	Seq    uint64 `json:"seq"`              // its position in that node's log, from 0
+
+	Kind   string    `json:"kind,omitempty"`
+	ID     string    `json:"content_id,omitempty"` // the same for all copies of a record
+	Header string    `json:"header,omitempty"`     // a UUID
+	Time   time.Time `json:"time,omitzero"`        // as its author claims
+
+	JSON    json.RawMessage `json:"json,omitempty"`    // the document, if the record has one
+	Payload json.RawMessage `json:"payload,omitempty"` // otherwise its fields
+
+	State    State `json:"state,omitempty"`
+	Disputed bool  `json:"disputed,omitempty"` // its writer has forked the log at or before this entry
+}
+
+// Filter selects the records to follow. A cursor works only with the filter that produced it.
+type Filter struct {
+	Kinds       []string // empty means all
+	Unconfirmed bool     // deliver records at once; the follower must then handle [EventRetract]
+}
+
+// Page is a batch of events.
+type Page struct {
+	Events []Event `json:"events"`
+	Cursor string  `json:"cursor"` // resumes after these events; save it once they are processed
+	More   bool    `json:"more"`   // the page is full, so the next one may follow at once
+	Behind bool    `json:"behind"` // the node lacks entries that the cursor has passed, so some logs wait
+}
+
+// Event is a record, or news about the ledger. Ignore types that you do not know.
+type Event struct {
+	Type    EventType `json:"type"`
+	Network string    `json:"network"` // the ID of the network that it concerns
+	Entry
+}
+
+// EventType says what an [Event] means, and which of its fields are set.
+type EventType string
+
+// The types of events.
+const (
+	// EventRecord delivers a record, and sets all fields.
+	EventRecord EventType = "record"
+	// EventNetwork says that the parties have changed. Network is the new ID, and all logs restart at 0.
+	EventNetwork EventType = "network"
+	// EventFork says that the log of Origin is disputed from Seq on. Its confirmed records stay valid.
+	EventFork EventType = "fork"
+	// EventRetract withdraws the records of Origin from Seq on. Those that remain valid are then
+	// delivered again. It occurs only with [Filter.Unconfirmed].
+	EventRetract EventType = "retract"
+)
+
+// Receipt proves that a record is in the ledger. Store or send it as JSON, and check it with [Verify].
+type Receipt struct {
+	Text      string          `json:"receipt"`   // the record and its proof, as "pyvnode verify" reads them
+	Handovers json.RawMessage `json:"handovers"` // the first genesis document, and each signed change of parties
+}

@@ -1,0 +1,97 @@
+package client
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/proof"
+	"pyvnode/ledger/record"
+)
+
+// Receipt returns the receipt of a confirmed record. It verifies the receipt, and that it proves the
+// record that ref names. Any node can provide it, also while the record's writer is offline.
+func (c *Client) Receipt(ctx context.Context, ref string) (*Receipt, error) {
+	r := new(Receipt)
+	if err := c.call(ctx, http.MethodGet, "/receipts/"+url.PathEscape(ref), nil, r); err != nil {
+		return nil, err
+	}
+	e, network, err := verify(r, c.network)
+	if err != nil {
+		return nil, err
+	}
+	if !names(ref, network, e) {
+		return nil, fmt.Errorf("the node sent a receipt of %s instead of %s", e.Ref, ref)
+	}
+	return r, nil
+}
+
+// names reports whether a reference matches an entry of a network.
+func names(ref string, network ledger.Hash, e *Entry) bool {
+	place := fmt.Sprintf("%s/%d", e.Origin, e.Seq)
+	if prefix, ok := strings.CutSuffix(ref, "/"+place); ok {
+		return strings.HasPrefix(network.String(), strings.ToLower(prefix))
+	}
+	return ref == place || strings.EqualFold(ref, e.ID) || strings.EqualFold(ref, e.Header)
+}
+
+// Verify checks a receipt offline, and returns the record that it proves. It cannot tell whether the
+// record is true, or whether its writer forked later.
+//
+// network is the ID of a network that the caller trusts, as 64 hex digits, and must not come from the
+// receipt's sender. The ID changes with the parties, but the first one keeps working: Verify accepts
+// every network that is linked to the trusted one by handovers that a quorum signed.
+func Verify(r *Receipt, network string) (*Entry, error) {
+	e, _, err := verify(r, network)
+	return e, err
+}
+
+// verify also returns the network in which the record was written.
+func verify(r *Receipt, trusted string) (e *Entry, network ledger.Hash, err error) {
+	parsed, err := proof.ParseReceipt([]byte(r.Text))
+	if err != nil {
+		return nil, network, err
+	}
+	h := &parsed.Entry.Header
+	g, err := linkedGenesis(r.Handovers, trusted, h.Network)
+	if err != nil {
+		return nil, network, err
+	}
+	if _, err := parsed.Verify(g); err != nil {
+		return nil, network, err
+	}
+
+	content, err := record.Parse(parsed.Entry.Record)
+	if err != nil {
+		return nil, network, err
+	}
+	if e, err = newEntry(h.Network, h.Origin, h.Seq, h.Kind, content); err != nil {
+		return nil, network, err
+	}
+	e.State = Provable
+	return e, h.Network, nil
+}
+
+// linkedGenesis returns the genesis document of a network, if only certified handovers lie between it
+// and the trusted one.
+func linkedGenesis(handovers []byte, trusted string, network ledger.Hash) (*ledger.Genesis, error) {
+	id, err := ledger.ParseHash(trusted)
+	if err != nil {
+		return nil, fmt.Errorf("network ID: %w", err)
+	}
+	chain, err := handover.ParseChain(handovers)
+	if err != nil {
+		return nil, err
+	}
+
+	from, to := chain.Index(id), chain.Index(network)
+	if from < 0 || to < 0 || chain.Root(from) != chain.Root(to) {
+		err := fmt.Errorf("no signed handovers link its network %s to %s", network.Beside(id), id.Beside(network))
+		return nil, &proof.ReceiptError{Reason: proof.ReasonNetwork, Err: err}
+	}
+	return chain.At(to), nil
+}
