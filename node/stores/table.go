@@ -285,9 +285,9 @@ var storeTable = []Store{
 		Contents: "the checkpoints that this node signed, so that it never signs an older one",
 	},
 	{
-		Path: datadir.CheckpointsFile, Scope: ScopeNetwork, Backup: BackupNever, Cache: true,
+		Path: datadir.CheckpointsFile, Scope: ScopeNetwork, Backup: BackupSecret, Optional: true, Cache: true,
 		Check:    checkJSON,
-		Contents: "cosigned checkpoints",
+		Contents: "cosigned checkpoints, for receipts while their writers are offline",
 	},
 	{
 		Path: electionapp.CheckedFile, Scope: ScopeNetwork, Backup: BackupNever, Cache: true,
