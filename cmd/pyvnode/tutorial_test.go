@@ -18,8 +18,11 @@ import (
 // The tutorial's commands and its Go program print what it shows.
 func TestBuildOnTheLedger_Long(t *testing.T) {
 	t.Parallel()
-	needtest.Program(t, "curl")
-	needtest.Program(t, "jq")
+	for _, program := range []string{"curl", "jq"} {
+		if _, err := exec.LookPath(program); err != nil {
+			needtest.Missing(t, program, "apt-get install "+program)
+		}
+	}
 
 	dir := t.TempDir()
 	var script, promised string

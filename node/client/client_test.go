@@ -69,7 +69,7 @@ func TestAnyJSONSurvivesAllFourOperations(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, ledger.GenesisDoc{})
 	writer, reader := n.connect("writer", 0, false), n.connect("reader", 0, true)
-	docs := []string{`true`, `null`, `{"z":0.1234567890123456789,"a":[1e400,false]}`, `"Núñez 🚚 'x' \u0000 \ud800 \\"`}
+	docs := []string{`true`, `null`, `{"z":0.1234567890123456789,"a":[1e400,false]}`, `"Núñez 🚚 <'x'> \u0000 \ud800 \\"`}
 	var batch []client.Record
 	for _, doc := range docs {
 		batch = append(batch, note(doc, json.RawMessage(doc)))

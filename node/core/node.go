@@ -181,6 +181,7 @@ func (n *Node) stopDuties() {
 		return
 	}
 	n.parties.close()
+	n.cosigning.Flush()
 	n.tasks.Cancel()
 	n.cosigning.Close()
 	n.founding.Close()

@@ -40,6 +40,18 @@ func (s *Service) Run(ctx context.Context) {
 	collectors.Wait()
 }
 
+// Flush briefly tries to get a checkpoint for this node's newest confirmed records. A node calls it
+// before it stops, because nobody else can.
+func (s *Service) Flush() {
+	ctx, cancel := context.WithTimeout(network.WithNoDial(s.ctx, "stopping"), seenTime)
+	defer cancel()
+	if size := s.wanted(ctx, s.o.Own); size > 0 && s.genesis.Quorum > 0 {
+		if _, err := s.local(ctx, store.Ref{Origin: s.o.Own, Seq: size - 1}); err != nil {
+			s.o.Log.Debug("the newest records have no checkpoint yet", "error", err)
+		}
+	}
+}
+
 // collect keeps the checkpoint of one log up to date.
 func (n *Checkpoints) collect(ctx context.Context, o ledger.Origin) {
 	connected, stopConnections := n.service.watchConnections()

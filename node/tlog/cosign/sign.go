@@ -94,8 +94,9 @@ func (n *Checkpoints) gather(ctx context.Context, seq uint64) (*proof.Signed, er
 		return nil, err
 	}
 
+	ctx = context.WithoutCancel(ctx)
 	n.announce(ctx, c) // first, so that the checkpoint of any receipt outlives this node
-	return c, n.keep(context.WithoutCancel(ctx), c)
+	return c, n.keep(ctx, c)
 }
 
 // gatherSignatures asks all cosigners concurrently and stops at a quorum.

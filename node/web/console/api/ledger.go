@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 
 	"pyvnode/node/operations"
@@ -23,36 +24,46 @@ func (h *Handlers) ledgerRoutes() []web.Route {
 
 func (h *Handlers) apiPutBatch(x *web.Exchange) error {
 	x.AllowMoreTime()
-	return serveWaiting(h, x, operations.PutBatch)
+	response, err := runWaiting(h, x, operations.PutBatch)
+	if err != nil {
+		return err
+	}
+	return x.SendJSON(response)
 }
 
 func (h *Handlers) apiFollow(x *web.Exchange) error {
 	defer web.HoldPoll(x.Context())()
-	return serveWaiting(h, x, operations.Follow)
+	page, err := runWaiting(h, x, operations.Follow)
+	if err != nil {
+		return err
+	}
+
+	x.Answer.Header().Set("Content-Type", "application/json")
+	encoder := json.NewEncoder(x.Answer)
+	encoder.SetEscapeHTML(false) // documents keep the bytes that their receipts prove
+	_ = encoder.Encode(page)     // the follower may be gone
+	return nil
 }
 
-// serveWaiting runs an operation that may wait. It ends the wait when the node stops, so that the caller
+// runWaiting runs an operation that may wait. It ends the wait when the node stops, so that the caller
 // gets an answer and does not delay a restart.
-func serveWaiting[In, Out any](h *Handlers, x *web.Exchange, op operations.Operation[*ledgerapi.Service, In, Out]) error {
+func runWaiting[In, Out any](h *Handlers, x *web.Exchange, op operations.Operation[*ledgerapi.Service, In, Out]) (out Out, err error) {
 	var in In
 	if err := op.Decode(h.Caller(x), x.Body, &in); errors.As(err, new(*problem.RefusedError)) {
-		return err
+		return out, err
 	} else if err != nil {
-		return web.BadBody(err)
+		return out, web.BadBody(err)
 	}
 
 	ctx, cancel := context.WithCancel(x.Context())
 	defer cancel()
 	defer context.AfterFunc(h.Stopping(), cancel)()
 
-	out, err := op.Run(ctx, h.Caller(x), h.Node.Ledger(h.Writer(x)), in)
-	switch {
-	case errors.Is(err, context.Canceled): // or the caller has gone, and reads no answer
-		return problem.ErrStopping
-	case err != nil:
-		return err
+	out, err = op.Run(ctx, h.Caller(x), h.Node.Ledger(h.Writer(x)), in)
+	if errors.Is(err, context.Canceled) { // or the caller has gone, and reads no answer
+		err = problem.ErrStopping
 	}
-	return x.SendJSON(out)
+	return out, err
 }
 
 func (h *Handlers) apiReceipt(x *web.Exchange) error {
