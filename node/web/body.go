@@ -63,6 +63,9 @@ func (x *Exchange) readBody() error {
 	if err != nil {
 		return errMalformed
 	}
+	if x.isAPI() { // "curl -d" labels JSON as a form, which ParseForm has then consumed
+		x.Body = io.NopCloser(bytes.NewReader(raw))
+	}
 	return nil
 }
 
