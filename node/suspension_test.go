@@ -3,6 +3,8 @@ package node
 import (
 	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -77,6 +79,8 @@ func (r *readersRig) backUp() (restore func()) {
 			Unlock:  func(bool) ([]age.Identity, error) { return []age.Identity{key}, nil },
 		})
 		must(r, err)
+		// Whether the backup has a checkpoint depends on timing. Without one, the node must sign to serve one.
+		must(r, os.RemoveAll(filepath.Join(r.options[0].Data, datadir.CheckpointsFile)))
 		r.start(0)
 	}
 }
