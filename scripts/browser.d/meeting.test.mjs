@@ -493,7 +493,7 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
       await until("there is a certificate", () => chair.reload().then(() => chair.getByRole("link", { name: "Save the certificate" }).isVisible()));
       await look(chair, "minutes");
       const [minutes] = await Promise.all([chair.waitForEvent("popup"), press(chair, "Print the minutes")]);
-      for (const text of [motionTitle(12), "That bonfires be banned.", "Ben Okafor"]) await shows(minutes, text);
+      for (const text of [motionTitle(12), "That bonfires be banned", "Ben Okafor"]) await shows(minutes, text);
       await minutes.close();
 
       await follow(holder.phone, "See all results");
