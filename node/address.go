@@ -34,17 +34,18 @@ func (r *Running) newAddress() *reach.Service {
 	config := r.o.Address
 	config.ExtraConnections = r.elections.ExtraConnections
 	return reach.New(reach.Options{
-		Config:   config,
-		Dir:      r.o.Data,
-		Host:     r.host.Streams,
-		Parties:  parties,
-		Relays:   relays,
-		Replaced: r.core.ReplacedKeys(),
-		Site:     r.site,
-		Votes:    r.o.Cast,
-		Voting:   r.elections.Voting,
-		Cards:    r.elections.CardPages,
-		Log:      r.logger(settings.PartWeb),
+		Config:    config,
+		Dir:       r.o.Data,
+		Host:      r.host.Streams,
+		Parties:   parties,
+		Relays:    relays,
+		Replaced:  r.core.ReplacedKeys(),
+		Site:      r.site,
+		Votes:     r.o.Cast,
+		Voting:    r.elections.Voting,
+		StayAwake: reach.StayAwake,
+		Cards:     r.elections.CardPages,
+		Log:       r.logger(settings.PartWeb),
 		Separate: func() (voting, pages string) {
 			_, pages, voting = r.pages.addresses()
 			return voting, pages

@@ -156,6 +156,14 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 // exposeConsole sets the options for serving the console at the public address. That address must be
 // the operator's own, so that no choice in the console can move logins to plain HTTP or to a relay.
 func (o *RunOptions) exposeConsole() error {
+	if o.Address.Address.Proxy {
+		return &settings.Error{
+			Where:  settings.PublicConsole,
+			Detail: "the console is never served at a proxy: address",
+			Hint:   "leave this setting off, and use the console on this machine",
+		}
+	}
+
 	u := o.Address.Address.URL
 	if o.Web == nil || !o.Address.Fixed || u == nil || u.Scheme != "https" || o.Web.URL != nil || o.Web.Base != "" {
 		return &settings.Error{Where: settings.PublicConsole, Detail: "the console cannot be served at the public address",

@@ -13,6 +13,7 @@ type AddressKind string
 const (
 	AddressLAN      AddressKind = "lan"      // this machine's address on the local network, without TLS
 	AddressOwn      AddressKind = "own"      // a name or IP address that leads to this node
+	AddressProxy    AddressKind = "proxy"    // the address of a tunnel or reverse proxy on this machine
 	AddressVia      AddressKind = "via"      // the address of another party or a relay
 	AddressSeparate AddressKind = "separate" // the voting page has its own listener and settings
 )

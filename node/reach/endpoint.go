@@ -51,8 +51,8 @@ func (c *Config) listenAddresses(a settings.Address) (all []string) {
 			all = append(all, "0.0.0.0:"+strconv.Itoa(settings.VotingPort+i))
 		}
 		return all
-	case c.TLS == settings.TLSByProxy:
-		return []string{"127.0.0.1:" + strconv.Itoa(settings.VotingPort)}
+	case a.Proxy || c.TLS == settings.TLSByProxy:
+		return []string{proxyListen}
 	}
 	host := a.URL.Hostname()
 	if ip, err := netip.ParseAddr(host); err != nil || !ip.IsLoopback() {
@@ -67,9 +67,12 @@ func (c *Config) open(a settings.Address, dir string, h http.Handler, log *slog.
 	if failure != nil {
 		return nil, failure
 	}
+	if a.Proxy {
+		h = fromProxy(h)
+	}
 	e := &endpoint{listener: l, extra: c.ExtraConnections, http: web.NewHTTPServer(c.checkHost(a, h), log)}
 	switch {
-	case a.LAN || a.URL.Scheme == "http" || c.TLS == settings.TLSByProxy:
+	case a.LAN || a.Proxy || a.URL.Scheme == "http" || c.TLS == settings.TLSByProxy:
 	case c.TLS == settings.TLSByFiles:
 		var err error
 		if e.files, err = web.LoadCertificate(c.Cert, c.Key, log); err != nil {

@@ -31,7 +31,8 @@ import (
 // ResultsPath is the path of the public pages below a public address. The voting page is at the root.
 const ResultsPath = "/results"
 
-// StateFile is the file in a data directory that keeps other nodes' addresses between runs.
+// StateFile is the file in a data directory that keeps other nodes' addresses, and what is known of
+// this node's, between runs.
 const StateFile = "addresses.json"
 
 const (
@@ -59,6 +60,8 @@ type Options struct {
 	Separate func() (voting, pages string)
 	// Voting reports whether any ballot is open.
 	Voting func(context.Context) bool
+	// StayAwake, if set, runs while a ballot is open; see [StayAwake].
+	StayAwake func(context.Context) error
 	// Cards, if set, returns the URLs on the cards of the ballots that have not ended.
 	Cards func(context.Context) []string
 	Log   *slog.Logger
@@ -68,6 +71,8 @@ type Options struct {
 type state struct {
 	Offers map[string]offer `json:"offers"`           // by peer ID
 	Voting string           `json:"voting,omitempty"` // the URL at which the open ballots began
+	Visit  proxyVisit       `json:"visit,omitzero"`
+	Uptime uptime           `json:"uptime,omitzero"`
 }
 
 // Service serves and tests a node's public address.
@@ -77,21 +82,25 @@ type Service struct {
 	wake    chan struct{}
 	running sync.WaitGroup
 
+	allowSleep context.CancelFunc // ends Options.StayAwake, or nil; owned by run
+
 	changing  sync.Mutex // serialises refresh and Choose, and guards the next three fields
 	closed    bool
 	announced string // the URL that peers were last told about
 	saved     []byte // the content of the state file
 
-	mu           sync.Mutex
-	address      settings.Address
-	endpoint     *endpoint
-	failure      *health.AddressProblem // why there is no endpoint
-	lan          netip.Addr
-	state        state
-	cards        []string // see Options.Cards
-	tested       result
-	arrived      time.Time
-	fromInternet time.Time // the last arrival from a public IP address
+	mu            sync.Mutex
+	address       settings.Address
+	endpoint      *endpoint
+	failure       *health.AddressProblem // why there is no endpoint
+	lan           netip.Addr
+	state         state
+	cards         []string // see Options.Cards
+	tested        result
+	arrived       time.Time
+	fromInternet  time.Time // the last arrival from a public IP address
+	reachesItself bool      // a test from this machine has succeeded, so its failures are real
+	checked       time.Time // when watch last ran, by the wall clock
 }
 
 // New returns a service that does nothing until [Service.Start].
@@ -106,6 +115,7 @@ func New(o Options) *Service {
 	if s.state.Offers == nil {
 		s.state.Offers = map[string]offer{}
 	}
+	s.checked = s.state.Uptime.Seen
 	s.saved, _ = json.Marshal(s.state)
 	for old, now := range o.Replaced {
 		s.replaceKey(old.String(), now.String())
@@ -161,6 +171,10 @@ func (s *Service) run(ctx context.Context) {
 	for retry := minPause; ctx.Err() == nil; retry = min(2*retry, refreshInterval) {
 		s.refresh(ctx)
 		s.watch(ctx)
+		s.changing.Lock()
+		s.save()
+		s.changing.Unlock()
+
 		pause := refreshInterval
 		if s.awaitsOffer() { // a relay offers its address to a new key only after the enrolment
 			pause = retry
@@ -267,7 +281,7 @@ func (s *Service) resolve(ctx context.Context, a settings.Address) (settings.Add
 	if isExample(name) {
 		return a, problem.Refuse(problem.ClassUsage, "usage", "write a name that belongs to your organisation", "%s is only an example", name)
 	}
-	publicCA := a.URL.Scheme == "https" && s.o.TLS == settings.TLSByACME && s.o.Directory == settings.LetsEncrypt
+	publicCA := !a.Proxy && a.URL.Scheme == "https" && s.o.TLS == settings.TLSByACME && s.o.Directory == settings.LetsEncrypt
 	if publicCA && (!certmagic.SubjectQualifiesForPublicCert(name) || scopeOf(name) != internet || !strings.ContainsAny(name, ".:")) {
 		return a, problem.Refuse(problem.ClassUsage, "usage", "for phones on the same Wi-Fi, choose the local network instead", "%s cannot be reached from the internet", name)
 	}
@@ -280,6 +294,7 @@ func (s *Service) switchTo(a settings.Address) {
 	old := s.endpoint
 	s.address, s.endpoint, s.failure = a, nil, nil
 	s.tested, s.arrived, s.fromInternet = result{}, time.Time{}, time.Time{}
+	s.reachesItself = false
 	s.mu.Unlock()
 	old.close()
 }
@@ -334,7 +349,7 @@ func (s *Service) save() {
 		err = durable.WriteFile(filepath.Join(s.o.Dir, StateFile), raw, 0o600)
 	}
 	if err != nil {
-		s.o.Log.Warn("cannot save the public addresses of other nodes", "error", err)
+		s.o.Log.Warn("cannot save the state of the public address", "error", err)
 		return
 	}
 	s.saved = raw
@@ -366,6 +381,9 @@ func (s *Service) noteVisitor(r *http.Request) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.address.Proxy && !s.noteProxyVisitLocked(ip) {
+		return
+	}
 	s.arrived = time.Now()
 	// Scanners come by IP address, which proves nothing about a name.
 	if u := s.address.URL; u != nil && isPublic(ip) && web.HostName(r.Host) == u.Hostname() {
@@ -416,6 +434,11 @@ func (s *Service) Status() *health.Address {
 		if a.Kind = health.AddressLAN; !s.lan.IsValid() {
 			failure = noLAN()
 		}
+	case s.address.Proxy:
+		a.Kind = health.AddressProxy
+		if a.Arrived.IsZero() && s.state.Visit.URL == a.URL {
+			a.Arrived = s.state.Visit.At
+		}
 	case s.address.URL != nil:
 		a.Kind = health.AddressOwn
 	case s.address.Via != "":
@@ -431,6 +454,9 @@ func (s *Service) Status() *health.Address {
 		s.endpoint.describe(a)
 	}
 	a.Problem = cmp.Or(s.failure, failure, a.Problem)
+	if s.address.Proxy && a.Problem != nil {
+		a.Problem = proxyProblem(*a.Problem, s.ProxyTarget())
+	}
 	if s.state.Voting != a.URL {
 		a.Previous = s.state.Voting
 	}

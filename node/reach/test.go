@@ -129,20 +129,27 @@ func (s *Service) testOwn(ctx context.Context, u *url.URL) (o outcome, by string
 	// Many routers do not forward connections that come from inside, and a peer may lie.
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if o == noAnswer && time.Since(s.fromInternet) < arrivalLife {
+	s.reachesItself = s.reachesItself || s.address.Proxy && o == reached
+	if o == noAnswer && !s.reachesItself && time.Since(s.fromInternet) < arrivalLife {
 		return reached, "a visitor"
 	}
 	return o, by
 }
 
-// watch tests the address if a test is due, and notes a change of the address during a vote.
+// watch tests the address if a test is due, and notes outages and changes of the address during a vote.
 func (s *Service) watch(ctx context.Context) {
 	a := s.Status()
+	voting := a.Kind != "" && s.o.Voting(ctx)
+	if ctx.Err() != nil {
+		return
+	}
+	s.noteUptime(a, voting, time.Now())
+	s.keepAwake(ctx, voting)
 	if a.Kind == "" {
 		return
 	}
+
 	s.readCards(ctx)
-	voting := s.o.Voting(ctx)
 	s.mu.Lock()
 	switch {
 	case !voting:

@@ -18,6 +18,9 @@ const LAN = "lan"
 // Via is the prefix of a value of "public_address" that names another node, whose address is used.
 const Via = "via:"
 
+// Proxy is the prefix of a value of "public_address" that a tunnel or reverse proxy on this machine serves.
+const Proxy = "proxy:"
+
 // The values of the setting "public_tls".
 const (
 	TLSByACME  = "acme"
@@ -34,11 +37,13 @@ const VotingPort = 4782
 // maxAddress is the maximum length of a public address in bytes. A DNS name has at most 253.
 const maxAddress = 300
 
-// Address is a parsed value of the setting "public_address". At most one field is set.
+// Address is a parsed value of the setting "public_address". At most one of LAN, Via and URL is set.
 type Address struct {
 	LAN bool
 	Via string   // a party's name, a peer ID or "relay"
 	URL *url.URL // scheme and host, in canonical form
+	// Proxy means that a tunnel or reverse proxy serves URL, and forwards to a loopback port.
+	Proxy bool
 }
 
 // ParseAddress parses a public address. A bare host means HTTPS, and HTTP without a port means
@@ -58,6 +63,8 @@ func ParseAddress(text string) (Address, error) {
 	case isVia:
 		return Address{Via: via}, nil
 	}
+
+	text, isProxy := strings.CutPrefix(text, Proxy)
 	if ip, err := netip.ParseAddr(text); err == nil && ip.Is6() {
 		text = "[" + text + "]"
 	}
@@ -68,10 +75,13 @@ func ParseAddress(text string) (Address, error) {
 	if err != nil {
 		return Address{}, err
 	}
+	if isProxy && u.Scheme != "https" {
+		return Address{}, errors.New("a tunnel or proxy must use HTTPS")
+	}
 	if u.Scheme == "http" && u.Port() == "" {
 		u.Host = net.JoinHostPort(u.Hostname(), strconv.Itoa(VotingPort))
 	}
-	return Address{URL: u}, nil
+	return Address{URL: u, Proxy: isProxy}, nil
 }
 
 // ParseSite is a strict [ParseURL]: the host must be an IP address or a valid DNS name, which it
@@ -108,6 +118,8 @@ func (a Address) String() string {
 		return LAN
 	case a.Via != "":
 		return Via + a.Via
+	case a.Proxy:
+		return Proxy + a.URL.Host
 	case a.URL != nil:
 		return a.URL.String()
 	}

@@ -238,7 +238,7 @@ var Table = sync.OnceValue(func() []Setting {
 			Help: "PEM file with the pages' TLS certificate chain; reloaded when it changes"},
 		{Name: WebKey, Kind: KindPath, Run: true, Unset: "no TLS",
 			Help: "PEM file with the certificate's private key"},
-		{Name: PublicAddress, Kind: KindText, Run: true, Unset: "none", parse: checkAddress, Want: "lan, a name such as vote.example.org, an IP address, via:PARTY or via:relay",
+		{Name: PublicAddress, Kind: KindText, Run: true, Unset: "none", parse: checkAddress, Want: "lan, a name such as vote.example.org, an IP address, proxy:NAME, via:PARTY or via:relay",
 			Help: "where voters vote and everybody sees results; a name or IP address gets a certificate by ACME, which accepts the CA's terms"},
 		{Name: PublicListen, Kind: KindText, Run: true, Unset: "the port of the public address", parse: checkHostPort, Want: "an address such as 0.0.0.0:8443",
 			Help: "where the node listens for the public address, if a router or proxy forwards it to another port"},

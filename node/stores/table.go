@@ -253,7 +253,7 @@ var storeTable = []Store{
 	{
 		Path: reach.StateFile, Scope: ScopeNode, Backup: BackupNever, Cache: true,
 		Check:    checkJSON,
-		Contents: "public addresses of other parties and relays",
+		Contents: "public addresses of other parties and relays, the phone test of a tunnel, and outages during voting",
 	},
 	{
 		Path: reach.CertificatesDir, Scope: ScopeNode, Backup: BackupNever, Dir: true, Private: true, Cache: true,

@@ -20,7 +20,7 @@ func (s *Server) answersToHost(host string) bool {
 		}
 		// Rebinding needs a name, so IP addresses are safe.
 		bound, err := netip.ParseAddrPort(s.listener.Addr().String())
-		if err == nil && (bound.Addr().Unmap() == addr || bound.Addr().IsUnspecified() && isLocal(addr)) {
+		if err == nil && (bound.Addr().Unmap() == addr || bound.Addr().IsUnspecified() && IsOwnAddress(addr)) {
 			return true
 		}
 	}
@@ -35,8 +35,8 @@ func (s *Server) answersToHost(host string) bool {
 	return false
 }
 
-// isLocal reports whether an address is one of this machine.
-func isLocal(addr netip.Addr) bool {
+// IsOwnAddress reports whether an address is one of this machine.
+func IsOwnAddress(addr netip.Addr) bool {
 	all, err := net.InterfaceAddrs()
 	if err != nil {
 		return false

@@ -26,6 +26,7 @@ changes the address immediately, saves it and tests it. ADDRESS is one of:
   lan               this machine's address on the local network, with plain HTTP
   vote.example.org  a domain name or public IP address that reaches this machine's port 443. The node obtains a
                     certificate from Let's Encrypt; using this accepts their terms
+  proxy:NAME        the HTTPS address of a tunnel or reverse proxy on this machine, which forwards to 127.0.0.1:4782
   via:PARTY         the address of another party
   via:relay         the address of the relay
   off               none
