@@ -1,9 +1,11 @@
 package ballots
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"pyvnode/ledger"
@@ -69,6 +71,31 @@ func textsOf(all []Caveat) (texts []string) {
 
 // DocumentCaveats returns the caveats that a result document itself contains.
 func DocumentCaveats(d *election.Document, parties ledger.Parties) []Caveat {
+	return documentCaveats(d, parties, false)
+}
+
+// DescribeDoubt says which voters could have changed the outcome of a question.
+func DescribeDoubt(q *election.QuestionResult, inMeeting bool) string {
+	var events []string
+	add := func(group *election.DocumentTotals, one, several string) {
+		if n := group.Registered.Number; n == 1 {
+			events = append(events, "one member "+one)
+		} else if n > 1 {
+			events = append(events, fmt.Sprintf("%d members %s", n, several))
+		}
+	}
+	if inMeeting {
+		add(&q.Late, "arrived after voting opened", "arrived after voting opened")
+	} else {
+		add(&q.Late, "was added after voting opened", "were added after voting opened")
+	}
+	add(&q.Replaced, "got a new card or another way to vote", "got a new card or another way to vote")
+	add(&q.Contested, "has a disputed vote", "have disputed votes")
+
+	return cmp.Or(strings.Join(events, " and "), "the roll changed after voting opened") + ", which could have changed the outcome"
+}
+
+func documentCaveats(d *election.Document, parties ledger.Parties, inMeeting bool) []Caveat {
 	var all caveats
 	for _, a := range d.Alarms {
 		all.add(Caveat{Kind: caveatAlarm, Party: a.Origin},
@@ -76,7 +103,11 @@ func DocumentCaveats(d *election.Document, parties ledger.Parties) []Caveat {
 	}
 	for i := range d.Questions {
 		if q := &d.Questions[i]; q.OutcomeDepends == 1 {
-			all.add(Caveat{Kind: caveatDepends}, "the outcome depends on late, replaced or contested voters (question %s)", q.ID)
+			text := DescribeDoubt(q, inMeeting)
+			if len(d.Questions) > 1 {
+				text += fmt.Sprintf(" of question %d", i+1)
+			}
+			all.addTexts(caveatDepends, text)
 		}
 	}
 	if d.Close != nil { // until then, they may still answer
@@ -84,7 +115,7 @@ func DocumentCaveats(d *election.Document, parties ledger.Parties) []Caveat {
 			all.add(Caveat{Kind: caveatNoView, Party: o}, "the ballot was closed without the views of %s", parties.Of(o))
 		}
 		for _, o := range d.Missing.Desks {
-			all.add(Caveat{Kind: caveatNoShut, Party: o}, "the ballot was closed without the shut of %s", parties.Of(o))
+			all.add(Caveat{Kind: caveatNoShut, Party: o}, "the ballot was closed before %s had shut its desk", parties.Of(o))
 		}
 	}
 	if n := len(d.Flags); n > 0 {
@@ -128,7 +159,7 @@ func (o *Office) caveatsOf(r *election.Result, questions []election.QuestionResu
 	all.addTexts(caveatDecryption, decryptionWarnings(r, g.Parties)...)
 	all.addTexts(caveatItem, item.Warning())
 	all.addTexts(caveatReversed, DraftOf(def).reversalWarnings()...)
-	all = append(all, DocumentCaveats(d, g.Parties)...)
+	all = append(all, documentCaveats(d, g.Parties, def.Item != nil)...)
 	all = append(all, o.gapCaveats(def.ID)...)
 	all = append(all, o.rollCaveats(def, r.Close)...)
 
@@ -172,7 +203,7 @@ func summaryWarnings(s *election.Summary, parties ledger.Parties) (all []string)
 		if item.Document == nil {
 			continue
 		}
-		found := caveats(DocumentCaveats(item.Document, parties))
+		found := caveats(documentCaveats(item.Document, parties, item.Attendance != nil))
 		if item.Attendance != nil {
 			found.addTexts(caveatItem, (&ItemFacts{Attendance: *item.Attendance}).Warning())
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,6 +17,67 @@ import (
 
 // waitsFactor is how long the registrar waits for views, as a multiple of view_after.
 const waitsFactor = 2
+
+// prepareClose waits for the records that belong in the past of a close.
+func (o *Office) prepareClose(ctx context.Context, a *Act, p problem.Progress) error {
+	if o.reader.Genesis().Quorum == 0 {
+		return o.shutOwnDesk(ctx, a.Ballot, p)
+	}
+	if a.NoWait {
+		return nil
+	}
+	return o.awaitViews(ctx, a.Ballot, p)
+}
+
+// shutPatience is how long a running node gets to shut its own desk before the close does it.
+const shutPatience = 10 * time.Second
+
+// shutOwnDesk makes sure that the registrar's own desk has shut. Without cosigners nothing else waits
+// for that, and the result would name the registrar as missing. A running node writes the record by
+// itself, so shutOwnDesk first waits for it, to avoid a duplicate.
+func (o *Office) shutOwnDesk(ctx context.Context, ballot string, p problem.Progress) error {
+	timeout := time.After(shutPatience)
+	wait := o.opts.Follows != nil
+	for {
+		changed := o.tallies.Changed()
+		if err := o.countHeld(ctx, p); err != nil {
+			return err
+		}
+		s, err := o.loadState(ctx, ballot, p)
+		if err != nil {
+			return err
+		}
+		if s.own != s.Registrar || s.closed != nil || !slices.Contains(s.course.Unshut(), s.own) {
+			return nil
+		}
+		if !wait {
+			return o.writeShut(ctx, s.course.Closing.Hash)
+		}
+
+		select {
+		case <-changed:
+		case <-timeout:
+			wait = false
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+	}
+}
+
+// writeShut shuts this node's desk in response to a closing in its own log.
+func (o *Office) writeShut(ctx context.Context, closing ledger.Hash) error {
+	if o.writer == nil || o.opts.NodeWrite == nil {
+		return nil
+	}
+	payload, err := election.ClosingsPayload(election.ActionShut, []ledger.Hash{closing})
+	if err != nil {
+		return err
+	}
+	if err := o.opts.NodeWrite(ctx, election.KindBallot, payload, nil); err != nil {
+		return fmt.Errorf("shut this node's desk: %w", err)
+	}
+	return o.countHeld(ctx, nil)
+}
 
 // awaitViews waits until every cosigner has published its view of the closing, or until a timeout.
 // The timeout runs from the closing, or from now while there are too few views to close. It returns

@@ -38,6 +38,7 @@
 //	office.go, close.go    officers' records, and closing a ballot
 //	votes.go               registrations, votes, withdrawals and challenges at a desk
 //	voters.go, proxies.go  a ballot's voters and their proxies
+//	risks.go               the warnings that an officer must accept
 //	caveats.go             the warnings that go with every result
 //	gaps.go                announcing and warning that a restore may have lost votes
 //	status.go              a ballot's status, tally and certificate

@@ -213,6 +213,8 @@ type Acted struct {
 	// NeedsApproval is set for a closing or close after which this node, the sole trustee, decrypts
 	// the totals only on a count-sum, because they could reveal votes.
 	NeedsApproval bool `json:"needs_approval,omitempty"`
+
+	risks []Risk // see RisksOf
 }
 
 // With returns a copy of a whose Next includes the command to run.

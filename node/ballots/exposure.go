@@ -18,7 +18,7 @@ func (o *Office) warnOfOpening(ctx context.Context, p *recordPlan, s *ballotStat
 	}
 	votes, err := o.publicVotes(ctx, s, isActive)
 	if rare := trustee.RareWeights(votes); len(rare) > 0 {
-		p.warns("fewer than %d voters have %s. Weights are public, so the totals can show how these people voted",
+		p.warnOfRisk(RevealsVotes, "fewer than %d voters have %s. Weights are public, so the totals can show how these people voted",
 			trustee.LeastVotes, weightList(rare))
 	}
 	return err
@@ -55,14 +55,14 @@ func (o *Office) exposure(ctx context.Context, s *ballotState, closing time.Time
 // warnOfExposure warns of the ways in which the totals could reveal individual votes.
 func (p *recordPlan) warnOfExposure(e trustee.Exposure, votes int) {
 	if e.FewVotes {
-		p.warns("few people voted (%s, including any by proxy): the totals can show how each of them voted", problem.Plural(votes, "vote", "votes"))
+		p.warnOfRisk(RevealsVotes, "few people voted (%s, including any by proxy): the totals can show how each of them voted", problem.Plural(votes, "vote", "votes"))
 	}
 	if len(e.RareWeights) > 0 {
-		p.warns("fewer than %d people voted with %s. Weights are public, so the totals can show how these people voted",
+		p.warnOfRisk(RevealsVotes, "fewer than %d people voted with %s. Weights are public, so the totals can show how these people voted",
 			trustee.LeastVotes, weightList(e.RareWeights))
 	}
 	if e.EarlyClose {
-		p.warns("voting ends before the planned time, and at least half of the voters have not voted: " +
+		p.warnOfRisk(RevealsVotes, "voting ends before the planned time, and at least half of the voters have not voted: "+
 			"if somebody cast most of the votes with kept cards, the totals show them how the others voted")
 	}
 }

@@ -1,10 +1,12 @@
 package ballots
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
 	"pyvnode/node/problem"
 )
 
@@ -144,7 +146,8 @@ func (p *recordPlan) checkTurnout(d *election.Definition, on Roll) {
 			continue
 		}
 		if needed := q.Turnout.Needed(turnout.Registered); turnout.Voted < needed {
-			p.warns("too few have voted to decide question %s: the turnout is %v, and it needs %d", q.ID, turnout, needed)
+			p.warnOfRisk(MissesTurnout, "too few have voted to decide %q: the turnout is %v, and it needs %d",
+				record.Shorten(cmp.Or(q.Text, d.Title)), turnout, needed)
 		}
 	}
 }

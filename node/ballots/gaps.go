@@ -110,14 +110,14 @@ func (o *Office) rollCaveats(def *election.Definition, closed *election.Place) [
 // warnOfRoll asks the officer to check a restored roll while it can still be corrected.
 func (o *Office) warnOfRoll(p *recordPlan, s *ballotState) {
 	for _, c := range o.rollCaveats(s.Definition, nil) {
-		p.Warnings = append(p.Warnings, c.Text+". Check the roll, and replace those cards again")
+		p.warnOfRisk(RestoredRoll, "%s. Check the roll, and replace those cards again", c.Text)
 	}
 }
 
 // warnOfGaps warns before voting ends that voters can no longer repeat their lost votes afterwards.
 func (o *Office) warnOfGaps(p *recordPlan, s *ballotState) {
 	for _, c := range o.gapCaveats(s.ID) {
-		p.Warnings = append(p.Warnings, c.Text+". Voters can check and repeat their votes only while voting is open")
+		p.warnOfRisk(LosesVotes, "%s. Voters can check and repeat their votes only while voting is open", c.Text)
 	}
 	o.warnOfRoll(p, s)
 }

@@ -29,8 +29,8 @@ func (q *DraftQuestion) similarOptions() (warnings []string) {
 	for _, o := range q.Options {
 		key := strings.Join(strings.Fields(foldLabel(o.Label)), "")
 		if first, ok := seen[key]; ok {
-			warnings = append(warnings, fmt.Sprintf("question %s: the options %q and %q differ only in case, spacing or Unicode form, so voters may not tell them apart",
-				q.ID, record.Shorten(first), record.Shorten(o.Label)))
+			warnings = append(warnings, fmt.Sprintf("the options %q and %q differ only in case, spacing or Unicode form, so voters may not tell them apart",
+				record.Shorten(first), record.Shorten(o.Label)))
 			continue
 		}
 		seen[key] = o.Label

@@ -327,8 +327,8 @@ func (o *Office) Act(ctx context.Context, a Act, p problem.Progress) (*Acted, er
 	if err := records.MayWrite(o.reader); err != nil {
 		return nil, err
 	}
-	if a.Action == election.ActionClose && !a.NoWait && !a.DryRun && o.refuseEnded(ctx, a.Ballot, p) == nil {
-		if err := o.awaitViews(ctx, a.Ballot, p); err != nil {
+	if a.Action == election.ActionClose && !a.DryRun && o.refuseEnded(ctx, a.Ballot, p) == nil {
+		if err := o.prepareClose(ctx, &a, p); err != nil {
 			return nil, err
 		}
 	}
@@ -619,7 +619,9 @@ func (o *Office) open(ctx context.Context, p *recordPlan, s *ballotState) (err e
 	if err := o.checkEndAtOpening(p, s); err != nil {
 		return err
 	}
-	p.Warnings = append(p.Warnings, s.draft().reversalWarnings()...)
+	for _, warning := range s.draft().reversalWarnings() {
+		p.warnOfRisk(ReversedAnswers, "%s", warning)
+	}
 	o.warnOfRoll(p, s)
 	if err := o.refuseWeakerSecrecy(ctx, s.Definition); err != nil { // 0.1.0 wrote such amendments
 		return err

@@ -121,7 +121,7 @@ func (o *Office) reschedule(p *recordPlan, s *ballotState, a *Act) (err error) {
 		p.changes("the planned end is %s; every reader can see that it was moved, and when", problem.TimeInZone(now.Closes, s.Zone))
 	}
 	if was, parsing := time.Parse(time.RFC3339, before.Closes); parsing == nil && end.Before(was) && s.word.Opened != nil {
-		p.warns("people were told that they could vote until %s, which is %s later", problem.TimeInZone(before.Closes, s.Zone), Span(was.Sub(end)))
+		p.warnOfRisk(ShortensVoting, "people were told that they could vote until %s, which is %s later", problem.TimeInZone(before.Closes, s.Zone), Span(was.Sub(end)))
 	}
 	if now.Autoclose {
 		p.changes("this node ends the voting then by itself, and closes the ballot; it has to run")

@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 )
@@ -73,7 +74,7 @@ func needsNewestRules(d *election.Definition) string {
 	}
 	for i := range d.Questions {
 		if needs := d.Questions[i].NeedsStatutes(); needs != "" {
-			return fmt.Sprintf("question %s %s", d.Questions[i].ID, needs)
+			return fmt.Sprintf("question %d %s", i+1, needs)
 		}
 	}
 	return ""
@@ -180,7 +181,7 @@ func (p *recordPlan) asksMotions(d *election.Definition) {
 		if role, match := recogniseAnswer(q.Options[0].Label); role != roleFor || match != certain {
 			continue
 		}
-		text := fmt.Sprintf("question %s is an election, in which %q can be elected", q.ID, q.Options[1].Label)
+		text := fmt.Sprintf("%q is an election, in which %q can be elected", record.Shorten(cmp.Or(q.Text, d.Title)), q.Options[1].Label)
 		if len(q.Options) == 3 && q.Threshold != nil {
 			text += fmt.Sprintf(", and votes for %q count against %q", q.Options[2].Label, q.Options[0].Label)
 		}

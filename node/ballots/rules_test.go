@@ -57,7 +57,7 @@ func TestRulesOfNewBallots(t *testing.T) {
 		{"meeting, trustee without meetings", newest, older, meeting, "", "version 4"},
 		{"meeting without trustees", newest, newest, recorded, `"rules":4`, ""},
 		{"plain ballot, old cosigner", newest, older, nodetest.Roof(), `"rules":1`, short("carol") + " must upgrade"},
-		{"motion, old cosigner", newest, older, motion, "", "q1 is a motion"},
+		{"motion, old cosigner", newest, older, motion, "", "question 1 is a motion"},
 		{"secret ballot, old cosigner", newest, older, secret, "", "the ballot is secret"},
 		{"secret ballot, one never seen", unknown, newest, secret, `"rules":2`, "never seen " + short("bob")},
 		{"motion, one never seen", unknown, newest, motion, `"rules":3`, "never seen " + short("bob")},

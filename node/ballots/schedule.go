@@ -83,7 +83,7 @@ func (p *recordPlan) warnOfEnd(plan election.Schedule, zone string) {
 	when := problem.TimeInZone(plan.Closes, zone)
 	switch left := time.Until(end); {
 	case left <= 0 && plan.Autoclose:
-		p.warns("the planned end, %s, is over: as soon as the ballot is open and this node runs, it closes for good", when)
+		p.warnOfRisk(ShortensVoting, "the planned end, %s, is over: as soon as the ballot is open and this node runs, it closes for good", when)
 	case left <= 0:
 		p.warns("the planned end, %s, is in the past", when)
 	case left < shortVoting && plan.Autoclose:

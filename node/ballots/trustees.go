@@ -173,14 +173,14 @@ func (o *Office) decideCount(ctx context.Context, p *recordPlan, s *ballotState,
 	p.changes("this node is ready to open the count of %s", problem.Plural(c.Votes, "vote", "votes"))
 	p.changes("once %d trustees are ready to open the same count, their nodes do so, for good; no second count of the ballot can ever be opened", s.Sealed.Threshold)
 	if r.Closing == nil {
-		p.warns("voting has not ended: once %d trustees name this count, the totals become public, nodes refuse all further votes, "+
+		p.warnOfRisk(WrongCount, "voting has not ended: once %d trustees name this count, the totals become public, nodes refuse all further votes, "+
 			"and votes after this entry do not count. Go on only if the registrar is lost for good", s.Sealed.Threshold)
 	}
 	switch {
 	case r.Close == nil:
-		p.warns("the registrar did not close the ballot: if it still does, with other votes, the count that was opened stands")
+		p.warnOfRisk(WrongCount, "the registrar did not close the ballot: if it still does, with other votes, the count that was opened stands")
 	case worth == Provisional:
-		p.warns("the close is not confirmed yet; if another one counts in the end, this is the wrong count, and nobody can open the right one")
+		p.warnOfRisk(WrongCount, "the close is not confirmed yet; if another one counts in the end, this is the wrong count, and nobody can open the right one")
 	}
 	p.next("see whom the count waits for", problem.ShowBallot)
 	return nil

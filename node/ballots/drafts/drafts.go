@@ -27,11 +27,16 @@ const maxSize = 16 << 20 // bytes
 // ErrNoDraft indicates that a draft does not exist.
 var ErrNoDraft = problem.New(problem.ClassNotFound, "not-found", "there is no such draft", "it was published or deleted")
 
-// Draft is a saved form.
+// Draft is a saved form. Its ID becomes the UUID of its ballot, so the ledger shows whether it was published.
 type Draft struct {
 	ID      uuid.UUID  `json:"-"`
 	Meeting bool       `json:"meeting,omitempty"`
 	Form    url.Values `json:"form"`
+	// Opening is set once an officer has asked to open the vote. If the draft outlives its publication,
+	// that was interrupted.
+	Opening bool `json:"opening,omitempty"`
+	// Message is the organiser's personal message in the emailed cards.
+	Message string `json:"message,omitempty"`
 }
 
 func pathOf(data string, id uuid.UUID) string { return filepath.Join(data, Dir, id.String()+".json") }
