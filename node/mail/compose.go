@@ -51,7 +51,16 @@ func (s *Service) compose(ctx context.Context, o *outbox, d *delivery) (*Letter,
 		view.tally = tally
 	}
 
-	l := voterLetter{*m.Voter, d.Card, view.voters[d.Recipient].formerVote}
+	l := voterLetter{
+		voterFacts: *m.Voter,
+		card:       d.Card,
+		formerVote: view.voters[d.Recipient].formerVote,
+		toProxy:    d.Proxy != "",
+		note:       m.Note,
+	}
+	if l.toProxy && view.voters[d.Recipient].proxy != d.Proxy {
+		return nil, outdatedError("the proxy has ended")
+	}
 	if view.voters[d.Recipient].proxy != l.Proxy { // only the vault has the new holder's name
 		l.Holder = ""
 	}

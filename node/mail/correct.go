@@ -47,7 +47,7 @@ func readAddresses(v *vault.Vault, entries []uuid.UUID) (map[uuid.UUID]voterAddr
 // later ballots and backups find it. A dry run only reports the change.
 func (a *audience) saveAddress(ctx context.Context, v *vault.Vault, m *Mailing) error {
 	t := a.find(m.Only)
-	if m.Address == "" && !m.Replace || t.entry == uuid.Nil {
+	if m.Address == "" && !m.Replace || t.entry == uuid.Nil || t.proxy != "" {
 		return nil
 	}
 	voter, err := v.Get(t.entry)
@@ -84,7 +84,7 @@ func (a *audience) saveAddress(ctx context.Context, v *vault.Vault, m *Mailing) 
 // it cannot be undone, so that needs [Mailing.Shared].
 func (a *audience) checkShared(m *Mailing, t *target, address string) error {
 	t.Shared = slices.ContainsFunc(a.targets, func(other *target) bool {
-		return other != t && (sameAddress(other.Address, address) || sameAddress(other.NewAddress, address))
+		return other.person != t.person && (sameAddress(other.Address, address) || sameAddress(other.NewAddress, address))
 	})
 	if !t.Shared {
 		return nil

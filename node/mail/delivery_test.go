@@ -324,3 +324,19 @@ func TestStatesOfStoppedCards(t *testing.T) {
 	o.refused(erased, "no-address")
 	wantText(t, o.recipient(mail.Card, "Member 0").Reply, "an earlier email")
 }
+
+func TestDeadAddressesDoNotPause(t *testing.T) {
+	t.Parallel()
+	o := openOffice(t, mailtest.Options{Recipient: func(to string) error {
+		if to != mailtest.User && to != "member5@example.org" {
+			return smtpError(550, smtp.NoEnhancedCode, "Cannot help you there")
+		}
+		return nil
+	}}, numbered(6))
+
+	wantRecipients(t, o.send(card, 6), "member5@example.org")
+	wantRecipients(t, o.send(card, 5))
+	if strings.Contains(o.log.String(), "email is paused") {
+		t.Error("five dead addresses paused the mailing")
+	}
+}

@@ -28,6 +28,7 @@
 //	address.go    validating addresses
 //	mailing.go    deciding who gets a message, and queueing it
 //	voters.go     the recipients and messages of a ballot; result.go has the result's
+//	preview.go    checks and samples for a ballot that is not published yet
 //	donors.go     the recipients and messages of a book
 //	notices.go    notices to officers
 //	correct.go    storing a corrected address in the vault

@@ -56,6 +56,10 @@ type Mailing struct {
 	Address string `json:"address,omitempty"`
 	// Replace cancels that voter's card on the ledger, emails a new one, and tells the old address.
 	Replace bool `json:"replace,omitempty"`
+	// ToProxy sends that voter's card to their proxy holder. If it may have reached the voter, it needs Replace.
+	ToProxy bool `json:"to_proxy,omitempty"`
+	// Note is a personal message of up to 2,000 characters, which follows the greeting of each card.
+	Note string `json:"note,omitempty"`
 	// Cards is the content of a cards file, for codes that are not in the node's own card files.
 	Cards string `json:"cards,omitempty"`
 
@@ -170,6 +174,7 @@ type target struct {
 	trace, reached string
 	outdated       bool // reached has since been changed or removed in the member list
 	voted          bool
+	proxy          string // see [delivery.Proxy]
 
 	// inherited is a delivery that the vault records. It counts only if the outbox has none.
 	inherited *delivery
@@ -268,7 +273,10 @@ func (s *Service) audience(ctx context.Context, v *vault.Vault, o *outbox, m *Ma
 	if err != nil {
 		return nil, err
 	}
-	a.readStates(o)
+	for _, t := range a.targets {
+		t.setState(o.deliveries[a.key(o, t)])
+	}
+	a.checkAddresses()
 	return a, nil
 }
 
@@ -289,19 +297,19 @@ func (m *Mailing) check() (language.Tag, error) {
 		return spoken, usage("name the voter", "another address can be given only for one voter's card")
 	case m.Replace && (m.Only == "" || m.Kind != Card || m.SampleTo != ""):
 		return spoken, usage("name the voter, and ask for no sample", "only one voter's card can be replaced")
+	case m.ToProxy && (m.Only == "" || m.Kind != Card):
+		return spoken, usage("name the voter", "only one voter's card can be sent to a proxy")
 	case m.Cancel && (m.Only != "" || m.SampleTo != ""):
 		return spoken, usage("", "cancelling applies to the whole mailing")
 	}
-	return spoken, nil
+	return spoken, CheckNote(m.Note)
 }
 
-// readStates validates the targets' addresses, finds the shared ones, and copies the states from
-// the outbox.
-func (a *audience) readStates(o *outbox) {
+// checkAddresses validates the targets' addresses, and finds the shared ones.
+func (a *audience) checkAddresses() {
 	users := map[string]string{} // the first person with each address
 	shared := map[string]bool{}
 	for _, t := range a.targets {
-		t.setState(o.deliveries[a.key(o, t)])
 		address, err := parseAddress(t.Address)
 		switch {
 		case t.Address == "":
@@ -357,6 +365,12 @@ func (a *audience) chooseOne(m *Mailing) error {
 	t := a.find(m.Only)
 	if t == nil {
 		return problem.Refuse(problem.ClassNotFound, "no-such-recipient", "list the recipients to see their IDs", "nobody in this mailing has that ID")
+	}
+	if m.ToProxy && t.proxy == "" {
+		return problem.Refuse(problem.ClassUsage, "usage", "appoint one first", "this voter has no proxy")
+	}
+	if t.proxy != "" && m.Address != "" && !sameAddress(m.Address, cmp.Or(t.NewAddress, t.Address)) {
+		return problem.Refuse(problem.ClassUsage, "usage", "correct the proxy's own address first", "this card goes to the voter's proxy")
 	}
 	if t.outdated && cmp.Or(m.Address, t.NewAddress) == "" {
 		return problem.Refuse(problem.ClassFailure, string(NoAddress), "give an address", "this person's address was removed from the member list")
@@ -426,10 +440,15 @@ func (a *audience) newDelivery(o *outbox, m *Mailing, t *target) *delivery {
 		Voter:    t.voter,
 		Gifts:    t.gifts,
 	}
+	d.Message.RefusedBefore = t.State == Refused
 	switch a.Kind {
 	case Card:
 		d.Undelivered = t.trace == ""
 		d.Listed = new(t.listed)
+		d.Message.Note = m.Note
+		if d.Proxy = t.proxy; d.Proxy != "" {
+			d.Message.Name = t.voter.Holder
+		}
 	case Result, Acknowledgement, Statement:
 		d.Message.Letter = t.compose(false)
 		d.Message.Public = a.public
@@ -491,6 +510,7 @@ func (m *Mailing) Journal() (what, detail string) {
 	add(m.Only != "", "only "+record.Shorten(m.Only))
 	add(m.Address != "", "to another address")
 	add(m.Replace, "replacing the card")
+	add(m.ToProxy, "to the proxy")
 	add(m.Again, "again")
 	add(m.Shared, "also to shared addresses")
 	switch what = "mail send"; {

@@ -51,6 +51,8 @@ type delivery struct {
 	// Undelivered is set while no server can have accepted the card's code, in this message or an
 	// earlier one. Only then may Address change. Release 0.2.0 knew that only of refused addresses.
 	Undelivered bool `json:"bad_address,omitempty"`
+	// Proxy is the ID of the proxy holder, if the card went to them. Entry and the addresses are then theirs.
+	Proxy string `json:"proxy,omitempty"`
 	// Unclear is set if the refusal may have been the mailbox's fault.
 	Unclear bool        `json:"unclear,omitempty"`
 	Card    *storedCard `json:"card,omitempty"` // until it is erased
@@ -65,6 +67,7 @@ type message struct {
 	attempts
 	books.Period        // of the mailing
 	Language     string `json:"language,omitempty"` // of the mailing
+	Note         string `json:"note,omitempty"`     // of the mailing
 
 	Name  string      `json:"name"`
 	Voter *voterFacts `json:"voter,omitempty"`
@@ -81,6 +84,8 @@ type attempts struct {
 	ID       string    `json:"id"` // stays the same in a repeat, so that mail programs can drop it
 	Attempts int       `json:"attempts,omitempty"`
 	NextTry  time.Time `json:"next_try,omitzero"`
+	// RefusedBefore is set if the previous message to this recipient was refused.
+	RefusedBefore bool `json:"refused_before,omitempty"`
 }
 
 func newAttempts() attempts { return attempts{ID: rand.Text()} }

@@ -100,6 +100,7 @@ func (a *audience) refresh(o *outbox, m *Mailing, queued []*delivery) {
 			next := a.newDelivery(o, m, t)
 			next.deliveryKey = d.deliveryKey
 			next.At = d.At
+			next.Message.Note = d.Message.Note
 			if next.Address == d.Address {
 				next.Reply = d.Reply
 				next.Message.attempts = d.Message.attempts

@@ -47,6 +47,7 @@ var replyRules = []struct {
 	{regexp.MustCompile(`(?i)rate.?limit|too m(any|uch) (messages|e?mail|recipients)|(hourly|daily) .*(limit|quota)|per (hour|day)`), causeLimit},
 	{regexp.MustCompile(`(?i)^(454|530) |relay.* (denied|not permitted)|` + enhanced(`1\.[78]|7\.(2[567]|57|60|70[58])`)), causeSender},
 	{regexp.MustCompile(`(?i)unroute?able|(unknown|no such|invalid) ?(user|recipient|mailbox)|user unknown|gr[ae]ylist`), nil},
+	{regexp.MustCompile(`(?i)invalid DNS MX|no MX|null MX|domain (not found|does not exist)|(unknown|no such) domain`), nil},
 }
 
 var anyAddress = regexp.MustCompile(`[^\s<>]+@[^\s<>]+`)

@@ -36,6 +36,8 @@ func TestClassify(t *testing.T) {
 		"550 5.1.1 <ada@example.org>: Recipient address rejected: User unknown":    "recipient",
 		"450 4.1.2 <a@example.org>: Recipient address rejected: Domain not found":  "recipient",
 		"554 5.7.1 <ratelimit@example.org>: Recipient address rejected":            "unclear",
+		// GMX and IONOS
+		"550 Requested action not taken: mailbox unavailable\ninvalid DNS MX or A/AAAA resource record": "recipient",
 		// Exim
 		"421 too many messages in this connection": "mail-limit",
 		"550 relay not permitted":                  "mail-sender",

@@ -67,6 +67,9 @@ func (s *Service) sendQueued(ctx context.Context) {
 		}
 		last = time.Now()
 		f := s.deliver(sending, conn, setup, a.Address, &a.email, func() bool { return s.proceed(a) })
+		if f != nil && f.scope == unclear && f.atAddress {
+			f.mailboxWorks = conn.probe(sending) == nil
+		}
 		if f == nil || sending.Err() == nil {
 			s.record(a, f)
 		}
@@ -165,7 +168,7 @@ func (s *Service) record(a *attempt, f *failure) {
 		d = new(*d)
 		d.Undelivered = true
 	}
-	if f != nil && f.scope == unclear && s.blameMailbox(d, f.reply) {
+	if f != nil && f.scope == unclear && s.blameMailbox(d, f) {
 		f = causeRepeated.failure(f.reply)
 	}
 	if f != nil && f.scope == ofMailbox {
@@ -203,9 +206,9 @@ func (s *Service) record(a *attempt, f *failure) {
 
 // blameMailbox reports whether an unclear refusal is one of a streak, and if so takes back the earlier
 // ones. The caller must hold mu.
-func (s *Service) blameMailbox(d *delivery, reply string) bool {
+func (s *Service) blameMailbox(d *delivery, f *failure) bool {
 	o := s.outbox
-	again := o.streak.add(d, reply)
+	again := o.streak.add(d, f)
 	for _, queued := range again {
 		if now := o.deliveries[queued.deliveryKey]; now != nil && now.Unclear && now.Card == queued.Card {
 			s.store(queued)

@@ -59,3 +59,6 @@ func (w *prefixWriter) Write(p []byte) (int, error) {
 	*w = append(*w, p[:min(len(p), limit-len(*w))]...)
 	return len(p), nil
 }
+
+// probe succeeds, because a sendmail command can only be tested by sending.
+func (sendmail) probe(context.Context) *failure { return nil }

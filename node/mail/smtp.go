@@ -60,7 +60,11 @@ func (t *smtpTransport) send(ctx context.Context, from, to string, message []byt
 	return t.transact(ctx, from, to, message, proceed)
 }
 
-// transact sends a message over the open connection.
+func (t *smtpTransport) probe(ctx context.Context) *failure {
+	return t.send(ctx, t.setup.From, t.setup.From, nil, nil)
+}
+
+// transact sends a message over the open connection. Without one, it stops after the envelope.
 func (t *smtpTransport) transact(ctx context.Context, from, to string, message []byte, proceed func() bool) *failure {
 	t.used++
 	conn := t.conn
@@ -73,7 +77,12 @@ func (t *smtpTransport) transact(ctx context.Context, from, to string, message [
 		return classify(err, causeSender)
 	}
 	if err := t.client.Rcpt("<" + to + ">"); err != nil {
-		return classify(err, nil)
+		f := classify(err, nil)
+		f.atAddress = true
+		return f
+	}
+	if message == nil {
+		return nil
 	}
 	w, err := t.client.Data()
 	if err != nil {

@@ -5,8 +5,13 @@ import (
 	"strings"
 )
 
-// streakLength is the number of addresses in a row whose equal refusals are blamed on the mailbox.
-const streakLength = 3
+const (
+	// streakLength is the number of addresses in a row whose equal refusals are blamed on the mailbox.
+	streakLength = 3
+	// longStreak replaces it while the server accepts the mailbox's own address. The addresses are then
+	// probably dead, but a limit may also apply only to other domains.
+	longStreak = 10
+)
 
 // streak finds the limits and policies that no rule knows: they give everybody the same reply.
 type streak struct {
@@ -28,18 +33,21 @@ func (s *streak) succeeded() {
 }
 
 // add records an unclear refusal. If the mailbox is to blame, it returns the messages to queue again.
-func (s *streak) add(d *delivery, reply string) []*delivery {
+func (s *streak) add(d *delivery, f *failure) []*delivery {
+	if d.Message.RefusedBefore {
+		return nil // a repeated mailing puts all dead addresses in a row
+	}
 	if then, ok := s.suspects[d.Message.ID]; ok && then < s.accepted {
 		return nil // the mailbox has worked since, so the recipient is the cause after all
 	}
-	if reply = variable.ReplaceAllString(reply, ""); reply != s.reply {
+	if reply := variable.ReplaceAllString(f.reply, ""); reply != s.reply {
 		s.reply = reply
 		s.addresses = map[string]bool{}
 		s.refused = nil
 	}
 	s.addresses[strings.ToLower(d.Address)] = true
 	s.refused = append(s.refused, d)
-	if len(s.addresses) < streakLength {
+	if n := len(s.addresses); n < streakLength || f.mailboxWorks && n < longStreak {
 		return nil
 	}
 

@@ -155,7 +155,7 @@ func (o *outbox) sweepBallot(ctx context.Context, elections ballots.Reader, ball
 			err = errors.Join(err, o.file.SetWaiting(true))
 		// A voter who is merely absent keeps the code: an amendment may still be copying the roll.
 		case d.Card != nil && view.registered[d.Card.Commit] && !view.valid[d.Card.Key]:
-			o.set(&delivery{deliveryKey: d.deliveryKey, Entry: d.Entry, Address: d.Address, Listed: d.Listed, State: NotSent})
+			o.set(&delivery{deliveryKey: d.deliveryKey, Entry: d.Entry, Address: d.Address, Listed: d.Listed, Proxy: d.Proxy, State: NotSent})
 		case d.Kind == Reminder && d.State == Queued:
 			if reason := view.needsNoReminder(d); reason != "" {
 				o.set(d.ended(Cancelled, reason))

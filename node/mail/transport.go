@@ -17,6 +17,8 @@ type transport interface {
 	// send returns nil if the server accepted the message. It calls proceed just before the content
 	// leaves, and gives up if that returns false.
 	send(ctx context.Context, from, to string, message []byte, proceed func() bool) *failure
+	// probe checks, without sending anything, that the server would take a message from the mailbox to itself.
+	probe(ctx context.Context) *failure
 	close()
 }
 
@@ -45,6 +47,10 @@ type failure struct {
 	// reply explains any other failure. It is stored only in the outbox.
 	reply     string
 	temporary bool
+	// atAddress is set if the server refused the address, before it saw the content.
+	atAddress bool
+	// mailboxWorks is set if a probe succeeded right after such a refusal.
+	mailboxWorks bool
 	// mayHaveArrived is set if the content was sent, and the server did not say that it refused it.
 	mayHaveArrived bool
 }

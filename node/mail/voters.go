@@ -3,6 +3,8 @@ package mail
 import (
 	"cmp"
 	"context"
+	"net/netip"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -17,6 +19,7 @@ import (
 	"pyvnode/node/ballots/registry"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
+	"pyvnode/node/reach"
 	"pyvnode/node/text/locale"
 	"pyvnode/node/vault"
 )
@@ -44,6 +47,8 @@ type voterLetter struct {
 	voterFacts
 	card       *storedCard // nil if the message has no link
 	formerVote bool        // see [ballots.Voter.FormerVote]
+	toProxy    bool        // the card goes to the proxy holder
+	note       string      // see [Mailing.Note]
 }
 
 // voters returns the audience of a ballot's mailing. Without allCodes, it knows only the outbox's
@@ -75,6 +80,9 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 	if status.Address != nil && status.Address.Kind == health.AddressLAN && a.Blocked == nil {
 		a.Warnings = append(a.Warnings, "the link works only on the Wi-Fi that this computer is using now")
 	}
+	if status.Address != nil && reach.AwaitsPhone(status.Address) && a.Blocked == nil {
+		a.Warnings = append(a.Warnings, problem.MessageOf(reach.ErrNoPhone))
+	}
 	var printed map[election.CardKey]cards.Held
 	var tally *ballots.Tally
 	switch {
@@ -104,7 +112,7 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 		if !entitled(&voter.Voter) {
 			continue
 		}
-		l := voterLetter{voterFacts: voterFacts{Name: voter.Name(), Proxy: voter.Proxy}, formerVote: voter.FormerVote}
+		l := voterLetter{voterFacts: voterFacts{Name: voter.Name(), Proxy: voter.Proxy}, formerVote: voter.FormerVote, note: m.Note}
 		if voter.Desk != nil {
 			l.Desk = voter.By
 		}
@@ -118,6 +126,10 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 
 		emailed := o.deliveries[deliveryKey{Card, b.First(), reader.VoterID}]
 		t := contact(reader, emailed, addresses)
+		if holder := byID[voter.Proxy]; holder != nil && m.goesToProxy(voter, emailed) {
+			t.redirect(contact(holder, o.deliveries[deliveryKey{Card, b.First(), holder.VoterID}], addresses))
+			l.toProxy = true
+		}
 		t.ID = voter.VoterID
 		t.voted = voter.Stands == election.ActionCast && !b.IsMeeting
 		if held, ok := printed[deref(voter.Card)]; ok && t.card == nil {
@@ -174,10 +186,25 @@ func contact(voter *registry.NamedVoter, emailed *delivery, addresses map[uuid.U
 		return t
 	}
 	t.card = emailed.Card
-	if *cmp.Or(emailed.Listed, &t.registered) == t.listed {
+	if emailed.Proxy == "" && *cmp.Or(emailed.Listed, &t.registered) == t.listed {
 		t.Address = emailed.Address
 	}
 	return t
+}
+
+// goesToProxy reports whether a voter's card goes to their proxy holder: on request, or because it did before.
+func (m *Mailing) goesToProxy(voter *registry.NamedVoter, emailed *delivery) bool {
+	requested := m.ToProxy && m.Only == voter.VoterID
+	return m.Kind == Card && (requested || emailed != nil && emailed.Proxy == voter.Proxy)
+}
+
+// redirect addresses a voter's card to their proxy holder.
+func (t *target) redirect(holder *target) {
+	t.proxy = holder.person
+	t.person = holder.person
+	t.entry = holder.entry
+	t.listed = holder.listed
+	t.Address = holder.Address
 }
 
 // bindCard keeps a code at the one address that it may have reached.
@@ -308,11 +335,22 @@ func (bm *ballotMailing) addLink(c composer, l voterLetter, sample bool) {
 	}
 	c.add(Block{Text: c.text("vote"), URL: cards.Link(bm.page+"/", l.Language, code, bm.s.o.Genesis.Network(), l.card.Ballot)})
 	c.add(Block{Text: c.text("type-code", "Page", isolate(c, bm.page)), Code: code.Print()})
-	if l.Holder != "" {
+	c.sayIf(isOnLocalNetwork(bm.page), "wifi")
+	if l.Holder != "" && !l.toProxy {
 		c.say("card.proxy", "Holder", l.Holder)
 	} else {
 		c.say("private")
 	}
+}
+
+// isOnLocalNetwork reports whether a page is at a private IP address.
+func isOnLocalNetwork(page string) bool {
+	u, err := url.Parse(page)
+	if err != nil {
+		return false
+	}
+	ip, err := netip.ParseAddr(u.Hostname())
+	return err == nil && (ip.IsPrivate() || ip.IsLinkLocalUnicast())
 }
 
 // isolate keeps left-to-right text, such as a URL, in order inside a right-to-left sentence.
@@ -325,7 +363,18 @@ func isolate(c composer, text string) string {
 
 func (bm *ballotMailing) cardLetter(l voterLetter, sample bool) *Letter {
 	d := bm.ballot.Definition
-	c := bm.begin(l, "card.subject", l.Name)
+	reader := l.Name
+	if l.toProxy {
+		reader = l.Holder
+	}
+	c := bm.begin(l, "card.subject", reader)
+	for line := range strings.Lines(l.note) {
+		if line = strings.TrimSpace(line); line != "" {
+			c.add(Block{Text: line})
+		}
+	}
+	c.sayIf(l.toProxy, "card.for-proxy", "Name", l.Name)
+
 	sentences := []string{c.text("card.invitation", "Organisation", bm.organisation, "Title", bm.ballot.Title)}
 	opens, secrecy := "opens", "card.recorded"
 	switch m := d.Meeting; {
@@ -347,6 +396,7 @@ func (bm *ballotMailing) cardLetter(l voterLetter, sample bool) *Letter {
 	c.sayIf(l.formerVote, "former-vote", "Title", bm.ballot.Title)
 	bm.addLink(c, l, sample)
 	c.sayIf(d.Meeting != nil, "card.meeting")
+	c.sayIf(d.Meeting == nil, "card.keep")
 	c.say(secrecy)
 	c.sayIf(d.Contact != "", "contact", "Contact", d.Contact)
 	return c.Letter

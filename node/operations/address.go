@@ -18,7 +18,7 @@ type Address interface {
 
 // addressChoice is the request to change the public address.
 type addressChoice struct {
-	Address string `json:"address"` // lan, a domain name, an IP address, via:PARTY, via:relay or off
+	Address string `json:"address"` // lan, a domain name, an IP address, proxy:NAME, via:PARTY, via:relay or off
 }
 
 // The operations on the public address.

@@ -60,5 +60,5 @@ func chairEffects(c *ballots.Chairing) ignored.Effects {
 
 func mailingEffects(m *mail.Mailing) ignored.Effects {
 	donors := m.Kind.ForDonors()
-	return ignored.Effects{"since": donors, "until": donors, "cards": !donors}
+	return ignored.Effects{"since": donors, "until": donors, "cards": !donors, "note": m.Kind == mail.Card}
 }
