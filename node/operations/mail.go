@@ -55,6 +55,10 @@ var (
 		func(_ context.Context, _ *call, s *mail.Service, _ None) error { return s.RemoveMailbox() })
 	TestMail = onMailbox(changes("mail test", Staff).onSocket("/v1/mail/test"),
 		func(ctx context.Context, _ *call, s *mail.Service, address string) error { return s.Test(ctx, address) })
+	SendSample = action(changes("mail sample", users.Officer),
+		func(ctx context.Context, _ *call, s *mail.Service, sample mail.Sample) error {
+			return s.SendSample(ctx, sample)
+		})
 	Subscribe = onMailbox(changes("mail notify", Staff).onSocket("/v1/mail/subscribe"), subscribe)
 
 	ResumeMail = onMailbox(changes("mail resume", VaultUsers).lenient().onSocket("/v1/mail/resume"),

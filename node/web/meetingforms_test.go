@@ -141,7 +141,8 @@ func TestShowOfHandsAndNamedMinutes(t *testing.T) {
 	press(0, "announce").Want(t, http.StatusSeeOther)
 	s.WaitFor(s.officer, s.path+"/chair", "Changed since it was announced?")
 	press(0, "hands").Want(t, http.StatusSeeOther)
-	press(0, "close", "result", "carried").Want(t, http.StatusSeeOther)
+	press(0, "close", "result", "rejected").Want(t, http.StatusOK, "was lost on a show of hands") // a slip, which is not confirmed
+	press(0, "close", "result", "carried", "sure", "yes").Want(t, http.StatusSeeOther)
 	s.WaitFor(s.officer, s.path+"/chair", "Declared by the chair")
 	press(1, "note", "text", "The treasurer reported.").Want(t, http.StatusSeeOther)
 	press(1, "paper").Want(t, http.StatusSeeOther)

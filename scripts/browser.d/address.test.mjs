@@ -82,9 +82,9 @@ test("a voter votes over HTTPS at the relay's address", async () => {
   await until("both offer an address", async () => (await office.json("address")).offers.length === 2);
   await page.goto(`${office.ready.web}/address?next=/elections/${ballot}/cards`);
   await looked(page, "address");
-  await page.getByLabel("Through a partner or a relay").check();
+  await page.getByLabel("Through another organisation or a relay").check();
   await page.locator("form", { hasText: ca.url }).getByRole("button", { name: "Use their address" }).click();
-  await page.getByText("It works").waitFor();
+  await page.getByText("It works", { exact: true }).waitFor();
   await looked(page, "address-relay");
   first = await links("first");
   assert.match(first[0], new RegExp(`^${ca.url}/#[\\w-]{64}\\.\\w{20}$`));

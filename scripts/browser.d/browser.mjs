@@ -63,6 +63,7 @@ export async function firstUser(page, node, name, password) {
   await page.goto(pathToFileURL(path.join(node.data, "setup.html")).href);
   await page.getByLabel("Your name").fill(name);
   await page.getByLabel("Choose a password").fill(password);
+  await page.getByLabel("look around").check();
   await page.getByRole("button", { name: "Continue" }).click();
   await page.getByRole("heading", { name: "What do you want to do?" }).waitFor();
 }

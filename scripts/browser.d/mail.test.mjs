@@ -1,37 +1,27 @@
 // An officer emails 120 members through a real SMTP server, and they vote over HTTPS from the links that they received.
 import assert from "node:assert/strict";
-import { execFileSync, spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { get } from "node:https";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { createInterface } from "node:readline";
 import { after, before, test } from "node:test";
 import { login, looked, open, visitor } from "./browser.mjs";
 import { startCA } from "./ca.mjs";
 import { found, until, user } from "./nodes.mjs";
+import { fillMailbox, startSMTP } from "./smtp.mjs";
 import { vote } from "./voting.mjs";
 
 const members = 120;
 const languages = ["en", "ar", "de", "es", "fr", "tr", "ur"];
 const passphrase = "a link for every member";
 const inbox = []; // the messages that the server accepted
-let dir, sink, smtp, ca, network, node, browser, officer, ballot;
+let dir, smtp, ca, network, node, browser, officer, ballot;
 
 const addressOf = (n) => `member${n}@example.org`;
 const messagesTo = (address) => inbox.filter((message) => message.to === address);
 const linkIn = (message) => message.text.match(/^https:\S+$/m)[0];
 const press = (name) => officer.getByRole("button", { name, exact: true }).click();
-
-/** startSMTP runs a mail server that needs TLS and a login, and that knows nobody at typo.example. */
-async function startSMTP() {
-  const program = path.join(dir, "smtpsink");
-  execFileSync("go", ["build", "-o", program, "./node/mail/mailtest/smtpsink"], { cwd: path.join(process.env.PAGES, "../.."), env: { ...process.env, CGO_ENABLED: "0" } });
-  sink = spawn(program, [dir], { stdio: ["pipe", "pipe", "inherit"] });
-  createInterface({ input: sink.stdout }).on("line", (line) => (smtp ? inbox.push(JSON.parse(line)) : (smtp = JSON.parse(line))));
-  await until("the mail server listens", () => smtp);
-}
 
 /** delivered waits until the server has a number of messages that match a pattern, and the node knows it. */
 async function delivered(pattern, count) {
@@ -42,7 +32,7 @@ async function delivered(pattern, count) {
 
 before(async () => {
   dir = await mkdtemp(path.join(tmpdir(), "pyvnode-mail-"));
-  await startSMTP();
+  smtp = await startSMTP(dir, inbox);
   ca = await startCA();
   network = await found("Allotments", ["Allotment Society"], "--mail-ca", smtp.ca, ...ca.flags);
   [node] = network.nodes;
@@ -62,7 +52,7 @@ after(async () => {
   await browser?.close();
   await network?.end();
   await ca?.stop();
-  sink?.stdin.end();
+  smtp?.stop();
   await rm(dir, { recursive: true });
 });
 
@@ -72,22 +62,13 @@ test("the officer sets up the mailbox and emails the cards", async () => {
   await officer.getByLabel("Passphrase").fill(passphrase);
   await officer.keyboard.press("Enter");
   await officer.getByRole("link", { name: "Set up email" }).click();
-  await officer.getByLabel("The mailbox’s email address").fill(smtp.user);
-  await officer.getByLabel("Another provider").check();
-  await officer.getByLabel("Mail server").fill("127.0.0.1");
-  await officer.getByLabel("Port", { exact: true }).fill(String(smtp.port));
-  await officer.getByLabel("User name").fill(smtp.user);
-  await officer.getByLabel("Password", { exact: true }).fill(smtp.password);
+  await fillMailbox(officer, smtp);
   await officer.getByText("More options").click();
   await officer.getByLabel("Emails a minute").fill("60000");
   await looked(officer, "mailbox");
   await press("Save and send a test");
-  await officer.getByText("It works").waitFor();
-  await looked(officer, "mailbox-tested");
-  assert.equal(messagesTo(smtp.user).length, 1);
-
-  await officer.getByRole("link", { name: "Continue" }).click();
   await press(`Send ${members} emails`);
+  assert.equal(messagesTo(smtp.user).length, 1);
   await delivered(/#/, members - 1);
   await officer.getByRole("link", { name: "See who" }).click();
   await officer.getByText("This address does not exist.").waitFor();
@@ -118,7 +99,6 @@ test("a new address gets a new card, and the old one a notice", async () => {
   await press("Send to this address");
   await looked(officer, "mailing-replace");
   await officer.getByText("applies only to this ballot").waitFor();
-  await officer.getByLabel("I have read this").check();
   await press("Replace the card and email it");
   await delivered(/has cancelled/, 1);
   assert.notEqual(linkIn(messagesTo("moved@example.org")[0]), linkIn(messagesTo(addressOf(21))[0]));

@@ -169,7 +169,7 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
     async function close(votes, missing = false) {
       await press(chair, "Close voting and count");
       if (missing) {
-        await chair.getByLabel("I have read this").check();
+        await shows(chair, "This cannot be undone.");
         await press(chair, "Close voting and count");
       }
       for (const page of [chair, projector]) {
@@ -255,7 +255,6 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
           await login(partner, node, await user(node, "pat", "officer"));
           await follow(partner, "Hold the keys of this meeting");
           await partner.getByRole("heading", { name: "Hold the keys of this meeting" }).waitFor();
-          for (const box of await partner.getByLabel("I have read this").all()) await box.check();
           await press(partner, "Hold the keys of this meeting");
         }
         await go(chair, "");
@@ -273,7 +272,6 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
 
       await go(chair, "");
       await follow(chair, "Start check-in");
-      for (const box of await chair.getByLabel("I have read this").all()) await box.check();
       await press(chair, "Start check-in");
       projector = await visitor(browser, { viewport: { width: 1280, height: 720 } });
       await projector.goto(await chair.getByRole("link", { name: "Projector view" }).getAttribute("href"));
@@ -386,7 +384,6 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
           await look(chair, "member");
           await press(chair, "Make a new card");
           await shows(chair, "This cannot be undone.");
-          for (const box of await chair.getByLabel("I have read this").all()) await box.check();
           await press(chair, "Make a new card");
           const [sheet] = await Promise.all([chair.waitForEvent("popup"), chair.locator("main .go").click()]);
           const [code] = printedCode.exec(await sheet.locator("body").innerText());
@@ -487,7 +484,6 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
         });
         await follow(page, "Sign the minutes");
         await page.getByRole("button", { name: "Sign the minutes" }).waitFor();
-        for (const box of await page.getByLabel("I have read this").all()) await box.check(); // a partner was offline
         await press(page, "Sign the minutes");
       }
       await until("there is a certificate", () => chair.reload().then(() => chair.getByRole("link", { name: "Save the certificate" }).isVisible()));

@@ -61,7 +61,6 @@ test("a meeting records what was decided, and the books follow it", async (t) =>
   await send(phone);
   await press(chair, "Close voting and count");
   await shows(chair, "2 members who are present have not voted.");
-  await chair.getByLabel("I have read this").check();
   await press(chair, "Close voting and count");
   await shows(projector, "The amendment is carried.");
 
@@ -70,6 +69,7 @@ test("a meeting records what was decided, and the books follow it", async (t) =>
   await reword("That the roof be patched in June.", "Save the amendment");
   await press(chair, "Show of hands");
   await press(chair, "All in favour");
+  await press(chair, "Record the outcome");
   await shows(chair, "Carried, 100 to 0.");
 
   await press(chair, "Show of hands");

@@ -153,7 +153,7 @@ test("no page of a node that is being set up is wider than a telephone", async (
   await firstUser(page, fresh, long.slice(0, 64), passphrase);
   wrong.push(...(await fits(page)));
   await page.getByRole("link", { name: "Keep books" }).click();
-  await page.getByLabel("Us and partner organisations").check();
+  await page.getByLabel("Us and other organisations").check();
   await page.getByLabel("Name of your organisation").fill(long);
   wrong.push(...(await fits(page)));
   await page.getByRole("button", { name: "Continue" }).click();

@@ -3,8 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
-import { pathToFileURL } from "node:url";
-import { looked, open, visitor } from "./browser.mjs";
+import { firstUser, looked, open, visitor } from "./browser.mjs";
 import { expectOutages } from "./failures.mjs";
 import { Node, until } from "./nodes.mjs";
 
@@ -30,10 +29,7 @@ const follow = (page, name) => page.getByRole("link", { name }).click();
 /** Creates a node's first user, and picks what to do. */
 async function firstStart(node, choice) {
   const page = await visitor(browser, { viewport: { width: 1280, height: 800 } });
-  await page.goto(pathToFileURL(path.join(node.data, "setup.html")).href);
-  await page.getByLabel("Your name").fill("sam");
-  await page.getByLabel("Choose a password").fill("correct horse battery");
-  await press(page, "Continue");
+  await firstUser(page, node, "sam", "correct horse battery");
   await follow(page, choice);
   return page;
 }

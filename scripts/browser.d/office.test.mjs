@@ -127,7 +127,6 @@ test("a voter moves to another desk, and back", async () => {
   await page.goto(at("/voters"));
   await page.getByRole("row", { name: "Carla" }).getByRole("link").click(); // who has lost her card
   await press("Make a new card");
-  await page.getByLabel("I have read this").check(); // the cards lead to this machine
   await press("Make a new card");
   await page.getByText("The new card is ready").waitFor();
   await looked(page, "voter-card");
@@ -220,7 +219,6 @@ test("the office closes it, and all come to one result", async () => {
   const shown = await page.locator("table.count tbody").innerText();
   assert.match(shown, /Cutter/);
   await looked(page, "sign");
-  await page.getByLabel("I have read this").check(); // a voter has challenged their vote
   await press("Sign this result");
   await page.getByText("Signed this result", { exact: true }).waitFor();
   assert.equal(await page.locator("table.count tbody").innerText(), shown);

@@ -44,7 +44,7 @@ test("practice needs no set-up, and leaves nothing behind", async (t) => {
   await visit("/votes/new?kind=motion");
   await page.getByLabel("Title", { exact: true }).fill("Paint the gate");
   await press("Save and continue");
-  await page.getByText("Saved, but not published").waitFor();
+  await page.getByText("Members have seen nothing yet").waitFor();
   await looked(page, "draft");
 
   await visit("/voters/recovery-key");

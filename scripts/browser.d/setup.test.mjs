@@ -84,7 +84,7 @@ test("one invites the others, they compare words, and it founds the network", as
   await looked(page, "start");
   await page.getByRole("link", { name: "Hold a vote" }).click();
   await looked(page, "start-who");
-  await page.getByLabel("Us and partner organisations").check();
+  await page.getByLabel("Us and other organisations").check();
   await page.getByLabel("Name of your organisation").fill(founder.name);
   await page.getByRole("button", { name: "Continue" }).click();
   await page.getByLabel("Name for your shared record").fill("City election");
@@ -142,7 +142,6 @@ test("an invited party sees what waits for it, without reloading", async () => {
   await theirs.getByRole("link", { name: "Home", exact: true }).click();
   await theirs.getByRole("link", { name: "sign the result" }).click();
   await theirs.getByRole("button", { name: "Sign this result" }).waitFor();
-  for (const box of await theirs.getByLabel("I have read this").all()) await box.check(); // the close may lack a party's view
   await theirs.getByRole("button", { name: "Sign this result" }).click();
   await theirs.getByRole("heading", { name: "City council" }).waitFor();
   await theirs.goto(oak.ready.web);

@@ -37,32 +37,29 @@ test("one laptop holds a secret ballot, and a lot settles its tie", async () => 
   await page.getByLabel("Your name").fill("sam");
   await page.getByLabel("Choose a password").fill("correct horse battery");
   await press("Continue");
-  await follow("Hold a vote");
-  await page.getByLabel("Just us").check();
   await page.getByLabel("Name of your organisation").fill(node.name);
   await press("Continue");
+  await page.getByLabel("In this room").check();
+  await press("Voters are in this room");
+  await follow("Use this address");
 
   assert.ok(await page.getByLabel("This computer holds the only key").isChecked());
   await page.getByLabel("Title", { exact: true }).fill("Elect the chair");
   await page.getByLabel("Candidate 1", { exact: true }).fill("Amira Sample");
   await page.getByLabel("Candidate 2", { exact: true }).fill("Ben Example");
-  await looked(page, "sole-define");
+  await page.getByLabel("On paper").check();
   await press("Save and continue");
-  await press("Publish");
   await page.getByLabel("Your list of members").setInputFiles(members);
   for (const field of ["#passphrase", "#again"]) await page.locator(field).fill("a plot for every member");
   await press("Check the list");
   await press("Add 2 members");
-  await page.getByText("2 members can vote.").waitFor();
-  await press("Voters are in this room");
-  await follow("Use this address");
+  await looked(page, "sole-ready");
+  await press("Open voting");
+  await page.getByRole("button", { name: "Print 2 cards" }).waitFor();
   const table = await page.request.post(`${page.url()}/cards/print`, { form: { as: "table" }, headers: { Origin: new URL(page.url()).origin } });
   const rows = (await table.text()).trim().split("\n").slice(1);
   const links = rows.map((row) => Object.assign(new URL(/http:[^\s,"]+#[^\s,"]+/.exec(row)[0]), { hostname: "127.0.0.1" }));
   assert.equal(new Set(links.map(String)).size, 2);
-  await follow("Open voting");
-  await press("Open voting");
-  await looked(page, "sole-tasks");
 
   for (const [i, name] of ["Amira Sample", "Ben Example"].entries()) {
     const phone = await visitor(browser, { viewport: { width: 375, height: 667 } });
@@ -80,7 +77,7 @@ test("one laptop holds a secret ballot, and a lot settles its tie", async () => 
   await page.getByText("2 of 2 have voted").waitFor();
   await page.getByText("you also agree to decrypt the totals").waitFor();
   await looked(page, "sole-closing");
-  await page.getByLabel("I have read this").check();
+  await page.getByLabel("although the totals could show how individual members voted").check();
   await press("Close voting");
   await page.getByText("This computer destroyed the key").waitFor();
   assert.deepEqual(await keys(), []);
@@ -97,7 +94,7 @@ test("one laptop holds a secret ballot, and a lot settles its tie", async () => 
   await page.getByRole("row", { name: "Ben Example" }).getByText("elected").waitFor();
   await looked(page, "tie-settled");
 
-  const result = Object.assign(new URL(await page.getByRole("link", { name: "Result page" }).getAttribute("href")), { hostname: "127.0.0.1" });
+  const result = Object.assign(new URL(await page.getByRole("link", { name: "Result page" }).getAttribute("href")), { hostname: "127.0.0.1", search: "" });
   await asMember(page, node);
   for (const [name, url] of [["tie-public", result.href], ["tie-minutes", `${result.href}/minutes`], ["tie-arabic", result.href.replace("/en/", "/ar/")]]) {
     await page.goto(url);

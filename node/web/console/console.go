@@ -11,6 +11,7 @@ import (
 
 	"pyvnode/ledger/record"
 	"pyvnode/node/access/journal"
+	"pyvnode/node/ballots"
 	"pyvnode/node/books/disclosure"
 	"pyvnode/node/health"
 	"pyvnode/node/mail"
@@ -46,6 +47,7 @@ import (
 type Node interface {
 	admin.Node
 	api.Node
+	ballotform.Node
 	ballotpage.Node
 	explorer.Node
 	feed.Node
@@ -128,7 +130,7 @@ func assemble(w web.Options, o Options, searches *records.Searches) console {
 	s := site.New(o.Node, o.Apps, o.Data, o.Journal, o.Mail, w)
 	live := feed.New(s, o.Node, o.Tail, searches)
 	ballots := &ballotpage.Loader{Site: s, Node: o.Node}
-	editor := &ballotform.Editor{Site: s}
+	editor := &ballotform.Editor{Site: s, Node: o.Node, Ballots: ballots, Mail: o.Mail, Practice: w.Practice}
 	tasks := &tasklist.Lister{Site: s, Node: o.Node, Ballots: ballots, Mail: o.Mail}
 	treasuries := &bookpage.Treasuries{Site: s, Disclosures: o.Disclosures}
 	treasuries.HidesBook = func(ctx context.Context, id record.ContentID) bool { return o.Node.Visitors().HidesBook(ctx, id) }
@@ -167,6 +169,7 @@ var templateFunctions = template.FuncMap{
 	"moodOf":       func(s *health.Status) health.Mood { mood, _ := s.Sentence(); return mood },
 	"questions":    published.Questions,
 	"question":     ballotpage.UncountedQuestion,
+	"doubt":        ballots.DescribeDoubt,
 	"replaceable":  ballotpage.ReplaceableText,
 	"standing":     explorer.StandingText,
 	"lines":        ballotpage.TextLines,

@@ -58,6 +58,7 @@
 // operations as h.Caller(x), and ends with x.Redirect, so that a reload does not repeat it.
 //
 //   - For an irreversible action, return site.ShowStep(x, site.Step{…}) until site.IsConfirmed(x).
+//     Warnings are its Notes. Only an unusual harm is its Risk, which the user has to tick.
 //   - For slow work, start a job with h.StartJob. It continues if the user leaves the page.
 //   - Write records with h.Writer(x), which applies the user's roles.
 //   - The identities of voters and donors are in the vault. Read it inside h.Vault.Use, or

@@ -13,7 +13,7 @@ func TestDraftsStayOutOfTheLedger(t *testing.T) {
 	s, c, e := newOffice(t)
 	send := func(path string, form webtest.Answer, edits ...string) string {
 		t.Helper()
-		return s.Post(c, path, form.FilledForm(t, edits...)...).Want(t, http.StatusSeeOther).Header.Get("Location")
+		return lastPage(t, s.Post(c, path, form.FilledForm(t, edits...)...))
 	}
 	for n, path := range []string{"/votes/new", "/meetings/new"} {
 		unwanted := send(path, s.Get(c, path+"?kind=motion"), "save", "yes", "title", "Unwanted")
@@ -32,7 +32,7 @@ func TestDraftsStayOutOfTheLedger(t *testing.T) {
 		send(path, page, "publish", "yes")
 		send(path, page, "publish", "yes") // a second click
 		s.Post(c, path, theirs.FilledForm(t, "publish", "yes")...).Want(t, http.StatusNotFound)
-		s.Get(c, draft).Want(t, http.StatusNotFound)
+		s.Get(c, draft).Want(t, http.StatusSeeOther) // to its ballot
 		all, err := e.List(t.Context(), ballots.ListBallots{}, nil)
 		if err != nil || len(all) != n+1 || all[n].Title != title || len(all[n].Amends) > 0 {
 			t.Fatalf("%s published %+v, %v; want only the wording that was shown", path, all, err)

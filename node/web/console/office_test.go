@@ -114,7 +114,7 @@ func TestElectionPagesEscapeInputAndKeepVotersPrivate(t *testing.T) {
 	person := regexp.MustCompile(`/voters/person/[0-9a-f-]+`).FindString(found.Text)
 	webtest.CheckPage(t, person, s.Get(c, person).Want(t, http.StatusOK, "PLANT-7731").Text)
 	s.Post(c, person+"/reveal").Want(t, http.StatusOK, "PLANT-7731")
-	s.Step(c, ballot+"/do/closing", "1 of 4 have voted", "31 days from now", `name="sure" value="yes" required`)
+	s.Step(c, ballot+"/do/closing", "1 of 4 have voted", "31 days from now", "Close 31 days early, although 3 members have not voted")
 	s.WaitFor(c, ballot, "No partner confirms it.")
 	s.Get(c, ballot+"/count").Want(t, http.StatusOK, "elected", "No partner confirms it.")
 	s.Get(c, ballot+"/files/results.csv").Want(t, http.StatusOK, "not voted")

@@ -121,7 +121,7 @@ func (s *Site) Confirm(c *http.Client, path string, wants ...string) {
 	s.T.Helper()
 	a := s.Post(c, path).Want(s.T, http.StatusOK, append(wants, "This cannot be undone.", `action="`+path+`"`)...)
 	CheckPage(s.T, path, a.Text)
-	s.Post(c, path, "sure", a.Value(s.T, "sure")).Want(s.T, http.StatusSeeOther)
+	s.Post(c, path, a.FilledForm(s.T, "sure", "yes")...).Want(s.T, http.StatusSeeOther)
 }
 
 const (

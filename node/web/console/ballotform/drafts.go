@@ -2,10 +2,10 @@ package ballotform
 
 import (
 	"cmp"
+	"maps"
 
 	"github.com/google/uuid"
 
-	"pyvnode/ledger/election"
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/drafts"
@@ -14,7 +14,7 @@ import (
 	"pyvnode/node/web/console/site"
 )
 
-// publishField is the button that publishes a new ballot. The page "draft" submits the values that it
+// publishField is the button that publishes a new ballot. The page "review" submits the values that it
 // shows with it, so a colleague's later edit is never published unseen.
 const publishField = "publish"
 
@@ -24,7 +24,8 @@ const draftField = "draft"
 // DraftRoutes returns the pages of unpublished votes and meetings.
 func (e *Editor) DraftRoutes() []web.Route {
 	return site.Require(users.Officer, []web.Route{
-		{Pattern: "GET /votes/drafts/{id}", Handle: e.showDraft},
+		{Pattern: "GET /votes/drafts/{id}", Handle: e.showReview},
+		{Pattern: "POST /votes/drafts/{id}/open", Handle: e.submitReview},
 		{Pattern: "GET /votes/drafts/{id}/edit", Handle: e.editDraft},
 		{Pattern: "POST /votes/drafts/{id}/edit", MaxBody: MaxBody, Handle: e.submitDraft},
 		{Pattern: "POST /votes/drafts/{id}/delete", Handle: e.deleteDraft},
@@ -52,13 +53,36 @@ func (d *Page) DraftPath() string {
 
 // keepUnpublished stores a valid form as a draft. A new draft is named after the form's header, so that a
 // second click does not duplicate it.
-func (e *Editor) keepUnpublished(x *web.Exchange, data *Page, header uuid.UUID) error {
-	id := cmp.Or(data.draftID(), header)
-	d := drafts.Draft{ID: id, Meeting: data.Stored.Meeting != nil, Form: data.Form.Values}
+func (e *Editor) keepUnpublished(x *web.Exchange, data *Page, ballot *ballots.BallotDraft, header uuid.UUID) error {
+	id := cmp.Or(data.draftID(), uuid.NewSHA1(header, nil)) // the header itself would publish the time of drafting
+	if err := e.refusePublished(x, id); err != nil {
+		return err
+	}
+	before, _ := drafts.Load(e.Data, id) // a new draft has no message
+	d := drafts.Draft{ID: id, Meeting: data.Stored.Meeting != nil, Form: data.Form.Values, Message: before.Message}
 	if err := operations.SaveDraft.Do(x.Context(), e.Caller(x), e.Data, d); err != nil {
 		return err
 	}
+
+	if data.draftID() == uuid.Nil && data.opensAtOnce(ballot) {
+		return x.Redirect(e.pathThroughSetup(x, data, draftPath(id)))
+	}
 	return x.Redirect(draftPath(id))
+}
+
+// refusePublished returns an error if a draft is being opened, or is already in the ledger.
+func (e *Editor) refusePublished(x *web.Exchange, id uuid.UUID) error {
+	if id == uuid.Nil {
+		return nil
+	}
+	if e.IsRunning(openingJobName(id)) {
+		return site.ErrJobRunning
+	}
+	b, err := drafts.Published(x.Context(), e.Elections(x), id)
+	if b != nil {
+		return drafts.ErrNoDraft
+	}
+	return err
 }
 
 // draftPage returns the form of the draft that the path names.
@@ -71,6 +95,11 @@ func (e *Editor) draftPage(x *web.Exchange) (*Page, error) {
 	if err != nil {
 		return nil, err
 	}
+	return e.pageOf(x, d)
+}
+
+// pageOf returns the form of a saved draft.
+func (e *Editor) pageOf(x *web.Exchange, d drafts.Draft) (*Page, error) {
 	data, err := e.NewPage(x)
 	if err != nil {
 		return nil, err
@@ -80,33 +109,13 @@ func (e *Editor) draftPage(x *web.Exchange) (*Page, error) {
 		return nil, err
 	}
 
-	d.Form.Set("header", header.String())
-	d.Form.Set(draftField, id.String())
-	data.Form = &web.Form{Values: d.Form}
+	data.Form = &web.Form{Values: maps.Clone(d.Form)}
+	data.Form.Values.Set("header", header.String())
+	data.Form.Values.Set(draftField, d.ID.String())
 	if d.Meeting {
 		data.Stored.Meeting = new(ballots.DraftMeeting)
 	}
 	return data, nil
-}
-
-func (e *Editor) showDraft(x *web.Exchange) error {
-	data, err := e.draftPage(x)
-	if err != nil {
-		return err
-	}
-	act := ballots.Act{Action: election.ActionDefine, DryRun: true}
-	if data.Stored.Meeting != nil {
-		act.Draft = readMeeting(x, data)
-	} else {
-		act.Draft = readDraft(x, data.Form, data)
-	}
-	plan, err := operations.ActInBallot.Run(x.Context(), e.Caller(x), e.Elections(x), act)
-	if err != nil { // its deadline may have passed, or its keyholders have left
-		data.Form.FailWith("", err)
-	} else {
-		data.Preview = plan.Definition
-	}
-	return x.ShowPage("draft", data)
 }
 
 func (e *Editor) editDraft(x *web.Exchange) error {

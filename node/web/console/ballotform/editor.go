@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/google/uuid"
 
@@ -15,9 +16,13 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/drafts"
 	"pyvnode/node/health"
+	"pyvnode/node/mail"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem/explain"
+	"pyvnode/node/reach"
+	"pyvnode/node/vault"
 	"pyvnode/node/web"
+	"pyvnode/node/web/console/ballotpage"
 	"pyvnode/node/web/console/site"
 )
 
@@ -26,9 +31,20 @@ import (
 //go:embed templates/*.html texts/*.json
 var Files embed.FS
 
-// Editor shows the forms and saves their drafts.
+// Node is the part of the running node that this package uses.
+type Node interface {
+	Address() *reach.Service
+}
+
+// Editor shows the forms, saves their drafts, and publishes or opens them.
 type Editor struct {
 	*site.Site
+	Node     Node
+	Ballots  *ballotpage.Loader
+	Mail     *mail.Service
+	Practice bool // the node is a throw-away one, whose members cannot be emailed
+
+	opening sync.Mutex // serialises the buttons of the review
 }
 
 // Page is what the page "define" shows: the form for a new or amended ballot, and a preview.
@@ -51,6 +67,7 @@ type Page struct {
 	Parties []health.Party
 	CanSeal bool // a secret ballot is possible: there are enough cosigners, or this is the only party
 	Sole    bool // this node would hold the only key
+	Locked  bool // the vault exists, and is locked
 }
 
 // NewPage returns the page's data without the form. The path names the ballot to amend, if any.
@@ -64,6 +81,7 @@ func (e *Editor) NewPage(x *web.Exchange) (*Page, error) {
 		data.Stored, data.Amends = s.Definition, &s.BallotName
 	}
 	data.Sole = ballots.OneParty(&e.Reader().Genesis().Rules)
+	data.Locked = e.Vault.Locked() && vault.Exists(e.Data)
 	data.CanSeal = data.Sole || len(e.Reader().Genesis().Cosigners) >= sealed.MinTrustees || data.Stored.Sealed != nil
 	return data, nil
 }
@@ -85,6 +103,9 @@ func (e *Editor) ShowForm(x *web.Exchange) error {
 	data.Form.Values.Set("header", header.String())
 	if data.Amends == nil {
 		AddQuestion(data.Form, x.URL.Query().Get("kind"))
+		if e.Practice {
+			data.Form.Values.Set(cardsField, cardsOnPaper)
+		}
 		if data.Focus = "title"; data.CanSeal {
 			data.Form.Values.Set("votes", VotesSecret)
 		}
@@ -150,6 +171,14 @@ func (d *Page) Submit(x *web.Exchange, save func(*web.Exchange, *Page, *ballots.
 // saveDraft stores a new ballot as a draft, or publishes it or an amendment. If there are warnings, or
 // it is an amendment, the officer first has to see the consequences of exactly this draft.
 func (e *Editor) saveDraft(x *web.Exchange, data *Page, draft *ballots.BallotDraft) (err error) {
+	if data.Locked && data.Form.Value("passphrase") != "" { // it saves a page before the review, which counts the members
+		if e.UnlockWith(x, data.Form); data.Form.Failed() {
+			return data.Show(x)
+		}
+		data.Locked = false
+	}
+	data.Form.Values.Del("passphrase") // the form is about to be stored
+
 	act := ballots.Act{Action: election.ActionDefine, Draft: draft, DryRun: true}
 	if data.Amends != nil {
 		act.Action, act.Ballot = ballots.ActionAmend, data.Amends.ID.String()
@@ -160,6 +189,9 @@ func (e *Editor) saveDraft(x *web.Exchange, data *Page, draft *ballots.BallotDra
 	}
 	done, err := operations.ActInBallot.Run(x.Context(), e.Caller(x), e.Elections(x), act)
 	if err == nil && done.Put == nil { // Put is set if the form was sent twice
+		if err := e.refusePublished(x, data.draftID()); err != nil {
+			return err
+		}
 		notices := draftNotices(x, done)
 		var raw []byte
 		if raw, err = json.Marshal([]any{draft, notices}); err != nil {
@@ -170,12 +202,13 @@ func (e *Editor) saveDraft(x *web.Exchange, data *Page, draft *ballots.BallotDra
 			return data.Show(x)
 		}
 		if data.Amends == nil && data.Form.Value(publishField) == "" {
-			return e.keepUnpublished(x, data, *act.Header)
+			return e.keepUnpublished(x, data, draft, *act.Header)
 		}
 		if id := data.draftID(); id != uuid.Nil {
-			if _, err := drafts.Load(e.Data, id); err != nil { // a colleague has published it
+			if _, err := drafts.Load(e.Data, id); err != nil { // a colleague has deleted it
 				return err
 			}
+			draft.UUID = id.String()
 		}
 		act.DryRun = false
 		done, err = operations.ActInBallot.Run(x.Context(), e.Caller(x), e.Elections(x), act)
@@ -242,6 +275,15 @@ func (d *Page) Questions() (all []formQuestion) {
 // Filled reports whether any of the fields with a prefix has a value, so that its fold starts open.
 func (d *Page) Filled(prefix string, names ...string) bool {
 	return slices.ContainsFunc(names, func(name string) bool { return d.Form.Value(prefix+name) != "" })
+}
+
+// Short reports whether the form is for a new vote of an organisation that works alone. It then asks how
+// the cards go out, and folds away the rules that have usual answers.
+func (d *Page) Short() bool { return d.Sole && d.Amends == nil && d.Meeting == nil }
+
+// Unfolded reports whether such a rule is shown nevertheless, given its field and its usual value.
+func (d *Page) Unfolded(field, usual string) bool {
+	return d.Form.Value(field) != usual || d.Form.Failed() || d.DraftPath() != ""
 }
 
 // DefaultAnswers returns the labels that a motion's empty fields stand for.

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"embed"
 	"errors"
+	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
+	"pyvnode/node/access/audience"
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
@@ -24,6 +26,8 @@ var Files embed.FS
 type Node interface {
 	// CastingPage returns the URL at which cards vote, or "".
 	CastingPage() string
+	// Visitors returns nil in a public network.
+	Visitors() *audience.Gate
 }
 
 // Loader reads ballots and their voters as the request's user.
@@ -88,6 +92,20 @@ func (l *Loader) ResultPage(b View) string {
 		return ""
 	}
 	return base + "/" + cmp.Or(b.Language, "en") + "/elections/" + b.ID.String()
+}
+
+// ResultLink is like [Loader.ResultPage], but for the console's user, who has no card. In a private
+// network it carries a pass for this ballot, so it is not the link to share.
+func (l *Loader) ResultLink(x *web.Exchange, b View) string {
+	page, gate := l.ResultPage(b), l.Node.Visitors()
+	if page == "" || gate == nil {
+		return page
+	}
+	subject, err := gate.Ballot(x.Context(), b.ID)
+	if err != nil || subject == nil {
+		return page // which asks for a card or the member link
+	}
+	return page + "?" + audience.PassParameter + "=" + gate.ProjectorPass(subject.ID, time.Now())
 }
 
 // ListJobName names the job that enters voters of a ballot.

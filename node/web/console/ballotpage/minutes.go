@@ -13,6 +13,7 @@ import (
 type Minutes struct {
 	View
 	PublicPage string           // URL of the public page; empty if this node serves none
+	OwnLink    string           // the same page, for the user
 	Summary    *ballots.Summary // nil until the meeting has closed
 }
 

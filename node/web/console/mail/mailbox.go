@@ -3,7 +3,6 @@ package mail
 import (
 	"cmp"
 	"errors"
-	"net/url"
 	"strconv"
 	"strings"
 
@@ -85,7 +84,10 @@ func (h *Handlers) saveMailbox(x *web.Exchange) error {
 	if form.Failed() {
 		return h.showMailbox(x, mailboxData{Setup: form})
 	}
-	return x.Redirect("/mail?" + url.Values{"done": {"tested"}, "next": {form.Value("next")}}.Encode())
+	if form.Value("next") != "" {
+		return x.Redirect(x.PageAfterLogin())
+	}
+	return x.Redirect("/mail?done=tested")
 }
 
 func (h *Handlers) sendTestMail(x *web.Exchange, address string) error {

@@ -15,6 +15,7 @@ import (
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
+	"pyvnode/node/reach"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/bookpage"
@@ -248,11 +249,16 @@ func (h *Handlers) sendMailing(x *web.Exchange) error {
 	if x.PostForm.Has("only") && m.Only == "" {
 		return h.showMailingWith(x, explain.Error(mail.ErrNobody))
 	}
-	if m.Address != "" {
-		m.Replace, m.Shared = h.checkAddress(x, m)
+	if a := h.Status().Address; a != nil && reach.AwaitsPhone(a) && m.Kind == mail.Card && m.SampleTo == "" && !m.Cancel {
+		return h.showMailingWith(x, explain.Error(reach.ErrNoPhone))
 	}
-	if m.Address != "" && (m.Replace || m.Shared) && !site.IsConfirmed(x) {
-		return h.confirmAddress(x, page, m)
+
+	m.ToProxy = form.Value("to-proxy") != ""
+	if m.Kind == mail.Card && m.Only != "" {
+		m.Replace, m.Shared = h.checkAddress(x, m)
+		if (m.Replace || m.Shared && m.Address != "") && !site.IsConfirmed(x) {
+			return h.confirmAddress(x, page, m)
+		}
 	}
 	if _, err := h.mailing(x, m); err != nil {
 		return h.showMailingWith(x, explain.Error(err)) // fails again if the vault is locked
@@ -290,13 +296,13 @@ func (h *Handlers) confirmAddress(x *web.Exchange, page mailingPage, m mail.Mail
 		action = "mailing.replace"
 	}
 	return site.ShowStep(x, site.Step{
-		Do:       action,
-		Who:      plan.Recipients[i].Name,
-		Of:       plan.Title,
-		Back:     page.Link(""),
-		Path:     page.Link("/send"),
-		Kept:     true,
-		Changes:  plan.Changes,
-		Warnings: plan.Warnings,
+		Do:      action,
+		Who:     plan.Recipients[i].Name,
+		Of:      plan.Title,
+		Back:    page.Link(""),
+		Path:    page.Link("/send"),
+		Kept:    true,
+		Changes: plan.Changes,
+		Notes:   plan.Warnings,
 	})
 }

@@ -9,6 +9,12 @@ import (
 	"pyvnode/node/web/console/site"
 )
 
+// declaredTexts has the text key of each outcome that the chair can declare.
+var declaredTexts = map[election.MotionOutcome]string{
+	election.Carried:  "chair.declare-carried",
+	election.Rejected: "chair.declare-lost",
+}
+
 // confirmation returns the question that the chair answers before an action, or nil if there is none.
 func (d *chairData) confirmation(x *web.Exchange, ask *ballots.Chairing, item *ballots.AgendaItem) *site.Step {
 	q := &site.Step{Of: d.Title, Back: d.Path() + "/chair", Kept: true}
@@ -23,9 +29,13 @@ func (d *chairData) confirmation(x *web.Exchange, ask *ballots.Chairing, item *b
 	case ask.Action != ballots.ChairClose || item.Phase != ballots.ItemOpen:
 	case x.PostFormValue("result") == resultFigures:
 		q.Do, q.Changes = "chair.record-figures", describeFigures(x, item, ask.Figures)
+	case x.PostFormValue("result") == resultUnanimous:
+		q.Do, q.Changes = "chair.declare", describeFigures(x, item, ask.Figures)
+	case declaredTexts[ask.Declared] != "":
+		q.Do, q.Changes = "chair.declare", []string{x.Text(declaredTexts[ask.Declared], "Title", item.Draft.Title)}
 	case d.Meeting.Awaited > 0:
 		q.Do, q.Changes = "chair.close", []string{x.Text("chair.close-means")}
-		q.Warnings = []string{x.Text("chair.missing", "Count", d.Meeting.Awaited)}
+		q.Notes = []string{x.Text("chair.missing", "Count", d.Meeting.Awaited)}
 	}
 	if q.Do == "" {
 		return nil
@@ -42,7 +52,7 @@ func (d *chairData) describeEnd(x *web.Exchange, q *site.Step) {
 		}
 	}
 	if left > 0 {
-		q.Warnings = []string{x.Text("chair.end-left", "Count", left)}
+		q.Notes = []string{x.Text("chair.end-left", "Count", left)}
 	}
 }
 
@@ -50,17 +60,22 @@ func (d *chairData) describeEnd(x *web.Exchange, q *site.Step) {
 func (d *chairData) describeOpening(x *web.Exchange, q *site.Step, ask *ballots.Chairing, item *ballots.AgendaItem) {
 	q.Back += "?item=" + url.QueryEscape(item.ID)
 	if item.Lapses != "" {
-		q.Warnings = append(q.Warnings, x.Text("chair.tied-amendment", "Number", item.Lapses))
+		q.Notes = append(q.Notes, x.Text("chair.tied-amendment", "Number", item.Lapses))
 		q.Back = d.Path() + "/chair" // where the tie is
 	}
+
+	var harms []string
 	if item.Secret && ask.By == election.ByHands {
-		q.Warnings = append(q.Warnings, x.Text("chair.not-secret"))
+		q.Notes = append(q.Notes, x.Text("chair.not-secret"))
+		harms = append(harms, x.Text("chair.not-secret-harm"))
 	}
 	if a := d.Meeting.Attendance; !a.QuorumMet && a.Present.Number > 0 {
 		q.Do, q.Changes = "chair.open-anyway", []string{x.Text("chair.no-quorum-means")}
-		q.Warnings = append(q.Warnings, x.Text("chair.no-quorum", "Present", a.Present.Measure(d.Definition.Weights), "Quorum", a.Quorum))
+		q.Notes = append(q.Notes, x.Text("chair.no-quorum", "Present", a.Present.Measure(d.Definition.Weights), "Quorum", a.Quorum))
+		harms = append(harms, x.Text("chair.no-quorum-harm"))
 		q.Fields = []site.Field{{Name: "without-quorum", Value: "yes"}}
-	} else if len(q.Warnings) > 0 {
+	} else if len(q.Notes) > 0 {
 		q.Do, q.Changes = "step.open", []string{x.Text("chair.open-means")}
 	}
+	q.Risk = site.Although(x, x.Text("step.open"), harms...)
 }

@@ -32,7 +32,7 @@ func (h *Handlers) showMinutesWith(x *web.Exchange, b ballotpage.View, data minu
 	if !b.Officer { // the agenda is private
 		b.Meeting.Agenda = slices.DeleteFunc(b.Meeting.Agenda, func(item ballots.AgendaItem) bool { return item.Ballot == nil })
 	}
-	data.Minutes = ballotpage.Minutes{View: b, PublicPage: h.Ballots.ResultPage(b)}
+	data.Minutes = ballotpage.Minutes{View: b, PublicPage: h.Ballots.ResultPage(b), OwnLink: h.Ballots.ResultLink(x, b)}
 	if data.Summary, err = h.Ballots.SummaryOf(x, b); err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package members
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 
 	"pyvnode/node/ballots/members"
@@ -16,6 +17,14 @@ import (
 type memberImportData struct {
 	peoplefile.Upload
 	Update *members.Update // nil before a file was read
+	Next   string          // the page that needs the members; may be empty
+}
+
+func nextPage(x *web.Exchange) string {
+	if x.FormValue("next") == "" {
+		return ""
+	}
+	return x.PageAfterLogin()
 }
 
 // Shown is how many of the added, changed and missing members the page lists.
@@ -23,7 +32,8 @@ func (memberImportData) Shown() int { return peoplefile.MaxRowsShown }
 
 func (h *Handlers) showMemberImport(x *web.Exchange) error {
 	form := web.NewForm()
-	return x.ShowPage("memberimport", memberImportData{Upload: peoplefile.Upload{Form: form, Unlock: h.UnlockPrompt(form)}})
+	upload := peoplefile.Upload{Form: form, Unlock: h.UnlockPrompt(form)}
+	return x.ShowPage("memberimport", memberImportData{Upload: upload, Next: nextPage(x)})
 }
 
 // importMembers shows how a file differs from the member list, and applies the differences once the
@@ -33,7 +43,7 @@ func (h *Handlers) importMembers(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	data, form, applied := memberImportData{Upload: file}, file.Form, false
+	data, form, applied := memberImportData{Upload: file, Next: nextPage(x)}, file.Form, false
 	if form.Failed() {
 		return x.ShowPageAs(form.Status(), "memberimport", data)
 	}
@@ -64,7 +74,7 @@ func (h *Handlers) importMembers(x *web.Exchange) error {
 	case err != nil:
 		return err
 	case applied:
-		return x.Redirect("/members?done=imported")
+		return x.Redirect(cmp.Or(data.Next, "/members?done=imported"))
 	}
 	return x.ShowPageAs(form.Status(), "memberimport", data)
 }

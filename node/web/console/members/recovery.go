@@ -78,8 +78,8 @@ func (h *Handlers) recoverVault(x *web.Exchange) error {
 func (h *Handlers) setVaultAside(x *web.Exchange) error {
 	if !site.IsConfirmed(x) {
 		return site.ShowStep(x, site.Step{Do: "recover.aside", Of: x.Text("recover.title"), Back: "/voters/recover",
-			Changes:  []string{x.Text("recover.aside-kept"), x.Text("recover.aside-works"), x.Text("recover.aside-backups")},
-			Warnings: []string{x.Text("recover.aside-lost")}})
+			Changes: []string{x.Text("recover.aside-kept"), x.Text("recover.aside-works"), x.Text("recover.aside-backups")},
+			Risk:    x.Text("recover.aside-lost")})
 	}
 	if err := operations.SetVaultAside.Do(x.Context(), h.Caller(x), h.Mail, operations.None{}); err != nil {
 		return err

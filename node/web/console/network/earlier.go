@@ -122,7 +122,7 @@ func (h *Handlers) bringForward(x *web.Exchange) error {
 	if !out.DryRun {
 		return x.Redirect("/books/" + out.Book.ID.String())
 	}
-	step := site.Step{Do: "earlier.forward", Of: out.From.Title, Back: "/earlier", Kept: true, Warnings: out.Warnings}
+	step := site.Step{Do: "earlier.forward", Of: out.From.Title, Back: "/earlier", Kept: true, Notes: out.Warnings}
 	words := printed.Words{Format: x.Format()}
 	for _, o := range out.Opening {
 		step.Changes = append(step.Changes, x.Text("earlier.opens", "Account", o.Account, "Fund", o.Fund, "Amount", words.Amount(o.Amount)+" "+o.Asset.Name()))

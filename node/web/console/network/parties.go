@@ -184,7 +184,14 @@ func needsForce(err error) string {
 func (h *Handlers) confirmProposal(x *web.Exchange, title string, act func(dryRun bool) (*change.Proposal, error)) error {
 	p, err := act(true)
 	if warning := needsForce(err); warning != "" {
-		return site.ShowStep(x, site.Step{Do: "parties.insist", Of: x.Text("parties.title"), Back: "/parties", Warnings: []string{warning}, Fields: []site.Field{{Name: "force", Value: "yes"}}})
+		return site.ShowStep(x, site.Step{
+			Do:     "parties.insist",
+			Of:     x.Text("parties.title"),
+			Back:   "/parties",
+			Notes:  []string{warning},
+			Risk:   x.Text("parties.insist-risk"),
+			Fields: []site.Field{{Name: "force", Value: "yes"}},
+		})
 	}
 	if err != nil {
 		return h.backToParties(x, err)
@@ -197,9 +204,10 @@ func (h *Handlers) confirmProposal(x *web.Exchange, title string, act func(dryRu
 			step.Changes = append(step.Changes, x.Text("parties.outdated", "Parties", strings.Join(p.Outdated, ", ")))
 		}
 		if !p.Own {
-			step.Warnings = []string{x.Text("parties.phone", "Party", p.Proposer)}
+			step.Notes = []string{x.Text("parties.phone", "Party", p.Proposer)}
+			step.Risk = x.Text("parties.phone-risk")
 		}
-		step.Warnings = append(step.Warnings, p.Warnings...)
+		step.Notes = append(step.Notes, p.Warnings...)
 		return site.ShowStep(x, step)
 	}
 	p, err = act(false)
@@ -219,11 +227,14 @@ func (h *Handlers) withdrawChange(x *web.Exchange) error {
 func (h *Handlers) finishChange(x *web.Exchange) error {
 	f := change.Finishing{By: x.PostFormValue("by"), Follow: x.PostFormValue("follow") != ""}
 	if !site.IsConfirmed(x) {
-		step := site.Step{Do: "parties.finish", Of: x.Text("parties.title"), Back: "/parties", Warnings: []string{x.Text("parties.finish-means")}}
+		step := site.Step{Do: "parties.finish", Of: x.Text("parties.title"), Back: "/parties", Notes: []string{x.Text("parties.finish-means")}}
+		step.Risk = x.Text("parties.finish-risk")
 		if f.Follow {
-			step.Do, step.Warnings = "parties.follow", []string{x.Text("parties.follow-means")}
+			step.Do, step.Notes = "parties.follow", []string{x.Text("parties.follow-means")}
+			step.Risk = x.Text("parties.follow-risk")
 		} else if f.By != "" {
-			step.Do, step.Warnings = "parties.take-over", []string{x.Text("parties.take-over-means", "Party", f.By)}
+			step.Do, step.Notes = "parties.take-over", []string{x.Text("parties.take-over-means", "Party", f.By)}
+			step.Risk = x.Text("parties.take-over-risk")
 		}
 		return site.ShowStep(x, step)
 	}

@@ -23,24 +23,30 @@ func (h *Handlers) addressRoutes() []web.Route {
 	}
 }
 
+// tunnelField is the form field with the address of a tunnel or reverse proxy.
+const tunnelField = "tunnel"
+
 // addressData is the data of the page "address".
 type addressData struct {
 	*health.Address
 	Form    *web.Form
 	Next    string // the page to return to
-	Where   string // the choice that is open: room, internet or partner
+	Where   string // the choice that is open: home, room, internet or partner
+	Target  string // the host and port to which a tunnel forwards
 	Served  bool   // some pages are public
 	Admin   bool
 	Partner []health.AddressOffer // those with a voting page
 }
 
 func (h *Handlers) addressData(x *web.Exchange) addressData {
-	d := addressData{Address: h.Node.Address().Status(), Next: x.PageAfterLogin(), Where: "room", Admin: x.HasRole(users.Admin), Form: web.NewForm()}
+	d := addressData{Address: h.Node.Address().Status(), Next: x.PageAfterLogin(), Where: "home", Admin: x.HasRole(users.Admin), Form: web.NewForm()}
 	d.Partner = slices.DeleteFunc(slices.Clone(d.Offers), func(o health.AddressOffer) bool { return o.URL == "" })
-	if x.URL.Query().Get("where") == "internet" {
-		d.Where = "internet"
-	}
+	d.Target = h.Node.Address().ProxyTarget()
 	switch d.Kind {
+	case health.AddressLAN:
+		d.Where = "room"
+	case health.AddressProxy:
+		d.Form = web.NewForm(tunnelField, strings.TrimPrefix(d.URL, "https://"))
 	case health.AddressOwn:
 		d.Where, d.Form = "internet", web.NewForm("address", strings.TrimPrefix(d.URL, "https://"))
 	case health.AddressVia:
@@ -60,6 +66,9 @@ func (h *Handlers) showAddress(x *web.Exchange, form *web.Form) error {
 	d := h.addressData(x)
 	if form != nil {
 		d.Where, d.Form = "internet", form
+		if form.Values.Has(tunnelField) {
+			d.Where = "home"
+		}
 	}
 	// The separate public pages of release 0.1.0 can be turned off here too.
 	d.Served = d.Kind != "" || h.Status().Public != ""
@@ -78,13 +87,18 @@ func (h *Handlers) sendAddressState(x *web.Exchange) error {
 
 func (h *Handlers) chooseAddress(x *web.Exchange) error {
 	form := x.TypedForm()
-	if form.Value("address") == "" {
-		form.Fail("address", x.Text("address.missing"))
+	field, prefix := "address", ""
+	if form.Value(field) == "" && form.Values.Has(tunnelField) {
+		field, prefix = tunnelField, settings.Proxy
+	}
+	if form.Value(field) == "" {
+		form.Fail(field, x.Text("address.missing"))
 		return h.showAddress(x, form)
 	}
+
 	x.AllowMoreTime()
-	if err := operations.ChooseAddress.Do(x.Context(), h.Caller(x), h.Node.Address(), form.Value("address")); err != nil {
-		form.FailWith("address", err)
+	if err := operations.ChooseAddress.Do(x.Context(), h.Caller(x), h.Node.Address(), prefix+form.Value(field)); err != nil {
+		form.FailWith(field, err)
 		return h.showAddress(x, form)
 	}
 	if form.Value("address") == settings.Off {

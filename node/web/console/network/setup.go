@@ -271,10 +271,11 @@ func (h *Handlers) foundPlanned(x *web.Exchange) error {
 		}
 		step := site.Step{Do: "setup.found", Of: x.Text("setup.title"), Back: "/setup", Changes: changes}
 		var err error
-		if step.Warnings, err = h.Node.FoundingWarnings(x.Context()); err != nil {
+		if step.Notes, err = h.Node.FoundingWarnings(x.Context()); err != nil {
 			return h.showSetupProblem(x, err)
 		}
-		if len(step.Warnings) > 0 { // the page makes the user tick a box to accept them
+		if len(step.Notes) > 0 {
+			step.Risk = x.Text("parties.insist-risk")
 			step.Fields = []site.Field{{Name: "force", Value: "yes"}}
 		}
 		return site.ShowStep(x, step)

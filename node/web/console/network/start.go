@@ -41,7 +41,7 @@ func (h *Handlers) showStartStep(x *web.Exchange) error {
 func (h *Handlers) start(x *web.Exchange) error {
 	data, form := h.setupData(), x.TypedForm()
 	data.Form, data.Step = form, stepVote
-	next := "/votes/new"
+	next := "/address?next=/votes/new"
 	switch form.Value("for") {
 	case stepBooks:
 		data.Step, next = stepBooks, "/books/new"

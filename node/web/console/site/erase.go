@@ -41,7 +41,8 @@ func (s *Site) Erase(x *web.Exchange, op operations.Eraser, r privacy.Request, s
 		step.Changes = describeErasure(x, c.Kind, report)
 	}
 	step.Remaining = report.Remaining
-	step.Warnings = report.Warnings
+	step.Notes = report.Warnings
+	step.Risk = x.Text("step.erase-risk")
 	return ShowStep(x, step)
 }
 

@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -25,12 +26,24 @@ type Step struct {
 	Kept      bool   // the action writes a permanent public record
 	Changes   []string
 	Remaining []string // the copies that an erasure leaves
-	Warnings  []string // reasons not to do it now, which the user has to confirm
+	Notes     []string // things to know first
 	Fields    []Field  // the form's hidden fields
+
+	// Risk labels a box that the user must tick, and names the harm. Set it only if the action is
+	// unusual, and can cost a vote, its secrecy, a valid result or data.
+	Risk string
 
 	Ballot *ballots.BallotDraft // the ballot that is about to open; usually nil
 	Tally  *ballots.Tally       // the result that is about to be signed; usually nil
 	Change *change.Proposal     // the change of parties that is about to be approved; usually nil
+}
+
+// Although returns a [Step.Risk] that names an action and its harms, or "" if there are none.
+func Although(x *web.Exchange, action string, harms ...string) string {
+	if len(harms) == 0 {
+		return ""
+	}
+	return x.Text("step.although", "Action", action, "Harm", strings.Join(harms, ", and "))
 }
 
 // IsConfirmed reports whether the user has confirmed the page "step".

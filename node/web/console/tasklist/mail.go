@@ -32,6 +32,13 @@ func (v voteProgress) withEmail(t *Task, kind mail.Kind, label, sent string) *Ta
 	if len(details) == 0 {
 		return t
 	}
+	if kind == mail.Card && v.isPaused(sum) {
+		t.State = taskReady
+		t.Path = action.Path
+		t.Detail = strings.Join(append(details, v.x.Text("mailing.task.paused")), " ")
+		t.Actions = slices.Insert(t.Actions, 0, taskAction{Label: v.x.Text("mailing.check-mailbox"), Path: "/mail"})
+		return t
+	}
 	if kind != mail.Card {
 		t.Detail += " " + strings.Join(details, " ")
 		return t
@@ -48,6 +55,12 @@ func (v voteProgress) withEmail(t *Task, kind mail.Kind, label, sent string) *Ta
 	}
 	t.Detail, t.Path = strings.Join(details, " "), action.Path
 	return t
+}
+
+// isPaused reports whether a mailing waits for the mailbox, or for the vault after a restart.
+func (v voteProgress) isPaused(sum mail.Summary) bool {
+	status := v.lister.Mail.Status()
+	return sum.Queued > 0 && (status.Problem != nil || status.NeedsUnlock)
 }
 
 func (v voteProgress) cardsWithEmail() *Task {

@@ -49,6 +49,8 @@ type Task struct {
 	Urgent bool
 	// Current marks the first task that is ready or waiting. List sets it.
 	Current bool
+
+	optional bool // it is possible but not due, so it is never Current
 }
 
 // taskAction is a button. It is a link, unless it has fields to post.
@@ -107,9 +109,14 @@ func (l *Lister) List(x *web.Exchange, b ballotpage.View) (list []Task) {
 	if b.Meeting != nil {
 		tasks = meetingTasks
 	}
+	alone := l.RunsAlone(b)
+	if alone {
+		tasks = runningTasks
+	}
+
 	for _, describe := range tasks {
 		t := describe(voteProgress{b, l, x})
-		if t == nil {
+		if t == nil || alone && t.State == taskLater {
 			continue
 		}
 		if !b.Officer {
@@ -120,7 +127,9 @@ func (l *Lister) List(x *web.Exchange, b ballotpage.View) (list []Task) {
 		}
 		list = append(list, *t)
 	}
-	if i := slices.IndexFunc(list, func(t Task) bool { return t.State == taskReady || t.State == taskWaiting }); i >= 0 {
+
+	isDue := func(t Task) bool { return t.State == taskReady && !t.optional || t.State == taskWaiting }
+	if i := slices.IndexFunc(list, isDue); i >= 0 {
 		list[i].Current = true
 	}
 	return list
@@ -224,8 +233,11 @@ func (v voteProgress) address() *Task {
 	case a.Kind == "" && v.x.HasRole(users.Admin) && !a.Fixed:
 		t.Actions = []taskAction{
 			{Label: v.x.Text("address.room-do"), Path: "/address", Fields: []site.Field{{Name: "address", Value: settings.LAN}, {Name: "next", Value: v.Path()}}},
-			{Label: v.x.Text("address.internet-do"), Path: path + "&where=internet"},
+			{Label: v.x.Text("address.home-do"), Path: path},
 		}
+	case reach.AwaitsPhone(a):
+		t.State = taskReady
+		t.Actions = []taskAction{{Label: v.x.Text("address.phone"), Path: path}}
 	case t.State != taskDone:
 		t.Actions = []taskAction{{Label: v.x.Text("tasks.address-do"), Path: path}}
 	case a.Kind == health.AddressLAN && a.Arrived.IsZero():
@@ -298,6 +310,9 @@ func (v voteProgress) close() *Task {
 	}
 	if v.lister.IsRunning(ballotpage.ClosingJobName(v.ID)) {
 		t.State, t.Detail = taskWaiting, v.x.Text("tasks.closing")
+		if v.Quorum == 0 {
+			t.Detail = v.x.Text("tasks.closing-alone")
+		}
 	} else {
 		t.Urgent, t.Detail, t.Actions[0] = true, v.x.Text("tasks.close-unfinished"), v.action("step.close", "/do/close")
 	}

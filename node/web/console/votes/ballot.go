@@ -2,11 +2,14 @@ package votes
 
 import (
 	"slices"
+	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
+	"pyvnode/node/reach"
 	"pyvnode/node/records"
 	"pyvnode/node/web"
+	"pyvnode/node/web/console/ballotform"
 	"pyvnode/node/web/console/ballotpage"
 	"pyvnode/node/web/console/site"
 	"pyvnode/node/web/console/tasklist"
@@ -18,6 +21,33 @@ type ballotPageData struct {
 	Tasks []tasklist.Task
 	Job   *site.Job // the job that closes the ballot
 	Entry string    // the entry as of which to count without the registrar: one already named, or this node's newest
+
+	Outages []reach.Outage
+	Opening *ballotform.Unfinished // nil unless "Open and send" has steps left
+	Running bool                   // see [tasklist.Lister.RunsAlone]
+}
+
+// ExtendedEnd returns a deadline that makes up for the outages, for a datetime-local input. It is empty
+// if there is nothing to make up for.
+func (b ballotPageData) ExtendedEnd() string {
+	lost := lostTime(b.View, b.Outages)
+	end := b.PlannedEnd()
+	if lost == 0 || end.IsZero() || !b.Reschedules() {
+		return ""
+	}
+	if b.Overdue() {
+		end = time.Now()
+	}
+	end = end.Add(lost + time.Hour).Truncate(time.Hour)
+	return ballotpage.FormTime(end.Format(time.RFC3339), b.Definition.Zone)
+}
+
+// Time returns a time in the form that the template function "when" takes.
+func (b ballotPageData) Time(t time.Time) string {
+	if zone, err := time.LoadLocation(b.Definition.Zone); err == nil {
+		t = t.In(zone)
+	}
+	return t.Format(time.RFC3339)
 }
 
 // WithoutRegistrar reports whether this party's officer can state a result that does not need the registrar.
@@ -58,6 +88,10 @@ func (h *Handlers) readBallotPage(x *web.Exchange) (any, error) {
 		return nil, err
 	}
 	data := ballotPageData{View: b, Tasks: h.Tasks.List(x, b), Job: h.Job(ballotpage.ClosingJobName(b.ID))}
+	data.Outages = h.outagesOf(b)
+	data.Opening = h.Editor.UnfinishedOpening(b)
+	data.Running = h.Tasks.RunsAlone(b)
+
 	if len(b.Results) > 0 {
 		data.Entry = b.Results[0].Of.Short()
 	} else if logs := h.Reader().Logs(); data.WithoutRegistrar() {

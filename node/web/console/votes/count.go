@@ -23,6 +23,7 @@ type countData struct {
 	ballotpage.View
 	Tally      *ballots.Tally
 	PublicPage string // URL of the public result page; empty if this node serves none
+	OwnLink    string // the same page, for the user
 }
 
 // Archive returns the file name of a secret ballot's archive.
@@ -61,7 +62,7 @@ func (h *Handlers) readCountPage(x *web.Exchange) (any, error) {
 		return nil, err
 	}
 	t, err := h.Elections(x).Tally(x.Context(), ballots.TallyQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: b.ID.String()}, Sums: true}, nil)
-	return countData{View: b, Tally: t, PublicPage: h.Ballots.ResultPage(b)}, err
+	return countData{View: b, Tally: t, PublicPage: h.Ballots.ResultPage(b), OwnLink: h.Ballots.ResultLink(x, b)}, err
 }
 
 func (h *Handlers) showCount(x *web.Exchange) error {

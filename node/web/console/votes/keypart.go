@@ -107,7 +107,8 @@ func (h *Handlers) forgetKeyPart(x *web.Exchange) error {
 		step := site.Step{Do: "keypart.forget", Of: data.Title, Back: "/elections/" + data.ID.String() + "/key",
 			Changes: []string{x.Text("keypart.forgets"), x.Text("keypart.forgets-copies")}}
 		if data.OwesProof() {
-			step.Warnings = []string{x.Text("keypart.unproved")}
+			step.Notes = []string{x.Text("keypart.unproved")}
+			step.Risk = x.Text("keypart.unproved-risk")
 		}
 		return site.ShowStep(x, step)
 	}

@@ -108,7 +108,7 @@ func (h *Handlers) moveVoters(x *web.Exchange) error {
 
 // describeMove says what changes if voters are moved.
 func (h *Handlers) describeMove(x *web.Exchange, r *registry.Registry, data *moveData, ask *registry.Moving, plan *registry.Moved) site.Step {
-	q := site.Step{Do: "move.do", Of: data.Title, Back: "/elections/" + data.ID.String() + "/move", Kept: true, Warnings: plan.Warnings,
+	q := site.Step{Do: "move.do", Of: data.Title, Back: "/elections/" + data.ID.String() + "/move", Kept: true, Notes: plan.Warnings,
 		Changes: []string{x.Text("move.moved", "Count", plan.Voters.Number, "To", plan.To)}}
 	if data.Opened != nil {
 		q.Changes = append(q.Changes, x.Text("move.voted", "Count", plan.Voted), x.Text("move.listed"))
@@ -123,7 +123,7 @@ func (h *Handlers) describeMove(x *web.Exchange, r *registry.Registry, data *mov
 		return q
 	}
 	if doubt := r.Doubt(); doubt != "" {
-		q.Warnings = append(q.Warnings, doubt)
+		q.Notes = append(q.Notes, doubt)
 	} else {
 		q.Changes = append(q.Changes, x.Text("voter.leads", "Page", r.Page))
 	}

@@ -8,6 +8,7 @@ import (
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots/cards"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/mail"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
@@ -98,13 +99,15 @@ type PrintRequest struct {
 	Table    bool         `json:"table,omitempty"`    // CSV for a mail merge instead of HTML
 	Untested bool         `json:"untested,omitempty"` // print although the address fails its test
 
-	voter string // only exactly this voter ID
+	voter      string // only exactly this voter ID
+	notEmailed bool   // only members whose card is neither emailed nor queued
 }
 
 func (h *Handlers) printCards(x *web.Exchange) error {
 	form := x.TypedForm()
 	ask := PrintRequest{Find: form.Value("find"), NoEmail: form.Has("who", "no-email"), Layout: cards.Layout(form.Value("layout")),
 		Table: form.Has("as", "table"), Untested: form.Value("untested") != "", voter: form.Value("voter")}
+	ask.notEmailed = form.Has("who", "not-emailed")
 	if form.Values.Has("part") {
 		part, err := strconv.Atoi(form.Value("part"))
 		if err != nil {
@@ -135,6 +138,11 @@ func (h *Handlers) sendPrintout(x *web.Exchange, ask PrintRequest) error {
 	}
 	if err != nil {
 		return err
+	}
+	if ask.notEmailed {
+		if err := h.dropEmailed(x, out); err != nil {
+			return err
+		}
 	}
 	find, folded := strings.TrimSpace(ask.Find), vault.Fold(ask.Find)
 	out.Keep(func(v *cards.Voter) bool {
@@ -169,6 +177,22 @@ func (h *Handlers) sendPrintout(x *web.Exchange, ask PrintRequest) error {
 		return x.SendFile("cards.csv", "text/csv; charset=utf-8", document.Bytes())
 	}
 	return site.SendPrintable(x, document.Bytes())
+}
+
+// dropEmailed removes the cards that have been emailed, or are about to be.
+func (h *Handlers) dropEmailed(x *web.Exchange, out *registry.Printout) error {
+	ask := mail.Mailing{Kind: mail.Card, Of: out.Ballot.ID.String(), DryRun: true}
+	report, err := operations.SendMail.Run(x.Context(), h.Caller(x), mail.Sender{Service: h.Mail}, ask)
+	if err != nil {
+		return err
+	}
+
+	emailed := map[string]bool{}
+	for _, r := range report.Recipients {
+		emailed[r.ID] = r.State == mail.Queued || r.State == mail.Accepted
+	}
+	out.Keep(func(v *cards.Voter) bool { return !emailed[v.VoterID] })
+	return nil
 }
 
 // APIRoutes returns the API routes for printing cards.

@@ -55,9 +55,14 @@ func (h *Handlers) confirmStep(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	q := site.Step{Do: stepTexts[a.Action], Kept: true, Of: plan.Ballot.Title, Back: "/elections/" + plan.Ballot.ID.String(), Changes: plan.Changes, Warnings: plan.Warnings,
+	q := site.Step{Do: stepTexts[a.Action], Kept: true, Of: plan.Ballot.Title, Back: "/elections/" + plan.Ballot.ID.String(), Changes: plan.Changes, Notes: plan.Warnings,
 		Fields: []site.Field{{Name: "header", Value: header.String()}}}
-	if err := h.describeStep(x, a, &q); err != nil {
+	b, err := h.Ballots.FromPath(x, "step")
+	if err != nil {
+		return err
+	}
+	q.Risk = h.riskOf(x, b, plan)
+	if err := h.describeStep(x, b, a, &q); err != nil {
 		return err
 	}
 	if a.Action == election.ActionReschedule {
@@ -93,11 +98,7 @@ func (h *Handlers) confirmStep(x *web.Exchange) error {
 
 // describeStep shows what the officer is about to fix for good, and words the main steps of a vote
 // for officers. Other steps keep the description that commands print.
-func (h *Handlers) describeStep(x *web.Exchange, a ballots.Act, q *site.Step) error {
-	b, err := h.Ballots.FromPath(x, "step")
-	if err != nil {
-		return err
-	}
+func (h *Handlers) describeStep(x *web.Exchange, b ballotpage.View, a ballots.Act, q *site.Step) (err error) {
 	held := b.Held
 	if b.IsMeeting && a.Action == election.ActionOpen {
 		q.Do, q.Changes = "meeting.start", []string{x.Text("tasks.members-added", "Count", held.Registered.Number), x.Text("meeting.start-means")}

@@ -31,6 +31,7 @@ type voterData struct {
 	Page    string               // the casting page's URL
 	NewCard bool                 // their card was just made
 	Present bool                 // at the meeting, if the ballot is one
+	Emails  bool                 // a mailbox is set up
 	registry.Proxies
 }
 
@@ -40,6 +41,7 @@ func (h *Handlers) showVoter(x *web.Exchange) error {
 		return err
 	}
 	data := voterData{View: b, Reg: x.PathValue("reg"), Page: h.Ballots.VotingPage(), NewCard: x.URL.Query().Has("card")}
+	data.Emails = h.Mail.Status().Mailbox != nil
 	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
 		data.Story, err = r.Elections.Explain(x.Context(), ballots.ExplainQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: b.ID.String()}, What: data.Reg, NoProofs: true}, nil)
 		if err != nil {
@@ -106,7 +108,7 @@ func (h *Handlers) giveProxy(x *web.Exchange) error {
 			if err := r.NameVoters(x.Context(), done); err != nil {
 				return err
 			}
-			return site.ShowStep(x, site.Step{Do: do, Who: r.NameOf(done), Of: b.Title, Back: back, Kept: true, Changes: done.Changes, Warnings: done.Warnings})
+			return site.ShowStep(x, site.Step{Do: do, Who: r.NameOf(done), Of: b.Title, Back: back, Kept: true, Changes: done.Changes, Notes: done.Warnings})
 		}
 		return x.Redirect("/elections/" + b.ID.String() + "/voter/" + done.Reg)
 	})
@@ -140,9 +142,9 @@ func (h *Handlers) reissue(x *web.Exchange, r *registry.Registry, of registry.Re
 
 // describeNewCard says what a new card changes.
 func (h *Handlers) describeNewCard(x *web.Exchange, r *registry.Registry, plan *ballots.Acted, q site.Step) site.Step {
-	q.Who, q.Of, q.Kept, q.Changes, q.Warnings = r.NameOf(plan), plan.Ballot.Title, true, plan.Changes, plan.Warnings
+	q.Who, q.Of, q.Kept, q.Changes, q.Notes = r.NameOf(plan), plan.Ballot.Title, true, plan.Changes, plan.Warnings
 	if doubt := r.Doubt(); doubt != "" {
-		q.Warnings = append(q.Warnings, doubt)
+		q.Notes = append(q.Notes, doubt)
 	} else {
 		q.Changes = append(q.Changes, x.Text("voter.leads", "Page", r.Page))
 	}

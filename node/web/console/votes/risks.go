@@ -1,0 +1,76 @@
+package votes
+
+import (
+	"time"
+
+	"pyvnode/ledger/election"
+	"pyvnode/node/ballots"
+	"pyvnode/node/reach"
+	"pyvnode/node/web"
+	"pyvnode/node/web/console/ballotpage"
+	"pyvnode/node/web/console/site"
+)
+
+// harmTexts has the text key of each risk.
+var harmTexts = map[ballots.Risk]string{
+	ballots.RevealsVotes:    "step.harm.reveals",
+	ballots.MissesTurnout:   "step.harm.turnout",
+	ballots.LosesVotes:      "step.harm.lost",
+	ballots.RestoredRoll:    "step.harm.roll",
+	ballots.ShortensVoting:  "step.harm.shorter",
+	ballots.WrongCount:      "step.harm.wrong-count",
+	ballots.ReversedAnswers: "step.harm.reversed",
+}
+
+// riskOf returns the label of a step's tick box, or "" if the step needs none.
+func (h *Handlers) riskOf(x *web.Exchange, b ballotpage.View, plan *ballots.Acted) string {
+	action := x.Text(stepTexts[plan.Action])
+	var harms []string
+
+	// Members who do not vote are normal, unless they had less time than they were told.
+	missing := b.Held.Registered.Number - b.Held.Voted.Number - b.Held.Withdrawn.Number
+	if plan.Action == election.ActionClosing && missing > 0 {
+		early := time.Until(b.PlannedEnd())
+		lost := lostTime(b, h.outagesOf(b))
+		if early > 0 {
+			action = x.Text("step.close-early", "Span", ballots.Span(early))
+		}
+		if early > 0 || lost > 0 {
+			harms = append(harms, x.Text("step.harm.not-voted", "Count", missing))
+		}
+		if lost > 0 {
+			harms = append(harms, x.Text("step.harm.outage", "Span", ballots.Span(lost)))
+		}
+	}
+
+	for _, risk := range ballots.RisksOf(plan) {
+		harms = append(harms, x.Text(harmTexts[risk]))
+	}
+	return site.Although(x, action, harms...)
+}
+
+// outagesOf returns the times before the deadline at which members could not vote in a ballot that
+// this node organises.
+func (h *Handlers) outagesOf(b ballotpage.View) []reach.Outage {
+	if b.Opened == nil || b.IsMeeting || !b.Is("registrar") {
+		return nil
+	}
+	until := time.Now()
+	if b.Closing != nil {
+		until = b.Closing.Time.Time
+	}
+	if end := b.PlannedEnd(); end.After(b.Opened.Time.Time) && end.Before(until) {
+		until = end
+	}
+	return h.Node.Address().Outages(b.Opened.Time.Time, until)
+}
+
+// lostTime returns the length of the outages since the deadline was last moved.
+func lostTime(b ballotpage.View, outages []reach.Outage) (total time.Duration) {
+	for _, o := range outages {
+		if n := len(b.Moved); n == 0 || o.From.After(b.Moved[n-1].Time.Time) {
+			total += o.Until.Sub(o.From)
+		}
+	}
+	return total
+}
