@@ -22,6 +22,7 @@ import (
 	systemd "github.com/coreos/go-systemd/v22/journal"
 	"github.com/inconshreveable/mousetrap"
 	"github.com/spf13/cobra"
+	_ "golang.org/x/crypto/x509roots/fallback" // for ACME and SMTP on systems without CA roots, such as containers
 
 	"pyvnode/cmd/pyvnode/auditcmd"
 	"pyvnode/cmd/pyvnode/bookcmd"
