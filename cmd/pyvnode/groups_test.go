@@ -32,3 +32,24 @@ func TestCommandGroups(t *testing.T) {
 		}
 	}
 }
+
+// TestFlagGroups checks that the flag groups name only commands and flags that exist.
+func TestFlagGroups(t *testing.T) {
+	t.Parallel()
+	root := newRootCmd(new(cli.App))
+	for path, groups := range flagGroups {
+		cmd, _, err := root.Find(strings.Fields(path)[1:])
+		if err != nil || cmd.CommandPath() != path {
+			t.Errorf("there is no command %q", path)
+			continue
+		}
+
+		for _, group := range groups {
+			for name := range strings.FieldsSeq(group.Usual + " " + group.More) {
+				if cmd.Flag(name) == nil {
+					t.Errorf("%s has no flag --%s", path, name)
+				}
+			}
+		}
+	}
+}

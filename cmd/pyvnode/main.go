@@ -124,7 +124,6 @@ Start a node with "pyvnode run", store a record with "pyvnode put", and check ev
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return a.Configure(cmd) },
 	}
 	root.SetFlagErrorFunc(terminal.FlagError)
-	terminal.SetHelp(root)
 	root.CompletionOptions.HiddenDefaultCmd = false
 	root.Flags().BoolVar(&showVersion, "version", false, "print the version of this program")
 	flags := root.PersistentFlags()
@@ -143,7 +142,7 @@ Start a node with "pyvnode run", store a record with "pyvnode put", and check ev
 	root.AddCommand(usercmd.Commands(a)...)
 	root.AddCommand(vaultcmd.Commands(a)...)
 	root.AddCommand(newVersionCmd(a), newManCmd())
-	terminal.GroupCommands(root, rootGroups)
+	arrangeHelp(root)
 	return root
 }
 
@@ -162,15 +161,4 @@ func wantsJSON(a *cli.App, args []string) bool {
 		}
 	}
 	return slices.Contains(a.Environ, settings.EnvPrefix+"FORMAT="+settings.FormatJSON)
-}
-
-var rootGroups = []terminal.CommandGroup{
-	{Title: "Set up and run a node", Commands: "practice init open run stop confirm-only-copy network invite identity service address audience member-link relay"},
-	{Title: "Hold elections and keep books", Commands: "members election meeting vote card book resource vault mail"},
-	{Title: "Store and read records", Commands: "put mint get have list log"},
-	{Title: "Verify the ledger", Commands: "sync audit download diff frontier evidence receipt verify"},
-	{Title: "Back up and move data", Commands: "backup restore export import legacy"},
-	{Title: "Monitor a node", Commands: "status doctor peers links loglevel journal"},
-	{Title: "Manage users and settings", Commands: "user web logo config"},
-	{Title: "Other commands", Commands: "bench version man completion help"},
 }

@@ -63,7 +63,7 @@ func commandPages(t *testing.T, root *cobra.Command) map[string]string {
 	t.Helper()
 	notes := readText(t, filepath.Join(referenceDir, "command-notes.md"))
 	pages := map[string]string{}
-	index := generatedNotice + "# Commands\n\n`pyvnode COMMAND --help` prints the same text. " +
+	index := generatedNotice + "# Commands\n\n`pyvnode help COMMAND` prints the same text. " +
 		"See also the [notes on commands](../command-notes.md).\n"
 
 	for _, group := range root.Groups() {
@@ -210,14 +210,7 @@ var typed = regexp.MustCompile(`"(pyvnode[ \n][^"]+|off|-)"|(--[a-z][a-z-]*)`)
 func asCode(text string) string { return typed.ReplaceAllString(text, "`$1$2`") }
 
 func flagRow(f *pflag.Flag) string {
-	value, meaning := pflag.UnquoteUsage(f)
-	word := "--" + f.Name
-	if value != "" && f.NoOptDefVal == "" {
-		word += " " + value
-	}
-	if d := f.DefValue; f.Value.Type() != "bool" && d != "" && d != "0" && d != "[]" {
-		meaning += " (default " + d + ")"
-	}
+	word, meaning := terminal.DescribeFlag(f)
 	return fmt.Sprintf("| `%s` | %s |\n", word, asCode(meaning))
 }
 

@@ -1,6 +1,7 @@
 package terminal
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -20,16 +21,28 @@ func AddSettings(flags *pflag.FlagSet, wanted func(settings.Setting) bool) {
 		if !wanted(s) {
 			continue
 		}
-		help := s.Help + "; " + s.Allowed() + " (default " + strings.Trim(s.DefaultText(), "`") + ")"
-		switch s.Kind {
-		case settings.KindBool:
-			flags.Var(&settingFlag{kind: "bool"}, s.Flag(), help)
-			flags.Lookup(s.Flag()).NoOptDefVal = "true"
-		case settings.KindList:
-			flags.Var(&settingFlag{kind: "list", list: true}, s.Flag(), help)
-		default:
-			flags.Var(&settingFlag{kind: "string"}, s.Flag(), help)
+		f := flags.VarPF(&settingFlag{kind: s.Kind}, s.Flag(), "", settingUsage(s))
+		if s.Kind == settings.KindBool {
+			f.NoOptDefVal = "true"
 		}
+	}
+}
+
+// settingUsage describes a setting's flag, without repeating what its type already says.
+func settingUsage(s settings.Setting) string {
+	byDefault := " (default " + strings.Trim(s.DefaultText(), "`") + ")"
+	switch s.Kind {
+	case settings.KindBool:
+		if s.Default == "true" {
+			return fmt.Sprintf("%s (on unless --%s=false)", s.Help, s.Flag())
+		}
+		return s.Help
+	case settings.KindPath:
+		return s.Help + byDefault
+	case settings.KindInteger:
+		return fmt.Sprintf("%s; %d to %d%s", s.Help, s.Min, s.Max, byDefault)
+	default:
+		return s.Help + "; " + s.Allowed() + byDefault
 	}
 }
 
@@ -47,16 +60,25 @@ func GivenSettings(cmd *cobra.Command) map[string]string {
 // settingFlag is the flag value of a setting. Repeating a list flag appends to it.
 type settingFlag struct {
 	text string
-	kind string
-	list bool
+	kind settings.Kind
 }
 
 func (f *settingFlag) String() string { return f.text }
 
-func (f *settingFlag) Type() string { return f.kind }
+// Type says how the flag is parsed. Numbers and paths stay text until package settings validates them.
+func (f *settingFlag) Type() string {
+	switch f.kind {
+	case settings.KindBool:
+		return "bool"
+	case settings.KindList:
+		return "list"
+	default:
+		return "string"
+	}
+}
 
 func (f *settingFlag) Set(text string) error {
-	if f.list && f.text != "" {
+	if f.kind == settings.KindList && f.text != "" {
 		text = f.text + "," + text
 	}
 	f.text = text

@@ -6,13 +6,18 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 )
 
-// SetHelp installs help and usage functions that wrap to the screen width.
-func SetHelp(root *cobra.Command) {
+// SetHelp installs help and usage functions that wrap to the screen width. "COMMAND --help" shows a
+// command's usual flags, and "help COMMAND" all of them. groupsOf says which flags are usual.
+func SetHelp(root *cobra.Command, groupsOf func(*cobra.Command) []FlagGroup) {
+	usage := func(cmd *cobra.Command) string {
+		all := helpCommandRan(root) && !cmd.Flags().Changed("help")
+		return usageText(cmd) + flagsText(cmd, groupsOf(cmd), all)
+	}
+
 	root.SetUsageFunc(func(cmd *cobra.Command) error {
-		_, err := fmt.Fprint(cmd.OutOrStderr(), usageText(cmd))
+		_, err := fmt.Fprint(cmd.OutOrStderr(), usage(cmd))
 		return err
 	})
 	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
@@ -20,11 +25,16 @@ func SetHelp(root *cobra.Command) {
 		if about == "" {
 			about = cmd.Short
 		}
-		_, _ = fmt.Fprint(cmd.OutOrStdout(), paragraphs(about)+"\n\n"+usageText(cmd)) // nowhere to report a write error
+		_, _ = fmt.Fprint(cmd.OutOrStdout(), paragraphs(about)+"\n\n"+usage(cmd)) // nowhere to report a write error
 	})
 }
 
-// usageText returns a command's usage, examples, subcommands and flags.
+// helpCommandRan reports whether the command line was "help COMMAND".
+func helpCommandRan(root *cobra.Command) bool {
+	return slices.ContainsFunc(root.Commands(), func(c *cobra.Command) bool { return c.CalledAs() == "help" })
+}
+
+// usageText returns a command's usage, examples and subcommands.
 func usageText(cmd *cobra.Command) string {
 	var b strings.Builder
 	b.WriteString("Usage:\n")
@@ -47,17 +57,6 @@ func usageText(cmd *cobra.Command) string {
 			b.WriteString(commandList(cmd, group))
 		}
 		b.WriteString(commandList(cmd, &cobra.Group{Title: "Commands"})) // ungrouped commands
-	}
-	for _, part := range []struct {
-		title string
-		flags *pflag.FlagSet
-	}{{"Flags", cmd.LocalFlags()}, {"Global flags", cmd.InheritedFlags()}} {
-		if part.flags.HasAvailableFlags() {
-			b.WriteString("\n" + part.title + ":\n")
-			part.flags.VisitAll(func(f *pflag.Flag) { b.WriteString(flagText(f)) })
-		}
-	}
-	if cmd.HasAvailableSubCommands() {
 		b.WriteString("\n" + paragraphs(fmt.Sprintf("More about a command: %s COMMAND --help", cmd.CommandPath())) + "\n")
 	}
 	return b.String()
@@ -115,26 +114,6 @@ func entryText(word string, column int, meaning string) string {
 	l.put(columnGap+column, meaning)
 	l.end()
 	return l.b.String()
-}
-
-// flagText formats a flag and its description.
-func flagText(f *pflag.Flag) string {
-	const column = 24
-	if f.Hidden || f.Deprecated != "" {
-		return ""
-	}
-	value, meaning := pflag.UnquoteUsage(f)
-	word := "    --" + f.Name
-	if f.Shorthand != "" {
-		word = "-" + f.Shorthand + ", --" + f.Name
-	}
-	if value != "" && f.NoOptDefVal == "" {
-		word += " " + value
-	}
-	if d := f.DefValue; f.Value.Type() != "bool" && d != "" && d != "0" && d != "[]" {
-		meaning += " (default " + d + ")"
-	}
-	return entryText(word, column, meaning)
 }
 
 // paragraphs rewraps paragraphs separated by blank lines. Indented lines are kept apart, and their

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -54,14 +55,29 @@ func SubcommandOnly(cmd *cobra.Command, args []string) error {
 		return nil
 	}
 	hint := HelpHint(cmd)
-	cmd.SuggestionsMinimumDistance = 2
-	if near := cmd.SuggestionsFor(args[0]); len(near) > 0 {
-		slices.SortStableFunc(near, func(x, y string) int {
-			return cmp.Compare(settings.Distance(args[0], x), settings.Distance(args[0], y))
-		})
+	if near := suggestions(cmd, args[0]); len(near) > 0 {
 		hint = fmt.Sprintf("did you mean %s?", strings.Join(near, " or "))
 	}
 	return UsageError(fmt.Sprintf("unknown command %q for %s", args[0], cmd.CommandPath()), hint)
+}
+
+// suggestions returns the commands that an unknown name may mean: similar subcommands of cmd, and
+// then commands of exactly that name one level down, such as "network join" for "join".
+func suggestions(cmd *cobra.Command, name string) []string {
+	cmd.SuggestionsMinimumDistance = 2
+	near := cmd.SuggestionsFor(name)
+	slices.SortStableFunc(near, func(x, y string) int {
+		return cmp.Compare(settings.Distance(name, x), settings.Distance(name, y))
+	})
+
+	for _, parent := range cmd.Commands() {
+		for _, sub := range parent.Commands() {
+			if sub.Name() == name && sub.IsAvailableCommand() {
+				near = append(near, strconv.Quote(parent.Name()+" "+name))
+			}
+		}
+	}
+	return near
 }
 
 // Arguments wraps a cobra argument validator so that it returns usage errors.
