@@ -13,7 +13,11 @@ const backupManual = "docs/operating/backup.md"
 // the original.
 func TestManualRestore(t *testing.T) {
 	t.Parallel()
-	texts := append(shells(t, backupManual, "Make a backup"), shells(t, backupManual, "Restore")...)
+	var texts []string
+	for _, section := range []string{"Make a backup", "Is the backup good enough?", "Restore"} {
+		texts = append(texts, shells(t, backupManual, section)...)
+	}
+
 	script := `export PYVNODE_DATA=$PWD/node
 pyvnode init --strength 1
 pyvnode put --kind ballot choice=yes
@@ -25,7 +29,7 @@ pyvnode put --alone --kind ballot choice=no
 pyvnode log
 `
 	out, err := bash(t, t.TempDir(), []string{"PATH=" + binary(t) + ":/usr/bin:/bin"}, script)
-	if err != nil || len(texts) != 2 || strings.Count(out, "as it must be") != 1 {
+	if err != nil || len(texts) != 4 || strings.Count(out, "as it must be") != 1 {
 		t.Errorf("%v\n%s", err, out)
 	}
 }
