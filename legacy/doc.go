@@ -32,7 +32,7 @@
 // # Security
 //
 // The protocol's encryption is weak (see package wire). The server listens on loopback by default
-// and logs a warning about the encryption.
+// and logs a warning if it listens elsewhere.
 //
 // # Source files
 //

@@ -30,7 +30,7 @@ type Options struct {
 	// necessary.
 	Dir string
 	// Production requires the second factor for `rput` and `rcheck`. Otherwise the server runs in
-	// development mode, the original's default, and logs a warning.
+	// development mode, the original's default, and logs that.
 	Production bool
 	// Timeout is the idle timeout of a connection. Zero means [DefaultTimeout] or [LoggedInTimeout].
 	Timeout time.Duration

@@ -108,15 +108,21 @@ func newServer(o Options, ledger Ledger, accounts Accounts) (*Server, error) {
 	return s, nil
 }
 
-// announce logs the server's address and its security warnings.
+// announce logs the server's address, and warns if other machines can reach it.
 func (s *Server) announce() {
 	s.log.Info("serving the original protocol", "address", s.Addr().String(), "version", Version, "site", s.site.id)
-	s.log.Warn("the encryption of the original protocol is weak: all messages of a session share one key stream, and tampering is not detected")
+
+	// On loopback the operator has nothing to fix, so the protocol's limits are only information.
+	level := slog.LevelInfo
 	if a, isTCP := s.Addr().(*net.TCPAddr); isTCP && !a.IP.IsLoopback() {
+		level = slog.LevelWarn
 		s.log.Warn("the original protocol is reachable from other machines; listen on loopback and connect clients through a tunnel", "address", a.String())
 	}
+
+	s.log.Log(s.ctx, level, "the encryption of the original protocol is weak: "+
+		"all messages of a session share one key stream, and tampering is not detected")
 	if !s.options.Production {
-		s.log.Warn("development mode: rput and rcheck do not require a second factor")
+		s.log.Log(s.ctx, level, "development mode: rput and rcheck do not require a second factor")
 	}
 }
 

@@ -434,6 +434,8 @@ func TestAnnouncement(t *testing.T) {
 		{"the encryption of the original protocol is weak", true, true},
 		{"reachable from other machines", false, true},
 		{"development mode", true, false},
+		{"level=WARN", false, true},
+		{`level=WARN msg="the encryption`, false, true},
 	} {
 		if strings.Contains(loopback, c.words) != c.here || strings.Contains(everywhere, c.words) != c.anywhere {
 			t.Errorf("%q: said on loopback in development %v, everywhere in production %v", c.words, strings.Contains(loopback, c.words), strings.Contains(everywhere, c.words))
