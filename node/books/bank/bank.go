@@ -43,6 +43,8 @@
 //	dates.go      parsing and checking dates
 //	accounts.go   files with several accounts or currencies
 //	status.go     pending, failed and summary rows
+//	testmode.go   trial payments
+//	shifted.go    rows with more cells than headings
 //	direction.go  telling credits from debits
 //	reading.go    choosing among the possible readings
 //	balance.go    checking running balances

@@ -11,6 +11,8 @@ import (
 
 // direction is one way to tell credits from debits. The zero value takes the signs as written.
 type direction struct {
+	minusCredits bool // money in is written with a minus
+
 	turned  bool           // amounts without a minus are debits
 	marked  bool           // amounts without a plus or CR are debits
 	assumed bool           // nothing in the file confirms it
@@ -72,6 +74,15 @@ func (r *parser) directions() (all []direction, sure bool) {
 	}
 	switch {
 	case r.format == signedByCode:
+		return written, true
+	case len(rows) == 0 && r.hasOnlyNegativeCredits():
+		asDebts := direction{turned: true, minusCredits: true}
+		switch out {
+		case "":
+			return []direction{{}, asDebts}, false
+		case "+":
+			return []direction{asDebts}, true
+		}
 		return written, true
 	case len(rows) == 0 && r.hasMixedDebits():
 		if r.Out == "" {
@@ -320,9 +331,12 @@ func (r *parser) suggestions(rows []*row) (all []direction) {
 
 // askDirection asks which of the directions is right, by a line on which they differ.
 func (r *parser) askDirection(all []direction) error {
-	rows := r.moving(func(of *row) bool { return of.amount != 0 || of.out != 0 })
+	rows := r.moving(func(of *row) bool { return of.amount != 0 || of.out != 0 || of.in < 0 })
 	example, last := rows[0], &all[len(all)-1]
-	if i := slices.IndexFunc(rows, func(of *row) bool { return of.moved(&all[0]) > 0 && of.moved(last) < 0 || of.out < 0 }); i >= 0 {
+	inDoubt := func(of *row) bool {
+		return of.moved(&all[0]) > 0 && of.moved(last) < 0 || of.out < 0 || of.in < 0 && last.minusCredits
+	}
+	if i := slices.IndexFunc(rows, inDoubt); i >= 0 {
 		example = rows[i]
 	}
 	var choices []Choice
@@ -356,5 +370,24 @@ func (r *parser) askDirection(all []direction) error {
 		}
 		choices = append(choices, c)
 	}
-	return r.ask(fmt.Sprintf("is line %d, %s, money in or out?", example.line, r.asset.Text(example.amount+example.out)), choices...)
+	return r.ask(fmt.Sprintf("is line %d, %s, money in or out?", example.line, r.asset.Text(cmp.Or(example.amount+example.out, example.in))), choices...)
+}
+
+// hasOnlyNegativeCredits reports whether all money in has a minus. Some card statements write refunds
+// that way, whereas a bank means that it took a credit back.
+func (r *parser) hasOnlyNegativeCredits() bool {
+	some := func(is func(*row) bool) bool { return len(r.moving(is)) > 0 }
+	if r.has(Amount) || !some(func(of *row) bool { return of.in < 0 }) {
+		return false
+	}
+	minusMeansOut := some(func(of *row) bool { return of.out < 0 }) && !r.hasMixedDebits()
+	return !minusMeansOut && !some(func(of *row) bool { return of.in > 0 })
+}
+
+// warnNegativeCredits reports a credit that is read as money out only because of the other rows' signs.
+func (r *parser) warnNegativeCredits(how *reading) {
+	rows := r.moving(func(of *row) bool { return of.in < 0 })
+	if len(rows) > 0 && !r.proven && !how.direction.minusCredits && r.Out == "" && r.Profile == "" {
+		r.warn("line %d has a minus under %q, and is read as money that went out again", rows[0].line, r.heading(In))
+	}
 }

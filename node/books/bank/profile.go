@@ -24,7 +24,7 @@ const ProfilesDir = "statement-profiles"
 
 const maxProfile = 1 << 20 // bytes
 
-// profile describes the export of one payment service or bank. docs/guides/statements.md explains the
+// profile describes the export of one payment service or bank. docs/reference/statements.md explains the
 // fields to users.
 type profile struct {
 	Name string `json:"name"`

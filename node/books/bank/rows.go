@@ -296,6 +296,8 @@ func (r *parser) keepOwnSide(of *row) {
 // moved returns a row's signed amount, without fees and refunds.
 func (of *row) moved(d *direction) int64 {
 	switch {
+	case of.in < 0 && d.minusCredits:
+		return -of.in
 	case of.out < 0 && of.amount == 0 && d.turned: // a reversal among debits without a minus
 		return -of.out
 	case of.in != 0 || of.out != 0:

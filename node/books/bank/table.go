@@ -132,6 +132,7 @@ func (r *parser) table(text string, profiles []*profile) error {
 		return err
 	}
 	r.markRows()
+	r.markTestRows()
 	return nil
 }
 

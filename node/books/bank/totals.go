@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"golang.org/x/text/currency"
 
@@ -40,6 +39,7 @@ const (
 	OmitSummary  = "balance or total"
 	OmitUnmoved  = "pending, failed or memo"
 	OmitOther    = "other account or currency"
+	OmitShifted  = "more cells than headings"
 	OmitInvalid  = "cannot be read"
 	OmitWithheld = "file is inconsistent"
 )
@@ -52,6 +52,9 @@ func (r *parser) collect(how *reading) {
 		r.File[r.asset] = Total{Rows: r.File[r.asset].Rows + 1}
 		r.omit(f.Line, OmitInvalid, r.asset, Total{Rows: 1})
 	}
+	r.markShiftedRows()
+	r.warnNegativeCredits(how)
+
 	_, mismatch := r.verify(how)
 	if mismatch != 0 {
 		r.wrong(mismatch, "%s", r.explainMismatch())
@@ -97,6 +100,9 @@ func (r *parser) collectRow(of *row, s state, how *reading, mismatch int) (reaso
 	case s == summary:
 		reason = OmitSummary
 	case !of.hasAmount():
+	case why == shiftedCells:
+		r.wrong(of.line, "%s", why)
+		return OmitShifted
 	case why != "":
 		r.wrong(of.line, "%s", why)
 		return OmitInvalid
@@ -159,9 +165,7 @@ func (r *parser) explainMismatch() string {
 
 // inconsistency says why a row's cells do not account for its money, or returns "".
 func (r *parser) inconsistency(of *row, how *reading) string {
-	last := len(r.columns) - 1
-	isText := r.columns[last] == Text || r.details[last] == Note || slices.Contains(r.describing, last)
-	if len(of.cells) > len(r.columns) && !isText && !r.proven && strings.TrimSpace(strings.Join(of.cells[last+1:], "")) != "" {
+	if r.hasSurplus(of) {
 		return "it has more cells than there are headings, so its amount may be cut or misplaced"
 	}
 	if of.netOnly {
