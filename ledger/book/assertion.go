@@ -1,7 +1,9 @@
 package book
 
 import (
+	"iter"
 	"slices"
+	"sort"
 
 	"pyvnode/ledger/record"
 )
@@ -26,11 +28,9 @@ func (v *Book) Assertions() []Asserted {
 	if len(v.asserted) == 0 {
 		return all
 	}
-	v.Moves(func(i int, at Cell, _ int64) {
-		if d := accounts[at.Account]; d != nil {
-			d.days = append(d.days, v.journal[i].Date)
-		}
-	})
+	for _, a := range v.asserted {
+		accounts[a.Account].days = append(accounts[a.Account].days, a.Date)
+	}
 	for _, d := range accounts {
 		slices.Sort(d.days)
 		d.days = slices.Compact(d.days)
@@ -51,7 +51,9 @@ func (v *Book) Assertions() []Asserted {
 		}
 	})
 	tell(len(v.journal))
-	v.explain(all)
+	if slices.ContainsFunc(all, func(a Asserted) bool { return a.Off != 0 }) {
+		v.explain(all)
+	}
 	return all
 }
 
@@ -95,6 +97,7 @@ func (v *Book) explain(all []Asserted) {
 }
 
 // fenwickTree is a Fenwick tree of amounts by day. A sum up to a day takes O(log n) steps.
+// It answers only for its own days, so an amount counts from the first of them that is not earlier.
 type fenwickTree struct {
 	days []Date
 	sums []int64
@@ -116,4 +119,41 @@ func (d *fenwickTree) upTo(date Date) (sum int64) {
 		sum += d.sums[i]
 	}
 	return sum
+}
+
+// LoggedAssertions yields the balance assertions in log order, each with the number of transactions
+// that precede it.
+func (v *Book) LoggedAssertions() iter.Seq2[*Assertion, int] {
+	return func(yield func(*Assertion, int) bool) {
+		for _, a := range v.asserted {
+			if !yield(a.Assertion, a.before) {
+				return
+			}
+		}
+	}
+}
+
+// Cleared is a note that says when a transaction appeared on an account's statement. Without one, a
+// transaction counts as cleared on its own date.
+type Cleared struct {
+	Account record.ContentID
+	Of      record.ContentID // any version of the transaction
+	Date    Date             // 0 if it has not cleared
+}
+
+// Clearings yields the [Cleared] notes in log order, each with the number of balance assertions that
+// precede it. It omits those that a former writer wrote after the book was taken over.
+func (v *Book) Clearings() iter.Seq2[*Cleared, int] {
+	return func(yield func(*Cleared, int) bool) {
+		for position, note := range v.placedNotes() {
+			c, ok := note.(*Cleared)
+			if !ok || position == afterTakeover {
+				continue
+			}
+			before := sort.Search(len(v.asserted), func(i int) bool { return v.asserted[i].event > position })
+			if !yield(c, before) {
+				return
+			}
+		}
+	}
 }

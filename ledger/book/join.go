@@ -338,6 +338,8 @@ func (j *joiner) notes() (all []placedNote) {
 		case *Booking:
 			b := *body
 			b.Holder, n.body = j.id(b.Holder), &b
+		case *Cleared:
+			n.body = &Cleared{j.id(body.Account), body.Of, body.Date}
 		case *Payout:
 			n.body = &Payout{j.id(body.Fund), body.Days}
 		}

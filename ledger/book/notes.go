@@ -27,6 +27,7 @@ const (
 	ActionAttach   Action = "attach"   // *Attachment
 	ActionYear     Action = "year"     // *YearStart
 	ActionPayout   Action = "payout"   // *Payout
+	ActionCleared  Action = "cleared"  // *Cleared
 	ActionCite     Action = "cite"     // *Cited
 	ActionCompare  Action = "compare"  // *OpeningCompared, by a party other than the writer
 
@@ -36,7 +37,7 @@ const (
 // isNote reports whether a body is that of a note.
 func isNote(body any) bool {
 	switch body.(type) {
-	case *Template, *Plan, *Rate, *Booking, *Attachment, *YearStart, *Payout, *Cited, *BroughtForward, *OpeningCompared, *Organisation:
+	case *Template, *Plan, *Rate, *Booking, *Attachment, *YearStart, *Payout, *Cited, *BroughtForward, *OpeningCompared, *Organisation, *Cleared:
 		return true
 	}
 	return false
@@ -166,6 +167,8 @@ func (f *fields) note(a Action) any {
 		return &Organisation{f.Text(fieldLabel, MaxLabel, true), f.Text(fieldRegistration, MaxName, false)}
 	case ActionPayout:
 		return &Payout{f.ID(fieldFund), int(f.Number(fieldPayout, 0, MaxPayoutDays, nil))}
+	case ActionCleared:
+		return &Cleared{f.ID(fieldAccount), f.ID(fieldOf), f.date(fieldDate, false)}
 	case ActionCite:
 		return &Cited{f.ID(fieldOf), f.citation()}
 	case ActionCompare:
@@ -219,6 +222,8 @@ func noteFields(body any) (a Action, p payload) {
 		return ActionOrganisation, p.text(fieldLabel, b.LegalName).text(fieldRegistration, b.Registration)
 	case *Payout:
 		return ActionPayout, p.id(fieldFund, &b.Fund).number(fieldPayout, int64(b.Days))
+	case *Cleared:
+		return ActionCleared, p.id(fieldAccount, &b.Account).id(fieldOf, &b.Of).text(fieldDate, b.Date.String())
 	case *Cited:
 		return ActionCite, p.id(fieldOf, &b.Of).citation(&b.Motion)
 	case *OpeningCompared:

@@ -7,7 +7,7 @@ import (
 
 // Item identifies an amount in a [Year].
 type Item struct {
-	Way           Way // Opened, Received, Paid, Moved, Brought or Closed
+	Way           Way // Opened, Received, Paid, Moved, Brought or Closed; on a cash basis also Debts or Net
 	Fund, Account record.ContentID
 	Category      string // for Paid
 }
@@ -37,9 +37,44 @@ func (y Year) post(v *book.Book, t *datedTransaction, earlier bool, at Item, uni
 		at.Way = Closed
 		y[at] += units
 	case !earlier:
-		if at.Way = wayOf(t.of.Type, class); at.Way == Paid {
-			at.Category = t.category(v)
-		}
-		y[at] -= units
+		y[t.item(v, at.Fund, at.Account)] -= units
 	}
+}
+
+// item classifies a transaction's flow by its contra account.
+func (t *datedTransaction) item(v *book.Book, fund, contra record.ContentID) Item {
+	at := Item{Way: wayOf(t.of.Type, v.Account(contra).Class), Fund: fund, Account: contra}
+	if at.Way == Paid {
+		at.Category = t.category(v)
+	}
+	return at
+}
+
+// AnnualCash is like [Annual] on a cash basis, as in [Receipts]. Opened and Closed cover only the
+// holding accounts, and the closing balances of the debt accounts are under Net.
+func AnnualCash(v *book.Book, since, until book.Date) Year {
+	y := Year{}
+	isCash := func(account record.ContentID) bool { return v.Account(account).Class == book.Holding }
+	post := func(t *datedTransaction, fund, account, contra record.ContentID, units int64) {
+		if !isCash(account) {
+			return
+		}
+		y.post(v, t, t.date < since, Item{Fund: fund, Account: account}, units)
+		if t.date >= since && !isCash(contra) {
+			y[t.item(v, fund, contra)] += units
+		}
+	}
+	each(v, until, func(t *datedTransaction, m *book.Move, units int64) {
+		post(t, m.Fund, m.From, m.To, -units)
+		post(t, m.Fund, m.To, m.From, units)
+	})
+
+	eachSettlement(v, since, until, func(debt, origin Item, part settlement) {
+		y[debt] -= part.units
+		y[origin] += part.units
+	})
+	for at, units := range owed(v, until) {
+		y[Item{Way: Net, Fund: at.Fund, Account: at.Of}] = units
+	}
+	return y
 }

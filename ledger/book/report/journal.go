@@ -18,6 +18,7 @@ type journal struct {
 	bean bool
 	// details maps references to text from outside the ledger, such as names.
 	details map[string]string
+	review  *Review
 }
 
 // WriteHledger writes a book as an hledger journal with the same balances. Each account and fund
@@ -33,7 +34,7 @@ func WriteBeancount(to io.Writer, v *book.Book, details map[string]string) error
 }
 
 func writeJournal(to io.Writer, v *book.Book, bean bool, details map[string]string) error {
-	w := &journal{bufio.NewWriter(to), NamesOf(v), bean, details}
+	w := &journal{bufio.NewWriter(to), NamesOf(v), bean, details, ReviewOf(v)}
 	w.comment("%s, up to entry %d of %v", v.Definition().Title, v.Newest().Seq, v.Newest().Origin)
 	if bean {
 		w.printf("option \"title\" %s\n", quoted(v.Definition().Title))
@@ -142,13 +143,25 @@ func (w *journal) transaction(i int) {
 		w.printf("%v * %s\n  ref: %s\n", w.day(t.Date), quoted(what), quoted(t.Ref))
 	} else {
 		w.comment("%s: %s", t.Ref, what)
-		w.printf("%v %s\n", t.Date, kind)
+		w.printf("%v * %s\n", t.Date, kind)
 	}
 	for _, m := range moves {
-		asset := w.v.Account(m.From).Asset
-		w.printf("    %s  %s\n", w.Account(book.Cell{Account: m.To, Fund: m.Fund}), w.amount(asset, sign*m.Units))
-		w.printf("    %s  %s\n", w.Account(book.Cell{Account: m.From, Fund: m.Fund}), w.amount(asset, -sign*m.Units))
+		w.posting(i, book.Cell{Account: m.To, Fund: m.Fund}, sign*m.Units)
+		w.posting(i, book.Cell{Account: m.From, Fund: m.Fund}, -sign*m.Units)
 	}
+}
+
+// posting writes one side of a move. It is marked as pending if it has not cleared. For hledger, its
+// clearing date is the secondary date.
+func (w *journal) posting(transaction int, at book.Cell, units int64) {
+	text := w.Account(at) + "  " + w.amount(w.v.Account(at.Account).Asset, units)
+	switch cleared, _ := w.review.Date(transaction, at.Account); {
+	case cleared == 0:
+		text = "! " + text
+	case cleared != w.v.Body(transaction).Date && !w.bean:
+		text += "  ; date2:" + cleared.String()
+	}
+	w.printf("    %s\n", text)
 }
 
 // rates writes the book's exchange rates between assets that it uses.
@@ -167,17 +180,17 @@ func (w *journal) rates() {
 }
 
 // assertions writes the balance assertions as comments, because the other programs would check them
-// by date while a book checks them in log order.
+// by the entries' dates instead of their clearing dates.
 func (w *journal) assertions() {
-	all := w.v.Assertions()
+	all := w.review.Reconciliations
 	if len(all) > 0 {
 		w.printf("\n")
 	}
 	for _, a := range all {
 		asset := w.v.Account(a.Account).Asset
-		verdict := "agrees"
-		if a.Off != 0 {
-			verdict = "off by " + asset.Text(a.Off)
+		verdict := a.State
+		if a.Difference != 0 {
+			verdict = "off by " + asset.Text(a.Difference)
 		}
 		w.comment("%v: %s held %s %s by somebody else's word, %s", a.Date, w.accounts[a.Account], asset.Text(a.Units), w.Asset(asset), verdict)
 	}

@@ -80,25 +80,40 @@ func hasDebts(v *book.Book) bool {
 // payDebts reclassifies settlements of bills and invoices from Debts to the original expense or
 // income.
 func (s sums) payDebts(v *book.Book, since, until book.Date) {
+	eachSettlement(v, since, until, func(debt, origin Item, part settlement) {
+		if debt.Way != Debts {
+			return
+		}
+		if origin.Way == Received && v.EarnedBy(part.by, part.other) != "" {
+			origin.Way = Earned
+		}
+		asset := v.Account(debt.Account).Asset
+		s.add(Sum{Fund: debt.Fund, Asset: asset, Of: debt.Account}, Debts, -part.units)
+		s.add(Sum{Fund: debt.Fund, Asset: asset, Of: origin.Account}, origin.Way, part.units)
+	})
+}
+
+// eachSettlement calls do for each part of a period's cash flows that settles earlier income or
+// spending. It passes the flow as it was booked, and the item that it settles. Outflows are negative.
+func eachSettlement(v *book.Book, since, until book.Date, do func(debt, origin Item, part settlement)) {
 	_, paid := debts(v, until)
 	for at, parts := range paid {
-		t := v.Body(at.transaction)
-		m := t.Moves[at.move]
+		t := &datedTransaction{of: v.Body(at.transaction)}
+		m := t.of.Moves[at.move]
 		from, to := v.Account(m.From), v.Account(m.To)
+		if t.of.Date < since || (from.Class == book.Holding) == (to.Class == book.Holding) {
+			continue
+		}
+
 		account, sign := m.From, int64(1)
 		if from.Class == book.Holding {
 			account, sign = m.To, -1
 		}
-		if t.Date < since || (from.Class == book.Holding) == (to.Class == book.Holding) || wayOf(t.Type, v.Account(account).Class) != Debts {
-			continue
-		}
 		for _, part := range parts {
-			if way := wayOf(t.Type, v.Account(part.other).Class); way == Received || way == Paid {
-				if way == Received && v.EarnedBy(part.by, part.other) != "" {
-					way = Earned
-				}
-				s.add(Sum{Fund: m.Fund, Asset: from.Asset, Of: account}, Debts, -sign*part.units)
-				s.add(Sum{Fund: m.Fund, Asset: from.Asset, Of: part.other}, way, sign*part.units)
+			bill := &datedTransaction{of: v.Body(part.by)}
+			if origin := bill.item(v, m.Fund, part.other); origin.Way == Received || origin.Way == Paid {
+				part.units *= sign
+				do(t.item(v, m.Fund, account), origin, part)
 			}
 		}
 	}
