@@ -14,6 +14,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/count"
 	"pyvnode/ledger/record"
 	"pyvnode/node/problem"
@@ -300,7 +301,12 @@ func (v *bookView) applyOutcome(plan *BookActed, body any, o book.Outcome) error
 	for _, b := range o.Breaches {
 		told := v.toBreach(&b)
 		told.Ref = plan.Ref
-		plan.Breaches, plan.Warnings = append(plan.Breaches, told), append(plan.Warnings, told.Text+"; every report marks that")
+		consequence := "; every report marks that"
+		if told.ByEntryOrder {
+			consequence = "; reports mark each day that ends with an account or fund short"
+		}
+		plan.Breaches = append(plan.Breaches, told)
+		plan.Warnings = append(plan.Warnings, told.Text+consequence)
 	}
 	if o.Reason == book.ReasonNotApproved {
 		kind := book.Payment
@@ -338,6 +344,7 @@ func (v *bookView) toBreach(b *book.Breach) BookBreach {
 	told.Text = "the fund " + told.Fund + " " + breachWords[b.Kind]
 	if b.Account != nil {
 		told.Account = v.Label(*b.Account)
+		told.ByEntryOrder = !report.HasOwnLimit(v.Account(*b.Account))
 		told.Text = told.Account + " is overdrawn for " + told.Fund
 	}
 	return told

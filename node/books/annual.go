@@ -10,21 +10,42 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/report"
+	"pyvnode/ledger/record"
 	"pyvnode/node/problem"
 	"pyvnode/node/text/paper"
 )
 
 // AnnualAccounts are the accounts that a board signs: a statement of financial activities and a
-// balance sheet, on an accrual basis.
+// balance sheet, on an accrual or a cash basis.
 type AnnualAccounts struct {
 	Previous Days         `json:"previous"` // the period that is shown beside the report's
 	Closed   bool         `json:"closed"`   // the report's period is closed, so its figures are final
 	Lines    []AnnualLine `json:"lines"`    // by asset, in the order in which they are printed
+
+	Organisation string       `json:"organisation,omitempty"` // its legal name, or else its name as a party
+	Funds        []AnnualFund `json:"funds,omitempty"`
+
+	// The results of the automatic checks, and the notes to the accounts, as English sentences.
+	Concerns []string `json:"concerns,omitempty"`
+	Passed   []string `json:"passed,omitempty"`
+	Notes    []string `json:"notes,omitempty"`
+}
+
+// AnnualFund is a fund's movement over the year, in its asset's smallest units. It is an alias,
+// because package api takes no new types.
+type AnnualFund = struct {
+	Fund       string     `json:"fund"`
+	Restricted bool       `json:"restricted,omitempty"`
+	Asset      book.Asset `json:"asset"`
+	Opening    int64      `json:"opening_units"` // includes opening balances that were entered during the year
+	Received   int64      `json:"received_units"`
+	Spent      int64      `json:"spent_units"`
+	Closing    int64      `json:"closing_units"`
 }
 
 // AnnualLine is a line of [AnnualAccounts]. Spending is positive, and debts to others are negative.
 type AnnualLine struct {
-	Section      string     `json:"section"` // income, spending, movement, funds or assets
+	Section      string     `json:"section"` // income, spending, movement, funds or assets; on a cash basis also debts
 	Label        string     `json:"label"`
 	Sum          bool       `json:"sum,omitempty"` // it adds up other lines
 	Asset        book.Asset `json:"asset"`
@@ -41,11 +62,32 @@ const (
 	movementSection = "movement"
 	fundsSection    = "funds"
 	assetsSection   = "assets"
+	debtsSection    = "debts"
 )
 
 var sectionTitles = map[string]string{
 	incomeSection: "Income", spendingSection: "Spending", movementSection: "Movement in funds",
 	fundsSection: "Funds at the end", assetsSection: "Assets and debts at the end",
+	debtsSection: "Debts, not included above",
+}
+
+// cashTerms replaces the titles and labels that differ on a cash basis.
+var cashTerms = map[string]string{
+	"Income":                      "Receipts",
+	"Spending":                    "Payments",
+	"Total income":                "Total receipts",
+	"Total spending":              "Total payments",
+	"Income less spending":        "Receipts less payments",
+	"Assets and debts at the end": "Cash funds at the end",
+	"Net assets":                  "Total cash funds",
+}
+
+// term returns a title or label as the report's basis calls it.
+func (r *BookReport) term(accrual string) string {
+	if r.Basis == CashBasis {
+		return cmp.Or(cashTerms[accrual], accrual)
+	}
+	return accrual
 }
 
 // annualDays completes the period of an annual report. Without dates it is the last financial year
@@ -88,13 +130,24 @@ func (r annualRow) plus(other annualRow, sign int64) annualRow {
 type annualSheet struct {
 	listed map[string]map[string]annualRow // by section and label
 	sums   map[report.Way]annualRow
+	funds  map[record.ContentID]AnnualFund
 }
 
 // annual fills in an [AnnualReport]. With a currency, each year is converted at the rates of its
 // last day, and its opening balances at those of the day before its first.
-func (v *bookView) annual(out *BookReport, currency string) (err error) {
-	if currency != "" {
-		if out.Currency, err = v.assetNamed(currency); err != nil {
+func (v *bookView) annual(out *BookReport, q *ReportQuestion) (err error) {
+	accounts := report.Annual
+	switch q.Basis {
+	case "", AccrualBasis:
+	case CashBasis:
+		accounts = report.AnnualCash
+		out.Basis = CashBasis
+	default:
+		return problem.Refuse(problem.ClassUsage, "usage", "want cash or accrual", "%q is not an accounting basis", record.Shorten(q.Basis))
+	}
+
+	if q.Currency != "" {
+		if out.Currency, err = v.assetNamed(q.Currency); err != nil {
 			return err
 		}
 	}
@@ -102,7 +155,7 @@ func (v *bookView) annual(out *BookReport, currency string) (err error) {
 	sheets, spellings := map[book.Asset]*annualSheet{}, map[string]string{}
 	rate := v.ratesFor(out)
 	for _, period := range []Days{out.Days, out.Annual.Previous} {
-		items := report.Annual(v.Book, period.Since, period.Until)
+		items := accounts(v.Book, period.Since, period.Until)
 		for _, at := range slices.SortedFunc(maps.Keys(items), func(a, b report.Item) int { return strings.Compare(a.Category, b.Category) }) {
 			asset, units := v.asset(at.Account), items[at]
 			if closing := rate(asset, period.Until); closing != nil {
@@ -118,17 +171,25 @@ func (v *bookView) annual(out *BookReport, currency string) (err error) {
 				row = annualRow{restricted: units}
 			}
 			if sheets[asset] == nil {
-				sheets[asset] = &annualSheet{map[string]map[string]annualRow{}, map[report.Way]annualRow{}}
+				sheets[asset] = &annualSheet{map[string]map[string]annualRow{}, map[report.Way]annualRow{}, map[record.ContentID]AnnualFund{}}
 			}
 			folded := strings.ToLower(at.Category) // "Rent" and "rent" are one line, as in a budget
 			spellings[folded] = cmp.Or(spellings[folded], at.Category)
 			at.Category = spellings[folded]
 			sheets[asset].add(v, at, row)
+			if period == out.Days {
+				sheets[asset].addToFund(v, at, asset, units)
+			}
 		}
 	}
 	for _, asset := range slices.Sorted(maps.Keys(sheets)) {
-		out.Annual.Lines = append(out.Annual.Lines, sheets[asset].lines(asset)...)
+		out.Annual.Lines = append(out.Annual.Lines, sheets[asset].lines(asset, out.term)...)
+		byLabel := func(a, b AnnualFund) int { return compareLabels(a.Fund, b.Fund) }
+		out.Annual.Funds = append(out.Annual.Funds, slices.SortedFunc(maps.Values(sheets[asset].funds), byLabel)...)
 	}
+	out.Annual.Organisation = cmp.Or(v.LegalName, v.parties[v.Writer], v.Title)
+	v.reviewEntries(out)
+
 	slices.SortFunc(out.Rates, func(a, b BookRate) int { return strings.Compare(a.String(), b.String()) })
 	return nil
 }
@@ -163,14 +224,31 @@ func (s *annualSheet) add(v *bookView, at report.Item, row annualRow) {
 		list(incomeSection, v.Label(at.Account), 1)
 	case report.Paid:
 		list(spendingSection, cmp.Or(at.Category, v.Label(at.Account)+" (no category)"), -1)
+	case report.Net:
+		list(debtsSection, v.Label(at.Account), 1)
 	case report.Closed:
 		list(fundsSection, v.Label(at.Fund), 1)
 		list(assetsSection, v.Label(at.Account), 1)
 	}
 }
 
+func (s *annualSheet) addToFund(v *bookView, at report.Item, asset book.Asset, units int64) {
+	f := cmp.Or(s.funds[at.Fund], AnnualFund{Fund: v.Label(at.Fund), Restricted: v.Fund(at.Fund).Restricted, Asset: asset})
+	switch at.Way {
+	case report.Opened, report.Brought:
+		f.Opening += units
+	case report.Received:
+		f.Received += units
+	case report.Paid:
+		f.Spent -= units
+	case report.Closed:
+		f.Closing += units
+	}
+	s.funds[at.Fund] = f
+}
+
 // lines lays out the sheet. It omits empty lines, except for the totals and opening balances.
-func (s *annualSheet) lines(a book.Asset) (all []AnnualLine) {
+func (s *annualSheet) lines(a book.Asset, term func(string) string) (all []AnnualLine) {
 	line := func(section, label string, r annualRow, sum bool) {
 		all = append(all, AnnualLine{section, label, sum, a, a.Text(r.unrestricted), a.Text(r.restricted), a.Text(r.unrestricted + r.restricted), a.Text(r.previous)})
 	}
@@ -185,23 +263,27 @@ func (s *annualSheet) lines(a book.Asset) (all []AnnualLine) {
 			optional(section, label, s.listed[section][label])
 			sum = sum.plus(s.listed[section][label], 1)
 		}
-		line(section, total, sum, true)
+		line(section, term(total), sum, true)
 	}
 	list(incomeSection, "Total income")
 	list(spendingSection, "Total spending")
 	net := s.sums[report.Received].plus(s.sums[report.Paid], 1)
 	revalued := s.sums[report.Closed].plus(net, -1)
-	for _, way := range []report.Way{report.Opened, report.Brought, report.Moved} {
+	for _, way := range []report.Way{report.Opened, report.Brought, report.Moved, report.Debts} {
 		revalued = revalued.plus(s.sums[way], -1)
 	}
 	line(movementSection, "Brought forward", s.sums[report.Opened], false)
 	optional(movementSection, "Opening balances entered", s.sums[report.Brought])
-	line(movementSection, "Income less spending", net, false)
+	line(movementSection, term("Income less spending"), net, false)
+	optional(movementSection, "Loans, deposits and repayments", s.sums[report.Debts])
 	optional(movementSection, "Transfers and exchanges", s.sums[report.Moved])
 	optional(movementSection, "Exchange rate differences", revalued)
 	line(movementSection, "Carried forward", s.sums[report.Closed], true)
 	list(fundsSection, "Total funds")
 	list(assetsSection, "Net assets")
+	if len(s.listed[debtsSection]) > 0 {
+		list(debtsSection, "Owed to us, less owed by us")
+	}
 	return all
 }
 
@@ -224,7 +306,7 @@ func (r *BookReport) annualPage(w paper.Words, p *paper.Page) *paper.Page {
 	for i, l := range r.Annual.Lines {
 		if i == 0 || l.Section != r.Annual.Lines[i-1].Section {
 			p.Strong[len(p.Rows)] = true
-			p.Rows = append(p.Rows, []string{sectionTitles[l.Section] + " (" + l.Asset.Name() + ")", "", "", "", ""})
+			p.Rows = append(p.Rows, []string{r.term(sectionTitles[l.Section]) + " (" + l.Asset.Name() + ")", "", "", "", ""})
 		}
 		if text := "no rate for " + l.Asset.Name() + ": it is listed separately"; r.Currency != "" && l.Asset != r.Currency && !slices.Contains(p.About, [2]string{"left out", text}) {
 			p.About = append(p.About, [2]string{"left out", text})
@@ -232,5 +314,6 @@ func (r *BookReport) annualPage(w paper.Words, p *paper.Page) *paper.Page {
 		p.Strong[len(p.Rows)] = l.Sum
 		p.Rows = append(p.Rows, []string{l.Label, w.Amount(l.Unrestricted), w.Amount(l.Restricted), w.Amount(l.Total), w.Amount(l.Previous)})
 	}
+	paper.PrintAs(p, r.annualDocument())
 	return p
 }

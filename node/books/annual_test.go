@@ -181,3 +181,27 @@ func TestLateBudget(t *testing.T) {
 		}
 	}
 }
+
+func TestAnnualReportOnCashBasis(t *testing.T) {
+	t.Parallel()
+	b := nodetest.TreasuryOf(t).Books
+	actAll(t, b, post("donation", "100", "2024-01-05"), account("Bills", "liability", "USD/2"),
+		books.BookAct{Post: &books.NewTransaction{Debt: "bill", Ref: "B", Amount: "40", Category: "Rent", Date: "2024-12-20"}},
+		books.BookAct{Post: &books.NewTransaction{Debt: "repay", Settles: "B", Amount: "30", Date: "2025-01-10"}})
+
+	r := reportOf(t, b, books.ReportQuestion{Kind: books.AnnualReport, Year: "2025", Basis: books.CashBasis})
+	lines := strings.Join(annualLines(t, r), "\n")
+	for _, want := range []string{"Rent,30.00,0.00,30.00,0.00", "Total cash funds,70.00,0.00,70.00,100.00", "Bills,-10.00,0.00,-10.00,-40.00"} {
+		if !strings.Contains(lines, want) || strings.Contains(lines, "differences") {
+			t.Errorf("want %q in:\n%s", want, lines)
+		}
+	}
+
+	var printed strings.Builder
+	nodetest.Must(t, r.Page().HTML(&printed))
+	for _, want := range []string{"2025 (Draft)", "We spent $30.00 more than we received", "Cash has not been reconciled", `class="chart"`} {
+		if !strings.Contains(printed.String(), want) {
+			t.Errorf("the printed report lacks %q", want)
+		}
+	}
+}

@@ -93,6 +93,9 @@ func (k *Local) simulateBatch(ctx context.Context, a *BookAct, out *BookActed) (
 				out.Batch[i].ID, out.Batch[i].Ref = plan.ID, plan.Ref
 				out.Batch[i].Balances, out.Batch[i].Warnings, out.Batch[i].Breaches = plan.Balances, plan.Warnings, plan.Breaches
 			}
+			if a.DryRun {
+				out.Shortfalls = ahead.shortfallsSince(v)
+			}
 		})
 		return err
 	})

@@ -236,6 +236,7 @@ type OpenPromise struct {
 	Asset   book.Asset       `json:"asset"`
 	Open    string           `json:"open"`
 	Due     book.Date        `json:"due,omitempty"`
+	Donor   string           `json:"donor,omitempty"` // of a pledge; as in a [BookTransaction]
 }
 
 // BookIncoming is an inbox item: a payment or gift waiting for the book's writer to accept it.
@@ -267,6 +268,9 @@ type BookCheck struct {
 	Frozen     []ledger.Origin `json:"frozen,omitempty"`  // the writer and cosigners, if there is evidence against them
 	Opening    []string        `json:"opening,omitempty"` // differences from the book of an earlier network
 	Parties    ledger.Parties  `json:"parties,omitempty"`
+
+	Shortfalls []Shortfall      `json:"shortfalls,omitempty"` // by date
+	Stale      []UnclearedEntry `json:"stale,omitempty"`      // entries that should have cleared by now
 }
 
 // BookBreach is an overdraft or a violation of a fund's terms.
@@ -276,6 +280,10 @@ type BookBreach struct {
 	Account string          `json:"account,omitempty"` // the overdrawn account
 	Fund    string          `json:"fund"`
 	Text    string          `json:"text"` // human-readable description
+
+	// ByEntryOrder marks an overdraft that follows from the order of the log. It is no finding:
+	// [BookCheck] has the shortfalls by date instead.
+	ByEntryOrder bool `json:"by_entry_order,omitempty"`
 }
 
 // BookAssertion is a balance assertion: an account's balance according to an outside source, such
@@ -289,6 +297,13 @@ type BookAssertion struct {
 	Explained string     `json:"explained,omitempty"` // reference of a correction that accounts for the difference
 	// Superseded reports that a newer assertion for the same account and day counts instead.
 	Superseded bool `json:"superseded,omitempty"`
+
+	// Off and Explained compare the balance with the book as it was at the time. These fields compare it
+	// with today's book, by clearing date. The pointers keep the type comparable.
+	State      string            `json:"state,omitempty"`      // agrees, differs or changed
+	Difference string            `json:"difference,omitempty"` // asserted minus cleared balance
+	Uncleared  *[]UnclearedEntry `json:"uncleared,omitempty"`
+	ChangedBy  *[]string         `json:"changed_by,omitempty"` // references
 }
 
 // FundBalance is an account's balance for one fund.
@@ -350,6 +365,8 @@ type ReportQuestion struct {
 	// Year selects the financial year that begins in this calendar year, instead of Period. Without
 	// either, an [AnnualReport] covers the last year that has ended.
 	Year string `json:"year,omitempty"`
+	// Basis is that of an [AnnualReport]: [CashBasis], or by default [AccrualBasis].
+	Basis string `json:"basis,omitempty"`
 }
 
 // BookReport summarises a period. In a receipts report, outflows are negative.
@@ -432,6 +449,8 @@ type BookLine struct {
 	Units    int64        `json:"units"`   // Amount in the asset's smallest units
 	Reversed bool         `json:"reversed,omitempty"`
 	Breach   bool         `json:"breach,omitempty"` // the transaction overdrew an account or violated a fund's terms
+
+	ByEntryOrder bool `json:"by_entry_order,omitempty"` // as in a [BookBreach], for all of its breaches
 }
 
 // TransactionsQuestion requests the transactions of a book.
@@ -475,6 +494,9 @@ type BookTransaction struct {
 	Replaces []string `json:"replaces,omitempty"`
 	// Happened is the date on which the money moved, if a closed period forced a later Date.
 	Happened book.Date `json:"happened,omitempty"`
+	// Cleared has the clearing dates that were noted for it, by account. An empty date means that it
+	// has not cleared.
+	Cleared map[record.ContentID]book.Date `json:"cleared,omitempty"`
 	// Motion is the vote that a payment cites. [BookCheck] says whether it holds.
 	Motion *book.Citation `json:"motion,omitempty"`
 	Payout *PayoutStatus  `json:"payout,omitempty"` // as in a [BookTrace], if requested
@@ -568,6 +590,7 @@ type BookAct struct {
 	Cite   *NewCitation   `json:"cite,omitempty"`
 	Payout *NewPayout     `json:"payout,omitempty"`
 	Attach *NewAttachment `json:"attach,omitempty"`
+	Clear  *NewClearing   `json:"clear,omitempty"`
 	// Organisation sets the legal name and registration number for reports and letters.
 	Organisation *book.Organisation `json:"organisation,omitempty"`
 	// Correct reverses a transaction and books the right one, which takes two records.
@@ -596,7 +619,7 @@ func (a *BookAct) kind() string {
 	case a.Reject != nil:
 		return book.KindRejection
 	case a.Template != nil || a.Plan != nil || a.Rate != nil || a.Booking != nil || a.Cancel != "" || a.Forward != nil || a.Compared || a.Attach != nil ||
-		a.YearStart != "" || a.Cite != nil || a.Payout != nil || a.Organisation != nil:
+		a.YearStart != "" || a.Cite != nil || a.Payout != nil || a.Organisation != nil || a.Clear != nil:
 		return book.KindNote
 	}
 	return book.Kind
@@ -719,10 +742,13 @@ type BookActed struct {
 	Payload  json.RawMessage    `json:"payload"`
 	Balances []BalanceChange    `json:"balances"` // the balances that change
 	Warnings []string           `json:"warnings"`
-	Breaches []BookBreach       `json:"breaches,omitempty"` // also mentioned in Warnings; every report marks them
+	Breaches []BookBreach       `json:"breaches,omitempty"` // also mentioned in Warnings
 	MustCite []records.Place    `json:"must_cite"`          // entries in other logs that the new entry must cite
 	Put      *records.PutResult `json:"put,omitempty"`      // nil if nothing was written
 	Batch    []BatchedAct       `json:"batch,omitempty"`    // the result of each record of a batch; apart from Book, the other fields are then empty
+
+	// Shortfalls are those that a batch would cause or deepen. Only a dry run has them.
+	Shortfalls []Shortfall `json:"shortfalls,omitempty"`
 }
 
 // BatchedAct is the result, or predicted result, of one record in a batch.

@@ -87,6 +87,8 @@ func (v *bookView) bodyOf(plan *BookActed, a *BookAct) (any, error) {
 	case a.prepared != nil:
 		plan.MustCite = append(plan.MustCite, a.prepared.cites...)
 		return a.prepared.body, nil
+	case a.Clear != nil:
+		return v.clear(plan, a.Clear)
 	case a.Attach != nil:
 		return v.attach(plan, a.Attach)
 	case a.Account != nil:
@@ -309,13 +311,7 @@ func (v *bookView) assertion(n *NewAssertion) (*book.Assertion, error) {
 	if a.Date, err = readDate(n.Date); err != nil {
 		return nil, err
 	}
-	text, negative := strings.CutPrefix(strings.TrimSpace(n.Amount), "-")
-	if strings.Trim(text, "0.,") == "" && strings.Contains(text, "0") {
-		return a, nil
-	}
-	if a.Units, err = readAmount(v.asset(account), text); negative {
-		a.Units = -a.Units
-	}
+	a.Units, err = ParseBalance(v.asset(account), n.Amount)
 	a.Units *= SignOf(v.Account(account).Class)
 	return a, err
 }

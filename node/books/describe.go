@@ -139,7 +139,7 @@ func (v *bookView) datedUpTo(last book.Date) string {
 func (v *bookView) describeAssertion(a *book.Assertion) string {
 	booked := int64(0)
 	v.Moves(func(i int, at book.Cell, units int64) {
-		if at.Account == a.Account && v.Transaction(i).Date <= a.Date {
+		if cleared, _ := v.clearing().Date(i, at.Account); at.Account == a.Account && cleared != 0 && cleared <= a.Date {
 			booked += units
 		}
 	})
@@ -149,7 +149,7 @@ func (v *bookView) describeAssertion(a *book.Assertion) string {
 	if a.Units == booked {
 		return text + "and so it has in the book"
 	}
-	return text + fmt.Sprintf("and in the book %s: they differ by %s, which every report shows until a correction explains it or that day is checked again", amount(booked), amount(a.Units-booked))
+	return text + fmt.Sprintf("and in the book %s: they differ by %s, which every report shows until the book agrees or that day is checked again", amount(booked), amount(a.Units-booked))
 }
 
 // describeMoves describes the postings of a proposal, or of a transaction converted to one.

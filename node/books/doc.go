@@ -14,6 +14,9 @@
 //	local.go, lookup.go    the in-process implementation; resolving names
 //	list.go                transactions, the inbox, and items to review
 //	warnings.go            the warnings that go with every view of a book
+//	reconcile.go           clearing dates, and comparing statements with the book
+//	shortfalls.go          accounts and funds that were below zero
+//	register.go            an account's entries by date
 //	search.go              finding entries, with their totals
 //	setup.go               starting a book with the usual accounts
 //	corrections.go         correcting an entry in one step
@@ -41,6 +44,8 @@
 //	budget.go              budgets: planned versus actual amounts
 //	years.go               financial years
 //	annual.go              the annual report
+//	annualchecks.go        its checks and notes
+//	annualprint.go         its printed form
 //	motions.go             payments and budgets that cite a motion
 //	payout.go              promises to pay out, and overdue money
 //	exports.go             exports for accounting programs, auditors and 360Giving

@@ -51,6 +51,7 @@ const entryKinds = `"create": {"title": "Other"}
 "booking": {"holder": "Bank", "since": "2027-01-12 10:00", "until": "12:00"}
 "payout": {"fund": "Wells", "days": "30"}
 "organisation": {"legal_name": "Relief Trust"}
+"clear": {"account": "Bank", "of": "P1"}
 "attach": {"of": "P1", "commits": ["PLEDGE"]}
 "correct": {"ref": "P1", "amount": "6"}
 "correct": {"ref": "P1", "cancel": true}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/record"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -50,6 +51,7 @@ func (v *bookView) toTransaction(number int, t *book.Posted) BookTransaction {
 	out := BookTransaction{ID: t.ID, Place: records.Place(t.Place), Ref: t.Ref, Date: t.Date, Type: t.Type, Income: v.earned(number, t), Moves: v.toMoves(t.Moves), Category: t.Category, Purpose: t.Purpose,
 		Donor: t.Donor, Recipient: t.Recipient, Commits: t.Commits, Reversed: t.Reversed, Attached: v.attachedTo(t), Happened: t.Happened, Motion: v.citationOf(t)}
 	out.Ended = t.Ended
+	out.Cleared = v.clearingDates(number)
 	for earlier := range v.replaced(t.Replaces) {
 		out.Replaces = append(out.Replaces, earlier.Ref)
 	}
@@ -93,7 +95,7 @@ func (v *bookView) promises() []OpenPromise {
 		if p.Open == 0 {
 			continue
 		}
-		open := OpenPromise{ID: p.ID, Fund: v.Label(p.Fund), Asset: p.Asset, Due: p.Due}
+		open := OpenPromise{ID: p.ID, Fund: v.Label(p.Fund), Asset: p.Asset, Due: p.Due, Donor: p.Donor}
 		if p.Account != nil {
 			open.Account, open.Asset = v.Label(*p.Account), v.asset(*p.Account)
 		}
@@ -139,23 +141,11 @@ func (k *Local) Check(ctx context.Context, q BookQuestion, p problem.Progress) (
 			}
 			out.Breaches = append(out.Breaches, told)
 		}
-		newest := map[book.Assertion]int{} // by account and day
-		for i, a := range v.Assertions() {
-			subject := book.Assertion{Account: a.Account, Date: a.Date}
-			if before, ok := newest[subject]; ok {
-				out.Assertions[before].Superseded = true
-			}
-			newest[subject] = i
-			account := v.Account(a.Account)
-			one := BookAssertion{Account: v.Label(a.Account), Date: a.Date, Asset: account.Asset, Asserted: accountText(account, a.Units)}
-			if a.Off != 0 {
-				one.Off = accountText(account, a.Off)
-			}
-			if a.Explained >= 0 {
-				one.Explained = v.Transaction(a.Explained).Ref
-			}
-			out.Assertions = append(out.Assertions, one)
-		}
+		review := report.ReviewOf(v.Book)
+		out.Assertions = v.reconciliations(review)
+		out.Shortfalls = v.shortfalls(review)
+		out.Stale = v.staleEntries(review, book.DateOf(time.Now()))
+
 		for _, a := range v.Accepted() {
 			if a.Doubtful {
 				out.Doubtful = append(out.Doubtful, v.Transaction(a.Transaction).Ref)

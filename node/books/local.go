@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/livebook"
+	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/record"
 	"pyvnode/node/problem"
@@ -82,6 +83,7 @@ type bookView struct {
 	alike   amountIndex
 	words   paper.Words
 
+	clearings   *report.Clearing                    // see bookView.clearing
 	attachments map[record.ContentID][]ledger.Hash  // by transaction or proposal; nil until it is needed
 	cited       map[record.ContentID]*book.Citation // by transaction; likewise
 	named       map[string]*Motion                  // as in Local

@@ -132,7 +132,7 @@ func (s *BookStatement) PageIn(w paper.Words) *paper.Page {
 		if l.Reversed {
 			what += ", reversed"
 		}
-		if l.Breach {
+		if l.Breach && !l.ByEntryOrder {
 			what += ", breach"
 		}
 		p.Rows = append(p.Rows, []string{w.Date(l.Date), l.Ref, what, w.Amount(l.Amount), w.Amount(l.Balance), l.Asset.Name()})

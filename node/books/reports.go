@@ -80,9 +80,9 @@ func (k *Local) Statement(ctx context.Context, q StatementQuestion, p problem.Pr
 			return err
 		}
 		out = &BookStatement{BookName: v.BookName, Days: days, UpTo: records.Place(v.Newest()), OfID: of, Of: v.Label(of), Account: v.Account(of) != nil, Lines: []BookLine{}, Totals: []StatementTotals{}}
-		breaches := map[int]bool{}
+		breaches := map[int]bool{} // true if one of them is a finding
 		for b := range v.Breaches() {
-			breaches[b.Transaction] = true
+			breaches[b.Transaction] = breaches[b.Transaction] || !v.toBreach(&b).ByEntryOrder
 		}
 		sums := map[book.Asset]*totals{}
 		if a := v.Account(of); a != nil {
@@ -103,7 +103,20 @@ func (k *Local) Statement(ctx context.Context, q StatementQuestion, p problem.Pr
 			}
 			sum.add(v, &t, out.Account, l.units)
 			if l.units != 0 {
-				out.Lines = append(out.Lines, BookLine{t.Ref, t.Date, t.Type, v.earned(l.transaction, &t), l.asset, l.asset.Text(l.units), l.asset.Text(sum.closing), l.units, t.Reversed, breaches[l.transaction]})
+				isFinding, breach := breaches[l.transaction]
+				out.Lines = append(out.Lines, BookLine{
+					Ref:          t.Ref,
+					Date:         t.Date,
+					Type:         t.Type,
+					Income:       v.earned(l.transaction, &t),
+					Asset:        l.asset,
+					Amount:       l.asset.Text(l.units),
+					Balance:      l.asset.Text(sum.closing),
+					Units:        l.units,
+					Reversed:     t.Reversed,
+					Breach:       breach,
+					ByEntryOrder: breach && !isFinding,
+				})
 			}
 		}
 		for a, t := range sums {
@@ -154,6 +167,8 @@ func (k *Local) Report(ctx context.Context, q ReportQuestion, p problem.Progress
 	if err != nil {
 		return nil, err
 	}
+
+	var used []BookAccount
 	err = k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		if days, err = v.reportDays(&q, days); err != nil {
 			return err
@@ -191,7 +206,8 @@ func (k *Local) Report(ctx context.Context, q ReportQuestion, p problem.Progress
 		case BudgetReport:
 			return v.planned(out, q.By)
 		case AnnualReport:
-			return v.annual(out, q.Currency)
+			used = v.accountsUsed(days)
+			return v.annual(out, &q)
 		case OwedReport:
 			if out.Lines = v.owedLines(days.Until); q.Currency != "" {
 				return v.convertReport(out, q.Currency)
@@ -208,5 +224,14 @@ func (k *Local) Report(ctx context.Context, q ReportQuestion, p problem.Progress
 		}
 		return nil
 	})
-	return out, err
+	if err != nil || out.Annual == nil {
+		return out, err
+	}
+
+	check, err := k.Check(ctx, q.BookQuestion, p)
+	if err != nil {
+		return nil, err
+	}
+	out.addChecks(check, used)
+	return out, nil
 }

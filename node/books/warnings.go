@@ -3,6 +3,7 @@ package books
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"pyvnode/node/problem"
@@ -35,7 +36,15 @@ func (c *BookCheck) Findings() (all [][2]string) {
 	for _, o := range c.Overdue {
 		add("overdue", "%s %s in %s, the oldest of it due by %v", o.Amount, o.Asset.Name(), o.Fund, o.Due)
 	}
-	for _, b := range c.Breaches {
+	for _, s := range c.Shortfalls {
+		if !s.Verified {
+			add("shortfall", "%s", s.Text)
+		}
+	}
+	for _, e := range c.Stale {
+		add("uncleared", "entry %s of %v, %s %s in %s, has still not cleared", e.Ref, e.Date, e.Amount, e.Asset.Name(), e.Account)
+	}
+	for _, b := range ReportedBreaches(c) {
 		add("breach", "%s", strings.TrimPrefix(b.Ref+": "+b.Text, ": "))
 	}
 	for _, ref := range c.Doubtful {
@@ -47,22 +56,9 @@ func (c *BookCheck) Findings() (all [][2]string) {
 	return all
 }
 
-// Unexplained reports whether the book differs from an asserted balance that still counts, and no
-// correction says why.
-func (a BookAssertion) Unexplained() bool { return a.Off != "" && a.Explained == "" && !a.Superseded }
-
-// Describe compares the asserted balance with the book.
-func (a BookAssertion) Describe() string {
-	text := fmt.Sprintf("%s on %v: %s %s, ", a.Account, a.Date, a.Asserted, a.Asset.Name())
-	switch {
-	case a.Off == "":
-		return text + "agrees"
-	case a.Superseded:
-		return text + "off by " + a.Off + ", superseded by a newer check"
-	case a.Explained != "":
-		return text + "off by " + a.Off + ", explained by correction " + a.Explained
-	}
-	return text + "off by " + a.Off
+// ReportedBreaches returns the breaches that are findings.
+func ReportedBreaches(c *BookCheck) []BookBreach {
+	return slices.DeleteFunc(slices.Clone(c.Breaches), func(b BookBreach) bool { return b.ByEntryOrder })
 }
 
 // maxWarnings is the number of findings that a report spells out.
@@ -114,7 +110,8 @@ func (b warnedBooks) Report(ctx context.Context, q ReportQuestion, p problem.Pro
 	out, err := b.Books.Report(ctx, q, p)
 	if err == nil {
 		out.Warnings, err = Warnings(ctx, b, q.BookQuestion, p)
-		out.Warnings = append(out.Warnings, ignored.Effects{"by": q.Kind == BudgetReport, "currency": q.Kind != BudgetReport}.Warnings(q)...)
+		effects := ignored.Effects{"by": q.Kind == BudgetReport, "currency": q.Kind != BudgetReport, "basis": q.Basis == out.Basis}
+		out.Warnings = append(out.Warnings, effects.Warnings(q)...)
 	}
 	return out, err
 }

@@ -37,3 +37,21 @@ func TestOverdueDoesNotDependOnEntryOrder(t *testing.T) {
 		}
 	}
 }
+
+func TestClearingSurvivesChangeOfParties(t *testing.T) {
+	t.Parallel()
+	n := reliefNetwork(t)
+	n.act("alice", posting("payment", "P", "2026-01-20", "30"),
+		books.BookAct{Clear: &books.NewClearing{Account: "Bank", Of: "P", Date: "2026-02-03"}},
+		books.BookAct{Assert: &books.NewAssertion{Account: "Bank", Date: "2026-01-31", Amount: "100"}})
+	n = n.carried()
+	n.act("alice", books.BookAct{Correct: &books.NewCorrection{Ref: "P", Category: new("Pumps")}})
+	if got := n.check("alice").Assertions[0]; got.State != "agrees" || got.Uncleared == nil {
+		t.Errorf("after a correction: %+v", got)
+	}
+
+	n.act("alice", books.BookAct{Clear: &books.NewClearing{Account: "Bank", Of: "P/2", Date: "2026-01-25"}})
+	if got := n.check("alice").Assertions[0]; got.State != "changed" || got.Difference != "30.00" {
+		t.Errorf("after clearing it earlier: %+v", got)
+	}
+}

@@ -31,7 +31,7 @@ var (
 		Summary: "The movements of one account or fund.",
 	})
 	Report = unary(books.Books.Report, Spec{
-		Socket: "/v1/books/report", Route: "GET /books/{book}/reports/{kind}", Query: "since until year currency by", Needs: users.Treasurer,
+		Socket: "/v1/books/report", Route: "GET /books/{book}/reports/{kind}", Query: "since until year currency by basis", Needs: users.Treasurer,
 		Summary: "A report, such as annual, receipts, income, spending, budget or owed.",
 	})
 	Trace = unary(books.Books.Trace, Spec{

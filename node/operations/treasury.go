@@ -115,6 +115,14 @@ var (
 			c.On = in.Book
 			return treasury.ImportAndRemember(ctx, t, in.Importing, in.File, in.Mapping, in.Deriver, c.Progress)
 		})
+	Reconcile = action(bookRecords, func(ctx context.Context, _ *call, t *treasury.Treasury, in treasury.Reconciling) error {
+		return treasury.Reconcile(ctx, t, in)
+	})
+	SaveStationery = action(changes("book stationery", users.Treasurer),
+		func(ctx context.Context, c *call, t *treasury.Treasury, in InBook[treasury.Stationery]) error {
+			c.On = in.Book
+			return treasury.SaveStationery(ctx, t, in.BookQuestion, in.Input)
+		})
 	ReverseFile = define(changes("book import", users.Treasurer),
 		func(ctx context.Context, c *call, t *treasury.Treasury, in StatementFile) (*treasury.PastImport, error) {
 			c.On = in.Book

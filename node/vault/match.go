@@ -73,3 +73,12 @@ func (v *Vault) Match(text, byNotes string, ballots ...string) (found []Match, e
 	})
 	return found, err
 }
+
+// isNamed reports whether the entry has a name. One page scans the vault for several kinds of note, so
+// most entries are ruled out by the length of their name, without reading it.
+func (h *memEntry) isNamed(name string) bool {
+	if h.nameSize == 0 {
+		h.nameSize = len(h.field(nameKey))
+	}
+	return h.nameSize == len(name) && string(h.field(nameKey)) == name
+}

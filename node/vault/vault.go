@@ -73,7 +73,8 @@ type memEntry struct {
 	person []byte // canonical
 	commit ledger.Hash
 	Details
-	folded []byte // cached by [Vault.Match]
+	folded   []byte // cached by [Vault.Match]
+	nameSize int    // cached by isNamed; 0 if it is not known
 }
 
 func (h *memEntry) entry() (Entry, error) {
@@ -396,7 +397,7 @@ func (v *Vault) readFrames(f *os.File, acknowledged uint64) error {
 func (v *Vault) take(entries []storedEntry) {
 	v.nameRanks = nil
 	for _, e := range entries {
-		h := &memEntry{e.ID, e.Ballot, e.Salt, e.Person, commitment(v.network, e.ID, e.Salt, e.Person), e.Details, nil}
+		h := &memEntry{e.ID, e.Ballot, e.Salt, e.Person, commitment(v.network, e.ID, e.Salt, e.Person), e.Details, nil, 0}
 		if n := len(v.order); n > 0 && v.order[n-1].ballot == h.ballot {
 			h.ballot = v.order[n-1].ballot // share one string
 		}
@@ -593,7 +594,7 @@ func (v *Vault) Of(ballots ...string) iter.Seq2[Entry, error] {
 // Named is like [Vault.Of], but yields only the entries with exactly the given name. It does not
 // decode the others.
 func (v *Vault) Named(name string, ballots ...string) iter.Seq2[Entry, error] {
-	return v.filter(func(h *memEntry) bool { return string(h.field(nameKey)) == name && slices.Contains(ballots, h.ballot) })
+	return v.filter(func(h *memEntry) bool { return h.isNamed(name) && slices.Contains(ballots, h.ballot) })
 }
 
 // GetAll is like [Vault.All], but yields only the entries with the given IDs. For many IDs it is

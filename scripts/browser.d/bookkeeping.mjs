@@ -41,17 +41,36 @@ export async function upload(page, account, text) {
   await page.getByRole("heading", { name: "Is this how your file is meant to be read?" }).waitFor();
 }
 
-/** Imports the statement at the second step, and opens its waiting lines.
+/** Confirms how the statement is read, imports it, and waits for the register.
  * @type {(page: Page) => Promise<void>} */
 export async function openWaiting(page) {
-  await press(page, "Import");
-  await choose(page, "Answer them");
+  await press(page, "Yes, continue");
+  const preview = page.getByRole("button", { name: "Import", exact: true });
+  const slowImport = page.getByRole("link", { name: "Answer them" });
+  const register = page.getByRole("heading", { name: /waiting in/ });
+  await register.or(slowImport).or(preview).waitFor();
+  if (await preview.isVisible()) await preview.click();
+  await register.or(slowImport).waitFor();
+  if (await slowImport.isVisible()) await slowImport.click();
+  await register.waitFor();
 }
 
-/** Accepts some groups of waiting lines, which must be the last, and returns to the book's page.
- * @type {(page: Page, groups: number) => Promise<void>} */
-export async function acceptGroups(page, groups) {
-  for (let i = 0; i < groups; i++) await Promise.all([page.waitForEvent("framenavigated"), page.locator("main button.go").click()]);
-  await page.getByRole("heading", { name: "No lines are waiting" }).waitFor();
-  await choose(page, "See the entries");
+/** Returns the waiting lines that have a text.
+ * @type {(page: Page, text: string | RegExp) => import("playwright-core").Locator} */
+export const waitingLine = (page, text) => page.locator("tbody.unbooked").filter({ has: page.locator(".said", { hasText: text }) });
+
+/** Confirms every match, gives each empty field its first choice, and adds the lines to the book.
+ * @type {(page: Page) => Promise<void>} */
+export async function answerAll(page) {
+  const lines = page.locator("tbody.unbooked");
+  for (const yes of await lines.getByRole("radio", { name: "Yes" }).all()) await yes.check();
+  for (const field of await lines.locator("select").all()) {
+    if (!(await field.inputValue())) await field.selectOption({ index: 1 });
+  }
+  await press(page, "Add completed lines to the book");
+  await page.locator("a.go", { hasText: "Reconcile" }).waitFor();
 }
+
+/** Opens the list of all accounts' entries.
+ * @type {(page: Page) => Promise<void>} */
+export const allAccounts = (page) => page.getByRole("link", { name: "All accounts" }).click();

@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { after, before, test } from "node:test";
-import { acceptGroups, choose, fill, openWaiting, press, tab, upload, write } from "./bookkeeping.mjs";
+import { allAccounts, answerAll, choose, fill, openWaiting, press, tab, upload, waitingLine, write } from "./bookkeeping.mjs";
 import { asMember, login, looked, open, picture, visitor } from "./browser.mjs";
 import { expectFailures, expectOutages } from "./failures.mjs";
 import { found, Node, until, user } from "./nodes.mjs";
@@ -151,9 +151,8 @@ txn_1,2025-06-20 10:00:00,gbp,45.00,1.00,44.00,charge,gift,Ida Marsh
 txn_2,2025-06-23 10:00:00,gbp,-44.00,0.00,-44.00,payout,,
 `);
   await page.getByText("Recognised as: Stripe").waitFor();
-  await press(page, "Yes, continue");
   await openWaiting(page);
-  await acceptGroups(page, 2);
+  await answerAll(page);
 
   await upload(page, "Bank", `date,payee,description,amount,balance
 2025-02-03,A Haddad,greenhouse,900.00,2900.00
@@ -163,21 +162,19 @@ txn_2,2025-06-23 10:00:00,gbp,-44.00,0.00,-44.00,payout,,
 2025-04-11,Ben Okafor,seeds repaid,-23.40,2030.60
 `);
   await looked(page, "statement-check");
-  await press(page, "Yes, continue");
   await openWaiting(page);
-  await page.getByRole("heading", { name: "4 lines need your answer" }).waitFor();
-  await looked(page, "statement-answer");
-  await page.getByRole("radio", { name: "General" }).check();
-  await press(page.getByRole("form", { name: "Which fund is this for?" }), "Add to the book");
-  await page.getByRole("heading", { name: "3 lines need your answer" }).waitFor();
-  await acceptGroups(page, 3);
+  await page.getByRole("heading", { name: "4 lines are waiting" }).waitFor();
+  await looked(page, "register-questions");
+  assert.equal(await waitingLine(page, "not greenhouse").getByLabel("Fund").inputValue(), "");
+  await answerAll(page);
+  await allAccounts(page);
   await page.getByRole("row", { name: "Selby Glazing" }).getByText("Attached").waitFor();
 
   await upload(page, "Bank", "date,payee,description,amount,balance\n2025-06-24,Stripe,payout,44.00,2074.60\n2025-11-30,Ben Okafor,twine,-4.60,2070.00\n");
-  await press(page, "Yes, continue");
   await page.getByText("lines that are left out or waiting").waitFor();
   await openWaiting(page);
-  await acceptGroups(page, 1);
+  await answerAll(page);
+  await allAccounts(page);
   await looked(page, "book");
   await choose(page, "Import statement");
   await looked(page, "statement-upload");
@@ -212,7 +209,6 @@ test("a donation that is corrected after the close stays in its year", async () 
   await page.goto(`${book}/accounts`);
   await choose(page, "Close a period");
   await write(page, { "Last day of the period": "2025-12-31" });
-  await tab(page, "Entries");
   const signed = await annualReport();
   await page.goto(book);
   await choose(page, "Fran Doyle");
@@ -236,11 +232,19 @@ test("a donation that is corrected after the close stays in its year", async () 
   await treasurer.run(["audience", "Society accounts", "members"]);
 
   await page.goto(`${book}/report/donors?since=2025-01-01&until=2025-12-31`);
+  await choose(page, "Your address and wording");
+  await fill(page, { "Your organisation’s address": "The Potting Shed\nSampleton ZZ1 2AB", "Who signs the letters": "Tina Sample", "Their role": "Treasurer", "Message to donors": "We finished the greenhouse." });
+  await looked(page, "book-stationery");
+  await press(page, "Save");
+  await fill(page, { From: "2025-01-01", To: "2025-12-31" });
+  await press(page, "Show");
   await page.getByRole("row", { name: "Fran Doyle" }).getByText("120.00").waitFor();
   await looked(page, "donors");
   const letters = page.waitForEvent("popup");
   await press(page, "Print all letters");
   await (await letters).getByText("31 December 2025").first().waitFor();
+  assert.match(await (await letters).locator("article").first().innerText(), /Garden Society.*Potting Shed.*Dear Amina Haddad.*£900.00.*finished the greenhouse.*Tina Sample/s);
+  await picture(await letters, "donor-letters");
   await (await letters).close();
   await choose(page, "Donors");
   await looked(page, "donors-named");
@@ -275,14 +279,14 @@ test("a donation that is corrected after the close stays in its year", async () 
 test("the annual report can be printed and downloaded", async () => {
   const lines = (await annualReport()).split("\r\n");
   const wanted = [
-    "Total income,165.00,900.00,1065.00,0.00", "Total spending,215.00,780.00,995.00,0.00", "Brought forward,2000.00,0.00,2000.00,0.00",
-    "Greenhouse,0.00,120.00,120.00,0.00", "Total funds,1950.00,120.00,2070.00,2000.00", "Net assets,1950.00,120.00,2070.00,2000.00",
+    "Total receipts,165.00,900.00,1065.00,0.00", "Total payments,215.00,780.00,995.00,0.00", "Brought forward,2000.00,0.00,2000.00,0.00",
+    "Greenhouse,0.00,120.00,120.00,0.00", "Total funds,1950.00,120.00,2070.00,2000.00", "Total cash funds,1950.00,120.00,2070.00,2000.00",
   ];
   assert.deepEqual(lines.filter((line) => wanted.includes(line)), wanted);
   await looked(page, "book-annual");
   const [printed] = await Promise.all([page.waitForEvent("popup"), press(page, "Print for signing")]);
-  await printed.getByText("Approved by the board on").waitFor();
-  assert.doesNotMatch(await printed.locator("main").innerText(), /draft/);
+  await printed.getByText("The trustees approved these accounts").waitFor();
+  assert.doesNotMatch(await printed.locator("main").innerText(), /draft/i);
   await picture(printed, "book-annual-print");
   await printed.close();
 });

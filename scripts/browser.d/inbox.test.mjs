@@ -1,24 +1,24 @@
-// Two months of statements: the first teaches the rules, and the second takes at most ten clicks.
+// Two months of statements: the first teaches the register, and the second is booked and reconciled in few clicks.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { choose, fill, press, tab, upload, write } from "./bookkeeping.mjs";
-import { login, looked, meter, open, visitor } from "./browser.mjs";
+import { choose, fill, openWaiting, press, tab, upload, waitingLine, write } from "./bookkeeping.mjs";
+import { login, looked, meter, open, picture, visitor } from "./browser.mjs";
 import { found, user } from "./nodes.mjs";
 
-/** Returns a statement of 200 lines. Its donors and one supplier are new in each month.
- * @type {(month: number) => string} */
-function statement(month) {
-  const rows = Array.from({ length: 200 }, (_, i) => {
-    const date = `2025-0${month}-${String(1 + Math.floor(i / 8)).padStart(2, "0")}`;
-    if (i === 199) return `${date},,Service charge,-5.00`;
-    if (i === 198) return `${date},Supplier ${month},invoice,-30.00`;
-    if (i > 195) return `${date},Northern Water,bill ${month}${i},-20.00`;
-    return `${date},Donor ${month}${i},${i % 49 ? "thanks" : "Zakat"},10.00`;
+const donors = ["Ida", "Tom", "Una", "Ben"].flatMap((first) => ["Marsh", "Reed", "Okafor", "Hale", "Doyle"].map((last) => [`${first} ${last}`, "thanks", 10]));
+const regulars = [["Amina Haddad", "Zakat", 40], ["Northern Water", "bill", -20], ["Parish Hall", "hire", -50], ...donors];
+
+/** Returns a month's statement, with one line a day.
+ * @type {(month: number, balance: number, lines: [string, string, number][]) => string} */
+function statement(month, balance, lines) {
+  const rows = lines.map(([who, text, amount], i) => {
+    balance += amount;
+    return `2025-0${month}-${String(i + 1).padStart(2, "0")},${who},${text} ${month}${i},${amount}.00,${balance}.00`;
   });
-  return `date,payee,description,amount\n${rows.join("\n")}\n`;
+  return `date,payee,description,amount,balance\n${rows.join("\n")}\n`;
 }
 
-test("a second month of 200 lines takes at most ten clicks", async (t) => {
+test("a later month of 27 lines with three new names takes at most 25 clicks, including reconciliation", async (t) => {
   const network = await found("Relief", ["Relief", "Board"]);
   t.after(() => network.end());
   const browser = await open();
@@ -38,27 +38,27 @@ test("a second month of 200 lines takes at most ten clicks", async (t) => {
   await page.getByLabel("Restricted").check();
   await write(page, { Name: "Zakat" });
 
-  const group = (name) => page.getByRole("form", { name });
+  const book = page.url().replace("/accounts", "");
   const heading = (name) => page.getByRole("heading", { name }).waitFor();
-  await upload(page, "Bank", statement(3));
-  await press(page, "Yes, continue");
-  await looked(page, "statement-import");
-  await press(page, "Import");
-  await choose(page, "Answer them");
-  await heading("199 lines need your answer");
-  await looked(page, "waiting");
-  await press(group(/Donations.*Zakat/), "Always do this…");
-  await heading("It matches 4 waiting lines");
-  await looked(page, "rule");
-  await press(page, "Save rule and add its lines");
-  await press(group(/Donations.*General/), "Add to the book");
-  await heading("3 lines need your answer");
+  const categorise = async (where, label) => {
+    await where.getByLabel("Category").selectOption({ label });
+    used.clicks += 2; // the list opens outside the page
+  };
+  await upload(page, "Bank", statement(3, 100, [...regulars, ["Hartley Timber", "invoice", -30]]));
+  await openWaiting(page);
+  await heading("24 lines are waiting");
+  await page.getByText("Answer similar lines at once").click();
+  await categorise(page.getByRole("form", { name: "20 lines" }), "Donations");
+  await picture(page, "register-similar");
+  await press(page, "Answer all 20 lines");
+  await heading("4 lines are waiting");
 
-  await page.getByRole("checkbox", { name: "Supplier" }).uncheck();
-  await page.getByText("Change the ticked lines").click();
-  await page.getByLabel("Category").fill("water");
-  await press(page, "Always do this…");
-  await press(page, "Save rule and add its lines");
+  await categorise(waitingLine(page, "Amina"), "Donations");
+  await categorise(waitingLine(page, "Water"), "Utilities");
+  await categorise(waitingLine(page, "Parish"), "Rent");
+  await waitingLine(page, "Hartley").getByLabel("Who").press("Enter"); // it must book nothing
+  await press(page, "Add completed lines to the book");
+  await heading("1 line is waiting");
   await choose(page, "Edit or split");
   await page.getByText("Another part", { exact: true }).first().click();
   await page.getByLabel("Amount").nth(0).fill("-18");
@@ -68,27 +68,37 @@ test("a second month of 200 lines takes at most ten clicks", async (t) => {
   await press(page, "Add to the book");
   await choose(page, "Rules");
   await looked(page, "rules");
-  await page.goto(page.url().replace("/import/rules", ""));
+  await page.goto(`${book}/do/pay`);
+  await write(page, { Amount: "35.50", "Paid to": "Example Print", Date: "2025-04-02", Description: "Cheque 104" });
 
   used.clicks = 2; // choosing the file happens outside the page
-  await upload(page, "Bank", statement(4));
-  await press(page, "Yes, continue");
-  await heading("7 lines are ready to add");
-  await press(page, "Import");
-  await choose(page, "Answer them");
-  await press(group(/Donation/), "Add to the book");
-  await heading("1 line needs your answer");
-  await press(page, "Add to the book");
-  await heading("No lines are waiting");
+  const newcomers = [["Eve Lund", "thanks", 25], ["Yoga Club", "room", 60], ["Selby Glazing", "repair", -45]];
+  await upload(page, "Bank", statement(4, 240, [...newcomers, ...regulars, donors[0]]));
+  await openWaiting(page);
+  await heading("27 lines are waiting");
+  await page.getByText("24 are filled in").waitFor();
+  await looked(page, "register");
+  await categorise(waitingLine(page, "Eve"), "Donations");
+  await categorise(waitingLine(page, "Yoga"), "Other income");
+  await categorise(waitingLine(page, "Selby"), "Repairs");
+  await press(page, "Add completed lines to the book");
+  await page.getByText("27 lines").waitFor();
+  for (const last of ["24 March", "27 April"]) {
+    await choose(page, "Reconcile");
+    await page.getByText(`your statement to ${last}`).waitFor();
+    if (last === "27 April") await looked(page, "reconcile");
+    await press(page, "Confirm the reconciliation");
+  }
+  await page.getByText("Reconciled to 27 Apr").waitFor();
+  await page.getByRole("row", { name: "Example Print" }).getByText("Not cleared").waitFor();
   t.diagnostic(`${used.clicks} clicks`);
-  assert.ok(used.clicks <= 10, `${used.clicks} clicks`);
+  assert.ok(used.clicks <= 25, `${used.clicks} clicks`);
 
   const { balances } = await node.json("book", "balance", "Relief");
   const held = Object.fromEntries(balances.filter((b) => b.account === "Bank").map((b) => [b.fund, b.balance]));
-  assert.deepEqual(held, { General: "3802.00", Zakat: "68.00" });
+  assert.deepEqual(held, { General: "356.50", Zakat: "68.00" });
 
   await t.test("an unknown layout is mapped once", async () => {
-    const book = page.url().replace(/\/import.*/, "");
     const headings = "Nap,Name,Amount,Díj,Fajta\n";
     await page.goto(book);
     await upload(page, "Bank", `${headings}13/05/2025,Ida,50.00,2,adomány\n14/05/2025,Tom,-20.00,1,zárolás\n15/05/2025,Una,9.00,0,adomány\n`);
@@ -102,9 +112,7 @@ test("a second month of 200 lines takes at most ten clicks", async (t) => {
     await press(page, "Update the preview");
     await page.getByRole("row", { name: /All 3 lines.*59.00.*2.00/ }).waitFor();
     await looked(page, "statement-types");
-    await press(page, "Yes, continue");
-    await press(page, "Import");
-    await choose(page, "Answer them");
+    await openWaiting(page);
 
     await page.goto(book);
     await upload(page, "Bank", `${headings}01/06/2025,Eve,30.00,1,adomány\n02/06/2025,Tom,-4.00,0,zárolás\n`);

@@ -5,7 +5,7 @@ import { execFileSync } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { after, before, test } from "node:test";
-import { acceptGroups, openWaiting, choose, fill, press, tab, upload, write } from "./bookkeeping.mjs";
+import { allAccounts, answerAll, openWaiting, choose, fill, press, tab, upload, write } from "./bookkeeping.mjs";
 import { login, open, visitor } from "./browser.mjs";
 import { expectOutages } from "./failures.mjs";
 import { Node, found, until, user } from "./nodes.mjs";
@@ -55,7 +55,8 @@ test("a quarter, the end of the year, and the next treasurer", async () => {
   await tab(page, "Funds and accounts");
   await choose(page, "Add a fund");
   await write(page, { Name: "Wells" });
-  await tab(page, "Entries");
+  await tab(page, "Register");
+  await allAccounts(page);
   const book = page.url();
 
   // 40 lines of the bank in each month, and ten entries by hand.
@@ -72,9 +73,8 @@ test("a quarter, the end of the year, and the next treasurer", async () => {
     }
     await page.goto(book);
     await upload(page, "Bank", `date,payee,description,amount\n${lines.join("\n")}\n`);
-    await press(page, "Yes, continue");
     await openWaiting(page);
-    await acceptGroups(page, 2);
+    await answerAll(page);
     for (let i = 0; i < 10; i++) {
       await page.goto(book);
       const gift = i % 3 !== 2;

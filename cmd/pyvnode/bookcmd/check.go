@@ -22,9 +22,10 @@ func newBookCheckCmd(a *cli.App) *cobra.Command {
 	return newBookQuestion(a, &cobra.Command{
 		Use:   "check BOOK",
 		Short: "Find problems in a book",
-		Long: `Lists overdrawn accounts, breaches of fund terms, mismatched bank balances, payments that depend on
-invalidated ones, pending proposals, payments just below the approval limit, overdue payouts, payments and budgets not
-covered by their motions, and any takeover of the book.`,
+		Long: `Lists the days on which an account or fund was short, breaches of fund terms, bank balances that differ
+or have changed, entries that have not cleared in time, payments that depend on invalidated ones, pending proposals,
+payments just below the approval limit, overdue payouts, payments and budgets not covered by their motions, and any
+takeover of the book.`,
 		Example: `  pyvnode book check "Relief fund"`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 	}, func(ctx context.Context, b books.Books, args []string, p problem.Progress) (checkedBook, error) {

@@ -35,9 +35,13 @@ and --as csv writes names, addresses and amounts for a mail merge. Reversed and 
 			return nil, err
 		}
 		out, err := operations.DonorStatements.Run(ctx, a.Caller().Showing(p), t, operations.In(args[0], days))
-		if err == nil {
-			out.Language = spoken
+		if err != nil {
+			return nil, err
 		}
-		return out, err
+		out.Language = spoken
+		if out.Unnamed > 0 && cmd.Flag("as").Value.String() == "html" { // the letters do not say so
+			a.WarnBesideFile([]string{problem.Plural(out.Unnamed, "gift has", "gifts have") + " no donor's name, and will be in no letter"})
+		}
+		return out, nil
 	})
 }

@@ -121,10 +121,7 @@ func (f *waitingFlags) answer(ctx context.Context, a *cli.App, t *treasury.Treas
 		if err != nil {
 			return err
 		}
-		rule := g.DraftRule(f.Change, nil)
-		rule.Says = f.always
-		rule.Field = ""
-		f.Rule = &rule
+		f.Rule = new(g.RuleFor(f.always, f.Change))
 	}
 
 	p := a.ShowProgress()

@@ -44,6 +44,8 @@ var events = []event{
 	{"import-refund", 0, running | upgraded, (*world).importRefund, nil},
 	{"review", 1, running | upgraded, (*world).review, nil},
 	{"accept", 1, running | upgraded, (*world).accept, nil},
+	{"clear-late", 0, running | upgraded, (*world).clearLate, nil},
+	{"overlap", 0, running | upgraded, (*world).overlap, nil},
 	{"amend", 2, running | upgraded, (*world).amend, [][]string{index}},
 	{"refund", 2, running | upgraded, (*world).refund, [][]string{index}},
 	{"claim", 0, running | upgraded, (*world).claim, nil},

@@ -2,6 +2,8 @@
 
 package simulation
 
+import "fmt"
+
 type inboxGroup struct {
 	Group string
 	Lines []struct{ Amount string }
@@ -51,4 +53,31 @@ func (w *world) accept([]string) {
 		w.set(fact{kindGift, id}, giftDate)
 		w.set(fact{kindDonor, id}, donorOf(id))
 	}
+}
+
+// clearLate enters a gift by hand, imports a statement that has it two days later, and corrects it.
+func (w *world) clearLate([]string) {
+	const cleared = "2025-03-04"
+	id := w.newGiftID()
+	w.office.run(donateArgs(id)...)
+	w.completeGift(id)
+
+	file := w.write("late.csv", fmt.Sprintf("Date,Cleared,Name,Description,Amount\n2025-02-01,%s,%s,gift,%s\n", cleared, donorOf(id), id))
+	w.office.unlocked("book", "import", book, file, "--account", "Bank", "--map", "Cleared=date", "--map", "Date=ignore")
+	w.office.unlocked("book", "amend", book, "G"+id, "--purpose", "by cheque")
+	w.set(fact{kindCleared, id}, cleared)
+}
+
+// overlap imports a waiting line again in other words, and accepts the first suggestion. The line must
+// still exist only once.
+func (w *world) overlap([]string) {
+	if len(w.facts.ids(kindWaiting)) == 0 {
+		w.review(nil)
+	}
+	row := fmt.Sprintf("2025-02-01,%s,,credit %d,%s\n", giftDate, w.next(), w.facts.ids(kindWaiting)[0])
+	file := w.write("overlap.csv", "Date,Cleared,Name,Description,Amount\n"+row)
+	_, err := w.office.try("book", "import", book, file, "--account", "Bank", "--review", "--key-file", "vault.key",
+		"--map", "Cleared=date", "--map", "Date=ignore")
+	require(hasReason(err, "wrong-lines"), "the line does not wait: %v", err)
+	w.office.unlocked("book", "inbox", book, "--accept", w.office.inbox()[0].Group)
 }

@@ -27,6 +27,7 @@ type kind string
 const (
 	kindGift    kind = "gift"    // its date
 	kindRefund  kind = "refund"  // the refunded part of a gift
+	kindCleared kind = "cleared" // the day on which a gift reached the bank, if that was later
 	kindDonor   kind = "donor"   // the name of a gift's donor
 	kindReceipt kind = "receipt" // the content of a gift's receipt
 	kindWaiting kind = "waiting" // set if a gift's statement line is in the inbox
@@ -44,7 +45,7 @@ const (
 
 // onLedger reports whether partners replicate facts of this kind.
 func (k kind) onLedger() bool {
-	return k == kindGift || k == kindRefund || k == kindBallot || k == kindVotes || k == kindMeeting || k == kindObserver
+	return k == kindGift || k == kindRefund || k == kindCleared || k == kindBallot || k == kindVotes || k == kindMeeting || k == kindObserver
 }
 
 // facts maps facts to their values, which are never empty.
@@ -151,6 +152,7 @@ type entry struct {
 	Refunded             []struct{ Balance string }
 	Moves                []struct{ Amount string }
 	Attached             []string
+	Cleared              map[string]string
 }
 
 func (m *machine) entries() []entry {
@@ -174,6 +176,9 @@ func (m *machine) observeBook(got facts) {
 	for id, e := range m.gifts() {
 		got.put(fact{kindGift, id}, e.Date)
 		got.put(fact{kindDonor, id}, e.Who)
+		for _, date := range e.Cleared {
+			got.put(fact{kindCleared, id}, date)
+		}
 		for _, r := range e.Refunded {
 			got.put(fact{kindRefund, id}, r.Balance)
 		}

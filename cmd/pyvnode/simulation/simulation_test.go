@@ -50,7 +50,7 @@ var fixedSequences = map[string]string{
 	"upgrade outbox":  "cards:limit upgrade move:0:list",
 	"handover":        "refund:0 busy-switch amend:0 refund:0 import mail erase:0 backup purge damage-relay:empty",
 	"new treasurer":   "attach:0 import-refund add-party claim new-treasurer claim mail remove-party restart",
-	"inbox":           "review add-party backup accept restore accept review new-treasurer review erase:2",
+	"inbox":           "review overlap clear-late add-party backup accept restore accept review new-treasurer review erase:2",
 	"meetings":        "meeting add-party backup meeting restore",
 	"private":         "observer rotate-key observer add-party backup observer restore",
 	"upgrade":         "attach:0 vote rotate-key import backup upgrade backup vote restore",

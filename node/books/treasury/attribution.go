@@ -3,6 +3,7 @@ package treasury
 import (
 	"context"
 	"io"
+	"maps"
 	"slices"
 
 	"github.com/google/uuid"
@@ -41,9 +42,11 @@ type GiftOf struct {
 	// NotClaimable says why no tax can be claimed on this gift, such as a benefit to the donor.
 	NotClaimable string `json:"not_claimable,omitempty"`
 
-	entry    uuid.UUID
-	given    []DonatedGift
-	received bool // the money reached a holding account, unlike that of an invoice
+	text      string // the bank's description
+	uncleared bool
+	entry     uuid.UUID
+	given     []DonatedGift
+	received  bool // the money reached a holding account, unlike that of an invoice
 }
 
 // donorHeadings are the person fields that the table shows.
@@ -133,6 +136,13 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 		}
 		gift.given, gift.received = givenBy(one), slices.ContainsFunc(one.Moves, func(m books.BookMove) bool { return holding[m.To] })
 		terms.fill(&gift, one)
+		gift.uncleared = slices.Contains(slices.Collect(maps.Values(one.Cleared)), 0)
+
+		details, err := t.details("", one.Commits)
+		if err != nil {
+			return err
+		}
+		gift.text = bankText(details.Text)
 		out.Gifts = append(out.Gifts, gift)
 		return nil
 	})
@@ -304,6 +314,8 @@ func (d *Donors) PageIn(w paper.Words) *paper.Page {
 	for _, heading := range claimNameHeadings {
 		p.Heads = append(p.Heads, paper.Head{Name: heading, Spare: true})
 	}
+	p.Heads = append(p.Heads, paper.Head{Name: saysHeading, Spare: true})
+
 	for i := range d.Gifts {
 		g := &d.Gifts[i]
 		row := []string{w.Date(g.Date), w.Amount(g.Amount), g.Asset.Name(), g.Ref}
@@ -318,7 +330,7 @@ func (d *Donors) PageIn(w paper.Words) *paper.Page {
 		for _, field := range name.fields() {
 			row = append(row, *field)
 		}
-		p.Rows = append(p.Rows, row)
+		p.Rows = append(p.Rows, append(row, g.text))
 	}
 	return p
 }

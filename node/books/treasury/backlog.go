@@ -97,8 +97,17 @@ func (b backlogBooks) warn(ctx context.Context, name, until string, warnings *[]
 // Report implements [books.Reader].
 func (b backlogBooks) Report(ctx context.Context, q books.ReportQuestion, p problem.Progress) (*books.BookReport, error) {
 	out, err := b.Books.Report(ctx, q, p)
-	if err == nil {
-		err = b.warn(ctx, q.Book, out.Until.String(), &out.Warnings)
+	if err != nil {
+		return nil, err
+	}
+
+	var waiting []string
+	err = b.warn(ctx, q.Book, out.Until.String(), &waiting)
+	for _, text := range waiting {
+		out.Warnings = append(out.Warnings, text)
+		if out.Annual != nil {
+			out.Annual.Concerns = append(out.Annual.Concerns, books.Sentence(text))
+		}
 	}
 	return out, err
 }

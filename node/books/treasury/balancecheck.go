@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"pyvnode/ledger/book"
-	"pyvnode/node/books"
 	"pyvnode/node/books/bank"
 )
 
@@ -28,8 +27,8 @@ const (
 	OffBefore    HeldOff = "before"  // an entry outside this statement is missing or extra
 )
 
-// compareHeld compares the file's closing balance with the balance that the book will have.
-func (s *statement) compareHeld(file *bank.Held, account *books.BookStatement) {
+// compareHeld compares the file's closing balance with the cleared balance that the book will have.
+func (s *statement) compareHeld(file *bank.Held) {
 	if file == nil {
 		return
 	}
@@ -39,16 +38,11 @@ func (s *statement) compareHeld(file *bank.Held, account *books.BookStatement) {
 			first = min(first, d)
 		}
 	}
-	sign := int64(1)
-	if s.isCard() { // the bank uses the opposite sign
-		sign = -1
-	}
-	for i := range account.Lines {
-		l := &account.Lines[i]
-		if l.Date <= file.Date {
-			booked += sign * l.Units
+	for _, e := range s.account.entries {
+		if cleared := e.statementDate(s.aliases); cleared != 0 && cleared <= file.Date {
+			booked += e.units
 		}
-		before = before || l.Date < first
+		before = before || e.date < first
 	}
 	for i := range s.acts {
 		if l := &s.out.Lines[s.acts[i].line.at]; l.Date <= file.Date {
@@ -84,6 +78,6 @@ func (c *ComparedHeld) String() string {
 	return fmt.Sprintf("%s on %v in the file, and %s in the book: off by %s. %s", c.File, c.Date, c.Book, c.Off, map[HeldOff]string{
 		OffByLines:   "The lines that are not booked make up the difference",
 		OffByOpening: "The book does not have what the account held before this statement: book it as an opening balance",
-		OffBefore:    "Something from before or beside this statement is missing in the book, or is booked twice",
+		OffBefore:    "Something from before or beside this statement is missing in the book, is booked twice, or has not cleared",
 	}[c.Why])
 }

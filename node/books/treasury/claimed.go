@@ -8,7 +8,6 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"pyvnode/ledger/book"
@@ -35,6 +34,8 @@ type RecordedClaim struct {
 	Number int                `json:"number"`
 	Date   book.Date          `json:"date"`
 	Total  books.AssetBalance `json:"total"` // of its gifts
+	// Overclaimed is the total of earlier claims' gifts that it took back. It is not the tax on them.
+	Overclaimed books.AssetBalance `json:"overclaimed_gifts,omitzero"`
 }
 
 // giftKey identifies the amount of one asset in a gift.
@@ -78,7 +79,15 @@ func (t *Treasury) claimHistory(b *books.BookBalance, all *Donors) (*claimHistor
 			continue
 		}
 		seen[e.Person] = true
-		claims[c.Claim] = RecordedClaim{c.Claim, c.Date, books.BalanceOf(c.Asset, claims[c.Claim].Total.Units+max(0, c.Units))}
+		claim := claims[c.Claim]
+		claim.Number = c.Claim
+		claim.Date = c.Date
+		claim.Total = books.BalanceOf(c.Asset, claim.Total.Units+max(0, c.Units))
+		if c.Units < 0 {
+			claim.Overclaimed = books.BalanceOf(c.Asset, claim.Overclaimed.Units-c.Units)
+		}
+		claims[c.Claim] = claim
+
 		key := giftKey{cmp.Or(all.newest[e.Person.Number], e.Person.Number), c.Asset}
 		if c.Units < 0 {
 			h.adjusted[h.gifts[key].Claim] = c.Claim
@@ -92,31 +101,10 @@ func (t *Treasury) claimHistory(b *books.BookBalance, all *Donors) (*claimHistor
 	return h, nil
 }
 
-// reportOverclaims warns of claimed gifts that were since refunded, reduced, cancelled or marked as not
-// claimable. Tax offices take those as an adjustment to the next claim, so recording it settles them.
-func (b *claimBuilder) reportOverclaims(gifts []GiftOf) {
-	kept := map[giftKey]int64{}
-	for i := range gifts {
-		for _, g := range gifts[i].given {
-			if gifts[i].NotClaimable == "" {
-				kept[giftKey{g.Ref, g.Asset}] = g.units
-			}
-		}
-	}
-	for key, c := range b.history.gifts {
-		if over := c.Units - kept[key]; over > 0 && strings.EqualFold(key.asset.Name(), b.Scheme.Currency) {
-			b.amounts[key] = -over
-			b.Cautions = append(b.Cautions, fmt.Sprintf("%s %s of gift %s was in claim %d, but no longer qualifies: declare it as overclaimed with this claim",
-				key.asset.Text(over), key.asset.Name(), key.ref, c.Claim))
-		}
-	}
-	slices.Sort(b.Cautions)
-}
-
 // RecordClaim records that a claim is sent, so that later ones leave its gifts out. The digest is that of
 // the claim that the user saw.
 func RecordClaim(ctx context.Context, t *Treasury, c *ClaimDraft, digest string) (RecordedClaim, error) {
-	done := RecordedClaim{c.history.last + 1, book.DateOf(time.Now()), c.Total}
+	done := RecordedClaim{Number: c.history.last + 1, Date: book.DateOf(time.Now()), Total: c.Total}
 	switch {
 	case len(c.amounts) == 0:
 		return done, problem.Refuse(problem.ClassFailure, "unchanged", "see which gifts are left out", "the claim has no gifts, so nothing was recorded")

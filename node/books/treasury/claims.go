@@ -120,6 +120,8 @@ type ClaimDraft struct {
 	Digest      string             `json:"digest"` // identifies its gifts and amounts; empty if there are none
 	Unconfirmed []UnconfirmedDonor `json:"unconfirmed"`
 	Recorded    []RecordedClaim    `json:"recorded"` // the earlier claims, oldest first
+	// OverclaimedTax is the Gift Aid on claimed gifts that no longer qualify.
+	OverclaimedTax books.AssetBalance `json:"overclaimed_tax,omitzero"`
 
 	history *claimHistory
 	amounts map[giftKey]int64 // what recording it adds to the history
@@ -280,11 +282,29 @@ func (b *claimBuilder) addDonor(donor *donorGroup) {
 
 // giftFault returns why a gift cannot be claimed, or "".
 func (b *claimBuilder) giftFault(donor *donorGroup, declarations []declaration, g *GiftOf, gift *DonatedGift) string {
-	years := 0
-	if b.Scheme.Rules == hmrcRules {
-		years = hmrcYears
+	if fault := b.moneyFault(g, gift); fault != "" {
+		return fault
 	}
+	if g.uncleared { // a cheque is a donation only once it is honoured
+		return "with a gift that has not cleared"
+	}
+	if donor.unclear {
+		return "who could be one of several with this name: add the address"
+	}
+	if fault := b.declarationFault(declarations, gift.Date); fault != "" {
+		return fault
+	}
+
 	_, periodEnd := b.year.Around(gift.Date)
+	if b.Scheme.Rules == hmrcRules && periodEnd.AddMonths(12*hmrcYears) < b.today {
+		return "with a gift whose time limit has passed"
+	}
+	b.Total.Asset = gift.Asset
+	return ""
+}
+
+// moneyFault returns why a gift does not qualify, whoever gave it, or "".
+func (b *claimBuilder) moneyFault(g *GiftOf, gift *DonatedGift) string {
 	switch {
 	case gift.InKind:
 		return "with a gift in kind"
@@ -294,16 +314,23 @@ func (b *claimBuilder) giftFault(donor *donorGroup, declarations []declaration, 
 		return "with a gift that this entry does not show as received"
 	case g.NotClaimable != "":
 		return "with a gift marked as not claimable: " + g.NotClaimable
-	case donor.unclear:
-		return "who could be one of several with this name: add the address"
+	}
+	return ""
+}
+
+// declarationFault returns why a donor's declarations do not cover a day, or "".
+func (b *claimBuilder) declarationFault(declarations []declaration, day book.Date) string {
+	years := 0
+	if b.Scheme.Rules == hmrcRules {
+		years = hmrcYears
+	}
+
+	switch {
 	case !slices.ContainsFunc(declarations, func(d declaration) bool { return d.made <= b.today }):
 		return "without a declaration"
-	case !slices.ContainsFunc(declarations, func(d declaration) bool { return d.made <= b.today && d.covers(gift.Date, years) }):
+	case !slices.ContainsFunc(declarations, func(d declaration) bool { return d.made <= b.today && d.covers(day, years) }):
 		return "whose declaration does not cover the date"
-	case years > 0 && periodEnd.AddMonths(12*years) < b.today:
-		return "with a gift whose time limit has passed"
 	}
-	b.Total.Asset = gift.Asset
 	return ""
 }
 
@@ -392,6 +419,9 @@ func (c *ClaimDraft) PageIn(w paper.Words) *paper.Page {
 	p := c.Claim.PageIn(w)
 	for _, r := range c.Recorded {
 		text := fmt.Sprintf("%s %s, recorded on %s", w.Amount(r.Total.Balance), r.Total.Asset.Name(), w.Day(r.Date))
+		if r.Overclaimed.Units > 0 {
+			text += "; it took back gifts of " + w.Amount(r.Overclaimed.Balance)
+		}
 		p.About = append(p.About, [2]string{fmt.Sprint("claim ", r.Number), text})
 	}
 	return p

@@ -20,14 +20,22 @@ const (
 	ByFallback = "fallback" // money in is a gift, and money out a payment
 )
 
+// Reasons for waiting that the register tells apart.
+const (
+	noRule          = "no rule says what it is"
+	namesFund       = "its text names the fund "
+	unknownCampaign = "no rule says which fund the file's fund or campaign is"
+)
+
 // decision is how a line is booked, or the suggestion for one that waits.
 type decision struct {
 	Answer
-	by        string
-	rule      *numberedRule
-	fundKnown bool   // the fund does not depend on the line's text
-	after     *line  // the line that must be booked first
-	refunds   *entry // the target of a refund
+	by         string
+	rule       *numberedRule
+	fundKnown  bool   // the fund does not depend on the line's text
+	fundChosen bool   // the fund is not merely the default
+	after      *line  // the line that must be booked first
+	refunds    *entry // the target of a refund
 
 	why                   string // why it waits
 	doubt, like, evidence string
@@ -159,6 +167,8 @@ func (l *ImportedLine) record(d *decision) {
 		l.Answer.Amount = ""
 	}
 	l.By = d.by
+	l.unruled = d.by == ByFallback
+	l.fundChosen = d.fundChosen
 	l.Remark = cmp.Or(d.warning, d.remark)
 	l.assumed = d.warning != ""
 	if d.more != nil {
@@ -219,6 +229,9 @@ func (s *statement) decide(l *line, rules ruleSet) decision {
 	if d.What == AsSkipped && d.why == "" {
 		return d
 	}
+	if question, ok := s.askAboutCopy(l); ok {
+		return question
+	}
 	if r := d.rule; r != nil && r.Origin == StarterRule && r.Kind == "" && r.What == AsIncome && !slices.Contains(r.patterns, phraseOf(l.Text)) {
 		s.assume(&d, "only a word suggests that it is interest, and that may be part of a name")
 	}
@@ -260,9 +273,12 @@ func (s *statement) decide(l *line, rules ruleSet) decision {
 		}
 	}
 	if d.by == ByFallback && s.in.Review {
-		d.ask("no rule says what it is")
+		d.ask(noRule)
 	}
-	d.ask(l.Question)
+	if !l.mayBeCopy() {
+		d.ask(l.Question)
+	}
+	d.fundChosen = d.Fund != ""
 	s.completeAll(l, &d)
 	if d.more == nil && s.missingAccount(d.Answer) {
 		d.ask("it needs the account " + d.Account + ", which confirming the line adds to the book")

@@ -25,6 +25,8 @@ type Decisions struct {
 	// Plan answers lines by reference. Its edited rows become rules. [Decide] may remove the answers that
 	// it has used, to free their memory.
 	Plan map[string]Answer `json:"-"`
+	// Rows answers lines of the register by reference, in place of the fields above. They become no rules.
+	Rows map[string]RowAnswer `json:"-"`
 	// Rule is saved first. Undoing the import of the first line that it matches removes it.
 	Rule *Rule `json:"rule,omitempty"`
 
@@ -37,7 +39,7 @@ type Decided struct {
 	Matched  int            `json:"matched"`
 	Skipped  int            `json:"skipped"`
 	Refused  []ImportedLine `json:"refused"`  // answered lines that still wait
-	Warnings []string       `json:"warnings"` // the breaches that the booked lines caused
+	Warnings []string       `json:"warnings"` // the shortfalls and breaches that the booked lines caused
 	Inbox
 }
 
@@ -63,6 +65,9 @@ func (a Answer) changed(by Answer, line *ImportedLine) Answer {
 
 // resolve returns the answers by line, and the lines whose match is rejected.
 func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct map[string]bool, err error) {
+	if d.Rows != nil {
+		return resolveRows(d.Rows, inbox)
+	}
 	if len(d.Parts) > 0 {
 		if d.Change != (Answer{}) || len(d.Parts) > MaxParts || d.Parts[0].What == "" {
 			return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "say what each part is", "a split has up to %d parts, and no other change", MaxParts)
@@ -150,6 +155,7 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 		if err := s.plan(ctx, p); err != nil {
 			return nil, err
 		}
+		out.Warnings = append(out.Warnings, s.shortfalls...)
 		out.count(s.out.Lines, answers)
 		for _, l := range s.lines {
 			delete(answers, l.ref)
@@ -159,10 +165,8 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 		}
 	}
 
-	if len(done) > 1 {
-		if err := t.updateInbox(ctx, d.BookQuestion, true, p); err != nil {
-			return nil, err
-		}
+	if err := t.updateInbox(ctx, d.BookQuestion, len(done) > 1, p); err != nil {
+		return nil, err
 	}
 	if inbox, err = ListInbox(ctx, t, d.BookQuestion, p); err != nil {
 		return nil, err
@@ -182,7 +186,7 @@ func (out *Decided) count(lines []ImportedLine, answers map[string]Answer) {
 		switch _, answered := answers[l.bankRef]; {
 		case l.State == LineBooked:
 			out.Booked++
-			out.Warnings = append(out.Warnings, l.Breaches...)
+			out.Warnings = append(out.Warnings, l.Findings...)
 		case l.State == LineSkipped:
 			out.Skipped++
 		case l.State == LineWrong && answered:

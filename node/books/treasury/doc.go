@@ -15,6 +15,7 @@
 //	approvals.go     proposals with their payees
 //	statement.go     importing a bank statement
 //	references.go    recognising the lines that were imported before
+//	copies.go        lines that may repeat a waiting line of another file
 //	readings.go      remembering how statements are read, also for the next treasurer
 //	imports.go       recording and listing whole imports
 //	overlap.go       lines that several imports have
@@ -41,6 +42,12 @@
 //	backlog.go       their number, outside the vault
 //	decisions.go     answering them
 //	balancecheck.go  comparing the statement's balance with the book's
+//	register.go      an account's entries and waiting lines by date
+//	rows.go          waiting lines as the register shows and answers them
+//	preview.go       listing them without indexing the whole book
+//	payees.go        suggestions from earlier entries
+//	clearing.go      the clearing dates that follow from matched lines
+//	reconcile.go     reconciling an account with a closing balance
 //	owed.go          debts, and their counterparties
 //	answers.go       the user's classifications, and the editable plan
 //	tables.go        parsing tables edited in a spreadsheet
@@ -51,10 +58,13 @@
 //	claims.go        tax claims; see the schemes directory
 //	declarations.go  the gifts that a donor's declaration covers
 //	claimed.go       recorded claims
+//	overclaims.go    claimed gifts that no longer qualify
 //	claimnames.go    confirmed names and houses
 //	giftaid.go       HMRC's rules for names and addresses
 //	attribution.go   naming or correcting a gift's donor afterwards
 //	letters.go       localised letters to donors; see the texts directory
+//	letterprint.go   their printed form
+//	stationery.go    the organisation's address, signatory and own words
 //	donorletters.go  letters with their recipients, for sending by email
 //	pages.go         other printable pages
 //	outcomes.go      the reader's questions, and the totals of an import

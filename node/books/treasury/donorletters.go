@@ -46,7 +46,7 @@ func (t *Treasury) DonorLetters(ctx context.Context, q books.BookQuestion, of bo
 	}
 	for _, g := range givers.Givers {
 		l := &DonorLetter{Person: g.Person}
-		l.Statement = Donated{BookName: givers.BookName, Days: givers.Days, Donor: g.Person.Name, Gifts: g.Gifts, Totals: g.Totals, person: &l.Person, head: t.Letterhead}
+		l.Statement = *givers.letterTo(&g)
 		for _, gift := range g.Gifts {
 			byRef[gift.Ref] = l
 		}
@@ -64,7 +64,7 @@ func (t *Treasury) DonorLetters(ctx context.Context, q books.BookQuestion, of bo
 		}
 		number++
 		if l := byRef[one.Ref]; l != nil {
-			l.Gifts = append(l.Gifts, &Acknowledged{BookName: givers.BookName, By: parties[one.Place.Origin], Number: number, Gift: *one, Donor: l.Person.Name, Person: &l.Person, head: t.Letterhead})
+			l.Gifts = append(l.Gifts, &Acknowledged{BookName: givers.BookName, By: parties[one.Place.Origin], Number: number, Gift: *one, Donor: l.Person.Name, Person: &l.Person, head: givers.head})
 		}
 		return nil
 	})

@@ -25,8 +25,9 @@ type Donated struct {
 	// Language is the language of the letter; see [Donated.Page].
 	Language language.Tag `json:"-"`
 
-	person *vault.Person // provides the address on the letter
-	head   Letterhead
+	person   *vault.Person // provides the address on the letter
+	declared string        // the date of a tax declaration that is still in force
+	head     letterContext
 }
 
 // DonatedGift is a gift that was not fully refunded.
@@ -65,7 +66,11 @@ func (t *Treasury) Donated(ctx context.Context, q books.BookQuestion, who string
 	if err != nil {
 		return nil, err
 	}
-	out := &Donated{BookName: found.BookName, Days: days, Donor: vault.Clean(who), Gifts: []DonatedGift{}, Totals: []books.AssetBalance{}, head: t.Letterhead}
+	out := &Donated{BookName: found.BookName, Days: days, Donor: vault.Clean(who), Gifts: []DonatedGift{}, Totals: []books.AssetBalance{}}
+	if out.head, err = t.letterContext(ctx, q); err != nil {
+		return nil, err
+	}
+
 	if len(found.Entries) > 0 {
 		out.Donor = mergeEntries(found.Entries).Name
 	}
@@ -85,7 +90,25 @@ func (t *Treasury) Donated(ctx context.Context, q books.BookQuestion, who string
 	}
 	slices.SortStableFunc(out.Gifts, func(a, b DonatedGift) int { return cmp.Compare(a.Date, b.Date) })
 	out.Totals = totalOf(out.Gifts)
-	return out, nil
+	return out, t.addressLetter(ctx, q, of, out)
+}
+
+// addressLetter gives one donor's letter the address and declaration that it has among all letters.
+func (t *Treasury) addressLetter(ctx context.Context, q books.BookQuestion, of books.Period, d *Donated) error {
+	if t.Vault == nil || len(d.Gifts) == 0 {
+		return nil
+	}
+	all, err := t.Givers(ctx, q, of, nil)
+	if err != nil {
+		return err
+	}
+	for i := range all.Givers {
+		if g := &all.Givers[i]; slices.Contains(g.Gifts, d.Gifts[0]) {
+			d.person = &g.Person
+			d.declared = g.inForce
+		}
+	}
+	return nil
 }
 
 // giftsOfNamesakes returns the references of the gifts that were found by name but belong to other
@@ -129,7 +152,7 @@ type Acknowledged struct {
 	// Language is the language of the letter; see [Acknowledged.Page].
 	Language language.Tag `json:"-"`
 
-	head Letterhead
+	head letterContext
 }
 
 // Acknowledge returns the acknowledgement of the gift with the given reference.
@@ -142,7 +165,11 @@ func (t *Treasury) Acknowledge(ctx context.Context, q books.TraceQuestion, p pro
 	if err != nil {
 		return nil, err
 	}
-	out := &Acknowledged{BookName: balance.BookName, head: t.Letterhead}
+	out := &Acknowledged{BookName: balance.BookName}
+	if out.head, err = t.letterContext(ctx, q.BookQuestion); err != nil {
+		return nil, err
+	}
+
 	gifts := 0
 	if err := t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q.BookQuestion}, p, func(one *books.BookTransaction) error {
 		if len(one.Given) > 0 {

@@ -56,13 +56,20 @@ func (t *Treasury) Search(ctx context.Context, q books.EntriesQuestion, p proble
 	for i := range found.Entries {
 		e := &out.Entries[i]
 		e.BookEntry = found.Entries[i]
-		who := named.of(&e.BookTransaction, cmp.Or(e.Donor, e.Recipient))
-		if e.PrivateDetails, err = t.details(who, e.Commits); err != nil {
+		if err := t.addDetails(e, named); err != nil {
 			return nil, err
 		}
-		e.Public, e.Hidden = who != "" && e.Who == who, who != "" && e.Who == ""
 	}
 	return out, nil
+}
+
+// addDetails fills in an entry's private details.
+func (t *Treasury) addDetails(e *Entry, named attributions) (err error) {
+	who := named.of(&e.BookTransaction, cmp.Or(e.Donor, e.Recipient))
+	e.PrivateDetails, err = t.details(who, e.Commits)
+	e.Public = who != "" && e.Who == who
+	e.Hidden = who != "" && e.Who == ""
+	return err
 }
 
 // privateMatches searches the vault for text.

@@ -80,7 +80,7 @@ func (s *statement) loadExpected(ctx context.Context, p problem.Progress) error 
 		switch {
 		case err != nil || promise.Asset != s.account.Asset:
 		case promise.Account == "":
-			add(units, Answer{What: AsGift, Fund: promise.Fund, Settles: id}, nil)
+			add(units, Answer{What: AsGift, Who: s.describe(&entry{party: promise.Donor}).Who, Fund: promise.Fund, Settles: id}, nil)
 		case promise.Account == s.account.Label:
 			add(-units, Answer{What: AsPayment, Fund: promise.Fund, Settles: id}, nil)
 		}
@@ -105,18 +105,24 @@ func (s *statement) matchExpected(l *line, d *decision, mentions fundMentions) {
 		switch {
 		case item.taken:
 			return unrelated
-		case g == exact:
+		case g == exact && item.What != AsGift:
 			return g
 		case item.proposal != nil:
 			return doubtful
 		case d.What != "" && d.What != item.What && !d.rule.catchesAll(), mentions.restricted() && !mentions.only(item.Fund):
 			return unrelated
+		case item.What == AsGift:
+			return gradePledge(item, l, g)
 		case l.Party() == "", g == likely:
 			return likely
 		}
 		return unrelated
 	})
-	if m.grade == unrelated || m.grade == likely && m.tied && !s.in.Review {
+	if m.grade == unrelated {
+		return
+	}
+	isPledge := m.found[0].What == AsGift
+	if m.tied && !s.in.Review && (m.grade == likely || isPledge) {
 		return
 	}
 
@@ -129,13 +135,33 @@ func (s *statement) matchExpected(l *line, d *decision, mentions fundMentions) {
 		d.Category = ruled.Category
 	}
 	switch {
+	case m.grade == doubtful && isPledge:
+		d.ask("it has the amount of a pledge, but not its donor's name, so say whether it settles that pledge")
+		d.doubtAbout(DoubtSettles, item.Settles, item.Who)
 	case m.grade == doubtful:
 		d.ask("it has the amount of an approved payment, but not its payee's name. Confirm the line if it is that payment; otherwise clear what it settles")
 		d.doubtAbout(DoubtApproved, item.Settles, item.Who)
+	case m.certain() && isPledge: // a donor can also give besides their pledge
+		s.assume(d, "its amount and donor suggest that it settles a pledge")
+		d.doubtAbout(DoubtSettles, item.Settles, item.Who)
 	case !m.certain():
 		s.assume(d, "only its amount shows which pledge, commitment or bill it settles")
 		d.doubtAbout(DoubtSettles, item.Settles, item.Who)
 	case item.proposal != nil:
 		d.remark = "it is the approved payment " + item.Settles
 	}
+}
+
+// gradePledge refines the comparison of a pledge's donor with a line that has only a description.
+func gradePledge(pledge *expectedItem, l *line, byName grade) grade {
+	if byName >= likely || l.Party() != "" {
+		return byName
+	}
+
+	fund := phraseOf(pledge.Fund)
+	words := slices.DeleteFunc(stableWords(l.Text), func(w string) bool { return isGeneric(w) || fund.has(phraseOf(w)) })
+	if len(words) == 0 || shortens(words, nameWords(pledge.Who).words()) {
+		return likely
+	}
+	return doubtful
 }

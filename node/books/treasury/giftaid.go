@@ -93,15 +93,28 @@ func couldFitHMRC(p *vault.Person) bool {
 	return fitForHMRC(p, map[string]string{"first": "Any", "last": "Name"}) == ""
 }
 
-// fitForHMRC rewrites a row's fields as HMRC's schedule requires. It returns why that is not
-// possible, or "".
-func fitForHMRC(p *vault.Person, fields map[string]string) string {
-	words := wordsOf(p.Name)
-	switch {
-	case strings.Contains(p.Name, "&") || slices.Contains(words, "and"):
+// giftAidOn returns the tax on an amount of gifts, rounded up. A gift counts as made after tax at the
+// basic rate of 20%, so the tax is a quarter of it.
+func giftAidOn(units int64) int64 { return (units + 3) / 4 }
+
+// individualFault returns why a name is not that of one person, or "".
+func individualFault(name string) string {
+	switch words := wordsOf(name); {
+	case strings.Contains(name, "&") || slices.Contains(words, "and"):
 		return "who is more than one person: enter each share as its own gift"
 	case len(words) > 0 && slices.Contains(organisationWords, words[len(words)-1]):
 		return "who is not an individual"
+	}
+	return ""
+}
+
+// fitForHMRC rewrites a row's fields as HMRC's schedule requires. It returns why that is not
+// possible, or "".
+func fitForHMRC(p *vault.Person, fields map[string]string) string {
+	if fault := individualFault(p.Name); fault != "" {
+		return fault
+	}
+	switch {
 	case fields["first"] == "" || utf8.RuneCountInString(fields["last"]) < 2:
 		return "without a first name or initial, and a last name"
 	case p.Address == "":

@@ -103,3 +103,44 @@ Prof|Jane|Smith|Flat 2, 5|AB1 2CD|||01/05/y2|10.00
 		t.Errorf("one letter for two donors: %v", err)
 	}
 }
+
+func TestGiftAidOverclaims(t *testing.T) {
+	t.Parallel()
+	y := newImporter(t)
+	y.act(books.BookAct{Post: &books.NewTransaction{Type: "donation", Ref: "G", Amount: "400"}})
+	scheme, err := treasury.SchemeNamed("gift-aid")
+	nodetest.Must(t, err)
+	scheme.Currency = "USD"
+	draft := func(cells string) *treasury.ClaimDraft {
+		t.Helper()
+		table := "reference,addr1,zip,name,declaration,declared from,declared until,not claimable\nG,4 Mill Lane,AB1 2CD," + cells
+		_, err := y.NameDonors(t.Context(), relief, strings.NewReader(table), nil)
+		nodetest.Must(t, err)
+		c, err := treasury.DraftClaim(t.Context(), y.Treasury, relief, books.Period{}, scheme, nil)
+		nodetest.Must(t, err)
+		return c
+	}
+	const valid = "Tom Reed,2020-01-01,,,"
+	first := draft(valid)
+	_, err = treasury.RecordClaim(t.Context(), y.Treasury, first, first.Digest)
+	nodetest.Must(t, err)
+
+	for _, c := range []struct{ cells, tax string }{
+		{"Tom Reed,2020-01-01,,,bought tickets", "100.00"},
+		{"Tom Reed,,,,", "100.00"},
+		{"Tom Reed,2020-01-01,,2021-01-01,", "100.00"},
+		{"Tom Reed,2020-01-01,2999-01-01,,", "100.00"},
+		{"Reed Ltd,2020-01-01,,,", "100.00"},
+		{"Tom and Una Reed,2020-01-01,,,", "100.00"},
+		{"Tom Reed,2020-01-01,,2999-01-01,", ""},
+	} {
+		if got := draft(c.cells); got.OverclaimedTax.Balance != c.tax {
+			t.Errorf("%s: want %q overclaimed; got %q", c.cells, c.tax, got.Cautions)
+		}
+	}
+
+	y.act(books.BookAct{Post: &books.NewTransaction{Type: "refund", Target: "G", Amount: "10.01"}})
+	if got := draft(valid).Cautions; !strings.HasPrefix(got[0], "enter 2.51 USD") {
+		t.Errorf("after a refund: %q", got)
+	}
+}

@@ -26,7 +26,7 @@ type Givers struct {
 	// Language is the language of the letters; see [Donated.Page].
 	Language language.Tag `json:"-"`
 
-	head Letterhead
+	head letterContext
 }
 
 // Giver is a donor with their gifts.
@@ -35,6 +35,8 @@ type Giver struct {
 	Declared string               `json:"declared,omitempty"` // date of the donor's tax declaration
 	Gifts    []DonatedGift        `json:"gifts"`              // by date
 	Totals   []books.AssetBalance `json:"totals"`
+
+	inForce string // the date of their newest declaration that has no end
 }
 
 // Givers groups gifts by donor. Gifts under the same name belong to one person unless their
@@ -48,7 +50,11 @@ func (t *Treasury) Givers(ctx context.Context, q books.BookQuestion, of books.Pe
 	if err != nil {
 		return nil, err
 	}
-	out := &Givers{BookName: all.BookName, Days: days, Givers: []Giver{}, head: t.Letterhead}
+	out := &Givers{BookName: all.BookName, Days: days, Givers: []Giver{}}
+	if out.head, err = t.letterContext(ctx, q); err != nil {
+		return nil, err
+	}
+
 	for i := range all.Gifts {
 		if gift := &all.Gifts[i]; gift.Donor.Name == "" && gift.within(days) {
 			out.Unnamed++
@@ -56,6 +62,11 @@ func (t *Treasury) Givers(ctx context.Context, q books.BookQuestion, of books.Pe
 	}
 	for _, donor := range groupByDonor(all.Gifts) {
 		g := Giver{Person: donor.person}
+		for _, d := range declarationsOf(donor.gifts) {
+			if d.until == 0 {
+				g.inForce = max(g.inForce, d.made.String())
+			}
+		}
 		for _, gift := range donor.gifts {
 			if g.Declared = max(g.Declared, gift.Declared); gift.within(days) {
 				g.Gifts = append(g.Gifts, gift.given...)
@@ -115,8 +126,22 @@ func (g *Givers) PageIn(w paper.Words) *paper.Page {
 			}
 			p.Rows = append(p.Rows, append(row, strconv.Itoa(n), w.Amount(total.Balance), total.Asset.Name(), first, last))
 		}
-		letter := (&Donated{BookName: g.BookName, Days: g.Days, Donor: one.Person.Name, Gifts: one.Gifts, Totals: one.Totals, Language: g.Language, person: &one.Person, head: g.head}).Page()
-		p.Sheets = append(p.Sheets, letter)
+		p.Sheets = append(p.Sheets, g.letterTo(one).Page())
 	}
 	return p
+}
+
+// letterTo returns the statement for one of the donors.
+func (g *Givers) letterTo(one *Giver) *Donated {
+	return &Donated{
+		BookName: g.BookName,
+		Days:     g.Days,
+		Donor:    one.Person.Name,
+		Gifts:    one.Gifts,
+		Totals:   one.Totals,
+		Language: g.Language,
+		person:   &one.Person,
+		declared: one.inForce,
+		head:     g.head,
+	}
 }

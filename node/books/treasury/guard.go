@@ -65,7 +65,7 @@ func (s *statement) guardFunds(l *line, d *decision, m fundMentions) {
 	case d.rule != nil && d.rule.Fund != "" && m.coveredBy(d.rule.Rule) && !m.limited:
 	case m.certain && !d.fundKnown && (d.What == AsGift || d.What == AsIncome):
 		d.Fund = m.funds[0].Label
-		d.remark = "its text names the fund " + d.Fund
+		d.remark = namesFund + d.Fund
 		if s.in.Review {
 			d.ask(d.remark)
 			d.remark = ""
@@ -97,7 +97,7 @@ func (s *statement) applyColumns(l *line, d *decision) {
 		d.Fund = f.Label
 		d.fundKnown = true
 	case l.Kind == bank.KindPayment:
-		s.assume(d, "no rule says which fund the file's fund or campaign is")
+		s.assume(d, unknownCampaign)
 	}
 
 	if l.Category != "" && d.What == AsPayment && d.Category == "" && !s.hasRuleFor(l, fieldCategory) {

@@ -35,6 +35,14 @@ type importRecord struct {
 	Refs    []string     `json:"refs"`
 	IDs     []providerID `json:"ids,omitempty"`    // one for each of Refs, or none
 	Shared  []string     `json:"shared,omitempty"` // in place of Refs: lines that another file has too
+
+	Closing *closingBalance `json:"closing,omitempty"` // in place of Refs
+}
+
+// closingBalance is the last balance of a statement.
+type closingBalance struct {
+	Date  book.Date `json:"date"`
+	Units int64     `json:"units"` // with the bank's sign
 }
 
 // SayReverse is the option to reverse an import.
@@ -73,10 +81,9 @@ type bookedLine struct {
 	id     providerID
 }
 
-// bookedLines returns the records of a book's lines by reference, and their imports, oldest first.
-func (t *Treasury) bookedLines(b *books.BookBalance) (lines map[string]bookedLine, imports []*lineSource, err error) {
+// bookedLines calls each with the records of a book's lines, and returns their imports, oldest first.
+func (t *Treasury) bookedLines(b *books.BookBalance, each func(key string, _ bookedLine)) (imports []*lineSource, err error) {
 	entries, err := t.notes(b, importNote)
-	lines = map[string]bookedLine{}
 	for _, e := range entries {
 		var r importRecord
 		if json.Unmarshal([]byte(e.Person.Notes), &r) != nil || len(r.Refs) == 0 {
@@ -89,10 +96,15 @@ func (t *Treasury) bookedLines(b *books.BookBalance) (lines map[string]bookedLin
 			if i < len(r.IDs) {
 				booked.id = r.IDs[i]
 			}
-			lines[ref[:min(len(ref), lineRefLength)]] = booked
+			each(ref[:min(len(ref), lineRefLength)], booked)
 		}
 	}
-	return lines, imports, err
+	return imports, err
+}
+
+// recordedImports returns the imports that have booked lines, oldest first.
+func (t *Treasury) recordedImports(b *books.BookBalance) ([]*lineSource, error) {
+	return t.bookedLines(b, func(string, bookedLine) {})
 }
 
 // sameFile reports whether a line came from the file that is being imported.
@@ -151,6 +163,32 @@ func (s *statement) record(acts []bankAct) (entries []privateEntry, err error) {
 	return entries, nil
 }
 
+// recordClosing stores the file's closing balance, if it has one, for reconciliation.
+func (s *statement) recordClosing(ctx context.Context, held *bank.Held) error {
+	if held == nil || len(s.lines) == 0 {
+		return nil
+	}
+	r := importRecord{Account: s.file.Account, Closing: &closingBalance{held.Date, held.Units}}
+	e, err := newNote(s.balance, importNote, s.file.Import, r)
+	if err != nil {
+		return err
+	}
+	_, err = s.put(ctx, []privateEntry{{Entry: s.deriver.Entry(s.bookID, s.file.Import, e.Person.Notes, e.Person)}})
+	return err
+}
+
+// eachClosing calls do for the closing balance of each import, oldest first.
+func (t *Treasury) eachClosing(b *books.BookBalance, do func(*vault.Entry, *importRecord)) error {
+	entries, err := t.notes(b, importNote)
+	for i := range entries {
+		var r importRecord
+		if json.Unmarshal([]byte(entries[i].Person.Notes), &r) == nil && r.Closing != nil {
+			do(&entries[i], &r)
+		}
+	}
+	return err
+}
+
 // PastImport summarises what remains of the import of one file.
 type PastImport struct {
 	ID      string     `json:"import"`
@@ -194,7 +232,7 @@ func (t *Treasury) Imports(ctx context.Context, q books.BookQuestion, p problem.
 // pastImports is like Imports, but includes those that left nothing but rules. It also fills in the
 // lines that u keeps.
 func (t *Treasury) pastImports(ctx context.Context, q books.BookQuestion, b *books.BookBalance, u *undo, p problem.Progress) ([]PastImport, error) {
-	_, sources, err := t.bookedLines(b)
+	sources, err := t.recordedImports(b)
 	if err != nil {
 		return nil, err
 	}
@@ -289,6 +327,9 @@ func (t *Treasury) pastImports(ctx context.Context, q books.BookQuestion, b *boo
 				i.Waiting++
 			} else {
 				i.Matched++
+			}
+			if i.ID == u.id {
+				u.clearings = append(u.clearings, a.restoredClearings(l)...)
 			}
 		}
 	}

@@ -21,7 +21,7 @@ import (
 type Inbox struct {
 	books.BookName
 	Waiting int          `json:"waiting"`
-	Groups  []InboxGroup `json:"groups"` // in the order in which to answer them: money in comes first
+	Groups  []InboxGroup `json:"groups"` // in the order in which to answer them: duplicates, then money in
 }
 
 // InboxGroup holds the waiting lines of an account that have the same reason and suggestion.
@@ -52,6 +52,9 @@ func (l *ImportedLine) suggestion() Answer {
 	}
 	return l.Answer
 }
+
+// fingerprint changes with what a person sees of a waiting line.
+func (l *ImportedLine) fingerprint() string { return fmt.Sprint(l.bankRef, l.mark, l.Like, l.Parts) }
 
 func (l *ImportedLine) acceptable() bool {
 	return l.Doubt != DoubtFollows && l.Doubt != DoubtRefused && !slices.ContainsFunc(l.suggestion().parts(), func(a Answer) bool {
@@ -92,6 +95,10 @@ func ListInbox(ctx context.Context, t *Treasury, q books.BookQuestion, p problem
 	if err != nil {
 		return nil, err
 	}
+	return ix.inbox(ctx, p)
+}
+
+func (ix *bookIndex) inbox(ctx context.Context, p problem.Progress) (*Inbox, error) {
 	if err := ix.saveBacklog(); err != nil {
 		return nil, err
 	}
@@ -114,6 +121,8 @@ func ListInbox(ctx context.Context, t *Treasury, q books.BookQuestion, p problem
 func (g *InboxGroup) rank() int {
 	in, transfer := g.Lines[0].Units > 0, g.Suggestion.What == AsTransfer
 	switch {
+	case g.Doubt == DoubtDuplicate:
+		return -1
 	case g.Doubt == DoubtFollows:
 		return 4
 	case in && !transfer:
@@ -164,7 +173,7 @@ func (s *statement) groups() (groups []InboxGroup) {
 		for j := range g.Lines {
 			l := &g.Lines[j]
 			units += l.Units
-			fmt.Fprint(&shown, l.bankRef, l.mark, l.Like, l.Parts)
+			shown.WriteString(l.fingerprint())
 		}
 		g.ID = shortHash(shown.String())[:8]
 		g.Total = g.Asset.Text(units)
@@ -172,38 +181,20 @@ func (s *statement) groups() (groups []InboxGroup) {
 	return groups
 }
 
-// DraftRule returns a rule for the group's lines, or only for those with some references. It tests
-// the text that they have in common. See [Decisions] for the arguments.
-func (g *InboxGroup) DraftRule(change Answer, only []string) Rule {
-	lines := slices.DeleteFunc(slices.Clone(g.lines), func(l *line) bool { return !slices.Contains(only, l.ref) })
-	if len(lines) == 0 {
-		lines = g.lines
-	}
-	all := func(has func(*line) bool) bool {
-		return !slices.ContainsFunc(lines, func(l *line) bool { return !has(l) })
-	}
-	first := lines[0]
+// RuleFor returns a rule that gives the group's answer, with a person's changes, to the lines with a
+// text. See [Rule.Says] and [Decisions.Change].
+func (g *InboxGroup) RuleFor(says string, change Answer) Rule {
+	first := g.lines[0]
 	r := ruleFrom(first, g.Suggestion.changed(change, new(ImportedLine)))
+	r.Says = says
 	r.Statement = g.Account
 	if r.What == AsTransfer || first.Kind != bank.KindPayment { // their funds follow from the book
 		r.Fund = change.Fund
 	}
-	for _, label := range []string{r.Fund, r.Account} {
-		if name := phraseOf(label); r.Who == "" && all(func(l *line) bool { return l.said.has(name) || l.noted.has(name) }) {
-			r.Says = anyText + label + anyText
-			return r
-		}
-	}
-	if r.Says == "" || !all(func(l *line) bool { return l.subject() == first.subject() }) {
-		r.Says = anyText
-		if first.Kind != bank.KindPayment {
-			r.Kind = first.Kind
-		} else if first.Fund != "" { // a group has one value
-			r.Says = vault.Clean(literal.Replace(first.Fund))
-			r.Field = fieldFund
-		} else if r.Fund != "" && first.Source.Fund != "" && r.Fund != first.Source.Fund {
-			r.Says = anyText + r.Fund + anyText
-		}
+
+	differs := func(l *line) bool { return l.subject() == "" || l.subject() != first.subject() }
+	if first.Kind != bank.KindPayment && slices.ContainsFunc(g.lines, differs) { // only their kind unites them
+		r.Kind = first.Kind
 	}
 	return r
 }
@@ -294,27 +285,32 @@ func (ix *bookIndex) eachWaiting(ctx context.Context, p problem.Progress, each f
 	return ix.err
 }
 
-// updateInbox recounts the waiting lines. With link, it first takes out those that now match an entry exactly.
+// updateInbox recounts the waiting lines, and notes when the matched ones cleared. With link, it first
+// takes out those that now match an entry exactly.
 func (t *Treasury) updateInbox(ctx context.Context, q books.BookQuestion, link bool, p problem.Progress) error {
 	ix, err := t.indexInbox(ctx, q, p)
 	if err != nil {
 		return err
 	}
-	if !link {
-		return ix.saveBacklog()
-	}
-	var linked []*line
-	err = ix.eachWaiting(ctx, p, func(_ *statement, l *line) {
-		if l.Matched != nil {
-			linked = append(linked, l)
+
+	var changed []*line
+	if link {
+		err = ix.eachWaiting(ctx, p, func(_ *statement, l *line) {
+			if l.Matched != nil {
+				changed = append(changed, l)
+			}
+		})
+		if err != nil {
+			return err
 		}
-	})
+	}
+	notes, cleared := ix.missingClearings()
+	changed = append(changed, cleared...)
+	slices.SortFunc(changed, func(a, b *line) int { return strings.Compare(a.ref, b.ref) })
+
+	superseded, err := t.storeLines(ctx, ix.balance, slices.Compact(changed))
 	if err != nil {
 		return err
 	}
-	superseded, err := t.storeLines(ctx, ix.balance, linked)
-	if err != nil {
-		return err
-	}
-	return errors.Join(t.forgetNotes(ctx, superseded), ix.saveBacklog())
+	return errors.Join(t.writeRecords(ctx, ix.balance, notes), t.forgetNotes(ctx, superseded), ix.saveBacklog())
 }

@@ -25,6 +25,11 @@ type entry struct {
 	simple   bool        // a gift or payment with one move
 	parts    []entryPart // the gifts or payments of a split line
 	refunded int64
+	category string
+	cleared  book.Date // 0 if it has not cleared
+	noted    bool      // a note gives that date
+	amended  bool
+	partRefs []string // the references of a split line's other transactions
 	record   bookedLine
 
 	party   string // a name or a private ID
@@ -51,7 +56,8 @@ func entryKey(t *books.BookTransaction) string {
 	if n := len(t.Replaces); n > 0 {
 		ref = t.Replaces[n-1]
 	}
-	if lineRef.MatchString(ref) {
+
+	if len(ref) > lineRefLength && lineRef.MatchString(ref) {
 		return ref[:lineRefLength]
 	}
 	return ref
@@ -91,6 +97,32 @@ type bookIndex struct {
 
 // indexBook reads a book in one pass. The stored lines are those of [Treasury.storedLines].
 func (t *Treasury) indexBook(ctx context.Context, q books.BookQuestion, b *books.BookBalance, stored []*line, p problem.Progress) (*bookIndex, error) {
+	ix, err := t.indexWith(q, b, stored, func(add func(*books.BookTransaction)) error {
+		return t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
+			add(one)
+			return nil
+		})
+	})
+	if err != nil {
+		return nil, err
+	}
+	return ix, ix.loadRecords()
+}
+
+// loadRecords gives the imported entries their imports and provider IDs.
+func (ix *bookIndex) loadRecords() error {
+	_, err := ix.bookedLines(ix.balance, func(key string, booked bookedLine) {
+		for _, a := range ix.own {
+			if e := a.byKey[key]; e != nil {
+				e.record = booked
+			}
+		}
+	})
+	return err
+}
+
+// indexWith is like indexBook, for the transactions that read supplies, and without their records.
+func (t *Treasury) indexWith(q books.BookQuestion, b *books.BookBalance, stored []*line, read func(add func(*books.BookTransaction)) error) (*bookIndex, error) {
 	ix := &bookIndex{Treasury: t, question: q, balance: b, byLabel: map[accountKey]*ownAccount{}, known: map[string]bool{}, changes: fundChanges{}}
 	byAlias := map[string]*ownAccount{}
 	for i := range b.Accounts {
@@ -120,29 +152,23 @@ func (t *Treasury) indexBook(ctx context.Context, q books.BookQuestion, b *books
 		return nil, err
 	}
 	ix.rules = &rules.Rules
-	booked, _, err := t.bookedLines(b)
-	if err != nil {
-		return nil, err
-	}
+
 	renamed, err := t.attributions(b)
 	if err != nil {
 		return nil, err
 	}
-	err = t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
+	err = read(func(one *books.BookTransaction) {
 		ix.known[one.Ref] = true
 		if !one.Reversed {
 			ix.add(one, renamed.of(one, cmp.Or(one.Donor, one.Recipient)))
 		}
-		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
-
 	for _, a := range ix.own {
 		slices.SortStableFunc(a.entries, func(a, b *entry) int { return cmp.Compare(a.date, b.date) })
 		for _, e := range a.entries {
-			e.record = booked[e.key]
 			a.byAmount[e.units] = append(a.byAmount[e.units], e)
 		}
 	}
@@ -173,6 +199,11 @@ func (ix *bookIndex) add(t *books.BookTransaction, party string) {
 		e, again := a.byKey[key]
 		if !again {
 			e = &entry{key: key, kind: t.Type, other: other, fund: m.Fund, date: cmp.Or(t.Happened, t.Date), party: party, commits: t.Commits}
+			e.category = t.Category
+			e.amended = len(t.Replaces) > 0
+			if e.cleared, e.noted = t.Cleared[a.ID]; !e.noted {
+				e.cleared = e.date
+			}
 			a.byKey[key] = e
 			a.entries = append(a.entries, e)
 		}
@@ -183,6 +214,9 @@ func (ix *bookIndex) add(t *books.BookTransaction, party string) {
 		}
 		if again && simple {
 			e.parts = append(e.parts, entryPart{t.Ref, m.Fund, units})
+		}
+		if again && e.ref != t.Ref {
+			e.partRefs = append(e.partRefs, e.ref)
 		}
 		e.ref = t.Ref
 		e.units += units

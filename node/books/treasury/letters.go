@@ -113,6 +113,9 @@ func (d *Donated) Page() *paper.Page {
 	for _, g := range d.Gifts {
 		p.Rows = append(p.Rows, []string{l.written.Day(g.Date), g.Ref, g.Fund, l.written.Amount(g.Given), l.written.Amount(g.Kept), g.Asset.Name()})
 	}
+
+	p.Notes = slices.Concat(Lines(d.head.Message), p.Notes)
+	paper.PrintAs(p, d.document())
 	return p
 }
 
@@ -151,5 +154,6 @@ func (a *Acknowledged) Page() *paper.Page {
 		notes = append(notes, l.say("public"))
 	}
 	p.Notes = l.notes(a.Language, notes...)
+	paper.PrintAs(p, a.document(p.About))
 	return p
 }

@@ -14,7 +14,8 @@ import (
 
 func TestLetterOmitsPagesOfMembersBook(t *testing.T) {
 	t.Parallel()
-	letter := &Acknowledged{Gift: books.BookTransaction{Moves: []books.BookMove{{}}}, head: Letterhead{Public: "https://example.org", MembersOnly: true}}
+	letter := &Acknowledged{Gift: books.BookTransaction{Moves: []books.BookMove{{}}}}
+	letter.head.Letterhead = Letterhead{Public: "https://example.org", MembersOnly: true}
 	if p := letter.Page(); p.Scan != "" || strings.Contains(strings.Join(p.Notes, " "), "public") {
 		t.Errorf("the letter links to %q, and says %q", p.Scan, p.Notes)
 	}
@@ -26,7 +27,7 @@ func TestLetters(t *testing.T) {
 	localetest.Complete(t, localetest.Messages(t, letterFiles, "texts/*.en.json"), letterFiles)
 	given := []books.AssetBalance{{Asset: "EUR/2", Balance: "1234.50"}}
 	letter := &Acknowledged{Number: 7, Donor: "Amina", Gift: books.BookTransaction{Ref: "A17", Date: 20261204, Given: given, Moves: []books.BookMove{{Fund: "Zakat"}}}}
-	letter.Gift.Type, letter.head = book.InKind, Letterhead{Logo: "PNG", Public: "https://example.org/results"}
+	letter.Gift.Type, letter.head.Letterhead = book.InKind, Letterhead{Logo: "PNG", Public: "https://example.org/results"}
 	for tag, parts := range map[language.Tag][]string{
 		language.Und:     {`lang="en"`, "Donation receipt no. 7", "1234.50 EUR", "2026-12-04"},
 		language.German:  {`lang="de"`, "Spendenbestätigung Nr. 7", "1.234,50 EUR", "4. Dezember 2026", "Sachspende", "Maschinelle Übersetzung", "https://example.org/results/de/books/", `class="qr"`, "data:image/png;base64,UE5H"},

@@ -43,11 +43,13 @@ type line struct {
 	*bank.Line `json:"-"`
 	Source     *lineSource `json:"source"`
 	Matched    []string    `json:"matched,omitempty"` // the keys of the entries that it is
-	// Resembles is the key of an entry that may be this line, read from another file. Without the file,
-	// that entry could not be told from the line's neighbours.
+	// Resembles is the key of an entry or waiting line from another file that may be this line. Without
+	// the file, it could not be told from the line's neighbours.
 	Resembles string `json:"resembles,omitempty"`
 	Distinct  bool   `json:"distinct,omitempty"` // a person rejected the suggested match
 	Question  string `json:"question,omitempty"` // why only a person may book it
+	// ClearedBefore has the clearing dates that matching the line replaced, by key, for an undo.
+	ClearedBefore map[string]book.Date `json:"cleared_before,omitempty"`
 
 	ref   string
 	said  phrase      // its name and text
@@ -212,6 +214,7 @@ func (l *line) note(b *books.BookBalance) (vault.Entry, error) {
 	short.Line = &bank.Line{Line: l.Line.Line, Date: l.Date, Units: l.Units, Alike: l.Alike, Kind: l.Kind,
 		Who: excerpt(l.Party()), Text: excerpt(l.Text), Note: excerpt(l.Note)}
 	short.Matched = l.Matched[:min(len(l.Matched), 10)]
+	short.ClearedBefore = nil
 	short.Question = "it is too long to keep in full, so look it up in the statement"
 	return newNote(b, lineNote, l.ref, storedLine{cellsOf(short.Line), &short})
 }
@@ -225,6 +228,9 @@ func excerpt(text string) string {
 
 // storedLines returns the lines of a book that the vault holds, by date.
 func (t *Treasury) storedLines(b *books.BookBalance) (all []*line, err error) {
+	if t.Vault == nil {
+		return nil, nil
+	}
 	byRef := map[string]int{}
 	sources := map[lineSource]*lineSource{}
 	for e, err := range t.Vault.Named(lineNote, books.VaultKeys(b)...) {

@@ -156,6 +156,8 @@ func (s *statement) matchEntry(l *line, candidates []*entry) match[*entry] {
 			return unrelated
 		case s.hasLine(e):
 			return s.gradeImported(e, l, ruled.Who)
+		case e.cleared == 0 && l.Date > e.date && !l.near(e.date): // it is known to be late
+			return s.gradeLate(e, l, ruled)
 		case e.crosses:
 			return gradeTransfer(e, l, ruled.Answer)
 		case !l.near(e.date):
@@ -173,13 +175,25 @@ func (s *statement) matchEntry(l *line, candidates []*entry) match[*entry] {
 	return m
 }
 
-// hasLine reports whether a line of this account already stands for an entry.
-func (s *statement) hasLine(e *entry) bool {
+// gradeLate compares a line with an older entry that has not cleared. Only a person can match them,
+// unless they are the ends of a transfer.
+func (s *statement) gradeLate(e *entry, l *line, ruled decision) grade {
 	switch {
-	case e.link != nil:
-		return true
-	case e.record.source != nil:
-		return slices.Contains(s.aliases, e.record.source.Account)
+	case e.crosses:
+		return max(gradeTransfer(e, l, ruled.Answer), doubtful)
+	case l.Party() == "" || l.Units < 0:
+		return doubtful
+	}
+	return min(gradeName(s.describe(e).Who, l, ruled.Who), doubtful)
+}
+
+// hasLine reports whether a line of this account already stands for an entry.
+func (s *statement) hasLine(e *entry) bool { return e.link != nil || e.importedInto(s.aliases) }
+
+// importedInto reports whether an entry was booked from a statement of the account with these aliases.
+func (e *entry) importedInto(aliases []string) bool {
+	if e.record.source != nil {
+		return slices.Contains(aliases, e.record.source.Account)
 	}
 	return !e.crosses && strings.HasPrefix(e.key, "b-")
 }

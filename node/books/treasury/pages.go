@@ -50,12 +50,23 @@ func (s *ImportedStatement) Page() *paper.Page {
 	}
 	for i := range s.Lines {
 		l := &s.Lines[i]
-		p.Rows = append(p.Rows, []string{lineNumber(l.Line), l.Date.String(), l.Amount, l.State, l.Ref, strings.Join(l.notes(), "; ")})
+		p.Rows = append(p.Rows, []string{lineNumber(l.Line), l.Date.String(), l.Amount, l.outcome(), l.Ref, strings.Join(l.notes(), "; ")})
 	}
 	if slices.ContainsFunc(s.Lines, func(l ImportedLine) bool { return l.State == LineAlike }) {
 		p.Notes = append(p.Notes, "What is alike was not booked: the transaction that is named looks the same. If it is another one, import again with "+s.options.Say(SayAlike)+".")
 	}
 	return p
+}
+
+// outcome returns a line's state for a person. Programs know both of these as [LineWrong].
+func (l *ImportedLine) outcome() string {
+	switch {
+	case l.State != LineWrong:
+		return l.State
+	case l.bankRef == "":
+		return "unreadable"
+	}
+	return "waiting"
 }
 
 // notes returns the remarks shown beside a line's state.
@@ -84,7 +95,7 @@ func (l *ImportedLine) notes() (notes []string) {
 	if l.RuleNumber > 0 && l.State != LineWrong {
 		notes = append(notes, "rule "+strconv.Itoa(l.RuleNumber))
 	}
-	return append(notes, l.Breaches...)
+	return append(notes, l.Findings...)
 }
 
 // lineNumber formats a line number.

@@ -22,7 +22,7 @@ const donorNote = "donor of a gift"
 // IsNote reports whether a vault entry holds a note or a document instead of a person.
 func IsNote(p *vault.Person) bool {
 	switch p.Name {
-	case declarationNote, donorNote, importNote, lineNote, oldRuleNote, ruleNote, startersNote, skippedNote, statementNote:
+	case declarationNote, donorNote, importNote, lineNote, oldRuleNote, ruleNote, startersNote, skippedNote, statementNote, stationeryNote:
 		return true
 	}
 	_, document := vault.DocumentPart(p)

@@ -121,6 +121,8 @@ func (s *statement) joinInbox(fresh []*line) {
 		l.Matched = stored.Matched
 		l.Distinct = stored.Distinct
 		l.Question = stored.Question
+		l.Resembles = stored.Resembles
+		l.ClearedBefore = stored.ClearedBefore
 		l.firstSource = stored.Source
 	}
 	for _, l := range fresh {
@@ -139,31 +141,36 @@ func (s *statement) joinInbox(fresh []*line) {
 			others[key] = append(others[key], stored)
 		}
 	}
-	for _, least := range []grade{sameID, exact, doubtful} {
-		for _, l := range fresh {
-			m := best(others[dayAmount{l.Date, l.Units}], func(stored *line) grade {
-				switch {
-				case joined[stored] || l.notes != nil:
-					return unrelated
-				case stored.providerID().same(l.providerID()):
-					return sameID
-				}
-				return max(gradeName(stored.subject(), l, ""), doubtful)
-			})
-			if m.grade >= max(least, exact) {
-				join(l, m.found[0])
-			} else if m.grade >= least {
-				l.Question = "another file had a waiting line with this date and amount. Skip this one if it is the same money"
-			}
-		}
+	if len(others) == 0 {
+		return
 	}
-	for _, l := range fresh {
-		if l.ID == "" || l.notes != nil {
-			continue
-		}
-		for _, date := range l.inOtherZones() {
-			if slices.ContainsFunc(others[dayAmount{date, l.Units}], func(stored *line) bool { return stored.providerID().same(l.providerID()) }) {
-				l.Question = "another file had a waiting line with this ID and amount, a day apart. Skip this one if it is the same money"
+
+	// Each waiting line pairs with one line of this file, and better evidence chooses first.
+	for _, least := range []grade{sameID, exact, likely, doubtful} {
+		for _, l := range fresh {
+			if l.notes != nil || l.mayBeCopy() {
+				continue
+			}
+
+			var candidates []*line
+			for _, date := range slices.Concat([]book.Date{l.Date}, l.inOtherZones(), l.Dates[:]) {
+				candidates = append(candidates, others[dayAmount{date, l.Units}]...)
+			}
+			m := best(candidates, func(stored *line) grade {
+				if joined[stored] {
+					return unrelated
+				}
+				return gradeWaiting(stored, l)
+			})
+
+			switch {
+			case m.grade < least:
+			case m.grade >= exact:
+				join(l, m.found[0])
+			default:
+				joined[m.found[0]] = true
+				l.Resembles = m.found[0].ref
+				l.Question = copyQuestion
 			}
 		}
 	}

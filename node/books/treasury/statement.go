@@ -121,9 +121,14 @@ type ImportedLine struct {
 	RuleNumber int      `json:"rule_number,omitempty"` // the position of its rule in [Rules.All], from 1
 	Parts      []Answer `json:"parts,omitempty"`       // all parts of a split line
 
-	assumed bool   // Remark is a warning
-	bankRef string // its own reference, even if it is a likely duplicate
-	mark    string // hash of the proposed answer
+	// Findings are the Breaches that do not depend on the order of entry.
+	Findings []string `json:"-"`
+
+	unruled    bool   // only its direction suggests Answer
+	fundChosen bool   // see decision
+	assumed    bool   // Remark is a warning
+	bankRef    string // its own reference, even if it is a likely duplicate
+	mark       string // hash of the proposed answer
 }
 
 // statement holds the state of booking one account's lines, from a file or from the inbox.
@@ -150,9 +155,10 @@ type statement struct {
 	reserved  map[string]bool // see reserveEnds
 	pending   fundChanges     // those of this run's lines
 
-	out     *ImportedStatement
-	acts    []bankAct
-	unnamed error // asks for a default account or fund for the unanswered lines
+	out        *ImportedStatement
+	acts       []bankAct
+	shortfalls []string // those that the acts would cause
+	unnamed    error    // asks for a default account or fund for the unanswered lines
 }
 
 // statementFile identifies the file that is being imported.
@@ -245,8 +251,9 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	if err := s.out.addUp(read); err != nil {
 		return nil, err
 	}
-	s.compareHeld(read.Held, of)
+	s.compareHeld(read.Held)
 	s.out.warnOfAssumptions()
+	s.out.Warnings = append(s.out.Warnings, s.shortfalls...)
 	if s.unnamed != nil {
 		return s.out, s.unnamed
 	}
@@ -258,6 +265,9 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 		return nil, err
 	}
 
+	if err := s.recordClosing(ctx, read.Held); err != nil {
+		return nil, err
+	}
 	othersWait := len(s.acts) > 0 && slices.ContainsFunc(ix.own, func(a *ownAccount) bool { return a != s.account && len(a.waiting) > 0 })
 	err = s.write(ctx, p)
 	if err == nil && in.keepRules {

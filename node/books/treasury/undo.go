@@ -20,6 +20,8 @@ type undo struct {
 	id         string
 	unrecorded map[string]*lineSource // its entries that no importRecord lists, by key
 
+	clearings []books.BookAct // restore the clearing dates that its matches changed
+
 	// The lines that stay because another statement has them.
 	keptEntries map[lineSource][]*entry
 	keptLines   []*line
@@ -40,7 +42,7 @@ func ReverseFile(ctx context.Context, t *Treasury, in Importing, file io.Reader,
 	if err != nil {
 		return nil, err
 	}
-	_, recorded, err := t.bookedLines(b)
+	recorded, err := t.recordedImports(b)
 	if err != nil {
 		return nil, err
 	}
@@ -132,6 +134,17 @@ func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, u *undo, d
 	}
 	if dryRun {
 		return found, nil
+	}
+	err = t.eachClosing(b, func(e *vault.Entry, _ *importRecord) {
+		if e.Person.Number == u.id {
+			found.notes = append(found.notes, e.ID)
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+	if err := t.writeRecords(ctx, b, u.clearings); err != nil {
+		return nil, err
 	}
 	if err := t.handOver(ctx, b, u); err != nil {
 		return nil, err

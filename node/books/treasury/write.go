@@ -58,6 +58,11 @@ func (s *statement) try(ctx context.Context, p problem.Progress) error {
 			return err
 		}
 		again = false
+		s.shortfalls = nil
+		for _, short := range would.Shortfalls {
+			s.shortfalls = append(s.shortfalls, short.Text)
+		}
+
 		results := would.Batch[len(accounts):]
 		for i := range s.acts {
 			a := &s.acts[i]
@@ -68,6 +73,9 @@ func (s *statement) try(ctx context.Context, p problem.Progress) error {
 			again = again || repeat
 			results = results[len(a.posts):]
 		}
+	}
+	if len(s.acts) == 0 {
+		s.shortfalls = nil
 	}
 	return nil
 }
@@ -85,6 +93,7 @@ func (s *statement) judge(a *bankAct, results []books.BatchedAct, incomeWaits bo
 	var units int64
 	counted := false
 	told.Breaches = nil
+	told.Findings = nil
 	for _, one := range results {
 		if one.Refused != nil {
 			refused = one.Refused
@@ -93,6 +102,9 @@ func (s *statement) judge(a *bankAct, results []books.BatchedAct, incomeWaits bo
 		counted = true
 		for _, b := range one.Breaches {
 			told.Breaches = append(told.Breaches, b.Text)
+			if !b.ByEntryOrder {
+				told.Findings = append(told.Findings, b.Text)
+			}
 		}
 		for _, b := range one.Balances {
 			if b.Account == s.account.Label && b.Asset == s.account.Asset {
@@ -107,6 +119,7 @@ func (s *statement) judge(a *bankAct, results []books.BatchedAct, incomeWaits bo
 		told.wait(followsLine, DoubtFollows)
 	case short && incomeWaits && told.Units < 0 && told.By != ByPerson && (s.in.Review || told.Transfer != ""):
 		told.wait(followsMoney, DoubtFollows) // a breach would stay public
+		told.Findings = nil
 		told.Breaches = nil
 	case refused != nil && refused.Class == problem.ClassUsage && told.By != ByPerson && !told.Rule && !s.in.AskPerLine:
 		return false, refused

@@ -1,10 +1,15 @@
 package treasury_test
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"os"
+	"os/exec"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,6 +19,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/nodetest"
 )
 
 const dollars book.Asset = "USD/2"
@@ -34,8 +40,9 @@ type charityYear struct {
 }
 
 type modelRow struct {
-	day  int
-	text string
+	day   int
+	text  string
+	units int64
 }
 
 func dateOf(day int) book.Date { return book.Date(20250101).AddDays(day) }
@@ -54,7 +61,7 @@ func (m *charityYear) row(account string, day int, kind, who, text, related stri
 		impact := map[bool]string{true: "Credit", false: "Debit"}[units > 0]
 		cells = []string{date, "10:00:00", "GMT", who, kind, "Completed", "USD", gross, dollars.Text(-fee), net, id, related, text, impact}
 	}
-	m.rows[account] = append(m.rows[account], modelRow{day, strings.Join(cells, ",") + "\n"})
+	m.rows[account] = append(m.rows[account], modelRow{day, strings.Join(cells, ",") + "\n", units - fee})
 	m.totals[account] += units - fee
 	return id
 }
@@ -169,38 +176,129 @@ func (y *importer) workThroughInbox() {
 	}
 }
 
+// balanceOn returns what an account's statement shows at the end of a day.
+func (m *charityYear) balanceOn(account string, day int) (units int64) {
+	for _, r := range m.rows[account] {
+		if r.day <= day {
+			units += r.units
+		}
+	}
+	return units
+}
+
+// closingDays includes days on which payouts are on their way.
+var closingDays = []int{27, 117, 208, 297, 400}
+
+// importYear imports and reconciles the year in a new order. The treasurer answers the waiting lines after
+// eagerness in four of the files.
+func (m *charityYear) importYear(t *testing.T, eagerness int) *importer {
+	y := newCharity(t)
+	y.act(books.BookAct{Account: &books.NewAccount{Label: "Card", Class: "payable", Asset: "USD/2"}})
+	files := m.statements()
+	for _, file := range files {
+		y.review(file[0], file[1])
+		if m.IntN(4) < eagerness {
+			y.workThroughInbox()
+		}
+	}
+	y.workThroughInbox()
+	y.expectInbox("")
+	for _, file := range files {
+		if out := y.review(file[0], file[1]); out.Sum().Known != len(out.Lines) {
+			t.Errorf("a repeated import into %s: %+v", file[0], out.Sum())
+		}
+	}
+
+	got := y.totals()
+	for key, want := range m.totals {
+		if got[key] != want {
+			t.Errorf("%s: got %d, want %d", key, got[key], want)
+		}
+	}
+
+	var assertions []books.BookAct
+	for account := range m.rows {
+		sign := books.SignOf(y.account(account).Class)
+		for _, day := range closingDays {
+			assertions = append(assertions, assertion(account, dateOf(day).String(), dollars.Text(sign*m.balanceOn(account, day))))
+		}
+	}
+	y.act(books.BookAct{Batch: assertions})
+	for _, a := range y.check().Assertions {
+		if a.State != "agrees" {
+			t.Error(a.Describe())
+		}
+	}
+	return y
+}
+
+// compareWithHledger checks the final and the cleared balances of the exported journal.
+func (m *charityYear) compareWithHledger(t *testing.T, y *importer) {
+	journal := y.journal()
+	for account := range m.rows {
+		if got := hledgerBalance(t, journal, account); got != m.totals[account] {
+			t.Errorf("hledger has %d in %s, want %d", got, account, m.totals[account])
+		}
+		day := closingDays[m.IntN(len(closingDays)-1)]
+		got := hledgerBalance(t, journal, account, "--cleared", "--date2", "--end", dateOf(day+1).String())
+		if want := m.balanceOn(account, day); got != want {
+			t.Errorf("hledger has %d cleared in %s on %v, want %d", got, account, dateOf(day), want)
+		}
+	}
+}
+
+// compareWithRelease has an earlier release count a copy of the ledger.
+func compareWithRelease(t *testing.T, y *importer, program string) {
+	dir := t.TempDir()
+	nodetest.Must(t, os.CopyFS(dir, os.DirFS(y.Vault.DataDir())))
+	balance, err := y.Books.Balance(t.Context(), relief, nil)
+	nodetest.Must(t, err)
+
+	for command, today := range map[string]any{"balance": balance, "check": y.check()} {
+		type verdicts struct {
+			UpTo       any `json:"up_to"`
+			Balances   []books.FundBalance
+			Breaches   any
+			Assertions []struct{ Account, Date, Off string }
+		}
+		var got, want verdicts
+		cmd := exec.CommandContext(t.Context(), program, "book", command, "Relief", "--data", dir, "--format", "json")
+		cmd.Env = []string{"HOME=" + dir} // it would take this test's variables for settings
+		cmd.Stderr = t.Output()
+		out, err := cmd.Output()
+		if err != nil {
+			t.Fatalf("book %s: %v: %s", command, err, out)
+		}
+		nodetest.Must(t, json.Unmarshal(out, &got))
+
+		out, err = json.Marshal(today)
+		nodetest.Must(t, err)
+		nodetest.Must(t, json.Unmarshal(bytes.ReplaceAll(out, []byte(`,"by_entry_order":true`), nil), &want))
+		if !reflect.DeepEqual(got, want) {
+			t.Errorf("book %s: the release has %+v, want %+v", command, got, want)
+		}
+	}
+}
+
+// TestYearInAnyOrder_Long also compares the book with the program that PYVNODE_RELEASE names, if it is set.
 func TestYearInAnyOrder_Long(t *testing.T) {
 	t.Parallel()
-	for seed := range ledgertest.Number(t, "PYVNODE_YEARS", 4) {
+	for seed := range ledgertest.Number(t, "PYVNODE_YEARS", 2) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			m := &charityYear{Rand: rand.New(rand.NewPCG(uint64(seed), 0)), rows: map[string][]modelRow{}, totals: map[string]int64{}}
 			for month := range 12 {
 				m.month(30 * month)
 			}
-			y := newCharity(t)
-			y.act(books.BookAct{Account: &books.NewAccount{Label: "Card", Class: "payable", Asset: "USD/2"}})
-			files := m.statements()
-			for _, file := range files {
-				y.review(file[0], file[1])
-				if m.IntN(4) < seed%4 { // from never to mostly
-					y.workThroughInbox()
-				}
-			}
-			y.workThroughInbox()
-			y.expectInbox("")
 
-			for _, file := range files {
-				if out := y.review(file[0], file[1]); out.Sum().Known != len(out.Lines) {
-					t.Errorf("a repeated import into %s: %+v", file[0], out.Sum())
-				}
+			patient, eager := m.importYear(t, seed%2), m.importYear(t, 2+seed%2)
+			if a, b := patient.findings(), eager.findings(); a != b {
+				t.Errorf("the warnings depend on the order:\n%s\n\n%s", a, b)
 			}
-			got := y.totals()
-			for key, want := range m.totals {
-				if got[key] != want {
-					t.Errorf("%s: got %d, want %d", key, got[key], want)
-				}
+			if program := os.Getenv("PYVNODE_RELEASE"); program != "" {
+				compareWithRelease(t, eager, program)
 			}
+			t.Run("hledger", func(t *testing.T) { m.compareWithHledger(t, eager) })
 		})
 	}
 }

@@ -40,6 +40,8 @@ type Page struct {
 	// Sheets, such as letters, are printed instead of this page, each on its own sheet. CSV output
 	// still uses the table.
 	Sheets []*Page
+
+	document *Document // see [PrintAs]
 }
 
 // Of returns answer.Page(), or err if it is not nil.
@@ -121,6 +123,10 @@ func (p *Page) Bare() *Page {
 
 // HTML writes the page as printable HTML.
 func (p *Page) HTML(to io.Writer) error {
+	if p.document != nil || len(p.Sheets) > 0 && p.Sheets[0].document != nil {
+		return p.writeDocuments(to)
+	}
+
 	whole := *p.Bare()
 	whole.Sheets = make([]*Page, len(p.Sheets))
 	for i, sheet := range p.Sheets {

@@ -28,22 +28,26 @@ func TestWaitingLines(t *testing.T) {
 	c := s.Officer("tina", users.Treasurer|users.Officer)
 	s.Post(c, "/voters/vault", "passphrase", "a boat for every member", "again", "a boat for every member").Want(t, http.StatusSeeOther)
 	book := s.Post(c, "/books/new", "title", "Relief", "currency", "GBP", "header", s.Get(c, "/books/new").Value(t, "header")).Header.Get("Location")
-	inbox, rules := book+"/import/inbox", book+"/import/rules"
+	inbox, rules := book+"/register", book+"/import/rules"
 	const file = "date,payee,amount\n2025-03-01," + webtest.PlantedName + ",30\n2025-03-02," + webtest.PlantedName + ",7\n2025-03-03,Ann,9\n2025-03-04,Shop,-5\n"
 	s.Upload(c, book+"/import/write", file, "account", "Bank").Want(t, http.StatusSeeOther)
 	s.WaitFor(c, book+"/import", "Answer them")
 
-	// A split that does not add up comes back as typed.
+	// An outdated answer, and a split that does not add up, come back as typed.
 	list := s.Get(c, inbox).Want(t, http.StatusOK, "Plantagenet")
 	webtest.CheckPage(t, inbox, list.Text)
 	line := firstLineRef(list)
+	editor := inbox + "/" + line
+	group := s.Get(c, editor).Value(t, "group")
+	s.Post(c, inbox, "line", line, "seen-"+line, "outdated", "filled-"+line, "", "who-"+line, "Typed Name",
+		"category-"+line, "gift/Donations/", "fund-"+line, "General").Want(t, http.StatusUnprocessableEntity, "has changed", "Typed Name")
 	split := func(rest string) webtest.Answer {
-		return s.Post(c, inbox, "group", list.Value(t, "group"), "line", line, "single", line,
+		return s.Post(c, editor, "group", group,
 			"amount", "20", "what", "gift", "account", "", "amount", rest, "what", "income", "account", "Other income")
 	}
 	webtest.CheckPage(t, inbox, split("11").Want(t, http.StatusUnprocessableEntity, "add up to 31.00", `value="11"`).Text)
 	split("10").Want(t, http.StatusSeeOther)
-	s.WaitFor(c, inbox, "3 lines need your answer")
+	s.WaitFor(c, inbox, "3 lines are waiting")
 
 	// Erasing the donor takes their rule and their other line.
 	s.Post(c, rules, "do", "save", "says", webtest.PlantedName, "way", "out", "what", "skip").Want(t, http.StatusSeeOther)
@@ -53,12 +57,15 @@ func TestWaitingLines(t *testing.T) {
 		Want(t, http.StatusOK, "It matches 1 waiting line").Text)
 	people := regexp.MustCompile(`/voters/person/[0-9a-f-]{36}`).FindAllString(s.Post(c, "/voters", "find", "Plantagenet").Text, -1)
 	s.Post(c, people[1]+"/forget", "sure", "yes")
-	if text := s.Get(c, inbox).Want(t, http.StatusOK, "2 lines need").Text + s.Get(c, rules).Text; strings.Contains(text, "Plantagenet") {
+	// The second part of their split line is another entry, which was not erased.
+	_, waiting, _ := strings.Cut(s.Get(c, inbox).Want(t, http.StatusOK, "2 lines are waiting").Text, `class="unbooked`)
+	waiting, _, _ = strings.Cut(waiting, "</table>")
+	if text := waiting + s.Get(c, rules).Text; strings.Contains(text, "Plantagenet") {
 		t.Errorf("the name remains:\n%s", text)
 	}
 
 	api := s.As("script", users.Treasurer)
-	group := regexp.MustCompile(`"group": ?("\w+")`).FindStringSubmatch(api.Get(book[1:]+"/waiting").Want(t, http.StatusOK).Text)[1]
+	group = regexp.MustCompile(`"group": ?("\w+")`).FindStringSubmatch(api.Get(book[1:]+"/waiting").Want(t, http.StatusOK).Text)[1]
 	api.Send(http.MethodPost, book[1:]+"/waiting", `{"accept":[`+group+`],"parts":[{"what":"gift","amount":"4"}]}`).Want(t, http.StatusUnprocessableEntity, "add up to 4.00")
 	api.Send(http.MethodPost, book[1:]+"/waiting", `{"accept":[`+group+`],"parts":[{"what":"gift","amount":"4"},{"what":"gift","amount":"5"}]}`).Want(t, http.StatusOK, `"booked":1`)
 	api.Send(http.MethodPut, book[1:]+"/rules", `{"dry_run":true,"rules":[{"says":"shop","way":"out"}]}`).Want(t, http.StatusOK, `"matches":[1,0`)

@@ -148,6 +148,11 @@ func (p *PublishedBook) addAuthorities() {
 // cut truncates lists that would make the page too long. Of the findings, it keeps the newest.
 func (p *PublishedBook) cut() {
 	f := p.Found
+	if len(f.Breaches) > publishedLines { // those that are no findings must not push out one that is
+		f.Breaches = books.ReportedBreaches(f)
+	}
+	f.Shortfalls = slices.DeleteFunc(f.Shortfalls, func(s books.Shortfall) bool { return s.Verified })
+
 	p.Cut = slices.Max([]int{len(p.Funds), len(p.Flows), len(p.Spent), len(p.Promises), len(f.Breaches), len(f.Assertions), len(f.Doubtful), len(f.Successors), len(f.Motions), len(f.Overdue)}) > publishedLines
 	p.Funds, p.Flows, p.Spent, p.Promises, f.Successors = first(p.Funds), first(p.Flows), first(p.Spent), first(p.Promises), first(f.Successors)
 	if len(f.Assertions) > publishedLines { // balances that agree must not push out one that does not
@@ -156,6 +161,8 @@ func (p *PublishedBook) cut() {
 		f.Assertions = slices.Concat(last(older), recent)
 	}
 	f.Breaches, f.Doubtful = last(f.Breaches), last(f.Doubtful)
+	p.Cut = p.Cut || max(len(f.Shortfalls), len(f.Stale)) > publishedLines
+	f.Shortfalls, f.Stale = last(f.Shortfalls), last(f.Stale)
 	f.Motions, f.Overdue = last(f.Motions), last(f.Overdue)
 }
 

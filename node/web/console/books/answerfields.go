@@ -10,22 +10,14 @@ import (
 // answerFields is the classification of a statement line, as a text or as the fields of a form.
 type answerFields struct {
 	treasury.Answer
-	Book  bookData
-	ID    string // makes the fields' IDs unique
-	Empty string // the text key of the empty choice
+	Book bookData
+	ID   string // makes the fields' IDs unique
+
 }
 
 // AnswerFields returns the fields for an answer.
 func (d bookData) AnswerFields(a treasury.Answer, id string) answerFields {
-	return answerFields{Answer: a, Book: d, ID: id, Empty: "bank.choose"}
-}
-
-// ChangeFields returns the fields that change or complete a group's suggestion.
-func (d bookData) ChangeFields(g *treasury.InboxGroup) answerFields {
-	if !g.Acceptable {
-		return d.AnswerFields(g.Suggestion, g.ID)
-	}
-	return answerFields{Book: d, ID: g.ID, Empty: "waiting.suggested"}
+	return answerFields{Answer: a, Book: d, ID: id}
 }
 
 // kind is a classification of a line, with its text key.

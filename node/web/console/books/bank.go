@@ -188,6 +188,9 @@ func (h *Handlers) tryStatement(x *web.Exchange, data *bankData, raw []byte) (er
 		data.Problem = nil
 	}
 	data.Answering = data.Answering && data.Found != nil && data.Problem == nil
+	if data.Answering && data.Booked(data.Found) == 0 && data.Waiting(data.Found) > 0 { // there is nothing to preview
+		return h.startImport(x, data, raw)
+	}
 	return x.ShowPage("bank", data)
 }
 
@@ -209,16 +212,28 @@ func (h *Handlers) bookStatement(x *web.Exchange) error {
 	if found, err := h.importStatement(x.Context(), data, h.Books(x), raw, h.Caller(x)); err != nil && (found == nil || !found.Planned()) {
 		return h.tryStatement(x, data, raw)
 	}
+	return h.startImport(x, data, raw)
+}
+
+// startImport starts the job, and leads to the register if that ends soon with lines to answer.
+func (h *Handlers) startImport(x *web.Exchange, data *bankData, raw []byte) error {
 	data.Typed.DryRun = false
 	books := h.BooksFor(h.Writer(x))
 	caller := h.Caller(x)
-	err = h.StartJob(importing(data.ID), func(ctx context.Context, p problem.Progress) (any, error) {
+	err := h.StartJob(importing(data.ID), func(ctx context.Context, p problem.Progress) (any, error) {
 		return h.importStatement(ctx, data, books, raw, caller.Showing(p))
 	})
 	if err != nil && err != site.ErrJobRunning {
 		return err
 	}
-	return x.Redirect("/books/" + data.ID.String() + "/import")
+
+	if err == nil && h.FailsSoon(x.Context(), importing(data.ID)) { // an import with waiting lines counts as failed
+		made, _ := h.Job(importing(data.ID)).Made.(*treasury.ImportedStatement)
+		if made != nil && made.Wrong > 0 && len(made.Unreadable()) == 0 {
+			return x.Redirect(data.Path() + "/register?account=" + data.AccountID(made.Account, made.Asset))
+		}
+	}
+	return x.Redirect(data.Path() + "/import")
 }
 
 // reverseImport reverses a whole import. It continues when the user leaves the page.

@@ -62,7 +62,7 @@ func (d *bankData) More() int { return max(0, len(d.Found.Lines)-d.Found.Wrong-l
 func (d *bankData) Warnings() []string {
 	var breaches []string
 	for i := range d.Found.Lines {
-		breaches = append(breaches, d.Found.Lines[i].Breaches...)
+		breaches = append(breaches, d.Found.Lines[i].Findings...)
 	}
 	slices.Sort(breaches)
 	return slices.Concat(d.Found.Warnings, slices.Compact(breaches))

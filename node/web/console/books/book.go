@@ -89,6 +89,16 @@ func (b bookData) question() books.BookQuestion { return books.BookQuestion{Book
 // Path returns the path of the book's page.
 func (b bookData) Path() string { return bookpage.Path(b.ID) }
 
+// AccountID returns the ID of the account with a label and asset, or "" if there is none.
+func (b bookData) AccountID(label string, asset book.Asset) string {
+	for _, a := range b.Accounts {
+		if a.Label == label && a.Asset == asset && !a.Retired {
+			return a.ID.String()
+		}
+	}
+	return ""
+}
+
 // ThisYear returns the current financial year.
 func (b bookData) ThisYear() (d books.Days) {
 	d.Since, d.Until = b.YearStart.Around(book.DateOf(time.Now()))
@@ -164,7 +174,7 @@ func (f *entryForm) group() string {
 		return "newentry.bookings"
 	case "account", "fund", "payout", "opening", "rename", "retire":
 		return accountForms
-	case "organisation", "year", "plan", "rate", "assert", "close-period", "upgrade":
+	case "organisation", "year", "plan", "rate", "close-period", "upgrade":
 		return periodForms
 	}
 	return "newentry.money"

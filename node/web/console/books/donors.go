@@ -38,6 +38,7 @@ func (h *Handlers) donors(x *web.Exchange, d *reportData, of books.BookQuestion)
 			all, err := operations.DonorStatements.Run(x.Context(), h.Caller(x), t, operations.In(of.Book, d.Period))
 			if err == nil {
 				all.Language = spokenIn(d.In)
+				d.Unnamed = all.Unnamed
 				sheet = all.PageIn(d.words)
 			}
 			return err

@@ -10,11 +10,13 @@ import (
 	"pyvnode/node/web"
 )
 
-// bookPageData is what the page "book" shows: the funds, and the entries that match the search.
+// bookPageData is what the page "book" shows: the funds, and the entries of all accounts that match
+// the search.
 type bookPageData struct {
 	bookData
 	Form   *web.Form // the search
 	Found  *treasury.Entries
+	Tiles  *accountTiles
 	Skip   int
 	Locked bool   // names are hidden until the vault is unlocked
 	Live   bool   // the entries can be kept up to date without using the vault
@@ -28,14 +30,15 @@ func (h *Handlers) readBookPage(x *web.Exchange, t *treasury.Treasury) (*bookPag
 	if err != nil {
 		return nil, err
 	}
-	if b.Warnings, err = books.Warnings(x.Context(), h.Books(x), b.question(), nil); err != nil {
+	tiles, err := h.readTiles(x, b)
+	if err != nil {
 		return nil, err
 	}
 	form := web.NewForm("q", x.PostFormValue("q"))
 	for _, name := range []string{"fund", "since", "until", "show", "skip"} {
 		form.Values.Set(name, x.FormValue(name))
 	}
-	data := &bookPageData{bookData: b, Form: form, Locked: b.Own && h.Treasuries.NamesLocked()}
+	data := &bookPageData{bookData: b, Tiles: tiles, Form: form, Locked: b.Own && h.Treasuries.NamesLocked()}
 	data.Skip, _ = strconv.Atoi(form.Value("skip"))
 	data.Skip = min(max(data.Skip, 0), math.MaxInt32/2)
 	q := books.EntriesQuestion{BookQuestion: b.question(), Period: books.Period{Since: form.Value("since"), Until: form.Value("until")}, Text: form.Value("q"), Fund: form.Value("fund"),
@@ -77,7 +80,7 @@ func (h *Handlers) showBook(x *web.Exchange) error {
 // followBook does not use the vault, or an open page would keep it from locking.
 func (h *Handlers) followBook(x *web.Exchange) error {
 	return h.Treasuries.With(x, nil, func(t *treasury.Treasury) error {
-		return h.FollowParts(x, "book", func(x *web.Exchange) (any, error) { return h.readBookPage(x, t) }, "funds", "entries")
+		return h.FollowParts(x, "book", func(x *web.Exchange) (any, error) { return h.readBookPage(x, t) }, "funds", "tiles", "entries")
 	})
 }
 

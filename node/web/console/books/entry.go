@@ -215,7 +215,7 @@ func (d *entryData) pageAfter(done *books.BookActed) string {
 		return path
 	case d.Name == "cite":
 		return bookpage.EntryPath(done.Book.ID, d.Typed["target"])
-	case group == "", d.Name == "propose", d.Name == "assert":
+	case group == "", d.Name == "propose":
 		return path + "/inbox"
 	case d.Name == "template":
 		return path + "/new"

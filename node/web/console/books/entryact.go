@@ -200,12 +200,6 @@ func buildRename(in entryInput) books.BookAct {
 	}}
 }
 
-func buildAssert(in entryInput) books.BookAct {
-	return books.BookAct{Assert: &books.NewAssertion{
-		Account: in.value("account"), Date: in.value("date"), Amount: in.value("amount"),
-	}}
-}
-
 func buildReject(in entryInput) books.BookAct {
 	return books.BookAct{Reject: &books.NewRejection{
 		Proposal: in.value("proposal"), Reason: in.value("reason"),

@@ -210,11 +210,6 @@ var entryForms = []entryForm{
 	{Name: "retire", Text: "entry.retire", build: buildRetire, Fields: []entryField{
 		{Name: "retire", Text: "entry.of", Kind: kindItem, Must: true},
 	}},
-	{Name: "assert", Text: "entry.assert", build: buildAssert, Fields: []entryField{
-		accountField("account", "entry.of-account", holdingAccounts, payableAccounts, liabilityAccounts, receivableAccounts),
-		{Name: "date", Text: "entry.date", Kind: kindDate, Must: true},
-		amountField,
-	}},
 	{Name: "upgrade", Text: "entry.upgrade", build: buildUpgrade},
 	{Name: "continue", Text: "entry.continue", build: buildContinue, Fields: []entryField{
 		{Name: "after", Text: "entry.last-entry", Kind: kindText, Hint: "entry.last-entry-hint"},

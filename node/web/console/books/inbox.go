@@ -60,6 +60,14 @@ func (d inboxData) NothingToDo() bool {
 	return d.WaitingLines+len(d.Waiting)+len(d.Found.Proposals)+len(d.Found.Findings()) == 0
 }
 
+// Breaches returns the breaches that need attention.
+func (d inboxData) Breaches() []books.BookBreach { return books.ReportedBreaches(d.Found) }
+
+// Shortfalls returns the shortfalls that need attention.
+func (d inboxData) Shortfalls() []books.Shortfall {
+	return slices.DeleteFunc(slices.Clone(d.Found.Shortfalls), func(s books.Shortfall) bool { return s.Verified })
+}
+
 // shownProposal is a proposal, and what the user can do with it.
 type shownProposal struct {
 	books.ProposalOf

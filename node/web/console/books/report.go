@@ -3,6 +3,7 @@ package books
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -38,6 +39,9 @@ type reportData struct {
 	Currency string // the currency to convert totals to; empty to keep them separate
 	Scheme   string // the scheme of a tax claim
 	Locked   bool   // unlocking the vault would show names
+	Basis    string // of the annual report
+	Unnamed  int    // donations that are in no letter
+	NoBudget bool
 	By       string // the budget's interval: month, year or empty
 	In       string // language of a letter to a donor; empty for English
 	Claim    *treasury.ClaimDraft
@@ -70,7 +74,17 @@ func (h *Handlers) showReport(x *web.Exchange) error {
 	if q.Get("as") != "csv" {
 		data.words.Format = x.Format()
 	}
-	if err := h.readReport(x, &data); err != nil {
+	if data.Basis = q.Get("basis"); data.Basis == "" && q.Get("as") != "csv" { // links to the spreadsheet keep their basis
+		data.Basis = books.CashBasis
+	}
+
+	err = h.readReport(x, &data)
+	if refused, ok := errors.AsType[*problem.RefusedError](err); ok && refused.Reason == "no-plan" && q.Get("as") == "" {
+		data.NoBudget = true
+		data.Sheet = &printed.Page{Title: x.Text("report.budget")}
+		return x.ShowPage("report", data)
+	}
+	if err != nil {
 		return err
 	}
 	if !slices.Contains([]string{statementsReport, giftsReport, claimReport, "acknowledgement"}, data.Kind) { // these are about donors
@@ -162,10 +176,22 @@ func (h *Handlers) withReportNames(x *web.Exchange, book string, do func(*treasu
 
 // readAnnualReport reads the annual report, and shows its dates in the form if it chose them.
 func (h *Handlers) readAnnualReport(x *web.Exchange, d *reportData) error {
-	r, err := h.Books(x).Report(x.Context(), books.ReportQuestion{BookQuestion: d.question(), Period: d.Period, Kind: d.Kind, Currency: d.Currency}, nil)
+	q := books.ReportQuestion{BookQuestion: d.question(), Period: d.Period, Kind: d.Kind, Currency: d.Currency, Basis: d.Basis}
+	r, err := treasury.WithBacklog(h.Books(x), h.Data).Report(x.Context(), q, nil)
 	if err != nil {
 		return err
 	}
+
+	d.Locked = d.Own && h.Treasuries.NamesLocked()
+	err = h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
+		own, err := treasury.ReadStationery(t, d.BookBalance)
+		r.Annual.Notes = append(r.Annual.Notes, treasury.Lines(own.Notes)...)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+
 	d.Period, d.Sheet = books.Period{Since: r.Since.String(), Until: r.Until.String()}, r.PageIn(d.words)
 	if d.Own {
 		d.Sheet.Logo, err = logo.Read(h.Data)

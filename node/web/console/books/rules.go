@@ -97,19 +97,6 @@ func (h *Handlers) showRules(x *web.Exchange) error {
 	return x.ShowPage("rules", data)
 }
 
-// draftRule shows the rule for some waiting lines, before it is saved.
-func (h *Handlers) draftRule(x *web.Exchange, b bookData, group string, change treasury.Answer, only []string) error {
-	inbox, err := h.listWaiting(x, b)
-	if err != nil {
-		return err
-	}
-	g, err := inbox.Group(group)
-	if err != nil {
-		return err
-	}
-	return h.tryRule(x, &rulesData{bookData: b, Rule: new(g.DraftRule(change, only))})
-}
-
 // tryRule shows a rule with the waiting lines that it matches.
 func (h *Handlers) tryRule(x *web.Exchange, data *rulesData) error {
 	var among []treasury.Rule
@@ -162,7 +149,7 @@ func (h *Handlers) changeRules(x *web.Exchange) error {
 		if data.Problem != nil {
 			return x.ShowPageAs(http.StatusUnprocessableEntity, "rules", data)
 		}
-		return x.Redirect(b.Path() + "/import/inbox?answered")
+		return x.Redirect(b.Path() + "/register?answered")
 	case do == "save", do == "delete" && data.Number > 0:
 		err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
 			return operations.EditRules.Do(x.Context(), h.Caller(x), t, treasury.RuleEdit{BookQuestion: b.question(), Rules: data.edited(do == "save"), WithStarters: true})

@@ -1,69 +1,28 @@
 package books
 
 import (
-	"cmp"
 	"context"
 	"net/http"
+	"net/url"
 	"slices"
 
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
-	"pyvnode/node/problem/explain"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
-	"pyvnode/node/web/console/site"
 )
 
-const (
-	groupsShown = 30
-	spareParts  = 2 // empty rows for splitting a line
-)
+// spareParts is the number of empty parts that are offered for splitting a line.
+const spareParts = 2
 
-// waitingData is the data of the page "waiting": the statement lines that need an answer.
+// waitingData is the data of the page "waiting", which edits or splits one statement line.
 type waitingData struct {
 	bookData
-	Inbox   *treasury.Inbox // nil while the vault is locked or a job runs
-	Job     *site.Job
 	Problem *problem.Problem
-
-	// These are set if one line is being answered.
-	Group *treasury.InboxGroup
-	Line  *treasury.ImportedLine
-	Parts []treasury.Answer
-}
-
-// shownGroup is a group with the lines that the page lists.
-type shownGroup struct {
-	*treasury.InboxGroup
-	Shown []treasury.ImportedLine
-	More  int
-}
-
-// Largest returns the line that most deserves a look while the group's list is folded.
-func (g shownGroup) Largest() treasury.ImportedLine {
-	return slices.MaxFunc(g.Lines, func(a, b treasury.ImportedLine) int {
-		return cmp.Compare(max(a.Units, -a.Units), max(b.Units, -b.Units))
-	})
-}
-
-// Groups returns the groups that the page lists.
-func (d *waitingData) Groups() (groups []shownGroup) {
-	for i := range min(len(d.Inbox.Groups), groupsShown) {
-		g := &d.Inbox.Groups[i]
-		n := min(len(g.Lines), linesShown)
-		groups = append(groups, shownGroup{g, g.Lines[:n], len(g.Lines) - n})
-	}
-	return groups
-}
-
-// Decided returns the result of the last answer, or nil.
-func (d *waitingData) Decided() *treasury.Decided {
-	if d.Job == nil {
-		return nil
-	}
-	decided, _ := d.Job.Made.(*treasury.Decided)
-	return decided
+	Group   *treasury.InboxGroup
+	Line    *treasury.ImportedLine
+	Parts   []treasury.Answer
 }
 
 // ownBook is like bookOf, for the pages that only the book's writer has.
@@ -83,51 +42,51 @@ func (h *Handlers) listWaiting(x *web.Exchange, b bookData) (inbox *treasury.Inb
 	return inbox, err
 }
 
-func (h *Handlers) showWaiting(x *web.Exchange) error {
+func (h *Handlers) showWaitingLine(x *web.Exchange) error {
 	b, err := h.ownBook(x, "waiting")
 	if err != nil {
 		return err
 	}
-	data := &waitingData{bookData: b}
-	if job := h.Job(importing(b.ID)); job != nil && (!job.Over || x.URL.Query().Has("answered")) {
-		data.Job = job
-		data.Problem = job.Problem
-	}
-	return h.showWaitingWith(x, data, x.URL.Query().Get("line"))
+	return h.showWaitingWith(x, &waitingData{bookData: b})
 }
 
-// showWaitingWith shows the line with a reference, or all groups if that line does not wait.
-func (h *Handlers) showWaitingWith(x *web.Exchange, data *waitingData, ref string) (err error) {
-	if h.Vault.Locked() || data.Job != nil && !data.Job.Over {
-		return x.ShowPage("waiting", data)
-	}
-	if data.Inbox, err = h.listWaiting(x, data.bookData); err != nil {
+// showWaitingWith shows the line that the path names, or the register if it no longer waits.
+func (h *Handlers) showWaitingWith(x *web.Exchange, data *waitingData) error {
+	inbox, err := h.listWaiting(x, data.bookData)
+	if err != nil {
 		return err
 	}
-	for i := range data.Inbox.Groups {
-		g := &data.Inbox.Groups[i]
-		if at := slices.IndexFunc(g.Lines, func(l treasury.ImportedLine) bool { return l.BankRef() == ref }); at >= 0 {
+	for i := range inbox.Groups {
+		g := &inbox.Groups[i]
+		if at := slices.IndexFunc(g.Lines, func(l treasury.ImportedLine) bool { return l.BankRef() == x.PathValue("line") }); at >= 0 {
 			data.Group = g
 			data.Line = &g.Lines[at]
 		}
 	}
+	l := data.Line
+	if l == nil {
+		return x.Redirect(data.Path() + "/register")
+	}
 
-	if l := data.Line; l != nil {
-		if data.Parts == nil {
-			data.Parts = l.Parts
-		}
-		if data.Parts == nil {
-			data.Parts = []treasury.Answer{l.Answer}
-			data.Parts[0].Amount = l.Amount
-		}
-		for range min(spareParts, treasury.MaxParts-len(data.Parts)) {
-			data.Parts = append(data.Parts, treasury.Answer{What: l.Answer.What, Who: l.Answer.Who, Account: l.Answer.Account})
-		}
+	if data.Parts == nil {
+		data.Parts = l.Parts
 	}
-	if data.Problem != nil && x.Method == http.MethodPost {
-		return x.ShowPageAs(http.StatusUnprocessableEntity, "waiting", data)
+	if data.Parts == nil {
+		data.Parts = []treasury.Answer{l.Answer}
+		data.Parts[0].Amount = l.Amount
 	}
-	return x.ShowPage("waiting", data)
+	for range min(spareParts, treasury.MaxParts-len(data.Parts)) {
+		data.Parts = append(data.Parts, treasury.Answer{What: l.Answer.What, Who: l.Answer.Who, Account: l.Answer.Account})
+	}
+	return x.ShowPageAs(statusOf(data.Problem), "waiting", data)
+}
+
+// statusOf returns the status of a page that shows a form again, with its problem if it has one.
+func statusOf(p *problem.Problem) int {
+	if p != nil {
+		return http.StatusUnprocessableEntity
+	}
+	return http.StatusOK
 }
 
 // partsTyped returns the answers of a form. Further parts count only if they have an amount.
@@ -154,41 +113,29 @@ func partsTyped(x *web.Exchange) (parts []treasury.Answer) {
 	return parts
 }
 
-// answerWaiting handles the buttons of a group or a single line.
-func (h *Handlers) answerWaiting(x *web.Exchange) error {
+func (h *Handlers) answerWaitingLine(x *web.Exchange) error {
 	b, err := h.ownBook(x, "waiting")
 	if err != nil {
 		return err
 	}
-	group, single := x.PostFormValue("group"), x.PostFormValue("single")
 	data := &waitingData{bookData: b, Parts: partsTyped(x)}
-	d := treasury.Decisions{BookQuestion: b.question(), Only: x.PostForm["line"]}
-	if len(d.Only) == 0 {
-		data.Problem = explain.Error(web.BadRequest("tick the lines that your answer is for", "no line is ticked"))
-		return h.showWaitingWith(x, data, "")
-	}
-	if len(d.Only) == linesShown { // all are ticked, which includes those that are not listed
-		d.Only = nil
+	if x.PostFormValue("do") == "more" {
+		return h.showWaitingWith(x, data)
 	}
 
-	switch x.PostFormValue("do") {
-	case "more":
-		return h.showWaitingWith(x, data, single)
-	case "always":
-		return h.draftRule(x, b, group, data.Parts[0], d.Only)
-	case "reject":
-		d.Reject = []string{group}
-	default:
-		d.Accept = []string{group}
-		d.Change = data.Parts[0].And(data.Parts[1:]...)
-	}
-	if data.Problem, err = h.decide(x, b, d); err != nil {
+	data.Problem, err = h.decide(x, b, treasury.Decisions{
+		BookQuestion: b.question(),
+		Accept:       []string{x.PostFormValue("group")},
+		Only:         []string{x.PathValue("line")},
+		Change:       data.Parts[0].And(data.Parts[1:]...),
+	})
+	if err != nil {
 		return err
 	}
-	if data.Problem != nil && single != "" {
-		return h.showWaitingWith(x, data, single)
+	if data.Problem != nil {
+		return h.showWaitingWith(x, data)
 	}
-	return x.Redirect(b.Path() + "/import/inbox?answered")
+	return x.Redirect(b.Path() + "/register?answered&account=" + url.QueryEscape(x.PostFormValue("register")))
 }
 
 // decide books answers in a job, and returns its problem if it fails at once.
