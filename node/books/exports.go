@@ -25,6 +25,7 @@ import (
 // Export formats.
 const (
 	AsHledger   = "hledger"
+	AsCleared   = "hledger-cleared" // with clearing dates
 	AsBeancount = "beancount"
 	AsTable     = "csv"           // one row per debit or credit, for an auditor's spreadsheet
 	AsGrants    = "360giving"     // grants awarded, as 360Giving Data Standard JSON
@@ -32,7 +33,7 @@ const (
 )
 
 // ExportForms lists all export formats.
-var ExportForms = []string{AsHledger, AsBeancount, AsTable, AsGrants, AsGrantsCSV}
+var ExportForms = []string{AsHledger, AsBeancount, AsTable, AsGrants, AsGrantsCSV, AsCleared}
 
 // ExportQuestion requests a book in a format that other programs read.
 type ExportQuestion struct {
@@ -91,6 +92,8 @@ func (k *Local) Export(ctx context.Context, q ExportQuestion, p problem.Progress
 		switch q.As {
 		case "", AsHledger:
 			return report.WriteHledger(&out, v.Book, q.journalDetails())
+		case AsCleared:
+			return report.WriteHledgerCleared(&out, v.Book, q.journalDetails())
 		case AsBeancount:
 			return report.WriteBeancount(&out, v.Book, q.journalDetails())
 		case AsTable:

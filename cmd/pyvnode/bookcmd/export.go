@@ -32,7 +32,7 @@ func newBookExportCmd(a *cli.App) *cobra.Command {
   360giving-csv  the same as a table
 
 In journals, accounts appear once for each fund, such as Assets:Bank:General. Adding accounts never changes existing
-names.
+names. The format hledger-cleared also says which entries have cleared, and when.
 
 A grant is a payment of the category "grants", or --category, whose recipient is published. 360Giving assigns --prefix.
 

@@ -2,7 +2,10 @@
 
 package simulation
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 type inboxGroup struct {
 	Group string
@@ -24,7 +27,9 @@ func (m *machine) observeInbox(got facts) {
 		}
 	}
 	for _, r := range decode[struct{ Rules []struct{ Says string } }](m.unlocked("book", "rules", book)).Rules {
-		got.put(fact{kindRule, r.Says}, "yes")
+		if !strings.HasPrefix(r.Says, "b-") { // otherwise it marks a skipped line
+			got.put(fact{kindRule, r.Says}, "yes")
+		}
 	}
 }
 

@@ -18,25 +18,34 @@ type journal struct {
 	bean bool
 	// details maps references to text from outside the ledger, such as names.
 	details map[string]string
-	review  *Review
+	// review is nil unless clearing dates are written. The other journals must not change by a byte:
+	// every release verifies an audit pack by writing them again.
+	review *Review
 }
 
 // WriteHledger writes a book as an hledger journal with the same balances. Each account and fund
 // pair becomes one hledger account, named by [Names]. Any details, given by reference, are added to the
 // transactions.
 func WriteHledger(to io.Writer, v *book.Book, details map[string]string) error {
-	return writeJournal(to, v, false, details)
+	return writeJournal(to, v, &journal{details: details})
+}
+
+// WriteHledgerCleared is like WriteHledger, but also marks postings as cleared or pending, with their
+// clearing dates as secondary dates.
+func WriteHledgerCleared(to io.Writer, v *book.Book, details map[string]string) error {
+	return writeJournal(to, v, &journal{details: details, review: ReviewOf(v)})
 }
 
 // WriteBeancount is like WriteHledger, for beancount.
 func WriteBeancount(to io.Writer, v *book.Book, details map[string]string) error {
-	return writeJournal(to, v, true, details)
+	return writeJournal(to, v, &journal{bean: true, details: details})
 }
 
-func writeJournal(to io.Writer, v *book.Book, bean bool, details map[string]string) error {
-	w := &journal{bufio.NewWriter(to), NamesOf(v), bean, details, ReviewOf(v)}
+func writeJournal(to io.Writer, v *book.Book, w *journal) error {
+	w.Writer = bufio.NewWriter(to)
+	w.Names = NamesOf(v)
 	w.comment("%s, up to entry %d of %v", v.Definition().Title, v.Newest().Seq, v.Newest().Origin)
-	if bean {
+	if w.bean {
 		w.printf("option \"title\" %s\n", quoted(v.Definition().Title))
 	}
 	w.declare()
@@ -143,7 +152,7 @@ func (w *journal) transaction(i int) {
 		w.printf("%v * %s\n  ref: %s\n", w.day(t.Date), quoted(what), quoted(t.Ref))
 	} else {
 		w.comment("%s: %s", t.Ref, what)
-		w.printf("%v * %s\n", t.Date, kind)
+		w.printf("%v %s\n", t.Date, kind)
 	}
 	for _, m := range moves {
 		w.posting(i, book.Cell{Account: m.To, Fund: m.Fund}, sign*m.Units)
@@ -151,15 +160,18 @@ func (w *journal) transaction(i int) {
 	}
 }
 
-// posting writes one side of a move. It is marked as pending if it has not cleared. For hledger, its
-// clearing date is the secondary date.
+// posting writes one side of a move.
 func (w *journal) posting(transaction int, at book.Cell, units int64) {
 	text := w.Account(at) + "  " + w.amount(w.v.Account(at.Account).Asset, units)
-	switch cleared, _ := w.review.Date(transaction, at.Account); {
-	case cleared == 0:
-		text = "! " + text
-	case cleared != w.v.Body(transaction).Date && !w.bean:
-		text += "  ; date2:" + cleared.String()
+	if w.review != nil {
+		switch cleared, _ := w.review.Date(transaction, at.Account); cleared {
+		case 0:
+			text = "! " + text
+		case w.v.Body(transaction).Date:
+			text = "* " + text
+		default:
+			text = "* " + text + "  ; date2:" + cleared.String()
+		}
 	}
 	w.printf("    %s\n", text)
 }
@@ -182,15 +194,19 @@ func (w *journal) rates() {
 // assertions writes the balance assertions as comments, because the other programs would check them
 // by the entries' dates instead of their clearing dates.
 func (w *journal) assertions() {
-	all := w.review.Reconciliations
+	all := w.v.Assertions()
 	if len(all) > 0 {
 		w.printf("\n")
 	}
-	for _, a := range all {
+	for i, a := range all {
 		asset := w.v.Account(a.Account).Asset
-		verdict := a.State
-		if a.Difference != 0 {
-			verdict = "off by " + asset.Text(a.Difference)
+		verdict := Agrees
+		if w.review != nil {
+			verdict = w.review.Reconciliations[i].State
+			a.Off = w.review.Reconciliations[i].Difference
+		}
+		if a.Off != 0 {
+			verdict = "off by " + asset.Text(a.Off)
 		}
 		w.comment("%v: %s held %s %s by somebody else's word, %s", a.Date, w.accounts[a.Account], asset.Text(a.Units), w.Asset(asset), verdict)
 	}

@@ -61,7 +61,8 @@ func (y *importer) expectFindings(pattern string) {
 
 func (y *importer) journal() string {
 	var text strings.Builder
-	nodetest.Must(y.t, y.Books.Journal(y.t.Context(), relief, nil, func(part string) error {
+	q := books.ExportQuestion{BookQuestion: relief, As: books.AsCleared}
+	nodetest.Must(y.t, y.Books.Export(y.t.Context(), q, nil, func(part string) error {
 		_, err := text.WriteString(part)
 		return err
 	}))

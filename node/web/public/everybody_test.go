@@ -132,7 +132,7 @@ func TestMyGift(t *testing.T) {
 	o := newOpen(t, 1)
 	id := o.book().ID.String()
 	o.Get(o.Browser(), "/en").Want(t, http.StatusOK, "/en/books/"+id)
-	o.Get(o.Browser(), "/en/books/"+id).Want(t, http.StatusOK, "90.00 USD", "<dt>Donated</dt>", "162.50 USD", "-72.50 USD", "more was taken from", "exceeds the budget of", "the statement and this book differ")
+	o.Get(o.Browser(), "/en/books/"+id).Want(t, http.StatusOK, "90.00 USD", "<dt>Donated</dt>", "162.50 USD", "-72.50 USD", "below zero", "exceeds the budget of", "the statement and this book differ")
 	at := "/api/v1/books/" + id + "/gifts/b"
 	answer := o.Get(o.Browser(), at).Want(t, http.StatusOK, `"used":[{"ref":"P1"`, `"spent":[{"asset":"USD/2","balance":"90.00","units":9000}]`)
 	gifts := webtest.Decode[struct{ Rows []published.PublishedGift }](t, answer)

@@ -137,6 +137,7 @@ var parameters = map[string]string{
 	"category":     "The spending category of grants.",
 	"corrected":    "With true, also reversed entries and their reversals.",
 	"year":         "The financial year that begins in this calendar year, instead of since and until.",
+	"basis":        "The basis of the annual report: cash, or by default accrual.",
 	"currency":     "Convert all amounts to this currency, at the book's exchange rates.",
 	"fund":         "Only entries of this fund.",
 	"limit":        "At most this many entries. By default, all.",
