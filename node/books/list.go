@@ -127,7 +127,17 @@ func (k *Local) Inbox(ctx context.Context, q BookQuestion, p problem.Progress) (
 }
 
 // Check implements [Books].
-func (k *Local) Check(ctx context.Context, q BookQuestion, p problem.Progress) (out *BookCheck, err error) {
+func (k *Local) Check(ctx context.Context, q BookQuestion, p problem.Progress) (*BookCheck, error) {
+	return k.check(ctx, q, true, p)
+}
+
+// QuickCheck is like [Local.Check], but omits Off and Explained of the assertions. Those take another
+// pass over the book, and [BookAssertion.Unexplained] does not need them.
+func QuickCheck(ctx context.Context, k *Local, q BookQuestion) (*BookCheck, error) {
+	return k.check(ctx, q, false, nil)
+}
+
+func (k *Local) check(ctx context.Context, q BookQuestion, asLogged bool, p problem.Progress) (out *BookCheck, err error) {
 	var uses []motionUse
 	err = k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		out = &BookCheck{BookName: v.BookName, UpTo: records.Place(v.Newest()), Breaches: []BookBreach{}, Assertions: []BookAssertion{},
@@ -143,6 +153,9 @@ func (k *Local) Check(ctx context.Context, q BookQuestion, p problem.Progress) (
 		}
 		review := report.ReviewOf(v.Book)
 		out.Assertions = v.reconciliations(review)
+		if asLogged {
+			v.compareAsLogged(out.Assertions)
+		}
 		out.Shortfalls = v.shortfalls(review)
 		out.Stale = v.staleEntries(review, book.DateOf(time.Now()))
 

@@ -85,25 +85,18 @@ func (v *bookView) clearingDates(transaction int) (dates map[record.ContentID]bo
 	return dates
 }
 
-// reconciliations compares each balance assertion with the book, both then and now.
+// reconciliations compares each balance assertion with today's book.
 func (v *bookView) reconciliations(review *report.Review) []BookAssertion {
 	all := []BookAssertion{}
-	for i, then := range v.Assertions() {
-		now := &review.Reconciliations[i]
-		account := v.Account(then.Account)
+	for _, now := range review.Reconciliations {
+		account := v.Account(now.Account)
 		one := BookAssertion{
-			Account:    v.Label(then.Account),
-			Date:       then.Date,
+			Account:    v.Label(now.Account),
+			Date:       now.Date,
 			Asset:      account.Asset,
-			Asserted:   accountText(account, then.Units),
+			Asserted:   accountText(account, now.Units),
 			Superseded: now.Superseded,
 			State:      now.State,
-		}
-		if then.Off != 0 {
-			one.Off = accountText(account, then.Off)
-		}
-		if then.Explained >= 0 {
-			one.Explained = v.Body(then.Explained).Ref
 		}
 
 		if now.Difference != 0 {
@@ -121,6 +114,18 @@ func (v *bookView) reconciliations(review *report.Review) []BookAssertion {
 		all = append(all, one)
 	}
 	return all
+}
+
+// compareAsLogged adds how each assertion compared with the book when it was written.
+func (v *bookView) compareAsLogged(all []BookAssertion) {
+	for i, then := range v.Assertions() {
+		if then.Off != 0 {
+			all[i].Off = accountText(v.Account(then.Account), then.Off)
+		}
+		if then.Explained >= 0 {
+			all[i].Explained = v.Body(then.Explained).Ref
+		}
+	}
 }
 
 func (v *bookView) staleEntries(review *report.Review, today book.Date) (all []UnclearedEntry) {

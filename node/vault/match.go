@@ -74,11 +74,45 @@ func (v *Vault) Match(text, byNotes string, ballots ...string) (found []Match, e
 	return found, err
 }
 
-// isNamed reports whether the entry has a name. One page scans the vault for several kinds of note, so
-// most entries are ruled out by the length of their name, without reading it.
-func (h *memEntry) isNamed(name string) bool {
-	if h.nameSize == 0 {
-		h.nameSize = len(h.field(nameKey))
+// namedEntries holds the entries with one name, among the first few of a vault.
+type namedEntries struct {
+	found   []*memEntry
+	scanned int
+}
+
+// named returns the entries with a name. One page looks for several kinds of note, so each name's
+// result is kept, and only newer entries are scanned. The caller holds the lock.
+func (v *Vault) named(name string) []*memEntry {
+	known := v.byName[name]
+	for _, h := range v.order[known.scanned:] {
+		if string(h.field(nameKey)) == name {
+			known.found = append(known.found, h)
+		}
 	}
-	return h.nameSize == len(name) && string(h.field(nameKey)) == name
+	known.scanned = len(v.order)
+
+	if v.byName == nil {
+		v.byName = map[string]namedEntries{}
+	}
+	v.byName[name] = known
+	return known.found
+}
+
+// ByCommitments is like [Vault.ByCommitment] for many entries, and omits the missing ones. It checks
+// the file for changes only once, which takes much longer than a lookup. each must not use the vault.
+func ByCommitments(v *Vault, commits []ledger.Hash, each func(index int, e *Entry)) error {
+	return v.read(func() error {
+		for i, commit := range commits {
+			h := v.byCommit[commit]
+			if h == nil {
+				continue
+			}
+			e, err := h.entry()
+			if err != nil {
+				return err
+			}
+			each(i, &e)
+		}
+		return nil
+	})
 }

@@ -62,7 +62,8 @@ type Vault struct {
 	chain     chain       // over the bytes read so far
 	withFiles []*memEntry // the entries that have a stored file
 
-	nameRanks map[ledger.Hash]int // cached by [Vault.NameRanks]
+	nameRanks map[ledger.Hash]int     // cached by [Vault.NameRanks]
+	byName    map[string]namedEntries // cached by [Vault.Named]
 }
 
 // memEntry is the in-memory form of an entry.
@@ -73,8 +74,7 @@ type memEntry struct {
 	person []byte // canonical
 	commit ledger.Hash
 	Details
-	folded   []byte // cached by [Vault.Match]
-	nameSize int    // cached by isNamed; 0 if it is not known
+	folded []byte // cached by [Vault.Match]
 }
 
 func (h *memEntry) entry() (Entry, error) {
@@ -210,6 +210,7 @@ func (v *Vault) forgetAll() {
 	v.file, v.sealer, v.size, v.writes = nil, nil, 0, 0
 	v.chain = chain{}
 	v.withFiles, v.nameRanks = nil, nil
+	v.byName = nil
 	v.byID, v.byCommit, v.order = map[uuid.UUID]*memEntry{}, map[ledger.Hash]*memEntry{}, nil
 }
 
@@ -397,7 +398,7 @@ func (v *Vault) readFrames(f *os.File, acknowledged uint64) error {
 func (v *Vault) take(entries []storedEntry) {
 	v.nameRanks = nil
 	for _, e := range entries {
-		h := &memEntry{e.ID, e.Ballot, e.Salt, e.Person, commitment(v.network, e.ID, e.Salt, e.Person), e.Details, nil, 0}
+		h := &memEntry{e.ID, e.Ballot, e.Salt, e.Person, commitment(v.network, e.ID, e.Salt, e.Person), e.Details, nil}
 		if n := len(v.order); n > 0 && v.order[n-1].ballot == h.ballot {
 			h.ballot = v.order[n-1].ballot // share one string
 		}
@@ -594,7 +595,8 @@ func (v *Vault) Of(ballots ...string) iter.Seq2[Entry, error] {
 // Named is like [Vault.Of], but yields only the entries with exactly the given name. It does not
 // decode the others.
 func (v *Vault) Named(name string, ballots ...string) iter.Seq2[Entry, error] {
-	return v.filter(func(h *memEntry) bool { return h.isNamed(name) && slices.Contains(ballots, h.ballot) })
+	named := func() []*memEntry { return v.named(name) }
+	return v.filterAmong(named, func(h *memEntry) bool { return slices.Contains(ballots, h.ballot) })
 }
 
 // GetAll is like [Vault.All], but yields only the entries with the given IDs. For many IDs it is
@@ -608,10 +610,15 @@ func (v *Vault) GetAll(ids ...uuid.UUID) iter.Seq2[Entry, error] {
 }
 
 func (v *Vault) filter(keep func(*memEntry) bool) iter.Seq2[Entry, error] {
+	return v.filterAmong(func() []*memEntry { return v.order }, keep)
+}
+
+// filterAmong is like filter for some entries. It calls candidates with the lock held.
+func (v *Vault) filterAmong(candidates func() []*memEntry, keep func(*memEntry) bool) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		var ids []uuid.UUID
 		err := v.read(func() error {
-			for _, h := range v.order {
+			for _, h := range candidates() {
 				if keep(h) {
 					ids = append(ids, h.id)
 				}

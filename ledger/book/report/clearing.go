@@ -112,6 +112,9 @@ func (c *Clearing) Postings(selected func(record.ContentID) bool) map[record.Con
 		}
 		p := Posting{Transaction: i, Day: dayOf(c.v.Body(i)), Units: units, reversedBy: c.reversedBy[i]}
 		p.Cleared, p.noted = c.Date(i, account)
+		if len(*list) == cap(*list) { // append grows a long list in small steps, and copies it each time
+			*list = slices.Grow(*list, min(7*len(*list), c.v.Transactions()-i))
+		}
 		*list = append(*list, p)
 	}
 	for i := range c.v.Transactions() {

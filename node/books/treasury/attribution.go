@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/node/books"
 	"pyvnode/node/problem"
@@ -120,6 +121,9 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 			people[e.ID.String()] = &e
 		}
 	}
+
+	var commits []ledger.Hash
+	var owners []int // the gift of each commitment
 	err = t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
 		for _, ref := range one.Replaces {
 			out.newest[ref] = one.Ref
@@ -138,15 +142,22 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 		terms.fill(&gift, one)
 		gift.uncleared = slices.Contains(slices.Collect(maps.Values(one.Cleared)), 0)
 
-		details, err := t.details("", one.Commits)
-		if err != nil {
-			return err
+		for _, commit := range one.Commits {
+			commits = append(commits, commit)
+			owners = append(owners, len(out.Gifts))
 		}
-		gift.text = bankText(details.Text)
 		out.Gifts = append(out.Gifts, gift)
 		return nil
 	})
-	return out, err
+	if err != nil || t.Vault == nil {
+		return out, err
+	}
+
+	return out, vault.ByCommitments(t.Vault, commits, func(n int, e *vault.Entry) {
+		if e.Person.Name == statementNote {
+			out.Gifts[owners[n]].text = bankText(e.Person.Notes)
+		}
+	})
 }
 
 // NameDonors reads an edited [Donors.Page] table, updates the donors that changed, and returns the

@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/books"
 	"pyvnode/node/problem"
+	"pyvnode/node/vault"
 )
 
 // entry is the effect of a transaction on one account, or that of all parts of a split line.
@@ -288,6 +289,35 @@ func (ix *bookIndex) describe(e *entry) *books.PrivateDetails {
 		e.details = &d
 	}
 	return e.details
+}
+
+// describeAll looks up the details of many entries at once. It leaves a name that was corrected
+// afterwards to [bookIndex.describe].
+func (ix *bookIndex) describeAll(entries []*entry) {
+	var commits []ledger.Hash
+	var owners []int
+	for i, e := range entries {
+		for _, commit := range e.commits {
+			commits = append(commits, commit)
+			owners = append(owners, i)
+		}
+	}
+
+	found := make([]books.PrivateDetails, len(entries))
+	err := vault.ByCommitments(ix.Vault, commits, func(n int, private *vault.Entry) {
+		if i := owners[n]; private.Person.Name == statementNote {
+			found[i].Text = bankText(private.Person.Notes)
+		} else if private.ID.String() == entries[i].party {
+			found[i].Who = private.Person.Name
+		}
+	})
+	ix.err = cmp.Or(ix.err, err)
+
+	for i, e := range entries {
+		if e.party == "" || found[i].Who != "" {
+			e.details = &found[i]
+		}
+	}
 }
 
 // within returns the entries, which are sorted by date, from first to last.

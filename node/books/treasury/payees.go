@@ -78,7 +78,9 @@ func (ix *bookIndex) learnPayees(of *ownAccount) *payees {
 		byWord: map[string][]payeeKey{},
 		names:  map[string]bool{},
 	}
-	for _, e := range slices.Backward(newest[max(0, len(newest)-entriesLearned):]) {
+	newest = newest[max(0, len(newest)-entriesLearned):]
+	ix.describeAll(newest)
+	for _, e := range slices.Backward(newest) {
 		about := ix.describe(e)
 		answer := ix.answerOf(e)
 		answer.Who = about.Who

@@ -70,6 +70,12 @@ func TestRegisterSuggestsFromEarlierEntries(t *testing.T) {
 	}
 	y.expectTotals(map[string]int64{"Bank": 77})
 
+	donors, err := y.Donors(t.Context(), relief, books.Period{}, nil)
+	nodetest.Must(t, err)
+	if row := donors.Page().Rows[0]; row[len(row)-1] != "I MARSH 01MAR25" {
+		t.Errorf("the table of donors lacks the bank's text: %q", row)
+	}
+
 	y.undo("Bank", march)
 	if row := y.register().Waiting[0]; row.Ready() || row.Who != "" {
 		t.Errorf("a reversed entry still teaches: %+v", row)

@@ -37,7 +37,7 @@ func hasRegister(a books.BookAccount) bool {
 func (b bookData) HasRegister() bool { return slices.ContainsFunc(b.Accounts, hasRegister) }
 
 func (h *Handlers) readTiles(x *web.Exchange, b bookData) (*accountTiles, error) {
-	check, err := h.Books(x).Check(x.Context(), b.question(), nil)
+	check, err := books.QuickCheck(x.Context(), h.LocalBooks(x), b.question())
 	if err != nil {
 		return nil, err
 	}
