@@ -829,9 +829,8 @@ func TestBothBranches(t *testing.T) {
 	})
 }
 
-// TestWitnessFlood_Long: no number of witness entries of a liar makes honest cosigners write any. And
-// however many events it writes, they write no more than the bound in a time, and what others write
-// meanwhile is confirmed as soon as ever.
+// TestWitnessFlood_Long checks that a Byzantine party's witness entries cause no honest ones, that its
+// records cannot push honest cosigners beyond their budget, and that other records are still confirmed.
 func TestWitnessFlood_Long(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -856,8 +855,9 @@ func TestWitnessFlood_Long(t *testing.T) {
 			t.Errorf("a liar's witness entries made honest cosigners write some: %v, want %v", now, before)
 		}
 		var ack store.Ack
-		const spans = 6 // of the time after which something is due
-		for i := range 10 * spans {
+		const events = 120
+		began := time.Now()
+		for i := range events {
 			write(liar.Event(log, liar.Heads(nodes[0])...))
 			if i == 10 {
 				ack = w.honest[2].put()
@@ -865,17 +865,18 @@ func TestWitnessFlood_Long(t *testing.T) {
 			if i == 50 {
 				w.confirmed("was written in the flood", []place{{ack.Ref, ack.Hash, true}}, 0)
 			}
-			time.Sleep(after / 10)
+			time.Sleep(after / 20)
 		}
+		most := 20 + 2*int(time.Since(began).Seconds()) // one burst, and fewer than two a second
 		time.Sleep(4 * after)
 		written, _ := w.witnesses()
-		if most := 4 * (spans + 1); slices.Max(written) > most {
+		if slices.Max(written) > most {
 			t.Errorf("witness entries in a flood of events: %v, at most %d of each are wanted", written, most)
 		}
 		w.agree()
 		head := log[len(log)-1]
 		w.confirmed("was written last", []place{{store.Ref{Origin: head.Header.Origin, Seq: head.Header.Seq}, head.Hash, true}}, 0)
 		w.everything()
-		t.Logf("figure: %v witness entries for %d events", written, 10*spans+1)
+		t.Logf("figure: %v witness entries for %d events", written, events+1)
 	})
 }

@@ -249,7 +249,7 @@ def without_work(report, network):
     before = network.sessions["one"].ask("rget", "vote", stored["header"])
     report.check("pyvnode", "it comes to all four", {"one": 0, "two": 1, "A": 1, "B": 1}, network.spread(what))
     for name in "A", "B":
-        wait_until(f"the replicator of {name}", network.replicators[name].idle)
+        network.replicators[name].look_again()  # by then it has offered the record back
         report.check("pyvserv", f"rcheck proof of {name}", ["OK", "No errors."], network.sessions[name].ask("rcheck", "vote", "proof")[:2])
     report.check("pyvnode", "the node keeps its own bytes", before, network.sessions["one"].ask("rget", "vote", stored["header"]))
     report.check("pyvnode", "and takes no second copy", len(network.headers), network.status("one")["entries"])

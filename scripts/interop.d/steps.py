@@ -207,7 +207,7 @@ CLIENT = [
     client(f"{LOGIN} get 'two words.txt' back.txt", "back.txt exists", code=1),
     client(f"{LOGIN} get nosuch", "the server refused fget", code=3),
     client(f"{LOGIN} del 'two words.txt'", "File deleted two words.txt"),
-    client(f"{LOGIN} tout", "Current timeout 20"),
+    client(f"{LOGIN} tout", "Current timeout 120", original_says=("Current timeout 20",), why="a node leaves time for a proof of work"),
     client(f"{LOGIN} ulist admin", "admin\nboss\n"),
     client(f"{LOGIN} uadd anna", "Added user. anna", stdin="secret\n"),
     client(f"{LOGIN} chpass anna", "Pass changed anna", stdin="secret\nother\n"),

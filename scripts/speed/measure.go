@@ -20,6 +20,8 @@ var measurements = map[string]func(*run) error{
 	"stream":  func(r *run) error { return r.stream("records/s", false) },
 	"waiting": func(r *run) error { return r.stream("records/s if clients wait", true) },
 	"catchup": (*run).catchUp,
+	"batches": onlyPyvnode((*run).batches),
+	"follow":  onlyPyvnode((*run).follow),
 	"idle":    onlyPyvnode((*run).idle),
 	"cost":    onlyPyvnode((*run).cost),
 	"trickle": onlyPyvnode((*run).trickle),

@@ -124,6 +124,7 @@ func (p *pyvnode) values(node int) (map[string]bool, error) {
 	exported, err := p.at(node, "export", "--kind", "note")
 	held := map[string]bool{}
 	for line := range strings.Lines(exported) {
+		line = strings.ReplaceAll(line, `\"`, `"`) // a JSON document is exported as a string
 		_, rest, _ := strings.Cut(line, `"v":"`)
 		value, _, _ := strings.Cut(rest, `"`)
 		held[value] = true

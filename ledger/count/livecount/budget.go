@@ -46,7 +46,7 @@ const (
 	witnessBurst = 20
 	// witnessRefill is the time in which one witness entry is earned. With an empty budget, a record is
 	// confirmed after two of these.
-	witnessRefill = 500 * time.Millisecond
+	witnessRefill = 700 * time.Millisecond
 	// recordsPerWitness is how many records earn one more witness entry, for all cosigners together.
 	recordsPerWitness = 8
 )

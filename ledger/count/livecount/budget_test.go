@@ -31,7 +31,7 @@ func TestIsolatedRecordWaitsOnlyForTheNetwork(t *testing.T) {
 
 		for i := range 30 {
 			n.setAway(3, i >= 15)
-			time.Sleep(time.Second)
+			time.Sleep(2 * time.Second)
 			if took := n.confirmation(n.put(0, i)); took > 4*link {
 				t.Errorf("record %d was confirmed after %v", i, took)
 			}
