@@ -121,7 +121,7 @@ export async function found(title, who, ...options) {
   for (const node of others) await node.json("network", "join", path.join(first.data, "genesis.json"));
   for (const [i, node] of nodes.entries()) {
     if (i > 0) await node.peers(...nodes.slice(0, i));
-    await node.start("--witness-after", "1", ...options.map((option) => option.call ? option(node) : option));
+    await node.start(...options.map((option) => option.call ? option(node) : option));
   }
   for (const node of nodes) await until(`${node.name} may write`, async () => (await node.json("status")).signing === "ready");
   return {

@@ -33,7 +33,7 @@ func (s status) warns(reason string) bool {
 }
 
 func (m *machine) startNode() {
-	args := []string{"run", "--legacy-listen", "off", "--web-listen", cmp.Or(m.console, "off"), "--witness-after", "1", "--mail-ca", m.w.smtp.CAFile}
+	args := []string{"run", "--legacy-listen", "off", "--web-listen", cmp.Or(m.console, "off"), "--mail-ca", m.w.smtp.CAFile}
 	if m.w.unscheduled {
 		args = append(args, "--backup-every", "0")
 	}
