@@ -44,9 +44,11 @@ func (w *window) spend(now time.Time) {
 const (
 	// witnessBurst is enough for ten records in a row, which need two witness entries each.
 	witnessBurst = 20
-	// witnessRefill is the time in which one witness entry is earned. With an empty budget, a record is
-	// confirmed after two of these.
-	witnessRefill = 700 * time.Millisecond
+	// witnessRefill is the time in which one witness entry is earned, so one record a second never waits.
+	witnessRefill = 500 * time.Millisecond
+	// emptyCost is the price of a witness entry that empties the budget. Records have to wait by then, and
+	// a little more waiting keeps the ledger much smaller.
+	emptyCost = 1.4
 	// recordsPerWitness is how many records earn one more witness entry, for all cosigners together.
 	recordsPerWitness = 8
 )
@@ -72,8 +74,13 @@ func (b *budget) next(now time.Time) time.Time {
 
 func (b *budget) spend(now time.Time) {
 	b.earn(float64(now.Sub(b.updated)) / float64(b.refill))
-	b.used++
 	b.updated = now
+
+	cost := 1.0
+	if left := witnessBurst - b.used - cost; left < 1 {
+		cost = emptyCost
+	}
+	b.used += cost
 }
 
 func (b *budget) earn(tokens float64) { b.used = max(0, b.used-tokens) }

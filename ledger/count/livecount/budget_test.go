@@ -29,9 +29,9 @@ func TestIsolatedRecordWaitsOnlyForTheNetwork(t *testing.T) {
 		n, stop := start(t, cosigned(t, 3, all...), link, all...)
 		defer stop()
 
-		for i := range 30 {
-			n.setAway(3, i >= 15)
-			time.Sleep(2 * time.Second)
+		for i := range 80 {
+			n.setAway(3, i >= 40)
+			time.Sleep(time.Second)
 			if took := n.confirmation(n.put(0, i)); took > 4*link {
 				t.Errorf("record %d was confirmed after %v", i, took)
 			}
@@ -53,7 +53,7 @@ func TestSteadyRecordsShareWitnessEntries(t *testing.T) {
 				t.Fatalf("confirmation is more than two seconds behind: %+v", events)
 			}
 		}
-		if written := n.witnesses(); slices.Max(written) > records/3 {
+		if written := n.witnesses(); slices.Max(written) > records/4 {
 			t.Errorf("%d records cost %v witness entries", records, written)
 		}
 	})
