@@ -83,7 +83,12 @@ func (a *Accounts) PrepareFirst(ctx context.Context, name, password string) (*Fi
 	if err != nil {
 		return nil, err
 	}
-	u := &account{Name: name, Flags: Administrator | WebOnly, Granted: grantable, Second: &secondFactor{Secret: newSecret()}}
+	u := &account{
+		Name:    name,
+		Flags:   Administrator | WebOnly,
+		Granted: Officer | Desk | Treasurer,
+		Second:  &secondFactor{Secret: newSecret()},
+	}
 	if u.Password, err = a.hash(ctx, password); err != nil {
 		return nil, err
 	}
