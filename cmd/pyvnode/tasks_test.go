@@ -108,6 +108,8 @@ func TestNoCommandsBelow(t *testing.T) {
 		"setup.en.json",    // a relay runs on another machine, which has no console
 		"node/api/api.go",  // it keeps a constant of releases
 		"export.html",      // an auditor checks the pack on a machine that has no console
+		"client/doc.go",    // the documentation of an application's library says where its token comes from
+		"awake_other.go",   // its flags are those of systemd-inhibit
 	}
 	flags := flagsOf(newRootCmd(new(cli.App)))
 	seen := 0

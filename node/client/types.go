@@ -103,6 +103,6 @@ const (
 
 // Receipt proves that a record is in the ledger. Store or send it as JSON, and check it with [Verify].
 type Receipt struct {
-	Text      string          `json:"receipt"`   // the record and its proof, as "pyvnode verify" reads them
+	Text      string          `json:"receipt"`   // the record and its proof, as the text of a receipt file
 	Handovers json.RawMessage `json:"handovers"` // the first genesis document, and each signed change of parties
 }
