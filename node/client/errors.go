@@ -32,7 +32,8 @@ func (e transportError) Unwrap() error { return e.error }
 // Repeat a [Client.Put] only if its records have keys, since they may have been stored.
 func Temporary(err error) bool {
 	if errors.As(err, new(transportError)) {
-		return !errors.Is(err, context.Canceled) && !errors.As(err, new(*tls.CertificateVerificationError))
+		misconfigured := errors.Is(err, http.ErrSchemeMismatch) || errors.As(err, new(*tls.CertificateVerificationError))
+		return !errors.Is(err, context.Canceled) && !misconfigured
 	}
 	e, ok := errors.AsType[*Error](err)
 	if !ok || e == nil {
@@ -40,7 +41,7 @@ func Temporary(err error) bool {
 	}
 
 	switch e.Reason {
-	case "not-ready", "not-confirmed", "not-cosigned", "earlier-missing":
+	case "not-ready", "not-confirmed", "not-cosigned", "not-admitted", "batch-timeout", "earlier-missing":
 		return true
 	}
 	return e.status == http.StatusTooManyRequests || e.status >= http.StatusInternalServerError

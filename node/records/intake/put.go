@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/google/uuid"
@@ -89,9 +90,12 @@ func (req *PutRequest) payload() (*record.Dict, error) {
 		return payload, nil
 	}
 
+	if req.Payload == nil {
+		return nil, &record.Error{Reason: record.BadJSON, Detail: `the request has no "json", "payload" or "record"`}
+	}
 	value, err := record.ParseJSONValue(req.Payload)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf(`%w; unlike "payload", "json" takes any JSON value`, err)
 	}
 	payload, ok := value.(*record.Dict)
 	if !ok {
@@ -110,6 +114,28 @@ func (req *PutRequest) header() (uuid.UUID, error) {
 		return record.NewHeader(req.Time, rand.Reader)
 	}
 	return record.NewHeader(time.Now(), rand.Reader)
+}
+
+// ContentID returns the content ID of the record that would be minted for a request, without computing
+// its proof of work. It is random unless the request has a key or a header.
+func ContentID(req *PutRequest) (record.ContentID, error) {
+	if err := req.check(); err != nil {
+		return record.ContentID{}, err
+	}
+	payload, err := req.payload()
+	if err != nil {
+		return record.ContentID{}, err
+	}
+	header, err := req.header()
+	if err != nil {
+		return record.ContentID{}, err
+	}
+
+	r, err := record.Make(payload, header)
+	if err != nil {
+		return record.ContentID{}, err
+	}
+	return r.ContentID()
 }
 
 func usageError(message, hint string) error {

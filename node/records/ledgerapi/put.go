@@ -67,7 +67,8 @@ func (s *Service) Put(ctx context.Context, req BatchRequest) (*BatchResponse, er
 	}
 	defer cancel()
 
-	outcomes, err := intake.PutBatch(ctx, s.Writer, req.Records)
+	deadline, _ := waiting.Deadline()
+	outcomes, err := s.storeBatch(ctx, req.Records, deadline)
 	if err != nil {
 		return nil, err
 	}
