@@ -40,6 +40,10 @@ func TestBuildOnTheLedger_Long(t *testing.T) {
 		}
 	}
 
+	// A receipt's own handovers prove nothing without the right ID.
+	script += "\nif pyvnode verify order-17.json; then exit 1; fi\n"
+	script += "if pyvnode verify order-17.json --network " + strings.Repeat("ab", 32) + "; then exit 1; fi\n"
+
 	// The test downloads nothing, and uses free ports.
 	replace := []string{"go mod tidy", `cp "$CHECKOUT/go.sum" . && GOPROXY=off go list -mod=mod -deps >/dev/null`}
 	for _, port := range []string{"4711", "4781", "4782"} {

@@ -85,7 +85,7 @@ func linkedGenesis(handovers []byte, trusted string, network ledger.Hash) (*ledg
 	}
 	chain, err := handover.ParseChain(handovers)
 	if err != nil {
-		return nil, err
+		return nil, &proof.ReceiptError{Reason: proof.ReasonNetwork, Err: err}
 	}
 
 	from, to := chain.Index(id), chain.Index(network)

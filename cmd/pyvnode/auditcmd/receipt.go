@@ -17,6 +17,7 @@ import (
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
 	"pyvnode/node/ballots"
+	"pyvnode/node/client"
 	"pyvnode/node/localapi"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -67,7 +68,11 @@ everything in the log that is confirmed by now.`,
 			if err != nil {
 				return err
 			}
-			old, err := readReceipt(a, args[0], chain)
+			file, err := readReceipt(a, args[0])
+			if err != nil {
+				return err
+			}
+			old, err := checkReceipt(file, chain)
 			if err != nil {
 				return err
 			}
@@ -207,17 +212,31 @@ func receiptPage(ctx context.Context, a *cli.App, c *localapi.Client, receipt *r
 	return html.Bytes(), err
 }
 
-// readReceipt reads and verifies a receipt.
-func readReceipt(a *cli.App, file string, chain *handover.Chain) (receipt *records.Receipt, err error) {
-	check := func(r io.Reader) error {
-		raw, err := io.ReadAll(io.LimitReader(r, proof.MaxReceipt+1))
-		if err == nil {
-			receipt, err = records.CheckReceipt(cli.GenesisFor(chain, raw), raw)
-		}
+// maxReceiptFile limits a receipt in JSON, with room for escapes and indentation.
+const maxReceiptFile = 2 * (proof.MaxReceipt + handover.MaxChain)
+
+// readReceipt reads a receipt, either its text or the JSON object that the HTTP API returns.
+func readReceipt(a *cli.App, file string) (*client.Receipt, error) {
+	var raw []byte
+	err := a.WithInput(file, func(r io.Reader) (err error) {
+		raw, err = io.ReadAll(io.LimitReader(r, maxReceiptFile))
 		return err
+	})
+	if err != nil {
+		return nil, err
 	}
-	err = a.WithInput(file, check)
-	return receipt, err
+
+	var receipt client.Receipt
+	if json.Unmarshal(raw, &receipt) != nil || receipt.Text == "" {
+		receipt = client.Receipt{Text: string(raw[:min(len(raw), proof.MaxReceipt+1)])}
+	}
+	return &receipt, nil
+}
+
+// checkReceipt verifies a receipt against a trusted chain. It ignores the receipt's own handovers.
+func checkReceipt(r *client.Receipt, chain *handover.Chain) (*records.Receipt, error) {
+	raw := []byte(r.Text)
+	return records.CheckReceipt(cli.GenesisFor(chain, raw), raw)
 }
 
 // signedBy describes a receipt's signatures.

@@ -1,6 +1,7 @@
 package auditcmd
 
 import (
+	"encoding/json"
 	"io"
 	"slices"
 
@@ -9,11 +10,15 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
+	"pyvnode/ledger/document"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/record"
+	"pyvnode/node/client"
 	"pyvnode/node/records"
 )
 
 func newVerifyCmd(a *cli.App) *cobra.Command {
-	var genesis string
+	var genesis, network string
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
 		Short: "Check a receipt without a node, a ledger or a network",
@@ -23,50 +28,103 @@ directory. The exit code is 4 if the receipt is invalid.
 
 You need not trust the sender, but the genesis document defines the signers, so confirm its network ID independently. If
 the parties have changed, give handovers.json instead. The command then verifies every handover, and also prints the
-first network's ID.`,
-		Example: `  pyvnode verify gift.receipt --genesis genesis.json`,
-		Args:    terminal.Arguments(cobra.ExactArgs(1)),
-		RunE: func(_ *cobra.Command, args []string) error {
-			chain, err := a.ReadChain(genesis)
-			if err != nil {
-				return err
-			}
-			receipt, err := readReceipt(a, args[0], chain)
-			if err != nil {
-				return err
-			}
-			from := cli.LineageOf(chain, receipt.Network)
-			limits := []string{"whether the record counts, or was later replaced or disputed", cli.UncheckedCopies}
-			if genesis != "" {
-				limits = append(limits, cli.UncheckedNetwork)
-			}
+first network's ID.
 
-			if a.JSON() {
-				return terminal.PrintJSON(a.Stdout, struct {
-					*records.Receipt
-					cli.Lineage
-					NotChecked []string `json:"not_checked"`
-				}{receipt, from, limits})
+With --network, the receipt must be from that network, or from one that signed handovers link to it. A receipt in JSON,
+as the HTTP API returns it, includes the genesis document and the handovers, so it then needs no --genesis.`,
+		Example: `  pyvnode verify gift.receipt --genesis genesis.json
+  pyvnode verify delivery.json --network "$NETWORK"`,
+		Args: terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if _, err := ledger.ParseHash(network); err != nil && cmd.Flags().Changed("network") {
+				return terminal.UsageError("--network: "+err.Error(), "give all 64 digits of the network's ID")
 			}
-			return a.Buffered(func(w io.Writer) error {
-				return printReceipt(w, chain.Find(receipt.Network), from, receipt, limits)
-			})
+			return verifyReceipt(a, args[0], genesis, network)
 		},
 	}
 	cmd.Flags().StringVar(&genesis, "genesis", "", "genesis document, chain of handovers or entry file (default: of the data directory)")
+	cmd.Flags().StringVar(&network, "network", "", "ID of the network that you trust")
 	return cmd
 }
 
-func printReceipt(w io.Writer, g *ledger.Genesis, from cli.Lineage, r *records.Receipt, limits []string) error {
+// verifiedReceipt is the output of "verify".
+type verifiedReceipt struct {
+	*records.Receipt
+	cli.Lineage
+	JSON       json.RawMessage `json:"json,omitempty"` // the record's JSON document, if it has one
+	NotChecked []string        `json:"not_checked"`
+}
+
+func verifyReceipt(a *cli.App, path, genesis, network string) error {
+	file, chain, err := readWithTrustedChain(a, path, genesis, network)
+	if err != nil {
+		return err
+	}
+	receipt, err := checkReceipt(file, chain)
+	if err != nil {
+		return err
+	}
+	content, err := record.ParseJSON(receipt.Record)
+	if err != nil {
+		return err
+	}
+
+	result := &verifiedReceipt{
+		Receipt:    receipt,
+		Lineage:    cli.LineageOf(chain, receipt.Network),
+		JSON:       document.Of(receipt.Kind, content.Payload()),
+		NotChecked: []string{"whether the record counts, or was later replaced or disputed", cli.UncheckedCopies},
+	}
+	if genesis != "" && network == "" {
+		result.NotChecked = append(result.NotChecked, cli.UncheckedNetwork)
+	}
+
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, result)
+	}
+	return a.Buffered(func(w io.Writer) error { return printReceipt(w, chain.Find(receipt.Network), result) })
+}
+
+// readWithTrustedChain returns a receipt, and the chain against which to verify it. The receipt's own
+// handovers come from its sender, so they count only if they link it to a trusted network ID.
+func readWithTrustedChain(a *cli.App, path, genesis, network string) (*client.Receipt, *handover.Chain, error) {
+	if network == "" {
+		chain, err := a.ReadChain(genesis)
+		if err != nil {
+			return nil, nil, err
+		}
+		r, err := readReceipt(a, path)
+		return r, chain, err
+	}
+
+	r, err := readReceipt(a, path)
+	if err != nil {
+		return nil, nil, err
+	}
+	if genesis != "" || r.Handovers == nil {
+		chain, err := a.ReadChain(genesis)
+		if err != nil {
+			return nil, nil, err
+		}
+		r.Handovers = chain.Bytes()
+	}
+	if _, err := client.Verify(r, network); err != nil {
+		return nil, nil, err
+	}
+	chain, err := handover.ParseChain(r.Handovers)
+	return r, chain, err
+}
+
+func printReceipt(w io.Writer, g *ledger.Genesis, r *verifiedReceipt) error {
 	rows := [][2]string{
-		{"receipt", "holds: " + signedBy(r)},
+		{"receipt", "holds: " + signedBy(r.Receipt)},
 		{"network", g.Name + ", " + r.Network.String()},
 		{"header", r.Header.String()},
 		{"kind", r.Kind},
 		{"content", r.ContentID.String()},
 		{"place", cli.PlaceText(r.Place.Origin, r.Place.Seq)},
 	}
-	rows = slices.Insert(rows, 2, from.Rows()...)
+	rows = slices.Insert(rows, 2, r.Rows()...)
 	if r.Party != "" {
 		rows = append(rows, [2]string{"log of", r.Party})
 	}
@@ -74,11 +132,16 @@ func printReceipt(w io.Writer, g *ledger.Genesis, from cli.Lineage, r *records.R
 	for _, c := range r.Cosigned {
 		rows = append(rows, [2]string{"signed by", cli.PartyText(g, c.Origin, false) + ", " + terminal.UTCAndLocal(c.Time.Time)})
 	}
-	rows = append(rows, cli.NotCheckedRows(limits)...)
+	rows = append(rows, cli.NotCheckedRows(r.NotChecked)...)
 	if err := terminal.Pairs(w, rows...); err != nil {
 		return err
 	}
-	text, err := cli.PrettyRecord(r.Record)
+
+	content := r.Record
+	if r.JSON != nil {
+		content = r.JSON
+	}
+	text, err := cli.PrettyRecord(content)
 	if err != nil {
 		return err
 	}
