@@ -106,6 +106,9 @@ func TestAnyJSONSurvivesAllFourOperations(t *testing.T) {
 	raw.Send("POST", "records/follow", `{"kinds":["old"]}`).Want(t, http.StatusOK, `"payload":{`)
 	raw.Send("POST", "records", `{"kind":"note","json":false}`).Want(t, http.StatusCreated)
 	raw.Send("GET", "records/"+results[0].Ref, "").Want(t, http.StatusOK, `"json":true`)
+	raw.Send("GET", "records/"+results[3].Ref, "").Want(t, http.StatusOK, `"json":`+docs[3])
+	raw.Send("POST", "records/batch", `{"records":[{"kind":"a"},{"kind":"a","payload":{"a":true}}]}`).
+		Want(t, http.StatusOK, "the request has no", "takes any JSON value")
 	raw.Send("GET", "receipts/"+results[0].Ref, "").Want(t, http.StatusOK, "pyvnode/receipt")
 }
 
@@ -145,6 +148,59 @@ func TestEachRecordOfABatchHasItsOwnResult(t *testing.T) {
 	wantRefusal(t, err, "batch-too-large")
 	_, err = c.Put(t.Context(), slices.Repeat([]client.Record{refused[1].record}, 80), client.Recorded)
 	wantRefusal(t, err, "batch-too-large")
+}
+
+func TestRetriesMakeProgressWithProofOfWork(t *testing.T) {
+	t.Parallel()
+	var doc ledger.GenesisDoc
+	doc.Strength = 1
+	n := startNode(t, doc)
+	c := n.connect("app", 0, false)
+	var batch []client.Record
+	for i := range 10 {
+		batch = append(batch, note(fmt.Sprint(i), i))
+	}
+	impatient, err := json.Marshal(map[string]any{"records": batch, "timeout": 0})
+	nodetest.Must(t, err)
+
+	raw := n.Program("app", false)
+	for _, want := range [][]string{{`/3"`, "batch-timeout"}, {`/7"`, "batch-timeout"}, {`/9"`, `"complete":true`}} {
+		raw.Send("POST", "records/batch", string(impatient)).Want(t, http.StatusOK, want...)
+	}
+	if !client.Temporary(&client.Error{Reason: "batch-timeout"}) {
+		t.Error("batch-timeout is not temporary")
+	}
+
+	unkeyed := slices.Repeat([]client.Record{{Kind: "note"}}, 10)
+	results, err := c.Put(t.Context(), append(batch, unkeyed...), client.Confirmed)
+	nodetest.Must(t, err)
+	for i, r := range results {
+		if r.Duplicate != (i < len(batch)) || !strings.HasSuffix(r.Ref, fmt.Sprintf("/%d", i)) {
+			t.Errorf("record %d: got %+v", i, r)
+		}
+	}
+}
+
+func TestWrongTokenOrSchemeIsPermanent(t *testing.T) {
+	t.Parallel()
+	n := startNode(t, ledger.GenesisDoc{})
+	for url, want := range map[string]string{n.URL: "revoked", strings.Replace(n.URL, "http:", "https:", 1): "HTTP response"} {
+		c, err := client.New(url, "wrong", n.network)
+		nodetest.Must(t, err)
+		if _, err := c.Get(t.Context(), n.network); client.Temporary(err) || !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: got %v, want a permanent error with %q", url, err, want)
+		}
+	}
+}
+
+func TestNodeThatCannotWriteYetIsUnavailable(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(t.TempDir(), "node")
+	_, _, err := node.FoundNetwork(t.Context(), dir, ledger.GenesisDoc{Members: []ledger.Origin{ledgertest.Origin("offline")}})
+	nodetest.Must(t, err)
+	webtest.RunSite(t, dir, web.Options{}).As("app", 0).
+		Send("POST", "records/batch", `{"records":[{"kind":"note","json":1}]}`).
+		Want(t, http.StatusServiceUnavailable, "not-ready")
 }
 
 func TestUnconfirmedRecord(t *testing.T) {

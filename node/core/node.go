@@ -230,6 +230,7 @@ func (n *Node) Ledger(w *intake.Writer) *ledgerapi.Service {
 		Source:   follow.Source{Reader: n.ledger.Reader, Live: n.host.Live, Chain: n.parties.chain},
 		Writer:   w,
 		Receipts: n.tiles.ReceiptsIn,
+		Refused:  n.access.stale.refused.isSet,
 	}
 }
 

@@ -276,7 +276,14 @@ type requestError struct{ error }
 
 func reply(w http.ResponseWriter, value any) error {
 	w.Header().Set("Content-Type", "application/json")
-	return json.NewEncoder(w).Encode(value)
+	return newEncoder(w).Encode(value)
+}
+
+// newEncoder returns a JSON encoder that keeps the bytes of applications' documents.
+func newEncoder(w io.Writer) *json.Encoder {
+	encoder := json.NewEncoder(w)
+	encoder.SetEscapeHTML(false)
+	return encoder
 }
 
 func (s *Server) setLevels(w http.ResponseWriter, r *http.Request) error {
@@ -323,7 +330,7 @@ func (s *Server) stream(w http.ResponseWriter, r *http.Request) (out *stream, en
 	}
 	ctx, cancel := context.WithCancelCause(r.Context())
 	unlink := context.AfterFunc(s.stopping, func() { cancel(problem.ErrStopping) })
-	out = &stream{ctx: ctx, rc: http.NewResponseController(w), enc: json.NewEncoder(w), body: r.Body}
+	out = &stream{ctx: ctx, rc: http.NewResponseController(w), enc: newEncoder(w), body: r.Body}
 	end = func() {
 		// Drain the request briefly, so that the client reads the last line instead of a connection
 		// reset.

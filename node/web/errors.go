@@ -24,6 +24,16 @@ type Refusal struct {
 
 func (r *Refusal) Error() string { return r.Reason }
 
+// StatusError gives an error another HTTP status than its class has.
+type StatusError struct {
+	Status int
+	Err    error
+}
+
+func (e *StatusError) Error() string { return e.Err.Error() }
+
+func (e *StatusError) Unwrap() error { return e.Err }
+
 // MovedError redirects a request to its new path.
 type MovedError struct {
 	Path string  // without the language
@@ -33,6 +43,12 @@ type MovedError struct {
 func (e *MovedError) Error() string { return "moved to " + e.Path }
 
 var errLoginNeeded = &Refusal{Status: http.StatusUnauthorized, Reason: "login-needed", Text: "error.nobody", Task: problem.CreateToken}
+
+var errBadToken = &StatusError{
+	Status: http.StatusUnauthorized,
+	Err: problem.Refuse(problem.ClassDenied, errLoginNeeded.Reason, "create a token on this node",
+		"the token is wrong, expired or revoked, belongs to another node, or its account is locked out").Try(problem.CreateToken),
+}
 
 // ErrNoPage says that a page does not exist.
 var ErrNoPage = &Refusal{Status: http.StatusNotFound, Reason: "no-such-page", Text: "error.page"}
@@ -53,7 +69,10 @@ var statuses = map[problem.Class]int{
 func statusOf(err error, p *problem.Problem) int {
 	var limited *users.LimitedError
 	var body *http.MaxBytesError
+	var explicit *StatusError
 	switch {
+	case errors.As(err, &explicit):
+		return explicit.Status
 	case errors.Is(err, problem.ErrBusy), errors.Is(err, problem.ErrStopping), errors.Is(err, users.ErrBusy):
 		return http.StatusServiceUnavailable
 	case errors.As(err, &limited):

@@ -107,16 +107,28 @@ func (x *Exchange) SendJSON(value any) error { return x.SendJSONAs(http.StatusOK
 
 // SendJSONAs is like [Exchange.SendJSON] with a given status code.
 func (x *Exchange) SendJSONAs(status int, value any) error {
-	raw, err := json.Marshal(value)
-	if err != nil {
+	return x.sendJSON(status, value, true)
+}
+
+// SendDocuments is like [Exchange.SendJSON], but does not escape <, > and &, so that applications'
+// documents keep the bytes that their receipts prove.
+func (x *Exchange) SendDocuments(value any) error { return x.sendJSON(http.StatusOK, value, false) }
+
+func (x *Exchange) sendJSON(status int, value any, escapeHTML bool) error {
+	var encoded bytes.Buffer
+	encoder := json.NewEncoder(&encoded)
+	encoder.SetEscapeHTML(escapeHTML)
+	if err := encoder.Encode(value); err != nil {
 		return err
 	}
+
+	raw := encoded.Bytes()
 	if _, verbatim := value.(json.RawMessage); x.server.o.EarlierMissing && !verbatim {
 		raw = problem.MarkEarlierMissing(raw)
 	}
 	x.Answer.Header().Set("Content-Type", "application/json")
 	x.Answer.WriteHeader(status)
-	_, _ = x.Answer.Write(append(raw, '\n'))
+	_, _ = x.Answer.Write(raw)
 	return nil
 }
 

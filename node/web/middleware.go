@@ -171,6 +171,8 @@ func (x *Exchange) authorize() error {
 	switch {
 	case err != nil:
 		return err
+	case !ok && !x.route.Open && x.isAPI() && strings.HasPrefix(x.Header.Get("Authorization"), "Bearer "):
+		return errBadToken
 	case !ok && !x.route.Open:
 		return errLoginNeeded
 	case x.lacksReadingRole():

@@ -19,10 +19,11 @@ import (
 
 func newListCmd(a *cli.App) *cobra.Command {
 	var (
-		kind, from, to, by, file, network string
-		limit                             int
-		reverse, witness                  bool
-		following                         follower
+		kinds                       kindsFlag
+		from, to, by, file, network string
+		limit                       int
+		reverse, witness            bool
+		following                   follower
 	)
 	cmd := &cobra.Command{
 		Use:   "list",
@@ -48,7 +49,7 @@ Without --follow, --cursor-file prints only the records that are new since the l
   pyvnode list --follow --kind delivery --cursor-file deliveries.cursor --format json`,
 		Args: terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			l := records.Listing{Kind: kind, Order: records.Order(by), Reverse: reverse, Witness: witness}
+			l := records.Listing{Kind: kinds.String(), Order: records.Order(by), Reverse: reverse, Witness: witness}
 			if err := checkListing(&l, from, to, limit); err != nil {
 				return err
 			}
@@ -56,7 +57,7 @@ Without --follow, --cursor-file prints only the records that are new since the l
 				return err
 			}
 			if following.wanted() {
-				return following.run(cmd.Context(), a, kind, limit)
+				return following.run(cmd.Context(), a, kinds, limit)
 			}
 			return a.WithChainReader(cmd.Context(), file, network, func(r *records.Reader) error {
 				return listRecords(cmd.Context(), a, r, l, limit)
@@ -64,7 +65,7 @@ Without --follow, --cursor-file prints only the records that are new since the l
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&kind, "kind", "", "only records of this kind")
+	flags.Var(&kinds, "kind", "only records of this kind; with --follow or --cursor-file, repeat for more")
 	flags.StringVar(&from, "from", "", "only records made at this time or later")
 	flags.StringVar(&to, "to", "", "only records made before this time")
 	flags.StringVar(&by, "by", string(records.ByChain), "order: chain, time or arrival")
@@ -75,6 +76,27 @@ Without --follow, --cursor-file prints only the records that are new since the l
 	flags.BoolVar(&reverse, "reverse", false, "newest first; only with --by arrival")
 	following.addFlags(flags)
 	return cmd
+}
+
+// kindsFlag collects each --kind. A plain list uses only the last one.
+type kindsFlag []string
+
+func (k *kindsFlag) Type() string { return "string" }
+
+func (k *kindsFlag) Set(kind string) error {
+	if kind == "" { // all kinds
+		*k = nil
+	} else {
+		*k = append(*k, kind)
+	}
+	return nil
+}
+
+func (k *kindsFlag) String() string {
+	if len(*k) == 0 {
+		return ""
+	}
+	return (*k)[len(*k)-1]
 }
 
 // listRecords prints up to limit records, or all if it is 0. A row has no room for its party's name,

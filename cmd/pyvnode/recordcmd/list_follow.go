@@ -56,11 +56,8 @@ func (f *follower) checkFlags(flags *pflag.FlagSet) error {
 }
 
 // run prints pages until it has printed limit records, if that is not 0.
-func (f *follower) run(ctx context.Context, a *cli.App, kind string, limit int) error {
-	f.request.Query = follow.Query{Confirmed: new(!f.unconfirmed), Limit: limit}
-	if kind != "" {
-		f.request.Kinds = []string{kind}
-	}
+func (f *follower) run(ctx context.Context, a *cli.App, kinds []string, limit int) error {
+	f.request.Query = follow.Query{Kinds: kinds, Confirmed: new(!f.unconfirmed), Limit: limit}
 	f.request.Timeout = new(0.0)
 	if err := f.loadCursor(); err != nil {
 		return err
@@ -117,7 +114,7 @@ func (f *follower) next(ctx context.Context, a *cli.App) (page *client.Page, err
 
 func isOutage(err error) bool {
 	p := explain.Error(err)
-	return p.Class == problem.ClassUnreachable || p.Reason == problem.EarlierMissing ||
+	return p.Class == problem.ClassUnreachable || p.Reason == problem.EarlierMissing || p.Reason == ledgerapi.NotAdmitted ||
 		errors.Is(err, problem.ErrConnectionLost) || errors.Is(err, problem.ErrStopping) || errors.Is(err, problem.ErrBusy)
 }
 

@@ -24,6 +24,7 @@ import (
 // putResult is the output of "put" for one record.
 type putResult struct {
 	records.PutResult
+	Ref   string            `json:"ref,omitempty"`   // NETWORK/ORIGIN/SEQ, with --json and --batch
 	Error *terminal.Failure `json:"error,omitempty"` // includes the exit code
 }
 
@@ -170,6 +171,9 @@ func putFiles(ctx context.Context, a *cli.App, w *intake.Writer, kind string, so
 			done++
 			p.Set(done)
 			waiting.Add(out)
+			if source.batch {
+				return printDocumentPut(a, w.Genesis().Network(), name, out)
+			}
 			return printPut(a, a.Stdout, name, out)
 		}})
 		all.Add(sum)

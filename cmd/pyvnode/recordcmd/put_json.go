@@ -1,6 +1,7 @@
 package recordcmd
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/spf13/cobra"
@@ -8,9 +9,11 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
 	"pyvnode/node/localapi"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
+	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
 )
 
@@ -56,7 +59,23 @@ func (d *documentFlags) put(ctx context.Context, a *cli.App, kind string, waitin
 			return err
 		}
 		waiting.Add(out)
-		return printPut(a, a.Stdout, "", out)
+		return printDocumentPut(a, w.Genesis().Network(), "", out)
 	}
 	return localapi.AcrossSwitch(ctx, a.Config.Data(), func() error { return a.WithWriter(ctx, put) })
+}
+
+// printDocumentPut is like printPut, but its JSON also has the reference that the HTTP API returns.
+func printDocumentPut(a *cli.App, network ledger.Hash, file string, out records.Outcome) error {
+	if !a.JSON() {
+		return printPut(a, a.Stdout, file, out)
+	}
+
+	result := putResultOf(out.Result(file))
+	switch out.Fate {
+	case records.Stored:
+		result.Ref = records.PlaceRef(network, out.Ack.Ref)
+	case records.Duplicate:
+		result.Ref = records.PlaceRef(cmp.Or(out.Ended, network), out.Held)
+	}
+	return terminal.PrintJSON(a.Stdout, result)
 }

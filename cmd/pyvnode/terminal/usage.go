@@ -22,6 +22,8 @@ func FlagError(cmd *cobra.Command, err error) error {
 	var unknown *pflag.NotExistError
 	var invalid *pflag.InvalidValueError
 	switch {
+	case !cmd.HasParent() && cmd.Flags().NArg() > 0: // the flag follows an unknown command
+		return SubcommandOnly(cmd, cmd.Flags().Args())
 	case errors.As(err, &invalid):
 		f := invalid.GetFlag()
 		wants := map[string]string{

@@ -23,11 +23,15 @@ const (
 	maxTimeout     = 50
 )
 
+// NotAdmitted is the reason code for following a node that the parties refuse.
+const NotAdmitted = "not-admitted"
+
 // Service serves one caller on a running node.
 type Service struct {
 	follow.Source
 	Writer   *intake.Writer // has the caller's roles
 	Receipts func(ended ledger.Hash) records.Receipts
+	Refused  func() bool // reports whether the parties of a private network refuse this node
 }
 
 // FollowRequest is a long poll for the next page.
@@ -43,7 +47,15 @@ func (s *Service) Follow(ctx context.Context, req FollowRequest) (*client.Page, 
 		return nil, err
 	}
 	defer cancel()
-	return s.Next(ctx, req.Query)
+
+	page, err := s.Next(ctx, req.Query)
+	idle := err == nil && len(page.Events) == 0 && !page.More
+	fetching := err != nil && explain.Error(err).Reason == problem.EarlierMissing
+	if (idle || fetching) && s.Refused() { // waiting would not help
+		return nil, problem.Refuse(problem.ClassDenied, NotAdmitted, "ask a party to admit this node, or follow another one",
+			"this node receives no new records, because the parties of its private network refuse it")
+	}
+	return page, err
 }
 
 func withTimeout(ctx context.Context, seconds *float64) (context.Context, context.CancelFunc, error) {
@@ -66,6 +78,9 @@ type Lookup struct {
 
 // Receipt returns a record's receipt, with the handovers that a verifier needs.
 func (s *Service) Receipt(ctx context.Context, l Lookup) (*client.Receipt, error) {
+	if err := s.checkUnambiguous(ctx, l); err != nil {
+		return nil, err
+	}
 	r, err := records.FindReceipt(ctx, s.Reader, l.Ref, l.Kind, s.Receipts)
 	if err == nil {
 		return &client.Receipt{Text: r.Text, Handovers: s.Chain.Bytes()}, nil
@@ -74,4 +89,23 @@ func (s *Service) Receipt(ctx context.Context, l Lookup) (*client.Receipt, error
 		err = &problem.RefusedError{Class: problem.ClassFailure, Reason: p.Reason, Detail: p.Message, Hint: p.Hint, ToDo: p.ToDo}
 	}
 	return nil, err
+}
+
+// checkUnambiguous rejects a header under which writers have stored different contents.
+func (s *Service) checkUnambiguous(ctx context.Context, l Lookup) error {
+	if l.Ref.Header == nil {
+		return nil
+	}
+	found, err := s.Reader.Find(ctx, l.Ref, l.Kind)
+	if err != nil {
+		return err
+	}
+
+	for _, f := range found[1:] {
+		losingBranch := f.Disputed && f.Standing != nil && f.Standing.State != records.Confirmed
+		if !losingBranch && f.Kind == found[0].Kind && f.ContentID != found[0].ContentID {
+			return problem.Refuse(problem.ClassUsage, "ambiguous", "name one by its place", "%s names different records", l.Ref)
+		}
+	}
+	return nil
 }

@@ -206,7 +206,7 @@ func (h *Handlers) apiRecord(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	return x.SendRows(found)
+	return x.SendDocuments(map[string]any{"rows": found})
 }
 
 func (h *Handlers) apiRawRecord(x *web.Exchange) error {

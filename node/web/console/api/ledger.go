@@ -2,11 +2,12 @@ package api
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
+	"net/http"
 
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/records/ledgerapi"
 	"pyvnode/node/web"
 )
@@ -25,6 +26,9 @@ func (h *Handlers) ledgerRoutes() []web.Route {
 func (h *Handlers) apiPutBatch(x *web.Exchange) error {
 	x.AllowMoreTime()
 	response, err := runWaiting(h, x, operations.PutBatch)
+	if err != nil && explain.Error(err).Reason == "not-ready" {
+		return &web.StatusError{Status: http.StatusServiceUnavailable, Err: err}
+	}
 	if err != nil {
 		return err
 	}
@@ -37,12 +41,7 @@ func (h *Handlers) apiFollow(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-
-	x.Answer.Header().Set("Content-Type", "application/json")
-	encoder := json.NewEncoder(x.Answer)
-	encoder.SetEscapeHTML(false) // documents keep the bytes that their receipts prove
-	_ = encoder.Encode(page)     // the follower may be gone
-	return nil
+	return x.SendDocuments(page)
 }
 
 // runWaiting runs an operation that may wait. It ends the wait when the node stops, so that the caller
