@@ -44,7 +44,7 @@
 //	accounts.go   files with several accounts or currencies
 //	status.go     pending, failed and summary rows
 //	testmode.go   trial payments
-//	shifted.go    rows with more cells than headings
+//	shifted.go    rows with a stray separator or quotation mark
 //	direction.go  telling credits from debits
 //	reading.go    choosing among the possible readings
 //	balance.go    checking running balances
@@ -149,6 +149,7 @@ type parser struct {
 	profile *profile     // never nil; the zero profile if none matches
 	near    *profile     // one that nearly matches, or nil
 
+	separator  string
 	headings   []string
 	columns    []Column          // the meaning of each column; "" if it is not read
 	byMeaning  map[Column][]int  // cache for [parser.indexes]

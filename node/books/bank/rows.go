@@ -24,6 +24,7 @@ type row struct {
 	kind      string // if something other than its type gives it
 	currency  string // set only if it is not the account's
 	other     bool   // it belongs to a different account or currency
+	sumsUp    bool   // it has a date, but seems to be the total of other rows
 	state     state
 
 	// The parsed cells. Amounts have their signs as written, except that a charged fee is negative.
@@ -137,7 +138,7 @@ func (r *parser) decimalMark(columns ...int) string {
 // parseAmounts parses the amounts of all rows, and asks if the decimal mark is ambiguous.
 func (r *parser) parseAmounts() error {
 	if r.format != signedByCode {
-		r.Decimal = cmp.Or(r.decimalMark(slices.Concat(r.indexes(Amount), r.indexes(In), r.indexes(Out))...),
+		r.Decimal = cmp.Or(r.decimalMark(r.amountColumns()...),
 			r.decimalMark(slices.Concat(r.indexes(Balance), r.indexes(Fee), r.indexes(Net))...), r.Decimal)
 	}
 	for i := range r.rows {

@@ -15,6 +15,8 @@ func unitsOfLines(s *Statement) (units []int64) {
 func TestMisleadingRows(t *testing.T) {
 	t.Parallel()
 	const split = "Date,Description,Reference,Money In,Money Out"
+	const textLast = "Date,Amount,Description\n"
+	const refLast = "Date,Description,Amount,Reference\n2025-06-15,Rent,-20.00,abc\n"
 	for name, c := range map[string]struct {
 		file       string
 		booked     []int64
@@ -24,6 +26,14 @@ func TestMisleadingRows(t *testing.T) {
 		"comma drops":        {split + "\n2025-06-15,Tom,,10.00,\n2025-06-16,Hall, June,,,5.00", []int64{10}, 1},
 		"comma in every row": {split + "\n2025-06-17,Marsh, Ida,,50.00,", nil, 1},
 		"comma before notes": {split + ",Notes\n2025-06-15,Tom,,10.00,,\n2025-06-17,Marsh, Ida,,50.00,,x", []int64{10}, 1},
+		"thousands":          {textLast + "2025-06-15,1,250.00,Gift\n2025-06-16,-20.00,Rent", []int64{-20}, 1},
+		"thousands, no text": {refLast + "2025-06-16,Gift,1,250.00,", []int64{-20}, 1},
+		"decimal commas":     {textLast + "2025-06-15,12,50,Gift\n2025-06-16,-20,75,Rent", nil, 2},
+		"number in the text": {refLast + "2025-06-16,Invoices 12,13,-250.00,x", []int64{-20}, 1},
+		"comma in last text": {textLast + "2025-06-15,50,Marsh, Ida\n2025-06-16,-20.00,12, High St", []int64{50, -20}, 0},
+		"numbered rows":      {"Date,Amount,ID,Description\n2025-06-15,50,101,a, b\n2025-06-16,-20,102,c", []int64{50, -20}, 0},
+		"open quote":         {refLast + "2025-06-16,\"Gift,9.00,\n2025-06-17,Pipe 3\",-3.00,", []int64{-20}, 1},
+		"text of two lines":  {refLast + "2025-06-16,\"Gift of\n2025-06-01, thanks\",9.00,", []int64{-20, 9}, 0},
 		"trailing commas":    {split + "\n2025-06-15,Tom,a,10.00,,\n2025-06-17,Shop,b,,5.00,", []int64{10, -5}, 0},
 		"one stray comma":    {split + "\n2025-06-15,Tom,,10.00,\n2025-06-17,Shop,,,5.00,", []int64{10, -5}, 0},
 		"credit taken back":  {split + "\n2025-06-15,Tom,,10.00,\n2025-06-17,Tom,,-10.00,", []int64{10, -10}, 0},
@@ -46,5 +56,29 @@ func TestNegativeCreditsAreAQuestion(t *testing.T) {
 		if got := unitsOfLines(mustRead(t, file, q.Choices[i].Answer)); !slices.Equal(got, want) {
 			t.Errorf("%s: got %v, want %v", q.Choices[i].Label, got, want)
 		}
+	}
+}
+
+func TestDatedTotalsWait(t *testing.T) {
+	t.Parallel()
+	const file = `Date,Description,Paid out,Paid in
+2025-03-13,Gas,50.00,
+2025-03-14,Rent,20.00,
+2025-03-31,Total for March,70.00,
+2025-04-13,Gas,10.00,
+2025-04-14,Rent,20.00,
+2025-04-15,Insurance,30.00,
+2025-04-30,Subtotal,60.00,
+2025-04-30,Grand total,130.00,
+2025-05-02,Total petrol station,45.00,
+`
+	var waiting []int
+	for _, l := range mustRead(t, file, Mapping{}).Lines {
+		if l.Kind == KindAsk {
+			waiting = append(waiting, l.Line)
+		}
+	}
+	if want := []int{4, 8, 9}; !slices.Equal(waiting, want) {
+		t.Errorf("lines %v wait, want %v", waiting, want)
 	}
 }

@@ -124,6 +124,43 @@ func (r *parser) isTotal(of *row) bool {
 	return slices.ContainsFunc(of.cells, is) || slices.ContainsFunc(strings.Fields(r.cell(of, Date)), is)
 }
 
+// markDatedTotals marks the rows such as "Total for March" that have a date. A payee can be called
+// Total too, so the amount must be the sum of the file's other rows, or of those since the last total.
+func (r *parser) markDatedTotals(how *reading) {
+	if r.format != formatTable || r.proven {
+		return
+	}
+
+	var all, section Total
+	var named []*row
+	isSum := func(of *row, t Total) bool {
+		return t.Rows > 1 && slices.Contains([]int64{t.In, t.Out, abs(t.In - t.Out)}, abs(of.moved(&how.direction)))
+	}
+	for _, of := range r.moving((*row).hasAmount) {
+		if r.mentionsTotal(of) {
+			named = append(named, of)
+			if of.sumsUp = isSum(of, section); of.sumsUp {
+				section = Total{}
+			}
+			continue
+		}
+
+		one := Total{Rows: 1}
+		one.Add(of.moved(&how.direction))
+		all = all.Plus(one)
+		section = section.Plus(one)
+	}
+	for _, of := range named {
+		of.sumsUp = of.sumsUp || isSum(of, all)
+	}
+}
+
+func (r *parser) mentionsTotal(of *row) bool {
+	text := strings.ToLower(r.cell(of, Who) + " " + r.description(of))
+	words := strings.FieldsFunc(text, func(c rune) bool { return !unicode.IsLetter(c) })
+	return slices.ContainsFunc(words, func(w string) bool { return totals()[strings.TrimPrefix(w, "sub")] })
+}
+
 // isRemark reports whether a row has words in place of a date and no digit in place of an amount,
 // as a bank's footer does.
 func (r *parser) isRemark(of *row) bool {

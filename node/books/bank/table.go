@@ -139,6 +139,7 @@ func (r *parser) table(text string, profiles []*profile) error {
 // useHeader gives the columns their meanings.
 func (r *parser) useHeader(h header, profiles []*profile) {
 	r.useLayout(h.headings)
+	r.separator = string(h.separator)
 	r.headings, r.profile = h.headings, cmp.Or(h.profile, r.profile)
 	r.columns = r.columnsOf(h.headings, r.profile)
 	r.Profile, r.Dates = r.profile.Name, cmp.Or(r.profile.Dates, r.Dates)

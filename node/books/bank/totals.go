@@ -53,6 +53,7 @@ func (r *parser) collect(how *reading) {
 		r.omit(f.Line, OmitInvalid, r.asset, Total{Rows: 1})
 	}
 	r.markShiftedRows()
+	r.markDatedTotals(how)
 	r.warnNegativeCredits(how)
 
 	_, mismatch := r.verify(how)
@@ -167,6 +168,9 @@ func (r *parser) explainMismatch() string {
 func (r *parser) inconsistency(of *row, how *reading) string {
 	if r.hasSurplus(of) {
 		return "it has more cells than there are headings, so its amount may be cut or misplaced"
+	}
+	if of.sumsUp {
+		return "it seems to be the total of other lines. Leave it out, unless this money really moved"
 	}
 	if of.netOnly {
 		return "it has a net amount, but no gross amount"
