@@ -48,7 +48,7 @@ test("a later month of 27 lines with three new names takes at most 25 clicks, in
   await openWaiting(page);
   await heading("24 lines are waiting");
   await page.getByText("Answer similar lines at once").click();
-  await categorise(page.getByRole("form", { name: "20 lines" }), "Donations");
+  await categorise(page.getByRole("group", { name: "20 lines" }), "Donations");
   await picture(page, "register-similar");
   await press(page, "Answer all 20 lines");
   await heading("4 lines are waiting");

@@ -80,3 +80,39 @@ func TestWaitingLines(t *testing.T) {
 	s.Get(c, book+"/report/receipts").Want(t, http.StatusOK, "1 statement line still waits")
 	s.KeepsSecret("Plantagenet")
 }
+
+func TestAnsweringSimilarLinesKeepsEdits(t *testing.T) {
+	t.Parallel()
+	s := webtest.NewSite(t, web.Options{})
+	c := s.Officer("tina", users.Treasurer|users.Officer)
+	s.Post(c, "/voters/vault", "passphrase", "a boat for every member", "again", "a boat for every member").Want(t, http.StatusSeeOther)
+	book := s.Post(c, "/books/new", "title", "Relief", "currency", "GBP", "header", s.Get(c, "/books/new").Value(t, "header")).Header.Get("Location")
+	const file = "date,payee,amount\n2025-03-01,Ida,30\n2025-03-02,Tom,7\n2025-03-03,Ann,9\n2025-03-04,Shop,-5\n"
+	s.Upload(c, book+"/import/write", file, "account", "Bank").Want(t, http.StatusSeeOther)
+	s.WaitFor(c, book+"/import", "Answer them")
+
+	register := book + "/register"
+	page := s.Get(c, register)
+	set := regexp.MustCompile(`name="similar" value="(\w+)"`).FindStringSubmatch(page.Text)[1]
+	refs := regexp.MustCompile(`name="line" value="([\w-]+)"`).FindAllStringSubmatch(page.Text, -1)
+	form := []string{"similar", set, "category-" + set, "gift/Donations/", "fund-" + set, "General"}
+	for i, typed := range []struct{ who, category, fund string }{
+		{"Ida Marsh", "", "General"},
+		{"Tom", "income/Interest/", "General"},
+		{"Ann", "", ""},
+		{"Corner Shop", "payment/Spending/Rent", "General"}, // not in the set
+	} {
+		ref := refs[i][1]
+		form = append(form, "line", ref, "seen-"+ref, page.Value(t, "seen-"+ref), "filled-"+ref, page.Value(t, "filled-"+ref),
+			"who-"+ref, typed.who, "category-"+ref, typed.category, "fund-"+ref, typed.fund)
+	}
+	s.Post(c, register, form...).Want(t, http.StatusOK)
+	s.WaitFor(c, register, "2 lines are waiting")
+
+	text := strings.Join(strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(s.Get(c, register).Text, " ")), " ")
+	for _, want := range []string{"Ida Marsh Donations General", "Tom Interest General"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("want %q in: %s", want, text)
+		}
+	}
+}

@@ -173,10 +173,11 @@ func (h *Handlers) typedRows(x *web.Exchange, b bookData) (map[string]treasury.R
 		if at < 0 {
 			return nil, problem.Refuse(problem.ClassBad, "inbox-changed", "look at them again", "these lines have changed; nothing was written")
 		}
-		rows = r.Similar[at].Answer(typedAnswer(x.PostForm, id))
-	}
-	for _, ref := range x.PostForm["line"] {
-		rows[ref] = typedAnswer(x.PostForm, ref)
+		rows = typedSet(x.PostForm, r.Similar[at])
+	} else {
+		for _, ref := range x.PostForm["line"] {
+			rows[ref] = typedAnswer(x.PostForm, ref)
+		}
 	}
 
 	maps.DeleteFunc(rows, func(_ string, a treasury.RowAnswer) bool { return !a.Complete() })

@@ -47,6 +47,28 @@ func typedAnswer(form url.Values, id string) treasury.RowAnswer {
 	}
 }
 
+// typedSet returns the answers for a set of similar rows. Changes made in a row itself take precedence.
+func typedSet(form url.Values, set *treasury.SimilarRows) map[string]treasury.RowAnswer {
+	answers := set.Answer(typedAnswer(form, set.ID))
+	filled := set.Rows[0] // all rows of a set start with the same category and fund
+	for ref, answer := range answers {
+		if !isEdited(form, ref) {
+			continue
+		}
+
+		own := typedAnswer(form, ref)
+		switch {
+		case own.Accept, own.Reject, own.Category != filled.Category:
+			answer = own
+		case own.Fund != filled.Fund:
+			answer.Fund = own.Fund
+		}
+		answer.Who = own.Who
+		answers[ref] = answer
+	}
+	return answers
+}
+
 // categoryValue encodes a category for a form.
 func categoryValue(c treasury.Category) string {
 	if c.What == "" {
