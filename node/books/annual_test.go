@@ -205,3 +205,17 @@ func TestAnnualReportOnCashBasis(t *testing.T) {
 		}
 	}
 }
+
+func TestFirstAnnualReportHasNoComparison(t *testing.T) {
+	t.Parallel()
+	b := nodetest.TreasuryOf(t).Books
+	actAll(t, b, post("donation", "100", "2024-01-05"))
+
+	for year, want := range map[string]bool{"2024": false, "2025": true} {
+		var printed strings.Builder
+		nodetest.Must(t, reportOf(t, b, books.ReportQuestion{Kind: books.AnnualReport, Year: year}).Page().HTML(&printed))
+		if got := strings.Contains(printed.String(), "the year before"); got != want {
+			t.Errorf("%s is compared with the year before: %t, want %t", year, got, want)
+		}
+	}
+}

@@ -136,12 +136,14 @@ func (p printedAccounts) summary() paper.Section {
 		lead += " All funds held at the end can be used for any of our work."
 	}
 
+	// A new book knows nothing of the year before, in which the charity may well have had money.
+	hasPrevious := slices.ContainsFunc(p.Annual.Lines, func(l AnnualLine) bool { return unitsIn(l.Previous) != 0 })
 	figure := func(label string, l AnnualLine) paper.Figure {
-		return paper.Figure{
-			Label:      label,
-			Value:      printedMoney(l.Total, p.asset),
-			Comparison: printedMoney(l.Previous, p.asset) + " the year before",
+		f := paper.Figure{Label: label, Value: printedMoney(l.Total, p.asset)}
+		if hasPrevious {
+			f.Comparison = printedMoney(l.Previous, p.asset) + " the year before"
 		}
+		return f
 	}
 	return paper.Section{Lead: lead, Figures: []paper.Figure{figure("Received", in), figure("Spent", out), figure("Held at the end", held)}}
 }

@@ -181,10 +181,10 @@ func (a BookAssertion) Describe() string {
 		return text + "but the book has changed since, by amounts that cancel out; see " + listRefs(*a.ChangedBy)
 	case a.Unexplained():
 		return text + "off by " + off
-	case a.Explained != "":
-		return text + "off by " + a.Off + ", explained by correction " + a.Explained
 	case a.Uncleared != nil:
 		return text + "agrees, allowing for " + problem.Plural(len(*a.Uncleared), "uncleared entry", "uncleared entries")
+	case a.Explained != "":
+		return text + "off by " + a.Off + ", explained by correction " + a.Explained
 	}
 	return text + "agrees"
 }

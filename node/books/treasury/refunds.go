@@ -174,7 +174,7 @@ func (s *statement) matchRefund(l *line, d *decision) {
 	switch {
 	case m.grade == unrelated && l.Units > 0:
 		d.Answer = Answer{What: AsIncome, Who: d.Who, Account: incomeAccount(s.balance, refundsAccount)}
-		d.ask("it looks like a refund, but no payment in this account can take it. Book it as income, or say what it is")
+		d.ask("it looks like a refund, but no matching payment was found by its name or ID. Book it as income, or say what it is")
 		return
 	case m.grade == unrelated:
 		d.ask("it looks like a refund, but its donation was not found. Import that first, name its reference as what this line settles, or say what the line is")

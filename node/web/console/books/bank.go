@@ -257,5 +257,6 @@ func (h *Handlers) reverseImport(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
+	h.FailsSoon(x.Context(), importing(b.ID)) // wait, or the page would still list the import
 	return x.Redirect("/books/" + b.ID.String() + "/import")
 }
