@@ -67,6 +67,19 @@ func EntriesByRef(ctx context.Context, r Reader, q BookQuestion, refs []string) 
 	return entries, err
 }
 
+// CountMissingReceipts returns the number of payments without a receipt, faster than a search does.
+func CountMissingReceipts(ctx context.Context, r Reader, q BookQuestion) (n int, err error) {
+	err = viewLocal(ctx, r, q, func(v *bookView) error {
+		for i := range v.Transactions() {
+			if v.Body(i).Type == book.Payment && v.lacksReceipt(new(v.Transaction(i))) {
+				n++
+			}
+		}
+		return nil
+	})
+	return n, err
+}
+
 // SelectTransactions is like [Reader.Transactions] for those that keep selects. It gets each one's
 // body, and the number of transactions that follow it. Neither function may use r.
 func SelectTransactions(ctx context.Context, r Reader, q BookQuestion, keep func(*book.Transaction, int) bool, each func(*BookTransaction)) error {

@@ -59,7 +59,8 @@ func (v *Vault) Replace(ctx context.Context, ids []uuid.UUID, add []Entry) (over
 }
 
 // storedExcept returns all entries but those in gone, ready to be written.
-func (v *Vault) storedExcept(gone map[uuid.UUID]bool) (kept []storedEntry) {
+func (v *Vault) storedExcept(gone map[uuid.UUID]bool) []storedEntry {
+	kept := make([]storedEntry, 0, len(v.order)-len(gone))
 	for _, h := range v.order {
 		if !gone[h.id] {
 			kept = append(kept, storedEntry{h.id, h.ballot, h.salt, h.person, h.Details})

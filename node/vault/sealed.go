@@ -88,7 +88,16 @@ func (h header) sealAll(wrapping []byte, entries []storedEntry) ([]byte, uint64,
 	if err != nil {
 		return nil, 0, err
 	}
-	raw, writes := file.raw, h.Before
+
+	// Growing the buffer frame by frame would keep several copies of a large vault in memory.
+	const entryOverhead = 160 // an estimate of the ID, the salt and the JSON around them
+	size := 0
+	for i := range entries {
+		size += len(entries[i].Person) + len(entries[i].Ballot) + entryOverhead
+	}
+	raw := slices.Grow(file.raw, size)
+
+	writes := h.Before
 	const together = MaxBatch / 10 // limits the plaintext buffered at once
 	for some := range slices.Chunk(entries, together) {
 		writes++

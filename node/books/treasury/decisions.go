@@ -152,14 +152,15 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 		for _, l := range s.lines {
 			l.Distinct = l.Distinct || distinct[l.ref]
 		}
-		if err := s.plan(ctx, p); err != nil {
+		if err := s.draft(ctx, p); err != nil {
+			return nil, err
+		}
+		answered := s.releaseAnswers()
+		if err := s.try(ctx, p); err != nil {
 			return nil, err
 		}
 		out.Warnings = append(out.Warnings, s.shortfalls...)
-		out.count(s.out.Lines, answers)
-		for _, l := range s.lines {
-			delete(answers, l.ref)
-		}
+		out.count(s.out.Lines, answered)
 		if err := s.write(ctx, p); err != nil {
 			return nil, err
 		}
@@ -180,16 +181,29 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 	return out, nil
 }
 
-func (out *Decided) count(lines []ImportedLine, answers map[string]Answer) {
+// releaseAnswers frees the used answers and the indexes of waiting lines before the simulation, in
+// which memory peaks. It reports which of s.out.Lines had an answer.
+func (s *statement) releaseAnswers() []bool {
+	answered := make([]bool, len(s.out.Lines))
+	for _, l := range s.lines {
+		_, answered[l.at] = s.in.Answers[l.ref]
+		delete(s.in.Answers, l.ref)
+	}
+	s.account.stored = nil
+	s.account.pairable = nil
+	return answered
+}
+
+func (out *Decided) count(lines []ImportedLine, answered []bool) {
 	for i := range lines {
 		l := &lines[i]
-		switch _, answered := answers[l.bankRef]; {
+		switch {
 		case l.State == LineBooked:
 			out.Booked++
 			out.Warnings = append(out.Warnings, l.Findings...)
 		case l.State == LineSkipped:
 			out.Skipped++
-		case l.State == LineWrong && answered:
+		case l.State == LineWrong && answered[i]:
 			out.Refused = append(out.Refused, *l)
 		}
 	}

@@ -58,7 +58,9 @@ func (s *statement) loadExpected(ctx context.Context, p problem.Progress) error 
 		return nil
 	}
 
-	if debts := s.accounts(book.Liability, book.Receivable); len(debts) > 0 {
+	debts := s.accounts(book.Liability, book.Receivable)
+	inUse := func(b books.FundBalance) bool { return slices.Contains(debts, b.Account) }
+	if slices.ContainsFunc(s.balance.Balances, inUse) { // the report reads the whole book
 		open, err := s.Books.Report(ctx, books.ReportQuestion{BookQuestion: s.question, Kind: books.OwedReport}, p)
 		if err != nil {
 			return err

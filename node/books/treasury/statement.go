@@ -189,6 +189,14 @@ func (ix *bookIndex) newStatement(a *ownAccount, in Importing, d *vault.Deriver)
 
 // plan classifies the lines, and tries their transactions.
 func (s *statement) plan(ctx context.Context, p problem.Progress) error {
+	if err := s.draft(ctx, p); err != nil {
+		return err
+	}
+	return s.try(ctx, p)
+}
+
+// draft classifies the lines, and puts their transactions in order.
+func (s *statement) draft(ctx context.Context, p problem.Progress) error {
 	if err := s.loadExpected(ctx, p); err != nil {
 		return err
 	}
@@ -198,7 +206,7 @@ func (s *statement) plan(ctx context.Context, p problem.Progress) error {
 	}
 	s.originals = originals{}
 	s.sortActs()
-	return s.try(ctx, p)
+	return nil
 }
 
 // Import books the lines of a bank statement, which must cover whole days. The bank's text is

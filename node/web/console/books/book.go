@@ -43,10 +43,7 @@ func (h *Handlers) bookWithTabs(x *web.Exchange, page string) (bookData, error) 
 	if err != nil {
 		return b, err
 	}
-	missing, err := books.Search(x.Context(), h.Books(x), books.EntriesQuestion{BookQuestion: b.question(), NoReceipt: true, Limit: 1}, nil)
-	if err == nil {
-		b.NoReceipt = missing.NoReceipt
-	}
+	b.NoReceipt, err = books.CountMissingReceipts(x.Context(), h.LocalBooks(x), b.question())
 	return b, err
 }
 
