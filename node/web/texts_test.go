@@ -103,6 +103,7 @@ func TestTexts(t *testing.T) {
 	}
 	quoted := regexp.MustCompile(`"([a-z-]+\.[a-z0-9.-]+)"`)
 	called := regexp.MustCompile(`(?:\bt|state "[a-z]+"|[tT]ext\(|Text:) ?"([a-z][a-z0-9.-]+)"`)
+	counted := regexp.MustCompile(`"([a-z-]+\.[a-z0-9.-]+)",? "Count"`)
 	inMenu := regexp.MustCompile(`\{Page: "(\w+)", Path: `)
 	used := map[string]bool{}
 	for _, name := range append(filesOfSites("*.go"), filesOfSites("templates/*.html")...) {
@@ -122,6 +123,11 @@ func TestTexts(t *testing.T) {
 		site := filepath.Dir(strings.Replace(name, "templates/", "", 1))
 		if strings.HasPrefix(site, "console") {
 			site = "console/*"
+		}
+		for _, m := range counted.FindAllStringSubmatch(string(raw), -1) {
+			if english[site].Plain(m[1], "Count", 1) == m[1] {
+				t.Errorf("%s: %q has no singular", name, m[1])
+			}
 		}
 		for _, m := range called.FindAllStringSubmatch(string(raw), -1) {
 			if _, err := english[site].HTML(func(any) template.HTML { return "" }, m[1], "Count", 2); err != nil {
@@ -158,6 +164,9 @@ func TestTexts(t *testing.T) {
 		}
 		for _, m := range file.Messages {
 			keys++
+			if strings.Contains(m.Other, "{{.Count}}") && m.One == "" {
+				t.Errorf("%s: %q has no singular", name, m.ID)
+			}
 			if !used[m.ID] && !used[strings.TrimSuffix(m.ID, "-hint")] && !used[strings.TrimSuffix(m.ID, locale.PrivateSuffix)] {
 				t.Errorf("%s: nothing uses %q", name, m.ID)
 			}
