@@ -109,6 +109,7 @@ async function take(found, revote = false) {
   fill('[data-questions]', () => questions.map((question) => questionOf(question, { title, seed: keys.seed, shared: atDesk || attendee?.shared })));
   const before = [];
   if (known.length > 0 && !meeting && !ended) before.push([says(known[0]), known[0].action === 'cast' ? [' ', say('replaces')] : '']);
+  if (paper.replacement && open && !ended && !attendee && votesOf(paper).length === 0) before.push(say('replacement'));
   if (!ended && overwrite >= 0 && votes > overwrite) before.push(say('limit'));
   if (weights) before.push(say('weight', { weight: String(weight) }));
   const lines = before.map((line) => element('p', {}, line));

@@ -167,6 +167,8 @@ type cardPaper struct {
 	Known  []knownStatement      `json:"known"` // the newest first
 	// Unconfirmed means that the card's latest vote can still be lost. It is not set in a meeting.
 	Unconfirmed bool `json:"unconfirmed,omitempty"`
+	// Replacement means that the card replaces another card or a desk, whose vote counts until it is used.
+	Replacement bool `json:"replacement,omitempty"`
 	// In a meeting: whether the member is present, and whether a proxy holds the card.
 	Present bool `json:"present,omitempty"`
 	Proxy   bool `json:"proxy,omitempty"`
@@ -181,6 +183,8 @@ type knownStatement struct {
 
 func cardPaperOf(p *casting.Paper) cardPaper {
 	out := cardPaper{ballotPaper: paperOf(p), Ended: p.Ended, Reg: p.Registration.ID, Weight: p.Registration.Weight, Votes: p.Votes(), Known: []knownStatement{}}
+	// Appointing a proxy also replaces the registration, but before anybody can have voted.
+	out.Replacement = p.Registration.Replaces != nil && p.Registration.Proxy == ""
 	for _, k := range p.Known {
 		known := knownStatement{Statement: k.Statement, Tracker: p.Tracker(&k.Statement, p.Registration.Card)}
 		if k.Place != nil {

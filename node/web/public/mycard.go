@@ -46,7 +46,8 @@ const (
 	cardInDoubt   cardVerdict = "in-doubt" // there is no result that can be trusted
 	cardCounted   cardVerdict = "counted"
 	cardEarlier   cardVerdict = "earlier"   // its last vote was refused, and an earlier one was counted
-	cardReplaced  cardVerdict = "replaced"  // the voter's other card, or a desk, decided
+	cardReplaced  cardVerdict = "replaced"  // the card or desk that replaced it decided
+	cardInherited cardVerdict = "inherited" // a vote from before it was issued was counted
 	cardUncounted cardVerdict = "uncounted" // its vote was refused or taken back
 	cardUnused    cardVerdict = "unused"
 )
@@ -101,6 +102,8 @@ func verdictOn(story published.StoryOf, reg record.ContentID) (cardVerdict, *pub
 		return cardUncounted, last
 	case deciding.Class != election.Counted:
 		return cardUncounted, deciding
+	case !deciding.Uses(reg) && issuedAfter(story, reg, deciding):
+		return cardInherited, nil
 	case !deciding.Uses(reg):
 		return cardReplaced, nil
 	case last != nil && last.Class == election.Refused:
@@ -108,6 +111,13 @@ func verdictOn(story published.StoryOf, reg record.ContentID) (cardVerdict, *pub
 	default:
 		return cardCounted, deciding
 	}
+}
+
+// issuedAfter reports whether a registration is newer than a vote.
+func issuedAfter(story published.StoryOf, reg record.ContentID, vote *published.StoryEvent) bool {
+	return slices.ContainsFunc(story.Events, func(e published.StoryEvent) bool {
+		return e.Action == election.ActionRegister && e.Uses(reg) && e.Time.After(vote.Time.Time)
+	})
 }
 
 // missedClose reports whether the card's latest vote is newer than all that the count has seen. The

@@ -15,7 +15,7 @@ import (
 
 func TestCardOutcome(t *testing.T) {
 	t.Parallel()
-	const voter, absent, retracted, stolen, replacement = 0, 1, 2, 3, 4
+	const voter, absent, retracted, stolen, lost, replacement, unused = 0, 1, 2, 3, 4, 5, 6
 	o := newOpen(t, replacement)
 	c, err := localapi.Dial(t.Context(), o.Dir)
 	nodetest.Must(t, err)
@@ -39,17 +39,20 @@ func TestCardOutcome(t *testing.T) {
 	}
 
 	forBen := election.Choices{"q": {"b"}}
-	for _, card := range []int{voter, voter, retracted, stolen} {
+	for _, card := range []int{voter, voter, retracted, stolen, lost} {
 		send(card, election.ActionCast, forBen)
 	}
 	send(retracted, election.ActionUncast, nil)
-	again := &ballots.Registering{Replaces: o.voters[stolen], NewCard: true, Commit: fmt.Sprintf("%064d", stolen)}
-	code, err := election.ParseCode(act(ballots.Act{Action: election.ActionRegister, Register: again}).Code)
-	nodetest.Must(t, err)
-	o.codes = append(o.codes, code)
+	for _, old := range []int{stolen, lost} {
+		again := &ballots.Registering{Replaces: o.voters[old], NewCard: true, Commit: fmt.Sprintf("%064d", old)}
+		code, err := election.ParseCode(act(ballots.Act{Action: election.ActionRegister, Register: again}).Code)
+		nodetest.Must(t, err)
+		o.codes = append(o.codes, code)
+	}
 	send(replacement, election.ActionCast, forBen)
 
 	o.cast.Get(o.Browser(), path(voter)).Want(t, http.StatusOK, `"received":"`)
+	o.cast.Get(o.Browser(), path(unused)).Want(t, http.StatusOK, `"replacement":true`)
 	early := o.cast.Get(o.Browser(), path(voter)+"/outcome").Want(t, http.StatusOK, `"verdict":"counting"`)
 	if strings.Contains(early.Text, "Ben") {
 		t.Errorf("the outcome has running totals: %s", early.Text)
@@ -64,6 +67,8 @@ func TestCardOutcome(t *testing.T) {
 		absent:      "No vote was counted for this card",
 		retracted:   "took their vote back",
 		stolen:      "A different vote was counted for you",
+		lost:        "Your vote was counted",
+		unused:      "Your vote from before you got this card was counted",
 		replacement: "Your vote was counted",
 	} {
 		o.cast.Get(o.Browser(), path(card)+"/outcome").Want(t, http.StatusOK, want, "is elected")
