@@ -135,7 +135,15 @@ func assemble(w web.Options, o Options, searches *records.Searches) console {
 	treasuries := &bookpage.Treasuries{Site: s, Disclosures: o.Disclosures}
 	treasuries.HidesBook = func(ctx context.Context, id record.ContentID) bool { return o.Node.Visitors().HidesBook(ctx, id) }
 
-	homePages := &home.Handlers{Site: s, Node: o.Node, Users: w.Users, Ballots: ballots, Tasks: tasks, Treasuries: treasuries}
+	homePages := &home.Handlers{
+		Site:       s,
+		Node:       o.Node,
+		Users:      w.Users,
+		Ballots:    ballots,
+		Editor:     editor,
+		Tasks:      tasks,
+		Treasuries: treasuries,
+	}
 	votePages := &votes.Handlers{Site: s, Node: o.Node, Ballots: ballots, Editor: editor, Tasks: tasks, Mail: o.Mail}
 	meetingPages := &meetings.Handlers{Site: s, Node: o.Node, Ballots: ballots, Editor: editor}
 	memberPages := &members.Handlers{Site: s, Ballots: ballots, Mail: o.Mail}

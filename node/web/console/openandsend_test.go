@@ -195,6 +195,7 @@ func TestOpenAndSendContinuesAfterARestart_Long(t *testing.T) {
 			l.restart(func() { nodetest.Must(t, drafts.Save(l.Dir, saved[0])) })
 
 			l.page(lastPage(t, l.outcome(draft)), "Continue where it stopped")
+			l.WaitFor(l.officer, "/", "Finish opening")
 			l.Post(l.officer, draft+"/open").Want(t, http.StatusOK, `name="passphrase"`)
 			l.post(draft+"/open", "unlock-first", "1", "passphrase", mailPassphrase)
 			l.wantOpenedOnce(lastPage(t, l.outcome(draft)))
@@ -233,10 +234,11 @@ func TestSleepDuringVotingOffersAnExtension(t *testing.T) {
 		nodetest.Must(t, os.WriteFile(filepath.Join(l.Dir, reach.StateFile), lastSeen, 0o600))
 	})
 
-	l.page(ballot, "This computer was asleep", "Extend the deadline", "closes=2099-01-18T21%3a00", "Print 5 cards")
+	l.page(ballot, "This computer was asleep", "Extend the deadline", `value="2099-01-18T21:00"`, "Print 5 cards")
+	l.WaitFor(l.officer, "/", "Members could not vote for a while")
 	l.page(ballot+"/do/closing", "days early, although 5 members have not voted, and the voting page was unavailable")
 	l.Step(l.officer, ballot+"/do/reschedule?closes=2099-01-18T21:00")
-	if strings.Contains(l.page(ballot, "This computer was asleep").Text, "Extend the deadline") {
+	if strings.Contains(l.page(ballot, "This computer was asleep").Text+l.page("/").Text, "Extend the deadline") {
 		t.Error("the extension is offered again")
 	}
 

@@ -9,6 +9,7 @@ import (
 	"pyvnode/node/operations"
 	"pyvnode/node/practice"
 	"pyvnode/node/web"
+	"pyvnode/node/web/console/ballotform"
 	"pyvnode/node/web/console/ballotpage"
 	"pyvnode/node/web/console/bookpage"
 	"pyvnode/node/web/console/site"
@@ -41,6 +42,7 @@ type Handlers struct {
 	Node       Node
 	Users      *users.Accounts
 	Ballots    *ballotpage.Loader
+	Editor     *ballotform.Editor
 	Tasks      *tasklist.Lister
 	Treasuries *bookpage.Treasuries
 	// SettingUp reports whether the node still needs a network.

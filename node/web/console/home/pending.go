@@ -19,6 +19,7 @@ import (
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/ballotpage"
 	"pyvnode/node/web/console/bookpage"
+	"pyvnode/node/web/console/tasklist"
 )
 
 // pendingTask is a task that awaits the user, shown as a button with a description.
@@ -151,6 +152,7 @@ func (h *Handlers) waitingBallots(ctx context.Context, x *web.Exchange, s *healt
 		if err := data.ReadMeeting(ctx, ballots.MeetingsOf(e)); err != nil {
 			return all, err
 		}
+		all = append(all, h.interruptions(x, data)...)
 		for _, task := range h.Tasks.List(x, data) {
 			if task.Urgent && len(task.Actions) > 0 {
 				all = append(all, pendingTask{Do: task.Actions[0].Label, Path: task.Actions[0].Path, What: kept, Of: b.Title})
@@ -167,6 +169,37 @@ func (h *Handlers) waitingBallots(ctx context.Context, x *web.Exchange, s *healt
 		}
 	}
 	return all, nil
+}
+
+// interruptions returns the tasks that a crash or an outage has left in a ballot.
+func (h *Handlers) interruptions(x *web.Exchange, b ballotpage.View) (all []pendingTask) {
+	if b.Closing != nil {
+		return nil
+	}
+
+	if opening := h.Editor.UnfinishedOpening(b); opening != nil {
+		what := x.Text("ballot.unopened")
+		if opening.Opened {
+			what = x.Text("ballot.unsent")
+		}
+		all = append(all, pendingTask{
+			Do:   x.Text("overview.resume"),
+			Path: b.Path(),
+			What: what,
+			Of:   b.Title,
+			Bad:  true,
+		})
+	}
+
+	if !b.PlannedEnd().IsZero() && tasklist.LostTime(b, h.Tasks.Outages(b)) > 0 {
+		all = append(all, pendingTask{
+			Do:   x.Text("ballot.extend"),
+			Path: b.Path() + "#outages",
+			What: x.Text("ballot.outages"),
+			Of:   b.Title,
+		})
+	}
+	return all
 }
 
 // NoticesFor returns the tasks that the home page would show a user.

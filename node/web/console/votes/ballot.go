@@ -30,7 +30,7 @@ type ballotPageData struct {
 // ExtendedEnd returns a deadline that makes up for the outages, for a datetime-local input. It is empty
 // if there is nothing to make up for.
 func (b ballotPageData) ExtendedEnd() string {
-	lost := lostTime(b.View, b.Outages)
+	lost := tasklist.LostTime(b.View, b.Outages)
 	end := b.PlannedEnd()
 	if lost == 0 || end.IsZero() || !b.Reschedules() {
 		return ""
@@ -88,7 +88,7 @@ func (h *Handlers) readBallotPage(x *web.Exchange) (any, error) {
 		return nil, err
 	}
 	data := ballotPageData{View: b, Tasks: h.Tasks.List(x, b), Job: h.Job(ballotpage.ClosingJobName(b.ID))}
-	data.Outages = h.outagesOf(b)
+	data.Outages = h.Tasks.Outages(b)
 	data.Opening = h.Editor.UnfinishedOpening(b)
 	data.Running = h.Tasks.RunsAlone(b)
 

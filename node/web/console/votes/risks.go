@@ -5,10 +5,10 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
-	"pyvnode/node/reach"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/ballotpage"
 	"pyvnode/node/web/console/site"
+	"pyvnode/node/web/console/tasklist"
 )
 
 // harmTexts has the text key of each risk.
@@ -31,7 +31,7 @@ func (h *Handlers) riskOf(x *web.Exchange, b ballotpage.View, plan *ballots.Acte
 	missing := b.Held.Registered.Number - b.Held.Voted.Number - b.Held.Withdrawn.Number
 	if plan.Action == election.ActionClosing && missing > 0 {
 		early := time.Until(b.PlannedEnd())
-		lost := lostTime(b, h.outagesOf(b))
+		lost := tasklist.LostTime(b, h.Tasks.Outages(b))
 		if early > 0 {
 			action = x.Text("step.close-early", "Span", ballots.Span(early))
 		}
@@ -47,30 +47,4 @@ func (h *Handlers) riskOf(x *web.Exchange, b ballotpage.View, plan *ballots.Acte
 		harms = append(harms, x.Text(harmTexts[risk]))
 	}
 	return site.Although(x, action, harms...)
-}
-
-// outagesOf returns the times before the deadline at which members could not vote in a ballot that
-// this node organises.
-func (h *Handlers) outagesOf(b ballotpage.View) []reach.Outage {
-	if b.Opened == nil || b.IsMeeting || !b.Is("registrar") {
-		return nil
-	}
-	until := time.Now()
-	if b.Closing != nil {
-		until = b.Closing.Time.Time
-	}
-	if end := b.PlannedEnd(); end.After(b.Opened.Time.Time) && end.Before(until) {
-		until = end
-	}
-	return h.Node.Address().Outages(b.Opened.Time.Time, until)
-}
-
-// lostTime returns the length of the outages since the deadline was last moved.
-func lostTime(b ballotpage.View, outages []reach.Outage) (total time.Duration) {
-	for _, o := range outages {
-		if n := len(b.Moved); n == 0 || o.From.After(b.Moved[n-1].Time.Time) {
-			total += o.Until.Sub(o.From)
-		}
-	}
-	return total
 }
