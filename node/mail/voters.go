@@ -320,7 +320,7 @@ func (bm *ballotMailing) letter(kind Kind, l voterLetter, tally *ballots.Tally, 
 
 // begin starts a letter about the ballot.
 func (bm *ballotMailing) begin(l voterLetter, subject, name string) composer {
-	c := newLetter(l.Language, subject, "Title", bm.ballot.Title)
+	c := newLetter(l.Language, subject, "Title", bm.ballot.Title, "Name", l.Name)
 	c.say("greeting", "Name", name)
 	c.sayIf(bm.ballot.Test, "rehearsal")
 	return c
@@ -364,10 +364,12 @@ func isolate(c composer, text string) string {
 func (bm *ballotMailing) cardLetter(l voterLetter, sample bool) *Letter {
 	d := bm.ballot.Definition
 	reader := l.Name
+	subject := "card.subject"
 	if l.toProxy {
 		reader = l.Holder
+		subject = "card.proxy-subject" // mail programs fold messages with the same subject
 	}
-	c := bm.begin(l, "card.subject", reader)
+	c := bm.begin(l, subject, reader)
 	for line := range strings.Lines(l.note) {
 		if line = strings.TrimSpace(line); line != "" {
 			c.add(Block{Text: line})

@@ -64,7 +64,7 @@ func newLaptop(t *testing.T) *laptop {
 	l.Site = webtest.NewSite(t, web.Options{}, l.options)
 	l.officer = l.Officer("olga", users.Officer|users.Admin)
 	l.post("/mail", "from", mailtest.User, "provider", "other", "host", "127.0.0.1", "port", strconv.Itoa(l.smtp.Port),
-		"user", mailtest.User, "password", mailtest.Password, "per-minute", strconv.Itoa(mail.MaxPerMinute))
+		"password", mailtest.Password, "per-minute", strconv.Itoa(mail.MaxPerMinute))
 	l.importMembers("Ada,ada@example.org\nBen,ben@example.org\nCem,\nDev,home@example.org\nEve,home@example.org\n")
 	return l
 }
@@ -270,6 +270,9 @@ func TestReplacementAndProxyCardsAreEmailed(t *testing.T) {
 
 	l.post(ada()+"/proxy", "holder", "Ben", "sure", "yes")
 	emailCard("ben@example.org", "This is the card of Ada")
+	if subject := l.smtp.Messages()[1].Subject; subject != "Proxy card for Ada: Chair" {
+		t.Errorf("the proxy's email has the subject %q", subject)
+	}
 	l.Step(l.officer, ballot+"/do/open")
 	l.post(ada()+"/proxy", "sure", "yes") // ending the proxy replaces the card
 	emailCard("ada@example.org", "Dear Ada")

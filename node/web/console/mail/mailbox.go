@@ -67,6 +67,9 @@ func (h *Handlers) saveMailbox(x *web.Exchange) error {
 	case h.Mail.Status().Sendmail:
 	case provider == otherProvider:
 		setup.Host, setup.Port, setup.Security, setup.User = form.Value("host"), number("port"), form.Value("security"), form.Value("user")
+		if setup.User == "" && setup.Password != "" {
+			setup.User = setup.From
+		}
 	case !setup.UseProvider(provider):
 		form.Fail("", x.Text("mailbox.no-provider"))
 	}
