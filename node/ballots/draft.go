@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -212,7 +213,8 @@ func draftOfOriginal(p *record.Dict) (*BallotDraft, bool) {
 // defaults. The error is an [*records.InputError].
 func (d *BallotDraft) Definition(own ledger.Origin, parties ledger.Parties) (*election.Definition, error) {
 	bad := func(format string, args ...any) error {
-		return &records.InputError{Reason: records.BadDraft, Detail: "this ballot cannot be defined: " + fmt.Sprintf(format, args...)}
+		detail := d.numberQuestions(fmt.Sprintf(format, args...))
+		return &records.InputError{Reason: records.BadDraft, Detail: "this ballot cannot be defined: " + detail}
 	}
 	if err := d.checkSize(); err != nil {
 		return nil, bad("%v", err)
@@ -301,6 +303,24 @@ func (d *BallotDraft) Definition(own ledger.Origin, parties ledger.Parties) (*el
 	return def, nil
 }
 
+// generatedID matches an error's reference to a question by a generated ID.
+var generatedID = regexp.MustCompile(`question "?(q\d+)"?:`)
+
+// numberQuestions makes an error message refer to questions by position. The author of a draft has
+// not seen the generated IDs, which the ledger's errors cite.
+func (d *BallotDraft) numberQuestions(message string) string {
+	match := generatedID.FindStringSubmatch(message)
+	if match == nil {
+		return message
+	}
+	for i, q := range d.Questions {
+		if q.idAt(i) == match[1] {
+			return strings.Replace(message, match[0], fmt.Sprintf("question %d:", i+1), 1)
+		}
+	}
+	return message
+}
+
 // checkSize rejects lists that are too long for any definition, before they are expanded.
 func (d *BallotDraft) checkSize() error {
 	switch {
@@ -333,9 +353,12 @@ func (p *recordPlan) checkDraft(d *BallotDraft, def *election.Definition) {
 	}
 }
 
+// idAt returns the ID of the i-th question of a draft.
+func (q DraftQuestion) idAt(i int) string { return cmp.Or(q.ID, "q"+strconv.Itoa(i+1)) }
+
 // question converts the i-th question of a draft, filling in defaults.
 func (q DraftQuestion) question(i int, lang string) (election.Question, error) {
-	q.ID = cmp.Or(q.ID, "q"+strconv.Itoa(i+1))
+	q.ID = q.idAt(i)
 	if err := q.expandAnswers(lang); err != nil {
 		return election.Question{}, fmt.Errorf("question %s: %w", q.ID, err)
 	}

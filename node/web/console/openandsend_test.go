@@ -295,3 +295,17 @@ func TestNoCardsThroughAProxyBeforeAPhone(t *testing.T) {
 
 	l.Post(l.officer, ballot+"/mail/send").Want(t, http.StatusUnprocessableEntity, "on a phone with Wi-Fi turned off")
 }
+
+func TestDraftErrorsCiteNoIDs(t *testing.T) {
+	t.Parallel()
+	l := newLaptop(t)
+	refused := func(kind, want string, edits ...string) {
+		t.Helper()
+		form := l.page("/votes/new?kind="+kind).FilledForm(t, append(edits, "title", "Roof", "save", "yes")...)
+		l.Post(l.officer, "/votes/new", form...).Want(t, http.StatusUnprocessableEntity, want)
+	}
+
+	refused("motion", "question 1: two options", "q0-for", "Roof", "q0-against", "Roof")
+	refused("motion", "question 1: the turnout", "q0-turnout", "1/9999999999")
+	refused("election", "too long for a name", "q0-list", strings.Repeat("Ana Lee, ", 200))
+}

@@ -207,6 +207,9 @@ func (r draftReader) candidates(question string, was ballots.DraftQuestion) (all
 			r.fail(question+"-list", "define.many-candidates", "Most", election.MaxOptions)
 			break
 		}
+		if len(name) > election.MaxLabel {
+			r.fail(question+"-list", "define.long-name", "Name", web.Shorten(name))
+		}
 		add(question+"-list", ballots.DraftOption{Label: name})
 	}
 	return all
