@@ -145,7 +145,18 @@ test("a member with a link votes in three taps", async () => {
   await received(phone);
   await phone.getByRole("heading", { name: "Your vote is in" }).waitFor();
   assert.equal(taps.clicks, budget.taps);
+  assert.doesNotMatch(await phone.locator("main").innerText(), /partner/);
+  const trackingCode = await phone.locator("[data-step=done] [data-tracker]").innerText();
+  const tracker = await phone.locator("[data-full-tracker]").textContent();
   await phone.goto("about:blank");
+
+  const tasks = page.url();
+  const { voter } = await node.json("election", "explain", /[0-9a-f]{64}/.exec(tasks)[0], tracker);
+  await page.goto(`${tasks}/voter/${voter}`);
+  await page.getByText(trackingCode).waitFor(); // so that the officer can compare it with the member's
+  await page.goto(node.ready.web);
+  await screen("Home");
+  await page.goto(tasks);
   await page.getByText("1 of 42 have voted").waitFor();
   await page.getByText(`${emailed} cards emailed.`).waitFor();
 });
@@ -181,6 +192,9 @@ test("the organiser closes voting and sees the result", async () => {
   await follow("Close voting");
   await screen("Close voting");
   await press("Close voting"); // an ordinary close has no box to tick
+  await page.getByRole("link", { name: "See the result" }).waitFor();
+  await page.getByText("Decrypt the totals").waitFor({ state: "hidden" });
+  await screen(/^Elect/);
   await follow("See the result");
   await page.getByRole("row", { name: "Amira Khalil" }).getByText("elected").waitFor();
   await looked(page, "result");

@@ -102,6 +102,9 @@ func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
 		data.Waiting = append(data.Waiting, pendingTask{Do: x.Text("overview.set-up"), Path: "/setup", Of: x.Text("overview.vacant"), What: x.Text("overview.vacant-hint")})
 	}
 	data.Warnings = slices.DeleteFunc(slices.Clone(s.Warnings), func(w health.Warning) bool {
+		if w.ToDo != nil && w.ToDo.Task == problem.Invite { // working alone is a choice, which the status line shows
+			return true
+		}
 		return data.Admin && (w.Reason == health.Restored || w.ToDo != nil && w.ToDo.Task == problem.BackUp) // it is among the pending tasks
 	})
 	if data.Practice != nil { // it needs neither partners nor backups

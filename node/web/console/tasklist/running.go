@@ -19,7 +19,7 @@ var runningTasks = []func(voteProgress) *Task{
 	voteProgress.brokenAddress,
 	voteProgress.delivery,
 	voteProgress.closeWhenDue,
-	voteProgress.decrypt,
+	voteProgress.pendingDecryption,
 	voteProgress.sign,
 	voteProgress.publishWithEmail,
 	voteProgress.keyCopy,
@@ -74,6 +74,13 @@ func (v voteProgress) closeWhenDue() *Task {
 	}
 	t.optional = !t.Urgent
 	return t
+}
+
+func (v voteProgress) pendingDecryption() *Task {
+	if v.Counted() {
+		return nil
+	}
+	return v.decrypt()
 }
 
 func (v voteProgress) keyCopy() *Task {

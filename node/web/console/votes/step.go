@@ -126,6 +126,8 @@ func (h *Handlers) describeStep(x *web.Exchange, b ballotpage.View, a ballots.Ac
 		if b.Sealed.Sole() {
 			q.Changes = append(q.Changes, x.Text("step.closing-sole"))
 		}
+	case election.ActionCertify:
+		q.Changes = []string{x.Text("step.certify-means")}
 	case election.ActionDecide:
 		q.Changes = q.Changes[:1] // the page says itself that the step is final
 	case election.ActionCountSum:

@@ -4,6 +4,8 @@ import (
 	"net/url"
 	"strings"
 
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/sealed"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
 	"pyvnode/node/operations"
@@ -33,6 +35,16 @@ type voterData struct {
 	Present bool                 // at the meeting, if the ballot is one
 	Emails  bool                 // a mailbox is set up
 	registry.Proxies
+}
+
+// TrackingCode returns the code of the secret vote that counts, as the member's phone shows it, or "".
+func (d voterData) TrackingCode() string {
+	for _, e := range d.Story.Events {
+		if e.Class == election.Counted {
+			return strings.ReplaceAll(sealed.TrackingCode(e.Tracker), "-", " ")
+		}
+	}
+	return ""
 }
 
 func (h *Handlers) showVoter(x *web.Exchange) error {
