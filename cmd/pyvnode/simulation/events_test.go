@@ -54,6 +54,8 @@ var events = []event{
 	{"vote", 4, everyone, (*world).vote, nil},
 	{"close", 1, everyone, (*world).closeBallot, nil},
 	{"meeting", 0, everyone | upgraded, (*world).meeting, nil},
+	{"minutes", 0, running | upgraded, (*world).writeMinutes, nil},
+	{"outage", 0, everyone | upgraded, (*world).outage, nil},
 	{"cards", 1, everyone, (*world).emailCards, [][]string{{"none", "limit", "policy", "hang-up"}}},
 	{"move", 2, everyone | upgraded, (*world).move, [][]string{index[:len(emailedMembers)], {"list", "card"}}},
 	{"deliver", 0, 0, (*world).deliverCards, nil},

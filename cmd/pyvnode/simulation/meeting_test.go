@@ -4,6 +4,7 @@ package simulation
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -65,10 +66,36 @@ func (w *world) meeting([]string) {
 	w.set(fact{kindMeeting, title}, w.office.summary(title).Digest)
 }
 
+// writeMinutes enters or replaces the apologies and a note of the latest meeting.
+func (w *world) writeMinutes([]string) {
+	if len(w.facts.ids(kindMeeting)) == 0 {
+		w.ensure(everyone)
+		w.meeting(nil)
+	}
+	title := slices.Max(w.facts.ids(kindMeeting))
+	apology := fmt.Sprint("Absentee-", w.next())
+	note := fmt.Sprint("Remark-", w.next())
+
+	w.office.unlocked("meeting", "names", title, "--apologies", apology)
+	w.office.unlocked("meeting", "names", title, "2", "--notes", note)
+	w.set(fact{kindMinutes, title}, apology+" "+note)
+
+	require(!privateText.Match(w.office.run("election", "minutes", title)), "the public minutes have private text")
+}
+
+var privateText = regexp.MustCompile(`(Absentee|Remark)-\d+`)
+
+// privateMinutes returns the texts from writeMinutes that a meeting's minutes contain.
+func (m *machine) privateMinutes(title string) string {
+	minutes := m.unlocked("election", "minutes", title, "--names")
+	return strings.Join(privateText.FindAllString(string(minutes), -1), " ")
+}
+
 func (m *machine) observeMeetings(got facts) {
 	for _, title := range m.w.meetings {
 		if out, err := m.try("election", "summary", title); !hasReason(err, "no-such-ballot") {
 			got.put(fact{kindMeeting, title}, decode[summary](must(out, err)).Digest)
+			got.put(fact{kindMinutes, title}, m.privateMinutes(title))
 		}
 	}
 }

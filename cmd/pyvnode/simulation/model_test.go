@@ -37,6 +37,7 @@ const (
 	kindVotes   kind = "votes"   // one option for each vote in a ballot
 	kindGap     kind = "gap"     // set if a ballot warns of a restore
 	kindMeeting kind = "meeting" // the digest of its summary
+	kindMinutes kind = "minutes" // the apologies and notes of a meeting
 	kindUser    kind = "user"    // set if the user exists
 	kindSetting kind = "setting" // its value
 

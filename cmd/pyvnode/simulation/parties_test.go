@@ -147,7 +147,9 @@ func (w *world) newTreasurer([]string) {
 	_, err := m.try("vault", "import", "--passphrase-file", passphrase, "--own-key-file", "vault.key")
 	require(hasReason(err, "no-vault"), "a second vault remains: %v", err)
 
-	maps.DeleteFunc(w.facts, func(f fact, _ string) bool { return f.kind == kindUser || f.kind == kindSetting })
+	maps.DeleteFunc(w.facts, func(f fact, _ string) bool {
+		return f.kind == kindUser || f.kind == kindSetting || f.kind == kindMinutes
+	})
 	m.stop()
 	w.equipOffice()
 	w.backUp(nil)
