@@ -13,8 +13,10 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/localapi"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
+	"pyvnode/node/records"
 )
 
 // namesFlags holds the flags for the place and the names in the minutes, which go into the vault.
@@ -140,7 +142,16 @@ They stay in the vault, and appear only in "pyvnode election minutes --names". A
 
 // meetingNames reads a meeting's particulars and attendance list from the vault.
 func (r *rollRegistry) meetingNames(ctx context.Context, a *cli.App, meeting string) (names *ballots.MeetingNames, err error) {
-	err = r.open(ctx, a, true, writeOpener(ctx, a), func(office *registry.Registry) error {
+	// Unlike readOpener, this reads the agendas of a stopped node.
+	withAgendas := func(do func(ballots.Elections) error) error {
+		online := func(c *localapi.Client) error { return do(c.Elections()) }
+		offline := func(reader *records.Reader) error {
+			return do(ballots.NewElections(reader, ballots.ElectionOptions{Venue: ballots.NewVenue(a.Config.Data())}))
+		}
+		return a.WithSource(ctx, cli.Source{}, online, offline)
+	}
+
+	err = r.open(ctx, a, true, withAgendas, func(office *registry.Registry) error {
 		names, err = operations.ExportMeetingNames.Run(ctx, a.Caller(), office, meeting)
 		return err
 	})
