@@ -306,6 +306,9 @@ func TestDraftErrorsCiteNoIDs(t *testing.T) {
 	}
 
 	refused("motion", "question 1: two options", "q0-for", "Roof", "q0-against", "Roof")
-	refused("motion", "question 1: the turnout", "q0-turnout", "1/9999999999")
+	refused("election", "question 1: the threshold", "q0-list", "Ana\nBo",
+		"q0-majority", "other", "q0-share", "1/2", "q0-of", "for-and-against")
+	refused("motion", "Enter a share such as", "q0-turnout", "1/9999999999")
+	refused("motion", "Enter a share above zero", "q0-turnout", "0%")
 	refused("election", "too long for a name", "q0-list", strings.Repeat("Ana Lee, ", 200))
 }

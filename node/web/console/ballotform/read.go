@@ -263,8 +263,11 @@ func (r draftReader) share(name string, of election.ThresholdOf) *ballots.DraftT
 		share[1], _ = strconv.ParseInt(cmp.Or(m[2], "100"), 10, 64)
 	}
 	switch {
-	case share[1] == 0 || share[0] > share[1]:
+	case share[1] == 0 || share[0] > share[1] || share[1] > election.MaxShare:
 		r.fail(name, "define.bad-share")
+		return nil
+	case share[0] == 0 && !r.checked(name+"-more"):
+		r.fail(name, "define.zero-share")
 		return nil
 	case r.checked(name + "-more"):
 		return &ballots.DraftThreshold{Of: of, More: share}
