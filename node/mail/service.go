@@ -142,7 +142,7 @@ const (
 func (s *Service) Warnings() []health.Warning {
 	switch status := s.Status(); {
 	case status.NeedsUnlock:
-		return []health.Warning{{Reason: reasonLocked, Grave: true, Message: "emails are waiting to be sent since the node was restarted",
+		return []health.Warning{{Reason: reasonLocked, Grave: true, Message: "emails are waiting to be sent since pyvnode was restarted",
 			Hint: "give the passphrase of the private details, and sending continues", ToDo: problem.Do(problem.ResumeMail)}}
 	case status.Problem != nil:
 		task := problem.SetUpMail
