@@ -50,6 +50,28 @@ func TestRefusedWriteIsAnsweredByTheNextServer(t *testing.T) {
 	}
 }
 
+func TestListenerClosesBeforeHandlersHearOfTheStop(t *testing.T) {
+	t.Parallel()
+	s := serveForm(t, nil, func(*Exchange) string { return "" })
+	response, err := http.PostForm(s.URL()+"/gift", nil) // waits until it serves
+	if err != nil {
+		t.Fatal(err)
+	}
+	response.Body.Close()
+
+	stop := s.stop
+	s.stop = func() {
+		if !s.lasting.closed.Load() {
+			t.Error("the stopping server can still accept a connection that is meant for the next one")
+		}
+		stop()
+	}
+	kept := s.Keep()
+	if err := errors.Join(s.Shutdown(), kept.Close()); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func serveForm(t *testing.T, kept *Handover, answer func(*Exchange) string) *Server {
 	o := Options{Listen: "127.0.0.1:0", Kept: kept, Genesis: ledgertest.Genesis(t, ledgertest.Doc("alice")), Log: slog.New(slog.DiscardHandler)}
 	accounts, err := users.Open(t.TempDir(), users.Options{})

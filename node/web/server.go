@@ -336,13 +336,18 @@ func (s *Server) Go(do func()) { s.background.Go(do) }
 
 // Shutdown stops the server: it ends streams, finishes requests and background work, and closes the site.
 func (s *Server) Shutdown() error {
-	s.stop()
 	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
 	defer cancel()
+
 	var err error
 	if s.http != nil {
+		// Handlers hear of the stop once the listener is closed. Otherwise a browser that they
+		// redirect to the next server could reach this one, which would drop its connection.
+		s.http.RegisterOnShutdown(s.stop)
 		err = s.drain(ctx)
 	}
+	s.stop()
+
 	err = errors.Join(err, s.closeMounted())
 	s.background.Wait()
 	if s.o.WelcomeFile != "" {
