@@ -154,8 +154,11 @@ func (s *statement) matchExpected(l *line, d *decision, mentions fundMentions) {
 	}
 }
 
-// gradePledge refines the comparison of a pledge's donor with a line that has only a description.
+// gradePledge refines the comparison of a pledge's donor with a line.
 func gradePledge(pledge *expectedItem, l *line, byName grade) grade {
+	if byName == likely && pledge.Who != "" && startsWithOtherName(l.Party(), pledge.Who) {
+		return doubtful
+	}
 	if byName >= likely || l.Party() != "" {
 		return byName
 	}
@@ -166,4 +169,19 @@ func gradePledge(pledge *expectedItem, l *line, byName grade) grade {
 		return likely
 	}
 	return doubtful
+}
+
+// startsWithOtherName reports whether a payer's name starts with a word that the donor's lacks,
+// ignoring titles. "Mary Ann Lee" is probably not Ann Lee, whereas "Ann Mary Lee" probably is.
+func startsWithOtherName(payer, donor string) bool {
+	untitled := nameWords(payer).words()
+	for _, word := range phraseOf(payer).words() {
+		if !isNameWord(word) || isGeneric(word) || !slices.Contains(untitled, word) {
+			continue
+		}
+		return !slices.ContainsFunc(nameWords(donor).words(), func(part string) bool {
+			return shortens([]string{part}, []string{word})
+		})
+	}
+	return false
 }
