@@ -94,6 +94,22 @@ func FindReceipt(ctx context.Context, r *Reader, ref Reference, kind string, in 
 	return nil, firstErr
 }
 
+// IsAmbiguous reports whether ref is a header under which writers have stored different contents.
+func IsAmbiguous(ctx context.Context, r *Reader, ref Reference, kind string) (bool, error) {
+	if ref.Header == nil {
+		return false, nil
+	}
+	found, err := r.Find(ctx, ref, kind)
+	if err != nil {
+		return false, err
+	}
+
+	return slices.ContainsFunc(found, func(f Found) bool {
+		losingBranch := f.Disputed && f.Standing != nil && f.Standing.State != Confirmed
+		return !losingBranch && f.Kind == found[0].Kind && f.ContentID != found[0].ContentID
+	}), nil
+}
+
 func (r *Reader) receiptOf(ctx context.Context, f *Found, receipts Receipts) (*Receipt, error) {
 	at := store.Ref{Origin: f.Origin, Seq: f.Seq}
 	raw, err := receipts(ctx, at)

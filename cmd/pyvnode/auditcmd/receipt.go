@@ -122,6 +122,14 @@ func makeReceipt(a *cli.App, cmd *cobra.Command, network ledger.Hash, ref record
 	return a.WithClient(cmd.Context(), func(c *localapi.Client) error {
 		return a.WithReader(cmd.Context(), func(r *records.Reader) error {
 			r = records.InNetwork(cmd.Context(), r, network)
+			ambiguous, err := records.IsAmbiguous(cmd.Context(), r, ref, kind)
+			if err != nil {
+				return err
+			}
+			if ambiguous {
+				a.Talk("warning: %s names different records, so the first is used. To choose one, give its place from \"pyvnode get\"", ref)
+			}
+
 			receipts := func(ended ledger.Hash) records.Receipts { return localapi.ReceiptsIn(c, ended) }
 			receipt, err := records.FindReceipt(cmd.Context(), r, ref, kind, receipts)
 			if err != nil {

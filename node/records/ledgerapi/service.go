@@ -78,9 +78,14 @@ type Lookup struct {
 
 // Receipt returns a record's receipt, with the handovers that a verifier needs.
 func (s *Service) Receipt(ctx context.Context, l Lookup) (*client.Receipt, error) {
-	if err := s.checkUnambiguous(ctx, l); err != nil {
+	ambiguous, err := records.IsAmbiguous(ctx, s.Reader, l.Ref, l.Kind)
+	if err != nil {
 		return nil, err
 	}
+	if ambiguous {
+		return nil, problem.Refuse(problem.ClassUsage, "ambiguous", "name one by its place", "%s names different records", l.Ref)
+	}
+
 	r, err := records.FindReceipt(ctx, s.Reader, l.Ref, l.Kind, s.Receipts)
 	if err == nil {
 		return &client.Receipt{Text: r.Text, Handovers: s.Chain.Bytes()}, nil
@@ -89,23 +94,4 @@ func (s *Service) Receipt(ctx context.Context, l Lookup) (*client.Receipt, error
 		err = &problem.RefusedError{Class: problem.ClassFailure, Reason: p.Reason, Detail: p.Message, Hint: p.Hint, ToDo: p.ToDo}
 	}
 	return nil, err
-}
-
-// checkUnambiguous rejects a header under which writers have stored different contents.
-func (s *Service) checkUnambiguous(ctx context.Context, l Lookup) error {
-	if l.Ref.Header == nil {
-		return nil
-	}
-	found, err := s.Reader.Find(ctx, l.Ref, l.Kind)
-	if err != nil {
-		return err
-	}
-
-	for _, f := range found[1:] {
-		losingBranch := f.Disputed && f.Standing != nil && f.Standing.State != records.Confirmed
-		if !losingBranch && f.Kind == found[0].Kind && f.ContentID != found[0].ContentID {
-			return problem.Refuse(problem.ClassUsage, "ambiguous", "name one by its place", "%s names different records", l.Ref)
-		}
-	}
-	return nil
 }
