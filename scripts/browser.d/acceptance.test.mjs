@@ -209,6 +209,7 @@ test("the member's link says that the vote was counted", async () => {
 });
 
 test("after a restart, a password still logs in, and the next election takes three screens", async () => {
+  for (const tab of [page, phone]) await tab.goto("about:blank"); // result pages poll the proxy
   await node.stop();
   await assert.rejects(node.run(["run", "--public-console"]), /never served at a proxy/);
   await node.start();

@@ -212,8 +212,7 @@ test("the office closes it, and all come to one result", async () => {
   await page.getByText(`${all} of ${all} have voted`).waitFor();
   await page.getByText("30 days from now").waitFor();
   await looked(page, "closing-early");
-  await press("Close voting");
-  await page.locator("[name=sure]:invalid").waitFor(); // it wants to be read
+  assert.equal(await page.getByRole("checkbox").count(), 0); // closing early costs nobody their vote
   await act("closing", "This result is final.");
   await page.getByRole("link", { name: "Check and sign the result" }).click();
   const shown = await page.locator("table.count tbody").innerText();
