@@ -94,7 +94,7 @@ func TestChangeOfPartiesIsInvisible_Long(t *testing.T) {
 
 	// A book, its accounts and its funds continue under new IDs. An ended ballot awaits nothing, and a
 	// retired key is not reachable.
-	changed := []string{"ended", "read_only", "book", "of_id", "fund_id", "up_to", "writer", "awaited", "reachable"}
+	changed := []string{"ended", "final", "read_only", "book", "of_id", "fund_id", "up_to", "writer", "awaited", "reachable"}
 	c.compare(office, queries, before, changed)
 	c.compare(elm, sharedQueries, before, append(changed, "position", "hops", "hops_known", "arrival", "own", "roles", "office", "draft"))
 	c.expect(office, "put --kind note text=new", `"position":6`)
