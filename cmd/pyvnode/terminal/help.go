@@ -86,27 +86,6 @@ func hanging(text string) string {
 	return b.String()
 }
 
-// examples wraps example commands, using shell line continuations.
-func examples(text string) string {
-	const indent = 2
-	var b strings.Builder
-	for line := range strings.SplitSeq(text, "\n") {
-		parts := wrap(strings.TrimSpace(strings.TrimSuffix(line, "\\")), Screen-2*indent-len(` \`))
-		for i, part := range parts {
-			at := indent * min(i+1, 2)
-			if i == 0 && strings.HasPrefix(line, "    ") { // continues the previous line
-				at = 2 * indent
-			}
-			b.WriteString(strings.Repeat(" ", at) + part)
-			if i < len(parts)-1 || strings.HasSuffix(line, "\\") {
-				b.WriteString(` \`)
-			}
-			b.WriteByte('\n')
-		}
-	}
-	return b.String()
-}
-
 // entryText formats a term, with its description starting at column.
 func entryText(word string, column int, meaning string) string {
 	var l layout

@@ -65,9 +65,14 @@ func wrap(text string, columns int) []string {
 	if ColumnsOf(text) <= columns {
 		return []string{text}
 	}
+	return wrapWords(strings.Split(text, " "), columns)
+}
+
+// wrapWords fills lines with whole words.
+func wrapWords(words []string, columns int) []string {
 	var lines []string
 	line, used := "", 0
-	for word := range strings.SplitSeq(text, " ") {
+	for _, word := range words {
 		switch n := ColumnsOf(word); {
 		case line != "" && used+1+n > columns:
 			lines = append(lines, strings.TrimRight(line, " "))
