@@ -1,6 +1,7 @@
 package terminal
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,7 +13,7 @@ import (
 // command's usual flags, and "help COMMAND" all of them. groupsOf says which flags are usual.
 func SetHelp(root *cobra.Command, groupsOf func(*cobra.Command) []FlagGroup) {
 	usage := func(cmd *cobra.Command) string {
-		all := helpCommandRan(root) && !cmd.Flags().Changed("help")
+		all := runningHelpCommand(root) != nil && !cmd.Flags().Changed("help")
 		return usageText(cmd) + flagsText(cmd, groupsOf(cmd), all)
 	}
 
@@ -26,12 +27,37 @@ func SetHelp(root *cobra.Command, groupsOf func(*cobra.Command) []FlagGroup) {
 			about = cmd.Short
 		}
 		_, _ = fmt.Fprint(cmd.OutOrStdout(), paragraphs(about)+"\n\n"+usage(cmd)) // nowhere to report a write error
+		_, _ = fmt.Fprint(cmd.ErrOrStderr(), unknownTopicNote(cmd))
 	})
 }
 
-// helpCommandRan reports whether the command line was "help COMMAND".
-func helpCommandRan(root *cobra.Command) bool {
-	return slices.ContainsFunc(root.Commands(), func(c *cobra.Command) bool { return c.CalledAs() == "help" })
+// runningHelpCommand returns the help command if the command line was "help COMMAND", or else nil.
+func runningHelpCommand(root *cobra.Command) *cobra.Command {
+	for _, cmd := range root.Commands() {
+		if cmd.CalledAs() == "help" {
+			return cmd
+		}
+	}
+	return nil
+}
+
+// unknownTopicNote returns a note if the user asked for help on a subcommand that cmd does not have.
+// Cobra then shows cmd's own help, and succeeds.
+func unknownTopicNote(cmd *cobra.Command) string {
+	if !cmd.HasAvailableSubCommands() {
+		return ""
+	}
+
+	args := cmd.Flags().Args()
+	if help := runningHelpCommand(cmd.Root()); help != nil {
+		_, args, _ = cmd.Root().Find(help.Flags().Args()) // the same call has just found cmd
+	}
+
+	failure, rejected := errors.AsType[*Failure](cmd.ValidateArgs(args))
+	if len(args) == 0 || !rejected {
+		return ""
+	}
+	return fmt.Sprintf("\nnote: %s\nhint: %s\n", failure.Message, failure.Hint)
 }
 
 // usageText returns a command's usage, examples and subcommands.
