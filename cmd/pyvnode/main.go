@@ -95,11 +95,7 @@ func execute(ctx context.Context, a *cli.App, args []string) int {
 	if err == nil {
 		return terminal.ExitOK
 	}
-	f := cli.FailureOf(err)
-	if f.Code == terminal.ExitUsage && f.Hint == "" {
-		f.Hint = terminal.HelpHint(cmd)
-	}
-	return a.Fail(f, wantsJSON(a, args))
+	return a.Fail(cli.CommandFailure(cmd, err), wantsJSON(a, args))
 }
 
 func newRootCmd(a *cli.App) *cobra.Command {

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io/fs"
 
+	"github.com/spf13/cobra"
+
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/oserror"
 	"pyvnode/legacy"
@@ -36,16 +38,29 @@ func FailureOf(err error) *terminal.Failure {
 		return f
 	}
 	p := explain.Error(err)
-	needsNode, _ := errors.AsType[*problem.NeedsNodeError](err)
-	switch { // add hints that name flags
-	case needsNode != nil && needsNode.Restored:
-		p.Hint = "--alone would fork the log for good if any other node has newer entries of it; to be safe, " + p.Hint
-	case needsNode != nil:
-		p.Hint = "if this directory is the only copy and the newest, give --alone; otherwise " + p.Hint
-	case errors.As(err, new(*records.NoLedgerError)):
+	if errors.As(err, new(*records.NoLedgerError)) {
 		p.Hint = "name the node's directory with --data; a new node has to join a network first"
 	}
 	return terminal.FailureOf(p.With(CommandOf))
+}
+
+// CommandFailure is like [FailureOf], and adds the hints that depend on which command failed.
+func CommandFailure(cmd *cobra.Command, err error) *terminal.Failure {
+	f := FailureOf(err)
+	if f.Code == terminal.ExitUsage && f.Hint == "" {
+		f.Hint = terminal.HelpHint(cmd)
+	}
+
+	needsNode, ok := errors.AsType[*problem.NeedsNodeError](err)
+	if !ok || cmd.Flags().Lookup("alone") == nil {
+		return f
+	}
+	if needsNode.Restored {
+		f.Hint = "--alone would fork the log for good if any other node has newer entries of it; to be safe, " + f.Hint
+	} else {
+		f.Hint = "if this directory is the only copy and the newest, give --alone; otherwise " + f.Hint
+	}
+	return f
 }
 
 // explainListening explains a listen error and names the flag that changes the address.
