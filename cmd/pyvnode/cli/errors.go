@@ -52,7 +52,7 @@ func CommandFailure(cmd *cobra.Command, err error) *terminal.Failure {
 	}
 
 	needsNode, ok := errors.AsType[*problem.NeedsNodeError](err)
-	if !ok || cmd.Flags().Lookup("alone") == nil {
+	if !ok || cmd.Flags().Lookup(settings.Alone) == nil {
 		return f
 	}
 	if needsNode.Restored {

@@ -50,7 +50,7 @@ func unknownTopicNote(cmd *cobra.Command) string {
 
 	args := cmd.Flags().Args()
 	if help := runningHelpCommand(cmd.Root()); help != nil {
-		_, args, _ = cmd.Root().Find(help.Flags().Args()) // the same call has just found cmd
+		_, args, _ = cmd.Root().Find(help.Flags().Args()) // cannot fail: Cobra found cmd this way
 	}
 
 	failure, rejected := errors.AsType[*Failure](cmd.ValidateArgs(args))
