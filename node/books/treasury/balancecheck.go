@@ -22,7 +22,7 @@ type HeldOff string
 
 // Reasons for a differing balance.
 const (
-	OffByLines   HeldOff = "lines"   // this statement's unbooked lines explain the whole difference
+	OffByLines   HeldOff = "lines"   // skipped and waiting lines explain the whole difference
 	OffByOpening HeldOff = "opening" // the book has no entries before this statement
 	OffBefore    HeldOff = "before"  // an entry outside this statement is missing or extra
 )
@@ -39,7 +39,7 @@ func (s *statement) compareHeld(file *bank.Held) {
 		}
 	}
 	for _, e := range s.account.entries {
-		if cleared := e.statementDate(s.aliases); cleared != 0 && cleared <= file.Date {
+		if s.clearedBy(e, file.Date) {
 			booked += e.units
 		}
 		before = before || e.date < first
@@ -59,7 +59,7 @@ func (s *statement) compareHeld(file *bank.Held) {
 	if off := file.Units - booked; off != 0 {
 		c.Off = s.out.Asset.Text(off)
 		switch {
-		case off == left:
+		case off == left, off == left-s.waitingDuplicates(file.Date)+s.waitingFromOtherFiles(file.Date):
 			c.Why = OffByLines
 		case !before:
 			c.Why = OffByOpening
@@ -68,6 +68,49 @@ func (s *statement) compareHeld(file *bank.Held) {
 		}
 	}
 	s.out.Held = c
+}
+
+// waitingDuplicates returns the total of the file's waiting lines that seem to be counted already: as
+// an entry that has cleared by a date, or as a waiting line of another file.
+func (s *statement) waitingDuplicates(date book.Date) (units int64) {
+	for _, l := range s.lines {
+		if s.out.Lines[l.at].Doubt != DoubtDuplicate {
+			continue
+		}
+		if l.twin.grade == unrelated {
+			units += l.Units
+			continue
+		}
+		for _, e := range l.twin.found {
+			if s.clearedBy(e, date) {
+				units += e.units
+			}
+		}
+	}
+	return units
+}
+
+// waitingFromOtherFiles returns the total of the lines up to a date that earlier imports left waiting,
+// without suspected duplicates.
+func (s *statement) waitingFromOtherFiles(date book.Date) (units int64) {
+	others := map[string]int64{}
+	for _, l := range s.account.waiting {
+		suspected := l.Resembles != "" && !l.Distinct
+		if l.Date <= date && !suspected && !s.sameFile(l.Source) {
+			others[l.ref] = l.Units
+			units += l.Units
+		}
+	}
+
+	for _, l := range s.lines {
+		units -= others[l.ref]
+	}
+	return units
+}
+
+func (s *statement) clearedBy(e *entry, date book.Date) bool {
+	cleared := e.statementDate(s.aliases)
+	return cleared != 0 && cleared <= date
 }
 
 // String describes the comparison.
