@@ -33,6 +33,29 @@ func gradeWaiting(stored, l *line) grade {
 	return max(byName, likely)
 }
 
+// gradeBookedCopy compares a waiting line with an imported entry. Release 0.3.0 offered both copies of
+// a line as new, so the entry may be the copy from another file. Only a person can confirm that.
+func (s *statement) gradeBookedCopy(e *entry, l *line, alias string) grade {
+	source := e.record.source
+	if l.Guarded || e.link != nil || source == nil || source.Import == l.Source.Import {
+		return unrelated
+	}
+	if s.shares.has(e.key, l.Source) || s.shares.has(l.ref, source) { // one file has both, so they are two payments
+		return unrelated
+	}
+	return min(s.gradeImported(e, l, alias), likely)
+}
+
+// hasUnguardedLines reports whether any waiting line needs [statement.gradeBookedCopy].
+func (ix *bookIndex) hasUnguardedLines() bool {
+	for _, a := range ix.own {
+		if slices.ContainsFunc(a.waiting, func(l *line) bool { return !l.Guarded }) {
+			return true
+		}
+	}
+	return false
+}
+
 // askAboutCopy asks whether a line repeats one from another file. It reports false if that line is
 // gone, for example because its import was undone.
 func (s *statement) askAboutCopy(l *line) (d decision, ok bool) {

@@ -92,6 +92,7 @@ type bookIndex struct {
 	known    map[string]bool // the references of all transactions
 	changes  fundChanges
 	rules    *Rules
+	shares   shares  // loaded only if a waiting line is not guarded
 	stale    []*line // stored lines that have been booked since
 	err      error   // the first failure to read a name
 }
@@ -119,6 +120,11 @@ func (ix *bookIndex) loadRecords() error {
 			}
 		}
 	})
+	if err != nil || !ix.hasUnguardedLines() {
+		return err
+	}
+
+	ix.shares, err = ix.sharedLines(ix.balance)
 	return err
 }
 

@@ -48,6 +48,9 @@ type line struct {
 	Resembles string `json:"resembles,omitempty"`
 	Distinct  bool   `json:"distinct,omitempty"` // a person rejected the suggested match
 	Question  string `json:"question,omitempty"` // why only a person may book it
+	// Guarded means that a copy of the line from another file could only be booked after a question.
+	// Lines that release 0.3.0 stored are not guarded.
+	Guarded bool `json:"guarded,omitempty"`
 	// ClearedBefore has the clearing dates that matching the line replaced, by key, for an undo.
 	ClearedBefore map[string]book.Date `json:"cleared_before,omitempty"`
 

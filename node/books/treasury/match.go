@@ -154,8 +154,10 @@ func (s *statement) matchEntry(l *line, candidates []*entry) match[*entry] {
 		switch {
 		case e.taken:
 			return unrelated
-		case s.hasLine(e):
+		case s.hasLine(e) && (s.file != nil || l.Resembles == e.key):
 			return s.gradeImported(e, l, ruled.Who)
+		case s.hasLine(e):
+			return s.gradeBookedCopy(e, l, ruled.Who)
 		case e.cleared == 0 && l.Date > e.date && !l.near(e.date): // it is known to be late
 			return s.gradeLate(e, l, ruled)
 		case e.crosses:
@@ -206,9 +208,6 @@ func (s *statement) gradeImported(e *entry, l *line, alias string) grade {
 	if viaLink {
 		date = e.link.Date
 		id = e.link.providerID()
-	}
-	if s.file == nil && l.Resembles != e.key {
-		return unrelated
 	}
 	if id.same(l.providerID()) && slices.Contains(l.inOtherZones(), date) {
 		return doubtful

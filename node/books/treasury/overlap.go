@@ -35,6 +35,11 @@ func (t *Treasury) sharedLines(b *books.BookBalance) (shares, error) {
 	return all, err
 }
 
+// has reports whether an import has a share in a line.
+func (all shares) has(ref string, one *lineSource) bool {
+	return slices.ContainsFunc(all.byRef[ref], func(other *lineSource) bool { return other.Import == one.Import })
+}
+
 // besides returns the imports that share a line, except one, which may be nil.
 func (all shares) besides(ref string, one *lineSource) []*lineSource {
 	return slices.DeleteFunc(slices.Clone(all.byRef[ref]), func(other *lineSource) bool { return one != nil && other.Import == one.Import })

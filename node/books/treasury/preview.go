@@ -48,7 +48,7 @@ func (ix *bookIndex) needsRecords() bool {
 	ambiguous := func(e *entry) bool { return e.crosses || e.amended } // it may be from another account's statement
 	for _, a := range ix.own {
 		for _, l := range a.waiting {
-			if l.Resembles != "" || l.mayBeCopy() || slices.ContainsFunc(a.byAmount[l.Units], ambiguous) {
+			if !l.Guarded || l.Resembles != "" || l.mayBeCopy() || slices.ContainsFunc(a.byAmount[l.Units], ambiguous) {
 				return true
 			}
 		}

@@ -91,6 +91,7 @@ func (s *statement) findReferences(ctx context.Context, of *books.BookStatement,
 			}
 		}
 		l.ref = cmp.Or(booked, named, candidates[0])
+		l.Guarded = true
 		if booked == "" {
 			fresh = append(fresh, l)
 		}
@@ -122,6 +123,7 @@ func (s *statement) joinInbox(fresh []*line) {
 		l.Distinct = stored.Distinct
 		l.Question = stored.Question
 		l.Resembles = stored.Resembles
+		l.Guarded = stored.Guarded
 		l.ClearedBefore = stored.ClearedBefore
 		l.firstSource = stored.Source
 	}
