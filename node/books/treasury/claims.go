@@ -421,6 +421,9 @@ func (c *ClaimDraft) PageIn(w paper.Words) *paper.Page {
 		text := fmt.Sprintf("%s %s, recorded on %s", w.Amount(r.Total.Balance), r.Total.Asset.Name(), w.Day(r.Date))
 		if r.Overclaimed.Units > 0 {
 			text += "; it took back gifts of " + w.Amount(r.Overclaimed.Balance)
+			if c.Scheme.Rules == hmrcRules {
+				text += ", on which the tax is " + w.Amount(r.Overclaimed.Asset.Text(giftAidOn(r.Overclaimed.Units)))
+			}
 		}
 		p.About = append(p.About, [2]string{fmt.Sprint("claim ", r.Number), text})
 	}

@@ -140,7 +140,14 @@ func TestGiftAidOverclaims(t *testing.T) {
 	}
 
 	y.act(books.BookAct{Post: &books.NewTransaction{Type: "refund", Target: "G", Amount: "10.01"}})
-	if got := draft(valid).Cautions; !strings.HasPrefix(got[0], "enter 2.51 USD") {
+	refunded := draft(valid)
+	if got := refunded.Cautions; !strings.HasPrefix(got[0], "enter 2.51 USD") || !strings.Contains(got[1], "gift G (Tom Reed, 20") {
 		t.Errorf("after a refund: %q", got)
+	}
+
+	_, err = treasury.RecordClaim(t.Context(), y.Treasury, refunded, refunded.Digest)
+	nodetest.Must(t, err)
+	if got := fmt.Sprint(draft(valid).Page().About); !strings.Contains(got, "gifts of 10.01, on which the tax is 2.51") {
+		t.Errorf("the recorded claim lacks the tax: %s", got)
 	}
 }

@@ -13,9 +13,21 @@ import (
 
 // standing says how much of a claimed gift still qualifies.
 type standing struct {
+	gift      *GiftOf // nil if it was cancelled
 	units     int64
 	fault     string // why none of it does; it completes the phrase "a donor"
 	unchecked bool   // its donor is erased, or could be one of several
+}
+
+// describe adds the date and the donor to a gift's reference, as far as they are known.
+func (s standing) describe(ref string) string {
+	switch {
+	case s.gift == nil:
+		return ref
+	case s.gift.Donor.Name == "":
+		return fmt.Sprintf("%s (%v)", ref, s.gift.Date)
+	}
+	return fmt.Sprintf("%s (%s, %v)", ref, s.gift.Donor.Name, s.gift.Date)
 }
 
 // standings applies today's facts to all gifts. The time limit and the form of an address matter
@@ -40,9 +52,9 @@ func (b *claimBuilder) standings(gifts []GiftOf) map[giftKey]standing {
 		g := &gifts[i]
 		donorFault, known := donorFaults[g]
 		for _, gift := range g.given {
-			now := standing{units: gift.units, unchecked: !known}
+			now := standing{gift: g, units: gift.units, unchecked: !known}
 			if fault := cmp.Or(b.moneyFault(g, &gift), donorFault); fault != "" {
-				now = standing{fault: fault}
+				now = standing{gift: g, fault: fault}
 			}
 			all[giftKey{gift.Ref, gift.Asset}] = now
 		}
@@ -78,7 +90,7 @@ func (b *claimBuilder) reportOverclaims(gifts []GiftOf) {
 			why = "a donor " + now.fault
 		}
 		details = append(details, fmt.Sprintf("%s %s of gift %s was in claim %d, but no longer qualifies (%s): repay the tax on it",
-			key.asset.Text(over), key.asset.Name(), key.ref, claimed.Claim, why))
+			key.asset.Text(over), key.asset.Name(), now.describe(key.ref), claimed.Claim, why))
 	}
 
 	if total.Units > 0 && b.Scheme.Rules == hmrcRules {
