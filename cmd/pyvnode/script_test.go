@@ -33,6 +33,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/access/users"
+	"pyvnode/node/backup"
 	"pyvnode/node/vault"
 )
 
@@ -98,6 +99,7 @@ func TestScripts(t *testing.T) {
 			"shown":     shown,
 
 			"evilgenesis": evilGenesis,
+			"packbackup":  packBackup,
 
 			"startnode":  startNode,
 			"stopnode":   stopNode,
@@ -108,6 +110,13 @@ func TestScripts(t *testing.T) {
 			"socketpath": socketPath,
 		},
 	})
+}
+
+// packbackup DIR FILE saves a backup as one file, as the console does.
+func packBackup(ts *testscript.TestScript, _ bool, args []string) {
+	var packed bytes.Buffer
+	ts.Check(backup.Pack(context.Background(), ts.MkAbs(args[0]), &packed))
+	ts.Check(os.WriteFile(ts.MkAbs(args[1]), packed.Bytes(), 0o600))
 }
 
 // whileLocked holds the data directory $1 open while it runs the rest of its arguments, and exits

@@ -62,7 +62,7 @@ cards and key shares never are.
 			case list && (purge || len(acceptLoss) > 0):
 				return terminal.UsageError("--list cannot be used with --purge or --accept-loss", "give one of them")
 			case list:
-				return listGenerations(a, o.Dir)
+				return withBackup(cmd.Context(), o.Dir, func(source backupSource) error { return listGenerations(a, source) })
 			case passphrase && len(recipients) > 0:
 				return terminal.UsageError("a passphrase cannot be used with --recipient", "give one of them")
 			case passphrase:
@@ -210,8 +210,8 @@ func summariseGeneration(dir string, m *backup.Manifest) generationSummary {
 	}
 }
 
-func listGenerations(a *cli.App, dir string) error {
-	c, err := backup.List(dir)
+func listGenerations(a *cli.App, from backupSource) error {
+	c, err := backup.List(from.dir)
 	if err != nil {
 		return err
 	}
@@ -232,7 +232,7 @@ func listGenerations(a *cli.App, dir string) error {
 		for _, f := range m.Failures {
 			text += ", failed: " + f.Store
 		}
-		all = append(all, summariseGeneration(dir, m))
+		all = append(all, summariseGeneration(from.name, m))
 		rows = append(rows, [2]string{fmt.Sprint("generation ", m.Number), text})
 	}
 	if a.JSON() {

@@ -37,7 +37,7 @@ func newRestoreCmd(a *cli.App) *cobra.Command {
 		Use:   "restore DIR",
 		Short: "Restore a data directory from a backup",
 		Long: `Restores the backup in DIR into an empty or missing data directory. Every file and entry is verified; if
-any is invalid, nothing is restored.
+any is invalid, nothing is restored. DIR may also be a file that you downloaded from the console.
 
 Peers may hold entries that this node signed after the backup, so it signs nothing until all other parties have
 answered. Start it with "pyvnode run" and the same peers as before. If a party is lost for good, end the wait with
@@ -78,12 +78,17 @@ The command reports what it could not bring back. "pyvnode doctor" and the conso
 				return terminal.UsageError("--dry-run, --only and --dismiss cannot be combined", "give one of them")
 			case dismiss:
 				return dismissRestoreReport(cmd.Context(), a)
-			case dryRun:
-				return testBackup(cmd.Context(), a, args[0], o)
-			case only != "":
-				return restoreStore(cmd.Context(), a, args[0], only, o)
 			}
-			return restore(cmd.Context(), a, args[0], o)
+
+			return withBackup(cmd.Context(), args[0], func(source backupSource) error {
+				switch {
+				case dryRun:
+					return testBackup(cmd.Context(), a, source, o)
+				case only != "":
+					return restoreStore(cmd.Context(), a, source, only, o)
+				}
+				return restore(cmd.Context(), a, source, o)
+			})
 		},
 	}
 	terminal.AddSettings(cmd.Flags(), terminal.OfWriting)
@@ -142,28 +147,28 @@ func readIdentities(files []string) (keys []age.Identity, err error) {
 	return keys, nil
 }
 
-func testBackup(ctx context.Context, a *cli.App, from string, o recovery.RestoreOptions) error {
+func testBackup(ctx context.Context, a *cli.App, from backupSource, o recovery.RestoreOptions) error {
 	p := a.Progress("testing", "entries", 0)
 	o.Progress = p.Tell
-	r, err := recovery.VerifyBackup(ctx, from, o)
+	r, err := recovery.VerifyBackup(ctx, from.dir, o)
 	p.Stop()
 	if err != nil {
 		return err
 	}
 
 	printBackupWarnings(a, r.Warnings)
-	if err := cmp.Or(printBackup(a, from, r), r.Err()); err != nil {
+	if err := cmp.Or(printBackup(a, from.name, r), r.Err()); err != nil {
 		return err
 	}
 	a.Talk("The backup can be restored. Nothing was changed.")
 	return nil
 }
 
-func restoreStore(ctx context.Context, a *cli.App, from, store string, o recovery.RestoreOptions) error {
+func restoreStore(ctx context.Context, a *cli.App, from backupSource, store string, o recovery.RestoreOptions) error {
 	var r *backup.Result
-	err := operations.Restore.Do(ctx, a.Caller(), from, func(n *operations.Note) (err error) {
+	err := operations.Restore.Do(ctx, a.Caller(), from.name, func(n *operations.Note) (err error) {
 		n.Detail = "only " + store
-		r, err = recovery.RestoreStore(ctx, from, store, o)
+		r, err = recovery.RestoreStore(ctx, from.dir, store, o)
 		return err
 	})
 	if err != nil {
@@ -194,13 +199,13 @@ func dismissRestoreReport(ctx context.Context, a *cli.App) error {
 	return terminal.PrintLine(a.Stdout, "there is no report")
 }
 
-func restore(ctx context.Context, a *cli.App, from string, o recovery.RestoreOptions) error {
+func restore(ctx context.Context, a *cli.App, from backupSource, o recovery.RestoreOptions) error {
 	gctune.SetPercent(50) // the machine may have little memory
 	p := a.Progress("restoring", "entries", 0)
 	o.Progress = p.Tell
 	var m *backup.Result
-	err := operations.Restore.Do(ctx, a.Caller(), from, func(n *operations.Note) (err error) {
-		if m, err = recovery.Restore(ctx, from, o); err == nil {
+	err := operations.Restore.Do(ctx, a.Caller(), from.name, func(n *operations.Note) (err error) {
+		if m, err = recovery.Restore(ctx, from.dir, o); err == nil {
 			n.Detail = m.Time.Format(time.RFC3339)
 		}
 		return err
