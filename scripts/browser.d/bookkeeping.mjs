@@ -23,11 +23,11 @@ export async function fill(page, fields) {
 }
 
 /** Fills in the open form, reviews it and adds it to the book.
- * @type {(page: Page, fields?: Record<string, string>) => Promise<void>} */
-export async function write(page, fields = {}) {
+ * @type {(page: Page, fields?: Record<string, string>, button?: string) => Promise<void>} */
+export async function write(page, fields = {}, button = "Add to the book") {
   await fill(page, fields);
   await press(page, "Review");
-  await press(page, "Add to the book");
+  await press(page, button);
   await page.getByRole("navigation", { name: "Pages of the book" }).waitFor();
 }
 

@@ -208,7 +208,7 @@ async function annualReport() {
 test("a donation that is corrected after the close stays in its year", async () => {
   await page.goto(`${book}/accounts`);
   await choose(page, "Close a period");
-  await write(page, { "Last day of the period": "2025-12-31" });
+  await write(page, { "Last day of the period": "2025-12-31" }, "Close the period");
   const signed = await annualReport();
   await page.goto(book);
   await choose(page, "Fran Doyle");

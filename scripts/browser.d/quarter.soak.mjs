@@ -94,7 +94,7 @@ test("a quarter, the end of the year, and the next treasurer", async () => {
   // The year ends: the books are closed, donors get their statements, and other programs agree.
   await tab(page, "Funds and accounts");
   await choose(page, "Close a period");
-  await write(page, { "Last day of the period": "2026-11-30" });
+  await write(page, { "Last day of the period": "2026-11-30" }, "Close the period");
   const journal = async (as) => {
     const file = path.join(network.home, `book.${as || "journal"}`);
     await writeFile(file, await (await page.context().request.get(`${book}/journal?as=${as}`)).text());

@@ -64,6 +64,7 @@ func TestDailyBackupIsListedTestedAndPurged(t *testing.T) {
 		return s.Get(admin, "/backup")
 	}
 
+	s.Get(admin, "/backup").Want(t, http.StatusOK, "There are none yet.")
 	run("/backup/now").Want(t, http.StatusOK, "<td>1</td>")
 	run("/backup/test", "secret", key.String()).Want(t, http.StatusOK, "The backup can be restored.")
 	page := run("/backup/test", "secret", "x"+key.String()).Want(t, http.StatusOK, "not a valid private key")
@@ -81,6 +82,9 @@ func TestDailyBackupIsListedTestedAndPurged(t *testing.T) {
 	if c, err := backup.List(disk); err != nil || len(c.Generations) != 1 {
 		t.Errorf("after the purge: %+v, %v", c, err)
 	}
+
+	nodetest.Must(t, os.RemoveAll(disk))
+	s.Get(admin, "/backup").Want(t, http.StatusOK, "None were found.")
 }
 
 func TestRestoreReportIsShownUntilDismissed(t *testing.T) {

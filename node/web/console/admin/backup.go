@@ -65,6 +65,12 @@ type backupData struct {
 	Tested      bool               // the job was a test, and passed
 }
 
+// AwaitsFirst reports whether no backup has been made in the daily folder yet, and none has failed.
+func (d backupData) AwaitsFirst() bool {
+	b := cmp.Or(d.Backups, new(health.Backups))
+	return b.Error == "" && (b.Last == nil || b.Last.Dir != filepath.Clean(d.Daily))
+}
+
 func (h *Handlers) readBackup(*web.Exchange) (any, error) {
 	status := h.Node.Status()
 	data := backupData{
