@@ -69,6 +69,6 @@ cp "$from/completion/pyvnode.bash" "$bash/pyvnode"
 cp "$from/completion/_pyvnode" "$zsh/"
 cp "$from/completion/pyvnode.fish" "$fish/"
 rm -rf "$prefix/share/doc/pyvnode/docs" # pages of an earlier release may have moved
-cp -R "$from/README.md" "$from/LICENSE" "$from/THIRD-PARTY-LICENSES" "$from/sbom.cdx.json" "$from/docs" "$prefix/share/doc/pyvnode/"
+cp -R "$from"/*.md "$from/LICENSE" "$from/THIRD-PARTY-LICENSES" "$from/sbom.cdx.json" "$from/docs" "$prefix/share/doc/pyvnode/"
 "$prefix/bin/pyvnode" --version
 case :$PATH: in *":$prefix/bin:"*) ;; *) echo "add $prefix/bin to your PATH" >&2 ;; esac
