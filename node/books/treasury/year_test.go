@@ -269,15 +269,20 @@ func compareWithRelease(t *testing.T, y *importer, program string) {
 		if err != nil {
 			t.Fatalf("book %s: %v: %s", command, err, out)
 		}
-		nodetest.Must(t, json.Unmarshal(out, &got))
+		nodetest.Must(t, json.Unmarshal(withoutNewFields(out), &got))
 
 		out, err = json.Marshal(today)
 		nodetest.Must(t, err)
-		nodetest.Must(t, json.Unmarshal(bytes.ReplaceAll(out, []byte(`,"by_entry_order":true`), nil), &want))
+		nodetest.Must(t, json.Unmarshal(withoutNewFields(out), &want))
 		if !reflect.DeepEqual(got, want) {
 			t.Errorf("book %s: the release has %+v, want %+v", command, got, want)
 		}
 	}
+}
+
+// withoutNewFields removes the JSON fields that only some releases print.
+func withoutNewFields(out []byte) []byte {
+	return bytes.ReplaceAll(out, []byte(`,"by_entry_order":true`), nil)
 }
 
 // TestYearInAnyOrder_Long also compares the book with the program that PYVNODE_RELEASE names, if it is set.
