@@ -37,6 +37,7 @@ var synonyms = map[string][]string{
 	"list":    {"follow", "watch"},
 	"receipt": {"prove", "proof"},
 	"run":     {"start", "daemon"},
+	"verify":  {"check"},
 }
 
 // maxUngroupedFlags is the number of flags that are still easy to read as one list.

@@ -32,7 +32,8 @@ const (
 )
 
 var errWrongKey = problem.New(problem.ClassDenied, "wrong-key", "the secrets of this backup are not encrypted for that key or passphrase",
-	"give the key of one of the recipients, and any key that it replaced; or restore without secrets", problem.Do(problem.GiveOption, "no-secrets"))
+	"use the backup's own passphrase, or a recipient's key and any key that it replaced; or restore without secrets",
+	problem.Do(problem.GiveOption, "no-secrets"))
 
 // Passphrase returns the identity that decrypts a backup made with a passphrase.
 func Passphrase(text string) ([]age.Identity, error) {

@@ -116,12 +116,13 @@ func (m *Manifest) covers(old *Manifest) bool {
 
 // checkPurge returns an error unless the new generation can replace all others.
 func (w *writer) checkPurge() error {
-	refuse := func(why, hint string) error {
+	refuse := func(why, hint string) *problem.RefusedError {
 		return problem.Refuse(problem.ClassFailure, "not-purged", hint, "the backup was made, but nothing was purged: %s", why)
 	}
 	switch {
 	case w.KeepAll:
-		return refuse("the report of a restore is still open", "check that nothing more is needed from the backup, then dismiss the report")
+		return refuse("the report of a restore is still open", "check that nothing more is needed from the backup, then dismiss the report").
+			Try(problem.DismissRestore)
 	case w.key == nil && !w.next.Secrets().IsZero():
 		return refuse("the secrets were not backed up again", "give a recipient or a passphrase")
 	case slices.ContainsFunc(w.Generations, func(old *Manifest) bool { return !w.next.covers(old) }):

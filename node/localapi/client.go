@@ -39,7 +39,8 @@ func (e *NotRunningError) Unwrap() error { return e.Err }
 func (e *NotRunningError) Explain() *problem.Problem {
 	p := &problem.Problem{Class: problem.ClassUnreachable, Reason: "not-running", Hint: "start it", ToDo: problem.Do(problem.RunNode, e.Data)}
 	if _, err := records.OwnGenesis(e.Data); errors.As(err, new(*records.NoLedgerError)) {
-		p.Hint, p.ToDo = "there is no ledger either: "+records.HintNoLedger, problem.Do(problem.JoinNetwork)
+		p.Hint = "there is no ledger either: name the node's directory, or set up a new node"
+		p.ToDo = problem.Do(problem.OpenConsole)
 	}
 	return p
 }
@@ -171,6 +172,9 @@ func (c *Client) send(ctx context.Context, method, path string, body io.Reader) 
 	defer func() { _ = answer.Body.Close() }()
 	e := new(wireError)
 	if err := json.NewDecoder(io.LimitReader(answer.Body, maxBody)).Decode(e); err != nil || e.Message == "" {
+		if answer.StatusCode == http.StatusNotFound {
+			return nil, errOlderNode
+		}
 		return nil, fmt.Errorf("the running node responded with %q to %s", answer.Status, path)
 	}
 	return nil, e.error()
@@ -254,6 +258,10 @@ func (c *Client) WebLogin(ctx context.Context, user string) (*health.WebLogin, e
 
 // errNotUnderstood indicates a response that this program cannot parse.
 var errNotUnderstood = fmt.Errorf("%w: cannot parse its response; it may be a different version of pyvnode", problem.ErrConnectionLost)
+
+// errOlderNode indicates a route that the node lacks, usually because it kept running through an upgrade.
+var errOlderNode = problem.New(problem.ClassFailure, "failure", "the running node is an older version of pyvnode, which cannot do this",
+	"to stop it, press Ctrl-C in its window, stop its service, or restart the computer")
 
 // maxLine is the maximum length of a stream line in bytes. An error may contain two entries as
 // JSON.

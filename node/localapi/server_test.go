@@ -323,6 +323,16 @@ func TestAPIBounds(t *testing.T) {
 	}
 }
 
+func TestUnknownRouteMeansAnOlderNode(t *testing.T) {
+	t.Parallel()
+	dir, _ := serving(t, ledgertest.Genesis(t, ledgertest.Doc("alice")))
+
+	err := dial(t, dir).call(t.Context(), http.MethodPost, "/v1/added-later", nil, new(struct{}))
+	if !errors.Is(err, errOlderNode) {
+		t.Errorf("got %v, want %v", err, errOlderNode)
+	}
+}
+
 func TestAPIErrors(t *testing.T) {
 	t.Parallel()
 	ref := store.Ref{Seq: 5}

@@ -27,7 +27,7 @@ func (bm *ballotMailing) resultLetter(l voterLetter, t *ballots.Tally) *Letter {
 	}
 	for _, caveat := range t.Caveats { // in English, except the decryption; the result page has translations
 		if caveat.Kind != "decryption" {
-			c.add(Block{Text: caveat.Text})
+			c.add(Block{Text: sentence(caveat.Text)})
 		}
 	}
 	for i := range t.Document.Questions {

@@ -208,7 +208,9 @@ func (t *smtpTransport) connectionFailure(err error) *failure {
 	case errors.As(err, new(*net.DNSError)):
 		return mailboxFailure("mail-unreachable", "the mail server "+host+" was not found", "check its spelling, and this computer's internet connection")
 	case errors.As(err, new(*tls.CertificateVerificationError)):
-		return mailboxFailure("mail-certificate", "the certificate of "+host+" is not trusted: "+err.Error(), "use the server name that your provider gives, and check this computer's date")
+		return mailboxFailure("mail-certificate", "the certificate of "+host+" is not trusted: "+err.Error(),
+			"use the server name that your provider gives, and check this computer's date. "+
+				"If your organisation issues its own certificates, name its authority in the setting mail_ca")
 	case errors.As(err, new(tls.RecordHeaderError)), strings.Contains(err.Error(), "does not support STARTTLS"):
 		return mailboxFailure("mail-encryption", host+" does not offer encryption on this port", checkPort)
 	case errors.As(err, &reply) && strings.Contains(err.Error(), "AUTH"):

@@ -26,6 +26,7 @@ const (
 	InstallService   Task = "install-service"
 	Invite           Task = "invite"
 	JoinNetwork      Task = "join-network"
+	OpenConsole      Task = "open-console"
 	PrintService     Task = "print-service"
 	ResumeMail       Task = "resume-mail"
 	RunNode          Task = "run-node"     // the data directory

@@ -22,6 +22,7 @@ var commands = map[problem.Task]string{
 	problem.InstallService:   "service install",
 	problem.Invite:           "invite",
 	problem.JoinNetwork:      "network join FILE",
+	problem.OpenConsole:      "open",
 	problem.PrintService:     "service print",
 	problem.ResumeMail:       "mail resume",
 	problem.RunNode:          "run --data DIR",

@@ -89,7 +89,7 @@ refuses unless a quorum remains to approve that.
 	cmd.Flags().BoolVar(&create, "create", false, "make a key if there is none")
 	cmd.Flags().BoolVar(&next, "next", false, "generate a replacement key, if there is none")
 	cmd.Flags().BoolVar(&revoke, "revoke", false, "freeze the log of a stolen key permanently")
-	cmd.Flags().StringVar(&revoking.key, "key", "", "with --revoke: file with the stolen key (default: this node's key)")
+	cmd.Flags().StringVar(&revoking.key, "key", "", "with --revoke: `path` of the stolen key (default: this node's key)")
 	cmd.Flags().StringVarP(&revoking.output, "output", "o", "", "with --revoke: also write the evidence to this entry file")
 	cmd.Flags().BoolVar(&revoking.force, "force", false, "with --revoke: do not ask, and replace an existing file")
 	cmd.Flags().BoolVar(&dismiss, "dismiss-alarm", false, "end the warning that someone else used this node's key")

@@ -34,6 +34,8 @@ If the node is stopped, the command checks the data directory and the backup, an
 				if err != nil {
 					return err
 				}
+				noteOtherVersion(a, s)
+
 				*s = s.With(cli.CommandOf)
 				if err := a.Buffered(func(w io.Writer) error { return printWarnings(a, w, s) }); err != nil {
 					return err
@@ -45,6 +47,14 @@ If the node is stopped, the command checks the data directory and the backup, an
 			}
 			return err
 		},
+	}
+}
+
+// noteOtherVersion tells the user if the node has kept running through an upgrade.
+func noteOtherVersion(a *cli.App, s *health.Status) {
+	if s.Version != a.Version {
+		a.Talk("The running node has version %s, but this program is %s. To use this one, stop the node and start it again.",
+			s.Version, a.Version)
 	}
 }
 

@@ -32,13 +32,17 @@ Double-clicking the program runs this command.`,
 			c, err := localapi.Dial(cmd.Context(), a.Config.Data())
 			if err != nil {
 				defer removeSetupCopy()
-				return runNode(cmd.Context(), a, runFlags{}, func() (*settings.Config, error) { return a.LoadConfig(cmd) }, func(r *node.Running) error { return openConsole(a, r.Status().Web, r.WelcomeLink()) })
+				load := func() (*settings.Config, error) { return a.LoadConfig(cmd) }
+				ready := func(r *node.Running) error { return openConsole(a, r.Status().Web, r.WelcomeLink()) }
+				return runNode(cmd.Context(), a, runFlags{browser: true}, load, ready)
 			}
 			defer c.Close()
 			s, err := c.Status(cmd.Context())
 			if err != nil {
 				return err
 			}
+			noteOtherVersion(a, s)
+
 			welcome, err := c.Welcome(cmd.Context())
 			if err != nil {
 				return err

@@ -28,6 +28,7 @@ import (
 
 // runFlags holds the flags of "run" that are not settings.
 type runFlags struct {
+	browser     bool // the command is "open"
 	trust       cli.TrustFlags
 	untilSynced bool
 }
@@ -131,7 +132,7 @@ func runNode(ctx context.Context, a *cli.App, f runFlags, load func() (*settings
 	if err := a.Config.KeepStarted(); err != nil {
 		a.Log.Warn("other commands will not know the settings with which the node was started", "error", err)
 	}
-	err = printReady(a, r, founded)
+	err = printReady(a, r, f, founded)
 	if err == nil && ready != nil {
 		err = ready(r)
 	}
@@ -226,7 +227,7 @@ func foundOwn(ctx context.Context, a *cli.App) error {
 
 // printReady prints the "ready" line for programs on standard output, and details for people on
 // standard error.
-func printReady(a *cli.App, r *node.Running, founded bool) error {
+func printReady(a *cli.App, r *node.Running, f runFlags, founded bool) error {
 	s, welcome := r.Status(), r.WelcomeLink()
 	if founded {
 		a.Talk("There was no ledger in %s: made a key and the network %q, in which only this node may write, so nobody vouches for anything.", s.Data, s.Name)
@@ -249,7 +250,12 @@ func printReady(a *cli.App, r *node.Running, founded bool) error {
 	if s.NoPeers && len(s.Named) > 1 {
 		a.Talk("No peers are configured: give a peer list with --peers, unless the other nodes connect to this one.")
 	}
-	a.Talk("Next, in another terminal: %s, or pyvnode status. Ctrl-C stops.", next)
+	if f.browser {
+		a.Talk("Leave this window open while you work in the browser. Ctrl-C stops pyvnode.")
+	} else {
+		a.Talk("Next, in another terminal: %s, or pyvnode status. Ctrl-C stops.", next)
+	}
+
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, s)
 	}

@@ -27,9 +27,15 @@ that runs as a systemd service stays stopped until you start the service, or the
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			ctx := cmd.Context()
-			if err := a.WithClient(ctx, func(c *localapi.Client) error { return c.Stop(ctx) }); err != nil {
+			err := a.WithClient(ctx, func(c *localapi.Client) error { return c.Stop(ctx) })
+			if stopped, ok := errors.AsType[*localapi.NotRunningError](err); ok {
+				return problem.Refuse(problem.ClassUnreachable, "not-running",
+					"there is nothing to stop, unless you meant another data directory", "%v", stopped)
+			}
+			if err != nil {
 				return err
 			}
+
 			if err := awaitUnlocked(ctx, a.Config.Data()); err != nil {
 				return err
 			}

@@ -99,7 +99,10 @@ func DescribeFlag(f *pflag.Flag) (syntax, meaning string) {
 }
 
 // pathFlags take a path in every command that has them, as do flags that end in "-file".
-var pathFlags = []string{"cards", "config", "dir", "file", "genesis", "in", "output", "plan", "receipt"}
+var pathFlags = []string{
+	"cards", "check", "config", "dir", "file", "genesis", "identity", "in", "output", "plan", "png", "print", "receipt",
+	"slip", "tables",
+}
 
 // textType names the type of a flag that pflag parses as text.
 func textType(f *pflag.Flag) string {
