@@ -15,6 +15,8 @@ type ComparedHeld struct {
 	Book string    `json:"book"`
 	Off  string    `json:"off,omitempty"` // File minus Book; empty if they agree
 	Why  HeldOff   `json:"why,omitempty"`
+	// Unexplained is the rest of Off, if skipped and waiting lines explain only a part of it.
+	Unexplained string `json:"unexplained,omitempty"`
 }
 
 // HeldOff is the reason why the book's balance differs from the bank's.
@@ -56,18 +58,25 @@ func (s *statement) compareHeld(file *bank.Held) {
 		}
 	}
 	c := &ComparedHeld{Date: file.Date, File: s.out.Asset.Text(file.Units), Book: s.out.Asset.Text(booked)}
-	if off := file.Units - booked; off != 0 {
-		c.Off = s.out.Asset.Text(off)
-		switch {
-		case off == left, off == left-s.waitingDuplicates(file.Date)+s.waitingFromOtherFiles(file.Date):
-			c.Why = OffByLines
-		case !before:
-			c.Why = OffByOpening
-		default:
-			c.Why = OffBefore
-		}
-	}
 	s.out.Held = c
+	off := file.Units - booked
+	if off == 0 {
+		return
+	}
+
+	c.Off = s.out.Asset.Text(off)
+	explained := left - s.waitingDuplicates(file.Date) + s.waitingFromOtherFiles(file.Date)
+	switch {
+	case off == left, off == explained:
+		c.Why = OffByLines
+	case !before:
+		c.Why = OffByOpening
+	default:
+		c.Why = OffBefore
+	}
+	if c.Why != OffByLines && explained != 0 {
+		c.Unexplained = s.out.Asset.Text(off - explained)
+	}
 }
 
 // waitingDuplicates returns the total of the file's waiting lines that seem to be counted already: as
@@ -118,9 +127,14 @@ func (c *ComparedHeld) String() string {
 	if c.Off == "" {
 		return fmt.Sprintf("%s on %v, in the file and in the book", c.File, c.Date)
 	}
-	return fmt.Sprintf("%s on %v in the file, and %s in the book: off by %s. %s", c.File, c.Date, c.Book, c.Off, map[HeldOff]string{
+
+	reason := map[HeldOff]string{
 		OffByLines:   "The lines that are not booked make up the difference",
 		OffByOpening: "The book does not have what the account held before this statement: book it as an opening balance",
 		OffBefore:    "Something from before or beside this statement is missing in the book, is booked twice, or has not cleared",
-	}[c.Why])
+	}[c.Why]
+	if c.Unexplained != "" {
+		reason += ". Allowing for the lines that are not booked, it is off by " + c.Unexplained
+	}
+	return fmt.Sprintf("%s on %v in the file, and %s in the book: off by %s. %s", c.File, c.Date, c.Book, c.Off, reason)
 }
