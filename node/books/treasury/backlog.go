@@ -86,12 +86,12 @@ type backlogBooks struct {
 	dir string
 }
 
-func (b backlogBooks) warn(ctx context.Context, name, until string, warnings *[]string) error {
+func (b backlogBooks) warnings(ctx context.Context, name, until string) ([]string, error) {
 	balance, err := b.Balance(ctx, books.BookQuestion{Book: name}, nil)
-	if err == nil && b.dir != "" {
-		*warnings = append(*warnings, BacklogWarnings(b.dir, balance, until)...)
+	if err != nil || b.dir == "" {
+		return nil, err
 	}
-	return err
+	return BacklogWarnings(b.dir, balance, until), nil
 }
 
 // Report implements [books.Reader].
@@ -101,8 +101,7 @@ func (b backlogBooks) Report(ctx context.Context, q books.ReportQuestion, p prob
 		return nil, err
 	}
 
-	var waiting []string
-	err = b.warn(ctx, q.Book, out.Until.String(), &waiting)
+	waiting, err := b.warnings(ctx, q.Book, out.Until.String())
 	for _, text := range waiting {
 		out.Warnings = append(out.Warnings, text)
 		if out.Annual != nil {
@@ -120,8 +119,13 @@ func (b backlogBooks) Search(ctx context.Context, q books.EntriesQuestion, p pro
 // Act implements [books.Books].
 func (b backlogBooks) Act(ctx context.Context, a books.BookAct, p problem.Progress) (*books.BookActed, error) {
 	out, err := b.Books.Act(ctx, a, p)
-	if err == nil && a.Close != "" {
-		err = b.warn(ctx, a.Book, a.Close, &out.Warnings)
+	if err != nil || a.Close == "" {
+		return out, err
+	}
+
+	waiting, err := b.warnings(ctx, a.Book, a.Close)
+	for _, text := range waiting {
+		out.Warnings = append(out.Warnings, text+". Lines cannot be booked once their period is closed")
 	}
 	return out, err
 }
