@@ -75,13 +75,13 @@ func (s *statement) askAboutCopy(l *line) (d decision, ok bool) {
 func (s *statement) findOriginal(l *line) (ref, evidence string) {
 	original := s.account.stored[l.Resembles]
 	if original == nil {
-		m := best(s.account.pairable[l.Units], func(other *line) grade {
+		gradeOf := func(other *line) grade {
 			if other.Source.Import == l.Source.Import || other.mayBeCopy() {
 				return unrelated
 			}
 			return gradeWaiting(other, l)
-		})
-		if m.grade != unrelated {
+		}
+		if m := closest(l, s.account.pairable[l.Units], gradeOf, lineText); m.grade != unrelated {
 			original = m.found[0]
 		}
 	}

@@ -34,7 +34,7 @@ func (y *importer) bookAsGift(word string) {
 	for _, g := range y.inbox().Groups {
 		for _, l := range g.Lines {
 			if strings.Contains(l.Said, word) {
-				plan[l.BankRef()] = treasury.Answer{What: treasury.AsGift}
+				plan[l.BankRef()] = treasury.Answer{What: treasury.AsGift, Who: l.Answer.Who}
 			}
 		}
 	}
@@ -53,6 +53,57 @@ func TestWaitingLineOfABookedCopy(t *testing.T) {
 	y.acceptFirst("1 skip duplicate; 1 gift, Gifts, General")
 	y.acceptFirst("1 gift, Gifts, General")
 	y.expectTotals(map[string]int64{"Gifts": 10})
+}
+
+// expectDuplicate checks that exactly one line is a suspected duplicate, and that both it and its
+// suggested match have a name.
+func (y *importer) expectDuplicate(name string) {
+	y.t.Helper()
+	g := y.inbox().Groups[0]
+	l := g.Lines[0]
+	named := strings.Contains(strings.ToUpper(l.Said), name) && strings.Contains(strings.ToUpper(l.Evidence), name)
+	if g.Doubt != treasury.DoubtDuplicate || len(g.Lines) != 1 || !named {
+		y.t.Errorf("got %d lines, of which %q may match %q; want one duplicate with %s", len(g.Lines), l.Said, l.Evidence, name)
+	}
+}
+
+func TestCopiesArePairedByTheirWords(t *testing.T) {
+	t.Parallel()
+	const (
+		both = statementHeadings + "2025-03-01,Kim King,FP,12\n2025-03-01,Leo Lane,FP,12\n"
+		one  = statementHeadings + "2025-03-01,FP LANE L,,12\n"
+	)
+	for name, steps := range map[string]func(*importer){
+		"one entry, two lines": func(y *importer) {
+			y.script("Bank", one)
+			y.script("Bank", both)
+		},
+		"two entries, one line": func(y *importer) {
+			y.script("Bank", both)
+			y.script("Bank", one)
+		},
+		"one waiting line, two lines": func(y *importer) {
+			y.review("Bank", one)
+			y.review("Bank", both)
+		},
+		"two waiting lines, one line": func(y *importer) {
+			y.review("Bank", both)
+			y.review("Bank", one)
+		},
+		"the copy was booked by 0.3.0": func(y *importer) {
+			y.review("Bank", both)
+			y.review("Bank", one)
+			y.bookAsGift("LANE L")
+			y.storeLinesAs030()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newCharity(t)
+			steps(y)
+			y.expectDuplicate("LANE")
+		})
+	}
 }
 
 func TestLinesOfOneFileAreNoCopies(t *testing.T) {
@@ -90,13 +141,14 @@ func TestWaitingLinesExplainTheBalance(t *testing.T) {
 	for _, step := range []struct {
 		name, lines string
 		want        treasury.HeldOff
+		unexplained string
 	}{
-		{"a duplicate and a new line", "2025-03-01,CREDIT 0042,5,25\n2025-03-02,Tom Reed,7,32\n", treasury.OffByLines},
-		{"an earlier file's lines still wait", "2025-04-01,Tom Reed,1,33\n2025-04-02,Tom Reed,2,35\n", treasury.OffByLines},
-		{"a month is missing", "2025-06-01,Tom Reed,1,101\n2025-06-02,Tom Reed,2,103\n", treasury.OffBefore},
+		{"a duplicate and a new line", "2025-03-01,CREDIT 0042,5,25\n2025-03-02,Tom Reed,7,32\n", treasury.OffByLines, ""},
+		{"an earlier file's lines still wait", "2025-04-01,Tom Reed,1,33\n2025-04-02,Tom Reed,2,35\n", treasury.OffByLines, ""},
+		{"a month is missing", "2025-06-01,Tom Reed,1,101\n2025-06-02,Tom Reed,2,103\n", treasury.OffBefore, "65.00"},
 	} {
-		if got := y.review("Bank", headings+step.lines).Held; got.Why != step.want {
-			t.Errorf("%s: got %+v, want the reason %q", step.name, got, step.want)
+		if got := y.review("Bank", headings+step.lines).Held; got.Why != step.want || got.Unexplained != step.unexplained {
+			t.Errorf("%s: got %+v, want the reason %q and %q unexplained", step.name, got, step.want, step.unexplained)
 		}
 	}
 }

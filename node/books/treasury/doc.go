@@ -25,6 +25,7 @@
 //	index.go         the book's entries, indexed for matching
 //	classify.go      the steps that decide a line
 //	match.go         the matcher; lines that are in the book already
+//	resemblance.go   choosing between inexact matches
 //	expected.go      matching approved payments, bills and pledges
 //	refunds.go       matching refunds, fees and holds with their payments
 //	transfers.go     matching the two ends of a transfer, and choosing its funds

@@ -36,6 +36,7 @@ type entry struct {
 	party   string // a name or a private ID
 	commits []ledger.Hash
 	details *books.PrivateDetails // see bookIndex.describe
+	said    phrase                // see bookIndex.entryText
 
 	link  *line // the stored line that is matched with it
 	from  *line // the line of this run that books it

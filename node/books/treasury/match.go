@@ -23,9 +23,10 @@ const (
 
 // match is the best candidate for a line. Only a deposit of several entries has more than one.
 type match[T any] struct {
-	found []T
-	grade grade
-	tied  bool // another candidate is as good
+	found  []T
+	grade  grade
+	tied   bool // another candidate has the same grade
+	common int  // see closest
 }
 
 // best returns the first of the candidates with the highest grade.
@@ -135,12 +136,16 @@ func (s *statement) matchEntries(lines []*line) {
 			if m.grade == unrelated && least == doubtful {
 				m = s.matchEntry(l, within(free[l.Units], l.centuryLater(), l.centuryLater()))
 			}
+			l.common = m.common
 			if m.grade >= least {
 				l.twin = m
 				for _, e := range m.found {
 					e.taken = true
 				}
 			}
+		}
+		if least <= exact {
+			lines = closestFirst(lines)
 		}
 	}
 }
@@ -150,7 +155,7 @@ func (s *statement) matchEntry(l *line, candidates []*entry) match[*entry] {
 		return match[*entry]{}
 	}
 	ruled := s.applyRules(s.ruleSet, l)
-	m := best(candidates, func(e *entry) grade {
+	gradeOf := func(e *entry) grade {
 		switch {
 		case e.taken:
 			return unrelated
@@ -170,7 +175,9 @@ func (s *statement) matchEntry(l *line, candidates []*entry) match[*entry] {
 			g = max(g, doubtful)
 		}
 		return g
-	})
+	}
+
+	m := closest(l, candidates, gradeOf, s.entryText)
 	if m.tied && (m.found[0].crosses || m.found[0].date == l.Date) { // such entries are interchangeable
 		m.tied = false
 	}

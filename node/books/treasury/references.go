@@ -158,12 +158,14 @@ func (s *statement) joinInbox(fresh []*line) {
 			for _, date := range slices.Concat([]book.Date{l.Date}, l.inOtherZones(), l.Dates[:]) {
 				candidates = append(candidates, others[dayAmount{date, l.Units}]...)
 			}
-			m := best(candidates, func(stored *line) grade {
+			gradeOf := func(stored *line) grade {
 				if joined[stored] {
 					return unrelated
 				}
 				return gradeWaiting(stored, l)
-			})
+			}
+			m := closest(l, candidates, gradeOf, lineText)
+			l.common = m.common
 
 			switch {
 			case m.grade < least:
@@ -174,6 +176,9 @@ func (s *statement) joinInbox(fresh []*line) {
 				l.Resembles = m.found[0].ref
 				l.Question = copyQuestion
 			}
+		}
+		if least <= exact {
+			fresh = closestFirst(fresh)
 		}
 	}
 }
