@@ -199,6 +199,10 @@ func (s *headCheck) check() *NotReadyError {
 			why += noPeerHint
 		}
 		return &NotReadyError{State: s.stage, Why: why, Confirmable: s.confirmable()}
+	case s.stage == SigningWaiting && s.n.o.Restored && s.knowsNoPeer() && s.returned > 0:
+		why := "it was restored from a backup, and another node has returned newer records. " +
+			"Once every node with a copy has synced, restart this one, and confirm that it may write"
+		return &NotReadyError{State: s.stage, Why: why}
 	case s.stage != SigningReady:
 		return &NotReadyError{State: s.stage, Why: s.why, Confirmable: s.confirmable()}
 	}

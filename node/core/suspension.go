@@ -56,6 +56,10 @@ func (a *Access) watch(ctx context.Context, net Network, log *slog.Logger) {
 		select {
 		case <-time.After(pause):
 		case <-ctx.Done():
+			// A sync can end between two checks, and later commands read the marker.
+			if err := a.update(context.WithoutCancel(ctx), net); err != nil {
+				log.Debug("the last check of this node's access records failed", "error", err)
+			}
 			return
 		}
 	}
