@@ -15,7 +15,8 @@ type ComparedHeld struct {
 	Book string    `json:"book"`
 	Off  string    `json:"off,omitempty"` // File minus Book; empty if they agree
 	Why  HeldOff   `json:"why,omitempty"`
-	// Unexplained is the rest of Off, if skipped and waiting lines explain only a part of it.
+	// Unexplained is the rest of Off, if skipped and waiting lines explain only a part of it. It is
+	// left out while lines of other files are waiting.
 	Unexplained string `json:"unexplained,omitempty"`
 }
 
@@ -65,7 +66,8 @@ func (s *statement) compareHeld(file *bank.Held) {
 	}
 
 	c.Off = s.out.Asset.Text(off)
-	explained := left - s.waitingDuplicates(file.Date) + s.waitingFromOtherFiles(file.Date)
+	earlier := s.waitingFromOtherFiles(file.Date)
+	explained := left - s.waitingDuplicates(file.Date) + earlier
 	switch {
 	case off == left, off == explained:
 		c.Why = OffByLines
@@ -74,7 +76,9 @@ func (s *statement) compareHeld(file *bank.Held) {
 	default:
 		c.Why = OffBefore
 	}
-	if c.Why != OffByLines && explained != 0 {
+
+	// This run has not matched the earlier lines, so they may include further duplicates.
+	if c.Why != OffByLines && explained != 0 && earlier == 0 {
 		c.Unexplained = s.out.Asset.Text(off - explained)
 	}
 }

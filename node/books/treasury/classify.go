@@ -110,6 +110,7 @@ func (s *statement) classifyAll() {
 		}
 	}
 	s.matchEntries(unmatched)
+	s.pairAgain(unmatched)
 	s.reserveEnds(unmatched)
 	s.learnFromAnswers(open)
 

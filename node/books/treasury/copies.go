@@ -3,6 +3,8 @@ package treasury
 import (
 	"slices"
 	"strings"
+
+	"pyvnode/ledger/book"
 )
 
 // copyQuestion marks a line that resembled a waiting line of another file when it was imported.
@@ -10,6 +12,118 @@ import (
 const copyQuestion = "another file had a waiting line"
 
 func (l *line) mayBeCopy() bool { return strings.HasPrefix(l.Question, copyQuestion) }
+
+func (l *line) markAsCopy(of *line) {
+	l.Resembles = of.ref
+	l.Question = copyQuestion
+}
+
+// pairWaiting pairs a file's new lines with waiting lines of other files. Each waiting line takes one,
+// and better evidence chooses first.
+func pairWaiting(lines, waiting []*line) map[*line]match[*line] {
+	if len(waiting) == 0 {
+		return nil
+	}
+
+	byDay := linesByDay(waiting)
+	pairs := map[*line]match[*line]{}
+	taken := map[*line]bool{}
+	for _, least := range []grade{sameID, exact, likely, doubtful} {
+		for _, l := range lines {
+			if l.notes != nil || taken[l] {
+				continue
+			}
+
+			m := byDay.closest(l, func(other *line) bool { return !taken[other] })
+			l.score = m.score
+			if m.grade >= least {
+				pairs[l] = m
+				taken[l] = true
+				taken[m.found[0]] = true
+			}
+		}
+		if least <= exact {
+			lines = closestFirst(lines)
+		}
+	}
+	return pairs
+}
+
+// lineIndex holds waiting lines by date and amount.
+type lineIndex map[dayAmount][]*line
+
+func linesByDay(lines []*line) lineIndex {
+	index := lineIndex{}
+	for _, l := range lines {
+		key := dayAmount{l.Date, l.Units}
+		index[key] = append(index[key], l)
+	}
+	return index
+}
+
+// closest returns the eligible line that l most likely repeats.
+func (index lineIndex) closest(l *line, eligible func(*line) bool) match[*line] {
+	var candidates []*line
+	for _, date := range slices.Concat([]book.Date{l.Date}, l.inOtherZones(), l.Dates[:]) {
+		candidates = append(candidates, index[dayAmount{date, l.Units}]...)
+	}
+
+	gradeOf := func(other *line) grade {
+		if !eligible(other) {
+			return unrelated
+		}
+		return gradeWaiting(other, l)
+	}
+	return closest(l, candidates, gradeOf, func(other *line) phrase { return other.said })
+}
+
+// prefersWaitingLine reports whether a line is more likely the copy of a waiting line than of an
+// imported entry, which it resembles with the given score.
+func (s *statement) prefersWaitingLine(l *line, score int) bool {
+	if original := s.account.stored[l.Resembles]; original != nil {
+		return resemblance(l.said, original.said) >= score
+	}
+	if l.Guarded {
+		return false
+	}
+
+	// Release 0.3.0 did not store its pairs, so look for two lines that choose each other.
+	other := s.closestInOtherFiles(l)
+	return other != nil && resemblance(l.said, other.said) > score && s.closestInOtherFiles(other) == l
+}
+
+func (s *statement) closestInOtherFiles(l *line) *line {
+	m := s.waitingByDay().closest(l, func(other *line) bool { return other.Source.Import != l.Source.Import })
+	if m.grade == unrelated {
+		return nil
+	}
+	return m.found[0]
+}
+
+func (s *statement) waitingByDay() lineIndex {
+	if s.byDay == nil {
+		s.byDay = linesByDay(s.account.waiting)
+	}
+	return s.byDay
+}
+
+// pairAgain finds another copy for each waiting line whose supposed copy has matched an entry instead.
+func (s *statement) pairAgain(lines []*line) {
+	var unpaired, released []*line
+	for _, l := range lines {
+		original := s.account.stored[l.Resembles]
+		switch {
+		case l.twin.grade == unrelated && !l.mayBeCopy():
+			unpaired = append(unpaired, l)
+		case l.twin.grade != unrelated && original != nil && s.hasLine(l.twin.found[0]):
+			released = append(released, original)
+		}
+	}
+
+	for l, m := range pairWaiting(unpaired, released) {
+		l.markAsCopy(m.found[0])
+	}
+}
 
 // gradeWaiting compares a line with a waiting line of another file that has the same amount.
 func gradeWaiting(stored, l *line) grade {
@@ -75,13 +189,10 @@ func (s *statement) askAboutCopy(l *line) (d decision, ok bool) {
 func (s *statement) findOriginal(l *line) (ref, evidence string) {
 	original := s.account.stored[l.Resembles]
 	if original == nil {
-		gradeOf := func(other *line) grade {
-			if other.Source.Import == l.Source.Import || other.mayBeCopy() {
-				return unrelated
-			}
-			return gradeWaiting(other, l)
-		}
-		if m := closest(l, s.account.pairable[l.Units], gradeOf, lineText); m.grade != unrelated {
+		m := s.waitingByDay().closest(l, func(other *line) bool {
+			return other.Source.Import != l.Source.Import && !other.mayBeCopy()
+		})
+		if m.grade != unrelated {
 			original = m.found[0]
 		}
 	}

@@ -1,6 +1,10 @@
 package treasury_test
 
 import (
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -10,7 +14,9 @@ import (
 	"pyvnode/node/vault"
 )
 
-// storeLinesAs030 rewrites the stored lines without the field that release 0.3.0 lacked.
+var newLineFields = regexp.MustCompile(`,"guarded":true|,"resembles":"[^"]*"`)
+
+// storeLinesAs030 rewrites the stored lines without the fields that release 0.3.0 lacked.
 func (y *importer) storeLinesAs030() {
 	y.t.Helper()
 	b, err := y.Books.Balance(y.t.Context(), relief, nil)
@@ -19,7 +25,7 @@ func (y *importer) storeLinesAs030() {
 	var older []vault.Entry
 	for e, err := range y.Vault.Named("line of a bank statement", books.VaultKeys(b)...) {
 		nodetest.Must(y.t, err)
-		e.Person.Notes = strings.Replace(e.Person.Notes, `,"guarded":true`, "", 1)
+		e.Person.Notes = newLineFields.ReplaceAllString(e.Person.Notes, "")
 		older = append(older, vault.NewEntry(b.ID.String(), e.Person))
 	}
 
@@ -106,6 +112,70 @@ func TestCopiesArePairedByTheirWords(t *testing.T) {
 	}
 }
 
+// The donors of TestEachDonorIsBookedOnce, as each of two exports words them.
+var exportedDonors = [2][]string{
+	{"Pat Smith", "Sam Smith", "Ivy Irons", "Jack Jones", "Fred Ford"},
+	{"FP SMITH P", "FP SMITH S", "FP IRONS I", "FP JONES J", "FP FORD F"},
+}
+
+func donorIn(text string) int {
+	named := func(name string) bool { return strings.Contains(text, name) }
+	return max(slices.IndexFunc(exportedDonors[0], named), slices.IndexFunc(exportedDonors[1], named))
+}
+
+// answerTruthfully empties the inbox, and accepts a match only if it names the line's donor.
+func (y *importer) answerTruthfully() {
+	for inbox := y.inbox(); inbox.Waiting > 0; inbox = y.inbox() {
+		g := inbox.Groups[0]
+		l := g.Lines[0]
+		d := treasury.Decisions{Only: []string{l.BankRef()}}
+		if g.IsMatch() && donorIn(l.Evidence) != donorIn(l.Said) {
+			d.Reject = []string{g.ID}
+		} else {
+			d.Accept = []string{g.ID}
+		}
+		y.decide(d)
+	}
+}
+
+// Each export has four of five equal gifts, in any order, and some lines are booked in between.
+func TestEachDonorIsBookedOnce(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(24) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			random := rand.New(rand.NewPCG(seed, 0))
+			upgraded := seed%2 == 0
+			y := newCharity(t)
+
+			booked := map[int]bool{} // has a key for each donor in a file
+			for i, export := range random.Perm(2) {
+				names := exportedDonors[export]
+				donors := random.Perm(len(names))[1:]
+				var file strings.Builder
+				for _, donor := range donors {
+					fmt.Fprintf(&file, "2025-03-01,%s,,7\n", names[donor])
+				}
+				y.review("Bank", statementHeadings+file.String())
+
+				for _, donor := range donors {
+					now := (i == 0 || upgraded) && !booked[donor] && random.IntN(3) == 0
+					if now {
+						y.bookAsGift(names[donor])
+					}
+					booked[donor] = booked[donor] || now
+				}
+			}
+			if upgraded {
+				y.storeLinesAs030()
+			}
+
+			y.answerTruthfully()
+			y.expectTotals(map[string]int64{"Gifts": 7 * int64(len(booked))})
+		})
+	}
+}
+
 func TestLinesOfOneFileAreNoCopies(t *testing.T) {
 	t.Parallel()
 	const ann, tom = "2025-03-01,Ann Lee,thanks,5\n", "2025-03-01,Tom Reed,roof,5\n"
@@ -145,7 +215,8 @@ func TestWaitingLinesExplainTheBalance(t *testing.T) {
 	}{
 		{"a duplicate and a new line", "2025-03-01,CREDIT 0042,5,25\n2025-03-02,Tom Reed,7,32\n", treasury.OffByLines, ""},
 		{"an earlier file's lines still wait", "2025-04-01,Tom Reed,1,33\n2025-04-02,Tom Reed,2,35\n", treasury.OffByLines, ""},
-		{"a month is missing", "2025-06-01,Tom Reed,1,101\n2025-06-02,Tom Reed,2,103\n", treasury.OffBefore, "65.00"},
+		{"a month is missing", "2025-06-01,Tom Reed,1,101\n2025-06-02,Tom Reed,2,103\n", treasury.OffBefore, ""},
+		{"so is an earlier gift", "2025-02-10,Kim King,1,25\n2025-02-11,Kim King,2,27\n", treasury.OffBefore, "4.00"},
 	} {
 		if got := y.review("Bank", headings+step.lines).Held; got.Why != step.want || got.Unexplained != step.unexplained {
 			t.Errorf("%s: got %+v, want the reason %q and %q unexplained", step.name, got, step.want, step.unexplained)

@@ -54,13 +54,13 @@ type line struct {
 	// ClearedBefore has the clearing dates that matching the line replaced, by key, for an undo.
 	ClearedBefore map[string]book.Date `json:"cleared_before,omitempty"`
 
-	ref    string
-	said   phrase      // its name and text
-	noted  phrase      // its other cells
-	notes  []uuid.UUID // its vault entries, oldest first
-	at     int         // its index in ImportedStatement.Lines
-	twin   match[*entry]
-	common int // the words that it shares with its closest inexact candidate
+	ref   string
+	said  phrase      // its name and text
+	noted phrase      // its other cells
+	notes []uuid.UUID // its vault entries, oldest first
+	at    int         // its index in ImportedStatement.Lines
+	twin  match[*entry]
+	score int // its resemblance to its closest inexact candidate
 
 	firstSource *lineSource // the import that stored it, if that was an earlier one
 }

@@ -23,10 +23,10 @@ const (
 
 // match is the best candidate for a line. Only a deposit of several entries has more than one.
 type match[T any] struct {
-	found  []T
-	grade  grade
-	tied   bool // another candidate has the same grade
-	common int  // see closest
+	found []T
+	grade grade
+	tied  bool // another candidate has the same grade
+	score int  // the resemblance of an inexact match
 }
 
 // best returns the first of the candidates with the highest grade.
@@ -136,7 +136,7 @@ func (s *statement) matchEntries(lines []*line) {
 			if m.grade == unrelated && least == doubtful {
 				m = s.matchEntry(l, within(free[l.Units], l.centuryLater(), l.centuryLater()))
 			}
-			l.common = m.common
+			l.score = m.score
 			if m.grade >= least {
 				l.twin = m
 				for _, e := range m.found {
@@ -178,6 +178,9 @@ func (s *statement) matchEntry(l *line, candidates []*entry) match[*entry] {
 	}
 
 	m := closest(l, candidates, gradeOf, s.entryText)
+	if m.grade != unrelated && m.grade < exact && s.hasLine(m.found[0]) && s.prefersWaitingLine(l, m.score) {
+		return match[*entry]{}
+	}
 	if m.tied && (m.found[0].crosses || m.found[0].date == l.Date) { // such entries are interchangeable
 		m.tied = false
 	}

@@ -133,52 +133,22 @@ func (s *statement) joinInbox(fresh []*line) {
 		}
 	}
 
-	others := map[dayAmount][]*line{}
+	var others []*line
 	for _, stored := range s.account.waiting {
-		switch key := (dayAmount{stored.Date, stored.Units}); {
+		switch {
 		case joined[stored]:
 		case s.sameFile(stored.Source) && len(s.lines) > 0:
 			s.stale = append(s.stale, stored)
 		default:
-			others[key] = append(others[key], stored)
+			others = append(others, stored)
 		}
 	}
-	if len(others) == 0 {
-		return
-	}
 
-	// Each waiting line pairs with one line of this file, and better evidence chooses first.
-	for _, least := range []grade{sameID, exact, likely, doubtful} {
-		for _, l := range fresh {
-			if l.notes != nil || l.mayBeCopy() {
-				continue
-			}
-
-			var candidates []*line
-			for _, date := range slices.Concat([]book.Date{l.Date}, l.inOtherZones(), l.Dates[:]) {
-				candidates = append(candidates, others[dayAmount{date, l.Units}]...)
-			}
-			gradeOf := func(stored *line) grade {
-				if joined[stored] {
-					return unrelated
-				}
-				return gradeWaiting(stored, l)
-			}
-			m := closest(l, candidates, gradeOf, lineText)
-			l.common = m.common
-
-			switch {
-			case m.grade < least:
-			case m.grade >= exact:
-				join(l, m.found[0])
-			default:
-				joined[m.found[0]] = true
-				l.Resembles = m.found[0].ref
-				l.Question = copyQuestion
-			}
-		}
-		if least <= exact {
-			fresh = closestFirst(fresh)
+	for l, m := range pairWaiting(fresh, others) {
+		if m.grade >= exact {
+			join(l, m.found[0])
+		} else {
+			l.markAsCopy(m.found[0])
 		}
 	}
 }

@@ -4,24 +4,44 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 )
 
 // Two exports can word a payment so differently that several lines of one day and amount get the same
-// grade. Pairing those in the files' order would leave the real copy unquestioned, so the number of
-// words in common decides.
+// grade. Pairing those in the files' order would leave the real copy unquestioned, so the words that
+// they share decide.
 
-// commonWords counts the words of p, other than initials, that other has too.
-func (p phrase) commonWords(other phrase) (n int) {
-	for word := range strings.FieldsSeq(string(p)) {
-		if len(word) > 1 && other.has(phrase(" "+word+" ")) {
+// resemblance scores two texts: two points for each word in common and, if there is one, a point for
+// each initial that fits another word. So "SMITH P" is closer to Pat Smith than to Sam Smith.
+func resemblance(a, b phrase) int {
+	common := 0
+	for word := range strings.FieldsSeq(string(a)) {
+		if !isInitial(word) && b.hasWord(word) {
+			common++
+		}
+	}
+	if common == 0 {
+		return 0
+	}
+	return 2*common + fittingInitials(a, b) + fittingInitials(b, a)
+}
+
+// fittingInitials counts the initials in short that full has too, or that begin a word which only full has.
+func fittingInitials(short, full phrase) (n int) {
+	for initial := range strings.FieldsSeq(string(short)) {
+		fits := func(word string) bool {
+			return word == initial || strings.HasPrefix(word, initial) && !short.hasWord(word)
+		}
+		if isInitial(initial) && slices.ContainsFunc(full.words(), fits) {
 			n++
 		}
 	}
 	return n
 }
 
-// closest is like [best], but among inexact candidates it prefers the one that has the most words in
-// common with the line.
+func isInitial(word string) bool { return utf8.RuneCountInString(word) == 1 }
+
+// closest is like [best], but among inexact candidates it prefers the one that resembles the line most.
 func closest[T any](l *line, candidates []T, gradeOf func(T) grade, textOf func(T) phrase) (m match[T]) {
 	for i, c := range candidates {
 		next := match[T]{found: candidates[i : i+1], grade: gradeOf(c)}
@@ -29,11 +49,11 @@ func closest[T any](l *line, candidates []T, gradeOf func(T) grade, textOf func(
 			continue
 		}
 		if next.grade < exact {
-			next.common = l.said.commonWords(textOf(c))
+			next.score = resemblance(l.said, textOf(c))
 		}
 
 		tied := next.grade == m.grade
-		if !tied || next.common > m.common {
+		if !tied || next.score > m.score {
 			m = next
 		}
 		m.tied = tied
@@ -41,12 +61,10 @@ func closest[T any](l *line, candidates []T, gradeOf func(T) grade, textOf func(
 	return m
 }
 
-// closestFirst returns the lines in descending order of [line.common].
+// closestFirst returns the lines in descending order of [line.score].
 func closestFirst(lines []*line) []*line {
-	return slices.SortedStableFunc(slices.Values(lines), func(a, b *line) int { return cmp.Compare(b.common, a.common) })
+	return slices.SortedStableFunc(slices.Values(lines), func(a, b *line) int { return cmp.Compare(b.score, a.score) })
 }
-
-func lineText(l *line) phrase { return l.said }
 
 // entryText returns an entry's counterparty and the bank's text.
 func (ix *bookIndex) entryText(e *entry) phrase {

@@ -125,9 +125,11 @@ func (p phrase) has(part phrase) bool {
 	return !part.empty() && strings.Contains(string(p), string(part))
 }
 
+func (p phrase) hasWord(word string) bool { return p.has(phrase(" " + word + " ")) }
+
 // hasWords reports whether p has all words of other, in any order.
 func (p phrase) hasWords(other phrase) bool {
-	return !other.empty() && !slices.ContainsFunc(other.words(), func(w string) bool { return !p.has(phrase(" " + w + " ")) })
+	return !other.empty() && !slices.ContainsFunc(other.words(), func(w string) bool { return !p.hasWord(w) })
 }
 
 // ruleSet holds the rules for one account. A book can have a rule for each of thousands of donors, so

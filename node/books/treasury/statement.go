@@ -144,6 +144,7 @@ type statement struct {
 	others  []*ownAccount
 	funds   []fundName
 	lines   []*line
+	byDay   lineIndex // see waitingByDay
 
 	ruleSet   ruleSet
 	taught    ruleSet // with the lessons
