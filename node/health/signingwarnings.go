@@ -16,7 +16,8 @@ func (w *warnings) ofWriting(s *Status) {
 	case s.Signing == p2p.SigningBehind:
 		w.grave("not-writing", "wait: what is missing is being fetched, and then the node writes", "this node does not write yet: %s", s.SigningWhy)
 	case s.Confirmable && s.Restored:
-		w.grave("not-writing", "start the other nodes or, if none of them can have newer records, confirm that this is the only copy",
+		w.grave("not-writing", "start the other parties' nodes, and import any auditor's copy. "+
+			"If no other node can have newer records, confirm that this is the only copy",
 			"this node does not write yet: %s", s.SigningWhy).try(problem.ConfirmOnlyCopy)
 	case s.Confirmable:
 		w.grave("not-writing", "start another party's node or, to work without it, confirm that this is the only copy of this node",
