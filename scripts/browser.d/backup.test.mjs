@@ -33,6 +33,10 @@ test("a daily backup is tested, fails loudly, and restores with a report", async
   await page.getByRole("button", { name: "Turn on daily backups" }).click();
   const key = await page.getByText("AGE-SECRET-KEY-").textContent();
   await until("the first backup", async () => (await lost.json("status")).backups.last);
+  await looked(page, "backup-key");
+
+  await page.reload(); // sends the form again, which must keep the key
+  assert.equal(await page.getByText("AGE-SECRET-KEY-").count(), 0);
   await page.goto(backupPage);
   await page.getByLabel("Key of the daily backups").fill(key);
   await page.getByRole("button", { name: "Test the newest backup" }).click();

@@ -60,6 +60,7 @@ type backupData struct {
 	Form     *web.Form
 	Enrolled bool // the user confirms with a code, and not with their password
 
+	Recipients  string             // the public keys of the daily backup
 	Generations []*backup.Manifest // of the daily backup, newest first
 	Warnings    []string           // of the job
 	Tested      bool               // the job was a test, and passed
@@ -74,11 +75,12 @@ func (d backupData) AwaitsFirst() bool {
 func (h *Handlers) readBackup(*web.Exchange) (any, error) {
 	status := h.Node.Status()
 	data := backupData{
-		Backups: status.Backups,
-		Doubt:   health.BackupWarning(status.Warnings),
-		Job:     h.Job(backupJob),
-		Daily:   h.Settings.Text(settings.BackupDir),
-		Fixed:   h.Settings.IsFixed(settings.BackupDir),
+		Backups:    status.Backups,
+		Doubt:      health.BackupWarning(status.Warnings),
+		Job:        h.Job(backupJob),
+		Daily:      h.Settings.Text(settings.BackupDir),
+		Fixed:      h.Settings.IsFixed(settings.BackupDir),
+		Recipients: h.Settings.Text(settings.BackupRecipients),
 	}
 	if data.Daily != "" {
 		if c, err := backup.List(data.Daily); err == nil { // the status explains a missing backup
@@ -179,6 +181,11 @@ func (h *Handlers) sendBackup(x *web.Exchange) error {
 // backUpDaily enables daily backups to another disk. It generates their decryption key and shows it
 // once.
 func (h *Handlers) backUpDaily(x *web.Exchange) error {
+	// Reloading the page sends the form again, which must not replace the key that the user has saved.
+	if x.PostFormValue("replaces") != h.Settings.Text(settings.BackupRecipients) {
+		return x.Redirect("/backup")
+	}
+
 	form := x.TypedForm()
 	dir := form.Value("dir")
 	if !filepath.IsAbs(dir) {
