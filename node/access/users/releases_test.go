@@ -21,7 +21,7 @@ func TestReleases(t *testing.T) {
 	for release, secret := range map[string]string{
 		"8684926": "2O7WBXJGUPHDUJB3SHTYGOST7MO7ZV2S", "d408fb7": "YP27CBYKHTAWDIG7YOMAZKBZSQD3PK27",
 		"v0.1.0": "NGSO2XCITX4YQWYS6NQSN64KHCXXGMOK", "v0.2.0": "2RZVCH6CP6OAYUPKI43U2SQOLOPCZALO",
-		"v0.3.0": "KF46G6UJCOPRMV27LAK3J43NCZTD4YJJ",
+		"v0.3.0": "KF46G6UJCOPRMV27LAK3J43NCZTD4YJJ", "v0.4.0": "V2IPKGCUBJ4UHPRRZMTTKY6IFW7GCWL3",
 	} {
 		text, err := os.ReadFile(filepath.Join("testdata", "releases", release+".json"))
 		must(t, err)
