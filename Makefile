@@ -117,7 +117,7 @@ bench: build ## measure the figures in docs/design/benchmarks.md; about three ho
 compare: build ## compare the speed of a node and the original server; needs Python
 	scripts/compare bin/pyvnode
 
-soak: build ## run long tests with kills, corruption, large ledgers and fuzzing; about two and a half hours
+soak: build ## run long tests with kills, corruption, large ledgers and fuzzing; about three hours
 	scripts/soak
 
 fuzz: ## run each fuzz target for FUZZTIME (default 30s)
