@@ -42,7 +42,7 @@ func pairWaiting(lines, waiting []*line) map[*line]match[*line] {
 				taken[m.found[0]] = true
 			}
 		}
-		if least <= exact {
+		if least <= exact { // the passes that follow are inexact
 			lines = closestFirst(lines)
 		}
 	}

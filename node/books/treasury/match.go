@@ -144,7 +144,7 @@ func (s *statement) matchEntries(lines []*line) {
 				}
 			}
 		}
-		if least <= exact {
+		if least <= exact { // the passes that follow are inexact
 			lines = closestFirst(lines)
 		}
 	}

@@ -26,14 +26,18 @@ func resemblance(a, b phrase) int {
 	return 2*common + fittingInitials(a, b) + fittingInitials(b, a)
 }
 
-// fittingInitials counts the initials in short that full has too, or that begin a word which only full has.
+// fittingInitials counts the distinct initials in short that full has too, or that begin a word which
+// only full has.
 func fittingInitials(short, full phrase) (n int) {
-	for initial := range strings.FieldsSeq(string(short)) {
-		fits := func(word string) bool {
-			return word == initial || strings.HasPrefix(word, initial) && !short.hasWord(word)
-		}
-		if isInitial(initial) && slices.ContainsFunc(full.words(), fits) {
-			n++
+	initials := slices.DeleteFunc(short.words(), func(word string) bool { return !isInitial(word) })
+	slices.Sort(initials)
+
+	for _, initial := range slices.Compact(initials) {
+		for word := range strings.FieldsSeq(string(full)) {
+			if word == initial || strings.HasPrefix(word, initial) && !short.hasWord(word) {
+				n++
+				break
+			}
 		}
 	}
 	return n
