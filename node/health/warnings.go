@@ -178,8 +178,8 @@ func (w *warnings) ofVouching(v *Vouched, gone []ledger.Origin) {
 
 func (w *warnings) ofPeers(s *Status, g *ledger.Genesis) {
 	if len(s.RefusedBy) > 0 {
-		hint := "if the party was restored from a backup, it must import this node's copy before it writes anything. " +
-			"Otherwise ask a party to admit this node as an observer. Its peer ID is " + s.ID.String()
+		hint := "ask a party to admit this node as an observer. A party that was restored from a backup " +
+			"must first import any copy that this node has. This node's peer ID is " + s.ID.String()
 		if slices.ContainsFunc(g.Members, func(o ledger.Origin) bool { return o.PeerID() == s.ID }) {
 			hint = "ask them why: a party is refused once its key is revoked or its log is frozen, and then needs a new key"
 		}
