@@ -3,8 +3,6 @@ package node
 import (
 	"bytes"
 	"crypto/ed25519"
-	"encoding/base64"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -51,19 +49,17 @@ func marked(name string) string { return "planted-" + name + "-marker" }
 // sightings maps each marker that a visitor has seen to one place where it was.
 type sightings map[string]string
 
-var base64Run = regexp.MustCompile(`[A-Za-z0-9+/]{24,}`)
-
-// scan looks for markers as text, in hex, and in base64 at any offset and depth.
+// scan records the markers that occur in raw.
 func (s sightings) scan(where string, raw []byte) {
+	var markers []string
 	for _, name := range ledgerMarkers {
-		if m := []byte(marked(name)); bytes.Contains(raw, m) || bytes.Contains(raw, hex.AppendEncode(nil, m)) {
-			s[name] = where
-		}
+		markers = append(markers, marked(name))
 	}
-	for _, run := range base64Run.FindAll(raw, -1) {
-		for offset := range 4 {
-			decoded, _ := base64.RawStdEncoding.AppendDecode(nil, run[offset:]) // a partial result will do
-			s.scan(where, decoded)
+
+	found := nodetest.FindSecrets(raw, markers...)
+	for _, name := range ledgerMarkers {
+		if slices.Contains(found, marked(name)) {
+			s[name] = where
 		}
 	}
 }

@@ -1,11 +1,8 @@
 package node
 
 import (
-	"bytes"
 	"context"
 	"crypto/ed25519"
-	"encoding/base64"
-	"encoding/hex"
 	"fmt"
 	"io"
 	"slices"
@@ -25,6 +22,7 @@ import (
 	"pyvnode/node/access/readers"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/network/change"
+	"pyvnode/node/nodetest"
 	"pyvnode/node/settings"
 	"pyvnode/p2p"
 )
@@ -39,13 +37,8 @@ func plantPeerMarkers(t *testing.T, r *Running) {
 	}
 }
 
-// hasPeerMarker finds the marker as text, in hex, and in base64 at any alignment.
 func hasPeerMarker(data []byte) bool {
-	forms := []string{peerMarker, hex.EncodeToString([]byte(peerMarker))}
-	for skip := range 3 {
-		forms = append(forms, base64.StdEncoding.EncodeToString([]byte(peerMarker[skip:skip+18])))
-	}
-	return slices.ContainsFunc(forms, func(form string) bool { return bytes.Contains(data, []byte(form)) })
+	return len(nodetest.FindSecrets(data, peerMarker)) > 0
 }
 
 // askProtocol returns whatever a node answers to a request before it ends the stream.

@@ -48,7 +48,7 @@ func TestBookLeaksNothing_Long(t *testing.T) {
 	s.run(false, 0, name, "book", "pay", "Relief", "12.50", "--recipient", "-", "--key-file", key)
 	s.run(false, 1, name, "book", "pay", "Relief", "9000", "--recipient", "-", "--key-file", key)
 	s.run(false, 2, "Zephyrine\x07Plantagenet", "book", "donate", "Relief", "5", "--donor", "-", "--key-file", key)
-	const statement = "date,payee,description,amount\n2026-12-01,Zephyrine Plantagenet,PLANT-7731 5550199,30.00\n2026-12-02,Plantagenet,Hidden Lane,-2.00\n"
+	const statement = "date,payee,description,amount\n2026-12-01,Zephyrine Plantagenet,PLANT-7731 5550199264,30.00\n2026-12-02,Plantagenet,Hidden Lane,-2.00\n"
 	take := func(code int, text string, more ...string) {
 		s.run(false, code, text, append([]string{"book", "import", "Relief", "-", "--account", "Cash", "--key-file", key}, more...)...)
 	}
@@ -75,5 +75,5 @@ func TestBookLeaksNothing_Long(t *testing.T) {
 	if err := node.stop(); err != nil {
 		t.Error(err)
 	}
-	s.look(leaks)
+	s.look(planted...)
 }

@@ -3,10 +3,10 @@
 package main
 
 import (
-	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -29,7 +29,7 @@ func TestRollLeaksNothing_Long(t *testing.T) {
 		return path
 	}
 	const heading = "Name;Date of birth;Number;E-mail;Phone;Address;Card\n"
-	const person = "Zephyrine Plantagenet;1931-07-19;PLANT-7731;zephyrine@planted.example;+49 171 5550199;7 Hidden Lane;card\n"
+	const person = "Zephyrine Plantagenet;1931-07-19;PLANT-7731;zephyrine@planted.example;+49 171 5550199264;7 Hidden Lane;card\n"
 	list := input("list.csv", heading+person+"Plantagenet, Ben;;;;;Hidden Lane 9;\n")
 	changed := input("changed.csv", heading+strings.Replace(person, "7 Hidden", "8 Hidden", 1))
 	key, dir := filepath.Join(private, "key"), filepath.Join(private, "cards")
@@ -95,15 +95,9 @@ func TestRollLeaksNothing_Long(t *testing.T) {
 		t.Error(err)
 	}
 
-	s.look(func(raw []byte) []string {
-		found := leaks(raw)
-		for _, h := range held {
-			for _, code := range []string{h.Code.Print(), h.Code.Canonical()} {
-				if bytes.Contains(raw, []byte(code)) {
-					found = append(found, "the code "+code)
-				}
-			}
-		}
-		return found
-	})
+	secrets := slices.Clone(planted)
+	for _, h := range held {
+		secrets = append(secrets, h.Code.Print(), h.Code.Canonical())
+	}
+	s.look(secrets...)
 }

@@ -4,8 +4,6 @@ package main
 
 import (
 	"bytes"
-	"encoding/base64"
-	"encoding/hex"
 	"fmt"
 	"io"
 	"io/fs"
@@ -15,37 +13,21 @@ import (
 	"strings"
 	"testing"
 	"time"
-	"unicode/utf16"
 
 	"golang.org/x/sys/unix"
+
+	"pyvnode/node/nodetest"
 )
 
-// planted is what must not be found anywhere but where somebody asked for it.
-var planted = []string{"Plantagenet", "Zephyrine", "zephyrine@planted", "5550199", "PLANT-7731", "Hidden Lane", "1931-07-19", "planted passphrase", "second planted"}
+// planted lists the personal data and passphrases that may appear only where a user asked for them.
+var planted = []string{
+	"Plantagenet", "Zephyrine", "zephyrine@planted", "5550199264", "PLANT-7731", "Hidden Lane", "1931-07-19",
+	"planted passphrase", "second planted",
+}
 
-// leaks returns which of the planted texts stand in bytes, in the forms in which text gets about.
-func leaks(raw []byte) (found []string) {
-	lower := bytes.ToLower(raw)
-	for _, text := range planted {
-		forms := map[string][]byte{"": []byte(strings.ToLower(text)), "in hex ": []byte(hex.EncodeToString([]byte(text)))}
-		var little, big []byte
-		for _, u := range utf16.Encode([]rune(strings.ToLower(text))) {
-			little, big = append(little, byte(u), byte(u>>8)), append(big, byte(u>>8), byte(u))
-		}
-		forms["in UTF-16LE "], forms["in UTF-16BE "] = little, big
-		for form, bytesOf := range forms {
-			if bytes.Contains(lower, bytesOf) {
-				found = append(found, form+text)
-			}
-		}
-		for shift := range 3 { // where its bytes begin among those of base64
-			b64 := base64.StdEncoding.EncodeToString(append(make([]byte, shift), text...))
-			if core := b64[4 : len(b64)-4]; bytes.Contains(raw, []byte(core)) {
-				found = append(found, "in base64 "+text)
-			}
-		}
-	}
-	return found
+// leaks returns the planted texts that occur in raw.
+func leaks(raw []byte) []string {
+	return nodetest.FindSecrets(raw, planted...)
 }
 
 // vaultSite is a data directory with a node that runs on it, and all that its commands say.
@@ -101,7 +83,7 @@ func TestVaultLeaksNothing_Long(t *testing.T) {
 		return path
 	}
 	pass, next := input("pass", "planted passphrase words"), input("next", "second planted passphrase")
-	const person = `{"name":"Zephyrine Plantagenet","dob":"1931-07-19","phone":"+49 171 5550199","email":"zephyrine@planted.example","number":"PLANT-7731","addr1":"7 Hidden Lane"}`
+	const person = `{"name":"Zephyrine Plantagenet","dob":"1931-07-19","phone":"+49 171 5550199264","email":"zephyrine@planted.example","number":"PLANT-7731","addr1":"7 Hidden Lane"}`
 
 	s.run(false, 0, "", "init", "--strength", "1")
 	running := nodeOf(s)
@@ -128,7 +110,7 @@ func TestVaultLeaksNothing_Long(t *testing.T) {
 
 	// What goes wrong is not explained by what is private.
 	for _, bad := range []string{
-		`{"name":"Zephyrine Plantagenet","dob":"Plantagenet"}`, `{"name":"Zephyrine","name":"Plantagenet"}`, `{"Plantagenet":"Zephyrine"}`, `{"name":5550199}`,
+		`{"name":"Zephyrine Plantagenet","dob":"Plantagenet"}`, `{"name":"Zephyrine","name":"Plantagenet"}`, `{"Plantagenet":"Zephyrine"}`, `{"name":5550199264}`,
 		`{"name":"Zephyrine Plantagenet`, `Zephyrine;Plantagenet;PLANT-7731`, `{"name":"Zephyrine\u0007"}`,
 	} {
 		s.run(false, 2, bad, "vault", "put", "-", "--passphrase-file", pass)
@@ -152,13 +134,13 @@ func TestVaultLeaksNothing_Long(t *testing.T) {
 		t.Error(err)
 	}
 
-	s.look(leaks)
+	s.look(planted...)
 }
 
-// look looks for what is private in all that commands said, and in the names and bytes of all files.
-func (s *vaultSite) look(found func([]byte) []string) {
+// look searches for secrets in the output of all commands, and in the names and contents of all files.
+func (s *vaultSite) look(secrets ...string) {
 	s.t.Helper()
-	if found := found(s.said.Bytes()); len(found) > 0 {
+	if found := nodetest.FindSecrets(s.said.Bytes(), secrets...); len(found) > 0 {
 		s.t.Errorf("%q in what commands say:\n%s", found, s.said.String())
 	}
 	files := 0
@@ -166,7 +148,7 @@ func (s *vaultSite) look(found func([]byte) []string) {
 		if err != nil {
 			return err
 		}
-		if found := found([]byte(d.Name())); len(found) > 0 {
+		if found := nodetest.FindSecrets([]byte(d.Name()), secrets...); len(found) > 0 {
 			s.t.Errorf("%q in the name of %s", found, path)
 		}
 		if !d.Type().IsRegular() {
@@ -174,7 +156,7 @@ func (s *vaultSite) look(found func([]byte) []string) {
 		}
 		files++
 		raw, err := os.ReadFile(path)
-		if found := found(raw); len(found) > 0 {
+		if found := nodetest.FindSecrets(raw, secrets...); len(found) > 0 {
 			s.t.Errorf("%q in %s", found, path)
 		}
 		return err

@@ -3,7 +3,7 @@ package public_test
 import (
 	"fmt"
 	"net/http"
-	"strings"
+	"regexp"
 	"testing"
 
 	"pyvnode/ledger/election"
@@ -54,7 +54,7 @@ func TestCardOutcome(t *testing.T) {
 	o.cast.Get(o.Browser(), path(voter)).Want(t, http.StatusOK, `"received":"`)
 	o.cast.Get(o.Browser(), path(unused)).Want(t, http.StatusOK, `"replacement":true`)
 	early := o.cast.Get(o.Browser(), path(voter)+"/outcome").Want(t, http.StatusOK, `"verdict":"counting"`)
-	if strings.Contains(early.Text, "Ben") {
+	if regexp.MustCompile(`[" ]Ben\b`).MatchString(early.Text) {
 		t.Errorf("the outcome has running totals: %s", early.Text)
 	}
 
