@@ -32,11 +32,16 @@ func joinBeforeRun(ctx context.Context, a *cli.App, trust cli.TrustFlags) error 
 	if err != nil {
 		return err
 	}
-	if list.File == "" {
+	configured := list.File != ""
+	if !configured {
 		list = findLocalPeerList(ctx, a, own, trust)
 	}
 
 	chain, err := chainToJoin(ctx, a, own, list, trust)
+	if err != nil && !configured && list.File != "" {
+		// The file may be left over from another network, which the user never meant to join.
+		a.Talk("If you did not mean to join that network, remove %s or run this command in another directory.", localPeerList)
+	}
 	if chain == nil {
 		return err
 	}
