@@ -122,11 +122,16 @@ func RestoreWarnings(data string) []Warning {
 	if r.NamesMessage() == "" {
 		return []Warning{w}
 	}
+
+	hint := "enter them again, and add donors to the book's table of donors: " +
+		"importing a statement again does not restore names. The report (" + RestoreFile + ") lists the records"
+	if !r.Verified {
+		hint = "unlock the vault to check which are missing. Then " + hint
+	}
 	return []Warning{w, {
 		Reason:  "restored-names",
 		Message: r.NamesMessage(),
-		Hint: "unlock the vault to check, and enter them again, donors in the book's table of donors: " +
-			"importing a statement again does not restore names. The report (" + RestoreFile + ") lists the records",
-		ToDo: w.ToDo,
+		Hint:    hint,
+		ToDo:    w.ToDo,
 	}}
 }

@@ -117,7 +117,7 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 	for _, b := range s.Unfinished {
 		if b.Ended == (ledger.Hash{}) {
 			voting = true
-			report.Add(store.LedgerDir, "the ballot %q was unfinished, and may lack later votes", b.Title)
+			report.Add(store.LedgerDir, "the ballot %q was unfinished in the backup: any later votes are lost unless another node has them", b.Title)
 		}
 	}
 	switch {

@@ -57,12 +57,16 @@ func OpenVault(ctx context.Context, data string, key vault.Key) (*vault.Vault, e
 		return nil, err
 	}
 
-	// If this fails, the restore report goes on presuming that the names are missing.
-	_ = health.VerifyLostNames(data, func(commit ledger.Hash) bool {
+	_ = VerifyLostNames(data, v) // if this fails, the report still presumes that the names are missing
+	return v, nil
+}
+
+// VerifyLostNames removes the records whose details are in the vault from the open restore report.
+func VerifyLostNames(data string, v *vault.Vault) error {
+	return health.VerifyLostNames(data, func(commit ledger.Hash) bool {
 		_, err := v.ByCommitment(commit)
 		return err != nil
 	})
-	return v, nil
 }
 
 // VaultEntryOf returns an entry of a vault.

@@ -10,6 +10,7 @@ import (
 
 	"filippo.io/age"
 
+	"pyvnode/ledger"
 	"pyvnode/node"
 	"pyvnode/node/access/users"
 	"pyvnode/node/backup"
@@ -100,4 +101,30 @@ func TestRestoreReportIsShownUntilDismissed(t *testing.T) {
 	s.Post(s.Officer("olga", users.Officer), "/backup/report").Want(t, http.StatusForbidden)
 	s.Post(admin, "/backup/report").Want(t, http.StatusSeeOther)
 	s.Get(admin, "/backup/report").Want(t, http.StatusSeeOther)
+}
+
+func TestRestoreReportAsksToUnlockOnlyALockedVault(t *testing.T) {
+	t.Parallel()
+	const unlock = "Unlock the private details to check"
+	const passphrase = "a boat for every member"
+	s := webtest.NewSite(t, web.Options{})
+	admin := s.Login("anna", s.AddUser("anna", users.Administrator))
+	restore := func() {
+		lost := health.LostName{Book: "b00c", Ref: "gift-7", Commits: []ledger.Hash{{1}}}
+		nodetest.Must(t, health.UpdateRestoreState(s.Dir, func(state *health.RestoreState) {
+			state.RestoreReport = &health.RestoreReport{Names: []health.LostName{lost}}
+		}))
+	}
+
+	restore()
+	s.Get(admin, "/backup/report").Want(t, http.StatusOK, "are presumed missing", unlock)
+
+	// The records arrive after the vault was unlocked.
+	officer := s.Officer("olga", users.Officer)
+	s.Post(officer, "/voters/vault", "passphrase", passphrase, "again", passphrase).Want(t, http.StatusSeeOther)
+	restore()
+	page := s.Get(admin, "/backup/report").Want(t, http.StatusOK, "are missing", "gift-7")
+	if strings.Contains(page.Text, unlock) {
+		t.Errorf("the report asks to unlock a vault that is unlocked:\n%s", page.Text)
+	}
 }

@@ -2,12 +2,16 @@ package admin
 
 import (
 	"context"
+	"errors"
+	"fmt"
 
 	"pyvnode/node/backup"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/health"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/settings"
+	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/site"
 )
@@ -79,6 +83,14 @@ func (h *Handlers) testBackup(x *web.Exchange) error {
 }
 
 func (h *Handlers) showRestoreReport(x *web.Exchange) error {
+	// Peers may have returned the records only after the vault was unlocked.
+	err := h.Vault.Use(func(open *vault.Vault) error {
+		return registry.VerifyLostNames(h.Data, open)
+	})
+	if err != nil && !errors.Is(err, vault.ErrLocked) {
+		return fmt.Errorf("check the restore report against the vault: %w", err)
+	}
+
 	report := health.ReadRestoreState(h.Data).RestoreReport
 	if report == nil {
 		return x.Redirect("/backup")
