@@ -25,7 +25,7 @@ func newExportCmd(a *cli.App) *cobra.Command {
 the genesis document and every signature. An auditor can verify an entry file, and another node can import it.
 
 If the parties have changed, the export covers every network of the chain, and an entry file includes the handovers.
-Release 0.2.0 and older cannot read such an entry file; export one network for them with --network.
+To export only one of those networks, give --network.
 
 The file is written atomically. It may replace an older export of this ledger; any other file needs --force.`,
 		Example: `  pyvnode export --output ledger.ndjson
