@@ -867,15 +867,22 @@ func TestWitnessFlood_Long(t *testing.T) {
 			}
 			time.Sleep(after / 20)
 		}
-		most := 20 + 2*int(time.Since(began).Seconds()) // one burst, and fewer than two a second
-		time.Sleep(4 * after)
-		written, _ := w.witnesses()
-		if slices.Max(written) > most {
-			t.Errorf("witness entries in a flood of events: %v, at most %d of each are wanted", written, most)
-		}
-		w.agree()
+
 		head := log[len(log)-1]
-		w.confirmed("was written last", []place{{store.Ref{Origin: head.Header.Origin, Seq: head.Header.Seq}, head.Hash, true}}, 0)
+		last := place{store.Ref{Origin: head.Header.Origin, Seq: head.Header.Seq}, head.Hash, true}
+		w.confirmed("was written last", []place{last}, 4*after)
+
+		// This is the budget of docs/design/confirmed.md, which holds at every instant: a burst of 20,
+		// two more a second, and a cosigner's share of one for every eight records.
+		written, _ := w.witnesses()
+		cosigners := len(w.honest) + len(w.liars)
+		budget := 20 + 2*time.Since(began).Seconds() + float64(events+1)/float64(8*cosigners)
+		if float64(slices.Max(written)) > budget {
+			t.Errorf("the cosigners wrote %v witness entries, want at most %.1f each", written, budget)
+		}
+
+		time.Sleep(4 * after)
+		w.agree()
 		w.everything()
 		t.Logf("figure: %v witness entries for %d events", written, events+1)
 	})
