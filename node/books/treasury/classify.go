@@ -111,6 +111,7 @@ func (s *statement) classifyAll() {
 	}
 	s.matchEntries(unmatched)
 	s.pairAgain(unmatched)
+	s.pairOrphans(unmatched)
 	s.reserveEnds(unmatched)
 	s.learnFromAnswers(open)
 
@@ -131,7 +132,9 @@ func (s *statement) classify(l *line) {
 	switch {
 	case linked:
 	case answer.What == AsLater:
-		l.Question = "you left it for later"
+		if _, isCopy := s.askAboutCopy(l); !isCopy { // that question must stay
+			l.Question = "you left it for later"
+		}
 		d = s.decide(l, s.ruleSet)
 	case answered:
 		d = s.takeAnswer(l, answer)

@@ -18,23 +18,28 @@ func (l *line) markAsCopy(of *line) {
 	l.Question = copyQuestion
 }
 
-// pairWaiting pairs a file's new lines with waiting lines of other files. Each waiting line takes one,
-// and better evidence chooses first.
+// pairWaiting pairs those of a file's lines that are not stored yet with waiting lines of other files.
 func pairWaiting(lines, waiting []*line) map[*line]match[*line] {
 	if len(waiting) == 0 {
 		return nil
 	}
 
-	byDay := linesByDay(waiting)
+	unstored := slices.DeleteFunc(slices.Clone(lines), func(l *line) bool { return l.notes != nil })
+	return linesByDay(waiting).pair(unstored, func(*line) bool { return true })
+}
+
+// pair finds the eligible line that each of a file's lines may repeat. Each eligible line takes one,
+// and better evidence chooses first.
+func (index lineIndex) pair(lines []*line, eligible func(*line) bool) map[*line]match[*line] {
 	pairs := map[*line]match[*line]{}
 	taken := map[*line]bool{}
 	for _, least := range []grade{sameID, exact, likely, doubtful} {
 		for _, l := range lines {
-			if l.notes != nil || taken[l] {
+			if taken[l] {
 				continue
 			}
 
-			m := byDay.closest(l, func(other *line) bool { return !taken[other] })
+			m := index.closest(l, func(other *line) bool { return !taken[other] && eligible(other) })
 			l.score = m.score
 			if m.grade >= least {
 				pairs[l] = m
@@ -182,29 +187,4 @@ func (s *statement) askAboutCopy(l *line) (d decision, ok bool) {
 	d.ask("another statement has a line with this date and amount. Skip this one if it is the same money")
 	d.doubtAbout(DoubtDuplicate, ref, evidence)
 	return d, ref != ""
-}
-
-// findOriginal returns the waiting line or the entry that a line may repeat. It also searches by date
-// and amount, because release 0.3.0 did not store which line that was.
-func (s *statement) findOriginal(l *line) (ref, evidence string) {
-	original := s.account.stored[l.Resembles]
-	if original == nil {
-		m := s.waitingByDay().closest(l, func(other *line) bool {
-			return other.Source.Import != l.Source.Import && !other.mayBeCopy()
-		})
-		if m.grade != unrelated {
-			original = m.found[0]
-		}
-	}
-	if original != nil {
-		return original.ref, describeLine(original.subject(), original.Date, s.account.Asset, l.Units)
-	}
-
-	for _, e := range within(s.account.byAmount[l.Units], l.Date.AddDays(-1), l.Date.AddDays(1)) {
-		fromOtherFile := e.record.source == nil || e.record.source.Import != l.Source.Import
-		if fromOtherFile && (e.date == l.Date || e.record.id.same(l.providerID())) {
-			return e.ref, s.summary(e)
-		}
-	}
-	return "", ""
 }

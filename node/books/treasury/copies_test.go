@@ -8,7 +8,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/uuid"
+
 	"pyvnode/node/books"
+	"pyvnode/node/books/bank"
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/vault"
@@ -33,14 +36,39 @@ func (y *importer) storeLinesAs030() {
 	nodetest.Must(y.t, err)
 }
 
+// skipAs030 removes the stored line with a name as release 0.3.0 did, which left its copy marked.
+func (y *importer) skipAs030(name string) {
+	y.t.Helper()
+	y.storeLinesAs030()
+	b, err := y.Books.Balance(y.t.Context(), relief, nil)
+	nodetest.Must(y.t, err)
+
+	var skipped []uuid.UUID
+	for e, err := range y.Vault.Named("line of a bank statement", books.VaultKeys(b)...) {
+		nodetest.Must(y.t, err)
+		if strings.Contains(e.Person.Notes, name) {
+			skipped = append(skipped, e.ID)
+		}
+	}
+
+	_, err = y.Vault.Forget(y.t.Context(), skipped...)
+	nodetest.Must(y.t, err)
+}
+
 // bookAsGift books the waiting line whose text contains a word.
 func (y *importer) bookAsGift(word string) {
+	y.t.Helper()
+	y.answerLine(word, treasury.AsGift)
+}
+
+// answerLine answers the waiting line whose text contains a word.
+func (y *importer) answerLine(word, what string) {
 	y.t.Helper()
 	plan := map[string]treasury.Answer{}
 	for _, g := range y.inbox().Groups {
 		for _, l := range g.Lines {
 			if strings.Contains(l.Said, word) {
-				plan[l.BankRef()] = treasury.Answer{What: treasury.AsGift, Who: l.Answer.Who}
+				plan[l.BankRef()] = treasury.Answer{What: what, Who: l.Answer.Who}
 			}
 		}
 	}
@@ -172,6 +200,83 @@ func TestEachDonorIsBookedOnce(t *testing.T) {
 
 			y.answerTruthfully()
 			y.expectTotals(map[string]int64{"Gifts": 7 * int64(len(booked))})
+		})
+	}
+}
+
+// answerFirstLine imports a file again, with a plan that answers its first line.
+func (y *importer) answerFirstLine(file, what string) {
+	y.t.Helper()
+	lines := y.review("Bank", file).Lines
+	plan := map[string]treasury.Answer{lines[0].BankRef(): {What: what}}
+	y.file(treasury.Importing{Account: "Bank", Review: true, Answers: plan}, bank.Mapping{}, file)
+}
+
+// acceptAll empties the inbox, and takes every suggestion.
+func (y *importer) acceptAll() {
+	for inbox := y.inbox(); inbox.Waiting > 0; inbox = y.inbox() {
+		var d treasury.Decisions
+		for _, g := range inbox.Groups {
+			d.Accept = append(d.Accept, g.ID)
+		}
+		y.decide(d)
+	}
+}
+
+// Two files have the same two gifts. Whichever copy the treasurer keeps, accepting the remaining
+// suggestions must book each gift once.
+func TestSuggestionsBookEachGiftOnce(t *testing.T) {
+	t.Parallel()
+	const (
+		first  = statementHeadings + "2025-03-01,Kim King,,12\n2025-03-01,Leo Lane,,12\n"
+		second = statementHeadings + "2025-03-01,FP KING K,,12\n2025-03-01,FP LANE L,,12\n"
+		third  = statementHeadings + "2025-03-01,BGC L LANE,,12\n2025-03-01,BGC K KING,,12\n"
+	)
+	for name, steps := range map[string]func(*importer){
+		"an original is skipped": func(y *importer) {
+			y.answerLine("Kim King", treasury.AsSkipped)
+		},
+		"an original and the other copy are skipped": func(y *importer) {
+			y.answerLine("Kim King", treasury.AsSkipped)
+			y.answerLine("FP LANE", treasury.AsSkipped)
+		},
+		"an original is skipped, and the other is booked": func(y *importer) {
+			y.answerLine("Kim King", treasury.AsSkipped)
+			y.bookAsGift("Leo Lane")
+		},
+		"an original is skipped in its file's plan": func(y *importer) {
+			y.answerLine("FP LANE", treasury.AsSkipped)
+			y.answerFirstLine(first, treasury.AsSkipped)
+		},
+		"an original with two copies is skipped": func(y *importer) {
+			y.review("Bank", third)
+			y.answerLine("Kim King", treasury.AsSkipped)
+		},
+		"a copy is left for later": func(y *importer) {
+			y.answerFirstLine(second, treasury.AsLater)
+		},
+		"0.3.0 stored the lines": func(y *importer) {
+			y.storeLinesAs030()
+			y.answerLine("Kim King", treasury.AsSkipped)
+			y.answerLine("FP LANE", treasury.AsSkipped)
+		},
+		"0.3.0 skipped an original": func(y *importer) {
+			y.skipAs030("Kim King")
+		},
+		"0.3.0 skipped an original, and booked the other": func(y *importer) {
+			y.bookAsGift("Leo Lane")
+			y.skipAs030("Kim King")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newCharity(t)
+			y.review("Bank", first)
+			y.review("Bank", second)
+			steps(y)
+
+			y.acceptAll()
+			y.expectTotals(map[string]int64{"Gifts": 24})
 		})
 	}
 }

@@ -138,7 +138,7 @@ func (s *statement) dropWaiting() {
 // write stores the waiting and matched lines, books the others, and stores the new rules. Lines leave
 // the inbox last, so an interruption loses none.
 func (s *statement) write(ctx context.Context, p problem.Progress) error {
-	var keep []*line
+	keep := s.promoteCopies()
 	var gone []uuid.UUID
 	var skipped []privateEntry
 	learned := map[string][]Rule{} // by import
@@ -193,6 +193,7 @@ func (s *statement) release() {
 		s.out.Lines = nil
 	}
 	s.lines = nil
+	s.pairedWith = nil
 	s.account.stored = nil
 	s.account.waiting = nil
 	s.account.pairable = nil
