@@ -67,7 +67,7 @@ func (s *statement) compareHeld(file *bank.Held) {
 
 	c.Off = s.out.Asset.Text(off)
 	earlier := s.waitingFromOtherFiles(file.Date)
-	explained := left - s.waitingDuplicates(file.Date) + earlier
+	explained := left - s.unbookedDuplicates(file.Date) + earlier
 	switch {
 	case off == left, off == explained:
 		c.Why = OffByLines
@@ -83,11 +83,13 @@ func (s *statement) compareHeld(file *bank.Held) {
 	}
 }
 
-// waitingDuplicates returns the total of the file's waiting lines that seem to be counted already: as
-// an entry that has cleared by a date, or as a waiting line of another file.
-func (s *statement) waitingDuplicates(date book.Date) (units int64) {
+// unbookedDuplicates returns the total of the file's waiting and skipped lines that seem to be counted
+// already: as an entry that has cleared by a date, or as a waiting line of another file.
+func (s *statement) unbookedDuplicates(date book.Date) (units int64) {
 	for _, l := range s.lines {
-		if s.out.Lines[l.at].Doubt != DoubtDuplicate {
+		told := &s.out.Lines[l.at]
+		skippedCopy := told.State == LineSkipped && (l.twin.grade != unrelated || l.mayBeCopy())
+		if told.Doubt != DoubtDuplicate && !skippedCopy {
 			continue
 		}
 		if l.twin.grade == unrelated {

@@ -328,3 +328,21 @@ func TestWaitingLinesExplainTheBalance(t *testing.T) {
 		}
 	}
 }
+
+func TestSkippedCopiesDoNotUpsetTheBalance(t *testing.T) {
+	t.Parallel()
+	const (
+		headings = "Date,Name,Amount,Balance\n"
+		copied   = headings + "2025-03-01,FP KING K,20,20\n2025-03-02,FP LANE L,5,25\n"
+	)
+	y := newCharity(t)
+	y.review("Bank", headings+"2025-03-01,Kim King,20,20\n2025-03-02,Leo Lane,5,25\n")
+	y.review("Bank", copied)
+	y.answerLine("FP ", treasury.AsSkipped)
+	y.bookAsGift("Kim King")
+
+	got := y.review("Bank", copied+"2025-03-03,FP REED T,7,32\n").Held
+	if got.Why != treasury.OffByLines {
+		t.Errorf("got %+v, want the waiting lines to explain the difference", got)
+	}
+}
