@@ -38,9 +38,10 @@ func joinBeforeRun(ctx context.Context, a *cli.App, trust cli.TrustFlags) error 
 	}
 
 	chain, err := chainToJoin(ctx, a, own, list, trust)
-	if err != nil && !configured && list.File != "" {
+	if refused, ok := errors.AsType[*problem.RefusedError](err); ok && !configured && list.File != "" {
 		// The file may be left over from another network, which the user never meant to join.
-		a.Talk("If you did not mean to join that network, remove %s or run this command in another directory.", localPeerList)
+		refused.Hint = "if you did not mean to join this network, remove " + localPeerList +
+			" or run the command in another directory. Otherwise, " + refused.Hint
 	}
 	if chain == nil {
 		return err
