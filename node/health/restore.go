@@ -123,8 +123,9 @@ func RestoreWarnings(data string) []Warning {
 		return []Warning{w}
 	}
 
-	hint := "enter them again, and add donors to the book's table of donors: " +
-		"importing a statement again does not restore names. The report (" + RestoreFile + ") lists the records"
+	hint := "look up the records in " + RestoreFile + ". Add donors to the book's table of donors, " +
+		"because importing a statement again does not restore names. Voters stay registered without their names. " +
+		"When you are done, dismiss the report"
 	if !r.Verified {
 		hint = "unlock the vault to check which are missing. Then " + hint
 	}

@@ -1,5 +1,5 @@
 // After a restore by command, the officer is asked to check the roll, and the pages doubt the backup.
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { test } from "node:test";
@@ -46,4 +46,41 @@ test("a restored roll is pointed out to the officer and in the result", async (t
   await page.getByRole("link", { name: "Roof" }).first().click();
   await page.getByText("Cards that were cancelled").waitFor();
   await looked(page, "result-restored");
+});
+
+test("the report of a restore leads to unlocking, and back", async (t) => {
+  const home = await mkdtemp(path.join(tmpdir(), "pyvnode-browser-"));
+  const node = new Node(home, "Club", "club");
+  const browser = await open();
+  t.after(async () => {
+    await Promise.all([browser.close(), node.stop()]);
+    await rm(home, { recursive: true });
+  });
+  const disk = path.join(home, "disk");
+  const list = path.join(home, "members.csv");
+  await writeFile(list, "Name\nKim King\nLeo Lane\n");
+  const withPassphrase = (...args) => node.run([...args, "--passphrase-file", "-"], password);
+
+  const page = await visitor(browser);
+  await firstUser(page, await node.start(), "ana", password);
+  await node.stop();
+  await withPassphrase("vault", "init");
+  await node.run(["election", "define", "--title", "Roof", "--motion", "--voters", "card"]);
+  await withPassphrase("backup", disk);
+  await withPassphrase("election", "roll", list, "--ballot", "Roof", "--cards", path.join(home, "cards"));
+  await withPassphrase("restore", disk, "--only", "vault");
+
+  await node.start();
+  await page.goto(node.ready.web);
+  await page.getByLabel("Name").fill("ana");
+  await page.getByLabel("Password").fill(password);
+  await page.getByRole("button", { name: "Log in" }).click();
+  await page.getByRole("link", { name: "Unlock the vault to check" }).click();
+  await page.getByText("of 2 records are presumed missing").waitFor();
+  await looked(page, "restore-report-locked");
+
+  await page.getByRole("link", { name: "Unlock private details" }).click();
+  await page.getByLabel("Passphrase for private details").fill(password);
+  await page.getByRole("button", { name: "Unlock and continue" }).click();
+  await page.getByText("of 2 records are missing").waitFor();
 });

@@ -117,7 +117,7 @@ func TestRestoreReportAsksToUnlockOnlyALockedVault(t *testing.T) {
 	}
 
 	restore()
-	s.Get(admin, "/backup/report").Want(t, http.StatusOK, "are presumed missing", unlock)
+	s.Get(admin, "/backup/report").Want(t, http.StatusOK, "are presumed missing", unlock, "/unlock?next=/backup/report")
 
 	// The records arrive after the vault was unlocked.
 	officer := s.Officer("olga", users.Officer)
