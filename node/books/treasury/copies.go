@@ -18,6 +18,11 @@ func (l *line) markAsCopy(of *line) {
 	l.Question = copyQuestion
 }
 
+func (l *line) unmarkAsCopy() {
+	l.Resembles = ""
+	l.Question = ""
+}
+
 // pairWaiting pairs those of a file's lines that are not stored yet with waiting lines of other files.
 func pairWaiting(lines, waiting []*line) map[*line]match[*line] {
 	if len(waiting) == 0 {

@@ -22,13 +22,19 @@ var newLineFields = regexp.MustCompile(`,"guarded":true|,"resembles":"[^"]*"`)
 // storeLinesAs030 rewrites the stored lines without the fields that release 0.3.0 lacked.
 func (y *importer) storeLinesAs030() {
 	y.t.Helper()
+	y.editStoredLines(func(note string) string { return newLineFields.ReplaceAllString(note, "") })
+}
+
+// editStoredLines rewrites the JSON of each stored line.
+func (y *importer) editStoredLines(edit func(string) string) {
+	y.t.Helper()
 	b, err := y.Books.Balance(y.t.Context(), relief, nil)
 	nodetest.Must(y.t, err)
 
 	var older []vault.Entry
 	for e, err := range y.Vault.Named("line of a bank statement", books.VaultKeys(b)...) {
 		nodetest.Must(y.t, err)
-		e.Person.Notes = newLineFields.ReplaceAllString(e.Person.Notes, "")
+		e.Person.Notes = edit(e.Person.Notes)
 		older = append(older, vault.NewEntry(b.ID.String(), e.Person))
 	}
 
@@ -254,6 +260,34 @@ func TestSuggestionsBookEachGiftOnce(t *testing.T) {
 		},
 		"a copy is left for later": func(y *importer) {
 			y.answerFirstLine(second, treasury.AsLater)
+		},
+		"a plan omits an original": func(y *importer) {
+			lines := y.review("Bank", first).Lines
+			plan := map[string]treasury.Answer{lines[0].BankRef(): {What: treasury.AsGift, Who: "Kim King"}}
+			y.file(treasury.Importing{Account: "Bank", Review: true, Answers: plan, LeaveRest: true}, bank.Mapping{}, first)
+		},
+		"the first file is undone, and imported again": func(y *importer) {
+			y.undo("Bank", first)
+			y.review("Bank", first)
+		},
+		"the first of three files is undone": func(y *importer) {
+			y.review("Bank", third)
+			y.undo("Bank", first)
+		},
+		"0.3.0 skipped an original, and the other copy is skipped": func(y *importer) {
+			y.skipAs030("Kim King")
+			y.answerLine("FP LANE", treasury.AsSkipped)
+		},
+		"0.3.0 suggested the wrong entry": func(y *importer) {
+			king := y.review("Bank", first).Lines[0].BankRef()
+			y.bookAsGift("Kim King")
+			y.storeLinesAs030()
+			y.editStoredLines(func(note string) string {
+				if !strings.Contains(note, "FP LANE") {
+					return note
+				}
+				return strings.Replace(note, `"question":`, `"resembles":"`+king+`","question":`, 1)
+			})
 		},
 		"0.3.0 stored the lines": func(y *importer) {
 			y.storeLinesAs030()

@@ -1,6 +1,9 @@
 package treasury
 
-import "slices"
+import (
+	"maps"
+	"slices"
+)
 
 // A copy can lose its original, which a person may skip or whose import may be undone, and release 0.3.0
 // did not store the pairs at all. The copy must then not take the original of another line in its file:
@@ -43,25 +46,59 @@ func (s *statement) pairs() map[pairKey]string {
 	return s.pairedWith
 }
 
-// pairOrphans pairs the copies whose original is unknown with waiting lines that are still unpaired.
+// pairOrphans finds new originals for the copies whose own are unknown. A copy without one becomes an
+// ordinary line, so that it cannot take an original that becomes free later.
 func (s *statement) pairOrphans(lines []*line) {
-	orphans := map[string][]*line{} // by import
-	for _, l := range lines {
-		known := s.account.stored[l.Resembles] != nil || s.account.byKey[l.Resembles] != nil
-		if l.mayBeCopy() && l.twin.grade == unrelated && !known {
-			orphans[l.Source.Import] = append(orphans[l.Source.Import], l)
+	orphans := s.findOrphans(lines)
+	byImport := map[string][]*line{}
+	firstCopy := map[string]*line{} // by the lost original's reference
+	for _, l := range orphans {
+		if first := firstCopy[l.Resembles]; first != nil && first.Source.Import != l.Source.Import {
+			l.markAsCopy(first)
+			continue
 		}
+		if l.Resembles != "" {
+			firstCopy[l.Resembles] = l
+		}
+		byImport[l.Source.Import] = append(byImport[l.Source.Import], l)
 	}
 
-	for importID, copies := range orphans {
+	for _, importID := range slices.Sorted(maps.Keys(byImport)) {
 		pairs := s.pairs()
 		eligible := func(other *line) bool {
 			return other.Source.Import != importID && !other.mayBeCopy() && pairs[pairKey{importID, other.ref}] == ""
 		}
-		for l, m := range s.waitingByDay().pair(copies, eligible) {
+		for l, m := range s.waitingByDay().pair(byImport[importID], eligible) {
 			l.markAsCopy(m.found[0])
 		}
 	}
+
+	for _, l := range orphans {
+		if !l.mayBeCopy() {
+			continue
+		}
+		if ref, _ := s.findOriginal(l); ref == "" {
+			l.unmarkAsCopy()
+		}
+	}
+}
+
+// findOrphans returns the copies that have no known original.
+func (s *statement) findOrphans(lines []*line) (orphans []*line) {
+	for _, l := range lines {
+		if !l.mayBeCopy() || l.twin.grade != unrelated || s.account.stored[l.Resembles] != nil {
+			continue
+		}
+
+		if s.account.byKey[l.Resembles] != nil {
+			if s.pairs()[pairKey{l.Source.Import, l.Resembles}] == l.ref {
+				continue
+			}
+			l.Resembles = "" // another line of its file is a better match for that entry
+		}
+		orphans = append(orphans, l)
+	}
+	return orphans
 }
 
 // findOriginal returns the waiting line or the entry that a copy may repeat.
@@ -98,7 +135,7 @@ func (s *statement) findOriginal(l *line) (ref, evidence string) {
 func (s *statement) promoteCopies() (others []*line) {
 	var skipped []*line
 	for _, l := range s.lines {
-		if s.out.Lines[l.at].State == LineSkipped {
+		if s.out.Lines[l.at].leavesUnbooked() {
 			skipped = append(skipped, l)
 		}
 	}
@@ -106,14 +143,16 @@ func (s *statement) promoteCopies() (others []*line) {
 		return nil
 	}
 
-	states := map[string]string{} // by reference
+	results := map[string]*ImportedLine{} // by reference
 	for _, l := range s.lines {
-		states[l.ref] = s.out.Lines[l.at].State
+		results[l.ref] = &s.out.Lines[l.at]
 	}
+	isSkipped := func(l *line) bool { return results[l.ref] != nil && results[l.ref].leavesUnbooked() }
+	isBooked := func(l *line) bool { return results[l.ref] != nil && results[l.ref].State == LineBooked }
 
 	copies := map[string][]*line{} // by the original's reference
 	for _, l := range s.account.waiting {
-		if l.mayBeCopy() && !l.Distinct && states[l.ref] != LineSkipped {
+		if l.mayBeCopy() && !l.Distinct && !isSkipped(l) {
 			copies[l.Resembles] = append(copies[l.Resembles], l)
 		}
 	}
@@ -124,11 +163,10 @@ func (s *statement) promoteCopies() (others []*line) {
 			continue
 		}
 
-		booked := slices.IndexFunc(all, func(l *line) bool { return states[l.ref] == LineBooked })
-		heir := all[max(0, booked)]
+		heir := all[max(0, slices.IndexFunc(all, isBooked))]
 		for _, l := range all {
 			l.markAsCopy(heir)
-			if states[l.ref] == "" {
+			if results[l.ref] == nil {
 				others = append(others, l)
 			}
 		}
@@ -143,6 +181,9 @@ func (l *line) takePlaceOf(skipped *line) {
 		l.Resembles = skipped.Resembles
 		return
 	}
-	l.Resembles = ""
-	l.Question = ""
+	l.unmarkAsCopy()
 }
+
+// leavesUnbooked reports whether a line is skipped for good. A line that a plan merely omits is reported
+// as skipped too, but stays in the inbox.
+func (l *ImportedLine) leavesUnbooked() bool { return l.State == LineSkipped && l.By != "" }

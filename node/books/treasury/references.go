@@ -134,7 +134,11 @@ func (s *statement) joinInbox(fresh []*line) {
 	}
 
 	var others []*line
+	hasCopy := map[string]bool{} // by reference
 	for _, stored := range s.account.waiting {
+		if stored.mayBeCopy() && !stored.Distinct {
+			hasCopy[stored.Resembles] = true
+		}
 		switch {
 		case joined[stored]:
 		case s.sameFile(stored.Source) && len(s.lines) > 0:
@@ -145,9 +149,11 @@ func (s *statement) joinInbox(fresh []*line) {
 	}
 
 	for l, m := range pairWaiting(fresh, others) {
-		if m.grade >= exact {
+		switch {
+		case m.grade >= exact:
 			join(l, m.found[0])
-		} else {
+		case hasCopy[l.ref]: // it returns after an undo, and the two must not be copies of each other
+		default:
 			l.markAsCopy(m.found[0])
 		}
 	}
