@@ -16,6 +16,7 @@
 //	statement.go     importing a bank statement
 //	references.go    recognising the lines that were imported before
 //	copies.go        lines that may repeat a waiting line of another file
+//	orphans.go       copies whose original was skipped, undone or never stored
 //	readings.go      remembering how statements are read, also for the next treasurer
 //	imports.go       recording and listing whole imports
 //	overlap.go       lines that several imports have
