@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// A copy can lose its original, which a person may skip or whose import may be undone, and release 0.3.0
-// did not store the pairs at all. The copy must then not take the original of another line in its file:
-// skipping both lines would lose a payment.
+// An orphan is a copy without a known original. A person skipped the original or undid its import, or
+// release 0.3.0 stored the copy without naming it. An orphan must not take the original of another
+// line in its file, because skipping both lines would lose a payment.
 
 // pairKey identifies a waiting line or an entry within one import, where only one line can stand for it.
 type pairKey struct {
@@ -17,14 +17,14 @@ type pairKey struct {
 
 // pairs returns the reference of the line that stands for each waiting line or entry, in each import.
 func (s *statement) pairs() map[pairKey]string {
-	if s.pairedWith != nil {
-		return s.pairedWith
+	if s.copyPairs != nil {
+		return s.copyPairs
 	}
 
-	s.pairedWith = map[pairKey]string{}
+	s.copyPairs = map[pairKey]string{}
 	add := func(l *line, keys ...string) {
 		for _, key := range keys {
-			s.pairedWith[pairKey{l.Source.Import, key}] = l.ref
+			s.copyPairs[pairKey{l.Source.Import, key}] = l.ref
 		}
 	}
 
@@ -43,11 +43,11 @@ func (s *statement) pairs() map[pairKey]string {
 			add(l, e.key)
 		}
 	}
-	return s.pairedWith
+	return s.copyPairs
 }
 
-// pairOrphans finds new originals for the copies whose own are unknown. A copy without one becomes an
-// ordinary line, so that it cannot take an original that becomes free later.
+// pairOrphans looks for a new original for each orphan. If there is none, the orphan becomes an ordinary
+// line, so that it cannot take an original that becomes free later.
 func (s *statement) pairOrphans(lines []*line) {
 	orphans := s.findOrphans(lines)
 	byImport := map[string][]*line{}
@@ -101,7 +101,8 @@ func (s *statement) findOrphans(lines []*line) (orphans []*line) {
 	return orphans
 }
 
-// findOriginal returns the waiting line or the entry that a copy may repeat.
+// findOriginal returns the waiting line or the entry that a copy may repeat. It reserves an entry for
+// the copy, so that no other line of its file gets the same one.
 func (s *statement) findOriginal(l *line) (ref, evidence string) {
 	if original := s.account.stored[l.Resembles]; original != nil {
 		return original.ref, describeLine(original.subject(), original.Date, s.account.Asset, l.Units)

@@ -146,16 +146,16 @@ type statement struct {
 	lines   []*line
 	byDay   lineIndex // see waitingByDay
 
-	ruleSet    ruleSet
-	taught     ruleSet // with the lessons
-	lessons    map[*line]Rule
-	expected   map[int64][]*expectedItem
-	approved   []Proposal
-	originals  originals
-	pairedWith map[pairKey]string // see pairs
-	paired     map[string]bool    // the references of the other ends of transfers
-	reserved   map[string]bool    // see reserveEnds
-	pending    fundChanges        // those of this run's lines
+	ruleSet   ruleSet
+	taught    ruleSet // with the lessons
+	lessons   map[*line]Rule
+	expected  map[int64][]*expectedItem
+	approved  []Proposal
+	originals originals
+	copyPairs map[pairKey]string // see pairs
+	paired    map[string]bool    // the references of the other ends of transfers
+	reserved  map[string]bool    // see reserveEnds
+	pending   fundChanges        // those of this run's lines
 
 	out        *ImportedStatement
 	acts       []bankAct

@@ -193,7 +193,7 @@ func (s *statement) release() {
 		s.out.Lines = nil
 	}
 	s.lines = nil
-	s.pairedWith = nil
+	s.copyPairs = nil
 	s.account.stored = nil
 	s.account.waiting = nil
 	s.account.pairable = nil
