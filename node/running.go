@@ -277,10 +277,13 @@ func (r *Running) openApps(context.Context) error {
 func (r *Running) serveCards(context.Context) error {
 	r.visitors = r.newVisitorGate()
 	o := electionapp.CardOptions{
-		Gate:  r.visitors,
 		Count: r.metrics.CountStatements(), // the series exist even if no cards are accepted
 		Log:   r.logger(settings.PartCast),
 	}
+	if r.visitors != nil { // a nil pointer in the interface would give a public network a gate
+		o.Gate = r.visitors
+	}
+
 	if r.o.Cast {
 		r.casting = r.elections.ServeCards(o)
 	}

@@ -96,3 +96,22 @@ func (w *warnings) ofAddress(a *Address) {
 		w.warn("certificate-expiring", hint, "the certificate of %s expires on %s%s", a.URL, c.Expires.Format(onDay), why)
 	}
 }
+
+// AddressErr returns an error unless the address is usable.
+func AddressErr(a *Address) error {
+	switch {
+	case a.Problem != nil:
+		return problem.Refuse(problem.ClassUnreachable, "address-"+a.Problem.Reason, a.Problem.Hint, "%s", a.Problem.Message)
+	case a.Pending:
+		return problem.Refuse(problem.ClassPending, "address-pending", "try again in a minute", "the certificate for %s has not arrived yet", a.URL)
+	}
+	return nil
+}
+
+// ErrNoPhone is the error for an address of which [AwaitsPhone] is true.
+var ErrNoPhone = problem.New(problem.ClassPending, "address-no-phone",
+	"no phone has opened the voting page through the tunnel yet", "open its address on a phone with Wi-Fi turned off")
+
+// AwaitsPhone reports whether an address belongs to a proxy through which no other device has come yet.
+// The node's own test is not enough, because it can bypass a tunnel.
+func AwaitsPhone(a *Address) bool { return a.Kind == AddressProxy && a.Arrived.IsZero() }

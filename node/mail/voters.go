@@ -19,7 +19,6 @@ import (
 	"pyvnode/node/ballots/registry"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
-	"pyvnode/node/reach"
 	"pyvnode/node/text/locale"
 	"pyvnode/node/vault"
 )
@@ -80,8 +79,8 @@ func (s *Service) voters(ctx context.Context, v *vault.Vault, o *outbox, m *Mail
 	if status.Address != nil && status.Address.Kind == health.AddressLAN && a.Blocked == nil {
 		a.Warnings = append(a.Warnings, "the link works only on the Wi-Fi that this computer is using now")
 	}
-	if status.Address != nil && reach.AwaitsPhone(status.Address) && a.Blocked == nil {
-		a.Warnings = append(a.Warnings, problem.MessageOf(reach.ErrNoPhone))
+	if status.Address != nil && health.AwaitsPhone(status.Address) && a.Blocked == nil {
+		a.Warnings = append(a.Warnings, problem.MessageOf(health.ErrNoPhone))
 	}
 	var printed map[election.CardKey]cards.Held
 	var tally *ballots.Tally

@@ -13,9 +13,9 @@ import (
 	"pyvnode/node/ballots/drafts"
 	"pyvnode/node/ballots/members"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/health"
 	"pyvnode/node/mail"
 	"pyvnode/node/problem"
-	"pyvnode/node/reach"
 	"pyvnode/node/vault"
 )
 
@@ -91,13 +91,13 @@ func (o *Opener) check(ctx context.Context, in Opening) error {
 	}
 
 	address := o.Address.Test(ctx)
-	switch err := reach.Err(address); {
+	switch err := health.AddressErr(address); {
 	case err != nil:
 		return err
 	case address.URL == "":
 		return problem.Refuse(problem.ClassUsage, "no-address", "choose where members vote", "there is no voting page yet")
-	case reach.AwaitsPhone(address):
-		return reach.ErrNoPhone
+	case health.AwaitsPhone(address):
+		return health.ErrNoPhone
 	case in.Email:
 		return o.Mail.CheckMailbox(ctx)
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/mholt/acmez/v3/acme"
 
 	"pyvnode/node/health"
-	"pyvnode/node/problem"
 )
 
 func explain(reason, hint string, cause error, format string, args ...any) *health.AddressProblem {
@@ -21,17 +20,6 @@ func explain(reason, hint string, cause error, format string, args ...any) *heal
 		p.Detail = fmt.Sprintf("%.500s", cause.Error())
 	}
 	return p
-}
-
-// Err returns an error unless the address is usable.
-func Err(a *health.Address) error {
-	switch {
-	case a.Problem != nil:
-		return problem.Refuse(problem.ClassUnreachable, "address-"+a.Problem.Reason, a.Problem.Hint, "%s", a.Problem.Message)
-	case a.Pending:
-		return problem.Refuse(problem.ClassPending, "address-pending", "try again in a minute", "the certificate for %s has not arrived yet", a.URL)
-	}
-	return nil
 }
 
 func noLAN() *health.AddressProblem {

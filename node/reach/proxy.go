@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"pyvnode/node/health"
-	"pyvnode/node/problem"
 	"pyvnode/node/settings"
 	"pyvnode/node/web"
 )
@@ -22,19 +21,11 @@ var proxyListen = "127.0.0.1:" + strconv.Itoa(settings.VotingPort)
 // while the public tunnel is off.
 var tailnet = []netip.Prefix{netip.MustParsePrefix("100.64.0.0/10"), netip.MustParsePrefix("fd7a:115c:a1e0::/48")}
 
-// ErrNoPhone is the error for an address of which [AwaitsPhone] is true.
-var ErrNoPhone = problem.New(problem.ClassPending, "address-no-phone",
-	"no phone has opened the voting page through the tunnel yet", "open its address on a phone with Wi-Fi turned off")
-
 // proxyVisit is the first request from another device through a proxy.
 type proxyVisit struct {
 	URL string    `json:"url"`
 	At  time.Time `json:"at"`
 }
-
-// AwaitsPhone reports whether an address belongs to a proxy through which no other device has come yet.
-// The node's own test is not enough, because it can bypass a tunnel.
-func AwaitsPhone(a *health.Address) bool { return a.Kind == health.AddressProxy && a.Arrived.IsZero() }
 
 // ProxyTarget returns the host and port to which a tunnel or reverse proxy must forward.
 func (s *Service) ProxyTarget() string { return cmp.Or(s.o.Listen, proxyListen) }

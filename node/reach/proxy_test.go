@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"testing"
 
+	"pyvnode/node/health"
 	"pyvnode/node/settings"
 )
 
@@ -36,17 +37,17 @@ func TestProxyAwaitsAPhone(t *testing.T) {
 		body, err := io.ReadAll(response.Body)
 		must(t, errors.Join(err, response.Body.Close()))
 
-		if awaits := AwaitsPhone(s.Status()); string(body) != "page for "+c.client || awaits != c.awaits {
+		if awaits := health.AwaitsPhone(s.Status()); string(body) != "page for "+c.client || awaits != c.awaits {
 			t.Errorf("forwarded for %q: %q, awaits a phone %v; want %s, %v", c.forwarded, body, awaits, c.client, c.awaits)
 		}
 	}
 
 	s.Close()
 	s = start(t, o)
-	if AwaitsPhone(s.Status()) {
+	if health.AwaitsPhone(s.Status()) {
 		t.Error("a restart forgot the phone")
 	}
-	if !AwaitsPhone(choose(t, s, "proxy:"+freeAddress(t).String())) {
+	if !health.AwaitsPhone(choose(t, s, "proxy:"+freeAddress(t).String())) {
 		t.Error("the phone counts for another address")
 	}
 	if _, err := s.Choose(t.Context(), "proxy:http://vote.localhost"); err == nil {

@@ -101,7 +101,7 @@ func wantWorks(t *testing.T, a *health.Address, tester string) {
 
 func wantProblem(t *testing.T, a *health.Address, reason string) {
 	t.Helper()
-	if a.Problem == nil || a.Problem.Reason != reason || Err(a) == nil {
+	if a.Problem == nil || a.Problem.Reason != reason || health.AddressErr(a) == nil {
 		t.Fatalf("got %+v with problem %+v; want problem %s", a, a.Problem, reason)
 	}
 }

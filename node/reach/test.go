@@ -52,7 +52,7 @@ func (s *Service) Verify(ctx context.Context) error {
 		s.refresh(ctx)
 		s.test(ctx, false)
 	}
-	return Err(s.Status())
+	return health.AddressErr(s.Status())
 }
 
 // test records a new result. With again, a failed certificate request is repeated first.

@@ -12,7 +12,6 @@ import (
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
 	"pyvnode/node/problem"
-	"pyvnode/node/reach"
 )
 
 func newAddressCmd(a *cli.App) *cobra.Command {
@@ -56,7 +55,7 @@ the node keeps trying.`,
 				case address.Kind == "" && len(args) == 0:
 					return problem.Refuse(problem.ClassNotFound, "not-found", "give one, such as lan", "this node has no public address")
 				}
-				return reach.Err(address)
+				return health.AddressErr(address)
 			})
 		},
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger/election"
-	"pyvnode/node/access/audience"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/casting"
 	"pyvnode/node/ballots/registry"
@@ -17,7 +16,7 @@ import (
 
 // CardOptions configures [App.ServeCards].
 type CardOptions struct {
-	Gate  *audience.Gate                    // nil in a public network
+	Gate  casting.Gate                      // nil in a public network
 	Count func(refused string, stored bool) // is told of each statement; may be nil
 	Log   *slog.Logger
 }
@@ -35,10 +34,8 @@ func (a *App) ServeCards(o CardOptions) *casting.Server {
 		Writer:   a.host.Writer,
 		Forward:  a.forwardVotesTo,
 		Crowd:    a.venue.Crowd,
+		Gate:     o.Gate,
 		Log:      o.Log,
-	}
-	if o.Gate != nil {
-		server.Gate = o.Gate
 	}
 	if o.Count != nil {
 		server.Count = func(refused casting.RefusalReason, stored bool) { o.Count(string(refused), stored) }

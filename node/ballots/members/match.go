@@ -57,7 +57,7 @@ func distinct(a, b *vault.Person) bool {
 
 func byDetails(p *vault.Person) string { return string(p.Canonical()) }
 func byNumber(p *vault.Person) string  { return strings.ReplaceAll(vault.Fold(p.Number), " ", "") }
-func byName(p *vault.Person) string    { return roll.PersonKey(p.Name) }
+func byName(p *vault.Person) string    { return vault.PersonKey(p.Name) }
 func byEmail(p *vault.Person) string   { return strings.ToLower(p.Email) }
 
 func byBirth(p *vault.Person) string {

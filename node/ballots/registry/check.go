@@ -8,7 +8,6 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/roll"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
 )
@@ -210,7 +209,7 @@ func (c *BallotCheck) people(v *vault.Vault, events []*ballots.ToldEvent) error 
 			continue
 		}
 		n++
-		key := roll.PersonKey(one.Person.Name) + "|" + one.Person.Born
+		key := vault.PersonKey(one.Person.Name) + "|" + one.Person.Born
 		other, twice := seen[key]
 		if !twice {
 			seen[key] = entry

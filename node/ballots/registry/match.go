@@ -84,7 +84,7 @@ func (e *importer) recogniseChanged(claimed map[string]bool) {
 	names, numbers := map[string][]string{}, map[string]string{}
 	for _, commit := range e.sortedCommitments() {
 		if p := &e.vault[commit].Person; !claimed[commit] && e.voters[commit] != nil {
-			key := roll.PersonKey(p.Name)
+			key := vault.PersonKey(p.Name)
 			names[key] = append(names[key], commit)
 			if n := vault.Fold(p.Number); n != "" {
 				numbers[n] = commit
@@ -101,7 +101,7 @@ func (e *importer) recogniseChanged(claimed map[string]bool) {
 		if n := vault.Fold(p.Number); n != "" {
 			commit = numbers[n]
 		}
-		for _, named := range names[roll.PersonKey(p.Name)] {
+		for _, named := range names[vault.PersonKey(p.Name)] {
 			other := &e.vault[named].Person
 			switch {
 			case commit != "" || claimed[named]:

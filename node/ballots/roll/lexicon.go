@@ -24,9 +24,9 @@ type lexicon struct {
 	lapsed, active      map[string]bool           // by vault.Fold
 	yes, no             map[string]bool           // by headingKey
 
-	totals, sums                                                      map[string]bool // by headingKey
-	pages, remarks, vacant, gone, ands, maybeAnds, households, titles map[string]bool // by vault.Fold
-	beginsTotal, beginsVacant                                         map[rune]bool   // first letters, to skip the slow check for most cells
+	totals, sums                                              map[string]bool // by headingKey
+	pages, remarks, vacant, gone, ands, maybeAnds, households map[string]bool // by vault.Fold
+	beginsTotal, beginsVacant                                 map[rune]bool   // first letters, to skip the slow check for most cells
 }
 
 // known returns the lexicon. It is loaded lazily, because most runs never read a list.
@@ -53,7 +53,7 @@ var known = sync.OnceValue(func() *lexicon {
 		anyNumber: set("*any-number", headingKey), card: set("*card", headingKey),
 		totals: set("*total", headingKey), sums: set("*sum", headingKey),
 		pages: set("*page", vault.Fold), remarks: set("*remark", vault.Fold), vacant: set("*vacant", vault.Fold), gone: set("*gone", vault.Fold),
-		ands: set("*and", vault.Fold), maybeAnds: set("*and-or-name", vault.Fold), households: set("*household", vault.Fold), titles: set("*title", vault.Fold),
+		ands: set("*and", vault.Fold), maybeAnds: set("*and-or-name", vault.Fold), households: set("*household", vault.Fold),
 		ofMember: set("*of-member", vault.Fold), ofContact: set("*of-contact", vault.Fold), standing: map[string]standingColumn{},
 		lapsed: set("*lapsed", vault.Fold), active: set("*active", vault.Fold), yes: set("*yes", headingKey), no: set("*no", headingKey),
 		beginsTotal: beginnings("*total", "*sum"), beginsVacant: beginnings("*vacant"),

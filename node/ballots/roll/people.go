@@ -258,21 +258,5 @@ func (t *table) areTwoPeople(row *Row, line int) bool {
 		return false
 	}
 	a, b := &row.Person, &t.rows[at].Person
-	return a.Number != "" && b.Number != "" && sortedWords(a.Name) == sortedWords(b.Name)
-}
-
-// PersonKey normalises a name for duplicate detection. It applies [vault.Fold], drops titles and
-// ignores word order.
-func PersonKey(name string) string {
-	words := strings.Fields(sortedWords(name))
-	if rest := slices.DeleteFunc(slices.Clone(words), func(word string) bool { return known().titles[word] }); len(rest) > 0 {
-		words = rest
-	}
-	return strings.Join(words, " ")
-}
-
-func sortedWords(name string) string {
-	words := strings.Fields(vault.Fold(name))
-	slices.Sort(words)
-	return strings.Join(words, " ")
+	return a.Number != "" && b.Number != "" && slices.Equal(vault.SortedWords(a.Name), vault.SortedWords(b.Name))
 }

@@ -24,13 +24,13 @@ func (t *table) findHolders() {
 		if number := headingKey(p.Number); number != "" {
 			rows["number "+number] = append(rows["number "+number], i)
 		}
-		name := PersonKey(p.Name)
+		name := vault.PersonKey(p.Name)
 		rows[name] = append(rows[name], i)
 	}
 	for _, g := range t.given {
 		found := rows["number "+headingKey(g.cell.text)]
 		if len(found) == 0 {
-			found = rows[PersonKey(g.cell.text)]
+			found = rows[vault.PersonKey(g.cell.text)]
 		}
 		grant := election.ProxyGrant{
 			Limit:         t.opts.Proxies,

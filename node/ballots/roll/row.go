@@ -425,7 +425,7 @@ func (t *table) findSame() {
 	for i := range t.rows {
 		row := &t.rows[i]
 		p := &row.Person
-		if name := PersonKey(p.Name); name != "" {
+		if name := vault.PersonKey(p.Name); name != "" {
 			same := people[name+"|"+p.Born]
 			other := dated[name]
 			if other == 0 || p.Born != "" {

@@ -13,7 +13,6 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger/book"
-	"pyvnode/node/ballots/roll"
 	"pyvnode/node/books"
 	"pyvnode/node/books/bank"
 	"pyvnode/node/vault"
@@ -324,7 +323,7 @@ func BookingNoteNames(p *vault.Person, name string) bool {
 }
 
 // nameWords returns the words of a name without titles.
-func nameWords(name string) phrase { return phraseOf(roll.PersonKey(name)) }
+func nameWords(name string) phrase { return phraseOf(vault.PersonKey(name)) }
 
 // isNameWord reports whether a word is neither an initial nor a number.
 func isNameWord(word string) bool {

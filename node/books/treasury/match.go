@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 
 	"pyvnode/ledger/book"
-	"pyvnode/node/ballots/roll"
+	"pyvnode/node/vault"
 )
 
 // grade is the strength of the evidence that a line belongs to a candidate: an entry, a refunded gift,
@@ -62,7 +62,7 @@ func gradeName(name string, l *line, alias string) grade {
 	if !slices.ContainsFunc(full.words(), func(w string) bool { return len(w) > 1 && l.said.has(phraseOf(w)) }) {
 		return unrelated
 	}
-	if party := strings.Fields(roll.PersonKey(l.Party())); shortens(party, full.words()) || shortens(full.words(), party) {
+	if party := strings.Fields(vault.PersonKey(l.Party())); shortens(party, full.words()) || shortens(full.words(), party) {
 		return likely
 	}
 	return doubtful

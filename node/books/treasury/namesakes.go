@@ -6,7 +6,6 @@ import (
 	"strings"
 	"unicode"
 
-	"pyvnode/node/ballots/roll"
 	"pyvnode/node/vault"
 )
 
@@ -23,7 +22,7 @@ func groupByDonor(gifts []GiftOf) (all []*donorGroup) {
 	byName := map[string][]*GiftOf{}
 	for i := range gifts {
 		if g := &gifts[i]; g.Donor.Name != "" {
-			key := roll.PersonKey(g.Donor.Name)
+			key := vault.PersonKey(g.Donor.Name)
 			byName[key] = append(byName[key], g)
 		}
 	}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"pyvnode/node/ballots/roll"
 	"pyvnode/node/books"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
@@ -43,21 +42,21 @@ func (t *Treasury) Whom(book *books.BookBalance, who string) ([]vault.Entry, err
 	if t.Vault == nil {
 		return nil, nil
 	}
-	key := roll.PersonKey(who)
+	key := vault.PersonKey(who)
 	var known *vault.Person
 	if id, err := uuid.Parse(who); err == nil {
 		e, err := t.Vault.Get(id)
 		if err != nil {
 			return nil, err
 		}
-		known, key = &e.Person, roll.PersonKey(e.Person.Name)
+		known, key = &e.Person, vault.PersonKey(e.Person.Name)
 	}
 	var found []vault.Entry
 	for e, err := range t.entriesOf(book) {
 		if err != nil {
 			return nil, err
 		}
-		if roll.PersonKey(e.Person.Name) == key && (known == nil || samePerson(known, &e.Person)) {
+		if vault.PersonKey(e.Person.Name) == key && (known == nil || samePerson(known, &e.Person)) {
 			found = append(found, e)
 		}
 	}

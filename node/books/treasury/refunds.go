@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"pyvnode/ledger/book"
-	"pyvnode/node/ballots/roll"
 	"pyvnode/node/books"
 	"pyvnode/node/books/bank"
+	"pyvnode/node/vault"
 )
 
 // originals indexes the entries, including those of this run, to which a refund, fee or hold can belong.
@@ -140,8 +140,8 @@ func (s *statement) matchRefund(l *line, d *decision) {
 	related := s.related(l)
 	candidates := slices.DeleteFunc(slices.Clone(related), func(e *entry) bool { return !fits(e) })
 	if !slices.ContainsFunc(related, (*entry).refundable) && !l.Distinct {
-		named := s.originals.byName.get(roll.PersonKey(d.Who), s.originals.all, func(e *entry) []string {
-			return []string{roll.PersonKey(s.describe(e).Who)}
+		named := s.originals.byName.get(vault.PersonKey(d.Who), s.originals.all, func(e *entry) []string {
+			return []string{vault.PersonKey(s.describe(e).Who)}
 		})
 		for _, e := range slices.Backward(named) {
 			if fits(e) {

@@ -11,11 +11,11 @@ import (
 
 	"pyvnode/node/access/users"
 	"pyvnode/node/books"
+	"pyvnode/node/health"
 	"pyvnode/node/mail"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
-	"pyvnode/node/reach"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console/bookpage"
@@ -249,8 +249,8 @@ func (h *Handlers) sendMailing(x *web.Exchange) error {
 	if x.PostForm.Has("only") && m.Only == "" {
 		return h.showMailingWith(x, explain.Error(mail.ErrNobody))
 	}
-	if a := h.Status().Address; a != nil && reach.AwaitsPhone(a) && m.Kind == mail.Card && m.SampleTo == "" && !m.Cancel {
-		return h.showMailingWith(x, explain.Error(reach.ErrNoPhone))
+	if a := h.Status().Address; a != nil && health.AwaitsPhone(a) && m.Kind == mail.Card && m.SampleTo == "" && !m.Cancel {
+		return h.showMailingWith(x, explain.Error(health.ErrNoPhone))
 	}
 
 	m.ToProxy = form.Value("to-proxy") != ""

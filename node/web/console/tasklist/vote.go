@@ -235,7 +235,7 @@ func (v voteProgress) address() *Task {
 			{Label: v.x.Text("address.room-do"), Path: "/address", Fields: []site.Field{{Name: "address", Value: settings.LAN}, {Name: "next", Value: v.Path()}}},
 			{Label: v.x.Text("address.home-do"), Path: path},
 		}
-	case reach.AwaitsPhone(a):
+	case health.AwaitsPhone(a):
 		t.State = taskReady
 		t.Actions = []taskAction{{Label: v.x.Text("address.phone"), Path: path}}
 	case t.State != taskDone:
