@@ -9,11 +9,11 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/peer"
 
-	"pyvnode/node/reach"
-	"pyvnode/node/settings"
-	"pyvnode/node/stores"
-	"pyvnode/node/web"
-	"pyvnode/node/web/public"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/frontend/reach"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/frontend/web/public"
+	"pyvnode/node/maintenance/stores"
 )
 
 // newAddress returns the service for the public address. It is not started yet.

@@ -4,9 +4,9 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 
-	"pyvnode/node/access/audience"
-	"pyvnode/node/ballots"
-	"pyvnode/node/records"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/core/records"
+	"pyvnode/node/services/audience"
 )
 
 // newVisitorGate returns the gate of the pages and the cast protocol, or nil in a public network.

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"pyvnode/ledger/election"
-	"pyvnode/node/access/audience"
-	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/casting"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/casting"
+	"pyvnode/node/services/audience"
 )
 
 // BenchmarkPrivateVoting casts secret votes over HTTP in a public and a private network. They take

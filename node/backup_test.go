@@ -14,11 +14,11 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
-	"pyvnode/node/ballots/trustee"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
-	"pyvnode/node/recovery"
-	"pyvnode/node/vault"
+	"pyvnode/node/apps/ballots/trustee"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/core/records"
+	"pyvnode/node/maintenance/recovery"
 )
 
 // TestBackup backs up a node while it stores records, by itself and through its socket. Nothing that was

@@ -10,11 +10,11 @@ import (
 
 	"filippo.io/age"
 
-	"pyvnode/node/backup"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/core/backup"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/health"
-	"pyvnode/node/recovery"
-	"pyvnode/node/vault"
+	"pyvnode/node/maintenance/recovery"
 )
 
 // wantVerdict checks the reason of the backup's warning after some time has passed.

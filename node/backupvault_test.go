@@ -12,14 +12,14 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
-	"pyvnode/node/backup"
+	"pyvnode/node/base/explain"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/core/backup"
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/health"
-	"pyvnode/node/network/founder"
-	"pyvnode/node/problem/explain"
-	"pyvnode/node/recovery"
-	"pyvnode/node/settings"
-	"pyvnode/node/vault"
+	"pyvnode/node/core/health"
+	"pyvnode/node/maintenance/founder"
+	"pyvnode/node/maintenance/recovery"
 )
 
 // backupRig is a stopped node with a vault, and a place for its backups.

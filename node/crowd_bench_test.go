@@ -16,10 +16,10 @@ import (
 	"time"
 
 	"pyvnode/ledger/election"
-	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/casting"
-	"pyvnode/node/reach"
-	"pyvnode/node/settings"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/casting"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/frontend/reach"
 	"pyvnode/p2p"
 	"pyvnode/p2p/relay"
 )

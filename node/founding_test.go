@@ -16,10 +16,10 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/network/founding"
-	"pyvnode/node/records"
-	"pyvnode/node/stores"
-	"pyvnode/node/web"
+	"pyvnode/node/core/network/founding"
+	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
 )
 

@@ -15,9 +15,9 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
-	"pyvnode/node/records"
-	"pyvnode/node/settings"
-	"pyvnode/node/stores"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/core/records"
+	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
 )
 

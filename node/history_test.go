@@ -10,13 +10,13 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/store"
-	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/trustee"
-	"pyvnode/node/books"
-	"pyvnode/node/network/change"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/trustee"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/tlog/tiles"
 	"pyvnode/node/nodetest"
-	"pyvnode/node/records"
-	"pyvnode/node/tlog/tiles"
 )
 
 // After a handover, public addresses keep their meaning, ballots stay listed, and the key share of an

@@ -13,9 +13,9 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/legacy/client"
 	"pyvnode/legacy/legacytest"
-	"pyvnode/node/access/journal"
-	"pyvnode/node/access/users"
-	"pyvnode/node/records"
+	"pyvnode/node/base/access/journal"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/core/records"
 )
 
 // TestJournal: what administrators do in the original protocol is noted, with who did it from where

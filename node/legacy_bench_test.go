@@ -13,8 +13,8 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/legacy"
 	"pyvnode/legacy/client"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/settings"
 	"pyvnode/p2p"
 )
 

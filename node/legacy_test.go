@@ -24,12 +24,12 @@ import (
 	"pyvnode/legacy/dataroot"
 	"pyvnode/legacy/legacytest"
 	"pyvnode/legacy/replicate"
-	"pyvnode/node/access/users"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/original"
-	"pyvnode/node/records"
-	"pyvnode/node/settings"
-	"pyvnode/node/stores"
+	"pyvnode/node/core/original"
+	"pyvnode/node/core/records"
+	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
 )
 

@@ -9,15 +9,15 @@ import (
 	"testing"
 	"time"
 
+	"pyvnode/cmd/pyvnode/bench"
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/legacy"
 	"pyvnode/legacy/dataroot"
 	"pyvnode/node"
-	"pyvnode/node/access/users"
-	"pyvnode/node/bench"
-	"pyvnode/node/original"
-	"pyvnode/node/settings"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/core/original"
 )
 
 // BenchmarkLegacyImport imports a data directory with many records into a ledger on disk, and then

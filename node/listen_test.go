@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"pyvnode/legacy"
-	"pyvnode/node/settings"
-	"pyvnode/node/web"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/frontend/web"
 	"pyvnode/p2p"
 )
 

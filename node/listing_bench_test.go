@@ -6,8 +6,8 @@ import (
 
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
-	"pyvnode/node/records"
-	"pyvnode/node/stores"
+	"pyvnode/node/core/records"
+	"pyvnode/node/maintenance/stores"
 )
 
 // BenchmarkList lists a ledger in every order, from its directory and through the node that runs on

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 
-	"pyvnode/node/access/users"
-	"pyvnode/node/logo"
-	"pyvnode/node/mail"
-	"pyvnode/node/settings"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/services/logo"
+	"pyvnode/node/services/mail"
 )
 
 // openMail creates the email service. It sends nothing until the chores start.

@@ -9,7 +9,7 @@ import (
 	"os"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
-	"pyvnode/node/ballots"
+	"pyvnode/node/apps/ballots"
 	"slices"
 	"strconv"
 	"strings"

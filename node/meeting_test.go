@@ -14,9 +14,9 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
-	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/trustee"
-	"pyvnode/node/records"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/trustee"
+	"pyvnode/node/core/records"
 )
 
 func TestMeetingOnOneNode(t *testing.T) {

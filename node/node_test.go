@@ -13,9 +13,9 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
-	"pyvnode/node/stores"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+	"pyvnode/node/maintenance/stores"
 )
 
 func must(t testing.TB, err error) {

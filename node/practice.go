@@ -9,14 +9,14 @@ import (
 	"sync/atomic"
 
 	"pyvnode/ledger"
-	"pyvnode/node/access/users"
-	"pyvnode/node/ballots/registry"
-	"pyvnode/node/books/treasury"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/vault"
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/practice"
-	"pyvnode/node/reach"
-	"pyvnode/node/vault"
-	"pyvnode/node/web"
+	"pyvnode/node/frontend/reach"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/services/practice"
 	"pyvnode/p2p"
 )
 

@@ -12,8 +12,8 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/nodetest"
-	"pyvnode/node/stores"
 	"pyvnode/p2p"
 )
 

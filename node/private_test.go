@@ -19,11 +19,11 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/legacy"
 	"pyvnode/legacy/legacytest"
-	"pyvnode/node/access/readers"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/network/change"
+	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/readers"
 	"pyvnode/node/nodetest"
-	"pyvnode/node/settings"
 	"pyvnode/p2p"
 )
 

@@ -6,11 +6,11 @@ import (
 	"errors"
 	"path/filepath"
 
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/listen"
-	"pyvnode/node/reach"
-	"pyvnode/node/settings"
-	"pyvnode/node/stores"
+	"pyvnode/node/frontend/reach"
+	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
 )
 

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"pyvnode/ledger/durable"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/listen"
-	"pyvnode/node/localapi"
-	"pyvnode/node/settings"
-	"pyvnode/node/web"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/web"
 )
 
 // ErrDecided means that the node must restart with [Running.Again], to apply the network or the

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"pyvnode/ledger"
-	"pyvnode/node/backup"
+	"pyvnode/node/core/backup"
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/stores"
+	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
 )
 

@@ -14,9 +14,9 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/legacy/dataroot"
 	"pyvnode/legacy/legacytest"
-	"pyvnode/node/access/users"
-	"pyvnode/node/original"
-	"pyvnode/node/records"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/core/original"
+	"pyvnode/node/core/records"
 )
 
 // TestAuthority puts records of every sort by every way into a node that runs, and checks who is

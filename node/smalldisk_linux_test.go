@@ -13,11 +13,11 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/needtest"
 	"pyvnode/ledger/store"
+	"pyvnode/node/base/explain"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/problem/explain"
-	"pyvnode/node/records"
-	"pyvnode/node/recovery"
-	"pyvnode/node/settings"
+	"pyvnode/node/core/records"
+	"pyvnode/node/maintenance/recovery"
 )
 
 // smallDiskEnv names the directory on which [TestSmallDisk] mounts a file system, in a process of its

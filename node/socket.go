@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"net"
 
-	"pyvnode/node/access/journal"
+	"pyvnode/node/base/access/journal"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/listen"
-	"pyvnode/node/localapi"
-	"pyvnode/node/metrics"
-	"pyvnode/node/records"
-	"pyvnode/node/settings"
+	"pyvnode/node/core/metrics"
+	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/localapi"
 )
 
 // socket is the server through which commands reach the node.

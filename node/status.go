@@ -10,15 +10,15 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/health"
-	"pyvnode/node/localapi"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
-	"pyvnode/node/recovery"
-	"pyvnode/node/settings"
-	"pyvnode/node/stores"
+	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/maintenance/recovery"
+	"pyvnode/node/maintenance/stores"
 )
 
 // Status returns a snapshot of the node's state.

@@ -8,11 +8,11 @@ import (
 	"slices"
 	"testing"
 
-	"pyvnode/node/backup"
+	"pyvnode/node/core/backup"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/health"
-	"pyvnode/node/reach"
-	"pyvnode/node/stores"
+	"pyvnode/node/frontend/reach"
+	"pyvnode/node/maintenance/stores"
 )
 
 func plant(t *testing.T, data, name, content string) {

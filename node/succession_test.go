@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"pyvnode/ledger"
-	"pyvnode/node/network/founding"
-	"pyvnode/node/settings"
-	"pyvnode/node/stores"
-	"pyvnode/node/web"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/core/network/founding"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
 )
 

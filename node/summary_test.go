@@ -6,7 +6,7 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
-	"pyvnode/node/ballots"
+	"pyvnode/node/apps/ballots"
 )
 
 func (r *meetingRig) summary(node int) *ballots.Summary {

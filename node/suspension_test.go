@@ -11,14 +11,14 @@ import (
 	"filippo.io/age"
 
 	"pyvnode/ledger/election"
-	"pyvnode/node/access/audience"
-	"pyvnode/node/access/readers"
-	"pyvnode/node/ballots"
+	"pyvnode/node/apps/ballots"
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/health"
-	"pyvnode/node/recovery"
-	"pyvnode/node/stores"
-	"pyvnode/node/tlog/tiles"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/readers"
+	"pyvnode/node/core/tlog/tiles"
+	"pyvnode/node/maintenance/recovery"
+	"pyvnode/node/maintenance/stores"
+	"pyvnode/node/services/audience"
 )
 
 // readersRig is a private meeting that is published for everyone, with a member link and a card.

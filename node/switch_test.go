@@ -18,14 +18,14 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/health"
-	"pyvnode/node/mail"
-	"pyvnode/node/network/change"
-	"pyvnode/node/problem"
-	"pyvnode/node/settings"
-	"pyvnode/node/stores"
+	"pyvnode/node/core/network/change"
+	"pyvnode/node/maintenance/stores"
+	"pyvnode/node/services/mail"
 )
 
 // shortTempDir returns a directory whose path is short enough for a socket.

@@ -12,9 +12,9 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node"
-	"pyvnode/node/records"
-	"pyvnode/node/recovery"
-	"pyvnode/node/settings"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/core/records"
+	"pyvnode/node/maintenance/recovery"
 )
 
 // TestBackupKilled_Long kills a backup when the new entries are written and the manifest is not. The last good

@@ -19,10 +19,10 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/node"
-	"pyvnode/node/health"
-	"pyvnode/node/localapi"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/nodetest"
-	"pyvnode/node/records"
 )
 
 // chainCost is the cost of getting and checking a copy of a ledger.

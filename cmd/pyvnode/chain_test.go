@@ -19,8 +19,8 @@ import (
 	"testing"
 
 	"pyvnode/ledger"
+	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/nodetest"
-	"pyvnode/node/stores"
 	"pyvnode/p2p"
 )
 

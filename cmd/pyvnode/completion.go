@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"pyvnode/cmd/pyvnode/cli"
-	"pyvnode/node/ballots"
-	"pyvnode/node/books"
-	"pyvnode/node/settings"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/settings"
 )
 
 // completionTimeout limits how long tab completion may take.

@@ -13,8 +13,8 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/needtest"
-	"pyvnode/node/books"
-	"pyvnode/node/records"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/core/records"
 )
 
 // bookDemo is a demo of which an outsider gets an export, and with it comes to what the demo's nodes say.

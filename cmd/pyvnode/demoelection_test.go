@@ -20,9 +20,9 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/node"
-	"pyvnode/node/ballots"
+	"pyvnode/node/apps/ballots"
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/records"
+	"pyvnode/node/core/records"
 )
 
 // TestDemoElection_Long runs the demo of an election, and then alters or leaves out each event in what an

@@ -15,7 +15,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/node"
-	"pyvnode/node/localapi"
+	"pyvnode/node/frontend/localapi"
 )
 
 // TestStatusOfAnother asks for the status of a node that another user runs: it is denied, which is

@@ -9,8 +9,8 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
-	"pyvnode/node/ballots"
-	"pyvnode/node/localapi"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/frontend/localapi"
 	"pyvnode/p2p"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"pyvnode/node/ballots/cards"
+	"pyvnode/node/apps/ballots/cards"
 )
 
 // TestRollLeaksNothing_Long enters planted people into a roll, through a node that runs, and looks for them

@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"pyvnode/ledger/election"
-	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/cards"
-	"pyvnode/node/ballots/registry"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/cards"
+	"pyvnode/node/apps/ballots/registry"
 )
 
 // office is a data directory with a vault, in which rolls are entered.

@@ -18,11 +18,11 @@ import (
 	"pyvnode/legacy"
 	"pyvnode/legacy/client"
 	"pyvnode/node"
-	"pyvnode/node/access/users"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/nodetest"
-	"pyvnode/node/stores"
-	"pyvnode/node/web"
-	"pyvnode/node/web/webtest"
+	"pyvnode/node/nodetest/webtest"
 )
 
 // Nodes that received the same forks in different orders show the same records through every front end.

@@ -16,10 +16,10 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/ledgertest"
-	"pyvnode/node/ballots"
-	"pyvnode/node/books"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/core/records"
 	"pyvnode/node/nodetest/garbledtest"
-	"pyvnode/node/records"
 )
 
 // TestGarbled_Long runs every command about elections, books and records on ledgers whose records make no sense. It answers or

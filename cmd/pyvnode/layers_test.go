@@ -44,7 +44,7 @@ func TestLayers(t *testing.T) {
 	// Files are no reason to know the ledger's database: packages that only keep files do so by
 	// ledger/durable.
 	keepFiles := func(path string) bool {
-		return path == "pyvnode/ledger/durable" || path == "pyvnode/node/access/users" || path == "pyvnode/node/vault" || layer(path) == "legacy" && path != "pyvnode/legacy/legacytest"
+		return path == "pyvnode/ledger/durable" || path == "pyvnode/node/base/access/users" || path == "pyvnode/node/base/vault" || layer(path) == "legacy" && path != "pyvnode/legacy/legacytest"
 	}
 	database := []string{"pyvnode/ledger/store", "github.com/cockroachdb/pebble/v2"}
 	// What knows the original server's files needs no server of it.
@@ -52,34 +52,34 @@ func TestLayers(t *testing.T) {
 	barred := []string{"net/http", "github.com/libp2p/go-libp2p", "github.com/cockroachdb/pebble/v2", "github.com/ipfs/go-datastore", "log/slog", "os/exec"}
 	// Rooms of a node, and those above them.
 	above := map[string][]string{
-		"pyvnode/node/problem":          {"pyvnode/node/problem/explain", "pyvnode/node/settings", "pyvnode/node/access/users"}, // all can explain themselves by it
-		"pyvnode/node/settings":         {"pyvnode/node/problem/explain"},
-		"pyvnode/node/access/users":     {"pyvnode/node/problem/explain"},
-		"pyvnode/node/access/authority": {"pyvnode/node/problem/explain"},
-		"pyvnode/node/vault":            {"pyvnode/node/problem/explain"},
-		"pyvnode/node/ballots/roll":     {"pyvnode/node/problem/explain"},
-		"pyvnode/node/ballots/cards":    {"pyvnode/node/problem/explain"},
-		"pyvnode/node/books/bank":       {"pyvnode/node/problem/explain"},
-		"pyvnode/node/problem/explain":  {"pyvnode/node/vault", "pyvnode/node/records"},
-		"pyvnode/node/health":           {"pyvnode/node/records"},
-		"pyvnode/node/records/intake":   {"pyvnode/node/ballots", "pyvnode/node/books", "pyvnode/node/records/compare"},
-		"pyvnode/node/records":          {"pyvnode/node/ballots", "pyvnode/node/books", "pyvnode/node/records/compare"},
-		"pyvnode/node/ballots":          {"pyvnode/node/records/intake", "pyvnode/node/ballots/registry", "pyvnode/node/books"},
-		"pyvnode/node/books":            {"pyvnode/node/records/intake", "pyvnode/node/books/treasury", "pyvnode/node/ballots"},
-		"pyvnode/node/localapi":         {"pyvnode/node", "pyvnode/node/original", "pyvnode/node/api"},
-		"pyvnode/node/backup":           {"pyvnode/node", "pyvnode/node/localapi", "pyvnode/node/original"},
-		"pyvnode/node/original":         {"pyvnode/node", "pyvnode/node/localapi", "pyvnode/node/api"},
-		"pyvnode/node/web":              {"pyvnode/node/web/console", "pyvnode/node/web/public", "pyvnode/node/records"},
-		"pyvnode/node/web/console":      {"pyvnode/node", "pyvnode/node/localapi", "pyvnode/node/original", "pyvnode/node/api"},
-		"pyvnode/node":                  {"pyvnode/node/api"}, // which is for others
+		"pyvnode/node/base/problem":          {"pyvnode/node/base/explain", "pyvnode/node/base/settings", "pyvnode/node/base/access/users"}, // all can explain themselves by it
+		"pyvnode/node/base/settings":         {"pyvnode/node/base/explain"},
+		"pyvnode/node/base/access/users":     {"pyvnode/node/base/explain"},
+		"pyvnode/node/base/access/authority": {"pyvnode/node/base/explain"},
+		"pyvnode/node/base/vault":            {"pyvnode/node/base/explain"},
+		"pyvnode/node/apps/ballots/roll":     {"pyvnode/node/base/explain"},
+		"pyvnode/node/apps/ballots/cards":    {"pyvnode/node/base/explain"},
+		"pyvnode/node/apps/books/bank":       {"pyvnode/node/base/explain"},
+		"pyvnode/node/base/explain":          {"pyvnode/node/base/vault", "pyvnode/node/core/records"},
+		"pyvnode/node/core/health":           {"pyvnode/node/core/records"},
+		"pyvnode/node/core/records/intake":   {"pyvnode/node/apps/ballots", "pyvnode/node/apps/books", "pyvnode/node/core/records/compare"},
+		"pyvnode/node/core/records":          {"pyvnode/node/apps/ballots", "pyvnode/node/apps/books", "pyvnode/node/core/records/compare"},
+		"pyvnode/node/apps/ballots":          {"pyvnode/node/core/records/intake", "pyvnode/node/apps/ballots/registry", "pyvnode/node/apps/books"},
+		"pyvnode/node/apps/books":            {"pyvnode/node/core/records/intake", "pyvnode/node/apps/books/treasury", "pyvnode/node/apps/ballots"},
+		"pyvnode/node/frontend/localapi":     {"pyvnode/node", "pyvnode/node/core/original", "pyvnode/node/api"},
+		"pyvnode/node/core/backup":           {"pyvnode/node", "pyvnode/node/frontend/localapi", "pyvnode/node/core/original"},
+		"pyvnode/node/core/original":         {"pyvnode/node", "pyvnode/node/frontend/localapi", "pyvnode/node/api"},
+		"pyvnode/node/frontend/web":          {"pyvnode/node/frontend/console", "pyvnode/node/frontend/web/public", "pyvnode/node/core/records"},
+		"pyvnode/node/frontend/console":      {"pyvnode/node", "pyvnode/node/frontend/localapi", "pyvnode/node/core/original", "pyvnode/node/api"},
+		"pyvnode/node":                       {"pyvnode/node/api"}, // which is for others
 
 		"pyvnode/cmd/pyvnode/terminal": {"pyvnode/node"}, // it prints what the packages below hold
 	}
 	// What everybody sees can neither read the vault nor write a record, by any way.
-	open := []string{"pyvnode/node/web/published", "pyvnode/node/web", "pyvnode/node/web/public"}
-	private := []string{"pyvnode/node/vault", "pyvnode/node/ballots/registry", "pyvnode/node/books/treasury", "pyvnode/node/records/intake", "pyvnode/node/web/console"}
+	open := []string{"pyvnode/node/frontend/web/published", "pyvnode/node/frontend/web", "pyvnode/node/frontend/web/public"}
+	private := []string{"pyvnode/node/base/vault", "pyvnode/node/apps/ballots/registry", "pyvnode/node/apps/books/treasury", "pyvnode/node/core/records/intake", "pyvnode/node/frontend/console"}
 	// Every package below the console is a subject, unless it is listed as shared.
-	const console = "pyvnode/node/web/console/"
+	const console = "pyvnode/node/frontend/console/"
 	consoleShared := []string{"site", "feed", "ballotpage", "ballotform", "tasklist", "bookpage", "peoplefile"}
 	isCommands := func(path string) bool { return layer(path) == "cmd" && strings.HasSuffix(path, "cmd") }
 	seen := 0
@@ -155,7 +155,7 @@ func checkCoreStandsAlone(t *testing.T) {
 		t.Fatal(err)
 	}
 	deps := strings.Fields(string(out))
-	if !slices.Contains(deps, "pyvnode/node/original") {
+	if !slices.Contains(deps, "pyvnode/node/core/original") {
 		t.Fatalf("the core's dependencies are incomplete: %q", deps)
 	}
 

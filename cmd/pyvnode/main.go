@@ -38,7 +38,7 @@ import (
 	"pyvnode/cmd/pyvnode/usercmd"
 	"pyvnode/cmd/pyvnode/vaultcmd"
 	"pyvnode/ledger/durable"
-	"pyvnode/node/settings"
+	"pyvnode/node/base/settings"
 )
 
 func main() {

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra/doc"
 
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/settings"
+	"pyvnode/node/base/settings"
 )
 
 func newManCmd() *cobra.Command {

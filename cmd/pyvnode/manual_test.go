@@ -16,7 +16,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
-	"pyvnode/node/settings"
+	"pyvnode/node/base/settings"
 )
 
 var update = flag.Bool("update", false, "write the generated pages of docs/reference instead of checking them")

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"pyvnode/legacy/legacytest"
-	"pyvnode/node/reach/acmetest"
+	"pyvnode/node/frontend/reach/acmetest"
 )
 
 // TestMovingOver_Long follows docs/operating/moving-over.md, every command of it, and checks that each says what

@@ -25,8 +25,8 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/promisetest"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/web"
-	"pyvnode/node/web/public"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/frontend/web/public"
 )
 
 // Releases are kept in testdata/releases: what programs that were written for one rely on. A new one

@@ -32,9 +32,9 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/needtest"
 	"pyvnode/ledger/record"
-	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/casting"
-	"pyvnode/node/ballots/electionapp"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/casting"
+	"pyvnode/node/apps/ballots/electionapp"
 )
 
 // scaleRun is a secret election on four real nodes, of which each step is timed.

@@ -32,9 +32,9 @@ import (
 	"pyvnode/ledger/needtest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
-	"pyvnode/node/access/users"
-	"pyvnode/node/backup"
-	"pyvnode/node/vault"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/core/backup"
 )
 
 func TestMain(m *testing.M) {

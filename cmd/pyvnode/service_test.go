@@ -18,7 +18,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/needtest"
-	"pyvnode/node/service"
+	"pyvnode/node/maintenance/service"
 )
 
 // TestServiceUnit lets systemd judge the unit: what it means, and how much it leaves open.

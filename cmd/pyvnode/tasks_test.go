@@ -19,8 +19,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"pyvnode/cmd/pyvnode/cli"
-	"pyvnode/node/health"
-	"pyvnode/node/problem"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
 )
 
 // tasks returns all tasks, as their package declares them.

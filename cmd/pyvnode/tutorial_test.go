@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"pyvnode/ledger/needtest"
+	"pyvnode/node/frontend/reach/acmetest"
 	"pyvnode/node/nodetest"
-	"pyvnode/node/reach/acmetest"
 )
 
 // The tutorial's commands and its Go program print what it shows.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"pyvnode/node/access/users"
+	"pyvnode/node/base/access/users"
 )
 
 // logsIn NAME PASSWORD [ADDRESS] checks that a user of the node in home/.pyvnode can log in, or

@@ -15,7 +15,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/store"
-	"pyvnode/node/web/public"
+	"pyvnode/node/frontend/web/public"
 )
 
 // build describes this binary.

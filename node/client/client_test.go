@@ -18,12 +18,12 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/node"
-	"pyvnode/node/access/users"
 	"pyvnode/node/api"
+	"pyvnode/node/base/access/users"
 	"pyvnode/node/client"
+	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
-	"pyvnode/node/web"
-	"pyvnode/node/web/webtest"
+	"pyvnode/node/nodetest/webtest"
 )
 
 type testNode struct {

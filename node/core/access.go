@@ -7,10 +7,10 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
-	"pyvnode/node/access/readers"
-	"pyvnode/node/health"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/readers"
+	"pyvnode/node/core/records"
 )
 
 // Access decides who may read a private network. It is safe for concurrent use.

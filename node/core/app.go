@@ -14,12 +14,12 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/record"
-	"pyvnode/node/access/journal"
-	"pyvnode/node/chores"
-	"pyvnode/node/health"
-	"pyvnode/node/network/change"
-	"pyvnode/node/records"
-	"pyvnode/node/records/intake"
+	"pyvnode/node/base/access/journal"
+	"pyvnode/node/base/chores"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/intake"
 	"pyvnode/p2p"
 )
 

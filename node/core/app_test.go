@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"pyvnode/node/core"
-	"pyvnode/node/health"
-	"pyvnode/node/network/change"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/network/change"
 )
 
 // notes is a complete application. It counts notes, which must come in pairs of question and answer.

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"pyvnode/ledger/audit"
-	"pyvnode/node/chores"
-	"pyvnode/node/health"
-	"pyvnode/node/records/compare"
+	"pyvnode/node/base/chores"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/records/compare"
 )
 
 // auditAfter delays the first audit after startup, to leave the disk to other work.

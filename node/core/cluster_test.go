@@ -15,12 +15,12 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/legacy"
 	"pyvnode/legacy/legacytest"
-	"pyvnode/node/access/users"
+	"pyvnode/node/base/access/users"
 	"pyvnode/node/core"
 	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/health"
-	"pyvnode/node/original"
+	"pyvnode/node/core/original"
 	"pyvnode/p2p"
 )
 

@@ -8,8 +8,8 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/legacy/legacytest"
-	"pyvnode/node/network/change"
-	"pyvnode/node/records/compare"
+	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/records/compare"
 	"pyvnode/p2p"
 )
 

@@ -12,10 +12,10 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
-	"pyvnode/node/network/earlier"
-	"pyvnode/node/records"
-	"pyvnode/node/records/intake"
-	"pyvnode/node/tlog/tiles"
+	"pyvnode/node/core/network/earlier"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/intake"
+	"pyvnode/node/core/tlog/tiles"
 	"pyvnode/p2p"
 )
 

@@ -13,12 +13,12 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/network/change"
-	"pyvnode/node/network/founding"
-	"pyvnode/node/problem"
-	"pyvnode/node/settings"
+	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/network/founding"
 )
 
 // startFounding starts the service that sends and answers invitations.

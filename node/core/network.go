@@ -13,11 +13,11 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/listen"
-	"pyvnode/node/health"
-	"pyvnode/node/settings"
 	"pyvnode/p2p"
 	"pyvnode/p2p/relay"
 )

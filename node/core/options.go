@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"pyvnode/ledger/count/livecount"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/listen"
-	"pyvnode/node/metrics"
-	"pyvnode/node/records/intake"
-	"pyvnode/node/settings"
+	"pyvnode/node/core/metrics"
+	"pyvnode/node/core/records/intake"
 	"pyvnode/p2p"
 )
 

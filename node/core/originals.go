@@ -6,9 +6,9 @@ import (
 
 	"pyvnode/legacy"
 	"pyvnode/legacy/replicate"
-	"pyvnode/node/access/users"
-	"pyvnode/node/original"
-	"pyvnode/node/settings"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/core/original"
 )
 
 // ServeOriginals starts the server for the original protocol, and replicates to the original servers

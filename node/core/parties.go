@@ -15,10 +15,10 @@ import (
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
-	"pyvnode/node/chores"
+	"pyvnode/node/base/chores"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/network/change"
+	"pyvnode/node/core/network/change"
 	"pyvnode/p2p"
 )
 

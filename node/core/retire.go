@@ -9,7 +9,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/records"
+	"pyvnode/node/core/records"
 	"pyvnode/p2p"
 )
 

@@ -9,9 +9,9 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
-	"pyvnode/node/health"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/records"
 )
 
 // Revocation is evidence with which a key's owner freezes their own log.

@@ -11,8 +11,8 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
-	"pyvnode/node/health"
-	"pyvnode/node/problem"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
 	"pyvnode/p2p"
 )
 

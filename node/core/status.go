@@ -13,7 +13,7 @@ import (
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/health"
+	"pyvnode/node/core/health"
 	"pyvnode/p2p"
 )
 

@@ -15,8 +15,8 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
-	"pyvnode/node/access/readers"
-	"pyvnode/node/health"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/readers"
 )
 
 // Suspension returns whom the node refuses now. It suspends cards only while the node can neither

@@ -8,11 +8,11 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/record"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/records"
-	"pyvnode/node/settings"
-	"pyvnode/node/tlog/cosign"
-	"pyvnode/node/tlog/tiles"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/tlog/cosign"
+	"pyvnode/node/core/tlog/tiles"
 )
 
 // startWitnessing tracks which entries are backed and confirmed. If the node is a cosigner, it also

@@ -8,10 +8,10 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
-	"pyvnode/node/access/authority"
-	"pyvnode/node/network/change"
-	"pyvnode/node/records"
-	"pyvnode/node/records/intake"
+	"pyvnode/node/base/access/authority"
+	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/intake"
 	"pyvnode/p2p"
 )
 

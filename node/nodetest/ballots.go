@@ -3,8 +3,8 @@ package nodetest
 import (
 	"testing"
 
-	"pyvnode/node/access/admission"
-	"pyvnode/node/ballots"
+	"pyvnode/node/apps/admission"
+	"pyvnode/node/apps/ballots"
 )
 
 const Commitment = "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"

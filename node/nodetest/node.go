@@ -10,10 +10,10 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
-	"pyvnode/node/access/admission"
-	"pyvnode/node/access/authority"
-	"pyvnode/node/records"
-	"pyvnode/node/records/intake"
+	"pyvnode/node/apps/admission"
+	"pyvnode/node/base/access/authority"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/intake"
 )
 
 // Party is a test node: an on-disk ledger with its reader, importer and writer.

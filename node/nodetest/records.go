@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"pyvnode/ledger/ledgertest"
-	"pyvnode/node/records"
+	"pyvnode/node/core/records"
 )
 
 func Inputs(kind string, packed [][]byte) iter.Seq2[records.Input, error] {

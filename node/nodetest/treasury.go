@@ -4,10 +4,10 @@ import (
 	"path/filepath"
 	"testing"
 
-	"pyvnode/node/ballots/registry"
-	"pyvnode/node/books"
-	"pyvnode/node/books/treasury"
-	"pyvnode/node/vault"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/vault"
 )
 
 // TreasuryOf returns a treasury with the book "Relief", which has one fund and one holding, income

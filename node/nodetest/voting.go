@@ -6,8 +6,8 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
-	"pyvnode/node/ballots"
-	"pyvnode/node/records"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/core/records"
 )
 
 // DefineUnchecked writes a ballot that today's checks would refuse, as an earlier release could.

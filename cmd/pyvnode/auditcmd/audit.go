@@ -15,10 +15,10 @@ import (
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
-	"pyvnode/node/health"
-	"pyvnode/node/localapi"
-	"pyvnode/node/records"
-	"pyvnode/node/records/compare"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/compare"
+	"pyvnode/node/frontend/localapi"
 )
 
 type auditFlags struct {

@@ -13,9 +13,9 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
-	"pyvnode/node/health"
-	"pyvnode/node/problem"
-	"pyvnode/node/recount"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
+	"pyvnode/node/services/recount"
 )
 
 // auditResult is everything that "audit" prints.

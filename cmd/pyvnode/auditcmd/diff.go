@@ -13,10 +13,10 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/node"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
-	"pyvnode/node/records/compare"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/compare"
 )
 
 // listedMissing is the default for --limit.

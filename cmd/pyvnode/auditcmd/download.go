@@ -11,7 +11,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/access/audience"
+	"pyvnode/node/services/audience"
 )
 
 const maxLink = 4 << 10 // bytes

@@ -15,7 +15,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
-	"pyvnode/node/records"
+	"pyvnode/node/core/records"
 )
 
 func newEvidenceCmd(a *cli.App) *cobra.Command {

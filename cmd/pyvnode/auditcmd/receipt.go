@@ -16,12 +16,12 @@ import (
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
-	"pyvnode/node/ballots"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
-	"pyvnode/node/localapi"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
-	"pyvnode/node/web/public"
+	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/web/public"
 )
 
 func newReceiptCmd(a *cli.App) *cobra.Command {

@@ -12,10 +12,10 @@ import (
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/election"
 	"pyvnode/node"
-	"pyvnode/node/ballots"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
-	"pyvnode/node/recount"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+	"pyvnode/node/services/recount"
 )
 
 // recountLedger counts everything in an audited directory or entry file. It does so in this process

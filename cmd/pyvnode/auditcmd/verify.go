@@ -14,7 +14,7 @@ import (
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/record"
 	"pyvnode/node/client"
-	"pyvnode/node/records"
+	"pyvnode/node/core/records"
 )
 
 func newVerifyCmd(a *cli.App) *cobra.Command {

@@ -9,13 +9,13 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/access/audience"
-	"pyvnode/node/books"
-	"pyvnode/node/books/treasury"
-	"pyvnode/node/localapi"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/services/audience"
+	"pyvnode/node/services/operations"
 )
 
 func newBookAcknowledgeCmd(a *cli.App) *cobra.Command {

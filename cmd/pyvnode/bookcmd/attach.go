@@ -10,11 +10,11 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
-	"pyvnode/node/books"
-	"pyvnode/node/books/treasury"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/vault"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/services/operations"
 )
 
 // readReceipts reads and checks the files to attach.

@@ -7,11 +7,11 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/books"
-	"pyvnode/node/books/treasury"
-	"pyvnode/node/operations"
-	"pyvnode/node/records"
-	"pyvnode/node/vault"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/core/records"
+	"pyvnode/node/services/operations"
 )
 
 func newBookAuditPackCmd(a *cli.App) *cobra.Command {

@@ -10,9 +10,9 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/book"
-	"pyvnode/node/books"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/services/operations"
 )
 
 func newBookCmd(a *cli.App) *cobra.Command {

@@ -13,11 +13,11 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
 	"pyvnode/node"
-	"pyvnode/node/books"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
+	"pyvnode/node/core/records"
+	"pyvnode/node/services/operations"
 )
 
 // earlierUsage is the help text of --earlier.

@@ -8,8 +8,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/books"
-	"pyvnode/node/problem"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
 )
 
 // checkedBook is the result of "book check".

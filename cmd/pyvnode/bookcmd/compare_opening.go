@@ -7,9 +7,9 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/books"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/services/operations"
 )
 
 func newBookCompareOpeningCmd(a *cli.App) *cobra.Command {

@@ -7,13 +7,13 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/books"
-	"pyvnode/node/books/bookapp"
-	"pyvnode/node/books/treasury"
-	"pyvnode/node/logo"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/vault"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bookapp"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/services/logo"
+	"pyvnode/node/services/operations"
 )
 
 const aboutVault = `On the treasurer's node, names come from the vault. Without the vault, as in an export, gifts show only

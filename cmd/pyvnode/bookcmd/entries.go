@@ -7,10 +7,10 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/books"
-	"pyvnode/node/books/treasury"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/services/operations"
 )
 
 func newBookEntriesCmd(a *cli.App) *cobra.Command {

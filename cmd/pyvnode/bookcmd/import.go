@@ -12,14 +12,14 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/books"
-	"pyvnode/node/books/bank"
-	"pyvnode/node/books/treasury"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/text/sheet"
+	"pyvnode/node/base/vault"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/text/sheet"
-	"pyvnode/node/vault"
+	"pyvnode/node/services/operations"
 )
 
 // statementFlags holds the arguments and flags of "book import".

@@ -12,8 +12,8 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/book"
-	"pyvnode/node/books"
-	"pyvnode/node/problem"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
 )
 
 func newBookInboxCmd(a *cli.App) *cobra.Command {

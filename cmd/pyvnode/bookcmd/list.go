@@ -11,8 +11,8 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/record"
-	"pyvnode/node/books"
-	"pyvnode/node/problem"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
 )
 
 func newBookListCmd(a *cli.App) *cobra.Command {

@@ -9,9 +9,9 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
-	"pyvnode/node/books"
-	"pyvnode/node/books/treasury"
-	"pyvnode/node/operations"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/services/operations"
 )
 
 func newBookReceiptsCmd(a *cli.App) *cobra.Command {

@@ -10,10 +10,10 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/book"
-	"pyvnode/node/books"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+	"pyvnode/node/services/operations"
 )
 
 func newResourceCmd(a *cli.App) *cobra.Command {

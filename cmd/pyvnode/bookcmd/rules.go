@@ -9,12 +9,12 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/books"
-	"pyvnode/node/books/treasury"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/text/paper"
-	"pyvnode/node/vault"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/text/paper"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/services/operations"
 )
 
 func newBookRulesCmd(a *cli.App) *cobra.Command {

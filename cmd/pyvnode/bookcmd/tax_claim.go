@@ -9,11 +9,11 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/books"
-	"pyvnode/node/books/treasury"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/text/paper"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/text/paper"
+	"pyvnode/node/services/operations"
 )
 
 func newBookTaxClaimCmd(a *cli.App) *cobra.Command {

@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/cli"
-	"pyvnode/node/books"
+	"pyvnode/node/apps/books"
 )
 
 // partsFlag is a repeatable flag that collects the postings of a transaction.

@@ -13,11 +13,11 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
-	"pyvnode/node/books"
-	"pyvnode/node/books/auditpack"
-	"pyvnode/node/books/motions"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/auditpack"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+	"pyvnode/node/services/motions"
 )
 
 // verifiedPack is the result of "book verify-pack".

@@ -12,12 +12,12 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/books"
-	"pyvnode/node/books/treasury"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/vault"
+	"pyvnode/node/services/operations"
 )
 
 // waitingFlags holds the flags of "book inbox" that concern statement lines.

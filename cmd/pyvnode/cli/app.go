@@ -20,9 +20,9 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/store"
 	"pyvnode/node"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/localapi"
-	"pyvnode/node/settings"
+	"pyvnode/node/frontend/localapi"
 )
 
 // App holds the state shared by all commands.

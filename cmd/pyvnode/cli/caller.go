@@ -1,8 +1,8 @@
 package cli
 
 import (
-	"pyvnode/node/access/journal"
-	"pyvnode/node/operations"
+	"pyvnode/node/base/access/journal"
+	"pyvnode/node/services/operations"
 )
 
 // Caller returns the user of the command line as the caller of an operation.

@@ -16,12 +16,12 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/health"
-	"pyvnode/node/localapi"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
-	"pyvnode/node/stores"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/maintenance/stores"
 )
 
 // ReadChain returns the chain of handovers in file, which may also be a genesis document or an entry

@@ -11,12 +11,12 @@ import (
 	"pyvnode/ledger/oserror"
 	"pyvnode/legacy"
 	"pyvnode/legacy/dataroot"
+	"pyvnode/node/base/explain"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/listen"
-	"pyvnode/node/original"
-	"pyvnode/node/problem"
-	"pyvnode/node/problem/explain"
-	"pyvnode/node/records"
-	"pyvnode/node/settings"
+	"pyvnode/node/core/original"
+	"pyvnode/node/core/records"
 )
 
 // FailureOf converts an error to the failure shown to the user. Listen errors and errors in an

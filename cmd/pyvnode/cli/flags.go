@@ -9,10 +9,10 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
-	"pyvnode/node/books"
-	"pyvnode/node/records"
-	"pyvnode/node/settings"
-	"pyvnode/node/text/locale"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/base/text/locale"
+	"pyvnode/node/core/records"
 )
 
 // CheckOneStdin returns an error if more than one of files is standard input.

@@ -11,9 +11,9 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/count"
-	"pyvnode/node/ballots"
-	"pyvnode/node/books"
-	"pyvnode/node/problem"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
 )
 
 // PlaceText formats an entry's place as ORIGIN/SEQ.

@@ -10,12 +10,12 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
-	"pyvnode/node/settings"
-	"pyvnode/node/stores"
+	"pyvnode/node/core/records"
+	"pyvnode/node/maintenance/stores"
+	"pyvnode/node/services/operations"
 )
 
 // TrustFlags says how to decide that a genesis document is the right one.

@@ -12,7 +12,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
-	"pyvnode/node/text/paper"
+	"pyvnode/node/base/text/paper"
 )
 
 // Report is a result that can be rendered as a page.

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/ballots/roll"
+	"pyvnode/node/apps/ballots/roll"
 )
 
 // ListFlags holds the flags that control how a spreadsheet of people is read.

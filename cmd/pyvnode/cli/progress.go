@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/problem"
+	"pyvnode/node/base/problem"
 )
 
 // NodeProgress displays the progress of a node's long-running operation.

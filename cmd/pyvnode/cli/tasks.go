@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode"
 
-	"pyvnode/node/problem"
+	"pyvnode/node/base/problem"
 )
 
 // commands maps each task to its command line. Upper-case words are placeholders for the task's

@@ -9,13 +9,13 @@ import (
 	"github.com/spf13/pflag"
 
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/registry"
-	"pyvnode/node/localapi"
-	"pyvnode/node/mail"
-	"pyvnode/node/problem/explain"
-	"pyvnode/node/records"
-	"pyvnode/node/vault"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/base/explain"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/services/mail"
 )
 
 // KeySource selects the vault's key: a key file or a passphrase. The secret itself is never a

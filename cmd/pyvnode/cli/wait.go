@@ -11,9 +11,9 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
-	"pyvnode/node/localapi"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/localapi"
 )
 
 // WaitFlags implements --wait. It tracks only the newest stored entry of each log, because

@@ -12,9 +12,9 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/registry"
-	"pyvnode/node/operations"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/services/operations"
 )
 
 // amendFlags describes an amendment: either a whole ballot in a file, or individual changes.

@@ -14,10 +14,10 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
-	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/cards"
-	"pyvnode/node/ballots/registry"
-	"pyvnode/node/problem"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/cards"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/base/problem"
 )
 
 func newElectionCastCmd(a *cli.App) *cobra.Command {

@@ -7,9 +7,9 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/ballots"
-	"pyvnode/node/problem"
-	"pyvnode/node/web/public"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/frontend/web/public"
 )
 
 func newElectionCertificateCmd(a *cli.App) *cobra.Command {

@@ -12,8 +12,8 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/handover"
-	"pyvnode/node/ballots"
-	"pyvnode/node/problem"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/base/problem"
 )
 
 // certificateCheck is a run of "election certificate --check".

@@ -10,7 +10,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/election"
-	"pyvnode/node/ballots"
+	"pyvnode/node/apps/ballots"
 )
 
 func newElectionChallengeCmd(a *cli.App) *cobra.Command {

@@ -13,8 +13,8 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed"
-	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/casting"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/casting"
 )
 
 // checkedVote is the output of a successful cast-or-audit (Benaloh) challenge.

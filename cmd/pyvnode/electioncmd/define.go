@@ -14,10 +14,10 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/election"
-	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/registry"
-	"pyvnode/node/records"
-	"pyvnode/node/text/locale"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/base/text/locale"
+	"pyvnode/node/core/records"
 )
 
 const olderRulesUsage = "use counting rules that release 0.2.0 can follow, which accept a decryption without proof"

@@ -15,12 +15,12 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/election"
 	"pyvnode/node"
-	"pyvnode/node/ballots"
-	"pyvnode/node/localapi"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/records/intake"
-	"pyvnode/node/text/locale"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/text/locale"
+	"pyvnode/node/core/records/intake"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/services/operations"
 )
 
 func newElectionCmd(a *cli.App) *cobra.Command {

@@ -14,7 +14,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/sealed"
-	"pyvnode/node/ballots"
+	"pyvnode/node/apps/ballots"
 )
 
 func newElectionExplainCmd(a *cli.App) *cobra.Command {

@@ -8,7 +8,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/ballots"
+	"pyvnode/node/apps/ballots"
 )
 
 func newElectionListCmd(a *cli.App) *cobra.Command {

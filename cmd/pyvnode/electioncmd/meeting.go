@@ -9,9 +9,9 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/election"
-	"pyvnode/node/ballots"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/services/operations"
 )
 
 func newMeetingCmd(a *cli.App) *cobra.Command {

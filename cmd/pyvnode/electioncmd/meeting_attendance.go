@@ -7,8 +7,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/ballots"
-	"pyvnode/node/problem"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/base/problem"
 )
 
 func newMeetingAttendanceCmd(a *cli.App) *cobra.Command {

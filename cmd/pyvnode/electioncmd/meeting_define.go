@@ -6,8 +6,8 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/election"
-	"pyvnode/node/ballots"
-	"pyvnode/node/text/locale"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/base/text/locale"
 )
 
 func newMeetingDefineCmd(a *cli.App) *cobra.Command {

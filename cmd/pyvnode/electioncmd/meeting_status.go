@@ -10,8 +10,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/ballots"
-	"pyvnode/node/problem"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/base/problem"
 )
 
 func newMeetingStatusCmd(a *cli.App) *cobra.Command {

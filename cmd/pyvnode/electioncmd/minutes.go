@@ -12,11 +12,11 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
-	"pyvnode/node/ballots"
-	"pyvnode/node/localapi"
-	"pyvnode/node/records"
-	"pyvnode/node/text/docx"
-	"pyvnode/node/web/public"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/base/text/docx"
+	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/web/public"
 )
 
 func newElectionMinutesCmd(a *cli.App) *cobra.Command {

@@ -10,11 +10,11 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/registry"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/vault"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/services/operations"
 )
 
 func newElectionMoveCmd(a *cli.App) *cobra.Command {

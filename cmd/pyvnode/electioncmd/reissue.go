@@ -9,11 +9,11 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
-	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/cards"
-	"pyvnode/node/ballots/registry"
-	"pyvnode/node/operations"
-	"pyvnode/node/vault"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/cards"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/services/operations"
 )
 
 func newElectionReissueCmd(a *cli.App) *cobra.Command {

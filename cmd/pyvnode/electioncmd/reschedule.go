@@ -6,7 +6,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/election"
-	"pyvnode/node/ballots"
+	"pyvnode/node/apps/ballots"
 )
 
 func newElectionRescheduleCmd(a *cli.App) *cobra.Command {

@@ -8,7 +8,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/election"
-	"pyvnode/node/ballots"
+	"pyvnode/node/apps/ballots"
 )
 
 func newElectionResultCmd(a *cli.App) *cobra.Command {

@@ -13,14 +13,14 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/registry"
-	"pyvnode/node/ballots/roll"
-	"pyvnode/node/localapi"
-	"pyvnode/node/logo"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/vault"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/apps/ballots/roll"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/services/logo"
+	"pyvnode/node/services/operations"
 )
 
 // rollRegistry holds the flags shared by the election office's commands.

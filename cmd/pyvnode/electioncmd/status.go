@@ -12,8 +12,8 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
-	"pyvnode/node/ballots"
-	"pyvnode/node/problem"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/base/problem"
 )
 
 func newElectionStatusCmd(a *cli.App) *cobra.Command {

@@ -15,8 +15,8 @@ import (
 	"pyvnode/ledger/count"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/ranked"
-	"pyvnode/node/ballots"
-	"pyvnode/node/problem"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/base/problem"
 )
 
 func newElectionTallyCmd(a *cli.App) *cobra.Command {

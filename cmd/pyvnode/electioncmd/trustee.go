@@ -13,11 +13,11 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
-	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/trustee"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/trustee"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+	"pyvnode/node/services/operations"
 )
 
 func newElectionTrusteeCmd(a *cli.App) *cobra.Command {

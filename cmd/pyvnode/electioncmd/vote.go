@@ -22,11 +22,11 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed"
-	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/casting"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
-	"pyvnode/node/settings"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/casting"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/core/records"
 )
 
 // voteCommand holds the state of one run of "vote", from the flags to the receipt.

@@ -15,8 +15,8 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
-	"pyvnode/node/ballots/casting"
-	"pyvnode/node/records"
+	"pyvnode/node/apps/ballots/casting"
+	"pyvnode/node/core/records"
 )
 
 // voteResult is the output of "vote": the signed statement and its state.

@@ -12,9 +12,9 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
-	"pyvnode/node/ballots/registry"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/services/operations"
 )
 
 func newElectionVotersCmd(a *cli.App) *cobra.Command {

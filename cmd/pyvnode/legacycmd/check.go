@@ -14,7 +14,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/record"
 	"pyvnode/legacy/dataroot"
-	"pyvnode/node/problem"
+	"pyvnode/node/base/problem"
 )
 
 func newCheckCmd(a *cli.App) *cobra.Command {

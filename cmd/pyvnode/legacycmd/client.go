@@ -25,8 +25,8 @@ import (
 	"pyvnode/legacy/client"
 	"pyvnode/legacy/replicate"
 	"pyvnode/legacy/wire"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
 )
 
 // clientOptions holds the connection and login flags of legacy client.

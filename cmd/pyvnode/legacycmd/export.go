@@ -14,11 +14,11 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/legacy/dataroot"
 	"pyvnode/node"
-	"pyvnode/node/access/users"
-	"pyvnode/node/operations"
-	"pyvnode/node/original"
-	"pyvnode/node/problem"
-	"pyvnode/node/settings"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/core/original"
+	"pyvnode/node/services/operations"
 )
 
 func newExportCmd(a *cli.App) *cobra.Command {

@@ -15,14 +15,14 @@ import (
 	"pyvnode/cmd/pyvnode/gctune"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/legacy/dataroot"
-	"pyvnode/node/access/users"
-	"pyvnode/node/localapi"
-	"pyvnode/node/operations"
-	"pyvnode/node/original"
-	"pyvnode/node/problem/explain"
-	"pyvnode/node/records"
-	"pyvnode/node/records/intake"
-	"pyvnode/node/settings"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/explain"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/core/original"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/intake"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/services/operations"
 )
 
 // foundProblem is the printed form of an item that was not imported.

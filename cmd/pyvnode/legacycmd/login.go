@@ -13,7 +13,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/record"
 	"pyvnode/legacy/client"
-	"pyvnode/node/access/users"
+	"pyvnode/node/base/access/users"
 )
 
 // serverLogin holds the user name for a server of the original protocol and the files that contain

@@ -15,10 +15,10 @@ import (
 	"pyvnode/legacy/dataroot"
 	"pyvnode/legacy/replicate"
 	"pyvnode/legacy/wire"
-	"pyvnode/node/localapi"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/services/operations"
 )
 
 // newLegacyCmd returns the "pyvnode legacy" command with its subcommands.

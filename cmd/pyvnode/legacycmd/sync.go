@@ -17,7 +17,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/legacy/client"
 	"pyvnode/legacy/replicate"
-	"pyvnode/node/problem"
+	"pyvnode/node/base/problem"
 )
 
 // syncKinds are the kinds copied by default, since servers cannot list theirs. Voter records are

@@ -12,9 +12,9 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/localapi"
-	"pyvnode/node/mail"
-	"pyvnode/node/problem"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/services/mail"
 )
 
 func newMailCmd(a *cli.App) *cobra.Command {

@@ -15,9 +15,9 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
-	"pyvnode/node/localapi"
-	"pyvnode/node/mail"
-	"pyvnode/node/problem"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/services/mail"
 )
 
 // mailingFlags holds the flags that the commands about one mailing share.

@@ -8,9 +8,9 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
-	"pyvnode/node/localapi"
-	"pyvnode/node/network/change"
-	"pyvnode/node/network/founding"
+	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/network/founding"
+	"pyvnode/node/frontend/localapi"
 )
 
 func newNetworkAnswerCmd(a *cli.App) *cobra.Command {

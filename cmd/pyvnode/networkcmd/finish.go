@@ -5,8 +5,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/localapi"
-	"pyvnode/node/network/change"
+	"pyvnode/node/core/network/change"
+	"pyvnode/node/frontend/localapi"
 )
 
 func newNetworkFinishCmd(a *cli.App) *cobra.Command {

@@ -12,7 +12,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/operations"
+	"pyvnode/node/services/operations"
 )
 
 func newIdentityCmd(a *cli.App) *cobra.Command {

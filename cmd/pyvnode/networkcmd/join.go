@@ -6,10 +6,10 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/handover"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/records"
-	"pyvnode/node/records/compare"
-	"pyvnode/node/settings"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/compare"
 )
 
 // joinFlags identifies the network to join and the source of its genesis document.

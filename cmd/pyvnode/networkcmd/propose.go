@@ -8,8 +8,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/localapi"
-	"pyvnode/node/network/change"
+	"pyvnode/node/core/network/change"
+	"pyvnode/node/frontend/localapi"
 )
 
 // bookRoleFlags assign the roles of books. Each value has the form BOOK=VALUE.

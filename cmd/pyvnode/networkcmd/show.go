@@ -12,10 +12,10 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/health"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
+	"pyvnode/node/core/records"
 )
 
 func newNetworkShowCmd(a *cli.App) *cobra.Command {

@@ -11,9 +11,9 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/localapi"
-	"pyvnode/node/network/change"
-	"pyvnode/node/problem"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/network/change"
+	"pyvnode/node/frontend/localapi"
 )
 
 func newNetworkStatusCmd(a *cli.App) *cobra.Command {

@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
-	"pyvnode/node/health"
-	"pyvnode/node/network/change"
-	"pyvnode/node/problem"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/network/change"
 )
 
 func TestStatusDoesNotSuggestItself(t *testing.T) {

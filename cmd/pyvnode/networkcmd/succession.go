@@ -11,8 +11,8 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
-	"pyvnode/node/network/founder"
-	"pyvnode/node/records"
+	"pyvnode/node/core/records"
+	"pyvnode/node/maintenance/founder"
 )
 
 // planSuccessor makes f.doc the successor of the network that --successor-of names, and reports

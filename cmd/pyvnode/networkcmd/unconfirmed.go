@@ -11,13 +11,13 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
-	"pyvnode/node/books"
-	"pyvnode/node/localapi"
-	"pyvnode/node/network/unconfirmed"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
-	"pyvnode/node/records/intake"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/intake"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/services/operations"
+	"pyvnode/node/services/unconfirmed"
 )
 
 func newNetworkUnconfirmedCmd(a *cli.App) *cobra.Command {

@@ -5,7 +5,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/localapi"
+	"pyvnode/node/frontend/localapi"
 )
 
 func newNetworkWithdrawCmd(a *cli.App) *cobra.Command {

@@ -9,9 +9,9 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/health"
-	"pyvnode/node/localapi"
-	"pyvnode/node/problem"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
+	"pyvnode/node/frontend/localapi"
 )
 
 func newAddressCmd(a *cli.App) *cobra.Command {

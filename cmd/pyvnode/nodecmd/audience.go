@@ -7,9 +7,9 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/access/audience"
-	"pyvnode/node/localapi"
-	"pyvnode/node/operations"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/services/audience"
+	"pyvnode/node/services/operations"
 )
 
 func newAudienceCmd(a *cli.App) *cobra.Command {

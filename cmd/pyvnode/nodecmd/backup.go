@@ -16,12 +16,12 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
-	"pyvnode/node/backup"
-	"pyvnode/node/ballots/trustee"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/recovery"
-	"pyvnode/node/settings"
+	"pyvnode/node/apps/ballots/trustee"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/core/backup"
+	"pyvnode/node/maintenance/recovery"
+	"pyvnode/node/services/operations"
 )
 
 func newBackupCmd(a *cli.App) *cobra.Command {

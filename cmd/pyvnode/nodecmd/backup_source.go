@@ -7,7 +7,7 @@ import (
 	"os"
 
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/backup"
+	"pyvnode/node/core/backup"
 )
 
 // backupSource is a backup to read.

@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pyvnode/cmd/pyvnode/bench"
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/gctune"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/bench"
 )
 
 func newBenchCmd(a *cli.App) *cobra.Command {

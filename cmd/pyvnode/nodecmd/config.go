@@ -8,7 +8,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/settings"
+	"pyvnode/node/base/settings"
 )
 
 // setting is one setting in the output of "config show".

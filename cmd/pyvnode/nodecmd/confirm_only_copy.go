@@ -7,7 +7,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/localapi"
+	"pyvnode/node/frontend/localapi"
 	"pyvnode/p2p"
 )
 

@@ -10,7 +10,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
-	"pyvnode/node/records"
+	"pyvnode/node/core/records"
 )
 
 func newFrontierCmd(a *cli.App) *cobra.Command {

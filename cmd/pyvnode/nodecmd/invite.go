@@ -7,9 +7,9 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/health"
-	"pyvnode/node/localapi"
-	"pyvnode/node/text/qr"
+	"pyvnode/node/base/text/qr"
+	"pyvnode/node/core/health"
+	"pyvnode/node/frontend/localapi"
 )
 
 func newInviteCmd(a *cli.App) *cobra.Command {

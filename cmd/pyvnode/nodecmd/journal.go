@@ -10,8 +10,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/access/journal"
-	"pyvnode/node/problem"
+	"pyvnode/node/base/access/journal"
+	"pyvnode/node/base/problem"
 )
 
 func newJournalCmd(a *cli.App) *cobra.Command {

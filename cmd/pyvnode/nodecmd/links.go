@@ -10,7 +10,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
-	"pyvnode/node/localapi"
+	"pyvnode/node/frontend/localapi"
 	"pyvnode/p2p"
 )
 

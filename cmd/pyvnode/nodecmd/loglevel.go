@@ -9,8 +9,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/localapi"
-	"pyvnode/node/settings"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/frontend/localapi"
 )
 
 func newLogLevelCmd(a *cli.App) *cobra.Command {

@@ -7,7 +7,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/operations"
+	"pyvnode/node/services/operations"
 )
 
 func newLogoCmd(a *cli.App) *cobra.Command {

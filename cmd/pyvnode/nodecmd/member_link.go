@@ -8,7 +8,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/localapi"
+	"pyvnode/node/frontend/localapi"
 )
 
 func newMemberLinkCmd(a *cli.App) *cobra.Command {

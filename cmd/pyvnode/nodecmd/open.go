@@ -11,10 +11,10 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
-	"pyvnode/node/localapi"
-	"pyvnode/node/problem"
-	"pyvnode/node/settings"
-	"pyvnode/node/stores"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/maintenance/stores"
 )
 
 func newOpenCmd(a *cli.App) *cobra.Command {

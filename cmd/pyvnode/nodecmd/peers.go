@@ -11,9 +11,9 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/health"
-	"pyvnode/node/localapi"
-	"pyvnode/node/settings"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/core/health"
+	"pyvnode/node/frontend/localapi"
 )
 
 func newPeersCmd(a *cli.App) *cobra.Command {

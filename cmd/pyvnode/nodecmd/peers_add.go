@@ -9,10 +9,10 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/localapi"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/settings"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/services/operations"
 )
 
 // addedPeers is the result of "peers add".

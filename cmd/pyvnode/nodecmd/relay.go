@@ -9,9 +9,9 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
-	"pyvnode/node/reach"
-	"pyvnode/node/records"
-	"pyvnode/node/settings"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/reach"
 	"pyvnode/p2p"
 )
 

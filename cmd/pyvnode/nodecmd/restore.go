@@ -18,13 +18,13 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
 	"pyvnode/node"
-	"pyvnode/node/backup"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/core/backup"
 	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/health"
-	"pyvnode/node/operations"
-	"pyvnode/node/recovery"
-	"pyvnode/node/settings"
+	"pyvnode/node/maintenance/recovery"
+	"pyvnode/node/services/operations"
 )
 
 func newRestoreCmd(a *cli.App) *cobra.Command {

@@ -9,11 +9,11 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/problem"
-	"pyvnode/node/settings"
-	"pyvnode/node/stores"
+	"pyvnode/node/maintenance/stores"
 )
 
 // localPeerList is the peer list that a new node looks for in the working directory.

@@ -6,8 +6,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/node"
-	"pyvnode/node/health"
-	"pyvnode/node/problem"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
 )
 
 const (

@@ -11,8 +11,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/ledger"
-	"pyvnode/node/health"
-	"pyvnode/node/settings"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/core/health"
 	"pyvnode/p2p"
 )
 

@@ -19,7 +19,7 @@ import (
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/store"
-	"pyvnode/node/health"
+	"pyvnode/node/core/health"
 	"pyvnode/p2p"
 )
 

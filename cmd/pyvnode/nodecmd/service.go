@@ -5,7 +5,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/service"
+	"pyvnode/node/maintenance/service"
 )
 
 func newServiceCmd(a *cli.App) *cobra.Command {

@@ -11,9 +11,9 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/election/livetally"
-	"pyvnode/node/health"
-	"pyvnode/node/localapi"
-	"pyvnode/node/problem"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
+	"pyvnode/node/frontend/localapi"
 )
 
 func newStatusCmd(a *cli.App) *cobra.Command {

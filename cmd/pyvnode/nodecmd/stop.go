@@ -13,8 +13,8 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
-	"pyvnode/node/localapi"
-	"pyvnode/node/problem"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/frontend/localapi"
 )
 
 func newStopCmd(a *cli.App) *cobra.Command {

@@ -13,12 +13,12 @@ import (
 	"pyvnode/cmd/pyvnode/gctune"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
-	"pyvnode/node/health"
-	"pyvnode/node/localapi"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
-	"pyvnode/node/settings"
-	"pyvnode/node/stores"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/maintenance/stores"
 )
 
 func newSyncCmd(a *cli.App) *cobra.Command {

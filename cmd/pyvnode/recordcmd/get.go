@@ -12,7 +12,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
-	"pyvnode/node/records"
+	"pyvnode/node/core/records"
 )
 
 func newGetCmd(a *cli.App) *cobra.Command {

@@ -11,11 +11,11 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/network/catchup"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
-	"pyvnode/node/records/intake"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/intake"
+	"pyvnode/node/maintenance/catchup"
+	"pyvnode/node/services/operations"
 )
 
 func newImportCmd(a *cli.App) *cobra.Command {

@@ -14,12 +14,12 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
+	"pyvnode/node/base/explain"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
-	"pyvnode/node/localapi"
-	"pyvnode/node/problem"
-	"pyvnode/node/problem/explain"
-	"pyvnode/node/records/follow"
-	"pyvnode/node/records/ledgerapi"
+	"pyvnode/node/core/records/follow"
+	"pyvnode/node/core/records/ledgerapi"
+	"pyvnode/node/frontend/localapi"
 )
 
 const reconnectPause = 500 * time.Millisecond

@@ -14,8 +14,8 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
 )
 
 func newLogCmd(a *cli.App) *cobra.Command {

@@ -13,12 +13,12 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
-	"pyvnode/node/localapi"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/problem/explain"
-	"pyvnode/node/records"
-	"pyvnode/node/records/intake"
+	"pyvnode/node/base/explain"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/intake"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/services/operations"
 )
 
 // putResult is the output of "put" for one record.

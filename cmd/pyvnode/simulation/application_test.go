@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"pyvnode/node/reach/acmetest"
+	"pyvnode/node/frontend/reach/acmetest"
 )
 
 // followable reports whether confirmed notes exist, and parties that keep them through a restore.

@@ -14,7 +14,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
-	"pyvnode/node/mail/mailtest"
+	"pyvnode/node/services/mail/mailtest"
 )
 
 // cardMailing is the model of a ballot whose cards are emailed.

@@ -23,9 +23,9 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/health"
-	"pyvnode/node/stores"
+	"pyvnode/node/maintenance/stores"
 )
 
 // invariants must hold after every event. Nodes work in the background, so a check is repeated until

@@ -12,7 +12,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"pyvnode/node/settings"
+	"pyvnode/node/base/settings"
 )
 
 // fact names something that the product has acknowledged.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"pyvnode/node/reach"
+	"pyvnode/node/frontend/reach"
 )
 
 // outage switches the office off for an hour during a vote. The node must record that once, and still

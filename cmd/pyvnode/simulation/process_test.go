@@ -18,7 +18,7 @@ import (
 	"syscall"
 	"time"
 
-	"pyvnode/node/reach/acmetest"
+	"pyvnode/node/frontend/reach/acmetest"
 )
 
 // failure is the panic value with which an event or a check gives up. Unlike t.Fatal, it can be

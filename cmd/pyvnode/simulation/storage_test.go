@@ -12,8 +12,8 @@ import (
 	"strconv"
 	"strings"
 
-	"pyvnode/node/backup"
-	"pyvnode/node/stores"
+	"pyvnode/node/core/backup"
+	"pyvnode/node/maintenance/stores"
 )
 
 // otherFileSystem returns a directory on another file system than the temporary one, or "".

@@ -13,7 +13,7 @@ import (
 
 	"filippo.io/age"
 
-	"pyvnode/node/settings"
+	"pyvnode/node/base/settings"
 )
 
 const (

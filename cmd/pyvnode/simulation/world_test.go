@@ -14,9 +14,9 @@ import (
 
 	"filippo.io/age"
 
-	"pyvnode/node/mail/mailtest"
-	"pyvnode/node/reach/acmetest"
-	"pyvnode/node/settings"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/frontend/reach/acmetest"
+	"pyvnode/node/services/mail/mailtest"
 )
 
 // book is the title of the only book.

@@ -3,8 +3,8 @@ package terminal
 import (
 	"fmt"
 
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
 )
 
 // Exit codes. They are a stable interface; [ExitCodes] describes them.

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"pyvnode/node/settings"
+	"pyvnode/node/base/settings"
 )
 
 // A FlagGroup is a heading in the help, and the space-separated names of the flags under it.

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"pyvnode/node/settings"
+	"pyvnode/node/base/settings"
 )
 
 // Filters for [AddSettings] that select which settings a command accepts as flags.

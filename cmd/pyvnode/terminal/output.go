@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"pyvnode/node/problem"
+	"pyvnode/node/base/problem"
 )
 
 // Talk prints an informational message to standard error, unless Quiet is set.

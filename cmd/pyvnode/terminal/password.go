@@ -13,7 +13,7 @@ import (
 	"golang.org/x/term"
 
 	"pyvnode/ledger/record"
-	"pyvnode/node/access/users"
+	"pyvnode/node/base/access/users"
 )
 
 // PasswordSource reads a password from a file or a prompt.

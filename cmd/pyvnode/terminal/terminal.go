@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/term"
 
-	"pyvnode/node/settings"
+	"pyvnode/node/base/settings"
 )
 
 // Terminal holds a command's input and output streams.

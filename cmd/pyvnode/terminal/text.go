@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/text/width"
 
-	"pyvnode/node/text/visible"
+	"pyvnode/node/base/text/visible"
 )
 
 // Network names, kinds, payloads, peer messages and file names are untrusted, and may contain

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"pyvnode/node/settings"
+	"pyvnode/node/base/settings"
 )
 
 // HelpHint returns a hint that points to cmd's help.

@@ -10,8 +10,8 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
-	"pyvnode/node/access/users"
-	"pyvnode/node/operations"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/services/operations"
 )
 
 func newUserEnrolCmd(a *cli.App) *cobra.Command {

@@ -8,7 +8,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/access/users"
+	"pyvnode/node/base/access/users"
 )
 
 func newUserListCmd(a *cli.App) *cobra.Command {

@@ -8,8 +8,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/access/users"
-	"pyvnode/node/operations"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/services/operations"
 )
 
 // changedRoles is the output of "user role".

@@ -10,8 +10,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/access/users"
-	"pyvnode/node/operations"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/services/operations"
 )
 
 // listedUser is one user in the output of "user list".

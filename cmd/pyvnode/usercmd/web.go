@@ -11,11 +11,11 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/access/users"
-	"pyvnode/node/health"
-	"pyvnode/node/localapi"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/services/operations"
 )
 
 func newWebCmd(a *cli.App) *cobra.Command {

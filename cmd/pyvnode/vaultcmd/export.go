@@ -9,11 +9,11 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
-	"pyvnode/node/books"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
-	"pyvnode/node/vault"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/core/records"
+	"pyvnode/node/services/operations"
 )
 
 func newVaultExportCmd(a *cli.App) *cobra.Command {

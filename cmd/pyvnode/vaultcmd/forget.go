@@ -10,11 +10,11 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/operations"
-	"pyvnode/node/privacy"
-	"pyvnode/node/problem"
-	"pyvnode/node/stores"
-	"pyvnode/node/vault"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/maintenance/stores"
+	"pyvnode/node/services/operations"
+	"pyvnode/node/services/privacy"
 )
 
 // maxForgotten is the number of IDs that fit in one journal entry.

@@ -6,9 +6,9 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
-	"pyvnode/node/ballots/registry"
-	"pyvnode/node/operations"
-	"pyvnode/node/vault"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/services/operations"
 )
 
 func newVaultGetCmd(a *cli.App) *cobra.Command {

@@ -5,8 +5,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/operations"
-	"pyvnode/node/vault"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/services/operations"
 )
 
 func newVaultInitCmd(a *cli.App) *cobra.Command {

@@ -10,11 +10,11 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/ballots/members"
-	"pyvnode/node/ballots/roll"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
-	"pyvnode/node/vault"
+	"pyvnode/node/apps/ballots/members"
+	"pyvnode/node/apps/ballots/roll"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/services/operations"
 )
 
 func newMembersCmd(a *cli.App) *cobra.Command {

@@ -5,10 +5,10 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/operations"
-	"pyvnode/node/privacy"
-	"pyvnode/node/stores"
-	"pyvnode/node/vault"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/maintenance/stores"
+	"pyvnode/node/services/operations"
+	"pyvnode/node/services/privacy"
 )
 
 func newVaultRecoverCmd(a *cli.App) *cobra.Command {

@@ -8,8 +8,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/operations"
-	"pyvnode/node/vault"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/services/operations"
 )
 
 func newVaultRevealCmd(a *cli.App) *cobra.Command {

@@ -5,11 +5,11 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/backup"
-	"pyvnode/node/operations"
-	"pyvnode/node/privacy"
-	"pyvnode/node/stores"
-	"pyvnode/node/vault"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/core/backup"
+	"pyvnode/node/maintenance/stores"
+	"pyvnode/node/services/operations"
+	"pyvnode/node/services/privacy"
 )
 
 func newVaultRotateCmd(a *cli.App) *cobra.Command {

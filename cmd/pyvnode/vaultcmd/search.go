@@ -9,9 +9,9 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/ballots/registry"
-	"pyvnode/node/operations"
-	"pyvnode/node/vault"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/services/operations"
 )
 
 func newVaultSearchCmd(a *cli.App) *cobra.Command {

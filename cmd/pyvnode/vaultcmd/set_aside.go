@@ -5,10 +5,10 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/ballots/registry"
-	"pyvnode/node/localapi"
-	"pyvnode/node/operations"
-	"pyvnode/node/problem"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/services/operations"
 )
 
 func newVaultSetAsideCmd(a *cli.App) *cobra.Command {

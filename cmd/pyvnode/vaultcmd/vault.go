@@ -13,13 +13,13 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/backup"
-	"pyvnode/node/ballots"
-	"pyvnode/node/ballots/registry"
-	"pyvnode/node/books"
-	"pyvnode/node/privacy"
-	"pyvnode/node/records"
-	"pyvnode/node/vault"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/core/backup"
+	"pyvnode/node/core/records"
+	"pyvnode/node/services/privacy"
 )
 
 func newVaultCmd(a *cli.App) *cobra.Command {

@@ -9,7 +9,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
-	"pyvnode/node/ballots/registry"
+	"pyvnode/node/apps/ballots/registry"
 )
 
 func newVaultVerifyCmd(a *cli.App) *cobra.Command {

@@ -13,11 +13,11 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
-	"pyvnode/node/health"
-	"pyvnode/node/network/change"
-	"pyvnode/node/problem"
-	"pyvnode/node/records"
-	"pyvnode/node/records/intake"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/intake"
 )
 
 // Archive holds the final ledgers of a node's earlier networks, in [store.EarlierDir]. It implements

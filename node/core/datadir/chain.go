@@ -10,7 +10,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
-	"pyvnode/node/network/change"
+	"pyvnode/node/core/network/change"
 )
 
 // ReadChain returns the chain of networks that ends with the network in a data directory.

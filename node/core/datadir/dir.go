@@ -6,7 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"pyvnode/node/health"
+	"pyvnode/node/core/health"
 	"pyvnode/p2p"
 )
 

@@ -5,7 +5,7 @@ import (
 	"maps"
 
 	"pyvnode/ledger"
-	"pyvnode/node/records"
+	"pyvnode/node/core/records"
 )
 
 // DefaultGenesis returns the default parameters of a new network of named writers. It needs no proof of

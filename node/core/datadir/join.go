@@ -13,10 +13,10 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/health"
-	"pyvnode/node/network/founding"
-	"pyvnode/node/settings"
+	"pyvnode/node/core/network/founding"
 )
 
 // Found creates a network from doc and initialises d with an empty ledger and, if it has

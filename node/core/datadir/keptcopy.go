@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"pyvnode/ledger/store"
-	"pyvnode/node/health"
-	"pyvnode/node/records"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/records"
 )
 
 // KeptCopy returns the data directory of the last ledger that a refused node copied, if the node has

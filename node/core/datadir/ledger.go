@@ -12,12 +12,12 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/upgrade"
-	"pyvnode/node/access/authority"
+	"pyvnode/node/base/access/authority"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/network/change"
-	"pyvnode/node/records"
-	"pyvnode/node/records/intake"
-	"pyvnode/node/settings"
+	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/intake"
 )
 
 // Options configures how a node is opened.

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 
 	"pyvnode/ledger/store"
-	"pyvnode/node/backup"
-	"pyvnode/node/network/founding"
+	"pyvnode/node/core/backup"
+	"pyvnode/node/core/network/founding"
 )
 
 // A node that finds no ledger creates a provisional network, so that it is usable at once. Until

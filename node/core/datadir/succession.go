@@ -11,8 +11,8 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
-	"pyvnode/node/network/founding"
-	"pyvnode/node/problem"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/network/founding"
 )
 
 // A network that has lost its quorum cannot approve a handover. The remaining parties then found an

@@ -15,10 +15,10 @@ import (
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/handover/livehandover"
 	"pyvnode/ledger/store"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/network/change"
-	"pyvnode/node/network/founding"
-	"pyvnode/node/settings"
+	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/network/founding"
 	"pyvnode/p2p"
 )
 

@@ -16,7 +16,7 @@ import (
 
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/record"
-	"pyvnode/node/problem"
+	"pyvnode/node/base/problem"
 )
 
 // File is the name of the node's key in its data directory: an Ed25519 key in PKCS #8 and

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 
 	"pyvnode/ledger/durable"
-	"pyvnode/node/vault"
+	"pyvnode/node/base/vault"
 )
 
 const (

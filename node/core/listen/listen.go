@@ -19,7 +19,7 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 
 	"pyvnode/ledger/oserror"
-	"pyvnode/node/settings"
+	"pyvnode/node/base/settings"
 )
 
 // Error reports that a node cannot listen on a configured address.

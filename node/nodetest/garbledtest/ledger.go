@@ -23,7 +23,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/identity"
-	"pyvnode/node/stores"
+	"pyvnode/node/maintenance/stores"
 )
 
 // Texts are hostile values for free-text fields.

@@ -4,8 +4,8 @@ package main
 import (
 	"fmt"
 
-	"pyvnode/node/access/users"
-	"pyvnode/node/vault"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/vault"
 )
 
 func main() {

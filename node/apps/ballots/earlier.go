@@ -1,0 +1,148 @@
+package ballots
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/livetally"
+	"pyvnode/node/apps/ballots/trustee"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+)
+
+// noSuchBallot is the reason code for an unknown ballot.
+const noSuchBallot = "no-such-ballot"
+
+// errEnded refuses an action on a ballot of an earlier network.
+var errEnded = problem.Refuse(problem.ClassFailure, "network-ended", "if it was not counted, define it again",
+	"this ballot is from before the parties changed, and can only be read")
+
+// ErrNeverCertified refuses the certificate of a result that too few parties signed in an earlier network.
+var ErrNeverCertified = problem.Refuse(problem.ClassFailure, "no-certificate", "the result stands, and an audit can recount it",
+	"there is no certificate: the parties changed before enough of them had signed")
+
+// earlierOffice returns the read-only ballots of an earlier ledger.
+func earlierOffice(e *records.Earlier) *Office {
+	return NewElections(e.Reader, ElectionOptions{Follows: TallyOf(e), Secrets: trustee.In(e.Data)})
+}
+
+// holder returns the office of the newest ledger that has an official ballot with the given name, or
+// o if none has. Any writer can store an unofficial copy, so that must not hide an earlier ballot. Each
+// query of one ballot starts here.
+func (o *Office) holder(ctx context.Context, name string, p problem.Progress) (*Office, error) {
+	if o.reader.Genesis().Predecessor == nil {
+		return o, o.countHeld(ctx, p)
+	}
+	found, err := records.Locate(ctx, o.reader, func(e *records.Earlier) (*Office, error) {
+		at := o
+		if e != nil {
+			at = earlierOffice(e)
+			at.opts.Venue = o.opts.Venue // agendas stay in the node's own directory
+			at.opts.Reachable = o.opts.Reachable
+		}
+		if err := at.countHeld(ctx, p); err != nil {
+			return at, err
+		}
+		_, _, err := at.find(ctx, name)
+		return at, err
+	})
+	// A query may accept a name that find refuses, and otherwise refuses it in its own words. Only
+	// the hint about a missing ledger has to come from here.
+	if refused, ok := errors.AsType[*problem.RefusedError](err); ok && (name == "" || refused.Class != problem.ClassNotFound || records.Missing(ctx, o.reader) == nil) {
+		return found, nil
+	}
+	return found, err
+}
+
+// knows reports whether name is a ballot of this ledger, as far as that has been counted.
+func (o *Office) knows(ctx context.Context, name string) bool {
+	_, _, err := o.find(ctx, name)
+	return err == nil
+}
+
+// refuseEnded returns errEnded if name is a ballot of an earlier network.
+func (o *Office) refuseEnded(ctx context.Context, name string, p problem.Progress) error {
+	of, err := o.holder(ctx, name, p)
+	if err == nil && of != o && name != "" {
+		return errEnded
+	}
+	return err
+}
+
+// listEarlier returns the official ballots of earlier networks that were opened, oldest first.
+func (o *Office) listEarlier(ctx context.Context, p problem.Progress) (all []ListedBallot, err error) {
+	for e := range records.History(ctx, o.reader) {
+		some, err := earlierOffice(e).List(ctx, ListBallots{}, p)
+		if err != nil {
+			return nil, err
+		}
+		all = append(slices.DeleteFunc(some, func(b ListedBallot) bool { return !b.Official || b.Phase == election.PhaseDefined }), all...)
+	}
+	return all, nil
+}
+
+// Interrupted reports whether the ballot's network ended before the ballot was closed and counted.
+func (b ListedBallot) Interrupted() bool {
+	return !b.Ended.IsZero() && (b.Phase != election.PhaseClosed || b.Hidden)
+}
+
+// Interrupted is like [ListedBallot.Interrupted]. An item of a meeting that is void or was never
+// opened had no count to interrupt.
+func (b *BallotStatus) Interrupted() bool {
+	return !b.Ended.IsZero() && b.uncounted() && !b.Item.Void() && !b.unopenedItem()
+}
+
+func (b *BallotStatus) uncounted() bool {
+	return b.Phase != election.PhaseClosed || b.Sealed != nil && b.Sealed.Hides()
+}
+
+func (b *BallotStatus) unopenedItem() bool { return b.Item != nil && b.Phase == election.PhaseDefined }
+
+// markEnded notes in the status of an earlier network's ballot that nothing more can happen to it.
+func (o *Office) markEnded(b *BallotStatus) {
+	if b.Ended = records.Ended(o.reader); b.Ended.IsZero() {
+		return
+	}
+	b.Awaited = []Awaited{}
+	if b.uncounted() {
+		b.Roles = []string{}
+	}
+	if b.Interrupted() {
+		b.Warnings = []string{"interrupted: the parties changed before this ballot was counted, so it has to be defined again"}
+	}
+}
+
+// DestroySpentShares destroys this node's key shares of the ballots that were counted in an earlier
+// network, or that its final ledger lacks. It returns the ballots whose shares it kept.
+func DestroySpentShares(ctx context.Context, e *records.Earlier) (kept []BallotName, err error) {
+	o := earlierOffice(e)
+	ids, err := o.opts.Secrets.Ballots()
+	if err != nil {
+		return nil, err
+	}
+	for _, id := range ids {
+		s, err := o.Status(ctx, BallotQuestion{Ballot: id.String()}, nil)
+		refused, _ := errors.AsType[*problem.RefusedError](err)
+		switch {
+		case err != nil && (refused == nil || refused.Class != problem.ClassNotFound):
+			return nil, err
+		case err == nil && s.ID == id && s.Interrupted():
+			kept = append(kept, s.BallotName)
+		default:
+			if err := o.opts.Secrets.Forget(ctx, id); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return kept, nil
+}
+
+// TallyOf returns the count of an earlier ledger's ballots, which all its readers share.
+func TallyOf(e *records.Earlier) *livetally.Elections {
+	return records.Shared(e, func() *livetally.Elections {
+		own, _ := e.Own()
+		return livetally.New(e.Store(), e.Counted, own)
+	})
+}

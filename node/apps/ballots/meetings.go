@@ -1,0 +1,260 @@
+package ballots
+
+import (
+	"context"
+	"errors"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
+	"pyvnode/node/base/problem"
+)
+
+// Meetings holds general meetings. A meeting is a ballot whose roll is the membership, so it is
+// defined, amended, given its members and opened through [Elections]. Its items are ballots too, which
+// the office's node defines, fills with the members present, opens and closes.
+//
+// It is separate from [Elections] so that existing implementations of that remain valid.
+type Meetings interface {
+	// State returns the document that phones and projectors follow. The caller must not modify it.
+	State(ctx context.Context, q MeetingQuestion, p problem.Progress) (*MeetingState, error)
+	// Meeting returns the state together with the agenda.
+	Meeting(ctx context.Context, q MeetingQuestion, p problem.Progress) (*MeetingStatus, error)
+	// Attendees returns the members in the order of their registration.
+	Attendees(ctx context.Context, q AttendeesQuestion, p problem.Progress) ([]Attendee, error)
+	// Attend checks members in and out.
+	Attend(ctx context.Context, a Attending, p problem.Progress) (*MeetingStatus, error)
+	// Chair performs one of the chair's actions. An interrupted call can be repeated.
+	Chair(ctx context.Context, c Chairing, p problem.Progress) (*MeetingStatus, error)
+}
+
+// MeetingsOf returns the meetings of a ledger. If r does not implement them, every call fails with
+// [errors.ErrUnsupported].
+func MeetingsOf(r Reader) Meetings {
+	if m, ok := r.(Meetings); ok {
+		return m
+	}
+	return noMeetings{}
+}
+
+type noMeetings struct{}
+
+func (noMeetings) State(context.Context, MeetingQuestion, problem.Progress) (*MeetingState, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (noMeetings) Meeting(context.Context, MeetingQuestion, problem.Progress) (*MeetingStatus, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (noMeetings) Attendees(context.Context, AttendeesQuestion, problem.Progress) ([]Attendee, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (noMeetings) Attend(context.Context, Attending, problem.Progress) (*MeetingStatus, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (noMeetings) Chair(context.Context, Chairing, problem.Progress) (*MeetingStatus, error) {
+	return nil, errors.ErrUnsupported
+}
+
+// MeetingQuestion names a meeting like a ballot.
+type MeetingQuestion struct {
+	Meeting string `json:"meeting"`
+	// After is the Version or the Step of an earlier state. State then waits until that changes, for
+	// at most [StateWait].
+	After string `json:"after,omitempty"`
+}
+
+// Attendance says how many members are present.
+type Attendance = election.Attendance
+
+// MeetingState is the public state of a meeting. It has no running totals.
+type MeetingState struct {
+	BallotName
+	Phase election.Phase `json:"status"`
+	// Version changes with every field. Step changes with all but the attendance and the number of
+	// votes, so that a hall full of phones is not woken by each vote.
+	Version    string        `json:"version"`
+	Step       string        `json:"step"`
+	Attendance Attendance    `json:"attendance"`
+	Door       bool          `json:"door"`   // only staff check members in; known at the office only
+	Next       *UpcomingItem `json:"next"`   // known at the office only
+	Item       *ItemState    `json:"item"`   // the latest valid item whose opening is backed
+	Result     *Tally        `json:"result"` // of the latest counted item, without Bytes
+
+	arrivals [256]byte // see Arrivals
+}
+
+// UpcomingItem is the next item on the agenda.
+type UpcomingItem struct {
+	Number   string `json:"number"`
+	Title    string `json:"title"`
+	Position int    `json:"position"` // from 1
+	Of       int    `json:"of"`
+}
+
+// ItemPhase is a stage in an item's life cycle.
+type ItemPhase string
+
+// The phases of an item.
+const (
+	ItemWaiting   ItemPhase = "waiting"
+	ItemOpen      ItemPhase = "open"
+	ItemCounting  ItemPhase = "counting" // voting has ended; the close is not confirmed, or the totals are encrypted
+	ItemCounted   ItemPhase = "counted"
+	ItemStopped   ItemPhase = "stopped" // abandoned without a count; it can be opened again
+	ItemWithdrawn ItemPhase = "withdrawn"
+	ItemInvalid   ItemPhase = "invalid"
+	ItemNoVote    ItemPhase = "no-vote" // a topic, such as a report; its draft has only a title
+)
+
+// ItemState is the public state of an opened item.
+type ItemState struct {
+	Ballot     record.ContentID `json:"ballot"`
+	Number     string           `json:"number"`
+	Title      string           `json:"title"`
+	Definition *BallotDraft     `json:"definition"`
+	Secret     bool             `json:"secret"`
+	Phase      ItemPhase        `json:"status"`
+	Opened     problem.Moment   `json:"opened"`
+	Registered int64            `json:"registered"`
+	Voted      int64            `json:"voted"`
+	Attendance Attendance       `json:"attendance"` // at the opening
+	// NeedsApproval is set if so few have voted that the trustees' officers decide on the decryption.
+	NeedsApproval bool `json:"needs_approval,omitempty"`
+}
+
+// ItemFacts holds the extra status and tally fields of a meeting item.
+type ItemFacts struct {
+	Meeting    record.ContentID `json:"meeting"`
+	Number     string           `json:"number,omitempty"`
+	Attendance Attendance       `json:"attendance,omitzero"` // at the opening; zero before it
+	Stopped    bool             `json:"stopped,omitempty"`
+	Invalid    string           `json:"invalid,omitempty"` // the reason
+	// Tellers is the result of a closed item that was voted on by hands or on paper.
+	Tellers *election.TellersCount `json:"tellers,omitempty"`
+}
+
+// MeetingStatus is the state of a meeting for its officers.
+type MeetingStatus struct {
+	MeetingState
+	Office     bool             `json:"office"` // this node is the office
+	Definition *BallotDraft     `json:"definition"`
+	Agenda     []AgendaItem     `json:"agenda"` // other nodes know only the opened items
+	Trustees   []MeetingTrustee `json:"trustees"`
+	// Unassisted counts the voters of the open item who have not voted and may need a device, because
+	// they or their proxy holder checked in with staff or at a shared device.
+	Unassisted int      `json:"unassisted"`
+	Awaited    int      `json:"awaited"` // all members present who have yet to vote in it
+	Notes      []string `json:"notes"`
+	Warnings   []string `json:"warnings"`
+}
+
+// MeetingTrustee is a trustee of a meeting's secret items.
+type MeetingTrustee struct {
+	Origin    ledger.Origin `json:"origin"`
+	Name      string        `json:"name"`
+	Own       bool          `json:"own,omitempty"`
+	Consented bool          `json:"consented"`
+	Reachable bool          `json:"reachable"`
+}
+
+// AgendaItem is an item of the agenda, and its progress.
+type AgendaItem struct {
+	ID        string            `json:"id"` // the uuid of its ballots
+	Number    string            `json:"number"`
+	Draft     *BallotDraft      `json:"draft"` // with the wording of any carried amendment
+	Secret    bool              `json:"secret"`
+	Phase     ItemPhase         `json:"status"`
+	Next      bool              `json:"next,omitempty"`
+	Amends    string            `json:"amends,omitempty"`     // ID of the motion that it amends
+	RunOffOf  string            `json:"run_off_of,omitempty"` // ID of the item whose tie it settles
+	Ballot    *record.ContentID `json:"ballot,omitempty"`     // of its latest opening
+	Result    *Tally            `json:"result,omitempty"`     // once it is counted; without Bytes
+	Announced bool              `json:"announced,omitempty"`  // it is waiting, and a version of it is published
+	// Outdated marks an amendment whose motion has changed. It must be restated before it can open.
+	Outdated bool `json:"outdated,omitempty"`
+	// Lapses is the number of a tied amendment that is lost if this item opens before a casting vote.
+	Lapses string `json:"lapses,omitempty"`
+}
+
+// AttendeesQuestion requests the members of a meeting.
+type AttendeesQuestion struct {
+	Meeting string            `json:"meeting"`
+	Card    *election.CardKey `json:"card,omitempty"` // only the member whose current card this is
+}
+
+// Attendee is a member of a meeting.
+type Attendee struct {
+	VoterID      string `json:"nuuid"`
+	Commit       string `json:"commit"`
+	Weight       int64  `json:"weight"`
+	Proxy        string `json:"proxy,omitempty"` // voter ID of the proxy holder
+	Holds        int    `json:"holds,omitempty"` // the number of proxies that the member holds
+	Present      bool   `json:"present"`
+	Signed       bool   `json:"signed"`                  // the card's own check-in stands
+	SharedDevice bool   `json:"shared_device,omitempty"` // it was made at a shared device
+	OnRoll       bool   `json:"on_roll"`                 // of the open item
+	Voted        bool   `json:"voted"`                   // in the open item
+	// Came reports whether the member was ever checked in. RepresentedBy is the voter ID of the last
+	// proxy holder who was present for them.
+	Came          bool   `json:"came,omitempty"`
+	RepresentedBy string `json:"represented_by,omitempty"`
+}
+
+// Attending lists the voter IDs of members who arrive and leave.
+type Attending struct {
+	Meeting string   `json:"meeting"`
+	In      []string `json:"in,omitempty"`
+	Out     []string `json:"out,omitempty"`
+	// Queue keeps the arrivals at the office until the next item opens, so that the ledger does not
+	// show their order. It has no effect while an item is open.
+	Queue bool `json:"queue,omitempty"`
+}
+
+// ChairAction is something that the chair does.
+type ChairAction string
+
+// The chair's actions. The first seven change only the office's local agenda.
+const (
+	ChairAdd      ChairAction = "add"      // Drafts, Before
+	ChairTopic    ChairAction = "topic"    // Text, Before; adds an item without a vote
+	ChairEdit     ChairAction = "edit"     // Item, and one of Drafts
+	ChairMove     ChairAction = "move"     // Item, Before
+	ChairRemove   ChairAction = "remove"   // Item, which was never opened
+	ChairDoor     ChairAction = "door"     // Door
+	ChairRestate  ChairAction = "restate"  // Item, which is an amendment; Text and Amount as for amend
+	ChairAnnounce ChairAction = "announce" // Item; publishes and prepares it, so that it opens quickly
+	ChairWithdraw ChairAction = "withdraw" // Item, Text; the minutes say so
+	ChairNote     ChairAction = "note"     // Text for the minutes, About
+	ChairOpen     ChairAction = "open"     // Item, By, WithoutQuorum
+	ChairClose    ChairAction = "close"    // Figures or Declared, NoWait
+	ChairStop     ChairAction = "stop"     // abandons the open item, or an Item that cannot be decrypted
+	ChairAmend    ChairAction = "amend"    // Item, Amount, and in Text the motion as it would read
+	ChairRunOff   ChairAction = "run-off"  // Item, Question, By, WithoutQuorum
+	ChairEnd      ChairAction = "end"      // closes the meeting; NoWait
+)
+
+// Chairing is one action of the chair. [ChairAction] says which fields each uses.
+type Chairing struct {
+	Meeting string      `json:"meeting"`
+	Action  ChairAction `json:"action"`
+	// Item is the ID or the number of an agenda item. It defaults to the item that is open or, if
+	// there is none, to the next one. For a run-off it defaults to the item that was opened last.
+	Item          string        `json:"item,omitempty"`
+	Before        string        `json:"before,omitempty"` // another item; empty means at the end
+	Drafts        []BallotDraft `json:"drafts,omitempty"` // title, questions, sealed and unopposed; the meeting sets the rest
+	Text          string        `json:"text,omitempty"`
+	About         string        `json:"about,omitempty"`    // the item that a note belongs to
+	Question      string        `json:"question,omitempty"` // its ID; default: the only one with a tie
+	Door          bool          `json:"door,omitempty"`
+	WithoutQuorum bool          `json:"without_quorum,omitempty"` // open although the quorum is missed
+	NoWait        bool          `json:"no_wait,omitempty"`        // return after the closing; a running node does the rest
+
+	Amount   string                 `json:"amount,omitempty"`   // such as 4000 GBP, or none; required if the motion has one
+	By       election.Method        `json:"by,omitempty"`       // hands or paper; default: cards
+	Figures  []TellersFigures       `json:"figures,omitempty"`  // by question
+	Declared election.MotionOutcome `json:"declared,omitempty"` // instead of figures, for an unweighted motion by hands
+}

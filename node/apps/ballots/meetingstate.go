@@ -1,0 +1,261 @@
+package ballots
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+)
+
+const (
+	// StateWait is how long [Meetings.State] waits for a change. It is below the idle timeout of
+	// common proxies.
+	StateWait = 25 * time.Second
+	// statePause is the minimum time between two computations of a state that callers wait for.
+	statePause = 50 * time.Millisecond
+)
+
+// stateWatch shares a meeting's state among all who ask for it. One of the waiting callers at a time
+// follows the ledger for the others, so there is no goroutine to stop.
+type stateWatch struct {
+	computing sync.Mutex
+	following chan struct{} // full while a caller follows the ledger
+	current   atomic.Pointer[watchedState]
+}
+
+// watchedState is a state, with the signals for its becoming outdated.
+type watchedState struct {
+	*MeetingState
+	began          time.Time
+	ledger, agenda <-chan struct{} // closed when the state may have changed
+	replaced       chan struct{}   // closed when there is one with another Version
+	stepped        chan struct{}   // closed when there is one with another Step
+}
+
+func (s *watchedState) outdated() bool {
+	select {
+	case <-s.ledger:
+		return true
+	case <-s.agenda:
+		return true
+	default:
+		return false
+	}
+}
+
+func (v *Venue) watch(meeting record.ContentID) *stateWatch {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if v.watches[meeting] == nil {
+		v.watches[meeting] = &stateWatch{following: make(chan struct{}, 1)}
+	}
+	return v.watches[meeting]
+}
+
+// State implements [Meetings].
+func (o *Office) State(ctx context.Context, q MeetingQuestion, p problem.Progress) (*MeetingState, error) {
+	if q.After == "" || o.opts.Follows == nil || !o.knows(ctx, q.Meeting) {
+		var err error
+		if o, err = o.holder(ctx, q.Meeting, p); err != nil {
+			return nil, err
+		}
+	}
+	b, err := o.findMeeting(ctx, q.Meeting)
+	if err != nil {
+		return nil, err
+	}
+	if o.opts.Follows == nil || !records.Ended(o.reader).IsZero() {
+		m, err := o.loadSitting(ctx, b.ID.String())
+		if err != nil {
+			return nil, err
+		}
+		return o.stateOf(ctx, m)
+	}
+	w := o.opts.Venue.watch(b.ID)
+	if err := o.refresh(ctx, w, b.ID); err != nil {
+		return nil, err
+	}
+	waiting, stop := context.WithTimeout(ctx, StateWait)
+	defer stop()
+	for {
+		s := w.current.Load()
+		changed := s.replaced
+		if q.After == s.Step {
+			changed = s.stepped
+		} else if q.After != s.Version || waiting.Err() != nil {
+			return s.MeetingState, nil
+		}
+		select {
+		case <-changed:
+		case w.following <- struct{}{}:
+			if w.current.Load().Version == s.Version && awaitOutdated(waiting, w.current.Load(), changed) {
+				err = o.refresh(ctx, w, b.ID)
+			}
+			if <-w.following; err != nil {
+				return nil, err
+			}
+		case <-waiting.Done():
+			return w.current.Load().MeetingState, nil
+		}
+	}
+}
+
+// awaitOutdated waits until a state may have changed, and reports false if ctx or done ends the wait.
+func awaitOutdated(ctx context.Context, s *watchedState, done <-chan struct{}) bool {
+	select {
+	case <-s.ledger:
+	case <-s.agenda:
+	case <-done:
+		return false
+	case <-ctx.Done():
+		return false
+	}
+	time.Sleep(statePause - time.Since(s.began))
+	return true
+}
+
+// refresh brings a watched state up to date. Concurrent callers share one computation.
+func (o *Office) refresh(ctx context.Context, w *stateWatch, meeting record.ContentID) error {
+	asked := time.Now()
+	w.computing.Lock()
+	defer w.computing.Unlock()
+	old := w.current.Load()
+	if old != nil && (!old.outdated() || old.began.After(asked)) {
+		return nil
+	}
+	s := &watchedState{began: time.Now(), ledger: o.tallies.Changed(), agenda: o.opts.Venue.agendaChanged(), replaced: make(chan struct{}), stepped: make(chan struct{})}
+	m, err := o.loadSitting(ctx, meeting.String())
+	if err != nil {
+		return err
+	}
+	if s.MeetingState, err = o.stateOf(ctx, m); err != nil {
+		return err
+	}
+	if old != nil && old.Version == s.Version {
+		s.replaced = old.replaced
+	} else if old != nil {
+		defer close(old.replaced)
+	}
+	if old != nil && old.Step == s.Step {
+		s.stepped = old.stepped
+	} else if old != nil {
+		defer close(old.stepped)
+	}
+	w.current.Store(s)
+	return nil
+}
+
+// stateOf returns the public state of a meeting.
+func (o *Office) stateOf(ctx context.Context, m *sitting) (*MeetingState, error) {
+	s := &MeetingState{BallotName: nameOf(m.Definition), Phase: m.phase, Attendance: m.attendance, Door: m.agenda.Door}
+	for _, r := range m.members {
+		if r.present {
+			s.arrivals[r.Card[0]]++
+		}
+	}
+	if next := m.next(); next != nil {
+		s.Next = &UpcomingItem{Number: next.Number, Title: next.Draft.Title, Position: m.agenda.index(next.ID) + 1, Of: len(m.rows)}
+	}
+	for i := len(m.items) - 1; i >= 0 && s.Result == nil; i-- {
+		c, err := o.countItem(ctx, &m.items[i])
+		if err == nil && s.Item == nil && c.phase != ItemInvalid {
+			s.Item, err = o.itemState(ctx, &m.items[i], c)
+		}
+		if err != nil {
+			return nil, err
+		}
+		s.Result = c.tally
+	}
+	return s, s.setVersions()
+}
+
+// Arrivals counts the members present by the first byte of their card's key, modulo 256. A waiting
+// phone can tell from it that most check-ins are not its own, without a request.
+func Arrivals(s *MeetingState) []byte { return s.arrivals[:] }
+
+// itemState returns the public state of a valid item, or nil until its opening is backed.
+func (o *Office) itemState(ctx context.Context, item *election.Item, c *itemCount) (*ItemState, error) {
+	d, roll := item.Definition, c.roll
+	if roll == nil {
+		r, err := o.tallies.Brief(ctx, d.ID, false, nil)
+		if err != nil || r.Opened == nil {
+			return nil, err
+		}
+		roll = new(rollOf(r))
+	}
+	opened, err := o.timeOf(ctx, item.Opened)
+	return &ItemState{
+		Ballot: d.ID, Number: d.Number, Title: d.Title, Definition: DraftOf(d), Secret: d.Sealed != nil, Phase: c.phase, Opened: problem.Moment{Time: opened},
+		Registered: roll.Registered.Number, Voted: roll.Voted.Number, Attendance: item.Attendance, NeedsApproval: c.needsApproval,
+	}, err
+}
+
+// setVersions derives Version and Step from the content, so that they survive a restart.
+func (s *MeetingState) setVersions() error {
+	step := *s
+	if step.Attendance = (Attendance{}); s.Item != nil {
+		step.Item = new(*s.Item)
+		step.Item.Registered, step.Item.Voted = 0, 0
+	}
+	whole, err := json.Marshal(s)
+	if err != nil {
+		return err
+	}
+	part, err := json.Marshal(&step)
+	s.Version, s.Step = fmt.Sprintf("v%.12x", sha256.Sum256(whole)), fmt.Sprintf("s%.12x", sha256.Sum256(part))
+	return err
+}
+
+// Meeting implements [Meetings].
+func (o *Office) Meeting(ctx context.Context, q MeetingQuestion, p problem.Progress) (*MeetingStatus, error) {
+	o, err := o.holder(ctx, q.Meeting, p)
+	if err != nil {
+		return nil, err
+	}
+	m, err := o.loadSitting(ctx, q.Meeting)
+	if err != nil {
+		return nil, err
+	}
+	state, err := o.stateOf(ctx, m)
+	if err != nil {
+		return nil, err
+	}
+	s := &MeetingStatus{
+		MeetingState: *state, Office: m.isOffice(), Definition: DraftOf(m.Definition), Agenda: m.rows, Trustees: o.trusteesOf(m),
+		Notes: m.noteTexts(), Warnings: append([]string{}, textsOf(o.gapCaveats(m.ID))...),
+	}
+	if m.Meeting.Sealed != nil && m.closing == nil && (m.opened != nil || o.opts.Follows != nil) {
+		if _, err := o.availableTrustees(m); err != nil {
+			s.Warnings = append(s.Warnings, problem.MessageOf(err))
+		}
+	}
+	for _, r := range m.rows {
+		if r.Phase == ItemStopped && *r.Ballot == m.agenda.KeyLost && m.closing == nil {
+			s.Warnings = append(s.Warnings, fmt.Sprintf("item %s was stopped, because this node has lost its key: open it again", r.Number))
+		}
+	}
+	if m.openItem() == nil {
+		return s, nil
+	}
+	all, err := o.attendees(ctx, m)
+	s.Awaited = awaitedVotes(all)
+	ownPhone := map[string]bool{}
+	for _, a := range all {
+		ownPhone[a.VoterID] = a.Signed && !a.SharedDevice
+	}
+	for _, a := range all {
+		if a.OnRoll && a.Present && !a.Voted && !ownPhone[cmp.Or(a.Proxy, a.VoterID)] {
+			s.Unassisted++
+		}
+	}
+	return s, err
+}

@@ -1,0 +1,209 @@
+package members
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"pyvnode/node/apps/ballots/roll"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+)
+
+// Update holds the differences between the member list and a file.
+type Update struct {
+	Added     []Member `json:"added"`
+	Changed   []Change `json:"changed"`
+	Missing   []Member `json:"missing"` // on the list, but not in the file
+	Unchanged int      `json:"unchanged"`
+
+	Findings []roll.Finding `json:"findings"`
+	Wrong    int            `json:"wrong"`  // errors in the file; with any, there are no differences
+	Asked    int            `json:"asked"`  // doubts that need confirmation
+	Lapsed   int            `json:"lapsed"` // see [roll.Roll]
+	// Token identifies these differences and doubts. Passing it to [Update.Apply] confirms them.
+	Token string `json:"token"`
+
+	ids []uuid.UUID // the member of each row
+}
+
+// Change is a member whose details differ in the file.
+type Change struct {
+	Member               // with the new details
+	Fields []FieldChange `json:"fields"`
+}
+
+// FieldChange is one changed value.
+type FieldChange struct {
+	Field string `json:"field"`
+	From  string `json:"from"`
+	To    string `json:"to"`
+}
+
+// Compare reads a file of members and compares it with the list. It writes nothing.
+func Compare(v *vault.Vault, in io.Reader, o roll.Options) (*Update, error) {
+	o.Members = true
+	file, err := roll.Read(in, o)
+	if bad, ok := errors.AsType[*roll.FileError](err); ok {
+		return nil, problem.Refuse(problem.ClassBad, "bad-roll", bad.Hint, "the list cannot be read: %s", bad.Message)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return compare(v, file)
+}
+
+// Merge adds the people of a ballot's roll to the list and updates those who are on it. It removes
+// nobody, and returns the member of each row.
+func Merge(ctx context.Context, v *vault.Vault, file *roll.Roll) ([]uuid.UUID, error) {
+	u, err := compare(v, file)
+	if err != nil {
+		return nil, err
+	}
+	return u.ids, u.Apply(ctx, v, u.Token, false) // the roll's doubts were confirmed with the roll
+}
+
+func compare(v *vault.Vault, file *roll.Roll) (*Update, error) {
+	u := &Update{Added: []Member{}, Changed: []Change{}, Missing: []Member{}, Findings: append([]roll.Finding{}, file.Findings...),
+		Wrong: file.Wrong, Asked: file.Asked, Lapsed: file.Lapsed}
+	if file.Wrong > 0 {
+		return u, nil
+	}
+	list, err := List(v)
+	if err != nil {
+		return nil, err
+	}
+	given := givenFields(file.Columns)
+	matched, taken := match(list, file.Rows)
+	for i := range file.Rows {
+		old := Member{ID: uuid.New()}
+		if matched[i] != nil {
+			old = *matched[i]
+		}
+		now := old.updated(&file.Rows[i], given)
+		switch {
+		case matched[i] == nil:
+			u.Added = append(u.Added, now)
+		case now == old:
+			u.Unchanged++
+		default:
+			u.Changed = append(u.Changed, Change{now, differences(&old, &now)})
+		}
+		u.ids = append(u.ids, now.ID)
+	}
+	for i := range list {
+		if !taken[&list[i]] {
+			u.Missing = append(u.Missing, list[i])
+		}
+	}
+	u.Token = u.token()
+	return u, nil
+}
+
+// givenFields returns the fields for which a file has a column. The others keep their values, so a
+// file with only names and email addresses does not erase phone numbers.
+func givenFields(columns []roll.Column) map[string]bool {
+	given := map[string]bool{string(roll.Name): true, "addr1": slices.Contains(columns, roll.House)}
+	for _, c := range columns {
+		given[string(c)] = c != roll.Voter // a voter ID is never reused
+	}
+	return given
+}
+
+// updated returns the member with a row's values in the given fields.
+func (m Member) updated(row *roll.Row, given map[string]bool) Member {
+	from := row.Person.Fields()
+	for i, f := range m.Person.Fields() {
+		if given[f.Name] {
+			*f.Text = *from[i].Text
+		}
+	}
+	if given[string(roll.Weight)] && !row.NoWeight {
+		m.Weight = row.Weight
+	} else if row.Shares > 0 {
+		m.Weight = row.Shares
+	}
+	return m
+}
+
+func differences(old, now *Member) (changes []FieldChange) {
+	from, to := old.values(), now.values()
+	for _, name := range append(vault.FieldNames(), string(roll.Weight)) {
+		if from[name] != to[name] {
+			changes = append(changes, FieldChange{name, from[name], to[name]})
+		}
+	}
+	return changes
+}
+
+func (u *Update) token() string {
+	sum := sha256.New()
+	for i := range u.Added {
+		fmt.Fprintf(sum, "+ %s %d\n", u.Added[i].Person.Canonical(), u.Added[i].Weight)
+	}
+	for _, c := range u.Changed {
+		fmt.Fprintf(sum, "~ %s %q\n", c.ID, c.Fields)
+	}
+	for i := range u.Missing {
+		fmt.Fprintf(sum, "- %s\n", u.Missing[i].ID)
+	}
+	for _, f := range u.Findings {
+		if f.Asks {
+			fmt.Fprintf(sum, "? %q\n", f)
+		}
+	}
+	return hex.EncodeToString(sum.Sum(nil)[:4])
+}
+
+// Empty reports whether the file and the list agree.
+func (u *Update) Empty() bool { return len(u.Added)+len(u.Changed)+len(u.Missing) == 0 }
+
+// Summary counts the differences, without naming anybody.
+func (u *Update) Summary() string {
+	return fmt.Sprintf("%d new, %d changed, %d not in the file, %d unchanged", len(u.Added), len(u.Changed), len(u.Missing), u.Unchanged)
+}
+
+// Err returns a refusal if the file has errors.
+func (u *Update) Err() error {
+	if u.Wrong == 0 {
+		return nil
+	}
+	return problem.Refuse(problem.ClassBad, "bad-roll", "correct the list, and try again", "the list has %s, so nothing was changed", problem.Plural(u.Wrong, "error", "errors"))
+}
+
+// Apply writes the differences atomically. Members who are missing from the file are removed only
+// if removeMissing is set. agreed is the Token of the preview that the user confirmed; it may be
+// empty if the file raises no questions.
+func (u *Update) Apply(ctx context.Context, v *vault.Vault, agreed string, removeMissing bool) error {
+	switch {
+	case u.Wrong > 0:
+		return u.Err()
+	case agreed == "" && u.Asked > 0:
+		return problem.Refuse(problem.ClassUsage, "not-agreed", "review the questions first, then agree", "%s your agreement, so nothing was changed",
+			problem.Plural(u.Asked, "question about the list needs", "questions about the list need")).Try(problem.GiveOption, "dry-run")
+	case agreed != "" && agreed != u.Token:
+		return problem.Refuse(problem.ClassFailure, "changed", "review the differences again", "the file or the member list has changed since the preview")
+	}
+	var erase []uuid.UUID
+	add := make([]vault.Entry, 0, len(u.Added)+len(u.Changed))
+	for i := range u.Added {
+		add = append(add, u.Added[i].entry())
+	}
+	for i := range u.Changed {
+		erase, add = append(erase, u.Changed[i].ID), append(add, u.Changed[i].entry())
+	}
+	for i := 0; removeMissing && i < len(u.Missing); i++ {
+		erase = append(erase, u.Missing[i].ID)
+	}
+	if len(erase)+len(add) == 0 {
+		return nil
+	}
+	_, err := v.Replace(ctx, erase, add)
+	return err
+}

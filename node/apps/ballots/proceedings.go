@@ -1,0 +1,184 @@
+package ballots
+
+import (
+	"context"
+	"slices"
+
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
+	"pyvnode/ledger/sealed/ceremony"
+	"pyvnode/node/apps/ballots/trustee"
+	"pyvnode/node/base/problem"
+)
+
+// disposalKey identifies the records that a cached disposal reflects.
+type disposalKey struct {
+	item                 record.ContentID
+	marks                int // as in itemCount
+	superseded, followed bool
+}
+
+// disposal returns what became of an opened item. It is cached like the result.
+func (o *Office) disposal(ctx context.Context, item *election.Item) (d election.Disposal, err error) {
+	if item.Closing == nil || item.Stopped {
+		return item.Disposal(nil, nil)
+	}
+	id, v := item.Definition.ID, o.opts.Venue
+	course, err := o.tallies.Course(ctx, id)
+	if err != nil {
+		return d, err
+	}
+	key := disposalKey{id, len(course.Closes) + course.Decided + o.tallies.TrusteeRecords(id), item.Superseded != nil, item.Followed != nil}
+	v.mu.Lock()
+	d, known := v.disposals[key]
+	v.mu.Unlock()
+	if known {
+		return d, nil
+	}
+
+	s, err := o.loadState(ctx, id.String(), nil)
+	if err != nil {
+		return d, err
+	}
+	d, err = item.Disposal(s.closed, func(upTo *election.Place) ([]election.Decision, error) { return o.decisionsOn(ctx, s.closed, upTo) })
+	if err == nil && s.closed != nil && s.worth != Provisional && !d.Late && (d.Void || s.closed.Known()) {
+		v.mu.Lock()
+		defer v.mu.Unlock()
+		v.disposals[key] = d
+	}
+	return d, err
+}
+
+// decisionsOn returns the decisions about a closed ballot, including those that are not confirmed yet.
+func (o *Office) decisionsOn(ctx context.Context, r *election.Result, upTo *election.Place) (all []election.Decision, err error) {
+	document, err := o.tallies.Document(r)
+	if err != nil {
+		return nil, err
+	}
+	digest, err := document.Digest()
+	if err != nil {
+		return nil, err
+	}
+	recorded, err := o.tallies.Decisions(ctx, r, digest, upTo)
+	for _, d := range recorded {
+		all = append(all, d.Decision)
+	}
+	return all, err
+}
+
+// proceedingsOf derives the wording of a meeting's motions. It also marks the items that contradict
+// earlier ones as invalid, and superseded ones as stopped.
+func (o *Office) proceedingsOf(ctx context.Context, items []election.Item) (*election.Proceedings, error) {
+	p, err := election.NewProceedings(items, func(i int) (election.Disposal, error) { return o.disposal(ctx, &items[i]) })
+	if err != nil {
+		return nil, err
+	}
+	for i := range items {
+		item := &items[i]
+		if item.Superseded != nil {
+			d, err := o.disposal(ctx, item)
+			if err != nil {
+				return nil, err
+			}
+			item.Stopped = d.Void
+		}
+		if fault := p.Faults[item.Definition.ID]; fault != "" {
+			item.Fault, item.FaultSeq = fault, item.Opened.Seq
+		}
+	}
+	return p, nil
+}
+
+// contradiction returns the reason why an item of a meeting contradicts the earlier ones, or "".
+func (o *Office) contradiction(ctx context.Context, d *election.Definition) (string, error) {
+	var items []election.Item
+	if err := o.tallies.Meeting(ctx, *d.Item, func(log *election.MeetingLog) { items = slices.Clone(log.Items) }); err != nil {
+		return "", err
+	}
+	p, err := o.proceedingsOf(ctx, items)
+	if err != nil {
+		return "", err
+	}
+	return p.Faults[d.ID], nil
+}
+
+// supersede gives up a secret item that is closed but not decrypted, so that it can be repeated or
+// withdrawn. It refuses if the office could know the result.
+func (o *Office) supersede(ctx context.Context, m *sitting, item *AgendaItem) error {
+	s, err := o.loadState(ctx, item.Ballot.String(), nil)
+	if err != nil {
+		return err
+	}
+	countable := s.closed == nil || s.closed.Known()
+	if !countable {
+		if countable, err = o.canDecrypt(ctx, s); err != nil {
+			return err
+		}
+	}
+	if countable {
+		return problem.Refuse(problem.ClassFailure, "already", "wait for its result, or agree to its decryption",
+			"item %s is closed, and can be counted", item.Number).Try(problem.ShowMeeting, m.short())
+	}
+
+	payload, err := (&election.Supersession{Meeting: m.ID, Item: *item.Ballot}).Payload()
+	if err != nil {
+		return err
+	}
+	item.Phase = ItemStopped
+	return o.put(ctx, payload)
+}
+
+// canDecrypt reports whether this node's key share and the published partial decryptions suffice for
+// a closed item. A sole trustee's share always would, so it may decline to expose very few votes.
+func (o *Office) canDecrypt(ctx context.Context, s *ballotState) (bool, error) {
+	if s.SoleTrustee() && needsApproval(s.closed) {
+		return false, nil
+	}
+	said, err := o.tallies.Said(ctx, s.ID)
+	if err != nil {
+		return false, err
+	}
+	shares := map[int]bool{}
+	for _, r := range said.Records {
+		if _, ok := r.Says.(ceremony.Share); ok {
+			shares[r.Trustee] = true
+		}
+	}
+	own := s.Trustee(s.own)
+	secret, _ := o.secret(s.ID) // a damaged file counts as lost
+	return secret != nil && !shares[own] && len(shares)+1 >= s.Sealed.Threshold, nil
+}
+
+// needsApproval reports whether so few voted in a secret item that officers decide on its decryption.
+func needsApproval(r *election.Result) bool {
+	return trustee.Turnout{Item: true, Votes: trustee.VotesOf(r.Sealed)}.Exposure().Any()
+}
+
+// reopenable is like [sitting.pending], but first supersedes an item whose count is stuck.
+func (o *Office) reopenable(ctx context.Context, m *sitting, name string) (*AgendaItem, error) {
+	if item, err := m.named(name); err == nil && item.Phase == ItemCounting {
+		return item, o.supersede(ctx, m, item)
+	}
+	return m.pending(name)
+}
+
+// stopIfKeyLost stops the open item if it needs a key share that this node has lost, as by restoring
+// a backup. It reports whether it did.
+func (o *Office) stopIfKeyLost(ctx context.Context, m *sitting) (bool, error) {
+	open := m.openItem()
+	if open == nil || o.opts.Secrets == nil {
+		return false, nil
+	}
+	d := open.Definition
+	if d.Trustee(m.own) == 0 || len(d.Sealed.Trustees) > d.Sealed.Threshold || open.Fault != "" {
+		return false, nil
+	}
+	if secret, err := o.secret(d.ID); secret != nil || err != nil {
+		return false, err
+	}
+	m.agenda.KeyLost = d.ID
+	if err := o.saveAgenda(m); err != nil {
+		return false, err
+	}
+	return true, o.stopItem(ctx, m.row(d.UUID))
+}

@@ -1,0 +1,199 @@
+package registry
+
+import (
+	"fmt"
+	"slices"
+
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/roll"
+	"pyvnode/node/base/vault"
+)
+
+// recognise matches rows to registered voters through the ballot's vault entries. Its findings
+// concern the existing roll, whereas package roll checks the list itself.
+func (e *importer) recognise() {
+	claimed := map[string]bool{}
+	e.recogniseMembers(claimed)
+	entries := map[string][]string{} // commitments of registered people, by canonical bytes
+	for _, commit := range e.sortedCommitments() {
+		if person := besidesLanguage(e.vault[commit].Person); !claimed[commit] {
+			entries[person] = append(entries[person], commit)
+		}
+	}
+	for _, exactly := range []bool{true, false} { // among identical people, prefer the one whose registration matches the row
+		for i := range e.rows {
+			row := &e.rows[i]
+			person := besidesLanguage(row.Person)
+			at := slices.IndexFunc(entries[person], func(commit string) bool { return !exactly || e.isAsListed(row, e.voters[commit]) })
+			if row.voter != nil || at < 0 {
+				continue
+			}
+			commit := entries[person][at]
+			entries[person], claimed[commit] = slices.Delete(entries[person], at, at+1), true
+			if row.voter = e.voters[commit]; row.voter != nil {
+				row.as, row.Person = commit, e.vault[commit].Person
+			} else {
+				e.report(row, roll.At, false, "off-the-roll", "this voter was taken off the roll, and would be added again", "check that this is intended")
+			}
+		}
+	}
+	e.recogniseChanged(claimed)
+	e.countUnlisted(claimed)
+	if at := slices.IndexFunc(e.rows, func(row importRow) bool { return row.Weight != 1 }); at >= 0 && !e.about.Weights {
+		e.report(&e.rows[at], roll.Weight, false, roll.BadWeight, "votes of this ballot do not count by weight, and the list has weights, which are published", "leave the column out, unless everybody may know them")
+	}
+	byID := map[string]bool{}
+	for _, v := range e.voters {
+		byID[v.VoterID] = true
+	}
+	for i := range e.rows {
+		row := &e.rows[i]
+		if row.voter != nil {
+			e.compare(row)
+			continue
+		}
+		if row.Person.Voter != "" && byID[row.Person.Voter] {
+			e.report(row, roll.Voter, true, roll.SameVoter, "somebody else on the roll has this voter ID", "correct it, or leave it empty: then one is made")
+		}
+	}
+}
+
+// besidesLanguage returns the key by which people are compared. It omits the language, which
+// identifies nobody and is missing from older entries.
+func besidesLanguage(p vault.Person) string {
+	p.Language = ""
+	return string(p.Canonical())
+}
+
+// sortedCommitments returns the commitments of current and former voters, sorted so that matching
+// is deterministic.
+func (e *importer) sortedCommitments() []string {
+	var commits []string
+	for commit := range e.vault {
+		if e.voters[commit] != nil || e.gone[commit] {
+			commits = append(commits, commit)
+		}
+	}
+	slices.Sort(commits)
+	return commits
+}
+
+// recogniseChanged matches rows to voters who are registered with different details, such as an old
+// address. Registering them again would let them vote twice.
+func (e *importer) recogniseChanged(claimed map[string]bool) {
+	names, numbers := map[string][]string{}, map[string]string{}
+	for _, commit := range e.sortedCommitments() {
+		if p := &e.vault[commit].Person; !claimed[commit] && e.voters[commit] != nil {
+			key := vault.PersonKey(p.Name)
+			names[key] = append(names[key], commit)
+			if n := vault.Fold(p.Number); n != "" {
+				numbers[n] = commit
+			}
+		}
+	}
+	for i := range e.rows {
+		row := &e.rows[i]
+		if row.voter != nil {
+			continue
+		}
+		p := &row.Person
+		commit, doubt := "", false
+		if n := vault.Fold(p.Number); n != "" {
+			commit = numbers[n]
+		}
+		for _, named := range names[vault.PersonKey(p.Name)] {
+			other := &e.vault[named].Person
+			switch {
+			case commit != "" || claimed[named]:
+			case p.Number != "" && other.Number != "": // two numbers, two people
+			case p.Born != "" && p.Born == other.Born:
+				commit = named
+			case p.Born == "" || other.Born == "":
+				doubt = true
+			}
+		}
+		switch {
+		case commit != "" && !claimed[commit]:
+			claimed[commit] = true
+			row.voter, row.as, row.changed = e.voters[commit], commit, true
+			e.report(row, roll.Name, false, roll.SamePerson, "this voter is on the roll already, with other details; those stay as they are",
+				"check that it is the same person")
+		case doubt:
+			e.report(row, roll.Name, true, roll.SameName, "somebody of this name is on the roll already, and it is unclear whether it is the same person",
+				"leave the line out if it is; otherwise register this voter separately")
+		}
+	}
+}
+
+// isAsListed reports whether a voter's registration matches the row.
+func (e *importer) isAsListed(row *importRow, v *ballots.Voter) bool {
+	return v != nil && (v.Weight == row.Weight || !e.about.Weights) && e.desk(v) == row.Desk
+}
+
+// desk returns the name of a voter's desk, or "" for a card voter.
+func (e *importer) desk(v *ballots.Voter) string {
+	if v.Desk == nil {
+		return ""
+	}
+	return e.label(*v.Desk)
+}
+
+// compare reports differences between a row and its voter's registration.
+func (e *importer) compare(row *importRow) {
+	v := row.voter
+	const hint = "to change it, withdraw the voter from the ballot, and enter the list again"
+	if holder := e.heldAs(row); slices.Contains(e.out.Columns, roll.Proxy) && holder != v.Proxy {
+		e.askToKeep(row, roll.Proxy, roll.BadProxy, "this voter is on the roll already, and votes in person or through somebody else", "to change who votes for the voter, do it by itself")
+	}
+	if v.Weight != row.Weight && e.about.Weights {
+		e.report(row, roll.Weight, true, roll.BadWeight, fmt.Sprintf("this voter is on the roll already, with the weight %d", v.Weight), hint)
+	}
+	if e.desk(v) != row.Desk {
+		e.askToKeep(row, roll.At, roll.UnknownDesk, "this voter is on the roll already, and votes elsewhere", "to change that, move the voter")
+	}
+}
+
+// heldAs returns the voter ID of the row's proxy holder, or "" if it has none.
+func (e *importer) heldAs(row *importRow) string {
+	if row.Holder == 0 {
+		return ""
+	}
+	if holder := e.rows[row.Holder-1].voter; holder != nil {
+		return holder.VoterID
+	}
+	return "not registered yet"
+}
+
+// askToKeep asks the user to confirm that registered voters stay unchanged although the list
+// differs. All rows with the same reason share one finding.
+func (e *importer) askToKeep(row *importRow, field roll.Column, reason roll.FindingReason, message, hint string) {
+	e.out.Asked++
+	e.out.Doubtful++
+	if at, ok := e.kept[reason]; ok {
+		f := &e.out.Findings[at]
+		if f.Rows == 0 {
+			f.Rows, f.Lines = 1, []int{f.Line}
+		}
+		if f.Rows++; len(f.Lines) < roll.MaxLines {
+			f.Lines = append(f.Lines, row.Line)
+		}
+		return
+	}
+	if e.kept == nil {
+		e.kept = map[roll.FindingReason]int{}
+	}
+	e.kept[reason] = len(e.out.Findings)
+	e.out.Findings = append(e.out.Findings, roll.Finding{Line: row.Line, Field: field, Asks: true, Reason: reason, Message: message, Hint: "agree if that stays so; " + hint})
+}
+
+// report adds a finding about a row.
+func (e *importer) report(row *importRow, field roll.Column, wrong bool, reason roll.FindingReason, message, hint string) {
+	if wrong {
+		e.out.Wrong++
+	} else {
+		e.out.Doubtful++
+	}
+	if len(e.out.Findings) < roll.MaxFindings {
+		e.out.Findings = append(e.out.Findings, roll.Finding{Line: row.Line, Field: field, Wrong: wrong, Reason: reason, Message: message, Hint: hint})
+	}
+}

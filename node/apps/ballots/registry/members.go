@@ -1,0 +1,109 @@
+package registry
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/google/uuid"
+
+	"pyvnode/node/apps/ballots/members"
+	"pyvnode/node/apps/ballots/roll"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/text/locale"
+	"pyvnode/node/base/vault"
+)
+
+// EnterMembers is like [Registry.EnterRoll], but registers the member list instead of a file. Each
+// member gets a fresh voter ID. A member who is already registered stays as they are, even if their
+// details have changed since. In findings, a line is a position in the sorted list.
+func (r *Registry) EnterMembers(ctx context.Context, ask EnterRoll, p problem.Progress) (*Entered, error) {
+	if r.Vault == nil {
+		return nil, vault.ErrLocked
+	}
+	ask.KeepMembers = false
+	return r.enterList(ctx, ask, p, (*importer).readMembers)
+}
+
+// readMembers turns the member list into a roll.
+func (e *importer) readMembers(o roll.Options) (*roll.Roll, error) {
+	all, err := members.List(e.Vault)
+	if err != nil {
+		return nil, err
+	}
+	if len(all) == 0 {
+		return nil, members.ErrEmpty
+	}
+	desk := o.Otherwise
+	if _, ok := e.desks[desk]; !ok && desk != roll.Card {
+		return nil, problem.Refuse(problem.ClassUsage, "not-a-desk", "choose cards, or one of the desks", "members can vote in several ways, and none was chosen").Try(problem.GiveOption, "otherwise")
+	}
+	if desk == roll.Card {
+		desk = ""
+	}
+	list := &roll.Roll{Read: len(all), Columns: []roll.Column{}, Rows: make([]roll.Row, len(all))}
+	e.members = make([]uuid.UUID, len(all))
+	unweighted := roll.Finding{Field: roll.Weight, Asks: true, Reason: roll.NoWeight, Hint: "give them a weight on the member list; agree only if it is 1"}
+	for i, m := range all {
+		row := roll.Row{Line: i + 1, Person: m.Person, Weight: 1, Desk: desk}
+		if m.Person.Language != "" {
+			row.Language, _ = locale.Find(m.Person.Language)
+		}
+		if o.Weighing == roll.ByWeight {
+			row.Weight = cmp.Or(m.Weight, 1)
+			if m.Weight == 0 {
+				unweighted.Line, unweighted.Rows = cmp.Or(unweighted.Line, row.Line), unweighted.Rows+1
+				if len(unweighted.Lines) < roll.MaxLines {
+					unweighted.Lines = append(unweighted.Lines, row.Line)
+				}
+			}
+		}
+		list.Rows[i], e.members[i] = row, m.ID
+	}
+	if unweighted.Rows > 0 {
+		unweighted.Message = fmt.Sprintf("%s no weight, and would count once", problem.Plural(unweighted.Rows, "member has", "members have"))
+		list.Findings, list.Doubtful, list.Asked = []roll.Finding{unweighted}, 1, 1
+	}
+	list.Seen = list.Rows
+	return list, nil
+}
+
+// recogniseMembers matches rows to the voters who were registered from the same member, and claims
+// their commitments.
+func (e *importer) recogniseMembers(claimed map[string]bool) {
+	if e.members == nil {
+		return
+	}
+	registered := map[uuid.UUID]string{}
+	for commit, entry := range e.vault {
+		if entry.Member != uuid.Nil && e.voters[commit] != nil {
+			registered[entry.Member] = commit
+		}
+	}
+	for i, id := range e.members {
+		if commit, ok := registered[id]; ok {
+			row := &e.rows[i]
+			row.voter, row.as, row.changed = e.voters[commit], commit, true
+			row.Desk = e.desk(row.voter) // the member list does not say how a member votes
+			claimed[commit] = true
+		}
+	}
+}
+
+// countUnlisted counts the voters who came from the member list and match nobody on it now.
+func (e *importer) countUnlisted(claimed map[string]bool) {
+	for commit, entry := range e.vault {
+		if e.members != nil && entry.Member != uuid.Nil && e.voters[commit] != nil && !claimed[commit] {
+			e.out.Unlisted++
+		}
+	}
+}
+
+// keepMembers adds the people of the file to the member list, if that was asked for.
+func (e *importer) keepMembers(ctx context.Context) (err error) {
+	if e.ask.KeepMembers {
+		e.members, err = members.Merge(ctx, e.Vault, e.list)
+	}
+	e.list = nil
+	return err
+}

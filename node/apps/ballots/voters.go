@@ -1,0 +1,247 @@
+package ballots
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+)
+
+// VotersQuestion requests a ballot's voters from all stored entries, whether vouched for or not.
+type VotersQuestion struct {
+	Ballot string `json:"ballot"`
+	At     string `json:"at,omitempty"`    // the entry as of which to count; see [BallotQuestion]
+	Voter  string `json:"voter,omitempty"` // limits the list to this voter ID
+}
+
+// Voter is a voter's current registration in a ballot.
+type Voter struct {
+	VoterID   string              `json:"nuuid"`
+	Reg       record.ContentID    `json:"reg"`
+	At        records.Place       `json:"at"`
+	Commit    string              `json:"commit"`
+	Weight    int64               `json:"weight"`
+	Class     election.VoterClass `json:"class"`
+	Card      *election.CardKey   `json:"card,omitempty"`
+	Desk      *ledger.Origin      `json:"desk,omitempty"`
+	Proxy     string              `json:"proxy,omitempty"` // voter ID of the proxy holder
+	Contested bool                `json:"contested,omitempty"`
+	// Stands is the voter's effective action: cast, uncast or withdraw. It is empty if there is
+	// none.
+	Stands election.Action `json:"stands,omitempty"`
+	// FormerCards are the voter's earlier cards, which may have been lost.
+	FormerCards []election.CardKey `json:"former_cards,omitempty"`
+	// FormerVote is set if the vote that counts was cast with one of FormerCards. It is available
+	// only inside the node.
+	FormerVote bool `json:"-"`
+}
+
+// Voters implements [Elections].
+func (o *Office) Voters(ctx context.Context, q VotersQuestion, p problem.Progress, each func(*Voter) error) error {
+	o, err := o.holder(ctx, q.Ballot, p)
+	if err != nil {
+		return err
+	}
+	s, err := o.loadState(ctx, q.Ballot, p)
+	if err != nil {
+		return err
+	}
+	registrations, err := o.registrations(ctx, s, q, p)
+	if err != nil {
+		return err
+	}
+	var v Voter
+	replaced := map[record.ContentID]election.Action{} // actions under replaced registrations, keyed by the successor
+	actedWith := map[string]election.CardKey{}         // the cards of those actions, by voter ID
+	former := map[record.ContentID][]election.CardKey{}
+	for i := range registrations {
+		r := &registrations[i]
+		if q.Voter != "" && r.VoterID != q.Voter {
+			continue
+		}
+		stands, card := replaced[r.ID], actedWith[r.VoterID]
+		if r.Decides {
+			stands, card = r.Stands, r.Card
+		}
+		if r.Replaced != nil {
+			if stands != "" {
+				replaced[*r.Replaced], actedWith[r.VoterID] = stands, card
+			}
+			if former[*r.Replaced] = former[r.ID]; r.Card != (election.CardKey{}) {
+				former[*r.Replaced] = append(former[r.ID], r.Card)
+			}
+			continue
+		}
+		v = Voter{VoterID: r.VoterID, Reg: r.ID, At: records.Place(r.At), Commit: r.Commit, Weight: r.Weight, Class: r.Class, Proxy: s.Holder(r.Registration), Contested: r.Contested, Stands: stands, FormerCards: former[r.ID]}
+		if stands == election.ActionCast && s.Meeting == nil {
+			v.FormerVote = card != r.Card && card != election.CardKey{}
+		}
+		if r.Desk != (ledger.Origin{}) {
+			v.Desk = &r.Desk
+		} else {
+			v.Card = &r.Card
+		}
+		if err := each(&v); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// registrations returns the registrations accepted from the registrar's log, as of q.At if set. If
+// q names a voter, other voters' may be omitted. Registrations that missed the close are excluded.
+func (o *Office) registrations(ctx context.Context, s *ballotState, q VotersQuestion, p problem.Progress) ([]election.RegState, error) {
+	if q.At != "" {
+		r, _, err := o.countAt(ctx, s, q.At, p)
+		if err != nil {
+			return nil, err
+		}
+		return r.Registrations, nil
+	}
+	if s.closed != nil {
+		return s.closed.Registrations, nil
+	}
+	return o.tallies.Registrations(ctx, s.ID, q.Voter)
+}
+
+// MaxEnrolled is the maximum number of voters in one batch.
+const MaxEnrolled = 1000
+
+// Enrolling is a batch of voters to register. Their voter IDs and cards must already exist.
+type Enrolling struct {
+	Ballot string        `json:"ballot"`
+	Voters []Registering `json:"voters"` // at most [MaxEnrolled]
+}
+
+// Enrolled counts the voters that were newly registered and those that already were.
+type Enrolled struct {
+	New  int            `json:"new"`
+	Held int            `json:"held"`
+	Last *records.Place `json:"last,omitempty"` // the last new entry; confirming it confirms them all
+}
+
+// Enroll implements [Elections].
+func (o *Office) Enroll(ctx context.Context, e Enrolling, p problem.Progress) (*Enrolled, error) {
+	if err := records.MayWrite(o.reader); err != nil {
+		return nil, err
+	}
+	if len(e.Voters) > MaxEnrolled {
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "", "at most %d voters are registered at once", MaxEnrolled)
+	}
+	if o.writer == nil {
+		return nil, errors.ErrUnsupported
+	}
+	o.acting.Lock()
+	defer o.acting.Unlock()
+	if err := o.refuseEnded(ctx, e.Ballot, p); err != nil {
+		return nil, err
+	}
+	if err := o.refuseItemAct(ctx, &Act{Action: election.ActionRegister, Ballot: e.Ballot}); err != nil {
+		return nil, err
+	}
+	s, err := o.loadState(ctx, e.Ballot, p)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.takesVoters(); err != nil {
+		return nil, err
+	}
+	done := &Enrolled{}
+	toMake, err := o.newRegistrations(ctx, s, e.Voters)
+	done.Held = len(e.Voters) - len(toMake)
+	if err != nil || len(toMake) == 0 {
+		return done, err
+	}
+	entered, err := o.enter(ctx, s.ID, toMake, p)
+	done.New, done.Last = entered.New, entered.Last
+	return done, err
+}
+
+// enter writes registrations to the ledger, skipping those that are already stored.
+func (o *Office) enter(ctx context.Context, ballot record.ContentID, toMake []records.ToMake, p problem.Progress) (*Enrolled, error) {
+	done := &Enrolled{}
+	err := o.writer.NotedOnce(ctx, ballot.String(), func(w records.Writer) (string, error) {
+		_, err := w.Write(ctx, records.MakeAll(ctx, w.Genesis(), toMake), true, func(out records.Outcome) error {
+			if out.Fate != records.Stored {
+				return out.Err
+			}
+			done.New++
+			done.Last = &records.Place{Origin: out.Ack.Origin, Seq: out.Ack.Seq, Hash: out.Ack.Hash}
+			p.Tell(problem.Work{What: RegisteringVoters, Unit: "voters", Done: uint64(done.New), Total: uint64(len(toMake))})
+			return nil
+		})
+		return problem.Plural(done.New, "voter", "voters") + " registered", err
+	})
+	return done, err
+}
+
+// newRegistrations validates all voters and returns the records to write for those not yet
+// registered.
+func (o *Office) newRegistrations(ctx context.Context, s *ballotState, voters []Registering) (toMake []records.ToMake, err error) {
+	roll, err := o.partOfRoll(ctx, s, concerning(voters))
+	if err != nil {
+		return nil, err
+	}
+	if i := slices.IndexFunc(voters, func(in Registering) bool { return in.VoterID == "" || in.NewCard }); i >= 0 {
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "", "voter %d has no voter ID or asks for a new card, which a batch does not support", i+1)
+	}
+	voters = slices.Clone(voters)
+	SortRegistrations(voters)
+	for i := range voters {
+		in := &voters[i]
+		r := &election.Registration{
+			Ballot: s.ID, BUUID: s.UUID, VoterID: in.VoterID, ElectronicID: uuid.NewString(), Weight: max(in.Weight, 1), Commit: in.Commit, Proxy: in.Proxy,
+		}
+		other := roll.voters[r.VoterID]
+		if in.Replaces != "" {
+			if other == nil || in.Replaces != in.VoterID {
+				return nil, problem.Refuse(problem.ClassNotFound, "not-registered", "see who is registered", "voter %s is not on the roll any more", r.VoterID).Try(problem.ListVoters, nameOf(s.Definition).Short())
+			}
+			if err := in.takeOver(r, other); err != nil {
+				return nil, err
+			}
+		}
+		if in.hasMethod() || in.Replaces == "" {
+			if err := s.actingFor(&recordPlan{Acted: &Acted{}}, r, in, o.reader.Genesis().Network()); err != nil {
+				return nil, err
+			}
+		}
+		if err := roll.mayHold(r); err != nil {
+			return nil, err
+		}
+		payload, err := r.Payload()
+		if err != nil {
+			return nil, problem.Refuse(problem.ClassUsage, "bad-registration", "", "voter %s cannot be registered this way: %v", r.VoterID, err)
+		}
+		switch {
+		case other != nil && sameRegistration(other.Registration, r):
+			continue
+		case in.Replaces != "":
+		case other != nil:
+			return nil, problem.Refuse(problem.ClassFailure, "duplicate-registration", "see who is registered",
+				"voter %s is registered already, in another way", r.VoterID).Try(problem.ListVoters, s.ID.String()[:records.ShortBallot])
+		}
+		if other := roll.commits[r.Commit]; other != nil && in.Replaces == "" {
+			return nil, problem.Refuse(problem.ClassFailure, "duplicate-registration", "somebody else may be registering the same people; when that is done, run this again",
+				"the person behind voter ID %s is registered already, as voter %s", r.VoterID, other.VoterID)
+		}
+		if in.Replaces == "" {
+			if err := s.notLate(); err != nil {
+				return nil, err
+			}
+		}
+		roll.put(&election.RegState{Registration: r})
+		toMake = append(toMake, records.ToMake{Kind: election.KindVote, Payload: payload})
+	}
+	return toMake, nil
+}
+
+// RegisteringVoters is the progress label used while voters are being registered.
+const RegisteringVoters = "registering"

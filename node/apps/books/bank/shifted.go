@@ -1,0 +1,158 @@
+package bank
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"pyvnode/node/base/text/sheet"
+)
+
+const shiftedCells = "it has more cells than there are headings, so its amount may be in the wrong column. " +
+	"Put its text in quotation marks, or remove the extra separator"
+
+const mergedRows = "a quotation mark in it is not closed until a later line, so several rows were read as one. " +
+	"Remove that quotation mark"
+
+// endsInText reports whether the last column holds text, which may contain unquoted separators.
+func (r *parser) endsInText() bool {
+	last := len(r.columns) - 1
+	return r.columns[last] == Text || r.details[last] == Note || slices.Contains(r.describing, last)
+}
+
+// hasSurplus reports whether a row has values after the last column that nothing explains.
+func (r *parser) hasSurplus(of *row) bool {
+	return r.overflows(of) && !r.endsInText() && !r.proven
+}
+
+// overflows reports whether a row has values after the last column.
+func (r *parser) overflows(of *row) bool {
+	return len(of.cells) > len(r.columns) && strings.TrimSpace(strings.Join(of.cells[len(r.columns):], "")) != ""
+}
+
+// markShiftedRows rejects the rows in which a stray separator or quotation mark may have moved or
+// cut the amount. They cannot wait in the inbox, because no answer changes a line's amount.
+func (r *parser) markShiftedRows() {
+	if r.format != formatTable {
+		return
+	}
+
+	rows := r.moving(func(of *row) bool { return of.date != 0 })
+	narrowest := math.MaxInt // some banks end every row with a separator
+	for _, of := range rows {
+		narrowest = min(narrowest, len(of.cells))
+	}
+
+	usualWidth := max(narrowest, len(r.columns))
+
+	var regular, wide []*row
+	for _, of := range rows {
+		isWide := len(of.cells) > usualWidth || r.overflows(of)
+		switch {
+		case r.isMerged(of):
+			of.badAmount = mergedRows
+		case isWide && of.badAmount != "":
+			of.badAmount += ". It also has more cells than there are headings, so look for an extra separator"
+		case r.isShifted(of, usualWidth):
+			of.badAmount = cmp.Or(of.badAmount, shiftedCells)
+		case !isWide:
+			regular = append(regular, of)
+		case !r.hasSurplus(of) && !r.isProven(of):
+			wide = append(wide, of)
+		}
+	}
+
+	if len(wide) > 0 && r.sheet == nil {
+		for _, column := range r.amountColumns() {
+			r.markFragments(column, regular, wide)
+		}
+	}
+}
+
+func (r *parser) amountColumns() []int {
+	return slices.Concat(r.indexes(Amount), r.indexes(In), r.indexes(Out))
+}
+
+// isProven reports whether the file's balances confirm a row's amount.
+func (r *parser) isProven(of *row) bool { return r.proven && of.hasBalance }
+
+var (
+	wholeNumber = sheet.Pattern(`^\D*\d+$`)
+	digitGroup  = sheet.Pattern(`^\d{2,3}$`)
+)
+
+// markFragments rejects the wide rows whose amount is a whole number that may be only the start of
+// "1,250.00" or "12,50", or the end of the text in "Invoices 12,13,-250.00". The regular rows show
+// whether a whole amount with a number after it is normal in this file.
+func (r *parser) markFragments(column int, regular, wide []*row) {
+	isWhole := wholeNumber().MatchString
+	alwaysDecimals := r.count(regular, column, isMoney) > 0 && r.count(regular, column, isWhole) == 0
+	next := column + 1
+	moneyFollows := next < len(r.columns) && slices.Contains([]Column{In, Out, Fee, Net, Balance}, r.columns[next])
+
+	for _, isRest := range []func(string) bool{isMoney, digitGroup().MatchString} {
+		hasRest := func(of *row) bool { return isRest(shown(of.at(next))) }
+		if !alwaysDecimals && (moneyFollows || slices.ContainsFunc(regular, hasRest)) {
+			continue
+		}
+		for _, of := range wide {
+			if isWhole(shown(of.at(column))) && hasRest(of) {
+				of.badAmount = shiftedCells
+			}
+		}
+	}
+}
+
+// isMerged reports whether a quoted cell spans several lines that each look like a complete row.
+func (r *parser) isMerged(of *row) bool {
+	spansLines := func(cell string) bool { return strings.Contains(cell, "\n") }
+	if r.sheet != nil || r.isProven(of) || !slices.ContainsFunc(of.cells, spansLines) {
+		return false
+	}
+
+	complete := 0
+	for line := range strings.Lines(strings.Join(of.cells, r.separator)) {
+		alone := row{cells: strings.Split(line, r.separator)}
+		hasAmount := slices.ContainsFunc(r.amountColumns(), func(column int) bool { return isNumber(shown(alone.at(column))) })
+		if hasAmount && isDay(r.cell(&alone, Date)) {
+			complete++
+		}
+	}
+	return complete > 1
+}
+
+// isShifted reports whether a row also makes sense with its extra cells taken as part of a text.
+func (r *parser) isShifted(of *row, usualWidth int) bool {
+	if len(of.cells) <= len(r.columns) || r.isProven(of) {
+		return false
+	}
+
+	extra := cmp.Or(len(of.cells)-usualWidth, len(of.cells)-len(r.columns))
+	amounts := r.amountColumns()
+	hasOtherAmount := slices.ContainsFunc(amounts, func(column int) bool {
+		units, why := r.units(stored(of.at(column + extra)))
+		return why == "" && units != 0
+	})
+	if !hasOtherAmount {
+		return false
+	}
+	if !of.hasAmount() {
+		return len(of.cells) > usualWidth || r.hasSurplus(of)
+	}
+	if r.hasSurplus(of) { // it waits anyway
+		return false
+	}
+
+	unusual := len(of.cells) > usualWidth && !r.endsInText()
+	for column := range slices.Min(amounts) - 1 {
+		text, rest := of.at(column), of.at(column+1)
+		if r.columns[column] == Date || shown(text) == "" || shown(rest) == "" {
+			continue
+		}
+		if unusual || strings.HasPrefix(rest, " ") && !strings.HasPrefix(text, " ") { // as in "Marsh, Ida"
+			return true
+		}
+	}
+	return false
+}

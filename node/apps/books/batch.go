@@ -1,0 +1,121 @@
+package books
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"strconv"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+)
+
+// Booking is the progress label used while a batch is written.
+const Booking = "booking"
+
+// actBatch writes a batch, or only simulates it in a dry run.
+func (k *Local) actBatch(ctx context.Context, a *BookAct, p problem.Progress) (*BookActed, error) {
+	out := &BookActed{DryRun: a.DryRun, Balances: []BalanceChange{}, Warnings: []string{}, MustCite: []records.Place{}, Batch: make([]BatchedAct, len(a.Batch))}
+	toMake, err := k.simulateBatch(ctx, a, out)
+	if err == nil {
+		err = k.checkBatchBooks(ctx, a, out.Book.ID)
+	}
+	if err != nil || a.DryRun {
+		return out, err
+	}
+	for i := range out.Batch {
+		if why := out.Batch[i].Refused; why != nil {
+			refused := *why
+			refused.Detail = fmt.Sprintf("record %d of %d: %s", i+1, len(a.Batch), why.Detail)
+			return nil, &refused
+		}
+	}
+	if k.writer == nil {
+		return nil, errors.ErrUnsupported
+	}
+	return out, k.writer.NotedOnce(ctx, out.Book.ID.String(), func(w records.Writer) (string, error) {
+		written := 0
+		_, err := w.Write(ctx, records.MakeAll(ctx, w.Genesis(), toMake), true, func(o records.Outcome) error {
+			if o.Fate != records.Stored {
+				return o.Err
+			}
+			written++
+			result := o.Result("")
+			one := &out.Batch[o.Line-1]
+			one.ID, one.Put = o.ContentID, &result
+			p.Tell(problem.Work{What: Booking, Unit: "records", Done: uint64(written), Total: uint64(len(toMake))})
+			return nil
+		})
+		return problem.Plural(written, "record", "records") + " of kind " + book.Kind, err
+	})
+}
+
+// simulateBatch applies the records of a batch in order to a copy of the book, and returns the
+// records to mint. It skips records whose header has already been written.
+func (k *Local) simulateBatch(ctx context.Context, a *BookAct, out *BookActed) (toMake []records.ToMake, err error) {
+	own, _ := k.reader.Own()
+	err = k.view(ctx, a.Book, nil, func(v *bookView) error {
+		out.Book = v.BookName
+		v.Rehearse(func(copied *book.Book, play func(book.Event) book.Outcome) {
+			ahead := &bookView{Book: copied, BookName: v.BookName, shelf: v.shelf, link: v.link, parties: v.parties, other: v.other, words: v.words, named: v.named, all: v.all}
+			for i := range a.Batch {
+				one := a.Batch[i] // copied, because it is given a header
+				if one.Header == nil && a.Header != nil {
+					one.Header = itemHeader(*a.Header, i)
+				}
+				var done *BookActed
+				if done, err = k.writtenBefore(ctx, &one); err != nil {
+					return
+				}
+				if done != nil {
+					out.Batch[i].ID, out.Batch[i].Put = done.ID, done.Put
+					if a.Header != nil {
+						out.Batch[i].Warnings = done.Warnings
+					}
+					continue
+				}
+				plan := &BookActed{}
+				var made records.ToMake
+				if made, err = ahead.planNext(plan, own, &one, play); errors.As(err, &out.Batch[i].Refused) {
+					err = nil
+					continue
+				} else if err != nil {
+					return
+				}
+				if made.Line = i + 1; !a.DryRun { // payloads are the largest part of a batch
+					toMake = append(toMake, made)
+				}
+				out.Batch[i].ID, out.Batch[i].Ref = plan.ID, plan.Ref
+				out.Batch[i].Balances, out.Batch[i].Warnings, out.Batch[i].Breaches = plan.Balances, plan.Warnings, plan.Breaches
+			}
+			if a.DryRun {
+				out.Shortfalls = ahead.shortfallsSince(v)
+			}
+		})
+		return err
+	})
+	return toMake, err
+}
+
+// planNext plans one record of a batch.
+func (v *bookView) planNext(plan *BookActed, own ledger.Origin, a *BookAct, play func(book.Event) book.Outcome) (toMake records.ToMake, err error) {
+	if a.Create != nil || a.Continue != nil || a.Upgrade || a.Approve != "" || a.Reject != nil || a.Batch != nil || a.Correct != nil {
+		return toMake, problem.Refuse(problem.ClassUsage, "usage", "write it by itself", "a batch can contain only records by the writer of a single book")
+	}
+	if err := a.ensureHeader(); err != nil {
+		return toMake, err
+	}
+	return v.planRecord(plan, own, a, play)
+}
+
+// itemHeader derives the header of a batch's record, so that a repeated batch is written once.
+func itemHeader(batch uuid.UUID, item int) *uuid.UUID {
+	sum := sha256.Sum256(strconv.AppendInt(batch[:], int64(item), 10))
+	copy(batch[9:], sum[:]) // the first bytes hold the time, version and variant
+	return &batch
+}

@@ -1,0 +1,101 @@
+package bookapp
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/records"
+)
+
+// Pauses between attempts to carry books.
+const (
+	carryPause = time.Second
+	carryRetry = time.Minute // after a failure
+)
+
+// carryPatience is how long after the start users wait for a node that cannot carry its books yet.
+const carryPatience = 20 * time.Second
+
+// Carried is closed when users and backups need not wait for books to be carried any longer.
+func (a *App) Carried() <-chan struct{} { return a.carried }
+
+// carryBooks continues the books of earlier networks, until this node has done its part or ctx is done.
+func (a *App) carryBooks(ctx context.Context) {
+	b := a.writing(a.host.AutomaticWriter())
+	release := sync.OnceFunc(func() { close(a.carried) })
+	defer release()
+	defer time.AfterFunc(carryPatience, release).Stop()
+	carry := func() (bool, error) {
+		defer release()
+		return b.Carry(ctx)
+	}
+
+	hasEarlier := len(records.Ledgers(ctx, a.host.Reader)) > 1
+	for hasEarlier && a.host.Genesis().MayWrite(a.host.Own) {
+		pause, changed := carryPause, a.host.Live.Changed()
+		if a.host.MayWrite() != nil {
+			changed = nil
+			if must, _ := b.MustCarry(ctx); !must { // carrying reports any error
+				release()
+			}
+		} else if waiting, err := carry(); ctx.Err() != nil {
+			return
+		} else if a.carryFailed.Store(&err); err != nil {
+			a.host.Log.Warn("a book was not carried into this network", "error", err)
+			pause, changed = carryRetry, nil
+		} else if !waiting {
+			return
+		}
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return
+		}
+		if changed != nil {
+			select {
+			case <-changed:
+			case <-ctx.Done():
+				return
+			}
+		}
+	}
+}
+
+// Warnings warns of books that this node could not carry.
+func (a *App) Warnings() []health.Warning {
+	failed := a.carryFailed.Load()
+	if failed == nil || *failed == nil {
+		return nil
+	}
+	return []health.Warning{{
+		Reason:  "book-not-carried",
+		Message: "not continued after the change of parties: " + (*failed).Error(),
+		Hint:    "the node tries again every minute, and the earlier book stays readable",
+		ToDo:    problem.Do(problem.ListBooks),
+	}}
+}
+
+// awaitCarried returns a book, after waiting briefly for its writer to carry it into the current
+// network. Roles can be proposed for either ID, but nodes of release 0.2.0 ignore those for the old
+// one once the book is carried.
+func awaitCarried(ctx context.Context, b books.Books, name string) (*books.BookBalance, error) {
+	const patience, retry = 10 * time.Second, 100 * time.Millisecond
+	deadline := time.After(patience)
+	for {
+		balance, err := b.Balance(ctx, books.BookQuestion{Book: name}, nil)
+		if err != nil || !balance.Ended {
+			return balance, err
+		}
+		select {
+		case <-time.After(retry):
+		case <-deadline:
+			return balance, nil
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		}
+	}
+}

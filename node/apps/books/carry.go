@@ -1,0 +1,214 @@
+package books
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/record"
+	"pyvnode/node/base/problem"
+)
+
+// Carry does a node's part in continuing books after a certified handover. It brings forward the books
+// whose writer the node is, and confirms the openings of those whose trustee it is, if they match. It
+// is idempotent, and reports whether it still waits for another party.
+func (k *Local) Carry(ctx context.Context) (waiting bool, err error) {
+	own, _ := k.reader.Own()
+	var failed []error
+	for tried := map[record.ContentID]bool{}; ; {
+		var next *duty
+		err := k.shelves(ctx, nil, func(s *shelf) error {
+			next, waiting = s.nextDuty(own, tried)
+			return nil
+		})
+		if err != nil || next == nil {
+			return waiting, errors.Join(append(failed, err)...)
+		}
+		tried[next.old] = true
+		if err := next.do(ctx, k, own); err != nil {
+			failed = append(failed, fmt.Errorf("the book %q: %w", next.title, err))
+		}
+	}
+}
+
+// MustCarry reports whether [Local.Carry] has a book to bring forward.
+func (k *Local) MustCarry(ctx context.Context) (must bool, err error) {
+	own, _ := k.reader.Own()
+	err = k.shelves(ctx, nil, func(s *shelf) error {
+		for seen := map[record.ContentID]bool{}; !must; {
+			next, _ := s.nextDuty(own, seen)
+			if next == nil {
+				break
+			}
+			seen[next.old], must = true, next.create != nil
+		}
+		return nil
+	})
+	return must, err
+}
+
+// AfterCarry returns a copy of k whose calls wait until carried is closed, so that they never see a book
+// that is half brought forward.
+func (k *Local) AfterCarry(carried <-chan struct{}) *Local {
+	other := *k
+	other.carried = carried
+	return &other
+}
+
+func (k *Local) awaitCarry(ctx context.Context) error {
+	if k.carried == nil {
+		return nil
+	}
+	select {
+	case <-k.carried:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+// duty is a step that a node owes to a book of an earlier network.
+type duty struct {
+	old   record.ContentID
+	title string
+	// Either the node confirms the opening of a book, or it creates one.
+	confirm record.ContentID
+	create  *book.Definition
+}
+
+// nextDuty returns the next duty of own for a book that is not in skip, or nil. It also reports
+// whether own waits to confirm a book.
+func (s *shelf) nextDuty(own ledger.Origin, skip map[record.ContentID]bool) (next *duty, waiting bool) {
+	for from := s.before; from != nil; from = from.before {
+		for _, old := range from.all() {
+			roles, named := s.rolesFor(old, from)
+			trustee := slices.Contains(roles.Trustees, own)
+			if skip[old.ID] || !named || roles.Writer != own && !trustee || len(old.Successors()) > 0 || from.unfinished(old) {
+				continue
+			}
+			d := &duty{old: old.ID, title: old.Definition().Title}
+			switch at, l := s.carried(old.ID, from); {
+			case l == nil && trustee:
+				waiting = true
+			case l == nil:
+				d.create = &book.Definition{Writer: own, Title: s.titleFor(old, roles), Trustees: roles.Trustees, Approver: roles.Approver, Above: roles.Above, Rules: old.Definition().Rules}
+				return d, waiting
+			case trustee && at == s && l.from == from && !slices.Contains(l.first.Forward().ComparedBy, own):
+				d.confirm = l.first.ID
+				return d, waiting
+			}
+		}
+	}
+	return nil, waiting
+}
+
+// unfinished reports whether a book is a copy that was still being brought forward when its own network
+// ended. The original is then continued instead.
+func (s *shelf) unfinished(b *book.Book) bool {
+	for i := range b.Transactions() {
+		if b.Transaction(i).Ref != book.OpeningRef(i) {
+			return false
+		}
+	}
+	if b.Forward() != nil {
+		l := s.link(b)
+		return l.joined == nil && (l.from == nil || l.named && l.rolesMatch)
+	}
+	for from := s.before; from != nil && len(b.Made()) == 0; from = from.before { // not even the note was written
+		for _, old := range from.all() {
+			roles, named := s.rolesFor(old, from)
+			if _, l := s.carried(old.ID, from); l == nil && named && roles.Writer == b.Definition().Writer && s.titleFor(old, roles) == b.Definition().Title {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// titleFor returns the title under which old is brought forward: its own, unless the new writer has
+// another book by that name.
+func (s *shelf) titleFor(old *book.Book, roles Roles) string {
+	books := s.all()
+	for n, title := 2, old.Definition().Title; ; n++ {
+		taken := slices.ContainsFunc(books, func(b *book.Book) bool {
+			if def := b.Definition(); def.Writer != roles.Writer || !strings.EqualFold(def.Title, title) {
+				return false
+			}
+			f := b.Forward()
+			resumes := f != nil && f.Book == old.ID || f == nil && len(b.Made()) == 0
+			return !resumes || !roles.equal(rolesOf(b.Definition()))
+		})
+		if !taken {
+			return title
+		}
+		title = fmt.Sprintf("%s (%d)", old.Definition().Title, n)
+	}
+}
+
+func (d *duty) do(ctx context.Context, k *Local, own ledger.Origin) error {
+	if d.create == nil {
+		_, err := k.Act(ctx, BookAct{Book: d.confirm.String(), Compared: true}, nil)
+		return err
+	}
+	f := &Forwarding{Now: k, Before: k, Here: k.reader.Genesis(), Own: own, definition: d.create}
+	done, err := f.Bring(ctx, NewForward{Book: d.old.String(), NewBook: NewBook{Title: d.create.Title}}, nil)
+	if err != nil {
+		return err
+	}
+	b, err := k.Balance(ctx, BookQuestion{Book: done.Book.ID.String()}, nil)
+	if err == nil && !b.Forward.Joined {
+		err = fmt.Errorf("it continues as another book: %s", strings.Join(b.Forward.Differences, "; "))
+	}
+	return err
+}
+
+// Repost returns the act that books a transaction again, after it missed the end of its book's network,
+// and a description of the transaction.
+func (k *Local) Repost(ctx context.Context, old record.ContentID, t *book.Transaction) (act *BookAct, says string, err error) {
+	says = fmt.Sprintf("%s %s of %v", t.Type, t.Ref, t.Date)
+	refuse := func(why string) error {
+		return problem.Refuse(problem.ClassFailure, "enter-again", "", "%s, so it has to be entered again", why)
+	}
+	// Commitments are bound to their network, so they are left out. Names still resolve through the vault.
+	n := &NewTransaction{Type: string(t.Type), Ref: t.Ref, Date: t.Date.String(), Category: t.Category, Purpose: t.Purpose, Donor: t.Donor, Recipient: t.Recipient}
+	err = k.shelves(ctx, nil, func(s *shelf) error {
+		was, err := s.find(ctx, old.String(), false)
+		if err != nil {
+			return err
+		}
+		for _, m := range t.Moves {
+			if was.Account(m.From) == nil || was.Account(m.To) == nil || was.Fund(m.Fund) == nil {
+				return refuse("its account or fund is missing too")
+			}
+			asset := was.asset(m.From)
+			n.Parts = append(n.Parts, NewPart{Amount: asset.Text(m.Units), From: was.Label(m.From), To: was.Label(m.To), Fund: was.Label(m.Fund)})
+			says += fmt.Sprintf(", %s %s", asset.Text(m.Units), asset.Name())
+		}
+		says += " in " + was.Title
+		if t.Target != nil || t.Adjusts != nil || t.Promise != nil || t.Proposal != nil || t.Pays != nil || t.Source != nil {
+			return refuse("it refers to another record of the earlier network")
+		}
+		now, err := s.find(ctx, old.String(), true)
+		if err != nil {
+			return err
+		}
+		// References that start with "b-" are derived from a line of a bank statement.
+		if i, taken := now.Find(t.Ref); taken && strings.HasPrefix(t.Ref, "b-") {
+			return problem.Refuse(problem.ClassFailure, "already", "", "the book has it already, from a statement of %v", now.Transaction(i).Date)
+		} else if taken {
+			n.Ref = now.freeRef(t.Ref + "/late")
+		}
+		if t.Settles != nil {
+			if i, ok := now.FindID(*t.Settles); ok {
+				n.Settles = now.Transaction(i).Ref
+			}
+		}
+		act = &BookAct{Book: now.BookName.ID.String(), Post: n}
+		return now.refuseEnded()
+	})
+	return act, says, err
+}

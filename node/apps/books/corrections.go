@@ -1,0 +1,326 @@
+package books
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"iter"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/record"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+)
+
+// NewCorrection reverses a transaction and books the right one in its place. Empty fields keep the
+// original's values.
+//
+// If either record needs an approval, it is proposed instead, and the result's Action is
+// [book.ActionPropose]. Once it is approved, the same request makes the correction.
+type NewCorrection struct {
+	Ref    string `json:"ref"`
+	Reason string `json:"reason,omitempty"` // permanently public
+	Cancel bool   `json:"cancel,omitempty"` // the transaction never happened, so nothing replaces it
+
+	Date     string  `json:"date,omitempty"` // when the money moved; it may be in a closed period
+	Amount   string  `json:"amount,omitempty"`
+	From     string  `json:"from,omitempty"`
+	To       string  `json:"to,omitempty"`
+	Fund     string  `json:"fund,omitempty"`
+	Category *string `json:"category,omitempty"`
+	Purpose  *string `json:"purpose,omitempty"`
+}
+
+// ReasonUnchanged is the reason for refusing a correction that equals the original.
+const ReasonUnchanged = "unchanged"
+
+// maxVersions bounds a chain of replaced transactions, which another party's book could make long.
+const maxVersions = 100
+
+// preparedBody is the body of a record that has already been built.
+type preparedBody struct {
+	body  any
+	cites []records.Place
+}
+
+// correct writes the records of a correction as one batch.
+func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*BookActed, error) {
+	if err := a.ensureHeader(); err != nil {
+		return nil, err
+	}
+	var parts, proposals []BookAct
+	var noted BookActed
+	if a.Correct.Cancel {
+		noted.Warnings = ignoredByCancel.Warnings(a.Correct)
+	}
+	err := k.view(ctx, a.Book, nil, func(v *bookView) (err error) {
+		v.warnOfEarlierLinks(&noted, a.Correct.Ref)
+		parts, proposals, err = v.correctionActs(a)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	tried, err := k.bestOrder(ctx, a.Book, parts, proposals)
+	if err != nil {
+		return nil, err
+	}
+	batch, action := BookAct{Book: a.Book, DryRun: a.DryRun}, book.ActionPropose
+	var refused *problem.RefusedError
+	for i, one := range tried.Batch {
+		if one.Refused != nil && one.Refused.Reason == string(book.ReasonNotApproved) {
+			batch.Batch = append(batch.Batch, proposals[i])
+		}
+		refused = cmp.Or(refused, one.Refused)
+	}
+	switch {
+	case slices.ContainsFunc(batch.Batch, func(a BookAct) bool { return a.prepared == nil }):
+		return nil, problem.Refuse(problem.ClassFailure, string(book.ReasonNotApproved), "make it again once it is approved", "this correction is still waiting for approval")
+	case batch.Batch == nil && refused != nil:
+		return nil, refused
+	case batch.Batch == nil:
+		batch.Batch, action = parts, book.ActionPost
+	}
+	done, err := k.actBatch(ctx, &batch, p)
+	if err != nil {
+		return nil, err
+	}
+	done.Warnings = append(done.Warnings, noted.Warnings...)
+	return summariseCorrection(done, batch.Batch, action, a.Correct.Ref), nil
+}
+
+// bestOrder simulates the parts of a correction. It swaps them, and their proposals, if that avoids
+// a passing overdraft, as it does for a gift that has been spent.
+func (k *Local) bestOrder(ctx context.Context, name string, parts, proposals []BookAct) (*BookActed, error) {
+	try := func(parts []BookAct) (tried *BookActed, faults int, err error) {
+		if tried, err = k.actBatch(ctx, &BookAct{Book: name, DryRun: true, Batch: parts}, nil); err != nil {
+			return nil, 0, err
+		}
+		for _, one := range tried.Batch {
+			if faults += len(one.Breaches); one.Refused != nil {
+				faults += 2 * book.MaxMoves // outweighs any breaches
+			}
+		}
+		return tried, faults, nil
+	}
+	tried, faults, err := try(parts)
+	if err != nil || faults == 0 || len(parts) == 1 {
+		return tried, err
+	}
+	swapped, fewer, err := try([]BookAct{parts[1], parts[0]})
+	if err != nil || fewer >= faults {
+		return tried, err
+	}
+	slices.Reverse(parts)
+	slices.Reverse(proposals)
+	return swapped, nil
+}
+
+// summariseCorrection describes a correction's batch as one act, whose Ref is that of the entry
+// that now counts.
+func summariseCorrection(done *BookActed, parts []BookAct, action book.Action, ref string) *BookActed {
+	done.Action, done.Ref, done.What = action, ref, "entry "+ref+" is reversed"
+	if action == book.ActionPropose {
+		done.What = "the correction of entry " + ref + " needs an approval, and is proposed; make it again once it is approved"
+	}
+	for i, one := range done.Batch {
+		if done.Put == nil || one.Put.Fate != records.Duplicate { // a repeated request reports what it added
+			done.ID, done.Put = one.ID, one.Put
+		}
+		if t, ok := parts[i].prepared.body.(*book.Transaction); ok && t.Replaces != nil && one.Ref != "" {
+			done.Ref, done.What = one.Ref, "entry "+ref+" is reversed, and replaced by "+one.Ref
+			if t.Happened != 0 {
+				done.Warnings = append(done.Warnings, closedPeriodWarning(t))
+			}
+		}
+		for _, b := range one.Breaches {
+			done.Breaches, done.Warnings = append(done.Breaches, b), append(done.Warnings, b.Text)
+		}
+		for _, change := range one.Balances {
+			same := func(c BalanceChange) bool {
+				return c.Account == change.Account && c.Fund == change.Fund && c.Asset == change.Asset
+			}
+			if at := slices.IndexFunc(done.Balances, same); at >= 0 {
+				done.Balances[at].After, done.Balances[at].Units = change.After, done.Balances[at].Units+change.Units
+			} else {
+				done.Balances = append(done.Balances, change)
+			}
+		}
+	}
+	done.Balances = slices.DeleteFunc(done.Balances, func(c BalanceChange) bool { return c.Units == 0 })
+	return done
+}
+
+func closedPeriodWarning(t *book.Transaction) string {
+	return fmt.Sprintf("its period is closed, so the accounts have it on %v; donors' statements and tax claims keep the date %v", t.Date, t.Happened)
+}
+
+// correctionActs returns the reversal and the replacement, if any, and for each the act that would
+// propose it. That act is empty if the proposal is already waiting.
+func (v *bookView) correctionActs(a *BookAct) (parts, proposals []BookAct, err error) {
+	n := a.Correct
+	of, err := v.findTransaction(n.Ref)
+	if err != nil {
+		return nil, nil, err
+	}
+	reversal := &book.Transaction{Type: book.Correction, Target: &of.ID, Ref: v.freeRef(of.Ref + "/corrected"), Date: of.Date, Purpose: n.Reason}
+	if of.Date <= v.Closed() {
+		reversal.Date = max(book.DateOf(time.Now()), v.Closed().AddDays(1))
+	}
+	all := []*book.Transaction{reversal}
+	if !n.Cancel {
+		t, err := v.replacement(&of, n, reversal.Date)
+		if err != nil {
+			return nil, nil, err
+		}
+		all = append(all, t)
+	}
+	for i, t := range all {
+		part := BookAct{Header: partHeader(a.Header, i), prepared: &preparedBody{body: t}}
+		proposal := BookAct{Header: partHeader(a.Header, len(all)+i), prepared: &preparedBody{body: &book.Proposal{
+			Type: t.Type, Moves: t.Moves, Target: t.Target, Category: t.Category, Purpose: t.Purpose, Recipient: t.Recipient, Commits: t.Commits, Replaces: t.Replaces, Motion: t.Motion,
+		}}}
+		for _, p := range v.Proposals() {
+			if p.Used || p.Rejection != nil || p.Type != t.Type || !slices.Equal(p.Moves, t.Moves) || !sameID(p.Target, t.Target) || !sameID(p.Replaces, t.Replaces) {
+				continue
+			}
+			if proposal = (BookAct{}); p.Approval != nil {
+				t.Proposal, t.Approval, part.prepared.cites = &p.ID, p.Approval, []records.Place{records.Place(p.Approved)}
+			}
+		}
+		parts, proposals = append(parts, part), append(proposals, proposal)
+	}
+	return parts, proposals, nil
+}
+
+func sameID(a, b *record.ContentID) bool { return a == b || a != nil && b != nil && *a == *b }
+
+// replacement builds the corrected copy of a transaction. It has the date open if its own date is
+// in a closed period.
+func (v *bookView) replacement(of *book.Posted, n *NewCorrection, open book.Date) (_ *book.Transaction, err error) {
+	t := *of.Transaction
+	t.Proposal, t.Approval, t.Replaces, t.Moves = nil, nil, &of.ID, slices.Clone(of.Moves)
+	t.Motion = v.citationOf(of)
+	if !of.Ended.IsZero() { // these name records of its own network
+		t.Promise, t.Pays, t.Source = nil, nil, nil
+	}
+	base, version := splitVersion(of.Ref)
+	if !v.hasRef(base) { // a reference such as 2026/17
+		base, version = of.Ref, 1
+	}
+	t.Ref = v.freeRef(base + "/" + strconv.Itoa(version+1))
+	was := cmp.Or(of.Happened, of.Date)
+	day := was
+	if n.Date != "" {
+		if day, err = readDate(n.Date); err != nil {
+			return nil, err
+		}
+	}
+	if t.Date, t.Happened = day, 0; day <= v.Closed() {
+		t.Date, t.Happened = open, day
+	}
+	t.Category, t.Purpose = *cmp.Or(n.Category, &t.Category), *cmp.Or(n.Purpose, &t.Purpose)
+	if err := v.correctMoves(&t, n); err != nil {
+		return nil, err
+	}
+	v.matchFundTerms(&t)
+	if day == was && slices.Equal(t.Moves, of.Moves) && t.Category == of.Category && t.Purpose == of.Purpose {
+		return nil, problem.Refuse(problem.ClassUsage, ReasonUnchanged, "change what is wrong", "the correction is the same as entry %s", of.Ref)
+	}
+	return &t, nil
+}
+
+// correctMoves changes the amount, accounts and fund of a transaction.
+func (v *bookView) correctMoves(t *book.Transaction, n *NewCorrection) (err error) {
+	if n.Amount+n.From+n.To+n.Fund == "" {
+		return nil
+	}
+	if len(t.Moves) != 1 {
+		return problem.Refuse(problem.ClassUsage, "usage", "cancel it, and enter it again", "only the date and description of an entry with several amounts can be changed")
+	}
+	m := &t.Moves[0]
+	asset := v.asset(m.From)
+	for _, field := range []struct {
+		what, option, name string
+		id                 *record.ContentID
+		among              []record.ContentID
+	}{{"account", "from", n.From, &m.From, v.accounts(asset)}, {"account", "to", n.To, &m.To, v.accounts(asset)}, {"fund", "fund", n.Fund, &m.Fund, v.funds()}} {
+		if field.name == "" {
+			continue
+		}
+		if *field.id, err = v.findOne(field.what, field.option, field.name, field.among); err != nil {
+			return err
+		}
+	}
+	if n.Amount != "" {
+		m.Units, err = readAmount(asset, n.Amount)
+	}
+	return err
+}
+
+// splitVersion splits a reference such as 17/2. A reference without such a suffix is version 1.
+func splitVersion(ref string) (base string, version int) {
+	if i := strings.LastIndexByte(ref, '/'); i > 0 {
+		if n, err := strconv.Atoi(ref[i+1:]); err == nil && n > 1 && n <= maxVersions {
+			return ref[:i], n
+		}
+	}
+	return ref, 1
+}
+
+// freeRef returns ref, or a variant of it if it is taken or too long.
+func (v *bookView) freeRef(ref string) string {
+	const room = len("~1000000")
+	next := ref
+	for n := 2; v.hasRef(next) || len(next) > book.MaxName; n++ {
+		next = strings.ToValidUTF8(ref[:min(len(ref), book.MaxName-room)], "") + "~" + strconv.Itoa(n)
+	}
+	return next
+}
+
+// linkByReference marks a transaction such as 17/2 as the replacement of a reversed 17, which is
+// the convention for corrections made in two steps.
+func (v *bookView) linkByReference(plan *BookActed, t *book.Transaction) {
+	ref, version := splitVersion(t.Ref)
+	if version > 2 {
+		ref += "/" + strconv.Itoa(version-1)
+	}
+	i, ok := v.Find(ref)
+	if version == 1 || !ok {
+		return
+	}
+	of := v.Transaction(i)
+	if !of.Reversed || of.Type != t.Type {
+		return
+	}
+	t.Replaces = &of.ID
+	if day := cmp.Or(of.Happened, of.Date); day <= v.Closed() {
+		t.Happened = day
+		plan.Warnings = append(plan.Warnings, "it replaces "+of.Ref+": "+closedPeriodWarning(t))
+	}
+}
+
+// replaced yields the transaction with an ID, the one that it replaces, and so on. It stops at one
+// that was not reversed, since the rules do not check the link.
+func (v *bookView) replaced(id *record.ContentID) iter.Seq[book.Posted] {
+	return func(yield func(book.Posted) bool) {
+		for range maxVersions {
+			if id == nil {
+				return
+			}
+			i, ok := v.FindID(*id)
+			if !ok {
+				return
+			}
+			t := v.Transaction(i)
+			if !t.Reversed || !yield(t) {
+				return
+			}
+			id = t.Replaces
+		}
+	}
+}

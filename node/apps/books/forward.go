@@ -1,0 +1,525 @@
+package books
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/record"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+)
+
+// NewForward requests that this node bring forward a book from an earlier network, regardless of
+// who wrote it there. The old book's final balances become the opening balances of a new book,
+// which other parties then verify.
+type NewForward struct {
+	Book   string `json:"book"` // the book in the earlier network
+	DryRun bool   `json:"dry_run,omitempty"`
+	// NewBook holds the settings in which the new book differs from the old one.
+	NewBook
+}
+
+// Forwarded is the result of bringing a book forward.
+type Forwarded struct {
+	DryRun   bool             `json:"dry_run,omitempty"`
+	From     BookName         `json:"from"` // the book in the earlier network
+	UpTo     records.Place    `json:"up_to"`
+	Book     BookName         `json:"book"`
+	Trustees []string         `json:"trustees"` // the parties asked to verify the opening balances
+	Opening  []OpeningBalance `json:"opening"`
+	Promises int              `json:"promises"`
+	Records  int              `json:"records"` // number of records written
+	Warnings []string         `json:"warnings"`
+}
+
+// OpeningBalance is an account's opening balance for one fund.
+type OpeningBalance struct {
+	Account string     `json:"account"`
+	Fund    string     `json:"fund"`
+	Asset   book.Asset `json:"asset"`
+	Amount  string     `json:"amount"` // as in a [FundBalance]
+
+	class book.Class
+	units int64
+}
+
+// BookForward identifies the book of an earlier network that a book was brought forward from.
+type BookForward struct {
+	Network ledger.Hash      `json:"network"`
+	Book    record.ContentID `json:"book"`
+	UpTo    records.Place    `json:"up_to"`
+	// ComparedBy lists the parties that have verified the opening balances against their own copy.
+	// Needed is the number of trustees that must do so.
+	ComparedBy []ledger.Origin `json:"compared_by"`
+	Trustees   int             `json:"trustees"` // number of trustees in ComparedBy
+	Needed     int             `json:"needed"`
+	Yours      bool            `json:"yours,omitempty"` // this node's verification is pending
+	// Joined reports that the two are shown as one book. Otherwise Differences says why not, or Awaited
+	// lists the trustees of the earlier book that may still agree.
+	Joined      bool            `json:"joined,omitempty"`
+	Differences []string        `json:"differences,omitempty"`
+	Awaited     []ledger.Origin `json:"awaited,omitempty"`
+	Approved    bool            `json:"approved,omitempty"` // the parties approved its writer in a handover
+	// Changes describes each change of roles, oldest first, and Earlier lists the IDs that the book had
+	// in earlier networks. Both are set only for a joined book.
+	Changes []RoleChange       `json:"changes,omitempty"`
+	Earlier []record.ContentID `json:"earlier,omitempty"`
+	// Incomplete reports that this node lacks a certified earlier ledger with a part of the book.
+	Incomplete bool `json:"incomplete,omitempty"`
+}
+
+// mismatches returns the differences that speak against the book's opening.
+func (f *BookForward) mismatches() []string {
+	return slices.DeleteFunc(slices.Clone(f.Differences), func(d string) bool { return d == noEarlierLedger || d == nobodyRemains })
+}
+
+// forwardStatus returns the book that this one was brought forward from, or nil if there is none.
+func (v *bookView) forwardStatus(own ledger.Origin) *BookForward {
+	f := v.Forward()
+	if f == nil {
+		return nil
+	}
+	out := &BookForward{Network: f.Network, Book: f.Book, UpTo: records.Place(f.UpTo), ComparedBy: f.ComparedBy, Needed: len(v.Definition().Trustees)/2 + 1}
+	for _, who := range f.ComparedBy {
+		if slices.Contains(v.Definition().Trustees, who) {
+			out.Trustees++
+		}
+	}
+	out.Yours = slices.Contains(v.Definition().Trustees, own) && !slices.Contains(f.ComparedBy, own)
+	if l := v.link; l != nil {
+		out.Joined, out.Differences, out.Awaited, out.Approved = l.joined != nil, l.differences, l.deciding, l.named && l.rolesMatch
+		out.Changes, out.Earlier = l.changes, l.shown().Earlier()
+		out.Incomplete = l.incomplete
+		out.Yours = out.Yours || slices.Contains(l.deciding, own)
+	}
+	return out
+}
+
+// opening returns the balances that this book carries over to the next one.
+func (v *bookView) opening() (all []OpeningBalance) {
+	for at, b := range v.Balances() {
+		if a := v.Account(at.Account); b.Units != 0 && a.Class.Carried() {
+			all = append(all, OpeningBalance{v.Label(at.Account), v.Label(at.Fund), a.Asset, accountText(a, b.Units), a.Class, b.Units})
+		}
+	}
+	slices.SortFunc(all, func(a, b OpeningBalance) int {
+		return slices.Compare([]string{a.Account, a.Fund, string(a.Asset)}, []string{b.Account, b.Fund, string(b.Asset)})
+	})
+	return all
+}
+
+// Forwarding brings books forward from an earlier network and verifies their opening balances.
+type Forwarding struct {
+	Now    Books
+	Before *Local // reads the earlier ledger
+	Here   *ledger.Genesis
+	Own    ledger.Origin
+
+	definition *book.Definition // of the new book, if a handover has settled it
+}
+
+// viewEarlier calls look with a book of the earlier network.
+func (f *Forwarding) viewEarlier(ctx context.Context, name string, p problem.Progress, look func(*bookView) error) error {
+	return f.Before.unjoinedIf(true).view(ctx, name, p, look)
+}
+
+// Bring creates a book on this node that continues a book of the earlier network. It is idempotent,
+// so it can be repeated after an interruption.
+func (f *Forwarding) Bring(ctx context.Context, n NewForward, p problem.Progress) (*Forwarded, error) {
+	out := &Forwarded{DryRun: n.DryRun, Trustees: []string{}, Opening: []OpeningBalance{}, Warnings: []string{}}
+	rules := 0
+	err := f.viewEarlier(ctx, n.Book, p, func(v *bookView) error {
+		rules = v.Definition().RulesOf()
+		if heirs := v.Successors(); len(heirs) > 0 {
+			return problem.Refuse(problem.ClassFailure, "continued", "bring that one forward", "another book continues %q already: %s", v.Title, heirs[0].String()[:records.ShortVoter])
+		}
+		out.From, out.UpTo, out.Opening = v.BookName, records.Place(v.Newest()), v.opening()
+		for p := range v.Promises() {
+			if p.Open > 0 {
+				out.Promises++
+			}
+		}
+		n.Title = cmp.Or(n.Title, v.Title)
+		if len(n.Trustees) == 0 {
+			n.Trustees = f.trustees(v.Definition().Trustees)
+		}
+		f.keepApprover(v, &n, out)
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	for _, who := range n.Trustees {
+		if o, err := f.Here.Parties.Parse(who); err == nil {
+			out.Trustees = append(out.Trustees, f.Here.Parties.Of(o))
+		}
+	}
+	if out.Book, err = f.create(ctx, &n, out.From.ID, rules, p); err != nil || n.DryRun {
+		return out, err
+	}
+	for _, step := range []func(*remainder) []BookAct{(*remainder).accounts, (*remainder).entries} {
+		written, err := f.write(ctx, out, p, step)
+		if err != nil {
+			return nil, err
+		}
+		out.Records += written
+	}
+	return out, nil
+}
+
+// trustees returns the old book's trustees that are parties in this network. If there are none, it
+// returns all other parties.
+func (f *Forwarding) trustees(old []ledger.Origin) (names []string) {
+	others := slices.DeleteFunc(f.Here.Named(), func(o ledger.Origin) bool { return o == f.Own })
+	same := slices.DeleteFunc(slices.Clone(others), func(o ledger.Origin) bool { return !slices.Contains(old, o) })
+	if len(same) == 0 {
+		same = others
+	}
+	slices.SortFunc(same, ledger.Origin.Compare)
+	for _, o := range same[:min(len(same), book.MaxTrustees)] {
+		names = append(names, o.String())
+	}
+	return names
+}
+
+// keepApprover carries the old book's approver over to the new one, unless the request names
+// another.
+func (f *Forwarding) keepApprover(old *bookView, n *NewForward, out *Forwarded) {
+	def := old.Definition()
+	switch {
+	case n.Approver != "" || def.Approver == (ledger.Origin{}):
+	case def.Approver != f.Own && f.Here.Names(def.Approver):
+		n.Approver = def.Approver.String()
+		for _, most := range def.Above {
+			n.Above = append(n.Above, most.Asset.Text(most.Units)+" "+string(most.Asset))
+		}
+	default:
+		out.Warnings = append(out.Warnings, fmt.Sprintf("%s approved large payments in the old book; nobody does in the new one", old.parties.Of(def.Approver)))
+	}
+}
+
+// create creates the new book if it does not exist yet.
+func (f *Forwarding) create(ctx context.Context, n *NewForward, from record.ContentID, rules int, p problem.Progress) (BookName, error) {
+	mine, err := ownBook(ctx, f.Now, n.Title, p)
+	if err != nil {
+		return BookName{}, err
+	}
+	if mine == nil {
+		act := BookAct{DryRun: true, Create: &n.NewBook}
+		if f.definition != nil {
+			act.Create, act.prepared = &NewBook{Title: n.Title}, &preparedBody{body: f.definition}
+		}
+		created, err := f.Now.Act(ctx, act, p)
+		if err == nil && f.definition == nil {
+			err = checkRules(created, rules)
+		}
+		if act.DryRun = false; err == nil && !n.DryRun {
+			created, err = f.Now.Act(ctx, act, p)
+		}
+		if err != nil {
+			return BookName{}, err
+		}
+		return created.Book, nil
+	}
+	if was := mine.Forward; was == nil && len(mine.Accounts)+len(mine.Funds) > 0 || was != nil && was.Book != from {
+		return BookName{}, problem.Refuse(problem.ClassFailure, "already", "give the new one another title", "this node writes another book %q already", n.Title)
+	}
+	return mine.BookName, nil
+}
+
+// checkRules rejects a new book whose rules are older than the old book's, because they may not
+// support its account classes. This can happen just after startup, before the node has learned
+// which rules its peers support.
+func checkRules(created *BookActed, rules int) error {
+	var said struct {
+		Rules int `json:"rules"`
+	}
+	if err := json.Unmarshal(created.Payload, &said); err != nil || said.Rules >= rules {
+		return err
+	}
+	return problem.Refuse(problem.ClassFailure, "older-nodes", "wait until this node is connected to the trustees and the cosigners; if it is, they have to upgrade pyvnode",
+		"some nodes may not support this book's rules").Try(problem.ShowPeers)
+}
+
+// remainder computes the records that the new book still needs from the old one.
+type remainder struct {
+	old     *bookView
+	network ledger.Hash // the old book's network
+	now     *BookBalance
+	refs    map[string]bool // references already in the new book
+}
+
+// write writes the records of one step that the new book still lacks.
+func (f *Forwarding) write(ctx context.Context, out *Forwarded, p problem.Progress, step func(*remainder) []BookAct) (int, error) {
+	q := BookQuestion{Book: out.Book.ID.String(), Unjoined: true}
+	there, err := f.Now.Balance(ctx, q, p)
+	if err != nil {
+		return 0, err
+	}
+	refs := map[string]bool{}
+	if err := f.Now.Transactions(ctx, TransactionsQuestion{BookQuestion: q}, p, func(t *BookTransaction) error { refs[t.Ref] = true; return nil }); err != nil {
+		return 0, err
+	}
+	var batch []BookAct
+	err = f.viewEarlier(ctx, out.From.ID.String(), p, func(v *bookView) error {
+		batch = step(&remainder{v, v.shelf.genesis.Network(), there, refs})
+		return nil
+	})
+	if err != nil || len(batch) == 0 {
+		return 0, err
+	}
+	_, err = f.Now.Act(ctx, BookAct{Book: q.Book, Batch: batch}, p)
+	return len(batch), err
+}
+
+// ownBook returns this node's book with the given title, or nil if there is none.
+func ownBook(ctx context.Context, now Books, title string, p problem.Progress) (*BookBalance, error) {
+	all, err := now.List(ctx, ListBooks{}, p)
+	if err != nil {
+		return nil, err
+	}
+	for _, b := range all {
+		if b.Own && !b.Continued && strings.EqualFold(b.Title, title) {
+			return now.Balance(ctx, BookQuestion{Book: b.ID.String(), Unjoined: true}, p)
+		}
+	}
+	return nil, nil
+}
+
+// broughtForward is the label of the equity account that is added for an asset that has none.
+const broughtForward = "Brought forward"
+
+// accounts returns the note that names the old book, followed by the missing accounts and funds.
+func (r *remainder) accounts() (all []BookAct) {
+	old, now := r.old, r.now
+	if now.Forward == nil {
+		all = append(all, BookAct{Forward: &BookForward{Network: r.network, Book: old.BookName.ID, UpTo: records.Place(old.Newest())}})
+	}
+	has := func(label string, asset book.Asset) bool {
+		return slices.ContainsFunc(now.Accounts, func(a BookAccount) bool { return strings.EqualFold(a.Label, label) && a.Asset == asset })
+	}
+	equity := map[book.Asset]bool{}
+	for _, id := range old.Made() {
+		a, f := old.Account(id), old.Fund(id)
+		switch {
+		case old.Retired(id):
+		case a != nil:
+			equity[a.Asset] = equity[a.Asset] || a.Class == book.Equity
+			if !has(old.Label(id), a.Asset) {
+				all = append(all, BookAct{Account: &NewAccount{Label: old.Label(id), Class: string(a.Class), Asset: string(a.Asset), Refuse: a.Limit.Refuse, Income: string(old.Earns(id))}})
+			}
+		case !slices.ContainsFunc(now.Funds, func(one BookFund) bool { return strings.EqualFold(one.Label, old.Label(id)) }):
+			all = append(all, BookAct{Fund: old.fundForward(id, f)})
+		}
+	}
+	for _, o := range old.opening() {
+		if !equity[o.Asset] && !has(broughtForward, o.Asset) {
+			all = append(all, BookAct{Account: &NewAccount{Label: broughtForward, Class: string(book.Equity), Asset: string(o.Asset)}})
+			equity[o.Asset] = true
+		}
+	}
+	return all
+}
+
+// fundForward returns a copy of a fund, with its budget reduced by the amount spent.
+func (v *bookView) fundForward(id record.ContentID, f *book.Fund) *NewFund {
+	n := &NewFund{Label: v.Label(id), Purpose: f.Purpose, Restricted: f.Restricted, Categories: f.Terms.Categories, Purposes: f.Terms.Purposes, Administration: f.Terms.Administration}
+	n.Payout = strconv.Itoa(v.Payouts().Days(id))
+	if f.Terms.Administration != "" {
+		n.Cap = fmt.Sprintf("%d/%d", f.Terms.Cap[0], f.Terms.Cap[1])
+	}
+	for _, most := range f.Terms.Budget {
+		left := max(0, most.Units-v.Spent(id, most.Asset))
+		n.Budget = append(n.Budget, most.Asset.Text(left)+" "+string(most.Asset))
+	}
+	return n
+}
+
+// entries returns the records that depend on the accounts: opening balances, promises, templates
+// and the closing date.
+func (r *remainder) entries() (all []BookAct) {
+	old, now := r.old, r.now
+	accounts, equity, funds := map[string]string{}, map[book.Asset]string{}, map[string]string{}
+	for _, a := range now.Accounts {
+		if accounts[a.Label+"\x00"+string(a.Asset)] = a.ID.String(); a.Class == book.Equity {
+			equity[a.Asset] = a.ID.String()
+		}
+	}
+	for _, f := range now.Funds {
+		funds[f.Label] = f.ID.String()
+	}
+	account := func(id record.ContentID) string { return accounts[old.Label(id)+"\x00"+string(old.asset(id))] }
+	date := old.Closed()
+	for i := range old.Transactions() {
+		date = max(date, old.Transaction(i).Date)
+	}
+	var parts []NewPart
+	for _, o := range old.opening() {
+		part := NewPart{Amount: o.Asset.Text(max(o.units, -o.units)), From: equity[o.Asset], To: accounts[o.Account+"\x00"+string(o.Asset)], Fund: funds[o.Fund]}
+		if o.units < 0 {
+			part.From, part.To = part.To, part.From
+		}
+		parts = append(parts, part)
+	}
+	i := 0
+	for some := range slices.Chunk(parts, book.MaxMoves) {
+		if ref := book.OpeningRef(i); !r.refs[ref] {
+			all = append(all, BookAct{Post: &NewTransaction{Type: string(book.Opening), Ref: ref, Date: date.String(), Purpose: "brought forward", Parts: some}})
+		}
+		i++
+	}
+	if written := len(now.Promises); now.Forward == nil || len(now.Forward.Differences) > 0 {
+		for p := range old.Promises() {
+			if p.Open == 0 {
+				continue
+			}
+			if written--; written >= 0 { // an interrupted call wrote them in this order
+				continue
+			}
+			n := &NewPromise{Amount: p.Asset.Text(p.Open), Asset: string(p.Asset), Fund: funds[old.Label(p.Fund)], Due: p.Due.String(), Donor: p.Donor}
+			if p.Account == nil {
+				all = append(all, BookAct{Pledge: n})
+				continue
+			}
+			a := old.asset(*p.Account)
+			n.Account, n.Asset, n.Amount = account(*p.Account), "", a.Text(p.Open)
+			all = append(all, BookAct{Commit: n})
+		}
+	}
+	if len(now.Templates) == 0 {
+		for _, t := range old.templates() {
+			n := &NewTemplate{Label: t.Label, Type: string(t.Type), Category: t.Category, Purpose: t.Purpose, Recipient: t.Recipient}
+			for _, m := range t.Moves {
+				n.Parts = append(n.Parts, NewPart{Amount: old.asset(m.From).Text(m.Units), From: account(m.From), To: account(m.To), Fund: funds[old.Label(m.Fund)]})
+			}
+			if !slices.ContainsFunc(n.Parts, func(p NewPart) bool { return p.From == "" || p.To == "" || p.Fund == "" }) {
+				all = append(all, BookAct{Template: n})
+			}
+		}
+	}
+	if start := old.YearStart(); start != 0 && now.YearStart == 0 {
+		all = append(all, BookAct{YearStart: start.String()})
+	}
+	if o := old.Organisation(); o.LegalName != "" && now.LegalName == "" {
+		all = append(all, BookAct{Organisation: &o})
+	}
+	if closed := old.Closed(); closed > now.Closed {
+		all = append(all, BookAct{Close: closed.String()})
+	}
+	return all
+}
+
+// OpeningChecked is the result of verifying a book's opening balances against the book that it was
+// brought forward from.
+type OpeningChecked struct {
+	BookName
+	DryRun      bool               `json:"dry_run,omitempty"`
+	From        BookName           `json:"from"`
+	Opening     []OpeningBalance   `json:"opening"`
+	Differences []string           `json:"differences"` // human-readable
+	Put         *records.PutResult `json:"put,omitempty"`
+}
+
+// Compare verifies a book's opening balances against this node's own copy of the earlier ledger. If
+// they match, it records that in the ledger.
+func (f *Forwarding) Compare(ctx context.Context, name string, dry bool, p problem.Progress) (*OpeningChecked, error) {
+	b, err := f.Now.Balance(ctx, BookQuestion{Book: name}, p)
+	if err != nil {
+		return nil, err
+	}
+	if b.Forward == nil {
+		return nil, problem.Refuse(problem.ClassFailure, "not-forward", "there is nothing to compare", "the book %q was not brought forward from an earlier network", b.Title)
+	}
+	out := &OpeningChecked{BookName: b.BookName, DryRun: dry, Differences: []string{}}
+	adjustments, err := f.adjustments(ctx, b.ID, p)
+	if err != nil {
+		return nil, err
+	}
+	has := map[[3]string]int64{}
+	err = f.Now.Transactions(ctx, TransactionsQuestion{BookQuestion: BookQuestion{Book: b.ID.String(), Unjoined: true}}, p, func(t *BookTransaction) error {
+		if t.Type == book.Opening && !t.Reversed && !adjustments[t.ID] {
+			for _, m := range t.Moves {
+				has[[3]string{m.To, m.Fund, string(m.Asset)}] += m.Units
+				has[[3]string{m.From, m.Fund, string(m.Asset)}] -= m.Units
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	for _, a := range b.Accounts {
+		if !a.Class.Carried() {
+			maps.DeleteFunc(has, func(at [3]string, _ int64) bool { return at[0] == a.Label && at[2] == string(a.Asset) })
+		}
+	}
+	err = f.viewEarlier(ctx, b.Forward.Book.String(), p, func(v *bookView) error {
+		out.From, out.Opening = v.BookName, v.opening()
+		if newest := records.Place(v.Newest()); newest != b.Forward.UpTo {
+			out.Differences = append(out.Differences, fmt.Sprintf("the book goes on after the entry from which it was brought forward: the newest is %v/%d, and not %v/%d", newest.Origin, newest.Seq, b.Forward.UpTo.Origin, b.Forward.UpTo.Seq))
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	for _, o := range out.Opening {
+		at := [3]string{o.Account, o.Fund, string(o.Asset)}
+		if has[at] != o.units {
+			out.Differences = append(out.Differences, fmt.Sprintf("%s, %s: %s %s before, and %s now", o.Account, o.Fund, o.Amount, o.Asset.Name(), o.Asset.Text(SignOf(o.class)*has[at])))
+		}
+		delete(has, at)
+	}
+	for at, units := range has {
+		if a := book.Asset(at[2]); units != 0 {
+			out.Differences = append(out.Differences, fmt.Sprintf("%s, %s: nothing before, and %s %s now", at[0], at[1], a.Text(units), a.Name()))
+		}
+	}
+	if slices.Sort(out.Differences); len(out.Differences) == 0 {
+		out.Differences = append(out.Differences, b.Forward.mismatches()...)
+	}
+	if len(out.Differences) > 0 || dry {
+		return out, nil
+	}
+	done, err := f.Now.Act(ctx, BookAct{Book: b.ID.String(), Compared: true}, p)
+	if err != nil {
+		return nil, err
+	}
+	out.Put = done.Put
+	return out, nil
+}
+
+// compared builds the note in which another party confirms the opening balances.
+func (v *bookView) compared(plan *BookActed, own ledger.Origin) (any, error) {
+	f := v.Forward()
+	switch {
+	case f == nil:
+		return nil, problem.Refuse(problem.ClassFailure, "not-forward", "there is nothing to compare", "the book %q was not brought forward from an earlier network", v.Title)
+	case v.Writer == own:
+		return nil, problem.Refuse(problem.ClassDenied, "own-book", "other parties compare it", "this node writes the book %q itself", v.Title)
+	case slices.Contains(f.ComparedBy, own):
+		return nil, problem.Refuse(problem.ClassFailure, "already", "", "this node has already confirmed the opening balances")
+	}
+	plan.What = fmt.Sprintf("the opening of %q is what the earlier network had", v.Title)
+	return &book.OpeningCompared{Of: f.ID}, nil
+}
+
+// adjustments returns the IDs of a joined book's corrections and refunds. Those of earlier networks'
+// entries are stored as openings, but are no part of the opening balances.
+func (f *Forwarding) adjustments(ctx context.Context, id record.ContentID, p problem.Progress) (map[record.ContentID]bool, error) {
+	ids := map[record.ContentID]bool{}
+	return ids, f.Now.Transactions(ctx, TransactionsQuestion{BookQuestion: BookQuestion{Book: id.String()}}, p, func(t *BookTransaction) error {
+		if t.Type == book.Correction || t.Type == book.Refund {
+			ids[t.ID] = true
+		}
+		return nil
+	})
+}

@@ -1,0 +1,235 @@
+package books
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"math/big"
+	"slices"
+	"time"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
+	"pyvnode/ledger/record"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+)
+
+// Transactions implements [Books].
+func (k *Local) Transactions(ctx context.Context, q TransactionsQuestion, p problem.Progress, each func(*BookTransaction) error) error {
+	var all []BookTransaction // buffered, so that a slow reader does not hold the lock
+	err := k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
+		people := map[string]bool{}
+		for _, who := range q.People {
+			people[who] = true
+		}
+		first := 0
+		if q.Newest > 0 {
+			first = max(0, v.Transactions()-q.Newest)
+		}
+		var numbers []int
+		for i := first; i < v.Transactions(); i++ {
+			if t := v.Transaction(i); len(people) == 0 || t.Donor != "" && people[t.Donor] || t.Recipient != "" && people[t.Recipient] {
+				all, numbers = append(all, v.toTransaction(i, &t)), append(numbers, i)
+			}
+		}
+		if q.Traced {
+			v.addTraces(all, numbers)
+		}
+		return nil
+	})
+	for i := range all {
+		if err = each(&all[i]); err != nil {
+			break
+		}
+	}
+	return err
+}
+
+// toTransaction converts a posted transaction to its API form.
+func (v *bookView) toTransaction(number int, t *book.Posted) BookTransaction {
+	out := BookTransaction{ID: t.ID, Place: records.Place(t.Place), Ref: t.Ref, Date: t.Date, Type: t.Type, Income: v.earned(number, t), Moves: v.toMoves(t.Moves), Category: t.Category, Purpose: t.Purpose,
+		Donor: t.Donor, Recipient: t.Recipient, Commits: t.Commits, Reversed: t.Reversed, Attached: v.attachedTo(t), Happened: t.Happened, Motion: v.citationOf(t)}
+	out.Ended = t.Ended
+	out.Cleared = v.clearingDates(number)
+	for earlier := range v.replaced(t.Replaces) {
+		out.Replaces = append(out.Replaces, earlier.Ref)
+	}
+	given := map[book.Asset]int64{}
+	for _, m := range t.Moves {
+		if a := v.Account(m.From); a.Class == book.Income && (t.Type == book.Donation || t.Type == book.InKind) && v.EarnedBy(number, m.From) == "" {
+			given[a.Asset] += m.Units
+		}
+	}
+	for _, a := range slices.Sorted(maps.Keys(given)) {
+		out.Given = append(out.Given, BalanceOf(a, given[a]))
+	}
+	for _, r := range t.Refunded {
+		out.Refunded = append(out.Refunded, BalanceOf(r.Asset, r.Units))
+	}
+	for id, ref := range map[*record.ContentID]*string{t.Target: &out.Target, t.Settles: &out.Settles} {
+		if id == nil {
+			continue
+		}
+		if of, ok := v.FindID(*id); ok {
+			*ref = v.Transaction(of).Ref
+		}
+	}
+	return out
+}
+
+// toMoves converts postings to their API form.
+func (v *bookView) toMoves(moves []book.Move) []BookMove {
+	all := []BookMove{}
+	for _, m := range moves {
+		a := v.asset(m.From)
+		all = append(all, BookMove{v.Label(m.From), v.Label(m.To), v.Label(m.Fund), a, a.Text(m.Units), m.Units})
+	}
+	return all
+}
+
+// promises returns the pledges and commitments that are not fully settled.
+func (v *bookView) promises() []OpenPromise {
+	all := []OpenPromise{}
+	for p := range v.Promises() {
+		if p.Open == 0 {
+			continue
+		}
+		open := OpenPromise{ID: p.ID, Fund: v.Label(p.Fund), Asset: p.Asset, Due: p.Due, Donor: p.Donor}
+		if p.Account != nil {
+			open.Account, open.Asset = v.Label(*p.Account), v.asset(*p.Account)
+		}
+		open.Open = open.Asset.Text(p.Open)
+		all = append(all, open)
+	}
+	return all
+}
+
+// Inbox implements [Books].
+func (k *Local) Inbox(ctx context.Context, q BookQuestion, p problem.Progress) ([]BookIncoming, error) {
+	all := []BookIncoming{}
+	err := k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
+		for _, in := range v.Inbox() {
+			one := BookIncoming{Place: records.Place(in.Place), Kind: book.Kind, Paid: []AssetBalance{}, Backed: in.Backed}
+			if in.Unbooked != nil {
+				one.Kind, one.Amount, one.Currency = book.KindCharity, in.Unbooked.Amount, in.Unbooked.Currency
+			} else if from, err := v.other(in.Book.String()); err == nil {
+				one.From = from.Title
+			}
+			for _, paid := range in.Paid {
+				one.Paid = append(one.Paid, BalanceOf(paid.Asset, paid.Units))
+			}
+			all = append(all, one)
+		}
+		return nil
+	})
+	return all, err
+}
+
+// Check implements [Books].
+func (k *Local) Check(ctx context.Context, q BookQuestion, p problem.Progress) (*BookCheck, error) {
+	return k.check(ctx, q, true, p)
+}
+
+// QuickCheck is like [Local.Check], but omits Off and Explained of the assertions. Those take another
+// pass over the book, and [BookAssertion.Unexplained] does not need them.
+func QuickCheck(ctx context.Context, k *Local, q BookQuestion) (*BookCheck, error) {
+	return k.check(ctx, q, false, nil)
+}
+
+func (k *Local) check(ctx context.Context, q BookQuestion, asLogged bool, p problem.Progress) (out *BookCheck, err error) {
+	var uses []motionUse
+	err = k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
+		out = &BookCheck{BookName: v.BookName, UpTo: records.Place(v.Newest()), Breaches: []BookBreach{}, Assertions: []BookAssertion{},
+			Doubtful: []string{}, NearLimit: []string{}, Proposals: []string{}, Successors: []string{}}
+		out.Parties = k.reader.Genesis().Parties
+		for b := range v.Breaches() {
+			told := v.toBreach(&b)
+			by := v.Transaction(b.Transaction)
+			if told.Ref = by.Ref; by.Reversed {
+				told.Text += "; it was corrected since"
+			}
+			out.Breaches = append(out.Breaches, told)
+		}
+		review := report.ReviewOf(v.Book)
+		out.Assertions = v.reconciliations(review)
+		if asLogged {
+			v.compareAsLogged(out.Assertions)
+		}
+		out.Shortfalls = v.shortfalls(review)
+		out.Stale = v.staleEntries(review, book.DateOf(time.Now()))
+
+		for _, a := range v.Accepted() {
+			if a.Doubtful {
+				out.Doubtful = append(out.Doubtful, v.Transaction(a.Transaction).Ref)
+			}
+		}
+		for _, n := range v.NearLimit() {
+			to := "to unnamed recipients"
+			if n.Recipient != "" {
+				to = fmt.Sprintf("to %q", n.Recipient)
+			}
+			out.NearLimit = append(out.NearLimit, fmt.Sprintf("%d payments, %s together, %s", n.Payments, v.money(n.Amount.Asset, n.Amount.Units), to))
+		}
+		out.Breaches = append(append(out.Breaches, v.notAsApproved()...), v.falseAdjustments()...)
+		out.Overdue, uses = v.overdue(book.DateOf(time.Now())), v.motionUses()
+		own, _ := k.reader.Own()
+		for _, ev := range k.reader.Evidence() {
+			if o := ev.Origin(); o == v.Writer || slices.Contains(k.reader.Genesis().Cosigners, o) {
+				out.Frozen = append(out.Frozen, o)
+			}
+		}
+		if f := v.forwardStatus(own); f != nil {
+			out.Opening = f.mismatches()
+		}
+		out.Proposed = v.proposals(own)
+		for i := range out.Proposed {
+			out.Proposals = append(out.Proposals, out.Proposed[i].inOneLine())
+		}
+		for _, id := range v.Successors() {
+			out.Successors = append(out.Successors, id.String())
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return out, k.checkMotions(ctx, out, uses, p)
+}
+
+// UnbookedGifts totals the gifts in one currency that original-protocol clients recorded and that
+// are not yet in any balance.
+type UnbookedGifts struct {
+	Kind     string `json:"kind"`
+	Currency string `json:"currency"`
+	Gifts    int    `json:"gifts"`
+	Amount   string `json:"amount"`            // sum of the exact amounts
+	Inexact  int    `json:"inexact,omitempty"` // number of gifts with inexact amounts
+}
+
+// SumUnbooked totals the gifts in an inbox by currency.
+func SumUnbooked(inbox []BookIncoming) (all []UnbookedGifts) {
+	sums := map[string]*big.Rat{}
+	for _, in := range inbox {
+		if in.Kind != book.KindCharity {
+			continue
+		}
+		i := slices.IndexFunc(all, func(g UnbookedGifts) bool { return g.Currency == in.Currency })
+		if i < 0 {
+			i, all = len(all), append(all, UnbookedGifts{Kind: in.Kind, Currency: in.Currency})
+			sums[in.Currency] = new(big.Rat)
+		}
+		all[i].Gifts++
+		if amount, ok := new(big.Rat).SetString(in.Amount); ok {
+			sums[in.Currency].Add(sums[in.Currency], amount)
+		} else {
+			all[i].Inexact++
+		}
+	}
+	for i := range all {
+		sum := sums[all[i].Currency]
+		places, _ := sum.FloatPrec()
+		all[i].Amount = sum.FloatString(places)
+	}
+	return all
+}

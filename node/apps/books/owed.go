@@ -1,0 +1,133 @@
+package books
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
+	"pyvnode/ledger/record"
+	"pyvnode/node/base/problem"
+)
+
+// Debt operations of a [NewTransaction]. Each implies a transaction type and the account classes
+// that it moves between.
+const (
+	DebtBill    = "bill"    // a purchase to be paid later
+	DebtRepay   = "repay"   // payment of a debt: a bill, a loan, a deposit or withheld tax
+	DebtBorrow  = "borrow"  // money received that must be returned or earned: a loan, a deposit, a grant in advance
+	DebtEarn    = "earn"    // a grant received in advance was used as agreed
+	DebtInvoice = "invoice" // a new receivable
+	DebtCollect = "collect" // payment of a receivable
+	DebtLend    = "lend"    // money paid out that is due back: a loan, a deposit, an expense advance
+)
+
+type debt struct {
+	kind     book.Type
+	from, to []book.Class
+}
+
+var (
+	owing = []book.Class{book.Liability, book.Payable}
+	debts = map[string]debt{
+		DebtBill:    {book.Payment, owing, []book.Class{book.Spending}},
+		DebtRepay:   {book.Payment, []book.Class{book.Holding}, owing},
+		DebtBorrow:  {book.Transfer, owing[:1], []book.Class{book.Holding}},
+		DebtEarn:    {book.Donation, []book.Class{book.Income}, owing[:1]},
+		DebtInvoice: {book.Donation, []book.Class{book.Income}, []book.Class{book.Receivable}},
+		DebtCollect: {book.Transfer, []book.Class{book.Receivable}, []book.Class{book.Holding}},
+		DebtLend:    {book.Transfer, []book.Class{book.Holding}, []book.Class{book.Receivable}},
+	}
+)
+
+// owedAt returns the account name and classes of the side of the operation that holds the debt.
+func (d debt) owedAt(from, to *string) (name *string, classes []book.Class) {
+	if d.from[0].Owed() {
+		return from, d.from
+	}
+	return to, d.to
+}
+
+// debtOf sets a transaction's type from its debt operation, and returns the account classes that it
+// moves from and to. Omitted fields are filled in from the transaction that it settles.
+func (v *bookView) debtOf(t *book.Transaction, n *NewTransaction) ([2][]book.Class, error) {
+	d, ok := debts[n.Debt]
+	if !ok || n.Type != "" {
+		return [2][]book.Class{}, problem.Refuse(problem.ClassUsage, "usage", "", "invalid debt operation %q", record.Shorten(n.Debt+n.Type))
+	}
+	t.Type = d.kind
+	name, classes := d.owedAt(&n.From, &n.To)
+	if len(v.accounts("", classes...)) == 0 {
+		class, asset := classes[0], ""
+		if err := v.refuseOwed(class); err != nil {
+			if !slices.Contains(classes, book.Payable) {
+				return [2][]book.Class{}, err
+			}
+			class = book.Payable // also available under older rules
+		}
+		if all := v.accounts("", book.Holding); len(all) > 0 {
+			asset = string(v.asset(all[0]))
+		}
+		return [2][]book.Class{}, problem.Refuse(problem.ClassFailure, "no-such-account", "add one", "the book has no account of class %s yet", class).
+			Try(problem.AddAccount, v.Short(), "", string(class), asset)
+	}
+	if n.Settles == "" {
+		return [2][]book.Class{d.from, d.to}, nil
+	}
+	return [2][]book.Class{d.from, d.to}, v.settleOpen(t, n, name, classes)
+}
+
+// settleOpen links a transaction to the debt that it settles. The amount defaults to the
+// outstanding balance.
+func (v *bookView) settleOpen(t *book.Transaction, n *NewTransaction, account *string, classes []book.Class) error {
+	i, ok := v.Find(n.Settles)
+	if !ok {
+		return problem.Refuse(problem.ClassNotFound, "no-such-transaction", "see what is owed", "the book has no transaction %q", record.Shorten(n.Settles)).
+			Try(problem.ShowOwed, v.Short())
+	}
+	open := slices.DeleteFunc(report.Owing(v.Book, endOfDays), func(o report.Open) bool {
+		return o.Transaction != i || o.Units < 0 || !slices.Contains(classes, o.Class) ||
+			*account != "" && !Names(*account, o.Account, v.Label(o.Account)) || n.Fund != "" && !Names(n.Fund, o.Fund, v.Label(o.Fund))
+	})
+	switch {
+	case len(open) == 0:
+		return problem.Refuse(problem.ClassFailure, "nothing-owed", "see what is owed", "nothing is owed for %s any more", v.Transaction(i).Ref).Try(problem.ShowOwed, v.Short())
+	case len(open) > 1:
+		return problem.Refuse(problem.ClassUsage, "ambiguous", "name the account, and the fund if necessary", "several amounts are owed for %s", v.Transaction(i).Ref)
+	}
+	o, id := &open[0], v.Transaction(i).ID
+	t.Settles, *account, n.Fund = &id, o.Account.String(), o.Fund.String()
+	if !n.hasAmount() {
+		n.Units = o.Units
+		return nil
+	}
+	asset := v.asset(o.Account)
+	units, err := n.units(asset)
+	if err == nil && units > o.Units {
+		err = problem.Refuse(problem.ClassFailure, "nothing-owed", "leave the amount out to settle all of it", "for %s, only %s is still owed", v.Transaction(i).Ref, v.money(asset, o.Units))
+	}
+	return err
+}
+
+// owedLines lists the payables and receivables at the end of a day, with their counterparties and
+// dates.
+func (v *bookView) owedLines(on book.Date) []ReportLine {
+	all := []ReportLine{}
+	for _, o := range report.Owing(v.Book, on) {
+		a, t := v.Account(o.Account), v.Transaction(o.Transaction)
+		line := ReportLine{FundID: o.Fund, Fund: v.Label(o.Fund), What: string(report.Owes), Of: v.Label(o.Account), Asset: a.Asset, Amount: a.Asset.Text(o.Units), Units: o.Units,
+			Ref: t.Ref, Since: t.Date, Who: t.Recipient, Purpose: t.Purpose}
+		if a.Class == book.Receivable {
+			line.What = string(report.Owed)
+		}
+		if line.Who == "" {
+			line.Who = t.Donor
+		}
+		all = append(all, line)
+	}
+	slices.SortStableFunc(all, func(a, b ReportLine) int {
+		return cmp.Or(-strings.Compare(a.What, b.What), strings.Compare(a.Of, b.Of), cmp.Compare(a.Since, b.Since))
+	})
+	return all
+}

@@ -1,0 +1,113 @@
+package books
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/record"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+)
+
+// Continuing requests that this node take over a book whose writer is lost. The first request
+// writes a proposal. Once a majority of the trustees has approved it, a second request creates the
+// successor book.
+type Continuing struct {
+	// After is the reference of the last transaction to keep. By default, all currently valid
+	// transactions are kept. It applies to the proposal only.
+	After string `json:"after,omitempty"`
+	// NewBook holds the settings in which the new book differs from the old one.
+	NewBook
+}
+
+// describeSuccession describes a request to continue the book.
+func (v *bookView) describeSuccession(c *book.Continuation) string {
+	after := "its beginning"
+	for i := range v.Transactions() {
+		if t := v.Transaction(i); t.Place.Origin == c.After.Origin && t.Place.Seq <= c.After.Seq {
+			after = "transaction " + t.Ref
+		}
+	}
+	return fmt.Sprintf("%s continues this book after %s", v.parties.Of(c.Place.Origin), after)
+}
+
+// planContinuing plans the next step in taking over a book on this node.
+func (v *bookView) planContinuing(plan *BookActed, own ledger.Origin, n *Continuing) (any, error) {
+	def := v.Definition()
+	for _, id := range v.Successors() {
+		if heir, err := v.other(id.String()); err == nil {
+			return nil, problem.Refuse(problem.ClassFailure, "already", "see that book", "%s continues the book %q already", v.parties.Of(heir.Writer), v.Title).Try(problem.ShowBalance, id.String()[:records.ShortVoter])
+		}
+	}
+	switch {
+	case v.Writer == own:
+		return nil, problem.Refuse(problem.ClassUsage, "already", "", "this node writes the book %q itself", v.Title)
+	case len(def.Trustees) == 0:
+		return nil, problem.Refuse(problem.ClassFailure, "no-trustees", "create a new book, and book what is there as its opening",
+			"the book %q has no trustees, so nobody can continue it", v.Title).Try(problem.CreateBook)
+	}
+	var mine *book.Continuation
+	for _, c := range v.Continuations() {
+		if c.Place.Origin == own {
+			mine = &c
+		}
+	}
+	if mine == nil || n.After != "" {
+		return v.proposeToContinue(plan, own, n.After)
+	}
+	if have, all := len(mine.Approvals), len(def.Trustees); 2*have <= all {
+		return nil, problem.Refuse(problem.ClassFailure, string(book.ReasonNotApproved), "trustees approve it on their own nodes",
+			"%d of %d trustees have approved that this node continues the book, and more than half have to", have, all).
+			Try(problem.ApproveProposal, v.BookName.ID.String()[:records.ShortBallot], mine.ID.String()[:records.ShortBallot])
+	}
+	return v.successorDefinition(plan, own, n, mine)
+}
+
+// proposeToContinue builds the proposal to take over the book.
+func (v *bookView) proposeToContinue(plan *BookActed, own ledger.Origin, after string) (any, error) {
+	last := v.Newest()
+	if after != "" {
+		i, ok := v.Find(after)
+		if !ok {
+			return nil, problem.Refuse(problem.ClassNotFound, "no-such-transaction", v.See("transactions"), "the book has no transaction %q", record.Shorten(after)).
+				Try(problem.ShowTransactions, v.Short())
+		}
+		last = v.Transaction(i).Place
+	}
+	plan.cite(last)
+	plan.What = v.describeSuccession(&book.Continuation{Place: book.Place{Origin: own}, After: last})
+	return &book.Proposal{Continues: &book.Continues{Seq: last.Seq, Hash: last.Hash}}, nil
+}
+
+// successorDefinition builds the definition of the book that continues this one.
+func (v *bookView) successorDefinition(plan *BookActed, own ledger.Origin, n *Continuing, agreed *book.Continuation) (any, error) {
+	old := v.Definition()
+	given := n.NewBook
+	given.Title = cmp.Or(given.Title, v.Title)
+	d, err := given.definition(own, v.parties)
+	if err != nil {
+		return nil, err
+	}
+	if len(n.Trustees) == 0 {
+		d.Trustees = slices.DeleteFunc(slices.Clone(old.Trustees), func(o ledger.Origin) bool { return o == own })
+	}
+	if n.Approver == "" && len(n.Above) == 0 && old.Approver != own {
+		d.Approver, d.Above = old.Approver, old.Above
+	}
+	if why := v.newest(d); why != "" && old.RulesOf() > d.RulesOf() {
+		return nil, problem.Refuse(problem.ClassFailure, "older-nodes", why, "some nodes do not support this book's rules")
+	}
+	d.Continues = &agreed.ID
+	for _, a := range agreed.Approvals {
+		d.Approvals = append(d.Approvals, a.ID)
+		plan.cite(a.Place)
+	}
+	plan.What = v.describeSuccession(agreed) + ": a new book begins, with everything that was in this one until then"
+	if old.Approver == own && d.Approver == (ledger.Origin{}) {
+		plan.Warnings = append(plan.Warnings, "this node was the approver, and the new book has none; name another one")
+	}
+	return d, nil
+}

@@ -1,0 +1,223 @@
+package treasury
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"io"
+	"slices"
+	"strings"
+
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/text/sheet"
+)
+
+// Classifications of a bank statement line.
+const (
+	AsGift     = "gift"
+	AsIncome   = "income" // earned income: a sale, a fee, interest
+	AsPayment  = "payment"
+	AsFee      = "fee"      // a bank fee
+	AsTransfer = "transfer" // between the party's own accounts, including payment of a card bill
+	AsExchange = "exchange" // a currency exchange between the party's own accounts
+	AsRefund   = "refund"   // of a gift or a payment
+	AsOwed     = "owed"     // creates or settles a debt: a bill, a loan, a deposit or an invoice
+	AsSkipped  = "skip"     // not to be booked
+
+	// AsLater is no classification: it leaves a line in the inbox.
+	AsLater = "later"
+)
+
+// LineKinds lists all classifications.
+var LineKinds = []string{AsGift, AsIncome, AsPayment, AsFee, AsTransfer, AsExchange, AsRefund, AsOwed, AsSkipped}
+
+// Answer is the classification of a statement line. Accounts and funds are named by their labels in
+// the book.
+type Answer struct {
+	What     string `json:"what,omitempty"`     // one of [LineKinds]
+	Who      string `json:"-"`                  // the counterparty; stored only in the vault
+	Account  string `json:"account,omitempty"`  // the counter-account
+	Fund     string `json:"fund,omitempty"`     // the fund that the money belongs to
+	Category string `json:"category,omitempty"` // payments only
+	Settles  string `json:"settles,omitempty"`  // a pledge or commitment; for a refund or debt, the original's reference; for an exchange, the other amount
+	Amount   string `json:"amount,omitempty"`   // of a part; see [Answer.And]
+
+	since string    // the mark of the proposed answer
+	more  *[]Answer // a pointer keeps answers comparable
+}
+
+// general returns the fields that can apply to other lines too.
+func (a Answer) general() Answer {
+	return Answer{What: a.What, Account: a.Account, Fund: a.Fund, Category: a.Category}
+}
+
+// mark returns a short hash of the answer, used to detect edits.
+func (a *Answer) mark() string {
+	sum := sha256.Sum256([]byte(strings.Join(a.cells(), "\x00")))
+	return hex.EncodeToString(sum[:4])
+}
+
+// Since returns the answer tagged with its line's [ImportedLine.Mark], so that Import can tell
+// whether the user edited it.
+func (a Answer) Since(mark string) Answer {
+	a.since = mark
+	return a
+}
+
+// isUnchanged reports whether the answer equals the proposed one, in which case there is no rule to
+// learn.
+func (a *Answer) isUnchanged() bool { return a.since == a.mark() }
+
+// answerHeadings are the column headings for an answer's fields.
+var answerHeadings = []string{"what", "who", "account", "fund", "category", "settles"}
+
+func (a *Answer) fields() []*string {
+	return []*string{&a.What, &a.Who, &a.Account, &a.Fund, &a.Category, &a.Settles}
+}
+
+func (a *Answer) cells() (cells []string) {
+	for _, field := range a.fields() {
+		cells = append(cells, *field)
+	}
+	return cells
+}
+
+// answerIn parses an answer from a table row.
+func answerIn(row map[string]string) (a Answer) {
+	for i, field := range a.fields() {
+		*field = row[answerHeadings[i]]
+	}
+	a.Amount = row["amount"]
+	a.What = strings.ToLower(a.What)
+	return a
+}
+
+// check validates the answer for a line with the given amount. It returns the problem, or "" if
+// there is none.
+func (a *Answer) check(units int64) string {
+	switch {
+	case !slices.Contains(LineKinds, a.What):
+		return "it is not classified; choose one of: " + strings.Join(LineKinds, ", ")
+	case a.What == AsIncome && units < 0:
+		return "it left the account, so it is not income"
+	case a.What == AsGift && units < 0:
+		return "it left the account, so it is not a gift; a gift that goes back is a refund"
+	case (a.What == AsPayment || a.What == AsFee) && units > 0:
+		return "it came into the account, so it is not a " + a.What + "; one that comes back is a refund"
+	case a.What == AsIncome && a.Account == "":
+		return "the book has no account for income other than gifts; add one"
+	case a.What == AsOwed && a.Account == "":
+		return "name the account that holds the debt"
+	case a.What == AsTransfer && a.Account == "":
+		return "name your other account"
+	case a.What == AsExchange && (a.Account == "" || a.Settles == ""):
+		return "name the account in the other currency, and the amount there as what it settles"
+	case a.What == AsRefund && a.Settles == "":
+		return "name what is given back by its reference in the book, as what it settles"
+	}
+	return ""
+}
+
+// BankRef returns the line's key in [Importing.Answers].
+func (l *ImportedLine) BankRef() string { return l.bankRef }
+
+// Mark returns a hash of the answer proposed for the line. See [Answer.Since].
+func (l *ImportedLine) Mark() string { return l.mark }
+
+const (
+	refHeading  = "reference"
+	saysHeading = "bank says"
+)
+
+// Plan writes the lines that are not yet in the book as a table, with their proposed
+// classifications, and the unreadable lines with their causes. The user edits it in a spreadsheet, and [ReadPlan] reads it back. The table
+// contains personal data from the bank.
+func (s *ImportedStatement) Plan(to io.Writer) error {
+	w, err := sheet.New(to, slices.Concat([]string{"line", "date", "amount", saysHeading}, answerHeadings, []string{"note", refHeading})...)
+	if err != nil {
+		return err
+	}
+	for i := range s.Lines {
+		l := &s.Lines[i]
+		if l.State == LineKnown {
+			continue
+		}
+		notes := l.notes()
+		if l.Evidence != "" {
+			notes = append(notes, l.Evidence)
+		}
+		if l.State == LineAlike {
+			notes = append(notes, "looks like "+l.Ref+", which is in the book")
+		}
+		for _, part := range l.Answer.parts() {
+			row := slices.Concat([]string{lineNumber(l.Line), l.Date.String(), cmp.Or(part.Amount, l.Amount), l.Said}, part.cells(), []string{strings.Join(notes, "; "), l.bankRef + "/" + l.mark})
+			if l.bankRef == "" { // unreadable: without a reference, ReadPlan skips the row
+				row[1], row[len(row)-1] = "", ""
+			}
+			if err := w.Row(row...); err != nil {
+				return err
+			}
+		}
+	}
+	return w.Flush()
+}
+
+// ReadPlan parses a plan and returns its answers by line reference. Rows with the same reference are
+// the parts of a split line.
+func ReadPlan(in io.Reader) (map[string]Answer, error) {
+	rows, err := readTable(in, refHeading, "what")
+	if err != nil {
+		return nil, err
+	}
+	answers := map[string]Answer{}
+	for _, row := range rows {
+		ref, mark, _ := strings.Cut(row[refHeading], "/")
+		switch first, split := answers[ref]; {
+		case ref == "":
+		case !split:
+			answers[ref] = answerIn(row).Since(mark)
+		case len(first.parts()) == MaxParts:
+			return nil, problem.Refuse(problem.ClassBad, "bad-table", "use fewer rows", "the plan splits a line into more than %d parts", MaxParts)
+		default:
+			answers[ref] = first.And(answerIn(row))
+		}
+	}
+	return answers, nil
+}
+
+// Planned reports whether the statement has any line that a plan could list.
+func (s *ImportedStatement) Planned() bool {
+	return slices.ContainsFunc(s.Lines, func(l ImportedLine) bool { return l.bankRef != "" })
+}
+
+// Unreadable returns the lines that could not be read. No answer can book them.
+func (s *ImportedStatement) Unreadable() (lines []ImportedLine) {
+	for i := range s.Lines {
+		if l := &s.Lines[i]; l.State == LineWrong && l.bankRef == "" {
+			lines = append(lines, *l)
+		}
+	}
+	return lines
+}
+
+// LineSum counts a statement's lines by outcome.
+type LineSum struct {
+	Booked int `json:"booked"`
+	Wrong  int `json:"wrong"`
+	Known  int `json:"known"` // includes likely duplicates
+}
+
+// Sum counts the lines by outcome.
+func (s *ImportedStatement) Sum() (sum LineSum) {
+	for _, l := range s.Lines {
+		switch l.State {
+		case LineBooked:
+			sum.Booked++
+		case LineWrong:
+			sum.Wrong++
+		case LineKnown, LineAlike:
+			sum.Known++
+		}
+	}
+	return sum
+}

@@ -1,0 +1,160 @@
+package treasury
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+)
+
+// A recorded claim is one vault entry for each gift. These name no person, so they outlive an erased donor.
+const (
+	claimedNote   = termNotePrefix + "claimed"   // Number is the gift's reference, and Notes a claimedGift
+	withdrawnNote = termNotePrefix + "withdrawn" // Number is the claim's
+)
+
+// claimedGift is one gift's part of a recorded claim. A negative amount was paid back.
+type claimedGift struct {
+	Claim int       `json:"claim"`
+	Date  book.Date `json:"date"`
+	book.Amount
+}
+
+// RecordedClaim is a claim that was sent to the tax office.
+type RecordedClaim struct {
+	Number int                `json:"number"`
+	Date   book.Date          `json:"date"`
+	Total  books.AssetBalance `json:"total"` // of its gifts
+	// Overclaimed is the total of earlier claims' gifts that it took back. It is not the tax on them.
+	Overclaimed books.AssetBalance `json:"overclaimed_gifts,omitzero"`
+}
+
+// giftKey identifies the amount of one asset in a gift.
+type giftKey struct {
+	ref   string
+	asset book.Asset
+}
+
+// claimHistory holds the recorded claims of a book.
+type claimHistory struct {
+	claims   []RecordedClaim // oldest first
+	last     int             // the highest number, including those of withdrawn claims
+	adjusted map[int]int     // by claim, a later one that pays back part of it
+	// gifts has each gift's claimed total and its newest claim, under its current reference.
+	gifts map[giftKey]claimedGift
+}
+
+func (t *Treasury) claimHistory(b *books.BookBalance, all *Donors) (*claimHistory, error) {
+	withdrawn := map[string]bool{}
+	for e, err := range t.Vault.Named(withdrawnNote, books.VaultKeys(b)...) {
+		if err != nil {
+			return nil, err
+		}
+		withdrawn[e.Person.Number] = true
+	}
+
+	h, claims := &claimHistory{claims: []RecordedClaim{}, adjusted: map[int]int{}, gifts: map[giftKey]claimedGift{}}, map[int]RecordedClaim{}
+	seen := map[vault.Person]bool{} // two simultaneous requests store the same notes
+	for e, err := range t.Vault.Named(claimedNote, books.VaultKeys(b)...) {
+		var c claimedGift
+		if err == nil {
+			err = json.Unmarshal([]byte(e.Person.Notes), &c)
+		}
+		if err == nil {
+			_, err = book.ParseAsset(string(c.Asset))
+		}
+		if err != nil {
+			return nil, fmt.Errorf("read the recorded tax claims: %w", err)
+		}
+		if h.last = max(h.last, c.Claim); withdrawn[strconv.Itoa(c.Claim)] || seen[e.Person] {
+			continue
+		}
+		seen[e.Person] = true
+		claim := claims[c.Claim]
+		claim.Number = c.Claim
+		claim.Date = c.Date
+		claim.Total = books.BalanceOf(c.Asset, claim.Total.Units+max(0, c.Units))
+		if c.Units < 0 {
+			claim.Overclaimed = books.BalanceOf(c.Asset, claim.Overclaimed.Units-c.Units)
+		}
+		claims[c.Claim] = claim
+
+		key := giftKey{cmp.Or(all.newest[e.Person.Number], e.Person.Number), c.Asset}
+		if c.Units < 0 {
+			h.adjusted[h.gifts[key].Claim] = c.Claim
+		}
+		c.Units += h.gifts[key].Units
+		h.gifts[key] = c
+	}
+	for _, number := range slices.Sorted(maps.Keys(claims)) {
+		h.claims = append(h.claims, claims[number])
+	}
+	return h, nil
+}
+
+// RecordClaim records that a claim is sent, so that later ones leave its gifts out. The digest is that of
+// the claim that the user saw.
+func RecordClaim(ctx context.Context, t *Treasury, c *ClaimDraft, digest string) (RecordedClaim, error) {
+	done := RecordedClaim{Number: c.history.last + 1, Date: book.DateOf(time.Now()), Total: c.Total}
+	switch {
+	case len(c.amounts) == 0:
+		return done, problem.Refuse(problem.ClassFailure, "unchanged", "see which gifts are left out", "the claim has no gifts, so nothing was recorded")
+	case digest != c.Digest:
+		return done, problem.Refuse(problem.ClassFailure, "changed", "check it again", "the claim has changed since it was shown, so nothing was recorded")
+	}
+	var notes []vault.Entry
+	for key, units := range c.amounts {
+		text, err := json.Marshal(claimedGift{done.Number, done.Date, book.Amount{Asset: key.asset, Units: units}})
+		if err != nil {
+			return done, err
+		}
+		notes = append(notes, vault.NewEntry(c.ID.String(), vault.Person{Name: claimedNote, Number: key.ref, Notes: string(text)}))
+	}
+	return done, t.putEntries(ctx, notes)
+}
+
+// WithdrawClaim undoes [RecordClaim], for a claim that was not sent or was rejected.
+func WithdrawClaim(ctx context.Context, t *Treasury, q books.BookQuestion, number int) (c RecordedClaim, err error) {
+	if t.Vault == nil {
+		return c, vault.ErrNoVault
+	}
+	b, err := t.Books.Balance(ctx, q, nil)
+	if err != nil {
+		return c, err
+	}
+	all, err := t.Donors(ctx, q, books.Period{}, nil)
+	if err != nil {
+		return c, err
+	}
+	h, err := t.claimHistory(b, all)
+	if err != nil {
+		return c, err
+	}
+	i := slices.IndexFunc(h.claims, func(c RecordedClaim) bool { return c.Number == number })
+	if i < 0 {
+		return c, problem.Refuse(problem.ClassNotFound, "not-found", "a new claim lists the recorded ones", "the book has no recorded claim %d", number)
+	}
+	if later := h.adjusted[number]; later != 0 {
+		return c, problem.Refuse(problem.ClassFailure, "changed", "withdraw that one first", "claim %d pays back part of claim %d", later, number)
+	}
+	_, err = t.Vault.Put(ctx, vault.NewEntry(b.ID.String(), vault.Person{Name: withdrawnNote, Number: strconv.Itoa(number)}))
+	return h.claims[i], err
+}
+
+func (t *Treasury) putEntries(ctx context.Context, entries []vault.Entry) error {
+	for some := range slices.Chunk(entries, vault.MaxBatch) {
+		if _, err := t.Vault.Put(ctx, some...); err != nil {
+			return err
+		}
+	}
+	return nil
+}

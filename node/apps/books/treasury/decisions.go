@@ -1,0 +1,234 @@
+package treasury
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+)
+
+// Decisions holds a person's answers to waiting lines.
+type Decisions struct {
+	books.BookQuestion
+	Accept []string `json:"accept,omitempty"` // groups to book as suggested
+	Reject []string `json:"reject,omitempty"` // groups whose suggested match is wrong
+	Only   []string `json:"only,omitempty"`   // the references of some lines in those groups; default: all
+	// Change overrides the suggestion for the accepted groups. With a What it replaces the suggestion, and
+	// otherwise only the fields that it has.
+	Change Answer `json:"change,omitzero"`
+	// Parts splits each accepted line, in place of Change. Their amounts must add up to the line's.
+	Parts []Answer `json:"parts,omitempty"`
+	// Plan answers lines by reference. Its edited rows become rules. [Decide] may remove the answers that
+	// it has used, to free their memory.
+	Plan map[string]Answer `json:"-"`
+	// Rows answers lines of the register by reference, in place of the fields above. They become no rules.
+	Rows map[string]RowAnswer `json:"-"`
+	// Rule is saved first. Undoing the import of the first line that it matches removes it.
+	Rule *Rule `json:"rule,omitempty"`
+
+	Deriver *vault.Deriver `json:"-"`
+}
+
+// Decided is the result of answering waiting lines.
+type Decided struct {
+	Booked   int            `json:"booked"`
+	Matched  int            `json:"matched"`
+	Skipped  int            `json:"skipped"`
+	Refused  []ImportedLine `json:"refused"`  // answered lines that still wait
+	Warnings []string       `json:"warnings"` // the shortfalls and breaches that the booked lines caused
+	Inbox
+}
+
+// changed returns a suggestion with a person's changes.
+func (a Answer) changed(by Answer, line *ImportedLine) Answer {
+	parts := by.parts()
+	if by.What == "" {
+		parts = a.parts()
+	}
+	for i := range parts {
+		if by.What == "" {
+			for n, field := range parts[i].fields() {
+				*field = cmp.Or(*by.fields()[n], *field)
+			}
+		}
+		parts[i].Who = cmp.Or(parts[i].Who, line.Answer.Who)
+		if parts[i].What == a.What && parts[i].Account == a.Account && (a.What == AsTransfer || a.What == AsRefund) {
+			parts[i].Settles = cmp.Or(parts[i].Settles, a.Settles)
+		}
+	}
+	return parts[0].And(parts[1:]...)
+}
+
+// resolve returns the answers by line, and the lines whose match is rejected.
+func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct map[string]bool, err error) {
+	if d.Rows != nil {
+		return resolveRows(d.Rows, inbox)
+	}
+	if len(d.Parts) > 0 {
+		if d.Change != (Answer{}) || len(d.Parts) > MaxParts || d.Parts[0].What == "" {
+			return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "say what each part is", "a split has up to %d parts, and no other change", MaxParts)
+		}
+		d.Change = d.Parts[0].And(d.Parts[1:]...)
+	}
+	if len(d.Accept)+len(d.Reject) == 0 {
+		return d.Plan, nil, nil
+	}
+	answers = map[string]Answer{}
+	distinct = map[string]bool{}
+	maps.Copy(answers, d.Plan)
+	for i, id := range slices.Concat(d.Accept, d.Reject) {
+		g, err := inbox.Group(id)
+		if err != nil {
+			return nil, nil, err
+		}
+		rejected := i >= len(d.Accept)
+		switch {
+		case rejected && !g.IsMatch():
+			return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "say what its lines are", "group %s suggests no match to reject", id)
+		case !rejected && !g.Acceptable && d.Change == (Answer{}):
+			return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "say what its lines are", "group %s has no complete suggestion: %s", id, g.Why)
+		}
+		for j := range g.Lines {
+			switch l := &g.Lines[j]; {
+			case len(d.Only) > 0 && !slices.Contains(d.Only, l.bankRef) && !slices.Contains(d.Only, l.Ref):
+			case rejected:
+				distinct[l.bankRef] = true
+			default:
+				answers[l.bankRef] = l.suggestion().changed(d.Change, l)
+			}
+		}
+	}
+	return answers, distinct, nil
+}
+
+// Decide books the answered lines, and with them those that a rule or an exact match now decides, such
+// as their fees. If the book refuses an answer, Decide books the others and also returns an error.
+func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (*Decided, error) {
+	inbox, err := ListInbox(ctx, t, d.BookQuestion, p)
+	if err != nil {
+		return nil, err
+	}
+	answers, distinct, err := d.resolve(inbox)
+	if err != nil {
+		return nil, err
+	}
+	if err := t.saveRule(ctx, &d, inbox, p); err != nil {
+		return nil, err
+	}
+
+	// Accounts with answers go first. Each run sees what the earlier ones booked.
+	var first, rest []accountKey
+	for _, g := range inbox.Groups {
+		key := accountKey{g.Account, g.Asset}
+		if slices.ContainsFunc(g.lines, func(l *line) bool { return answers[l.ref].What != "" }) {
+			first = append(first, key)
+		}
+		rest = append(rest, key)
+	}
+	waited := inbox.Waiting
+	inbox.Groups = nil // each run loads its own lines
+
+	out := &Decided{Refused: []ImportedLine{}, Warnings: []string{}}
+	done := map[accountKey]bool{}
+	for _, key := range append(first, rest...) {
+		if done[key] {
+			continue
+		}
+		done[key] = true
+		ix, err := t.indexInbox(ctx, d.BookQuestion, p)
+		if err != nil {
+			return nil, err
+		}
+		if ix.byLabel[key] == nil {
+			continue
+		}
+		s := ix.review(ix.byLabel[key], d.Deriver)
+		s.in.Answers = answers
+		s.once = d.Plan == nil
+		for _, l := range s.lines {
+			l.Distinct = l.Distinct || distinct[l.ref]
+		}
+		if err := s.draft(ctx, p); err != nil {
+			return nil, err
+		}
+		answered := s.releaseAnswers()
+		if err := s.try(ctx, p); err != nil {
+			return nil, err
+		}
+		out.Warnings = append(out.Warnings, s.shortfalls...)
+		out.count(s.out.Lines, answered)
+		if err := s.write(ctx, p); err != nil {
+			return nil, err
+		}
+	}
+
+	if err := t.updateInbox(ctx, d.BookQuestion, len(done) > 1, p); err != nil {
+		return nil, err
+	}
+	if inbox, err = ListInbox(ctx, t, d.BookQuestion, p); err != nil {
+		return nil, err
+	}
+	out.Inbox = *inbox
+	out.Matched = max(0, waited-out.Waiting-out.Booked-out.Skipped)
+	if n := len(out.Refused); n > 0 {
+		return out, problem.Refuse(problem.ClassBad, "wrong-lines", "they are still in the inbox",
+			"%s cannot be booked as answered: %s", problem.Plural(n, "line", "lines"), out.Refused[0].Why)
+	}
+	return out, nil
+}
+
+// releaseAnswers frees the used answers and the indexes of waiting lines before the simulation, in
+// which memory peaks. It reports which of s.out.Lines had an answer.
+func (s *statement) releaseAnswers() []bool {
+	answered := make([]bool, len(s.out.Lines))
+	for _, l := range s.lines {
+		_, answered[l.at] = s.in.Answers[l.ref]
+		delete(s.in.Answers, l.ref)
+	}
+	s.account.stored = nil
+	s.account.pairable = nil
+	return answered
+}
+
+func (out *Decided) count(lines []ImportedLine, answered []bool) {
+	for i := range lines {
+		l := &lines[i]
+		switch {
+		case l.State == LineBooked:
+			out.Booked++
+			out.Warnings = append(out.Warnings, l.Findings...)
+		case l.State == LineSkipped:
+			out.Skipped++
+		case l.State == LineWrong && answered[i]:
+			out.Refused = append(out.Refused, *l)
+		}
+	}
+	slices.Sort(out.Warnings)
+	out.Warnings = slices.Compact(out.Warnings)
+}
+
+func (t *Treasury) saveRule(ctx context.Context, d *Decisions, inbox *Inbox, p problem.Progress) error {
+	if d.Rule == nil {
+		return nil
+	}
+	rules := []Rule{*d.Rule}
+	if err := checkRules(rules); err != nil {
+		return err
+	}
+	b, err := t.Books.Balance(ctx, d.BookQuestion, p)
+	if err != nil {
+		return err
+	}
+	var source string
+	for _, g := range inbox.Groups {
+		set := newRuleSet(rules, g.Account)
+		if at := slices.IndexFunc(g.lines, func(l *line) bool { return len(set.matching(l)) > 0 }); at >= 0 {
+			source = cmp.Or(source, g.lines[at].Source.Import)
+		}
+	}
+	return t.addRules(ctx, b, source, rules)
+}

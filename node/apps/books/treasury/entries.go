@@ -1,0 +1,223 @@
+package treasury
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/text/paper"
+	"pyvnode/node/base/vault"
+)
+
+// statementNote is the Name of a vault entry whose Notes are a bank's description of a line.
+const statementNote = "bank statement"
+
+// Entries is a [books.BookEntries] with private details.
+type Entries struct {
+	books.BookEntries
+	Entries []Entry `json:"entries"`
+}
+
+// Entry is an entry of a book with the private details that this node can read.
+type Entry struct {
+	books.BookEntry
+	books.PrivateDetails
+	Public bool `json:"public,omitempty"` // Who is in the ledger
+	Hidden bool `json:"hidden,omitempty"` // there is a private name that cannot be read
+}
+
+// Search is like [books.Search], but also searches and shows the names and the banks' descriptions.
+func (t *Treasury) Search(ctx context.Context, q books.EntriesQuestion, p problem.Progress) (*Entries, error) {
+	b, err := t.Books.Balance(ctx, q.BookQuestion, p)
+	if err != nil {
+		return nil, err
+	}
+	named, err := t.attributions(b)
+	if err != nil {
+		return nil, err
+	}
+	if t.Vault != nil {
+		if q.Private, err = t.privateMatches(b, q.Text, named); err != nil {
+			return nil, err
+		}
+	}
+	found, err := books.Search(ctx, t.Books, q, p)
+	if err != nil {
+		return nil, err
+	}
+	out := &Entries{BookEntries: *found, Entries: make([]Entry, len(found.Entries))}
+	for i := range found.Entries {
+		e := &out.Entries[i]
+		e.BookEntry = found.Entries[i]
+		if err := t.addDetails(e, named); err != nil {
+			return nil, err
+		}
+	}
+	return out, nil
+}
+
+// addDetails fills in an entry's private details.
+func (t *Treasury) addDetails(e *Entry, named attributions) (err error) {
+	who := named.of(&e.BookTransaction, cmp.Or(e.Donor, e.Recipient))
+	e.PrivateDetails, err = t.details(who, e.Commits)
+	e.Public = who != "" && e.Who == who
+	e.Hidden = who != "" && e.Who == ""
+	return err
+}
+
+// privateMatches searches the vault for text.
+func (t *Treasury) privateMatches(b *books.BookBalance, text string, named attributions) (out books.PrivateMatches, err error) {
+	found, err := t.Vault.Match(text, statementNote, books.VaultKeys(b)...)
+	refs := map[uuid.UUID][]string{}
+	for ref, id := range named {
+		refs[id] = append(refs[id], ref)
+	}
+	out.Commits = make([]ledger.Hash, 0, len(found))
+	for _, m := range found {
+		out.Commits, out.Refs = append(out.Commits, m.Commit), append(out.Refs, refs[m.ID]...)
+		if b.Ended || b.Forward != nil { // after an uncertified link, the vault may not know the earlier network
+			out.People = append(out.People, m.ID.String())
+		}
+	}
+	return out, err
+}
+
+// details looks up a donor or recipient, as the ledger has it, and the bank's description.
+func (t *Treasury) details(who string, commits []ledger.Hash) (d books.PrivateDetails, err error) {
+	var revealed []vault.Revelation
+	for _, commit := range commits {
+		r, err := t.Reveal(commit)
+		if err != nil {
+			return d, err
+		}
+		if r != nil {
+			revealed = append(revealed, *r)
+		}
+	}
+	d = DetailsOf(who, revealed)
+	if id, bad := uuid.Parse(who); d.Who == "" && bad == nil && t.Vault != nil {
+		e, err := t.Vault.Get(id)
+		if err != nil && !errors.Is(err, vault.ErrNoEntry) {
+			return d, err
+		}
+		d.Who = e.Person.Name
+	}
+	return d, nil
+}
+
+// DetailsOf returns the details of an entry from the openings of its commitments. The argument who
+// is its donor or recipient, as the ledger has it.
+func DetailsOf(who string, revealed []vault.Revelation) (d books.PrivateDetails) {
+	if !books.IsPrivateID(who) {
+		d.Who = who
+	}
+	for i := range revealed {
+		switch r := &revealed[i]; {
+		case r.ID.String() == who:
+			d.Who = r.Person.Name
+		case r.Person.Name == statementNote:
+			d.Text = r.Person.Notes
+		}
+	}
+	return d
+}
+
+// Reveal opens a commitment from the vault, or from what another party disclosed. It returns nil if
+// neither has it.
+func (t *Treasury) Reveal(commit ledger.Hash) (*vault.Revelation, error) {
+	if t.Vault != nil {
+		r, err := t.Vault.Reveal(commit)
+		if err == nil {
+			return &r, nil
+		}
+		if !errors.Is(err, vault.ErrNoEntry) {
+			return nil, err
+		}
+	}
+	return t.Disclosed.Revelation(commit), nil
+}
+
+// Export is like [books.Reader.Export], and adds names and the banks' descriptions to journals and
+// tables.
+func (t *Treasury) Export(ctx context.Context, q books.ExportQuestion, p problem.Progress, each func(part string) error) error {
+	all, err := t.Search(ctx, books.EntriesQuestion{BookQuestion: q.BookQuestion, Corrected: true}, p)
+	if err != nil {
+		return err
+	}
+	private := map[string]books.PrivateDetails{}
+	q.Private = &private
+	for i := range all.Entries {
+		if e := &all.Entries[i]; e.PrivateDetails != (books.PrivateDetails{}) {
+			private[e.Ref] = e.PrivateDetails
+		}
+	}
+	return t.Books.Export(ctx, q, p, each)
+}
+
+// AddNames adds a column with each entry's name and description to a report that has references.
+func (t *Treasury) AddNames(ctx context.Context, q books.EntriesQuestion, page *paper.Page, p problem.Progress) error {
+	at := slices.IndexFunc(page.Heads, func(h paper.Head) bool { return h.Name == refHeading })
+	if at < 0 || len(page.Rows) == 0 {
+		return nil
+	}
+	q.Corrected = true
+	all, err := t.Search(ctx, q, p)
+	if err != nil {
+		return err
+	}
+	summaries := make(map[string]string, len(all.Entries))
+	for i := range all.Entries {
+		summaries[all.Entries[i].Ref] = all.Entries[i].Summary()
+	}
+	page.Heads = slices.Insert(page.Heads, at, paper.Head{Name: "who and what", Spare: true})
+	for i, row := range page.Rows {
+		page.Rows[i] = slices.Insert(row, at, summaries[row[at]])
+	}
+	return nil
+}
+
+// Description returns what the entry was for, or "".
+func (e *Entry) Description() string { return cmp.Or(e.Purpose, e.Text, e.Category) }
+
+// Summary returns the name and the description in one line.
+func (e *Entry) Summary() string {
+	return strings.Join(slices.DeleteFunc([]string{e.Who, e.Description()}, func(text string) bool { return text == "" }), ": ")
+}
+
+// Page returns the entries as a printable page.
+func (all *Entries) Page() *paper.Page {
+	p := &paper.Page{Title: "Entries of " + all.Title, Heads: paper.Heads("date,reference,who and what,fund,#in,#out,receipt")}
+	p.About = [][2]string{{"entries", problem.Plural(all.Total, "entry", "entries")}, {"in", amountsOf(all.In)}, {"out", amountsOf(all.Out)}}
+	p.About = slices.DeleteFunc(p.About, func(pair [2]string) bool { return pair[1] == "" })
+	p.About = append(p.About, books.OrganisationFacts(all.BookName)...)
+	for i := range all.Entries {
+		e, receipt := &all.Entries[i], ""
+		switch {
+		case len(e.Attached) > 0:
+			receipt = "attached"
+		case e.NoReceipt:
+			receipt = "missing"
+		}
+		what := cmp.Or(e.Summary(), string(e.Type))
+		if e.Reversed {
+			what += " (corrected)"
+		}
+		p.Rows = append(p.Rows, []string{e.Day().String(), e.Ref, what, strings.Join(e.Funds(), ", "), amountsOf(e.In), amountsOf(e.Out), receipt})
+	}
+	return p
+}
+
+func amountsOf(all []books.AssetBalance) string {
+	texts := make([]string, len(all))
+	for i, a := range all {
+		texts[i] = a.Balance + " " + a.Asset.Name()
+	}
+	return strings.Join(texts, ", ")
+}

@@ -1,0 +1,167 @@
+package treasury
+
+import (
+	"slices"
+	"strings"
+	"sync"
+	"unicode/utf8"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/text/sheet"
+	"pyvnode/node/base/vault"
+)
+
+// genericFundWords occur in the labels of many funds, so they identify none. They are folded.
+var genericFundWords = strings.Fields(`fund funds appeal project campaign account restricted donation donations gift gifts
+	the for and of fonds projekt aktion spende spenden fur und der die das pour les des projet don dons fondo para`)
+
+// negations make a mention doubtful, as in "sadaqah, not zakat". They are folded.
+var negations = []string{"not", "no", "non", "except", "nicht", "kein", "keine", "pas", "niet", "geen", "degil"}
+
+// minStem is the number of letters from which one word of a label counts as a partial mention.
+const minStem = 4
+
+// fundName is an active fund with the words by which a statement line can name it.
+type fundName struct {
+	*books.BookFund
+	words []string // the label's folded words, without generic ones
+}
+
+func fundNames(funds []books.BookFund) (names []fundName) {
+	for i := range funds {
+		all := foldedWords(funds[i].Label)
+		words := slices.DeleteFunc(slices.Clone(all), func(word string) bool { return slices.Contains(genericFundWords, word) })
+		if len(words) == 0 {
+			words = all
+		}
+		if !funds[i].Retired {
+			names = append(names, fundName{&funds[i], words})
+		}
+	}
+	return names
+}
+
+// namedIn reports whether the folded words of a text include all words of the label.
+func (f *fundName) namedIn(text []string) bool {
+	return len(f.words) > 0 && !slices.ContainsFunc(f.words, func(word string) bool { return !slices.Contains(text, word) })
+}
+
+// hintedIn reports whether a word of the text starts or ends with a word of the label, as
+// "ZAKAT2026" does. Banks cut references short and drop their spaces.
+func (f *fundName) hintedIn(text []string) bool {
+	return slices.ContainsFunc(f.words, func(stem string) bool {
+		return utf8.RuneCountInString(stem) >= minStem &&
+			slices.ContainsFunc(text, func(word string) bool { return strings.HasPrefix(word, stem) || strings.HasSuffix(word, stem) })
+	})
+}
+
+// zakatSpellings are folded.
+var zakatSpellings = sync.OnceValue(func() []string { return phraseOf(books.ZakatWords()...).words() })
+
+// foldedWords returns the words of a text, with one spelling of Zakat.
+func foldedWords(text string) []string {
+	words := strings.Fields(vault.Fold(text))
+	for i := range words {
+		for _, spelling := range zakatSpellings()[1:] {
+			words[i] = strings.Replace(words[i], spelling, zakatSpellings()[0], 1)
+		}
+	}
+	return words
+}
+
+func labelsOf(funds []fundName) (labels []string) {
+	for _, f := range funds {
+		labels = append(labels, f.Label)
+	}
+	return labels
+}
+
+// fund returns the active fund with a label, or nil.
+func (s *statement) fund(label string) *books.BookFund {
+	for _, f := range s.funds {
+		if strings.EqualFold(f.Label, label) {
+			return f.BookFund
+		}
+	}
+	return nil
+}
+
+// fundMentions lists the funds that a line mentions.
+type fundMentions struct {
+	funds []fundName
+	// certain is set for incoming money whose description names exactly one fund in full. A
+	// counterparty's name is never certain: Mr Wells may not mean the fund for wells.
+	certain bool
+	// limited is set if the text suggests that some or all of the money is for something else.
+	limited bool
+}
+
+// mentions finds the funds that a line mentions.
+func (s *statement) mentions(l *line) (m fundMentions) {
+	if len(s.funds) < 2 {
+		return m
+	}
+	text, who := foldedWords(l.Text+string(l.noted)), foldedWords(l.Party())
+	for _, f := range s.funds {
+		if f.namedIn(text) || f.Restricted && (f.namedIn(who) || l.Units > 0 && (f.hintedIn(text) || f.hintedIn(who))) {
+			m.funds = append(m.funds, f)
+		}
+	}
+	m.limited = m.restricted() && l.Units > 0 && (s.itemises(l) || m.mixesZakat(foldedWords(l.Text)))
+	for i := 1; i < len(text); i++ {
+		next := text[i:min(i+3, len(text))]
+		m.limited = m.limited || slices.Contains(negations, text[i-1]) &&
+			slices.ContainsFunc(m.funds, func(f fundName) bool { return f.hintedIn(next) || f.namedIn(next) })
+	}
+	m.certain = l.Units > 0 && len(m.funds) == 1 && m.funds[0].namedIn(text) &&
+		!slices.ContainsFunc(foldedWords(l.Text), func(word string) bool { return slices.Contains(negations, word) }) && !m.limited
+	return m
+}
+
+var amountInText = sheet.Pattern(`\d+([-/.,]\d+)*`)
+
+// itemises reports whether a line's text has amounts that add up to the line's, as in "roof 30 dues 20".
+func (s *statement) itemises(l *line) bool {
+	var items []*entry
+	for _, text := range amountInText().FindAllString(l.Text, MaxParts) {
+		if units, err := s.account.Asset.Units(strings.ReplaceAll(text, ",", ".")); err == nil && units > 0 && units < l.Units {
+			items = append(items, &entry{units: units})
+		}
+	}
+	return addingUpTo(items, l.Units) != nil
+}
+
+// voluntaryGiving has the folded words for gifts that are not Zakat.
+var voluntaryGiving = []string{"sadaqah", "sadaqa", "sadaka", "sadqa", "lillah"}
+
+// mixesZakat reports whether a text names both Zakat and another kind of gift that its fund does not take.
+func (m fundMentions) mixesZakat(text []string) bool {
+	isVoluntary := func(word string) bool { return slices.Contains(voluntaryGiving, word) }
+	return slices.Contains(text, zakatSpellings()[0]) && slices.ContainsFunc(text, isVoluntary) &&
+		!slices.ContainsFunc(m.funds[0].words, isVoluntary)
+}
+
+func (m fundMentions) restricted() bool {
+	return slices.ContainsFunc(m.funds, func(f fundName) bool { return f.Restricted })
+}
+
+// only reports whether the line mentions no fund other than the one with this label.
+func (m fundMentions) only(label string) bool {
+	return !slices.ContainsFunc(m.funds, func(f fundName) bool { return !strings.EqualFold(f.Label, label) })
+}
+
+// coveredBy reports whether a rule's pattern has all the mentions too. The user then gave the
+// rule's answer with these words before their eyes.
+func (m fundMentions) coveredBy(r *Rule) bool {
+	if len(m.funds) == 0 {
+		return true
+	}
+	pattern := foldedWords(r.Says)
+	return !slices.ContainsFunc(m.funds, func(f fundName) bool { return !f.namedIn(pattern) && !f.hintedIn(pattern) })
+}
+
+// needsFund reports whether the user chooses the answer's fund. A refund or the payment of a debt
+// has the fund of the original transaction.
+func (a *Answer) needsFund() bool {
+	return a.What != "" && a.What != AsSkipped && a.What != AsRefund && (a.What != AsOwed || a.Settles == "")
+}

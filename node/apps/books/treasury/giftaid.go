@@ -1,0 +1,144 @@
+package treasury
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"pyvnode/node/base/vault"
+)
+
+// The rules of Gift Aid, from HMRC's guidance "Schedule spreadsheet to claim back tax on Gift Aid
+// donations" and its model declaration.
+const (
+	hmrcRules = "hmrc"
+	// hmrcYears is both how far the model declaration reaches back, and how long after the end of an
+	// accounting period its gifts can be claimed.
+	hmrcYears = 4
+
+	hmrcMaxRows  = 1000
+	hmrcMaxName  = 35 // characters
+	hmrcMaxTitle = 4
+	hmrcMaxHouse = 40
+)
+
+const tooManyRows = "HMRC's schedule takes 1,000 rows: split these over several claims"
+
+func (c *Claim) tooLong() bool { return c.Scheme.Rules == hmrcRules && len(c.Rows) > hmrcMaxRows }
+
+// ByFinancialYear reports whether the scheme's claims follow the book's year, not the calendar's.
+func (s *Scheme) ByFinancialYear() bool { return s.Rules == hmrcRules }
+
+var (
+	// titles maps the titles before a name to a form of at most four characters.
+	titles = map[string]string{
+		"mr": "Mr", "mrs": "Mrs", "ms": "Ms", "miss": "Miss", "mx": "Mx", "dr": "Dr", "doctor": "Dr", "prof": "Prof", "professor": "Prof",
+		"rev": "Rev", "revd": "Rev", "reverend": "Rev", "sir": "Sir", "dame": "Dame", "lady": "Lady", "lord": "Lord",
+	}
+	nameSuffixes      = []string{"jr", "jnr", "sr", "snr", "esq", "obe", "mbe", "cbe", "kc", "phd"}
+	nameParticles     = []string{"van", "von", "der", "den", "de", "du", "da", "di", "la", "le", "al", "el", "bin", "st"}
+	organisationWords = []string{"ltd", "limited", "plc", "llp", "cic", "inc", "trust", "foundation", "council", "club", "society", "association", "family"}
+
+	ukNames = []string{"", "uk", "gb", "gbr", "unitedkingdom", "greatbritain", "britain", "england", "scotland", "wales", "cymru", "northernireland"}
+	// crownPostcodes are those of the Channel Islands and the Isle of Man, which are not in the UK.
+	crownPostcodes = regexp.MustCompile(`^(GY|JE|IM)[0-9]`)
+	ukPostcode     = regexp.MustCompile(`^([A-Z]{1,2}[0-9][A-Z0-9]?)([0-9][A-Z]{2})$`)
+)
+
+// personName is a name in the parts that tax offices ask for.
+type personName struct{ title, first, last string }
+
+// splitName splits a name such as "Dr Jane Smith-Jones", "Smith, Jane" or a bank's "SMITH J". A
+// hyphen becomes a space.
+func splitName(text string) (n personName) {
+	bare := func(word string) string { return strings.ToLower(strings.Trim(word, ".,")) }
+	words := strings.Fields(strings.ReplaceAll(text, ",", ", "))
+	for len(words) > 2 && slices.Contains(nameSuffixes, bare(words[len(words)-1])) {
+		words = words[:len(words)-1]
+	}
+	surname := 0 // the number of words in it, if it comes first
+	if i := slices.IndexFunc(words, func(w string) bool { return strings.HasSuffix(w, ",") }); i >= 0 && i < len(words)-1 {
+		surname, words = i+1, slices.Concat(words[i+1:], words[:i+1])
+	}
+	for len(words) > max(1, surname) && titles[bare(words[0])] != "" {
+		n.title, words = titles[bare(words[0])], words[1:]
+	}
+	if len(words) == 0 {
+		return n
+	}
+	if surname == 0 {
+		for range len(words) - 1 {
+			if last := len(words) - 1; utf8.RuneCountInString(bare(words[last])) == 1 {
+				words = slices.Concat(words[last:], words[:last])
+			}
+		}
+		for surname = 1; surname < len(words)-1 && slices.Contains(nameParticles, bare(words[len(words)-surname-1])); {
+			surname++
+		}
+	}
+	join := func(words []string) string {
+		return strings.Join(strings.Fields(strings.NewReplacer("-", " ", ",", "").Replace(strings.Join(words, " "))), " ")
+	}
+	n.first, n.last = join(words[:len(words)-surname]), join(words[len(words)-surname:])
+	return n
+}
+
+func isAbroad(p *vault.Person) bool {
+	return !slices.Contains(ukNames, strings.Join(wordsOf(p.Country), "")) || crownPostcodes.MatchString(strings.ToUpper(p.Zip))
+}
+
+// couldFitHMRC reports whether a donor can be claimed for, given a suitable name and house.
+func couldFitHMRC(p *vault.Person) bool {
+	return fitForHMRC(p, map[string]string{"first": "Any", "last": "Name"}) == ""
+}
+
+// giftAidOn returns the tax on an amount of gifts, rounded up. A gift counts as made after tax at the
+// basic rate of 20%, so the tax is a quarter of it.
+func giftAidOn(units int64) int64 { return (units + 3) / 4 }
+
+// individualFault returns why a name is not that of one person, or "".
+func individualFault(name string) string {
+	switch words := wordsOf(name); {
+	case strings.Contains(name, "&") || slices.Contains(words, "and"):
+		return "who is more than one person: enter each share as its own gift"
+	case len(words) > 0 && slices.Contains(organisationWords, words[len(words)-1]):
+		return "who is not an individual"
+	}
+	return ""
+}
+
+// fitForHMRC rewrites a row's fields as HMRC's schedule requires. It returns why that is not
+// possible, or "".
+func fitForHMRC(p *vault.Person, fields map[string]string) string {
+	if fault := individualFault(p.Name); fault != "" {
+		return fault
+	}
+	switch {
+	case fields["first"] == "" || utf8.RuneCountInString(fields["last"]) < 2:
+		return "without a first name or initial, and a last name"
+	case p.Address == "":
+		return "without address"
+	case strings.HasPrefix(strings.ToLower(p.Address), "c/o") || strings.HasPrefix(strings.Join(wordsOf(p.Address), ""), "pobox"):
+		return "without a home address"
+	}
+	postcode := strings.ToUpper(strings.Join(wordsOf(p.Zip), ""))
+	switch parts := ukPostcode.FindStringSubmatch(postcode); {
+	case isAbroad(p):
+		fields["house"], fields["zip"] = strings.Join(strings.Fields(addressOf(p)+" "+fields["zip"]+" "+p.Country), " "), "X"
+	case postcode == "":
+		return "without postcode"
+	case parts == nil:
+		return "whose postcode is not valid: correct it, or add the country"
+	default:
+		fields["zip"] = parts[1] + " " + parts[2]
+	}
+	if utf8.RuneCountInString(fields["house"]) > hmrcMaxHouse {
+		return "whose address is longer than 40 characters: shorten it"
+	}
+	for name, most := range map[string]int{"title": hmrcMaxTitle, "first": hmrcMaxName, "last": hmrcMaxName} {
+		letters := []rune(strings.ReplaceAll(fields[name], "-", " "))
+		fields[name] = strings.TrimSpace(string(letters[:min(len(letters), most)]))
+	}
+	return ""
+}

@@ -1,0 +1,109 @@
+package treasury
+
+import (
+	"slices"
+	"strings"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books/bank"
+)
+
+// The guard makes a line wait if it mentions a restricted fund or another account that its rule does not.
+
+// commonLabels are words of account labels that ordinary lines have too, as in "card payment".
+const commonLabels phrase = " bank card cash credit debit current checking savings account main online deposit " +
+	"visa mastercard giro girokonto konto karte kasse compte carte banque other income "
+
+// movingWords describe transfers, both between own accounts and to others.
+var movingWords = []phrase{" transfer ", " transfers ", " withdrawal ", " ubertrag ", " virement ", " overboeking ",
+	" traspaso ", " transferencia ", " giroconto ", " przelew ", " overforing ", " overforsel "}
+
+// names reports whether a line names an account.
+func names(said phrase, party, label string) bool {
+	name := phraseOf(label)
+	switch {
+	case !said.has(name):
+		return false
+	case !commonLabels.hasWords(name), said == name, phraseOf(party) == name:
+		return true
+	}
+	return said.has(" to"+name) || said.has(" from"+name) || name != " bank " && slices.ContainsFunc(movingWords, said.has)
+}
+
+func (s *statement) guardAccounts(l *line, d *decision) {
+	var covered phrase
+	if d.rule != nil {
+		covered = phraseOf(d.rule.Says)
+	}
+	if d.What != AsGift && d.What != AsPayment || s.isCard() || d.rule != nil && d.rule.isSpecific() && !s.in.Review {
+		return
+	}
+	suggest := func(what, label string) {
+		if !covered.has(phraseOf(label)) && d.Account != label {
+			*d = decision{Answer: Answer{What: what, Who: d.Who, Account: label}, rule: d.rule}
+			d.ask("it mentions your account " + label + ", so say whether it belongs there")
+		}
+	}
+	if l.Units > 0 {
+		for _, label := range s.income(book.Earnings...) {
+			if names(l.said, l.Party(), label) || names(l.noted, l.Category, label) {
+				suggest(AsIncome, label)
+			}
+		}
+	}
+	for _, a := range s.others {
+		if (a.Class == book.Holding || l.Units < 0) && names(l.said, l.Party(), a.Label) {
+			suggest(AsTransfer, a.Label)
+		}
+	}
+}
+
+func (s *statement) guardFunds(l *line, d *decision, m fundMentions) {
+	switch {
+	case d.fundKnown && (l.Kind != bank.KindPayment || !m.restrictedBesides(d.Fund, l.Fund)):
+	case len(m.funds) == 0, m.only(d.Fund) && !m.limited, d.Fund == "" && !m.restricted():
+	case d.rule != nil && d.rule.Fund != "" && m.coveredBy(d.rule.Rule) && !m.limited:
+	case m.certain && !d.fundKnown && (d.What == AsGift || d.What == AsIncome):
+		d.Fund = m.funds[0].Label
+		d.remark = namesFund + d.Fund
+		if s.in.Review {
+			d.ask(d.remark)
+			d.remark = ""
+		}
+	default:
+		d.askFund(m)
+	}
+}
+
+// restrictedBesides reports whether a line mentions another restricted fund outside its fund column.
+func (m fundMentions) restrictedBesides(label, column string) bool {
+	return slices.ContainsFunc(m.funds, func(f fundName) bool {
+		return f.Restricted && !strings.EqualFold(f.Label, label) && !f.hintedIn(foldedWords(column))
+	})
+}
+
+func (d *decision) askFund(m fundMentions) {
+	d.Fund = ""
+	d.why = "its text mentions " + strings.Join(labelsOf(m.funds), " and ") + ", so say which fund it belongs to"
+	d.doubtAbout(DoubtFund, "", "")
+}
+
+// applyColumns applies a file's fund and category columns. A category is public, so only a person or a
+// rule takes it over.
+func (s *statement) applyColumns(l *line, d *decision) {
+	switch f := s.fund(l.Fund); {
+	case l.Fund == "" || d.fundKnown || len(s.funds) < 2:
+	case f != nil:
+		d.Fund = f.Label
+		d.fundKnown = true
+	case l.Kind == bank.KindPayment:
+		s.assume(d, unknownCampaign)
+	}
+
+	if l.Category != "" && d.What == AsPayment && d.Category == "" && !s.hasRuleFor(l, fieldCategory) {
+		s.assume(d, "the file's category is new, and stays private unless you confirm it")
+		if s.in.Review && len(l.Category) <= book.MaxName {
+			d.Category = l.Category
+		}
+	}
+}

@@ -1,0 +1,316 @@
+package treasury
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+)
+
+// Inbox lists the statement lines of a book that are neither booked, matched nor skipped. Suggestions
+// are not stored, so they always follow from the current book and rules.
+type Inbox struct {
+	books.BookName
+	Waiting int          `json:"waiting"`
+	Groups  []InboxGroup `json:"groups"` // in the order in which to answer them: duplicates, then money in
+}
+
+// InboxGroup holds the waiting lines of an account that have the same reason and suggestion.
+type InboxGroup struct {
+	// ID changes with the group's lines and suggestions, so a person accepts only what they saw.
+	ID         string         `json:"group"`
+	Account    string         `json:"account"`
+	Asset      book.Asset     `json:"asset"`
+	Total      string         `json:"total"`
+	Why        string         `json:"why"`
+	Doubt      string         `json:"doubt,omitempty"`
+	Suggestion Answer         `json:"suggestion"`
+	Acceptable bool           `json:"acceptable"` // the suggestion is complete
+	Lines      []ImportedLine `json:"lines"`
+
+	lines []*line
+}
+
+// IsMatch reports whether the suggestion is a match, which a person can reject.
+func (g *InboxGroup) IsMatch() bool {
+	return slices.Contains([]string{DoubtDuplicate, DoubtApproved, DoubtSettles, DoubtTransfer}, g.Doubt)
+}
+
+// suggestion returns the answer that accepting a waiting line gives.
+func (l *ImportedLine) suggestion() Answer {
+	if l.Doubt == DoubtDuplicate {
+		return Answer{What: AsSkipped}
+	}
+	return l.Answer
+}
+
+// fingerprint changes with what a person sees of a waiting line.
+func (l *ImportedLine) fingerprint() string { return fmt.Sprint(l.bankRef, l.mark, l.Like, l.Parts) }
+
+func (l *ImportedLine) acceptable() bool {
+	return l.Doubt != DoubtFollows && l.Doubt != DoubtRefused && !slices.ContainsFunc(l.suggestion().parts(), func(a Answer) bool {
+		return a.Amount == "" && a.check(l.Units) != "" || a.needsFund() && (a.Fund == "" || a.Account == "")
+	})
+}
+
+// indexInbox is like [Treasury.indexBook], but does not read the book if the vault has no lines.
+func (t *Treasury) indexInbox(ctx context.Context, q books.BookQuestion, p problem.Progress) (*bookIndex, error) {
+	if t.Vault == nil {
+		return nil, vault.ErrNoVault
+	}
+	q.Unjoined = false
+	b, err := t.Books.Balance(ctx, q, p)
+	if err != nil {
+		return nil, err
+	}
+	stored, err := t.storedLines(b)
+	if err != nil || len(stored) == 0 {
+		return &bookIndex{Treasury: t, balance: b}, err
+	}
+	if err := books.RequireHistory(b); err != nil {
+		return nil, err
+	}
+	return t.indexBook(ctx, q, b, stored, p)
+}
+
+// review returns a run over an account's waiting lines.
+func (ix *bookIndex) review(a *ownAccount, d *vault.Deriver) *statement {
+	s := ix.newStatement(a, Importing{Review: true}, d)
+	s.lines = a.waiting
+	return s
+}
+
+// ListInbox returns a book's waiting lines.
+func ListInbox(ctx context.Context, t *Treasury, q books.BookQuestion, p problem.Progress) (*Inbox, error) {
+	ix, err := t.indexInbox(ctx, q, p)
+	if err != nil {
+		return nil, err
+	}
+	return ix.inbox(ctx, p)
+}
+
+func (ix *bookIndex) inbox(ctx context.Context, p problem.Progress) (*Inbox, error) {
+	if err := ix.saveBacklog(); err != nil {
+		return nil, err
+	}
+	inbox := &Inbox{BookName: ix.balance.BookName, Groups: []InboxGroup{}}
+	for _, a := range ix.own {
+		if len(a.waiting) == 0 {
+			continue
+		}
+		s := ix.review(a, new(vault.Deriver)) // nothing that it derives is written
+		if err := s.plan(ctx, p); err != nil {
+			return nil, err
+		}
+		inbox.Waiting += len(s.lines)
+		inbox.Groups = append(inbox.Groups, s.groups()...)
+	}
+	slices.SortStableFunc(inbox.Groups, func(a, b InboxGroup) int { return a.rank() - b.rank() })
+	return inbox, nil
+}
+
+func (g *InboxGroup) rank() int {
+	in, transfer := g.Lines[0].Units > 0, g.Suggestion.What == AsTransfer
+	switch {
+	case g.Doubt == DoubtDuplicate:
+		return -1
+	case g.Doubt == DoubtFollows:
+		return 4
+	case in && !transfer:
+		return 0
+	case transfer && !in:
+		return 1
+	case transfer:
+		return 2
+	}
+	return 3
+}
+
+func (s *statement) groups() (groups []InboxGroup) {
+	type key struct {
+		suggestion       Answer
+		why, way, column string
+		acceptable       bool
+	}
+	position := map[key]int{}
+	for _, l := range s.lines {
+		told := &s.out.Lines[l.at]
+		k := key{told.suggestion().general(), cmp.Or(told.Why, "a rule or an exact match decides it now"), l.way(), l.Fund, told.acceptable()}
+		if told.Doubt == DoubtFollows {
+			k = key{why: k.why, way: k.way}
+		} else if told.Parts != nil {
+			k.suggestion.Fund = ""
+		}
+		if _, ok := position[k]; !ok {
+			position[k] = len(groups)
+			groups = append(groups, InboxGroup{
+				Account:    s.account.Label,
+				Asset:      s.account.Asset,
+				Why:        k.why,
+				Doubt:      told.Doubt,
+				Suggestion: k.suggestion,
+				Acceptable: k.acceptable,
+			})
+		}
+		g := &groups[position[k]]
+		g.Lines = append(g.Lines, *told)
+		g.lines = append(g.lines, l)
+	}
+
+	for i := range groups {
+		g := &groups[i]
+		var units int64
+		var shown strings.Builder
+		for j := range g.Lines {
+			l := &g.Lines[j]
+			units += l.Units
+			shown.WriteString(l.fingerprint())
+		}
+		g.ID = shortHash(shown.String())[:8]
+		g.Total = g.Asset.Text(units)
+	}
+	return groups
+}
+
+// RuleFor returns a rule that gives the group's answer, with a person's changes, to the lines with a
+// text. See [Rule.Says] and [Decisions.Change].
+func (g *InboxGroup) RuleFor(says string, change Answer) Rule {
+	first := g.lines[0]
+	r := ruleFrom(first, g.Suggestion.changed(change, new(ImportedLine)))
+	r.Says = says
+	r.Statement = g.Account
+	if r.What == AsTransfer || first.Kind != bank.KindPayment { // their funds follow from the book
+		r.Fund = change.Fund
+	}
+
+	differs := func(l *line) bool { return l.subject() == "" || l.subject() != first.subject() }
+	if first.Kind != bank.KindPayment && slices.ContainsFunc(g.lines, differs) { // only their kind unites them
+		r.Kind = first.Kind
+	}
+	return r
+}
+
+// Plan writes the waiting lines as [ImportedStatement.Plan] does.
+func (in *Inbox) Plan(to io.Writer) error {
+	var all ImportedStatement
+	for i := range in.Groups {
+		all.Lines = append(all.Lines, in.Groups[i].Lines...)
+	}
+	return all.Plan(to)
+}
+
+// Group returns the group with an ID.
+func (in *Inbox) Group(id string) (*InboxGroup, error) {
+	at := slices.IndexFunc(in.Groups, func(g InboxGroup) bool { return g.ID == id })
+	if at < 0 {
+		return nil, problem.Refuse(problem.ClassNotFound, "inbox-changed", "look at the waiting lines again",
+			"the inbox has no such group, or its lines or suggestions have changed; nothing was written")
+	}
+	return &in.Groups[at], nil
+}
+
+// TryRule returns the waiting lines that a rule applies to. It is tried as one of among, or if that is
+// nil, as an addition to the book's rules.
+func TryRule(ctx context.Context, t *Treasury, q books.BookQuestion, r Rule, among []Rule) (lines []ImportedLine, err error) {
+	if err := checkRules([]Rule{r}); err != nil {
+		return nil, err
+	}
+	ix, err := t.indexInbox(ctx, q, nil)
+	if err != nil || ix.rules == nil {
+		return nil, err
+	}
+	ix.rules = ix.rules.with(r)
+	if among != nil {
+		ix.rules = rulesFrom(among)
+	}
+	number := 1 + slices.Index(ix.rules.All(), r)
+	err = ix.eachWaiting(ctx, nil, func(s *statement, l *line) {
+		if slices.Contains(s.ruleSet.applied(l), number) {
+			lines = append(lines, s.out.Lines[l.at])
+		}
+	})
+	return lines, err
+}
+
+// applied returns the numbers of the rule that decides a line, and of those that add details.
+func (set ruleSet) applied(l *line) (numbers []int) {
+	decided := false
+	for _, r := range set.matching(l) {
+		if r.What == "" || !decided {
+			numbers = append(numbers, r.number)
+		}
+		decided = decided || r.What != ""
+	}
+	return numbers
+}
+
+func (t *Treasury) countMatches(ctx context.Context, q books.BookQuestion, rules *Rules, p problem.Progress) error {
+	ix, err := t.indexInbox(ctx, q, p)
+	if err != nil {
+		return err
+	}
+	ix.rules = rules
+	rules.Matches = make([]int, len(rules.All()))
+	return ix.eachWaiting(ctx, p, func(s *statement, l *line) {
+		for _, number := range s.ruleSet.applied(l) {
+			rules.Matches[number-1]++
+		}
+	})
+}
+
+// eachWaiting classifies the waiting lines, without writing anything.
+func (ix *bookIndex) eachWaiting(ctx context.Context, p problem.Progress, each func(*statement, *line)) error {
+	for _, a := range ix.own {
+		if len(a.waiting) == 0 {
+			continue
+		}
+		s := ix.review(a, new(vault.Deriver))
+		if err := s.loadExpected(ctx, p); err != nil {
+			return err
+		}
+		s.classifyAll()
+		for _, l := range s.lines {
+			each(s, l)
+		}
+	}
+	return ix.err
+}
+
+// updateInbox recounts the waiting lines, and notes when the matched ones cleared. With link, it first
+// takes out those that now match an entry exactly.
+func (t *Treasury) updateInbox(ctx context.Context, q books.BookQuestion, link bool, p problem.Progress) error {
+	ix, err := t.indexInbox(ctx, q, p)
+	if err != nil {
+		return err
+	}
+
+	var changed []*line
+	if link {
+		err = ix.eachWaiting(ctx, p, func(_ *statement, l *line) {
+			if l.Matched != nil {
+				changed = append(changed, l)
+			}
+		})
+		if err != nil {
+			return err
+		}
+	}
+	notes, cleared := ix.missingClearings()
+	changed = append(changed, cleared...)
+	slices.SortFunc(changed, func(a, b *line) int { return strings.Compare(a.ref, b.ref) })
+
+	superseded, err := t.storeLines(ctx, ix.balance, slices.Compact(changed))
+	if err != nil {
+		return err
+	}
+	return errors.Join(t.writeRecords(ctx, ix.balance, notes), t.forgetNotes(ctx, superseded), ix.saveBacklog())
+}

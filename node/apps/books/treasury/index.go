@@ -1,0 +1,336 @@
+package treasury
+
+import (
+	"cmp"
+	"context"
+	"regexp"
+	"slices"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+)
+
+// entry is the effect of a transaction on one account, or that of all parts of a split line.
+type entry struct {
+	key      string // see entryKey
+	ref      string
+	date     book.Date
+	units    int64 // with the bank's sign
+	kind     book.Type
+	other    string // the counter-account
+	fund     string
+	crosses  bool        // it involves another own account, which has a line for it too
+	simple   bool        // a gift or payment with one move
+	parts    []entryPart // the gifts or payments of a split line
+	refunded int64
+	category string
+	cleared  book.Date // 0 if it has not cleared
+	noted    bool      // a note gives that date
+	amended  bool
+	partRefs []string // the references of a split line's other transactions
+	record   bookedLine
+
+	party   string // a name or a private ID
+	commits []ledger.Hash
+	details *books.PrivateDetails // see bookIndex.describe
+	said    phrase                // see bookIndex.entryText
+
+	link  *line // the stored line that is matched with it
+	from  *line // the line of this run that books it
+	taken bool  // a line of this run is, or may be, this entry
+}
+
+type entryPart struct {
+	ref, fund string
+	units     int64
+}
+
+// lineRef matches the references of a line's transactions, with their versions and parts.
+var lineRef = regexp.MustCompile(`^b-[0-9a-f]{20}([/+~]\d+)*$`)
+
+// entryKey returns the reference of the line from which a transaction was booked, or else that of its
+// first version. Amending the transaction does not change it.
+func entryKey(t *books.BookTransaction) string {
+	ref := t.Ref
+	if n := len(t.Replaces); n > 0 {
+		ref = t.Replaces[n-1]
+	}
+
+	if len(ref) > lineRefLength && lineRef.MatchString(ref) {
+		return ref[:lineRefLength]
+	}
+	return ref
+}
+
+type accountKey struct {
+	label string
+	asset book.Asset
+}
+
+// ownAccount is a holding or card account, with its entries that are not reversed.
+type ownAccount struct {
+	*books.BookAccount
+	id       books.StableID
+	entries  []*entry
+	byKey    map[string]*entry
+	byAmount map[int64][]*entry
+	parts    map[string][]int64 // the amounts of the further parts of split lines, by key
+	stored   map[string]*line   // by reference
+	waiting  []*line
+	pairable map[int64][]*line // the waiting lines, by amount
+}
+
+// bookIndex indexes a book's accounts, entries, rules and waiting lines.
+type bookIndex struct {
+	*Treasury
+	question books.BookQuestion
+	balance  *books.BookBalance
+	own      []*ownAccount
+	byLabel  map[accountKey]*ownAccount
+	known    map[string]bool // the references of all transactions
+	changes  fundChanges
+	rules    *Rules
+	shares   shares  // loaded only if a waiting line is not guarded
+	stale    []*line // stored lines that have been booked since
+	err      error   // the first failure to read a name
+}
+
+// indexBook reads a book in one pass. The stored lines are those of [Treasury.storedLines].
+func (t *Treasury) indexBook(ctx context.Context, q books.BookQuestion, b *books.BookBalance, stored []*line, p problem.Progress) (*bookIndex, error) {
+	ix, err := t.indexWith(q, b, stored, func(add func(*books.BookTransaction)) error {
+		return t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
+			add(one)
+			return nil
+		})
+	})
+	if err != nil {
+		return nil, err
+	}
+	return ix, ix.loadRecords()
+}
+
+// loadRecords gives the imported entries their imports and provider IDs.
+func (ix *bookIndex) loadRecords() error {
+	_, err := ix.bookedLines(ix.balance, func(key string, booked bookedLine) {
+		for _, a := range ix.own {
+			if e := a.byKey[key]; e != nil {
+				e.record = booked
+			}
+		}
+	})
+	if err != nil || !ix.hasUnguardedLines() {
+		return err
+	}
+
+	ix.shares, err = ix.sharedLines(ix.balance)
+	return err
+}
+
+// indexWith is like indexBook, for the transactions that read supplies, and without their records.
+func (t *Treasury) indexWith(q books.BookQuestion, b *books.BookBalance, stored []*line, read func(add func(*books.BookTransaction)) error) (*bookIndex, error) {
+	ix := &bookIndex{Treasury: t, question: q, balance: b, byLabel: map[accountKey]*ownAccount{}, known: map[string]bool{}, changes: fundChanges{}}
+	byAlias := map[string]*ownAccount{}
+	for i := range b.Accounts {
+		a := &ownAccount{
+			BookAccount: &b.Accounts[i],
+			id:          books.StableIDOf(b, b.Accounts[i].ID),
+			byKey:       map[string]*entry{},
+			byAmount:    map[int64][]*entry{},
+			parts:       map[string][]int64{},
+			stored:      map[string]*line{},
+			pairable:    map[int64][]*line{},
+		}
+		if !hasStatements(a.Class) {
+			continue
+		}
+		ix.own = append(ix.own, a)
+		if key := (accountKey{a.Label, a.Asset}); !a.Retired || ix.byLabel[key] == nil {
+			ix.byLabel[key] = a
+		}
+		for _, alias := range a.id.Keys() {
+			byAlias[alias] = a
+		}
+	}
+
+	rules, err := t.rulesOf(b)
+	if err != nil {
+		return nil, err
+	}
+	ix.rules = &rules.Rules
+
+	renamed, err := t.attributions(b)
+	if err != nil {
+		return nil, err
+	}
+	err = read(func(one *books.BookTransaction) {
+		ix.known[one.Ref] = true
+		if !one.Reversed {
+			ix.add(one, renamed.of(one, cmp.Or(one.Donor, one.Recipient)))
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+	for _, a := range ix.own {
+		slices.SortStableFunc(a.entries, func(a, b *entry) int { return cmp.Compare(a.date, b.date) })
+		for _, e := range a.entries {
+			a.byAmount[e.units] = append(a.byAmount[e.units], e)
+		}
+	}
+	for _, l := range stored {
+		if a := byAlias[l.Source.Account]; a != nil {
+			ix.place(a, l)
+		}
+	}
+	return ix, nil
+}
+
+func hasStatements(c book.Class) bool {
+	return c != book.Income && c != book.Spending && c != book.Equity
+}
+
+func (ix *bookIndex) add(t *books.BookTransaction, party string) {
+	key := entryKey(t)
+	post := func(m *books.BookMove, label, other string, units int64) {
+		a := ix.byLabel[accountKey{label, m.Asset}]
+		if a == nil {
+			return
+		}
+		ix.changes.add(a, m.Fund, t.Date, units)
+		if key != t.Ref && isPart(t.Ref) {
+			a.parts[key] = append(a.parts[key], units)
+		}
+
+		e, again := a.byKey[key]
+		if !again {
+			e = &entry{key: key, kind: t.Type, other: other, fund: m.Fund, date: cmp.Or(t.Happened, t.Date), party: party, commits: t.Commits}
+			e.category = t.Category
+			e.amended = len(t.Replaces) > 0
+			if e.cleared, e.noted = t.Cleared[a.ID]; !e.noted {
+				e.cleared = e.date
+			}
+			a.byKey[key] = e
+			a.entries = append(a.entries, e)
+		}
+		counter := ix.byLabel[accountKey{other, m.Asset}]
+		simple := counter == nil && len(t.Moves) == 1 && (t.Type == book.Donation || t.Type == book.Payment)
+		if again && e.simple {
+			e.parts = []entryPart{{e.ref, e.fund, e.units}}
+		}
+		if again && simple {
+			e.parts = append(e.parts, entryPart{t.Ref, m.Fund, units})
+		}
+		if again && e.ref != t.Ref {
+			e.partRefs = append(e.partRefs, e.ref)
+		}
+		e.ref = t.Ref
+		e.units += units
+		e.crosses = e.crosses || t.Type == book.Exchange || counter != nil && isOwn(counter.BookAccount)
+		e.simple = simple && !again
+		for _, back := range t.Refunded {
+			e.refunded += back.Units
+		}
+	}
+	for i := range t.Moves {
+		m := &t.Moves[i]
+		post(m, m.From, m.To, -m.Units)
+		post(m, m.To, m.From, m.Units)
+	}
+}
+
+// fundChanges holds the daily changes of each account's balance in each fund.
+type fundChanges map[accountFund]map[book.Date]int64
+
+type accountFund struct {
+	account *ownAccount
+	fund    string
+}
+
+func (c fundChanges) add(a *ownAccount, fund string, date book.Date, units int64) {
+	key := accountFund{a, fund}
+	if c[key] == nil {
+		c[key] = map[book.Date]int64{}
+	}
+	c[key][date] += units
+}
+
+// until returns the balance at the end of a day.
+func (c fundChanges) until(a *ownAccount, fund string, date book.Date) (units int64) {
+	for day, change := range c[accountFund{a, fund}] {
+		if day <= date {
+			units += change
+		}
+	}
+	return units
+}
+
+// place checks a stored line against the ledger.
+func (ix *bookIndex) place(a *ownAccount, l *line) {
+	if ix.known[ix.postingRef(l.ref)] {
+		ix.stale = append(ix.stale, l)
+		return
+	}
+	a.stored[l.ref] = l
+	if len(l.Matched) == 0 || slices.ContainsFunc(l.Matched, func(key string) bool { return a.byKey[key] == nil }) {
+		l.Matched = nil
+		a.waiting = append(a.waiting, l)
+		a.pairable[l.Units] = append(a.pairable[l.Units], l)
+	}
+	for _, key := range l.Matched {
+		a.byKey[key].link = l
+	}
+}
+
+// describe returns an entry's counterparty and the bank's text, if the book or the vault has them.
+func (ix *bookIndex) describe(e *entry) *books.PrivateDetails {
+	if e.details == nil {
+		d, err := ix.details(e.party, e.commits)
+		ix.err = cmp.Or(ix.err, err)
+		if d.Who == "" && !books.IsPrivateID(e.party) {
+			d.Who = e.party
+		}
+		d.Text = bankText(d.Text)
+		e.details = &d
+	}
+	return e.details
+}
+
+// describeAll looks up the details of many entries at once. It leaves a name that was corrected
+// afterwards to [bookIndex.describe].
+func (ix *bookIndex) describeAll(entries []*entry) {
+	var commits []ledger.Hash
+	var owners []int
+	for i, e := range entries {
+		for _, commit := range e.commits {
+			commits = append(commits, commit)
+			owners = append(owners, i)
+		}
+	}
+
+	found := make([]books.PrivateDetails, len(entries))
+	err := vault.ByCommitments(ix.Vault, commits, func(n int, private *vault.Entry) {
+		if i := owners[n]; private.Person.Name == statementNote {
+			found[i].Text = bankText(private.Person.Notes)
+		} else if private.ID.String() == entries[i].party {
+			found[i].Who = private.Person.Name
+		}
+	})
+	ix.err = cmp.Or(ix.err, err)
+
+	for i, e := range entries {
+		if e.party == "" || found[i].Who != "" {
+			e.details = &found[i]
+		}
+	}
+}
+
+// within returns the entries, which are sorted by date, from first to last.
+func within(entries []*entry, first, last book.Date) []*entry {
+	byDate := func(e *entry, d book.Date) int { return cmp.Compare(e.date, d) }
+	from, _ := slices.BinarySearchFunc(entries, first, byDate)
+	to, _ := slices.BinarySearchFunc(entries, last+1, byDate)
+	return entries[from:to]
+}

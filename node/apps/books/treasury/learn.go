@@ -1,0 +1,74 @@
+package treasury
+
+import (
+	"slices"
+
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/base/vault"
+)
+
+// learnFromAnswers derives rules from the edited rows of a plan. They are stored if their lines are booked.
+func (s *statement) learnFromAnswers(lines []*line) {
+	s.lessons = map[*line]Rule{}
+	var fresh []Rule
+	for _, l := range lines {
+		a, ok := s.in.Answers[l.ref]
+		if !ok || s.once || a.isUnchanged() || a.more != nil || a.check(l.Units) != "" || l.Kind == bank.KindAsk ||
+			a.What == AsSkipped || a.What == AsRefund || a.What == AsExchange {
+			continue
+		}
+		r := ruleFrom(l, a)
+		if !s.mentions(l).coveredBy(&r) || l.Fund != "" || l.Kind == bank.KindFee { // the fund is this line's, not its counterparty's
+			r.Fund = ""
+		}
+		if r.check() == "" {
+			s.lessons[l] = r
+			fresh = append(fresh, r)
+		}
+	}
+
+	s.taught = s.ruleSet
+	if len(fresh) > 0 {
+		s.taught = newRuleSet(s.rules.with(fresh...).All(), s.account.Label)
+	}
+}
+
+// with returns a copy of the rules, with more added.
+func (r Rules) with(more ...Rule) *Rules {
+	r.Rules = slices.Clone(r.Rules)
+	r.add(more...)
+	return &r
+}
+
+// learned returns the rules that follow from a person's answer to a line.
+func (s *statement) learned(l *line) (rules []Rule) {
+	told := &s.out.Lines[l.at]
+	switch {
+	case told.By != ByPerson || told.State == LineAlike || told.Parts != nil:
+		return nil
+	case told.State == LineSkipped: // skipping does not carry over to similar lines
+		return []Rule{{Says: l.ref, Way: l.way(), Answer: Answer{What: AsSkipped}}}
+	}
+	if r, ok := s.lessons[l]; ok {
+		rules = append(rules, r)
+	}
+
+	// Each value of a fund or category column is asked about once.
+	column := func(field string, a Answer) {
+		r := Rule{Says: vault.Clean(literal.Replace(l.field(field))), Way: BothWays, Field: field, Answer: a}
+		if r.check() == "" && l.Kind == bank.KindPayment && !s.hasRuleFor(l, field) {
+			rules = append(rules, r)
+		}
+	}
+	if told.Answer.Fund != "" && s.fund(l.Fund) == nil {
+		column(fieldFund, Answer{Fund: told.Answer.Fund})
+	}
+	if told.Answer.What == AsPayment {
+		column(fieldCategory, Answer{Category: told.Answer.Category})
+	}
+	return rules
+}
+
+func (s *statement) hasRuleFor(l *line, field string) bool {
+	return slices.ContainsFunc(s.ruleSet.matching(l), func(r *numberedRule) bool { return r.Field == field })
+}

@@ -1,0 +1,331 @@
+package treasury
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/base/vault"
+)
+
+// lineNote is the Name of a vault entry for a line that has no transaction of its own, because it
+// waits or is matched. Its Number is the line's reference, and its Notes hold a line as JSON. The newest
+// entry for a reference counts.
+//
+// The ledger decides whether such a line waits, so a restored vault cannot revive a booked line, and a
+// matched line returns to the inbox when its transaction is reversed.
+const lineNote = "line of a bank statement"
+
+// lineSource identifies an import, and holds the defaults that its lines share.
+type lineSource struct {
+	Import   string `json:"import,omitempty"`
+	Account  string `json:"account"`          // one of its aliases
+	Number   string `json:"number,omitempty"` // the account at the bank, if the user selected one
+	From     string `json:"from,omitempty"`   // the defaults, as in [Importing]
+	To       string `json:"to,omitempty"`
+	Fund     string `json:"fund,omitempty"`
+	Category string `json:"category,omitempty"`
+}
+
+// line is a statement line on its way into the book. Its exported fields are stored.
+type line struct {
+	*bank.Line `json:"-"`
+	Source     *lineSource `json:"source"`
+	Matched    []string    `json:"matched,omitempty"` // the keys of the entries that it is
+	// Resembles is the key of an entry or waiting line from another file that may be this line. Without
+	// the file, it could not be told from the line's neighbours.
+	Resembles string `json:"resembles,omitempty"`
+	Distinct  bool   `json:"distinct,omitempty"` // a person rejected the suggested match
+	Question  string `json:"question,omitempty"` // why only a person may book it
+	// Guarded means that a copy of the line from another file could only be booked after a question.
+	// Lines that release 0.3.0 stored are not guarded.
+	Guarded bool `json:"guarded,omitempty"`
+	// ClearedBefore has the clearing dates that matching the line replaced, by key, for an undo.
+	ClearedBefore map[string]book.Date `json:"cleared_before,omitempty"`
+
+	ref   string
+	said  phrase      // its name and text
+	noted phrase      // its other cells
+	notes []uuid.UUID // its vault entries, oldest first
+	at    int         // its index in ImportedStatement.Lines
+	twin  match[*entry]
+	score int // its resemblance to its closest inexact candidate
+
+	firstSource *lineSource // the import that stored it, if that was an earlier one
+}
+
+// storedLine is the JSON form of a line.
+type storedLine struct {
+	storedCells
+	State *line `json:"state"`
+}
+
+// storedCells fixes the stored form of a [bank.Line].
+type storedCells struct {
+	Line  int               `json:"line,omitempty"`
+	Dates []int             `json:"dates,omitempty"` // its own first
+	Units int64             `json:"units"`
+	Alike int               `json:"alike,omitempty"`
+	Texts map[string]string `json:"texts,omitempty"`
+	Parts []storedCells     `json:"parts,omitempty"`
+}
+
+func textsOf(l *bank.Line) map[string]*string {
+	return map[string]*string{"who": &l.Who, "text": &l.Text, "kind": &l.Kind, "type": &l.Type, "why": &l.Why, "id": &l.ID,
+		"related": &l.Related, "name": &l.Name, "account": &l.Account, "fund": &l.Fund, "category": &l.Category, "note": &l.Note}
+}
+
+func cellsOf(l *bank.Line) storedCells {
+	c := storedCells{Line: l.Line, Dates: []int{int(l.Date)}, Units: l.Units, Alike: l.Alike, Texts: map[string]string{}}
+	for _, date := range l.Dates {
+		if date != 0 {
+			c.Dates = append(c.Dates, int(date))
+		}
+	}
+	for name, text := range textsOf(l) {
+		if *text != "" {
+			c.Texts[name] = *text
+		}
+	}
+	if l.Parts != nil {
+		for i := range *l.Parts {
+			c.Parts = append(c.Parts, cellsOf(&(*l.Parts)[i]))
+		}
+	}
+	return c
+}
+
+func (c *storedCells) line() *bank.Line {
+	l := &bank.Line{Line: c.Line, Units: c.Units, Alike: c.Alike}
+	for i, date := range c.Dates {
+		if i == 0 {
+			l.Date = book.Date(date)
+		} else if i <= len(l.Dates) {
+			l.Dates[i-1] = book.Date(date)
+		}
+	}
+	for name, text := range textsOf(l) {
+		*text = c.Texts[name]
+	}
+	if c.Parts != nil {
+		l.Parts = new([]bank.Line)
+		for i := range c.Parts {
+			*l.Parts = append(*l.Parts, *c.Parts[i].line())
+		}
+	}
+	return l
+}
+
+func (l *line) prepare() {
+	l.Kind = cmp.Or(l.Kind, bank.KindPayment)
+	l.said = phraseOf(l.Name, l.Who, l.Text)
+	l.noted = phraseOf(l.Note, l.Fund, l.Category)
+}
+
+func (l *line) size() int64     { return max(l.Units, -l.Units) }
+func (l *line) subject() string { return cmp.Or(l.Party(), l.Text) }
+
+func (l *line) way() string {
+	if l.Units < 0 {
+		return Left
+	}
+	return CameIn
+}
+
+func (l *line) field(name string) string {
+	switch name {
+	case fieldName:
+		return l.Party()
+	case fieldNote:
+		return l.Note
+	case fieldType:
+		return l.Type
+	case fieldFund:
+		return l.Fund
+	case fieldCategory:
+		return l.Category
+	}
+	return l.Text
+}
+
+// providerID identifies a line at its provider. The IDs are hashed, which bounds their size.
+type providerID struct {
+	Kind    string `json:"k,omitempty"`
+	ID      string `json:"i,omitempty"`
+	Related string `json:"r,omitempty"`
+}
+
+func (l *line) providerID() providerID {
+	if l.ID == "" && l.Related == "" {
+		return providerID{}
+	}
+	const maxIDs = 4
+	related := strings.Fields(l.Related)
+	related = related[:min(len(related), maxIDs)]
+	if l.Related == l.ID {
+		related = []string{l.ID}
+	}
+	for i := range related {
+		related[i] = shortHash(related[i])
+	}
+	return providerID{l.Kind, shortHash(l.ID), strings.Join(related, " ")}
+}
+
+// same reports whether two lines with the same account, date and amount are one. The kind matters,
+// because a gift, its fee and its refund can share an ID.
+func (id providerID) same(other providerID) bool {
+	return id.ID != "" && id.ID == other.ID && id.Kind == other.Kind
+}
+
+func shortHash(text string) string {
+	if text == "" {
+		return ""
+	}
+	sum := sha256.Sum256([]byte(text))
+	return hex.EncodeToString(sum[:8])
+}
+
+// newNote returns a vault entry whose Notes hold a value as JSON.
+func newNote(b *books.BookBalance, name, number string, value any) (vault.Entry, error) {
+	var text strings.Builder
+	encoder := json.NewEncoder(&text)
+	encoder.SetEscapeHTML(false) // erasure looks for names in the text
+	if err := encoder.Encode(value); err != nil {
+		return vault.Entry{}, err
+	}
+	e := vault.NewEntry(b.ID.String(), vault.Person{Name: name, Number: number, Notes: vault.Clean(text.String())})
+	return e, e.Person.Check()
+}
+
+// note returns the line's vault entry. A line that does not fit is shortened, and left to a person.
+func (l *line) note(b *books.BookBalance) (vault.Entry, error) {
+	e, err := newNote(b, lineNote, l.ref, storedLine{cellsOf(l.Line), l})
+	if err == nil {
+		return e, nil
+	}
+	short := *l
+	short.Line = &bank.Line{Line: l.Line.Line, Date: l.Date, Units: l.Units, Alike: l.Alike, Kind: l.Kind,
+		Who: excerpt(l.Party()), Text: excerpt(l.Text), Note: excerpt(l.Note)}
+	short.Matched = l.Matched[:min(len(l.Matched), 10)]
+	short.ClearedBefore = nil
+	short.Question = "it is too long to keep in full, so look it up in the statement"
+	return newNote(b, lineNote, l.ref, storedLine{cellsOf(short.Line), &short})
+}
+
+// excerpt returns the printable beginning of a text.
+func excerpt(text string) string {
+	const maxBytes = 300
+	text = strings.ToValidUTF8(text[:min(len(text), maxBytes)], "")
+	return vault.Clean(strings.Join(strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) }), " "))
+}
+
+// storedLines returns the lines of a book that the vault holds, by date.
+func (t *Treasury) storedLines(b *books.BookBalance) (all []*line, err error) {
+	if t.Vault == nil {
+		return nil, nil
+	}
+	byRef := map[string]int{}
+	sources := map[lineSource]*lineSource{}
+	for e, err := range t.Vault.Named(lineNote, books.VaultKeys(b)...) {
+		if err != nil {
+			return nil, err
+		}
+		l := &line{ref: e.Person.Number, notes: []uuid.UUID{e.ID}}
+		stored := storedLine{State: l}
+		if json.Unmarshal([]byte(e.Person.Notes), &stored) != nil || stored.Units == 0 || l.Source == nil {
+			continue
+		}
+		l.Line = stored.line()
+		l.Source = cmp.Or(sources[*l.Source], l.Source)
+		sources[*l.Source] = l.Source
+		l.prepare()
+
+		if at, ok := byRef[l.ref]; ok {
+			l.notes = append(all[at].notes, e.ID)
+			all[at] = l
+		} else {
+			byRef[l.ref] = len(all)
+			all = append(all, l)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *line) int { return cmp.Compare(a.Date, b.Date) })
+	return all, nil
+}
+
+// storeLines writes lines to the vault, and returns the entries that they supersede.
+func (t *Treasury) storeLines(ctx context.Context, b *books.BookBalance, lines []*line) (old []uuid.UUID, err error) {
+	for some := range slices.Chunk(lines, linesPerWrite) {
+		var entries []vault.Entry
+		for _, l := range some {
+			e, err := l.note(b)
+			if err != nil {
+				return nil, err
+			}
+			if n := len(l.notes); n > 0 {
+				if was, err := t.Vault.Get(l.notes[n-1]); err == nil && was.Person == e.Person {
+					continue
+				}
+			}
+			entries = append(entries, e)
+			old = append(old, l.notes...)
+		}
+		if _, err := t.Vault.Put(ctx, entries...); err != nil {
+			return nil, err
+		}
+	}
+	return old, nil
+}
+
+func (t *Treasury) forgetNotes(ctx context.Context, ids []uuid.UUID) (err error) {
+	if len(ids) > 0 {
+		_, err = t.Vault.Forget(ctx, ids...)
+	}
+	return err
+}
+
+// IsBookingNote reports whether a vault entry holds a rule, or a line that is not booked. No
+// transaction commits to these, so they are erased with the person whom they name.
+func IsBookingNote(p *vault.Person) bool {
+	return p.Name == lineNote || p.Name == ruleNote || p.Name == oldRuleNote
+}
+
+// BookingNoteNames reports whether such an entry names a person. It does not if its own counterparty has a
+// longer name: Mary Ann Lee need not be Ann Lee.
+func BookingNoteNames(p *vault.Person, name string) bool {
+	var note struct {
+		Says, Who, Origin string
+		Texts             struct{ Who, Name, Text, Note string }
+	}
+	if json.Unmarshal([]byte(p.Notes), &note) != nil || note.Origin == StarterRule {
+		return false
+	}
+	wanted, longer := nameWords(name), false
+	parties := append(strings.Split(note.Says, alternative), note.Who, note.Texts.Who, note.Texts.Name)
+	for _, party := range parties {
+		if words := nameWords(party); words.hasWords(wanted) {
+			if !slices.ContainsFunc(words.words(), func(w string) bool { return isNameWord(w) && !wanted.has(phraseOf(w)) }) {
+				return true
+			}
+			longer = true
+		}
+	}
+	return !longer && phraseOf(note.Texts.Text, note.Texts.Note).hasWords(wanted)
+}
+
+// nameWords returns the words of a name without titles.
+func nameWords(name string) phrase { return phraseOf(vault.PersonKey(name)) }
+
+// isNameWord reports whether a word is neither an initial nor a number.
+func isNameWord(word string) bool {
+	return len(word) > 1 && !strings.ContainsFunc(word, unicode.IsDigit)
+}

@@ -1,0 +1,289 @@
+package treasury
+
+import (
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/base/vault"
+)
+
+// grade is the strength of the evidence that a line belongs to a candidate: an entry, a refunded gift,
+// a pledge, a bill or an approved payment. Amounts and dates only find candidates.
+type grade int
+
+const (
+	unrelated grade = iota
+	doubtful        // something contradicts it, so the line waits
+	likely          // nothing contradicts it; the line waits in a review, and is otherwise taken with a warning
+	exact           // the same full name, or for a transfer the same accounts
+	sameID
+)
+
+// match is the best candidate for a line. Only a deposit of several entries has more than one.
+type match[T any] struct {
+	found []T
+	grade grade
+	tied  bool // another candidate has the same grade
+	score int  // the resemblance of an inexact match
+}
+
+// best returns the first of the candidates with the highest grade.
+func best[T any](candidates []T, gradeOf func(T) grade) (m match[T]) {
+	for i, c := range candidates {
+		if g := gradeOf(c); g > m.grade {
+			m = match[T]{found: candidates[i : i+1], grade: g}
+		} else if g == m.grade && g != unrelated {
+			m.tied = true
+		}
+	}
+	return m
+}
+
+// certain reports whether the match needs no person.
+func (m match[T]) certain() bool { return m.grade >= exact && !m.tied }
+
+// gradeName compares a candidate's counterparty with a line, whose rule may give it another name.
+func gradeName(name string, l *line, alias string) grade {
+	if name == "" || l.said.empty() {
+		return likely
+	}
+	full := nameWords(name)
+	if alias != "" && nameWords(alias) == full {
+		return exact
+	}
+	if l.said.hasWords(full) {
+		if party := nameWords(l.Party()); l.Units > 0 && party.hasWords(full) && !full.hasWords(party) {
+			return likely // Mary Ann Lee need not be Ann Lee
+		}
+		return exact
+	}
+	if !slices.ContainsFunc(full.words(), func(w string) bool { return len(w) > 1 && l.said.has(phraseOf(w)) }) {
+		return unrelated
+	}
+	if party := strings.Fields(vault.PersonKey(l.Party())); shortens(party, full.words()) || shortens(full.words(), party) {
+		return likely
+	}
+	return doubtful
+}
+
+// shortens reports whether each word of short is a word of full or its initial.
+func shortens(short, full []string) bool {
+	return len(short) > 0 && !slices.ContainsFunc(short, func(word string) bool {
+		return !slices.ContainsFunc(full, func(other string) bool {
+			return other == word || utf8.RuneCountInString(word) == 1 && strings.HasPrefix(other, word)
+		})
+	})
+}
+
+// Maximum number of days between a line and its entry.
+const (
+	daysApart   = 4   // dated differently by the bookkeeper
+	daysToSend  = 10  // a transfer, or a payment that was booked before it was sent
+	daysToClear = 190 // a cheque, which is valid for six months
+)
+
+var chequeWords = []phrase{" cheque ", " cheques ", " check ", " chq ", " scheck "}
+
+// near reports whether an entry that was made by hand can have this date.
+func (l *line) near(date book.Date) bool {
+	late, most := l.Date.Sub(date), daysApart
+	switch {
+	case l.Units > 0:
+	case slices.ContainsFunc(chequeWords, l.said.has):
+		most = daysToClear
+	default:
+		most = daysToSend
+	}
+	return -daysApart <= late && late <= most
+}
+
+// inOtherZones returns the dates that an export in another time zone may give the line.
+func (l *line) inOtherZones() []book.Date { return []book.Date{l.Date.AddDays(-1), l.Date.AddDays(1)} }
+
+// centuryLater returns the date that release 0.1.0 gave a line from before 2000 with a two-digit year.
+func (l *line) centuryLater() book.Date { return l.Date.AddMonths(100 * 12) }
+
+// matchEntries finds the entry that each line may be. Each entry takes one line, and better evidence
+// chooses first.
+func (s *statement) matchEntries(lines []*line) {
+	free := map[int64][]*entry{}
+	var byHand []*entry
+	for _, e := range s.account.entries {
+		if e.taken {
+			continue
+		}
+		free[e.units] = append(free[e.units], e)
+		if e.link == nil && !derivedRef.MatchString(e.key) {
+			byHand = append(byHand, e)
+		}
+	}
+	if len(free) == 0 {
+		return
+	}
+
+	for _, least := range []grade{sameID, exact, likely, doubtful} {
+		for _, l := range lines {
+			if l.twin.grade != unrelated || least == sameID && l.ID == "" {
+				continue
+			}
+			first, last := l.Date.AddDays(-daysToClear), l.Date.AddDays(daysToClear)
+			m := s.matchEntry(l, within(free[l.Units], first, last))
+			if m.grade == unrelated && least == doubtful {
+				m = s.matchDeposit(l, within(byHand, first, l.Date.AddDays(daysApart)))
+			}
+			if m.grade == unrelated && least == doubtful {
+				m = s.matchEntry(l, within(free[l.Units], l.centuryLater(), l.centuryLater()))
+			}
+			l.score = m.score
+			if m.grade >= least {
+				l.twin = m
+				for _, e := range m.found {
+					e.taken = true
+				}
+			}
+		}
+		if least <= exact { // the passes that follow are inexact
+			lines = closestFirst(lines)
+		}
+	}
+}
+
+func (s *statement) matchEntry(l *line, candidates []*entry) match[*entry] {
+	if len(candidates) == 0 {
+		return match[*entry]{}
+	}
+	ruled := s.applyRules(s.ruleSet, l)
+	gradeOf := func(e *entry) grade {
+		switch {
+		case e.taken:
+			return unrelated
+		case s.hasLine(e) && (s.file != nil || l.Resembles == e.key):
+			return s.gradeImported(e, l, ruled.Who)
+		case s.hasLine(e):
+			return s.gradeBookedCopy(e, l, ruled.Who)
+		case e.cleared == 0 && l.Date > e.date && !l.near(e.date): // it is known to be late
+			return s.gradeLate(e, l, ruled)
+		case e.crosses:
+			return gradeTransfer(e, l, ruled.Answer)
+		case !l.near(e.date):
+			return unrelated
+		}
+		g := gradeName(s.describe(e).Who, l, ruled.Who)
+		if l.Party() == "" || l.Units < 0 { // a shop has several names
+			g = max(g, doubtful)
+		}
+		return g
+	}
+
+	m := closest(l, candidates, gradeOf, s.entryText)
+	if m.grade != unrelated && m.grade < exact && s.hasLine(m.found[0]) && s.prefersWaitingLine(l, m.score) {
+		return match[*entry]{}
+	}
+	if m.tied && (m.found[0].crosses || m.found[0].date == l.Date) { // such entries are interchangeable
+		m.tied = false
+	}
+	return m
+}
+
+// gradeLate compares a line with an older entry that has not cleared. Only a person can match them,
+// unless they are the ends of a transfer.
+func (s *statement) gradeLate(e *entry, l *line, ruled decision) grade {
+	switch {
+	case e.crosses:
+		return max(gradeTransfer(e, l, ruled.Answer), doubtful)
+	case l.Party() == "" || l.Units < 0:
+		return doubtful
+	}
+	return min(gradeName(s.describe(e).Who, l, ruled.Who), doubtful)
+}
+
+// hasLine reports whether a line of this account already stands for an entry.
+func (s *statement) hasLine(e *entry) bool { return e.link != nil || e.importedInto(s.aliases) }
+
+// importedInto reports whether an entry was booked from a statement of the account with these aliases.
+func (e *entry) importedInto(aliases []string) bool {
+	if e.record.source != nil {
+		return slices.Contains(aliases, e.record.source.Account)
+	}
+	return !e.crosses && strings.HasPrefix(e.key, "b-")
+}
+
+// gradeImported compares a line with one that was imported before under another reference: from another
+// kind of export, with other columns, or by another release.
+func (s *statement) gradeImported(e *entry, l *line, alias string) grade {
+	date, id := e.date, e.record.id
+	viaLink := e.link != nil && (e.crosses || date != l.Date || !strings.HasPrefix(e.key, "b-"))
+	if viaLink {
+		date = e.link.Date
+		id = e.link.providerID()
+	}
+	if id.same(l.providerID()) && slices.Contains(l.inOtherZones(), date) {
+		return doubtful
+	}
+	if date != l.Date && date != l.centuryLater() && !slices.Contains(l.Dates[:], date) {
+		return unrelated
+	}
+	who, text := s.describe(e).Who, s.describe(e).Text
+	if viaLink {
+		who = e.link.Party()
+		text = e.link.Text
+	}
+
+	g := gradeName(who, l, alias)
+	if was := phraseOf(who, text); g != exact && (was.hasWords(l.said) || l.said.hasWords(was)) {
+		g = exact
+	} else if who == "" && text != "" && l.Text != "" {
+		g = unrelated
+	}
+	switch {
+	case date != l.Date && id.ID != "" && l.ID != "" && !id.same(l.providerID()):
+		return unrelated
+	case date != l.Date:
+		return min(g, doubtful)
+	case id.same(l.providerID()):
+		return sameID
+	case s.sameFile(e.record.source):
+		return exact
+	}
+	return max(g, doubtful)
+}
+
+// matchDeposit finds two entries of one day, or all of them, that add up to a line.
+func (s *statement) matchDeposit(l *line, byHand []*entry) match[*entry] {
+	const most = 100 // days with more entries are skipped
+	for len(byHand) > 0 {
+		day := within(byHand, byHand[0].date, byHand[0].date)
+		byHand = byHand[len(day):]
+		if len(day) < 2 || len(day) > most || !l.near(day[0].date) {
+			continue
+		}
+		day = slices.DeleteFunc(slices.Clone(day), func(e *entry) bool { return e.taken || e.units == 0 || (e.units < 0) != (l.Units < 0) })
+		found := addingUpTo(day, l.Units)
+		switch {
+		case len(found) < 2:
+		case l.Party() == "", slices.ContainsFunc(found, func(e *entry) bool { return gradeName(s.describe(e).Who, l, "") >= likely }):
+			return match[*entry]{found: found, grade: likely}
+		default:
+			return match[*entry]{found: found, grade: doubtful}
+		}
+	}
+	return match[*entry]{}
+}
+
+func addingUpTo(entries []*entry, units int64) []*entry {
+	var sum int64
+	for i, a := range entries {
+		sum += a.units
+		for _, b := range entries[i+1:] {
+			if a.units+b.units == units {
+				return []*entry{a, b}
+			}
+		}
+	}
+	if sum != units {
+		return nil
+	}
+	return entries
+}

@@ -1,0 +1,45 @@
+package treasury_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/nodetest"
+)
+
+// TestPublishedOrder checks that the book does not reveal the bank's order within a day.
+func TestPublishedOrder(t *testing.T) {
+	t.Parallel()
+	deriver, err := vault.NewDeriver([]byte("the seed of a key"))
+	nodetest.Must(t, err)
+	booked := func(lines []string) (refs []string) {
+		y, q := nodetest.TreasuryOf(t), books.BookQuestion{Book: "Relief"}
+		file := strings.NewReader("date,payee,amount\n" + strings.Join(lines, "\n"))
+		out, err := y.Import(t.Context(), treasury.Importing{BookQuestion: q, Account: "Cash"}, file, bank.Mapping{}, &deriver, nil)
+		nodetest.Must(t, err)
+		var units []int64
+		err = y.Books.Transactions(t.Context(), books.TransactionsQuestion{BookQuestion: q}, nil, func(one *books.BookTransaction) error {
+			i := slices.IndexFunc(out.Lines, func(l treasury.ImportedLine) bool { return l.Ref == one.Ref })
+			refs, units = append(refs, one.Ref), append(units, out.Lines[i].Units)
+			return nil
+		})
+		nodetest.Must(t, err)
+		if want := []int64{3000, 2000, 2000, 2000, 2000, 2000, 2000, -500, -700, 9000}; !slices.Equal(units, want) {
+			t.Fatalf("booked %v, want %v", units, want)
+		}
+		return refs
+	}
+	var lines []string
+	for _, name := range []string{"Abel", "Berg", "Cruz", "Diaz", "Egan", "Falk"} {
+		lines = append(lines, "2026-12-01,"+name+",20.00")
+	}
+	lines = append(lines, "2026-12-01,Gray,-7.00", "2026-12-01,Holm,30.00", "2026-12-01,Ito,-5.00", "2026-12-02,Jung,90.00")
+	if equalGifts := booked(lines)[1:7]; !slices.IsSorted(equalGifts) {
+		t.Errorf("equal gifts are not in the order of their references: %q", equalGifts)
+	}
+}

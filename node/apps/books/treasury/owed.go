@@ -1,0 +1,69 @@
+package treasury
+
+import (
+	"context"
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+)
+
+// Owed lists the payables and receivables at the end of a period, with names from the vault.
+func (t *Treasury) Owed(ctx context.Context, q books.ReportQuestion, p problem.Progress) (*books.BookReport, error) {
+	q.Kind = books.OwedReport
+	out, err := t.Books.Report(ctx, q, p)
+	if err != nil || t.Vault == nil {
+		return out, err
+	}
+	names, err := t.names(ctx, q.BookQuestion, p)
+	for i := range out.Lines {
+		if name := names[out.Lines[i].Who]; name != "" {
+			out.Lines[i].Who = name
+		}
+	}
+	return out, err
+}
+
+// names maps a book's private IDs to people's names.
+func (t *Treasury) names(ctx context.Context, q books.BookQuestion, p problem.Progress) (map[string]string, error) {
+	b, err := t.Books.Balance(ctx, q, p)
+	if err != nil {
+		return nil, err
+	}
+	names := map[string]string{}
+	for e, err := range t.entriesOf(b) {
+		if err != nil {
+			return nil, err
+		}
+		names[e.ID.String()] = e.Person.Name
+	}
+	return names, nil
+}
+
+// settlesOwed sets the debt operation for a line: repay or collect if it reduces a debt, and
+// otherwise borrow or lend.
+func (s *statement) settlesOwed(t *books.NewTransaction, units int64, a *Answer) {
+	i := slices.IndexFunc(s.balance.Accounts, func(b books.BookAccount) bool { return b.Label == a.Account && b.Asset == s.account.Asset })
+	t.Settles = a.Settles
+	toUs := i >= 0 && s.balance.Accounts[i].Class == book.Receivable
+	switch {
+	case toUs && units > 0:
+		t.Debt = books.DebtCollect
+	case toUs:
+		t.Debt, t.Settles = books.DebtLend, ""
+	case units < 0:
+		t.Debt = books.DebtRepay
+	default:
+		t.Debt, t.Settles = books.DebtBorrow, ""
+	}
+}
+
+// settledBy returns the short reference of the debt or promise that a transaction settles.
+func settledBy(t *books.NewTransaction) string {
+	if t.Settles != "" {
+		return t.Settles
+	}
+	return t.Promise[:min(len(t.Promise), records.ShortBallot)]
+}

@@ -1,0 +1,150 @@
+package treasury
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/text/paper"
+)
+
+// Page returns the result of an import as a printable page. It contains no text from the bank.
+func (s *ImportedStatement) Page() *paper.Page {
+	p := &paper.Page{Title: "Import into " + s.Account, About: [][2]string{{"book", s.Title}, {"account", s.Account + ", in " + s.Asset.Name()}}, Heads: paper.Heads("line,date,#amount,what,reference,note")}
+	if s.DryRun {
+		p.About = append(p.About, [2]string{"dry run", "nothing was written"})
+	}
+	if s.Profile != "" {
+		p.About = append(p.About, [2]string{"read as", s.Profile})
+	}
+	p.About = append(p.About, [2]string{"rows", s.Totals()})
+	for _, sum := range s.Sums {
+		text := fmt.Sprintf("%s, %s %s in, %s out: %s", problem.Plural(sum.Rows, "row", "rows"), sum.In, sum.Asset.Name(), sum.Out, sum.Reason)
+		p.About = append(p.About, [2]string{sum.Outcome, strings.TrimSuffix(text, ": ")})
+	}
+	if len(s.Unmoved) > 0 {
+		p.About = append(p.About, [2]string{"not moved", s.Pending() + ": pending or failed, as the bank says"})
+	}
+	if len(s.Others) > 0 {
+		p.About = append(p.About, [2]string{"others", problem.Plural(len(s.Others), "line", "lines") + " of other accounts or currencies: import the file again for those"})
+	}
+	if len(s.Told) > 0 {
+		p.About = append(p.About, [2]string{"told", strings.Join(s.Told, ", ") + ": by what is in the columns. If that is wrong, say what they are: " + s.options.Say(bank.SayColumns, "HEADING=COLUMN")})
+	}
+	for _, line := range s.Outliers {
+		p.About = append(p.About, [2]string{"warning", fmt.Sprintf("the date of line %d is years away from the other lines", line)})
+	}
+	if len(s.Unread) > 0 {
+		p.About = append(p.About, [2]string{"not read", strings.Join(s.Unread, ", ") + ": say what such a column is with " + s.options.Say(bank.SayColumns, "HEADING=COLUMN")})
+	}
+	for _, warning := range s.Warnings {
+		p.About = append(p.About, [2]string{"warning", warning})
+	}
+	if s.Held != nil {
+		p.About = append(p.About, [2]string{"balance", s.Held.String()})
+	}
+	for i := range s.Lines {
+		l := &s.Lines[i]
+		p.Rows = append(p.Rows, []string{lineNumber(l.Line), l.Date.String(), l.Amount, l.outcome(), l.Ref, strings.Join(l.notes(), "; ")})
+	}
+	if slices.ContainsFunc(s.Lines, func(l ImportedLine) bool { return l.State == LineAlike }) {
+		p.Notes = append(p.Notes, "What is alike was not booked: the transaction that is named looks the same. If it is another one, import again with "+s.options.Say(SayAlike)+".")
+	}
+	return p
+}
+
+// outcome returns a line's state for a person. Programs know both of these as [LineWrong].
+func (l *ImportedLine) outcome() string {
+	switch {
+	case l.State != LineWrong:
+		return l.State
+	case l.bankRef == "":
+		return "unreadable"
+	}
+	return "waiting"
+}
+
+// notes returns the remarks shown beside a line's state.
+func (l *ImportedLine) notes() (notes []string) {
+	if l.Why != "" {
+		notes = append(notes, l.Why)
+	}
+	if l.Like != "" {
+		notes = append(notes, "see "+l.Like)
+	}
+	if l.Parts != nil {
+		notes = append(notes, problem.Plural(len(l.Parts), "part", "parts"))
+	}
+	if l.Remark != "" && (!l.assumed || l.Promise == "") { // a warning covers those
+		notes = append(notes, l.Remark)
+	}
+	if l.Promise != "" {
+		notes = append(notes, "settles "+l.Promise)
+	}
+	if l.Fee {
+		notes = append(notes, "a fee")
+	}
+	if l.Transfer != "" {
+		notes = append(notes, "a transfer, "+l.Transfer)
+	}
+	if l.RuleNumber > 0 && l.State != LineWrong {
+		notes = append(notes, "rule "+strconv.Itoa(l.RuleNumber))
+	}
+	return append(notes, l.Findings...)
+}
+
+// lineNumber formats a line number.
+func lineNumber(line int) string { return strconv.Itoa(line) }
+
+// Pending lists the numbers of the lines that the bank marks as pending or failed.
+func (s *ImportedStatement) Pending() string {
+	const shown = 20
+	var lines []string
+	for _, line := range s.Unmoved[:min(len(s.Unmoved), shown)] {
+		lines = append(lines, strconv.Itoa(line))
+	}
+	text := map[bool]string{true: "line ", false: "lines "}[len(s.Unmoved) == 1] + strings.Join(lines, ", ")
+	if more := len(s.Unmoved) - len(lines); more > 0 {
+		text += fmt.Sprintf(" and %d more", more)
+	}
+	return text
+}
+
+// Summarise returns the public part of an answer in a few words.
+func Summarise(a Answer) string {
+	return strings.Join(slices.DeleteFunc([]string{a.What, a.Account, a.Fund, a.Category}, func(text string) bool { return text == "" }), ", ")
+}
+
+// SayReview is the option to assume nothing.
+const SayReview problem.Option = "review"
+
+// warnOfAssumptions adds a warning for each assumption, with the number and total of its lines.
+func (s *ImportedStatement) warnOfAssumptions() {
+	totals := map[string]*bank.Total{}
+	add := func(text string, units int64) {
+		totals[text] = cmp.Or(totals[text], new(bank.Total))
+		totals[text].Rows++
+		totals[text].Add(units)
+	}
+	review := "; " + s.options.Say(SayReview) + " asks instead"
+	for i := range s.Lines {
+		l := &s.Lines[i]
+		if l.assumed && l.State != LineWrong {
+			add(l.Remark, l.Units)
+		}
+		if l.By == ByFallback && l.Units > 0 {
+			add("no rule matches, so money in is taken as a gift", l.Units)
+		} else if l.By == ByFallback {
+			add("no rule matches, so money out is taken as a payment", l.Units)
+		}
+	}
+	for _, text := range slices.Sorted(maps.Keys(totals)) {
+		t := totals[text]
+		s.Warnings = append(s.Warnings, fmt.Sprintf("%s, %s in all: %s%s", problem.Plural(t.Rows, "line", "lines"), s.Asset.Text(t.In+t.Out), text, review))
+	}
+}

@@ -1,0 +1,205 @@
+package treasury
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+)
+
+// Suggestions are derived from the book and the vault each time, and are never stored. Erasing a donor,
+// undoing an import or correcting an entry therefore changes them at once.
+
+const (
+	entriesLearned  = 2000 // the newest ones
+	entriesCompared = 3    // of one payee
+)
+
+// genericWords say how money moved, but not who paid or was paid.
+const genericWords phrase = " cheque cheques check chq cash deposit counter credit debit card payment transfer bank giro " +
+	"bgc bacs faster fps fpi fpo direct dd standing order sto so pos atm online mobile ref reference no from to in at on " +
+	"for the of paid received branch post office gift donation pledge monthly thanks invoice inv bill mr mrs ms miss dr "
+
+// monthWords vary between one payee's lines. Months that are also first names are left out.
+const monthWords phrase = " january february feb march mar apr jun july jul aug september sept sep october oct november nov " +
+	"december dec "
+
+func isGeneric(word string) bool { return genericWords.has(phrase(" " + word + " ")) }
+
+// stableWords returns the words of a text that stay the same from month to month.
+func stableWords(text string) []string {
+	return slices.DeleteFunc(phraseOf(text).words(), func(w string) bool {
+		return strings.ContainsFunc(w, unicode.IsDigit) || monthWords.has(phrase(" "+w+" "))
+	})
+}
+
+// payeeKey identifies a payee or donor, by name or by the bank's text.
+type payeeKey struct {
+	in    bool
+	words string // empty if they identify nobody
+}
+
+func payeeKeyOf(units int64, text string) payeeKey {
+	words := stableWords(text)
+	if !slices.ContainsFunc(words, func(w string) bool { return isNameWord(w) && !isGeneric(w) }) {
+		words = nil
+	}
+	return payeeKey{units > 0, strings.Join(words, " ")}
+}
+
+// payees indexes how earlier entries were booked, newest first.
+type payees struct {
+	byName, byText map[payeeKey][]Answer
+	byWord         map[string][]payeeKey // the keys of byName
+	names          map[string]bool
+}
+
+// learnPayees indexes the newest entries in an account's currency.
+func (ix *bookIndex) learnPayees(of *ownAccount) *payees {
+	var newest []*entry
+	for _, a := range ix.own {
+		if a.Asset != of.Asset || !isOwn(a.BookAccount) {
+			continue
+		}
+		for _, e := range a.entries[max(0, len(a.entries)-entriesLearned):] {
+			if a == of || !e.crosses {
+				newest = append(newest, e)
+			}
+		}
+	}
+	slices.SortStableFunc(newest, func(a, b *entry) int { return cmp.Compare(a.date, b.date) })
+
+	p := &payees{
+		byName: map[payeeKey][]Answer{},
+		byText: map[payeeKey][]Answer{},
+		byWord: map[string][]payeeKey{},
+		names:  map[string]bool{},
+	}
+	newest = newest[max(0, len(newest)-entriesLearned):]
+	ix.describeAll(newest)
+	for _, e := range slices.Backward(newest) {
+		about := ix.describe(e)
+		answer := ix.answerOf(e)
+		answer.Who = about.Who
+		p.add(e.units, about.Text, answer)
+	}
+	return p
+}
+
+func (p *payees) add(units int64, text string, a Answer) {
+	if key := payeeKeyOf(units, text); key.words != "" {
+		p.byText[key] = append(p.byText[key], a)
+	}
+
+	key := payeeKeyOf(units, a.Who)
+	if key.words == "" {
+		return
+	}
+	if p.byName[key] == nil {
+		for word := range strings.FieldsSeq(key.words) {
+			p.byWord[word] = append(p.byWord[word], key)
+		}
+	}
+	p.byName[key] = append(p.byName[key], a)
+	p.names[a.Who] = true
+}
+
+// answerOf returns the answer that would book an entry again. It is empty for one that a row of the
+// register cannot repeat, such as a split or a refund.
+func (ix *bookIndex) answerOf(e *entry) Answer {
+	at := slices.IndexFunc(ix.balance.Accounts, func(a books.BookAccount) bool { return a.Label == e.other && !a.Retired })
+	if at < 0 || e.partRefs != nil {
+		return Answer{}
+	}
+
+	a := Answer{Account: e.other, Fund: e.fund}
+	switch other := &ix.balance.Accounts[at]; {
+	case isOwn(other):
+		a.What = AsTransfer
+	case e.kind == book.Fee:
+		a.What = AsFee
+	case !e.simple:
+		return Answer{}
+	case other.Class == book.Spending:
+		a.What = AsPayment
+		a.Category = e.category
+	default:
+		a.What = incomeKind(other)
+	}
+	return a
+}
+
+func incomeKind(a *books.BookAccount) string {
+	if a.Income != "" {
+		return AsIncome
+	}
+	return AsGift
+}
+
+// history returns the earlier answers for a line's payee, newest first.
+func (p *payees) history(l *line) []Answer {
+	byText := p.byText[payeeKeyOf(l.Units, l.Text)]
+	key := payeeKeyOf(l.Units, l.subject())
+	if len(byText) > 0 && (l.Party() == "" || phraseOf(l.Text).has(phraseOf(l.Party()))) {
+		return byText
+	}
+	if known := p.byName[key]; known != nil {
+		return known
+	}
+
+	// The treasurer may have written out a name that the bank abbreviates.
+	words := strings.Fields(key.words)
+	var found []payeeKey
+	for _, word := range words {
+		for _, full := range p.byWord[word] {
+			if len(words) > 1 && full.in == key.in && shortens(words, strings.Fields(full.words)) && !slices.Contains(found, full) {
+				found = append(found, full)
+			}
+		}
+	}
+	if len(found) != 1 {
+		return nil
+	}
+	return p.byName[found[0]]
+}
+
+// suggest returns the fields on which a payee's last entries agree, and the number of those entries.
+func (p *payees) suggest(l *line) (agreed Answer, entries int) {
+	history := p.history(l)
+	if len(history) == 0 {
+		return agreed, 0
+	}
+
+	agreed = history[0]
+	entries = min(len(history), entriesCompared)
+	for _, a := range history[:entries] {
+		if a.Fund != agreed.Fund {
+			agreed.Fund = ""
+		}
+		if CategoryOf(a) != CategoryOf(agreed) {
+			agreed = Answer{Fund: agreed.Fund}
+		}
+	}
+	agreed.Who = soleName(history, l)
+	return agreed, entries
+}
+
+// soleName returns the one person whom some answers name, if a line shares a word with their name.
+func soleName(history []Answer, l *line) (name string) {
+	for _, a := range history {
+		if name = cmp.Or(name, a.Who); a.Who != "" && a.Who != name {
+			return ""
+		}
+	}
+
+	words := nameWords(name).words()
+	shared := func(w string) bool { return isNameWord(w) && !isGeneric(w) && l.said.has(phraseOf(w)) }
+	otherNumber := func(w string) bool { return strings.ContainsFunc(w, unicode.IsDigit) && !l.said.has(phraseOf(w)) }
+	if !slices.ContainsFunc(words, shared) || slices.ContainsFunc(words, otherNumber) {
+		return ""
+	}
+	return name
+}

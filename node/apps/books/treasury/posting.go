@@ -1,0 +1,236 @@
+package treasury
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/base/vault"
+)
+
+// bankAct is a line that is to be booked. Its transactions pass or fail together.
+type bankAct struct {
+	line    *line
+	ref     string // in the book
+	after   *line  // see decision
+	posts   []*books.NewTransaction
+	entries []lineEntry
+	units   int64 // their effect on the account
+	spent   int64 // what counts towards the approval limit
+	end     *line // the other end of a transfer, to be matched with it
+}
+
+// addAct builds the transactions for a line. It returns why that is impossible, or "".
+func (s *statement) addAct(l *line, d *decision) string {
+	amounts, why := s.partUnits(l, d.Answer)
+	if why != "" {
+		return why
+	}
+	told := &s.out.Lines[l.at]
+	act := bankAct{line: l, ref: told.Ref, after: d.after}
+	if why := s.joinOtherEnd(&act, d.Answer); why != "" {
+		return why
+	}
+
+	written := slices.Clone(s.account.parts[l.ref]) // before an interruption
+	for i, part := range slices.Backward(d.parts()) {
+		if why := part.check(amounts[i]); why != "" {
+			return why
+		}
+		if part.What == AsSkipped {
+			return "a part of a line cannot be skipped"
+		}
+		if at := slices.Index(written, amounts[i]); at >= 0 && i > 0 {
+			written = slices.Delete(written, at, at+1)
+			continue
+		}
+		ref := told.Ref
+		if i > 0 {
+			ref = s.partRef(ref)
+		}
+		s.addPart(&act, part, amounts[i], ref)
+	}
+	if len(written) > 0 {
+		return "some of its parts are in the book already. Split it as before, or reverse the import"
+	}
+
+	told.Fee = d.What == AsFee
+	told.Promise = settledBy(act.posts[len(act.posts)-1])
+	if d.What == AsTransfer {
+		told.Transfer = d.Account
+	}
+	s.acts = append(s.acts, act)
+	return ""
+}
+
+func (s *statement) addPart(act *bankAct, a Answer, units int64, ref string) {
+	post := s.transaction(act.line.Date, units, &a, ref)
+	if approved := s.approvedNamed(a.Settles); approved != nil && a.What == AsPayment {
+		post = &books.NewTransaction{Ref: ref, Date: post.Date, Proposal: approved.BookProposal.ID.String()}
+		if approved.Recipient != "" { // the approved payee stays
+			a.Who = ""
+		}
+	} else if units < 0 && post.Type != string(book.Transfer) {
+		act.spent -= units
+	}
+
+	// The book lets only a holding account reduce a card's debt, so a shop's credit passes through one.
+	if banks := s.accounts(book.Holding); s.isCard() && a.What == AsIncome && len(banks) > 0 {
+		income := *post
+		income.Ref = s.partRef(s.postingRef(act.line.ref))
+		income.To = banks[0]
+		if s.otherAccount(banks[0]).byKey[act.line.ref] == nil {
+			act.posts = append(act.posts, &income)
+		}
+		post.Type = string(book.Payment)
+		post.From = banks[0]
+	}
+
+	entries := s.private(act.line, &a, ref)
+	published := books.BookAct{Post: post}
+	publish(&published, s.appendEntries(make([]privateEntry, 0, maxLineEntries), entries), s.Vault.Network())
+	act.posts = append(act.posts, published.Post)
+	act.entries = append(act.entries, entries...)
+	act.units += units
+}
+
+// joinOtherEnd matches the line that a transfer settles. If that was booked as a gift or payment, it is
+// reversed.
+func (s *statement) joinOtherEnd(act *bankAct, a Answer) (why string) {
+	if a.What != AsTransfer || a.Settles == "" {
+		return ""
+	}
+	ends := s.otherEnds(act.line, true)
+	at := slices.IndexFunc(ends, func(end otherEnd) bool { return end.ref() == a.Settles && end.account == s.otherAccount(a.Account) })
+	if at < 0 {
+		return "the transfer's other end is not in that account, or no longer open; clear what it settles"
+	}
+	e := ends[at].entry
+	if e == nil {
+		act.end = ends[at].line
+		return ""
+	}
+
+	act.posts = append(act.posts, reversal(s.balance, e.ref, e.date))
+	act.end = e.link
+	if act.end == nil && derivedRef.MatchString(e.key) {
+		about := s.describe(e)
+		act.end = &line{Line: &bank.Line{Date: e.date, Units: e.units, Who: about.Who, Text: about.Text}, Source: e.record.source, ref: e.key}
+		if act.end.Source == nil {
+			act.end.Source = &lineSource{Account: ends[at].account.id.String()}
+		}
+	}
+	return ""
+}
+
+// missingAccount reports whether an answer names a starter account that the book lacks.
+func (s *statement) missingAccount(a Answer) bool {
+	_, starter := starterAccounts[a.Account]
+	return starter && !slices.ContainsFunc(s.balance.Accounts, func(b books.BookAccount) bool {
+		return strings.EqualFold(b.Label, a.Account) && b.Asset == s.account.Asset
+	})
+}
+
+// columnsSeparator precedes the file's fund and category in the text that the vault keeps for a line.
+const columnsSeparator = "¦ "
+
+// bankText returns that text without them.
+func bankText(kept string) string {
+	text, _, _ := strings.Cut(kept, columnsSeparator)
+	return strings.TrimSpace(text)
+}
+
+// transaction builds the transaction for a line.
+func (s *statement) transaction(date book.Date, units int64, a *Answer, ref string) *books.NewTransaction {
+	t := &books.NewTransaction{Ref: ref, Date: date.String(), Units: max(units, -units), Fund: a.Fund, Category: a.Category, From: s.account.Label, To: a.Account}
+	if units > 0 {
+		t.From, t.To = t.To, t.From
+	}
+	switch a.What {
+	case AsGift, AsIncome:
+		t.Type = string(book.Donation)
+	case AsPayment:
+		t.Type = string(book.Payment)
+	case AsFee:
+		if t.Type = string(book.Fee); s.isCard() {
+			t.Type = string(book.Payment)
+		}
+	case AsTransfer:
+		if t.Type = string(book.Transfer); s.isCard() || slices.Contains(s.accounts(book.Payable), a.Account) { // payment of a card bill
+			t.Type = string(book.Payment)
+		}
+	case AsOwed:
+		s.settlesOwed(t, units, a)
+	case AsExchange:
+		exchanged(t, units, a.Settles, s.out.Asset)
+	case AsRefund:
+		t = &books.NewTransaction{Type: string(book.Refund), Ref: t.Ref, Date: t.Date, Units: t.Units, Target: a.Settles, From: s.account.Label}
+		if units > 0 {
+			t.From, t.To = t.To, t.From
+		}
+	}
+	if a.What == AsGift || a.What == AsPayment {
+		t.Promise = a.Settles
+		if i := slices.IndexFunc(s.balance.Promises, func(p books.OpenPromise) bool { return a.Settles != "" && books.Names(a.Settles, p.ID, "") }); i >= 0 {
+			t.Promise = s.balance.Promises[i].ID.String()
+		}
+	}
+	return t
+}
+
+// lineEntry is the compact form of a line's vault entry. An import holds those of all lines at once,
+// and a [vault.Entry] is five times as large.
+type lineEntry struct {
+	id       uuid.UUID
+	salt     vault.Salt
+	as, text string // text is the counterparty's name, or for asPaper the bank's description
+}
+
+// maxLineEntries is the number of vault entries that a line can have.
+const maxLineEntries = 2
+
+func (e *lineEntry) person() vault.Person {
+	if e.as == asPaper {
+		return vault.Person{Name: statementNote, Notes: e.text}
+	}
+	return vault.Person{Name: e.text}
+}
+
+// appendEntries appends the full form of a line's entries.
+func (s *statement) appendEntries(all []privateEntry, line []lineEntry) []privateEntry {
+	for i := range line {
+		e := &line[i]
+		all = append(all, privateEntry{Entry: vault.Entry{ID: e.id, Ballot: s.bookID, Salt: e.salt, Person: e.person()}, as: e.as})
+	}
+	return all
+}
+
+// private builds a line's vault entries: the counterparty and the bank's description.
+func (s *statement) private(l *line, a *Answer, ref string) (all []lineEntry) {
+	add := func(as, text string) {
+		what := as + "0"
+		if as != asPaper && text != l.Who || as == asPaper && text != l.Text { // what differs from the bank's gets its own entry
+			what += " " + text
+		}
+		derived := s.deriver.Entry(s.bookID, ref, what, vault.Person{})
+		all = append(all, lineEntry{derived.ID, derived.Salt, as, text})
+	}
+	if a.Who != "" {
+		switch a.What {
+		case AsGift:
+			add(asDonor, a.Who)
+		case AsPayment, AsFee, AsOwed, AsIncome, AsRefund:
+			add(asRecipient, a.Who)
+		}
+	}
+	if columns := excerpt(l.Fund + " " + l.Category); columns != "" {
+		add(asPaper, strings.TrimSpace(l.Text+" "+columnsSeparator+columns))
+	} else if l.Text != "" {
+		add(asPaper, l.Text)
+	}
+	return all
+}

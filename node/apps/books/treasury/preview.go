@@ -1,0 +1,106 @@
+package treasury
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/record"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+)
+
+// Most of a large book consists of old gifts and payments from statements, which cannot affect a new
+// gift or payment. The register leaves them out of its index. [Decide] always indexes the whole book,
+// and refuses an answer to a line that then looks different.
+
+// previewInbox is like [ListInbox], and also returns the index that it used.
+func (t *Treasury) previewInbox(ctx context.Context, b *books.BookBalance, stored []*line) (*bookIndex, *Inbox, error) {
+	q := books.BookQuestion{Book: b.ID.String()}
+	if len(stored) > 0 && books.RequireHistory(b) == nil {
+		filter := newRelevance(b, stored)
+		ix, err := t.indexWith(q, b, stored, func(add func(*books.BookTransaction)) error {
+			return books.SelectTransactions(ctx, t.Books, q, filter.keep, add)
+		})
+		if err == nil && (!filter.skipped || ix.needsRecords()) {
+			err = ix.loadRecords()
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+		inbox, err := ix.inbox(ctx, nil)
+		if err != nil || !filter.skipped || !slices.ContainsFunc(inbox.Groups, filter.needsWholeBook) {
+			return ix, inbox, err
+		}
+	}
+
+	ix, err := t.indexInbox(ctx, q, nil)
+	if err != nil {
+		return nil, nil, err
+	}
+	inbox, err := ix.inbox(ctx, nil)
+	return ix, inbox, err
+}
+
+// needsRecords reports whether it matters to a waiting gift or payment which import an entry came from.
+func (ix *bookIndex) needsRecords() bool {
+	ambiguous := func(e *entry) bool { return e.crosses || e.amended } // it may be from another account's statement
+	for _, a := range ix.own {
+		for _, l := range a.waiting {
+			if !l.Guarded || l.Resembles != "" || l.mayBeCopy() || slices.ContainsFunc(a.byAmount[l.Units], ambiguous) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// relevance selects the transactions that can affect some stored lines, if those are gifts or payments.
+type relevance struct {
+	named   map[string]bool           // the references that the lines have or point to
+	near    map[dayAmount]bool        // the days on which an entry of a line's size may be the same money
+	cards   map[record.ContentID]bool // a payment into one has a line in two accounts
+	skipped bool
+}
+
+func newRelevance(b *books.BookBalance, stored []*line) *relevance {
+	r := &relevance{named: map[string]bool{}, near: map[dayAmount]bool{}, cards: map[record.ContentID]bool{}}
+	for _, a := range b.Accounts {
+		if a.Class == book.Payable {
+			r.cards[a.ID] = true
+		}
+	}
+
+	for _, l := range stored {
+		for _, ref := range append([]string{l.ref, l.Resembles}, l.Matched...) {
+			r.named[ref] = true
+		}
+		for days := -daysToSend; days <= daysToSend && l.Matched == nil; days++ {
+			r.near[dayAmount{l.Date.AddDays(days), l.size()}] = true
+		}
+	}
+	return r
+}
+
+func (r *relevance) keep(t *book.Transaction, following int) bool {
+	imported := len(t.Ref) == lineRefLength && strings.HasPrefix(t.Ref, "b-")
+	plain := len(t.Moves) == 1 && !r.cards[t.Moves[0].To] && (t.Type == book.Donation || t.Type == book.Payment || t.Type == book.Fee)
+	if !imported || !plain || following < entriesLearned || r.named[t.Ref] || r.near[dayAmount{t.Date, t.Moves[0].Units}] {
+		return true
+	}
+	r.skipped = true
+	return false
+}
+
+// needsWholeBook reports whether a group can depend on a skipped transaction. A refund looks for its
+// gift, for example, and a transfer for the balances of funds.
+func (r *relevance) needsWholeBook(g InboxGroup) bool {
+	for i, l := range g.lines {
+		simple := slices.Contains([]string{AsGift, AsIncome, AsPayment, AsFee, AsSkipped}, g.Lines[i].Answer.What)
+		if !simple || l.Kind != bank.KindPayment || !r.near[dayAmount{l.Date, l.size()}] {
+			return true
+		}
+	}
+	return false
+}

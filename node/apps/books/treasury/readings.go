@@ -1,0 +1,125 @@
+package treasury
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"io"
+	"reflect"
+	"slices"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+)
+
+// readingsNote names the vault's copies of the node's [bank.Readings].
+const readingsNote = "how to read bank statements"
+
+// ReadingsKey is the [vault.Entry.Ballot] of those copies, which belong to no single book.
+var ReadingsKey = ledger.Hash(sha256.Sum256([]byte("pyvnode/vault/readings/1\n"))).String()
+
+// ImportAndRemember is like [Treasury.Import], but adds the account's remembered mapping to m, and
+// remembers the result unless it is a dry run.
+func ImportAndRemember(ctx context.Context, t *Treasury, in Importing, file io.Reader, m bank.Mapping, d *vault.Deriver, p problem.Progress) (*ImportedStatement, error) {
+	b, of, err := t.findAccount(ctx, &in, p)
+	if err != nil {
+		return nil, err
+	}
+	account := books.StableIDOf(b, of.OfID)
+	kept, err := t.keptMapping(account)
+	if err != nil {
+		return nil, err
+	}
+	m = kept.With(m)
+
+	in.keepRules = true
+	out, err := t.Import(ctx, in, file, m, d, p)
+	m.Fees, m.Transfers = nil, nil // they are rules now
+	refused, _ := errors.AsType[*problem.RefusedError](err)
+	if out == nil || in.DryRun || refused != nil && refused.Class == problem.ClassUsage {
+		return out, err
+	}
+	m.Assumed = cmp.Or(out.cardSign, m.Assumed)
+	if failed := bank.Keep(t.Vault.DataDir(), account.String(), out.importID, m, account.Keys()...); failed != nil {
+		return out, errors.Join(failed, err)
+	}
+	return out, errors.Join(CopyReadings(ctx, t.Vault), err)
+}
+
+// keptMapping returns an account's remembered mapping.
+func (t *Treasury) keptMapping(account books.StableID) (kept bank.Mapping, err error) {
+	all, err := bank.Mappings(t.Vault.DataDir())
+	for _, key := range account.Keys() {
+		if later, ok := all[key]; ok { // the newest is the one by which the latest lines were read
+			kept = later
+		}
+	}
+	return kept, err
+}
+
+// forgetMapping undoes what an import added to its account's mapping.
+func (t *Treasury) forgetMapping(ctx context.Context, importID string) error {
+	if err := bank.Forget(t.Vault.DataDir(), importID); err != nil {
+		return err
+	}
+	return CopyReadings(ctx, t.Vault)
+}
+
+// PreviewLayout returns the layout with which [ImportAndRemember] would read a file, or nil if the
+// file has no table.
+func PreviewLayout(ctx context.Context, t *Treasury, in Importing, file []byte, m bank.Mapping) (*bank.Layout, error) {
+	b, of, err := t.findAccount(ctx, &in, nil)
+	if err != nil || !of.Account {
+		return nil, err
+	}
+	kept, err := t.keptMapping(books.StableIDOf(b, of.OfID))
+	if err != nil {
+		return nil, err
+	}
+	account := b.Accounts[slices.IndexFunc(b.Accounts, func(a books.BookAccount) bool { return a.ID == of.OfID })]
+	m.Card = account.Class == book.Payable
+	return bank.Preview(file, account.Asset, kept.With(m)), nil
+}
+
+// CopyReadings updates the vault's copy of the node's readings. A treasurer who takes over the vault
+// needs them: a statement that is read differently would be booked again.
+func CopyReadings(ctx context.Context, v *vault.Vault) error {
+	now, err := bank.LoadReadings(v.DataDir())
+	if err != nil {
+		return err
+	}
+	copied, err := copiedReadings(v)
+	if err != nil || reflect.DeepEqual(copied, now) {
+		return err
+	}
+	return vault.PutDocument(ctx, v, ReadingsKey, readingsNote, now)
+}
+
+func copiedReadings(v *vault.Vault) (bank.Readings, error) {
+	all, err := vault.Documents[bank.Readings](v, readingsNote, ReadingsKey)
+	if len(all) == 0 {
+		return bank.Readings{}, err
+	}
+	return all[len(all)-1], nil
+}
+
+// AdoptVault copies the entries and readings of another vault into v, and returns how many entries
+// were new.
+func AdoptVault(ctx context.Context, v, other *vault.Vault) (added int, err error) {
+	readings, err := copiedReadings(other)
+	if err != nil {
+		return 0, err
+	}
+	if err := readings.AddTo(v.DataDir()); err != nil {
+		return 0, err
+	}
+	if added, err = v.Adopt(ctx, other); err != nil {
+		return added, err
+	}
+	return added, CopyReadings(ctx, v)
+}

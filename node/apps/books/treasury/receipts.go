@@ -1,0 +1,214 @@
+package treasury
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+)
+
+// File is a receipt or an invoice: a photo or a PDF.
+type File struct {
+	Name    string
+	Content []byte
+}
+
+// fileTypes are the accepted types, recognised by their first bytes. A browser runs none of them as
+// a page.
+var fileTypes = []struct {
+	extension, mediaType string
+	is                   func(start string) bool
+}{
+	{".pdf", "application/pdf", hasPrefix("%PDF-")},
+	{".jpg", "image/jpeg", hasPrefix("\xff\xd8\xff")},
+	{".png", "image/png", hasPrefix("\x89PNG\r\n\x1a\n")},
+	{".gif", "image/gif", hasPrefix("GIF8")},
+	{".webp", "image/webp", regexp.MustCompile(`(?s)^RIFF.{1,4}WEBP`).MatchString},
+	{".heic", "image/heic", regexp.MustCompile(`(?s)^.{4}ftyp(hei[cx]|mif1)`).MatchString},
+}
+
+func hasPrefix(magic string) func(string) bool {
+	return func(start string) bool { return strings.HasPrefix(start, magic) }
+}
+
+// Type returns the file's extension and media type according to its content, or empty strings if it
+// is neither a photo nor a PDF.
+func (f *File) Type() (extension, mediaType string) {
+	const enough = 16
+	for _, t := range fileTypes {
+		if t.is(string(f.Content[:min(len(f.Content), enough)])) {
+			return t.extension, t.mediaType
+		}
+	}
+	return "", ""
+}
+
+// SafeName returns a name to save the file under. Its extension follows from the content.
+func (f *File) SafeName() string {
+	const longest = 60 // characters
+	extension, _ := f.Type()
+	stem := []rune(strings.ReplaceAll(vault.Fold(strings.TrimSuffix(f.Name, path.Ext(f.Name))), " ", "-"))
+	if len(stem) == 0 {
+		return "receipt" + extension
+	}
+	return string(stem[:min(len(stem), longest)]) + extension
+}
+
+// Check rejects a file that cannot be a receipt. Its errors do not quote the name.
+func (f *File) Check() error {
+	if len(f.Content) > vault.MaxFile {
+		return problem.Refuse(problem.ClassBad, "bad-receipt", "take a smaller photo, or split the document", "a receipt can have at most %d MB", vault.MaxFile>>20)
+	}
+	if extension, _ := f.Type(); extension == "" {
+		return problem.Refuse(problem.ClassBad, "bad-receipt", "use PDF, JPEG, PNG, HEIC, WebP or GIF", "this file is not a photo or a PDF")
+	}
+	return nil
+}
+
+func checkFiles(files []File) error {
+	if len(files) > book.MaxCommits {
+		return problem.Refuse(problem.ClassUsage, "usage", "attach the others afterwards", "at most %d receipts can be attached at once", book.MaxCommits)
+	}
+	for i := range files {
+		if err := files[i].Check(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Attach stores receipts in the vault, and publishes a salted hash of each. The argument of is the
+// reference of a transaction or the ID of a proposal. Files that it has already are skipped; if that
+// leaves none, nothing is written and the result has no Put.
+func (t *Treasury) Attach(ctx context.Context, q books.BookQuestion, of string, files []File, p problem.Progress) (*books.BookActed, error) {
+	if t.Vault == nil {
+		return nil, vault.ErrNoVault
+	}
+	if err := checkFiles(files); err != nil {
+		return nil, err
+	}
+	act := books.BookAct{Book: q.Book, DryRun: true, Attach: &books.NewAttachment{Of: of, Commits: make([]ledger.Hash, len(files))}}
+	plan, err := t.Books.Act(ctx, act, p)
+	if err != nil {
+		return nil, err
+	}
+	has, err := t.ReceiptsOf(ctx, q, of, p)
+	if err != nil {
+		return nil, err
+	}
+	var stored []uuid.UUID
+	act.DryRun, act.Attach.Commits = false, nil
+	for _, f := range files {
+		if slices.ContainsFunc(has, func(r Receipt) bool { return r.file.Describes(f.Content) }) {
+			continue
+		}
+		e := vault.NewFile(plan.Book.ID.String(), f.SafeName(), f.Content)
+		if err := t.Vault.PutFile(ctx, e, f.Content); err != nil {
+			return nil, errors.Join(err, t.forget(ctx, stored))
+		}
+		has, stored, act.Attach.Commits = append(has, Receipt{file: e.Person}), append(stored, e.ID), append(act.Attach.Commits, e.Commitment(t.Vault.Network()))
+	}
+	if len(stored) == 0 {
+		plan.DryRun, plan.What = false, "it has these receipts already"
+		return plan, nil
+	}
+	done, err := t.Books.Act(ctx, act, p)
+	if errors.As(err, new(*problem.RefusedError)) {
+		err = errors.Join(err, t.forget(ctx, stored))
+	}
+	if err == nil && plan.Ref == "" {
+		err = t.Disclose(ctx, q, p)
+	}
+	return done, err
+}
+
+func (t *Treasury) forget(ctx context.Context, ids []uuid.UUID) error {
+	if len(ids) == 0 {
+		return nil
+	}
+	_, err := t.Vault.Forget(context.WithoutCancel(ctx), ids...)
+	return err
+}
+
+// ReceiptsOf lists the receipts of the transaction with a reference, or of the proposal with an ID.
+func (t *Treasury) ReceiptsOf(ctx context.Context, q books.BookQuestion, of string, p problem.Progress) ([]Receipt, error) {
+	found, missing := books.Search(ctx, t.Books, books.EntriesQuestion{BookQuestion: q, Ref: of, Limit: 1}, p)
+	if missing == nil && of != "" {
+		return t.Receipts(found.Entries[0].Attached)
+	}
+	proposals, err := books.Proposals(ctx, t.Books, q.Book, p)
+	for i := range proposals {
+		if one := &proposals[i].BookProposal; of != "" && books.Names(of, one.ID, "") {
+			return t.Receipts(one.Attached)
+		}
+	}
+	return nil, cmp.Or(err, missing)
+}
+
+// Receipt describes an attached file.
+type Receipt struct {
+	Commit ledger.Hash `json:"commit"`
+	Name   string      `json:"name,omitempty"` // "" if this node cannot read the file
+
+	file vault.Person
+}
+
+// Receipts looks up the files behind commitments.
+func (t *Treasury) Receipts(commits []ledger.Hash) (all []Receipt, err error) {
+	for _, commit := range commits {
+		one := Receipt{Commit: commit}
+		r, err := t.Reveal(commit)
+		if err != nil {
+			return nil, err
+		}
+		if r != nil {
+			one.Name, one.file = r.Person.Name, r.Person
+		}
+		all = append(all, one)
+	}
+	return all, nil
+}
+
+// ReadReceipt returns the file behind a commitment, after checking it against that commitment. It
+// returns [vault.ErrNoFile] if this node does not have it.
+func (t *Treasury) ReadReceipt(commit ledger.Hash) (*File, error) {
+	if t.Vault != nil {
+		e, err := t.Vault.ByCommitment(commit)
+		if err == nil {
+			content, err := t.Vault.ReadFile(e)
+			return &File{e.Person.Name, content}, err
+		}
+		if !errors.Is(err, vault.ErrNoEntry) {
+			return nil, err
+		}
+	}
+	r, content, err := t.Disclosed.File(commit)
+	if err != nil {
+		return nil, err
+	}
+	f := &File{r.Person.Name, content}
+	return f, f.Check() // another party chose it
+}
+
+// EraseReceipt erases a file from the vault. Its salted hash stays in the ledger.
+func (t *Treasury) EraseReceipt(ctx context.Context, commit ledger.Hash) error {
+	e, err := t.Vault.ByCommitment(commit)
+	if err != nil {
+		return err
+	}
+	if !e.HasFile() {
+		return vault.ErrNoFile
+	}
+	return t.forget(ctx, []uuid.UUID{e.ID})
+}

@@ -1,0 +1,237 @@
+package treasury
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
+	"pyvnode/ledger/record"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+)
+
+// Reconciling asks to compare an account with a statement's closing balance.
+type Reconciling struct {
+	books.BookQuestion
+	Account record.ContentID
+	// Date and Balance default to those of the oldest imported statement that is not reconciled yet.
+	Date    string
+	Balance string
+	// Ticks overrides the proposal: it says, by reference, whether an entry is on the statement.
+	Ticks map[string]bool
+	// Digest is that of the comparison that the person saw. Only [Reconcile] needs it.
+	Digest string
+}
+
+// Comparison is an account's reconciliation before it is confirmed. A debt is positive, as in reports.
+type Comparison struct {
+	Date     book.Date             // 0 if there is no balance to compare
+	Imported bool                  // the balance was read from a statement
+	Earlier  []books.BookAssertion // the latest day first
+
+	Closing   int64
+	Uncleared int64
+	Booked    int64
+	Items     []OpenItem
+
+	Waiting int // the lines up to Date that still need an answer
+	Digest  string
+
+	records []books.BookAct // what confirming writes
+	balance *books.BookBalance
+}
+
+// OpenItem is an entry that may be missing from the statement.
+type OpenItem struct {
+	books.PrivateDetails
+	Ref       string
+	Date      book.Date
+	Units     int64
+	Cleared   bool
+	ClearedOn book.Date // set if a later statement has it, so that it cannot be ticked
+}
+
+// Expected returns the statement's balance once the uncleared entries have cleared.
+func (c *Comparison) Expected() int64 { return c.Closing + c.Uncleared }
+
+// Difference returns how much more the statement has than the book.
+func (c *Comparison) Difference() int64 { return c.Expected() - c.Booked }
+
+// Compare proposes a reconciliation, and writes nothing. It needs the vault only if the book has
+// imported statements.
+func Compare(ctx context.Context, t *Treasury, in Reconciling) (*Comparison, error) {
+	b, err := t.Books.Balance(ctx, in.BookQuestion, nil)
+	if err != nil {
+		return nil, err
+	}
+	stored, err := t.storedLines(b)
+	if err != nil {
+		return nil, err
+	}
+	ix, err := t.indexBook(ctx, in.BookQuestion, b, stored, nil)
+	if err != nil {
+		return nil, err
+	}
+	check, err := t.Books.Check(ctx, in.BookQuestion, nil)
+	if err != nil {
+		return nil, err
+	}
+	at := slices.IndexFunc(ix.own, func(a *ownAccount) bool { return a.ID == in.Account })
+	if at < 0 {
+		return nil, problem.Refuse(problem.ClassNotFound, "no-such-account", "choose another one", "this account has no statements")
+	}
+
+	a := ix.own[at]
+	c := &Comparison{Earlier: books.ReconciliationsOf(check, a.BookAccount), balance: b}
+	r := reconciler{Comparison: c, ix: ix, account: a, aliases: a.id.Keys(), sign: books.SignOf(a.Class)}
+	r.readEarlier()
+	if in.Date+in.Balance == "" {
+		err = r.useImportedBalance()
+	} else {
+		err = r.useTypedBalance(in.Date, in.Balance)
+	}
+	if err != nil || c.Date == 0 {
+		return c, err
+	}
+
+	r.compare(in.Ticks)
+	return c, ix.err
+}
+
+// Reconcile records the clearing dates and the balance of a comparison. It never adds an entry to make
+// the book agree.
+func Reconcile(ctx context.Context, t *Treasury, in Reconciling) error {
+	c, err := Compare(ctx, t, in)
+	if err != nil {
+		return err
+	}
+	if c.Date == 0 || c.Digest != in.Digest {
+		return problem.Refuse(problem.ClassBad, "changed", "check it, and confirm again",
+			"the comparison has changed since it was shown, so nothing was recorded")
+	}
+	return t.writeRecords(ctx, c.balance, c.records)
+}
+
+// reconciler builds a [Comparison].
+type reconciler struct {
+	*Comparison
+	ix      *bookIndex
+	account *ownAccount
+	aliases []string
+	sign    int64
+
+	reconciledTo book.Date       // the latest day that agrees, or once did
+	changedSince map[string]bool // the entries that those reconciliations did not cover
+}
+
+func (r *reconciler) readEarlier() {
+	r.changedSince = map[string]bool{}
+	for _, a := range r.Earlier {
+		if a.State != report.Differs {
+			r.reconciledTo = max(r.reconciledTo, a.Date)
+		}
+		if a.ChangedBy != nil {
+			for _, ref := range *a.ChangedBy {
+				r.changedSince[ref] = true
+			}
+		}
+	}
+}
+
+func (r *reconciler) useImportedBalance() error {
+	var done book.Date
+	if len(r.Earlier) > 0 {
+		done = r.Earlier[0].Date
+	}
+	return r.ix.eachClosing(r.balance, func(_ *vault.Entry, file *importRecord) {
+		day := file.Closing.Date
+		if slices.Contains(r.aliases, file.Account) && day > done && (r.Date == 0 || day <= r.Date) {
+			r.Date = day
+			r.Closing = r.sign * file.Closing.Units
+			r.Imported = true
+		}
+	})
+}
+
+func (r *reconciler) useTypedBalance(date, balance string) error {
+	day, err := book.ParseDate(date)
+	if err != nil {
+		return problem.Refuse(problem.ClassUsage, "usage", "enter the last day of the statement", "%v", err)
+	}
+	if r.Closing, err = books.ParseBalance(r.account.Asset, balance); err != nil {
+		return err
+	}
+	r.Date = day
+	return nil
+}
+
+func (r *reconciler) hasLine(e *entry) bool { return e.link != nil || e.importedInto(r.aliases) }
+
+// compare decides which entries had cleared by the statement's day.
+func (r *reconciler) compare(ticks map[string]bool) {
+	var settledTo book.Date // entries that cleared by then are not offered again
+	for _, a := range r.Earlier {
+		if a.State == report.Agrees && a.Date < r.Date {
+			settledTo = max(settledTo, a.Date)
+		}
+	}
+	hasStatements := len(r.account.stored) > 0 || slices.ContainsFunc(r.account.entries, r.hasLine)
+
+	for _, e := range r.account.entries {
+		date := e.statementDate(r.aliases)
+		item := OpenItem{Ref: e.ref, Date: e.date, Units: r.sign * e.units, Cleared: date != 0 && date <= r.Date}
+		if e.units == 0 || e.date > r.Date && !item.Cleared {
+			continue
+		}
+		r.Booked += item.Units
+
+		// A statement's date is a fact, unless the entry was given another one afterwards.
+		certain := e.link != nil || r.hasLine(e) && !e.amended && !e.noted
+		switch {
+		case item.Cleared && (certain || date <= settledTo || e.kind == book.Opening):
+		case certain:
+			item.ClearedOn = date
+			r.addItem(e, item)
+		default:
+			ticked, chosen := ticks[e.ref]
+			if !chosen {
+				ticked = item.Cleared && (!hasStatements || r.wasSeen(e))
+			}
+			if ticked && !item.Cleared {
+				date = r.Date
+			} else if !ticked && item.Cleared {
+				date = 0
+			}
+			item.Cleared = ticked
+			r.addItem(e, item)
+		}
+		r.records = append(r.records, r.account.clearingNotes(e, date)...)
+	}
+
+	for _, l := range r.account.waiting {
+		if l.Date <= r.Date {
+			r.Waiting++
+		}
+	}
+	assertion := books.NewAssertion{Account: r.account.ID.String(), Date: r.Date.String(), Amount: r.account.Asset.Text(r.Closing)}
+	r.records = append(r.records, books.BookAct{Assert: &assertion})
+	r.Digest = shortHash(fmt.Sprint(assertion, r.Booked, r.Items))
+}
+
+// wasSeen reports whether a statement or a person has already shown that an entry cleared.
+func (r *reconciler) wasSeen(e *entry) bool {
+	return e.noted || r.hasLine(e) || e.cleared <= r.reconciledTo && !r.changedSince[e.ref]
+}
+
+func (r *reconciler) addItem(e *entry, item OpenItem) {
+	item.PrivateDetails = *r.ix.describe(e)
+	item.Text = cmp.Or(item.Text, e.category, e.other)
+	r.Items = append(r.Items, item)
+	if !item.Cleared {
+		r.Uncleared += item.Units
+	}
+}

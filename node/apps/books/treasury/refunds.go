@@ -1,0 +1,239 @@
+package treasury
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/base/vault"
+)
+
+// originals indexes the entries, including those of this run, to which a refund, fee or hold can belong.
+// Most statements have no such line, so each index is filled on demand.
+type originals struct {
+	all          []*entry
+	byID, byName lazyIndex
+}
+
+type lazyIndex struct {
+	entries map[string][]*entry
+	done    int
+}
+
+func (x *lazyIndex) get(key string, all []*entry, keysOf func(*entry) []string) []*entry {
+	if x.entries == nil {
+		x.entries = map[string][]*entry{}
+	}
+	for _, e := range all[x.done:] {
+		for _, key := range slices.Compact(keysOf(e)) {
+			if key != "" {
+				x.entries[key] = append(x.entries[key], e)
+			}
+		}
+	}
+	x.done = len(all)
+	return x.entries[key]
+}
+
+// rowKey is equal for the lines from one row of a file.
+func (l *line) rowKey() string { return l.Source.Import + "/" + strconv.Itoa(l.Line.Line) }
+
+// maxRelated bounds the work for a file that gives all rows one ID.
+const maxRelated = 100
+
+// related returns the entries with the ID that a line refers to, or else those from its row.
+func (s *statement) related(l *line) (found []*entry) {
+	keysOf := func(e *entry) []string {
+		id, row := e.record.id, ""
+		if of := cmp.Or(e.from, e.link); of != nil {
+			id = of.providerID()
+			row = of.rowKey()
+		}
+		return append(strings.Fields(id.Related), id.ID, row)
+	}
+	id := l.providerID()
+	for key := range strings.FieldsSeq(cmp.Or(id.Related, id.ID, l.rowKey())) {
+		for _, e := range s.originals.byID.get(key, s.originals.all, keysOf) {
+			if len(found) < maxRelated && !slices.Contains(found, e) {
+				found = append(found, e)
+			}
+		}
+	}
+	return found
+}
+
+// addOriginal makes a line of this run available to later ones.
+func (s *statement) addOriginal(l *line, d *decision) {
+	a := d.Answer
+	if d.refunds != nil {
+		a.Fund = d.refunds.fund
+	}
+	s.originals.all = append(s.originals.all, &entry{
+		ref:     s.out.Lines[l.at].Ref,
+		date:    l.Date,
+		units:   l.Units,
+		other:   a.Account,
+		fund:    a.Fund,
+		simple:  a.more == nil && slices.Contains([]string{AsGift, AsIncome, AsPayment, ""}, a.What),
+		details: &books.PrivateDetails{Who: a.Who},
+		from:    l,
+	})
+}
+
+// dependOn makes a line wait for, and be booked after, the line of an entry.
+func (s *statement) dependOn(e *entry, d *decision) {
+	if e.from == nil {
+		return
+	}
+	d.after = e.from
+	if s.out.Lines[e.from.at].State == LineWrong {
+		d.follow(followsLine)
+	}
+}
+
+// Reasons for [DoubtFollows].
+const (
+	followsLine  = "it belongs to a line that is waiting, and will follow it"
+	followsMoney = "it needs money that is still waiting, and will follow it"
+)
+
+// followRelated gives a fee, a hold or a reinstated gift the fund of its payment. The latter becomes a new
+// gift, since a correction of its refund could not be undone.
+func (s *statement) followRelated(l *line, d *decision) {
+	found := s.related(l)
+	if at := slices.IndexFunc(found, func(e *entry) bool { return e.from != nil && e.from.rowKey() == l.rowKey() }); at >= 0 {
+		found = found[at:]
+	}
+	at := slices.IndexFunc(found, func(e *entry) bool { return e.simple })
+	if l.Kind == bank.KindReinstated && d.What == AsGift {
+		if at < 0 || found[at].units < 0 {
+			d.What = ""
+			d.ask("a refund or chargeback came back, but its donation was not found. Import that first, or say what the line is")
+			return
+		}
+		d.Who = cmp.Or(s.describe(found[at]).Who, d.Who)
+		d.Account = cmp.Or(d.Account, found[at].other)
+	}
+	if len(found) > 0 {
+		e := found[max(at, 0)]
+		d.Fund = cmp.Or(d.Fund, e.fund)
+		d.fundKnown = d.Fund != ""
+		s.dependOn(e, d)
+	}
+}
+
+func (e *entry) refundable() bool { return e.simple || e.parts != nil }
+
+// refundDays is the age above which an entry with the same name and amount may be a coincidence.
+const refundDays = 90
+
+// matchRefund finds the gift or payment that a line gives back. It proposes only what the book accepts.
+func (s *statement) matchRefund(l *line, d *decision) {
+	fits := func(e *entry) bool {
+		return e.refundable() && !s.isCard() && (e.units < 0) != (l.Units < 0) && max(e.units, -e.units)-e.refunded >= l.size() &&
+			e.date <= l.Date.AddDays(daysApart) && (e.fund == "" || s.fund(e.fund) != nil)
+	}
+	related := s.related(l)
+	candidates := slices.DeleteFunc(slices.Clone(related), func(e *entry) bool { return !fits(e) })
+	if !slices.ContainsFunc(related, (*entry).refundable) && !l.Distinct {
+		named := s.originals.byName.get(vault.PersonKey(d.Who), s.originals.all, func(e *entry) []string {
+			return []string{vault.PersonKey(s.describe(e).Who)}
+		})
+		for _, e := range slices.Backward(named) {
+			if fits(e) {
+				candidates = append(candidates, e)
+			}
+		}
+	}
+	m := best(candidates, func(e *entry) grade {
+		switch {
+		case slices.Contains(related, e):
+			return sameID
+		case l.Related != "" && (e.record.id.ID != "" || e.from != nil && e.from.ID != ""):
+			return doubtful
+		case l.Kind != bank.KindRefund && e.date.AddDays(refundDays) < l.Date:
+			return likely
+		case e.units == -l.Units, len(candidates) == 1 && (l.Kind == bank.KindRefund || d.rule != nil && d.rule.isSpecific()):
+			return exact
+		}
+		return likely
+	})
+	if m.grade == sameID && l.Related != "" { // a gift and its reinstatement are interchangeable
+		m.tied = slices.ContainsFunc(candidates, func(e *entry) bool {
+			return e.fund != m.found[0].fund || s.describe(e).Who != s.describe(m.found[0]).Who
+		})
+	}
+	if l.Distinct && !m.certain() {
+		m.grade = unrelated
+	}
+
+	switch {
+	case m.grade == unrelated && l.Units > 0:
+		d.Answer = Answer{What: AsIncome, Who: d.Who, Account: incomeAccount(s.balance, refundsAccount)}
+		d.ask("it looks like a refund, but no matching payment was found by its name or ID. Book it as income, or say what it is")
+		return
+	case m.grade == unrelated:
+		d.ask("it looks like a refund, but its donation was not found. Import that first, name its reference as what this line settles, or say what the line is")
+		return
+	}
+
+	e := m.found[0]
+	if e.refunded > 0 && e.from != nil && e.from.rowKey() == l.rowKey() {
+		d.What = ""
+		d.ask("its column is a running total, and part of that is refunded already. Skip the line, and refund the difference by hand")
+		return
+	}
+	if e.parts != nil {
+		s.refundParts(l, e, d)
+		return
+	}
+	d.Answer = Answer{What: AsRefund, Who: d.Who, Settles: e.ref}
+	d.by = ByMatch
+	d.refunds = e
+	if m.grade == doubtful {
+		d.ask("it refunds a payment with an unknown ID, but there is one with the same name")
+	} else if !m.certain() && len(candidates) == 1 {
+		s.assume(d, "only its name and a word suggest that it refunds an earlier entry")
+	} else if !m.certain() {
+		s.assume(d, "it could refund several entries with this name, of which the latest is taken")
+	}
+	d.doubtAbout(DoubtSettles, e.ref, s.summary(e))
+	if m.grade > doubtful {
+		e.refunded += l.size()
+	}
+	s.dependOn(e, d)
+}
+
+// refundParts suggests refunding each part of a split entry. Only a person can divide a partial refund.
+func (s *statement) refundParts(l *line, e *entry, d *decision) {
+	var parts []Answer
+	var choices []string
+	rest := l.Units
+	for _, p := range e.parts {
+		parts = append(parts, Answer{What: AsRefund, Who: d.Who, Fund: p.fund, Settles: p.ref, Amount: s.account.Asset.Text(-p.units)})
+		choices = append(choices, p.ref+" ("+p.fund+")")
+		rest += p.units
+	}
+	if rest == 0 && e.refunded == 0 {
+		d.Answer = parts[0].And(parts[1:]...)
+		d.ask("it seems to refund a split entry, so confirm its parts")
+		e.refunded = l.size()
+	} else {
+		d.ask("it seems to refund part of a split entry, so say which part it settles: " + strings.Join(choices, ", "))
+	}
+	d.doubtAbout(DoubtSettles, e.ref, s.summary(e))
+}
+
+// summary describes an entry for a person who compares a line with it.
+func (s *statement) summary(e *entry) string {
+	about := s.describe(e)
+	return describeLine(cmp.Or(about.Who, about.Text, e.other), e.date, s.account.Asset, e.units)
+}
+
+func describeLine(text string, date book.Date, asset book.Asset, units int64) string {
+	return text + ", " + asset.Text(max(units, -units)) + ", " + date.String()
+}

@@ -1,0 +1,199 @@
+package treasury
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"sort"
+
+	"pyvnode/ledger/record"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+)
+
+const (
+	// RegisterPage is the number of rows on a page of a register.
+	RegisterPage = 50
+	// contextRows are shown before the oldest waiting line.
+	contextRows = 3
+)
+
+// RegisterQuestion selects a page of an account's register.
+type RegisterQuestion struct {
+	books.BookQuestion
+	Account record.ContentID // default: the one with the oldest waiting line, or else the first
+	From    *int             // the first row; default: the oldest waiting line, or else the last page
+}
+
+// Register is a page of an account's entries and waiting lines, oldest first. Money out is negative.
+type Register struct {
+	Account books.BookAccount
+	Rows    []RegisterRow
+	From    int
+	Total   int   // rows on all pages
+	Opening int64 // the balance before the first row
+	Closing int64 // and after the last
+
+	// These cover all pages, and are empty without the vault.
+	Waiting    []*WaitingRow
+	Similar    []*SimilarRows
+	Categories []Category
+	Names      []string                 // of recent payees and donors
+	WaitingIn  map[record.ContentID]int // the number of waiting lines in each account
+}
+
+// RegisterRow is an entry or a waiting line.
+type RegisterRow struct {
+	books.RegisterLine
+	Balance int64
+	Entry   *Entry
+	Waiting *WaitingRow
+}
+
+// Counted reports whether the balance includes the row. A suspected duplicate is left out.
+func (r *RegisterRow) Counted() bool {
+	return r.Waiting == nil || r.Waiting.Doubt != DoubtDuplicate && r.Waiting.State != LineAlike
+}
+
+// ReadRegister returns a page of a register. Without a vault, it has neither names nor waiting lines.
+func ReadRegister(ctx context.Context, t *Treasury, q RegisterQuestion) (*Register, error) {
+	b, err := t.Books.Balance(ctx, q.BookQuestion, nil)
+	if err != nil {
+		return nil, err
+	}
+	stored, err := t.storedLines(b)
+	if err != nil {
+		return nil, err
+	}
+
+	r := new(Register)
+	if r.Account, err = registerAccount(b, q.Account, stored); err != nil {
+		return nil, err
+	}
+	booked, err := books.RegisterLines(ctx, t.Books, q.BookQuestion, r.Account.ID)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.readWaiting(ctx, t, b, stored); err != nil {
+		return nil, err
+	}
+
+	r.merge(booked, q.From)
+	return r, r.describeEntries(ctx, t, b)
+}
+
+func registerAccount(b *books.BookBalance, id record.ContentID, stored []*line) (books.BookAccount, error) {
+	accounts := slices.DeleteFunc(slices.Clone(b.Accounts), func(a books.BookAccount) bool { return !hasStatements(a.Class) })
+	at := slices.IndexFunc(accounts, func(a books.BookAccount) bool {
+		return slices.Contains(books.StableIDOf(b, a.ID).Aliases(), id) || id == record.ContentID{} && isOwn(&a)
+	})
+	if at < 0 {
+		return books.BookAccount{}, problem.Refuse(problem.ClassNotFound, "no-such-account", b.See("balance"), "the book has no such account")
+	}
+
+	if oldest := slices.IndexFunc(stored, func(l *line) bool { return l.Matched == nil }); oldest >= 0 && id == (record.ContentID{}) {
+		for _, a := range accounts {
+			if slices.Contains(books.StableIDOf(b, a.ID).Keys(), stored[oldest].Source.Account) {
+				return a, nil
+			}
+		}
+	}
+	return accounts[at], nil
+}
+
+// readWaiting adds the account's waiting lines, and what is needed to answer them.
+func (r *Register) readWaiting(ctx context.Context, t *Treasury, b *books.BookBalance, stored []*line) error {
+	if t.Vault == nil {
+		return nil
+	}
+	ix, inbox, err := t.previewInbox(ctx, b, stored)
+	if err != nil {
+		return err
+	}
+
+	r.WaitingIn = map[record.ContentID]int{}
+	for _, a := range ix.own {
+		r.WaitingIn[a.ID] = len(a.waiting)
+		if a.ID != r.Account.ID || len(a.waiting) == 0 {
+			continue
+		}
+
+		known := ix.learnPayees(a)
+		for n := range inbox.Groups {
+			if g := &inbox.Groups[n]; g.Account == a.Label && g.Asset == a.Asset {
+				for i := range g.Lines {
+					r.Waiting = append(r.Waiting, newWaitingRow(g, i, known))
+				}
+			}
+		}
+		r.Categories = ix.categories(a)
+		r.Names = slices.Sorted(maps.Keys(known.names))
+	}
+
+	r.Similar = similarRows(r.Waiting)
+	slices.SortStableFunc(r.Waiting, func(a, b *WaitingRow) int { return cmp.Or(cmp.Compare(a.Date, b.Date), a.Line-b.Line) })
+	return ix.err
+}
+
+// merge fills in the rows of one page. Within a day, waiting lines follow the entries.
+func (r *Register) merge(booked []books.RegisterLine, from *int) {
+	waiting := r.Waiting
+	r.Total = len(booked) + len(waiting)
+	switch {
+	case from != nil:
+		r.From = min(*from, r.Total-1)
+	case len(waiting) > 0:
+		oldest := sort.Search(len(booked), func(i int) bool { return booked[i].Date > waiting[0].Date })
+		r.From = oldest - contextRows
+	default:
+		r.From = r.Total - RegisterPage
+	}
+	r.From = max(r.From, 0)
+
+	for i := range min(r.Total, r.From+RegisterPage) {
+		var row RegisterRow
+		if len(waiting) == 0 || len(booked) > 0 && booked[0].Date <= waiting[0].Date {
+			row.RegisterLine, booked = booked[0], booked[1:]
+		} else {
+			row.Waiting, waiting = waiting[0], waiting[1:]
+			row.RegisterLine = books.RegisterLine{Ref: row.Waiting.bankRef, Date: row.Waiting.Date, Units: row.Waiting.Units}
+		}
+
+		if row.Counted() {
+			r.Closing += row.Units
+		}
+		if i < r.From {
+			r.Opening = r.Closing
+			continue
+		}
+		row.Balance = r.Closing
+		r.Rows = append(r.Rows, row)
+	}
+}
+
+// describeEntries looks up the page's entries, with their names.
+func (r *Register) describeEntries(ctx context.Context, t *Treasury, b *books.BookBalance) error {
+	refs := make([]string, len(r.Rows))
+	for i := range r.Rows {
+		refs[i] = r.Rows[i].Ref
+	}
+	entries, err := books.EntriesByRef(ctx, t.Books, books.BookQuestion{Book: b.ID.String()}, refs)
+	if err != nil {
+		return err
+	}
+	named, err := t.attributions(b)
+	if err != nil {
+		return err
+	}
+
+	for i := range r.Rows {
+		if row := &r.Rows[i]; row.Waiting == nil {
+			row.Entry = &Entry{BookEntry: entries[row.Ref]}
+			if err := t.addDetails(row.Entry, named); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

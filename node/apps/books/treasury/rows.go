@@ -1,0 +1,238 @@
+package treasury
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/base/problem"
+)
+
+// Category is a choice in the register. It sets a line's type and counter-account too.
+type Category struct{ What, Account, Name string }
+
+// CategoryOf returns the category of an answer.
+func CategoryOf(a Answer) Category { return Category{a.What, a.Account, a.Category} }
+
+// WaitingRow is a waiting line with the values that the register fills in. Doubtful ones are empty.
+type WaitingRow struct {
+	*ImportedLine
+	Seen     string // changes with the line's suggestion
+	Who      string
+	Category Category
+	Fund     string
+
+	IsMatch    bool   // it asks whether a suggested match is right
+	Acceptable bool   // the line's own suggestion is complete
+	Reason     string // why it waits, unless that is only the lack of a rule
+	Earlier    int    // the number of earlier entries that were compared
+	Repeats    bool   // Category and Fund are theirs
+
+	group string
+}
+
+// Ready reports whether the row can be booked as it is filled in.
+func (r *WaitingRow) Ready() bool { return RowAnswer{Category: r.Category, Fund: r.Fund}.Complete() }
+
+// IsComplex reports whether the line's own suggestion has more than a category and a fund.
+func (r *WaitingRow) IsComplex() bool {
+	return r.Parts != nil || r.Answer.Settles != "" || slices.Contains([]string{AsRefund, AsExchange, AsOwed}, r.Answer.What)
+}
+
+// newWaitingRow fills in a row. Matches, rules and mentions of a fund take precedence over earlier entries.
+func newWaitingRow(g *InboxGroup, i int, known *payees) *WaitingRow {
+	told, l := &g.Lines[i], g.lines[i]
+	r := &WaitingRow{
+		ImportedLine: told,
+		Seen:         shortHash(told.fingerprint()),
+		Who:          told.Answer.Who,
+		IsMatch:      g.IsMatch(),
+		Acceptable:   g.Acceptable,
+		group:        g.ID,
+	}
+	if told.Why != noRule {
+		r.Reason = g.Why
+	}
+	if r.IsMatch || r.IsComplex() || told.Doubt == DoubtFollows {
+		return r
+	}
+
+	var learned Answer
+	learned, r.Earlier = known.suggest(l)
+	if r.Who == l.Party() {
+		r.Who = cmp.Or(learned.Who, r.Who)
+	}
+	if l.Question == "" || l.mayBeCopy() {
+		r.Category = suggestedCategory(told, CategoryOf(learned))
+	}
+
+	switch {
+	case told.Why == unknownCampaign:
+	case told.unruled && r.Earlier > 0 && !told.fundChosen && told.Doubt != DoubtFund:
+		r.Fund = learned.Fund
+	default:
+		r.Fund = told.Answer.Fund
+	}
+	r.Repeats = r.Ready() && r.Category == CategoryOf(learned) && r.Fund == learned.Fund
+	return r
+}
+
+// suggestedCategory chooses between a line's own suggestion and that of earlier entries. It returns
+// neither if the line waits for a reason that they do not answer.
+func suggestedCategory(l *ImportedLine, learned Category) Category {
+	own := CategoryOf(l.Answer)
+	onlyFund := l.Doubt == DoubtFund || l.Why == unknownCampaign || strings.HasPrefix(l.Why, namesFund)
+	routine := l.Why == "" || l.Why == noRule || onlyFund
+
+	switch {
+	case routine && (!l.unruled || own.Name != ""):
+		return own
+	case routine && learned.What != AsTransfer:
+		return learned
+	case own == learned && own.What == AsTransfer && l.Doubt == "":
+		return own
+	}
+	return Category{}
+}
+
+// RowAnswer is a person's answer to a [WaitingRow].
+type RowAnswer struct {
+	Seen     string
+	Accept   bool // the line's own suggestion or match
+	Reject   bool // its match
+	Who      string
+	Category Category
+	Fund     string
+}
+
+// Complete reports whether the answer decides its line.
+func (a RowAnswer) Complete() bool {
+	return a.Accept || a.Reject || a.Category.What == AsSkipped || a.Category.What != "" && a.Fund != ""
+}
+
+// resolveRows is [Decisions.resolve] for rows. Incomplete ones keep waiting. Lines that no longer wait
+// are ignored, so sending a form twice does no harm.
+func resolveRows(rows map[string]RowAnswer, inbox *Inbox) (answers map[string]Answer, distinct map[string]bool, err error) {
+	answers = map[string]Answer{}
+	distinct = map[string]bool{}
+	for _, g := range inbox.Groups {
+		for i := range g.Lines {
+			l := &g.Lines[i]
+			switch row := rows[l.bankRef]; {
+			case !row.Complete():
+			case row.Seen != shortHash(l.fingerprint()):
+				return nil, nil, problem.Refuse(problem.ClassNotFound, "inbox-changed", "check it, and add the lines again",
+					"the line of %v for %s has changed since it was shown; nothing was written", l.Date, l.Amount)
+			case row.Reject:
+				distinct[l.bankRef] = true
+			case row.Accept:
+				answers[l.bankRef] = l.suggestion().changed(Answer{Who: row.Who}, l)
+			default:
+				c := row.Category
+				answers[l.bankRef] = Answer{What: c.What, Who: row.Who, Account: c.Account, Category: c.Name, Fund: row.Fund}
+			}
+		}
+	}
+	return answers, distinct, nil
+}
+
+// SimilarRows are waiting rows with the same reason and the same values, which one answer can cover.
+type SimilarRows struct {
+	ID    string        // changes with the rows
+	Rows  []*WaitingRow // the largest amount first
+	Units int64
+}
+
+// similarRows returns the sets of several similar rows.
+func similarRows(rows []*WaitingRow) (all []*SimilarRows) {
+	type key struct {
+		group, fund string
+		category    Category
+	}
+	sets := map[key]*SimilarRows{}
+	for _, r := range rows {
+		k := key{r.group, r.Fund, r.Category}
+		if sets[k] == nil {
+			sets[k] = new(SimilarRows)
+			all = append(all, sets[k])
+		}
+		set := sets[k]
+		set.ID = shortHash(set.ID + r.Seen)
+		set.Rows = append(set.Rows, r)
+		set.Units += r.Units
+	}
+
+	for _, set := range all {
+		slices.SortStableFunc(set.Rows, func(a, b *WaitingRow) int { return cmp.Compare(max(b.Units, -b.Units), max(a.Units, -a.Units)) })
+	}
+	return slices.DeleteFunc(all, func(set *SimilarRows) bool { return len(set.Rows) < 2 || set.Rows[0].Doubt == DoubtFollows })
+}
+
+// Answer gives one answer to all of the rows. Each keeps its name.
+func (set *SimilarRows) Answer(a RowAnswer) map[string]RowAnswer {
+	all := map[string]RowAnswer{}
+	for _, r := range set.Rows {
+		a.Seen = r.Seen
+		a.Who = r.Who
+		all[r.bankRef] = a
+	}
+	return all
+}
+
+// commonCategories are offered until a book has as many of its own.
+var commonCategories = []string{
+	"Bank charges", "Equipment", "Events", "Grants", "Insurance", "Printing and postage",
+	"Rent", "Repairs", "Supplies", "Travel", "Utilities", "Wages",
+}
+
+// categories returns the choices for an account's lines, in both directions.
+func (ix *bookIndex) categories(of *ownAccount) (all []Category) {
+	var spending []string
+	for i := range ix.balance.Accounts {
+		switch a := &ix.balance.Accounts[i]; {
+		case a.Retired || a.Asset != of.Asset || a.ID == of.ID:
+		case a.Class == book.Income:
+			all = append(all, Category{What: incomeKind(a), Account: a.Label})
+		case a.Class == book.Spending:
+			all = append(all, Category{What: AsPayment, Account: a.Label})
+			spending = append(spending, a.Label)
+		case isOwn(a):
+			all = append(all, Category{What: AsTransfer, Account: a.Label})
+		}
+	}
+	if len(spending) == 0 {
+		return all
+	}
+
+	named := map[string]Category{} // "Rent" and "rent" are one category
+	offer := func(account string, names ...string) {
+		for _, name := range names {
+			if key := strings.ToLower(name); name != "" && slices.Contains(spending, account) {
+				named[key] = cmp.Or(named[key], Category{AsPayment, account, name})
+			}
+		}
+	}
+	for _, a := range ix.own {
+		for _, e := range slices.Backward(a.entries[max(0, len(a.entries)-entriesLearned):]) {
+			offer(e.other, e.category)
+		}
+	}
+	if len(spending) == 1 { // otherwise the account of a new category would be a guess
+		for _, f := range ix.balance.Funds {
+			if f.Terms != nil && !f.Retired {
+				offer(spending[0], f.Terms.Categories...)
+				offer(spending[0], f.Terms.Administration)
+			}
+		}
+		if len(named) < len(commonCategories) {
+			offer(spending[0], commonCategories...)
+		}
+	}
+
+	for _, key := range slices.Sorted(maps.Keys(named)) {
+		all = append(all, named[key])
+	}
+	return all
+}

@@ -1,0 +1,240 @@
+package treasury
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/base/vault"
+)
+
+// Rule classifies the statement lines that meet its conditions. The first matching rule with a What
+// decides. A rule without one only supplies a name, account, fund or category.
+type Rule struct {
+	// Says is the text that the field must equal, ignoring case, accents and punctuation. With a *, the
+	// field must contain its words, and a * alone matches every line. " | " separates alternatives. A
+	// line's reference matches only that line.
+	Says string `json:"says"`
+	Way  string `json:"way"`           // [CameIn], [Left] or [BothWays]
+	Who  string `json:"who,omitempty"` // the name to store in the vault, if it differs from the bank's
+	Answer
+
+	// Field is one of [RuleFields]. By default, Says is compared with the name, or else the text, and
+	// words are looked for in the name, text and note.
+	Field     string `json:"field,omitempty"`
+	Statement string `json:"statement,omitempty"` // the label of the statement's account; default: any
+	Kind      string `json:"kind,omitempty"`      // one of [bank.Kinds]; default: those that suit What
+	Origin    string `json:"origin,omitempty"`    // [StarterRule], [OldRule] or empty
+}
+
+// Directions of the lines that a rule applies to.
+const (
+	CameIn   = "in"
+	Left     = "out"
+	BothWays = "both"
+)
+
+// Values of [Rule.Origin].
+const (
+	StarterRule = "starter" // every book begins with it
+	OldRule     = "old"     // from a release that ignored words with digits
+)
+
+// The fields of a line that a rule can test.
+const (
+	fieldName     = "name"
+	fieldText     = "text"
+	fieldNote     = "note"
+	fieldType     = "type"
+	fieldFund     = "fund"
+	fieldCategory = "category"
+)
+
+// RuleFields lists the values of [Rule.Field].
+var RuleFields = []string{fieldName, fieldText, fieldNote, fieldType, fieldFund, fieldCategory}
+
+const (
+	anyText     = "*"
+	alternative = " | "
+)
+
+// suitedKinds lists the kinds, besides payments, to which a rule without a Kind applies. A rule for a
+// donor must not turn their refund or fee into a gift.
+var suitedKinds = map[string][]string{
+	AsTransfer: {bank.KindTransfer},
+	AsFee:      {bank.KindFee},
+	AsIncome:   {bank.KindInterest},
+	AsSkipped:  bank.Kinds,
+	"":         bank.Kinds,
+}
+
+func (r *Rule) check() string {
+	switch {
+	case vault.Fold(r.Says) == "" && r.Says != anyText:
+		return "a rule needs words from the bank's description, or * for every line"
+	case r.Way != CameIn && r.Way != Left && r.Way != BothWays:
+		return "the direction of a rule is in, out or both"
+	case r.What != "" && !slices.Contains(LineKinds, r.What):
+		return "a rule says one of " + strings.Join(LineKinds, ", ")
+	case r.Field != "" && !slices.Contains(RuleFields, r.Field):
+		return "the field of a rule is one of " + strings.Join(RuleFields, ", ")
+	case r.Kind != "" && !slices.Contains(bank.Kinds, r.Kind):
+		return "the kind of a rule is one of " + strings.Join(bank.Kinds, ", ")
+	case r.Origin != "" && r.Origin != StarterRule && r.Origin != OldRule:
+		return "the origin of a rule is starter, old or empty"
+	}
+	return ""
+}
+
+func (r *Rule) contains() bool { return strings.Contains(r.Says, anyText) }
+
+func (r *Rule) catchesAll() bool { return r.Says == anyText && r.Kind == "" }
+
+// isSpecific reports whether the user wrote the rule for particular lines.
+func (r *Rule) isSpecific() bool { return r != nil && r.Origin != StarterRule && !r.catchesAll() }
+
+// conditions returns a value that is equal for rules that match the same lines.
+func (r *Rule) conditions() Rule {
+	c := Rule{Says: vault.Fold(r.Says), Way: r.Way, Field: r.Field, Statement: r.Statement, Kind: r.Kind}
+	if r.contains() {
+		c.Says += anyText
+	}
+	return c
+}
+
+// numberedRule is a rule that is prepared for matching.
+type numberedRule struct {
+	*Rule
+	number   int // its position in the list, from 1
+	patterns []phrase
+}
+
+// phrase is folded text with a space at each end, so that it contains only whole words.
+type phrase string
+
+func phraseOf(texts ...string) phrase {
+	return phrase(" " + vault.Fold(strings.Join(texts, " ")) + " ")
+}
+
+func (p phrase) empty() bool     { return len(p) <= len("  ") }
+func (p phrase) words() []string { return strings.Fields(string(p)) }
+
+func (p phrase) has(part phrase) bool {
+	return !part.empty() && strings.Contains(string(p), string(part))
+}
+
+func (p phrase) hasWord(word string) bool { return p.has(phrase(" " + word + " ")) }
+
+// hasWords reports whether p has all words of other, in any order.
+func (p phrase) hasWords(other phrase) bool {
+	return !other.empty() && !slices.ContainsFunc(other.words(), func(w string) bool { return !p.hasWord(w) })
+}
+
+// ruleSet holds the rules for one account. A book can have a rule for each of thousands of donors, so
+// those are indexed.
+type ruleSet struct {
+	bySubject map[phrase][]*numberedRule
+	scanned   []*numberedRule
+}
+
+func newRuleSet(rules []Rule, account string) ruleSet {
+	set := ruleSet{bySubject: map[phrase][]*numberedRule{}}
+	for i := range rules {
+		r := &numberedRule{Rule: &rules[i], number: i + 1}
+		if r.Statement != "" && !strings.EqualFold(r.Statement, account) {
+			continue
+		}
+		r.patterns = []phrase{phraseOf(r.Says)}
+		if r.Origin != OldRule && strings.Contains(r.Says, alternative) {
+			r.patterns = nil
+			for text := range strings.SplitSeq(r.Says, alternative) {
+				r.patterns = append(r.patterns, phraseOf(text))
+			}
+		}
+		if r.contains() || r.Field != "" {
+			set.scanned = append(set.scanned, r)
+			continue
+		}
+		for _, p := range r.patterns {
+			set.bySubject[p] = append(set.bySubject[p], r)
+		}
+	}
+	return set
+}
+
+// matching returns the rules that match a line, in order.
+func (set ruleSet) matching(l *line) (found []*numberedRule) {
+	if len(set.bySubject) > 0 {
+		found = slices.Concat(set.bySubject[phraseOf(l.ref)], set.bySubject[phraseOf(l.subject())])
+		if l.Name != "" {
+			found = append(found, set.bySubject[phraseOf(cmp.Or(l.Who, l.Text))]...)
+		}
+		found = slices.DeleteFunc(found, func(r *numberedRule) bool { return !r.suits(l) })
+	}
+	for _, r := range set.scanned {
+		if r.suits(l) && r.matchesText(l) {
+			found = append(found, r)
+		}
+	}
+	slices.SortFunc(found, func(a, b *numberedRule) int { return a.number - b.number })
+	return found
+}
+
+// withoutDigits returns the old rule that matches a line if words with digits are ignored, or nil.
+func (set ruleSet) withoutDigits(l *line) *numberedRule {
+	if l.Who != "" || len(set.bySubject) == 0 {
+		return nil
+	}
+	words := slices.DeleteFunc(strings.Fields(l.Text), func(w string) bool { return strings.ContainsFunc(w, unicode.IsDigit) })
+	for _, r := range set.bySubject[phraseOf(words...)] {
+		if r.Origin == OldRule && r.suits(l) {
+			return r
+		}
+	}
+	return nil
+}
+
+func (r *Rule) suits(l *line) bool {
+	switch {
+	case r.Way != BothWays && r.Way != l.way():
+		return false
+	case r.Kind != "":
+		return r.Kind == l.Kind
+	}
+	return l.Kind == bank.KindPayment || slices.Contains(suitedKinds[r.What], l.Kind)
+}
+
+func (r *numberedRule) matchesText(l *line) bool {
+	switch {
+	case r.Says == anyText:
+		return true
+	case r.Field == "": // a starter rule's words are too common for a donor's message
+		return slices.ContainsFunc(r.patterns, l.said.has) || r.Origin == "" && slices.ContainsFunc(r.patterns, l.noted.has)
+	case r.contains():
+		return slices.ContainsFunc(r.patterns, phraseOf(l.field(r.Field)).has)
+	}
+	text := l.field(r.Field)
+	for cell := range strings.SplitSeq(text, "; ") { // a text can join several columns
+		if cell != text && slices.Contains(r.patterns, phraseOf(cell)) {
+			return true
+		}
+	}
+	return text != "" && slices.Contains(r.patterns, phraseOf(text))
+}
+
+// literal removes the characters that have a meaning in [Rule.Says]. Card statements are full of stars.
+var literal = strings.NewReplacer(anyText, " ", "|", " ")
+
+// ruleFrom returns the rule that gives an answer to the lines with the same counterparty or text.
+func ruleFrom(l *line, a Answer) Rule {
+	r := Rule{Says: vault.Clean(literal.Replace(l.subject())), Way: l.way(), Answer: a.general()}
+	if a.Who != l.Party() {
+		r.Who = a.Who
+	}
+	if !r.suits(l) {
+		r.Kind = l.Kind
+	}
+	return r
+}

@@ -1,0 +1,152 @@
+package treasury
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/base/problem"
+)
+
+// Each part of a split line is a transaction of its own, so that it can be refunded and amended. The
+// first part has the line's reference and is written last: an interrupted split never looks complete.
+
+// MaxParts bounds the parts of a line.
+const MaxParts = 50
+
+const partSeparator = "+"
+
+func isPart(ref string) bool { return lineRef.MatchString(ref) && strings.Contains(ref, partSeparator) }
+
+// partRef reserves a reference for a further part of a line.
+func (s *statement) partRef(ref string) string {
+	for n := 2; ; n++ {
+		if part := ref + partSeparator + strconv.Itoa(n); !s.known[part] {
+			s.known[part] = true
+			return part
+		}
+	}
+}
+
+// And returns an answer that splits a line into a and more parts. Their amounts must add up to the line's.
+func (a Answer) And(more ...Answer) Answer {
+	if len(more) > 0 {
+		all := slices.Concat(a.parts()[1:], more)
+		a.more = &all
+	}
+	return a
+}
+
+func (a Answer) parts() []Answer {
+	first := a
+	first.more = nil
+	if a.more == nil {
+		return []Answer{first}
+	}
+	return append([]Answer{first}, *a.more...)
+}
+
+// partUnits returns the amounts of an answer's parts, or why they do not make up the line.
+func (s *statement) partUnits(l *line, a Answer) (amounts []int64, why string) {
+	if a.more == nil && a.Amount == "" {
+		return []int64{l.Units}, ""
+	}
+	parts := a.parts()
+	if len(parts) > MaxParts {
+		return nil, fmt.Sprintf("a line has at most %d parts", MaxParts)
+	}
+	var sum, size int64
+	for _, part := range parts {
+		text, negative := strings.CutPrefix(part.Amount, "-")
+		units, err := s.account.Asset.Units(text)
+		switch {
+		case err != nil && len(parts) == 1: // a spreadsheet formatted the line's amount
+			return []int64{l.Units}, ""
+		case err != nil:
+			return nil, "the amount of a part cannot be read: " + err.Error()
+		case negative:
+			units = -units
+		}
+		amounts = append(amounts, units)
+		sum += units
+		size += max(units, -units)
+	}
+	if size == -l.Units { // the parts of a debit need no minus
+		for i := range amounts {
+			amounts[i] = min(amounts[i], -amounts[i])
+		}
+		return amounts, ""
+	}
+	if sum != l.Units {
+		return nil, fmt.Sprintf("its parts add up to %s, not %s", s.account.Asset.Text(sum), s.account.Asset.Text(l.Units))
+	}
+	return amounts, ""
+}
+
+// suggestParts takes over the split that the file gives.
+func (s *statement) suggestParts(l *line, d *decision) {
+	var parts []Answer
+	contradicts := false
+	for _, p := range *l.Parts {
+		part := Answer{What: AsPayment, Who: d.Who, Amount: s.account.Asset.Text(p.Units)}
+		if f := s.fund(cmp.Or(p.Fund, p.Category)); f != nil {
+			part.Fund = f.Label
+		}
+		switch {
+		case p.Units == 0:
+			continue
+		case p.Kind == bank.KindTransfer:
+			part.What = AsTransfer
+			if other := s.otherAccount(p.Account); other != nil {
+				part.Account = other.Label
+			}
+		case p.Units > 0:
+			part.What = AsGift
+		case len(p.Category) <= book.MaxName:
+			part.Category = p.Category
+		}
+		contradicts = contradicts || part.What != d.What || part.Fund != ""
+		parts = append(parts, part)
+	}
+	if len(parts) == 0 || !contradicts && !s.in.Review {
+		d.warning = "the file splits it, but it is booked whole"
+		return
+	}
+	*d = decision{Answer: parts[0].And(parts[1:]...), why: "the file splits it, so confirm its parts"}
+}
+
+// checkApprovalLimit holds up the split lines that would need an approval if they were booked whole.
+func (s *statement) checkApprovalLimit(ctx context.Context, p problem.Progress) error {
+	spending := s.accounts(book.Spending)
+	if s.balance.Approver == nil || len(spending) == 0 || len(s.funds) == 0 {
+		return nil
+	}
+	var whole []bankAct
+	for _, a := range s.acts {
+		if a.spent > 0 && s.out.Lines[a.line.at].Parts != nil {
+			post := &books.NewTransaction{Type: string(book.Payment), Date: a.line.Date.String(), Units: a.spent,
+				From: s.account.Label, To: spending[0], Fund: s.funds[0].Label}
+			whole = append(whole, bankAct{line: a.line, posts: []*books.NewTransaction{post}})
+		}
+	}
+	if len(whole) == 0 {
+		return nil
+	}
+	tried, err := s.Books.Act(ctx, s.batch(nil, whole, true), p)
+	if err != nil {
+		return err
+	}
+	for i, one := range tried.Batch {
+		if one.Refused != nil && one.Refused.Reason == string(book.ReasonNotApproved) {
+			s.out.Lines[whole[i].line.at].wait("its parts together are above the approval limit; propose the payment first", DoubtRefused)
+		}
+	}
+	s.dropWaiting()
+	return nil
+}

@@ -1,0 +1,101 @@
+package treasury
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+)
+
+// stationeryNote is the Name of the vault entry whose Notes hold a book's [Stationery] as JSON.
+const stationeryNote = "stationery of a book"
+
+// Stationery holds an organisation's own words for its letters and annual report. It is in the vault,
+// because a small charity's address is often somebody's home.
+type Stationery struct {
+	Address   string `json:"address,omitempty"` // several lines
+	Signatory string `json:"signatory,omitempty"`
+	Role      string `json:"role,omitempty"`
+	Message   string `json:"message,omitempty"` // for annual letters; each line is a paragraph
+	Notes     string `json:"notes,omitempty"`   // for the annual report; likewise
+}
+
+// ReadStationery returns a book's stationery. It is empty without the vault.
+func ReadStationery(t *Treasury, b *books.BookBalance) (s Stationery, err error) {
+	notes, err := t.notes(b, stationeryNote)
+	if err != nil || len(notes) == 0 {
+		return s, err
+	}
+	if err := json.Unmarshal([]byte(notes[len(notes)-1].Person.Notes), &s); err != nil {
+		return s, fmt.Errorf("read the wording of letters: %w", err)
+	}
+	return s, nil
+}
+
+// SaveStationery replaces a book's stationery.
+func SaveStationery(ctx context.Context, t *Treasury, q books.BookQuestion, s Stationery) error {
+	b, err := t.Books.Balance(ctx, q, nil)
+	if err != nil {
+		return err
+	}
+	old, err := t.notes(b, stationeryNote)
+	if err != nil {
+		return err
+	}
+	note, err := newNote(b, stationeryNote, "", s)
+	if err != nil {
+		return problem.Refuse(problem.ClassBad, "usage", "shorten them, or remove unusual characters", "these texts cannot be stored: %v", err)
+	}
+	if _, err := t.Vault.Put(ctx, note); err != nil {
+		return err
+	}
+
+	var superseded []uuid.UUID
+	for _, e := range old {
+		superseded = append(superseded, e.ID)
+	}
+	return t.forgetNotes(ctx, superseded)
+}
+
+// Lines returns the lines of some texts that are not empty.
+func Lines(texts ...string) (lines []string) {
+	for line := range strings.Lines(strings.Join(texts, "\n")) {
+		if line = strings.TrimSpace(line); line != "" {
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
+
+// letterContext is what the letters of one book have in common.
+type letterContext struct {
+	Letterhead
+	Stationery
+	party string // the writer's name from set-up
+	funds []books.BookFund
+}
+
+func (t *Treasury) letterContext(ctx context.Context, q books.BookQuestion) (c letterContext, err error) {
+	b, err := t.Books.Balance(ctx, q, nil)
+	if err != nil {
+		return c, err
+	}
+	listed, err := t.Books.List(ctx, books.ListBooks{}, nil)
+	if err != nil {
+		return c, err
+	}
+
+	c = letterContext{Letterhead: t.Letterhead, funds: b.Funds}
+	for _, one := range listed {
+		if one.Writer == b.Writer {
+			c.party = one.Party
+		}
+	}
+	c.Stationery, err = ReadStationery(t, b)
+	return c, err
+}

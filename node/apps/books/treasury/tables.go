@@ -1,0 +1,137 @@
+package treasury
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/text/sheet"
+	"pyvnode/node/base/vault"
+)
+
+const (
+	maxTable        = 16 << 20 // bytes
+	maxTableRows    = 100_000
+	maxTableColumns = 1000
+	maxTableCells   = 2_000_000 // non-empty cells
+)
+
+// readTable parses a table that pyvnode wrote and a spreadsheet saved again, in any encoding and
+// with any separator. It returns each row as a map from heading to cell. The needed headings must
+// be present.
+func readTable(in io.Reader, needed ...string) ([]map[string]string, error) {
+	rows, _, err := readColumns(in, needed...)
+	return rows, err
+}
+
+// readColumns is like readTable, but also returns the headings.
+func readColumns(in io.Reader, needed ...string) ([]map[string]string, []string, error) {
+	refuse := func(message, hint string) error {
+		return problem.Refuse(problem.ClassBad, "bad-table", hint, "%s", message)
+	}
+	raw, err := sheet.ReadAll(in, maxTable)
+	text := ""
+	if err == nil {
+		text, _, err = sheet.Text(raw, "")
+	}
+	if bad := new(sheet.FileError); errors.As(err, &bad) {
+		return nil, nil, refuse(bad.Message, bad.Hint)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	said, text := sheet.Separator(text)
+	for _, separator := range sheet.Separators {
+		if said != 0 && separator != said {
+			continue
+		}
+		c := sheet.NewReader(text, separator)
+		headings, err := c.Read()
+		if err != nil || len(headings) > maxTableColumns {
+			continue
+		}
+		headings = slices.Clone(headings)
+		for i := range headings {
+			headings[i] = strings.ToLower(vault.Clean(headings[i]))
+		}
+		if slices.ContainsFunc(needed, func(heading string) bool { return !slices.Contains(headings, heading) }) {
+			continue
+		}
+		rows, err := rowsBy(headings, c)
+		if err != nil {
+			return nil, nil, refuse(err.Error(), "save it from the spreadsheet again")
+		}
+		return rows, headings, nil
+	}
+	return nil, nil, refuse("this table does not have the columns "+strings.Join(needed, " and "), "leave the first line and its headings as they were written")
+}
+
+// cellDate parses a date in any form that a spreadsheet saves, including a two-digit year, which
+// is taken to be at most a year ahead, and the serial number of a cell that lost its format.
+func cellDate(text string) (d sheet.Date, ok bool) {
+	text = vault.ASCIIDigits(text)
+	if n, err := strconv.Atoi(text); err == nil && len(text) == 5 && n > 0 {
+		day := time.Date(1899, time.December, 30+n, 0, 0, 0, 0, time.UTC)
+		return sheet.Date{Year: day.Year(), Month: int(day.Month()), Day: day.Day()}, day.Year() <= time.Now().Year()+1
+	}
+	d, bad := sheet.ReadDate(text)
+	if bad == sheet.ShortYear {
+		if d.Year += 2000; d.Year > time.Now().Year()+1 {
+			d.Year -= 100
+		}
+	}
+	return d, bad == "" || bad == sheet.ShortYear
+}
+
+// editedDate returns a date cell as YYYY-MM-DD, or why it cannot be read. An empty cell stays empty.
+// The argument was is the date that the cell had when the table was written.
+func editedDate(text, was string, order sheet.DateOrder) (date, bad string) {
+	if text == "" {
+		return "", ""
+	}
+	d, ok := cellDate(text)
+	switch {
+	case !ok:
+		return "", "this is not a date"
+	case d.Unclear && order == sheet.Told && (d.String() == was || d.In(sheet.MonthFirst).String() == was):
+		return was, ""
+	case d.Unclear && order == sheet.Told:
+		return "", "the date can be " + d.String() + " or " + d.In(sheet.MonthFirst).String()
+	}
+	date = d.In(order).String()
+	if _, err := book.ParseDate(date); err != nil {
+		return "", err.Error()
+	}
+	return date, ""
+}
+
+func rowsBy(headings []string, c *sheet.Reader) (rows []map[string]string, err error) {
+	for kept := 0; ; {
+		cells, err := c.Read()
+		switch {
+		case errors.Is(err, io.EOF):
+			return rows, nil
+		case errors.As(err, new(*sheet.FileError)):
+			return nil, err
+		case err != nil:
+			return nil, errors.New("the quotation marks of the table are not valid CSV")
+		case len(rows) == maxTableRows || kept > maxTableCells:
+			return nil, fmt.Errorf("the table has more than %d rows or %d cells", maxTableRows, maxTableCells)
+		}
+		row := map[string]string{}
+		for i := range min(len(cells), len(headings)) {
+			if text := vault.Clean(sheet.Unescape(cells[i])); text != "" {
+				row[headings[i]] = text
+			}
+		}
+		if len(row) > 0 {
+			rows, kept = append(rows, row), kept+len(row)
+		}
+	}
+}

@@ -1,0 +1,269 @@
+package treasury
+
+import (
+	"math/bits"
+	"slices"
+	"strings"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books/bank"
+)
+
+// A transfer is one transaction with a line in each of two accounts. Whichever line comes first books
+// it, and the other is matched with it.
+
+// gradeTransfer compares a line with a transfer whose end in this account has no line yet.
+func gradeTransfer(e *entry, l *line, ruled Answer) grade {
+	apart := l.Date.Sub(e.date)
+	isTransfer := ruled.What == AsTransfer || ruled.What == AsExchange
+	switch {
+	case max(apart, -apart) > daysToSend, l.Kind == bank.KindFee, l.Kind == bank.KindRefund:
+		return unrelated
+	case ruled.What == AsTransfer && ruled.Account != "" && !strings.EqualFold(ruled.Account, e.other):
+		return doubtful
+	case !isTransfer && !l.said.has(phraseOf(e.other)):
+		if l.near(e.date) && ruled.What == "" {
+			return likely
+		}
+		return doubtful
+	case l.Units > 0 && apart < -daysApart, l.Units < 0 && apart > daysApart && derivedRef.MatchString(e.key):
+		return doubtful // it would have arrived long before it was sent
+	}
+	return exact
+}
+
+// otherAccounts returns the accounts with which this one can exchange money.
+func (s *statement) otherAccounts() (others []*ownAccount) {
+	for _, a := range s.own {
+		if a != s.account && a.Asset == s.account.Asset && isOwn(a.BookAccount) {
+			others = append(others, a)
+		}
+	}
+	return others
+}
+
+func (s *statement) otherAccount(label string) *ownAccount {
+	for _, a := range s.others {
+		if strings.EqualFold(a.Label, label) {
+			return a
+		}
+	}
+	return nil
+}
+
+// transferAccount finds the other account of a transfer whose rule names none.
+func (s *statement) transferAccount(l *line, d *decision) {
+	if a := s.otherAccount(l.Account); a != nil {
+		d.Account = a.Label
+		return
+	}
+	banks := slices.DeleteFunc(s.accounts(book.Holding), func(label string) bool { return label == heldAccount })
+	if len(banks) > 1 && (s.isCard() || l.Kind == bank.KindTransfer) {
+		banks = slices.DeleteFunc(banks, isCash)
+	}
+	if s.isCard() && l.Units > 0 && len(banks) == 1 {
+		d.Account = banks[0]
+		return
+	}
+
+	d.ask("it looks like a transfer between your accounts, so say with which")
+	if at := slices.IndexFunc(s.others, func(a *ownAccount) bool { return l.said.has(phraseOf(a.Label)) }); at >= 0 {
+		d.Account = s.others[at].Label
+	} else if len(banks) == 1 {
+		d.Account = banks[0]
+	}
+}
+
+// otherEnd is a line or an entry of another account that may be the other end of a transfer.
+type otherEnd struct {
+	account *ownAccount
+	line    *line  // waiting
+	entry   *entry // or booked as a gift or payment
+}
+
+func (end otherEnd) ref() string {
+	if end.line != nil {
+		return end.line.ref
+	}
+	return end.entry.ref
+}
+
+// otherEnds returns the candidates with the opposite amount, waiting lines first.
+func (s *statement) otherEnds(l *line, booked bool) (ends []otherEnd) {
+	first, last := l.Date.AddDays(-daysApart), l.Date.AddDays(daysToSend)
+	if l.Units > 0 {
+		first, last = l.Date.AddDays(-daysToSend), l.Date.AddDays(daysApart)
+	}
+	for _, a := range s.others {
+		for _, other := range a.pairable[-l.Units] {
+			if first <= other.Date && other.Date <= last && (other.Kind == bank.KindPayment || other.Kind == bank.KindTransfer) {
+				ends = append(ends, otherEnd{account: a, line: other})
+			}
+		}
+	}
+	for _, a := range s.others {
+		for _, e := range within(a.byAmount[-l.Units], first, last) {
+			if booked && e.simple && e.refunded == 0 {
+				ends = append(ends, otherEnd{account: a, entry: e})
+			}
+		}
+	}
+	return ends
+}
+
+// reserveEnds sets aside a waiting end for each line that looks like a transfer, so that an earlier gift or
+// payment of the same amount does not take it.
+func (s *statement) reserveEnds(lines []*line) {
+	s.reserved = map[string]bool{}
+	for _, l := range lines {
+		ends := s.otherEnds(l, false)
+		if len(ends) == 0 || l.twin.grade != unrelated {
+			continue
+		}
+		ruled := s.applyRules(s.ruleSet, l)
+		for _, end := range ends {
+			label := end.account.Label
+			byRule := ruled.What == AsTransfer && (ruled.Account == "" || strings.EqualFold(ruled.Account, label))
+			if !s.reserved[end.ref()] && (byRule || (ruled.rule == nil || ruled.rule.catchesAll()) && names(l.said, l.Party(), label)) {
+				s.reserved[end.ref()] = true
+				break
+			}
+		}
+	}
+}
+
+// matchOtherEnd suggests pairing a line with a waiting line of another account. It also holds up a
+// transfer whose other end is booked as a gift or payment, and offers the correction.
+func (s *statement) matchOtherEnd(l *line, d *decision) {
+	isTransfer := d.What == AsTransfer
+	unruled := d.by == ByFallback || d.rule != nil && d.rule.catchesAll()
+	if len(s.others) == 0 || !isTransfer && !unruled {
+		return
+	}
+	decided := isTransfer && d.why == ""
+	suspect := isTransfer || slices.ContainsFunc(movingWords, l.said.has)
+	m := best(s.otherEnds(l, suspect), func(end otherEnd) grade {
+		if s.paired[end.ref()] || decided && !strings.EqualFold(d.Account, end.account.Label) || end.account.Class == book.Payable && l.Units > 0 {
+			return unrelated
+		}
+		party, said := s.endText(end)
+		switch {
+		case !isTransfer && s.reserved[end.ref()]:
+			return unrelated
+		case names(said, party, s.account.Label), end.line != nil && end.line.Kind == bank.KindTransfer:
+			return exact
+		case end.line != nil && end.line.Distinct:
+			return unrelated
+		case isTransfer && (d.Account == "" || d.Account == end.account.Label):
+			if party != "" && !slices.ContainsFunc(movingWords, said.has) {
+				return doubtful
+			}
+			return likely
+		case (party == "" || phraseOf(party) == phraseOf(l.Party())) && (suspect || s.in.Review && (party != "" || l.Party() == "")):
+			return doubtful
+		}
+		return unrelated
+	})
+	if m.grade == unrelated || s.isCard() && l.Units < 0 {
+		return
+	}
+
+	end := m.found[0]
+	s.paired[end.ref()] = true
+	if decided && end.line != nil { // that line finds the transfer once it is booked
+		return
+	}
+	*d = decision{Answer: Answer{What: AsTransfer, Who: d.Who, Account: end.account.Label, Settles: end.ref()}}
+	var caution string // also keeps such lines out of the group of clear cases
+	if m.grade < exact {
+		caution = ". That end does not name this account, so check it first"
+	}
+	if end.line != nil {
+		d.ask("a waiting line of " + end.account.Label + " has the opposite amount, so the two may be one transfer" + caution)
+		d.doubtAbout(DoubtTransfer, end.ref(), describeLine(end.line.subject(), end.line.Date, s.account.Asset, l.Units))
+		return
+	}
+	if l.Units > 0 { // the money has left that fund already
+		d.Fund = end.entry.fund
+		d.fundKnown = true
+	}
+	d.ask("its other end seems to be booked as a " + string(end.entry.kind) + " in " + end.account.Label + ". Confirm the transfer to correct that transaction" + caution)
+	d.doubtAbout(DoubtTransfer, end.ref(), s.summary(end.entry))
+}
+
+func (s *statement) endText(end otherEnd) (party string, said phrase) {
+	if end.line != nil {
+		return end.line.Party(), end.line.said
+	}
+	about := s.describe(end.entry)
+	return about.Who, phraseOf(about.Who, about.Text)
+}
+
+// transferFunds chooses the funds of a transfer from those that the paying account holds.
+func (s *statement) transferFunds(l *line, d *decision) {
+	from := s.account
+	if l.Units > 0 {
+		from = s.otherAccount(d.Account)
+	}
+	if from == nil || from.Class != book.Holding {
+		return
+	}
+	var funds []string
+	var total int64
+	held := map[string]int64{}
+	for _, f := range s.funds {
+		if units := s.changes.until(from, f.Label, l.Date) + s.pending.until(from, f.Label, l.Date); units > 0 {
+			funds = append(funds, f.Label)
+			held[f.Label] = units
+			total += units
+		}
+	}
+
+	// A payout empties an account, whereas other transfers leave restricted money where it is.
+	isPayout := l.Kind == bank.KindTransfer && l.Units < 0 && s.in.Review
+	switch {
+	case total < l.size():
+		if from != s.account && slices.ContainsFunc(from.waiting, func(w *line) bool { return w.Units > 0 && w.Date <= l.Date && w.Kind == bank.KindPayment }) {
+			d.follow(followsMoney)
+		} else if from != s.account && s.in.Review {
+			d.ask(from.Label + " does not hold this much yet, so import its statement first")
+		}
+	case d.Fund != "", held[s.usualFund(l)] >= l.size() && !isPayout:
+	case len(funds) == 1:
+		d.Fund = funds[0]
+	default:
+		var parts []Answer
+		rest := l.size()
+		for _, fund := range funds {
+			hi, lo := bits.Mul64(uint64(rest), uint64(held[fund]))
+			share, _ := bits.Div64(hi, lo, uint64(total))
+			rest -= int64(share)
+			total -= held[fund]
+			if share > 0 {
+				part := d.Answer
+				part.Fund = fund
+				part.Amount = s.account.Asset.Text(int64(share) * (l.Units / l.size()))
+				parts = append(parts, part)
+			}
+		}
+		d.Answer = parts[0].And(parts[1:]...)
+		d.ask(from.Label + " holds several funds, so confirm how the transfer is split between them")
+	}
+}
+
+// trackFunds adds a line to the balances that transferFunds reads, even if it is only suggested.
+func (s *statement) trackFunds(l *line, d *decision) {
+	amounts, why := s.partUnits(l, d.Answer)
+	if why != "" {
+		return
+	}
+	for i, part := range d.parts() {
+		if d.refunds != nil {
+			part.Fund = d.refunds.fund
+		}
+		s.pending.add(s.account, part.Fund, l.Date, amounts[i])
+		if other := s.otherAccount(part.Account); other != nil {
+			s.pending.add(other, part.Fund, l.Date, -amounts[i])
+		}
+	}
+}

@@ -1,0 +1,186 @@
+package treasury
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/disclosure"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+)
+
+// Treasury combines the books with the vault, which holds the identities of donors and recipients.
+// The ledger, the journal and error messages contain only random IDs. Each gift or payment gets a
+// new ID, so that two of them cannot be linked.
+type Treasury struct {
+	Books books.Books
+	Vault *vault.Vault // nil if no names are needed
+
+	// Disclosed, if not nil, has the details that other parties sent with their proposals.
+	Disclosed  *disclosure.Reader
+	Letterhead Letterhead
+}
+
+// Private is the data about a transaction that stays in the vault. Only commitments to it are
+// published.
+type Private struct {
+	// If a person has only a name, the other details are copied from earlier entries for the book.
+	// The ID of such an entry can be given instead of the name.
+	Donor, Recipient *vault.Person
+	// Papers are supporting documents such as receipts, invoices or bank statement lines. Each has
+	// a name, and a number or notes.
+	Papers []vault.Person
+	// Receipts are attached to the transaction or proposal once it is written.
+	Receipts []File
+	// Deriver derives the entries from the transaction's reference, so that a repeated import
+	// yields the same ones. If it is nil, they are random.
+	Deriver *vault.Deriver
+}
+
+// Act writes a transaction or a pledge like [books.Books.Act], and stores its private data in the
+// vault. A refused act leaves nothing in the vault.
+//
+// The payee and receipts of a proposal are also encrypted for the book's approver.
+func (t *Treasury) Act(ctx context.Context, a books.BookAct, of Private, p problem.Progress) (*books.BookActed, error) {
+	if err := checkFiles(of.Receipts); err != nil {
+		return nil, err
+	}
+	done, err := t.act(ctx, a, of, p)
+	if err != nil || a.DryRun {
+		return done, err
+	}
+	q := books.BookQuestion{Book: done.Book.ID.String()}
+	if len(of.Receipts) > 0 {
+		_, err = t.Attach(ctx, q, cmp.Or(done.Ref, done.ID.String()), of.Receipts, p)
+	} else if done.Action == book.ActionPropose {
+		err = t.Disclose(ctx, q, p)
+	}
+	return done, err
+}
+
+func (t *Treasury) act(ctx context.Context, a books.BookAct, of Private, p problem.Progress) (*books.BookActed, error) {
+	b, err := t.Books.Balance(ctx, books.BookQuestion{Book: a.Book}, p)
+	if err != nil {
+		return nil, err
+	}
+	entries, err := t.entries(b, &a, of)
+	if err != nil {
+		return nil, err
+	}
+	publish(&a, entries, t.Vault.Network())
+	return t.writeWith(ctx, a, entries, p)
+}
+
+// writeWith writes an act and the vault entries to which it commits.
+func (t *Treasury) writeWith(ctx context.Context, a books.BookAct, entries []privateEntry, p problem.Progress) (*books.BookActed, error) {
+	dry := a
+	dry.DryRun = true
+	plan, err := t.Books.Act(ctx, dry, p)
+	if err != nil || a.DryRun || plan.Put != nil { // Put is set if it was already written
+		return plan, err
+	}
+	if len(a.Batch) > 0 {
+		entries = slices.DeleteFunc(entries, func(e privateEntry) bool { return plan.Batch[e.item].Put != nil })
+	}
+	fresh, err := t.put(ctx, entries)
+	if err != nil {
+		return nil, err
+	}
+	done, err := t.Books.Act(ctx, a, p)
+	if refused := new(problem.RefusedError); errors.As(err, &refused) && len(fresh) > 0 { // refused after all, because of a concurrent write
+		_, undone := t.Vault.Forget(ctx, fresh...)
+		err = errors.Join(err, undone)
+	}
+	return done, err
+}
+
+// put stores entries in the vault and returns the IDs of those that are new.
+func (t *Treasury) put(ctx context.Context, entries []privateEntry) (fresh []uuid.UUID, err error) {
+	all, ids := make([]vault.Entry, len(entries)), make([]uuid.UUID, len(entries))
+	for i, e := range entries {
+		all[i], ids[i] = e.Entry, e.ID
+	}
+	if fresh, err = t.Vault.Missing(ids...); err != nil {
+		return nil, err
+	}
+	for some := range slices.Chunk(all, vault.MaxBatch) {
+		if _, err := t.Vault.Put(ctx, some...); err != nil {
+			return nil, err
+		}
+	}
+	return fresh, nil
+}
+
+// Roles of a vault entry in a transaction.
+const (
+	asDonor     = "donor"
+	asRecipient = "recipient"
+	asPaper     = "paper"
+)
+
+type privateEntry struct {
+	vault.Entry
+	as   string
+	item int // the index of its transaction in a batch
+}
+
+// publish adds the entries' IDs and commitments to the act.
+func publish(a *books.BookAct, entries []privateEntry, network ledger.Hash) {
+	var donor, recipient string
+	var commits []ledger.Hash
+	for i := range entries {
+		switch e := &entries[i]; e.as {
+		case asDonor:
+			donor = e.ID.String()
+		case asRecipient:
+			recipient = e.ID.String()
+		}
+		commits = append(commits, entries[i].Commitment(network))
+	}
+	if a.Pledge != nil {
+		pledge := *a.Pledge
+		pledge.Donor, pledge.Commits = donor, commits
+		a.Pledge = &pledge
+		return
+	}
+	for _, part := range []**books.NewTransaction{&a.Post, &a.Propose} {
+		if *part != nil {
+			t := **part
+			t.Donor, t.Recipient, t.Commits = cmp.Or(donor, t.Donor), cmp.Or(recipient, t.Recipient), commits
+			*part = &t
+		}
+	}
+}
+
+// entries builds the vault entries for an act.
+func (t *Treasury) entries(book *books.BookBalance, a *books.BookAct, of Private) (all []privateEntry, err error) {
+	add := func(as string, n int, p *vault.Person) {
+		if p == nil || err != nil {
+			return
+		}
+		if of.Deriver != nil {
+			all = append(all, privateEntry{Entry: of.Deriver.Entry(book.ID.String(), a.Post.Ref, as+strconv.Itoa(n), *p), as: as})
+			return
+		}
+		if *p == (vault.Person{Name: p.Name}) && as != asPaper {
+			if p, err = t.person(book, p.Name); err != nil {
+				return
+			}
+		}
+		all = append(all, privateEntry{Entry: vault.NewEntry(book.ID.String(), *p), as: as})
+	}
+	add(asDonor, 0, of.Donor)
+	add(asRecipient, 0, of.Recipient)
+	for i := range of.Papers {
+		add(asPaper, i, &of.Papers[i])
+	}
+	return all, err
+}

@@ -1,0 +1,100 @@
+package treasury
+
+import (
+	"context"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+)
+
+// nameField is a field of a request that holds a person's name, and would publish it.
+type nameField struct {
+	text    *string
+	commits *[]ledger.Hash // of the same transaction
+	item    int            // its index in the batch, if there is one
+}
+
+// nameFields returns the donors and recipients that are neither private IDs nor marked as public.
+func nameFields(a *books.BookAct, item int) (fields []nameField) {
+	add := func(text *string, named bool, commits *[]ledger.Hash) {
+		if *text != "" && !named && uuid.Validate(*text) != nil {
+			fields = append(fields, nameField{text, commits, item})
+		}
+	}
+	for _, t := range []*books.NewTransaction{a.Post, a.Propose} {
+		if t != nil {
+			add(&t.Donor, t.Named, &t.Commits)
+			add(&t.Recipient, t.Named, &t.Commits)
+		}
+	}
+	for _, p := range []*books.NewPromise{a.Pledge, a.Commit} {
+		if p != nil {
+			add(&p.Donor, p.Named, &p.Commits)
+		}
+	}
+	for i := range a.Batch {
+		fields = append(fields, nameFields(&a.Batch[i], i)...)
+	}
+	return fields
+}
+
+// HasPrivateNames reports whether [Treasury.ActUnnamed] has names to store.
+func HasPrivateNames(a *books.BookAct) bool { return len(nameFields(a, 0)) > 0 }
+
+// ActUnnamed is like [books.Books.Act], but keeps names out of the ledger unless they are marked as
+// public. They go into the vault, or without one are dropped with a warning. It modifies the
+// transactions of a.
+func (t *Treasury) ActUnnamed(ctx context.Context, a books.BookAct, p problem.Progress) (*books.BookActed, error) {
+	if err := a.Validate(); err != nil {
+		return nil, err
+	}
+	fields := nameFields(&a, 0)
+	if len(fields) == 0 {
+		return t.Books.Act(ctx, a, p)
+	}
+	if t.Vault != nil {
+		return t.storeNames(ctx, a, fields, p)
+	}
+
+	for _, f := range fields {
+		*f.text = uuid.NewString() // a fund may require a recipient
+	}
+	done, err := t.Books.Act(ctx, a, p)
+	if err != nil {
+		return nil, err
+	}
+	done.Warnings = append(done.Warnings, problem.Plural(len(fields), "name was", "names were")+
+		` not stored, because the vault is locked or missing. Unlock it in the console, or publish a name with "named": true`)
+	return done, nil
+}
+
+// storeNames replaces the names by new vault entries, and writes the act.
+func (t *Treasury) storeNames(ctx context.Context, a books.BookAct, fields []nameField, p problem.Progress) (*books.BookActed, error) {
+	b, err := t.Books.Balance(ctx, books.BookQuestion{Book: a.Book}, p)
+	if err != nil {
+		return nil, err
+	}
+	entries := make([]privateEntry, len(fields))
+	for i, f := range fields {
+		// Only the name is stored: nobody is there to say which of two namesakes is meant.
+		person := vault.Person{Name: vault.Clean(*f.text)}
+		if err := person.Check(); err != nil {
+			return nil, err
+		}
+		entries[i] = privateEntry{Entry: vault.NewEntry(b.ID.String(), person), item: f.item}
+		*f.text = entries[i].ID.String()
+		*f.commits = append(*f.commits, entries[i].Commitment(t.Vault.Network()))
+	}
+
+	done, err := t.writeWith(ctx, a, entries, p)
+	proposes := func(a books.BookAct) bool { return a.Propose != nil }
+	if err == nil && !a.DryRun && (proposes(a) || slices.ContainsFunc(a.Batch, proposes)) {
+		err = t.Disclose(ctx, books.BookQuestion{Book: b.ID.String()}, p)
+	}
+	return done, err
+}

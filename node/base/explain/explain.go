@@ -1,0 +1,328 @@
+package explain
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"path/filepath"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/oserror"
+	"pyvnode/ledger/proof"
+	"pyvnode/ledger/record"
+	"pyvnode/ledger/store"
+	"pyvnode/ledger/upgrade"
+	"pyvnode/legacy/chainfile"
+	"pyvnode/node/base/access/authority"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/settings"
+	"pyvnode/p2p"
+)
+
+// Error converts any error to a problem.
+func Error(err error) *problem.Problem {
+	var p *problem.Problem
+	if errors.As(err, &p) {
+		return p
+	}
+	for _, explain := range []func(error) *problem.Problem{
+		explainItself, explainReceipts, explainInput, explainNode, explainAccounts, explainRunning, explainRegistered, explainStore, explainSystem,
+	} {
+		if p := explain(err); p != nil {
+			if p.Message == "" {
+				p.Message = problem.MessageOf(err)
+			}
+			return p
+		}
+	}
+	return &problem.Problem{Reason: "failure", Message: problem.MessageOf(err)}
+}
+
+// Why formats an error about one record as "reason: detail", without repeating the reason.
+func Why(err error) string {
+	p := Error(err)
+	var bad *record.Error
+	if errors.As(err, &bad) {
+		return p.Reason + ": " + bad.Detail
+	}
+	return p.Reason + ": " + p.Message
+}
+
+func explainItself(err error) *problem.Problem {
+	var explained problem.Explained
+	if errors.As(err, &explained) {
+		return explained.Explain()
+	}
+	return nil
+}
+
+// explainReceipts maps errors about receipts.
+func explainReceipts(err error) *problem.Problem {
+	var bad *proof.ReceiptError
+	switch {
+	case errors.As(err, &bad):
+		hint := "ask any node of the network for a new one"
+		if bad.Reason == proof.ReasonNetwork {
+			hint = "use the genesis document of the receipt's own network, if you trust that network"
+		}
+		return problem.Because(problem.ClassBad, "receipt-"+string(bad.Reason), hint)
+	case errors.As(err, new(*proof.CosignersError)):
+		return problem.Because(problem.ClassPending, "not-cosigned", "try again when the writer and enough cosigners are online; "+
+			"otherwise an export of the ledger lets anyone verify the record").Try(problem.ExportEntries)
+	}
+	return nil
+}
+
+// explainInput maps errors about records and entries.
+func explainInput(err error) *problem.Problem {
+	var (
+		denied  *authority.DeniedError
+		bad     *record.Error
+		invalid *ledger.InvalidError
+	)
+	switch {
+	case errors.As(err, &denied) && denied.NodeOnly:
+		return problem.Because(problem.ClassDenied, "node-only", "only the node itself writes such records, when its rules require it")
+	case errors.As(err, &denied):
+		return problem.Because(problem.ClassDenied, "role-needed", "the operator can store it, or give the user the role").Try(problem.SetRoles)
+	case errors.As(err, &bad):
+		return explainRecord(bad.Reason)
+	case errors.As(err, &invalid):
+		return problem.Because(problem.ClassBad, string(invalid.Reason), "get the file again, or ask its sender; what came before it is kept")
+	case errors.Is(err, ledger.ErrEntryFile), errors.Is(err, chainfile.ErrDamaged):
+		return problem.Because(problem.ClassBad, "damaged-file", "get the file again; what came before the damage is kept")
+	}
+	return nil
+}
+
+func explainRecord(reason record.Reason) *problem.Problem {
+	p := problem.Because(problem.ClassBad, string(reason), "")
+	switch reason {
+	case record.WeakProof:
+		p.Hint = "make the record again with the proof of work that this network requires"
+		return p.Try(problem.MakeRecordHard)
+	case record.HashMismatch, record.ProofMismatch, record.LinkMismatch, record.MissingHash, record.MissingProof:
+		p.Hint = "the record was changed after it was made, or is incomplete; ask its author for it again"
+	}
+	return p
+}
+
+// explainNode maps errors about the configuration, key and data directory.
+func explainNode(err error) *problem.Problem {
+	var (
+		config     *settings.Error
+		permission *durable.PermissionError
+	)
+	switch {
+	case errors.As(err, &config):
+		return problem.Because(problem.ClassUsage, "bad-config", config.Hint)
+	case errors.As(err, &permission):
+		return problem.Because(problem.ClassDenied, "permissions-too-wide", "chmod 600 "+permission.Path)
+	}
+	return nil
+}
+
+// explainAccounts maps errors about users.
+func explainAccounts(err error) *problem.Problem {
+	var file *users.FileError
+	switch {
+	case errors.As(err, &file):
+		return problem.Because(problem.ClassBad, "bad-accounts", "restore an intact copy, or move the file away and add the users again")
+	case errors.Is(err, users.ErrNoUser):
+		return problem.Because(problem.ClassNotFound, "no-such-user", "list the users").Try(problem.ListUsers)
+	case errors.Is(err, users.ErrUserExists):
+		return problem.Because(problem.ClassFailure, "user-exists", "give the user a new password instead").Try(problem.SetPassword)
+	case errors.Is(err, users.ErrAdministered):
+		return problem.Because(problem.ClassDenied, "administered", "ask an administrator to add you")
+	case errors.Is(err, users.ErrUserName):
+		return problem.Because(problem.ClassUsage, "bad-user-name", "")
+	case errors.Is(err, users.ErrPassword):
+		return problem.Because(problem.ClassUsage, "bad-password", "")
+	case errors.Is(err, users.ErrFlags), errors.Is(err, users.ErrNoSecondFactor):
+		return problem.Because(problem.ClassUsage, "user-kind", "")
+	case errors.Is(err, users.ErrRoles):
+		return problem.Because(problem.ClassUsage, "user-roles", "")
+	case errors.Is(err, users.ErrInitialUser):
+		return problem.Because(problem.ClassDenied, "initial-user", "disable the user instead").Try(problem.DisableUser)
+	case errors.Is(err, users.ErrDisabled):
+		return problem.Because(problem.ClassDenied, "user-disabled", "let the user log in again").Try(problem.AllowUser)
+	case errors.Is(err, users.ErrNotEnrolled):
+		return problem.Because(problem.ClassDenied, "no-second-factor", "set one up for the user").Try(problem.EnrolUser)
+	case errors.Is(err, users.ErrImportedPassword):
+		return problem.Because(problem.ClassDenied, "old-password", "give the user a new one").Try(problem.SetPassword)
+	case errors.Is(err, users.ErrShortPassword):
+		return problem.Because(problem.ClassUsage, "bad-password", "")
+	case errors.Is(err, users.ErrBadCode):
+		return problem.Because(problem.ClassDenied, "bad-code", "try the next code; the clocks of this machine and of the phone must be right")
+	case errors.As(err, new(*users.LimitedError)):
+		return problem.Because(problem.ClassDenied, "too-many-attempts", "wait before trying again")
+	case errors.Is(err, users.ErrBusy):
+		return problem.Because(problem.ClassFailure, "busy", "try again in a moment")
+	case errors.Is(err, users.ErrNoToken):
+		return problem.Because(problem.ClassNotFound, "no-such-token", "list the tokens").Try(problem.ListTokens)
+	case errors.Is(err, users.ErrTooManyTokens):
+		return problem.Because(problem.ClassFailure, "too-many-tokens", "revoke those that are no longer needed").Try(problem.RevokeToken)
+	case errors.Is(err, users.ErrTooMany):
+		return problem.Because(problem.ClassFailure, "too-many-users", "delete users who are no longer needed")
+	}
+	return nil
+}
+
+// explainRunning maps errors about a running node, its network and its peers.
+func explainRunning(err error) *problem.Problem {
+	var (
+		notReady    *p2p.NotReadyError
+		unreachable *p2p.UnreachableError
+		level       *settings.LevelError
+	)
+	switch {
+	case errors.As(err, &unreachable):
+		return problem.Because(problem.ClassUnreachable, "unreachable", "check the address, and that a node runs there. Its operator can see where it listens").Try(problem.ShowStatusThere)
+	case errors.As(err, &notReady):
+		return explainSigning(notReady)
+	case errors.As(err, &level):
+		return problem.Because(problem.ClassUsage, "usage", "")
+	}
+	return nil
+}
+
+// explainSigning maps the reasons why a node may not sign.
+func explainSigning(e *p2p.NotReadyError) *problem.Problem {
+	switch e.State {
+	case p2p.SigningNever:
+		return (&problem.NotMemberError{}).Explain()
+	case p2p.SigningSealed:
+		return problem.Because(problem.ClassFailure, "not-ready", "try again in a minute, when the change is complete").Try(problem.ShowChange)
+	case p2p.SigningStopped:
+		return problem.Because(problem.ClassDisagree, "own-log-forked", "before anything else, find out who else has this node's key").Try(problem.ShowStatus)
+	}
+	if e.Confirmable {
+		return problem.Because(problem.ClassFailure, "not-ready",
+			"start another party's node or, to work without it, confirm that this is the only copy of this node").Try(problem.ConfirmOnlyCopy)
+	}
+	return problem.Because(problem.ClassFailure, "not-ready", "the node can write once its peers have reported how far its log goes; see who is connected").Try(problem.ShowPeers)
+}
+
+// registered holds the functions given to [Register].
+var registered []func(error) *problem.Problem
+
+// Register adds an application's errors to those that [Error] explains. The function returns nil for
+// an error that it does not know. Call Register only from an init function.
+func Register(explain func(error) *problem.Problem) { registered = append(registered, explain) }
+
+func explainRegistered(err error) *problem.Problem {
+	for _, explain := range registered {
+		if p := explain(err); p != nil {
+			return p
+		}
+	}
+	return nil
+}
+
+// explainStore maps errors from the on-disk ledger.
+func explainStore(err error) *problem.Problem {
+	var (
+		duplicate *store.DuplicateError
+		conflict  *store.ConflictError
+		missing   *store.MissingError
+		fork      *store.ForkError
+		double    *store.DoubleCitationError
+		must      *store.MustCiteError
+		frozen    *store.FrozenError
+		damage    *store.DamageError
+		rollback  *store.RollbackError
+		lost      *store.LostEvidenceError
+		log       *store.LogDamageError
+		file      *durable.DamageError
+	)
+	switch {
+	case errors.As(err, new(*durable.NewerError)):
+		return problem.Because(problem.ClassBad, "newer-release", "use the newest pyvnode that this directory was ever used with; or restore a backup from before the upgrade: docs/operating/operations.md says how")
+	case errors.As(err, new(*upgrade.SpaceError)):
+		return problem.Because(problem.ClassBad, "no-room-to-upgrade", "free up disk space, then start again; the release that wrote the ledger can still use it")
+	case errors.As(err, new(*upgrade.AuditError)):
+		return problem.Because(problem.ClassBad, "damaged-ledger", "the release that wrote it can still open it; make a new data directory with this node's identity.pem, join the network there, and sync the ledger from other nodes")
+	case errors.As(err, &log):
+		return problem.Because(problem.ClassBad, "damaged-ledger", "keep an unmodified copy; the intact part can be read, checked and exported. Then make a new data directory with this node's "+
+			"identity.pem, join the network there, import the export, and sync the rest from other nodes")
+	case errors.As(err, &file):
+		return explainDamage(filepath.Base(file.Path))
+	case errors.As(err, &duplicate):
+		return problem.Because(problem.ClassFailure, "duplicate", "nothing needs to be done; see the record that is there").Try(problem.ShowRecord, duplicate.Ref.String())
+	case errors.As(err, &conflict):
+		const hint = "a retry with the same key or header must have the same content; see the other record"
+		return problem.Because(problem.ClassFailure, "header-conflict", hint).Try(problem.ShowRecord, conflict.Ref.String())
+	case errors.As(err, &fork):
+		return problem.Because(problem.ClassBad, "fork", "keep both files: together they prove that this origin signed two histories")
+	case errors.As(err, &double):
+		return problem.Because(problem.ClassBad, "double-citation", "keep the file: it proves that this origin vouched for two histories of another")
+	case errors.As(err, &must):
+		return problem.Because(problem.ClassFailure, "must-cite", "see how much of that log this node holds").Try(problem.ShowHeld)
+	case errors.As(err, &frozen):
+		return problem.Because(problem.ClassDisagree, "frozen-log", "see what that party signed").Try(problem.ShowEvidenceList)
+	case errors.As(err, &missing):
+		return problem.Because(problem.ClassBad, "missing-entry", "import a file that holds the missing entry first, or let a running node fetch it from others")
+	case errors.As(err, &rollback):
+		return problem.Because(problem.ClassBad, "rollback", "do not write with this directory; restore the newest copy, or import the missing entries from another node into a new directory")
+	case errors.As(err, &lost):
+		return problem.Because(problem.ClassBad, "lost-evidence", "restore the newest copy of the data directory; or make a new one with this node's "+
+			"identity.pem, join the network there, and import an export or sync from other nodes, which have the evidence")
+	case errors.As(err, &damage):
+		return problem.Because(problem.ClassBad, "damaged-ledger", "other nodes and exports have the entries; see how much is damaged").Try(problem.Audit)
+	case errors.Is(err, store.ErrLedgerExists):
+		return problem.Because(problem.ClassFailure, "ledger-exists", "a ledger is never overwritten. To connect to more nodes, list them in its "+settings.BootstrapFile+"; for a new ledger, take another directory").Try(problem.GiveOption, "data")
+	case errors.Is(err, store.ErrNoDatabase):
+		return problem.Because(problem.ClassBad, "lost-ledger", "restore the newest copy of the data directory, or start again in a new one and import an export")
+	case errors.Is(err, durable.ErrLocked):
+		return problem.Because(problem.ClassDenied, "locked", "stop the other pyvnode that uses this directory, or wait for it")
+	case errors.Is(err, store.ErrOtherNetwork):
+		return problem.Because(problem.ClassBad, string(ledger.ReasonNetwork), "use the data directory of the network that it belongs to")
+	case errors.Is(err, store.ErrNotFound):
+		return problem.Because(problem.ClassNotFound, "not-found", "")
+	case errors.Is(err, store.ErrReadOnly):
+		return problem.Because(problem.ClassDenied, "read-only", "")
+	case errors.Is(err, store.ErrFailed):
+		return problem.Because(problem.ClassFailure, "write-failed", "free up space if the disk is full, or repair it if it is damaged, and restart the node if one runs. "+
+			"Then run the command again: everything reported as stored is safe and will be recognised")
+	case errors.As(err, new(*store.SpaceError)):
+		return problem.Because(problem.ClassFailure, "disk-full", "free up space, then run the command again; the setting "+settings.MinFree+" says how much of the disk stays free")
+	case oserror.IsDiskFull(err):
+		return problem.Because(problem.ClassFailure, "disk-full", "free up space, then run the command again; everything reported as stored is safe")
+	case oserror.IsReadOnly(err):
+		return problem.Because(problem.ClassDenied, "read-only", "commands that only read the ledger still work, such as an audit or an export")
+	}
+	return nil
+}
+
+// explainDamage returns the advice for a damaged file in the data directory.
+func explainDamage(name string) *problem.Problem {
+	p := problem.Because(problem.ClassBad, "damaged-file", "restore an intact copy")
+	switch name {
+	case store.GenesisFile:
+		p.Hint = "restore it exactly as it was, from another member or a backup; the ledger has a copy of it, too"
+		return p.Try(problem.SaveGenesis)
+	case store.WatermarkFile, store.AcknowledgedFile:
+		p.Hint = "if there is no newer copy of this directory, and an audit finds nothing else, move the file away; a new one is made"
+		return p.Try(problem.Audit)
+	case "api.json": // written by package localapi
+		p.Hint = "if no node runs on this directory, remove it"
+	}
+	return p
+}
+
+// explainSystem maps operating system errors and cancellation.
+func explainSystem(err error) *problem.Problem {
+	switch {
+	case errors.Is(err, context.Canceled):
+		p := problem.Because(problem.ClassFailure, "interrupted", "everything reported as stored is safe; run the same command again to continue")
+		p.Message = "interrupted"
+		return p
+	case errors.Is(err, fs.ErrPermission):
+		return problem.Because(problem.ClassDenied, "permission", "run as the user who owns the files, or give that user access")
+	case errors.Is(err, fs.ErrNotExist):
+		return problem.Because(problem.ClassNotFound, "no-such-file", "")
+	}
+	return nil
+}

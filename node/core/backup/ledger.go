@@ -1,0 +1,162 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+)
+
+// checkExtends returns an error unless the last generation is this node's, and the ledger extends it.
+// Otherwise the only copy of some entries could expire.
+func (w *writer) checkExtends(ctx context.Context) error {
+	other := func(format string, args ...any) error {
+		return problem.Refuse(problem.ClassDisagree, "other-backup", "name another directory",
+			"the backup in %s is %s", w.dir, fmt.Sprintf(format, args...))
+	}
+	last, g := w.last, w.Store.Genesis()
+	if last.Held == nil {
+		return nil
+	}
+	ended := slices.Contains(w.Predecessors, last.Held.Network)
+	if !ended && last.Held.Network != g.Network() {
+		return other("of the network %q (%v)", last.Name, last.Held.Network)
+	}
+	// A change of parties may have replaced the key.
+	if last.Origin != nil && w.Origin != nil && *last.Origin != *w.Origin && (!ended || g.Names(*last.Origin)) {
+		return other("of another node, %v", last.Origin)
+	}
+	if ended {
+		return nil
+	}
+
+	var back *store.RollbackError
+	err := last.Held.Check(ctx, w.dir, w.Store)
+	if !errors.As(err, &back) {
+		w.extends = err == nil
+		return err
+	}
+	if slices.Contains(w.AcceptLoss, store.LedgerDir) {
+		return nil
+	}
+	return problem.Refuse(problem.ClassDisagree, "newer-backup",
+		"let the node run until it has fetched what it lacks; or name another directory; or accept the loss of \"ledger\"",
+		"the backup in %s holds more than this ledger, such as entry %d of %v: it was left as it is", w.dir, back.Held.Seq, back.Held.Origin)
+}
+
+// ledger writes a segment with the new entries, or with all entries if a segment is damaged.
+func (w *writer) ledger(ctx context.Context, held *store.Held) error {
+	var before ledger.Frontier
+	if w.extends && w.intact(ctx, w.last.of(segment)...) {
+		before = w.last.Held.Frontier
+		w.next.Files = w.last.of(segment)
+		if w.next.Held.Digest == w.last.Held.Digest {
+			return nil
+		}
+	}
+
+	f, err := w.add(ctx, segment+compressedSuffix, compressed(func(out io.Writer) error { return w.segment(ctx, out, before, held) }))
+	w.next.Files = append(w.next.Files, f)
+	return err
+}
+
+// segment writes an entry file with the evidence and entries added since before.
+func (w *writer) segment(ctx context.Context, out io.Writer, before ledger.Frontier, held *store.Held) error {
+	f, err := ledger.NewEntryFileWriter(out, w.Store.Genesis())
+	if err != nil {
+		return err
+	}
+	same := map[ledger.Origin]bool{} // frozen logs whose disputed entries are unchanged
+	for _, now := range w.Store.Evidence() {
+		o := now.Origin()
+		ev := held.Evidence(o)
+		if ev == nil { // arrived after the snapshot
+			continue
+		}
+		was, _ := before.Row(o)
+		is, _ := held.Frontier.Row(o)
+		if was.Frozen != nil && was.Frozen.Evidence == ev.ID() {
+			same[o] = is.Frozen != nil && *is.Frozen == *was.Frozen
+			continue
+		}
+		if err := f.WriteEvidence(ev.Bytes()); err != nil {
+			return err
+		}
+	}
+	total, done := held.Entries-min(held.Entries, before.Entries()), uint64(0)
+	for e, err := range w.Store.Added(ctx, &store.Held{Frontier: before}, held) {
+		if err != nil {
+			return err
+		}
+		if e.Disputed && same[e.Header.Origin] {
+			continue
+		}
+		if err := f.Write(e.Entry); err != nil {
+			return err
+		}
+		if done++; w.Progress != nil {
+			w.Progress(done, total)
+		}
+	}
+	return f.Close()
+}
+
+// earlierPart returns the part name of an earlier network's ledger.
+func earlierPart(network ledger.Hash) string { return earlierPrefix + network.Short() + ".entries" }
+
+// earlierStore returns the store that an earlier ledger's part is restored to.
+func earlierStore(part string) string {
+	network := strings.TrimSuffix(strings.TrimPrefix(part, earlierPrefix), ".entries")
+	return path.Join(store.EarlierDir, network, store.LedgerDir)
+}
+
+// earlier backs up the final ledger of an earlier network. A copy is never dropped.
+func (w *writer) earlier(ctx context.Context, network ledger.Hash) error {
+	part := earlierPart(network)
+	held := slices.IndexFunc(w.Earlier, func(r *records.Reader) bool { return r.Genesis().Network() == network })
+	lost := errors.New("this node's ledger of an earlier network is missing or damaged")
+
+	f, kept := w.lastGoodFile(ctx, part)
+	older := slices.IndexFunc(w.Generations, func(m *Manifest) bool { return m.Held.Network == network })
+	switch {
+	case kept && held < 0:
+		w.fail(earlierStore(part), lost, f.Time)
+	case held < 0 && older >= 0:
+		m := w.Generations[older]
+		w.fail(earlierStore(part), fmt.Errorf("%w; a full restore of generation %d has its records", lost, m.Number), m.Time)
+		return nil
+	case held < 0 && (len(w.last.of(part)) > 0 || w.last.failed(earlierStore(part))):
+		w.fail(earlierStore(part), lost, time.Time{})
+		return nil
+	case held < 0:
+		w.warn("the backup lacks the ledger of the earlier network %s, because this node does not have it", network.Short())
+		return nil
+	case !kept:
+		var err error
+		f, err = w.add(ctx, part+compressedSuffix, compressed(func(out io.Writer) error {
+			_, err := w.Earlier[held].ExportEntries(ctx, out, nil)
+			return err
+		}))
+		if errors.As(err, new(sourceError)) {
+			w.fail(earlierStore(part), err, time.Time{})
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if held >= 0 {
+		f.Entries = w.Earlier[held].Store().Held().Entries
+	}
+	w.next.Files = append(w.next.Files, f)
+	return nil
+}

@@ -1,0 +1,370 @@
+package backup
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/jsonlimit"
+	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
+)
+
+// ManifestFile is the name of the copy of the newest generation's manifest.
+const ManifestFile = "backup.json"
+
+const manifestFormat = "pyvnode-backup-3"
+
+// oldFormats have one generation, and all secrets in one archive.
+var oldFormats = []string{"pyvnode-backup-1", "pyvnode-backup-2"}
+
+const (
+	maxManifest = 128 << 20 // bytes; a log takes about 200, and a receipt 500
+	maxNumber   = 999_999_999
+)
+
+// Manifest lists the contents of a generation.
+type Manifest struct {
+	Format  string         `json:"format"`
+	Time    time.Time      `json:"time"`   // start of the backup, in UTC
+	Name    string         `json:"name"`   // the network's name
+	Origin  *ledger.Origin `json:"origin"` // the node that was backed up; nil if it has no key
+	Entries uint64         `json:"entries"`
+	Number  int            `json:"number"` // of the generation, used in the names of its new files
+	Files   []File         `json:"files"`  // the ledgers, and any archive of an old format
+	Stores  []Copy         `json:"stores,omitempty"`
+	// Keys has, for each [Item.Key] that belongs to a passphrase, the age identity that it encrypts.
+	Keys     map[string]string `json:"keys,omitempty"`
+	Failures []Failure         `json:"failures,omitempty"`
+	// SavedOrigins identifies the node's keys among the secrets, which may be older than Origin.
+	SavedOrigins []ledger.Origin `json:"saved_origins,omitempty"`
+	// Accepted names the stores that still fail, but whose loss the operator has accepted.
+	Accepted []string `json:"accepted,omitempty"`
+	// Omitted names the stores that the node had, but that are never backed up.
+	Omitted []string `json:"omitted,omitempty"`
+	// Destinations are the directories in which the node had backups.
+	Destinations []string `json:"destinations,omitempty"`
+	// GapFrom is the time of an earlier backup whose restore the node had not yet announced.
+	GapFrom time.Time `json:"gap_from,omitzero"`
+	// Predecessors is the number of networks before this one.
+	Predecessors int `json:"predecessors,omitempty"`
+	// Genesis is the genesis document, with which a node can rejoin even if every segment is lost.
+	Genesis []byte `json:"genesis,omitempty"`
+	// Held is the ledger state that importing all segments reproduces.
+	Held *store.Watermark `json:"held"`
+	// Sum is the SHA-256 of this document with Sum set to zero. It must be encoded last.
+	Sum ledger.Hash `json:"sum"`
+
+	partial bool // salvaged without some segments, so Held is not reached
+}
+
+// Copy is the backed-up content of one store.
+type Copy struct {
+	Name string    `json:"name"`           // slash-separated path in a data directory
+	Time time.Time `json:"time"`           // when the store last had this content
+	From string    `json:"from,omitempty"` // the original path of an external store
+	// ID, KeyID, Version, Unchecked and Main come from the store's [Snapshot].
+	ID        string `json:"id,omitempty"`
+	KeyID     string `json:"key_id,omitempty"`
+	Version   string `json:"version,omitempty"`
+	Unchecked bool   `json:"unchecked,omitempty"`
+	Main      string `json:"main,omitempty"`
+	Items     []Item `json:"items"`
+}
+
+// Item is a file of a store, or a directory as a tar archive.
+type Item struct {
+	Name   string      `json:"name,omitempty"` // within the store; empty for the store itself
+	Key    string      `json:"key,omitempty"`  // identifies the encryption key; empty for plain text
+	Length int64       `json:"length"`
+	Digest ledger.Hash `json:"digest"` // keyed; see [Node.DigestKey]
+	Pieces []File      `json:"pieces"` // the content is their concatenation
+}
+
+// Failure describes a store that could not be backed up.
+type Failure struct {
+	Store   string    `json:"store"`
+	Message string    `json:"message"`
+	Kept    time.Time `json:"kept,omitzero"` // time of the last good copy; zero if there is none
+}
+
+func (f Failure) String() string {
+	if f.Kept.IsZero() {
+		return fmt.Sprintf("%s: %s (the backup has no good copy)", f.Store, f.Message)
+	}
+	return fmt.Sprintf("%s: %s (the copy of %s is kept)", f.Store, f.Message, FormatTime(f.Kept))
+}
+
+// FormatTime formats the time of a backup for messages.
+func FormatTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05 MST") }
+
+// File is a file of a backup.
+type File struct {
+	Name   string      `json:"name"`
+	Time   time.Time   `json:"time"` // of the backup that wrote it
+	Size   int64       `json:"size"`
+	SHA256 ledger.Hash `json:"sha256"`
+	// Entries is set for the ledger of an earlier network.
+	Entries uint64 `json:"entries,omitempty"`
+}
+
+// Part names, which follow the generation's number in file names.
+const (
+	segment       = "ledger.entries"  // an entry file that continues the previous segment
+	earlierPrefix = "earlier-"        // begins the name of an earlier network's ledger
+	storePrefix   = "store-"          // begins the name of a piece of a store
+	oldSecrets    = "secrets.tar.age" // all secrets, in the old formats
+	manifestPart  = "manifest.json"
+)
+
+// fileName matches backup files. Format 2 put those of each later network in a subdirectory.
+var fileName = regexp.MustCompile(`^(?:[0-9a-f]+/)?pyvnode-([0-9]{6,9})-([\w.-]+)$`)
+
+func nameOf(number int, part string) string { return fmt.Sprintf("pyvnode-%06d-%s", number, part) }
+
+// splitName is the inverse of nameOf. It returns zero values for any other name.
+func splitName(name string) (number int, part string) {
+	found := fileName.FindStringSubmatch(name)
+	if found == nil {
+		return 0, ""
+	}
+	number, _ = strconv.Atoi(found[1]) // at most nine digits
+	return number, strings.TrimSuffix(found[2], compressedSuffix)
+}
+
+func (f *File) part() string {
+	_, part := splitName(f.Name)
+	return part
+}
+
+func (f *File) isEarlier() bool { return strings.HasPrefix(f.part(), earlierPrefix) }
+
+func (m *Manifest) fileName() string { return nameOf(m.Number, manifestPart+compressedSuffix) }
+
+// of returns the files with the given part name.
+func (m *Manifest) of(part string) []File {
+	return slices.DeleteFunc(slices.Clone(m.Files), func(f File) bool { return f.part() != part })
+}
+
+// Store returns the copy of a store, or nil.
+func (m *Manifest) Store(name string) *Copy {
+	if i := slices.IndexFunc(m.Stores, func(c Copy) bool { return c.Name == name }); i >= 0 {
+		return &m.Stores[i]
+	}
+	return nil
+}
+
+func (m *Manifest) failed(store string) bool {
+	return slices.ContainsFunc(m.Failures, func(f Failure) bool { return f.Store == store })
+}
+
+func (c *Copy) secret() bool {
+	return slices.ContainsFunc(c.Items, func(it Item) bool { return it.Key != "" })
+}
+
+func (c *Copy) files() (all []File) {
+	for _, it := range c.Items {
+		all = append(all, it.Pieces...)
+	}
+	return all
+}
+
+// AllFiles returns every file that the generation needs.
+func (m *Manifest) AllFiles() []File {
+	all := slices.Clone(m.Files)
+	for _, c := range m.Stores {
+		all = append(all, c.files()...)
+	}
+	return all
+}
+
+// Secrets returns the time at which secrets were last backed up, or zero if there are none.
+func (m *Manifest) Secrets() (last time.Time) {
+	for _, f := range m.of(oldSecrets) {
+		last = f.Time
+	}
+	for _, c := range m.Stores {
+		if c.secret() && c.Time.After(last) {
+			last = c.Time
+		}
+	}
+	if last.After(m.Time) {
+		return m.Time
+	}
+	return last.Truncate(time.Second)
+}
+
+// ErrRetiredKey describes a generation for which [Manifest.HasRetiredKey] is true.
+var ErrRetiredKey = problem.New(problem.ClassBad, "backup-incomplete", "the backup lacks the node's current key",
+	"back up again with a recipient or a passphrase", problem.Do(problem.BackUp))
+
+// HasRetiredKey reports whether the secrets are from before the node's current key was made.
+func (m *Manifest) HasRetiredKey() bool {
+	return m.Origin != nil && len(m.SavedOrigins) > 0 && !slices.Contains(m.SavedOrigins, *m.Origin)
+}
+
+// TotalEntries returns the number of entries in the ledgers of all networks.
+func (m *Manifest) TotalEntries() uint64 {
+	total := m.Entries
+	for _, f := range m.Files {
+		total += f.Entries
+	}
+	return total
+}
+
+// Size returns the total size of the files in bytes, including those shared with other generations.
+func (m *Manifest) Size() (size int64) {
+	for _, f := range m.AllFiles() {
+		size += f.Size
+	}
+	return size
+}
+
+// Err returns an error that describes the failures, or nil if there are none.
+func (m *Manifest) Err() error {
+	const shown = 5
+	if len(m.Failures) == 0 {
+		return nil
+	}
+	var lines []string
+	for _, f := range m.Failures[:min(shown, len(m.Failures))] {
+		lines = append(lines, f.String())
+	}
+	if more := len(m.Failures) - shown; more > 0 {
+		lines = append(lines, fmt.Sprintf("and %d more", more))
+	}
+	return problem.Refuse(problem.ClassBad, "backup-incomplete",
+		"everything else is backed up. Accept the loss of each store, or repair it",
+		"not backed up: %s", strings.Join(lines, "; ")).Try(problem.RestoreStore, "", m.Failures[0].Store)
+}
+
+// sumTrailer follows the digits of the checksum.
+const sumTrailer = "\"\n}"
+
+// withSum returns a manifest's text with its correct checksum. It works on the text, so that it also
+// tells an intact manifest of a newer format from a damaged one.
+func withSum(text []byte) []byte {
+	body := text[:max(0, len(text)-len(sumTrailer)-2*sha256.Size)]
+	sum := sha256.New()
+	sum.Write(body)
+	sum.Write([]byte(ledger.Hash{}.String() + sumTrailer))
+	return fmt.Appendf(slices.Clip(body), "%x%s\n", sum.Sum(nil), sumTrailer)
+}
+
+func (m Manifest) encode(out io.Writer) error {
+	m.Format = manifestFormat
+	text, err := json.MarshalIndent(&m, "", "  ")
+	if err != nil {
+		return err
+	}
+	if len(text) >= maxManifest {
+		return errors.New("the node has too many logs and files for one manifest")
+	}
+	_, err = out.Write(withSum(text))
+	return err
+}
+
+// damaged returns the error for a corrupt backup file.
+func damaged(path, detail string) error {
+	return problem.Refuse(problem.ClassBad, "damaged-backup",
+		"if the node still exists, back it up again; otherwise use another copy of the backup, or salvage the intact parts of this one",
+		"%s is damaged: %s", path, detail).Try(problem.GiveOption, "salvage")
+}
+
+var errNewer = problem.New(problem.ClassBad, "damaged-backup", "a newer release of pyvnode wrote this backup", "upgrade pyvnode")
+
+// Read reads and verifies the [ManifestFile] in dir. If there is none, the error wraps
+// [fs.ErrNotExist].
+func Read(dir string) (*Manifest, error) { return readManifest(dir, ManifestFile) }
+
+func readManifest(dir, name string) (*Manifest, error) {
+	var raw []byte
+	err := (&File{Name: name}).read(dir, func(in io.Reader) (err error) {
+		raw, err = io.ReadAll(io.LimitReader(in, maxManifest))
+		return err
+	})
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) {
+		return nil, err
+	}
+
+	m, err := parseManifest(raw) // after a read error, the checksum is wrong
+	if err != nil && !errors.Is(err, errNewer) {
+		return nil, damaged(filepath.Join(dir, name), err.Error())
+	}
+	return m, err
+}
+
+func parseManifest(raw []byte) (*Manifest, error) {
+	if !bytes.Equal(raw, withSum(bytes.TrimSuffix(raw, []byte("\n")))) {
+		return nil, errors.New("its checksum is wrong")
+	}
+	m := new(Manifest)
+	err := jsonlimit.Unmarshal(raw, m)
+	switch {
+	case m.Format != "" && m.Format != manifestFormat && !slices.Contains(oldFormats, m.Format):
+		return nil, errNewer
+	case err != nil:
+		return nil, err
+	case m.Held == nil || m.Number < 1 || m.Number >= maxNumber || len(m.of(segment)) == 0:
+		return nil, errors.New("it names no ledger")
+	}
+
+	seen := map[string]bool{} // a repeated file could fill the disk
+	for _, f := range m.AllFiles() {
+		if f.part() == "" || seen[f.Name] {
+			return nil, errors.New("it names a file twice, or one that does not belong to a backup")
+		}
+		seen[f.Name] = true
+	}
+	return m, m.Held.Frontier.Check()
+}
+
+// check verifies a file's size and hash against the manifest.
+func (f *File) check(ctx context.Context, dir string) error {
+	path := filepath.Join(dir, f.Name)
+	in, err := os.Open(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return damaged(path, "it is missing")
+	}
+	if err != nil {
+		return err
+	}
+	defer func() { _ = in.Close() }()
+	sum := sha256.New()
+	n, err := io.Copy(sum, &reader{ctx, in})
+	switch {
+	case err != nil:
+		return fmt.Errorf("%s: %w", path, err)
+	case n != f.Size:
+		return damaged(path, fmt.Sprintf("it has %d bytes, and had %d when it was written", n, f.Size))
+	case ledger.Hash(sum.Sum(nil)) != f.SHA256:
+		return damaged(path, "its SHA-256 does not match the manifest")
+	}
+	return nil
+}
+
+// reader is an [io.Reader] that fails once its context is done.
+type reader struct {
+	ctx context.Context
+	io.Reader
+}
+
+func (r *reader) Read(p []byte) (int, error) {
+	if r.ctx.Err() != nil {
+		return 0, context.Cause(r.ctx)
+	}
+	return r.Reader.Read(p)
+}

@@ -1,0 +1,324 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"filippo.io/age"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records/intake"
+)
+
+// RestoreOptions configures [Restore], [Verify] and [Repair].
+type RestoreOptions struct {
+	// Unlock returns the identities that decrypt the secrets: a passphrase or recipients' keys. It is
+	// called at most once for each. If it is nil, secrets are not restored.
+	Unlock     func(passphrase bool) ([]age.Identity, error)
+	Generation int // 0 means the newest
+	// Salvage replaces damaged parts by their newest intact copies from older generations, and skips
+	// those that have none. The result's warnings name both.
+	Salvage  bool
+	Describe Describe
+	Ledger   store.DirOptions
+	// Finish, if not nil, is called by [Restore] and [Repair] with the staging directory before its
+	// content is moved into place.
+	Finish   func(dir string, r *Result) error
+	Progress func(done, total uint64) // called as entries are imported; may be nil
+}
+
+// unfinished is the staging directory. It is inside the data directory, whose parent may not be
+// writable.
+const unfinished = "restore" + durable.Unfinished + "1"
+
+// restorer reads one generation.
+type restorer struct {
+	RestoreOptions
+	*Catalog
+	m    *Manifest
+	keys *keyring
+	root *os.Root // receives the stores; nil discards them
+	only string   // the only path to extract; empty means all
+}
+
+func newRestorer(ctx context.Context, from string, o RestoreOptions) (*restorer, error) {
+	c, err := List(from)
+	if err != nil {
+		return nil, err
+	}
+	if o.Generation != 0 {
+		i := slices.IndexFunc(c.Generations, func(m *Manifest) bool { return m.Number == o.Generation })
+		if i < 0 {
+			return nil, problem.Refuse(problem.ClassNotFound, "no-backup", "list the generations",
+				"the backup in %s has no generation %d", from, o.Generation).Try(problem.ListBackups, from)
+		}
+		c.Generations = c.Generations[i:]
+	} else if c.newestLost != nil && !o.Salvage { // an older generation would hide the damage
+		return nil, c.newestLost
+	}
+
+	r := &restorer{RestoreOptions: o, Catalog: c, m: c.Generations[0], keys: newKeyring(c, o.Unlock)}
+	if o.Salvage {
+		r.m = r.salvage(ctx)
+	}
+	return r, ctx.Err()
+}
+
+// salvage returns a manifest with the newest intact copy of each part.
+func (r *restorer) salvage(ctx context.Context) *Manifest {
+	m := *r.m
+	m.Stores = nil
+
+	// The ledger is a prefix of the segments. Each is whole by itself, and peers have the rest.
+	segments := r.m.of(segment)
+	if bad := slices.IndexFunc(segments, func(f File) bool { return !r.intact(ctx, f) }); bad > 0 {
+		segments = segments[:bad]
+		m.Time = segments[bad-1].Time
+		m.partial = true
+		r.warn("the ledger is restored only as of %s", FormatTime(m.Time))
+	} else if bad == 0 && m.Genesis != nil {
+		segments = nil
+		m.partial = true
+		r.warn("the ledger is restored without any entries: only peers can bring them back")
+	}
+	m.Files = segments
+
+	for _, f := range r.m.Files {
+		if f.part() == segment {
+			continue
+		}
+		if r.intact(ctx, f) {
+			m.Files = append(m.Files, f)
+		} else {
+			r.warn("%s is left out", f.part())
+		}
+	}
+	for _, want := range r.m.Stores {
+		c := r.lastGoodCopy(ctx, want.Name)
+		if c == nil {
+			r.warn("%s is left out: no generation has an intact copy", want.Name)
+			continue
+		}
+		if !c.Time.Equal(want.Time) {
+			r.warn("%s is restored only as of %s", c.Name, FormatTime(c.Time))
+		}
+		m.Stores = append(m.Stores, *c)
+	}
+	return &m
+}
+
+func (r *restorer) result() *Result { return &Result{r.m, r.Warnings} }
+
+// Restore creates a data directory from a backup. The directory must be empty or missing, and is
+// left empty on error.
+func Restore(ctx context.Context, from, data string, o RestoreOptions) (*Result, error) {
+	r, err := newRestorer(ctx, from, o)
+	if err != nil {
+		return nil, err
+	}
+	if err := durable.MkdirAll(data); err != nil {
+		return nil, err
+	}
+	making := filepath.Join(data, unfinished)
+	if err := os.RemoveAll(making); err != nil { // left by a killed restore
+		return nil, err
+	}
+	there, err := os.ReadDir(data)
+	if err != nil {
+		return nil, err
+	}
+	there = slices.DeleteFunc(there, func(e fs.DirEntry) bool { return e.Name() == "lost+found" }) // as on a new disk
+	if len(there) > 0 {
+		return nil, &problem.Problem{Reason: "not-empty", Message: fmt.Sprintf("%s is not empty, and was left as it is: there is %s", data, there[0].Name()),
+			Hint: "restore into a new directory", ToDo: problem.Do(problem.GiveOption, "data")}
+	}
+
+	if err := r.stage(ctx, making); err != nil {
+		return nil, errors.Join(err, os.RemoveAll(making))
+	}
+	return r.result(), PutInPlace(making, data)
+}
+
+// stage fills the staging directory.
+func (r *restorer) stage(ctx context.Context, dir string) error {
+	if err := r.extractInto(ctx, dir); err != nil {
+		return err
+	}
+	if err := r.ledgers(ctx, dir); err != nil { // after the secrets, because it is slow
+		return err
+	}
+	if r.Finish != nil {
+		if err := r.Finish(dir, r.result()); err != nil {
+			return err
+		}
+	}
+	return durable.GiveAll(dir) // to the data directory's owner
+}
+
+// Verify tests a backup and its key as [Restore] would. It imports the ledgers into a temporary
+// directory, and writes no secret to disk.
+func Verify(ctx context.Context, from string, o RestoreOptions) (*Result, error) {
+	r, err := newRestorer(ctx, from, o)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.extractStores(ctx); err != nil {
+		return nil, err
+	}
+
+	dir, err := os.MkdirTemp("", "pyvnode-*")
+	if err != nil {
+		return nil, err
+	}
+	if err := errors.Join(r.ledgers(ctx, dir), os.RemoveAll(dir)); err != nil {
+		return nil, err
+	}
+	return r.result(), nil
+}
+
+// ledgers imports the ledgers of all networks into a data directory.
+func (r *restorer) ledgers(ctx context.Context, data string) error {
+	for _, f := range r.m.Files {
+		if f.isEarlier() && r.wants(earlierStore(f.part())) {
+			if err := r.earlier(ctx, &f, data); err != nil {
+				return err
+			}
+		}
+	}
+	if r.only != "" {
+		return nil
+	}
+	return r.m.restoreLedger(ctx, r.dir, data, &r.RestoreOptions)
+}
+
+// earlier imports an earlier network's ledger. The node checks its digest when it opens it.
+func (r *restorer) earlier(ctx context.Context, f *File, data string) error {
+	if err := f.check(ctx, r.dir); err != nil {
+		return err
+	}
+	g, err := f.genesis(r.dir)
+	if err != nil {
+		return err
+	}
+	d, err := stageLedger(ctx, store.EarlierData(data, g.Network()), g, r.Ledger)
+	if err != nil {
+		return err
+	}
+	_, err = importSegment(ctx, d.Store, f, r.dir, func(uint64) {})
+	return errors.Join(err, d.Close())
+}
+
+// restoreLedger imports the segments while it verifies their hashes, so that the other cores do not
+// wait for that. A damaged file stops the import, and is reported instead of the import's error.
+func (m *Manifest) restoreLedger(ctx context.Context, from, to string, o *RestoreOptions) error {
+	importing, stop := context.WithCancel(ctx)
+	defer stop()
+	checked := make(chan error, 1)
+	go func() {
+		defer close(checked)
+		for _, f := range m.of(segment) {
+			if err := f.check(ctx, from); err != nil {
+				checked <- err
+				stop()
+				return
+			}
+		}
+	}()
+	err := m.importLedger(importing, from, to, o)
+	return cmp.Or(<-checked, err)
+}
+
+// importLedger imports all segments into a new ledger, validating them like entries from other
+// nodes.
+func (m *Manifest) importLedger(ctx context.Context, from, to string, o *RestoreOptions) (err error) {
+	segments := m.of(segment)
+	var g *ledger.Genesis
+	if len(segments) > 0 {
+		g, err = segments[0].genesis(from)
+	} else {
+		g, err = ledger.ParseGenesis(m.Genesis)
+	}
+	if err != nil {
+		return err
+	}
+	d, err := stageLedger(ctx, to, g, o.Ledger)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, d.Close()) }()
+	var before uint64
+	for _, s := range segments {
+		taken, err := importSegment(ctx, d.Store, &s, from, func(done uint64) {
+			if o.Progress != nil {
+				o.Progress(before+done, m.Entries)
+			}
+		})
+		if err != nil {
+			return err
+		}
+		before += taken
+	}
+	if m.partial {
+		m.Entries = before
+	} else if is := d.Watermark(d.Held()); is.Digest != m.Held.Digest {
+		return damaged(filepath.Join(from, ManifestFile), fmt.Sprintf("the ledger that it names has the digest %v, but its files give %v", m.Held.Digest, is.Digest))
+	}
+	return nil
+}
+
+// stageLedger creates an empty ledger in the staging directory. Its entries are durable once it is
+// closed, which is enough because a failed or killed restore discards the directory.
+func stageLedger(ctx context.Context, dir string, g *ledger.Genesis, o store.DirOptions) (*store.Dir, error) {
+	if err := store.CreateDir(ctx, dir, g); err != nil {
+		return nil, err
+	}
+	o.Staging = true
+	d, _, err := store.OpenDir(ctx, dir, o)
+	return d, err
+}
+
+func importSegment(ctx context.Context, s *store.Store, f *File, dir string, progress func(done uint64)) (added uint64, err error) {
+	err = f.read(dir, func(in io.Reader) error {
+		sum, err := intake.RestoreEntries(ctx, s, in, func(p intake.ImportProgress) { progress(uint64(p.Entries)) })
+		added = uint64(sum.New)
+		return err
+	})
+	return added, err
+}
+
+// PutInPlace moves the contents of the staging directory up into data, replacing files of the same
+// name. The genesis document moves last, because its presence marks a complete ledger.
+func PutInPlace(making, data string) error {
+	all, err := os.ReadDir(making)
+	if err != nil {
+		return err
+	}
+	up := func(name string) error {
+		return errors.Join(os.RemoveAll(filepath.Join(data, name)), durable.Rename(filepath.Join(making, name), filepath.Join(data, name)))
+	}
+	for _, e := range all {
+		if e.Name() == store.GenesisFile {
+			continue
+		}
+		if err := up(e.Name()); err != nil {
+			return err
+		}
+	}
+	if err := durable.SyncDir(data); err != nil {
+		return err
+	}
+	if err := up(store.GenesisFile); err != nil {
+		return err
+	}
+	return errors.Join(os.Remove(making), durable.SyncDir(data))
+}

@@ -1,0 +1,382 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"errors"
+	"hash"
+	"io"
+	"maps"
+	"math"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/node/base/problem"
+)
+
+var (
+	errMissing    = errors.New("it is missing")
+	errReplaced   = errors.New("it was replaced by a new one")
+	errRolledBack = errors.New("it lacks data that the backup has: it is damaged, or an older copy")
+)
+
+// stores backs up every source, and keeps the copies of stores that have disappeared.
+func (w *writer) stores(ctx context.Context) (err error) {
+	if w.key, err = w.newEncryption(); err != nil {
+		return err
+	}
+
+	sources := slices.Clone(w.Sources)
+	for _, name := range w.last.storeNames() {
+		s, ok := w.Describe(name)
+		if ok && !slices.ContainsFunc(sources, func(have Source) bool { return have.Name == s.Name }) {
+			s.Path = "" // it is missing
+			sources = append(sources, s)
+		}
+	}
+	// Earlier networks' stores come first, so that a store that moved there is not reported as lost.
+	slices.SortStableFunc(sources, func(a, b Source) int { return strings.Count(b.Name, "/") - strings.Count(a.Name, "/") })
+
+	for _, s := range sources {
+		if s.Secret && w.key == nil {
+			w.carry(ctx, s.Name)
+		} else if err := w.store(ctx, &s); err != nil {
+			return err
+		}
+	}
+	w.keepOldSecrets(ctx)
+	w.listKeys()
+	w.listSavedOrigins()
+	for _, name := range w.orphanedStores() {
+		w.warn("%s is not in this generation, but the files of a lost manifest have a copy", name)
+	}
+	return nil
+}
+
+// listSavedOrigins records which of the node's keys are among the secrets.
+func (w *writer) listSavedOrigins() {
+	switch {
+	case w.key != nil && w.Origin != nil:
+		w.next.SavedOrigins = []ledger.Origin{*w.Origin}
+		if w.NextOrigin != nil {
+			w.next.SavedOrigins = append(w.next.SavedOrigins, *w.NextOrigin)
+		}
+	case w.last.SavedOrigins == nil && w.last.Origin != nil && !w.last.Secrets().IsZero(): // an older release
+		w.next.SavedOrigins = []ledger.Origin{*w.last.Origin}
+	default:
+		w.next.SavedOrigins = w.last.SavedOrigins
+	}
+	if w.next.HasRetiredKey() {
+		w.warn("%v: back up again with a recipient or a passphrase", ErrRetiredKey)
+	}
+}
+
+// storeNames returns the names of the stores that the node had, whether or not they were copied.
+func (m *Manifest) storeNames() (names []string) {
+	for _, c := range m.Stores {
+		names = append(names, c.Name)
+	}
+	for _, f := range m.Failures {
+		names = append(names, f.Store)
+	}
+	return names
+}
+
+// store backs up one store, or records its failure. It returns only errors of the backup's disk.
+func (w *writer) store(ctx context.Context, s *Source) error {
+	previous := w.previous(s.Name)
+	began := w.Now().UTC()
+	snap, err := s.snapshot(ctx)
+	switch {
+	case err != nil:
+	case snap == nil && s.External && previous != nil && !w.accepts(s.Name):
+		if c := w.lastGoodCopy(ctx, s.Name); c != nil {
+			w.warn("no %s was given, so the copy of %s is kept until you accept its loss", s.Name, FormatTime(c.Time))
+			w.next.Stores = append(w.next.Stores, *c)
+		}
+		return nil
+	case snap == nil && (s.Optional || previous == nil && !w.last.failed(s.Name)):
+		return nil
+	case snap == nil:
+		err = errMissing
+	case previous == nil || w.accepts(s.Name):
+	case snap.ID != previous.ID:
+		err = errReplaced
+	case snap.Extends != nil && !snap.Extends(previous.Version):
+		err = errRolledBack
+	}
+
+	if err == nil {
+		c := Copy{
+			Name:      s.Name,
+			Time:      began,
+			ID:        snap.ID,
+			KeyID:     snap.KeyID,
+			Version:   snap.Version,
+			Main:      snap.Main,
+			Unchecked: snap.Unchecked != "",
+		}
+		if c.Unchecked {
+			w.warn("%s was not fully checked: %s", s.Name, snap.Unchecked)
+		}
+		if s.External && s.Path != filepath.Join(w.Data, s.Name) {
+			c.From, _ = filepath.Abs(s.Path) // only for the restore report
+		}
+		c.Items, err = w.items(ctx, s, snap, cmp.Or(previous, new(Copy)))
+		if !errors.As(err, new(sourceError)) {
+			w.next.Stores = append(w.next.Stores, c)
+			w.noteMove(s.Name, snap)
+			return err
+		}
+	}
+
+	if s.Cache {
+		w.warn("the cache %s is not backed up: %v", s.Name, err)
+	} else {
+		w.keepLastGood(ctx, s.Name, err)
+	}
+	return nil
+}
+
+// previous returns the last generation's copy of a store. It returns nil if there is none, or if that
+// store has moved and is already backed up under its new name.
+func (w *writer) previous(name string) *Copy {
+	if slices.Contains(w.moved, name) {
+		return nil
+	}
+	return w.last.Store(name)
+}
+
+// noteMove records the old name of a store that was backed up whole under a new one.
+func (w *writer) noteMove(name string, snap *Snapshot) {
+	if snap.ID == "" || w.last.Store(name) != nil {
+		return
+	}
+	for _, c := range w.last.Stores {
+		if c.ID == snap.ID && snap.Extends(c.Version) {
+			w.moved = append(w.moved, c.Name)
+		}
+	}
+}
+
+// keepLastGood records the failure of a store, and keeps its newest intact copy.
+func (w *writer) keepLastGood(ctx context.Context, name string, cause error) {
+	var c *Copy
+	if w.previous(name) != nil {
+		c = w.lastGoodCopy(ctx, name)
+	}
+	if c == nil {
+		w.fail(name, cause, time.Time{})
+	} else if w.fail(name, cause, c.Time) {
+		w.next.Stores = append(w.next.Stores, *c)
+	}
+}
+
+func (w *writer) accepts(name string) bool {
+	return slices.ContainsFunc(w.AcceptLoss, func(dir string) bool { return within(name, path.Clean(dir)) })
+}
+
+// fail records a failure. It reports false if the operator has accepted the loss.
+func (w *writer) fail(name string, cause error, kept time.Time) bool {
+	if w.accepts(name) || slices.Contains(w.last.Accepted, name) {
+		w.next.Accepted = append(w.next.Accepted, name)
+		w.warn("the loss of %s was accepted: %s", name, problem.MessageOf(cause))
+		return false
+	}
+	w.next.Failures = append(w.next.Failures, Failure{name, problem.MessageOf(cause), kept.Truncate(time.Second)})
+	return true
+}
+
+// carry keeps a secret store as the last generation had it, for a backup without a key.
+func (w *writer) carry(ctx context.Context, name string) {
+	for _, f := range w.last.Failures {
+		if within(f.Store, name) && !w.next.failed(f.Store) {
+			w.next.Failures = append(w.next.Failures, f)
+		}
+	}
+	for _, accepted := range w.last.Accepted {
+		if within(accepted, name) && !slices.Contains(w.next.Accepted, accepted) {
+			w.next.Accepted = append(w.next.Accepted, accepted)
+		}
+	}
+
+	switch c := w.last.Store(name); {
+	case c == nil:
+	case w.intact(ctx, c.files()...):
+		w.next.Stores = append(w.next.Stores, *c)
+	default:
+		w.keepLastGood(ctx, name, errors.New("its copy is damaged, and a new one needs a recipient or passphrase"))
+	}
+}
+
+// keepOldSecrets keeps an archive of an old format while it may have the only good copy of a store.
+func (w *writer) keepOldSecrets(ctx context.Context) {
+	old := w.last.of(oldSecrets)
+	if len(old) == 0 || !w.intact(ctx, old...) {
+		return
+	}
+	needed := w.key == nil
+	for i, f := range w.next.Failures {
+		if s, _ := w.Describe(f.Store); s.Secret && f.Kept.IsZero() {
+			w.next.Failures[i].Kept = old[0].Time
+			needed = true
+		}
+	}
+	if needed {
+		w.next.Files = append(w.next.Files, old...)
+	} else if !w.Purge {
+		w.warn("an older release wrote the last secrets, so a store that has gone missing since was not noticed; generation %d keeps them", w.last.Number)
+	}
+}
+
+// items copies the content of a store.
+func (w *writer) items(ctx context.Context, s *Source, snap *Snapshot, previous *Copy) (items []Item, err error) {
+	before := map[string]Item{}
+	for _, it := range previous.Items {
+		before[it.Name] = it
+	}
+	if snap.Files == nil {
+		it, err := w.wholeItem(ctx, s, before[""])
+		return []Item{it}, err
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(snap.Files)) {
+		it, had := before[name]
+		it.Name = name
+		content, failure := snap.Files[name]()
+		switch {
+		case failure == nil && content != nil:
+			it, err = w.item(ctx, s, it, func(out io.Writer) error {
+				_, err := out.Write(content)
+				return err
+			})
+			if err != nil {
+				return nil, err
+			}
+			items = append(items, it)
+		case had && len(it.Pieces) > 0 && w.intact(ctx, it.Pieces...):
+			if w.fail(path.Join(s.Name, name), cmp.Or(failure, errMissing), it.Pieces[0].Time) {
+				items = append(items, it)
+			}
+		case had || failure != nil:
+			w.fail(path.Join(s.Name, name), cmp.Or(failure, errMissing), time.Time{})
+		}
+	}
+	return items, nil
+}
+
+// wholeItem copies a file, or a directory as one archive.
+func (w *writer) wholeItem(ctx context.Context, s *Source, before Item) (Item, error) {
+	if s.Dir {
+		return w.item(ctx, s, before, func(out io.Writer) error {
+			return w.archiveDir(ctx, out, s.Path, func(name string) bool {
+				owner, _ := w.Describe(path.Join(s.Name, name))
+				return owner.Name != s.Name
+			})
+		})
+	}
+
+	f, err := os.Open(s.Path)
+	if err != nil {
+		return Item{}, sourceError{err}
+	}
+	defer func() { _ = f.Close() }()
+	return w.item(ctx, s, before, func(out io.Writer) error {
+		_, err := io.Copy(out, &reader{ctx, io.NewSectionReader(f, 0, math.MaxInt64)})
+		return err
+	})
+}
+
+// item stores what content writes. If that begins with the content of the previous item, it shares
+// that item's pieces and adds only the rest.
+func (w *writer) item(ctx context.Context, s *Source, it Item, content func(io.Writer) error) (Item, error) {
+	fresh := Item{Name: it.Name}
+	part := storePrefix + strings.ReplaceAll(path.Join(s.Name, it.Name), "/", "-")
+	if s.Dir && it.Name == "" {
+		part += ".tar"
+	}
+	if s.Secret {
+		fresh.Key = w.key.id
+		part += ".age"
+	}
+	if _, valid := splitName(nameOf(1, part)); valid != part {
+		return it, sourceError{errors.New("it has an unexpected name")}
+	}
+
+	if len(it.Pieces) == 0 || it.Key != fresh.Key || s.Unshared || !w.intact(ctx, it.Pieces...) {
+		it = fresh
+	} else {
+		probe := w.newTail(&it, io.Discard)
+		switch err := probe.copy(content); {
+		case errors.Is(err, errChanged):
+			it = fresh
+		case err != nil:
+			return it, sourceError{err}
+		case probe.length == it.Length:
+			return it, nil
+		}
+	}
+
+	var rest *tail
+	write := func(out io.Writer) error {
+		rest = w.newTail(&it, out)
+		return rest.copy(content)
+	}
+	if s.Secret {
+		write = w.key.encrypted(write)
+	}
+	piece, err := w.add(ctx, part, write)
+	if err != nil {
+		return it, err
+	}
+	it.Length = rest.length
+	it.Digest = rest.digest()
+	it.Pieces = append(slices.Clip(it.Pieces), piece)
+	return it, nil
+}
+
+var errChanged = errors.New("it changed while it was being read; try again")
+
+// tail is a writer that compares the start of a stream with an item, and passes on the rest.
+type tail struct {
+	start  *Item
+	out    io.Writer
+	mac    hash.Hash
+	length int64
+}
+
+func (w *writer) newTail(start *Item, out io.Writer) *tail {
+	key := append([]byte("pyvnode/backup/digest/1\n"), w.DigestKey...)
+	return &tail{start: start, out: out, mac: hmac.New(sha256.New, key)}
+}
+
+func (t *tail) digest() ledger.Hash { return ledger.Hash(t.mac.Sum(nil)) }
+
+// copy runs content. It returns errChanged unless the output begins with the item.
+func (t *tail) copy(content func(io.Writer) error) error {
+	err := content(t)
+	if err == nil && t.length < t.start.Length {
+		return errChanged
+	}
+	return err
+}
+
+func (t *tail) Write(p []byte) (int, error) {
+	shared := min(int64(len(p)), max(0, t.start.Length-t.length))
+	t.mac.Write(p[:shared])
+	if shared > 0 && t.length+shared == t.start.Length && t.digest() != t.start.Digest {
+		return 0, errChanged
+	}
+
+	t.mac.Write(p[shared:])
+	t.length += int64(len(p))
+	n, err := t.out.Write(p[shared:])
+	return int(shared) + n, err
+}

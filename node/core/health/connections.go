@@ -1,0 +1,91 @@
+package health
+
+import (
+	"slices"
+
+	"github.com/libp2p/go-libp2p/core/peer"
+
+	"pyvnode/ledger"
+	"pyvnode/node/base/problem"
+)
+
+// Connection says how a party is connected to this node.
+type Connection string
+
+// The values of a [Connection].
+const (
+	Direct       Connection = "direct"
+	Relayed      Connection = "relayed"
+	NotConnected Connection = "none"
+)
+
+// setConnection records how the party is connected, and through whom.
+func (p *Party) setConnection(parties ledger.Parties) {
+	switch {
+	case p.Own:
+	case p.Peer == nil:
+		p.Connection = NotConnected
+	case p.Peer.Via == "":
+		p.Connection = Direct
+	default:
+		p.Connection, p.Via = Relayed, machineName(p.Peer.Via, parties)
+	}
+}
+
+// Route describes the party's connection in words. It is empty if there is none.
+func (p Party) Route() string {
+	switch p.Connection {
+	case Direct:
+		return "connected directly"
+	case Relayed:
+		return "connected through " + p.Via
+	}
+	return ""
+}
+
+// machineName names a party, or a relay that is not one.
+func machineName(id peer.ID, parties ledger.Parties) string {
+	o, err := ledger.ParseOrigin(id.String())
+	switch {
+	case err != nil:
+		return id.String()
+	case parties[o] != "":
+		return parties.Of(o)
+	}
+	return "relay " + o.Short()
+}
+
+const secondMachineHint = "make a second machine reachable: forward port 4711 (TCP and UDP) to a party's node that does not " +
+	"listen on 127.0.0.1 only, or run a relay on a public server"
+
+// ofRoutes warns of relays that do not work, and of machines that the network cannot do without.
+func (w *warnings) ofRoutes(s *Status) {
+	for _, r := range s.Relays {
+		if !r.Ready && r.LastError != "" {
+			w.warn("relay-down", "check that the relay runs, that its port is open, and that its code is right",
+				"%s does not work for this node: %s", machineName(r.ID, w.parties), r.LastError)
+		}
+	}
+	for _, id := range s.SinglePoints {
+		name := machineName(id, w.parties)
+		if id == s.ID {
+			name = "this node"
+		}
+		var relayed []ledger.Origin
+		for _, p := range s.Named {
+			if p.Peer != nil && p.Peer.Via == id {
+				relayed = append(relayed, p.Origin)
+			}
+		}
+		who := "the parties reach each other"
+		if len(relayed) > 0 {
+			who = w.parties.List(relayed) + problem.PluralWord(len(relayed), " is", " are") + " reachable"
+		}
+		w.warn("single-point", secondMachineHint, "%s only through %s: if it stops, nothing is confirmed", who, name).try(problem.RunRelay)
+	}
+}
+
+// isolated reports whether the network has other parties and none of them is connected.
+func isolated(s *Status) bool {
+	return len(s.Named) > 1 && !slices.ContainsFunc(s.Named, func(p Party) bool { return p.Peer != nil })
+}

@@ -1,0 +1,139 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
+	"pyvnode/p2p"
+)
+
+// Party is the state of this node or of an origin named in the genesis document.
+type Party struct {
+	Origin   ledger.Origin    `json:"origin"`
+	Name     string           `json:"name,omitempty"`
+	Own      bool             `json:"own,omitempty"`
+	Cosigner bool             `json:"cosigner,omitempty"`
+	Entries  uint64           `json:"wrote"`              // undisputed entries of its log that are stored here
+	Disputed *uint64          `json:"disputed,omitempty"` // first disputed entry, if its log is frozen
+	Silent   *livecount.Since `json:"silent,omitempty"`   // set for an overdue cosigner; see [Vouched]
+	// Away is when the party went offline: connected neither to this node nor to any that it sees.
+	Away *time.Time `json:"away,omitempty"`
+	// Unvouched is the number of this node's entries that a cosigner has not vouched for yet.
+	Unvouched  uint64     `json:"unvouched,omitempty"`
+	Peer       *Peer      `json:"-"`                    // nil if it is not connected
+	Connection Connection `json:"connection,omitempty"` // empty for this node
+	Via        string     `json:"via,omitempty"`        // name of the party or relay through which it is connected
+	Mood       Mood       `json:"mood"`
+	State      string     `json:"state"`           // in words
+	Heard      *time.Time `json:"heard,omitempty"` // when it last reported its state
+}
+
+// Mood is the severity of a state.
+type Mood string
+
+// The values of Mood.
+const (
+	Good Mood = "good"
+	Warn Mood = "warn" // needs attention
+	Bad  Mood = "bad"  // needs action
+	None Mood = "none" // neutral
+)
+
+// PartiesOf returns the state of this node, followed by the other named origins sorted by name.
+// vouched is nil if the network has no cosigners.
+func PartiesOf(s *store.Store, l *livecount.Ledger, own ledger.Origin, overview *p2p.Overview, vouched *Vouched, peers []Peer) []Party {
+	rules := l.Rules()
+	all := []Party{{Origin: own}}
+	for _, o := range rules.Named() {
+		if o != own {
+			all = append(all, Party{Origin: o})
+		}
+	}
+	f := s.Frontier()
+	ownRow, _ := f.Row(own)
+	for i := range all {
+		p := &all[i]
+		p.Name, p.Own, p.Cosigner = rules.Parties[p.Origin], p.Origin == own, slices.Contains(rules.Cosigners, p.Origin)
+		row, _ := f.Row(p.Origin)
+		p.Entries = row.Size()
+		if row.Frozen != nil {
+			p.Disputed = &row.Frozen.Seq
+		}
+		if at := slices.IndexFunc(peers, func(n Peer) bool { return n.ID == p.Origin.PeerID() }); at >= 0 {
+			if !peers[at].Since.IsZero() {
+				p.Peer = &peers[at]
+			}
+		}
+		if vouched != nil {
+			if at := slices.IndexFunc(vouched.Silent, func(s livecount.Silent) bool { return s.Origin == p.Origin }); at >= 0 {
+				p.Silent = &vouched.Silent[at].Since
+			}
+		}
+		if at := slices.IndexFunc(overview.Away, func(a p2p.Away) bool { return a.ID == p.Origin.PeerID() }); at >= 0 {
+			p.Away = &overview.Away[at].Since
+		}
+		if p.Peer != nil && !p.Peer.LastHeard.IsZero() {
+			p.Heard = &p.Peer.LastHeard
+		}
+		if ref, ok := l.Unvouched(p.Origin, own); ok && p.Cosigner && !p.Own {
+			p.Unvouched = ownRow.Size() - ref.Seq
+		}
+		p.setConnection(rules.Parties)
+		p.Mood, p.State = p.describe(overview)
+	}
+	slices.SortFunc(all[1:], func(a, b Party) int {
+		if a.Name != b.Name {
+			return cmpNames(a.Name, b.Name)
+		}
+		return a.Origin.Compare(b.Origin)
+	})
+	return all
+}
+
+// cmpNames orders names alphabetically, with empty ones last.
+func cmpNames(a, b string) int {
+	switch {
+	case a == "":
+		return 1
+	case b == "":
+		return -1
+	}
+	return cmp.Compare(a, b)
+}
+
+// describe returns the party's severity and its state in words.
+func (p *Party) describe(s *p2p.Overview) (Mood, string) {
+	switch {
+	case p.Disputed != nil:
+		return Bad, fmt.Sprintf("signed two histories; disputed from entry %d on", *p.Disputed)
+	case p.Own && s.Signing == p2p.SigningReady:
+		return Good, "writing"
+	case p.Own && s.Signing == p2p.SigningNever:
+		return None, "reading and checking; it may not write here"
+	case p.Own:
+		return Bad, "not writing"
+	case p.Silent != nil:
+		return Bad, awaySince(p.Silent.At)
+	case p.Away != nil:
+		return Bad, awaySince(*p.Away)
+	case p.Peer == nil:
+		return None, "not connected to this node"
+	case p.Peer.Agrees:
+		return Good, "the same as here"
+	case p.Peer.Digest == nil:
+		return None, "connected, has not said yet what it holds"
+	case p.Peer.Entries < s.Entries:
+		return Warn, problem.Plural(s.Entries-p.Peer.Entries, "entry", "entries") + " behind"
+	case p.Peer.Entries > s.Entries:
+		return Warn, problem.Plural(p.Peer.Entries-s.Entries, "entry", "entries") + " ahead"
+	}
+	return Warn, "as many entries, but not the same"
+}
+
+func awaySince(at time.Time) string { return "offline since " + at.UTC().Format("15:04") + " UTC" }

@@ -1,0 +1,138 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger"
+	"pyvnode/node/base/problem"
+)
+
+// Restored is the reason of the warning that holds the report.
+const Restored = "restored"
+
+// maxLostNames is the number of records that a report lists. The others are only counted.
+const maxLostNames = 2000
+
+// RestoreReport says what a restore could not bring back.
+type RestoreReport struct {
+	Restored   time.Time `json:"restored"`
+	Backup     time.Time `json:"backup"`
+	Generation int       `json:"generation"`
+	Vault      time.Time `json:"vault,omitzero"` // time of the restored vault; zero if there is none
+	Losses     []Loss    `json:"losses"`
+
+	// Later counts the node's own records with private details that are newer than the vault. Names
+	// lists the first of them, and once Verified, only those whose details the vault really lacks.
+	Later    int        `json:"later_records"`
+	Names    []LostName `json:"names,omitempty"`
+	Verified bool       `json:"verified"`
+}
+
+// Loss is a line of a [RestoreReport].
+type Loss struct {
+	Store   string `json:"store,omitempty"`
+	Message string `json:"message"`
+}
+
+// LostName is a record, such as a gift, a receipt or a voter's registration, that commits to entries
+// of the vault.
+type LostName struct {
+	Kind    string        `json:"kind"`
+	Record  uuid.UUID     `json:"record"`
+	Commits []ledger.Hash `json:"commits"`
+	// Book and Ref identify the record if it is a transaction.
+	Book string `json:"book,omitempty"`
+	Ref  string `json:"ref,omitempty"`
+}
+
+// Add appends a loss.
+func (r *RestoreReport) Add(store, format string, args ...any) {
+	r.Losses = append(r.Losses, Loss{store, fmt.Sprintf(format, args...)})
+}
+
+// DismissRestoreReport removes the report, and reports whether there was one. The readers of a
+// private network then count as reviewed.
+func DismissRestoreReport(data string) (bool, error) {
+	before := ReadRestoreState(data)
+	if before.RestoreReport == nil && !before.Unreviewed {
+		return false, nil
+	}
+	return before.RestoreReport != nil, UpdateRestoreState(data, func(s *RestoreState) {
+		s.RestoreReport = nil
+		s.Unreviewed = false
+	})
+}
+
+// PresumeNamesLost adds the records that are newer than the restored vault to the open report.
+func PresumeNamesLost(data string, later []LostName) error {
+	return UpdateRestoreState(data, func(s *RestoreState) {
+		if r := s.RestoreReport; r != nil && r.Later != len(later) {
+			r.Later = len(later)
+			r.Names = later[:min(len(later), maxLostNames)]
+			r.Verified = false
+		}
+	})
+}
+
+// VerifyLostNames removes the records whose details an open vault has from the open report.
+func VerifyLostNames(data string, lacks func(commit ledger.Hash) bool) error {
+	if r := ReadRestoreState(data).RestoreReport; r == nil || len(r.Names) == 0 || r.Verified {
+		return nil
+	}
+	return UpdateRestoreState(data, func(s *RestoreState) {
+		if r := s.RestoreReport; r != nil {
+			r.Names = slices.DeleteFunc(r.Names, func(n LostName) bool { return !slices.ContainsFunc(n.Commits, lacks) })
+			r.Verified = true
+		}
+	})
+}
+
+// NamesMessage describes the lost private details, or returns "" if there are none.
+func (r *RestoreReport) NamesMessage() string {
+	unlisted := max(0, r.Later-maxLostNames)
+	if len(r.Names)+unlisted == 0 {
+		return ""
+	}
+	state := "missing"
+	if !r.Verified || unlisted > 0 {
+		state = "presumed missing"
+	}
+	return fmt.Sprintf("the names or receipts of %s are %s, because the restored vault is older",
+		problem.Plural(len(r.Names)+unlisted, "record", "records"), state)
+}
+
+// RestoreWarnings returns the open restore report as warnings.
+func RestoreWarnings(data string) []Warning {
+	w := Warning{Reason: Restored, Hint: "deal with each point, then dismiss the report", ToDo: problem.Do(problem.DismissRestore)}
+	r := ReadRestoreState(data).RestoreReport
+	if r == nil {
+		return nil
+	}
+
+	var lines []string
+	for _, l := range r.Losses {
+		lines = append(lines, l.Message)
+	}
+	w.Message = "restored from a backup: " + strings.Join(lines, "; ")
+	if r.NamesMessage() == "" {
+		return []Warning{w}
+	}
+
+	hint := "look up the records in " + RestoreFile + ". Add donors to the book's table of donors, " +
+		"because importing a statement again does not restore names. Voters stay registered without their names. " +
+		"When you are done, dismiss the report"
+	if !r.Verified {
+		hint = "unlock the vault to check which are missing. Then " + hint
+	}
+	return []Warning{w, {
+		Reason:  "restored-names",
+		Message: r.NamesMessage(),
+		Hint:    hint,
+		ToDo:    w.ToDo,
+	}}
+}

@@ -1,0 +1,187 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"pyvnode/ledger/audit"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
+)
+
+// Outcome is the result of checking a copy of the ledger, in one word.
+type Outcome string
+
+// The outcomes. If several apply, the first counts.
+const (
+	OutcomeDamaged       Outcome = "damaged"        // the copy is at fault
+	OutcomeForked        Outcome = "forked"         // the copy is intact, and proves a signer's fault
+	OutcomeRecountFailed Outcome = "recount-failed" // a signed result differs from the recount
+	OutcomeEmpty         Outcome = "empty"          // there was nothing to check
+	OutcomePassed        Outcome = "passed"
+)
+
+// Checks describes everything that was done to check a copy of the ledger.
+type Checks struct {
+	Report *audit.Report
+	// Acknowledged must be the auditor's own, never those that came with the copy.
+	Acknowledged Acknowledgements
+	// KnownNetwork means that the network's ID was compared with one from another source.
+	KnownNetwork bool
+	// Compared means that the caller also reports a comparison with another copy.
+	Compared bool
+	Recount  *RecountSummary // nil if nothing was recounted
+}
+
+// RecountSummary is the part of a recount that bears on the verdict.
+type RecountSummary struct {
+	Failures   int
+	Warnings   int
+	NotChecked []string
+}
+
+// Verdict is the conclusion from [Checks]. Commands and pages present it, and add no rules to it.
+type Verdict struct {
+	Outcome    Outcome      `json:"outcome"`
+	Summary    string       `json:"summary"` // one line
+	Forks      []JudgedFork `json:"forks"`
+	NotChecked []string     `json:"not_checked"`
+
+	checks Checks
+}
+
+// Judge returns the verdict on a copy of the ledger.
+func Judge(c Checks) *Verdict {
+	v := &Verdict{
+		Forks:      JudgeForks(c.Report.Forks, c.Acknowledged),
+		NotChecked: notChecked(c),
+		checks:     c,
+	}
+
+	faults := v.signersFaults()
+	switch {
+	case !c.Report.Clean():
+		v.Outcome = OutcomeDamaged
+		v.Summary = "this copy is damaged: " + problem.Plural(c.Report.FindingsAll, "finding", "findings")
+		if faults != "" {
+			v.Summary += "; apart from that, " + faults
+		}
+	case faults != "":
+		v.Outcome = OutcomeRecountFailed
+		if len(v.forks(SeverityFailure)) > 0 {
+			v.Outcome = OutcomeForked
+		}
+		v.Summary = "no damage was found in this copy, but " + faults
+	case CheckedNothing(c.Report):
+		v.Outcome = OutcomeEmpty
+		v.Summary = "nothing checked: there are no entries"
+	default:
+		v.Outcome = OutcomePassed
+		v.Summary = v.passedSummary()
+	}
+	return v
+}
+
+// CheckedNothing reports whether an audit was clean only because the ledger was empty.
+func CheckedNothing(r *audit.Report) bool { return r.Clean() && r.Entries == 0 && len(r.Evidence) == 0 }
+
+func (v *Verdict) forks(s Severity) []JudgedFork {
+	return slices.DeleteFunc(slices.Clone(v.Forks), func(f JudgedFork) bool { return f.Severity != s })
+}
+
+// signersFaults lists the failures that are not the copy's fault. It is empty if there are none.
+func (v *Verdict) signersFaults() string {
+	var faults []string
+	for _, f := range v.forks(SeverityFailure) {
+		text := accusation(f.Fork)
+		if len(f.Alarms) > 0 {
+			text += ", and cosigners backed both"
+		}
+		faults = append(faults, text)
+	}
+
+	if r := v.checks.Recount; r != nil && r.Failures > 0 {
+		faults = append(faults, "the recount has "+problem.Plural(r.Failures, "failure", "failures"))
+	}
+	return strings.Join(faults, "; ")
+}
+
+func (v *Verdict) passedSummary() string {
+	r := v.checks.Report
+	warnings := len(r.Warnings) + len(v.forks(SeverityWarning))
+	if v.checks.Recount != nil {
+		warnings += v.checks.Recount.Warnings
+	}
+
+	switch {
+	case r.Network.IsZero():
+		return "nothing found: every record is sound, but a readable export does not prove who published it"
+	case slices.ContainsFunc(v.Forks, func(f JudgedFork) bool { return !f.Acknowledged.IsZero() }):
+		return "nothing new found, but see the acknowledged evidence above"
+	case r.Signatures == 0:
+		return "nothing found; signatures were not checked"
+	case warnings > 0:
+		return "nothing found in this copy, but see the " + problem.Plural(warnings, "warning", "warnings") + " above"
+	}
+	return "nothing found: everything that was checked is as it must be"
+}
+
+// notChecked lists the kinds of cheating that the checks could not have detected.
+func notChecked(c Checks) []string {
+	all := []string{}
+	switch r := c.Report; {
+	case r.Network.IsZero():
+		all = append(all, "who published the records, and whether any are missing")
+	case r.Signatures == 0 && r.Entries > 0:
+		all = append(all, "signatures")
+	}
+
+	if !c.KnownNetwork {
+		all = append(all, "whether this is the network that you expect")
+	}
+	if c.Compared {
+		all = append(all, "whether a third copy has newer or different entries")
+	} else {
+		all = append(all, "whether other copies have newer or different entries")
+	}
+
+	if c.Recount == nil {
+		return append(all, "vote totals, signed results and balances")
+	}
+	return append(all, c.Recount.NotChecked...)
+}
+
+// Err returns an error if the copy with the given name failed. An empty copy has not failed.
+func (v *Verdict) Err(name string) error {
+	p := &problem.Problem{Class: problem.ClassBad, Message: name + ": " + v.signersFaults()}
+	switch v.Outcome {
+	case OutcomeDamaged:
+		p.Reason = "audit-findings"
+		p.Message = fmt.Sprintf("%s: %s", name, problem.Plural(v.checks.Report.FindingsAll, "finding", "findings"))
+		p.Hint = repairHint(v.checks.Report.Findings)
+	case OutcomeForked:
+		first := v.forks(SeverityFailure)[0]
+		p.Reason = string(audit.ReasonFork)
+		p.Hint = first.Remedy
+		p.ToDo = problem.Do(problem.AcknowledgeEvidence, first.ID.Short())
+	case OutcomeRecountFailed:
+		p.Reason = "recount-failed"
+		p.Hint = "keep this copy, and do not rely on the results that failed"
+	default:
+		return nil
+	}
+	return p
+}
+
+// repairHint suggests a new data directory only if a finding needs one.
+func repairHint(findings []audit.Finding) string {
+	for _, f := range findings {
+		lostHandovers := f.Where == handover.ChainFile && f.Reason == audit.ReasonMissing
+		if f.Where != store.OwnLedgerDir && !lostHandovers {
+			return "keep an unmodified copy; import the entries from another node or an export into a new data directory"
+		}
+	}
+	return "each finding says how to repair it; then audit again"
+}

@@ -1,0 +1,89 @@
+package health
+
+import (
+	"fmt"
+	"strconv"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/count"
+	"pyvnode/ledger/count/livecount"
+	"pyvnode/node/base/problem"
+)
+
+// Vouched reports how much of a running node's ledger is confirmed.
+type Vouched struct {
+	Cosigners int                `json:"cosigners"`
+	Quorum    int                `json:"quorum"`
+	Words     string             `json:"words"`  // the fault tolerance in words; see [Resilience]
+	Events    count.Reach        `json:"events"` // counts of undisputed entries, except witness entries
+	Silent    []livecount.Silent `json:"silent"` // cosigners that are overdue in vouching
+	Alarms    []livecount.Alarm  `json:"alarms"`
+	CutOff    *livecount.Since   `json:"cut_off,omitempty"` // set if no other party has vouched for this node's entries for a while
+}
+
+// A cosigner is reported as silent after this many witness intervals. With a quorum of cosigners
+// connected, everything is confirmed by then.
+const silentAfter = 4
+
+// Silent returns the cosigners that have been silent long enough to warn the operator.
+func Silent(l *livecount.Ledger, now time.Time, witness time.Duration) []livecount.Silent {
+	return l.Silent(now, silentAfter*witness)
+}
+
+// VouchedIn reports how much of a ledger is confirmed, or returns nil if the network has no
+// cosigners. witness is the witness interval.
+func VouchedIn(l *livecount.Ledger, now time.Time, witness time.Duration) *Vouched {
+	r := l.Rules()
+	if r.Quorum == 0 {
+		return nil
+	}
+	v := &Vouched{
+		Cosigners: len(r.Cosigners), Quorum: r.Quorum, Words: ResilienceOf(r).Words, Events: l.Events(),
+		Silent: append([]livecount.Silent{}, Silent(l, now, witness)...), Alarms: append([]livecount.Alarm{}, l.Alarms()...),
+	}
+	if since, ok := l.CutOff(); ok && now.Sub(since.At) >= silentAfter*witness {
+		v.CutOff = &since
+	}
+	return v
+}
+
+// Lasting describes in words how long a condition has lasted.
+func Lasting(since livecount.Since, now time.Time) string {
+	d := now.Sub(since.At).Round(time.Second)
+	if since.AtStart {
+		return fmt.Sprintf("since this node was started, %v ago, or longer", d)
+	}
+	return fmt.Sprintf("for %v", d)
+}
+
+// Resilience is the fault tolerance of a network's cosigners.
+type Resilience struct {
+	Withstands int    `json:"withstands"`  // number of Byzantine cosigners tolerated
+	MayBeAway  int    `json:"may_be_away"` // number that may be offline while entries are still confirmed
+	Words      string `json:"words"`
+	Advice     string `json:"advice,omitempty"`
+}
+
+// ResilienceOf returns how many Byzantine and offline cosigners a network's rules tolerate.
+func ResilienceOf(r *ledger.Rules) Resilience {
+	const enough = 4 // the fewest that tolerate one Byzantine and one offline cosigner
+	var v Resilience
+	v.Withstands, v.MayBeAway = r.Liars()
+	if len(r.Cosigners) < enough {
+		v.Advice = "four parties or more: they tolerate 1 dishonest party while 1 is offline"
+	}
+	if len(r.Cosigners) == 0 {
+		v.Words = "nobody vouches for anything here: all is one party's word"
+		return v
+	}
+	dishonest, offline := "no dishonest party", "none"
+	if v.Withstands > 0 {
+		dishonest = problem.Plural(v.Withstands, "dishonest party", "dishonest parties")
+	}
+	if v.MayBeAway > 0 {
+		offline = strconv.Itoa(v.MayBeAway)
+	}
+	v.Words = fmt.Sprintf("tolerates %s; %s may be offline", dishonest, offline)
+	return v
+}

@@ -1,0 +1,329 @@
+package founding
+
+import (
+	"context"
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/libp2p/go-libp2p/core/host"
+
+	"pyvnode/ledger"
+	"pyvnode/node/base/problem"
+	"pyvnode/p2p"
+)
+
+// Options configures a [Service].
+type Options struct {
+	Dir   string // the data directory, which contains [File]
+	Key   ed25519.PrivateKey
+	Host  host.Host
+	Addrs func() []string // returns this node's addresses
+	// Network is the node's current network. Guests receive a genesis document only once the node
+	// runs in it.
+	Network ledger.Hash
+	// Private means that the current network is private, which a successor inherits.
+	Private bool
+	// Vacant reports whether any network can replace the current one. Otherwise only its successor
+	// can.
+	Vacant func() bool
+	// KeyFor returns the key with which this node answers an invitation to a handover.
+	KeyFor func(*Invitation) (ed25519.PrivateKey, error)
+	// PartyAddrs returns the addresses of the other parties, at which a guest learns of the handover.
+	PartyAddrs func() []string
+	Log        *slog.Logger
+}
+
+// Service runs the founding protocol for a node, as founder or guest.
+type Service struct {
+	o       Options
+	ctx     context.Context
+	stop    context.CancelFunc
+	running sync.WaitGroup
+	wake    chan struct{} // signals follow that the state has changed
+	decided chan struct{} // closed once a network is chosen
+
+	mu      sync.Mutex
+	state   *State
+	served  map[p2p.Address]int // open streams by address
+	streams int
+}
+
+// Start loads the state and resumes the protocol.
+func Start(o Options) *Service {
+	state, err := Read(o.Dir)
+	if err != nil { // must not stop the node from running
+		o.Log.Error("the list of parties invited to a new network cannot be read; continuing without it", "error", err)
+		state = new(State)
+	}
+	s := &Service{o: o, wake: make(chan struct{}, 1), decided: make(chan struct{}), state: state, served: map[p2p.Address]int{}}
+	s.ctx, s.stop = context.WithCancel(context.Background())
+	o.Host.SetStreamHandler(ProtocolID, s.serve)
+	s.running.Go(s.follow)
+	return s
+}
+
+// Close stops the service and waits for its goroutines.
+func (s *Service) Close() {
+	s.o.Host.RemoveStreamHandler(ProtocolID)
+	s.mu.Lock()
+	s.stop()
+	s.mu.Unlock()
+	s.running.Wait()
+}
+
+// State returns a copy of the current state.
+func (s *Service) State() *State {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.state.clone()
+}
+
+// Decided returns a channel that is closed when the node must restart in another network.
+func (s *Service) Decided() <-chan struct{} { return s.decided }
+
+// change applies do to a copy of the state, and persists the result.
+func (s *Service) change(do func(*State) error) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	next := s.state.clone()
+	if err := do(next); err != nil {
+		return err
+	}
+	if err := next.Write(s.o.Dir); err != nil {
+		return err
+	}
+	had := s.state.Decided != nil
+	s.state = next
+	if !had && next.Decided != nil {
+		close(s.decided)
+	}
+	select {
+	case s.wake <- struct{}{}:
+	default:
+	}
+	return nil
+}
+
+func usage(hint, format string, args ...any) error {
+	return &problem.Problem{Class: problem.ClassUsage, Reason: "founding", Message: fmt.Sprintf(format, args...), Hint: hint}
+}
+
+// errDecided means that the network is already chosen, so the plan cannot change.
+var errDecided = usage("load the page again", "this node has its network already")
+
+// Active reports whether this node is in the process of founding or joining a network.
+func (s *Service) Active() bool {
+	state := s.State()
+	return state.Decided == nil && (state.Plan != nil && !state.Plan.Handover || state.Joining != nil && !state.Joining.Invitation.Handover)
+}
+
+// settled reports whether the node already runs in the chosen network, so that a new plan can
+// begin.
+func (s *Service) settled(state *State) bool {
+	return state.Decided != nil && sha256.Sum256(state.Decided) == s.o.Network
+}
+
+// begin replaces any earlier plan or answer.
+func (s *Service) begin(now *State, plan *Plan, joining *Joining) error {
+	if s.settled(now) {
+		*now = State{}
+	}
+	if now.Decided != nil {
+		return errDecided
+	}
+	now.Plan, now.Joining = plan, joining
+	return nil
+}
+
+// Begin plans a network of this party and others. Unless the current network is vacant, the new one
+// succeeds it.
+func (s *Service) Begin(network, party string, others []string, private bool) error {
+	p := &Plan{Network: strings.TrimSpace(network), Party: strings.TrimSpace(party), Private: private || s.o.Private}
+	if !s.o.Vacant() {
+		p.Succeeds = &s.o.Network
+	}
+	if p.Network == "" || len(p.Network) > ledger.MaxName {
+		return usage("give it a name of up to 128 letters", "the network has no name, or one that is too long")
+	}
+	if err := checkName(p.Party, nil); err != nil {
+		return err
+	}
+	for _, name := range others {
+		if name = strings.TrimSpace(name); name == "" {
+			continue
+		}
+		if err := p.invite(name); err != nil {
+			return err
+		}
+	}
+	if len(p.Guests) == 0 {
+		return usage("write one name in each line", "no other party is named")
+	}
+	return s.change(func(now *State) error { return s.begin(now, p, nil) })
+}
+
+func checkName(name string, taken []string) error {
+	if err := ledger.CheckParty(name); err != nil {
+		return usage("use a name of up to 128 letters", "the name of a party %v", err)
+	}
+	if slices.Contains(taken, name) {
+		return usage("give each party a name of its own", "two parties are called %q", name)
+	}
+	return nil
+}
+
+// invite adds a guest.
+func (p *Plan) invite(name string) error {
+	if err := checkName(name, p.named(nil)); err != nil {
+		return err
+	}
+	if len(p.Guests) >= MaxParties {
+		return usage("", "a network can be founded with %d others at most", MaxParties)
+	}
+	p.Guests = append(p.Guests, &Guest{Name: name, Token: newToken()})
+	return nil
+}
+
+func newToken() []byte {
+	token := make([]byte, tokenSize)
+	_, _ = rand.Read(token) // never fails
+	return token
+}
+
+// ID names an invitation without revealing its token.
+func (g *Guest) ID() string {
+	sum := sha256.Sum256(g.Token)
+	return hex.EncodeToString(sum[:6])
+}
+
+// changeGuest applies do to the guest with the given ID. It fails once the network is founded.
+func (s *Service) changeGuest(id string, do func(*Plan, *Guest) error) error {
+	return s.change(func(now *State) error {
+		if now.Plan == nil || now.Decided != nil {
+			return errDecided
+		}
+		for _, g := range now.Plan.Guests {
+			if g.ID() == id {
+				return do(now.Plan, g)
+			}
+		}
+		return usage("load the page again", "there is no such invitation any more")
+	})
+}
+
+// Invite invites one more party.
+func (s *Service) Invite(name string) error {
+	return s.change(func(now *State) error {
+		if now.Plan == nil || now.Decided != nil {
+			return errDecided
+		}
+		return now.Plan.invite(strings.TrimSpace(name))
+	})
+}
+
+// Uninvite removes a party from the plan.
+func (s *Service) Uninvite(id string) error {
+	return s.changeGuest(id, func(p *Plan, g *Guest) error {
+		p.Guests = slices.DeleteFunc(p.Guests, func(one *Guest) bool { return one == g })
+		return nil
+	})
+}
+
+// Renew discards a guest's answer, and replaces its invitation with a new one.
+func (s *Service) Renew(id string) error {
+	return s.changeGuest(id, func(_ *Plan, g *Guest) error {
+		*g = Guest{Name: g.Name, Token: newToken()}
+		return nil
+	})
+}
+
+// Confirm records that both sides saw the same phrase.
+func (s *Service) Confirm(id string, phrase Phrase) error {
+	return s.changeGuest(id, func(_ *Plan, g *Guest) error {
+		if g.Answer == nil || g.Answer.Phrase != phrase {
+			return usage("compare the words that the page shows now", "the party has answered again meanwhile, so the words have changed")
+		}
+		g.Answer.Same = true
+		return nil
+	})
+}
+
+// Invitation returns the invitation with the given ID, or nil.
+func (s *Service) Invitation(id string) *Invitation {
+	state := s.State()
+	if state.Plan == nil {
+		return nil
+	}
+	for _, g := range state.Plan.Guests {
+		if g.ID() == id {
+			return &Invitation{Network: state.Plan.Network, From: state.Plan.Party, To: g.Name, Node: s.o.Host.ID(), Addrs: someAddrs(s.o.Addrs()), Token: g.Token, Succeeds: state.Plan.Succeeds,
+				Handover: state.Plan.Handover, Private: state.Plan.Private}
+		}
+	}
+	return nil
+}
+
+// ToRead returns an invitation to join this node's network read-only.
+func (s *Service) ToRead(g *ledger.Genesis) *Invitation {
+	network := g.Network()
+	return &Invitation{Network: g.Name, From: g.Parties[ledger.OriginOf(s.o.Key)], Node: s.o.Host.ID(), Addrs: someAddrs(s.o.Addrs()), Founded: &network,
+		Private: g.Private}
+}
+
+// Decide commits the node to a network, from its next start on. peers are addresses of that
+// network's nodes.
+func (s *Service) Decide(g *ledger.Genesis, peers ...string) error {
+	return s.change(func(now *State) error {
+		if now.Decided != nil {
+			return errDecided
+		}
+		now.Decided, now.Peers = g.Bytes(), peers
+		return nil
+	})
+}
+
+// Restored records that a restored backup replaces this node at its next start.
+func (s *Service) Restored() error {
+	return s.change(func(now *State) error {
+		if now.Decided != nil {
+			return errDecided
+		}
+		now.Restored = true
+		return nil
+	})
+}
+
+// Members returns the guests' origins, names and addresses. It fails until the plan is ready.
+func (p *Plan) Members() (parties ledger.Parties, peers []string, err error) {
+	if !p.Ready() {
+		return nil, nil, usage("wait for them, or take them off the list", "not all parties have answered, or some words are not compared yet")
+	}
+	parties = ledger.Parties{}
+	for _, g := range p.Guests {
+		o, err := ledger.ParseOrigin(g.Answer.Node.String())
+		if err != nil {
+			return nil, nil, err
+		}
+		parties[o] = g.Answer.Party
+		peers = append(peers, g.Answer.Addrs...)
+	}
+	return parties, peers, nil
+}
+
+// Abandon discards any plan or answer.
+func (s *Service) Abandon() error {
+	return s.change(func(now *State) error {
+		if now.Decided != nil {
+			return errDecided
+		}
+		now.Plan, now.Joining = nil, nil
+		return nil
+	})
+}

@@ -1,0 +1,175 @@
+package follow
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/handover"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/client"
+	"pyvnode/node/core/records"
+)
+
+const maxKinds = 64
+
+// Source is a ledger to follow.
+type Source struct {
+	Reader *records.Reader
+	Live   *livecount.Ledger // of the current network; the caller keeps it up to date
+	Chain  *handover.Chain
+}
+
+// Query asks for the next page.
+type Query struct {
+	// Cursor is that of the previous page. Omit it to start at the beginning, or give a network's ID to
+	// skip the networks before it.
+	Cursor    string   `json:"cursor,omitempty"`
+	Kinds     []string `json:"kinds,omitempty"`     // only records of these kinds
+	Confirmed *bool    `json:"confirmed,omitempty"` // with false, also unconfirmed records, which can be retracted
+	Limit     int      `json:"limit,omitempty"`     // at most this many records; a page never has more than 1,000
+}
+
+func (q *Query) confirmedOnly() bool { return q.Confirmed == nil || *q.Confirmed }
+
+func (q *Query) selects(kind string) bool {
+	return !records.IsProtocolKind(kind) && (len(q.Kinds) == 0 || slices.Contains(q.Kinds, kind))
+}
+
+// fingerprint identifies the filter. Skipped records advance a cursor, so another filter would miss them.
+func (q *Query) fingerprint() [8]byte {
+	kinds := slices.Compact(slices.Sorted(slices.Values(q.Kinds)))
+	sum := sha256.Sum256(fmt.Appendf(nil, "%t %q", q.confirmedOnly(), kinds))
+	return [8]byte(sum[:])
+}
+
+func (q *Query) check() error {
+	if q.Limit < 0 {
+		return problem.Refuse(problem.ClassUsage, "usage", "", "the limit is negative")
+	}
+	if len(q.Kinds) > maxKinds {
+		return problem.Refuse(problem.ClassUsage, "usage", "omit them to follow all", "more than %d kinds", maxKinds)
+	}
+	for _, kind := range q.Kinds {
+		if err := ledger.CheckKind(kind); err != nil {
+			return problem.Refuse(problem.ClassUsage, "usage", "", "kinds: %v", err)
+		}
+		if records.IsProtocolKind(kind) {
+			return problem.Refuse(problem.ClassUsage, "usage", "list them instead", "entries of kind %q cannot be followed", kind)
+		}
+	}
+	return nil
+}
+
+// Next returns the page after a cursor. While there are no events, it waits until ctx is done, and then
+// returns an empty page.
+func (s *Source) Next(ctx context.Context, q Query) (page *client.Page, err error) {
+	reading := context.WithoutCancel(ctx) // ctx limits only the wait
+	if err := q.check(); err != nil {
+		return nil, err
+	}
+	c, err := s.openCursor(reading, &q)
+	if err != nil {
+		return nil, err
+	}
+
+	records.Await(ctx, s.Reader.Store(), s.Live, func() bool {
+		page, err = s.read(reading, &q, c)
+		return err != nil || len(page.Events) > 0 || page.More
+	})
+	if err != nil {
+		return nil, err
+	}
+	page.Cursor = c.String()
+	return page, nil
+}
+
+func (s *Source) openCursor(ctx context.Context, q *Query) (*cursor, error) {
+	if q.Cursor == "" {
+		if missing := records.Missing(ctx, s.Reader); missing != nil {
+			return nil, s.missingError(ctx, missing)
+		}
+		return s.startOf(records.Ledgers(ctx, s.Reader)[0].Genesis().Network(), q), nil
+	}
+	if network, err := ledger.ParseHash(q.Cursor); err == nil {
+		return s.startOf(network, q), nil
+	}
+
+	c, err := parseCursor(q.Cursor)
+	if err == nil && c.Filter != q.fingerprint() {
+		return nil, badCursor("the cursor belongs to other kinds, or to another choice of confirmed records")
+	}
+	return c, err
+}
+
+// startOf returns the cursor before a network's first record.
+func (s *Source) startOf(network ledger.Hash, q *Query) *cursor {
+	h := cursorHeader{Version: cursorVersion, Filter: q.fingerprint(), Network: network, Root: network}
+	if i := s.Chain.Index(network); i >= 0 {
+		h.Root = s.Chain.Root(i).Network()
+		h.Depth = uint32(i - s.Chain.Index(h.Root))
+	}
+	return &cursor{h, map[ledger.Origin]position{}}
+}
+
+// read returns the events that are available now, and advances c past them.
+func (s *Source) read(ctx context.Context, q *Query, c *cursor) (*client.Page, error) {
+	successor := s.Reader.Genesis().Network()
+	if c.Network == successor {
+		return newPager(q, s.Reader.Store(), s.Live).fill(ctx, c)
+	}
+	for e := range records.History(ctx, s.Reader) {
+		if c.Network == e.Genesis().Network() {
+			return s.readEarlier(ctx, q, c, e, successor)
+		}
+		successor = e.Genesis().Network()
+	}
+
+	root := s.Chain.Index(c.Root)
+	if root >= 0 && root+int(c.Depth) > s.Chain.Index(s.Reader.Genesis().Network()) {
+		return &client.Page{Events: []client.Event{}, Behind: true}, nil
+	}
+	if m := records.Missing(ctx, s.Reader); m != nil && (m.Network == c.Network || s.Chain.Index(c.Network) >= 0) {
+		return nil, s.missingError(ctx, m)
+	}
+	return nil, badCursor("the cursor belongs to another network, " + c.Network.Short())
+}
+
+// readEarlier reads a network that has ended. After its last record, it moves c to the successor.
+func (s *Source) readEarlier(ctx context.Context, q *Query, c *cursor, e *records.Earlier, successor ledger.Hash) (*client.Page, error) {
+	if !e.Certified() || len(e.Evidence()) > 0 { // otherwise every entry is final, and needs no count
+		if _, err := e.Counted.Update(ctx, time.Now()); err != nil {
+			return nil, fmt.Errorf("count the confirmations of an earlier network: %w", err)
+		}
+	}
+	p := newPager(q, e.Store(), e.Counted)
+	p.ended = true
+	p.certified = e.Certified()
+	page, err := p.fill(ctx, c)
+	if err != nil || page.More {
+		return page, err
+	}
+
+	page.More = true
+	switch {
+	case e.Certified():
+		page.Events = append(page.Events, client.Event{Type: client.EventNetwork, Network: successor.String()})
+		*c = *s.startOf(successor, q)
+	case len(page.Events) == 0:
+		return nil, problem.Refuse(problem.ClassDisagree, "uncertified-successor",
+			"if you trust the new network, continue with its ID as the cursor: "+successor.String(),
+			"network %s has ended, but no quorum signed its successor, so confirmed records may be missing", c.Network.Short())
+	}
+	return page, nil
+}
+
+func (s *Source) missingError(ctx context.Context, missing *records.MissingError) error {
+	oldest := records.Ledgers(ctx, s.Reader)[0].Genesis().Network()
+	hint := "wait until this node has fetched it, or ask another node; to skip it, use the cursor " + oldest.String()
+	return problem.Refuse(problem.ClassFailure, problem.EarlierMissing, hint,
+		"this node lacks the ledger of the earlier network %s", missing.Network.Short())
+}

@@ -1,0 +1,274 @@
+package follow
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/document"
+	"pyvnode/ledger/record"
+	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/client"
+	"pyvnode/node/core/records"
+)
+
+// These bound the time and memory of one request. Skipped entries count towards maxBytes too.
+const (
+	maxRecords = 1000
+	maxBytes   = 1 << 20
+)
+
+// pager fills one page from the logs of one network.
+type pager struct {
+	query     *Query
+	store     *store.Store
+	genesis   *ledger.Genesis
+	held      *store.Held
+	count     *livecount.Ledger
+	ended     bool // no more entries will arrive
+	certified bool // a quorum signed this ledger as final
+
+	page        client.Page
+	recordsLeft int
+	bytesLeft   int
+}
+
+func newPager(q *Query, s *store.Store, count *livecount.Ledger) *pager {
+	return &pager{
+		query:       q,
+		store:       s,
+		genesis:     s.Genesis(),
+		held:        s.Held(),
+		count:       count,
+		page:        client.Page{Events: []client.Event{}},
+		recordsLeft: min(cmp.Or(q.Limit, maxRecords), maxRecords),
+		bytesLeft:   maxBytes,
+	}
+}
+
+// fill reads the logs until the page is full, and advances c.
+func (p *pager) fill(ctx context.Context, c *cursor) (*client.Page, error) {
+	if alarms := p.count.Alarms(); len(alarms) > 0 {
+		return nil, p.alarm(alarms[0].Origin)
+	}
+	for _, row := range p.held.Frontier {
+		if _, ok := c.logs[row.Origin]; !ok {
+			c.logs[row.Origin] = position{Origin: row.Origin}
+		}
+		if len(c.logs) > maxLogs {
+			return nil, problem.Refuse(problem.ClassFailure, "too-many-logs", "list or export the records instead",
+				"a network with more than %d logs cannot be followed", maxLogs)
+		}
+	}
+
+	origins := slices.SortedFunc(maps.Keys(c.logs), ledger.Origin.Compare)
+	for i := range origins {
+		turn := (int(c.Turn) + i) % len(origins)
+		at := c.logs[origins[turn]]
+		if err := p.readLog(ctx, &at); err != nil {
+			return nil, err
+		}
+		c.logs[at.Origin] = at
+		if p.page.More {
+			c.Turn = uint16(turn + 1)
+			break
+		}
+	}
+	return &p.page, nil
+}
+
+func (p *pager) readLog(ctx context.Context, at *position) error {
+	if err := p.reportFork(ctx, at); err != nil {
+		return err
+	}
+	if ok, err := p.resume(ctx, at); !ok || err != nil {
+		return err
+	}
+
+	confirmed := p.confirmed(at.Origin)
+	at.Confirmed = max(at.Confirmed, min(at.Passed, confirmed))
+	end := p.held.Undisputed(at.Origin)
+	if p.query.confirmedOnly() {
+		end = confirmed
+	}
+	if at.Passed < end {
+		for e, err := range p.store.Log(ctx, at.Origin, at.Passed, end) {
+			if err != nil {
+				return err
+			}
+			if err := p.pass(at, e, e.Header.Seq < confirmed); err != nil || p.page.More {
+				return err
+			}
+		}
+	}
+	return p.readDisputed(ctx, at)
+}
+
+// confirmed returns the number of a log's undisputed entries that can no longer be taken back.
+func (p *pager) confirmed(o ledger.Origin) uint64 {
+	if p.certified || p.genesis.Quorum == 0 {
+		return p.held.Undisputed(o)
+	}
+	return min(p.held.Undisputed(o), p.count.Log(o).Confirmed)
+}
+
+// readDisputed continues along the confirmed branch of a forked log.
+func (p *pager) readDisputed(ctx context.Context, at *position) error {
+	for _, c := range p.held.Cited(at.Origin) { // each comes after its predecessor
+		if c.Seq != at.Passed || !p.count.Standing(c.Origin, c.Seq, c.Hash).Confirmed {
+			continue
+		}
+		e, err := p.store.Exact(ctx, store.Ref{Origin: c.Origin, Seq: c.Seq}, c.Hash)
+		if err != nil {
+			return err
+		}
+		if !at.Last.IsZero() && e.Header.Prev != at.Last {
+			return p.alarm(at.Origin)
+		}
+		if err := p.pass(at, e, true); err != nil || p.page.More {
+			return err
+		}
+	}
+	return nil
+}
+
+// reportFork tells the follower of a fork that is new to it, or earlier than the one it knows.
+func (p *pager) reportFork(ctx context.Context, at *position) error {
+	evidence := p.held.Evidence(at.Origin)
+	switch {
+	case evidence == nil:
+		return nil
+	case store.KeepsDisputed(p.genesis, at.Origin):
+		return p.alarm(at.Origin)
+	case at.Fork != 0 && at.Fork-1 <= evidence.Seq():
+		return nil
+	}
+
+	at.Fork = evidence.Seq() + 1
+	p.notify(client.EventFork, at.Origin, evidence.Seq())
+	if p.query.confirmedOnly() || at.Passed <= evidence.Seq() {
+		return nil
+	}
+	return p.rewind(ctx, at, min(evidence.Seq(), at.Confirmed))
+}
+
+// resume reports whether this node can continue a log from a position.
+func (p *pager) resume(ctx context.Context, at *position) (bool, error) {
+	if !p.ended && at.Fork != 0 && !p.held.Disputed(store.Ref{Origin: at.Origin, Seq: at.Fork - 1}) {
+		p.page.Behind = true // without the evidence, this node might deliver the losing branch
+		return false, nil
+	}
+
+	undisputed := p.held.Undisputed(at.Origin)
+	if at.Last.IsZero() && at.Passed <= undisputed {
+		return true, nil
+	}
+	_, err := p.store.Exact(ctx, store.Ref{Origin: at.Origin, Seq: at.Passed - 1}, at.Last)
+	if !errors.Is(err, store.ErrNotFound) {
+		return true, err
+	}
+
+	if !p.ended && at.Passed > undisputed {
+		p.page.Behind = true
+		return false, nil
+	}
+
+	// A final ledger can lack the end of a log, but no record that was delivered as confirmed.
+	kept := min(at.Confirmed, undisputed)
+	if p.ended && kept < at.Passed && (at.Delivered <= kept || !p.query.confirmedOnly()) {
+		return true, p.rewind(ctx, at, kept)
+	}
+	return false, problem.Refuse(problem.ClassDisagree, "cursor-diverged",
+		"the log has forked, or lost entries in a restore: compare the nodes, and try another one",
+		"the cursor has passed an entry %d of %s that is not in this node's copy of the log",
+		at.Passed-1, p.genesis.Parties.Of(at.Origin))
+}
+
+// rewind moves a position back, and retracts the records in between. Callers go back to a confirmed
+// entry, because the cursor cannot show where the follower's branch left the one that remains.
+func (p *pager) rewind(ctx context.Context, at *position, to uint64) error {
+	if at.Delivered > to {
+		p.notify(client.EventRetract, at.Origin, to)
+	}
+	*at = position{Origin: at.Origin, Passed: to, Delivered: min(at.Delivered, to), Confirmed: to, Fork: at.Fork}
+	if to == 0 || to > p.confirmed(at.Origin) {
+		return nil
+	}
+
+	last, err := p.store.Get(ctx, store.Ref{Origin: at.Origin, Seq: to - 1})
+	if err != nil {
+		return err
+	}
+	at.Last = last.Hash
+	return nil
+}
+
+// pass moves a position past the next entry, and delivers its record if the query selects it.
+func (p *pager) pass(at *position, e *ledger.Entry, confirmed bool) error {
+	at.Passed++
+	at.Last = e.Hash
+	state := client.Recorded
+	if confirmed {
+		at.Confirmed = at.Passed
+		state = client.Confirmed
+	}
+
+	if p.query.selects(e.Header.Kind) {
+		if err := p.deliver(e, state); err != nil {
+			return fmt.Errorf("entry %v/%d: %w", at.Origin, e.Header.Seq, err)
+		}
+		at.Delivered = at.Passed
+		p.recordsLeft--
+	}
+	p.bytesLeft -= len(e.RawHeader) + len(e.Record)
+	p.page.More = p.recordsLeft == 0 || p.bytesLeft <= 0
+	return nil
+}
+
+func (p *pager) deliver(e *ledger.Entry, state client.State) error {
+	h := &e.Header
+	parsed, err := record.Parse(e.Record)
+	if err != nil {
+		return err
+	}
+	content, err := document.Read(h.Kind, parsed)
+	if err != nil {
+		return err
+	}
+
+	place := store.Ref{Origin: h.Origin, Seq: h.Seq}
+	p.add(client.EventRecord, client.Entry{
+		Ref:      records.PlaceRef(h.Network, place),
+		Origin:   h.Origin.String(),
+		Seq:      h.Seq,
+		Kind:     h.Kind,
+		ID:       content.ID.String(),
+		Header:   content.Header.String(),
+		Time:     record.HeaderTime(content.Header),
+		JSON:     content.JSON,
+		Payload:  content.Payload,
+		State:    state,
+		Disputed: p.held.Disputed(place),
+	})
+	return nil
+}
+
+func (p *pager) notify(t client.EventType, o ledger.Origin, seq uint64) {
+	p.add(t, client.Entry{Origin: o.String(), Seq: seq})
+}
+
+func (p *pager) add(t client.EventType, e client.Entry) {
+	p.page.Events = append(p.page.Events, client.Event{Type: t, Network: p.genesis.Network().String(), Entry: e})
+}
+
+func (p *pager) alarm(o ledger.Origin) error {
+	return problem.Refuse(problem.ClassDisagree, "alarm",
+		"people must decide which records hold; then continue with the ID of a successor network as the cursor",
+		"%s has signed two histories, and both count as final", p.genesis.Parties.Of(o))
+}

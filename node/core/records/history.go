@@ -1,0 +1,261 @@
+package records
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/handover/livehandover"
+	"pyvnode/ledger/record"
+	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
+)
+
+// Earlier is the final ledger of a network that a successor has replaced. Every reader of records,
+// ballots and books reaches earlier ledgers through [History].
+type Earlier struct {
+	*Reader
+	Data string // its data directory
+	// Terms are those of the handover that ended the network, or nil if its successor is uncertified.
+	Terms *handover.Terms
+
+	// The ledger never changes, so all readers share one count of it.
+	Counted *livecount.Ledger
+	shared  sync.Map // see [Shared]
+
+	dropped droppedCache
+}
+
+// newEarlier marks r as the final ledger of its network.
+func newEarlier(r *Reader, data string, terms *handover.Terms) *Earlier {
+	own, _ := r.Own()
+	counted := livecount.New(r.s, own)
+	if terms != nil {
+		counted.Finalize()
+	}
+	r.ended = r.Genesis().Network()
+	r.VouchedBy(&localVouching{l: counted, asked: true})
+	return &Earlier{Reader: r, Data: data, Terms: terms, Counted: counted}
+}
+
+// Shared returns the one value of type T that belongs to e, and builds it on first use. Applications
+// keep their counts of the ledger there.
+func Shared[T any](e *Earlier, build func() *T) *T {
+	get, _ := e.shared.LoadOrStore(reflect.TypeFor[T](), sync.OnceValue(build))
+	return get.(func() *T)()
+}
+
+// Certified reports whether a quorum of the network's parties signed its successor.
+func (e *Earlier) Certified() bool { return e.Terms != nil }
+
+// EarlierCache is the database cache size for each earlier ledger, in bytes. It is small because a
+// chain can be long.
+const EarlierCache = 4 << 20
+
+// Source provides the earlier networks of a data directory or an entry file.
+type Source interface {
+	// Chain returns the handovers that lead to the reader's network.
+	Chain() (*handover.Chain, error)
+	// Open opens an earlier ledger that passes [CheckFinal], and returns it with its data directory.
+	// The ledger must stay open as long as the reader is used.
+	Open(context.Context, *ledger.Predecessor) (s *store.Store, data string, err error)
+}
+
+// MissingError reports that the ledger of an earlier network is not available. The ledgers before it
+// are then not read either.
+type MissingError struct {
+	ledger.Predecessor
+	Certified bool // its parties signed its successor
+	Cause     error
+}
+
+func (e *MissingError) Error() string {
+	return fmt.Sprintf("the ledger of the earlier network %s is not available: %v", e.Network.Short(), e.Cause)
+}
+
+// past holds the ledgers before a reader's own. They are opened on first use, because many commands
+// never need them.
+type past struct {
+	source Source
+	once   sync.Once
+
+	before  *Earlier        // nil if it is missing
+	ledgers []*Reader       // oldest first, ending with the reader itself
+	stores  []store.Earlier // oldest first, without the reader's own
+	missing *MissingError
+}
+
+// Link extends r to the earlier networks in source. Call it before r or its store is used.
+func Link(r *Reader, source Source) {
+	if r.Genesis().Predecessor == nil {
+		return
+	}
+	r.past = &past{source: source}
+	store.SetEarlier(r.s, func(ctx context.Context) []store.Earlier { return r.loadPast(ctx).stores })
+}
+
+func (r *Reader) loadPast(ctx context.Context) *past {
+	p := r.past
+	if p == nil {
+		return &past{ledgers: []*Reader{r}}
+	}
+
+	p.once.Do(func() {
+		ctx := context.WithoutCancel(ctx) // the result is shared with other callers
+		p.before, p.missing = r.openPredecessor(ctx)
+		if p.before != nil {
+			older := p.before.loadPast(ctx)
+			own, _ := p.before.Own()
+			p.ledgers = slices.Clone(older.ledgers)
+			p.stores = append(slices.Clone(older.stores), store.Earlier{Store: p.before.s, Own: own})
+			p.missing = older.missing
+		}
+		p.ledgers = append(p.ledgers, r)
+	})
+	return p
+}
+
+// openPredecessor opens the ledger before r, and checks it against r's genesis document.
+func (r *Reader) openPredecessor(ctx context.Context) (*Earlier, *MissingError) {
+	g := r.Genesis()
+	chain, err := r.past.source.Chain()
+	certified := err == nil && chain.Certifies(g.Network())
+	missing := func(cause error) *MissingError {
+		return &MissingError{Predecessor: *g.Predecessor, Certified: certified, Cause: cause}
+	}
+	if err != nil {
+		return nil, missing(err)
+	}
+
+	s, data, err := r.past.source.Open(ctx, g.Predecessor)
+	if err != nil {
+		return nil, missing(err)
+	}
+
+	before := NewReader(s, r.own)
+	var terms *handover.Terms
+	if certified {
+		if terms, err = livehandover.TermsInForce(ctx, s, g); err != nil {
+			return nil, missing(err)
+		}
+		for old, next := range terms.Keys {
+			if r.own != nil && next == *r.own {
+				before.own = &old
+			}
+		}
+	}
+
+	Link(before, r.past.source)
+	e := newEarlier(before, data, terms)
+	if r.counting != nil {
+		e.ShowCounting(*r.counting)
+	}
+	return e, nil
+}
+
+// CheckFinal returns an error unless s is the ledger that a successor network names.
+func CheckFinal(s *store.Store, want *ledger.Predecessor) error {
+	if digest := s.Held().Digest; s.Genesis().Network() != want.Network || digest != want.Digest {
+		return problem.Refuse(problem.ClassBad, "wrong-digest", "get the final ledger from one of the parties",
+			"this copy of network %s has the digest %s, but its successor names %s",
+			want.Network.Short(), digest.Beside(want.Digest), want.Digest.Beside(digest))
+	}
+	return nil
+}
+
+// Ledgers returns a reader for each available network, oldest first and ending with r. The caller
+// must not modify the slice.
+func Ledgers(ctx context.Context, r *Reader) []*Reader { return r.loadPast(ctx).ledgers }
+
+// Missing describes the newest earlier ledger that r lacks. It returns nil if r has them all.
+func Missing(ctx context.Context, r *Reader) *MissingError { return r.loadPast(ctx).missing }
+
+// History yields the ledgers before r, newest first. It stops at one that this node lacks.
+func History(ctx context.Context, r *Reader) iter.Seq[*Earlier] {
+	return func(yield func(*Earlier) bool) {
+		for e := r.loadPast(ctx).before; e != nil; e = e.loadPast(ctx).before {
+			if !yield(e) {
+				return
+			}
+		}
+	}
+}
+
+// Locate looks something up in the chain. It calls find with nil for r's own network, and then with
+// each earlier ledger, newest first, until find returns anything but a [problem.ClassNotFound] refusal.
+// If no network has it, Locate returns the first refusal, with a hint if a ledger is missing.
+func Locate[T any](ctx context.Context, r *Reader, find func(*Earlier) (T, error)) (T, error) {
+	result, err := find(nil)
+	first := notFound(err)
+	if first == nil {
+		return result, err
+	}
+	for e := range History(ctx, r) {
+		if found, err := find(e); notFound(err) == nil {
+			return found, err
+		}
+	}
+
+	if missing := Missing(ctx, r); missing != nil {
+		explained := *first
+		explained.Hint = "it may be in the earlier network " + missing.Network.Short() + ", whose ledger this copy lacks"
+		err = &explained
+	}
+	return result, err
+}
+
+func notFound(err error) *problem.RefusedError {
+	if refused, ok := errors.AsType[*problem.RefusedError](err); ok && refused.Class == problem.ClassNotFound {
+		return refused
+	}
+	return nil
+}
+
+// Ended returns the ID of r's network if r is an earlier ledger, and zero otherwise.
+func Ended(r *Reader) ledger.Hash { return r.ended }
+
+// InNetwork returns the reader of the earlier network with the given ID, or r if there is none.
+func InNetwork(ctx context.Context, r *Reader, network ledger.Hash) *Reader {
+	if !network.IsZero() && network != r.Genesis().Network() {
+		for e := range History(ctx, r) {
+			if e.Genesis().Network() == network {
+				return e.Reader
+			}
+		}
+	}
+	return r
+}
+
+// FindNetwork returns the reader of the network with an ID, or a prefix of at least 12 digits.
+func FindNetwork(ctx context.Context, r *Reader, id string) (*Reader, error) {
+	for _, l := range Ledgers(ctx, r) {
+		if isNetworkID(id) && strings.HasPrefix(l.Genesis().Network().String(), strings.ToLower(id)) {
+			return l, nil
+		}
+	}
+	return nil, problem.Refuse(problem.ClassNotFound, "not-found", "give a network's ID, or at least its first 12 digits",
+		"there is no ledger of network %q here", record.Shorten(id))
+}
+
+var isNetworkID = regexp.MustCompile(`^[0-9a-fA-F]{12,64}$`).MatchString
+
+// Alone returns a reader for r's network that ignores the earlier ones.
+func Alone(r *Reader) *Reader {
+	alone := *r
+	alone.past = nil
+	return &alone
+}
+
+// holder returns the reader of the network in which an entry was written.
+func (r *Reader) holder(ctx context.Context, e *ledger.Entry) *Reader {
+	return InNetwork(ctx, r, e.Header.Network)
+}

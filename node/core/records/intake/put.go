@@ -1,0 +1,172 @@
+package intake
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger/document"
+	"pyvnode/ledger/record"
+	"pyvnode/node/base/access/authority"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+)
+
+// PutRequest asks to store a record, either an existing one or one minted from a payload.
+type PutRequest struct {
+	Kind string `json:"kind"`
+	// Record is a complete record, including its proof of work.
+	Record json.RawMessage `json:"record,omitempty"`
+	// Payload is a JSON object from which the node mints a record with its proof of work.
+	Payload json.RawMessage `json:"payload,omitempty"`
+	// Header is the header of the record to mint; see [record.Make]. It makes the request
+	// idempotent. If omitted, a header is generated.
+	Header *uuid.UUID `json:"header,omitempty"`
+	// JSON is any JSON value, which is stored unchanged apart from white space. Give it instead of a
+	// record or a payload. Built-in kinds refuse it.
+	JSON json.RawMessage `json:"json,omitempty"`
+	// Key is an idempotency key, instead of a header: requests with the same kind, key and time store one
+	// record. Its hash is published, so it must not contain a secret.
+	Key string `json:"key,omitempty"`
+	// Time is the event's own time. A key requires it, and it must be identical on every retry.
+	Time time.Time `json:"time,omitzero"`
+}
+
+// mintTimeout limits the proof of work that a node computes on behalf of a client.
+const mintTimeout = 20 * time.Second
+
+// Put stores the requested record, minting it first if necessary. A duplicate is not an error.
+func (w *Writer) Put(ctx context.Context, req PutRequest) (records.Outcome, error) {
+	in := w.inputOf(ctx, &req)
+	if in.Err != nil {
+		return records.Outcome{}, in.Err
+	}
+	out, err := w.WriteOne(ctx, in)
+	if out.Fate == records.Duplicate {
+		err = nil
+	}
+	return out, err
+}
+
+// inputOf returns the record that a request asks for. A failure is reported in the input's Err.
+func (w *Writer) inputOf(ctx context.Context, req *PutRequest) records.Input {
+	if err := req.check(); err != nil || req.Record != nil {
+		return records.Input{Kind: req.Kind, Text: req.Record, Err: err}
+	}
+	in := w.mint(ctx, req)
+	in.Kind = req.Kind
+	return in
+}
+
+// check rejects fields that contradict each other.
+func (req *PutRequest) check() error {
+	keyed := req.Key != "" || !req.Time.IsZero()
+	switch {
+	case req.Record != nil && req.Payload != nil:
+		return usageError("the request has both a record and a payload", "give one of them")
+	case req.JSON != nil && (req.Record != nil || req.Payload != nil):
+		return usageError("the request has both a JSON document and a record or payload", "give one of them")
+	case req.Record != nil && (req.Header != nil || keyed):
+		return usageError("the record has a header already", "leave header, key and time out")
+	case req.Header != nil && keyed:
+		return usageError("the request has both a header and a key or time", "give one of them")
+	case req.Key != "" && req.Time.IsZero():
+		return usageError("a key requires a time", "give the event's own time, and the same one on every retry")
+	}
+	return nil
+}
+
+func (req *PutRequest) payload() (*record.Dict, error) {
+	if req.JSON != nil {
+		payload, err := document.Payload(req.Kind, req.JSON)
+		if err != nil {
+			return nil, problem.Refuse(problem.ClassUsage, "bad-document", "", "%v", err)
+		}
+		return payload, nil
+	}
+
+	if req.Payload == nil {
+		return nil, &record.Error{Reason: record.BadJSON, Detail: `the request has no "json", "payload" or "record"`}
+	}
+	value, err := record.ParseJSONValue(req.Payload)
+	if err != nil {
+		return nil, fmt.Errorf(`%w; unlike "payload", "json" takes any JSON value`, err)
+	}
+	payload, ok := value.(*record.Dict)
+	if !ok {
+		return nil, usageError("the payload is not a JSON object", `such as {"name": "Ana"}`)
+	}
+	return payload, nil
+}
+
+func (req *PutRequest) header() (uuid.UUID, error) {
+	switch {
+	case req.Header != nil:
+		return *req.Header, nil
+	case req.Key != "":
+		return document.Header(req.Kind, req.Key, req.Time)
+	case !req.Time.IsZero():
+		return record.NewHeader(req.Time, rand.Reader)
+	}
+	return record.NewHeader(time.Now(), rand.Reader)
+}
+
+// ContentID returns the content ID of the record that would be minted for a request, without computing
+// its proof of work. It is random unless the request has a key or a header.
+func ContentID(req *PutRequest) (record.ContentID, error) {
+	if err := req.check(); err != nil {
+		return record.ContentID{}, err
+	}
+	payload, err := req.payload()
+	if err != nil {
+		return record.ContentID{}, err
+	}
+	header, err := req.header()
+	if err != nil {
+		return record.ContentID{}, err
+	}
+
+	r, err := record.Make(payload, header)
+	if err != nil {
+		return record.ContentID{}, err
+	}
+	return r.ContentID()
+}
+
+func usageError(message, hint string) error {
+	return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: message, Hint: hint}
+}
+
+// mint builds a record from a payload or a document.
+func (w *Writer) mint(ctx context.Context, req *PutRequest) records.Input {
+	if err := w.CheckWritable(req.Kind); err != nil {
+		return records.Input{Err: err}
+	}
+	payload, err := req.payload()
+	if err != nil {
+		return records.Input{Err: err}
+	}
+	header, err := req.header()
+	if err != nil {
+		return records.Input{Err: err}
+	}
+
+	claims := authority.ReadClaims(req.Kind, payload, w.rules)
+	if _, err := w.authorize(ctx, &claims); err != nil { // before the costly proof of work
+		return records.Input{Err: err}
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, mintTimeout)
+	defer cancel()
+	in := records.Make(ctx, w.genesis, records.ToMake{Kind: req.Kind, Payload: payload, Header: &header})
+	if errors.Is(in.Err, context.DeadlineExceeded) {
+		in.Err = &problem.Problem{Class: problem.ClassFailure, Reason: "proof-too-long", Message: "the proof of work that this network requires takes too long on this node",
+			Hint: "make the record on your own computer, and send it as \"record\"", ToDo: problem.Do(problem.MakeRecord)}
+	}
+	return in
+}

@@ -1,0 +1,168 @@
+package ledgerapi
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"slices"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/jsonlimit"
+	"pyvnode/ledger/store"
+	"pyvnode/node/base/explain"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/client"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/intake"
+)
+
+// MaxBatchBytes limits the size of an encoded [BatchRequest].
+const MaxBatchBytes = 4 << 20
+
+// BatchRequest asks to store records in order.
+type BatchRequest struct {
+	Records Batch        `json:"records"`           // up to 256
+	Wait    client.State `json:"wait,omitempty"`    // recorded (the default), confirmed or receipt
+	Timeout *float64     `json:"timeout,omitempty"` // seconds to wait for that: 30 by default, and at most 50
+}
+
+// Batch is a list of at most [client.MaxBatch] records.
+type Batch []intake.PutRequest
+
+// UnmarshalJSON refuses a longer list before allocating it.
+func (b *Batch) UnmarshalJSON(raw []byte) error {
+	var items []struct{} // takes no memory
+	if json.Unmarshal(raw, &items) != nil {
+		return problem.Refuse(problem.ClassUsage, "usage", "", "records is not a list of objects")
+	}
+	if len(items) > client.MaxBatch {
+		return problem.Refuse(problem.ClassUsage, "batch-too-large", "split it; nothing was stored",
+			"the batch has %d records, and the limit is %d", len(items), client.MaxBatch)
+	}
+	return jsonlimit.UnmarshalStrict(raw, (*[]intake.PutRequest)(b))
+}
+
+// BatchResponse has one result for each record, in order.
+type BatchResponse struct {
+	Complete bool            `json:"complete"` // every record is stored, and has reached the wanted state
+	Results  []client.Result `json:"results"`
+}
+
+// Put stores a batch and waits for it. If the timeout expires or ctx is done, it returns the states
+// reached so far.
+func (s *Service) Put(ctx context.Context, req BatchRequest) (*BatchResponse, error) {
+	want := cmp.Or(req.Wait, client.Recorded)
+	if !slices.Contains([]client.State{client.Recorded, client.Confirmed, client.Provable}, want) {
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "use recorded, confirmed or receipt", "cannot wait for %.40q", want)
+	}
+	if len(req.Records) == 0 {
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "", "the batch has no records")
+	}
+	if err := records.MayWrite(s.Reader); err != nil {
+		return nil, err
+	}
+	waiting, cancel, err := withTimeout(ctx, req.Timeout)
+	if err != nil {
+		return nil, err
+	}
+	defer cancel()
+
+	deadline, _ := waiting.Deadline()
+	outcomes, err := s.storeBatch(ctx, req.Records, deadline)
+	if err != nil {
+		return nil, err
+	}
+
+	w := waiter{Service: s, want: want, provable: map[logID]uint64{}}
+	response := &BatchResponse{Complete: true, Results: make([]client.Result, len(outcomes))}
+	for i, out := range slices.Backward(outcomes) { // the newest entry's checkpoint covers the others
+		result, err := w.result(waiting, &out)
+		if err != nil {
+			p := explain.Error(err)
+			result.Error = &client.Error{Reason: p.Reason, Message: p.Message, Hint: p.Hint}
+			response.Complete = false
+		}
+		response.Results[i] = result
+	}
+	return response, nil
+}
+
+// waiter waits for the records of one batch.
+type waiter struct {
+	*Service
+	want     client.State
+	provable map[logID]uint64 // number of entries that a checkpoint is known to cover
+}
+
+type logID struct {
+	ended  ledger.Hash // zero in the current network
+	origin ledger.Origin
+}
+
+// result waits for one record. It returns the state reached even with an error.
+func (w *waiter) result(ctx context.Context, out *records.Outcome) (client.Result, error) {
+	at := out.Ack.Ref
+	if out.Fate == records.Duplicate {
+		at = out.Held
+	} else if out.Fate != records.Stored {
+		return client.Result{}, out.Err
+	}
+	r := client.Result{
+		Ref:       records.PlaceRef(cmp.Or(out.Ended, w.Reader.Genesis().Network()), at),
+		ID:        out.ContentID.String(),
+		Header:    out.Header.String(),
+		State:     client.Recorded,
+		Duplicate: out.Fate == records.Duplicate,
+	}
+
+	confirmed, err := w.awaitConfirmed(ctx, out, at)
+	switch {
+	case confirmed:
+		r.State = client.Confirmed
+	case err != nil || w.want == client.Recorded:
+		return r, err
+	case !out.Ended.IsZero():
+		return r, problem.Refuse(problem.ClassFailure, "network-ended", "write it again with a new key",
+			"the record is stored in a network that ended before it was confirmed")
+	default:
+		return r, problem.Refuse(problem.ClassPending, "not-confirmed", "if it has a key, repeat the request to go on waiting",
+			"the record is stored, but not confirmed yet")
+	}
+	if w.want != client.Provable {
+		return r, nil
+	}
+
+	if log := (logID{out.Ended, at.Origin}); at.Seq >= w.provable[log] {
+		if err := records.AwaitReceipt(ctx, w.Receipts(out.Ended), at); err != nil {
+			return r, err
+		}
+		w.provable[log] = at.Seq + 1
+	}
+	r.State = client.Provable
+	return r, nil
+}
+
+// awaitConfirmed reports whether a record is confirmed, after waiting if the caller wants that.
+func (w *waiter) awaitConfirmed(ctx context.Context, out *records.Outcome, at store.Ref) (bool, error) {
+	hash := out.Ack.Hash
+	if out.Fate == records.Duplicate {
+		found, err := w.Reader.Find(context.WithoutCancel(ctx), records.Reference{Content: &out.ContentID}, out.Kind)
+		if err != nil {
+			return false, err
+		}
+		for _, f := range found {
+			switch {
+			case f.Ended != out.Ended || f.Origin != at.Origin || f.Seq != at.Seq: // another copy
+			case !f.Ended.IsZero():
+				return f.Final || f.Standing == nil || f.Standing.State == records.Confirmed, nil
+			default:
+				hash = f.Hash
+			}
+		}
+	}
+
+	confirmed := func() bool {
+		return w.Reader.Genesis().Quorum == 0 || w.Live.Standing(at.Origin, at.Seq, hash).Confirmed
+	}
+	return confirmed() || w.want != client.Recorded && records.Await(ctx, w.Reader.Store(), w.Live, confirmed), nil
+}

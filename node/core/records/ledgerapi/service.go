@@ -1,0 +1,97 @@
+// Package ledgerapi is the node's side of package client: it stores batches and waits for them, serves
+// followers, and makes receipts.
+//
+// This package is internal to pyvnode, and can change with every release.
+package ledgerapi
+
+import (
+	"context"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/node/base/explain"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/client"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/follow"
+	"pyvnode/node/core/records/intake"
+)
+
+// The limits of a wait, in seconds. Proxies commonly give up after a minute.
+const (
+	defaultTimeout = 30
+	maxTimeout     = 50
+)
+
+// NotAdmitted is the reason code for following a node that the parties refuse.
+const NotAdmitted = "not-admitted"
+
+// Service serves one caller on a running node.
+type Service struct {
+	follow.Source
+	Writer   *intake.Writer // has the caller's roles
+	Receipts func(ended ledger.Hash) records.Receipts
+	Refused  func() bool // reports whether the parties of a private network refuse this node
+}
+
+// FollowRequest is a long poll for the next page.
+type FollowRequest struct {
+	follow.Query
+	Timeout *float64 `json:"timeout,omitempty"` // seconds to wait for an event: 30 by default, and at most 50
+}
+
+// Follow returns the next page, which is empty if the timeout expires or ctx is done.
+func (s *Service) Follow(ctx context.Context, req FollowRequest) (*client.Page, error) {
+	ctx, cancel, err := withTimeout(ctx, req.Timeout)
+	if err != nil {
+		return nil, err
+	}
+	defer cancel()
+
+	page, err := s.Next(ctx, req.Query)
+	idle := err == nil && len(page.Events) == 0 && !page.More
+	fetching := err != nil && explain.Error(err).Reason == problem.EarlierMissing
+	if (idle || fetching) && s.Refused() { // waiting would not help
+		return nil, problem.Refuse(problem.ClassDenied, NotAdmitted, "ask a party to admit this node, or follow another one",
+			"this node receives no new records, because the parties of its private network refuse it")
+	}
+	return page, err
+}
+
+func withTimeout(ctx context.Context, seconds *float64) (context.Context, context.CancelFunc, error) {
+	timeout := float64(defaultTimeout)
+	if seconds != nil {
+		timeout = min(*seconds, maxTimeout)
+	}
+	if timeout < 0 {
+		return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "give it in seconds", "the timeout is negative")
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Duration(timeout*float64(time.Second)))
+	return ctx, cancel, nil
+}
+
+// Lookup names a record. Kind may be empty.
+type Lookup struct {
+	Ref  records.Reference
+	Kind string
+}
+
+// Receipt returns a record's receipt, with the handovers that a verifier needs.
+func (s *Service) Receipt(ctx context.Context, l Lookup) (*client.Receipt, error) {
+	ambiguous, err := records.IsAmbiguous(ctx, s.Reader, l.Ref, l.Kind)
+	if err != nil {
+		return nil, err
+	}
+	if ambiguous {
+		return nil, problem.Refuse(problem.ClassUsage, "ambiguous", "name one by its place", "%s names different records", l.Ref)
+	}
+
+	r, err := records.FindReceipt(ctx, s.Reader, l.Ref, l.Kind, s.Receipts)
+	if err == nil {
+		return &client.Receipt{Text: r.Text, Handovers: s.Chain.Bytes()}, nil
+	}
+	if p := explain.Error(err); p.Class == problem.ClassPending { // its status, 202, would pass for success
+		err = &problem.RefusedError{Class: problem.ClassFailure, Reason: p.Reason, Detail: p.Message, Hint: p.Hint, ToDo: p.ToDo}
+	}
+	return nil, err
+}

@@ -1,0 +1,157 @@
+package cosign
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"slices"
+	"sync"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/proof"
+	"pyvnode/ledger/store"
+	"pyvnode/node/core/tlog/tiles"
+)
+
+const (
+	maxKept     = 4096     // checkpoints; those of named parties are kept regardless
+	maxKeptFile = 32 << 20 // bytes
+)
+
+// kept has the largest cosigned checkpoint of each log whose entries are in the store.
+type kept struct {
+	store *store.Store
+	file  string // if empty, nothing is saved
+
+	saving sync.Mutex // held while writing the file
+
+	mu    sync.Mutex
+	logs  map[ledger.Origin]*keptCheckpoint
+	dirty bool // the file is out of date
+}
+
+type keptCheckpoint struct {
+	*proof.Signed
+	held bool // its entries were found; a repaired ledger can be behind the file for a while
+}
+
+type keptFile struct {
+	Checkpoints [][]byte `json:"checkpoints"`
+}
+
+// load reads the file, and skips checkpoints that lack a quorum's signatures.
+func (k *kept) load() error {
+	if k.file == "" {
+		return nil
+	}
+	var saved keptFile
+	raw, err := durable.ReadFile(k.file, maxKeptFile)
+	if err == nil {
+		err = json.Unmarshal(raw, &saved)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%s: %w", k.file, err)
+	}
+
+	g := k.store.Genesis()
+	for _, note := range saved.Checkpoints {
+		if c, err := proof.OpenCheckpoint(g, note); err == nil && c.Enough(g) == nil {
+			k.logs[c.Origin] = &keptCheckpoint{Signed: c}
+		}
+	}
+	return nil
+}
+
+// covering returns the checkpoint of a log if it covers an entry, and otherwise nil.
+func (k *kept) covering(ctx context.Context, o ledger.Origin, seq uint64) *proof.Signed {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.coveringLocked(ctx, o, seq)
+}
+
+func (k *kept) coveringLocked(ctx context.Context, o ledger.Origin, seq uint64) *proof.Signed {
+	c := k.logs[o]
+	if c == nil || c.Size <= seq {
+		return nil
+	}
+	if !c.held && tiles.CheckHeld(context.WithoutCancel(ctx), k.store, c.Checkpoint) != nil {
+		return nil
+	}
+	c.held = true
+	return c.Signed
+}
+
+// size returns the number of entries that a log's checkpoint covers.
+func (k *kept) size(ctx context.Context, o ledger.Origin) uint64 {
+	if c := k.covering(ctx, o, 0); c != nil {
+		return c.Size
+	}
+	return 0
+}
+
+// add verifies a checkpoint, and keeps it if it is the largest of its log.
+func (k *kept) add(ctx context.Context, c *proof.Signed) error {
+	g := k.store.Genesis()
+	if err := c.Enough(g); err != nil {
+		return err
+	}
+	if err := tiles.CheckHeld(ctx, k.store, c.Checkpoint); err != nil {
+		return err
+	}
+
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if c.Size == 0 || k.coveringLocked(ctx, c.Origin, c.Size-1) != nil {
+		return nil
+	}
+	if k.logs[c.Origin] == nil && len(k.logs) >= maxKept {
+		for o := range k.logs {
+			if !g.Names(o) {
+				delete(k.logs, o)
+				break
+			}
+		}
+	}
+	k.logs[c.Origin] = &keptCheckpoint{Signed: c, held: true}
+	k.dirty = true
+	return nil
+}
+
+// save writes the file if it is out of date. Concurrent calls share a write.
+func (k *kept) save() error {
+	k.saving.Lock()
+	defer k.saving.Unlock()
+	notes := k.takeChanged()
+	if notes == nil || k.file == "" {
+		return nil
+	}
+
+	raw, err := json.Marshal(keptFile{notes})
+	if err == nil {
+		err = durable.WriteFile(k.file, append(raw, '\n'), 0o600)
+	}
+	if err != nil {
+		k.mu.Lock()
+		defer k.mu.Unlock()
+		k.dirty = true
+	}
+	return err
+}
+
+// takeChanged returns all checkpoints, or nil if none has changed since the last call.
+func (k *kept) takeChanged() (notes [][]byte) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if !k.dirty {
+		return nil
+	}
+	k.dirty = false
+	for _, o := range slices.SortedFunc(maps.Keys(k.logs), ledger.Origin.Compare) {
+		notes = append(notes, k.logs[o].Note)
+	}
+	return notes
+}

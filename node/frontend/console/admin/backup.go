@@ -1,0 +1,208 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io/fs"
+	"net/http"
+	"os"
+	"path/filepath"
+	"time"
+
+	"filippo.io/age"
+
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/explain"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/core/backup"
+	"pyvnode/node/core/health"
+	"pyvnode/node/frontend/console/site"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/services/operations"
+)
+
+func (h *Handlers) backupRoutes() []web.Route {
+	return site.Require(users.Admin, []web.Route{
+		{Pattern: "GET /backup", Handle: h.showBackup},
+		{Pattern: "GET /api/parts/backup", Quiet: true, Handle: h.followBackup},
+		{Pattern: "POST /backup", Handle: h.makeBackup},
+		{Pattern: "GET /backup/file", Handle: h.sendBackup},
+		{Pattern: "POST /backup/daily", Handle: h.backUpDaily},
+		{Pattern: "POST /backup/now", Handle: h.backUpNow},
+		{Pattern: "POST /backup/accept", Handle: h.acceptLoss},
+		{Pattern: "POST /backup/purge", Handle: h.purgeBackups},
+		{Pattern: "POST /backup/test", Handle: h.testBackup},
+		{Pattern: "GET /backup/report", Handle: h.showRestoreReport},
+		{Pattern: "POST /backup/report", Handle: h.dismissRestoreReport},
+	})
+}
+
+const (
+	// backupDir is the subdirectory of the data directory that holds a backup to download. Its
+	// secrets are encrypted with the passphrase.
+	backupDir = "backup-to-save"
+	backupJob = "backup"
+	// minPassphrase is the minimum length of a backup's passphrase.
+	minPassphrase = users.MinWebPassword
+)
+
+// backupData is what the page "backup" shows.
+type backupData struct {
+	Backups  *health.Backups // nil if there never was one
+	Doubt    *health.Warning // why the last backup would not restore the node; usually nil
+	Job      *site.Job
+	Ready    time.Time // creation time of the backup that is ready to download; zero if there is none
+	Daily    string    // directory of the automatic backups
+	Fixed    bool      // the operator configured that outside the console
+	Key      string    // the key that decrypts the daily backups; shown once
+	Form     *web.Form
+	Enrolled bool // the user confirms with a code, and not with their password
+
+	Recipients  string             // the public keys of the daily backup
+	Generations []*backup.Manifest // of the daily backup, newest first
+	Warnings    []string           // of the job
+	Tested      bool               // the job was a test, and passed
+}
+
+// AwaitsFirst reports whether no backup has been made in the daily folder yet, and none has failed.
+func (d backupData) AwaitsFirst() bool {
+	b := cmp.Or(d.Backups, new(health.Backups))
+	return b.Error == "" && (b.Last == nil || b.Last.Dir != filepath.Clean(d.Daily))
+}
+
+func (h *Handlers) readBackup(*web.Exchange) (any, error) {
+	status := h.Node.Status()
+	data := backupData{
+		Backups:    status.Backups,
+		Doubt:      health.BackupWarning(status.Warnings),
+		Job:        h.Job(backupJob),
+		Daily:      h.Settings.Text(settings.BackupDir),
+		Fixed:      h.Settings.IsFixed(settings.BackupDir),
+		Recipients: h.Settings.Text(settings.BackupRecipients),
+	}
+	if data.Daily != "" {
+		if c, err := backup.List(data.Daily); err == nil { // the status explains a missing backup
+			data.Generations = c.Generations
+		}
+	}
+	if data.Job != nil {
+		switch made := data.Job.Made.(type) {
+		case passedTest:
+			data.Tested = true
+			data.Warnings = made.Warnings
+		case *backup.Result:
+			data.Warnings = cmp.Or(made, new(backup.Result)).Warnings
+		}
+	}
+	if m, err := backup.Read(filepath.Join(h.Data, backupDir)); err == nil {
+		data.Ready = m.Time
+	} else if !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	return data, nil
+}
+
+func (h *Handlers) showBackup(x *web.Exchange) error { return h.showBackupWith(x, nil, "") }
+
+func (h *Handlers) showBackupWith(x *web.Exchange, form *web.Form, key string) error {
+	read, err := h.readBackup(x)
+	if err != nil {
+		return err
+	}
+	data, _ := read.(backupData)
+	data.Form, data.Key, data.Enrolled = form, key, x.User.Enrolled
+	return x.ShowPageAs(form.Status(), "backup", data)
+}
+
+func (h *Handlers) followBackup(x *web.Exchange) error {
+	return h.FollowParts(x, "backup", h.readBackup, "progress", "generations")
+}
+
+// verifyUser checks the code or password in a field. A backup contains the node's key, so an
+// unattended session must not be enough to get one.
+func verifyUser(x *web.Exchange, form *web.Form, name string) {
+	if form.Failed() { // do not use up the code
+		return
+	}
+	if err := x.VerifyUser(x.PostFormValue(name)); err != nil {
+		form.Fail(name, web.Sentence(explain.Error(err).Message))
+	}
+}
+
+// makeBackup creates a backup for the user to download.
+func (h *Handlers) makeBackup(x *web.Exchange) error {
+	form, passphrase := x.TypedForm(), x.PostFormValue("passphrase")
+	switch {
+	case len([]rune(passphrase)) < minPassphrase:
+		form.Fail("passphrase", x.Text("backup.short", "Least", minPassphrase))
+	case passphrase != x.PostFormValue("again"):
+		form.Fail("again", x.Text("unlock.differ"))
+	}
+	if verifyUser(x, form, "code"); form.Failed() {
+		return h.showBackupWith(x, form, "")
+	}
+	dir := filepath.Join(h.Data, backupDir)
+	err := h.StartJob(backupJob, h.StepJob(x, operations.BackUp, "to be saved", func(ctx context.Context, p problem.Progress) (any, error) {
+		if err := os.RemoveAll(dir); err != nil { // it may have another passphrase
+			return nil, err
+		}
+		return h.Node.BackUpTo(ctx, dir, backup.Options{Passphrase: passphrase, Progress: countEntries(p)})
+	}))
+	if err != nil {
+		return err
+	}
+	return x.Redirect("/backup")
+}
+
+// sendBackup answers with the backup as one file.
+func (h *Handlers) sendBackup(x *web.Exchange) error {
+	dir := filepath.Join(h.Data, backupDir)
+	m, err := backup.Read(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return web.ErrNoPage
+	}
+	if err != nil {
+		return err
+	}
+	if err := operations.DownloadBackup.Begin(x.Context(), h.Caller(x), "", ""); err != nil {
+		return err
+	}
+
+	x.SetFileHeaders("backup "+site.FileName(m.Name)+" "+m.Time.Format(time.DateOnly)+".tar", "application/x-tar")
+	if err := backup.Pack(x.Context(), dir, x.LongAnswer()); err != nil {
+		h.Log.Warn("a backup was not saved completely", x.LogAttr(), "error", err)
+		panic(http.ErrAbortHandler) // so that the browser notices
+	}
+	return os.RemoveAll(dir)
+}
+
+// backUpDaily enables daily backups to another disk. It generates their decryption key and shows it
+// once.
+func (h *Handlers) backUpDaily(x *web.Exchange) error {
+	// Reloading the page sends the form again, which must not replace the key that the user has saved.
+	if x.PostFormValue("replaces") != h.Settings.Text(settings.BackupRecipients) {
+		return x.Redirect("/backup")
+	}
+
+	form := x.TypedForm()
+	dir := form.Value("dir")
+	if !filepath.IsAbs(dir) {
+		form.Fail("dir", x.Text("backup.relative"))
+	}
+	if verifyUser(x, form, "daily-code"); form.Failed() {
+		return h.showBackupWith(x, form, "")
+	}
+	key, err := age.GenerateX25519Identity()
+	if err != nil {
+		return err
+	}
+	err = operations.ScheduleBackups.Do(x.Context(), h.Caller(x), h.Data, operations.BackupSchedule{Dir: dir, Recipient: key.Recipient().String()})
+	if err != nil {
+		form.FailWith("dir", err)
+		return h.showBackupWith(x, form, "")
+	}
+	h.Node.Restart()
+	return h.showBackupWith(x, nil, key.String())
+}

@@ -1,0 +1,84 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"net/http"
+
+	"pyvnode/node/base/explain"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records/ledgerapi"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/services/operations"
+)
+
+// ledgerRoutes returns the routes of package client, apart from getting a record.
+func (h *Handlers) ledgerRoutes() []web.Route {
+	return []web.Route{
+		{Pattern: "POST /api/v1/records/batch", MaxBody: operations.PutBatch.MaxBody, Handle: h.apiPutBatch},
+		{Pattern: "POST /api/v1/records/follow", MaxBody: operations.Follow.MaxBody, ReadOnly: true, Quiet: true, Handle: h.apiFollow},
+		{Pattern: "GET /api/v1/receipts/{ref}", Query: "kind", Handle: h.apiReceipt},
+		{Pattern: "GET /api/v1/receipts/{origin}/{seq}", Query: "network", Handle: h.apiReceipt},
+		{Pattern: "GET /api/v1/receipts/{network}/{origin}/{seq}", Handle: h.apiReceipt},
+	}
+}
+
+func (h *Handlers) apiPutBatch(x *web.Exchange) error {
+	x.AllowMoreTime()
+	response, err := runWaiting(h, x, operations.PutBatch)
+	if err != nil && explain.Error(err).Reason == "not-ready" {
+		return &web.StatusError{Status: http.StatusServiceUnavailable, Err: err}
+	}
+	if err != nil {
+		return err
+	}
+	return x.SendJSON(response)
+}
+
+func (h *Handlers) apiFollow(x *web.Exchange) error {
+	defer web.HoldPoll(x.Context())()
+	page, err := runWaiting(h, x, operations.Follow)
+	if err != nil {
+		return err
+	}
+	return x.SendDocuments(page)
+}
+
+// runWaiting runs an operation that may wait. It ends the wait when the node stops, so that the caller
+// gets an answer and does not delay a restart.
+func runWaiting[In, Out any](h *Handlers, x *web.Exchange, op operations.Operation[*ledgerapi.Service, In, Out]) (out Out, err error) {
+	var in In
+	if err := op.Decode(h.Caller(x), x.Body, &in); errors.As(err, new(*problem.RefusedError)) {
+		return out, err
+	} else if err != nil {
+		return out, web.BadBody(err)
+	}
+
+	ctx, cancel := context.WithCancel(x.Context())
+	defer cancel()
+	defer context.AfterFunc(h.Stopping(), cancel)()
+
+	out, err = op.Run(ctx, h.Caller(x), h.Node.Ledger(h.Writer(x)), in)
+	if errors.Is(err, context.Canceled) { // or the caller has gone, and reads no answer
+		err = problem.ErrStopping
+	}
+	return out, err
+}
+
+func (h *Handlers) apiReceipt(x *web.Exchange) error {
+	ref, err := h.recordReference(x)
+	if err != nil {
+		return err
+	}
+	kind, err := h.kindParameter(x)
+	if err != nil {
+		return err
+	}
+
+	service := h.Node.Ledger(h.Writer(x))
+	receipt, err := operations.GetReceipt.Run(x.Context(), h.Caller(x), service, ledgerapi.Lookup{Ref: ref, Kind: kind})
+	if err != nil {
+		return err
+	}
+	return x.SendJSON(receipt)
+}

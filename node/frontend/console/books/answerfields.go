@@ -1,0 +1,65 @@
+package books
+
+import (
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books/treasury"
+)
+
+// answerFields is the classification of a statement line, as a text or as the fields of a form.
+type answerFields struct {
+	treasury.Answer
+	Book bookData
+	ID   string // makes the fields' IDs unique
+
+}
+
+// AnswerFields returns the fields for an answer.
+func (d bookData) AnswerFields(a treasury.Answer, id string) answerFields {
+	return answerFields{Answer: a, Book: d, ID: id}
+}
+
+// kind is a classification of a line, with its text key.
+type kind struct{ Name, Text string }
+
+var kinds = []kind{{treasury.AsGift, "bank.gift"}, {treasury.AsIncome, "bank.no-gift"}, {treasury.AsPayment, "bank.payment"}, {treasury.AsFee, "bank.bank-fee"}, {treasury.AsTransfer, "bank.own-transfer"},
+	{treasury.AsExchange, "bank.exchange"}, {treasury.AsRefund, "bank.refund"}, {treasury.AsOwed, "bank.owed"}, {treasury.AsSkipped, "bank.skip"}}
+
+// Text returns the text key of a classification, or "" for an unknown one.
+func (f answerFields) Text() string {
+	for _, k := range kinds {
+		if k.Name == f.What {
+			return k.Text
+		}
+	}
+	return ""
+}
+
+// Kinds returns the possible classifications of a line.
+func (answerFields) Kinds() []kind { return kinds }
+
+// accountGroup is an option group of accounts of one class.
+type accountGroup struct {
+	Text   string
+	Labels []string
+}
+
+// Accounts returns the possible counter-accounts of a line.
+func (f answerFields) Accounts() (groups []accountGroup) {
+	for _, of := range []struct {
+		class book.Class
+		text  string
+	}{{book.Income, "bank.income"}, {book.Spending, "bank.spending"}, {book.Holding, "bank.holding"}, {book.Payable, "bank.payable"}, {book.Liability, "bank.liability"}, {book.Receivable, "bank.receivable"}} {
+		g := accountGroup{Text: of.text}
+		for _, a := range f.Book.Accounts {
+			if a.Class == of.class && !a.Retired && !slices.Contains(g.Labels, a.Label) {
+				g.Labels = append(g.Labels, a.Label)
+			}
+		}
+		if len(g.Labels) > 0 {
+			groups = append(groups, g)
+		}
+	}
+	return groups
+}

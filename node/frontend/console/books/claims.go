@@ -1,0 +1,42 @@
+package books
+
+import (
+	"net/url"
+	"strconv"
+
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/services/operations"
+)
+
+// maxUnconfirmed is the number of donors that one form asks about.
+const maxUnconfirmed = 20
+
+// Unconfirmed returns the next donors whose names and houses are to be confirmed.
+func (d reportData) Unconfirmed() []treasury.UnconfirmedDonor {
+	return d.Claim.Unconfirmed[:min(len(d.Claim.Unconfirmed), maxUnconfirmed)]
+}
+
+// changeClaim confirms donors' names, or records or withdraws a claim, and returns to the claim's page.
+func (h *Handlers) changeClaim(x *web.Exchange) error {
+	q := operations.ClaimQuestion{Book: x.PathValue("book"), Period: periodOf(x), Scheme: x.PostFormValue("scheme")}
+	err := h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
+		if digest := x.PostFormValue("digest"); digest != "" {
+			return operations.RecordClaim.Do(x.Context(), h.Caller(x), t, operations.SentClaim{ClaimQuestion: q, Digest: digest})
+		}
+		if number, err := strconv.Atoi(x.PostFormValue("withdraw")); err == nil {
+			return operations.WithdrawClaim.Do(x.Context(), h.Caller(x), t, operations.ClaimNumber{Book: q.Book, Number: number})
+		}
+		names := map[string]treasury.ClaimName{}
+		for _, row := range x.PostForm["confirm"] {
+			value := func(name string) string { return x.PostFormValue(name + row) }
+			names[value("ref")] = treasury.ClaimName{Title: value("title"), First: value("first"), Last: value("last"), House: value("house")}
+		}
+		return operations.ConfirmClaimNames.Do(x.Context(), h.Caller(x), t, operations.ClaimNames{Book: q.Book, Names: names})
+	})
+	if err != nil {
+		return err
+	}
+	query := url.Values{"since": {q.Since}, "until": {q.Until}, "scheme": {q.Scheme}}
+	return x.Redirect("/books/" + url.PathEscape(q.Book) + "/report/" + claimReport + "?" + query.Encode())
+}

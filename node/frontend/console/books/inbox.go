@@ -1,0 +1,127 @@
+package books
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
+	printed "pyvnode/node/base/text/paper"
+	"pyvnode/node/frontend/console/bookpage"
+	"pyvnode/node/frontend/console/site"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/services/operations"
+)
+
+// inboxData is the data of the page "inbox": the treasurer's pending items and warnings.
+type inboxData struct {
+	bookData
+	Waiting   []books.BookIncoming
+	Found     *books.BookCheck
+	Proposals []shownProposal // those that are not booked yet
+	Form      *web.Form       // the errors of an upload
+	Locked    bool            // unlocking the vault would show more
+}
+
+func (h *Handlers) showInbox(x *web.Exchange) error { return h.showInboxWith(x, nil) }
+
+func (h *Handlers) showInboxWith(x *web.Exchange, form *web.Form) error {
+	b, err := h.bookWithTabs(x, "inbox")
+	if err != nil {
+		return err
+	}
+	data := inboxData{bookData: b, Form: form}
+	if data.Waiting, err = h.Books(x).Inbox(x.Context(), b.question(), nil); err != nil {
+		return err
+	}
+	if data.Found, err = h.Books(x).Check(x.Context(), b.question(), nil); err != nil {
+		return err
+	}
+	if data.Proposals, err = h.shownProposals(x, b.ID.String(), func(*books.BookProposal) bool { return true }); err != nil {
+		return err
+	}
+	if b.Own && len(data.Proposals) > 0 {
+		data.Locked = h.Treasuries.NamesLocked()
+		// Proposals from before a restore, or made with the vault locked, have no envelopes yet.
+		if err := h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
+			return operations.Disclose.Do(x.Context(), h.Caller(x), t, b.question())
+		}); err != nil {
+			return err
+		}
+	}
+	return x.ShowPageAs(form.Status(), "inbox", data)
+}
+
+// NothingToDo reports whether there is nothing to do.
+func (d inboxData) NothingToDo() bool {
+	return d.WaitingLines+len(d.Waiting)+len(d.Found.Proposals)+len(d.Found.Findings()) == 0
+}
+
+// Breaches returns the breaches that need attention.
+func (d inboxData) Breaches() []books.BookBreach { return books.ReportedBreaches(d.Found) }
+
+// Shortfalls returns the shortfalls that need attention.
+func (d inboxData) Shortfalls() []books.Shortfall {
+	return slices.DeleteFunc(slices.Clone(d.Found.Shortfalls), func(s books.Shortfall) bool { return s.Verified })
+}
+
+// shownProposal is a proposal, and what the user can do with it.
+type shownProposal struct {
+	books.ProposalOf
+	Payee    string
+	Amounts  string
+	Receipts shownReceipts
+	Cited    *books.CitedMotion
+	Own      bool // this node writes the book
+}
+
+// shownProposals returns some of the proposals of a book, or of all books if name is empty.
+func (h *Handlers) shownProposals(x *web.Exchange, name string, keep func(*books.BookProposal) bool) (shown []shownProposal, err error) {
+	own, _ := h.Reader().Own()
+	err = h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
+		all, err := books.Proposals(x.Context(), t.Books, name, nil)
+		if err != nil {
+			return err
+		}
+		for _, p := range all {
+			if !keep(&p.BookProposal) {
+				continue
+			}
+			private, err := t.Proposal(&p)
+			if err != nil {
+				return err
+			}
+			one := shownProposal{ProposalOf: p, Payee: private.Payee, Amounts: bookpage.Amounts(printed.Words{Format: x.Format()}, p.Moves), Own: p.Writer == own}
+			of := bookData{BookBalance: &books.BookBalance{BookName: p.BookName}, Own: one.Own}
+			if one.Receipts, err = h.shownReceipts(t, of, p.Attached, "proposal", p.BookProposal.ID.String()); err != nil {
+				return err
+			}
+			if one.Cited, err = h.citedMotion(x, p.BookName.ID, p.Motion); err != nil {
+				return err
+			}
+			one.Receipts.ID += "-" + strconv.Itoa(len(shown))
+			one.Receipts.Own = one.Own && one.Receipts.Unlock == nil // the page offers to unlock the vault
+			shown = append(shown, one)
+		}
+		return nil
+	})
+	return shown, err
+}
+
+// Header returns a new record header for the form, so that a second click writes nothing.
+func (shownProposal) Header() (uuid.UUID, error) { return site.NewRecordHeader() }
+
+// Funds returns the funds that would pay.
+func (p shownProposal) Funds() string {
+	var all []string
+	for _, m := range p.Moves {
+		all = append(all, m.Fund)
+	}
+	return strings.Join(slices.Compact(all), ", ")
+}
+
+// Private reports whether the ledger has only a private ID for the payee.
+func (p shownProposal) Private() bool { return books.IsPrivateID(p.Recipient) }

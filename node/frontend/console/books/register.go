@@ -1,0 +1,188 @@
+package books
+
+import (
+	"cmp"
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/explain"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/frontend/console/site"
+	"pyvnode/node/frontend/web"
+)
+
+// registerData is the data of the page "register".
+type registerData struct {
+	bookData
+	*treasury.Register
+	Tiles   *accountTiles
+	Locked  bool      // names and waiting lines are hidden
+	Job     *site.Job // one that is running, or the answer that has just been given
+	Problem *problem.Problem
+
+	typed url.Values // the form, if it is shown again
+}
+
+// Busy reports whether an import or an answer is still being written.
+func (d *registerData) Busy() bool { return d.Job != nil && !d.Job.Over }
+
+// Decided returns the result of the last answer, or nil.
+func (d *registerData) Decided() *treasury.Decided {
+	if d.Job == nil {
+		return nil
+	}
+	decided, _ := d.Job.Made.(*treasury.Decided)
+	return decided
+}
+
+// Link returns the path of the account's register.
+func (d *registerData) Link() string { return d.Path() + "/register?account=" + d.Account.ID.String() }
+
+// Ready returns the number of waiting lines that are filled in.
+func (d *registerData) Ready() (n int) {
+	for _, row := range d.Waiting {
+		if row.Ready() {
+			n++
+		}
+	}
+	return n
+}
+
+// Answerable reports whether this page has a waiting line.
+func (d *registerData) Answerable() bool {
+	return slices.ContainsFunc(d.Rows, func(r treasury.RegisterRow) bool { return r.Waiting != nil })
+}
+
+// Older returns the first row of the page before.
+func (d *registerData) Older() int { return max(0, d.From-treasury.RegisterPage) }
+
+// Newer returns the first row of the next page, or 0 if there is none.
+func (d *registerData) Newer() int {
+	if next := d.From + len(d.Rows); next < d.Total {
+		return next
+	}
+	return 0
+}
+
+// Counterpart returns what an entry shows as its category.
+func (d *registerData) Counterpart(e *treasury.Entry) string {
+	var others []string
+	for _, m := range e.Moves {
+		others = append(others, m.From, m.To)
+	}
+	others = slices.DeleteFunc(others, func(label string) bool { return label == d.Account.Label })
+	return cmp.Or(e.Category, strings.Join(slices.Compact(others), ", "))
+}
+
+// readRegister reads the page of a register that the request names.
+func (h *Handlers) readRegister(x *web.Exchange, b bookData, withNames bool) (r *treasury.Register, err error) {
+	q := treasury.RegisterQuestion{BookQuestion: b.question()}
+	if id := x.FormValue("account"); id != "" && q.Account.UnmarshalText([]byte(id)) != nil {
+		return nil, web.ErrNoPage
+	}
+	if from, err := strconv.Atoi(x.FormValue("from")); err == nil {
+		q.From = &from
+	}
+
+	read := func(t *treasury.Treasury) (err error) {
+		r, err = treasury.ReadRegister(x.Context(), t, q)
+		return err
+	}
+	if withNames {
+		err = h.Treasuries.WithNames(x, read)
+	} else {
+		err = h.Treasuries.With(x, nil, read)
+	}
+	return r, err
+}
+
+func (h *Handlers) showRegister(x *web.Exchange) error {
+	return h.showRegisterWith(x, new(registerData), x.URL.Query().Has("answered"))
+}
+
+// showRegisterWith completes and shows the page. If answered is set, it has the last job's result.
+func (h *Handlers) showRegisterWith(x *web.Exchange, data *registerData, answered bool) (err error) {
+	if data.bookData, err = h.bookWithTabs(x, "register"); err != nil {
+		return err
+	}
+	status := statusOf(data.Problem)
+	if job := h.Job(importing(data.ID)); job != nil && (answered || !job.Over) {
+		data.Job = job
+		data.Problem = cmp.Or(data.Problem, job.Problem)
+	}
+	data.Locked = data.Own && h.Treasuries.NamesLocked()
+
+	if data.Register, err = h.readRegister(x, data.bookData, data.Own && !data.Busy()); err != nil {
+		return err
+	}
+	if data.Tiles, err = h.readTiles(x, data.bookData); err != nil {
+		return err
+	}
+	data.Tiles.Current = data.Account.ID
+	data.Tiles.Waiting = data.WaitingIn
+	return x.ShowPageAs(status, "register", data)
+}
+
+// answerRegister books the complete rows of a page, or a set of similar ones.
+func (h *Handlers) answerRegister(x *web.Exchange) error {
+	b, err := h.ownBook(x, "register")
+	if err != nil {
+		return err
+	}
+	if h.Vault.Locked() {
+		return vault.ErrLocked
+	}
+
+	data := new(registerData)
+	rows, err := h.typedRows(x, b)
+	data.typed = x.PostForm
+	if err != nil && isInputError(err) {
+		data.Problem = explain.Error(err)
+		return h.showRegisterWith(x, data, false)
+	}
+	if err != nil {
+		return err
+	}
+
+	if data.Problem, err = h.decide(x, b, treasury.Decisions{BookQuestion: b.question(), Rows: rows}); err != nil {
+		return err
+	}
+	unfinished := slices.ContainsFunc(x.PostForm["line"], func(ref string) bool {
+		return !rows[ref].Complete() && isEdited(x.PostForm, ref)
+	})
+	if data.Problem != nil || unfinished { // a redirect would lose what was typed
+		return h.showRegisterWith(x, data, true)
+	}
+	return x.Redirect(b.Path() + "/register?answered&account=" + url.QueryEscape(x.FormValue("account")))
+}
+
+// typedRows returns the form's complete answers by reference.
+func (h *Handlers) typedRows(x *web.Exchange, b bookData) (map[string]treasury.RowAnswer, error) {
+	rows := map[string]treasury.RowAnswer{}
+	if id := x.PostFormValue("similar"); id != "" {
+		r, err := h.readRegister(x, b, true)
+		if err != nil {
+			return nil, err
+		}
+		at := slices.IndexFunc(r.Similar, func(set *treasury.SimilarRows) bool { return set.ID == id })
+		if at < 0 {
+			return nil, problem.Refuse(problem.ClassBad, "inbox-changed", "look at them again", "these lines have changed; nothing was written")
+		}
+		rows = typedSet(x.PostForm, r.Similar[at])
+	} else {
+		for _, ref := range x.PostForm["line"] {
+			rows[ref] = typedAnswer(x.PostForm, ref)
+		}
+	}
+
+	maps.DeleteFunc(rows, func(_ string, a treasury.RowAnswer) bool { return !a.Complete() })
+	if len(rows) == 0 {
+		return nil, problem.Refuse(problem.ClassBad, "usage", "choose a category and a fund", "no line is complete yet")
+	}
+	return rows, nil
+}

@@ -1,0 +1,71 @@
+package books
+
+import (
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/record"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/frontend/web"
+)
+
+// accountTiles is the row of accounts above a register.
+type accountTiles struct {
+	Path        string // of the book
+	Accounts    []accountTile
+	Held        []books.HeldAmount
+	HasFindings bool
+
+	Current record.ContentID // zero on the page of all accounts
+	Waiting map[record.ContentID]int
+}
+
+type accountTile struct {
+	books.BookAccount
+	ReconciledTo book.Date
+	Disagrees    bool // a reconciliation differs or has changed
+}
+
+// ShowsAll reports whether the page lists the entries of all accounts.
+func (t *accountTiles) ShowsAll() bool { return t.Current == record.ContentID{} }
+
+func hasRegister(a books.BookAccount) bool {
+	return (a.Class == book.Holding || a.Class == book.Payable) && !a.Retired
+}
+
+// HasRegister reports whether the book has an account with a register.
+func (b bookData) HasRegister() bool { return slices.ContainsFunc(b.Accounts, hasRegister) }
+
+func (h *Handlers) readTiles(x *web.Exchange, b bookData) (*accountTiles, error) {
+	check, err := books.QuickCheck(x.Context(), h.LocalBooks(x), b.question())
+	if err != nil {
+		return nil, err
+	}
+
+	tiles := &accountTiles{Path: b.Path(), Held: b.Held, HasFindings: len(check.Findings()) > 0}
+	for _, a := range b.Accounts {
+		if !hasRegister(a) {
+			continue
+		}
+		tile := accountTile{BookAccount: a}
+		for _, done := range books.ReconciliationsOf(check, &a) {
+			if done.Unexplained() {
+				tile.Disagrees = true
+			} else {
+				tile.ReconciledTo = max(tile.ReconciledTo, done.Date)
+			}
+		}
+		tiles.Accounts = append(tiles.Accounts, tile)
+	}
+	return tiles, nil
+}
+
+// ReconciledTo returns the latest day on which the current account agrees with a statement, or 0.
+func (t *accountTiles) ReconciledTo() book.Date {
+	for _, a := range t.Accounts {
+		if a.ID == t.Current {
+			return a.ReconciledTo
+		}
+	}
+	return 0
+}

@@ -1,0 +1,224 @@
+package books
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/record"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/explain"
+	printed "pyvnode/node/base/text/paper"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/console/bookpage"
+	"pyvnode/node/frontend/console/site"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/services/operations"
+)
+
+// transactionData is the data of the page "transaction", which shows one entry of a book.
+type transactionData struct {
+	bookData
+	Entry    *treasury.Entry
+	Amount   string
+	Standing *records.Standing
+	Network  ledger.Hash        // that holds the entry
+	Motion   *books.CitedMotion // the motion that it cites, or nil
+	Receipts shownReceipts
+	Locked   bool      // unlocking the vault would show more
+	Done     string    // what the user has just done
+	Form     *web.Form // the correction
+	Open     bool      // show the correction's form
+	Header   uuid.UUID
+}
+
+// readTransaction reads the entry that the query names.
+func (h *Handlers) readTransaction(x *web.Exchange) (*transactionData, error) {
+	b, err := h.bookOf(x, "transaction")
+	if err != nil {
+		return nil, err
+	}
+	ref := x.URL.Query().Get("ref")
+	if ref == "" {
+		return nil, web.ErrNoPage
+	}
+	data := &transactionData{bookData: b, Done: x.URL.Query().Get("done")}
+	err = h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
+		found, err := t.Search(x.Context(), books.EntriesQuestion{BookQuestion: b.question(), Ref: ref}, nil)
+		if err != nil {
+			return err
+		}
+		data.Entry = &found.Entries[0]
+		data.Receipts, err = h.shownReceipts(t, b, data.Entry.Attached, "ref", ref)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	e := data.Entry
+	data.Amount, data.Locked = bookpage.Amounts(printed.Words{Format: x.Format()}, e.Moves), b.Own && h.Treasuries.NamesLocked() && len(e.Commits)+len(e.Attached) > 0
+	if data.Motion, err = h.citedMotion(x, b.ID, e.Motion); err != nil {
+		return nil, err
+	}
+	r := records.InNetwork(x.Context(), h.Reader(), cmp.Or(e.Ended, b.EndedIn))
+	standings, err := r.Standings(x.Context(), []records.Place{e.Place})
+	if err != nil {
+		return nil, err
+	}
+	data.Standing, data.Network = standings[0], r.Genesis().Network()
+	data.Form = correctionForm(e.Day(), e.Moves, e.Category, e.Purpose, e.Who)
+	data.Header, err = site.NewRecordHeader()
+	return data, err
+}
+
+// citedMotion returns the motion that a book cites, or nil if cited is nil.
+func (h *Handlers) citedMotion(x *web.Exchange, id record.ContentID, cited *book.Citation) (*books.CitedMotion, error) {
+	if cited == nil {
+		return nil, nil
+	}
+	found, err := h.Books(x).Check(x.Context(), books.BookQuestion{Book: id.String()}, nil)
+	if err != nil {
+		return nil, err
+	}
+	return found.MotionOf(cited), nil
+}
+
+func correctionForm(day book.Date, moves []books.BookMove, category, purpose, who string) *web.Form {
+	var m books.BookMove
+	if len(moves) == 1 {
+		m = moves[0]
+	}
+	form := web.NewForm("date", day.String(), "amount", m.Amount, "fund", m.Fund, "from", m.From, "to", m.To, "category", category, "purpose", purpose, "who", who)
+	for _, values := range form.Values {
+		values[0] = fieldText(values[0])
+	}
+	return form
+}
+
+// FieldText is [fieldText] for the template.
+func (*transactionData) FieldText(text string) string { return fieldText(text) }
+
+// fieldText removes control characters, which a form field would hide or which would reorder its text.
+func fieldText(text string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) {
+			return -1
+		}
+		return r
+	}, text)
+}
+
+// showTransaction shows an entry. With ?approved= it fills in the correction that was approved.
+func (h *Handlers) showTransaction(x *web.Exchange) error {
+	data, err := h.readTransaction(x)
+	if err != nil {
+		return err
+	}
+	if id := x.URL.Query().Get("approved"); id != "" {
+		all, err := books.Proposals(x.Context(), h.Books(x), data.ID.String(), nil)
+		if err != nil {
+			return err
+		}
+		for _, p := range all {
+			if p.BookProposal.ID.String() == id && p.Type != book.Correction {
+				data.Form = correctionForm(data.Entry.Day(), p.Moves, p.Category, p.Purpose, data.Entry.Who)
+			}
+		}
+		data.Open = true
+	}
+	return x.ShowPage("transaction", data)
+}
+
+// correction returns the changes that the submitted form makes to the entry.
+func (d *transactionData) correction(typed *web.Form) *books.NewCorrection {
+	changed := func(name string) *string {
+		if value := validUTF8(typed.Value(name)); typed.Values.Has(name) && value != d.Form.Value(name) {
+			return &value
+		}
+		return nil
+	}
+	value := func(name string) string { return *cmp.Or(changed(name), new(string)) }
+	return &books.NewCorrection{
+		Ref: d.Entry.Ref, Reason: validUTF8(typed.Value("reason")), Cancel: typed.Has("do", "cancel"),
+		Date: value("date"), Amount: value("amount"), Fund: value("fund"), From: value("from"), To: value("to"), Category: changed("category"), Purpose: changed("purpose"),
+	}
+}
+
+// correctTransaction reverses an entry and books the right one. A new name changes only the vault.
+func (h *Handlers) correctTransaction(x *web.Exchange) error {
+	data, err := h.readTransaction(x)
+	if err != nil {
+		return err
+	}
+	typed := x.TypedForm()
+	act := books.BookAct{Book: data.ID.String(), Correct: data.correction(typed)}
+	if act.Header, err = site.FormHeader(x); err != nil {
+		return err
+	}
+	name, use := vault.Clean(typed.Value("who")), h.Treasuries.WithNames
+	rename := name != "" && name != data.Entry.Who && !act.Correct.Cancel && data.Own
+	if rename {
+		use = h.Treasuries.WithVault
+	}
+	next := bookpage.EntryPath(data.ID, data.Entry.Ref) + "&done=renamed"
+	err = use(x, func(t *treasury.Treasury) error {
+		if rename {
+			if err := operations.RenameInBook.Do(x.Context(), h.Caller(x), t, operations.Renaming{Book: act.Book, Ref: data.Entry.Ref, Name: name}); err != nil {
+				return err
+			}
+		}
+		done, err := operations.ActInBook.Run(x.Context(), h.Caller(x), t.Books, act)
+		switch {
+		case err != nil && rename && explain.Error(err).Reason == books.ReasonUnchanged:
+			return nil
+		case err != nil:
+			return err
+		case done.Action == book.ActionPropose:
+			next = bookpage.EntryPath(data.ID, done.Ref) + "&done=proposed"
+			return operations.Disclose.Do(x.Context(), h.Caller(x), t, data.question())
+		}
+		next = bookpage.EntryPath(data.ID, done.Ref) + "&done=corrected"
+		return nil
+	})
+	if err == nil {
+		return x.Redirect(next)
+	}
+	if !isInputError(err) {
+		return err
+	}
+	data.Form, data.Open = typed, true
+	typed.FailWith(fieldOfError(err, typed.Values.Has), err)
+	return x.ShowPageAs(typed.Status(), "transaction", data)
+}
+
+// CanCorrect reports whether the book would accept a reversal of the entry.
+func (d *transactionData) CanCorrect() bool {
+	return d.Own && !d.Entry.Reversed && d.Entry.Type != book.Correction && !slices.ContainsFunc(d.Entry.Refunded, func(a books.AssetBalance) bool { return a.Units > 0 })
+}
+
+// CanRefund reports whether the entry is a gift or a payment that can be refunded.
+func (d *transactionData) CanRefund() bool {
+	return d.Own && !d.Entry.Reversed && len(d.Entry.Moves) == 1 && slices.Contains([]book.Type{book.Donation, book.InKind, book.Payment}, d.Entry.Type)
+}
+
+// InClosedPeriod reports whether the money moved in a period that is closed.
+func (d *transactionData) InClosedPeriod() bool { return d.Entry.Day() <= d.Closed }
+
+// Alike returns the labels of the accounts that could take the place of one of the entry's.
+func (d *transactionData) Alike(label string) (labels []string) {
+	asset := d.Entry.Moves[0].Asset
+	i := slices.IndexFunc(d.Accounts, func(a books.BookAccount) bool { return a.Label == label && a.Asset == asset })
+	for _, a := range d.Accounts {
+		if i >= 0 && a.Class == d.Accounts[i].Class && a.Asset == asset && (!a.Retired || a.Label == label) {
+			labels = append(labels, a.Label)
+		}
+	}
+	return labels
+}

@@ -1,0 +1,139 @@
+package explorer
+
+import (
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+
+	"pyvnode/ledger"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/console/site"
+	"pyvnode/node/frontend/web"
+)
+
+// recordData is what the page "record" shows: a record, and all entries that contain it.
+type recordData struct {
+	Ref   string
+	Found []foundRecord
+}
+
+type foundRecord struct {
+	records.Found
+	Network  ledger.Hash
+	Steps    []records.Checked
+	Sound    bool
+	Fields   []site.Field
+	Vouchers []voucher
+	Place    string
+}
+
+// voucher is a cosigner, and whether it has confirmed an entry.
+type voucher struct {
+	Origin  ledger.Origin
+	Vouches bool
+}
+
+// maxEntriesShown is how many entries a page shows in detail.
+const maxEntriesShown = 10
+
+func (h *Handlers) showRecord(x *web.Exchange) error {
+	text := x.URL.Query().Get("ref")
+	ref, err := records.ParseReference(text)
+	if err != nil {
+		return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: err.Error()}
+	}
+	found, err := h.readerFor(x).Find(x.Context(), ref, "")
+	if err != nil {
+		return err
+	}
+	data := recordData{Ref: text}
+	for _, f := range found[:min(len(found), maxEntriesShown)] {
+		one := foundRecord{Found: f, Sound: true, Place: f.Origin.String() + "/" + strconv.FormatUint(f.Seq, 10)}
+		if one.Steps, err = records.CheckFound(x.Context(), h.Reader(), &f); err != nil {
+			return err
+		}
+		for _, s := range one.Steps {
+			one.Sound = one.Sound && s.OK
+		}
+		one.Fields = payloadFields(f.Record)
+		g := h.GenesisOf(x, f.Ended)
+		one.Network = g.Network()
+		if f.Ended.IsZero() && !f.Disputed { // the node tracks vouchers only for these
+			vouch := h.Node.Vouchers(f.Origin, f.Seq)
+			for _, o := range g.Cosigners {
+				one.Vouchers = append(one.Vouchers, voucher{o, vouch[o]})
+			}
+		}
+		data.Found = append(data.Found, one)
+	}
+	return x.ShowPage("record", data)
+}
+
+// readerFor returns the reader of the network that the query names, or of the current one.
+func (h *Handlers) readerFor(x *web.Exchange) *records.Reader {
+	network, _ := ledger.ParseHash(x.URL.Query().Get("network")) // zero if there is none
+	return records.InNetwork(x.Context(), h.Reader(), network)
+}
+
+// payloadFields returns the fields of a payload in their order. Values other than text are JSON.
+func payloadFields(raw json.RawMessage) (fields []site.Field) {
+	var record struct{ PayLoad json.RawMessage }
+	if err := json.Unmarshal(raw, &record); err != nil {
+		return []site.Field{{Value: string(raw)}}
+	}
+	dec := json.NewDecoder(strings.NewReader(string(record.PayLoad)))
+	if t, err := dec.Token(); err != nil || t != json.Delim('{') {
+		return []site.Field{{Value: string(record.PayLoad)}}
+	}
+	for dec.More() {
+		name, err := dec.Token()
+		var value json.RawMessage
+		if err == nil {
+			err = dec.Decode(&value)
+		}
+		key, ok := name.(string)
+		if err != nil || !ok {
+			return []site.Field{{Value: string(record.PayLoad)}}
+		}
+		var text string
+		if json.Unmarshal(value, &text) != nil {
+			text = string(value)
+		}
+		fields = append(fields, site.Field{Name: key, Value: text})
+	}
+	return fields
+}
+
+// sendRecord answers with a record as a file: ?form=packed for the original bytes, otherwise JSON.
+func (h *Handlers) sendRecord(x *web.Exchange) error {
+	ref, err := records.ParseReference(x.URL.Query().Get("ref"))
+	if err != nil || ref.Place == nil {
+		return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "ref is not the place of an entry"}
+	}
+	found, err := h.readerFor(x).Find(x.Context(), ref, "")
+	if err != nil {
+		return err
+	}
+
+	hash := x.URL.Query().Get("hash") // a forked log can have several entries in one place
+	f := found[max(0, slices.IndexFunc(found, func(f records.Found) bool { return f.Hash.String() == hash }))]
+	if x.URL.Query().Get("form") == "packed" {
+		return x.SendFile(f.Header.String()+".record", "application/octet-stream", f.Packed)
+	}
+	raw, err := json.MarshalIndent(f, "", "  ")
+	if err != nil {
+		return err
+	}
+	return x.SendFile(f.Header.String()+".json", "application/json", append(raw, '\n'))
+}
+
+// sendReceipt answers with a receipt of an entry, which proves to anybody that it is in the ledger.
+func (h *Handlers) sendReceipt(x *web.Exchange) error {
+	raw, err := h.Node.Tiles().ReceiptAt(x.Context(), x.PathValue("network"), x.PathValue("origin"), x.PathValue("seq"))
+	if err != nil {
+		return err
+	}
+	return x.SendFile("record.receipt", "text/plain; charset=utf-8", raw)
+}

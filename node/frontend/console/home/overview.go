@@ -1,0 +1,162 @@
+package home
+
+import (
+	"context"
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/election"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/core/health"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/services/operations"
+	"pyvnode/node/services/practice"
+)
+
+// overviewData is the data of the home page, "overview".
+type overviewData struct {
+	Practice           *practice.Meeting // set on a practice node
+	Status             *health.Status
+	Partners           partnerSummary
+	Officer, Treasurer bool
+	Admin              bool
+
+	Waiting     []pendingTask
+	Warnings    []health.Warning
+	OfferFactor bool // the user logs in with a password alone
+
+	SeesVotes bool
+	Votes     []ballots.ListedBallot
+	Books     []homeBook
+	Partial   bool // votes or books are missing, because counting them takes too long
+}
+
+// Needed returns the number of things that need the user.
+func (d overviewData) Needed() int {
+	return len(d.Waiting) + len(d.Warnings)
+}
+
+// partnerSummary counts the other parties for the status line.
+type partnerSummary struct {
+	All, Offline int
+	Confirming   bool // some of them are cosigners
+	Behind       int  // cosigners that have not confirmed all entries of this node
+}
+
+func summarisePartners(s *health.Status) (sum partnerSummary) {
+	for _, p := range s.Named {
+		if p.Own {
+			continue
+		}
+		sum.All++
+		sum.Confirming = sum.Confirming || p.Cosigner
+		if p.Away != nil || p.Silent != nil || s.Peers == 0 {
+			sum.Offline++
+		}
+		if p.Unvouched > 0 {
+			sum.Behind++
+		}
+	}
+	return sum
+}
+
+// homeBook is a book and its balance.
+type homeBook struct {
+	books.ListedBook
+	Balance *books.BookBalance
+}
+
+// The numbers of votes and books that the home page shows.
+const homeVotes, homeBooks = 6, 4
+
+func (h *Handlers) showOverview(x *web.Exchange) error {
+	data, err := h.readOverview(x)
+	if err != nil {
+		return err
+	}
+	return x.ShowPage("overview", data)
+}
+
+func (h *Handlers) followOverview(x *web.Exchange) error {
+	return h.FollowParts(x, "overview", h.readOverview, "home")
+}
+
+func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
+	s := h.Status()
+	data := overviewData{
+		Status: s, Partners: summarisePartners(s), OfferFactor: !x.User.Enrolled, SeesVotes: x.HasRole(users.Officer | users.Desk),
+		Officer: x.HasRole(users.Officer), Treasurer: x.HasRole(users.Treasurer), Admin: x.HasRole(users.Admin),
+	}
+	if data.Waiting, err = h.waitingFor(x, s); err != nil {
+		return nil, err
+	}
+	data.Practice = h.Node.PracticeMeeting()
+	if data.Practice == nil && x.HasRole(operations.VaultUsers) && vault.Exists(h.Data) && !vault.HasRecoveryKey(h.Data) {
+		data.Waiting = append(data.Waiting, pendingTask{Do: x.Text("recoverykey.make"), Path: "/voters/recovery-key", Of: x.Text("voters.title"), What: x.Text("recoverykey.none")})
+	}
+	if data.Admin && h.SettingUp() {
+		data.Waiting = append(data.Waiting, pendingTask{Do: x.Text("overview.set-up"), Path: "/setup", Of: x.Text("overview.vacant"), What: x.Text("overview.vacant-hint")})
+	}
+	data.Warnings = slices.DeleteFunc(slices.Clone(s.Warnings), func(w health.Warning) bool {
+		if w.ToDo != nil && w.ToDo.Task == problem.Invite { // working alone is a choice, which the status line shows
+			return true
+		}
+		return data.Admin && (w.Reason == health.Restored || w.ToDo != nil && w.ToDo.Task == problem.BackUp) // it is among the pending tasks
+	})
+	if data.Practice != nil { // it needs neither partners nor backups
+		data.Warnings = nil
+	}
+	ctx, cancel := context.WithTimeout(x.Context(), waitingTime)
+	defer cancel()
+	if data.SeesVotes && (h.HasEarlier() || holdsKind(s, election.KindBallot)) {
+		data.Votes, err = currentVotes(ctx, h.Elections(x))
+	}
+	if data.Treasurer && holdsKind(s, book.Kind) && err == nil {
+		data.Books, err = currentBooks(ctx, h.Books(x))
+	}
+	if data.Partial = err != nil; data.Partial && ctx.Err() == nil {
+		return nil, err
+	}
+	return data, nil
+}
+
+// holdsKind reports whether the ledger may have records of a kind. The status lists only the most
+// numerous kinds.
+func holdsKind(s *health.Status, kind string) bool {
+	return s.KindsAll > len(s.Kinds) || slices.ContainsFunc(s.Kinds, func(k health.KindInfo) bool { return k.Kind == kind })
+}
+
+// currentVotes returns the newest official ballots: first those under way, then those being
+// prepared, then closed ones.
+func currentVotes(ctx context.Context, e ballots.Elections) ([]ballots.ListedBallot, error) {
+	all, err := e.List(ctx, ballots.ListBallots{Earlier: true}, nil)
+	all = slices.DeleteFunc(all, func(b ballots.ListedBallot) bool { return !b.Official || b.Interrupted() })
+	slices.Reverse(all)
+	rank := map[election.Phase]int{election.PhaseOpen: -1, election.PhaseClosing: -1, election.PhaseClosed: 1}
+	slices.SortStableFunc(all, func(a, b ballots.ListedBallot) int { return rank[a.Phase] - rank[b.Phase] })
+	return all[:min(len(all), homeVotes)], err
+}
+
+// currentBooks returns the newest official books that are still in use, those of this node first.
+func currentBooks(ctx context.Context, b books.Books) (shown []homeBook, err error) {
+	all, err := b.List(ctx, books.ListBooks{}, nil)
+	if err != nil {
+		return nil, err
+	}
+	all = slices.DeleteFunc(all, func(b books.ListedBook) bool { return !b.Official || b.Continued })
+	slices.Reverse(all)
+	rank := map[bool]int{true: -1}
+	slices.SortStableFunc(all, func(a, b books.ListedBook) int { return rank[a.Own] - rank[b.Own] })
+	for _, one := range all[:min(len(all), homeBooks)] {
+		balance, err := b.Balance(ctx, books.BookQuestion{Book: one.ID.String()}, nil)
+		if err != nil {
+			return shown, err
+		}
+		shown = append(shown, homeBook{one, balance})
+	}
+	return shown, nil
+}

@@ -1,0 +1,105 @@
+package meetings
+
+import (
+	"slices"
+
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/frontend/console/ballotpage"
+	"pyvnode/node/frontend/console/site"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/frontend/web/public"
+	"pyvnode/node/services/operations"
+)
+
+// attendanceData is the data of the page "attendance", where staff check members in and out.
+type attendanceData struct {
+	ballotpage.View
+	Form    *web.Form
+	Open    bool   // the vault is unlocked, so the page shows names
+	Show    string // a key of attendanceFilters; empty for everyone
+	Members []attendingMember
+	Next    int    // where the next page begins; 0 at the end
+	Changed string // name of the member who was just checked in or out
+	Tablet  string // URL of the page for a shared tablet; empty without a voting page
+}
+
+// attendingMember is a member with their presence.
+type attendingMember struct {
+	registry.NamedVoter
+	At     ballots.Attendee
+	Holder string // name of the member who holds their proxy
+}
+
+var attendanceFilters = map[string]func(ballots.Attendee) bool{
+	"present":   func(a ballots.Attendee) bool { return a.Present },
+	"absent":    func(a ballots.Attendee) bool { return !a.Present },
+	"not-voted": func(a ballots.Attendee) bool { return a.OnRoll && !a.Voted },
+}
+
+func (h *Handlers) showAttendance(x *web.Exchange) error {
+	return h.showAttendanceWith(x, web.NewForm())
+}
+
+// changeAttendance searches, checks a member in or out, or switches door check-in. Searches are
+// private, so they come in a POST request, and its response is the page itself.
+func (h *Handlers) changeAttendance(x *web.Exchange) (err error) {
+	form, meeting := x.TypedForm(), x.PathValue("ballot")
+	switch in, out := form.Values["in"], form.Values["out"]; {
+	case len(in)+len(out) > 0:
+		_, err = operations.Attend.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ballots.Attending{Meeting: meeting, In: in, Out: out, Queue: true})
+	case form.Value("door") != "":
+		_, err = operations.Chair.Run(x.Context(), h.Caller(x), h.Ballots.Meetings(x), ballots.Chairing{Meeting: meeting, Action: ballots.ChairDoor, Door: form.Value("door") == "on"})
+	}
+	if err != nil {
+		form.FailWith("", err)
+	}
+	return h.showAttendanceWith(x, form)
+}
+
+func (h *Handlers) showAttendanceWith(x *web.Exchange, form *web.Form) error {
+	b, err := h.meetingOf(x, "attendance")
+	if err != nil {
+		return err
+	}
+	data := attendanceData{View: b, Form: form}
+	if page := h.Node.CastingPage(); page != "" {
+		data.Tablet = page + public.DeskTablet
+	}
+	attendees, err := h.Ballots.Meetings(x).Attendees(x.Context(), ballots.AttendeesQuestion{Meeting: b.ID.String()}, nil)
+	if err != nil {
+		return err
+	}
+	byID := make(map[string]ballots.Attendee, len(attendees))
+	for _, a := range attendees {
+		byID[a.VoterID] = a
+	}
+	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
+		data.Open = r.Vault != nil
+		found, err := r.Voters(x.Context(), registry.OfVoters{Ballot: b.ID.String(), Find: form.Value("find")}, nil)
+		if err != nil {
+			return err
+		}
+		if keep := attendanceFilters[x.FormValue("show")]; keep != nil {
+			data.Show = x.FormValue("show")
+			found = slices.DeleteFunc(found, func(v registry.NamedVoter) bool { return !keep(byID[v.VoterID]) })
+		}
+		found, data.Next = site.PageOf(x, found)
+		nameOf := func(id string) (name string) {
+			if id != "" && err == nil {
+				err = r.EachVoter(x.Context(), registry.OfVoters{Ballot: b.ID.String(), Voter: id}, nil, func(v *registry.NamedVoter) { name = v.Name() })
+			}
+			return name
+		}
+		for _, v := range found {
+			data.Members = append(data.Members, attendingMember{v, byID[v.VoterID], nameOf(v.Proxy)})
+		}
+		if !form.Failed() {
+			data.Changed = nameOf(form.Value("in") + form.Value("out"))
+		}
+		if err != nil {
+			return err
+		}
+		return x.ShowPageAs(form.Status(), "attendance", data)
+	})
+}

@@ -1,0 +1,35 @@
+package network
+
+import (
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/frontend/console/site"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/services/operations"
+	"pyvnode/p2p"
+)
+
+const onlyCopyPath = "/network/only-copy"
+
+func (h *Handlers) onlyCopyRoutes() []web.Route {
+	return []web.Route{
+		{Pattern: "GET " + onlyCopyPath, Needs: users.Admin, Handle: h.showOnlyCopy},
+		{Pattern: "POST " + onlyCopyPath, Needs: users.Admin, Handle: h.confirmOnlyCopy},
+	}
+}
+
+// onlyCopyData is the data of the page "onlycopy".
+type onlyCopyData struct{ Ready, Confirmable, Restored bool }
+
+func (h *Handlers) showOnlyCopy(x *web.Exchange) error {
+	s := h.Node.Status()
+	return x.ShowPage("onlycopy", onlyCopyData{Ready: s.Signing == p2p.SigningReady, Confirmable: s.Confirmable, Restored: s.Restored})
+}
+
+func (h *Handlers) confirmOnlyCopy(x *web.Exchange) error {
+	if site.IsConfirmed(x) {
+		if err := operations.ConfirmOnlyCopy.Do(x.Context(), h.Caller(x), h.Node.ConfirmOnlyCopy, operations.None{}); err != nil {
+			return err
+		}
+	}
+	return x.Redirect(onlyCopyPath)
+}

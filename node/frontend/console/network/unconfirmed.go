@@ -1,0 +1,68 @@
+package network
+
+import (
+	"slices"
+
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/services/operations"
+	"pyvnode/node/services/unconfirmed"
+)
+
+func (h *Handlers) unconfirmedRoutes() []web.Route {
+	return []web.Route{
+		{Pattern: "GET /network/unconfirmed", Needs: users.Admin, Handle: h.showUnconfirmed},
+		{Pattern: "POST /network/unconfirmed", Needs: users.Admin, Handle: h.resubmitUnconfirmed},
+	}
+}
+
+// unconfirmedData is the data of the page "unconfirmed".
+type unconfirmedData struct {
+	Records     []unconfirmed.Record // the oldest, up to [web.MaxRows]
+	More        int
+	Resubmitted int
+}
+
+func (h *Handlers) listUnconfirmed(x *web.Exchange) ([]unconfirmed.Record, error) {
+	return unconfirmed.List(x.Context(), h.Reader(), h.LocalBooks(x))
+}
+
+func (h *Handlers) showUnconfirmed(x *web.Exchange) error {
+	all, err := h.listUnconfirmed(x)
+	if err != nil {
+		return err
+	}
+	return showUnconfirmedWith(x, all, 0)
+}
+
+func showUnconfirmedWith(x *web.Exchange, all []unconfirmed.Record, resubmitted int) error {
+	shown := min(len(all), web.MaxRows)
+	return x.ShowPage("unconfirmed", unconfirmedData{all[:shown], len(all) - shown, resubmitted})
+}
+
+// resubmitUnconfirmed resubmits the records that the user ticked, or dismisses all.
+func (h *Handlers) resubmitUnconfirmed(x *web.Exchange) error {
+	all, err := h.listUnconfirmed(x)
+	if err != nil {
+		return err
+	}
+	if x.PostFormValue("do") == "dismiss" {
+		if err := operations.DismissUnconfirmed.Do(x.Context(), h.Caller(x), operations.None{}, all); err != nil {
+			return err
+		}
+		return x.Redirect("/network/unconfirmed")
+	}
+	var chosen, others []unconfirmed.Record
+	for _, r := range all {
+		if slices.Contains(x.PostForm["header"], r.Header.String()) {
+			chosen = append(chosen, r)
+		} else {
+			others = append(others, r)
+		}
+	}
+	left, err := operations.Resubmit.Run(x.Context(), h.Caller(x), operations.Writers{Records: h.Writer(x), Books: h.Books(x)}, chosen)
+	if err != nil {
+		return err
+	}
+	return showUnconfirmedWith(x, append(left, others...), len(chosen)-len(left))
+}

@@ -1,0 +1,79 @@
+package tasklist
+
+import (
+	"slices"
+	"strings"
+
+	"pyvnode/node/services/mail"
+)
+
+// withEmail adds a button for a mailing to a task, and what has come of it so far. That for cards
+// comes first if email is set up. It reads only counts, so it needs no vault.
+func (v voteProgress) withEmail(t *Task, kind mail.Kind, label, sent string) *Task {
+	if t == nil || !v.Is("registrar") {
+		return t
+	}
+	action, sum := v.action(label, "/mail?kind="+string(kind)), v.lister.Mail.Summary(kind, v.First())
+	if kind == mail.Card && v.lister.Mail.Status().Mailbox != nil {
+		t.Actions = slices.Insert(t.Actions, 0, action)
+	} else {
+		t.Actions = append(t.Actions, action)
+	}
+	var details []string
+	add := func(key string, count int) {
+		if count > 0 {
+			details = append(details, v.x.Text(key, "Count", count))
+		}
+	}
+	add(sent, sum.Accepted+sum.Unrecorded)
+	add("mailing.task.queued", sum.Queued)
+	add("mailing.sum.refused", sum.Refused)
+	add("mailing.sum.moved", sum.Moved)
+	if len(details) == 0 {
+		return t
+	}
+	if kind == mail.Card && v.isPaused(sum) {
+		t.State = taskReady
+		t.Path = action.Path
+		t.Detail = strings.Join(append(details, v.x.Text("mailing.task.paused")), " ")
+		t.Actions = slices.Insert(t.Actions, 0, taskAction{Label: v.x.Text("mailing.check-mailbox"), Path: "/mail"})
+		return t
+	}
+	if kind != mail.Card {
+		t.Detail += " " + strings.Join(details, " ")
+		return t
+	}
+	if _, printed := v.lister.Ballots.CardFiles(v.First()).Printed(); printed {
+		details = append(details, t.Detail)
+	} else if rest := int(v.Held.Registered.Number) - sum.Accepted - sum.Unrecorded - sum.Queued; rest <= 0 {
+		t.State = taskDone
+	} else if v.Closing == nil {
+		add("mailing.task.rest", rest)
+	}
+	if sum.Moved > 0 && v.Closing == nil {
+		t.State = taskReady
+	}
+	t.Detail, t.Path = strings.Join(details, " "), action.Path
+	return t
+}
+
+// isPaused reports whether a mailing waits for the mailbox, or for the vault after a restart.
+func (v voteProgress) isPaused(sum mail.Summary) bool {
+	status := v.lister.Mail.Status()
+	return sum.Queued > 0 && (status.Problem != nil || status.NeedsUnlock)
+}
+
+func (v voteProgress) cardsWithEmail() *Task {
+	return v.withEmail(v.cards(), mail.Card, "mailing.task.cards", "mailing.task.cards-sent")
+}
+
+func (v voteProgress) closeWithReminder() *Task {
+	if v.Closing != nil {
+		return v.close()
+	}
+	return v.withEmail(v.close(), mail.Reminder, "mailing.task.reminder", "mailing.task.reminders-sent")
+}
+
+func (v voteProgress) publishWithEmail() *Task {
+	return v.withEmail(v.publish(), mail.Result, "mailing.task.result", "mailing.task.results-sent")
+}

@@ -1,0 +1,92 @@
+package tasklist
+
+import (
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/frontend/console/ballotpage"
+	"pyvnode/node/frontend/console/site"
+	"pyvnode/node/services/mail"
+)
+
+// RunsAlone reports whether a vote has opened, and involves no partner or desk. Its page then shows only
+// what matters now, instead of numbered tasks.
+func (l *Lister) RunsAlone(b ballotpage.View) bool {
+	return ballots.OneParty(&l.Reader().Genesis().Rules) && b.Opened != nil && !b.IsMeeting && len(b.Desks) == 0
+}
+
+// runningTasks replaces voteTasks in such a vote.
+var runningTasks = []func(voteProgress) *Task{
+	voteProgress.brokenAddress,
+	voteProgress.delivery,
+	voteProgress.closeWhenDue,
+	voteProgress.pendingDecryption,
+	voteProgress.sign,
+	voteProgress.publishWithEmail,
+	voteProgress.keyCopy,
+}
+
+func (v voteProgress) brokenAddress() *Task {
+	if t := v.address(); t != nil && t.State != taskDone {
+		return t
+	}
+	return nil
+}
+
+// delivery shows the progress of the emails, and offers to print the cards that they did not cover.
+func (v voteProgress) delivery() *Task {
+	t := v.cardsWithEmail()
+	if t == nil || v.Closing != nil {
+		return nil
+	}
+	t.Title = v.x.Text("tasks.delivery")
+
+	sum := v.lister.Mail.Summary(mail.Card, v.First())
+	emailed := sum.Accepted + sum.Unrecorded + sum.Queued
+	rest := int(v.Held.Registered.Number) - emailed
+	_, printed := v.lister.Ballots.CardFiles(v.First()).Printed()
+	if rest <= 0 || printed || v.isPaused(sum) || !registry.HasCodes(v.lister.Data, v.First()) {
+		return t
+	}
+
+	printRest := v.action("tasks.cards-print", "/cards") // which splits a long roll into print jobs
+	if emailed > 0 || rest <= registry.MaxSheets {
+		printRest = taskAction{
+			Label:  v.x.Text("cards.print", "Count", rest),
+			Path:   v.Path() + "/cards/print",
+			Fields: []site.Field{{Name: "who", Value: "not-emailed"}},
+			NewTab: true,
+		}
+	}
+	email := v.action("mailing.task.cards", "/mail?kind=card")
+	if emailed > 0 {
+		email = v.action("mailing.see-who", "/mail?kind=card&show=attention")
+	}
+
+	t.State = taskReady
+	t.Actions = []taskAction{printRest, v.action("cards.task-options", "/cards"), email}
+	return t
+}
+
+func (v voteProgress) closeWhenDue() *Task {
+	t := v.closeWithReminder()
+	if t == nil || v.closed() {
+		return nil
+	}
+	t.optional = !t.Urgent
+	return t
+}
+
+func (v voteProgress) pendingDecryption() *Task {
+	if v.Counted() {
+		return nil
+	}
+	return v.decrypt()
+}
+
+func (v voteProgress) keyCopy() *Task {
+	t := v.makeKey()
+	if t != nil {
+		t.Title = v.x.Text("tasks.key-copy")
+	}
+	return t
+}

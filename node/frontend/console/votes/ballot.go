@@ -1,0 +1,118 @@
+package votes
+
+import (
+	"slices"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/election"
+	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/console/ballotform"
+	"pyvnode/node/frontend/console/ballotpage"
+	"pyvnode/node/frontend/console/site"
+	"pyvnode/node/frontend/console/tasklist"
+	"pyvnode/node/frontend/reach"
+	"pyvnode/node/frontend/web"
+)
+
+// ballotPageData is what the page "ballot" shows.
+type ballotPageData struct {
+	ballotpage.View
+	Tasks []tasklist.Task
+	Job   *site.Job // the job that closes the ballot
+	Entry string    // the entry as of which to count without the registrar: one already named, or this node's newest
+
+	Outages []reach.Outage
+	Opening *ballotform.Unfinished // nil unless "Open and send" has steps left
+	Running bool                   // see [tasklist.Lister.RunsAlone]
+}
+
+// ExtendedEnd returns a deadline that makes up for the outages, for a datetime-local input. It is empty
+// if there is nothing to make up for.
+func (b ballotPageData) ExtendedEnd() string {
+	lost := tasklist.LostTime(b.View, b.Outages)
+	end := b.PlannedEnd()
+	if lost == 0 || end.IsZero() || !b.Reschedules() {
+		return ""
+	}
+	if b.Overdue() {
+		end = time.Now()
+	}
+	end = end.Add(lost + time.Hour).Truncate(time.Hour)
+	return ballotpage.FormTime(end.Format(time.RFC3339), b.Definition.Zone)
+}
+
+// Time returns a time in the form that the template function "when" takes.
+func (b ballotPageData) Time(t time.Time) string {
+	if zone, err := time.LoadLocation(b.Definition.Zone); err == nil {
+		t = t.In(zone)
+	}
+	return t.Format(time.RFC3339)
+}
+
+// WithoutRegistrar reports whether this party's officer can state a result that does not need the registrar.
+func (b ballotPageData) WithoutRegistrar() bool {
+	return b.Officer && !b.IsMeeting && b.Is("cosigner") && !b.Is("registrar") && b.Opened != nil && b.Phase != election.PhaseClosed
+}
+
+// awaitedParty is a partner that the ballot is waiting for.
+type awaitedParty struct {
+	Origin ledger.Origin
+	Text   string // text key
+}
+
+// AwaitedParties returns the desks and cosigners that have yet to act. This node's own steps are
+// tasks, and trustees have their own list.
+func (b ballotPageData) AwaitedParties() (all []awaitedParty) {
+	closing := b.Phase == election.PhaseClosing
+	for _, d := range b.Desks {
+		switch {
+		case d.Own || d.Frozen:
+		case !d.Serves && b.Closing == nil:
+			all = append(all, awaitedParty{d.Origin, "ballot.awaits-desk"})
+		case d.Serves && !d.Shut && closing:
+			all = append(all, awaitedParty{d.Origin, "ballot.awaits-shut"})
+		}
+	}
+	for _, v := range b.Views {
+		if closing && !v.Own && !v.Viewed {
+			all = append(all, awaitedParty{v.Origin, "ballot.awaits-view"})
+		}
+	}
+	return all
+}
+
+func (h *Handlers) readBallotPage(x *web.Exchange) (any, error) {
+	b, err := h.Ballots.FromPath(x, "ballot")
+	if err != nil {
+		return nil, err
+	}
+	data := ballotPageData{View: b, Tasks: h.Tasks.List(x, b), Job: h.Job(ballotpage.ClosingJobName(b.ID))}
+	data.Outages = h.Tasks.Outages(b)
+	data.Opening = h.Editor.UnfinishedOpening(b)
+	data.Running = h.Tasks.RunsAlone(b)
+
+	if len(b.Results) > 0 {
+		data.Entry = b.Results[0].Of.Short()
+	} else if logs := h.Reader().Logs(); data.WithoutRegistrar() {
+		if i := slices.IndexFunc(logs, func(l records.LogInfo) bool { return l.Own }); i >= 0 {
+			data.Entry = logs[i].Head.Short()
+		}
+	}
+	return data, nil
+}
+
+func (h *Handlers) showBallot(x *web.Exchange) error {
+	data, err := h.readBallotPage(x)
+	if err != nil {
+		return err
+	}
+	if b := data.(ballotPageData); b.ItemOf != nil { // the chair's page runs it
+		return x.Redirect(b.ItemPath())
+	}
+	return x.ShowPage("ballot", data)
+}
+
+func (h *Handlers) followBallot(x *web.Exchange) error {
+	return h.FollowParts(x, "ballot", h.readBallotPage, "progress")
+}

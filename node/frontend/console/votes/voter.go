@@ -1,0 +1,191 @@
+package votes
+
+import (
+	"net/url"
+	"strings"
+
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/sealed"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/frontend/console/ballotpage"
+	"pyvnode/node/frontend/console/site"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/services/operations"
+)
+
+// voterName returns the name of a voter; empty if it is unknown here.
+func (h *Handlers) voterName(x *web.Exchange, a *ballots.Acted) (name string, err error) {
+	err = h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
+		name = r.NameOf(a)
+		return nil
+	})
+	return name, err
+}
+
+// voterData is what the page "voter" shows: what happened to one voter.
+type voterData struct {
+	ballotpage.View
+	Story   *ballots.Story
+	Reg     string
+	Voter   *registry.NamedVoter // nil if the voter was taken off the roll
+	Page    string               // the casting page's URL
+	NewCard bool                 // their card was just made
+	Present bool                 // at the meeting, if the ballot is one
+	Emails  bool                 // a mailbox is set up
+	registry.Proxies
+}
+
+// TrackingCode returns the code of the secret vote that counts, as the member's phone shows it, or "".
+func (d voterData) TrackingCode() string {
+	for _, e := range d.Story.Events {
+		if e.Class == election.Counted {
+			return strings.ReplaceAll(sealed.TrackingCode(e.Tracker), "-", " ")
+		}
+	}
+	return ""
+}
+
+func (h *Handlers) showVoter(x *web.Exchange) error {
+	b, err := h.Ballots.FromPath(x, "voter")
+	if err != nil {
+		return err
+	}
+	data := voterData{View: b, Reg: x.PathValue("reg"), Page: h.Ballots.VotingPage(), NewCard: x.URL.Query().Has("card")}
+	data.Emails = h.Mail.Status().Mailbox != nil
+	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
+		data.Story, err = r.Elections.Explain(x.Context(), ballots.ExplainQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: b.ID.String()}, What: data.Reg, NoProofs: true}, nil)
+		if err != nil {
+			return err
+		}
+		if data.Story.Voter == "" {
+			return x.ShowPage("voter", data)
+		}
+		err := r.EachVoter(x.Context(), registry.OfVoters{Ballot: b.ID.String(), Voter: data.Story.Voter}, nil, func(n *registry.NamedVoter) {
+			data.Voter = new(*n)
+		})
+		if err != nil {
+			return err
+		}
+		if data.Voter != nil && b.IsMeeting {
+			found, err := h.Ballots.Meetings(x).Attendees(x.Context(), ballots.AttendeesQuestion{Meeting: b.ID.String(), Card: data.Voter.Card}, nil)
+			if err != nil {
+				return err
+			}
+			data.Present = len(found) == 1 && found[0].Present
+		}
+		if data.Voter != nil {
+			if data.Proxies, err = r.ProxiesOf(x.Context(), b.BallotStatus, data.Voter.VoterID, data.Voter.Proxy); err != nil {
+				return err
+			}
+		}
+		return x.ShowPage("voter", data)
+	})
+}
+
+// giveProxy grants or revokes a proxy. A card voter who revokes one after the opening gets a new
+// card, because the holder has the old one. In a meeting, so does the new holder of a proxy.
+func (h *Handlers) giveProxy(x *web.Exchange) error {
+	b, err := h.Ballots.FromPath(x, "voter")
+	if err != nil {
+		return err
+	}
+	holder, back := strings.TrimSpace(x.PostFormValue("holder")), "/elections/"+b.ID.String()+"/voters"
+	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
+		voter, err := r.FindVoter(x.Context(), b.ID.String(), x.PathValue("reg"), nil)
+		if err != nil {
+			return err
+		}
+		if holder == "" && b.Opened != nil && voter.Card != nil {
+			return h.reissue(x, r, registry.Reissue{Ballot: b.ID.String(), Voter: voter.Reg.String(), InPerson: true}, "voter.in-person")
+		}
+		if b.InSession() {
+			return h.reissue(x, r, registry.Reissue{Ballot: b.ID.String(), Voter: voter.Reg.String(), Holder: holder}, "voter.give")
+		}
+		of := registry.Proxy{Ballot: b.ID.String(), Voter: voter.Reg.String(), InPerson: holder == "", DryRun: !site.IsConfirmed(x)}
+		do := "voter.in-person"
+		if holder != "" {
+			found, err := r.FindVoter(x.Context(), b.ID.String(), holder, nil)
+			if err != nil {
+				return err
+			}
+			of.Holder, do = found.Reg.String(), "voter.give"
+		}
+		done, err := operations.GiveProxy.Run(x.Context(), h.Caller(x), r, of)
+		if err != nil {
+			return err
+		}
+		if of.DryRun {
+			if err := r.NameVoters(x.Context(), done); err != nil {
+				return err
+			}
+			return site.ShowStep(x, site.Step{Do: do, Who: r.NameOf(done), Of: b.Title, Back: back, Kept: true, Changes: done.Changes, Notes: done.Warnings})
+		}
+		return x.Redirect("/elections/" + b.ID.String() + "/voter/" + done.Reg)
+	})
+}
+
+// reissueCard makes a new card for a voter, or registers one that the voter made.
+func (h *Handlers) reissueCard(x *web.Exchange) error {
+	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
+		return h.reissue(x, r, registry.Reissue{Ballot: x.PathValue("ballot"), Voter: x.PathValue("reg"), Key: strings.ReplaceAll(x.PostFormValue("key"), " ", "")}, "voter.card")
+	})
+}
+
+// reissue issues the card after confirmation. do is the text key of the action.
+func (h *Handlers) reissue(x *web.Exchange, r *registry.Registry, of registry.Reissue, do string) error {
+	of.DryRun = !site.IsConfirmed(x)
+	if err := h.setVotingPage(x, r); err != nil {
+		return err
+	}
+	done, err := operations.ReissueCard.Run(x.Context(), h.Caller(x), r, operations.NewCard{Reissue: of, Keep: cardSaver(x, r.Vault)})
+	if err != nil {
+		return err
+	}
+	if of.DryRun {
+		if err := r.NameVoters(x.Context(), done); err != nil {
+			return err
+		}
+		return site.ShowStep(x, h.describeNewCard(x, r, done, site.Step{Do: do, Back: "/elections/" + of.Ballot + "/voter/" + of.Voter}))
+	}
+	return x.Redirect("/elections/" + of.Ballot + "/voter/" + url.PathEscape(done.Voter) + "?card=new")
+}
+
+// describeNewCard says what a new card changes.
+func (h *Handlers) describeNewCard(x *web.Exchange, r *registry.Registry, plan *ballots.Acted, q site.Step) site.Step {
+	q.Who, q.Of, q.Kept, q.Changes, q.Notes = r.NameOf(plan), plan.Ballot.Title, true, plan.Changes, plan.Warnings
+	if doubt := r.Doubt(); doubt != "" {
+		q.Notes = append(q.Notes, doubt)
+	} else {
+		q.Changes = append(q.Changes, x.Text("voter.leads", "Page", r.Page))
+	}
+	return q
+}
+
+// registerPerson registers a person for a ballot.
+func (h *Handlers) registerPerson(x *web.Exchange) error {
+	return h.WithVaultEntry(x, func(open *vault.Vault, e vault.Entry) error {
+		r := &registry.Registry{Elections: h.Elections(x), Genesis: h.Reader().Genesis(), Names: h.Ballots.DeskNames(x), Commands: h.Commands, Vault: open}
+		if err := h.setVotingPage(x, r); err != nil {
+			return err
+		}
+		of, err := h.Ballots.Named(x, "person", e.Ballot)
+		if err != nil {
+			return err
+		}
+		by := x.PostFormValue("by")
+		if of.Opened != nil && !site.IsConfirmed(x) { // before the opening, a registration can be undone
+			plan, err := operations.RegisterVoter.Run(x.Context(), h.Caller(x), r, operations.Registration{Entry: &e, By: by})
+			if err != nil {
+				return err
+			}
+			return site.ShowStep(x, h.describeNewCard(x, r, plan, site.Step{Do: "person.register", Back: "/voters/person/" + e.ID.String()}))
+		}
+		done, err := operations.RegisterVoter.Run(x.Context(), h.Caller(x), r, operations.Registration{Entry: &e, By: by, Keep: cardSaver(x, r.Vault)})
+		if err != nil {
+			return err
+		}
+		return x.Redirect("/elections/" + e.Ballot + "/voter/" + url.PathEscape(done.Voter) + "?card=new")
+	})
+}

@@ -1,0 +1,54 @@
+package localapi
+
+import (
+	"context"
+	"net/http"
+
+	"pyvnode/node/base/settings"
+	"pyvnode/node/core/health"
+	"pyvnode/node/services/operations"
+)
+
+const (
+	stopPath    = "/v1/stop"
+	syncPath    = "/v1/sync"
+	connectPath = "/v1/connect"
+)
+
+// Stop asks the node to shut down. It returns before the node has done so.
+func (c *Client) Stop(ctx context.Context) error {
+	return c.call(ctx, http.MethodPost, stopPath, nil, new(struct{}))
+}
+
+func (s *Server) stopNode(w http.ResponseWriter, r *http.Request) error {
+	if err := operations.StopNode.Do(r.Context(), s.caller(r), s.o.Stop, operations.None{}); err != nil {
+		return err
+	}
+	return reply(w, struct{}{})
+}
+
+// SyncState reports how far the node has caught up with its peers.
+func (c *Client) SyncState(ctx context.Context) (state health.SyncState, err error) {
+	err = c.call(ctx, http.MethodGet, syncPath, nil, &state)
+	return state, err
+}
+
+// Connect makes the node dial peers, and keep them connected until it stops. It does not wait for
+// the connections.
+func (c *Client) Connect(ctx context.Context, addrs []string) error {
+	return c.call(ctx, http.MethodPost, connectPath, addrs, new(struct{}))
+}
+
+func (s *Server) connect(w http.ResponseWriter, r *http.Request) error {
+	var addrs []string
+	if err := readJSON(w, r, settings.MaxPeersFile, &addrs); err != nil {
+		return &requestError{err}
+	}
+	peers, err := settings.ParsePeers(addrs)
+	if err != nil {
+		return &requestError{err}
+	}
+
+	s.o.Connect(peers)
+	return reply(w, struct{}{})
+}

@@ -1,0 +1,259 @@
+package localapi
+
+import (
+	"bufio"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"iter"
+	"net/http"
+	"sync"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/record"
+	"pyvnode/ledger/store"
+	"pyvnode/node/apps/admission"
+	"pyvnode/node/base/access/authority"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/intake"
+	"pyvnode/node/services/operations"
+)
+
+// outcomeLine is the encoding of a [records.Outcome], or the end of the stream.
+type outcomeLine struct {
+	Line      int              `json:"line,omitempty"`
+	Kind      string           `json:"kind,omitempty"`
+	Header    uuid.UUID        `json:"header"`
+	ContentID record.ContentID `json:"content_id"`
+	Fate      records.Fate     `json:"status,omitempty"`
+	Ack       store.Ack        `json:"ack"`
+	Held      store.Ref        `json:"held"`
+	Error     *wireError       `json:"error,omitempty"`
+	End       bool             `json:"end,omitempty"`
+}
+
+// putRecords stores a stream of records and sends each outcome as soon as the record is durable or
+// refused.
+func (s *Server) putRecords(w http.ResponseWriter, r *http.Request) error {
+	out, end, err := s.stream(w, r)
+	if err != nil {
+		return err
+	}
+	defer end()
+	err = operations.PutRecords.Do(out.ctx, s.caller(r), s.o.Writer, operations.RecordStream{Inputs: draftsIn(out.body), Report: func(o records.Outcome) error {
+		return out.send(outcomeLine{
+			Line: o.Line, Kind: o.Kind, Header: o.Header, ContentID: o.ContentID,
+			Fate: o.Fate, Ack: o.Ack, Held: o.Held, Error: carry(o.Err),
+		})
+	}})
+	return errors.Join(err, out.send(outcomeLine{End: true, Error: carry(err)}))
+}
+
+// Writer is an [intake.Writer] that stores records through the running node. It must be closed.
+type Writer struct {
+	*intake.Writer
+	sink *recordStream
+}
+
+// Writer opens a record stream. Refusals by the node are reported when the caller waits for a
+// record.
+func (c *Client) Writer(ctx context.Context) (*Writer, error) {
+	g, err := records.OwnGenesis(c.data)
+	if err != nil {
+		return nil, err
+	}
+	sink, err := c.openRecords(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return &Writer{Writer: admission.NewWriter(g, sink.submit, authority.Operator()), sink: sink}, nil
+}
+
+// Close ends the stream and waits for the outcomes of all records sent.
+func (w *Writer) Close() error { return w.sink.close() }
+
+// recordStream sends records over one request and receives their outcomes.
+type recordStream struct {
+	body   *io.PipeWriter // the request body
+	cancel context.CancelFunc
+	done   chan struct{} // closed after the last outcome
+
+	sending sync.Mutex // held while sending, to keep waiting in the order of the records
+
+	mu      sync.Mutex
+	waiting []*remoteResult // records awaiting their outcomes, in order
+	err     error           // set once the stream can no longer send
+}
+
+// remoteResult is a record's result. It is valid once done is closed.
+type remoteResult struct {
+	done chan struct{}
+	store.Appended
+}
+
+func (r *remoteResult) wait(ctx context.Context) store.Appended {
+	select {
+	case <-r.done:
+		return r.Appended
+	case <-ctx.Done():
+		return store.Appended{Err: ctx.Err()}
+	}
+}
+
+// openRecords opens a stream. ctx applies only to opening it, so that the outcomes of sent records
+// are always awaited.
+func (c *Client) openRecords(ctx context.Context) (*recordStream, error) {
+	reader, writer := io.Pipe()
+	streaming, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	unlink := context.AfterFunc(ctx, cancel)
+	answer, err := c.send(streaming, http.MethodPost, "/v1/records", reader)
+	if !unlink() && err == nil {
+		err = context.Cause(ctx)
+		_ = answer.Body.Close()
+	}
+	if err != nil {
+		cancel()
+		return nil, err
+	}
+	s := &recordStream{body: writer, cancel: cancel, done: make(chan struct{})}
+	go s.receive(answer.Body)
+	return s, nil
+}
+
+func (s *recordStream) submit(_ context.Context, drafts ...*ledger.Draft) (records.Waiter, error) {
+	var sent []byte
+	results := make([]*remoteResult, len(drafts))
+	for i, d := range drafts {
+		sent = appendDraft(sent, d)
+		results[i] = &remoteResult{done: make(chan struct{})}
+	}
+	s.sending.Lock()
+	defer s.sending.Unlock()
+	s.mu.Lock()
+	err := s.err
+	if err == nil {
+		s.waiting = append(s.waiting, results...)
+	}
+	s.mu.Unlock()
+	if err != nil {
+		return nil, err
+	}
+	_, _ = s.body.Write(sent) // if this fails, receive fails too and reports the cause
+	return func(ctx context.Context) []store.Appended {
+		appended := make([]store.Appended, len(results))
+		for i, r := range results {
+			appended[i] = r.wait(ctx)
+		}
+		return appended
+	}, nil
+}
+
+// appendDraft encodes a record for sending: its kind and packed form, each length-prefixed.
+func appendDraft(dst []byte, d *ledger.Draft) []byte {
+	return appendText(appendText(dst, []byte(d.Kind)), d.Record)
+}
+
+// draftsIn decodes the records in a request body, numbered from 1.
+func draftsIn(body io.Reader) iter.Seq2[records.Input, error] {
+	return func(yield func(records.Input, error) bool) {
+		in := bufio.NewReaderSize(body, 64<<10)
+		for n := 1; ; n++ {
+			if _, err := in.Peek(1); err == io.EOF {
+				return
+			}
+			kind, err := readText(in, ledger.MaxKind)
+			var packed []byte
+			if err == nil {
+				packed, err = readText(in, record.MaxRecord)
+			}
+			if err != nil {
+				yield(records.Input{}, &requestError{fmt.Errorf("record %d: %w", n, err)})
+				return
+			}
+			if !yield(records.Input{Line: n, Kind: string(kind), Packed: true, Text: packed}, nil) {
+				return
+			}
+		}
+	}
+}
+
+// readText reads a length-prefixed value of up to most bytes.
+func readText(in *bufio.Reader, most uint64) ([]byte, error) {
+	n, err := binary.ReadUvarint(in)
+	if err != nil || n > most {
+		return nil, errTruncated
+	}
+	text := make([]byte, n)
+	if _, err := io.ReadFull(in, text); err != nil {
+		return nil, errTruncated
+	}
+	return text, nil
+}
+
+// receive dispatches outcomes until the stream ends.
+func (s *recordStream) receive(body io.ReadCloser) {
+	defer close(s.done)
+	defer s.cancel()
+	var failed error
+	err := readLines(body, func(line *outcomeLine) bool {
+		if line.End {
+			failed = line.Error.error()
+			return true
+		}
+		s.deliver(store.Appended{Ack: line.Ack, Err: line.Error.error()})
+		return false
+	})
+	if failed == nil {
+		failed = err
+	}
+	s.mu.Lock()
+	if s.err == nil {
+		s.err = failed
+	}
+	if s.err == nil {
+		s.err = store.ErrClosed
+	}
+	if failed == nil && len(s.waiting) > 0 {
+		failed = problem.ErrConnectionLost
+	}
+	waiting := s.waiting
+	s.waiting = nil
+	s.mu.Unlock()
+	for _, r := range waiting {
+		r.Err = failed
+		close(r.done)
+	}
+	_ = s.body.CloseWithError(problem.ErrConnectionLost) // unblock any pending write
+	_ = body.Close()
+}
+
+// deliver passes an outcome to the oldest waiting record.
+func (s *recordStream) deliver(a store.Appended) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.waiting) == 0 {
+		return // ignore a surplus outcome
+	}
+	r := s.waiting[0]
+	s.waiting = s.waiting[1:]
+	r.Appended = a
+	close(r.done)
+}
+
+func (s *recordStream) close() error {
+	s.sending.Lock()
+	defer s.sending.Unlock()
+	s.mu.Lock()
+	if s.err == nil {
+		s.err = store.ErrClosed
+	}
+	s.mu.Unlock()
+	_ = s.body.Close() // closing a pipe never fails
+	<-s.done
+	return nil
+}

@@ -1,0 +1,132 @@
+package localapi
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"reflect"
+	"time"
+
+	"pyvnode/ledger/jsonlimit"
+	"pyvnode/node/base/access/journal"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/services/mail"
+	"pyvnode/node/services/operations"
+)
+
+// progressEvery is the minimum interval between progress reports.
+const progressEvery = 100 * time.Millisecond
+
+// userHeader names the operating system user who runs the command, for the journal.
+const userHeader = "Pyvnode-User"
+
+// responseLine is one line of an RPC's response.
+type responseLine[Out any] struct {
+	Work  *problem.Work `json:"work,omitempty"`
+	Item  *Out          `json:"item,omitempty"`  // the result, or one result of a stream
+	Error *wireError    `json:"error,omitempty"` // set only in the last line
+	End   bool          `json:"end,omitempty"`
+}
+
+// serveRPCs registers the operations of a service, which is nil if the node does not offer it.
+func serveRPCs[T any](s *Server, handle func(string, func(http.ResponseWriter, *http.Request) error), service T) {
+	for _, op := range operations.On[T]() {
+		if op.Socket != "" {
+			handle("POST "+op.Socket, rpcHandler(s, service, op))
+		}
+	}
+}
+
+func rpcHandler(s *Server, service any, op *operations.Entry) func(http.ResponseWriter, *http.Request) error {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		if service == nil {
+			return errors.ErrUnsupported
+		}
+		in := op.NewInput()
+		if err := op.Decode(s.caller(r), r.Body, in); err != nil {
+			return &requestError{err}
+		}
+		out, end, err := s.stream(w, r)
+		if err != nil {
+			return err
+		}
+		defer end()
+		var last time.Time
+		progress := func(work problem.Work) {
+			if now := time.Now(); len(work.Awaited) > 0 || now.Sub(last) >= progressEvery {
+				last = now
+				_ = out.send(responseLine[any]{Work: &work}) // a disconnected client is detected at the end
+			}
+		}
+		err = op.Serve(out.ctx, s.caller(r).Showing(progress), service, in, func(item any) error { return out.enc.Encode(responseLine[any]{Item: &item}) })
+		if err != nil && (op.Service == reflect.TypeFor[*mail.Service]() || op.Service == reflect.TypeFor[mail.Sender]()) {
+			err = asRefusal(err)
+		}
+		return errors.Join(err, out.send(responseLine[any]{End: true, Error: carry(err)}))
+	}
+}
+
+// caller returns the sender of a request. Only the operator can reach the socket.
+func (s *Server) caller(r *http.Request) operations.Caller {
+	return operations.Operator(cmp.Or(r.Header.Get(userHeader), "operator"), journal.Socket, s.o.Data, s.log)
+}
+
+// readJSON decodes a request's body of at most limit bytes.
+func readJSON(w http.ResponseWriter, r *http.Request, limit int64, into any) error {
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
+	if err != nil {
+		return err
+	}
+	return jsonlimit.Unmarshal(body, into)
+}
+
+// call runs a unary operation on the running node.
+func call[T, In, Out any](ctx context.Context, c *Client, op operations.Operation[T, In, Out], in In, p problem.Progress) (out Out, err error) {
+	err = callEach(ctx, c, op, in, p, func(item Out) error {
+		out = item
+		return nil
+	})
+	return out, err
+}
+
+// callEach runs a streaming operation on the running node.
+func callEach[T, In, Out any](ctx context.Context, c *Client, op operations.Operation[T, In, Out], in In, p problem.Progress, each func(Out) error) error {
+	raw, err := json.Marshal(in)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	answer, err := c.send(ctx, http.MethodPost, op.Socket, bytes.NewReader(raw))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = answer.Body.Close() }()
+	for lines := json.NewDecoder(answer.Body); ; {
+		var line responseLine[Out]
+		if err := lines.Decode(&line); err != nil {
+			switch {
+			case ctx.Err() != nil:
+				return context.Cause(ctx)
+			case errors.As(err, new(*json.UnmarshalTypeError)):
+				return errNotUnderstood
+			}
+			return fmt.Errorf("%w: %w", problem.ErrConnectionLost, err)
+		}
+		switch {
+		case line.End:
+			return line.Error.error()
+		case line.Work != nil && p != nil:
+			p(*line.Work)
+		case line.Item != nil:
+			if err := each(*line.Item); err != nil {
+				return err
+			}
+		}
+	}
+}

@@ -1,0 +1,101 @@
+package reach
+
+import (
+	"slices"
+	"time"
+
+	"pyvnode/node/core/health"
+)
+
+const (
+	// minOutage is the shortest outage that is reported. It exceeds the time between two checks.
+	minOutage = 3 * time.Minute
+	// maxOutages is how many outages are kept.
+	maxOutages = 200
+)
+
+// Outage is a time during a vote in which voters could not reach the voting page.
+type Outage struct {
+	From  time.Time `json:"from"`
+	Until time.Time `json:"until"`
+	// Asleep means that the machine was asleep or the node stopped. Otherwise the address failed its test.
+	Asleep bool `json:"asleep,omitempty"`
+}
+
+// uptime is the stored record of outages. It uses the wall clock, because the monotonic one stops
+// while a machine sleeps.
+type uptime struct {
+	// Seen is when the node last ran. To spare the disk, it advances only while a ballot is open.
+	Seen    time.Time `json:"seen,omitzero"`
+	Outages []Outage  `json:"outages,omitempty"`
+}
+
+// add records an outage, or extends the last one.
+func (u *uptime) add(o Outage) {
+	if n := len(u.Outages); n > 0 {
+		if last := &u.Outages[n-1]; last.Asleep == o.Asleep && !o.From.After(last.Until) {
+			last.Until = o.Until
+			return
+		}
+	}
+	u.Outages = append(u.Outages, o)
+	u.Outages = u.Outages[max(0, len(u.Outages)-maxOutages):]
+}
+
+// noteUptime records whether voters could vote since the last check.
+func (s *Service) noteUptime(a *health.Address, voting bool, now time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	u := &s.state.Uptime
+	if a.Kind == "" {
+		s.checked = time.Time{}
+		u.Seen = time.Time{}
+		return
+	}
+
+	now = now.Round(0)
+	voting = voting || s.state.Voting != "" // a ballot may have closed by itself on waking
+	switch {
+	case !voting || s.checked.IsZero():
+	case s.sleptLocked(now):
+		u.add(Outage{From: s.checked, Until: now, Asleep: true})
+	case a.Problem != nil:
+		u.add(Outage{From: s.checked, Until: now})
+	}
+
+	s.checked = now
+	if voting || u.Seen.IsZero() {
+		u.Seen = now
+	}
+}
+
+// sleptLocked reports whether the node has missed its checks, and voters depend on it. A partner's
+// address works without it.
+func (s *Service) sleptLocked(now time.Time) bool {
+	atPartner := s.address.Via != "" && !s.state.Offers[s.viaLocked().String()].Forwards
+	return !atPartner && !s.checked.IsZero() && now.Sub(s.checked) >= minOutage
+}
+
+// Outages returns the outages in a period of voting, oldest first, and cut to that period.
+func (s *Service) Outages(from, until time.Time) (within []Outage) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	all := uptime{Outages: slices.Clone(s.state.Uptime.Outages)}
+	if now := time.Now(); s.sleptLocked(now) { // the machine has only just woken up
+		all.add(Outage{From: s.checked, Until: now, Asleep: true})
+	}
+
+	for _, o := range all.Outages {
+		if o.Until.Sub(o.From) < minOutage || !o.Until.After(from) || !o.From.Before(until) {
+			continue
+		}
+		if o.From.Before(from) {
+			o.From = from
+		}
+		if o.Until.After(until) {
+			o.Until = until
+		}
+		within = append(within, o)
+	}
+	return within
+}

@@ -1,0 +1,60 @@
+package reach
+
+import (
+	"context"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"pyvnode/node/core/health"
+)
+
+func TestOutages(t *testing.T) {
+	t.Parallel()
+	s := New(Options{Dir: t.TempDir()})
+	at := func(minute int) time.Time { return time.Date(2020, 1, 1, 0, minute, 0, 0, time.UTC) }
+	up := &health.Address{Kind: health.AddressLAN}
+	down := &health.Address{Kind: health.AddressLAN, Problem: noLAN()}
+	check := func(a *health.Address, voting bool, minutes ...int) {
+		for _, minute := range minutes {
+			s.noteUptime(a, voting, at(minute))
+		}
+	}
+
+	check(up, false, 0, 60) // asleep before the vote
+	check(up, true, 61, 120)
+	check(down, true, 121) // too brief to report
+	check(up, true, 122)
+	check(down, true, 123, 124, 125, 126)
+
+	want := []Outage{
+		{From: at(61), Until: at(120), Asleep: true},
+		{From: at(122), Until: at(126)},
+		{From: at(126), Until: at(200), Asleep: true}, // no check has run since
+	}
+	if got := s.Outages(at(0), at(200)); !slices.Equal(got, want) {
+		t.Errorf("outages = %v, want %v", got, want)
+	}
+}
+
+func TestStaysAwakeOnlyDuringVoting(t *testing.T) {
+	t.Parallel()
+	var closed, awake atomic.Bool
+	s := start(t, Options{
+		Voting: func(context.Context) bool { return !closed.Load() },
+		StayAwake: func(ctx context.Context) error {
+			awake.Store(true)
+			<-ctx.Done()
+			awake.Store(false)
+			return nil
+		},
+	})
+	choose(t, s, "http://"+freeAddress(t).String())
+	s.wakeUp()
+	eventually(t, "the request to stay awake", awake.Load)
+
+	closed.Store(true)
+	s.wakeUp()
+	eventually(t, "its end", func() bool { return !awake.Load() })
+}

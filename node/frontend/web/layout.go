@@ -1,0 +1,110 @@
+package web
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/language"
+
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/text/locale"
+)
+
+// layout is what layout.html shows around a page.
+type layout struct {
+	Page      string // its name
+	Language  string
+	Direction string // of the language: ltr or rtl
+	Network   string
+	Name      string // of the party that runs the node or, if it has none, of the network
+	Logo      string // path of the party's logo; empty for none
+	Initial   string // stands in for the logo
+	User      string // empty if nobody is logged in
+	Sidebar   bool   // instead of the top bar
+	Practice  bool
+	Menu      []menuLink
+	Find      string         // path of the search form
+	Languages []languageLink // of the same page, if there are several
+	Data      any            // of the page
+}
+
+type menuLink struct {
+	Path, Text, Icon string
+	Here             bool
+	Entries          []menuLink // of a group
+}
+
+// languageLink leads to the same page in another language.
+type languageLink struct {
+	Tag, Name, Direction, Path string
+	Here                       bool
+}
+
+func (x *Exchange) layout(page string, data any) layout {
+	s := x.server
+	l := layout{
+		Page: page, Language: x.Language, Direction: locale.Direction(language.Make(x.Language)),
+		Network: s.o.Genesis.Name, Name: cmp.Or(s.o.Genesis.Parties[s.o.Own], s.o.Genesis.Name),
+		Logo: s.logoPath(), User: x.User.Name, Find: s.site.Find, Languages: x.languageLinks(), Data: data,
+		Practice: s.o.Practice,
+	}
+	if s.o.Unnamed {
+		l.Network, l.Name = "pyvnode", "pyvnode"
+	}
+	l.Sidebar = x.LoggedIn() && !slices.Contains(s.site.Bare, page)
+	if i := strings.IndexFunc(l.Name, unicode.IsLetter); i >= 0 && !s.o.Unnamed {
+		l.Initial = string(unicode.ToUpper([]rune(l.Name[i:])[0]))
+	}
+	if l.Sidebar || s.site.Public {
+		l.Menu = x.menuLinks(s.site.Menu, page)
+	}
+	return l
+}
+
+// menuLinks returns the entries that the user may see, and marks the one that page belongs to.
+func (x *Exchange) menuLinks(entries []MenuEntry, page string) (links []menuLink) {
+	section, listed := x.server.site.Sections[page]
+	for _, m := range entries {
+		if m.Needs != 0 && !x.HasRole(m.Needs|users.Admin) { // administrators can give themselves the role
+			continue
+		}
+		link := menuLink{Path: x.localizedPath(m.Path), Text: cmp.Or(m.Text, m.Page+".title"), Icon: m.Icon, Entries: x.menuLinks(m.Entries, page)}
+		switch {
+		case len(link.Entries) > 0:
+			link.Here = slices.ContainsFunc(link.Entries, func(l menuLink) bool { return l.Here })
+		case listed:
+			link.Here = m.Page == section
+		default:
+			link.Here = m.Page == page || strings.HasPrefix(x.URL.Path+"/", m.Path+"/") ||
+				m.Owns != "" && strings.HasPrefix(x.URL.Path, m.Owns+"/")
+		}
+		links = append(links, link)
+	}
+	return links
+}
+
+// severalLanguages reports whether the site has several languages. Then paths begin with the language.
+func (s *Server) severalLanguages() bool { return len(s.site.Languages) > 1 }
+
+// localizedPath returns the path of a page in the language of the exchange.
+func (x *Exchange) localizedPath(path string) string {
+	if !x.server.severalLanguages() {
+		return path
+	}
+	return strings.TrimSuffix("/"+x.Language+path, "/")
+}
+
+// languageLinks returns links to the same page in all languages of the site, if there are several.
+func (x *Exchange) languageLinks() (all []languageLink) {
+	if !x.server.severalLanguages() || x.route == nil || !x.route.Localized {
+		return nil
+	}
+	for _, tag := range x.server.site.Languages {
+		lang := tag.String()
+		all = append(all, languageLink{Tag: lang, Name: locale.Name(tag), Direction: locale.Direction(tag),
+			Path: strings.TrimSuffix("/"+lang+x.URL.Path, "/"), Here: lang == x.Language})
+	}
+	return all
+}

@@ -1,0 +1,339 @@
+package public
+
+import (
+	"context"
+	"encoding/json"
+	"io"
+	"io/fs"
+	"net/http"
+	"net/netip"
+	"slices"
+	"time"
+
+	"golang.org/x/text/language"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/casting"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/text/locale"
+	"pyvnode/node/base/text/visible"
+	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/web"
+)
+
+// BallotBox is the casting page's only access to voting: it looks up ballots and cards, and submits
+// signed votes.
+type BallotBox interface {
+	Ballot(ctx context.Context, from netip.Addr, ballot record.ContentID) (*casting.Paper, error)
+	Card(ctx context.Context, from netip.Addr, ballot record.ContentID, card election.CardKey) (*casting.Paper, error)
+	Cast(ctx context.Context, from netip.Addr, vote *election.Statement, card election.CardKey, wait casting.Level) (*casting.Receipt, error)
+}
+
+// castingServer serves the page on which cards vote.
+type castingServer struct {
+	*server // for its cache of results; its routes are not served
+	box     BallotBox
+}
+
+// ListenForVotes serves the page on which voters vote with a card. Their browsers sign the votes. The rules and limits
+// are those of package casting.
+func ListenForVotes(ctx context.Context, w web.Options, o Options, box BallotBox) (*web.Server, error) {
+	s := &castingServer{server: newServer(o.Node, o.Gate), box: box}
+	var err error
+	s.Server, err = web.Listen(ctx, w, web.Site{Name: "casting page", Public: true, Admit: s.admit, Languages: locale.Languages(), Routes: s.routes(), Files: []fs.FS{files}})
+	return s.Server, err
+}
+
+// CastingRoutes returns the routes of the casting page.
+func CastingRoutes() []web.Route { return (&castingServer{server: new(server)}).routes() }
+
+func (s *castingServer) routes() []web.Route {
+	return slices.Concat(s.loginRoutes(), []web.Route{
+		web.AssetsRoute,
+		{Pattern: "GET /{$}", Open: true, Audience: web.Anybody, Localized: true, Shared: true, Spoken: s.languageOfVoters, Handle: s.showCast},
+		{Pattern: "GET " + DeskTablet, Open: true, Audience: web.Anybody, Localized: true, Shared: true, Camera: true, Spoken: s.languageOfVoters, Handle: s.showCastAtDesk},
+		{Pattern: "GET /" + ballots.OwnCardPage, Open: true, Audience: web.Anybody, Localized: true, Shared: true, Spoken: s.languageOfVoters, Handle: s.showOwnCard},
+		{Pattern: "GET /meetings/{ballot}", Open: true, Audience: web.OfBallot, Localized: true, Shared: true, Spoken: s.languageOfVoters, Handle: s.showProjector},
+		{Pattern: "GET /api/v1/meetings/{ballot}", Open: true, Audience: web.OfBallot, Query: "after language view", Handle: s.sendHall},
+		{Pattern: "GET /api/v1/ballots", Open: true, Audience: web.Anybody, Shared: true, Handle: s.sendBallots},
+		{Pattern: "GET /api/v1/ballots/{ballot}", Open: true, Audience: web.OfBallot, Handle: s.sendBallot},
+		{Pattern: "GET /api/v1/cards/{ballot}/{card}", Open: true, Audience: web.OfBallot, Handle: s.sendCard},
+		{Pattern: "GET /api/v1/cards/{ballot}/{card}/outcome", Open: true, Audience: web.OfBallot, Query: "language", Handle: s.sendOutcome},
+		{Pattern: "POST /api/v1/logout", Open: true, Audience: web.Anybody, Handle: clearPasses},
+		{Pattern: "POST /api/v1/votes", Open: true, Audience: web.Anybody, Handle: s.takeVote},
+	})
+}
+
+// castData is what the page "cast" shows. Its script asks for everything that depends on the card.
+type castData struct {
+	Network ledger.Hash
+	Quorum  int
+	Ballots []ballots.ListedBallot  // that are open
+	Refused []casting.RefusalReason // refusal reasons that the script may have to explain
+	Public  string                  // address of the public pages; empty without them
+	Others  []string                // public pages of other members
+	Desk    bool                    // the screen is shared by many voters
+
+	Challenge string // saves the login to a private network a request
+}
+
+// DeskTablet is the path of the casting page on a screen that many voters use.
+const DeskTablet = "/desk"
+
+func (s *castingServer) showCastAtDesk(x *web.Exchange) error { return s.showPage(x, true) }
+
+func (s *castingServer) showCast(x *web.Exchange) error { return s.showPage(x, false) }
+
+func (s *castingServer) showPage(x *web.Exchange, desk bool) error {
+	open, err := s.openBallots(x)
+	if err != nil {
+		return err
+	}
+	g := s.node.Ledger().Genesis()
+	s.hideTitles(x, open)
+	links := linksFor(x, s.node)
+	data := castData{Network: g.Network(), Quorum: g.Quorum, Refused: casting.Reasons(), Others: links.partners, Desk: desk, Ballots: open}
+	data.Public = links.public
+	if s.gate != nil {
+		data.Challenge = s.gate.Challenge(time.Now())
+	}
+	return x.ShowPage("cast", data)
+}
+
+func (s *castingServer) openBallots(x *web.Exchange) ([]ballots.ListedBallot, error) {
+	all, err := s.node.Elections().List(x.Context(), ballots.ListBallots{}, nil)
+	return slices.DeleteFunc(all, func(b ballots.ListedBallot) bool { return !b.Official || b.Phase != election.PhaseOpen }), err
+}
+
+// languageOfVoters returns the language of the newest open ballot.
+func (s *castingServer) languageOfVoters(x *web.Exchange) language.Tag {
+	open, err := s.openBallots(x)
+	if err != nil || len(open) == 0 {
+		return language.Und
+	}
+	return locale.Spoken(open[len(open)-1].Language)
+}
+
+// ballotPaper is the data that a browser needs to show a ballot and verify its encryption key; see
+// [casting.Paper].
+type ballotPaper struct {
+	Ballot     record.ContentID     `json:"ballot"`            // the requested ballot, or its successor
+	Amended    bool                 `json:"amended,omitempty"` // the requested ballot was superseded
+	Definition *ballots.BallotDraft `json:"definition"`
+	Open       bool                 `json:"open"`
+	// The entries that define this ballot and, if it was superseded, the requested one. The browser
+	// uses them to verify whether the vote is secret.
+	DefinitionEntry []byte         `json:"definition_entry,omitempty"`
+	Former          []byte         `json:"former,omitempty"`
+	Risks           []casting.Risk `json:"risks,omitempty"`
+	// For a secret ballot that has opened: the document that votes are encrypted to, and each
+	// trustee's entry confirming it, in the order of the definition.
+	Election string   `json:"election,omitempty"`
+	Ready    [][]byte `json:"ready,omitempty"`
+	Trustees []string `json:"trustees,omitempty"` // the trustees' names
+}
+
+func paperOf(p *casting.Paper) ballotPaper {
+	out := ballotPaper{Ballot: p.Definition.ID, Amended: p.Former != nil, Definition: ballots.DraftOf(p.Definition), Open: p.Open}
+	escapeBallotTexts(out.Definition)
+	out.DefinitionEntry, out.Risks = p.Defined.Append(nil), p.Risks()
+	if p.Former != nil {
+		out.Former = p.Former.Append(nil)
+	}
+	if p.Definition.Sealed != nil {
+		for _, t := range p.Definition.Sealed.Trustees {
+			out.Trustees = append(out.Trustees, visible.Text(p.Genesis.Parties.Of(t)))
+		}
+	}
+	if p.Key != nil {
+		out.Election = string(p.Key.Election.Document())
+		for _, e := range p.Key.Ready {
+			out.Ready = append(out.Ready, e.Append(nil))
+		}
+	}
+	return out
+}
+
+// cardPaper is the data that a browser needs to vote.
+type cardPaper struct {
+	ballotPaper
+	Ended  casting.RefusalReason `json:"ended,omitempty"`
+	Reg    record.ContentID      `json:"reg"`
+	Weight int64                 `json:"weight"`
+	Votes  int                   `json:"votes"` // known ones, see [casting.Paper.Votes]
+	Known  []knownStatement      `json:"known"` // the newest first
+	// Unconfirmed means that the card's latest vote can still be lost. It is not set in a meeting.
+	Unconfirmed bool `json:"unconfirmed,omitempty"`
+	// Replacement means that the card replaces another card or a desk, whose vote counts until it is used.
+	Replacement bool `json:"replacement,omitempty"`
+	// In a meeting: whether the member is present, and whether a proxy holds the card.
+	Present bool `json:"present,omitempty"`
+	Proxy   bool `json:"proxy,omitempty"`
+}
+
+// knownStatement is a statement that a card has signed.
+type knownStatement struct {
+	election.Statement
+	Tracker  string         `json:"tracker,omitempty"` // of a secret vote
+	Received problem.Moment `json:"received,omitzero"` // zero for a vote that arrived before the opening
+}
+
+func cardPaperOf(p *casting.Paper) cardPaper {
+	out := cardPaper{ballotPaper: paperOf(p), Ended: p.Ended, Reg: p.Registration.ID, Weight: p.Registration.Weight, Votes: p.Votes(), Known: []knownStatement{}}
+	// Appointing a proxy also replaces the registration, but before anybody can have voted.
+	out.Replacement = p.Registration.Replaces != nil && p.Registration.Proxy == ""
+	for _, k := range p.Known {
+		known := knownStatement{Statement: k.Statement, Tracker: p.Tracker(&k.Statement, p.Registration.Card)}
+		if k.Place != nil {
+			known.Received.Time = k.Received
+		}
+		out.Known = append(out.Known, known)
+	}
+	return out
+}
+
+// listedBallot lets the voting page find the ballot of a typed code, and notice when it moves on.
+type listedBallot struct {
+	Ballot  record.ContentID   `json:"ballot"`
+	Amends  []record.ContentID `json:"amends,omitempty"` // earlier versions, whose cards stay valid
+	Phase   election.Phase     `json:"status"`
+	Counted bool               `json:"counted,omitempty"` // it is closed, and its totals are not encrypted
+}
+
+// sendBallots responds with the official ballots, newest first.
+func (s *castingServer) sendBallots(x *web.Exchange) error {
+	all, err := s.node.Elections().List(x.Context(), ballots.ListBallots{}, nil)
+	if err != nil {
+		return err
+	}
+	rows := []listedBallot{}
+	for _, b := range slices.Backward(all) {
+		if b.Official {
+			counted := b.Phase == election.PhaseClosed && !b.Hidden
+			rows = append(rows, listedBallot{b.ID, b.Amends, b.Phase, counted})
+		}
+	}
+	return x.SendJSON(web.Rows[listedBallot]{Rows: rows})
+}
+
+// sendBallot responds with a [ballotPaper].
+func (s *castingServer) sendBallot(x *web.Exchange) error {
+	ballot, err := record.ParseContentID(x.PathValue("ballot"))
+	if err != nil {
+		return web.BadRequest("", "%v", err)
+	}
+	x.AllowMoreTime()
+	p, err := s.box.Ballot(x.Context(), x.From, ballot)
+	if err != nil {
+		return err
+	}
+	return x.SendPublicJSON(paperOf(p))
+}
+
+// cardInPath returns the paper of the registered card that the path names.
+func (s *castingServer) cardInPath(x *web.Exchange) (*casting.Paper, error) {
+	ballot, err := record.ParseContentID(x.PathValue("ballot"))
+	if err != nil {
+		return nil, web.BadRequest("", "%v", err)
+	}
+	card, err := election.ParseCardKey(x.PathValue("card"))
+	if err != nil {
+		return nil, web.BadRequest("", "%v", err)
+	}
+
+	x.AllowMoreTime()
+	p, err := s.box.Card(x.Context(), x.From, ballot, card)
+	if err == nil && p.Registration == nil {
+		return nil, &casting.RefusedError{Refusal: casting.Refusal{
+			Reason:  casting.RefusedNotRegistered,
+			Message: "no registration that is held here names this card",
+		}}
+	}
+	return p, err
+}
+
+// sendCard responds with a [cardPaper].
+func (s *castingServer) sendCard(x *web.Exchange) error {
+	p, err := s.cardInPath(x)
+	if err != nil {
+		return err
+	}
+
+	out := cardPaperOf(p)
+	if out.Unconfirmed, err = s.awaitsConfirmation(x, p); err != nil {
+		return err
+	}
+	if p.Definition.Meeting != nil {
+		found, err := ballots.MeetingsOf(s.node.Elections()).Attendees(x.Context(), ballots.AttendeesQuestion{Meeting: p.Definition.ID.String(), Card: &p.Registration.Card}, nil)
+		if err != nil {
+			return err
+		}
+		for _, member := range found { // none if the card was replaced
+			out.Present, out.Proxy = member.Present, member.Proxy != ""
+		}
+	}
+	return x.SendPublicJSON(out)
+}
+
+// escapeBallotTexts makes invisible characters in the texts of a ballot visible. IDs are signed, so they stay as they
+// are.
+func escapeBallotTexts(d *ballots.BallotDraft) {
+	d.Title = visible.Text(d.Title)
+	for i := range d.Questions {
+		q := &d.Questions[i]
+		q.Text = visible.Text(q.Text)
+		for n := range q.Options {
+			q.Options[n].Label = visible.Text(q.Options[n].Label)
+		}
+	}
+}
+
+// voteReceipt gives a stored vote's position and confirmation level.
+type voteReceipt struct {
+	Header   string           `json:"header"`
+	Content  record.ContentID `json:"content_id"`
+	Place    records.Place    `json:"place"`
+	Party    string           `json:"party"` // the owner of the log
+	Time     problem.Moment   `json:"time"`
+	Level    casting.Level    `json:"level"`
+	Standing records.Standing `json:"standing"`
+	New      bool             `json:"new"`
+}
+
+// takeVote stores a signed vote. Repeating the request returns its current confirmation level.
+func (s *castingServer) takeVote(x *web.Exchange) error {
+	raw, err := io.ReadAll(http.MaxBytesReader(x.Answer, x.Body, casting.MaxRequest))
+	if err != nil {
+		return err
+	}
+	var q casting.Request
+	if err := json.Unmarshal(raw, &q); err != nil {
+		return web.BadRequest("", "%v", err)
+	}
+	if q.Statement == nil || q.Card == nil {
+		return &web.Refusal{Status: http.StatusBadRequest, Reason: "malformed", Text: "error.malformed"}
+	}
+	x.AllowMoreTime()
+	g := s.node.Ledger().Genesis()
+	r, err := s.box.Cast(x.Context(), x.From, q.Statement, *q.Card, q.Wait)
+	if err != nil {
+		return err
+	}
+	rec, err := record.Parse(r.Entry.Record)
+	if err != nil {
+		return err
+	}
+	header, err := rec.Header()
+	if err != nil {
+		return err
+	}
+	out := voteReceipt{Header: header.String(), Place: records.PlaceOf(r.Entry), Party: g.Parties[r.Entry.Header.Origin],
+		Time: problem.Moment{Time: ledger.EntryTime(&r.Entry.Header)}, Level: r.Level, Standing: r.Standing, New: r.New}
+	if out.Content, err = rec.ContentID(); err != nil {
+		return err
+	}
+	return x.SendJSON(out)
+}

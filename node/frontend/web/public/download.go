@@ -1,0 +1,170 @@
+package public
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"os"
+	"strconv"
+	"sync"
+	"time"
+
+	"pyvnode/ledger/durable"
+	"pyvnode/node/frontend/web"
+)
+
+// downloads caches large public files on disk. A file is generated on first request and kept for a
+// while. An interrupted download can be resumed.
+type downloads struct {
+	dir string
+	background
+	mu     sync.Mutex
+	files  map[string]*download // by name
+	making chan struct{}        // allows one file to be generated at a time
+}
+
+// background is the part of a server that runs background work.
+type background interface {
+	Stopping() context.Context
+	Go(func())
+}
+
+// download is a cached file, possibly still being generated.
+type download struct {
+	path string // empty until the file is ready
+	at   time.Time
+	took time.Duration
+	done chan struct{} // closed when it is ready; nil if it is not being made
+	err  error
+}
+
+func newDownloads(b background, dir string) *downloads {
+	return &downloads{background: b, dir: dir, files: map[string]*download{}, making: make(chan struct{}, 1)}
+}
+
+// errMaking tells the browser to retry because the file is still being generated.
+var errMaking = &web.Refusal{Status: http.StatusServiceUnavailable, Reason: "being-made", Text: "error.making"}
+
+// errDownloads says that too many downloads are running.
+var errDownloads = &web.Refusal{Status: http.StatusServiceUnavailable, Reason: "too-many-downloads", Text: "error.downloads"}
+
+// open opens a cached file. It calls write to generate a missing or stale one.
+func (d *downloads) open(ctx context.Context, name string, write func(context.Context, io.Writer) error) (*os.File, time.Time, error) {
+	d.mu.Lock()
+	m := d.files[name]
+	if m == nil {
+		if !d.evict() {
+			d.mu.Unlock()
+			return nil, time.Time{}, errDownloads
+		}
+		m = new(download)
+		d.files[name] = m
+	}
+	life := min(max(downloadLife, downloadShare*m.took), time.Hour)
+	if m.done == nil && (m.path == "" || time.Since(m.at) > life) && d.Stopping().Err() == nil {
+		m.done = make(chan struct{})
+		d.Go(func() { d.create(name, m, write) })
+	}
+	done, wait := m.done, m.path == "" || m.took < countPatience
+	d.mu.Unlock()
+	if done != nil && wait {
+		patience := time.NewTimer(countPatience)
+		defer patience.Stop()
+		select {
+		case <-done:
+		case <-patience.C:
+		case <-ctx.Done():
+			return nil, time.Time{}, context.Cause(ctx)
+		}
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	switch {
+	case m.path != "":
+		f, err := os.Open(m.path)
+		return f, m.at, err
+	case m.err != nil:
+		return nil, time.Time{}, m.err
+	}
+	return nil, time.Time{}, errMaking
+}
+
+// evict removes the oldest file to make room for one more, and reports whether there is room. The caller holds mu.
+func (d *downloads) evict() bool {
+	if len(d.files) < maxKept {
+		return true
+	}
+	oldest := ""
+	for name, m := range d.files {
+		if m.done == nil && (oldest == "" || m.at.Before(d.files[oldest].at)) {
+			oldest = name
+		}
+	}
+	if oldest == "" {
+		return false
+	}
+	_ = os.Remove(d.files[oldest].path) // open files stay readable
+	delete(d.files, oldest)
+	return true
+}
+
+func (d *downloads) create(name string, m *download, write func(context.Context, io.Writer) error) {
+	begun := time.Now()
+	var path string
+	var err error
+	select {
+	case d.making <- struct{}{}:
+		path, err = d.write(write)
+		<-d.making
+	case <-d.Stopping().Done():
+		err = context.Cause(d.Stopping())
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if m.err = err; err == nil {
+		if m.path != "" {
+			_ = os.Remove(m.path) // open files stay readable
+		}
+		m.path, m.at, m.took = path, time.Now(), time.Since(begun)
+	} else if m.path == "" {
+		delete(d.files, name)
+	}
+	close(m.done)
+	m.done = nil
+}
+
+func (d *downloads) write(write func(context.Context, io.Writer) error) (path string, err error) {
+	if err := durable.MkdirAll(d.dir); err != nil {
+		return "", err
+	}
+	f, err := os.CreateTemp(d.dir, "download-*")
+	if err != nil {
+		return "", err
+	}
+	if err := errors.Join(write(d.Stopping(), f), f.Close()); err != nil {
+		return "", errors.Join(err, os.Remove(f.Name()))
+	}
+	return f.Name(), nil
+}
+
+// sendDownload responds with a file that write generates. Concurrent downloads are limited in total
+// and per address.
+func (s *server) sendDownload(x *web.Exchange, name, mediaType string, write func(context.Context, io.Writer) error) error {
+	free, ok := s.downloadSlots.Take(x.From.String())
+	if !ok {
+		return errDownloads
+	}
+	defer free()
+	f, at, err := s.downloads.open(x.Context(), name, write)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = f.Close() }()
+	x.SetFileHeaders(name, mediaType)
+	h := x.Answer.Header()
+	x.SetCacheControl("no-cache")
+	h.Set("ETag", `"`+strconv.FormatInt(at.UnixNano(), 36)+`"`) // a new file has a new time
+	http.ServeContent(x.LongAnswer(), x.Request, "", time.Time{}, f)
+	return nil
+}

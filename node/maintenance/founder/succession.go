@@ -1,0 +1,101 @@
+package founder
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/election"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/electionapp"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/localapi"
+)
+
+// Succession describes a network that is about to be replaced by a successor. Commands and pages
+// both use it, so that they apply the same checks and defaults.
+type Succession struct {
+	Old *ledger.Genesis
+	// Predecessor names the old network and its current digest, for the new genesis document.
+	Predecessor ledger.Predecessor
+	// Unfinished lists the ballots that are open, or closed but not yet decrypted.
+	Unfinished []ballots.ListedBallot
+	// Unopened reports whether a ballot has yet to open.
+	Unopened bool
+}
+
+// ReadSuccession describes the network in a data directory.
+func ReadSuccession(ctx context.Context, o datadir.Options) (_ *Succession, err error) {
+	n, err := localapi.OpenLedger(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, n.Close()) }()
+	return successionOf(ctx, n.Reader, ballots.NewElections(n.Reader, ballots.ElectionOptions{}))
+}
+
+func successionOf(ctx context.Context, r *records.Reader, e ballots.Reader) (*Succession, error) {
+	all, err := e.List(ctx, ballots.ListBallots{}, nil)
+	if err != nil {
+		return nil, err
+	}
+	held := r.Holding()
+	return &Succession{
+		Old:         r.Genesis(),
+		Predecessor: ledger.Predecessor{Network: held.Network, Digest: held.Digest},
+		Unopened: slices.ContainsFunc(all, func(b ballots.ListedBallot) bool {
+			return b.Official && b.Phase == election.PhaseDefined && b.Ended.IsZero()
+		}),
+		Unfinished: electionapp.Uncounted(all),
+	}, nil
+}
+
+// Inherit makes doc the successor of the old network, with the same rules for records. Private
+// kinds are only ever added to, because a published record cannot be taken back.
+func (s *Succession) Inherit(doc *ledger.GenesisDoc) {
+	doc.Predecessor = &s.Predecessor
+	doc.Private = doc.Private || s.Old.Private
+	doc.Strength, doc.KindStrength = s.Old.Strength, maps.Clone(s.Old.KindStrength)
+	doc.MaxHops, doc.MaxRecord = s.Old.MaxHops, s.Old.MaxRecord
+	kinds := slices.Concat(doc.PrivateKinds, s.Old.PrivateKinds)
+	slices.Sort(kinds)
+	doc.PrivateKinds = slices.Compact(kinds)
+}
+
+// CheckBallots refuses the successor doc, founded by own, if a registrar that stays has an unfinished
+// ballot. The ballots of a registrar that leaves do not count: it may be lost, and nobody else can
+// close them.
+func (s *Succession) CheckBallots(own ledger.Origin, doc *ledger.GenesisDoc) error {
+	var titles []string
+	for _, b := range s.Unfinished {
+		if b.Registrar == own || slices.Contains(doc.Members, b.Registrar) || slices.Contains(doc.Cosigners, b.Registrar) {
+			titles = append(titles, b.Title)
+		}
+	}
+	if len(titles) == 0 {
+		return nil
+	}
+	return problem.Refuse(problem.ClassFailure, "ballots-open",
+		"close and count them first, because nobody can vote in a network that has ended; or abandon them",
+		"these ballots are not closed and counted yet: %s", strings.Join(titles, ", ")).Try(problem.GiveOption, "force")
+}
+
+// Warnings lists the losses that come with the successor doc.
+func (s *Succession) Warnings(doc *ledger.GenesisDoc) []string {
+	var all []string
+	for _, b := range s.Unfinished {
+		all = append(all, fmt.Sprintf("the ballot %q is unfinished, and can never be completed once the network ends", b.Title))
+	}
+	for _, kind := range s.Old.PrivateKinds {
+		if !slices.Contains(doc.PrivateKinds, kind) {
+			all = append(all, fmt.Sprintf("records of kind %q are private in the old network, but the new one publishes them", kind))
+		}
+	}
+	return all
+}

@@ -1,0 +1,257 @@
+package recovery
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"pyvnode/ledger"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/core/backup"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/identity"
+	"pyvnode/node/core/records"
+	"pyvnode/node/maintenance/stores"
+)
+
+// BackupOptions configures [Backup].
+type BackupOptions struct {
+	Dir       string // the backup directory
+	Data      string // the data directory
+	Config    string // the configuration file; empty if there is none
+	LegacyDir string // see [settings.Config.LegacyDir]
+	MinFree   uint64 // see [datadir.Options]
+	// Copied, if not nil, sets [health.Destination.Copied] for the directory.
+	Copied *bool
+	backup.Options
+
+	download    bool                                                    // the directory is temporary, and so is not remembered
+	checkpoints func(context.Context, string) (*backup.Snapshot, error) // see ReadCheckpoints
+}
+
+// ReadCheckpoints reads the cosigned checkpoints that the backup will hold. A checkpoint is useless
+// without all its entries, so call it before taking a snapshot of the ledger. [Backup] calls it otherwise.
+func (o *BackupOptions) ReadCheckpoints() {
+	raw, err := os.ReadFile(filepath.Join(o.Data, datadir.CheckpointsFile))
+	o.checkpoints = func(context.Context, string) (*backup.Snapshot, error) {
+		switch {
+		case errors.Is(err, fs.ErrNotExist):
+			return nil, nil
+		case err != nil:
+			return nil, err
+		case !json.Valid(raw):
+			return nil, errors.New("it is damaged")
+		}
+		content := func() ([]byte, error) { return raw, nil }
+		return &backup.Snapshot{Files: map[string]func() ([]byte, error){"": content}}, nil
+	}
+}
+
+// BackupOptionsOf returns the backup options for a configuration.
+func BackupOptionsOf(c *settings.Config) BackupOptions {
+	return BackupOptions{Dir: c.Text(settings.BackupDir), Data: c.Data(), Config: c.File, LegacyDir: c.LegacyDir(), MinFree: datadir.MinFree(c),
+		Options: backup.Options{Recipients: c.Recipients()}}
+}
+
+// describeStore implements [backup.Describe].
+func describeStore(name string) (backup.Source, bool) {
+	s, root := stores.Find(name)
+	if s.Backup != stores.BackupPlain && s.Backup != stores.BackupSecret {
+		return backup.Source{}, false
+	}
+	return backup.Source{
+		Name:     root,
+		Dir:      s.Dir,
+		Secret:   s.Backup == stores.BackupSecret,
+		Optional: s.Optional,
+		External: root == stores.SettingsFile,
+		Cache:    s.Cache,
+		Unshared: s.Unshared,
+		Check:    s.Check,
+		Snapshot: s.Snapshot,
+	}, true
+}
+
+// isBackedUp reports whether a path is a backed-up store, lies in one, or is a directory of such stores.
+func isBackedUp(name string) bool {
+	for _, s := range stores.All() {
+		for pattern := s.Path; pattern != "." && s.Backup != stores.BackupNever; pattern = path.Dir(pattern) {
+			if ok, _ := path.Match(pattern, name); ok {
+				return true
+			}
+		}
+	}
+	_, ok := describeStore(name)
+	return ok
+}
+
+// elsewhere returns the path of a store that the settings can place outside the data directory, and
+// "" for any other.
+func (o *BackupOptions) elsewhere(name string) string {
+	top, rest, _ := strings.Cut(name, "/")
+	switch {
+	case top == settings.LegacyDirName && o.LegacyDir != "":
+		return filepath.Join(o.LegacyDir, rest)
+	case name == stores.SettingsFile:
+		return o.Config
+	}
+	return ""
+}
+
+// sources returns the stores to back up besides the ledgers.
+func (o *BackupOptions) sources(ctx context.Context, reader *records.Reader) (all []backup.Source) {
+	for _, s := range stores.All() {
+		found := maps.Collect(stores.Matches(o.Data, s.Path))
+		if path := o.elsewhere(s.Path); path != "" {
+			found[s.Path] = path
+		}
+		if len(found) == 0 || s.Needed != nil && !s.Needed(ctx, reader) {
+			continue
+		}
+		for _, name := range slices.Sorted(maps.Keys(found)) {
+			if source, ok := describeStore(name); ok {
+				source.Path = found[name]
+				if name == datadir.CheckpointsFile {
+					source.Snapshot = o.checkpoints
+				}
+				all = append(all, source)
+			}
+		}
+	}
+	return all
+}
+
+// omittedStores returns the stores that have content which a restore will lack.
+func omittedStores(data string) (all []string) {
+	for _, s := range stores.All() {
+		if s.Loss == "" {
+			continue
+		}
+		for name, path := range stores.Matches(data, s.Path) {
+			entries, _ := os.ReadDir(path)
+			if !s.Dir || slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
+				_, root := stores.Find(name + "/" + e.Name())
+				return root == name
+			}) {
+				all = append(all, s.Path)
+				break
+			}
+		}
+	}
+	return all
+}
+
+// Backup adds a generation to a node's backup; see [backup.Write], which may return both a result and
+// an error. It records the outcome in the data directory, if that is writable.
+func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*backup.Result, error) {
+	dir, err := filepath.Abs(o.Dir)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range o.AcceptLoss {
+		if !isBackedUp(path.Clean(name)) {
+			return nil, problem.Refuse(problem.ClassUsage, "usage", "name a path in the data directory, such as vault",
+				"%q is not a store that is backed up", name)
+		}
+	}
+	o.Least = 2 * o.MinFree // stay above the threshold of the low-disk warning
+	restore := health.ReadRestoreState(o.Data)
+	if restore.RestoreReport != nil {
+		o.KeepAll = true // the restored generation may have been the wrong one
+	}
+	log, _ := health.ReadBackupLog(o.Data) // a damaged one is replaced
+	vanished := log.Destination(dir) != nil && !backup.Exists(dir)
+
+	if o.checkpoints == nil {
+		o.ReadCheckpoints()
+	}
+	of := backup.Node{
+		Store:         reader.Store(),
+		Data:          o.Data,
+		Sources:       o.sources(ctx, reader),
+		Describe:      describeStore,
+		Irreplaceable: []string{vault.Dir},
+		DigestKey:     []byte(rand.Text()),
+		Predecessors:  datadir.Predecessors(o.Data, reader.Genesis()),
+		Omitted:       omittedStores(o.Data),
+		Destinations:  log.Dirs(),
+		GapFrom:       restore.Gap.From,
+	}
+	if own, ok := reader.Own(); ok {
+		of.Origin = &own
+	}
+	if d, err := identity.Deriver(o.Data); err == nil { // otherwise no store is shared with the last generation
+		of.DigestKey = d.Key()
+	}
+	if next, err := identity.ReadNext(o.Data); err == nil {
+		of.NextOrigin = new(ledger.OriginOf(next))
+	}
+	if !o.download && log.Destination(dir) == nil {
+		of.Destinations = append(of.Destinations, dir)
+	}
+	for e := range records.History(ctx, reader) {
+		of.Earlier = append(of.Earlier, e.Reader)
+	}
+
+	r, err := backup.Write(ctx, dir, of, o.Options)
+	if r == nil && ctx.Err() != nil {
+		return nil, err
+	}
+	if failed := o.record(dir, r, err); failed != nil && r != nil {
+		r.Warnings = append(r.Warnings, "the backup could not be recorded in the data directory: "+failed.Error())
+	}
+	if vanished && r != nil {
+		r.Warnings = append(r.Warnings, "the backup that was in "+dir+" is not there, so a new one was begun: check that its disk is mounted")
+	}
+	return r, err
+}
+
+// record stores the outcome of a backup, so that a failure is still reported after a restart.
+func (o *BackupOptions) record(dir string, r *backup.Result, err error) error {
+	log, _ := health.ReadBackupLog(o.Data) // a damaged one is replaced
+	if log.Destination(dir) == nil && !o.download && (r != nil || o.Expected) {
+		log.Destinations = append(log.Destinations, health.Destination{Dir: dir})
+	}
+	d := cmp.Or(log.Destination(dir), new(health.Destination))
+	if o.Copied != nil {
+		d.Copied = *o.Copied
+	}
+
+	if r != nil {
+		err = r.Err() // a refused purge is no failure of the backup
+		if err == nil && r.HasRetiredKey() {
+			err = backup.ErrRetiredKey
+		}
+		d.Time = r.Time
+		d.Network = r.Held.Network
+		d.Contents = contentsOf(r.Manifest)
+	}
+	if err != nil {
+		d.Error = problem.MessageOf(err)
+	} else {
+		d.Error = ""
+		log = &health.BackupLog{
+			BackedUp:     health.BackedUp{Time: r.Time, Dir: dir, Secrets: r.Secrets()},
+			Destinations: log.Destinations,
+			Contents:     d.Contents,
+		}
+		if !o.download { // a download leaves this disk
+			log.Disk = backup.DiskOf(dir)
+			log.SameDisk = o.holdsData(log.Disk)
+		}
+	}
+	log.Error = d.Error
+	return log.Write(o.Data)
+}

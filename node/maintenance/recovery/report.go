@@ -1,0 +1,217 @@
+package recovery
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
+	"pyvnode/ledger/store"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/core/backup"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/identity"
+	"pyvnode/node/core/records"
+	"pyvnode/node/maintenance/founder"
+	"pyvnode/node/maintenance/stores"
+)
+
+// storeTime returns the time as of which a generation has a store. If it has no copy, the store did not
+// exist when the secrets were last backed up.
+func storeTime(m *backup.Manifest, name string) time.Time {
+	if c := m.Store(name); c != nil {
+		return c.Time
+	}
+	for _, f := range m.Failures {
+		if f.Store == name {
+			return f.Kept
+		}
+	}
+	if s, _ := describeStore(name); s.Secret {
+		return m.Secrets()
+	}
+	return m.Time
+}
+
+func newRestoreReport(r *backup.Result) *health.RestoreReport {
+	report := &health.RestoreReport{
+		Restored:   time.Now().UTC(),
+		Backup:     r.Time,
+		Generation: r.Number,
+		Vault:      storeTime(r.Manifest, vault.Dir),
+	}
+	for _, w := range r.Warnings {
+		report.Add("", "%s", w)
+	}
+	return report
+}
+
+// report lists what the restored data directory dir lacks.
+func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Result) *health.RestoreReport {
+	report := newRestoreReport(r)
+	if !vault.Exists(dir) {
+		report.Vault = time.Time{}
+	}
+	if o.Alone {
+		report.Add(store.LedgerDir, "records and votes after %s are lost", backup.FormatTime(r.Time))
+	} else {
+		report.Add(store.LedgerDir, "records and votes after %s return only if another node has them", backup.FormatTime(r.Time))
+	}
+
+	if o.Unlock == nil || r.Secrets().IsZero() {
+		report.Add(identity.File, "no secrets were restored: the node has no key, users, vault, or settings from the console")
+	} else {
+		report.Add("", "users, settings and private details are as of %s: repeat any later changes and erasures, and check later mailings",
+			backup.FormatTime(r.Secrets()))
+		if _, err := os.Lstat(filepath.Join(dir, identity.File)); err != nil && r.Origin != nil {
+			report.Add(identity.File, "the backup lacks the node's current key")
+		}
+	}
+	if g, err := store.ReadGenesisFile(dir); err == nil && g.Private {
+		report.Add(store.LedgerDir, "access is as of the backup, so member links, observers and pages for everyone are suspended "+
+			"until the node has caught up with another party. Without one, replace the member link, "+
+			"check the observers and what everyone can read, and then dismiss this report")
+	}
+	for _, f := range r.Failures {
+		report.Add(f.Store, "the last backup could not include %v", f)
+	}
+	for _, name := range r.Accepted {
+		report.Add(name, "the loss of %s was accepted before this backup", name)
+	}
+	for _, c := range r.Stores {
+		if c.Unchecked {
+			report.Add(c.Name, "the backup could not fully check %s: if it does not open, restore it from an older generation", c.Name)
+		}
+	}
+
+	for _, s := range stores.All() {
+		if s.Loss != "" && slices.Contains(r.Omitted, s.Path) {
+			report.Add(s.Path, "%s", s.Loss)
+		}
+	}
+	if r.Genesis == nil {
+		report.Add(settings.ChosenFile, "an older release made this backup, without the settings from the console: choose the public address, "+
+			"relays and daily backups again. Voting cards, key shares and the record of email are in no backup")
+	}
+	if c := r.Store(stores.SettingsFile); c != nil {
+		report.Add(stores.SettingsFile, "the configuration file of %s does not apply yet, nor do any automatic backups that it sets: "+
+			"move %s from the data directory to %s, since its relative paths start there",
+			backup.FormatTime(c.Time), stores.SettingsFile, cmp.Or(c.From, "its original place"))
+	}
+
+	s, err := founder.ReadSuccession(ctx, datadir.Options{Data: dir, Logger: o.Logger})
+	if err != nil {
+		report.Add(store.LedgerDir, "the unfinished ballots could not be listed: %v", err)
+		return report
+	}
+	voting := s.Unopened // cards are handed out before a ballot opens
+	for _, b := range s.Unfinished {
+		if b.Ended == (ledger.Hash{}) {
+			voting = true
+			report.Add(store.LedgerDir, "the ballot %q was unfinished in the backup: any later votes are lost unless another node has them", b.Title)
+		}
+	}
+	switch {
+	case voting && o.Alone:
+		report.Add(store.LedgerDir, outdatedRolls)
+	case voting:
+		report.Add(store.LedgerDir, "all of this applies only if no other node returns the later records: "+outdatedRolls)
+	}
+	return report
+}
+
+const outdatedRolls = "cards that were cancelled after the backup work again, and cards made after it do not. " +
+	"Before voting continues, repeat later card replacements, proxies, check-ins, and additions and removals of voters. " +
+	"Members who voted after the backup must vote again, even if voting had closed"
+
+// caughtUpCheck is the interval at which a restored node looks whether it has caught up.
+const caughtUpCheck = 250 * time.Millisecond
+
+// FindLostNames waits until a restored node has its whole log again. It then adds the records whose
+// private details are newer than the restored vault to the restore report.
+func FindLostNames(ctx context.Context, data string, r *records.Reader, log *slog.Logger) {
+	report := health.ReadRestoreState(data).RestoreReport
+	if report == nil {
+		return
+	}
+	for datadir.Restored(data) {
+		select {
+		case <-time.After(caughtUpCheck):
+		case <-ctx.Done():
+			return
+		}
+	}
+
+	found, err := commitmentsBetween(ctx, r, report.Vault.Truncate(time.Millisecond), report.Restored)
+	if err == nil {
+		err = health.PresumeNamesLost(data, found)
+	}
+	if err != nil && ctx.Err() == nil {
+		log.Warn("cannot list the private details that the restore lost", "error", err)
+	}
+}
+
+// commitmentsBetween returns the node's own records from a period that commit to vault entries.
+func commitmentsBetween(ctx context.Context, r *records.Reader, from, to time.Time) (all []health.LostName, err error) {
+	for _, l := range records.Ledgers(ctx, r) {
+		own, ok := l.Own()
+		if !ok {
+			continue
+		}
+		for e, err := range l.Store().Log(ctx, own, 0, ledger.MaxSeq) {
+			if err != nil {
+				return nil, err
+			}
+			if at := ledger.EntryTime(&e.Header); at.Before(from) || at.After(to) {
+				continue
+			}
+			if commits := commitmentsOf(e); len(commits) > 0 {
+				all = append(all, lostName(e, commits))
+			}
+		}
+	}
+	return all, nil
+}
+
+// lostName describes an entry for the report, by its book and reference if it is a transaction.
+func lostName(e *ledger.Entry, commits []ledger.Hash) health.LostName {
+	name := health.LostName{Kind: e.Header.Kind, Record: e.Header.RecordUUID, Commits: commits}
+	if parsed, err := record.Parse(e.Record); err == nil && name.Kind == book.Kind {
+		event := book.Decode(name.Kind, parsed)
+		if t, ok := event.Body.(*book.Transaction); ok && event.Action == book.ActionPost {
+			name.Book, name.Ref = event.Book.String(), t.Ref
+		}
+	}
+	return name
+}
+
+// commitmentsOf returns the commitments of a book's record, or of a voter's registration.
+func commitmentsOf(e *ledger.Entry) (all []ledger.Hash) {
+	if e.Header.Kind != book.Kind && e.Header.Kind != election.KindVote {
+		return nil
+	}
+	parsed, err := record.Parse(e.Record)
+	if err != nil || parsed.Payload() == nil {
+		return nil
+	}
+
+	one, _ := parsed.Payload().Get(record.Text("commit"))
+	many, _ := parsed.Payload().Get(record.Text("commits"))
+	values, _ := many.(record.List)
+	for _, v := range append(values, one) {
+		text, _ := v.(record.Text)
+		if commit, err := ledger.ParseHash(string(text)); err == nil {
+			all = append(all, commit)
+		}
+	}
+	return all
+}

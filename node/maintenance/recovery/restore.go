@@ -1,0 +1,254 @@
+package recovery
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"filippo.io/age"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/core/backup"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/identity"
+	"pyvnode/node/core/records"
+	"pyvnode/node/maintenance/stores"
+)
+
+// RestoreOptions configures [Restore], [VerifyBackup] and [RestoreStore].
+type RestoreOptions struct {
+	datadir.Options
+	LegacyDir string // see [BackupOptions]; used only by [RestoreStore]
+
+	// See [backup.RestoreOptions].
+	Unlock     func(passphrase bool) ([]age.Identity, error)
+	Generation int
+	Salvage    bool
+	Progress   func(done, total uint64)
+}
+
+func (o *RestoreOptions) backup() backup.RestoreOptions {
+	return backup.RestoreOptions{
+		Unlock:     o.Unlock,
+		Generation: o.Generation,
+		Salvage:    o.Salvage,
+		Describe:   describeStore,
+		Ledger:     datadir.StoreOptions(o.Options, store.Options{}),
+		Progress:   o.Progress,
+	}
+}
+
+// Restore creates a data directory from a backup, with a [health.RestoreState]; see [backup.Restore].
+// Unless o.Alone is set, the node signs nothing until all parties have reported the head of its log.
+func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result, error) {
+	opts := o.backup()
+	opts.Finish = func(dir string, r *backup.Result) error {
+		if err := checkRestoredKey(dir, from, r.Origin); err != nil {
+			return err
+		}
+		if err := restoreBackupLog(dir, from, r.Manifest); err != nil {
+			return err
+		}
+		g, err := store.ReadGenesisFile(dir)
+		if err != nil {
+			return err
+		}
+
+		report := o.report(ctx, dir, r)
+		return health.UpdateRestoreState(dir, func(s *health.RestoreState) {
+			s.RestoreReport = report
+			s.Waiting = !o.Alone
+			s.Unreviewed = g.Private
+			// The node may have been backed up before it had announced an earlier restore.
+			s.Gap = health.Gap{From: cmp.Or(r.GapFrom, s.Gap.From, r.Time), Until: time.Now()}
+		})
+	}
+	return backup.Restore(ctx, from, o.Data, opts)
+}
+
+// Stage restores a backup beside the unused node that runs in o.Data. [datadir.Dir.Settle] puts it in
+// place.
+func Stage(ctx context.Context, from string, o RestoreOptions) error {
+	o.Data = filepath.Join(o.Data, datadir.RestoringDir)
+	if err := os.RemoveAll(o.Data); err != nil {
+		return err
+	}
+	if _, err := Restore(ctx, from, o); err != nil {
+		return errors.Join(err, os.RemoveAll(o.Data))
+	}
+	return nil
+}
+
+// checkRestoredKey returns an error if the restored key is not that of the backed-up node. The secrets
+// may be older than a key rotation: the next key is then installed, or else the retired one set aside.
+func checkRestoredKey(dir, from string, want *ledger.Origin) error {
+	key, err := identity.Read(dir)
+	if errors.Is(err, identity.ErrMissing) {
+		return nil
+	}
+	if err != nil || want == nil || ledger.OriginOf(key) == *want {
+		return err
+	}
+
+	have := ledger.OriginOf(key)
+	chain, err := datadir.ReadChain(dir)
+	if err != nil {
+		return err
+	}
+	if next, err := identity.ReadNext(dir); err == nil && ledger.OriginOf(next) == *want {
+		return stores.Dir(dir).InstallNextKey(chain)
+	}
+	for i := range chain.Links {
+		if chain.At(i).Names(have) && !chain.Last().Names(have) {
+			if err := identity.KeepDeriver(dir); err != nil {
+				return err
+			}
+			_, err := backup.SetAside(filepath.Join(dir, identity.File))
+			return err
+		}
+	}
+	return &identity.Error{Path: from, Detail: fmt.Sprintf("it belongs to %v, but the backup is of %v", have, want)}
+}
+
+// restoreBackupLog records the restored backup as the last one. It also makes the node expect its
+// other backups, so that it notices a missing disk.
+func restoreBackupLog(dir, from string, m *backup.Manifest) error {
+	from, err := filepath.Abs(from)
+	if err != nil {
+		return err
+	}
+	log := health.BackupLog{
+		BackedUp: health.BackedUp{Time: m.Time, Dir: from, Secrets: m.Secrets()},
+		Contents: contentsOf(m),
+	}
+	if log.Contents.VaultKey == "" { // releases up to 0.3.0 did not record it
+		log.Contents.VaultKey = vault.KeyID(dir)
+	}
+	for _, d := range m.Destinations {
+		log.Destinations = append(log.Destinations, health.Destination{Dir: d})
+	}
+	return log.Write(dir)
+}
+
+// VerifyBackup tests a backup and its key without restoring it; see [backup.Verify]. The result's
+// failures are those of the backup that wrote the generation.
+func VerifyBackup(ctx context.Context, from string, o RestoreOptions) (*backup.Result, error) {
+	r, err := backup.Verify(ctx, from, o.backup())
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range r.Stores {
+		if c.Unchecked {
+			r.Warnings = append(r.Warnings, c.Name+" was not fully checked when it was backed up, and may not open: unlock it, then back up again")
+		}
+	}
+	switch {
+	case r.Secrets().IsZero():
+		r.Warnings = append(r.Warnings, "the backup has no secrets, not even the node's key")
+	case o.Unlock == nil:
+		r.Warnings = append(r.Warnings, "the secrets were not tested")
+	case r.HasRetiredKey():
+		return nil, backup.ErrRetiredKey
+	}
+	return r, nil
+}
+
+// RestoreStore replaces one store of a stopped node, or one file of it, by its copy in a backup. The
+// old content is set aside.
+func RestoreStore(ctx context.Context, from, name string, o RestoreOptions) (_ *backup.Result, err error) {
+	name = path.Clean(filepath.ToSlash(name))
+	s, root := stores.Find(name)
+	if root == "" || s.Backup == stores.BackupNever || s.Scope == stores.ScopeNetwork {
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "name a path in the data directory, such as vault; the ledger needs a full restore",
+			"%q is not a store that can be restored by itself", name)
+	}
+	g, err := records.OwnGenesis(o.Data)
+	if err != nil {
+		return nil, err
+	}
+	unlock, err := durable.LockDir(filepath.Join(o.Data, store.LedgerDir), false)
+	if err != nil {
+		return nil, fmt.Errorf("stop the node first: %s is %w", o.Data, err)
+	}
+	defer func() { err = errors.Join(err, unlock()) }()
+
+	target := cmp.Or((&BackupOptions{LegacyDir: o.LegacyDir}).elsewhere(name), filepath.Join(o.Data, name))
+	opts := o.backup()
+	opts.Finish = func(staged string, _ *backup.Result) error { return checkKeepsKey(o.Data, staged, g) }
+	r, aside, err := backup.Repair(ctx, from, name, target, opts, func(m *backup.Manifest) error {
+		return checkOwnBackup(o.Data, g, m)
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	asOf := storeTime(r.Manifest, root)
+	r.Warnings = append(r.Warnings, fmt.Sprintf("changes to %s after %s are lost", name, backup.FormatTime(asOf)))
+	if key, err := identity.Read(o.Data); err == nil && name == identity.File && g.Predecessor != nil && !g.Names(ledger.OriginOf(key)) {
+		r.Warnings = append(r.Warnings, "the current network does not name the restored key, which may be a retired one")
+	}
+	if aside != "" {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("the replaced copy is now %s: delete it once all is well", aside))
+	}
+	if name == vault.Dir {
+		err = finishVaultRepair(o.Data, aside, r)
+	}
+	return r, err
+}
+
+// checkKeepsKey returns an error if a staged repair would replace a key that the network names by another.
+func checkKeepsKey(data, staged string, g *ledger.Genesis) error {
+	current, errCurrent := identity.Read(data)
+	saved, errSaved := identity.Read(staged)
+	if errCurrent == nil && errSaved == nil && g.Names(ledger.OriginOf(current)) && !current.Equal(saved) {
+		return problem.Refuse(problem.ClassDisagree, "other-backup", "the node's key needs no repair; back it up with a recipient or a passphrase",
+			"the backup has a retired key, so the current one was left in place").Try(problem.BackUp)
+	}
+	return nil
+}
+
+// checkOwnBackup returns an error if a generation belongs to another network or party.
+func checkOwnBackup(data string, g *ledger.Genesis, m *backup.Manifest) error {
+	ours := m.Held.Network == g.Network() || slices.Contains(datadir.Predecessors(data, g), m.Held.Network)
+	// A key that the network does not name may be a damaged or a retired one.
+	if key, err := identity.Read(data); err == nil && m.Origin != nil && g.Names(ledger.OriginOf(key)) && g.Names(*m.Origin) {
+		ours = ours && *m.Origin == ledger.OriginOf(key)
+	}
+	if !ours {
+		return problem.Refuse(problem.ClassDisagree, "other-backup", "name this node's backup",
+			"the backup is of another node, %v in the network %q", m.Origin, m.Name)
+	}
+	return nil
+}
+
+// finishVaultRepair keeps the outbox if it can, and has the node look for the names that are lost.
+func finishVaultRepair(data, aside string, r *backup.Result) error {
+	if aside != "" {
+		left, err := vault.MoveOutbox(aside, filepath.Join(data, vault.Dir))
+		if err != nil {
+			return err
+		}
+		if left {
+			r.Warnings = append(r.Warnings, "the record of sent email stays with the replaced vault, whose key may differ, and so do the codes of cards: letters may be sent twice")
+		}
+	}
+
+	return health.UpdateRestoreState(data, func(s *health.RestoreState) {
+		report := newRestoreReport(r)
+		if s.RestoreReport != nil {
+			report.Losses = append(s.Losses, report.Losses...)
+		}
+		s.RestoreReport = report
+	})
+}

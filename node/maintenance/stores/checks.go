@@ -1,0 +1,108 @@
+package stores
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"unicode/utf8"
+
+	"pyvnode/ledger/durable"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/core/backup"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/identity"
+	"pyvnode/node/core/records"
+	"pyvnode/node/services/logo"
+	"pyvnode/node/services/mail"
+	"pyvnode/node/services/unconfirmed"
+)
+
+// maxCheckedJSON exceeds the size limit of every JSON store, in bytes.
+const maxCheckedJSON = 64 << 20
+
+func checkJSON(path string) error {
+	raw, err := durable.ReadFile(path, maxCheckedJSON)
+	if err == nil && (!json.Valid(raw) || !utf8.Valid(raw)) {
+		return &durable.DamageError{Path: path, Detail: "it is not valid JSON"}
+	}
+	return err
+}
+
+func checkChain(path string) error {
+	_, err := datadir.ReadStoredChain(filepath.Dir(path))
+	return err
+}
+
+func checkDeriver(path string) error {
+	_, err := identity.Deriver(filepath.Dir(path))
+	return err
+}
+
+func checkLogo(path string) error {
+	_, err := logo.Thumbnail(filepath.Dir(path))
+	return err
+}
+
+func checkPeerList(path string) error {
+	_, err := settings.ReadPeerList(path)
+	return err
+}
+
+func checkMailbox(path string) error {
+	key, err := identity.Read(filepath.Dir(path))
+	if err != nil {
+		return fmt.Errorf("it cannot be checked without the node's key: %w", err)
+	}
+	return mail.CheckFile(filepath.Dir(path), key.Seed())
+}
+
+// unchanging returns the snapshot function of a key that is never replaced. A flipped bit would give
+// another valid key, so any change counts as damage.
+func unchanging(check func(path string) error) func(context.Context, string) (*backup.Snapshot, error) {
+	return func(ctx context.Context, path string) (*backup.Snapshot, error) {
+		if err := check(path); err != nil {
+			return nil, err
+		}
+		return backup.AppendOnly(ctx, path)
+	}
+}
+
+func snapshotVault(ctx context.Context, dir string) (*backup.Snapshot, error) {
+	v, err := vault.Inspect(ctx, dir)
+	if errors.Is(err, vault.ErrNoVault) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	s := &backup.Snapshot{
+		ID:      v.ID.String(),
+		KeyID:   v.KeyID,
+		Version: v.Version(),
+		Extends: v.Extends,
+		Files:   v.Files,
+		Main:    vault.Sealed,
+	}
+	if !v.Checked {
+		s.Unchecked = "its checksums are out of date until it is next unlocked"
+	}
+	return s, nil
+}
+
+// needsOwnCopy reports whether the copy that a final ledger replaced may hold anything of value: the
+// proof of a rewrite, or records that missed the end of their network.
+func needsOwnCopy(ctx context.Context, r *records.Reader) bool {
+	for e := range records.History(ctx, r) {
+		if d := e.Dropped(ctx); len(d.Forks) > 0 || len(d.Omissions) > 0 {
+			return true
+		}
+	}
+
+	waiting, err := unconfirmed.List(ctx, r, books.NewBooks(r, nil, nil, nil))
+	return err != nil || len(waiting) > 0
+}

@@ -1,0 +1,105 @@
+package stores
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"sync"
+	"time"
+
+	"pyvnode/ledger/durable"
+	"pyvnode/node/apps/ballots/registry"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
+)
+
+// Monitor checks a running node's stores for its status, which pages ask for all the time. So it
+// checks a store again only after a change, and not soon after a slow check.
+type Monitor struct {
+	mu      sync.Mutex
+	results map[string]storeResult
+}
+
+type storeResult struct {
+	stamp string    // see stampOf
+	pause time.Time // no new check before this time
+	err   error
+}
+
+const (
+	slowCheck      = 250 * time.Millisecond
+	slowCheckPause = 10 * time.Minute
+)
+
+// stampOf returns the sizes and modification times of a file, or of a directory's entries.
+func stampOf(path string, info fs.FileInfo) string {
+	stamp := fmt.Appendln(nil, info.Size(), info.ModTime(), info.Mode())
+	if info.IsDir() {
+		entries, _ := os.ReadDir(path) // the check reports an unreadable directory
+		for _, e := range entries {
+			if info, err := e.Info(); err == nil {
+				stamp = fmt.Appendln(stamp, info.Size(), info.ModTime())
+			}
+		}
+	}
+	return string(stamp)
+}
+
+func (m *Monitor) check(s *Store, path string, info fs.FileInfo) error {
+	if s.Check == nil || s.Cache || !info.IsDir() && !info.Mode().IsRegular() { // a pipe would block
+		return nil
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	began, stamp := time.Now(), stampOf(path, info)
+	if last := m.results[path]; last.stamp == stamp || began.Before(last.pause) {
+		return last.err
+	}
+	result := storeResult{stamp: stamp, err: s.Check(path)}
+	if time.Since(began) > slowCheck {
+		result.pause = began.Add(slowCheckPause)
+	}
+	if m.results == nil {
+		m.results = map[string]storeResult{}
+	}
+	m.results[path] = result
+	return result.err
+}
+
+// Warnings reports the stores that are damaged, unencrypted, or open to other users of the machine.
+func (m *Monitor) Warnings(data string) (all []health.Warning) {
+	for _, s := range storeTable {
+		if s.Check == nil && !s.Private {
+			continue
+		}
+		for name, path := range Matches(data, s.Path) {
+			info, err := os.Stat(path)
+			if err == nil && s.Private && durable.CheckPrivate(path, info) != nil {
+				all = append(all, health.Warning{
+					Reason:  "exposed-store",
+					Message: fmt.Sprintf("the store %s is private, but its mode %#o admits other users of this machine", name, info.Mode().Perm()),
+					Hint:    fmt.Sprintf("run: chmod go= %q", path),
+				})
+			}
+			if err == nil {
+				err = m.check(&s, path, info)
+			}
+			if err == nil || !exists(path) {
+				continue
+			}
+
+			w := health.Warning{
+				Reason:  "damaged-store",
+				Message: "the store " + name + " cannot be used: " + problem.MessageOf(err),
+				Hint:    "stop the node, and move the file away",
+			}
+			if s.Backup != BackupNever {
+				w.Hint = "stop the node, and restore the store"
+				w.ToDo = problem.Do(problem.RestoreStore, "", name)
+			}
+			all = append(all, w)
+		}
+	}
+	return append(all, registry.PlainCardWarnings(data)...)
+}

@@ -1,0 +1,24 @@
+package mail
+
+import (
+	"strings"
+	"testing"
+
+	"pyvnode/ledger"
+	"pyvnode/node/apps/ballots"
+)
+
+func TestCardSaysWhereALocalLinkWorks(t *testing.T) {
+	t.Parallel()
+	for page, want := range map[string]bool{"http://192.168.1.20:4782": true, "https://vote.example.org": false} {
+		s := &Service{o: Options{
+			Genesis:  new(ledger.Genesis),
+			Links:    func() (string, string) { return page, "" },
+			Branding: func() Branding { return Branding{} },
+		}}
+		text := s.Preview(Sample{Draft: &ballots.BallotDraft{Title: "Roof"}}).Text()
+		if got := strings.Contains(text, "only on the Wi-Fi"); got != want {
+			t.Errorf("the card for %s mentions the Wi-Fi: %v, want %v", page, got, want)
+		}
+	}
+}

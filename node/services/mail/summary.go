@@ -1,0 +1,117 @@
+package mail
+
+import (
+	"cmp"
+	"maps"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger/record"
+	"pyvnode/node/base/vault"
+)
+
+// Summary counts the messages of one mailing. It names nobody, so it is kept outside the vault and
+// is included in backups.
+type Summary struct {
+	Queued   int `json:"queued,omitempty"`
+	Accepted int `json:"accepted,omitempty"`
+	Refused  int `json:"refused,omitempty"`
+	// Moved counts the voters whose address has changed since their card was emailed.
+	Moved int `json:"moved,omitempty"`
+	// Unrecorded counts the messages that were sent or queued before the node was restored from a
+	// backup. Backups have no outbox, so their recipients are unknown.
+	Unrecorded int `json:"unrecorded,omitempty"`
+}
+
+func summaryKey(kind Kind, subject record.ContentID) string {
+	return string(kind) + "/" + subject.String()
+}
+
+// Summary returns the counts of a mailing. It needs no vault and does not block. A ballot is
+// identified by its ID before any amendment.
+func (s *Service) Summary(kind Kind, subject record.ContentID) Summary {
+	key := summaryKey(kind, subject)
+	stored := s.config.Load().Summaries[key]
+	if live, ok := s.progress.Load().summaries[key]; ok {
+		live.Unrecorded = stored.Unrecorded
+		return live
+	}
+	return stored
+}
+
+// count adds n to the summary that a delivery belongs to.
+func (o *outbox) count(d *delivery, n int) {
+	key := summaryKey(d.Kind, d.Subject)
+	sum := o.summaries[key]
+	switch d.State {
+	case Queued:
+		sum.Queued += n
+	case Accepted:
+		sum.Accepted += n
+	case Refused:
+		sum.Refused += n
+	}
+	o.summaries[key] = sum
+}
+
+// countMoved updates [Summary.Moved], the one count that depends on the vault.
+func (o *outbox) countMoved(v *vault.Vault) error {
+	var sent []*delivery
+	var entries []uuid.UUID
+	for _, d := range o.deliveries {
+		if d.Kind != Card || d.Card == nil || d.Undelivered {
+			continue
+		}
+		sent = append(sent, d)
+		entries = append(entries, d.Entry)
+	}
+	addresses, err := readAddresses(v, entries)
+	if err != nil {
+		return err
+	}
+
+	moved := map[string]int{}
+	for _, d := range sent {
+		a := addresses[d.Entry] // empty for an erased voter
+		if a.listed != "" && a.listed != *cmp.Or(d.Listed, &a.registered) && !sameAddress(a.listed, d.Address) {
+			moved[summaryKey(Card, d.Subject)]++
+		}
+	}
+	for key, sum := range o.summaries {
+		sum.Moved = moved[key]
+		o.summaries[key] = sum
+	}
+	return nil
+}
+
+// changeSummaries applies change to a copy of the stored summaries, and stores it if it differs.
+func (s *Service) changeSummaries(change func(map[string]Summary)) error {
+	old, next := s.config.Load().Summaries, map[string]Summary{}
+	maps.Copy(next, old)
+	if change(next); maps.Equal(old, next) {
+		return nil
+	}
+	return s.updateConfig(func(c *config) error {
+		c.Summaries = next
+		return nil
+	})
+}
+
+// saveSummaries stores the outbox's counts. The caller must hold mu.
+func (s *Service) saveSummaries() error {
+	return s.changeSummaries(func(all map[string]Summary) {
+		for key, sum := range s.outbox.summaries {
+			sum.Unrecorded = all[key].Unrecorded
+			all[key] = sum
+		}
+	})
+}
+
+// markUnrecorded is for a node that has summaries but no outbox. The caller must hold mu.
+func (s *Service) markUnrecorded() error {
+	return s.changeSummaries(func(all map[string]Summary) {
+		for key, sum := range all {
+			all[key] = Summary{Unrecorded: sum.Unrecorded + sum.Queued + sum.Accepted}
+		}
+	})
+}

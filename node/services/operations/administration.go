@@ -1,0 +1,136 @@
+package operations
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/audit"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/records"
+	"pyvnode/node/services/logo"
+)
+
+// Services and inputs of the administrative operations.
+type (
+	// Auditor audits the ledger in the background.
+	Auditor interface {
+		Audits() *health.Audits
+		BeginAudit() error
+	}
+	// Originals manages the original servers that get records, and the files of original clients.
+	Originals interface {
+		AddHost(host string) error // as HOST:PORT
+		RemoveHost(host string) error
+		DeleteFile(user, name string) error
+	}
+	// Choice is settings to store. The journal gets On and Detail, since a value may be secret.
+	Choice struct {
+		Values     map[string]string
+		On, Detail string
+	}
+	// PeerAddress is where a party's node is reached.
+	PeerAddress struct {
+		Party   ledger.Origin
+		Address string
+	}
+	// BackupSchedule is the folder of the daily backups, and the public key of their secrets.
+	BackupSchedule struct{ Dir, Recipient string }
+	// UserFile is a file that an original client has stored.
+	UserFile struct{ User, Name string }
+)
+
+// The operations on files of the data directory, which is their service.
+var (
+	SetLogo = action(changes("logo set", users.Admin), func(_ context.Context, _ *call, data string, image io.Reader) error {
+		return logo.Save(data, image)
+	})
+	RemoveLogo = action(changes("logo removed", users.Admin), func(_ context.Context, _ *call, data string, _ None) error {
+		return logo.Remove(data)
+	})
+	ChooseSettings = action(changes("settings chosen", users.Admin), func(_ context.Context, c *call, data string, in Choice) error {
+		c.On = in.On
+		c.Detail = in.Detail
+		return settings.Choose(data, in.Values)
+	})
+	ScheduleBackups = action(changes("settings chosen", users.Admin), func(_ context.Context, c *call, data string, in BackupSchedule) error {
+		c.On = settings.BackupDir
+		c.Detail = in.Dir
+		probe := filepath.Join(in.Dir, ".pyvnode-can-write")
+		if err := cmp.Or(os.WriteFile(probe, nil, 0o600), os.Remove(probe)); err != nil {
+			return problem.Refuse(problem.ClassUsage, "usage", "create the folder, and allow pyvnode to write there",
+				"this folder cannot be written to: %v", errors.Unwrap(err))
+		}
+		if err := health.ForgetDestination(data, filepath.Clean(in.Dir)); err != nil {
+			return err
+		}
+		return settings.Choose(data, map[string]string{settings.BackupDir: in.Dir, settings.BackupRecipients: in.Recipient})
+	})
+	SetPeerAddress = action(changes("peer address changed", users.Admin), func(_ context.Context, c *call, data string, in PeerAddress) error {
+		c.On = in.Party.String()
+		c.Detail = in.Address
+		return settings.SetPeer(data, in.Party.PeerID(), in.Address)
+	})
+	AddPeers = action(changes("peers added", users.Admin), func(_ context.Context, c *call, data string, addrs []string) error {
+		c.Detail = strings.Join(addrs, " ")
+		return settings.AddPeers(data, addrs...)
+	})
+	DismissKeyAlarm = define(changes("key alarm dismissed", users.Admin), func(_ context.Context, _ *call, data string, _ None) (bool, error) {
+		return health.DismissForeign(data)
+	})
+	DismissRestoreReport = define(changes("restore report dismissed", users.Admin), func(_ context.Context, _ *call, data string, _ None) (bool, error) {
+		return health.DismissRestoreReport(data)
+	})
+)
+
+// The operations on a running node.
+var (
+	AddOriginalServer    = onName(changes("host added", users.Admin), Originals.AddHost)
+	RemoveOriginalServer = onName(changes("host deleted", users.Admin), Originals.RemoveHost)
+
+	DeleteUserFile = action(changes("file deleted", users.Admin), func(_ context.Context, c *call, o Originals, f UserFile) error {
+		c.On = f.User
+		c.Detail = f.Name
+		return o.DeleteFile(f.User, f.Name)
+	})
+	SetLogLevels = action(changes("log levels set", users.Admin).lenient(), func(_ context.Context, c *call, l *settings.Levels, levels []string) error {
+		c.Detail = strings.Join(levels, ",")
+		return l.Set(levels...)
+	})
+	ConfirmOnlyCopy = action(changes("only copy confirmed", users.Admin), func(_ context.Context, _ *call, confirm func() error, _ None) error {
+		return confirm()
+	})
+	StopNode = action(changes("stop requested", users.Admin).lenient(), func(_ context.Context, _ *call, stop func(), _ None) error {
+		stop()
+		return nil
+	})
+	BeginAudit = action(changes("audit begun", anyUser), func(_ context.Context, _ *call, a Auditor, _ None) error {
+		return a.BeginAudit()
+	})
+	StopAudit = action(changes("audit stopped", anyUser), func(_ context.Context, _ *call, a Auditor, _ None) error {
+		a.Audits().Stop()
+		return nil
+	})
+)
+
+// AcknowledgeEvidence ends the alerts about a piece of evidence, named by its ID or its accused.
+var AcknowledgeEvidence = define(changes("evidence acknowledged", users.Admin),
+	func(ctx context.Context, c *call, r *records.Reader, name string) (audit.Fork, error) {
+		fork, err := records.FindFork(ctx, r, name)
+		if err != nil {
+			return fork, err
+		}
+
+		c.On = fork.ID.String()
+		c.Detail = fork.Origin.String()
+		return fork, health.Acknowledge(c.Data, fork, time.Now())
+	})

@@ -1,0 +1,62 @@
+package operations
+
+import (
+	"context"
+
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/services/audience"
+)
+
+// LinkKeepers may see and replace the member link.
+const LinkKeepers = users.Admin
+
+// AudienceChoice is the request to change who may read a vote, meeting or book.
+type AudienceChoice struct {
+	Subject  string `json:"subject"`  // its title, or a prefix of its ID
+	Audience string `json:"audience"` // members or everyone
+}
+
+// AudienceRole returns the role that chooses the audience of a kind of subject.
+func AudienceRole(kind string) users.Roles {
+	if kind == audience.KindBook {
+		return users.Treasurer
+	}
+	return users.Officer
+}
+
+// The operations on audiences and the member link.
+var (
+	ListAudiences = define(Spec{Socket: "/v1/audiences", Route: "GET /audiences", Summary: "Who may read each vote, meeting and book."},
+		func(ctx context.Context, _ *call, s *audience.Service, _ None) ([]audience.ListedSubject, error) {
+			return s.List(ctx)
+		})
+	SetAudience = define(changes("audience chosen", VaultUsers).onSocket("/v1/audiences/set").
+			inAPI("POST /audiences", "Choose who may read a vote, meeting or book of a private network."), setAudience)
+
+	ShowMemberLink = define(changes("member link shown", LinkKeepers).onSocket("/v1/member-link").
+			inAPI("POST /member-link", "Return this party's member link, making one if there is none."),
+		func(ctx context.Context, _ *call, s *audience.Service, _ None) (*audience.MemberLink, error) {
+			return s.Link(ctx, false)
+		})
+	ReplaceMemberLink = define(changes("member link replaced", LinkKeepers).onSocket("/v1/member-link/replace").
+				inAPI("POST /member-link/replace", "Revoke this party's member link, and return a new one."),
+		func(ctx context.Context, _ *call, s *audience.Service, _ None) (*audience.MemberLink, error) {
+			return s.Link(ctx, true)
+		})
+)
+
+func setAudience(ctx context.Context, c *call, s *audience.Service, in AudienceChoice) (*audience.ListedSubject, error) {
+	subject, err := s.Find(ctx, in.Subject)
+	if err != nil {
+		return nil, err
+	}
+	c.On = subject.ID.String()
+	if err := c.require(AudienceRole(subject.Kind)); err != nil {
+		return nil, err
+	}
+	if err := s.Set(ctx, subject, in.Audience); err != nil {
+		return nil, err
+	}
+	c.Detail = subject.Audience
+	return subject, nil
+}

@@ -1,0 +1,88 @@
+package operations
+
+import (
+	"context"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/vault"
+)
+
+// Inputs of the operations on tax claims.
+type (
+	// ClaimQuestion selects the gifts of a period under a tax scheme.
+	ClaimQuestion struct {
+		Book string `json:"book,omitempty"`
+		books.Period
+		Scheme string           `json:"scheme"` // a built-in one, such as gift-aid
+		Custom *treasury.Scheme `json:"-"`      // replaces Scheme
+	}
+	// SentClaim is a claim to record, with the digest that it had when it was shown.
+	SentClaim struct {
+		ClaimQuestion
+		Digest string `json:"digest"`
+	}
+	// ClaimNumber names a recorded claim.
+	ClaimNumber struct {
+		Book   string `json:"book"`
+		Number int    `json:"number"`
+	}
+	// ClaimNames confirms donors' names and houses, by the reference of a gift.
+	ClaimNames struct {
+		Book  string                        `json:"book,omitempty"`
+		Names map[string]treasury.ClaimName `json:"names"`
+	}
+)
+
+// The operations on tax claims.
+var (
+	// TaxClaim changes nothing. Its route is a POST so that read-only tokens get no names.
+	TaxClaim = onClaims(Spec{
+		Effect: Exports, Journal: "book tax-claim", Needs: users.Treasurer, Route: "POST /books/{book}/tax-claims/draft",
+		Summary: "The next tax claim, the donors to confirm, and the recorded claims. It has names, so the vault must be unlocked.",
+	}, draftClaim)
+	RecordClaim = onClaims(changes("tax claim recorded", users.Treasurer).
+			inAPI("POST /books/{book}/tax-claims", "Record that the claim with this digest is sent. Later claims leave its gifts out."),
+		func(ctx context.Context, c *call, t *treasury.Treasury, in SentClaim) (treasury.RecordedClaim, error) {
+			draft, err := draftClaim(ctx, c, t, in.ClaimQuestion)
+			if err != nil {
+				return treasury.RecordedClaim{}, err
+			}
+			return treasury.RecordClaim(ctx, t, draft, in.Digest)
+		})
+	WithdrawClaim = onClaims(changes("tax claim withdrawn", users.Treasurer).
+			inAPI("DELETE /books/{book}/tax-claims/{number}", "Withdraw a recorded claim, so that its gifts can be claimed again."),
+		func(ctx context.Context, c *call, t *treasury.Treasury, in ClaimNumber) (treasury.RecordedClaim, error) {
+			c.On = in.Book
+			return treasury.WithdrawClaim(ctx, t, books.BookQuestion{Book: in.Book}, in.Number)
+		})
+	ConfirmClaimNames = onClaims(changes("book donors", users.Treasurer).
+				inAPI("POST /books/{book}/tax-names", "Confirm donors' names and houses for tax claims, by the reference of a gift."),
+		func(ctx context.Context, c *call, t *treasury.Treasury, in ClaimNames) (ClaimNames, error) {
+			c.On = in.Book
+			return in, treasury.ConfirmNames(ctx, t, books.BookQuestion{Book: in.Book}, in.Names)
+		})
+)
+
+func draftClaim(ctx context.Context, c *call, t *treasury.Treasury, in ClaimQuestion) (_ *treasury.ClaimDraft, err error) {
+	c.On = in.Book
+	if in.Custom == nil {
+		if in.Custom, err = treasury.SchemeNamed(in.Scheme); err != nil {
+			return nil, err
+		}
+	}
+	return treasury.DraftClaim(ctx, t, books.BookQuestion{Book: in.Book}, in.Period, in.Custom, c.Progress)
+}
+
+// onClaims adds an operation on the treasury, and its route, which uses the console's vault.
+func onClaims[In, Out any](s Spec, do func(context.Context, *call, *treasury.Treasury, In) (Out, error)) Operation[*treasury.Treasury, In, Out] {
+	define(s, func(ctx context.Context, c *call, b books.Books, in In) (out Out, err error) {
+		err = c.Vault.Use(func(v *vault.Vault) (err error) {
+			out, err = do(ctx, c, &treasury.Treasury{Books: b, Vault: v}, in)
+			return err
+		})
+		return out, err
+	})
+	return define(s.inAPI("", ""), do)
+}

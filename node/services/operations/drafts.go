@@ -1,0 +1,28 @@
+package operations
+
+import (
+	"context"
+	"errors"
+
+	"github.com/google/uuid"
+
+	"pyvnode/node/apps/ballots/drafts"
+	"pyvnode/node/base/access/users"
+)
+
+// The operations on the console's drafts. Their service is the data directory.
+var (
+	SaveDraft = action(changes("draft saved", users.Officer), func(_ context.Context, c *call, data string, d drafts.Draft) error {
+		c.On = d.ID.String()
+		return drafts.Save(data, d)
+	})
+	DeleteDraft = action(changes("draft removed", users.Officer), func(_ context.Context, c *call, data string, id uuid.UUID) error {
+		c.On = id.String()
+		err := drafts.Delete(data, id)
+		if errors.Is(err, drafts.ErrNoDraft) { // the form was sent twice
+			c.What = ""
+			return nil
+		}
+		return err
+	})
+)

@@ -1,0 +1,70 @@
+package operations
+
+import (
+	"context"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/vault"
+)
+
+// The operations on a book's waiting statement lines and its rules.
+var (
+	ListInbox   = define(exports("book inbox", users.Treasurer), listInbox)
+	AnswerInbox = define(changes("book import", users.Treasurer), answerInbox)
+	ListRules   = define(exports("book rules listed", users.Treasurer), listRules)
+	EditRules   = define(changes("book rules", users.Treasurer), editRules)
+)
+
+func listInbox(ctx context.Context, c *call, t *treasury.Treasury, q books.BookQuestion) (*treasury.Inbox, error) {
+	c.On = q.Book
+	return treasury.ListInbox(ctx, t, q, c.Progress)
+}
+
+func answerInbox(ctx context.Context, c *call, t *treasury.Treasury, in treasury.Decisions) (*treasury.Decided, error) {
+	c.On = in.Book
+	c.Detail = "waiting lines"
+	return treasury.Decide(ctx, t, in, c.Progress)
+}
+
+func listRules(ctx context.Context, c *call, t *treasury.Treasury, q books.BookQuestion) (*treasury.Rules, error) {
+	c.On = q.Book
+	return t.Rules(ctx, q, c.Progress)
+}
+
+func editRules(ctx context.Context, c *call, t *treasury.Treasury, in treasury.RuleEdit) (*treasury.Rules, error) {
+	c.On = in.Book
+	return treasury.EditRules(ctx, t, in, c.Progress)
+}
+
+// VaultBooks is the service for API requests that need the console's vault to be unlocked.
+type VaultBooks struct {
+	Books   books.Books
+	Deriver func() (vault.Deriver, error)
+}
+
+// The same operations in the HTTP API.
+var (
+	_ = unlocked(ListInbox.inAPI("GET /books/{book}/waiting", "The statement lines that need an answer, grouped by suggestion."), listInbox)
+	_ = unlocked(AnswerInbox.inAPI("POST /books/{book}/waiting", "Answer groups of waiting lines, or add a rule for them."), answerInbox)
+	_ = unlocked(EditRules.inAPI("PUT /books/{book}/rules", "Replace the rules for statement lines, or try them."), editRules)
+	_ = unlocked(ListRules.inAPI("GET /books/{book}/rules", "The rules for statement lines."), listRules)
+)
+
+func unlocked[In, Out any](s Spec, do func(context.Context, *call, *treasury.Treasury, In) (Out, error)) Operation[VaultBooks, In, Out] {
+	s.Summary += " The vault must be unlocked."
+	return define(s, func(ctx context.Context, c *call, b VaultBooks, in In) (out Out, err error) {
+		if d, ok := any(&in).(*treasury.Decisions); ok {
+			d.Deriver = new(vault.Deriver)
+			if *d.Deriver, err = b.Deriver(); err != nil {
+				return out, err
+			}
+		}
+		err = c.Vault.Use(func(v *vault.Vault) (err error) {
+			out, err = do(ctx, c, &treasury.Treasury{Books: b.Books, Vault: v}, in)
+			return err
+		})
+		return out, err
+	})
+}

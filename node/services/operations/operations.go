@@ -1,0 +1,228 @@
+// Package operations is the table of everything that changes a node or exports personal data, and
+// of the queries that the local socket and the HTTP API share. Commands, pages and both APIs only
+// parse an input, run an entry and render its output. The entry checks the caller's role, validates
+// the input, keeps names private and writes the journal.
+//
+// This package is internal to pyvnode, and can change with every release.
+package operations
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"net/http"
+	"reflect"
+	"slices"
+
+	"pyvnode/ledger/jsonlimit"
+	"pyvnode/ledger/record"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/problem"
+)
+
+// defaultMaxBody is the default size limit of a request in bytes. A ballot draft is the largest.
+const defaultMaxBody = 2 << 20
+
+// smallBody is the size in bytes above which [Spec.LargeNeeds] applies. It is twice the largest record.
+const smallBody = 2 * record.MaxRecord
+
+// Effect says what an operation does, and so how it is journalled.
+type Effect int
+
+const (
+	// Reads changes nothing, and is not journalled.
+	Reads Effect = iota
+	// Records writes to the ledger, whose writer journals each record that carries authority.
+	Records
+	// Changes alters the node or hands out a secret. It does not run unless it can be journalled.
+	Changes
+	// Exports hands out personal data. It is like Changes, but is always [Spec.Lenient], so that it
+	// works on a read-only copy of the data directory.
+	Exports
+	// Creates can set up a data directory. It is like Changes, except that a command journals it
+	// only after it has succeeded, since there may be no journal before.
+	Creates
+)
+
+// Spec says what an operation does, who may call it, and where it is served.
+type Spec struct {
+	Effect Effect
+	// Journal is the action's name in the journal. Inputs with DryRun set are not journalled.
+	Journal string
+	// Lenient lets the operator continue with a warning if the journal is not writable. Users of
+	// the console and the API are still refused.
+	Lenient bool
+	// Needs lists roles of which the caller must have one; 0 admits every user. Writing a record
+	// also needs that record's role, which package authority decides.
+	Needs users.Roles
+	// AnyUser confirms that an operation with an effect needs no role.
+	AnyUser bool
+	// MaxBody is the size limit of the encoded input in bytes; 0 means 2 MiB.
+	MaxBody int64
+	// LargeNeeds is like Needs, for inputs above 120 KiB. It protects an operation whose role depends
+	// on its input, since decoding can take a hundred times the input's size.
+	LargeNeeds users.Roles
+
+	// Socket is the operation's path on the local socket, or empty if it is not served there.
+	Socket string
+	// Route is its method and path below /api/v1, or empty if it is not served over HTTP. POST and
+	// PUT take the input as their body. Wildcards and query parameters set the input's fields of
+	// the same JSON name.
+	Route string
+	// Query lists the route's query parameters, separated by spaces.
+	Query string
+	// Summary describes the route in the API's documentation.
+	Summary string
+}
+
+// Entry is an operation without its static types.
+type Entry struct {
+	Spec
+	Service, Input, Output reflect.Type
+	Streams                bool // there is any number of outputs, instead of exactly one
+
+	do func(ctx context.Context, c *call, service, in any, each func(any) error) error
+}
+
+// None is the service, input or output of an operation that has none.
+type None = struct{}
+
+var table []*Entry
+
+// All returns the whole table.
+func All() []*Entry { return slices.Clone(table) }
+
+// On returns the operations on the service T.
+func On[T any]() []*Entry {
+	return slices.DeleteFunc(All(), func(e *Entry) bool { return e.Service != reflect.TypeFor[T]() })
+}
+
+// NewInput returns a pointer to a zero input.
+func (e *Entry) NewInput() any { return reflect.New(e.Input).Interface() }
+
+// Decode reads a caller's JSON input within the operation's limits. It rejects unknown and repeated
+// fields, which would have no effect.
+func (e *Entry) Decode(c Caller, body io.ReadCloser, in any) error {
+	raw, err := io.ReadAll(http.MaxBytesReader(nil, body, e.MaxBody))
+	if err != nil {
+		return err
+	}
+	if len(raw) > smallBody {
+		if err := c.require(e.LargeNeeds); err != nil {
+			return err
+		}
+	}
+
+	if err := jsonlimit.UnmarshalStrict(raw, in); err != nil {
+		return err
+	}
+	if checker, ok := in.(interface{ CheckJSON([]byte) error }); ok { // it tells empty fields from absent ones
+		return checker.CheckJSON(raw)
+	}
+	return nil
+}
+
+// Operation is an [Entry] with the types of its service, input and output.
+type Operation[T, In, Out any] struct{ *Entry }
+
+// Run runs an operation with one output. A failure may come with a partial output.
+func (op Operation[T, In, Out]) Run(ctx context.Context, c Caller, service T, in In) (out Out, err error) {
+	err = op.Each(ctx, c, service, in, func(item Out) error {
+		out = item
+		return nil
+	})
+	return out, err
+}
+
+// Do is like Run, but discards the output.
+func (op Operation[T, In, Out]) Do(ctx context.Context, c Caller, service T, in In) error {
+	_, err := op.Run(ctx, c, service, in)
+	return err
+}
+
+// Each runs the operation, and passes every output to each.
+func (op Operation[T, In, Out]) Each(ctx context.Context, c Caller, service T, in In, each func(Out) error) error {
+	return op.run(ctx, c, service, &in, func(out any) error { return each(out.(Out)) })
+}
+
+// defineStream adds an operation with any number of outputs to the table.
+func defineStream[T, In, Out any](s Spec, do func(context.Context, *call, T, In, func(Out) error) error) Operation[T, In, Out] {
+	s.MaxBody = cmp.Or(s.MaxBody, defaultMaxBody)
+	e := &Entry{
+		Spec:    s,
+		Service: reflect.TypeFor[T](),
+		Input:   reflect.TypeFor[In](),
+		Output:  reflect.TypeFor[Out](),
+		Streams: true,
+		do: func(ctx context.Context, c *call, service, in any, each func(any) error) error {
+			return do(ctx, c, service.(T), *in.(*In), func(out Out) error { return each(out) })
+		},
+	}
+	table = append(table, e)
+	return Operation[T, In, Out]{e}
+}
+
+// define adds an operation with one output to the table.
+func define[T, In, Out any](s Spec, do func(context.Context, *call, T, In) (Out, error)) Operation[T, In, Out] {
+	op := defineStream(s, func(ctx context.Context, c *call, service T, in In, each func(Out) error) error {
+		out, err := do(ctx, c, service, in)
+		return cmp.Or(err, each(out))
+	})
+	op.Streams = false
+	return op
+}
+
+// action adds an operation without an output to the table.
+func action[T, In any](s Spec, do func(context.Context, *call, T, In) error) Operation[T, In, None] {
+	return define(s, func(ctx context.Context, c *call, service T, in In) (None, error) {
+		return None{}, do(ctx, c, service, in)
+	})
+}
+
+// unary adds a service's method to the table.
+func unary[T, In, Out any](method func(T, context.Context, In, problem.Progress) (Out, error), s Spec) Operation[T, In, Out] {
+	return define(s, func(ctx context.Context, c *call, service T, in In) (Out, error) {
+		return method(service, ctx, in, c.Progress)
+	})
+}
+
+// stream is like unary, for a method with any number of outputs.
+func stream[T, In, Out any](method func(T, context.Context, In, problem.Progress, func(Out) error) error, s Spec) Operation[T, In, Out] {
+	return defineStream(s, func(ctx context.Context, c *call, service T, in In, each func(Out) error) error {
+		return method(service, ctx, in, c.Progress, each)
+	})
+}
+
+func changes(journal string, needs users.Roles) Spec {
+	return Spec{Effect: Changes, Journal: journal, Needs: needs, AnyUser: needs == anyUser}
+}
+
+func exports(journal string, needs users.Roles) Spec {
+	return Spec{Effect: Exports, Journal: journal, Needs: needs}
+}
+
+func (s Spec) lenient() Spec {
+	s.Lenient = true
+	return s
+}
+
+// onSocket returns s, served at a path of the local socket.
+func (s Spec) onSocket(path string) Spec {
+	s.Socket = path
+	return s
+}
+
+// inAPI returns s, served at a route of the HTTP API.
+func (s Spec) inAPI(route, summary string) Spec {
+	s.Route = route
+	s.Summary = summary
+	return s
+}
+
+// onName adds a method to the table whose only argument is its target in the journal.
+func onName[T any](s Spec, method func(T, string) error) Operation[T, string, None] {
+	return action(s, func(_ context.Context, c *call, service T, name string) error {
+		c.On = name
+		return method(service, name)
+	})
+}

@@ -1,0 +1,50 @@
+package operations
+
+import (
+	"context"
+	"iter"
+
+	"pyvnode/node/client"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/follow"
+	"pyvnode/node/core/records/intake"
+	"pyvnode/node/core/records/ledgerapi"
+)
+
+// RecordStream is many records to store. Report receives the outcome of each.
+type RecordStream struct {
+	Inputs   iter.Seq2[records.Input, error]
+	FailFast bool
+	Report   func(records.Outcome) error
+}
+
+var plainRecords = Spec{Effect: Records, AnyUser: true}
+
+// The operations that store records of any kind.
+var (
+	PutRecord = define(plainRecords, func(ctx context.Context, _ *call, w *intake.Writer, in intake.PutRequest) (records.Outcome, error) {
+		return w.Put(ctx, in)
+	})
+	PutMinted = define(plainRecords, func(ctx context.Context, _ *call, w *intake.Writer, in records.Input) (records.Outcome, error) {
+		return w.WriteOne(ctx, in)
+	})
+	PutRecords = define(plainRecords, func(ctx context.Context, _ *call, w *intake.Writer, in RecordStream) (records.Summary, error) {
+		return w.Write(ctx, in.Inputs, in.FailFast, in.Report)
+	})
+)
+
+// The operations of package client. It gets a record with [records.Reader.Find].
+var (
+	PutBatch = define(Spec{Effect: Records, AnyUser: true, MaxBody: ledgerapi.MaxBatchBytes},
+		func(ctx context.Context, _ *call, s *ledgerapi.Service, in ledgerapi.BatchRequest) (*ledgerapi.BatchResponse, error) {
+			return s.Put(ctx, in)
+		})
+	Follow = define(Spec{Socket: "/v1/follow", MaxBody: follow.MaxCursor + smallBody},
+		func(ctx context.Context, _ *call, s *ledgerapi.Service, in ledgerapi.FollowRequest) (*client.Page, error) {
+			return s.Follow(ctx, in)
+		})
+	GetReceipt = define(Spec{},
+		func(ctx context.Context, _ *call, s *ledgerapi.Service, in ledgerapi.Lookup) (*client.Receipt, error) {
+			return s.Receipt(ctx, in)
+		})
+)

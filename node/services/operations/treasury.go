@@ -1,0 +1,189 @@
+package operations
+
+import (
+	"context"
+	"io"
+
+	"pyvnode/ledger"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/auditpack"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/access/journal"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+	"pyvnode/node/core/records"
+)
+
+// InBook is an input that applies to one book.
+type InBook[T any] struct {
+	books.BookQuestion
+	Input T
+}
+
+// In returns the input for a book, which is named by its title or the beginning of its ID.
+func In[T any](book string, input T) InBook[T] {
+	return InBook[T]{books.BookQuestion{Book: book}, input}
+}
+
+// onBook adds a method of the treasury to the table, with the book as its target in the journal.
+func onBook[T, Out any](s Spec, method func(*treasury.Treasury, context.Context, books.BookQuestion, T, problem.Progress) (Out, error)) Operation[*treasury.Treasury, InBook[T], Out] {
+	return define(s, func(ctx context.Context, c *call, t *treasury.Treasury, in InBook[T]) (Out, error) {
+		c.On = in.Book
+		return method(t, ctx, in.BookQuestion, in.Input, c.Progress)
+	})
+}
+
+// Inputs of the operations on a book's private data.
+type (
+	// PrivateAct is a write whose names and papers go into the vault.
+	PrivateAct struct {
+		Act     books.BookAct
+		Private treasury.Private
+	}
+	// Attachment is the receipts of a transaction or proposal.
+	Attachment struct {
+		Book, Of string
+		Files    []treasury.File
+	}
+	// Renaming changes the donor or recipient of a transaction.
+	Renaming struct{ Book, Ref, Name string }
+	// BookItem names a book, and an import in it if ID is set.
+	BookItem struct {
+		Book, ID string
+		DryRun   bool
+	}
+	// StatementFile is a bank statement and the way to read it.
+	StatementFile struct {
+		treasury.Importing
+		File    io.Reader
+		Mapping bank.Mapping
+		Deriver *vault.Deriver
+	}
+	// Gifts selects one donor's gifts of a period.
+	Gifts struct {
+		Book   string
+		Period books.Period
+		Donor  string
+	}
+	// AuditPack says which audit pack to write, and where.
+	AuditPack struct {
+		Book   string
+		Period books.Period
+		Ledger *records.Reader
+		To     io.Writer
+	}
+)
+
+var bookRecords = Spec{Effect: Records, Needs: users.Treasurer}
+
+// The operations that change a book together with its private data.
+var (
+	NameDonors   = onBook(changes("book donors", users.Treasurer), (*treasury.Treasury).NameDonors)
+	BringForward = unary((*books.Forwarding).Bring, bookRecords)
+
+	StartBook = define(bookRecords, func(ctx context.Context, c *call, b books.Books, in books.Setup) (*books.BookActed, error) {
+		return books.Start(ctx, b, in, c.Progress)
+	})
+	DefineResource = define(bookRecords, func(ctx context.Context, c *call, b books.Books, in books.NewResource) (*books.ResourceDefined, error) {
+		return books.DefineResource(ctx, b, in, c.Progress)
+	})
+	CompareOpening = define(bookRecords,
+		func(ctx context.Context, c *call, f *books.Forwarding, in BookItem) (*books.OpeningChecked, error) {
+			return f.Compare(ctx, in.Book, in.DryRun, c.Progress)
+		})
+	ActPrivately = define(bookRecords,
+		func(ctx context.Context, c *call, t *treasury.Treasury, in PrivateAct) (*books.BookActed, error) {
+			return t.Act(ctx, in.Act, in.Private, c.Progress)
+		})
+	AttachReceipts = define(bookRecords,
+		func(ctx context.Context, c *call, t *treasury.Treasury, in Attachment) (*books.BookActed, error) {
+			return t.Attach(ctx, books.BookQuestion{Book: in.Book}, in.Of, in.Files, c.Progress)
+		})
+	Disclose = action(bookRecords, func(ctx context.Context, c *call, t *treasury.Treasury, q books.BookQuestion) error {
+		return t.Disclose(ctx, q, c.Progress)
+	})
+	EraseReceipt = define(changes("receipt erased", users.Treasurer), erase)
+	RenameInBook = action(changes("book donors", users.Treasurer).lenient(),
+		func(ctx context.Context, c *call, t *treasury.Treasury, in Renaming) error {
+			c.On = in.Book
+			return t.Rename(ctx, books.BookQuestion{Book: in.Book}, in.Ref, in.Name, c.Progress)
+		})
+	ImportStatement = define(changes("book import", users.Treasurer),
+		func(ctx context.Context, c *call, t *treasury.Treasury, in StatementFile) (*treasury.ImportedStatement, error) {
+			c.On = in.Book
+			return treasury.ImportAndRemember(ctx, t, in.Importing, in.File, in.Mapping, in.Deriver, c.Progress)
+		})
+	Reconcile = action(bookRecords, func(ctx context.Context, _ *call, t *treasury.Treasury, in treasury.Reconciling) error {
+		return treasury.Reconcile(ctx, t, in)
+	})
+	SaveStationery = action(changes("book stationery", users.Treasurer),
+		func(ctx context.Context, c *call, t *treasury.Treasury, in InBook[treasury.Stationery]) error {
+			c.On = in.Book
+			return treasury.SaveStationery(ctx, t, in.BookQuestion, in.Input)
+		})
+	ReverseFile = define(changes("book import", users.Treasurer),
+		func(ctx context.Context, c *call, t *treasury.Treasury, in StatementFile) (*treasury.PastImport, error) {
+			c.On = in.Book
+			c.Detail = "reversed"
+			return treasury.ReverseFile(ctx, t, in.Importing, in.File, in.Mapping, in.Deriver, c.Progress)
+		})
+	ReverseImport = define(changes("book import", users.Treasurer),
+		func(ctx context.Context, c *call, t *treasury.Treasury, in BookItem) (*treasury.PastImport, error) {
+			c.On = in.Book
+			c.Detail = "reversed"
+			return t.ReverseImport(ctx, books.BookQuestion{Book: in.Book}, in.ID, in.DryRun, c.Progress)
+		})
+)
+
+// The operations that export a book's private data.
+var (
+	ListDonors      = onBook(exports("book donors listed", users.Treasurer), (*treasury.Treasury).Donors)
+	DonorStatements = onBook(exports("book statements", users.Treasurer), (*treasury.Treasury).Givers)
+
+	DonorLetter = define(exports("book donor", users.Treasurer),
+		func(ctx context.Context, c *call, t *treasury.Treasury, in Gifts) (*treasury.Donated, error) {
+			c.On = in.Book
+			return t.Donated(ctx, books.BookQuestion{Book: in.Book}, in.Donor, in.Period, c.Progress)
+		})
+	Acknowledge = define(exports("book acknowledge", users.Treasurer),
+		func(ctx context.Context, c *call, t *treasury.Treasury, q books.TraceQuestion) (*treasury.Acknowledged, error) {
+			c.On = q.Book
+			return t.Acknowledge(ctx, q, c.Progress)
+		})
+	ReadReceipt = define(exports("book receipts", users.Treasurer),
+		func(_ context.Context, c *call, t *treasury.Treasury, commit ledger.Hash) (*treasury.File, error) {
+			c.On = commit.String()
+			return t.ReadReceipt(commit)
+		})
+	ExportNamedBook = defineStream(exports("book export", users.Treasurer),
+		func(ctx context.Context, c *call, t *treasury.Treasury, q books.ExportQuestion, each func(string) error) error {
+			c.On = q.Book
+			return t.Export(ctx, q, c.Progress, each)
+		})
+	WriteAuditPack = action(exports("book audit-pack", users.Treasurer),
+		func(ctx context.Context, c *call, t *treasury.Treasury, in AuditPack) error {
+			c.On = in.Book
+			return auditpack.Write(ctx, in.To, t, in.Ledger, books.BookQuestion{Book: in.Book}, in.Period, c.Progress)
+		})
+)
+
+// actInBook keeps the names in web requests out of the ledger, unless they are marked as public.
+// Commands and the socket send a name only when their user has asked to publish it.
+func actInBook(ctx context.Context, c *call, b books.Books, a books.BookAct) (done *books.BookActed, err error) {
+	if c.Way != journal.Web || !treasury.HasPrivateNames(&a) {
+		return b.Act(ctx, a, c.Progress)
+	}
+
+	act := func(v *vault.Vault) (err error) {
+		done, err = (&treasury.Treasury{Books: b, Vault: v}).ActUnnamed(ctx, a, c.Progress)
+		return err
+	}
+	if c.Vault.Locked() {
+		err = act(nil)
+	} else {
+		err = c.Vault.Use(act)
+	}
+	return done, err
+}

@@ -1,0 +1,96 @@
+// Package recount counts every ballot, meeting and book in a copy of the ledger, and compares the
+// totals with the results that the parties signed. "audit --recount" and the console both use it.
+//
+// This package is internal to pyvnode, and can change with every release.
+package recount
+
+import (
+	"context"
+	"fmt"
+
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/records"
+	"pyvnode/node/services/motions"
+)
+
+// Report is the result of a recount.
+type Report struct {
+	Ballots  []ballots.Recounted `json:"ballots"`
+	Books    []books.Recounted   `json:"books"`
+	Failures int                 `json:"failures"`
+	Skipped  string              `json:"skipped,omitempty"` // why nothing was recounted
+
+	open bool // strangers may write in one of the networks
+}
+
+// Skip returns the report of a recount that did not run.
+func Skip(why string) *Report {
+	return &Report{Ballots: []ballots.Recounted{}, Books: []books.Recounted{}, Skipped: why}
+}
+
+// Run recounts all networks of a ledger. Audit the ledger first: it must be undamaged, but may have
+// forks.
+func Run(ctx context.Context, r *records.Reader, p problem.Progress) (report *Report, err error) {
+	if missing := records.Missing(ctx, r); missing != nil && missing.Certified {
+		return nil, missing
+	}
+
+	report = new(Report)
+	if report.Ballots, err = ballots.Recount(ctx, r, p); err != nil {
+		return nil, err
+	}
+	if report.Books, err = books.Recount(ctx, motions.Books(r, nil), p); err != nil {
+		return nil, err
+	}
+
+	for _, b := range report.Ballots {
+		report.Failures += len(b.Failures)
+	}
+	for _, b := range report.Books {
+		report.Failures += len(b.Failures)
+	}
+	for _, l := range records.Ledgers(ctx, r) {
+		report.open = report.open || l.Genesis().Open
+	}
+	return report, nil
+}
+
+// Summary returns the recount's part of a verdict. It returns nil if r is nil or was skipped.
+func (r *Report) Summary() *health.RecountSummary {
+	if r == nil || r.Skipped != "" {
+		return nil
+	}
+
+	s := &health.RecountSummary{Failures: r.Failures}
+	skip := func(format string, args ...any) {
+		s.NotChecked = append(s.NotChecked, fmt.Sprintf(format, args...))
+	}
+
+	skipped := 0
+	for _, b := range r.Ballots {
+		s.Warnings += len(b.Warnings)
+		if b.Skipped != "" {
+			skipped++
+		}
+		if b.Unverified != "" {
+			skip("the totals of %q: %s", b.Title, b.Unverified)
+		}
+	}
+	if skipped > 0 {
+		skip("the totals of %s without a result", problem.Plural(skipped, "ballot", "ballots"))
+	}
+
+	for _, b := range r.Books {
+		s.Warnings += len(b.Check.Findings())
+		if b.Skipped != "" {
+			skip("the opening balances of %q: %s", b.Title, b.Skipped)
+		}
+	}
+	if r.open {
+		skip("ballots and books of writers that are not parties")
+	}
+	return s
+}

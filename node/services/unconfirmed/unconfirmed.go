@@ -1,0 +1,222 @@
+// Package unconfirmed lists the records that a node wrote too late for its network's final ledger, and
+// submits them again.
+//
+// This package is internal to pyvnode, and can change with every release.
+//
+// Such records were never confirmed. They remain in the node's own copy of the old ledger. Only an
+// administrator may resubmit them, because a thief of the node's key may have written them.
+package unconfirmed
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/record"
+	"pyvnode/ledger/store"
+	"pyvnode/node/apps/admission"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/access/authority"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/intake"
+)
+
+const (
+	// dismissedFile marks an earlier network whose unconfirmed records are no longer listed.
+	dismissedFile = "unconfirmed-dismissed"
+	// Max is the maximum number of records listed at once. Resubmitting them makes room for the next.
+	Max = 10_000
+
+	maxPreview = 200 // characters
+	cacheBytes = 1 << 20
+)
+
+// Record is a record that is missing from its network's final ledger.
+type Record struct {
+	Network ledger.Hash    `json:"network"`
+	Kind    string         `json:"kind"`
+	Header  uuid.UUID      `json:"header"`
+	Time    problem.Moment `json:"time"`
+	Says    string         `json:"says"`          // a preview
+	Why     string         `json:"why,omitempty"` // why it cannot be, or was not, resubmitted
+
+	data   string         // the directory of its network
+	packed []byte         // of a plain record
+	act    *books.BookAct // of a transaction
+}
+
+// List returns the records of the node's own log that missed the end of an earlier network, oldest
+// first, and that were neither resubmitted nor dismissed.
+func List(ctx context.Context, r *records.Reader, b *books.Local) (all []Record, err error) {
+	own, _ := r.Own()
+	desk := admission.NewDesk(r.Store(), own)
+	for _, e := range slices.Backward(slices.Collect(records.History(ctx, r))) {
+		if dismissed(e.Data) {
+			continue
+		}
+		err := eachMissing(ctx, e, func(entry *ledger.Entry) (more bool, err error) {
+			if done, _, err := r.WrittenUnder(ctx, entry.Header.Kind, &entry.Header.RecordUUID); done != nil || err != nil {
+				return true, err
+			}
+			if one := describe(ctx, e, entry, b, r.Genesis(), desk); one != nil {
+				all = append(all, *one)
+			}
+			return len(all) < Max, nil
+		})
+		if err != nil || len(all) == Max {
+			return all, err
+		}
+	}
+	return all, nil
+}
+
+// eachMissing calls visit for each entry of the node's log that is in its own copy of an earlier
+// ledger, but not in the final one.
+func eachMissing(ctx context.Context, e *records.Earlier, visit func(*ledger.Entry) (more bool, err error)) (err error) {
+	own, ok := e.Own()
+	dir := filepath.Join(e.Data, store.OwnLedgerDir)
+	if _, err := os.Lstat(dir); !ok || errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	db, err := store.OpenPebble(dir, store.PebbleOptions{ReadOnly: true, MustExist: true, Frugal: true, CacheBytes: cacheBytes})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, db.Close()) }()
+	s, _, err := store.Open(ctx, db, e.Genesis(), store.Options{ReadOnly: true})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, s.Close()) }()
+	for entry, err := range s.Log(ctx, own, e.Store().Held().Undisputed(own), ledger.MaxSeq) {
+		if err != nil {
+			return err
+		}
+		backed, err := isBacked(ctx, e, entry)
+		if err != nil {
+			return err
+		}
+		if !backed {
+			if more, err := visit(entry); err != nil || !more {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// isBacked reports whether an entry counts in the final ledger although its log is frozen before it.
+func isBacked(ctx context.Context, e *records.Earlier, entry *ledger.Entry) (bool, error) {
+	if e.Store().EvidenceOf(entry.Header.Origin) == nil {
+		return false, nil
+	}
+	standings, err := e.Standings(ctx, []records.Place{records.PlaceOf(entry)})
+	return err == nil && standings[0] != nil && standings[0].State.AtLeast(records.Backed), err
+}
+
+// describe returns the listing of an entry, or nil if no person wrote it. current and desk belong
+// to the current network.
+func describe(ctx context.Context, e *records.Earlier, entry *ledger.Entry, b *books.Local, current *ledger.Genesis, desk *intake.Desk) *Record {
+	h := &entry.Header
+	parsed, err := record.Parse(entry.Record)
+	if err != nil {
+		return nil
+	}
+
+	// A record that any user could write then must not gain authority by being resubmitted now.
+	claims := authority.ReadClaims(h.Kind, parsed.Payload(), admission.Rules)
+	need := authority.Needs(&claims, authority.Context{
+		Private: e.Genesis().Private || current.Private,
+		AtDesk:  h.Kind == election.KindVote && desk.Serves("", claims.Event.BUUID),
+	})
+	if need.NodeOnly || h.Kind == handover.Kind {
+		return nil
+	}
+	one := &Record{Network: h.Network, Kind: h.Kind, Header: h.RecordUUID, Time: problem.Moment{Time: ledger.EntryTime(h)}, data: e.Data}
+	if text, err := record.AppendJSON(nil, parsed.Payload()); err == nil {
+		says := []rune(string(text))
+		one.Says = string(says[:min(len(says), maxPreview)])
+	}
+	event := book.Decode(h.Kind, parsed)
+	switch t, isTransaction := event.Body.(*book.Transaction); {
+	case isTransaction:
+		if one.act, one.Says, err = b.Repost(ctx, event.Book, t); err != nil {
+			one.Why = problem.MessageOf(err)
+		}
+	case !need.None() || claims.HasBallot:
+		one.Why = "it belongs to the earlier network, so it has to be entered again"
+	default:
+		one.packed = entry.Record
+	}
+	return one
+}
+
+// Resubmit writes records to the current network, and returns those that it could not write, with
+// the reasons. It writes none twice.
+func Resubmit(ctx context.Context, some []Record, w records.Writer, b books.Books) (left []Record, err error) {
+	for _, one := range some {
+		switch {
+		case one.Why != "":
+		case one.act != nil:
+			act := *one.act
+			act.Header = &one.Header
+			_, err = b.Act(ctx, act, nil)
+		default:
+			_, err = w.WriteOne(ctx, records.Input{Kind: one.Kind, Text: one.packed, Packed: true})
+		}
+		if ctx.Err() != nil {
+			return nil, context.Cause(ctx)
+		}
+		if err != nil {
+			one.Why, err = problem.MessageOf(err), nil
+		}
+		if one.Why != "" {
+			left = append(left, one)
+		}
+	}
+	return left, nil
+}
+
+// Count returns how many records of an earlier [List] have been neither resubmitted nor dismissed.
+func Count(ctx context.Context, r *records.Reader, listed []Record) (n int) {
+	gone := map[string]bool{}
+	for i := range listed {
+		one := &listed[i]
+		if _, known := gone[one.data]; !known {
+			gone[one.data] = dismissed(one.data)
+		}
+		if gone[one.data] {
+			continue
+		}
+		if done, _, _ := r.WrittenUnder(ctx, one.Kind, &one.Header); done == nil { // unreadable counts as missing
+			n++
+		}
+	}
+	return n
+}
+
+// Dismiss stops listing the records of the networks that some belong to. It deletes nothing.
+func Dismiss(some []Record) error {
+	for _, one := range slices.CompactFunc(slices.Clone(some), func(a, b Record) bool { return a.data == b.data }) {
+		if err := durable.WriteFile(filepath.Join(one.data, dismissedFile), nil, 0o600); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func dismissed(data string) bool {
+	_, err := os.Lstat(filepath.Join(data, dismissedFile))
+	return err == nil
+}
