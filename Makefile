@@ -40,16 +40,16 @@ quick: ## rerun only the tests that a change affects, without the command line's
 # only one has concurrent writers. Exhaustive tests try fewer cases: see ledger/ledgertest/race.go.
 UNRACED = cmd/pyvnode cmd/pyvnode/% ledger/book/report ledger/count \
 	ledger/election ledger/election/ranked ledger/handover ledger/proof ledger/sealed/ceremony ledger/store/raw \
-	legacy/chainfile legacy/client legacy/dataroot legacy/wire node/access/authority node/ballots/cards node/ballots/members \
-	node/ballots/roll node/books/bank node/logo node/operations node/original/desktop node/settings node/text/% scripts/%
+	legacy/chainfile legacy/client legacy/dataroot legacy/wire node/base/access/authority node/apps/ballots/cards node/apps/ballots/members \
+	node/apps/ballots/roll node/apps/books/bank node/services/logo node/services/operations node/core/original/desktop node/base/settings node/base/text/% scripts/%
 RACE_GO = GOGC=400 GOTOOLCHAIN=go1.27.3+auto CGO_ENABLED=1 $(GO)
 race: ## run the tests of concurrent code with the race detector; needs a C compiler, and downloads a newer Go
 	$(RACE_GO) test -race -vet=off -p 3 -shuffle=on -timeout 20m ./p2p $(filter-out $(addprefix $(shell $(GO) list -m)/,$(UNRACED)),$(shell $(GO) list ./...))
 	$(RACE_GO) test -race -vet=off -run '^TestNodesKilled_Long$$' ./cmd/pyvnode
 
 # CI races only the packages in which most goroutines meet, and compiles them ahead while other tests wait.
-RACE_CORE = ./p2p ./p2p/relay ./node ./node/core ./ledger/store ./ledger/count/livecount ./legacy ./node/records/intake \
-	./node/ballots/casting ./node/tlog/cosign ./node/web/console/feed
+RACE_CORE = ./p2p ./p2p/relay ./node ./node/core ./ledger/store ./ledger/count/livecount ./legacy ./node/core/records/intake \
+	./node/apps/ballots/casting ./node/core/tlog/cosign ./node/frontend/console/feed
 race-core: ## run the race detector on the most concurrent packages only, as CI does
 	$(RACE_GO) test -race -vet=off -p 2 -shuffle=on -timeout 30m -skip '_Long$$' $(RACE_CORE)
 
@@ -61,8 +61,8 @@ lint: ## run the linters and the API check; needs git, curl, Node.js, Python and
 
 docs: ## regenerate the command reference, openapi.json and the tables of verdicts and stores
 	$(GO) test -run '^TestManual$$' ./cmd/pyvnode -update
-	$(GO) test -run '^TestOpenAPI$$' ./node/web/console/api -update
-	$(GO) test -run '^TestStoreTable$$' ./node/stores -update-docs
+	$(GO) test -run '^TestOpenAPI$$' ./node/frontend/console/api -update
+	$(GO) test -run '^TestStoreTable$$' ./node/maintenance/stores -update-docs
 	$(GO) test -run '^TestVerdictTable$$' ./ledger/election ./ledger/book -update-docs
 
 package: ## build archives, Debian packages and container images in dist/; needs git, dpkg-deb and zip

@@ -245,7 +245,7 @@ func settingPromises(t *testing.T) (all []promise) {
 // apiPromises returns those of the console's API.
 func apiPromises(t *testing.T) (all []promise) {
 	t.Helper()
-	raw, err := os.ReadFile("../../node/web/console/api/openapi.json")
+	raw, err := os.ReadFile("../../node/frontend/console/api/openapi.json")
 	if errors.Is(err, os.ErrNotExist) { // as in the first release
 		return nil
 	}

@@ -26,7 +26,7 @@ import (
 // tasks returns all tasks, as their package declares them.
 func tasks(t *testing.T) (all []problem.Task) {
 	t.Helper()
-	file, err := parser.ParseFile(token.NewFileSet(), "../../node/problem/todo.go", nil, 0)
+	file, err := parser.ParseFile(token.NewFileSet(), "../../node/base/problem/todo.go", nil, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -37,7 +37,7 @@
 //  2. The ballot and the key form an [Election]. Trustees confirm its hash, and devices check it.
 //  3. The voter's device calls [Election.Encrypt] and shows the [Election.Tracker]. The voter either
 //     casts the vote, signed with the card ([AppendStatement]), or audits the device with a Benaloh
-//     challenge ([Election.CheckOpening]). In a browser, node/web/assets/sealed.js does the same.
+//     challenge ([Election.CheckOpening]). In a browser, node/frontend/web/assets/sealed.js does the same.
 //  4. Every node verifies the vote with [Election.CheckVote].
 //  5. Once the set of counted votes is final, they are added into a [Sum]. Trustees agree on it by
 //     [Sum.Hash] and publish partial decryptions ([Trustee.Share], [Sum.CheckProvedShare]). Any

@@ -95,7 +95,7 @@ func FoundNetwork(ctx context.Context, dir string, doc ledger.GenesisDoc) (*ledg
 	return node.FoundNetwork(ctx, dir, doc)
 }
 
-// From package [pyvnode/node/ballots].
+// From package [pyvnode/node/apps/ballots].
 type (
 	Act                = ballots.Act
 	Acted              = ballots.Acted
@@ -143,7 +143,7 @@ type (
 	VotersQuestion     = ballots.VotersQuestion
 )
 
-// From package [pyvnode/node/books].
+// From package [pyvnode/node/apps/books].
 type (
 	AssetBalance         = books.AssetBalance
 	BalanceChange        = books.BalanceChange
@@ -212,7 +212,7 @@ type (
 	UnbookedGifts        = books.UnbookedGifts
 )
 
-// From package [pyvnode/node/records/compare].
+// From package [pyvnode/node/core/records/compare].
 type (
 	Auditing      = compare.Auditing
 	Comparison    = compare.Comparison
@@ -224,7 +224,7 @@ type (
 	Verdict       = compare.Verdict
 )
 
-// From package [pyvnode/node/health].
+// From package [pyvnode/node/core/health].
 type (
 	AuditRun      = health.AuditRun
 	Audited       = health.Audited
@@ -245,7 +245,7 @@ type (
 	WebLogin      = health.WebLogin
 )
 
-// From package [pyvnode/node/problem].
+// From package [pyvnode/node/base/problem].
 type (
 	Class            = problem.Class
 	Explained        = problem.Explained
@@ -259,7 +259,7 @@ type (
 	Work             = problem.Work
 )
 
-// From package [pyvnode/node/web/published].
+// From package [pyvnode/node/frontend/web/published].
 type (
 	BookFlow      = published.BookFlow
 	Published     = published.Published
@@ -269,7 +269,7 @@ type (
 	StoryOf       = published.StoryOf
 )
 
-// From packages [pyvnode/node/records] and [pyvnode/node/records/intake].
+// From packages [pyvnode/node/core/records] and [pyvnode/node/core/records/intake].
 type (
 	Accusation          = records.Accusation
 	Arrivals            = records.Arrivals
@@ -323,7 +323,7 @@ type (
 	WrongGenesisError   = records.WrongGenesisError
 )
 
-// From package [pyvnode/node/ballots/registry].
+// From package [pyvnode/node/apps/ballots/registry].
 type (
 	BallotCheck     = registry.BallotCheck
 	CardFiles       = registry.CardFiles
@@ -347,7 +347,7 @@ type (
 	Verified        = registry.Verified
 )
 
-// From package [pyvnode/node/books/treasury].
+// From package [pyvnode/node/apps/books/treasury].
 type (
 	Acknowledged      = treasury.Acknowledged
 	Claim             = treasury.Claim
@@ -364,7 +364,7 @@ type (
 	Treasury          = treasury.Treasury
 )
 
-// From package [pyvnode/node/ballots].
+// From package [pyvnode/node/apps/ballots].
 const (
 	EventsTable        = ballots.EventsTable
 	Final              = ballots.Final
@@ -384,7 +384,7 @@ const (
 	UnknownBallot      = ballots.UnknownBallot
 )
 
-// From package [pyvnode/node/books].
+// From package [pyvnode/node/apps/books].
 const (
 	AccrualBasis     = books.AccrualBasis
 	AllFunds         = books.AllFunds
@@ -418,7 +418,7 @@ const (
 	SpentLine        = books.SpentLine
 )
 
-// From package [pyvnode/node/records/compare].
+// From package [pyvnode/node/core/records/compare].
 const (
 	Behind      = compare.Behind
 	Disputed    = compare.Disputed
@@ -427,7 +427,7 @@ const (
 	Same        = compare.Same
 )
 
-// From package [pyvnode/node/health].
+// From package [pyvnode/node/core/health].
 const (
 	AuditFile   = health.AuditFile
 	BackupFile  = health.BackupFile
@@ -438,7 +438,7 @@ const (
 	Warn        = health.Warn
 )
 
-// From package [pyvnode/node/problem].
+// From package [pyvnode/node/base/problem].
 const (
 	ClassBad         = problem.ClassBad
 	ClassDenied      = problem.ClassDenied
@@ -450,7 +450,7 @@ const (
 	ClassUsage       = problem.ClassUsage
 )
 
-// From packages [pyvnode/node/records] and [pyvnode/node/records/intake].
+// From packages [pyvnode/node/core/records] and [pyvnode/node/core/records/intake].
 const (
 	Backed          = records.Backed
 	BadDraft        = records.BadDraft
@@ -491,7 +491,7 @@ const (
 // HintNoLedger is the command-line hint for a data directory without a ledger.
 const HintNoLedger = "name the node's directory with --data; a new node has to join a network first"
 
-// From package [pyvnode/node/ballots/registry].
+// From package [pyvnode/node/apps/ballots/registry].
 const (
 	MaxBallotFile    = registry.MaxBallotFile
 	NamesFile        = registry.NamesFile
@@ -504,7 +504,7 @@ const (
 	VotedTwice       = registry.VotedTwice
 )
 
-// From package [pyvnode/node/books/treasury].
+// From package [pyvnode/node/apps/books/treasury].
 const (
 	LineAlike  = treasury.LineAlike
 	LineBooked = treasury.LineBooked
@@ -512,17 +512,17 @@ const (
 	LineWrong  = treasury.LineWrong
 )
 
-// From package [pyvnode/node/records/compare].
+// From package [pyvnode/node/core/records/compare].
 var (
 	ErrNoNetwork = compare.ErrNoNetwork
 )
 
-// From package [pyvnode/node/health].
+// From package [pyvnode/node/core/health].
 var (
 	ErrAuditing = health.ErrAuditing
 )
 
-// From package [pyvnode/node/problem].
+// From package [pyvnode/node/base/problem].
 var (
 	ErrBusy           = problem.ErrBusy
 	ErrConnectionLost = problem.ErrConnectionLost
@@ -530,7 +530,7 @@ var (
 	ErrStopping       = problem.ErrStopping
 )
 
-// From package [pyvnode/node/records].
+// From package [pyvnode/node/core/records].
 var (
 	ErrSearching = records.ErrSearching
 )

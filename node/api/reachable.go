@@ -173,12 +173,12 @@ type (
 	WirePublicKey  = wire.PublicKey
 )
 
-// From package [pyvnode/node/access/authority].
+// From package [pyvnode/node/base/access/authority].
 type (
 	Author = authority.Author
 )
 
-// From package [pyvnode/node/access/journal].
+// From package [pyvnode/node/base/access/journal].
 type (
 	Journal      = journal.Journal
 	JournalEntry = journal.Entry
@@ -186,7 +186,7 @@ type (
 	JournalWay   = journal.Way
 )
 
-// From package [pyvnode/node/access/users].
+// From package [pyvnode/node/base/access/users].
 type (
 	FirstUser      = users.First
 	ImportedUser   = users.Imported
@@ -200,7 +200,7 @@ type (
 	UserToken      = users.Token
 )
 
-// From package [pyvnode/node/ballots].
+// From package [pyvnode/node/apps/ballots].
 type (
 	BallotAmendment   = ballots.Amendment
 	BallotChange      = ballots.Change
@@ -222,7 +222,7 @@ type (
 	LiveSummary       = livetally.Summary
 )
 
-// From package [pyvnode/node/ballots/cards].
+// From package [pyvnode/node/apps/ballots/cards].
 type (
 	CardCode     = cards.Held
 	CardLayout   = cards.Layout
@@ -234,7 +234,7 @@ type (
 	Slip         = cards.SlipOf
 )
 
-// From package [pyvnode/node/ballots/registry].
+// From package [pyvnode/node/apps/ballots/registry].
 type (
 	Printout       = registry.Printout
 	MovedVoters    = registry.Moved
@@ -245,7 +245,7 @@ type (
 	VoterMove      = registry.Moving
 )
 
-// From package [pyvnode/node/ballots/roll].
+// From package [pyvnode/node/apps/ballots/roll].
 type (
 	RollColumn        = roll.Column
 	RollFinding       = roll.Finding
@@ -254,7 +254,7 @@ type (
 	RollWeighing      = roll.Weighing
 )
 
-// From package [pyvnode/node/books].
+// From package [pyvnode/node/apps/books].
 type (
 	AnnualAccounts  = books.AnnualAccounts
 	AnnualLine      = books.AnnualLine
@@ -278,17 +278,17 @@ type (
 	PrivateMatches  = books.PrivateMatches
 )
 
-// From package [pyvnode/node/books/bank].
+// From package [pyvnode/node/apps/books/bank].
 type (
 	BankColumn  = bank.Column
 	BankLine    = bank.Line
 	BankMapping = bank.Mapping
 )
 
-// DisclosureReader is from package [pyvnode/node/books/disclosure].
+// DisclosureReader is from package [pyvnode/node/apps/books/disclosure].
 type DisclosureReader = disclosure.Reader
 
-// From package [pyvnode/node/books/treasury].
+// From package [pyvnode/node/apps/books/treasury].
 type (
 	DonorLetter          = treasury.DonorLetter
 	OmittedGift          = treasury.OmittedGift
@@ -311,7 +311,7 @@ type (
 	TreasuryRules        = treasury.Rules
 )
 
-// From package [pyvnode/node/health].
+// From package [pyvnode/node/core/health].
 type (
 	Address            = health.Address
 	AddressKind        = health.AddressKind
@@ -321,14 +321,14 @@ type (
 	Connection         = health.Connection
 )
 
-// From package [pyvnode/node/original].
+// From package [pyvnode/node/core/original].
 type (
 	OriginalAdmin         = original.Admin
 	OriginalExportOptions = original.ExportOptions
 	OriginalExported      = original.Exported
 )
 
-// From package [pyvnode/node/problem].
+// From package [pyvnode/node/base/problem].
 type (
 	ProblemCommands = problem.Commands
 	ProblemOption   = problem.Option
@@ -337,22 +337,22 @@ type (
 	ToDo            = problem.ToDo
 )
 
-// From package [pyvnode/node/records].
+// From package [pyvnode/node/core/records].
 type (
 	RecordWriter = records.Writer
 )
 
-// From package [pyvnode/node/records/intake].
+// From package [pyvnode/node/core/records/intake].
 type (
 	Privacy = intake.Privacy
 )
 
-// From package [pyvnode/node/text/locale].
+// From package [pyvnode/node/base/text/locale].
 type (
 	LocaleFormat = locale.Format
 )
 
-// From package [pyvnode/node/text/paper].
+// From package [pyvnode/node/base/text/paper].
 type (
 	PaperExact   = paper.Exact
 	PaperHead    = paper.Head
@@ -361,13 +361,13 @@ type (
 	PaperWritten = paper.Written
 )
 
-// From package [pyvnode/node/text/sheet].
+// From package [pyvnode/node/base/text/sheet].
 type (
 	DateOrder = sheet.DateOrder
 	TextLimit = sheet.TextLimit
 )
 
-// From package [pyvnode/node/vault].
+// From package [pyvnode/node/base/vault].
 type (
 	VaultDetails     = vault.Details
 	VaultMatch       = vault.Match
@@ -383,7 +383,7 @@ type (
 	VaultSalt        = vault.Salt
 )
 
-// From package [pyvnode/node/web/published].
+// From package [pyvnode/node/frontend/web/published].
 type (
 	BookMonth     = published.BookMonth
 	BookMonths    = published.BookMonths

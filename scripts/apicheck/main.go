@@ -61,7 +61,7 @@ func run(file string, write bool) error {
 	}
 	listed := strings.Split(strings.TrimSpace(string(released)), "\n")
 	if added := newTypes(listed, api.lines); len(added) > 0 {
-		return fmt.Errorf("node/api does not grow: use node/operations, or promise these types by adding them to %s:\n\t%s",
+		return fmt.Errorf("node/api does not grow: use node/services/operations, or promise these types by adding them to %s:\n\t%s",
 			file, strings.Join(added, "\n\t"))
 	}
 	if broken := breaks(listed, api.lines); len(broken) > 0 {

@@ -27,7 +27,7 @@ export async function freePort() {
 export async function startCA() {
   const dir = mkdtempSync(join(tmpdir(), 'pyvnode-ca-'));
   const [program, roots, port] = [join(dir, 'testca'), join(dir, 'roots.pem'), await freePort()];
-  execFileSync('go', ['build', '-o', program, './node/reach/acmetest/testca'], { cwd: join(process.env.PAGES ?? '', '../..'), env: { ...process.env, CGO_ENABLED: '0' } });
+  execFileSync('go', ['build', '-o', program, './node/frontend/reach/acmetest/testca'], { cwd: join(process.env.PAGES ?? '', '../../..'), env: { ...process.env, CGO_ENABLED: '0' } });
   const ca = spawn(program, [String(port), roots], { stdio: ['pipe', 'pipe', 'inherit'] });
   const [directory] = await once(createInterface({ input: ca.stdout }), 'line');
   return {

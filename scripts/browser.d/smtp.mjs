@@ -14,8 +14,8 @@ import { createInterface } from "node:readline";
  */
 export async function startSMTP(dir, inbox) {
   const program = path.join(dir, "smtpsink");
-  const cwd = path.join(process.env.PAGES ?? "", "../..");
-  execFileSync("go", ["build", "-o", program, "./node/mail/mailtest/smtpsink"], { cwd, env: { ...process.env, CGO_ENABLED: "0" } });
+  const cwd = path.join(process.env.PAGES ?? "", "../../..");
+  execFileSync("go", ["build", "-o", program, "./node/services/mail/mailtest/smtpsink"], { cwd, env: { ...process.env, CGO_ENABLED: "0" } });
 
   const sink = spawn(program, [dir], { stdio: ["pipe", "pipe", "inherit"] });
   const lines = createInterface({ input: sink.stdout });

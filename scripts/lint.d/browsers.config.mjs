@@ -58,11 +58,11 @@ export default [
     },
   },
   ...Object.entries(optional).map(([file, names]) => ({
-    files: [`node/web/assets/${file}`],
+    files: [`node/frontend/web/assets/${file}`],
     settings: { polyfills: names },
     rules: { 'browsers/members': ['error', ...names] },
   })),
-  { files: ['node/web/assets/worker.js'], rules: { 'no-restricted-syntax': restrict((selector) => !selector.includes('Worker')) } },
+  { files: ['node/frontend/web/assets/worker.js'], rules: { 'no-restricted-syntax': restrict((selector) => !selector.includes('Worker')) } },
   {
     files: ['**/*.css'],
     plugins: { css },

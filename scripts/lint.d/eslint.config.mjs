@@ -5,5 +5,5 @@ import globals from 'globals';
 export default [
   js.configs.recommended,
   { languageOptions: { globals: globals.browser } }, // browser tests have functions that run in the page
-  { ignores: ['node/web/**'], languageOptions: { globals: globals.node } },
+  { ignores: ['node/frontend/**'], languageOptions: { globals: globals.node } },
 ];

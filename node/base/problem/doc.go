@@ -8,7 +8,7 @@
 // package explain converts any error.
 //
 // A hint never names a command or page. It carries a [Task], which each front end resolves:
-// cmd/pyvnode/cli/tasks.go to a command and node/web/console/tasks.go to a page.
+// cmd/pyvnode/cli/tasks.go to a command and node/frontend/console/tasks.go to a page.
 //
 // The package also defines [Progress] for long operations and [Moment] for parsing and formatting
 // times.

@@ -29,7 +29,7 @@ func TestReadPeers(t *testing.T) {
 			t.Errorf("addresses of one peer: %v", p.Addrs)
 		}
 	}
-	if peers, err := ReadPeers("../../bootstrap.json"); err != nil || len(peers) != 0 {
+	if peers, err := ReadPeers("../../../bootstrap.json"); err != nil || len(peers) != 0 {
 		t.Errorf("the default list: %v, %v", peers, err)
 	}
 	var bad *Error

@@ -20,7 +20,7 @@ func TestImportDesktop(t *testing.T) {
 	for name, private := range map[string][]string{"voters are private": {"voter"}, "nothing is private": {"other"}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			root := legacytest.DataRoot(t, "../../legacy/testdata/gui_dataroot.tar.gz")
+			root := legacytest.DataRoot(t, "../../../legacy/testdata/gui_dataroot.tar.gz")
 			for _, more := range []string{"audit.pydb", "qr.png", "unknown"} {
 				if err := os.WriteFile(filepath.Join(root, more), []byte("x"), 0o600); err != nil {
 					t.Fatal(err)

@@ -50,7 +50,7 @@ func (i *moving) from(t *testing.T, ctx context.Context, dir string) (*Imported,
 	return Import(ctx, i.Writer, i.ImportOptions)
 }
 
-const realRoot = "../../legacy/testdata/dataroot.tar.gz"
+const realRoot = "../../../legacy/testdata/dataroot.tar.gz"
 
 // TestLegacyImportResumes interrupts an import, several times, and lets it go on.
 func TestLegacyImportResumes(t *testing.T) {

@@ -23,7 +23,7 @@ import (
 )
 
 // sites are the directories with templates and texts. The console's packages share their texts.
-var sites = []string{".", "console", "console/*", "public"}
+var sites = []string{".", "../console", "../console/*", "public"}
 
 func filesOfSites(pattern string) (all []string) {
 	for _, site := range sites {

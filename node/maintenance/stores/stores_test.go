@@ -45,7 +45,7 @@ func TestStoreTable(t *testing.T) {
 		table += fmt.Sprintf("| `%s` | %s | %s | %s |\n", s.Path, s.Contents, mode[s.Backup], strings.Join(notes, ", "))
 	}
 
-	const page = "../../docs/reference/data-directory.md"
+	const page = "../../../docs/reference/data-directory.md"
 	have, err := os.ReadFile(page)
 	nodetest.Must(t, err)
 	want := regexp.MustCompile(`(?m)(^\|.*\n)+`).ReplaceAllLiteral(have, []byte(table))

@@ -23,8 +23,8 @@ type source struct {
 
 // byInterface names the methods of the in-process services as the table calls them.
 var byInterface = strings.NewReplacer(
-	"(*pyvnode/node/books.Local)", "(pyvnode/node/books.Books)",
-	"(*pyvnode/node/ballots.Office)", "(pyvnode/node/ballots.Elections)",
+	"(*pyvnode/node/apps/books.Local)", "(pyvnode/node/apps/books.Books)",
+	"(*pyvnode/node/apps/ballots.Office)", "(pyvnode/node/apps/ballots.Elections)",
 )
 
 func fullName(o types.Object) string {
@@ -64,7 +64,7 @@ func (s *source) declare(info *types.Info, id *ast.Ident, decl ast.Node) {
 		switch info.TypeOf(literal).String() {
 		case "github.com/spf13/cobra.Command":
 			s.entries[path.Base(name)] = []string{name}
-		case "pyvnode/node/web.Route":
+		case "pyvnode/node/frontend/web.Route":
 			pattern := info.Types[literal.Elts[0].(*ast.KeyValueExpr).Value].Value // nil for the table's own routes
 			if pattern != nil && !strings.HasPrefix(constant.StringVal(pattern), "GET ") {
 				s.entries[constant.StringVal(pattern)] = s.references(info, literal)
@@ -91,13 +91,13 @@ func (s *source) reach(names ...string) (all []string) {
 // acts reports whether names lead to an entry of the table that has an effect.
 func (s *source) acts(names ...string) bool {
 	return slices.ContainsFunc(s.reach(names...), func(name string) bool {
-		return slices.Contains([]string{"Records", "Changes", "Exports", "Creates"}, strings.TrimPrefix(name, "pyvnode/node/operations."))
+		return slices.Contains([]string{"Records", "Changes", "Exports", "Creates"}, strings.TrimPrefix(name, "pyvnode/node/services/operations."))
 	})
 }
 
 func loadSource(t *testing.T) *source {
 	config := &packages.Config{Context: t.Context(), Mode: packages.NeedTypes | packages.NeedSyntax | packages.NeedTypesInfo}
-	all, err := packages.Load(config, ".", "../localapi", "../web/console/...", "../../cmd/...")
+	all, err := packages.Load(config, ".", "../../frontend/localapi", "../../frontend/console/...", "../../../cmd/...")
 	if err != nil || packages.PrintErrors(all) > 0 {
 		t.Fatalf("the source does not load: %v", err)
 	}
@@ -146,7 +146,7 @@ func TestFrontEndsDoNotBypassTheTable(t *testing.T) {
 		}
 	}
 
-	inTable := func(name string) bool { return strings.Contains(name, "pyvnode/node/operations.") }
+	inTable := func(name string) bool { return strings.Contains(name, "pyvnode/node/services/operations.") }
 	work := map[string]bool{}
 	for name := range s.uses {
 		if inTable(name) && s.acts(name) {

@@ -56,7 +56,7 @@ var secondColumn = map[Column]Column{Phone: Phone2, Email: Email2, "addr1": "add
 var keyColumns = []Column{Born, Number, Voter, Weight, At, Key, Proxy}
 
 // ownFiles lists the headings that identify files written by pyvnode (see package cards and
-// [pyvnode/node/ballots/registry.WriteVoters]). Next year's roll often starts from one.
+// [pyvnode/node/apps/ballots/registry.WriteVoters]). Next year's roll often starts from one.
 var ownFiles = [][]string{{"name", "votes", "code", "card", "voter", "entry"}, {"name", "votes", "stands", "voter", "registration"}}
 
 // ownColumns overrides the meaning of columns in those files. Voter IDs are not reused, because

@@ -29,7 +29,7 @@ func TestOriginalVoters(t *testing.T) {
 // votersOf returns the file as the original server's programs left it.
 func votersOf(t *testing.T) []byte {
 	t.Helper()
-	f, err := os.Open("../../../legacy/testdata/gui_dataroot.tar.gz")
+	f, err := os.Open("../../../../legacy/testdata/gui_dataroot.tar.gz")
 	if err != nil {
 		t.Fatal(err)
 	}

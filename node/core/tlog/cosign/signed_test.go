@@ -143,7 +143,7 @@ func connect(t *testing.T, signed *noted) {
 // documented returns how signed texts begin, from the table in docs/design/formats.md.
 func documented(t *testing.T) map[string]*regexp.Regexp {
 	t.Helper()
-	raw, err := os.ReadFile("../../../docs/design/formats.md")
+	raw, err := os.ReadFile("../../../../docs/design/formats.md")
 	if err != nil {
 		t.Fatal(err)
 	}
