@@ -13,6 +13,43 @@ import (
 	"pyvnode/node/core/records"
 )
 
+// BookProposal is a request for approval: either a transaction proposed by the book's writer, or
+// another party's request to continue the book.
+type BookProposal struct {
+	ID        record.ContentID `json:"proposal"`
+	Place     records.Place    `json:"place"`
+	What      string           `json:"what"`           // human-readable
+	Type      book.Type        `json:"type,omitempty"` // empty for a request to continue the book
+	Moves     []BookMove       `json:"moves"`
+	Category  string           `json:"category,omitempty"`
+	Purpose   string           `json:"purpose,omitempty"`
+	Recipient string           `json:"recipient,omitempty"` // as in a [BookTransaction]
+	State     ProposalState    `json:"state"`
+	Approvals int              `json:"approvals"`        // approvals received
+	Needed    int              `json:"needed"`           // approvals required
+	Reason    string           `json:"reason,omitempty"` // the approver's reason for rejecting it, if given
+	Yours     bool             `json:"yours,omitempty"`  // this node's response is pending
+	// Opening marks an item that is not a real proposal: it asks the trustees to verify the opening
+	// balances brought forward from an earlier network.
+	Opening bool `json:"opening,omitempty"`
+
+	// Corrects is the reference of the entry that the proposal reverses or replaces.
+	Corrects string         `json:"corrects,omitempty"`
+	Commits  []ledger.Hash  `json:"commits,omitempty"`  // as in a [BookTransaction]
+	Attached []ledger.Hash  `json:"attached,omitempty"` // likewise
+	Motion   *book.Citation `json:"motion,omitempty"`   // likewise
+}
+
+// ProposalState is the approval state of a proposal.
+type ProposalState string
+
+// Proposal states. A proposal that has been booked is no longer listed.
+const (
+	ProposalWaits    ProposalState = "waits"
+	ProposalApproved ProposalState = "approved"
+	ProposalRejected ProposalState = "rejected"
+)
+
 // proposals returns the proposals that have not been booked, from the viewpoint of the node own.
 func (v *bookView) proposals(own ledger.Origin) []BookProposal {
 	all, def := []BookProposal{}, v.Definition()

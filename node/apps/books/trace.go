@@ -11,6 +11,44 @@ import (
 	"pyvnode/node/core/records"
 )
 
+// TraceQuestion selects a transaction by its reference.
+type TraceQuestion struct {
+	BookQuestion
+	Ref string `json:"ref"`
+}
+
+// BookTrace shows where a transaction's money went, or where it came from.
+type BookTrace struct {
+	BookName
+	UpTo   records.Place `json:"up_to"` // a later correction can change the allocation
+	Ref    string        `json:"ref"`
+	Used   []BookPart    `json:"used"`             // the payments that it funded
+	Taken  []BookPart    `json:"taken"`            // the receipts that funded it
+	Left   []BookPart    `json:"left"`             // the unspent remainder, by fund
+	Undone string        `json:"undone,omitempty"` // why there is no trace: it was corrected, or is a correction
+	Payout *PayoutStatus `json:"payout,omitempty"` // for money that is used up, or has a deadline
+
+	Warnings []string `json:"warnings,omitempty"` // reasons to doubt the book, from its check
+}
+
+// BookPart is a slice of a traced amount.
+type BookPart struct {
+	// These fields describe the other transaction. Ref is empty if the slice is unspent or not yet
+	// covered.
+	Ref      string         `json:"ref,omitempty"`
+	Date     book.Date      `json:"date,omitempty"`
+	Type     book.Type      `json:"type,omitempty"`
+	Category string         `json:"category,omitempty"`
+	Purpose  string         `json:"purpose,omitempty"`
+	Motion   *book.Citation `json:"motion,omitempty"`
+
+	Fund   string     `json:"fund"`
+	Asset  book.Asset `json:"asset"`
+	Amount string     `json:"amount"`
+	Units  int64      `json:"units"`
+	Moved  bool       `json:"moved,omitempty"` // moved to another fund rather than spent
+}
+
 // Trace implements [Books].
 func (k *Local) Trace(ctx context.Context, q TraceQuestion, p problem.Progress) (out *BookTrace, err error) {
 	err = k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {

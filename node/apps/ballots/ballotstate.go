@@ -1,0 +1,117 @@
+package ballots
+
+import (
+	"context"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/livetally"
+	"pyvnode/ledger/record"
+	"pyvnode/node/base/problem"
+)
+
+// ballotState is the state of a ballot against which actions are validated.
+type ballotState struct {
+	*election.Definition
+	former  *livetally.Ballot // the ballot that the caller named, if it was superseded
+	at      election.Place    // the definition's entry
+	own     ledger.Origin
+	parties ledger.Parties
+	word    *election.Result // a brief count that trusts every stored entry; for a closed ballot, its result
+	find    func(name string) ([]election.RegState, error)
+	course  *livetally.Course
+	// closed is the result as of the close, or nil without a valid close. The close may not be
+	// vouched for yet; worth is its finality.
+	closed *election.Result
+	worth  Finality
+}
+
+// loadState looks up a ballot by name and loads its state.
+func (o *Office) loadState(ctx context.Context, name string, p problem.Progress) (*ballotState, error) {
+	b, former, err := o.find(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	s := &ballotState{former: former, at: b.At, parties: o.reader.Genesis().Parties, find: func(name string) ([]election.RegState, error) { return o.tallies.Find(ctx, b.ID, name) }}
+	s.own, _ = o.reader.Own()
+	if s.course, err = o.tallies.Course(ctx, b.ID); err != nil {
+		return nil, err
+	}
+	if err := o.findClose(ctx, b.ID, s, p); err != nil {
+		return nil, err
+	}
+	if s.word = s.closed; s.word == nil {
+		if s.word, err = o.tallies.Brief(ctx, b.ID, true, p.Counting); err != nil {
+			return nil, err
+		}
+	}
+	s.Definition = s.word.Definition
+	return s, nil
+}
+
+// phase returns the ballot's phase according to the registrar's records, whether vouched for or
+// not.
+func (s *ballotState) phase() election.Phase {
+	switch {
+	case s.closed != nil:
+		return election.PhaseClosed
+	case s.word.Closing != nil:
+		return election.PhaseClosing
+	case s.word.Opened != nil:
+		return election.PhaseOpen
+	}
+	return election.PhaseDefined
+}
+
+// findClose sets s.closed and s.worth. Only a valid close by the registrar closes a ballot.
+func (o *Office) findClose(ctx context.Context, ballot record.ContentID, s *ballotState, p problem.Progress) error {
+	s.worth = Provisional
+	if s.course.Quorum == 0 {
+		s.worth = OnePartysWord
+	}
+	valid := map[ledger.Hash]*election.Result{}
+	for _, at := range s.course.Closes {
+		r, err := o.tallies.CountAt(ctx, ballot, at, p.Counting)
+		if err != nil {
+			return err
+		}
+		if r.Close == nil {
+			continue
+		}
+		if valid[r.Close.Hash] = r; s.closed == nil {
+			s.closed = r
+		}
+	}
+	if len(valid) > 1 { // the registrar's log forked, and the live domain shows which branch counts
+		closed, _, err := o.tallies.Closed(ctx, ballot, p.Counting)
+		if err != nil {
+			return err
+		}
+		if closed != nil {
+			s.closed = closed
+		}
+	}
+	if s.closed != nil {
+		s.worth = o.tallies.Certainty(*s.closed.Close)
+	}
+	return nil
+}
+
+// asRegistrar returns a refusal unless this node is the ballot's registrar.
+func (s *ballotState) asRegistrar(what string) error {
+	if s.own == s.Registrar {
+		return nil
+	}
+	return problem.Refuse(problem.ClassDenied, "not-registrar", "do it on the registrar's node", "only the ballot's registrar, %s, can %s; this node is %s", s.parties.Of(s.Registrar), what, s.parties.Of(s.own))
+}
+
+// notClosed returns a refusal if the ballot is closed.
+func (s *ballotState) notClosed() error {
+	if s.closed != nil {
+		return problem.Refuse(problem.ClassFailure, "closed", "see the result", "the ballot is closed, with entry %s", placeText(*s.closed.Close)).Try(problem.CountBallot, nameOf(s.Definition).Short())
+	}
+	return nil
+}
+
+// serves reports whether a desk serves the ballot.
+func (s *ballotState) serves(desk ledger.Origin) bool { return s.course.Serves(desk) }

@@ -1,0 +1,61 @@
+package books
+
+import (
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/node/core/records"
+)
+
+// BookCheck lists the items in a book that need review.
+type BookCheck struct {
+	BookName
+	UpTo       records.Place   `json:"up_to"`
+	Breaches   []BookBreach    `json:"breaches"`
+	Assertions []BookAssertion `json:"assertions"`        // balances reported by outside sources
+	Doubtful   []string        `json:"doubtful"`          // references of transactions that accept payments which are no longer valid
+	NearLimit  []string        `json:"near_limit"`        // descriptions of payments just below the approval threshold, per recipient
+	Proposals  []string        `json:"proposals"`         // descriptions of pending proposals
+	Proposed   []BookProposal  `json:"proposed"`          // the same proposals, structured
+	Successors []string        `json:"successors"`        // books that continue this one; more than one is an alarm
+	Motions    []CitedMotion   `json:"motions,omitempty"` // the motions that payments, proposals and budgets cite
+	Overdue    []OverdueMoney  `json:"overdue,omitempty"` // money that funds hold for longer than they promised
+	Frozen     []ledger.Origin `json:"frozen,omitempty"`  // the writer and cosigners, if there is evidence against them
+	Opening    []string        `json:"opening,omitempty"` // differences from the book of an earlier network
+	Parties    ledger.Parties  `json:"parties,omitempty"`
+
+	Shortfalls []Shortfall      `json:"shortfalls,omitempty"` // by date
+	Stale      []UnclearedEntry `json:"stale,omitempty"`      // entries that should have cleared by now
+}
+
+// BookBreach is an overdraft or a violation of a fund's terms.
+type BookBreach struct {
+	Ref     string          `json:"ref"`
+	Kind    book.BreachKind `json:"kind"`
+	Account string          `json:"account,omitempty"` // the overdrawn account
+	Fund    string          `json:"fund"`
+	Text    string          `json:"text"` // human-readable description
+
+	// ByEntryOrder marks an overdraft that follows from the order of the log. It is no finding:
+	// [BookCheck] has the shortfalls by date instead.
+	ByEntryOrder bool `json:"by_entry_order,omitempty"`
+}
+
+// BookAssertion is a balance assertion: an account's balance according to an outside source, such
+// as a bank.
+type BookAssertion struct {
+	Account   string     `json:"account"`
+	Date      book.Date  `json:"date"`
+	Asset     book.Asset `json:"asset"`
+	Asserted  string     `json:"asserted"`
+	Off       string     `json:"off,omitempty"`       // asserted minus booked balance; "" if they agree
+	Explained string     `json:"explained,omitempty"` // reference of a correction that accounts for the difference
+	// Superseded reports that a newer assertion for the same account and day counts instead.
+	Superseded bool `json:"superseded,omitempty"`
+
+	// Off and Explained compare the balance with the book as it was at the time. These fields compare it
+	// with today's book, by clearing date. The pointers keep the type comparable.
+	State      string            `json:"state,omitempty"`      // agrees, differs or changed
+	Difference string            `json:"difference,omitempty"` // asserted minus cleared balance
+	Uncleared  *[]UnclearedEntry `json:"uncleared,omitempty"`
+	ChangedBy  *[]string         `json:"changed_by,omitempty"` // references
+}

@@ -1,0 +1,94 @@
+package books
+
+import (
+	"cmp"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/record"
+	"pyvnode/node/core/records"
+)
+
+// TransactionsQuestion requests the transactions of a book.
+type TransactionsQuestion struct {
+	BookQuestion
+	// People filters by donor or recipient, as stored in the ledger: a private ID or a public name.
+	// If it is empty, all transactions are returned.
+	People []string `json:"people,omitempty"`
+	Newest int      `json:"newest,omitempty"` // limit to the latest n transactions; 0 means all
+	Traced bool     `json:"traced,omitempty"` // also fill in Used and Left of each transaction
+}
+
+// BookTransaction is a valid transaction of a book.
+type BookTransaction struct {
+	// Ended is the network that holds the transaction, if the parties have changed since.
+	Ended     ledger.Hash      `json:"ended,omitzero"`
+	ID        record.ContentID `json:"id"`
+	Place     records.Place    `json:"place"`
+	Ref       string           `json:"ref"`
+	Date      book.Date        `json:"date"`
+	Type      book.Type        `json:"type"`
+	Income    book.Earning     `json:"income,omitempty"`  // income type, for a donation that is not a gift
+	Moves     []BookMove       `json:"moves"`             // the postings; empty for a correction
+	Target    string           `json:"target,omitempty"`  // reference of the transaction that it refunds or corrects
+	Settles   string           `json:"settles,omitempty"` // reference of the transaction that created the debt being paid
+	Category  string           `json:"category,omitempty"`
+	Purpose   string           `json:"purpose,omitempty"`
+	Donor     string           `json:"donor,omitempty"`
+	Recipient string           `json:"recipient,omitempty"`
+	Commits   []ledger.Hash    `json:"commits,omitempty"`
+	Reversed  bool             `json:"reversed,omitempty"`
+	Given     []AssetBalance   `json:"given,omitempty"` // gifts only
+	Refunded  []AssetBalance   `json:"refunded,omitempty"`
+	Used      []BookPart       `json:"used,omitempty"` // as in a [BookTrace], if requested
+	Left      []BookPart       `json:"left,omitempty"` // likewise
+
+	// Attached are the commitments to its receipts, including those of its proposal and of the
+	// transactions that it replaces.
+	Attached []ledger.Hash `json:"attached,omitempty"`
+	// Replaces are the references of its earlier, corrected versions, newest first.
+	Replaces []string `json:"replaces,omitempty"`
+	// Happened is the date on which the money moved, if a closed period forced a later Date.
+	Happened book.Date `json:"happened,omitempty"`
+	// Cleared has the clearing dates that were noted for it, by account. An empty date means that it
+	// has not cleared.
+	Cleared map[record.ContentID]book.Date `json:"cleared,omitempty"`
+	// Motion is the vote that a payment cites. [BookCheck] says whether it holds.
+	Motion *book.Citation `json:"motion,omitempty"`
+	Payout *PayoutStatus  `json:"payout,omitempty"` // as in a [BookTrace], if requested
+}
+
+// Day returns the date on which the money moved. Donors' statements and tax claims use it, whereas
+// the accounts use Date.
+func (t *BookTransaction) Day() book.Date { return cmp.Or(t.Happened, t.Date) }
+
+// Kept returns the part of a gift that was neither refunded nor reversed.
+func (t *BookTransaction) Kept(a book.Asset) string { return a.Text(t.KeptUnits(a)) }
+
+// KeptUnits is like Kept but returns the amount in the asset's smallest units.
+func (t *BookTransaction) KeptUnits(a book.Asset) (units int64) {
+	if t.Reversed {
+		return 0
+	}
+	for _, given := range t.Given {
+		if given.Asset == a {
+			units += given.Units
+		}
+	}
+	for _, refunded := range t.Refunded {
+		if refunded.Asset == a {
+			units -= refunded.Units
+		}
+	}
+	return units
+}
+
+// BookMove is a double-entry posting: an amount moved from one account to another.
+type BookMove struct {
+	From   string     `json:"from"`
+	To     string     `json:"to"`
+	Fund   string     `json:"fund"`
+	Asset  book.Asset `json:"asset"`
+	Amount string     `json:"amount"`
+	Units  int64      `json:"units"`
+}
