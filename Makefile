@@ -22,16 +22,16 @@ GO_TEST = GOGC=400 scripts/test $(GO) test -p 4 -vet=off -timeout 30m
 LONG_PACKAGES = $(sort $(dir $(shell grep -rl --include='*_test.go' '^func Test.*_Long.t ' .)))
 
 test: ## run the Go tests of every package, without the long scenarios
-	$(GO_TEST) -shuffle=on -skip '_Long$$' ./cmd/pyvnode ./cmd/pyvnode/simulation ./p2p ./...
+	$(GO_TEST) -shuffle=on -skip '_Long$$' ./cmd/pyvnode/e2e ./cmd/pyvnode/simulation ./p2p ./...
 	@printf '\n"make test-long" runs the long scenarios: simulations, walkthroughs and demos.\n'
 
 test-long: ## run the long scenarios: simulations, walkthroughs and demos
 	$(GO_TEST) -shuffle=on -run '_Long$$' $(LONG_PACKAGES)
 
-# Shuffling would disable Go's test cache. Two packages are left out, because the cache cannot see which files their
+# Shuffling would disable Go's test cache. Three packages are left out, because the cache cannot see which files their
 # child processes read.
-quick: ## rerun only the tests that a change affects, without the command line's tests and the simulation
-	GOGC=400 $(GO) test -p 4 -vet=off -skip '_Long$$' $$($(GO) list ./... | grep -vE '/cmd/pyvnode(/simulation)?$$')
+quick: ## rerun only the tests that a change affects, without the end-to-end tests, the simulation and repocheck
+	GOGC=400 $(GO) test -p 4 -vet=off -skip '_Long$$' $$($(GO) list ./... | grep -vE '/(e2e|simulation|repocheck)$$')
 
 # The race detector of Go 1.26 can crash when two timers of a synctest bubble fire at once. Go 1.27 fixes that
 # (https://github.com/golang/go/issues/78156).
@@ -45,7 +45,7 @@ UNRACED = cmd/pyvnode cmd/pyvnode/% ledger/book/report ledger/count \
 RACE_GO = GOGC=400 GOTOOLCHAIN=go1.27.3+auto CGO_ENABLED=1 $(GO)
 race: ## run the tests of concurrent code with the race detector; needs a C compiler, and downloads a newer Go
 	$(RACE_GO) test -race -vet=off -p 3 -shuffle=on -timeout 20m ./p2p $(filter-out $(addprefix $(shell $(GO) list -m)/,$(UNRACED)),$(shell $(GO) list ./...))
-	$(RACE_GO) test -race -vet=off -run '^TestNodesKilled_Long$$' ./cmd/pyvnode
+	$(RACE_GO) test -race -vet=off -run '^TestNodesKilled_Long$$' ./cmd/pyvnode/e2e
 
 # CI races only the packages in which most goroutines meet, and compiles them ahead while other tests wait.
 RACE_CORE = ./p2p ./p2p/relay ./node ./node/core ./ledger/store ./ledger/count/livecount ./legacy ./node/core/records/intake \
@@ -60,7 +60,7 @@ lint: ## run the linters and the API check; needs git, curl, Node.js, Python and
 	GOGC=400 scripts/lint
 
 docs: ## regenerate the command reference, openapi.json and the tables of verdicts and stores
-	$(GO) test -run '^TestManual$$' ./cmd/pyvnode -update
+	$(GO) test -run '^TestManual$$' ./cmd/pyvnode/rootcmd -update
 	$(GO) test -run '^TestOpenAPI$$' ./node/frontend/console/api -update
 	$(GO) test -run '^TestStoreTable$$' ./node/maintenance/stores -update-docs
 	$(GO) test -run '^TestVerdictTable$$' ./ledger/election ./ledger/book -update-docs

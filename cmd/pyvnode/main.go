@@ -1,160 +1,31 @@
 // Command pyvnode runs a node and manages its ledger: it creates, stores, shows, verifies, exports
 // and imports records. The manual is in docs/README.md.
 //
-// This package assembles the command tree and holds the end-to-end tests. The commands are in one
-// package per subject, such as bookcmd and electioncmd, which never import each other. They only
-// parse flags and print results; the logic is in package node. They share package cli, for settings
-// and for opening the ledger, and package terminal, for output, prompts and exit codes.
+// Start with package rootcmd, which assembles the command tree. The commands are in one package per
+// subject, such as bookcmd and electioncmd, which never import each other. They only parse flags and
+// print results; the logic is below node. They share package cli, for settings and for opening the
+// ledger, and package terminal, for output, prompts and exit codes. Package e2e has the end-to-end tests.
 package main
 
 import (
-	"context"
-	"errors"
-	"io/fs"
+	"cmp"
+	_ "embed"
 	"os"
-	"os/signal"
-	"path/filepath"
-	"slices"
 	"strings"
-	"syscall"
-	_ "time/tzdata" // ballots name time zones, and Windows and containers have no list of them
 
-	systemd "github.com/coreos/go-systemd/v22/journal"
-	"github.com/inconshreveable/mousetrap"
-	"github.com/spf13/cobra"
-	_ "golang.org/x/crypto/x509roots/fallback" // for ACME and SMTP on systems without CA roots, such as containers
-
-	"pyvnode/cmd/pyvnode/auditcmd"
-	"pyvnode/cmd/pyvnode/bookcmd"
-	"pyvnode/cmd/pyvnode/cli"
-	"pyvnode/cmd/pyvnode/electioncmd"
-	"pyvnode/cmd/pyvnode/gctune"
-	"pyvnode/cmd/pyvnode/legacycmd"
-	"pyvnode/cmd/pyvnode/mailcmd"
-	"pyvnode/cmd/pyvnode/networkcmd"
-	"pyvnode/cmd/pyvnode/nodecmd"
-	"pyvnode/cmd/pyvnode/recordcmd"
-	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/cmd/pyvnode/usercmd"
-	"pyvnode/cmd/pyvnode/vaultcmd"
-	"pyvnode/ledger/durable"
-	"pyvnode/node/base/settings"
+	"pyvnode/cmd/pyvnode/rootcmd"
 )
 
+// version and revision are set by the linker (see the Makefile and scripts/package), and are empty
+// in other builds.
+var version, revision string
+
+// lastRelease is the version of the last release, followed by a line break.
+//
+//go:embed VERSION
+var lastRelease string
+
 func main() {
-	cobra.MousetrapHelpText = "" // a double-click opens the console instead
-	gctune.SetPercent(gctune.DefaultPercent)
-	os.Exit(run())
-}
-
-func run() int {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
-	context.AfterFunc(ctx, stop) // a second signal ends the process at once
-	a := &cli.App{
-		Terminal: terminal.Terminal{Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr},
-		Environ:  os.Environ(),
-		Version:  thisBuild().Version,
-		Hangups:  terminal.WatchHangups(stop),
-	}
-	a.Journal, _ = systemd.StderrIsJournalStream()
-	a.ConfigDir, _ = os.UserConfigDir() // without one there is no default file
-	a.Home, _ = os.UserHomeDir()        // without one the data directory must be named
-	args := os.Args[1:]
-	if len(args) == 0 && mousetrap.StartedByExplorer() { // double-clicked, on Windows
-		args = []string{"open"}
-	}
-	code := execute(ctx, a, args)
-	leaveToOwner(a)
-	return code
-}
-
-// leaveToOwner chowns any legacy files that root created to the owner of the data directory. All
-// other files are created with the right owner.
-func leaveToOwner(a *cli.App) {
-	if a.Config == nil || a.Config.Data() == "" {
-		return
-	}
-	if err := durable.GiveAll(filepath.Join(a.Config.Data(), settings.LegacyDirName)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		a.Log.Warn("some files in the data directory belong to root, and its owner cannot use them", "error", err)
-	}
-}
-
-// execute runs a command line and returns its exit code.
-func execute(ctx context.Context, a *cli.App, args []string) int {
-	root := newRootCmd(a)
-	if len(args) > 0 && (args[0] == cobra.ShellCompRequestCmd || args[0] == cobra.ShellCompNoDescRequestCmd) {
-		addCompletions(a, root)
-	}
-	root.SetArgs(args)
-	root.SetIn(a.Stdin)
-	root.SetOut(a.Stdout)
-	root.SetErr(a.Stderr)
-	cmd, err := root.ExecuteContextC(ctx)
-	a.Finish()
-	if err == nil {
-		return terminal.ExitOK
-	}
-	return a.Fail(cli.CommandFailure(cmd, err), wantsJSON(a, args))
-}
-
-func newRootCmd(a *cli.App) *cobra.Command {
-	var showVersion bool
-	root := &cobra.Command{
-		Use:   "pyvnode",
-		Short: "A public ledger that independent parties keep together",
-		Long: `pyvnode keeps one node's copy of a shared, append-only, hash-linked ledger: records that any reader can check and
-nobody, this node included, can change unnoticed.
-
-Start a node with "pyvnode run", store a record with "pyvnode put", and check everything with "pyvnode audit".`,
-		SilenceUsage:      true,
-		SilenceErrors:     true,
-		DisableAutoGenTag: true,
-		Args:              terminal.SubcommandOnly,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if showVersion {
-				return newVersionCmd(a).RunE(cmd, args)
-			}
-			return cmd.Help()
-		},
-		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return a.Configure(cmd) },
-	}
-	root.SetFlagErrorFunc(terminal.FlagError)
-	root.CompletionOptions.HiddenDefaultCmd = false
-	root.Flags().BoolVar(&showVersion, "version", false, "print the version of this program")
-	flags := root.PersistentFlags()
-	flags.String("config", "", "configuration file (default "+settings.EnvConfig+", else config.json in the user's configuration directory)")
-	terminal.AddSettings(flags, terminal.OfEveryCommand)
-	flags.BoolVarP(&a.Quiet, "quiet", "q", false, "print only results and errors")
-
-	root.AddCommand(auditcmd.Commands(a)...)
-	root.AddCommand(bookcmd.Commands(a)...)
-	root.AddCommand(electioncmd.Commands(a)...)
-	root.AddCommand(legacycmd.Commands(a)...)
-	root.AddCommand(mailcmd.Commands(a)...)
-	root.AddCommand(networkcmd.Commands(a)...)
-	root.AddCommand(nodecmd.Commands(a)...)
-	root.AddCommand(recordcmd.Commands(a)...)
-	root.AddCommand(usercmd.Commands(a)...)
-	root.AddCommand(vaultcmd.Commands(a)...)
-	root.AddCommand(newVersionCmd(a), newManCmd())
-	arrangeHelp(root)
-	return root
-}
-
-// wantsJSON reports whether errors are printed as JSON. If the configuration failed to load, it
-// checks the command line and the environment.
-func wantsJSON(a *cli.App, args []string) bool {
-	if a.Config != nil {
-		return a.Config.Format() == settings.FormatJSON
-	}
-	for i, arg := range args {
-		if value, ok := strings.CutPrefix(arg, "--format="); ok {
-			return value == settings.FormatJSON
-		}
-		if arg == "--format" && i+1 < len(args) {
-			return args[i+1] == settings.FormatJSON
-		}
-	}
-	return slices.Contains(a.Environ, settings.EnvPrefix+"FORMAT="+settings.FormatJSON)
+	fromSource := strings.TrimSpace(lastRelease) + "+source"
+	os.Exit(rootcmd.Main(cmp.Or(version, fromSource), revision))
 }

@@ -32,6 +32,7 @@ type App struct {
 	ConfigDir string // the user's configuration directory, or empty
 	Home      string // the user's home directory, or empty
 	Version   string // of this program
+	Revision  string // its commit, or empty
 	Hangups   *terminal.Hangups
 
 	// Set before a command runs, from flags and configuration.

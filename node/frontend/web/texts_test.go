@@ -121,8 +121,8 @@ func TestTexts(t *testing.T) {
 			used[m[1]+".title"] = true
 		}
 		site := filepath.Dir(strings.Replace(name, "templates/", "", 1))
-		if strings.HasPrefix(site, "console") {
-			site = "console/*"
+		if strings.HasPrefix(site, "../console") {
+			site = "../console/*"
 		}
 		for _, m := range counted.FindAllStringSubmatch(string(raw), -1) {
 			if english[site].Plain(m[1], "Count", 1) == m[1] {

@@ -1,0 +1,289 @@
+package repocheck
+
+import (
+	"fmt"
+	"maps"
+	"os/exec"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// layers lists the folders from top to bottom. A package may import its own folder and the lines
+// below it, but no other folder on its line.
+var layers = []patterns{
+	{"cmd/..."},
+	{"node/api", "node/nodetest/..."},
+	{"node"},
+	{"node/maintenance/..."},
+	{"node/frontend/..."},
+	{"node/services/..."},
+	{"node/apps/admission"},
+	{"node/apps/ballots/...", "node/apps/books/..."},
+	{"node/core/..."},
+	{"node/base/..."},
+	{"p2p/...", "legacy/..."},
+	{"scripts/..."},
+	{"node/client"},
+	{"ledger/..."},
+}
+
+// An importRule keeps some packages from importing others, even indirectly.
+type importRule struct {
+	why    string
+	from   patterns
+	exempt patterns // not bound although from matches them
+	barred patterns
+	except patterns // allowed although barred matches them
+}
+
+var importRules = []importRule{
+	{
+		why:  "what everybody sees can neither read the vault nor write a record",
+		from: patterns{"node/frontend/web/..."},
+		barred: patterns{
+			"node/base/vault", "node/apps/ballots/registry", "node/apps/books/treasury", "node/core/records/intake",
+			"node/frontend/console/...",
+		},
+	},
+	{
+		why:    "the core stores records without counting them",
+		from:   patterns{"node/core/..."},
+		barred: countingRules,
+	},
+	{
+		why:  "the formats and their verifiers do no I/O",
+		from: patterns{"ledger", "ledger/record", "ledger/proof", "ledger/sealed/..."},
+		barred: patterns{
+			"net/http", "log/slog", "os/exec",
+			"github.com/libp2p/go-libp2p", "github.com/cockroachdb/pebble/v2", "github.com/ipfs/go-datastore",
+		},
+	},
+	{
+		why:  "the client links only the formats and their verifiers",
+		from: patterns{"node/client"},
+		barred: patterns{
+			"ledger/...", "github.com/libp2p/go-libp2p...", "github.com/cockroachdb/pebble...", "github.com/ipfs/go-datastore...",
+		},
+		except: patterns{
+			"ledger", "ledger/record", "ledger/proof", "ledger/count", "ledger/handover", "ledger/document",
+			"github.com/libp2p/go-libp2p/core/crypto/...", "github.com/libp2p/go-libp2p/core/peer/...",
+			"github.com/libp2p/go-libp2p/core/record/...", "github.com/libp2p/go-libp2p/core/internal/...",
+		},
+	},
+	{
+		why:    "a package that only keeps files does not need the ledger's database",
+		from:   patterns{"ledger/durable", "node/base/access/users", "node/base/vault", "legacy/..."},
+		exempt: patterns{"legacy/legacytest"},
+		barred: patterns{"ledger/store", "github.com/cockroachdb/pebble/v2"},
+	},
+	{
+		why:    "every package may use durable",
+		from:   patterns{"ledger/durable"},
+		barred: patterns{"ledger/..."},
+		except: patterns{"ledger/oserror"},
+	},
+	{
+		why:    "reading the original server's files needs no server or client",
+		from:   patterns{"legacy/chainfile", "legacy/dataroot"},
+		barred: patterns{"legacy", "legacy/client"},
+	},
+	{
+		why:    "only the scripts use the scripts",
+		from:   patterns{"cmd/...", "node/...", "p2p/...", "legacy/..."},
+		barred: patterns{"scripts/..."},
+	},
+	{
+		why:    "every package may explain its errors with problem",
+		from:   patterns{"node/base/problem"},
+		barred: patterns{"node/base/..."},
+	},
+	{
+		why: "explain describes the errors of the packages below it, which explain their own",
+		from: patterns{
+			"node/base/settings", "node/base/access/users", "node/base/access/authority", "node/base/vault",
+			"node/apps/ballots/roll", "node/apps/ballots/cards", "node/apps/books/bank",
+		},
+		barred: patterns{"node/base/explain"},
+	},
+	{
+		why:    "the public pages use explain",
+		from:   patterns{"node/base/explain"},
+		barred: patterns{"node/base/vault"},
+	},
+	{
+		why:    "these packages do not read records",
+		from:   patterns{"node/core/health", "node/frontend/web"},
+		barred: patterns{"node/core/records"},
+	},
+	{
+		why:    "they do not depend on another way into the node",
+		from:   patterns{"node/frontend/console", "node/frontend/localapi", "node/core/backup"},
+		barred: patterns{"node/core/original", "node/frontend/localapi"},
+	},
+	{
+		why:    "reading and admitting records is below comparing nodes",
+		from:   patterns{"node/core/records", "node/core/records/intake"},
+		barred: patterns{"node/core/records/compare"},
+	},
+	{
+		why:    "subjects of the console share code only through the shared packages",
+		from:   patterns{"node/frontend/console/*"},
+		barred: patterns{"node/frontend/console/*"},
+		except: patterns{
+			"node/frontend/console/site", "node/frontend/console/feed", "node/frontend/console/tasklist",
+			"node/frontend/console/ballotpage", "node/frontend/console/ballotform",
+			"node/frontend/console/bookpage", "node/frontend/console/peoplefile",
+		},
+	},
+	{
+		why:    "commands share code only through cli and terminal",
+		from:   patterns{"cmd/pyvnode/*"},
+		exempt: patterns{"cmd/pyvnode/rootcmd"},
+		barred: patterns{"cmd/pyvnode/*cmd"},
+	},
+	{
+		why:    "terminal prints values, and does not run a node",
+		from:   patterns{"cmd/pyvnode/terminal"},
+		barred: patterns{"node"},
+	},
+}
+
+var countingRules = patterns{"ledger/election/...", "ledger/sealed/...", "ledger/book/..."}
+
+// TestLayers enforces layers and importRules.
+func TestLayers(t *testing.T) {
+	t.Parallel()
+	imports := listDependencies(t, "./...")
+	for pkg, dependencies := range imports {
+		for _, dependency := range dependencies {
+			if err := checkImport(pkg, dependency); err != nil {
+				t.Error(err)
+			}
+		}
+		if line, _ := layerOf(pkg); line < 0 {
+			t.Errorf("%s is in no layer", pkg)
+		}
+	}
+
+	// A rule whose path has moved would pass for ever.
+	known := slices.Concat(slices.Collect(maps.Values(imports))...)
+	known = slices.AppendSeq(known, maps.Keys(imports))
+	named := slices.Concat(layers...)
+	for _, rule := range importRules {
+		named = slices.Concat(named, rule.from, rule.exempt, rule.barred, rule.except)
+	}
+	for _, pattern := range named {
+		if !slices.ContainsFunc(known, patterns{pattern}.match) {
+			t.Errorf("%s matches no package", pattern)
+		}
+	}
+}
+
+// TestCoreStandsAlone checks that even the core's tests need no application or front end.
+func TestCoreStandsAlone(t *testing.T) {
+	t.Parallel()
+	dependencies := listDependencies(t, "-test", "./node/core")["node/core.test"]
+	if !slices.Contains(dependencies, "node/core/original") {
+		t.Fatalf("the core's dependencies are incomplete: %q", dependencies)
+	}
+
+	for _, dependency := range dependencies {
+		if err := checkImport("node/core", dependency); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func TestLayersRejectImports(t *testing.T) {
+	t.Parallel()
+	for pkg, dependency := range map[string]string{
+		"ledger/store":                "p2p",
+		"legacy/wire":                 "p2p/relay",
+		"node/base/vault":             "node/core/health",
+		"node/core/records":           "ledger/election",
+		"node/apps/books/treasury":    "node/apps/ballots/roll",
+		"node/apps/ballots":           "node/services/audience",
+		"node/services/mail":          "node/frontend/reach",
+		"node/maintenance/recovery":   "node",
+		"node/frontend/web/public":    "node/base/vault",
+		"node/frontend/console/votes": "node/frontend/console/books",
+		"node/client":                 "github.com/libp2p/go-libp2p-pubsub",
+		"ledger/proof":                "net/http",
+		"cmd/pyvnode/bookcmd":         "cmd/pyvnode/electioncmd",
+		"scripts/speed":               "node/api",
+	} {
+		if checkImport(pkg, dependency) == nil {
+			t.Errorf("%s may import %s", pkg, dependency)
+		}
+	}
+}
+
+func checkImport(pkg, dependency string) error {
+	line, folder := layerOf(pkg)
+	otherLine, otherFolder := layerOf(dependency)
+	if otherLine >= 0 && otherLine <= line && otherFolder != folder {
+		return fmt.Errorf("%s imports %s, which is not below it", pkg, dependency)
+	}
+
+	for _, rule := range importRules {
+		bound := rule.from.match(pkg) && !rule.exempt.match(pkg)
+		if bound && rule.barred.match(dependency) && !rule.except.match(dependency) {
+			return fmt.Errorf("%s imports %s, but %s", pkg, dependency, rule.why)
+		}
+	}
+	return nil
+}
+
+// layerOf returns a package's line in layers and its folder. The line is -1 for other modules.
+func layerOf(pkg string) (line int, folder string) {
+	for line, folders := range layers {
+		for _, folder := range folders {
+			if (patterns{folder}).match(pkg) {
+				return line, folder
+			}
+		}
+	}
+	return -1, ""
+}
+
+// patterns are import paths, with this module's own relative to its root. "DIR/..." matches a
+// folder and everything below it, and "*" is a wildcard as in [path.Match].
+type patterns []string
+
+func (p patterns) match(pkg string) bool {
+	return slices.ContainsFunc(p, func(pattern string) bool {
+		if prefix, ok := strings.CutSuffix(pattern, "..."); ok {
+			return strings.HasPrefix(pkg+"/", prefix)
+		}
+		matched, _ := path.Match(pattern, pkg) // an invalid pattern matches no package, which TestLayers reports
+		return matched
+	})
+}
+
+// listDependencies returns the direct and indirect imports of each package that "go list" selects.
+func listDependencies(t *testing.T, args ...string) map[string][]string {
+	t.Helper()
+	list := func(args ...string) string {
+		cmd := exec.CommandContext(t.Context(), "go", append([]string{"list"}, args...)...)
+		cmd.Dir = repositoryRoot
+		out, err := cmd.Output()
+		must(t, err)
+		return string(out)
+	}
+	module := strings.TrimSpace(list("-m"))
+	out := list(append([]string{"-f", `{{.ImportPath}} {{join .Deps " "}}`}, args...)...)
+
+	all := map[string][]string{}
+	for line := range strings.Lines(out) {
+		var names []string
+		for name := range strings.FieldsSeq(line) {
+			if !strings.HasPrefix(name, "[") { // "[PACKAGE.test]" marks a package that is compiled for a test
+				names = append(names, strings.TrimPrefix(name, module+"/"))
+			}
+		}
+		all[names[0]] = names[1:]
+	}
+	return all
+}
