@@ -1,6 +1,8 @@
 // Package ledger is the pure core of pyvnode. It defines entries, the rules that make them valid,
 // the append-only logs they form, and the order in which every node reads them.
 //
+// Start with entry.go and log.go. All limits on untrusted input are in limits.go.
+//
 // # Parties and logs
 //
 // A network is a set of nodes run by parties who need not trust each other. Every node that accepts
@@ -54,23 +56,4 @@
 //
 // This package opens no files or sockets, starts no goroutines and reads no clock. Time, randomness
 // and bytes are passed in as arguments.
-//
-// # Files
-//
-//	entry.go       headers, citations and entries, and their encoding
-//	log.go         entry validation, and signing the next entry of a log
-//	genesis.go     the genesis document
-//	rules.go       the network rules that it defines
-//	origin.go      keys as log identifiers; parties.go maps them to party names
-//	signature.go   signing and verification; batch.go has batch verification
-//	hash.go        hashes and Merkle trees
-//	statement.go   entries without their records
-//	chain.go       the canonical order
-//	frontier.go    the summary of a node's ledger, and its digest
-//	disputed.go    disputed entries that are reachable from undisputed ones
-//	soundness.go   validation of disputed entries; lineage.go finds ancestors on a branch
-//	entryfile.go   entry files: a ledger in one file
-//	jsonlines.go   JSON Lines exports
-//	wire.go        strict decoding of the canonical encoding
-//	limits.go      all limits on untrusted input
 package ledger

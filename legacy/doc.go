@@ -5,6 +5,8 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with server.go, and then commands.go, which has the table of commands.
+//
 // # The server
 //
 // [Start] serves unmodified original clients from a node's [Ledger] and [Accounts]. Each connection
@@ -33,23 +35,4 @@
 //
 // The protocol's encryption is weak (see package wire). The server listens on loopback by default
 // and logs a warning if it listens elsewhere.
-//
-// # Source files
-//
-//	server.go, options.go        starting, listening, closing; configuration
-//	connection.go, session.go    connection I/O; state kept between commands
-//	commands.go                  the command table
-//	login.go, users.go           login; user management
-//	records.go                   record commands
-//	files.go, transfer.go        file commands; uploads and downloads
-//	userfiles.go                 access to user files from outside the protocol
-//	stat.go, stat_*.go           file metadata for `stat`
-//	hosts.go                     the list of replication hosts
-//	request.go, reply.go         requests and replies; requester.go identifies the client
-//	ledger.go, accounts.go       the interfaces that a node implements
-//	home.go, paths.go            user directories and path resolution
-//	keypool.go, site.go          key pairs; other persistent state
-//	adopt.go                     importing an original server's data
-//	limits.go, throttle.go       resource limits; connection throttling
-//	clientlog.go                 rate-limited logging of client activity
 package legacy

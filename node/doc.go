@@ -16,21 +16,4 @@
 // therefore work the same way with or without a running node, and always see a consistent state.
 // Writes go through the node (package localapi), whose network layer knows whether it is safe to
 // sign.
-//
-// # Files
-//
-//	node.go        opening the ledger for a command or another program
-//	running.go     starting and stopping a node
-//	runoptions.go  its options, from the settings
-//	restart.go     restarting it, and reloading its settings
-//	status.go      its status, and the warnings of a stopped node
-//	socket.go      the socket for commands, and the listener for metrics
-//	web.go         the web servers
-//	console.go     the node as the console sees it
-//	public.go      the node as the public pages and the voting page see it
-//	address.go     the pages at the public address
-//	audience.go    the gate for a private network's visitors
-//	mail.go        sending email
-//	practice.go    a throw-away node with sample data
-//	relay.go       a relay that is not a node
 package node

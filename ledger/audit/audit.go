@@ -15,19 +15,8 @@
 // is unreadable, the audit takes its hash from its successor, so that one damaged entry does not
 // cause findings for all later ones.
 //
-// # Files
-//
-//	audit.go       options, reports and findings
-//	directory.go   data directories and datastores: entries, heads, indexes, watermark
-//	badblocks.go   a cache of corrupt blocks, to avoid rereading them
-//	chain.go       parallel entry checks and hash chain verification
-//	doublecite.go  logs that cite two branches of another log
-//	soundness.go   validation of disputed entries
-//	confirmed.go   backed and confirmed entries
-//	disputed.go    evidence, frozen logs and side branches, computed independently of the store
-//	forks.go       how serious each piece of evidence is
-//	files.go       entry files and JSON Lines exports
-//	networks.go    earlier networks and the handovers between them
+// Start with directory.go, which audits a data directory; files.go does the same for an exported
+// file.
 package audit
 
 import (

@@ -6,6 +6,8 @@
 // account and a debit to another, within one fund. Transactions are never edited; a correction is a
 // reversing entry.
 //
+// Start with event.go for the events, and judge.go for the rules that accept or refuse them.
+//
 // # Why there are no races
 //
 // A book has a single writer. Only that party's log changes the book, in log order. Input from
@@ -23,26 +25,4 @@
 // events one by one in causal order. It keeps each book's state at the tip of each branch of its
 // writer's log, and replays the book from the start for any other entry. [Book] is a read-only view
 // of a book in a domain. It can also trace which gift paid for which expense.
-//
-// # Files
-//
-//	event.go, decode.go, payload.go  event types, and their decoding and encoding
-//	verdicts.go                      the catalogue of verdicts
-//	domain.go                        how much of a forked log counts
-//	rules.go                         rule versions
-//	notes.go                         templates, plans, rates, bookings and attachments, which change no balance
-//	periods.go                       financial years; which notes a closed period excludes
-//	citation.go                      citations of motions, and the amount that a motion states
-//	payout.go                        a fund's promise to pay out within a period
-//	join.go                          showing such a book and its predecessor as one
-//	adjustment.go                    correcting and refunding the predecessor's transactions
-//	forward.go                       balances brought forward from an earlier network
-//	books.go                         event processing, branches and authorization
-//	judge.go                         validation, in the order of the refusal reasons
-//	continuation.go                  takeover of a book by another writer
-//	amount.go                        parsing and formatting amounts
-//	state.go, effect.go              a book's state, and a transaction's effect on it
-//	trace.go, assertion.go           FIFO tracing of gifts; bank reconciliation
-//	view.go                          queries
-//	rehearsal.go                     dry runs of a sequence of events
 package book

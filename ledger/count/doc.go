@@ -6,6 +6,9 @@
 // logs' heads, and a node cites only entries that it has stored and verified. Anyone who has the
 // entries can therefore derive their status.
 //
+// Start with graph.go, the graph of entries; backing.go and counter.go find the backed and confirmed
+// ones in it.
+//
 // # Definitions
 //
 // The genesis document lists n cosigners and a quorum k > n/2. A domain is a causally closed set of
@@ -48,16 +51,4 @@
 // it is enough to store the greatest sequence number vouched for; the k-th greatest of those gives
 // the backed prefix. For confirmations, a counter maintains the past of each cosigner's newest
 // entry, which only grows. Each entry therefore costs a few steps per cosigner.
-//
-// # Files
-//
-//	graph.go     the entry DAG, with integer IDs
-//	set.go       bit sets of entries, and causal pasts
-//	coverage.go  how far each cosigner vouches for each chain
-//	backing.go   backed entries in a domain
-//	counter.go   confirmed entries in a domain
-//	alarm.go     detection of conflicting backed branches
-//	duty.go      the citations that a cosigner still has to make
-//	verdict.go   per-event verdicts of counting rules, with a digest and proofs
-//	fields.go    decoding payload fields
 package count

@@ -3,6 +3,8 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with file.go, which has the atomic writes.
+//
 // Writes are atomic and durable: they go to a temporary file that is synced and renamed, and the
 // directory is synced too. After a crash or power loss, a file has either its old or its new
 // content. [WriteFile] writes a byte slice and [File] a stream. [RemoveUnfinished] cleans up after
@@ -18,13 +20,4 @@
 //
 // When root creates a file in another user's data directory, the file is chowned to that user
 // ([Give]), unless it is written with [Create].
-//
-// # Files
-//
-//	file.go      bounded reads and atomic writes
-//	dir.go       creating, syncing and cleaning up directories
-//	lock.go      file and directory locks; lock_unix.go and lock_other.go have the platform parts
-//	owner_linux.go, owner_other.go  file ownership
-//	private.go   permission checks for private files
-//	rename.go    renames that are retried while a file is in use
 package durable

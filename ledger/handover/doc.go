@@ -3,18 +3,12 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with terms.go for a proposal, and chain.go for the verification of a chain of networks.
+//
 // A signer proposes [Terms], and the others approve them. Each signer then seals its log, after
 // which it vouches for nothing new. A ledger with a quorum of seals is the cut: it contains every
 // entry that was ever confirmed. The signers sign the successor that names the cut, and their
 // signatures become a [Link] of the [Chain] that leads from the first network to the current one.
 //
 // The package does no I/O. docs/design/formats.md specifies the bytes, and docs/operating/parties.md the rules.
-//
-// # Files
-//
-//	signers.go  who signs, and the signed message
-//	terms.go    the terms of a proposal
-//	record.go   records of kind handover
-//	state.go    the progress of a handover according to a ledger
-//	chain.go    the chain of networks and its verification
 package handover

@@ -2,6 +2,8 @@
 // receipts for records. Anyone with the genesis document can verify them and reach the same
 // verdict, without a network, a clock or a ledger.
 //
+// Start with evidence.go or receipt.go.
+//
 // # Claims
 //
 // An origin makes statements only by signing headers, and each header commits to more than its own
@@ -63,16 +65,4 @@
 // through the header that its origin signed, to the root of a [Checkpoint] signed by the origin and
 // a quorum of cosigners. It uses the C2SP transparency log formats, so third-party tools can read
 // it.
-//
-// # Files
-//
-//	claim.go               a signed header's claim about the leaf at an index
-//	inclusion.go           Merkle inclusion proofs; nodes.go builds them from a cached tree
-//	evidence.go            constructing and verifying each kind of evidence
-//	evidence_encoding.go   its canonical encoding, on the wire and in files
-//	revocation.go          evidence with which an owner revokes their own key
-//	signing.go             checkpoint signers and verifiers, for origins and cosigners
-//	checkpoint.go          signed checkpoints
-//	receipt.go             encoding, parsing and verifying receipts
-//	policy.go              the trust policy for third-party tools
 package proof

@@ -1,5 +1,7 @@
 // Package record parses, validates and creates the ledger's records.
 //
+// Start with record.go, and then check.go, which validates a record.
+//
 // # Where the format comes from
 //
 // A record is the unit that a user submits: a vote, a donation, an account. Its format is that of
@@ -60,16 +62,4 @@
 //
 // Values and records also have a lossless JSON form, for people and for programs without Python's
 // types ([AppendJSON], [ParseJSON]).
-//
-// # Files
-//
-//	record.go                       records and their keys; new.go creates them
-//	check.go                        validation
-//	hash.go, mint.go                the hashes and the proof of work
-//	pack.go, unpack.go, value.go    the packer and its values; fields.go is a fast dict encoder
-//	pystr.go, printable_table.go    Python's str() and repr()
-//	cp437.go                        code page 437
-//	json.go, jsonscan.go            the JSON form, and locating JSON syntax errors
-//	source.go                       diagnostics for hand-written input
-//	errors.go, limits.go            error reasons and limits
 package record

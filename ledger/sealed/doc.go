@@ -3,6 +3,9 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with ceremony.go for the DKG, and then follow a vote through encrypt.go, verify.go, sum.go
+// and share.go.
+//
 // # Overview
 //
 // In an open ballot, anyone can read how each voter number voted. In a sealed ballot, the voter's
@@ -53,30 +56,4 @@
 // secret as long as the seeds are good. Code that handles secrets runs in constant time. Code that
 // verifies votes does not, and must never be given a secret (multiples.go). Verifying a vote with
 // ten options takes a few milliseconds, so callers should verify in parallel and cache the result.
-//
-// # Files
-//
-//	limits.go        all limits
-//	group.go         points and scalars, and their validation
-//	multiples.go     fast variable-time scalar multiplication, for verifying votes
-//	random.go        hedged randomness
-//	json.go          canonical JSON for messages
-//	schnorr.go       Schnorr and Chaum-Pedersen proofs, and signatures
-//	disjunction.go   disjunctive zero-knowledge proofs
-//	ceremony.go      DKG messages, their verification, and complaints
-//	trustee.go       a trustee's side of the DKG
-//	key.go           the resulting public key, and its document
-//	election.go      the election document
-//	vote.go          the encoding of a sealed vote, and the statement that a card signs
-//	encrypt.go       encrypting a vote
-//	verify.go        verifying a vote
-//	opening.go       the cast-or-audit (Benaloh) challenge
-//	ballot.go        conversion to a Belenios ballot, and the tracker
-//	trackingcode.go  the short form of a tracker
-//	sum.go           the homomorphic tally
-//	share.go         partial decryptions
-//	shareproof.go    the proof that one is right
-//	totals.go        combining them into totals
-//	archive.go       verification of all public data
-//	archivefile.go   the archive's file format
 package sealed

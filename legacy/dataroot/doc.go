@@ -3,6 +3,8 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with root.go, which opens a directory.
+//
 // A data directory contains:
 //
 //	chain/<kind>/initial.pydb        the records of a kind, next to the indexes initial.pidx and
@@ -19,14 +21,4 @@
 // Reading never modifies the directory and treats it as possibly damaged or malicious. Symbolic
 // links cannot escape it. Anything unreadable is reported as a [Finding] with its location and
 // reason, and the rest is still read. Missing data is never guessed.
-//
-// # Files
-//
-//	root.go                        the open directory, and findings
-//	contents.go                    listing its content
-//	chain.go                       the records of a kind
-//	users.go, site.go, files.go    users; site ID, keys and hosts; user files
-//	check.go                       the full check and its report
-//	findinglimit.go, limits.go     limits on findings and on input
-//	write.go                       writing a new directory
 package dataroot

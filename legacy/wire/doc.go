@@ -3,6 +3,8 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with frame.go, and then codec.go.
+//
 // A connection carries length-prefixed frames (§1: [ReadFrame], [WriteFrame]). Nearly every frame
 // holds a message (§3): a command list from the client or a reply list from the server. A message
 // is packed between random padding, compressed, and encrypted once there is a session key
@@ -30,11 +32,4 @@
 // so no frame costs more than a few milliseconds or a small multiple of MaxText in memory.
 // Decrypting a session key takes 0.1 ms with a 256-bit key and a few milliseconds with a 521-bit
 // key. The server is responsible for rate-limiting that.
-//
-// # Files
-//
-//	frame.go              frames
-//	codec.go              messages; deflate.go compresses them
-//	session.go, keys.go   session keys, and the key pairs that encrypt them
-//	rabbit.go             the Rabbit stream cipher
 package wire

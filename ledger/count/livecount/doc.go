@@ -4,6 +4,8 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with ledger.go for the count, and witness.go for this node's duties as a cosigner.
+//
 // A [Ledger] counts a store's live domain, the entries covered by the frontier digest. Two nodes
 // with equal digests therefore agree on the status of every entry.
 //
@@ -19,14 +21,4 @@
 // The first attests "I have seen it", the second "I have seen that a quorum has seen it". After
 // that the network is quiescent: each event causes at most 1 + ⌈(k−1)/16⌉ witness entries per
 // cosigner, and no witness entry causes another.
-//
-// # Files
-//
-//	ledger.go    incremental counting and status queries
-//	validity.go  signature and validity checks before counting
-//	lapsed.go    entries that were confirmed until a confirmer was frozen
-//	witness.go   this node's duties as a cosigner
-//	budget.go    how often it may write witness entries
-//	draft.go     records that the node writes itself
-//	run.go       the background loop
 package livecount

@@ -5,6 +5,8 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with ranked.go for the input and the result, and count.go for the rounds.
+//
 // # Rankings
 //
 // A ranking lists candidates, most preferred first. It may be partial, and an empty ranking is a
@@ -47,11 +49,4 @@
 //
 // Candidates with no votes need no lot if all of them will be excluded, because their order makes
 // no difference.
-//
-// # Files
-//
-//	ranked.go   input and result types
-//	count.go    the rounds
-//	tie.go      selecting the next candidate, and breaking ties
-//	resolve.go  continuing past ties that are immaterial or were decided
 package ranked

@@ -5,6 +5,8 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with key.go for the DKG, and opening.go for the decryption.
+//
 // # Key generation
 //
 // Each trustee writes three rounds of records to its own log: an offer, a deal, and either ready or
@@ -20,10 +22,4 @@
 // Trustees first propose the sum that they would decrypt, and may change their proposal. Once a
 // threshold of them agree, they publish their partial decryptions (shares), in any log. A trustee
 // that has published a share is permanently bound to that sum.
-//
-// # Files
-//
-//	records.go   the trustees' records and their encoding
-//	key.go       the key generation state
-//	opening.go   the decryption state
 package ceremony

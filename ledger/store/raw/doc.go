@@ -4,6 +4,8 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with keys.go.
+//
 // # Keys
 //
 // The genesis document, the entries, the evidence and the floor are primary data. Everything else
@@ -24,11 +26,4 @@
 //
 // Numbers and hashes in keys are fixed-width hex, so keys sort in numeric order. A place is a local
 // log number and a sequence number.
-//
-// # Files
-//
-//	keys.go     keys, places and an entry's index rows
-//	values.go   value encodings
-//	scan.go     iterators over each key prefix
-//	reader.go   the Reader interface
 package raw

@@ -5,6 +5,8 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with vault.go, and then entry.go.
+//
 // # Entries
 //
 // An [Entry] is a [Person] under a random ID, for one ballot or book. Someone who votes in two
@@ -37,7 +39,7 @@
 // 32 random bytes, expanded with HKDF-SHA256. The result wraps a random data key, which is new for
 // every file written. Encryption is XChaCha20-Poly1305.
 //
-// # Files
+// # On disk
 //
 // The directory holds
 //
@@ -64,30 +66,4 @@
 // as "[private]", and an [Entry] as its ID. Opening a vault disables core dumps for the process.
 // [Vault.Close] zeroes the decrypted data in memory, but not copies returned to callers or pages
 // that were swapped out.
-//
-// # Files of the package
-//
-//	vault.go       opening, reading and writing
-//	sealed.go      the file formats
-//	rewrite.go     erasing entries and rotating the key
-//	sum.go         writing the checksums; inspect.go checks a vault against them
-//	outbox.go      the encrypted log of email
-//	documents.go   JSON values that travel with the vault
-//	files.go       encrypted files, such as receipts
-//	match.go       a fast search of names and notes
-//	order.go       sorting by name
-//	codes.go       the codes of voting cards
-//	subkey.go      the keys of the outbox and the codes
-//	recovery.go    the recovery key
-//	shred.go       overwriting files
-//	export.go      copying some books for another node; copy.go imports them
-//	networks.go    commitments across changes of parties
-//	key.go         passphrases and key files
-//	person.go      the fields of a person
-//	entry.go       entries, commitments and revelations
-//	enter.go       idempotent bulk insertion; deriver.go derives deterministic IDs
-//	search.go      searching regardless of case, accents and script
-//	keeper.go      locking an idle vault automatically
-//	core_unix.go, core_other.go  disabling core dumps
-//	errors.go      the errors that callers handle
 package vault

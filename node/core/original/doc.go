@@ -3,6 +3,8 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with server.go, or import.go for the migration.
+//
 // [Start] serves the original protocol (package legacy) from a node's ledger and users, and
 // replicates records to the original servers that administrators have configured (package
 // replicate). Records from clients pass the same admission checks as all others, and those that
@@ -12,11 +14,4 @@
 // [Import] imports an original server's data directory (package dataroot): records, users, keys and
 // files. Records of private kinds are set aside and never published. [Export] writes such a
 // directory.
-//
-// # Files
-//
-//	server.go               serving clients, and replicating to original servers
-//	ledger.go, accounts.go  adapters for a node's ledger and users
-//	refusals.go             the list of refused records from original servers
-//	import.go, export.go    importing and exporting data directories
 package original

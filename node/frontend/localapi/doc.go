@@ -4,6 +4,9 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with server.go and client.go. Commands enter through open.go, which works whether or not a
+// node is running.
+//
 // The [Server] receives its dependencies as options and does not know how a node is assembled. A
 // [Client] connects to the node on a data directory ([Dial]) and offers what packages such as
 // records do on an open ledger: [Client.Writer] stores records, [Client.ImportEntries] imports
@@ -36,28 +39,4 @@
 //
 // Keys in queries are hex-encoded. An error is sent as a wireError, either as the body of a non-200
 // response or at the end of a stream. Errors that callers inspect keep their type.
-//
-// # Files
-//
-//	server.go        routing and handlers
-//	client.go        the client; snapshot.go reads remote snapshots
-//	parties.go       changing the parties
-//	onlycopy.go      ending the wait for peers, client and server
-//	records.go       streaming records into the node's log, client and server
-//	confirmation.go  confirmation states and receipts, client and server
-//	follow.go        the client for following records
-//	rpc.go           serving and calling the operations of package operations
-//	audience.go      audiences and the member link
-//	address.go       the public address, client and server
-//	elections.go     the client for ballots
-//	meetings.go      the client for meetings
-//	books.go         the client for books
-//	mail.go          the RPCs for email
-//	errors.go        encoding errors
-//	endpoint.go      the socket or port, and how clients find it
-//	restart.go       keeping commands apart from the node's own restarts
-//	switch.go        repeating a write after a change of parties
-//	auth.go          mutual authentication on a TCP port
-//	open.go          opening a ledger whether or not a node is running
-//	control.go       stopping the node, adding peers and following its sync
 package localapi

@@ -3,6 +3,9 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with exchange.go for routes, and middleware.go for the checks that every request passes. All
+// limits are in limits.go.
+//
 // # Request handling
 //
 // A [Site] lists its routes, and [Listen] creates a [Server] for it. Each request passes through
@@ -67,41 +70,4 @@
 //   - Private data appears only in request and response bodies, never in a URL, the log or the
 //     journal.
 //   - Forms need no CSRF token, because cross-origin requests are rejected.
-//
-// # Files
-//
-//	server.go         options, sites, listening and shutting down
-//	handler.go        serving a site on another listener, and links between sites
-//	mount.go          serving a site below a path of another
-//	audience.go       who may use a route in a private network
-//	middleware.go     the checks that every request passes
-//	body.go           request bodies and uploads
-//	reauth.go         reauthentication before changes to users
-//	exchange.go       routes, requests and responses
-//	background.go     acting for a user without a request
-//	errors.go         errors as pages and as JSON
-//	login.go          the login pages, and one-time codes
-//	exposure.go       deciding whether a password alone is enough
-//	welcome.go        creating the first administrator
-//	sessions.go       login sessions
-//	paper.go          pages as standalone, printable files
-//	templates.go      parsing and rendering pages
-//	layout.go         the frame around a page, and its menu
-//	components.go     icons, tags and notes
-//	form.go           forms with errors at their fields
-//	logo.go           serving the organisation's logo
-//	format.go         formatting texts, times and states
-//	formatledger.go   formatting parties, digests and QR codes
-//	chart.go          column charts
-//	texts.go          translations
-//	assets.go         stylesheet and scripts
-//	compress.go       compressed JSON responses
-//	stream.go         server-sent events
-//	shared.go         caching responses that are the same for everyone
-//	handover.go       keeping the listener and sessions across a restart
-//	held.go           holding writes while the parties change
-//	connections.go    limiting connections
-//	hosts.go          the accepted host names
-//	tls.go            reloading the TLS certificate
-//	limits.go         all limits and timeouts
 package web

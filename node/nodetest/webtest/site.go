@@ -2,12 +2,7 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// # Files
-//
-//	site.go    a node with users, and what they get
-//	pages.go   hostile records, and checks of every page
-//	office.go  officers, who fill in forms
-//	api.go     programs with tokens
+// Start with site.go, which starts the node.
 package webtest
 
 import (

@@ -3,6 +3,8 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with mailing.go, which queues the messages, and sender.go, which sends them.
+//
 // # The queue
 //
 // [Sender.Send] appends one intention per recipient of a [Mailing] to the vault's outbox.
@@ -20,28 +22,4 @@
 // to another.
 //
 // Errors, warnings and the log never contain a password, a code or a recipient's address.
-//
-// # Files
-//
-//	service.go    the service and its status
-//	mailbox.go    the mailbox settings and their encrypted file
-//	address.go    validating addresses
-//	mailing.go    deciding who gets a message, and queueing it
-//	voters.go     the recipients and messages of a ballot; result.go has the result's
-//	preview.go    checks and samples for a ballot that is not published yet
-//	donors.go     the recipients and messages of a book
-//	notices.go    notices to officers
-//	correct.go    storing a corrected address in the vault
-//	replace.go    replacing a card and emailing the new one
-//	refresh.go    updating queued messages from the vault
-//	compose.go    writing a queued message when it is sent
-//	traces.go     where codes went, in a form that survives a restore
-//	letter.go     rendering a message as text and HTML, from letter.html and texts/
-//	outbox.go     the deliveries, in memory and on disk
-//	sent.go       the vault's list of letters to donors, for the next treasurer
-//	summary.go    counts that need no vault, and survive a restore
-//	sweep.go      erasing codes and cancelling outdated messages
-//	sender.go     pacing, sending and retrying
-//	replies.go    whom an SMTP reply blames; streak.go decides the unclear ones
-//	transport.go  failures; smtp.go and sendmail.go are the transports
 package mail

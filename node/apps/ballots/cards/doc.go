@@ -3,6 +3,8 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with sheets.go, which renders the printed cards.
+//
 // # The cards file
 //
 // [Write] writes one CSV row per voter, for a spreadsheet or mail merge, and [Read] reads back the
@@ -17,19 +19,6 @@
 // see package locale and the texts directory.
 //
 // All output is private or secret, and is written only where the user asks.
-//
-// # Files
-//
-//	file.go       the cards file
-//	small.go      several cards to a sheet, from small.html
-//	link.go       voters' links
-//	sheets.go     sheets, from sheets.html; qr.go draws their QR codes
-//	form.go       the text that sheets share
-//	refresh.go    updating sheets and the cards file after an amendment
-//	questions.go  fitting the ballot's questions on a sheet
-//	reminder.go   reminders to vote
-//	slip.go       slips, from slip.html
-//	render.go     executing templates without control characters
 package cards
 
 import (

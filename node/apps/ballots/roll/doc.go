@@ -2,6 +2,8 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with read.go, which reads a whole file.
+//
 // [Read] accepts a workbook (XLSX or ODS) or a CSV file. CSV may be UTF-8 or UTF-16, with or
 // without a byte order mark, or a legacy encoding, which is detected by trying to recognise the
 // headings. It may use semicolons, commas or tabs, any line ending, and line breaks in quoted
@@ -20,17 +22,4 @@
 // 1980-02-29 and 29.2.1980 are unambiguous, but 3/4/1980 is not. If other dates in the file show
 // the order (29/2/1980), it applies to all of them and a finding says so. Otherwise the caller must
 // set [Options.Dates].
-//
-// # Files
-//
-//	read.go       reading the whole file
-//	row.go        validating a row, and finding duplicates
-//	headings.go   identifying the columns
-//	lexicon.go    the words for headings and cells in all languages, from words.txt
-//	proxies.go    resolving proxy holders
-//	people.go     rows that are not exactly one person
-//	standing.go   lapsed, suspended and other inactive members
-//	published.go  confirming data that would be published in the ledger
-//	findings.go   errors and doubts
-//	original.go   the original server's voters.pydb
 package roll

@@ -4,6 +4,8 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with next.go, which chooses the trustee's next message.
+//
 // The trustee's officer accepts once. That creates a [Secret], from which all the trustee's
 // messages are derived. The node then continues automatically ([Run]): it deals, declares itself
 // ready or complains, names the encrypted sum once the close is confirmed, and publishes its
@@ -21,13 +23,4 @@
 //
 // A sole trustee holds the whole key. Its node destroys the secret as soon as the ledger holds the
 // proved decryption, or at the next start if it stopped in between.
-//
-// # Files
-//
-//	secrets.go   a trustee's secret for each ballot
-//	next.go      choosing and building its next message
-//	exposure.go  when the totals could reveal votes, so that its officer decides
-//	items.go     the items of a meeting: which are decrypted, and when their keys are destroyed
-//	proofs.go    how long a key share is kept to prove a decryption
-//	run.go       the loop that publishes the messages
 package trustee

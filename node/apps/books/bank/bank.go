@@ -3,6 +3,9 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with [Read]. Each format has a file of its name, and table.go begins the reading of CSV and
+// workbooks.
+//
 // An amount, its sign, its date, and whether a row is booked are decided only by evidence:
 //
 //   - the format's specification, and the stored value of a workbook's cell;
@@ -17,39 +20,6 @@
 //
 // Findings and questions give line numbers, and quote only headings, amounts, dates, types and
 // statuses, so that no name or description reaches a log.
-//
-// # Files
-//
-//	bank.go       the entry point Read, and its result
-//	mapping.go    the user's answers
-//	store.go      storing and undoing them
-//	preview.go    showing a table's layout for confirmation
-//	question.go   questions and their choices
-//	formats.go    format detection
-//	camt.go       CAMT.053 and CAMT.052
-//	mt940.go      MT940 and MT942
-//	ofx.go        OFX
-//	qif.go        QIF
-//	table.go      finding the table in CSV or a workbook
-//	headings.go   recognising columns by heading
-//	profile.go    profiles of payment services and banks
-//	layout.go     date and amount columns that the headings leave open
-//	details.go    IDs, funds, categories and notes
-//	unread.go     unread columns that could decide how a row counts
-//	rows.go       rows, and their conversion to lines
-//	kinds.go      row types and their kinds
-//	totals.go     accounting for every row and cent
-//	cells.go      parsing amounts
-//	dates.go      parsing and checking dates
-//	accounts.go   files with several accounts or currencies
-//	status.go     pending, failed and summary rows
-//	testmode.go   trial payments
-//	shifted.go    rows with a stray separator or quotation mark
-//	direction.go  telling credits from debits
-//	reading.go    choosing among the possible readings
-//	balance.go    checking running balances
-//	names.go      counterparties and descriptions
-//	fees.go       recognising fees and transfers by description
 package bank
 
 import (

@@ -3,6 +3,8 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with accounts.go, and then login.go.
+//
 // # The file
 //
 // All users are in one JSON file, [File], in the data directory, one user per line. Only the file
@@ -51,19 +53,4 @@
 // a login from a new address, for as long as the attack lasts, and one who shares a user's address
 // can delay that user there. Attackers cannot reset their own limits: a success returns only the
 // tokens of that attempt, and a full table evicts the entry with the fewest failures.
-//
-// # Files
-//
-//	accounts.go                 creating, changing and deleting users
-//	file.go                     the file and its lock
-//	login.go                    rate-limited checks of passwords and codes
-//	web.go                      web logins, which require both
-//	first.go                    the first administrator, created in the browser
-//	token.go                    API tokens
-//	program.go                  accounts that have only tokens
-//	password.go                 password hashing
-//	secondfactor.go             TOTP secrets and codes
-//	attempts.go                 rate limiting of failed attempts
-//	user.go, roles.go           users, flags and roles
-//	errors.go, limits.go        errors and limits
 package users

@@ -6,8 +6,4 @@
 // [Read] loads message catalogues from files named texts/NAME.LANGUAGE.json, whose keys start with
 // NAME. Plural rules and date and number formats come from the Unicode CLDR, through libraries.
 // Digits are always 0 to 9, as in IDs and files.
-//
-//	locale.go  the supported languages
-//	format.go  dates and numbers
-//	texts.go   messages with placeholders
 package locale

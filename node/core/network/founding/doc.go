@@ -3,6 +3,8 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with invitation.go; guest.go and founder.go are the two sides of the protocol.
+//
 // The founder names the parties and gives each an invitation: a text with the founding node's ID
 // and addresses and the invited party's name. The guest's node answers over libp2p, so each side
 // learns the other's key. An attacker who altered the invitation in transit could act as a man in
@@ -18,16 +20,4 @@
 // middle must fix at least one nonce before learning the phrase on the other side, so each attempt
 // succeeds with probability 2^-32. The founder allows [maxTries] attempts per invitation, and the
 // guest tries only when its user asks.
-//
-// # Files
-//
-//	invitation.go  the invitation text
-//	phrase.go      nonces, the commitment and the words
-//	state.go       persistent state: invitations and answers
-//	service.go     the operations used by the console and at startup
-//	guest.go       the guest's side of the protocol
-//	founder.go     the founder's side of the protocol
-//	handover.go    invitations for the new keys of a handover
-//	wire.go        the messages
-//	limits.go      limits on untrusted input
 package founding

@@ -2,13 +2,9 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with compare.go.
+//
 // [Audit] re-verifies a ledger from its raw bytes. [Compare] finds how two ledgers of one network
 // differ: one is behind, one lacks evidence, or an origin has equivocated (forked its log). [Sides]
 // opens a ledger given as a data directory, an entry file or the address of a running node.
-//
-// # Files
-//
-//	audit.go    auditing a directory or file
-//	compare.go  comparing two ledgers
-//	sides.go    opening the ledgers to compare
 package compare

@@ -4,6 +4,8 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
+// Start with cosign.go, and then sign.go.
+//
 // A node signs a checkpoint of its own log and asks the cosigners to sign it too. It does so soon
 // after each confirmed record, and sends them the result. Any node that still lacks the checkpoint asks
 // for it, and all save it, so that they can give receipts without the writer. Nothing is written to the
@@ -24,12 +26,4 @@
 //
 // Once a quorum has signed a network's final ledger, the first rule is that the entries are undisputed
 // in that ledger. Records written just before a change of parties get their receipts this way.
-//
-// # Files
-//
-//	cosign.go, wire.go  serving and sending requests
-//	checkpoints.go      finding a checkpoint for an entry
-//	sign.go, last.go    signing and cosigning
-//	kept.go             the saved checkpoints
-//	background.go       collecting checkpoints before anybody needs them
 package cosign

@@ -3,13 +3,5 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// # Files
-//
-//	ballots.go    a ballot
-//	questions.go  the result of each question
-//	wording.go    a motion's text, and an amendment's changes
-//	books.go      a book
-//	months.go     monthly income and spending
-//	buckets.go    anonymous lookup
-//	turnout.go    turnout over time
+// Start with ballots.go or books.go.
 package published
