@@ -7,6 +7,7 @@ package needtest
 import (
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"testing"
@@ -22,7 +23,6 @@ var installCommands = map[string]string{
 	"hledger":         "apt-get install hledger",
 	"ip":              "apt-get install iproute2",
 	"node":            "apt-get install nodejs",
-	"openssl":         "apt-get install openssl",
 	"promtool":        "apt-get install prometheus",
 	"systemd-analyze": "apt-get install systemd",
 }
@@ -54,6 +54,20 @@ func Root(tb testing.TB) {
 	tb.Helper()
 	if os.Geteuid() != 0 {
 		Skip(tb, "root")
+	}
+}
+
+// LoopbackAddress skips a test unless this machine has the given loopback address. Linux has all of
+// 127.0.0.0/8, but macOS has only 127.0.0.1.
+func LoopbackAddress(tb testing.TB, ip string) {
+	tb.Helper()
+	l, err := new(net.ListenConfig).Listen(tb.Context(), "tcp", net.JoinHostPort(ip, "0"))
+	if err != nil {
+		Skip(tb, fmt.Sprintf("the address %s (on macOS: sudo ifconfig lo0 alias %[1]s)", ip))
+	}
+
+	if err := l.Close(); err != nil {
+		tb.Fatal(err)
 	}
 }
 

@@ -59,12 +59,24 @@ func runProgram() { os.Exit(rootcmd.Main("0.0.0+test", "")) }
 // those of testscript are below.
 func TestScripts(t *testing.T) {
 	t.Parallel()
-	// Without openssl, identity.txtar leaves out some lines, which must be listed as skipped.
-	t.Run("identity with openssl", func(t *testing.T) { needtest.Program(t, "openssl") })
+	// Apple's openssl has no Ed25519. identity.txtar then leaves out some lines, which must be listed as skipped.
+	ed25519 := exec.CommandContext(t.Context(), "openssl", "genpkey", "-algorithm", "ed25519").Run() == nil
+	t.Run("identity with openssl", func(t *testing.T) {
+		if !ed25519 {
+			needtest.Missing(t, "openssl with Ed25519", "apt-get install openssl")
+		}
+	})
+
 	testscript.Run(t, testscript.Params{
 		Dir:                 "testdata/script",
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
+		Condition: func(name string) (bool, error) {
+			if name != "ed25519" {
+				return false, fmt.Errorf("unknown condition %q", name)
+			}
+			return ed25519, nil
+		},
 		Setup: func(env *testscript.Env) error {
 			home := filepath.Join(env.WorkDir, "home")
 			env.Setenv("HOME", home)

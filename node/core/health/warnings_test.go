@@ -191,7 +191,7 @@ func TestClocks(t *testing.T) {
 			parties = []health.Party{{Origin: ledgertest.Origin("bob"), Peer: &health.Peer{PeerInfo: p2p.PeerInfo{Ahead: &off}}}}
 			c.want = want
 		}
-		all := health.ClockWarnings(t.Context(), n.S, &n.Own, parties, now)
+		all := warningsAbout(t, "clock", n, &health.Status{Named: parties}, now)
 		got := ""
 		if len(all) == 1 {
 			got = strings.ReplaceAll(all[0].Message, ledgertest.Origin("bob").String(), "BOB")
@@ -200,4 +200,10 @@ func TestClocks(t *testing.T) {
 			t.Errorf("bob %v, carol %v: %+v, want %q", c.bob, c.carol, all, c.want)
 		}
 	}
+}
+
+// warningsAbout returns the warnings whose reason begins with prefix.
+func warningsAbout(t *testing.T, prefix string, n *nodetest.Party, s *health.Status, now time.Time) []health.Warning {
+	all := health.WarningsOf(t.Context(), n.S, &n.Own, s, health.NewAudits(t.TempDir()), now)
+	return slices.DeleteFunc(all, func(w health.Warning) bool { return !strings.HasPrefix(w.Reason, prefix) })
 }

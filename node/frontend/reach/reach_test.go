@@ -19,6 +19,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/peer"
 
+	"pyvnode/ledger/needtest"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/health"
 	"pyvnode/node/frontend/reach/acmetest"
@@ -118,10 +119,13 @@ func startCA(t *testing.T, lifetime time.Duration) (*acmetest.CA, Config, string
 	return ca, c, ":" + strconv.Itoa(int(at.Port()))
 }
 
+const otherDevice = "127.0.0.9"
+
 // visit opens a page as a browser on another device does, and returns the status and the body.
 func visit(t *testing.T, c Config, url string) (int, string) {
 	t.Helper()
-	dialer := net.Dialer{Resolver: c.Resolver, LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 9)}}
+	needtest.LoopbackAddress(t, otherDevice)
+	dialer := net.Dialer{Resolver: c.Resolver, LocalAddr: &net.TCPAddr{IP: net.ParseIP(otherDevice)}}
 	transport := &http.Transport{DialContext: dialer.DialContext, TLSClientConfig: &tls.Config{RootCAs: c.Roots}, DisableKeepAlives: true}
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url, nil)
 	must(t, err)
@@ -137,7 +141,7 @@ func visit(t *testing.T, c Config, url string) (int, string) {
 
 func wantPage(t *testing.T, c Config, url string) {
 	t.Helper()
-	if status, body := visit(t, c, url); status != http.StatusOK || body != "page for 127.0.0.9" {
+	if status, body := visit(t, c, url); status != http.StatusOK || body != "page for "+otherDevice {
 		t.Fatalf("%s: %d %q", url, status, body)
 	}
 }
@@ -169,7 +173,7 @@ func TestLAN(t *testing.T) {
 	}
 
 	s.watch(t.Context())
-	move(netip.MustParseAddr("127.0.0.2")) // where nothing listens
+	move(netip.MustParseAddr(otherDevice)) // where nothing listens
 	a := s.Test(t.Context())
 	if wantProblem(t, a, "port-closed"); a.Previous != url || !a.Arrived.IsZero() || s.Verify(t.Context()) == nil {
 		t.Errorf("after moving to another network: %+v", a)

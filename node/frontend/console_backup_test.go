@@ -1,0 +1,130 @@
+package frontend_test
+
+import (
+	"net/http"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+
+	"filippo.io/age"
+
+	"pyvnode/ledger"
+	"pyvnode/node"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/settings"
+	"pyvnode/node/core/backup"
+	"pyvnode/node/core/health"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/maintenance/recovery"
+	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/webtest"
+)
+
+func TestBackupDownloadRequiresReauthentication(t *testing.T) {
+	t.Parallel()
+	s := webtest.NewSite(t, web.Options{})
+	code := s.AddUser("anna", users.Administrator)
+	admin := s.Login("anna", code)
+	const passphrase = "four words for later"
+	s.Get(admin, "/backup/file").Want(t, http.StatusNotFound)
+	s.Post(admin, "/backup", "passphrase", "short", "again", "short").Want(t, http.StatusUnprocessableEntity, "at least 12 characters")
+	s.Post(admin, "/backup", "passphrase", passphrase, "again", passphrase+"s").Want(t, http.StatusUnprocessableEntity, "not the same")
+	s.Post(admin, "/backup", "passphrase", passphrase, "again", passphrase, "code", "000000").Want(t, http.StatusUnprocessableEntity, "Wrong or already used code")
+	s.Post(admin, "/backup/daily", "dir", t.TempDir(), "daily-code", "000000").Want(t, http.StatusUnprocessableEntity, "Wrong or already used code")
+	s.Post(admin, "/backup", "passphrase", passphrase, "again", passphrase, "code", code()).Want(t, http.StatusSeeOther)
+	s.WaitFor(admin, "/backup", "Your backup is ready.")
+	webtest.CheckPage(t, "/backup", s.Get(admin, "/backup").Text)
+	file := s.Get(admin, "/backup/file").Want(t, http.StatusOK)
+	dir := t.TempDir()
+	nodetest.Must(t, backup.Unpack(t.Context(), strings.NewReader(file.Text), dir))
+	if m, err := backup.Read(dir); err != nil || m.Name != "City <election>" {
+		t.Errorf("downloaded backup: manifest %+v, error %v; want this network's name", m, err)
+	}
+	s.Get(admin, "/backup/file").Want(t, http.StatusNotFound) // once it is saved, nothing is left of it here
+	s.Get(s.Officer("olga", users.Officer), "/backup").Want(t, http.StatusForbidden)
+}
+
+func TestDailyBackupIsListedTestedAndPurged(t *testing.T) {
+	t.Parallel()
+	key, err := age.GenerateX25519Identity()
+	nodetest.Must(t, err)
+	disk := t.TempDir()
+	s := webtest.NewSite(t, web.Options{}, func(o *node.RunOptions) {
+		o.Backup = recovery.BackupOptions{Dir: disk, Data: o.Data, Options: backup.Options{Recipients: []age.Recipient{key.Recipient()}}}
+		o.Settings = []settings.Value{{Setting: settings.Setting{Name: settings.BackupDir}, Text: disk}}
+	})
+	admin := s.Login("anna", s.AddUser("anna", users.Administrator))
+	run := func(path string, fields ...string) webtest.Answer {
+		t.Helper()
+		s.Post(admin, path, fields...).Want(t, http.StatusSeeOther)
+		for strings.Contains(s.Get(admin, "/backup").Text, "<progress") {
+			runtime.Gosched()
+		}
+		return s.Get(admin, "/backup")
+	}
+
+	s.Get(admin, "/backup").Want(t, http.StatusOK, "There are none yet.")
+	run("/backup/now").Want(t, http.StatusOK, "<td>1</td>")
+	run("/backup/test", "secret", key.String()).Want(t, http.StatusOK, "The backup can be restored.")
+	page := run("/backup/test", "secret", "x"+key.String()).Want(t, http.StatusOK, "not a valid private key")
+	if strings.Contains(page.Text+s.Log.String(), key.String()) {
+		t.Error("the key was shown or logged")
+	}
+
+	nodetest.Must(t, os.WriteFile(filepath.Join(s.Dir, "statements.json"), nil, 0o600))
+	webtest.CheckPage(t, "/backup", run("/backup/now").Want(t, http.StatusOK, "Accept the loss").Text)
+	s.WaitFor(admin, "/", "The last backup failed")
+	s.Post(admin, "/backup/accept", "store", "statements.json").Want(t, http.StatusOK, "last good copy of")
+	run("/backup/accept", "store", "statements.json", "sure", "yes")
+	s.Post(admin, "/backup/purge").Want(t, http.StatusOK, "deletes all older ones")
+	run("/backup/purge", "sure", "yes")
+	if c, err := backup.List(disk); err != nil || len(c.Generations) != 1 {
+		t.Errorf("after the purge: %+v, %v", c, err)
+	}
+
+	nodetest.Must(t, os.RemoveAll(disk))
+	s.Get(admin, "/backup").Want(t, http.StatusOK, "None were found.")
+}
+
+func TestRestoreReportIsShownUntilDismissed(t *testing.T) {
+	t.Parallel()
+	s := webtest.NewSite(t, web.Options{})
+	report := health.RestoreReport{Generation: 1, Losses: []health.Loss{{Message: "the cards are lost"}}}
+	report.Names = []health.LostName{{Book: "b00c", Ref: "gift-7"}}
+	nodetest.Must(t, health.UpdateRestoreState(s.Dir, func(state *health.RestoreState) { state.RestoreReport = &report }))
+	admin := s.Login("anna", s.AddUser("anna", users.Administrator))
+
+	s.WaitFor(admin, "/", "Read the report")
+	webtest.CheckPage(t, "/backup/report", s.Get(admin, "/backup/report").Want(t, http.StatusOK, "cards are lost", "/books/b00c/entry?ref=gift-7").Text)
+	s.Post(s.Officer("olga", users.Officer), "/backup/report").Want(t, http.StatusForbidden)
+	s.Post(admin, "/backup/report").Want(t, http.StatusSeeOther)
+	s.Get(admin, "/backup/report").Want(t, http.StatusSeeOther)
+}
+
+func TestRestoreReportAsksToUnlockOnlyALockedVault(t *testing.T) {
+	t.Parallel()
+	const unlock = "Unlock the private details to check"
+	const passphrase = "a boat for every member"
+	s := webtest.NewSite(t, web.Options{})
+	admin := s.Login("anna", s.AddUser("anna", users.Administrator))
+	restore := func() {
+		lost := health.LostName{Book: "b00c", Ref: "gift-7", Commits: []ledger.Hash{{1}}}
+		nodetest.Must(t, health.UpdateRestoreState(s.Dir, func(state *health.RestoreState) {
+			state.RestoreReport = &health.RestoreReport{Names: []health.LostName{lost}}
+		}))
+	}
+
+	restore()
+	s.Get(admin, "/backup/report").Want(t, http.StatusOK, "are presumed missing", unlock, "/unlock?next=/backup/report")
+
+	// The records arrive after the vault was unlocked.
+	officer := s.Officer("olga", users.Officer)
+	s.Post(officer, "/voters/vault", "passphrase", passphrase, "again", passphrase).Want(t, http.StatusSeeOther)
+	restore()
+	page := s.Get(admin, "/backup/report").Want(t, http.StatusOK, "are missing", "gift-7")
+	if strings.Contains(page.Text, unlock) {
+		t.Errorf("the report asks to unlock a vault that is unlocked:\n%s", page.Text)
+	}
+}

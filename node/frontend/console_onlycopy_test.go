@@ -1,0 +1,36 @@
+package frontend_test
+
+import (
+	"net/http"
+	"os"
+	"testing"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/ledgertest"
+	"pyvnode/node"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/webtest"
+)
+
+func TestAdministratorConfirmsOnlyCopy(t *testing.T) {
+	t.Parallel()
+	const page = "/network/only-copy"
+	dir, err := os.MkdirTemp("", "w")
+	nodetest.Must(t, err)
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	_, _, err = node.FoundNetwork(t.Context(), dir, ledger.GenesisDoc{Name: "Relief", Strength: 1, Members: []ledger.Origin{ledgertest.Origin("auditor")}})
+	nodetest.Must(t, err)
+	s := webtest.RunSite(t, dir, web.Options{})
+	admin := s.Login("anna", s.AddUser("anna", users.Administrator))
+
+	s.Post(s.Officer("tom", users.Treasurer), page, "sure", "yes").Want(t, http.StatusForbidden)
+	s.Post(admin, page) // the box is not ticked
+	s.Get(admin, "/").Want(t, http.StatusOK, page)
+	s.Get(admin, page).Want(t, http.StatusOK, "the two will conflict")
+
+	s.Post(admin, page, "sure", "yes")
+	s.Get(admin, page).Want(t, http.StatusOK, "You can work now.")
+	s.Store("note", "text", "written alone")
+}

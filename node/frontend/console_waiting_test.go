@@ -1,0 +1,118 @@
+package frontend_test
+
+import (
+	"net/http"
+	"regexp"
+	"strings"
+	"testing"
+
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/nodetest/webtest"
+)
+
+// addCatchAllRules lets a book take all money in as gifts, and all money out as payments.
+func addCatchAllRules(t *testing.T, s *webtest.Site, c *http.Client, book string) {
+	t.Helper()
+	s.Post(c, book+"/import/rules", "do", "save", "says", "*", "way", "in", "what", "gift").Want(t, http.StatusSeeOther)
+	s.Post(c, book+"/import/rules", "do", "save", "says", "*", "way", "out", "what", "payment").Want(t, http.StatusSeeOther)
+}
+
+func firstLineRef(page webtest.Answer) string {
+	return regexp.MustCompile(`b-[0-9a-f]{20}`).FindString(page.Text)
+}
+
+func TestWaitingLines(t *testing.T) {
+	t.Parallel()
+	s := webtest.NewSite(t, web.Options{})
+	c := s.Officer("tina", users.Treasurer|users.Officer)
+	s.Post(c, "/voters/vault", "passphrase", "a boat for every member", "again", "a boat for every member").Want(t, http.StatusSeeOther)
+	book := s.Post(c, "/books/new", "title", "Relief", "currency", "GBP", "header", s.Get(c, "/books/new").Value(t, "header")).Header.Get("Location")
+	inbox, rules := book+"/register", book+"/import/rules"
+	const file = "date,payee,amount\n2025-03-01," + webtest.PlantedName + ",30\n2025-03-02," + webtest.PlantedName + ",7\n2025-03-03,Ann,9\n2025-03-04,Shop,-5\n"
+	s.Upload(c, book+"/import/write", file, "account", "Bank").Want(t, http.StatusSeeOther)
+	s.WaitFor(c, book+"/import", "Answer them")
+
+	// An outdated answer, and a split that does not add up, come back as typed.
+	list := s.Get(c, inbox).Want(t, http.StatusOK, "Plantagenet")
+	webtest.CheckPage(t, inbox, list.Text)
+	line := firstLineRef(list)
+	editor := inbox + "/" + line
+	group := s.Get(c, editor).Value(t, "group")
+	s.Post(c, inbox, "line", line, "seen-"+line, "outdated", "filled-"+line, "", "who-"+line, "Typed Name",
+		"category-"+line, "gift/Donations/", "fund-"+line, "General").Want(t, http.StatusUnprocessableEntity, "has changed", "Typed Name")
+	split := func(rest string) webtest.Answer {
+		return s.Post(c, editor, "group", group,
+			"amount", "20", "what", "gift", "account", "", "amount", rest, "what", "income", "account", "Other income")
+	}
+	webtest.CheckPage(t, inbox, split("11").Want(t, http.StatusUnprocessableEntity, "add up to 31.00", `value="11"`).Text)
+	split("10").Want(t, http.StatusSeeOther)
+	s.WaitFor(c, inbox, "3 lines are waiting")
+
+	// Erasing the donor takes their rule and their other line.
+	s.Post(c, rules, "do", "save", "says", webtest.PlantedName, "way", "out", "what", "skip").Want(t, http.StatusSeeOther)
+	s.Post(c, rules, "do", "delete", "number", "1", "was", "another rule").Want(t, http.StatusBadRequest)
+	was := s.Get(c, rules+"?rule=1").Value(t, "was")
+	webtest.CheckPage(t, rules, s.Post(c, rules, "number", "1", "was", was, "says", "ann", "way", "in", "what", "gift").
+		Want(t, http.StatusOK, "It matches 1 waiting line").Text)
+	people := regexp.MustCompile(`/voters/person/[0-9a-f-]{36}`).FindAllString(s.Post(c, "/voters", "find", "Plantagenet").Text, -1)
+	s.Post(c, people[1]+"/forget", "sure", "yes")
+	// The second part of their split line is another entry, which was not erased.
+	_, waiting, _ := strings.Cut(s.Get(c, inbox).Want(t, http.StatusOK, "2 lines are waiting").Text, `class="unbooked`)
+	waiting, _, _ = strings.Cut(waiting, "</table>")
+	if text := waiting + s.Get(c, rules).Text; strings.Contains(text, "Plantagenet") {
+		t.Errorf("the name remains:\n%s", text)
+	}
+
+	api := s.As("script", users.Treasurer)
+	group = regexp.MustCompile(`"group": ?("\w+")`).FindStringSubmatch(api.Get(book[1:]+"/waiting").Want(t, http.StatusOK).Text)[1]
+	api.Send(http.MethodPost, book[1:]+"/waiting", `{"accept":[`+group+`],"parts":[{"what":"gift","amount":"4"}]}`).Want(t, http.StatusUnprocessableEntity, "add up to 4.00")
+	api.Send(http.MethodPost, book[1:]+"/waiting", `{"accept":[`+group+`],"parts":[{"what":"gift","amount":"4"},{"what":"gift","amount":"5"}]}`).Want(t, http.StatusOK, `"booked":1`)
+	api.Send(http.MethodPut, book[1:]+"/rules", `{"dry_run":true,"rules":[{"says":"shop","way":"out"}]}`).Want(t, http.StatusOK, `"matches":[1,0`)
+	api.Get(book[1:]+"/rules").Want(t, http.StatusOK, `"rules":[]`, `"origin":"starter"`)
+
+	s.Post(c, "/voters/lock").Want(t, http.StatusSeeOther)
+	if locked := api.Get(book[1:] + "/waiting"); !strings.Contains(locked.Text, "locked") {
+		t.Errorf("with a locked vault: %s", locked.Text)
+	}
+	s.Get(c, inbox).Want(t, http.StatusOK, "Unlock private details")
+	s.Get(c, book+"/inbox").Want(t, http.StatusOK, "1 line needs your answer")
+	s.Get(c, book+"/report/receipts").Want(t, http.StatusOK, "1 statement line still waits")
+	s.KeepsSecret("Plantagenet")
+}
+
+func TestAnsweringSimilarLinesKeepsEdits(t *testing.T) {
+	t.Parallel()
+	s := webtest.NewSite(t, web.Options{})
+	c := s.Officer("tina", users.Treasurer|users.Officer)
+	s.Post(c, "/voters/vault", "passphrase", "a boat for every member", "again", "a boat for every member").Want(t, http.StatusSeeOther)
+	book := s.Post(c, "/books/new", "title", "Relief", "currency", "GBP", "header", s.Get(c, "/books/new").Value(t, "header")).Header.Get("Location")
+	const file = "date,payee,amount\n2025-03-01,Ida,30\n2025-03-02,Tom,7\n2025-03-03,Ann,9\n2025-03-04,Shop,-5\n"
+	s.Upload(c, book+"/import/write", file, "account", "Bank").Want(t, http.StatusSeeOther)
+	s.WaitFor(c, book+"/import", "Answer them")
+
+	register := book + "/register"
+	page := s.Get(c, register)
+	set := regexp.MustCompile(`name="similar" value="(\w+)"`).FindStringSubmatch(page.Text)[1]
+	refs := regexp.MustCompile(`name="line" value="([\w-]+)"`).FindAllStringSubmatch(page.Text, -1)
+	form := []string{"similar", set, "category-" + set, "gift/Donations/", "fund-" + set, "General"}
+	for i, typed := range []struct{ who, category, fund string }{
+		{"Ida Marsh", "", "General"},
+		{"Tom", "income/Interest/", "General"},
+		{"Ann", "", ""},
+		{"Corner Shop", "payment/Spending/Rent", "General"}, // not in the set
+	} {
+		ref := refs[i][1]
+		form = append(form, "line", ref, "seen-"+ref, page.Value(t, "seen-"+ref), "filled-"+ref, page.Value(t, "filled-"+ref),
+			"who-"+ref, typed.who, "category-"+ref, typed.category, "fund-"+ref, typed.fund)
+	}
+	s.Post(c, register, form...).Want(t, http.StatusOK)
+	s.WaitFor(c, register, "2 lines are waiting")
+
+	text := strings.Join(strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(s.Get(c, register).Text, " ")), " ")
+	for _, want := range []string{"Ida Marsh Donations General", "Tom Interest General"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("want %q in: %s", want, text)
+		}
+	}
+}
