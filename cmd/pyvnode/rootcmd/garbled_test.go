@@ -1,4 +1,4 @@
-package e2e
+package rootcmd
 
 import (
 	"bytes"
@@ -14,7 +14,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/cli"
-	"pyvnode/cmd/pyvnode/rootcmd"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/node/apps/ballots"
@@ -34,7 +33,7 @@ func TestGarbled_Long(t *testing.T) {
 			g.values = map[string][]string{"DIR": {g.dir + "-made"}, "FILE": {g.dir + "-made/none"}}
 			garbledtest.New(t, g.dir, seed)
 			g.list()
-			for _, cmd := range rootcmd.New(&cli.App{}).Commands() {
+			for _, cmd := range New(&cli.App{}).Commands() {
 				switch cmd.Name() {
 				case "election", "book", "resource", "list", "log", "get", "have", "frontier", "export":
 					g.each(cmd)
@@ -58,7 +57,7 @@ func (g *garbled) run(args ...string) string {
 	g.t.Helper()
 	var out, said bytes.Buffer
 	a := &cli.App{Terminal: terminal.Terminal{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &said}, Home: g.t.TempDir()}
-	code := rootcmd.Execute(g.t.Context(), a, append([]string{"--data", g.dir, "--quiet"}, args...))
+	code := Execute(g.t.Context(), a, append([]string{"--data", g.dir, "--quiet"}, args...))
 	exports := slices.Contains(args, "export") || slices.Contains(args, "minutes") // in forms of other programs, as it is
 	if a.JSON() {
 		for line := range strings.Lines(out.String()) {
