@@ -33,7 +33,7 @@ type Source struct {
 // ReadSource parses and type-checks the packages of this module.
 func ReadSource(t *testing.T) *Source {
 	t.Helper()
-	list := exec.CommandContext(t.Context(), "go", "list", "-export", "-deps", "-json=ImportPath,Export,Dir,GoFiles", ".")
+	list := exec.CommandContext(t.Context(), "go", "list", "-export", "-deps", "-json=ImportPath,Export,Dir,GoFiles", "pyvnode/cmd/pyvnode")
 	out, err := list.Output()
 	if err != nil {
 		t.Fatalf("go list: %v", err)
