@@ -8,12 +8,15 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"syscall"
 	"testing"
 	"time"
+
+	"pyvnode/node/frontend/localapi"
 
 	"github.com/rogpeppe/go-internal/testscript"
 )
@@ -201,18 +204,25 @@ func until(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Fatalf("no %q in what %q says:\n%s", args[0], args[1:], last)
 }
 
-// socketpath NAME … checks that a path is a socket that only its owner can use.
+// socketpath NAME checks that a path is a socket that only its owner can use. If the path is too long
+// for a socket, as in the temporary directory of macOS, the node writes a file with a port instead.
 func socketPath(ts *testscript.TestScript, neg bool, args []string) {
-	info, err := os.Lstat(ts.MkAbs(args[0]))
+	socket := ts.MkAbs(args[0])
+	path, want := socket, os.ModeSocket|0o600
+	if !localapi.FitsSocket(filepath.Dir(socket)) {
+		path, want = filepath.Join(filepath.Dir(socket), localapi.File), 0o600
+	}
+
+	info, err := os.Lstat(path)
 	if neg {
 		if err == nil {
-			ts.Fatalf("%s is there: %v", args[0], info.Mode())
+			ts.Fatalf("%s is there: %v", path, info.Mode())
 		}
 		return
 	}
 	ts.Check(err)
-	if info.Mode() != os.ModeSocket|0o600 {
-		ts.Fatalf("%s", fmt.Sprint(info.Mode()))
+	if info.Mode() != want {
+		ts.Fatalf("%s has the mode %v, want %v", path, info.Mode(), want)
 	}
 }
 

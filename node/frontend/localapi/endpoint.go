@@ -47,15 +47,16 @@ func Listen(dir string) (net.Listener, Endpoint, error) {
 	if err != nil {
 		return nil, Endpoint{}, err
 	}
+	if !FitsSocket(dir) {
+		return listenLoopback(file)
+	}
+
 	tmp, err := os.MkdirTemp(dir, temporary) // mode 0700, so the socket is hidden until its own mode is set
 	if err != nil {
 		return nil, Endpoint{}, err
 	}
 	defer func() { _ = os.Remove(tmp) }()
 	fresh := filepath.Join(tmp, "s")
-	if runtime.GOOS == "windows" || len(fresh) > maxSocketPath {
-		return listenLoopback(file)
-	}
 	l, err := net.Listen("unix", fresh)
 	if err != nil {
 		return nil, Endpoint{}, err
@@ -65,6 +66,17 @@ func Listen(dir string) (net.Listener, Endpoint, error) {
 		return nil, Endpoint{}, errors.Join(err, l.Close(), removeIfThere(fresh))
 	}
 	return &cleanupListener{l, socket}, Endpoint{Network: "unix", Address: socket}, nil
+}
+
+// FitsSocket reports whether a node can listen on a Unix socket in a data directory. The absolute path
+// must fit too, because a command may name the directory by it.
+func FitsSocket(dir string) bool {
+	const longestName = "/.api-4294967295/s"
+	absolute, err := filepath.Abs(dir)
+	if err != nil || runtime.GOOS == "windows" {
+		return false
+	}
+	return max(len(dir), len(absolute))+len(longestName) <= maxSocketPath
 }
 
 func listenLoopback(file string) (net.Listener, Endpoint, error) {

@@ -375,3 +375,20 @@ func TestDeniedCarried(t *testing.T) {
 		t.Errorf("%v became %v", want, got)
 	}
 }
+
+// A node is started with a short relative path, and a command names the directory by its long absolute one.
+func TestShortPathInDeepDirectory(t *testing.T) {
+	deep := filepath.Join(t.TempDir(), strings.Repeat("long", 30))
+	must(t, os.MkdirAll(filepath.Join(deep, "data"), 0o700))
+	t.Chdir(deep)
+
+	l, endpoint, err := Listen("data")
+	must(t, err)
+	defer func() { must(t, l.Close()) }()
+
+	found, err := find(filepath.Join(deep, "data"))
+	must(t, err)
+	if found != endpoint || found.Network != "tcp" {
+		t.Errorf("the node listens on %+v, and the command finds %+v", endpoint, found)
+	}
+}
