@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestTrafficAmongThirteenParties(t *testing.T) {
+func TestTrafficAmongThirteenParties_Long(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		parties := names("party", 13)

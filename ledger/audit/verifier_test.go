@@ -36,9 +36,9 @@ func judged(t *testing.T, name string, file []byte) ledgertest.Case {
 	return c
 }
 
-// TestVerifier: the verifier in Python takes and refuses the same entry files as an audit does. They are of
+// TestVerifier_Long: the verifier in Python takes and refuses the same entry files as an audit does. They are of
 // ledgers with forks, whole or with something changed by somebody who has all keys.
-func TestVerifier(t *testing.T) {
+func TestVerifier_Long(t *testing.T) {
 	t.Parallel()
 	var g *ledger.Genesis
 	var cases []ledgertest.Case

@@ -59,8 +59,8 @@ func asked(t *testing.T, name string, args ...string) [][]string {
 	return rows
 }
 
-// TestOtherPrograms: hledger and beancount come to the same balances as the book, for each account and fund.
-func TestOtherPrograms(t *testing.T) {
+// TestOtherPrograms_Long: hledger and beancount come to the same balances as the book, for each account and fund.
+func TestOtherPrograms_Long(t *testing.T) {
 	t.Parallel()
 	for _, p := range programs {
 		t.Run(p.name, func(t *testing.T) {

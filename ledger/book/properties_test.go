@@ -72,9 +72,9 @@ func TestInvariants(t *testing.T) {
 	})
 }
 
-// TestNonInterference: what a stranger writes changes no verdict of others and nothing in any book,
+// TestNonInterference_Long: what a stranger writes changes no verdict of others and nothing in any book,
 // also when others cite it, and when it copies what they wrote.
-func TestNonInterference(t *testing.T) {
+func TestNonInterference_Long(t *testing.T) {
 	t.Parallel()
 	eachHistory(t, 40, 160, func(t *testing.T, seed uint64, _ *history) {
 		h := historyOf(t, seed, 160, stranger)

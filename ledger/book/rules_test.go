@@ -67,9 +67,9 @@ func TestNotes(t *testing.T) {
 	})
 }
 
-// TestOlderNodes: nodes that know the first rules only agree about every book that they count, with its balances, and
+// TestOlderNodes_Long: nodes that know the first rules only agree about every book that they count, with its balances, and
 // about every verdict in it, whatever stands in books of newer rules.
-func TestOlderNodes(t *testing.T) {
+func TestOlderNodes_Long(t *testing.T) {
 	t.Parallel()
 	eachHistory(t, 60, 250, func(t *testing.T, seed uint64, h *history) {
 		now, before := newFed(h), newFed(h)

@@ -358,9 +358,9 @@ func agreement(t *testing.T, seed uint64, h *history) {
 	}
 }
 
-// TestHistoriesReachAll: the histories are worth comparing on, because they reach every verdict of the
+// TestHistoriesReachAll_Long: the histories are worth comparing on, because they reach every verdict of the
 // catalogue.
-func TestHistoriesReachAll(t *testing.T) {
+func TestHistoriesReachAll_Long(t *testing.T) {
 	t.Parallel()
 	missing := map[string]bool{}
 	for _, w := range election.Catalogue {

@@ -11,9 +11,9 @@ import (
 	"pyvnode/ledger/ledgertest"
 )
 
-// TestGarbled: whatever records say, a count does not end over them, and its sums are right. One party
+// TestGarbled_Long: whatever records say, a count does not end over them, and its sums are right. One party
 // could stop all nodes otherwise.
-func TestGarbled(t *testing.T) {
+func TestGarbled_Long(t *testing.T) {
 	garbled := func(t *testing.T, seed uint64, h *history) {
 		t.Helper()
 		r := rand.New(rand.NewPCG(seed, 23))

@@ -273,8 +273,8 @@ func statutesSeeded(seed uint64, steps int) *history {
 	return (&history{choose: rand.New(rand.NewPCG(seed, 23)), statutes: true}).run(steps)
 }
 
-// TestStatutesAgreement is [TestAgreement] for ballots by rules 3.
-func TestStatutesAgreement(t *testing.T) {
+// TestStatutesAgreement_Long is [TestAgreement] for ballots by rules 3.
+func TestStatutesAgreement_Long(t *testing.T) {
 	t.Parallel()
 	type kind struct {
 		motion  string

@@ -14,8 +14,8 @@ import (
 	"pyvnode/ledger/sealed/ceremony"
 )
 
-// TestSealedAgreement is [TestAgreement] for sealed ballots.
-func TestSealedAgreement(t *testing.T) {
+// TestSealedAgreement_Long is [TestAgreement] for sealed ballots.
+func TestSealedAgreement_Long(t *testing.T) {
 	t.Parallel()
 	opened := 0
 	for seed := range histories(t, 16) {

@@ -12,9 +12,9 @@ import (
 	"pyvnode/ledger/count"
 )
 
-// TestPartEqualsWhole: after every entry of random histories, what is asked of one event, and of all,
+// TestPartEqualsWhole_Long: after every entry of random histories, what is asked of one event, and of all,
 // is what the whole result has.
-func TestPartEqualsWhole(t *testing.T) {
+func TestPartEqualsWhole_Long(t *testing.T) {
 	t.Parallel()
 	told := map[count.Reason]int{}
 	for seed := range uint64(30) {

@@ -110,7 +110,7 @@ func (h *hall) bytesOf(s *election.Summarised) []byte {
 	return raw
 }
 
-func TestSummary(t *testing.T) {
+func TestSummary_Long(t *testing.T) {
 	t.Parallel()
 	h := newHall(t, nil)
 	for _, voter := range []string{"ana", "cy"} { // the office never checks cy in

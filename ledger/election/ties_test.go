@@ -112,9 +112,9 @@ func verifierCase(t *testing.T, name string, r *election.Result, decisions []ele
 	}
 }
 
-// TestOutcomeProperties settles the ties of random elections one by one, and has the Python verifier
+// TestOutcomeProperties_Long settles the ties of random elections one by one, and has the Python verifier
 // repeat every step.
-func TestOutcomeProperties(t *testing.T) {
+func TestOutcomeProperties_Long(t *testing.T) {
 	t.Parallel()
 	var cases []map[string]any
 	seen := map[string]int{}

@@ -14,10 +14,10 @@ import (
 	"pyvnode/ledger/proof"
 )
 
-// TestTorchwood gives receipts and the policy of their network to a tool that is not ours. It must take
+// TestTorchwood_Long gives receipts and the policy of their network to a tool that is not ours. It must take
 // them, and refuse every receipt in which a byte of the proof was changed. It wants signatures of all
 // logs that a policy names, so this one names the one that matters.
-func TestTorchwood(t *testing.T) {
+func TestTorchwood_Long(t *testing.T) {
 	t.Parallel()
 	g, entries, s := cosignedLog(t, 7, "bob", "carol", "dave")
 	var text bytes.Buffer

@@ -11,9 +11,9 @@ import (
 	"pyvnode/ledger/proof"
 )
 
-// TestVerifier: the verifier in Python gives the same reasons for receipts, and takes the same evidence of
+// TestVerifier_Long: the verifier in Python gives the same reasons for receipts, and takes the same evidence of
 // the kinds that it checks.
-func TestVerifier(t *testing.T) {
+func TestVerifier_Long(t *testing.T) {
 	t.Parallel()
 	ledgertest.VerifierFile(t, vectorsFile)
 	w := newWorld(t)

@@ -18,10 +18,10 @@ import (
 	"pyvnode/ledger/store/storetest"
 )
 
-// TestRecords compares the view of records, of which several entries may be one, with a list of all
+// TestRecords_Long compares the view of records, of which several entries may be one, with a list of all
 // entries in their order of arrival: copies by other nodes, other contents under one header, other
 // kinds, questions at any moment, and reopening.
-func TestRecords(t *testing.T) {
+func TestRecords_Long(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob", "carol"))
 	drafts := map[string][]*ledger.Draft{}

@@ -32,9 +32,9 @@ import (
 	"pyvnode/node/nodetest/webtest"
 )
 
-// TestGarbled asks a node for all that there is about records that make no sense, on each route and by each form.
+// TestGarbled_Long asks a node for all that there is about records that make no sense, on each route and by each form.
 // Whatever they say, every answer is one, and on a page it is text. PYVNODE_HISTORIES says of how many ledgers.
-func TestGarbled(t *testing.T) {
+func TestGarbled_Long(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(ledgertest.Number(t, "PYVNODE_HISTORIES", 8/ledgertest.Stride)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

@@ -667,9 +667,9 @@ func TestStartedTwice(t *testing.T) {
 	ps.stopAll(acked)
 }
 
-// TestNamespaces runs scripts/netns where it can, and breaks a step to see it fail. Either way no
+// TestNamespaces_Long runs scripts/netns where it can, and breaks a step to see it fail. Either way no
 // namespace is left.
-func TestNamespaces(t *testing.T) {
+func TestNamespaces_Long(t *testing.T) {
 	t.Parallel()
 	needtest.Root(t)
 	needtest.Program(t, "ip")

@@ -33,7 +33,7 @@ import (
 // Releases are kept in testdata/releases: what programs that were written for one rely on. A new one
 // is written down with
 //
-//	go test -run '^TestPromises$' ./cmd/pyvnode -release NAME
+//	go test -run '^TestPromises$' ./cmd/pyvnode/e2e -release NAME
 var (
 	release = flag.String("release", "", "write down what this program promises, as the release of this name")
 	program = flag.String("program", "", "absolute path of that release's program (default: the one under test)")

@@ -19,9 +19,9 @@ import (
 	"pyvnode/cmd/pyvnode/promisetest"
 )
 
-// TestReleases runs the scripts in testdata/releases, whose README.md describes them. They repeat
+// TestReleases_Long runs the scripts in testdata/releases, whose README.md describes them. They repeat
 // calls whose answers were recorded from released programs, and open the data that those wrote.
-func TestReleases(t *testing.T) {
+func TestReleases_Long(t *testing.T) {
 	t.Parallel()
 	scripts, err := filepath.Glob(filepath.Join(releasesDir, "*.txtar"))
 	if err != nil {

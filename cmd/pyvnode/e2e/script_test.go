@@ -17,6 +17,7 @@ import (
 	"path"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -55,10 +56,37 @@ func TestMain(m *testing.M) {
 // runProgram stands in for the program's main function.
 func runProgram() { os.Exit(rootcmd.Main("0.0.0+test", "")) }
 
-// TestScripts runs the command line as a user types it. The commands that the scripts use beside
-// those of testscript are below.
+// longScripts are left to "make test-long". They start many nodes or commands, and a shorter script
+// covers the same subject.
+var longScripts = []string{
+	"backuprotation", "bookreceipts", "booktwo", "carry", "conflict", "earlier",
+	"electiondesktop", "electionmove", "electionoriginal", "electionrefused", "electionroll", "electionsole",
+	"electionties", "forms", "handover", "keyshares", "legacyexport", "legacysync", "meetingtopics",
+	"peerlist", "privatepeers", "reach", "restoreauditor", "restorereport", "stolenkey", "succession",
+	"summary", "verifying",
+}
+
+func isLongScript(file string) bool {
+	return slices.Contains(longScripts, strings.TrimSuffix(filepath.Base(file), ".txtar"))
+}
+
+// TestScripts runs the command line as a user types it.
 func TestScripts(t *testing.T) {
 	t.Parallel()
+	runScripts(t, func(file string) bool { return !isLongScript(file) })
+}
+
+func TestScripts_Long(t *testing.T) {
+	t.Parallel()
+	runScripts(t, isLongScript)
+}
+
+// runScripts runs the selected scripts. The commands that they use beside those of testscript are below.
+func runScripts(t *testing.T, selected func(file string) bool) {
+	files, err := filepath.Glob("testdata/script/*.txtar")
+	must(t, err)
+	files = slices.DeleteFunc(files, func(file string) bool { return !selected(file) })
+
 	// Apple's openssl has no Ed25519. identity.txtar then leaves out some lines, which must be listed as skipped.
 	ed25519 := exec.CommandContext(t.Context(), "openssl", "genpkey", "-algorithm", "ed25519").Run() == nil
 	t.Run("identity with openssl", func(t *testing.T) {
@@ -68,7 +96,7 @@ func TestScripts(t *testing.T) {
 	})
 
 	testscript.Run(t, testscript.Params{
-		Dir:                 "testdata/script",
+		Files:               files,
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
 		Condition: func(name string) (bool, error) {

@@ -188,10 +188,10 @@ func names(n int) (all []string) {
 
 func defaultQuorum(n int) int { return (n + (n-1)/3 + 2) / 2 }
 
-// TestQuiet: one event is confirmed everywhere within four times what a witness entry waits, after
+// TestQuiet_Long: one event is confirmed everywhere within four times what a witness entry waits, after
 // at most two or three witness entries of each cosigner, and then nothing more is written, however
 // long one waits.
-func TestQuiet(t *testing.T) {
+func TestQuiet_Long(t *testing.T) {
 	for _, cosigners := range []int{2, 3, 5, 25} {
 		t.Run(fmt.Sprint(cosigners), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -378,10 +378,10 @@ func TestBusy(t *testing.T) {
 	})
 }
 
-// TestManyNamed: what up to 128 named origins write at once is confirmed in time, and what more of
+// TestManyNamed_Long: what up to 128 named origins write at once is confirmed in time, and what more of
 // them write a little later: a cosigner cites at most 64 logs in the time after which something is
 // due, and each is to be seen twice.
-func TestManyNamed(t *testing.T) {
+func TestManyNamed_Long(t *testing.T) {
 	for many, within := range map[int]time.Duration{128: 4 * after, 256: 7 * after} {
 		t.Run(fmt.Sprint(many), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

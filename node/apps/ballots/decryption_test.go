@@ -58,7 +58,7 @@ func totalsOf(t *ballots.Tally) string {
 	return fmt.Sprintf("%d:%d %s", options[0].Number, options[1].Number, t.Decryption)
 }
 
-func TestDecryptionStates(t *testing.T) {
+func TestDecryptionStates_Long(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, steps, rules3, rules5 string }{
 		{"honest", "anna:proved1 bert:proved2", "7:4 proved", "7:4 proved"},
@@ -168,7 +168,7 @@ func TestWrongShareIsBlamedOnItsLog(t *testing.T) {
 	}
 }
 
-func TestCertificateStatesDecryption(t *testing.T) {
+func TestCertificateStatesDecryption_Long(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		rules        int

@@ -19,10 +19,10 @@ import (
 	"pyvnode/node/nodetest"
 )
 
-// TestInjectedRecords writes altered, replayed and misattributed copies of every kind of ballot record
+// TestInjectedRecords_Long writes altered, replayed and misattributed copies of every kind of ballot record
 // during the vote, after the close and after the decryption. No query may fail, wrong totals are
 // never called proved, and a settled result never changes.
-func TestInjectedRecords(t *testing.T) {
+func TestInjectedRecords_Long(t *testing.T) {
 	t.Parallel()
 	for seed := range ledgertest.Number(t, "PYVNODE_HISTORIES", 4) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

@@ -77,7 +77,7 @@ type spaces struct{}
 
 func (spaces) Read(p []byte) (int, error) { return copy(p, bytes.Repeat([]byte{' '}, len(p))), nil }
 
-func TestEveryInputIsBounded(t *testing.T) {
+func TestEveryInputIsBounded_Long(t *testing.T) {
 	walk(t, func(t *testing.T, e Entry) {
 		err := e.Decode(Caller{}, io.NopCloser(spaces{}), e.NewInput())
 		if large, ok := errors.AsType[*http.MaxBytesError](err); !ok || large.Limit != e.MaxBody {

@@ -67,8 +67,8 @@ func TestRegistrationLimit(t *testing.T) {
 	})
 }
 
-// TestAddressLimit: what is asked from one address is limited, whoever asks.
-func TestAddressLimit(t *testing.T) {
+// TestAddressLimit_Long: what is asked from one address is limited, whoever asks.
+func TestAddressLimit_Long(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w, c := simulated(t, worldOptions{})

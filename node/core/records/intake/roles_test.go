@@ -29,7 +29,7 @@ import (
 
 // Nothing that a user can store changes a total, balance or permission beyond their role. The test
 // replays an honest history. Before each record, a user offers variants of it and of the others.
-func TestRawRecordsStayWithinTheRole(t *testing.T) {
+func TestRawRecordsStayWithinTheRole_Long(t *testing.T) {
 	t.Parallel()
 	h := rehearse(t)
 	const everyRole = users.Desk | users.Officer | users.Treasurer | users.Admin

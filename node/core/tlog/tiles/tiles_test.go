@@ -102,9 +102,9 @@ func leafHashes(bundle []byte) (hashes [][]byte, err error) {
 	return hashes, nil
 }
 
-// TestTessera has tools that are not ours check all of a log with tiles on three levels, and make the
+// TestTessera_Long has tools that are not ours check all of a log with tiles on three levels, and make the
 // same proofs from them as we do.
-func TestTessera(t *testing.T) {
+func TestTessera_Long(t *testing.T) {
 	t.Parallel()
 	const entries = 70_000 / ledgertest.Stride
 	logs, s := newLogs(t, entries)

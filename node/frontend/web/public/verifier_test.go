@@ -80,7 +80,7 @@ func TestVerifierVectors(t *testing.T) {
 
 // The page reads a genesis document if and only if nodes do. Otherwise somebody could write one that says
 // one thing to the page and another to them.
-func TestVerifierGenesis(t *testing.T) {
+func TestVerifierGenesis_Long(t *testing.T) {
 	t.Parallel()
 	doc := ledgertest.Cosigned(ledgertest.Doc("alice", "bob"))
 	doc.Parties = ledger.Parties{ledgertest.Origin("alice"): "Oak Party"}
@@ -160,7 +160,7 @@ func madeUpDict(random *rand.Rand, values []record.Value) *record.Dict {
 }
 
 // The page takes the records that nodes take, and gives them the same names.
-func TestVerifierRecords(t *testing.T) {
+func TestVerifierRecords_Long(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(1, 2))
 	var records [][]byte
@@ -183,8 +183,8 @@ func TestVerifierRecords(t *testing.T) {
 	}
 }
 
-// TestVerifierCertificates: the page says of certificates what nodes say.
-func TestVerifierCertificates(t *testing.T) {
+// TestVerifierCertificates_Long: the page says of certificates what nodes say.
+func TestVerifierCertificates_Long(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("alice", "bob", "carol")))
 	doc := &election.Document{Rules: 1, Network: g.Network(), Ballot: record.ContentID{1}, Domain: ledger.Hash{2}, Close: &ledger.Hash{2},
