@@ -74,7 +74,7 @@ func OpenForImport(ctx context.Context, o Options) (*Node, error) {
 // work for a new log, it computes that first and reports the hashes tried and expected to progress.
 //
 // It may return an error from [identity.Read], a [*problem.NotMemberError] or, if the network has
-// other writers or the directory was restored, a [*problem.NeedsNodeError] unless o.Alone is set.
+// other writers or the node is paused, a [*problem.NeedsNodeError] unless o.Alone is set.
 func OpenForWriting(ctx context.Context, o Options, progress func(done uint64, expected float64)) (*Node, error) {
 	g, err := records.OwnGenesis(o.Data)
 	if err != nil {
@@ -88,16 +88,18 @@ func OpenForWriting(ctx context.Context, o Options, progress func(done uint64, e
 	if !g.MayWrite(own) {
 		return nil, &problem.NotMemberError{Origin: own, Network: g.Name}
 	}
-	restored := datadir.Restored(o.Data)
-	asks := restored || !g.OnlyWriter(own)
-	if asks && !o.Alone {
-		return nil, &problem.NeedsNodeError{Network: g.Name, Data: o.Data, Restored: restored}
+	if err := checkMayWriteStopped(o, g, own); err != nil {
+		return nil, err
 	}
 
 	l, err := datadir.OpenForSigning(ctx, o, g, datadir.Signer{Key: key, Progress: progress})
 	if err != nil {
 		return nil, err
 	}
+	if err := checkMayWriteStopped(o, g, own); err != nil { // opening may have revealed a copy
+		return nil, errors.Join(err, l.Close())
+	}
+	asks := mustAskPeers(o.Data, g, own)
 	n := nodeOf(l, o.Data)
 	if err := n.finishRestore(ctx, o.Data); err != nil {
 		return nil, errors.Join(err, n.Close())
@@ -108,9 +110,23 @@ func OpenForWriting(ctx context.Context, o Options, progress func(done uint64, e
 	return n, nil
 }
 
-// finishRestore ends a restored node's wait for its peers, and tells voters of the restore.
+// mustAskPeers reports whether a node needs its peers' answers before it signs.
+func mustAskPeers(data string, g *ledger.Genesis, own ledger.Origin) bool {
+	return !g.OnlyWriter(own) || datadir.Pause(data) != ""
+}
+
+// checkMayWriteStopped returns an error unless a node may sign without running.
+func checkMayWriteStopped(o Options, g *ledger.Genesis, own ledger.Origin) error {
+	if o.Alone || !mustAskPeers(o.Data, g, own) {
+		return nil
+	}
+	restored := datadir.Restored(o.Data) || datadir.Copied(o.Data, g, own)
+	return &problem.NeedsNodeError{Network: g.Name, Data: o.Data, Restored: restored}
+}
+
+// finishRestore ends a paused node's wait for its peers, and tells voters of any restore.
 func (n *Node) finishRestore(ctx context.Context, data string) error {
-	if err := datadir.ForgetRestored(data); err != nil {
+	if err := datadir.SetPause(data, ""); err != nil {
 		return err
 	}
 	return electionapp.AnnounceGap(ctx, data, n.elections.Office(n.Reader, nil, n.Writer))

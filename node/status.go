@@ -19,6 +19,7 @@ import (
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/maintenance/recovery"
 	"pyvnode/node/maintenance/stores"
+	"pyvnode/p2p"
 )
 
 // Status returns a snapshot of the node's state.
@@ -127,10 +128,14 @@ func keyWarnings(data string, g *ledger.Genesis) []health.Warning {
 
 	own := ledger.OriginOf(key)
 	all := health.ForeignWarnings(data, own)
-	if g.MayWrite(own) && health.ReadRestoreState(data).Waiting {
+	pause := datadir.Pause(data)
+	if pause == "" && datadir.Copied(data, g, own) {
+		pause = p2p.PauseCopied
+	}
+	if g.MayWrite(own) && pause != "" {
 		all = append(all, health.Warning{
 			Reason:  "not-writing",
-			Message: "this node was restored, and signs nothing until the other parties have answered",
+			Message: "this node signs nothing until the other parties have answered, because " + p2p.DescribePause(pause),
 			Hint:    "start it to see whom it waits for",
 			ToDo:    problem.Do(problem.RunNode, data),
 		})

@@ -222,6 +222,12 @@ func (n *Network) loadPeers() {
 	}
 }
 
+// RemembersPeers reports whether a peers file names a node that has synced with this one.
+func RemembersPeers(name string) bool {
+	file, _ := readPeersFile(name) // a missing or damaged file is an empty cache
+	return len(file.Peers) > 0
+}
+
 func readPeersFile(name string) (file peersFile, err error) {
 	raw, err := durable.ReadFile(name, maxPeersFile)
 	if err != nil {

@@ -3,6 +3,7 @@ package p2p
 import (
 	"io"
 
+	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
 
 	"pyvnode/ledger"
@@ -49,6 +50,9 @@ const (
 func (n *Network) SaidToCount(party ledger.Origin, name protocol.ID) (counts, known bool) {
 	return n.parties.saysCounts(party.PeerID(), name)
 }
+
+// ToldOfTwin has the node receive a peer's report of a twin.
+func (n *Network) ToldOfTwin(from peer.ID) { n.toldOfTwin(from) }
 
 // Frames reads and writes frames.
 type Frames struct{ f *framer }

@@ -25,6 +25,8 @@ import (
 // ([store.Store.NoteSigned]). The absence of a newer entry cannot be proved, so it is decided by
 // the votes of members, cosigners and configured peers. A peer that has none of a non-empty log
 // knows nothing about it, so its vote counts only as part of a majority.
+//
+// One vote is enough after a plain restart. A paused node needs more; see [PauseRestored].
 type headCheck struct {
 	n      *Network
 	wanted int
@@ -38,11 +40,18 @@ type headCheck struct {
 	none     map[peer.ID]bool // peers that had none of the log when first asked, so any entries came from here
 	settling bool
 	returned uint64 // own entries received from peers when voting began
+
+	pause           string    // the cause of the current pause, or ""
+	twinBelieved    bool      // the current reports of a twin keep the node paused
+	firstTwinReport time.Time // zero until a party has reported a twin
 }
 
 func newHeadCheck(n *Network) *headCheck {
 	s := &headCheck{n: n, wanted: max(1, n.o.Confirmations), others: map[peer.ID]bool{}, asking: map[peer.ID]bool{},
 		knows: map[peer.ID]bool{}, none: map[peer.ID]bool{}, returned: n.store.OwnLog().Returned}
+	if n.genesis.MayWrite(n.own) {
+		s.pause = n.o.Paused
+	}
 	for id := range n.configured {
 		if n.admits(id) { // no other peer can be asked
 			s.others[id] = true
@@ -69,9 +78,9 @@ func newHeadCheck(n *Network) *headCheck {
 	return s
 }
 
-// nobodyToAsk reports whether no other node can be expected to hold this node's log. A restored node
-// cannot tell, because others may have joined after the backup.
-func (s *headCheck) nobodyToAsk() bool { return s.knowsNoPeer() && !s.n.o.Restored }
+// nobodyToAsk reports whether no other node can be expected to hold this node's log. A paused node
+// cannot tell, because others may have joined after the copy was made.
+func (s *headCheck) nobodyToAsk() bool { return s.knowsNoPeer() && s.pause == "" }
 
 // knowsNoPeer reports whether the network is closed and has no peer whose vote counts. A party that
 // has left stays in the peer list, but may never run again.
@@ -103,14 +112,14 @@ const noPeerHint = ". No peer is configured: list other nodes in bootstrap.json,
 func (s *headCheck) wait() {
 	clear(s.knows)
 	s.stage = SigningWaiting
-	if s.n.o.Restored && s.knowsNoPeer() && s.confirmable() {
-		s.why = "it was restored from a backup, and cannot tell whether another node has newer records"
+	if s.pause != "" && s.knowsNoPeer() && s.confirmable() {
+		s.why = DescribePause(s.pause) + ", and cannot tell whether another node has newer records"
 		return
 	}
 	s.why = fmt.Sprintf("waiting for %d of the members, cosigners or configured peers to report which entries of this node's log they hold; "+
 		"a peer that holds none of a non-empty log counts only as part of a majority", s.wanted)
-	if s.n.o.Restored {
-		s.why += `. This directory was restored: only if no other node ever had the ledger, start it once with the setting "alone"`
+	if IsCopy(s.pause) {
+		s.why += ". This directory was " + s.pause + `: only if no other node ever had the ledger, start it once with the setting "alone"`
 	}
 	if len(s.n.configured) == 0 {
 		s.why += noPeerHint
@@ -138,33 +147,33 @@ func (n *Network) MaySign() error {
 func (n *Network) ConfirmOnlyCopy() error {
 	s := n.headCheck
 	s.mu.Lock()
-	s.followOwnLog()
-	confirmed := s.confirmable()
-	if confirmed {
-		s.stage = SigningReady
-		s.why = ""
+	s.update()
+	if s.confirmable() {
+		n.twins.dismiss()
+		s.twinBelieved = false
+		s.becomeReady()
 		n.log.Warn("signing without an answer from peers: the operator confirmed that this is the only copy of the node")
 	}
 	s.mu.Unlock()
-	if confirmed && n.o.Confirmed != nil {
-		n.o.Confirmed()
-	}
 	return n.MaySign()
 }
 
 // confirmable reports whether the node waits for peers without any sign that its log is outdated.
-// A restore is such a sign, unless there is no peer to wait for or enough have answered. The caller
+// A pause is such a sign, unless there is no peer to wait for or enough have answered. The caller
 // holds mu.
 func (s *headCheck) confirmable() bool {
-	if len(s.awaited()) > 0 {
+	switch {
+	case s.stage != SigningWaiting:
+		return s.heldBack()
+	case s.twinBelieved, len(s.awaited()) > 0:
 		return s.enough()
 	}
-	return s.stage == SigningWaiting && s.returned == 0 && (!s.n.o.Restored || s.knowsNoPeer())
+	return s.returned == 0 && (s.pause == "" || s.knowsNoPeer())
 }
 
-// awaited names the parties that a restored node still waits for. The caller holds mu.
+// awaited names the parties that a paused node still waits for. The caller holds mu.
 func (s *headCheck) awaited() (names []string) {
-	if !s.n.o.Restored || s.n.o.Confirmations > 0 || s.stage != SigningWaiting {
+	if s.pause == "" || s.n.o.Confirmations > 0 || s.stage != SigningWaiting {
 		return nil
 	}
 	for _, o := range s.n.genesis.Named() {
@@ -189,24 +198,57 @@ func (s *headCheck) check() *NotReadyError {
 	ev := s.n.store.EvidenceOf(s.n.own)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.followOwnLog()
-	switch awaited := s.awaited(); {
-	case ev != nil:
+	s.update()
+
+	if ev != nil {
 		return &NotReadyError{State: SigningStopped, Why: frozenWhy(ev)}
-	case len(awaited) > 0:
-		why := "it was restored from a backup, and these parties may have newer records but have not answered: " + strings.Join(awaited, ", ")
-		if len(s.n.configured) == 0 && !s.enough() {
-			why += noPeerHint
-		}
-		return &NotReadyError{State: s.stage, Why: why, Confirmable: s.confirmable()}
-	case s.stage == SigningWaiting && s.n.o.Restored && s.knowsNoPeer() && s.returned > 0:
-		why := "it was restored from a backup, and another node has returned newer records. " +
-			"Once every node with a copy has synced, restart this one, and confirm that it may write"
-		return &NotReadyError{State: s.stage, Why: why}
-	case s.stage != SigningReady:
-		return &NotReadyError{State: s.stage, Why: s.why, Confirmable: s.confirmable()}
 	}
-	return nil
+	if s.stage == SigningReady && !s.heldBack() {
+		return nil
+	}
+
+	refusal := &NotReadyError{State: s.stage, Why: s.why, Confirmable: s.confirmable(), Paused: s.pause}
+	switch awaited := s.awaited(); {
+	case s.stage == SigningReady:
+		refusal.State = SigningWaiting
+		refusal.Paused = PauseTwin
+		refusal.Why = s.twinWhy()
+	case s.stage != SigningWaiting:
+	case s.twinBelieved:
+		refusal.Why = s.twinWhy()
+	case len(awaited) > 0:
+		refusal.Why = DescribePause(s.pause) + ", and these parties may have newer records but have not answered: " +
+			strings.Join(awaited, ", ")
+		if len(s.n.configured) == 0 && !s.enough() {
+			refusal.Why += noPeerHint
+		}
+	case s.pause != "" && s.knowsNoPeer() && s.returned > 0:
+		refusal.Why = DescribePause(s.pause) + ", and another node has returned newer records. " +
+			"Once every node with a copy has synced, restart this one, and confirm that it may write"
+	}
+	return refusal
+}
+
+// refresh is like update, but takes mu.
+func (s *headCheck) refresh() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.update()
+}
+
+// update brings the state up to date with the store and the peers' reports. The caller holds mu.
+func (s *headCheck) update() {
+	s.followOwnLog()
+	s.followTwinReports()
+	if !s.settling && s.decided() {
+		s.settling = true
+		s.n.running.Go(s.waitForNewerEntries)
+	}
+}
+
+// decided reports whether a waiting node has all the votes that it needs. The caller holds mu.
+func (s *headCheck) decided() bool {
+	return s.stage == SigningWaiting && !s.twinBelieved && s.enough() && len(s.awaited()) == 0
 }
 
 // followOwnLog updates the state when entries of this node's log arrive from peers or are known to
@@ -216,17 +258,20 @@ func (s *headCheck) followOwnLog() {
 	own := s.n.store.OwnLog()
 	turnedUp := own.Returned > s.returned
 	s.returned = own.Returned
-	if s.stage == SigningReady && (turnedUp || own.Missing != nil) {
-		if own.Signed > 0 {
-			s.stage = SigningStopped
-			s.why = "entries of its own log came from another node, although this one has signed since it started. Stop the other node " +
-				"that has this node's key (a copied or restored directory, or a thief), then start this one again"
-			s.n.log.Error("another node is signing with this node's key; signing has stopped")
-			return
-		}
+	switch {
+	case !turnedUp && own.Missing == nil, s.stage == SigningStopped:
+	case own.Signed > 0:
+		s.stage = SigningStopped
+		s.why = "entries of its own log came from another node, although this one has signed since it started. Stop the other node " +
+			"that has this node's key (a copied or restored directory, or a thief), then start this one again"
+		s.n.log.Error("another node is signing with this node's key; signing has stopped")
+	case s.stage == SigningReady && s.startedAsCopy():
+		s.beginPause(s.n.o.Paused)
+	case s.stage == SigningReady:
 		s.n.log.Warn("peers had newer entries of this node's log; asking them again")
 		s.wait()
 	}
+
 	switch {
 	case s.stage == SigningWaiting && own.Missing != nil:
 		s.stage = SigningBehind
@@ -235,10 +280,6 @@ func (s *headCheck) followOwnLog() {
 		s.n.log.Warn("peers have newer entries of this node's log; fetching them", "seq", own.Missing.Seq)
 	case s.stage == SigningBehind && own.Missing == nil:
 		s.wait()
-	}
-	if s.stage == SigningWaiting && !s.settling && s.enough() && len(s.awaited()) == 0 {
-		s.settling = true
-		s.n.running.Go(s.waitForNewerEntries)
 	}
 }
 
@@ -269,19 +310,17 @@ func (s *headCheck) waitForNewerEntries() {
 			}
 		}
 		s.mu.Lock()
-		s.followOwnLog()
+		s.update()
 		switch {
-		case s.stage != SigningWaiting || !s.enough() || len(s.awaited()) > 0:
+		case !s.decided():
 			s.settling = false
 			s.mu.Unlock()
 			return
 		case silent == 0 || time.Since(begin) >= settleMost:
-			s.stage, s.why, s.settling = SigningReady, "", false
+			s.becomeReady()
+			s.settling = false
 			s.n.log.Info("ready to sign", "confirmed_by", len(s.knows), "without_it", len(s.none), "silent", silent)
 			s.mu.Unlock()
-			if s.n.o.Confirmed != nil {
-				s.n.o.Confirmed()
-			}
 			return
 		}
 		s.mu.Unlock()
@@ -315,7 +354,7 @@ func (s *headCheck) serves(id peer.ID, size uint64) {
 func (s *headCheck) heard(b *neighbour) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.followOwnLog()
+	s.update()
 	switch {
 	case s.stage == SigningNever, s.stage == SigningStopped, s.asking[b.id], s.knows[b.id], s.none[b.id], b.asked,
 		s.stage == SigningReady && s.n.store.OwnLog().Signed > 0:
@@ -330,7 +369,7 @@ func (s *headCheck) heard(b *neighbour) {
 		if err != nil {
 			s.n.log.Debug("cannot get the peer's head of this node's log", "peer", b.id, "error", err)
 		}
-		s.followOwnLog()
+		s.update()
 	})
 }
 
@@ -378,6 +417,8 @@ type NotReadyError struct {
 	Why   string
 	// Confirmable reports whether [Network.ConfirmOnlyCopy] would end the wait.
 	Confirmable bool
+	// Paused is the cause of the node's pause, such as [PauseCopied]. It is empty for other refusals.
+	Paused string
 }
 
 func (e *NotReadyError) Error() string { return "this node does not sign: " + e.Why }

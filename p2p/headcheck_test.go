@@ -28,21 +28,21 @@ func TestAloneWarns(t *testing.T) {
 		name    string
 		members []string
 		alone   bool
-		backup  bool // the ledger comes from one
+		paused  string
 		signs   p2p.SigningState
 		warns   bool
 	}{
-		{"the only writer", []string{"alice"}, false, false, p2p.SigningReady, false},
-		{"the only writer, restored", []string{"alice"}, false, true, p2p.SigningWaiting, false},
-		{"the only writer, alone", []string{"alice"}, true, false, p2p.SigningReady, false},
-		{"one of two", []string{"alice", "bob"}, false, false, p2p.SigningWaiting, false},
-		{"one of two, alone", []string{"alice", "bob"}, true, false, p2p.SigningReady, true},
+		{"the only writer", []string{"alice"}, false, "", p2p.SigningReady, false},
+		{"the only writer, restored", []string{"alice"}, false, p2p.PauseRestored, p2p.SigningWaiting, false},
+		{"the only writer, alone", []string{"alice"}, true, "", p2p.SigningReady, false},
+		{"one of two", []string{"alice", "bob"}, false, "", p2p.SigningWaiting, false},
+		{"one of two, alone", []string{"alice", "bob"}, true, "", p2p.SigningReady, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			var log strings.Builder // read when the node is closed
 			handler := slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn})
-			n := p2ptest.Start(t, ledgertest.Genesis(t, ledgertest.Doc(c.members...)), "alice", p2p.Options{Alone: c.alone, Restored: c.backup, Logger: slog.New(handler)})
+			n := p2ptest.Start(t, ledgertest.Genesis(t, ledgertest.Doc(c.members...)), "alice", p2p.Options{Alone: c.alone, Paused: c.paused, Logger: slog.New(handler)})
 			if state := n.Overview().Signing; state != c.signs {
 				t.Errorf("it is %s, want %s", state, c.signs)
 			}
@@ -296,7 +296,7 @@ func TestRestoredNodeAwaitsAllParties(t *testing.T) {
 					time.Sleep(2 * time.Minute) // of fake time
 					return n
 				}
-				alice := start("alice", 1, p2p.Options{Restored: true})
+				alice := start("alice", 1, p2p.Options{Paused: p2p.PauseRestored})
 				if alice.ConfirmOnlyCopy() == nil {
 					t.Fatal("the wait ended before any peer answered")
 				}
@@ -331,7 +331,11 @@ func TestConfirmOnlyCopy(t *testing.T) {
 
 	for _, state := range []string{"restarted", "restored", "behind", "caught up"} {
 		t.Run(state, func(t *testing.T) {
-			n := p2ptest.Start(t, g, "alice", p2p.Options{Restored: state == "restored"})
+			var o p2p.Options
+			if state == "restored" {
+				o.Paused = p2p.PauseRestored
+			}
+			n := p2ptest.Start(t, g, "alice", o)
 			switch state {
 			case "behind":
 				must(t, n.Store.NoteSigned(t.Context(), newer.Entry))

@@ -179,6 +179,11 @@ const (
 	settleTime, settleStep, settleMost = 3 * time.Second, time.Second, 10 * time.Second
 	// twinTime is how long a second node with the same key is reported after it was last seen.
 	twinTime = time.Minute
+	// twinProbeTime is how long a peer's older connection may take to show that it belongs to a twin.
+	// It delays the first comparison after the peer has crashed.
+	twinProbeTime = 2 * time.Second
+	// twinDelay is how long parties that may all be lying can hold back a node's first signature.
+	twinDelay = 2 * time.Minute
 	// partiesInterval is how often neighbours exchange all known party addresses. Changes are sent
 	// immediately. A failed exchange is retried within a tenth of this interval.
 	partiesInterval = 10 * time.Minute
@@ -246,12 +251,16 @@ const (
 	// silenceTime is how long a comparison may go unanswered before the peer's connections are probed.
 	silenceTime = 2 * time.Second
 	// A node searches its local network every nearbyMax, or every nearbyMin while it has no neighbour.
+	// After a start, the pause grows from nearbySearch to nearbyMin.
 	nearbyMin = time.Minute
 	nearbyMax = 15 * time.Minute
 	// A search lasts nearbySearch. The first is long enough to repeat its query, because multicast
 	// is often lost on an interface that has just come up.
 	nearbySearch      = 3 * time.Second
 	firstNearbySearch = 20 * time.Second
+	// A node that a search has found is dialled up to nearbyDials times, at most nearbyRedial apart.
+	nearbyDials  = 4
+	nearbyRedial = 3 * time.Second
 	// dialTimeout limits one attempt to reach a peer at all its addresses.
 	dialTimeout = 10 * time.Second
 	// partyRetryMax caps the backoff for parties and relays. It is well below the 30 seconds for which

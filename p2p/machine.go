@@ -2,6 +2,7 @@ package p2p
 
 import (
 	"context"
+	"errors"
 	"net"
 	"net/netip"
 	"slices"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/core/protocol"
 	"github.com/libp2p/go-libp2p/p2p/protocol/ping"
 	manet "github.com/multiformats/go-multiaddr/net"
 	"github.com/multiformats/go-multistream"
@@ -128,19 +130,29 @@ func (m *machine) probe(conns []network.Conn) {
 	}
 }
 
-// answers makes one round trip on c. libp2p's ping cannot be told which connection to use. Only
-// silence counts as failure: even a refusal shows that the peer is there.
+// answers reports whether the peer responds on c. Only silence counts as failure: even a refusal shows
+// that the peer is there.
 func answers(ctx context.Context, c network.Conn) bool {
 	deadline := time.Now().Add(probeTimeout)
+	return roundTrip(ctx, c, deadline) == nil || time.Now().Before(deadline)
+}
+
+// roundTrip makes one round trip on c. libp2p's ping cannot be told which connection to use.
+func roundTrip(ctx context.Context, c network.Conn, deadline time.Time) error {
 	ctx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
 	s, err := c.NewStream(ctx)
-	if err == nil {
-		_ = s.SetDeadline(deadline)
-		err = multistream.SelectProtoOrFail(ping.ID, s)
-		_ = s.Close()
+	if err != nil {
+		return err
 	}
-	return err == nil || time.Now().Before(deadline)
+	defer func() { _ = s.Close() }()
+
+	_ = s.SetDeadline(deadline)
+	err = multistream.SelectProtoOrFail(ping.ID, s)
+	if errors.Is(err, multistream.ErrNotSupported[protocol.ID]{}) {
+		return nil
+	}
+	return err
 }
 
 // startMDNS starts discovery on the local networks. It binds to the interfaces that exist now.

@@ -135,15 +135,15 @@ func (b *neighbour) note(err error) {
 
 // hear records the peer's have message and reports whether its digest changed.
 func (b *neighbour) hear(h *have) (news bool) {
+	if h.twin {
+		b.n.toldOfTwin(b.id)
+	}
+
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	news = b.digest == nil || *b.digest != h.digest
 	digest := h.digest
 	b.digest, b.entries, b.heard, b.syncs = &digest, h.entries, time.Now(), true
-	b.runs.hear(h.run, b.heard)
-	if h.twin {
-		b.n.toldOfTwin(b.id)
-	}
 	return news
 }
 

@@ -45,7 +45,7 @@ type Network struct {
 	headCheck  *headCheck
 	backlog    *backlogTracker
 	run        runID
-	twin       twinReport
+	twins      twinReports
 	received   received
 	reach      dialErrors
 	relays     *relays
@@ -92,6 +92,12 @@ func New(ctx context.Context, o Options) (*Network, error) {
 	}
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
+	}
+	if o.Alone {
+		o.Paused = ""
+	}
+	if o.PauseChanged == nil {
+		o.PauseChanged = func(string) {}
 	}
 	if o.DropTime == 0 {
 		o.DropTime = dropTime
@@ -378,7 +384,7 @@ func (n *Network) followStore() {
 			unpark()
 		case <-changed:
 			unpark()
-			_ = n.MaySign() // entries of this node's own log may have arrived
+			n.headCheck.refresh() // entries of this node's own log may have arrived
 			if admit == nil {
 				admit = time.After(changeDelay)
 			}
@@ -495,9 +501,10 @@ func (n *Network) Overview() Overview {
 		s.Signing = err.State
 		s.SigningWhy = err.Why
 		s.Confirmable = err.Confirmable
+		s.Paused = err.Paused
 	}
-	s.Restored = n.o.Restored
-	s.Twin = n.twin.seenBy()
+	s.Restored = n.o.Paused == PauseRestored
+	s.Twin = n.twins.seenBy()
 	s.Received = n.received.load()
 	s.Absent = len(n.absent())
 	backlog := n.backlog.current(held.Entries)

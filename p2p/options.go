@@ -64,8 +64,14 @@ type Options struct {
 	// Alone skips the own-head check: the node signs without first asking peers for the newest
 	// entry of its own log.
 	Alone bool
-	// Restored indicates that the ledger was restored from a backup and no peer has confirmed it
-	// since. Unless Alone is set, the node then refuses to sign even if it has no peers to ask. Unless
+	// Paused is the cause of the pause in which the node starts, such as [PauseRestored], or "". Unless
+	// Alone is set, the node then refuses to sign even if it has no peers to ask. Unless Confirmations
+	// is set, it waits for every other party, since any of them may be the only one that has its last
+	// entries. The operator can end both waits with [Network.ConfirmOnlyCopy].
+	Paused string
+	// PauseChanged, if not nil, is called with the cause when a pause begins, and with "" when it ends,
+	// so that a pause can outlast a restart. It must not call the network.
+	PauseChanged func(cause string)
 	// Confirmations is set, it waits for every other party, since any of them may be the only one that
 	// has its last entries. The operator can end both waits with [Network.ConfirmOnlyCopy].
 	Restored bool
@@ -73,7 +79,7 @@ type Options struct {
 	// node's log and it may sign.
 	Confirmed func()
 	// Confirmations is the number of members or configured peers that must report their head of
-	// this node's log before it signs. Zero means 1, or all parties if Restored is set.
+	// this node's log before it signs. Zero means 1, or all parties during a pause.
 	Confirmations int
 	Logger        *slog.Logger
 	// Metrics, if not nil, registers the metrics.

@@ -106,6 +106,9 @@ type Overview struct {
 	TooNew      []peer.ID    `json:"too_new,omitempty"`     // neighbours that are ignored until this node is upgraded
 	Received    Received     `json:"received"`
 	Relays      []RelayInfo  `json:"relays,omitempty"`
+	// Paused says why the node may not be the only and newest copy of itself, and so signs nothing:
+	// "restored", "copied" or "twin". It is empty if the node is not paused.
+	Paused string `json:"paused,omitempty"`
 	// SinglePoints are the machines through which parties must connect. If one fails, nothing is
 	// confirmed, although enough cosigners still run.
 	SinglePoints []peer.ID `json:"single_points,omitempty"`

@@ -204,6 +204,7 @@ func (n *Network) answerHave(a *serverStream, body []byte) error {
 		if theirs.digest == own.digest {
 			n.backlog.note(from, new(want), theirs.entries)
 		}
+		b.hearRun(theirs.run, a.s.Conn())
 		news = b.hear(&theirs)
 		own = b.have(mine)
 	}

@@ -2,17 +2,20 @@ package p2p
 
 import (
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
+	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
+
+	"pyvnode/ledger"
 )
 
 // Two nodes with the same key (twins, from a copied directory) never connect to each other, because
 // each takes the other for itself. A third node connected to both, however, hears them alternately
 // under one peer ID. Each comparison request therefore carries a random run ID, and the response
-// reports whether the peer has seen two. This warns the operator before either twin signs a fork.
-// It does not stop signing, because the reporting peer may be lying.
+// reports whether the peer has seen two. The peer may be lying; see [headCheck.followTwinReports].
 
 // runID is a random number chosen at each start. It is small because every comparison carries it,
 // so one in 16,383 pairs of twins goes undetected.
@@ -28,24 +31,32 @@ type runTracker struct {
 	now, before runID
 	turns       int // number of alternations
 	at          time.Time
+	conn        network.Conn // on which the newest request arrived
 }
 
 // twinTurns is the number of alternations that indicate a twin. One is not enough, since a message
 // sent before a restart may arrive late.
 const twinTurns = 2
 
-// hear records a run ID.
-func (r *runTracker) hear(id runID, now time.Time) {
-	switch {
-	case id == 0 || id == r.now:
-		return
-	case id == r.before:
+// hear records the run ID of a request that arrived on conn. If a new run has appeared, it returns the
+// connection of the previous one.
+func (r *runTracker) hear(id runID, conn network.Conn, now time.Time) (previous network.Conn) {
+	switch id {
+	case 0:
+		return nil
+	case r.now:
+		r.conn = conn
+		return nil
+	case r.before:
 		r.turns++
 		r.at = now
 	default:
 		r.turns = 0
+		previous = r.conn
 	}
 	r.now, r.before = id, r.now
+	r.conn = conn
+	return previous
 }
 
 // twin reports whether two nodes have recently used this peer ID.
@@ -53,30 +64,109 @@ func (r *runTracker) twin(now time.Time) bool {
 	return r.turns >= twinTurns && now.Sub(r.at) < twinTime
 }
 
-// twinReport is the latest report of another node with this node's key.
-type twinReport struct {
-	mu   sync.Mutex
-	from peer.ID
-	at   time.Time
+// hearRun records the run ID of the neighbour's request. Alternation takes up to two idle intervals to
+// show, and a copy that has just started would sign before that. So if the previous run still answers
+// when a new one appears, the response to this very request reports a twin.
+func (b *neighbour) hearRun(id runID, conn network.Conn) {
+	b.mu.Lock()
+	previous := b.runs.hear(id, conn, time.Now())
+	b.mu.Unlock()
+
+	if previous == nil || previous == conn {
+		return
+	}
+	for _, c := range []network.Conn{previous, conn} { // either may be left over from before a restart
+		if roundTrip(b.ctx, c, time.Now().Add(twinProbeTime)) != nil {
+			return
+		}
+	}
+
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.runs.turns = twinTurns
+	b.runs.at = time.Now()
 }
+
+// twinReports holds the recent reports of another node with this node's key.
+type twinReports struct {
+	mu      sync.Mutex
+	parties map[ledger.Origin]twinReport
+	// The newest report, which may be a stranger's. It is only shown to the operator.
+	newestFrom peer.ID
+	newestAt   time.Time
+	// Reports that began before this time do not count; see [twinReports.dismiss].
+	dismissed time.Time
+}
+
+// twinReport is a party's uninterrupted series of reports.
+type twinReport struct{ first, last time.Time }
+
+func (r twinReport) expired() bool { return time.Since(r.last) >= twinTime }
 
 // toldOfTwin records that a peer has seen another node with this node's key.
 func (n *Network) toldOfTwin(from peer.ID) {
-	t := &n.twin
+	if n.twins.seenBy() == "" {
+		n.log.Error("a peer has seen another node with this node's key; stop one of them, or they may fork the log", "peer", from)
+	}
+	party, err := ledger.ParseOrigin(from.String())
+	n.twins.add(from, party, err == nil && n.genesis.Names(party))
+	n.headCheck.refresh()
+}
+
+func (t *twinReports) add(from peer.ID, origin ledger.Origin, isParty bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if time.Since(t.at) >= twinTime {
-		n.log.Error("another node runs with this node's key; stop one of them before both write, or they will fork the log", "peer", from)
+	now := time.Now()
+	t.newestFrom = from
+	t.newestAt = now
+	if !isParty {
+		return
 	}
-	t.from, t.at = from, time.Now()
+
+	report := t.parties[origin]
+	if report.expired() {
+		report.first = now
+	}
+	report.last = now
+	if t.parties == nil {
+		t.parties = map[ledger.Origin]twinReport{}
+	}
+	t.parties[origin] = report
+}
+
+// twinReporters returns the sorted names of the parties whose reports count now. Those of a party with
+// a frozen log do not, because its key may be in a thief's hands.
+func (n *Network) twinReporters() (names []string) {
+	t := &n.twins
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for party, report := range t.parties {
+		if !report.expired() && report.first.After(t.dismissed) && n.store.EvidenceOf(party) == nil {
+			names = append(names, n.genesis.Parties.Of(party))
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// dismiss discounts the current reports for as long as they are repeated, and those that other parties
+// are still to send about the same twin. Otherwise they would undo the operator's confirmation at once.
+func (t *twinReports) dismiss() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, report := range t.parties {
+		if !report.expired() {
+			t.dismissed = time.Now().Add(twinTime)
+		}
+	}
 }
 
 // seenBy returns the peer that recently reported a twin, or "" if there is none.
-func (t *twinReport) seenBy() peer.ID {
+func (t *twinReports) seenBy() peer.ID {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.at.IsZero() || time.Since(t.at) >= twinTime {
+	if time.Since(t.newestAt) >= twinTime {
 		return ""
 	}
-	return t.from
+	return t.newestFrom
 }

@@ -47,7 +47,7 @@ func join(ctx context.Context, o p2p.Options) (Network, error) {
 
 func (n *Node) joinNetwork(ctx context.Context) (err error) {
 	if n.o.Alone {
-		n.endRestoreWait()
+		n.storePause("")
 	}
 	o := n.networkOptions()
 	if o.Listen, err = n.o.Ports.Multiaddrs(ctx, o.Listen); err != nil {
@@ -75,8 +75,8 @@ func (n *Node) networkOptions() p2p.Options {
 	o.BacklogFile = filepath.Join(n.o.Data, health.BacklogFile)
 
 	o.Alone = n.o.Alone
-	o.Restored = datadir.Restored(n.o.Data) && !o.Alone
-	o.Confirmed = n.endRestoreWait
+	o.Paused = datadir.Pause(n.o.Data)
+	o.PauseChanged = n.storePause
 
 	o.Readers = n.access.ReadingPeers
 	o.Suspended = n.access.isSuspended
@@ -93,9 +93,10 @@ func (n *Node) networkOptions() p2p.Options {
 	return o
 }
 
-func (n *Node) endRestoreWait() {
-	if err := datadir.ForgetRestored(n.o.Data); err != nil {
-		n.log.Warn("the node will ask others again when it starts next", "error", err)
+// storePause makes the beginning or the end of a pause outlast a restart.
+func (n *Node) storePause(cause string) {
+	if err := datadir.SetPause(n.o.Data, cause); err != nil {
+		n.log.Warn("cannot record whether signing is paused, so a restart would undo that", "cause", cause, "error", err)
 	}
 }
 

@@ -126,10 +126,11 @@ func (n *Node) openLedger(ctx context.Context) error {
 	}
 
 	count := n.o.Metrics.CountCommits()
-	watch := &ownLogWatch{data: n.o.Data, own: n.own, log: n.log, restored: datadir.Restored(n.o.Data)}
+	watch := &ownLogWatch{data: n.o.Data, own: n.own, log: n.log}
 	n.ledger, err = datadir.OpenForSigning(ctx, n.o.Options, g, datadir.Signer{
 		Key:      n.key,
 		Progress: n.o.Hooks.Progress,
+		HasPeers: len(n.o.Network.Peers)+len(n.o.Network.Links) > 0,
 		Committed: func(c store.Commit) {
 			if count != nil {
 				count(c)
@@ -140,6 +141,7 @@ func (n *Node) openLedger(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	watch.restored = datadir.Restored(n.o.Data) // opening may have revealed a copy
 	watch.store.Store(n.ledger.Store())
 	return nil
 }
@@ -227,7 +229,7 @@ func (n *Node) Key() ed25519.PrivateKey { return n.key }
 // Ledger returns the service with which programs put, follow and prove records. It writes through w.
 func (n *Node) Ledger(w *intake.Writer) *ledgerapi.Service {
 	return &ledgerapi.Service{
-		Source:   follow.Source{Reader: n.ledger.Reader, Live: n.host.Live, Chain: n.parties.chain},
+		Source:   follow.Source{Reader: n.ledger.Reader, Live: n.host.Live, Chain: n.parties.chain, MaySign: n.net.MaySign},
 		Writer:   w,
 		Receipts: n.tiles.ReceiptsIn,
 		Refused:  n.access.stale.refused.isSet,

@@ -55,8 +55,8 @@ type ownLogWatch struct {
 	log   *slog.Logger
 	store atomic.Pointer[store.Store] // nil while the ledger opens
 
-	// restored is set if the node was restored from a backup. Until it signs, it expects to get back
-	// the entries that it wrote after that backup.
+	// restored is set if the node was restored or copied. Until it signs, it expects to get back the
+	// entries that it wrote after the copy was made.
 	restored bool
 	returned uint64 // entries handled so far
 	next     uint64 // position after the last of them
@@ -81,7 +81,7 @@ func (w *ownLogWatch) check() {
 	alarm.First = min(alarm.First, alarm.Last)
 	w.returned, w.next = own.Returned, own.LastReturned+1
 	if w.restored && own.Signed == 0 {
-		w.log.Info("peers returned entries that this node wrote after its backup", "first", alarm.First, "last", alarm.Last)
+		w.log.Info("peers returned entries that this node wrote after its backup or copy", "first", alarm.First, "last", alarm.Last)
 		return
 	}
 	w.log.Error("someone else used this node's key: its log has entries that it did not write", "first", alarm.First, "last", alarm.Last)

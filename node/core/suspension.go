@@ -17,6 +17,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/readers"
+	"pyvnode/p2p"
 )
 
 // Suspension returns whom the node refuses now. It suspends cards only while the node can neither
@@ -109,8 +110,9 @@ func (a *staleAccess) restore() (waiting, unreviewed bool) {
 		return false, false
 	}
 	s := health.ReadRestoreState(a.data)
-	a.settled.Store(!s.Waiting && !s.Unreviewed)
-	return s.Waiting, s.Unreviewed
+	waiting = p2p.IsCopy(s.Pause()) // a twin does not make this node's records old
+	a.settled.Store(!waiting && !s.Unreviewed)
+	return waiting, s.Unreviewed
 }
 
 // caughtUp records that the node has the same access records as another party.

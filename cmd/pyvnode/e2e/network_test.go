@@ -567,8 +567,8 @@ func copyTree(t *testing.T, from, to string) {
 	must(t, os.Chmod(filepath.Join(to, identity.File), 0o600)) // the copy of a careful owner, or thief
 }
 
-// TestClonedDirectory_Long runs a node and a copy of it at the same time. The first entries that the two
-// sign for one place end both, and nobody else.
+// TestClonedDirectory_Long runs a node and a copy of it at the same time, and overrides the copy's pause.
+// The first entries that the two sign for one place end both, and nobody else.
 func TestClonedDirectory_Long(t *testing.T) {
 	t.Parallel()
 	ps := newParties(t, "ana", "ben", "cem")
@@ -583,14 +583,13 @@ func TestClonedDirectory_Long(t *testing.T) {
 	clone := ps.add("clone")
 	clone.own = ana.own
 	copyTree(t, ana.dir, clone.dir)
-	for _, p := range []*party{ana, clone} {
-		p.start()
-		ps.awaitSigning(p2p.SigningReady, p)
-	}
+	ana.start()
+	ps.awaitSigning(p2p.SigningReady, ana)
 	// While the others are held up, neither of the two can hear of the other.
 	for _, p := range others {
 		p.signal(syscall.SIGSTOP)
 	}
+	clone.start("--alone")
 	for _, p := range []*party{ana, clone} {
 		if ack := p.put(1)[0]; ack.Seq != 10 {
 			t.Errorf("%s signs entry %d, want 10", p.name, ack.Seq)

@@ -15,8 +15,8 @@ const onlyCopyRisk = `If another copy of this node has written since this one la
 the other parties reject its key for good. Do not confirm on a replaced computer, in a copied data
 directory or after rolling back a disk. New records exist only here until another node is back.`
 
-const restoredRisk = `After a restore, confirm only if no offline node can have newer records, not even a reader or a party that
-joined after the backup. Otherwise writing here forks the node's log, which is then frozen for good.`
+const pausedRisk = `After a restore or a copy, confirm only if no other copy runs and no offline node can have newer records, not
+even a reader or a party that joined later. Otherwise writing here forks the node's log, which is then frozen for good.`
 
 func newConfirmOnlyCopyCmd(a *cli.App) *cobra.Command {
 	var yes bool
@@ -24,10 +24,11 @@ func newConfirmOnlyCopyCmd(a *cli.App) *cobra.Command {
 		Use:   "confirm-only-copy",
 		Short: "Let the running node write while other parties are offline",
 		Long: `After a start, a node writes nothing until a peer has confirmed that its log is up to date. This command
-ends the wait, until the next start. A restored node waits for all parties, and needs an answer from at
-least one peer, if it has any, before you can end that wait. On a terminal the command asks first.
+ends the wait, until the next start. A node that was restored or copied, or that has a twin, waits for all
+parties. It needs an answer from at least one peer, if it has any, before you can end that wait. On a terminal the
+command asks first.
 
-` + onlyCopyRisk + "\n\n" + restoredRisk,
+` + onlyCopyRisk + "\n\n" + pausedRisk,
 		Example: `  pyvnode confirm-only-copy`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -39,9 +40,9 @@ least one peer, if it has any, before you can end that wait. On a terminal the c
 				}
 				if s.Confirmable {
 					risk := onlyCopyRisk
-					if s.Restored {
+					if s.Paused != "" {
 						a.Talk("The node is waiting: %s.", s.SigningWhy)
-						risk = restoredRisk
+						risk = pausedRisk
 					}
 					a.Talk("%s", strings.ReplaceAll(risk, "\n", " "))
 					if !yes && !a.JSON() && terminal.IsTerminal(a.Stdin) && terminal.IsTerminal(a.Stderr) {

@@ -31,7 +31,7 @@ func newRestoreCmd(a *cli.App) *cobra.Command {
 	var o recovery.RestoreOptions
 	var identities fileList
 	var only string
-	var noSecrets, dryRun, dismiss bool
+	var noSecrets, dryRun, dismiss, copied bool
 	from := terminal.PasswordSource{Word: "passphrase"}
 	cmd := &cobra.Command{
 		Use:   "restore DIR",
@@ -46,13 +46,17 @@ answered. Start it with "pyvnode run" and the same peers as before. If a party i
 Give --alone only if no other node ever had the ledger. Entries signed after the backup are then lost. If another node
 does hold them, this node forks its log, which is then frozen permanently.
 
-The command reports what it could not bring back. "pyvnode doctor" and the console repeat that until you give --dismiss.`,
+The command reports what it could not bring back. "pyvnode doctor" and the console repeat that until you give --dismiss.
+
+A machine or disk that was cloned or rolled back as a whole looks like a restart. Run this command there with --copied
+before the node starts, and the node waits as it does after a restore.`,
 		Example: `  pyvnode restore /mnt/usb/pyvnode --identity key.txt
   pyvnode --data restored restore /mnt/usb/pyvnode --no-secrets
   pyvnode restore /mnt/usb/pyvnode --identity key.txt --dry-run
-  pyvnode restore /mnt/usb/pyvnode --identity key.txt --only vault`,
+  pyvnode restore /mnt/usb/pyvnode --identity key.txt --only vault
+  pyvnode restore --copied`,
 		Args: terminal.Arguments(func(cmd *cobra.Command, args []string) error {
-			if dismiss {
+			if dismiss || copied {
 				return cobra.ExactArgs(0)(cmd, args)
 			}
 			return cobra.ExactArgs(1)(cmd, args)
@@ -76,6 +80,10 @@ The command reports what it could not bring back. "pyvnode doctor" and the conso
 			switch {
 			case dryRun && (dismiss || only != "") || dismiss && only != "":
 				return terminal.UsageError("--dry-run, --only and --dismiss cannot be combined", "give one of them")
+			case copied && (dryRun || dismiss || only != ""):
+				return terminal.UsageError("--copied cannot be combined with --dry-run, --only or --dismiss", "give one of them")
+			case copied:
+				return markCopied(cmd.Context(), a)
 			case dismiss:
 				return dismissRestoreReport(cmd.Context(), a)
 			}
@@ -99,6 +107,7 @@ The command reports what it could not bring back. "pyvnode doctor" and the conso
 	flags.BoolVar(&dryRun, "dry-run", false, "only test the backup and its key")
 	flags.StringVar(&only, "only", "", "replace just this `store` of a stopped node, such as vault, and set the old one aside")
 	flags.BoolVar(&dismiss, "dismiss", false, "dismiss the report of the last restore; takes no DIR")
+	flags.BoolVar(&copied, "copied", false, "treat the stopped node as a copy, after cloning or rolling back its machine; takes no DIR")
 	flags.BoolVar(&noSecrets, "no-secrets", false, "leave out secrets: the node gets no key, and can only read and check")
 	from.AddFlag(flags)
 	return cmd
@@ -199,6 +208,16 @@ func dismissRestoreReport(ctx context.Context, a *cli.App) error {
 	return terminal.PrintLine(a.Stdout, "there is no report")
 }
 
+func markCopied(ctx context.Context, a *cli.App) error {
+	if err := operations.MarkCopied.Do(ctx, a.Caller(), a.Config.Data(), operations.None{}); err != nil {
+		return err
+	}
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, map[string]string{"paused": datadir.Pause(a.Config.Data())})
+	}
+	return terminal.PrintLine(a.Stdout, "When the node starts, it signs nothing until all other parties have answered.")
+}
+
 func restore(ctx context.Context, a *cli.App, from backupSource, o recovery.RestoreOptions) error {
 	gctune.SetPercent(50) // the machine may have little memory
 	p := a.Progress("restoring", "entries", 0)
@@ -270,7 +289,8 @@ func warnOfLostShares(ctx context.Context, a *cli.App) {
 	err := a.WithNode(ctx, func(n *node.Node) error {
 		warnings, err := n.ShareWarnings(ctx)
 		for _, w := range (health.Status{Warnings: warnings}).With(cli.CommandOf).Warnings {
-			a.Talk("Warning: %s.\n  %s", w.Message, w.Hint)
+			a.Talk("Warning: %s.", w.Message)
+			a.Talk("  %s", w.Hint)
 		}
 		return err
 	})

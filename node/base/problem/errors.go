@@ -27,13 +27,13 @@ func (e *NotMemberError) Explain() *Problem {
 // check for them.
 type NeedsNodeError struct {
 	Network, Data string
-	Restored      bool // the directory was restored from a backup
+	Restored      bool // the directory was restored from a backup, or copied
 }
 
 func (e *NeedsNodeError) Error() string {
 	why := fmt.Sprintf("others write in network %q too", e.Network)
 	if e.Restored {
-		why = "this directory was restored from a backup, and others may hold what was signed after it"
+		why = "this directory was restored from a backup or copied, and others may hold what was signed since"
 	}
 	return fmt.Sprintf("%s, so this node must ask them how far its own log goes before it signs, and no node runs on %s to ask them", why, e.Data)
 }

@@ -81,6 +81,11 @@ func (d Dir) initialise(ctx context.Context, doc *ledger.GenesisDoc, genesis fun
 	if err != nil {
 		return nil, own, err
 	}
+	if !exists(filepath.Join(d.Path, FingerprintFile)) { // an existing one may show that this is a copy
+		if err := new(fingerprint).write(d.Path); err != nil {
+			return nil, own, err
+		}
+	}
 	if err := store.CreateDir(ctx, d.Path, g); err != nil {
 		return nil, own, err
 	}

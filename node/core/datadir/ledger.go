@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"math"
 	"path/filepath"
+	"sync"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
@@ -93,10 +94,12 @@ type Signer struct {
 	Progress func(done uint64, expected float64)
 	// Committed is called after each batch. It may be nil.
 	Committed func(store.Commit)
+	// HasPeers means that the settings name peers, which may hold the node's log.
+	HasPeers bool
 }
 
 // OpenForSigning opens the ledger of the network g with the node's key, whether or not the network lets
-// it write.
+// it write. It pauses the node if its files were copied; see [Pause].
 func OpenForSigning(ctx context.Context, o Options, g *ledger.Genesis, s Signer) (l *Ledger, err error) {
 	own := ledger.OriginOf(s.Key)
 	opts := store.Options{Key: s.Key, Committed: s.Committed}
@@ -110,11 +113,23 @@ func OpenForSigning(ctx context.Context, o Options, g *ledger.Genesis, s Signer)
 		return nil, err
 	}
 
-	l, err = open(ctx, o, &own, opts)
-	if err == nil && CertifiedSuccessor(chain, g) != nil {
+	if l, err = open(ctx, o, &own, opts); err != nil {
+		return nil, err
+	}
+	if CertifiedSuccessor(chain, g) != nil {
 		l.Gate.End()
 	}
-	return l, err
+
+	if err := pauseIfCopied(o.Data, l.Store(), own, s.HasPeers); err != nil {
+		return nil, errors.Join(err, l.Close())
+	}
+	stopRenewing := keepFingerprint(o.Data, l.Store(), own, settings.PartLogger(o.Logger, settings.PartNode))
+	release := l.close
+	l.close = sync.OnceValue(func() error {
+		stopRenewing()
+		return release()
+	})
+	return l, nil
 }
 
 // FromSnapshot returns the ledger in a running node's snapshot s. Closing the ledger calls release.

@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/jsonlimit"
 	"pyvnode/ledger/store"
+	"pyvnode/p2p"
 )
 
 // RestoreFile is the file in a data directory that holds its [RestoreState].
@@ -30,19 +31,43 @@ const (
 	maxRestoreFile = 16 << 20 // bytes
 )
 
-// RestoreState lists everything that remains to be done after a restore. Each part is cleared
-// separately, and the file is removed with the last one.
+// RestoreState lists everything that remains to be done after a restore. A node that was copied, or
+// that has a twin, only waits. Each part is cleared separately, and the file is removed with the
+// last one.
 type RestoreState struct {
 	// RestoreReport lists the things that a person must check. It is nil once they have dismissed it.
 	*RestoreReport
 	// Waiting stops the node from signing, even as the only writer, until its peers have reported the
 	// head of its log or the operator has confirmed that there is no newer copy.
 	Waiting bool `json:"waiting,omitempty"`
+	// Cause says why the node waits. It is empty after a restore; see [RestoreState.Pause].
+	Cause string `json:"cause,omitempty"`
 	// Unreviewed suspends the readers of a private network until the node has caught up with another
 	// party, or the report is dismissed.
 	Unreviewed bool `json:"unreviewed,omitempty"`
 	// Gap is set until the node has announced it in its unfinished ballots.
 	Gap Gap `json:"gap,omitzero"`
+}
+
+// Pause returns the cause of the node's pause, such as [p2p.PauseCopied], or "" if it does not wait.
+func (s RestoreState) Pause() string {
+	switch {
+	case !s.Waiting:
+		return ""
+	case s.Cause == p2p.PauseCopied, s.Cause == p2p.PauseTwin:
+		return s.Cause
+	}
+	return p2p.PauseRestored
+}
+
+// SetPause makes the node wait, or ends the wait if cause is empty. A node that waits as a restored or
+// copied one keeps that cause.
+func (s *RestoreState) SetPause(cause string) {
+	if cause != "" && p2p.IsCopy(s.Pause()) {
+		return
+	}
+	s.Waiting = cause != ""
+	s.Cause = cause
 }
 
 // Gap is the time between a backup and its restore.

@@ -14,8 +14,12 @@ func (w *warnings) ofWriting(s *Status) {
 			"this node does not write any more: %s", s.SigningWhy)
 	case s.Space.Short(): // reported by ofSpace
 	case s.Signing == p2p.SigningBehind:
-		w.grave("not-writing", "wait: what is missing is being fetched, and then the node writes", "this node does not write yet: %s", s.SigningWhy)
-	case s.Confirmable && s.Restored:
+		w.grave("not-writing", "the node writes once a node that has the missing entries is connected, or an export from one is imported",
+			"this node does not write yet: %s", s.SigningWhy)
+	case s.Paused != "" && s.Twin != "":
+		w.grave("not-writing", "stop the other node with this key, and wait. If there is none, confirm that this is the only copy",
+			"this node has paused writing: %s", s.SigningWhy).try(problem.ConfirmOnlyCopy)
+	case s.Confirmable && s.Paused != "":
 		w.grave("not-writing", "start the other parties' nodes, and import any auditor's copy. "+
 			"If no other node can have newer records, confirm that this is the only copy",
 			"this node does not write yet: %s", s.SigningWhy).try(problem.ConfirmOnlyCopy)
@@ -26,7 +30,7 @@ func (w *warnings) ofWriting(s *Status) {
 		w.grave("not-writing", "check that other nodes run and can be reached", "this node does not write yet: %s", s.SigningWhy).try(problem.ShowPeers)
 	}
 	if s.Twin != "" {
-		w.grave("same-key", "stop one of them before both write: two nodes with one key sign two histories",
+		w.grave("same-key", "stop one of them now: two nodes with one key sign two histories",
 			"%s says that another node runs with this node's key", w.partyName(s.Twin.String()))
 	}
 }

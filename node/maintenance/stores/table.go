@@ -322,7 +322,11 @@ var storeTable = []Store{
 	},
 	{
 		Path: health.RestoreFile, Scope: ScopeNode, Backup: BackupNever, Private: true,
-		Contents: "the state after a restore: its report, and whether the node may sign and admit readers. Never delete it",
+		Contents: "the state after a restore, a copy or a twin: any report, and whether the node may sign and admit readers. Never delete it",
+	},
+	{
+		Path: datadir.FingerprintFile, Scope: ScopeNode, Backup: BackupNever,
+		Contents: "reveals that the directory was copied or put back. Never delete it",
 	},
 	{
 		Path: health.OldWaitingFile, Scope: ScopeNode, Backup: BackupNever,

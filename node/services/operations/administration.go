@@ -15,6 +15,7 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 	"pyvnode/node/services/logo"
@@ -105,6 +106,9 @@ var (
 	SetLogLevels = action(changes("log levels set", users.Admin).lenient(), func(_ context.Context, c *call, l *settings.Levels, levels []string) error {
 		c.Detail = strings.Join(levels, ",")
 		return l.Set(levels...)
+	})
+	MarkCopied = action(changes("marked as a copy", users.Admin), func(_ context.Context, _ *call, data string, _ None) error {
+		return datadir.MarkCopied(data)
 	})
 	ConfirmOnlyCopy = action(changes("only copy confirmed", users.Admin), func(_ context.Context, _ *call, confirm func() error, _ None) error {
 		return confirm()

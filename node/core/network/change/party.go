@@ -84,7 +84,7 @@ type Options struct {
 	// NextKey returns the key to which the node is rotating, if it has one.
 	NextKey func() (ledger.Origin, bool)
 	Chain   *handover.Chain // ends with the store's network
-	// Restored means that the directory was restored from a backup, so the node may have signed
+	// Restored means that the directory was restored or copied, so the node may have signed
 	// things that it does not remember.
 	Restored bool
 	MinFree  uint64 // disk space to keep free, in bytes

@@ -22,6 +22,8 @@ type Source struct {
 	Reader *records.Reader
 	Live   *livecount.Ledger // of the current network; the caller keeps it up to date
 	Chain  *handover.Chain
+	// MaySign returns nil once the node expects no more entries of its own log from peers. It may be nil.
+	MaySign func() error
 }
 
 // Query asks for the next page.
@@ -120,7 +122,13 @@ func (s *Source) startOf(network ledger.Hash, q *Query) *cursor {
 func (s *Source) read(ctx context.Context, q *Query, c *cursor) (*client.Page, error) {
 	successor := s.Reader.Genesis().Network()
 	if c.Network == successor {
-		return newPager(q, s.Reader.Store(), s.Live).fill(ctx, c)
+		var complete ledger.Origin // decided before the pager looks at the logs
+		if own, ok := s.Reader.Own(); ok && s.MaySign != nil && s.MaySign() == nil {
+			complete = own
+		}
+		p := newPager(q, s.Reader.Store(), s.Live)
+		p.complete = complete
+		return p.fill(ctx, c)
 	}
 	for e := range records.History(ctx, s.Reader) {
 		if c.Network == e.Genesis().Network() {

@@ -31,8 +31,9 @@ type pager struct {
 	genesis   *ledger.Genesis
 	held      *store.Held
 	count     *livecount.Ledger
-	ended     bool // no more entries will arrive
-	certified bool // a quorum signed this ledger as final
+	ended     bool          // no more entries will arrive
+	certified bool          // a quorum signed this ledger as final
+	complete  ledger.Origin // the node's own log, if it has stopped waiting for lost entries of it
 
 	page        client.Page
 	recordsLeft int
@@ -160,7 +161,8 @@ func (p *pager) reportFork(ctx context.Context, at *position) error {
 
 // resume reports whether this node can continue a log from a position.
 func (p *pager) resume(ctx context.Context, at *position) (bool, error) {
-	if !p.ended && at.Fork != 0 && !p.held.Disputed(store.Ref{Origin: at.Origin, Seq: at.Fork - 1}) {
+	mayArrive := !p.ended && at.Origin != p.complete
+	if mayArrive && at.Fork != 0 && !p.held.Disputed(store.Ref{Origin: at.Origin, Seq: at.Fork - 1}) {
 		p.page.Behind = true // without the evidence, this node might deliver the losing branch
 		return false, nil
 	}
@@ -174,7 +176,7 @@ func (p *pager) resume(ctx context.Context, at *position) (bool, error) {
 		return true, err
 	}
 
-	if !p.ended && at.Passed > undisputed {
+	if mayArrive && at.Passed > undisputed {
 		p.page.Behind = true
 		return false, nil
 	}

@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/proof"
 	"pyvnode/node/core/records"
+	"pyvnode/p2p"
 )
 
 // announceTime limits how long a cosigner that hangs can delay a receipt.
@@ -20,9 +21,11 @@ const announceTime = time.Second
 
 // maySign returns an error if this node must not sign checkpoints of the network now.
 func (n *Checkpoints) maySign() error {
+	err := n.service.o.MaySign()
+	refusal, _ := errors.AsType[*p2p.NotReadyError](err)
 	switch {
-	case !n.ended():
-		return n.service.o.MaySign()
+	case !n.ended(), refusal != nil && refusal.Paused != "":
+		return err
 	case n.genesis.Quorum > 0 && !n.certified:
 		return errors.New("the network has ended, and no quorum signed its final ledger")
 	}

@@ -18,11 +18,18 @@ func (h *Handlers) onlyCopyRoutes() []web.Route {
 }
 
 // onlyCopyData is the data of the page "onlycopy".
-type onlyCopyData struct{ Ready, Confirmable, Restored bool }
+type onlyCopyData struct {
+	Ready, Confirmable bool
+	Paused             string // the cause, such as [p2p.PauseCopied], or ""
+}
 
 func (h *Handlers) showOnlyCopy(x *web.Exchange) error {
 	s := h.Node.Status()
-	return x.ShowPage("onlycopy", onlyCopyData{Ready: s.Signing == p2p.SigningReady, Confirmable: s.Confirmable, Restored: s.Restored})
+	data := onlyCopyData{Ready: s.Signing == p2p.SigningReady, Confirmable: s.Confirmable, Paused: s.Paused}
+	if data.Ready && s.Restored { // the page keeps its title after the confirmation
+		data.Paused = p2p.PauseRestored
+	}
+	return x.ShowPage("onlycopy", data)
 }
 
 func (h *Handlers) confirmOnlyCopy(x *web.Exchange) error {

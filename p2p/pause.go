@@ -1,0 +1,108 @@
+package p2p
+
+import (
+	"strings"
+	"time"
+)
+
+// A node is paused while it may not be the only and newest copy of itself. It then signs nothing until
+// all parties have reported the head of its log and reports of a twin have expired, or until its
+// operator confirms that it is the only copy. These are the causes of a pause.
+const (
+	PauseRestored = "restored" // the data directory was restored from a backup
+	PauseCopied   = "copied"   // its files were copied, or put back from a copy
+	PauseTwin     = "twin"     // parties have seen another node with the same key
+)
+
+// IsCopy reports whether the cause of a pause means that the node may lack entries of its own log.
+func IsCopy(pause string) bool { return pause != "" && pause != PauseTwin }
+
+// DescribePause returns the cause of a pause as a clause about the node.
+func DescribePause(pause string) string {
+	switch pause {
+	case PauseRestored:
+		return "it was restored from a backup"
+	case PauseTwin:
+		return "another node was seen running with its key"
+	}
+	return "its files were copied or put back from a copy"
+}
+
+// startedAsCopy reports whether the node started as a copy and has not signed since. Such a node
+// believes any sign that it is not the only one.
+func (s *headCheck) startedAsCopy() bool {
+	return IsCopy(s.n.o.Paused) && s.n.store.OwnLog().Signed == 0
+}
+
+// beginPause pauses the node, unless it is paused already, and asks all parties again. The caller
+// holds mu.
+func (s *headCheck) beginPause(cause string) {
+	if s.pause == "" {
+		s.pause = cause
+		s.n.log.Warn("signing is paused: this may not be the only and newest copy of the node", "cause", cause)
+		s.n.o.PauseChanged(cause)
+	}
+	clear(s.none)
+	s.wait()
+
+	s.n.running.Go(func() { // an idle neighbour would not be asked for most of a minute
+		for _, b := range s.n.allNeighbours() {
+			b.kick()
+		}
+	})
+}
+
+// becomeReady ends the wait, and any pause. The caller holds mu.
+func (s *headCheck) becomeReady() {
+	s.stage = SigningReady
+	s.why = ""
+	if s.pause != "" {
+		s.pause = ""
+		s.n.o.PauseChanged("")
+	}
+}
+
+// followTwinReports pauses the node when it believes the reports of a twin. It believes more parties
+// than the network tolerates as Byzantine, because one of them must be honest. The caller holds mu.
+func (s *headCheck) followTwinReports() {
+	if s.stage != SigningReady && s.stage != SigningWaiting {
+		return
+	}
+	reports := len(s.n.twinReporters())
+	if reports > 0 && s.firstTwinReport.IsZero() {
+		s.firstTwinReport = time.Now()
+	}
+
+	tolerated, _ := s.n.genesis.Liars()
+	believed := reports > max(0, tolerated) || reports > 0 && s.startedAsCopy()
+	if believed == s.twinBelieved {
+		return
+	}
+	s.twinBelieved = believed
+
+	// The votes are also discarded when the reports expire, because the twin may have signed since.
+	if s.startedAsCopy() {
+		s.beginPause(s.n.o.Paused)
+	} else {
+		s.beginPause(PauseTwin)
+	}
+}
+
+// heldBack reports whether too few parties to be believed delay the node's first signature. They may
+// be lying, so they can do that only once for each start, and not for long. The caller holds mu.
+func (s *headCheck) heldBack() bool {
+	return s.stage == SigningReady && !s.n.o.Alone && time.Since(s.firstTwinReport) < twinDelay &&
+		s.n.store.OwnLog().Signed == 0 && len(s.n.twinReporters()) > 0
+}
+
+// twinWhy explains a wait that reports of a twin cause. The caller holds mu.
+func (s *headCheck) twinWhy() string {
+	why := "another node with its key was seen by " + strings.Join(s.n.twinReporters(), ", ") + ". Stop one of the two"
+	switch {
+	case s.heldBack():
+		return why + ". If the report is false, this node goes on within two minutes"
+	case IsCopy(s.pause):
+		why = DescribePause(s.pause) + ", and " + why
+	}
+	return why + ". The other goes on by itself a few minutes later"
+}
