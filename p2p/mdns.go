@@ -3,8 +3,10 @@ package p2p
 import (
 	"context"
 	"crypto/rand"
+	mathrand "math/rand/v2"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -34,9 +36,9 @@ func (n *Network) runMDNS(ctx context.Context, addrs []ma.Multiaddr) {
 
 	n.searchNearby(ctx, firstNearbySearch)
 	searched := time.Now()
-	for {
+	for pause := nearbySearch; ; pause = min(2*pause, nearbyMin) {
 		select {
-		case <-time.After(nearbyMin):
+		case <-time.After(pause):
 		case <-ctx.Done():
 			return
 		}
@@ -64,15 +66,25 @@ func (n *Network) advertise(addrs []ma.Multiaddr) (*zeroconf.Server, error) {
 	return zeroconf.RegisterProxy(name, n.discoveryName(), mdnsDomain, mdnsPort, name, []string{ip.String()}, records, nil)
 }
 
-// searchNearby dials the nodes that answer within the given time.
+// searchNearby dials the nodes that answer within the given time. It searches IPv4 and IPv6 separately,
+// because a search of both fails on a machine that lacks either.
 func (n *Network) searchNearby(ctx context.Context, duration time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, duration)
 	defer cancel()
 
+	var searches sync.WaitGroup
+	for _, family := range []zeroconf.IPType{zeroconf.IPv4, zeroconf.IPv6} {
+		searches.Go(func() { n.browse(ctx, family) })
+	}
+	searches.Wait()
+}
+
+// browse dials the nodes that answer over one IP version, until ctx is done.
+func (n *Network) browse(ctx context.Context, family zeroconf.IPType) {
 	answers := make(chan *zeroconf.ServiceEntry)
 	ended := make(chan error, 1)
 	go func(answers chan<- *zeroconf.ServiceEntry) {
-		ended <- zeroconf.Browse(ctx, n.discoveryName(), mdnsDomain, answers)
+		ended <- zeroconf.Browse(ctx, n.discoveryName(), mdnsDomain, answers, zeroconf.SelectIPTraffic(family))
 	}(answers)
 
 	for {
@@ -83,12 +95,25 @@ func (n *Network) searchNearby(ctx context.Context, duration time.Duration) {
 				continue
 			}
 			for _, p := range peersIn(answer.Text) {
-				n.spawn(func() { _ = n.dial(p) })
+				n.spawn(func() { n.dialNearby(p) })
 			}
 		case err := <-ended:
 			if err != nil {
 				n.log.Debug("cannot search the local network for nodes", "error", err)
 			}
+			return
+		}
+	}
+}
+
+// dialNearby dials a node that a search has found. A search reports each node only once, so a failed
+// dial is repeated. The pause is random, because two nodes that dial each other's TCP port at the same
+// moment get one connection whose handshake fails.
+func (n *Network) dialNearby(p peer.AddrInfo) {
+	for attempt := 1; p.ID != n.host.ID() && !n.dial(p) && attempt < nearbyDials; attempt++ {
+		select {
+		case <-time.After(mathrand.N(nearbyRedial)):
+		case <-n.ctx.Done():
 			return
 		}
 	}

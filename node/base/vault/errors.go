@@ -17,7 +17,7 @@ var (
 	// ErrExists indicates that a vault already exists.
 	ErrExists = problem.New(problem.ClassFailure, "vault-exists", "there is a vault already", "a vault is never overwritten, but its key can be changed", problem.Do(problem.RotateVault))
 	// ErrWrongKey indicates a wrong passphrase or key file.
-	ErrWrongKey = problem.New(problem.ClassDenied, "wrong-key", "this key does not open the vault", "try again. If the key was changed, the old one opens only older copies. If the key is lost, use the recovery key", problem.Do(problem.RecoverVault))
+	ErrWrongKey = problem.New(problem.ClassDenied, "wrong-key", "this key does not open the vault", "try again. If the key was changed, the old one opens only older copies, such as a restored backup. If the key is lost, use the recovery key", problem.Do(problem.RecoverVault))
 	// ErrKeyKind indicates a key file for a passphrase vault, or the reverse.
 	ErrKeyKind = problem.New(problem.ClassUsage, "key-kind", "wrong type of key", "use the type of key that the vault was created with: a passphrase or a key file")
 	// ErrPassphrase indicates a passphrase that is too short or too long.

@@ -34,7 +34,8 @@ var (
 	ErrNoRecoveryKey = problem.New(problem.ClassNotFound, "no-recovery-key", "the vault has no recovery key",
 		"changing the passphrase revokes it. Without either, an administrator can set the vault aside and start afresh", problem.Do(problem.SetVaultAside))
 	ErrWrongRecoveryKey = problem.New(problem.ClassDenied, "wrong-recovery-key", "this recovery key does not open the vault",
-		"check it for typing mistakes; only the newest one works")
+		"check it for typing mistakes. Only the newest one works, but a restored vault needs the one from the time of its backup, "+
+			"even if that was used or replaced since")
 )
 
 // crockford is Crockford's base32, which omits the letters that are easily misread.

@@ -89,3 +89,25 @@ func (w *warnings) ofRoutes(s *Status) {
 func isolated(s *Status) bool {
 	return len(s.Named) > 1 && !slices.ContainsFunc(s.Named, func(p Party) bool { return p.Peer != nil })
 }
+
+const (
+	onLoopback = "this node listens only on loopback (127.0.0.1), so other machines cannot reach it"
+	listenHint = "if others connect to this machine, check that it is on a network, and restart the node with " +
+		"--listen /ip4/0.0.0.0/tcp/4711. Put that setting in the configuration file to keep it"
+)
+
+// ofListening warns of a party that may have cut itself off from the others, and reports whether it did.
+// A node that has a peer list can work like that, because it dials the others.
+func (w *warnings) ofListening(s *Status) bool {
+	if s.Peers > 0 || !isolated(s) || !listensOnLoopback(s) || s.NoPeers || len(s.OtherNetwork) > 0 {
+		return false
+	}
+	warning := w.warn("alone", listenHint+". Otherwise the others may be off: see why dialling fails",
+		"alone: no other node is connected, and "+onLoopback)
+	warning.try(problem.ShowPeers)
+	warning.Grave = s.Absent == 0
+	return true
+}
+
+// listensOnLoopback reports whether only this machine can reach the node, even through a relay.
+func listensOnLoopback(s *Status) bool { return len(s.Listen) > 0 && s.Invite().Nearby }

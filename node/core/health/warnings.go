@@ -50,6 +50,7 @@ const (
 // list. own is the origin of the node's key, or nil if it has none.
 func WarningsOf(ctx context.Context, held *store.Store, own *ledger.Origin, s *Status, audits *Audits, now time.Time) []Warning {
 	w := &warnings{parties: held.Genesis().Parties, now: now, all: []Warning{}}
+	unreachable := w.ofListening(s)
 	w.ofWriting(s)
 	if s.Stopped == "" {
 		w.ofSpace(s.Space)
@@ -57,6 +58,9 @@ func WarningsOf(ctx context.Context, held *store.Store, own *ledger.Origin, s *S
 	w.ofForks(held, s.Vouched, audits.dir)
 	w.ofVouching(s.Vouched, w.ofAway(s.Away, &held.Genesis().Rules))
 	w.ofPeers(s, held.Genesis())
+	if !unreachable {
+		w.ofSolitude(s, held.Genesis())
+	}
 	w.ofBacklog(s)
 	w.ofRoutes(s)
 	w.ofReleases(s)
@@ -189,13 +193,20 @@ func (w *warnings) ofPeers(s *Status, g *ledger.Genesis) {
 		w.warn("other-network", "correct the peer list, or have the node that is in the wrong network join the right one; compare the network IDs",
 			"%s %s to another network: nothing is exchanged with them", w.partyNames(s.OtherNetwork), problem.PluralWord(n, "belongs", "belong")).try(problem.ShowPeers)
 	}
+}
+
+const peerListHint = "ask another node's operator for a peer list, save it as bootstrap.json in the data directory, and restart this node"
+
+// ofSolitude warns of a node that has no peer.
+func (w *warnings) ofSolitude(s *Status, g *ledger.Genesis) {
 	switch {
 	case s.Peers > 0:
 	case len(s.OtherNetwork) > 0 && len(s.OtherNetwork) >= s.Absent:
 		w.warn("alone", "its peers belong to another network", "alone: no other node is connected").try(problem.ShowPeers)
+	case s.NoPeers && (len(s.Named) > 1 || g.Open) && listensOnLoopback(s):
+		w.warn("alone", listenHint+". Or "+peerListHint, "alone: no other node is connected, and no peers are configured. Also, "+onLoopback)
 	case s.NoPeers && (len(s.Named) > 1 || g.Open):
-		w.warn("alone", "ask another node's operator for a peer list, save it as bootstrap.json in the data directory, and restart this node",
-			"alone: no other node is connected, and no peers are configured")
+		w.warn("alone", peerListHint, "alone: no other node is connected, and no peers are configured")
 	case isolated(s):
 		w.warn("alone", "the others may be running but unreachable. Start the machine through which the parties connect; or forward port 4711 "+
 			"to this one, and have them enter its address on their Network page. See why dialling fails", "alone: no other node is connected").try(problem.ShowPeers)

@@ -28,6 +28,12 @@ func TestWarnings(t *testing.T) {
 	well := func() *health.Status {
 		return &health.Status{Overview: p2p.Overview{ID: n.Own.PeerID(), Peers: 1, Agreeing: 1, Signing: p2p.SigningReady}, Vouched: &health.Vouched{Cosigners: 4, Quorum: 3}}
 	}
+	cutOff := func(s *health.Status, ip string) {
+		s.Peers = 0
+		s.Named = make([]health.Party, 2)
+		s.Signing = p2p.SigningWaiting
+		s.Listen = []string{"/ip4/" + ip + "/tcp/4711"}
+	}
 	silent := livecount.Silent{Origin: bob, Since: livecount.Since{At: now}}
 	for _, c := range []struct {
 		wrong func(*health.Status)
@@ -51,6 +57,8 @@ func TestWarnings(t *testing.T) {
 		{func(s *health.Status) { s.Vouched.Silent = []livecount.Silent{silent} }, "cosigner-away", "Oak Party is offline: one more and nothing is confirmed"},
 		{func(s *health.Status) { s.Peers = 0 }, "alone", "no other node"},
 		{func(s *health.Status) { s.Peers, s.NoPeers, s.Named = 0, true, make([]health.Party, 2) }, "alone", "no peers are configured"},
+		{func(s *health.Status) { cutOff(s, "127.0.0.1") }, "alone not-writing", "listens only on loopback"},
+		{func(s *health.Status) { cutOff(s, "192.0.2.1") }, "not-writing alone", "does not write yet"},
 		{func(s *health.Status) { s.OtherNetwork = []peer.ID{bob.PeerID()} }, "other-network", "Oak Party belongs to another network"},
 		{func(s *health.Status) { s.Missing, s.MissingFrom = 2, bob.PeerID() }, "", ""},
 		{func(s *health.Status) { s.Missing, s.MissingFrom, s.Stalled = 2, bob.PeerID(), true }, "behind", "2 entries that Oak Party reported before disconnecting"},

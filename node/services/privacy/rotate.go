@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/health"
 )
 
 // Rotation is the result of [Rotate].
@@ -43,10 +44,15 @@ func Rotate(ctx context.Context, v *vault.Vault, next vault.Key, stores []Store)
 	return r, nil
 }
 
-// Unrecovered returns a warning for each older vault, since a recovery key opens only the node's own.
+// Unrecovered returns a warning for each older vault, since a recovery key opens only the node's own,
+// and one for the backups.
 func Unrecovered(data string, stores []Store) (warnings []string) {
 	for _, dir := range olderVaults(data, stores) {
 		warnings = append(warnings, keepsKey(dir))
+	}
+	if log, _ := health.ReadBackupLog(data); log.Last() != nil { // the node's status reports damage
+		warnings = append(warnings, "Make a new backup now. In your existing backups, the private details open only with the "+
+			"lost passphrase or the recovery key that you have just used, so keep that key until then.")
 	}
 	return warnings
 }
