@@ -15,26 +15,34 @@ import (
 
 // Receipt returns the receipt of a confirmed record. It verifies the receipt, and that it proves the
 // record that ref names. Any node can provide it, also while the record's writer is offline.
+//
+// For a record that was stored some time ago, give its content ID. A place can hold another record after
+// its writer was restored from a backup.
 func (c *Client) Receipt(ctx context.Context, ref string) (*Receipt, error) {
 	r := new(Receipt)
 	if err := c.call(ctx, http.MethodGet, "/receipts/"+url.PathEscape(ref), nil, r); err != nil {
 		return nil, err
 	}
-	e, network, err := verify(r, c.network)
+	e, signed, err := verify(r, c.network)
 	if err != nil {
 		return nil, err
 	}
-	if !names(ref, network, e) {
+	if !names(ref, signed, e) {
 		return nil, fmt.Errorf("the node sent a receipt of %s instead of %s", e.Ref, ref)
 	}
 	return r, nil
 }
 
-// names reports whether a reference matches an entry of a network.
-func names(ref string, network ledger.Hash, e *Entry) bool {
+// names reports whether a reference matches an entry, which is given in both its forms.
+func names(ref string, signed *ledger.Entry, e *Entry) bool {
+	ref, hash, _ := strings.Cut(ref, "@")
+	if !strings.HasPrefix(signed.Hash.String(), strings.ToLower(hash)) {
+		return false
+	}
+
 	place := fmt.Sprintf("%s/%d", e.Origin, e.Seq)
 	if prefix, ok := strings.CutSuffix(ref, "/"+place); ok {
-		return strings.HasPrefix(network.String(), strings.ToLower(prefix))
+		return strings.HasPrefix(signed.Header.Network.String(), strings.ToLower(prefix))
 	}
 	return ref == place || strings.EqualFold(ref, e.ID) || strings.EqualFold(ref, e.Header)
 }
@@ -50,30 +58,31 @@ func Verify(r *Receipt, network string) (*Entry, error) {
 	return e, err
 }
 
-// verify also returns the network in which the record was written.
-func verify(r *Receipt, trusted string) (e *Entry, network ledger.Hash, err error) {
+// verify also returns the signed entry that holds the record.
+func verify(r *Receipt, trusted string) (*Entry, *ledger.Entry, error) {
 	parsed, err := proof.ParseReceipt([]byte(r.Text))
 	if err != nil {
-		return nil, network, err
+		return nil, nil, err
 	}
 	h := &parsed.Entry.Header
 	g, err := linkedGenesis(r.Handovers, trusted, h.Network)
 	if err != nil {
-		return nil, network, err
+		return nil, nil, err
 	}
 	if _, err := parsed.Verify(g); err != nil {
-		return nil, network, err
+		return nil, nil, err
 	}
 
 	content, err := record.Parse(parsed.Entry.Record)
 	if err != nil {
-		return nil, network, err
+		return nil, nil, err
 	}
-	if e, err = newEntry(h.Network, h.Origin, h.Seq, h.Kind, content); err != nil {
-		return nil, network, err
+	e, err := newEntry(h.Network, h.Origin, h.Seq, h.Kind, content)
+	if err != nil {
+		return nil, nil, err
 	}
 	e.State = Provable
-	return e, h.Network, nil
+	return e, parsed.Entry, nil
 }
 
 // linkedGenesis returns the genesis document of a network, if only certified handovers lie between it

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 
@@ -16,6 +17,7 @@ import (
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
+	"pyvnode/ledger/store"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
@@ -60,7 +62,8 @@ func newReceiptRefreshCmd(a *cli.App) *cobra.Command {
 		Use:   "refresh FILE",
 		Short: "Renew a receipt with the newest signatures",
 		Long: `Checks the receipt in FILE (- for standard input) and writes a new one for the same record. Its signatures cover
-everything in the log that is confirmed by now.`,
+everything in the log that is confirmed by now. If the log now has another entry in that place, as it can after a restore
+or a fork, the command writes nothing and exits with 5. Keep the old receipt: it proves the lost record.`,
 		Example: `  pyvnode receipt refresh gift.receipt --output gift-2030.receipt`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -76,11 +79,11 @@ everything in the log that is confirmed by now.`,
 			if err != nil {
 				return err
 			}
-			ref, err := records.ParseReference(cli.PlaceText(old.Place.Origin, old.Place.Seq))
-			if err != nil {
-				return err
+			err = makeReceipt(a, cmd, old.Network, records.PinnedRef(old.Place), "", &out)
+			if errors.Is(err, store.ErrNotFound) {
+				return fmt.Errorf("the receipt is valid, but this node cannot renew it. Its history differs, or it has not synced yet: %w", err)
 			}
-			return makeReceipt(a, cmd, old.Network, ref, "", &out)
+			return err
 		},
 	}
 	out.addFlags(cmd)

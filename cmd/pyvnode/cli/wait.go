@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/pflag"
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
+	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
@@ -21,7 +23,7 @@ import (
 type WaitFlags struct {
 	Want    string
 	timeout time.Duration
-	newest  map[logID]uint64
+	newest  map[logID]awaitedRecord
 	Others  []records.Place // additional entries to wait for
 	// LikeAPI counts recorded entries as confirmed if the network has no cosigners. Otherwise waiting
 	// there is a usage error, as it has been in all releases.
@@ -35,6 +37,12 @@ const waitReceipt = "receipt"
 type logID struct {
 	ended  ledger.Hash
 	origin ledger.Origin
+}
+
+// awaitedRecord is a record in a log. After a fork, only its content tells which branch it is on.
+type awaitedRecord struct {
+	seq     uint64
+	content record.ContentID
 }
 
 // AddFlags adds --wait and --timeout.
@@ -54,10 +62,12 @@ func (w *WaitFlags) Add(out records.Outcome) {
 		return
 	}
 	if w.newest == nil {
-		w.newest = map[logID]uint64{}
+		w.newest = map[logID]awaitedRecord{}
 	}
 	id := logID{out.Ended, ref.Origin}
-	w.newest[id] = max(w.newest[id], ref.Seq)
+	if ref.Seq >= w.newest[id].seq {
+		w.newest[id] = awaitedRecord{ref.Seq, out.ContentID}
+	}
 }
 
 // PutAndWait calls put and then waits as --wait asks. It fails before put if the wait could never
@@ -103,8 +113,8 @@ func (a *App) PutAndWait(ctx context.Context, w *WaitFlags, put func() error) er
 
 // awaitReceipts waits until each tracked entry has a receipt.
 func (w *WaitFlags) awaitReceipts(ctx context.Context, c *localapi.Client) error {
-	for id, seq := range w.newest {
-		if err := records.AwaitReceipt(ctx, localapi.ReceiptsIn(c, id.ended), store.Ref{Origin: id.origin, Seq: seq}); err != nil {
+	for id, last := range w.newest {
+		if err := records.AwaitReceipt(ctx, localapi.ReceiptsIn(c, id.ended), store.Ref{Origin: id.origin, Seq: last.seq}); err != nil {
 			return err
 		}
 	}
@@ -121,8 +131,9 @@ func (a *App) wait(ctx context.Context, c *localapi.Client, w *WaitFlags, want r
 	limited, cancel := context.WithTimeout(ctx, w.timeout)
 	defer cancel()
 	places := w.Others
-	for id, seq := range w.newest {
-		f, err := a.entryAt(ctx, id, seq)
+	for id, last := range w.newest {
+		seq := last.seq
+		f, err := a.entryOf(ctx, id, last)
 		switch {
 		case err != nil:
 		case id.ended.IsZero():
@@ -158,17 +169,23 @@ func (a *App) wait(ctx context.Context, c *localapi.Client, w *WaitFlags, want r
 	return nil
 }
 
-func (a *App) entryAt(ctx context.Context, id logID, seq uint64) (at records.Found, err error) {
-	ref, err := records.ParseReference(records.PlaceRef(id.ended, store.Ref{Origin: id.origin, Seq: seq}))
+// entryOf returns the entry that holds an awaited record.
+func (a *App) entryOf(ctx context.Context, id logID, wanted awaitedRecord) (at records.Found, err error) {
+	ref, err := records.ParseReference(records.PlaceRef(id.ended, store.Ref{Origin: id.origin, Seq: wanted.seq}))
 	if err != nil {
 		return at, err
 	}
 	err = a.WithReader(ctx, func(r *records.Reader) error {
 		found, err := r.Find(ctx, ref, "")
-		if err == nil {
-			at = found[0]
+		if err != nil {
+			return err
 		}
-		return err
+		i := slices.IndexFunc(found, func(f records.Found) bool { return f.ContentID == wanted.content })
+		if i < 0 {
+			return records.HistoryDiffers(*ref.Place)
+		}
+		at = found[i]
+		return nil
 	})
 	return at, err
 }

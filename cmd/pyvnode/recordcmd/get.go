@@ -25,7 +25,10 @@ func newGetCmd(a *cli.App) *cobra.Command {
 Headers and content IDs may name records of several kinds, which are different records; choose one with --kind.
 
 All networks of the chain are searched. Logs restart at 0 when the parties change, so ORIGIN/SEQ means the newest network
-with such an entry. NETWORK/ORIGIN/SEQ always names the same entry; 12 digits of the network's ID are enough.
+with such an entry. NETWORK/ORIGIN/SEQ names the network too; 12 digits of its ID are enough.
+
+After a restore or a fork, a place can hold another entry. To be sure of getting the same one, add the start of its hash:
+ORIGIN/SEQ@HASH. The command then exits with 5 if the history differs.
 
 The first copy of a record in canonical order is "held", further copies are "duplicate". A header conflict means that
 the ledger also has records of the same kind with the same header and different contents; all of them remain valid.

@@ -324,6 +324,9 @@ func (o *Office) entry(ctx context.Context, name string) (election.Place, error)
 		if err != nil {
 			return at, err
 		}
+		if entries, err = records.FilterByHash(ref, entries); err != nil {
+			return at, err
+		}
 		if len(entries) > 1 {
 			return at, problem.Refuse(problem.ClassUsage, "ambiguous", "name the entry by its hash",
 				"%q names %d entries, because its log is forked", name, len(entries))

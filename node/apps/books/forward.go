@@ -464,7 +464,7 @@ func (f *Forwarding) Compare(ctx context.Context, name string, dry bool, p probl
 	err = f.viewEarlier(ctx, b.Forward.Book.String(), p, func(v *bookView) error {
 		out.From, out.Opening = v.BookName, v.opening()
 		if newest := records.Place(v.Newest()); newest != b.Forward.UpTo {
-			out.Differences = append(out.Differences, fmt.Sprintf("the book goes on after the entry from which it was brought forward: the newest is %v/%d, and not %v/%d", newest.Origin, newest.Seq, b.Forward.UpTo.Origin, b.Forward.UpTo.Seq))
+			out.Differences = append(out.Differences, describeOtherEnd(newest, b.Forward.UpTo))
 		}
 		return nil
 	})
@@ -522,4 +522,14 @@ func (f *Forwarding) adjustments(ctx context.Context, id record.ContentID, p pro
 		}
 		return nil
 	})
+}
+
+// describeOtherEnd says how a book's newest entry differs from the one from which it was brought forward.
+func describeOtherEnd(newest, upTo records.Place) string {
+	if newest.Origin == upTo.Origin && newest.Seq <= upTo.Seq {
+		return fmt.Sprintf("the history differs: the book was brought forward from entry %v, but here it ends with %v",
+			records.PinnedRef(upTo), records.PinnedRef(newest))
+	}
+	return fmt.Sprintf("the book goes on after the entry from which it was brought forward: the newest is %v/%d, and not %v/%d",
+		newest.Origin, newest.Seq, upTo.Origin, upTo.Seq)
 }

@@ -25,6 +25,7 @@ type Reference struct {
 	Content *record.ContentID
 	Place   *store.Ref
 	network string // the ID of the position's network, or a prefix; may be empty
+	hash    string // the hash of the position's entry, or a prefix; may be empty
 	text    string
 }
 
@@ -33,7 +34,8 @@ func (r Reference) String() string { return r.text }
 
 // ParseReference parses a record header (a UUID), a content ID (64 hex digits) or a position
 // ("origin/seq" or "network/origin/seq"). Each network numbers its logs from zero, so a position
-// without a network refers to the newest network that has it.
+// without a network refers to the newest network that has it. A position may end in "@hash",
+// and then names only the entry whose hash starts with those hex digits.
 func ParseReference(text string) (Reference, error) {
 	r := Reference{text: text}
 	if network, place, _ := strings.Cut(text, "/"); isNetworkID(network) && strings.Contains(place, "/") {
@@ -43,6 +45,9 @@ func ParseReference(text string) (Reference, error) {
 	if origin, seq, ok := strings.Cut(text, "/"); ok {
 		o, err := ledger.ParseOrigin(origin)
 		if err != nil {
+			return r, err
+		}
+		if seq, r.hash, err = cutHash(seq); err != nil {
 			return r, err
 		}
 		n, err := strconv.ParseUint(seq, 10, 64)
@@ -159,26 +164,33 @@ func (r *Reader) locate(ctx context.Context, ref Reference, kind string) (all []
 		if err != nil {
 			return nil, err
 		}
-		return in.matches(ctx, ref, kind)
+		if all, err = in.matches(ctx, ref, kind); err != nil {
+			return nil, err
+		}
+		return FilterByHash(ref, all)
 	}
 
+	var differs error
 	for _, l := range slices.Backward(Ledgers(ctx, r)) {
 		entries, err := l.matches(ctx, ref, kind)
 		if err != nil {
 			return nil, err
 		}
+		if entries, err = FilterByHash(ref, entries); err != nil {
+			differs = err // unless an earlier network has the entry
+		}
 		all = append(entries, all...)
 		if ref.Place != nil && len(all) > 0 {
-			break
+			return all, nil
 		}
 	}
-	return all, nil
+	return all, differs
 }
 
 // Shadowed returns the other networks that have an entry at the position that ref names, if ref does
 // not name its network. found is the entry that ref resolved to.
 func Shadowed(ctx context.Context, r *Reader, ref Reference, found *Found) (networks []ledger.Hash) {
-	if ref.Place == nil || ref.network != "" {
+	if ref.Place == nil || ref.network != "" || ref.hash != "" {
 		return nil
 	}
 	for e := range History(ctx, InNetwork(ctx, r, found.Ended)) {

@@ -170,7 +170,7 @@ func (r *Receipt) Page(record, public string) *paper.Page {
 		},
 	}
 	if public != "" {
-		p.Scan = public + ReceiptsPath(r.Network) + place
+		p.Scan = public + ReceiptsPath(r.Network) + PinnedRef(r.Place).String()
 	}
 	for _, c := range r.Cosigned {
 		p.About = append(p.About, [2]string{"vouched for by", cmp.Or(c.Party, c.Origin.String())})

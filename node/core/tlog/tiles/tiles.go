@@ -216,13 +216,14 @@ func (l *Logs) ReceiptsIn(network ledger.Hash) records.Receipts {
 	}
 }
 
-// ReceiptOf is like Receipt but takes the origin and sequence number as text.
-func (l *Logs) ReceiptOf(ctx context.Context, origin, seq string) ([]byte, error) {
-	return l.ReceiptAt(ctx, l.store.Genesis().Network().String(), origin, seq)
+// ReceiptOf returns the receipt of exactly one entry, in this or an earlier network. The zero ID means
+// this one.
+func (l *Logs) ReceiptOf(ctx context.Context, network ledger.Hash, at records.Place) ([]byte, error) {
+	return records.PinnedReceipt(ctx, l.ReceiptsIn(network), records.PinnedRef(at))
 }
 
 // ReceiptAt returns the receipt that the parts of a URL path name, in this or an earlier network.
-// The network may be empty.
+// The network may be empty, and seq may end in the entry's hash; see [records.ParseReference].
 func (l *Logs) ReceiptAt(ctx context.Context, network, origin, seq string) ([]byte, error) {
 	ref, err := records.ParseReference(origin + "/" + seq)
 	if err != nil || ref.Place == nil {
@@ -233,7 +234,7 @@ func (l *Logs) ReceiptAt(ctx context.Context, network, origin, seq string) ([]by
 	} else if l, err = l.in(network); err != nil {
 		return nil, err
 	}
-	return l.Receipt(ctx, *ref.Place)
+	return records.PinnedReceipt(ctx, l.Receipt, ref)
 }
 
 // Checkpoint returns a checkpoint of the confirmed part of a log, or an older one if its writer is

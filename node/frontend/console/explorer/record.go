@@ -2,7 +2,6 @@ package explorer
 
 import (
 	"encoding/json"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -117,8 +116,7 @@ func (h *Handlers) sendRecord(x *web.Exchange) error {
 		return err
 	}
 
-	hash := x.URL.Query().Get("hash") // a forked log can have several entries in one place
-	f := found[max(0, slices.IndexFunc(found, func(f records.Found) bool { return f.Hash.String() == hash }))]
+	f := found[0]
 	if x.URL.Query().Get("form") == "packed" {
 		return x.SendFile(f.Header.String()+".record", "application/octet-stream", f.Packed)
 	}

@@ -8,7 +8,6 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/sealed"
-	"pyvnode/ledger/store"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/base/text/locale"
 	"pyvnode/node/frontend/console/ballotpage"
@@ -98,7 +97,7 @@ func (h *Handlers) sendBallotFile(x *web.Exchange) error {
 		if err != nil {
 			return err
 		}
-		raw, err := h.Node.Tiles().ReceiptsIn(h.GenesisOf(x, s.Ended).Network())(x.Context(), store.Ref{Origin: s.Defined.Origin, Seq: s.Defined.Seq})
+		raw, err := h.Node.Tiles().ReceiptOf(x.Context(), s.Ended, s.Defined.Place)
 		if err != nil {
 			return err
 		}

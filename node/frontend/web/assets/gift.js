@@ -74,7 +74,7 @@ function parts({ used = [], left = [], more, authorities = [] }) {
 
 // facts says what the gift is called, and offers its receipt if it is safe.
 const facts = ({ number, ref, id, donor, place, standing, ended = network }) => [
-  standing?.state === 'confirmed' ? element('p', {}, element('a', { href: `${receipts}${ended}/${place.origin}/${place.seq}` }, say('save')), ' ', element('small', {}, say('receipt-help'))) : [],
+  standing?.state === 'confirmed' ? element('p', {}, element('a', { href: `${receipts}${ended}/${place.origin}/${place.seq}@${place.hash}` }, say('save')), ' ', element('small', {}, say('receipt-help'))) : [],
   fold(say('technical'), element('dl', { class: 'facts tight' }, fact(say('number'), String(number)), fact(say('ref'), bdi(ref)), donor ? fact(say('donor'), bdi(donor)) : [], fact(say('id'), code(id)))),
 ];
 

@@ -67,7 +67,7 @@ function offerReceipt(story) {
   const vote = story?.safe && story.events.find((event) => event.class === 'counted');
   const offer = find('[data-receipt]');
   offer.hidden = !vote;
-  if (vote) offer.querySelector('a').href = `${offer.dataset.receipt}${vote.at.origin}/${vote.at.seq}`;
+  if (vote) offer.querySelector('a').href = `${offer.dataset.receipt}${vote.at.origin}/${vote.at.seq}@${vote.at.hash}`;
 }
 
 async function look(text) {

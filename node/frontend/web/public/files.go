@@ -6,7 +6,6 @@ import (
 	"io"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 
 	"pyvnode/ledger/election"
@@ -82,8 +81,7 @@ func (s *server) sendElectionFile(x *web.Exchange) error {
 		}
 		return x.SendFile(name, "application/json", p.Tally.Proofs)
 	case "ballot.receipt": // proves the labels of the option IDs in a certificate
-		at := p.Status.Defined.Place
-		raw, err := s.node.Tiles().ReceiptOf(x.Context(), at.Origin.String(), strconv.FormatUint(at.Seq, 10))
+		raw, err := s.node.Tiles().ReceiptOf(x.Context(), p.Status.Ended, p.Status.Defined.Place)
 		if err != nil {
 			return err
 		}
