@@ -91,6 +91,8 @@ var events = []event{
 	{"note", 2, running, func(w *world, args []string) { w.note(pick(w.online(), args[0])) }, [][]string{index[:3]}},
 	{"restore-partner", 2, intact | upgraded, (*world).restorePartner, [][]string{index[:2]}},
 	{"restore-behind", 2, everyone | upgraded | plugged, (*world).restoreBehind, [][]string{index[:3]}},
+	{"roll-back", 2, everyone | upgraded, (*world).rollBack, [][]string{index[:3]}},
+	{"clone", 1, everyone | upgraded, (*world).clone, [][]string{index[:2]}},
 	{"revive-card", 1, everyone | upgraded | plugged, (*world).reviveCard, nil},
 	{"fork", 1, everyone | upgraded | plugged, (*world).fork, nil},
 

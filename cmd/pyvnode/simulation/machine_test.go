@@ -14,6 +14,7 @@ import (
 
 type status struct {
 	ID, Network, Digest, Signing string
+	Paused                       string
 	Frozen                       int
 	Confirmable                  bool
 	Warnings                     []struct{ Reason, Message string }
