@@ -9,6 +9,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/node"
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/webtest"
@@ -33,4 +34,26 @@ func TestAdministratorConfirmsOnlyCopy(t *testing.T) {
 	s.Post(admin, page, "sure", "yes")
 	s.Get(admin, page).Want(t, http.StatusOK, "You can work now.")
 	s.Store("note", "text", "written alone")
+}
+
+func TestOnlyCopyPageNamesTheCause(t *testing.T) {
+	t.Parallel()
+	const page = "/network/only-copy"
+	dir, err := os.MkdirTemp("", "w")
+	nodetest.Must(t, err)
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	_, _, err = node.FoundNetwork(t.Context(), dir, ledger.GenesisDoc{Name: "Relief", Strength: 1})
+	nodetest.Must(t, err)
+	nodetest.Must(t, datadir.MarkCopied(dir))
+	s := webtest.RunSite(t, dir, web.Options{})
+	admin := s.Login("anna", s.AddUser("anna", users.Administrator))
+
+	s.Get(admin, "/").Want(t, http.StatusOK, page, "its files were copied")
+	s.Get(admin, page).Want(t, http.StatusOK, "copied, moved or put back")
+
+	s.Post(admin, page, "sure", "yes")
+	s.Store("note", "text", "written in the copy")
+	if pause := datadir.Pause(dir); pause != "" {
+		t.Errorf("after a restart, the node would be paused as %q", pause)
+	}
 }

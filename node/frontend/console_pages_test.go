@@ -95,6 +95,8 @@ func TestRecordContentIsEscaped(t *testing.T) {
 	if a := s.Get(c, place).Want(t, http.StatusOK, header); !strings.HasPrefix(a.Header.Get("Content-Disposition"), "attachment") {
 		t.Errorf("record download has headers %v, want an attachment", a.Header)
 	}
+	position, _, _ := strings.Cut(place, "@")
+	s.Get(c, position+"@"+strings.Repeat("0", 12)).Want(t, http.StatusConflict, "The history differs")
 	s.Get(c, "/records?ref="+header).Want(t, http.StatusSeeOther)
 	s.Get(c, "/records?ref=00000000-0000-1000-8000-000000000000").Want(t, http.StatusOK, "This record was not found.")
 	s.Get(c, "/record?ref=nonsense").Want(t, http.StatusBadRequest)
