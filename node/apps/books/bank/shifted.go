@@ -6,11 +6,15 @@ import (
 	"slices"
 	"strings"
 
+	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/sheet"
 )
 
 const shiftedCells = "it has more cells than there are headings, so its amount may be in the wrong column. " +
 	"Put its text in quotation marks, or remove the extra separator"
+
+const missingCells = "it has fewer cells than there are headings, so its amount is missing or in the wrong column. " +
+	"Add the missing separator"
 
 const mergedRows = "a quotation mark in it is not closed until a later line, so several rows were read as one. " +
 	"Remove that quotation mark"
@@ -52,6 +56,8 @@ func (r *parser) markShiftedRows() {
 		switch {
 		case r.isMerged(of):
 			of.badAmount = mergedRows
+		case r.isShort(of):
+			of.badAmount = missingCells
 		case isWide && of.badAmount != "":
 			of.badAmount += ". It also has more cells than there are headings, so look for an extra separator"
 		case r.isShifted(of, usualWidth):
@@ -67,6 +73,42 @@ func (r *parser) markShiftedRows() {
 		for _, column := range r.amountColumns() {
 			r.markFragments(column, regular, wide)
 		}
+	}
+}
+
+// isShort reports whether a row lacks cells, and with them its amount. Some banks omit the empty cells at
+// the end of a row, so a short row is fine if its amount is in place. Workbooks always omit them.
+func (r *parser) isShort(of *row) bool {
+	amounts := r.amountColumns()
+	if r.sheet != nil || len(of.cells) >= len(r.columns) || len(amounts) == 0 || r.isProven(of) && of.hasAmount() {
+		return false
+	}
+	if !slices.ContainsFunc(amounts, func(column int) bool { return shown(of.at(column)) != "" }) {
+		return !of.hasAmount() && !of.hasBalance
+	}
+
+	// If the amount has moved into the text before it, the balance has taken its place.
+	before := slices.Min(amounts) - 1
+	if before < 0 || r.first(Balance) < len(of.cells) {
+		return false
+	}
+	isText := r.columns[before] == Text || r.columns[before] == Who || slices.Contains(r.describing, before)
+	return isText && isMoney(shown(of.at(before)))
+}
+
+// warnOfEmptyAmounts reports dated rows whose amount is blank. Unlike a zero, that may be a fault of the export.
+func (r *parser) warnOfEmptyAmounts() {
+	if r.format != formatTable || r.proven || r.Profile != "" {
+		return
+	}
+	amounts := r.amountColumns()
+	empty := r.moving(func(of *row) bool {
+		isFilled := func(column int) bool { return shown(of.at(column)) != "" }
+		return of.date != 0 && !of.hasAmount() && !of.hasBalance && !slices.ContainsFunc(amounts, isFilled)
+	})
+	if len(empty) > 0 {
+		r.warn("%s left out for having no amount, first line %d. If money moved, add the amount and import the file again",
+			problem.Plural(len(empty), "row is", "rows are"), empty[0].line)
 	}
 }
 

@@ -2,6 +2,7 @@ package bank
 
 import (
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -37,6 +38,11 @@ func TestMisleadingRows(t *testing.T) {
 		"trailing commas":    {split + "\n2025-06-15,Tom,a,10.00,,\n2025-06-17,Shop,b,,5.00,", []int64{10, -5}, 0},
 		"one stray comma":    {split + "\n2025-06-15,Tom,,10.00,\n2025-06-17,Shop,,,5.00,", []int64{10, -5}, 0},
 		"credit taken back":  {split + "\n2025-06-15,Tom,,10.00,\n2025-06-17,Tom,,-10.00,", []int64{10, -10}, 0},
+		"short row":          {"Date,Name,Memo,Amount\n2025-06-15,Ann,gift,25.00\n2025-06-16,Hall,-7.00", []int64{25}, 1},
+		"cut row":            {"Date,Name,Memo,Amount\n2025-06-15,Ann,gift,25.00\n2025-06-16,Hall", []int64{25}, 1},
+		"short, no amount":   {split + "\n2025-06-15,Tom,,10.00\n2025-06-16,Hall,rent,", []int64{10}, 1},
+		"short, in place":    {split + "\n2025-06-15,Tom,,10.00\n2025-06-16,Hall,,,5.00", []int64{10, -5}, 0},
+		"balance as amount":  {"Date,Name,Description,Amount,Balance\n2025-06-15,Ann,gift,25.00,125.00\n2025-06-16,Hall,-7.00,118.00", []int64{25}, 1},
 		"test mode":          {"Date,Amount,Test Mode\n2025-06-15,4.00,FALSE\n2025-06-16,5.00,TRUE", []int64{4}, 0},
 		"not live":           {"Date,Amount,livemode\n2025-06-15,4.00,1\n2025-06-16,5.00,0", []int64{4}, 0},
 		"sandbox":            {"Date,Amount,Mode\n2025-06-15,4.00,Live\n2025-06-16,5.00,Sandbox", []int64{4}, 0},
@@ -80,5 +86,21 @@ func TestDatedTotalsWait(t *testing.T) {
 	}
 	if want := []int{4, 8, 9}; !slices.Equal(waiting, want) {
 		t.Errorf("lines %v wait, want %v", waiting, want)
+	}
+}
+
+func TestFileOfShortRows(t *testing.T) {
+	t.Parallel()
+	s := mustRead(t, "Date,Name,Memo,Note,Amount\n2025-06-15,Ann,gift,25.00\n2025-06-16,Hall,rent,-12.80\n", Mapping{})
+	if len(s.Findings) != 2 || len(s.LeftOut) != 0 {
+		t.Errorf("got the findings %v and left out %v, want two unreadable rows", s.Findings, s.LeftOut)
+	}
+}
+
+func TestEmptyAmountIsReported(t *testing.T) {
+	t.Parallel()
+	s := mustRead(t, "Date,Name,Amount\n2025-06-15,Ann,25.00\n2025-06-16,Hall,\n2025-06-17,Shop,0.00\n", Mapping{})
+	if got := strings.Join(s.Warnings, "; "); !strings.Contains(got, "1 row is left out for having no amount, first line 3") {
+		t.Errorf("got the warnings %q", got)
 	}
 }
