@@ -170,6 +170,7 @@ type claimBuilder struct {
 	year    book.YearStart
 	today   book.Date
 	leftOut map[string]map[*donorGroup]bool // by reason
+	respelt []string                        // see respelling
 }
 
 // Claim lists, for a tax office, the monetary gifts that a declaration of their donor covers, and
@@ -207,7 +208,12 @@ func DraftClaim(ctx context.Context, t *Treasury, q books.BookQuestion, of books
 		Claim:       Claim{BookName: all.BookName, Days: days, Scheme: s, Rows: [][]string{}, LeftOut: []string{}, Omitted: []OmittedGift{}, Cautions: []string{}},
 		Unconfirmed: []UnconfirmedDonor{}, Recorded: history.claims, history: history, amounts: map[giftKey]int64{},
 	}
-	b := claimBuilder{out, balance.YearStart, book.DateOf(time.Now()), map[string]map[*donorGroup]bool{}}
+	b := claimBuilder{
+		ClaimDraft: out,
+		year:       balance.YearStart,
+		today:      book.DateOf(time.Now()),
+		leftOut:    map[string]map[*donorGroup]bool{},
+	}
 	for _, donor := range groupByDonor(all.Gifts) {
 		b.addDonor(donor)
 	}
@@ -223,6 +229,7 @@ func DraftClaim(ctx context.Context, t *Treasury, q books.BookQuestion, of books
 	if books.RequireHistory(balance) == nil { // otherwise claimed gifts may only seem to be gone
 		b.reportOverclaims(all.Gifts)
 	}
+	out.Cautions = append(out.Cautions, b.respelt...)
 	if n := len(out.Unconfirmed); n > 0 {
 		out.Cautions = append(out.Cautions, "the name or house of "+problem.Plural(n, "donor", "donors")+" is not confirmed yet")
 	}
@@ -359,6 +366,9 @@ func (b *claimBuilder) addRow(donor *donorGroup, c *donorTotal, doubtful bool) {
 	}
 	for _, gift := range c.gifts {
 		b.amounts[giftKey{gift.Ref, gift.Asset}] = gift.units
+	}
+	if text := respelling(c.name, fields); s.Rules == hmrcRules && text != "" && !slices.Contains(b.respelt, text) {
+		b.respelt = append(b.respelt, text)
 	}
 	var row []string
 	for _, column := range s.Columns {

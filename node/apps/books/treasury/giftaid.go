@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"pyvnode/node/base/vault"
@@ -19,7 +20,6 @@ const (
 
 	hmrcMaxRows  = 1000
 	hmrcMaxName  = 35 // characters
-	hmrcMaxTitle = 4
 	hmrcMaxHouse = 40
 )
 
@@ -43,6 +43,7 @@ var (
 	ukNames = []string{"", "uk", "gb", "gbr", "unitedkingdom", "greatbritain", "britain", "england", "scotland", "wales", "cymru", "northernireland"}
 	// crownPostcodes are those of the Channel Islands and the Isle of Man, which are not in the UK.
 	crownPostcodes = regexp.MustCompile(`^(GY|JE|IM)[0-9]`)
+	hmrcTitle      = regexp.MustCompile(`^[A-Za-z]{2,4}$`)
 	ukPostcode     = regexp.MustCompile(`^([A-Z]{1,2}[0-9][A-Z0-9]?)([0-9][A-Z]{2})$`)
 )
 
@@ -133,12 +134,70 @@ func fitForHMRC(p *vault.Person, fields map[string]string) string {
 	default:
 		fields["zip"] = parts[1] + " " + parts[2]
 	}
+	return spellForHMRC(fields)
+}
+
+// spellForHMRC fits a row's title, names and house into the schedule's alphabet and lengths. HMRC's upload
+// refuses other titles, and silently deletes the characters that Latin-1 lacks. It returns why a row cannot
+// be spelt, or "".
+func spellForHMRC(fields map[string]string) string {
+	title := strings.ReplaceAll(fields["title"], ".", "")
+	if !hmrcTitle.MatchString(title) {
+		title = titles[strings.ToLower(title)]
+	}
+	fields["title"] = title
+
+	for _, name := range []string{"first", "last", "house"} {
+		text, ok := toLatin1(fields[name])
+		if !ok {
+			return "whose name or house has letters that HMRC does not accept: confirm it in Latin letters"
+		}
+		fields[name] = text
+	}
 	if utf8.RuneCountInString(fields["house"]) > hmrcMaxHouse {
 		return "whose address is longer than 40 characters: shorten it"
 	}
-	for name, most := range map[string]int{"title": hmrcMaxTitle, "first": hmrcMaxName, "last": hmrcMaxName} {
+	for _, name := range []string{"first", "last"} {
 		letters := []rune(strings.ReplaceAll(fields[name], "-", " "))
-		fields[name] = strings.TrimSpace(string(letters[:min(len(letters), most)]))
+		fields[name] = strings.TrimSpace(string(letters[:min(len(letters), hmrcMaxName)]))
 	}
 	return ""
+}
+
+// toLatin1 replaces the characters that Latin-1 lacks with their plain forms, such as Ł with L. It reports
+// false if one has none.
+func toLatin1(text string) (string, bool) {
+	var out strings.Builder
+	for _, r := range text {
+		plain := string(r)
+		switch {
+		case r <= unicode.MaxLatin1:
+		case strings.ContainsRune("‘’ʻʼ", r):
+			plain = "'"
+		case unicode.Is(unicode.Pd, r):
+			plain = "-"
+		case unicode.IsUpper(r):
+			plain = strings.ToUpper(vault.Fold(plain))
+		default:
+			plain = vault.Fold(plain)
+		}
+		out.WriteString(plain)
+	}
+	return out.String(), !strings.ContainsFunc(out.String(), func(r rune) bool { return r > unicode.MaxLatin1 })
+}
+
+// respelling describes how the schedule's rules changed a donor's name, or returns "". Dropping a title's
+// full stop or a name's hyphen is no change.
+func respelling(was ClaimName, fields map[string]string) string {
+	plain := strings.NewReplacer(".", "", "-", " ")
+	before := vault.Clean(was.Title + " " + was.First + " " + was.Last)
+	after := vault.Clean(fields["title"] + " " + fields["first"] + " " + fields["last"])
+	if fields["house"] != was.House && fields["zip"] != "X" { // abroad, the whole address replaces the house
+		before += ", " + was.House
+		after += ", " + fields["house"]
+	}
+	if vault.Clean(plain.Replace(before)) == vault.Clean(plain.Replace(after)) {
+		return ""
+	}
+	return before + " is written as " + after + ", because HMRC's schedule does not accept the original"
 }

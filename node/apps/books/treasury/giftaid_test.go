@@ -151,3 +151,40 @@ func TestGiftAidOverclaims(t *testing.T) {
 		t.Errorf("the recorded claim lacks the tax: %s", got)
 	}
 }
+
+func TestGiftAidSpelling(t *testing.T) {
+	t.Parallel()
+	y := newImporter(t)
+	y.act(books.BookAct{Post: &books.NewTransaction{Type: "donation", Ref: "G", Amount: "40"}})
+	scheme, err := treasury.SchemeNamed("gift-aid")
+	nodetest.Must(t, err)
+	scheme.Currency = "USD"
+
+	long := strings.Repeat("a", 35)
+	for _, c := range []struct{ typed, row, warning string }{
+		{"Rev.,Tom,Reed,27", "Rev,Tom,Reed,27", ""},
+		{"Mx,Zoë,Müller-Ng,27", "Mx,Zoë,Müller Ng,27", ""},
+		{"Professor,Tom,Reed,27", "Prof,Tom,Reed,27", "written as Prof Tom Reed"},
+		{"Lt Col,Ian,Marsh,27", ",Ian,Marsh,27", "Lt Col Ian Marsh is written as Ian Marsh"},
+		{"M,Ian,O’Neil,27", ",Ian,O'Neil,27", "written as Ian O'Neil"},
+		{",Łukasz,Żak,27", ",Lukasz,Zak,27", "Łukasz Żak is written as Lukasz Zak"},
+		{",Ann,Lee,Tŷ Gwyn", ",Ann,Lee,Ty Gwyn", "written as Ann Lee, Ty Gwyn"},
+		{",Ann," + long + "b,27", ",Ann," + long + ",27", "written as Ann " + long + ","},
+		{",Иван,Петров,27", "", "left out: 1 donor whose name or house has letters"},
+	} {
+		table := "reference,name,addr1,zip,declaration,title,first name,last name,house\nG,Tom Reed,27 Mill Lane,AB1 2CD,2020-01-01," + c.typed
+		_, err := y.NameDonors(t.Context(), relief, strings.NewReader(table), nil)
+		nodetest.Must(t, err)
+		claim, err := y.Claim(t.Context(), relief, books.Period{}, scheme, nil)
+		nodetest.Must(t, err)
+
+		var row string
+		if len(claim.Rows) > 0 {
+			row = strings.Join(claim.Rows[0][:4], ",")
+		}
+		warnings := strings.Join(claim.Warnings(), "; ")
+		if row != c.row || !strings.Contains(warnings, c.warning) || c.warning == "" && warnings != "" {
+			t.Errorf("%s: got the row %q and the warnings %q, want %q and %q", c.typed, row, warnings, c.row, c.warning)
+		}
+	}
+}
