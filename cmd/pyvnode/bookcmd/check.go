@@ -9,13 +9,15 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/problem"
 )
 
 // checkedBook is the result of "book check".
 type checkedBook struct {
 	*books.BookCheck
-	NotChecked []string `json:"not_checked"`
+	Gaps       []treasury.BalanceGap `json:"gaps,omitempty"`
+	NotChecked []string              `json:"not_checked"`
 }
 
 func newBookCheckCmd(a *cli.App) *cobra.Command {
@@ -25,14 +27,25 @@ func newBookCheckCmd(a *cli.App) *cobra.Command {
 		Long: `Lists the days on which an account or fund was short, breaches of fund terms, bank balances that differ
 or have changed, entries that have not cleared in time, payments that depend on invalidated ones, pending proposals,
 payments just below the approval limit, overdue payouts, payments and budgets not covered by their motions, and any
-takeover of the book.`,
+takeover of the book.
+
+On the treasurer's node, it also names each account's first imported closing balance that the book does not reach.
+"pyvnode book inbox --lines" checks those balances again.`,
 		Example: `  pyvnode book check "Relief fund"`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 	}, func(ctx context.Context, b books.Books, args []string, p problem.Progress) (checkedBook, error) {
 		c, err := b.Check(ctx, books.BookQuestion{Book: args[0]}, p)
-		return checkedBook{c, []string{"whether the stored ledger is intact: audit it", cli.UncheckedCopies}}, err
+		if err != nil {
+			return checkedBook{}, err
+		}
+		gaps, _, err := readBacklog(ctx, a, b, args[0])
+		return checkedBook{c, gaps, []string{"whether the stored ledger is intact: audit it", cli.UncheckedCopies}}, err
 	}, func(w io.Writer, c checkedBook) error {
-		return terminal.Pairs(w, append(cli.BookCheckRows(c.BookCheck), cli.NotCheckedRows(c.NotChecked)...)...)
+		rows := cli.BookCheckRows(c.BookCheck)
+		for _, gap := range c.Gaps {
+			rows = append(rows, [2]string{"statement", "when last checked, " + gap.String()})
+		}
+		return terminal.Pairs(w, append(rows, cli.NotCheckedRows(c.NotChecked)...)...)
 	})
 }
 

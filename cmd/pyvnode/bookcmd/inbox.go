@@ -32,12 +32,12 @@ and book it with --plan. Lines that a rule or an exact match now decides are boo
   pyvnode book inbox "Relief fund" --accept 5d41402a --fund Zakat --always '*zakat*'`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 	}, func(ctx context.Context, b books.Books, args []string, p problem.Progress) ([]books.BookIncoming, error) {
-		warnings, err := backlogWarnings(ctx, a, b, args[0], "")
+		_, warnings, err := readBacklog(ctx, a, b, args[0])
 		if err != nil {
 			return nil, err
 		}
 		for _, text := range warnings {
-			a.WarnBesideFile([]string{text + "; --lines lists them"})
+			a.WarnBesideFile([]string{text + "; see --lines"})
 		}
 		return b.Inbox(ctx, books.BookQuestion{Book: args[0]}, p)
 	}, func(w io.Writer, all []books.BookIncoming) error {

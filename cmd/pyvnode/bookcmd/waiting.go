@@ -140,7 +140,11 @@ func (f *waitingFlags) answer(ctx context.Context, a *cli.App, t *treasury.Treas
 
 // printInbox prints the groups, without any text from the bank.
 func printInbox(w io.Writer, inbox *treasury.Inbox, first ...[2]string) error {
-	err := terminal.Pairs(w, append(first, [2]string{"waiting", problem.Plural(inbox.Waiting, "line", "lines")})...)
+	first = append(first, [2]string{"waiting", problem.Plural(inbox.Waiting, "line", "lines")})
+	for _, gap := range inbox.Gaps {
+		first = append(first, [2]string{"balance", gap.String()})
+	}
+	err := terminal.Pairs(w, first...)
 	for _, g := range inbox.Groups {
 		lines := fmt.Sprintf("%d in %s from %v, %s %s in all", len(g.Lines), g.Account, g.Lines[0].Date, g.Total, g.Asset.Name())
 		suggestion := treasury.Summarise(g.Suggestion)
@@ -159,14 +163,15 @@ func printInbox(w io.Writer, inbox *treasury.Inbox, first ...[2]string) error {
 	return err
 }
 
-// backlogWarnings warns of a book's waiting statement lines up to a date.
-func backlogWarnings(ctx context.Context, a *cli.App, b books.Books, name, until string) ([]string, error) {
+// readBacklog returns what this node last found in a book's statements, without the vault's key.
+func readBacklog(ctx context.Context, a *cli.App, b books.Books, name string) (gaps []treasury.BalanceGap, warnings []string, err error) {
 	if a.Config.DataError() != nil || !vault.Exists(a.Config.Data()) {
-		return nil, nil
+		return nil, nil, nil
 	}
 	balance, err := b.Balance(ctx, books.BookQuestion{Book: name}, nil)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return treasury.BacklogWarnings(a.Config.Data(), balance, until), nil
+	backlog, _ := treasury.ReadBacklog(a.Config.Data(), balance) // the warnings report a failure
+	return backlog.OpenGaps(balance), treasury.BacklogWarnings(a.Config.Data(), balance, ""), nil
 }

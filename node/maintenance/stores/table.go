@@ -212,7 +212,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: treasury.BacklogDir, Scope: ScopeNode, Backup: BackupSecret, Dir: true, Optional: true,
-		Contents: "the number of statement lines in each book's inbox",
+		Contents: "the number of statement lines in each book's inbox, and the bank balances that differ",
 	},
 	{
 		Path: bank.ProfilesDir, Scope: ScopeNode, Backup: BackupSecret, Dir: true, Optional: true,

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"reflect"
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/durable"
@@ -19,10 +20,38 @@ import (
 // reports can warn while that is locked. Every use of the inbox updates it.
 const BacklogDir = "waiting-lines"
 
-// Backlog is the size of a book's inbox.
+// Backlog is the size of a book's inbox, and the result of the last [CheckBalances].
 type Backlog struct {
-	Lines int       `json:"lines"`
-	Since book.Date `json:"since,omitempty"`
+	Lines int        `json:"lines"`
+	Since book.Date  `json:"since,omitempty"`
+	Gaps  []savedGap `json:"gaps,omitempty"`
+}
+
+// savedGap is a gap with the balance that closes it. Entries can be typed in while the vault is locked.
+type savedGap struct {
+	BalanceGap
+	ClosedAt int64 `json:"closed_at"`
+}
+
+// OpenGaps returns the gaps that no entry has closed since they were found.
+func (n Backlog) OpenGaps(b *books.BookBalance) (gaps []BalanceGap) {
+	for _, g := range n.Gaps {
+		if heldIn(b, g.Account, g.Asset) != g.ClosedAt {
+			gaps = append(gaps, g.BalanceGap)
+		}
+	}
+	return gaps
+}
+
+// heldIn returns an account's balance, with the bank's sign.
+func heldIn(b *books.BookBalance, account string, asset book.Asset) (units int64) {
+	for _, cell := range b.Balances {
+		if cell.Account == account && cell.Asset == asset {
+			n, _ := books.ParseBalance(asset, cell.Balance) // the book has formatted it
+			units += n * books.SignOf(cell.Class)
+		}
+	}
+	return units
 }
 
 func backlogFile(dir string, b *books.BookBalance) string {
@@ -31,7 +60,7 @@ func backlogFile(dir string, b *books.BookBalance) string {
 
 // ReadBacklog returns a book's backlog in a data directory.
 func ReadBacklog(dir string, b *books.BookBalance) (n Backlog, err error) {
-	raw, err := durable.ReadFile(backlogFile(dir, b), 1<<10)
+	raw, err := durable.ReadFile(backlogFile(dir, b), 1<<20)
 	if errors.Is(err, fs.ErrNotExist) {
 		return n, nil
 	}
@@ -41,29 +70,66 @@ func ReadBacklog(dir string, b *books.BookBalance) (n Backlog, err error) {
 	return n, err
 }
 
-// BacklogWarnings warns if lines up to a date are waiting. An empty date means any.
-func BacklogWarnings(dir string, b *books.BookBalance, until string) []string {
+// BacklogWarnings warns of waiting lines and gaps up to a date. An empty date means any.
+func BacklogWarnings(dir string, b *books.BookBalance, until string) (all []string) {
 	n, err := ReadBacklog(dir, b)
 	if err != nil {
 		return []string{"the count of waiting statement lines cannot be read; opening the inbox renews it"}
 	}
-	if last, err := book.ParseDate(until); n.Lines == 0 || err == nil && last < n.Since {
-		return nil
+	last, err := book.ParseDate(until)
+	isDue := func(date book.Date) bool { return err != nil || date <= last }
+	if n.Lines > 0 && isDue(n.Since) {
+		all = append(all, fmt.Sprintf("%s in the inbox, the oldest from %v", problem.Plural(n.Lines, "statement line still waits", "statement lines still wait"), n.Since))
 	}
-	return []string{fmt.Sprintf("%s in the inbox, the oldest from %v", problem.Plural(n.Lines, "statement line still waits", "statement lines still wait"), n.Since)}
+	for _, g := range n.OpenGaps(b) {
+		if isDue(g.Date) || g.Agreed != 0 && isDue(g.Agreed+1) {
+			all = append(all, "when last checked, "+g.String())
+		}
+	}
+	return all
 }
 
 func (ix *bookIndex) saveBacklog() error {
-	var n Backlog
-	for _, a := range ix.own {
-		for _, l := range a.waiting {
-			if l.Matched == nil {
-				n.Lines++
-				n.Since = min(cmp.Or(n.Since, l.Date), l.Date)
+	return ix.updateBacklog(func(n *Backlog) {
+		n.Lines = 0
+		n.Since = 0
+		for _, a := range ix.own {
+			for _, l := range a.waiting {
+				if l.Matched == nil {
+					n.Lines++
+					n.Since = min(cmp.Or(n.Since, l.Date), l.Date)
+				}
 			}
 		}
+	})
+}
+
+// saveGaps finds and saves each account's first gap. It needs an index of the whole book.
+func (ix *bookIndex) saveGaps(ctx context.Context) (gaps []BalanceGap, err error) {
+	var saved []savedGap
+	for _, a := range ix.own {
+		g, err := ix.firstGap(ctx, a)
+		if err != nil {
+			return nil, err
+		}
+		if g == nil {
+			continue
+		}
+		off, err := books.ParseBalance(g.Asset, g.Off)
+		if err != nil {
+			return nil, err
+		}
+		gaps = append(gaps, *g)
+		saved = append(saved, savedGap{*g, heldIn(ix.balance, g.Account, g.Asset) + off})
 	}
-	if was, err := ReadBacklog(ix.Vault.DataDir(), ix.balance); err == nil && was == n {
+	return gaps, ix.updateBacklog(func(n *Backlog) { n.Gaps = saved })
+}
+
+func (ix *bookIndex) updateBacklog(change func(*Backlog)) error {
+	was, unreadable := ReadBacklog(ix.Vault.DataDir(), ix.balance)
+	n := was
+	change(&n)
+	if unreadable == nil && reflect.DeepEqual(was, n) {
 		return nil
 	}
 

@@ -1,10 +1,15 @@
 package treasury
 
 import (
+	"cmp"
+	"context"
 	"fmt"
+	"slices"
 
 	"pyvnode/ledger/book"
-	"pyvnode/node/apps/books/bank"
+	"pyvnode/ledger/book/report"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
 )
 
 // ComparedHeld reconciles an account's closing balance in a statement with its balance in the book,
@@ -15,8 +20,7 @@ type ComparedHeld struct {
 	Book string    `json:"book"`
 	Off  string    `json:"off,omitempty"` // File minus Book; empty if they agree
 	Why  HeldOff   `json:"why,omitempty"`
-	// Unexplained is the rest of Off, if skipped and waiting lines explain only a part of it. It is
-	// left out while lines of other files are waiting.
+	// Unexplained is the rest of Off, if skipped and waiting lines explain only a part of it.
 	Unexplained string `json:"unexplained,omitempty"`
 }
 
@@ -25,108 +29,14 @@ type HeldOff string
 
 // Reasons for a differing balance.
 const (
-	OffByLines   HeldOff = "lines"   // skipped and waiting lines explain the whole difference
-	OffByOpening HeldOff = "opening" // the book has no entries before this statement
-	OffBefore    HeldOff = "before"  // an entry outside this statement is missing or extra
+	OffByLines     HeldOff = "lines"     // skipped and waiting lines explain the whole difference
+	OffByUncleared HeldOff = "uncleared" // so do they, with recent entries that no statement has yet
+	OffByOpening   HeldOff = "opening"   // the book has no entries before this statement
+	OffBefore      HeldOff = "before"    // an entry outside this statement is missing or extra
 )
 
-// compareHeld compares the file's closing balance with the cleared balance that the book will have.
-func (s *statement) compareHeld(file *bank.Held) {
-	if file == nil {
-		return
-	}
-	first, booked, before := file.Date, int64(0), false
-	for i := range s.out.Lines {
-		if d := s.out.Lines[i].Date; d > 0 {
-			first = min(first, d)
-		}
-	}
-	for _, e := range s.account.entries {
-		if s.clearedBy(e, file.Date) {
-			booked += e.units
-		}
-		before = before || e.date < first
-	}
-	for i := range s.acts {
-		if l := &s.out.Lines[s.acts[i].line.at]; l.Date <= file.Date {
-			booked += s.acts[i].units
-		}
-	}
-	left := int64(0)
-	for i := range s.out.Lines {
-		if l := &s.out.Lines[i]; l.State == LineWrong || l.State == LineSkipped {
-			left += l.Units
-		}
-	}
-	c := &ComparedHeld{Date: file.Date, File: s.out.Asset.Text(file.Units), Book: s.out.Asset.Text(booked)}
-	s.out.Held = c
-	off := file.Units - booked
-	if off == 0 {
-		return
-	}
-
-	c.Off = s.out.Asset.Text(off)
-	earlier := s.waitingFromOtherFiles(file.Date)
-	explained := left - s.unbookedDuplicates(file.Date) + earlier
-	switch {
-	case off == left, off == explained:
-		c.Why = OffByLines
-	case !before:
-		c.Why = OffByOpening
-	default:
-		c.Why = OffBefore
-	}
-
-	// This run has not matched the earlier lines, so they may include further duplicates.
-	if c.Why != OffByLines && explained != 0 && earlier == 0 {
-		c.Unexplained = s.out.Asset.Text(off - explained)
-	}
-}
-
-// unbookedDuplicates returns the total of the file's waiting and skipped lines that seem to be counted
-// already: as an entry that has cleared by a date, or as a waiting line of another file.
-func (s *statement) unbookedDuplicates(date book.Date) (units int64) {
-	for _, l := range s.lines {
-		told := &s.out.Lines[l.at]
-		skippedCopy := told.State == LineSkipped && (l.twin.grade != unrelated || l.mayBeCopy())
-		if told.Doubt != DoubtDuplicate && !skippedCopy {
-			continue
-		}
-		if l.twin.grade == unrelated {
-			units += l.Units
-			continue
-		}
-		for _, e := range l.twin.found {
-			if s.clearedBy(e, date) {
-				units += e.units
-			}
-		}
-	}
-	return units
-}
-
-// waitingFromOtherFiles returns the total of the lines up to a date that earlier imports left waiting,
-// without suspected duplicates.
-func (s *statement) waitingFromOtherFiles(date book.Date) (units int64) {
-	others := map[string]int64{}
-	for _, l := range s.account.waiting {
-		suspected := l.Resembles != "" && !l.Distinct
-		if l.Date <= date && !suspected && !s.sameFile(l.Source) {
-			others[l.ref] = l.Units
-			units += l.Units
-		}
-	}
-
-	for _, l := range s.lines {
-		units -= others[l.ref]
-	}
-	return units
-}
-
-func (s *statement) clearedBy(e *entry, date book.Date) bool {
-	cleared := e.statementDate(s.aliases)
-	return cleared != 0 && cleared <= date
-}
+// Explained reports whether the book accounts for the bank's whole balance.
+func (c *ComparedHeld) Explained() bool { return c.Why != OffByOpening && c.Why != OffBefore }
 
 // String describes the comparison.
 func (c *ComparedHeld) String() string {
@@ -135,12 +45,247 @@ func (c *ComparedHeld) String() string {
 	}
 
 	reason := map[HeldOff]string{
-		OffByLines:   "The lines that are not booked make up the difference",
-		OffByOpening: "The book does not have what the account held before this statement: book it as an opening balance",
-		OffBefore:    "Something from before or beside this statement is missing in the book, is booked twice, or has not cleared",
+		OffByLines:     "The lines that are not booked make up the difference",
+		OffByUncleared: "Entries that have not cleared, and any lines that are not booked, make up the difference",
+		OffByOpening:   "The book does not have what the account held before this statement: book it as an opening balance",
+		OffBefore:      "Something from before or beside this statement is missing in the book, is booked twice, or has not cleared",
 	}[c.Why]
 	if c.Unexplained != "" {
 		reason += ". Allowing for the lines that are not booked, it is off by " + c.Unexplained
 	}
 	return fmt.Sprintf("%s on %v in the file, and %s in the book: off by %s. %s", c.File, c.Date, c.Book, c.Off, reason)
+}
+
+// BalanceGap is an account's first imported closing balance that the book does not account for.
+type BalanceGap struct {
+	Account string     `json:"account"`
+	Asset   book.Asset `json:"asset"`
+	Date    book.Date  `json:"date"`
+	Bank    string     `json:"bank"`              // with the bank's sign
+	Off     string     `json:"off"`               // Bank minus the book, its waiting lines and those left out
+	Agreed  book.Date  `json:"agreed,omitempty"`  // the latest earlier balance that agrees
+	Opening bool       `json:"opening,omitempty"` // the book has nothing from before the statement
+}
+
+// String describes the gap, and what to do about it.
+func (g BalanceGap) String() string {
+	advice := "Look for a statement that was not imported, or an entry that is missing or there twice"
+	if g.Opening {
+		advice = "Book what the account held before as an opening balance"
+	} else if g.Agreed != 0 {
+		advice += ", after " + g.Agreed.String()
+	}
+	return fmt.Sprintf("%s had %s %s at the bank on %v, and the book is off by %s. %s", g.Account, g.Bank, g.Asset.Name(), g.Date, g.Off, advice)
+}
+
+// CheckBalances compares every imported closing balance with the book, and returns each account's first gap.
+// It saves them for [ReadBacklog].
+func CheckBalances(ctx context.Context, t *Treasury, q books.BookQuestion, p problem.Progress) ([]BalanceGap, error) {
+	ix, err := t.indexInbox(ctx, q, p)
+	if err != nil {
+		return nil, err
+	}
+	return ix.saveGaps(ctx)
+}
+
+// firstGap returns an account's first gap, or nil. A reconciliation that agrees settles the balances up to
+// its day, since a person has then compared the book with the bank.
+func (ix *bookIndex) firstGap(ctx context.Context, a *ownAccount) (*BalanceGap, error) {
+	if !slices.ContainsFunc(a.imports, func(i *feedImport) bool { return i.closing != nil }) {
+		return nil, nil
+	}
+	check := ix.newBalanceCheck(a, nil)
+	if check.firstGap() == nil {
+		return nil, nil
+	}
+
+	found, err := ix.Books.Check(ctx, ix.question, nil)
+	if err != nil {
+		return nil, err
+	}
+	for _, done := range books.ReconciliationsOf(found, a.BookAccount) {
+		if done.State == report.Agrees {
+			check.reconciledTo = max(check.reconciledTo, done.Date)
+		}
+	}
+	return check.firstGap(), nil
+}
+
+// compareHeld compares the file's closing balance with the book as it will be after the import.
+func (s *statement) compareHeld(file *feedImport) {
+	for i, c := range s.newBalanceCheck(s.account, s).compareAll {
+		if i == file {
+			s.out.Held = c
+		}
+	}
+}
+
+// balanceItem is an entry or an unbooked line of an account.
+type balanceItem struct {
+	ref   string    // of its line, if it has one
+	date  book.Date // on which it cleared
+	units int64
+
+	unbooked bool // it waits or is left out
+	doubtful bool // it is unbooked, and may be counted already
+	unseen   bool // it is an entry that neither a statement nor a person has shown to be cleared
+}
+
+// balanceCheck compares an account's closing balances with its entries and unbooked lines.
+type balanceCheck struct {
+	account      *ownAccount
+	items        []balanceItem
+	reconciledTo book.Date
+}
+
+// newBalanceCheck collects an account's items. If run is not nil, its lines count as it would leave them.
+func (ix *bookIndex) newBalanceCheck(a *ownAccount, run *statement) *balanceCheck {
+	c := &balanceCheck{account: a}
+	aliases := a.id.Keys()
+	isUnseen := func(e *entry) bool {
+		return e.link == nil && !e.importedInto(aliases) && !e.noted && e.kind != book.Opening
+	}
+	for _, e := range a.entries {
+		item := balanceItem{ref: e.key, date: e.statementDate(aliases), units: e.units, unseen: isUnseen(e)}
+		if e.link != nil && !e.importedInto(aliases) {
+			item.ref = e.link.ref
+		}
+		if item.date != 0 {
+			c.items = append(c.items, item)
+		}
+	}
+
+	seen := map[string]bool{}
+	addLine := func(l *line, booked bool) {
+		if !seen[l.ref] && l.Matched == nil && !ix.known[ix.postingRef(l.ref)] {
+			mayMatch := slices.ContainsFunc(within(a.byAmount[l.Units], l.Date.AddDays(-daysToSend), l.Date.AddDays(daysApart)), isUnseen)
+			doubtful := !booked && !l.Distinct && (mayMatch || l.Resembles != "" || l.twin.grade != unrelated)
+			c.items = append(c.items, balanceItem{ref: l.ref, date: l.Date, units: l.Units, unbooked: !booked, doubtful: doubtful})
+		}
+		seen[l.ref] = true
+	}
+	if run != nil {
+		for _, l := range run.lines {
+			addLine(l, run.out.Lines[l.at].State == LineBooked)
+		}
+	}
+	for _, l := range a.stored {
+		addLine(l, false)
+	}
+	return c
+}
+
+func (c *balanceCheck) firstGap() *BalanceGap {
+	var agreed book.Date
+	for _, held := range c.compareAll {
+		if held.Explained() || held.Date <= c.reconciledTo {
+			agreed = held.Date
+			continue
+		}
+		return &BalanceGap{
+			Account: c.account.Label,
+			Asset:   c.account.Asset,
+			Date:    held.Date,
+			Bank:    held.File,
+			Off:     cmp.Or(held.Unexplained, held.Off),
+			Agreed:  agreed,
+			Opening: held.Why == OffByOpening,
+		}
+	}
+	return nil
+}
+
+// compareAll yields the comparison of each closing balance, oldest first.
+func (c *balanceCheck) compareAll(yield func(*feedImport, *ComparedHeld) bool) {
+	var closed []*feedImport
+	var since book.Date // earlier entries were typed in before there were statements
+	for _, i := range c.account.imports {
+		since = min(cmp.Or(since, i.first), i.first)
+		if i.closing != nil {
+			closed = append(closed, i)
+		}
+	}
+	slices.SortStableFunc(closed, func(a, b *feedImport) int { return cmp.Compare(a.closing.Date, b.closing.Date) })
+
+	since = max(since, c.reconciledTo+1)
+	for _, i := range closed {
+		held := c.compare(i, since)
+		if held.Off == "" || held.Why == OffByLines { // so the entries up to that day have cleared
+			since = max(since, held.Date+1)
+		}
+		if !yield(i, held) {
+			return
+		}
+	}
+}
+
+// compare checks one closing balance. Unseen entries from the day since on may not have cleared.
+func (c *balanceCheck) compare(file *feedImport, since book.Date) *ComparedHeld {
+	day, asset := file.closing.Date, c.account.Asset
+	listed := file.refs()
+	cut := c.mayEndMidday(file)
+
+	var all, later struct{ booked, unbooked, doubtful, unseen int64 }
+	for _, item := range c.items {
+		if item.date > day && !listed[item.ref] {
+			continue
+		}
+		sums := &all
+		if cut && item.date == day && !listed[item.ref] && !item.unseen {
+			sums = &later
+		}
+		if item.unbooked {
+			sums.unbooked += item.units
+		} else {
+			sums.booked += item.units
+		}
+		if item.doubtful {
+			sums.doubtful += item.units
+		}
+		if age := day.Sub(item.date); item.unseen && item.date >= since && (age <= daysToSend || item.units < 0 && age <= daysToClear) {
+			sums.unseen += item.units
+		}
+	}
+
+	explain := func() *ComparedHeld {
+		held := &ComparedHeld{Date: day, File: asset.Text(file.closing.Units), Book: asset.Text(all.booked)}
+		off := file.closing.Units - all.booked
+		rest := off - all.unbooked
+		switch {
+		case off == 0 && (rest == 0 || rest == -all.doubtful):
+			return held
+		case rest == 0, rest == -all.doubtful:
+			held.Why = OffByLines
+		case rest == -all.unseen, rest == -all.unseen-all.doubtful:
+			held.Why = OffByUncleared
+		case slices.ContainsFunc(c.items, func(item balanceItem) bool { return item.date < file.first }):
+			held.Why = OffBefore
+		default:
+			held.Why = OffByOpening
+		}
+		held.Off = asset.Text(off)
+		if !held.Explained() && rest != off {
+			held.Unexplained = asset.Text(rest)
+		}
+		return held
+	}
+	if held := explain(); held.Explained() {
+		return held
+	}
+
+	all.booked += later.booked
+	all.unbooked += later.unbooked
+	all.doubtful += later.doubtful
+	return explain()
+}
+
+// mayEndMidday reports whether another import may have more of a file's last day.
+func (c *balanceCheck) mayEndMidday(file *feedImport) bool {
+	day := file.closing.Date
+	return slices.ContainsFunc(c.account.imports, func(other *feedImport) bool {
+		if other == file || other.first > day || other.last < day {
+			return false
+		}
+		return other.last > day || other.closing == nil || other.first == day || other.rowsOn(day) > file.rowsOn(day)
+	})
 }

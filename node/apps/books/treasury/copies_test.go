@@ -354,7 +354,7 @@ func TestWaitingLinesExplainTheBalance(t *testing.T) {
 	}{
 		{"a duplicate and a new line", "2025-03-01,CREDIT 0042,5,25\n2025-03-02,Tom Reed,7,32\n", treasury.OffByLines, ""},
 		{"an earlier file's lines still wait", "2025-04-01,Tom Reed,1,33\n2025-04-02,Tom Reed,2,35\n", treasury.OffByLines, ""},
-		{"a month is missing", "2025-06-01,Tom Reed,1,101\n2025-06-02,Tom Reed,2,103\n", treasury.OffBefore, ""},
+		{"a month is missing", "2025-06-01,Tom Reed,1,101\n2025-06-02,Tom Reed,2,103\n", treasury.OffBefore, "60.00"},
 		{"so is an earlier gift", "2025-02-10,Kim King,1,25\n2025-02-11,Kim King,2,27\n", treasury.OffBefore, "4.00"},
 	} {
 		if got := y.review("Bank", headings+step.lines).Held; got.Why != step.want || got.Unexplained != step.unexplained {

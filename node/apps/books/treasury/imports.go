@@ -8,6 +8,7 @@ import (
 	"io"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/google/uuid"
 
@@ -175,6 +176,12 @@ func (s *statement) recordClosing(ctx context.Context, held *bank.Held) error {
 	}
 	_, err = s.put(ctx, []privateEntry{{Entry: s.deriver.Entry(s.bookID, s.file.Import, e.Person.Notes, e.Person)}})
 	return err
+}
+
+// hasClosings reports whether any import has a closing balance, without parsing the records.
+func (t *Treasury) hasClosings(b *books.BookBalance) (bool, error) {
+	notes, err := t.notes(b, importNote)
+	return slices.ContainsFunc(notes, func(e vault.Entry) bool { return strings.Contains(e.Person.Notes, `"closing":`) }), err
 }
 
 // eachClosing calls do for the closing balance of each import, oldest first.

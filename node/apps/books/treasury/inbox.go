@@ -22,6 +22,7 @@ type Inbox struct {
 	books.BookName
 	Waiting int          `json:"waiting"`
 	Groups  []InboxGroup `json:"groups"` // in the order in which to answer them: duplicates, then money in
+	Gaps    []BalanceGap `json:"gaps,omitempty"`
 }
 
 // InboxGroup holds the waiting lines of an account that have the same reason and suggestion.
@@ -62,7 +63,8 @@ func (l *ImportedLine) acceptable() bool {
 	})
 }
 
-// indexInbox is like [Treasury.indexBook], but does not read the book if the vault has no lines.
+// indexInbox is like [Treasury.indexBook], but does not read the book if the vault has neither lines nor
+// closing balances.
 func (t *Treasury) indexInbox(ctx context.Context, q books.BookQuestion, p problem.Progress) (*bookIndex, error) {
 	if t.Vault == nil {
 		return nil, vault.ErrNoVault
@@ -73,11 +75,17 @@ func (t *Treasury) indexInbox(ctx context.Context, q books.BookQuestion, p probl
 		return nil, err
 	}
 	stored, err := t.storedLines(b)
-	if err != nil || len(stored) == 0 {
-		return &bookIndex{Treasury: t, balance: b}, err
-	}
-	if err := books.RequireHistory(b); err != nil {
+	if err != nil {
 		return nil, err
+	}
+	incomplete := books.RequireHistory(b)
+	if len(stored) == 0 {
+		if found, err := t.hasClosings(b); err != nil || !found || incomplete != nil {
+			return &bookIndex{Treasury: t, balance: b}, err
+		}
+	}
+	if incomplete != nil {
+		return nil, incomplete
 	}
 	return t.indexBook(ctx, q, b, stored, p)
 }
@@ -95,7 +103,16 @@ func ListInbox(ctx context.Context, t *Treasury, q books.BookQuestion, p problem
 	if err != nil {
 		return nil, err
 	}
-	return ix.inbox(ctx, p)
+	gaps, err := ix.saveGaps(ctx) // before classification changes the lines
+	if err != nil {
+		return nil, err
+	}
+	inbox, err := ix.inbox(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+	inbox.Gaps = gaps
+	return inbox, nil
 }
 
 func (ix *bookIndex) inbox(ctx context.Context, p problem.Progress) (*Inbox, error) {
@@ -312,5 +329,9 @@ func (t *Treasury) updateInbox(ctx context.Context, q books.BookQuestion, link b
 	if err != nil {
 		return err
 	}
-	return errors.Join(t.writeRecords(ctx, ix.balance, notes), t.forgetNotes(ctx, superseded), ix.saveBacklog())
+	if err := errors.Join(t.writeRecords(ctx, ix.balance, notes), t.forgetNotes(ctx, superseded), ix.saveBacklog()); err != nil {
+		return err
+	}
+	_, err = ix.saveGaps(ctx)
+	return err
 }

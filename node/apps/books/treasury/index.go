@@ -81,6 +81,7 @@ type ownAccount struct {
 	stored   map[string]*line   // by reference
 	waiting  []*line
 	pairable map[int64][]*line // the waiting lines, by amount
+	imports  []*feedImport     // oldest first
 }
 
 // bookIndex indexes a book's accounts, entries, rules and waiting lines.
@@ -109,7 +110,7 @@ func (t *Treasury) indexBook(ctx context.Context, q books.BookQuestion, b *books
 	if err != nil {
 		return nil, err
 	}
-	return ix, ix.loadRecords()
+	return ix, cmp.Or(ix.loadRecords(), ix.loadImports())
 }
 
 // loadRecords gives the imported entries their imports and provider IDs.

@@ -11,7 +11,6 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/base/vault"
 )
 
 // Reconciling asks to compare an account with a statement's closing balance.
@@ -40,6 +39,8 @@ type Comparison struct {
 
 	Waiting int // the lines up to Date that still need an answer
 	Digest  string
+	// FirstGap is the first imported balance that the book does not account for, or nil.
+	FirstGap *BalanceGap
 
 	records []books.BookAct // what confirming writes
 	balance *books.BookBalance
@@ -89,8 +90,11 @@ func Compare(ctx context.Context, t *Treasury, in Reconciling) (*Comparison, err
 	c := &Comparison{Earlier: books.ReconciliationsOf(check, a.BookAccount), balance: b}
 	r := reconciler{Comparison: c, ix: ix, account: a, aliases: a.id.Keys(), sign: books.SignOf(a.Class)}
 	r.readEarlier()
+	if c.FirstGap, err = ix.firstGap(ctx, a); err != nil {
+		return nil, err
+	}
 	if in.Date+in.Balance == "" {
-		err = r.useImportedBalance()
+		r.useImportedBalance()
 	} else {
 		err = r.useTypedBalance(in.Date, in.Balance)
 	}
@@ -113,7 +117,11 @@ func Reconcile(ctx context.Context, t *Treasury, in Reconciling) error {
 		return problem.Refuse(problem.ClassBad, "changed", "check it, and confirm again",
 			"the comparison has changed since it was shown, so nothing was recorded")
 	}
-	return t.writeRecords(ctx, c.balance, c.records)
+	if err := t.writeRecords(ctx, c.balance, c.records); err != nil || c.FirstGap == nil {
+		return err
+	}
+	_, err = CheckBalances(ctx, t, in.BookQuestion, nil)
+	return err
 }
 
 // reconciler builds a [Comparison].
@@ -142,19 +150,18 @@ func (r *reconciler) readEarlier() {
 	}
 }
 
-func (r *reconciler) useImportedBalance() error {
+func (r *reconciler) useImportedBalance() {
 	var done book.Date
 	if len(r.Earlier) > 0 {
 		done = r.Earlier[0].Date
 	}
-	return r.ix.eachClosing(r.balance, func(_ *vault.Entry, file *importRecord) {
-		day := file.Closing.Date
-		if slices.Contains(r.aliases, file.Account) && day > done && (r.Date == 0 || day <= r.Date) {
-			r.Date = day
-			r.Closing = r.sign * file.Closing.Units
+	for _, file := range r.account.imports {
+		if c := file.closing; c != nil && c.Date > done && (r.Date == 0 || c.Date <= r.Date) {
+			r.Date = c.Date
+			r.Closing = r.sign * c.Units
 			r.Imported = true
 		}
-	})
+	}
 }
 
 func (r *reconciler) useTypedBalance(date, balance string) error {

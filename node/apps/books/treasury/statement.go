@@ -261,7 +261,15 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	if err := s.out.addUp(read); err != nil {
 		return nil, err
 	}
-	s.compareHeld(read.Held)
+	if read.Held != nil {
+		file := &feedImport{closing: &closingBalance{read.Held.Date, read.Held.Units}}
+		file.cover(read.Held.Date)
+		for _, l := range s.lines {
+			file.add(importRow{l.ref, l.Date, l.Units})
+		}
+		s.account.imports = append(s.account.imports, file)
+		s.compareHeld(file)
+	}
 	s.out.warnOfAssumptions()
 	s.out.Warnings = append(s.out.Warnings, s.shortfalls...)
 	if s.unnamed != nil {

@@ -21,7 +21,8 @@ type bookData struct {
 
 	// The counts on the tabs; see [Handlers.bookWithTabs].
 	NoReceipt, ToDo int
-	WaitingLines    int // part of ToDo
+	WaitingLines    int                   // part of ToDo
+	Gaps            []treasury.BalanceGap // as last checked
 }
 
 func (h *Handlers) bookOf(x *web.Exchange, page string) (bookData, error) {
@@ -60,8 +61,9 @@ func (h *Handlers) bookWithToDo(x *web.Exchange, page string) (bookData, error) 
 	proposals, err := books.Proposals(x.Context(), h.Books(x), "", nil)
 	if backlog, err := treasury.ReadBacklog(h.Data, b.BookBalance); err == nil && b.Own { // reports warn of a failure
 		b.WaitingLines = backlog.Lines
+		b.Gaps = backlog.OpenGaps(b.BookBalance)
 	}
-	b.ToDo = len(incoming) + b.WaitingLines
+	b.ToDo = len(incoming) + b.WaitingLines + len(b.Gaps)
 	for i := range proposals {
 		if p := &proposals[i]; p.BookName.ID == b.ID && (p.Yours || b.Own && p.State == books.ProposalApproved) {
 			b.ToDo++

@@ -34,6 +34,9 @@ func (h *Handlers) showInboxWith(x *web.Exchange, form *web.Form) error {
 		return err
 	}
 	data := inboxData{bookData: b, Form: form}
+	if err := h.checkStatements(x, &data); err != nil {
+		return err
+	}
 	if data.Waiting, err = h.Books(x).Inbox(x.Context(), b.question(), nil); err != nil {
 		return err
 	}
@@ -55,9 +58,25 @@ func (h *Handlers) showInboxWith(x *web.Exchange, form *web.Form) error {
 	return x.ShowPageAs(form.Status(), "inbox", data)
 }
 
+// checkStatements renews the findings about imported statements, if the vault is unlocked.
+func (h *Handlers) checkStatements(x *web.Exchange, data *inboxData) error {
+	if !data.Own || books.RequireHistory(data.BookBalance) != nil {
+		return nil
+	}
+	return h.Treasuries.WithNames(x, func(t *treasury.Treasury) (err error) {
+		if t.Vault == nil {
+			return nil
+		}
+		data.ToDo -= len(data.Gaps)
+		data.Gaps, err = treasury.CheckBalances(x.Context(), t, data.question(), nil)
+		data.ToDo += len(data.Gaps)
+		return err
+	})
+}
+
 // NothingToDo reports whether there is nothing to do.
 func (d inboxData) NothingToDo() bool {
-	return d.WaitingLines+len(d.Waiting)+len(d.Found.Proposals)+len(d.Found.Findings()) == 0
+	return d.WaitingLines+len(d.Gaps)+len(d.Waiting)+len(d.Found.Proposals)+len(d.Found.Findings()) == 0
 }
 
 // Breaches returns the breaches that need attention.

@@ -3,6 +3,7 @@ package books
 import (
 	"net/url"
 	"slices"
+	"strings"
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
@@ -55,6 +56,29 @@ func (b bookData) ReconcileLink(a books.BookAssertion) string {
 	}
 	return b.Path() + "/reconcile/" + account + "?" + url.Values{"date": {a.Date.String()}, "balance": {a.Asserted}}.Encode()
 }
+
+// shownGap is a gap with the links to what may close it.
+type shownGap struct {
+	treasury.BalanceGap
+	Path string // of the book
+	Link string // of the reconciliation for that day
+}
+
+// ShownGap returns a gap with its links.
+func (b bookData) ShownGap(g treasury.BalanceGap) shownGap {
+	closing := books.BookAssertion{Account: g.Account, Asset: g.Asset, Date: g.Date, Asserted: g.Bank}
+	isDebt := func(a books.BookAccount) bool { return a.Label == g.Account && books.SignOf(a.Class) < 0 }
+	if units, err := books.ParseBalance(g.Asset, g.Bank); err == nil && slices.ContainsFunc(b.Accounts, isDebt) {
+		closing.Asserted = g.Asset.Text(-units)
+	}
+	return shownGap{g, b.Path(), b.ReconcileLink(closing)}
+}
+
+// BankHasMore reports the direction of the gap.
+func (g shownGap) BankHasMore() bool { return !strings.HasPrefix(g.Off, "-") }
+
+// Size returns the gap without its sign.
+func (g shownGap) Size() string { return strings.TrimPrefix(g.Off, "-") }
 
 // readReconciling reads the account from the path, and the rest from the form or the query.
 func (h *Handlers) readReconciling(x *web.Exchange) (data *reconcileData, in treasury.Reconciling, err error) {
