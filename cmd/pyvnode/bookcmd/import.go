@@ -54,8 +54,8 @@ whose type, name or fund contradicts this still waits, and the exit code is then
 To decide line by line, write a plan with --dry-run --output. In a spreadsheet, edit each line's type (` + strings.Join(treasury.LineKinds, ", ") + `), name, other account, fund, category and settled item. To split a line, copy its row and
 change the amounts. Then book it with --plan. Edited rows become rules.
 
-Files must cover whole days. A line always gets the same reference, so files may overlap, and rerunning the command
-resumes an interrupted import.
+Files may overlap, even with different wording: each movement at the bank is booked once. If the files cannot tell one
+payment from two, the inbox asks. Rerunning the command resumes an interrupted import.
 
 If the file has balances, its lines must add up to them. Otherwise nothing is booked, and the first mismatch is
 reported. Pending and failed lines are skipped.

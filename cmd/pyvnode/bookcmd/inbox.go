@@ -26,7 +26,9 @@ balance until you accept or adopt them, which is possible once enough cosigners 
 
 With --lines or the vault's key, it lists the waiting lines of bank statements instead, grouped by suggestion. Book a
 group with --accept. To see the bank's text, or to answer or split single lines, write a plan with --output, edit it,
-and book it with --plan. Lines that a rule or an exact match now decides are booked with any answer.`,
+and book it with --plan. Lines that a rule or an exact match now decides are booked with any answer.
+
+The list also has entries that may be booked twice, and each account's first imported balance that the book does not reach.`,
 		Example: `  pyvnode book inbox "Relief fund"
   pyvnode book inbox "Relief fund" --lines
   pyvnode book inbox "Relief fund" --accept 5d41402a --fund Zakat --always '*zakat*'`,

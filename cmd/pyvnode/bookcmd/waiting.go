@@ -145,6 +145,14 @@ func printInbox(w io.Writer, inbox *treasury.Inbox, first ...[2]string) error {
 		first = append(first, [2]string{"balance", gap.String()})
 	}
 	err := terminal.Pairs(w, first...)
+	for _, e := range inbox.Doubled {
+		_, failed := fmt.Fprintln(w)
+		err = errors.Join(err, failed, terminal.Pairs(w,
+			[2]string{"group", e.ID},
+			[2]string{"entry", fmt.Sprintf("%s in %s on %v, %s %s", e.Ref, e.Account, e.Date, e.Amount, e.Asset.Name())},
+			[2]string{"why", "it may be the same payment as " + e.Like},
+			[2]string{"suggestion", "--accept cancels the entry, and --reject keeps both"}))
+	}
 	for _, g := range inbox.Groups {
 		lines := fmt.Sprintf("%d in %s from %v, %s %s in all", len(g.Lines), g.Account, g.Lines[0].Date, g.Total, g.Asset.Name())
 		suggestion := treasury.Summarise(g.Suggestion)

@@ -202,7 +202,7 @@ func (e *Erasure) count() {
 		case treasury.IsNote(&entry.Person):
 			e.report.Notes++
 			if treasury.IsBookingNote(&entry.Person) && !e.whole() {
-				e.warn("This includes rules or statement lines with the name. To book a line that was waiting, import its statement again.")
+				e.warn("This includes rules or statement lines with the name. The lines keep their dates and amounts.")
 			}
 		case e.Index.Of(entry.Ballot).Kind == Book:
 			donors[vault.Fold(entry.Person.Name)] = true
@@ -264,7 +264,13 @@ func (e *Erasure) forget(ctx context.Context, v *vault.Vault, entries []vault.En
 		}
 	}
 
-	overwritten, err := v.Forget(ctx, ids...)
+	var blanked []vault.Entry
+	for _, entry := range entries {
+		if rest, ok := treasury.WithoutDetails(entry); ok && !e.whole() {
+			blanked = append(blanked, rest)
+		}
+	}
+	overwritten, err := v.Replace(ctx, ids, blanked)
 	e.report.Overwritten = e.report.Overwritten && overwritten
 	return err
 }

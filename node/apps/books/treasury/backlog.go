@@ -20,11 +20,12 @@ import (
 // reports can warn while that is locked. Every use of the inbox updates it.
 const BacklogDir = "waiting-lines"
 
-// Backlog is the size of a book's inbox, and the result of the last [CheckBalances].
+// Backlog is the size of a book's inbox, and the result of the last [CheckStatements].
 type Backlog struct {
-	Lines int        `json:"lines"`
-	Since book.Date  `json:"since,omitempty"`
-	Gaps  []savedGap `json:"gaps,omitempty"`
+	Lines   int        `json:"lines"`
+	Since   book.Date  `json:"since,omitempty"`
+	Doubled int        `json:"doubled,omitempty"`
+	Gaps    []savedGap `json:"gaps,omitempty"`
 }
 
 // savedGap is a gap with the balance that closes it. Entries can be typed in while the vault is locked.
@@ -81,6 +82,9 @@ func BacklogWarnings(dir string, b *books.BookBalance, until string) (all []stri
 	if n.Lines > 0 && isDue(n.Since) {
 		all = append(all, fmt.Sprintf("%s in the inbox, the oldest from %v", problem.Plural(n.Lines, "statement line still waits", "statement lines still wait"), n.Since))
 	}
+	if n.Doubled > 0 {
+		all = append(all, problem.Plural(n.Doubled, "imported entry", "imported entries")+" may be in the book twice, as the inbox shows")
+	}
 	for _, g := range n.OpenGaps(b) {
 		if isDue(g.Date) || g.Agreed != 0 && isDue(g.Agreed+1) {
 			all = append(all, "when last checked, "+g.String())
@@ -93,7 +97,9 @@ func (ix *bookIndex) saveBacklog() error {
 	return ix.updateBacklog(func(n *Backlog) {
 		n.Lines = 0
 		n.Since = 0
+		n.Doubled = 0
 		for _, a := range ix.own {
+			n.Doubled += len(a.doubled)
 			for _, l := range a.waiting {
 				if l.Matched == nil {
 					n.Lines++

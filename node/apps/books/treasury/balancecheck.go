@@ -78,14 +78,18 @@ func (g BalanceGap) String() string {
 	return fmt.Sprintf("%s had %s %s at the bank on %v, and the book is off by %s. %s", g.Account, g.Bank, g.Asset.Name(), g.Date, g.Off, advice)
 }
 
-// CheckBalances compares every imported closing balance with the book, and returns each account's first gap.
-// It saves them for [ReadBacklog].
-func CheckBalances(ctx context.Context, t *Treasury, q books.BookQuestion, p problem.Progress) ([]BalanceGap, error) {
+// CheckStatements returns what a person must look into, apart from waiting lines: each account's first
+// gap, and the entries that may be doubled. It saves the result for [ReadBacklog].
+func CheckStatements(ctx context.Context, t *Treasury, q books.BookQuestion, p problem.Progress) (gaps []BalanceGap, doubled []DoubledEntry, err error) {
 	ix, err := t.indexInbox(ctx, q, p)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return ix.saveGaps(ctx)
+	for _, a := range ix.own {
+		doubled = append(doubled, ix.listDoubled(a)...)
+	}
+	gaps, err = ix.saveGaps(ctx)
+	return gaps, doubled, cmp.Or(err, ix.err, ix.saveBacklog())
 }
 
 // firstGap returns an account's first gap, or nil. A reconciliation that agrees settles the balances up to
@@ -113,6 +117,9 @@ func (ix *bookIndex) firstGap(ctx context.Context, a *ownAccount) (*BalanceGap, 
 
 // compareHeld compares the file's closing balance with the book as it will be after the import.
 func (s *statement) compareHeld(file *feedImport) {
+	if file == nil || file.closing == nil {
+		return
+	}
 	for i, c := range s.newBalanceCheck(s.account, s).compareAll {
 		if i == file {
 			s.out.Held = c
@@ -159,7 +166,7 @@ func (ix *bookIndex) newBalanceCheck(a *ownAccount, run *statement) *balanceChec
 	addLine := func(l *line, booked bool) {
 		if !seen[l.ref] && l.Matched == nil && !ix.known[ix.postingRef(l.ref)] {
 			mayMatch := slices.ContainsFunc(within(a.byAmount[l.Units], l.Date.AddDays(-daysToSend), l.Date.AddDays(daysApart)), isUnseen)
-			doubtful := !booked && !l.Distinct && (mayMatch || l.Resembles != "" || l.twin.grade != unrelated)
+			doubtful := !booked && (mayMatch && !l.Distinct || l.Repeats+l.LeftOut != "" || l.twin.grade != unrelated)
 			c.items = append(c.items, balanceItem{ref: l.ref, date: l.Date, units: l.Units, unbooked: !booked, doubtful: doubtful})
 		}
 		seen[l.ref] = true
@@ -200,7 +207,7 @@ func (c *balanceCheck) compareAll(yield func(*feedImport, *ComparedHeld) bool) {
 	var closed []*feedImport
 	var since book.Date // earlier entries were typed in before there were statements
 	for _, i := range c.account.imports {
-		since = min(cmp.Or(since, i.first), i.first)
+		since = min(cmp.Or(since, i.first), cmp.Or(i.first, since))
 		if i.closing != nil {
 			closed = append(closed, i)
 		}

@@ -10,11 +10,10 @@ import (
 	"pyvnode/node/nodetest"
 )
 
-
 // expectGaps checks each gap's date, size and last agreeing date.
 func (y *importer) expectGaps(want string) {
 	y.t.Helper()
-	gaps, err := treasury.CheckBalances(y.t.Context(), y.Treasury, relief, nil)
+	gaps, _, err := treasury.CheckStatements(y.t.Context(), y.Treasury, relief, nil)
 	nodetest.Must(y.t, err)
 
 	var got []string

@@ -90,7 +90,13 @@ func (s *statement) classifyAll() {
 			e.taken = true
 			e.from = l
 		}
-		if s.known[s.out.Lines[l.at].Ref] {
+		if told := &s.out.Lines[l.at]; s.known[told.Ref] {
+			if l.rewordedAs != "" {
+				told.State = LineAlike
+				told.bankRef = l.rewordedAs // so that a plan can book it after all
+				told.record(&decision{Answer: Answer{What: AsSkipped, Who: l.Party()}, by: ByMatch})
+				told.mark = told.Answer.mark()
+			}
 			continue
 		}
 		open = append(open, l)
@@ -105,13 +111,11 @@ func (s *statement) classifyAll() {
 				s.account.byKey[key].taken = true
 				l.twin.found = append(l.twin.found, s.account.byKey[key])
 			}
-		case !l.Distinct:
+		case !l.Distinct && l.Repeats+l.LeftOut == "":
 			unmatched = append(unmatched, l)
 		}
 	}
 	s.matchEntries(unmatched)
-	s.pairAgain(unmatched)
-	s.pairOrphans(unmatched)
 	s.reserveEnds(unmatched)
 	s.learnFromAnswers(open)
 
@@ -132,12 +136,15 @@ func (s *statement) classify(l *line) {
 	switch {
 	case linked:
 	case answer.What == AsLater:
-		if _, isCopy := s.askAboutCopy(l); !isCopy { // that question must stay
-			l.Question = "you left it for later"
-		}
+		l.Question = "you left it for later"
 		d = s.decide(l, s.ruleSet)
 	case answered:
 		d = s.takeAnswer(l, answer)
+		if answer.What != AsSkipped && !answer.isUnchanged() { // so it is another payment
+			l.Repeats = ""
+		}
+	case l.LeftOut != "":
+		d = decision{Answer: Answer{What: AsSkipped, Who: l.Party()}, by: ByMatch}
 	case s.in.LeaveRest:
 		d = decision{Answer: Answer{What: AsSkipped, Who: l.Party()}}
 	default:
@@ -150,6 +157,10 @@ func (s *statement) classify(l *line) {
 	case linked:
 		told.State = LineAlike
 		told.Ref = refsOf(l.twin.found)
+	case d.doubt == DoubtDuplicate && l.Repeats != "" && l.Doubt == likelyRepeat && !s.in.Review:
+		told.State = LineAlike
+		told.Ref = d.like
+		d = decision{Answer: d.Answer, by: ByMatch, warning: "it seems to repeat a line of another statement, but may be a second payment, so it waits in the inbox"}
 	case d.why == "" && d.What == AsSkipped:
 		told.State = LineSkipped
 	default:
@@ -214,7 +225,6 @@ func (s *statement) link(l *line, confirmed bool) (d decision, ok bool) {
 	case confirmed:
 		d.by = ByPerson
 	case l.twin.grade == doubtful || s.in.Review:
-		l.Resembles = l.twin.found[0].key
 		return d, false
 	default:
 		d.warning = "only its amount and date show that it is in the book already"
@@ -231,10 +241,10 @@ func (s *statement) link(l *line, confirmed bool) (d decision, ok bool) {
 func (s *statement) decide(l *line, rules ruleSet) decision {
 	d := s.applyRules(rules, l)
 	if d.What == AsSkipped && d.why == "" {
+		if l.Question == leftOutBefore {
+			d.ask(l.Question)
+		}
 		return d
-	}
-	if question, ok := s.askAboutCopy(l); ok {
-		return question
 	}
 	if r := d.rule; r != nil && r.Origin == StarterRule && r.Kind == "" && r.What == AsIncome && !slices.Contains(r.patterns, phraseOf(l.Text)) {
 		s.assume(&d, "only a word suggests that it is interest, and that may be part of a name")
@@ -243,7 +253,7 @@ func (s *statement) decide(l *line, rules ruleSet) decision {
 	if len(mentions.funds) > 0 && l.Note != "" { // the note may be the evidence
 		s.out.Lines[l.at].Said += " " + excerpt(l.Note)
 	}
-	if l.Kind == bank.KindPayment && !l.Distinct && l.twin.grade == unrelated && len(s.expected[l.Units]) > 0 {
+	if l.Kind == bank.KindPayment && !l.Distinct && l.twin.grade == unrelated && !s.asksAboutRepeat(l) && len(s.expected[l.Units]) > 0 {
 		s.matchExpected(l, &d, mentions)
 	}
 	if d.What == "" {
@@ -265,7 +275,7 @@ func (s *statement) decide(l *line, rules ruleSet) decision {
 		if d.What == AsTransfer && d.Account == "" {
 			s.transferAccount(l, &d)
 		}
-		if !l.Distinct {
+		if !l.Distinct && !s.asksAboutRepeat(l) {
 			s.matchOtherEnd(l, &d)
 		}
 	}
@@ -279,18 +289,19 @@ func (s *statement) decide(l *line, rules ruleSet) decision {
 	if d.by == ByFallback && s.in.Review {
 		d.ask(noRule)
 	}
-	if !l.mayBeCopy() {
-		d.ask(l.Question)
-	}
+	d.ask(l.Question)
 	d.fundChosen = d.Fund != ""
 	s.completeAll(l, &d)
 	if d.more == nil && s.missingAccount(d.Answer) {
 		d.ask("it needs the account " + d.Account + ", which confirming the line adds to the book")
 	}
 
+	if l.Repeats != "" {
+		s.askAboutRepeat(l, &d)
+	}
 	if l.twin.grade != unrelated {
 		d.why = "the book has an entry with this amount. Skip the line if it is the same money; otherwise say what it is"
-		if e := l.twin.found[0]; s.in.Review || s.hasLine(e) && e.date != l.Date { // an unedited plan must not book it again
+		if s.in.Review { // an unedited plan must not book it again
 			d.Answer = Answer{What: AsSkipped, Who: d.Who}
 		}
 		var evidence []string

@@ -63,6 +63,23 @@ func (a Answer) changed(by Answer, line *ImportedLine) Answer {
 	return parts[0].And(parts[1:]...)
 }
 
+// takeDoubled removes the IDs of doubled entries from d, and returns whether each was accepted.
+func (d *Decisions) takeDoubled(inbox *Inbox) map[string]bool {
+	same := map[string]bool{}
+	for _, e := range inbox.Doubled {
+		if accepted := slices.Contains(d.Accept, e.ID); accepted || slices.Contains(d.Reject, e.ID) {
+			same[e.ID] = accepted
+		}
+	}
+	isDoubled := func(id string) bool {
+		_, ok := same[id]
+		return ok
+	}
+	d.Accept = slices.DeleteFunc(slices.Clone(d.Accept), isDoubled)
+	d.Reject = slices.DeleteFunc(slices.Clone(d.Reject), isDoubled)
+	return same
+}
+
 // resolve returns the answers by line, and the lines whose match is rejected.
 func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct map[string]bool, err error) {
 	if d.Rows != nil {
@@ -112,9 +129,15 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 	if err != nil {
 		return nil, err
 	}
+	doubled := d.takeDoubled(inbox)
 	answers, distinct, err := d.resolve(inbox)
 	if err != nil {
 		return nil, err
+	}
+	if len(doubled) > 0 {
+		if err := t.answerDoubled(ctx, d.BookQuestion, doubled, p); err != nil {
+			return nil, err
+		}
 	}
 	if err := t.saveRule(ctx, &d, inbox, p); err != nil {
 		return nil, err
@@ -150,7 +173,11 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 		s.in.Answers = answers
 		s.once = d.Plan == nil
 		for _, l := range s.lines {
-			l.Distinct = l.Distinct || distinct[l.ref]
+			if distinct[l.ref] && l.Repeats != "" { // it may still match a typed entry
+				l.Repeats = ""
+			} else if distinct[l.ref] {
+				l.Distinct = true
+			}
 		}
 		if err := s.draft(ctx, p); err != nil {
 			return nil, err
@@ -166,7 +193,7 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 		}
 	}
 
-	if err := t.updateInbox(ctx, d.BookQuestion, len(done) > 1, p); err != nil {
+	if err := t.updateInbox(ctx, d.BookQuestion, len(done)+len(doubled) > 1, p); err != nil {
 		return nil, err
 	}
 	if inbox, err = ListInbox(ctx, t, d.BookQuestion, p); err != nil {

@@ -2,35 +2,130 @@ package treasury
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/google/uuid"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/vault"
 )
 
-// feedImport is an imported file, with all of its lines.
-type feedImport struct {
-	source      lineSource
-	first, last book.Date
-	closing     *closingBalance
-	rows        []importRow
+// An account's feed has one line for each movement at the bank. A line exists while an import lists it.
+// Only importing, undoing and merging two lines change the feed, so nothing else can change how many
+// payments there are. A line is booked if a transaction has its reference, and otherwise has a [lineNote].
+
+const (
+	// importNote is the Name of a vault entry that holds an importRecord as JSON. Its Number is the
+	// import's ID. A large import takes several entries.
+	importNote = "import of a bank statement"
+	// unrecordedImport lists the lines whose files are unknown: those that release 0.1.0 booked, or a
+	// treasurer who did not hand over the vault.
+	unrecordedImport = "unrecorded"
+)
+
+type importRecord struct {
+	Account  string          `json:"account"`          // one of its aliases
+	Number   string          `json:"number,omitempty"` // the account at the bank, if the user selected one
+	Revision int             `json:"revision"`         // the highest counts; an adopted vault can bring back others
+	Part     int             `json:"part,omitempty"`
+	Export   string          `json:"export,omitempty"`
+	Opening  *int64          `json:"opening,omitempty"`
+	Closing  *closingBalance `json:"closing,omitempty"`
+	Rows     []importRow     `json:"rows"`
+
+	// Releases up to 0.4.0 wrote no revision, and one of these or Closing in each record.
+	Refs   []string     `json:"refs,omitempty"` // the lines that it booked
+	IDs    []providerID `json:"ids,omitempty"`  // one for each of Refs, or none
+	Shared []string     `json:"shared,omitempty"`
 }
 
-// importRow is a line as one file lists it.
+// closingBalance is the last balance of a statement.
+type closingBalance struct {
+	Date  book.Date `json:"date"`
+	Units int64     `json:"units"` // with the bank's sign
+}
+
+// importRow is a feed line as one file lists it. It names nobody, so it outlives an erasure.
 type importRow struct {
 	Ref   string
 	Date  book.Date
 	Units int64
+	ID    providerID
 }
 
-func (i *feedImport) cover(date book.Date) {
-	i.first = min(cmp.Or(i.first, date), date)
-	i.last = max(i.last, date)
+// MarshalText implements [encoding.TextMarshaler]. A JSON object would be twice as long.
+func (r importRow) MarshalText() ([]byte, error) {
+	text := fmt.Sprintf("%s,%d,%d,%s,%s,%s", r.Ref, int(r.Date), r.Units, r.ID.Kind, r.ID.ID, r.ID.Related)
+	return []byte(strings.TrimRight(text, ",")), nil
 }
 
-func (i *feedImport) add(row importRow) {
-	i.rows = append(i.rows, row)
-	i.cover(row.Date)
+// UnmarshalText implements [encoding.TextUnmarshaler].
+func (r *importRow) UnmarshalText(text []byte) error {
+	var date, units string
+	rest := string(text)
+	for _, field := range []*string{&r.Ref, &date, &units, &r.ID.Kind, &r.ID.ID, &r.ID.Related} {
+		*field, rest, _ = strings.Cut(rest, ",")
+	}
+	day, badDate := strconv.Atoi(date)
+	n, badUnits := strconv.ParseInt(units, 10, 64)
+	r.Date = book.Date(day)
+	r.Units = n
+	return errors.Join(badDate, badUnits)
+}
+
+// feedImport is an imported file, with all of its lines.
+type feedImport struct {
+	source      lineSource
+	export      string // its profile and the form of its IDs
+	first, last book.Date
+	opening     *int64
+	closing     *closingBalance
+	rows        []importRow
+
+	revision  int
+	position  int // among the book's imports
+	notes     []uuid.UUID
+	changed   bool // it must be saved
+	converted bool // it is being converted from the records of an earlier release
+}
+
+func (i *feedImport) add(rows ...importRow) {
+	i.rows = append(i.rows, rows...)
+	for _, row := range rows {
+		i.cover(row.Date)
+	}
+}
+
+func (i *feedImport) cover(day book.Date) {
+	i.first = min(cmp.Or(i.first, day), day)
+	i.last = max(i.last, day)
+}
+
+func (i *feedImport) is(other *feedImport) bool {
+	a, b := &i.source, &other.source
+	return a.Import == b.Import && (a.Number == "" || b.Number == "" || a.Number == b.Number)
+}
+
+func (i *feedImport) covers(day book.Date) bool { return i.first <= day && day <= i.last }
+
+// coversWhole excludes the first and the last day, because a download can begin or end at any hour.
+func (i *feedImport) coversWhole(day book.Date) bool { return i.first < day && day < i.last }
+
+// follows reports whether a file begins on the day on which another ends.
+func (i *feedImport) follows(other *feedImport, day book.Date) bool {
+	return i.first == day && other.last == day
+}
+
+// divides reports whether two files may have different parts of a day.
+func (i *feedImport) divides(other *feedImport, day book.Date) bool {
+	return i.follows(other, day) || other.follows(i, day)
 }
 
 func (i *feedImport) refs() map[string]bool {
@@ -50,41 +145,264 @@ func (i *feedImport) rowsOn(day book.Date) (n int) {
 	return n
 }
 
-// loadImports gives each account its imports.
+// loadImports gives each account its imports, and the imported entries their sources and provider IDs.
 func (ix *bookIndex) loadImports() error {
 	notes, err := ix.notes(ix.balance, importNote)
-	for _, a := range ix.own {
-		aliases := a.id.Keys()
-		importOf := func(id string) *feedImport {
-			at := slices.IndexFunc(a.imports, func(i *feedImport) bool { return i.source.Import == id })
-			if at >= 0 {
-				return a.imports[at]
-			}
-			a.imports = append(a.imports, &feedImport{source: lineSource{Import: id}})
-			return a.imports[len(a.imports)-1]
+	if err != nil {
+		return err
+	}
+
+	imports := map[lineSource]*feedImport{}
+	parts := map[*feedImport]int{}
+	for position, note := range notes {
+		var r importRecord
+		if json.Unmarshal([]byte(note.Person.Notes), &r) != nil || ix.byAlias[r.Account] == nil {
+			continue
+		}
+		a, source := ix.byAlias[r.Account], lineSource{Import: note.Person.Number, Account: r.Account, Number: r.Number}
+		if r.Revision == 0 {
+			a.oldRecords = append(a.oldRecords, oldRecord{r, source, note.ID})
+			continue
 		}
 
-		for _, l := range a.stored {
-			importOf(l.Source.Import).add(importRow{l.ref, l.Date, l.Units})
+		i := imports[source]
+		if i == nil {
+			i = &feedImport{position: position}
+			imports[source] = i
+			a.imports = append(a.imports, i)
 		}
-		for _, note := range notes {
-			var r importRecord
-			if json.Unmarshal([]byte(note.Person.Notes), &r) != nil || !slices.Contains(aliases, r.Account) {
-				continue
+		if r.Revision > i.revision {
+			*i = feedImport{source: source, export: r.Export, opening: r.Opening, closing: r.Closing, revision: r.Revision, position: i.position, notes: i.notes}
+			parts[i] = 0
+		}
+		if r.Revision == i.revision && r.Part == parts[i] {
+			i.add(r.Rows...)
+			parts[i]++
+		}
+		if i.closing != nil {
+			i.cover(i.closing.Date)
+		}
+		i.notes = append(i.notes, note.ID)
+	}
+
+	for _, a := range ix.own {
+		for _, i := range a.imports {
+			for _, row := range i.rows {
+				ix.attribute(row, &i.source)
 			}
-			if r.Closing != nil {
-				importOf(note.Person.Number).closing = r.Closing
-				importOf(note.Person.Number).cover(r.Closing.Date)
+		}
+		a.dropSettledQuestions(ix, slices.Concat(a.waiting, a.doubled))
+		a.doubled = slices.DeleteFunc(a.doubled, func(l *line) bool { return l.Repeats == "" })
+	}
+	return nil
+}
+
+// attribute notes the first import that lists an entry. A transfer is an entry of two accounts.
+func (ix *bookIndex) attribute(row importRow, source *lineSource) {
+	for _, a := range ix.own {
+		if e := a.byKey[row.Ref]; e != nil && source.Import != unrecordedImport {
+			e.record.source = cmp.Or(e.record.source, source)
+			e.record.id = cmp.Or(e.record.id, row.ID)
+		}
+	}
+}
+
+// encode returns an import's vault entries.
+func (i *feedImport) encode(b *books.BookBalance) (notes []vault.Entry, err error) {
+	const room, bytesPerRow = vault.MaxNotes - 600, 60 // apart from the header, and from a row's ID
+	r := importRecord{
+		Account:  i.source.Account,
+		Number:   i.source.Number,
+		Revision: i.revision + 1,
+		Export:   i.export,
+		Opening:  i.opening,
+		Closing:  i.closing,
+	}
+	for rest := i.rows; len(rest) > 0 || r.Part == 0 && i.closing != nil; r.Part++ {
+		n := 0
+		for size := 0; n < len(rest); n++ {
+			id := rest[n].ID
+			if size += bytesPerRow + len(id.Kind) + len(id.ID) + len(id.Related); size > room {
+				break
 			}
-			for _, ref := range slices.Concat(r.Refs, r.Shared) {
-				ref = ref[:min(len(ref), lineRefLength)]
-				if e := a.byKey[ref]; e != nil {
-					importOf(note.Person.Number).add(importRow{ref, e.date, e.units})
-				} else if l := a.stored[ref]; l != nil {
-					importOf(note.Person.Number).add(importRow{ref, l.Date, l.Units})
-				}
+		}
+		r.Rows, rest = rest[:n], rest[n:]
+		note, err := newNote(b, importNote, i.source.Import, r)
+		if err != nil {
+			return nil, fmt.Errorf("recording the import: %w", err)
+		}
+		notes = append(notes, note)
+	}
+	return notes, nil
+}
+
+// saveFeed stores an account's changed imports and some lines, and erases other entries, in one atomic write.
+func (ix *bookIndex) saveFeed(ctx context.Context, a *ownAccount, lines []*line, erase []uuid.UUID) error {
+	var notes []vault.Entry
+	for _, i := range a.imports {
+		if !i.changed {
+			continue
+		}
+		encoded, err := i.encode(ix.balance)
+		if err != nil {
+			return err
+		}
+		notes = append(notes, encoded...)
+		erase = append(erase, i.notes...)
+
+		i.changed = false
+		i.revision++
+		i.notes = nil
+		for _, note := range encoded {
+			i.notes = append(i.notes, note.ID)
+		}
+	}
+	for _, l := range lines {
+		note, err := l.note(ix.balance)
+		if err != nil {
+			return err
+		}
+		notes = append(notes, note)
+		erase = append(erase, l.notes...)
+		l.notes = []uuid.UUID{note.ID}
+	}
+
+	if len(erase) == 0 && len(notes) <= vault.MaxBatch { // appending is much cheaper than rewriting
+		return ix.putEntries(ctx, notes)
+	}
+	_, err := ix.Vault.Replace(ctx, erase, notes)
+	return err
+}
+
+// feedLine is one movement at the bank.
+type feedLine struct {
+	ref      string
+	units    int64
+	listings []listing // oldest first
+	wording            // empty unless it may be compared
+}
+
+// listing is how one import lists a feed line.
+type listing struct {
+	file *feedImport
+	date book.Date
+	id   providerID
+}
+
+func (f *feedLine) listedBy(file *feedImport) bool {
+	return slices.ContainsFunc(f.listings, func(in listing) bool { return in.file.is(file) })
+}
+
+// feedOf returns the feed lines of an account's imports, also by reference.
+func feedOf(imports []*feedImport) (all []*feedLine, byRef map[string]*feedLine) {
+	byRef = map[string]*feedLine{}
+	for _, i := range imports {
+		for _, row := range i.rows {
+			if byRef[row.Ref] == nil {
+				byRef[row.Ref] = &feedLine{ref: row.Ref, units: row.Units}
+				all = append(all, byRef[row.Ref])
+			}
+			byRef[row.Ref].listings = append(byRef[row.Ref].listings, listing{i, row.Date, row.ID})
+		}
+	}
+	return all, byRef
+}
+
+// alignWith aligns a file with an account's feed. It reads the words of only those lines that it may compare.
+func (ix *bookIndex) alignWith(a *ownAccount, feed []*feedLine, file *feedImport, words []wording) ([]pairing, []*feedLine) {
+	amounts, refs := map[int64]bool{}, file.refs()
+	for _, row := range file.rows {
+		amounts[row.Units] = true
+	}
+
+	var compared []*feedLine
+	var comparedRefs []string
+	for _, f := range feed {
+		date := f.listings[0].date
+		isNear := file.first.AddDays(-daysToSend) <= date && (date <= file.last.AddDays(daysToSend) || date >= centuryLater(file.first))
+		if isNear && amounts[f.units] && (!refs[f.ref] || !f.listedBy(file)) {
+			compared = append(compared, f)
+			comparedRefs = append(comparedRefs, f.ref)
+		}
+	}
+	for i, w := range ix.wordings(a, comparedRefs) {
+		compared[i].wording = w
+	}
+	return align(feed, file, words)
+}
+
+// wordings returns the words of some feed lines, from their notes or their entries.
+func (ix *bookIndex) wordings(a *ownAccount, refs []string) []wording {
+	var booked []*entry
+	for _, ref := range refs {
+		if e := a.byKey[ref]; e != nil && e.details == nil {
+			booked = append(booked, e)
+		}
+	}
+	ix.describeAll(booked)
+
+	words := make([]wording, len(refs))
+	for i, ref := range refs {
+		if l := a.stored[ref]; l != nil {
+			words[i] = wordingOf(l.Line)
+		} else if e := a.byKey[ref]; e != nil {
+			words[i] = wording{who: ix.describe(e).Who, text: ix.describe(e).Text}
+		}
+	}
+	return words
+}
+
+// listUnrecorded adds the lines that no import lists to the [unrecordedImport], and returns that.
+func (ix *bookIndex) listUnrecorded(a *ownAccount, postings *books.BookStatement) *feedImport {
+	listed := map[string]bool{}
+	for _, other := range ix.own {
+		for _, i := range other.imports {
+			for _, row := range i.rows {
+				listed[row.Ref] = true
 			}
 		}
 	}
-	return err
+	at := slices.IndexFunc(a.imports, func(i *feedImport) bool { return i.source.Import == unrecordedImport })
+	all := &feedImport{source: lineSource{Import: unrecordedImport, Account: a.id.String()}}
+	if at >= 0 {
+		all = a.imports[at]
+		a.imports = slices.Delete(a.imports, at, at+1)
+	}
+
+	known := len(all.rows)
+	for _, row := range ix.bookedRows(a, postings) {
+		// A transfer may come from the other account's statement.
+		if e := a.byKey[row.Ref]; !listed[row.Ref] && (e == nil || e.record.source == nil && !e.crosses) {
+			all.add(row)
+		}
+	}
+	all.changed = all.changed || len(all.rows) > known
+	a.imports = slices.Insert(a.imports, 0, all)
+	return all
+}
+
+// bookedRows returns an account's imported entries with the dates and amounts that they were booked with.
+// It includes those that were cancelled by hand, which must not come back.
+func (ix *bookIndex) bookedRows(a *ownAccount, postings *books.BookStatement) (rows []importRow) {
+	for _, e := range a.entries {
+		if !e.amended && isLineRef(e.key) {
+			rows = append(rows, importRow{Ref: e.key, Date: e.date, Units: e.units})
+		}
+	}
+	for i := range postings.Lines {
+		l := &postings.Lines[i]
+		key := l.Ref[:min(len(l.Ref), lineRefLength)]
+		e := a.byKey[key]
+		if (e == nil && l.Type != book.Transfer || e != nil && e.amended) && isLineRef(key) && ix.postingRef(key) == l.Ref {
+			rows = append(rows, importRow{Ref: key, Date: l.Date, Units: l.Units*books.SignOf(a.Class) + sum(a.parts[key])})
+		}
+	}
+	return rows
+}
+
+func sum(amounts []int64) (total int64) {
+	for _, units := range amounts {
+		total += units
+	}
+	return total
 }

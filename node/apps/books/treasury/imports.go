@@ -1,7 +1,6 @@
 package treasury
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -18,33 +17,6 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 )
-
-// importNote is the Name of a vault entry that records which lines were booked from a file. Its
-// Number is the import's ID, and its Notes hold an importRecord as JSON. A large import takes
-// several entries.
-const importNote = "import of a bank statement"
-
-// These keep an importRecord below [vault.MaxNotes].
-const (
-	refsPerRecord = 100
-	idsPerRecord  = 18
-)
-
-type importRecord struct {
-	Account string       `json:"account"`          // one of its aliases
-	Number  string       `json:"number,omitempty"` // the account at the bank, if the user selected one
-	Refs    []string     `json:"refs"`
-	IDs     []providerID `json:"ids,omitempty"`    // one for each of Refs, or none
-	Shared  []string     `json:"shared,omitempty"` // in place of Refs: lines that another file has too
-
-	Closing *closingBalance `json:"closing,omitempty"` // in place of Refs
-}
-
-// closingBalance is the last balance of a statement.
-type closingBalance struct {
-	Date  book.Date `json:"date"`
-	Units int64     `json:"units"` // with the bank's sign
-}
 
 // SayReverse is the option to reverse an import.
 const SayReverse problem.Option = "reverse"
@@ -82,32 +54,6 @@ type bookedLine struct {
 	id     providerID
 }
 
-// bookedLines calls each with the records of a book's lines, and returns their imports, oldest first.
-func (t *Treasury) bookedLines(b *books.BookBalance, each func(key string, _ bookedLine)) (imports []*lineSource, err error) {
-	entries, err := t.notes(b, importNote)
-	for _, e := range entries {
-		var r importRecord
-		if json.Unmarshal([]byte(e.Person.Notes), &r) != nil || len(r.Refs) == 0 {
-			continue
-		}
-		source := &lineSource{Import: e.Person.Number, Account: r.Account, Number: r.Number}
-		imports = append(imports, source)
-		for i, ref := range r.Refs { // if an import was interrupted or reversed, a later one booked the line
-			booked := bookedLine{source: source}
-			if i < len(r.IDs) {
-				booked.id = r.IDs[i]
-			}
-			each(ref[:min(len(ref), lineRefLength)], booked)
-		}
-	}
-	return imports, err
-}
-
-// recordedImports returns the imports that have booked lines, oldest first.
-func (t *Treasury) recordedImports(b *books.BookBalance) ([]*lineSource, error) {
-	return t.bookedLines(b, func(string, bookedLine) {})
-}
-
 // sameFile reports whether a line came from the file that is being imported.
 func (s *statement) sameFile(source *lineSource) bool {
 	return s.file != nil && source != nil && slices.Contains(s.file.ids, source.Import) &&
@@ -117,12 +63,7 @@ func (s *statement) sameFile(source *lineSource) bool {
 // checkReading refuses to take more lines from a file while the book has lines from it that the
 // current reading does not yield: the same money would be booked twice.
 func (s *statement) checkReading() error {
-	stale := 0
-	for _, e := range s.account.entries {
-		if !e.taken && s.sameFile(e.record.source) {
-			stale++
-		}
-	}
+	stale := s.file.misread
 	if stale == 0 || len(s.acts) == 0 && !slices.ContainsFunc(s.lines, func(l *line) bool { return s.out.Lines[l.at].State == LineWrong }) {
 		return nil
 	}
@@ -130,70 +71,12 @@ func (s *statement) checkReading() error {
 		"this file was imported before and read differently (%s), so nothing was written", problem.Plural(stale, "line differs", "lines differ"))
 }
 
-// record returns the vault entries that list the lines about to be booked.
-func (s *statement) record(acts []bankAct) (entries []privateEntry, err error) {
-	var sources []*lineSource
-	bySource := map[*lineSource][]bankAct{}
-	size := refsPerRecord
-	for _, a := range acts {
-		if bySource[a.line.Source] == nil {
-			sources = append(sources, a.line.Source)
-		}
-		bySource[a.line.Source] = append(bySource[a.line.Source], a)
-		if a.line.ID != "" || a.line.Related != "" {
-			size = idsPerRecord
-		}
-	}
-
-	for _, source := range sources {
-		for some := range slices.Chunk(bySource[source], size) {
-			r := importRecord{Account: source.Account, Number: source.Number}
-			for _, a := range some {
-				r.Refs = append(r.Refs, a.ref)
-				if size == idsPerRecord {
-					r.IDs = append(r.IDs, a.line.providerID())
-				}
-			}
-			e, err := newNote(s.balance, importNote, source.Import, r)
-			if err != nil {
-				return nil, err
-			}
-			entries = append(entries, privateEntry{Entry: s.deriver.Entry(s.bookID, source.Import, e.Person.Notes, e.Person)})
-		}
-	}
-	return entries, nil
-}
-
-// recordClosing stores the file's closing balance, if it has one, for reconciliation.
-func (s *statement) recordClosing(ctx context.Context, held *bank.Held) error {
-	if held == nil || len(s.lines) == 0 {
-		return nil
-	}
-	r := importRecord{Account: s.file.Account, Closing: &closingBalance{held.Date, held.Units}}
-	e, err := newNote(s.balance, importNote, s.file.Import, r)
-	if err != nil {
-		return err
-	}
-	_, err = s.put(ctx, []privateEntry{{Entry: s.deriver.Entry(s.bookID, s.file.Import, e.Person.Notes, e.Person)}})
-	return err
-}
-
-// hasClosings reports whether any import has a closing balance, without parsing the records.
-func (t *Treasury) hasClosings(b *books.BookBalance) (bool, error) {
+// hasImportsToCheck reports whether an import has a closing balance or needs conversion, without parsing the records.
+func (t *Treasury) hasImportsToCheck(b *books.BookBalance) (bool, error) {
 	notes, err := t.notes(b, importNote)
-	return slices.ContainsFunc(notes, func(e vault.Entry) bool { return strings.Contains(e.Person.Notes, `"closing":`) }), err
-}
-
-// eachClosing calls do for the closing balance of each import, oldest first.
-func (t *Treasury) eachClosing(b *books.BookBalance, do func(*vault.Entry, *importRecord)) error {
-	entries, err := t.notes(b, importNote)
-	for i := range entries {
-		var r importRecord
-		if json.Unmarshal([]byte(entries[i].Person.Notes), &r) == nil && r.Closing != nil {
-			do(&entries[i], &r)
-		}
-	}
-	return err
+	return slices.ContainsFunc(notes, func(e vault.Entry) bool {
+		return strings.Contains(e.Person.Notes, `"closing":`) || !strings.Contains(e.Person.Notes, `"revision":`)
+	}), err
 }
 
 // PastImport summarises what remains of the import of one file.
@@ -214,16 +97,9 @@ type PastImport struct {
 	// Unrecorded is set if its lines were found by reading the file again; see [ReverseFile].
 	Unrecorded bool `json:"unrecorded,omitempty"`
 
-	units int64
-	keys  map[string]bool // of its entries
-	notes []uuid.UUID     // its stored lines and rules
-}
-
-func (i *PastImport) cover(a *ownAccount, date book.Date) {
-	i.Account = a.Label
-	i.Asset = a.Asset
-	i.Since = min(cmp.Or(i.Since, date), date)
-	i.Until = max(i.Until, date)
+	units    int64
+	position int
+	notes    []uuid.UUID // its rules
 }
 
 // Imports lists the imports into a book that are not reversed, newest first.
@@ -232,126 +108,72 @@ func (t *Treasury) Imports(ctx context.Context, q books.BookQuestion, p problem.
 	if err != nil {
 		return nil, err
 	}
-	all, err := t.pastImports(ctx, q, b, new(undo), p)
-	return slices.DeleteFunc(all, func(i PastImport) bool { return i.Account == "" }), err
-}
-
-// pastImports is like Imports, but includes those that left nothing but rules. It also fills in the
-// lines that u keeps.
-func (t *Treasury) pastImports(ctx context.Context, q books.BookQuestion, b *books.BookBalance, u *undo, p problem.Progress) ([]PastImport, error) {
-	sources, err := t.recordedImports(b)
-	if err != nil {
+	if notes, err := t.notes(b, importNote, lineNote); err != nil || len(notes) == 0 {
 		return nil, err
 	}
-	stored, err := t.storedLines(b)
-	if err != nil {
-		return nil, err
-	}
-	shares, err := t.sharedLines(b)
+	ix, err := t.indexAll(ctx, q, b, p)
 	if err != nil {
 		return nil, err
 	}
 	rules, err := t.notes(b, ruleNote)
-	if err != nil || len(sources)+len(stored)+len(rules)+len(shares.notes)+len(u.unrecorded) == 0 {
-		return nil, err
-	}
-	ix, err := t.indexBook(ctx, q, b, stored, p)
-	if err != nil {
-		return nil, err
-	}
-
-	var order []*PastImport
-	byID := map[string]*PastImport{}
-	get := func(id string) *PastImport {
-		if byID[id] == nil {
-			byID[id] = &PastImport{ID: id, keys: map[string]bool{}}
-			order = append(order, byID[id])
-		}
-		return byID[id]
-	}
-	for _, source := range sources {
-		get(source.Import)
-	}
-	for _, l := range stored {
-		i := get(l.Source.Import)
-		i.notes = append(i.notes, l.notes...)
-	}
-	for _, e := range rules {
-		i := get(e.Person.Number)
-		i.Rules++
-		i.notes = append(i.notes, e.ID)
-	}
-	for _, e := range shares.notes {
-		i := get(e.Person.Number)
-		i.notes = append(i.notes, e.ID)
-	}
-	// share counts a line for all imports that have it, and returns the one that takes it over from u, if any.
-	share := func(a *ownAccount, ref string, date book.Date, owner *lineSource) *lineSource {
-		others := shares.besides(ref, owner)
-		if len(others) == 0 {
-			return nil
-		}
-		for _, source := range append(others, owner) {
-			if source != nil && slices.Contains(a.id.Keys(), source.Account) {
-				i := get(source.Import)
-				i.cover(a, date)
-				i.Shared++
-			}
-		}
-		if owner == nil || u.id == "" || owner.Import != u.id {
-			return nil
-		}
-		return others[0]
-	}
-	for _, a := range ix.own {
-		aliases := a.id.Keys()
-		for _, e := range a.entries {
-			e.record.source = cmp.Or(e.record.source, u.unrecorded[e.key])
-			if heir := share(a, e.key, e.date, e.record.source); heir != nil {
-				u.keepEntry(e, heir)
-				continue
-			}
-			if e.record.source == nil {
-				continue
-			}
-			i := get(e.record.source.Import)
-			i.keys[e.key] = true // even if it was amended into another account
-			if slices.Contains(aliases, e.record.source.Account) {
-				i.cover(a, e.date)
-				i.units += e.units * books.SignOf(a.Class)
-			}
-		}
-		for _, l := range a.stored {
-			if heir := share(a, l.ref, l.Date, l.Source); heir != nil {
-				u.keepLine(l, heir)
-				continue
-			}
-			i := get(l.Source.Import)
-			if len(i.keys) == 0 { // otherwise the dates are those of the booked lines
-				i.cover(a, l.Date)
-			}
-			if l.Matched == nil {
-				i.Waiting++
-			} else {
-				i.Matched++
-			}
-			if i.ID == u.id {
-				u.clearings = append(u.clearings, a.restoredClearings(l)...)
-			}
-		}
-	}
 
 	var all []PastImport
-	for _, i := range slices.Backward(order) {
-		i.Lines = len(i.keys)
-		if i.Account != "" {
-			i.Net = i.Asset.Text(i.units)
-		}
-		if i.ID != "" && i.Lines+i.Shared+len(i.notes) > 0 {
-			all = append(all, *i)
+	for _, a := range ix.own {
+		_, feed := feedOf(a.imports)
+		for _, file := range a.imports {
+			if file.source.Import != unrecordedImport {
+				isFirst := func(f *feedLine) bool { return f.listings[0].file == file }
+				all = append(all, ix.summarise(a, file, feed, rules, isFirst))
+			}
 		}
 	}
-	return all, nil
+	slices.SortFunc(all, func(a, b PastImport) int { return b.position - a.position })
+	return all, err
+}
+
+// summarise describes an import. Its totals are those of the lines that count.
+func (ix *bookIndex) summarise(a *ownAccount, file *feedImport, feed map[string]*feedLine, rules []vault.Entry, counts func(*feedLine) bool) PastImport {
+	i := PastImport{
+		ID:       file.source.Import,
+		Account:  a.Label,
+		Asset:    a.Asset,
+		Since:    file.first,
+		Until:    file.last,
+		position: file.position,
+	}
+	for _, row := range file.rows {
+		f, l := feed[row.Ref], a.stored[row.Ref]
+		if slices.ContainsFunc(f.listings, func(in listing) bool { return in.file != file }) {
+			i.Shared++
+		}
+		isBooked := func(in *ownAccount) bool { return in.byKey[row.Ref] != nil } // it may have been amended into another account
+		switch {
+		case !counts(f):
+		case l == nil && slices.ContainsFunc(ix.own, isBooked):
+			i.Lines++
+			if e := a.byKey[row.Ref]; e != nil {
+				i.units += e.units * books.SignOf(a.Class)
+			}
+		case l == nil, l.LeftOut != "":
+		case l.Matched == nil:
+			i.Waiting++
+		default:
+			i.Matched++
+		}
+	}
+	i.Net = a.Asset.Text(i.units)
+
+	for _, note := range rules {
+		var r struct{ Says string }
+		if note.Person.Number != i.ID || json.Unmarshal([]byte(note.Person.Notes), &r) != nil {
+			continue
+		}
+		if f := feed[r.Says]; f == nil || counts(f) { // a rule that leaves out a line stays with it
+			i.Rules++
+			i.notes = append(i.notes, note.ID)
+		}
+	}
+	return i
 }
 
 // ImportOf returns the ID under which a file is imported into an account.

@@ -20,9 +20,10 @@ import (
 // are not stored, so they always follow from the current book and rules.
 type Inbox struct {
 	books.BookName
-	Waiting int          `json:"waiting"`
-	Groups  []InboxGroup `json:"groups"` // in the order in which to answer them: duplicates, then money in
-	Gaps    []BalanceGap `json:"gaps,omitempty"`
+	Waiting int            `json:"waiting"`
+	Groups  []InboxGroup   `json:"groups"` // in the order in which to answer them: duplicates, then money in
+	Gaps    []BalanceGap   `json:"gaps,omitempty"`
+	Doubled []DoubledEntry `json:"doubled,omitempty"`
 }
 
 // InboxGroup holds the waiting lines of an account that have the same reason and suggestion.
@@ -64,7 +65,7 @@ func (l *ImportedLine) acceptable() bool {
 }
 
 // indexInbox is like [Treasury.indexBook], but does not read the book if the vault has neither lines nor
-// closing balances.
+// imports to check.
 func (t *Treasury) indexInbox(ctx context.Context, q books.BookQuestion, p problem.Progress) (*bookIndex, error) {
 	if t.Vault == nil {
 		return nil, vault.ErrNoVault
@@ -80,7 +81,7 @@ func (t *Treasury) indexInbox(ctx context.Context, q books.BookQuestion, p probl
 	}
 	incomplete := books.RequireHistory(b)
 	if len(stored) == 0 {
-		if found, err := t.hasClosings(b); err != nil || !found || incomplete != nil {
+		if found, err := t.hasImportsToCheck(b); err != nil || !found || incomplete != nil {
 			return &bookIndex{Treasury: t, balance: b}, err
 		}
 	}
@@ -121,6 +122,7 @@ func (ix *bookIndex) inbox(ctx context.Context, p problem.Progress) (*Inbox, err
 	}
 	inbox := &Inbox{BookName: ix.balance.BookName, Groups: []InboxGroup{}}
 	for _, a := range ix.own {
+		inbox.Doubled = append(inbox.Doubled, ix.listDoubled(a)...)
 		if len(a.waiting) == 0 {
 			continue
 		}

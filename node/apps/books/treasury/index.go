@@ -73,15 +73,17 @@ type accountKey struct {
 // ownAccount is a holding or card account, with its entries that are not reversed.
 type ownAccount struct {
 	*books.BookAccount
-	id       books.StableID
-	entries  []*entry
-	byKey    map[string]*entry
-	byAmount map[int64][]*entry
-	parts    map[string][]int64 // the amounts of the further parts of split lines, by key
-	stored   map[string]*line   // by reference
-	waiting  []*line
-	pairable map[int64][]*line // the waiting lines, by amount
-	imports  []*feedImport     // oldest first
+	id         books.StableID
+	entries    []*entry
+	byKey      map[string]*entry
+	byAmount   map[int64][]*entry
+	parts      map[string][]int64 // the amounts of the further parts of split lines, by key
+	stored     map[string]*line   // by reference
+	waiting    []*line
+	pairable   map[int64][]*line // the waiting lines, by amount
+	doubled    []*line           // the booked lines that may be repeats
+	oldRecords []oldRecord
+	imports    []*feedImport // oldest first
 }
 
 // bookIndex indexes a book's accounts, entries, rules and waiting lines.
@@ -91,15 +93,25 @@ type bookIndex struct {
 	balance  *books.BookBalance
 	own      []*ownAccount
 	byLabel  map[accountKey]*ownAccount
+	byAlias  map[string]*ownAccount
 	known    map[string]bool // the references of all transactions
 	changes  fundChanges
 	rules    *Rules
-	shares   shares  // loaded only if a waiting line is not guarded
 	stale    []*line // stored lines that have been booked since
 	err      error   // the first failure to read a name
 }
 
-// indexBook reads a book in one pass. The stored lines are those of [Treasury.storedLines].
+// indexAll is like [Treasury.indexBook], and reads the stored lines itself.
+func (t *Treasury) indexAll(ctx context.Context, q books.BookQuestion, b *books.BookBalance, p problem.Progress) (*bookIndex, error) {
+	stored, err := t.storedLines(b)
+	if err != nil {
+		return nil, err
+	}
+	return t.indexBook(ctx, q, b, stored, p)
+}
+
+// indexBook reads a book in one pass. The stored lines are those of [Treasury.storedLines]. It first converts
+// the data of releases without a feed.
 func (t *Treasury) indexBook(ctx context.Context, q books.BookQuestion, b *books.BookBalance, stored []*line, p problem.Progress) (*bookIndex, error) {
 	ix, err := t.indexWith(q, b, stored, func(add func(*books.BookTransaction)) error {
 		return t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
@@ -110,30 +122,23 @@ func (t *Treasury) indexBook(ctx context.Context, q books.BookQuestion, b *books
 	if err != nil {
 		return nil, err
 	}
-	return ix, cmp.Or(ix.loadRecords(), ix.loadImports())
-}
-
-// loadRecords gives the imported entries their imports and provider IDs.
-func (ix *bookIndex) loadRecords() error {
-	_, err := ix.bookedLines(ix.balance, func(key string, booked bookedLine) {
-		for _, a := range ix.own {
-			if e := a.byKey[key]; e != nil {
-				e.record = booked
-			}
-		}
-	})
-	if err != nil || !ix.hasUnguardedLines() {
-		return err
+	if err := ix.loadImports(); err != nil {
+		return nil, err
+	}
+	if !slices.ContainsFunc(ix.own, (*ownAccount).needsConversion) || q.Unjoined || books.RequireHistory(b) != nil {
+		return ix, nil
 	}
 
-	ix.shares, err = ix.sharedLines(ix.balance)
-	return err
+	if err := ix.convert(ctx); err != nil {
+		return nil, err
+	}
+	return t.indexAll(ctx, q, b, p)
 }
 
-// indexWith is like indexBook, for the transactions that read supplies, and without their records.
+// indexWith is like indexBook, for the transactions that read supplies, and without the imports.
 func (t *Treasury) indexWith(q books.BookQuestion, b *books.BookBalance, stored []*line, read func(add func(*books.BookTransaction)) error) (*bookIndex, error) {
 	ix := &bookIndex{Treasury: t, question: q, balance: b, byLabel: map[accountKey]*ownAccount{}, known: map[string]bool{}, changes: fundChanges{}}
-	byAlias := map[string]*ownAccount{}
+	ix.byAlias = map[string]*ownAccount{}
 	for i := range b.Accounts {
 		a := &ownAccount{
 			BookAccount: &b.Accounts[i],
@@ -152,7 +157,7 @@ func (t *Treasury) indexWith(q books.BookQuestion, b *books.BookBalance, stored 
 			ix.byLabel[key] = a
 		}
 		for _, alias := range a.id.Keys() {
-			byAlias[alias] = a
+			ix.byAlias[alias] = a
 		}
 	}
 
@@ -182,7 +187,7 @@ func (t *Treasury) indexWith(q books.BookQuestion, b *books.BookBalance, stored 
 		}
 	}
 	for _, l := range stored {
-		if a := byAlias[l.Source.Account]; a != nil {
+		if a := ix.byAlias[l.Source.Account]; a != nil {
 			ix.place(a, l)
 		}
 	}
@@ -271,10 +276,17 @@ func (c fundChanges) until(a *ownAccount, fund string, date book.Date) (units in
 // place checks a stored line against the ledger.
 func (ix *bookIndex) place(a *ownAccount, l *line) {
 	if ix.known[ix.postingRef(l.ref)] {
-		ix.stale = append(ix.stale, l)
+		if l.Repeats != "" && a.byKey[l.ref] != nil {
+			a.doubled = append(a.doubled, l)
+		} else {
+			ix.stale = append(ix.stale, l)
+		}
 		return
 	}
 	a.stored[l.ref] = l
+	if l.LeftOut != "" {
+		return
+	}
 	if len(l.Matched) == 0 || slices.ContainsFunc(l.Matched, func(key string) bool { return a.byKey[key] == nil }) {
 		l.Matched = nil
 		a.waiting = append(a.waiting, l)

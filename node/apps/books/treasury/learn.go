@@ -44,7 +44,7 @@ func (r Rules) with(more ...Rule) *Rules {
 func (s *statement) learned(l *line) (rules []Rule) {
 	told := &s.out.Lines[l.at]
 	switch {
-	case told.By != ByPerson || told.State == LineAlike || told.Parts != nil:
+	case told.By != ByPerson || told.State == LineAlike || told.State == LineSkipped && l.Repeats != "" || told.Parts != nil:
 		return nil
 	case told.State == LineSkipped: // skipping does not carry over to similar lines
 		return []Rule{{Says: l.ref, Way: l.way(), Answer: Answer{What: AsSkipped}}}

@@ -19,7 +19,8 @@ import (
 )
 
 // lineNote is the Name of a vault entry for a line that has no transaction of its own, because it
-// waits or is matched. Its Number is the line's reference, and its Notes hold a line as JSON. The newest
+// waits, is matched or is left out. A booked line keeps it while it may be a repeat.
+// Its Number is the line's reference, and its Notes hold a line as JSON. The newest
 // entry for a reference counts.
 //
 // The ledger decides whether such a line waits, so a restored vault cannot revive a booked line, and a
@@ -41,17 +42,8 @@ type lineSource struct {
 type line struct {
 	*bank.Line `json:"-"`
 	Source     *lineSource `json:"source"`
-	Matched    []string    `json:"matched,omitempty"` // the keys of the entries that it is
-	// Resembles is the key of an entry or waiting line from another file that may be this line. Without
-	// the file, it could not be told from the line's neighbours.
-	Resembles string `json:"resembles,omitempty"`
-	Distinct  bool   `json:"distinct,omitempty"` // a person rejected the suggested match
-	Question  string `json:"question,omitempty"` // why only a person may book it
-	// Guarded means that a copy of the line from another file could only be booked after a question.
-	// Lines that release 0.3.0 stored are not guarded.
-	Guarded bool `json:"guarded,omitempty"`
-	// ClearedBefore has the clearing dates that matching the line replaced, by key, for an undo.
-	ClearedBefore map[string]book.Date `json:"cleared_before,omitempty"`
+	lineState
+	Aligned bool `json:"aligned"` // false if a release without a feed stored it
 
 	ref   string
 	said  phrase      // its name and text
@@ -61,8 +53,28 @@ type line struct {
 	twin  match[*entry]
 	score int // its resemblance to its closest inexact candidate
 
-	firstSource *lineSource // the import that stored it, if that was an earlier one
+	earlier    *line  // its stored form, if it is a row of the file that is being imported
+	rewordedAs string // its derived reference, if the feed has it in other words
 }
+
+// lineState is the decision about a line that is not booked, or the question about one that is.
+type lineState struct {
+	Matched  []string `json:"matched,omitempty"`  // the keys of the entries that it is
+	LeftOut  string   `json:"left_out,omitempty"` // leftOutForGood or leftOutOfPlan
+	Distinct bool     `json:"distinct,omitempty"` // a person rejected the suggested match
+	Question string   `json:"question,omitempty"` // why only a person may book it
+	// Repeats is the reference of a feed line that may be the same payment.
+	Repeats string `json:"repeats,omitempty"`
+	Doubt   doubt  `json:"doubt,omitempty"`
+	// ClearedBefore has the clearing dates that matching the line replaced, by key, for an undo.
+	ClearedBefore map[string]book.Date `json:"cleared_before,omitempty"`
+}
+
+// Values of [lineState.LeftOut].
+const (
+	leftOutForGood = "answer"
+	leftOutOfPlan  = "plan" // the next import of the line offers it again
+)
 
 // storedLine is the JSON form of a line.
 type storedLine struct {
@@ -130,6 +142,10 @@ func (l *line) prepare() {
 	l.Kind = cmp.Or(l.Kind, bank.KindPayment)
 	l.said = phraseOf(l.Name, l.Who, l.Text)
 	l.noted = phraseOf(l.Note, l.Fund, l.Category)
+}
+
+func compareLines(a, b *line) int {
+	return cmp.Or(cmp.Compare(a.Date, b.Date), strings.Compare(a.ref, b.ref))
 }
 
 func (l *line) size() int64     { return max(l.Units, -l.Units) }
@@ -209,6 +225,7 @@ func newNote(b *books.BookBalance, name, number string, value any) (vault.Entry,
 
 // note returns the line's vault entry. A line that does not fit is shortened, and left to a person.
 func (l *line) note(b *books.BookBalance) (vault.Entry, error) {
+	l.Aligned = true
 	e, err := newNote(b, lineNote, l.ref, storedLine{cellsOf(l.Line), l})
 	if err == nil {
 		return e, nil
@@ -297,6 +314,24 @@ func (t *Treasury) forgetNotes(ctx context.Context, ids []uuid.UUID) (err error)
 // transaction commits to these, so they are erased with the person whom they name.
 func IsBookingNote(p *vault.Person) bool {
 	return p.Name == lineNote || p.Name == ruleNote || p.Name == oldRuleNote
+}
+
+const detailsErased = "its details were erased, so look it up in the statement"
+
+// WithoutDetails returns what stays of an erased statement line: its date, its amount and the decision about
+// it. It reports false for any other entry.
+func WithoutDetails(e vault.Entry) (vault.Entry, bool) {
+	stored := storedLine{State: new(line)}
+	if e.Person.Name != lineNote || json.Unmarshal([]byte(e.Person.Notes), &stored) != nil || stored.State == nil {
+		return vault.Entry{}, false
+	}
+	stored.Texts = nil
+	stored.Parts = nil
+	stored.State.Question = detailsErased
+
+	text, err := json.Marshal(stored)
+	e.Person.Notes = string(text)
+	return vault.NewEntry(e.Ballot, e.Person), err == nil && e.Person.Check() == nil
 }
 
 // BookingNoteNames reports whether such an entry names a person. It does not if its own counterparty has a

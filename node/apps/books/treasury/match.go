@@ -99,23 +99,21 @@ func (l *line) near(date book.Date) bool {
 	return -daysApart <= late && late <= most
 }
 
-// inOtherZones returns the dates that an export in another time zone may give the line.
-func (l *line) inOtherZones() []book.Date { return []book.Date{l.Date.AddDays(-1), l.Date.AddDays(1)} }
-
 // centuryLater returns the date that release 0.1.0 gave a line from before 2000 with a two-digit year.
-func (l *line) centuryLater() book.Date { return l.Date.AddMonths(100 * 12) }
+func centuryLater(date book.Date) book.Date { return date.AddMonths(100 * 12) }
 
-// matchEntries finds the entry that each line may be. Each entry takes one line, and better evidence
+// matchEntries finds the typed entry or the transfer that each line may be.
+// Each entry takes one line, and better evidence
 // chooses first.
 func (s *statement) matchEntries(lines []*line) {
 	free := map[int64][]*entry{}
 	var byHand []*entry
 	for _, e := range s.account.entries {
-		if e.taken {
+		if e.taken || s.hasLine(e) {
 			continue
 		}
 		free[e.units] = append(free[e.units], e)
-		if e.link == nil && !derivedRef.MatchString(e.key) {
+		if !derivedRef.MatchString(e.key) {
 			byHand = append(byHand, e)
 		}
 	}
@@ -123,18 +121,15 @@ func (s *statement) matchEntries(lines []*line) {
 		return
 	}
 
-	for _, least := range []grade{sameID, exact, likely, doubtful} {
+	for _, least := range []grade{exact, likely, doubtful} {
 		for _, l := range lines {
-			if l.twin.grade != unrelated || least == sameID && l.ID == "" {
+			if l.twin.grade != unrelated {
 				continue
 			}
 			first, last := l.Date.AddDays(-daysToClear), l.Date.AddDays(daysToClear)
 			m := s.matchEntry(l, within(free[l.Units], first, last))
 			if m.grade == unrelated && least == doubtful {
 				m = s.matchDeposit(l, within(byHand, first, l.Date.AddDays(daysApart)))
-			}
-			if m.grade == unrelated && least == doubtful {
-				m = s.matchEntry(l, within(free[l.Units], l.centuryLater(), l.centuryLater()))
 			}
 			l.score = m.score
 			if m.grade >= least {
@@ -159,10 +154,6 @@ func (s *statement) matchEntry(l *line, candidates []*entry) match[*entry] {
 		switch {
 		case e.taken:
 			return unrelated
-		case s.hasLine(e) && (s.file != nil || l.Resembles == e.key):
-			return s.gradeImported(e, l, ruled.Who)
-		case s.hasLine(e):
-			return s.gradeBookedCopy(e, l, ruled.Who)
 		case e.cleared == 0 && l.Date > e.date && !l.near(e.date): // it is known to be late
 			return s.gradeLate(e, l, ruled)
 		case e.crosses:
@@ -178,9 +169,6 @@ func (s *statement) matchEntry(l *line, candidates []*entry) match[*entry] {
 	}
 
 	m := closest(l, candidates, gradeOf, s.entryText)
-	if m.grade != unrelated && m.grade < exact && s.hasLine(m.found[0]) && s.prefersWaitingLine(l, m.score) {
-		return match[*entry]{}
-	}
 	if m.tied && (m.found[0].crosses || m.found[0].date == l.Date) { // such entries are interchangeable
 		m.tied = false
 	}
@@ -208,46 +196,6 @@ func (e *entry) importedInto(aliases []string) bool {
 		return slices.Contains(aliases, e.record.source.Account)
 	}
 	return !e.crosses && strings.HasPrefix(e.key, "b-")
-}
-
-// gradeImported compares a line with one that was imported before under another reference: from another
-// kind of export, with other columns, or by another release.
-func (s *statement) gradeImported(e *entry, l *line, alias string) grade {
-	date, id := e.date, e.record.id
-	viaLink := e.link != nil && (e.crosses || date != l.Date || !strings.HasPrefix(e.key, "b-"))
-	if viaLink {
-		date = e.link.Date
-		id = e.link.providerID()
-	}
-	if id.same(l.providerID()) && slices.Contains(l.inOtherZones(), date) {
-		return doubtful
-	}
-	if date != l.Date && date != l.centuryLater() && !slices.Contains(l.Dates[:], date) {
-		return unrelated
-	}
-	who, text := s.describe(e).Who, s.describe(e).Text
-	if viaLink {
-		who = e.link.Party()
-		text = e.link.Text
-	}
-
-	g := gradeName(who, l, alias)
-	if was := phraseOf(who, text); g != exact && (was.hasWords(l.said) || l.said.hasWords(was)) {
-		g = exact
-	} else if who == "" && text != "" && l.Text != "" {
-		g = unrelated
-	}
-	switch {
-	case date != l.Date && id.ID != "" && l.ID != "" && !id.same(l.providerID()):
-		return unrelated
-	case date != l.Date:
-		return min(g, doubtful)
-	case id.same(l.providerID()):
-		return sameID
-	case s.sameFile(e.record.source):
-		return exact
-	}
-	return max(g, doubtful)
 }
 
 // matchDeposit finds two entries of one day, or all of them, that add up to a line.

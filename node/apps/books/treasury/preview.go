@@ -18,13 +18,14 @@ import (
 // previewInbox is like [ListInbox], and also returns the index that it used.
 func (t *Treasury) previewInbox(ctx context.Context, b *books.BookBalance, stored []*line) (*bookIndex, *Inbox, error) {
 	q := books.BookQuestion{Book: b.ID.String()}
-	if len(stored) > 0 && books.RequireHistory(b) == nil {
+	isOld := func(l *line) bool { return !l.Aligned }
+	if len(stored) > 0 && books.RequireHistory(b) == nil && !slices.ContainsFunc(stored, isOld) {
 		filter := newRelevance(b, stored)
 		ix, err := t.indexWith(q, b, stored, func(add func(*books.BookTransaction)) error {
 			return books.SelectTransactions(ctx, t.Books, q, filter.keep, add)
 		})
 		if err == nil && (!filter.skipped || ix.needsRecords()) {
-			err = ix.loadRecords()
+			err = ix.loadImports()
 		}
 		if err != nil {
 			return nil, nil, err
@@ -47,8 +48,8 @@ func (t *Treasury) previewInbox(ctx context.Context, b *books.BookBalance, store
 func (ix *bookIndex) needsRecords() bool {
 	ambiguous := func(e *entry) bool { return e.crosses || e.amended } // it may be from another account's statement
 	for _, a := range ix.own {
-		for _, l := range a.waiting {
-			if !l.Guarded || l.Resembles != "" || l.mayBeCopy() || slices.ContainsFunc(a.byAmount[l.Units], ambiguous) {
+		for _, l := range slices.Concat(a.waiting, a.doubled) {
+			if l.Repeats != "" || slices.ContainsFunc(a.byAmount[l.Units], ambiguous) {
 				return true
 			}
 		}
@@ -73,10 +74,10 @@ func newRelevance(b *books.BookBalance, stored []*line) *relevance {
 	}
 
 	for _, l := range stored {
-		for _, ref := range append([]string{l.ref, l.Resembles}, l.Matched...) {
+		for _, ref := range append([]string{l.ref, l.Repeats}, l.Matched...) {
 			r.named[ref] = true
 		}
-		for days := -daysToSend; days <= daysToSend && l.Matched == nil; days++ {
+		for days := -daysToSend; days <= daysToSend && l.Matched == nil && l.LeftOut == ""; days++ {
 			r.near[dayAmount{l.Date.AddDays(days), l.size()}] = true
 		}
 	}

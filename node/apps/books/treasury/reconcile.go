@@ -69,11 +69,7 @@ func Compare(ctx context.Context, t *Treasury, in Reconciling) (*Comparison, err
 	if err != nil {
 		return nil, err
 	}
-	stored, err := t.storedLines(b)
-	if err != nil {
-		return nil, err
-	}
-	ix, err := t.indexBook(ctx, in.BookQuestion, b, stored, nil)
+	ix, err := t.indexAll(ctx, in.BookQuestion, b, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -120,7 +116,7 @@ func Reconcile(ctx context.Context, t *Treasury, in Reconciling) error {
 	if err := t.writeRecords(ctx, c.balance, c.records); err != nil || c.FirstGap == nil {
 		return err
 	}
-	_, err = CheckBalances(ctx, t, in.BookQuestion, nil)
+	_, _, err = CheckStatements(ctx, t, in.BookQuestion, nil)
 	return err
 }
 

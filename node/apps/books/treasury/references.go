@@ -2,241 +2,252 @@ package treasury
 
 import (
 	"cmp"
-	"context"
 	"crypto/sha256"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
+	"unicode"
 
-	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/base/vault"
 )
 
-// A line's reference is a keyed hash of its account's stable ID and its contents. A line that was
-// imported before keeps the reference that it got then, even if that was derived from another of the
-// account's IDs, or with the key of an earlier treasurer.
-
-// skippedNote is the Name of a vault entry that identifies a skipped line without the key. Its Number
-// is the line's reference, and its Notes hold the line's fingerprint.
-const skippedNote = "skipped line of a bank statement"
+// A new feed line's reference is a keyed hash of its account's stable ID and its contents, so that a saved
+// plan and a repeated import find it. It is given once. Later files are aligned with the feed instead.
 
 // derivedRef matches a line's reference at the start of a transaction's; see postingRef.
 var derivedRef = regexp.MustCompile(`^b-[0-9a-f]{20}`)
 
 const lineRefLength = len("b-") + 20
 
-// fields returns the texts that identify a line of an account.
+func isLineRef(ref string) bool {
+	return len(ref) == lineRefLength && strings.HasPrefix(ref, "b-") && strings.Trim(ref[2:], "0123456789abcdef") == ""
+}
+
+// fields returns the texts from which a line's reference is derived.
 func (s *statement) fields(account string, l *bank.Line) []string {
 	return []string{account, l.Date.String(), s.out.Asset.Text(l.Units), l.Who, l.Text, strconv.Itoa(l.Alike)}
 }
 
-func (s *statement) fingerprint(l *bank.Line) string {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q", s.fields(s.account.id.String(), l)))
-	return fmt.Sprintf("%x", sum[:8])
-}
-
-// noteSkipped returns the vault entry for a skipped line.
-func (s *statement) noteSkipped(l *line) privateEntry {
-	p := vault.Person{Name: skippedNote, Number: l.ref, Notes: s.fingerprint(l.Line)}
-	return privateEntry{Entry: s.deriver.Entry(s.bookID, l.ref, p.Notes, p)}
-}
-
-// findReferences gives each line of a file its reference. It rejects answers that match none of the
-// lines, since they belong to another statement.
-func (s *statement) findReferences(ctx context.Context, of *books.BookStatement, p problem.Progress) error {
-	decided := map[string]bool{} // the references that a rule, an answer or the inbox names
-	for _, r := range s.rules.Rules {
-		decided[r.Says] = true
+// joinFeed aligns the file with the account's feed, and gives each of its lines a reference. It rejects
+// answers that match none of the lines, since they belong to another statement.
+func (s *statement) joinFeed(read *bank.Statement, postings *books.BookStatement) error {
+	if len(s.lines) == 0 {
+		return nil
 	}
-	for ref := range s.in.Answers {
-		decided[ref] = true
-	}
-	skipped, err := s.notes(s.balance, skippedNote)
-	if err != nil {
+	unrecorded := s.listUnrecorded(s.account, postings)
+	feed, byRef := feedOf(s.account.imports)
+	if err := s.deriveReferences(byRef); err != nil {
 		return err
 	}
-	byPrint := map[string][]string{}
-	for _, e := range skipped {
-		byPrint[e.Person.Notes] = append(byPrint[e.Person.Notes], e.Person.Number)
-	}
-	for ref, l := range s.account.stored {
-		decided[ref] = true
-		fingerprint := s.fingerprint(l.Line)
-		byPrint[fingerprint] = append(byPrint[fingerprint], ref)
+	file := s.describeFile(read)
+
+	pairs := make([]pairing, len(s.lines))
+	if len(feed) > 0 {
+		words := make([]wording, len(s.lines))
+		for i, l := range s.lines {
+			words[i] = wordingOf(l.Line)
+		}
+		var missing []*feedLine
+		pairs, missing = s.alignWith(s.account, feed, file, words)
+		s.warnOfMissing(missing)
 	}
 
-	claimed := map[string]bool{}
-	var candidates []string
-	var fresh []*line // the lines that none of their candidates finds in the book
-	for _, l := range s.lines {
-		candidates = candidates[:0]
-		for _, account := range s.aliases {
-			candidates = append(candidates, s.deriver.Ref(s.fields(account, l.Line)...))
+	answered := false
+	s.in.Answers = maps.Clone(s.in.Answers)
+	for i, l := range s.lines {
+		s.join(l, pairs[i], byRef)
+		if e := s.account.byKey[l.ref]; e != nil && e.record.source == nil && byRef[l.ref] == nil { // a transfer
+			unrecorded.add(importRow{Ref: l.ref, Date: l.Date, Units: l.Units})
+			unrecorded.changed = true
 		}
-		if len(byPrint) > 0 {
-			candidates = append(candidates, byPrint[s.fingerprint(l.Line)]...)
-		}
-
-		var booked, named string
-		for _, ref := range candidates {
-			if s.known[s.postingRef(ref)] {
-				claimed[ref] = true
-				booked = cmp.Or(booked, ref)
-			} else if decided[ref] {
-				named = ref
-			}
-		}
-		l.ref = cmp.Or(booked, named, candidates[0])
-		l.Guarded = true
-		if booked == "" {
-			fresh = append(fresh, l)
-		}
+		_, before := s.in.Answers[file.rows[i].Ref]
+		_, after := s.in.Answers[l.ref]
+		answered = answered || before || after
+		file.rows[i].Ref = l.ref
 	}
-	if err := s.inheritReferences(ctx, of, slices.Clone(fresh), claimed, p); err != nil {
-		return err
-	}
-	s.joinInbox(fresh)
-
-	if len(s.in.Answers) > 0 && len(s.lines) > 0 && !slices.ContainsFunc(s.lines, func(l *line) bool {
-		_, ok := s.in.Answers[l.ref]
-		return ok
-	}) {
+	if len(s.in.Answers) > 0 && !answered {
 		return problem.Refuse(problem.ClassBad, "bad-table", "create a plan for this statement",
 			"the plan is of another statement or account: it has none of these lines").Try(problem.GiveOption, "dry-run")
 	}
+
+	if s.out.unrecorded = unrecorded.refs(); len(unrecorded.rows) > 0 {
+		listed := file.refs()
+		maps.DeleteFunc(s.out.unrecorded, func(ref string, _ bool) bool { return !listed[ref] })
+	}
+	s.replaceImport(file, byRef)
+	s.account.dropSettledQuestions(s.bookIndex, s.lines)
 	return nil
 }
 
-// joinInbox recognises the lines that the vault already holds, even if another file described them
-// differently. It drops those from an earlier reading of this file.
-func (s *statement) joinInbox(fresh []*line) {
-	joined := map[*line]bool{}
-	join := func(l, stored *line) {
-		joined[stored] = true
-		l.ref = stored.ref
-		l.notes = stored.notes
-		l.Matched = stored.Matched
-		l.Distinct = stored.Distinct
-		l.Question = stored.Question
-		l.Resembles = stored.Resembles
-		l.Guarded = stored.Guarded
-		l.ClearedBefore = stored.ClearedBefore
-		l.firstSource = stored.Source
-	}
-	for _, l := range fresh {
-		if stored := s.account.stored[l.ref]; stored != nil {
-			join(l, stored)
-		}
-	}
-
-	var others []*line
-	hasCopy := map[string]bool{} // by reference
-	for _, stored := range s.account.waiting {
-		if stored.mayBeCopy() && !stored.Distinct {
-			hasCopy[stored.Resembles] = true
-		}
-		switch {
-		case joined[stored]:
-		case s.sameFile(stored.Source) && len(s.lines) > 0:
-			s.stale = append(s.stale, stored)
-		default:
-			others = append(others, stored)
-		}
-	}
-
-	for l, m := range pairWaiting(fresh, others) {
-		switch {
-		case m.grade >= exact:
-			join(l, m.found[0])
-		case hasCopy[l.ref]: // it returns after an undo, and the two must not be copies of each other
-		default:
-			l.markAsCopy(m.found[0])
-		}
-	}
-}
-
-// dayAmount is the public part of a line.
-type dayAmount struct {
-	date  book.Date
-	units int64
-}
-
-// inheritedLine is a line that an earlier writer of the book imported.
-type inheritedLine struct {
-	books.PrivateDetails // empty if the vault lacks them
-	ref                  string
-	corrected            bool
-	internal             bool // between the book's own accounts, so no name was stored
-}
-
-// inheritReferences finds the fresh lines among those that earlier writers imported, and replaces
-// their references. A line that only resembles one is left to [statement.matchEntries].
-func (s *statement) inheritReferences(ctx context.Context, of *books.BookStatement, fresh []*line, claimed map[string]bool, p problem.Progress) error {
-	if len(fresh) == 0 || len(books.StableIDOf(s.balance, s.balance.ID).Aliases()) == 1 {
-		return nil
-	}
-	inherited := map[dayAmount][]inheritedLine{}
-	for _, l := range fresh {
-		inherited[dayAmount{l.Date, l.Units}] = nil
-	}
-	if err := s.loadInherited(ctx, of, claimed, inherited, p); err != nil {
+// deriveReferences gives each line the reference that its contents have had, under any of the account's IDs,
+// or else a new one.
+func (s *statement) deriveReferences(feed map[string]*feedLine) error {
+	skipped, err := s.skippedLines()
+	if err != nil {
 		return err
 	}
+	ruled := map[string]bool{}
+	for _, r := range s.rules.Rules {
+		ruled[r.Says] = true
+	}
 
-	for _, same := range []func(inheritedLine, *bank.Line) bool{
-		func(old inheritedLine, l *bank.Line) bool {
-			return old.Text == l.Text && (old.Who == l.Who || old.Who == l.Party())
-		},
-		func(old inheritedLine, l *bank.Line) bool { return old.internal && l.Text != "" && old.Text == l.Text },
-		// The matcher ignores corrected entries, so take these even if their names were changed or erased.
-		func(old inheritedLine, l *bank.Line) bool {
-			return old.corrected && (old.Text == l.Text || old.Text == "")
-		},
-	} {
-		fresh = slices.DeleteFunc(fresh, func(l *line) bool {
-			key := dayAmount{l.Date, l.Units}
-			at := slices.IndexFunc(inherited[key], func(old inheritedLine) bool { return same(old, l.Line) })
-			if at >= 0 {
-				l.ref = inherited[key][at].ref
-				inherited[key] = slices.Delete(inherited[key], at, at+1)
+	for _, l := range s.lines {
+		var candidates []string
+		for _, account := range s.aliases {
+			candidates = append(candidates, s.deriver.Ref(s.fields(account, l.Line)...))
+		}
+		var skippedAs string
+		if len(skipped) > 0 {
+			sum := sha256.Sum256(fmt.Appendf(nil, "%q", s.fields(s.account.id.String(), l.Line)))
+			skippedAs = skipped[fmt.Sprintf("%x", sum[:8])]
+		}
+
+		var listed, named string
+		for _, ref := range append(candidates, skippedAs) {
+			if _, answered := s.in.Answers[ref]; feed[ref] != nil || s.known[s.postingRef(ref)] {
+				listed = cmp.Or(listed, ref)
+			} else if answered || ruled[ref] {
+				named = cmp.Or(ref, named)
 			}
-			return at >= 0
-		})
+		}
+		l.ref = cmp.Or(listed, named, candidates[0])
+		if l.ref == skippedAs && listed == "" && s.in.Review {
+			l.Question = leftOutBefore
+		}
 	}
 	return nil
 }
 
-// loadInherited adds the earlier writers' unclaimed lines to the keys that into already has.
-func (s *statement) loadInherited(ctx context.Context, of *books.BookStatement, claimed map[string]bool, into map[dayAmount][]inheritedLine, p problem.Progress) error {
-	keys := map[string]dayAmount{} // by the transaction's reference
-	for i := range of.Lines {
-		l := &of.Lines[i]
-		key := dayAmount{l.Date, l.Units * books.SignOf(s.account.Class)}
-		if _, wanted := into[key]; wanted && !claimed[derivedRef.FindString(l.Ref)] && s.postingRef(derivedRef.FindString(l.Ref)) == l.Ref {
-			keys[l.Ref] = key
+// describeFile returns the import of the file, with the references that its lines have so far.
+func (s *statement) describeFile(read *bank.Statement) *feedImport {
+	file := &feedImport{
+		source:  lineSource{Import: s.file.Import, Account: s.file.Account, Number: s.file.Number},
+		rows:    make([]importRow, 0, len(s.lines)),
+		changed: true,
+	}
+	for _, i := range s.account.imports {
+		if s.sameFile(&i.source) {
+			file.source = i.source // it may have been imported under another of the account's IDs
+			s.file.Import = i.source.Import
+			s.out.importID = i.source.Import
 		}
 	}
-	if len(keys) == 0 {
-		return nil
-	}
-	cards := s.accounts(book.Payable)
-	parties := map[string]string{} // by reference
-	return s.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: s.question}, p, func(t *books.BookTransaction) error {
-		who := cmp.Or(t.Donor, t.Recipient, parties[t.Target]) // a refund may have no name of its own
-		parties[t.Ref] = who
-		key, ok := keys[t.Ref]
-		if !ok || t.Place.Origin == s.balance.Writer {
-			return nil
+
+	var total int64
+	for _, l := range s.lines {
+		file.add(importRow{l.ref, l.Date, l.Units, l.providerID()})
+		total += l.Units
+		if file.export == "" && l.ID != "" {
+			file.export = shortHash(read.Profile + " " + l.ID[:max(0, strings.IndexFunc(l.ID, isIDSeparator))])
 		}
-		details, err := s.details(who, t.Commits)
-		details.Text = bankText(details.Text)
-		paysCard := who == "" && slices.ContainsFunc(t.Moves, func(m books.BookMove) bool { return slices.Contains(cards, m.To) })
-		internal := t.Type == book.Transfer || t.Type == book.Exchange || paysCard
-		into[key] = append(into[key], inheritedLine{details, derivedRef.FindString(t.Ref), t.Reversed, internal})
-		return err
-	})
+	}
+	if held := read.Held; held != nil {
+		file.closing = &closingBalance{held.Date, held.Units}
+		file.opening = new(held.Units - total)
+		file.cover(held.Date)
+	}
+	return file
+}
+
+// isIDSeparator finds the end of the prefix by which providers tell their kinds of ID apart, as in "ch_1".
+func isIDSeparator(r rune) bool { return r == '_' || unicode.IsSpace(r) }
+
+// join makes a line the feed line that it repeats, or else a new one.
+func (s *statement) join(l *line, p pairing, feed map[string]*feedLine) {
+	answer, answered := s.in.Answers[l.ref]
+	reworded := p.likeness != identical
+	if p.line != nil && p.doubt == noDoubt {
+		insists := s.in.Alike || answered && answer.What != AsSkipped && answer.What != AsLater && !answer.isUnchanged()
+		booked := s.known[s.postingRef(p.line.ref)]
+		if !insists || !booked || !reworded || s.sameFile(&p.line.listings[0].file.source) {
+			s.repeat(l, p.line.ref, reworded)
+			return
+		}
+	}
+
+	// Another payment may have had the same contents.
+	for n := 1; feed[l.ref] != nil; n++ {
+		l.ref = s.deriver.Ref(append(s.fields(s.aliases[0], l.Line), strconv.Itoa(n))...)
+		l.Question = ""
+	}
+	if p.doubt != noDoubt && !s.in.Alike {
+		l.Repeats = p.line.ref
+		l.Doubt = p.doubt
+	}
+}
+
+// repeat gives a line the reference and the decision of a feed line.
+func (s *statement) repeat(l *line, ref string, reworded bool) {
+	// Release 0.4.0 proposed to skip such a line as a copy. That must not leave out the feed line.
+	if answer, ok := s.in.Answers[l.ref]; ok && l.ref != ref && answer.What != AsSkipped {
+		s.in.Answers[ref] = cmp.Or(s.in.Answers[ref], answer)
+	}
+	if reworded {
+		l.rewordedAs = l.ref
+	}
+	l.ref = ref
+	l.Question = ""
+
+	stored := s.account.stored[ref]
+	if stored == nil {
+		return
+	}
+	l.earlier = stored
+	l.notes = stored.notes
+	l.lineState = stored.lineState
+	if !reworded || l.LeftOut == leftOutOfPlan { // rules and answers decide again
+		l.LeftOut = ""
+	}
+	if l.Question == detailsErased {
+		l.Question = ""
+	}
+	if reworded && !s.sameFile(stored.Source) && namingWords(stored.Party()+" "+stored.Text) != nil {
+		kept := *stored.Line // the row may have been paired only by count
+		kept.Line = l.Line.Line
+		l.Line = &kept
+		l.prepare()
+	}
+}
+
+// replaceImport adds the file to the feed, in place of an earlier reading of it.
+func (s *statement) replaceImport(file *feedImport, feed map[string]*feedLine) {
+	s.file.listed = file
+	at := slices.IndexFunc(s.account.imports, file.is)
+	if at < 0 {
+		s.account.imports = append(s.account.imports, file)
+		return
+	}
+
+	earlier, listed := s.account.imports[at], file.refs()
+	for _, row := range earlier.rows {
+		if listed[row.Ref] || len(feed[row.Ref].listings) > 1 {
+			continue
+		}
+		if l := s.account.stored[row.Ref]; l != nil {
+			s.stale = append(s.stale, l)
+			delete(s.account.stored, row.Ref)
+		} else if s.account.byKey[row.Ref] != nil {
+			s.file.misread++
+			file.add(row) // so that an undo still finds it
+		}
+	}
+	file.revision = earlier.revision
+	file.notes = earlier.notes
+	file.changed = !slices.Equal(file.rows, earlier.rows) || (file.closing == nil) != (earlier.closing == nil)
+	s.account.imports[at] = file
+}
+
+func (s *statement) warnOfMissing(lines []*feedLine) {
+	lines = slices.DeleteFunc(lines, func(f *feedLine) bool { return s.account.byKey[f.ref] == nil && s.account.stored[f.ref] == nil })
+	if len(lines) > 0 {
+		first := lines[0]
+		s.out.Warnings = append(s.out.Warnings, fmt.Sprintf(
+			"this file lacks %s that an earlier statement has for its days, such as %s on %v. Check whether the bank has withdrawn or changed it",
+			problem.Plural(len(lines), "line", "lines"), s.out.Asset.Text(first.units), first.listings[0].date))
+	}
 }

@@ -229,9 +229,11 @@ func (s *statement) refundParts(l *line, e *entry, d *decision) {
 }
 
 // summary describes an entry for a person who compares a line with it.
-func (s *statement) summary(e *entry) string {
-	about := s.describe(e)
-	return describeLine(cmp.Or(about.Who, about.Text, e.other), e.date, s.account.Asset, e.units)
+func (s *statement) summary(e *entry) string { return s.summaryIn(s.account, e) }
+
+func (ix *bookIndex) summaryIn(a *ownAccount, e *entry) string {
+	about := ix.describe(e)
+	return describeLine(cmp.Or(about.Who, about.Text, e.other), e.date, a.Asset, e.units)
 }
 
 func describeLine(text string, date book.Date, asset book.Asset, units int64) string {

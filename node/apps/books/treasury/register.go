@@ -92,7 +92,7 @@ func registerAccount(b *books.BookBalance, id record.ContentID, stored []*line) 
 		return books.BookAccount{}, problem.Refuse(problem.ClassNotFound, "no-such-account", b.See("balance"), "the book has no such account")
 	}
 
-	if oldest := slices.IndexFunc(stored, func(l *line) bool { return l.Matched == nil }); oldest >= 0 && id == (record.ContentID{}) {
+	if oldest := slices.IndexFunc(stored, func(l *line) bool { return l.Matched == nil && l.LeftOut == "" }); oldest >= 0 && id == (record.ContentID{}) {
 		for _, a := range accounts {
 			if slices.Contains(books.StableIDOf(b, a.ID).Keys(), stored[oldest].Source.Account) {
 				return a, nil

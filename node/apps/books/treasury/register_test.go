@@ -85,7 +85,7 @@ func TestRegisterSuggestsFromEarlierEntries(t *testing.T) {
 func TestOverlappingWaitingLines(t *testing.T) {
 	t.Parallel()
 	const first = textHeadings + "2025-03-01,AMINA YUSUF MONTHLY GIFT,25\n"
-	const second = textHeadings + "2025-03-01,PETER HALE,25\n2025-03-01,AMINA YUSUF MONTHL,25\n"
+	const second = textHeadings + "2025-03-01,PETER HALE,25\n2025-03-01,AMINA YUSU GIFT,25\n"
 	for _, then := range []string{"skip", "book first", "reject", "undo"} {
 		t.Run(then, func(t *testing.T) {
 			t.Parallel()

@@ -5,6 +5,9 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books/bank"
 )
 
 // Two exports can word a payment so differently that several lines of one day and amount get the same
@@ -80,4 +83,77 @@ func (ix *bookIndex) entryText(e *entry) phrase {
 		return e.said + e.link.said
 	}
 	return e.said
+}
+
+// wording is the private part of a row or a feed line.
+type wording struct {
+	who, text  string
+	otherDates [3]book.Date
+
+	all  phrase   // see said
+	name []string // the words that may name its counterparty
+}
+
+func wordingOf(l *bank.Line) wording {
+	return wording{who: l.Party(), text: l.Text, otherDates: l.Dates}
+}
+
+func (w *wording) said() phrase {
+	if w.all == "" {
+		w.all = phraseOf(w.who, w.text)
+		if w.name = namingWords(w.who); w.name == nil {
+			w.name = namingWords(w.text)
+		}
+	}
+	return w.all
+}
+
+// has reports whether w has all parts of a name, of which some may be initials. The S in "Smith S" is not
+// that of Smith.
+func (w *wording) has(name []string) bool {
+	rest := slices.DeleteFunc(slices.Clone(name), w.said().hasWord)
+	spare := slices.DeleteFunc(slices.Clone(w.name), func(word string) bool { return slices.Contains(name, word) })
+	return len(name) > 1 && (len(rest) == 0 || shortens(rest, spare))
+}
+
+// namingWords returns a text's words without those that banks add, or nil if the rest can name nobody.
+func namingWords(text string) []string {
+	words := slices.DeleteFunc(stableWords(text), isGeneric)
+	if !slices.ContainsFunc(words, isNameWord) {
+		return nil
+	}
+	return words
+}
+
+// likeness is how well two wordings agree.
+type likeness int
+
+const (
+	otherName   likeness = iota
+	similarName          // such as Ann Reed and Tom Reed
+	nameless             // one of them names nobody
+	sameName             // perhaps shortened
+	identical
+)
+
+func (l likeness) conflicts() bool { return l < nameless }
+
+// compareWords compares a row with a feed line. A transfer is stored without its name.
+func compareWords(row, line *wording) likeness {
+	if row.text == line.text && (row.who == line.who || line.who == "" && line.text != "") {
+		return identical
+	}
+
+	rowSaid, lineSaid := row.said(), line.said()
+	shared := slices.ContainsFunc(row.name, func(word string) bool { return isNameWord(word) && lineSaid.hasWord(word) }) ||
+		slices.ContainsFunc(line.name, func(word string) bool { return isNameWord(word) && rowSaid.hasWord(word) })
+	switch {
+	case row.name == nil || line.name == nil:
+		return nameless
+	case !shared:
+		return otherName
+	case slices.Equal(row.name, line.name), line.has(row.name), row.has(line.name):
+		return sameName
+	}
+	return similarName
 }

@@ -64,7 +64,7 @@ func newWaitingRow(g *InboxGroup, i int, known *payees) *WaitingRow {
 	if r.Who == l.Party() {
 		r.Who = cmp.Or(learned.Who, r.Who)
 	}
-	if l.Question == "" || l.mayBeCopy() {
+	if l.Question == "" {
 		r.Category = suggestedCategory(told, CategoryOf(learned))
 	}
 
@@ -93,6 +93,8 @@ func suggestedCategory(l *ImportedLine, learned Category) Category {
 		return learned
 	case own == learned && own.What == AsTransfer && l.Doubt == "":
 		return own
+	case own.What == AsTransfer && l.Doubt == "" && (learned.What == AsGift || learned.What == AsIncome):
+		return learned // such as the payouts of a service that has no account in the book
 	}
 	return Category{}
 }

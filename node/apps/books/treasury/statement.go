@@ -85,8 +85,8 @@ type ImportedStatement struct {
 
 	options    problem.Options // how hints spell options for this caller
 	importID   string
-	unrecorded map[string]*lineSource // in a dry run; see findUnrecorded
-	cardSign   string                 // see [bank.Statement.CardSign]
+	unrecorded map[string]bool // its lines in the [unrecordedImport]
+	cardSign   string          // see [bank.Statement.CardSign]
 }
 
 // SayAlike is the option to book likely duplicates too.
@@ -144,7 +144,6 @@ type statement struct {
 	others  []*ownAccount
 	funds   []fundName
 	lines   []*line
-	byDay   lineIndex // see waitingByDay
 
 	ruleSet   ruleSet
 	taught    ruleSet // with the lessons
@@ -152,10 +151,9 @@ type statement struct {
 	expected  map[int64][]*expectedItem
 	approved  []Proposal
 	originals originals
-	copyPairs map[pairKey]string // see pairs
-	paired    map[string]bool    // the references of the other ends of transfers
-	reserved  map[string]bool    // see reserveEnds
-	pending   fundChanges        // those of this run's lines
+	paired    map[string]bool // the references of the other ends of transfers
+	reserved  map[string]bool // see reserveEnds
+	pending   fundChanges     // those of this run's lines
 
 	out        *ImportedStatement
 	acts       []bankAct
@@ -166,7 +164,9 @@ type statement struct {
 // statementFile identifies the file that is being imported.
 type statementFile struct {
 	lineSource
-	ids []string // see importIDs
+	ids     []string    // see importIDs
+	listed  *feedImport // nil if it has no lines
+	misread int         // the entries from an earlier reading of it that this one does not yield
 }
 
 func (ix *bookIndex) newStatement(a *ownAccount, in Importing, d *vault.Deriver) *statement {
@@ -214,8 +214,9 @@ func (s *statement) draft(ctx context.Context, p problem.Progress) error {
 // Import books the lines of a bank statement, which must cover whole days. The bank's text is
 // stored only in the vault.
 //
-// A line's reference is deterministic, so lines already in the book are skipped and an interrupted
-// import can be repeated. A line that cannot be booked waits in the inbox: Import books the others
+// The file is aligned with the account's feed, so lines already in the book are skipped and an
+// interrupted import can be repeated.
+// A line that cannot be booked waits in the inbox: Import books the others
 // and then returns an error. If the statement is inconsistent, nothing is booked.
 func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m bank.Mapping, d *vault.Deriver, p problem.Progress) (*ImportedStatement, error) {
 	if err := ctx.Err(); err != nil { // nothing else checks ctx if all lines are already booked
@@ -228,11 +229,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	if !of.Account {
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "name the account to which it belongs", "%q is a fund; a bank statement belongs to an account", of.Of)
 	}
-	stored, err := t.storedLines(b)
-	if err != nil {
-		return nil, err
-	}
-	ix, err := t.indexBook(ctx, in.BookQuestion, b, stored, p)
+	ix, err := t.indexAll(ctx, in.BookQuestion, b, p)
 	if err != nil {
 		return nil, err
 	}
@@ -249,7 +246,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 		return nil, err
 	}
 	broken := len(s.out.Lines) > 0 && len(s.lines) == 0
-	if err := s.findReferences(ctx, of, p); err != nil {
+	if err := s.joinFeed(read, of); err != nil {
 		return nil, err
 	}
 	if err := s.plan(ctx, p); err != nil {
@@ -261,31 +258,16 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	if err := s.out.addUp(read); err != nil {
 		return nil, err
 	}
-	if read.Held != nil {
-		file := &feedImport{closing: &closingBalance{read.Held.Date, read.Held.Units}}
-		file.cover(read.Held.Date)
-		for _, l := range s.lines {
-			file.add(importRow{l.ref, l.Date, l.Units})
-		}
-		s.account.imports = append(s.account.imports, file)
-		s.compareHeld(file)
-	}
+	s.compareHeld(s.file.listed)
 	s.out.warnOfAssumptions()
 	s.out.Warnings = append(s.out.Warnings, s.shortfalls...)
 	if s.unnamed != nil {
 		return s.out, s.unnamed
 	}
 	if in.DryRun {
-		s.out.unrecorded = s.findUnrecorded()
 		return s.out, s.unbooked(broken)
 	}
-	if err := s.recordShares(ctx); err != nil {
-		return nil, err
-	}
 
-	if err := s.recordClosing(ctx, read.Held); err != nil {
-		return nil, err
-	}
 	othersWait := len(s.acts) > 0 && slices.ContainsFunc(ix.own, func(a *ownAccount) bool { return a != s.account && len(a.waiting) > 0 })
 	err = s.write(ctx, p)
 	if err == nil && in.keepRules {

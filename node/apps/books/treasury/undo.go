@@ -2,11 +2,15 @@ package treasury
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
+
+	"github.com/google/uuid"
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
@@ -15,18 +19,6 @@ import (
 	"pyvnode/node/base/vault"
 )
 
-// undo is the reversal of one import.
-type undo struct {
-	id         string
-	unrecorded map[string]*lineSource // its entries that no importRecord lists, by key
-
-	clearings []books.BookAct // restore the clearing dates that its matches changed
-
-	// The lines that stay because another statement has them.
-	keptEntries map[lineSource][]*entry
-	keptLines   []*line
-}
-
 // ReverseFile is like [Treasury.ReverseImport], for the import of a file. Release 0.1.0 did not record its
 // imports, so their lines are found by reading the file again.
 func ReverseFile(ctx context.Context, t *Treasury, in Importing, file io.Reader, m bank.Mapping, d *vault.Deriver, p problem.Progress) (*PastImport, error) {
@@ -34,54 +26,36 @@ func ReverseFile(ctx context.Context, t *Treasury, in Importing, file io.Reader,
 	if err != nil {
 		return nil, err
 	}
-	u := new(undo)
-	if u.id, err = t.ImportOf(ctx, in, bytes.NewReader(raw), d, p); err != nil {
-		return nil, err
-	}
-	b, err := t.Books.Balance(ctx, in.BookQuestion, p)
+	id, err := t.ImportOf(ctx, in, bytes.NewReader(raw), d, p)
 	if err != nil {
 		return nil, err
 	}
-	recorded, err := t.recordedImports(b)
+	recorded, err := t.Imports(ctx, in.BookQuestion, p)
 	if err != nil {
 		return nil, err
 	}
 
 	var obstacle string
-	if !slices.ContainsFunc(recorded, func(source *lineSource) bool { return source.Import == u.id }) {
+	var unrecorded map[string]bool
+	if !slices.ContainsFunc(recorded, func(i PastImport) bool { return i.ID == id }) {
 		trial := Importing{BookQuestion: in.BookQuestion, Account: in.Account, DryRun: true, AskPerLine: true}
 		switch out, err := ImportAndRemember(ctx, t, trial, bytes.NewReader(raw), m, d, p); {
 		case out == nil || !out.Planned() && err != nil:
 			obstacle = "reading it again failed: " + err.Error()
 		case out.Sum().Booked+out.Wrong == 0:
-			u.unrecorded = out.unrecorded
+			unrecorded = out.unrecorded
 		case len(out.unrecorded) > 0: // it may be another file, which merely overlaps
 			obstacle = "only some of its lines are in the book"
 		}
 	}
 
-	done, err := t.reverse(ctx, in.BookQuestion, u, in.DryRun, p)
+	done, err := t.reverse(ctx, in, id, unrecorded, p)
 	if refused, ok := errors.AsType[*problem.RefusedError](err); ok && refused.Reason == "no-such-import" && obstacle != "" {
 		return nil, problem.Refuse(problem.ClassNotFound, "no-such-import",
 			"release 0.1.0 did not record its imports. If it made this one, give the same options, or cancel the entries one by one",
 			"the account has no recorded lines from this file, and %s", obstacle)
 	}
 	return done, err
-}
-
-// findUnrecorded returns the imported entries that are lines of this file, but belong to no recorded import.
-func (s *statement) findUnrecorded() map[string]*lineSource {
-	found := map[string]*lineSource{}
-	for _, l := range s.lines {
-		e := s.account.byKey[l.ref]
-		if e == nil && l.twin.certain() && !l.twin.found[0].crosses { // it was read differently
-			e = l.twin.found[0]
-		}
-		if e != nil && e.record.source == nil && derivedRef.MatchString(e.key) {
-			found[e.key] = &s.file.lineSource
-		}
-	}
-	return found
 }
 
 // reversal returns the correction after which a line can be imported again. It has the date of its
@@ -94,76 +68,138 @@ func reversal(b *books.BookBalance, ref string, date book.Date) *books.NewTransa
 	return post
 }
 
-// ReverseImport reverses every transaction of an import, as amended, and removes its waiting lines,
-// matches and rules. If the book refuses one correction, nothing changes. Afterwards the lines can be
-// imported again, and other statements' lines that matched them wait in the inbox. Lines that an
-// overlapping statement has too stay, as that statement's.
+// ReverseImport removes an import with its rules, and the lines that no other import lists. It reverses their
+// transactions, as amended. If the book refuses one correction, nothing changes. Afterwards the lines can be
+// imported again, and the other ends of their transfers wait in the inbox.
 func (t *Treasury) ReverseImport(ctx context.Context, q books.BookQuestion, id string, dryRun bool, p problem.Progress) (*PastImport, error) {
-	return t.reverse(ctx, q, &undo{id: id}, dryRun, p)
+	return t.reverse(ctx, Importing{BookQuestion: q, DryRun: dryRun}, id, nil, p)
 }
 
-func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, u *undo, dryRun bool, p problem.Progress) (*PastImport, error) {
-	b, err := t.Books.Balance(ctx, q, p)
+// reverse reverses an import. If unrecorded is not empty, those lines of in.Account are the import.
+func (t *Treasury) reverse(ctx context.Context, in Importing, id string, unrecorded map[string]bool, p problem.Progress) (*PastImport, error) {
+	b, err := t.Books.Balance(ctx, in.BookQuestion, p)
 	if err != nil {
 		return nil, err
 	}
-	all, err := t.pastImports(ctx, q, b, u, p)
+	ix, err := t.indexAll(ctx, in.BookQuestion, b, p)
 	if err != nil {
 		return nil, err
 	}
-	at := slices.IndexFunc(all, func(i PastImport) bool { return i.ID == u.id })
+	if len(unrecorded) > 0 {
+		if err := ix.recordImport(ctx, in, id, unrecorded); err != nil {
+			return nil, err
+		}
+	}
+	rules, err := t.notes(b, ruleNote)
+	if err != nil {
+		return nil, err
+	}
+
+	isUndone := func(i *feedImport) bool { return i.source.Import == id && id != unrecordedImport }
+	at := slices.IndexFunc(ix.own, func(a *ownAccount) bool { return slices.ContainsFunc(a.imports, isUndone) })
 	if at < 0 {
 		return nil, problem.Refuse(problem.ClassNotFound, "no-such-import", "give the same file, unchanged, and the same account as for the import",
 			"the account has no lines from this file, or they are reversed already")
 	}
-	found := &all[at]
-	found.Unrecorded = len(u.unrecorded) > 0
-	act := books.BookAct{Book: b.ID.String(), DryRun: true}
-	err = t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
-		if found.keys[entryKey(one)] && !one.Reversed && one.Type != book.Correction {
-			act.Batch = append(act.Batch, books.BookAct{Book: act.Book, Post: reversal(b, one.Ref, one.Date)})
-		}
-		return nil
+	a := ix.own[at]
+	file := a.imports[slices.IndexFunc(a.imports, isUndone)]
+
+	_, feed := feedOf(a.imports)
+	gone := file.refs()
+	maps.DeleteFunc(gone, func(ref string, _ bool) bool {
+		return slices.ContainsFunc(feed[ref].listings, func(in listing) bool { return in.file != file })
 	})
-	if err != nil {
+	found := ix.summarise(a, file, feed, rules, func(f *feedLine) bool { return gone[f.ref] })
+	found.Unrecorded = len(unrecorded) > 0
+	if err := ix.reverseLines(ctx, gone, in.DryRun, p); err != nil {
 		return nil, err
 	}
-	slices.Reverse(act.Batch)
-	if err := t.reverseAll(ctx, act, dryRun, p); err != nil {
+	if in.DryRun {
+		return &found, nil
+	}
+
+	if err := t.forgetMapping(ctx, id); err != nil {
 		return nil, err
 	}
-	if dryRun {
-		return found, nil
-	}
-	err = t.eachClosing(b, func(e *vault.Entry, _ *importRecord) {
-		if e.Person.Number == u.id {
-			found.notes = append(found.notes, e.ID)
-		}
-	})
-	if err != nil {
+	if err := ix.removeImport(ctx, a, file, gone, found.notes); err != nil {
 		return nil, err
 	}
-	if err := t.writeRecords(ctx, b, u.clearings); err != nil {
-		return nil, err
-	}
-	if err := t.handOver(ctx, b, u); err != nil {
-		return nil, err
-	}
-	if err := t.forgetMapping(ctx, u.id); err != nil {
-		return nil, err
-	}
-	if err := t.forgetNotes(ctx, found.notes); err != nil {
-		return nil, err
-	}
-	return found, t.updateInbox(ctx, q, false, p)
+	return &found, t.updateInbox(ctx, in.BookQuestion, false, p)
 }
 
-// reverseAll tries a batch of corrections, and then writes it.
-func (t *Treasury) reverseAll(ctx context.Context, act books.BookAct, dryRun bool, p problem.Progress) error {
-	if len(act.Batch) == 0 {
+// recordImport moves some lines from the [unrecordedImport] to an import of their own.
+func (ix *bookIndex) recordImport(ctx context.Context, in Importing, id string, refs map[string]bool) error {
+	_, postings, err := ix.findAccount(ctx, &in, nil)
+	if err != nil {
+		return err
+	}
+	a := ix.byAlias[postings.OfID.String()]
+	file := &feedImport{source: lineSource{Import: id, Account: a.id.String()}}
+	for _, row := range ix.bookedRows(a, postings) {
+		if refs[row.Ref] {
+			file.add(row)
+		}
+	}
+
+	rest := ix.listUnrecorded(a, postings)
+	rest.rows = slices.DeleteFunc(rest.rows, func(row importRow) bool { return refs[row.Ref] })
+	rest.changed = true
+	a.imports = append(a.imports, file)
+	return nil
+}
+
+// removeImport removes an import from the feed, with the lines that are gone and some other vault entries.
+func (ix *bookIndex) removeImport(ctx context.Context, a *ownAccount, file *feedImport, gone map[string]bool, erase []uuid.UUID) error {
+	a.imports = slices.DeleteFunc(a.imports, func(i *feedImport) bool { return i == file })
+	_, feed := feedOf(a.imports)
+	erase = append(erase, file.notes...)
+
+	var clearings []books.BookAct
+	var changed []*line
+	heirs := map[string]string{} // the first repeat of a line that is gone takes its place
+	for _, l := range slices.Concat(slices.SortedFunc(maps.Values(a.stored), compareLines), a.doubled, ix.stale) {
+		if gone[l.ref] {
+			clearings = append(clearings, a.restoredClearings(l)...)
+			erase = append(erase, l.notes...)
+			continue
+		}
+		if feed[l.ref] == nil || l.Source.Import != file.source.Import && !gone[l.Repeats] {
+			continue
+		}
+		if l.Source.Import == file.source.Import {
+			l.Source = &feed[l.ref].listings[0].file.source // without the defaults of the reversed import
+		}
+		if original := l.Repeats; gone[original] {
+			l.Repeats = heirs[original]
+			heirs[original] = cmp.Or(heirs[original], l.ref)
+		}
+		changed = append(changed, l)
+	}
+
+	if err := ix.writeRecords(ctx, ix.balance, clearings); err != nil {
+		return err
+	}
+	return ix.saveFeed(ctx, a, changed, erase)
+}
+
+// reverseLines reverses the transactions of some feed lines. It tries all corrections before it writes any.
+func (ix *bookIndex) reverseLines(ctx context.Context, refs map[string]bool, dryRun bool, p problem.Progress) error {
+	if len(refs) == 0 {
 		return nil
 	}
-	tried, err := t.Books.Act(ctx, act, p)
+	act := books.BookAct{Book: ix.balance.ID.String(), DryRun: true}
+	err := ix.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: ix.question}, p, func(one *books.BookTransaction) error {
+		if refs[entryKey(one)] && !one.Reversed && one.Type != book.Correction {
+			act.Batch = append(act.Batch, books.BookAct{Book: act.Book, Post: reversal(ix.balance, one.Ref, one.Date)})
+		}
+		return nil
+	})
+	if err != nil || len(act.Batch) == 0 {
+		return err
+	}
+	slices.Reverse(act.Batch)
+
+	tried, err := ix.Books.Act(ctx, act, p)
 	if err != nil {
 		return err
 	}
@@ -177,7 +213,7 @@ func (t *Treasury) reverseAll(ctx context.Context, act books.BookAct, dryRun boo
 	}
 	for done := 0; !dryRun && done < len(act.Batch); done += linesPerWrite {
 		part := books.BookAct{Book: act.Book, Batch: act.Batch[done:min(done+linesPerWrite, len(act.Batch))]}
-		if _, err := t.Books.Act(ctx, part, partProgress(p, done, len(act.Batch))); err != nil {
+		if _, err := ix.Books.Act(ctx, part, partProgress(p, done, len(act.Batch))); err != nil {
 			return err
 		}
 	}

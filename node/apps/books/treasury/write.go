@@ -1,7 +1,6 @@
 package treasury
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -135,27 +134,43 @@ func (s *statement) dropWaiting() {
 	s.acts = slices.DeleteFunc(s.acts, func(a bankAct) bool { return s.out.Lines[a.line.at].State == LineWrong })
 }
 
-// write stores the waiting and matched lines, books the others, and stores the new rules. Lines leave
+// write stores the lines that are not booked, books the others, and stores the new rules. Lines leave
 // the inbox last, so an interruption loses none.
 func (s *statement) write(ctx context.Context, p problem.Progress) error {
-	keep := s.promoteCopies()
+	if err := s.mergeRepeats(ctx); err != nil {
+		return err
+	}
+
+	var keep []*line
 	var gone []uuid.UUID
-	var skipped []privateEntry
 	learned := map[string][]Rule{} // by import
 	for _, l := range s.lines {
-		switch told := &s.out.Lines[l.at]; {
-		case told.State == LineWrong, told.State == LineAlike:
-			if !s.sameFile(l.firstSource) {
-				l.Source = cmp.Or(l.firstSource, l.Source)
-			}
-			keep = append(keep, l)
-		case told.By != "":
-			gone = append(gone, l.notes...)
-			learned[l.Source.Import] = append(learned[l.Source.Import], s.learned(l)...)
-			if told.State == LineSkipped {
-				skipped = append(skipped, s.noteSkipped(l))
-			}
+		told := &s.out.Lines[l.at]
+		if s.known[s.postingRef(l.ref)] || s.isMerged(l) {
+			continue
 		}
+		if rules := s.learned(l); rules != nil {
+			learned[l.Source.Import] = append(learned[l.Source.Import], rules...)
+		}
+
+		switch {
+		case told.State == LineBooked && l.Repeats == "":
+			gone = append(gone, l.notes...)
+			continue
+		case told.State != LineSkipped:
+			l.LeftOut = ""
+		case told.By != "":
+			l.LeftOut = leftOutForGood
+		case l.earlier != nil: // a plan omits it, which changes nothing
+			continue
+		default:
+			l.LeftOut = leftOutOfPlan
+		}
+		if l.earlier != nil && !s.sameFile(l.earlier.Source) {
+			l.Source = l.earlier.Source
+			l.Line.Line = l.earlier.Line.Line
+		}
+		keep = append(keep, l)
 	}
 	for _, a := range s.acts {
 		if a.end != nil {
@@ -176,9 +191,6 @@ func (s *statement) write(ctx context.Context, p problem.Progress) error {
 	if err := s.writeActs(ctx, accounts, p); err != nil {
 		return err
 	}
-	if _, err := s.put(ctx, skipped); err != nil {
-		return err
-	}
 	for _, source := range slices.Sorted(maps.Keys(learned)) {
 		if err := s.addRules(ctx, s.balance, source, learned[source]); err != nil {
 			return err
@@ -187,20 +199,49 @@ func (s *statement) write(ctx context.Context, p problem.Progress) error {
 	return s.forgetNotes(ctx, append(gone, superseded...))
 }
 
+// isMerged reports whether a person has confirmed that a line is a repeat.
+func (s *statement) isMerged(l *line) bool {
+	told := &s.out.Lines[l.at]
+	return l.Repeats != "" && told.State == LineSkipped && told.By == ByPerson
+}
+
+// mergeRepeats merges those lines, and saves the imports. That comes first, so that a rerun resumes.
+func (s *statement) mergeRepeats(ctx context.Context) error {
+	var merged, others []*line
+	for _, l := range s.lines {
+		if s.isMerged(l) {
+			merged = append(merged, l)
+		} else if l.Repeats != "" {
+			others = append(others, l)
+		}
+	}
+	if merged == nil {
+		return s.saveFeed(ctx, s.account, nil, nil)
+	}
+
+	// The lines of this run are newer than their stored forms.
+	for _, l := range others {
+		if at := slices.Index(s.account.waiting, l.earlier); at >= 0 {
+			s.account.waiting[at] = l
+		}
+	}
+	return s.merge(ctx, s.account, merged)
+}
+
 // release drops what only classification needed. Memory peaks while a large statement is written.
 func (s *statement) release() {
 	if s.file == nil { // only an import reports each line
 		s.out.Lines = nil
 	}
 	s.lines = nil
-	s.copyPairs = nil
 	s.account.stored = nil
 	s.account.waiting = nil
 	s.account.pairable = nil
-	withoutIDs := new(bank.Line)
+	s.account.imports = nil
+	blank := new(bank.Line)
 	for i := range s.acts {
-		if l := s.acts[i].line; l.ID == "" && l.Related == "" {
-			*l = line{Line: withoutIDs, Source: l.Source, at: l.at}
+		if l := s.acts[i].line; l.Repeats == "" {
+			*l = line{Line: blank, Source: l.Source, at: l.at}
 		}
 	}
 }
@@ -240,11 +281,7 @@ func partProgress(p problem.Progress, before, total int) problem.Progress {
 // writePart books some lines. It writes their private data to the vault first, and removes it again
 // for lines that fail to be written.
 func (s *statement) writePart(ctx context.Context, part []bankAct, p problem.Progress) error {
-	private, err := s.record(part)
-	if err != nil {
-		return err
-	}
-	private = slices.Grow(private, maxLineEntries*len(part))
+	private := make([]privateEntry, 0, maxLineEntries*len(part))
 	for i := range part {
 		private = s.appendEntries(private, part[i].entries)
 	}

@@ -23,6 +23,7 @@ type bookData struct {
 	NoReceipt, ToDo int
 	WaitingLines    int                   // part of ToDo
 	Gaps            []treasury.BalanceGap // as last checked
+	DoubledCount    int                   // the entries that may be in the book twice
 }
 
 func (h *Handlers) bookOf(x *web.Exchange, page string) (bookData, error) {
@@ -61,9 +62,10 @@ func (h *Handlers) bookWithToDo(x *web.Exchange, page string) (bookData, error) 
 	proposals, err := books.Proposals(x.Context(), h.Books(x), "", nil)
 	if backlog, err := treasury.ReadBacklog(h.Data, b.BookBalance); err == nil && b.Own { // reports warn of a failure
 		b.WaitingLines = backlog.Lines
+		b.DoubledCount = backlog.Doubled
 		b.Gaps = backlog.OpenGaps(b.BookBalance)
 	}
-	b.ToDo = len(incoming) + b.WaitingLines + len(b.Gaps)
+	b.ToDo = len(incoming) + b.WaitingLines + len(b.Gaps) + b.DoubledCount
 	for i := range proposals {
 		if p := &proposals[i]; p.BookName.ID == b.ID && (p.Yours || b.Own && p.State == books.ProposalApproved) {
 			b.ToDo++

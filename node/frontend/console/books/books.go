@@ -43,6 +43,7 @@ func (h *Handlers) Routes() []web.Route {
 		{Pattern: "GET /books/{book}/receipts/{commit}", Handle: h.sendReceiptFile},
 		{Pattern: "POST /books/{book}/receipts/{commit}/erase", Handle: h.eraseReceipt},
 		{Pattern: "GET /books/{book}/inbox", Handle: h.showInbox},
+		{Pattern: "POST /books/{book}/doubled", Handle: h.answerDoubled},
 
 		{Pattern: "GET /books/{book}/import", Handle: h.showBank},
 		{Pattern: "POST /books/{book}/import", MaxBody: 2 * web.MaxUpload, Handle: h.checkStatement},

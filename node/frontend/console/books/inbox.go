@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/problem"
 	printed "pyvnode/node/base/text/paper"
 	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/console/site"
@@ -21,19 +22,21 @@ type inboxData struct {
 	bookData
 	Waiting   []books.BookIncoming
 	Found     *books.BookCheck
-	Proposals []shownProposal // those that are not booked yet
-	Form      *web.Form       // the errors of an upload
-	Locked    bool            // unlocking the vault would show more
+	Doubled   []treasury.DoubledEntry // empty while the vault is locked
+	Proposals []shownProposal         // those that are not booked yet
+	Form      *web.Form               // the errors of an upload
+	Problem   *problem.Problem        // why an answer was refused
+	Locked    bool                    // unlocking the vault would show more
 }
 
-func (h *Handlers) showInbox(x *web.Exchange) error { return h.showInboxWith(x, nil) }
+func (h *Handlers) showInbox(x *web.Exchange) error { return h.showInboxWith(x, nil, nil) }
 
-func (h *Handlers) showInboxWith(x *web.Exchange, form *web.Form) error {
+func (h *Handlers) showInboxWith(x *web.Exchange, form *web.Form, refused *problem.Problem) error {
 	b, err := h.bookWithTabs(x, "inbox")
 	if err != nil {
 		return err
 	}
-	data := inboxData{bookData: b, Form: form}
+	data := inboxData{bookData: b, Form: form, Problem: refused}
 	if err := h.checkStatements(x, &data); err != nil {
 		return err
 	}
@@ -55,7 +58,7 @@ func (h *Handlers) showInboxWith(x *web.Exchange, form *web.Form) error {
 			return err
 		}
 	}
-	return x.ShowPageAs(form.Status(), "inbox", data)
+	return x.ShowPageAs(max(form.Status(), statusOf(refused)), "inbox", data)
 }
 
 // checkStatements renews the findings about imported statements, if the vault is unlocked.
@@ -67,16 +70,33 @@ func (h *Handlers) checkStatements(x *web.Exchange, data *inboxData) error {
 		if t.Vault == nil {
 			return nil
 		}
-		data.ToDo -= len(data.Gaps)
-		data.Gaps, err = treasury.CheckBalances(x.Context(), t, data.question(), nil)
-		data.ToDo += len(data.Gaps)
+		data.ToDo -= len(data.Gaps) + data.DoubledCount
+		data.Gaps, data.Doubled, err = treasury.CheckStatements(x.Context(), t, data.question(), nil)
+		data.DoubledCount = len(data.Doubled)
+		data.ToDo += len(data.Gaps) + data.DoubledCount
 		return err
 	})
 }
 
+// answerDoubled cancels an entry that is in the book twice, or keeps it.
+func (h *Handlers) answerDoubled(x *web.Exchange) error {
+	b, err := h.ownBook(x, "inbox")
+	if err != nil {
+		return err
+	}
+	refused, err := h.decide(x, b, treasury.Decisions{BookQuestion: b.question(), Accept: x.PostForm["same"], Reject: x.PostForm["different"]})
+	if err != nil {
+		return err
+	}
+	if refused != nil {
+		return h.showInboxWith(x, nil, refused)
+	}
+	return x.Redirect(b.Path() + "/inbox")
+}
+
 // NothingToDo reports whether there is nothing to do.
 func (d inboxData) NothingToDo() bool {
-	return d.WaitingLines+len(d.Gaps)+len(d.Waiting)+len(d.Found.Proposals)+len(d.Found.Findings()) == 0
+	return d.WaitingLines+d.DoubledCount+len(d.Gaps)+len(d.Waiting)+len(d.Found.Proposals)+len(d.Found.Findings()) == 0
 }
 
 // Breaches returns the breaches that need attention.

@@ -108,7 +108,7 @@ func (h *Handlers) attachReceipts(x *web.Exchange) error {
 		form.FailWith(receiptField, err)
 	}
 	if proposal != "" {
-		return h.showInboxWith(x, form)
+		return h.showInboxWith(x, form, nil)
 	}
 	data, err := h.readTransaction(x)
 	if err != nil {

@@ -1,0 +1,433 @@
+package treasury
+
+import (
+	"cmp"
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books/bank"
+)
+
+// doubt says why a row may or may not repeat a feed line. Its values are stored, and a lower one is better
+// evidence of a repeat. They differ in what a command does, which cannot ask.
+type doubt int
+
+const (
+	noDoubt      doubt = iota
+	likelyRepeat       // it is not booked, with a warning
+	unclear            // it waits
+	redated            // it is booked, with a warning
+	noRepeat
+)
+
+// pairing is the feed line that a row repeats, or may repeat. The line is nil for a new row.
+type pairing struct {
+	line  *feedLine
+	doubt doubt
+
+	likeness likeness
+	sameID   bool
+	nearby   bool // the dates differ
+}
+
+// align pairs each row of a file with at most one feed line of the same amount. It also returns the lines
+// that the file lacks although it covers their days. It changes none of its arguments.
+//
+// It first proposes pairs, best evidence first. Those show how the file relates to each earlier import,
+// which in turn decides whether a pair is certain.
+func align(feed []*feedLine, file *feedImport, words []wording) (pairs []pairing, missing []*feedLine) {
+	a := &aligner{
+		file:     file,
+		words:    words,
+		pairs:    make([]pairing, len(file.rows)),
+		byDay:    map[dayAmount][]*feedLine{},
+		taken:    map[*feedLine]bool{},
+		overlaps: map[*feedImport]*overlap{},
+	}
+	if len(feed) == 0 {
+		return a.pairs, nil
+	}
+	a.index(feed)
+
+	a.propose(false, func(i int, p pairing) bool { return p.line.ref == file.rows[i].Ref && a.isListed(p.line) })
+	a.propose(false, func(_ int, p pairing) bool { return p.line.listedBy(file) })
+	a.propose(false, func(_ int, p pairing) bool { return p.sameID && p.likeness >= sameName })
+	a.propose(false, func(_ int, p pairing) bool { return p.likeness >= sameName })
+	a.propose(false, func(_ int, p pairing) bool { return p.sameID })
+	a.propose(true, func(_ int, p pairing) bool { return p.sameID })
+	a.propose(false, func(_ int, p pairing) bool { return p.likeness == nameless })
+	a.propose(true, func(_ int, p pairing) bool { return p.likeness >= sameName })
+	a.propose(false, func(_ int, p pairing) bool { return p.likeness == similarName })
+	a.propose(false, func(int, pairing) bool { return true })
+	a.propose(true, func(_ int, p pairing) bool { return p.likeness > otherName })
+
+	missing = a.measureOverlaps(feed)
+	for i, p := range a.pairs {
+		if p.line == nil {
+			continue
+		}
+		if a.pairs[i].doubt = a.judge(i, p); a.pairs[i].doubt == noRepeat {
+			a.pairs[i] = pairing{}
+		}
+	}
+	return a.pairs, missing
+}
+
+// dayAmount is the public part of a line.
+type dayAmount struct {
+	date  book.Date
+	units int64
+}
+
+// aligner holds the state of [align].
+type aligner struct {
+	file     *feedImport
+	words    []wording // of each row
+	pairs    []pairing // for each row
+	byDay    map[dayAmount][]*feedLine
+	taken    map[*feedLine]bool
+	overlaps map[*feedImport]*overlap
+
+	// What the account's imports show about the IDs in this kind of export.
+	idsKept, idsChanged, idsReused bool
+}
+
+// overlap describes how the file relates to an earlier import.
+type overlap struct {
+	agreeing, others     int               // pairs with the same name or ID, and the rest
+	onlyFile, onlyImport int               // what one of them lacks on the days that it covers whole
+	agreeingOn           map[book.Date]int // by day
+	repeated             map[int]bool      // see [repeatedRows]
+}
+
+func (o *overlap) gaps() int { return o.onlyFile + o.onlyImport }
+
+// complementary reports whether the two exports list different parts of an account's movements.
+func (o *overlap) complementary() bool {
+	return o.onlyFile > 0 && o.onlyImport > 0 && o.agreeing+o.others < o.gaps()
+}
+
+func (a *aligner) index(feed []*feedLine) {
+	rowsByID := map[string][]importRow{}
+	for _, row := range a.file.rows {
+		if row.ID.ID != "" && row.ID.Kind == bank.KindPayment { // fees and refunds share their payment's
+			rowsByID[row.ID.ID] = append(rowsByID[row.ID.ID], row)
+		}
+	}
+
+	for _, f := range feed {
+		var firstID string
+		for _, in := range f.listings {
+			if key := (dayAmount{in.date, f.units}); !slices.Contains(a.byDay[key][max(0, len(a.byDay[key])-1):], f) {
+				a.byDay[key] = append(a.byDay[key], f)
+			}
+			if a.overlaps[in.file] == nil {
+				a.overlaps[in.file] = &overlap{agreeingOn: map[book.Date]int{}, repeated: repeatedRows(a.file, in.file)}
+			}
+
+			rows := rowsByID[in.id.ID]
+			isLine := func(row importRow) bool { return row.Units == f.units && daysBetween(row.Date, in.date) <= daysApart }
+			a.idsReused = a.idsReused || len(rows) > 0 && in.id.Kind == bank.KindPayment && !slices.ContainsFunc(rows, isLine)
+			if in.id.ID != "" && in.file.export == a.file.export {
+				a.idsKept = a.idsKept || firstID == in.id.ID
+				a.idsChanged = a.idsChanged || firstID != "" && firstID != in.id.ID
+				firstID = cmp.Or(firstID, in.id.ID)
+			}
+		}
+	}
+}
+
+func daysBetween(a, b book.Date) int { return max(a.Sub(b), b.Sub(a)) }
+
+// isListed reports whether a row with a line's reference is that line, whatever else the files say.
+func (a *aligner) isListed(f *feedLine) bool { return a.file.converted || f.listedBy(a.file) }
+
+// propose pairs the remaining rows with the acceptable lines of their own days, or of nearby ones. The rows
+// that have the closest candidates choose first.
+func (a *aligner) propose(nearby bool, accept func(row int, p pairing) bool) {
+	var rows []int
+	scores := map[int]int{}
+	for i := range a.pairs {
+		if a.pairs[i].line != nil {
+			continue
+		}
+		if p, score := a.closest(i, nearby, accept); p.line != nil {
+			rows = append(rows, i)
+			scores[i] = score
+		}
+	}
+
+	slices.SortStableFunc(rows, func(i, j int) int { return scores[j] - scores[i] })
+	for _, i := range rows {
+		a.pairs[i], _ = a.closest(i, nearby, accept)
+		a.taken[a.pairs[i].line] = true
+	}
+}
+
+// closest returns the best free line for a row, and its score.
+func (a *aligner) closest(i int, nearby bool, accept func(int, pairing) bool) (best pairing, bestScore int) {
+	const perWholeDay, perIdentical, perDayApart = 4000, 2000, -100
+	row := a.file.rows[i]
+	dates := []book.Date{row.Date}
+	if nearby {
+		dates = append(a.words[i].otherDates[:], centuryLater(row.Date))
+		for days := 1; days <= daysApart; days++ {
+			dates = append(dates, row.Date.AddDays(-days), row.Date.AddDays(days))
+		}
+	}
+
+	for _, date := range dates {
+		for _, f := range a.byDay[dayAmount{date, row.Units}] {
+			if a.taken[f] {
+				continue
+			}
+			p := pairing{line: f, nearby: date != row.Date, likeness: identical}
+			if f.ref != row.Ref {
+				p.likeness = compareWords(&a.words[i], &f.wording)
+			}
+			p.sameID = !a.idsReused && slices.ContainsFunc(f.listings, func(in listing) bool { return in.id.same(row.ID) })
+			if !accept(i, p) || !a.isPossible(i, p) {
+				continue
+			}
+
+			score := perDayApart * daysBetween(date, row.Date)
+			if p.likeness == identical {
+				score += perIdentical
+			} else {
+				score += resemblance(a.words[i].said(), f.said())
+			}
+			if slices.ContainsFunc(f.listings, func(in listing) bool { return !a.file.divides(in.file, row.Date) }) {
+				score += perWholeDay
+			}
+			if best.line == nil || score > bestScore {
+				best, bestScore = p, score
+			}
+			if score == perWholeDay+perIdentical {
+				return best, bestScore
+			}
+		}
+	}
+	return best, bestScore
+}
+
+// isPossible reports whether a row can be a line, given their days, balances and IDs.
+func (a *aligner) isPossible(i int, p pairing) bool {
+	row := a.file.rows[i]
+	if !p.nearby && (p.line.listedBy(a.file) || a.isListed(p.line) && p.line.ref == row.Ref) {
+		return true
+	}
+	return slices.ContainsFunc(p.line.listings, func(in listing) bool {
+		stableIDs := a.idsKept && !a.idsChanged && !a.idsReused
+		switch {
+		case in.file.is(a.file), (in.date != row.Date) != p.nearby:
+			return false
+		case p.nearby && !p.sameID:
+			return a.namesDate(i, in) || a.isMissing(row, in) && !(stableIDs && a.hasOtherID(row, in))
+		case p.nearby, !a.file.divides(in.file, row.Date):
+			return true
+		}
+		if repeats, known := a.overlaps[in.file].repeated[i]; known {
+			return repeats
+		}
+		return !a.hasOtherID(row, in) || !stableIDs && !p.likeness.conflicts()
+	})
+}
+
+func (a *aligner) hasOtherID(row importRow, in listing) bool {
+	return row.ID.ID != "" && in.id.ID != "" && row.ID.ID != in.id.ID && in.file.export == a.file.export
+}
+
+// namesDate reports whether an earlier import may have read another of a row's dates.
+func (a *aligner) namesDate(i int, in listing) bool {
+	row := a.file.rows[i]
+	otherID := row.ID.ID != "" && in.id.ID != "" && !in.id.same(row.ID)
+	return !otherID && (slices.Contains(a.words[i].otherDates[:], in.date) || in.date == centuryLater(row.Date))
+}
+
+// isMissing reports whether a row or a line should be in the other's file, if they were two payments.
+func (a *aligner) isMissing(row importRow, in listing) bool {
+	return in.file.coversWhole(row.Date) || a.file.coversWhole(in.date) || in.file.covers(row.Date) && a.file.covers(in.date)
+}
+
+// measureOverlaps counts the proposed pairs and the gaps for each import, and returns the missing lines.
+func (a *aligner) measureOverlaps(feed []*feedLine) (missing []*feedLine) {
+	for i, p := range a.pairs {
+		day := a.file.rows[i].Date
+		if p.line == nil {
+			for other, o := range a.overlaps {
+				if other.coversWhole(day) {
+					o.onlyFile++
+				}
+			}
+			continue
+		}
+		for _, in := range p.line.listings {
+			switch o := a.overlaps[in.file]; {
+			case p.nearby:
+			case p.sameID || p.likeness >= sameName:
+				o.agreeing++
+				o.agreeingOn[day]++
+			default:
+				o.others++
+			}
+		}
+	}
+
+	for _, f := range feed {
+		for _, in := range f.listings {
+			if !a.taken[f] && a.file.coversWhole(in.date) {
+				a.overlaps[in.file].onlyImport++
+			}
+		}
+	}
+
+	// A file without balances may be filtered, unless it has nearly all of an import's lines.
+	const linesPerMissing = 3
+	for _, f := range feed {
+		isExpected := func(in listing) bool {
+			o := a.overlaps[in.file]
+			return a.file.coversWhole(in.date) && !in.file.is(a.file) && (a.file.closing != nil || o.agreeing+o.others >= linesPerMissing*o.gaps())
+		}
+		if !a.taken[f] && slices.ContainsFunc(f.listings, isExpected) {
+			missing = append(missing, f)
+		}
+	}
+	return missing
+}
+
+// judge returns the doubt about a proposed pair. The import with the best evidence decides.
+func (a *aligner) judge(i int, p pairing) doubt {
+	row := a.file.rows[i]
+	if !p.nearby && (p.line.listedBy(a.file) || a.isListed(p.line) && p.line.ref == row.Ref) {
+		return noDoubt
+	}
+
+	least := noRepeat
+	for _, in := range p.line.listings {
+		switch {
+		case p.nearby:
+			least = min(least, a.judgeOtherDay(i, p, in))
+		case in.date != row.Date:
+		case a.file.divides(in.file, row.Date):
+			least = min(least, a.judgeDividedDay(i, p, in))
+		default:
+			least = min(least, a.judgeSharedDay(i, p, in))
+		}
+	}
+	return least
+}
+
+// judgeSharedDay judges a pair on a day of which one file has all that the other has. If both list every
+// movement, such rows pair by count.
+func (a *aligner) judgeSharedDay(i int, p pairing, in listing) doubt {
+	o := a.overlaps[in.file]
+	fewGaps := o.agreeing+o.others >= o.gaps()
+	switch {
+	case p.sameID, a.file.opening != nil && in.file.closing != nil:
+		return noDoubt
+	case p.likeness >= sameName && o.complementary() && a.hasOtherID(a.file.rows[i], in):
+		return likelyRepeat
+	case p.likeness >= sameName, p.likeness == nameless && fewGaps:
+		return noDoubt
+	case o.onlyFile > 0 && o.onlyImport > 0:
+		return unclear
+	case o.agreeing > 0 && fewGaps:
+		return noDoubt
+	}
+
+	// No name agrees. One export may use codes, or the two may list different people's equal payments.
+	const pairsByCoincidence = 3
+	if o.others > pairsByCoincidence*(1+o.gaps()) && !a.hasOtherID(a.file.rows[i], in) {
+		return noDoubt
+	}
+	return unclear
+}
+
+// judgeDividedDay judges a pair on the day on which one file ends and the other begins.
+func (a *aligner) judgeDividedDay(i int, p pairing, in listing) doubt {
+	row, o := a.file.rows[i], a.overlaps[in.file]
+	if repeats, known := o.repeated[i]; known && !repeats {
+		return noRepeat
+	} else if known {
+		return noDoubt
+	}
+
+	switch {
+	case p.sameID && (!p.likeness.conflicts() || in.file.export != a.file.export):
+		return noDoubt
+	case p.line.who+p.line.text == "" && p.likeness != identical: // it was erased, or another treasurer imported it
+		return likelyRepeat
+	case p.likeness < sameName:
+		return unclear
+	}
+
+	// A download that begins with a whole day repeats all that an earlier one has of that day.
+	agreeing := o.agreeingOn[row.Date]
+	wholeDay := a.file.follows(in.file, row.Date) && agreeing == in.file.rowsOn(row.Date) ||
+		in.file.follows(a.file, row.Date) && agreeing == a.file.rowsOn(row.Date)
+	renumbered := a.idsChanged || a.idsReused || agreeing > 1
+	if wholeDay && (renumbered || !a.hasOtherID(row, in)) {
+		return noDoubt
+	}
+	return likelyRepeat
+}
+
+// judgeOtherDay judges a pair whose dates differ.
+func (a *aligner) judgeOtherDay(i int, p pairing, in listing) doubt {
+	switch {
+	case p.sameID && a.isMissing(a.file.rows[i], in) && !p.likeness.conflicts():
+		return noDoubt
+	case p.sameID, a.namesDate(i, in):
+		return unclear
+	case a.overlaps[in.file].complementary() && a.file.closing == nil:
+		return noRepeat
+	}
+	return redated
+}
+
+// repeatedRows says, for the file's rows on a day that it divides with another import, whether the balances
+// show that the import has them too. It returns nil if they prove nothing.
+func repeatedRows(file, other *feedImport) map[int]bool {
+	var day book.Date
+	var shared int64 // the sum of the rows that both have
+	switch {
+	case file.follows(other, file.first) && file.opening != nil && other.closing != nil:
+		day = file.first
+		shared = other.closing.Units - *file.opening
+	case other.follows(file, file.last) && other.opening != nil && file.closing != nil:
+		day = file.last
+		shared = file.closing.Units - *other.opening
+	default:
+		return nil
+	}
+
+	var rows []int // from the file's edge inwards
+	for i, row := range file.rows {
+		if row.Date == day {
+			rows = append(rows, i)
+		}
+	}
+	if day != file.first {
+		slices.Reverse(rows)
+	}
+
+	var fitting []int // the numbers of rows that have that sum
+	for n := 0; n <= len(rows); n++ {
+		if shared == 0 {
+			fitting = append(fitting, n)
+		}
+		if n < len(rows) {
+			shared -= file.rows[rows[n]].Units
+		}
+	}
+	ordered := file.first != file.last // a file of one day may be sorted either way
+	if len(fitting) != 1 || !ordered && fitting[0] > 0 && fitting[0] < len(rows) {
+		return nil
+	}
+
+	repeated := map[int]bool{}
+	for n, i := range rows {
+		repeated[i] = n < fitting[0]
+	}
+	return repeated
+}

@@ -1,0 +1,259 @@
+package treasury
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/base/vault"
+)
+
+// Releases up to 0.4.0 had no feed. They stored each file's lines apart, and paired the copies at every
+// listing. The first use of such data converts it, in one atomic write to the vault for each account.
+
+const (
+	// skippedNote is the Name of a vault entry for a line that those releases skipped. Its Number is the
+	// line's reference, and its Notes hold a hash of its contents.
+	skippedNote = "skipped line of a bank statement"
+	// copyQuestion begins the question with which they marked a copy of a waiting line.
+	copyQuestion = "another file had a waiting line"
+
+	leftOutBefore = "you left it out before"
+)
+
+// oldRecord is an import record of those releases.
+type oldRecord struct {
+	importRecord
+	source lineSource
+	note   uuid.UUID
+}
+
+// skippedLines returns the references of the lines in [skippedNote] entries, by hash.
+func (ix *bookIndex) skippedLines() (map[string]string, error) {
+	notes, err := ix.notes(ix.balance, skippedNote)
+	refs := map[string]string{}
+	for _, e := range notes {
+		refs[e.Person.Notes] = e.Person.Number
+	}
+	return refs, err
+}
+
+func (a *ownAccount) oldLines() []*line {
+	lines := slices.DeleteFunc(slices.Collect(maps.Values(a.stored)), func(l *line) bool { return l.Aligned })
+	slices.SortFunc(lines, compareLines)
+	return lines
+}
+
+func (a *ownAccount) needsConversion() bool { return len(a.oldRecords)+len(a.oldLines()) > 0 }
+
+// convert converts the accounts that need it. The index is out of date afterwards.
+func (ix *bookIndex) convert(ctx context.Context) error {
+	rules, err := ix.rulesOf(ix.balance)
+	if err != nil {
+		return err
+	}
+	skipping := map[string]bool{}
+	for r, source := range rules.sources {
+		skipping[source] = skipping[source] || r.What == AsSkipped && isLineRef(r.Says)
+	}
+
+	for _, a := range ix.own { // first for all accounts, since they share their transfers
+		for _, r := range slices.Backward(a.oldRecords) { // after an undo, a later import booked the line again
+			for _, ref := range r.Refs {
+				ix.attribute(importRow{Ref: ref[:min(len(ref), lineRefLength)]}, &r.source)
+			}
+		}
+	}
+	for _, a := range ix.own {
+		if !a.needsConversion() {
+			continue
+		}
+		c := &conversion{bookIndex: ix, account: a, skipping: skipping, into: redirects{}, store: map[string]*line{}}
+		// An entry is missing if another process has just converted the account.
+		if err := c.run(ctx); err != nil && !errors.Is(err, vault.ErrNoEntry) {
+			return fmt.Errorf("converting the statements of %s: %w", a.Label, err)
+		}
+	}
+	return nil
+}
+
+// conversion builds one account's feed.
+type conversion struct {
+	*bookIndex
+	account  *ownAccount
+	skipping map[string]bool // the imports whose skipped lines are unknown
+
+	files []*feedImport
+	into  redirects
+	store map[string]*line // the lines to write
+	erase []uuid.UUID
+}
+
+func (c *conversion) run(ctx context.Context) error {
+	a := c.account
+	postings, err := c.Books.Statement(ctx, books.StatementQuestion{BookQuestion: c.question, Of: a.ID.String()}, nil)
+	if err != nil {
+		return err
+	}
+	c.listBooked(postings)
+	c.listStored()
+
+	// One file may already be in the feed, if a vault with the old records was adopted again.
+	c.files = slices.DeleteFunc(c.files, func(file *feedImport) bool { return slices.ContainsFunc(a.imports, file.is) })
+	c.listUnrecorded(a, postings)
+	a.imports = append(a.imports, c.files...)
+	all := a.imports
+	earlier := len(all) - len(c.files)
+
+	for n, file := range c.files {
+		c.into.apply(all)
+		_, everyLine := feedOf(all)
+		feed, _ := feedOf(all[:earlier+n])
+		refs := make([]string, len(file.rows))
+		for i, row := range file.rows {
+			refs[i] = row.Ref
+		}
+		pairs, _ := c.alignWith(a, feed, file, c.wordings(a, refs))
+		for i, p := range pairs {
+			if ref := file.rows[i].Ref; p.line != nil && !listedTogether(everyLine[ref], everyLine[p.line.ref]) {
+				c.settle(file, file.rows[i], p)
+			}
+		}
+	}
+	c.into.apply(all)
+	if c.err != nil {
+		return c.err
+	}
+
+	var lines []*line
+	_, feed := feedOf(a.imports)
+	for _, ref := range slices.Sorted(maps.Keys(c.store)) {
+		l := c.store[ref]
+		if feed[ref] == nil && l.Source.Import != "" {
+			c.erase = append(c.erase, l.notes...)
+			continue
+		}
+		if strings.HasPrefix(l.Question, copyQuestion) {
+			l.Question = ""
+		}
+		l.Repeats = c.into.resolve(l.Repeats)
+		lines = append(lines, l)
+	}
+	return c.saveFeed(ctx, a, lines, c.erase)
+}
+
+func (c *conversion) fileOf(source lineSource) *feedImport {
+	file := &feedImport{source: lineSource{Import: source.Import, Account: source.Account, Number: source.Number}, changed: true, converted: true}
+	if at := slices.IndexFunc(c.files, file.is); at >= 0 {
+		return c.files[at]
+	}
+	c.files = append(c.files, file)
+	return file
+}
+
+// listBooked adds the lines and the closing balances that the old records name.
+func (c *conversion) listBooked(postings *books.BookStatement) {
+	rows := map[string]importRow{}
+	for _, row := range c.bookedRows(c.account, postings) {
+		rows[row.Ref] = row
+	}
+	for ref, l := range c.account.stored {
+		rows[ref] = importRow{ref, l.Date, l.Units, l.providerID()}
+	}
+
+	owners := map[string]*feedImport{} // an undo left its records behind, so the last one counts
+	for _, r := range c.account.oldRecords {
+		for _, ref := range r.Refs {
+			owners[ref[:min(len(ref), lineRefLength)]] = c.fileOf(r.source)
+		}
+	}
+	for _, r := range c.account.oldRecords {
+		file := c.fileOf(r.source)
+		c.erase = append(c.erase, r.note)
+		if r.Closing != nil {
+			file.closing = r.Closing
+			file.cover(r.Closing.Date)
+		}
+		for n, ref := range slices.Concat(r.Refs, r.Shared) {
+			row, exists := rows[ref[:min(len(ref), lineRefLength)]]
+			if n < len(r.IDs) {
+				row.ID = r.IDs[n]
+			}
+			if exists && (n >= len(r.Refs) || owners[row.Ref] == file && c.account.stored[row.Ref] == nil) {
+				file.add(row)
+			}
+		}
+	}
+}
+
+// listStored adds the waiting and matched lines. One that was matched with another file's line is that line.
+func (c *conversion) listStored() {
+	aliases := c.account.id.Keys()
+	matchedWith := map[string]*line{}
+	for _, l := range c.account.oldLines() {
+		c.store[l.ref] = l
+		if l.Source.Import != "" {
+			c.fileOf(*l.Source).add(importRow{l.ref, l.Date, l.Units, l.providerID()})
+		}
+		if len(l.Matched) == 0 {
+			continue
+		}
+
+		key := l.Matched[0]
+		if first := matchedWith[key]; c.account.byKey[key].importedInto(aliases) {
+			c.into[l.ref] = key
+		} else if first != nil {
+			c.into[l.ref] = first.ref
+		} else {
+			matchedWith[key] = l
+		}
+	}
+
+	// An interrupted import, or another reading of a file, named some lines twice.
+	c.into.apply(c.files)
+	for _, file := range c.files {
+		seen := map[string]bool{}
+		file.rows = slices.DeleteFunc(file.rows, func(row importRow) bool {
+			again := seen[row.Ref]
+			seen[row.Ref] = true
+			return again
+		})
+	}
+}
+
+// settle merges a waiting copy into the line that it repeats. It never cancels an entry.
+func (c *conversion) settle(file *feedImport, row importRow, p pairing) {
+	later, earlier := c.store[row.Ref], c.store[p.line.ref]
+	waits := func(l *line) bool { return l != nil && l.Matched == nil && c.account.byKey[l.ref] == nil }
+	if later != nil && later.Distinct || earlier != nil && earlier.Distinct {
+		return
+	}
+
+	// A saved plan skips the line that was marked as the copy, so the other one must stay.
+	repeat, original := later, p.line.ref
+	if waits(earlier) && (!waits(later) || strings.HasPrefix(earlier.Question, copyQuestion)) {
+		repeat, original = earlier, row.Ref
+	}
+	bothBooked := c.account.byKey[row.Ref] != nil && c.account.byKey[p.line.ref] != nil
+	certain := p.doubt == noDoubt && !c.skipping[file.source.Import] // its skipped line may have been the copy
+
+	switch {
+	case waits(repeat) && certain:
+		c.into[repeat.ref] = original
+	case waits(repeat):
+		repeat.Repeats = original
+		repeat.Doubt = max(p.doubt, unclear)
+	case bothBooked && p.doubt != unclear && (certain || !p.likeness.conflicts()):
+		doubled := &line{Line: &bank.Line{Date: row.Date, Units: row.Units}, Source: &file.source, ref: row.Ref}
+		doubled.Repeats = original
+		doubled.Doubt = redated
+		c.store[row.Ref] = doubled
+	}
+}

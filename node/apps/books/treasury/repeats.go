@@ -1,0 +1,186 @@
+package treasury
+
+import (
+	"context"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+)
+
+// If the files cannot tell one payment from two, the later row becomes a feed line that keeps the question
+// in [lineState.Repeats]. "It is the same" merges the two lines, and "it is not" drops the question.
+
+// DoubledEntry is an imported entry that may repeat another line of its account.
+type DoubledEntry struct {
+	// ID is used like that of a group. Accepting it cancels the entry, and rejecting it keeps both.
+	ID      string     `json:"group"`
+	Account string     `json:"account"`
+	Asset   book.Asset `json:"asset"`
+	Date    book.Date  `json:"date"`
+	Amount  string     `json:"amount"`
+	Ref     string     `json:"ref"`
+	Like    string     `json:"like"` // the reference of the other entry or line
+
+	// Said and Evidence describe the two, and are private.
+	Said     string `json:"-"`
+	Evidence string `json:"-"`
+}
+
+func doubledID(l *line) string { return shortHash(l.ref + l.Repeats)[:8] }
+
+func (ix *bookIndex) listDoubled(a *ownAccount) (all []DoubledEntry) {
+	for _, l := range a.doubled {
+		e := a.byKey[l.ref]
+		like, evidence := ix.describeOriginal(a, l)
+		all = append(all, DoubledEntry{
+			ID:       doubledID(l),
+			Account:  a.Label,
+			Asset:    a.Asset,
+			Date:     e.date,
+			Amount:   a.Asset.Text(e.units),
+			Ref:      e.ref,
+			Like:     like,
+			Said:     ix.summaryIn(a, e),
+			Evidence: evidence,
+		})
+	}
+	return all
+}
+
+// describeOriginal describes the feed line that l may repeat.
+func (ix *bookIndex) describeOriginal(a *ownAccount, l *line) (ref, evidence string) {
+	if e := a.byKey[l.Repeats]; e != nil {
+		return e.ref, ix.summaryIn(a, e)
+	}
+	if other := a.stored[l.Repeats]; other != nil {
+		return other.ref, describeLine(other.subject(), other.Date, a.Asset, other.Units)
+	}
+	return ix.postingRef(l.Repeats), "an entry that was cancelled"
+}
+
+// dropSettledQuestions drops the questions that need no answer any more: the other line is gone, or one file
+// lists both, so that they are two payments.
+func (a *ownAccount) dropSettledQuestions(ix *bookIndex, lines []*line) {
+	if !slices.ContainsFunc(lines, func(l *line) bool { return l.Repeats != "" }) {
+		return
+	}
+	_, feed := feedOf(a.imports)
+	for _, l := range lines {
+		exists := a.byKey[l.Repeats] != nil || a.stored[l.Repeats] != nil
+		cancelled := a.byKey[l.ref] == nil && ix.known[ix.postingRef(l.Repeats)] // a waiting line would bring it back
+		if !exists && !cancelled || listedTogether(feed[l.ref], feed[l.Repeats]) {
+			l.Repeats = ""
+		}
+	}
+}
+
+func listedTogether(a, b *feedLine) bool {
+	return a != nil && b != nil && slices.ContainsFunc(a.listings, func(in listing) bool { return b.listedBy(in.file) })
+}
+
+// asksAboutRepeat reports whether a line waits for that answer, and so must not take a bill or a transfer's end.
+func (s *statement) asksAboutRepeat(l *line) bool {
+	return l.Repeats != "" && (l.Doubt != redated || s.in.Review)
+}
+
+// askAboutRepeat turns the decision for a line into its question. A command books a redated line anyway.
+func (s *statement) askAboutRepeat(l *line, d *decision) {
+	like, evidence := s.describeOriginal(s.account, l)
+	if !s.asksAboutRepeat(l) && d.why == "" {
+		d.warning = "an earlier statement has the same amount on a nearby day, so it may be booked twice; the inbox lists it"
+		return
+	}
+
+	d.why = "another statement has a line with this amount. Skip this one if it is the same money; otherwise say what it is"
+	if s.in.Review || l.Doubt == likelyRepeat || s.account.byKey[l.Repeats] == nil || s.account.byKey[l.Repeats].date != l.Date {
+		d.Answer = Answer{What: AsSkipped, Who: d.Who} // an unedited plan must not book it again
+	}
+	d.doubtAbout(DoubtDuplicate, like, evidence)
+}
+
+// merge makes each line one with the line that it repeats, and saves the feed.
+func (ix *bookIndex) merge(ctx context.Context, a *ownAccount, lines []*line) error {
+	if len(lines) == 0 {
+		return nil
+	}
+	_, feed := feedOf(a.imports)
+	into := redirects{}
+	var erase []uuid.UUID
+	for _, l := range lines {
+		from, to := feed[l.ref], feed[into.resolve(l.Repeats)]
+		if from != nil && to != nil && from != to && !listedTogether(from, to) {
+			into[l.ref] = to.ref
+			to.listings = append(to.listings, from.listings...)
+			erase = append(erase, l.notes...)
+		}
+	}
+	into.apply(a.imports)
+
+	var changed []*line
+	for _, l := range slices.Concat(a.waiting, a.doubled) {
+		if into[l.ref] == "" && into[l.Repeats] != "" {
+			l.Repeats = into.resolve(l.Repeats)
+			changed = append(changed, l)
+		}
+	}
+	return ix.saveFeed(ctx, a, changed, erase)
+}
+
+// redirects maps the references of merged lines to those of the lines that stay.
+type redirects map[string]string
+
+func (r redirects) resolve(ref string) string {
+	for r[ref] != "" {
+		ref = r[ref]
+	}
+	return ref
+}
+
+func (r redirects) apply(imports []*feedImport) {
+	for _, i := range imports {
+		for n, row := range i.rows {
+			if r[row.Ref] != "" {
+				i.rows[n].Ref = r.resolve(row.Ref)
+				i.changed = true
+			}
+		}
+	}
+}
+
+// answerDoubled cancels the doubled entries whose IDs map to true, and keeps those that map to false.
+func (t *Treasury) answerDoubled(ctx context.Context, q books.BookQuestion, same map[string]bool, p problem.Progress) error {
+	ix, err := t.indexInbox(ctx, q, p)
+	if err != nil {
+		return err
+	}
+	for _, a := range ix.own {
+		var merged []*line
+		var kept []uuid.UUID
+		refs := map[string]bool{}
+		for _, l := range a.doubled {
+			if isSame, answered := same[doubledID(l)]; isSame {
+				merged = append(merged, l)
+				refs[l.ref] = true
+			} else if answered {
+				kept = append(kept, l.notes...)
+				l.Repeats = ""
+			}
+		}
+
+		// If this is interrupted, the cancelled line waits with its question.
+		if err := ix.reverseLines(ctx, refs, false, p); err != nil {
+			return err
+		}
+		if err := ix.merge(ctx, a, merged); err != nil {
+			return err
+		}
+		if err := t.forgetNotes(ctx, kept); err != nil {
+			return err
+		}
+	}
+	return nil
+}
