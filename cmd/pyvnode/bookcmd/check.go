@@ -3,6 +3,7 @@ package bookcmd
 import (
 	"context"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -43,6 +44,7 @@ On the treasurer's node, it also names each account's first imported closing bal
 	}, func(w io.Writer, c checkedBook) error {
 		rows := cli.BookCheckRows(c.BookCheck)
 		for _, gap := range c.Gaps {
+			rows = slices.DeleteFunc(rows, func(row [2]string) bool { return row[1] == "nothing needs attention" })
 			rows = append(rows, [2]string{"statement", "when last checked, " + gap.String()})
 		}
 		return terminal.Pairs(w, append(rows, cli.NotCheckedRows(c.NotChecked)...)...)

@@ -357,7 +357,7 @@ func (a *aligner) judgeDividedDay(i int, p pairing, in listing) doubt {
 		return noDoubt
 	case p.line.who+p.line.text == "" && p.likeness != identical: // it was erased, or another treasurer imported it
 		return likelyRepeat
-	case p.likeness < sameName:
+	case p.likeness < sameName, p.likeness == sameName && numbersDiffer(&a.words[i], &p.line.wording):
 		return unclear
 	}
 

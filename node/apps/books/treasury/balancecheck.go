@@ -265,7 +265,7 @@ func (c *balanceCheck) compare(file *feedImport, since book.Date) *ComparedHeld 
 			held.Why = OffByLines
 		case rest == -all.unseen, rest == -all.unseen-all.doubtful:
 			held.Why = OffByUncleared
-		case slices.ContainsFunc(c.items, func(item balanceItem) bool { return item.date < file.first }):
+		case file.closing.Units == file.total(), slices.ContainsFunc(c.items, func(item balanceItem) bool { return item.date < file.first }):
 			held.Why = OffBefore
 		default:
 			held.Why = OffByOpening

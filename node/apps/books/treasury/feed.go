@@ -136,6 +136,13 @@ func (i *feedImport) refs() map[string]bool {
 	return all
 }
 
+func (i *feedImport) total() (units int64) {
+	for _, row := range i.rows {
+		units += row.Units
+	}
+	return units
+}
+
 func (i *feedImport) rowsOn(day book.Date) (n int) {
 	for _, row := range i.rows {
 		if row.Date == day {

@@ -56,6 +56,8 @@ func TestAlignment(t *testing.T) {
 		"whole day repeated":       {"", "1,Ann Lee,5;2,Tom Reed,5", "2,REED T,5;2,KING K,5;3,LEE A,9", "alike booked booked", ""},
 		"divided day, two people":  {"", "1,Ann Lee,5;2,Tom Reed,5", "2,Kim King,5;3,Ann Lee,9", "wrong booked", ""},
 		"divided day, one person":  {"", "1,Ann Lee,5;2,Kim King,3;2,Tom Reed,5", "2,Tom Reed,5;3,Ann Lee,9", "alike booked", "may be a second payment"},
+		"divided day, two numbers": {"", "1,Ann Lee,5;2,Member 12,5", "2,Member 13,5;3,Ann Lee,9", "wrong booked", ""},
+		"complementary, by chance": {"", "1,Ann Lee,5;2,Ida Voss,6;3,Kim King,7", "1,Tom Reed,5;2,Tom Reed,6;3,Tom Reed,7", "wrong wrong wrong", ""},
 		"divided day, balances":    {",Balance", "1,Ann Lee,5,5;2,Tom Reed,5,10", "2,Tom Reed,5,15;3,Ann Lee,9,24", "booked booked", ""},
 		"shared day, balances":     {",Balance", "1,Ann Lee,5,5;2,Tom Reed,5,10", "2,CR 1,5,10;3,Ann Lee,9,19", "alike booked", ""},
 		"divided day, IDs":         {",Transaction ID", "1,Ann Lee,5,A1;2,Tom Reed,5,A2", "2,Kim King,5,A3;3,Ann Lee,9,A4", "booked booked", ""},

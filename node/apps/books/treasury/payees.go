@@ -20,7 +20,7 @@ const (
 
 // genericWords say how money moved, but not who paid or was paid.
 const genericWords phrase = " cheque cheques check chq cash deposit counter credit debit card payment transfer bank giro " +
-	"bgc bacs faster fp fps fpi fpo direct dd standing order sto so pos atm online mobile ref reference no from to in at on " +
+	"bgc bacs cr faster fp fps fpi fpo direct dd standing order sto so pos atm online mobile ref reference no from to in at on " +
 	"for the of paid received branch post office gift donation pledge monthly thanks invoice inv bill mr mrs ms miss dr "
 
 // monthWords vary between one payee's lines. Months that are also first names are left out.

@@ -138,17 +138,15 @@ func (s *statement) describeFile(read *bank.Statement) *feedImport {
 		}
 	}
 
-	var total int64
 	for _, l := range s.lines {
 		file.add(importRow{l.ref, l.Date, l.Units, l.providerID()})
-		total += l.Units
 		if file.export == "" && l.ID != "" {
 			file.export = shortHash(read.Profile + " " + l.ID[:max(0, strings.IndexFunc(l.ID, isIDSeparator))])
 		}
 	}
 	if held := read.Held; held != nil {
 		file.closing = &closingBalance{held.Date, held.Units}
-		file.opening = new(held.Units - total)
+		file.opening = new(held.Units - file.total())
 		file.cover(held.Date)
 	}
 	return file

@@ -82,6 +82,18 @@ func TestRegisterSuggestsFromEarlierEntries(t *testing.T) {
 	}
 }
 
+func TestPayoutThatWasIncomeIsFilledIn(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.review("Bank", textHeadings+"2025-03-01,STRIPE PAYOUT,25\n")
+	y.decide(treasury.Decisions{Accept: []string{y.inbox().Groups[0].ID}, Change: treasury.Answer{What: treasury.AsGift}})
+
+	y.review("Bank", textHeadings+"2025-04-01,STRIPE PAYOUT,30\n")
+	if row := y.register().Waiting[0]; row.Category.What != treasury.AsGift {
+		t.Errorf("got %+v, want last month's category", row)
+	}
+}
+
 func TestOverlappingWaitingLines(t *testing.T) {
 	t.Parallel()
 	const first = textHeadings + "2025-03-01,AMINA YUSUF MONTHLY GIFT,25\n"

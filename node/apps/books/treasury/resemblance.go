@@ -157,3 +157,9 @@ func compareWords(row, line *wording) likeness {
 	}
 	return similarName
 }
+
+// numbersDiffer reports whether two wordings differ only in a number, as "Member 12" and "Member 13" do.
+func numbersDiffer(a, b *wording) bool {
+	x, y := a.said(), b.said()
+	return x != y && len(x.words()) == len(y.words()) && slices.Equal(stableWords(string(x)), stableWords(string(y)))
+}
