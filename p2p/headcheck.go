@@ -213,9 +213,11 @@ func (s *headCheck) check() *NotReadyError {
 		refusal.State = SigningWaiting
 		refusal.Paused = PauseTwin
 		refusal.Why = s.twinWhy()
+		refusal.Twin = true
 	case s.stage != SigningWaiting:
 	case s.twinBelieved:
 		refusal.Why = s.twinWhy()
+		refusal.Twin = true
 	case len(awaited) > 0:
 		refusal.Why = DescribePause(s.pause) + ", and these parties may have newer records but have not answered: " +
 			strings.Join(awaited, ", ")
@@ -419,6 +421,8 @@ type NotReadyError struct {
 	Confirmable bool
 	// Paused is the cause of the node's pause, such as [PauseCopied]. It is empty for other refusals.
 	Paused string
+	// Twin reports whether the node waits because parties see another node with its key.
+	Twin bool
 }
 
 func (e *NotReadyError) Error() string { return "this node does not sign: " + e.Why }

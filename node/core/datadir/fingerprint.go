@@ -28,8 +28,8 @@ import (
 const FingerprintFile = "fingerprint.json"
 
 const (
-	maxFingerprint   = 4 << 10 // bytes
-	fingerprintEvery = 10 * time.Second
+	maxFingerprint  = 4 << 10     // bytes
+	fingerprintRest = time.Second // between renewals, each of which costs two fsyncs
 )
 
 // fingerprint is the content of [FingerprintFile].
@@ -93,7 +93,8 @@ func (p fingerprint) write(data string) error {
 
 // fingerprintOf describes a node's own log in an open ledger.
 func fingerprintOf(s *store.Store, own ledger.Origin) fingerprint {
-	return fingerprint{Network: s.Genesis().Network(), Origin: own, Entries: s.Held().Undisputed(own)}
+	row, _ := s.Row(own)
+	return fingerprint{Network: s.Genesis().Network(), Origin: own, Entries: row.Size()}
 }
 
 // Copied reports whether the node in a data directory will pause when it starts, because its files
@@ -130,33 +131,43 @@ func pauseIfCopied(data string, s *store.Store, own ledger.Origin, hasPeers bool
 	return nil
 }
 
-// keepFingerprint renews the fingerprint of an open ledger now, and after its node has signed, until
-// stop is called. Failures are only logged: the old file stays valid, and a node must be able to start
+// keepFingerprint renews the fingerprint of an open ledger now, and whenever its node has signed,
+// until stop is called. It does not wait for a clean stop, because copies are often put back after a crash.
+// Failures are only logged: the old file stays valid, and a node must be able to start
 // on a full disk.
 func keepFingerprint(data string, s *store.Store, own ledger.Origin, log *slog.Logger) (stop func()) {
 	var written fingerprint
-	renew := func() {
+	renew := func() bool {
 		now := fingerprintOf(s, own)
 		if now == written {
-			return
+			return false
 		}
+
 		written = now
 		if err := now.write(data); err != nil {
 			log.Warn("cannot renew the data directory's fingerprint", "error", err)
 		}
+		return true
 	}
 
+	changed, unwatch := s.Watch()
 	_ = durable.RemoveUnfinished(data, FingerprintFile) // leftovers do no harm
 	renew()
 
 	tasks := chores.New(context.Background())
 	tasks.Go(func(ctx context.Context) {
-		ticker := time.NewTicker(fingerprintEvery)
-		defer ticker.Stop()
 		for {
 			select {
-			case <-ticker.C:
-				renew()
+			case <-changed:
+			case <-ctx.Done():
+				return
+			}
+			if !renew() {
+				continue
+			}
+
+			select {
+			case <-time.After(fingerprintRest):
 			case <-ctx.Done():
 				return
 			}
@@ -164,6 +175,7 @@ func keepFingerprint(data string, s *store.Store, own ledger.Origin, log *slog.L
 	})
 	return func() {
 		tasks.Stop()
+		unwatch()
 		renew()
 	}
 }

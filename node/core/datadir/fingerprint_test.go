@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
@@ -133,4 +134,24 @@ func TestCopyOfSolePartyPausesOnlyWithPeers(t *testing.T) {
 			}
 		})
 	}
+}
+
+// After a crash, nothing renews the fingerprint, so it must follow the log while the node runs.
+func TestFingerprintIsRenewedBeforeTheNodeStops(t *testing.T) {
+	t.Parallel()
+	r := newCopyRig(t, "alice", "bob")
+	l, err := OpenForSigning(t.Context(), Options{Data: r.data}, r.genesis, Signer{Key: ledgertest.Key("alice")})
+	r.must(err)
+	defer func() { r.must(l.Close()) }()
+	before, _ := readFingerprint(r.data)
+
+	_, err = l.Store().Append(t.Context(), ledgertest.Draft(t, r.genesis, "vote", r.entries+1))
+	r.must(err)
+
+	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
+		if after, _ := readFingerprint(r.data); after.Entries > before.Entries && after.File.differs(before.File) {
+			return
+		}
+	}
+	t.Error("the fingerprint was not renewed")
 }
