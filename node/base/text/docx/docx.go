@@ -42,6 +42,7 @@ var partNames = []string{
 	"word/document.xml",
 	"word/styles.xml",
 	"word/footer.xml",
+	"word/settings.xml",
 }
 
 // FromHTML converts a page to an A4 document. The same page always gives the same bytes.
