@@ -3,6 +3,7 @@ package ballots
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,10 +19,29 @@ import (
 // NoAmount is the amount with which an amendment removes a motion's spending limit.
 const NoAmount = "none"
 
-// ParseAmount parses a spending limit: a number and a currency code, such as 4000 GBP. Any other
-// asset needs its decimal places, as in 500 rice-kg/0.
+// currencySigns maps the signs that belong to one currency to its code. Many currencies share the $.
+var currencySigns = map[string]string{"£": "GBP", "€": "EUR"}
+
+// thousands matches a whole number with commas, which are unambiguous after a currency's sign.
+var thousands = regexp.MustCompile(`^[0-9]{1,3}(,[0-9]{3})+$`)
+
+// withCurrencyCode rewrites an amount such as £4,000 as 4000 GBP, and returns other text unchanged.
+func withCurrencyCode(text string) string {
+	for sign, code := range currencySigns {
+		if number, ok := strings.CutPrefix(strings.TrimSpace(text), sign); ok {
+			if number = strings.TrimSpace(number); thousands.MatchString(number) {
+				number = strings.ReplaceAll(number, ",", "")
+			}
+			return number + " " + code
+		}
+	}
+	return text
+}
+
+// ParseAmount parses a spending limit: a number and a currency code, such as 4000 GBP, or £4,000. Any
+// other asset needs its decimal places, as in 500 rice-kg/0.
 func ParseAmount(text string) (a book.Amount, err error) {
-	words := strings.Fields(text)
+	words := strings.Fields(withCurrencyCode(text))
 	if len(words) > 1 {
 		a.Asset, _ = book.ParseAsset(withPlaces(words[len(words)-1])) // reported below
 	}
