@@ -51,6 +51,9 @@ type Route struct {
 	Streamed bool
 	// Reauth forms need a recent TOTP code in addition to the session.
 	Reauth bool
+	// Secret names a field of the form that is as secret as a password, and so is never sent back in a
+	// page. It needs a label in secretLabels.
+	Secret string
 	// Camera allows the page to use the camera, for scanning QR codes.
 	Camera bool
 	Handle func(*Exchange) error

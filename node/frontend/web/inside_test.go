@@ -83,8 +83,8 @@ func (s *Server) again(t testing.TB, name string) *http.Cookie {
 	login, err := s.LoginCode(context.Background(), name)
 	must(t, err)
 	answer := s.ask(http.MethodPost, "/login/code", nil, url.Values{"code": {login.Code}})
-	if cookies := answer.Result().Cookies(); len(cookies) == 1 && answer.Code == http.StatusSeeOther {
-		return cookies[0]
+	if cookies := answer.Result().Cookies(); len(cookies) == 2 && answer.Code == http.StatusSeeOther {
+		return cookies[0] // the other one names the last user
 	}
 	t.Fatalf("login: %d %v", answer.Code, answer.Header())
 	return nil

@@ -28,6 +28,13 @@ const (
 	// maxSessions limits the sessions per user. Starting another ends the oldest.
 	maxSessions = 16
 
+	// A form whose login has ended: the bytes in which its login must be, the bytes and parts that
+	// the page "relogin" carries, and how many large ones are read at once.
+	maxLoginFields  = 8 << 10
+	maxCarried      = 4 << 20
+	maxCarriedParts = 10_000
+	maxCarrying     = 4
+
 	// Event streams per session or token, and in total.
 	sessionStreams = 4
 	maxStreams     = 64

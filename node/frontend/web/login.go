@@ -62,14 +62,21 @@ func (x *Exchange) showLogin() error {
 }
 
 func (x *Exchange) showLoginForm(status int, form loginForm) error {
-	if form.Next, form.Local = x.PageAfterLogin(), x.Local(); form.Local {
-		all, err := x.server.o.Users.Users(x.Context())
-		if err != nil {
-			return err
-		}
-		form.NoCode = !slices.ContainsFunc(all, func(u users.User) bool { return u.Enrolled })
+	form.Next = x.PageAfterLogin()
+	if err := x.describeLogin(&form); err != nil {
+		return err
 	}
 	return x.ShowPageAs(status, "login", form)
+}
+
+// describeLogin sets whether the form asks for a second factor.
+func (x *Exchange) describeLogin(form *loginForm) error {
+	if form.Local = x.Local(); !form.Local {
+		return nil
+	}
+	all, err := x.server.o.Users.Users(x.Context())
+	form.NoCode = !slices.ContainsFunc(all, func(u users.User) bool { return u.Enrolled })
+	return err
 }
 
 func (x *Exchange) logIn() error {
@@ -77,19 +84,27 @@ func (x *Exchange) logIn() error {
 		return err
 	}
 	name := x.PostFormValue("name")
-	enter := x.server.o.Users.Enter
-	if x.Local() {
-		enter = x.server.o.Users.EnterLocally
-	}
-	u, err := enter(x.Context(), name, x.PostFormValue("password"), x.PostFormValue("code"), x.From)
+	u, err := x.checkLogin(name, x.PostFormValue("password"), x.PostFormValue("code"))
 	if isLoginRefusal(err) { // do not tell strangers why
-		x.server.o.Log.Warn("login refused", "from", x.From, "reason", err)
 		return x.showLoginForm(http.StatusForbidden, loginForm{Name: name, Refused: true})
 	}
 	if err != nil {
 		return err
 	}
-	return x.startSession(u)
+	return x.enterAs(u)
+}
+
+// checkLogin returns the user with a name, password and TOTP code.
+func (x *Exchange) checkLogin(name, password, code string) (users.User, error) {
+	enter := x.server.o.Users.Enter
+	if x.Local() {
+		enter = x.server.o.Users.EnterLocally
+	}
+	u, err := enter(x.Context(), name, password, code, x.From)
+	if isLoginRefusal(err) {
+		x.server.o.Log.Warn("login refused", "from", x.From, "reason", err)
+	}
+	return u, err
 }
 
 // isLoginRefusal reports whether an error is a rejected login rather than a failure of the node.
@@ -110,7 +125,20 @@ func (x *Exchange) startSession(u users.User) error {
 		return err
 	}
 	x.server.o.Log.Info("login", "user", u.Name, "from", x.From)
-	return x.Redirect(x.PageAfterLogin())
+	return nil
+}
+
+// enterAs starts a session, and goes on to the page that the user wanted. A query can hold what was typed
+// in a form, so it is not passed on to another user than the browser's last.
+func (x *Exchange) enterAs(u users.User) error {
+	next := x.PageAfterLogin()
+	if last := x.lastUser(); last != "" && last != u.Name && strings.Contains(next, "?") {
+		next = "/"
+	}
+	if err := x.startSession(u); err != nil {
+		return err
+	}
+	return x.Redirect(next)
 }
 
 func (x *Exchange) logOut() error {
@@ -139,7 +167,7 @@ func (x *Exchange) logInByCode() error {
 	if now.Generation != u.Generation || mayEnter(now, x.Local()) != nil {
 		return x.ShowPageAs(http.StatusForbidden, "code", loginForm{Refused: true})
 	}
-	return x.startSession(now)
+	return x.enterAs(now)
 }
 
 // loginCodes holds the one-time codes that the operator issues to users. Each has 60 random bits

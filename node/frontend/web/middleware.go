@@ -66,6 +66,11 @@ func (s *Server) serve(x *Exchange) error {
 		_, _ = x.authenticate() // so that the error page has the menu
 		return err
 	}
+	if x.isForm() {
+		if ok, err := x.ensureAuthor(); !ok {
+			return err
+		}
+	}
 	if err := x.authorize(); err != nil {
 		return err
 	}
@@ -80,6 +85,7 @@ func (s *Server) serve(x *Exchange) error {
 	if err := x.readBody(); err != nil {
 		return err
 	}
+	x.dropLoginFields()
 	if x.route.Reauth {
 		if ok, err := x.reauthenticate(); !ok || err != nil {
 			return err

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"net/http"
+	"net/url"
 	"slices"
 	"sync"
 	"time"
@@ -23,7 +24,8 @@ type sessions struct {
 	store *sessionStore
 	// Cookies over TLS have another name and are marked as secure.
 	plain, tls *scs.SessionManager
-	entering   sync.Mutex // held while a session starts, so that the limit holds
+	entering   sync.Mutex    // held while a session starts, so that the limit holds
+	carrying   chan struct{} // limits the large forms that are read without a login
 }
 
 // The keys of a session's values.
@@ -44,6 +46,7 @@ func cookieName(own ledger.Origin) string {
 
 func newSessions(accounts *users.Accounts, cookie string) *sessions {
 	s := &sessions{users: accounts, store: &sessionStore{items: map[string]storedSession{}}}
+	s.carrying = make(chan struct{}, maxCarrying)
 	manager := func(tls bool) *scs.SessionManager {
 		m := &scs.SessionManager{ // scs.New would leave a goroutine behind
 			Store: s.store, Codec: scs.GobCodec{}, IdleTimeout: sessionIdle, Lifetime: sessionLife,
@@ -120,7 +123,30 @@ func (s *sessions) start(x *Exchange, u users.User) error {
 		return err
 	}
 	x.setCookie(ctx, m, token, expiry)
+	http.SetCookie(x.Answer, &http.Cookie{
+		Name:     m.Cookie.Name + lastUserSuffix,
+		Value:    url.QueryEscape(u.Name),
+		Path:     m.Cookie.Path,
+		HttpOnly: true,
+		Secure:   m.Cookie.Secure,
+		SameSite: m.Cookie.SameSite,
+	})
+	x.Header.Set("Cookie", m.Cookie.Name+"="+token) // the request may go on as this user
 	return nil
+}
+
+// lastUserSuffix ends the name of the cookie that says who last logged in with a browser. It outlives the
+// session, and proves nothing: it only says whose password an interrupted form needs.
+const lastUserSuffix = "-user"
+
+// lastUser returns the name in that cookie, or "".
+func (x *Exchange) lastUser() string {
+	cookie, err := x.Cookie(x.server.sessions.manager(x).Cookie.Name + lastUserSuffix)
+	if err != nil {
+		return ""
+	}
+	name, _ := url.QueryUnescape(cookie.Value) // a damaged one names nobody
+	return name
 }
 
 // keep lets a session continue after its own user changed the account. All other sessions of that user end.

@@ -226,7 +226,7 @@ func (x *Exchange) finishWelcome(form welcomeForm, name string, add func(context
 	if err := x.server.endWelcome(); err != nil {
 		x.server.o.Log.Warn("cannot remove the expired link for the first administrator", "file", x.server.o.WelcomeFile, "error", err)
 	}
-	return x.startSession(u)
+	return x.enterAs(u)
 }
 
 // showWelcomeProblem shows the form again, with the error at its field.

@@ -27,13 +27,13 @@ func (h *Handlers) backupRoutes() []web.Route {
 	return site.Require(users.Admin, []web.Route{
 		{Pattern: "GET /backup", Handle: h.showBackup},
 		{Pattern: "GET /api/parts/backup", Quiet: true, Handle: h.followBackup},
-		{Pattern: "POST /backup", Handle: h.makeBackup},
+		{Pattern: "POST /backup", Secret: "code", Handle: h.makeBackup},
 		{Pattern: "GET /backup/file", Handle: h.sendBackup},
-		{Pattern: "POST /backup/daily", Handle: h.backUpDaily},
+		{Pattern: "POST /backup/daily", Secret: "daily-code", Handle: h.backUpDaily},
 		{Pattern: "POST /backup/now", Handle: h.backUpNow},
 		{Pattern: "POST /backup/accept", Handle: h.acceptLoss},
 		{Pattern: "POST /backup/purge", Handle: h.purgeBackups},
-		{Pattern: "POST /backup/test", Handle: h.testBackup},
+		{Pattern: "POST /backup/test", Secret: "secret", Handle: h.testBackup},
 		{Pattern: "GET /backup/report", Handle: h.showRestoreReport},
 		{Pattern: "POST /backup/report", Handle: h.dismissRestoreReport},
 	})

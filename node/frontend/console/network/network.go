@@ -77,7 +77,7 @@ func (h *Handlers) Routes() []web.Route {
 		{Pattern: "GET /network/evidence/{id}", Handle: h.sendEvidence},
 		{Pattern: "POST /network/hosts", Needs: users.Admin, Handle: h.addOriginalServer},
 		{Pattern: "POST /network/hosts/remove", Needs: users.Admin, Handle: h.removeOriginalServer},
-		{Pattern: "POST /setup/restore", Needs: users.Admin, MaxBody: site.MaxBackupUpload, Streamed: true, Handle: h.restoreBackup},
+		{Pattern: "POST /setup/restore", Needs: users.Admin, MaxBody: site.MaxBackupUpload, Streamed: true, Secret: "secret", Handle: h.restoreBackup},
 	}, h.setupRoutes(), h.partiesRoutes(), h.addressRoutes(), h.earlierRoutes(), h.observerRoutes())
 }
 

@@ -15,6 +15,19 @@ if (code && location.hash.length > 1) {
 const typed = code?.closest('[data-hide-when-filled]');
 if (typed && code.value) typed.hidden = true; // nobody has to see it
 
+// A form says to whom it was shown. If the login ends, or somebody else logs in in another tab, the node
+// asks for that user's password before it takes the form.
+const user = document.querySelector('main')?.dataset.user;
+document.addEventListener('submit', ({ target: form }) => {
+  if (!user || form.getAttribute('method') !== 'post' || form.querySelector('[name=login-author]')) return;
+  form.prepend(Object.assign(document.createElement('input'), { type: 'hidden', name: 'login-author', value: user }));
+}, true);
+
+// A page with unsent typing stays when the login ends. Its form then asks for the password.
+const edited = new Set();
+document.addEventListener('input', ({ target }) => target.form && edited.add(target));
+const hasTyping = () => [...edited].some((field) => field.isConnected);
+
 // An element with data-live is updated live; the attribute is the address of the events. Each element in
 // it with data-topic shows one topic: new rows are added at the top, and new states replace the old one.
 // Without such an element, the update replaces elements by the name in their data-of. A button with
@@ -44,7 +57,7 @@ function follow(live) {
   const poll = async () => {
     if (over) return;
     const answer = await fetch(url, { headers: { Accept: 'application/json' } }).catch(() => null);
-    if (answer?.status === 401) return location.reload(); // logged out
+    if (answer?.status === 401 && !hasTyping()) return location.reload(); // logged out
     if (answer?.ok) take({ data: await answer.text() });
     setTimeout(poll, patience);
   };
@@ -65,7 +78,8 @@ function follow(live) {
 // renew loads a live part again after it has missed updates, and continues.
 async function renew(live) {
   const answer = await fetch(location.href).catch(() => null);
-  if (answer?.redirected) return location.replace(answer.url); // the page is over
+  const loggedOut = answer?.redirected && new URL(answer.url).pathname.endsWith('/login');
+  if (answer?.redirected && !(loggedOut && hasTyping())) return location.replace(answer.url); // the page is over
   const page = document.createElement('template');
   if (answer?.ok) fragment(page, await answer.text());
   const now = page.content.querySelector('[data-live]');
