@@ -256,6 +256,8 @@ func (r *Running) openCore(ctx context.Context) (err error) {
 func (r *Running) openApps(context.Context) error {
 	r.host = r.core.Host()
 	r.elections = electionapp.New(r.host, r.o.ViewAfter)
+	r.address = r.newAddress()
+	r.elections.SetOutages(r.address.LostTime)
 	r.books = bookapp.New(r.host, motions.Finder{Ballots: r.elections.Office(nil)})
 	r.core.SetBookRoles(r.books)
 

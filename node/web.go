@@ -55,7 +55,6 @@ func (p *pages) shutdown() (err error) {
 
 // listenPages opens the listeners of the enabled web servers.
 func (r *Running) listenPages(ctx context.Context) error {
-	r.address = r.newAddress()
 	for _, one := range []struct {
 		o       *web.Options
 		to      **web.Server

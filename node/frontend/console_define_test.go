@@ -92,7 +92,6 @@ func TestDefineFormRejectsInvalidDrafts(t *testing.T) {
 		{"election", "q0-list", []string{"q0-list", strings.Repeat("Ben\n", 2)}},
 		{"election", "q0-seats", []string{"q0-seats", "three"}},
 		{"election", "q0-max", []string{"q0-max", "2"}},
-		{"election", "closes", []string{"autoclose", "on"}},
 		{"election", "closes", []string{"opens", "2099-01-19T20:00", "closes", "2099-01-18T20:00"}},
 		{"election", "zone", []string{"closes", "2099-01-18T20:00", "zone", "Atlantis"}},
 		{"election", "voters", []string{"voters", "desk"}},

@@ -187,7 +187,7 @@ Vera Voted,vera@example.org,,Hall
 
 	o.close()
 	sent = o.send(result, 4)
-	wantText(t, messageTo(t, sent, "paul@example.org").Text, "Turnout: 2 of 4.", "Elected: Yes.", "- Yes: 2\n- No: 0", o.node.Status().Public+"/en/elections/"+o.ballot.String())
+	wantText(t, messageTo(t, sent, "paul@example.org").Text, "Turnout: 2 of 4.", "Yes is elected.", "- Yes: 2\n- No: 0", o.node.Status().Public+"/en/elections/"+o.ballot.String())
 	if all := o.smtp.Messages(); len(all) != 1+3+4 {
 		t.Errorf("%d messages were sent", len(all))
 	}

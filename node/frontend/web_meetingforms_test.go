@@ -149,7 +149,7 @@ func TestShowOfHandsAndNamedMinutes(t *testing.T) {
 	press(1, "close", "result", "figures", "q0-0", "3", "sure", "yes").Want(t, http.StatusUnprocessableEntity, "have only 2", `value="3"`)
 	review := press(1, "close", "result", "figures", "q0-1", "1", "q0-spoilt", "1").Want(t, http.StatusOK, "No: 1")
 	s.Post(s.officer, s.path+"/chair", review.FilledForm(t, "sure", "yes")...).Want(t, http.StatusSeeOther)
-	s.WaitFor(s.officer, s.path+"/chair", "Not carried, 0 to 1")
+	s.WaitFor(s.officer, s.path+"/chair", "For: 0. Against: 1.")
 	press(1, "end", "sure", "yes").Want(t, http.StatusSeeOther)
 	for _, item := range s.status().Agenda {
 		page := "/elections/" + item.Ballot.String()

@@ -104,7 +104,7 @@ func TestMeetingPages(t *testing.T) {
 	public.Get(public.Browser(), "/files/"+running+"/result.json").Want(t, http.StatusOK, running, `"yes"`)
 	s.Post(c, chair, "action", "close", "item", items[0].ID).Want(t, http.StatusOK, "2 members who are present have not voted")
 	s.Post(c, chair, "action", "close", "item", items[0].ID, "sure", "yes").Want(t, http.StatusSeeOther)
-	s.WaitFor(c, chair, "Not carried, 0 to 0")
+	s.WaitFor(c, chair, "For: 0. Against: 0.")
 	counted := "/elections/" + agenda()[0].Ballot.String()
 	const noQuorum = "had no quorum"
 	s.Get(c, chair).Want(t, http.StatusOK, noQuorum)

@@ -157,7 +157,7 @@ test("the others are reminded, and everybody gets the result", async () => {
   await press(`Send ${members} emails`);
   await delivered(/elections/, members);
   const [result] = messagesTo(addressOf(0));
-  assert.match(result.text, /Turnout: 9 of 120\.[^]*Elected: Ada\.\n- Ada: 6\n- Ben: 3/);
+  assert.match(result.text, /Ada is elected\.\n- Ada: 6\n- Ben: 3[^]*Turnout: 9 of 120\./);
   assert.equal((await phone.goto(linkIn(result))).status(), 200);
   await phone.goto("about:blank");
   await phone.setContent(messagesTo(addressOf(1))[0].html);

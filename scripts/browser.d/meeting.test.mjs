@@ -189,7 +189,7 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
       await options.beforeClosing?.();
       await close(votes, options.missing);
       if (!options.midway && !options.missing) assert.equal(used.clicks - clicks, 2, `clicks for motion ${number}`);
-      await chair.getByRole("listitem").filter({ hasText: `. ${name} ` }).getByText(`${outcome}, ${yes} to ${no}.`).waitFor();
+      await chair.getByRole("listitem").filter({ hasText: `. ${name} ` }).getByText(new RegExp(`is ${outcome.toLowerCase()}\\..* For: ${yes}\\. Against: ${no}\\.`)).waitFor();
     }
 
     step("the organiser sets up the meeting, its members and its agenda", async () => {
@@ -418,7 +418,7 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
       await chair.getByLabel("Which answer won?").locator("visible=true").selectOption("Yes");
       await chair.getByRole("button", { name: "Review the decision" }).click();
       await press(chair, "Record the decision");
-      await shows(chair, "Carried, 55 to 55.");
+      await shows(chair, "The chair’s casting vote settled the tie. For: 55. Against: 55.");
       await shows(projector, "casting vote");
     });
 

@@ -70,7 +70,7 @@ test("a meeting records what was decided, and the books follow it", async (t) =>
   await press(chair, "Show of hands");
   await press(chair, "All in favour");
   await press(chair, "Record the outcome");
-  await shows(chair, "Carried, 100 to 0.");
+  await shows(chair, "is carried. For: 100. Against: 0.");
 
   await press(chair, "Show of hands");
   await chair.getByLabel("Yes", { exact: true }).fill("60");

@@ -6,7 +6,7 @@ import path from "node:path";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { asMember, looked, open, visitor } from "./browser.mjs";
-import { expectOutages } from "./failures.mjs";
+import { expectFailures, expectOutages } from "./failures.mjs";
 import { Node } from "./nodes.mjs";
 import { choose, enter, send } from "./voting.mjs";
 
@@ -48,7 +48,17 @@ test("one laptop holds a secret ballot, and a lot settles its tie", async () => 
   await page.getByLabel("Candidate 1", { exact: true }).fill("Amira Sample");
   await page.getByLabel("Candidate 2", { exact: true }).fill("Ben Example");
   await page.getByLabel("On paper").check();
+  assert.ok(await page.getByLabel("Close voting automatically").isChecked());
+
+  // The login ends while the form is being filled in.
+  expectFailures(/^401 POST \/votes\/new/);
+  await page.context().clearCookies();
   await press("Save and continue");
+  assert.equal(await page.getByLabel("Name").inputValue(), "sam");
+  await looked(page, "relogin");
+  await page.getByLabel("Password").fill("correct horse battery");
+  await press("Log in and carry on");
+
   await page.getByLabel("Your list of members").setInputFiles(members);
   for (const field of ["#passphrase", "#again"]) await page.locator(field).fill("a plot for every member");
   await press("Check the list");
@@ -82,6 +92,8 @@ test("one laptop holds a secret ballot, and a lot settles its tie", async () => 
   await page.getByText("This computer destroyed the key").waitFor();
   assert.deepEqual(await keys(), []);
 
+  await page.getByText("Amira Sample and Ben Example are tied.").waitFor();
+  await looked(page, "tie-tasks");
   await follow("See the result");
   await page.getByRole("heading", { name: "Tied for the last seat" }).waitFor();
   await page.getByLabel("Draw lots").check();

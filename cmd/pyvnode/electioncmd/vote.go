@@ -549,7 +549,7 @@ func (v *voteCommand) statement(ctx context.Context, p *casting.Paper, key ed255
 		return &pendingStatement{Statement: &p.Known[0].Statement, again: true}, nil
 	}
 	if p.Ended != "" && v.action != election.ActionChallenge && len(p.Known) == 0 {
-		return nil, &casting.RefusedError{Refusal: *casting.RefuseEnded(p.Definition, p.Ended)}
+		return nil, &casting.RefusedError{Refusal: *casting.RefuseEnded(p.Definition, p.Ended, p.Deadline)}
 	}
 	out := new(pendingStatement)
 	var err error

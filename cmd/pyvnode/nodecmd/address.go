@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
 	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/reach"
 )
 
 func newAddressCmd(a *cli.App) *cobra.Command {
@@ -30,8 +31,9 @@ changes the address immediately, saves it and tests it. ADDRESS is one of:
   via:relay         the address of the relay
   off               none
 
-Another node runs the test if one is connected. If the test fails, so does the command, but the address stays set and
-the node keeps trying.`,
+Another node runs the test if one is connected. Otherwise this node checks the address and its own route to the
+internet, and says "works" only if a visitor came recently. If the test fails, so does the command, but the address stays
+set and the node keeps trying.`,
 		Example: `  pyvnode address
   pyvnode address lan
   pyvnode address --test`,
@@ -76,7 +78,14 @@ func printAddress(a *cli.App, s *health.Address) error {
 	when := func(t time.Time) string { return t.Local().Format(time.DateTime) }
 	add(s.Via != "", "via", s.Via)
 	add(s.Listen != "", "listens", s.Listen)
-	add(s.Works(), "works", "tested by "+cmp.Or(s.TestedBy, "this node")+", "+when(s.Tested))
+	switch works := reach.WorksFromOutside(s); {
+	case works && s.TestedBy == "" && s.Kind != health.AddressVia:
+		add(true, "works", "opened by a visitor, "+when(s.Arrived))
+	case works:
+		add(true, "works", "tested by "+cmp.Or(s.TestedBy, "this node")+", "+when(s.Tested))
+	default:
+		add(s.Works(), "checked", "only from this machine, "+when(s.Tested)+"; open it on a phone to test it from outside")
+	}
 	add(s.Pending, "waiting", "for the certificate")
 	if p := s.Problem; p != nil {
 		add(true, "problem", p.Message)

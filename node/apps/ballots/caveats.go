@@ -17,7 +17,7 @@ import (
 // checks a result. verify.html and verify.py repeat [DocumentCaveats], and a test compares them.
 type Caveat struct {
 	// Kind is alarm, decryption, item, reversed, depends, no-view, no-shut, flags, challenges, later,
-	// frozen, restored or roll. Show Text for any other.
+	// frozen, restored, roll or late. Show Text for any other.
 	Kind  string        `json:"kind"`
 	Text  string        `json:"text"`
 	Party ledger.Origin `json:"party,omitzero"`
@@ -26,21 +26,22 @@ type Caveat struct {
 	Until time.Time     `json:"until,omitzero"`
 }
 
-// The kinds of caveats. Pages translate a caveat by its kind.
+// The kinds of caveats. Package announce words them for pages and emails.
 const (
-	caveatAlarm      = "alarm"
-	caveatDecryption = "decryption"
-	caveatItem       = "item"
-	caveatReversed   = "reversed"
-	caveatDepends    = "depends"
-	caveatNoView     = "no-view"
-	caveatNoShut     = "no-shut"
-	caveatFlags      = "flags"
-	caveatChallenges = "challenges"
-	caveatLater      = "later"
-	caveatFrozen     = "frozen"
-	caveatRestored   = "restored"
-	caveatRoll       = "roll"
+	CaveatAlarm      = "alarm"
+	CaveatDecryption = "decryption"
+	CaveatItem       = "item"
+	CaveatReversed   = "reversed"
+	CaveatDepends    = "depends"
+	CaveatNoView     = "no-view"
+	CaveatNoShut     = "no-shut"
+	CaveatFlags      = "flags"
+	CaveatChallenges = "challenges"
+	CaveatLater      = "later"
+	CaveatFrozen     = "frozen"
+	CaveatRestored   = "restored"
+	CaveatRoll       = "roll"
+	CaveatLate       = "late"
 )
 
 // notInCertificate lists the things that the check of a certificate file leaves open.
@@ -98,7 +99,7 @@ func DescribeDoubt(q *election.QuestionResult, inMeeting bool) string {
 func documentCaveats(d *election.Document, parties ledger.Parties, inMeeting bool) []Caveat {
 	var all caveats
 	for _, a := range d.Alarms {
-		all.add(Caveat{Kind: caveatAlarm, Party: a.Origin},
+		all.add(Caveat{Kind: CaveatAlarm, Party: a.Origin},
 			"ALARM: two branches of the log of %s are both backed: more cosigners lied than the network withstands", parties.Of(a.Origin))
 	}
 	for i := range d.Questions {
@@ -107,22 +108,22 @@ func documentCaveats(d *election.Document, parties ledger.Parties, inMeeting boo
 			if len(d.Questions) > 1 {
 				text += fmt.Sprintf(" of question %d", i+1)
 			}
-			all.addTexts(caveatDepends, text)
+			all.addTexts(CaveatDepends, text)
 		}
 	}
 	if d.Close != nil { // until then, they may still answer
 		for _, o := range d.Missing.Cosigners {
-			all.add(Caveat{Kind: caveatNoView, Party: o}, "the ballot was closed without the views of %s", parties.Of(o))
+			all.add(Caveat{Kind: CaveatNoView, Party: o}, "the ballot was closed without the views of %s", parties.Of(o))
 		}
 		for _, o := range d.Missing.Desks {
-			all.add(Caveat{Kind: caveatNoShut, Party: o}, "the ballot was closed before %s had shut its desk", parties.Of(o))
+			all.add(Caveat{Kind: CaveatNoShut, Party: o}, "the ballot was closed before %s had shut its desk", parties.Of(o))
 		}
 	}
 	if n := len(d.Flags); n > 0 {
-		all.add(Caveat{Kind: caveatFlags, Count: n}, "%s", describeFlags(d.Flags))
+		all.add(Caveat{Kind: CaveatFlags, Count: n}, "%s", describeFlags(d.Flags))
 	}
 	if n := len(d.Challenges); n > 0 {
-		all.add(Caveat{Kind: caveatChallenges, Count: n},
+		all.add(Caveat{Kind: CaveatChallenges, Count: n},
 			`%s: voters say that something is not what they did; events with the reason "challenge" say what`,
 			problem.Plural(n, "challenge", "challenges"))
 	}
@@ -156,19 +157,19 @@ func (o *Office) caveatsOf(r *election.Result, questions []election.QuestionResu
 	}
 
 	var all caveats
-	all.addTexts(caveatDecryption, decryptionWarnings(r, g.Parties)...)
-	all.addTexts(caveatItem, item.Warning())
-	all.addTexts(caveatReversed, DraftOf(def).reversalWarnings()...)
+	all.addTexts(CaveatDecryption, decryptionWarnings(r, g.Parties)...)
+	all.addTexts(CaveatItem, item.Warning())
+	all.addTexts(CaveatReversed, DraftOf(def).reversalWarnings()...)
 	all = append(all, documentCaveats(d, g.Parties, def.Item != nil)...)
 	all = append(all, o.gapCaveats(def.ID)...)
 	all = append(all, o.rollCaveats(def, r.Close)...)
 
 	if n := len(beside.Challenges) - len(r.Challenges); n > 0 {
-		all.add(Caveat{Kind: caveatLater, Count: n}, "%s came after %s", problem.Plural(n, "challenge", "challenges"), end)
+		all.add(Caveat{Kind: CaveatLater, Count: n}, "%s came after %s", problem.Plural(n, "challenge", "challenges"), end)
 	}
 	for _, ev := range o.reader.Evidence() {
 		if origin := ev.Origin(); origin == def.Registrar || slices.Contains(def.Desks, origin) || slices.Contains(g.Cosigners, origin) {
-			all.add(Caveat{Kind: caveatFrozen, Party: origin},
+			all.add(Caveat{Kind: CaveatFrozen, Party: origin},
 				"there is evidence against %s, whose log is frozen from entry %d on", g.Parties.Of(origin), ev.Seq())
 		}
 	}
@@ -186,10 +187,14 @@ func (o *Office) addCaveats(ctx context.Context, t *Tally, r *election.Result, p
 		questions = append(questions, *t.ResultOf(i))
 	}
 
-	t.Caveats = o.caveatsOf(r, questions, t.Item, beside)
+	late, err := o.lateCaveats(ctx, r, t.Definition.Closes)
+	if err != nil {
+		return err
+	}
+	t.Caveats = append(o.caveatsOf(r, questions, t.Item, beside), late...)
 	t.Warnings = textsOf(t.Caveats)
 	for _, c := range t.Caveats {
-		if c.Kind == caveatLater || c.Kind == caveatFrozen {
+		if c.Kind == CaveatLater || c.Kind == CaveatFrozen {
 			t.Beside = append(t.Beside, c.Text)
 		}
 	}
@@ -205,10 +210,10 @@ func summaryWarnings(s *election.Summary, parties ledger.Parties) (all []string)
 		}
 		found := caveats(documentCaveats(item.Document, parties, item.Attendance != nil))
 		if item.Attendance != nil {
-			found.addTexts(caveatItem, (&ItemFacts{Attendance: *item.Attendance}).Warning())
+			found.addTexts(CaveatItem, (&ItemFacts{Attendance: *item.Attendance}).Warning())
 		}
 		for n := range item.Outcome {
-			found.addTexts(caveatReversed, summaryQuestion(item, n).ReversalWarning())
+			found.addTexts(CaveatReversed, summaryQuestion(item, n).ReversalWarning())
 		}
 		all = append(all, titled(item.Title, textsOf(found))...)
 	}

@@ -165,6 +165,8 @@ type Act struct {
 	Closes    string `json:"closes,omitempty"`
 	Zone      string `json:"zone,omitempty"`
 	Autoclose *bool  `json:"autoclose,omitempty"`
+
+	holdAfterOutage bool // see HoldAfterOutage
 }
 
 // Registering is a voter to be registered.
@@ -256,6 +258,9 @@ type BallotStatus struct {
 	Ended  ledger.Hash   `json:"ended,omitzero"` // as in a [ListedBallot]
 	// Decryption says whether the totals of a secret ballot are proved, unproved or contradicted.
 	Decryption election.Decryption `json:"decryption,omitempty"`
+	// ClosingHeld is set on the registrar's node if the deadline has passed after an outage. Votes are
+	// refused, and the ballot waits for its officer to extend the deadline or to end the voting.
+	ClosingHeld bool `json:"closing_held,omitempty"`
 }
 
 // Finality says how far a count can be relied on.

@@ -135,6 +135,8 @@ type ItemFacts struct {
 	Invalid    string           `json:"invalid,omitempty"` // the reason
 	// Tellers is the result of a closed item that was voted on by hands or on paper.
 	Tellers *election.TellersCount `json:"tellers,omitempty"`
+	// Zone is the name of the meeting's time zone, if it has one.
+	Zone string `json:"zone,omitempty"`
 }
 
 // MeetingStatus is the state of a meeting for its officers.

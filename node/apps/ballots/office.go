@@ -41,6 +41,8 @@ type ElectionOptions struct {
 	Rules RuleSupport
 	// Venue holds the local state of meetings. If it is nil, there are no agendas.
 	Venue *Venue
+	// Holds is nil if this node records no outages.
+	Holds *Holds
 	// Reachable reports whether this node is connected to a party. If it is nil, it is to none.
 	Reachable func(ledger.Origin) bool
 	// NodeWrite writes a record on the node's own behalf. If it is nil, the node cannot be a sole

@@ -86,14 +86,21 @@ func Span(d time.Duration) string {
 func (o *Office) plan(ctx context.Context, a *Act, progress problem.Progress) (*recordPlan, error) {
 	if a.Action == election.ActionDefine {
 		p, _, err := o.newBallot(ctx, a.Draft, nil)
-		return p, err
+		if err != nil {
+			return nil, err
+		}
+		return p, o.opts.Holds.markBefore(p, a, nil)
 	}
 	s, err := o.loadState(ctx, a.Ballot, progress)
 	if err != nil {
 		return nil, err
 	}
 	if a.Action == ActionAmend {
-		return o.amend(ctx, s, a.Draft, progress)
+		p, err := o.amend(ctx, s, a.Draft, progress)
+		if err != nil {
+			return nil, err
+		}
+		return p, o.opts.Holds.markBefore(p, a, s)
 	}
 	p := &recordPlan{Acted: &Acted{Ballot: nameOf(s.Definition), Kind: kindOf(a.Action), MustCite: []records.Place{}, Changes: []string{}}}
 	switch a.Action {

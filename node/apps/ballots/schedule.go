@@ -95,8 +95,7 @@ func (p *recordPlan) warnOfEnd(plan election.Schedule, zone string) {
 // vote. Without a running node it only warns, so that a past paper vote can be entered.
 func (o *Office) checkEndAtOpening(p *recordPlan, s *ballotState) error {
 	plan := s.plan()
-	end, err := time.Parse(time.RFC3339, plan.Closes)
-	if o.opts.Follows == nil || !plan.Autoclose || err != nil || time.Now().Before(end) {
+	if o.opts.Follows == nil || PassedDeadline(plan).IsZero() {
 		p.warnOfEnd(plan, s.Zone)
 		return nil
 	}

@@ -40,10 +40,10 @@ const (
 )
 
 // RunScheduler carries out earlier decisions of this node's officers until ctx is done. As the
-// registrar, it closes ballots with an automatic end and finishes carrying over the roll of an
-// amended ballot. If the node accepted a ballot as a desk or trustee, it also accepts the amended
-// version, provided that the trustees are unchanged. Due work is derived from the ledger alone, so
-// a node catches up after being offline.
+// registrar, it closes ballots with an automatic end, unless [Holds] holds that back, and finishes
+// carrying over the roll of an amended ballot. If the node accepted a ballot as a desk or trustee, it
+// also accepts the amended version, provided that the trustees are unchanged. Due work is derived from
+// stored state alone, so a node catches up after being offline.
 func RunScheduler(ctx context.Context, o SchedulerOptions) {
 	if o.Interval == 0 {
 		o.Interval = DefaultInterval
@@ -154,6 +154,11 @@ func (a *scheduler) due(ctx context.Context, b *livetally.Ballot) (act election.
 		return election.ActionClose, at, nil
 	case time.Now().Before(end):
 		return "", end, nil
+	}
+
+	status, err := a.Status(ctx, BallotQuestion{Ballot: b.ID.String()}, nil)
+	if err != nil || status.ClosingHeld || !DeadlinePassed(status) { // an officer may just have extended it
+		return "", at, err
 	}
 	return election.ActionClosing, at, nil
 }

@@ -132,6 +132,9 @@ func (o *Office) Status(ctx context.Context, q BallotQuestion, p problem.Progres
 	if b.Moved, err = o.movedEnds(ctx, s); err != nil {
 		return nil, err
 	}
+	if b.ClosingHeld, err = o.opts.Holds.holdsBack(b); err != nil {
+		return nil, err
+	}
 	for _, d := range s.course.Desks {
 		b.Desks = append(b.Desks, DeskStatus{Origin: d.Origin, Own: d.Origin == s.own, Serves: d.Serves, Shut: d.Shut, Frozen: d.Frozen})
 	}
@@ -280,7 +283,9 @@ func (o *Office) addAwaited(b *BallotStatus, s *ballotState) {
 	case s.word.Closing == nil:
 		if b.Overdue() {
 			what := "%s, to end the voting: the planned end is over, and people can still vote"
-			if b.Definition.Autoclose {
+			if b.ClosingHeld {
+				what = "%s, to extend the deadline or end the voting: the planned end is over, but people could not vote for a while"
+			} else if b.Definition.Autoclose {
 				what = "the node of %s, to end the voting by itself: the planned end is over"
 			}
 			add(s.Registrar, problem.Moment{Time: b.PlannedEnd()}, what, s.parties.Of(s.Registrar))

@@ -257,6 +257,9 @@ func (o *Office) atDesk(s *ballotState, name string) (*election.RegState, error)
 	if s.course.Shut(s.own) {
 		return nil, problem.Refuse(problem.ClassFailure, "after-shut", "", "the end of the ballot was announced, and this desk has shut for it: what it writes now would not count")
 	}
+	if err := o.refuseAfterDeadline(s); err != nil {
+		return nil, err
+	}
 	r, err := s.voter(name)
 	switch {
 	case err != nil:

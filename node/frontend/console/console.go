@@ -4,13 +4,13 @@ import (
 	"context"
 	"html/template"
 	"io/fs"
+	"maps"
 	"slices"
 	"time"
 
 	"golang.org/x/text/language"
 
 	"pyvnode/ledger/record"
-	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/books/disclosure"
 	"pyvnode/node/base/access/journal"
 	"pyvnode/node/base/settings"
@@ -105,7 +105,7 @@ func Listen(ctx context.Context, w web.Options, o Options) (*web.Server, error) 
 	}
 
 	server, err := web.Listen(ctx, w, web.Site{
-		Name: "console", Languages: []language.Tag{language.English}, Files: files, Functions: templateFunctions,
+		Name: "console", Languages: []language.Tag{language.English}, Files: files, Functions: templateFunctions(),
 		Routes: c.routes, Menu: menu(w.Private), Find: "/find", Sections: sections, Bare: []string{"start"}, TaskPages: taskPages,
 		Close: func() error {
 			searches.Stop()
@@ -168,19 +168,21 @@ func assemble(w web.Options, o Options, searches *records.Searches) console {
 	return console{site: s, feed: live, home: homePages, routes: s.WithUnlocking(routes)}
 }
 
-// templateFunctions are the console's additional template functions.
-var templateFunctions = template.FuncMap{
-	"languages":    locale.Languages, // of voters
-	"languageName": locale.Name,
-	"languageOf":   func(tag string) string { return locale.Name(locale.Spoken(tag)) },
-	"sentence":     func(s *health.Status) string { _, text := s.Sentence(); return text },
-	"moodOf":       func(s *health.Status) health.Mood { mood, _ := s.Sentence(); return mood },
-	"questions":    published.Questions,
-	"question":     ballotpage.UncountedQuestion,
-	"doubt":        ballots.DescribeDoubt,
-	"replaceable":  ballotpage.ReplaceableText,
-	"standing":     explorer.StandingText,
-	"lines":        ballotpage.TextLines,
-	"paceChart":    feed.PaceChart,
-	"heldBy":       network.HeldBy,
+// templateFunctions returns the console's additional template functions.
+func templateFunctions() template.FuncMap {
+	all := published.Functions()
+	maps.Copy(all, template.FuncMap{
+		"languages":    locale.Languages, // of voters
+		"languageName": locale.Name,
+		"languageOf":   func(tag string) string { return locale.Name(locale.Spoken(tag)) },
+		"sentence":     func(s *health.Status) string { _, text := s.Sentence(); return text },
+		"moodOf":       func(s *health.Status) health.Mood { mood, _ := s.Sentence(); return mood },
+		"question":     ballotpage.UncountedQuestion,
+		"replaceable":  ballotpage.ReplaceableText,
+		"standing":     explorer.StandingText,
+		"lines":        ballotpage.TextLines,
+		"paceChart":    feed.PaceChart,
+		"heldBy":       network.HeldBy,
+	})
+	return all
 }

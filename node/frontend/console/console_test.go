@@ -60,7 +60,7 @@ func listen(t testing.TB, o Options) *listening {
 
 func TestAllTemplatesParse(t *testing.T) {
 	t.Parallel()
-	scripttest.Templates(t, web.Site{Languages: []language.Tag{language.English}, Files: files, Functions: templateFunctions})
+	scripttest.Templates(t, web.Site{Languages: []language.Tag{language.English}, Files: files, Functions: templateFunctions()})
 }
 
 // login adds a user and returns the cookie of their session.

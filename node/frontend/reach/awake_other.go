@@ -4,32 +4,69 @@ package reach
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"runtime"
+	"strings"
 )
 
-// StayAwake prevents idle sleep until ctx is done. It returns at once outside a desktop session.
-// Closing a laptop's lid still sends it to sleep.
+const sleepReason = "Voting is open"
+
+// StayAwake prevents idle sleep until ctx is done, and returns early with an error if it cannot. On a
+// server, which does not sleep, it returns nil at once. Closing a laptop's lid still sends it to sleep.
 func StayAwake(ctx context.Context) error {
-	var cmd *exec.Cmd
 	switch {
 	case runtime.GOOS == "darwin":
-		cmd = exec.CommandContext(ctx, "caffeinate", "-i", "cat")
+		return holdLock(ctx, "caffeinate", "-i")
 	case os.Getenv("DISPLAY") != "" || os.Getenv("WAYLAND_DISPLAY") != "":
-		cmd = exec.CommandContext(ctx, "systemd-inhibit", "--what=idle:sleep", "--who=pyvnode", "--why=Voting is open", "cat")
-	default:
-		return nil
+		return holdDesktopLocks(ctx, os.Getenv("XDG_CURRENT_DESKTOP"))
+	case hasBattery():
+		return errors.New("the node runs on a laptop, but outside its desktop session")
 	}
+	return nil
+}
 
+// holdDesktopLocks holds the locks of both GNOME and systemd. Before systemd 257, its lock does not stop
+// the user's own session from suspending, so on GNOME only GNOME's lock counts. Elsewhere, either will do.
+func holdDesktopLocks(ctx context.Context, desktop string) error {
+	systemd := make(chan error, 1)
+	go func() {
+		systemd <- holdLock(ctx, "systemd-inhibit", "--what=idle:sleep", "--who=pyvnode", "--why="+sleepReason)
+	}()
+
+	// Unlike systemd-inhibit, it does not understand --option=value.
+	err := holdLock(ctx, "gnome-session-inhibit", "--app-id", "pyvnode", "--reason", sleepReason, "--inhibit", "suspend")
+	if err != nil && strings.Contains(desktop, "GNOME") {
+		return err // systemd's lock stays until ctx is done
+	}
+	if other := <-systemd; err != nil && other != nil {
+		return errors.Join(err, other)
+	}
+	return nil
+}
+
+// holdLock runs a program that holds a lock for as long as its child runs, until ctx is done.
+func holdLock(ctx context.Context, program string, options ...string) error {
 	// cat ends when its input closes, so even a crash of the node releases the lock.
+	cmd := exec.CommandContext(ctx, program, append(options, "cat")...)
 	_, err := cmd.StdinPipe()
 	if err == nil {
 		err = cmd.Run()
 	}
-	if err != nil {
-		return fmt.Errorf("run %s: %w", cmd.Args[0], err)
+
+	switch {
+	case ctx.Err() != nil:
+		return nil
+	case err != nil:
+		return fmt.Errorf("run %s: %w", program, err)
 	}
-	return nil
+	return fmt.Errorf("%s ended early", program)
+}
+
+func hasBattery() bool {
+	batteries, _ := filepath.Glob("/sys/class/power_supply/BAT*") // the pattern is valid
+	return len(batteries) > 0
 }

@@ -27,9 +27,10 @@ type Config struct {
 	// Roots are trusted for the CA and in tests of addresses. Nil means those of the system.
 	Roots *x509.CertPool
 
-	// Resolver and FindLAN replace the system's DNS and network interfaces, if set.
-	Resolver *net.Resolver
-	FindLAN  func() (netip.Addr, bool)
+	// Resolver, FindLAN and HasRouteOut replace the system's DNS, network interfaces and routes, if set.
+	Resolver    *net.Resolver
+	FindLAN     func() (netip.Addr, bool)
+	HasRouteOut func() bool
 
 	redirectListen string        // replaces port 80
 	renewCheck     time.Duration // how often certificates are checked for renewal; 0 means ten minutes

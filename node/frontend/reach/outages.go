@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"pyvnode/node/apps/ballots"
 	"pyvnode/node/core/health"
 )
 
@@ -74,6 +75,20 @@ func (s *Service) noteUptime(a *health.Address, voting bool, now time.Time) {
 func (s *Service) sleptLocked(now time.Time) bool {
 	atPartner := s.address.Via != "" && !s.state.Offers[s.viaLocked().String()].Forwards
 	return !atPartner && !s.checked.IsZero() && now.Sub(s.checked) >= minOutage
+}
+
+// LostTime returns the length of the outages in a period of voting, since the deadline was last moved.
+// The end of an outage is noticed late, so one that began before the move counts only if it went on for
+// long enough afterwards, or until the new deadline.
+func (s *Service) LostTime(p ballots.Period) (total time.Duration) {
+	for _, o := range s.Outages(p.Opened, p.Until) {
+		if o.From.After(p.Moved) {
+			total += o.Until.Sub(o.From)
+		} else if rest := o.Until.Sub(p.Moved); rest >= minOutage || p.Over && o.Until.Equal(p.Until) {
+			total += rest
+		}
+	}
+	return total
 }
 
 // Outages returns the outages in a period of voting, oldest first, and cut to that period.

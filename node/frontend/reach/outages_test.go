@@ -2,11 +2,13 @@ package reach
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"pyvnode/node/apps/ballots"
 	"pyvnode/node/core/health"
 )
 
@@ -57,4 +59,41 @@ func TestStaysAwakeOnlyDuringVoting(t *testing.T) {
 	closed.Store(true)
 	s.wakeUp()
 	eventually(t, "its end", func() bool { return !awake.Load() })
+}
+
+func TestLostTimeSinceTheDeadlineMoved(t *testing.T) {
+	t.Parallel()
+	s := New(Options{Dir: t.TempDir()})
+	at := func(minute int) time.Time { return time.Date(2020, 1, 1, 0, minute, 0, 0, time.UTC) }
+	s.state.Uptime.Outages = []Outage{{From: at(10), Until: at(30)}}
+	for _, c := range []struct {
+		period ballots.Period
+		want   time.Duration
+	}{
+		{ballots.Period{Opened: at(0), Until: at(60)}, 20 * time.Minute},
+		{ballots.Period{Opened: at(0), Moved: at(40), Until: at(60)}, 0},
+		{ballots.Period{Opened: at(0), Moved: at(29), Until: at(60)}, 0},
+		{ballots.Period{Opened: at(0), Moved: at(20), Until: at(60)}, 10 * time.Minute},
+		{ballots.Period{Opened: at(0), Moved: at(20), Until: at(21), Over: true}, time.Minute},
+	} {
+		if got := s.LostTime(c.period); got != c.want {
+			t.Errorf("%+v: lost %v, want %v", c.period, got, c.want)
+		}
+	}
+}
+
+func TestReportsAMissingSleepLock(t *testing.T) {
+	t.Parallel()
+	var closed atomic.Bool
+	s := start(t, Options{
+		Voting:    func(context.Context) bool { return !closed.Load() },
+		StayAwake: func(context.Context) error { return errors.ErrUnsupported },
+	})
+	choose(t, s, "http://"+freeAddress(t).String())
+	s.wakeUp()
+	eventually(t, "the report", s.MaySleep)
+
+	closed.Store(true)
+	s.wakeUp()
+	eventually(t, "its end", func() bool { return !s.MaySleep() })
 }

@@ -47,6 +47,7 @@ const (
 	badCertificate outcome = "bad-certificate"
 	otherSite      outcome = "other-site"
 	notAllowed     outcome = "not-allowed" // the tester will not connect there
+	offline        outcome = "offline"     // this machine has no route out; never sent to a peer
 )
 
 var errNotAllowed = errors.New("the destination is not allowed")
@@ -54,8 +55,6 @@ var errNotAllowed = errors.New("the destination is not allowed")
 // destinations decides where a test may connect. It sees the IP address after DNS resolution, so a
 // name cannot smuggle in an internal address.
 type destinations func(netip.AddrPort) bool
-
-func anywhere(netip.AddrPort) bool { return true }
 
 // destinationsOf returns the destinations for a URL that a peer supplied: the machine from which
 // that peer is connected, and HTTPS on port 443 of the public internet.
@@ -128,7 +127,7 @@ func (c *Config) probe(ctx context.Context, u *url.URL, want peer.ID, allowed de
 		return noAnswer
 	}
 	defer func() { _ = response.Body.Close() }()
-	if response.StatusCode == http.StatusBadGateway {
+	if response.StatusCode >= http.StatusInternalServerError { // a proxy that cannot reach the node
 		return noAnswer
 	}
 	var got identity

@@ -55,6 +55,8 @@ func testProblem(u *url.URL, o outcome) *health.AddressProblem {
 	switch o {
 	case reached:
 		return nil
+	case offline:
+		return explain("offline", "connect it to the internet; until then, nobody can vote", nil, "this computer is not connected to the internet")
 	case noName:
 		return dnsProblem(u, nil)
 	case badCertificate:

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net/http"
 	"net/netip"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -30,6 +29,18 @@ type proxyVisit struct {
 // ProxyTarget returns the host and port to which a tunnel or reverse proxy must forward.
 func (s *Service) ProxyTarget() string { return cmp.Or(s.o.Listen, proxyListen) }
 
+// Tailscale returns the command that runs Tailscale's command line on a system, as [runtime.GOOS] names it.
+// The macOS app does not put it on the path, and on Linux only root may change its settings.
+func Tailscale(system string) string {
+	switch system {
+	case "darwin":
+		return "/Applications/Tailscale.app/Contents/MacOS/Tailscale"
+	case "windows":
+		return "tailscale"
+	}
+	return "sudo tailscale"
+}
+
 // fromProxy replaces the remote address of a request from this machine by that of the proxy's client.
 // Only the last hop counts, because the client can supply the earlier ones.
 func fromProxy(next http.Handler) http.Handler {
@@ -52,7 +63,7 @@ func fromProxy(next http.Handler) http.Handler {
 func (s *Service) noteProxyVisitLocked(ip netip.Addr) bool {
 	url := s.urlLocked()
 	switch {
-	case slices.ContainsFunc(tailnet, func(p netip.Prefix) bool { return p.Contains(ip) }):
+	case inTailnet(ip):
 		return false
 	case s.state.Visit.URL == url:
 		return true
@@ -71,7 +82,10 @@ func proxyProblem(p health.AddressProblem, target string) *health.AddressProblem
 	switch p.Reason {
 	case "port-taken":
 		p.Hint = "turn the tunnel off, because it now leads to another program; then stop that program, or set public_listen"
-	case "dns", "port-closed", "other-site":
+	case "other-site": // a stopped tunnel often answers with an error page of its own
+		p.Message = "the tunnel answers, but not with the voting page"
+		fallthrough
+	case "dns", "port-closed":
 		p.Hint = "check the spelling, and that the tunnel is running and forwards to " + target + "; a new name can take some minutes to work"
 	}
 	return &p

@@ -101,12 +101,16 @@ type Service struct {
 	fromInternet  time.Time // the last arrival from a public IP address
 	reachesItself bool      // a test from this machine has succeeded, so its failures are real
 	checked       time.Time // when watch last ran, by the wall clock
+	sleepErr      error     // why Options.StayAwake failed in this period of voting
 }
 
 // New returns a service that does nothing until [Service.Start].
 func New(o Options) *Service {
 	if o.FindLAN == nil {
 		o.FindLAN = findLAN
+	}
+	if o.HasRouteOut == nil {
+		o.HasRouteOut = hasRouteOut
 	}
 	s := &Service{o: o, address: o.Address, stop: func() {}, wake: make(chan struct{}, 1)}
 	if raw, err := durable.ReadFile(filepath.Join(o.Dir, StateFile), maxState); err == nil && json.Unmarshal(raw, &s.state) != nil {

@@ -2,6 +2,7 @@ package reach
 
 import (
 	"context"
+	"net/netip"
 	"net/url"
 	"time"
 
@@ -124,7 +125,7 @@ func (s *Service) testOwn(ctx context.Context, u *url.URL) (o outcome, by string
 		failures++
 	}
 	if failures == 0 {
-		o = s.o.probe(ctx, u, s.o.Host.ID(), anywhere)
+		o = s.testFromHere(ctx, u)
 	}
 	// Many routers do not forward connections that come from inside, and a peer may lie.
 	s.mu.Lock()
@@ -134,6 +135,36 @@ func (s *Service) testOwn(ctx context.Context, u *url.URL) (o outcome, by string
 		return reached, "a visitor"
 	}
 	return o, by
+}
+
+// testFromHere tests this node's address from this machine. Such a request may never leave the machine:
+// Tailscale answers it locally, even without a network. So the routing table is checked too.
+func (s *Service) testFromHere(ctx context.Context, u *url.URL) outcome {
+	var tested netip.Addr // guarded by s.mu, because the dialer can try several addresses at once
+	o := s.o.probe(ctx, u, s.o.Host.ID(), func(to netip.AddrPort) bool {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		tested = to.Addr().Unmap()
+		return true
+	})
+
+	s.mu.Lock()
+	needsRoute := scopeOf(u.Hostname()) == internet && needsRouteOut(s.address.Proxy, tested)
+	s.mu.Unlock()
+	if needsRoute && !s.o.HasRouteOut() {
+		return offline
+	}
+	return o
+}
+
+// WorksFromOutside reports whether an address has passed its test, and there is recent evidence from
+// another machine: a test by another node, a test of another node's address, or a visitor. Without that,
+// the address may well work, so nothing is refused. It is just not said to work.
+func WorksFromOutside(a *health.Address) bool {
+	if a.Problem != nil || a.Pending {
+		return false
+	}
+	return a.Works() && (a.TestedBy != "" || a.Kind == health.AddressVia) || time.Since(a.Arrived) < arrivalLife
 }
 
 // watch tests the address if a test is due, and notes outages and changes of the address during a vote.

@@ -38,6 +38,7 @@
 //	{{moment .At}}, {{day .Date}}, {{amount .Balance .Asset.Name}}    a localized time, date and amount
 //	{{date .Date}}                        a date in a table
 //	{{when .Opens .Zone}}                 an RFC 3339 time with the name of its zone
+//	{{say .Announced}}                    sentences of package announce; headline also marks their tones
 //	{{in "Europe/Madrid" .Time}}          a time in a given zone, the same on every machine
 //	{{n .Entries}}, {{share .Part .All}}  a number; a percentage
 //	{{state "good" "records.sound"}}      a status symbol (good, warn, bad, none or todo) and the text for a key

@@ -28,26 +28,26 @@ func (w *texts) functions() template.FuncMap {
 		"text": func(value any) template.HTML {
 			return longText(fmt.Sprint(value), string(w.htmlOrKey("layout.show-all")))
 		},
-		"whole": func(value any) template.HTML {
-			return template.HTML("<bdi>" + escapeVisibly(fmt.Sprint(value)) + "</bdi>")
-		},
+		"whole": func(value any) template.HTML { return wholeText(fmt.Sprint(value)) },
 		"short": func(value any) template.HTML { return shortText(fmt.Sprint(value)) },
 		"plain": func(value any) string { return visible.Text(fmt.Sprint(value)) },
 		"id":    func(value any) template.HTML { return idText(fmt.Sprint(value)) },
 
-		"moment": w.moment,
-		"in":     w.in,
-		"when":   func(text, zone string) string { return visible.Text(w.When(text, zone)) }, // the text may not be a valid time
-		"day":    func(value any) template.HTML { return w.written(value, time.DateOnly, w.Day) },
-		"date":   func(value any) template.HTML { return w.written(value, time.DateOnly, w.Date) },
-		"month":  func(value any) template.HTML { return w.written(value, "2006-01", w.Month) },
-		"amount": w.amount,
-		"state":  w.state,
-		"form":   NewForm,
-		"icon":   icon,
-		"bold":   bold,
-		"tag":    tag,
-		"note":   note,
+		"moment":   w.moment,
+		"in":       w.in,
+		"when":     func(text, zone string) string { return visible.Text(w.When(text, zone)) }, // the text may not be a valid time
+		"day":      func(value any) template.HTML { return w.written(value, time.DateOnly, w.Day) },
+		"date":     func(value any) template.HTML { return w.written(value, time.DateOnly, w.Date) },
+		"month":    func(value any) template.HTML { return w.written(value, "2006-01", w.Month) },
+		"amount":   w.amount,
+		"say":      w.say,
+		"headline": w.headline,
+		"state":    w.state,
+		"form":     NewForm,
+		"icon":     icon,
+		"bold":     bold,
+		"tag":      tag,
+		"note":     note,
 
 		"mood":    StateText,
 		"phrase":  Sentence,
@@ -115,6 +115,11 @@ func longText(text, showAll string) template.HTML {
 	return template.HTML(`<bdi>` + escapeVisibly(beginning) + `…</bdi><details><summary>` + showAll + `</summary><bdi>` + escapeVisibly(text) + `</bdi></details>`)
 }
 
+// wholeText renders untrusted text of any length.
+func wholeText(text string) template.HTML {
+	return template.HTML("<bdi>" + escapeVisibly(text) + "</bdi>")
+}
+
 // shortText renders the beginning of untrusted text.
 func shortText(text string) template.HTML {
 	beginning, rest := cutText(text, cutShort)
@@ -152,16 +157,12 @@ func (w *texts) clock(at time.Time) template.HTML {
 	return template.HTML(`<time datetime="` + utc.Format(time.RFC3339) + `" title="` + html.EscapeString(w.Date(utc)+" "+w.Clock(utc)) + ` UTC">` + html.EscapeString(text) + `</time>`)
 }
 
-// in renders a localized time in the named zone, or in UTC if the zone is empty or unknown.
+// in renders a localized time in the named zone, or in the organisation's if that is empty or unknown.
 func (w *texts) in(zone string, at time.Time) template.HTML {
 	if at.IsZero() {
 		return "—"
 	}
-	where, err := time.LoadLocation(zone)
-	if err != nil || zone == "" || zone == "Local" {
-		where, zone = time.UTC, "UTC"
-	}
-	return template.HTML(`<time datetime="` + at.UTC().Format(time.RFC3339) + `">` + html.EscapeString(w.Time(at.In(where), zone)) + `</time>`)
+	return template.HTML(`<time datetime="` + at.UTC().Format(time.RFC3339) + `">` + html.EscapeString(w.TimeIn(at, zone)) + `</time>`)
 }
 
 // written parses a date in the given layout and localizes it. Other text is shown unchanged.

@@ -131,7 +131,8 @@ func (s *Server) functions(w *texts) template.FuncMap {
 		"hint": func(text string, do *problem.ToDo) template.HTML {
 			return s.hint(text, do, string(w.htmlOrKey("layout.show-all")))
 		},
-		"party": func(value any) template.HTML { return partyText(parties, fmt.Sprint(value)) },
+		"parties": func() ledger.Parties { return parties },
+		"party":   func(value any) template.HTML { return partyText(parties, fmt.Sprint(value)) },
 	})
 	return all
 }

@@ -6,13 +6,14 @@ import (
 
 	"golang.org/x/text/language"
 
+	"pyvnode/node/apps/ballots/announce/sentence"
 	"pyvnode/node/base/text/locale"
 )
 
 // readTexts reads the texts of all pages of a site, in all languages. A page has a file for each language,
 // texts/PAGE.LANGUAGE.json, in which its keys begin with its name.
 func readTexts(site ...fs.FS) (*locale.Catalogue, error) {
-	return locale.Read(append([]fs.FS{commonFiles}, site...)...)
+	return locale.Read(append([]fs.FS{commonFiles, sentence.Files}, site...)...)
 }
 
 // language picks the site's best language for an Accept-Language header. If none matches, it

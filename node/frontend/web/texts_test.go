@@ -17,6 +17,7 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/proof"
+	"pyvnode/node/apps/ballots/announce/sentence"
 	"pyvnode/node/apps/ballots/casting"
 	"pyvnode/node/base/text/locale"
 	"pyvnode/node/base/text/locale/localetest"
@@ -38,10 +39,11 @@ func TestLanguages(t *testing.T) {
 	t.Parallel()
 	public, common := os.DirFS("public"), os.DirFS(".")
 	english := localetest.Messages(t, public, "texts/*.en.json")
+	maps.Copy(english, localetest.Messages(t, sentence.Files, "texts/*.en.json"))
 	for _, page := range []string{"booked", "chart", "error", "layout", "majority", "ranking", "tie", "decryption", "verdict"} { // the others are for those who log in
 		maps.Copy(english, localetest.Messages(t, common, "texts/"+page+".en.json"))
 	}
-	localetest.Complete(t, english, public, common)
+	localetest.Complete(t, english, public, common, sentence.Files)
 	keys := regexp.MustCompile(`"([a-z]+\.[a-z0-9.-]*[a-z0-9])"`)
 	pages, _ := filepath.Glob("public/templates/*.html")
 	for _, page := range append(pages, layoutFile, partsFile, "templates/error.html") {

@@ -206,6 +206,11 @@ var storeTable = []Store{
 		Contents: "votes and meetings that are not published yet",
 	},
 	{
+		Path: ballots.HoldsDir + "/*.json", Scope: ScopeNode, Backup: BackupSecret, Private: true, Optional: true,
+		Check:    checkJSON,
+		Contents: "marks the votes from the console, which do not close by themselves after an outage",
+	},
+	{
 		Path: bank.MappingsFile, Scope: ScopeNode, Backup: BackupSecret, Private: true,
 		Check:    checkJSON,
 		Contents: "how to read each account's bank statements",

@@ -13,6 +13,7 @@ import (
 	gomail "github.com/wneessen/go-mail"
 	"golang.org/x/text/language"
 
+	"pyvnode/node/apps/ballots/announce/sentence"
 	"pyvnode/node/base/text/locale"
 )
 
@@ -25,7 +26,7 @@ var letterTemplate = sync.OnceValue(func() *template.Template {
 
 // translations has the texts of each supported language.
 var translations = sync.OnceValue(func() map[language.Tag]*locale.Texts {
-	catalogue, err := locale.Read(files)
+	catalogue, err := locale.Read(files, sentence.Files)
 	if err != nil {
 		panic(err) // the texts are embedded
 	}
@@ -97,6 +98,13 @@ func (c composer) say(key string, pairs ...any) { c.add(Block{Text: c.text(key, 
 func (c composer) sayIf(condition bool, key string, pairs ...any) {
 	if condition {
 		c.say(key, pairs...)
+	}
+}
+
+// announce adds sentences as a paragraph, if there are any.
+func (c composer) announce(sentences []sentence.Sentence) {
+	if len(sentences) > 0 {
+		c.add(Block{Text: sentence.Plain(c.Texts, sentences)})
 	}
 }
 

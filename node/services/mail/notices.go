@@ -80,7 +80,7 @@ func (s *Service) notify(ctx context.Context, before map[string]bool) (seen map[
 	var warnings []Notice
 	for _, w := range status.Warnings {
 		if w.Grave {
-			warnings = append(warnings, Notice{w.Reason, sentence(w.Message) + " " + sentence(w.Hint)})
+			warnings = append(warnings, Notice{w.Reason, asSentence(w.Message) + " " + asSentence(w.Hint)})
 		}
 	}
 	// notified has the hour in which each notice that was sent was last seen.
@@ -151,8 +151,8 @@ func noticeID(user, key string) string {
 	return fmt.Sprintf("%x", sum[:12])
 }
 
-// sentence capitalises a message and ends it with a full stop.
-func sentence(text string) string {
+// asSentence capitalises a message and ends it with a full stop.
+func asSentence(text string) string {
 	if text == "" {
 		return ""
 	}

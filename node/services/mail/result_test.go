@@ -1,29 +1,67 @@
 package mail
 
 import (
-	"fmt"
 	"regexp"
+	"strings"
 	"testing"
 
 	"golang.org/x/text/language"
 
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/ranked"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/base/text/locale"
+	"pyvnode/node/nodetest"
 )
+
+// resultText holds a vote, and returns its result as the email has it in each language.
+func resultText(t *testing.T, e ballots.Elections, o nodetest.Outcome) map[language.Tag]string {
+	t.Helper()
+	tally, err := e.Tally(t.Context(), ballots.TallyQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: o.Hold(t, e)}}, nil)
+	nodetest.Must(t, err)
+
+	texts := map[language.Tag]string{}
+	for _, tag := range locale.Languages() {
+		c := newLetter(tag, "result.subject", "Title", o.Name)
+		addResult(c, tally)
+		texts[tag] = c.Letter.Text()
+	}
+	return texts
+}
+
+func TestResultHasEveryOutcome(t *testing.T) {
+	t.Parallel()
+	e := nodetest.NewNode(t).Elections()
+	for _, o := range nodetest.Outcomes() {
+		texts := resultText(t, e, o)
+		if want := strings.Join(o.Says, " "); strings.Count(texts[english], want) != 1 {
+			t.Errorf("%s: the email does not say %q once:\n%s", o.Name, want, texts[english])
+		}
+		for tag, text := range texts {
+			if strings.Contains(text, "announce.") || strings.Contains(text, "<no value>") {
+				t.Errorf("%s: a text is missing in %s:\n%s", o.Name, tag, text)
+			}
+		}
+	}
+}
 
 func TestResultHasWordingAndDecidingRound(t *testing.T) {
 	t.Parallel()
-	c := newLetter(language.English, "result.subject", "Title", "AGM")
-	motion := &ballots.DraftQuestion{Text: "Roof", Motion: true, Details: "Patch it.\nSpending limit: 40.00 GBP"}
-	addQuestion(c, motion, &election.QuestionResult{Outcome: election.Outcome{Motion: election.Carried}}, ballots.Figures{})
+	e := nodetest.NewNode(t).Elections()
+	motion := nodetest.Outcome{
+		Name:     "Roof",
+		Question: ballots.DraftQuestion{Text: "Roof", Motion: true, Details: "Patch it.", Amount: "£4,000"},
+		Votes:    []string{"yes"},
+	}
+	chair := nodetest.Outcome{
+		Name:     "Chair",
+		Question: ballots.DraftQuestion{Rule: ranked.InstantRunoff, Options: []ballots.DraftOption{{Label: "Rosa"}, {Label: "Sam"}, {Label: "Tom"}}},
+		Votes:    []string{"rosa", "sam", "tom,sam"},
+		Decide:   &ballots.TieBreak{Question: "q1", By: election.ByLot, Exclude: "tom"},
+	}
 
-	chair := &ballots.DraftQuestion{Options: []ballots.DraftOption{{ID: "r", Label: "Rosa"}, {ID: "s", Label: "Sam"}}}
-	rounds := &election.RankedResult{Rounds: []election.RankedRound{{Votes: []string{"4", "3"}}, {Votes: []string{"4", "5"}}}}
-	addQuestion(c, chair, &election.QuestionResult{Outcome: election.Outcome{Elected: []string{"s"}}, Ranked: rounds},
-		ballots.Figures{Options: []ballots.OptionFigures{{ID: "r", Votes: 4}, {ID: "s", Votes: 3}}})
-
-	want := regexp.MustCompile(`Roof Patch it.*40.00 GBP.*was carried.*deciding round.*\[Sam 5\] \[Rosa 4\]`)
-	if got := fmt.Sprint(c.Blocks); !want.MatchString(got) {
-		t.Errorf("the letter is %s", got)
+	want := regexp.MustCompile(`(?s)Roof.*Patch it.*4000.00 GBP.*is carried.*Sam is elected.*deciding round.*Sam: 2.*Rosa: 1`)
+	if got := resultText(t, e, motion)[english] + resultText(t, e, chair)[english]; !want.MatchString(got) {
+		t.Errorf("the letters are %s", got)
 	}
 }

@@ -15,6 +15,8 @@ import (
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/announce"
+	"pyvnode/node/apps/ballots/announce/sentence"
 	"pyvnode/node/apps/ballots/cards"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/problem"
@@ -273,6 +275,8 @@ func (bm *ballotMailing) blocked(kind Kind) *problem.Problem {
 		return refuse("not-open", "voting has ended", "")
 	case kind == Reminder && b.Phase != election.PhaseOpen:
 		return refuse("not-open", "voting has not opened yet", "remind members once it is open")
+	case kind == Reminder && ballots.DeadlinePassed(b):
+		return refuse("not-open", "the deadline has passed", "extend it first")
 	case bm.page == "":
 		return refuse(reasonNoPage, "there is no voting page to link to", "choose how members reach the voting page")
 	}
@@ -390,8 +394,8 @@ func (bm *ballotMailing) cardLetter(l voterLetter, sample bool) *Letter {
 	if d.Opens != "" && bm.ballot.Phase == election.PhaseDefined {
 		sentences = append(sentences, c.text(opens, "When", c.When(d.Opens, d.Zone)))
 	}
-	if d.Closes != "" {
-		sentences = append(sentences, c.text("closes", "When", c.When(d.Closes, d.Zone)))
+	if deadline := announce.Deadline(bm.ballot); deadline != nil {
+		sentences = append(sentences, sentence.Plain(c.Texts, deadline))
 	}
 	c.add(Block{Text: strings.Join(sentences, " ")})
 	c.sayIf(l.formerVote, "former-vote", "Title", bm.ballot.Title)
@@ -409,7 +413,7 @@ func (bm *ballotMailing) reminderLetter(l voterLetter, sample bool) *Letter {
 	c.sayIf(l.formerVote, "former-vote", "Title", bm.ballot.Title)
 	c.sayIf(l.Holder == "" && !l.formerVote, "reminder.missing", "Title", bm.ballot.Title)
 	c.sayIf(l.Holder != "" && !l.formerVote, "reminder.proxy", "Name", l.Name, "Title", bm.ballot.Title)
-	c.sayIf(d.Closes != "", "closes", "When", c.When(d.Closes, d.Zone))
+	c.announce(announce.Deadline(bm.ballot))
 	switch {
 	case l.Desk != "":
 		c.say("reminder.desk", "Desk", l.Desk)

@@ -107,8 +107,8 @@ func (o *Opener) check(ctx context.Context, in Opening) error {
 // publish defines the ballot. A sole trustee makes its key in the same step.
 func (o *Opener) publish(ctx context.Context, c Caller, in Opening) (*ballots.BallotStatus, error) {
 	in.Ballot.UUID = in.Draft.String()
-	err := ActInBallot.Do(ctx, c, o.Registry.Elections, ballots.Act{Action: election.ActionDefine, Draft: &in.Ballot})
-	if err != nil {
+	define := ballots.HoldAfterOutage(ballots.Act{Action: election.ActionDefine, Draft: &in.Ballot})
+	if err := ActInBallot.Do(ctx, c, o.Registry.Elections, define); err != nil {
 		return nil, err
 	}
 	return drafts.Published(ctx, o.Registry.Elections, in.Draft)

@@ -44,6 +44,7 @@ type About struct {
 	BallotLanguage language.Tag // the fallback for Language; without either, sheets use English and pages follow the browser
 	Opens, Closes  string       // RFC 3339; this and the following fields are optional
 	Zone           string       // time zone name for Opens and Closes
+	Autoclose      bool         // voting ends at Closes; otherwise that is only a request
 	Contact        string
 	Weights        bool // votes count by weight
 	Secret         bool // votes are encrypted

@@ -6,6 +6,7 @@ import (
 
 	"golang.org/x/text/language"
 
+	"pyvnode/node/apps/ballots/announce/sentence"
 	"pyvnode/node/base/text/sheet"
 )
 
@@ -40,7 +41,9 @@ func (a *About) remind(in localizer, v *Voter) *Reminder {
 	held := len(v.Holds) > 0
 	say(!held, "reminder.missing", "Title", a.Title)
 	say(held, "reminder.held", "Names", strings.Join(v.Holds, ", "), "Title", a.Title)
-	say(a.Closes != "", "reminder.ends", "When", in.When(a.Closes, a.Zone))
+	if deadline := sentence.Deadline(sentence.Schedule{Text: a.Closes, Zone: a.Zone}, a.Autoclose); deadline != nil {
+		r.Sentences = append(r.Sentences, sentence.Plain(in.Texts, deadline))
+	}
 	say(v.Desk != "", "reminder.desk", "Desk", v.Desk)
 	say(v.Desk == "" && a.Page != "" && !held, "reminder.page", "Page", a.pageFor(v))
 	say(v.Desk == "" && (a.Page == "" || held), "reminder.card")

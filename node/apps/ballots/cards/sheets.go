@@ -12,6 +12,7 @@ import (
 	"golang.org/x/text/language"
 
 	"pyvnode/ledger/election"
+	"pyvnode/node/apps/ballots/announce/sentence"
 	"pyvnode/node/base/text/locale"
 )
 
@@ -23,7 +24,7 @@ var templates = sync.OnceValue(func() *template.Template {
 })
 
 var texts = sync.OnceValue(func() *locale.Catalogue {
-	all, err := locale.Read(files)
+	all, err := locale.Read(files, sentence.Files)
 	if err != nil {
 		panic(err) // the texts are embedded
 	}

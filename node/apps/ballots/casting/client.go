@@ -141,6 +141,7 @@ type Paper struct {
 	// none.
 	Registration *election.Registration
 	Ended        RefusalReason // why the card can no longer vote, according to the node
+	Deadline     time.Time     // see [Answer]
 	Restored     bool          // a restore may have lost votes, according to the node
 	// Withheld means that Definition and Registration have only IDs; see [Client.ObjectionPaper].
 	Withheld bool
@@ -260,6 +261,7 @@ func (c *paperCache) read(a *Answer, network ledger.Hash, id record.ContentID, c
 	}
 	p := *shared
 	p.Ended, p.Item, p.Restored = a.Ended, a.Item, a.Restored
+	p.Deadline = a.Deadline
 	if err := p.addCard(a, card); err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed"
 	"pyvnode/ledger/store"
+	"pyvnode/node/apps/ballots"
 	"pyvnode/node/core/records"
 )
 
@@ -45,6 +46,11 @@ func (c *counted) Held(ctx context.Context, ballot record.ContentID, card *elect
 	h := &Held{Spent: state.Spent, Restored: len(c.elections.Gaps(ballot)) > 0}
 	if h.Ended, err = c.ended(ctx, def, key, &state); err != nil {
 		return nil, err
+	}
+	if h.Ended == "" && state.Opened != nil {
+		if err := c.addDeadline(ctx, ballot, h); err != nil {
+			return nil, err
+		}
 	}
 	if def.InMeeting() && state.Opened != nil {
 		if offered, err := c.addMeeting(ctx, def, h); err != nil || !offered {
@@ -86,6 +92,19 @@ func (c *counted) Held(ctx context.Context, ballot record.ContentID, card *elect
 		h.Statements = append(h.Statements, k)
 	}
 	return h, nil
+}
+
+// addDeadline ends voting if an automatic end has passed. The closing may come much later, because the
+// registrar can be asleep, or hold it back after an outage.
+func (c *counted) addDeadline(ctx context.Context, ballot record.ContentID, h *Held) error {
+	course, err := c.elections.Course(ctx, ballot)
+	if err != nil {
+		return err
+	}
+	if h.Deadline = ballots.PassedDeadline(course.Plan); !h.Deadline.IsZero() {
+		h.Ended = RefusedClosed
+	}
+	return nil
 }
 
 // addMeeting applies the rules of meetings to an opened meeting or item. It reports false for an

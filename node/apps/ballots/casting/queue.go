@@ -24,8 +24,11 @@ var ended = map[RefusalReason]string{
 	RefusedSecrecy:   "the card is for a secret ballot, and an amendment has made the votes less secret",
 }
 
-// RefuseEnded explains why a card can no longer vote in a ballot.
-func RefuseEnded(d *election.Definition, reason RefusalReason) *Refusal {
+// RefuseEnded explains why a card can no longer vote in a ballot. The deadline may be zero; see [Answer].
+func RefuseEnded(d *election.Definition, reason RefusalReason, deadline time.Time) *Refusal {
+	if reason == RefusedClosed && !deadline.IsZero() {
+		return refuse(reason, "%s", ballots.DescribePassedDeadline(deadline, d.Zone))
+	}
 	if reason == RefusedClosed && d.Item != nil {
 		return refuse(reason, "voting on this item was closed or stopped; keep the card for any further vote of the meeting")
 	}
@@ -42,7 +45,7 @@ func (b *ballot) refuseUseless(st *election.Statement, h *Held) *Refusal {
 	case st.Action == election.ActionWithdraw && b.definition.InMeeting():
 		return refuse(RefusedMalformed, "a card cannot be withdrawn in a meeting: take the vote back, or leave")
 	case h.Ended != "":
-		return RefuseEnded(b.definition, h.Ended)
+		return RefuseEnded(b.definition, h.Ended, h.Deadline)
 	case votes && b.open == nil:
 		return refuse(RefusedBeforeOpen, "the ballot is not open yet")
 	case votes && h.Spent:

@@ -69,6 +69,8 @@ type Held struct {
 	Item *record.ContentID
 	// Ended is the reason why the card can no longer vote, or empty if it can.
 	Ended RefusalReason
+	// Deadline is set if Ended is [RefusedClosed] only because that time has passed.
+	Deadline time.Time
 	// Spent is whether the card's vote was replaced as often as the ballot allows.
 	Spent bool
 	// Statements holds up to [MaxStatements] of the card's statements, highest number first, with
@@ -253,6 +255,7 @@ func (s *Server) ballotAnswer(q *Request, h *Held) *Answer {
 	}
 	a := &Answer{Genesis: s.opts.Genesis.Bytes(), AmendedBy: h.AmendedBy, Item: h.Item, Ended: h.Ended, Statements: h.Statements}
 	a.Restored = h.Restored
+	a.Deadline = h.Deadline
 	for _, e := range []struct {
 		to *[]byte
 		of *ledger.Entry

@@ -84,6 +84,8 @@ type Answer struct {
 	Restored bool `json:"restored,omitempty"`
 	// Ended is the reason why this card can no longer vote, or empty if it can.
 	Ended RefusalReason `json:"ended,omitempty"`
+	// Deadline is set if voting has ended only because that time has passed. It can still be extended.
+	Deadline time.Time `json:"deadline,omitzero"`
 	// Statements are those of the card, highest number first.
 	Statements []Known `json:"statements,omitempty"`
 }

@@ -37,6 +37,7 @@ type App struct {
 	proofs    io.Closer // the cache in [ProofsFile]
 	secrets   *trustee.Secrets
 	venue     *ballots.Venue
+	holds     *ballots.Holds
 
 	acting     sync.Mutex                          // serialises election actions
 	lostShares atomic.Pointer[[]ballots.ShareLoss] // as of the scheduler's last check
@@ -61,6 +62,12 @@ func New(h *core.Host, viewAfter time.Duration) *App {
 	}
 }
 
+// SetOutages tells the application how much time voters lost; see [ballots.Holds]. The caller must do so
+// before it attaches the application, whose first act may be to close a ballot.
+func (a *App) SetOutages(lostTime func(ballots.Period) time.Duration) {
+	a.holds = &ballots.Holds{Data: a.host.Data, LostTime: lostTime}
+}
+
 // Office returns the running node's ballots. If w is nil, they are read-only.
 func (a *App) Office(w records.Writer) *ballots.Office {
 	return ballots.NewElections(a.host.Reader, ballots.ElectionOptions{
@@ -72,6 +79,7 @@ func (a *App) Office(w records.Writer) *ballots.Office {
 		Secrets:   a.secrets,
 		Rules:     func(version int) records.Counts { return a.host.Supports(p2p.BallotRulesProtocol(version)) },
 		Venue:     a.venue,
+		Holds:     a.holds,
 		Reachable: a.host.Reachable,
 	})
 }

@@ -25,6 +25,21 @@ type Section struct {
 	Undecided bool                    // the meeting ended without a vote on the motion itself
 }
 
+// IsRunOff reports whether a vote of the section is a run-off: an election that follows an earlier one.
+// Its other votes with a derived number are amendments.
+func (s *Section) IsRunOff(v *Vote) bool {
+	isElection := slices.ContainsFunc(v.Definition.Questions, func(q ballots.DraftQuestion) bool { return !q.Motion })
+	return isElection && v.Number != s.Number
+}
+
+// HasResultFor reports whether a vote's item was counted in the end, so that an attempt that was stopped
+// need not quote the motion as well.
+func (s *Section) HasResultFor(v *Vote) bool {
+	return slices.ContainsFunc(s.Events, func(e Event) bool {
+		return e.Vote != nil && e.Vote.Number == v.Number && e.Vote.Tally != nil
+	})
+}
+
 // Event is a vote or, if Vote is nil, a published note of the chair.
 type Event struct {
 	Vote *Vote

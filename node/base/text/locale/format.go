@@ -44,6 +44,15 @@ func (f *Format) write(n number.Formatter) string { return marks.Replace(f.print
 // Number formats a number.
 func (f *Format) Number(n any) string { return f.write(number.Decimal(n)) }
 
+// LeadingNumber formats a number that begins a sentence. English spells out the small ones.
+func (f *Format) LeadingNumber(n int) string {
+	words := []string{"One", "Two", "Three", "Four", "Five", "Six", "Seven", "Eight", "Nine"}
+	if f.tag != language.English || n < 1 || n > len(words) {
+		return f.Number(n)
+	}
+	return words[n-1]
+}
+
 // Percent formats part/whole as a percentage, always with one decimal so that columns align.
 func (f *Format) Percent(part, whole int64) string {
 	if whole == 0 {
@@ -95,11 +104,17 @@ func (f *Format) Time(at time.Time, zone string) string {
 	return f.Day(at) + comma + f.calendar.FmtTimeShort(at) + " " + zone
 }
 
-// When is like Time for an RFC 3339 string. Invalid input is returned unchanged.
+// TimeIn formats a time in the named zone, or in the organisation's; see [Zone].
+func (f *Format) TimeIn(at time.Time, zone string) string {
+	at = at.In(Zone(zone))
+	return f.Time(at, ZoneLabel(at))
+}
+
+// When is like TimeIn for an RFC 3339 string. Invalid input is returned unchanged.
 func (f *Format) When(text, zone string) string {
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil {
 		return text
 	}
-	return f.Time(at, zone)
+	return f.TimeIn(at, zone)
 }

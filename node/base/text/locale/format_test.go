@@ -47,7 +47,7 @@ func TestFormat(t *testing.T) {
 	if got := f.Month(at) + " " + f.Weekday(at) + " " + f.Date(at) + " " + f.Clock(at); got != "Dez. 2026 Fr. 04.12.2026 17:05:00" {
 		t.Errorf("a line of a table has %q", got)
 	}
-	if got := f.When("2026-12-04T08:00:00+01:00", ""); got != "4. Dezember 2026, 08:00 +01:00" || f.When("soon", "") != "soon" {
+	if got := f.When("2026-12-04T08:00:00+01:00", "Asia/Tokyo"); got != "4. Dezember 2026, 16:00 Asia/Tokyo" || f.When("soon", "") != "soon" {
 		t.Error(got)
 	}
 }

@@ -179,7 +179,7 @@ func (e *Editor) saveDraft(x *web.Exchange, data *Page, draft *ballots.BallotDra
 	}
 	data.Form.Values.Del("passphrase") // the form is about to be stored
 
-	act := ballots.Act{Action: election.ActionDefine, Draft: draft, DryRun: true}
+	act := ballots.HoldAfterOutage(ballots.Act{Action: election.ActionDefine, Draft: draft, DryRun: true})
 	if data.Amends != nil {
 		act.Action, act.Ballot = ballots.ActionAmend, data.Amends.ID.String()
 		x.AllowMoreTime() // the whole roll is registered again

@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/ranked"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/base/text/locale"
 	"pyvnode/node/base/text/visible"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/web"
@@ -34,8 +35,14 @@ const (
 // MaxBody bounds the form: a draft, percent-encoded, with the names of its fields.
 const MaxBody = ballots.MaxDraft
 
-// defaultZone is used unless a script fills in the time zone of the browser.
-const defaultZone = "UTC"
+// defaultZone returns the organisation's time zone, which is used unless a script fills in that of the
+// browser. Other nodes must understand the name, so UTC stands in for a zone that has none.
+func defaultZone() string {
+	if name := locale.OwnZone(); name != locale.LocalZone {
+		return name
+	}
+	return "UTC"
+}
 
 // namedMajority is a majority that statutes commonly require.
 type namedMajority struct {
@@ -109,13 +116,17 @@ func removeQuestion(f *web.Form, key string) {
 // FormOfDraft returns the form's values for a stored ballot. Fields cannot hold every stored value,
 // so [readDraft] keeps the stored value of each field that was not edited.
 func FormOfDraft(d *ballots.BallotDraft) *web.Form {
+	zone := cmp.Or(formLine(d.Zone), defaultZone())
 	f := web.NewForm("title", formLine(d.Title), "contact", formLine(d.Contact), "language", d.Language,
-		"zone", cmp.Or(formLine(d.Zone), defaultZone), "opens", ballotpage.FormTime(d.Opens, d.Zone), "closes", ballotpage.FormTime(d.Closes, d.Zone),
+		"zone", zone, "opens", ballotpage.FormTime(d.Opens, zone), "closes", ballotpage.FormTime(d.Closes, zone),
 		"proxies", formNumber(d.Proxies), "votes", votesRecorded)
 	for name, on := range draftFlags(d) {
 		if *on {
 			f.Values.Set(name, "on")
 		}
+	}
+	if d.Closes == "" { // a deadline that is typed later ends voting, unless the officer unticks this
+		f.Values.Set("autoclose", "on")
 	}
 	f.Values["desk"] = d.Desks
 	if d.Voters != defaultVoters(d.Desks) {

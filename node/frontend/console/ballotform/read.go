@@ -14,6 +14,7 @@ import (
 	"pyvnode/ledger/election/ranked"
 	"pyvnode/ledger/sealed"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/base/text/locale"
 	"pyvnode/node/frontend/web"
 )
 
@@ -68,9 +69,11 @@ func (r draftReader) times(d, stored *ballots.BallotDraft) {
 	initial := FormOfDraft(stored)
 	edited := func(name string) bool { return r.Value(name) != initial.Value(name) }
 	d.Opens, d.Closes, d.Zone = stored.Opens, stored.Closes, stored.Zone
-	if r.Value("opens")+r.Value("closes")+stored.Zone != "" && slices.ContainsFunc([]string{"opens", "closes", "zone"}, edited) {
-		d.Zone = cmp.Or(r.Value("zone"), defaultZone)
-		if _, err := time.LoadLocation(d.Zone); err != nil {
+	isNew := stored.Title == "" && r.Values.Has("zone") // it keeps the zone even without a date, for its minutes
+	hasTimes := r.Value("opens")+r.Value("closes")+stored.Zone != ""
+	if isNew || hasTimes && slices.ContainsFunc([]string{"opens", "closes", "zone"}, edited) {
+		d.Zone = cmp.Or(r.Value("zone"), defaultZone())
+		if _, err := time.LoadLocation(d.Zone); err != nil || d.Zone == locale.LocalZone {
 			r.fail("zone", "define.bad-zone")
 		}
 	}
@@ -80,10 +83,8 @@ func (r draftReader) times(d, stored *ballots.BallotDraft) {
 	if edited("closes") || edited("zone") {
 		d.Closes = r.Value("closes")
 	}
-	switch closes := r.Value("closes"); {
-	case closes == "" && d.Autoclose:
-		r.fail("closes", "define.no-deadline")
-	case closes != "" && closes < r.Value("opens"): // the format sorts by time
+	d.Autoclose = d.Autoclose && d.Closes != ""                                 // the box is ticked from the start
+	if closes := r.Value("closes"); closes != "" && closes < r.Value("opens") { // the format sorts by time
 		r.fail("closes", "define.early-deadline")
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/base/text/locale"
 	"pyvnode/node/frontend/web/published"
 )
 
@@ -29,14 +30,12 @@ func ReplaceableText(limit *int) string {
 // localTimeLayout is the format of a datetime-local input.
 const localTimeLayout = "2006-01-02T15:04"
 
-// FormTime formats a ballot's time for a datetime-local input, in UTC if the ballot has no zone.
+// FormTime formats a ballot's time for a datetime-local input, in the organisation's zone if the
+// ballot has none.
 func FormTime(text, zone string) string {
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil {
 		return ""
 	}
-	if zone == "" {
-		at = at.UTC()
-	}
-	return at.Format(localTimeLayout)
+	return at.In(locale.Zone(zone)).Format(localTimeLayout)
 }

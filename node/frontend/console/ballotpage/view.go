@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/roll"
+	"pyvnode/node/base/text/locale"
 )
 
 // View is the data shared by all pages about a ballot.
@@ -44,6 +46,9 @@ func (b View) HasSigned() bool {
 
 // Registers reports whether the user can register voters on this node.
 func (b View) Registers() bool { return b.Officer && b.Is("registrar") }
+
+// AddsMembers reports whether the ballot still takes new members.
+func (b View) AddsMembers() bool { return b.Closing == nil && (b.Opened == nil || b.Definition.Late) }
 
 // VotingWays returns the voting methods: card, and each desk.
 func (b View) VotingWays() (all []string) {
@@ -94,7 +99,15 @@ func (b View) Reschedules() bool {
 	return b.Registers() && !b.IsMeeting && (b.Phase == election.PhaseDefined || b.Phase == election.PhaseOpen)
 }
 
-// LocalEnd formats the planned end for a datetime-local input, in the ballot's time zone or UTC.
+// Zone returns the name of the time zone in which forms show the ballot's times.
+func (b View) Zone() string { return locale.Zone(b.Definition.Zone).String() }
+
+// ZoneLabel returns that zone's name for display.
+func (b View) ZoneLabel() string {
+	return locale.ZoneLabel(time.Now().In(locale.Zone(b.Definition.Zone)))
+}
+
+// LocalEnd formats the planned end for a datetime-local input, in [View.Zone].
 func (b View) LocalEnd() string { return FormTime(b.Definition.Closes, b.Definition.Zone) }
 
 // Counted reports whether the ballot is closed and its totals are known.

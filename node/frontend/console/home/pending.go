@@ -17,7 +17,6 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/console/bookpage"
-	"pyvnode/node/frontend/console/tasklist"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/mail"
 )
@@ -191,7 +190,16 @@ func (h *Handlers) interruptions(x *web.Exchange, b ballotpage.View) (all []pend
 		})
 	}
 
-	if !b.PlannedEnd().IsZero() && tasklist.LostTime(b, h.Tasks.Outages(b)) > 0 {
+	if h.Tasks.MaySleep(b) {
+		all = append(all, pendingTask{
+			Do:   x.Text("overview.keep-awake"),
+			Path: b.Path() + "#main",
+			What: x.Text("ballot.may-sleep"),
+			Of:   b.Title,
+		})
+	}
+
+	if !b.PlannedEnd().IsZero() && h.Tasks.LostTime(b) > 0 {
 		all = append(all, pendingTask{
 			Do:   x.Text("ballot.extend"),
 			Path: b.Path() + "#outages",

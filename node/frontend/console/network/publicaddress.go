@@ -3,12 +3,14 @@ package network
 import (
 	"bytes"
 	"net/url"
+	"runtime"
 	"slices"
 	"strings"
 
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/health"
+	"pyvnode/node/frontend/reach"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/operations"
 )
@@ -37,6 +39,12 @@ type addressData struct {
 	Admin   bool
 	Partner []health.AddressOffer // those with a voting page
 }
+
+// Tailscale returns the command that runs Tailscale on this machine.
+func (addressData) Tailscale() string { return reach.Tailscale(runtime.GOOS) }
+
+// WorksFromOutside reports whether another machine has shown that the address works.
+func (d addressData) WorksFromOutside() bool { return reach.WorksFromOutside(d.Address) }
 
 func (h *Handlers) addressData(x *web.Exchange) addressData {
 	d := addressData{Address: h.Node.Address().Status(), Next: x.PageAfterLogin(), Where: "home", Admin: x.HasRole(users.Admin), Form: web.NewForm()}

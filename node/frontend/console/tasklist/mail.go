@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"pyvnode/node/apps/ballots"
 	"pyvnode/node/services/mail"
 )
 
@@ -68,7 +69,7 @@ func (v voteProgress) cardsWithEmail() *Task {
 }
 
 func (v voteProgress) closeWithReminder() *Task {
-	if v.Closing != nil {
+	if v.Closing != nil || ballots.DeadlinePassed(v.BallotStatus) {
 		return v.close()
 	}
 	return v.withEmail(v.close(), mail.Reminder, "mailing.task.reminder", "mailing.task.reminders-sent")

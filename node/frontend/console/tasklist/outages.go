@@ -3,6 +3,8 @@ package tasklist
 import (
 	"time"
 
+	"pyvnode/ledger/election"
+	"pyvnode/node/apps/ballots"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/reach"
 )
@@ -10,25 +12,23 @@ import (
 // Outages returns the times before the deadline at which members could not vote in a ballot that
 // this node organises.
 func (l *Lister) Outages(b ballotpage.View) []reach.Outage {
-	if b.Opened == nil || b.IsMeeting || !b.Is("registrar") {
+	period, ok := ballots.VotingPeriod(b.BallotStatus)
+	if !ok {
 		return nil
 	}
-	until := time.Now()
-	if b.Closing != nil {
-		until = b.Closing.Time.Time
-	}
-	if end := b.PlannedEnd(); end.After(b.Opened.Time.Time) && end.Before(until) {
-		until = end
-	}
-	return l.Node.Address().Outages(b.Opened.Time.Time, until)
+	return l.Node.Address().Outages(period.Opened, period.Until)
 }
 
-// LostTime returns the length of the outages since the deadline was last moved.
-func LostTime(b ballotpage.View, outages []reach.Outage) (total time.Duration) {
-	for _, o := range outages {
-		if n := len(b.Moved); n == 0 || o.From.After(b.Moved[n-1].Time.Time) {
-			total += o.Until.Sub(o.From)
-		}
+// LostTime returns the length of those outages since the deadline was last moved.
+func (l *Lister) LostTime(b ballotpage.View) time.Duration {
+	period, ok := ballots.VotingPeriod(b.BallotStatus)
+	if !ok {
+		return 0
 	}
-	return total
+	return l.Node.Address().LostTime(period)
+}
+
+// MaySleep reports whether members depend on this machine to vote, and nothing keeps it awake.
+func (l *Lister) MaySleep(b ballotpage.View) bool {
+	return b.Phase == election.PhaseOpen && b.Is("registrar") && l.Node.Address().MaySleep()
 }

@@ -244,8 +244,12 @@ func (v voteProgress) address() *Task {
 		t.Path, t.Detail = path, v.x.Text("address.task-room", "URL", a.URL)
 	case a.Kind == health.AddressLAN:
 		t.Path, t.Detail = path, v.x.Text("address.task-phone", "URL", a.URL)
-	case a.Works():
+	case reach.WorksFromOutside(a):
 		t.Path, t.Detail = path, v.x.Text("address.task-works", "URL", a.URL)
+	case !a.Arrived.IsZero():
+		t.Path, t.Detail = path, v.x.Text("address.task-visited", "URL", a.URL)
+	case a.Works():
+		t.Path, t.Detail = path, v.x.Text("address.task-inside", "URL", a.URL)
 	default:
 		t.Path, t.Detail = path, a.URL
 	}
@@ -305,6 +309,9 @@ func (v voteProgress) close() *Task {
 	}
 	t := v.task("tasks.close", stateOf(v.closed(), v.opened()), v.action("step.closing", "/do/closing"))
 	t.Urgent = passed(v.Definition.Closes)
+	if v.ClosingHeld {
+		t.Detail = v.x.Text("tasks.close-held")
+	}
 	if v.Closing == nil || v.closed() {
 		return t
 	}

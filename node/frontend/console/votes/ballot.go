@@ -6,6 +6,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
+	"pyvnode/node/apps/ballots"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/console/ballotform"
 	"pyvnode/node/frontend/console/ballotpage"
@@ -22,32 +23,33 @@ type ballotPageData struct {
 	Job   *site.Job // the job that closes the ballot
 	Entry string    // the entry as of which to count without the registrar: one already named, or this node's newest
 
-	Outages []reach.Outage
-	Opening *ballotform.Unfinished // nil unless "Open and send" has steps left
-	Running bool                   // see [tasklist.Lister.RunsAlone]
+	Outages  []reach.Outage
+	Lost     time.Duration          // the length of the outages that no extension has made up for
+	MaySleep bool                   // voting is open, and nothing keeps this machine awake
+	Opening  *ballotform.Unfinished // nil unless "Open and send" has steps left
+	Running  bool                   // see [tasklist.Lister.RunsAlone]
+	Result   *ballots.Tally         // nil until a vote is counted
+}
+
+// OtherWarnings returns the warnings that are not shown with the result.
+func (b ballotPageData) OtherWarnings() []string {
+	return slices.DeleteFunc(slices.Clone(b.Warnings), func(text string) bool {
+		return b.Result != nil && !b.Contradicted() && slices.Contains(b.Result.Warnings, text)
+	})
 }
 
 // ExtendedEnd returns a deadline that makes up for the outages, for a datetime-local input. It is empty
 // if there is nothing to make up for.
 func (b ballotPageData) ExtendedEnd() string {
-	lost := tasklist.LostTime(b.View, b.Outages)
 	end := b.PlannedEnd()
-	if lost == 0 || end.IsZero() || !b.Reschedules() {
+	if b.Lost == 0 || end.IsZero() || !b.Reschedules() {
 		return ""
 	}
 	if b.Overdue() {
 		end = time.Now()
 	}
-	end = end.Add(lost + time.Hour).Truncate(time.Hour)
+	end = end.Add(b.Lost + time.Hour).Truncate(time.Hour)
 	return ballotpage.FormTime(end.Format(time.RFC3339), b.Definition.Zone)
-}
-
-// Time returns a time in the form that the template function "when" takes.
-func (b ballotPageData) Time(t time.Time) string {
-	if zone, err := time.LoadLocation(b.Definition.Zone); err == nil {
-		t = t.In(zone)
-	}
-	return t.Format(time.RFC3339)
 }
 
 // WithoutRegistrar reports whether this party's officer can state a result that does not need the registrar.
@@ -89,8 +91,16 @@ func (h *Handlers) readBallotPage(x *web.Exchange) (any, error) {
 	}
 	data := ballotPageData{View: b, Tasks: h.Tasks.List(x, b), Job: h.Job(ballotpage.ClosingJobName(b.ID))}
 	data.Outages = h.Tasks.Outages(b)
+	data.Lost = h.Tasks.LostTime(b)
+	data.MaySleep = h.Tasks.MaySleep(b)
 	data.Opening = h.Editor.UnfinishedOpening(b)
 	data.Running = h.Tasks.RunsAlone(b)
+	if b.Counted() && !b.IsMeeting && b.ItemOf == nil {
+		q := ballots.TallyQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: b.ID.String()}}
+		if data.Result, err = h.Elections(x).Tally(x.Context(), q, nil); err != nil {
+			return nil, err
+		}
+	}
 
 	if len(b.Results) > 0 {
 		data.Entry = b.Results[0].Of.Short()

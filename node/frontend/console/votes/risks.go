@@ -7,7 +7,6 @@ import (
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/console/site"
-	"pyvnode/node/frontend/console/tasklist"
 	"pyvnode/node/frontend/web"
 )
 
@@ -31,7 +30,7 @@ func (h *Handlers) riskOf(x *web.Exchange, b ballotpage.View, plan *ballots.Acte
 	missing := b.Held.Registered.Number - b.Held.Voted.Number - b.Held.Withdrawn.Number
 	if plan.Action == election.ActionClosing && missing > 0 {
 		early := time.Until(b.PlannedEnd())
-		lost := tasklist.LostTime(b, h.Tasks.Outages(b))
+		lost := h.Tasks.LostTime(b)
 		if early > 0 {
 			action = x.Text("step.close-early", "Span", ballots.Span(early))
 		}

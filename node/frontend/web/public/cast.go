@@ -22,6 +22,7 @@ import (
 	"pyvnode/node/base/text/visible"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/web"
+	"pyvnode/node/frontend/web/published"
 )
 
 // BallotBox is the casting page's only access to voting: it looks up ballots and cards, and submits
@@ -43,7 +44,15 @@ type castingServer struct {
 func ListenForVotes(ctx context.Context, w web.Options, o Options, box BallotBox) (*web.Server, error) {
 	s := &castingServer{server: newServer(o.Node, o.Gate), box: box}
 	var err error
-	s.Server, err = web.Listen(ctx, w, web.Site{Name: "casting page", Public: true, Admit: s.admit, Languages: locale.Languages(), Routes: s.routes(), Files: []fs.FS{files}})
+	s.Server, err = web.Listen(ctx, w, web.Site{
+		Name:      "casting page",
+		Public:    true,
+		Admit:     s.admit,
+		Languages: locale.Languages(),
+		Routes:    s.routes(),
+		Files:     []fs.FS{files},
+		Functions: published.Functions(),
+	})
 	return s.Server, err
 }
 

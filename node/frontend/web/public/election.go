@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/announce"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/locale"
@@ -112,6 +113,11 @@ type refusedEvents struct {
 	N      int64
 }
 
+// TakesVotes reports whether the page can link to a voting page that accepts votes.
+func (d electionData) TakesVotes() bool {
+	return d.Cast != "" && d.Status.Phase == election.PhaseOpen && !ballots.DeadlinePassed(d.Status)
+}
+
 // Proofs returns the name of the file that accompanies the archive.
 func (d electionData) Proofs() string { return sealed.ProofsName(d.Status.ID) }
 
@@ -147,7 +153,7 @@ func (d electionData) Came() *web.Chart {
 	if len(parts) < 2 {
 		return nil
 	}
-	chart := &web.Chart{Zone: d.Status.Definition.Zone, Name: "election.came", Time: "election.came-from"}
+	chart := &web.Chart{Zone: announce.Zone(d.Status.Definition, d.Status.Item), Name: "election.came", Time: "election.came-from"}
 	for _, part := range parts {
 		chart.Columns = append(chart.Columns, web.ChartColumn{At: part.From, Values: []string{strconv.Itoa(part.Voters)}})
 	}

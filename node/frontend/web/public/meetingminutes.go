@@ -12,6 +12,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/announce"
 	"pyvnode/node/apps/ballots/minutes"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/locale"
@@ -52,10 +53,7 @@ func (m *meetingMinutes) Sections() []*minutes.Section { return minutes.Arrange(
 
 // Started returns the start that the secretary entered, or else that of the check-in.
 func (m *meetingMinutes) Started() time.Time {
-	zone, err := time.LoadLocation(m.Status.Definition.Zone)
-	if err != nil {
-		zone = time.UTC
-	}
+	zone := locale.Zone(m.Status.Definition.Zone)
 	if m.Names != nil {
 		if entered, err := time.ParseInLocation(ballots.StartLayout, m.Names.Started, zone); err == nil {
 			return entered
@@ -91,13 +89,24 @@ func (m *meetingMinutes) Asked(d *ballots.BallotDraft) (all []minutedQuestion) {
 	return all
 }
 
+// TallyOf returns the count of a vote, with its times in the meeting's zone. It is nil without a count.
+func (m *meetingMinutes) TallyOf(v *minutes.Vote) *ballots.Tally {
+	if v.Tally == nil {
+		return nil
+	}
+	t, definition := *v.Tally, *v.Tally.Definition
+	definition.Zone = m.Status.Definition.Zone
+	t.Definition = &definition
+	return &t
+}
+
 // Questions returns the questions of a vote, with their results if it was counted.
 func (m *meetingMinutes) Questions(v *minutes.Vote) (all []minutedQuestion) {
 	if v.Tally == nil {
 		return m.Asked(v.Definition)
 	}
-	for _, q := range questionsShown(v.Tally) {
-		q.Zone = cmp.Or(m.Status.Definition.Zone, "UTC")
+	for _, q := range questionsShown(m.TallyOf(v)) {
+		q.Announced = announce.InPast(q.Announced)
 		all = append(all, minutedQuestion{q})
 	}
 	return all
@@ -124,9 +133,6 @@ func (q minutedQuestion) Votes(role string) int64 {
 	}
 	return 0
 }
-
-// Names returns the labels of the options with the given IDs.
-func (q minutedQuestion) Names(ids []string) string { return strings.Join(q.Labels(ids), ", ") }
 
 // HasSpecialMajority reports whether winning takes more than a simple majority or a plurality.
 func (q minutedQuestion) HasSpecialMajority() bool {

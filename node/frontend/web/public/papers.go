@@ -25,7 +25,7 @@ const (
 )
 
 // paperData is the data of both documents. It comes only from the ballot's tally and
-// status, so every party with the same ledger produces the same output.
+// status, so every party with the same ledger produces the same output, if the ballot names its time zone.
 type paperData struct {
 	Page      string // the page's name; empty in a standalone file, which has no links
 	Network   *ledger.Genesis
@@ -127,7 +127,7 @@ func (s *server) sendPaper(x *web.Exchange, p *published.Published, file string)
 }
 
 func printPaper(g *ledger.Genesis, page string, data any, tag language.Tag) ([]byte, error) {
-	return web.Paper(web.Site{Files: []fs.FS{files}}, g, tag, page, data)
+	return web.Paper(web.Site{Files: []fs.FS{files}, Functions: published.Functions()}, g, tag, page, data)
 }
 
 // Paper returns a ballot's [Minutes] or [Certificate] as a standalone file. The language defaults

@@ -113,9 +113,10 @@ func newServer(n Node, gate *audience.Gate) *server {
 func (s *server) site(dir string) web.Site {
 	return web.Site{
 		Name: "public pages", Public: true, Admit: s.admit, Languages: locale.Languages(), Routes: s.routes(),
-		Menu:  []web.MenuEntry{{Page: "home", Path: "/"}, {Page: "check", Path: "/check"}},
-		Files: []fs.FS{files},
-		Close: func() error { return os.RemoveAll(dir) },
+		Menu:      []web.MenuEntry{{Page: "home", Path: "/"}, {Page: "check", Path: "/check"}},
+		Files:     []fs.FS{files},
+		Functions: published.Functions(),
+		Close:     func() error { return os.RemoveAll(dir) },
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/announce"
 )
 
 // Question is a ballot question with its options, sorted by votes in descending order.
@@ -26,6 +27,7 @@ type Question struct {
 	Tellers   *election.TellersTotals // set if tellers counted the votes
 	Declared  bool                    // the chair declared the outcome, so there are no figures
 
+	Announced []announce.Sentence // the outcome in words
 	Outcome   election.QuestionOutcome
 	Decisions []Decision
 	// LeftOut and Unvoted are the labels of candidates without a vote: those whom only the result
@@ -33,10 +35,10 @@ type Question struct {
 	LeftOut, Unvoted []string
 	Differs          bool // the result document names other winners
 
-	Caveats      []ballots.Caveat // of the whole ballot
+	Tally        *ballots.Tally // of the whole ballot; nil without a count
 	Decryption   election.Decryption
 	ProvedTotals []int64 // if the totals are contradicted: blank, then each option in ballot order
-	Zone         string  // for the times of tie-breaks; empty for this machine's
+	Zone         string  // for the times of tie-breaks; empty for the organisation's
 }
 
 // Decision is a decision on a tie, with labels instead of IDs.
@@ -59,7 +61,8 @@ func (q Question) TiedOptions() []ballots.DraftOption {
 // addOutcome adds the outcome of the question at an index, and how it came about.
 func (q *Question) addOutcome(t *ballots.Tally, i int) {
 	q.Outcome = t.OutcomeOf(i)
-	q.Caveats = t.Caveats
+	q.Announced = announce.Outcome(t, i)
+	q.Tally = t
 	q.Decryption = t.Decryption
 	if t.ProvedTotals != nil {
 		q.ProvedTotals = t.ProvedTotals[i]
@@ -87,28 +90,32 @@ func (q *Question) addOutcome(t *ballots.Tally, i int) {
 // InLot returns the labels of the options in the order that was drawn for ties; none if none was.
 func (q *Question) InLot() []string { return q.LotLabels() }
 
-// Doubtful returns the labels of the candidates whose outcome could have been different.
-func (q Question) Doubtful() (labels []string) {
-	for _, o := range q.Options {
-		if o.Doubtful && !q.Motion {
-			labels = append(labels, o.Label)
-		}
-	}
-	return labels
-}
-
 // Option is an option and its result.
 type Option struct {
-	Label                string
-	Got                  election.Amount
-	Base                 int64 // total that Share refers to; 0 if the option has no share
-	Share                string
-	Width                string // of its bar, in percent
-	Outcome              string // a description; usually empty
-	Votes                int64  // votes, or their weight in a weighted ballot
-	Doubtful             bool   // late, replaced or contested voters could have changed its outcome
-	Elected, Tied, Fails bool   // Fails: it did not pass the threshold
-	RunOff               bool   // it is in a tie that was left to another ballot
+	Label string
+	Got   election.Amount
+	Base  int64 // total that Share refers to; 0 if the option has no share
+	Share string
+	Width string // of its bar, in percent
+	Votes int64  // votes, or their weight in a weighted ballot
+
+	// The standing of a candidate. The answers of a motion have none.
+	Elected, Ahead, Tied bool
+	Fails                bool // it did not pass the threshold
+	RunOff               bool // it is in a tie that was left to another ballot
+}
+
+// setStanding marks the candidate with an ID as the outcome describes them.
+func (o *Option) setStanding(q *Question, id string) {
+	r := q.Result
+	if q.Motion || r.TurnoutMissed == 1 || q.Valid == 0 && !q.Closed || q.ProvedTotals != nil {
+		return
+	}
+	o.Elected = q.Closed && slices.Contains(r.Elected, id)
+	o.Ahead = !q.Closed && slices.Contains(r.Elected, id)
+	o.Tied = slices.Contains(r.Tie(), id)
+	o.RunOff = slices.Contains(q.Outcome.RunOff, id)
+	o.Fails = r.Threshold != nil && !slices.Contains(r.Passed, id)
 }
 
 // Round is a round of a ranked count, with labels instead of IDs.
@@ -163,15 +170,19 @@ func Questions(t *ballots.Tally) (all []Question) {
 		r, q := t.ResultOf(i), t.Definition.Questions[i]
 		c := Question{DraftQuestion: q, Ballot: t.Definition, Result: r, Weights: t.Definition.Weights, Closed: t.Document.Close != nil, Rounds: roundsOf(&q, r.Ranked)}
 		c.Valid, c.Figures = r.All.Valid.Measure(c.Weights), t.FiguresOf(i)
-		c.InMeeting, c.Zone = t.ItemOf != nil, t.Definition.Zone
+		c.InMeeting, c.Zone = t.ItemOf != nil, announce.Zone(t.Definition, t.Item)
 		c.addOutcome(t, i)
 		for n, o := range c.Figures.Options {
-			c.Options = append(c.Options, Option{
-				Label: q.Options[n].Label, Got: r.All.Options[n].Amount, Votes: o.Votes, Base: o.Base, Doubtful: o.Doubtful,
-				Share: cmp.Or(o.Share(), "—"), Width: cmp.Or(strings.TrimSuffix(o.Share(), " %"), "0"), Outcome: t.Outcome(r, o.ID),
-				Elected: slices.Contains(r.Elected, o.ID), Tied: slices.Contains(r.Tie(), o.ID), RunOff: slices.Contains(c.Outcome.RunOff, o.ID),
-				Fails: r.Threshold != nil && !q.Motion && !slices.Contains(r.Passed, o.ID),
-			})
+			option := Option{
+				Label: q.Options[n].Label,
+				Got:   r.All.Options[n].Amount,
+				Votes: o.Votes,
+				Base:  o.Base,
+				Share: cmp.Or(o.Share(), "—"),
+				Width: cmp.Or(strings.TrimSuffix(o.Share(), " %"), "0"),
+			}
+			option.setStanding(&c, o.ID)
+			c.Options = append(c.Options, option)
 		}
 		slices.SortStableFunc(c.Options, func(a, b Option) int { return cmp.Compare(b.Votes, a.Votes) })
 		all = append(all, c)

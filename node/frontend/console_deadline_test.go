@@ -1,0 +1,113 @@
+package frontend_test
+
+import (
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"pyvnode/ledger/election"
+	"pyvnode/node"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/reach"
+	"pyvnode/node/nodetest"
+)
+
+// elections returns the node's ballots as commands reach them.
+func (l *laptop) elections() ballots.Elections {
+	client, err := localapi.Dial(l.t.Context(), l.Dir)
+	nodetest.Must(l.t, err)
+	l.t.Cleanup(client.Close)
+	return client.Elections()
+}
+
+func (l *laptop) statusOf(path string) *ballots.BallotStatus {
+	s, err := l.elections().Status(l.t.Context(), ballots.BallotQuestion{Ballot: strings.TrimPrefix(path, "/elections/")}, nil)
+	nodetest.Must(l.t, err)
+	return s
+}
+
+func TestNewVotesCloseAtTheirDeadline(t *testing.T) {
+	t.Parallel()
+	l := newLaptop(t)
+	ballot := lastPage(t, l.open(l.draft("closes", "2099-01-18T20:00", "zone", "Asia/Tokyo")))
+	const promise = "Voting closes on 18 January 2099, 20:00 Asia/Tokyo."
+	l.wantOpenedOnce(ballot)
+	sent := l.smtp.Messages()
+	if text := sent[len(sent)-1].Text; !strings.Contains(text, promise) || !l.statusOf(ballot).Definition.Autoclose {
+		t.Errorf("the deadline does not end voting, or the email does not say so:\n%s", text)
+	}
+
+	endless := l.statusOf(l.DefineVote(l.officer, "title", "Endless", "q0-list", "Ana\nBo", "votes", "recorded", "zone", "Asia/Tokyo")).Definition
+	if endless.Autoclose || endless.Zone != "Asia/Tokyo" {
+		t.Errorf("without a deadline, autoclose is %v and the zone is %q", endless.Autoclose, endless.Zone)
+	}
+}
+
+// TestOutageHoldsBackTheClosing_Long switches a laptop off over the deadline of three votes: two from the
+// console, and one from a command.
+func TestOutageHoldsBackTheClosing_Long(t *testing.T) {
+	t.Parallel()
+	l := newLaptop(t)
+	counted := lastPage(t, l.open(l.draft("cards", "paper", "closes", "2099-01-18T20:00")))
+	e := l.elections()
+
+	own := l.Node.Status().ID.String()
+	extended := l.DefineVote(l.officer, "title", "Desk", "q0-list", "Ana\nBo", "votes", "recorded", "desk", own, "closes", "2099-01-18T20:00")
+	nodetest.VoteAtDesk(t, e, "Desk", nodetest.Choosing("ana", "")...)
+
+	command := nodetest.Roof()
+	command.Closes, command.Autoclose = "2099-01-18T20:00:00Z", true
+	nodetest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: command})
+	nodetest.VoteAtDesk(t, e, command.Title, nodetest.Choosing("yes")...)
+
+	l.restart(func() {
+		letDeadlinesPass(t, l.Dir, strings.TrimPrefix(counted, "/elections/"), "Desk", command.Title)
+		lastSeen := []byte(`{"uptime": {"seen": "` + time.Now().Add(-time.Hour).Format(time.RFC3339) + `"}}`)
+		nodetest.Must(t, os.WriteFile(filepath.Join(l.Dir, reach.StateFile), lastSeen, 0o600))
+	})
+
+	// The scheduler takes the ballots in order, so it has seen the other two once it closes the last.
+	l.WaitFor(l.officer, "/elections/"+l.statusOf(command.Title).ID.String(), "is elected")
+	for _, ballot := range []string{counted, extended} {
+		l.page(ballot, "Voting closed at the deadline", "Extend the deadline", "Count the votes now")
+		if s := l.statusOf(ballot); !s.ClosingHeld || s.Phase != election.PhaseOpen || s.Decryption != "" {
+			t.Errorf("%s: held is %v, the phase %q and the decryption %q", s.Title, s.ClosingHeld, s.Phase, s.Decryption)
+		}
+	}
+
+	vote := ballots.Act{Action: election.ActionCast, Ballot: "Desk", Voter: "v1", Chosen: []string{"bo"}}
+	if _, err := l.elections().Act(t.Context(), vote, nil); err == nil || !strings.Contains(err.Error(), "voting closed at the deadline") {
+		t.Errorf("a late vote: %v", err)
+	}
+	l.Step(l.officer, extended+"/do/reschedule?closes=2099-01-18T21:00&autoclose=on")
+	nodetest.Act(t, l.elections(), vote)
+
+	l.Post(l.officer, counted+"/do/closing", l.page(counted+"/do/closing").FilledForm(t, "sure", "yes")...).Want(t, http.StatusSeeOther)
+	l.WaitFor(l.officer, counted, "Nobody is elected.")
+}
+
+// letDeadlinesPass moves deadlines to the next seconds, and waits for them. The node must be stopped,
+// so that it cannot close a ballot meanwhile.
+func letDeadlinesPass(t *testing.T, data string, names ...string) {
+	t.Helper()
+	n, err := node.OpenForWriting(t.Context(), node.Options{Data: data, Alone: true}, nil)
+	nodetest.Must(t, err)
+	defer func() { nodetest.Must(t, n.Close()) }()
+
+	var end time.Time
+	for _, name := range names {
+		for lead := 2 * time.Second; ; lead *= 2 { // a slow machine can miss a deadline
+			end = time.Now().Add(lead).Truncate(time.Second)
+			move := ballots.Act{Action: election.ActionReschedule, Ballot: name, Closes: end.Format(time.RFC3339)}
+			if _, err = n.Elections(n.Writer).Act(t.Context(), move, nil); err == nil || time.Now().Before(end) {
+				break
+			}
+		}
+		nodetest.Must(t, err)
+		time.Sleep(time.Until(end))
+	}
+}
