@@ -53,7 +53,7 @@ type Listed struct {
 	Ended      ledger.Hash    `json:"ended,omitzero"`     // its network, if that is an earlier one
 }
 
-// List yields entries in constant memory.
+// List yields entries in constant memory, apart from 8 bytes for each when it lists one kind [ByChain].
 func (r *Reader) List(ctx context.Context, l Listing) iter.Seq2[Listed, error] {
 	return func(yield func(Listed, error) bool) {
 		size := firstBlock
@@ -104,6 +104,9 @@ func (r *Reader) list(ctx context.Context, l Listing) iter.Seq2[*ledger.Entry, e
 		return r.byTime(ctx, l)
 	case ByArrival:
 		return l.filter(r.byArrival(ctx, l))
+	}
+	if l.Kind != "" {
+		return l.filter(canonicalOfKind(ctx, Ledgers(ctx, r), l.Kind))
 	}
 	return l.filter(canonical(ctx, Ledgers(ctx, r)))
 }
