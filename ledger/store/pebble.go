@@ -33,6 +33,8 @@ type PebbleOptions struct {
 	MustExist bool
 	// Frugal saves memory by using smaller memtables, which are flushed sooner.
 	Frugal bool
+	// TableBytes, if not 0, limits the size of a memtable further.
+	TableBytes uint64
 	// Staging is for filling a new database that is discarded unless it closes without error. It
 	// skips the write-ahead log, so writes become durable only when the database is closed.
 	Staging bool
@@ -146,6 +148,9 @@ func (o PebbleOptions) tableBytes(path string) int64 {
 	}
 	if o.Frugal {
 		size = min(size, frugalTableBytes)
+	}
+	if o.TableBytes > 0 {
+		size = min(size, o.TableBytes)
 	}
 	return int64(size)
 }
@@ -472,10 +477,15 @@ func (p *Pebble) Close() error {
 
 // Scan implements [Datastore].
 func (p *Pebble) Scan(ctx context.Context, lower, upper string) iter.Seq2[Pair, error] {
-	return scanPebble(ctx, p.DB, lower, upper)
+	return scanPebble(ctx, p.DB, lower, upper, false)
 }
 
-func scanPebble(ctx context.Context, r pebble.Reader, lower, upper string) iter.Seq2[Pair, error] {
+// ScanBackward is like [Pebble.Scan], in descending order.
+func (p *Pebble) ScanBackward(ctx context.Context, lower, upper string) iter.Seq2[Pair, error] {
+	return scanPebble(ctx, p.DB, lower, upper, true)
+}
+
+func scanPebble(ctx context.Context, r pebble.Reader, lower, upper string, backward bool) iter.Seq2[Pair, error] {
 	return func(yield func(Pair, error) bool) {
 		it, err := r.NewIterWithContext(ctx, &pebble.IterOptions{LowerBound: []byte(lower), UpperBound: []byte(upper)})
 		if err != nil {
@@ -483,7 +493,12 @@ func scanPebble(ctx context.Context, r pebble.Reader, lower, upper string) iter.
 			return
 		}
 		defer func() { _ = it.Close() }() // its errors have been yielded
-		for ok := it.First(); ok; ok = it.Next() {
+
+		first, next := it.First, it.Next
+		if backward {
+			first, next = it.Last, it.Prev
+		}
+		for ok := first(); ok; ok = next() {
 			if err := ctx.Err(); err != nil {
 				yield(Pair{}, err)
 				return

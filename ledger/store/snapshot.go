@@ -109,5 +109,5 @@ func (s pebbleSnapshot) Get(_ context.Context, key ds.Key) ([]byte, error) {
 }
 
 func (s pebbleSnapshot) Scan(ctx context.Context, lower, upper string) iter.Seq2[Pair, error] {
-	return scanPebble(ctx, s.Snapshot, lower, upper)
+	return scanPebble(ctx, s.Snapshot, lower, upper, false)
 }

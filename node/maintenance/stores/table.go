@@ -22,6 +22,7 @@ import (
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/network/founding"
+	"pyvnode/node/core/records/keyindex"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/reach"
 	"pyvnode/node/services/logo"
@@ -67,6 +68,10 @@ var storeTable = []Store{
 	{
 		Path: store.WatermarkFile, Scope: ScopeNetwork, Backup: BackupNever,
 		Contents: "the ledger's last known size, which reveals a rollback",
+	},
+	{
+		Path: keyindex.Dir, Scope: ScopeNode, Backup: BackupNever, Dir: true, Cache: true,
+		Contents: "the index that finds records by key, for all networks",
 	},
 	{
 		Path: handover.ChainFile, Scope: ScopeNode, Backup: BackupPlain,

@@ -1,0 +1,204 @@
+package keyindex
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/raw"
+	"pyvnode/node/core/records"
+)
+
+// Dir is the subdirectory of a data directory that holds the index.
+const Dir = "key-index"
+
+const (
+	// databaseDir is the database within [Dir]. A new layout of rows needs a new name.
+	databaseDir = "v1"
+
+	cacheBytes = 2 << 20
+	tableBytes = 4 << 20
+
+	// maxOpens stops the rebuilding of an index that keeps failing.
+	maxOpens = 3
+)
+
+// Index finds records by key. It opens its database on first use, and is safe for concurrent use.
+type Index struct {
+	reader *records.Reader
+	dir    string
+	log    *slog.Logger
+
+	busy      chan struct{} // a cancelable mutex for the fields below
+	opensLeft int
+	unlock    func() error     // nil unless dir is locked
+	db        *store.Pebble    // nil unless it is open
+	indexed   map[logID]uint64 // the number of entries of each log that db covers
+}
+
+type logID struct {
+	network ledger.Hash
+	origin  ledger.Origin
+}
+
+// New returns the index of the ledger in a data directory, which r reads. If data is empty, the index
+// has no files, and every lookup scans the ledger. Close the index before the ledger.
+func New(r *records.Reader, data string, log *slog.Logger) *Index {
+	x := &Index{
+		reader:  r,
+		dir:     filepath.Join(data, Dir),
+		log:     log,
+		busy:    make(chan struct{}, 1),
+		indexed: map[logID]uint64{},
+	}
+	isEarlier := store.HomeOf(data, r.Genesis().Network()) != data // its directory must not change
+	if data != "" && !isEarlier {
+		x.opensLeft = maxOpens
+	}
+	return x
+}
+
+// Reader returns the reader of the indexed ledger.
+func (x *Index) Reader() *records.Reader { return x.reader }
+
+// Close saves and closes the index. A failure is only logged, because the next use repairs it.
+func (x *Index) Close() {
+	x.busy <- struct{}{}
+	defer func() { <-x.busy }()
+
+	x.opensLeft = 0
+	err := x.closeDatabase()
+	if x.unlock != nil {
+		err = errors.Join(err, x.unlock())
+		x.unlock = nil
+	}
+	if err != nil {
+		x.log.Warn("cannot save the index of keys", "error", err)
+	}
+}
+
+// indexError is a failure of the index, as opposed to one of the ledger.
+type indexError struct{ error }
+
+var errOtherLedger = errors.New("it covers entries that are no longer in the ledger")
+
+// withUpdated locks and updates the index, and calls read. If the index turns out to be unusable, it
+// discards it and starts again.
+func (x *Index) withUpdated(ctx context.Context, read func() error) error {
+	select {
+	case x.busy <- struct{}{}:
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	defer func() { <-x.busy }()
+
+	for {
+		err := x.open(ctx)
+		if err == nil {
+			err = x.update(ctx)
+		}
+		if err == nil {
+			err = read()
+		}
+
+		cause, unusable := errors.AsType[indexError](err)
+		switch {
+		case !unusable:
+			return err
+		case ctx.Err() != nil:
+			return ctx.Err()
+		}
+		x.discard(cause.error)
+	}
+}
+
+// open opens the database, unless it is open or cannot be written.
+func (x *Index) open(ctx context.Context) error {
+	if x.db != nil || x.opensLeft == 0 || x.reader.Store().Space().Short() {
+		return nil
+	}
+	path := filepath.Join(x.dir, databaseDir)
+	if err := x.lockDir(path); err != nil {
+		x.log.Warn("cannot use the index of keys, so lookups read the whole ledger", "error", err)
+		x.opensLeft = 0
+		return nil
+	}
+
+	// A crash loses the newest rows together with their marks, so no write-ahead log is needed.
+	db, err := store.OpenPebble(path, store.PebbleOptions{Staging: true, CacheBytes: cacheBytes, TableBytes: tableBytes})
+	x.opensLeft--
+	if err != nil {
+		return indexError{err}
+	}
+	x.db = db
+
+	for _, in := range records.Ledgers(ctx, x.reader) {
+		// An interruption would leave the database open without its marks.
+		if err := x.loadMarks(context.WithoutCancel(ctx), in.Store()); err != nil {
+			return indexError{err}
+		}
+	}
+	return nil
+}
+
+// lockDir creates the database's directory, and locks the index against other commands.
+func (x *Index) lockDir(database string) (err error) {
+	if err := durable.MkdirAll(database); err != nil || x.unlock != nil {
+		return err
+	}
+	x.unlock, err = durable.LockDir(x.dir, false)
+	return err
+}
+
+// loadMarks reads the marks of one network, and checks that its ledger still has those entries.
+func (x *Index) loadMarks(ctx context.Context, s *store.Store) error {
+	network := s.Genesis().Network()
+	prefix := markPrefix(network)
+	for row, err := range x.db.Scan(ctx, prefix, raw.After(prefix)) {
+		if err != nil {
+			return err
+		}
+		m, err := parseMark(row.Value)
+		if err != nil {
+			return fmt.Errorf("row %q: %w", row.Key, err)
+		}
+
+		e, err := s.Get(ctx, store.Ref{Origin: m.Origin, Seq: m.Seq})
+		if err != nil || e.Hash != m.Hash {
+			return errOtherLedger
+		}
+		x.indexed[logID{network, m.Origin}] = m.Seq + 1
+	}
+	return nil
+}
+
+// discard deletes the database.
+func (x *Index) discard(cause error) {
+	level := slog.LevelWarn
+	if errors.Is(cause, errOtherLedger) { // usual after a restore or a change of parties
+		level = slog.LevelInfo
+	}
+	x.log.Log(context.Background(), level, "the index of keys is discarded, and will be rebuilt", "cause", cause)
+
+	_ = x.closeDatabase() // it has failed already
+	if err := os.RemoveAll(filepath.Join(x.dir, databaseDir)); err != nil {
+		x.log.Warn("cannot delete the index of keys, so lookups read the whole ledger", "error", err)
+		x.opensLeft = 0
+	}
+}
+
+func (x *Index) closeDatabase() error {
+	db := x.db
+	x.db = nil
+	clear(x.indexed)
+	if db == nil {
+		return nil
+	}
+	return db.Close()
+}
