@@ -41,7 +41,7 @@ func nodeOf(l *datadir.Ledger, data string) *Node {
 	n := &Node{
 		Reader:   l.Reader,
 		Importer: l.Importer,
-		Writer:   l.NewWriter(admission.Rules, l.SubmitOffline),
+		Writer:   l.NewWriter(admission.Rules, l.SubmitOffline, nil),
 		Recovery: l.Recovery,
 		close:    l.Close,
 	}

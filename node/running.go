@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/apps/books/bookapp"
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/chores"
+	"pyvnode/node/base/inflight"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core"
 	"pyvnode/node/core/listen"
@@ -38,6 +39,7 @@ type Running struct {
 	ports   *listen.Ports
 	metrics *metrics.Registry
 	users   *users.Accounts
+	budget  *inflight.Budget // for the requests of all front ends
 
 	core      *core.Node
 	host      *core.Host
@@ -183,7 +185,7 @@ func (r *Running) Close() error { return r.close() }
 func (r *Running) Core() *core.Node { return r.core }
 
 func newRunning(o RunOptions) *Running {
-	r := &Running{o: o, chores: chores.New(context.Background())}
+	r := &Running{o: o, budget: inflight.NewBudget(), chores: chores.New(context.Background())}
 	if o.Levels == nil {
 		r.o.Levels = settings.NewLevels(slog.LevelInfo)
 	}

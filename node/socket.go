@@ -69,6 +69,7 @@ func (r *Running) socketOptions() localapi.Options {
 		Stop:            r.requestStop,
 		Receipts:        r.core.Tiles().ReceiptsIn,
 		Data:            r.o.Data,
+		Budget:          r.budget,
 		Count:           r.metrics.CountRequests(),
 	}
 	if r.pages.console != nil {

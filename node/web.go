@@ -88,6 +88,7 @@ func (r *Running) withNode(o web.Options) web.Options {
 	o.Genesis = r.host.Genesis()
 	o.Own = r.host.Own
 	o.Users = r.users
+	o.Budget = r.budget
 	o.Log = r.logger(settings.PartWeb)
 	o.Commands = r.o.Commands
 	o.Private = o.Genesis.Private

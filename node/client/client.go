@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"iter"
@@ -19,10 +20,12 @@ const (
 	maxWait        = 30 * time.Second // how long a node is asked to wait
 	requestTimeout = 2 * time.Minute  // for a node that stops responding
 	retryPause     = time.Second
-	maxResponse    = 64 << 20 // bytes
+	maxRetryAfter  = 2 * time.Minute // for one pause, and for all repetitions of a call
+	maxResponse    = 64 << 20        // bytes
 
-	batchPath  = "/records/batch"
-	followPath = "/records/follow"
+	batchPath   = "/records/batch"
+	historyPath = "/history"
+	followPath  = "/records/follow"
 )
 
 // Client talks to one node. It is safe for concurrent use.
@@ -80,8 +83,8 @@ func (c *Client) Put(ctx context.Context, records []Record, wait State) ([]Resul
 }
 
 // Follow yields the records after a cursor, and then new ones as they arrive. An empty cursor starts at
-// the beginning of the ledger, and a network's ID at the beginning of that network. The first page comes
-// at once, and any page can be empty.
+// the beginning of the ledger, a network's ID at the beginning of that network, and [FromNow] at the
+// end. The first page comes at once, and any page can be empty.
 //
 // Every record is delivered at least once, and each writer's records are in order. If a retry went to
 // another party, both may have stored the record, so deduplicate by Kind and ID.
@@ -105,12 +108,16 @@ func (c *Client) Follow(ctx context.Context, cursor string, filter Filter) iter.
 			request["cursor"] = page.Cursor
 			request["timeout"] = maxWait.Seconds()
 			if err != nil {
-				select {
-				case <-time.After(retryPause):
-				case <-ctx.Done():
-				}
+				pause(ctx, retryPause)
 			}
 		}
+	}
+}
+
+func pause(ctx context.Context, d time.Duration) {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
 	}
 }
 
@@ -123,8 +130,31 @@ func waitSeconds(ctx context.Context) float64 {
 	return wait.Seconds()
 }
 
-// call sends a request, with in as its body unless that is nil, and decodes the response into out.
+// call is like send, and honours Retry-After.
 func (c *Client) call(ctx context.Context, method, path string, in, out any) error {
+	for start := time.Now(); ; {
+		err := c.send(ctx, method, path, in, out)
+		if !Temporary(err) {
+			return err
+		}
+
+		// A busy node has done nothing, so even records without keys can be sent again.
+		repeat := false
+		if refusal, ok := errors.AsType[*Error](err); ok && refusal.retryAfter > 0 {
+			pause(ctx, min(refusal.retryAfter, maxRetryAfter))
+			repeat = refusal.Reason == "busy" && time.Since(start) < maxRetryAfter
+		}
+		if ctx.Err() != nil {
+			return fmt.Errorf("%s: %w", err.Error(), ctx.Err()) // wrapping err would keep it temporary
+		}
+		if !repeat {
+			return err
+		}
+	}
+}
+
+// send sends a request, with in as its body unless that is nil, and decodes the response into out.
+func (c *Client) send(ctx context.Context, method, path string, in, out any) error {
 	var body bytes.Buffer
 	if in != nil {
 		encoder := json.NewEncoder(&body)
@@ -176,9 +206,13 @@ func decodeError(response *http.Response, raw []byte) *Error {
 	if e.Reason == "no-such-page" || e.Reason == "method" {
 		e.Hint = "check the node's address, and that its release is newer than 0.3.0"
 	}
+	if e.Reason == "no-such-page" && strings.HasSuffix(response.Request.URL.Path, historyPath) {
+		e.Hint = "check the node's address, and that its release is newer than 0.4.0"
+	}
 	if response.StatusCode == http.StatusRequestEntityTooLarge && strings.HasSuffix(response.Request.URL.Path, batchPath) {
 		e = &Error{Reason: "batch-too-large", Message: "the batch exceeds 4 MiB, or the limit of a proxy", Hint: "split it; nothing was stored"}
 	}
 	e.status = response.StatusCode
+	e.retryAfter = parseRetryAfter(response.Header.Get("Retry-After"))
 	return e
 }

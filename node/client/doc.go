@@ -1,5 +1,5 @@
-// Package client lets an application put, get, follow and prove records through a node's HTTP API.
-// It stays compatible from release to release.
+// Package client lets an application put, get, follow and prove records, and read the history of a
+// key, through a node's HTTP API. It stays compatible from release to release.
 //
 // The node's operator creates an account and a token for the application:
 //
@@ -9,8 +9,8 @@
 //
 // # Trust
 //
-// [Client.Put], [Client.Get] and [Client.Follow] trust the node. [Client.Receipt] and [Verify] do not:
-// they check all signatures, starting from a network ID that the caller supplies.
+// [Client.Put], [Client.Get], [Client.History] and [Client.Follow] trust the node. [Client.Receipt] and
+// [Verify] do not: they check all signatures, starting from a network ID that the caller supplies.
 //
 // # References
 //
@@ -21,5 +21,9 @@
 // # Nodes
 //
 // References and cursors work on every node of a network, but tokens belong to one node. Observers
-// serve everything except Put. Nodes of release 0.3.0 serve only Get.
+// serve everything except Put. Nodes of release 0.3.0 serve only Get. Those of 0.4.0 refuse History,
+// conditions and [FromNow], and never report [Page.OutOfTouch].
+//
+// If a response has a Retry-After header, the call waits that long, up to two minutes, before it returns
+// the error. If the node was only busy, the call is repeated instead, for up to two minutes.
 package client

@@ -5,6 +5,8 @@ import (
 	"crypto/tls"
 	"errors"
 	"net/http"
+	"strconv"
+	"time"
 )
 
 // Error is a node's refusal of a request or a record.
@@ -14,6 +16,8 @@ type Error struct {
 	Hint    string `json:"hint,omitempty"`
 
 	status int // of the HTTP response; 0 for one record of a batch
+
+	retryAfter time.Duration // 0 unless the response had that header
 }
 
 func (e *Error) Error() string {
@@ -23,12 +27,24 @@ func (e *Error) Error() string {
 	return e.Message + " (" + e.Hint + ")"
 }
 
+// parseRetryAfter parses the header of that name, which has either seconds or a date (RFC 9110, §10.2.3).
+func parseRetryAfter(text string) time.Duration {
+	if seconds, err := strconv.ParseUint(text, 10, 32); err == nil {
+		return time.Duration(seconds) * time.Second
+	}
+	if at, err := http.ParseTime(text); err == nil {
+		return max(0, time.Until(at))
+	}
+	return 0
+}
+
 // transportError means that no complete response arrived. The request may have had its effect.
 type transportError struct{ error }
 
 func (e transportError) Unwrap() error { return e.error }
 
 // Temporary reports whether repeating a call may succeed, for example because the node was restarting.
+// It is false once the call's context has ended.
 // Repeat a [Client.Put] only if its records have keys, since they may have been stored.
 func Temporary(err error) bool {
 	if errors.As(err, new(transportError)) {

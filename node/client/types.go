@@ -20,6 +20,13 @@ type Record struct {
 	// Time is the event's own time. With a Key it is required, and must be identical on every retry.
 	// Otherwise it defaults to the node's clock.
 	Time time.Time `json:"time,omitzero"`
+
+	// IfAbsent stores the record only if the node's party has none with this Kind and Key yet. Otherwise
+	// the error's reason is "condition-failed". A retry still succeeds. Other parties' records do not count.
+	IfAbsent bool `json:"if_absent,omitempty"`
+	// IfNewest, unless it is empty, is like IfAbsent, but requires that the party's newest such record has
+	// this Ref. The newest is the one that it stored last, whatever its Time.
+	IfNewest string `json:"if_newest,omitempty"`
 }
 
 // State says how safe a stored record is.
@@ -44,6 +51,7 @@ type Result struct {
 	State     State  `json:"state,omitempty"`     // empty if the record was not stored
 	Duplicate bool   `json:"duplicate,omitempty"` // it was stored before
 	Error     *Error `json:"error,omitempty"`     // why it was not stored, or did not reach the wanted state
+	Newest    string `json:"newest,omitempty"`    // if a condition has failed: the party's newest record with the key, if any
 }
 
 // Entry is a record in the ledger.
@@ -64,6 +72,9 @@ type Entry struct {
 	Disputed bool  `json:"disputed,omitempty"` // its writer has forked the log at or before this entry
 }
 
+// FromNow is a cursor that skips the records that the node could deliver already.
+const FromNow = "now"
+
 // Filter selects the records to follow. A cursor works only with the filter that produced it.
 type Filter struct {
 	Kinds       []string // empty means all
@@ -76,6 +87,11 @@ type Page struct {
 	Cursor string  `json:"cursor"` // resumes after these events; save it once they are processed
 	More   bool    `json:"more"`   // the page is full, so the next one may follow at once
 	Behind bool    `json:"behind"` // the node lacks entries that the cursor has passed, so some logs wait
+
+	// OutOfTouch means that other nodes may have newer records, or have confirmed more, because this one
+	// is cut off or catching up. If that lasts, continue at another node.
+	OutOfTouch bool   `json:"out_of_touch,omitempty"`
+	Warning    string `json:"warning,omitempty"` // why it is out of touch, for people
 }
 
 // Event is a record, or news about the ledger. Ignore types that you do not know.

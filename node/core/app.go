@@ -57,7 +57,7 @@ func (n *Node) newHost() *Host {
 		Own:          n.own,
 		Log:          n.log,
 		Reader:       n.ledger.Reader,
-		Writer:       n.ledger.NewWriter(n.o.Rules, n.writes.submit).Throttling(n.o.UserRate),
+		Writer:       n.ledger.NewWriter(n.o.Rules, n.writes.submit, n.writes.awaitReady).Throttling(n.o.UserRate),
 		Journal:      n.journal,
 		Live:         livecount.New(n.ledger.Store(), n.own),
 		Streams:      n.net.Host(),

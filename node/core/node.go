@@ -171,6 +171,7 @@ func (n *Node) cleanUp() {
 func (n *Node) Start() {
 	n.parties.start()
 	n.tasks.Go(n.cosigning.Run)
+	n.tasks.Go(n.ledger.Keys.Run)
 	n.tasks.Go(func(ctx context.Context) { n.access.watch(ctx, n.net, n.log) })
 	n.tasks.Go(func(ctx context.Context) { n.access.exchangeLapses(ctx, n.net, n.log) })
 }
@@ -229,10 +230,12 @@ func (n *Node) Key() ed25519.PrivateKey { return n.key }
 // Ledger returns the service with which programs put, follow and prove records. It writes through w.
 func (n *Node) Ledger(w *intake.Writer) *ledgerapi.Service {
 	return &ledgerapi.Service{
-		Source:   follow.Source{Reader: n.ledger.Reader, Live: n.host.Live, Chain: n.parties.chain, MaySign: n.net.MaySign},
-		Writer:   w,
-		Receipts: n.tiles.ReceiptsIn,
-		Refused:  n.access.stale.refused.isSet,
+		Source:     follow.Source{Reader: n.ledger.Reader, Live: n.host.Live, Chain: n.parties.chain, MaySign: n.net.MaySign},
+		Writer:     w,
+		Receipts:   n.tiles.ReceiptsIn,
+		Refused:    n.access.stale.refused.isSet,
+		Keys:       n.ledger.Keys,
+		OutOfTouch: n.outOfTouch,
 	}
 }
 

@@ -42,14 +42,11 @@ func (n *Node) Status() health.Status {
 		Data:     data,
 		Started:  n.started.UTC(),
 		Recovery: n.ledger.Recovery,
-		Vouched:  health.VouchedIn(n.host.Live, time.Now(), n.o.witnessInterval()),
 		Space:    held.Space(),
 	}
+	s.Vouched = n.vouched(s.Signing)
 	if s.Records = s.Entries; s.Vouched != nil {
 		s.Records = s.Vouched.Events.Entries
-		if s.Signing == p2p.SigningSealed { // sealed cosigners are silent by design
-			s.Vouched.Silent, s.Vouched.CutOff = s.Vouched.Silent[:0], nil
-		}
 	}
 	if len(n.ledger.Evidence()) > 0 { // disputed records may be confirmed
 		s.Records = listedRecords(n.ledger.Store())
@@ -71,6 +68,23 @@ func (n *Node) Status() health.Status {
 		s.Audit = &run
 	}
 	return s
+}
+
+// vouched reports how much of the ledger is confirmed, or returns nil if the network has no cosigners.
+func (n *Node) vouched(signing p2p.SigningState) *health.Vouched {
+	v := health.VouchedIn(n.host.Live, time.Now(), n.o.witnessInterval())
+	if v != nil && signing == p2p.SigningSealed { // sealed cosigners are silent by design
+		v.Silent = v.Silent[:0]
+		v.CutOff = nil
+	}
+	return v
+}
+
+// outOfTouch is [health.OutOfTouch] for this node. It is much cheaper than a whole status.
+func (n *Node) outOfTouch() *health.Warning {
+	s := health.Status{Overview: n.overview()}
+	s.Vouched = n.vouched(s.Signing)
+	return health.OutOfTouch(&s, n.ledger.Genesis(), n.own, time.Now())
 }
 
 // Warnings returns the warnings for a status, grave ones first. It includes those of the applications,

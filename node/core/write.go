@@ -48,6 +48,19 @@ func (w *writePath) submit(ctx context.Context, drafts ...*ledger.Draft) (store.
 	return pending, err
 }
 
+// awaitReady returns the error that submit would return while the node's log may be incomplete, or
+// may be continued in another network.
+func (w *writePath) awaitReady(ctx context.Context) error {
+	if err := w.awaitHeadCheck(ctx); err != nil {
+		return err
+	}
+	err := cmp.Or(w.gate.Check(ctx), w.net.MaySign())
+	if err != nil && w.submitted != nil {
+		w.submitted(ctx, err)
+	}
+	return err
+}
+
 // awaitHeadCheck waits while a node that has just started asks its peers for the head of its log, so
 // that writers need not retry.
 func (w *writePath) awaitHeadCheck(ctx context.Context) error {

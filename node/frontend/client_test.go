@@ -242,6 +242,9 @@ func TestPrivateNetworkNeedsARole(t *testing.T) {
 		wantRefusal(t, err, reason)
 		_, err = c.Receipt(t.Context(), results[0].Ref)
 		wantRefusal(t, err, reason)
+		for _, err := range c.History(t.Context(), "note", "a") {
+			wantRefusal(t, err, reason)
+		}
 		for _, err := range c.Follow(t.Context(), "", client.Filter{}) { // it must end by itself
 			wantRefusal(t, err, reason)
 		}

@@ -26,7 +26,7 @@ type WaitFlags struct {
 	newest  map[logID]awaitedRecord
 	Others  []records.Place // additional entries to wait for
 	// LikeAPI counts recorded entries as confirmed if the network has no cosigners. Otherwise waiting
-	// there is a usage error, as it has been in all releases.
+	// there is a usage error.
 	LikeAPI bool
 }
 

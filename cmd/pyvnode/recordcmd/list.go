@@ -40,13 +40,18 @@ includes that whole day in UTC.
 An entry that the cosigners have not confirmed is followed by its state. Witness entries are shown only with --witness.
 
 --follow prints every confirmed record with its contents, and then waits for new ones. The node must be running; the
-command outlasts its restarts, and changes of parties. Each writer's records are in order. --cursor-file saves the
-progress after each page, so that the next run, on any node, misses nothing; after a crash it may repeat that page.
-Without --follow, --cursor-file prints only the records that are new since the last run.`,
+command outlasts its restarts, and changes of parties. Each writer's records are in order. The command warns while
+the node is out of touch with the others. --cursor now skips the records that exist already.
+
+With --format json, each line has a "cursor". A program that must miss nothing saves it after processing the line, and
+passes it to --cursor the next time, on any node. --cursor-file instead saves the progress once a page is printed, so
+records that were still in a pipe are lost if its reader crashes. Without --follow, both flags print only the records
+after the cursor, and do not wait.`,
 		Example: `  pyvnode list --kind ballot --by time --from 2026-11-22 --to 2026-11-22
   pyvnode list --by arrival --reverse --limit 10
   pyvnode list --file backup.entries --kind vote
-  pyvnode list --follow --kind delivery --cursor-file deliveries.cursor --format json`,
+  pyvnode list --follow --kind delivery --cursor now
+  pyvnode list --follow --kind delivery --cursor "$SAVED" --format json`,
 		Args: terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			l := records.Listing{Kind: kinds.String(), Order: records.Order(by), Reverse: reverse, Witness: witness}
@@ -65,7 +70,7 @@ Without --follow, --cursor-file prints only the records that are new since the l
 		},
 	}
 	flags := cmd.Flags()
-	flags.Var(&kinds, "kind", "only records of this kind; with --follow or --cursor-file, repeat for more")
+	flags.Var(&kinds, "kind", "only records of this kind; with --follow or a cursor, repeat for more")
 	flags.StringVar(&from, "from", "", "only records made at this time or later")
 	flags.StringVar(&to, "to", "", "only records made before this time")
 	flags.StringVar(&by, "by", string(records.ByChain), "order: chain, time or arrival")

@@ -1,6 +1,7 @@
 package recordcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,6 +18,7 @@ import (
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/records/follow"
 	"pyvnode/node/core/records/ledgerapi"
 	"pyvnode/node/frontend/localapi"
@@ -24,32 +26,38 @@ import (
 
 const reconnectPause = 500 * time.Millisecond
 
-// follower implements "list --follow" and "list --cursor-file".
+// follower implements "list --follow", "list --cursor" and "list --cursor-file".
 type follower struct {
 	keepGoing   bool
+	cursor      string
+	cursorGiven bool // an empty cursor means the beginning
 	cursorFile  string
 	unconfirmed bool
 
-	request   ledgerapi.FollowRequest
-	connected bool // the node has answered at least once
-	behind    bool
+	request    ledgerapi.FollowRequest
+	saved      string // the cursor in the file
+	connected  bool   // the node has answered at least once
+	behind     bool
+	outOfTouch bool
 }
 
 func (f *follower) addFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.keepGoing, "follow", false, "print confirmed records with their contents, and wait for more")
+	flags.StringVar(&f.cursor, "cursor", "", `start after this cursor, or "now"; one that is saved in --cursor-file takes precedence`)
 	flags.StringVar(&f.cursorFile, "cursor-file", "", "resume at the cursor in this file, and save the progress there")
 	flags.BoolVar(&f.unconfirmed, "unconfirmed", false, "also follow records that are not confirmed, and so may be retracted")
 }
 
-func (f *follower) wanted() bool { return f.keepGoing || f.cursorFile != "" }
+func (f *follower) wanted() bool { return f.keepGoing || f.cursorGiven || f.cursorFile != "" }
 
 func (f *follower) checkFlags(flags *pflag.FlagSet) error {
+	f.cursorGiven = flags.Changed("cursor")
 	if f.unconfirmed && !f.wanted() {
-		return terminal.UsageError("--unconfirmed requires --follow or --cursor-file", "a plain list has all records")
+		return terminal.UsageError("--unconfirmed requires --follow, --cursor or --cursor-file", "a plain list has all records")
 	}
 	for _, name := range []string{"from", "to", "by", "file", "network", "witness", "reverse"} {
 		if f.wanted() && flags.Changed(name) {
-			return terminal.UsageError(fmt.Sprintf("--%s cannot be used with --follow or --cursor-file", name), "")
+			return terminal.UsageError(fmt.Sprintf("--%s cannot be used with --follow or a cursor", name), "to skip old records, give --cursor now")
 		}
 	}
 	return nil
@@ -68,7 +76,8 @@ func (f *follower) run(ctx context.Context, a *cli.App, kinds []string, limit in
 		if err != nil {
 			return err
 		}
-		printed, err := f.print(a, page)
+		f.warn(a, page)
+		printed, err := printPage(a, page)
 		if err != nil {
 			return err
 		}
@@ -90,7 +99,7 @@ func (f *follower) run(ctx context.Context, a *cli.App, kinds []string, limit in
 }
 
 // next returns the next page. With --follow, it waits for a node that restarts.
-func (f *follower) next(ctx context.Context, a *cli.App) (page *client.Page, err error) {
+func (f *follower) next(ctx context.Context, a *cli.App) (page *follow.Page, err error) {
 	for attempt := 0; ; attempt++ {
 		err = a.WithClient(ctx, func(c *localapi.Client) (err error) {
 			page, err = localapi.Follow(ctx, c, f.request)
@@ -119,6 +128,7 @@ func isOutage(err error) bool {
 }
 
 func (f *follower) loadCursor() error {
+	f.request.Cursor = f.cursor
 	if f.cursorFile == "" {
 		return nil
 	}
@@ -126,33 +136,50 @@ func (f *follower) loadCursor() error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("read the cursor: %w", err)
 	}
-	f.request.Cursor = strings.TrimSpace(string(raw))
+	f.saved = strings.TrimSpace(string(raw))
+	f.request.Cursor = cmp.Or(f.saved, f.cursor)
 	return nil
 }
 
 func (f *follower) saveCursor(cursor string) error {
-	if f.cursorFile != "" && cursor != f.request.Cursor {
+	if f.cursorFile != "" && cursor != f.saved {
 		if err := durable.WriteFile(f.cursorFile, []byte(cursor+"\n"), 0o600); err != nil {
 			return fmt.Errorf("save the cursor: %w", err)
 		}
+		f.saved = cursor
 	}
 	f.request.Cursor = cursor
 	return nil
 }
 
-// print prints a page, and returns its number of records.
-func (f *follower) print(a *cli.App, page *client.Page) (records int, err error) {
+// warn reports changes in the node's state.
+func (f *follower) warn(a *cli.App, page *follow.Page) {
 	if page.Behind && !f.behind {
 		a.Talk("This node lacks entries that the cursor has passed. Their logs continue once it has caught up.")
 	}
 	f.behind = page.Behind
 
+	switch {
+	case page.OutOfTouch && !f.outOfTouch:
+		a.PrintWarning(health.Warning{
+			Reason:  "out-of-touch",
+			Message: "this node is out of touch, so newer records may be missing: " + page.Warning,
+			Hint:    "see why with pyvnode doctor, or continue with the same cursor at another node",
+		})
+	case !page.OutOfTouch && f.outOfTouch:
+		a.Talk("This node is in touch with the others again.")
+	}
+	f.outOfTouch = page.OutOfTouch
+}
+
+// printPage prints a page, and returns its number of records.
+func printPage(a *cli.App, page *follow.Page) (records int, err error) {
 	err = a.Buffered(func(w io.Writer) error {
-		for _, e := range page.Events {
+		for i, e := range page.Events {
 			if e.Type == client.EventRecord {
 				records++
 			}
-			if err := printEvent(a, w, &e); err != nil {
+			if err := printEvent(a, w, &e, cursorAfter(page, i)); err != nil {
 				return err
 			}
 		}
@@ -161,19 +188,31 @@ func (f *follower) print(a *cli.App, page *client.Page) (records int, err error)
 	return records, err
 }
 
-func printEvent(a *cli.App, w io.Writer, e *client.Event) error {
+// cursorAfter returns the cursor of a page's i-th event. An older node has one only for the last event.
+func cursorAfter(page *follow.Page, i int) string {
+	switch {
+	case i == len(page.Events)-1:
+		return page.Cursor
+	case i < len(page.Cursors):
+		return page.Cursors[i]
+	}
+	return ""
+}
+
+// followedEvent is a line of the JSON output.
+type followedEvent struct {
+	*client.Event
+	Cursor string `json:"cursor,omitempty"`
+}
+
+func printEvent(a *cli.App, w io.Writer, e *client.Event, cursor string) error {
 	switch {
 	case a.JSON():
-		return terminal.PrintJSON(w, e)
+		return terminal.PrintJSON(w, followedEvent{Event: e, Cursor: cursor})
 	case e.Type == client.EventNetwork:
 		return terminal.PrintLine(w, "network %s", e.Network)
 	case e.Type != client.EventRecord:
 		return terminal.PrintLine(w, "%s %s/%d", e.Type, e.Origin, e.Seq)
 	}
-
-	state := string(e.State)
-	if e.Disputed {
-		state += ",disputed"
-	}
-	return terminal.PrintLine(w, "%s %s %s %s", state, e.Ref, e.Kind, terminal.Printable(string(e.JSON)+string(e.Payload)))
+	return terminal.PrintLine(w, "%s %s %s %s", stateText(&e.Entry), e.Ref, e.Kind, contentText(&e.Entry))
 }

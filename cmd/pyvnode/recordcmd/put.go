@@ -24,8 +24,9 @@ import (
 // putResult is the output of "put" for one record.
 type putResult struct {
 	records.PutResult
-	Ref   string            `json:"ref,omitempty"`   // NETWORK/ORIGIN/SEQ, with --json and --batch
-	Error *terminal.Failure `json:"error,omitempty"` // includes the exit code
+	Ref    string            `json:"ref,omitempty"`    // NETWORK/ORIGIN/SEQ, with --json and --batch
+	Newest string            `json:"newest,omitempty"` // if a condition has failed: this party's newest record with the key
+	Error  *terminal.Failure `json:"error,omitempty"`  // includes the exit code
 }
 
 func putResultOf(r records.PutResult) putResult {
@@ -63,6 +64,10 @@ with --kind, record objects or packed text.
 --json stores any JSON document. With --key and --time, repeating the command stores nothing new, on any node. With
 --batch, each line of --file or --stdin is such a request: {"kind": …, "json": …, "key": …, "time": …}.
 
+--if-absent stores the document only if this party has no record with its kind and key yet. --if-newest REF requires
+that the one it stored last is REF, as "pyvnode history" shows it. Other parties' records do not count. Otherwise the
+command fails with "condition-failed", and names the newest record. In a batch, the fields are if_absent and if_newest.
+
 A record is reported as stored once it would survive a power cut. Storing it again changes nothing. A failed line does
 not stop the others unless you give --fail-fast.
 
@@ -86,7 +91,7 @@ If the network has other writers, the node must be running, because it checks it
 				return err
 			}
 
-			waiting.LikeAPI = source.batch || cmd.Flags().Changed("json")
+			waiting.LikeAPI = waiting.Want == string(records.Confirmed) || source.batch || cmd.Flags().Changed("json")
 			if cmd.Flags().Changed("json") {
 				return a.PutAndWait(cmd.Context(), &waiting, func() error { return document.put(cmd.Context(), a, kind, &waiting) })
 			}

@@ -18,12 +18,18 @@ import (
 )
 
 // documentFlags implements "put --json".
-type documentFlags struct{ json, key, time string }
+type documentFlags struct {
+	json, key, time string
+	ifAbsent        bool
+	ifNewest        string
+}
 
 func (d *documentFlags) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&d.json, "json", "", "store this JSON document, which can be any value")
 	flags.StringVar(&d.key, "key", "", "with --json and --time: an idempotency key, which makes the command safe to repeat")
 	flags.StringVar(&d.time, "time", "", "with --json: the event's own time, the same on every retry (default: now)")
+	flags.BoolVar(&d.ifAbsent, "if-absent", false, "with --key: store it only if this party has no record with the key yet")
+	flags.StringVar(&d.ifNewest, "if-newest", "", "with --key: store it only if this party's newest record with the key is this NETWORK/ORIGIN/SEQ")
 }
 
 // check rejects flags that would have no effect.
@@ -36,6 +42,10 @@ func (d *documentFlags) check(cmd *cobra.Command, args []string) error {
 		return terminal.UsageError("--key and --time require --json", terminal.HelpHint(cmd))
 	case given("key") && d.key == "":
 		return terminal.UsageError("--key is empty", "")
+	case (d.ifAbsent || given("if-newest")) && !given("key"):
+		return terminal.UsageError("--if-absent and --if-newest require --key", "with --batch, give if_absent or if_newest on each line")
+	case given("if-newest") && d.ifNewest == "":
+		return terminal.UsageError("--if-newest is empty", "to require that there is no record yet, give --if-absent")
 	case given("batch") && !given("file") && !given("stdin"):
 		return terminal.UsageError("--batch requires --file or --stdin", terminal.HelpHint(cmd))
 	}
@@ -46,7 +56,10 @@ func (d *documentFlags) put(ctx context.Context, a *cli.App, kind string, waitin
 	if kind == "" {
 		return errNoKind
 	}
-	req := intake.PutRequest{Kind: kind, JSON: []byte(d.json), Key: d.key}
+	req := intake.PutRequest{Kind: kind, JSON: []byte(d.json), Key: d.key, IfAbsent: d.ifAbsent}
+	if d.ifNewest != "" {
+		req.IfNewest = &d.ifNewest
+	}
 	if d.time != "" {
 		if req.Time, err = problem.ParseMoment(d.time, false); err != nil {
 			return terminal.UsageError("--time: "+err.Error(), "")
@@ -71,6 +84,7 @@ func printDocumentPut(a *cli.App, network ledger.Hash, file string, out records.
 	}
 
 	result := putResultOf(out.Result(file))
+	result.Newest = intake.NewestOf(out.Err)
 	switch out.Fate {
 	case records.Stored:
 		result.Ref = records.PlaceRef(network, out.Ack.Ref)

@@ -19,6 +19,7 @@ import (
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
+	"pyvnode/node/core/records/keyindex"
 )
 
 // Options configures how a node is opened.
@@ -68,9 +69,10 @@ type Ledger struct {
 	*records.Reader
 	Importer *intake.Importer
 	Recovery *store.Recovery
-	Gate     *change.Gate // refuses writes during a handover; nil without a key
-	Archive  *Archive     // nil in a first network
-	Snapshot bool         // it was read from a running node
+	Keys     *keyindex.Index // nil unless the ledger is open for signing
+	Gate     *change.Gate    // refuses writes during a handover; nil without a key
+	Archive  *Archive        // nil in a first network
+	Snapshot bool            // it was read from a running node
 
 	close func() error
 }
@@ -116,6 +118,7 @@ func OpenForSigning(ctx context.Context, o Options, g *ledger.Genesis, s Signer)
 	if l, err = open(ctx, o, &own, opts); err != nil {
 		return nil, err
 	}
+	l.Keys = keyindex.New(l.Reader, o.Data, settings.PartLogger(o.Logger, settings.PartStore))
 	if CertifiedSuccessor(chain, g) != nil {
 		l.Gate.End()
 	}
@@ -189,9 +192,16 @@ func newLedger(o Options, s *store.Store, own *ledger.Origin, recovery *store.Re
 	return l
 }
 
-// NewWriter returns the operator's writer, which passes the records that it admits to submit.
-func (l *Ledger) NewWriter(rules intake.Rules, submit change.Submit) *intake.Writer {
+// NewWriter returns the operator's writer, which passes the records that it admits to submit. Call it
+// only once, and derive other writers from the result. For ready, see [intake.NewKeyGuard].
+func (l *Ledger) NewWriter(rules intake.Rules, submit change.Submit, ready func(context.Context) error) *intake.Writer {
 	w := intake.NewWriter(l.Genesis(), intake.SubmitTo(submit), authority.Operator(), rules)
+	if l.Keys != nil {
+		guard := intake.NewKeyGuard(l.Keys, intake.SubmitTo(submit), ready)
+		w = intake.NewWriter(l.Genesis(), guard.Submit, authority.Operator(), rules)
+		w = intake.WithConditions(w, guard.SubmitIf)
+	}
+
 	if own, ok := l.Own(); ok {
 		return w.Serving(intake.NewDesk(l.Store(), own, rules))
 	}
@@ -209,6 +219,9 @@ func (l *Ledger) SubmitOffline(ctx context.Context, drafts ...*ledger.Draft) (st
 
 // Close closes the ledger and unlocks its directory.
 func (l *Ledger) Close() error {
+	if l.Keys != nil {
+		l.Keys.Close()
+	}
 	if l.Archive == nil {
 		return l.close()
 	}

@@ -144,8 +144,8 @@ func Await(ctx context.Context, s *store.Store, live *livecount.Ledger, met func
 	}
 }
 
-// isFinal reports whether an entry is undisputed in an earlier ledger that a quorum signed.
-func (r *Reader) isFinal(ctx context.Context, ended ledger.Hash, at store.Ref) bool {
+// IsFinal reports whether an entry is undisputed in an earlier ledger that a quorum signed.
+func IsFinal(ctx context.Context, r *Reader, ended ledger.Hash, at store.Ref) bool {
 	for e := range History(ctx, r) {
 		if e.ended == ended {
 			return e.Certified() && !e.s.Disputed(at)

@@ -271,7 +271,7 @@ func (r *Reader) describe(ctx context.Context, e *store.Stored) (Found, error) {
 		Position: e.Position, Packed: e.Record, Disputed: in.s.Disputed(store.Ref{Origin: h.Origin, Seq: h.Seq}),
 		Network: h.Network,
 		Ended:   in.ended,
-		Final:   r.isFinal(ctx, in.ended, e.Ref()),
+		Final:   IsFinal(ctx, r, in.ended, e.Ref()),
 		JSON:    document.Of(h.Kind, parsed.Payload()),
 	}
 	f.setArrival(in, e)

@@ -38,6 +38,11 @@ type Input struct {
 	MustCite map[ledger.Origin]uint64
 	Hops     uint32
 
+	// IfAbsent stores the record only if this party has none with its key yet, and IfNewest only if
+	// its newest one is at that place, given as NETWORK/ORIGIN/SEQ.
+	IfAbsent bool
+	IfNewest string
+
 	// Admitted, if not nil, is called once the record has passed every check, including its author's
 	// role, and before it is stored. Side effects that must precede the record belong here, so that a
 	// refused request has none. An error refuses the record.

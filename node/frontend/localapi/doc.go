@@ -25,6 +25,7 @@
 //	POST /v1/address, /v1/address/…   showing, choosing and testing the public address
 //	POST /v1/records                  records in (see appendDraft); one outcomeLine out for each, as
 //	                                  soon as it is durable
+//	POST /v1/conditional-records      the same, with a condition after each record (see appendCondition)
 //	POST /v1/standings, /v1/await     standingRequest in, []api.Standing out; await returns one, once
 //	                                  it reaches the wanted state
 //	POST /v1/receipts                 entry position in, receipt out

@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/intake"
 	"pyvnode/p2p"
 )
 
@@ -27,6 +28,7 @@ type wireError struct {
 
 // errorCodecs lists the errors that callers inspect. The first match is used.
 var errorCodecs = []carrier{
+	typed[*intake.ConditionError]("condition"), // it can wrap a conflict
 	typed[*store.DuplicateError]("duplicate"),
 	typed[*store.ConflictError]("conflict"),
 	typed[*store.MissingError]("missing"),

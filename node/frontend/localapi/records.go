@@ -2,8 +2,11 @@ package localapi
 
 import (
 	"bufio"
+	"bytes"
+	"cmp"
 	"context"
 	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -14,6 +17,7 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/jsonlimit"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/apps/admission"
@@ -22,6 +26,13 @@ import (
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/services/operations"
+)
+
+// The paths of record streams. Conditions have their own, which an older node refuses. It would ignore
+// an unknown parameter.
+const (
+	recordsPath     = "/v1/records"
+	conditionalPath = "/v1/conditional-records"
 )
 
 // outcomeLine is the encoding of a [records.Outcome], or the end of the stream.
@@ -45,7 +56,22 @@ func (s *Server) putRecords(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	defer end()
-	err = operations.PutRecords.Do(out.ctx, s.caller(r), s.o.Writer, operations.RecordStream{Inputs: draftsIn(out.body), Report: func(o records.Outcome) error {
+
+	turns := s.o.Budget.NewStream()
+	defer turns.Close()
+	inputs := func(yield func(records.Input, error) bool) {
+		for in, err := range draftsIn(out.body, r.URL.Path == conditionalPath) {
+			if err == nil {
+				err = turns.AwaitTurn(out.ctx, len(in.Text))
+			}
+			if !yield(in, err) || err != nil {
+				return
+			}
+		}
+	}
+
+	err = operations.PutRecords.Do(out.ctx, s.caller(r), s.o.Writer, operations.RecordStream{Inputs: inputs, Report: func(o records.Outcome) error {
+		turns.EndTurn()
 		return out.send(outcomeLine{
 			Line: o.Line, Kind: o.Kind, Header: o.Header, ContentID: o.ContentID,
 			Fate: o.Fate, Ack: o.Ack, Held: o.Held, Error: carry(o.Err),
@@ -71,7 +97,44 @@ func (c *Client) Writer(ctx context.Context) (*Writer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Writer{Writer: admission.NewWriter(g, sink.submit, authority.Operator()), sink: sink}, nil
+
+	submitIf := func(ctx context.Context, drafts []*ledger.Draft, conditions []intake.Condition) (records.Waiter, error) {
+		if err := sink.awaitSent(ctx); err != nil { // conditions must see those records
+			return nil, err
+		}
+		return c.submitIf(ctx, drafts, conditions)
+	}
+	w := admission.NewWriter(g, sink.submit, authority.Operator())
+	return &Writer{Writer: intake.WithConditions(w, submitIf), sink: sink}, nil
+}
+
+// submitIf is an [intake.ConditionalSubmitter]. It returns once the node has answered.
+func (c *Client) submitIf(ctx context.Context, drafts []*ledger.Draft, conditions []intake.Condition) (records.Waiter, error) {
+	var sent []byte
+	for i, d := range drafts {
+		sent = appendCondition(appendDraft(sent, d), conditions[i])
+	}
+	// The outcomes of sent records are always awaited.
+	answer, err := c.send(context.WithoutCancel(ctx), http.MethodPost, conditionalPath, bytes.NewReader(sent))
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = answer.Body.Close() }()
+
+	var results []store.Appended
+	var failed error
+	err = readLines(answer.Body, func(line *outcomeLine) bool {
+		if line.End {
+			failed = line.Error.error()
+		} else {
+			results = append(results, store.Appended{Ack: line.Ack, Err: line.Error.error()})
+		}
+		return line.End
+	})
+	for len(results) < len(drafts) {
+		results = append(results, store.Appended{Err: cmp.Or(failed, err, error(problem.ErrConnectionLost))})
+	}
+	return func(context.Context) []store.Appended { return results }, nil
 }
 
 // Close ends the stream and waits for the outcomes of all records sent.
@@ -111,7 +174,7 @@ func (c *Client) openRecords(ctx context.Context) (*recordStream, error) {
 	reader, writer := io.Pipe()
 	streaming, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	unlink := context.AfterFunc(ctx, cancel)
-	answer, err := c.send(streaming, http.MethodPost, "/v1/records", reader)
+	answer, err := c.send(streaming, http.MethodPost, recordsPath, reader)
 	if !unlink() && err == nil {
 		err = context.Cause(ctx)
 		_ = answer.Body.Close()
@@ -153,13 +216,41 @@ func (s *recordStream) submit(_ context.Context, drafts ...*ledger.Draft) (recor
 	}, nil
 }
 
+// awaitSent waits for the outcomes of the records sent so far.
+func (s *recordStream) awaitSent(ctx context.Context) error {
+	s.mu.Lock()
+	waiting := s.waiting
+	s.mu.Unlock()
+
+	if len(waiting) > 0 {
+		waiting[len(waiting)-1].wait(ctx)
+	}
+	return context.Cause(ctx)
+}
+
 // appendDraft encodes a record for sending: its kind and packed form, each length-prefixed.
 func appendDraft(dst []byte, d *ledger.Draft) []byte {
 	return appendText(appendText(dst, []byte(d.Kind)), d.Record)
 }
 
+// appendCondition encodes a condition as length-prefixed JSON.
+func appendCondition(dst []byte, c intake.Condition) []byte {
+	text, _ := json.Marshal(c) // booleans and strings always encode
+	return appendText(dst, text)
+}
+
+// readCondition reads what appendCondition wrote.
+func readCondition(in *bufio.Reader) (c intake.Condition, err error) {
+	text, err := readText(in, maxBody)
+	if err != nil {
+		return c, err
+	}
+	err = jsonlimit.UnmarshalStrict(text, &c)
+	return c, err
+}
+
 // draftsIn decodes the records in a request body, numbered from 1.
-func draftsIn(body io.Reader) iter.Seq2[records.Input, error] {
+func draftsIn(body io.Reader, conditional bool) iter.Seq2[records.Input, error] {
 	return func(yield func(records.Input, error) bool) {
 		in := bufio.NewReaderSize(body, 64<<10)
 		for n := 1; ; n++ {
@@ -171,11 +262,24 @@ func draftsIn(body io.Reader) iter.Seq2[records.Input, error] {
 			if err == nil {
 				packed, err = readText(in, record.MaxRecord)
 			}
+			var condition intake.Condition
+			if err == nil && conditional {
+				condition, err = readCondition(in)
+			}
 			if err != nil {
 				yield(records.Input{}, &requestError{fmt.Errorf("record %d: %w", n, err)})
 				return
 			}
-			if !yield(records.Input{Line: n, Kind: string(kind), Packed: true, Text: packed}, nil) {
+
+			input := records.Input{
+				Line:     n,
+				Kind:     string(kind),
+				Packed:   true,
+				Text:     packed,
+				IfAbsent: condition.Absent,
+				IfNewest: condition.Newest,
+			}
+			if !yield(input, nil) {
 				return
 			}
 		}

@@ -14,6 +14,7 @@ import (
 
 	"pyvnode/ledger/jsonlimit"
 	"pyvnode/node/base/access/journal"
+	"pyvnode/node/base/inflight"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/services/mail"
 	"pyvnode/node/services/operations"
@@ -47,10 +48,15 @@ func rpcHandler(s *Server, service any, op *operations.Entry) func(http.Response
 		if service == nil {
 			return errors.ErrUnsupported
 		}
-		in := op.NewInput()
-		if err := op.Decode(s.caller(r), r.Body, in); err != nil {
-			return &requestError{err}
+		in, body, err := s.readInput(w, r, op)
+		defer body.Release()
+		if err != nil {
+			return err
 		}
+		if op.Effect == operations.Reads { // it may be a long poll
+			body.EndTurn()
+		}
+
 		out, end, err := s.stream(w, r)
 		if err != nil {
 			return err
@@ -69,6 +75,32 @@ func rpcHandler(s *Server, service any, op *operations.Entry) func(http.Response
 		}
 		return errors.Join(err, out.send(responseLine[any]{End: true, Error: carry(err)}))
 	}
+}
+
+// readInput decodes an operation's input within the node's budget. The caller must release body, even
+// after an error.
+func (s *Server) readInput(w http.ResponseWriter, r *http.Request, op *operations.Entry) (in any, body *inflight.Body, err error) {
+	control := http.NewResponseController(w)
+	body, err = s.o.Budget.Receive(http.MaxBytesReader(nil, r.Body, op.MaxBody), func() { _ = control.SetReadDeadline(time.Now()) })
+	if errors.Is(err, inflight.ErrBusy) {
+		_, _ = io.CopyN(io.Discard, r.Body, op.MaxBody) // so that the client reads the answer
+		return nil, nil, err
+	}
+	if err != nil {
+		return nil, nil, &requestError{err}
+	}
+
+	raw, err := body.AwaitTurn(r.Context())
+	if err != nil {
+		return nil, body, err
+	}
+	_ = control.SetWriteDeadline(time.Now().Add(timeout)) // the wait may have used it up
+
+	in = op.NewInput()
+	if err := op.DecodeBytes(s.caller(r), raw, in); err != nil {
+		return nil, body, &requestError{err}
+	}
+	return in, body, nil
 }
 
 // caller returns the sender of a request. Only the operator can reach the socket.

@@ -27,6 +27,7 @@ import (
 	"pyvnode/legacy/replicate"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/base/inflight"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/health"
@@ -93,6 +94,8 @@ type Options struct {
 	// Receipts returns the receipts of a network of the chain. The zero ID means the current one.
 	Receipts func(network ledger.Hash) records.Receipts
 	Data     string // the data directory, which has the journal
+	// Budget bounds the memory of large requests. If it is nil, the server has one of its own.
+	Budget *inflight.Budget
 	// Count, if not nil, is called after each request, for metrics.
 	Count func(route string, status int)
 	Log   *slog.Logger
@@ -120,6 +123,9 @@ type Server struct {
 
 // NewServer returns a server that does not listen yet.
 func NewServer(o Options) *Server {
+	if o.Budget == nil {
+		o.Budget = inflight.NewBudget()
+	}
 	s := &Server{
 		o: o, log: o.Log,
 		streams:   make(chan struct{}, maxStreams),
@@ -203,7 +209,8 @@ func (s *Server) routes() http.Handler {
 	get(syncPath, func() any { return s.o.SyncState() })
 	get("/v1/web/welcome", func() any { return s.o.Welcome() })
 	handle("POST /v1/web/login", s.webLogin)
-	handle("POST /v1/records", s.putRecords)
+	handle("POST "+recordsPath, s.putRecords)
+	handle("POST "+conditionalPath, s.putRecords)
 	handle("POST /v1/standings", s.standings)
 	handle("POST /v1/await", s.await)
 	handle("POST /v1/receipts", s.receipt)

@@ -3,71 +3,112 @@ package web
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"errors"
 	"io"
 	"net/http"
 	"net/url"
 	"time"
+
+	"pyvnode/node/base/inflight"
 )
 
 // errMalformed reports a request body that cannot be read. It is not logged: anybody can cause it.
 var errMalformed = &Refusal{Status: http.StatusBadRequest, Reason: "malformed", Text: "error.malformed"}
 
-// awaitUpload waits until no other upload is being handled, so that the memory they need does not
-// add up. Only users who are logged in can upload. The caller must call done.
-func (x *Exchange) awaitUpload() (done func(), err error) {
-	if x.route.MaxBody < MaxUpload {
-		return func() {}, nil
+// readBody prepares the body for the handler. The caller must call done, even after an error.
+//
+// It reads the whole body first, so that a slow client blocks nothing. The body stays in memory,
+// because private data must not reach the disk. Streamed routes read it themselves.
+func (x *Exchange) readBody() (done func(), err error) {
+	done = func() {}
+	limit := cmp.Or(x.route.MaxBody, maxBody)
+	upload := limit >= MaxUpload
+	if upload {
+		x.allowUploadTime()
 	}
-	select {
-	case x.server.uploading <- struct{}{}:
-	case <-x.Context().Done():
-		return nil, errMalformed
+	if err := x.receive(limit); err != nil {
+		return done, err
 	}
-	deadline, control := time.Now().Add(uploadTimeout), http.NewResponseController(x.Answer)
-	_ = control.SetReadDeadline(deadline) // on failure the shorter deadlines stay
-	_ = control.SetWriteDeadline(deadline.Add(writeTimeout))
-	return func() { <-x.server.uploading }, nil
+
+	// A small file can expand to a large list, so uploads are handled one at a time. Those that are
+	// streamed depend on their clients, and so have a queue of their own.
+	if upload {
+		queue := x.server.uploading
+		if x.route.Streamed {
+			queue = x.server.streaming
+		}
+		select {
+		case queue <- struct{}{}:
+		case <-x.Context().Done():
+			return done, errMalformed
+		}
+		done = func() { <-queue }
+		x.allowUploadTime()
+	}
+
+	if x.route.Streamed {
+		return done, nil
+	}
+	return done, x.parseBody(limit)
 }
 
-// readBody reads the whole body before the handler runs, so that a slow client blocks nothing. It
-// stays in memory, because private data must not reach the disk. Streamed routes read it themselves.
-func (x *Exchange) readBody() error {
-	body, limit := x.Body, cmp.Or(x.route.MaxBody, maxBody)
+func (x *Exchange) allowUploadTime() {
+	deadline := time.Now().Add(uploadTimeout)
+	control := http.NewResponseController(x.Answer)
+	_ = control.SetWriteDeadline(deadline.Add(writeTimeout)) // on failure the shorter deadlines stay
+	if x.received == nil {
+		_ = control.SetReadDeadline(deadline)
+	}
+}
+
+// receive reads the body into the node's budget, unless the route is streamed.
+func (x *Exchange) receive(limit int64) (err error) {
+	body := x.Body
 	x.Body = http.MaxBytesReader(x.Answer, body, limit)
-	var raw []byte
-	var err error
 	switch {
 	case x.ContentLength > limit:
 		err = &http.MaxBytesError{Limit: limit}
-	case x.route.Streamed:
-		return nil
-	default:
-		raw, err = io.ReadAll(x.Body)
+	case !x.route.Streamed:
+		control := http.NewResponseController(x.Answer)
+		x.received, err = x.server.o.Budget.Receive(x.Body, func() { _ = control.SetReadDeadline(time.Now()) })
 	}
-	if errors.As(err, new(*http.MaxBytesError)) {
+
+	switch {
+	case err == nil:
+		return nil
+	case errors.As(err, new(*http.MaxBytesError)), errors.Is(err, inflight.ErrBusy):
 		_, _ = io.CopyN(io.Discard, body, limit+drained) // browsers read the answer only after they have sent everything
 		return err
 	}
-	x.body = raw
+	return errMalformed
+}
+
+// parseBody waits for the request's turn, and parses a page's form.
+func (x *Exchange) parseBody(limit int64) (err error) {
+	ctx, cancel := context.WithTimeout(x.Context(), turnTimeout)
+	defer cancel()
+	if x.body, err = x.received.AwaitTurn(ctx); err != nil {
+		return err
+	}
+
 	// Without a MaxBytesReader, ParseForm would apply its own limit of 10 MB.
-	x.Body = http.MaxBytesReader(x.Answer, io.NopCloser(bytes.NewReader(raw)), limit)
-	if err == nil && x.Method != http.MethodGet && x.Method != http.MethodHead {
-		if err = x.ParseForm(); err == nil {
-			err = x.ParseMultipartForm(limit)
-		}
-		if errors.Is(err, http.ErrNotMultipart) {
-			err = nil
-		}
+	x.Body = http.MaxBytesReader(x.Answer, io.NopCloser(bytes.NewReader(x.body)), limit)
+	if x.Method == http.MethodGet || x.Method == http.MethodHead || x.isAPI() { // "curl -d" labels JSON as a form
+		return nil
 	}
-	if err != nil {
+
+	if err = x.ParseForm(); err == nil {
+		err = x.ParseMultipartForm(limit)
+	}
+	if err != nil && !errors.Is(err, http.ErrNotMultipart) {
 		return errMalformed
-	}
-	if x.isAPI() { // "curl -d" labels JSON as a form, which ParseForm has then consumed
-		x.Body = io.NopCloser(bytes.NewReader(raw))
 	}
 	return nil
 }
+
+// EndTurn lets other large requests be processed. A handler calls it before a long wait.
+func (x *Exchange) EndTurn() { x.received.EndTurn() }
 
 // ReceiveFile reads the form of a [Route] that is Streamed. If the field has a file, it passes the
 // content to save as it arrives. The other fields are in PostForm afterwards. The caller must remove

@@ -83,7 +83,7 @@ func statusOf(err error, p *problem.Problem) int {
 		return http.StatusConflict
 	}
 	switch p.Reason {
-	case "duplicate", "header-conflict", "user-exists", "searching", "auditing", "goes-on":
+	case "duplicate", "header-conflict", "condition-failed", "user-exists", "searching", "auditing", "goes-on":
 		return http.StatusConflict
 	}
 	return statuses[p.Class]

@@ -17,6 +17,7 @@ import (
 
 	"pyvnode/ledger/jsonlimit"
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/inflight"
 	"pyvnode/node/base/problem"
 )
 
@@ -76,8 +77,9 @@ type Exchange struct {
 	route  *Route
 	tls    bool // the client used TLS, to this server or a trusted proxy
 
-	body   []byte // unless the route is streamed
-	repeat bool   // see held.go
+	received *inflight.Body // nil if the route is streamed
+	body     []byte         // its bytes
+	repeat   bool           // see held.go
 }
 
 // LoggedIn reports whether the request is authenticated.

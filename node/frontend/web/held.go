@@ -85,7 +85,8 @@ func (x *Exchange) handle() error {
 }
 
 // hold passes a request to the next server. It reports false if there is none in time.
-func (s *Server) hold(w http.ResponseWriter, r *http.Request, body []byte) bool {
+func (s *Server) hold(w http.ResponseWriter, r *http.Request, x *Exchange) bool {
+	x.EndTurn()
 	defer KeepConnection(r.Context())()
 	s.holding.held.Add(1)
 	s.holding.active.Add(-1)
@@ -106,9 +107,10 @@ func (s *Server) hold(w http.ResponseWriter, r *http.Request, body []byte) bool 
 	case <-r.Context().Done():
 		return false
 	}
+	x.received.Release() // the next server charges it again
 	clear(w.Header())
 	r = r.Clone(r.Context())
-	r.Body, r.Form, r.PostForm, r.MultipartForm = io.NopCloser(bytes.NewReader(body)), nil, nil, nil
+	r.Body, r.Form, r.PostForm, r.MultipartForm = io.NopCloser(bytes.NewReader(x.body)), nil, nil, nil
 	s.holding.next.ServeHTTP(w, r)
 	return true
 }

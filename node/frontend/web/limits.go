@@ -15,7 +15,8 @@ const (
 	headerTimeout = 10 * time.Second
 	readTimeout   = 30 * time.Second
 	writeTimeout  = time.Minute
-	uploadTimeout = 5 * time.Minute // for the body of an upload
+	uploadTimeout = 5 * time.Minute  // for the body of an upload
+	turnTimeout   = 20 * time.Second // for a large request that waits to be processed
 	idleTimeout   = 2 * time.Minute
 	countTimeout  = 5 * time.Minute  // for responses that may need a ballot or book to be counted first
 	readerTimeout = 10 * time.Second // for a client that stops reading a stream or a long file

@@ -45,7 +45,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	x := &Exchange{Request: r, Answer: w, server: s}
 	x.Language, _ = s.language(r.Header.Get("Accept-Language"))
 	x.From, x.tls = s.clientAddress(r)
-	if err := s.serve(x); err != nil && (!x.repeat || !s.hold(w, r, x.body)) {
+	defer func() { x.received.Release() }()
+	if err := s.serve(x); err != nil && (!x.repeat || !s.hold(w, r, x)) {
 		x.sendError(err)
 	}
 }
@@ -77,12 +78,9 @@ func (s *Server) serve(x *Exchange) error {
 	if ok, err := x.admit(); !ok {
 		return err
 	}
-	done, err := x.awaitUpload()
-	if err != nil {
-		return err
-	}
+	done, err := x.readBody()
 	defer done()
-	if err := x.readBody(); err != nil {
+	if err != nil {
 		return err
 	}
 	x.dropLoginFields()
@@ -174,10 +172,11 @@ func (x *Exchange) stripPrefix(base string) {
 // authorize refuses users who may not use the route.
 func (x *Exchange) authorize() error {
 	ok, err := x.authenticate()
+	_, hasToken := x.bearerToken()
 	switch {
 	case err != nil:
 		return err
-	case !ok && !x.route.Open && x.isAPI() && strings.HasPrefix(x.Header.Get("Authorization"), "Bearer "):
+	case !ok && !x.route.Open && x.isAPI() && hasToken:
 		return errBadToken
 	case !ok && !x.route.Open:
 		return errLoginNeeded
@@ -195,7 +194,7 @@ func (x *Exchange) authenticate() (ok bool, err error) {
 	if x.server.sessions == nil {
 		return false, nil
 	}
-	text, ok := strings.CutPrefix(x.Header.Get("Authorization"), "Bearer ")
+	text, ok := x.bearerToken()
 	if !ok || !x.isAPI() {
 		x.User, x.SessionID, err = x.server.sessions.user(x)
 		return x.LoggedIn(), err
@@ -211,6 +210,12 @@ func (x *Exchange) authenticate() (ok bool, err error) {
 	}
 	x.User, x.SessionID = u, token.ID
 	return true, nil
+}
+
+// bearerToken returns the request's token. The scheme is case-insensitive (RFC 9110, §11.1).
+func (x *Exchange) bearerToken() (token string, ok bool) {
+	scheme, token, ok := strings.Cut(x.Header.Get("Authorization"), " ")
+	return strings.TrimLeft(token, " "), ok && strings.EqualFold(scheme, "Bearer")
 }
 
 // apiBase is where the paths of the API begin.

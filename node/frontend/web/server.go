@@ -22,6 +22,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/inflight"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 )
@@ -53,6 +54,8 @@ type Options struct {
 	Wrap func(http.Handler) http.Handler
 	// ExtraConnections, if set, raises the limit on connections; see [LimitConnections].
 	ExtraConnections func() int
+	// Budget bounds the memory of large requests. If it is nil, the server has one of its own.
+	Budget *inflight.Budget
 	// Unnamed is set until a network has been chosen for the node.
 	Unnamed bool
 	// Private enforces each route's [Audience], also on the sites of earlier networks.
@@ -160,6 +163,7 @@ type Server struct {
 	shared     sharedAnswers
 	streams    *Slots
 	uploading  chan struct{} // holds a value while an upload is handled
+	streaming  chan struct{} // the same for streamed uploads
 	mounted    []mounted     // sites below this one
 	holding    holding
 
@@ -171,9 +175,13 @@ type Server struct {
 
 // newServer returns a server that does not listen yet.
 func newServer(o Options, site Site) (*Server, error) {
+	if o.Budget == nil {
+		o.Budget = inflight.NewBudget()
+	}
 	s := &Server{
 		o: o, site: site, serving: make(chan struct{}), mux: http.NewServeMux(), routes: map[string]*Route{}, languages: language.NewMatcher(site.Languages), origins: http.NewCrossOriginProtection(),
 		uploading:  make(chan struct{}, 1),
+		streaming:  make(chan struct{}, 1),
 		loginCodes: newLoginCodes(), shared: sharedAnswers{byPath: map[string]*sharedAnswer{}}, streams: NewSlots(maxStreams, sessionStreams),
 	}
 	if !site.Public {

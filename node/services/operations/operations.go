@@ -107,6 +107,11 @@ func (e *Entry) Decode(c Caller, body io.ReadCloser, in any) error {
 	if err != nil {
 		return err
 	}
+	return e.DecodeBytes(c, raw, in)
+}
+
+// DecodeBytes is like Decode, for a body that was read within [Spec.MaxBody].
+func (e *Entry) DecodeBytes(c Caller, raw []byte, in any) error {
 	if len(raw) > smallBody {
 		if err := c.require(e.LargeNeeds); err != nil {
 			return err

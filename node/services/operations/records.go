@@ -39,8 +39,19 @@ var (
 		func(ctx context.Context, _ *call, s *ledgerapi.Service, in ledgerapi.BatchRequest) (*ledgerapi.BatchResponse, error) {
 			return s.Put(ctx, in)
 		})
-	Follow = define(Spec{Socket: "/v1/follow", MaxBody: follow.MaxCursor + smallBody},
-		func(ctx context.Context, _ *call, s *ledgerapi.Service, in ledgerapi.FollowRequest) (*client.Page, error) {
+	History = define(Spec{Socket: "/v1/history"},
+		func(ctx context.Context, _ *call, s *ledgerapi.Service, in ledgerapi.HistoryRequest) (*ledgerapi.HistoryPage, error) {
+			return ledgerapi.History(ctx, s.Keys, in)
+		})
+	Follow = define(Spec{MaxBody: follow.MaxCursor + smallBody},
+		func(ctx context.Context, _ *call, s *ledgerapi.Service, in ledgerapi.FollowRequest) (*follow.Page, error) {
+			return s.Follow(ctx, in)
+		})
+	// FollowByEvent adds a cursor for each event. The request does not ask for them, because an older
+	// node must still understand it.
+	FollowByEvent = define(Spec{Socket: "/v1/follow", MaxBody: follow.MaxCursor + smallBody},
+		func(ctx context.Context, _ *call, s *ledgerapi.Service, in ledgerapi.FollowRequest) (*follow.Page, error) {
+			in.EventCursors = true
 			return s.Follow(ctx, in)
 		})
 	GetReceipt = define(Spec{},

@@ -28,12 +28,21 @@ type Source struct {
 
 // Query asks for the next page.
 type Query struct {
-	// Cursor is that of the previous page. Omit it to start at the beginning, or give a network's ID to
-	// skip the networks before it.
+	// Cursor is that of the previous page. Omit it to start at the beginning, give a network's ID to
+	// skip the networks before it, or give "now" to skip all that the node could deliver already.
 	Cursor    string   `json:"cursor,omitempty"`
 	Kinds     []string `json:"kinds,omitempty"`     // only records of these kinds
 	Confirmed *bool    `json:"confirmed,omitempty"` // with false, also unconfirmed records, which can be retracted
 	Limit     int      `json:"limit,omitempty"`     // at most this many records; a page never has more than 1,000
+
+	EventCursors bool `json:"-"` // also return a cursor for each event
+}
+
+// Page is a batch of events.
+type Page struct {
+	client.Page
+	// Cursors has a cursor for each event, if the query asks for that. None passes a later event.
+	Cursors []string `json:"cursors,omitempty"`
 }
 
 func (q *Query) confirmedOnly() bool { return q.Confirmed == nil || *q.Confirmed }
@@ -69,10 +78,13 @@ func (q *Query) check() error {
 
 // Next returns the page after a cursor. While there are no events, it waits until ctx is done, and then
 // returns an empty page.
-func (s *Source) Next(ctx context.Context, q Query) (page *client.Page, err error) {
+func (s *Source) Next(ctx context.Context, q Query) (page *Page, err error) {
 	reading := context.WithoutCancel(ctx) // ctx limits only the wait
 	if err := q.check(); err != nil {
 		return nil, err
+	}
+	if q.Cursor == client.FromNow {
+		return s.present(reading, &q)
 	}
 	c, err := s.openCursor(reading, &q)
 	if err != nil {
@@ -88,6 +100,19 @@ func (s *Source) Next(ctx context.Context, q Query) (page *client.Page, err erro
 	}
 	page.Cursor = c.String()
 	return page, nil
+}
+
+// present returns an empty page whose cursor is after the records that are available now.
+func (s *Source) present(ctx context.Context, q *Query) (*Page, error) {
+	if _, err := s.Live.Update(ctx, time.Now()); err != nil { // it lags after a start
+		return nil, fmt.Errorf("count the confirmations: %w", err)
+	}
+	q.EventCursors = false
+	c := s.startOf(s.Reader.Genesis().Network(), q)
+	if err := newPager(q, s.Reader.Store(), s.Live, c).skip(ctx); err != nil {
+		return nil, err
+	}
+	return &Page{Page: client.Page{Events: []client.Event{}, Cursor: c.String()}}, nil
 }
 
 func (s *Source) openCursor(ctx context.Context, q *Query) (*cursor, error) {
@@ -119,16 +144,16 @@ func (s *Source) startOf(network ledger.Hash, q *Query) *cursor {
 }
 
 // read returns the events that are available now, and advances c past them.
-func (s *Source) read(ctx context.Context, q *Query, c *cursor) (*client.Page, error) {
+func (s *Source) read(ctx context.Context, q *Query, c *cursor) (*Page, error) {
 	successor := s.Reader.Genesis().Network()
 	if c.Network == successor {
 		var complete ledger.Origin // decided before the pager looks at the logs
 		if own, ok := s.Reader.Own(); ok && s.MaySign != nil && s.MaySign() == nil {
 			complete = own
 		}
-		p := newPager(q, s.Reader.Store(), s.Live)
+		p := newPager(q, s.Reader.Store(), s.Live, c)
 		p.complete = complete
-		return p.fill(ctx, c)
+		return p.fill(ctx)
 	}
 	for e := range records.History(ctx, s.Reader) {
 		if c.Network == e.Genesis().Network() {
@@ -139,7 +164,7 @@ func (s *Source) read(ctx context.Context, q *Query, c *cursor) (*client.Page, e
 
 	root := s.Chain.Index(c.Root)
 	if root >= 0 && root+int(c.Depth) > s.Chain.Index(s.Reader.Genesis().Network()) {
-		return &client.Page{Events: []client.Event{}, Behind: true}, nil
+		return &Page{Page: client.Page{Events: []client.Event{}, Behind: true}}, nil
 	}
 	if m := records.Missing(ctx, s.Reader); m != nil && (m.Network == c.Network || s.Chain.Index(c.Network) >= 0) {
 		return nil, s.missingError(ctx, m)
@@ -148,16 +173,16 @@ func (s *Source) read(ctx context.Context, q *Query, c *cursor) (*client.Page, e
 }
 
 // readEarlier reads a network that has ended. After its last record, it moves c to the successor.
-func (s *Source) readEarlier(ctx context.Context, q *Query, c *cursor, e *records.Earlier, successor ledger.Hash) (*client.Page, error) {
+func (s *Source) readEarlier(ctx context.Context, q *Query, c *cursor, e *records.Earlier, successor ledger.Hash) (*Page, error) {
 	if !e.Certified() || len(e.Evidence()) > 0 { // otherwise every entry is final, and needs no count
 		if _, err := e.Counted.Update(ctx, time.Now()); err != nil {
 			return nil, fmt.Errorf("count the confirmations of an earlier network: %w", err)
 		}
 	}
-	p := newPager(q, e.Store(), e.Counted)
+	p := newPager(q, e.Store(), e.Counted, c)
 	p.ended = true
 	p.certified = e.Certified()
-	page, err := p.fill(ctx, c)
+	page, err := p.fill(ctx)
 	if err != nil || page.More {
 		return page, err
 	}
@@ -165,8 +190,8 @@ func (s *Source) readEarlier(ctx context.Context, q *Query, c *cursor, e *record
 	page.More = true
 	switch {
 	case e.Certified():
-		page.Events = append(page.Events, client.Event{Type: client.EventNetwork, Network: successor.String()})
 		*c = *s.startOf(successor, q)
+		p.add(client.Event{Type: client.EventNetwork, Network: successor.String()})
 	case len(page.Events) == 0:
 		return nil, problem.Refuse(problem.ClassDisagree, "uncertified-successor",
 			"if you trust the new network, continue with its ID as the cursor: "+successor.String(),

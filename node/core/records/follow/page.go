@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
 	"pyvnode/ledger"
@@ -22,6 +23,8 @@ import (
 const (
 	maxRecords = 1000
 	maxBytes   = 1 << 20
+
+	maxCursorBytes = 4 << 20 // of the events' own cursors
 )
 
 // pager fills one page from the logs of one network.
@@ -35,26 +38,54 @@ type pager struct {
 	certified bool          // a quorum signed this ledger as final
 	complete  ledger.Origin // the node's own log, if it has stopped waiting for lost entries of it
 
-	page        client.Page
+	cursor      *cursor
+	page        Page
 	recordsLeft int
 	bytesLeft   int
+	cursorBytes int
 }
 
-func newPager(q *Query, s *store.Store, count *livecount.Ledger) *pager {
+func newPager(q *Query, s *store.Store, count *livecount.Ledger, c *cursor) *pager {
 	return &pager{
 		query:       q,
 		store:       s,
 		genesis:     s.Genesis(),
 		held:        s.Held(),
 		count:       count,
-		page:        client.Page{Events: []client.Event{}},
+		cursor:      c,
+		page:        Page{Page: client.Page{Events: []client.Event{}}},
 		recordsLeft: min(cmp.Or(q.Limit, maxRecords), maxRecords),
 		bytesLeft:   maxBytes,
 	}
 }
 
-// fill reads the logs until the page is full, and advances c.
-func (p *pager) fill(ctx context.Context, c *cursor) (*client.Page, error) {
+// skip moves a new cursor past everything that fill would deliver now.
+func (p *pager) skip(ctx context.Context) error {
+	for _, row := range p.held.Frontier {
+		at := position{Origin: row.Origin, Passed: p.held.Undisputed(row.Origin)}
+		if p.query.confirmedOnly() {
+			at.Passed = p.confirmed(row.Origin)
+		}
+		if at.Passed > 0 {
+			last, err := p.store.Get(ctx, store.Ref{Origin: at.Origin, Seq: at.Passed - 1})
+			if err != nil {
+				return err
+			}
+			at.Last = last.Hash
+		}
+		p.cursor.logs[at.Origin] = at
+	}
+
+	// Only forks and their confirmed branches are left.
+	p.recordsLeft = math.MaxInt
+	p.bytesLeft = math.MaxInt
+	_, err := p.fill(ctx)
+	return err
+}
+
+// fill reads the logs until the page is full, and advances the cursor.
+func (p *pager) fill(ctx context.Context) (*Page, error) {
+	c := p.cursor
 	if alarms := p.count.Alarms(); len(alarms) > 0 {
 		return nil, p.alarm(alarms[0].Origin)
 	}
@@ -222,31 +253,41 @@ func (p *pager) pass(at *position, e *ledger.Entry, confirmed bool) error {
 	}
 
 	if p.query.selects(e.Header.Kind) {
+		at.Delivered = at.Passed
+		p.cursor.logs[at.Origin] = *at
 		if err := p.deliver(e, state); err != nil {
 			return fmt.Errorf("entry %v/%d: %w", at.Origin, e.Header.Seq, err)
 		}
-		at.Delivered = at.Passed
 		p.recordsLeft--
 	}
 	p.bytesLeft -= len(e.RawHeader) + len(e.Record)
-	p.page.More = p.recordsLeft == 0 || p.bytesLeft <= 0
+	p.page.More = p.recordsLeft == 0 || p.bytesLeft <= 0 || p.cursorBytes >= maxCursorBytes
 	return nil
 }
 
 func (p *pager) deliver(e *ledger.Entry, state client.State) error {
+	entry, err := EntryOf(e, state, p.held.Disputed(store.Ref{Origin: e.Header.Origin, Seq: e.Header.Seq}))
+	if err != nil {
+		return err
+	}
+	p.add(client.Event{Type: client.EventRecord, Network: p.genesis.Network().String(), Entry: entry})
+	return nil
+}
+
+// EntryOf returns an application's view of an entry.
+func EntryOf(e *ledger.Entry, state client.State, disputed bool) (client.Entry, error) {
 	h := &e.Header
 	parsed, err := record.Parse(e.Record)
 	if err != nil {
-		return err
+		return client.Entry{}, err
 	}
 	content, err := document.Read(h.Kind, parsed)
 	if err != nil {
-		return err
+		return client.Entry{}, err
 	}
 
-	place := store.Ref{Origin: h.Origin, Seq: h.Seq}
-	p.add(client.EventRecord, client.Entry{
-		Ref:      records.PlaceRef(h.Network, place),
+	return client.Entry{
+		Ref:      records.PlaceRef(h.Network, store.Ref{Origin: h.Origin, Seq: h.Seq}),
 		Origin:   h.Origin.String(),
 		Seq:      h.Seq,
 		Kind:     h.Kind,
@@ -256,17 +297,23 @@ func (p *pager) deliver(e *ledger.Entry, state client.State) error {
 		JSON:     content.JSON,
 		Payload:  content.Payload,
 		State:    state,
-		Disputed: p.held.Disputed(place),
-	})
-	return nil
+		Disputed: disputed,
+	}, nil
 }
 
+// notify adds news about a log. Its cursor is still before the news, so that a follower who stops
+// between a fork and its retraction gets both again.
 func (p *pager) notify(t client.EventType, o ledger.Origin, seq uint64) {
-	p.add(t, client.Entry{Origin: o.String(), Seq: seq})
+	p.add(client.Event{Type: t, Network: p.genesis.Network().String(), Entry: client.Entry{Origin: o.String(), Seq: seq}})
 }
 
-func (p *pager) add(t client.EventType, e client.Entry) {
-	p.page.Events = append(p.page.Events, client.Event{Type: t, Network: p.genesis.Network().String(), Entry: e})
+func (p *pager) add(e client.Event) {
+	p.page.Events = append(p.page.Events, e)
+	if p.query.EventCursors {
+		cursor := p.cursor.String()
+		p.page.Cursors = append(p.page.Cursors, cursor)
+		p.cursorBytes += len(cursor)
+	}
 }
 
 func (p *pager) alarm(o ledger.Origin) error {

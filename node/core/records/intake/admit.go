@@ -18,6 +18,8 @@ type pendingRecord struct {
 	draft *ledger.Draft // nil if it was refused
 	need  authority.Need
 
+	condition Condition
+
 	// For [Writer.enqueue]:
 	changesDesk bool
 	recheck     *authority.Claims // set for a user's vote whose role depends on the desk
@@ -34,6 +36,11 @@ func (w *Writer) admit(ctx context.Context, checker *ledger.Checker, one *pendin
 		return
 	}
 	out.Header, out.ContentID = d.Facts.Header, d.Facts.ContentID
+	one.condition = Condition{Absent: in.IfAbsent, Newest: in.IfNewest}
+	if out.Err = one.condition.validate(d.Kind); out.Err != nil {
+		return
+	}
+
 	claims := authority.ReadClaims(d.Kind, d.Payload, w.rules)
 	if one.need, out.Err = w.check(ctx, in, d, &claims); out.Err != nil {
 		return

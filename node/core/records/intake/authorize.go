@@ -83,7 +83,7 @@ func (w *Writer) enqueue(ctx context.Context, all []pendingRecord, drafts ...*le
 
 	switch {
 	case w.desk == nil, !changes && !depends:
-		return w.submit(ctx, drafts...)
+		return w.submitAdmitted(ctx, all, drafts)
 	case changes:
 		w.desk.order.Lock()
 		defer w.desk.order.Unlock()
@@ -101,7 +101,7 @@ func (w *Writer) enqueue(ctx context.Context, all []pendingRecord, drafts ...*le
 		}
 	}
 
-	wait, err := w.submit(ctx, drafts...)
+	wait, err := w.submitAdmitted(ctx, all, drafts)
 	if err != nil || !changes {
 		return wait, err
 	}

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/jsonlimit"
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/records"
 )
@@ -72,7 +71,7 @@ func Requests(ctx context.Context, w *Writer, lines iter.Seq2[records.Input, err
 
 func (w *Writer) readRequest(ctx context.Context, line records.Input) records.Input {
 	req := PutRequest{Kind: line.Kind}
-	if err := jsonlimit.UnmarshalStrict(line.Text, &req); err != nil {
+	if err := DecodeRequest(line.Text, &req); err != nil {
 		line.Err = &records.InputError{Reason: records.BadLine, Detail: err.Error(), Hint: `a line is like {"kind": "note", "json": true}`}
 		return line
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger/document"
+	"pyvnode/ledger/jsonlimit"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/access/authority"
 	"pyvnode/node/base/problem"
@@ -35,6 +36,20 @@ type PutRequest struct {
 	Key string `json:"key,omitempty"`
 	// Time is the event's own time. A key requires it, and it must be identical on every retry.
 	Time time.Time `json:"time,omitzero"`
+	// IfAbsent stores the record only if this party has none with its kind and key yet.
+	IfAbsent bool `json:"if_absent,omitempty"`
+	// IfNewest stores the record only if this party's newest one with its kind and key is at this place,
+	// given as NETWORK/ORIGIN/SEQ.
+	IfNewest *string `json:"if_newest,omitempty"`
+}
+
+// DecodeRequest decodes JSON into req, and rejects unknown fields.
+func DecodeRequest(text []byte, req *PutRequest) error {
+	err := jsonlimit.UnmarshalStrict(text, req)
+	if bad, ok := errors.AsType[*time.ParseError](err); ok {
+		return fmt.Errorf("the time %q is not in RFC 3339 with a time zone, such as 2026-11-22T18:00:00Z", record.Shorten(bad.Value))
+	}
+	return err
 }
 
 // mintTimeout limits the proof of work that a node computes on behalf of a client.
@@ -55,17 +70,23 @@ func (w *Writer) Put(ctx context.Context, req PutRequest) (records.Outcome, erro
 
 // inputOf returns the record that a request asks for. A failure is reported in the input's Err.
 func (w *Writer) inputOf(ctx context.Context, req *PutRequest) records.Input {
-	if err := req.check(); err != nil || req.Record != nil {
-		return records.Input{Kind: req.Kind, Text: req.Record, Err: err}
+	in := records.Input{Text: req.Record, Err: req.check()}
+	if in.Err == nil && req.Record == nil {
+		in = w.mint(ctx, req)
 	}
-	in := w.mint(ctx, req)
+
 	in.Kind = req.Kind
+	in.IfAbsent = req.IfAbsent
+	if req.IfNewest != nil {
+		in.IfNewest = *req.IfNewest
+	}
 	return in
 }
 
 // check rejects fields that contradict each other.
 func (req *PutRequest) check() error {
 	keyed := req.Key != "" || !req.Time.IsZero()
+	conditional := req.IfAbsent || req.IfNewest != nil
 	switch {
 	case req.Record != nil && req.Payload != nil:
 		return usageError("the request has both a record and a payload", "give one of them")
@@ -77,6 +98,10 @@ func (req *PutRequest) check() error {
 		return usageError("the request has both a header and a key or time", "give one of them")
 	case req.Key != "" && req.Time.IsZero():
 		return usageError("a key requires a time", "give the event's own time, and the same one on every retry")
+	case conditional && req.Key == "" && req.Header == nil && req.Record == nil: // those two can hold a key's hash
+		return usageError("a condition requires a key", "give the key and the time")
+	case req.IfNewest != nil && *req.IfNewest == "":
+		return badNewest("")
 	}
 	return nil
 }

@@ -43,6 +43,8 @@ type Writer struct {
 	journal *journal.Journal // nil if writes are not journalled
 	as      journal.Entry
 
+	submitIf ConditionalSubmitter // nil unless [WithConditions] was called
+
 	throttle *throttle     // nil if no user is limited
 	limiter  *rate.Limiter // nil if the author is not limited
 }
@@ -56,6 +58,7 @@ func NewWriter(g *ledger.Genesis, submit records.Submitter, by authority.Author,
 func (w *Writer) By(who authority.Author) *Writer {
 	by := NewWriter(w.genesis, w.submit, who, w.rules)
 	by.desk = w.desk
+	by.submitIf = w.submitIf
 	return by
 }
 

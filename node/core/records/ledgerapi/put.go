@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
 	"slices"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/jsonlimit"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
@@ -39,7 +39,18 @@ func (b *Batch) UnmarshalJSON(raw []byte) error {
 		return problem.Refuse(problem.ClassUsage, "batch-too-large", "split it; nothing was stored",
 			"the batch has %d records, and the limit is %d", len(items), client.MaxBatch)
 	}
-	return jsonlimit.UnmarshalStrict(raw, (*[]intake.PutRequest)(b))
+
+	var texts []json.RawMessage
+	if err := json.Unmarshal(raw, &texts); err != nil {
+		return err
+	}
+	*b = make(Batch, len(texts))
+	for i, text := range texts {
+		if err := intake.DecodeRequest(text, &(*b)[i]); err != nil {
+			return fmt.Errorf("record %d: %w", i+1, err)
+		}
+	}
+	return nil
 }
 
 // BatchResponse has one result for each record, in order.
@@ -49,7 +60,7 @@ type BatchResponse struct {
 }
 
 // Put stores a batch and waits for it. If the timeout expires or ctx is done, it returns the states
-// reached so far.
+// reached so far. It clears req.Records, so that a long wait does not keep them in memory.
 func (s *Service) Put(ctx context.Context, req BatchRequest) (*BatchResponse, error) {
 	want := cmp.Or(req.Wait, client.Recorded)
 	if !slices.Contains([]client.State{client.Recorded, client.Confirmed, client.Provable}, want) {
@@ -72,6 +83,9 @@ func (s *Service) Put(ctx context.Context, req BatchRequest) (*BatchResponse, er
 	if err != nil {
 		return nil, err
 	}
+
+	clear(req.Records)
+	s.startWaiting()
 
 	w := waiter{Service: s, want: want, provable: map[logID]uint64{}}
 	response := &BatchResponse{Complete: true, Results: make([]client.Result, len(outcomes))}
@@ -105,7 +119,7 @@ func (w *waiter) result(ctx context.Context, out *records.Outcome) (client.Resul
 	if out.Fate == records.Duplicate {
 		at = out.Held
 	} else if out.Fate != records.Stored {
-		return client.Result{}, out.Err
+		return client.Result{Newest: intake.NewestOf(out.Err)}, out.Err
 	}
 	r := client.Result{
 		Ref:       records.PlaceRef(cmp.Or(out.Ended, w.Reader.Genesis().Network()), at),

@@ -1,5 +1,5 @@
-// Package ledgerapi is the node's side of package client: it stores batches and waits for them, serves
-// followers, and makes receipts.
+// Package ledgerapi is the node's side of package client: it stores batches and waits for them, looks
+// keys up, serves followers, and makes receipts.
 //
 // This package is internal to pyvnode, and can change with every release.
 package ledgerapi
@@ -12,9 +12,11 @@ import (
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/follow"
 	"pyvnode/node/core/records/intake"
+	"pyvnode/node/core/records/keyindex"
 )
 
 // The limits of a wait, in seconds. Proxies commonly give up after a minute.
@@ -32,6 +34,17 @@ type Service struct {
 	Writer   *intake.Writer // has the caller's roles
 	Receipts func(ended ledger.Hash) records.Receipts
 	Refused  func() bool // reports whether the parties of a private network refuse this node
+	Keys     *keyindex.Index
+	// OutOfTouch returns the reason why this node may lack records that others have, or nil.
+	OutOfTouch func() *health.Warning
+	// Waiting, if not nil, is called when a request has done its work, and only waits from then on.
+	Waiting func()
+}
+
+func (s *Service) startWaiting() {
+	if s.Waiting != nil {
+		s.Waiting()
+	}
 }
 
 // FollowRequest is a long poll for the next page.
@@ -41,13 +54,14 @@ type FollowRequest struct {
 }
 
 // Follow returns the next page, which is empty if the timeout expires or ctx is done.
-func (s *Service) Follow(ctx context.Context, req FollowRequest) (*client.Page, error) {
+func (s *Service) Follow(ctx context.Context, req FollowRequest) (*follow.Page, error) {
 	ctx, cancel, err := withTimeout(ctx, req.Timeout)
 	if err != nil {
 		return nil, err
 	}
 	defer cancel()
 
+	s.startWaiting()
 	page, err := s.Next(ctx, req.Query)
 	idle := err == nil && len(page.Events) == 0 && !page.More
 	fetching := err != nil && explain.Error(err).Reason == problem.EarlierMissing
@@ -55,7 +69,15 @@ func (s *Service) Follow(ctx context.Context, req FollowRequest) (*client.Page, 
 		return nil, problem.Refuse(problem.ClassDenied, NotAdmitted, "ask a party to admit this node, or follow another one",
 			"this node receives no new records, because the parties of its private network refuse it")
 	}
-	return page, err
+	if err != nil {
+		return nil, err
+	}
+
+	if warning := s.OutOfTouch(); warning != nil {
+		page.OutOfTouch = true
+		page.Warning = warning.Message
+	}
+	return page, nil
 }
 
 func withTimeout(ctx context.Context, seconds *float64) (context.Context, context.CancelFunc, error) {

@@ -59,7 +59,7 @@ func (s *Service) nextPart(ctx context.Context, batch Batch) Batch {
 		stored, needsWork := s.findProof(ctx, &req)
 		switch {
 		case stored != nil:
-			part[i] = intake.PutRequest{Kind: req.Kind, Record: stored.Record}
+			part[i] = intake.PutRequest{Kind: req.Kind, Record: stored.Record, IfAbsent: req.IfAbsent, IfNewest: req.IfNewest}
 		case needsWork && proofs == proofsPerPart:
 			return part[:i]
 		case needsWork:

@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	_ "embed"
+	"encoding/json"
 	"errors"
 	"math"
 	"net/http"
@@ -222,10 +223,15 @@ func (h *Handlers) apiRawRecord(x *web.Exchange) error {
 }
 
 func (h *Handlers) apiPutRecord(x *web.Exchange) error {
-	var in intake.PutRequest
-	if err := x.ReadJSON(&in); err != nil {
+	var text json.RawMessage
+	if err := x.ReadJSON(&text); err != nil {
 		return err
 	}
+	var in intake.PutRequest
+	if err := intake.DecodeRequest(text, &in); err != nil {
+		return web.BadBody(err)
+	}
+
 	out, err := operations.PutRecord.Run(x.Context(), h.Caller(x), h.Writer(x), in)
 	if err != nil {
 		return err

@@ -17,6 +17,7 @@ func (h *Handlers) ledgerRoutes() []web.Route {
 	return []web.Route{
 		{Pattern: "POST /api/v1/records/batch", MaxBody: operations.PutBatch.MaxBody, Handle: h.apiPutBatch},
 		{Pattern: "POST /api/v1/records/follow", MaxBody: operations.Follow.MaxBody, ReadOnly: true, Quiet: true, Handle: h.apiFollow},
+		{Pattern: "GET /api/v1/history", Query: "kind key after rows", Handle: h.apiHistory},
 		{Pattern: "GET /api/v1/receipts/{ref}", Query: "kind", Handle: h.apiReceipt},
 		{Pattern: "GET /api/v1/receipts/{origin}/{seq}", Query: "network", Handle: h.apiReceipt},
 		{Pattern: "GET /api/v1/receipts/{network}/{origin}/{seq}", Handle: h.apiReceipt},
@@ -58,11 +59,34 @@ func runWaiting[In, Out any](h *Handlers, x *web.Exchange, op operations.Operati
 	defer cancel()
 	defer context.AfterFunc(h.Stopping(), cancel)()
 
-	out, err = op.Run(ctx, h.Caller(x), h.Node.Ledger(h.Writer(x)), in)
+	service := h.Node.Ledger(h.Writer(x))
+	service.Waiting = x.EndTurn
+	out, err = op.Run(ctx, h.Caller(x), service, in)
 	if errors.Is(err, context.Canceled) { // or the caller has gone, and reads no answer
 		err = problem.ErrStopping
 	}
 	return out, err
+}
+
+func (h *Handlers) apiHistory(x *web.Exchange) error {
+	paging, err := x.ReadPaging()
+	if err != nil {
+		return err
+	}
+	query := x.URL.Query()
+	req := ledgerapi.HistoryRequest{
+		Kind:  query.Get("kind"),
+		Key:   []byte(query.Get("key")),
+		After: paging.After,
+		Rows:  paging.Rows,
+	}
+
+	x.AllowMoreTime() // the index may have to be built first
+	page, err := operations.History.Run(x.Context(), h.Caller(x), h.Node.Ledger(h.Writer(x)), req)
+	if err != nil {
+		return err
+	}
+	return x.SendDocuments(page)
 }
 
 func (h *Handlers) apiReceipt(x *web.Exchange) error {

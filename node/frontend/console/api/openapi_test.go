@@ -98,6 +98,10 @@ var described = map[string]description{
 		summary: "Wait for the records after a cursor. Every record is delivered at least once. Read-only tokens may use it.",
 		takes:   ledgerapi.FollowRequest{}, answer: client.Page{},
 	},
+	"GET /api/v1/history": {
+		summary: "The records that any party has put with a kind and a key, oldest network first, and in each writer's order. Both parameters are required.",
+		answer:  ledgerapi.HistoryPage{},
+	},
 	"GET /api/v1/receipts/{ref}":                    {summary: "The receipt of the record with a header or a content ID.", answer: client.Receipt{}},
 	"GET /api/v1/receipts/{origin}/{seq}":           {summary: "The receipt of the entry at a place.", answer: client.Receipt{}},
 	"GET /api/v1/receipts/{network}/{origin}/{seq}": {summary: "The receipt of the entry at a place in one network.", answer: client.Receipt{}},
@@ -123,6 +127,7 @@ var parameters = map[string]string{
 	"at":           "An entry, by its hash or its place: only what is in its past counts.",
 	"class":        "Only events of this class.",
 	"from":         "Only records made at this time or later, such as 2026-11-22 or 2026-11-22T18:00:00Z.",
+	"key":          "The key with which the records were put.",
 	"kind":         "Only records of this kind.",
 	"network":      "The ID of the network that holds the entry, or its first 12 digits. The default is the newest that has such an entry.",
 	"page":         "For pages: a page of which parts are sent in place of values.",
@@ -245,7 +250,7 @@ func (s *schemas) operation(r *web.Route, summary string, takes, answer any, sta
 		if name == "rows" {
 			schema = object{"type": "integer", "minimum": 1, "maximum": web.MaxRows, "default": web.DefaultRows}
 		}
-		params = append(params, object{"name": name, "in": "query", "required": name == "topics" || name == "what", "description": parameters[name], "schema": schema})
+		params = append(params, object{"name": name, "in": "query", "required": name == "topics" || name == "key" || name == "what", "description": parameters[name], "schema": schema})
 	}
 	if params != nil {
 		op["parameters"] = params

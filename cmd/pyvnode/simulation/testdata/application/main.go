@@ -2,7 +2,8 @@
 // a module of its own, and disturbs the nodes meanwhile.
 //
 // It reads one order per line, and prints a line when the order is under way and another when it is done.
-// At the end of its input, it waits for the follower, checks receipts and prints its figures.
+// At the end of its input, it waits for the follower, checks receipts and the histories of keys, and
+// prints its figures.
 package main
 
 import (
@@ -81,6 +82,7 @@ func main() { // NETWORK KIND
 	a.awaitFollower()
 	for _, n := range a.samples {
 		a.checkReceipt(ctx, n)
+		a.checkHistory(ctx, n)
 	}
 	fmt.Printf("%d records confirmed and followed, %d receipts verified, %d requests retried\n",
 		len(a.results), len(a.samples), a.retries.Load())
@@ -186,4 +188,27 @@ func (a *application) checkReceipt(ctx context.Context, n int) {
 		}
 		return err
 	})
+}
+
+// checkHistory requires that a node finds a record by its key. Nodes have been killed since indexing it.
+func (a *application) checkHistory(ctx context.Context, n int) {
+	for found := false; !found; {
+		a.retry(func(c *client.Client) error {
+			if _, err := c.Get(ctx, a.results[n].Ref); err != nil {
+				log.Printf("a node lacks record %d: %v", n, err)
+				time.Sleep(retryPause)
+				return nil
+			}
+			for e, err := range c.History(ctx, a.kind, fmt.Sprint(n)) {
+				if err != nil {
+					return err
+				}
+				found = found || e.Ref == a.results[n].Ref
+			}
+			if !found {
+				return errors.New("a key's history lacks a record that the node has")
+			}
+			return nil
+		})
+	}
 }

@@ -1,0 +1,38 @@
+package health
+
+import (
+	"time"
+
+	"pyvnode/ledger"
+)
+
+// OutOfTouch returns the warning that says why a node may lack records that others have, or that they
+// have confirmed. It returns nil if the node has no reason to think so. Only the status's Overview and
+// Vouched are needed.
+func OutOfTouch(s *Status, g *ledger.Genesis, own ledger.Origin, now time.Time) *Warning {
+	if g.OnlyWriter(own) {
+		return nil
+	}
+
+	w := &warnings{parties: g.Parties, now: now}
+	w.ofPeers(s, g)
+	w.ofReleases(s)
+	w.ofVouching(s.Vouched, w.ofAway(s.Away, &g.Rules))
+	w.ofBacklog(s)
+
+	others := len(g.Named())
+	if g.Names(own) {
+		others--
+	}
+	for _, warning := range w.all {
+		switch {
+		case warning.Grave, warning.Reason == "alone", warning.Reason == "behind":
+			return &warning
+		case warning.Reason == "old-release" && len(s.TooOld) >= s.Peers:
+			return &warning
+		case warning.Reason == "party-away" && len(s.Away) >= others:
+			return &warning
+		}
+	}
+	return nil
+}

@@ -1,0 +1,159 @@
+package intake
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/record"
+	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/keyindex"
+)
+
+// ReasonCondition is the reason code of a record whose condition does not hold.
+const ReasonCondition = "condition-failed"
+
+// Condition is what a record requires of this party's newest record with the same key. The zero value
+// requires nothing.
+type Condition struct {
+	Absent bool   // there is none
+	Newest string // it is at this place, given as NETWORK/ORIGIN/SEQ
+}
+
+// IsZero reports whether c requires nothing.
+func (c Condition) IsZero() bool { return c == Condition{} }
+
+// validate rejects a condition that could never be checked.
+func (c Condition) validate(kind string) error {
+	switch {
+	case c.IsZero():
+		return nil
+	case records.IsProtocolKind(kind):
+		return usageError(fmt.Sprintf("records of kind %q cannot have a condition", kind), "")
+	case c.Absent && c.Newest != "":
+		return usageError("a record has two conditions", "require either that its key is absent, or its newest record")
+	case c.Absent:
+		return nil
+	}
+
+	// Logs restart in each network, so ORIGIN/SEQ could name another record than the caller has seen.
+	if ref, err := records.ParseReference(c.Newest); err != nil || ref.Place == nil || strings.Count(c.Newest, "/") != 2 {
+		return badNewest(c.Newest)
+	}
+	return nil
+}
+
+func badNewest(ref string) error {
+	return usageError(fmt.Sprintf("the condition's newest record %q is not of the form NETWORK/ORIGIN/SEQ", record.Shorten(ref)),
+		"give the ref from the result of a put, or from the key's history")
+}
+
+// holds reports whether a valid condition is true of the newest record, which is nil if there is none.
+func (c Condition) holds(ctx context.Context, newest *keyindex.Match) (bool, error) {
+	if c.Absent || newest == nil {
+		return c.Absent && newest == nil, nil
+	}
+	ref, _ := records.ParseReference(c.Newest)
+	network, _, _ := strings.Cut(strings.ToLower(c.Newest), "/")
+	if *ref.Place != newest.Ref() || !strings.HasPrefix(newest.In.Genesis().Network().String(), network) {
+		return false, nil
+	}
+
+	e, err := newest.Read(ctx) // the place may be pinned to a hash
+	if err != nil {
+		return false, err
+	}
+	_, differs := records.FilterByHash(ref, []*store.Stored{{Entry: e}})
+	return differs == nil, nil
+}
+
+// ConditionError reports that a record with a condition was not stored.
+type ConditionError struct {
+	// Newest is this party's newest record with the key, as NETWORK/ORIGIN/SEQ. It is empty if there is none.
+	Newest string
+	// Conflict is set if a different record has the same key and time.
+	Conflict *store.ConflictError
+	// Copy is the place of the same record in another party's log, if that is the obstacle.
+	Copy string
+}
+
+func (e *ConditionError) Error() string {
+	state := "this party has no record with this key"
+	if e.Newest != "" {
+		state = "this party's newest record with this key is " + e.Newest
+	}
+
+	switch {
+	case e.Conflict != nil:
+		return e.Conflict.Error() + "; " + state
+	case e.Copy != "":
+		return "another party has stored the same record as " + e.Copy + "; " + state
+	}
+	return "the condition does not hold: " + state
+}
+
+// Unwrap returns the conflict, if there is one.
+func (e *ConditionError) Unwrap() error {
+	if e.Conflict == nil {
+		return nil
+	}
+	return e.Conflict
+}
+
+// Explain implements [problem.Explained].
+func (e *ConditionError) Explain() *problem.Problem {
+	p := problem.Because(problem.ClassFailure, ReasonCondition, "read the key's history, and decide again")
+	if e.Conflict != nil {
+		p.Reason = "header-conflict"
+	}
+	if e.Conflict != nil || e.Copy != "" {
+		p.Hint += "; a new record needs another time"
+	}
+	return p
+}
+
+// ConditionalSubmitter is like [records.Submitter], with one condition for each draft.
+type ConditionalSubmitter func(ctx context.Context, drafts []*ledger.Draft, conditions []Condition) (records.Waiter, error)
+
+// WithConditions returns a writer that passes records to submit whenever one of them has a condition.
+// Other writers refuse such records.
+func WithConditions(w *Writer, submit ConditionalSubmitter) *Writer {
+	conditional := *w
+	conditional.submitIf = submit
+	return &conditional
+}
+
+var errNoConditions = problem.Refuse(problem.ClassFailure, "failure", "", "conditions cannot be checked here")
+
+// submitAdmitted submits the drafts of the admitted records, with their conditions.
+func (w *Writer) submitAdmitted(ctx context.Context, all []pendingRecord, drafts []*ledger.Draft) (records.Waiter, error) {
+	var conditions []Condition
+	var first Condition
+	for i := range all {
+		if all[i].draft != nil {
+			conditions = append(conditions, all[i].condition)
+			first = cmp.Or(first, all[i].condition)
+		}
+	}
+
+	switch {
+	case first.IsZero():
+		return w.submit(ctx, drafts...)
+	case w.submitIf == nil:
+		return nil, errNoConditions
+	}
+	return w.submitIf(ctx, drafts, conditions)
+}
+
+// NewestOf returns the newest record that a [*ConditionError] in err names, or "".
+func NewestOf(err error) string {
+	if failed, ok := errors.AsType[*ConditionError](err); ok {
+		return failed.Newest
+	}
+	return ""
+}

@@ -1,0 +1,140 @@
+package ledgerapi
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"encoding/binary"
+	"fmt"
+
+	"pyvnode/ledger"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/client"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/follow"
+	"pyvnode/node/core/records/keyindex"
+)
+
+// These bound a page of a key's history.
+const (
+	maxHistoryRows  = 200
+	maxHistoryBytes = 1 << 20
+)
+
+// HistoryRequest asks for a page of the records that were put with a key.
+type HistoryRequest struct {
+	Kind  string `json:"kind"`
+	Key   []byte `json:"key"`             // not a string, which JSON would change unless it is UTF-8
+	After string `json:"after,omitempty"` // the Next of the previous page
+	Rows  int    `json:"rows,omitempty"`  // at most this many; 0 means a full page
+}
+
+// HistoryPage is a part of a key's history.
+type HistoryPage struct {
+	Rows []client.Entry `json:"rows"`
+	Next string         `json:"next,omitempty"` // the cursor of the following page; omitted on the last one
+}
+
+// History returns a page of the records that any party has put with a key, in any network of the chain.
+func History(ctx context.Context, index *keyindex.Index, req HistoryRequest) (*HistoryPage, error) {
+	if err := req.check(); err != nil {
+		return nil, err
+	}
+	after, err := parseHistoryCursor(ctx, index.Reader(), req.After)
+	if err != nil {
+		return nil, err
+	}
+	rows := min(cmp.Or(req.Rows, maxHistoryRows), maxHistoryRows)
+	matches, err := index.History(ctx, keyindex.NewKey(req.Kind, string(req.Key)), after, rows+1)
+	if err != nil {
+		return nil, err
+	}
+
+	page := &HistoryPage{Rows: []client.Entry{}}
+	var last *ledger.Entry
+	size := 0
+	for _, m := range matches {
+		if len(page.Rows) == rows || size >= maxHistoryBytes {
+			page.Next = historyCursorOf(last)
+			break
+		}
+
+		if last, err = m.Read(ctx); err != nil {
+			return nil, err
+		}
+		row, err := describe(ctx, index.Reader(), m, last)
+		if err != nil {
+			return nil, fmt.Errorf("entry %v: %w", m, err)
+		}
+		page.Rows = append(page.Rows, row)
+		size += len(last.Record)
+	}
+	return page, nil
+}
+
+func (req *HistoryRequest) check() error {
+	switch err := ledger.CheckKind(req.Kind); {
+	case req.Kind == "" || len(req.Key) == 0:
+		return problem.Refuse(problem.ClassUsage, "usage", "give those with which the records were put", "a kind and a key are required")
+	case err != nil:
+		return problem.Refuse(problem.ClassUsage, "usage", "", "kind: %v", err)
+	case records.IsProtocolKind(req.Kind):
+		return problem.Refuse(problem.ClassUsage, "usage", "list them instead", "entries of kind %q have no keys", req.Kind)
+	case req.Rows < 0:
+		return problem.Refuse(problem.ClassUsage, "usage", "", "the number of rows is negative")
+	}
+	return nil
+}
+
+// describe returns a matching entry with its state.
+func describe(ctx context.Context, r *records.Reader, m keyindex.Match, e *ledger.Entry) (client.Entry, error) {
+	disputed := m.In.Store().Disputed(m.Ref())
+	if records.IsFinal(ctx, r, records.Ended(m.In), m.Ref()) {
+		return follow.EntryOf(e, client.Confirmed, disputed)
+	}
+
+	standings, err := m.In.Standings(ctx, []records.Place{records.PlaceOf(e)})
+	if err != nil {
+		return client.Entry{}, err
+	}
+	state := client.Recorded
+	if s := standings[0]; s == nil || s.State == records.Confirmed { // nil without cosigners
+		state = client.Confirmed
+	}
+	return follow.EntryOf(e, state, disputed)
+}
+
+// historyCursor names the last entry of a page. It is the same on every node.
+type historyCursor struct {
+	Network ledger.Hash
+	Entry   ledger.Citation
+}
+
+func historyCursorOf(e *ledger.Entry) string {
+	c := historyCursor{Network: e.Header.Network, Entry: e.Citation()}
+	raw, _ := binary.Append(nil, binary.BigEndian, c) // values of a fixed size always encode
+	return base64.RawURLEncoding.EncodeToString(raw)
+}
+
+func parseHistoryCursor(ctx context.Context, r *records.Reader, text string) (keyindex.Match, error) {
+	if text == "" {
+		return keyindex.Match{}, nil
+	}
+	const hint = "use the next value of the previous page, or omit it"
+
+	var c historyCursor
+	raw, err := base64.RawURLEncoding.DecodeString(text)
+	if err == nil {
+		_, err = binary.Decode(raw, binary.BigEndian, &c)
+	}
+	if err != nil || len(raw) != binary.Size(c) {
+		return keyindex.Match{}, problem.Refuse(problem.ClassUsage, "bad-cursor", hint, "the cursor is damaged or incomplete")
+	}
+
+	in := records.InNetwork(ctx, r, c.Network)
+	if in.Genesis().Network() != c.Network {
+		return keyindex.Match{}, problem.Refuse(problem.ClassUsage, "bad-cursor", hint,
+			"the cursor belongs to the network %s, whose ledger this node does not have", c.Network.Short())
+	}
+	return keyindex.Match{In: in, Citation: c.Entry}, nil
+}

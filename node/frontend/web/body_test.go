@@ -1,0 +1,83 @@
+package web
+
+import (
+	"bytes"
+	"io"
+	"net/http"
+	"testing"
+
+	"pyvnode/node/base/inflight"
+)
+
+func post(t *testing.T, url string, body io.Reader) *http.Response {
+	t.Helper()
+	response, err := http.Post(url, "application/x-www-form-urlencoded", body)
+	must(t, err)
+	must(t, response.Body.Close())
+	return response
+}
+
+func acceptAll(x *Exchange) error { return x.SendJSON(true) }
+
+func TestLargeRequestIsToldWhenToRetry(t *testing.T) {
+	t.Parallel()
+	budget := inflight.NewBudget()
+	s := served(t, Options{Budget: budget}, Route{Pattern: "POST /api/v1/large", Open: true, MaxBody: 4 << 20, Handle: acceptAll})
+	go func() { must(t, s.Serve()) }()
+	url := s.URL() + "/api/v1/large"
+	large := bytes.Repeat([]byte("100%;"), 400<<10) // not a valid form
+
+	var others []*inflight.Body // of another listener
+	for {
+		body, err := budget.Receive(bytes.NewReader(large), nil)
+		if err != nil {
+			break
+		}
+		others = append(others, body)
+	}
+
+	if r := post(t, url, bytes.NewReader(large)); r.StatusCode != http.StatusServiceUnavailable || r.Header.Get("Retry-After") == "" {
+		t.Errorf("without room: got %s with %v", r.Status, r.Header)
+	}
+	if r := post(t, url, bytes.NewReader(large[:1000])); r.StatusCode != http.StatusOK {
+		t.Errorf("a small request: got %s", r.Status)
+	}
+
+	others[0].Release()
+	others[1].Release()
+	for range 10 { // each returns its share
+		if r := post(t, url, bytes.NewReader(large)); r.StatusCode != http.StatusOK {
+			t.Fatalf("with room: got %s", r.Status)
+		}
+	}
+}
+
+func TestUnfinishedUploadsDoNotDelayAnother(t *testing.T) {
+	t.Parallel()
+	streaming := make(chan struct{})
+	s := served(t, Options{},
+		Route{Pattern: "POST /api/v1/upload", Open: true, MaxBody: MaxUpload, Handle: acceptAll},
+		Route{Pattern: "POST /api/v1/stream", Open: true, MaxBody: MaxUpload, Streamed: true, Handle: func(x *Exchange) error {
+			close(streaming)
+			_, err := io.Copy(io.Discard, x.Body)
+			return bodyError(err)
+		}})
+	go func() { must(t, s.Serve()) }()
+
+	for _, path := range []string{"/api/v1/upload", "/api/v1/stream"} {
+		body, writer := io.Pipe()
+		defer func() { _ = writer.CloseWithError(io.ErrUnexpectedEOF) }()
+		go func() {
+			if response, err := http.Post(s.URL()+path, "text/plain", body); err == nil {
+				_ = response.Body.Close()
+			}
+		}()
+		_, err := writer.Write(make([]byte, 1<<20))
+		must(t, err)
+	}
+	<-streaming
+
+	if r := post(t, s.URL()+"/api/v1/upload", bytes.NewReader(make([]byte, 1<<20))); r.StatusCode != http.StatusOK {
+		t.Error(r.Status)
+	}
+}
