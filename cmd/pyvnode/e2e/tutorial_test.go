@@ -10,12 +10,13 @@ import (
 	"strings"
 	"testing"
 
+	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/needtest"
 	"pyvnode/node/frontend/reach/acmetest"
 	"pyvnode/node/nodetest"
 )
 
-// The tutorial's commands and its Go program print what it shows.
+// The tutorial's commands and its programs print what it shows.
 func TestBuildOnTheLedger_Long(t *testing.T) {
 	t.Parallel()
 	for _, program := range []string{"curl", "jq"} {
@@ -23,6 +24,8 @@ func TestBuildOnTheLedger_Long(t *testing.T) {
 			needtest.Missing(t, program, "apt-get install "+program)
 		}
 	}
+
+	python, _ := ledgertest.FindVerifier(t)
 
 	dir := t.TempDir()
 	var script, promised string
@@ -37,15 +40,21 @@ func TestBuildOnTheLedger_Long(t *testing.T) {
 				t.Errorf("the program has %d lines, want under 60", lines)
 			}
 			nodetest.Must(t, os.WriteFile(filepath.Join(dir, "main.go"), []byte(b.text), 0o600))
+		case "python":
+			nodetest.Must(t, os.WriteFile(filepath.Join(dir, "stock.py"), []byte(b.text), 0o600))
 		}
 	}
+
+	// The saved cursor keeps the Python program from processing a delivery again.
+	const again = "python3 stock.py\n"
+	script = strings.Replace(script, again, again+`[ -z "$(python3 stock.py)" ] || exit 1`+"\n", 1)
 
 	// A receipt's own handovers prove nothing without the right ID.
 	script += "\nif pyvnode verify order-17.json; then exit 1; fi\n"
 	script += "if pyvnode verify order-17.json --network " + strings.Repeat("ab", 32) + "; then exit 1; fi\n"
 
 	// The test downloads nothing, and uses free ports.
-	replace := []string{"go mod tidy", `cp "$CHECKOUT/go.sum" . && GOPROXY=off go list -mod=mod -deps >/dev/null`}
+	replace := []string{"go mod tidy", `cp "$CHECKOUT/go.sum" . && GOPROXY=off go list -mod=mod -deps >/dev/null`, "python3 ", python + " "}
 	for _, port := range []string{"4711", "4781", "4782"} {
 		free, err := acmetest.FreePort()
 		nodetest.Must(t, err)
@@ -53,7 +62,11 @@ func TestBuildOnTheLedger_Long(t *testing.T) {
 	}
 	checkout, err := filepath.Abs("../../..")
 	nodetest.Must(t, err)
-	env := []string{"CHECKOUT=" + checkout, "PATH=" + binary(t) + string(os.PathListSeparator) + os.Getenv("PATH")}
+	env := []string{
+		"CHECKOUT=" + checkout,
+		"PATH=" + binary(t) + string(os.PathListSeparator) + os.Getenv("PATH"),
+		"PYTHONDONTWRITEBYTECODE=1", // not into the checkout
+	}
 	for _, name := range []string{"GOCACHE", "GOMODCACHE"} { // the script has another home directory
 		value, err := exec.CommandContext(t.Context(), "go", "env", name).Output()
 		nodetest.Must(t, err)
