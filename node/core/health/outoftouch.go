@@ -16,6 +16,7 @@ func OutOfTouch(s *Status, g *ledger.Genesis, own ledger.Origin, now time.Time) 
 
 	w := &warnings{parties: g.Parties, now: now}
 	w.ofPeers(s, g)
+	w.ofSolitude(s, g)
 	w.ofReleases(s)
 	w.ofVouching(s.Vouched, w.ofAway(s.Away, &g.Rules))
 	w.ofBacklog(s)
