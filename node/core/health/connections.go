@@ -93,7 +93,7 @@ func isolated(s *Status) bool {
 const (
 	onLoopback = "this node listens only on loopback (127.0.0.1), so other machines cannot reach it"
 	listenHint = "if others connect to this machine, check that it is on a network, and restart the node with " +
-		"--listen /ip4/0.0.0.0/tcp/4711. Put that setting in the configuration file to keep it"
+		`"listen" set to /ip4/0.0.0.0/tcp/4711. Put that setting in the configuration file to keep it`
 )
 
 // ofListening warns of a party that may have cut itself off from the others, and reports whether it did.
