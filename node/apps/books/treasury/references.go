@@ -163,7 +163,8 @@ func (s *statement) join(l *line, p pairing, feed map[string]*feedLine) {
 		insists := s.in.Alike || answered && answer.What != AsSkipped && answer.What != AsLater && !answer.isUnchanged()
 		booked := s.known[s.postingRef(p.line.ref)]
 		if !insists || !booked || !reworded || s.sameFile(&p.line.listings[0].file.source) {
-			s.repeat(l, p.line.ref, reworded)
+			cancelled := booked && s.account.byKey[p.line.ref] == nil // the index lacks its words
+			s.repeat(l, p.line.ref, reworded && !cancelled)
 			return
 		}
 	}
