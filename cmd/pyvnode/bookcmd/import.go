@@ -205,7 +205,7 @@ func reverseImport(ctx context.Context, a *cli.App, s *statementFlags, t *treasu
 	if done.Unrecorded {
 		a.Talk("The import was not recorded, so its lines were found by reading the file. Check the account's balance.")
 	}
-	a.Talk("If release 0.2.0 or older imported an overlapping statement, import that again.")
+	a.Talk("If release 0.4.0 or older imported an overlapping statement, import that again.")
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, done)
 	}

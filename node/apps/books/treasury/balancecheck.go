@@ -265,10 +265,10 @@ func (c *balanceCheck) compare(file *feedImport, since book.Date) *ComparedHeld 
 			held.Why = OffByLines
 		case rest == -all.unseen, rest == -all.unseen-all.doubtful:
 			held.Why = OffByUncleared
-		case file.closing.Units == file.total(), slices.ContainsFunc(c.items, func(item balanceItem) bool { return item.date < file.first }):
-			held.Why = OffBefore
-		default:
+		case c.lacksOpening(file):
 			held.Why = OffByOpening
+		default:
+			held.Why = OffBefore
 		}
 		held.Off = asset.Text(off)
 		if !held.Explained() && rest != off {
@@ -284,6 +284,13 @@ func (c *balanceCheck) compare(file *feedImport, since book.Date) *ComparedHeld 
 	all.unbooked += later.unbooked
 	all.doubtful += later.doubtful
 	return explain()
+}
+
+// lacksOpening reports whether the account held money before a file, while the book has nothing earlier.
+// A converted import may lack its skipped lines, so its opening balance is unknown.
+func (c *balanceCheck) lacksOpening(file *feedImport) bool {
+	isEarlier := func(item balanceItem) bool { return item.date < file.first }
+	return file.opening != nil && *file.opening != 0 && !slices.ContainsFunc(c.items, isEarlier)
 }
 
 // mayEndMidday reports whether another import may have more of a file's last day.

@@ -242,7 +242,7 @@ func (s *statement) decide(l *line, rules ruleSet) decision {
 	d := s.applyRules(rules, l)
 	if d.What == AsSkipped && d.why == "" {
 		if l.Question == leftOutBefore {
-			d.ask(l.Question)
+			s.assume(&d, l.Question)
 		}
 		return d
 	}

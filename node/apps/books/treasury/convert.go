@@ -25,7 +25,7 @@ const (
 	// copyQuestion begins the question with which they marked a copy of a waiting line.
 	copyQuestion = "another file had a waiting line"
 
-	leftOutBefore = "you left it out before"
+	leftOutBefore = "you left it out before, but no other statement has it"
 )
 
 // oldRecord is an import record of those releases.

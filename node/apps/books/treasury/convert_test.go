@@ -1,7 +1,9 @@
 package treasury_test
 
 import (
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -14,6 +16,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 )
@@ -141,6 +144,107 @@ func TestConversionListsDoubledEntries(t *testing.T) {
 	}
 }
 
+// Release 0.4.0 kept only a rule for a line that was skipped as a duplicate.
+func TestSkippedDuplicateWaitsAfterAnUndo(t *testing.T) {
+	t.Parallel()
+	const first = statementHeadings + "2025-03-01,Kim King,,12\n"
+	const second = statementHeadings + "2025-03-01,FP KING K,,12\n2025-03-02,FP LANE L,,7\n"
+	y := newCharity(t)
+	y.review("Bank", second)
+	y.answerLine("KING", treasury.AsSkipped)
+	y.bookAsGift("LANE")
+	y.storeAs040(nil)
+	y.script("Bank", first)
+	y.undo("Bank", first)
+
+	for range 2 {
+		out := y.script("Bank", second)
+		if states(out) != "skipped known" || !strings.Contains(fmt.Sprint(out.Warnings), "you left it out before") {
+			t.Fatalf("got %q with the warnings %q", states(out), out.Warnings)
+		}
+	}
+	y.bookAsGift("KING")
+	y.expectTotals(map[string]int64{"Bank": 19})
+}
+
+func TestSkippedLineIsNoOpeningBalance(t *testing.T) {
+	t.Parallel()
+	const file = balanceHeadings + "2025-03-01,Kim King,20,20\n2025-03-02,Leo Lane,5,25\n"
+	y := newCharity(t)
+	y.review("Bank", file)
+	y.answerLine("Leo", treasury.AsSkipped)
+	y.bookAsGift("Kim")
+	y.storeAs040(nil)
+	if gaps := y.inbox().Gaps; len(gaps) != 1 || gaps[0].Opening {
+		t.Fatalf("got %+v, want one gap that is not blamed on the opening balance", gaps)
+	}
+
+	y.script("Bank", file)
+	y.acceptAll()
+	y.expectGaps("")
+	y.expectTotals(map[string]int64{"Bank": 20})
+}
+
+var errCrash = errors.New("the process ends here")
+
+// crashingBooks fails when the conversion reaches its second account.
+type crashingBooks struct {
+	books.Books
+	statements int
+}
+
+func (b *crashingBooks) Statement(ctx context.Context, q books.StatementQuestion, p problem.Progress) (*books.BookStatement, error) {
+	if b.statements++; b.statements > 1 {
+		return nil, errCrash
+	}
+	return b.Books.Statement(ctx, q, p)
+}
+
+// Each account is converted in one write, and the vault's tests show that a write is atomic. So a crash can
+// only leave some accounts converted, and those may share transfers with the others.
+func TestConversionResumesAfterACrash(t *testing.T) {
+	t.Parallel()
+	const bankFile = statementHeadings + "2025-03-01,Kim King,,50\n2025-03-02,,to PayPal,-20\n2025-03-03,Leo Lane,,7\n"
+	const payPalFile = statementHeadings + "2025-03-02,,from Bank,20\n2025-03-04,Ida Voss,,3\n"
+	y := newCharity(t)
+	transfer := func(account string) treasury.Answer {
+		return treasury.Answer{What: treasury.AsTransfer, Account: account, Fund: "General"}
+	}
+	lines := y.review("Bank", bankFile).Lines
+	y.bookAsGift("Kim")
+	y.decide(treasury.Decisions{Plan: map[string]treasury.Answer{lines[1].BankRef(): transfer("PayPal")}})
+	y.script("PayPal", payPalFile)
+	y.storeAs040(nil)
+	before := y.transactions()
+
+	crashing := *y.Treasury
+	crashing.Books = &crashingBooks{Books: y.Books}
+	if _, err := treasury.ListInbox(t.Context(), &crashing, relief, nil); !errors.Is(err, errCrash) {
+		t.Fatalf("got %v, want the crash", err)
+	}
+	converted := map[bool]int{}
+	for e, err := range y.Vault.All() {
+		nodetest.Must(t, err)
+		if e.Person.Name == importNote {
+			converted[strings.Contains(e.Person.Notes, `"revision"`)]++
+		}
+	}
+	if converted[true] == 0 || converted[false] == 0 {
+		t.Fatalf("got %v, want both converted and old records", converted)
+	}
+
+	y.expectInbox("1 gift, Gifts, General")
+	got := states(y.review("Bank", bankFile)) + "; " + states(y.review("PayPal", payPalFile))
+	if got != "known known wrong; alike known" || y.transactions() != before {
+		t.Errorf("got %q and %d new transactions", got, y.transactions()-before)
+	}
+	y.undo("PayPal", payPalFile)
+	y.expectTotals(map[string]int64{"Bank": 30, "PayPal": 20})
+	y.undo("Bank", bankFile)
+	y.expectTotals(map[string]int64{"Bank": 0, "PayPal": 0})
+	y.expectInbox("")
+}
+
 func TestConversionKeepsDecisions(t *testing.T) {
 	t.Parallel()
 	const file = statementHeadings + "2025-03-01,Ann,,5\n2025-03-02,Ben,,6\n2025-03-03,Cy,,7\n2025-03-04,Dee,,8\n2025-03-05,Eve,,9\n"
@@ -160,15 +264,13 @@ func TestConversionKeepsDecisions(t *testing.T) {
 		nodetest.Must(t, err)
 		old = append(old, e)
 	}
-	for range 2 { // the second time, after the old vault was adopted again
+	// The skipped line is asked about once. The second round follows the adoption of the old vault.
+	for _, want := range []string{"alike wrong known known wrong", "alike skipped known known wrong"} {
 		y.expectInbox("1 gift, Gifts, General")
-		var states []string
-		for _, l := range y.review("Bank", file).Lines {
-			states = append(states, l.State)
+		if got := states(y.review("Bank", file)); got != want {
+			t.Errorf("got the states %q, want %q", got, want)
 		}
-		if got := fmt.Sprint(states); got != "[alike skipped known known wrong]" {
-			t.Errorf("got the states %s", got)
-		}
+		y.answerLine("Ben", treasury.AsSkipped)
 		_, err := y.Vault.Put(t.Context(), old...)
 		nodetest.Must(t, err)
 	}

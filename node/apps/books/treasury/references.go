@@ -91,9 +91,9 @@ func (s *statement) deriveReferences(feed map[string]*feedLine) error {
 	if err != nil {
 		return err
 	}
-	ruled := map[string]bool{}
+	ruled := map[string]string{}
 	for _, r := range s.rules.Rules {
-		ruled[r.Says] = true
+		ruled[r.Says] = cmp.Or(ruled[r.Says], r.What)
 	}
 
 	for _, l := range s.lines {
@@ -111,12 +111,12 @@ func (s *statement) deriveReferences(feed map[string]*feedLine) error {
 		for _, ref := range append(candidates, skippedAs) {
 			if _, answered := s.in.Answers[ref]; feed[ref] != nil || s.known[s.postingRef(ref)] {
 				listed = cmp.Or(listed, ref)
-			} else if answered || ruled[ref] {
+			} else if answered || ruled[ref] != "" {
 				named = cmp.Or(ref, named)
 			}
 		}
 		l.ref = cmp.Or(listed, named, candidates[0])
-		if l.ref == skippedAs && listed == "" && s.in.Review {
+		if ruled[l.ref] == AsSkipped && listed == "" { // it may have been skipped as the copy of a line that is gone
 			l.Question = leftOutBefore
 		}
 	}
@@ -237,7 +237,7 @@ func (s *statement) replaceImport(file *feedImport, feed map[string]*feedLine) {
 	}
 	file.revision = earlier.revision
 	file.notes = earlier.notes
-	file.changed = !slices.Equal(file.rows, earlier.rows) || (file.closing == nil) != (earlier.closing == nil)
+	file.changed = !slices.Equal(file.rows, earlier.rows) || (file.opening == nil) != (earlier.opening == nil)
 	s.account.imports[at] = file
 }
 

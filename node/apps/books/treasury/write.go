@@ -157,7 +157,7 @@ func (s *statement) write(ctx context.Context, p problem.Progress) error {
 		case told.State == LineBooked && l.Repeats == "":
 			gone = append(gone, l.notes...)
 			continue
-		case told.State != LineSkipped:
+		case told.State != LineSkipped, l.Question == leftOutBefore && told.assumed:
 			l.LeftOut = ""
 		case told.By != "":
 			l.LeftOut = leftOutForGood
