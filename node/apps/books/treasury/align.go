@@ -49,7 +49,7 @@ func align(feed []*feedLine, file *feedImport, words []wording) (pairs []pairing
 	}
 	a.index(feed)
 
-	a.propose(false, func(i int, p pairing) bool { return p.line.ref == file.rows[i].Ref && a.isListed(p.line) })
+	a.propose(false, func(i int, p pairing) bool { return p.line.ref == file.rows[i].Ref && a.isSettled(file.rows[i], p) })
 	a.propose(false, func(_ int, p pairing) bool { return p.line.listedBy(file) })
 	a.propose(false, func(_ int, p pairing) bool { return p.sameID && p.likeness >= sameName })
 	a.propose(false, func(_ int, p pairing) bool { return p.likeness >= sameName })
@@ -139,8 +139,10 @@ func (a *aligner) index(feed []*feedLine) {
 
 func daysBetween(a, b book.Date) int { return max(a.Sub(b), b.Sub(a)) }
 
-// isListed reports whether a row with a line's reference is that line, whatever else the files say.
-func (a *aligner) isListed(f *feedLine) bool { return a.file.converted || f.listedBy(a.file) }
+// isSettled reports whether the file is known to list a line, from an earlier reading or an earlier release.
+func (a *aligner) isSettled(row importRow, p pairing) bool {
+	return !p.nearby && (p.line.listedBy(a.file) || a.file.converted && p.line.ref == row.Ref)
+}
 
 // propose pairs the remaining rows with the acceptable lines of their own days, or of nearby ones. The rows
 // that have the closest candidates choose first.
@@ -213,7 +215,7 @@ func (a *aligner) closest(i int, nearby bool, accept func(int, pairing) bool) (b
 // isPossible reports whether a row can be a line, given their days, balances and IDs.
 func (a *aligner) isPossible(i int, p pairing) bool {
 	row := a.file.rows[i]
-	if !p.nearby && (p.line.listedBy(a.file) || a.isListed(p.line) && p.line.ref == row.Ref) {
+	if a.isSettled(row, p) {
 		return true
 	}
 	return slices.ContainsFunc(p.line.listings, func(in listing) bool {
@@ -298,7 +300,7 @@ func (a *aligner) measureOverlaps(feed []*feedLine) (missing []*feedLine) {
 // judge returns the doubt about a proposed pair. The import with the best evidence decides.
 func (a *aligner) judge(i int, p pairing) doubt {
 	row := a.file.rows[i]
-	if !p.nearby && (p.line.listedBy(a.file) || a.isListed(p.line) && p.line.ref == row.Ref) {
+	if a.isSettled(row, p) {
 		return noDoubt
 	}
 

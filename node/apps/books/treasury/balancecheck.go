@@ -148,13 +148,10 @@ type balanceCheck struct {
 // newBalanceCheck collects an account's items. If run is not nil, its lines count as it would leave them.
 func (ix *bookIndex) newBalanceCheck(a *ownAccount, run *statement) *balanceCheck {
 	c := &balanceCheck{account: a}
-	aliases := a.id.Keys()
-	isUnseen := func(e *entry) bool {
-		return e.link == nil && !e.importedInto(aliases) && !e.noted && e.kind != book.Opening
-	}
+	isUnseen := func(e *entry) bool { return !a.hasLine(e) && !e.noted && e.kind != book.Opening }
 	for _, e := range a.entries {
-		item := balanceItem{ref: e.key, date: e.statementDate(aliases), units: e.units, unseen: isUnseen(e)}
-		if e.link != nil && !e.importedInto(aliases) {
+		item := balanceItem{ref: e.key, date: a.statementDate(e), units: e.units, unseen: isUnseen(e)}
+		if e.link != nil && !a.imported(e) {
 			item.ref = e.link.ref
 		}
 		if item.date != 0 {

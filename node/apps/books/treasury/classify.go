@@ -306,7 +306,7 @@ func (s *statement) decide(l *line, rules ruleSet) decision {
 		}
 		var evidence []string
 		for _, e := range l.twin.found {
-			evidence = append(evidence, s.summary(e))
+			evidence = append(evidence, s.summary(s.account, e))
 		}
 		d.doubtAbout(DoubtDuplicate, refsOf(l.twin.found), strings.Join(evidence, "; "))
 	}

@@ -22,8 +22,8 @@ func (a *ownAccount) clearingNotes(e *entry, date book.Date) (notes []books.Book
 
 // statementDate returns the day on which an entry cleared. A matched line decides that, unless it only
 // repeats the line from which the entry was booked.
-func (e *entry) statementDate(aliases []string) book.Date {
-	if e.link != nil && !e.importedInto(aliases) {
+func (a *ownAccount) statementDate(e *entry) book.Date {
+	if e.link != nil && !a.imported(e) {
 		return e.link.Date
 	}
 	return e.cleared
@@ -34,9 +34,8 @@ func (e *entry) statementDate(aliases []string) book.Date {
 // matches that earlier releases made.
 func (ix *bookIndex) missingClearings() (notes []books.BookAct, changed []*line) {
 	for _, a := range ix.own {
-		aliases := a.id.Keys()
 		for _, e := range a.entries {
-			date := e.statementDate(aliases)
+			date := a.statementDate(e)
 			if date == e.cleared {
 				continue
 			}

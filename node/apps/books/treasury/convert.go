@@ -67,7 +67,7 @@ func (ix *bookIndex) convert(ctx context.Context) error {
 	for _, a := range ix.own { // first for all accounts, since they share their transfers
 		for _, r := range slices.Backward(a.oldRecords) { // after an undo, a later import booked the line again
 			for _, ref := range r.Refs {
-				ix.attribute(importRow{Ref: ref[:min(len(ref), lineRefLength)]}, &r.source)
+				ix.attribute(importRow{Ref: withoutSuffix(ref)}, &r.source)
 			}
 		}
 	}
@@ -150,7 +150,7 @@ func (c *conversion) run(ctx context.Context) error {
 }
 
 func (c *conversion) fileOf(source lineSource) *feedImport {
-	file := &feedImport{source: lineSource{Import: source.Import, Account: source.Account, Number: source.Number}, changed: true, converted: true}
+	file := &feedImport{source: source.withoutDefaults(), changed: true, converted: true}
 	if at := slices.IndexFunc(c.files, file.is); at >= 0 {
 		return c.files[at]
 	}
@@ -171,7 +171,7 @@ func (c *conversion) listBooked(postings *books.BookStatement) {
 	owners := map[string]*feedImport{} // an undo left its records behind, so the last one counts
 	for _, r := range c.account.oldRecords {
 		for _, ref := range r.Refs {
-			owners[ref[:min(len(ref), lineRefLength)]] = c.fileOf(r.source)
+			owners[withoutSuffix(ref)] = c.fileOf(r.source)
 		}
 	}
 	for _, r := range c.account.oldRecords {
@@ -182,7 +182,7 @@ func (c *conversion) listBooked(postings *books.BookStatement) {
 			file.cover(r.Closing.Date)
 		}
 		for n, ref := range slices.Concat(r.Refs, r.Shared) {
-			row, exists := rows[ref[:min(len(ref), lineRefLength)]]
+			row, exists := rows[withoutSuffix(ref)]
 			if n < len(r.IDs) {
 				row.ID = r.IDs[n]
 			}
@@ -195,7 +195,6 @@ func (c *conversion) listBooked(postings *books.BookStatement) {
 
 // listStored adds the waiting and matched lines. One that was matched with another file's line is that line.
 func (c *conversion) listStored() {
-	aliases := c.account.id.Keys()
 	matchedWith := map[string]*line{}
 	for _, l := range c.account.oldLines() {
 		c.store[l.ref] = l
@@ -207,7 +206,7 @@ func (c *conversion) listStored() {
 		}
 
 		key := l.Matched[0]
-		if first := matchedWith[key]; c.account.byKey[key].importedInto(aliases) {
+		if first := matchedWith[key]; c.account.imported(c.account.byKey[key]) {
 			c.into[l.ref] = key
 		} else if first != nil {
 			c.into[l.ref] = first.ref

@@ -179,7 +179,15 @@ func (ix *bookIndex) loadImports() error {
 			a.imports = append(a.imports, i)
 		}
 		if r.Revision > i.revision {
-			*i = feedImport{source: source, export: r.Export, opening: r.Opening, closing: r.Closing, revision: r.Revision, position: i.position, notes: i.notes}
+			*i = feedImport{
+				source:   source,
+				export:   r.Export,
+				opening:  r.Opening,
+				closing:  r.Closing,
+				revision: r.Revision,
+				position: i.position,
+				notes:    i.notes,
+			}
 			parts[i] = 0
 		}
 		if r.Revision == i.revision && r.Part == parts[i] {
@@ -198,7 +206,7 @@ func (ix *bookIndex) loadImports() error {
 				ix.attribute(row, &i.source)
 			}
 		}
-		a.dropSettledQuestions(ix, slices.Concat(a.waiting, a.doubled))
+		ix.dropSettledQuestions(a, slices.Concat(a.waiting, a.doubled))
 		a.doubled = slices.DeleteFunc(a.doubled, func(l *line) bool { return l.Repeats == "" })
 	}
 	return nil
@@ -208,8 +216,8 @@ func (ix *bookIndex) loadImports() error {
 func (ix *bookIndex) attribute(row importRow, source *lineSource) {
 	for _, a := range ix.own {
 		if e := a.byKey[row.Ref]; e != nil && source.Import != unrecordedImport {
-			e.record.source = cmp.Or(e.record.source, source)
-			e.record.id = cmp.Or(e.record.id, row.ID)
+			e.source = cmp.Or(e.source, source)
+			e.id = cmp.Or(e.id, row.ID)
 		}
 	}
 }
@@ -379,7 +387,7 @@ func (ix *bookIndex) listUnrecorded(a *ownAccount, postings *books.BookStatement
 	known := len(all.rows)
 	for _, row := range ix.bookedRows(a, postings) {
 		// A transfer may come from the other account's statement.
-		if e := a.byKey[row.Ref]; !listed[row.Ref] && (e == nil || e.record.source == nil && !e.crosses) {
+		if e := a.byKey[row.Ref]; !listed[row.Ref] && (e == nil || e.source == nil && !e.crosses) {
 			all.add(row)
 		}
 	}
@@ -398,7 +406,7 @@ func (ix *bookIndex) bookedRows(a *ownAccount, postings *books.BookStatement) (r
 	}
 	for i := range postings.Lines {
 		l := &postings.Lines[i]
-		key := l.Ref[:min(len(l.Ref), lineRefLength)]
+		key := withoutSuffix(l.Ref)
 		e := a.byKey[key]
 		if (e == nil && l.Type != book.Transfer || e != nil && e.amended) && isLineRef(key) && ix.postingRef(key) == l.Ref {
 			rows = append(rows, importRow{Ref: key, Date: l.Date, Units: l.Units*books.SignOf(a.Class) + sum(a.parts[key])})

@@ -48,12 +48,6 @@ func (ix *bookIndex) postingRef(ref string) string {
 	return current
 }
 
-// bookedLine holds a booked line's import and provider ID.
-type bookedLine struct {
-	source *lineSource // nil if release 0.1.0 booked it
-	id     providerID
-}
-
 // sameFile reports whether a line came from the file that is being imported.
 func (s *statement) sameFile(source *lineSource) bool {
 	return s.file != nil && source != nil && slices.Contains(s.file.ids, source.Import) &&

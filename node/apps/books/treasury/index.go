@@ -5,6 +5,7 @@ import (
 	"context"
 	"regexp"
 	"slices"
+	"strings"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
@@ -31,7 +32,9 @@ type entry struct {
 	noted    bool      // a note gives that date
 	amended  bool
 	partRefs []string // the references of a split line's other transactions
-	record   bookedLine
+
+	source *lineSource // its first import; nil if it was typed in, or if release 0.1.0 booked it
+	id     providerID
 
 	party   string // a name or a private ID
 	commits []ledger.Hash
@@ -74,6 +77,7 @@ type accountKey struct {
 type ownAccount struct {
 	*books.BookAccount
 	id         books.StableID
+	aliases    []string // the forms of id; new data gets the first
 	entries    []*entry
 	byKey      map[string]*entry
 	byAmount   map[int64][]*entry
@@ -84,6 +88,17 @@ type ownAccount struct {
 	doubled    []*line           // the booked lines that may be repeats
 	oldRecords []oldRecord
 	imports    []*feedImport // oldest first
+}
+
+// hasLine reports whether a line of the account already stands for an entry.
+func (a *ownAccount) hasLine(e *entry) bool { return e.link != nil || a.imported(e) }
+
+// imported reports whether an entry was booked from a statement of the account.
+func (a *ownAccount) imported(e *entry) bool {
+	if e.source != nil {
+		return slices.Contains(a.aliases, e.source.Account)
+	}
+	return !e.crosses && strings.HasPrefix(e.key, "b-")
 }
 
 // bookIndex indexes a book's accounts, entries, rules and waiting lines.
@@ -156,7 +171,8 @@ func (t *Treasury) indexWith(q books.BookQuestion, b *books.BookBalance, stored 
 		if key := (accountKey{a.Label, a.Asset}); !a.Retired || ix.byLabel[key] == nil {
 			ix.byLabel[key] = a
 		}
-		for _, alias := range a.id.Keys() {
+		a.aliases = a.id.Keys()
+		for _, alias := range a.aliases {
 			ix.byAlias[alias] = a
 		}
 	}

@@ -38,6 +38,10 @@ type lineSource struct {
 	Category string `json:"category,omitempty"`
 }
 
+func (s lineSource) withoutDefaults() lineSource {
+	return lineSource{Import: s.Import, Account: s.Account, Number: s.Number}
+}
+
 // line is a statement line on its way into the book. Its exported fields are stored.
 type line struct {
 	*bank.Line `json:"-"`

@@ -102,14 +102,13 @@ func (l *line) near(date book.Date) bool {
 // centuryLater returns the date that release 0.1.0 gave a line from before 2000 with a two-digit year.
 func centuryLater(date book.Date) book.Date { return date.AddMonths(100 * 12) }
 
-// matchEntries finds the typed entry or the transfer that each line may be.
-// Each entry takes one line, and better evidence
-// chooses first.
+// matchEntries finds the typed entry or the transfer that each line may be. Each entry takes one line, and
+// better evidence chooses first.
 func (s *statement) matchEntries(lines []*line) {
 	free := map[int64][]*entry{}
 	var byHand []*entry
 	for _, e := range s.account.entries {
-		if e.taken || s.hasLine(e) {
+		if e.taken || s.account.hasLine(e) {
 			continue
 		}
 		free[e.units] = append(free[e.units], e)
@@ -168,7 +167,7 @@ func (s *statement) matchEntry(l *line, candidates []*entry) match[*entry] {
 		return g
 	}
 
-	m := closest(l, candidates, gradeOf, s.entryText)
+	m := s.closestEntry(l, candidates, gradeOf)
 	if m.tied && (m.found[0].crosses || m.found[0].date == l.Date) { // such entries are interchangeable
 		m.tied = false
 	}
@@ -185,17 +184,6 @@ func (s *statement) gradeLate(e *entry, l *line, ruled decision) grade {
 		return doubtful
 	}
 	return min(gradeName(s.describe(e).Who, l, ruled.Who), doubtful)
-}
-
-// hasLine reports whether a line of this account already stands for an entry.
-func (s *statement) hasLine(e *entry) bool { return e.link != nil || e.importedInto(s.aliases) }
-
-// importedInto reports whether an entry was booked from a statement of the account with these aliases.
-func (e *entry) importedInto(aliases []string) bool {
-	if e.record.source != nil {
-		return slices.Contains(aliases, e.record.source.Account)
-	}
-	return !e.crosses && strings.HasPrefix(e.key, "b-")
 }
 
 // matchDeposit finds two entries of one day, or all of them, that add up to a line.

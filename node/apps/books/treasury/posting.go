@@ -119,7 +119,7 @@ func (s *statement) joinOtherEnd(act *bankAct, a Answer) (why string) {
 	act.end = e.link
 	if act.end == nil && derivedRef.MatchString(e.key) {
 		about := s.describe(e)
-		act.end = &line{Line: &bank.Line{Date: e.date, Units: e.units, Who: about.Who, Text: about.Text}, Source: e.record.source, ref: e.key}
+		act.end = &line{Line: &bank.Line{Date: e.date, Units: e.units, Who: about.Who, Text: about.Text}, Source: e.source, ref: e.key}
 		if act.end.Source == nil {
 			act.end.Source = &lineSource{Account: ends[at].account.id.String()}
 		}

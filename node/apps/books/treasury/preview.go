@@ -3,7 +3,6 @@ package treasury
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
@@ -85,9 +84,8 @@ func newRelevance(b *books.BookBalance, stored []*line) *relevance {
 }
 
 func (r *relevance) keep(t *book.Transaction, following int) bool {
-	imported := len(t.Ref) == lineRefLength && strings.HasPrefix(t.Ref, "b-")
 	plain := len(t.Moves) == 1 && !r.cards[t.Moves[0].To] && (t.Type == book.Donation || t.Type == book.Payment || t.Type == book.Fee)
-	if !imported || !plain || following < entriesLearned || r.named[t.Ref] || r.near[dayAmount{t.Date, t.Moves[0].Units}] {
+	if !isLineRef(t.Ref) || !plain || following < entriesLearned || r.named[t.Ref] || r.near[dayAmount{t.Date, t.Moves[0].Units}] {
 		return true
 	}
 	r.skipped = true

@@ -84,7 +84,7 @@ func Compare(ctx context.Context, t *Treasury, in Reconciling) (*Comparison, err
 
 	a := ix.own[at]
 	c := &Comparison{Earlier: books.ReconciliationsOf(check, a.BookAccount), balance: b}
-	r := reconciler{Comparison: c, ix: ix, account: a, aliases: a.id.Keys(), sign: books.SignOf(a.Class)}
+	r := reconciler{Comparison: c, ix: ix, account: a, sign: books.SignOf(a.Class)}
 	r.readEarlier()
 	if c.FirstGap, err = ix.firstGap(ctx, a); err != nil {
 		return nil, err
@@ -125,7 +125,6 @@ type reconciler struct {
 	*Comparison
 	ix      *bookIndex
 	account *ownAccount
-	aliases []string
 	sign    int64
 
 	reconciledTo book.Date       // the latest day that agrees, or once did
@@ -172,8 +171,6 @@ func (r *reconciler) useTypedBalance(date, balance string) error {
 	return nil
 }
 
-func (r *reconciler) hasLine(e *entry) bool { return e.link != nil || e.importedInto(r.aliases) }
-
 // compare decides which entries had cleared by the statement's day.
 func (r *reconciler) compare(ticks map[string]bool) {
 	var settledTo book.Date // entries that cleared by then are not offered again
@@ -182,10 +179,10 @@ func (r *reconciler) compare(ticks map[string]bool) {
 			settledTo = max(settledTo, a.Date)
 		}
 	}
-	hasStatements := len(r.account.stored) > 0 || slices.ContainsFunc(r.account.entries, r.hasLine)
+	hasStatements := len(r.account.stored) > 0 || slices.ContainsFunc(r.account.entries, r.account.hasLine)
 
 	for _, e := range r.account.entries {
-		date := e.statementDate(r.aliases)
+		date := r.account.statementDate(e)
 		item := OpenItem{Ref: e.ref, Date: e.date, Units: r.sign * e.units, Cleared: date != 0 && date <= r.Date}
 		if e.units == 0 || e.date > r.Date && !item.Cleared {
 			continue
@@ -193,7 +190,7 @@ func (r *reconciler) compare(ticks map[string]bool) {
 		r.Booked += item.Units
 
 		// A statement's date is a fact, unless the entry was given another one afterwards.
-		certain := e.link != nil || r.hasLine(e) && !e.amended && !e.noted
+		certain := e.link != nil || r.account.hasLine(e) && !e.amended && !e.noted
 		switch {
 		case item.Cleared && (certain || date <= settledTo || e.kind == book.Opening):
 		case certain:
@@ -227,7 +224,7 @@ func (r *reconciler) compare(ticks map[string]bool) {
 
 // wasSeen reports whether a statement or a person has already shown that an entry cleared.
 func (r *reconciler) wasSeen(e *entry) bool {
-	return e.noted || r.hasLine(e) || e.cleared <= r.reconciledTo && !r.changedSince[e.ref]
+	return e.noted || r.account.hasLine(e) || e.cleared <= r.reconciledTo && !r.changedSince[e.ref]
 }
 
 func (r *reconciler) addItem(e *entry, item OpenItem) {

@@ -28,6 +28,9 @@ func isLineRef(ref string) bool {
 	return len(ref) == lineRefLength && strings.HasPrefix(ref, "b-") && strings.Trim(ref[2:], "0123456789abcdef") == ""
 }
 
+// withoutSuffix returns a line's reference, given that of a version or a part of its transaction.
+func withoutSuffix(ref string) string { return ref[:min(len(ref), lineRefLength)] }
+
 // fields returns the texts from which a line's reference is derived.
 func (s *statement) fields(account string, l *bank.Line) []string {
 	return []string{account, l.Date.String(), s.out.Asset.Text(l.Units), l.Who, l.Text, strconv.Itoa(l.Alike)}
@@ -61,7 +64,7 @@ func (s *statement) joinFeed(read *bank.Statement, postings *books.BookStatement
 	s.in.Answers = maps.Clone(s.in.Answers)
 	for i, l := range s.lines {
 		s.join(l, pairs[i], byRef)
-		if e := s.account.byKey[l.ref]; e != nil && e.record.source == nil && byRef[l.ref] == nil { // a transfer
+		if e := s.account.byKey[l.ref]; e != nil && e.source == nil && byRef[l.ref] == nil { // a transfer
 			unrecorded.add(importRow{Ref: l.ref, Date: l.Date, Units: l.Units})
 			unrecorded.changed = true
 		}
@@ -80,7 +83,7 @@ func (s *statement) joinFeed(read *bank.Statement, postings *books.BookStatement
 		maps.DeleteFunc(s.out.unrecorded, func(ref string, _ bool) bool { return !listed[ref] })
 	}
 	s.replaceImport(file, byRef)
-	s.account.dropSettledQuestions(s.bookIndex, s.lines)
+	s.dropSettledQuestions(s.account, s.lines)
 	return nil
 }
 
@@ -98,7 +101,7 @@ func (s *statement) deriveReferences(feed map[string]*feedLine) error {
 
 	for _, l := range s.lines {
 		var candidates []string
-		for _, account := range s.aliases {
+		for _, account := range s.account.aliases {
 			candidates = append(candidates, s.deriver.Ref(s.fields(account, l.Line)...))
 		}
 		var skippedAs string
@@ -126,7 +129,7 @@ func (s *statement) deriveReferences(feed map[string]*feedLine) error {
 // describeFile returns the import of the file, with the references that its lines have so far.
 func (s *statement) describeFile(read *bank.Statement) *feedImport {
 	file := &feedImport{
-		source:  lineSource{Import: s.file.Import, Account: s.file.Account, Number: s.file.Number},
+		source:  s.file.withoutDefaults(),
 		rows:    make([]importRow, 0, len(s.lines)),
 		changed: true,
 	}
@@ -171,7 +174,7 @@ func (s *statement) join(l *line, p pairing, feed map[string]*feedLine) {
 
 	// Another payment may have had the same contents.
 	for n := 1; feed[l.ref] != nil; n++ {
-		l.ref = s.deriver.Ref(append(s.fields(s.aliases[0], l.Line), strconv.Itoa(n))...)
+		l.ref = s.deriver.Ref(append(s.fields(s.account.aliases[0], l.Line), strconv.Itoa(n))...)
 		l.Question = ""
 	}
 	if p.doubt != noDoubt && !s.in.Alike {

@@ -48,7 +48,7 @@ const maxRelated = 100
 // related returns the entries with the ID that a line refers to, or else those from its row.
 func (s *statement) related(l *line) (found []*entry) {
 	keysOf := func(e *entry) []string {
-		id, row := e.record.id, ""
+		id, row := e.id, ""
 		if of := cmp.Or(e.from, e.link); of != nil {
 			id = of.providerID()
 			row = of.rowKey()
@@ -153,7 +153,7 @@ func (s *statement) matchRefund(l *line, d *decision) {
 		switch {
 		case slices.Contains(related, e):
 			return sameID
-		case l.Related != "" && (e.record.id.ID != "" || e.from != nil && e.from.ID != ""):
+		case l.Related != "" && (e.id.ID != "" || e.from != nil && e.from.ID != ""):
 			return doubtful
 		case l.Kind != bank.KindRefund && e.date.AddDays(refundDays) < l.Date:
 			return likely
@@ -201,7 +201,7 @@ func (s *statement) matchRefund(l *line, d *decision) {
 	} else if !m.certain() {
 		s.assume(d, "it could refund several entries with this name, of which the latest is taken")
 	}
-	d.doubtAbout(DoubtSettles, e.ref, s.summary(e))
+	d.doubtAbout(DoubtSettles, e.ref, s.summary(s.account, e))
 	if m.grade > doubtful {
 		e.refunded += l.size()
 	}
@@ -225,13 +225,11 @@ func (s *statement) refundParts(l *line, e *entry, d *decision) {
 	} else {
 		d.ask("it seems to refund part of a split entry, so say which part it settles: " + strings.Join(choices, ", "))
 	}
-	d.doubtAbout(DoubtSettles, e.ref, s.summary(e))
+	d.doubtAbout(DoubtSettles, e.ref, s.summary(s.account, e))
 }
 
 // summary describes an entry for a person who compares a line with it.
-func (s *statement) summary(e *entry) string { return s.summaryIn(s.account, e) }
-
-func (ix *bookIndex) summaryIn(a *ownAccount, e *entry) string {
+func (ix *bookIndex) summary(a *ownAccount, e *entry) string {
 	about := ix.describe(e)
 	return describeLine(cmp.Or(about.Who, about.Text, e.other), e.date, a.Asset, e.units)
 }

@@ -44,7 +44,7 @@ func (ix *bookIndex) listDoubled(a *ownAccount) (all []DoubledEntry) {
 			Amount:   a.Asset.Text(e.units),
 			Ref:      e.ref,
 			Like:     like,
-			Said:     ix.summaryIn(a, e),
+			Said:     ix.summary(a, e),
 			Evidence: evidence,
 		})
 	}
@@ -54,7 +54,7 @@ func (ix *bookIndex) listDoubled(a *ownAccount) (all []DoubledEntry) {
 // describeOriginal describes the feed line that l may repeat.
 func (ix *bookIndex) describeOriginal(a *ownAccount, l *line) (ref, evidence string) {
 	if e := a.byKey[l.Repeats]; e != nil {
-		return e.ref, ix.summaryIn(a, e)
+		return e.ref, ix.summary(a, e)
 	}
 	if other := a.stored[l.Repeats]; other != nil {
 		return other.ref, describeLine(other.subject(), other.Date, a.Asset, other.Units)
@@ -64,7 +64,7 @@ func (ix *bookIndex) describeOriginal(a *ownAccount, l *line) (ref, evidence str
 
 // dropSettledQuestions drops the questions that need no answer any more: the other line is gone, or one file
 // lists both, so that they are two payments.
-func (a *ownAccount) dropSettledQuestions(ix *bookIndex, lines []*line) {
+func (ix *bookIndex) dropSettledQuestions(a *ownAccount, lines []*line) {
 	if !slices.ContainsFunc(lines, func(l *line) bool { return l.Repeats != "" }) {
 		return
 	}

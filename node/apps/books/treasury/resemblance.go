@@ -10,10 +10,6 @@ import (
 	"pyvnode/node/apps/books/bank"
 )
 
-// Two exports can word a payment so differently that several lines of one day and amount get the same
-// grade. Pairing those in the files' order would leave the real copy unquestioned, so the words that
-// they share decide.
-
 // resemblance scores two texts: two points for each word in common and, if there is one, a point for
 // each initial that fits another word. So "SMITH P" is closer to Pat Smith than to Sam Smith.
 func resemblance(a, b phrase) int {
@@ -48,15 +44,15 @@ func fittingInitials(short, full phrase) (n int) {
 
 func isInitial(word string) bool { return utf8.RuneCountInString(word) == 1 }
 
-// closest is like [best], but among inexact candidates it prefers the one that resembles the line most.
-func closest[T any](l *line, candidates []T, gradeOf func(T) grade, textOf func(T) phrase) (m match[T]) {
-	for i, c := range candidates {
-		next := match[T]{found: candidates[i : i+1], grade: gradeOf(c)}
+// closestEntry is like [best], but among inexact candidates it prefers the one that resembles the line most.
+func (ix *bookIndex) closestEntry(l *line, candidates []*entry, gradeOf func(*entry) grade) (m match[*entry]) {
+	for i, e := range candidates {
+		next := match[*entry]{found: candidates[i : i+1], grade: gradeOf(e)}
 		if next.grade == unrelated || next.grade < m.grade {
 			continue
 		}
 		if next.grade < exact {
-			next.score = resemblance(l.said, textOf(c))
+			next.score = resemblance(l.said, ix.entryText(e))
 		}
 
 		tied := next.grade == m.grade
@@ -78,9 +74,6 @@ func (ix *bookIndex) entryText(e *entry) phrase {
 	if e.said == "" {
 		details := ix.describe(e)
 		e.said = phraseOf(details.Who, details.Text)
-	}
-	if e.link != nil {
-		return e.said + e.link.said
 	}
 	return e.said
 }

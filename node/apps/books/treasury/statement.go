@@ -140,7 +140,6 @@ type statement struct {
 	once    bool           // answers do not become rules
 	bookID  string
 	account *ownAccount
-	aliases []string // the account's IDs
 	others  []*ownAccount
 	funds   []fundName
 	lines   []*line
@@ -177,7 +176,6 @@ func (ix *bookIndex) newStatement(a *ownAccount, in Importing, d *vault.Deriver)
 		deriver:   d,
 		bookID:    ix.balance.ID.String(),
 		account:   a,
-		aliases:   a.id.Keys(),
 		funds:     fundNames(ix.balance.Funds),
 		ruleSet:   newRuleSet(ix.rules.All(), a.Label),
 		originals: originals{all: slices.Clip(a.entries)},

@@ -188,7 +188,7 @@ func (s *statement) matchOtherEnd(l *line, d *decision) {
 		d.fundKnown = true
 	}
 	d.ask("its other end seems to be booked as a " + string(end.entry.kind) + " in " + end.account.Label + ". Confirm the transfer to correct that transaction" + caution)
-	d.doubtAbout(DoubtTransfer, end.ref(), s.summary(end.entry))
+	d.doubtAbout(DoubtTransfer, end.ref(), s.summary(s.account, end.entry))
 }
 
 func (s *statement) endText(end otherEnd) (party string, said phrase) {
