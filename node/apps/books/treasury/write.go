@@ -161,6 +161,9 @@ func (s *statement) write(ctx context.Context, p problem.Progress) error {
 			l.LeftOut = ""
 		case told.By != "":
 			l.LeftOut = leftOutForGood
+			if l.Question == leftOutBefore { // it is answered
+				l.Question = ""
+			}
 		case l.earlier != nil: // a plan omits it, which changes nothing
 			continue
 		default:
