@@ -273,14 +273,18 @@ func (c *balanceCheck) compare(file *feedImport, since book.Date) *ComparedHeld 
 		}
 		return held
 	}
-	if held := explain(); held.Explained() {
-		return held
+	asListed := explain()
+	if asListed.Explained() {
+		return asListed
 	}
 
 	all.booked += later.booked
 	all.unbooked += later.unbooked
 	all.doubtful += later.doubtful
-	return explain()
+	if wholeDay := explain(); wholeDay.Explained() {
+		return wholeDay
+	}
+	return asListed
 }
 
 // lacksOpening reports whether the account held money before a file, while the book has nothing earlier.

@@ -86,3 +86,11 @@ func TestExplainedDifferencesAreNoGaps(t *testing.T) {
 	}
 	y.expectGaps("")
 }
+
+func TestGapOmitsLaterLinesOfItsDay(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.script("Bank", balanceHeadings+"2025-03-01,Kim King,20,50\n2025-03-02,Leo Lane,5,55\n")
+	y.review("Bank", statementHeadings+"2025-03-02,Ida Voss,,4\n2025-03-03,Tom Reed,,1\n")
+	y.expectGaps("2025-03-02 30.00")
+}
