@@ -171,7 +171,7 @@ txn_2,2025-06-23 10:00:00,gbp,-44.00,0.00,-44.00,payout,,
   await page.getByRole("row", { name: "Selby Glazing" }).getByText("Attached").waitFor();
 
   await upload(page, "Bank", "date,payee,description,amount,balance\n2025-06-24,Stripe,payout,44.00,2074.60\n2025-11-30,Ben Okafor,twine,-4.60,2070.00\n");
-  await page.getByText("lines that are left out or waiting").waitFor();
+  await page.getByText("So has the book, counting the lines that are waiting or left out").waitFor();
   await openWaiting(page);
   await answerAll(page);
   await allAccounts(page);

@@ -1,7 +1,9 @@
 // Two months of statements: the first teaches the register, and the second is booked and reconciled in few clicks.
 import assert from "node:assert/strict";
+import { writeFile } from "node:fs/promises";
+import path from "node:path";
 import { test } from "node:test";
-import { choose, fill, openWaiting, press, tab, upload, waitingLine, write } from "./bookkeeping.mjs";
+import { answerAll, choose, fill, openWaiting, press, tab, upload, waitingLine, write } from "./bookkeeping.mjs";
 import { login, looked, meter, open, picture, visitor } from "./browser.mjs";
 import { found, user } from "./nodes.mjs";
 
@@ -18,8 +20,9 @@ function statement(month, balance, lines) {
   return `date,payee,description,amount,balance\n${rows.join("\n")}\n`;
 }
 
-test("a later month of 27 lines with three new names takes at most 25 clicks, including reconciliation", async (t) => {
-  const network = await found("Relief", ["Relief", "Board"]);
+/** Starts a network, and a book with 100.00 in the bank. Both end with the test. */
+async function startBook(t, parties) {
+  const network = await found("Relief", parties);
   t.after(() => network.end());
   const browser = await open();
   t.after(() => browser.close());
@@ -33,6 +36,11 @@ test("a later month of 27 lines with three new names takes at most 25 clicks, in
   await page.goto(new URL("books/new", node.ready.web).href);
   await fill(page, { "Name of the book": "Relief", Currency: "GBP", "Money in the bank": "100", "On this date": "2024-12-31" });
   await press(page, "Start the book");
+  return { home: network.home, node, page, used };
+}
+
+test("a later month of 27 lines with three new names takes at most 25 clicks, including reconciliation", async (t) => {
+  const { node, page, used } = await startBook(t, ["Relief", "Board"]);
   await tab(page, "Funds and accounts");
   await choose(page, "Add a fund");
   await page.getByLabel("Restricted").check();
@@ -119,4 +127,53 @@ test("a later month of 27 lines with three new names takes at most 25 clicks, in
     await page.getByRole("row", { name: /All 2 lines.*30.00.*1.00/ }).waitFor();
     assert.equal(await page.getByLabel("Díj").isVisible(), false);
   });
+});
+
+test("overlapping statements show their gap, their question and their doubled entry", async (t) => {
+  const { home, node, page } = await startBook(t, ["Relief"]);
+  await tab(page, "To do");
+  const book = page.url().replace("/inbox", "");
+
+  // A command books a payment whose date the bank has changed, so it is in the book twice.
+  const passphrase = path.join(home, "passphrase");
+  const file = path.join(home, "march.csv");
+  await writeFile(passphrase, "a well for every village", { mode: 0o600 });
+  for (const day of [14, 16]) {
+    await writeFile(file, `date,payee,amount,balance\n2025-03-13,Ida Marsh,50,150\n2025-03-${day},Parish Hall,-20,130\n2025-03-18,Tom Reed,5,135\n`);
+    await node.json("book", "import", "Relief", file, "--account", "Bank", "--passphrase-file", passphrase);
+  }
+
+  await page.goto(book);
+  await upload(page, "Bank", "date,payee,amount\n2025-03-18,Una Hale,5\n2025-03-19,Ben Doyle,-8\n");
+  await openWaiting(page);
+  await waitingLine(page, "Una Hale").getByText("Do you have this line already?").waitFor();
+  await looked(page, "feed-question");
+
+  await tab(page, "To do");
+  await page.getByText("has 20.00 GBP more than the book").waitFor();
+  await page.getByRole("heading", { name: "1 entry may be in the book twice" }).waitFor();
+  await looked(page, "feed-to-do");
+  await choose(page, "Compare that day");
+  await looked(page, "feed-compare");
+  await page.goBack();
+  await press(page, "It is the same: cancel this entry");
+  await page.getByText("in the book twice").waitFor({ state: "detached" });
+  assert.equal(await page.getByText("than the book").count(), 0);
+
+  await page.goto(`${book}/register`);
+  await answerAll(page);
+  await upload(page, "Bank", "date,payee,amount,balance\n2025-03-20,Ida Marsh,10,137\n2025-03-21,Parish Hall,-7,130\n");
+  await page.getByText("So has the book, counting the lines that are waiting or left out").waitFor();
+  await looked(page, "feed-preview");
+
+  // April's statement is missing.
+  await page.goto(book);
+  await upload(page, "Bank", "date,payee,amount,balance\n2025-05-20,Ida Marsh,10,510\n2025-05-21,Parish Hall,-7,503\n");
+  await page.getByText("Something outside this statement").waitFor();
+  await looked(page, "feed-preview-gap");
+  await openWaiting(page);
+  await answerAll(page);
+  await choose(page, "Reconcile");
+  await page.getByText("They last agreed on 18 March").waitFor();
+  await looked(page, "feed-reconcile");
 });
