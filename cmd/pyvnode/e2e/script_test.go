@@ -59,7 +59,7 @@ func runProgram() { os.Exit(rootcmd.Main("0.0.0+test", "")) }
 // longScripts are left to "make test-long". They start many nodes or commands, and a shorter script
 // covers the same subject.
 var longScripts = []string{
-	"backuprotation", "bookreceipts", "booktwo", "carry", "conflict", "earlier",
+	"backuprotation", "bookfeed", "bookreceipts", "booktwo", "carry", "conflict", "earlier",
 	"electiondesktop", "electionmove", "electionoriginal", "electionrefused", "electionroll", "electionsole",
 	"electionties", "forms", "handover", "keyshares", "legacyexport", "legacysync", "meetingtopics",
 	"peerlist", "privatepeers", "reach", "restoreauditor", "restorereport", "stolenkey", "succession",

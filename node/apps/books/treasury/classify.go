@@ -286,7 +286,7 @@ func (s *statement) decide(l *line, rules ruleSet) decision {
 			s.transferFunds(l, &d)
 		}
 	}
-	if d.by == ByFallback && s.in.Review {
+	if d.by == ByFallback && s.in.Review && l.Question != detailsErased {
 		d.ask(noRule)
 	}
 	d.ask(l.Question)
