@@ -43,14 +43,11 @@ func (c Condition) validate(kind string) error {
 
 	// Logs restart in each network, so ORIGIN/SEQ could name another record than the caller has seen.
 	if ref, err := records.ParseReference(c.Newest); err != nil || ref.Place == nil || strings.Count(c.Newest, "/") != 2 {
-		return badNewest(c.Newest)
+		return usageError(
+			fmt.Sprintf("the condition's newest record %q is not of the form NETWORK/ORIGIN/SEQ", record.Shorten(c.Newest)),
+			"give the ref from the result of a put, or from the key's history")
 	}
 	return nil
-}
-
-func badNewest(ref string) error {
-	return usageError(fmt.Sprintf("the condition's newest record %q is not of the form NETWORK/ORIGIN/SEQ", record.Shorten(ref)),
-		"give the ref from the result of a put, or from the key's history")
 }
 
 // holds reports whether a valid condition is true of the newest record, which is nil if there is none.

@@ -245,3 +245,22 @@ func TestWriterWithoutAGuardNeverIgnoresACondition(t *testing.T) {
 		t.Errorf("got %+v, %v", out, err)
 	}
 }
+
+func TestNullConditionIsRefused(t *testing.T) {
+	t.Parallel()
+	p := newKeyedParty(t, ledgertest.Genesis(t, ledgertest.Doc("alice")), "alice")
+	put := func(condition string) error {
+		text := `{"kind": "order", "key": "17", "time": "2026-11-22T08:00:00Z", "json": 1` + condition + `}`
+		var req intake.PutRequest
+		nodetest.Must(t, intake.DecodeRequest([]byte(text), &req))
+		_, err := p.writer.Put(t.Context(), req)
+		return err
+	}
+
+	for _, value := range []string{`null`, `""`, `"\u00ff"`, "\"\xff\""} {
+		if err := put(`, "if_newest": ` + value); err == nil || p.commits.Load() > 0 {
+			t.Fatalf("if_newest %q: the record was stored", value)
+		}
+	}
+	nodetest.Must(t, put(""))
+}

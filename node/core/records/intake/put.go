@@ -39,13 +39,24 @@ type PutRequest struct {
 	// IfAbsent stores the record only if this party has none with its kind and key yet.
 	IfAbsent bool `json:"if_absent,omitempty"`
 	// IfNewest stores the record only if this party's newest one with its kind and key is at this place,
-	// given as NETWORK/ORIGIN/SEQ.
+	// given as NETWORK/ORIGIN/SEQ. A record with an empty or null value is refused.
 	IfNewest *string `json:"if_newest,omitempty"`
 }
 
 // DecodeRequest decodes JSON into req, and rejects unknown fields.
 func DecodeRequest(text []byte, req *PutRequest) error {
+	// A program that found no newest record may send "if_newest": null, which must not drop its
+	// condition. Decoding null clears the pointer, while an omitted field leaves this marker in it.
+	const omitted = "\xff" // decoded JSON is always valid UTF-8
+	req.IfNewest = new(omitted)
 	err := jsonlimit.UnmarshalStrict(text, req)
+	switch {
+	case req.IfNewest == nil:
+		req.IfNewest = new("") // which check rejects
+	case *req.IfNewest == omitted:
+		req.IfNewest = nil
+	}
+
 	if bad, ok := errors.AsType[*time.ParseError](err); ok {
 		return fmt.Errorf("the time %q is not in RFC 3339 with a time zone, such as 2026-11-22T18:00:00Z", record.Shorten(bad.Value))
 	}
@@ -101,7 +112,7 @@ func (req *PutRequest) check() error {
 	case conditional && req.Key == "" && req.Header == nil && req.Record == nil: // those two can hold a key's hash
 		return usageError("a condition requires a key", "give the key and the time")
 	case req.IfNewest != nil && *req.IfNewest == "":
-		return badNewest("")
+		return usageError("if_newest is empty or null", "to require that there is no record yet, give if_absent")
 	}
 	return nil
 }
