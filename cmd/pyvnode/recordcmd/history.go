@@ -4,15 +4,18 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/client"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/keyindex"
 	"pyvnode/node/core/records/ledgerapi"
+	"pyvnode/node/core/tlog/cosign"
 	"pyvnode/node/frontend/localapi"
 )
 
@@ -59,8 +62,10 @@ func showHistory(ctx context.Context, a *cli.App, req ledgerapi.HistoryRequest) 
 	stopped := func(r *records.Reader) error {
 		index := keyindex.New(r, a.Config.Data(), a.Log)
 		defer index.Close()
+
+		covered := cosign.SavedCoverage(r.Store(), filepath.Join(a.Config.Data(), datadir.CheckpointsFile))
 		return printHistory(a, req, func(req ledgerapi.HistoryRequest) (*ledgerapi.HistoryPage, error) {
-			return ledgerapi.History(ctx, index, req)
+			return ledgerapi.History(ctx, index, req, covered)
 		})
 	}
 	return a.WithSource(ctx, cli.Source{}, running, stopped)

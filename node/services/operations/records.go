@@ -41,7 +41,7 @@ var (
 		})
 	History = define(Spec{Socket: "/v1/history"},
 		func(ctx context.Context, _ *call, s *ledgerapi.Service, in ledgerapi.HistoryRequest) (*ledgerapi.HistoryPage, error) {
-			return ledgerapi.History(ctx, s.Keys, in)
+			return ledgerapi.History(ctx, s.Keys, in, nil)
 		})
 	Follow = define(Spec{MaxBody: follow.MaxCursor + smallBody},
 		func(ctx context.Context, _ *call, s *ledgerapi.Service, in ledgerapi.FollowRequest) (*follow.Page, error) {

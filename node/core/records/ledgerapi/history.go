@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
 	"pyvnode/node/core/records"
@@ -35,8 +36,14 @@ type HistoryPage struct {
 	Next string         `json:"next,omitempty"` // the cursor of the following page; omitted on the last one
 }
 
+// Coverage reports whether a cosigned checkpoint covers an entry of the current network.
+type Coverage func(context.Context, store.Ref) bool
+
 // History returns a page of the records that any party has put with a key, in any network of the chain.
-func History(ctx context.Context, index *keyindex.Index, req HistoryRequest) (*HistoryPage, error) {
+//
+// Without a running node, computing a record's state reads the whole ledger. That is skipped for the
+// records that covered accepts. It may be nil.
+func History(ctx context.Context, index *keyindex.Index, req HistoryRequest, covered Coverage) (*HistoryPage, error) {
 	if err := req.check(); err != nil {
 		return nil, err
 	}
@@ -62,7 +69,7 @@ func History(ctx context.Context, index *keyindex.Index, req HistoryRequest) (*H
 		if last, err = m.Read(ctx); err != nil {
 			return nil, err
 		}
-		row, err := describe(ctx, index.Reader(), m, last)
+		row, err := describe(ctx, index.Reader(), m, last, covered)
 		if err != nil {
 			return nil, fmt.Errorf("entry %v: %w", m, err)
 		}
@@ -87,9 +94,10 @@ func (req *HistoryRequest) check() error {
 }
 
 // describe returns a matching entry with its state.
-func describe(ctx context.Context, r *records.Reader, m keyindex.Match, e *ledger.Entry) (client.Entry, error) {
+func describe(ctx context.Context, r *records.Reader, m keyindex.Match, e *ledger.Entry, covered Coverage) (client.Entry, error) {
 	disputed := m.In.Store().Disputed(m.Ref())
-	if records.IsFinal(ctx, r, records.Ended(m.In), m.Ref()) {
+	cosigned := covered != nil && m.In == r && covered(ctx, m.Ref())
+	if cosigned || records.IsFinal(ctx, r, records.Ended(m.In), m.Ref()) {
 		return follow.EntryOf(e, client.Confirmed, disputed)
 	}
 

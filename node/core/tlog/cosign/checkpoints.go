@@ -47,7 +47,7 @@ func (s *Service) newCheckpoints(in *store.Store, files Files) *Checkpoints {
 		service:   s,
 		store:     in,
 		genesis:   in.Genesis(),
-		kept:      &kept{store: in, file: files.Kept, logs: map[ledger.Origin]*keptCheckpoint{}},
+		kept:      newKept(in, files.Kept),
 		last:      &signedSizes{file: files.Signed, rules: &in.Genesis().Rules},
 		gathering: make(chan struct{}, 1),
 	}

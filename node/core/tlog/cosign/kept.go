@@ -43,6 +43,23 @@ type keptFile struct {
 	Checkpoints [][]byte `json:"checkpoints"`
 }
 
+func newKept(s *store.Store, file string) *kept {
+	return &kept{store: s, file: file, logs: map[ledger.Origin]*keptCheckpoint{}}
+}
+
+// SavedCoverage reads the checkpoints that a stopped node has saved in file. The returned function
+// reports whether one covers an entry of s, which proves that the entry is confirmed.
+//
+// A fork can take a confirmation back, so nothing is covered if s has evidence of one. A file that
+// cannot be read covers nothing either, as it is only a cache.
+func SavedCoverage(s *store.Store, file string) func(context.Context, store.Ref) bool {
+	k := newKept(s, file)
+	usable := len(s.Evidence()) == 0 && k.load() == nil
+	return func(ctx context.Context, at store.Ref) bool {
+		return usable && k.covering(ctx, at.Origin, at.Seq) != nil
+	}
+}
+
 // load reads the file, and skips checkpoints that lack a quorum's signatures.
 func (k *kept) load() error {
 	if k.file == "" {
