@@ -444,7 +444,7 @@ type Since struct {
 	AtStart bool      `json:"at_start,omitempty"` // already true when this node started, possibly long before
 }
 
-// Silent returns the other cosigners that have had unvouched events of members or cosigners for at
+// Silent returns the other cosigners that have left an event of a member or cosigner unvouched for at
 // least the given duration. It uses only the local clock.
 func (l *Ledger) Silent(now time.Time, during time.Duration) (silent []Silent) {
 	l.mu.RLock()
@@ -466,8 +466,8 @@ func (l *Ledger) Confirmed(o ledger.Origin) time.Time {
 	return l.seen.confirmed[o].at
 }
 
-// CutOff returns since when this node has had events that no other cosigner vouches for. ok is
-// false if there are none.
+// CutOff returns since when no other cosigner has vouched for any more of this node's events. ok is
+// false if one of them vouches for all.
 func (l *Ledger) CutOff() (since Since, ok bool) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
@@ -478,12 +478,23 @@ func (l *Ledger) CutOff() (since Since, ok bool) {
 type observations struct {
 	began     time.Time
 	looked    time.Time
+	lags      map[ledger.Origin]logLags // by log
 	silent    map[ledger.Origin]time.Time
 	confirmed map[ledger.Origin]confirmedTo
 	cutOff    time.Time
 }
 
 func (s *observations) since(at time.Time) Since { return Since{at.UTC(), !at.After(s.began)} }
+
+// logLags has the lag of each cosigner that does not vouch for all events of a log.
+type logLags map[ledger.Origin]lag
+
+// lag is a cosigner's oldest unvouched event in a log. The clock restarts when that event changes,
+// because even a healthy cosigner is always a little behind a busy log.
+type lag struct {
+	seq   uint64
+	since time.Time
+}
 
 type confirmedTo struct {
 	entries uint64
@@ -502,6 +513,8 @@ func (l *Ledger) review(now time.Time) time.Time {
 		return next
 	}
 	l.seen.looked, l.seen.began = now, earlier(l.seen.began, now)
+
+	lags := map[ledger.Origin]logLags{l.own: l.lagsOf(l.own, now)}
 	silent := map[ledger.Origin]time.Time{}
 	for i := range l.held.Frontier {
 		o := l.held.Frontier[i].Origin
@@ -512,22 +525,53 @@ func (l *Ledger) review(now time.Time) time.Time {
 		if was := l.seen.confirmed[o]; log.Confirmed > was.entries {
 			l.seen.confirmed[o] = confirmedTo{log.Confirmed, now}
 		}
-		for _, cosigner := range l.rules.Cosigners {
-			if _, ok := silent[cosigner]; ok {
-				continue
-			}
-			if _, ok := l.counter.Unvouched(cosigner, o, log.Entries); ok {
-				silent[cosigner] = earlier(l.seen.silent[cosigner], now)
+
+		lags[o] = l.lagsOf(o, now)
+		for cosigner, lag := range lags[o] {
+			if since, ok := silent[cosigner]; !ok || lag.since.Before(since) {
+				silent[cosigner] = lag.since
 			}
 		}
 	}
+
+	l.seen.lags = lags
 	l.seen.silent = silent
-	alone := time.Time{}
-	if n := l.held.Undisputed(l.own); n > 0 && l.others() > 0 && !l.vouchedByOther(n) {
-		alone = earlier(l.seen.cutOff, now)
-	}
-	l.seen.cutOff = alone
+	l.seen.cutOff = l.cutOffSince(lags[l.own])
 	return time.Time{}
+}
+
+// lagsOf returns the current lags of a log. Those that the last review saw keep their times.
+func (l *Ledger) lagsOf(o ledger.Origin, now time.Time) logLags {
+	lags := logLags{}
+	entries := l.held.Undisputed(o)
+	for _, cosigner := range l.rules.Cosigners {
+		seq, behind := l.counter.Unvouched(cosigner, o, entries)
+		if !behind {
+			continue
+		}
+		current, known := l.seen.lags[o][cosigner]
+		if !known || current.seq != seq {
+			current = lag{seq: seq, since: now}
+		}
+		lags[cosigner] = current
+	}
+	return lags
+}
+
+// cutOffSince returns when the last of the other cosigners stopped vouching for this node's log. It
+// returns the zero time if one of them is up to date, or if there are none.
+func (l *Ledger) cutOffSince(own logLags) (since time.Time) {
+	for _, cosigner := range l.rules.Cosigners {
+		lag, behind := own[cosigner]
+		switch {
+		case cosigner == l.own:
+		case !behind:
+			return time.Time{}
+		case lag.since.After(since):
+			since = lag.since
+		}
+	}
+	return since
 }
 
 func earlier(was, now time.Time) time.Time {
@@ -535,26 +579,4 @@ func earlier(was, now time.Time) time.Time {
 		return now
 	}
 	return was
-}
-
-// others returns how many cosigners there are besides this node.
-func (l *Ledger) others() int {
-	n := len(l.rules.Cosigners)
-	if l.counter.Cosigns(l.own) {
-		n--
-	}
-	return n
-}
-
-// vouchedByOther reports whether another cosigner vouches for all events of this node.
-func (l *Ledger) vouchedByOther(entries uint64) bool {
-	for _, cosigner := range l.rules.Cosigners {
-		if cosigner == l.own {
-			continue
-		}
-		if _, ok := l.counter.Unvouched(cosigner, l.own, entries); !ok {
-			return true
-		}
-	}
-	return false
 }

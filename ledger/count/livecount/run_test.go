@@ -294,6 +294,33 @@ func TestAway(t *testing.T) {
 	})
 }
 
+// Under steady writing, the newest record always lacks its vouchers. That is no sign of an outage.
+func TestBusyNetworkHasNoSilentCosigners(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		all := names(2)
+		n, stop := start(t, cosigned(t, 2, all...), 400*time.Millisecond, all...)
+		defer stop()
+
+		number := 0
+		writeSteadily := func() (silent, cutOff bool) {
+			for end := time.Now().Add(5 * after); time.Now().Before(end); number++ {
+				n.put(0, number)
+				time.Sleep(300 * time.Millisecond)
+			}
+			since, ok := n.live[0].CutOff()
+			return len(n.live[0].Silent(time.Now(), 4*after)) > 0, ok && time.Since(since.At) >= 4*after
+		}
+
+		if silent, cutOff := writeSteadily(); silent || cutOff {
+			t.Errorf("while the other cosigner keeps up: silent is %v, and cut off is %v", silent, cutOff)
+		}
+		n.setAway(1, true)
+		if silent, cutOff := writeSteadily(); !silent || !cutOff {
+			t.Errorf("while the other cosigner is offline: silent is %v, and cut off is %v", silent, cutOff)
+		}
+	})
+}
+
 // TestStrangers: however many strangers write in an open network, a cosigner writes no more about
 // all of them together than one witness entry at a time, what a named origin writes is confirmed in
 // time, and theirs is in the end. PYVNODE_STRANGERS is how many there are.
