@@ -76,6 +76,7 @@ func TestAnotherUserGetsNothingOfAForm(t *testing.T) {
 	_, err := s.Users.ChangeRoles(t.Context(), "petra", users.Officer, 0)
 	nodetest.Must(t, err)
 
+	s.browser = s.Browser() // the cookies are gone, so only the form knows its author
 	page := s.Post(s.browser, "/votes/new", s.fields...).Want(t, http.StatusUnauthorized)
 	asPetra := page.FilledForm(t, "login-name", "petra", "login-password", webtest.Password, "login-code", code())
 	if to := s.Post(s.browser, "/votes/new", asPetra...).Want(t, http.StatusSeeOther).Header.Get("Location"); to != "/" {
@@ -83,8 +84,21 @@ func TestAnotherUserGetsNothingOfAForm(t *testing.T) {
 	}
 
 	// Olga's tab is still open, and now has Petra's cookie.
-	s.Post(s.browser, "/votes/new", append(s.fields, "login-author", "olga")...).Want(t, http.StatusUnauthorized, `name="login-name" value="olga"`)
+	s.Post(s.browser, "/votes/new", s.fields...).Want(t, http.StatusUnauthorized, `name="login-name" value="olga"`)
+
+	// Petra was the browser's last user, which does not make the form hers.
+	s.Post(s.browser, "/logout").Want(t, http.StatusSeeOther)
+	s.Post(s.browser, "/votes/new", s.fields...).Want(t, http.StatusUnauthorized, `name="login-author" value="olga"`)
 	s.wantDrafts(t, 0)
+}
+
+func TestFormWithoutAnAuthorIsNotCarried(t *testing.T) {
+	t.Parallel()
+	s := newInterrupted(t)
+	page := s.Post(s.Browser(), "/votes/new", "title", typedTitle, "login-name", "olga", "login-password", webtest.Password, "login-code", s.code())
+	if page.Want(t, http.StatusUnauthorized); strings.Contains(page.Text, typedTitle) {
+		t.Error("the page has the text")
+	}
 }
 
 func TestExpiredLoginAsksForAFileAgain(t *testing.T) {

@@ -103,7 +103,7 @@ func (x *Exchange) ShowPageAs(status int, name string, data any) error {
 	h.Set("Content-Type", "text/html; charset=utf-8")
 	h.Set("Content-Language", x.Language)
 	x.Answer.WriteHeader(status)
-	_, _ = x.Answer.Write(out.Bytes()) // the client may be gone
+	_, _ = x.Answer.Write(x.nameAuthor(out.Bytes())) // the client may be gone
 	return nil
 }
 

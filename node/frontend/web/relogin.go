@@ -5,11 +5,13 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"html"
 	"io"
 	"mime"
 	"mime/multipart"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 
 	"pyvnode/node/base/access/users"
@@ -47,7 +49,7 @@ var secretLabels = map[string]string{
 type reloginForm struct {
 	loginForm
 	Path      string
-	Author    string // empty if unknown
+	Author    string
 	Problem   *problem.Problem
 	Multipart bool
 	Fields    url.Values
@@ -62,13 +64,28 @@ type chosenFile struct{ Field, Name string }
 // errOtherUser is returned if the login was good, but not that of the form's author.
 var errOtherUser = errors.New("another user has logged in")
 
+// postForm matches the start tag of a form that is posted. Users' text cannot match, because templates
+// escape its angle brackets.
+var postForm = regexp.MustCompile(`<form\s[^>]*\bmethod="post"[^>]*>`)
+
+// nameAuthor adds the current user's name to each form of a page. Doing it here covers every template,
+// and needs neither scripts nor a cookie, which a later login would replace.
+func (x *Exchange) nameAuthor(page []byte) []byte {
+	if !x.LoggedIn() {
+		return page
+	}
+	field := `<input type="hidden" name="` + authorField + `" value="` + html.EscapeString(x.User.Name) + `">`
+	return postForm.ReplaceAllFunc(page, func(tag []byte) []byte { return []byte(string(tag) + field) })
+}
+
 // isForm reports whether the request submits a page's form that needs a login.
 func (x *Exchange) isForm() bool {
 	return x.Method == http.MethodPost && x.server.sessions != nil && !x.route.Open && !x.isAPI()
 }
 
 // ensureAuthor reports whether a form's author is logged in, or logs in with this request. If not, it
-// has answered with a page.
+// has answered with a page, or returns an error. A form whose author is unknown is never carried over
+// a login, because anybody could then claim it.
 func (x *Exchange) ensureAuthor() (ok bool, err error) {
 	loggedIn, err := x.authenticate()
 	if err != nil {
@@ -88,6 +105,9 @@ func (x *Exchange) ensureAuthor() (ok bool, err error) {
 	}
 
 	form := reloginForm{Path: x.URL.RequestURI(), Author: cmp.Or(author, x.lastUser())}
+	if form.Author == "" {
+		return false, errLoginNeeded
+	}
 	form.Name = cmp.Or(given.Get(nameField), form.Author)
 	if !given.Has(passwordField) {
 		return false, x.showRelogin(form)
@@ -111,7 +131,7 @@ func (x *Exchange) logInAgain(author string, given url.Values) error {
 	if err == nil {
 		err = x.startSession(u)
 	}
-	if err == nil && author != "" && u.Name != author {
+	if err == nil && u.Name != author {
 		return errOtherUser
 	}
 	return err

@@ -136,7 +136,7 @@ func (s *sessions) start(x *Exchange, u users.User) error {
 }
 
 // lastUserSuffix ends the name of the cookie that says who last logged in with a browser. It outlives the
-// session, and proves nothing: it only says whose password an interrupted form needs.
+// session, and proves nothing: it only says who sent a request that does not name its author.
 const lastUserSuffix = "-user"
 
 // lastUser returns the name in that cookie, or "".

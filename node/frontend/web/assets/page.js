@@ -15,8 +15,8 @@ if (code && location.hash.length > 1) {
 const typed = code?.closest('[data-hide-when-filled]');
 if (typed && code.value) typed.hidden = true; // nobody has to see it
 
-// A form says to whom it was shown. If the login ends, or somebody else logs in in another tab, the node
-// asks for that user's password before it takes the form.
+// The node writes into each form of a page to whom it was shown. Live updates are shared between users,
+// so a form that arrives in one gets the name here.
 const user = document.querySelector('main')?.dataset.user;
 document.addEventListener('submit', ({ target: form }) => {
   if (!user || form.getAttribute('method') !== 'post' || form.querySelector('[name=login-author]')) return;
