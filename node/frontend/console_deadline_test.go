@@ -1,6 +1,7 @@
 package frontend_test
 
 import (
+	"errors"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -11,8 +12,10 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/node"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/core/backup"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/reach"
+	"pyvnode/node/maintenance/recovery"
 	"pyvnode/node/nodetest"
 )
 
@@ -66,8 +69,7 @@ func TestOutageHoldsBackTheClosing_Long(t *testing.T) {
 
 	l.restart(func() {
 		letDeadlinesPass(t, l.Dir, strings.TrimPrefix(counted, "/elections/"), "Desk", command.Title)
-		lastSeen := []byte(`{"uptime": {"seen": "` + time.Now().Add(-time.Hour).Format(time.RFC3339) + `"}}`)
-		nodetest.Must(t, os.WriteFile(filepath.Join(l.Dir, reach.StateFile), lastSeen, 0o600))
+		backdateLastRun(t, l.Dir)
 	})
 
 	// The scheduler takes the ballots in order, so it has seen the other two once it closes the last.
@@ -88,6 +90,61 @@ func TestOutageHoldsBackTheClosing_Long(t *testing.T) {
 
 	l.Post(l.officer, counted+"/do/closing", l.page(counted+"/do/closing").FilledForm(t, "sure", "yes")...).Want(t, http.StatusSeeOther)
 	l.WaitFor(l.officer, counted, "Nobody is elected.")
+}
+
+func TestHeldClosingSurvivesARestartAndARestore_Long(t *testing.T) {
+	t.Parallel()
+	l := newLaptop(t)
+	ballot := lastPage(t, l.open(l.draft("cards", "paper", "closes", "2099-01-18T20:00")))
+	wantHeld := func(after string) {
+		t.Helper()
+		if s := l.statusOf(ballot); !s.ClosingHeld || s.Phase != election.PhaseOpen {
+			t.Fatalf("after %s, held is %v and the phase is %q", after, s.ClosingHeld, s.Phase)
+		}
+		l.page(ballot, "Extend the deadline", "Count the votes now")
+	}
+
+	l.restart(func() {
+		letDeadlinesPass(t, l.Dir, strings.TrimPrefix(ballot, "/elections/"))
+		backdateLastRun(t, l.Dir)
+	})
+	wantHeld("the outage")
+
+	l.restart(func() {})
+	wantHeld("a restart")
+
+	l.restart(func() { replaceByBackup(t, l.Dir) })
+	wantHeld("a restore")
+}
+
+// backdateLastRun makes a stopped node believe that it has been off for an hour.
+func backdateLastRun(t *testing.T, data string) {
+	t.Helper()
+	lastSeen := []byte(`{"uptime": {"seen": "` + time.Now().Add(-time.Hour).Format(time.RFC3339) + `"}}`)
+	nodetest.Must(t, os.WriteFile(filepath.Join(data, reach.StateFile), lastSeen, 0o600))
+}
+
+// replaceByBackup backs up a stopped node, deletes its data directory, and restores it.
+func replaceByBackup(t *testing.T, data string) {
+	t.Helper()
+	const passphrase = "four words of a friend"
+	disk := filepath.Join(t.TempDir(), "backup")
+
+	n, err := node.OpenForReading(t.Context(), node.Options{Data: data})
+	nodetest.Must(t, err)
+	_, err = recovery.Backup(t.Context(), n.Reader, recovery.BackupOptions{
+		Dir:     disk,
+		Data:    data,
+		Options: backup.Options{Passphrase: passphrase, WorkFactor: 10},
+	})
+	nodetest.Must(t, errors.Join(err, n.Close()))
+
+	nodetest.Must(t, os.RemoveAll(data))
+	_, err = recovery.Restore(t.Context(), disk, recovery.RestoreOptions{
+		Options: node.Options{Data: data},
+		Unlock:  backup.UnlockWith(passphrase),
+	})
+	nodetest.Must(t, err)
 }
 
 // letDeadlinesPass moves deadlines to the next seconds, and waits for them. The node must be stopped,

@@ -47,6 +47,7 @@ type laptop struct {
 	smtp     *mailtest.Server
 	offline  atomic.Bool // it has left the Wi-Fi
 	badLogin atomic.Bool
+	restarts int
 }
 
 func newLaptop(t *testing.T) *laptop {
@@ -88,7 +89,8 @@ func (l *laptop) restart(meanwhile func()) {
 	nodetest.Must(l.t, l.Node.Close())
 	meanwhile()
 	l.Site = webtest.RunSite(l.t, l.Dir, web.Options{}, l.options)
-	l.officer = l.Officer("petra", users.Officer)
+	l.restarts++
+	l.officer = l.Officer("petra"+strconv.Itoa(l.restarts), users.Officer) // users outlive a restart
 }
 
 func (l *laptop) post(path string, fields ...string) string {

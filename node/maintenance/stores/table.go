@@ -261,7 +261,8 @@ var storeTable = []Store{
 		Contents: "the peers that reported entries which this node lacks",
 	},
 	{
-		Path: reach.StateFile, Scope: ScopeNode, Backup: BackupNever, Cache: true,
+		// Backed up, because a restored node without it would close a vote in spite of an outage.
+		Path: reach.StateFile, Scope: ScopeNode, Backup: BackupSecret, Optional: true, Cache: true,
 		Check:    checkJSON,
 		Contents: "public addresses of other parties and relays, the phone test of a tunnel, and outages during voting",
 	},
