@@ -105,8 +105,8 @@ test("everybody sees what was changed, and that time is over", async () => {
   const page = await visitor(browser);
   await page.goto(`${observers.ready.web_public}/en/elections/${former}`);
   assert.ok(page.url().endsWith(ballot), "the old address leads to the new one");
-  await page.getByText("but is still open.").waitFor();
-  await page.getByText("It stays open until Electoral office closes it.").waitFor();
+  await page.getByText(/The deadline has passed .*, and members can still vote\./).waitFor();
+  await page.getByText("Voting stays open until the organiser closes it.").waitFor();
   await page.getByText("This vote was edited on").click();
   await page.getByRole("row", { name: "Option" }).getByText("Oka Party").waitFor();
   await looked(page, "election-amended");
