@@ -284,7 +284,7 @@ func (o *Office) addAwaited(b *BallotStatus, s *ballotState) {
 		if b.Overdue() {
 			what := "%s, to end the voting: the planned end is over, and people can still vote"
 			if b.ClosingHeld {
-				what = "%s, to extend the deadline or end the voting: the planned end is over, but people could not vote for a while"
+				what = "%s, to extend the deadline or end the voting after an outage: the planned end is over"
 			} else if b.Definition.Autoclose {
 				what = "the node of %s, to end the voting by itself: the planned end is over"
 			}
