@@ -49,7 +49,7 @@ func TestWaitingLines(t *testing.T) {
 	split("10").Want(t, http.StatusSeeOther)
 	s.WaitFor(c, inbox, "3 lines are waiting")
 
-	// Erasing the donor takes their rule and their other line.
+	// Erasing the donor takes their rule, and the words of their other line. Its date and amount stay.
 	s.Post(c, rules, "do", "save", "says", webtest.PlantedName, "way", "out", "what", "skip").Want(t, http.StatusSeeOther)
 	s.Post(c, rules, "do", "delete", "number", "1", "was", "another rule").Want(t, http.StatusBadRequest)
 	was := s.Get(c, rules+"?rule=1").Value(t, "was")
@@ -58,11 +58,16 @@ func TestWaitingLines(t *testing.T) {
 	people := regexp.MustCompile(`/voters/person/[0-9a-f-]{36}`).FindAllString(s.Post(c, "/voters", "find", "Plantagenet").Text, -1)
 	s.Post(c, people[1]+"/forget", "sure", "yes")
 	// The second part of their split line is another entry, which was not erased.
-	_, waiting, _ := strings.Cut(s.Get(c, inbox).Want(t, http.StatusOK, "2 lines are waiting").Text, `class="unbooked`)
+	_, waiting, _ := strings.Cut(s.Get(c, inbox).Want(t, http.StatusOK, "3 lines are waiting").Text, `class="unbooked`)
 	waiting, _, _ = strings.Cut(waiting, "</table>")
 	if text := waiting + s.Get(c, rules).Text; strings.Contains(text, "Plantagenet") {
 		t.Errorf("the name remains:\n%s", text)
 	}
+
+	erased := firstLineRef(webtest.Answer{Text: waiting})
+	s.Post(c, inbox+"/"+erased, "group", s.Get(c, inbox+"/"+erased).Value(t, "group"),
+		"amount", "7", "what", "gift", "account", "").Want(t, http.StatusSeeOther)
+	s.WaitFor(c, inbox, "2 lines are waiting")
 
 	api := s.As("script", users.Treasurer)
 	group = regexp.MustCompile(`"group": ?("\w+")`).FindStringSubmatch(api.Get(book[1:]+"/waiting").Want(t, http.StatusOK).Text)[1]

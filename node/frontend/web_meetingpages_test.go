@@ -106,7 +106,7 @@ func TestMeetingPages(t *testing.T) {
 	s.Post(c, chair, "action", "close", "item", items[0].ID, "sure", "yes").Want(t, http.StatusSeeOther)
 	s.WaitFor(c, chair, "For: 0. Against: 0.")
 	counted := "/elections/" + agenda()[0].Ballot.String()
-	const noQuorum = "had no quorum"
+	const noQuorum = "There was no quorum when this vote opened"
 	s.Get(c, chair).Want(t, http.StatusOK, noQuorum)
 	s.Get(c, counted+"/count").Want(t, http.StatusOK, noQuorum)
 	s.Get(c, counted+"/chair").Want(t, http.StatusNotFound)

@@ -74,10 +74,10 @@ func (s *listening) login(t testing.TB, name string, roles users.Roles) *http.Co
 	login, err := s.LoginCode(t.Context(), name)
 	must(t, err)
 	answer := s.ask(http.MethodPost, "/login/code", nil, url.Values{"code": {login.Code}})
-	if cookies := answer.Result().Cookies(); len(cookies) == 1 && answer.Code == http.StatusSeeOther {
+	if cookies := answer.Result().Cookies(); len(cookies) == 2 && answer.Code == http.StatusSeeOther {
 		return cookies[0]
 	}
-	t.Fatalf("login: status %d, headers %v; want a redirect with one cookie", answer.Code, answer.Header())
+	t.Fatalf("login: status %d, headers %v; want a redirect with cookies for the session and the user's name", answer.Code, answer.Header())
 	return nil
 }
 
