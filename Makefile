@@ -22,7 +22,7 @@ GO_TEST = GOGC=400 scripts/test $(GO) test -p 4 -vet=off -timeout 30m
 LONG_PACKAGES = $(sort $(dir $(shell grep -rl --include='*_test.go' '^func Test.*_Long.t ' .)))
 
 test: ## run the Go tests of every package, without the long scenarios
-	$(GO_TEST) -shuffle=on -skip '_Long$$' ./cmd/pyvnode/e2e ./cmd/pyvnode/simulation ./p2p ./...
+	$(GO_TEST) -shuffle=on -skip '_Long$$' ./cmd/pyvnode/e2e ./p2p ./...
 	@printf '\n"make test-long" runs the long scenarios: simulations, walkthroughs and demos.\n'
 
 test-long: ## run the long scenarios: simulations, walkthroughs and demos

@@ -312,7 +312,7 @@ func TestAudienceOfPublicNetwork(t *testing.T) {
 	s.refused(chooseAudience(t, s.nodes[0], marked("book"), audience.Members), "public-network")
 }
 
-func TestAudienceOfPrivateNetwork(t *testing.T) {
+func TestAudienceOfPrivateNetwork_Long(t *testing.T) {
 	t.Parallel()
 	s := newMarkedSite(t, true)
 	n := s.nodes[0]
@@ -338,7 +338,7 @@ func TestAudienceOfPrivateNetwork(t *testing.T) {
 	s.walkCast(nil).want(t, "a stranger, after the vote was restricted")
 }
 
-func TestAudienceRecountsWithMemberLink(t *testing.T) {
+func TestAudienceRecountsWithMemberLink_Long(t *testing.T) {
 	t.Parallel()
 	s := newMarkedSite(t, true)
 	site, link := s.nodes[0].pages.public.URL(), memberLinkOf(t, s.nodes[0], false)

@@ -95,9 +95,9 @@ func asks(t *testing.T, theirs *view) (s *session, questions, rows *int) {
 	return &session{framer: newFramer(here), s: pipeStream{nil, here}}, questions, rows
 }
 
-// TestOutline: nodes of any number of logs find out what differs, with what that costs, and are
+// TestOutline_Long: nodes of any number of logs find out what differs, with what that costs, and are
 // never told more at once than a node takes.
-func TestOutline(t *testing.T) {
+func TestOutline_Long(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice"))
 	s, _, err := store.Open(t.Context(), storetest.NewMemory(), g, store.Options{})

@@ -15,7 +15,7 @@ import (
 
 // The audit and the Python verifier agree on whether an earlier ledger, with or without frozen logs, is
 // the one that its successor names.
-func TestEarlierLedgerMatchesItsSuccessor(t *testing.T) {
+func TestEarlierLedgerMatchesItsSuccessor_Long(t *testing.T) {
 	t.Parallel()
 	check := func(err error) {
 		t.Helper()

@@ -191,9 +191,9 @@ func (h *history) shuffled(r *rand.Rand) []int {
 	return order
 }
 
-// TestCounterByDefinition compares the counter, which is fed entry by entry in any order, with the
+// TestCounterByDefinition_Long compares the counter, which is fed entry by entry in any order, with the
 // definitions: after some of the entries, after all, and in the past of one.
-func TestCounterByDefinition(t *testing.T) {
+func TestCounterByDefinition_Long(t *testing.T) {
 	t.Parallel()
 	for seed := uint64(0); seed < 70; seed += ledgertest.Stride {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

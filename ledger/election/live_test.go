@@ -257,9 +257,9 @@ func (w *wild) beside(t *testing.T, g *count.Graph, ev *Events, ballot record.Co
 	return live
 }
 
-// TestLiveEqualsFresh: a count that is kept up to date says the same as one from scratch, whenever
+// TestLiveEqualsFresh_Long: a count that is kept up to date says the same as one from scratch, whenever
 // it is asked, and its sums come out.
-func TestLiveEqualsFresh(t *testing.T) {
+func TestLiveEqualsFresh_Long(t *testing.T) {
 	t.Parallel()
 	status, refused := map[Phase]int{}, map[string]int{}
 	for seed := range uint64(150) {

@@ -173,9 +173,9 @@ func TestReplication(t *testing.T) {
 	})
 }
 
-// TestReplicationDown: a server that is down is tried again with growing pauses, and gets
+// TestReplicationDown_Long: a server that is down is tried again with growing pauses, and gets
 // everything when it is back; the others do not wait for it.
-func TestReplicationDown(t *testing.T) {
+func TestReplicationDown_Long(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		x := newExchange()
@@ -209,10 +209,10 @@ func TestReplicationDown(t *testing.T) {
 	})
 }
 
-// TestReplicationRefused: a record that a server refuses does not hold up those after it, is
+// TestReplicationRefused_Long: a record that a server refuses does not hold up those after it, is
 // offered again with growing pauses, and given up after four days, or taken when the server has
 // changed its mind.
-func TestReplicationRefused(t *testing.T) {
+func TestReplicationRefused_Long(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		x, dir := newExchange(), t.TempDir()

@@ -48,7 +48,7 @@ func TestAPIRejectsRequestsThatItWouldPartlyIgnore(t *testing.T) {
 	}
 }
 
-func TestLargestStatementIsWithinTheInputLimit(t *testing.T) {
+func TestLargestStatementIsWithinTheInputLimit_Long(t *testing.T) {
 	t.Parallel()
 	const line = `{"post":{"commits":[null,null,null],"parts":[{},{}]}}`
 	batch := `{"batch":[` + strings.Repeat(line+",", books.MaxBatch-1) + line + `]}`

@@ -22,7 +22,7 @@ import (
 	"pyvnode/node/nodetest/webtest"
 )
 
-func TestBackupDownloadRequiresReauthentication(t *testing.T) {
+func TestBackupDownloadRequiresReauthentication_Long(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	code := s.AddUser("anna", users.Administrator)

@@ -21,9 +21,9 @@ import (
 	"pyvnode/node/nodetest/webtest"
 )
 
-// TestSecretPages: as long as the count of a secret ballot is not open, no page or file for everybody says what anybody chose, or
+// TestSecretPages_Long: as long as the count of a secret ballot is not open, no page or file for everybody says what anybody chose, or
 // that nobody chose something, and no page or answer for officers either. Then all of it is there, and an archive for programs that are not ours.
-func TestSecretPages(t *testing.T) {
+func TestSecretPages_Long(t *testing.T) {
 	t.Parallel()
 	secret := electiontest.NewSecret(t, false)
 	secret.Close()

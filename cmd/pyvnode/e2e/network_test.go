@@ -500,9 +500,9 @@ func bursts(ctx context.Context, size int, interval time.Duration) iter.Seq2[rec
 	}
 }
 
-// TestOldBackup restores a node from an old backup, made while it ran. The node does not sign before it
+// TestOldBackup_Long restores a node from an old backup, made while it ran. The node does not sign before it
 // knows what it signed after that.
-func TestOldBackup(t *testing.T) {
+func TestOldBackup_Long(t *testing.T) {
 	t.Parallel()
 	ps := newParties(t, "ana", "ben", "cem")
 	ana, others := ps.all[0], ps.all[1:]

@@ -59,11 +59,13 @@ func runProgram() { os.Exit(rootcmd.Main("0.0.0+test", "")) }
 // longScripts are left to "make test-long". They start many nodes or commands, and a shorter script
 // covers the same subject.
 var longScripts = []string{
-	"backuprotation", "bookfeed", "bookreceipts", "booktwo", "carry", "conflict", "earlier",
-	"electiondesktop", "electionmove", "electionoriginal", "electionrefused", "electionroll", "electionsole",
-	"electionties", "forms", "handover", "keyshares", "legacyexport", "legacysync", "meetingtopics",
-	"peerlist", "privatepeers", "reach", "restoreauditor", "restorereport", "stolenkey", "succession",
-	"summary", "verifying",
+	"alone", "backuprepair", "backuprotation", "bookdoubts", "bookfeed", "bookpeople", "bookreceipts", "booktwo",
+	"carry", "conflict", "cosigners", "earlier", "electionalone", "electiondesktop", "electionmotion",
+	"electionmove", "electionoriginal", "electionrefused", "electionroll", "electionsecret", "electionsole",
+	"electionties", "empty", "forms", "handover", "joinfrom", "keyshares", "legacyexport", "legacyimport",
+	"legacysync", "meetingerase", "meetinghandover", "meetingminutes", "meetingtopics", "nohome", "peerlist",
+	"privatepeers", "privaterestore", "program", "reach", "restoreauditor", "restoregap", "restorereport",
+	"restorewait", "rotation", "stolenkey", "succession", "summary", "verifying",
 }
 
 func isLongScript(file string) bool {

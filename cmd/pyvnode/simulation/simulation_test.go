@@ -31,11 +31,9 @@ var (
 	patience = flag.Duration("sim.patience", 3*time.Minute, "how long to wait for a command or a condition")
 )
 
-// shortSequence is the only one in "make test".
-const shortSequence = "open vote backup vote setting user:0 restore:confirm vote crash close"
-
 // fixedSequences once failed, or cover events that the seeds may miss.
 var fixedSequences = map[string]string{
+	"lost votes":      "open vote backup vote setting user:0 restore:confirm vote crash close",
 	"application":     "application:600",
 	"damaged vault":   "attach:0 backup damage:vault/sealed:corrupt backup repair gift backup damage:vault:rollback damage:vault:remove restore",
 	"earlier ledger":  "rotate-key backup damage:earlier/*/ledger:empty backup restore",
@@ -65,19 +63,19 @@ const (
 )
 
 func TestSimulation(t *testing.T) {
+	if *replay == "" && *soak == 0 {
+		t.Skip("TestSimulation_Long runs the fixed sequences; this test needs -sim.replay or -sim.soak")
+	}
 	r := newRunner(t)
 	defer r.wait()
 
-	switch {
-	case *replay != "":
+	if *replay != "" {
 		r.start("replay", strings.Fields(*replay))
-	case *soak > 0:
-		for end := time.Now().Add(*soak); time.Now().Before(end); {
-			seed := int(rand.Int32())
-			r.start(fmt.Sprint("seed ", seed), sequences(soakLength, r.programs.release != "").Example(seed))
-		}
-	default:
-		r.start("lost votes", strings.Fields(shortSequence))
+		return
+	}
+	for end := time.Now().Add(*soak); time.Now().Before(end); {
+		seed := int(rand.Int32())
+		r.start(fmt.Sprint("seed ", seed), sequences(soakLength, r.programs.release != "").Example(seed))
 	}
 }
 

@@ -148,10 +148,10 @@ func said(t *testing.T, e *Elections, ballot record.ContentID) string {
 	return text.String()
 }
 
-// TestFollow: whatever comes in whatever order, what was followed says the same as what begins anew:
+// TestFollow_Long: whatever comes in whatever order, what was followed says the same as what begins anew:
 // results, lists, what is awaited, and what this node owes. What begins anew remembers which signatures
 // of cards were right, as after a restart.
-func TestFollow(t *testing.T) {
+func TestFollow_Long(t *testing.T) {
 	t.Parallel()
 	left, closed, owed := 0, 0, 0
 	for seed := uint64(0); seed < 10; seed += ledgertest.SeedStride {

@@ -135,9 +135,9 @@ func (n *secretNode) tracked() {
 	}
 }
 
-// TestSecretBallot: until trustees open the count of a secret ballot there is the turnout, and nothing else to see in any answer.
+// TestSecretBallot_Long: until trustees open the count of a secret ballot there is the turnout, and nothing else to see in any answer.
 // Voters find their trackers before and after.
-func TestSecretBallot(t *testing.T) {
+func TestSecretBallot_Long(t *testing.T) {
 	t.Parallel()
 	n := newSecretNode(t, false)
 	n.hides("the count is opened after the close by any 2 of these 3 parties: Anna's club, Bert's bank, Cora's church")

@@ -248,7 +248,7 @@ func TestJoinedBookReadsLikeOne(t *testing.T) {
 	refusedFor(t, split.books["alice"], books.BookAct{Book: "Relief", Batch: []books.BookAct{posting("donation", "G1", "2026-07-01", "1")}}, "reference")
 }
 
-func TestCarryMapsRoles(t *testing.T) {
+func TestCarryMapsRoles_Long(t *testing.T) {
 	t.Parallel()
 	o := ledgertest.Origin
 	for name, c := range map[string]struct {
@@ -330,7 +330,7 @@ func TestCarryResumes_Long(t *testing.T) {
 	}
 }
 
-func TestDifferentBookIsNotJoined(t *testing.T) {
+func TestDifferentBookIsNotJoined_Long(t *testing.T) {
 	t.Parallel()
 	roles := books.NewBook{Title: "Relief", Trustees: []string{"bob", "carol", "dave"}, Approver: "bob", Above: []string{"80.00 USD/2"}}
 	equity := books.BookAct{Account: &books.NewAccount{Label: "Equity", Class: "equity", Asset: "USD/2"}}

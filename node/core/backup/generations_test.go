@@ -93,7 +93,7 @@ func TestRetentionKeeps23DailyWeeklyAndMonthlyGenerations(t *testing.T) {
 	}
 }
 
-func TestBackupSurvivesDamageToEachOfItsFiles(t *testing.T) {
+func TestBackupSurvivesDamageToEachOfItsFiles_Long(t *testing.T) {
 	t.Parallel()
 	n, good, own := node(t), t.TempDir(), key(t)
 	var last *Result

@@ -74,9 +74,9 @@ func (w *secretWorld) define(title string) (*election.Definition, *electiontest.
 	return d, made, said
 }
 
-// TestSecretBallots has the casting page's script encrypt and sign votes, and refuse to do so if a node, or the registrar,
+// TestSecretBallots_Long has the casting page's script encrypt and sign votes, and refuse to do so if a node, or the registrar,
 // shows something else than what all trustees confirm.
-func TestSecretBallots(t *testing.T) {
+func TestSecretBallots_Long(t *testing.T) {
 	t.Parallel()
 	genesis := ledgertest.Genesis(t, ledgertest.Doc(trustees...))
 	w := &secretWorld{t: t, genesis: genesis, network: ledgertest.NewNetwork(t, genesis)}

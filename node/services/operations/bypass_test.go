@@ -121,7 +121,7 @@ func loadSource(t *testing.T) *source {
 	return s
 }
 
-func TestFrontEndsDoNotBypassTheTable(t *testing.T) {
+func TestFrontEndsDoNotBypassTheTable_Long(t *testing.T) {
 	t.Parallel()
 	const file = "testdata/no-effect.txt"
 	raw, err := os.ReadFile(file)

@@ -39,9 +39,9 @@ func (w *world) register(weights ...int64) {
 	}
 }
 
-// TestOfficersDecide holds ballots in which ten people vote, and checks when nodes wait for their
+// TestOfficersDecide_Long holds ballots in which ten people vote, and checks when nodes wait for their
 // officers and who is warned.
-func TestOfficersDecide(t *testing.T) {
+func TestOfficersDecide_Long(t *testing.T) {
 	t.Parallel()
 	equal := func(n int) []int64 { return slices.Repeat([]int64{1}, n) }
 	const rare, early = "the weight 7", "before the planned time"

@@ -174,7 +174,7 @@ func TestFeedSurvivesErasureAndANewKey(t *testing.T) {
 	y.expectTotals(map[string]int64{"Bank": 32})
 }
 
-// The donors of TestEachDonorIsBookedOnce, as each of two exports words them.
+// The donors of TestEachDonorIsBookedOnce_Long, as each of two exports words them.
 var exportedDonors = [2][]string{
 	{"Pat Smith", "Sam Smith", "Ivy Irons", "Jack Jones", "Fred Ford"},
 	{"FP SMITH P", "FP SMITH S", "FP IRONS I", "FP JONES J", "FP FORD F"},
@@ -201,7 +201,7 @@ func (y *importer) answerTruthfully() {
 }
 
 // Each export has four of five equal gifts, in any order, and some lines are booked in between.
-func TestEachDonorIsBookedOnce(t *testing.T) {
+func TestEachDonorIsBookedOnce_Long(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(8) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

@@ -398,8 +398,8 @@ func TestFailedWrite(t *testing.T) {
 	must(t, login(t, a, "bob", "third"))
 }
 
-// TestFull writes no file that it would not read.
-func TestFull(t *testing.T) {
+// TestFull_Long writes no file that it would not read.
+func TestFull_Long(t *testing.T) {
 	t.Parallel()
 	ctx, dir := t.Context(), t.TempDir()
 	a, _ := open(t, dir)

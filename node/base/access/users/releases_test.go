@@ -13,9 +13,9 @@ import (
 	"pyvnode/ledger/durable"
 )
 
-// TestReleases: users of earlier releases get in as before. The files are those of the data directories
+// TestReleases_Long: users of earlier releases get in as before. The files are those of the data directories
 // in ledger/upgrade/testdata/releases.
-func TestReleases(t *testing.T) {
+func TestReleases_Long(t *testing.T) {
 	t.Parallel()
 	const password = "correct horse battery"
 	for release, secret := range map[string]string{

@@ -13,9 +13,9 @@ import (
 	"pyvnode/node/apps/ballots"
 )
 
-// TestCheckersAgreeOnCaveats checks that the program, verify.html and verify.py find the same caveats
+// TestCheckersAgreeOnCaveats_Long checks that the program, verify.html and verify.py find the same caveats
 // in a result document.
-func TestCheckersAgreeOnCaveats(t *testing.T) {
+func TestCheckersAgreeOnCaveats_Long(t *testing.T) {
 	t.Parallel()
 	troubled := election.Document{
 		Close:      new(ledger.Hash),

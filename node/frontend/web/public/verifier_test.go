@@ -55,8 +55,8 @@ func judge(t *testing.T, before string, cases []judged) {
 	}
 }
 
-// TestVerifierVectors: every verifier says the same of the same receipts, with the browser's cryptography and without.
-func TestVerifierVectors(t *testing.T) {
+// TestVerifierVectors_Long: every verifier says the same of the same receipts, with the browser's cryptography and without.
+func TestVerifierVectors_Long(t *testing.T) {
 	t.Parallel()
 	raw, err := os.ReadFile("../../../../ledger/proof/testdata/receipts.json")
 	if err != nil {
