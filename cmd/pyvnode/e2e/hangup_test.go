@@ -20,7 +20,11 @@ import (
 func TestHangUp(t *testing.T) {
 	t.Parallel()
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP) // under nohup the node would ignore it as the tests do
-	program, data := filepath.Join(binary(t), "pyvnode"), filepath.Join(t.TempDir(), "n")
+	dir, err := os.MkdirTemp("/tmp", "hangup")             // TMPDIR may be too long for a socket
+	must(t, err)
+	t.Cleanup(func() { must(t, os.RemoveAll(dir)) })
+
+	program, data := filepath.Join(binary(t), "pyvnode"), filepath.Join(dir, "n")
 	cmd := exec.Command(program, "--data", data, "run",
 		"--listen", "/ip4/127.0.0.1/tcp/0", "--legacy-listen", "off", "--web-listen", "off")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
