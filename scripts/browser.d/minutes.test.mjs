@@ -85,6 +85,9 @@ test("a secretary checks members in, writes the minutes and stops the node", asy
   await looked(projector, "projector-long");
   await meeting("close", "--count", "yes=18,no=6");
   await fits("The motion is carried.");
+  await projector.goto(projector.url().replace("/en/", "/ar/")); // which adds a note about the translation
+  await fits("10. Every member");
+  await looked(projector, "projector-long-arabic");
   await projector.leave();
   await meeting("end");
   await node.run(["election", "certify", ballot]);
