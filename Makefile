@@ -17,15 +17,15 @@ help: ## list the tasks
 build: ## build bin/pyvnode
 	GOGC=400 $(GO) build -ldflags "-X main.version=$(VERSION) -X main.revision=$(REVISION)" -o bin/pyvnode ./cmd/pyvnode
 
-# A long scenario is a test whose name ends in _Long. The slowest packages start first. "make lint" runs vet.
+# The name of a long test ends in _Long. The slowest packages start first. "make lint" runs vet.
 GO_TEST = GOGC=400 scripts/test $(GO) test -p 4 -vet=off -timeout 30m
 LONG_PACKAGES = $(sort $(dir $(shell grep -rl --include='*_test.go' '^func Test.*_Long.t ' .)))
 
-test: ## run the Go tests of every package, without the long scenarios
+test: ## run the Go tests of every package, without the long ones
 	$(GO_TEST) -shuffle=on -skip '_Long$$' ./cmd/pyvnode/e2e ./p2p ./...
-	@printf '\n"make test-long" runs the long scenarios: simulations, walkthroughs and demos.\n'
+	@printf '\n"make test-long" runs the long tests: simulations, walkthroughs, demos and exhaustive comparisons.\n'
 
-test-long: ## run the long scenarios: simulations, walkthroughs and demos
+test-long: ## run the long tests: simulations, walkthroughs, demos and exhaustive comparisons
 	$(GO_TEST) -shuffle=on -run '_Long$$' $(LONG_PACKAGES)
 
 # Shuffling would disable Go's test cache. Three packages are left out, because the cache cannot see which files their
