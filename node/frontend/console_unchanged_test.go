@@ -43,7 +43,9 @@ func TestUnchangedSettingsFormsChangeNothing(t *testing.T) {
 		nodetest.Must(t, err)
 		anna, err := s.Users.User(t.Context(), "anna")
 		nodetest.Must(t, err)
-		return fmt.Sprint(string(chosen), anna.Roles(), s.Get(admin, "/mail").FormsTo(t, "/mail/notices"))
+		notices := s.Get(admin, "/mail").FormsTo(t, "/mail/notices")
+		slices.Sort(notices) // the fields come in any order
+		return fmt.Sprint(string(chosen), anna.Roles(), notices)
 	}
 	before := stored()
 	for _, form := range []struct {
