@@ -358,6 +358,9 @@ func (a *aligner) judgeDividedDay(i int, p pairing, in listing) doubt {
 	case p.sameID && (!p.likeness.conflicts() || in.file.export != a.file.export):
 		return noDoubt
 	case p.line.who+p.line.text == "" && p.likeness != identical: // it was erased, or another treasurer imported it
+		if others := in.file.rowsOn(row.Date) - 1; others > 0 && o.agreeingOn[row.Date] == others {
+			return noDoubt // the file repeats the rest of that day by name
+		}
 		return likelyRepeat
 	case p.likeness < sameName, p.likeness == sameName && numbersDiffer(&a.words[i], &p.line.wording):
 		return unclear
