@@ -232,10 +232,3 @@ func must(t *testing.T, err error) {
 		t.Fatal(err)
 	}
 }
-
-func readText(t *testing.T, file string) string {
-	t.Helper()
-	raw, err := os.ReadFile(file)
-	must(t, err)
-	return string(raw)
-}
