@@ -8,9 +8,10 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"runtime"
 	"strings"
+
+	"pyvnode/ledger/durable"
 )
 
 const sleepReason = "Voting is open"
@@ -67,6 +68,6 @@ func holdLock(ctx context.Context, program string, options ...string) error {
 }
 
 func hasBattery() bool {
-	batteries, _ := filepath.Glob("/sys/class/power_supply/BAT*") // the pattern is valid
+	batteries, _ := durable.Glob("/sys/class/power_supply", "BAT*") // a machine that lacks the directory has none
 	return len(batteries) > 0
 }
