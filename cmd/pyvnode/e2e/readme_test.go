@@ -12,10 +12,10 @@ import (
 	"testing"
 )
 
-// TestReadmeTour runs every command of the tour, in one shell, as a reader would.
+// TestReadmeTour runs every command of the tour and of its continuation, in one shell, as a reader would.
 func TestReadmeTour(t *testing.T) {
 	t.Parallel()
-	blocks := shells(t, "README.md", "Two-minute tour")
+	blocks := slices.Concat(shells(t, "README.md", "Two-minute tour"), shells(t, "docs/operating/tour.md", ""))
 	if len(blocks) < 5 {
 		t.Fatalf("the tour has only %d blocks", len(blocks))
 	}
@@ -41,7 +41,7 @@ func TestReadmeTour(t *testing.T) {
 		}
 	}
 	if n := strings.Count(out, "The motion is carried: 2 of 3 are for it"); n != 2 {
-		t.Errorf("%d of the two parties count as the README says:\n%s", n, out)
+		t.Errorf("%d of the two parties count as the tour says:\n%s", n, out)
 	}
 	// The status shows the digest of the empty ledger, two audits a later one, and two counts that of the result.
 	shown := map[string]int{}
