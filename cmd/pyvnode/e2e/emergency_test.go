@@ -120,7 +120,7 @@ at North audit
 `,
 }
 
-// TestEmergencies_Long follows the emergency procedures of docs/operating/operations.md on real nodes.
+// TestEmergencies_Long follows the emergency procedures of docs/operating/emergencies.md on real nodes.
 func TestEmergencies_Long(t *testing.T) {
 	t.Parallel()
 	key, err := age.GenerateX25519Identity()
@@ -152,7 +152,7 @@ func emergencySteps(t *testing.T) *strings.Replacer {
 
 	var pairs []string
 	for _, section := range []string{"A damaged ledger", "A stolen key", "A lost key", "A lost party", "A lost quorum"} {
-		for i, block := range shells(t, "docs/operating/operations.md", section) {
+		for i, block := range shells(t, "docs/operating/emergencies.md", section) {
 			line := fmt.Sprintf("@ %s %d\n", section, i+1)
 			if !strings.Contains(scripts, line) {
 				t.Errorf("no script has the line %q", line)
