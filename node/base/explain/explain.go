@@ -242,7 +242,7 @@ func explainStore(err error) *problem.Problem {
 	)
 	switch {
 	case errors.As(err, new(*durable.NewerError)):
-		return problem.Because(problem.ClassBad, "newer-release", "use the newest pyvnode that this directory was ever used with; or restore a backup from before the upgrade: docs/operating/operations.md says how")
+		return problem.Because(problem.ClassBad, "newer-release", "use the newest pyvnode that this directory was ever used with; or restore a backup from before the upgrade: docs/operating/upgrading.md says how")
 	case errors.As(err, new(*upgrade.SpaceError)):
 		return problem.Because(problem.ClassBad, "no-room-to-upgrade", "free up disk space, then start again; the release that wrote the ledger can still use it")
 	case errors.As(err, new(*upgrade.AuditError)):

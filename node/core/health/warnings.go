@@ -220,7 +220,7 @@ func (w *warnings) ofSolitude(s *Status, g *ledger.Genesis) {
 // ofReleases warns of peers whose release is incompatible with this one.
 func (w *warnings) ofReleases(s *Status) {
 	if len(s.TooNew) > 0 {
-		w.grave("upgrade", "upgrade this node: docs/operating/operations.md says how",
+		w.grave("upgrade", "upgrade this node: docs/operating/upgrading.md says how",
 			"this node's release of pyvnode is too old for %s: nothing is exchanged with them", w.partyNames(s.TooNew))
 	}
 	if len(s.TooOld) > 0 {
