@@ -119,6 +119,6 @@ const (
 
 // Receipt proves that a record is in the ledger. Store or send it as JSON, and check it with [Verify].
 type Receipt struct {
-	Text      string          `json:"receipt"`   // the record and its proof, as the text of a receipt file
+	Text      string          `json:"receipt"`   // the record and its proof, as the text of a ledger receipt
 	Handovers json.RawMessage `json:"handovers"` // the first genesis document, and each signed change of parties
 }

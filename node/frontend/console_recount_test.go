@@ -35,7 +35,7 @@ func TestRecountAcceptsIntactCopyAndDetectsTampering(t *testing.T) {
 			return
 		}
 	}
-	check(string(file), "Nothing in it is damaged. It has 5 entries.", "It belongs to a different network")
+	check(string(file), "Nothing in it is damaged. It has 5 signed entries.", "It belongs to a different network")
 	check(strings.Replace(string(file), "ballot", "ballet", 1), `class="note bad"`)
 	if left, err := os.Stat(filepath.Join(s.Dir, "copy-to-check")); err == nil {
 		t.Errorf("the upload %s was not removed", left.Name())

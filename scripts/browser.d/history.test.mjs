@@ -122,7 +122,7 @@ test("after a change that nobody approved, late records wait for the administrat
   await ours.getByLabel("too late").first().waitFor();
   await looked(ours, "history-unconfirmed");
   await press(ours, "Record them now");
-  await ours.getByText("1 entry was recorded.").waitFor();
+  await ours.getByText("1 record was added.").waitFor();
   assert.equal((await office.json("get", header)).ended, undefined);
 
   await visit(ours, office, "earlier");

@@ -21,7 +21,7 @@ import (
 func newEvidenceCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "evidence",
-		Short: "Show and verify proof that a node signed conflicting statements",
+		Short: "Show and verify proof that a node signed conflicting entries",
 		Args:  terminal.SubcommandOnly,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -32,8 +32,8 @@ func newEvidenceCmd(a *cli.App) *cobra.Command {
 func newEvidenceListCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "list",
-		Short: "List nodes that signed conflicting statements",
-		Long: `Lists each node that signed contradictory statements, and the entry at which its log is frozen. Evidence from before a
+		Short: "List nodes that signed conflicting entries",
+		Long: `Lists each node that signed conflicting ledger entries, and the entry at which its log is frozen. Evidence from before a
 change of parties is included, and names its network.`,
 		Example: `  pyvnode evidence list`,
 		Args:    terminal.Arguments(cobra.NoArgs),

@@ -31,8 +31,8 @@ func newReceiptCmd(a *cli.App) *cobra.Command {
 	var out receiptOutput
 	cmd := &cobra.Command{
 		Use:   "receipt REF",
-		Short: "Write a receipt that proves a record is in the ledger",
-		Long: `Writes a receipt for the record named by REF; see "pyvnode get". A receipt is a few kilobytes of text
+		Short: "Write a ledger receipt, which proves a record is in the ledger",
+		Long: `Writes a ledger receipt for the record named by REF; see "pyvnode get". A receipt is a few kilobytes of text
 with the record, its signed header and enough cosigners' signatures to prove that it is in the ledger. Anyone with the
 genesis document can check it offline with "pyvnode verify", even years later, without trusting the sender.
 
@@ -61,7 +61,7 @@ func newReceiptRefreshCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "refresh FILE",
 		Short: "Renew a receipt with the newest signatures",
-		Long: `Checks the receipt in FILE (- for standard input) and writes a new one for the same record. Its signatures cover
+		Long: `Checks the ledger receipt in FILE (- for standard input) and writes a new one for the same record. Its signatures cover
 everything in the log that is confirmed by now. If the log now has another entry in that place, as it can after a restore
 or a fork, the command writes nothing and exits with 5. Keep the old receipt: it proves the lost record.`,
 		Example: `  pyvnode receipt refresh gift.receipt --output gift-2030.receipt`,
@@ -95,7 +95,7 @@ func newReceiptPageCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "page",
 		Short: "Write the page that checks receipts in a browser",
-		Long: `Writes verify.html, a single file that checks receipts offline in any browser. Distribute it with
+		Long: `Writes verify.html, a single file that checks ledger receipts offline in any browser. Distribute it with
 receipts and the genesis document; the public pages offer it too. Each version of pyvnode always writes the same file,
 and "pyvnode version" prints its SHA-256.`,
 		Example: `  pyvnode receipt page --output verify.html`,

@@ -21,8 +21,8 @@ func newVerifyCmd(a *cli.App) *cobra.Command {
 	var genesis, network string
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
-		Short: "Check a receipt without a node, a ledger or a network",
-		Long: `Verifies the receipt in FILE (- for standard input), and prints the record, its place in the ledger and
+		Short: "Check a ledger receipt offline, without a node",
+		Long: `Verifies the ledger receipt in FILE (- for standard input), and prints the record, its place in the ledger and
 the signers. It needs only the genesis document, from --genesis, which also accepts an entry file, or from the data
 directory. The exit code is 4 if the receipt is invalid.
 

@@ -35,7 +35,7 @@ flagged in reports.`,
 	flags := cmd.Flags()
 	flags.StringVar(&n.Class, "class", "", "holding, income, spending, liability, receivable, payable or equity")
 	flags.StringVar(&n.Asset, "asset", "", "asset with its decimal places, such as USD/2")
-	flags.BoolVar(&n.Refuse, "refuse", false, "refuse transactions that would overdraw it")
+	flags.BoolVar(&n.Refuse, "refuse", false, "refuse book entries that would overdraw it")
 	flags.StringVar(&n.Income, "income", "", aboutIncome)
 	return newBookWriting(a, cmd, &w, func(args []string) books.BookAct {
 		n.Label = args[1]

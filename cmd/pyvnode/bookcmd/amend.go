@@ -19,11 +19,11 @@ func newBookAmendCmd(a *cli.App) *cobra.Command {
 	var category, purpose, name string
 	cmd := &cobra.Command{
 		Use:   "amend BOOK REFERENCE",
-		Short: "Correct an entry in one step",
-		Long: `Reverses an entry and books a corrected one with the same donor or recipient and receipts. Both stay in
+		Short: "Correct a book entry in one step",
+		Long: `Reverses a book entry, and books a corrected one with the same donor or recipient and attached receipts. Both stay in
 the book. Fields that you do not give are copied.
 
-If the entry's period is closed, the accounts show the correction today, but donors' statements and tax claims keep the
+If the entry's period is closed, the accounts show the correction today, but donor statements and tax claims keep the
 original date. If the correction needs approval, it is proposed: run the same command again once it is approved.
 
 --name changes only the vault, and writes nothing to the ledger.`,

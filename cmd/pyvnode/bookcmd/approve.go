@@ -11,7 +11,7 @@ func newBookApproveCmd(a *cli.App) *cobra.Command {
 	return newBookWriting(a, &cobra.Command{
 		Use:   "approve BOOK PROPOSAL",
 		Short: "Approve a large payment, or a new writer of a book",
-		Long: `Approves a proposal on behalf of this party. A book's approver approves transactions, and its trustees
+		Long: `Approves a proposal on behalf of this party. A book's approver approves large entries, and its trustees
 approve a new writer. "pyvnode book proposals" lists pending proposals.`,
 		Example: `  pyvnode book proposals
   pyvnode book approve "Relief fund" 4f1d22 --dry-run`,

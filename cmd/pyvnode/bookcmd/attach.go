@@ -40,7 +40,7 @@ func newBookAttachCmd(a *cli.App) *cobra.Command {
 	var w bookFlags
 	cmd := &cobra.Command{
 		Use:   "attach BOOK REFERENCE|PROPOSAL FILE...",
-		Short: "Attach receipts to an entry or a proposal",
+		Short: "Attach receipts to a book entry or a proposal",
 		Long: `Stores photos or PDFs of up to 20 MB in the vault, encrypted, and writes a salted hash of each to the ledger. That proves
 later that a file has not changed, and reveals nothing about it. Files that the entry already has are skipped. The
 invoices of a proposal are also encrypted for its approver.`,

@@ -20,9 +20,10 @@ func newBookAuditPackCmd(a *cli.App) *cobra.Command {
 	var days books.Period
 	cmd := &cobra.Command{
 		Use:   "audit-pack BOOK --output FILE",
-		Short: "Write the journal, receipts and proofs for an auditor",
-		Long: `Writes a ZIP file with the whole signed ledger, the book as a table and as journals for hledger and beancount, and the
-names and receipts of a period with their proofs. The file is not encrypted, and contains personal data.
+		Short: "Write a book, its attached receipts and proofs for an auditor",
+		Long: `Writes a ZIP file with the whole signed ledger, the book as a table and as accounting journals for hledger and
+beancount, and the names and attached receipts of a period with their proofs. The file is not encrypted, and contains
+personal data.
 
 The auditor checks it with "pyvnode book verify-pack".`,
 		Example: `  pyvnode book audit-pack "Relief fund" --since 2026-01-01 --until 2026-12-31 --output audit-2026.zip`,

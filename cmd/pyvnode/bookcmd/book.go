@@ -32,7 +32,7 @@ func newBookCmd(a *cli.App) *cobra.Command {
 
 const aboutAmounts = `
 
-Write AMOUNT as 1250, 1,250.00 or 1.250,00. An ambiguous amount, such as 1,250, is rejected. The transaction is
+Write AMOUNT as 1250, 1,250.00 or 1.250,00. An ambiguous amount, such as 1,250, is rejected. The entry is
 permanently public, so leave out people's names.`
 
 // Flags shared by all transactions, and by those that post an amount.
@@ -86,7 +86,7 @@ remainder of the entry given with --settles.` + aboutAmounts + aboutPeople,
 books the payment.` + aboutAmounts + aboutPeople,
 		example: `  pyvnode book invoice "Relief fund" 150.00 --from "Hall hire" --ref I7 --with -`},
 	{use: "collect BOOK [AMOUNT]", short: "Book the payment of an invoice, or a repaid loan", preset: owing(books.DebtCollect), flags: ofMoves + "settles with",
-		long: `Books the receipt of money owed to you. --settles takes the account, fund and outstanding amount from
+		long: `Books the arrival of money owed to you. --settles takes the account, fund and outstanding amount from
 the given entry.` + aboutAmounts,
 		example: `  pyvnode book collect "Relief fund" --settles I7 --to Bank`},
 	{use: "lend BOOK AMOUNT", short: "Book a loan, a deposit or an advance that you gave", preset: owing(books.DebtLend), flags: ofMoves + "with",
@@ -103,7 +103,7 @@ count as spending.` + aboutAmounts + aboutPeople,
 		long: `Exchanges one asset for another. Give both amounts as on the receipt, each optionally followed by its
 asset; they determine the rate. The book needs an equity account for each asset.` + aboutAmounts,
 		example: `  pyvnode book exchange "Relief fund" "100.00 USD" "92.50 EUR" --fund General`},
-	{use: "post BOOK [AMOUNT]", short: "Book a transaction of any type, with one or more parts", flags: ofMoves + "type category promise pays proposal donor recipient part template motion",
+	{use: "post BOOK [AMOUNT]", short: "Book an entry of any type, with one or more parts", flags: ofMoves + "type category promise pays proposal donor recipient part template motion",
 		long: `Books an amount from one account to another. The type is donation, in-kind, payment, fee, transfer, or
 opening for an opening balance. --proposal books an approved proposal, and takes no AMOUNT.
 
@@ -117,9 +117,9 @@ template; AMOUNT or --part overrides its amounts.` + aboutAmounts,
 		long: `Books the refund of the gift or payment named by REFERENCE. AMOUNT defaults to the full amount.`,
 		example: `  pyvnode book refund "Relief fund" 17
   pyvnode book refund "Relief fund" 17 20.00`},
-	{use: "correct BOOK REFERENCE", short: "Reverse a wrong transaction", preset: preset(book.Correction), flags: ofAll,
-		long: `Reverses a whole transaction, which is possible only once. The transaction and its reversal both stay in
-the book. To reverse and replace it in one step, use "pyvnode book amend". A transaction that you book with the
+	{use: "correct BOOK REFERENCE", short: "Reverse a wrong book entry", preset: preset(book.Correction), flags: ofAll,
+		long: `Reverses a whole book entry, which is possible only once. The entry and its reversal both stay in
+the book. To reverse and replace it in one step, use "pyvnode book amend". An entry that you book with the
 reference 17/2 also counts as the replacement of 17.`,
 		example: `  pyvnode book correct "Relief fund" 17`},
 	{use: "change-fund BOOK AMOUNT", short: "Move money to another fund", preset: preset(book.FundChange), flags: ofMoves + "to-fund",
@@ -131,16 +131,16 @@ PROMISE is a prefix of its ID, as shown by "pyvnode book balance".`,
 		example: `  pyvnode book settle "Relief fund" 4f1d22
   pyvnode book settle "Relief fund" 4f1d22 200.00`},
 	{use: "accept BOOK PLACE", short: "Book a payment from another book", preset: preset(book.Donation), flags: ofMoves,
-		long: `Books an incoming payment from another book, in full and only once. PLACE identifies its entry, as shown
-by "pyvnode book inbox".`,
+		long: `Books an incoming payment from another book, in full and only once. PLACE identifies its ledger entry, as
+shown by "pyvnode book inbox".`,
 		example: `  pyvnode book inbox "Relief fund"
   pyvnode book accept "Relief fund" 12D3KooW…/17 --to Bank`},
 	{use: "adopt BOOK PLACE [AMOUNT]", short: "Book a gift recorded by a program of the original server", preset: preset(book.Donation), flags: ofMoves + "donor",
-		long: `Books a gift recorded by a PyvServer client, only once. PLACE identifies its entry, as shown by "pyvnode
-book inbox". AMOUNT is required unless the recorded amount is exact and the book has an account in its currency.`,
+		long: `Books a gift recorded by a PyvServer client, only once. PLACE identifies its ledger entry, as shown by
+"pyvnode book inbox". AMOUNT is required unless the recorded amount is exact and the book has an account in its currency.`,
 		example: `  pyvnode book inbox "Relief fund"
   pyvnode book adopt "Relief fund" 12D3KooW…/12 25.00 --to Cash`},
-	{use: "propose BOOK [AMOUNT]", short: "Propose a transaction that needs an approval", preset: preset(book.Payment), flags: "type from to fund to-fund of gets category purpose recipient part template motion", proposes: true,
+	{use: "propose BOOK [AMOUNT]", short: "Propose a book entry that needs an approval", preset: preset(book.Payment), flags: "type from to fund to-fund of gets category purpose recipient part template motion", proposes: true,
 		long: `Proposes a payment above the book's approval limit or, with --type, a fee, refund, correction or
 exchange. Once it is approved, book it with "pyvnode book post BOOK --proposal ID". It can be booked only once, exactly
 as proposed.

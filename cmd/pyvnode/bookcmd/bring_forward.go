@@ -71,7 +71,7 @@ func newBookBringForwardCmd(a *cli.App) *cobra.Command {
 		Long: `Continues a book from the previous network on this node, even if another party kept it. The new book has
 the old one's accounts, funds, pledges, templates and balances. Income and spending restart at zero.
 
-Each trustee then checks the opening balances with "pyvnode book compare-opening". The book shows a notice until more
+Each book trustee then checks the opening balances with "pyvnode book compare-opening". The book shows a notice until more
 than half have done so. The trustees are the old book's trustees who belong to this network or, if there are none, all
 other parties. The approver is kept unless you give --approver.`,
 		Example: `  pyvnode book bring-forward "Relief fund" --dry-run

@@ -11,7 +11,7 @@ func newBookCloseCmd(a *cli.App) *cobra.Command {
 	return newBookWriting(a, &cobra.Command{
 		Use:   "close-period BOOK DATE",
 		Short: "Close a period",
-		Long: `Permanently closes the period up to a day, so new transactions need a later date. Mistakes are then
+		Long: `Permanently closes the period up to a day, so new book entries need a later date. Mistakes are then
 corrected in the open period. Enter the period's exchange rates and budgets first: they cannot be replaced afterwards.`,
 		Example: `  pyvnode book close-period "Relief fund" 2026-11-30`,
 	}, new(bookFlags), func(args []string) books.BookAct { return books.BookAct{Book: args[0], Close: args[1]} })

@@ -13,7 +13,7 @@ import (
 
 // addBookFlags adds the flags for a book's immutable settings.
 func addBookFlags(flags *pflag.FlagSet, n *books.NewBook) {
-	flags.StringArrayVar(&n.Trustees, "trustee", nil, "party or peer ID that may approve a successor; repeat for more")
+	flags.StringArrayVar(&n.Trustees, "trustee", nil, "book trustee: party or peer ID that may approve a new writer; repeat for more")
 	flags.StringVar(&n.Approver, "approver", "", "party or peer ID that approves large amounts")
 	flags.StringArrayVar(&n.Above, "above", nil, "with --approver: amount and asset, such as \"500.00 USD/2\"; repeat for other assets")
 }
@@ -25,9 +25,9 @@ func newBookCreateCmd(a *cli.App) *cobra.Command {
 		Use:   "create TITLE",
 		Short: "Create a book that this node writes",
 		Long: `Creates a book in this node's log. Only this node can change it; the ledger's readers see it. If this node's key is lost, more
-than half of the trustees can let another node continue it; without trustees, nobody can.
+than half of the book's trustees can let another node continue it; without trustees, nobody can.
 
-With --approver, transactions that take more than --above out of the holding accounts need that party's approval. The
+With --approver, book entries that take more than --above out of the holding accounts need that party's approval. The
 title, trustees, approver and limit cannot be changed later.
 
 With --currency, the book gets the fund General and the usual accounts: Bank, Cash, Donations, Interest, Other income,

@@ -17,7 +17,7 @@ func newBookEntriesCmd(a *cli.App) *cobra.Command {
 	var q books.EntriesQuestion
 	cmd := &cobra.Command{
 		Use:   "entries BOOK",
-		Short: "List or search entries, with names and receipts",
+		Short: "List or search book entries, with names and attached receipts",
 		Long: `Lists a book's entries, newest first, with the donor or recipient and whether there is a receipt.
 --search matches a name, description, reference or amount. Give - to read the text from a prompt or standard input,
 because other users of the machine can see arguments.

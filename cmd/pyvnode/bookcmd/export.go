@@ -25,13 +25,13 @@ func newBookExportCmd(a *cli.App) *cobra.Command {
 		Short: "Export a book to hledger, beancount, a spreadsheet or 360Giving",
 		Long: `Writes a book for other programs:
 
-  hledger        a journal with all entries, so that another program can check the balances
+  hledger        an accounting journal, so that another program can check all balances
   beancount      the same for beancount
   csv            a table with a row for each amount, for an auditor's spreadsheet
   360giving      grants that you made, as JSON of the 360Giving Data Standard
   360giving-csv  the same as a table
 
-In journals, accounts appear once for each fund, such as Assets:Bank:General. Adding accounts never changes existing
+In accounting journals, accounts appear once for each fund, such as Assets:Bank:General. Adding accounts never changes existing
 names. The format hledger-cleared also says which entries have cleared, and when.
 
 A grant is a payment of the category "grants", or --category, whose recipient is published. 360Giving assigns --prefix.

@@ -20,7 +20,7 @@ func newBookInboxCmd(a *cli.App) *cobra.Command {
 	var waiting waitingFlags
 	cmd := newBookList(a, &cobra.Command{
 		Use:   "inbox BOOK",
-		Short: "List or book waiting statement lines, payments and gifts",
+		Short: "List or book waiting bank statement lines, payments and gifts",
 		Long: `Lists incoming payments from other books, and gifts recorded by PyvServer clients. They affect no
 balance until you accept or adopt them, which is possible once enough cosigners have vouched for them.
 

@@ -19,8 +19,8 @@ func newBookReceiptsCmd(a *cli.App) *cobra.Command {
 	var dir string
 	cmd := &cobra.Command{
 		Use:   "receipts BOOK REFERENCE|PROPOSAL",
-		Short: "List or save the receipts of an entry or a proposal",
-		Long: `Lists the files attached to an entry or a proposal, and with --output saves them. Each saved file is checked against its
+		Short: "List or save the receipts attached to a book entry or a proposal",
+		Long: `Lists the files attached to a book entry or a proposal, and with --output saves them. Each saved file is checked against its
 hash in the ledger. On an approver's node, it saves the invoices that were sent with a proposal.
 
 To list the payments that have no receipt, use "pyvnode book entries --no-receipt".`,

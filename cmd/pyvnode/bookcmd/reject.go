@@ -12,7 +12,7 @@ func newBookRejectCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "reject BOOK PROPOSAL",
 		Short: "Reject a large payment",
-		Long: `Rejects a proposed transaction on behalf of this party, which must be the book's approver. You can still
+		Long: `Rejects a proposed book entry on behalf of this party, which must be the book's approver. You can still
 approve it later.`,
 		Example: `  pyvnode book reject "Relief fund" 4f1d22 --reason "three offers are missing"`,
 	}

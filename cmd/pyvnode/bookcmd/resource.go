@@ -86,7 +86,7 @@ Rerun the command to add holders, or to resume after an interruption. Holders' n
 	flags := cmd.Flags()
 	flags.StringVar(&n.Unit, "unit", "", "for a new resource: its unit, such as hours; hours/1 counts tenths")
 	flags.StringArrayVar(&n.Holders, "holder", nil, "name of a holder; repeat for more")
-	flags.StringArrayVar(&n.Trustees, "trustee", nil, "party or peer ID that may agree to a successor of this node; repeat for more")
+	flags.StringArrayVar(&n.Trustees, "trustee", nil, "book trustee: party or peer ID that may approve a new writer; repeat for more")
 	w.AddFlags(flags)
 	return cmd
 }

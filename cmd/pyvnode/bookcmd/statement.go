@@ -15,9 +15,9 @@ func newBookStatementCmd(a *cli.App) *cobra.Command {
 	var q books.StatementQuestion
 	cmd := &cobra.Command{
 		Use:   "statement BOOK ACCOUNT|FUND",
-		Short: "List the transactions of an account or a fund",
-		Long: `Lists the transactions of an account or a fund by date, with a running balance and totals in and out.
-Transactions that overdrew an account or broke a fund's terms are marked as a breach.`,
+		Short: "List the book entries of an account or a fund",
+		Long: `Prints an account statement: the book entries of an account or a fund by date, with a running balance and
+totals in and out. Entries that overdrew an account or broke a fund's terms are marked as a breach.`,
 		Example: `  pyvnode book statement "Relief fund" Cash --since 2026-12-01 --until 2026-12-31`,
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
 	}

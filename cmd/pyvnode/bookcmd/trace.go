@@ -15,8 +15,8 @@ func newBookTraceCmd(a *cli.App) *cobra.Command {
 	return newBookReport(a, &cobra.Command{
 		Use:   "trace BOOK REFERENCE",
 		Short: "Show what a gift was used for, or how a payment was funded",
-		Long: `Shows where a transaction's money went or came from, assuming first in, first out within each fund. A
-later correction can change the result, so the report names the newest entry that it covers.`,
+		Long: `Shows where a book entry's money went or came from, assuming first in, first out within each fund. A
+later correction can change the result, so the report names the newest ledger entry that it covers.`,
 		Example: `  pyvnode book trace "Relief fund" 17`,
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
 	}, func(ctx context.Context, b books.Books, args []string, p problem.Progress) (*books.BookTrace, error) {

@@ -32,13 +32,13 @@ func newBookVerifyPackCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify-pack FILE",
 		Short: "Verify an audit pack",
-		Long: `Checks every signature in an audit pack's ledger, recomputes its journals and its table, and checks each name and receipt
-against its salted hash. It fails if anything was changed or added. It lists payments without a receipt, entries
-whose receipt was left out of the pack, and the problems that "pyvnode book check" finds. It needs
-no node and no network.
+		Long: `Checks every signature in an audit pack's ledger, recomputes its accounting journals and its table, and checks
+each name and attached receipt against its salted hash. It fails if anything was changed or added. It lists payments
+without a receipt, book entries whose receipt was left out of the pack, and the problems that "pyvnode book check" finds.
+It needs no node and no network.
 
 Anybody can make a ledger, or leave off its newest entries. So give --genesis, or compare the network's ID, and compare
-the last entry with a partner's copy.`,
+the last ledger entry with another party's copy.`,
 		Example: `  pyvnode book verify-pack audit-2026.zip --genesis genesis.json`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -31,7 +31,7 @@ type waitingFlags struct {
 }
 
 func (f *waitingFlags) addFlags(flags *pflag.FlagSet) {
-	flags.BoolVar(&f.list, "lines", false, "list the waiting statement lines; the flags below imply it")
+	flags.BoolVar(&f.list, "lines", false, "list the waiting lines of bank statements; the flags below imply it")
 	flags.StringSliceVar(&f.Accept, "accept", nil, "book these groups as suggested")
 	flags.StringSliceVar(&f.Reject, "reject", nil, "reject the match that these groups suggest")
 	flags.StringVar(&f.Change.What, "what", "", "with --accept: book them as "+strings.Join(treasury.LineKinds, ", "))

@@ -80,7 +80,7 @@ IDs. The exit code is 4 if the recount differs.`,
 	flags := cmd.Flags()
 	flags.StringVarP(&output, "output", "o", "", "file to write (default: standard output)")
 	flags.BoolVar(&force, "force", false, "replace an existing file")
-	flags.StringVar(&q.At, "at", "", "count as of this entry, if the ballot is not closed")
+	flags.StringVar(&q.At, "at", "", "count as of this ledger entry, if the ballot is not closed")
 	flags.BoolVar(&whole, "summary", false, "write the certificate of the summary, as for a meeting")
 	flags.StringVar(&check, "check", "", "check this file")
 	flags.StringVar(&toPrint, "print", "", "write a printable HTML page to this file")

@@ -29,7 +29,7 @@ Officers of cosigners can sign, or the office if it is the only party. Once enou
 			return runAction(a, cmd, &w, ballots.Act{Action: election.ActionCertify, Ballot: args[0], At: at})
 		},
 	}
-	cmd.Flags().StringVar(&at, "at", "", "sign the summary as of this entry of the office's log")
+	cmd.Flags().StringVar(&at, "at", "", "sign the summary as of this entry of the registrar's log")
 	w.AddFlags(cmd.Flags())
 	return cmd
 }

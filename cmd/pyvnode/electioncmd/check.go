@@ -71,7 +71,7 @@ needs the vault's passphrase or key file.`,
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&q.At, "at", "", "check as of this entry: its place (ORIGIN/SEQ) or a hash prefix")
+	flags.StringVar(&q.At, "at", "", "check as of this ledger entry: its place (ORIGIN/SEQ) or a hash prefix")
 	flags.BoolVar(&withVault, "vault", false, "also look for people who are in the vault twice")
 	key.AddFlags(flags)
 	s.AddFlags(flags)

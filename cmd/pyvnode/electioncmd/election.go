@@ -346,7 +346,7 @@ func newBallotQuestion(
 		},
 	}
 	if name != "status" {
-		cmd.Flags().StringVar(&q.At, "at", "", "count as of this entry: its place (ORIGIN/SEQ) or a hash prefix")
+		cmd.Flags().StringVar(&q.At, "at", "", "count as of this ledger entry: its place (ORIGIN/SEQ) or a hash prefix")
 	}
 	s.AddFlags(cmd.Flags())
 	return cmd

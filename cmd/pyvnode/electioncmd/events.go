@@ -19,7 +19,7 @@ func newElectionEventsCmd(a *cli.App) *cobra.Command {
 		Use:   "events BALLOT",
 		Short: "List every event of a ballot, and whether it counts",
 		Long: `Lists a ballot's events, each with one verdict: a class, such as counted or refused, and a reason. An
-event is either a statement signed by a card, identified by its ID, or a record, identified by its entry's hash.`,
+event is either a statement signed by a card, identified by its ID, or a record, identified by its ledger entry's hash.`,
 		Example: `  pyvnode election events 4f1d22
   pyvnode election events 4f1d22 --class refused`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
@@ -46,7 +46,7 @@ event is either a statement signed by a card, identified by its ID, or a record,
 	flags := cmd.Flags()
 	flags.StringVar(&class, "class", "", "only events of this class, such as counted or refused")
 	flags.StringVar(&reason, "reason", "", "only events with this reason, such as not-in-time")
-	flags.StringVar(&q.At, "at", "", "count as of this entry: its place (ORIGIN/SEQ) or a hash prefix")
+	flags.StringVar(&q.At, "at", "", "count as of this ledger entry: its place (ORIGIN/SEQ) or a hash prefix")
 	s.AddFlags(flags)
 	return cmd
 }

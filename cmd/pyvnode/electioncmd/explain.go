@@ -25,7 +25,7 @@ func newElectionExplainCmd(a *cli.App) *cobra.Command {
 		Short: "Show the votes of one voter, and whether they count",
 		Long: `Shows every record about one voter, whether it counts and why, and the final outcome. After the close,
 or with --at, it also proves that these verdicts are part of the result document. VOTER is a voter ID, a prefix of a
-registration ID, event ID or entry hash, or an entry's place.
+registration ID, event ID or ledger entry's hash, or a ledger entry's place.
 
 In a secret ballot it shows the tracker, never the choices. If the tracker matches the one that the voter's device
 showed, the vote arrived unchanged. VOTER can also be a tracker or the 20-character tracking code.`,
@@ -46,7 +46,7 @@ showed, the vote arrived unchanged. VOTER can also be a tracker or the 20-charac
 			})
 		},
 	}
-	cmd.Flags().StringVar(&q.At, "at", "", "count as of this entry: its place (ORIGIN/SEQ) or a hash prefix")
+	cmd.Flags().StringVar(&q.At, "at", "", "count as of this ledger entry: its place (ORIGIN/SEQ) or a hash prefix")
 	s.AddFlags(cmd.Flags())
 	return cmd
 }

@@ -103,7 +103,7 @@ the result document as sum. Run all four: by itself "verify" can miss votes that
 	flags.StringVar(&original.Desk, "desk", "", "with --original: peer ID of the desk (default: this node)")
 	flags.BoolVar(&original.Force, "force", false, "replace existing files")
 	flags.BoolVar(&withVault, "vault", false, "with --original: also write the voters' names, from this node's vault")
-	flags.StringVar(&q.At, "at", "", "with --tables or --as: count as of this entry: its place (ORIGIN/SEQ) or a hash prefix")
+	flags.StringVar(&q.At, "at", "", "with --tables or --as: count as of this ledger entry: its place (ORIGIN/SEQ) or a hash prefix")
 	key.AddFlags(flags)
 	s.AddFlags(flags)
 	return cmd

@@ -179,7 +179,7 @@ func newMeetingDoorCmd(a *cli.App) *cobra.Command {
 		Use:   "door MEETING {on | off}",
 		Short: "Let only staff check members in",
 		Long: `With door check-in on, a member's own "I am here" has no effect, so nobody can check in from home. Switching it off again applies the
-statements that members have made meanwhile.`,
+check-ins and departures that members have sent meanwhile.`,
 		Example: "  pyvnode meeting door 4f1d22 on",
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -301,7 +301,7 @@ func newMeetingAnnounceCmd(a *cli.App) *cobra.Command {
 		Use:   "announce MEETING [ITEM]",
 		Short: "Publish an item before its vote, so that it opens quickly",
 		Long: `Permanently publishes an item, by default the next one, and prepares its roll and key. Use it during the
-debate in a large meeting, or in one with partners.`,
+debate in a large meeting, or in one with several parties.`,
 		Example: "  pyvnode meeting announce 4f1d22",
 	})
 }

@@ -79,7 +79,7 @@ LibreOffice. Every party gets the same minutes from its own copy of the ledger.`
 	flags := cmd.Flags()
 	flags.StringVarP(&output, "output", "o", "", "file to write (default: standard output)")
 	flags.BoolVar(&force, "force", false, "replace an existing file")
-	flags.StringVar(&q.At, "at", "", "count as of this entry, if the ballot is not closed")
+	flags.StringVar(&q.At, "at", "", "count as of this ledger entry, if the ballot is not closed")
 	flags.BoolVar(&named, "names", false, "for a meeting: add its place, names, notes and items without a vote")
 	flags.BoolVar(&word, "docx", false, "write a Word document instead of HTML")
 	r.key.AddFlags(flags)

@@ -23,7 +23,7 @@ func newElectionResultCmd(a *cli.App) *cobra.Command {
 		Use:   "result BALLOT",
 		Short: "Write the result document, or sign it",
 		Long: `Writes a closed ballot's result document as canonical JSON (RFC 8785), which is identical on every node.
-Before the close, --at gives the result as of an entry. A secret ballot has no result until its totals are decrypted.
+Before the close, --at gives the result as of a ledger entry. A secret ballot has no result until its totals are decrypted.
 
 With --sign, an officer on a cosigner's node attests that it computed this result. Once enough cosigners have signed,
 "pyvnode election certificate" writes the certificate.`,
@@ -65,7 +65,7 @@ With --sign, an officer on a cosigner's node attests that it computed this resul
 	flags.BoolVar(&sign, "sign", false, "state in this node's log that it computed this document")
 	flags.StringVarP(&output, "output", "o", "", "file to write (default: standard output)")
 	flags.BoolVar(&force, "force", false, "replace an existing file")
-	flags.StringVar(&q.At, "at", "", "count as of this entry: its place (ORIGIN/SEQ) or a hash prefix")
+	flags.StringVar(&q.At, "at", "", "count as of this ledger entry: its place (ORIGIN/SEQ) or a hash prefix")
 	s.AddFlags(flags)
 	w.AddFlags(flags)
 	return cmd

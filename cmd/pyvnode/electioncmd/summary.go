@@ -48,7 +48,7 @@ A single ballot has a summary too. Every party gets the same digest, and so does
 	flags := cmd.Flags()
 	flags.StringVarP(&output, "output", "o", "", "also write the summary to this file")
 	flags.BoolVar(&force, "force", false, "replace an existing file")
-	flags.StringVar(&q.At, "at", "", "summarise as of this entry of the office's log: its place (ORIGIN/SEQ) or a hash prefix")
+	flags.StringVar(&q.At, "at", "", "summarise as of this entry of the registrar's log: its place (ORIGIN/SEQ) or a hash prefix")
 	s.AddFlags(flags)
 	return cmd
 }

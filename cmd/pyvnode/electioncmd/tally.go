@@ -22,7 +22,8 @@ import (
 func newElectionTallyCmd(a *cli.App) *cobra.Command {
 	return newBallotQuestion(a, "tally", "Count a ballot",
 		`Shows the votes for each option, and the turnout. The count is provisional, and covers only this node's
-entries, until the ballot's close is confirmed. --at counts as of one entry, which gives the same result on every node.
+entries, until the ballot's close is confirmed. --at counts as of one ledger entry, which gives the same result on
+every node.
 
 A secret ballot shows only its turnout until it is closed and the trustees have decrypted the totals.
 

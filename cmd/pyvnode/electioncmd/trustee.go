@@ -44,10 +44,10 @@ func newTrusteeAcceptCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "accept BALLOT",
 		Short: "Accept the role of trustee in a ballot",
-		Long: `Makes this node a trustee of a secret ballot, and generates its secret. Once all trustees have accepted,
-their nodes generate the ballot's key. After the close, they decrypt the totals.
+		Long: `Makes this node a trustee of a secret ballot, and generates the secret behind its key share. Once all
+trustees have accepted, their nodes generate the ballot's key. After the close, they decrypt the totals.
 
-The secret is in the data directory, and is never backed up. Save it with "pyvnode election trustee save", or this node
+The key share is in the data directory, and is never backed up. Save it with "pyvnode election trustee save", or this node
 cannot help to decrypt if its disk is lost.`,
 		Example: "  pyvnode election trustee accept 4f1d22",
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
@@ -73,9 +73,10 @@ A node normally agrees automatically when the close is confirmed. It waits for t
 individual votes: fewer than ten people voted, fewer than ten voted with a particular weight, or voting ended more than
 a minute early while at least half of the voters had not voted.
 
-If the registrar will never close the ballot, the officers choose one entry, and each gives it with --at. It must follow
-the announcement of the end and the reports of enough cosigners. If the end was never announced, add --registrar-lost.
-Once enough trustees have done so, nodes reject further votes, and votes after that entry do not count.`,
+If the registrar will never close the ballot, the officers choose one ledger entry, and each gives it with --at. It must
+follow the announcement of the end and the reports of enough cosigners. If the end was never announced, add
+--registrar-lost. Once enough trustees have done so, nodes reject further votes, and votes after that entry do not
+count.`,
 		Example: `  pyvnode election trustee count 4f1d22
   pyvnode election trustee count 4f1d22 --at 9c01…`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
@@ -83,7 +84,7 @@ Once enough trustees have done so, nodes reject further votes, and votes after t
 			return runAction(a, cmd, &w, ballots.Act{Action: election.ActionCountSum, Ballot: args[0], At: at, RegistrarLost: registrarLost})
 		},
 	}
-	cmd.Flags().StringVar(&at, "at", "", "without a close: decrypt the totals as of this entry, given as ORIGIN/SEQ or a hash prefix")
+	cmd.Flags().StringVar(&at, "at", "", "without a close: decrypt the totals as of this ledger entry, given as ORIGIN/SEQ or a hash prefix")
 	cmd.Flags().BoolVar(&registrarLost, "registrar-lost", false, "with --at: the registrar will never announce the end; this ends the voting")
 	w.AddFlags(cmd.Flags())
 	return cmd
@@ -172,11 +173,11 @@ func keyPart(ctx context.Context, a *cli.App, name string) (s *ballots.BallotSta
 func newTrusteeSaveCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "save BALLOT FILE",
-		Short: "Save a trustee's secret to a safe place",
-		Long: `Writes this trustee's secret for a ballot to FILE, which must not exist. Keep it secure, for example on
-a USB stick in a safe: anyone with enough trustees' secrets can read every vote. Destroy it when the count is final.
+		Short: "Save a trustee's key share to a safe place",
+		Long: `Writes this trustee's key share for a ballot to FILE, which must not exist. Keep it secure, for example on
+a USB stick in a safe: anyone with enough key shares can read every vote. Destroy it when the count is final.
 
-Backups do not include the secret. Load it again with "pyvnode election trustee restore".`,
+Backups do not include the key share. Load it again with "pyvnode election trustee restore".`,
 		Example: "  pyvnode election trustee save 4f1d22 /media/stick/board.json",
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -210,11 +211,12 @@ func writeSecret(secret []byte, file string) error {
 func newTrusteeRestoreCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "restore BALLOT FILE",
-		Short: "Restore a trustee's secret from a saved copy",
-		Long: `Loads this trustee's secret from a FILE written by "pyvnode election trustee save". A restored or
+		Short: "Restore a trustee's key share from a saved copy",
+		Long: `Loads this trustee's key share from a FILE written by "pyvnode election trustee save". A restored or
 replaced node needs it to act as a trustee. The node recovers its progress from the ledger and resumes within seconds.
 
-If the totals are unproved, a running node uses the secret to publish its proof. A sole trustee then destroys it again.`,
+If the totals are unproved, a running node uses the key share to publish its proof. A sole trustee then destroys the
+key share again.`,
 		Example: "  pyvnode election trustee restore 4f1d22 /media/stick/board.json",
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -239,10 +241,10 @@ func newTrusteeForgetCmd(a *cli.App) *cobra.Command {
 	var unopened bool
 	cmd := &cobra.Command{
 		Use:   "forget BALLOT",
-		Short: "Destroy a trustee's secret when the count is final",
-		Long: `Overwrites and deletes this trustee's secret, once the count is final or the ballot can never get a key.
+		Short: "Destroy a trustee's key share when the count is final",
+		Long: `Overwrites and deletes this trustee's key share, once the count is final or the ballot can never get a key.
 SSDs and file system snapshots may retain the old bytes for a while. Destroy your saved copies too: anyone with enough
-trustees' secrets can read every vote, even years later.`,
+key shares can read every vote, even years later.`,
 		Example: "  pyvnode election trustee forget 4f1d22",
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {

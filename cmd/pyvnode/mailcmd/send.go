@@ -79,7 +79,7 @@ them. KIND is one of:
   reminder         to those who have not voted; it has the link if the card was emailed
   result           the outcome of each question, once it is final
   acknowledgement  one for each gift of a book, optionally in a period
-  statement        one for each donor; needs --since and --until
+  statement        a donor statement for each donor; needs --since and --until
 
 Missing, malformed and shared addresses are shown first, and need confirmation or --yes. Cards and donors' letters go
 to shared addresses only with --shared. Whoever reads a member's mail can vote for them.

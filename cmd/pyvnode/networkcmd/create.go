@@ -34,8 +34,8 @@ func (f *networkFlags) addFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.doc.Open, "open", false, "let everyone write in the new network")
 	flags.BoolVar(&f.doc.Private, "private", false, "let only parties, admitted observers and members read the new network")
 	flags.IntVar(&f.doc.OriginBits, "origin-bits", 0, "proof of work that each node of an open network needs, in zero bits")
-	flags.StringArrayVar(&f.members, "member", nil, "another node that may write: its peer ID, or PARTY=ID with its party's name; repeat for more")
-	flags.StringArrayVar(&f.cosigners, "cosigner", nil, "node that vouches for the entries of others, named like a member; repeat for more (default: all members, if there are several)")
+	flags.StringArrayVar(&f.members, "member", nil, "another party, which may write: its node's peer ID, or PARTY=ID to name it; repeat for more")
+	flags.StringArrayVar(&f.cosigners, "cosigner", nil, "node that vouches for the ledger entries of others, given as for --member; repeat for more (default: all parties, if there are several)")
 	flags.IntVar(&f.doc.Quorum, "quorum", 0, "how many cosigners confirm an entry (default: the fewest that are safe if under a third are dishonest)")
 	flags.BoolVar(&f.noCosigners, "no-cosigners", false, "create the network without cosigners")
 	flags.StringVar(&f.successorOf, "successor-of", "", "network that the new one succeeds: its data directory, or NETWORK:DIGEST")
@@ -127,10 +127,10 @@ func newNetworkCreateCmd(a *cli.App) *cobra.Command {
 		Use:   "create",
 		Short: "Create a network",
 		Long: `Creates a network, and a data directory with this node's key, the genesis document and an empty ledger. This node and
-every --member may write. An existing key is reused; an existing ledger is never replaced.
+every party given with --member may write. An existing key is reused; an existing ledger is never replaced.
 
-Cosigners confirm entries: once a quorum of them has seen an entry, its writer can no longer take it back. If there are
-several members, all are cosigners by default; --cosigner chooses them, also in an open network. The command prints how
+Cosigners confirm ledger entries: once a quorum of them has seen one, its writer can no longer take it back. If there are
+several parties, all are cosigners by default; --cosigner chooses them, also in an open network. The command prints how
 many cosigners may be dishonest, and how many may be offline.
 
 Named writers need no proof of work. Choose --strength 4 if the network replaces a PyvServer or runs beside one.

@@ -18,9 +18,9 @@ func newNetworkPolicyCmd(a *cli.App) *cobra.Command {
 		Use:   "policy [FILE]",
 		Short: "Print the signature policy for other tools",
 		Long: `Prints a network's logs and the cosigners that must sign their checkpoints, in the C2SP tlog-policy
-format, so that other tools can verify its receipts. It reads this node's genesis document, or FILE.
+format, so that other tools can verify its ledger receipts. It reads this node's genesis document, or FILE.
 
-It lists the logs of members and cosigners. Use --log for other logs of an open network, or for tools that accept only
+It lists the logs of the parties. Use --log for other logs of an open network, or for tools that accept only
 one log per policy.`,
 		Example: `  pyvnode network policy genesis.json > policy.txt`,
 		Args:    terminal.Arguments(cobra.MaximumNArgs(1)),

@@ -19,10 +19,10 @@ func newJournalCmd(a *cli.App) *cobra.Command {
 	var limit int
 	cmd := &cobra.Command{
 		Use:   "journal",
-		Short: "Show the audit log of actions taken in this party's name",
-		Long: `Lists the actions that operators and PyvServer users took on behalf of this party, oldest first, with
-the user, time, target and outcome. Stored records are included if they need a role. The journal stays on this node, and
-never contains secrets.`,
+		Short: "Show the journal of actions taken in this party's name",
+		Long: `Shows the journal, this node's audit log, which the console calls the activity log. It lists the actions that
+operators and PyvServer users took on behalf of this party, oldest first, with the user, time, target and outcome.
+Stored records are included if they need a role. The journal stays on this node, and never contains secrets.`,
 		Example: `  pyvnode journal --limit 20
   pyvnode journal --since 2026-11-28`,
 		Args:    terminal.Arguments(cobra.NoArgs),

@@ -22,7 +22,7 @@ func newImportCmd(a *cli.App) *cobra.Command {
 	var kind string
 	cmd := &cobra.Command{
 		Use:   "import FILE",
-		Short: "Import entries or records from a file",
+		Short: "Import ledger entries or records from a file",
 		Long: `Detects the format of FILE and imports it; "-" is standard input.
 
 An entry file, from "pyvnode export --raw", is verified, and its entries keep their authors and signatures. It must

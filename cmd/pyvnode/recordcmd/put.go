@@ -75,7 +75,8 @@ If the network has other writers, the node must be running, because it checks it
 --alone skips this, and forks the log unless this directory is the only and newest copy.
 
 --wait waits until the cosigners vouch for the records. On a timeout they are still stored, and the exit code is 8.
---wait receipt also waits for the signatures of their receipts, so that other nodes can give those while this one is offline.`,
+--wait receipt also waits for the signatures that a ledger receipt needs. Other nodes can then give receipts for the
+records while this one is offline.`,
 		Example: `  pyvnode put --kind ballot choice=yes
   pyvnode put --kind delivery --json '{"intact": true}' --key order-17 --time 2026-11-22T18:00:00Z
   pyvnode put --file gifts.ndjson

@@ -22,7 +22,7 @@ func newVaultExportCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "export BOOK … --output FILE",
 		Short: "Copy the private data of books for their next treasurer",
-		Long: `Writes an encrypted archive with the donors, payees and receipts of the given books, and prints a passphrase that is
+		Long: `Writes an encrypted archive with the donors, payees and attached receipts of the given books, and prints a passphrase that is
 generated for it. It holds no members or voters. The next treasurer reads it with "pyvnode vault import".`,
 		Example: `  pyvnode vault export Relief --output people.tar`,
 		Args:    terminal.Arguments(cobra.MinimumNArgs(1)),

@@ -26,10 +26,11 @@ func newVaultForgetCmd(a *cli.App) *cobra.Command {
 	var members, dryRun bool
 	cmd := &cobra.Command{
 		Use:   "forget {ID … | --ballot BALLOT | --members}",
-		Short: "Destroy entries permanently",
-		Long: `Destroys up to eight entries by ID, or all entries of one ballot, meeting or book, with their receipts, stored codes
-and email. Vaults that were set aside or stayed with an earlier network are included if the same key opens them. The
-vault is re-encrypted with a new data key, and the old file is overwritten. Published records stay in the ledger.
+		Short: "Destroy vault entries permanently",
+		Long: `Destroys up to eight vault entries by ID, or all those of one ballot, meeting or book, with their attached
+receipts, stored codes and email. Vaults that were set aside or stayed with an earlier network are included if the same
+key opens them. The vault is re-encrypted with a new data key, and the old file is overwritten. Published records stay
+in the ledger.
 
 It lists the copies that remain, such as backups. SSDs and file system snapshots may retain the old encrypted bytes for
 a while.`,
@@ -63,7 +64,7 @@ a while.`,
 		},
 	}
 	key.AddFlags(cmd.Flags())
-	cmd.Flags().StringVar(&ballot, "ballot", "", "all entries for this ballot or book, by its content ID")
+	cmd.Flags().StringVar(&ballot, "ballot", "", "all vault entries for this ballot or book, by its content ID")
 	cmd.Flags().BoolVar(&members, "members", false, "the whole member list")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only count what would be destroyed")
 	cmd.MarkFlagsMutuallyExclusive("ballot", "members")

@@ -16,7 +16,7 @@ func newVaultGetCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "get {ID | COMMITMENT}",
 		Short: "Show the person behind an ID",
-		Long:  `Shows an entry of the vault, by its ID or by its published commitment, such as that of a registration.`,
+		Long:  `Shows a vault entry, by its ID or by its published commitment, such as that of a registration.`,
 		Example: `  pyvnode vault get 6f1c0c1e-0d5c-4b67-9d0e-0c1f2a3b4c5d
   pyvnode vault get 9f2d…`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),

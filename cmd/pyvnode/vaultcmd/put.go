@@ -36,7 +36,7 @@ voters.pydb; - is standard input. Without a file, the fields are asked for on th
   uuid                  the voter ID, if the person has one already
   notes                 anything else
 
-A person gets another entry for each ballot, so that ballots cannot be linked. Entries never change, because their
+A person gets another vault entry for each ballot, so that ballots cannot be linked. Entries never change, because their
 commitments are public: somebody who has moved gets a new one. Anyone already stored with the same data for the same
 ballot keeps their entry, so you can repeat an interrupted command.`,
 		Example: `  pyvnode vault put

@@ -18,8 +18,8 @@ func newVaultRevealCmd(a *cli.App) *cobra.Command {
 	var force bool
 	cmd := &cobra.Command{
 		Use:   "reveal ID",
-		Short: "Reveal one entry, with proof that it matches what was published",
-		Long: `Writes one entry with its salt to a file, so that the recipient can check it against its published commitment with
+		Short: "Reveal a vault entry, with proof that it matches the ledger",
+		Long: `Writes one vault entry with its salt to a file, so that the recipient can check it against its published commitment with
 "pyvnode vault verify", without the vault. Other entries stay hidden. You cannot take back what was revealed: give the
 file only to those who may know it. The journal records the ID.
 

@@ -55,7 +55,7 @@ which other users could see. Search by:
 	key.AddFlags(cmd.Flags())
 	flags := cmd.Flags()
 	flags.StringVar(&query, "query-file", "", "read the search text from the first line of this file; - is standard input")
-	flags.StringVar(&ballot, "ballot", "", "only entries for this ballot or book, by its content ID")
+	flags.StringVar(&ballot, "ballot", "", "only vault entries for this ballot or book, by its content ID")
 	flags.IntVar(&limit, "limit", 50, "show at most this many")
 	return cmd
 }

@@ -16,7 +16,7 @@ func newVaultVerifyCmd(a *cli.App) *cobra.Command {
 	var published string
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
-		Short: "Check a revealed entry, without the vault",
+		Short: "Check a revealed vault entry, without the vault",
 		Long: `Checks a file from "pyvnode vault reveal" (- for standard input) against its commitment, without a vault
 or a node. Give the published commitment, such as a registration's "commit" field, with --commit, or compare the printed
 one yourself.`,

@@ -315,7 +315,7 @@ type StatedResult struct {
 	Of     ledger.Hash   `json:"of"` // the entry as of which the ballot was counted
 	Digest ledger.Hash   `json:"digest"`
 	Agrees bool          `json:"agrees"` // it matches this node's own count
-	Counts bool          `json:"counts"` // it is the cosigner's first statement or, for a closed ballot, its first about the close
+	Counts bool          `json:"counts"` // it is the cosigner's first result record or, for a closed ballot, its first about the close
 }
 
 // Awaited is an action that a party must take before a ballot can proceed.
@@ -375,11 +375,11 @@ type ToldEvent struct {
 	count.Verdict
 	Words  string            `json:"words"` // an explanation of the verdict
 	Action election.Action   `json:"action,omitempty"`
-	At     *records.Place    `json:"at,omitempty"`  // for a statement, the first entry carrying it that arrived here
+	At     *records.Place    `json:"at,omitempty"`  // for a card statement, the first entry carrying it that arrived here
 	Time   problem.Moment    `json:"time,omitzero"` // the time of the entry at At
 	Voter  string            `json:"voter,omitempty"`
 	Reg    *record.ContentID `json:"reg,omitempty"`
-	N      uint64            `json:"n,omitempty"`      // a statement's sequence number
+	N      uint64            `json:"n,omitempty"`      // a card statement's sequence number
 	Chosen string            `json:"chosen,omitempty"` // a cast's choices as text
 	// Choices holds the same choices by ID. It is empty if the vote matches no option.
 	Choices election.Choices `json:"choices,omitempty"`

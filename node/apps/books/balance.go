@@ -18,7 +18,7 @@ type BookQuestion struct {
 // BookBalance is the current state of a book: its accounts, funds and balances.
 type BookBalance struct {
 	BookName
-	UpTo      records.Place      `json:"up_to"` // the latest entry that changed the book
+	UpTo      records.Place      `json:"up_to"` // the latest ledger entry that changed the book
 	Rules     int                `json:"rules"` // version of the book's accounting rules
 	Closed    book.Date          `json:"closed,omitempty"`
 	YearStart book.YearStart     `json:"year_start,omitempty"` // the first day of the financial year, if it was set

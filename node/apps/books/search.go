@@ -48,7 +48,7 @@ type BookEntries struct {
 	Total   int           `json:"total"`
 	Flow
 	Hidden    int `json:"hidden"`     // matching entries that were left out because they are reversed
-	NoReceipt int `json:"no_receipt"` // payments without a receipt in the whole book
+	NoReceipt int `json:"no_receipt"` // payments without an attached receipt in the whole book
 }
 
 // Flow is the money that entered and left the holding accounts.

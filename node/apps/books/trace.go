@@ -23,7 +23,7 @@ type BookTrace struct {
 	UpTo   records.Place `json:"up_to"` // a later correction can change the allocation
 	Ref    string        `json:"ref"`
 	Used   []BookPart    `json:"used"`             // the payments that it funded
-	Taken  []BookPart    `json:"taken"`            // the receipts that funded it
+	Taken  []BookPart    `json:"taken"`            // the incoming amounts that funded it
 	Left   []BookPart    `json:"left"`             // the unspent remainder, by fund
 	Undone string        `json:"undone,omitempty"` // why there is no trace: it was corrected, or is a correction
 	Payout *PayoutStatus `json:"payout,omitempty"` // for money that is used up, or has a deadline

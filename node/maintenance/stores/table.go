@@ -63,7 +63,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: store.LedgerDir, Scope: ScopeNetwork, Backup: BackupLedger, Dir: true,
-		Contents: "all entries and their indexes",
+		Contents: "all ledger entries and their indexes",
 	},
 	{
 		Path: store.WatermarkFile, Scope: ScopeNetwork, Backup: BackupNever,
@@ -116,7 +116,7 @@ var storeTable = []Store{
 	{
 		Path: earlierPattern + datadir.CheckpointsFile, Scope: ScopeNode, Backup: BackupSecret, Optional: true, Cache: true,
 		Check:    checkJSON,
-		Contents: "its cosigned checkpoints, for receipts",
+		Contents: "its cosigned checkpoints, for ledger receipts",
 	},
 	{
 		Path: earlierPattern + vault.Dir, Scope: ScopeNode, Backup: BackupSecret, Dir: true, Private: true,
@@ -141,7 +141,7 @@ var storeTable = []Store{
 		Path: identity.DeriverFile, Scope: ScopeNode, Backup: BackupSecret, Private: true, Unshared: true,
 		Check: checkDeriver, Snapshot: unchanging(checkDeriver),
 		Rekey:    func(data string, _, _ []byte) error { return identity.KeepDeriver(data) },
-		Contents: "the secret that recognises imported statements after the key is replaced",
+		Contents: "the secret that recognises imported bank statements after the key is replaced",
 	},
 	{
 		Path: users.File, Scope: ScopeNode, Backup: BackupSecret, Private: true,
@@ -151,7 +151,7 @@ var storeTable = []Store{
 	{
 		Path: journal.File, Scope: ScopeNode, Backup: BackupSecret, Private: true,
 		Snapshot: backup.AppendOnly,
-		Contents: "the audit log of actions in your party's name",
+		Contents: "the journal: an audit log of actions in your party's name",
 	},
 	{
 		Path: mail.File, Scope: ScopeNode, Backup: BackupSecret, Private: true,
@@ -161,7 +161,7 @@ var storeTable = []Store{
 	{
 		Path: vault.Dir, Scope: ScopeChain, Backup: BackupSecret, Dir: true, Private: true,
 		Check: vault.Check, Snapshot: snapshotVault, Erase: privacy.FromVault,
-		Contents: "names, other private details and receipts, encrypted",
+		Contents: "names, other private details and attached receipts, encrypted",
 	},
 	{
 		Path: vault.Dir + "/outbox*", Scope: ScopeChain, Backup: BackupNever, Private: true,
@@ -222,7 +222,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: treasury.BacklogDir, Scope: ScopeNode, Backup: BackupSecret, Dir: true, Optional: true,
-		Contents: "the number of statement lines in each book's inbox, and the bank balances that differ",
+		Contents: "the number of bank statement lines in each book's inbox, and the bank balances that differ",
 	},
 	{
 		Path: bank.ProfilesDir, Scope: ScopeNode, Backup: BackupSecret, Dir: true, Optional: true,
@@ -258,7 +258,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: health.BacklogFile, Scope: ScopeNetwork, Backup: BackupNever,
-		Contents: "the peers that reported entries which this node lacks",
+		Contents: "the peers that reported ledger entries which this node lacks",
 	},
 	{
 		// Backed up, because a restored node without it would close a vote in spite of an outage.
@@ -298,7 +298,7 @@ var storeTable = []Store{
 	{
 		Path: datadir.CheckpointsFile, Scope: ScopeNetwork, Backup: BackupSecret, Optional: true, Cache: true,
 		Check:    checkJSON,
-		Contents: "cosigned checkpoints, for receipts while their writers are offline",
+		Contents: "cosigned checkpoints, for ledger receipts while their writers are offline",
 	},
 	{
 		Path: electionapp.CheckedFile, Scope: ScopeNetwork, Backup: BackupNever, Cache: true,

@@ -103,7 +103,7 @@ const (
 
 // Recipient is the state of one voter, donor or gift in a mailing.
 type Recipient struct {
-	ID       string    `json:"id"` // a voter ID, a gift's reference, or the ID of a statement
+	ID       string    `json:"id"` // a voter ID, a gift's reference, or the ID of a donor statement
 	Name     string    `json:"name"`
 	Address  string    `json:"address,omitempty"`
 	Shared   bool      `json:"shared,omitempty"` // another person has the same address

@@ -49,7 +49,7 @@ var (
 	SearchBook = unary(search, Spec{
 		Socket: "/v1/books/search", Route: "GET /books/{book}/entries", Needs: users.Treasurer, MaxBody: maxBatch,
 		Query:   "text ref fund since until no_receipt corrected skip limit",
-		Summary: "The entries that match all filters, the newest first, with their totals.",
+		Summary: "The book entries that match all filters, the newest first, with their totals.",
 	})
 	Transactions = stream(books.Books.Transactions, Spec{
 		Socket: "/v1/books/transactions", Route: "GET /books/{book}/transactions", Query: "newest traced", Needs: users.Treasurer,
