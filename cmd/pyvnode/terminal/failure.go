@@ -24,11 +24,11 @@ var exitMeanings = [...]string{
 	ExitOK:          "success. Duplicates in a file are not an error",
 	ExitFailure:     "failure: a single duplicate, a header conflict, a disk error, interrupted",
 	ExitUsage:       "wrong use: unknown command or flag, bad value, bad configuration",
-	ExitNotFound:    "not found: a record, a log, a file, a ledger, an entry to audit or to compare",
+	ExitNotFound:    "not found: a record, a log, a file, a ledger, a ledger entry to audit or to compare",
 	ExitBad:         "invalid data: a bad record, a damaged or empty file, a damaged ledger, another network, an audit that found damage or a fork",
 	ExitDisagree:    "nodes disagree: two ledgers differ, another node runs or signs with this node's key, or an origin's log is frozen",
 	ExitUnreachable: "unreachable: no node runs on the data directory, or a peer does not answer",
-	ExitDenied:      "denied: directory locked, key missing or readable by others, not a member, private kind, no node to write through",
+	ExitDenied:      "denied: directory locked, key missing or readable by others, not a party, private kind, no node to write through",
 	ExitPending:     "pending: the record is stored, but the cosigners did not vouch for it in time (`put --wait`)",
 }
 
