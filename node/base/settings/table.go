@@ -143,7 +143,7 @@ var Table = sync.OnceValue(func() []Setting {
 			Help: "number of other nodes that must report how far this node's log goes before it writes; " +
 				"unless you set it, a restored node waits for all parties"},
 		{Name: WitnessAfter, Kind: KindInteger, Run: true, Default: "0", Max: 3600,
-			Help: "seconds after which a cosigner with nothing else to write vouches for others' entries; 0 means at once"},
+			Help: "seconds after which a cosigner with nothing else to write vouches for others' entries; 0 means at once if a client waits, and otherwise within a budget"},
 		{Name: UserRate, Kind: KindInteger, Run: true, Default: "50", Max: 1_000_000,
 			Help: "records a second that each user without a role may write where no proof of work is required; 0 means no limit"},
 		{Name: ViewAfter, Kind: KindInteger, Run: true, Default: "60", Min: 1, Max: 86400,
