@@ -7,7 +7,8 @@
 // Start with ledger.go for the count, and witness.go for this node's duties as a cosigner.
 //
 // A [Ledger] counts a store's live domain, the entries covered by the frontier digest. Two nodes
-// with equal digests therefore agree on the status of every entry.
+// with equal digests therefore agree on the status of every entry. A [Sampler] finds the status of a
+// few entries without counting all.
 //
 // # Witness entries
 //

@@ -319,10 +319,15 @@ func (l *Ledger) standing(o ledger.Origin, seq uint64, hash ledger.Hash) EntrySt
 	if !ok || !l.counter.Has(id) {
 		return EntryStatus{}
 	}
-	s := EntryStatus{Standing: l.counter.Standing(id), Counted: true}
-	s.Confirmed = s.Confirmed || l.final && s.Backed
+	s := l.statusOf(l.counter.Standing(id))
 	s.Lapsed = !s.Confirmed && l.wider != nil && l.wider.Standing(id).Confirmed
 	return s
+}
+
+// statusOf returns the status of a counted entry. See [Ledger.Finalize].
+func (l *Ledger) statusOf(s count.Standing) EntryStatus {
+	s.Confirmed = s.Confirmed || l.final && s.Backed
+	return EntryStatus{Standing: s, Counted: true}
 }
 
 // Wait blocks until wanted accepts the entry's status, and returns that status. If ctx is done

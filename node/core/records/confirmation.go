@@ -3,7 +3,6 @@ package records
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/count/livecount"
@@ -83,8 +82,13 @@ type Vouching interface {
 // localVouching computes confirmation states in this process.
 type localVouching struct {
 	l *livecount.Ledger
-	// asked is set if nothing updates the count in the background, so each query must.
-	asked bool
+	// sampler is set if nothing updates the count in the background.
+	sampler *livecount.Sampler
+}
+
+// onDemand returns a Vouching that counts as much of a ledger as each query needs.
+func onDemand(l *livecount.Ledger) *localVouching {
+	return &localVouching{l: l, sampler: livecount.NewSampler(l)}
 }
 
 // Counting returns a Vouching backed by a count that the caller keeps up to date.
@@ -92,14 +96,29 @@ func Counting(l *livecount.Ledger) Vouching { return &localVouching{l: l} }
 
 // Standings implements [Vouching].
 func (c *localVouching) Standings(ctx context.Context, places []Place) ([]Standing, error) {
-	if c.asked {
-		if _, err := c.l.Update(ctx, time.Now()); err != nil {
-			return nil, err
-		}
+	if c.sampler != nil {
+		return c.sample(ctx, places)
 	}
 	standings := make([]Standing, len(places))
 	for i, p := range places {
 		standings[i] = c.standing(c.l.Standing(p.Origin, p.Seq, p.Hash))
+	}
+	return standings, nil
+}
+
+func (c *localVouching) sample(ctx context.Context, places []Place) ([]Standing, error) {
+	entries := make([]ledger.Citation, len(places))
+	for i, p := range places {
+		entries[i] = ledger.Citation{Origin: p.Origin, Seq: p.Seq, Hash: p.Hash}
+	}
+	statuses, err := c.sampler.Standings(ctx, entries)
+	if err != nil {
+		return nil, err
+	}
+
+	standings := make([]Standing, len(places))
+	for i, s := range statuses {
+		standings[i] = c.standing(s)
 	}
 	return standings, nil
 }

@@ -43,7 +43,7 @@ func newEarlier(r *Reader, data string, terms *handover.Terms) *Earlier {
 		counted.Finalize()
 	}
 	r.ended = r.Genesis().Network()
-	r.VouchedBy(&localVouching{l: counted, asked: true})
+	r.VouchedBy(onDemand(counted))
 	return &Earlier{Reader: r, Data: data, Terms: terms, Counted: counted}
 }
 

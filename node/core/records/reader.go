@@ -36,7 +36,7 @@ type Reader struct {
 func NewReader(s *store.Store, own *ledger.Origin) *Reader {
 	r := &Reader{s: s, own: own}
 	if s.Genesis().Quorum > 0 {
-		r.vouching = &localVouching{l: livecount.New(s, ledger.Origin{}), asked: true}
+		r.vouching = onDemand(livecount.New(s, ledger.Origin{}))
 	}
 	return r
 }
@@ -48,11 +48,11 @@ func (r *Reader) VouchedBy(v Vouching) {
 	}
 }
 
-// ShowCounting sets a progress callback, which is called while the reader computes confirmation
-// states itself and when it has finished. Call it before the first query.
+// ShowCounting sets a progress callback, which is called while the reader counts a whole ledger
+// and when it has finished. Call it before the first query.
 func (r *Reader) ShowCounting(show func(counted, of uint64)) {
 	r.counting = &show
-	if c, ok := r.vouching.(*localVouching); ok && c.asked {
+	if c, ok := r.vouching.(*localVouching); ok && c.sampler != nil {
 		c.l.ShowProgress(show)
 	}
 }

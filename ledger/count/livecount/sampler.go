@@ -1,0 +1,77 @@
+package livecount
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/store"
+)
+
+const (
+	// A ledger of up to fewEntries is counted whole, which is faster than sampling it repeatedly.
+	fewEntries = 1024
+
+	// Sampling may process this fraction of a ledger's entries, plus allowancePerEntry for each entry
+	// that a caller asks about. After that, it is cheaper to count the whole ledger once.
+	allowanceDivisor  = 4
+	allowancePerEntry = 16
+)
+
+// Sampler answers queries for a [Ledger] that nothing keeps up to date, such as that of a stopped node
+// or an earlier network. Where it can, it counts only a [sample], with the same result. It is safe for
+// concurrent use.
+type Sampler struct {
+	l     *Ledger
+	spent atomic.Int64 // entries processed, less the allowance that queries have earned
+}
+
+// NewSampler returns a Sampler that updates l when it needs a whole count.
+func NewSampler(l *Ledger) *Sampler { return &Sampler{l: l} }
+
+// Standings returns the current status of each entry. It ignores the heights in the citations.
+func (s *Sampler) Standings(ctx context.Context, entries []ledger.Citation) ([]EntryStatus, error) {
+	standing := s.l.Standing
+
+	part, err := s.trySample(ctx, entries)
+	if err != nil {
+		return nil, fmt.Errorf("sample the ledger: %w", err)
+	}
+	if part != nil {
+		standing = part.standing
+	} else if _, err := s.l.Update(ctx, time.Now()); err != nil {
+		return nil, err
+	}
+
+	all := make([]EntryStatus, len(entries))
+	for i, e := range entries {
+		all[i] = standing(e.Origin, e.Seq, e.Hash)
+	}
+	return all, nil
+}
+
+// trySample returns a sample that decides the entries' status, or nil if a whole count is needed or
+// cheaper.
+func (s *Sampler) trySample(ctx context.Context, entries []ledger.Citation) (*sample, error) {
+	held := s.l.store.Held()
+	if s.l.Held() != nil || held.Entries <= fewEntries || !allSound(held) {
+		return nil, nil
+	}
+
+	s.spent.Add(-allowancePerEntry * int64(len(entries)))
+	afford := func(cost uint64) bool {
+		return s.spent.Add(int64(cost)) <= int64(held.Entries/allowanceDivisor)
+	}
+	return newSample(ctx, s.l, held, entries, afford)
+}
+
+// allSound reports whether no log is frozen and all signatures are verified. A sample relies on both.
+func allSound(held *store.Held) bool {
+	doubtful := func(row ledger.Row) bool {
+		return row.Frozen != nil || held.Verified(row.Origin) < row.Size()
+	}
+	return len(held.Hidden) == 0 && !slices.ContainsFunc(held.Frontier, doubtful)
+}
