@@ -16,6 +16,8 @@ import (
 	"testing"
 	"time"
 
+	"pyvnode/ledger"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/node"
@@ -148,9 +150,11 @@ func measureProcess(b *testing.B, cmd *exec.Cmd, done func() bool) (cost process
 // measureLookups returns the mean time to find a record, over records from all parts of the ledger.
 func measureLookups(b *testing.B, n *node.Node, entries int, by func(*record.Facts) records.Reference) time.Duration {
 	const lookups = 5000
-	for _, l := range records.Ledgers(b.Context(), n.Reader) { // confirmations are computed once, on first use
-		_, err := l.Standings(b.Context(), make([]records.Place, 1))
+	for _, l := range records.Ledgers(b.Context(), n.Reader) { // count beforehand, as a running node does
+		counted := livecount.New(l.Store(), ledger.Origin{})
+		_, err := counted.Update(b.Context(), time.Now())
 		nodetest.Must(b, err)
+		l.VouchedBy(records.Counting(counted))
 	}
 
 	var total time.Duration

@@ -36,8 +36,11 @@ func BenchmarkHistory(b *testing.B) {
 			d, _, err := store.OpenDir(b.Context(), data, store.DirOptions{Options: store.Options{ReadOnly: true}})
 			nodetest.Must(b, err)
 			defer func() { nodetest.Must(b, d.Close()) }()
-			index := keyindex.New(records.NewReader(d.Store, nil), data, slog.New(slog.DiscardHandler))
-			defer index.Close()
+			openIndex := func() *keyindex.Index {
+				return keyindex.New(records.NewReader(d.Store, nil), data, slog.New(slog.DiscardHandler))
+			}
+			index := openIndex()
+			defer func() { index.Close() }()
 
 			random := rand.New(rand.NewPCG(1, 1))
 			lookUp := func() {
@@ -47,6 +50,11 @@ func BenchmarkHistory(b *testing.B) {
 				}
 			}
 			start := processorTime(b)
+			lookUp()
+
+			// Closing waits for the compaction that indexing has started, which is no cost of lookups.
+			index.Close()
+			index = openIndex()
 			lookUp()
 			built := processorTime(b)
 

@@ -41,7 +41,7 @@ type Coverage func(context.Context, store.Ref) bool
 
 // History returns a page of the records that any party has put with a key, in any network of the chain.
 //
-// Without a running node, computing a record's state reads the whole ledger. That is skipped for the
+// Without a running node, computing a record's state reads other entries. That is skipped for the
 // records that covered accepts. It may be nil.
 func History(ctx context.Context, index *keyindex.Index, req HistoryRequest, covered Coverage) (*HistoryPage, error) {
 	if err := req.check(); err != nil {
