@@ -64,10 +64,14 @@ func (w *writePath) awaitReady(ctx context.Context) error {
 // awaitHeadCheck waits while a node that has just started asks its peers for the head of its log, so
 // that writers need not retry.
 func (w *writePath) awaitHeadCheck(ctx context.Context) error {
+	if err := w.checkDiskWhileWaiting(); err != nil {
+		return err
+	}
+
 	returned := w.store.OwnLog().Returned
 	for time.Now().Before(w.patientUntil) {
-		var notYet *p2p.NotReadyError
-		if !errors.As(w.net.MaySign(), &notYet) || notYet.State != p2p.SigningWaiting {
+		notYet := w.waitingForPeers()
+		if notYet == nil {
 			break
 		}
 		select {
@@ -82,9 +86,27 @@ func (w *writePath) awaitHeadCheck(ctx context.Context) error {
 	return nil
 }
 
+// waitingForPeers returns the refusal of a node that waits for its peers' answers, and otherwise nil.
+func (w *writePath) waitingForPeers() *p2p.NotReadyError {
+	refusal, ok := errors.AsType[*p2p.NotReadyError](w.net.MaySign())
+	if !ok || refusal.State != p2p.SigningWaiting {
+		return nil
+	}
+	return refusal
+}
+
+// checkDiskWhileWaiting reports a full or failed disk instead of a wait for peers, whose answers would
+// not help.
+func (w *writePath) checkDiskWhileWaiting() error {
+	if w.waitingForPeers() == nil {
+		return nil
+	}
+	return w.store.Taking()
+}
+
 // check returns an error if the node cannot write records now.
 func (w *writePath) check() error {
-	return cmp.Or(w.net.MaySign(), w.store.Taking(), w.gate.Check(context.Background()))
+	return cmp.Or(w.checkDiskWhileWaiting(), w.net.MaySign(), w.store.Taking(), w.gate.Check(context.Background()))
 }
 
 // ConfirmOnlyCopy ends the wait for peers, and returns an error if the node still cannot write.

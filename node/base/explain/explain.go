@@ -203,7 +203,7 @@ func explainSigning(e *p2p.NotReadyError) *problem.Problem {
 	}
 	if e.Confirmable {
 		return problem.Because(problem.ClassFailure, "not-ready",
-			"start another party's node or, to work without it, confirm that this is the only copy of this node").Try(problem.ConfirmOnlyCopy)
+			"start another node of this network or, to work without one, confirm that this is the only copy of this node").Try(problem.ConfirmOnlyCopy)
 	}
 	return problem.Because(problem.ClassFailure, "not-ready", "the node can write once its peers have reported how far its log goes; see who is connected").Try(problem.ShowPeers)
 }

@@ -20,11 +20,11 @@ func (w *warnings) ofWriting(s *Status) {
 		w.grave("not-writing", "stop the other node with this key, and wait. If there is none, confirm that this is the only copy",
 			"this node has paused writing: %s", s.SigningWhy).try(problem.ConfirmOnlyCopy)
 	case s.Confirmable && s.Paused != "":
-		w.grave("not-writing", "start the other parties' nodes, and import any auditor's copy. "+
+		w.grave("not-writing", "start any other nodes of this network, and import any auditor's copy. "+
 			"If no other node can have newer records, confirm that this is the only copy",
 			"this node does not write yet: %s", s.SigningWhy).try(problem.ConfirmOnlyCopy)
 	case s.Confirmable:
-		w.grave("not-writing", "start another party's node or, to work without it, confirm that this is the only copy of this node",
+		w.grave("not-writing", "start another node of this network or, to work without one, confirm that this is the only copy of this node",
 			"this node does not write yet: it is waiting for another node to answer").try(problem.ConfirmOnlyCopy)
 	case s.Signing == p2p.SigningWaiting:
 		w.grave("not-writing", "check that other nodes run and can be reached", "this node does not write yet: %s", s.SigningWhy).try(problem.ShowPeers)

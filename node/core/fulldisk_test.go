@@ -1,0 +1,25 @@
+package core_test
+
+import (
+	"errors"
+	"testing"
+
+	"pyvnode/ledger/ledgertest"
+	"pyvnode/ledger/store"
+)
+
+func TestFullDiskIsReportedBeforeAWaitForPeers(t *testing.T) {
+	t.Parallel()
+	c := &cluster{t: t}
+	office := c.found("Office", "North")[0]
+	office.options.MinFree = 1 << 60
+	c.start(office)
+
+	err := office.Host().Write(t.Context(), "note", ledgertest.Texts("text", "early"), nil)
+	if !errors.As(err, new(*store.SpaceError)) {
+		t.Errorf("the write returns %v", err)
+	}
+	if err := office.Host().MayWrite(); !errors.As(err, new(*store.SpaceError)) {
+		t.Errorf("MayWrite returns %v", err)
+	}
+}
