@@ -12,8 +12,12 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"os"
+	"path/filepath"
 	"time"
 
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/store"
 	"pyvnode/legacy/replicate"
 	"pyvnode/node/base/access/journal"
 	"pyvnode/node/base/problem"
@@ -96,6 +100,16 @@ func notReached(data string, err error) error {
 	return &NotRunningError{data, err}
 }
 
+// hasWriter reports whether a process has a data directory's ledger open for writing. That tells a
+// hanging node from another program that silently listens on the port of one that was killed.
+func hasWriter(data string) bool {
+	unlock, err := durable.LockDir(filepath.Join(data, store.LedgerDir), true)
+	if err == nil {
+		_ = unlock() // nothing was written
+	}
+	return errors.Is(err, durable.ErrLocked)
+}
+
 // Dial connects to the node running on a data directory. The error is a [*NotRunningError], a
 // [*NotAnsweringError] or a [*NoAccessError].
 func Dial(ctx context.Context, data string) (*Client, error) {
@@ -104,6 +118,9 @@ func Dial(ctx context.Context, data string) (*Client, error) {
 		return nil, notReached(data, err)
 	}
 	probe, err := where.dial(ctx)
+	if errors.Is(err, os.ErrDeadlineExceeded) && ctx.Err() == nil && hasWriter(data) {
+		return nil, &NotAnsweringError{data, authTimeout}
+	}
 	if err != nil {
 		return nil, notReached(data, err)
 	}
