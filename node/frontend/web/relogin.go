@@ -166,7 +166,10 @@ func (x *Exchange) dropLoginFields() {
 // showRelogin reads the request's form, and answers with the page that carries it.
 func (x *Exchange) showRelogin(form reloginForm) error {
 	limit := cmp.Or(x.route.MaxBody, maxBody)
-	if limit > maxBody { // anybody can send this, so only a few large ones are in memory at once
+
+	// Anybody can send this, so only a few large ones are in memory at once. They stay outside the node's
+	// budget, or strangers could fill it and have every user's large requests refused.
+	if limit > maxBody {
 		select {
 		case x.server.sessions.carrying <- struct{}{}:
 			defer func() { <-x.server.sessions.carrying }()
