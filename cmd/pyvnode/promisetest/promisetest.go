@@ -33,7 +33,7 @@ type Source struct {
 // ReadSource parses and type-checks the packages of this module.
 func ReadSource(t *testing.T) *Source {
 	t.Helper()
-	list := exec.CommandContext(t.Context(), "go", "list", "-export", "-deps", "-json=ImportPath,Export,Dir,GoFiles", "pyvnode/cmd/pyvnode")
+	list := exec.CommandContext(t.Context(), "go", "list", "-export", "-deps", "-json=ImportPath,Export,Dir,GoFiles,Module", "pyvnode/cmd/pyvnode")
 	out, err := list.Output()
 	if err != nil {
 		t.Fatalf("go list: %v", err)
@@ -41,6 +41,7 @@ func ReadSource(t *testing.T) *Source {
 	type listed struct {
 		ImportPath, Export, Dir string
 		GoFiles                 []string
+		Module                  struct{ Main bool }
 	}
 	exported, own, order := map[string]string{}, map[string]*types.Package{}, []listed(nil)
 	for dec := json.NewDecoder(strings.NewReader(string(out))); ; {
@@ -51,7 +52,7 @@ func ReadSource(t *testing.T) *Source {
 			t.Fatal(err)
 		}
 		exported[p.ImportPath] = p.Export
-		if strings.HasPrefix(p.ImportPath, "pyvnode/") {
+		if p.Module.Main {
 			order = append(order, p)
 		}
 	}

@@ -21,6 +21,9 @@ type source struct {
 	entries  map[string][]string // what each command, and each route other than GET, refers to
 }
 
+// module starts the names in this module. scripts/module-path renames only whole import paths.
+var module = strings.TrimSuffix("pyvnode/node", "node")
+
 // byInterface names the methods of the in-process services as the table calls them.
 var byInterface = strings.NewReplacer(
 	"(*pyvnode/node/apps/books.Local)", "(pyvnode/node/apps/books.Books)",
@@ -41,7 +44,7 @@ func (s *source) references(info *types.Info, root ast.Node) (names []string) {
 	for n := range ast.Preorder(root) {
 		id, _ := n.(*ast.Ident)
 		name := fullName(info.Uses[id])
-		if !strings.Contains(name, "pyvnode/") {
+		if !strings.Contains(name, module) {
 			continue
 		}
 		names = append(names, name)

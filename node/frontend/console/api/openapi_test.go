@@ -407,7 +407,8 @@ func (s *schemas) fields(t reflect.Type, properties object, required *[]string) 
 
 // comment returns what the source says of a field.
 func (s *schemas) comment(t reflect.Type, field string) string {
-	path, ok := strings.CutPrefix(t.PkgPath(), "pyvnode/")
+	module := strings.TrimSuffix("pyvnode/node", "node") // scripts/module-path renames only whole import paths
+	path, ok := strings.CutPrefix(t.PkgPath(), module)
 	if !ok {
 		return ""
 	}
