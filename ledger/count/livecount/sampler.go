@@ -15,10 +15,9 @@ const (
 	// A ledger of up to fewEntries is counted whole, which is faster than sampling it repeatedly.
 	fewEntries = 1024
 
-	// Sampling may process this fraction of a ledger's entries, plus allowancePerEntry for each entry
-	// that a caller asks about. After that, it is cheaper to count the whole ledger once.
-	allowanceDivisor  = 4
-	allowancePerEntry = 16
+	// All samples together may process this fraction of a ledger's entries. A caller that needs more,
+	// such as a list of all records, is served faster by one whole count.
+	allowanceDivisor = 4
 )
 
 // Sampler answers queries for a [Ledger] that nothing keeps up to date, such as that of a stopped node
@@ -26,7 +25,7 @@ const (
 // concurrent use.
 type Sampler struct {
 	l     *Ledger
-	spent atomic.Int64 // entries processed, less the allowance that queries have earned
+	spent atomic.Uint64 // entries processed by samples
 }
 
 // NewSampler returns a Sampler that updates l when it needs a whole count.
@@ -61,11 +60,16 @@ func (s *Sampler) trySample(ctx context.Context, entries []ledger.Citation) (*sa
 		return nil, nil
 	}
 
-	s.spent.Add(-allowancePerEntry * int64(len(entries)))
-	afford := func(cost uint64) bool {
-		return s.spent.Add(int64(cost)) <= int64(held.Entries/allowanceDivisor)
+	afford := func(cost uint64) bool { return s.spent.Add(cost) <= held.Entries/allowanceDivisor }
+	if !afford(uint64(len(entries))) {
+		return nil, nil
 	}
-	return newSample(ctx, s.l, held, entries, afford)
+
+	part, err := newSample(ctx, s.l, held, entries, afford)
+	if part != nil && s.l.progress != nil {
+		s.l.progress(part.size, part.size) // the caller may start to print, so its progress bar must end
+	}
+	return part, err
 }
 
 // allSound reports whether no log is frozen and all signatures are verified. A sample relies on both.

@@ -48,8 +48,8 @@ func (r *Reader) VouchedBy(v Vouching) {
 	}
 }
 
-// ShowCounting sets a progress callback, which is called while the reader counts a whole ledger
-// and when it has finished. Call it before the first query.
+// ShowCounting sets a progress callback, which is called while the reader computes confirmation
+// states itself and when it has finished. Call it before the first query.
 func (r *Reader) ShowCounting(show func(counted, of uint64)) {
 	r.counting = &show
 	if c, ok := r.vouching.(*localVouching); ok && c.sampler != nil {
