@@ -35,6 +35,9 @@ type PebbleOptions struct {
 	Frugal bool
 	// TableBytes, if not 0, limits the size of a memtable further.
 	TableBytes uint64
+	// ShortScans tunes the database for scans of a few rows at random places. Bloom filters do not help a
+	// scan, so it reads a block of every overlapping sstable. This keeps those few, and the blocks small.
+	ShortScans bool
 	// Staging is for filling a new database that is discarded unless it closes without error. It
 	// skips the write-ahead log, so writes become durable only when the database is closed.
 	Staging bool
@@ -158,6 +161,12 @@ func (o PebbleOptions) tableBytes(path string) int64 {
 // open opens Pebble on the guarded file system.
 func (g *guard) open(path string, o PebbleOptions, cache *pebble.Cache) (db *pebble.DB, err error) {
 	opts := pebbleOptions()
+	if o.ShortScans {
+		opts.L0CompactionThreshold = 4
+		for i := range opts.Levels {
+			opts.Levels[i].BlockSize = 4 << 10
+		}
+	}
 	opts.FS = g
 	opts.MemTableSize = uint64(o.tableBytes(path))
 	opts.ReadOnly = o.ReadOnly

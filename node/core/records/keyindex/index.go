@@ -131,7 +131,12 @@ func (x *Index) open(ctx context.Context) error {
 	}
 
 	// A crash loses the newest rows together with their marks, so no write-ahead log is needed.
-	db, err := store.OpenPebble(path, store.PebbleOptions{Staging: true, CacheBytes: cacheBytes, TableBytes: tableBytes})
+	db, err := store.OpenPebble(path, store.PebbleOptions{
+		Staging:    true,
+		ShortScans: true,
+		CacheBytes: cacheBytes,
+		TableBytes: tableBytes,
+	})
 	x.opensLeft--
 	if err != nil {
 		return indexError{err}
