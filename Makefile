@@ -20,9 +20,11 @@ build: ## build bin/pyvnode
 # The name of a long test ends in _Long. The slowest packages start first. "make lint" runs vet.
 GO_TEST = GOGC=400 scripts/test $(GO) test -p 4 -vet=off -timeout 30m
 LONG_PACKAGES = $(sort $(dir $(shell grep -rl --include='*_test.go' '^func Test.*_Long.t ' .)))
+# The simulation has only long tests, so linking it for "make test" would be wasted.
+SHORT_PACKAGES = $(filter-out ./cmd/pyvnode/simulation/,$(sort $(dir $(shell find . -name '*_test.go'))))
 
 test: ## run the Go tests of every package, without the long ones
-	$(GO_TEST) -shuffle=on -skip '_Long$$' ./cmd/pyvnode/e2e ./p2p ./...
+	$(GO_TEST) -shuffle=on -skip '_Long$$' ./cmd/pyvnode/e2e ./p2p $(SHORT_PACKAGES)
 	@printf '\n"make test-long" runs the long tests: simulations, walkthroughs, demos and exhaustive comparisons.\n'
 
 test-long: ## run the long tests: simulations, walkthroughs, demos and exhaustive comparisons
@@ -40,7 +42,7 @@ quick: ## rerun only the tests that a change affects, without the end-to-end tes
 # only one has concurrent writers. Exhaustive tests try fewer cases: see ledger/ledgertest/race.go.
 UNRACED = cmd/pyvnode cmd/pyvnode/% ledger/book/report ledger/count \
 	ledger/election ledger/election/ranked ledger/handover ledger/proof ledger/sealed/ceremony ledger/store/raw \
-	legacy/chainfile legacy/client legacy/dataroot legacy/wire node/base/access/authority node/apps/ballots/cards node/apps/ballots/members \
+	legacy/chainfile legacy/client legacy/dataroot legacy/wire node/apps/ballots/cards \
 	node/apps/ballots/roll node/apps/books/bank node/services/logo node/services/operations node/core/original/desktop node/base/settings node/base/text/% scripts/%
 RACE_GO = GOGC=400 GOTOOLCHAIN=go1.27.3+auto CGO_ENABLED=1 $(GO)
 race: ## run the tests of concurrent code with the race detector; needs a C compiler, and downloads a newer Go
@@ -62,7 +64,7 @@ lint: ## run the linters and the API check; needs git, curl, Node.js, Python and
 docs: ## regenerate the command reference, openapi.json and the tables of verdicts and stores
 	$(GO) test -run '^TestManual$$' ./cmd/pyvnode/rootcmd -update
 	$(GO) test -run '^TestOpenAPI$$' ./node/frontend/console/api -update
-	$(GO) test -run '^TestStoreTable$$' ./node/maintenance/stores -update-docs
+	$(GO) test -run '^TestStoreTable$$' ./node -update-docs
 	$(GO) test -run '^TestVerdictTable$$' ./ledger/election ./ledger/book -update-docs
 
 package: ## build archives, Debian packages and container images in dist/; needs git, dpkg-deb and zip

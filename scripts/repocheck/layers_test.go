@@ -19,6 +19,7 @@ var layers = []patterns{
 	{"node/maintenance/..."},
 	{"node/frontend/..."},
 	{"node/services/..."},
+	{"node/apps"},
 	{"node/apps/ballots/...", "node/apps/books/..."},
 	{"node/apps/admission"},
 	{"node/core/..."},

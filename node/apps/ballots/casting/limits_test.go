@@ -67,7 +67,7 @@ func TestRegistrationLimit(t *testing.T) {
 	})
 }
 
-// TestAddressLimit_Long: what is asked from one address is limited, whoever asks.
+// Requests from one address are rate-limited, and are answered again a minute later.
 func TestAddressLimit_Long(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -1,0 +1,62 @@
+package apps_test
+
+import (
+	"testing"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/ledgertest"
+	"pyvnode/ledger/record"
+	"pyvnode/ledger/store"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/core/records"
+	"pyvnode/node/nodetest"
+)
+
+func TestRecountComparesSignedResults(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		alter    func(digest, at *ledger.Hash)
+		failures int
+	}{
+		"honest":        {func(_, _ *ledger.Hash) {}, 0},
+		"other digest":  {func(digest, _ *ledger.Hash) { digest[0] ^= 1 }, 2},
+		"unknown entry": {func(_, at *ledger.Hash) { at[0] ^= 1 }, 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			ctx := t.Context()
+			g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("alice")))
+			p := nodetest.Opened(t, g, store.Options{Key: ledgertest.Key("alice")})
+			e := p.Elections()
+			id := nodetest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: nodetest.Roof()}).Ballot.ID
+			nodetest.VoteAtDesk(t, e, id.String(), nodetest.Choosing("Yes", "No", "Yes")...)
+
+			// Without a close, officers sign the count as of an entry of their choice.
+			at := p.Logs()[0].Head
+			q := ballots.BallotQuestion{Ballot: id.String(), At: at.String()}
+			tally, err := e.Tally(ctx, ballots.TallyQuestion{BallotQuestion: q}, nil)
+			nodetest.Must(t, err)
+			summary, err := ballots.SummaryOf(ctx, e, q, nil)
+			nodetest.Must(t, err)
+
+			sign := func(payload *record.Dict, err error) {
+				nodetest.Must(t, err)
+				_, err = p.WriteOne(ctx, records.Make(ctx, g, records.ToMake{Kind: election.KindBallot, Payload: payload}))
+				nodetest.Must(t, err)
+			}
+			claim := election.ResultClaim{Digest: tally.Digest, At: at}
+			c.alter(&claim.Digest, &claim.At)
+			sign(claim.Payload(id))
+			certification := election.Certification{Ballot: id, Digest: summary.Digest, At: at}
+			c.alter(&certification.Digest, &certification.At)
+			sign(certification.Payload())
+
+			all, err := ballots.Recount(ctx, p.Reader, nil)
+			nodetest.Must(t, err)
+			if len(all) != 1 || len(all[0].Failures) != c.failures || all[0].Agreeing != 2-c.failures {
+				t.Errorf("got %+v, want %d of 2 to fail", all, c.failures)
+			}
+		})
+	}
+}
