@@ -13,10 +13,18 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
+	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
 	"pyvnode/node/core/records"
 	"pyvnode/node/maintenance/stores"
 )
+
+func TestMain(m *testing.M) {
+	users.CheapInTests()
+	vault.CheapInTests()
+	m.Run()
+}
 
 func must(t testing.TB, err error) {
 	t.Helper()

@@ -76,6 +76,7 @@ func TestPromises(t *testing.T) {
 		}
 		has[key].Add(promisetest.Read(p.what))
 	}
+	root := rootcmd.New(new(cli.App))
 	for _, file := range files {
 		if filepath.Base(file) == "go-api.txt" { // scripts/apidiff checks it
 			continue
@@ -87,7 +88,7 @@ func TestPromises(t *testing.T) {
 		for line := range strings.Lines(string(raw)) {
 			what, names, _ := strings.Cut(strings.TrimSpace(line), ": ")
 			for name := range strings.SplitSeq(names, ", ") {
-				if broken := kept(has, what, name); broken != "" {
+				if broken := kept(root, has, what, name); broken != "" {
 					t.Errorf("%s: %s of %s: %s", filepath.Base(file), sortOf(what), name, broken)
 				}
 			}
@@ -96,7 +97,7 @@ func TestPromises(t *testing.T) {
 }
 
 // kept says what is no longer as a release had it.
-func kept(has map[string]promisetest.Fields, what, name string) string {
+func kept(root *cobra.Command, has map[string]promisetest.Fields, what, name string) string {
 	key := sortOf(what) + " " + name
 	if sortOf(what) != "flags" {
 		if has[key] == nil {
@@ -104,7 +105,7 @@ func kept(has map[string]promisetest.Fields, what, name string) string {
 		}
 		return strings.Join(has[key].Breaks(promisetest.Read(what)), ", ")
 	}
-	cmd, rest, err := rootcmd.New(new(cli.App)).Find(strings.Fields(name)) // by other names too
+	cmd, rest, err := root.Find(strings.Fields(name)) // by other names too
 	if err != nil || len(rest) > 0 && name != "(all)" {
 		return "gone"
 	}

@@ -95,6 +95,8 @@ func TestCommands(t *testing.T) {
 func TestNoCommandsBelow(t *testing.T) {
 	t.Parallel()
 	named := regexp.MustCompile(`pyvnode ([a-z]+)`)
+	option := regexp.MustCompile(`GiveOption, "([^"]*)"`)
+	flag := regexp.MustCompile(`(?:^|[^-\w!(])--([a-z][a-z-]+)`)
 	known := map[string]bool{}
 	for _, cmd := range New(new(cli.App)).Commands() {
 		known[cmd.Name()] = true
@@ -131,13 +133,13 @@ func TestNoCommandsBelow(t *testing.T) {
 					t.Errorf("%s names a command: %s", path, found[0])
 				}
 			}
-			for _, found := range regexp.MustCompile(`GiveOption, "([^"]*)"`).FindAllStringSubmatch(string(text), -1) {
+			for _, found := range option.FindAllStringSubmatch(string(text), -1) {
 				if !flags[found[1]] {
 					t.Errorf("%s: no command has the option %q", path, found[1])
 				}
 			}
 			for _, said := range saidIn(t, path, string(text)) {
-				for _, found := range regexp.MustCompile(`(?:^|[^-\w!(])--([a-z][a-z-]+)`).FindAllStringSubmatch(said, -1) {
+				for _, found := range flag.FindAllStringSubmatch(said, -1) {
 					if flags[found[1]] {
 						t.Errorf("%s names the flag %s; a hint has problem.GiveOption for it", path, found[1])
 					}
