@@ -95,8 +95,8 @@ func asks(t *testing.T, theirs *view) (s *session, questions, rows *int) {
 	return &session{framer: newFramer(here), s: pipeStream{nil, here}}, questions, rows
 }
 
-// TestOutline_Long: nodes of any number of logs find out what differs, with what that costs, and are
-// never told more at once than a node takes.
+// A node reconstructs a peer's frontier of up to 200,000 logs. If few logs differ, few rows are sent,
+// and a pull request covers every missing log with a small number of ranges.
 func TestOutline_Long(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice"))
