@@ -20,14 +20,21 @@ build: ## build bin/pyvnode
 # The name of a long test ends in _Long. The slowest packages start first. "make lint" runs vet.
 GO_TEST = GOGC=400 scripts/test $(GO) test -p 4 -vet=off -timeout 30m
 LONG_PACKAGES = $(sort $(dir $(shell grep -rl --include='*_test.go' '^func Test.*_Long.t ' .)))
-# The simulation has only long tests, so linking it for "make test" would be wasted.
-SHORT_PACKAGES = $(filter-out ./cmd/pyvnode/simulation/,$(sort $(dir $(shell find . -name '*_test.go'))))
 
-test: ## run the Go tests of every package, without the long ones
+# These packages take seconds to compile and link for a few quick unit tests, so "make test-long" runs them. In
+# "make test", the command scripts and the tests of node and node/frontend cover their subjects.
+SLOW_TO_LINK = ./cmd/pyvnode/legacycmd/ ./cmd/pyvnode/networkcmd/ ./cmd/pyvnode/nodecmd/ ./node/api/ ./node/services/audience/ \
+	./node/frontend/console/books/ ./node/frontend/console/feed/ ./node/frontend/console/home/ ./node/frontend/console/votes/
+
+# The simulation has only long tests.
+SHORT_PACKAGES = $(filter-out $(SLOW_TO_LINK) ./cmd/pyvnode/simulation/,$(sort $(dir $(shell find . -name '*_test.go'))))
+
+test: ## run the Go tests of every subject, without the long ones
 	$(GO_TEST) -shuffle=on -skip '_Long$$' ./cmd/pyvnode/e2e ./p2p $(SHORT_PACKAGES)
 	@printf '\n"make test-long" runs the long tests: simulations, walkthroughs, demos and exhaustive comparisons.\n'
 
 test-long: ## run the long tests: simulations, walkthroughs, demos and exhaustive comparisons
+	$(GO_TEST) -shuffle=on -skip '_Long$$' $(SLOW_TO_LINK)
 	$(GO_TEST) -shuffle=on -run '_Long$$' $(LONG_PACKAGES)
 
 # Shuffling would disable Go's test cache. Three packages are left out, because the cache cannot see which files their

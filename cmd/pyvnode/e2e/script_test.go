@@ -59,13 +59,15 @@ func runProgram() { os.Exit(rootcmd.Main("0.0.0+test", "")) }
 // longScripts are left to "make test-long". They start many nodes or commands, and a shorter script
 // covers the same subject.
 var longScripts = []string{
-	"alone", "backuprepair", "backuprotation", "bookdoubts", "bookfeed", "bookpeople", "bookreceipts", "booktwo",
-	"carry", "conflict", "cosigners", "earlier", "electionalone", "electiondesktop", "electionmotion",
-	"electionmove", "electionoriginal", "electionrefused", "electionroll", "electionsecret", "electionsole",
-	"electionties", "empty", "forms", "handover", "joinfrom", "keyshares", "legacyexport", "legacyimport",
-	"legacysync", "meetingerase", "meetinghandover", "meetingminutes", "meetingtopics", "nohome", "peerlist",
-	"privatepeers", "privaterestore", "program", "reach", "restoreauditor", "restoregap", "restorereport",
-	"restorewait", "rotation", "stolenkey", "succession", "summary", "verifying",
+	"alone", "arrival", "backuppurge", "backuprepair", "backuprotation", "bookclaims", "bookdoubts", "bookfeed",
+	"bookinbox", "bookmotions", "bookpeople", "bookreceipts", "booktwo", "bookwarnings", "carry", "caveats",
+	"conflict", "copied", "cosigners", "deadaddress", "earlier", "electionalone", "electiondesktop",
+	"electionmotion", "electionmove", "electionoriginal", "electionrefused", "electionroll", "electionsecret",
+	"electionsole", "electionties", "empty", "forms", "handover", "history", "historydiffers", "joinfrom",
+	"keyshares", "legacyexport", "legacyimport", "legacysync", "meetingerase", "meetinghandover", "meetingminutes",
+	"meetingproxy", "meetingtopics", "nohome", "pastend", "peerlist", "privatepeers", "privaterestore", "program",
+	"reach", "restoreauditor", "restoregap", "restorereport", "restorewait", "rotation", "stolenkey", "strength",
+	"succession", "successor", "summary", "treasurer", "vaultrecovery", "verifying", "verifyingprivate",
 }
 
 func isLongScript(file string) bool {
