@@ -27,7 +27,7 @@ SLOW_TO_LINK = ./cmd/pyvnode/legacycmd/ ./cmd/pyvnode/networkcmd/ ./cmd/pyvnode/
 	./node/frontend/console/books/ ./node/frontend/console/feed/ ./node/frontend/console/home/ ./node/frontend/console/votes/
 
 # The simulation has only long tests.
-SHORT_PACKAGES = $(filter-out $(SLOW_TO_LINK) ./cmd/pyvnode/simulation/,$(sort $(dir $(shell find . -name '*_test.go'))))
+SHORT_PACKAGES = $(filter-out $(SLOW_TO_LINK) ./cmd/pyvnode/simulation/,$(sort $(dir $(shell find ./cmd ./ledger ./legacy ./node ./p2p ./scripts -name '*_test.go'))))
 
 test: ## run the Go tests of every subject, without the long ones
 	$(GO_TEST) -shuffle=on -skip '_Long$$' ./cmd/pyvnode/e2e ./p2p $(SHORT_PACKAGES)
