@@ -214,7 +214,7 @@ func unsigned(header Header, record []byte) (e *Entry, message []byte) {
 // signed sets the entry's signature and computes its hash.
 func (e *Entry) signed(signature []byte) *Entry {
 	copy(e.Signature[:], signature)
-	e.Hash, _ = leafHash(make([]byte, 0, 1+len(e.RawHeader)+len(e.Signature)), e.RawHeader, e.Signature[:])
+	e.Hash = leafHash(e.RawHeader, e.Signature[:])
 	return e
 }
 
@@ -231,10 +231,9 @@ func (e *Entry) Len() int {
 	return 3 + protowire.SizeBytes(len(e.RawHeader)) + protowire.SizeBytes(len(e.Signature)) + protowire.SizeBytes(len(e.Record))
 }
 
-// Decoder decodes entries and keeps scratch space between calls. It is not safe for concurrent use.
+// Decoder decodes entries and reuses memory between calls. It is not safe for concurrent use.
 type Decoder struct {
-	scratch []byte
-	kind    string // kind of the previous entry, which the next one often shares
+	kind string // kind of the previous entry, which the next one often shares
 }
 
 // Decode parses one entry in canonical encoding into e, reusing e's memory for citations. It checks
@@ -258,7 +257,7 @@ func (d *Decoder) Decode(e *Entry, raw []byte) error {
 		return fmt.Errorf("entry: %w", err)
 	}
 	d.kind = e.Header.Kind
-	e.Hash, d.scratch = leafHash(d.scratch, e.RawHeader, e.Signature[:])
+	e.Hash = leafHash(e.RawHeader, e.Signature[:])
 	return nil
 }
 

@@ -125,11 +125,12 @@ func nodeHash(left, right Hash) Hash {
 	return Hash(tlog.NodeHash(tlog.Hash(left), tlog.Hash(right)))
 }
 
-// leafHash is the RFC 6962 leaf hash of the concatenation a ‖ b. The scratch space is returned for
-// reuse.
-func leafHash(scratch, a, b []byte) (Hash, []byte) {
-	scratch = append(scratch[:0], 0x00)
-	scratch = append(scratch, a...)
-	scratch = append(scratch, b...)
-	return sha256.Sum256(scratch), scratch
+// leafHash is the RFC 6962 leaf hash of the concatenation a ‖ b.
+func leafHash(a, b []byte) (sum Hash) {
+	h := sha256.New()
+	h.Write([]byte{0x00})
+	h.Write(a)
+	h.Write(b)
+	h.Sum(sum[:0])
+	return sum
 }

@@ -14,7 +14,7 @@ func DecodeStatement(rawHeader []byte, signature [ed25519.SignatureSize]byte) (*
 	if err := e.Header.decode(rawHeader); err != nil {
 		return nil, fmt.Errorf("statement: %w", err)
 	}
-	e.Hash, _ = leafHash(nil, e.RawHeader, e.Signature[:])
+	e.Hash = leafHash(e.RawHeader, e.Signature[:])
 	return e, nil
 }
 

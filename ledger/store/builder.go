@@ -663,7 +663,7 @@ func (b *builder) entryValue(p raw.Place) ([]byte, error) {
 			}
 		}
 	}
-	return b.s.ds.Get(context.Background(), raw.Key(raw.EntryKey(p)))
+	return b.s.entryValue(context.Background(), p)
 }
 
 func (b *builder) remember(p raw.Place, c ledger.Citation) {

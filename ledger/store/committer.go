@@ -74,7 +74,7 @@ func (s *Store) fail(err error) error {
 }
 
 // commit writes one batch and syncs.
-func (s *Store) commit(b *batch) (err error) {
+func (s *Store) commit(b *batch) error {
 	// Write entries before the data derived from them, so that even a torn batch could be repaired
 	// from its entries. Grouping adjacent keys also makes the write faster.
 	puts := make([]raw.KeyValue, 0, 1+4*len(b.entries)+len(b.others)+len(b.kinds)+len(b.logs)+len(b.evidence))
@@ -111,11 +111,17 @@ func (s *Store) commit(b *batch) (err error) {
 		return nil
 	}
 	start := time.Now()
-	err = writeBatch(s.ds, puts)
-	if err == nil && s.opts.Committed != nil {
+	if err := writeBatch(s.ds, puts); err != nil {
+		return err
+	}
+
+	if s.worthCaching(b) {
+		s.tail.add(b.entries, puts[:len(b.entries)])
+	}
+	if s.opts.Committed != nil {
 		s.opts.Committed(Commit{Entries: b.count, Took: time.Since(start)})
 	}
-	return err
+	return nil
 }
 
 // writeBatch writes keys in one atomic batch and waits until they are durable.

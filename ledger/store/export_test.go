@@ -34,3 +34,6 @@ func WatermarkOf(network ledger.Hash, f ledger.Frontier, most int) ([]byte, erro
 
 // MarkedRow is the most bytes that a row takes in a watermark.
 const MarkedRow = maxWatermark / maxMarked
+
+// TailBytes limits the entries that are cached in memory.
+const TailBytes = tailBytes

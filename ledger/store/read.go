@@ -70,11 +70,19 @@ func (s *Store) GetAll(ctx context.Context, refs []Ref) ([]*Stored, error) {
 
 func (s *Store) read(ctx context.Context, p raw.Place) (*Stored, error) {
 	key := raw.EntryKey(p)
-	value, err := s.ds.Get(ctx, raw.Key(key))
+	value, err := s.entryValue(ctx, p)
 	if err != nil {
 		return nil, damage(key, "%v", err)
 	}
 	return decodeStored(key, value)
+}
+
+// entryValue returns the value of a durable entry, which the caller may keep.
+func (s *Store) entryValue(ctx context.Context, p raw.Place) ([]byte, error) {
+	if row, ok := s.tail.get(p); ok {
+		return slices.Clone(row.Value), nil
+	}
+	return s.ds.Get(ctx, raw.Key(raw.EntryKey(p)))
 }
 
 func decodeStored(key string, value []byte) (*Stored, error) {
@@ -310,7 +318,20 @@ func (s *Store) Stored(ctx context.Context, o ledger.Origin, from, to uint64) it
 func (s *Store) scanLog(ctx context.Context, h *raw.Head, from, to uint64) iter.Seq2[Pair, error] {
 	return func(yield func(Pair, error) bool) {
 		seq := from
-		for pair, err := range s.ds.Scan(ctx, raw.EntryKey(raw.Place{Log: h.Number, Seq: from}), raw.EntryKey(raw.Place{Log: h.Number, Seq: to})) {
+		for ; seq < to && ctx.Err() == nil; seq++ {
+			row, cached := s.tail.get(raw.Place{Log: h.Number, Seq: seq})
+			if !cached {
+				break
+			}
+			if !yield(row, nil) {
+				return
+			}
+		}
+		if seq >= to {
+			return
+		}
+
+		for pair, err := range s.ds.Scan(ctx, raw.EntryKey(raw.Place{Log: h.Number, Seq: seq}), raw.EntryKey(raw.Place{Log: h.Number, Seq: to})) {
 			if err != nil {
 				yield(Pair{}, err)
 				return

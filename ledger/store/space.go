@@ -3,6 +3,8 @@ package store
 import (
 	"fmt"
 	"path/filepath"
+	"sync"
+	"time"
 
 	"pyvnode/ledger/durable"
 )
@@ -25,10 +27,29 @@ func (e *SpaceError) Error() string {
 	return fmt.Sprintf("the disk is nearly full: %d MiB are free, and writes resume at %d MiB", e.Free>>20, e.Least>>20)
 }
 
+// While ampleSpace is free, a measurement stays valid for spaceValidity. No disk fills that fast.
+const (
+	ampleSpace    = 8 << 30
+	spaceValidity = 100 * time.Millisecond
+)
+
 // diskFree returns a function that measures the free space for a data directory's ledger.
 func diskFree(path string) func() (uint64, error) {
+	var (
+		mu       sync.Mutex
+		last     uint64
+		measured time.Time
+	)
 	return func() (uint64, error) {
+		mu.Lock()
+		defer mu.Unlock()
+
+		if last >= ampleSpace && time.Since(measured) < spaceValidity {
+			return last, nil
+		}
 		free, _, err := durable.Disk(filepath.Join(path, LedgerDir))
+		last = free
+		measured = time.Now()
 		return free, err
 	}
 }

@@ -150,6 +150,7 @@ type Store struct {
 	floor   *ledger.Entry // see floor.go; nil once the entry is stored
 	version uint64        // incremented on each change to logs or frozen
 
+	tail         tail
 	heldCache    heldCache
 	catalogCache catalogCache
 	firstHeights firstHeights

@@ -1,0 +1,63 @@
+package store
+
+import (
+	"slices"
+	"sync"
+
+	"pyvnode/ledger/store/raw"
+)
+
+// tailBytes limits the size of the values in a [tail].
+const tailBytes = 2 << 20
+
+// tail caches the rows of the newest durable entries, because counting and gossip read each entry
+// right after its commit. An entry's row never changes, so nothing here becomes stale. Audits read the
+// datastore directly, and so still find damage. It is safe for concurrent use.
+type tail struct {
+	mu    sync.RWMutex
+	rows  map[raw.Place]Pair
+	order []raw.Place // oldest first
+	bytes int
+}
+
+// worthCaching reports whether the entries of a batch will be read at once. That takes a watcher, and
+// does not apply to the long ranges of a sync, which would only flush the tail.
+func (s *Store) worthCaching(b *batch) bool {
+	s.mu.RLock()
+	watched := len(s.watchers) > 0
+	s.mu.RUnlock()
+
+	return watched && !slices.ContainsFunc(b.requests, func(r *request) bool { return r.whole })
+}
+
+// add caches the rows of entries, which must not be modified afterwards, and evicts the oldest.
+func (t *tail) add(entries []batchEntry, rows []raw.KeyValue) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	if t.rows == nil {
+		t.rows = map[raw.Place]Pair{}
+	}
+	for i, row := range rows {
+		place := entries[i].place
+		t.rows[place] = Pair{Key: []byte(row.Key), Value: row.Value}
+		t.order = append(t.order, place)
+		t.bytes += len(row.Value)
+	}
+
+	for t.bytes > tailBytes {
+		oldest := t.order[0]
+		t.order = t.order[1:]
+		t.bytes -= len(t.rows[oldest].Value)
+		delete(t.rows, oldest)
+	}
+}
+
+// get returns an entry's row, which the caller must not modify.
+func (t *tail) get(p raw.Place) (row Pair, ok bool) {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+
+	row, ok = t.rows[p]
+	return row, ok
+}
