@@ -44,7 +44,8 @@ func (c *comet) found() error {
 	var peers []string
 	for node := range *parties + 1 {
 		earlier := fmt.Sprintf("persistent_peers = %q", strings.Join(peers, ","))
-		if err := configure(nameOf(node)+"/config/config.toml", append([]string{earlier}, c.settings...)); err != nil {
+		batches := fmt.Sprint("max_request_batch_size = ", batchSize)
+		if err := configure(nameOf(node)+"/config/config.toml", append([]string{earlier, batches}, c.settings...)); err != nil {
 			return err
 		}
 		id, err := output(c.program, "show-node-id", "--home", nameOf(node))
@@ -94,20 +95,40 @@ type cometResult struct {
 	}
 }
 
-func rpc(node int, method, params string) (cometResult, error) {
-	var answer struct {
-		Result cometResult
-		Error  *struct{ Data string }
-	}
-	request := `{"jsonrpc":"2.0","id":1,"method":"` + method + `","params":{` + params + `}}`
-	err := fetchJSON(apiPort+node, "/", "", request, &answer)
+// cometResponse is a JSON-RPC response.
+type cometResponse struct {
+	ID     int
+	Result cometResult
+	Error  *struct{ Data string }
+}
+
+func (r *cometResponse) err() error {
 	switch {
-	case answer.Error != nil: // usually a full mempool
-		err = fmt.Errorf("%s: %w: %s", method, errBusy, answer.Error.Data)
-	case answer.Result.Code != 0:
-		err = fmt.Errorf("%s: code %d", method, answer.Result.Code)
+	case r.Error != nil: // usually a full mempool
+		return fmt.Errorf("%w: %s", errBusy, r.Error.Data)
+	case r.Result.Code != 0:
+		return fmt.Errorf("code %d", r.Result.Code)
 	}
-	return answer.Result, err
+	return nil
+}
+
+func rpcRequest(id int, method, params string) string {
+	return fmt.Sprintf(`{"jsonrpc":"2.0","id":%d,"method":%q,"params":{%s}}`, id, method, params)
+}
+
+func rpc(node int, method, params string) (cometResult, error) {
+	var response cometResponse
+	if err := fetchJSON(apiPort+node, "/", "", rpcRequest(1, method, params), &response); err != nil {
+		return cometResult{}, fmt.Errorf("%s: %w", method, err)
+	}
+	return response.Result, response.err()
+}
+
+// txParam returns the parameter that submits a value as a key and the rest.
+func txParam(value string) string {
+	const keyLength = 16
+	tx := value[:keyLength] + "=" + value[keyLength:]
+	return `"tx":"` + base64.StdEncoding.EncodeToString([]byte(tx)) + `"`
 }
 
 func (c *comet) connect(node int) error {
@@ -123,14 +144,33 @@ func (c *comet) write(node int, value string, wait bool) error {
 	if wait {
 		method = "broadcast_tx_commit"
 	}
-	const keyLength = 16
-	tx := base64.StdEncoding.EncodeToString([]byte(value[:keyLength] + "=" + value[keyLength:]))
 
-	result, err := rpc(node, method, `"tx":"`+tx+`"`)
+	result, err := rpc(node, method, txParam(value))
 	if err == nil && wait && result.Height == 0 {
 		return fmt.Errorf("not committed: %+v", result)
 	}
 	return err
+}
+
+// writeBatch does not wait for a block, because CometBFT serves the calls of a batch one after the other.
+func (c *comet) writeBatch(node int, values []string) (accepted []string, err error) {
+	requests := make([]string, len(values))
+	for i, value := range values {
+		requests[i] = rpcRequest(i, "broadcast_tx_sync", txParam(value))
+	}
+
+	var responses []cometResponse
+	if err := fetchJSON(apiPort+node, "/", "", "["+strings.Join(requests, ",")+"]", &responses); err != nil {
+		return nil, err
+	}
+	for _, response := range responses {
+		if refusal := response.err(); refusal != nil {
+			err = refusal
+		} else {
+			accepted = append(accepted, values[response.ID])
+		}
+	}
+	return accepted, err
 }
 
 func (c *comet) final(node int) int {

@@ -3,7 +3,6 @@
 package main
 
 import (
-	"errors"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -11,16 +10,15 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// clients is the number of concurrent writers, which are spread over the parties.
-const clients = 64
-
 var measurements = map[string]func(*run) error{
 	"latency": func(r *run) error { return r.latency("one record, ms") },
 	"down":    (*run).down,
-	"stream":  func(r *run) error { return r.stream("records/s", false) },
-	"waiting": func(r *run) error { return r.stream("records/s if clients wait", true) },
+	"serial":  func(r *run) error { return r.stream("one client that waits", 1, true) },
+	"waiting": func(r *run) error { return r.stream("64 clients that wait", clients, true) },
+	"stream":  func(r *run) error { return r.stream("single records", clients, false) },
+	"batches": func(r *run) error { return r.batches("batches", r.up) },
+	"onenode": func(r *run) error { return r.batches("batches to one node", 1) },
 	"catchup": (*run).catchUp,
-	"batches": onlyPyvnode((*run).batches),
 	"follow":  onlyPyvnode((*run).follow),
 	"idle":    onlyPyvnode((*run).idle),
 	"cost":    onlyPyvnode((*run).cost),
@@ -63,54 +61,6 @@ func (r *run) down() error {
 	return r.latency("one record with a node down, ms")
 }
 
-// stream reports the throughput of clients that send one record at a time.
-func (r *run) stream(figure string, wait bool) error {
-	return r.load(figure, clients, func(node int) error {
-		_, err := r.put(node, wait)
-		return err
-	})
-}
-
-// load calls write from many goroutines. It reports the records a second, from the first request until
-// the last record is final on all parties, and the highest peak of a node's memory.
-func (r *run) load(figure string, writers int, write func(node int) error) error {
-	before := len(r.written)
-	began := time.Now()
-	var group errgroup.Group
-	for writer := range writers {
-		group.Go(func() error {
-			for time.Since(began) < *window {
-				if err := write(writer % r.up); errors.Is(err, errBusy) {
-					time.Sleep(50 * time.Millisecond)
-				} else if err != nil {
-					return err
-				}
-			}
-			return nil
-		})
-	}
-	if err := group.Wait(); err != nil {
-		return err
-	}
-
-	last, err := r.settle()
-	if err != nil {
-		return err
-	}
-	r.report(figure, float64(len(r.written)-before)/last.Sub(began).Seconds())
-
-	var peak float64
-	for node := range r.up {
-		kibibytes, err := r.procNumbers(node, "status", "VmHWM:")
-		if err != nil {
-			return err
-		}
-		peak = max(peak, kibibytes[0]/1024)
-	}
-	r.report(figure+": peak MiB", peak)
-	return nil
-}
-
 // catchUp times a newcomer from its start until all records are final there.
 func (r *run) catchUp() error {
 	newcomer := *parties
@@ -127,15 +77,24 @@ func (r *run) catchUp() error {
 	return r.verify(newcomer)
 }
 
-// trickle writes ten records a second to one party, so that all others must write witness entries.
+// trickle writes a record every second to one party, so that all others must write witness entries.
+// Nobody waits for them.
 func (r *run) trickle(p *pyvnode) error {
-	const interval = 100 * time.Millisecond
-	took := make([]float64, *window/interval)
+	took := make([]float64, *window/time.Second)
 	var group errgroup.Group
 	for i := range took {
-		group.Go(func() (err error) {
-			time.Sleep(time.Duration(i) * interval)
-			took[i], err = r.put(0, true)
+		group.Go(func() error {
+			time.Sleep(time.Duration(i) * time.Second)
+			value := newValue()
+			began := time.Now()
+			header, err := p.post(0, value)
+			if err != nil {
+				return err
+			}
+			r.remember(value)
+
+			err = p.poll(0, header)
+			took[i] = 1000 * time.Since(began).Seconds()
 			return err
 		})
 	}
@@ -147,8 +106,8 @@ func (r *run) trickle(p *pyvnode) error {
 	if err != nil {
 		return err
 	}
-	r.report("ten records a second: slowest, ms", slices.Max(took))
-	r.report("ten records a second: ledger bytes per record", float64(len(entries))/float64(len(r.written)))
+	r.report("one record a second: slowest, ms", slices.Max(took))
+	r.report("one record a second: ledger bytes per record", float64(len(entries))/float64(len(r.written)))
 	return nil
 }
 

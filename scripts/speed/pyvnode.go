@@ -4,25 +4,35 @@ package main
 
 import (
 	"bytes"
-	"crypto/rand"
+	"context"
 	"encoding/json"
 	"fmt"
-	"os"
 	"strconv"
 	"strings"
-	"time"
+
+	"pyvnode/node/client"
 )
 
 // pyvnode runs nodes with default settings, apart from their addresses. It uses only commands and
-// routes that release 0.3.0 has too.
+// routes that release 0.4.0 has too.
 type pyvnode struct {
 	program string
-	tokens  []string // by node
+	tokens  []string         // by node
+	clients []*client.Client // likewise
 }
 
 // at runs a command on a node's data directory.
 func (p *pyvnode) at(node int, args ...string) (string, error) {
 	return output(p.program, append([]string{"--data", nameOf(node)}, args...)...)
+}
+
+// jsonAt is like at, and decodes the command's JSON output into result.
+func (p *pyvnode) jsonAt(node int, result any, args ...string) error {
+	printed, err := p.at(node, append([]string{"--format", "json"}, args...)...)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal([]byte(printed), result)
 }
 
 func listenAddrs(node int) []string {
@@ -56,7 +66,7 @@ func (p *pyvnode) found() error {
 			return err
 		}
 	}
-	return os.WriteFile("password", []byte(rand.Text()), 0o600)
+	return nil
 }
 
 func (p *pyvnode) command(node int) []string {
@@ -80,39 +90,61 @@ func (p *pyvnode) connect(node int) error {
 		return err
 	}
 
-	if _, err := p.at(node, "user", "add", "app", "--admin", "--password-file", "password"); err != nil {
+	var account struct{ Token string }
+	if err := p.jsonAt(node, &account, "user", "add", "app", "--program", "--role", "records"); err != nil {
 		return err
 	}
-	if _, err := p.at(node, "user", "enrol", "app"); err != nil {
+	var status struct{ Network string }
+	if err := p.jsonAt(node, &status, "status"); err != nil {
 		return err
 	}
-	printed, err := p.at(node, "--format", "json", "web", "token", "app")
+
+	c, err := client.New(fmt.Sprint("http://127.0.0.1:", apiPort+node), account.Token, status.Network)
 	if err != nil {
 		return err
 	}
+	c.HTTP = httpClient
+	p.clients = append(p.clients, c)
+	p.tokens = append(p.tokens, account.Token)
+	return nil
+}
 
-	var created struct{ Token string }
-	err = json.Unmarshal([]byte(printed), &created)
-	p.tokens = append(p.tokens, created.Token)
+func (p *pyvnode) write(node int, value string, wait bool) (err error) {
+	if wait {
+		_, err = p.writeBatch(node, []string{value})
+	} else {
+		_, err = p.post(node, value)
+	}
 	return err
 }
 
-func (p *pyvnode) write(node int, value string, wait bool) error {
-	began := time.Now()
+// post stores a record without waiting for its confirmation, and returns its header.
+func (p *pyvnode) post(node int, value string) (header string, err error) {
 	var stored struct{ Header string }
 	body := `{"kind":"note","payload":{"v":"` + value + `"}}`
-	if err := fetchJSON(apiPort+node, "/api/v1/records", p.tokens[node], body, &stored); err != nil || !wait {
-		return err
+	err = fetchJSON(apiPort+node, "/api/v1/records", p.tokens[node], body, &stored)
+	return stored.Header, err
+}
+
+// writeBatch waits until the records are confirmed.
+func (p *pyvnode) writeBatch(node int, values []string) ([]string, error) {
+	batch := make([]client.Record, len(values))
+	for i, value := range values {
+		batch[i] = client.Record{Kind: "note", JSON: map[string]string{"v": value}}
 	}
 
-	for time.Since(began) < time.Minute {
-		time.Sleep(3*time.Millisecond + time.Since(began)/20)
-		answer, err := fetch(apiPort+node, "/api/v1/records/"+stored.Header, p.tokens[node], "")
-		if err != nil || bytes.Contains(answer, []byte(`"state":"confirmed"`)) {
-			return err
-		}
+	if _, err := p.clients[node].Put(context.Background(), batch, client.Confirmed); err != nil {
+		return nil, err
 	}
-	return fmt.Errorf("record %s was not confirmed", stored.Header)
+	return values, nil
+}
+
+// poll gets a record until it is confirmed, which hurries no cosigner.
+func (p *pyvnode) poll(node int, header string) error {
+	return await("record "+header+" is confirmed", func() bool {
+		answer, _ := fetch(apiPort+node, "/api/v1/records/"+header, p.tokens[node], "")
+		return bytes.Contains(answer, []byte(`"state":"confirmed"`))
+	})
 }
 
 func (p *pyvnode) final(node int) int { return p.metric(node, "pyvnode_ledger_confirmed_entries") }

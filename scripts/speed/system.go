@@ -24,6 +24,8 @@ type system interface {
 	connect(node int) error
 	// write stores a record. With wait, it returns once the record is final.
 	write(node int, value string, wait bool) error
+	// writeBatch stores records with one request, and returns those that the node has accepted.
+	writeBatch(node int, values []string) (accepted []string, err error)
 	// final returns the number of confirmed or committed records, or -1 if the node does not answer.
 	final(node int) int
 	// dropped reports whether the first n nodes have given up on all records that are not final.
