@@ -101,6 +101,12 @@ func (n *stubNetwork) Peers() []p2p.PeerInfo {
 	return []p2p.PeerInfo{{ID: peer.ID(mustPeer(otherPeer)), Agent: "x"}}
 }
 
+func (n *stubNetwork) Hurry(store.Ref) {}
+
+func (n *stubNetwork) Awaited(ledger.Origin) (entries uint64, known bool) { return 0, false }
+
+func (n *stubNetwork) Hurried() <-chan struct{} { return nil }
+
 func (n *stubNetwork) Links() []p2p.LinkInfo { return nil }
 
 func (n *stubNetwork) Host() host.Host { return n.host }

@@ -157,14 +157,15 @@ func (g *gossip) validateEntries(ctx context.Context, from peer.ID, m *pubsub.Me
 	if n.incompatible(from) || n.linkHasPriority(from) {
 		return pubsub.ValidationIgnore
 	}
-	if n.intake.admit(from, len(m.Data)) != nil {
+	excess, err := n.intake.admit(from, len(m.Data))
+	if err != nil {
 		return pubsub.ValidationIgnore
 	}
 	run, err := parseRun(m.Data)
 	if err != nil {
 		return pubsub.ValidationReject
 	}
-	a := &arrival{run: run, from: from, route: store.ByGossip, hops: uncountedHops, counts: &n.received.gossip}
+	a := &arrival{run: run, from: from, route: store.ByGossip, hops: uncountedHops, counts: &n.received.gossip, excess: excess}
 	switch outcome, _ := n.intake.prepare(a); outcome {
 	case outcomeTaken:
 		g.pace.received(a.origin())
@@ -180,6 +181,9 @@ func (g *gossip) validateEntries(ctx context.Context, from peer.ID, m *pubsub.Me
 // peers, so forwarding helps only neighbours that are not among them. If an origin leaves a peer out,
 // the next comparison of digests shows it.
 func (g *gossip) forward(ctx context.Context, a *arrival, size int) pubsub.ValidationResult {
+	if a.excess {
+		return pubsub.ValidationIgnore
+	}
 	if originOf(a.from) != a.origin() {
 		return pubsub.ValidationAccept
 	}
@@ -209,6 +213,8 @@ func (g *gossip) publish(ctx context.Context) {
 		select {
 		case <-changed:
 		case <-due:
+			due = nil
+		case <-g.pace.interrupt:
 			due = nil
 		case ev := <-g.accuse:
 			if err := g.evidence.Publish(ctx, ev.Bytes()); err != nil && ctx.Err() == nil {
@@ -246,7 +252,11 @@ func (g *gossip) publishRuns(ctx context.Context, from, to uint64) error {
 			if err := g.entries.Publish(ctx, message); err != nil {
 				return err
 			}
-			message, count = nil, 0 // GossipSub retains the slice
+			count = 0
+		}
+		if count == 0 { // GossipSub retains the last message, so its buffer cannot be reused
+			expected := int(min(maxRun, to-e.Header.Seq)) * (e.Len() + binary.MaxVarintLen32)
+			message = make([]byte, 0, min(MaxMessage, expected))
 		}
 		message, count = appendRun(message, e), count+1
 	}

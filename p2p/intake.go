@@ -72,6 +72,7 @@ type arrival struct {
 	hops   uint32         // times the entries were forwarded before reaching this node
 	counts *entryCounters // counters of the transport that delivered it
 	answer func(error)    // called once, with nil if all entries are durable; may be nil; must not block
+	excess bool           // over a rate limit: it is stored only if it is a party's own, and never forwarded
 
 	prepared *store.Prepared
 	counted  int // entries already added to counts
@@ -110,12 +111,16 @@ func (a *arrival) count(r store.Result) {
 }
 
 // admit applies the peer's rate limit to a message of the given size. It must be called before any
-// work is done on the message.
-func (in *intake) admit(from peer.ID, bytes int) error {
-	if !in.n.limits.allowPeer(from, 1+bytes/entryBytes) {
-		return errOverLimit
+// work is done on the message. A party may exceed the limit, which excess reports.
+func (in *intake) admit(from peer.ID, bytes int) (excess bool, err error) {
+	cost := 1 + bytes/entryBytes
+	switch n := in.n; {
+	case n.limits.allowPeer(from, cost):
+		return false, nil
+	case n.genesis.Names(originOf(from)) && n.limits.allowParty(from, cost):
+		return true, nil
 	}
-	return nil
+	return false, errOverLimit
 }
 
 // prepare validates an arrival in isolation. An arrival is invalid only if its bytes and the
@@ -127,8 +132,11 @@ func (in *intake) prepare(a *arrival) (outcome, error) {
 	if first.Header.Network != n.genesis.Network() {
 		return outcomeInvalid, fmt.Errorf("%w: entry belongs to another network", errFrame)
 	}
+	partysOwn := originOf(a.from) == a.origin() && n.genesis.Names(a.origin())
 	row, known := n.store.Row(a.origin())
 	switch {
+	case a.excess && !partysOwn:
+		return outcomeRefused, errOverLimit
 	case known && last.Header.Seq < row.Size() && n.holds(last.Citation()):
 		a.count(store.Result{Held: len(a.run)})
 		return outcomeHeld, nil
@@ -147,7 +155,10 @@ func (in *intake) prepare(a *arrival) (outcome, error) {
 	case err != nil:
 		return outcomeRefused, err
 	case !n.limits.allowOrigin(a.origin(), weigh(a.run)):
-		return outcomeRefused, errOverLimit
+		if !partysOwn {
+			return outcomeRefused, errOverLimit
+		}
+		a.excess = true
 	}
 	a.prepared.SetHops(a.hops)
 	a.prepared.SetRoute(a.route, originOf(a.from))

@@ -1,11 +1,14 @@
 package p2p_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/p2p"
 )
@@ -96,3 +99,28 @@ func TestOutcome(t *testing.T) {
 func none(_, _ []*ledger.Entry) []*ledger.Entry { return nil }
 
 func two(one, _ []*ledger.Entry) []*ledger.Entry { return one[:2] }
+
+// The sender does not serve sync, so the node has only what it took from gossip.
+func TestBusyPartyMayExceedTheRateLimit(t *testing.T) {
+	t.Parallel()
+	const entries = 200 // 8 MB, well over an origin's burst
+	for sender, wantAll := range map[string]bool{"mallory": true, "bob": false} {
+		t.Run("sent by "+sender, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				h, sim := simulated(t, 0)
+				publish := h.simAttacker(t, sim, sender).gossips(t, "entries")
+				for i := range entries {
+					payload := ledgertest.Texts("text", fmt.Sprint(i, strings.Repeat("x", 40_000)))
+					draft, err := livecount.Draft(t.Context(), h.genesis, "note", payload, nil)
+					must(t, err)
+					publish(p2p.Run(h.mallory.PutDraft("mallory", draft)))
+				}
+				time.Sleep(time.Minute)
+
+				if got := h.victim.Overview().Entries; (got == entries) != wantAll || got == 0 {
+					t.Errorf("the node stored %d of mallory's %d entries", got, entries)
+				}
+			})
+		})
+	}
+}

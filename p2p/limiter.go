@@ -16,6 +16,7 @@ type limiter struct {
 	mu       sync.Mutex
 	all      *rate.Limiter
 	peers    map[peer.ID]*rate.Limiter
+	parties  map[peer.ID]*rate.Limiter
 	origins  map[ledger.Origin]*rate.Limiter
 	evidence map[ledger.Origin]*rate.Limiter
 	asking   map[peer.ID]*rate.Limiter
@@ -25,6 +26,7 @@ func newLimiter() *limiter {
 	return &limiter{
 		all:      rate.NewLimiter(allRate, allBurst),
 		peers:    map[peer.ID]*rate.Limiter{},
+		parties:  map[peer.ID]*rate.Limiter{},
 		origins:  map[ledger.Origin]*rate.Limiter{},
 		evidence: map[ledger.Origin]*rate.Limiter{},
 		asking:   map[peer.ID]*rate.Limiter{},
@@ -37,6 +39,13 @@ func (l *limiter) allowPeer(from peer.ID, entries int) bool {
 	defer l.mu.Unlock()
 	now := time.Now()
 	return Bucket(l.peers, limitedNames, from, peerRate, peerBurst).AllowN(now, entries) && l.all.AllowN(now, entries)
+}
+
+// allowParty is like allowPeer, for the entries with which a party exceeds that limit.
+func (l *limiter) allowParty(from peer.ID, entries int) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return Bucket(l.parties, limitedNames, from, partyRate, partyBurst).AllowN(time.Now(), entries)
 }
 
 // allowOrigin reports whether the given number of entries signed by an origin may be stored now.

@@ -35,7 +35,8 @@ import (
 // eighth of a core each ([viewShare]).
 //
 // Disk: gossip and links write up to 10 MiB per second. Pulls write as much as authorised origins
-// have signed, so only those origins can fill a disk.
+// have signed, so only those origins can fill a disk. A party can also push its own entries about as
+// fast as a node would pull them ([partyRate]), at the same cost in CPU and disk.
 //
 // Time: forty stalling peers delay an honest peer with no track record by one second each, once
 // ([crowdPatience]). After that they are scheduled last.
@@ -97,8 +98,9 @@ const (
 	snapshots    = 64
 	snapshotRows = 1 << 16
 
-	// Limits on parked entries, per log and in total.
-	parkedEntries    = 1024
+	// Limits on parked entries, per log and in total. After a lost message, a busy log's later ones must
+	// fit until sync has filled the gap. Otherwise each gap would cause the next.
+	parkedEntries    = 4096
 	parkedBytes      = 8 << 20
 	parkedAllEntries = 1 << 16
 	parkedAllBytes   = 64 << 20
@@ -116,6 +118,11 @@ const (
 	originRate, originBurst = 5000, 10000
 	peerRate, peerBurst     = 10000, 20000
 	allRate, allBurst       = 20000, 40000
+	// A party that delivers its own entries may exceed those three by this much. The excess is stored but
+	// not forwarded. Refusing it would save nothing, because sync would fetch and verify it again.
+	partyRate, partyBurst = 100_000, 100_000
+	// Token bucket for the hints on one stream. Further hints are delayed.
+	hintRate, hintBurst = 1000, 100
 	// Token bucket for one peer's sync requests, in units of the cheapest request.
 	requestRate, requestBurst = 200, 400
 	// Token bucket for incoming evidence against one origin: a burst, then one per minute.
@@ -169,6 +176,8 @@ const (
 	gatherDelay = 20 * time.Millisecond
 	// writerDelay is added to it for each other node that is writing. See [pacer].
 	writerDelay = 10 * time.Millisecond
+	// hintInterval is the least time between two hints to a cosigner. It keeps them well below hintRate.
+	hintInterval = 2 * time.Millisecond
 	// forwardDelay is how long a node waits before it forwards a large message that came straight
 	// from its origin. The origin has sent it to all its peers, so most neighbours decline the copy
 	// (IDONTWANT) in that time. The entries are stored at once.
@@ -206,9 +215,10 @@ const (
 	// times as long as its local work took.
 	compareShare = connHigh
 	// pullDelay is how long a node waits for gossip before pulling from a neighbour that is ahead
-	// by at most fewEntries entries.
-	pullDelay  = 300 * time.Millisecond
-	fewEntries = 512
+	// by at most fewEntries entries, or by fewBusyEntries while gossip is arriving.
+	pullDelay      = 300 * time.Millisecond
+	fewEntries     = 512
+	fewBusyEntries = 8192
 	// pullTurn is the time slice for pulling from one peer while others are waiting.
 	pullTurn = 30 * time.Second
 	// slowTurn is the time slice for pulls that need disputed entries. Up to slowPlaces such pulls

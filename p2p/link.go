@@ -318,7 +318,7 @@ func (l *servedLink) take(kind frameKind, body []byte) error {
 	}
 	in, p := l.n.intake, push{bytes: len(raw), done: make(chan error, 1)}
 	l.room.take(p.bytes)
-	err = in.admit(l.from, len(raw))
+	excess, err := in.admit(l.from, len(raw))
 	if l.n.incompatible(l.from) {
 		err = errors.New(upgradeYours)
 	}
@@ -332,7 +332,7 @@ func (l *servedLink) take(kind frameKind, body []byte) error {
 		return err
 	}
 	a := &arrival{run: []*ledger.Entry{e}, from: l.from, route: store.ByLink, hops: hops, counts: &l.n.received.links,
-		answer: func(err error) { p.done <- err }}
+		answer: func(err error) { p.done <- err }, excess: excess}
 	switch outcome, err := in.prepare(a); outcome {
 	case outcomeInvalid:
 		return err

@@ -244,7 +244,7 @@ func (b *neighbour) compare() (err error) {
 	if err != nil {
 		return err
 	}
-	if w.entries > 0 && w.entries <= fewEntries && len(w.ranges) == 0 {
+	if w.entries > 0 && w.entries <= n.gossip.pace.underWay() && len(w.ranges) == 0 {
 		delay := pullDelay
 		if n.linkHasPriority(b.id) {
 			delay = linkDelay

@@ -39,6 +39,7 @@ type Network struct {
 
 	limits     *limiter
 	gossip     *gossip
+	hints      *hints
 	intake     *intake
 	parked     *parked
 	history    *history
@@ -137,6 +138,7 @@ func New(ctx context.Context, o Options) (*Network, error) {
 		own:        ledger.OriginOf(o.Key),
 		log:        o.Logger,
 		limits:     newLimiter(),
+		hints:      newHints(),
 		parked:     newParked(),
 		history:    newHistory(),
 		configured: configured,
@@ -188,6 +190,7 @@ func (n *Network) start() error {
 	n.host.SetStreamHandler(LinkProtocolID, n.serveLink)
 	n.host.SetStreamHandler(GenesisProtocolID, n.serveGenesis)
 	n.host.SetStreamHandler(PartiesProtocolID, n.serveParties)
+	n.host.SetStreamHandler(HurryProtocolID, n.serveHints)
 	for _, name := range rulesProtocols {
 		n.host.SetStreamHandler(name, func(s network.Stream) { _ = s.Reset() })
 	}
@@ -197,6 +200,7 @@ func (n *Network) start() error {
 	n.running.Go(n.verifyLater)
 	n.VerifySoon() // finish verification left over from an earlier run
 	n.running.Go(func() { n.gossip.publish(n.ctx) })
+	n.startHints()
 	n.running.Go(func() { n.intake.run(n.ctx) })
 	n.running.Go(func() { n.gossip.receiveEvidence(n.ctx) })
 	for _, p := range n.o.Links {
@@ -224,6 +228,7 @@ func (n *Network) Close() error {
 	n.host.RemoveStreamHandler(LinkProtocolID)
 	n.host.RemoveStreamHandler(GenesisProtocolID)
 	n.host.RemoveStreamHandler(PartiesProtocolID)
+	n.host.RemoveStreamHandler(HurryProtocolID)
 	n.savePeers()
 	var errs []error
 	if n.gossip != nil {

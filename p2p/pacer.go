@@ -18,20 +18,40 @@ const (
 	// A node is busy if it writes more than quietRate entries a second, after a burst of quietBurst.
 	quietRate  = 20
 	quietBurst = 8
+	// For hurryTime after a client has begun to wait, pauses are hurriedSpeedup times shorter.
+	hurryTime      = 250 * time.Millisecond
+	hurriedSpeedup = 8
 )
 
 // pacer spaces a busy node's gossip messages, so that the network's message rate hardly grows with the
 // number of writers. Each message costs every node a signature check, an fsync and several packets,
 // however few entries it holds.
 type pacer struct {
-	quiet *rate.Limiter
+	quiet     *rate.Limiter
+	interrupt chan struct{} // ends a pause that began before a client waited
 
 	mu      sync.Mutex
+	hurried time.Time                   // when a client last began to wait
 	writers map[ledger.Origin]time.Time // when each was last heard
 }
 
 func newPacer() *pacer {
-	return &pacer{quiet: rate.NewLimiter(quietRate, quietBurst), writers: map[ledger.Origin]time.Time{}}
+	return &pacer{
+		quiet:     rate.NewLimiter(quietRate, quietBurst),
+		interrupt: make(chan struct{}, 1),
+		writers:   map[ledger.Origin]time.Time{},
+	}
+}
+
+// hurry notes that a client waits for this node's next entries, which may confirm those of another.
+func (p *pacer) hurry() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	if time.Since(p.hurried) >= hurryTime {
+		kick(p.interrupt)
+	}
+	p.hurried = time.Now()
 }
 
 // received notes a valid message of another node.
@@ -51,7 +71,23 @@ func (p *pacer) sent(entries int) time.Duration {
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return gatherDelay + time.Duration(p.activeWriters())*writerDelay
+
+	pause := gatherDelay + time.Duration(p.activeWriters())*writerDelay
+	if time.Since(p.hurried) < hurryTime {
+		return pause / hurriedSpeedup
+	}
+	return pause
+}
+
+// underWay returns how many missing entries gossip may be about to deliver.
+func (p *pacer) underWay() uint64 {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	if p.activeWriters() > 0 {
+		return fewBusyEntries
+	}
+	return fewEntries
 }
 
 // activeWriters forgets silent writers, and counts the rest. The caller holds mu.

@@ -31,5 +31,13 @@ func TestPacer(t *testing.T) {
 		time.Sleep(2 * writerWindow)
 		expect("after a rest", 0)
 		expect("after the others have stopped", gatherDelay)
+
+		p.hurry()
+		if len(p.interrupt) == 0 {
+			t.Error("a waiting client does not end the current pause")
+		}
+		expect("while a client waits", gatherDelay/hurriedSpeedup)
+		time.Sleep(hurryTime)
+		expect("after the client has its answer", gatherDelay)
 	})
 }

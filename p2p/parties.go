@@ -477,8 +477,8 @@ func (m *partiesMessage) counts() map[protocol.ID]*[]peer.ID {
 }
 
 func (n *Network) speaks(id peer.ID, name protocol.ID) bool {
-	listed, _ := n.host.Peerstore().GetProtocols(id)
-	return slices.Contains(listed, name)
+	supported, _ := n.host.Peerstore().SupportsProtocols(id, name) // an unknown peer supports none
+	return len(supported) > 0
 }
 
 // saysCounts returns what neighbours connected to the party report about its protocol support.

@@ -28,6 +28,9 @@ const (
 	// PartiesProtocolID exchanges the addresses of the network's parties. Each side sends one JSON
 	// object, the initiator first.
 	PartiesProtocolID = "/pyvnode/parties/1"
+	// HurryProtocolID tells a cosigner that clients wait for entries of the sender's log. The sender keeps
+	// the stream open, and writes the number of such entries as eight big-endian bytes whenever it grows.
+	HurryProtocolID = "/pyvnode/hurry/1"
 	// CastProtocolID is the protocol for casting votes with voting cards. See package casting.
 	CastProtocolID = "/pyvnode/cast/1"
 	// BallotsProtocolID advertises support for version 3 of the ballot rules, which adds motions.

@@ -45,13 +45,14 @@ func scoreParams(n *Network) (*pubsub.PeerScoreParams, *pubsub.PeerScoreThreshol
 		}
 }
 
-// gossipParams returns GossipSub's defaults with two changes, which cut the cost per message by a
-// third for eight nodes on one machine. The mesh degree is four instead of six, and IDONTWANT is
-// sent only when that is cheaper than a duplicate message. Sync recovers any messages lost as a
-// result.
+// gossipParams returns GossipSub's defaults with three changes. The mesh degree is four instead of six,
+// and IDONTWANT is sent only when that is cheaper than a duplicate message, which cuts the cost per
+// message by a third for eight nodes on one machine. Messages are kept for three seconds instead of five,
+// because a busy writer's take 6 MB a second. Sync recovers any messages lost as a result.
 func gossipParams() pubsub.GossipSubParams {
 	p := pubsub.DefaultGossipSubParams()
 	p.D, p.Dlo, p.Dhi, p.Dscore, p.Dout = 4, 3, 6, 3, 1
 	p.IDontWantMessageThreshold = largeMessage
+	p.HistoryLength, p.HistoryGossip = 3, 2
 	return p
 }

@@ -33,6 +33,9 @@ var builtInKinds = []string{
 	"access", "ballot", "book", "book-note", "book-rejection", "handover", "key-share", "revocation", "vote", "witness",
 }
 
+// IsBuiltIn reports whether the node itself gives a meaning to the records of a kind.
+func IsBuiltIn(kind string) bool { return slices.Contains(builtInKinds, kind) }
+
 // Payload returns the payload that holds a document. It removes insignificant white space, and changes
 // nothing else.
 func Payload(kind string, doc []byte) (*record.Dict, error) {
@@ -68,7 +71,7 @@ func Of(kind string, payload *record.Dict) json.RawMessage {
 
 func check(kind string, doc []byte) error {
 	switch {
-	case slices.Contains(builtInKinds, kind):
+	case IsBuiltIn(kind):
 		return fmt.Errorf("the kind %q is built in, and cannot hold a JSON document", kind)
 	case !utf8.Valid(doc):
 		return errors.New("the document is not UTF-8")

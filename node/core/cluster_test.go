@@ -1,6 +1,7 @@
 package core_test
 
 import (
+	"context"
 	"crypto/ed25519"
 	"crypto/rand"
 	"log/slog"
@@ -38,6 +39,7 @@ type party struct {
 	*core.Node
 	dir     datadir.Dir
 	options core.Options
+	network *p2p.Network
 	prepare func(*core.Node) // called between Open and Start; may be nil
 }
 
@@ -112,6 +114,13 @@ func (c *cluster) open(p *party) {
 		if other != p && !datadir.Provisional(g) { // a newcomer has only its invitation
 			o.Network.Peers = append(o.Network.Peers, *host.InfoFromHost(other.Host().Streams))
 		}
+	}
+
+	o.Join = func(ctx context.Context, o p2p.Options) (_ core.Network, err error) {
+		if p.network, err = p2p.New(ctx, o); err != nil {
+			return nil, err
+		}
+		return p.network, nil
 	}
 
 	n, err := core.Open(c.t.Context(), o)

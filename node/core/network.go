@@ -26,6 +26,9 @@ import (
 type Network interface {
 	Submit(ctx context.Context, drafts ...*ledger.Draft) (store.Pending, error)
 	MaySign() error
+	Hurry(at store.Ref)
+	Awaited(ledger.Origin) (entries uint64, known bool)
+	Hurried() <-chan struct{}
 	ConfirmOnlyCopy() error
 	Overview() p2p.Overview
 	Peers() []p2p.PeerInfo

@@ -39,7 +39,7 @@ func PaceNode() {
 
 // leastGarbage is the minimum heap growth between collections, so that a small heap is not
 // collected constantly.
-const leastGarbage = 64 << 20
+const leastGarbage = 40 << 20
 
 // ampleGarbage is the heap growth beyond which memory matters more than the collector's time. A
 // large heap may grow by only half of its scannable part.

@@ -44,8 +44,11 @@ func (w *window) spend(now time.Time) {
 const (
 	// witnessBurst is enough for ten records in a row, which need two witness entries each.
 	witnessBurst = 20
-	// witnessRefill is the time in which one witness entry is earned, so one record a second never waits.
-	witnessRefill = 500 * time.Millisecond
+	// promptRefill is the time in which the prompt budget earns one witness entry, so one record a second
+	// never waits.
+	promptRefill = 500 * time.Millisecond
+	// sharedRefill is the same for the shared budget. With emptyCost, two rounds take under six seconds.
+	sharedRefill = 2 * time.Second
 	// emptyCost is the price of a witness entry that empties the budget. Records have to wait by then, and
 	// a little more waiting keeps the ledger much smaller.
 	emptyCost = 1.4
@@ -84,3 +87,25 @@ func (b *budget) spend(now time.Time) {
 }
 
 func (b *budget) earn(tokens float64) { b.used = max(0, b.used-tokens) }
+
+// The parameters of a [credit].
+const (
+	// creditPerRecord covers a record's two rounds of witness entries, with one to spare.
+	creditPerRecord = 3
+	// maxCredit keeps a large batch from paying for witness entries long afterwards.
+	maxCredit = 64
+)
+
+// credit is the pace of hurried witnessing. It never delays a witness entry, but only awaited records
+// earn it, so a party that hurries everything still causes a bounded number for each record.
+type credit struct {
+	left uint64 // witness entries; the pace must not be used at 0
+}
+
+func (c *credit) delay() time.Duration { return 0 }
+
+func (c *credit) next(now time.Time) time.Time { return now }
+
+func (c *credit) spend(time.Time) { c.left-- }
+
+func (c *credit) earn(records uint64) { c.left = min(maxCredit, c.left+creditPerRecord*records) }

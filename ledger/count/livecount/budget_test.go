@@ -90,7 +90,9 @@ func TestExplicitDelayIsKept(t *testing.T) {
 		n, stop := startDelayed(t, cosigned(t, 3, all...), link, time.Minute, all...)
 		defer stop()
 
-		if took := n.confirmation(n.put(0, 1)); took < 2*time.Minute || took > 3*time.Minute {
+		ack := n.put(0, 1)
+		n.hurry(ack.Origin, ack.Seq+1)
+		if took := n.confirmation(ack); took < 2*time.Minute || took > 3*time.Minute {
 			t.Errorf("the record was confirmed after %v, want two intervals", took)
 		}
 	})

@@ -4,7 +4,8 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// Start with ledger.go for the count, and witness.go for this node's duties as a cosigner.
+// Start with ledger.go for the count, witness.go for this node's duties as a cosigner, and
+// urgency.go for how soon it fulfils them.
 //
 // A [Ledger] counts a store's live domain, the entries covered by the frontier digest. Two nodes
 // with equal digests therefore agree on the status of every entry. A [Sampler] finds the status of a

@@ -34,6 +34,7 @@ type Ledger struct {
 	alarms   []count.Alarm
 	duties   duties
 	activity activity
+	builtIn  map[ledger.Origin]uint64 // each named log's length up to its newest record of a built-in kind
 	seen     observations
 	changed  chan struct{} // closed by the next update
 }
@@ -41,8 +42,19 @@ type Ledger struct {
 // New returns a Ledger for s that has not counted anything yet. If own is a cosigner, the Ledger
 // tracks its duties.
 func New(s *store.Store, own ledger.Origin) *Ledger {
-	l := &Ledger{store: s, rules: &s.Genesis().Rules, own: own, soundness: s.NewSoundness(), changed: make(chan struct{}), duties: newDuties(),
-		updating: make(chan struct{}, 1), needed: make(chan struct{}), graph: count.NewGraph(), seen: observations{confirmed: map[ledger.Origin]confirmedTo{}}}
+	l := &Ledger{
+		store:     s,
+		rules:     &s.Genesis().Rules,
+		own:       own,
+		updating:  make(chan struct{}, 1),
+		soundness: s.NewSoundness(),
+		needed:    make(chan struct{}),
+		graph:     count.NewGraph(),
+		duties:    newDuties(),
+		builtIn:   map[ledger.Origin]uint64{},
+		seen:      observations{confirmed: map[ledger.Origin]confirmedTo{}},
+		changed:   make(chan struct{}),
+	}
 	l.counter = l.newCounter()
 	return l
 }

@@ -22,6 +22,9 @@ const (
 	// once per countInterval.
 	countBurst    = 32
 	countInterval = 20 * time.Millisecond
+	// For hurryTime after a client has begun to wait, hurriedCountInterval replaces countInterval.
+	hurryTime            = 250 * time.Millisecond
+	hurriedCountInterval = 2 * time.Millisecond
 	// Counting verifies up to fewUnverified signatures itself. For more, it waits up to verifyTimeout
 	// for the verification in the background.
 	fewUnverified = 1024
@@ -36,14 +39,20 @@ const (
 // Options configure [Ledger.Run].
 type Options struct {
 	// WitnessAfter is how long a duty may be outstanding before a witness entry is written. With 0,
-	// members and cosigners are witnessed at once, within a budget, and strangers after
-	// [DefaultWitnessAfter]. Nodes need not agree on it.
+	// members and cosigners are witnessed at once, within a budget unless a client waits, and strangers
+	// after [DefaultWitnessAfter]. Nodes need not agree on it.
 	WitnessAfter time.Duration
 	// Vouch writes a witness entry that cites each given log at or after the given sequence number.
 	// If it is nil, Run only counts.
 	Vouch func(ctx context.Context, cite map[ledger.Origin]uint64) error
 	// MaySign returns an error while Vouch would fail or block. It may be nil.
 	MaySign func() error
+	// Awaited returns how many entries of a member's or cosigner's log a client waits for, or has waited
+	// for. Those are witnessed without a budget. known is false if a client could be waiting without
+	// this node being told. If Awaited is nil, that is so for every log.
+	Awaited func(ledger.Origin) (entries uint64, known bool)
+	// Hurried receives when the result of Awaited has grown. It may be nil.
+	Hurried <-chan struct{}
 	// Haste can shorten the witness interval for a while. It may be nil.
 	Haste  *Haste
 	Logger *slog.Logger
@@ -79,6 +88,11 @@ func (l *Ledger) Run(ctx context.Context, o Options) error {
 		}
 		select {
 		case <-changed:
+			if !r.rest(ctx) {
+				return nil
+			}
+		case <-o.Hurried:
+			r.hurried = time.Now()
 			if !r.rest(ctx) {
 				return nil
 			}
@@ -136,10 +150,9 @@ type runLoop struct {
 	*Ledger
 	Options
 
-	immediate budget // for named origins, unless WitnessAfter is set
-	delayed   window // for named origins otherwise
-	strangers window
+	paces     paces
 	witnessed time.Time // when the last witness entry was written
+	hurried   time.Time // when a client last began to wait
 
 	turns   *rate.Limiter
 	busy    bool          // changes arrive faster than turns allows
@@ -150,16 +163,24 @@ type runLoop struct {
 
 func newRunLoop(l *Ledger, o Options) *runLoop {
 	return &runLoop{
-		Ledger:    l,
-		Options:   o,
-		delayed:   window{limit: namedWitnesses},
-		strangers: window{limit: strangerWitnesses},
-		turns:     rate.NewLimiter(rate.Every(countInterval), countBurst),
+		Ledger:  l,
+		Options: o,
+		paces:   newPaces(),
+		turns:   rate.NewLimiter(rate.Every(countInterval), countBurst),
 	}
+}
+
+// turnInterval returns the time between the turns of a busy node.
+func (r *runLoop) turnInterval() time.Duration {
+	if time.Since(r.hurried) < hurryTime {
+		return hurriedCountInterval
+	}
+	return countInterval
 }
 
 // rest waits until a change may be counted. It returns false if ctx is done first.
 func (r *runLoop) rest(ctx context.Context) bool {
+	r.turns.SetLimit(rate.Every(r.turnInterval()))
 	wait := max(r.pause, r.turns.Reserve().Delay())
 	r.busy = r.turns.Tokens() < countBurst/2
 	if wait == 0 {
@@ -210,16 +231,16 @@ func (r *runLoop) witness(ctx context.Context) (again time.Time) {
 	now := time.Now()
 	interval := r.Haste.limit(cmp.Or(r.WitnessAfter, DefaultWitnessAfter), now)
 	recent := r.takeActivity()
-	r.strangers.interval = interval
+	r.paces.update(interval, float64(recent.named)/float64(recordsPerWitness*len(r.rules.Cosigners)))
 
-	due, again := r.due(r.namedPace(interval, recent), &r.strangers, now, interval)
+	due, again := r.due(now, interval)
 	switch {
 	case due == nil:
 		return again
 	case r.MaySign != nil && r.MaySign() != nil:
 		return now.Add(signingPoll)
-	case r.busy && recent.own > 0 && now.Sub(r.witnessed) < witnessRefill:
-		return now.Add(countInterval) // this node's next record probably cites the same entries
+	case r.busy && recent.own > 0 && now.Sub(r.witnessed) < promptRefill:
+		return now.Add(r.turnInterval()) // this node's next record probably cites the same entries
 	}
 
 	due.pace.spend(now)
@@ -229,16 +250,4 @@ func (r *runLoop) witness(ctx context.Context) (again time.Time) {
 		r.Logger.Debug("no witness entry could be written", "error", err)
 	}
 	return now.Add(interval) // a stored entry is a change, which starts the next turn sooner
-}
-
-// namedPace updates and returns the pace for the logs of members and cosigners.
-func (r *runLoop) namedPace(interval time.Duration, recent activity) pace {
-	if r.WitnessAfter > 0 {
-		r.delayed.interval = interval
-		return &r.delayed
-	}
-
-	r.immediate.refill = min(witnessRefill, max(countInterval, interval/namedWitnesses))
-	r.immediate.earn(float64(recent.named) / float64(recordsPerWitness*len(r.rules.Cosigners)))
-	return &r.immediate
 }

@@ -33,6 +33,10 @@ type network struct {
 	mu   sync.Mutex
 	away map[int]bool
 	wake []chan struct{}
+
+	awaited map[ledger.Origin]uint64
+	older   map[ledger.Origin]bool // these nodes cannot say that a client waits
+	hurried []chan struct{}
 }
 
 const after = livecount.DefaultWitnessAfter
@@ -45,6 +49,8 @@ func start(t *testing.T, g *ledger.Genesis, delay time.Duration, names ...string
 // startDelayed is like start, with an explicit delay for witness entries.
 func startDelayed(t *testing.T, g *ledger.Genesis, delay, witnessAfter time.Duration, names ...string) (n *network, stop func()) {
 	n = &network{t: t, g: g, names: names, delay: delay, away: map[int]bool{}}
+	n.awaited = map[ledger.Origin]uint64{}
+	n.older = map[ledger.Origin]bool{}
 	ctx, cancel := context.WithCancel(t.Context())
 	var running sync.WaitGroup
 	for _, name := range names { // all before any of them runs
@@ -53,6 +59,7 @@ func startDelayed(t *testing.T, g *ledger.Genesis, delay, witnessAfter time.Dura
 		n.store = append(n.store, s)
 		n.live = append(n.live, livecount.New(s, ledgertest.Origin(name)))
 		n.wake = append(n.wake, make(chan struct{}, 1))
+		n.hurried = append(n.hurried, make(chan struct{}, 1))
 	}
 	for i, s := range n.store {
 		running.Go(func() {
@@ -64,7 +71,13 @@ func startDelayed(t *testing.T, g *ledger.Genesis, delay, witnessAfter time.Dura
 				_, err = s.Append(ctx, d)
 				return err
 			}
-			must(t, n.live[i].Run(ctx, livecount.Options{WitnessAfter: witnessAfter, Vouch: vouch, Logger: slog.New(slog.DiscardHandler)}))
+			must(t, n.live[i].Run(ctx, livecount.Options{
+				WitnessAfter: witnessAfter,
+				Vouch:        vouch,
+				Awaited:      n.awaitedOf,
+				Hurried:      n.hurried[i],
+				Logger:       slog.New(slog.DiscardHandler),
+			}))
 		})
 	}
 	for i := range names {

@@ -113,16 +113,13 @@ type dueWitness struct {
 }
 
 // due returns the witness entry to write now, or nil, and when to check again, or zero if that can
-// wait for the next change. Strangers have a pace of their own, so they cannot delay named origins.
-func (l *Ledger) due(named, strangers pace, now time.Time, retry time.Duration) (*dueWitness, time.Time) {
-	l.mu.RLock()
-	defer l.mu.RUnlock()
+// wait for the next change.
+func (r *runLoop) due(now time.Time, retry time.Duration) (*dueWitness, time.Time) {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
 
 	var again time.Time
-	for _, group := range []struct {
-		logs map[ledger.Origin]time.Time
-		pace pace
-	}{{l.duties.named, named}, {l.duties.strangers, strangers}} {
+	for _, group := range r.dutiesByPace() {
 		if len(group.logs) == 0 {
 			continue
 		}
@@ -131,9 +128,9 @@ func (l *Ledger) due(named, strangers pace, now time.Time, retry time.Duration) 
 			continue
 		}
 
-		logs, next := l.owed(group.logs, now, group.pace.delay())
+		logs, next := r.owed(group.logs, now, group.pace.delay())
 		again = sooner(again, next)
-		if cite := l.mustCite(logs); len(cite) > 0 {
+		if cite := r.mustCite(logs); len(cite) > 0 {
 			return &dueWitness{cite, group.pace}, now
 		}
 		if len(logs) > 0 {
@@ -149,31 +146,4 @@ func sooner(a, b time.Time) time.Time {
 		return b
 	}
 	return a
-}
-
-// activity counts the records that have arrived, which excludes witness entries.
-type activity struct {
-	named int // in the logs of members and cosigners
-	own   int // in this node's log
-}
-
-// noteActivity counts a new entry. The caller holds mu.
-func (l *Ledger) noteActivity(h *ledger.Header) {
-	if h.Kind == ledger.KindWitness || !l.rules.Names(h.Origin) {
-		return
-	}
-	l.activity.named++
-	if h.Origin == l.own {
-		l.activity.own++
-	}
-}
-
-// takeActivity returns the activity since the last call.
-func (l *Ledger) takeActivity() activity {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-
-	recent := l.activity
-	l.activity = activity{}
-	return recent
 }

@@ -38,7 +38,8 @@ func (s *Server) standings(w http.ResponseWriter, r *http.Request) error {
 	return reply(w, standings)
 }
 
-// await responds once an entry reaches the wanted state or the node stops.
+// await serves a command that has written an entry and waits for it. It responds once the entry reaches
+// the wanted state or the node stops.
 func (s *Server) await(w http.ResponseWriter, r *http.Request) error {
 	var q standingRequest
 	if err := readJSON(w, r, maxStandingRequest, &q); err != nil {
@@ -52,7 +53,12 @@ func (s *Server) await(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	defer end()
-	standing, err := s.o.Vouching.Wait(stream.ctx, q.Places[0], q.Want)
+
+	at := q.Places[0]
+	if s.o.Ledger != nil {
+		s.o.Ledger.Hurry(store.Ref{Origin: at.Origin, Seq: at.Seq})
+	}
+	standing, err := s.o.Vouching.Wait(stream.ctx, at, q.Want)
 	if err != nil {
 		return err
 	}

@@ -32,6 +32,9 @@ func (w *Writer) authorize(ctx context.Context, claims *authority.Claims) (autho
 // hasEveryRole reports whether the author is the operator or the node, and not a user.
 func (w *Writer) hasEveryRole() bool { return w.by.Operator || w.by.Node }
 
+// HasRole reports whether the author has any role.
+func (w *Writer) HasRole() bool { return w.hasEveryRole() || w.by.Roles != 0 }
+
 // atDesk reports whether a count would take a vote as this node's word in its role as a desk.
 func (w *Writer) atDesk(ctx context.Context, vote *authority.Event) (bool, error) {
 	_, served, err := w.desk.ballotOf(ctx, vote)

@@ -178,5 +178,18 @@ func (w *waiter) awaitConfirmed(ctx context.Context, out *records.Outcome, at st
 	confirmed := func() bool {
 		return w.Reader.Genesis().Quorum == 0 || w.Live.Standing(at.Origin, at.Seq, hash).Confirmed
 	}
-	return confirmed() || w.want != client.Recorded && records.Await(ctx, w.Reader.Store(), w.Live, confirmed), nil
+	if done := confirmed(); done || w.want == client.Recorded {
+		return done, nil
+	}
+
+	w.Hurry(at)
+	return records.Await(ctx, w.Reader.Store(), w.Live, confirmed), nil
+}
+
+// Hurry asks the cosigners to confirm an entry of the current network at once. That makes every copy of
+// the ledger larger, so it does nothing for a user without a role.
+func (s *Service) Hurry(at store.Ref) {
+	if s.Writer.HasRole() {
+		s.HurryCosigners(at)
+	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/store"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/client"
@@ -37,6 +38,8 @@ type Service struct {
 	Keys     *keyindex.Index
 	// OutOfTouch returns the reason why this node may lack records that others have, or nil.
 	OutOfTouch func() *health.Warning
+	// HurryCosigners tells the cosigners that a client waits for an entry, if it is in this node's log.
+	HurryCosigners func(store.Ref)
 	// Waiting, if not nil, is called when a request has done its work, and only waits from then on.
 	Waiting func()
 }
