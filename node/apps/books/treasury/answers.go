@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 
 	"pyvnode/node/base/problem"
@@ -53,7 +54,7 @@ func (a Answer) general() Answer {
 
 // mark returns a short hash of the answer, used to detect edits.
 func (a *Answer) mark() string {
-	sum := sha256.Sum256([]byte(strings.Join(a.cells(), "\x00")))
+	sum := sha256.Sum256([]byte(strings.Join(valuesOf(a.fields()), "\x00")))
 	return hex.EncodeToString(sum[:4])
 }
 
@@ -73,13 +74,6 @@ var answerHeadings = []string{"what", "who", "account", "fund", "category", "set
 
 func (a *Answer) fields() []*string {
 	return []*string{&a.What, &a.Who, &a.Account, &a.Fund, &a.Category, &a.Settles}
-}
-
-func (a *Answer) cells() (cells []string) {
-	for _, field := range a.fields() {
-		cells = append(cells, *field)
-	}
-	return cells
 }
 
 // answerIn parses an answer from a table row.
@@ -150,7 +144,7 @@ func (s *ImportedStatement) Plan(to io.Writer) error {
 			notes = append(notes, "looks like "+l.Ref+", which is in the book")
 		}
 		for _, part := range l.Answer.parts() {
-			row := slices.Concat([]string{lineNumber(l.Line), l.Date.String(), cmp.Or(part.Amount, l.Amount), l.Said}, part.cells(), []string{strings.Join(notes, "; "), l.bankRef + "/" + l.mark})
+			row := slices.Concat([]string{strconv.Itoa(l.Line), l.Date.String(), cmp.Or(part.Amount, l.Amount), l.Said}, valuesOf(part.fields()), []string{strings.Join(notes, "; "), l.bankRef + "/" + l.mark})
 			if l.bankRef == "" { // unreadable: without a reference, ReadPlan skips the row
 				row[1], row[len(row)-1] = "", ""
 			}
@@ -165,7 +159,7 @@ func (s *ImportedStatement) Plan(to io.Writer) error {
 // ReadPlan parses a plan and returns its answers by line reference. Rows with the same reference are
 // the parts of a split line.
 func ReadPlan(in io.Reader) (map[string]Answer, error) {
-	rows, err := readTable(in, refHeading, "what")
+	rows, _, err := readTable(in, refHeading, "what")
 	if err != nil {
 		return nil, err
 	}

@@ -24,7 +24,8 @@ type Donors struct {
 	books.Days
 	Gifts []GiftOf `json:"gifts"` // in book order
 
-	newest map[string]string // the reference of each corrected entry's newest version
+	balance *books.BookBalance
+	newest  map[string]string // the reference of each corrected entry's newest version
 }
 
 // GiftOf is a gift with its donor.
@@ -62,19 +63,12 @@ const declarationNote = "tax declaration of a donor"
 
 // declarations returns the dates of tax declarations, by donor entry ID.
 func (t *Treasury) declarations(book *books.BookBalance) (map[string]string, error) {
+	notes, err := t.notes(book, declarationNote)
 	all := map[string]string{}
-	if t.Vault == nil {
-		return all, nil
+	for _, e := range notes {
+		all[e.Person.Notes] = e.Person.Number
 	}
-	for e, err := range t.entriesOf(book) {
-		if err != nil {
-			return nil, err
-		}
-		if e.Person.Name == declarationNote {
-			all[e.Person.Notes] = e.Person.Number
-		}
-	}
-	return all, nil
+	return all, err
 }
 
 // donorFields returns pointers to the fields named in donorHeadings.
@@ -96,7 +90,7 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 	if err != nil {
 		return nil, err
 	}
-	out := &Donors{BookName: b.BookName, Days: days, Gifts: []GiftOf{}, newest: map[string]string{}}
+	out := &Donors{BookName: b.BookName, Days: days, Gifts: []GiftOf{}, balance: b, newest: map[string]string{}}
 	declared, err := t.declarations(b)
 	if err != nil {
 		return nil, err
@@ -109,17 +103,13 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 	for _, a := range b.Accounts {
 		holding[a.Label] = holding[a.Label] || a.Class == book.Holding
 	}
-	people, named := map[string]*vault.Entry{}, attributions{}
-	if t.Vault != nil {
-		if named, err = t.attributions(b); err != nil {
-			return nil, err
-		}
-		for e, err := range t.entriesOf(b) {
-			if err != nil {
-				return nil, err
-			}
-			people[e.ID.String()] = &e
-		}
+	named, err := t.attributions(b)
+	if err != nil {
+		return nil, err
+	}
+	people, err := t.entriesByID(b)
+	if err != nil {
+		return nil, err
 	}
 
 	var commits []ledger.Hash
@@ -167,7 +157,7 @@ func (t *Treasury) NameDonors(ctx context.Context, q books.BookQuestion, in io.R
 	if t.Vault == nil {
 		return nil, vault.ErrNoVault
 	}
-	rows, headings, err := readColumns(in, refHeading, "name")
+	rows, headings, err := readTable(in, refHeading, "name")
 	if err != nil {
 		return nil, err
 	}
@@ -207,33 +197,26 @@ func (t *Treasury) NameDonors(ctx context.Context, q books.BookQuestion, in io.R
 			return nil, problem.Refuse(problem.ClassBad, "bad-table", "write it as YYYY-MM-DD; nothing was changed", "row %d of the table, %s", i+2, bad)
 		}
 		entries = append(entries, notes...)
-		if donor == gift.Donor {
-			if said != gift.Declared && gift.Donor.Name != "" {
-				id := gift.entry
-				if id == uuid.Nil { // the donor's name is public
-					e := vault.NewEntry(now.ID.String(), donor)
-					entries = append(entries, e, vault.NewEntry(now.ID.String(), vault.Person{Name: donorNote, Number: gift.Ref, Notes: e.ID.String()}))
-					id = e.ID
-				}
-				entries = append(entries, vault.NewEntry(now.ID.String(), vault.Person{Name: declarationNote, Number: said, Notes: id.String()}))
-				gift.Declared = said
-				changed.Gifts = append(changed.Gifts, *gift)
-			} else if len(notes) > 0 {
-				changed.Gifts = append(changed.Gifts, *gift)
+		switch {
+		case donor == gift.Donor && (said == gift.Declared || donor.Name == ""):
+			if len(notes) == 0 {
+				continue
 			}
-			continue
-		}
-		if donor.Name == "" {
+		case donor.Name == "":
 			return nil, problem.Refuse(problem.ClassBad, "bad-table", "nothing was changed; write the name of the donor, or destroy the entry of somebody who is to be forgotten", "row %d of the table has no name any more", i+2).Try(problem.ForgetPerson)
+		case donor == gift.Donor && gift.entry != uuid.Nil: // a public name has no entry yet
+			gift.Declared = said
+			entries = append(entries, vault.NewEntry(now.ID.String(), vault.Person{Name: declarationNote, Number: said, Notes: gift.entry.String()}))
+		default:
+			gift.Donor, gift.Declared = donor, said
+			entries = append(entries, gift.donorEntries(now.ID.String())...)
 		}
-		gift.Donor, gift.Declared = donor, said
-		entries = append(entries, gift.donorEntries(now.ID.String())...)
 		changed.Gifts = append(changed.Gifts, *gift)
 	}
 	if err := t.putEntries(ctx, entries); err != nil {
 		return nil, err
 	}
-	return changed, t.renameByRule(ctx, q, renamed, p)
+	return changed, t.renameByRule(ctx, now.balance, renamed)
 }
 
 func (d *Donors) byRef() map[string]*GiftOf {
@@ -281,11 +264,7 @@ func dateOrder(rows []map[string]string, gifts map[string]*GiftOf) sheet.DateOrd
 }
 
 // renameByRule adds a rule for each name that was consistently replaced by another.
-func (t *Treasury) renameByRule(ctx context.Context, q books.BookQuestion, renamed map[string]map[string]bool, p problem.Progress) error {
-	b, err := t.Books.Balance(ctx, q, p)
-	if err != nil {
-		return err
-	}
+func (t *Treasury) renameByRule(ctx context.Context, b *books.BookBalance, renamed map[string]map[string]bool) error {
 	stored, err := t.rulesOf(b)
 	if err != nil {
 		return err
@@ -330,17 +309,13 @@ func (d *Donors) PageIn(w paper.Words) *paper.Page {
 	for i := range d.Gifts {
 		g := &d.Gifts[i]
 		row := []string{w.Date(g.Date), w.Amount(g.Amount), g.Asset.Name(), g.Ref}
-		for _, field := range donorFields(&g.Donor) {
-			row = append(row, *field)
-		}
+		row = append(row, valuesOf(donorFields(&g.Donor))...)
 		row = append(row, g.Declared)
 		for _, c := range termColumns {
 			row = append(row, *c.field(g))
 		}
 		name := confirmedName(&g.Donor)
-		for _, field := range name.fields() {
-			row = append(row, *field)
-		}
+		row = append(row, valuesOf(name.fields())...)
 		p.Rows = append(p.Rows, append(row, g.text))
 	}
 	return p

@@ -53,9 +53,9 @@ type claimHistory struct {
 	gifts map[giftKey]claimedGift
 }
 
-func (t *Treasury) claimHistory(b *books.BookBalance, all *Donors) (*claimHistory, error) {
+func (t *Treasury) claimHistory(all *Donors) (*claimHistory, error) {
 	withdrawn := map[string]bool{}
-	for e, err := range t.Vault.Named(withdrawnNote, books.VaultKeys(b)...) {
+	for e, err := range t.Vault.Named(withdrawnNote, books.VaultKeys(all.balance)...) {
 		if err != nil {
 			return nil, err
 		}
@@ -64,7 +64,7 @@ func (t *Treasury) claimHistory(b *books.BookBalance, all *Donors) (*claimHistor
 
 	h, claims := &claimHistory{claims: []RecordedClaim{}, adjusted: map[int]int{}, gifts: map[giftKey]claimedGift{}}, map[int]RecordedClaim{}
 	seen := map[vault.Person]bool{} // two simultaneous requests store the same notes
-	for e, err := range t.Vault.Named(claimedNote, books.VaultKeys(b)...) {
+	for e, err := range t.Vault.Named(claimedNote, books.VaultKeys(all.balance)...) {
 		var c claimedGift
 		if err == nil {
 			err = json.Unmarshal([]byte(e.Person.Notes), &c)
@@ -127,15 +127,11 @@ func WithdrawClaim(ctx context.Context, t *Treasury, q books.BookQuestion, numbe
 	if t.Vault == nil {
 		return c, vault.ErrNoVault
 	}
-	b, err := t.Books.Balance(ctx, q, nil)
-	if err != nil {
-		return c, err
-	}
 	all, err := t.Donors(ctx, q, books.Period{}, nil)
 	if err != nil {
 		return c, err
 	}
-	h, err := t.claimHistory(b, all)
+	h, err := t.claimHistory(all)
 	if err != nil {
 		return c, err
 	}
@@ -146,15 +142,6 @@ func WithdrawClaim(ctx context.Context, t *Treasury, q books.BookQuestion, numbe
 	if later := h.adjusted[number]; later != 0 {
 		return c, problem.Refuse(problem.ClassFailure, "changed", "withdraw that one first", "claim %d pays back part of claim %d", later, number)
 	}
-	_, err = t.Vault.Put(ctx, vault.NewEntry(b.ID.String(), vault.Person{Name: withdrawnNote, Number: strconv.Itoa(number)}))
+	_, err = t.Vault.Put(ctx, vault.NewEntry(all.ID.String(), vault.Person{Name: withdrawnNote, Number: strconv.Itoa(number)}))
 	return h.claims[i], err
-}
-
-func (t *Treasury) putEntries(ctx context.Context, entries []vault.Entry) error {
-	for some := range slices.Chunk(entries, vault.MaxBatch) {
-		if _, err := t.Vault.Put(ctx, some...); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -192,15 +192,11 @@ func DraftClaim(ctx context.Context, t *Treasury, q books.BookQuestion, of books
 	if err != nil {
 		return nil, err
 	}
-	balance, err := t.Books.Balance(ctx, q, p)
-	if err != nil {
-		return nil, err
-	}
 	all, err := t.Donors(ctx, q, books.Period{}, p) // a declaration may be noted on a gift of another year
 	if err != nil {
 		return nil, err
 	}
-	history, err := t.claimHistory(balance, all)
+	history, err := t.claimHistory(all)
 	if err != nil {
 		return nil, err
 	}
@@ -210,7 +206,7 @@ func DraftClaim(ctx context.Context, t *Treasury, q books.BookQuestion, of books
 	}
 	b := claimBuilder{
 		ClaimDraft: out,
-		year:       balance.YearStart,
+		year:       all.balance.YearStart,
 		today:      book.DateOf(time.Now()),
 		leftOut:    map[string]map[*donorGroup]bool{},
 	}
@@ -226,7 +222,7 @@ func DraftClaim(ctx context.Context, t *Treasury, q books.BookQuestion, of books
 		out.LeftOut = append(out.LeftOut, problem.Plural(len(donors), "donor", "donors")+" "+reason)
 	}
 	slices.Sort(out.LeftOut)
-	if books.RequireHistory(balance) == nil { // otherwise claimed gifts may only seem to be gone
+	if books.RequireHistory(all.balance) == nil { // otherwise claimed gifts may only seem to be gone
 		b.reportOverclaims(all.Gifts)
 	}
 	out.Cautions = append(out.Cautions, b.respelt...)

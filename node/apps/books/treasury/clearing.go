@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
 )
 
 // clearingNotes returns the notes that give an entry a clearing date, which is 0 if it has not cleared.
@@ -64,9 +65,10 @@ func (a *ownAccount) restoredClearings(l *line) (notes []books.BookAct) {
 }
 
 // writeRecords writes some records to a book, in order.
-func (t *Treasury) writeRecords(ctx context.Context, b *books.BookBalance, records []books.BookAct) error {
-	for some := range slices.Chunk(records, linesPerWrite) {
-		if _, err := t.Books.Act(ctx, books.BookAct{Book: b.ID.String(), Batch: some}, nil); err != nil {
+func (t *Treasury) writeRecords(ctx context.Context, b *books.BookBalance, records []books.BookAct, p problem.Progress) error {
+	for done := 0; done < len(records); done += linesPerWrite {
+		part := books.BookAct{Book: b.ID.String(), Batch: records[done:min(done+linesPerWrite, len(records))]}
+		if _, err := t.Books.Act(ctx, part, partProgress(p, done, len(records))); err != nil {
 			return err
 		}
 	}

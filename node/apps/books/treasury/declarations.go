@@ -33,14 +33,12 @@ type claimTerms map[[2]string]string
 
 func (t *Treasury) claimTerms(b *books.BookBalance) (claimTerms, error) {
 	all := claimTerms{}
-	if t.Vault == nil {
-		return all, nil
-	}
 	for _, c := range termColumns {
-		for e, err := range t.Vault.Named(c.note(), books.VaultKeys(b)...) {
-			if err != nil {
-				return nil, err
-			}
+		notes, err := t.notes(b, c.note())
+		if err != nil {
+			return nil, err
+		}
+		for _, e := range notes {
 			all[[2]string{c.heading, e.Person.Number}] = e.Person.Notes
 		}
 	}

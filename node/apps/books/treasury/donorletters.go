@@ -5,7 +5,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"pyvnode/ledger"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
@@ -36,14 +35,8 @@ func (t *Treasury) DonorLetters(ctx context.Context, q books.BookQuestion, of bo
 	if err != nil {
 		return nil, err
 	}
-	listed, err := t.Books.List(ctx, books.ListBooks{}, p)
-	if err != nil {
-		return nil, err
-	}
-	out, byRef, parties := &DonorLetters{BookName: givers.BookName}, map[string]*DonorLetter{}, map[ledger.Origin]string{}
-	for _, b := range listed {
-		parties[b.Writer] = b.Party
-	}
+	out := &DonorLetters{BookName: givers.BookName}
+	byRef := map[string]*DonorLetter{}
 	for _, g := range givers.Givers {
 		l := &DonorLetter{Person: g.Person}
 		l.Statement = *givers.letterTo(&g)
@@ -64,7 +57,7 @@ func (t *Treasury) DonorLetters(ctx context.Context, q books.BookQuestion, of bo
 		}
 		number++
 		if l := byRef[one.Ref]; l != nil {
-			l.Gifts = append(l.Gifts, &Acknowledged{BookName: givers.BookName, By: parties[one.Place.Origin], Number: number, Gift: *one, Donor: l.Person.Name, Person: &l.Person, head: givers.head})
+			l.Gifts = append(l.Gifts, &Acknowledged{BookName: givers.BookName, By: givers.head.parties[one.Place.Origin], Number: number, Gift: *one, Donor: l.Person.Name, Person: &l.Person, head: givers.head})
 		}
 		return nil
 	})

@@ -67,7 +67,7 @@ func (t *Treasury) Donated(ctx context.Context, q books.BookQuestion, who string
 		return nil, err
 	}
 	out := &Donated{BookName: found.BookName, Days: days, Donor: vault.Clean(who), Gifts: []DonatedGift{}, Totals: []books.AssetBalance{}}
-	if out.head, err = t.letterContext(ctx, q); err != nil {
+	if out.head, err = t.letterContext(ctx, found.balance); err != nil {
 		return nil, err
 	}
 
@@ -157,16 +157,12 @@ type Acknowledged struct {
 
 // Acknowledge returns the acknowledgement of the gift with the given reference.
 func (t *Treasury) Acknowledge(ctx context.Context, q books.TraceQuestion, p problem.Progress) (*Acknowledged, error) {
-	b, err := t.Books.List(ctx, books.ListBooks{}, p)
-	if err != nil {
-		return nil, err
-	}
 	balance, err := t.Books.Balance(ctx, q.BookQuestion, p)
 	if err != nil {
 		return nil, err
 	}
 	out := &Acknowledged{BookName: balance.BookName}
-	if out.head, err = t.letterContext(ctx, q.BookQuestion); err != nil {
+	if out.head, err = t.letterContext(ctx, balance); err != nil {
 		return nil, err
 	}
 
@@ -188,11 +184,7 @@ func (t *Treasury) Acknowledge(ctx context.Context, q books.TraceQuestion, p pro
 	case out.Gift.Reversed:
 		return nil, problem.Refuse(problem.ClassFailure, "reversed", "acknowledge the gift that was booked in its place", "gift %s was booked wrongly, and corrected", out.Gift.Ref)
 	}
-	for _, one := range b {
-		if one.Writer == out.Gift.Place.Origin {
-			out.By = one.Party
-		}
-	}
+	out.By = out.head.parties[out.Gift.Place.Origin]
 	named, err := t.attributions(balance)
 	if err != nil {
 		return nil, err

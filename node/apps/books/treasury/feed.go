@@ -281,12 +281,7 @@ func (ix *bookIndex) saveFeed(ctx context.Context, a *ownAccount, lines []*line,
 		erase = append(erase, l.notes...)
 		l.notes = []uuid.UUID{note.ID}
 	}
-
-	if len(erase) == 0 && len(notes) <= vault.MaxBatch { // appending is much cheaper than rewriting
-		return ix.putEntries(ctx, notes)
-	}
-	_, err := ix.Vault.Replace(ctx, erase, notes)
-	return err
+	return ix.replace(ctx, erase, notes)
 }
 
 // feedLine is one movement at the bank.

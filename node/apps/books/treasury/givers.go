@@ -51,7 +51,7 @@ func (t *Treasury) Givers(ctx context.Context, q books.BookQuestion, of books.Pe
 		return nil, err
 	}
 	out := &Givers{BookName: all.BookName, Days: days, Givers: []Giver{}}
-	if out.head, err = t.letterContext(ctx, q); err != nil {
+	if out.head, err = t.letterContext(ctx, all.balance); err != nil {
 		return nil, err
 	}
 
@@ -114,10 +114,7 @@ func (g *Givers) PageIn(w paper.Words) *paper.Page {
 	for i := range g.Givers {
 		one := &g.Givers[i]
 		for _, total := range one.Totals {
-			var row []string
-			for _, field := range donorFields(&one.Person) {
-				row = append(row, *field)
-			}
+			row := valuesOf(donorFields(&one.Person))
 			n, first, last := 0, "", ""
 			for _, gift := range one.Gifts {
 				if gift.Asset == total.Asset {

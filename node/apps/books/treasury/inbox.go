@@ -331,7 +331,7 @@ func (t *Treasury) updateInbox(ctx context.Context, q books.BookQuestion, link b
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(t.writeRecords(ctx, ix.balance, notes), t.forgetNotes(ctx, superseded), ix.saveBacklog()); err != nil {
+	if err := errors.Join(t.writeRecords(ctx, ix.balance, notes, nil), t.forget(ctx, superseded), ix.saveBacklog()); err != nil {
 		return err
 	}
 	_, err = ix.saveGaps(ctx)

@@ -307,13 +307,6 @@ func (t *Treasury) storeLines(ctx context.Context, b *books.BookBalance, lines [
 	return old, nil
 }
 
-func (t *Treasury) forgetNotes(ctx context.Context, ids []uuid.UUID) (err error) {
-	if len(ids) > 0 {
-		_, err = t.Vault.Forget(ctx, ids...)
-	}
-	return err
-}
-
 // IsBookingNote reports whether a vault entry holds a rule, or a line that is not booked. No
 // transaction commits to these, so they are erased with the person whom they name.
 func IsBookingNote(p *vault.Person) bool {

@@ -17,29 +17,17 @@ func (t *Treasury) Owed(ctx context.Context, q books.ReportQuestion, p problem.P
 	if err != nil || t.Vault == nil {
 		return out, err
 	}
-	names, err := t.names(ctx, q.BookQuestion, p)
+	b, err := t.Books.Balance(ctx, q.BookQuestion, p)
+	if err != nil {
+		return out, err
+	}
+	people, err := t.entriesByID(b)
 	for i := range out.Lines {
-		if name := names[out.Lines[i].Who]; name != "" {
-			out.Lines[i].Who = name
+		if e := people[out.Lines[i].Who]; e != nil {
+			out.Lines[i].Who = e.Person.Name
 		}
 	}
 	return out, err
-}
-
-// names maps a book's private IDs to people's names.
-func (t *Treasury) names(ctx context.Context, q books.BookQuestion, p problem.Progress) (map[string]string, error) {
-	b, err := t.Books.Balance(ctx, q, p)
-	if err != nil {
-		return nil, err
-	}
-	names := map[string]string{}
-	for e, err := range t.entriesOf(b) {
-		if err != nil {
-			return nil, err
-		}
-		names[e.ID.String()] = e.Person.Name
-	}
-	return names, nil
 }
 
 // settlesOwed sets the debt operation for a line: repay or collect if it reduces a debt, and

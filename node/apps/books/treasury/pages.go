@@ -50,7 +50,7 @@ func (s *ImportedStatement) Page() *paper.Page {
 	}
 	for i := range s.Lines {
 		l := &s.Lines[i]
-		p.Rows = append(p.Rows, []string{lineNumber(l.Line), l.Date.String(), l.Amount, l.outcome(), l.Ref, strings.Join(l.notes(), "; ")})
+		p.Rows = append(p.Rows, []string{strconv.Itoa(l.Line), l.Date.String(), l.Amount, l.outcome(), l.Ref, strings.Join(l.notes(), "; ")})
 	}
 	if slices.ContainsFunc(s.Lines, func(l ImportedLine) bool { return l.State == LineAlike }) {
 		p.Notes = append(p.Notes, "What is alike was not booked: the transaction that is named looks the same. If it is another one, import again with "+s.options.Say(SayAlike)+".")
@@ -97,9 +97,6 @@ func (l *ImportedLine) notes() (notes []string) {
 	}
 	return append(notes, l.Findings...)
 }
-
-// lineNumber formats a line number.
-func lineNumber(line int) string { return strconv.Itoa(line) }
 
 // Pending lists the numbers of the lines that the bank marks as pending or failed.
 func (s *ImportedStatement) Pending() string {

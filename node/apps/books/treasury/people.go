@@ -2,7 +2,6 @@ package treasury
 
 import (
 	"context"
-	"iter"
 	"slices"
 	"strings"
 
@@ -28,9 +27,19 @@ func IsNote(p *vault.Person) bool {
 	return document || strings.HasPrefix(p.Name, termNotePrefix)
 }
 
-// entriesOf yields the vault entries of a book, oldest first.
-func (t *Treasury) entriesOf(book *books.BookBalance) iter.Seq2[vault.Entry, error] {
-	return t.Vault.Of(books.VaultKeys(book)...)
+// entriesByID returns the vault entries of a book by their private IDs.
+func (t *Treasury) entriesByID(book *books.BookBalance) (map[string]*vault.Entry, error) {
+	if t.Vault == nil {
+		return nil, nil
+	}
+	all := map[string]*vault.Entry{}
+	for e, err := range t.Vault.Of(books.VaultKeys(book)...) {
+		if err != nil {
+			return nil, err
+		}
+		all[e.ID.String()] = &e
+	}
+	return all, nil
 }
 
 // Whom returns one person's vault entries for a book and its predecessors, oldest first. The
@@ -52,7 +61,7 @@ func (t *Treasury) Whom(book *books.BookBalance, who string) ([]vault.Entry, err
 		known, key = &e.Person, vault.PersonKey(e.Person.Name)
 	}
 	var found []vault.Entry
-	for e, err := range t.entriesOf(book) {
+	for e, err := range t.Vault.Of(books.VaultKeys(book)...) {
 		if err != nil {
 			return nil, err
 		}
@@ -80,11 +89,7 @@ func samePerson(a, b *vault.Person) bool {
 func mergeEntries(entries []vault.Entry) *vault.Person {
 	p := &vault.Person{}
 	for _, e := range slices.Backward(entries) {
-		for i, field := range p.Fields() {
-			if *field.Text == "" {
-				*field.Text = *e.Person.Fields()[i].Text
-			}
-		}
+		fillGaps(p, &e.Person)
 	}
 	return p
 }
@@ -127,19 +132,14 @@ func (a attributions) of(t *books.BookTransaction, published string) string {
 }
 
 func (t *Treasury) attributions(book *books.BookBalance) (attributions, error) {
+	notes, err := t.notes(book, donorNote)
 	all := attributions{}
-	if t.Vault == nil {
-		return all, nil
-	}
-	for e, err := range t.Vault.Named(donorNote, books.VaultKeys(book)...) {
-		if err != nil {
-			return nil, err
-		}
+	for _, e := range notes {
 		if id, err := uuid.Parse(e.Person.Notes); err == nil {
 			all[e.Person.Number] = id
 		}
 	}
-	return all, nil
+	return all, err
 }
 
 // Rename names or corrects the donor or payee of an entry. Only the vault changes.
@@ -168,6 +168,8 @@ type OfPerson struct {
 	books.BookName
 	Entries      []vault.Entry // oldest first; the last has the current address
 	Transactions []books.BookTransaction
+
+	balance *books.BookBalance
 }
 
 // Of returns all transactions in which a person is the donor or recipient, under a private ID or by
@@ -177,7 +179,7 @@ func (t *Treasury) Of(ctx context.Context, q books.BookQuestion, who string, p p
 	if err != nil {
 		return nil, err
 	}
-	of := &OfPerson{BookName: b.BookName}
+	of := &OfPerson{BookName: b.BookName, balance: b}
 	if of.Entries, err = t.Whom(b, who); err != nil {
 		return nil, err
 	}

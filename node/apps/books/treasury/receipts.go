@@ -133,14 +133,6 @@ func (t *Treasury) Attach(ctx context.Context, q books.BookQuestion, of string, 
 	return done, err
 }
 
-func (t *Treasury) forget(ctx context.Context, ids []uuid.UUID) error {
-	if len(ids) == 0 {
-		return nil
-	}
-	_, err := t.Vault.Forget(context.WithoutCancel(ctx), ids...)
-	return err
-}
-
 // ReceiptsOf lists the receipts of the transaction with a reference, or of the proposal with an ID.
 func (t *Treasury) ReceiptsOf(ctx context.Context, q books.BookQuestion, of string, p problem.Progress) ([]Receipt, error) {
 	found, missing := books.Search(ctx, t.Books, books.EntriesQuestion{BookQuestion: q, Ref: of, Limit: 1}, p)

@@ -113,7 +113,7 @@ func Reconcile(ctx context.Context, t *Treasury, in Reconciling) error {
 		return problem.Refuse(problem.ClassBad, "changed", "check it, and confirm again",
 			"the comparison has changed since it was shown, so nothing was recorded")
 	}
-	if err := t.writeRecords(ctx, c.balance, c.records); err != nil || c.FirstGap == nil {
+	if err := t.writeRecords(ctx, c.balance, c.records, nil); err != nil || c.FirstGap == nil {
 		return err
 	}
 	_, _, err = CheckStatements(ctx, t, in.BookQuestion, nil)

@@ -178,7 +178,7 @@ func (t *Treasury) answerDoubled(ctx context.Context, q books.BookQuestion, same
 		if err := ix.merge(ctx, a, merged); err != nil {
 			return err
 		}
-		if err := t.forgetNotes(ctx, kept); err != nil {
+		if err := t.forget(ctx, kept); err != nil {
 			return err
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/google/uuid"
@@ -127,22 +128,6 @@ func byOldPrecedence(rules []Rule) []Rule {
 	return rules
 }
 
-// notes returns a book's vault entries with some names.
-func (t *Treasury) notes(b *books.BookBalance, names ...string) (all []vault.Entry, err error) {
-	if t.Vault == nil {
-		return nil, nil
-	}
-	for _, name := range names {
-		for e, err := range t.Vault.Named(name, books.VaultKeys(b)...) {
-			if err != nil {
-				return nil, err
-			}
-			all = append(all, e)
-		}
-	}
-	return all, nil
-}
-
 // storedRules is a book's rules with their vault entries.
 type storedRules struct {
 	Rules
@@ -211,16 +196,15 @@ func (t *Treasury) addRules(ctx context.Context, b *books.BookBalance, source st
 	for _, r := range stored.Rules.Rules {
 		current[r.conditions()] = r
 	}
-	var entries []privateEntry
+	var entries []vault.Entry
 	for _, r := range fresh {
 		e, err := r.entry(b, source, false)
 		if err == nil && current[r.conditions()] != r { // if a rule is too long, the user is asked again
-			entries = append(entries, privateEntry{Entry: e})
+			entries = append(entries, e)
 			current[r.conditions()] = r
 		}
 	}
-	_, err = t.put(ctx, entries)
-	return err
+	return t.putEntries(ctx, entries)
 }
 
 // Rules lists the rules of a book.
@@ -246,7 +230,7 @@ type RuleEdit struct {
 
 // ReadRules parses an edited [Rules.Page] table, or one that an earlier release wrote.
 func ReadRules(in io.Reader) (edit RuleEdit, err error) {
-	rows, headings, err := readColumns(in, "says", "way", "what")
+	rows, headings, err := readTable(in, "says", "way", "what")
 	if err != nil {
 		return edit, err
 	}
@@ -328,8 +312,7 @@ func EditRules(ctx context.Context, t *Treasury, edit RuleEdit, p problem.Progre
 		}
 		entries = append(entries, e)
 	}
-	_, err = t.Vault.Replace(ctx, old.ids, entries)
-	return out, err
+	return out, t.replace(ctx, old.ids, entries)
 }
 
 // Page returns the rules as a printable page.
@@ -343,13 +326,9 @@ func (r *Rules) Page() *paper.Page {
 		p.About = append(p.About, [2]string{"dry run", "nothing was changed"})
 	}
 	for i, rule := range r.All() {
-		var row []string
-		for _, column := range rule.columns() {
-			row = append(row, *column)
-		}
-		p.Rows = append(p.Rows, append(row, lineNumber(i+1)))
+		p.Rows = append(p.Rows, append(valuesOf(rule.columns()), strconv.Itoa(i+1)))
 		if r.Matches != nil && r.Matches[i] > 0 {
-			p.About = append(p.About, [2]string{"rule " + lineNumber(i+1), "matches " + problem.Plural(r.Matches[i], "waiting line", "waiting lines")})
+			p.About = append(p.About, [2]string{"rule " + strconv.Itoa(i+1), "matches " + problem.Plural(r.Matches[i], "waiting line", "waiting lines")})
 		}
 	}
 	return p

@@ -8,8 +8,10 @@ import (
 
 	"github.com/google/uuid"
 
+	"pyvnode/ledger"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
 )
 
 // stationeryNote is the Name of the vault entry whose Notes hold a book's [Stationery] as JSON.
@@ -51,15 +53,12 @@ func SaveStationery(ctx context.Context, t *Treasury, q books.BookQuestion, s St
 	if err != nil {
 		return problem.Refuse(problem.ClassBad, "usage", "shorten them, or remove unusual characters", "these texts cannot be stored: %v", err)
 	}
-	if _, err := t.Vault.Put(ctx, note); err != nil {
-		return err
-	}
 
 	var superseded []uuid.UUID
 	for _, e := range old {
 		superseded = append(superseded, e.ID)
 	}
-	return t.forgetNotes(ctx, superseded)
+	return t.replace(ctx, superseded, []vault.Entry{note})
 }
 
 // Lines returns the lines of some texts that are not empty.
@@ -76,26 +75,22 @@ func Lines(texts ...string) (lines []string) {
 type letterContext struct {
 	Letterhead
 	Stationery
-	party string // the writer's name from set-up
-	funds []books.BookFund
+	party   string                   // the writer's name from set-up
+	parties map[ledger.Origin]string // the names of all writers of books
+	funds   []books.BookFund
 }
 
-func (t *Treasury) letterContext(ctx context.Context, q books.BookQuestion) (c letterContext, err error) {
-	b, err := t.Books.Balance(ctx, q, nil)
-	if err != nil {
-		return c, err
-	}
+func (t *Treasury) letterContext(ctx context.Context, b *books.BookBalance) (c letterContext, err error) {
 	listed, err := t.Books.List(ctx, books.ListBooks{}, nil)
 	if err != nil {
 		return c, err
 	}
 
-	c = letterContext{Letterhead: t.Letterhead, funds: b.Funds}
+	c = letterContext{Letterhead: t.Letterhead, parties: map[ledger.Origin]string{}, funds: b.Funds}
 	for _, one := range listed {
-		if one.Writer == b.Writer {
-			c.party = one.Party
-		}
+		c.parties[one.Writer] = one.Party
 	}
+	c.party = c.parties[b.Writer]
 	c.Stationery, err = ReadStationery(t, b)
 	return c, err
 }

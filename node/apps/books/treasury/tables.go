@@ -22,16 +22,18 @@ const (
 	maxTableCells   = 2_000_000 // non-empty cells
 )
 
-// readTable parses a table that pyvnode wrote and a spreadsheet saved again, in any encoding and
-// with any separator. It returns each row as a map from heading to cell. The needed headings must
-// be present.
-func readTable(in io.Reader, needed ...string) ([]map[string]string, error) {
-	rows, _, err := readColumns(in, needed...)
-	return rows, err
+// valuesOf returns the cells of a row, given the fields that its columns show.
+func valuesOf(fields []*string) (cells []string) {
+	for _, field := range fields {
+		cells = append(cells, *field)
+	}
+	return cells
 }
 
-// readColumns is like readTable, but also returns the headings.
-func readColumns(in io.Reader, needed ...string) ([]map[string]string, []string, error) {
+// readTable parses a table that pyvnode wrote and a spreadsheet saved again, in any encoding and
+// with any separator. It returns each row as a map from heading to cell, and the headings. The needed
+// headings must be present.
+func readTable(in io.Reader, needed ...string) ([]map[string]string, []string, error) {
 	refuse := func(message, hint string) error {
 		return problem.Refuse(problem.ClassBad, "bad-table", hint, "%s", message)
 	}

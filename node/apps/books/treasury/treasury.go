@@ -95,9 +95,8 @@ func (t *Treasury) writeWith(ctx context.Context, a books.BookAct, entries []pri
 		return nil, err
 	}
 	done, err := t.Books.Act(ctx, a, p)
-	if refused := new(problem.RefusedError); errors.As(err, &refused) && len(fresh) > 0 { // refused after all, because of a concurrent write
-		_, undone := t.Vault.Forget(ctx, fresh...)
-		err = errors.Join(err, undone)
+	if errors.As(err, new(*problem.RefusedError)) { // refused after all, because of a concurrent write
+		err = errors.Join(err, t.forget(ctx, fresh))
 	}
 	return done, err
 }
@@ -111,12 +110,49 @@ func (t *Treasury) put(ctx context.Context, entries []privateEntry) (fresh []uui
 	if fresh, err = t.Vault.Missing(ids...); err != nil {
 		return nil, err
 	}
-	for some := range slices.Chunk(all, vault.MaxBatch) {
+	return fresh, t.putEntries(ctx, all)
+}
+
+func (t *Treasury) putEntries(ctx context.Context, entries []vault.Entry) error {
+	for some := range slices.Chunk(entries, vault.MaxBatch) {
 		if _, err := t.Vault.Put(ctx, some...); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	return fresh, nil
+	return nil
+}
+
+// replace erases some vault entries and adds others, in one atomic write.
+func (t *Treasury) replace(ctx context.Context, erase []uuid.UUID, add []vault.Entry) error {
+	if len(erase) == 0 && len(add) <= vault.MaxBatch { // appending is much cheaper than rewriting
+		return t.putEntries(ctx, add)
+	}
+	_, err := t.Vault.Replace(ctx, erase, add)
+	return err
+}
+
+// forget erases vault entries. It cleans up after other writes, so it ignores cancellation.
+func (t *Treasury) forget(ctx context.Context, ids []uuid.UUID) (err error) {
+	if len(ids) > 0 {
+		_, err = t.Vault.Forget(context.WithoutCancel(ctx), ids...)
+	}
+	return err
+}
+
+// notes returns a book's vault entries with some names.
+func (t *Treasury) notes(b *books.BookBalance, names ...string) (all []vault.Entry, err error) {
+	if t.Vault == nil {
+		return nil, nil
+	}
+	for _, name := range names {
+		for e, err := range t.Vault.Named(name, books.VaultKeys(b)...) {
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, e)
+		}
+	}
+	return all, nil
 }
 
 // Roles of a vault entry in a transaction.

@@ -176,7 +176,7 @@ func (ix *bookIndex) removeImport(ctx context.Context, a *ownAccount, file *feed
 		changed = append(changed, l)
 	}
 
-	if err := ix.writeRecords(ctx, ix.balance, clearings); err != nil {
+	if err := ix.writeRecords(ctx, ix.balance, clearings, nil); err != nil {
 		return err
 	}
 	return ix.saveFeed(ctx, a, changed, erase)
@@ -211,11 +211,8 @@ func (ix *bookIndex) reverseLines(ctx context.Context, refs map[string]bool, dry
 			return &refused
 		}
 	}
-	for done := 0; !dryRun && done < len(act.Batch); done += linesPerWrite {
-		part := books.BookAct{Book: act.Book, Batch: act.Batch[done:min(done+linesPerWrite, len(act.Batch))]}
-		if _, err := ix.Books.Act(ctx, part, partProgress(p, done, len(act.Batch))); err != nil {
-			return err
-		}
+	if dryRun {
+		return nil
 	}
-	return nil
+	return ix.writeRecords(ctx, ix.balance, act.Batch, p)
 }

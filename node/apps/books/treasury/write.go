@@ -199,7 +199,7 @@ func (s *statement) write(ctx context.Context, p problem.Progress) error {
 			return err
 		}
 	}
-	return s.forgetNotes(ctx, append(gone, superseded...))
+	return s.forget(ctx, append(gone, superseded...))
 }
 
 // isMerged reports whether a person has confirmed that a line is a repeat.
@@ -250,10 +250,8 @@ func (s *statement) release() {
 }
 
 func (s *statement) writeActs(ctx context.Context, accounts []books.BookAct, p problem.Progress) error {
-	if accounts != nil {
-		if _, err := s.Books.Act(ctx, s.batch(accounts, nil, false), nil); err != nil {
-			return err
-		}
+	if err := s.writeRecords(ctx, s.balance, accounts, nil); err != nil {
+		return err
 	}
 	done := 0
 	for part := range slices.Chunk(s.acts, linesPerWrite) {
@@ -318,5 +316,5 @@ func (s *statement) forgetUnwritten(ctx context.Context, part []bankAct, fresh [
 			}
 		}
 	}
-	return s.forgetNotes(ctx, gone)
+	return s.forget(ctx, gone)
 }
