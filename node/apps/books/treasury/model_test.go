@@ -195,12 +195,26 @@ func (m *model) makeDownloads(exported func(movement) bool) {
 	}
 }
 
-// canDivide reports whether a download can begin at a movement. Between two equal payments of one person,
-// it would look exactly like one that repeats the whole day, unless it has balances or lasting IDs.
+// canDivide reports whether a download can begin at a movement. If the rest of that day repeats all of its
+// earlier payments, the download would look exactly like one that has the whole day, unless it has balances
+// or lasting IDs.
 func (m *model) canDivide(all []movement, at int) bool {
-	return m.traits.balances || m.traits.ids == stableIDs || !slices.ContainsFunc(all[:at], func(a movement) bool {
-		return slices.ContainsFunc(all[at:], a.equals)
-	})
+	if m.traits.balances || m.traits.ids == stableIDs || at == 0 {
+		return true
+	}
+
+	rest := slices.Clone(all[at:])
+	for _, one := range all[:at] {
+		if one.day != all[at-1].day {
+			continue
+		}
+		twin := slices.IndexFunc(rest, one.equals)
+		if twin < 0 {
+			return true
+		}
+		rest = slices.Delete(rest, twin, twin+1)
+	}
+	return false
 }
 
 func (a movement) equals(b movement) bool {
