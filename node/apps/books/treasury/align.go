@@ -44,9 +44,6 @@ func align(feed []*feedLine, file *feedImport, words []wording) (pairs []pairing
 		taken:    map[*feedLine]bool{},
 		overlaps: map[*feedImport]*overlap{},
 	}
-	if len(feed) == 0 {
-		return a.pairs, nil
-	}
 	a.index(feed)
 
 	a.propose(false, func(i int, p pairing) bool { return p.line.ref == file.rows[i].Ref && a.isSettled(file.rows[i], p) })
@@ -128,7 +125,7 @@ func (a *aligner) index(feed []*feedLine) {
 			rows := rowsByID[in.id.ID]
 			isLine := func(row importRow) bool { return row.Units == f.units && daysBetween(row.Date, in.date) <= daysApart }
 			a.idsReused = a.idsReused || len(rows) > 0 && in.id.Kind == bank.KindPayment && !slices.ContainsFunc(rows, isLine)
-			if in.id.ID != "" && in.file.export == a.file.export {
+			if in.id.ID != "" && in.file.Export == a.file.Export {
 				a.idsKept = a.idsKept || firstID == in.id.ID
 				a.idsChanged = a.idsChanged || firstID != "" && firstID != in.id.ID
 				firstID = cmp.Or(firstID, in.id.ID)
@@ -236,7 +233,7 @@ func (a *aligner) isPossible(i int, p pairing) bool {
 }
 
 func (a *aligner) hasOtherID(row importRow, in listing) bool {
-	return row.ID.ID != "" && in.id.ID != "" && row.ID.ID != in.id.ID && in.file.export == a.file.export
+	return row.ID.ID != "" && in.id.ID != "" && row.ID.ID != in.id.ID && in.file.Export == a.file.Export
 }
 
 // namesDate reports whether an earlier import may have read another of a row's dates.
@@ -288,7 +285,7 @@ func (a *aligner) measureOverlaps(feed []*feedLine) (missing []*feedLine) {
 	for _, f := range feed {
 		isExpected := func(in listing) bool {
 			o := a.overlaps[in.file]
-			return a.file.coversWhole(in.date) && !in.file.is(a.file) && (a.file.closing != nil || o.agreeing+o.others >= linesPerMissing*o.gaps())
+			return a.file.coversWhole(in.date) && !in.file.is(a.file) && (a.file.Closing != nil || o.agreeing+o.others >= linesPerMissing*o.gaps())
 		}
 		if !a.taken[f] && slices.ContainsFunc(f.listings, isExpected) {
 			missing = append(missing, f)
@@ -325,7 +322,7 @@ func (a *aligner) judgeSharedDay(i int, p pairing, in listing) doubt {
 	o := a.overlaps[in.file]
 	fewGaps := o.agreeing+o.others >= o.gaps()
 	switch {
-	case p.sameID, a.file.opening != nil && in.file.closing != nil:
+	case p.sameID, a.file.Opening != nil && in.file.Closing != nil:
 		return noDoubt
 	case p.likeness >= sameName && o.complementary() && a.hasOtherID(a.file.rows[i], in):
 		return likelyRepeat
@@ -355,7 +352,7 @@ func (a *aligner) judgeDividedDay(i int, p pairing, in listing) doubt {
 	}
 
 	switch {
-	case p.sameID && (!p.likeness.conflicts() || in.file.export != a.file.export):
+	case p.sameID && (!p.likeness.conflicts() || in.file.Export != a.file.Export):
 		return noDoubt
 	case p.line.who+p.line.text == "" && p.likeness != identical: // it was erased, or another treasurer imported it
 		if others := in.file.rowsOn(row.Date) - 1; others > 0 && o.agreeingOn[row.Date] == others {
@@ -384,7 +381,7 @@ func (a *aligner) judgeOtherDay(i int, p pairing, in listing) doubt {
 		return noDoubt
 	case p.sameID, a.namesDate(i, in):
 		return unclear
-	case a.overlaps[in.file].complementary() && a.file.closing == nil:
+	case a.overlaps[in.file].complementary() && a.file.Closing == nil:
 		return noRepeat
 	}
 	return redated
@@ -396,12 +393,12 @@ func repeatedRows(file, other *feedImport) map[int]bool {
 	var day book.Date
 	var shared int64 // the sum of the rows that both have
 	switch {
-	case file.follows(other, file.first) && file.opening != nil && other.closing != nil:
+	case file.follows(other, file.first) && file.Opening != nil && other.Closing != nil:
 		day = file.first
-		shared = other.closing.Units - *file.opening
-	case other.follows(file, file.last) && other.opening != nil && file.closing != nil:
+		shared = other.Closing.Units - *file.Opening
+	case other.follows(file, file.last) && other.Opening != nil && file.Closing != nil:
 		day = file.last
-		shared = file.closing.Units - *other.opening
+		shared = file.Closing.Units - *other.Opening
 	default:
 		return nil
 	}

@@ -95,7 +95,7 @@ func CheckStatements(ctx context.Context, t *Treasury, q books.BookQuestion, p p
 // firstGap returns an account's first gap, or nil. A reconciliation that agrees settles the balances up to
 // its day, since a person has then compared the book with the bank.
 func (ix *bookIndex) firstGap(ctx context.Context, a *ownAccount) (*BalanceGap, error) {
-	if !slices.ContainsFunc(a.imports, func(i *feedImport) bool { return i.closing != nil }) {
+	if !slices.ContainsFunc(a.imports, func(i *feedImport) bool { return i.Closing != nil }) {
 		return nil, nil
 	}
 	check := ix.newBalanceCheck(a, nil)
@@ -117,7 +117,7 @@ func (ix *bookIndex) firstGap(ctx context.Context, a *ownAccount) (*BalanceGap, 
 
 // compareHeld compares the file's closing balance with the book as it will be after the import.
 func (s *statement) compareHeld(file *feedImport) {
-	if file == nil || file.closing == nil {
+	if file == nil || file.Closing == nil {
 		return
 	}
 	for i, c := range s.newBalanceCheck(s.account, s).compareAll {
@@ -205,11 +205,11 @@ func (c *balanceCheck) compareAll(yield func(*feedImport, *ComparedHeld) bool) {
 	var since book.Date // earlier entries were typed in before there were statements
 	for _, i := range c.account.imports {
 		since = min(cmp.Or(since, i.first), cmp.Or(i.first, since))
-		if i.closing != nil {
+		if i.Closing != nil {
 			closed = append(closed, i)
 		}
 	}
-	slices.SortStableFunc(closed, func(a, b *feedImport) int { return cmp.Compare(a.closing.Date, b.closing.Date) })
+	slices.SortStableFunc(closed, func(a, b *feedImport) int { return cmp.Compare(a.Closing.Date, b.Closing.Date) })
 
 	since = max(since, c.reconciledTo+1)
 	for _, i := range closed {
@@ -225,7 +225,7 @@ func (c *balanceCheck) compareAll(yield func(*feedImport, *ComparedHeld) bool) {
 
 // compare checks one closing balance. Unseen entries from the day since on may not have cleared.
 func (c *balanceCheck) compare(file *feedImport, since book.Date) *ComparedHeld {
-	day, asset := file.closing.Date, c.account.Asset
+	day, asset := file.Closing.Date, c.account.Asset
 	listed := file.refs()
 	cut := c.mayEndMidday(file)
 
@@ -252,8 +252,8 @@ func (c *balanceCheck) compare(file *feedImport, since book.Date) *ComparedHeld 
 	}
 
 	explain := func() *ComparedHeld {
-		held := &ComparedHeld{Date: day, File: asset.Text(file.closing.Units), Book: asset.Text(all.booked)}
-		off := file.closing.Units - all.booked
+		held := &ComparedHeld{Date: day, File: asset.Text(file.Closing.Units), Book: asset.Text(all.booked)}
+		off := file.Closing.Units - all.booked
 		rest := off - all.unbooked
 		switch {
 		case off == 0 && (rest == 0 || rest == -all.doubtful):
@@ -291,16 +291,16 @@ func (c *balanceCheck) compare(file *feedImport, since book.Date) *ComparedHeld 
 // A converted import may lack its skipped lines, so its opening balance is unknown.
 func (c *balanceCheck) lacksOpening(file *feedImport) bool {
 	isEarlier := func(item balanceItem) bool { return item.date < file.first }
-	return file.opening != nil && *file.opening != 0 && !slices.ContainsFunc(c.items, isEarlier)
+	return file.Opening != nil && *file.Opening != 0 && !slices.ContainsFunc(c.items, isEarlier)
 }
 
 // mayEndMidday reports whether another import may have more of a file's last day.
 func (c *balanceCheck) mayEndMidday(file *feedImport) bool {
-	day := file.closing.Date
+	day := file.Closing.Date
 	return slices.ContainsFunc(c.account.imports, func(other *feedImport) bool {
 		if other == file || other.first > day || other.last < day {
 			return false
 		}
-		return other.last > day || other.closing == nil || other.first == day || other.rowsOn(day) > file.rowsOn(day)
+		return other.last > day || other.Closing == nil || other.first == day || other.rowsOn(day) > file.rowsOn(day)
 	})
 }

@@ -178,7 +178,7 @@ func (c *conversion) listBooked(postings *books.BookStatement) {
 		file := c.fileOf(r.source)
 		c.erase = append(c.erase, r.note)
 		if r.Closing != nil {
-			file.closing = r.Closing
+			file.Closing = r.Closing
 			file.cover(r.Closing.Date)
 		}
 		for n, ref := range slices.Concat(r.Refs, r.Shared) {

@@ -63,23 +63,6 @@ func (a Answer) changed(by Answer, line *ImportedLine) Answer {
 	return parts[0].And(parts[1:]...)
 }
 
-// takeDoubled removes the IDs of doubled entries from d, and returns whether each was accepted.
-func (d *Decisions) takeDoubled(inbox *Inbox) map[string]bool {
-	same := map[string]bool{}
-	for _, e := range inbox.Doubled {
-		if accepted := slices.Contains(d.Accept, e.ID); accepted || slices.Contains(d.Reject, e.ID) {
-			same[e.ID] = accepted
-		}
-	}
-	isDoubled := func(id string) bool {
-		_, ok := same[id]
-		return ok
-	}
-	d.Accept = slices.DeleteFunc(slices.Clone(d.Accept), isDoubled)
-	d.Reject = slices.DeleteFunc(slices.Clone(d.Reject), isDoubled)
-	return same
-}
-
 // resolve returns the answers by line, and the lines whose match is rejected.
 func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct map[string]bool, err error) {
 	if d.Rows != nil {
@@ -98,6 +81,9 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 	distinct = map[string]bool{}
 	maps.Copy(answers, d.Plan)
 	for i, id := range slices.Concat(d.Accept, d.Reject) {
+		if inbox.isDoubled(id) {
+			continue
+		}
 		g, err := inbox.Group(id)
 		if err != nil {
 			return nil, nil, err
@@ -129,13 +115,13 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 	if err != nil {
 		return nil, err
 	}
-	doubled := d.takeDoubled(inbox)
 	answers, distinct, err := d.resolve(inbox)
 	if err != nil {
 		return nil, err
 	}
-	if len(doubled) > 0 {
-		if err := t.answerDoubled(ctx, d.BookQuestion, doubled, p); err != nil {
+	doubled := slices.ContainsFunc(slices.Concat(d.Accept, d.Reject), inbox.isDoubled)
+	if doubled {
+		if err := t.answerDoubled(ctx, &d, p); err != nil {
 			return nil, err
 		}
 	}
@@ -193,7 +179,7 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 		}
 	}
 
-	if err := t.updateInbox(ctx, d.BookQuestion, len(done)+len(doubled) > 1, p); err != nil {
+	if err := t.updateInbox(ctx, d.BookQuestion, len(done) > 1 || doubled, p); err != nil {
 		return nil, err
 	}
 	if inbox, err = ListInbox(ctx, t, d.BookQuestion, p); err != nil {

@@ -31,19 +31,24 @@ const (
 )
 
 type importRecord struct {
-	Account  string          `json:"account"`          // one of its aliases
-	Number   string          `json:"number,omitempty"` // the account at the bank, if the user selected one
-	Revision int             `json:"revision"`         // the highest counts; an adopted vault can bring back others
-	Part     int             `json:"part,omitempty"`
-	Export   string          `json:"export,omitempty"`
-	Opening  *int64          `json:"opening,omitempty"`
-	Closing  *closingBalance `json:"closing,omitempty"`
-	Rows     []importRow     `json:"rows"`
+	Account string `json:"account"`          // one of its aliases
+	Number  string `json:"number,omitempty"` // the account at the bank, if the user selected one
+	importHeader
+	Part int         `json:"part,omitempty"`
+	Rows []importRow `json:"rows"`
 
 	// Releases up to 0.4.0 wrote no revision, and one of these or Closing in each record.
 	Refs   []string     `json:"refs,omitempty"` // the lines that it booked
 	IDs    []providerID `json:"ids,omitempty"`  // one for each of Refs, or none
 	Shared []string     `json:"shared,omitempty"`
+}
+
+// importHeader describes an import. Each of its records repeats it.
+type importHeader struct {
+	Revision int             `json:"revision"`         // the highest counts; an adopted vault can bring back others
+	Export   string          `json:"export,omitempty"` // its profile and the form of its IDs
+	Opening  *int64          `json:"opening,omitempty"`
+	Closing  *closingBalance `json:"closing,omitempty"`
 }
 
 // closingBalance is the last balance of a statement.
@@ -82,14 +87,11 @@ func (r *importRow) UnmarshalText(text []byte) error {
 
 // feedImport is an imported file, with all of its lines.
 type feedImport struct {
+	importHeader
 	source      lineSource
-	export      string // its profile and the form of its IDs
 	first, last book.Date
-	opening     *int64
-	closing     *closingBalance
 	rows        []importRow
 
-	revision  int
 	position  int // among the book's imports
 	notes     []uuid.UUID
 	changed   bool // it must be saved
@@ -178,24 +180,16 @@ func (ix *bookIndex) loadImports() error {
 			imports[source] = i
 			a.imports = append(a.imports, i)
 		}
-		if r.Revision > i.revision {
-			*i = feedImport{
-				source:   source,
-				export:   r.Export,
-				opening:  r.Opening,
-				closing:  r.Closing,
-				revision: r.Revision,
-				position: i.position,
-				notes:    i.notes,
-			}
+		if r.Revision > i.Revision {
+			*i = feedImport{importHeader: r.importHeader, source: source, position: i.position, notes: i.notes}
 			parts[i] = 0
 		}
-		if r.Revision == i.revision && r.Part == parts[i] {
+		if r.Revision == i.Revision && r.Part == parts[i] {
 			i.add(r.Rows...)
 			parts[i]++
 		}
-		if i.closing != nil {
-			i.cover(i.closing.Date)
+		if i.Closing != nil {
+			i.cover(i.Closing.Date)
 		}
 		i.notes = append(i.notes, note.ID)
 	}
@@ -225,15 +219,8 @@ func (ix *bookIndex) attribute(row importRow, source *lineSource) {
 // encode returns an import's vault entries.
 func (i *feedImport) encode(b *books.BookBalance) (notes []vault.Entry, err error) {
 	const room, bytesPerRow = vault.MaxNotes - 600, 60 // apart from the header, and from a row's ID
-	r := importRecord{
-		Account:  i.source.Account,
-		Number:   i.source.Number,
-		Revision: i.revision + 1,
-		Export:   i.export,
-		Opening:  i.opening,
-		Closing:  i.closing,
-	}
-	for rest := i.rows; len(rest) > 0 || r.Part == 0 && i.closing != nil; r.Part++ {
+	r := importRecord{Account: i.source.Account, Number: i.source.Number, importHeader: i.importHeader}
+	for rest := i.rows; len(rest) > 0 || r.Part == 0 && i.Closing != nil; r.Part++ {
 		n := 0
 		for size := 0; n < len(rest); n++ {
 			id := rest[n].ID
@@ -258,6 +245,7 @@ func (ix *bookIndex) saveFeed(ctx context.Context, a *ownAccount, lines []*line,
 		if !i.changed {
 			continue
 		}
+		i.Revision++
 		encoded, err := i.encode(ix.balance)
 		if err != nil {
 			return err
@@ -266,7 +254,6 @@ func (ix *bookIndex) saveFeed(ctx context.Context, a *ownAccount, lines []*line,
 		erase = append(erase, i.notes...)
 
 		i.changed = false
-		i.revision++
 		i.notes = nil
 		for _, note := range encoded {
 			i.notes = append(i.notes, note.ID)

@@ -91,7 +91,6 @@ type PastImport struct {
 	// Unrecorded is set if its lines were found by reading the file again; see [ReverseFile].
 	Unrecorded bool `json:"unrecorded,omitempty"`
 
-	units    int64
 	position int
 	notes    []uuid.UUID // its rules
 }
@@ -135,6 +134,7 @@ func (ix *bookIndex) summarise(a *ownAccount, file *feedImport, feed map[string]
 		Until:    file.last,
 		position: file.position,
 	}
+	var units int64
 	for _, row := range file.rows {
 		f, l := feed[row.Ref], a.stored[row.Ref]
 		if slices.ContainsFunc(f.listings, func(in listing) bool { return in.file != file }) {
@@ -146,7 +146,7 @@ func (ix *bookIndex) summarise(a *ownAccount, file *feedImport, feed map[string]
 		case l == nil && slices.ContainsFunc(ix.own, isBooked):
 			i.Lines++
 			if e := a.byKey[row.Ref]; e != nil {
-				i.units += e.units * books.SignOf(a.Class)
+				units += e.units * books.SignOf(a.Class)
 			}
 		case l == nil, l.LeftOut != "":
 		case l.Matched == nil:
@@ -155,7 +155,7 @@ func (ix *bookIndex) summarise(a *ownAccount, file *feedImport, feed map[string]
 			i.Matched++
 		}
 	}
-	i.Net = a.Asset.Text(i.units)
+	i.Net = a.Asset.Text(units)
 
 	for _, note := range rules {
 		var r struct{ Says string }

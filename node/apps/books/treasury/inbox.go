@@ -293,10 +293,9 @@ func (ix *bookIndex) eachWaiting(ctx context.Context, p problem.Progress, each f
 			continue
 		}
 		s := ix.review(a, new(vault.Deriver))
-		if err := s.loadExpected(ctx, p); err != nil {
+		if err := s.draft(ctx, p); err != nil {
 			return err
 		}
-		s.classifyAll()
 		for _, l := range s.lines {
 			each(s, l)
 		}

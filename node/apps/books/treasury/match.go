@@ -138,8 +138,8 @@ func (s *statement) matchEntries(lines []*line) {
 				}
 			}
 		}
-		if least <= exact { // the passes that follow are inexact
-			lines = closestFirst(lines)
+		if least <= exact { // the passes that follow are inexact, so the closest lines choose first
+			lines = slices.SortedStableFunc(slices.Values(lines), func(a, b *line) int { return b.score - a.score })
 		}
 	}
 }

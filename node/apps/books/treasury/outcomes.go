@@ -19,16 +19,7 @@ type questionError struct {
 	question *bank.Question
 }
 
-func (e questionError) Unwrap() error { return e.error }
-
-// As supports [errors.As] for a [*bank.Question].
-func (e questionError) As(target any) bool {
-	q, ok := target.(**bank.Question)
-	if ok {
-		*q = e.question
-	}
-	return ok
-}
+func (e questionError) Unwrap() []error { return []error{e.error, e.question} }
 
 // refuseStatement converts an error of [bank.Read], which wraps bad, to a refusal.
 func refuseStatement(bad *sheet.FileError, err error) error {

@@ -77,12 +77,11 @@ func Compare(ctx context.Context, t *Treasury, in Reconciling) (*Comparison, err
 	if err != nil {
 		return nil, err
 	}
-	at := slices.IndexFunc(ix.own, func(a *ownAccount) bool { return a.ID == in.Account })
-	if at < 0 {
+	a := ix.byAlias[in.Account.String()]
+	if a == nil {
 		return nil, problem.Refuse(problem.ClassNotFound, "no-such-account", "choose another one", "this account has no statements")
 	}
 
-	a := ix.own[at]
 	c := &Comparison{Earlier: books.ReconciliationsOf(check, a.BookAccount), balance: b}
 	r := reconciler{Comparison: c, ix: ix, account: a, sign: books.SignOf(a.Class)}
 	r.readEarlier()
@@ -151,7 +150,7 @@ func (r *reconciler) useImportedBalance() {
 		done = r.Earlier[0].Date
 	}
 	for _, file := range r.account.imports {
-		if c := file.closing; c != nil && c.Date > done && (r.Date == 0 || c.Date <= r.Date) {
+		if c := file.Closing; c != nil && c.Date > done && (r.Date == 0 || c.Date <= r.Date) {
 			r.Date = c.Date
 			r.Closing = r.sign * c.Units
 			r.Imported = true

@@ -2,7 +2,6 @@ package treasury
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"fmt"
 	"maps"
 	"regexp"
@@ -78,9 +77,12 @@ func (s *statement) joinFeed(read *bank.Statement, postings *books.BookStatement
 			"the plan is of another statement or account: it has none of these lines").Try(problem.GiveOption, "dry-run")
 	}
 
-	if s.out.unrecorded = unrecorded.refs(); len(unrecorded.rows) > 0 {
-		listed := file.refs()
-		maps.DeleteFunc(s.out.unrecorded, func(ref string, _ bool) bool { return !listed[ref] })
+	s.out.unrecorded = &feedImport{source: file.source}
+	isUnrecorded := unrecorded.refs()
+	for _, row := range file.rows {
+		if isUnrecorded[row.Ref] {
+			s.out.unrecorded.add(row)
+		}
 	}
 	s.replaceImport(file, byRef)
 	s.dropSettledQuestions(s.account, s.lines)
@@ -106,8 +108,7 @@ func (s *statement) deriveReferences(feed map[string]*feedLine) error {
 		}
 		var skippedAs string
 		if len(skipped) > 0 {
-			sum := sha256.Sum256(fmt.Appendf(nil, "%q", s.fields(s.account.id.String(), l.Line)))
-			skippedAs = skipped[fmt.Sprintf("%x", sum[:8])]
+			skippedAs = skipped[shortHash(fmt.Sprintf("%q", s.fields(s.account.id.String(), l.Line)))]
 		}
 
 		var listed, named string
@@ -143,13 +144,13 @@ func (s *statement) describeFile(read *bank.Statement) *feedImport {
 
 	for _, l := range s.lines {
 		file.add(importRow{l.ref, l.Date, l.Units, l.providerID()})
-		if file.export == "" && l.ID != "" {
-			file.export = shortHash(read.Profile + " " + l.ID[:max(0, strings.IndexFunc(l.ID, isIDSeparator))])
+		if file.Export == "" && l.ID != "" {
+			file.Export = shortHash(read.Profile + " " + l.ID[:max(0, strings.IndexFunc(l.ID, isIDSeparator))])
 		}
 	}
 	if held := read.Held; held != nil {
-		file.closing = &closingBalance{held.Date, held.Units}
-		file.opening = new(held.Units - file.total())
+		file.Closing = &closingBalance{held.Date, held.Units}
+		file.Opening = new(held.Units - file.total())
 		file.cover(held.Date)
 	}
 	return file
@@ -238,9 +239,9 @@ func (s *statement) replaceImport(file *feedImport, feed map[string]*feedLine) {
 			file.add(row) // so that an undo still finds it
 		}
 	}
-	file.revision = earlier.revision
+	file.Revision = earlier.Revision
 	file.notes = earlier.notes
-	file.changed = !slices.Equal(file.rows, earlier.rows) || (file.opening == nil) != (earlier.opening == nil)
+	file.changed = !slices.Equal(file.rows, earlier.rows) || (file.Opening == nil) != (earlier.Opening == nil)
 	s.account.imports[at] = file
 }
 

@@ -7,7 +7,6 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger/book"
-	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
 )
 
@@ -105,7 +104,7 @@ func (s *statement) askAboutRepeat(l *line, d *decision) {
 // merge makes each line one with the line that it repeats, and saves the feed.
 func (ix *bookIndex) merge(ctx context.Context, a *ownAccount, lines []*line) error {
 	if len(lines) == 0 {
-		return nil
+		return ix.saveFeed(ctx, a, nil, nil)
 	}
 	_, feed := feedOf(a.imports)
 	into := redirects{}
@@ -151,9 +150,13 @@ func (r redirects) apply(imports []*feedImport) {
 	}
 }
 
-// answerDoubled cancels the doubled entries whose IDs map to true, and keeps those that map to false.
-func (t *Treasury) answerDoubled(ctx context.Context, q books.BookQuestion, same map[string]bool, p problem.Progress) error {
-	ix, err := t.indexInbox(ctx, q, p)
+func (in *Inbox) isDoubled(id string) bool {
+	return slices.ContainsFunc(in.Doubled, func(e DoubledEntry) bool { return e.ID == id })
+}
+
+// answerDoubled cancels the doubled entries that d accepts, and keeps those that it rejects.
+func (t *Treasury) answerDoubled(ctx context.Context, d *Decisions, p problem.Progress) error {
+	ix, err := t.indexInbox(ctx, d.BookQuestion, p)
 	if err != nil {
 		return err
 	}
@@ -162,10 +165,10 @@ func (t *Treasury) answerDoubled(ctx context.Context, q books.BookQuestion, same
 		var kept []uuid.UUID
 		refs := map[string]bool{}
 		for _, l := range a.doubled {
-			if isSame, answered := same[doubledID(l)]; isSame {
+			if id := doubledID(l); slices.Contains(d.Accept, id) {
 				merged = append(merged, l)
 				refs[l.ref] = true
-			} else if answered {
+			} else if slices.Contains(d.Reject, id) {
 				kept = append(kept, l.notes...)
 				l.Repeats = ""
 			}

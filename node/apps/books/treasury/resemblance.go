@@ -1,7 +1,6 @@
 package treasury
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -62,11 +61,6 @@ func (ix *bookIndex) closestEntry(l *line, candidates []*entry, gradeOf func(*en
 		m.tied = tied
 	}
 	return m
-}
-
-// closestFirst returns the lines in descending order of [line.score].
-func closestFirst(lines []*line) []*line {
-	return slices.SortedStableFunc(slices.Values(lines), func(a, b *line) int { return cmp.Compare(b.score, a.score) })
 }
 
 // entryText returns an entry's counterparty and the bank's text.

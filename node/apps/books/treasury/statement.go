@@ -85,8 +85,8 @@ type ImportedStatement struct {
 
 	options    problem.Options // how hints spell options for this caller
 	importID   string
-	unrecorded map[string]bool // its lines in the [unrecordedImport]
-	cardSign   string          // see [bank.Statement.CardSign]
+	unrecorded *feedImport // its lines in the [unrecordedImport]
+	cardSign   string      // see [bank.Statement.CardSign]
 }
 
 // SayAlike is the option to book likely duplicates too.
@@ -231,13 +231,13 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	if err != nil {
 		return nil, err
 	}
-	at := slices.IndexFunc(ix.own, func(a *ownAccount) bool { return a.ID == of.OfID })
-	if at < 0 {
+	account := ix.byAlias[of.OfID.String()]
+	if account == nil {
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "name the account to which it belongs", "%q is neither a bank account nor a card", of.Of)
 	}
 	options := optionRules(&m, of.Of)
 	ix.rules.add(options...)
-	s := ix.newStatement(ix.own[at], in, d)
+	s := ix.newStatement(account, in, d)
 
 	read, err := s.read(file, m)
 	if err != nil {

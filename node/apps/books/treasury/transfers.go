@@ -195,8 +195,7 @@ func (s *statement) endText(end otherEnd) (party string, said phrase) {
 	if end.line != nil {
 		return end.line.Party(), end.line.said
 	}
-	about := s.describe(end.entry)
-	return about.Who, phraseOf(about.Who, about.Text)
+	return s.describe(end.entry).Who, s.entryText(end.entry)
 }
 
 // transferFunds chooses the funds of a transfer from those that the paying account holds.

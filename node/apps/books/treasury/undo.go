@@ -30,32 +30,26 @@ func ReverseFile(ctx context.Context, t *Treasury, in Importing, file io.Reader,
 	if err != nil {
 		return nil, err
 	}
-	recorded, err := t.Imports(ctx, in.BookQuestion, p)
-	if err != nil {
-		return nil, err
+	done, notFound := t.ReverseImport(ctx, in.BookQuestion, id, in.DryRun, p)
+	if refused, ok := errors.AsType[*problem.RefusedError](notFound); !ok || refused.Reason != "no-such-import" {
+		return done, notFound
 	}
 
 	var obstacle string
-	var unrecorded map[string]bool
-	if !slices.ContainsFunc(recorded, func(i PastImport) bool { return i.ID == id }) {
-		trial := Importing{BookQuestion: in.BookQuestion, Account: in.Account, DryRun: true, AskPerLine: true}
-		switch out, err := ImportAndRemember(ctx, t, trial, bytes.NewReader(raw), m, d, p); {
-		case out == nil || !out.Planned() && err != nil:
-			obstacle = "reading it again failed: " + err.Error()
-		case out.Sum().Booked+out.Wrong == 0:
-			unrecorded = out.unrecorded
-		case len(out.unrecorded) > 0: // it may be another file, which merely overlaps
-			obstacle = "only some of its lines are in the book"
-		}
+	trial := Importing{BookQuestion: in.BookQuestion, Account: in.Account, DryRun: true, AskPerLine: true}
+	switch out, err := ImportAndRemember(ctx, t, trial, bytes.NewReader(raw), m, d, p); {
+	case out == nil || !out.Planned() && err != nil:
+		obstacle = "reading it again failed: " + err.Error()
+	case out.unrecorded == nil || len(out.unrecorded.rows) == 0:
+		return nil, notFound
+	case out.Sum().Booked+out.Wrong == 0:
+		return t.reverse(ctx, in.BookQuestion, out.importID, out.unrecorded, in.DryRun, p)
+	default: // it may be another file, which merely overlaps
+		obstacle = "only some of its lines are in the book"
 	}
-
-	done, err := t.reverse(ctx, in, id, unrecorded, p)
-	if refused, ok := errors.AsType[*problem.RefusedError](err); ok && refused.Reason == "no-such-import" && obstacle != "" {
-		return nil, problem.Refuse(problem.ClassNotFound, "no-such-import",
-			"release 0.1.0 did not record its imports. If it made this one, give the same options, or cancel the entries one by one",
-			"the account has no recorded lines from this file, and %s", obstacle)
-	}
-	return done, err
+	return nil, problem.Refuse(problem.ClassNotFound, "no-such-import",
+		"release 0.1.0 did not record its imports. If it made this one, give the same options, or cancel the entries one by one",
+		"the account has no recorded lines from this file, and %s", obstacle)
 }
 
 // reversal returns the correction after which a line can be imported again. It has the date of its
@@ -72,23 +66,21 @@ func reversal(b *books.BookBalance, ref string, date book.Date) *books.NewTransa
 // transactions, as amended. If the book refuses one correction, nothing changes. Afterwards the lines can be
 // imported again, and the other ends of their transfers wait in the inbox.
 func (t *Treasury) ReverseImport(ctx context.Context, q books.BookQuestion, id string, dryRun bool, p problem.Progress) (*PastImport, error) {
-	return t.reverse(ctx, Importing{BookQuestion: q, DryRun: dryRun}, id, nil, p)
+	return t.reverse(ctx, q, id, nil, dryRun, p)
 }
 
-// reverse reverses an import. If unrecorded is not empty, those lines of in.Account are the import.
-func (t *Treasury) reverse(ctx context.Context, in Importing, id string, unrecorded map[string]bool, p problem.Progress) (*PastImport, error) {
-	b, err := t.Books.Balance(ctx, in.BookQuestion, p)
+// reverse reverses an import. If unrecorded is not nil, it is that import, and is not in the feed yet.
+func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, id string, unrecorded *feedImport, dryRun bool, p problem.Progress) (*PastImport, error) {
+	b, err := t.Books.Balance(ctx, q, p)
 	if err != nil {
 		return nil, err
 	}
-	ix, err := t.indexAll(ctx, in.BookQuestion, b, p)
+	ix, err := t.indexAll(ctx, q, b, p)
 	if err != nil {
 		return nil, err
 	}
-	if len(unrecorded) > 0 {
-		if err := ix.recordImport(ctx, in, id, unrecorded); err != nil {
-			return nil, err
-		}
+	if unrecorded != nil {
+		ix.byAlias[unrecorded.source.Account].recordImport(unrecorded)
 	}
 	rules, err := t.notes(b, ruleNote)
 	if err != nil {
@@ -110,11 +102,11 @@ func (t *Treasury) reverse(ctx context.Context, in Importing, id string, unrecor
 		return slices.ContainsFunc(feed[ref].listings, func(in listing) bool { return in.file != file })
 	})
 	found := ix.summarise(a, file, feed, rules, func(f *feedLine) bool { return gone[f.ref] })
-	found.Unrecorded = len(unrecorded) > 0
-	if err := ix.reverseLines(ctx, gone, in.DryRun, p); err != nil {
+	found.Unrecorded = unrecorded != nil
+	if err := ix.reverseLines(ctx, gone, dryRun, p); err != nil {
 		return nil, err
 	}
-	if in.DryRun {
+	if dryRun {
 		return &found, nil
 	}
 
@@ -124,28 +116,19 @@ func (t *Treasury) reverse(ctx context.Context, in Importing, id string, unrecor
 	if err := ix.removeImport(ctx, a, file, gone, found.notes); err != nil {
 		return nil, err
 	}
-	return &found, t.updateInbox(ctx, in.BookQuestion, false, p)
+	return &found, t.updateInbox(ctx, q, false, p)
 }
 
-// recordImport moves some lines from the [unrecordedImport] to an import of their own.
-func (ix *bookIndex) recordImport(ctx context.Context, in Importing, id string, refs map[string]bool) error {
-	_, postings, err := ix.findAccount(ctx, &in, nil)
-	if err != nil {
-		return err
-	}
-	a := ix.byAlias[postings.OfID.String()]
-	file := &feedImport{source: lineSource{Import: id, Account: a.id.String()}}
-	for _, row := range ix.bookedRows(a, postings) {
-		if refs[row.Ref] {
-			file.add(row)
+// recordImport adds a file to the feed, and takes its lines out of the [unrecordedImport].
+func (a *ownAccount) recordImport(file *feedImport) {
+	refs := file.refs()
+	for _, i := range a.imports {
+		if i.source.Import == unrecordedImport {
+			i.rows = slices.DeleteFunc(i.rows, func(row importRow) bool { return refs[row.Ref] })
+			i.changed = true
 		}
 	}
-
-	rest := ix.listUnrecorded(a, postings)
-	rest.rows = slices.DeleteFunc(rest.rows, func(row importRow) bool { return refs[row.Ref] })
-	rest.changed = true
 	a.imports = append(a.imports, file)
-	return nil
 }
 
 // removeImport removes an import from the feed, with the lines that are gone and some other vault entries.

@@ -210,22 +210,14 @@ func (s *statement) isMerged(l *line) bool {
 
 // mergeRepeats merges those lines, and saves the imports. That comes first, so that a rerun resumes.
 func (s *statement) mergeRepeats(ctx context.Context) error {
-	var merged, others []*line
+	var merged []*line
 	for _, l := range s.lines {
 		if s.isMerged(l) {
 			merged = append(merged, l)
-		} else if l.Repeats != "" {
-			others = append(others, l)
-		}
-	}
-	if merged == nil {
-		return s.saveFeed(ctx, s.account, nil, nil)
-	}
-
-	// The lines of this run are newer than their stored forms.
-	for _, l := range others {
-		if at := slices.Index(s.account.waiting, l.earlier); at >= 0 {
-			s.account.waiting[at] = l
+		} else if l.Repeats != "" && l.earlier != nil { // it is newer than its stored form
+			if at := slices.Index(s.account.waiting, l.earlier); at >= 0 {
+				s.account.waiting[at] = l
+			}
 		}
 	}
 	return s.merge(ctx, s.account, merged)
