@@ -95,9 +95,7 @@ func BacklogWarnings(dir string, b *books.BookBalance, until string) (all []stri
 
 func (ix *bookIndex) saveBacklog() error {
 	return ix.updateBacklog(func(n *Backlog) {
-		n.Lines = 0
-		n.Since = 0
-		n.Doubled = 0
+		*n = Backlog{Gaps: n.Gaps}
 		for _, a := range ix.own {
 			n.Doubled += len(a.doubled)
 			for _, l := range a.waiting {

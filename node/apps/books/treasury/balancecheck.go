@@ -213,7 +213,13 @@ func (c *balanceCheck) compareAll(yield func(*feedImport, *ComparedHeld) bool) {
 
 	since = max(since, c.reconciledTo+1)
 	for _, i := range closed {
-		held := c.compare(i, since)
+		cut := c.mayEndMidday(i)
+		held := c.compare(i, since, cut)
+		if cut && !held.Explained() {
+			if wholeDay := c.compare(i, since, false); wholeDay.Explained() {
+				held = wholeDay
+			}
+		}
 		if held.Off == "" || held.Why == OffByLines { // so the entries up to that day have cleared
 			since = max(since, held.Date+1)
 		}
@@ -223,68 +229,51 @@ func (c *balanceCheck) compareAll(yield func(*feedImport, *ComparedHeld) bool) {
 	}
 }
 
-// compare checks one closing balance. Unseen entries from the day since on may not have cleared.
-func (c *balanceCheck) compare(file *feedImport, since book.Date) *ComparedHeld {
+// compare checks one closing balance. Unseen entries from the day since on may not have cleared. With cut,
+// it leaves out the lines of the last day that only other files list.
+func (c *balanceCheck) compare(file *feedImport, since book.Date, cut bool) *ComparedHeld {
 	day, asset := file.Closing.Date, c.account.Asset
 	listed := file.refs()
-	cut := c.mayEndMidday(file)
 
-	var all, later struct{ booked, unbooked, doubtful, unseen int64 }
+	var booked, unbooked, doubtful, unseen int64
 	for _, item := range c.items {
-		if item.date > day && !listed[item.ref] {
+		isLater := item.date > day || cut && item.date == day && !item.unseen
+		if isLater && !listed[item.ref] {
 			continue
 		}
-		sums := &all
-		if cut && item.date == day && !listed[item.ref] && !item.unseen {
-			sums = &later
-		}
 		if item.unbooked {
-			sums.unbooked += item.units
+			unbooked += item.units
 		} else {
-			sums.booked += item.units
+			booked += item.units
 		}
 		if item.doubtful {
-			sums.doubtful += item.units
+			doubtful += item.units
 		}
 		if age := day.Sub(item.date); item.unseen && item.date >= since && (age <= daysToSend || item.units < 0 && age <= daysToClear) {
-			sums.unseen += item.units
+			unseen += item.units
 		}
 	}
 
-	explain := func() *ComparedHeld {
-		held := &ComparedHeld{Date: day, File: asset.Text(file.Closing.Units), Book: asset.Text(all.booked)}
-		off := file.Closing.Units - all.booked
-		rest := off - all.unbooked
-		switch {
-		case off == 0 && (rest == 0 || rest == -all.doubtful):
-			return held
-		case rest == 0, rest == -all.doubtful:
-			held.Why = OffByLines
-		case rest == -all.unseen, rest == -all.unseen-all.doubtful:
-			held.Why = OffByUncleared
-		case c.lacksOpening(file):
-			held.Why = OffByOpening
-		default:
-			held.Why = OffBefore
-		}
-		held.Off = asset.Text(off)
-		if !held.Explained() && rest != off {
-			held.Unexplained = asset.Text(rest)
-		}
+	held := &ComparedHeld{Date: day, File: asset.Text(file.Closing.Units), Book: asset.Text(booked)}
+	off := file.Closing.Units - booked
+	rest := off - unbooked
+	switch {
+	case off == 0 && (rest == 0 || rest == -doubtful):
 		return held
+	case rest == 0, rest == -doubtful:
+		held.Why = OffByLines
+	case rest == -unseen, rest == -unseen-doubtful:
+		held.Why = OffByUncleared
+	case c.lacksOpening(file):
+		held.Why = OffByOpening
+	default:
+		held.Why = OffBefore
 	}
-	asListed := explain()
-	if asListed.Explained() {
-		return asListed
+	held.Off = asset.Text(off)
+	if !held.Explained() && rest != off {
+		held.Unexplained = asset.Text(rest)
 	}
-
-	all.booked += later.booked
-	all.unbooked += later.unbooked
-	all.doubtful += later.doubtful
-	if wholeDay := explain(); wholeDay.Explained() {
-		return wholeDay
-	}
-	return asListed
+	return held
 }
 
 // lacksOpening reports whether the account held money before a file, while the book has nothing earlier.

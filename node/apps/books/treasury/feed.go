@@ -94,6 +94,7 @@ type feedImport struct {
 
 	position  int // among the book's imports
 	notes     []uuid.UUID
+	parts     int  // the number of records of its revision that were read
 	changed   bool // it must be saved
 	converted bool // it is being converted from the records of an earlier release
 }
@@ -138,13 +139,6 @@ func (i *feedImport) refs() map[string]bool {
 	return all
 }
 
-func (i *feedImport) total() (units int64) {
-	for _, row := range i.rows {
-		units += row.Units
-	}
-	return units
-}
-
 func (i *feedImport) rowsOn(day book.Date) (n int) {
 	for _, row := range i.rows {
 		if row.Date == day {
@@ -162,7 +156,6 @@ func (ix *bookIndex) loadImports() error {
 	}
 
 	imports := map[lineSource]*feedImport{}
-	parts := map[*feedImport]int{}
 	for position, note := range notes {
 		var r importRecord
 		if json.Unmarshal([]byte(note.Person.Notes), &r) != nil || ix.byAlias[r.Account] == nil {
@@ -182,11 +175,10 @@ func (ix *bookIndex) loadImports() error {
 		}
 		if r.Revision > i.Revision {
 			*i = feedImport{importHeader: r.importHeader, source: source, position: i.position, notes: i.notes}
-			parts[i] = 0
 		}
-		if r.Revision == i.Revision && r.Part == parts[i] {
+		if r.Revision == i.Revision && r.Part == i.parts {
 			i.add(r.Rows...)
-			parts[i]++
+			i.parts++
 		}
 		if i.Closing != nil {
 			i.cover(i.Closing.Date)
@@ -220,6 +212,7 @@ func (ix *bookIndex) attribute(row importRow, source *lineSource) {
 func (i *feedImport) encode(b *books.BookBalance) (notes []vault.Entry, err error) {
 	const room, bytesPerRow = vault.MaxNotes - 600, 60 // apart from the header, and from a row's ID
 	r := importRecord{Account: i.source.Account, Number: i.source.Number, importHeader: i.importHeader}
+	r.Revision++
 	for rest := i.rows; len(rest) > 0 || r.Part == 0 && i.Closing != nil; r.Part++ {
 		n := 0
 		for size := 0; n < len(rest); n++ {
@@ -239,25 +232,19 @@ func (i *feedImport) encode(b *books.BookBalance) (notes []vault.Entry, err erro
 }
 
 // saveFeed stores an account's changed imports and some lines, and erases other entries, in one atomic write.
+// The imports must be loaded again before they are saved a second time.
 func (ix *bookIndex) saveFeed(ctx context.Context, a *ownAccount, lines []*line, erase []uuid.UUID) error {
 	var notes []vault.Entry
 	for _, i := range a.imports {
 		if !i.changed {
 			continue
 		}
-		i.Revision++
 		encoded, err := i.encode(ix.balance)
 		if err != nil {
 			return err
 		}
 		notes = append(notes, encoded...)
 		erase = append(erase, i.notes...)
-
-		i.changed = false
-		i.notes = nil
-		for _, note := range encoded {
-			i.notes = append(i.notes, note.ID)
-		}
 	}
 	for _, l := range lines {
 		note, err := l.note(ix.balance)

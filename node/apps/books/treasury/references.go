@@ -142,7 +142,9 @@ func (s *statement) describeFile(read *bank.Statement) *feedImport {
 		}
 	}
 
+	var total int64
 	for _, l := range s.lines {
+		total += l.Units
 		file.add(importRow{l.ref, l.Date, l.Units, l.providerID()})
 		if file.Export == "" && l.ID != "" {
 			file.Export = shortHash(read.Profile + " " + l.ID[:max(0, strings.IndexFunc(l.ID, isIDSeparator))])
@@ -150,7 +152,7 @@ func (s *statement) describeFile(read *bank.Statement) *feedImport {
 	}
 	if held := read.Held; held != nil {
 		file.Closing = &closingBalance{held.Date, held.Units}
-		file.Opening = new(held.Units - file.total())
+		file.Opening = new(held.Units - total)
 		file.cover(held.Date)
 	}
 	return file
