@@ -110,6 +110,33 @@ func TestRedatedEntryIsMerged(t *testing.T) {
 	y.expectTotals(map[string]int64{"Bank": 0})
 }
 
+func TestRedatedRowDoesNotDoubleATypedEntry(t *testing.T) {
+	t.Parallel()
+	const rows = statementHeadings + "2025-03-01,Ann,,50\n2025-03-0%d,Kim King,,20\n2025-03-08,Ida,,5\n"
+	first, second := fmt.Sprintf(rows, 4), fmt.Sprintf(rows, 5)
+	y := newCharity(t)
+	y.typeIn("donation", "2025-03-04", "20")
+	y.script("Bank", first)
+	y.script("Bank", second)
+	y.expectTotals(map[string]int64{"Bank": 75})
+
+	y.undo("Bank", first)
+	y.acceptAll()
+	y.expectTotals(map[string]int64{"Bank": 75})
+}
+
+func TestLineWithAnOpenQuestionIsNotMissing(t *testing.T) {
+	t.Parallel()
+	const headings = "Date,Name,Amount,Transaction ID\n"
+	y := newCharity(t)
+	y.script("Bank", headings+"2025-03-02,Ann,1,A1\n2025-03-03,Tom,2,A2\n")
+	y.script("Bank", headings+"2025-03-03,Tom,2,B1\n2025-03-04,Ida,3,B2\n2025-03-05,Kim,4,B3\n2025-03-06,Leo,5,B4\n")
+	out := y.script("Bank", headings+"2025-03-02,Ann,1,C1\n2025-03-03,Tom,2,C2\n2025-03-04,Ida,3,C3\n2025-03-05,Kim,4,C4\n2025-03-06,Leo,5,C5\n")
+	if len(out.Warnings) > 0 || y.inbox().Waiting != 1 {
+		t.Errorf("got the warnings %q, want none and one open question", out.Warnings)
+	}
+}
+
 func TestLeftOutLineStaysOut(t *testing.T) {
 	t.Parallel()
 	const first = balanceHeadings + "2025-03-01,Kim King,20,20\n2025-03-02,Leo Lane,5,25\n"

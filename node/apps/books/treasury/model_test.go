@@ -354,7 +354,7 @@ func (m *model) answer(percent int) (open int) {
 				d.Only = append(d.Only, l.BankRef())
 			case l.Doubt == treasury.DoubtDuplicate:
 				d.Plan[l.BankRef()] = treasury.Answer{What: treasury.AsSkipped}
-			case g.Account == savings && strings.Contains(l.Why, "booked as a payment"): // by a command
+			case g.Account == savings && strings.Contains(l.Why, "booked as a payment") && inbox.Doubled == nil: // by a command, and only once
 				d.Plan[l.BankRef()] = l.Answer
 			case g.Account == savings:
 			case who == savings:

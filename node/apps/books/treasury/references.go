@@ -49,14 +49,13 @@ func (s *statement) joinFeed(read *bank.Statement, postings *books.BookStatement
 	file := s.describeFile(read)
 
 	pairs := make([]pairing, len(s.lines))
+	var missing []*feedLine
 	if len(feed) > 0 {
 		words := make([]wording, len(s.lines))
 		for i, l := range s.lines {
 			words[i] = wordingOf(l.Line)
 		}
-		var missing []*feedLine
 		pairs, missing = s.alignWith(s.account, feed, file, words)
-		s.warnOfMissing(missing)
 	}
 
 	answered := false
@@ -84,6 +83,7 @@ func (s *statement) joinFeed(read *bank.Statement, postings *books.BookStatement
 			s.out.unrecorded.add(row)
 		}
 	}
+	s.warnOfMissing(file, missing)
 	s.replaceImport(file, byRef)
 	s.dropSettledQuestions(s.account, s.lines)
 	return nil
@@ -184,6 +184,15 @@ func (s *statement) join(l *line, p pairing, feed map[string]*feedLine) {
 		l.Repeats = p.line.ref
 		l.Doubt = p.doubt
 	}
+	if l.Doubt == redated && s.account.stored[l.Repeats] != nil && s.mayBeTyped(l) { // booking it would double that entry
+		l.Doubt = unclear
+	}
+}
+
+// mayBeTyped reports whether a line resembles an entry that was not booked from a statement of the account.
+func (s *statement) mayBeTyped(l *line) bool {
+	near := within(s.account.byAmount[l.Units], l.Date.AddDays(-daysToClear), l.Date.AddDays(daysToClear))
+	return s.matchEntry(l, slices.DeleteFunc(slices.Clone(near), s.account.imported)).grade != unrelated
 }
 
 // repeat gives a line the reference and the decision of a feed line.
@@ -247,8 +256,20 @@ func (s *statement) replaceImport(file *feedImport, feed map[string]*feedLine) {
 	s.account.imports[at] = file
 }
 
-func (s *statement) warnOfMissing(lines []*feedLine) {
-	lines = slices.DeleteFunc(lines, func(f *feedLine) bool { return s.account.byKey[f.ref] == nil && s.account.stored[f.ref] == nil })
+// warnOfMissing warns of the lines that a file lacks, unless an open question pairs them with one that it has.
+func (s *statement) warnOfMissing(file *feedImport, lines []*feedLine) {
+	if len(lines) == 0 {
+		return
+	}
+	listed, asked := file.refs(), map[string]bool{}
+	for _, l := range slices.Concat(s.account.waiting, s.account.doubled) {
+		asked[l.ref] = asked[l.ref] || listed[l.Repeats]
+		asked[l.Repeats] = asked[l.Repeats] || listed[l.ref]
+	}
+
+	lines = slices.DeleteFunc(lines, func(f *feedLine) bool {
+		return asked[f.ref] || s.account.byKey[f.ref] == nil && s.account.stored[f.ref] == nil
+	})
 	if len(lines) > 0 {
 		first := lines[0]
 		s.out.Warnings = append(s.out.Warnings, fmt.Sprintf(
