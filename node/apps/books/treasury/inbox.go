@@ -293,10 +293,9 @@ func (ix *bookIndex) eachWaiting(ctx context.Context, p problem.Progress, each f
 			continue
 		}
 		s := ix.review(a, new(vault.Deriver))
-		if err := s.loadExpected(ctx, p); err != nil {
+		if err := s.draft(ctx, p); err != nil {
 			return err
 		}
-		s.classifyAll()
 		for _, l := range s.lines {
 			each(s, l)
 		}
@@ -331,7 +330,7 @@ func (t *Treasury) updateInbox(ctx context.Context, q books.BookQuestion, link b
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(t.writeRecords(ctx, ix.balance, notes), t.forgetNotes(ctx, superseded), ix.saveBacklog()); err != nil {
+	if err := errors.Join(t.writeRecords(ctx, ix.balance, notes, nil), t.forget(ctx, superseded), ix.saveBacklog()); err != nil {
 		return err
 	}
 	_, err = ix.saveGaps(ctx)

@@ -2,7 +2,6 @@ package treasury
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"fmt"
 	"maps"
 	"regexp"
@@ -50,14 +49,13 @@ func (s *statement) joinFeed(read *bank.Statement, postings *books.BookStatement
 	file := s.describeFile(read)
 
 	pairs := make([]pairing, len(s.lines))
+	var missing []*feedLine
 	if len(feed) > 0 {
 		words := make([]wording, len(s.lines))
 		for i, l := range s.lines {
 			words[i] = wordingOf(l.Line)
 		}
-		var missing []*feedLine
 		pairs, missing = s.alignWith(s.account, feed, file, words)
-		s.warnOfMissing(missing)
 	}
 
 	answered := false
@@ -78,10 +76,14 @@ func (s *statement) joinFeed(read *bank.Statement, postings *books.BookStatement
 			"the plan is of another statement or account: it has none of these lines").Try(problem.GiveOption, "dry-run")
 	}
 
-	if s.out.unrecorded = unrecorded.refs(); len(unrecorded.rows) > 0 {
-		listed := file.refs()
-		maps.DeleteFunc(s.out.unrecorded, func(ref string, _ bool) bool { return !listed[ref] })
+	s.out.unrecorded = &feedImport{source: file.source}
+	isUnrecorded := unrecorded.refs()
+	for _, row := range file.rows {
+		if isUnrecorded[row.Ref] {
+			s.out.unrecorded.add(row)
+		}
 	}
+	s.warnOfMissing(file, missing)
 	s.replaceImport(file, byRef)
 	s.dropSettledQuestions(s.account, s.lines)
 	return nil
@@ -106,8 +108,7 @@ func (s *statement) deriveReferences(feed map[string]*feedLine) error {
 		}
 		var skippedAs string
 		if len(skipped) > 0 {
-			sum := sha256.Sum256(fmt.Appendf(nil, "%q", s.fields(s.account.id.String(), l.Line)))
-			skippedAs = skipped[fmt.Sprintf("%x", sum[:8])]
+			skippedAs = skipped[shortHash(fmt.Sprintf("%q", s.fields(s.account.id.String(), l.Line)))]
 		}
 
 		var listed, named string
@@ -141,15 +142,17 @@ func (s *statement) describeFile(read *bank.Statement) *feedImport {
 		}
 	}
 
+	var total int64
 	for _, l := range s.lines {
+		total += l.Units
 		file.add(importRow{l.ref, l.Date, l.Units, l.providerID()})
-		if file.export == "" && l.ID != "" {
-			file.export = shortHash(read.Profile + " " + l.ID[:max(0, strings.IndexFunc(l.ID, isIDSeparator))])
+		if file.Export == "" && l.ID != "" {
+			file.Export = shortHash(read.Profile + " " + l.ID[:max(0, strings.IndexFunc(l.ID, isIDSeparator))])
 		}
 	}
 	if held := read.Held; held != nil {
-		file.closing = &closingBalance{held.Date, held.Units}
-		file.opening = new(held.Units - file.total())
+		file.Closing = &closingBalance{held.Date, held.Units}
+		file.Opening = new(held.Units - total)
 		file.cover(held.Date)
 	}
 	return file
@@ -181,6 +184,15 @@ func (s *statement) join(l *line, p pairing, feed map[string]*feedLine) {
 		l.Repeats = p.line.ref
 		l.Doubt = p.doubt
 	}
+	if l.Doubt == redated && s.account.stored[l.Repeats] != nil && s.mayBeTyped(l) { // booking it would double that entry
+		l.Doubt = unclear
+	}
+}
+
+// mayBeTyped reports whether a line resembles an entry that was not booked from a statement of the account.
+func (s *statement) mayBeTyped(l *line) bool {
+	near := within(s.account.byAmount[l.Units], l.Date.AddDays(-daysToClear), l.Date.AddDays(daysToClear))
+	return s.matchEntry(l, slices.DeleteFunc(slices.Clone(near), s.account.imported)).grade != unrelated
 }
 
 // repeat gives a line the reference and the decision of a feed line.
@@ -238,14 +250,26 @@ func (s *statement) replaceImport(file *feedImport, feed map[string]*feedLine) {
 			file.add(row) // so that an undo still finds it
 		}
 	}
-	file.revision = earlier.revision
+	file.Revision = earlier.Revision
 	file.notes = earlier.notes
-	file.changed = !slices.Equal(file.rows, earlier.rows) || (file.opening == nil) != (earlier.opening == nil)
+	file.changed = !slices.Equal(file.rows, earlier.rows) || (file.Opening == nil) != (earlier.Opening == nil)
 	s.account.imports[at] = file
 }
 
-func (s *statement) warnOfMissing(lines []*feedLine) {
-	lines = slices.DeleteFunc(lines, func(f *feedLine) bool { return s.account.byKey[f.ref] == nil && s.account.stored[f.ref] == nil })
+// warnOfMissing warns of the lines that a file lacks, unless an open question pairs them with one that it has.
+func (s *statement) warnOfMissing(file *feedImport, lines []*feedLine) {
+	if len(lines) == 0 {
+		return
+	}
+	listed, asked := file.refs(), map[string]bool{}
+	for _, l := range slices.Concat(s.account.waiting, s.account.doubled) {
+		asked[l.ref] = asked[l.ref] || listed[l.Repeats]
+		asked[l.Repeats] = asked[l.Repeats] || listed[l.ref]
+	}
+
+	lines = slices.DeleteFunc(lines, func(f *feedLine) bool {
+		return asked[f.ref] || s.account.byKey[f.ref] == nil && s.account.stored[f.ref] == nil
+	})
 	if len(lines) > 0 {
 		first := lines[0]
 		s.out.Warnings = append(s.out.Warnings, fmt.Sprintf(

@@ -199,7 +199,7 @@ func (s *statement) write(ctx context.Context, p problem.Progress) error {
 			return err
 		}
 	}
-	return s.forgetNotes(ctx, append(gone, superseded...))
+	return s.forget(ctx, append(gone, superseded...))
 }
 
 // isMerged reports whether a person has confirmed that a line is a repeat.
@@ -210,22 +210,14 @@ func (s *statement) isMerged(l *line) bool {
 
 // mergeRepeats merges those lines, and saves the imports. That comes first, so that a rerun resumes.
 func (s *statement) mergeRepeats(ctx context.Context) error {
-	var merged, others []*line
+	var merged []*line
 	for _, l := range s.lines {
 		if s.isMerged(l) {
 			merged = append(merged, l)
-		} else if l.Repeats != "" {
-			others = append(others, l)
-		}
-	}
-	if merged == nil {
-		return s.saveFeed(ctx, s.account, nil, nil)
-	}
-
-	// The lines of this run are newer than their stored forms.
-	for _, l := range others {
-		if at := slices.Index(s.account.waiting, l.earlier); at >= 0 {
-			s.account.waiting[at] = l
+		} else if l.Repeats != "" && l.earlier != nil { // it is newer than its stored form
+			if at := slices.Index(s.account.waiting, l.earlier); at >= 0 {
+				s.account.waiting[at] = l
+			}
 		}
 	}
 	return s.merge(ctx, s.account, merged)
@@ -250,10 +242,8 @@ func (s *statement) release() {
 }
 
 func (s *statement) writeActs(ctx context.Context, accounts []books.BookAct, p problem.Progress) error {
-	if accounts != nil {
-		if _, err := s.Books.Act(ctx, s.batch(accounts, nil, false), nil); err != nil {
-			return err
-		}
+	if err := s.writeRecords(ctx, s.balance, accounts, nil); err != nil {
+		return err
 	}
 	done := 0
 	for part := range slices.Chunk(s.acts, linesPerWrite) {
@@ -318,5 +308,5 @@ func (s *statement) forgetUnwritten(ctx context.Context, part []bankAct, fresh [
 			}
 		}
 	}
-	return s.forgetNotes(ctx, gone)
+	return s.forget(ctx, gone)
 }
