@@ -8,6 +8,7 @@ import (
 	"os"
 	"regexp"
 	"strings"
+	"time"
 )
 
 // comet runs CometBFT with its persistent key-value store as the application.
@@ -180,7 +181,14 @@ func (c *comet) final(node int) int {
 	return size
 }
 
-func (c *comet) dropped(n int) bool {
+func (c *comet) dropped(n int, idle time.Duration) bool {
+	switch {
+	case idle < 2*time.Second:
+		return false
+	case idle > 6*time.Second: // without empty blocks, a transaction that only one mempool has stays there
+		return true
+	}
+
 	for node := range n {
 		if mempool, err := rpc(node, "num_unconfirmed_txs", ""); err != nil || mempool.Total > 0 {
 			return false

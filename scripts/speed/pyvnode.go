@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"pyvnode/node/client"
 )
@@ -150,7 +151,7 @@ func (p *pyvnode) poll(node int, header string) error {
 func (p *pyvnode) final(node int) int { return p.metric(node, "pyvnode_ledger_confirmed_entries") }
 
 // dropped is false because a node stores each record before it acknowledges it.
-func (p *pyvnode) dropped(int) bool { return false }
+func (p *pyvnode) dropped(int, time.Duration) bool { return false }
 
 func (p *pyvnode) values(node int) (map[string]bool, error) {
 	exported, err := p.at(node, "export", "--kind", "note")

@@ -161,7 +161,7 @@ func (r *run) settle() (last time.Time, err error) {
 			final = least
 			last = time.Now()
 		}
-		return final >= len(r.written) || time.Since(last) > 2*time.Second && r.dropped(r.up)
+		return final >= len(r.written) || r.dropped(r.up, time.Since(last))
 	})
 	if err != nil || final >= len(r.written) {
 		return last, err
