@@ -404,7 +404,7 @@ func (h *hostile) attacks() []attack {
 		}},
 		{"a flood of gossip that does not link", "mallory", func(t *testing.T, a *attacker) {
 			publish := a.gossips(t, "entries")
-			for run := range slices.Chunk(h.branch(t, 1+p2p.ParkedEntries+512)[1:], 16) {
+			for run := range slices.Chunk(h.branch(t, 1+p2p.ParkedEntries+512)[1:], 64) {
 				publish(p2p.Run(run...))
 			}
 			nodes := []*p2ptest.Node{a.victim, a.honest}

@@ -24,30 +24,47 @@ type hints struct {
 	raised  chan struct{}   // see [Network.Hurried]
 	senders []chan struct{} // one for each other cosigner; set before start
 
-	mu      sync.Mutex
-	awaited map[ledger.Origin]uint64 // only members and cosigners
+	mu   sync.Mutex
+	logs map[ledger.Origin]logHints // only members and cosigners
+}
+
+type logHints struct {
+	highest uint64
+	heeded  uint64 // the last one that shortened this node's pauses
 }
 
 func newHints() *hints {
-	return &hints{raised: make(chan struct{}, 1), awaited: map[ledger.Origin]uint64{}}
+	return &hints{raised: make(chan struct{}, 1), logs: map[ledger.Origin]logHints{}}
 }
 
-// raise records a hint, and reports whether it asks for more than the earlier ones.
-func (h *hints) raise(o ledger.Origin, entries uint64) bool {
+// raise records a hint about a log with the given number of stored entries, and reports whether to heed
+// it. A hint usually arrives before its entries. The next one is heeded only after they have come, so a
+// party cannot keep this node in a hurry without writing.
+func (h *hints) raise(o ledger.Origin, entries, stored uint64) (heed bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 
-	if entries <= h.awaited[o] {
-		return false
+	log := h.logs[o]
+	heed = entries > log.highest && stored >= log.heeded
+	if heed {
+		log.heeded = entries
 	}
-	h.awaited[o] = entries
-	return true
+	log.highest = max(log.highest, entries)
+	h.logs[o] = log
+	return heed
 }
 
 func (h *hints) of(o ledger.Origin) uint64 {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.awaited[o]
+	return h.logs[o].highest
+}
+
+// resend sends this node's highest hint to all cosigners.
+func (h *hints) resend() {
+	for _, wake := range h.senders {
+		kick(wake)
+	}
 }
 
 // Hurry tells the cosigners that a client waits for an entry to be confirmed. It does nothing unless
@@ -59,13 +76,9 @@ func (n *Network) Hurry(at store.Ref) {
 	if row, _ := n.store.Row(n.own); at.Seq >= row.Size() { // it would hurry records not yet written
 		return
 	}
-	if !n.takeHint(n.own, at.Seq+1) {
-		return
-	}
 
-	for _, wake := range n.hints.senders {
-		kick(wake)
-	}
+	n.takeHint(n.own, at.Seq+1)
+	n.hints.resend() // even if the hint is not new, because a client that retries may have lost the last one
 }
 
 // Awaited returns how many entries of a log have been hurried. known is false if the log's node could
@@ -74,23 +87,19 @@ func (n *Network) Awaited(o ledger.Origin) (entries uint64, known bool) {
 	return n.hints.of(o), o == n.own || n.exchangesHints(o.PeerID())
 }
 
-// Hurried returns a channel that receives when the result of [Network.Awaited] has grown. It serves
-// one reader.
+// Hurried returns a channel that receives when a client has begun to wait. It serves one reader.
 func (n *Network) Hurried() <-chan struct{} { return n.hints.raised }
 
 func (n *Network) exchangesHints(id peer.ID) bool {
-	return n.host.Network().Connectedness(id) != network.NotConnected && n.speaks(id, HurryProtocolID)
+	return n.host.Network().Connectedness(id) == network.Connected && n.speaks(id, HurryProtocolID)
 }
 
-// takeHint acts on a hint, and reports whether it was new.
-func (n *Network) takeHint(o ledger.Origin, entries uint64) bool {
-	if !n.hints.raise(o, entries) {
-		return false
+func (n *Network) takeHint(o ledger.Origin, entries uint64) {
+	row, _ := n.store.Row(o)
+	if n.hints.raise(o, entries, row.Size()) {
+		n.gossip.pace.hurry()
+		kick(n.hints.raised)
 	}
-
-	n.gossip.pace.hurry()
-	kick(n.hints.raised)
-	return true
 }
 
 // startHints starts sending hints to the other cosigners.
@@ -120,7 +129,7 @@ func (h *hintSender) run() {
 		case <-h.n.ctx.Done():
 			return
 		}
-		if !h.n.exchangesHints(h.to) {
+		if h.n.hints.of(h.n.own) == 0 || !h.n.exchangesHints(h.to) {
 			continue
 		}
 

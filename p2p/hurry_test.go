@@ -43,6 +43,11 @@ func TestHintsReachACosignerAlsoAfterItsRestart(t *testing.T) {
 			options.Store = bob.Store
 			bob = sim.Start(g, "bob", options)
 		}
+
+		time.Sleep(time.Minute)
+		if entries, _ := bob.Awaited(ledgertest.Origin("alice")); entries != 2 {
+			t.Errorf("after a restart, %d entries are awaited, want the last hint again", entries)
+		}
 	})
 }
 
@@ -62,6 +67,28 @@ func TestPeersHurryOnlyTheirOwnLogs(t *testing.T) {
 			if entries, known := h.victim.Awaited(ledgertest.Origin(name)); entries != want || known {
 				t.Errorf("%d entries of %s are awaited (known: %v), want %d and unknown", entries, name, known, want)
 			}
+		}
+	})
+}
+
+func TestHintsWithoutRecordsHurryOnlyOnce(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		h, sim := simulated(t, 0)
+		s, _ := h.simAttacker(t, sim, "mallory").open(t, p2p.HurryProtocolID)
+
+		signals := 0
+		for entries := range uint64(10) {
+			_, err := s.Write(binary.BigEndian.AppendUint64(nil, 1+entries))
+			must(t, err)
+			select {
+			case <-h.victim.Hurried():
+				signals++
+			case <-time.After(time.Second):
+			}
+		}
+		if signals != 1 {
+			t.Errorf("ten hints for an empty log hurried the node %d times, want once", signals)
 		}
 	})
 }

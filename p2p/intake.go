@@ -117,7 +117,7 @@ func (in *intake) admit(from peer.ID, bytes int) (excess bool, err error) {
 	switch n := in.n; {
 	case n.limits.allowPeer(from, cost):
 		return false, nil
-	case n.genesis.Names(originOf(from)) && n.limits.allowParty(from, cost):
+	case n.genesis.Names(originOf(from)) && n.limits.allowExcess(cost):
 		return true, nil
 	}
 	return false, errOverLimit
@@ -135,7 +135,7 @@ func (in *intake) prepare(a *arrival) (outcome, error) {
 	partysOwn := originOf(a.from) == a.origin() && n.genesis.Names(a.origin())
 	row, known := n.store.Row(a.origin())
 	switch {
-	case a.excess && !partysOwn:
+	case a.excess && (!partysOwn || first.Header.Seq > row.Size()+parkedEntries): // it could not even be parked
 		return outcomeRefused, errOverLimit
 	case known && last.Header.Seq < row.Size() && n.holds(last.Citation()):
 		a.count(store.Result{Held: len(a.run)})

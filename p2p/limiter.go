@@ -15,8 +15,8 @@ import (
 type limiter struct {
 	mu       sync.Mutex
 	all      *rate.Limiter
+	excess   *rate.Limiter
 	peers    map[peer.ID]*rate.Limiter
-	parties  map[peer.ID]*rate.Limiter
 	origins  map[ledger.Origin]*rate.Limiter
 	evidence map[ledger.Origin]*rate.Limiter
 	asking   map[peer.ID]*rate.Limiter
@@ -25,8 +25,8 @@ type limiter struct {
 func newLimiter() *limiter {
 	return &limiter{
 		all:      rate.NewLimiter(allRate, allBurst),
+		excess:   rate.NewLimiter(excessRate, excessBurst),
 		peers:    map[peer.ID]*rate.Limiter{},
-		parties:  map[peer.ID]*rate.Limiter{},
 		origins:  map[ledger.Origin]*rate.Limiter{},
 		evidence: map[ledger.Origin]*rate.Limiter{},
 		asking:   map[peer.ID]*rate.Limiter{},
@@ -41,12 +41,8 @@ func (l *limiter) allowPeer(from peer.ID, entries int) bool {
 	return Bucket(l.peers, limitedNames, from, peerRate, peerBurst).AllowN(now, entries) && l.all.AllowN(now, entries)
 }
 
-// allowParty is like allowPeer, for the entries with which a party exceeds that limit.
-func (l *limiter) allowParty(from peer.ID, entries int) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return Bucket(l.parties, limitedNames, from, partyRate, partyBurst).AllowN(time.Now(), entries)
-}
+// allowExcess is like allowPeer, for the entries with which a party exceeds that limit.
+func (l *limiter) allowExcess(entries int) bool { return l.excess.AllowN(time.Now(), entries) }
 
 // allowOrigin reports whether the given number of entries signed by an origin may be stored now.
 // Because the signature is verified first, others cannot use up the origin's quota.

@@ -35,8 +35,10 @@ import (
 // eighth of a core each ([viewShare]).
 //
 // Disk: gossip and links write up to 10 MiB per second. Pulls write as much as authorised origins
-// have signed, so only those origins can fill a disk. A party can also push its own entries about as
-// fast as a node would pull them ([partyRate]), at the same cost in CPU and disk.
+// have signed, so only those origins can fill a disk.
+//
+// Parties, unlike other peers, can together add 50 MiB per second of their own entries to those figures
+// for CPU and disk ([excessRate]). That takes up to two more cores.
 //
 // Time: forty stalling peers delay an honest peer with no track record by one second each, once
 // ([crowdPatience]). After that they are scheduled last.
@@ -118,9 +120,9 @@ const (
 	originRate, originBurst = 5000, 10000
 	peerRate, peerBurst     = 10000, 20000
 	allRate, allBurst       = 20000, 40000
-	// A party that delivers its own entries may exceed those three by this much. The excess is stored but
-	// not forwarded. Refusing it would save nothing, because sync would fetch and verify it again.
-	partyRate, partyBurst = 100_000, 100_000
+	// Parties that deliver their own entries may exceed those three, together by this much. The excess is
+	// stored but not forwarded. Refusing it would save nothing, because sync would fetch and verify it again.
+	excessRate, excessBurst = 100_000, 100_000
 	// Token bucket for the hints on one stream. Further hints are delayed.
 	hintRate, hintBurst = 1000, 100
 	// Token bucket for one peer's sync requests, in units of the cheapest request.

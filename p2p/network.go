@@ -194,13 +194,13 @@ func (n *Network) start() error {
 	for _, name := range rulesProtocols {
 		n.host.SetStreamHandler(name, func(s network.Stream) { _ = s.Reset() })
 	}
+	n.startHints()
 	n.running.Go(func() { n.followPeers(events) })
 	n.running.Go(n.followStore)
 	n.running.Go(n.parties.run)
 	n.running.Go(n.verifyLater)
 	n.VerifySoon() // finish verification left over from an earlier run
 	n.running.Go(func() { n.gossip.publish(n.ctx) })
-	n.startHints()
 	n.running.Go(func() { n.intake.run(n.ctx) })
 	n.running.Go(func() { n.gossip.receiveEvidence(n.ctx) })
 	for _, p := range n.o.Links {
@@ -299,6 +299,9 @@ func (n *Network) followPeers(events event.Subscription) {
 			switch e := e.(type) {
 			case event.EvtPeerIdentificationCompleted:
 				n.updateNeighbour(e.Peer)
+				if n.known[e.Peer] { // a client may be waiting for this cosigner to return
+					n.hints.resend()
+				}
 			case event.EvtPeerProtocolsUpdated:
 				n.updateNeighbour(e.Peer)
 			case event.EvtPeerConnectednessChanged:

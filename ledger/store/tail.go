@@ -11,8 +11,8 @@ import (
 const tailBytes = 2 << 20
 
 // tail caches the rows of the newest durable entries, because counting and gossip read each entry
-// right after its commit. An entry's row never changes, so nothing here becomes stale. Audits read the
-// datastore directly, and so still find damage. It is safe for concurrent use.
+// right after its commit. A store never rewrites an entry's row, so nothing here becomes stale. Audits
+// read the datastore directly, and so still find damage. It is safe for concurrent use.
 type tail struct {
 	mu    sync.RWMutex
 	rows  map[raw.Place]Pair

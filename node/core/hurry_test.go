@@ -44,10 +44,9 @@ func TestWaitingPutHurriesTheCosigners(t *testing.T) {
 		t.Error("a put that does not wait has hurried the cosigners")
 	}
 
-	// A record can be confirmed before its put begins to wait.
-	c.await("a waiting put hurries the cosigner", func() bool {
-		put(users.Records, client.Confirmed)
-		awaited, _ := cosigner.network.Awaited(writer.Host().Own)
-		return awaited > 0
+	awaited := put(users.Records, client.Confirmed)
+	c.await("the cosigner has the hint", func() bool {
+		heard, _ := cosigner.network.Awaited(writer.Host().Own)
+		return heard == awaited && heard > 0
 	})
 }

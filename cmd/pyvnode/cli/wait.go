@@ -24,6 +24,7 @@ type WaitFlags struct {
 	Want    string
 	timeout time.Duration
 	newest  map[logID]awaitedRecord
+	own     ledger.Origin   // set once a record is stored
 	Others  []records.Place // additional entries to wait for
 	// LikeAPI counts recorded entries as confirmed if the network has no cosigners. Otherwise waiting
 	// there is a usage error.
@@ -56,6 +57,7 @@ func (w *WaitFlags) Add(out records.Outcome) {
 	ref := out.Ack.Ref
 	switch out.Fate {
 	case records.Stored:
+		w.own = ref.Origin
 	case records.Duplicate:
 		ref = out.Held
 	default:
@@ -130,7 +132,7 @@ func (w *WaitFlags) awaitReceipts(ctx context.Context, c *localapi.Client) error
 func (a *App) wait(ctx context.Context, c *localapi.Client, w *WaitFlags, want records.State) error {
 	limited, cancel := context.WithTimeout(ctx, w.timeout)
 	defer cancel()
-	places := w.Others
+	places := slices.Clone(w.Others)
 	for id, last := range w.newest {
 		seq := last.seq
 		f, err := a.entryOf(ctx, id, last)
@@ -149,6 +151,11 @@ func (a *App) wait(ctx context.Context, c *localapi.Client, w *WaitFlags, want r
 		if err != nil {
 			return err
 		}
+	}
+
+	// Only a wait for the node's own log hurries the cosigners, who then confirm the other logs too.
+	if i := slices.IndexFunc(places, func(at records.Place) bool { return at.Origin == w.own }); i > 0 {
+		places[0], places[i] = places[i], places[0]
 	}
 	for _, at := range places {
 		s, err := c.Wait(limited, at, want)

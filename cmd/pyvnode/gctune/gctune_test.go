@@ -12,7 +12,7 @@ func TestHeapGrowthFollowsScannableHeap(t *testing.T) {
 	const mib = 1 << 20
 	for _, c := range []struct{ held, searched, most uint64 }{
 		{10 * mib, 5 * mib, 20 * mib},       // a small node, as any program
-		{200 * mib, 20 * mib, 64 * mib},     // the buffers of the database
+		{200 * mib, 10 * mib, 40 * mib},     // the buffers of the database
 		{500 * mib, 200 * mib, 256 * mib},   // a secret ballot of 100,000 votes
 		{1500 * mib, 1400 * mib, 700 * mib}, // a ballot of a million votes
 		{8000 * mib, 20 * mib, 80 * mib},    // a large cache

@@ -51,7 +51,7 @@ type Options struct {
 	// for. Those are witnessed without a budget. known is false if a client could be waiting without
 	// this node being told. If Awaited is nil, that is so for every log.
 	Awaited func(ledger.Origin) (entries uint64, known bool)
-	// Hurried receives when the result of Awaited has grown. It may be nil.
+	// Hurried receives when a client has begun to wait. It may be nil.
 	Hurried <-chan struct{}
 	// Haste can shorten the witness interval for a while. It may be nil.
 	Haste  *Haste
@@ -104,8 +104,8 @@ func (l *Ledger) Run(ctx context.Context, o Options) error {
 	}
 }
 
-// Haste is a temporary limit on the witness interval. It also refills the budget faster. It is
-// safe for concurrent use.
+// Haste is a temporary limit on the witness interval. It also refills the prompt budget faster.
+// It is safe for concurrent use.
 type Haste struct {
 	after time.Duration
 	until atomic.Pointer[time.Time]

@@ -111,6 +111,9 @@ type activity struct {
 	own   int // in this node's log
 }
 
+// originalGift is the kind of the original programs' gifts. Books read it like a built-in kind.
+const originalGift = "charity"
+
 // noteActivity counts a new entry. The caller holds mu.
 func (l *Ledger) noteActivity(h *ledger.Header) {
 	if h.Kind == ledger.KindWitness || !l.rules.Names(h.Origin) {
@@ -121,7 +124,7 @@ func (l *Ledger) noteActivity(h *ledger.Header) {
 	if h.Origin == l.own {
 		l.activity.own++
 	}
-	if document.IsBuiltIn(h.Kind) {
+	if document.IsBuiltIn(h.Kind) || h.Kind == originalGift {
 		l.builtIn[h.Origin] = max(l.builtIn[h.Origin], h.Seq+1)
 	}
 }

@@ -86,6 +86,9 @@ func (s *Service) Put(ctx context.Context, req BatchRequest) (*BatchResponse, er
 
 	clear(req.Records)
 	s.startWaiting()
+	if want != client.Recorded {
+		s.hurryAll(outcomes)
+	}
 
 	w := waiter{Service: s, want: want, provable: map[logID]uint64{}}
 	response := &BatchResponse{Complete: true, Results: make([]client.Result, len(outcomes))}
@@ -178,12 +181,22 @@ func (w *waiter) awaitConfirmed(ctx context.Context, out *records.Outcome, at st
 	confirmed := func() bool {
 		return w.Reader.Genesis().Quorum == 0 || w.Live.Standing(at.Origin, at.Seq, hash).Confirmed
 	}
-	if done := confirmed(); done || w.want == client.Recorded {
-		return done, nil
-	}
+	return confirmed() || w.want != client.Recorded && records.Await(ctx, w.Reader.Store(), w.Live, confirmed), nil
+}
 
-	w.Hurry(at)
-	return records.Await(ctx, w.Reader.Store(), w.Live, confirmed), nil
+// hurryAll hurries a whole batch before any of it is awaited, because a wait for another party's
+// duplicate would delay the rest.
+func (s *Service) hurryAll(outcomes []records.Outcome) {
+	for _, out := range slices.Backward(outcomes) {
+		switch {
+		case !out.Ended.IsZero():
+		case out.Fate == records.Stored:
+			s.Hurry(out.Ack.Ref)
+			return // the newest entry of this node's log covers all others
+		case out.Fate == records.Duplicate:
+			s.Hurry(out.Held)
+		}
+	}
 }
 
 // Hurry asks the cosigners to confirm an entry of the current network at once. That makes every copy of
