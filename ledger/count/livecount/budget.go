@@ -94,18 +94,31 @@ const (
 	creditPerRecord = 3
 	// maxCredit keeps a large batch from paying for witness entries long afterwards.
 	maxCredit = 64
+	// The gap after a witness entry grows with the records that it covers, up to maxGap. One client does
+	// not notice that, and many are confirmed sooner, because they need half as many witness entries.
+	gapPerRecord = 2 * time.Millisecond
+	maxGap       = 20 * time.Millisecond
 )
 
-// credit is the pace of hurried witnessing. It never delays a witness entry, but only awaited records
-// earn it, so a party that hurries everything still causes a bounded number for each record.
+// credit is the pace of hurried witnessing. Only awaited records earn it, so a party that hurries
+// everything still causes a bounded number of witness entries for each record.
 type credit struct {
-	left uint64 // witness entries; the pace must not be used at 0
+	left      uint64 // witness entries; the pace must not be used at 0
+	records   uint64 // awaited since the last witness entry
+	notBefore time.Time
 }
 
 func (c *credit) delay() time.Duration { return 0 }
 
-func (c *credit) next(now time.Time) time.Time { return now }
+func (c *credit) next(time.Time) time.Time { return c.notBefore }
 
-func (c *credit) spend(time.Time) { c.left-- }
+func (c *credit) spend(now time.Time) {
+	c.left--
+	c.notBefore = now.Add(min(maxGap, time.Duration(c.records)*gapPerRecord))
+	c.records = 0
+}
 
-func (c *credit) earn(records uint64) { c.left = min(maxCredit, c.left+creditPerRecord*records) }
+func (c *credit) earn(records uint64) {
+	c.left = min(maxCredit, c.left+creditPerRecord*records)
+	c.records += records
+}

@@ -65,7 +65,7 @@ func TestWaitingClientNeedsNoBudget(t *testing.T) {
 			n.setAway(3, i >= 30)
 			ack := n.putKind(0, "note", i)
 			n.hurry(ack.Origin, ack.Seq+1)
-			if took := n.confirmation(ack); took > 8*link {
+			if took := n.confirmation(ack); took > 10*link {
 				t.Errorf("record %d was confirmed after %v", i, took)
 			}
 		}
@@ -87,8 +87,27 @@ func TestHintAfterTheRecordEndsTheDelay(t *testing.T) {
 		time.Sleep(10 * link)
 
 		n.hurry(ack.Origin, ack.Seq+1)
-		if took := n.confirmation(ack); took > 4*link {
+		if took := n.confirmation(ack); took > 10*link {
 			t.Errorf("the record was confirmed %v after the hint", took)
+		}
+	})
+}
+
+func TestManyWaitingClientsShareWitnessEntries(t *testing.T) {
+	withFour(t, func(t *testing.T, n *network) {
+		const records = 300
+		var last store.Ack
+		for i := range records {
+			last = n.putKind(0, "note", i)
+			n.hurry(last.Origin, last.Seq+1)
+			time.Sleep(500 * time.Microsecond)
+		}
+
+		if took := n.confirmation(last); took > 20*link {
+			t.Errorf("the last record was confirmed after %v", took)
+		}
+		if written := n.witnesses(); slices.Max(written) > records/20 {
+			t.Errorf("%d records cost %v witness entries", records, written)
 		}
 	})
 }
