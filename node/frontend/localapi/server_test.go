@@ -47,10 +47,10 @@ func over(tb testing.TB, d store.Datastore, g *ledger.Genesis) *served {
 	return serverOf(tb, s)
 }
 
-func serverOf(tb testing.TB, s *store.Store) *served {
+func serverOf(tb testing.TB, s *store.Store, changes ...func(*Options)) *served {
 	own := ledgertest.Origin("alice")
 	w := admission.NewWriter(s.Genesis(), intake.SubmitTo(s.Submit), authority.Operator())
-	return &served{NewServer(Options{
+	o := Options{
 		Data:   tb.TempDir(),
 		Writer: w, Elections: ballots.NewElections(records.NewReader(s, &own), ballots.ElectionOptions{Writer: w}),
 		Books:    books.NewBooks(records.NewReader(s, &own), w, nil, nil),
@@ -58,7 +58,11 @@ func serverOf(tb testing.TB, s *store.Store) *served {
 		Status: func() health.Status { return health.Status{} },
 		Peers:  func() []health.Peer { return nil }, Links: func() []p2p.LinkInfo { return nil },
 		Levels: settings.NewLevels(slog.LevelInfo), Log: slog.New(slog.DiscardHandler),
-	}), s}
+	}
+	for _, change := range changes {
+		change(&o)
+	}
+	return &served{NewServer(o), s}
 }
 
 // serving serves an empty ledger in a new directory.
@@ -68,12 +72,12 @@ func serving(t *testing.T, g *ledger.Genesis) (dir string, s *served) {
 	return dir, servingIn(t, dir, g)
 }
 
-func servingIn(t *testing.T, dir string, g *ledger.Genesis) *served {
+func servingIn(t *testing.T, dir string, g *ledger.Genesis, changes ...func(*Options)) *served {
 	t.Helper()
 	must(t, store.CreateDir(t.Context(), dir, g))
 	d, _, err := store.OpenDir(t.Context(), dir, store.DirOptions{Options: store.Options{Key: ledgertest.Key("alice")}})
 	must(t, err)
-	s := serverOf(t, d.Store)
+	s := serverOf(t, d.Store, changes...)
 	l, _, err := Listen(dir)
 	must(t, err)
 	ended := make(chan error, 1)
