@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
@@ -34,6 +35,7 @@ type Index struct {
 	reader *records.Reader
 	dir    string
 	log    *slog.Logger
+	used   atomic.Bool // there has been a lookup
 
 	busy      chan struct{} // a cancelable mutex for the fields below
 	opensLeft int

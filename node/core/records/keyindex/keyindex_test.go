@@ -229,6 +229,38 @@ func TestForksAreSeenAsOtherReadersSeeThem(t *testing.T) {
 	}
 }
 
+func TestBusyNodeIndexesOnlyIfKeysAreLookedUp(t *testing.T) {
+	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))
+	entries := fill(t, g, 0, batchEntries)
+
+	for _, lookedUp := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			s := openStore(t, g, store.Options{})
+			x := openIndex(t, s, t.TempDir())
+			if lookedUp {
+				_, err := x.History(t.Context(), Key{}, Match{}, 1)
+				must(t, err)
+			}
+			go x.Run(t.Context())
+			synctest.Wait()
+
+			_, err := s.IngestRange(t.Context(), entries)
+			must(t, err)
+			time.Sleep(checkInterval)
+			synctest.Wait()
+			if indexed := len(x.indexed) > 0; indexed != lookedUp {
+				t.Errorf("after a lookup: %v; the busy second is indexed: %v", lookedUp, indexed)
+			}
+
+			time.Sleep(checkInterval)
+			synctest.Wait()
+			if len(x.indexed) != 2 {
+				t.Errorf("after a quiet second, %d logs are indexed, want 2", len(x.indexed))
+			}
+		})
+	}
+}
+
 func TestRunIndexesOnlyALargeBacklog(t *testing.T) {
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))
 	entries := fill(t, g, 0, batchEntries)

@@ -41,6 +41,7 @@ func (m Match) Read(ctx context.Context) (*ledger.Entry, error) {
 // History returns up to limit entries with a key, oldest network first, and in canonical order within
 // each. It starts after a match, or at the beginning if that is the zero value.
 func (x *Index) History(ctx context.Context, key Key, after Match, limit int) (all []Match, err error) {
+	x.used.Store(true)
 	ledgers := records.Ledgers(ctx, x.reader)
 	ledgers = ledgers[max(0, slices.Index(ledgers, after.In)):]
 
@@ -68,6 +69,7 @@ func (x *Index) History(ctx context.Context, key Key, after Match, limit int) (a
 // Newest returns the last entry with a key in this party's logs, whichever node key signed them. It
 // returns nil if there is none.
 func (x *Index) Newest(ctx context.Context, key Key) (newest *Match, err error) {
+	x.used.Store(true)
 	err = x.withUpdated(ctx, func() error {
 		for _, in := range slices.Backward(records.Ledgers(ctx, x.reader)) {
 			own, _ := in.Own()

@@ -19,6 +19,9 @@ const (
 	// burstEntries is the growth in one interval at which [Index.Run] pauses, so that it does not slow
 	// down a node that is catching up.
 	burstEntries = 4096
+	// unusedBurstEntries replaces it until the first lookup. Indexing costs a busy node a tenth of its
+	// throughput, and many never look a key up.
+	unusedBurstEntries = 1024
 )
 
 // Run indexes new entries in the background until ctx is done, so that lookups need not wait for that.
@@ -35,7 +38,7 @@ func (x *Index) Run(ctx context.Context) {
 			return
 		}
 		entries := x.countEntries(ctx)
-		if entries >= before+burstEntries {
+		if entries >= before+x.burst() {
 			continue
 		}
 
@@ -51,6 +54,14 @@ func (x *Index) Run(ctx context.Context) {
 			return
 		}
 	}
+}
+
+// burst returns the growth in one interval at which [Index.Run] pauses.
+func (x *Index) burst() uint64 {
+	if x.used.Load() {
+		return burstEntries
+	}
+	return unusedBurstEntries
 }
 
 func (x *Index) countEntries(ctx context.Context) (n uint64) {
