@@ -260,13 +260,19 @@ func TestCarryMapsRoles_Long(t *testing.T) {
 	}{
 		"new keys": {members: []string{"alice2", "bob2", "carol", "dave"}, keys: map[ledger.Origin]ledger.Origin{o("alice"): o("alice2"), o("bob"): o("bob2")}, writer: "alice2"},
 		"approver leaves": {members: []string{"alice", "carol", "dave"}, writer: "alice", changes: []books.RoleChange{
-			{"trustees", "bob, carol, dave", "carol, dave"}, {"approver", "bob", ""}, {"threshold", "80.00 USD", ""},
+			{Role: "trustees", Before: "bob, carol, dave", After: "carol, dave"},
+			{Role: "approver", Before: "bob", After: ""},
+			{Role: "threshold", Before: "80.00 USD", After: ""},
 		}},
 		"approver is replaced": {members: []string{"alice", "carol", "dave", "erin"}, given: handover.Roles{Approver: o("erin"), Trustees: []ledger.Origin{o("erin")}}, writer: "alice", changes: []books.RoleChange{
-			{"trustees", "bob, carol, dave", "carol, dave, erin"}, {"approver", "bob", "erin"},
+			{Role: "trustees", Before: "bob, carol, dave", After: "carol, dave, erin"},
+			{Role: "approver", Before: "bob", After: "erin"},
 		}},
 		"approver becomes the writer": {members: []string{"bob", "carol", "dave"}, given: handover.Roles{Writer: o("bob")}, writer: "bob", changes: []books.RoleChange{
-			{"writer", "alice", "bob"}, {"trustees", "bob, carol, dave", "carol, dave"}, {"approver", "bob", ""}, {"threshold", "80.00 USD", ""},
+			{Role: "writer", Before: "alice", After: "bob"},
+			{Role: "trustees", Before: "bob, carol, dave", After: "carol, dave"},
+			{Role: "approver", Before: "bob", After: ""},
+			{Role: "threshold", Before: "80.00 USD", After: ""},
 		}},
 		"holders that stay are not displaced": {
 			members: []string{"alice", "bob", "carol", "dave", "erin"}, writer: "alice",
