@@ -48,7 +48,7 @@ type Options struct {
 	// MaySign returns an error while Vouch would fail or block. It may be nil.
 	MaySign func() error
 	// Awaited returns how many entries of a member's or cosigner's log a client waits for, or has waited
-	// for. Those are witnessed without a budget. known is false if a client could be waiting without
+	// for. Those are witnessed at the hurried pace. known is false if a client could be waiting without
 	// this node being told. If Awaited is nil, that is so for every log.
 	Awaited func(ledger.Origin) (entries uint64, known bool)
 	// Hurried receives when a client has begun to wait. It may be nil.

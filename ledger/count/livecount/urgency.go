@@ -8,7 +8,7 @@ import (
 	"pyvnode/ledger/document"
 )
 
-// paces holds a cosigner's paces, and chooses one for each log.
+// paces holds a cosigner's paces. [runLoop.paceOf] chooses one for each log.
 type paces struct {
 	// The logs of members and cosigners, from the most urgent to the least.
 	hurried credit // a client waits
