@@ -44,6 +44,7 @@ type logID struct {
 type awaitedRecord struct {
 	seq     uint64
 	content record.ContentID
+	hash    ledger.Hash // of its entry; zero for a duplicate, which must be looked up
 }
 
 // AddFlags adds --wait and --timeout.
@@ -68,7 +69,7 @@ func (w *WaitFlags) Add(out records.Outcome) {
 	}
 	id := logID{out.Ended, ref.Origin}
 	if ref.Seq >= w.newest[id].seq {
-		w.newest[id] = awaitedRecord{ref.Seq, out.ContentID}
+		w.newest[id] = awaitedRecord{ref.Seq, out.ContentID, out.Ack.Hash}
 	}
 }
 
@@ -135,6 +136,11 @@ func (a *App) wait(ctx context.Context, c *localapi.Client, w *WaitFlags, want r
 	places := slices.Clone(w.Others)
 	for id, last := range w.newest {
 		seq := last.seq
+		if !last.hash.IsZero() { // opening the ledger would take longer than the confirmation
+			places = append(places, records.Place{Origin: id.origin, Seq: seq, Hash: last.hash})
+			continue
+		}
+
 		f, err := a.entryOf(ctx, id, last)
 		switch {
 		case err != nil:
