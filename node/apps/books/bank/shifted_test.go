@@ -97,6 +97,14 @@ func TestFileOfShortRows(t *testing.T) {
 	}
 }
 
+func TestBalanceOfAShortRowIsNotSummed(t *testing.T) {
+	t.Parallel()
+	s := mustRead(t, "Date,Name,Description,Amount,Balance\n2025-06-15,Ann,gift,25.00,125.00\n2025-06-16,Hall,-7.00,118.00", Mapping{})
+	if len(s.Omitted) != 1 || s.Omitted[0].Total != (Total{Rows: 1}) {
+		t.Errorf("left out %+v, want one row without money", s.Omitted)
+	}
+}
+
 func TestEmptyAmountIsReported(t *testing.T) {
 	t.Parallel()
 	s := mustRead(t, "Date,Name,Amount\n2025-06-15,Ann,25.00\n2025-06-16,Hall,\n2025-06-17,Shop,0.00\n", Mapping{})

@@ -132,7 +132,7 @@ func (r *parser) omit(line int, reason string, asset book.Asset, cells Total) {
 
 // sumCells returns the money in a row's cells, whatever becomes of the row.
 func (r *parser) sumCells(of *row, how *reading) (asset book.Asset, t Total) {
-	if asset = r.asset; r.profile.isFrame(of) {
+	if asset = r.asset; r.profile.isFrame(of) || of.badAmount == missingCells { // a balance may stand in its place
 		return asset, t
 	}
 	if of.other { // not parsed yet
