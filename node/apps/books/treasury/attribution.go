@@ -80,7 +80,8 @@ func donorFields(p *vault.Person) (fields []*string) {
 	return fields
 }
 
-// Donors lists the valid gifts of a period with their donors.
+// Donors lists the valid gifts of a period with their donors. A gift that was cancelled or refunded stays
+// in the list, with an amount of zero, while it is the only one that has its donor's tax declaration.
 func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Period, p problem.Progress) (*Donors, error) {
 	days, err := of.Days()
 	if err != nil {
@@ -114,11 +115,13 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 
 	var commits []ledger.Hash
 	var owners []int // the gift of each commitment
+	corrected := map[string]bool{}
 	err = t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
 		for _, ref := range one.Replaces {
 			out.newest[ref] = one.Ref
+			corrected[ref] = corrected[ref] || len(one.Given) > 0
 		}
-		if len(givenBy(one)) == 0 || one.Day() < days.Since || one.Day() > days.Until {
+		if len(one.Given) == 0 || one.Day() < days.Since || one.Day() > days.Until {
 			return nil
 		}
 		gift := GiftOf{Ref: one.Ref, Date: one.Day(), Asset: one.Given[0].Asset, Amount: one.Given[0].Balance}
@@ -129,6 +132,9 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 			gift.Donor.Name, gift.Public = donor, donor != ""
 		}
 		gift.given, gift.received = givenBy(one), slices.ContainsFunc(one.Moves, func(m books.BookMove) bool { return holding[m.To] })
+		if len(gift.given) == 0 {
+			gift.Amount = gift.Asset.Text(0)
+		}
 		terms.fill(&gift, one)
 		gift.uncleared = slices.Contains(slices.Collect(maps.Values(one.Cleared)), 0)
 
@@ -139,15 +145,19 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 		out.Gifts = append(out.Gifts, gift)
 		return nil
 	})
-	if err != nil || t.Vault == nil {
-		return out, err
+	if err != nil {
+		return nil, err
 	}
 
-	return out, vault.ByCommitments(t.Vault, commits, func(n int, e *vault.Entry) {
-		if e.Person.Name == statementNote {
-			out.Gifts[owners[n]].text = bankText(e.Person.Notes)
-		}
-	})
+	if t.Vault != nil {
+		err = vault.ByCommitments(t.Vault, commits, func(n int, e *vault.Entry) {
+			if e.Person.Name == statementNote {
+				out.Gifts[owners[n]].text = bankText(e.Person.Notes)
+			}
+		})
+	}
+	out.Gifts = withoutVoidGifts(out.Gifts, corrected)
+	return out, err
 }
 
 // NameDonors reads an edited [Donors.Page] table, updates the donors that changed, and returns the

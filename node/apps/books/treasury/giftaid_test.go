@@ -152,6 +152,58 @@ func TestGiftAidOverclaims(t *testing.T) {
 	}
 }
 
+func TestDeclarationOutlivesItsGift(t *testing.T) {
+	t.Parallel()
+	const march = statementHeadings + "2025-03-01,Kim King,,20\n2025-03-02,Leo Lane,,7\n"
+	scheme, err := treasury.SchemeNamed("gift-aid")
+	nodetest.Must(t, err)
+	scheme.Currency = "USD"
+	scheme.Rules = "" // their time limit runs from today
+
+	for name, void := range map[string]func(y *importer, ref string){
+		"undone": func(y *importer, _ string) { y.undo("Bank", march) },
+		"refunded": func(y *importer, ref string) {
+			y.act(books.BookAct{Post: &books.NewTransaction{Type: "refund", Target: ref, Amount: "20"}})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newCharity(t)
+			ref := y.script("Bank", march).Lines[0].Ref
+			y.script("Bank", statementHeadings+"2025-04-01,Kim King,,30\n2025-05-01,Kim King,,40\n")
+			declare := func(cells string) {
+				table := "reference,name,addr1,zip,declaration,declared until\n" + ref + ",Kim King,4 Mill Lane,AB1 2CD," + cells
+				_, err := y.NameDonors(t.Context(), relief, strings.NewReader(table), nil)
+				nodetest.Must(t, err)
+			}
+			expect := func(claimed, listed string) {
+				t.Helper()
+				claim, err := y.Claim(t.Context(), relief, books.Period{}, scheme, nil)
+				nodetest.Must(t, err)
+				donors, err := y.Donors(t.Context(), relief, books.Period{}, nil)
+				nodetest.Must(t, err)
+
+				var amounts []string
+				for _, g := range donors.Gifts {
+					if g.Donor.Name == "Kim King" {
+						amounts = append(amounts, g.Amount)
+					}
+				}
+				if got := strings.Join(amounts, " "); claim.Total.Balance != claimed || got != listed {
+					t.Errorf("claimed %q of the gifts %q, want %q of %q", claim.Total.Balance, got, claimed, listed)
+				}
+			}
+
+			declare("2025-01-01,2025-04-15")
+			void(y, ref)
+			expect("30.00", "0.00 30.00 40.00")
+
+			declare(",")
+			expect("", "30.00 40.00")
+		})
+	}
+}
+
 func TestGiftAidSpelling(t *testing.T) {
 	t.Parallel()
 	y := newImporter(t)
