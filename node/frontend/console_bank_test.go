@@ -41,7 +41,7 @@ func TestStatementAnswersAreRemembered(t *testing.T) {
 		Want(t, http.StatusOK, "which day is line 2", "3 April 2026").Text
 	text = s.Post(c, page, press(text)...).Want(t, http.StatusOK, "is line 3, 120.00, money in or out?", "Check this column").Text
 	webtest.CheckPage(t, page, text)
-	text = s.Post(c, page, press(text)...).Want(t, http.StatusOK, "2 to book (170.00 net), 0 left out, 0 to answer").Text
+	text = s.Post(c, page, press(text)...).Want(t, http.StatusOK, "2 to book (170.00 net), 0 already in the book, 0 left out, 0 to answer").Text
 	s.Post(c, page+"/write", press(text)...).Want(t, http.StatusSeeOther)
 	s.WaitFor(c, page, "2 lines were added to the book.")
 	s.Upload(c, page, headings+"3/5/2026,Eve,7.00,debit\n", "account", account).Want(t, http.StatusOK, "1 to book (7.00 net)")

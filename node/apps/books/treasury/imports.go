@@ -78,7 +78,8 @@ type PastImport struct {
 	ID      string     `json:"import"`
 	Account string     `json:"account"`
 	Asset   book.Asset `json:"asset"`
-	Lines   int        `json:"lines"` // booked, and not reversed
+	Listed  int        `json:"listed"` // all lines of its file
+	Lines   int        `json:"lines"`  // booked, and not reversed
 	Since   book.Date  `json:"since"`
 	Until   book.Date  `json:"until"`
 	Net     string     `json:"net"` // the change in the account's balance
@@ -130,6 +131,7 @@ func (ix *bookIndex) summarise(a *ownAccount, file *feedImport, feed map[string]
 		ID:       file.source.Import,
 		Account:  a.Label,
 		Asset:    a.Asset,
+		Listed:   len(file.rows),
 		Since:    file.first,
 		Until:    file.last,
 		position: file.position,

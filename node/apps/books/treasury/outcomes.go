@@ -29,10 +29,10 @@ func refuseStatement(bad *sheet.FileError, err error) error {
 	return problem.Refuse(problem.ClassBad, "bad-statement", bad.Hint, "the statement cannot be read: %s", bad.Message)
 }
 
-// Totals says how many of the file's rows are booked, left out, and waiting for an answer. A row
+// Totals says how many of the file's rows are booked, known, left out, and waiting for an answer. A row
 // with several lines, such as a gift and its fee, counts once, as waiting if any of them is.
 func (s *ImportedStatement) Totals() string {
-	const leftOut, booked, waiting = 0, 1, 2
+	const leftOut, known, booked, waiting = 0, 1, 2, 3
 	rows := map[int]int{}
 	for _, line := range slices.Concat(s.LeftOut, s.Others) {
 		rows[line] = leftOut
@@ -46,12 +46,14 @@ func (s *ImportedStatement) Totals() string {
 		switch l.State {
 		case LineBooked:
 			outcome, units = booked, units+l.Units
+		case LineKnown, LineAlike:
+			outcome = known
 		case LineWrong:
 			outcome = waiting
 		}
 		rows[l.Line] = max(rows[l.Line], outcome)
 	}
-	var n [3]int
+	var n [4]int
 	for _, outcome := range rows {
 		n[outcome]++
 	}
@@ -59,7 +61,8 @@ func (s *ImportedStatement) Totals() string {
 	if s.DryRun {
 		verb = "to book"
 	}
-	return fmt.Sprintf("%d %s (%s net), %d left out, %d to answer", n[booked], verb, s.Asset.Text(units), n[leftOut], n[waiting])
+	return fmt.Sprintf("%d %s (%s net), %d already in the book, %d left out, %d to answer",
+		n[booked], verb, s.Asset.Text(units), n[known], n[leftOut], n[waiting])
 }
 
 // OutcomeSum is the total of the rows with one outcome and currency. It is an alias, because package api
