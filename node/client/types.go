@@ -25,7 +25,8 @@ type Record struct {
 	// the error's reason is "condition-failed". A retry still succeeds. Other parties' records do not count.
 	IfAbsent bool `json:"if_absent,omitempty"`
 	// IfNewest, unless it is empty, is like IfAbsent, but requires that the party's newest such record has
-	// this Ref. The newest is the one that it stored last, whatever its Time.
+	// this ID or Ref. The newest is the one that it stored last, whatever its Time. Prefer the ID: after a
+	// restore, a Ref can name another record.
 	IfNewest string `json:"if_newest,omitempty"`
 }
 

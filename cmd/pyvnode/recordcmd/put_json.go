@@ -29,7 +29,7 @@ func (d *documentFlags) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&d.key, "key", "", "with --json and --time: an idempotency key, which makes the command safe to repeat")
 	flags.StringVar(&d.time, "time", "", "with --json: the event's own time, the same on every retry (default: now)")
 	flags.BoolVar(&d.ifAbsent, "if-absent", false, "with --key: store it only if this party has no record with the key yet")
-	flags.StringVar(&d.ifNewest, "if-newest", "", "with --key: store it only if this party's newest record with the key is this NETWORK/ORIGIN/SEQ")
+	flags.StringVar(&d.ifNewest, "if-newest", "", "with --key: store it only if this party's newest record with the key is this content ID or NETWORK/ORIGIN/SEQ")
 }
 
 // check rejects flags that would have no effect.

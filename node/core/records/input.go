@@ -39,7 +39,7 @@ type Input struct {
 	Hops     uint32
 
 	// IfAbsent stores the record only if this party has none with its key yet, and IfNewest only if
-	// its newest one is at that place, given as NETWORK/ORIGIN/SEQ.
+	// its newest one has that content ID, or is at that place, given as NETWORK/ORIGIN/SEQ.
 	IfAbsent bool
 	IfNewest string
 

@@ -22,7 +22,7 @@ const ReasonCondition = "condition-failed"
 // requires nothing.
 type Condition struct {
 	Absent bool   // there is none
-	Newest string // it is at this place, given as NETWORK/ORIGIN/SEQ
+	Newest string // it has this content ID, or is at this place, given as NETWORK/ORIGIN/SEQ
 }
 
 // IsZero reports whether c requires nothing.
@@ -42,10 +42,10 @@ func (c Condition) validate(kind string) error {
 	}
 
 	// Logs restart in each network, so ORIGIN/SEQ could name another record than the caller has seen.
-	if ref, err := records.ParseReference(c.Newest); err != nil || ref.Place == nil || strings.Count(c.Newest, "/") != 2 {
+	if ref, err := records.ParseReference(c.Newest); err != nil || ref.Content == nil && strings.Count(c.Newest, "/") != 2 {
 		return usageError(
-			fmt.Sprintf("the condition's newest record %q is not of the form NETWORK/ORIGIN/SEQ", record.Shorten(c.Newest)),
-			"give the ref from the result of a put, or from the key's history")
+			fmt.Sprintf("the condition's newest record %q is neither a content ID nor of the form NETWORK/ORIGIN/SEQ", record.Shorten(c.Newest)),
+			"give the content_id from the result of a put, or from the key's history")
 	}
 	return nil
 }
@@ -55,17 +55,23 @@ func (c Condition) holds(ctx context.Context, newest *keyindex.Match) (bool, err
 	if c.Absent || newest == nil {
 		return c.Absent && newest == nil, nil
 	}
+	e, err := newest.Read(ctx)
+	if err != nil {
+		return false, err
+	}
+	stored := &store.Stored{Entry: e}
+
 	ref, _ := records.ParseReference(c.Newest)
+	if ref.Content != nil {
+		_, id, err := records.ContentOf(stored)
+		return id == *ref.Content, err
+	}
+
 	network, _, _ := strings.Cut(strings.ToLower(c.Newest), "/")
 	if *ref.Place != newest.Ref() || !strings.HasPrefix(newest.In.Genesis().Network().String(), network) {
 		return false, nil
 	}
-
-	e, err := newest.Read(ctx) // the place may be pinned to a hash
-	if err != nil {
-		return false, err
-	}
-	_, differs := records.FilterByHash(ref, []*store.Stored{{Entry: e}})
+	_, differs := records.FilterByHash(ref, []*store.Stored{stored}) // the place may be pinned to a hash
 	return differs == nil, nil
 }
 

@@ -182,6 +182,23 @@ func TestOneOfConcurrentConditionalPutsSucceeds(t *testing.T) {
 	}
 }
 
+// After a restore, another record can take the place of the one that a program has seen.
+func TestConditionByContent(t *testing.T) {
+	t.Parallel()
+	g := ledgertest.Genesis(t, ledgertest.Doc("alice"))
+	contentAfter := func(p *keyedParty, req intake.PutRequest) string {
+		outcomes, err := intake.PutBatch(t.Context(), p.writer, []intake.PutRequest{req})
+		nodetest.Must(t, err)
+		return outcomes[0].ContentID.String()
+	}
+	lost := contentAfter(newKeyedParty(t, g, "alice"), version(1, "90", ""))
+
+	restored := newKeyedParty(t, g, "alice")
+	newest := contentAfter(restored, version(2, "5", ""))
+	restored.put("condition-failed "+restored.ref(0), version(3, "89", lost))
+	restored.put("stored, condition-failed "+restored.ref(1), version(3, "4", newest), version(4, "3", newest))
+}
+
 func TestConditionWaitsForAPlainPutOfItsKeyOnly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newKeyedParty(t, ledgertest.Genesis(t, ledgertest.Doc("alice")), "alice")

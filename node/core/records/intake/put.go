@@ -38,8 +38,8 @@ type PutRequest struct {
 	Time time.Time `json:"time,omitzero"`
 	// IfAbsent stores the record only if this party has none with its kind and key yet.
 	IfAbsent bool `json:"if_absent,omitempty"`
-	// IfNewest stores the record only if this party's newest one with its kind and key is at this place,
-	// given as NETWORK/ORIGIN/SEQ. A record with an empty or null value is refused.
+	// IfNewest stores the record only if this party's newest one with its kind and key has this content
+	// ID, or is at this place, given as NETWORK/ORIGIN/SEQ. A record with an empty or null value is refused.
 	IfNewest *string `json:"if_newest,omitempty"`
 }
 
