@@ -202,7 +202,7 @@ func expectedNetwork(path string, chain *handover.Chain, want *ledger.Hash, stri
 	own := chain.Index(g.Network())
 	switch {
 	case own < 0:
-		return nil, &records.WrongGenesisError{Where: "that of " + path, Is: g.Network(), Want: chain.Last().Network()}
+		return nil, &records.WrongGenesisError{Where: "the document in " + path, Is: g.Network(), Want: chain.Last().Network()}
 	case want == nil && !strict:
 		return nil, nil
 	case want == nil || chain.Index(*want) >= 0 && chain.Root(chain.Index(*want)) == chain.Root(own):

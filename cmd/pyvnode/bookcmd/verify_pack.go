@@ -80,7 +80,7 @@ func verifyPack(ctx context.Context, a *cli.App, f *os.File, s cli.Source) (out 
 	err = a.WithFileReader(ctx, entries.Name(), func(r *records.Reader) (err error) {
 		if err := s.Check(r.Genesis()); err != nil {
 			if wrong, ok := errors.AsType[*records.WrongGenesisError](err); ok {
-				wrong.Where = "that of " + f.Name()
+				wrong.Where = "the document in " + f.Name()
 			}
 			return err
 		}

@@ -95,7 +95,7 @@ func checkExpectedNetwork(a *cli.App, trust cli.TrustFlags) error {
 	}
 
 	if chain.Index(*want) < 0 {
-		return &records.WrongGenesisError{Where: "that of " + a.Config.Data(), Is: chain.Last().Network(), Want: *want}
+		return &records.WrongGenesisError{Where: "the document in " + a.Config.Data(), Is: chain.Last().Network(), Want: *want}
 	}
 	return nil
 }

@@ -301,7 +301,7 @@ func examples(cmd *cobra.Command) string {
 	return "\n```console\n" + b.String() + "```\n"
 }
 
-var typed = regexp.MustCompile(`"(pyvnode[ \n][^"]+|off|-)"|(--[a-z][a-z-]*)`)
+var typed = regexp.MustCompile(`"(pyvnode[ \n][^"]+|off|-)"|(--[a-z][a-z0-9-]*)`)
 
 // asCode marks what is to be typed.
 func asCode(text string) string { return typed.ReplaceAllString(text, "`$1$2`") }

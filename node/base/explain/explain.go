@@ -65,7 +65,8 @@ func explainReceipts(err error) *problem.Problem {
 	case errors.As(err, &bad):
 		hint := "ask any node of the network for a new one"
 		if bad.Reason == proof.ReasonNetwork {
-			hint = "use the genesis document of the receipt's own network, if you trust that network"
+			hint = "if the parties have changed, give handovers.json as the genesis document; " +
+				"otherwise use that of the receipt's own network, if you trust that network"
 		}
 		return problem.Because(problem.ClassBad, "receipt-"+string(bad.Reason), hint)
 	case errors.As(err, new(*proof.CosignersError)):

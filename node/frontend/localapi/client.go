@@ -43,7 +43,7 @@ func (e *NotRunningError) Unwrap() error { return e.Err }
 func (e *NotRunningError) Explain() *problem.Problem {
 	p := &problem.Problem{Class: problem.ClassUnreachable, Reason: "not-running", Hint: "start it", ToDo: problem.Do(problem.RunNode, e.Data)}
 	if _, err := records.OwnGenesis(e.Data); errors.As(err, new(*records.NoLedgerError)) {
-		p.Hint = "there is no ledger either: name the node's directory, or set up a new node"
+		p.Hint = "there is no ledger either: name the node's directory (/var/lib/pyvnode for the service), or set up a new node"
 		p.ToDo = problem.Do(problem.OpenConsole)
 	}
 	return p

@@ -83,7 +83,7 @@ func checkNetwork(path string, isDir bool, want ledger.Hash) error {
 }
 
 func wrongNetwork(path string, is, want ledger.Hash) error {
-	return &records.WrongGenesisError{Where: "that of " + path, Is: is, Want: want}
+	return &records.WrongGenesisError{Where: "the document in " + path, Is: is, Want: want}
 }
 
 func auditFile(ctx context.Context, path string, o Auditing) (report *audit.Report, err error) {
