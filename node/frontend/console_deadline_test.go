@@ -50,6 +50,21 @@ func TestNewVotesCloseAtTheirDeadline(t *testing.T) {
 	}
 }
 
+// The scheduler closes a ballot with an automatic end as soon as its closing is written, and so can overtake
+// the console, which has the officer's approval to decrypt.
+func TestApprovalCountsAfterTheSchedulerHasClosed(t *testing.T) {
+	t.Parallel()
+	l := newLaptop(t)
+	ballot := lastPage(t, l.open(l.draft("cards", "paper", "closes", "2099-01-18T20:00")))
+	form := l.page(ballot+"/do/closing", "you also agree to decrypt").FilledForm(t, "sure", "yes")
+
+	nodetest.Act(t, l.elections(), ballots.Act{Action: election.ActionClosing, Ballot: strings.TrimPrefix(ballot, "/elections/")})
+	l.WaitFor(l.officer, ballot, "Agree to decrypt the totals")
+
+	l.Post(l.officer, ballot+"/do/close", form...).Want(t, http.StatusSeeOther)
+	l.WaitFor(l.officer, ballot, "Nobody is elected.")
+}
+
 // TestOutageHoldsBackTheClosing_Long switches a laptop off over the deadline of three votes: two from the
 // console, and one from a command.
 func TestOutageHoldsBackTheClosing_Long(t *testing.T) {

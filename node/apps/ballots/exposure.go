@@ -35,7 +35,7 @@ func (o *Office) warnOfClosing(ctx context.Context, p *recordPlan, s *ballotStat
 	}
 	p.warnOfExposure(exposure, votes)
 	if p.NeedsApproval = s.SoleTrustee(); p.NeedsApproval {
-		p.warns("the totals will be decrypted only if you approve")
+		p.warns("decrypting the totals needs your approval")
 	} else {
 		p.warns("the count will not open by itself: it waits for the officers of %d trustees", s.Sealed.Threshold)
 	}

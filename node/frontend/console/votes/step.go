@@ -6,6 +6,7 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/frontend/console/ballotpage"
 	"pyvnode/node/frontend/console/site"
@@ -199,13 +200,20 @@ func (h *Handlers) startClosing(x *web.Exchange, a ballots.Act) error {
 	}
 	elections := h.ElectionsFor(h.Writer(x))
 	caller := h.Caller(x)
-	approved := site.IsConfirmed(x) && x.PostFormValue(approveField) != ""
+	acts := []ballots.Act{a}
+	if site.IsConfirmed(x) && x.PostFormValue(approveField) != "" {
+		acts = append(acts, ballots.Act{Action: election.ActionCountSum, Ballot: a.Ballot})
+	}
+
 	err = h.StartJob(ballotpage.ClosingJobName(s.ID), func(ctx context.Context, p problem.Progress) (any, error) {
-		done, err := operations.ActInBallot.Run(ctx, caller.Showing(p), elections, a)
-		if err != nil || !done.NeedsApproval || !approved {
-			return done, err
+		for _, act := range acts {
+			// If the ballot has an automatic end, the scheduler may have been first.
+			_, err := operations.ActInBallot.Run(ctx, caller.Showing(p), elections, act)
+			if err != nil && explain.Error(err).Reason != string(election.ReasonAlready) {
+				return nil, err
+			}
 		}
-		return operations.ActInBallot.Run(ctx, caller.Showing(p), elections, ballots.Act{Action: election.ActionCountSum, Ballot: a.Ballot})
+		return nil, nil
 	})
 	if err == site.ErrJobRunning {
 		return nil // the button was pressed twice
