@@ -81,7 +81,7 @@ func donorFields(p *vault.Person) (fields []*string) {
 }
 
 // Donors lists the valid gifts of a period with their donors. A gift that was cancelled or refunded stays
-// in the list, with an amount of zero, while it is the only one that has its donor's tax declaration.
+// in the list, with an amount of zero, while it has a tax declaration, because that covers the donor's other gifts too.
 func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Period, p problem.Progress) (*Donors, error) {
 	days, err := of.Days()
 	if err != nil {
@@ -115,7 +115,8 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 
 	var commits []ledger.Hash
 	var owners []int // the gift of each commitment
-	corrected := map[string]bool{}
+
+	corrected := map[string]bool{} // the gifts that have passed their declarations on to a new version
 	err = t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
 		for _, ref := range one.Replaces {
 			out.newest[ref] = one.Ref
@@ -132,7 +133,7 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 			gift.Donor.Name, gift.Public = donor, donor != ""
 		}
 		gift.given, gift.received = givenBy(one), slices.ContainsFunc(one.Moves, func(m books.BookMove) bool { return holding[m.To] })
-		if len(gift.given) == 0 {
+		if gift.isVoid() {
 			gift.Amount = gift.Asset.Text(0)
 		}
 		terms.fill(&gift, one)
@@ -156,7 +157,7 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 			}
 		})
 	}
-	out.Gifts = withoutVoidGifts(out.Gifts, corrected)
+	out.Gifts = slices.DeleteFunc(out.Gifts, func(g GiftOf) bool { return g.isVoid() && (corrected[g.Ref] || !g.declares()) })
 	return out, err
 }
 
@@ -213,7 +214,7 @@ func (t *Treasury) NameDonors(ctx context.Context, q books.BookQuestion, in io.R
 				continue
 			}
 		case donor.Name == "":
-			return nil, problem.Refuse(problem.ClassBad, "bad-table", "nothing was changed; write the name of the donor, or destroy the entry of somebody who is to be forgotten", "row %d of the table has no name any more", i+2).Try(problem.ForgetPerson)
+			return nil, problem.Refuse(problem.ClassBad, "bad-table", "nothing was changed; write the name of the donor, or erase the vault entry of somebody who is to be forgotten", "row %d of the table has no name any more", i+2).Try(problem.ForgetPerson)
 		case donor == gift.Donor && gift.entry != uuid.Nil: // a public name has no entry yet
 			gift.Declared = said
 			entries = append(entries, vault.NewEntry(now.ID.String(), vault.Person{Name: declarationNote, Number: said, Notes: gift.entry.String()}))

@@ -273,6 +273,11 @@ func (b *claimBuilder) addDonor(donor *donorGroup) {
 			rows[period] = append(rows[period], gift)
 		}
 	}
+	if len(rows) > 0 && !slices.ContainsFunc(donor.gifts, func(g *GiftOf) bool { return g.Declared != "" && !g.isVoid() }) {
+		b.Cautions = append(b.Cautions, "the declaration of "+donor.person.Name+
+			" is only in the row of a cancelled or refunded gift: copy it to another row if it is valid, and otherwise clear it")
+	}
+
 	name, unconfirmed := donor.claimName(b.Scheme)
 	if unconfirmed && len(rows) > 0 && (b.Scheme.Rules != hmrcRules || couldFitHMRC(&donor.person)) {
 		b.Unconfirmed = append(b.Unconfirmed, name)

@@ -75,35 +75,12 @@ func editClaimTerms(bookID string, g *GiftOf, row map[string]string, headings []
 	return notes, ""
 }
 
-// withoutVoidGifts removes the gifts that were cancelled or refunded, unless one has a declaration, or a
-// limit to one, that its donor's other gifts lack. A corrected gift has passed those on to its new version.
-func withoutVoidGifts(gifts []GiftOf, corrected map[string]bool) []GiftOf {
-	type declared struct{ donor, on, from, until string }
-	declaredIn := func(g *GiftOf) declared {
-		if g.Donor.Name == "" || g.Declared+g.DeclaredFrom+g.DeclaredUntil == "" {
-			return declared{}
-		}
-		return declared{vault.PersonKey(g.Donor.Name), g.Declared, g.DeclaredFrom, g.DeclaredUntil}
-	}
+// isVoid reports whether a gift was cancelled or fully refunded.
+func (g *GiftOf) isVoid() bool { return len(g.given) == 0 }
 
-	listed := map[declared]bool{{}: true}
-	for i := range gifts {
-		if len(gifts[i].given) > 0 {
-			listed[declaredIn(&gifts[i])] = true
-		}
-	}
-
-	return slices.DeleteFunc(gifts, func(g GiftOf) bool {
-		if len(g.given) > 0 {
-			return false
-		}
-		key := declaredIn(&g)
-		if corrected[g.Ref] || listed[key] {
-			return true
-		}
-		listed[key] = true
-		return false
-	})
+// declares reports whether a gift's row has its donor's declaration, or a limit to one.
+func (g *GiftOf) declares() bool {
+	return g.Donor.Name != "" && g.Declared+g.DeclaredFrom+g.DeclaredUntil != ""
 }
 
 // declaration is a donor's consent to a tax claim. A zero date sets no limit.

@@ -125,7 +125,7 @@ func (t *Treasury) giftsOfNamesakes(ctx context.Context, q books.BookQuestion, w
 	for i := range found.Transactions {
 		refs[found.Transactions[i].Ref] = true
 	}
-	donors := groupByDonor(slices.DeleteFunc(all.Gifts, func(g GiftOf) bool { return !refs[g.Ref] }))
+	donors := groupByDonor(slices.DeleteFunc(all.Gifts, func(g GiftOf) bool { return !refs[g.Ref] || g.isVoid() }))
 	if len(donors) < 2 {
 		return nil, nil
 	}
@@ -137,8 +137,8 @@ func (t *Treasury) giftsOfNamesakes(ctx context.Context, q books.BookQuestion, w
 			return refs, nil
 		}
 	}
-	return nil, problem.Refuse(problem.ClassUsage, "ambiguous", "give the ID of an entry; if it is one donor who has moved, give all their gifts the new address",
-		"donors at different addresses have this name, among them those of the entries %v and %v", donors[0].gifts[0].entry, donors[1].gifts[0].entry).Try(problem.SearchVault)
+	return nil, problem.Refuse(problem.ClassUsage, "ambiguous", "give the ID of a vault entry; if it is one donor who has moved, give all their gifts the new address",
+		"donors at different addresses have this name, among them those of the vault entries %v and %v", donors[0].gifts[0].entry, donors[1].gifts[0].entry).Try(problem.SearchVault)
 }
 
 // Acknowledged is the acknowledgement of a gift that is sent to its donor.

@@ -170,13 +170,13 @@ func TestDeclarationOutlivesItsGift(t *testing.T) {
 			t.Parallel()
 			y := newCharity(t)
 			ref := y.script("Bank", march).Lines[0].Ref
-			y.script("Bank", statementHeadings+"2025-04-01,Kim King,,30\n2025-05-01,Kim King,,40\n")
-			declare := func(cells string) {
+			later := y.script("Bank", statementHeadings+"2025-04-01,Kim King,,30\n2025-05-01,Kim King,,40\n").Lines[0].Ref
+			declare := func(ref, cells string) {
 				table := "reference,name,addr1,zip,declaration,declared until\n" + ref + ",Kim King,4 Mill Lane,AB1 2CD," + cells
 				_, err := y.NameDonors(t.Context(), relief, strings.NewReader(table), nil)
 				nodetest.Must(t, err)
 			}
-			expect := func(claimed, listed string) {
+			expect := func(claimed, listed string, warned bool) {
 				t.Helper()
 				claim, err := y.Claim(t.Context(), relief, books.Period{}, scheme, nil)
 				nodetest.Must(t, err)
@@ -192,14 +192,21 @@ func TestDeclarationOutlivesItsGift(t *testing.T) {
 				if got := strings.Join(amounts, " "); claim.Total.Balance != claimed || got != listed {
 					t.Errorf("claimed %q of the gifts %q, want %q of %q", claim.Total.Balance, got, claimed, listed)
 				}
+				if strings.Contains(fmt.Sprint(claim.Cautions), "only in the row of a cancelled") != warned {
+					t.Errorf("got the warnings %q", claim.Cautions)
+				}
 			}
 
-			declare("2025-01-01,2025-04-15")
+			declare(ref, "2025-01-01,2025-04-15")
 			void(y, ref)
-			expect("30.00", "0.00 30.00 40.00")
+			expect("30.00", "0.00 30.00 40.00", true)
 
-			declare(",")
-			expect("", "30.00 40.00")
+			// The row is never hidden while it counts, so that the treasurer can clear all of them.
+			declare(later, "2025-01-01,2025-04-15")
+			expect("30.00", "0.00 30.00 40.00", false)
+			declare(ref, ",")
+			declare(later, ",")
+			expect("", "30.00 40.00", false)
 		})
 	}
 }

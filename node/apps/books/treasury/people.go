@@ -71,8 +71,8 @@ func (t *Treasury) Whom(book *books.BookBalance, who string) ([]vault.Entry, err
 	}
 	for i := range found {
 		if j := slices.IndexFunc(found[:i], func(e vault.Entry) bool { return !samePerson(&e.Person, &found[i].Person) }); j >= 0 {
-			return nil, problem.Refuse(problem.ClassUsage, "ambiguous", "give the ID of an entry; search the vault for it",
-				"several people have this name, among them those of the entries %v and %v", found[j].ID, found[i].ID).Try(problem.SearchVault)
+			return nil, problem.Refuse(problem.ClassUsage, "ambiguous", "give the ID of a vault entry; search the vault for it",
+				"several people have this name, among them those of the vault entries %v and %v", found[j].ID, found[i].ID).Try(problem.SearchVault)
 		}
 	}
 	return found, nil
