@@ -106,7 +106,7 @@ func warnOfOldCopies(a *cli.App, overwritten bool) {
 func parseEntryID(text string) (uuid.UUID, error) {
 	id, err := uuid.Parse(text)
 	if err != nil || id.String() != strings.ToLower(text) {
-		return id, terminal.UsageError("this is not the ID of an entry",
+		return id, terminal.UsageError("this is not the ID of a vault entry",
 			"an ID is like 6f1c0c1e-0d5c-4b67-9d0e-0c1f2a3b4c5d; look for people with: pyvnode vault search, which asks for their names, since others on the machine can see arguments")
 	}
 	return id, nil

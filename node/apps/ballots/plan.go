@@ -148,8 +148,8 @@ func (o *Office) plan(ctx context.Context, a *Act, progress problem.Progress) (*
 func (o *Office) newBallot(ctx context.Context, d *BallotDraft, former *ballotState) (*recordPlan, *election.Definition, error) {
 	own, _ := o.reader.Own()
 	if !o.reader.Genesis().Names(own) {
-		return nil, nil, problem.Refuse(problem.ClassDenied, "not-named", "define it on the node of a member or a cosigner; see who they are",
-			"this node, %v, is neither a member nor a cosigner in the genesis document, and only ballots of those are official", own).Try(problem.ShowNetwork)
+		return nil, nil, problem.Refuse(problem.ClassDenied, "not-named", "define it on the node of a party; see who they are",
+			"this node, %v, is not a party in the genesis document, and only the ballots of parties are official", own).Try(problem.ShowNetwork)
 	}
 	if d == nil {
 		return nil, nil, problem.Refuse(problem.ClassUsage, "usage", "", "there is no draft")

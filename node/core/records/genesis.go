@@ -135,7 +135,7 @@ func (e *WrongGenesisError) Error() string {
 
 // Explain implements [problem.Explained].
 func (e *WrongGenesisError) Explain() *problem.Problem {
-	return problem.Because(problem.ClassBad, string(ledger.ReasonNetwork), "check the hash with whoever gave it to you; this is a different network, which may have different members")
+	return problem.Because(problem.ClassBad, string(ledger.ReasonNetwork), "check the hash with whoever gave it to you; this is a different network, which may have different parties")
 }
 
 // FetchedGenesisError reports that a peer sent an invalid genesis document.
