@@ -278,7 +278,7 @@ var errNotUnderstood = fmt.Errorf("%w: cannot parse its response; it may be a di
 
 // errOlderNode indicates a route that the node lacks, usually because it kept running through an upgrade.
 var errOlderNode = problem.New(problem.ClassFailure, "failure", "the running node is an older version of pyvnode, which cannot do this",
-	"stop it, and start this version; if pyvnode stop does not work, press Ctrl-C in its window, stop its service, or restart the computer")
+	"stop it, and start this version; if no command stops it, press Ctrl-C in its window, stop its service, or restart the computer")
 
 // maxLine is the maximum length of a stream line in bytes. An error may contain two entries as
 // JSON.
