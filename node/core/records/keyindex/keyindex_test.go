@@ -241,6 +241,11 @@ func TestBusyNodeIndexesOnlyIfKeysAreLookedUp(t *testing.T) {
 				_, err := x.History(t.Context(), Key{}, Match{}, 1)
 				must(t, err)
 			}
+			indexedLogs := func() int {
+				x.busy <- struct{}{}
+				defer func() { <-x.busy }()
+				return len(x.indexed)
+			}
 			go x.Run(t.Context())
 			synctest.Wait()
 
@@ -248,14 +253,14 @@ func TestBusyNodeIndexesOnlyIfKeysAreLookedUp(t *testing.T) {
 			must(t, err)
 			time.Sleep(checkInterval)
 			synctest.Wait()
-			if indexed := len(x.indexed) > 0; indexed != lookedUp {
+			if indexed := indexedLogs() > 0; indexed != lookedUp {
 				t.Errorf("after a lookup: %v; the busy second is indexed: %v", lookedUp, indexed)
 			}
 
 			time.Sleep(checkInterval)
 			synctest.Wait()
-			if len(x.indexed) != 2 {
-				t.Errorf("after a quiet second, %d logs are indexed, want 2", len(x.indexed))
+			if n := indexedLogs(); n != 2 {
+				t.Errorf("after a quiet second, %d logs are indexed, want 2", n)
 			}
 		})
 	}
