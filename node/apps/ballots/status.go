@@ -575,7 +575,7 @@ func CheckCertificate(g *ledger.Genesis, file string) (*CheckedCertificate, erro
 }
 
 func badCertificate(file string, err error) error {
-	const hint = "do not rely on it; ask whoever gave it to you, and other parties, for theirs. " +
+	const hint = "do not rely on it; ask the parties for a new certificate. " +
 		"If it is for another network and the parties have changed, give handovers.json as the genesis document"
 	return problem.Refuse(problem.ClassBad, "bad-certificate", hint, "%s proves nothing: %v", file, err)
 }

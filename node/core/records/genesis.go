@@ -135,7 +135,8 @@ func (e *WrongGenesisError) Error() string {
 
 // Explain implements [problem.Explained].
 func (e *WrongGenesisError) Explain() *problem.Problem {
-	return problem.Because(problem.ClassBad, string(ledger.ReasonNetwork), "check the hash with whoever gave it to you; this is a different network, which may have different parties")
+	const hint = "this is a different network, and may have other parties; check the ID with the person who gave it to you"
+	return problem.Because(problem.ClassBad, string(ledger.ReasonNetwork), hint)
 }
 
 // FetchedGenesisError reports that a peer sent an invalid genesis document.
