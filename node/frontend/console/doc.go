@@ -83,6 +83,8 @@
 //	<div data-topic="status">{{template "status" .Status}}</div>
 //	</div>
 //
+// An update that changes a topic erases the fields in it, so give a form a topic of its own.
+//
 // Now is h.Feed.CurrentID(), taken before reading anything else so that no update is missed. The
 // topics and their templates' data are:
 //

@@ -4,6 +4,21 @@
 const policy = globalThis.trustedTypes?.createPolicy('node', { createHTML: (html) => html });
 export function fragment(into, html) {
   into.innerHTML = policy ? policy.createHTML(html) : html;
+  nameAuthor(into);
+}
+
+/**
+ * nameAuthor adds the field that the node writes into each form of a page: the user to whom it was shown. Updates lack
+ * it, because users share them. With it, a form that has not changed equals the one on the page.
+ * @param {Element} part
+ */
+function nameAuthor(part) {
+  const user = document.querySelector('main')?.dataset.user;
+  if (!user) return;
+
+  for (const form of part.querySelectorAll('form[method=post]')) {
+    form.prepend(Object.assign(document.createElement('input'), { type: 'hidden', name: 'login-author', value: user }));
+  }
 }
 
 // A login link has its code after a "#", which browsers send to nobody.
@@ -14,14 +29,6 @@ if (code && location.hash.length > 1) {
 }
 const typed = code?.closest('[data-hide-when-filled]');
 if (typed && code.value) typed.hidden = true; // nobody has to see it
-
-// The node writes into each form of a page to whom it was shown. Live updates are shared between users,
-// so a form that arrives in one gets the name here.
-const user = document.querySelector('main')?.dataset.user;
-document.addEventListener('submit', ({ target: form }) => {
-  if (!user || form.getAttribute('method') !== 'post' || form.querySelector('[name=login-author]')) return;
-  form.prepend(Object.assign(document.createElement('input'), { type: 'hidden', name: 'login-author', value: user }));
-}, true);
 
 // A page with unsent typing stays when the login ends. Its form then asks for the password.
 const edited = new Set();
@@ -90,16 +97,33 @@ async function renew(live) {
   follow(now);
 }
 
+/** @type {WeakMap<Element, string>} */
+const lastUpdates = new WeakMap();
+const refused = Boolean(document.querySelector('[data-refused]'));
+
+/**
+ * showState replaces the content of a live part. That erases its fields, so it does so only if the state has changed.
+ * @param {Element} part
+ * @param {string} html
+ */
+function showState(part, html) {
+  const last = lastUpdates.get(part);
+  lastUpdates.set(part, html);
+  if (html === last) return; // a stream repeats every part when it reconnects
+
+  // A refused form has the user's values and its errors, so it differs from the first update even without a change.
+  if (refused && last === undefined && part.querySelector('input:not([type=hidden]), select, textarea')) return;
+
+  const opened = [...part.querySelectorAll('details')].map((details) => details.open);
+  const now = part.cloneNode(false);
+  fragment(now, html);
+  now.querySelectorAll('details').forEach((details, i) => (details.open = opened[i] ?? details.open));
+  if (!now.isEqualNode(part)) part.replaceChildren(...now.childNodes);
+}
+
 function show(live, topic, html) {
   const into = live.querySelector(`[data-topic="${topic}"]`);
-  if (into && !rows.includes(topic)) {
-    const opened = [...into.querySelectorAll('details')].map((details) => details.open);
-    const now = into.cloneNode(false);
-    fragment(now, html);
-    now.querySelectorAll('details').forEach((details, i) => (details.open = opened[i] ?? details.open));
-    if (!now.isEqualNode(into)) into.replaceChildren(...now.childNodes); // otherwise it keeps what was typed
-    return;
-  }
+  if (into && !rows.includes(topic)) return showState(into, html);
   const news = (into ?? live).cloneNode(false);
   fragment(news, html);
   if (!into) {
