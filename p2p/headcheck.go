@@ -116,7 +116,7 @@ func (s *headCheck) wait() {
 		s.why = DescribePause(s.pause) + ", and cannot tell whether another node has newer records"
 		return
 	}
-	s.why = fmt.Sprintf("waiting for %d of the members, cosigners or configured peers to report which entries of this node's log they hold; "+
+	s.why = fmt.Sprintf("waiting for %d of the parties or configured peers to report which entries of this node's log they hold; "+
 		"a peer that holds none of a non-empty log counts only as part of a majority", s.wanted)
 	if IsCopy(s.pause) {
 		s.why += ". This directory was " + s.pause + `: only if no other node ever had the ledger, start it once with the setting "alone"`

@@ -78,7 +78,7 @@ func printInitialised(a *cli.App, g *ledger.Genesis, own ledger.Origin) error {
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, out)
 	}
-	writers := problem.Plural(len(g.Members), "member", "members")
+	writers := problem.Plural(len(g.Members), "party", "parties")
 	switch {
 	case g.Open:
 		writers = "everyone"

@@ -52,7 +52,7 @@ func joinNetwork(a *cli.App, cmd *cobra.Command, j joinFlags) error {
 		return err
 	}
 	if j.from != "" && j.trust.Peer {
-		a.Talk("Only the node at %s says that this is the network. Compare the hash with other members, by phone for example.", j.from)
+		a.Talk("Only the node at %s says that this is the network. Compare the hash with other parties, by phone for example.", j.from)
 	}
 	return printInitialised(a, g, own)
 }

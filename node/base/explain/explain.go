@@ -305,7 +305,7 @@ func explainDamage(name string) *problem.Problem {
 	p := problem.Because(problem.ClassBad, "damaged-file", "restore an intact copy")
 	switch name {
 	case store.GenesisFile:
-		p.Hint = "restore it exactly as it was, from another member or a backup; the ledger has a copy of it, too"
+		p.Hint = "restore it exactly as it was, from another party or a backup; the ledger has a copy of it, too"
 		return p.Try(problem.SaveGenesis)
 	case store.WatermarkFile, store.AcknowledgedFile:
 		p.Hint = "if there is no newer copy of this directory, and an audit finds nothing else, move the file away; a new one is made"
