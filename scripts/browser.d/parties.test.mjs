@@ -54,6 +54,7 @@ test("a newcomer answers an invitation, and is added", async () => {
   await press(ours, "Create an invitation");
   const invitation = await ours.getByLabel("Invitation for Oak Party").inputValue();
   await looked(ours, "parties-invited");
+  await ours.getByLabel("Name of the organisation").fill("Ash");
 
   await theirs.getByRole("link", { name: "Join by invitation" }).click();
   await theirs.getByLabel("Paste the invitation here").fill(invitation);
@@ -63,7 +64,13 @@ test("a newcomer answers an invitation, and is added", async () => {
   await theirs.getByText("You have answered the invitation").waitFor();
   await looked(theirs, "parties-answered");
 
-  await ours.getByLabel("Add Oak Party").waitFor();
+  await ours.getByLabel("Add Oak Party").uncheck();
+  assert.equal(await ours.getByLabel("Name of the organisation").inputValue(), "Ash"); // the answer has updated the page
+  await press(ours, "Review the change");
+  await ours.getByText("The proposal changes nothing").waitFor();
+  assert.equal(await ours.getByLabel("Add Oak Party").isChecked(), false);
+
+  await ours.getByLabel("Add Oak Party").check();
   await ours.getByLabel("Name of your organisation").fill(office.name);
   await ours.getByText("Roles in the book").click();
   await ours.getByRole("group", { name: "Trustees" }).getByLabel("Oak Party").check();

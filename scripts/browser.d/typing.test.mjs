@@ -47,63 +47,77 @@ async function updated() {
   await page.getByText(note).waitFor();
 }
 
-// refuseFigures sends a mistyped figure, and waits until the page with the error has had an update.
-async function refuseFigures() {
-  expectFailures(/^422 POST .*\/chair$/);
+// delayed loads the page, and holds back its updates until the steps are done.
+async function delayed(steps) {
+  let release;
+  const done = new Promise((resolve) => (release = resolve));
+  await page.route("**/api/parts/**", (route) => done.then(() => route.continue()));
   await page.goto(address);
-  await updated();
 
+  await steps();
+  release();
+  await updated();
+}
+
+async function sendMistypedFigures() {
+  expectFailures(/^422 POST .*\/chair$/);
   await field("Yes").fill("1");
   await field("No").fill("O");
   await press("Review the figures");
   await page.getByRole("alert").waitFor();
-  await updated();
+}
+
+async function moveOn(item) {
+  await meeting("stop");
+  await meeting("open", item, "--by", "hands");
 }
 
 test("a figure that is typed before the first update stays", async () => {
-  let release;
-  const typed = new Promise((resolve) => (release = resolve));
-  await page.route("**/api/parts/**/chair", (route) => typed.then(() => route.continue()));
-  await page.goto(address);
+  await delayed(() => field("Yes").fill("1"));
+  await page.keyboard.type("2");
 
-  await field("Yes").fill("1");
-  release();
-  await updated();
-
-  assert.equal(await field("Yes").inputValue(), "1");
-  assert.equal(await field("Yes").and(page.locator(":focus")).count(), 1);
+  assert.equal(await field("Yes").inputValue(), "12");
 });
 
 test("a refused form keeps its figures and its error", async () => {
-  await refuseFigures();
+  await delayed(sendMistypedFigures);
 
   assert.equal(await field("Yes").inputValue(), "1");
   assert.equal(await page.locator("[aria-invalid=true]").inputValue(), "O");
   await looked(page, "chair-refused");
 });
 
-test("it keeps them when the stream reconnects and repeats every part", async () => {
-  const once = async (route) => {
-    const answer = await route.fetch({ headers: { ...(await route.request().allHeaders()), accept: "application/json" } });
-    await route.fulfill({ contentType: "text/event-stream", body: `retry: 200\ndata: ${JSON.stringify(await answer.json())}\n\n` });
-  };
-  await page.route("**/api/parts/**/chair", once);
-  await refuseFigures();
-  await updated();
-  await page.unrouteAll({ behavior: "ignoreErrors" });
+test("an amendment keeps its text and the cursor when the agenda changes", async () => {
+  const wording = page.getByLabel("How would the motion read");
+  await delayed(async () => {
+    await page.getByText("Someone has moved an amendment").click();
+    await wording.fill("Patch.");
+    await page.keyboard.press("ArrowLeft");
+    await meeting("add", "--title", "A new gate", "--motion");
+  });
+  await page.keyboard.type(" the roof");
 
-  assert.equal(await field("Yes").inputValue(), "1");
+  assert.equal(await wording.inputValue(), "Patch the roof.");
+  assert.equal(await page.locator("option", { hasText: "A new gate" }).count(), 1);
 });
 
-test("the next item gets an empty form, which names its author", async () => {
-  await refuseFigures();
-
-  await meeting("stop");
-  await meeting("open", "2", "--by", "hands");
-  await updated();
-
+test("the next item replaces a refused form with an empty one, which names its author", async () => {
+  await delayed(async () => {
+    await sendMistypedFigures();
+    await moveOn("2");
+  });
   assert.equal(await field("Yes").inputValue(), "");
+
   const sent = page.waitForRequest((request) => request.method() === "POST");
   await press("Review the figures");
   assert.deepEqual(new URLSearchParams((await sent).postData()).getAll("login-author"), ["sam"]);
+  await page.getByRole("button", { name: "Record the figures" }).waitFor();
+});
+
+test("figures from an outdated page do not appear in the next item's form", async () => {
+  await delayed(async () => {
+    await moveOn("1");
+    await sendMistypedFigures();
+    assert.equal(await field("Yes").inputValue(), "");
+  });
 });

@@ -83,7 +83,8 @@
 //	<div data-topic="status">{{template "status" .Status}}</div>
 //	</div>
 //
-// An update that changes a topic erases the fields in it, so give a form a topic of its own.
+// A form in which the user has typed survives updates, as long as its fields, buttons and hidden
+// values stay the same. Give a refused form the attribute data-filled, so that it survives too.
 //
 // Now is h.Feed.CurrentID(), taken before reading anything else so that no update is missed. The
 // topics and their templates' data are:

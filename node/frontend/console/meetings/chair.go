@@ -87,7 +87,7 @@ func (h *Handlers) showChair(x *web.Exchange) error {
 }
 
 // followChair has separate topics for the parts with forms, so that a new vote or arrival does not
-// erase what the chair is typing.
+// interrupt the chair's typing.
 func (h *Handlers) followChair(x *web.Exchange) error {
 	read := func(x *web.Exchange) (any, error) { return h.readChairPage(x) }
 	return h.FollowParts(x, "chair", read, "alerts", "done", "item", "voted", "buttons", "motions", "side")
@@ -117,6 +117,15 @@ func (d *chairData) IsMotion() bool {
 // Amended returns the motion that the current item amends, or nil.
 func (d *chairData) Amended() *ballots.AgendaItem { return findItem(d.Meeting, d.Now.Amends) }
 
+// ItemForm returns the refused form if it was for the current item, and otherwise an empty one. A page
+// that is out of date can send a form for another item.
+func (d *chairData) ItemForm() *web.Form {
+	if d.Form.Value("item") != d.Now.ID {
+		return web.NewForm()
+	}
+	return d.Form
+}
+
 // wordingForm is the data of the part "amended-wording".
 type wordingForm struct {
 	Text, Amount string
@@ -126,7 +135,7 @@ type wordingForm struct {
 // WordingForm returns the fields for an action that rewords a motion, with anything typed before an error.
 func (d *chairData) WordingForm(action string, motion *ballots.AgendaItem) wordingForm {
 	f := wordingForm{Text: motion.Draft.Wording(0), Limit: motion.Draft.Questions[0].Amount}
-	if d.Form.Value("action") == action {
+	if d.ItemForm().Has("action", action) {
 		f.Text, f.Amount = d.Form.Value("text"), d.Form.Value("amount")
 	}
 	return f

@@ -39,6 +39,8 @@ type partiesData struct {
 	Nearby  string // key of a warning, if not everybody can reach this node
 	Books   []books.ListedBook
 	Holders []string // the parties that could hold a role in a book
+
+	PlanRefused bool // Form is the form that proposes a change
 }
 
 // partyGuest is an invitation for a new key.
@@ -116,6 +118,7 @@ func (h *Handlers) backToParties(x *web.Exchange, failed error) error {
 	}
 	d.Form = x.TypedForm()
 	d.Form.FailWith("", failed)
+	d.PlanRefused = x.URL.Path == "/parties/propose"
 	return x.ShowPageAs(d.Form.Status(), "parties", d)
 }
 

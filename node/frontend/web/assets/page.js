@@ -97,28 +97,53 @@ async function renew(live) {
   follow(now);
 }
 
-/** @type {WeakMap<Element, string>} */
-const lastUpdates = new WeakMap();
-const refused = Boolean(document.querySelector('[data-refused]'));
+/**
+ * isFilledIn reports whether a form holds the user's input. The node marks a refused form with data-filled.
+ * @param {HTMLFormElement} form
+ */
+const isFilledIn = (form) => form.hasAttribute('data-filled') || [...edited].some((field) => field.form === form);
 
 /**
- * showState replaces the content of a live part. That erases its fields, so it does so only if the state has changed.
+ * formKey identifies what a form does: its address, buttons and fields, but not what the user can enter. Hidden
+ * fields name its subject, so the figures of one agenda item are never kept for another.
+ * @param {HTMLFormElement} form
+ */
+function formKey(form) {
+  const controls = [...form.querySelectorAll('input, select, textarea, button')].map(({ type, name, value, textContent }) => {
+    if (type === 'submit') return [name, value, textContent];
+    return ['hidden', 'checkbox', 'radio'].includes(type) ? [name, value] : [name];
+  });
+  return JSON.stringify([form.getAttribute('action'), controls]);
+}
+
+/**
+ * showState replaces the content of a live part. A form that is filled in stays, if the new content has it too.
  * @param {Element} part
  * @param {string} html
  */
 function showState(part, html) {
-  const last = lastUpdates.get(part);
-  lastUpdates.set(part, html);
-  if (html === last) return; // a stream repeats every part when it reconnects
-
-  // A refused form has the user's values and its errors, so it differs from the first update even without a change.
-  if (refused && last === undefined && part.querySelector('input:not([type=hidden]), select, textarea')) return;
-
   const opened = [...part.querySelectorAll('details')].map((details) => details.open);
   const now = part.cloneNode(false);
   fragment(now, html);
   now.querySelectorAll('details').forEach((details, i) => (details.open = opened[i] ?? details.open));
-  if (!now.isEqualNode(part)) part.replaceChildren(...now.childNodes);
+
+  // Copies stand in for the kept forms, so that the page is not touched unless something else has changed.
+  const blanks = new Map([...now.querySelectorAll('form')].map((form) => [formKey(form), form]));
+  const kept = [];
+  for (const form of [...part.querySelectorAll('form')].filter(isFilledIn)) {
+    const blank = blanks.get(formKey(form));
+    if (!blank) continue;
+    const copy = form.cloneNode(true);
+    blank.replaceWith(copy);
+    copy.closest('details')?.toggleAttribute('open', Boolean(form.closest('details[open]')));
+    kept.push({ form, copy });
+  }
+  if (now.isEqualNode(part)) return;
+
+  const focused = document.activeElement;
+  for (const { form, copy } of kept) copy.replaceWith(form);
+  part.replaceChildren(...now.childNodes);
+  if (part.contains(focused)) focused.focus({ preventScroll: true });
 }
 
 function show(live, topic, html) {
