@@ -1,4 +1,4 @@
-// Live updates must not erase a form that somebody is filling in.
+// Live updates must remove what is out of date, but not a form that somebody is filling in.
 import assert from "node:assert/strict";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -120,4 +120,18 @@ test("figures from an outdated page do not appear in the next item's form", asyn
     await sendMistypedFigures();
     assert.equal(await field("Yes").inputValue(), "");
   });
+});
+
+test("a part that becomes empty before the first update is cleared", async () => {
+  const turnout = page.getByRole("status").getByText("have voted");
+  await meeting("stop");
+  await meeting("open", "2");
+  await turnout.waitFor();
+
+  await delayed(async () => {
+    await turnout.waitFor();
+    await meeting("stop");
+  });
+
+  assert.equal(await turnout.count(), 0);
 });

@@ -34,7 +34,9 @@ func (s *Site) FollowParts(x *web.Exchange, page string, read func(*web.Exchange
 			if err := s.RenderPart(&out, x.Language, page, t, data); err != nil {
 				return nil, err
 			}
-			if out.String() != said[t] {
+
+			// The first update includes empty parts, which may have had content when the page was rendered.
+			if last, sent := said[t]; !sent || out.String() != last {
 				said[t], n.HTML[t] = out.String(), out.String()
 			}
 		}
