@@ -25,9 +25,11 @@ step() {
     } 9>"$step_logs/lock"
 }
 
-# excerpt LOG prints the end of a log, and the accesses of its first data race, which are usually far above the end.
+# excerpt LOG prints the end of a log, its first failed test, and the accesses of its first data race. The last two are
+# usually far above the end.
 excerpt() {
     tail -n 40 "$1"
+    grep -a -m 1 -A 25 -E '^ *(✖|--- FAIL:) ' "$1" || true
     grep -a -m 2 -A 8 -iE '^(previous )?(read|write) at 0x' "$1" || true
 }
 
