@@ -110,7 +110,11 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
       network = await setUp(chair);
       [office] = network.nodes;
     });
-    after(() => network?.end());
+    after(async () => {
+      // Pages that stayed open would keep polling ports that another node may get.
+      for (const context of browser.contexts()) await context.close();
+      await network?.end();
+    });
 
     /** step is a test that builds on the ones before it. If it fails, the others fail at once. */
     let failed;
