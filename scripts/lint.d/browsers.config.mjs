@@ -30,6 +30,7 @@ const newer = [esx.configs['flat/restrict-to-es2021'], esx.configs['flat/restric
 const syntax = {
   'NewExpression[callee.name=/^(Shared)?Worker$/]': 'module workers need Safari 15 and Firefox 114: use worker.js, which has a fallback',
   'Property[key.name=/^(dateStyle|timeStyle)$/]': 'dateStyle and timeStyle need Safari 14.1: list the fields',
+  ImportExpression: 'import() fails while the node is offline, and after an upgrade: use a static import',
 };
 
 /**

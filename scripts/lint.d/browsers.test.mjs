@@ -10,7 +10,7 @@ const problems = async (text, filePath) => (await eslint.lintText(text, { filePa
 const tooNew = {
   'new.js': [
     '/(?<=a)b/.test("ab");', 'new RegExp("(?<!a)b");', '/a/v;', '/a/d;',
-    'await fetch("/");', 'class A { static b = 1; }', 'class A { #b() {} }', 'class A { static {} }',
+    'await fetch("/");', 'import("./a.js");', 'class A { static b = 1; }', 'class A { #b() {} }', 'class A { static {} }',
     'export const f = (a) => a.at(-1);', 'export const f = (a) => a?.findLast(Boolean);', 'export const f = (a) => a.toSorted();',
     'Object.hasOwn({}, "a");', 'structuredClone({});', 'new BigInt64Array(1);', 'export const f = (view) => view.getBigUint64(0);',
     'export const f = (form) => form.requestSubmit();', 'export const f = (dialog) => dialog.showModal();', 'AbortSignal.timeout(1);',

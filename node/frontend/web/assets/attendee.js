@@ -1,11 +1,11 @@
 // A member at a meeting: their cards, checking in, and following the current item. The voting page (cast.js) takes
 // each vote. On a shared device there is one card, and it is forgotten after its vote.
-import { Refused } from './ballotbox.js';
 import { nextNumber, signed } from './card.js';
 import { readBallot } from './definition.js';
 import { bdi, element } from './elements.js';
 import { followHall } from './hall.js';
 import { fragment } from './page.js';
+import { Refused } from './refused.js';
 import { showTracker } from './tracker.js';
 import { keepCards } from './wallet.js';
 import { say } from './words.js';

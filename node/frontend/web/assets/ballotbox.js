@@ -1,5 +1,7 @@
 // The voting page's requests. They carry a card's public key and signed statements, never its code.
 import { cardKey, isForNetwork } from './card.js';
+import { paperWithPass } from './pass.js';
+import { Refused } from './refused.js';
 
 /** @typedef {{ballot: string, amends?: string[], status: string, counted?: boolean}} ListedBallot */
 /** @typedef {{verdict: string, html: string}} Outcome */
@@ -8,9 +10,6 @@ import { cardKey, isForNetwork } from './card.js';
 const timeout = 60_000; // ms; a node answers within 40 seconds
 const pollInterval = 3000; // ms
 const maxEnded = 8; // ended ballots in which a typed code is looked up
-
-/** Refused is a refusal by the node or by this page. Its message is the key of a text. */
-export class Refused extends Error {}
 
 export class BallotBox {
   /**
@@ -70,7 +69,7 @@ export class BallotBox {
    */
   async paper(ballot, card) {
     const path = `cards/${ballot}/${card}`;
-    return this.login ? (await import('./pass.js')).paperWithPass(this, path, card) : this.request(path);
+    return this.login ? paperWithPass(this, path, card) : this.request(path);
   }
 
   /**

@@ -1,7 +1,7 @@
 // The voting page: from the ballot to the result. The card's code and the keys derived from it stay in the browser, and so do
 // the choices of a secret ballot.
 import { Attendee } from './attendee.js';
-import { BallotBox, Refused } from './ballotbox.js';
+import { BallotBox } from './ballotbox.js';
 import { CardError, eventID, nextNumber, parseCard, signed, signedText } from './card.js';
 import { fact } from './components.js';
 import { readBallot } from './definition.js';
@@ -9,6 +9,7 @@ import { bdi, code, element, seen, when } from './elements.js';
 import { hasClosed, isOutdated, partsOf, voteItems, votesOf } from './mycard.js';
 import { fragment } from './page.js';
 import { choicesIn, chosenText, questionOf, summaryOf } from './questions.js';
+import { Refused } from './refused.js';
 import { clearItself, nextVoter } from './tablet.js';
 import { showTracker } from './tracker.js';
 import { keepCards, keptCards } from './wallet.js';

@@ -1,7 +1,7 @@
 // Logs in to a private network. The node gets a signature, never the card's code or the member link.
-import { Refused } from './ballotbox.js';
 import { hex, utf8 } from './bytes.js';
 import { sign } from './noble.js';
+import { Refused } from './refused.js';
 
 /**
  * logIn returns a pass. It throws Refused if the node does not accept the keys.

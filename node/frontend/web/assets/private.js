@@ -1,7 +1,8 @@
 // Opens a page for members with a card or the member link, which is typed or follows the # of the address.
-import { BallotBox, Refused } from './ballotbox.js';
+import { BallotBox } from './ballotbox.js';
 import { CardError, cardKey, parseCard } from './card.js';
 import { logIn } from './pass.js';
+import { Refused } from './refused.js';
 import { say } from './words.js';
 
 const form = /** @type {HTMLFormElement} */ (document.querySelector('[data-login]'));

@@ -30,8 +30,12 @@ const sum = (numbers) => numbers.reduce((a, b) => a + b, 0n);
 const number = (bytes) => BigInt(`0x${hex(bytes)}`); // the most significant byte first
 const digits = (n, bytes) => n.toString(16).padStart(2 * bytes, '0');
 const reversed = (digits) => hex(unhex(digits).reverse());
-const generator = tableOf(Point.BASE);
 const neutral = Point.ZERO.toHex().match(/../g).reverse().join('');
+
+// generator returns the table of the base point. It is built on first use, because a page loads this
+// module only in case its worker fails.
+let generatorTable;
+const generator = () => (generatorTable ??= tableOf(Point.BASE));
 
 // fits reports whether a list has an item for each of others, and each fits.
 const fits = (list, others, fit) => Array.isArray(list) && list.length === others.length && others.every((other, i) => fit(other, list[i]));
@@ -129,7 +133,7 @@ export function encryptWith(election, seed, chosen, random) {
   const draw = () => number(random.next().value.reverse()) % order;
   const plain = plainOf(election.questions, chosen);
   const secret = cardSecret(seed);
-  const [credential] = written([sumOf([generator, secret])]);
+  const [credential] = written([sumOf([generator(), secret])]);
   const scalars = [];
   const answers = election.questions.map((question, i) => {
     const r = plain[i].map(draw);
@@ -139,7 +143,7 @@ export function encryptWith(election, seed, chosen, random) {
     return { choices, individual_proofs: proofs.slice(0, -2), overall_proof: proofs[proofs.length - 2], blank_proof: proofs[proofs.length - 1] };
   });
   const w = draw();
-  const challenge = signatureChallenge(ballotHash(election, credential, answers), sumOf([generator, w]));
+  const challenge = signatureChallenge(ballotHash(election, credential, answers), sumOf([generator(), w]));
   const proof = { challenge, response: modulo(w - secret * challenge) };
   return {
     card: reversed(credential),
@@ -169,7 +173,7 @@ function cardSecret(seed) {
 
 // ciphertexts encrypts numbers, each 0 or 1.
 function ciphertexts({ keyTable }, plain, r) {
-  const texts = written(plain.flatMap((m, i) => [sumOf([generator, r[i]]), sumOf([keyTable, r[i]], [generator.slice(0, 1), BigInt(m)])]));
+  const texts = written(plain.flatMap((m, i) => [sumOf([generator(), r[i]]), sumOf([keyTable, r[i]], [generator().slice(0, 1), BigInt(m)])]));
   return plain.map(() => ({ alpha: texts.shift(), beta: texts.shift() }));
 }
 
@@ -197,8 +201,8 @@ const challengeOf = (prefix, commitments) => number(sha256(utf8(prefix + commitm
 function challengesOf({ keyTable }, all, proofs) {
   const commit = ({ r, excess }, { challenge, response }) => {
     const exponent = modulo(challenge * r + response);
-    const more = excess === 0 ? [] : [[generator, modulo(BigInt(excess) * challenge)]];
-    return [sumOf([generator, exponent]), sumOf([keyTable, exponent], ...more)];
+    const more = excess === 0 ? [] : [[generator(), modulo(BigInt(excess) * challenge)]];
+    return [sumOf([generator(), exponent]), sumOf([keyTable, exponent], ...more)];
   };
   const texts = written(all.flatMap(({ claims }, i) => claims.flatMap((claim, at) => commit(claim, proofs[i][at]))));
   return all.map(({ prefix, claims }) => challengeOf(prefix, texts.splice(0, 2 * claims.length)));
@@ -267,7 +271,7 @@ export function checkOpening(election, { card, sealed, opening }) {
     if (!hold(election, all, [...individual, overall, blank])) throw wrong(`question ${i + 1}: a proof does not hold, so the vote would not count`);
   });
   const key = member(credential, 'device', 'the key of the card');
-  const commitment = sumOf([generator, proof.response], [tableOf(key), proof.challenge]);
+  const commitment = sumOf([generator(), proof.response], [tableOf(key), proof.challenge]);
   if (signatureChallenge(ballotHash(election, credential, answers), commitment) !== proof.challenge) throw wrong('the signature does not hold, so the vote would not count');
   return trackerOf(election, credential, answers, proof);
 }

@@ -1,4 +1,7 @@
-// Has sealer.js work beside the page.
+// Runs sealer.js in a worker. If the browser has no module workers, or the worker cannot be loaded,
+// the page does the work itself and freezes for a moment.
+import { answer as inPage } from './sealer.js';
+
 const address = new URL('./sealer.js', import.meta.url).href;
 const policy = globalThis.trustedTypes?.createPolicy('worker', { createScriptURL: (url) => url });
 
@@ -34,9 +37,7 @@ export class Sealer {
 
   // end forgets all that was encrypted.
   end() {
-    this.worker?.terminate();
+    if (this.worker) this.worker.terminate();
+    else inPage(['forget']);
   }
 }
-
-// inPage is for browsers whose workers cannot be modules: the page freezes for a moment.
-const inPage = async (task) => (await import(address)).answer(task);
