@@ -8,7 +8,7 @@ import { login, looked, open, visitor } from "./browser.mjs";
 import { expectFailures } from "./failures.mjs";
 import { Node, user } from "./nodes.mjs";
 
-let home, node, browser, page, address;
+let home, node, browser, page, address, sam;
 
 const meeting = (step, ...args) => node.json("meeting", step, "AGM", ...args);
 const press = (name) => page.getByRole("button", { name, exact: true }).click();
@@ -30,7 +30,8 @@ before(async () => {
 
   browser = await open();
   page = await visitor(browser);
-  await login(page, node, await user(node, "sam", "officer"));
+  sam = await user(node, "sam", "officer");
+  await login(page, node, sam);
 });
 after(async () => {
   await browser?.close();
@@ -134,4 +135,23 @@ test("a part that becomes empty before the first update is cleared", async () =>
   });
 
   assert.equal(await turnout.count(), 0);
+});
+
+test("a page whose login has ended says so, and catches up after a login in another tab", async () => {
+  expectFailures(/^401 GET \/api\/parts\//);
+  const note = page.locator("details", { hasText: "Add a note to the minutes" });
+  await note.locator("summary").click();
+  await note.getByRole("textbox").fill("Unsent.");
+
+  const tab = await page.context().newPage();
+  await tab.goto(address);
+  await tab.getByRole("button", { name: "Log out" }).click();
+  const warning = page.getByRole("alert").getByText("This page has stopped updating");
+  await warning.waitFor();
+  await looked(page, "chair-stale");
+
+  await login(tab, node, sam);
+  await updated();
+  assert.equal(await warning.count(), 0);
+  assert.equal(await note.getByRole("textbox").inputValue(), "Unsent.");
 });

@@ -43,6 +43,25 @@ const rowsShown = 100; // of a topic
 const rows = ['records', 'log', 'replicator'];
 const patience = 5000; // ms, before the node is asked again
 
+const staleNote = document.querySelector('template[data-stale]')?.content.firstElementChild;
+let staleTimer;
+
+/**
+ * setStale shows or removes the warning that the page has stopped updating. A short interruption shows nothing.
+ * @param {boolean} stale
+ */
+function setStale(stale) {
+  if (!staleNote) return;
+  if (stale) {
+    staleTimer ??= setTimeout(() => document.querySelector('main').prepend(staleNote), patience);
+    return;
+  }
+
+  clearTimeout(staleTimer);
+  staleTimer = undefined;
+  staleNote.remove();
+}
+
 function follow(live) {
   const url = new URL(live.dataset.live, location);
   const source = new EventSource(url);
@@ -65,12 +84,15 @@ function follow(live) {
     if (over) return;
     const answer = await fetch(url, { headers: { Accept: 'application/json' } }).catch(() => null);
     if (answer?.status === 401 && !hasTyping()) return location.reload(); // logged out
+    setStale(!answer || answer.status === 401 || answer.status >= 500);
     if (answer?.ok) take({ data: await answer.text() });
     setTimeout(poll, patience);
   };
+  source.onopen = () => setStale(false);
   source.onmessage = take;
   source.addEventListener('resync', take);
   source.onerror = () => {
+    setStale(true);
     if (source.readyState === EventSource.CLOSED) poll(); // the node has no more streams, or is away
   };
   const button = live.querySelector('[data-pause]');
@@ -90,6 +112,7 @@ async function renew(live) {
   const page = document.createElement('template');
   if (answer?.ok) fragment(page, await answer.text());
   const now = page.content.querySelector('[data-live]');
+  setStale(!now);
   if (!now) return setTimeout(renew, patience, live);
   const focused = live.contains(document.activeElement);
   live.replaceWith(now);
