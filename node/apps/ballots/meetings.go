@@ -83,6 +83,9 @@ type MeetingState struct {
 	Next       *UpcomingItem `json:"next"`   // known at the office only
 	Item       *ItemState    `json:"item"`   // the latest valid item whose opening is backed
 	Result     *Tally        `json:"result"` // of the latest counted item, without Bytes
+	// Stopped lists the ballots of the items that were abandoned without a count. An item that is
+	// opened again has a new ballot.
+	Stopped []record.ContentID `json:"stopped,omitempty"`
 
 	arrivals [256]byte // see Arrivals
 }

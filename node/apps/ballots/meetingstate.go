@@ -165,6 +165,11 @@ func (o *Office) stateOf(ctx context.Context, m *sitting) (*MeetingState, error)
 	if next := m.next(); next != nil {
 		s.Next = &UpcomingItem{Number: next.Number, Title: next.Draft.Title, Position: m.agenda.index(next.ID) + 1, Of: len(m.rows)}
 	}
+	for _, item := range m.items {
+		if item.Stopped {
+			s.Stopped = append(s.Stopped, item.Definition.ID)
+		}
+	}
 	for i := len(m.items) - 1; i >= 0 && s.Result == nil; i-- {
 		c, err := o.countItem(ctx, &m.items[i])
 		if err == nil && s.Item == nil && c.phase != ItemInvalid {

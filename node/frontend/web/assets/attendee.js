@@ -19,6 +19,7 @@ import { say } from './words.js';
  * @property {Found['keys']} keys
  * @property {any} membership its paper in the meeting
  * @property {number} last the number of its newest check-in or departure
+ * @property {boolean} [delivered] whether the node has accepted a check-in or departure from this page
  * @property {boolean} [wanted] the presence that it has signed, until the organiser records it
  * @property {string} [item] the item in which it was last looked up
  * @property {any} [paper] its paper in that item, if it is on the roll
@@ -36,6 +37,7 @@ import { say } from './words.js';
  * @property {(selector: string, content: () => (Node | string)[]) => void} fill
  * @property {(button: HTMLButtonElement | undefined, what: () => Promise<unknown>) => Promise<void>} attempt
  * @property {(found: Found) => Promise<void>} showItem shows an item's questions
+ * @property {() => void} resend sends a vote again if it may not have arrived
  * @property {() => boolean} abandon ends the vote in progress, and reports whether it is lost
  * @property {() => void} forget drops the keys of the last vote
  */
@@ -63,6 +65,8 @@ export class Attendee {
     this.hall = undefined;
     /** @type {{card: Card, item: string, title: string} | undefined} the vote in progress */
     this.voting = undefined;
+    /** @type {{item: string, title: string} | undefined} the last vote that the page has reported as received */
+    this.received = undefined;
     this.meeting = '';
     this.forgottenPresent = false; // whether the card that a shared device forgot was checked in
     this.state = '';
@@ -122,7 +126,9 @@ export class Attendee {
     this.page.fill('[data-changes]', () => (changes ? [changes.cloneNode(true)] : []));
     this.part('[data-changes]').hidden = !changes;
     this.hall = hall;
+    this.page.resend();
     if (this.voting && this.voting.item !== hall.open) this.interrupt();
+    this.retractIfStopped();
     if (this.shared && before.open !== hall.open) this.forget(); // whoever scanned the card may have gone
     if (hall.status === 'closed' && !this.shared) keepCards([]);
     if (before.status === 'open' && hall.status !== 'open' && this.page.step() === 'done') this.wait();
@@ -162,8 +168,23 @@ export class Attendee {
   async missed(title, item, key) {
     this.alert(() => say('item-closed', { title }));
     const paper = await this.box.paper(item, key).catch(() => undefined);
-    if (newestOf(paper)?.action === 'cast') this.alert(() => [...say('item-closed', { title }), ' ', ...say('earlier-counts')]);
-    else if (paper) this.notCounted(title);
+    if (newestOf(paper)?.action === 'cast') {
+      this.alert(() => [...say('item-closed', { title }), ' ', ...say('earlier-counts')]);
+      this.received = { item, title };
+      this.retractIfStopped();
+    } else if (paper) {
+      this.notCounted(title);
+    }
+  }
+
+  /** retractIfStopped replaces the receipt of the last vote with a warning if the chair has stopped its item. */
+  retractIfStopped() {
+    if (!this.received || !this.hall?.stopped?.includes(this.received.item)) return;
+
+    const { title } = this.received;
+    this.received = undefined;
+    this.alert(() => say('discarded', { title }));
+    if (this.page.step() === 'done') this.wait();
   }
 
   /**
@@ -224,7 +245,7 @@ export class Attendee {
       card.membership = await this.box.paper(card.printed, card.keys.card);
       if (card.wanted === Boolean(card.membership.present)) card.wanted = undefined;
     }
-    if (this.shared && card.last > 0 && card.wanted === undefined && open === undefined) this.forget(); // nothing to vote on
+    if (this.shared && card.delivered && card.wanted === undefined && open === undefined) this.forget(); // nothing to vote on
     if (card.wanted !== undefined || (offRoll() && card.membership.present && !card.membership.ended)) this.recheck(soon);
   }
 
@@ -281,13 +302,17 @@ export class Attendee {
    * @param {string} key the card's public key
    * @param {{ballot: string, action: string}} statement
    * @param {string | undefined} tracker
+   * @param {string} title of the item
    */
-  sent(key, { ballot, action }, tracker) {
+  sent(key, { ballot, action }, tracker, title) {
     const card = this.cards.find(({ keys, item }) => keys.card === key && item === ballot);
     if (card && action !== 'challenge') Object.assign(card, { voted: action === 'cast', tracker });
     this.voting = undefined;
     this.part('[data-missed]').hidden = true;
     if (this.shared) this.forget();
+
+    if (action === 'cast') this.received = { item: ballot, title };
+    this.retractIfStopped(); // the news of a stop can overtake the receipt
     this.render();
   }
 
@@ -312,6 +337,7 @@ export class Attendee {
       const choices = present && !this.shared ? { attendance: ['present'] } : {};
       const statement = { network: this.box.network, ballot: id, reg: membership.reg, n: card.last, action: present ? 'cast' : 'uncast', choices };
       await this.box.send(signed(statement, keys.seed), keys.card, 'recorded');
+      card.delivered = true;
       card.wanted = present;
     }
     if (!present) this.wait();
@@ -348,7 +374,9 @@ export class Attendee {
     const changed = state !== this.state;
     this.state = state;
     const selfService = state === 'present' && !this.hall?.door && this.cards.some(({ membership }) => !membership.proxy);
-    this.page.only('data-presence', state, selfService && 'may-leave', this.shared ? 'shared' : 'own', this.unvoted().length > 0 ? 'unvoted' : 'voted');
+    const needsCard = this.cards.length === 0 && this.hall?.open && this.hall.open !== this.received?.item;
+    this.page.only('data-presence', state, selfService && 'may-leave', needsCard && 'needs-card',
+      this.shared ? 'shared' : 'own', this.unvoted().length > 0 ? 'unvoted' : 'voted');
     const several = this.cards.length > 1;
     const rows = this.cards.filter((card) => several || this.canVote(card) || card.membership.ended === 'card-replaced');
     this.page.fill('[data-cards]', () => rows.map((card) => this.rowOf(card)));

@@ -187,7 +187,7 @@ async function join(shared) {
     if (found?.paper.ballot === arriving.found.paper.ballot && !found.paper.ended) cards.push({ code, found });
   }
   arriving = undefined;
-  attendee = new Attendee(root, box, { step: () => step, showStep: show, showItem: take, only, fill, attempt, abandon, forget }, shared);
+  attendee = new Attendee(root, box, { step: () => step, showStep: show, showItem: take, only, fill, attempt, resend, abandon, forget }, shared);
   show('loading');
   for (const { code, found } of cards) attendee.add(code, found);
   if (shared && !atDesk) clearWhenIdle();
@@ -206,10 +206,13 @@ async function addCard() {
   await attendee.add(other.code, found);
 }
 
-// abandon ends the vote in progress when its item has closed, and reports whether the vote is lost. If nobody knows
-// whether it arrived, sending it again finds out.
-function abandon() {
+// resend sends a vote again if it may not have arrived. After the close, that finds out whether it did.
+function resend() {
   if (step === 'failed' && unsent) send();
+}
+
+// abandon ends the vote in progress when its item has closed, and reports whether the vote is lost.
+function abandon() {
   if (!['choose', 'review', 'opened', 'wait'].includes(step)) return false;
   statement = undefined;
   unsent = false;
@@ -332,7 +335,7 @@ async function send() {
   try {
     sealer?.do('forget').catch(() => {}); // not awaited: a shared device may end the worker meanwhile
     if (confirm(await box.send(sent, keys.card, 'recorded')) === 'recorded') follow(sent);
-    attendee?.sent(keys.card, sent, tracker);
+    attendee?.sent(keys.card, sent, tracker, paper.definition.title);
   } catch (error) {
     fail(error);
     if (!unsent && error.message === 'closed') attendee?.missed(paper.definition.title, paper.ballot, keys.card);

@@ -7,6 +7,7 @@
  * @property {string} tag identifies this state
  * @property {'defined' | 'open' | 'closing' | 'closed'} status
  * @property {string} [open] the ID of the item that is taking votes
+ * @property {string[]} [stopped] the IDs of the items that were stopped without a count
  * @property {string} [pass] for the next poll in a private network
  * @property {number} present
  * @property {number} [absent]

@@ -82,6 +82,8 @@ type hallUpdate struct {
 	Door    bool              `json:"door,omitempty"`
 	HTML    string            `json:"html"`
 	Pass    string            `json:"pass,omitempty"` // for the next request, so that a relay can merge it
+	// Stopped lists all stopped items, because a phone may sleep until its item has been reopened.
+	Stopped []record.ContentID `json:"stopped,omitempty"`
 	// Only the view "door" has these. See [ballots.Arrivals].
 	Absent   int64  `json:"absent,omitempty"`
 	Arrivals []byte `json:"arrivals,omitempty"`
@@ -110,7 +112,14 @@ func (s *castingServer) sendHall(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	out := hallUpdate{Tag: data.Step, Phase: data.Phase, Present: data.Attendance.Present.Number, Door: data.Door, Pass: x.Scope}
+	out := hallUpdate{
+		Tag:     data.Step,
+		Phase:   data.Phase,
+		Present: data.Attendance.Present.Number,
+		Door:    data.Door,
+		Pass:    x.Scope,
+		Stopped: data.Stopped,
+	}
 	if item := data.Item; item != nil && item.Phase == ballots.ItemOpen && item.Definition.By == "" {
 		out.Open, out.Roll = &item.Ballot, item.Registered
 	}
