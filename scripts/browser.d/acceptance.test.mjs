@@ -4,8 +4,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
-import { pathToFileURL } from "node:url";
-import { looked, meter, open, picture, visitor } from "./browser.mjs";
+import { looked, meter, open, picture, visitor, welcome } from "./browser.mjs";
 import { freePort } from "./ca.mjs";
 import { startCaddy } from "./caddy.mjs";
 import { crowd } from "./crowd.mjs";
@@ -73,7 +72,7 @@ test("from the first start to an open vote with members and cards", async (t) =>
   const rows = names.map((name, i) => `${name},${101 + i},${i < emailed ? `member${i}@example.org` : ""}\n`);
   await writeFile(members, `Name,Number,Email\n${rows.join("")}`);
 
-  await page.goto(pathToFileURL(path.join(node.data, "setup.html")).href);
+  await welcome(page, node);
   await screen("Welcome");
   await picture(page, "welcome");
   await page.getByLabel("Your name").fill("sam");

@@ -53,6 +53,17 @@ export async function login(page, node, who) {
 }
 
 /**
+ * welcome opens the setup link of a node that was only started. The link redirects, so the form can appear before
+ * its script has filled in the setup code.
+ * @param {import("playwright-core").Page} page
+ * @param {{data: string}} node
+ */
+export async function welcome(page, node) {
+  await page.goto(pathToFileURL(path.join(node.data, "setup.html")).href);
+  await page.locator("[data-hide-when-filled][hidden]").waitFor({ state: "attached" });
+}
+
+/**
  * firstUser creates the first user of a node that was only started.
  * @param {import("playwright-core").Page} page
  * @param {{data: string}} node
@@ -60,7 +71,7 @@ export async function login(page, node, who) {
  * @param {string} password
  */
 export async function firstUser(page, node, name, password) {
-  await page.goto(pathToFileURL(path.join(node.data, "setup.html")).href);
+  await welcome(page, node);
   await page.getByLabel("Your name").fill(name);
   await page.getByLabel("Choose a password").fill(password);
   await page.getByLabel("look around").check();

@@ -3,8 +3,7 @@ import assert from "node:assert/strict";
 import { readdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { after, before, test } from "node:test";
-import { pathToFileURL } from "node:url";
-import { asMember, firstUser, login, open, plain, reauthenticate, visitor } from "./browser.mjs";
+import { asMember, firstUser, login, open, plain, reauthenticate, visitor, welcome } from "./browser.mjs";
 import { expectFailures, expectOutages } from "./failures.mjs";
 import { Node, found, until, user } from "./nodes.mjs";
 
@@ -147,7 +146,7 @@ test("no page of a node that is being set up is wider than a telephone", async (
   fresh = await new Node(network.home, long, "fresh").start();
   const page = await visitor(browser, telephone);
   const wrong = [];
-  await page.goto(pathToFileURL(path.join(fresh.data, "setup.html")).href);
+  await welcome(page, fresh);
   await page.getByLabel("Your name").fill(long.slice(0, 64));
   wrong.push(...(await fits(page)));
   await firstUser(page, fresh, long.slice(0, 64), passphrase);

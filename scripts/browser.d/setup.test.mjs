@@ -4,8 +4,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
-import { pathToFileURL } from "node:url";
-import { asMember, firstUser, looked, open, visitor } from "./browser.mjs";
+import { asMember, firstUser, looked, open, visitor, welcome } from "./browser.mjs";
 import { expectOutages } from "./failures.mjs";
 import { Node, until } from "./nodes.mjs";
 
@@ -40,7 +39,7 @@ async function administrator(node) {
 
 test("each gets an administrator, by the file in its data directory", async () => {
   const visit = await visitor(browser);
-  await visit.goto(pathToFileURL(path.join(nodes[0].data, "setup.html")).href);
+  await welcome(visit, nodes[0]);
   await visit.getByLabel("Your name").waitFor();
   await looked(visit, "welcome");
   await visit.leave();

@@ -4,8 +4,7 @@ import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
-import { pathToFileURL } from "node:url";
-import { asMember, looked, open, visitor } from "./browser.mjs";
+import { asMember, looked, open, visitor, welcome } from "./browser.mjs";
 import { expectFailures, expectOutages } from "./failures.mjs";
 import { Node } from "./nodes.mjs";
 import { choose, enter, send } from "./voting.mjs";
@@ -33,7 +32,7 @@ test("one laptop holds a secret ballot, and a lot settles its tie", async () => 
   const members = path.join(home, "members.csv");
   await writeFile(members, "Name\nErin Member\nFemi Member\n");
   page = await visitor(browser, { viewport: { width: 1280, height: 800 } });
-  await page.goto(pathToFileURL(path.join(node.data, "setup.html")).href);
+  await welcome(page, node);
   await page.getByLabel("Your name").fill("sam");
   await page.getByLabel("Choose a password").fill("correct horse battery");
   await press("Continue");
