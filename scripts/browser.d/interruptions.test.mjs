@@ -15,7 +15,7 @@ after(() => browser?.close());
 
 const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
 const heading = (page, name) => page.getByRole("heading", { name });
-const discarded = (page) => page.getByRole("alert").getByText("was stopped, so your vote does not count");
+const discarded = (page) => page.getByRole("alert").getByText("Votes cast before then do not count.");
 const drop = (route) => route.abort("connectionreset");
 
 // setUp starts a meeting with one secret motion and one member, who has not checked in.
@@ -79,15 +79,18 @@ test("a phone logs in and casts its first secret vote without loading another sc
   assert.equal((await meeting("status")).item.voted, 1);
 });
 
-test("an interrupted vote is sent when the connection returns", async (t) => {
+test("an interrupted vote waits for the member, and the page does not promise to catch up", async (t) => {
   const { page, meeting } = await setUpVote(t, "borrowed");
   const reconnect = await disconnect(page);
   await press(page, "Send my vote");
   await heading(page, "Your vote may not have arrived").waitFor();
+  await page.getByText("will catch up by itself").waitFor({ state: "hidden" });
 
-  await reconnect();
+  await Promise.all([page.waitForResponse(/\/api\/v1\/meetings\//), reconnect()]);
+  assert.equal((await meeting("status")).item.voted, 0);
+
+  await press(page, "Send my vote again");
   await received(page);
-
   assert.equal((await meeting("status")).item.voted, 1);
 });
 
@@ -140,4 +143,21 @@ test("a member who is changing a stopped vote is told to vote again", async (t) 
   await send(page);
   assert.equal(await discarded(page).count(), 0);
   assert.equal((await meeting("status")).item.voted, 1);
+});
+
+test("a reloaded phone still learns that its vote was stopped", async (t) => {
+  const { page, meeting } = await setUpVote(t, "own");
+  await send(page);
+  await page.reload();
+  await page.getByRole("button", { name: "Vote again" }).waitFor();
+
+  await meeting("stop");
+  await discarded(page).waitFor();
+});
+
+test("a member who is still reviewing at the close is told that the vote was not counted", async (t) => {
+  const { page, meeting } = await setUpVote(t, "own");
+
+  await meeting("close", "--no-wait");
+  await page.getByRole("alert").getByText("It was not counted.").waitFor();
 });

@@ -370,7 +370,7 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
       await others.vote(members.slice(8, 20), await others.openItem(meeting), () => "No"); // they count for nothing
       await chair.getByRole("status").getByText("12 of 117").waitFor();
       await press(chair, "Stop and add the amendment");
-      await shows(leaver.phone, "It was not counted.");
+      await shows(leaver.phone, "Votes cast before then do not count.");
       await look(leaver.phone, "missed");
       await shows(chair, "Item 3a · Amendment");
       await press(chair, "Open voting");

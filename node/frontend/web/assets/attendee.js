@@ -37,7 +37,6 @@ import { say } from './words.js';
  * @property {(selector: string, content: () => (Node | string)[]) => void} fill
  * @property {(button: HTMLButtonElement | undefined, what: () => Promise<unknown>) => Promise<void>} attempt
  * @property {(found: Found) => Promise<void>} showItem shows an item's questions
- * @property {() => void} resend sends a vote again if it may not have arrived
  * @property {() => boolean} abandon ends the vote in progress, and reports whether it is lost
  * @property {() => void} forget drops the keys of the last vote
  */
@@ -107,7 +106,8 @@ export class Attendee {
       shared = hall.pass ?? '';
       this.update(hall);
     }, (connected) => {
-      this.part('[data-offline]').hidden = connected || refused;
+      // A failed vote has its own message, and is not sent again until the member says so.
+      this.part('[data-offline]').hidden = connected || refused || this.page.step() === 'failed';
       refused = false;
     }, renew);
     return undefined;
@@ -126,7 +126,6 @@ export class Attendee {
     this.page.fill('[data-changes]', () => (changes ? [changes.cloneNode(true)] : []));
     this.part('[data-changes]').hidden = !changes;
     this.hall = hall;
-    this.page.resend();
     if (this.voting && this.voting.item !== hall.open) this.interrupt();
     this.retractIfStopped();
     if (this.shared && before.open !== hall.open) this.forget(); // whoever scanned the card may have gone
@@ -166,6 +165,12 @@ export class Attendee {
    * @param {string} key the card's public key
    */
   async missed(title, item, key) {
+    if (this.hall?.stopped?.includes(item)) {
+      this.alert(() => say('discarded', { title }));
+      this.wait();
+      return;
+    }
+
     this.alert(() => say('item-closed', { title }));
     const paper = await this.box.paper(item, key).catch(() => undefined);
     if (newestOf(paper)?.action === 'cast') {
@@ -238,6 +243,7 @@ export class Attendee {
       });
       const newest = newestOf(paper);
       Object.assign(card, { item: open, paper, offered: false, voted: newest?.action === 'cast', tracker: newest?.tracker });
+      if (card.voted) this.received = { item: String(open), title: paper.definition.title };
     }
     const { membership } = card;
     const doubtful = !membership.present || card.wanted !== undefined || offRoll() || Boolean(card.paper?.ended);

@@ -187,7 +187,7 @@ async function join(shared) {
     if (found?.paper.ballot === arriving.found.paper.ballot && !found.paper.ended) cards.push({ code, found });
   }
   arriving = undefined;
-  attendee = new Attendee(root, box, { step: () => step, showStep: show, showItem: take, only, fill, attempt, resend, abandon, forget }, shared);
+  attendee = new Attendee(root, box, { step: () => step, showStep: show, showItem: take, only, fill, attempt, abandon, forget }, shared);
   show('loading');
   for (const { code, found } of cards) attendee.add(code, found);
   if (shared && !atDesk) clearWhenIdle();
@@ -206,13 +206,11 @@ async function addCard() {
   await attendee.add(other.code, found);
 }
 
-// resend sends a vote again if it may not have arrived. After the close, that finds out whether it did.
-function resend() {
-  if (step === 'failed' && unsent) send();
-}
-
-// abandon ends the vote in progress when its item has closed, and reports whether the vote is lost.
+// abandon ends the vote in progress when its item has closed, and reports whether the vote is lost. If nobody knows
+// whether it arrived, sending it again finds out. Before the close, only the member resends a vote: it could replace
+// one that they have since cast on a device with a slower clock.
 function abandon() {
+  if (step === 'failed' && unsent) send();
   if (!['choose', 'review', 'opened', 'wait'].includes(step)) return false;
   statement = undefined;
   unsent = false;
