@@ -150,6 +150,7 @@ test("a day at a desk without the mouse", async () => {
     await page.keyboard.type(number(n)); // as a scanner does
     await page.keyboard.press("Enter");
     await focused("input[type=radio]");
+    await page.waitForLoadState(); // the field gets the focus before the script that handles digits has run
     if (n === 1) await looked(page, "desk");
     await page.keyboard.press(`${(n % 4) + 1}`);
     await page.keyboard.press("Enter");

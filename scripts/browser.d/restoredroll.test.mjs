@@ -63,6 +63,7 @@ test("the report of a restore leads to unlocking, and back", async (t) => {
 
   const page = await visitor(browser);
   await firstUser(page, await node.start(), "ana", password);
+  await page.goto("about:blank"); // live updates would fail while the node is stopped
   await node.stop();
   await withPassphrase("vault", "init");
   await node.run(["election", "define", "--title", "Roof", "--motion", "--voters", "card"]);
