@@ -150,7 +150,9 @@ test("a page whose login has ended says so, and catches up after a login in anot
   await warning.waitFor();
   await looked(page, "chair-stale");
 
-  await login(tab, node, sam);
+  const [opened] = await Promise.all([page.context().waitForEvent("page"), page.getByRole("link", { name: "Log in again" }).click()]);
+  await opened.getByLabel("Password").waitFor();
+  await login(opened, node, sam);
   await updated();
   assert.equal(await warning.count(), 0);
   assert.equal(await note.getByRole("textbox").inputValue(), "Unsent.");
