@@ -13,11 +13,15 @@ func TestLinks(t *testing.T) {
 	t.Parallel()
 	texts := repositoryTexts(t)
 	heading := regexp.MustCompile(`(?m)^#+ (.*)$`)
+	explicitAnchor := regexp.MustCompile(`<a id="([^"]+)">`)
 	anchors := map[string]bool{}
 	for file, text := range texts {
 		if path.Ext(file) == ".md" {
 			for _, match := range heading.FindAllStringSubmatch(text, -1) {
 				anchors[file+"#"+Anchor(match[1])] = true
+			}
+			for _, match := range explicitAnchor.FindAllStringSubmatch(text, -1) {
+				anchors[file+"#"+match[1]] = true
 			}
 		}
 	}

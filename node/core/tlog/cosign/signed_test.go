@@ -61,7 +61,7 @@ func (k notingSigner) Sign(r io.Reader, message []byte, o crypto.SignerOpts) ([]
 }
 
 // TestSignedTextsDiffer has a key sign all that a node's key ever signs. Each text must begin as
-// exactly one line of the table in docs/design/formats.md says, and no line can be the beginning of another;
+// exactly one line of the table in docs/design/formats/receipts.md says, and no line can be the beginning of another;
 // so a signature that was made for one thing is never one for something else.
 func TestSignedTextsDiffer(t *testing.T) {
 	t.Parallel()
@@ -100,7 +100,7 @@ func TestSignedTextsDiffer(t *testing.T) {
 			}
 		}
 		if len(as) != 1 {
-			t.Errorf("a signed text is %q by docs/design/formats.md; it begins %q", as, message[:min(60, len(message))])
+			t.Errorf("a signed text is %q by docs/design/formats/receipts.md; it begins %q", as, message[:min(60, len(message))])
 			continue
 		}
 		seen[as[0]] = true
@@ -140,10 +140,10 @@ func connect(t *testing.T, signed *noted) {
 	}
 }
 
-// documented returns how signed texts begin, from the table in docs/design/formats.md.
+// documented returns how signed texts begin, from the table in docs/design/formats/receipts.md.
 func documented(t *testing.T) map[string]*regexp.Regexp {
 	t.Helper()
-	raw, err := os.ReadFile("../../../../docs/design/formats.md")
+	raw, err := os.ReadFile("../../../../docs/design/formats/receipts.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -159,7 +159,7 @@ func documented(t *testing.T) map[string]*regexp.Regexp {
 		lines[row[1]] = regexp.MustCompile("^" + begins)
 	}
 	if len(lines) < 4 {
-		t.Fatalf("docs/design/formats.md lists %d kinds of signed texts", len(lines))
+		t.Fatalf("docs/design/formats/receipts.md lists %d kinds of signed texts", len(lines))
 	}
 	return lines
 }
