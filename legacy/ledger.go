@@ -46,7 +46,22 @@ type Record struct {
 	Header uuid.UUID
 	Packed []byte // in normal form
 	Hops   uint32 // times it was forwarded before reaching this node; original clients see it as Replicated
+	// Synced means that the record came from another node by gossip or sync.
+	Synced bool
 }
+
+// ForCopy returns the record as it is copied to another server. The way through a network then counts
+// as one hop, so that the network's size does not decide whether that server forwards the record.
+func (r Record) ForCopy() Record {
+	if r.Synced {
+		r.Hops = 1
+	}
+	return r
+}
+
+// CopyArgument, after the kind in an rsize command, tells a node that the connection copies records to
+// another server. See [Record.ForCopy]. Original servers ignore it.
+const CopyArgument = "copy"
 
 // Errors returned by a [Ledger].
 var (

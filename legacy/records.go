@@ -176,6 +176,10 @@ func Hops(fields *record.Dict) (uint32, bool) {
 }
 
 func (s *session) rsize(ctx context.Context, in request) reply {
+	if in.has(1) && in.text(1) == CopyArgument {
+		s.copying = true
+	}
+
 	kind := in.text(0)
 	if r, known := s.knownKind(kind, noDirectory); !known {
 		return r
@@ -287,7 +291,7 @@ func (s *session) rget(ctx context.Context, in request) reply {
 		}
 		texts[i] = string(text)
 	}
-	found := newFound(len(headers))
+	found := s.newFound(len(headers))
 	for _, text := range texts {
 		header, isHeader := canonicalHeader(text)
 		if !isHeader {
@@ -323,7 +327,7 @@ func (s *session) rabs(ctx context.Context, in request) reply {
 		return s.internal("ledger", err)
 	}
 	count := int64(size)
-	found := newFound(len(positions))
+	found := s.newFound(len(positions))
 	for _, n := range positions {
 		at := n
 		if n < 0 {
@@ -345,12 +349,13 @@ func (s *session) rabs(ctx context.Context, in request) reply {
 
 // recordBatch collects the records of a reply, up to a size limit.
 type recordBatch struct {
-	items record.List
-	bytes int
+	items   record.List
+	bytes   int
+	copying bool
 }
 
-func newFound(capacity int) *recordBatch {
-	return &recordBatch{items: make(record.List, 0, min(capacity, MaxListed))}
+func (s *session) newFound(capacity int) *recordBatch {
+	return &recordBatch{items: make(record.List, 0, min(capacity, MaxListed)), copying: s.copying}
 }
 
 var errManyRecords = errors.New("too many records for a reply")
@@ -358,6 +363,9 @@ var errManyRecords = errors.New("too many records for a reply")
 func (f *recordBatch) add(r Record, err error) error {
 	if err != nil {
 		return err
+	}
+	if f.copying {
+		r = r.ForCopy()
 	}
 	packed, err := ClientForm(r)
 	if err != nil {

@@ -37,6 +37,7 @@ type session struct {
 	offered *wire.PrivateKey
 	timeout time.Duration // 0 unless the options or `tout` set it
 	chunk   int           // frame size for downloads
+	copying bool          // see [CopyArgument]
 
 	state     state
 	candidate string // the name given to `user`

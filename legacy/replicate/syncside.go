@@ -69,7 +69,7 @@ func markDenied(err error) error {
 
 // size returns the server's number of records, or [ErrNoKind].
 func (s syncSide) size(ctx context.Context) (uint64, error) {
-	items, err := s.ask(ctx, "rsize")
+	items, err := s.ask(ctx, "rsize", legacy.CopyArgument)
 	if refusal(err) != nil && containsAny(err, "does not exist") {
 		return 0, fmt.Errorf("%w: %s", ErrNoKind, s.kind)
 	}

@@ -151,7 +151,7 @@ func (e *exporter) kind(ctx context.Context, kind string) (err error) {
 			}
 		}
 		headers[r.Header] = struct{}{}
-		packed, err := legacy.ClientForm(r)
+		packed, err := legacy.ClientForm(r.ForCopy())
 		if err == nil {
 			err = out.Add(r.Header.String(), packed)
 		}

@@ -171,7 +171,12 @@ func recordOf(e *store.Stored, err error) (legacy.Record, error) {
 	if err != nil {
 		return legacy.Record{}, readError(err)
 	}
-	return legacy.Record{Header: e.Header.RecordUUID, Packed: e.Record, Hops: e.Hops}, nil
+	return legacy.Record{
+		Header: e.Header.RecordUUID,
+		Packed: e.Record,
+		Hops:   e.Hops,
+		Synced: e.Route == store.ByGossip || e.Route == store.BySync,
+	}, nil
 }
 
 // Between implements [legacy.Ledger].
