@@ -8,8 +8,9 @@ import (
 	"github.com/oasisprotocol/curve25519-voi/curve/scalar"
 )
 
-// signatureBatch is the number of signatures verified at once. Larger batches are no faster.
-const signatureBatch = 64
+// signatureBatch is the number of signatures verified at once. From 190 on, the library uses
+// Pippenger's method, which is faster for each signature.
+const signatureBatch = 1024
 
 // CheckSignatures verifies the signatures of many entries in batches, about four times as fast as
 // one by one. It returns nil if all are valid, and otherwise the result of [Entry.CheckSignature]

@@ -45,10 +45,17 @@ func machineIPs() []netip.Addr {
 	return ips
 }
 
+// listenAddrs returns the addresses of the host's own ports.
+func listenAddrs(h host.Host) []ma.Multiaddr {
+	return slices.DeleteFunc(h.Network().ListenAddresses(), func(a ma.Multiaddr) bool {
+		return relay.IsCircuit(a) || a.Equal(tunnelAddr)
+	})
+}
+
 // localAddrs returns the host's listening addresses, with wildcards replaced by the given IP
 // addresses. libp2p's own list is up to a minute old.
 func localAddrs(h host.Host, ips []netip.Addr) (all []ma.Multiaddr) {
-	listening := slices.DeleteFunc(h.Network().ListenAddresses(), relay.IsCircuit)
+	listening := listenAddrs(h)
 	slices.SortFunc(listening, ma.Multiaddr.Compare)
 	for _, listen := range listening {
 		if !manet.IsIPUnspecified(listen) {

@@ -14,11 +14,11 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 )
 
-// Connection admission distinguishes three classes of peer. Configured peers and the parties named
-// in the genesis document always have a slot. Up to [connHigh] other nodes become neighbours. All
-// remaining peers are visitors: short-lived clients, such as voters' programs, and peers that have
-// not yet announced their protocols. Visitors have their own slots, so no class can crowd out
-// another.
+// Connection admission distinguishes four classes of peer. Configured peers and the parties named
+// in the genesis document always have a slot. Up to [connHigh] other nodes become neighbours, and
+// [maxWaiting] more wait for a slot (see slots.go). All remaining peers are visitors: short-lived
+// clients, such as voters' programs, and peers that have not yet announced their protocols. Each class
+// has its own limit, so none can crowd out another.
 //
 // Many clients can share one IP address, so the per-address limit is generous. When slots run out,
 // connections are evicted from the address that has the most.
@@ -59,7 +59,10 @@ const addressBits6 = 64
 // resources returns the libp2p resource manager. The default limits are unsuitable: they scale with
 // the machine's memory and allow only 8 connections per address.
 func resources(v Visits, known int) (network.ResourceManager, error) {
-	conns := connHigh + v.All + peerConns*known
+	conns := connHigh + maxWaiting + v.All + peerConns*known
+	address := connHigh + v.Address
+	handshakes := handshakeShare * address
+
 	ofPeer := rcmgr.ResourceLimits{
 		Conns: peerConns, ConnsInbound: peerConns, ConnsOutbound: peerConns,
 		Streams: peerAllStreams, StreamsInbound: peerAllStreams, StreamsOutbound: peerAllStreams, Memory: peerWindows,
@@ -69,10 +72,9 @@ func resources(v Visits, known int) (network.ResourceManager, error) {
 			Conns: rcmgr.LimitVal(conns + handshakes), ConnsInbound: rcmgr.LimitVal(conns + handshakes),
 			Streams: rcmgr.LimitVal(connStreams * conns), StreamsInbound: rcmgr.LimitVal(connStreams * conns), Memory: allWindows,
 		},
-		Transient:   rcmgr.ResourceLimits{Conns: handshakes, ConnsInbound: handshakes, Memory: allWindows},
+		Transient:   rcmgr.ResourceLimits{Conns: rcmgr.LimitVal(handshakes), ConnsInbound: rcmgr.LimitVal(handshakes), Memory: allWindows},
 		PeerDefault: ofPeer,
 	}.Build(rcmgr.InfiniteLimits)
-	address := connHigh + v.Address
 	of := func(bits int) ([]rcmgr.ConnLimitPerSubnet, []rate.SubnetLimit) {
 		return []rcmgr.ConnLimitPerSubnet{{PrefixLength: bits, ConnCount: address}},
 			[]rate.SubnetLimit{{PrefixLength: bits, Limit: rate.Limit{RPS: v.Rate, Burst: connHigh + v.Burst}}}
@@ -96,67 +98,35 @@ func (n *Network) isNode(id peer.ID) bool {
 	return err == nil && slices.ContainsFunc(protocols, func(p protocol.ID) bool { return syncVersion(p) > 0 })
 }
 
-// findSlot reports whether the node can become a neighbour. If all slots are taken, it evicts the
-// oldest neighbour of the address that has the most. A neighbour is safe from eviction for
-// [minStay], unless its address exceeds its fair share. The caller holds mu.
-func (n *Network) findSlot(id peer.ID) bool {
-	if n.known[id] {
-		return true
-	}
-	type stranger struct {
-		id    peer.ID
-		from  Address
-		since time.Time
-	}
-	var all []stranger
-	from := map[Address]int{}
-	for _, b := range n.neighbours {
-		if !n.known[b.id] {
-			s := stranger{b.id, n.addressOf(b.id), b.since}
-			from[s.from]++
-			all = append(all, s)
-		}
-	}
-	if len(all) < connHigh {
-		return true
-	}
-	first := slices.MinFunc(all, func(a, b stranger) int {
-		return cmp.Or(cmp.Compare(from[b.from], from[a.from]), a.since.Compare(b.since))
-	})
-	if time.Since(first.since) < minStay && from[first.from] <= from[n.addressOf(id)]+1 {
-		return false
-	}
-	n.forget(first.id)
-	n.disconnect(first.id)
-	return true
-}
-
-func (n *Network) addressOf(id peer.ID) Address {
-	if conns := n.host.Network().ConnsToPeer(id); len(conns) > 0 {
-		return AddressOf(conns[0])
-	}
-	return Address{}
-}
-
-// disconnect closes the connections to a peer for which there is no slot.
-func (n *Network) disconnect(id peer.ID) {
-	for _, c := range n.host.Network().ConnsToPeer(id) {
-		n.running.Go(func() { _ = c.CloseWithError(network.ConnResourceLimitExceeded) })
-	}
-}
-
-// evictVisitors closes visitor connections above the limit. It picks from the address with the most
-// connections, preferring idle connections and then older ones.
+// evictVisitors closes the connections of visitors and of waiting nodes that are above their limits.
 func (n *Network) evictVisitors() {
-	var all []network.Conn
-	from := map[Address]int{}
+	var visitors, waiting []network.Conn
 	for _, c := range n.host.Network().Conns() {
-		if id := c.RemotePeer(); !n.known[id] && n.neighbour(id) == nil && !n.relays.has(id) {
-			all = append(all, c)
-			from[AddressOf(c)]++
+		switch id := c.RemotePeer(); {
+		case n.known[id], n.neighbour(id) != nil, n.relays.has(id):
+		case n.isWaiting(id):
+			waiting = append(waiting, c)
+		default:
+			visitors = append(visitors, c)
 		}
 	}
-	for len(all) > n.o.Visits.All {
+
+	n.evictAbove(n.o.Visits.All, visitors)
+	n.evictAbove(maxWaiting, waiting)
+}
+
+// evictAbove closes connections until at most limit are left. It picks from the address with the most
+// connections, preferring idle connections and then older ones.
+func (n *Network) evictAbove(limit int, all []network.Conn) {
+	if len(all) <= limit {
+		return
+	}
+
+	from := map[Address]int{}
+	for _, c := range all {
+		from[AddressOf(c)]++
+	}
+	for len(all) > limit {
 		first := 0
 		for i, c := range all {
 			if n.evictsBefore(c, all[first], from) {

@@ -1,6 +1,7 @@
 package p2p_test
 
 import (
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -33,6 +34,9 @@ func TestPlaces(t *testing.T) {
 			return h
 		}
 		there := func(h host.Host) bool { return node.Host().Network().Connectedness(h.ID()) == network.Connected }
+		hasSlot := func(h host.Host) bool {
+			return slices.ContainsFunc(node.Peers(), func(p p2p.PeerInfo) bool { return p.ID == h.ID() })
+		}
 		peers := func(want int) {
 			t.Helper()
 			if got := node.Overview().Peers; got != want {
@@ -44,11 +48,11 @@ func TestPlaces(t *testing.T) {
 			come("stranger"+string(rune('A'+i)), true)
 		}
 		peers(p2p.ConnHigh)
-		if late := come("late", true); there(late) || !there(first) {
-			t.Error("a stranger lost its place at once")
+		if late := come("late", true); !there(late) || hasSlot(late) || !hasSlot(first) {
+			t.Error("the newcomer does not wait for its turn")
 		}
 		peers(p2p.ConnHigh)
-		if bob := come("bob", true); !there(bob) {
+		if bob := come("bob", true); !hasSlot(bob) {
 			t.Error("a party has no place")
 		}
 		peers(p2p.ConnHigh + 1)
@@ -65,7 +69,7 @@ func TestPlaces(t *testing.T) {
 		peers(p2p.ConnHigh + 1)
 
 		time.Sleep(time.Minute)
-		if next := come("next", true); !there(next) || there(first) {
+		if next := come("next", true); !hasSlot(next) || hasSlot(first) || !there(first) {
 			t.Error("after a minute nobody made room")
 		}
 		peers(p2p.ConnHigh + 1)

@@ -28,7 +28,8 @@ const (
 // AudienceOf returns the audience of a protocol. Every protocol that a node serves must have one.
 func AudienceOf(name protocol.ID) Audience {
 	switch name {
-	case ProtocolID, OlderProtocolID, LinkProtocolID, PartiesProtocolID, HurryProtocolID, CosignProtocolID, DisclosureProtocolID:
+	case PackedProtocolID, ProtocolID, OlderProtocolID,
+		LinkProtocolID, PartiesProtocolID, HurryProtocolID, CosignProtocolID, DisclosureProtocolID:
 		return AudienceReaders
 	case CastProtocolID, PagesProtocolID, EarlierProtocolID, InspectProtocolID, LapseProtocolID:
 		return AudienceHandler

@@ -47,7 +47,7 @@ func TestOnlyAPartyCanChangeItsAddress(t *testing.T) {
 func TestConnectionsAreEncrypted(t *testing.T) {
 	t.Parallel()
 	start := func(name string) host.Host {
-		h, _, err := newHost(&Options{Key: ledgertest.Key(name), Listen: []string{"/ip4/127.0.0.1/tcp/0"}}, 1)
+		h, _, err := newHost(&Options{Key: ledgertest.Key(name), Listen: []string{"/ip4/127.0.0.1/tcp/0"}}, 1, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

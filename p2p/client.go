@@ -8,6 +8,7 @@ import (
 	"iter"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/libp2p/go-libp2p"
 	"github.com/libp2p/go-libp2p/core/crypto"
@@ -24,6 +25,7 @@ import (
 type Client struct {
 	host       host.Host
 	to         peer.AddrInfo
+	codec      *codec
 	network    ledger.Hash
 	frontier   ledger.Frontier
 	delegation []byte // nil for an anonymous client
@@ -38,11 +40,15 @@ func Dial(ctx context.Context, to peer.AddrInfo, g *ledger.Genesis) (*Client, er
 // DialAs is like [Dial], but reads with the rights of key, if that is not nil. If a private network
 // refuses the client, the error wraps [ErrRefused].
 func DialAs(ctx context.Context, to peer.AddrInfo, g *ledger.Genesis, key ed25519.PrivateKey) (*Client, error) {
+	codec, err := newCodec()
+	if err != nil {
+		return nil, err
+	}
 	h, err := NewClientHost()
 	if err != nil {
 		return nil, err
 	}
-	c := &Client{host: h, to: to, network: g.Network()}
+	c := &Client{host: h, to: to, codec: codec, network: g.Network()}
 	if key != nil {
 		c.delegation = delegate(key, h.ID(), to.ID)
 	}
@@ -68,7 +74,7 @@ func NewClientHostOf(key ed25519.PrivateKey) (host.Host, error) {
 }
 
 func newClientHost(more ...libp2p.Option) (host.Host, error) {
-	return libp2p.New(append(more, transports(), libp2p.NoListenAddrs, libp2p.EnableRelay(), libp2p.DisableMetrics(), libp2p.UserAgent(userAgent))...)
+	return libp2p.New(append(more, transports(nil), libp2p.NoListenAddrs, libp2p.EnableRelay(), libp2p.DisableMetrics(), libp2p.UserAgent(userAgent))...)
 }
 
 // UnreachableError reports that a peer could not be reached.
@@ -112,7 +118,7 @@ func (c *Client) open(ctx context.Context) (*session, func(error), error) {
 		return nil, nil, &UnreachableError{c.to, explainRefusal(err)}
 	}
 	stop := context.AfterFunc(ctx, func() { _ = s.Reset() })
-	session := &session{framer: newFramer(s), s: s}
+	session := newSession(s, false)
 	return session, func(err error) { stop(); session.close(err) }, nil
 }
 
@@ -186,8 +192,15 @@ func (c *Client) pullFrom(ctx context.Context, o ledger.Origin, from uint64) ite
 			}
 			start.head = before.Hash
 		}
-		kind, body, err := s.ask(framePull, start.append(nil))
-		for ; ; kind, body, err = s.answer() {
+		_ = s.s.SetDeadline(time.Now().Add(ioTimeout))
+		if err := s.send(framePull, start.append(nil)); err != nil {
+			yield(nil, err)
+			return
+		}
+
+		frames := unpacker{codec: c.codec, read: s.answer}
+		for {
+			kind, body, err := frames.next()
 			if err != nil {
 				yield(nil, err)
 				return

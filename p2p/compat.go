@@ -95,7 +95,8 @@ func (n *Network) compatibilityOf(id peer.ID) compatibility {
 // readsRuns reports whether a peer understands this node's run ID encoding. Among peers on the
 // older protocol, those are the releases that support [CastProtocolID].
 func readsRuns(listed []protocol.ID) bool {
-	return slices.Contains(listed, ProtocolID) || slices.Contains(listed, OlderProtocolID) && slices.Contains(listed, CastProtocolID)
+	return slices.Contains(listed, PackedProtocolID) || slices.Contains(listed, ProtocolID) ||
+		slices.Contains(listed, OlderProtocolID) && slices.Contains(listed, CastProtocolID)
 }
 
 // checkCompatible returns nil if the peer is compatible, and otherwise the reason. If that is not
@@ -167,5 +168,5 @@ func (h compatHost) NewStream(ctx context.Context, id peer.ID, names ...protocol
 	if err := h.n.checkCompatible(ctx, id); err != nil {
 		return nil, err
 	}
-	return h.Host.NewStream(ctx, id, names...)
+	return h.Host.NewStream(network.WithNoDial(ctx, "gossip follows connections"), id, names...)
 }

@@ -23,8 +23,8 @@ import (
 )
 
 // discover starts peer discovery. Configured peers and parties are redialled whenever they are
-// disconnected. Peers saved by earlier runs are dialled once. Unless the node listens only on
-// loopback, it also searches with mDNS and the DHT.
+// disconnected, though an observer keeps only a few parties ([sources]). Peers saved by earlier runs
+// are dialled once. Unless the node listens only on loopback, it also searches with mDNS and the DHT.
 func (n *Network) discover() error {
 	for i, p := range n.o.Peers {
 		if p.ID != n.host.ID() && i < MaxConfigured {
@@ -40,6 +40,9 @@ func (n *Network) discover() error {
 		if !n.configured[p.ID] {
 			n.running.Go(func() { _ = n.dial(p) })
 		}
+	}
+	if n.sources.reviewed() {
+		n.running.Go(n.sources.run)
 	}
 	if n.o.Host == nil {
 		n.running.Go(n.machine.run)
@@ -76,14 +79,24 @@ func (n *Network) Meet(peers []peer.AddrInfo) {
 		}
 
 		n.met = append(n.met, p)
-		n.host.ConnManager().Protect(p.ID, "configured")
 		n.running.Go(func() { n.keepConnected(p) })
 	}
 }
 
+// dhtPrefix begins the protocol ID of the DHT, which keeps it apart from that of IPFS.
+const dhtPrefix = "/pyvnode"
+
+// wantsNeighbours reports whether the nodes found in the DHT are worth dialling.
+func (n *Network) wantsNeighbours() bool {
+	if n.sources.reviewed() && n.sources.count() >= wantedSources {
+		return false
+	}
+	return len(n.allNeighbours()) < connLow
+}
+
 // search advertises this node in the network's DHT and dials the nodes it finds there.
 func (n *Network) search(name string) error {
-	d, err := dht.New(n.host, dht.Mode(dht.ModeAutoServer), dht.ProtocolPrefix("/pyvnode"), dht.BootstrapPeers(n.o.Peers...))
+	d, err := dht.New(n.host, dht.Mode(dht.ModeAutoServer), dht.ProtocolPrefix(dhtPrefix), dht.BootstrapPeers(n.o.Peers...))
 	if err != nil {
 		return err
 	}
@@ -105,7 +118,7 @@ func (n *Network) search(name string) error {
 				if p.ID == n.host.ID() {
 					continue
 				}
-				if others++; len(n.allNeighbours()) < connLow && !n.dial(p) {
+				if others++; n.wantsNeighbours() && !n.dial(p) {
 					missed++
 				}
 			}

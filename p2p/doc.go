@@ -11,8 +11,16 @@
 // A new entry is published immediately on the network's GossipSub topic and reaches every node in a
 // few hops. Gossip is best effort. Entries that are lost, or that arrive before their predecessors,
 // are recovered by anti-entropy: neighbours compare frontiers over the sync protocol ([ProtocolID])
-// and pull what they lack. Replication links additionally push entries to configured peers, with a
-// hop count.
+// and pull what they lack. Replication links additionally push entries to configured peers. All three
+// paths count hops.
+//
+// # Observers
+//
+// Parties connect to each other, and put each other first (uplink.go). An observer follows a few sources
+// (sources.go). A node has a limited number of slots for them (slots.go), and a party that is full refers
+// newcomers to observers that serve others (servers.go).
+//
+// # Trust
 //
 // Any peer may be Byzantine. Messages are size-checked before they are read, and entries are
 // validated before they are stored or forwarded. A peer that sends provably invalid data is

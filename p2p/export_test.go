@@ -5,8 +5,10 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
+	ma "github.com/multiformats/go-multiaddr"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
 )
 
@@ -53,6 +55,12 @@ func (n *Network) SaidToCount(party ledger.Origin, name protocol.ID) (counts, kn
 
 // ToldOfTwin has the node receive a peer's report of a twin.
 func (n *Network) ToldOfTwin(from peer.ID) { n.toldOfTwin(from) }
+
+// StoreEvidence has the node act as if it had found the evidence.
+func (n *Network) StoreEvidence(ev *proof.Evidence) { n.storeEvidence(ev, "") }
+
+// PartyAddrs returns the addresses in the signed record of a party.
+func (n *Network) PartyAddrs(id peer.ID) []ma.Multiaddr { return n.parties.addrs(id) }
 
 // Frames reads and writes frames.
 type Frames struct{ f *framer }

@@ -37,7 +37,7 @@ func (h gatedHost) NewStream(ctx context.Context, id peer.ID, names ...protocol.
 		return h.Host.NewStream(ctx, id, names...)
 	}
 	allowed := h.serves
-	if !slices.ContainsFunc(names, func(name protocol.ID) bool { return name != ProtocolID && name != OlderProtocolID }) {
+	if !slices.ContainsFunc(names, func(name protocol.ID) bool { return syncVersion(name) == 0 }) {
 		allowed = h.admits // an outbound sync stream fetches
 	}
 	if !allowed(id) {

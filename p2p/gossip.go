@@ -22,9 +22,9 @@ import (
 
 // gossip publishes this node's entries and receives those of other nodes on the network's topics.
 //
-// A message is either a run of consecutive entries of one log or one piece of evidence, with no
-// envelope. Entries are signed by their origin, so GossipSub's own signatures are disabled. The
-// message ID is the SHA-256 of the message.
+// A message is either a run of consecutive entries of one log or one piece of evidence. Hop
+// counts travel beside it ([stampField]). Entries are signed by their origin, so GossipSub's own
+// signatures are disabled. The message ID is the SHA-256 of the message.
 type gossip struct {
 	n        *Network
 	entries  *pubsub.Topic
@@ -149,12 +149,14 @@ func parseRun(message []byte) ([]*ledger.Entry, error) {
 func (g *gossip) validateEntries(ctx context.Context, from peer.ID, m *pubsub.Message) pubsub.ValidationResult {
 	n := g.n
 	if from == n.host.ID() {
+		hops, _ := m.ValidatorData.([]uint8) // set by publishRun
+		stamp(m, from, hops)
 		return pubsub.ValidationAccept // just read from the local ledger
 	}
 	if len(m.Data) > MaxMessage {
 		return pubsub.ValidationReject
 	}
-	if n.incompatible(from) || n.linkHasPriority(from) {
+	if n.incompatible(from) {
 		return pubsub.ValidationIgnore
 	}
 	excess, err := n.intake.admit(from, len(m.Data))
@@ -165,7 +167,11 @@ func (g *gossip) validateEntries(ctx context.Context, from peer.ID, m *pubsub.Me
 	if err != nil {
 		return pubsub.ValidationReject
 	}
-	a := &arrival{run: run, from: from, route: store.ByGossip, hops: uncountedHops, counts: &n.received.gossip, excess: excess}
+
+	hops := stampedHops(m, from, run)
+	stamp(m, n.host.ID(), addHop(hops))
+
+	a := &arrival{run: run, from: from, route: store.ByGossip, hops: hops, counts: &n.received.gossip, excess: excess}
 	switch outcome, _ := n.intake.prepare(a); outcome {
 	case outcomeTaken:
 		g.pace.received(a.origin())
@@ -184,14 +190,20 @@ func (g *gossip) forward(ctx context.Context, a *arrival, size int) pubsub.Valid
 	if a.excess {
 		return pubsub.ValidationIgnore
 	}
-	if originOf(a.from) != a.origin() {
-		return pubsub.ValidationAccept
-	}
-	if g.n.parties.reachesAllNeighbours(a.from) {
+
+	direct := originOf(a.from) == a.origin()
+	unreached := g.n.parties.unreachedBy(a.from)
+	if direct && len(unreached) == 0 {
 		return pubsub.ValidationIgnore
 	}
 
-	if size >= largeMessage {
+	// Muted observers stay in the mesh until GossipSub's next heartbeat.
+	g.n.uplink.chargeGossip(size, meshDegree)
+	if direct && len(slices.DeleteFunc(unreached, g.n.uplink.mutes)) == 0 {
+		return pubsub.ValidationIgnore
+	}
+
+	if direct && size >= largeMessage {
 		select {
 		case <-time.After(forwardDelay):
 		case <-ctx.Done():
@@ -217,6 +229,7 @@ func (g *gossip) publish(ctx context.Context) {
 		case <-g.pace.interrupt:
 			due = nil
 		case ev := <-g.accuse:
+			g.n.uplink.chargeGossip(len(ev.Bytes()), connHigh)
 			if err := g.evidence.Publish(ctx, ev.Bytes()); err != nil && ctx.Err() == nil {
 				g.n.log.Debug("cannot publish evidence", "error", err)
 			}
@@ -243,27 +256,34 @@ func (g *gossip) publish(ctx context.Context) {
 // publishRuns publishes this node's own entries with from ≤ seq < to.
 func (g *gossip) publishRuns(ctx context.Context, from, to uint64) error {
 	var message []byte
-	count := 0
-	for e, err := range g.n.store.Log(ctx, g.n.own, from, to) {
+	var hops []uint8 // one for each entry in message
+	for e, err := range g.n.store.Stored(ctx, g.n.own, from, to) {
 		if err != nil {
 			return err
 		}
-		if count == maxRun || count > 0 && len(message)+e.Len()+binary.MaxVarintLen32 > MaxMessage {
-			if err := g.entries.Publish(ctx, message); err != nil {
+		if len(hops) == maxRun || len(hops) > 0 && len(message)+e.Len()+binary.MaxVarintLen32 > MaxMessage {
+			if err := g.publishRun(ctx, message, hops); err != nil {
 				return err
 			}
-			count = 0
+			hops = nil
 		}
-		if count == 0 { // GossipSub retains the last message, so its buffer cannot be reused
+		if len(hops) == 0 { // GossipSub retains the last message, so its buffer cannot be reused
 			expected := int(min(maxRun, to-e.Header.Seq)) * (e.Len() + binary.MaxVarintLen32)
 			message = make([]byte, 0, min(MaxMessage, expected))
 		}
-		message, count = appendRun(message, e), count+1
+		message = appendRun(message, e.Entry)
+		hops = append(hops, e.NextHops(g.n.own))
 	}
-	if count == 0 {
+	if len(hops) == 0 {
 		return nil
 	}
-	return g.entries.Publish(ctx, message)
+	return g.publishRun(ctx, message, hops)
+}
+
+func (g *gossip) publishRun(ctx context.Context, message []byte, hops []uint8) error {
+	g.n.uplink.noteWrite(len(message))
+	g.n.uplink.chargeGossip(len(message), connHigh)
+	return g.entries.Publish(ctx, message, pubsub.WithValidatorData(hops))
 }
 
 func (g *gossip) validateEvidence(_ context.Context, from peer.ID, m *pubsub.Message) pubsub.ValidationResult {

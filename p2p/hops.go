@@ -1,44 +1,67 @@
 package p2p
 
 import (
-	"context"
-	"time"
+	"bytes"
 
-	"github.com/libp2p/go-libp2p/core/network"
+	pubsub "github.com/libp2p/go-libp2p-pubsub"
+	pb "github.com/libp2p/go-libp2p-pubsub/pb"
 	"github.com/libp2p/go-libp2p/core/peer"
+	"google.golang.org/protobuf/encoding/protowire"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/store"
 )
 
-// uncountedHops is stored for entries from gossip and sync, which carry no hop count. It is a lower
-// bound, and tells original clients that the record was replicated.
-const uncountedHops = 1
+// stampField is the field of GossipSub's envelope that carries hop counts. They cannot go into the
+// payload, whose hash is the message's ID. The library does not know the field, and sends it as it is.
+//
+// A stamp is the end of the sender's peer ID, followed by one count for each entry. Older releases
+// forward it unchanged, so it is believed only if it names the peer that delivered it.
+const stampField protowire.Number = 0x200001
 
-// linkDelay replaces [pullDelay] for a peer whose link has priority.
-const linkDelay = 2 * time.Second
-
-// linkHasPriority reports whether entries from a peer should arrive over its replication link. Gossip
-// would usually overtake the link, and the hop count would be lost. That matters only in a network
-// whose links forward entries.
-func (n *Network) linkHasPriority(from peer.ID) bool {
-	if n.genesis.MaxHops <= 1 {
-		return false
-	}
-	for _, c := range n.host.Network().ConnsToPeer(from) {
-		for _, s := range c.GetStreams() {
-			if s.Protocol() == LinkProtocolID && s.Stat().Direction == network.DirInbound {
-				return true
-			}
-		}
-	}
-	return false
+func stampPrefix(sender peer.ID) []byte {
+	const length = 8
+	return []byte(sender[max(0, len(sender)-length):])
 }
 
-// mayForward reports whether an entry is known to be below the hop limit. The count of an imported
-// entry starts at this node.
-func (n *Network) mayForward(e *store.Stored) bool {
-	return e.Hops < uint32(n.genesis.MaxHops) && (e.Hops == 0 || e.HopsKnown(n.own))
+// stamp sets the counts that the receivers of a message will read. Only a validator may call it.
+func stamp(m *pubsub.Message, sender peer.ID, hops []uint8) {
+	field := protowire.AppendTag(nil, stampField, protowire.BytesType)
+	field = protowire.AppendBytes(field, append(stampPrefix(sender), hops...))
+
+	// The received RPC still refers to the old envelope, so that must not change.
+	m.Message = &pb.Message{Data: m.Data, Topic: m.Topic}
+	m.ProtoReflect().SetUnknown(field)
+}
+
+// stampedHops returns the count of each entry in a message, or 0 where it is unknown. A malformed stamp
+// is ignored: GossipSub has marked the message as seen, so rejecting it would suppress good copies.
+func stampedHops(m *pubsub.Message, sender peer.ID, run []*ledger.Entry) []uint8 {
+	hops := make([]uint8, len(run))
+	_ = fields(m.ProtoReflect().GetUnknown(), func(field protowire.Number, _ uint64, data []byte) error {
+		counts, ok := bytes.CutPrefix(data, stampPrefix(sender))
+		if field == stampField && ok && len(counts) == len(hops) {
+			copy(hops, counts)
+		}
+		return nil
+	})
+
+	if originOf(sender) == run[0].Header.Origin { // a writer of an older release sends no stamp
+		for i := range hops {
+			hops[i] = max(hops[i], 1)
+		}
+	}
+	return hops
+}
+
+// addHop returns the counts after one more transfer. Unknown counts stay unknown.
+func addHop(hops []uint8) []uint8 {
+	next := make([]uint8, len(hops))
+	for i, count := range hops {
+		if count > 0 && count < ledger.MaxHops {
+			next[i] = count + 1
+		}
+	}
+	return next
 }
 
 // originOf returns the origin that a peer signs as, or zero if its key is of another type.
@@ -49,20 +72,4 @@ func originOf(id peer.ID) (o ledger.Origin) {
 		}
 	}
 	return o
-}
-
-// ingest stores entries that were pulled from the neighbour.
-func (b *neighbour) ingest(ctx context.Context, sigs store.Signatures, entries ...*ledger.Entry) (store.Result, error) {
-	p, err := b.n.store.Prepare(entries, sigs)
-	if err != nil {
-		return store.Result{}, err
-	}
-	p.SetHops(uncountedHops)
-	p.SetRoute(store.BySync, originOf(b.id))
-
-	pending, err := b.n.store.SubmitPrepared(ctx, p)
-	if err != nil {
-		return store.Result{}, err
-	}
-	return pending.Wait(ctx)
 }

@@ -1,72 +1,151 @@
 package p2p_test
 
 import (
-	"slices"
+	"fmt"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	pubsub "github.com/libp2p/go-libp2p-pubsub"
+	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
 	"pyvnode/p2p"
 	"pyvnode/p2p/p2ptest"
 )
 
-// TestHops sends a record along a line of nodes, and checks its route and count at each.
-func TestHops(t *testing.T) {
+// hopLine is a line of nodes in an open network, where nobody would dial the writer directly.
+type hopLine struct {
+	*testing.T
+	sim     *p2ptest.Sim
+	genesis *ledger.Genesis
+	nodes   []*p2ptest.Node
+}
+
+func testHopLine(t *testing.T, test func(*hopLine)) {
 	t.Parallel()
-	type step struct {
-		linked bool // the previous node has a replication link to this one
-		route  store.Route
-		hops   uint32 // 0 if unknown
-	}
-	for name, line := range map[string][]step{
-		"links stop at the limit": {{true, store.ByLink, 1}, {true, store.ByLink, 2}, {true, store.ByLink, 3}, {true, store.BySync, 0}},
-		"gossip from the origin":  {{false, store.ByGossip, 1}, {true, store.ByLink, 2}},
-		"relayed gossip":          {{false, store.ByGossip, 1}, {false, store.ByGossip, 0}, {true, store.BySync, 0}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				sim := p2ptest.NewSim(t, 1)
-				t.Cleanup(sim.Close)
-				doc := ledgertest.Doc()
-				doc.Open = true // nodes would dial a named party directly
-				doc.MaxHops = 3
-				g := ledgertest.Genesis(t, doc)
+	synctest.Test(t, func(t *testing.T) {
+		sim := p2ptest.NewSim(t, 1)
+		t.Cleanup(sim.Close)
+		doc := ledgertest.Doc()
+		doc.Open = true
+		doc.MaxHops = 2
+		test(&hopLine{T: t, sim: sim, genesis: ledgertest.Genesis(t, doc)})
+	})
+}
 
-				nodes := make([]*p2ptest.Node, len(line)+1)
-				for i := range slices.Backward(nodes) {
-					o := p2p.Options{Alone: true}
-					if i < len(line) {
-						o.Peers = []peer.AddrInfo{nodes[i+1].Info()}
-						if line[i].linked {
-							o.Links = o.Peers
-						}
-					}
-					nodes[i] = sim.Start(g, string(rune('a'+i)), o)
-				}
-				time.Sleep(time.Minute) // of fake time, for the links and the gossip mesh
-				nodes[0].Put(t, 1)
-				p2ptest.Agree(t, nodes, 1)
+// start starts the next node.
+func (l *hopLine) start(o p2p.Options) *p2ptest.Node {
+	o.Alone = true
+	n := l.sim.Start(l.genesis, fmt.Sprint("node", len(l.nodes)), o)
+	l.nodes = append(l.nodes, n)
+	return n
+}
 
-				for i, want := range line {
-					n := nodes[i+1]
-					e, err := n.Store.Get(t.Context(), store.Ref{Origin: ledgertest.Origin("a")})
-					must(t, err)
-					got := step{linked: want.linked, route: e.Route}
-					if e.HopsKnown(ledgertest.Origin(n.Name)) {
-						got.hops = e.Hops
-					}
-					if got != want {
-						t.Errorf("node %s: got %+v, want %+v", n.Name, got, want)
-					}
-					if want.route == store.BySync && nodes[i].Links()[0].NotSent != 1 {
-						t.Errorf("link to %s: %+v, want one entry not sent", n.Name, nodes[i].Links())
-					}
-				}
-			})
-		})
+// extend adds nodes, each of which dials the one before, and waits for the gossip mesh.
+func (l *hopLine) extend(count int) {
+	for range count {
+		l.start(p2p.Options{Peers: []peer.AddrInfo{l.nodes[len(l.nodes)-1].Info()}})
 	}
+	time.Sleep(15 * time.Second)
+}
+
+// expect checks the count of an entry at each node after the first. 0 means unknown.
+func (l *hopLine) expect(at store.Ref, route store.Route, counts ...uint32) {
+	l.Helper()
+	p2ptest.Agree(l, l.nodes, at.Seq+1)
+
+	for i, want := range counts {
+		n := l.nodes[i+1]
+		e, err := n.Store.Get(l.Context(), at)
+		must(l.T, err)
+		known := e.HopsKnown(ledgertest.Origin(n.Name))
+		if e.Hops != max(want, 1) || known != (want > 0) || route != store.NoRoute && e.Route != route {
+			l.Errorf("%s: route %d, %d hops, known %v; want route %d and %d", n.Name, e.Route, e.Hops, known, route, want)
+		}
+	}
+}
+
+func TestHopsBySyncAndGossip(t *testing.T) {
+	testHopLine(t, func(l *hopLine) {
+		writer := l.start(p2p.Options{})
+		first := writer.Put(l, 1)
+		l.extend(3)
+		l.expect(first.Ref, store.BySync, 1, 2, 3)
+
+		// This also pins that GossipSub forwards the envelope which a validator has replaced.
+		l.expect(writer.Put(l, 2).Ref, store.ByGossip, 1, 2, 3)
+
+		fromServer := ledgertest.Draft(l, l.genesis, "vote", 3)
+		fromServer.Hops = ledger.MaxHops - 1
+		last, err := writer.Append(l.Context(), fromServer)
+		must(l.T, err)
+		l.expect(last.Ref, store.ByGossip, ledger.MaxHops, 0, 0)
+	})
+}
+
+func TestHopsOverLinks(t *testing.T) {
+	testHopLine(t, func(l *hopLine) {
+		for i := range 3 {
+			l.start(p2p.Options{Links: []peer.AddrInfo{l.sim.Info(fmt.Sprint("node", i+1))}})
+		}
+		l.start(p2p.Options{})
+		time.Sleep(time.Minute)
+
+		l.expect(l.nodes[0].Put(l, 1).Ref, store.NoRoute, 1, 2, 3)
+		time.Sleep(time.Second)
+		if below, atLimit := l.nodes[1].Links()[0], l.nodes[2].Links()[0]; below.Sent != 1 || atLimit.NotSent != 1 {
+			l.Errorf("the links report %+v and %+v; want the second to stop at the hop limit", below, atLimit)
+		}
+	})
+}
+
+func TestHopsBehindAnImport(t *testing.T) {
+	testHopLine(t, func(l *hopLine) {
+		history := ledgertest.NewNetwork(l, l.genesis)
+		history.Put("absent")
+		_, err := l.start(p2p.Options{}).Store.Ingest(l.Context(), history.Entries...)
+		must(l.T, err)
+
+		l.extend(2)
+		l.expect(store.Ref{Origin: ledgertest.Origin("absent")}, store.BySync, 0, 0)
+	})
+}
+
+func TestHopsBehindAnOlderSync(t *testing.T) {
+	testHopLine(t, func(l *hopLine) {
+		first := l.start(p2p.Options{}).Put(l, 1)
+		l.extend(1)
+		l.nodes[1].Host().RemoveStreamHandler(p2p.PackedProtocolID)
+		l.extend(2)
+		l.expect(first.Ref, store.BySync, 1, 0, 0)
+	})
+}
+
+// TestHopsBehindOlderGossip puts plain GossipSub between two nodes, which forwards a stamp unchanged.
+func TestHopsBehindOlderGossip(t *testing.T) {
+	testHopLine(t, func(l *hopLine) {
+		writer := l.start(p2p.Options{})
+		l.extend(1)
+		l.start(p2p.Options{})
+
+		older := l.sim.Host("older", ledgertest.Key("older"))
+		l.Cleanup(func() { _ = older.Close() })
+		older.SetStreamHandler(p2p.ProtocolID, func(s network.Stream) { _ = s.Reset() })
+		gossip, err := pubsub.NewGossipSub(l.Context(), older, pubsub.WithMessageSignaturePolicy(pubsub.StrictNoSign), pubsub.WithNoAuthor())
+		must(l.T, err)
+		topic, err := gossip.Join("/pyvnode/entries/1/" + l.genesis.Network().String())
+		must(l.T, err)
+		_, err = topic.Relay()
+		must(l.T, err)
+		for _, n := range l.nodes[1:] {
+			must(l.T, older.Connect(l.Context(), n.Info()))
+		}
+
+		l.extend(1)
+		l.expect(writer.Put(l, 1).Ref, store.ByGossip, 1, 0, 0)
+	})
 }

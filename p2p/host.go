@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/libp2p/go-libp2p"
+	"github.com/libp2p/go-libp2p/core/connmgr"
 	"github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
@@ -30,18 +31,19 @@ import (
 // userAgent is the agent string that nodes announce.
 const userAgent = "pyvnode"
 
-// transports configures QUIC and TCP as the only transports. Their encryption must not depend on
-// clocks.
+// transports configures QUIC, TCP and WebSocket. tunnel may be nil. The encryption of QUIC and TCP must
+// not depend on clocks.
 //
 // A default libp2p TLS certificate is valid from an hour before its creation, so a node with a slow
 // clock would reject its peers and a node with a fast clock would be rejected. The dates carry no
 // meaning, since the certificate is created at each start and signed by the peer's key. QUIC
 // requires TLS, so nodes present a certificate that is always valid. TCP uses Noise, which has no
 // certificates and is also supported by nodes that prefer TLS.
-func transports() libp2p.Option {
+func transports(tunnel *Tunnel) libp2p.Option {
 	return libp2p.ChainOptions(
 		libp2p.Transport(tcp.NewTCPTransport),
 		libp2p.Transport(quic.NewTransport, quic.WithTLSIdentityOption(alwaysValid)),
+		libp2p.Transport(tunnel.newTransport),
 		libp2p.Security(noise.ID, noise.New),
 	)
 }
@@ -55,8 +57,8 @@ func alwaysValid(c *libp2ptls.IdentityConfig) {
 }
 
 // newHost creates the node's host, reserving connections for the given number of known peers.
-// The mapper is nil unless ports are mapped.
-func newHost(o *Options, known int) (h host.Host, mapper *portmap.Mapper, err error) {
+// The mapper is nil unless ports are mapped. tunnel is nil for a relay that is not a node.
+func newHost(o *Options, known int, tunnel *Tunnel) (h host.Host, mapper *portmap.Mapper, err error) {
 	key, err := crypto.UnmarshalEd25519PrivateKey(o.Key)
 	if err != nil {
 		return nil, nil, fmt.Errorf("identity key: %w", err)
@@ -73,8 +75,18 @@ func newHost(o *Options, known int) (h host.Host, mapper *portmap.Mapper, err er
 	if err != nil {
 		return nil, nil, err
 	}
+	if tunnel != nil {
+		manager = guardedResources{manager, tunnel}
+	}
+
+	advertised := func(own []ma.Multiaddr) []ma.Multiaddr {
+		return slices.Concat(announce, slices.DeleteFunc(own, func(a ma.Multiaddr) bool {
+			return a.Equal(tunnelAddr) || slices.ContainsFunc(announce, a.Equal)
+		}))
+	}
 	opts := []libp2p.Option{
-		transports(),
+		transports(tunnel),
+		libp2p.AddrsFactory(advertised),
 		libp2p.Identity(key),
 		libp2p.ListenAddrs(listen...),
 		libp2p.ResourceManager(manager),
@@ -85,10 +97,9 @@ func newHost(o *Options, known int) (h host.Host, mapper *portmap.Mapper, err er
 		libp2p.UDPBlackHoleSuccessCounter(nil),
 		libp2p.IPv6BlackHoleSuccessCounter(nil),
 	}
-	if len(announce) > 0 {
-		opts = append(opts, libp2p.AddrsFactory(func(own []ma.Multiaddr) []ma.Multiaddr {
-			return slices.Concat(announce, slices.DeleteFunc(own, func(a ma.Multiaddr) bool { return slices.ContainsFunc(announce, a.Equal) }))
-		}))
+	if tunnel != nil {
+		// A node evicts connections itself. libp2p's manager would close all but 160, even the parties'.
+		opts = append(opts, libp2p.ConnectionManager(connmgr.NullConnMgr{}))
 	}
 	if o.Gater != nil {
 		opts = append(opts, libp2p.ConnectionGater(o.Gater))
@@ -133,12 +144,13 @@ func (p punchAddrs) FilterLocal(_ peer.ID, observed []ma.Multiaddr) []ma.Multiad
 
 func (punchAddrs) FilterRemote(_ peer.ID, addrs []ma.Multiaddr) []ma.Multiaddr { return addrs }
 
-// rankAddrs dials direct addresses first, and circuits only if none of them has answered in time.
+// rankAddrs dials direct addresses first, and circuits and tunnels only if none of them has answered in time.
 func rankAddrs(addrs []ma.Multiaddr) []network.AddrDelay {
-	direct := slices.DeleteFunc(slices.Clone(addrs), relay.IsCircuit)
+	indirect := func(a ma.Multiaddr) bool { return relay.IsCircuit(a) || isWebSocket(a) }
+	direct := slices.DeleteFunc(slices.Clone(addrs), indirect)
 	ranked := rankDirect(direct)
 	for _, a := range addrs {
-		if relay.IsCircuit(a) {
+		if indirect(a) {
 			ranked = append(ranked, network.AddrDelay{Addr: a, Delay: time.Duration(min(len(direct), 1)) * circuitDelay})
 		}
 	}

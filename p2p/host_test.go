@@ -13,6 +13,7 @@ import (
 	libp2ptls "github.com/libp2p/go-libp2p/p2p/security/tls"
 	quic "github.com/libp2p/go-libp2p/p2p/transport/quic"
 	"github.com/libp2p/go-libp2p/p2p/transport/tcp"
+	ma "github.com/multiformats/go-multiaddr"
 
 	"pyvnode/ledger/ledgertest"
 )
@@ -54,7 +55,7 @@ func TestClockAhead(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = other.Close() })
-	node, _, err := newHost(&Options{Key: ledgertest.Key("alice"), Listen: []string{"/ip4/127.0.0.1/udp/0/quic-v1", "/ip4/127.0.0.1/tcp/0"}, Visits: fewVisits}, 1)
+	node, _, err := newHost(&Options{Key: ledgertest.Key("alice"), Listen: []string{"/ip4/127.0.0.1/udp/0/quic-v1", "/ip4/127.0.0.1/tcp/0"}, Visits: fewVisits}, 1, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,5 +69,21 @@ func TestClockAhead(t *testing.T) {
 	}
 	if err := other.Connect(t.Context(), peer.AddrInfo{ID: node.ID(), Addrs: node.Addrs()}); err != nil {
 		t.Errorf("it does not reach this node: %v", err)
+	}
+}
+
+func TestOneAddressCannotTakeAllHandshakes(t *testing.T) {
+	t.Parallel()
+	manager, err := resources(Visits{All: 1024, Address: 576, Rate: 16, Burst: 1024}, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = manager.Close() }()
+
+	for err == nil {
+		_, err = manager.OpenConnection(network.DirInbound, true, ma.StringCast("/ip4/192.0.2.1/tcp/1"))
+	}
+	if _, err := manager.OpenConnection(network.DirInbound, true, ma.StringCast("/ip4/192.0.2.2/tcp/1")); err != nil {
+		t.Errorf("another address: %v", err)
 	}
 }

@@ -69,7 +69,7 @@ type arrival struct {
 	run    []*ledger.Entry
 	from   peer.ID
 	route  store.Route
-	hops   uint32         // times the entries were forwarded before reaching this node
+	hops   []uint8        // see [store.Delivery]
 	counts *entryCounters // counters of the transport that delivered it
 	answer func(error)    // called once, with nil if all entries are durable; may be nil; must not block
 	excess bool           // over a rate limit: it is stored only if it is a party's own, and never forwarded
@@ -160,8 +160,7 @@ func (in *intake) prepare(a *arrival) (outcome, error) {
 		}
 		a.excess = true
 	}
-	a.prepared.SetHops(a.hops)
-	a.prepared.SetRoute(a.route, originOf(a.from))
+	a.prepared.SetDelivery(store.Delivery{Route: a.route, From: originOf(a.from), Hops: a.hops})
 	return outcomeTaken, nil
 }
 

@@ -17,6 +17,7 @@ import (
 //	 68  frames being read or written: 256 streams, 0.27 each
 //	 64  unread rows: 192 streams, 0.33 each ([pageRows])
 //	 60  unread pulls: one per neighbour plus [servedPulls], 1.1 each ([store.Merge])
+//	 32  their frames before and after compression, 0.6 each, and one compressor ([packedBytes])
 //	 64  the position of those pulls in each log ([servedLogs])
 //	 72  entries on links: 96 streams, three times [linkBytes] each
 //	 80  peers' frontiers: an outline, a page and the cached rows, 1.7 per peer
@@ -27,7 +28,7 @@ import (
 //	320  gossip messages that peers do not read: the admitted traffic ([allRate]) of the 30 s
 //	     until GossipSub discards them
 //
-// The total is 1.2 GiB, plus up to 0.5 GiB of libp2p stream buffers ([allWindows]). TestWorstPeers_Long
+// The total is 1.2 GiB, plus up to 0.75 GiB of libp2p stream buffers ([allWindows]). TestWorstPeers_Long
 // exercises the part held by streams.
 //
 // CPU: requests take half a core ([requestRate] for 48 peers), gossip and links one core
@@ -83,6 +84,14 @@ const (
 	servedLogs, servedPulls = 1 << 20, 4
 	// pullCredit is the flow-control window of a pull, in batches.
 	pullCredit = 4
+	// packedBytes is the most that a compressed frame may expand to. It exceeds the largest entry.
+	packedBytes = 128 << 10
+	// Token bucket for the bytes that a party gossips to all its observers. The burst covers one record
+	// for two dozen of them, and takes an eighth of a second at 2 Mbit/s.
+	observerGossipRate, observerGossipBurst = 16 << 10, 32 << 10
+	// leastBatch is the size in bytes of the smallest batches of a paced pull. quietWindow is the first
+	// window of a paced pull that has the uplink to itself.
+	leastBatch, quietWindow = 16 << 10, 256 << 10
 	// maxPast limits both the disputed entries discovered before fetching starts and the citations
 	// queued for discovery. pastLooks limits the citations examined along the way.
 	maxPast, pastLooks = 1 << 15, 1 << 20
@@ -138,14 +147,29 @@ const (
 	// connHigh is the maximum number of neighbours, excluding configured peers and parties. A node
 	// searches for more while it has fewer than connLow.
 	connLow, connHigh = 24, 48
+	// maxWaiting is the maximum number of further nodes that stay connected without a slot.
+	maxWaiting = 512
+	// serverSlots is how many slots are kept for observers that serve others, if that many ask.
+	serverSlots = 36
+	// pollRate is about how many comparisons a second a node asks of all its waiting nodes together.
+	pollRate = 6
+	// wantedSources is the number of peers at which an observer keeps a slot.
+	wantedSources = 3
+	// FollowersPerServer is how many observers one reachable observer provides with sources.
+	FollowersPerServer = connHigh / wantedSources
+	// maxReferrals is the maximum number of observers that a party names in one message. It checks the
+	// addresses of up to dialBacks observers at a time.
+	maxReferrals, dialBacks = 8, 8
 	// peerConns is the maximum number of connections per peer, which matches libp2p's dial
-	// concurrency. handshakes is the maximum number of connections still in their handshake.
-	peerConns, handshakes = 8, 256
+	// concurrency.
+	peerConns = 8
+	// handshakeShare is how many addresses it takes to fill all places for handshakes.
+	handshakeShare = 3
 	// peerAllStreams is the maximum number of streams per peer across all protocols. connStreams is
 	// the average number allowed per connection.
 	peerAllStreams, connStreams = 512, 16
 	// peerWindows and allWindows limit libp2p's stream buffers, per peer and in total.
-	peerWindows, allWindows = 64 << 20, 512 << 20
+	peerWindows, allWindows = 64 << 20, 768 << 20
 	// rememberedPeers is the maximum number of peers saved between runs, each with up to
 	// rememberedAddrs addresses.
 	rememberedPeers, rememberedAddrs = 64, 8
@@ -153,10 +177,12 @@ const (
 	// addresses for. maxPartyRecord and maxPartiesMessage limit the size in bytes of one address
 	// record and of one message. partiesCost is the token cost of a message in the peer's request
 	// bucket.
-	keptParties       = 12
+	keptParties       = 64
 	maxPartyRecord    = 2 << 10
 	maxPartiesMessage = 64 << 10
 	partiesCost       = 8
+	// messageRecords is the maximum number of address records in one message. Older nodes read no more.
+	messageRecords = 13
 	// maxRelays is the maximum number of relays, other than parties, that a node stays connected to.
 	// It lists up to advertisedRelays among its addresses.
 	maxRelays, advertisedRelays = 4, 2
@@ -174,6 +200,34 @@ var relayVisits = Visits{All: 256, Address: 128, Rate: 20, Burst: 128}
 const (
 	// minStay is how long a new neighbour is protected from eviction.
 	minStay = time.Minute
+	// A node without a slot compares digests every leastPoll to mostPoll, as its peer asks. If it has
+	// other sources, mostPoll applies.
+	leastPoll, mostPoll = 15 * time.Second, 90 * time.Second
+	// surveyTime is how long an observer stays connected to every party after a start or a sync, and
+	// how long it gives a new connection to prove useful.
+	surveyTime = 20 * time.Second
+	// reviewInterval is how often an observer reviews its sources.
+	reviewInterval = time.Second
+	// A source is replaced if it has not delivered entries withholdTime after a full party showed them,
+	// or still reports fewer than a party did lagTime ago.
+	withholdTime, lagTime = 5 * time.Second, time.Minute
+	// avoidTime is how long an observer does not ask a peer for a slot again.
+	avoidTime = 30 * time.Minute
+	// An observer that lacks sources asks for referrals after referralMin, and backs off to referralMax.
+	referralMin, referralMax = 5 * time.Second, 5 * time.Minute
+	// muteTime is how long observers get no gossip after a message has exceeded their budget. It
+	// outlasts GossipSub's cache, from which they could otherwise still request the message.
+	muteTime = 4 * time.Second
+	// quietTime is how long after its last write a party assumes that no confirmation is under way.
+	quietTime = 2 * time.Second
+	// headStart is how long the windows of observers' pulls do not grow when a burst of writes begins.
+	headStart = 500 * time.Millisecond
+	// queueTarget is the delay that observers' pulls may add to a party's uplink while it writes.
+	queueTarget = 50 * time.Millisecond
+	// farRoundTrip is the longest round trip that is put down to distance, and not to a queue.
+	farRoundTrip = 500 * time.Millisecond
+	// probeWait is the longest that a paced pull waits for others. It is less than pullPatience.
+	probeWait = 3 * time.Second
 	// gatherDelay is how long a busy node's entries are batched after a gossip message is sent.
 	gatherDelay = 20 * time.Millisecond
 	// writerDelay is added to it for each other node that is writing. See [pacer].

@@ -191,6 +191,12 @@ func (p *linkConn) pushEntry(ctx context.Context, e *store.Stored) error {
 	return p.write(framePush, e.Append([]byte{byte(e.Hops + 1)}))
 }
 
+// mayForward reports whether an entry is known to be below the hop limit, or was imported. An imported
+// entry is pushed with a count of 1, which the peer takes as unknown because this node did not write it.
+func (n *Network) mayForward(e *store.Stored) bool {
+	return e.Hops < uint32(n.genesis.MaxHops) && (e.Hops == 0 || e.HopsKnown(n.own))
+}
+
 // ask fetches the peer's frontier.
 func (l *link) ask(ctx context.Context) (err error) {
 	n := l.n
@@ -331,7 +337,7 @@ func (l *servedLink) take(kind frameKind, body []byte) error {
 	if err != nil {
 		return err
 	}
-	a := &arrival{run: []*ledger.Entry{e}, from: l.from, route: store.ByLink, hops: hops, counts: &l.n.received.links,
+	a := &arrival{run: []*ledger.Entry{e}, from: l.from, route: store.ByLink, hops: []uint8{hops}, counts: &l.n.received.links,
 		answer: func(err error) { p.done <- err }, excess: excess}
 	switch outcome, err := in.prepare(a); outcome {
 	case outcomeInvalid:
@@ -347,11 +353,11 @@ func (l *servedLink) take(kind frameKind, body []byte) error {
 
 // parsePush parses a push frame into the hop count and the encoded entry. raw is valid until the
 // next frame is read.
-func parsePush(kind frameKind, body []byte) (hops uint32, raw []byte, err error) {
+func parsePush(kind frameKind, body []byte) (hops uint8, raw []byte, err error) {
 	if kind != framePush || len(body) < 2 || body[0] < 1 || body[0] > ledger.MaxHops {
 		return 0, nil, fmt.Errorf("%w on a link", errFrame)
 	}
-	return uint32(body[0]), body[1:], nil
+	return body[0], body[1:], nil
 }
 
 // answer replies to pushes in order. If the peer stops reading, it still waits for the pending

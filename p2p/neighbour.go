@@ -18,24 +18,26 @@ import (
 
 // neighbour compares frontiers with one connected peer and fetches the entries this node lacks.
 type neighbour struct {
-	n      *Network
-	id     peer.ID
-	since  time.Time
-	ctx    context.Context
-	stop   context.CancelFunc
-	wake   chan struct{}
-	served chan struct{} // semaphore held while the peer's pull is served
+	n       *Network
+	id      peer.ID
+	since   time.Time
+	address Address
+	ctx     context.Context
+	stop    context.CancelFunc
+	wake    chan struct{}
+	served  chan struct{} // semaphore held while the peer's pull is served
 
-	mu      sync.Mutex
-	syncs   bool
-	digest  *ledger.Hash // the frontier digest the peer last reported
-	told    ledger.Hash  // the digest that this node last reported to the peer
-	entries uint64
-	heard   time.Time
-	failed  error
-	runs    runTracker
-	compat  compatibility // whether the peer's release is compatible
-	asked   bool          // the peer has no newer entry of this node's log; guarded by headCheck.mu
+	mu        sync.Mutex
+	syncs     bool
+	digest    *ledger.Hash // the frontier digest the peer last reported
+	told      ledger.Hash  // the digest that this node last reported to the peer
+	entries   uint64
+	heard     time.Time
+	roundTrip time.Duration // of the quickest comparison, at most farRoundTrip
+	failed    error
+	runs      runTracker
+	compat    compatibility // whether the peer's release is compatible
+	asked     bool          // the peer has no newer entry of this node's log; guarded by headCheck.mu
 
 	// The remaining fields are owned by run.
 	rows       ledger.Frontier // the peer's frontier at rowsDigest
@@ -44,7 +46,15 @@ type neighbour struct {
 }
 
 func newNeighbour(n *Network, id peer.ID) *neighbour {
-	b := &neighbour{n: n, id: id, since: time.Now(), wake: make(chan struct{}, 1), served: make(chan struct{}, 1)}
+	b := &neighbour{
+		n:         n,
+		id:        id,
+		since:     time.Now(),
+		address:   n.addressOf(id),
+		wake:      make(chan struct{}, 1),
+		served:    make(chan struct{}, 1),
+		roundTrip: farRoundTrip,
+	}
 	b.ctx, b.stop = context.WithCancel(n.ctx)
 	return b
 }
@@ -57,10 +67,26 @@ func (b *neighbour) kick() {
 	}
 }
 
+// refresh forgets the peer's digest and asks for it again. A full peer does not report its changes, so
+// its last digest must not be taken as current.
+func (b *neighbour) refresh() {
+	b.mu.Lock()
+	b.digest = nil
+	b.mu.Unlock()
+	b.kick()
+}
+
 // notify schedules a comparison after a change, unless the peer starts one first. The random delay
-// makes it unlikely that both do.
-func (b *neighbour) notify() {
-	time.AfterFunc(rand.N(changeDelay), func() {
+// makes it unlikely that both do. It is less than spread for an observer.
+func (b *neighbour) notify(spread time.Duration) {
+	if b.n.sources.pollInterval(b.id) > 0 && !b.n.sources.surveying() {
+		return
+	}
+	if !b.n.uplink.paces(b.id) {
+		spread = changeDelay
+	}
+
+	time.AfterFunc(rand.N(spread), func() {
 		if b.ctx.Err() == nil && !b.agrees() {
 			b.kick()
 		}
@@ -83,7 +109,9 @@ func (b *neighbour) agrees() bool {
 // neighbours from synchronising.
 func (b *neighbour) idleTime() time.Duration {
 	interval := haveInterval
-	if time.Since(b.since) > agreedInterval && b.agrees() {
+	if poll := b.n.sources.pollInterval(b.id); poll > 0 {
+		interval = poll
+	} else if time.Since(b.since) > agreedInterval && b.agrees() {
 		interval = agreedInterval
 	}
 	return interval - interval/10 + rand.N(interval/5)
@@ -157,6 +185,18 @@ func (b *neighbour) have(v *view) have {
 	return h
 }
 
+func (b *neighbour) noteRoundTrip(took time.Duration) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.roundTrip = min(b.roundTrip, took)
+}
+
+func (b *neighbour) bestRoundTrip() time.Duration {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.roundTrip
+}
+
 func (b *neighbour) lastHave() (*ledger.Hash, uint64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -206,6 +246,7 @@ func (b *neighbour) compare() (err error) {
 	}
 	s.until = time.Now().Add(rowsTime)
 	silent := time.AfterFunc(silenceTime, func() { n.machine.probePeer(b.id) })
+	asked := time.Now()
 	theirs, err := s.have(&own, b.rows)
 	silent.Stop()
 	if errors.Is(err, store.ErrOtherNetwork) {
@@ -220,6 +261,7 @@ func (b *neighbour) compare() (err error) {
 	if err != nil {
 		return err
 	}
+	b.noteRoundTrip(time.Since(asked))
 	n.noteNetwork(b.id, theirs.network)
 	if theirs.digest == own.digest {
 		n.backlog.note(b.id, new(want), theirs.entries)
@@ -244,25 +286,47 @@ func (b *neighbour) compare() (err error) {
 	if err != nil {
 		return err
 	}
-	if w.entries > 0 && w.entries <= n.gossip.pace.underWay() && len(w.ranges) == 0 {
-		delay := pullDelay
-		if n.linkHasPriority(b.id) {
-			delay = linkDelay
-		}
-		select {
-		case <-time.After(delay):
-		case <-b.ctx.Done():
-		}
-	}
+	s.close(nil) // an idle stream would time out while this peer waits for its turn
+	b.awaitDelivery(w)
 	n.backlog.note(b.id, w, theirs.entries)
 	if err := b.ctx.Err(); err != nil {
 		return err
 	}
-	s.close(nil) // an idle stream would time out while this peer waits for its turn
 	if err = b.fetch(w); errors.Is(err, errFrame) {
 		n.drop(b.id, err)
 	}
 	return err
+}
+
+// awaitDelivery waits briefly if the wanted entries are likely to arrive without a pull from this peer.
+func (b *neighbour) awaitDelivery(w *want) {
+	n := b.n
+	if w.entries == 0 {
+		return
+	}
+
+	if n.sources.checksAgainst(b.id) {
+		if sleep(b.ctx, withholdTime) && !w.satisfied(n) && n.progress.Load() == nil {
+			n.sources.replaceAll()
+		}
+		return
+	}
+
+	// Parties often send observers no gossip, so an observer that waited would only fall behind.
+	gossiping := n.genesis.Names(n.own) || n.gossip.pace.streaming()
+	if gossiping && w.entries <= n.gossip.pace.underWay() && len(w.ranges) == 0 {
+		sleep(b.ctx, pullDelay)
+	}
+}
+
+// sleep waits for d, and reports false if ctx is done first.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return true
+	case <-ctx.Done():
+		return false
+	}
 }
 
 // findMissing determines which of the peer's entries this node lacks, fetching the peer's evidence

@@ -21,7 +21,6 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
-	"pyvnode/p2p/relay"
 )
 
 // Network is a node's connection to its peer-to-peer network. It is safe for concurrent use.
@@ -40,6 +39,11 @@ type Network struct {
 	limits     *limiter
 	gossip     *gossip
 	hints      *hints
+	codec      *codec
+	uplink     *uplink
+	servers    *servers
+	sources    *sources
+	tunnel     *Tunnel
 	intake     *intake
 	parked     *parked
 	history    *history
@@ -79,6 +83,7 @@ type Network struct {
 	mu         sync.Mutex
 	streams    int // inbound streams being served, excluding those of known peers
 	neighbours map[peer.ID]*neighbour
+	waiting    map[peer.ID]bool      // connected nodes without a slot
 	met        []peer.AddrInfo       // peers configured after the start
 	dropped    map[peer.ID]time.Time // when each ban expires
 
@@ -99,6 +104,9 @@ func New(ctx context.Context, o Options) (*Network, error) {
 	}
 	if o.PauseChanged == nil {
 		o.PauseChanged = func(string) {}
+	}
+	if o.DialBack == nil {
+		o.DialBack = Answers
 	}
 	if o.DropTime == 0 {
 		o.DropTime = dropTime
@@ -121,9 +129,15 @@ func New(ctx context.Context, o Options) (*Network, error) {
 	if err != nil {
 		return nil, err
 	}
+	codec, err := newCodec()
+	if err != nil {
+		return nil, err
+	}
+
+	tunnel := newTunnel()
 	h, local := o.Host, new(machine)
 	if h == nil {
-		if h, local.mapper, err = newHost(&o, len(known)+maxRelays); err != nil {
+		if h, local.mapper, err = newHost(&o, len(known)+maxRelays, tunnel); err != nil {
 			return nil, err
 		}
 		local.ips = machineIPs()
@@ -138,6 +152,9 @@ func New(ctx context.Context, o Options) (*Network, error) {
 		own:        ledger.OriginOf(o.Key),
 		log:        o.Logger,
 		limits:     newLimiter(),
+		codec:      codec,
+		tunnel:     tunnel,
+		waiting:    map[peer.ID]bool{},
 		hints:      newHints(),
 		parked:     newParked(),
 		history:    newHistory(),
@@ -154,12 +171,14 @@ func New(ctx context.Context, o Options) (*Network, error) {
 		n.o.DHT = false // it would list the nodes to anybody
 	}
 	n.announced, n.machine, local.n = announced, local, n
-	n.punches = !loopbackOnly(slices.DeleteFunc(h.Network().ListenAddresses(), relay.IsCircuit))
+	n.punches = !loopbackOnly(listenAddrs(h))
 	n.relays, n.routes = newRelays(n), newRoutes(n)
-	n.scores = newPullScores(n.configured)
+	n.scores = newPullScores(n.known)
 	n.turns, n.slowTurns = newTurns(1, pullTurn, n.scores), newTurns(slowPlaces, slowTurn, n.scores)
 	n.servedPulls = newPullLimiter()
 	n.intake = newIntake(n)
+	n.uplink = newUplink(n)
+	n.servers = newServers(n)
 	n.backlog = newBacklogTracker(n)
 	n.otherNetworks = map[peer.ID]ledger.Hash{}
 	n.ctx, n.stop = context.WithCancel(context.WithoutCancel(ctx))
@@ -172,6 +191,7 @@ func New(ctx context.Context, o Options) (*Network, error) {
 func (n *Network) start() error {
 	n.headCheck = newHeadCheck(n)
 	n.parties = newParties(n)
+	n.sources = newSources(n)
 	n.loadPeers()
 	var err error
 	if n.gossip, err = newGossip(n); err != nil {
@@ -212,6 +232,11 @@ func (n *Network) start() error {
 	}
 	if err := n.relays.start(); err != nil {
 		return err
+	}
+	if n.o.Host == nil {
+		if err := n.tunnel.start(n); err != nil {
+			return err
+		}
 	}
 	return n.discover()
 }
@@ -298,6 +323,7 @@ func (n *Network) followPeers(events event.Subscription) {
 		case e := <-events.Out():
 			switch e := e.(type) {
 			case event.EvtPeerIdentificationCompleted:
+				n.tunnel.forgetAddrs(e.Conn)
 				n.updateNeighbour(e.Peer)
 				if n.known[e.Peer] { // a client may be waiting for this cosigner to return
 					n.hints.resend()
@@ -312,30 +338,6 @@ func (n *Network) followPeers(events event.Subscription) {
 		case <-n.ctx.Done():
 			return
 		}
-	}
-}
-
-// updateNeighbour adds or removes the neighbour for a peer. It checks the current connection state,
-// because the peer may have left or returned since the event was sent.
-func (n *Network) updateNeighbour(id peer.ID) {
-	connected := n.host.Network().Connectedness(id) == network.Connected
-	admitted := n.admits(id)
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	switch {
-	case !connected, !admitted: // strangers must not take the observers' slots
-		n.forget(id)
-	case n.neighbours[id] != nil || n.ctx.Err() != nil:
-	case n.banRemaining(id) > 0:
-		n.running.Go(func() { _ = n.host.Network().ClosePeer(id) })
-	case !n.known[id] && !n.isNode(id): // a visitor, or not identified yet
-	case !n.findSlot(id):
-		n.disconnect(id)
-	default:
-		b := newNeighbour(n, id)
-		n.neighbours[id] = b
-		n.running.Go(b.run)
-		n.parties.noteNeighbour(id, true)
 	}
 }
 
@@ -406,8 +408,9 @@ func (n *Network) followStore() {
 		case <-tell:
 			tell = nil
 			n.history.note(n.view())
+			spread := n.uplink.noticeSpread()
 			for _, b := range n.allNeighbours() {
-				b.notify()
+				b.notify(spread)
 			}
 		case <-n.ctx.Done():
 			return
@@ -415,7 +418,8 @@ func (n *Network) followStore() {
 	}
 }
 
-// verifyLater verifies the signatures inside fetched ranges, off the critical path.
+// verifyLater verifies the signatures that an import, an earlier release or a range with a bad one has
+// left unverified.
 func (n *Network) verifyLater() {
 	for {
 		select {
@@ -522,6 +526,9 @@ func (n *Network) Overview() Overview {
 	s.OtherNetwork = slices.Sorted(maps.Keys(n.networksOfPeers()))
 	s.NoPeers = !n.knowsPeers()
 	s.Away = n.parties.away()
+	s.Full = n.sources.fullParties()
+	s.Waiting = n.countWaiting()
+	s.Servers = len(n.servers.all())
 	s.Relays, s.SinglePoints = n.relays.info(), n.routes.singlePoints()
 	for _, b := range n.allNeighbours() {
 		s.Peers++
@@ -549,7 +556,11 @@ func (n *Network) Peers() []PeerInfo {
 	for _, b := range n.allNeighbours() {
 		p := b.status(own)
 		p.Ahead = n.parties.ahead(b.id)
-		if p.Direction == "outbound" && p.Via == "" {
+		p.Full = n.parties.pollInterval(b.id) > 0
+		p.Serves = n.servers.has(b.id)
+		if addr := n.tunnelOf(b.id); addr != nil {
+			p.Listen = addr.String()
+		} else if p.Direction == "outbound" && p.Via == "" && !n.sources.wasReferredTo(b.id) {
 			p.Listen = p.Addr
 		} else if addrs := n.parties.addrs(b.id); len(addrs) > 0 {
 			p.Listen = addrs[0].String()

@@ -28,13 +28,17 @@ type Options struct {
 	// Announce lists additional multiaddrs at which the node is reachable, such as a router's.
 	Announce []string
 	// Peers are the configured peers from the peer list. They are dialled at start, redialled when
-	// disconnected, and never evicted.
+	// disconnected, and never evicted. An observer keeps only a few of the parties among them.
 	Peers []peer.AddrInfo
 	// Links are peers to which entries are pushed, with hop counts. They also count as configured
 	// peers.
 	Links []peer.AddrInfo
 	// Relays are used in addition to the parties and configured peers, all of which relay too.
 	Relays []relay.Code
+	// Serve lets an observer that listens beyond loopback offer to serve other observers.
+	Serve bool
+	// DialBack, if not nil, replaces [Answers] in the check of such an offer. It is meant for tests.
+	DialBack func(context.Context, peer.AddrInfo) bool
 	// MapPorts asks the router to forward the listening ports.
 	MapPorts bool
 	// Vacant, if not nil, reports whether the node is still free to join a network. It then keeps

@@ -30,6 +30,10 @@ type PeerInfo struct {
 	Network ledger.Hash `json:"other_network,omitzero"`
 	// Via is the relay through which the peer is connected. It is empty for a direct connection.
 	Via peer.ID `json:"via,omitempty"`
+	// Full means that the peer has no place for this node, which therefore asks it for news from time to time.
+	Full bool `json:"full,omitempty"`
+	// Serves means that the peer is a reachable observer, to which this party refers others when it is full.
+	Serves bool `json:"serves,omitempty"`
 	// Ahead is how far the peer's clock is ahead of the local one, or nil if unknown.
 	Ahead *time.Duration `json:"clock_ahead_ns,omitempty"`
 	// Upgrade identifies the node whose release is too old. It is omitted if the nodes are
@@ -122,6 +126,12 @@ type Overview struct {
 	// RefusedBy lists the parties and configured peers that do not let this node read their private
 	// network.
 	RefusedBy []peer.ID `json:"refused_by,omitempty"`
+	// Full lists the parties that are running, but have no place for this node.
+	Full []peer.ID `json:"full,omitempty"`
+	// Waiting counts the connected nodes for which this one has no place. Servers counts the reachable
+	// observers to which it refers them.
+	Waiting int `json:"waiting,omitempty"`
+	Servers int `json:"servers,omitempty"`
 	// NoPeers means that no peer is configured or remembered, so the node dials nobody.
 	NoPeers bool `json:"no_peers,omitempty"`
 }

@@ -79,12 +79,16 @@ func (p *pacer) sent(entries int) time.Duration {
 	return pause
 }
 
-// underWay returns how many missing entries gossip may be about to deliver.
-func (p *pacer) underWay() uint64 {
+// streaming reports whether gossip is arriving.
+func (p *pacer) streaming() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	return p.activeWriters() > 0
+}
 
-	if p.activeWriters() > 0 {
+// underWay returns how many missing entries gossip may be about to deliver.
+func (p *pacer) underWay() uint64 {
+	if p.streaming() {
 		return fewBusyEntries
 	}
 	return fewEntries

@@ -1,11 +1,7 @@
 package p2p
 
 import (
-	"context"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"io"
+	"bytes"
 	"maps"
 	"slices"
 	"sync"
@@ -13,42 +9,17 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/event"
-	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
-	"github.com/libp2p/go-libp2p/core/peerstore"
 	"github.com/libp2p/go-libp2p/core/protocol"
 	"github.com/libp2p/go-libp2p/core/record"
 	ma "github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
 )
 
-// partiesMessage is the message of the parties protocol. Readers ignore unknown fields.
-type partiesMessage struct {
-	Time int64 `json:"time"` // sender's clock, in Unix milliseconds
-	// Records are libp2p peer records: a party's addresses, signed with its key.
-	Records [][]byte `json:"records,omitempty"`
-	// Connected lists the parties to which the sender is currently connected.
-	Connected []peer.ID `json:"connected,omitempty"`
-	// Ballots, Ballots4, Ballots5 and Books list the connected parties that support
-	// [BallotsProtocolID], [Ballots4ProtocolID], [Ballots5ProtocolID] and [BooksProtocolID], respectively.
-	Ballots  []peer.ID `json:"ballots,omitempty"`
-	Ballots4 []peer.ID `json:"ballots4,omitempty"`
-	Ballots5 []peer.ID `json:"ballots5,omitempty"`
-	Books    []peer.ID `json:"books,omitempty"`
-	// Private likewise lists those that support [PrivateProtocolID].
-	Private []peer.ID `json:"private,omitempty"`
-	// Handover likewise lists those that support [HandoverProtocolID].
-	Handover []peer.ID `json:"handover,omitempty"`
-	// Relayed lists the connected parties that the sender reaches only through a relay. Relays lists
-	// the relays, other than parties, through which the sender can be reached.
-	Relayed []peer.ID `json:"relayed,omitempty"`
-	Relays  []peer.ID `json:"relays,omitempty"`
-}
-
 // parties tracks the addresses of up to [keptParties] parties named in the genesis document,
 // cosigners first. A node that joined through one party knows only that party's address. Addresses
-// are therefore relayed between nodes and saved for the next start, and each node connects to every
-// party it has an address for.
+// are therefore relayed between nodes and saved for the next start, and each party connects to every
+// other that it has an address for.
 //
 // A record is accepted from any peer, provided that the party signed it and it is newer than the
 // stored one. Parties number their records by their clock. If a fast clock is corrected, the party
@@ -86,6 +57,7 @@ type partyRecord struct {
 type partiesReport struct {
 	at              time.Time     // by the neighbour's clock
 	ahead           time.Duration // offset from the local clock
+	poll            time.Duration // how often to ask a full neighbour for news; 0 unless it is full
 	connected       map[peer.ID]bool
 	relayed, relays []peer.ID                 // as in [partiesMessage]
 	counts          map[protocol.ID][]peer.ID // the connected parties that support each of [rulesProtocols]
@@ -124,18 +96,32 @@ func (p *parties) addrs(id peer.ID) []ma.Multiaddr {
 	return nil
 }
 
+// openPeerRecord returns the first addresses of a signed record, if the peer that it names has signed it.
+func openPeerRecord(raw []byte) (r *peer.PeerRecord, ok bool) {
+	if len(raw) == 0 || len(raw) > maxPartyRecord {
+		return nil, false
+	}
+	envelope, content, err := record.ConsumeEnvelope(raw, peer.PeerRecordEnvelopeDomain)
+	if err != nil {
+		return nil, false
+	}
+	r, ok = content.(*peer.PeerRecord)
+	if !ok || !r.PeerID.MatchesPublicKey(envelope.PublicKey) {
+		return nil, false
+	}
+
+	r.Addrs = r.Addrs[:min(len(r.Addrs), rememberedAddrs)]
+	return r, true
+}
+
 // take stores a party's record if it is valid and newer than the stored one, and reports whether it
 // did.
 func (p *parties) take(raw []byte) bool {
-	if len(raw) > maxPartyRecord {
+	if p.holds(raw) { // every new neighbour sends all records, and checking a signature is slow
 		return false
 	}
-	envelope, any, err := record.ConsumeEnvelope(raw, peer.PeerRecordEnvelopeDomain)
-	if err != nil {
-		return false
-	}
-	r, ok := any.(*peer.PeerRecord)
-	if !ok || !r.PeerID.MatchesPublicKey(envelope.PublicKey) || !p.tracks(r.PeerID) {
+	r, ok := openPeerRecord(raw)
+	if !ok || !p.tracks(r.PeerID) {
 		return false
 	}
 	p.mu.Lock()
@@ -144,16 +130,28 @@ func (p *parties) take(raw []byte) bool {
 		return false
 	}
 	p.change++
-	p.records[r.PeerID] = &partyRecord{raw: raw, seq: r.Seq, addrs: r.Addrs[:min(len(r.Addrs), rememberedAddrs)], change: p.change}
+	p.records[r.PeerID] = &partyRecord{raw: raw, seq: r.Seq, addrs: r.Addrs, change: p.change}
 	if news := p.news[r.PeerID]; news != nil {
 		kick(news)
 	}
 	return true
 }
 
+func (p *parties) holds(raw []byte) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	for _, r := range p.records {
+		if bytes.Equal(r.raw, raw) {
+			return true
+		}
+	}
+	return false
+}
+
 // announce signs a new record of this node's addresses if they differ from the current record.
 func (p *parties) announce() {
-	if !p.n.genesis.Names(p.n.own) {
+	if !p.n.genesis.Names(p.n.own) && !p.n.offersToServe() {
 		return
 	}
 	own := p.n.host.ID()
@@ -213,12 +211,7 @@ func (p *parties) run() {
 		}
 		for _, b := range n.allNeighbours() {
 			if p.due(b) {
-				n.running.Go(func() {
-					if err := p.exchange(b); err != nil {
-						n.log.Debug("cannot exchange party addresses", "peer", b.id, "error", err)
-						p.tellAgain(b.id)
-					}
-				})
+				n.running.Go(func() { p.tell(b.ctx, b.id) })
 			}
 		}
 		select {
@@ -273,6 +266,9 @@ func (p *parties) due(b *neighbour) bool {
 	if t == nil { // just disconnected
 		return false
 	}
+	if p.reports[b.id].poll > 0 && !p.n.offersToServe() { // a full peer has no use for this node's reports
+		return false
+	}
 	if time.Since(t.at) >= partiesInterval {
 		*t = sendState{tried: -1} // periodically resend everything
 	}
@@ -290,141 +286,6 @@ func (p *parties) tellAgain(id peer.ID) {
 	defer p.mu.Unlock()
 	if t := p.sent[id]; t != nil {
 		*t = sendState{}
-	}
-}
-
-// message returns the message for a neighbour and the version that it reflects.
-func (p *parties) message(to peer.ID) (m partiesMessage, change int) {
-	m.Relayed, m.Relays = p.n.routes.report()
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, r := range p.records {
-		if t := p.sent[to]; t == nil || r.change > t.change {
-			m.Records = append(m.Records, r.raw)
-		}
-	}
-	for _, id := range p.kept {
-		if p.gone[id].IsZero() {
-			m.Connected = append(m.Connected, id)
-			for name, speak := range m.counts() {
-				if p.n.speaks(id, name) {
-					*speak = append(*speak, id)
-				}
-			}
-		}
-	}
-	m.Time = time.Now().UnixMilli()
-	return m, p.change
-}
-
-// exchange swaps address records with a neighbour. For a party that does not support the protocol,
-// it uses the signed record from libp2p's identify protocol instead.
-func (p *parties) exchange(b *neighbour) error {
-	n := p.n
-	ctx, cancel := context.WithTimeout(b.ctx, ioTimeout)
-	defer cancel()
-	s, err := n.host.NewStream(network.WithNoDial(ctx, "connected"), b.id, PartiesProtocolID)
-	if err != nil {
-		if book, ok := peerstore.GetCertifiedAddrBook(n.host.Peerstore()); ok && p.tracks(b.id) {
-			if envelope := book.GetPeerRecord(b.id); envelope != nil {
-				if raw, err := envelope.Marshal(); err == nil && p.take(raw) {
-					kick(p.wake)
-				}
-			}
-		}
-		return err
-	}
-	defer func() { _ = s.Reset() }() // the response has been read by then
-	_ = s.SetDeadline(time.Now().Add(ioTimeout))
-	if err := p.sendAddresses(s, b.id); err != nil {
-		return err
-	}
-	return p.hear(s, b.id)
-}
-
-func (p *parties) sendAddresses(s network.Stream, to peer.ID) error {
-	m, change := p.message(to)
-	raw, err := json.Marshal(m)
-	if err == nil {
-		_, err = s.Write(raw)
-	}
-	if err == nil {
-		err = s.CloseWrite()
-	}
-	if err == nil {
-		p.mu.Lock()
-		if t := p.sent[to]; t != nil {
-			t.change = change
-		}
-		p.mu.Unlock()
-	}
-	return err
-}
-
-func (p *parties) hear(s network.Stream, from peer.ID) error {
-	raw, err := io.ReadAll(io.LimitReader(s, maxPartiesMessage+1))
-	var m partiesMessage
-	if err == nil && len(raw) > maxPartiesMessage {
-		err = fmt.Errorf("%w: message exceeds %d bytes", errFrame, maxPartiesMessage)
-	}
-	if err == nil {
-		err = json.Unmarshal(raw, &m)
-	}
-	if err != nil {
-		return err
-	}
-	at := time.UnixMilli(m.Time)
-	heard := partiesReport{at: at, ahead: time.Until(at), connected: map[peer.ID]bool{}, counts: map[protocol.ID][]peer.ID{}}
-	heard.relayed, heard.relays = m.Relayed, m.Relays[:min(len(m.Relays), maxRelays)]
-	for _, id := range m.Connected {
-		if p.news[id] != nil {
-			heard.connected[id] = true
-		}
-	}
-	for name, speak := range m.counts() {
-		heard.counts[name] = slices.DeleteFunc(*speak, func(id peer.ID) bool { return !heard.connected[id] })
-	}
-	p.mu.Lock()
-	if p.sent[from] != nil && !p.reports[from].overtook(heard) {
-		p.reports[from] = heard
-	}
-	p.mu.Unlock()
-	p.learnRules(p.n.genesis.Named()...)
-	news := false
-	for _, raw := range m.Records[:min(len(m.Records), keptParties+1)] {
-		news = p.take(raw) || news
-	}
-	if news {
-		kick(p.wake)
-	}
-	return nil
-}
-
-// serveParties handles one stream of the parties protocol.
-func (n *Network) serveParties(s network.Stream) {
-	leave, ok := n.enter(s)
-	if !ok {
-		return
-	}
-	defer leave()
-	from := s.Conn().RemotePeer()
-	err := s.Scope().SetService("parties")
-	if err == nil && n.neighbour(from) == nil {
-		err = errors.New("the peer is not a neighbour")
-	}
-	if err == nil {
-		err = n.limits.requests(from).WaitN(n.ctx, partiesCost)
-	}
-	if err == nil {
-		_ = s.SetDeadline(time.Now().Add(ioTimeout))
-		err = n.parties.hear(s, from)
-	}
-	if err == nil {
-		err = n.parties.sendAddresses(s, from)
-	}
-	if err != nil {
-		n.log.Debug("cannot exchange party addresses", "peer", from, "error", err)
-		_ = s.Reset()
 	}
 }
 
@@ -451,29 +312,45 @@ func (p *parties) away() (all []Away) {
 	return all
 }
 
-// reachesAllNeighbours reports whether every other neighbour has reported a connection to a party.
-func (p *parties) reachesAllNeighbours(party peer.ID) bool {
+// noteSpared restarts the absence of a party that this node does not dial, and so cannot call offline.
+func (p *parties) noteSpared(id peer.ID) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	if !p.gone[id].IsZero() {
+		p.gone[id] = time.Now()
+	}
+}
+
+// hasReported reports whether a neighbour has sent a message of the parties protocol.
+func (p *parties) hasReported(id peer.ID) bool { return p.ahead(id) != nil }
+
+// reportsConnection reports whether a neighbour has said that it is connected to a party.
+func (p *parties) reportsConnection(neighbour, party peer.ID) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.reports[neighbour].connected[party]
+}
+
+// pollInterval returns how often a full neighbour may be asked for news, or 0 if it is not full.
+func (p *parties) pollInterval(id peer.ID) time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.reports[id].poll
+}
+
+// unreachedBy returns the other neighbours that have not reported a connection to a peer. They report
+// only connections to parties.
+func (p *parties) unreachedBy(party peer.ID) (all []peer.ID) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
 	for id := range p.sent {
 		if id != party && !p.reports[id].connected[party] {
-			return false
+			all = append(all, id)
 		}
 	}
-	return p.news[party] != nil
-}
-
-// counts maps each of [rulesProtocols] to the message's list of parties that support it.
-func (m *partiesMessage) counts() map[protocol.ID]*[]peer.ID {
-	return map[protocol.ID]*[]peer.ID{
-		BallotsProtocolID:  &m.Ballots,
-		Ballots4ProtocolID: &m.Ballots4,
-		Ballots5ProtocolID: &m.Ballots5,
-		BooksProtocolID:    &m.Books,
-		HandoverProtocolID: &m.Handover,
-		PrivateProtocolID:  &m.Private,
-	}
+	return all
 }
 
 func (n *Network) speaks(id peer.ID, name protocol.ID) bool {

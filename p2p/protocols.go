@@ -16,6 +16,8 @@ const (
 	// ProtocolID is the sync protocol, with which nodes compare frontiers and fetch missing
 	// entries.
 	ProtocolID = "/pyvnode/sync/2"
+	// PackedProtocolID is [ProtocolID] with hop counts and compression. See packed.go.
+	PackedProtocolID = "/pyvnode/sync/3"
 	// OlderProtocolID is the sync protocol of earlier releases. See compat.go.
 	OlderProtocolID = "/pyvnode/sync/1"
 	// LinkProtocolID is the protocol of replication links. One side sends push frames, each a
@@ -83,7 +85,7 @@ func BallotRulesProtocol(version int) protocol.ID {
 }
 
 // syncProtocols lists the supported sync protocols in order of preference.
-var syncProtocols = []protocol.ID{ProtocolID, OlderProtocolID}
+var syncProtocols = []protocol.ID{PackedProtocolID, ProtocolID, OlderProtocolID}
 
 const syncName = "/pyvnode/sync/"
 

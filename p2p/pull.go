@@ -256,20 +256,19 @@ func (b *neighbour) takeFast(ctx context.Context, w *want) (other []ledger.Origi
 	defer func() { s.close(err) }()
 	defer context.AfterFunc(ctx, func() { _ = s.s.Reset() })()
 	defer func() {
-		if ctx.Err() != nil {
+		if ctx.Err() != nil || err != nil { // resume after the backoff, if there is one
 			b.kick()
 		}
 	}()
 	defer n.VerifySoon()
 	g := pullStats{waitBudget: &waitBudget{turns: n.turns}}
 	s.patience = g.waitBudget
-	p := n.store.NewPipeline(b.ctx, uncountedHops, func(r store.Result) { n.received.sync.add(r); g.count(r) })
-	p.SetRoute(store.BySync, originOf(b.id))
-	other, err = b.pull(s, request, w.entries, func(batch []*ledger.Entry) error {
+	p := n.store.NewPipeline(b.ctx, func(r store.Result) { n.received.sync.add(r); g.count(r) })
+	other, err = b.pull(s, request, w.entries, func(batch []*ledger.Entry, hops []uint8) error {
 		for _, e := range batch {
 			g.bytes += e.Len()
 		}
-		return p.Add(batch)
+		return p.AddPulled(batch, b.delivery(hops))
 	})
 	_, failed := p.Close()
 	var missing *store.MissingError
@@ -306,22 +305,22 @@ func (b *neighbour) takeSlowly(ctx context.Context, w *want) (err error) {
 	s.patience, aside.patience = g.waitBudget, &waitBudget{turns: n.slowTurns}
 	defer context.AfterFunc(ctx, func() { _, _ = s.s.Reset(), aside.s.Reset() })()
 	var failed error
-	_, err = b.pull(s, request, w.entries, func(batch []*ledger.Entry) error {
+	_, err = b.pull(s, request, w.entries, func(batch []*ledger.Entry, hops []uint8) error {
 		for _, e := range batch {
 			g.bytes += e.Len()
 		}
 		var missing *store.MissingError
 		var result store.Result
-		result, failed = b.ingest(ctx, store.LastSignature, batch...)
+		result, failed = b.ingest(ctx, batch, hops)
 		n.received.sync.add(result)
 		g.count(result)
 		if !errors.As(failed, &missing) {
 			return failed // most batches cite no disputed entries
 		}
-		for _, e := range batch {
+		for i := range batch {
 			for range 1 + ledger.MaxSeen {
 				var missing *store.MissingError
-				result, failed = b.ingest(b.ctx, store.EverySignature, e)
+				result, failed = b.ingest(b.ctx, batch[i:i+1], hops[i:i+1])
 				n.received.sync.add(result)
 				g.count(result)
 				if !errors.As(failed, &missing) {
@@ -348,27 +347,49 @@ func (b *neighbour) takeSlowly(ctx context.Context, w *want) (err error) {
 	return err
 }
 
+// delivery describes entries that were pulled from the neighbour.
+func (b *neighbour) delivery(hops []uint8) store.Delivery {
+	return store.Delivery{Route: store.BySync, From: originOf(b.id), Hops: hops}
+}
+
+// ingest stores entries that were pulled from the neighbour, and waits until they are durable.
+func (b *neighbour) ingest(ctx context.Context, entries []*ledger.Entry, hops []uint8) (store.Result, error) {
+	p, err := b.n.store.PreparePulled(entries, b.delivery(hops))
+	if err != nil {
+		return store.Result{}, err
+	}
+	pending, err := b.n.store.SubmitPrepared(ctx, p)
+	if err != nil {
+		return store.Result{}, err
+	}
+	return pending.Wait(ctx)
+}
+
+// batchHandler receives a batch of pulled entries, with the hop count of each.
+type batchHandler func(batch []*ledger.Entry, hops []uint8) error
+
 // pull sends the request and passes each batch of the response to take, stopping if take fails. It
 // returns some of the logs that the peer cannot continue because its copy diverges.
-func (b *neighbour) pull(s *session, request *pullRequest, entries uint64, take func([]*ledger.Entry) error) (other []ledger.Origin, err error) {
+func (b *neighbour) pull(s *session, request *pullRequest, entries uint64, take batchHandler) (other []ledger.Origin, err error) {
 	n := b.n
 	done := uint64(0)
 	n.progress.Store(&Progress{Peer: b.id, Total: entries})
 	defer n.progress.Store(nil)
 	p := pullResponse{request: request, next: map[ledger.Origin]uint64{}}
 	_ = s.s.SetDeadline(time.Now().Add(rowsTime))
+	frames := unpacker{codec: n.codec, read: s.answer}
 	var kind frameKind
 	var body []byte
 	asked, err := request.write(s.framer)
 	if err == nil {
 		// Allow time for the peer to look up every position.
 		s.patience.waited -= time.Duration(asked) * time.Second / startsEachSecond
-		kind, body, err = s.answer()
+		kind, body, err = frames.next()
 	}
-	for ; err == nil; kind, body, err = s.answer() {
+	for ; err == nil; kind, body, err = frames.next() {
 		switch kind {
 		case frameEntry:
-			if err := p.addEntry(body); err != nil {
+			if err := p.addEntry(body, frames.hops); err != nil {
 				if !errors.Is(err, errFrame) {
 					n.drop(b.id, err) // the entry does not decode
 				}
@@ -381,10 +402,10 @@ func (b *neighbour) pull(s *session, request *pullRequest, entries uint64, take 
 			if len(p.batch) > 0 {
 				done += uint64(len(p.batch))
 				n.progress.Store(&Progress{Peer: b.id, Done: done, Total: max(done, entries)})
-				if take(p.batch) != nil {
+				if take(p.batch, p.hops) != nil {
 					return nil, errStopped
 				}
-				p.batch, p.bytes = nil, 0
+				p.batch, p.hops, p.bytes = nil, nil, 0
 			}
 			if kind == frameEnd {
 				return p.other, nil
@@ -403,7 +424,7 @@ func (b *neighbour) pull(s *session, request *pullRequest, entries uint64, take 
 	if len(p.batch) > 0 {
 		// On a slow link a partial batch may be all that arrives in one turn. The caller tracks
 		// take's errors.
-		_ = take(p.batch)
+		_ = take(p.batch, p.hops)
 	}
 	return nil, err
 }
@@ -413,12 +434,13 @@ type pullResponse struct {
 	request *pullRequest
 	next    map[ledger.Origin]uint64 // next expected seq of each log received so far
 	batch   []*ledger.Entry          // entries not yet passed on
+	hops    []uint8                  // of each entry in batch
 	bytes   int                      // size of batch
 	other   []ledger.Origin          // diverging logs, at most [maxOthers]
 }
 
 // addEntry adds an entry to the batch. It must be the next entry of a requested log.
-func (p *pullResponse) addEntry(body []byte) error {
+func (p *pullResponse) addEntry(body []byte, hops uint8) error {
 	if len(p.batch) == store.RangeEntries || p.bytes >= store.RangeBytes {
 		return fmt.Errorf("%w: batch exceeds %d entries or %d bytes", errFrame, store.RangeEntries, store.RangeBytes)
 	}
@@ -437,6 +459,7 @@ func (p *pullResponse) addEntry(body []byte) error {
 	}
 	p.next[e.Header.Origin] = due + 1
 	p.batch, p.bytes = append(p.batch, e), p.bytes+len(body)
+	p.hops = append(p.hops, hops)
 	return nil
 }
 

@@ -47,13 +47,17 @@ func (r *dialErrors) lastError(id peer.ID) string {
 	return ""
 }
 
+// configuredPeers returns the peers of the peer list, including those added since the start.
+func (n *Network) configuredPeers() []peer.AddrInfo {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return slices.Concat(n.o.Peers, n.met)
+}
+
 // absent returns the configured peers that are being dialled but are not connected.
 func (n *Network) absent() (all []PeerInfo) {
-	n.mu.Lock()
-	configured := slices.Concat(n.o.Peers, n.met)
-	n.mu.Unlock()
-	for i, p := range configured {
-		if p.ID == n.host.ID() || i >= MaxConfigured || n.neighbour(p.ID) != nil {
+	for i, p := range n.configuredPeers() {
+		if p.ID == n.host.ID() || i >= MaxConfigured || n.neighbour(p.ID) != nil || n.sources.spares(p.ID) {
 			continue
 		}
 		s := PeerInfo{ID: p.ID, Protected: true, LastError: n.reach.lastError(p.ID)}

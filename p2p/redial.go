@@ -39,6 +39,10 @@ func (n *Network) keepConnected(p peer.AddrInfo) {
 		case <-n.ctx.Done():
 			return
 		}
+		if !n.sources.awaitNeed(p.ID) {
+			return
+		}
+
 		redial := n.redial.next()
 		if n.connect(n.routesTo(p, time.Since(first)), redial) {
 			since := time.Now()
@@ -48,6 +52,9 @@ func (n *Network) keepConnected(p peer.AddrInfo) {
 				case <-n.ctx.Done():
 					return
 				}
+			}
+			if _, full := n.sources.lastFull(p.ID); full {
+				sleep(n.ctx, reviewInterval) // the review decides when to return
 			}
 			if redial = n.redial.next(); time.Since(since) > wait { // otherwise it had no slot for this node
 				wait = retryMin

@@ -88,7 +88,6 @@ func (r *relays) add(code relay.Code) {
 	}
 	r.mu.Unlock()
 	if !known {
-		r.n.host.ConnManager().Protect(code.ID, "relay")
 		r.n.spawn(func() { r.n.keepConnected(code.AddrInfo) })
 	}
 }

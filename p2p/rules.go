@@ -58,9 +58,11 @@ func (p *parties) learnRules(origins ...ledger.Origin) {
 func (p *parties) observeRules(id peer.ID) (supported []protocol.ID, known bool) {
 	direct := p.n.neighbour(id) != nil && p.n.compatibilityOf(id) != noNode // noNode: not identified yet
 	for _, name := range rulesProtocols {
-		counts, reported := p.saysCounts(id, name)
+		var counts, reported bool
 		if direct {
 			counts = p.n.speaks(id, name)
+		} else {
+			counts, reported = p.saysCounts(id, name)
 		}
 		if counts {
 			supported = append(supported, name)

@@ -7,9 +7,31 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 )
 
+const (
+	// GossipSub keeps a peer with a negative score out of its mesh. Below gossipThreshold it offers the
+	// peer no messages, and below publishThreshold it does not even send this node's own.
+	gossipThreshold  = -50
+	publishThreshold = -100
+
+	meshDegree = 4
+)
+
+// baseScore returns a peer's score before penalties, which decides what GossipSub sends to it.
+func (n *Network) baseScore(id peer.ID) float64 {
+	switch {
+	case n.isWaiting(id), n.uplink.mutes(id):
+		return publishThreshold - 1
+	case n.parties.pollInterval(id) > 0: // it is full, and would refuse this node's grafts
+		return gossipThreshold - 1
+	case n.configured[id]:
+		return 10
+	}
+	return 0
+}
+
 // scoreParams makes GossipSub penalise peers that send invalid messages. After a few, the peer is
 // ignored until the penalty decays. There are no other penalties, since honest nodes may be on slow
-// links. Configured peers get a bonus.
+// links.
 func scoreParams(n *Network) (*pubsub.PeerScoreParams, *pubsub.PeerScoreThresholds) {
 	topic := func() *pubsub.TopicScoreParams {
 		return &pubsub.TopicScoreParams{
@@ -23,24 +45,19 @@ func scoreParams(n *Network) (*pubsub.PeerScoreParams, *pubsub.PeerScoreThreshol
 	network := n.genesis.Network().String()
 	return &pubsub.PeerScoreParams{
 			SkipAtomicValidation: true,
-			AppSpecificScore: func(p peer.ID) float64 {
-				if n.configured[p] {
-					return 10
-				}
-				return 0
-			},
-			AppSpecificWeight: 1,
-			DecayInterval:     time.Second,
-			DecayToZero:       0.01,
-			RetainScore:       time.Hour,
+			AppSpecificScore:     n.baseScore,
+			AppSpecificWeight:    1,
+			DecayInterval:        time.Second,
+			DecayToZero:          0.01,
+			RetainScore:          time.Hour,
 			Topics: map[string]*pubsub.TopicScoreParams{
 				entriesTopic + network:  topic(),
 				evidenceTopic + network: topic(),
 			},
 		}, &pubsub.PeerScoreThresholds{
 			SkipAtomicValidation: true,
-			GossipThreshold:      -50,
-			PublishThreshold:     -100,
+			GossipThreshold:      gossipThreshold,
+			PublishThreshold:     publishThreshold,
 			GraylistThreshold:    -200,
 		}
 }
@@ -51,7 +68,7 @@ func scoreParams(n *Network) (*pubsub.PeerScoreParams, *pubsub.PeerScoreThreshol
 // because a busy writer's take 6 MB a second. Sync recovers any messages lost as a result.
 func gossipParams() pubsub.GossipSubParams {
 	p := pubsub.DefaultGossipSubParams()
-	p.D, p.Dlo, p.Dhi, p.Dscore, p.Dout = 4, 3, 6, 3, 1
+	p.D, p.Dlo, p.Dhi, p.Dscore, p.Dout = meshDegree, 3, 6, 3, 1
 	p.IDontWantMessageThreshold = largeMessage
 	p.HistoryLength, p.HistoryGossip = 3, 2
 	return p

@@ -3,10 +3,8 @@ package p2p
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
@@ -194,10 +192,10 @@ func (n *Network) answerHave(a *serverStream, body []byte) error {
 		return errLeftBehind
 	}
 	n.noteNetwork(from, theirs.network)
-	if n.neighbour(from) == nil {
-		n.updateNeighbour(from) // otherwise this have message would be lost
-	}
 	mine := n.view()
+	if n.neighbour(from) == nil { // otherwise this have message would be lost
+		n.assignSlot(from, theirs.digest != mine.Digest)
+	}
 	n.history.note(mine)
 	own, b, news := mine.have(), n.neighbour(from), false
 	if b != nil && theirs.network == own.network {
@@ -258,244 +256,6 @@ func (n *Network) answerRows(f *framer, ranges []originRange) error {
 		return err
 	}
 	return f.flush()
-}
-
-// pullLimiter limits the pulls served concurrently.
-type pullLimiter struct {
-	mu     sync.Mutex
-	logs   int           // total across all pulls
-	others chan struct{} // slots for peers that are not neighbours
-}
-
-func newPullLimiter() pullLimiter { return pullLimiter{others: make(chan struct{}, servedPulls)} }
-
-// reserve reserves capacity for the given number of logs. A reservation of any size succeeds if
-// nothing else is reserved.
-func (s *pullLimiter) reserve(logs int) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.logs > 0 && s.logs+logs > servedLogs {
-		return false
-	}
-	s.logs += logs
-	return true
-}
-
-func (s *pullLimiter) release(logs int) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.logs -= logs
-}
-
-var errBusy = errors.New("busy with other pulls; try again later")
-
-// servedPull is a peer's pull request, received in one or more frames sorted by origin.
-type servedPull struct {
-	n     *Network
-	from  peer.ID
-	place chan struct{}
-	ends  time.Time // deadline for the complete request
-	view  *view
-	merge *store.Merge
-	logs  int             // reserved in pullLimiter
-	other []ledger.Origin // logs on which the peer diverges
-	open  *originRange    // remainder of the last range
-	next  ledger.Origin   // lowest origin allowed next
-	done  bool            // no further origin is allowed
-}
-
-// answerPull handles one frame of a pull request and responds after the last.
-func (a *serverStream) answerPull(kind frameKind, body []byte) (err error) {
-	if a.pull == nil {
-		if a.pull, err = a.n.servePull(a.from); err != nil {
-			return err
-		}
-	}
-	p := a.pull
-	if time.Now().After(p.ends) {
-		return fmt.Errorf("%w: pull request timed out", errFrame)
-	}
-	if kind == frameRange {
-		ranges, err := parseRanges(body)
-		for i := 0; i < len(ranges) && err == nil; i++ {
-			err = p.addRange(ranges[i])
-		}
-		return err
-	}
-	starts, err := parsePull(body)
-	slices.SortFunc(starts, func(a, b logStart) int { return a.origin.Compare(b.origin) })
-	for i := 0; i < len(starts) && err == nil; i++ {
-		err = p.addStart(&starts[i])
-	}
-	if err == nil && kind == framePull {
-		if err = p.closeRange(ledger.Origin{}); err == nil {
-			err = a.n.sendPull(a.s, a.framer, p)
-		}
-		a.endPull()
-	}
-	return err
-}
-
-func (a *serverStream) endPull() {
-	if p := a.pull; p != nil {
-		a.pull = nil
-		a.n.servedPulls.release(p.logs)
-		<-p.place
-	}
-}
-
-// servePull waits for a slot to serve a peer's pull.
-func (n *Network) servePull(from peer.ID) (*servedPull, error) {
-	place := n.servedPulls.others
-	if b := n.neighbour(from); b != nil {
-		place = b.served
-	}
-	patience := time.NewTimer(ioTimeout)
-	defer patience.Stop()
-	select {
-	case place <- struct{}{}:
-		return &servedPull{n: n, from: from, place: place, ends: time.Now().Add(rowsTime), view: n.view(), merge: n.store.NewMerge()}, nil
-	case <-patience.C:
-		return nil, errBusy
-	case <-n.ctx.Done():
-		return nil, n.ctx.Err()
-	}
-}
-
-func (p *servedPull) inOrder(o ledger.Origin) error {
-	if p.done || o.Compare(p.next) < 0 {
-		return fmt.Errorf("%w: pull request out of order", errFrame)
-	}
-	return nil
-}
-
-func (p *servedPull) addRange(r originRange) error {
-	if err := errors.Join(p.inOrder(r.from), p.closeRange(r.from)); err != nil {
-		return err
-	}
-	p.open, p.next = &r, r.from
-	return nil
-}
-
-// closeRange adds the logs of the open range that precede before, or all of them if before is zero.
-func (p *servedPull) closeRange(before ledger.Origin) error {
-	if p.open == nil {
-		return nil
-	}
-	r := *p.open
-	if (before != ledger.Origin{}) && r.holds(before) {
-		r.before = before
-	} else {
-		p.open, p.next, p.done = nil, r.before, r.before == ledger.Origin{}
-	}
-	for _, row := range p.view.rows(r) {
-		if err := p.addLog(row.Origin, 0, newest); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (p *servedPull) addStart(s *logStart) error {
-	if err := p.inOrder(s.origin); err != nil {
-		return err
-	}
-	if err := p.closeRange(s.origin); err != nil {
-		return err
-	}
-	p.next = after(s.origin)
-	p.done = p.next == ledger.Origin{}
-	switch {
-	case p.done:
-		p.open = nil
-	case p.open != nil:
-		p.open.from = p.next
-	}
-	row, ok := p.n.store.Row(s.origin)
-	if !ok || s.size > row.Size() || s.size > 0 && s.size == row.Size() && s.head == row.Hash {
-		return nil
-	}
-	if s.size > 0 && !p.n.holds(ledger.Citation{Origin: s.origin, Seq: s.size - 1, Hash: s.head}) {
-		if len(p.other) < maxOthers {
-			p.other = append(p.other, s.origin)
-		}
-		return nil
-	}
-	return p.addLog(s.origin, s.size, s.before)
-}
-
-// addLog adds the entries of a log with size ≤ seq < before to the response. Only entries with
-// verified signatures are sent.
-func (p *servedPull) addLog(o ledger.Origin, size, before uint64) error {
-	if o == p.n.own {
-		p.n.headCheck.serves(p.from, size)
-	}
-	log, _ := p.n.store.LogInfo(o)
-	if end := min(log.Undisputed, log.Verified, before); size < end {
-		if !p.n.servedPulls.reserve(1) {
-			return errBusy
-		}
-		p.logs++
-		p.merge.Add(o, size, end)
-	}
-	return nil
-}
-
-// sendPull sends the requested entries in canonical order, so that each follows its dependencies.
-func (n *Network) sendPull(s network.Stream, f *framer, p *servedPull) error {
-	ctx, stop := context.WithCancel(n.ctx)
-	defer stop()
-	for _, o := range p.other {
-		if err := f.write(frameOther, o[:]); err != nil {
-			return err
-		}
-	}
-	credit := pullCredit
-	count, bytes := 0, 0
-	var raw []byte
-	for e, err := range p.merge.All(ctx) {
-		if err != nil {
-			return err
-		}
-		raw = e.Append(raw[:0])
-		if err := f.write(frameEntry, raw); err != nil {
-			return err
-		}
-		count++
-		bytes += len(raw)
-		if count < store.RangeEntries && bytes < store.RangeBytes {
-			continue
-		}
-		if err := f.send(frameBatch, nil); err != nil {
-			return err
-		}
-		count, bytes = 0, 0
-		_ = s.SetDeadline(time.Now().Add(ioTimeout))
-		for credit--; credit == 0; {
-			kind, _, err := f.read()
-			if err != nil {
-				return err
-			}
-			if kind != frameMore {
-				return unexpected(kind)
-			}
-			credit++
-		}
-	}
-	// Drain the peer's outstanding more frames, which precede its next request.
-	if err := f.send(frameEnd, nil); err != nil {
-		return err
-	}
-	for ; credit < pullCredit; credit++ {
-		kind, _, err := f.read()
-		if err != nil {
-			return err
-		}
-		if kind != frameMore {
-			return unexpected(kind)
-		}
-	}
-	return nil
 }
 
 func (n *Network) answerStatement(f *framer, p entryRef) error {

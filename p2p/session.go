@@ -33,9 +33,6 @@ type waitBudget struct {
 
 // deadline returns the time by which the peer must respond.
 func (p *waitBudget) deadline(now time.Time) time.Time {
-	if p == nil {
-		return now.Add(ioTimeout)
-	}
 	most := pullPatience
 	if p.turns.crowded() {
 		most = crowdPatience
@@ -62,7 +59,33 @@ func (n *Network) open(ctx context.Context, id peer.ID) (*session, error) {
 		return nil, err
 	}
 	listed, _ := n.host.Peerstore().GetProtocols(id)
-	return &session{framer: newFramer(s), s: s, readsRuns: readsRuns(listed)}, nil
+	return newSession(s, readsRuns(listed)), nil
+}
+
+func newSession(stream network.Stream, readsRuns bool) *session {
+	s := &session{s: stream, readsRuns: readsRuns}
+	s.framer = newFramer(meteredStream{stream, s})
+	return s
+}
+
+// meteredStream charges each read to a session's [waitBudget]. Charging whole frames would give up on
+// a slow link in the middle of a large one.
+type meteredStream struct {
+	network.Stream
+	session *session
+}
+
+func (m meteredStream) Read(p []byte) (int, error) {
+	patience := m.session.patience
+	if patience == nil {
+		return m.Stream.Read(p)
+	}
+
+	begin := time.Now()
+	_ = m.SetReadDeadline(patience.deadline(begin))
+	n, err := m.Stream.Read(p)
+	patience.record(n, time.Since(begin))
+	return n, err
 }
 
 // close ends the session. If err is not nil, it resets the stream so that the peer can stop too.
@@ -85,14 +108,12 @@ func (s *session) ask(kind frameKind, body []byte) (frameKind, []byte, error) {
 
 // answer reads the next frame. An error frame is returned as an error.
 func (s *session) answer() (frameKind, []byte, error) {
-	begin := time.Now()
-	deadline := s.patience.deadline(begin)
+	deadline := time.Now().Add(ioTimeout)
 	if !s.until.IsZero() && s.until.Before(deadline) {
 		deadline = s.until
 	}
 	_ = s.s.SetDeadline(deadline)
 	kind, body, err := s.read()
-	s.patience.record(len(body), time.Since(begin))
 	var late interface{ Timeout() bool }
 	if s.patience != nil && errors.As(err, &late) && late.Timeout() {
 		err = fmt.Errorf("the peer responds too slowly while others wait; will retry later: %w", err)

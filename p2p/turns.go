@@ -138,7 +138,7 @@ func (s *pullScores) of(id peer.ID) *pullScore {
 }
 
 // best returns the index of the peer to schedule next. It prefers the fewest consecutive fruitless
-// turns, then the lowest penalty, then configured peers, and breaks ties randomly.
+// turns, then the lowest penalty, then parties and configured peers, and breaks ties randomly.
 func (s *pullScores) best(count int, id func(int) peer.ID) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()

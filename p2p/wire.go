@@ -22,8 +22,9 @@ import (
 //	rows       origin ranges                                → rows frames with the first page of rows
 //	from       log positions; a pull frame follows            (no response)
 //	range      origin ranges; a pull frame follows            (no response)
-//	pull       log positions                                → other for each diverging log; entry frames,
-//	                                                          with batch after every 256 or 1 MiB; end
+//	pull       log positions                                → other for each diverging log; entry or packed
+//	                                                          frames, with batch after at most 256 entries
+//	                                                          or 1 MiB; end
 //	more       credit for one more batch                      (only during a pull)
 //	statement  origin, seq                                  → statement or none
 //	branch     origin, seq, hash, count                     → entry frames (the entry and its disputed
@@ -51,6 +52,7 @@ const (
 	frameFrom      frameKind = 15
 	frameRange     frameKind = 16
 	frameAccuse    frameKind = 17
+	framePacked    frameKind = 18
 )
 
 // errFrame is wrapped by all errors for protocol violations.
@@ -65,7 +67,8 @@ type framer struct {
 }
 
 func newFramer(rw io.ReadWriter) *framer {
-	return &framer{r: bufio.NewReaderSize(rw, 64<<10), w: bufio.NewWriterSize(rw, 64<<10)}
+	const buffer = 8 << 10 // most streams carry one comparison, and large frames bypass the buffers
+	return &framer{r: bufio.NewReaderSize(rw, buffer), w: bufio.NewWriterSize(rw, buffer)}
 }
 
 // read returns the next frame; its body is valid until the next call.

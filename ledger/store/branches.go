@@ -24,7 +24,9 @@ func (s *Store) IngestDisputed(ctx context.Context, entries ...*ledger.Entry) (R
 	if err != nil {
 		return Result{}, err
 	}
-	p.SetHops(raw.BranchHops)
+	for _, e := range p.entries {
+		raw.SetHops(e.value, raw.BranchHops)
+	}
 	pending, err := s.SubmitPrepared(ctx, p)
 	if err != nil {
 		return Result{}, err

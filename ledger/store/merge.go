@@ -4,6 +4,7 @@ import (
 	"container/heap"
 	"context"
 	"iter"
+	"slices"
 	"sync"
 
 	"pyvnode/ledger"
@@ -50,7 +51,8 @@ func (m *Merge) Add(o ledger.Origin, from, to uint64) {
 // Logs returns how many logs have entries to yield.
 func (m *Merge) Logs() int { return len(m.parts) }
 
-// All yields the added entries. It may be used only once. An error ends the sequence.
+// All yields the added entries. It may be used only once. An error ends the sequence. The caller must
+// not modify the entries.
 func (m *Merge) All(ctx context.Context) iter.Seq2[*Stored, error] {
 	return func(yield func(*Stored, error) bool) {
 		for i := range m.parts {
@@ -113,13 +115,21 @@ func (m *Merge) fill(ctx context.Context, p *mergePart) error {
 			if err != nil {
 				return err
 			}
-			n := len(pair.Value)
-			if cap(room)-len(room) < n {
-				left := int(to-p.next) - len(p.ahead) // a live count often reads only a few
-				room = make([]byte, 0, max(n, min(share, mergeRoom, left*n)))
+			value := pair.Value
+			row, cached := m.s.tail.get(raw.Place{Log: p.h.Number, Seq: p.next + uint64(len(p.ahead))})
+			if cached && raw.HasRoute(row.Value) {
+				value = row.Value // a peer's entry has a buffer of its own, which is never reused
+			} else {
+				n := len(value)
+				if cap(room)-len(room) < n {
+					left := int(to-p.next) - len(p.ahead) // a live count often reads only a few
+					room = make([]byte, 0, max(n, min(share, mergeRoom, left*n)))
+				}
+				room = append(room, value...)
+				value = slices.Clip(room[len(room)-n:])
 			}
-			room = append(room, pair.Value...)
-			e, err := decodeNext(&m.decoder, pair.Key, room[len(room)-n:len(room):len(room)])
+
+			e, err := decodeNext(&m.decoder, pair.Key, value)
 			if err != nil {
 				return err
 			}

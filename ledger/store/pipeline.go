@@ -3,6 +3,7 @@ package store
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"pyvnode/ledger"
 )
@@ -19,14 +20,10 @@ const (
 )
 
 // Pipeline ingests ranges of entries from other nodes with several batches in flight: while one
-// becomes durable, the next are checked. Each batch is verified through its hash chain and accepted
-// atomically, as by [Store.IngestRange]. A Pipeline is not safe for concurrent use.
+// becomes durable, the next are checked. A Pipeline is not safe for concurrent use.
 type Pipeline struct {
 	s       *Store
 	ctx     context.Context
-	hops    uint32
-	route   Route
-	from    ledger.Origin
 	settled func(Result)
 	ahead   []chan preparedBatch
 	window  []Pending
@@ -39,15 +36,16 @@ type preparedBatch struct {
 	err      error
 }
 
-// NewPipeline returns a pipeline for entries that have been forwarded hops times. If settled is not
-// nil, Add and Close call it with the result of each batch.
-func (s *Store) NewPipeline(ctx context.Context, hops uint32, settled func(Result)) *Pipeline {
-	return &Pipeline{s: s, ctx: ctx, hops: hops, settled: settled}
+// NewPipeline returns an empty pipeline. If settled is not nil, Add and Close call it with the result
+// of each batch.
+func (s *Store) NewPipeline(ctx context.Context, settled func(Result)) *Pipeline {
+	return &Pipeline{s: s, ctx: ctx, settled: settled}
 }
 
 // Add queues a batch, blocking while too many are in flight (backpressure). The entries are
 // retained and must not be modified. The error may belong to this batch or an earlier one; all
-// later batches are rejected with the same error.
+// later batches are rejected with the same error. The batch is verified through its hash chain and
+// accepted atomically, as by [Store.IngestRange].
 func (p *Pipeline) Add(batch []*ledger.Entry) error {
 	return p.add(func() (*Prepared, error) { return p.s.Prepare(batch, LastSignature) })
 }
@@ -56,6 +54,11 @@ func (p *Pipeline) Add(batch []*ledger.Entry) error {
 // [Store.VerifySignatures] need not reread the entries.
 func (p *Pipeline) AddVerified(batch []*ledger.Entry) error {
 	return p.add(func() (*Prepared, error) { return p.s.Prepare(batch, EverySignature) })
+}
+
+// AddPulled is like AddVerified, for entries that a peer has delivered. See [Store.PreparePulled].
+func (p *Pipeline) AddPulled(batch []*ledger.Entry, d Delivery) error {
+	return p.add(func() (*Prepared, error) { return p.s.PreparePulled(batch, d) })
 }
 
 // AddDisputed is like Add, for disputed entries. As with [Store.IngestDisputed], the entries before
@@ -97,8 +100,6 @@ func (p *Pipeline) submit(keep int) {
 		}
 		var pending Pending
 		if b.err == nil {
-			b.prepared.SetHops(p.hops)
-			b.prepared.SetRoute(p.route, p.from)
 			pending, b.err = p.s.SubmitPrepared(p.ctx, b.prepared)
 		}
 		if b.err != nil {
@@ -116,7 +117,7 @@ func (p *Pipeline) submit(keep int) {
 func (p *Pipeline) waitUntilPending(keep int) {
 	for len(p.window) > keep {
 		result, err := p.window[0].Wait(context.WithoutCancel(p.ctx))
-		p.window = p.window[1:]
+		p.window = slices.Delete(p.window, 0, 1) // reslicing would keep the batch in memory
 		p.total.Joined += result.Joined
 		p.total.Held += result.Held
 		if p.settled != nil {

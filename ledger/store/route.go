@@ -18,23 +18,53 @@ const (
 	BySync   = raw.BySync
 )
 
-// SetRoute records that a peer delivered the entries. Call it after [Prepared.SetHops].
-func (p *Prepared) SetRoute(route Route, from ledger.Origin) {
-	for _, e := range p.entries {
-		raw.SetRoute(e.value, route, e.Header.Origin == from)
+// uncountedHops is stored if an entry's hop count is unknown. It is a lower bound, and tells original
+// clients that the record was replicated. A true count of 1 is told apart by [Stored.Direct].
+const uncountedHops = 1
+
+// Delivery describes how a peer delivered some entries.
+type Delivery struct {
+	Route Route
+	From  ledger.Origin
+	// Hops has the sender's [Stored.NextHops] for each entry. It is nil if the sender does not count.
+	Hops []uint8
+}
+
+// SetDelivery records how the entries arrived.
+func (p *Prepared) SetDelivery(d Delivery) {
+	for i, e := range p.entries {
+		hops := uint32(uncountedHops)
+		direct := e.Header.Origin == d.From
+
+		switch {
+		case d.Hops == nil:
+		case e.Header.Origin == p.own: // returned after a restore; a count would pass for hops between original servers
+		case d.Hops[i] > ledger.MaxHops: // the ledger's format cannot hold it
+			direct = false
+		default:
+			hops = max(hops, uint32(d.Hops[i]))
+		}
+
+		raw.SetHops(e.value, hops)
+		raw.SetRoute(e.value, d.Route, direct)
 	}
 }
 
-// SetRoute is like [Prepared.SetRoute] for all batches. Call it before adding any.
-func (p *Pipeline) SetRoute(route Route, from ledger.Origin) {
-	p.route = route
-	p.from = from
+// HopsKnown reports whether e.Hops is a true count. It is not if the entry was imported, or came by way
+// of an import or a node that does not count. own is this node's origin.
+func (e *Stored) HopsKnown(own ledger.Origin) bool {
+	if e.Route == NoRoute {
+		return e.Header.Origin == own
+	}
+	return e.Direct || e.Hops > uncountedHops
 }
 
-// HopsKnown reports whether e.Hops is a real count. Gossip and sync carry none, so the count is
-// known only if the sender wrote the entry. own is this node's origin.
-func (e *Stored) HopsKnown(own ledger.Origin) bool {
-	return e.Route == ByLink || e.Direct || e.Route == NoRoute && e.Header.Origin == own
+// NextHops returns the count that the entry has after one more transfer, or 0 if that is unknown.
+func (e *Stored) NextHops(own ledger.Origin) uint8 {
+	if !e.HopsKnown(own) {
+		return 0
+	}
+	return uint8(e.Hops + 1)
 }
 
 // routesMarker returns the value of /meta that must be written together with any route. It makes

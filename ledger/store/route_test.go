@@ -22,20 +22,24 @@ func TestRoute(t *testing.T) {
 	for seq, c := range []struct {
 		route  store.Route
 		from   string
+		sent   uint8
+		hops   uint32
 		known  bool
 		format string
 	}{
-		{store.NoRoute, "alice", false, `"format":2`},
-		{store.BySync, "alice", true, `"format":3`},
-		{store.BySync, "carol", false, `"format":3`},
-		{store.ByLink, "carol", true, `"format":3`},
+		{store.NoRoute, "alice", 0, 1, false, `"format":2`},
+		{store.BySync, "alice", 0, 1, true, `"format":3`},
+		{store.BySync, "carol", 0, 1, false, `"format":3`},
+		{store.BySync, "carol", 16, 16, true, `"format":3`},
+		{store.BySync, "alice", 17, 1, false, `"format":3`},
+		{store.ByLink, "carol", 2, 2, true, `"format":3`},
+		{store.ByLink, "carol", 1, 1, false, `"format":3`}, // carol has imported it
 	} {
 		history.Put("alice")
 		s, _, err := store.Open(ctx, d, g, store.Options{})
 		must(t, err)
-		p := s.NewPipeline(ctx, 1, nil)
-		p.SetRoute(c.route, ledgertest.Origin(c.from))
-		must(t, p.Add(history.Entries[seq:]))
+		p := s.NewPipeline(ctx, nil)
+		must(t, p.AddPulled(history.Entries[seq:], store.Delivery{Route: c.route, From: ledgertest.Origin(c.from), Hops: []uint8{c.sent}}))
 		_, err = p.Close()
 		must(t, err)
 		must(t, s.Close())
@@ -46,7 +50,7 @@ func TestRoute(t *testing.T) {
 		must(t, err)
 		meta, err := d.Get(ctx, raw.Key(raw.KeyMeta))
 		must(t, err)
-		if e.Route != c.route || e.Hops != 1 || e.HopsKnown(ledgertest.Origin("bob")) != c.known || !strings.Contains(string(meta), c.format) {
+		if e.Route != c.route || e.Hops != c.hops || e.HopsKnown(ledgertest.Origin("bob")) != c.known || !strings.Contains(string(meta), c.format) {
 			t.Errorf("%+v: got route %d, %d hops, direct %v, %s", c, e.Route, e.Hops, e.Direct, meta)
 		}
 		must(t, s.Close())

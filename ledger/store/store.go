@@ -349,8 +349,9 @@ func (s *Store) writable() error {
 // Prepared holds entries from other nodes that have passed the stateless checks.
 type Prepared struct {
 	entries  []*checkedEntry
-	verified bool // every signature was checked
-	disputed bool // entries at or after a freeze may be among them
+	own      ledger.Origin // of the store
+	verified bool          // every signature was checked
+	disputed bool          // entries at or after a freeze may be among them
 }
 
 // Signatures selects which signatures [Store.Prepare] verifies.
@@ -368,13 +369,36 @@ const (
 // for the first bad entry, an [*ledger.InvalidError] if its bytes prove it invalid. The entries are
 // retained and must not be modified.
 func (s *Store) Prepare(entries []*ledger.Entry, sigs Signatures) (*Prepared, error) {
-	p := &Prepared{entries: make([]*checkedEntry, len(entries)), verified: sigs == EverySignature}
+	return s.prepare(entries, sigs, parallel)
+}
+
+// PreparePulled is like [Store.Prepare] for a range that was fetched from a peer. It verifies every
+// signature, in one batch and on one core, because the caller checks several ranges at once.
+//
+// A bad signature inside a range is its origin's fault if a later entry vouches for it. Such a range is
+// prepared with [LastSignature], so that [Store.VerifySignatures] finds the entry and it becomes evidence.
+func (s *Store) PreparePulled(entries []*ledger.Entry, d Delivery) (*Prepared, error) {
+	p, err := s.prepare(entries, EverySignature, serial)
+	if invalid, ok := errors.AsType[*ledger.InvalidError](err); ok && invalid.Reason == ledger.ReasonSignature {
+		p, err = s.Prepare(entries, LastSignature)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	p.SetDelivery(d)
+	return p, nil
+}
+
+// prepare implements [Store.Prepare]. split is [parallel] or [serial].
+func (s *Store) prepare(entries []*ledger.Entry, sigs Signatures, split func(int, func(from, to int))) (*Prepared, error) {
+	p := &Prepared{entries: make([]*checkedEntry, len(entries)), own: s.origin, verified: sigs == EverySignature}
 	newest := make(map[ledger.Origin]uint64) // highest seq per log
 	for _, e := range entries {
 		newest[e.Header.Origin] = max(newest[e.Header.Origin], e.Header.Seq)
 	}
 	errs := make([]error, len(entries))
-	parallel(len(entries), func(from, to int) {
+	split(len(entries), func(from, to int) {
 		checker := ledger.Checker{Genesis: s.genesis}
 		for i := from; i < to; i++ {
 			e := entries[i]
@@ -398,13 +422,6 @@ func (s *Store) Prepare(entries []*ledger.Entry, sigs Signatures) (*Prepared, er
 		}
 	}
 	return p, nil
-}
-
-// SetHops records how many times the entries were forwarded before they arrived.
-func (p *Prepared) SetHops(hops uint32) {
-	for _, e := range p.entries {
-		raw.SetHops(e.value, min(hops, ledger.MaxHops))
-	}
 }
 
 // SubmitPrepared queues prepared entries for writing. Each entry must come after its dependencies,
@@ -531,6 +548,9 @@ func (v *signatureCheck) checkParts(ctx context.Context) error {
 	}
 	return nil
 }
+
+// serial works on all n items in the calling goroutine.
+func serial(n int, work func(from, to int)) { work(0, n) }
 
 // parallel splits n items among all cores.
 func parallel(n int, work func(from, to int)) {

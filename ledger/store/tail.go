@@ -7,8 +7,9 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// tailBytes limits the size of the values in a [tail].
-const tailBytes = 2 << 20
+// tailBytes limits the size of the values in a [tail]. During a catch-up, counting reads one batch while
+// the next is committed.
+const tailBytes = 2 * maxBatchBytes
 
 // tail caches the rows of the newest durable entries, because counting and gossip read each entry
 // right after its commit. A store never rewrites an entry's row, so nothing here becomes stale. Audits
@@ -21,7 +22,7 @@ type tail struct {
 }
 
 // worthCaching reports whether the entries of a batch will be read at once. That takes a watcher, and
-// does not apply to the long ranges of a sync, which would only flush the tail.
+// does not apply to ranges whose signatures are verified later, which would only flush the tail.
 func (s *Store) worthCaching(b *batch) bool {
 	s.mu.RLock()
 	watched := len(s.watchers) > 0

@@ -1,6 +1,7 @@
 package p2ptest
 
 import (
+	"cmp"
 	"crypto/ed25519"
 	"fmt"
 	"math/rand/v2"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/libp2p/go-libp2p"
+	"github.com/libp2p/go-libp2p/core/connmgr"
 	"github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/metrics"
@@ -29,9 +31,8 @@ import (
 // Sim is a network of simulated links between real QUIC hosts. It must be used inside a
 // [testing/synctest] bubble.
 type Sim struct {
-	tb      testing.TB
-	net     *simnet.Simnet
-	counter counter
+	tb  testing.TB
+	net *simnet.Simnet
 
 	mu      sync.Mutex
 	rand    *rand.Rand
@@ -41,6 +42,8 @@ type Sim struct {
 	slow    map[string]time.Duration // extra latency in both directions, by IP address
 	name    map[string]string        // host names by IP address
 	addr    map[string]net.IP        // IP addresses by host name, stable across restarts
+	sent    map[string]*counter      // by host name
+	uplinks map[string]int           // in bits a second, by host name
 }
 
 // counter counts the bytes sent on streams. libp2p's own counter uses a process-wide goroutine,
@@ -66,6 +69,8 @@ const (
 // NewSim starts a network without hosts.
 func NewSim(tb testing.TB, seed uint64) *Sim {
 	s := &Sim{tb: tb, rand: rand.New(rand.NewPCG(seed, 1)), sides: map[string]int{}, slow: map[string]time.Duration{}, name: map[string]string{}, addr: map[string]net.IP{}}
+	s.sent = map[string]*counter{}
+	s.uplinks = map[string]int{}
 	s.net = &simnet.Simnet{LatencyFunc: s.latency}
 	s.net.Start()
 	return s
@@ -90,7 +95,30 @@ func (s *Sim) latency(p *simnet.Packet) time.Duration {
 func (s *Sim) Sent() (packets uint64, bytes int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.packets, s.counter.sent.Load()
+	for _, c := range s.sent {
+		bytes += c.sent.Load()
+	}
+	return s.packets, bytes
+}
+
+// SentBy returns the number of stream bytes that a host has sent.
+func (s *Sim) SentBy(name string) int64 { return s.counterOf(name).sent.Load() }
+
+func (s *Sim) counterOf(name string) *counter {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	if s.sent[name] == nil {
+		s.sent[name] = new(counter)
+	}
+	return s.sent[name]
+}
+
+// LimitUplink sets the rate at which a host can send. Call it before the host is created.
+func (s *Sim) LimitUplink(name string, bitsPerSecond int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.uplinks[name] = bitsPerSecond
 }
 
 // Loss sets the fraction of packets that are lost.
@@ -143,16 +171,21 @@ func (s *Sim) Host(name string, key ed25519.PrivateKey, more ...libp2p.Option) h
 		s.tb.Fatal(err)
 	}
 	const mbps = 100 * simlibp2p.OneMbps
+	s.mu.Lock()
+	uplink := cmp.Or(s.uplinks[name], mbps)
+	s.mu.Unlock()
+
 	h, err := libp2p.New(append([]libp2p.Option{
 		libp2p.Identity(k),
 		libp2p.ListenAddrStrings(s.listen(name)),
 		simlibp2p.QUICSimnet(s.net, simnet.NodeBiDiLinkSettings{
 			Downlink: simnet.LinkSettings{BitsPerSecond: mbps},
-			Uplink:   simnet.LinkSettings{BitsPerSecond: mbps},
+			Uplink:   simnet.LinkSettings{BitsPerSecond: uplink},
 		}),
 		libp2p.DisableIdentifyAddressDiscovery(), // it stalls fake time
 		libp2p.ResourceManager(&network.NullResourceManager{}),
-		libp2p.BandwidthReporter(&s.counter),
+		libp2p.BandwidthReporter(s.counterOf(name)),
+		libp2p.ConnectionManager(connmgr.NullConnMgr{}),
 		libp2p.DisableRelay(),
 		libp2p.DisableMetrics(),
 	}, more...)...)

@@ -149,8 +149,8 @@ def run(report, work, pyvnode):
 def calm(report, network):
     report.heading("Replication in both directions: A <-> one <-> two <-> B, two originals with their replicators and two nodes:")
     for what, name, program, replicated in (
-        (FROM_A, "A", "pyvreplic", {"one": 1, "two": 1, "A": 0, "B": 1}),  # one hop to one, none from there to two, one to B
-        (FROM_B, "B", "pyvreplic", {"one": 1, "two": 1, "A": 1, "B": 0}),
+        (FROM_A, "A", "pyvreplic", {"one": 1, "two": 2, "A": 0, "B": 1}),  # the push to B ignores the hop between the nodes
+        (FROM_B, "B", "pyvreplic", {"one": 2, "two": 1, "A": 1, "B": 0}),
         (FROM_ONE, "one", "pyvnode", {"one": 0, "two": 1, "A": 1, "B": 1}),
         (FROM_TWO, "two", "pyvnode", {"one": 1, "two": 0, "A": 1, "B": 1}),
     ):

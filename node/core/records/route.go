@@ -47,6 +47,10 @@ func (f *Found) setArrival(r *Reader, e *store.Stored) {
 // ArrivalText says in words how the record reached this node.
 func (f Found) ArrivalText() string {
 	hops := problem.Plural(uint64(f.Hops), "hop", "hops")
+	if !f.HopsKnown {
+		hops = "an unknown number of hops"
+	}
+
 	switch f.Arrival {
 	case arrivedLocal:
 		return "written by this node"
@@ -55,10 +59,10 @@ func (f Found) ArrivalText() string {
 	case arrivedLink:
 		return "over a replication link, after " + hops
 	case arrivedGossip, arrivedSync:
-		if f.HopsKnown {
+		if f.Hops == 1 {
 			return "by " + f.Arrival + ", directly from the node that wrote it"
 		}
-		return "by " + f.Arrival + ", which does not count hops"
+		return "by " + f.Arrival + ", after " + hops
 	case arrivedImport:
 		return "imported from a copy of the ledger"
 	}

@@ -1,0 +1,41 @@
+//go:build unix
+
+package e2e
+
+import (
+	"testing"
+
+	"pyvnode/p2p"
+)
+
+// TestKilledWhileCatchingUp_Long kills a node whenever a long pull has advanced. It must keep what it
+// has reported, leave no signature unchecked, and end with a sound copy.
+func TestKilledWhileCatchingUp_Long(t *testing.T) {
+	t.Parallel()
+	const records, kills = 20_000, 3
+	ps := newParties(t, "ana", "ben")
+	source, newcomer := ps.all[0], ps.all[1]
+	source.start("--alone")
+	ps.awaitSigning(p2p.SigningReady, source)
+	acked := source.put(records)
+
+	var reported uint64
+	for range kills {
+		newcomer.start()
+		if s := newcomer.status(); s.Entries < reported || s.Unverified > 0 {
+			t.Fatalf("it had %d entries, and now has %d, of which %d are unverified", reported, s.Entries, s.Unverified)
+		}
+
+		before := reported
+		ps.await("the pull advances", func() (bool, string) {
+			reported = newcomer.status().Entries
+			return reported > before || reported == records, "it does not"
+		})
+		newcomer.kill()
+		t.Log("killed after", reported, "entries")
+	}
+
+	newcomer.start()
+	ps.agree(records, ps.all...)
+	ps.stopAll(acked)
+}

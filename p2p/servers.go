@@ -1,0 +1,173 @@
+package p2p
+
+import (
+	"context"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/network"
+	"github.com/libp2p/go-libp2p/core/peer"
+	ma "github.com/multiformats/go-multiaddr"
+	manet "github.com/multiformats/go-multiaddr/net"
+)
+
+// servers tracks the connected observers that have offered to serve others. A full party refers
+// newcomers to them. A private network has none, because only parties enforce a reader's removal.
+type servers struct {
+	n       *Network
+	dialing chan struct{} // semaphore for dialling back
+
+	mu     sync.Mutex
+	offers map[peer.ID]*offer
+}
+
+// offer is the state of one observer's offer.
+type offer struct {
+	made   time.Time
+	cancel context.CancelFunc // ends the check
+	addr   ma.Multiaddr       // at which the observer answered; nil if it has not
+}
+
+func newServers(n *Network) *servers {
+	return &servers{n: n, dialing: make(chan struct{}, dialBacks), offers: map[peer.ID]*offer{}}
+}
+
+// offersToServe reports whether this node tells the parties that it serves other observers.
+func (n *Network) offersToServe() bool {
+	listens := n.punches || len(n.announced) > 0
+	return n.o.Serve && listens && !n.genesis.Private && !n.genesis.Names(n.own)
+}
+
+// consider checks, in the background, the signed addresses that an observer has offered on c.
+func (s *servers) consider(c network.Conn, signed []byte) {
+	n, id := s.n, c.RemotePeer()
+	if n.genesis.Private || !n.genesis.Names(n.own) {
+		return
+	}
+	record, ok := openPeerRecord(signed)
+	if !ok || record.PeerID != id {
+		return
+	}
+	addrs := dialBackAddrs(c.RemoteMultiaddr(), record.Addrs)
+	if len(addrs) == 0 {
+		return
+	}
+
+	s.mu.Lock()
+	last := s.offers[id]
+	if c.IsClosed() || last != nil && (last.addr != nil || time.Since(last.made) < minStay) {
+		s.mu.Unlock()
+		return
+	}
+	ctx, cancel := context.WithTimeout(n.ctx, minStay)
+	o := &offer{made: time.Now(), cancel: cancel}
+	s.offers[id] = o
+	s.mu.Unlock()
+
+	n.spawn(func() {
+		defer cancel()
+		addr := s.dialBack(ctx, id, addrs)
+
+		s.mu.Lock()
+		o.addr = addr
+		s.mu.Unlock()
+		n.assignSlot(id, addr != nil)
+	})
+}
+
+// dialBackAddrs returns those offered addresses that have the IP address of the observer's own
+// connection. Otherwise anybody could aim the party, and all its newcomers, at somebody else. A relay
+// hides that IP address, and dialling a tunnel's client would reveal the party's own.
+func dialBackAddrs(remote ma.Multiaddr, offered []ma.Multiaddr) []ma.Multiaddr {
+	if !isPlain(remote) {
+		return nil
+	}
+	return slices.DeleteFunc(offered, func(a ma.Multiaddr) bool { return !isPlain(a) || !a[0].Equal(&remote[0]) })
+}
+
+// isPlain reports whether a is an IP address with a TCP or QUIC port, and nothing else.
+func isPlain(a ma.Multiaddr) bool {
+	if len(a) < 2 || a[0].Code() != ma.P_IP4 && a[0].Code() != ma.P_IP6 {
+		return false
+	}
+	tcp := len(a) == 2 && a[1].Code() == ma.P_TCP
+	quic := len(a) == 3 && a[1].Code() == ma.P_UDP && a[2].Code() == ma.P_QUIC_V1
+	return tcp || quic
+}
+
+// dialBack returns the first address at which an observer answers, or nil. It dials from another port
+// than the node's, to which the observer's router would be open anyway.
+func (s *servers) dialBack(ctx context.Context, id peer.ID, addrs []ma.Multiaddr) ma.Multiaddr {
+	select {
+	case s.dialing <- struct{}{}:
+		defer func() { <-s.dialing }()
+	case <-ctx.Done():
+		return nil
+	}
+
+	for _, addr := range addrs {
+		attempt, cancel := context.WithTimeout(ctx, probeTimeout)
+		answers := s.n.o.DialBack(attempt, peer.AddrInfo{ID: id, Addrs: []ma.Multiaddr{addr}})
+		cancel()
+		if answers {
+			return addr
+		}
+	}
+	return nil
+}
+
+// forget drops the offer of an observer that has disconnected.
+func (s *servers) forget(id peer.ID) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	if o := s.offers[id]; o != nil {
+		o.cancel()
+		delete(s.offers, id)
+	}
+}
+
+// has reports whether an observer has answered at an address that it offered.
+func (s *servers) has(id peer.ID) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.offers[id] != nil && s.offers[id].addr != nil
+}
+
+// all returns the observers that have answered, each with one address.
+func (s *servers) all() (list []peer.AddrInfo) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	for id, o := range s.offers {
+		if o.addr != nil {
+			list = append(list, peer.AddrInfo{ID: id, Addrs: []ma.Multiaddr{o.addr}})
+		}
+	}
+	return list
+}
+
+// referrals returns the addresses of a few random observers, for the peer at the other end of c.
+func (s *servers) referrals(c network.Conn) (addrs []string) {
+	all := s.all()
+	for _, i := range rand.Perm(len(all)) {
+		if p := all[i]; len(addrs) < maxReferrals && p.ID != c.RemotePeer() && mayRefer(p.Addrs[0], c) {
+			addrs = append(addrs, withID(p.Addrs, p.ID)...)
+		}
+	}
+	return addrs
+}
+
+// mayRefer reports whether a referral to addr makes sense on a connection. Both ends check it, so a
+// party on the internet cannot aim an observer at that observer's own network or machine.
+func mayRefer(addr ma.Multiaddr, on network.Conn) bool {
+	switch {
+	case !isPlain(addr), manet.IsIPUnspecified(addr):
+		return false
+	case manet.IsIPLoopback(addr):
+		return onLoopback(on)
+	}
+	return manet.IsPublicAddr(addr) || !manet.IsPublicAddr(on.RemoteMultiaddr())
+}

@@ -1,0 +1,99 @@
+package p2p_test
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/netip"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/libp2p/go-libp2p/core/network"
+	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/core/protocol"
+	circuit "github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/proto"
+	"github.com/libp2p/go-libp2p/p2p/protocol/identify"
+
+	"pyvnode/ledger/ledgertest"
+	"pyvnode/p2p"
+	"pyvnode/p2p/p2ptest"
+)
+
+// tunnelTo serves a node's tunnel, for which all clients come from one IP address.
+func tunnelTo(t *testing.T, n *p2ptest.Node, client string) peer.AddrInfo {
+	server := httptest.NewServer(n.Tunnel().Handler(http.NotFoundHandler(), func(*http.Request) netip.Addr {
+		return netip.MustParseAddr(client)
+	}))
+	t.Cleanup(server.Close)
+
+	u, err := url.Parse(server.URL)
+	must(t, err)
+	info, err := peer.AddrInfoFromString(p2p.WebSocketAddr(u, n.Host().ID()))
+	must(t, err)
+	return *info
+}
+
+func TestStrangerInTheTunnel(t *testing.T) {
+	t.Parallel()
+	g := ledgertest.Genesis(t, ledgertest.Doc("club"))
+	club := p2ptest.Start(t, g, "club", p2p.Options{Alone: true})
+	club.Host().SetStreamHandler(p2p.CastProtocolID, func(s network.Stream) { _ = s.Close() })
+	club.Put(t, 1)
+
+	tunnel := tunnelTo(t, club, "127.0.0.1")
+	auditor := p2ptest.Start(t, g, "auditor", p2p.Options{Peers: []peer.AddrInfo{tunnel}})
+	both := []*p2ptest.Node{club, auditor}
+	p2ptest.Agree(t, both, 1)
+	club.Put(t, 2)
+	p2ptest.Agree(t, both, 2)
+	p2ptest.WaitFor(t, "the exchange of addresses", both, func() bool { return auditor.Peers()[0].Ahead != nil })
+
+	if from := club.Peers()[0].Addr; strings.Contains(from, "127.0.0.1") {
+		t.Errorf("a tunnelled peer counts as loopback: %s", from)
+	}
+	if known := slices.Concat(auditor.Host().Peerstore().Addrs(tunnel.ID), auditor.PartyAddrs(tunnel.ID)); len(known) != 1 {
+		t.Errorf("the stranger knows the addresses %v", known)
+	}
+	if all := strings.Join(club.Addrs(), " "); strings.Contains(all, "/ws") {
+		t.Errorf("the node advertises %s", all)
+	}
+
+	for _, name := range []protocol.ID{p2p.CastProtocolID, p2p.LinkProtocolID, circuit.ProtoIDv2Hop} {
+		if offered, _ := auditor.Host().Peerstore().SupportsProtocols(tunnel.ID, name); len(offered) > 0 {
+			t.Errorf("%s is offered", name)
+		}
+		s, err := auditor.Host().NewStream(t.Context(), tunnel.ID, name)
+		if err == nil {
+			_ = s.CloseWrite()
+			_, err = io.ReadAll(s)
+		}
+		if err == nil {
+			t.Errorf("%s is served", name)
+		}
+	}
+	if _, err := club.Host().NewStream(t.Context(), auditor.Host().ID(), identify.IDPush); err == nil {
+		t.Error("the node can push its addresses to the stranger")
+	}
+}
+
+func TestTunnelLimitsEachClient(t *testing.T) {
+	t.Parallel()
+	g := ledgertest.Genesis(t, ledgertest.Doc("club"))
+	club := p2ptest.Start(t, g, "club", p2p.Options{Alone: true, Visits: p2p.Visits{All: 8, Rate: 0.001}})
+	client, err := p2p.NewClientHost()
+	must(t, err)
+	t.Cleanup(func() { _ = client.Close() })
+
+	greedy := tunnelTo(t, club, "192.0.2.1")
+	for i := 0; client.Connect(t.Context(), greedy) == nil; i++ {
+		if i > p2p.ConnHigh {
+			t.Fatal("one address is not limited")
+		}
+		must(t, client.Network().ClosePeer(greedy.ID))
+	}
+	if !p2p.Answers(t.Context(), tunnelTo(t, club, "192.0.2.2")) {
+		t.Error("another address is refused too")
+	}
+}
