@@ -33,6 +33,8 @@ func (r *Running) newAddress() *reach.Service {
 	r.site = &addressSite{r: r}
 	config := r.o.Address
 	config.ExtraConnections = r.elections.ExtraConnections
+	config.Tunnel = r.core.Tunnel()
+	config.Proxies = r.o.Proxies
 	return reach.New(reach.Options{
 		Config:    config,
 		Dir:       r.o.Data,

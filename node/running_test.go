@@ -111,6 +111,8 @@ func (n *stubNetwork) Links() []p2p.LinkInfo { return nil }
 
 func (n *stubNetwork) Host() host.Host { return n.host }
 
+func (*stubNetwork) Tunnel() *p2p.Tunnel    { return nil }
+func (*stubNetwork) Survey()                {}
 func (n *stubNetwork) Meet([]peer.AddrInfo) {}
 
 func (n *stubNetwork) EnrolSuccessor(context.Context, *handover.Chain) {}

@@ -101,6 +101,7 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 			Listen:   c.List(settings.Listen),
 			Announce: c.List(settings.Announce),
 			MapPorts: c.Bool(settings.PortMapping),
+			Serve:    true,
 			MDNS:     c.Bool(settings.MDNS),
 			DHT:      c.Bool(settings.DHT),
 		},
@@ -191,6 +192,7 @@ func (o *RunOptions) applyPrivateDefaults() {
 // SyncOnly returns the options for a short run that only catches up with the network. Such a node
 // serves nobody but peers and commands, and starts no email, backup or audit.
 func (o RunOptions) SyncOnly() RunOptions {
+	o.Network.Serve = false
 	return RunOptions{
 		Options:       o.Options,
 		Version:       o.Version,

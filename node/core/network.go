@@ -34,6 +34,8 @@ type Network interface {
 	Peers() []p2p.PeerInfo
 	Links() []p2p.LinkInfo
 	Host() host.Host
+	Tunnel() *p2p.Tunnel
+	Survey()
 	Meet(peers []peer.AddrInfo)
 	EnrolSuccessor(context.Context, *handover.Chain)
 	Counts(party ledger.Origin, name protocol.ID) (counts, known bool)
@@ -47,6 +49,9 @@ func join(ctx context.Context, o p2p.Options) (Network, error) {
 	}
 	return n, nil
 }
+
+// Tunnel returns the entrance for peers that come through the public address.
+func (n *Node) Tunnel() *p2p.Tunnel { return n.net.Tunnel() }
 
 func (n *Node) joinNetwork(ctx context.Context) (err error) {
 	if n.o.Alone {

@@ -141,8 +141,10 @@ func (n *Node) Peers() (all []health.Peer) {
 	return all
 }
 
-// SyncState reports how far the node has caught up with its peers.
+// SyncState reports how far the node has caught up with its peers. While a caller keeps asking, an
+// observer compares its ledger with every party.
 func (n *Node) SyncState() health.SyncState {
+	n.net.Survey()
 	s := health.SyncStateOf(n.net.Overview(), n.net.Peers(), &n.ledger.Genesis().Rules)
 	s.Earlier = n.history.missing || n.parties.Chain().Last().Network() != n.ledger.Genesis().Network()
 	s.EarlierEntries = n.history.fetched.Load()

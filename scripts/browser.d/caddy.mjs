@@ -13,11 +13,12 @@ import { freePort } from "./ca.mjs";
  * uses the HTTP proxy mobile arrives from 127.0.0.2.
  * @param {string} dir for its files
  * @param {string} target a host and port
+ * @param {string} [name] of the host in url
  * @returns {Promise<{url: string, roots: string, mobile: string, stop: () => Promise<void>}>}
  */
-export async function startCaddy(dir, target) {
+export async function startCaddy(dir, target, name = "vote.localhost") {
   const port = await freePort();
-  const url = `https://vote.localhost:${port}`;
+  const url = `https://${name}:${port}`;
   const config = path.join(dir, "Caddyfile");
   await writeFile(config, `{
     admin off

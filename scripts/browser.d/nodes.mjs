@@ -47,7 +47,7 @@ export class Node {
 
   // run runs a command of this node and returns what it prints. Input is for its standard input.
   async run(args, input = "") {
-    const running = promisify(execFile)(pyvnode, ["--quiet", "--data", this.data, ...args], { env: environment, maxBuffer: 1 << 26 });
+    const running = promisify(execFile)(pyvnode, ["--quiet", "--data", this.data, ...args], { env: { ...environment, ...this.environment }, maxBuffer: 1 << 26 });
     running.child.stdin.on("error", () => {}); // it ended before it had read all, and says why
     running.child.stdin.end(input);
     return (await running).stdout;
@@ -63,7 +63,7 @@ export class Node {
     this.options = options.length ? options : (this.options ?? []);
     const args = ["--quiet", "--format", "json", "--data", this.data, "run"];
     args.push("--listen", "/ip4/127.0.0.1/tcp/0", "--legacy-listen", "off", "--web-listen", "127.0.0.1:0", ...this.options);
-    this.process = spawn(pyvnode, args, { env: environment, stdio: ["ignore", "pipe", "pipe"] });
+    this.process = spawn(pyvnode, args, { env: { ...environment, ...this.environment }, stdio: ["ignore", "pipe", "pipe"] });
     this.log = `${this.data}.log`;
     this.process.stderr.pipe(createWriteStream(this.log, { flags: "a" }));
     this.ended = new Promise((done) => this.process.once("exit", (code, signal) => done(code ?? signal)));

@@ -27,7 +27,7 @@ genesis document.`,
 				if err != nil {
 					return err
 				}
-				return printInvitation(a, s.Invite())
+				return printInvitation(a, health.InviteObserver(s))
 			})
 		},
 	}

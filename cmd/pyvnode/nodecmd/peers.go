@@ -26,7 +26,8 @@ reported. A configured peer that is not connected is listed with the reason, suc
 Cosigners are marked, with how long their next witness entry has been overdue.
 
 With --bootstrap, it prints a peer list for "pyvnode run --peers": the network ID, and the addresses of this node and of
-its peers. The list is not secret, but it decides which network a new node joins, so pass it on in a way you trust.`,
+its peers. That includes this node's public address, through which observers can follow it without an open port.
+The list is not secret, but it decides which network a new node joins, so pass it on in a way you trust.`,
 		Example: `  pyvnode peers
   pyvnode peers --bootstrap > bootstrap.json`,
 		Args: terminal.Arguments(cobra.NoArgs),
@@ -54,16 +55,11 @@ func printPeerList(ctx context.Context, a *cli.App, c *localapi.Client, peers []
 	if err != nil {
 		return err
 	}
-	if s.Invite().Nearby {
+	if health.InviteObserver(s).Nearby {
 		a.Talk(loopbackNote)
 	}
 
-	list := settings.PeerList{Network: &s.Network, Addrs: append([]string{}, s.Listen...)}
-	for _, p := range peers {
-		if p.Listen != "" && p.Network.IsZero() {
-			list.Addrs = append(list.Addrs, p.Listen+"/p2p/"+p.ID.String())
-		}
-	}
+	list := settings.PeerList{Network: &s.Network, Addrs: health.PeerListAddrs(s, peers)}
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, list)
 	}
@@ -124,6 +120,12 @@ func peerLines(p health.Peer, now time.Time) (lines []string) {
 		lines = append(lines, "cosigner, silent "+health.Lasting(*p.Silent, now))
 	case p.Cosigner:
 		lines = append(lines, "cosigner")
+	}
+	if p.Full {
+		lines = append(lines, "full: this node asks it for news from time to time")
+	}
+	if p.Serves {
+		lines = append(lines, "serves other observers")
 	}
 	if p.Addr != "" {
 		lines = append(lines, p.Addr)

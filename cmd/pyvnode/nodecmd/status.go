@@ -145,6 +145,12 @@ func peersText(s *health.Status) string {
 	if s.Peers > 0 {
 		text = fmt.Sprintf("%d connected, %d of them with the same", s.Peers, s.Agreeing)
 	}
+	if s.Waiting > 0 {
+		text += fmt.Sprintf("; %d more without a place", s.Waiting)
+	}
+	if s.Servers > 0 {
+		text += "; " + problem.Plural(s.Servers, "observer serves", "observers serve") + " others"
+	}
 	if s.Absent > 0 {
 		text += fmt.Sprintf("; %d configured, not connected: see pyvnode peers", s.Absent)
 	}

@@ -1,12 +1,14 @@
 package health
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
 	"pyvnode/node/base/problem"
+	"pyvnode/p2p"
 )
 
 // Connection says how a party is connected to this node.
@@ -85,6 +87,22 @@ func (w *warnings) ofRoutes(s *Status) {
 	}
 }
 
+// ofPlaces warns a party that has more observers than it and the reachable ones can keep up to date.
+func (w *warnings) ofPlaces(s *Status, g *ledger.Genesis) {
+	isParty := slices.ContainsFunc(g.Named(), func(o ledger.Origin) bool { return o.PeerID() == s.ID })
+	if !isParty || s.Waiting <= s.Servers*p2p.FollowersPerServer {
+		return
+	}
+
+	hint := fmt.Sprintf("ask one observer in %d to serve the others, by opening a port and setting "+
+		`"listen" to /ip4/0.0.0.0/tcp/4711. docs/operating/observers.md says how`, p2p.FollowersPerServer)
+	if g.Private {
+		hint = "only parties serve a private network: make another party reachable, or have some observers sync on a timer instead of running"
+	}
+	w.warn("full", hint, "this node is full: %s no place here, and may get new records up to a minute and a half late",
+		problem.Plural(s.Waiting, "observer has", "observers have"))
+}
+
 // isolated reports whether the network has other parties and none of them is connected.
 func isolated(s *Status) bool {
 	return len(s.Named) > 1 && !slices.ContainsFunc(s.Named, func(p Party) bool { return p.Peer != nil })
@@ -99,7 +117,7 @@ const (
 // ofListening warns of a party that may have cut itself off from the others, and reports whether it did.
 // A node that has a peer list can work like that, because it dials the others.
 func (w *warnings) ofListening(s *Status) bool {
-	if s.Peers > 0 || !isolated(s) || !listensOnLoopback(s) || s.NoPeers || len(s.OtherNetwork) > 0 {
+	if s.Peers > 0 || len(s.Full) > 0 || !isolated(s) || !listensOnLoopback(s) || s.NoPeers || len(s.OtherNetwork) > 0 {
 		return false
 	}
 	warning := w.warn("alone", listenHint+". Otherwise the others may be off: see why dialling fails",

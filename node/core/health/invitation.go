@@ -1,10 +1,14 @@
 package health
 
 import (
+	"net/url"
+	"slices"
+
 	"github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
 
 	"pyvnode/ledger"
+	"pyvnode/p2p"
 )
 
 // Invitation has the details needed to join a network through a running node. It contains no
@@ -21,12 +25,66 @@ type Invitation struct {
 
 // Invite returns an invitation with the node's first address, which is its best.
 func (s *Status) Invite() Invitation {
-	i := Invitation{Name: s.Name, Network: s.Network}
-	if len(s.Listen) > 0 {
-		i.Address = s.Listen[0]
-		addr, err := multiaddr.NewMultiaddr(i.Address)
-		i.Nearby = err != nil || manet.IsIPLoopback(addr)
+	if len(s.Listen) == 0 {
+		return s.invitationTo("")
 	}
-	i.Command = "pyvnode network join --from " + i.Address + " --network " + i.Network.String()
-	return i
+	return s.invitationTo(s.Listen[0])
+}
+
+// InviteObserver is like [Status.Invite], but falls back on the public address if the node has no open
+// port. That address lets a stranger follow the ledger, and nothing else.
+func InviteObserver(s *Status) Invitation {
+	if tunnel := TunnelAddr(s); tunnel != "" && s.Invite().Nearby {
+		return s.invitationTo(tunnel)
+	}
+	return s.Invite()
+}
+
+func (s *Status) invitationTo(address string) Invitation {
+	return Invitation{
+		Name:    s.Name,
+		Network: s.Network,
+		Address: address,
+		Nearby:  address != "" && isLoopback(address),
+		Command: "pyvnode network join --from " + address + " --network " + s.Network.String(),
+	}
+}
+
+// TunnelAddr returns the multiaddr at which other nodes reach this one through its public address, or
+// "" if the node does not serve such an address itself.
+func TunnelAddr(s *Status) string {
+	if s.Address == nil || !slices.Contains([]AddressKind{AddressLAN, AddressOwn, AddressProxy}, s.Address.Kind) {
+		return ""
+	}
+	u, err := url.Parse(s.Address.URL)
+	if err != nil || u.Host == "" {
+		return ""
+	}
+	return p2p.WebSocketAddr(u, s.ID)
+}
+
+// PeerListAddrs returns the addresses for a peer list: those of the node, and of its dialable peers.
+// Loopback addresses are left out if the node has a port that other machines can reach. They stay beside
+// a public address alone, which older releases cannot dial.
+func PeerListAddrs(s *Status, peers []Peer) []string {
+	addrs := append([]string{}, s.Listen...)
+	if tunnel := TunnelAddr(s); tunnel != "" {
+		addrs = append(addrs, tunnel)
+	}
+	for _, p := range peers {
+		if p.Listen != "" && p.Network.IsZero() {
+			addrs = append(addrs, p.Listen+"/p2p/"+p.ID.String())
+		}
+	}
+
+	if s.Invite().Nearby {
+		return addrs
+	}
+	return slices.DeleteFunc(addrs, isLoopback)
+}
+
+// isLoopback reports whether a multiaddr is of no use to other machines.
+func isLoopback(text string) bool {
+	addr, err := multiaddr.NewMultiaddr(text)
+	return err != nil || manet.IsIPLoopback(addr)
 }

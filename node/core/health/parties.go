@@ -122,6 +122,8 @@ func (p *Party) describe(s *p2p.Overview) (Mood, string) {
 		return Bad, awaySince(p.Silent.At)
 	case p.Away != nil:
 		return Bad, awaySince(*p.Away)
+	case slices.Contains(s.Full, p.Origin.PeerID()):
+		return None, "running, but full; this node compares with it from time to time"
 	case p.Peer == nil:
 		return None, "not connected to this node"
 	case p.Peer.Agrees:

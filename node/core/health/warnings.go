@@ -63,6 +63,7 @@ func WarningsOf(ctx context.Context, held *store.Store, own *ledger.Origin, s *S
 	}
 	w.ofBacklog(s)
 	w.ofRoutes(s)
+	w.ofPlaces(s, held.Genesis())
 	w.ofReleases(s)
 	w.ofClocks(measured(s.Named, clocks(ctx, held, own, now)))
 	w.ofAudit(audits)
@@ -200,7 +201,7 @@ const peerListHint = "ask another node's operator for a peer list, save it as bo
 // ofSolitude warns of a node that has no peer.
 func (w *warnings) ofSolitude(s *Status, g *ledger.Genesis) {
 	switch {
-	case s.Peers > 0:
+	case s.Peers > 0, len(s.Full) > 0:
 	case len(s.OtherNetwork) > 0 && len(s.OtherNetwork) >= s.Absent:
 		w.warn("alone", "its peers belong to another network", "alone: no other node is connected").try(problem.ShowPeers)
 	case s.NoPeers && (len(s.Named) > 1 || g.Open) && listensOnLoopback(s):

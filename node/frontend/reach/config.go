@@ -8,12 +8,16 @@ import (
 
 	"pyvnode/ledger/durable"
 	"pyvnode/node/base/settings"
+	"pyvnode/p2p"
 )
 
 // Config holds the settings of a public address.
 type Config struct {
 	// ExtraConnections, if set, raises the limit on connections; see [web.LimitConnections].
 	ExtraConnections func() int
+	// Tunnel, if set, accepts other nodes at the address. Proxies are trusted to name those clients.
+	Tunnel  *p2p.Tunnel
+	Proxies []netip.Prefix
 
 	Address settings.Address
 	Fixed   bool     // the operator set Address, so it cannot be changed at run time

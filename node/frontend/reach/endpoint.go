@@ -67,6 +67,9 @@ func (c *Config) open(a settings.Address, dir string, h http.Handler, log *slog.
 	if failure != nil {
 		return nil, failure
 	}
+	if c.Tunnel != nil {
+		h = c.Tunnel.Handler(h, func(r *http.Request) netip.Addr { return web.ClientAddress(r, c.Proxies) })
+	}
 	if a.Proxy {
 		h = fromProxy(h)
 	}
@@ -88,6 +91,9 @@ func (c *Config) open(a settings.Address, dir string, h http.Handler, log *slog.
 			GetCertificate: e.acme.get, MinVersion: tls.VersionTLS12,
 			NextProtos: []string{"h2", "http/1.1", acmez.ACMETLS1Protocol},
 		}
+	}
+	if c.Tunnel != nil {
+		e.http.RegisterOnShutdown(c.Tunnel.Disconnect)
 	}
 	e.serve(log)
 	return e, nil

@@ -224,27 +224,28 @@ const apiBase = "/api/"
 // isAPI reports whether the request is for the API, and not for a page.
 func (x *Exchange) isAPI() bool { return strings.HasPrefix(x.URL.Path, apiBase) }
 
-// clientAddress returns the client's address, and whether it uses TLS. Forwarded headers count only if they come from a
-// trusted proxy. Each proxy names the one before it, so they are read from the last.
+// clientAddress returns the client's address, and whether it uses TLS.
 func (s *Server) clientAddress(r *http.Request) (from netip.Addr, tls bool) {
-	from, tls = remoteAddress(r), r.TLS != nil
-	if !s.trustsProxy(from) {
-		return from, tls
-	}
-	if proto := r.Header.Get("X-Forwarded-Proto"); proto != "" {
+	tls = r.TLS != nil
+	if proto := r.Header.Get("X-Forwarded-Proto"); proto != "" && s.trustsProxy(remoteAddress(r)) {
 		tls = proto == "https"
 	}
+	return ClientAddress(r, s.o.Proxies), tls
+}
+
+// ClientAddress returns the address of a request's client. Forwarded headers count only if they come from
+// a trusted proxy. Each proxy names the one before it, so they are read from the last.
+func ClientAddress(r *http.Request, proxies []netip.Prefix) netip.Addr {
+	from := remoteAddress(r)
 	hops := strings.Split(strings.Join(r.Header.Values("X-Forwarded-For"), ","), ",")
 	for _, hop := range slices.Backward(hops) {
 		before, err := netip.ParseAddr(strings.TrimSpace(hop))
-		if err != nil {
+		if err != nil || !inAny(proxies, from) {
 			break
 		}
-		if from = before.Unmap(); !s.trustsProxy(from) {
-			break
-		}
+		from = before.Unmap()
 	}
-	return from, tls
+	return from
 }
 
 // remoteAddress returns the other end of the connection, which can be a proxy.
@@ -253,8 +254,10 @@ func remoteAddress(r *http.Request) netip.Addr {
 	return at.Addr().Unmap()
 }
 
-func (s *Server) trustsProxy(a netip.Addr) bool {
-	return slices.ContainsFunc(s.o.Proxies, func(p netip.Prefix) bool { return p.Contains(a.WithZone("")) })
+func (s *Server) trustsProxy(a netip.Addr) bool { return inAny(s.o.Proxies, a) }
+
+func inAny(networks []netip.Prefix, a netip.Addr) bool {
+	return slices.ContainsFunc(networks, func(p netip.Prefix) bool { return p.Contains(a.WithZone("")) })
 }
 
 // LogAttr returns the request for the log, without its query and body.

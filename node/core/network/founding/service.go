@@ -271,9 +271,10 @@ func (s *Service) Invitation(id string) *Invitation {
 }
 
 // ToRead returns an invitation to join this node's network read-only.
-func (s *Service) ToRead(g *ledger.Genesis) *Invitation {
+// extra are addresses of this node that only observers can use.
+func (s *Service) ToRead(g *ledger.Genesis, extra ...string) *Invitation {
 	network := g.Network()
-	return &Invitation{Network: g.Name, From: g.Parties[ledger.OriginOf(s.o.Key)], Node: s.o.Host.ID(), Addrs: someAddrs(s.o.Addrs()), Founded: &network,
+	return &Invitation{Network: g.Name, From: g.Parties[ledger.OriginOf(s.o.Key)], Node: s.o.Host.ID(), Addrs: someAddrs(slices.Concat(extra, s.o.Addrs())), Founded: &network,
 		Private: g.Private}
 }
 

@@ -2,6 +2,7 @@ package network
 
 import (
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/network/founding"
 	"pyvnode/node/frontend/web"
 )
@@ -17,7 +18,12 @@ func (h *Handlers) showInvitation(x *web.Exchange) error {
 		return x.Redirect("/setup")
 	}
 	s := h.Node.Status()
-	i := h.Node.Founding().ToRead(h.Reader().Genesis())
-	_, nearby := reachedAt(s.Listen)
+	var tunnel []string
+	if addr := health.TunnelAddr(&s); addr != "" {
+		tunnel = []string{addr}
+	}
+
+	i := h.Node.Founding().ToRead(h.Reader().Genesis(), tunnel...)
+	_, nearby := reachedAt(append(tunnel, s.Listen...))
 	return x.ShowPage("invite", inviteData{i, nearby})
 }
