@@ -96,6 +96,9 @@ func startHub(interfaces []string) error {
 	return err
 }
 
+// shaping is the queue of a home connection, without its rate.
+const shaping = "root tbf burst 16k latency 400ms rate "
+
 func shell(script string, args ...string) error {
 	_, err := output("sh", append([]string{"-ec", script, "sh"}, args...)...)
 	return err
@@ -111,7 +114,7 @@ func dialNode(_ context.Context, network, addr string) (conn net.Conn, err error
 	if err != nil {
 		return nil, err
 	}
-	namespace, err := os.Open("/run/netns/" + nameOf(tcp.Port%1000))
+	namespace, err := os.Open("/run/netns/" + nameOf(min(tcp.Port%1000, *parties)))
 	if err != nil {
 		return nil, err
 	}
@@ -147,7 +150,11 @@ func (r *run) traffic() (received, sent float64, err error) {
 
 // procNumbers returns the numbers that follow a label in one of a node's files in /proc.
 func (r *run) procNumbers(node int, file, label string) (numbers []float64, err error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/%s", r.nodes[node].Process.Pid, file))
+	return numbersIn(fmt.Sprintf("/proc/%d/%s", r.nodes[node].Process.Pid, file), label)
+}
+
+func numbersIn(file, label string) (numbers []float64, err error) {
+	text, err := os.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}

@@ -33,12 +33,7 @@ func (r *run) stream(row string, writers int, wait bool) error {
 // batches measures clients that send full batches, spread over the first nodes.
 func (r *run) batches(row string, nodes int) error {
 	return r.load(row, batchWriters, func(writer int) error {
-		values := make([]string, batchSize)
-		for i := range values {
-			values[i] = newValue()
-		}
-
-		accepted, err := r.writeBatch(writer%nodes, values)
+		accepted, err := r.writeBatch(writer%nodes, newValues(batchSize))
 		r.remember(accepted...)
 		return err
 	})
@@ -105,24 +100,33 @@ func (r *run) peakMebibytes() (peak float64, err error) {
 
 // processorTime returns the time that all running parties have used, in user and kernel mode.
 func (r *run) processorTime() (total time.Duration, err error) {
+	for node := range r.up {
+		used, err := r.processorTimeOf(node)
+		if err != nil {
+			return 0, err
+		}
+		total += used
+	}
+	return total, nil
+}
+
+func (r *run) processorTimeOf(node int) (total time.Duration, err error) {
 	const (
 		tick         = 10 * time.Millisecond // USER_HZ is 100 on Linux
 		user, kernel = 11, 12                // fields after the program's name; see proc(5)
 	)
-	for node := range r.up {
-		stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", r.nodes[node].Process.Pid))
-		if err != nil {
-			return 0, err
-		}
-		fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
+	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", r.nodes[node].Process.Pid))
+	if err != nil {
+		return 0, err
+	}
+	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
 
-		for _, field := range []int{user, kernel} {
-			ticks, err := strconv.Atoi(fields[field])
-			if err != nil {
-				return 0, fmt.Errorf("processor time of %s: %w", nameOf(node), err)
-			}
-			total += time.Duration(ticks) * tick
+	for _, field := range []int{user, kernel} {
+		ticks, err := strconv.Atoi(fields[field])
+		if err != nil {
+			return 0, fmt.Errorf("processor time of %s: %w", nameOf(node), err)
 		}
+		total += time.Duration(ticks) * tick
 	}
 	return total, nil
 }

@@ -26,13 +26,15 @@ import (
 )
 
 var (
-	parties = flag.Int("parties", 4, "number of cosigners or validators")
-	runs    = flag.Int("runs", 5, "runs of each system")
-	chosen  = flag.String("measure", "latency,stream,catchup,down", "measurements of each run, in order")
-	window  = flag.Duration("window", 10*time.Second, "length of one measurement")
-	bridge  = flag.Bool("bridge", false, "give each node an interface on a bridge, instead of loopback")
-	delay   = flag.Duration("delay", 0, "one-way delay between nodes; needs -hub")
-	hub     = flag.String("hub", "", "the program built from scripts/hub")
+	parties   = flag.Int("parties", 4, "number of cosigners or validators")
+	runs      = flag.Int("runs", 5, "runs of each system")
+	chosen    = flag.String("measure", "latency,stream,catchup,down", "measurements of each run, in order")
+	window    = flag.Duration("window", 10*time.Second, "length of one measurement")
+	records   = flag.Int("records", 200_000, "records that \"fill\" writes")
+	observers = flag.Int("observers", 24, "observers in \"uplink\" and \"audience\"")
+	bridge    = flag.Bool("bridge", false, "give each node an interface on a bridge, instead of loopback")
+	delay     = flag.Duration("delay", 0, "one-way delay between nodes; needs -hub")
+	hub       = flag.String("hub", "", "the program built from scripts/hub")
 )
 
 func main() {

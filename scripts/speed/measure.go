@@ -11,18 +11,22 @@ import (
 )
 
 var measurements = map[string]func(*run) error{
-	"latency": func(r *run) error { return r.latency("one record, ms") },
-	"down":    (*run).down,
-	"serial":  func(r *run) error { return r.stream("one client that waits", 1, true) },
-	"waiting": func(r *run) error { return r.stream("64 clients that wait", clients, true) },
-	"stream":  func(r *run) error { return r.stream("single records", clients, false) },
-	"batches": func(r *run) error { return r.batches("batches", r.up) },
-	"onenode": func(r *run) error { return r.batches("batches to one node", 1) },
-	"catchup": (*run).catchUp,
-	"follow":  onlyPyvnode((*run).follow),
-	"idle":    onlyPyvnode((*run).idle),
-	"cost":    onlyPyvnode((*run).cost),
-	"trickle": onlyPyvnode((*run).trickle),
+	"latency":  func(r *run) error { return r.latency("one record, ms") },
+	"down":     (*run).down,
+	"serial":   func(r *run) error { return r.stream("one client that waits", 1, true) },
+	"waiting":  func(r *run) error { return r.stream("64 clients that wait", clients, true) },
+	"stream":   func(r *run) error { return r.stream("single records", clients, false) },
+	"batches":  func(r *run) error { return r.batches("batches", r.up) },
+	"onenode":  func(r *run) error { return r.batches("batches to one node", 1) },
+	"fill":     (*run).fill,
+	"slowsync": onlyPyvnode((*run).slowSync),
+	"uplink":   onlyPyvnode((*run).uplink),
+	"audience": onlyPyvnode((*run).audience),
+	"catchup":  (*run).catchUp,
+	"follow":   onlyPyvnode((*run).follow),
+	"idle":     onlyPyvnode((*run).idle),
+	"cost":     onlyPyvnode((*run).cost),
+	"trickle":  onlyPyvnode((*run).trickle),
 }
 
 // onlyPyvnode skips a measurement for CometBFT, which has no counterpart.
@@ -59,22 +63,6 @@ func (r *run) down() error {
 	}
 	r.kill(r.up)
 	return r.latency("one record with a node down, ms")
-}
-
-// catchUp times a newcomer from its start until all records are final there.
-func (r *run) catchUp() error {
-	newcomer := *parties
-	began := time.Now()
-	if err := r.start(newcomer); err != nil {
-		return err
-	}
-	defer r.kill(newcomer)
-
-	if err := r.awaitFinal(newcomer); err != nil {
-		return err
-	}
-	r.report("catching up, records/s", float64(len(r.written))/time.Since(began).Seconds())
-	return r.verify(newcomer)
 }
 
 // trickle writes a record every second to one party, so that all others must write witness entries.

@@ -18,6 +18,7 @@ import (
 // routes that release 0.4.0 has too.
 type pyvnode struct {
 	program string
+	join    []string         // the command with which a node joins
 	tokens  []string         // by node
 	clients []*client.Client // likewise
 }
@@ -58,6 +59,8 @@ func (p *pyvnode) found() error {
 			}
 		}
 	}
+
+	p.join = join
 
 	if _, err := p.at(0, create...); err != nil {
 		return err

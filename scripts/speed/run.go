@@ -99,10 +99,12 @@ func (r *run) startNetwork(home string) error {
 	return nil
 }
 
-func (r *run) start(node int) error {
-	args := r.command(node)
+func (r *run) start(node int) error { return r.startCommand(node, r.command(node)) }
+
+// startCommand starts a node's process. All nodes that are not parties share the newcomer's namespace.
+func (r *run) startCommand(node int, args []string) error {
 	if separate() {
-		args = append([]string{"ip", "netns", "exec", nameOf(node)}, args...)
+		args = append([]string{"ip", "netns", "exec", nameOf(min(node, *parties))}, args...)
 	}
 	logFile, err := os.Create(nameOf(node) + ".log")
 	if err != nil {
@@ -128,6 +130,14 @@ func newValue() string {
 	random := make([]byte, 187)
 	_, _ = rand.Read(random) // never fails
 	return base64.RawURLEncoding.EncodeToString(random)
+}
+
+func newValues(count int) []string {
+	values := make([]string, count)
+	for i := range values {
+		values[i] = newValue()
+	}
+	return values
 }
 
 // put writes a new record, and returns how many milliseconds that took.
@@ -181,6 +191,10 @@ func (r *run) verify(node int) error {
 	if err := r.awaitFinal(node); err != nil {
 		return err
 	}
+	return r.readBack(node)
+}
+
+func (r *run) readBack(node int) error {
 	held, err := r.values(node)
 	if err != nil {
 		return err
