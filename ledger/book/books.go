@@ -106,7 +106,7 @@ func (b *Books) Add(id count.ID, hash ledger.Hash, e Event) {
 	if e.Action == ActionCreate && e.Malformed == "" {
 		name = e.Content
 	}
-	if name != (record.ContentID{}) {
+	if name != (record.ContentID{}) || e.Body != nil { // a well-formed record may name a book of zeros
 		b.events[i].book = b.named(name)
 	}
 	b.events[i].verdict = b.judge(i)
