@@ -49,7 +49,7 @@ type Elections struct {
 	finals     map[finalKey]*cachedResult
 	meetings   map[record.ContentID]*meetingLog
 	summaries  *summaries
-	forkHashes map[count.ID]ledger.Hash // of the entries that joined a forked log
+	forkHashes map[count.ID]ledger.Hash // of the entries that joined a forked or frozen log
 	confirmed  map[ledger.Hash]bool     // closes that were ever confirmed
 	version    uint64                   // incremented by every update
 	generation uint64                   // incremented when entries leave or rejoin the domain
@@ -413,7 +413,8 @@ func (e *Elections) join(a *decodedEntry) {
 		e.generation++ // the entry is rejoining
 	}
 	e.highest = max(e.highest, id)
-	if len(e.graph.Chains(e.graph.Log(id))) > 1 {
+	disputed := e.store.Disputed(store.Ref{Origin: e.graph.Origin(id), Seq: e.graph.Seq(id)})
+	if disputed || len(e.graph.Chains(e.graph.Log(id))) > 1 {
 		e.forkHashes[id] = a.Hash
 	}
 	if a.event != nil {
