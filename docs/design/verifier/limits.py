@@ -14,6 +14,12 @@ LIMITS = {
         NETWORK,
     ],
     "export": ["confirmations, votes, signed results and books", COPY, NETWORK],
+    "recount": [
+        "whether the roll, the attendance, the tellers' counts and the books are true to what happened",
+        "a book's reports; and the roles, limits by fund, types of income and funds' terms of a book that was brought forward",
+        COPY,
+        NETWORK,
+    ],
     "certificate": [TOTALS, NETWORK],
     "count": ["whether the ledger has these votes, voters and trustees", NETWORK],
     "outcome": [TOTALS, SIGNERS, COPY, NETWORK],

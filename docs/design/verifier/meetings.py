@@ -1,271 +1,201 @@
-"""Replays a meeting from its office's log: attendance, items and their validity (docs/design/elections.md)."""
+"""Replays a meeting from its office's log (docs/design/spec/meetings.md)."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
-from typing import Any
-
-import motions
-from definitions import CONTENT_ID, is_between, method_of
-
-MAX_NAME = 128
-MAX_ATTEND = 256
-MAX_NOTE = 500
-MAX_WEIGHT = 1_000_000
-
-Json = dict[str, Any]
+from ballots import Ballot
+from confirmation import Entry
+from definitions import Definition, MeetingTerms, Question
+from events import Event
+from primitives import Json
+from roll import Roll, amount
 
 
-def is_text(value: object, most: int) -> bool:
-    """Report whether a value is a text of 1 to most bytes."""
-    return isinstance(value, str) and 1 <= len(value.encode()) <= most
-
-
-def is_id(value: object) -> bool:
-    """Report whether a value is a content ID or a hash."""
-    return isinstance(value, str) and CONTENT_ID.fullmatch(value) is not None
-
-
-def is_registration(says: Json) -> bool:
-    """Report whether a payload is a well-formed registration."""
-    return (
-        all(is_text(says.get(name), MAX_NAME) for name in ("buuid", "nuuid", "uuid", "commit"))
-        and is_between(says.get("weight"), 1, MAX_WEIGHT)
-        and ("replaces" not in says or is_id(says["replaces"]))
-        and (is_id(says["card"]) and "desk" not in says if "card" in says else "desk" in says)
-    )
-
-
-def is_attend(says: Json) -> bool:
-    """Report whether a payload is a well-formed attend record."""
-    came, left, answers = (says.get(name, []) for name in ("in", "out", "answers"))
-    if not all(isinstance(ids, list) and len(ids) <= MAX_ATTEND for ids in (came, left, answers)):
-        return False
-    if not all(is_text(voter, MAX_NAME) for voter in came + left) or not all(map(is_id, answers)):
-        return False
-    return bool(came == sorted(set(came)) and left == sorted(set(left)) and not set(came) & set(left))
-
-
-def amount(registrations: list[Json]) -> Json:
-    """Return the number and the weight of registrations."""
-    return {"number": len(registrations), "weight": sum(r["weight"] for r in registrations)}
-
-
-class Roll:
-    """The registrations of a meeting or an item, by the order of the registrar's log."""
-
-    def __init__(self, definition: Json) -> None:
-        """Start an empty roll."""
-        self.definition, self.opened = definition, False
-        self.active: dict[str, Json] = {}  # by voter ID
-        self.accepted: dict[str, Json] = {}  # by content ID, including those that were replaced
-        self.cards: dict[str, str] = {}  # voter IDs
-
-    def holder(self, registration: Json) -> str:
-        """Return the voter ID of the proxy holder, or an empty text."""
-        proxy = registration.get("proxy")
-        return str(proxy) if self.definition.get("proxies") and is_text(proxy, MAX_NAME) else ""
-
-    def holds(self, voter: str) -> int:
-        """Return the number of proxies that a voter holds."""
-        return sum(self.holder(r) == voter for r in self.active.values())
-
-    def fits(self, says: Json) -> bool:
-        """Report whether a registration has a form that this ballot takes."""
-        d, by_card = self.definition, "card" in says
-        strict = "sealed" in d or "meeting" in d
-        return (
-            says["buuid"] == d["uuid"]
-            and d["voters"] in ("both", "card" if by_card else "desk")
-            and not (strict and not d.get("weights") and says["weight"] != 1)
-            and not (strict and self.cards.get(says.get("card", ""), says["nuuid"]) != says["nuuid"])
-        )
-
-    def may_grant(self, says: Json, old: Json | None) -> bool:
-        """Report whether a registration may name its proxy holder."""
-        holder, voter = self.holder(says), says["nuuid"]
-        if not holder or (old is not None and self.holder(old) == holder):
-            return True
-        return (
-            holder != voter
-            and holder in self.active
-            and not self.holder(self.active[holder])
-            and not self.holds(voter)
-            and self.holds(holder) < self.definition["proxies"]
-        )
-
-    def register(self, content_id: str, says: Json) -> None:
-        """Add a well-formed registration, unless the rules refuse it."""
-        old = self.active.get(says["nuuid"])
-        if "replaces" in says:
-            allowed = old is not None and self.accepted.get(says["replaces"]) is old
-            allowed = allowed and old is not None and all(old[name] == says[name] for name in ("uuid", "weight"))
-        else:
-            allowed = old is None and (not self.opened or self.definition.get("late") == 1)
-        if not (allowed and self.fits(says) and self.may_grant(says, old)):
-            return
-        if old is not None and not self.opened:
-            self.cards.pop(old.get("card", ""), None)
-        self.active[says["nuuid"]] = self.accepted[content_id] = says
-        if "card" in says:
-            self.cards[says["card"]] = says["nuuid"]
-
-    def withdraw(self, says: Json) -> None:
-        """Remove a voter, which the registrar can do only before the opening."""
-        old = self.accepted.get(str(says.get("reg")))
-        if old is None or self.opened or "sig" in says:
-            return
-        if self.active.get(old["nuuid"]) is old and not self.holds(old["nuuid"]):
-            del self.active[old["nuuid"]]
-            self.cards.pop(old.get("card", ""), None)
-
-    def apply(self, kind: str, content_id: str, says: Json) -> bool:
-        """Apply a record of the registrar, and report whether it opens the ballot."""
-        action = says.get("Action")
-        if kind == "vote" and action == "register" and is_registration(says):
-            self.register(content_id, says)
-        elif kind == "vote" and action in ("withdraw", "unregister"):
-            self.withdraw(says)
-        elif kind == "ballot" and action == "open" and not self.opened:
-            self.opened = amount(list(self.active.values())) == {"number": says.get("registered"), "weight": says.get("weight")}
-            return self.opened
-        return False
-
-
-@dataclass
 class Item:
-    """An item, from its definition on."""
+    """An item of a meeting, or the single ballot of a summary."""
 
-    ballot: str
-    roll: Roll
-    attendance: Json = field(default_factory=dict)  # at the opening
-    valid: bool = True
-    closing: str = ""  # the hash of its entry
-    stopped: bool = False
-    closed: bool = False
-    tellers: Json | None = None
-    superseded: str = ""  # the hash of that entry
-    moved: Json | None = None  # for an amendment, its motion's last definition before it opened
-    followed: str = ""  # for an amendment, the entry that opened the next vote on its motion
+    def __init__(self, ballot: Ballot) -> None:
+        self.ballot = ballot
+        self.definition = ballot.definition
+        self.roll = Roll(ballot)  # up to the opening
+        self.attendance: Json | None = None  # at the opening
+        self.closing: Entry | None = None
+        self.fault: Entry | None = None
+        self.supersede: Entry | None = None
+        self.stopped = False
+        self.tellers: Json | None = None
+        self.motion = ballot.definition.rewords["motion"] if ballot.definition.rewords else ""
+        self.moved: Definition | None = None  # M10: the motion's last definition before this amendment opened
 
 
 class Meeting:
-    """The state of a meeting after a part of its office's log."""
+    """The state of a meeting at the end of a branch of its office's log."""
 
-    def __init__(self, ballot: str, definition: Json) -> None:
-        """Start at the meeting's definition."""
-        self.ballot, self.definition, self.roll = ballot, definition, Roll(definition)
-        self.unit = "weight" if definition.get("weights") == 1 else "number"
-        self.ended = False  # it has a closing
-        self.checked_in: dict[str, bool] = {}  # False for those who have left
-        self.came: set[str] = set()  # present at any time
-        self.defined: dict[str, Item] = {}
+    def __init__(self, ballot: Ballot, terms: MeetingTerms, branch: list[Event]) -> None:
+        """M2: replay the sound, well-formed records of a branch."""
+        self.definition = ballot.definition
+        self.terms = terms
+        self.roll = Roll(ballot)
+        self.items: dict[str, Item] = {}  # by ballot ID, in the order of their definitions
         self.opened: list[Item] = []
-        self.notes: list[str] = []
+        self.notes: list[Event] = []
+        self.checked_in: set[str] = set()
+        self.ever_checked_in: set[str] = set()
+        self.represented: set[str] = set()  # as rules 5 define it
 
-    def present(self) -> list[Json]:
-        """Return the registrations of the members who are present."""
-        return [r for r in self.roll.active.values() if self.checked_in.get(self.roll.holder(r) or r["nuuid"])]
+        named: set[str] = set()
+        for event in branch:
+            if event.form == "carrier":
+                continue
+            named.add(event.ballot)
+            content_id = event.entry.content_id
+            if event.subject == ballot.id:
+                self.apply_subject(event)
+            elif event.ballot == ballot.id:
+                self.roll.apply(event)
+                self.note_represented()
+            elif event.ballot in self.items:
+                self.apply_to_item(self.items[event.ballot], event)
+            elif event.action == "define" and content_id not in named:
+                d = event.definition
+                if d.item == ballot.id and d.registrar == self.definition.registrar and d.rules <= self.definition.rules:
+                    self.items[content_id] = Item(ballot.index.official[content_id])
 
-    def attended(self) -> Json:
-        """Count the members who were present at any time."""
-        if self.definition["rules"] >= 5:
-            return amount([self.roll.active[voter] for voter in self.came])
-        return amount([r for r in self.roll.active.values() if self.checked_in.keys() & {r["nuuid"], self.roll.holder(r)}])
+    def in_session(self) -> bool:
+        return self.roll.opening is not None and self.roll.closing is None
+
+    def apply_subject(self, event: Event) -> None:
+        """Apply a record whose subject is the meeting."""
+        if event.action == "attend" and self.in_session():  # M3
+            self.checked_in |= event.came & self.roll.voters.keys()
+            self.checked_in -= event.left
+            self.ever_checked_in |= self.checked_in
+            self.note_represented()
+        elif event.action == "decide" and not event.decision:
+            self.notes.append(event)
+        elif event.action == "tellers" and event.item in self.items:  # M5
+            item = self.items[event.item]
+            if item.definition.by and item.attendance and not item.closing:
+                present = max(a["present"][self.definition.measure] for a in (item.attendance, self.attendance()))
+                item.tellers = tellers_count(item.definition, event, present) or item.tellers
+        elif event.action == "supersede" and event.item in self.items:  # M6
+            item = self.items[event.item]
+            if item.definition.sealed and item.closing and not item.stopped:
+                item.supersede = item.supersede or event.entry
+
+    def apply_to_item(self, item: Item, event: Event) -> None:
+        """Apply a record that names an item."""
+        if not item.roll.opening:
+            item.roll.apply(event)
+            if item.roll.opening is event.entry:
+                same_uuid = [other.definition for other in self.items.values() if other.definition.uuid == item.motion]
+                item.moved = same_uuid[-1] if same_uuid else None
+                item.attendance = self.attendance()
+                item.fault = None if self.allows(item.definition) and self.may_open(item) else event.entry
+                self.opened.append(item)
+        elif event.action == "closing" and not item.closing and not item.ballot.first_checks(event):
+            item.closing = event.entry
+            item.stopped = bool(event.stop or (item.definition.by and not item.tellers))  # M6
+        elif event.action == "register" and not item.fault:  # M4
+            member = self.roll.voters.get(event.voter)
+            if not member or self.likeness(member[0]) != self.likeness(event):
+                item.fault = event.entry
+
+    def present(self) -> list[Event]:
+        """M3: return the members who are present."""
+        return [r for r in self.roll.active() if (self.roll.holder(r) or r.voter) in self.checked_in]
 
     def attendance(self) -> Json:
-        """Return the attendance as a summary has it."""
-        present, quorum = self.present(), self.definition["meeting"].get("quorum", 0)
+        """M3: return the current attendance."""
+        present = self.present()
         return {
-            "members": amount(list(self.roll.active.values())),
+            "members": amount(self.roll.active()),
             "present": amount(present),
             "by_proxy": amount([r for r in present if self.roll.holder(r)]),
-            "quorum": quorum,
-            "quorum_met": amount(present)[self.unit] >= quorum,
+            "quorum": self.terms.quorum,
+            "quorum_met": amount(present)[self.definition.measure] >= self.terms.quorum,
         }
 
-    def voter(self, registration: Json) -> tuple[object, ...]:
-        """Return the parts of a registration that an item must copy."""
-        return (*(registration.get(name) for name in ("nuuid", "weight", "commit", "card")), self.roll.holder(registration))
+    def note_represented(self) -> None:
+        if self.in_session():
+            self.represented |= self.held_by(self.checked_in)
 
-    def allows(self, item: Json) -> bool:
-        """Check the conditions of validity that depend only on the two definitions."""
-        meeting, sealed = self.definition["meeting"], item.get("sealed")
-        if any(item.get(name, 0) != self.definition.get(name, 0) for name in ("rules", "weights", "proxies")):
-            return False
-        if item["voters"] != "card" or item.get("amends"):
-            return False
-        if sealed is None:
-            return not meeting.get("secret") or method_of(item) == "paper"
-        return set(sealed["trustees"]) <= set(meeting.get("trustees", [])) and sealed["threshold"] >= meeting["threshold"]
+    def held_by(self, holders: set[str]) -> set[str]:
+        return {voter for voter, holder in self.roll.holders.items() if holder in holders}
 
-    def open(self, entry: str, item: Item) -> None:
-        """Check an item at its opening."""
-        item.attendance = self.attendance()
-        voters = [] if method_of(item.roll.definition) else self.present()
-        item.valid = (
-            self.allows(item.roll.definition)
-            and self.roll.opened
-            and not self.ended
+    def attended(self) -> Json:
+        """M3: return the amount of the members who have attended."""
+        represented = self.represented if self.definition.rules >= 5 else self.held_by(self.ever_checked_in)
+        return amount([r for r in self.roll.active() if r.voter in self.ever_checked_in or r.voter in represented])
+
+    def likeness(self, r: Event) -> object:
+        """M4: return the parts in which two registrations must be alike."""
+        return r.voter, r.weight, r.commit, r.card, self.roll.holder(r)
+
+    def allows(self, item: Definition) -> bool:
+        """M4: check conditions 1 to 3."""
+        meeting = self.definition
+        trustees = self.terms.trustees
+        if (item.rules, item.weights, item.proxies) != (meeting.rules, meeting.weights, meeting.proxies):
+            return False
+        if item.voters != "card" or item.amends:
+            return False
+        if not item.sealed:
+            return not self.terms.secret or item.by == "paper"
+        if not trustees:
+            return False
+        return set(item.sealed.origins) <= set(trustees.origins) and item.sealed.threshold >= trustees.threshold
+
+    def may_open(self, item: Item) -> bool:
+        """M4: check conditions 4 to 6."""
+        voters = [] if item.definition.by else self.present()
+        return (
+            self.in_session()
             and all(earlier.closing for earlier in self.opened)
-            and item.roll.definition.get("members", 0) == item.attendance["members"][self.unit]
-            and set(map(self.voter, item.roll.active.values())) == set(map(self.voter, voters))
+            and item.definition.members == amount(self.roll.active())[self.definition.measure]
+            and set(map(self.likeness, item.roll.active())) == set(map(self.likeness, voters))
         )
-        if link := motions.rewords(item.roll.definition):
-            newest_first = (other.roll.definition for other in reversed(self.defined.values()))
-            item.moved = next((d for d in newest_first if d["uuid"] == link["motion"]), None)
-        for earlier in self.opened:
-            link = motions.rewords(earlier.roll.definition)
-            if link and link["motion"] in motions.concerns(item.roll.definition):
-                earlier.followed = earlier.followed or entry
-        self.opened.append(item)
 
-    def remark_on_item(self, entry: str, says: Json) -> None:
-        """Apply a tellers or supersede record."""
-        item = self.defined.get(str(says.get("item")))
-        if item is None or not item.roll.opened:
-            return
-        if says.get("Action") == "tellers" and method_of(item.roll.definition) and not item.closing:
-            present = max(a["present"][self.unit] for a in (item.attendance, self.attendance()))
-            item.tellers = motions.tellers_count(item.roll.definition, says, present) or item.tellers
-        if says.get("Action") == "supersede" and "sealed" in item.roll.definition and item.closing and not item.stopped:
-            item.superseded = item.superseded or entry
 
-    def note_presence(self) -> None:
-        """Remember those who are present now."""
-        if self.roll.opened and not self.ended:
-            self.came.update(r["nuuid"] for r in self.present())
+def tellers_count(item: Definition, event: Event, present: int) -> Json | None:
+    """M5: return the count in a tellers record, or None if it is invalid."""
 
-    def remark(self, says: Json) -> None:
-        """Apply a record that names the meeting in subject."""
-        if says.get("Action") == "attend" and is_attend(says) and self.roll.opened and not self.ended:
-            self.checked_in.update({voter: True for voter in says.get("in", []) if voter in self.roll.active})
-            self.checked_in.update({voter: False for voter in says.get("out", []) if voter in self.checked_in})
-            self.came.update(self.checked_in)
-            self.note_presence()
-        is_note = says.get("Action") == "decide" and not says.keys() & {"digest", "question", "by", "options"}
-        if is_note and is_text(says.get("note"), MAX_NOTE):
-            self.notes.append(says["note"])
+    def fits(q: Question, totals: Json) -> bool:
+        votes = totals["options"]
+        valid = totals["valid"]
+        return bool(
+            len(votes) == len(q.options)
+            and valid + totals["blank"] + totals["spoilt"] <= present
+            and max(votes) <= valid
+            and valid * q.min <= sum(votes) <= valid * q.max
+        )
 
-    def apply(self, entry: str, kind: str, content_id: str, says: Json) -> None:
-        """Apply the next record of the office's log that is not a definition."""
-        ballot, action = says.get("ballot"), says.get("Action")
-        item = self.defined.get(str(ballot))
-        if kind == "ballot" and not is_id(ballot) and says.get("subject") == self.ballot:
-            self.remark(says)
-            self.remark_on_item(entry, says)
-        elif ballot == self.ballot:
-            self.roll.apply(kind, content_id, says)
-            self.note_presence()
-            self.ended = self.ended or (kind == "ballot" and action == "closing" and self.roll.opened)
-        elif item is None:
-            return
-        elif not item.roll.opened:
-            if item.roll.apply(kind, content_id, says):
-                self.open(entry, item)
-        elif kind == "ballot" and action == "closing" and not item.closing:
-            uncounted = bool(method_of(item.roll.definition)) and item.tellers is None
-            item.closing, item.stopped = entry, says.get("stop") == 1 or uncounted
-        elif kind == "vote" and action == "register" and is_registration(says) and not item.closed:
-            member = self.roll.active.get(says["nuuid"])
-            item.valid = item.valid and member is not None and self.voter(member) == self.voter(says)
+    may_declare = item.by == "hands" and not item.weights and item.is_motion
+    if event.declared in ("carried", "rejected") and not event.totals and may_declare:
+        return {"present": present, "declared": event.declared}
+    if not event.declared and len(event.totals) == len(item.questions) and all(map(fits, item.questions, event.totals)):
+        return {"present": present, "totals": event.totals}
+    return None
+
+
+def wording(ballot: Definition) -> str:
+    """M7: return the operative text of the first question."""
+    q = ballot.questions[0]
+    text = q.text or ballot.title
+    if not q.details:
+        return text
+    if text == ballot.title and (not q.amount or "\n" in q.details):
+        return q.details
+    return text + "\n" + q.details
+
+
+def is_in_order(item: Item, taken: set[str], adopted: dict[str, Definition]) -> bool:
+    """M10: report whether an item may follow the earlier ones."""
+    d = item.definition
+    if d.uuid in taken or item.motion in taken:
+        return False
+    if amendment := adopted.get(d.uuid):
+        same_amount = d.questions[0].amount == amendment.questions[0].amount
+        if not (d.is_motion and wording(d) == wording(amendment) and same_amount):
+            return False
+    current = adopted.get(item.motion, item.moved)
+    return d.rewords is None or (current is not None and d.rewords["base"] == wording(current))

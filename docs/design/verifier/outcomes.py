@@ -1,269 +1,167 @@
-"""Computes who is elected from a result document, rankings and decisions on ties (docs/design/elections.md)."""
+"""Computes who is elected (docs/design/spec/results.md), and applies decisions on ties (spec/meetings.md)."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from fractions import Fraction
-from itertools import islice
-from typing import Any
 
-from definitions import require
+from definitions import Definition, Question
+from primitives import Json
+from ranked import RankedCount, Rankings
 
 MAX_TRIALS = 1000
-STV_UNIT = 100_000  # Scottish STV keeps five decimal places
 
-Json = dict[str, Any]
-Rankings = list[tuple[int, list[str]]]  # weights with option IDs, the most preferred first
+
+@dataclass
+class Figures:
+    """D2: the figures of a question. Only a ranked one needs rankings."""
+
+    question: Question
+    registered: int
+    cast: int
+    valid: int
+    votes: dict[str, int]  # by option, in the order of the definition
+    rankings: Rankings = field(default_factory=list)
+
+    @staticmethod
+    def of(question: Question, totals: Json, measure: str, rankings: Rankings) -> Figures:
+        """Take the figures from a group's totals."""
+        valid = totals["valid"][measure]
+        votes = {option["id"]: option[measure] for option in totals["options"]}
+        return Figures(question, totals["registered"][measure], valid + totals["blank"][measure], valid, votes, rankings)
+
+    def base(self, threshold: Json) -> int:
+        bases: dict[str, int] = {
+            "registered": self.registered,
+            "cast": self.cast,
+            "valid": self.valid,
+            "for-and-against": sum(self.votes[option] for option in self.question.options[:2]),
+            "members": threshold.get("members", 0),
+        }
+        return bases[threshold["of"]]
+
+    def reaches(self, votes: int, threshold: Json | None) -> bool:
+        """D2: report whether votes pass a threshold, if there is one."""
+        if threshold is None:
+            return True
+        base = self.base(threshold)
+        a, b = threshold.get("more") or threshold["least"]
+        return base > 0 and bool(votes * b > base * a if "more" in threshold else votes * b >= base * a)
+
+    def passing(self, options: list[str]) -> list[str]:
+        return [option for option in options if self.reaches(self.votes[option], self.question.threshold)]
+
+    def turnout_missed(self) -> bool:
+        return not self.reaches(self.cast, self.question.turnout)
+
+    def fill_seats(self, options: list[str]) -> Json:
+        """D4, steps 1 to 4: return elected, tied and any margin."""
+        seats = self.question.seats
+        order = sorted(options, key=lambda option: -self.votes[option])
+        found: Json = {"tied": []}
+        if len(order) > seats:
+            outside = self.votes[order[seats]]
+            found["margin"] = self.votes[order[seats - 1]] - outside
+            if found["margin"] == 0:
+                found["tied"] = [option for option in options if self.votes[option] == outside]
+        found["elected"] = self.passing([option for option in order[:seats] if option not in found["tied"]])
+        return found
+
+    def decide(self) -> Json:
+        """D3, D4, D6: return the fields of the result document that say who won."""
+        q = self.question
+        found: Json
+        if q.motion:
+            carried = self.passing(q.options[:1]) and not self.turnout_missed()
+            found = {"elected": [], "tied": [], "motion": "carried" if carried else "rejected"}
+        elif q.rule:
+            count = RankedCount(q, self.rankings)
+            found = {"elected": count.elected, "tied": count.tied, "ranked": {"rule": q.rule, "rounds": count.rounds}}
+        else:
+            found = self.fill_seats(q.options)
+            if q.threshold and (passed := self.passing(q.options)):
+                found["passed"] = passed
+        if self.turnout_missed():
+            found.update(elected=[], tied=[], turnout_missed=1)
+        return found
 
 
 @dataclass
 class Outcome:
-    """The outcome of a question, with the field names of "pyvnode election tally"."""
+    """M9: the outcome of a question."""
 
     elected: list[str] = field(default_factory=list)
     tied: list[str] = field(default_factory=list)
     run_off: list[str] = field(default_factory=list)
     motion: str = ""
-    decisions: list[int] = field(default_factory=list)  # indexes of those that were applied
+    decisions: list[int] = field(default_factory=list)  # the positions of those that were applied
 
-
-@dataclass
-class Count:
-    """A ranked count that is complete, or stopped at a tie that needs a lot."""
-
-    elected: list[str]
-    rounds: list[dict[str, int]]
-    tie: list[str] = field(default_factory=list)
-    excludes: bool = False  # the tie is about an exclusion, not a surplus
-
-
-@dataclass
-class RankedElection:
-    """The input of a ranked count."""
-
-    standing: list[str]
-    seats: int
-    instant_runoff: bool
-    lot: list[str]  # drawn before the count, if at all
-    rankings: Rankings
-
-    def count(self, choices: list[str]) -> Count:
-        """Count the rankings, taking the given options in turn at ties that need a lot."""
-        unit, left = (1 if self.instant_runoff else STV_UNIT), list(choices)
-        hopeful, votes = list(self.standing), dict.fromkeys(self.standing, 0)
-        piles: dict[str, list[tuple[int, list[str], int]]] = {option: [] for option in hopeful}
-        quota = (sum(weight for weight, ranking in self.rankings if ranking) // (self.seats + 1) + 1) * unit
-        result = Count([], [])
-
-        def give(weight: int, ranking: list[str], value: int) -> None:
-            to = next((option for option in ranking if option in hopeful), None)
-            if to is not None:
-                piles[to].append((weight, ranking, value))
-                votes[to] += weight * value
-
-        for weight, ranking in self.rankings:
-            give(weight, ranking, unit)
-        while True:
-            needed = sum(votes.values()) // 2 + 1 if self.instant_runoff else quota
-            unopposed = len(hopeful) <= self.seats - len(result.elected)
-            result.elected += sorted((o for o in hopeful if unopposed or votes[o] >= needed), key=lambda o: -votes[o])
-            hopeful[:] = [o for o in hopeful if o not in result.elected]
-            result.rounds.append(dict(votes))
-            if len(result.elected) == self.seats or not hopeful:
-                return result
-            surpluses = [o for o in self.standing if o in result.elected and votes[o] > needed]
-            among = self.next_options(result, surpluses, hopeful)
-            if len(among) > 1 and not left:
-                result.tie, result.excludes = among, not surpluses
-                return result
-            taken = among[0] if len(among) == 1 else left.pop(0)
-            had = votes[taken]
-            votes[taken] = needed if surpluses else 0
-            if not surpluses:
-                hopeful.remove(taken)
-            for weight, ranking, value in piles.pop(taken):
-                give(weight, ranking, value * (had - needed) // had if surpluses else value)
-
-    def next_options(self, so_far: Count, surpluses: list[str], hopeful: list[str]) -> list[str]:
-        """Return the option whose votes move next, or all that only a lot can separate."""
-        among = surpluses or hopeful
-        for age, votes in enumerate(reversed(so_far.rounds)):
-            extreme = (max if surpluses else min)(votes[o] for o in among)
-            among = [o for o in among if votes[o] == extreme]
-            if age == 0 and extreme == 0 and len(hopeful) - len(among) >= self.seats - len(so_far.elected):
-                return among[:1]  # all of them will be excluded, and they transfer nothing
-        return [o for o in self.lot if o in among][:1] or among
-
-    def completions(self, choices: list[str]) -> Iterator[Count]:
-        """Yield every complete count that starts with the given choices."""
-        count = self.count(choices)
-        if not count.tie:
-            yield count
-        for option in count.tie:
-            yield from self.completions([*choices, option])
-
-    def certain_winners(self, choices: list[str]) -> list[str] | None:
-        """Return the winners if no further lot can change them."""
-        counts = self.completions(choices)
-        first = next(counts).elected
-        for number, count in enumerate(islice(counts, MAX_TRIALS), 2):
-            if number > MAX_TRIALS or set(count.elected) != set(first):
-                return None
-        return first
-
-
-class Question:
-    """A question of a ballot, with its totals from the result document."""
-
-    def __init__(self, definition: Json, index: int, totals: Json, decisions: list[Json]) -> None:
-        """Read the question at an index of a definition."""
-        fields = definition["questions"][index]
-        if definition["rules"] < 3:  # older rules ignore these fields
-            fields = {k: v for k, v in fields.items() if k not in ("motion", "turnout", "rule", "lot")}
-        unit = "weight" if definition.get("weights") == 1 else "number"
-        self.fields, self.decisions, self.seats = fields, decisions, fields.get("seats", 1)
-        self.rules, self.needs_vote = definition["rules"], definition.get("needs_vote") == 1
-        self.votes: dict[str, int] = {o["id"]: o[unit] for o in totals["options"]}
-        require(list(self.votes) == [o["id"] for o in fields["options"]], "the document has other options")
-        self.bases = {
-            "registered": totals["registered"][unit],
-            "cast": totals["valid"][unit] + totals["blank"][unit],
-            "valid": totals["valid"][unit],
-            "for-and-against": sum(list(self.votes.values())[:2]),
-            "members": definition.get("members"),
-        }
-
-    def passes(self, name: str, votes: int) -> bool:
-        """Report whether votes meet the question's threshold or turnout, if it has one."""
-        share = self.fields.get(name)
-        if share is None:
-            return True
-        base = self.bases[share["of"]]
-        if self.rules >= 3 and any(share.get("least", [])):
-            return bool(base > 0 and votes >= base * Fraction(*share["least"]))
-        return bool(base > 0 and votes > base * Fraction(*share["more"]))
-
-    def decide(self, outcome: Outcome, tied: list[str]) -> list[str]:
-        """Apply the first decision about a tie. Return its order, or nothing if no seat is filled."""
-        for index, decision in enumerate(self.decisions):
+    def break_tie(self, question: Question, tied: list[str], decisions: list[Json]) -> list[str]:
+        """M8: apply the first decision about a tie. Return its order, or nothing if the steps end."""
+        for position, decision in enumerate(decisions):
             run_off = decision["by"] == "run-off"
-            if decision["question"] != self.fields["id"] or set(decision["options"]) != set(tied):
+            if decision["question"] != question.id or set(decision["options"]) != set(tied) or (run_off and question.motion):
                 continue
-            if run_off and self.fields.get("motion") == 1:
-                continue
-            outcome.decisions.append(index)
+            self.decisions.append(position)
             if run_off:
-                outcome.run_off = tied
+                self.run_off = tied
                 return []
             return list(decision["options"])
-        outcome.tied = tied
+        self.tied = tied
         return []
 
-    def outcome(self, rankings: Rankings) -> Outcome:
-        """Return the outcome. Only a ranked question needs rankings."""
-        motion = self.fields.get("motion") == 1
-        if not self.passes("turnout", self.bases["cast"]):
-            return Outcome(motion="rejected" if motion else "")
-        if motion:
-            return self.motion()
-        return self.ranked(rankings) if self.fields.get("rule") else self.plain()
 
-    def motion(self) -> Outcome:
-        """Return the outcome of a motion."""
-        (yes, in_favour), (no, against) = list(self.votes.items())[:2]
-        outcome, threshold = Outcome(), self.fields["threshold"]
-        carried = self.passes("threshold", in_favour)
-        part, whole = threshold.get("more", [0, 0])
-        if threshold["of"] == "for-and-against" and 0 < 2 * part == whole and in_favour == against > 0:
-            carried = self.decide(outcome, [yes, no])[:1] == [yes]
-        outcome.motion = "carried" if carried else "rejected"
-        return outcome
+def outcome_of(definition: Definition, figures: Figures, decisions: list[Json]) -> Outcome:
+    """M9: return the outcome of a question."""
+    q = figures.question
+    if figures.turnout_missed():
+        return Outcome(motion="rejected" if q.motion else "")
+    if q.motion:
+        return motion_outcome(figures, decisions)
+    if q.rule:
+        return ranked_outcome(figures, bool(definition.needs_vote), decisions)
 
-    def plain(self) -> Outcome:
-        """Return the outcome of an election without rankings."""
-        votes = {o: n for o, n in self.votes.items() if (n or not self.needs_vote) and self.passes("threshold", n)}
-        outcome = Outcome()
-        for level in sorted(set(votes.values()), reverse=True):
-            equal, vacant = [o for o in votes if votes[o] == level], self.seats - len(outcome.elected)
-            if len(equal) > vacant:
-                outcome.elected += self.decide(outcome, equal)[:vacant] if vacant else []
-                break
-            outcome.elected += equal
-        return outcome
-
-    def election(self, rankings: Rankings, standing: list[str]) -> RankedElection:
-        """Return the input for a ranked count among some of the options."""
-        instant_runoff = self.fields["rule"] == "instant-runoff"
-        return RankedElection(standing, self.seats, instant_runoff, self.fields.get("lot", []), rankings)
-
-    def ranked(self, rankings: Rankings) -> Outcome:
-        """Return the outcome of a ranked election."""
-        mentioned = {option for _, ranking in rankings for option in ranking}
-        election = self.election(rankings, [o for o in self.votes if o in mentioned or not self.needs_vote])
-        outcome = Outcome()
-        choices: list[str] = []
-        while (winners := election.certain_winners(choices)) is None:
-            count = election.count(choices)
-            order = self.decide(outcome, count.tie)
-            if not order:
-                winners = count.elected
-                break
-            choices.append(order[-1] if count.excludes else order[0])
-        outcome.elected = winners
-        return outcome
-
-    def check_rankings(self, rankings: Rankings, rounds: list[Json]) -> None:
-        """Raise a ValueError unless the rankings give the rounds of the result document."""
-        election = self.election(rankings, list(self.votes))
-        unit = 1 if election.instant_runoff else STV_UNIT
-        counted = [list(votes.values()) for votes in election.count([]).rounds]
-        require(counted == [[Fraction(n) * unit for n in r["votes"]] for r in rounds], "the rankings give other rounds")
+    found = figures.fill_seats([o for o in figures.passing(q.options) if figures.votes[o] or not definition.needs_vote])
+    outcome = Outcome(elected=found["elected"])
+    if found["tied"]:
+        outcome.elected += outcome.break_tie(q, found["tied"], decisions)[: q.seats - len(outcome.elected)]
+    return outcome
 
 
-def read_blt(text: str, options: list[str]) -> Rankings:
-    """Parse the votes in a BLT file, given the IDs of its options."""
-    head, *lines = (line.split() for line in text.split("\n"))
-    require(head[:1] == [str(len(options))], "the BLT file has another number of options")
-    rankings: Rankings = []
-    for words in lines:
-        numbers = [int(word) for word in words]
-        if numbers == [0]:
-            return rankings
-        if numbers and numbers[0] > 0:  # negative numbers withdraw options, which follows from the votes
-            require(numbers[-1] == 0 and all(0 < n <= len(options) for n in numbers[1:-1]), "a BLT vote is invalid")
-            rankings.append((numbers[0], [options[n - 1] for n in numbers[1:-1]]))
-    raise ValueError("the BLT file is cut off")
+def motion_outcome(figures: Figures, decisions: list[Json]) -> Outcome:
+    """M9: return the outcome of a motion."""
+    q = figures.question
+    yes, no = q.options[:2]
+    threshold = q.threshold or {}
+    a, b = threshold.get("more", [0, 1])
+    tied = threshold["of"] == "for-and-against" and 2 * a == b and figures.votes[yes] == figures.votes[no] > 0
+    outcome = Outcome(motion=figures.decide()["motion"])
+    if tied and outcome.break_tie(q, [yes, no], decisions) == [yes, no]:
+        outcome.motion = "carried"
+    return outcome
 
 
-def is_decision(payload: Json) -> bool:
-    """Report whether a payload is a well-formed decision on a tie."""
+def ranked_outcome(figures: Figures, needs_vote: bool, decisions: list[Json]) -> Outcome:
+    """M9: return the outcome of a ranked question."""
 
-    def is_text(value: object, least: int, most: int) -> bool:
-        return isinstance(value, str) and least <= len(value.encode()) <= most
+    def completions(picks: list[str]) -> Iterator[list[str]]:
+        count = RankedCount(figures.question, figures.rankings, needs_vote, picks)
+        if not count.tied:
+            yield count.elected
+        for option in count.tied:
+            yield from completions([*picks, option])
 
-    options = payload.get("options")
-    return (
-        payload.get("Action") == "decide"
-        and payload.get("by") in ("lot", "chair", "run-off")
-        and is_text(payload.get("question"), 1, 64)
-        and is_text(payload.get("note", ""), 0, 500)
-        and isinstance(options, list)
-        and all(is_text(option, 1, 64) for option in options)
-        and 2 <= len(set(options)) == len(options) <= 256
-    )
+    outcome = Outcome()
+    picks: list[str] = []
+    while True:
+        trials = completions(picks)
+        outcome.elected = next(trials)
+        if all(n <= MAX_TRIALS and set(elected) == set(outcome.elected) for n, elected in enumerate(trials, 2)):
+            return outcome
 
-
-def outcomes(definition: Json, document: Json, decisions: list[Json], blt_files: list[str]) -> list[Outcome]:
-    """Return the outcome of each question. Each ranked question takes the next BLT file."""
-    files, found = list(blt_files), []
-    require(len(document["questions"]) == len(definition["questions"]), "the document has other questions")
-    for index, result in enumerate(document["questions"]):
-        question = Question(definition, index, result["all"], decisions)
-        rankings: Rankings = []
-        if question.fields.get("rule"):
-            require(files, "each ranked question needs its votes: give --blt")
-            rankings = read_blt(files.pop(0), list(question.votes))
-            question.check_rankings(rankings, result["ranked"]["rounds"])
-        found.append(question.outcome(rankings))
-    return found
+        count = RankedCount(figures.question, figures.rankings, needs_vote, picks)
+        order = outcome.break_tie(figures.question, count.tied, decisions)
+        if not order:
+            outcome.elected = count.elected
+            return outcome
+        picks.append(order[0] if count.surpluses else order[-1])

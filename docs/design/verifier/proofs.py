@@ -4,21 +4,32 @@ import json
 from typing import Any
 
 import sealed
-from sealed import Count, G, Invalid, Point, beside, need
+from sealed import Count, Election, G, Invalid, Point, beside, need
 
 MAX_FILE = 64 << 20  # bytes
+
+
+def is_valid(
+    proof: object, election: Election, sum_hash: str, trustee: int, key: tuple[str, Point], pairs: list[tuple[Point, Point]]
+) -> bool:
+    """Check a share proof, given the trustee's verification key, and each alpha with its factor."""
+    factors = ",".join(sealed.text_of(factor) for _, factor in pairs)
+    prefix = f"pyvnode/share-proof/1|{election.name}|{trustee}|{key[0]}|{sum_hash}|{factors}|"
+    try:
+        return sealed.knows(prefix, proof, (G, key[1]), *pairs)
+    except Invalid:
+        return False
 
 
 def check_share(count: Count, share: dict[str, Any]) -> list[list[Point]]:
     """Verify one trustee's share proof, and return its decryption factors by question."""
     number, texts = share["trustee"], share["factors"]
     need(type(number) is int and 1 <= number <= count.trustees, "a share proof names an unknown trustee")
-    key_text, key = count.parts[number - 1]
+    key = count.parts[number - 1]
     alphas = [c.alpha for question in count.sums for c in question]
     factors = [sealed.factor_of(alpha, text) for alpha, text in beside(alphas, texts)]
 
-    prefix = f"pyvnode/share-proof/1|{count.election.name}|{number}|{key_text}|{count.sum}|{','.join(texts)}|"
-    valid = sealed.knows(prefix, share["proof"], (G, key), *beside(alphas, factors))
+    valid = is_valid(share["proof"], count.election, count.sum, number, key, list(beside(alphas, factors)))
     need(valid, f"the share proof of trustee {number} is invalid")
     rest = iter(factors)
     return [[next(rest) for _ in question] for question in count.sums]

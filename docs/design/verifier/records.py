@@ -5,6 +5,7 @@ import hashlib
 import re
 import zlib
 from bisect import bisect
+from collections.abc import Iterable
 from itertools import accumulate
 
 MAX_RECORD = 61440
@@ -49,7 +50,7 @@ def unquoted(letter, inner, depth):
     return dict(items[0]) if letter == "d" else tuple(items) if letter == "t" else items
 
 
-def pack(items, level=1):
+def pack(items: Iterable[object], level: int = 1) -> str:
     """The one packing of some items."""
     return frame([item(i, level) for i in items])
 
@@ -158,7 +159,7 @@ def old_hash(text):
         return new_hash(text)
 
 
-def is_digest(v):
+def is_digest(v: object) -> bool:
     return isinstance(v, str) and re.fullmatch("[0-9a-f]{64}", v) is not None
 
 
@@ -189,5 +190,5 @@ def check(raw, strength):
     return r
 
 
-def content_id(r):
+def content_id(r: dict[str, object]) -> str:
     return new_hash(pack([without(r, NOT_IN_CONTENT)]))

@@ -1,235 +1,238 @@
-"""Checks the summary of a meeting or ballot against the ledger (docs/design/elections.md)."""
+"""Writes the summary of a meeting or a single ballot (docs/design/spec/meetings.md)."""
 
 from __future__ import annotations
 
-import hashlib
-import json
-from collections import Counter
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass
+from functools import cache
 
-import definitions
-import motions
-import outcomes
-from definitions import require
-from meetings import Item, Json, Meeting, Roll, is_id, is_text
-
-MAX_NUMBER = 16
-
-Facts = frozenset[tuple[str, str]]  # views as (closing, origin), and partial decryptions as (ballot and sum, trustee)
-
-
-@dataclass
-class Step:
-    """An entry of the office's log."""
-
-    entry: str  # its hash
-    kind: str
-    content_id: str
-    says: Json
-    past: Facts
-
-
-def fact_of(origin: str, says: Json) -> Facts:
-    """Return what a ballot record contributes to the past of later entries."""
-    closings = says.get("closings")
-    if says.get("Action") == "view" and isinstance(closings, list):
-        return frozenset((closing, origin) for closing in closings if is_id(closing))
-    if says.get("Action") == "count-share" and is_id(says.get("ballot")) and is_id(says.get("sum")):
-        return frozenset([(says["ballot"] + says["sum"], str(says.get("trustee")))])
-    return frozenset()
+from ballots import Ballot
+from confirmation import Domain, Entry
+from definitions import Definition
+from events import Event
+from meetings import Item, Meeting, is_in_order
+from outcomes import Figures, Outcome, outcome_of
+from primitives import Json, digest_of
+from results import Results
+from roll import Walk
+from tally import NoResult
 
 
 @dataclass
-class Course:
-    """The records with which the office ended a ballot."""
+class Counted:
+    """A result that has totals."""
 
-    definition: Json
-    closing: str = ""
-    close: str = ""
-    decisions: list[Step] = field(default_factory=list)
+    document: Json
+    figures: list[Figures]
+    known_at: Entry | None  # M6
 
 
-class Office:
-    """The ballots in the office's log, up to the entry of a summary."""
+class Summary:
+    """The summary of a ballot at an entry. Its methods raise NoResult if there is none."""
 
-    def __init__(self, summary: Json, steps: list[Step], cosigners: list[str], quorum: int) -> None:
-        """Read the steps, oldest first."""
-        self.summary, self.cosigners, self.quorum, self.past = summary, cosigners, quorum, steps[-1].past
-        self.steps, self.position = steps, {step.entry: n for n, step in enumerate(steps)}
-        self.courses: dict[str, Course] = {}
-        self.meeting: Meeting | None = None
-        for step in steps:
-            if step.kind == "ballot" and step.says.get("Action", "define") == "define":
-                self.define(step.content_id, step.says)
-                continue
-            if self.meeting:
-                self.meeting.apply(step.entry, step.kind, step.content_id, step.says)
-            if step.kind == "ballot":
-                self.follow(step)
-        require(summary["ballot"] in self.courses, "the office's log lacks the definition")
+    def __init__(self, results: Results, ballot: Ballot, at: Entry) -> None:
+        if ballot.definition.item or not ballot.is_defined(at.branch):
+            raise NoResult("the office's log lacks the definition of a meeting or single ballot")
+        self.results = results
+        self.ballot = ballot
+        self.at = at
+        self.past = Domain(ballot.ledger, at)
+        self.branch = [event for event in ballot.index.valid if event.entry in at.branch]
+        self.counted = cache(self.count)
 
-    def define(self, ballot: str, says: Json) -> None:
-        """Note a definition, if it is the summary's or that of one of its items."""
-        is_item = (
-            self.meeting is not None
-            and says.get("item") == self.meeting.ballot
-            and says.get("rules") in range(4, self.meeting.definition["rules"] + 1)  # a meeting ignores newer rules
-        )
-        if says.get("registrar") != self.summary["office"] or not (is_item or ballot == self.summary["ballot"]):
-            return
-        try:
-            definitions.check(says)
-        except ValueError:
-            return
-        self.courses[ballot] = Course(says)
-        if self.meeting:
-            self.meeting.defined[ballot] = Item(ballot, Roll(says))
-        elif says["rules"] >= 4 and "meeting" in says:
-            self.meeting = Meeting(ballot, says)
+        terms = ballot.definition.meeting
+        self.meeting = Meeting(ballot, terms, self.branch) if terms else None
+        self.items = self.meeting.opened if self.meeting else [Item(ballot)]
+        self.rules_5 = self.meeting is not None and ballot.definition.rules >= 5
 
-    def follow(self, step: Step) -> None:
-        """Note a closing, a valid close or a decision."""
-        action, ballot = step.says.get("Action"), step.says.get("ballot")
-        course = self.courses.get(str(ballot if is_id(ballot) else step.says.get("subject")))
-        item = self.meeting.defined.get(str(ballot)) if self.meeting else None
-        if course is None:
-            return
-        if not is_id(ballot):
-            if course.close and outcomes.is_decision(step.says):
-                course.decisions.append(step)
-        elif action == "closing" and not course.closing:
-            course.closing = item.closing if item else step.entry
-        elif action == "close" and course.closing and not course.close:
-            views = sum((course.closing, cosigner) in step.past for cosigner in self.cosigners)
-            course.close = step.entry if views >= self.quorum else ""
-            if item:
-                item.closed = bool(course.close)
+    def walk(self, ballot: Ballot) -> Walk | None:
+        """Return the walk of a ballot's first close on the branch."""
+        return next((walk for close, walk in self.results.closes(ballot).items() if close in self.at.branch), None)
 
-    def is_decrypted(self, ballot: str, past: Facts) -> bool:
-        """Report whether a past has enough partial decryptions of one of a ballot's sums, if it needs any."""
-        sealed = self.courses[ballot].definition.get("sealed")
-        shares = Counter(about for about, _ in past if about.startswith(ballot))
-        return sealed is None or max(shares.values(), default=0) >= sealed["threshold"]
+    def close(self, ballot: Ballot) -> Entry | None:
+        walk = self.walk(ballot)
+        return walk.close if walk else None
 
-    def is_known(self, ballot: str, entry: str) -> bool:
-        """Report whether the past of an entry of the office has a ballot's totals."""
-        close, at = self.courses[ballot].close, self.position[entry]
-        return bool(close) and self.position[close] <= at and self.is_decrypted(ballot, self.steps[at].past)
+    def is_faulty(self, item: Item) -> bool:
+        """M4: report whether an item has a fault that its close does not precede."""
+        close = self.close(item.ballot)
+        return item.fault is not None and not (close and close.precedes(item.fault))
 
-    def follow_proceedings(self, item: Item, listed: Json, proceedings: motions.Proceedings) -> Json:
-        """Apply the rules that depend on earlier results, and return the fields that rules 5 add to the item."""
-        d, link = item.roll.definition, motions.rewords(item.roll.definition)
-        superseded = bool(item.superseded) and not self.is_known(item.ballot, item.superseded)
-        item.stopped = item.stopped or superseded
-        item.valid = item.valid and proceedings.allows(d, item.moved)
-        if item.valid and not item.stopped:
-            proceedings.taken.add(d["uuid"])
-        if link and self.state(item.ballot, item) == "counted":
-            if self.has_lapsed(item, listed):
-                item.valid = False
-            elif [outcome["motion"] for outcome in listed["outcome"]] == ["carried"]:  # check_outcome follows
-                proceedings.adopted[link["motion"]] = d
-        tellers = item.tellers if self.state(item.ballot, item) == "counted" else None
-        return {"rewords": link, "by": definitions.method_of(d) or None, "superseded": superseded or None, "tellers": tellers}
+    def count(self, item: Item) -> Counted | None:
+        """Return an item's result, unless the item is faulty, stopped, not closed or not decrypted."""
+        walk = self.walk(item.ballot)
+        return self.result(walk) if walk and not self.is_faulty(item) and not item.stopped else None
 
-    def has_lapsed(self, item: Item, listed: Json) -> bool:
-        """Report whether an amendment was carried too late. The summary omits the totals of one that has lapsed."""
-        if not item.followed:
+    def result(self, walk: Walk) -> Counted | None:
+        """Return the result of a close, decrypted with the shares in the summary's past."""
+        result = self.results.of(walk, self.past)
+        if not result.has_totals:
+            return None
+        figures = [result.figures(q, result.voters) for q in result.definition.questions]
+        return Counted(result.document, figures, result.decryption.settled if result.definition.sealed else walk.close)
+
+    def is_known(self, item: Item, at: Entry) -> bool:
+        """M6: report whether an item's totals are known at an entry or earlier."""
+        counted = self.counted(item)
+        return bool(counted and counted.known_at and counted.known_at.seq <= at.seq)
+
+    def is_superseded(self, item: Item) -> bool:
+        """M6: report whether the office gave up an item before its totals were known."""
+        return self.rules_5 and item.supersede is not None and not self.is_known(item, item.supersede)
+
+    def decisions(self, item: Item, counted: Counted) -> list[Event]:
+        """M8: return the decisions about an item's result."""
+        digest = digest_of(counted.document)
+        about = [e for e in self.branch if e.subject == item.ballot.id and e.decision.get("digest") == digest]
+        return [e for e in about if item.ballot.is_defined(e.entry.branch) and self.is_known(item, e.entry)]
+
+    def outcomes(self, item: Item, counted: Counted, before: Entry | None = None) -> list[Outcome]:
+        """M9: return the outcome of each question, optionally with only the decisions before an entry."""
+        decisions = [e.decision for e in self.decisions(item, counted) if before is None or e.entry.precedes(before)]
+        figures = counted.figures
+        if item.tellers and "declared" in item.tellers:
+            return [Outcome(motion=item.tellers["declared"])]
+        if item.tellers:
+            figures = []
+            for q, t in zip(item.definition.questions, item.tellers["totals"]):
+                cast = t["valid"] + t["blank"] + t["spoilt"]
+                figures.append(Figures(q, item.tellers["present"], cast, t["valid"], dict(zip(q.options, t["options"]))))
+        return [outcome_of(item.definition, one, decisions) for one in figures]
+
+    def is_carried(self, item: Item, by: Entry | None = None) -> bool:
+        """M10: report whether a motion is carried, optionally by the time of an entry."""
+        counted = self.counted(item)
+        if counted is None or (by and not self.is_known(item, by)):
             return False
-        late = not self.is_known(item.ballot, item.followed)
-        decisions, deadline = self.courses[item.ballot].decisions, self.position[item.followed]
-        if listed["state"] != "counted":
-            return late or any(self.position[s.entry] > deadline for s in decisions)
-        outcome, counting = listed["outcome"][0], self.decisions_on(listed)
-        late = late or any(self.position[counting[n].entry] > deadline for n in outcome["decisions"])
-        return late and outcome["motion"] == "carried"
+        return self.outcomes(item, counted, by)[0].motion == "carried"
 
-    def decisions_on(self, listed: Json) -> list[Step]:
-        """Return the decisions that count for an item's result document."""
-        ballot, text = listed["ballot"], json.dumps(listed["document"], ensure_ascii=False, sort_keys=True, separators=(",", ":"))
-        digest = hashlib.sha256(text.encode()).hexdigest()
-        return [s for s in self.courses[ballot].decisions if s.says.get("digest") == digest and self.is_decrypted(ballot, s.past)]
+    def out_of_order_or_lapsed(self) -> set[Item]:
+        """M10: return the items that the course of the amendments makes invalid."""
+        invalid: set[Item] = set()
+        taken: set[str] = set()
+        adopted: dict[str, Definition] = {}
+        for position, item in enumerate(self.items):
+            if not is_in_order(item, taken, adopted):
+                invalid.add(item)
+                continue
+            if self.is_faulty(item) or item.stopped or self.is_superseded(item):
+                continue
+            taken.add(item.definition.uuid)
+            if item.motion and self.is_carried(item):
+                later = (i.roll.opening for i in self.items[position + 1 :] if item.motion in (i.definition.uuid, i.motion))
+                if self.is_carried(item, by=next(later, None)):
+                    adopted[item.motion] = item.definition
+                else:
+                    invalid.add(item)
+        return invalid
 
-    def state(self, ballot: str, item: Item | None) -> str:
-        """Return the state of an item or a single ballot."""
-        if item and not item.valid:
-            return "invalid"
-        if item and item.stopped:
-            return "stopped"
-        return "counted" if self.courses[ballot].close and self.is_decrypted(ballot, self.past) else "unfinished"
+    def compare_rolls(self, item: Item) -> Json | None:
+        """M11: compare an item's voters with the members who signed in themselves."""
+        walk = self.walk(item.ballot)
+        if walk is None:
+            return None
+        voters = self.results.tally(walk).roll  # even an item without a roll needs a tally that does not fail
+        if not self.meeting or item.definition.by:
+            return None
+        meeting = self.results.at(self.ballot, walk.close).tally
+        voted = {r.voter for r in meeting.casts}
 
-    def describe(self, ballot: str, item: Item | None) -> Json:
-        """Return the fields of an item that follow from the office's log."""
-        d = self.courses[ballot].definition
-        trustees = self.meeting.definition["meeting"].get("trustees", []) if self.meeting and "sealed" in d else []
+        def is_signed_in(registration: Event) -> bool:
+            return (meeting.roll.holder(registration) or registration.voter) in voted
+
         return {
-            "ballot": ballot,
-            **dict.fromkeys(("rewords", "by", "superseded", "tellers")),  # see follow_proceedings
-            "number": d["number"] if item and is_text(d.get("number"), MAX_NUMBER) else "",
-            "title": d["title"],
-            "secret": "sealed" in d,
-            "questions": [wording(q) for q in d["questions"]],
-            "state": self.state(ballot, item),
-            "attendance": item.attendance if item else None,
-            "omitted": [trustee for trustee in trustees if trustee not in d["sealed"]["trustees"]],
+            "unsigned": sum(not is_signed_in(r) for r in voters.active()),
+            "left_off": sum(is_signed_in(r) and r.voter not in voters.voters for r in meeting.roll.active()),
+            "added": len(meeting.having("late")),
+            "replaced": len(meeting.having("replaced")),
         }
 
-    def check_outcome(self, listed: Json, blt_files: list[str]) -> None:
-        """Check the decisions and outcome of a counted item. Its ranked questions take their files from the list."""
-        ballot, document = listed["ballot"], listed["document"]
-        course = self.courses[ballot]
-        require((document["ballot"], document["close"]) == (ballot, course.close), "a result is not that of the valid close")
-        decisions = [
-            {name: s.says[name] for name in ("digest", "question", "by", "options", "note") if s.says.get(name)}
-            for s in self.decisions_on(listed)
-        ]
-        require(decisions == listed["decisions"], f"{listed['title']!r} has other decisions")
-        ranked = sum("ranked" in question for question in document["questions"])
-        files = [blt_files.pop(0) for _ in range(min(ranked, len(blt_files)))]
-        count = listed.get("tellers")
-        if count and "declared" in count:
-            found = [outcomes.Outcome(motion=count["declared"])]
-        else:
-            found = outcomes.outcomes(course.definition, motions.attested(document, count) if count else document, decisions, files)
-        require([asdict(outcome) for outcome in found] == listed["outcome"], f"{listed['title']!r} has another outcome")
+    def describe_item(self, item: Item, invalid: bool) -> Json:
+        """M11: return an item of the summary."""
+        d = item.definition
+        trustees = self.meeting.terms.trustees if self.meeting and d.sealed else None
+        found: Json = {
+            "ballot": item.ballot.id,
+            "number": d.number,
+            "title": d.title,
+            "secret": bool(d.sealed),
+            "questions": [{"id": q.id, "text": q.text, "details": q.details, "labels": q.labels} for q in d.questions],
+            "state": "unfinished",
+            "attendance": item.attendance,
+            "omitted": [origin for origin in trustees.origins if origin not in item.ballot.trustees] if trustees else [],
+            "roll": self.compare_rolls(item),
+            "document": None,
+            "decisions": [],
+            "outcome": [],
+        }
+        if self.rules_5:
+            optional = {"rewords": d.rewords, "by": d.by, "superseded": self.is_superseded(item)}
+            found.update({name: value for name, value in optional.items() if value})
+
+        if invalid or self.is_faulty(item):
+            found["state"] = "invalid"
+        elif item.stopped or self.is_superseded(item):
+            found["state"] = "stopped"
+        elif counted := self.counted(item):
+            found["state"] = "counted"
+            found["document"] = counted.document
+            found["decisions"] = [e.decision for e in self.decisions(item, counted)]
+            found["outcome"] = [asdict(outcome) for outcome in self.outcomes(item, counted)]
+            if item.tellers:
+                found["tellers"] = item.tellers
+        return found
+
+    def describe_meeting(self, meeting: Meeting) -> Json:
+        """M11: return the field meeting."""
+        close = self.close(self.ballot)
+        return {
+            "ended": close is not None,
+            "attendance": meeting.attendance(),
+            "attended": meeting.attended(),
+            "challenges": self.results.at(self.ballot, close or self.at).document["challenges"],
+            "notes": [event.note for event in meeting.notes],
+        }
+
+    def document(self) -> Json:
+        """M11: return the summary that officers sign."""
+        invalid = self.out_of_order_or_lapsed() if self.rules_5 else set()
+        return {
+            "network": self.ballot.ledger.network,
+            "ballot": self.ballot.id,
+            "at": self.at.hash,
+            "title": self.ballot.definition.title,
+            "office": self.ballot.definition.registrar,
+            "test": bool(self.ballot.definition.test),
+            "meeting": self.describe_meeting(self.meeting) if self.meeting else None,
+            "items": [self.describe_item(item, item in invalid) for item in self.items],
+        }
+
+    def last_change(self) -> Entry:
+        """M12: return the last entry that matters to the summary of a closed ballot."""
+        entries = [self.close(self.ballot)]
+        if self.meeting:
+            entries += [note.entry for note in self.meeting.notes]
+        for item in self.items:
+            entries += [item.roll.opening, item.closing, self.close(item.ballot)]
+            if self.is_faulty(item):
+                entries.append(item.fault)
+            if self.is_superseded(item):
+                entries.append(item.supersede)
+            if counted := self.counted(item):
+                entries += [counted.known_at, *(e.entry for e in self.decisions(item, counted))]
+
+        seq = max(entry.seq for entry in entries if entry)
+        last = self.at
+        while last.prev and last.seq > seq:
+            last = last.prev
+        return last
 
 
-def wording(question: Json) -> Json:
-    """Return a question as a summary has it."""
-    return {
-        "id": question["id"],
-        "text": question.get("text", ""),
-        "details": motions.lenient(question.get("details"), motions.MAX_DETAILS),
-        "labels": [option.get("label", "") for option in question["options"]],
-    }
-
-
-def require_fields(listed: Json, expected: Json, what: str) -> None:
-    """Raise a ValueError that names the first field in which a part of the summary is wrong."""
-    for name, value in expected.items():
-        require(listed.get(name) == value, f"{what}: {name} should be {value!r}")
-
-
-def check(summary: Json, steps: list[Step], cosigners: list[str], quorum: int, blt_files: list[str]) -> None:
-    """Raise a ValueError unless a summary follows from the office's log. Result documents are taken as they are."""
-    office, files = Office(summary, steps, cosigners, quorum), list(blt_files)
-    meeting, course = office.meeting, office.courses[summary["ballot"]]
-    require_fields(summary, {"title": course.definition["title"], "test": course.definition.get("test") == 1}, "the summary")
-    require((summary["meeting"] is None) == (meeting is None), "the summary is of another kind of ballot")
-    expected = [office.describe(summary["ballot"], None)]
-    if meeting:
-        fields = {"ended": bool(course.close), "attendance": meeting.attendance(), "attended": meeting.attended()}
-        require_fields(summary["meeting"], {**fields, "notes": meeting.notes}, "the meeting")
-        expected = [office.describe(item.ballot, item) for item in meeting.opened]
-    if meeting and meeting.definition["rules"] >= 5:
-        proceedings = motions.Proceedings()
-        for item, listed, want in zip(meeting.opened, summary["items"], expected):
-            want.update(office.follow_proceedings(item, listed, proceedings))
-            want["state"] = office.state(item.ballot, item)
-    require(len(summary["items"]) == len(expected), f"the summary should have {len(expected)} items")
-    for number, (listed, want) in enumerate(zip(summary["items"], expected), 1):
-        require_fields(listed, want, f"item {number}")
-        if want["state"] == "counted":
-            office.check_outcome(listed, files)
-        else:
-            require_fields(listed, {"document": None, "decisions": [], "outcome": []}, f"item {number}")
+def usual_entry(results: Results, ballot: Ballot) -> Entry:
+    """M12: return the entry at which the parties summarise a ballot."""
+    heads = results.whole.heads(ballot.definition.registrar, lambda entry: True)
+    if len(heads) > 1 and ballot.ledger.k > 0:
+        heads = results.whole.tips(ballot.definition.registrar)
+    if not heads:
+        raise NoResult("the office has forked its log, and none of it is backed")
+    summary = Summary(results, ballot, heads[-1])
+    return summary.last_change() if summary.close(ballot) else summary.at

@@ -19,10 +19,10 @@ from itertools import pairwise
 
 import caveats
 import definitions
-import outcomes
 import proofs
 import records
 import sealed
+import stated
 import verify
 
 
@@ -32,10 +32,10 @@ def ballot_reason(case: dict) -> str:
             export = io.BytesIO(base64.b64decode(case["export"]))
             found = verify.check_outcome(export, json.dumps(case["document"]).encode(), case.get("blt") or [])[2]
         else:
-            definitions.check(case["definition"])
+            definition = definitions.Definition(case["definition"])
             if "outcome" not in case:
                 return ""
-            found = outcomes.outcomes(case["definition"], case["document"], case["decisions"] or [], case.get("blt") or [])
+            found = stated.outcomes(definition, case["document"], case["decisions"] or [], case.get("blt") or [])
     except (ValueError, verify.Fault) as error:
         return str(error)
     same = [all((value or None) == (want.get(name) or None) for name, value in vars(got).items()) for got, want in zip(found, case["outcome"])]

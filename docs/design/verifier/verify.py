@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Checks what a pyvnode ledger hands out, without any of pyvnode's own code.
 
+    verify.py recount FILE [--json] [--at HASH]     every ballot, meeting and book of a whole ledger, and the signed results
     verify.py receipt FILE --genesis GENESIS        one record, for people without a node
     verify.py export FILE                           a whole ledger, from "pyvnode export --raw"
     verify.py certificate FILE --genesis GENESIS    the result of an election
@@ -11,12 +12,12 @@
     verify.py summary FILE --result FILE [--blt FILE]…
                                                     attendance, valid items and outcomes of a meeting, from a whole ledger and its summary
 
-This is not a recount: outcome and summary take the totals from the document that they are given. Only count
-adds up votes, those in the archive of a secret ballot. To recount a ledger, run "pyvnode audit --recount".
+Only recount counts a ledger's votes: outcome and summary take the totals from the document that they are given,
+and count adds up the votes in the archive of a secret ballot.
 
 GENESIS is a genesis document, or the chain of handovers (handovers.json) of a network whose parties changed.
 
-It is written from docs/design/formats.md, and its parts stand in the same order. It needs Python 3.9 or newer and
+It is written from docs/design/formats.md and docs/design/spec/. It needs Python 3.9 or newer and
 the package "cryptography". The exit code is 0 if all holds, 4 if something does not, 2 for a wrong call and
 1 if a file cannot be read.
 """
@@ -29,23 +30,24 @@ import re
 import sys
 from collections import namedtuple
 from collections.abc import Iterator
+from contextlib import suppress
 from datetime import datetime, timedelta, timezone
-from functools import lru_cache
 from pathlib import Path
 from typing import BinaryIO, Optional
 
-from cryptography.exceptions import InvalidSignature
-from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
-
 import caveats
-import definitions
+import events
 import limits
-import motions
 import outcomes
 import proofs
 import records
+import recount
 import sealed
-import summaries
+import stated
+from confirmation import Ledger
+from definitions import Definition
+from fields import Fields, Malformed
+from primitives import PEER_ID, Tree, canonical, is_strong_key, node, peer_id, peer_key, sha256, signed
 from records import MAX_RECORD, is_digest, python_repr
 
 MAX_ENTRY = 65536
@@ -72,10 +74,6 @@ def need(holds, reason, text):
         raise Fault(reason, text)
 
 
-def sha256(*parts):
-    return hashlib.sha256(b"".join(parts)).digest()
-
-
 def unbase64(text, reason):
     """Bytes from base64 in its one form: with padding, unused bits zero."""
     try:
@@ -86,89 +84,16 @@ def unbase64(text, reason):
     return raw
 
 
-# --- Signatures -------------------------------------------------------------------------------------------
-#
-# Libraries disagree about some odd Ed25519 signatures, and a ledger cannot depend on that. So what the library
-# refuses is looked at again as ZIP 215 says. Only somebody who signs oddly on purpose makes that necessary.
-
-P = 2**255 - 19
-D = -121665 * pow(121666, -1, P) % P
-ORDER = 2**252 + 27742317777372353535851937790883648493
-
-
-def point(encoded):
-    """The point of the curve in 32 bytes, as x and y, or None."""
-    y = int.from_bytes(encoded, "little")
-    odd, y = y >> 255, (y & (2**255 - 1)) % P
-    square = (y * y - 1) * pow(D * y * y + 1, -1, P) % P
-    x = pow(square, (P + 3) // 8, P)
-    if x * x % P != square:
-        x = x * pow(2, (P - 1) // 4, P) % P
-    if x * x % P != square:
-        return None
-    return (-x % P if x & 1 != odd else x), y
-
-
-def add(a, b):
-    product = D * a[0] * b[0] * a[1] * b[1] % P
-    return ((a[0] * b[1] + b[0] * a[1]) * pow(1 + product, -1, P) % P,
-            (a[1] * b[1] + a[0] * b[0]) * pow(1 - product, -1, P) % P)
-
-
-def times(n, a):
-    total = (0, 1)
-    while n:
-        if n & 1:
-            total = add(total, a)
-        a, n = add(a, a), n >> 1
-    return total
-
-
-BASE = point((4 * pow(5, -1, P) % P).to_bytes(32, "little"))
-
-
-def signed_oddly(key, message, signature):
-    a, r, s = point(key), point(signature[:32]), int.from_bytes(signature[32:], "little")
-    if a is None or r is None or s >= ORDER:
-        return False
-    k = int.from_bytes(hashlib.sha512(signature[:32] + key + message).digest(), "little") % ORDER
-    return times(8 * s, BASE) == times(8, add(r, times(k, a)))
-
-
-def signed(key, message, signature):
-    """Whether a key signed a message."""
-    try:
-        Ed25519PublicKey.from_public_bytes(key).verify(signature, message)
-        return True
-    except (InvalidSignature, ValueError):
-        return len(signature) == 64 and signed_oddly(key, message, signature)
-
-
 # --- Genesis document -------------------------------------------------------------------------------------
 
 KIND = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.-]{0,63}")
-BASE58 = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"
-PEER_ID = bytes.fromhex("002408011220")  # the 32-byte key follows
 
 
-@lru_cache(maxsize=1024)
-def peer_id(key):
-    n, text = int.from_bytes(PEER_ID + key, "big"), ""
-    while n:
-        n, digit = divmod(n, 58)
-        text = BASE58[digit] + text
-    return "1" + text  # for the zero byte in front
-
-
-@lru_cache(maxsize=1024)  # cosigners are members too
 def key_of(text):
     """The key of a peer ID that a genesis document lists."""
-    good = isinstance(text, str) and re.fullmatch(f"[{BASE58}]{{52}}", text)
-    n = sum(58**i * BASE58.index(c) for i, c in enumerate(reversed(text))) if good else 0
-    key = (n % 2**256).to_bytes(32, "big")
-    need(good and peer_id(key) == text, "genesis", f"{text!r} is not a peer ID")
-    canonical = int.from_bytes(key, "little") % 2**255 < P
-    need(canonical and point(key) and times(8, point(key)) != (0, 1), "genesis", f"anybody could sign for {text}")
+    key = peer_key(text)
+    need(key, "genesis", f"{text!r} is not a peer ID")
+    need(is_strong_key(key), "genesis", f"anybody could sign for {text}")
     return key
 
 
@@ -430,32 +355,6 @@ def check_entry_record(e, g):
 
 
 # --- Merkle tree (RFC 6962) -------------------------------------------------------------------------------
-
-
-def node(left, right):
-    return sha256(b"\1", left, right)
-
-
-class Tree:
-    """A tree that grows by a leaf at a time. Peaks are the roots of its perfect subtrees, the largest first."""
-
-    def __init__(self):
-        self.size, self.peaks = 0, []
-
-    def append(self, leaf):
-        n = self.size
-        while n & 1:
-            leaf, n = node(self.peaks.pop(), leaf), n >> 1
-        self.peaks.append(leaf)
-        self.size += 1
-
-    def root(self):
-        if not self.peaks:
-            return sha256()
-        root = self.peaks[-1]
-        for peak in self.peaks[-2::-1]:
-            root = node(peak, root)
-        return root
 
 
 def leads(leaf, index, size, path, root):
@@ -833,11 +732,6 @@ def is_unproved(raw: bytes, g: Genesis) -> bool:
     return proving < max(g.quorum, 1) and any(d and "sealed" in d and d["rules"] < 5 for d in documents)
 
 
-def canonical(v):
-    """JSON as RFC 8785 has it, of objects with ASCII names, texts and whole numbers."""
-    return json.dumps(v, ensure_ascii=False, sort_keys=True, separators=(",", ":")).encode()
-
-
 # --- Count of a secret ballot -----------------------------------------------------------------------------
 
 
@@ -880,8 +774,9 @@ class BallotRecords:
             return
         shares = self.definition["sealed"]["threshold"] if "sealed" in self.document else 0
         if (says.get("subject"), says.get("digest")) == (ballot, self.digest) and "close" in past and len(past) > shares:
-            if outcomes.is_decision(says) and not is_digest(says.get("ballot")):
-                self.decisions.append(says)
+            if says.get("Action") == "decide" and not is_digest(says.get("ballot")):
+                with suppress(Malformed):
+                    self.decisions.append(events.read_decision(Fields(says)))
 
     def contribution(self, e: Entry, says: dict) -> frozenset:
         if e.hash.hex() == self.document["close"]:
@@ -901,8 +796,7 @@ def check_outcome(file: BinaryIO, result: bytes, blt_files: list[str]) -> tuple[
         need(document["network"] == export.genesis.network.hex(), "network", "the result is of another network")
         need(document["close"] and bytes.fromhex(document["close"]) in found.pasts, "outcome", "the ledger lacks the close of this result")
         need(found.definition, "outcome", "the ledger lacks the definition of this ballot")
-        definitions.check(found.definition)
-        return export, found, outcomes.outcomes(found.definition, document, found.decisions, blt_files)
+        return export, found, stated.outcomes(Definition(found.definition), document, found.decisions, blt_files)
     except ValueError as error:
         raise Fault("outcome", str(error)) from None
     except (KeyError, TypeError, AttributeError, ZeroDivisionError):
@@ -912,42 +806,14 @@ def check_outcome(file: BinaryIO, result: bytes, blt_files: list[str]) -> tuple[
 # --- Summary of a meeting ----------------------------------------------------------------------------------
 
 
-class OfficeLog:
-    """Collects the entries of an office's log from an export, with the views and partial decryptions in their pasts."""
-
-    def __init__(self, office: str) -> None:
-        self.office = office
-        self.pasts: dict[bytes, summaries.Facts] = {}
-        self.steps: dict[bytes, tuple[bytes, summaries.Step]] = {}  # by entry: the entry before it, and what it says
-
-    def visit(self, e: Entry, record: dict, disputed: bool) -> None:
-        says = record["PayLoad"] if e.kind in ("ballot", "vote") else {}
-        past = self.pasts.get(e.prev, frozenset())
-        for more in [self.pasts[c.hash] for c in e.seen] + [summaries.fact_of(peer_id(e.origin), says if e.kind == "ballot" else {})]:
-            past = past if more <= past else past | more
-        self.pasts[e.hash] = past
-        if peer_id(e.origin) == self.office:
-            self.steps[e.hash] = e.prev, summaries.Step(e.hash.hex(), e.kind, records.content_id(record), says, past)
-
-    def up_to(self, at: bytes) -> list[summaries.Step]:
-        """Return the branch of the log that ends with an entry, oldest first."""
-        branch = []
-        while at in self.steps:
-            at, step = self.steps[at]
-            branch.append(step)
-        need(branch, "summary", "the office's log lacks the entry of this summary")
-        return branch[::-1]
-
-
 def check_summary(file: BinaryIO, raw: bytes, blt_files: list[str]) -> tuple[Export, dict]:
     """Check a summary against a ledger. Its result documents are taken as they are: the votes are not counted here."""
     summary = parse_json(raw, "form")
     try:
-        log = OfficeLog(summary["office"])
-        export = check_export(file, log.visit, summary["network"])
-        g = export.genesis
-        need(summary["network"] == g.network.hex(), "network", "the summary is of another network")
-        summaries.check(summary, log.up_to(bytes.fromhex(summary["at"])), [peer_id(key) for key in g.cosigners], g.quorum, blt_files)
+        items = []
+        export = check_export(file, lambda *item: items.append(item), summary["network"])
+        need(summary["network"] == export.genesis.network.hex(), "network", "the summary is of another network")
+        stated.check_summary(Ledger(export, items), summary, blt_files)
         return export, summary
     except ValueError as error:
         raise Fault("summary", str(error)) from None
@@ -1114,7 +980,8 @@ def tell_items(summary: dict) -> Iterator[tuple[str, str]]:
                     yield "wording", python_repr(text)
             options = item["document"]["questions"][index]["all"]["options"]
             if count := item.get("tellers"):
-                options = motions.attested(item["document"], count)["questions"][index]["all"]["options"] if "totals" in count else []
+                votes = count["totals"][index]["options"] if "totals" in count else []
+                options = [{"id": option["id"], "weight": n} for option, n in zip(options, votes)]
             for option, label in zip(options, item["questions"][index]["labels"]):
                 marks = [name for name in ("elected", "tied", "run_off") if option["id"] in outcome[name] and not outcome["motion"]]
                 yield "", ", ".join([f"weight {option['weight']:d} for {python_repr(label)}", *marks])
@@ -1152,6 +1019,40 @@ def tell_outcome(file: BinaryIO, result: str, blt: list[str], wanted: Optional[G
             yield "decided", f"by {found.decisions[index]['by']}: {python_repr(found.decisions[index]['options'])}"
 
 
+def print_lines(lines: list[tuple[str, object]]) -> None:
+    for name, text in lines:
+        print(f"{name:10} {text}")
+
+
+def print_recount(file: BinaryIO, wanted: Optional[Genesis], at: Optional[str], as_json: bool) -> None:
+    """Check and recount an entry file. The report is printed even if the recount then fails."""
+    items = []
+    ledgers = []
+    headings = {}
+    for export in check_networks(file, lambda *item: items.append(item)):
+        g = export.genesis if ledgers else expected(export.genesis, wanted)
+        headings[g.network.hex()] = list(tell_network(g))
+        ledgers.insert(0, Ledger(export, items))
+        items.clear()
+
+    recounts = recount.count_networks(ledgers, at)
+    need(recounts, "entry", f"the file has no entry {at!r}")
+    if g.predecessor and at is None:
+        recounts[0].warnings.append(f"NOT CHECKED: the file lacks the earlier network {g.predecessor['network']}")
+    report = recount.report(recounts)
+    if as_json:
+        print(json.dumps(report))
+    else:
+        for one in recounts:
+            print_lines([*headings[one.ledger.network], *one.describe()])
+
+    need(not report["differences"], "difference", "; ".join(report["differences"] + report["not_counted"]))
+    need(not report["not_counted"], "uncounted", "; ".join(report["not_counted"]))
+    if not as_json:
+        scope = "no difference was found" if at is None else "only that entry's past was counted, and no signed result was compared"
+        print_lines([("recount", f"holds: {scope}"), *limits.describe("recount")])
+
+
 def tell_network(g):
     yield "network", f"{python_repr(g.name)}, {g.network.hex()}"
     if g.first is not g:
@@ -1173,14 +1074,18 @@ def network_named(raw: bytes, chain: list[Genesis]) -> Genesis:
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("what", choices=["receipt", "export", "certificate", "count", "outcome", "summary"])
+    parser.add_argument("what", choices=["recount", "receipt", "export", "certificate", "count", "outcome", "summary"])
     parser.add_argument("file")
     parser.add_argument("--genesis", help="genesis document or chain of handovers; an export has its own, which is then compared")
     parser.add_argument("--certificate", help="of a count: the certificate, which says which votes count")
     parser.add_argument("--require-proof", action="store_true", help="of a count: fail unless UUID.proofs.json, beside the archive, proves the totals")
     parser.add_argument("--result", help='of an outcome: the result document, from "pyvnode election result"; of a summary: that')
     parser.add_argument("--blt", action="append", default=[], help="of an outcome: the votes of a ranked question; repeat for each, in order")
+    parser.add_argument("--json", action="store_true", help="of a recount: print the report as JSON, with every verdict")
+    parser.add_argument("--at", metavar="HASH", help="of a recount: count only the past of this entry")
     args = parser.parse_args()
+    if (args.json or args.at is not None) and args.what != "recount":
+        parser.error("--json and --at go with recount")
     if (args.what in ("outcome", "summary")) != bool(args.result) or args.blt and not args.result:
         parser.error("an outcome or a summary is checked with --result, and nothing else takes --result or --blt")
     if not args.genesis and (args.what in ("receipt", "certificate") or args.certificate):
@@ -1190,14 +1095,14 @@ def main():
     tell = {"receipt": tell_receipt, "export": tell_export, "certificate": tell_certificate,
             "count": lambda file, g: tell_count(file, certificate, g, args.require_proof),
             "outcome": lambda file, g: tell_outcome(file, args.result, args.blt, g),
-            "summary": lambda file, g: tell_summary(file, args.result, args.blt, g)}[args.what]
+            "summary": lambda file, g: tell_summary(file, args.result, args.blt, g)}
     try:
         g = None
         if args.genesis:
             with open(args.genesis, "rb") as file:
                 chain = read_chain(file.read(MAX_CHAIN + 1))
             g = chain[-1]
-            if len(chain) > 1 and args.what not in ("export", "outcome", "summary"):
+            if len(chain) > 1 and args.what not in ("recount", "export", "outcome", "summary"):
                 with open(args.certificate or args.file, "rb") as file:
                     g = network_named(file.read(MAX_CERTIFICATE + 1), chain)
         certificate = None
@@ -1205,8 +1110,10 @@ def main():
             with open(args.certificate, "rb") as file:
                 certificate = file.read(MAX_CERTIFICATE + 1)
         with open(args.file, "rb") as file:
-            for name, text in [*tell(file, g), *limits.describe(args.what)]:
-                print(f"{name:10} {text}")
+            if args.what == "recount":
+                print_recount(file, g, args.at, args.json)
+            else:
+                print_lines([*tell[args.what](file, g), *limits.describe(args.what)])
     except Fault as fault:
         print(f"the {args.what} does not hold ({fault.reason}): {fault}", file=sys.stderr)
         return 4
