@@ -17,7 +17,7 @@ import (
 )
 
 // history is what parties wrote that keep books, pay each other, lie, fork their logs and meddle in
-// books of others. Its entries have no bytes, but their records are made and read as real ones are.
+// books of others. Its records are real, but its entries have bytes only if there is a signer.
 type history struct {
 	*rand.Rand
 	tb      testing.TB
@@ -30,6 +30,7 @@ type history struct {
 	acting  int  // how many of the parties do something
 	honest  bool // nobody lies or errs
 	garbler ledgertest.Garbler
+	signer  *signer // nil unless the entries are real
 }
 
 // item is an entry.
@@ -90,6 +91,9 @@ func begin(tb testing.TB, seed uint64, h *history) *history {
 		doc.Cosigners, doc.Quorum = doc.Members[:n], n/2+1
 	}
 	h.rules = ledgertest.Genesis(tb, doc).Rules
+	if h.signer != nil {
+		h.signer.found(doc)
+	}
 	h.found(writer, nil)
 	h.found(second, nil)
 	h.garbler = ledgertest.Garbler{Rand: h.Rand, Once: 40}
@@ -126,6 +130,9 @@ func (h *history) read(kind string, payload *record.Dict) (book.Event, []byte) {
 	h.tb.Helper()
 	r, err := record.New(payload, time.Date(2026, 12, 18, 12, 0, h.made, 0, time.UTC), ledgertest.NewRand(h.Uint64()))
 	must(h.tb, err)
+	if h.signer != nil {
+		r = h.signer.parse(h.signer.draft(kind, payload))
+	}
 	packed, err := record.AppendPack(nil, r.Payload())
 	must(h.tb, err)
 	return book.Decode(kind, r), packed
@@ -159,6 +166,9 @@ func (h *history) put(who int, event book.Event, payload []byte, cite ...*item) 
 		if c != nil && c.Origin != e.Origin && !slices.ContainsFunc(e.seen, func(s *item) bool { return s.Origin == c.Origin }) {
 			e.seen, e.Seen = append(e.seen, c), append(e.Seen, c.Citation)
 		}
+	}
+	if h.signer != nil {
+		h.signer.sign(who, e)
 	}
 	h.items = append(h.items, e)
 	if i := slices.Index(h.tips[who], e.prev); e.prev != nil && i >= 0 {

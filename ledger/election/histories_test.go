@@ -39,6 +39,7 @@ type history struct {
 	sealed   bool
 	statutes bool  // the ballot is by rules 3
 	ranks    bool  // and people rank options
+	crowded  bool  // the roll is larger, so that more votes count
 	ready    []any // records of the key's last round, of a sealed ballot
 
 	registrar *party
@@ -67,6 +68,12 @@ func newHistory(c chooser, steps int) *history {
 func (h *history) run(steps int) *history {
 	h.people()
 	h.configure()
+	if h.crowded {
+		h.registrarActs(h.registrar, 0)
+		for range 20 {
+			h.register(h.registrar)
+		}
+	}
 	for i := range steps {
 		h.step(h.parties[h.choose.IntN(len(h.parties))], i, steps)
 		if h.choose.IntN(2) == 0 {

@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger/election/electiontest"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
+	"pyvnode/ledger/recounttest"
 	"pyvnode/ledger/sealed"
 	"pyvnode/ledger/sealed/ceremony"
 )
@@ -84,9 +85,7 @@ func (s *secret) must(err error) {
 func (s *secret) say(who, kind string, payload *record.Dict, err error) record.ContentID {
 	s.Helper()
 	s.must(err)
-	checker := ledger.Checker{Genesis: s.net.Genesis}
-	d, err := checker.Draft(kind, ledgertest.Fresh(s, payload))
-	s.must(err)
+	d := recounttest.Draft(s, s.net.Genesis, kind, payload, len(s.net.Entries))
 	s.add(s.net.PutDraft(who, d, others(who)...))
 	return d.Facts.ContentID
 }

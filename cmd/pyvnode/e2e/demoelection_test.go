@@ -19,6 +19,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
+	"pyvnode/ledger/recounttest"
 	"pyvnode/node"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/core/datadir"
@@ -43,6 +44,7 @@ func TestDemoElection_Long(t *testing.T) {
 		}
 		alterElection(t, work)
 		t.Run("verifier", func(t *testing.T) { verifyElsewhere(t, work) })
+		t.Run("second recount", func(t *testing.T) { recountElsewhere(t, filepath.Join(work, "election.entries")) })
 	})
 	for step, number := range broken(map[string]string{"double": "2", "lost": "6", "stranger": "7", "away": "9", "fork": "11", "outsider": "12"}) {
 		t.Run(step, func(t *testing.T) {
@@ -56,6 +58,17 @@ func TestDemoElection_Long(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestDemoSecret_Long has both programs count the export of the demo of a secret ballot.
+func TestDemoSecret_Long(t *testing.T) {
+	t.Parallel()
+	work := t.TempDir()
+	script := fmt.Sprintf("exec ../../../scripts/demo-secret %q %q", filepath.Join(binary(t), "pyvnode"), work)
+	if out, err := bash(t, ".", nil, script); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	recountElsewhere(t, filepath.Join(work, "election.entries"))
 }
 
 // broken returns those steps of a demo, with their numbers, that a test breaks to see them noticed: with PYVNODE_BREAKS=all
@@ -154,6 +167,15 @@ func alterElection(t *testing.T, work string) {
 		t.Errorf("only %d events, %d of them named by others", events, linked)
 	}
 	changedCertificates(t, x.genesis, certificate)
+}
+
+// recountElsewhere checks that the Python verifier counts a demo's export as this program does.
+func recountElsewhere(t *testing.T, file string) {
+	t.Helper()
+	report := recounttest.NewVerifier(t).CompareFile(file)
+	if n := report.Networks[0]; report.Fails || len(n.Ballots)+len(n.Books) == 0 {
+		t.Errorf("the recount has %d ballots and %d books, and failing is %t", len(n.Ballots), len(n.Books), report.Fails)
+	}
 }
 
 // verifyElsewhere gives what an outsider gets, whole and changed, to the verifier in Python.
