@@ -150,7 +150,7 @@ func (b *Books) past(id count.ID) *Domain {
 	return d
 }
 
-// judge decides a new event's verdict and applies the event if it is accepted.
+// judge decides a new event's verdict and applies the event if it is accepted (rule B4).
 func (b *Books) judge(i uint32) verdictCode {
 	e := &b.events[i]
 	switch {
@@ -248,7 +248,7 @@ func (b *Books) repeated(e *event) bool {
 	})
 }
 
-// create evaluates the creation of a book.
+// create evaluates the creation of a book (rule B6).
 func (b *Books) create(i uint32, d *Definition) verdictCode {
 	e := &b.events[i]
 	if d.Writer != b.g.Origin(e.id) {
@@ -320,7 +320,7 @@ func (b *Books) continued(e *event, d *Definition) (predecessorRef, verdictCode)
 	return predecessorRef{old, last}, counted
 }
 
-// proposeToContinue evaluates a proposal to take over a book. Any party may make one.
+// proposeToContinue evaluates a proposal to take over a book (rule B7). Any party may make one.
 func (b *Books) proposeToContinue(i uint32, from *Continues) verdictCode {
 	e := &b.events[i]
 	if b.creation(e) == nil {
@@ -336,7 +336,7 @@ func (b *Books) proposeToContinue(i uint32, from *Continues) verdictCode {
 	return proposes
 }
 
-// approve evaluates an approval.
+// approve evaluates an approval (rule B7).
 func (b *Books) approve(i uint32, a *Approval) verdictCode {
 	e := &b.events[i]
 	def := b.creation(e)
@@ -423,8 +423,8 @@ func (b *Books) Verdicts(d *Domain) count.Verdicts {
 	return all
 }
 
-// verdictIn returns an event's verdict in a domain. It differs from the original verdict only if the
-// writer forked its log.
+// verdictIn returns an event's verdict in a domain (rule B5). It differs from the original verdict
+// only if the writer forked its log.
 func (b *Books) verdictIn(d *Domain, e *event) verdictCode {
 	if (e.verdict > notAuthorised || !e.verdict.refused()) && b.inWritersLog(e) && !d.Counts(e.id) {
 		return forked

@@ -114,8 +114,8 @@ type fields struct{ count.Fields }
 
 func newFields(d *record.Dict) *fields { return &fields{count.Fields{Dict: d}} }
 
-// Decode decodes a record of a book, or a gift of kind charity. It never fails; invalid input sets
-// Event.Malformed. It depends only on the record and is safe for concurrent use.
+// Decode decodes a record of a book, or a gift of kind charity (rules B1 and B2). It never fails;
+// invalid input sets Event.Malformed. It depends only on the record and is safe for concurrent use.
 func Decode(kind string, r *record.Record) Event {
 	id, err := r.ContentID()
 	if err != nil {
@@ -421,7 +421,7 @@ func (f *fields) moves() (all []Move) {
 	return all
 }
 
-// shape checks the rules for a transaction type that do not depend on the book's state.
+// shape checks the rules for a transaction type that do not depend on the book's state (rule B3).
 func (f *fields) shape(t Type, moves []Move, target *record.ContentID) {
 	switch {
 	case !slices.Contains(Types, t):

@@ -7,6 +7,7 @@
 // reversing entry.
 //
 // Start with event.go for the events, and judge.go for the rules that accept or refuse them.
+// Comments cite the numbered rules of the specification in docs/design/spec.
 //
 // # Why there are no races
 //

@@ -81,7 +81,7 @@ func (d *Domain) addPast(id count.ID) {
 	}
 }
 
-// Counts reports whether an entry is in the part of its log that counts in this domain.
+// Counts reports whether an entry is in the part of its log that counts in this domain (rule B5).
 func (d *Domain) Counts(id count.ID) bool {
 	if !d.Has(id) || !d.g.Sound(id) {
 		return false

@@ -75,7 +75,7 @@ func (w *effect) change(account *Account, at Cell, units int64) {
 }
 
 // settles returns how much of a promise the transaction settles: its net flow in the promise's
-// account or fund, capped at the open amount.
+// account or fund, capped at the open amount (rule B14).
 func (w *effect) settles(p *promise) int64 {
 	net := int64(0)
 	for i := range w.changes {
@@ -90,8 +90,8 @@ func (w *effect) settles(p *promise) int64 {
 	return max(0, min(p.open, net))
 }
 
-// covers reports whether every account with a hard limit stays within it. Committed amounts are
-// unavailable, except to the transaction that settles that commitment.
+// covers reports whether every account with a hard limit stays within it (rule B14). Committed
+// amounts are unavailable, except to the transaction that settles that commitment.
 func (s *state) covers(w *effect, t *Transaction) bool {
 	for i := range w.changes {
 		c := &w.changes[i]
@@ -160,7 +160,7 @@ func (u *usage) add(more usage) {
 	u.base += more.base
 }
 
-// breaks returns a transaction's breaches of its funds' terms.
+// breaks returns a transaction's breaches of its funds' terms (rule B15).
 func (s *state) breaks(t *Transaction, uses []usageDelta) (all []breach) {
 	for _, u := range uses {
 		now, terms := s.usage[u.usageKey], &s.funds[u.fund].Terms

@@ -79,7 +79,7 @@ type Asset string
 func (a Asset) Places() int { return int(a[len(a)-1] - '0') }
 
 // ParseAsset parses an asset: a name of 1 to [MaxAsset] letters, digits and hyphens, then a slash
-// and a digit.
+// and a digit (rule B1).
 func ParseAsset(text string) (Asset, error) {
 	name, places, ok := strings.Cut(text, "/")
 	plain := func(r rune) bool {

@@ -140,7 +140,7 @@ func (v *Book) earlierNotes() iter.Seq[placedNote] {
 	return slices.Values(v.history.notes)
 }
 
-// joiner compares a book with the one it was brought forward from, and merges them.
+// joiner compares a book with the one it was brought forward from, and merges them (rule B16).
 type joiner struct {
 	now, old    *Book
 	ids         map[record.ContentID]record.ContentID // accounts and funds, from old to now

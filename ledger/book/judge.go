@@ -37,7 +37,7 @@ func (s *state) account(id record.ContentID) *Account {
 
 func (s *state) hasFund(id record.ContentID) bool { return s.funds[id] != nil && !s.retired[id] }
 
-// judgeOther evaluates events other than transactions.
+// judgeOther evaluates events other than transactions (rule B8).
 func (s *state) judgeOther(body any) verdictCode {
 	switch body := body.(type) {
 	case *Account:
@@ -146,7 +146,8 @@ func allowed(t Type, i int, from, to Class) bool {
 	return t == Correction
 }
 
-// checkReferences checks that a transaction's accounts, funds and target exist and suit its type.
+// checkReferences checks that a transaction's accounts, funds and target exist and suit its type
+// (rule B9).
 func (s *state) checkReferences(t Type, moves []Move, target *record.ContentID) verdictCode {
 	var of *journalEntry
 	if target != nil {
@@ -193,7 +194,7 @@ func (s *state) returns(of *journalEntry, m *Move) bool {
 	return true // not refundable at all, which judgeTarget reports
 }
 
-// judgePost evaluates a transaction, checking the refusal reasons in their fixed order.
+// judgePost evaluates a transaction, checking the refusal reasons in their fixed order (rule B10).
 func (s *state) judgePost(j *evalContext, t *Transaction) verdictCode {
 	if out := s.checkReferences(t.Type, t.Moves, t.Target); out.refused() {
 		return out
@@ -235,7 +236,8 @@ func (s *state) judgePost(j *evalContext, t *Transaction) verdictCode {
 	return counted
 }
 
-// judgeTarget checks that a correction's target can be reversed, or a refund's target refunded.
+// judgeTarget checks that a correction's target can be reversed, or a refund's target refunded
+// (rule B12).
 func (s *state) judgeTarget(t *Transaction, w *effect) verdictCode {
 	if t.Target == nil {
 		return counted
@@ -274,7 +276,8 @@ func (s *state) needsApproval(w *effect) bool {
 	return slices.ContainsFunc(s.def.Above, func(most Amount) bool { return unitsOf(w.out, most.Asset) > most.Units })
 }
 
-// approved reports whether a transaction matches an approved proposal that has not been used yet.
+// approved reports whether a transaction matches an approved proposal that has not been used yet
+// (rule B13).
 func (s *state) approved(j *evalContext, t *Transaction) bool {
 	if t.Proposal == nil || t.Approval == nil || s.used[*t.Proposal] {
 		return false
@@ -289,8 +292,8 @@ func (s *state) approved(j *evalContext, t *Transaction) bool {
 	}) != nil
 }
 
-// source checks a transaction's Source. It must be a gift recorded by an original client, or
-// another book's payment that counts, has not been reversed, and pays this amount into this book.
+// source checks a transaction's Source (rule B11). It must be a gift recorded by an original client,
+// or another book's payment that counts, has not been reversed, and pays this amount into this book.
 func (j *evalContext) source(s *state, t *Transaction) verdictCode {
 	if t.Source == nil {
 		return counted

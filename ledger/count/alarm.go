@@ -16,8 +16,9 @@ type Alarm struct {
 	Both   []ledger.Origin // the cosigners that vouch for both, in the order of the genesis document
 }
 
-// Alarms returns an alarm for every pair of backed branches of a log. They are sorted by origin,
-// then by the entries' positions and hashes, so the same domain always gives the same result.
+// Alarms returns an alarm for every pair of backed branches of a log (rule C8). They are sorted by
+// origin, then by the entries' positions and hashes, so the same domain always gives the same
+// result.
 func (b *Backing) Alarms() []Alarm {
 	if b.alone {
 		return nil

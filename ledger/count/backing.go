@@ -18,9 +18,9 @@ type Backing struct {
 	grown func(uint32) // called when a chain's backed prefix grows; may be nil
 }
 
-// NewBacking returns a Backing with an empty domain. A cosigner's entry vouches for its citations
-// and its own log only if counts reports true for it; a nil counts accepts all entries. grown is
-// called whenever a chain's backed prefix grows.
+// NewBacking returns a Backing with an empty domain (rules C1 and C5). A cosigner's entry vouches
+// for its citations and its own log only if counts reports true for it; a nil counts accepts all
+// entries. grown is called whenever a chain's backed prefix grows.
 //
 // In a network without cosigners there is nothing to wait for, so every sound entry in the domain
 // counts as backed, on its author's word alone.
@@ -73,13 +73,13 @@ func (b *Backing) Domain() *Set { return &b.domain }
 // Has reports whether an entry is in the domain.
 func (b *Backing) Has(id ID) bool { return b.domain.Has(id) }
 
-// Backed reports whether an entry is backed in the domain.
+// Backed reports whether an entry is backed in the domain (rule C5).
 func (b *Backing) Backed(id ID) bool {
 	e := &b.g.entries[id]
 	return e.sound && b.whole.backedTo(e.chain) > e.seq && b.domain.Has(id)
 }
 
-// Backers returns how many cosigners vouch for an entry of the domain.
+// Backers returns how many cosigners vouch for an entry of the domain (rule C4).
 func (b *Backing) Backers(id ID) (n int) {
 	e := &b.g.entries[id]
 	if !e.sound || !b.domain.Has(id) {
@@ -118,12 +118,12 @@ func (b *Backing) vouchAll(v *coverage, cosigner int, id ID, changed func(uint32
 	}
 }
 
-// Tips returns the tips of a log's backed branches, sorted by position and hash. There is more than
-// one only if conflicting branches are backed.
+// Tips returns the tips of a log's backed branches, sorted by position and hash (rule C7). There is
+// more than one only if conflicting branches are backed.
 func (b *Backing) Tips(log uint32) []ID { return b.newestBackedOf(&b.g.logs[log]) }
 
-// Fork returns the last common ancestor of a log's backed branches. all is true if they have none,
-// and forked is false if at most one branch is backed.
+// Fork returns the last common ancestor of a log's backed branches (rule C7). all is true if they
+// have none, and forked is false if at most one branch is backed.
 func (b *Backing) Fork(log uint32) (last ID, all, forked bool) {
 	l := &b.g.logs[log]
 	if len(l.chains) == 1 {

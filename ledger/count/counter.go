@@ -150,7 +150,7 @@ func (c *Counter) Settle() {
 	}
 }
 
-// Standing is an entry's confirmation status.
+// Standing is an entry's confirmation status (rule C6).
 type Standing struct {
 	Sound     bool
 	Backers   int // how many cosigners vouch for it

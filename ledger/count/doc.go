@@ -8,6 +8,7 @@
 //
 // Start with graph.go, the graph of entries; backing.go and counter.go find the backed and confirmed
 // ones in it.
+// Comments cite the numbered rules of the specification in docs/design/spec.
 //
 // # Definitions
 //

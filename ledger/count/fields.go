@@ -10,8 +10,8 @@ import (
 // maxOrigin is the maximum length of a peer ID as text, in bytes.
 const maxOrigin = 128
 
-// Fields decodes the fields of a payload or of a dict nested in one. It records the first error in
-// Why, after which the decoded values must be discarded.
+// Fields decodes the fields of a payload or of a dict nested in one (rule F1). It records the first
+// error in Why, after which the decoded values must be discarded.
 type Fields struct {
 	Dict *record.Dict
 	Why  string // the first error, or ""

@@ -150,7 +150,7 @@ func (g *Graph) Seen(id ID) []ID {
 	return g.seen[g.entries[id].seen:end]
 }
 
-// Sound reports whether an entry and all its predecessors are valid.
+// Sound reports whether an entry and all its predecessors are valid (rule C3).
 func (g *Graph) Sound(id ID) bool { return g.entries[id].sound }
 
 // Chain returns the number of the chain that contains an entry. A chain is a run of consecutive
@@ -179,7 +179,7 @@ func (g *Graph) Chains(log uint32) []uint32 { return g.logs[log].chains }
 // Tail returns the newest entry of a chain.
 func (g *Graph) Tail(chain uint32) ID { return g.chains[chain].tail }
 
-// Precedes reports whether a is b or one of its predecessors.
+// Precedes reports whether a is b or one of its predecessors (rule C2).
 func (g *Graph) Precedes(a, b ID) bool {
 	for g.entries[a].chain != g.entries[b].chain {
 		if b = g.chains[g.entries[b].chain].parent; b == none {

@@ -122,7 +122,7 @@ func (vs Verdicts) Find(event ledger.Hash) (v Verdict, index int, ok bool) {
 	return vs[i], i, true
 }
 
-// Digest returns the SHA-256 of the serialized verdicts, and their Merkle root.
+// Digest returns the SHA-256 of the serialized verdicts, and their Merkle root (rule D9).
 func (vs Verdicts) Digest() (digest, root ledger.Hash) {
 	all := sha256.New()
 	var tree ledger.Tree

@@ -291,7 +291,8 @@ type evaluation struct {
 	chosen [][]uint8 // option indexes by question; empty means blank
 }
 
-// evaluate resolves choices against the ballot. One invalid choice invalidates all of them.
+// evaluate resolves choices against the ballot (rule V18). One invalid choice invalidates all of
+// them.
 func (d *Definition) evaluate(c Choices) evaluation {
 	e := evaluation{chosen: make([][]uint8, len(d.Questions))}
 	known := 0
@@ -322,8 +323,8 @@ func (d *Definition) evaluate(c Choices) evaluation {
 	return e
 }
 
-// originalChoice interprets the vprim field sent by original clients. In a ballot with one
-// question, it is an option's ID, else an option's exact label, or blank.
+// originalChoice interprets the vprim field sent by original clients (rule V18). In a ballot with
+// one question, it is an option's ID, else an option's exact label, or blank.
 func (d *Definition) originalChoice(prim string) (option string, blank, ok bool) {
 	if prim == "" || prim == "None" {
 		return "", true, true

@@ -21,10 +21,10 @@ func (e *UnknownBallotError) Error() string {
 	return fmt.Sprintf("no ballot %s is defined", e.Ballot)
 }
 
-// CountAt counts a ballot over the causal past of an entry. If that contains a valid close of the
-// ballot, it counts the causal past of the close instead. If the entry is not an event, the
-// result's domain hash is zero and the caller must set it, because the graph does not store hashes.
-// The error is an [*UnknownBallotError] or comes from tell.
+// CountAt counts a ballot over the causal past of an entry (rule V22). If that contains a valid
+// close of the ballot, it counts the causal past of the close instead. If the entry is not an event,
+// the result's domain hash is zero and the caller must set it, because the graph does not store
+// hashes. The error is an [*UnknownBallotError] or comes from tell.
 func CountAt(g *count.Graph, rules *ledger.Rules, ev *Events, ballot record.ContentID, at count.ID, tell Tell) (*Result, error) {
 	t, err := newTally(g, rules, ev, ballot)
 	if err != nil {
@@ -47,8 +47,8 @@ func CountAt(g *count.Graph, rules *ledger.Rules, ev *Events, ballot record.Cont
 	return t.resultAt(at)
 }
 
-// Count counts a ballot over a domain. If the domain contains a valid close, the result is that of
-// [CountAt] for the close; otherwise it is provisional. It fails like [CountAt].
+// Count counts a ballot over a domain (rule V22). If the domain contains a valid close, the result
+// is that of [CountAt] for the close; otherwise it is provisional. It fails like [CountAt].
 func Count(g *count.Graph, rules *ledger.Rules, ev *Events, ballot record.ContentID, domain *count.Set, tell Tell) (*Result, error) {
 	t, err := newTally(g, rules, ev, ballot)
 	if err != nil {
@@ -136,7 +136,7 @@ func (t *tally) backing(domain *count.Set) *count.Backing {
 }
 
 // closedAt returns the tally of a close's causal past if the close is the first valid one on its
-// branch (rule 5), and nil otherwise. The answer depends only on that past.
+// branch (rule V21), and nil otherwise. The answer depends only on that past.
 func (t *tally) closedAt(id count.ID) *tally {
 	sub := t.validClose(id)
 	if sub == nil {
@@ -157,7 +157,7 @@ func (t *tally) isClose(e *event) bool {
 	return t.closing != nil && t.g.Log(e.id) == t.log && t.inLog(e.id) && t.g.Seq(e.id) > t.g.Seq(*t.closing) && t.checkStateless(e) == undecided
 }
 
-// validClose returns the tally of a close's causal past, or nil if the close is invalid.
+// validClose returns the tally of a close's causal past, or nil if the close is invalid (rule V21).
 func (t *tally) validClose(id count.ID) *tally {
 	sub := &tally{g: t.g, rules: t.rules, ev: t.ev, number: t.number, ballot: t.ballot, def: t.def, k: t.k, log: t.log, tip: &id,
 		following: t.following, steps: t.steps}

@@ -137,7 +137,7 @@ type shareKey struct {
 	proved   bool // a share proof is required
 }
 
-// proof is a sealed vote whose zero-knowledge proofs need verifying.
+// proof is a sealed vote whose zero-knowledge proofs need verifying (rule S5).
 type proof struct {
 	id   ledger.Hash
 	in   *sealed.Election
@@ -273,8 +273,8 @@ func onAllCores(n int, do func(i int)) {
 }
 
 // keyOf returns the key that an opening refers to if, in the opening's causal past, all trustees
-// completed the DKG and confirmed the same election. Otherwise it returns nil. Trustee records
-// outside that past are irrelevant.
+// completed the DKG and confirmed the same election (rule S3). Otherwise it returns nil. Trustee
+// records outside that past are irrelevant.
 func (t *tally) keyOf(opening *event) *ceremony.KeyState {
 	named := opening.more.key
 	if named == nil || len(named.Ready) != len(t.def.Sealed.Trustees) {

@@ -87,7 +87,7 @@ func decode(kind string, content record.ContentID, f *fields) Event {
 	return e
 }
 
-// action determines the record's action.
+// action determines the record's action (rule F2).
 func (e *Event) action(f *fields) {
 	if !f.Has(fieldAction) {
 		switch {
@@ -117,7 +117,7 @@ func (e *Event) action(f *fields) {
 	}
 }
 
-// body decodes the action-specific fields.
+// body decodes the action-specific fields (rule F6).
 func (e *Event) body(f *fields) {
 	if e.Kind == KindVote {
 		e.vote(f)
@@ -151,7 +151,7 @@ func (e *Event) body(f *fields) {
 // maxCount bounds sums. It exceeds 2^32 entries of the maximum weight.
 const maxCount = 1 << 52
 
-// vote decodes an event of kind vote.
+// vote decodes an event of kind vote (rules F7 and F8).
 func (e *Event) vote(f *fields) {
 	if e.Action == ActionRegister {
 		if !e.NamesBallot {
@@ -281,8 +281,8 @@ func (f *fields) definition() *Definition {
 	return d
 }
 
-// question decodes a question. For compatibility, it ignores fields that the ballot's rules version
-// does not have.
+// question decodes a question (rule F4). For compatibility, it ignores fields that the ballot's
+// rules version does not have.
 func (f *fields) question(rules int) Question {
 	q := Question{ID: f.Text("id", MaxID, true), Text: f.Text(fieldText, MaxText, false), Min: int(f.NumberOr("min", 0, MaxOptions, 0)),
 		Max: int(f.NumberOr("max", 1, MaxOptions, 1)), Seats: int(f.NumberOr("seats", 1, MaxOptions, 1)), Threshold: f.threshold(fieldThreshold, rules)}
@@ -305,7 +305,7 @@ func (f *fields) question(rules int) Question {
 	return q
 }
 
-// threshold decodes a threshold, or returns nil if the field is absent.
+// threshold decodes a threshold, or returns nil if the field is absent (rule F5).
 func (f *fields) threshold(key string, rules int) *Threshold {
 	v, ok := f.Dict.Get(record.Text(key))
 	if !ok {
@@ -331,7 +331,7 @@ func (f *fields) share(key string) (share [2]int64) {
 	return share
 }
 
-// Validate checks that a definition is well-formed.
+// Validate checks that a definition is well-formed (rule F3).
 func (d *Definition) Validate() error {
 	switch {
 	case d.Title == "" || d.UUID == "":

@@ -83,7 +83,7 @@ func (t *tally) sealedVotes() *SealedVotes {
 // votesTogether is the number of votes summed per parallel task.
 const votesTogether = 64
 
-// sumOf adds up the encrypted votes in parallel.
+// sumOf adds up the encrypted votes in parallel (rule S6).
 func sumOf(e *sealed.Election, voters []sealed.Voter) (*sealed.Sum, error) {
 	parts := slices.Collect(slices.Chunk(voters, votesTogether))
 	sums, failed := make([]*sealed.Sum, len(parts)), make([]error, len(parts))
@@ -104,9 +104,9 @@ func sumOf(e *sealed.Election, voters []sealed.Voter) (*sealed.Sum, error) {
 	return all, nil
 }
 
-// resultOf returns the result of the valid close in a domain, or nil if there is none. If two
-// branches of a sealed ballot's registrar are backed, it picks the close whose sum was decrypted. A
-// second sum cannot be decrypted, so the other close is only listed.
+// resultOf returns the result of the valid close in a domain, or nil if there is none
+// (rules V22 and S9). If two branches of a sealed ballot's registrar are backed, it picks the close
+// whose sum was decrypted. A second sum cannot be decrypted, so the other close is only listed.
 func (t *tally) resultOf(close *tally, domain *count.Set) (*Result, error) {
 	var all []*Result
 	if close != nil {

@@ -2,6 +2,7 @@
 // the same result, byte for byte, and exactly one verdict for every event.
 //
 // Start with definition.go for a ballot, and then tally.go, which has the steps of a count.
+// Comments cite the numbered rules of the specification in docs/design/spec.
 //
 // # How an election runs
 //

@@ -12,9 +12,9 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Document is the result document of a ballot, computed from the causal past of one entry. Nodes
-// that have that entry produce identical bytes. It contains only integers and text; booleans are 1
-// or 0.
+// Document is the result document of a ballot, computed from the causal past of one entry
+// (rule D10). Nodes that have that entry produce identical bytes. It contains only integers and
+// text; booleans are 1 or 0.
 //
 // It omits status, later evidence and later challenges, because they do not follow from that past.
 type Document struct {
@@ -50,7 +50,7 @@ type Document struct {
 	VerdictsRoot   ledger.Hash `json:"verdicts_root"`
 }
 
-// SealedDocument holds the additional fields of a sealed ballot's result document.
+// SealedDocument holds the additional fields of a sealed ballot's result document (rule S10).
 type SealedDocument struct {
 	Election *ledger.Hash `json:"election"` // hash of the election parameters used for encryption; null before the opening
 	Sum      *ledger.Hash `json:"sum"`      // hash of the encrypted tally that the trustees decrypt; null before the close

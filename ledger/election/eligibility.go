@@ -90,8 +90,8 @@ func (o fate) rank() int {
 	return 2
 }
 
-// carried returns the verdict that one carrier implies for its statement. In a forked log, both
-// branches may carry statements if they are backed in time.
+// carried returns the verdict that one carrier implies for its statement (rule V17). In a forked
+// log, both branches may carry statements if they are backed in time.
 func (t *tally) carried(e *event) fate {
 	switch {
 	case !t.inTime(e.id):
@@ -143,7 +143,7 @@ func (t *tally) votesOf(r *voterReg) iter.Seq2[uint32, *event] {
 	}
 }
 
-// deskTime judges the timing of a desk's event.
+// deskTime judges the timing of a desk's event (rule V17).
 func (t *tally) deskTime(e *event) fate {
 	switch {
 	case !t.inTime(e.id) || t.afterFork(e.id):

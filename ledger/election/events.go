@@ -248,7 +248,7 @@ func (ev *Events) pack(p *event, e *Event) {
 }
 
 // act links a vote to its registration if it is authorized, either by the card's signature or by
-// being in the desk's log (rule 2). Unauthorized votes cannot affect the registration and are not
+// being in the desk's log (rule V15). Unauthorized votes cannot affect the registration and are not
 // revisited when it is counted.
 func (ev *Events) act(i uint32, p *event, e *Event) {
 	r := &ev.regs[p.reg]

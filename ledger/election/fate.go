@@ -62,7 +62,7 @@ const (
 	numFates
 )
 
-// fates maps each code to its class and reason in the catalogue.
+// fates maps each code to its class and reason in the catalogue (rule V3).
 var fates = [numFates]struct {
 	class  count.Class
 	reason count.Reason

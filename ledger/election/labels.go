@@ -17,8 +17,8 @@ func (ev *Events) fits(p *event, m *eventExtras) bool {
 	return r != nil && m.labels.fit(d, r, p.action, ev.chosen[p.choices])
 }
 
-// fit reports whether a vote's labels are consistent with the registration and the choices. If the
-// choices are invalid, any option label is accepted.
+// fit reports whether a vote's labels are consistent with the registration and the choices
+// (rule V6). If the choices are invalid, any option label is accepted.
 func (l *Labels) fit(d *Definition, r *Registration, a actionNumber, c Choices) bool {
 	if l.VoterID != "" && l.VoterID != r.VoterID || l.ElectronicID != "" && l.ElectronicID != r.ElectronicID {
 		return false

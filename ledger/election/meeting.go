@@ -90,7 +90,7 @@ func (n *MeetingNote) Payload() (*record.Dict, error) {
 		optional(fieldWithdraws, n.Withdraws).checked(KindBallot)
 }
 
-// withSubject returns the event of a record that names its ballot in the field subject.
+// withSubject returns the event of a record that names its ballot in the field subject (rule M1).
 func (e Event) withSubject(f *fields) Event {
 	decoded := e
 	switch {

@@ -109,8 +109,8 @@ func (ev *Events) addRemark(id count.ID, hash ledger.Hash, e *Event) {
 var ErrNotMeeting = errors.New("the ballot is not a meeting")
 
 // ReplayMeeting reads the log of a meeting's office up to and including the entry tip, which selects
-// the branch if the log has forked. The events may be a snapshot for the meeting. The error is an
-// [*UnknownBallotError] or [ErrNotMeeting].
+// the branch if the log has forked (rule M2). The events may be a snapshot for the meeting. The
+// error is an [*UnknownBallotError] or [ErrNotMeeting].
 func ReplayMeeting(g *count.Graph, rules *ledger.Rules, ev *Events, meeting record.ContentID, tip count.ID) (*MeetingLog, error) {
 	t, err := newTally(g, rules, ev, meeting)
 	switch {
@@ -310,7 +310,8 @@ func (m *MeetingLog) applyToOpenItem(item *Item, e *event) {
 	}
 }
 
-// checkOpening checks the conditions of validity that apply when an item opens with the given roll.
+// checkOpening checks the conditions of validity that apply when an item opens with the given roll
+// (rule M4).
 func (m *MeetingLog) checkOpening(roll *tally) error {
 	if err := m.Definition.CheckItem(roll.def); err != nil {
 		return err
@@ -362,7 +363,7 @@ func (m *MeetingLog) Members() iter.Seq2[*Registration, bool] {
 	}
 }
 
-// Attendance counts the members who are present.
+// Attendance counts the members who are present (rule M3).
 func (m *MeetingLog) Attendance() Attendance {
 	a := Attendance{Quorum: m.Definition.Meeting.Quorum}
 	for r, present := range m.Members() {
@@ -385,7 +386,7 @@ func (m *MeetingLog) Came(voterID string) (inPerson bool, holder string) {
 	return inPerson, m.represented[voterID]
 }
 
-// Attended counts the members who were present at any time, in person or by proxy. Before
+// Attended counts the members who were present at any time, in person or by proxy (rule M3). Before
 // [ProofRulesVersion], it takes the current proxies to have applied throughout.
 func (m *MeetingLog) Attended() (a Amount) {
 	for r := range m.Members() {

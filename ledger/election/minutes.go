@@ -11,9 +11,10 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Summary is everything that the minutes of a meeting, or of a single ballot, report. It is computed
-// from the causal past of one entry of the office's log, so all nodes that have that entry produce
-// identical bytes. Unlike a [Document], it includes the decisions on ties and the outcomes.
+// Summary is everything that the minutes of a meeting, or of a single ballot, report (rule M11). It
+// is computed from the causal past of one entry of the office's log, so all nodes that have that
+// entry produce identical bytes. Unlike a [Document], it includes the decisions on ties and the
+// outcomes.
 type Summary struct {
 	Network ledger.Hash      `json:"network"`
 	Ballot  record.ContentID `json:"ballot"` // the meeting, or the single ballot

@@ -7,7 +7,7 @@ import (
 )
 
 // IsOriginal reports whether an event is a vote in the original clients' format, which identifies
-// the voter by voter ID instead of by registration (rule 7).
+// the voter by voter ID instead of by registration (rule F8).
 func (e *Event) IsOriginal() bool { return e.Vote != nil && !e.Vote.HasReg }
 
 // SayOriginal describes the choice in an original client's vote.

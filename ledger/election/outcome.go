@@ -53,7 +53,7 @@ func (t *Totals) measured(weights bool) *measuredTotals {
 	return b
 }
 
-// outcome computes the outcome of the given totals.
+// outcome computes the outcome of the given totals (rules D3 and D4).
 func (q *Question) outcome(b *measuredTotals) *Outcome {
 	o := &Outcome{Elected: []string{}, Tied: []string{}}
 	if q.Turnout != nil && !q.Turnout.passed(b.cast, b) {
@@ -142,9 +142,9 @@ func (r *Result) outcome(q *Question, t *QuestionTotals) *Outcome {
 }
 
 // depends reports whether the late, replaced and contested voters could have changed an outcome by
-// voting differently. Their actual votes are removed first. If any behavior changes the outcome,
-// then one of the extremes does: they all choose one single option, all vote blank, or all abstain
-// from voting.
+// voting differently (rule D5). Their actual votes are removed first. If any behavior changes the
+// outcome, then one of the extremes does: they all choose one single option, all vote blank, or all
+// abstain from voting.
 //
 // In a sealed ballot their actual votes are unknown, so each option is tried as the one they chose.
 func depends(differs func(*measuredTotals) bool, all, doubtful *measuredTotals, sealed bool) bool {
@@ -199,8 +199,8 @@ func (o *Outcome) same(other *Outcome, h *Threshold) bool {
 	return o.Motion == other.Motion && sameSet(o.Elected, other.Elected) && sameSet(o.tie(h), other.tie(h))
 }
 
-// mayDepend replaces depends in rules before [StatutesRulesVersion]. It assumes that every doubtful
-// voter can shift the margin by two votes, so it has false positives.
+// mayDepend replaces depends in rules before [StatutesRulesVersion] (rule D5). It assumes that every
+// doubtful voter can shift the margin by two votes, so it has false positives.
 func (q *Question) mayDepend(o *Outcome, b *measuredTotals, doubtful int64) bool {
 	if doubtful > 0 && o.Margin != nil && *o.Margin <= 2*doubtful {
 		return true
@@ -216,8 +216,8 @@ func (q *Question) mayDepend(o *Outcome, b *measuredTotals, doubtful int64) bool
 	return doubtful > 0 && q.Threshold.base(b) == 0 // a single vote would be 100%
 }
 
-// passed reports whether the votes meet the threshold. A threshold with a base of zero is never
-// met.
+// passed reports whether the votes meet the threshold (rule D2). A threshold with a base of zero is
+// never met.
 func (h *Threshold) passed(votes int64, b *measuredTotals) bool {
 	base := h.base(b)
 	if h.Least != ([2]int64{}) {

@@ -23,10 +23,10 @@ type resolution struct {
 	used      int // statement numbers consumed by casts and uncasts
 }
 
-// resolveEvents picks the winner among a registration's events, which must be sorted by n, and assigns
-// verdicts to all of them (rule 4). limit is how often a vote may be replaced, or -1 for no limit.
-// For a sealed ballot, holds verifies the proofs of a cast. It is called last, and only for votes
-// within the limit, to prevent denial of service.
+// resolveEvents picks the winner among a registration's events, which must be sorted by n, and
+// assigns verdicts to all of them (rule V19). limit is how often a vote may be replaced, or -1 for
+// no limit. For a sealed ballot, holds verifies the proofs of a cast. It is called last, and only
+// for votes within the limit, to prevent denial of service.
 func resolveEvents(events []candidateEvent, limit int, holds func(*candidateEvent) bool) resolution {
 	h := resolution{last: -1}
 	end := -1 // the effective withdrawal, which has the lowest n

@@ -16,8 +16,8 @@ func (s *Supersession) Payload() (*record.Dict, error) {
 	return act(ActionSupersede).text(fieldSubject, s.Meeting.String()).text(fieldItem, s.Item.String()).checked(KindBallot)
 }
 
-// Abandoned reports whether the item was stopped, or superseded before its decryption. The result
-// may be nil if there is no close.
+// Abandoned reports whether the item was stopped, or superseded before its decryption (rule M6). The
+// result may be nil if there is no close.
 func (i *Item) Abandoned(r *Result) bool {
 	return i.Stopped || i.Superseded != nil && (r == nil || r.knownAt() > i.Superseded.Seq)
 }
@@ -76,8 +76,9 @@ type Proceedings struct {
 	Faults map[record.ContentID]string
 }
 
-// NewProceedings derives the wording of every motion from the opened items. It asks only for the
-// disposals of amendments, and of items that were followed by another vote on the same motion.
+// NewProceedings derives the wording of every motion from the opened items (rule M10). It asks only
+// for the disposals of amendments, and of items that were followed by another vote on the same
+// motion.
 func NewProceedings(items []Item, disposalOf func(index int) (Disposal, error)) (*Proceedings, error) {
 	p := &Proceedings{Adopted: map[string]*Definition{}, Faults: map[record.ContentID]string{}}
 	taken := map[string]bool{} // by uuid: a vote on it stands

@@ -78,8 +78,8 @@ var proxyFates = [...]fate{
 	ProxyOverLimit:          proxyLimit,
 }
 
-// mayHold decides whether a registration may name its proxy holder. old is the index of the
-// registration that it replaces, or -1. Keeping the same holder is always allowed.
+// mayHold decides whether a registration may name its proxy holder (rule V9). old is the index of
+// the registration that it replaces, or -1. Keeping the same holder is always allowed.
 func (t *tally) mayHold(r *Registration, old int32) fate {
 	holder := t.def.Holder(r)
 	if holder == "" || old >= 0 && t.def.Holder(t.regs[old].Registration) == holder {

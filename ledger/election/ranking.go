@@ -153,7 +153,7 @@ func (q *Question) count(rankings []ranked.Ballot) (*ranked.Result, error) {
 	return r, nil
 }
 
-// rankedOutcome returns the outcome of a ranked question and the rounds of its count.
+// rankedOutcome returns the outcome of a ranked question and the rounds of its count (rule D6).
 func (q *Question) rankedOutcome(t *QuestionTotals, weights bool) (*Outcome, *RankedResult, error) {
 	r, err := q.count(t.Rankings)
 	if err != nil {
@@ -211,10 +211,10 @@ func votesText(votes, unit int64) string {
 	return whole + "." + strings.TrimRight(digits, "0")
 }
 
-// rankingDepends reports whether doubtful voters could have changed the outcome of a ranked
-// question. It tries the same extremes as [depends]. That is not exhaustive, because later
-// preferences can change the order of exclusion and thus the winner. Such cases are rare, and
-// trying all rankings is infeasible.
+// rankingDepends reports whether doubtful voters could have changed the outcome of a ranked question
+// (rule D8). It tries the same extremes as [depends]. That is not exhaustive, because later
+// preferences can change the order of exclusion and thus the winner. Such cases are rare, and trying
+// all rankings is infeasible.
 func (q *Question) rankingDepends(r *ranked.Result, t *QuestionTotals, all, doubtful *measuredTotals) (bool, error) {
 	if doubtful.registered == 0 || q.Seats >= len(q.Options) {
 		return false, nil

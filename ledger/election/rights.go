@@ -7,8 +7,8 @@ import (
 	"pyvnode/ledger/count"
 )
 
-// checkStateless applies the checks that do not depend on the ballot's state. It returns undecided if the
-// event passes.
+// checkStateless applies the checks that do not depend on the ballot's state (rule V6). It returns
+// undecided if the event passes.
 func (t *tally) checkStateless(e *event) fate {
 	switch {
 	case !t.g.Sound(e.id):
@@ -59,7 +59,7 @@ func (ev *Events) uuidFits(e *event, d *Definition) bool {
 	return !e.is(uncertain) || e.more.buuid == "" || e.more.buuid == d.UUID
 }
 
-// mayAct reports whether the role of an event's author permits its action (rule 2). Votes must also
+// mayAct reports whether the role of an event's author permits its action (rule V6). Votes must also
 // pass mayVote.
 func (t *tally) mayAct(e *event) bool {
 	desk := func() bool { return slices.Contains(t.def.Desks, t.g.Origin(e.id)) }
@@ -98,8 +98,8 @@ func (t *tally) hasRight(e *event) bool {
 	return t.mayAct(e)
 }
 
-// voteFate judges a vote event in isolation. It returns isCarrier for a valid carrier, and
-// undecided for a desk's event that is eligible subject to its timing and choices.
+// voteFate judges a vote event in isolation (rule V15). It returns isCarrier for a valid carrier,
+// and undecided for a desk's event that is eligible subject to its timing and choices.
 func (t *tally) voteFate(e *event) fate {
 	if out := t.checkStateless(e); out != undecided {
 		return out
@@ -124,12 +124,12 @@ func (t *tally) voteFate(e *event) fate {
 }
 
 // editsRoll reports whether a vote event is a withdrawal by the registrar acting as registrar, not
-// as a desk.
+// as a desk (rule V10).
 func (t *tally) editsRoll(e *event) bool {
 	return e.action == doesWithdraw && !e.is(carrier) && t.g.Log(e.id) == t.log && !t.ofOwnDesk(e)
 }
 
-// registrationOf returns the registration that an event refers to or is bound to (rule 7), or -1.
+// registrationOf returns the registration that an event refers to or is bound to (rule V15), or -1.
 func (t *tally) registrationOf(e *event) int32 {
 	if !e.is(original) {
 		return t.registration(e.reg)
@@ -143,7 +143,7 @@ func (t *tally) registrationOf(e *event) int32 {
 	return -1
 }
 
-// mayVote reports whether an event is authorized for registration n (rule 2): by the card's
+// mayVote reports whether an event is authorized for registration n (rule V15): by the card's
 // signature, by being in the desk's or the registrar's log, or by a slip's code.
 func (t *tally) mayVote(n int32, e *event) bool {
 	r := &t.regs[n]

@@ -20,7 +20,7 @@ type Sealed struct {
 
 var errCardsOnly = errors.New("in a sealed ballot people vote by card only: set voters to card, with no desks and no original clients")
 
-// validateSealed checks the restrictions on a sealed ballot.
+// validateSealed checks the restrictions on a sealed ballot (rule S1).
 func (d *Definition) validateSealed() error {
 	switch {
 	case d.Voters != ByCard || len(d.Desks) > 0 || d.Original:
@@ -52,7 +52,7 @@ func (s *Sealed) within(other *Sealed) bool {
 // SoleTrustee reports whether the ballot is secret and one trustee holds the whole key.
 func (d *Definition) SoleTrustee() bool { return d.Sealed != nil && len(d.Sealed.Trustees) == 1 }
 
-// sealedQuestions converts the questions to the form used for encryption.
+// sealedQuestions converts the questions to the form used for encryption (rule S4).
 func (d *Definition) sealedQuestions() []sealed.Question {
 	all := make([]sealed.Question, len(d.Questions))
 	for i := range d.Questions {

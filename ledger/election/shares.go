@@ -26,8 +26,8 @@ type shareCount struct {
 	rule shareRule
 }
 
-// open returns the result whose sum was decrypted, or else the first. The contents of a share never
-// make it fail.
+// open returns the result whose sum was decrypted, or else the first (rule S8). The contents of a
+// share never make it fail.
 func (t *tally) open(domain *count.Set, all []*Result) (*Result, error) {
 	if all[0].Sealed == nil {
 		return all[0], nil
@@ -107,8 +107,8 @@ func (c *shareCount) decrypt(domain *count.Set, all []*Result) (*Result, error) 
 	return first, nil
 }
 
-// decryptOne returns a copy of r, which is one of all, with the progress of the decryption. It adds
-// the totals if r's own sum was decrypted.
+// decryptOne returns a copy of r, which is one of all, with the progress of the decryption
+// (rule S7). It adds the totals if r's own sum was decrypted.
 func (c *shareCount) decryptOne(domain *count.Set, held *ceremony.Held, r *Result, all []*Result) (*Result, error) {
 	own, err := r.Sealed.Sum()
 	if err != nil {
@@ -230,7 +230,7 @@ func (c *shareCount) missing(domain *count.Set, votes *SealedVotes) ([]ledger.Or
 }
 
 // settling returns the first entry in the registrar's log after the close that has enough valid
-// shares in its causal past.
+// shares in its causal past (rule S7).
 func (c *shareCount) settling(r *Result, sum *sealed.Sum, domain *count.Set) (first count.ID, found bool) {
 	if r.Close == nil {
 		return 0, false

@@ -88,7 +88,7 @@ func (ev *Events) subject(i uint32, id ledger.Hash, ballot record.ContentID) Sub
 }
 
 // about iterates over the events that can have a verdict in a ballot: those that refer to it,
-// original clients' votes with its buuid, and responses to its closings.
+// original clients' votes with its buuid, and responses to its closings (rule V2).
 func (ev *Events) about(number uint32) iter.Seq2[uint32, *event] {
 	return func(yield func(uint32, *event) bool) {
 		b := ev.ballots[number]

@@ -176,7 +176,7 @@ func (r *report) missing() {
 	}
 }
 
-// check verifies that the sums add up (rule 9). An error indicates a bug in this program.
+// check verifies that the sums add up. An error indicates a bug in this program.
 func (r *report) check() error {
 	for i := 1; i < len(r.result.Verdicts); i++ {
 		if r.result.Verdicts[i-1].Event == r.result.Verdicts[i].Event {

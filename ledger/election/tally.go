@@ -51,7 +51,7 @@ type tally struct {
 	voterTotals
 }
 
-// newTally returns a tally over an empty domain. It fails unless the ballot is official.
+// newTally returns a tally over an empty domain (rule V1). It fails unless the ballot is official.
 func newTally(g *count.Graph, rules *ledger.Rules, ev *Events, ballot record.ContentID) (*tally, error) {
 	number := ev.ballotNumbers[ballot]
 	if number == 0 || ev.ballots[number].definition == nil {
@@ -108,8 +108,8 @@ func (t *tally) registrations() (n int) {
 	return n
 }
 
-// chooseBranch selects the part of the registrar's log that counts. That is the branch of the close
-// if there is one, and otherwise the backed part up to any fork with two backed branches.
+// chooseBranch selects the part of the registrar's log that counts (rule V4). That is the branch of
+// the close if there is one, and otherwise the backed part up to any fork with two backed branches.
 func (t *tally) chooseBranch() {
 	var chain uint32
 	end := ^uint64(0)
@@ -167,8 +167,8 @@ func (t *tally) see() {
 // hasSeen reports whether the branch entry of is id itself or in its causal past.
 func (t *tally) hasSeen(id count.ID, of count.ID) bool { return uint64(t.sees[id]) > t.g.Seq(of) }
 
-// inTime reports whether an entry is early enough to count. Entries on the registrar's branch up to
-// the closing always are. Others must be backed by citations in time.
+// inTime reports whether an entry is early enough to count (rule V13). Entries on the registrar's
+// branch up to the closing always are. Others must be backed by citations in time.
 func (t *tally) inTime(id count.ID) bool {
 	if !t.g.Sound(id) {
 		return false
@@ -217,7 +217,7 @@ func (t *tally) forkOf(log uint32) fork {
 }
 
 // tooLate returns the verdict for an entry that is not in time, or is in time but on a branch that
-// does not count.
+// does not count (rule V13).
 func (t *tally) tooLate(id count.ID) fate {
 	if t.k > 0 && t.timed.Backed(id) {
 		return forked
@@ -253,7 +253,7 @@ func (m marks) before(g *count.Graph, id count.ID) bool {
 	}
 }
 
-// findViews finds the views and shuts that respond to the closing.
+// findViews finds the views and shuts that respond to the closing (rule V12).
 func (t *tally) findViews() {
 	for _, i := range t.ev.closing(t.ev.event(*t.closing).hash).named {
 		t.noteView(i)
@@ -296,8 +296,8 @@ func (t *tally) serves(id count.ID) bool {
 	return false
 }
 
-// servedIn returns the valid serve events of a log. The validity of each depends only on earlier
-// entries.
+// servedIn returns the valid serve events of a log (rule V5). The validity of each depends only on
+// earlier entries.
 func (t *tally) servedIn(log uint32) []serveRecord {
 	list, ok := t.served[log]
 	if ok {

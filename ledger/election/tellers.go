@@ -90,7 +90,8 @@ func (d *Definition) validateMethod() error {
 	return nil
 }
 
-// CheckCount checks the tellers' count of the item against the attendance, and sets its Present.
+// CheckCount checks the tellers' count of the item against the attendance, and sets its Present
+// (rule M5).
 func (i *Item) CheckCount(c *TellersCount, now Attendance) error {
 	d := i.Definition
 	c.Present = max(i.Attendance.Present.Measure(d.Weights), now.Present.Measure(d.Weights))

@@ -36,8 +36,8 @@ type QuestionOutcome struct {
 }
 
 // Outcomes returns the outcome of each question, or nil while the totals are encrypted or the
-// tellers have not reported. The decisions must be those that count for this result, in the order
-// of the registrar's log.
+// tellers have not reported (rule M9). The decisions must be those that count for this result, in
+// the order of the registrar's log.
 func (r *Result) Outcomes(decisions []Decision) ([]QuestionOutcome, error) {
 	if c := r.tellers; c != nil && c.Declared != "" {
 		return []QuestionOutcome{{Question: r.Definition.Questions[0].ID, Motion: c.Declared, Elected: []string{}, Tied: []string{}}}, nil

@@ -28,8 +28,8 @@ func (a *Amount) Sub(b Amount) {
 	a.Weight -= b.Weight
 }
 
-// Totals holds one question's sums over a group of voters. Every registered voter is in exactly one
-// of Valid, Blank, NotVoted, Withdrawn and Sealed.
+// Totals holds one question's sums over a group of voters (rule D1). Every registered voter is in
+// exactly one of Valid, Blank, NotVoted, Withdrawn and Sealed.
 type Totals struct {
 	Registered Amount `json:"registered"` // excludes voters withdrawn before the opening
 	Valid      Amount `json:"valid"`

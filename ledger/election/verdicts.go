@@ -165,7 +165,7 @@ func (r *report) isClosing(e *event) bool {
 	return e.action == doesClosing && !e.is(malformed) && r.g.Log(e.id) == r.log && r.g.Sound(e.id) && r.plain.Has(e.id)
 }
 
-// namingFate judges a view or a shut.
+// namingFate judges a view or a shut (rule V14).
 func (r *report) namingFate(e *event) fate {
 	out := r.checkStateless(e)
 	switch {
@@ -198,8 +198,8 @@ func (r *report) shutBefore(e *event) bool {
 	})
 }
 
-// entryFate judges an event that refers to or defines the ballot. It returns undecided for an
-// eligible vote of a registration.
+// entryFate judges an event that refers to or defines the ballot (rule V14). It returns undecided
+// for an eligible vote of a registration.
 func (r *report) entryFate(i uint32, e *event) fate {
 	if out := r.tellsOf(i); out != undecided {
 		return out
@@ -265,14 +265,14 @@ func (t *tally) closeFate(e *event) fate {
 	return earlyClose
 }
 
-// inLog reports whether an entry is in the registrar's log in the sense of rule 5: on the branch of
+// inLog reports whether an entry is on the registrar's line (rule V4): on the branch of
 // the close, or else backed. That suffices for a close. Other events also need citations in time.
 func (t *tally) inLog(id count.ID) bool {
 	return t.onBranch(id) && (t.tip != nil || t.plain.Backed(id) && (t.k > 0 || !t.afterFork(id)))
 }
 
-// copies adds the verdicts on events that are unauthorized in their own log. Such an event is a
-// copy if the same record is authorized in another log (rule 8). Identical records are in the same
+// copies adds the verdicts on events that are unauthorized in their own log. Such an event is a copy
+// if the same record is authorized in another log (rule V16). Identical records are in the same
 // indexes, so only those are searched.
 func (r *report) copies() {
 	if len(r.strangers) == 0 {

@@ -1,13 +1,13 @@
 package election
 
-// voterTotals holds the state of all voters and their running totals (rules 3 and 4). A voter is a
+// voterTotals holds the state of all voters and their running totals (rules V20 and D1). A voter is a
 // registration together with those it replaced after the opening.
 type voterTotals struct {
 	voters   []voter
 	totals   []QuestionTotals
 	doubtful Amount              // late, replaced and contested voters
 	changed  []int32             // voters that need recounting
-	free     map[string][]uint32 // original clients' votes by voter ID (rule 7)
+	free     map[string][]uint32 // original clients' votes by voter ID (rule V15)
 	evals    []evaluation
 	cast     []choiceTotals    // parallel to evals
 	evalOf   []uint32          // by choices number: index in evals plus one
@@ -205,7 +205,7 @@ func (t *tally) paperOf(v int32) ballotPaper {
 }
 
 // deciding returns the registration that determines a voter's vote: the newest one with a winning
-// event or annulled votes, or else the newest of all.
+// event or annulled votes, or else the newest of all (rule V20).
 func (t *tally) deciding(v int32) int32 {
 	newest := t.voters[v].newest
 	for n := newest; n >= 0; n = t.regs[n].older {

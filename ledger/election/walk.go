@@ -7,7 +7,7 @@ import (
 )
 
 // walk is the state derived from reading the registrar's log in order: the registrations, the
-// opening and the closing (rule 3).
+// opening and the closing (rule V7).
 type walk struct {
 	next int // number of the ballot's events processed
 
@@ -144,7 +144,7 @@ func (t *tally) ofOwnDesk(e *event) bool {
 	return e.is(original) || t.opened != nil && n >= 0 && t.regs[n].Desk == t.def.Registrar && t.serves(e.id)
 }
 
-// step judges one of the registrar's events.
+// step judges one of the registrar's events (rules V7 and V11).
 func (t *tally) step(i uint32, e *event) fate {
 	switch e.action {
 	case doesRegister:
@@ -177,7 +177,7 @@ func (t *tally) step(i uint32, e *event) fate {
 	return announces
 }
 
-// register judges a registration, and adds it if it is accepted.
+// register judges a registration, and adds it if it is accepted (rule V8).
 func (t *tally) register(i uint32, e *event) fate {
 	r := voterReg{Registration: t.ev.regs[e.reg].registration, event: i, number: e.reg, class: OnRoll, voter: -1, older: -1, newer: -1, standing: regStatus{last: -1}}
 	old, out := t.replacedBy(e)
@@ -266,8 +266,8 @@ func (t *tally) take(r voterReg, old int32) {
 	t.dirty(index)
 }
 
-// withdraw handles a withdrawal by the registrar. Before the opening it edits the roll. Afterwards
-// it only marks the voter as contested.
+// withdraw handles a withdrawal by the registrar (rule V10). Before the opening it edits the roll.
+// Afterwards it only marks the voter as contested.
 func (t *tally) withdraw(e *event) fate {
 	n := t.registration(e.reg)
 	if n < 0 || t.regs[n].voter < 0 {

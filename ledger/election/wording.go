@@ -23,8 +23,8 @@ func LimitLine(label string, a book.Amount) string {
 	return label + ": " + a.Asset.Text(a.Units) + " " + a.Asset.Name()
 }
 
-// WordingOf returns the operative text of a motion. The title is only a label, so a question that
-// repeats it is omitted, unless the details have nothing but the amount.
+// WordingOf returns the operative text of a motion (rule M7). The title is only a label, so a
+// question that repeats it is omitted, unless the details have nothing but the amount.
 func WordingOf(title, question, details string, hasAmount bool) string {
 	question = cmp.Or(question, title)
 	switch {

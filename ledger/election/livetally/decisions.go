@@ -16,9 +16,9 @@ type Decision struct {
 }
 
 // Decisions returns the decisions about a closed ballot's result, whose document has the given
-// digest, in log order. Each has that result in its causal past: the close and, in a secret ballot,
-// enough partial decryptions. If upTo is not nil, only the past of that entry is considered, and no
-// decision is pending.
+// digest, in log order (rule M8). Each has that result in its causal past: the close and, in a
+// secret ballot, enough partial decryptions. If upTo is not nil, only the past of that entry is
+// considered, and no decision is pending.
 func (e *Elections) Decisions(ctx context.Context, r *election.Result, digest ledger.Hash, upTo *election.Place) ([]Decision, error) {
 	if err := e.ensureLoaded(ctx); err != nil {
 		return nil, err

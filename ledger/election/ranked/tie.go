@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// take selects the candidate with the most votes for a surplus, or the fewest for an exclusion.
-// Ties are broken by the latest round in which the candidates differed, and then by lot.
+// take selects the candidate with the most votes for a surplus, or the fewest for an exclusion
+// (rule D7). Ties are broken by the latest round in which the candidates differed, and then by lot.
 func (c *countState) take(action Action, from []int) (taken int, tie *Tie) {
 	last := len(c.Rounds) - 1
 	among := extreme(action, from, c.Rounds[last].Votes)

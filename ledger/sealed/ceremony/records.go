@@ -180,8 +180,8 @@ func message[M sealed.Message](f *fields, key string) M {
 	return m
 }
 
-// Decode decodes a trustee's statement from the payload of a record of kind "ballot". It returns a
-// nil statement and no error if the record has some other action.
+// Decode decodes a trustee's statement from the payload of a record of kind "ballot" (rule S2). It
+// returns a nil statement and no error if the record has some other action.
 func Decode(d *record.Dict) (ballot record.ContentID, says Statement, err error) {
 	f := &fields{count.Fields{Dict: d}}
 	switch action := f.Text("Action", maxText, false); action {

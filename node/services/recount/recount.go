@@ -31,8 +31,8 @@ func Skip(why string) *Report {
 	return &Report{Ballots: []ballots.Recounted{}, Books: []books.Recounted{}, Skipped: why}
 }
 
-// Run recounts all networks of a ledger. Audit the ledger first: it must be undamaged, but may have
-// forks.
+// Run recounts all networks of a ledger (rule A1). Audit the ledger first: it must be undamaged, but
+// may have forks.
 func Run(ctx context.Context, r *records.Reader, p problem.Progress) (report *Report, err error) {
 	if missing := records.Missing(ctx, r); missing != nil && missing.Certified {
 		return nil, missing
