@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 NETWORK = "whether this is the right network. Compare its ID with one from an independent source"
 COPY = "whether this copy is complete and current, or other parties hold a different history"
-TOTALS = "the totals, which are the document's own. This is not a recount; run: pyvnode audit --recount"
+TOTALS = "the totals, which are the document's own. This is not a recount; run: verify.py recount"
 SIGNERS = "whether any party signed this document, and whether its entries are confirmed"
 
 LIMITS = {

@@ -16,7 +16,7 @@ from definitions import format_units
 from events import Event
 from fields import NewerRules, UnknownPeerID
 from primitives import Json, digest_of
-from results import Results
+from results import Result, Results
 from summaries import Summary, usual_entry
 from tally import NoResult
 
@@ -48,6 +48,14 @@ class Recount:
             self.warnings.append(f"there is evidence against {origin}" + ("" if checked else ": NOT CHECKED"))
         self.warnings += [f"ALARM: two branches of the log of {a['origin']} are backed" for a in self.domain.alarms()]
 
+    def result(self, ballot: Ballot, at: Entry | None) -> Result:
+        """A3: return a result, and note a difference if its totals are contradicted."""
+        result = self.results.at(ballot, at)
+        difference = f"ballot {ballot.id}: the proved shares contradict the secret totals"
+        if result.decryption.status == "contradicted" and difference not in self.differences:
+            self.differences.append(difference)
+        return result
+
     def compare_signature(self, event: Event) -> None:
         """A2: if a record is a signed result or summary, check whether it agrees."""
         ledger = self.ledger
@@ -61,7 +69,7 @@ class Recount:
         document: Json = {}
         with suppress(NoResult):
             if at and event.action == "result":
-                document = self.results.at(ballot, at).document
+                document = self.result(ballot, at).document
             elif at:
                 document = Summary(self.results, ballot, at).document()
 
@@ -100,7 +108,7 @@ class Recount:
         """A3, A4: return a ballot of the report, and note the reasons to doubt it."""
         at = self.domain.at
         try:
-            result = self.results.at(ballot, at)
+            result = self.result(ballot, at)
         except NoResult as error:
             self.not_counted.append(f"ballot {ballot.id}: {error}")
             return None
@@ -109,8 +117,6 @@ class Recount:
         except NoResult:
             summary = None
 
-        if result.decryption.status == "contradicted":
-            self.differences.append(f"ballot {ballot.id}: the proved shares contradict the secret totals")
         return {
             "document": result.document,
             "digest": digest_of(result.document),

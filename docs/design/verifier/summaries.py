@@ -235,4 +235,5 @@ def usual_entry(results: Results, ballot: Ballot) -> Entry:
     if not heads:
         raise NoResult("the office has forked its log, and none of it is backed")
     summary = Summary(results, ballot, heads[-1])
+    summary.document()  # raises NoResult if there is no summary at that entry
     return summary.last_change() if summary.close(ballot) else summary.at
