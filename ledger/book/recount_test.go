@@ -17,7 +17,7 @@ import (
 func TestRecountBooks_Long(t *testing.T) {
 	t.Parallel()
 	v := recounttest.NewVerifier(t)
-	for seed := range uint64(ledgertest.Number(t, "PYVNODE_RECOUNTS", 40)) {
+	for _, seed := range recounttest.Seeds(t, 40) {
 		h := signedHistory(t, seed)
 		var at []ledger.Hash
 		if seed%4 == 0 {

@@ -13,7 +13,6 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/electiontest"
 	"pyvnode/ledger/election/ranked"
-	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/recounttest"
 )
 
@@ -23,7 +22,7 @@ func TestRecountMeetings_Long(t *testing.T) {
 	t.Parallel()
 	v := recounttest.NewVerifier(t)
 	states := map[election.ItemState]int{}
-	for seed := range uint64(ledgertest.Number(t, "PYVNODE_RECOUNTS", 60) / 5) {
+	for _, seed := range recounttest.Seeds(t, 12) {
 		m := newRandomMeeting(t, seed)
 		for _, item := range m.certify().Items {
 			states[item.State]++

@@ -21,7 +21,7 @@ import (
 func TestRecountBallots_Long(t *testing.T) {
 	t.Parallel()
 	v := recounttest.NewVerifier(t)
-	for seed := range uint64(ledgertest.Number(t, "PYVNODE_RECOUNTS", 60)) {
+	for _, seed := range recounttest.Seeds(t, 60) {
 		compareRandomBallot(t, v, seed)
 	}
 	t.Logf("the random ballots reach %v, but never %v", v.Reached(), unreached(v))

@@ -24,6 +24,17 @@ var serve string
 // exitDifference is the exit code of a recount that fails.
 const exitDifference = 4
 
+// Seeds returns the seeds of the random histories to compare. PYVNODE_RECOUNTS overrides their usual
+// number. PYVNODE_FIRST_SEED sets the first, to replay a failure or to split a long run.
+func Seeds(tb testing.TB, usual int) (seeds []uint64) {
+	tb.Helper()
+	first := ledgertest.Number(tb, "PYVNODE_FIRST_SEED", 0)
+	for i := range ledgertest.Number(tb, "PYVNODE_RECOUNTS", usual) {
+		seeds = append(seeds, uint64(first+i))
+	}
+	return seeds
+}
+
 // Verifier is a running Python verifier. It is not safe for concurrent use.
 type Verifier struct {
 	tb      testing.TB

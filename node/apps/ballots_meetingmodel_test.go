@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
+	"pyvnode/ledger/recounttest"
 	"pyvnode/ledger/store"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/books"
@@ -293,6 +294,9 @@ func TestRandomMeetings_Long(t *testing.T) {
 			_, err = m.party.Reader.ExportEntries(t.Context(), &export, nil)
 			nodetest.Must(t, err)
 			ledgertest.Verifier(t, m.Genesis(), []ledgertest.Case{{Name: "summary", Export: export.Bytes(), Summary: s.Bytes}})
+			if recounttest.NewVerifier(t).Compare("meeting", export.Bytes()).Fails {
+				t.Error("the recount fails")
+			}
 		})
 	}
 }
