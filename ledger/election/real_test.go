@@ -28,6 +28,7 @@ type real struct {
 	checker ledger.Checker
 
 	entries  map[string]*ledger.Entry    // by label
+	signed   []*ledger.Entry             // in order; a repeated definition can share its label with another
 	logs     map[string]*ledger.Log      // after the entry of a label
 	contents map[string]record.ContentID // by label
 	events   map[string]ledger.Hash      // of statements, by label
@@ -102,6 +103,7 @@ func (x *real) entry(e *item) {
 	}
 	log.Advance(made)
 	x.entries[e.Hash], x.logs[e.Hash] = made, log
+	x.signed = append(x.signed, made)
 }
 
 // draft makes the record of an entry. Entries with the same content have the same record.

@@ -2,6 +2,7 @@ package election_test
 
 import (
 	"fmt"
+	"path/filepath"
 	"testing"
 
 	"pyvnode/ledger"
@@ -97,7 +98,14 @@ func compareRareCases(t *testing.T, v *recounttest.Verifier) {
 		if got, _, _ := s.compare(v, c.name).Verdicts.Find(event); got.Reason != c.want {
 			t.Errorf("%s: the verdict is %q, want %q", c.name, got.Reason, c.want)
 		}
+		if c.want == election.ReasonAfterShut || c.want == election.ReasonProxyHolder { // in no other vector
+			v.CheckVector(filepath.Join("testdata", "reports", c.name), s.entryFile)
+		}
 	}
+
+	s := newSecret(t, nil)
+	s.trustee(1, ceremony.NamedSum{})
+	s.compare(v, "sum-before-opening")
 }
 
 // TestRecountFails_Long checks that the verifier does not pass over a ballot that it cannot count.

@@ -22,11 +22,13 @@ func TestRecountBallots_Long(t *testing.T) {
 	t.Parallel()
 	v := recounttest.NewVerifier(t)
 	for _, seed := range recounttest.Seeds(t, 60) {
-		compareRandomBallot(t, v, seed)
+		file, at := randomBallot(t, seed)
+		v.Compare(fmt.Sprint("ballot-", seed), file, at)
 	}
 	t.Logf("the random ballots reach %v, but never %v", v.Reached(), unreached(v))
 
 	comparePublished(t, v)
+	checkPublishedReports(t, v)
 	compareRareCases(t, v)
 	if missing := unreached(v); len(missing) > 0 {
 		t.Errorf("no comparison reaches %v", missing)
@@ -43,9 +45,20 @@ func unreached(v *recounttest.Verifier) (verdicts []string) {
 	return verdicts
 }
 
-// compareRandomBallot compares the whole ledger of a history, and the past of its last valid close or
-// of a random entry. Every seventh history has garbled records.
-func compareRandomBallot(t *testing.T, v *recounttest.Verifier, seed uint64) {
+// checkPublishedReports checks the random ballots that are test vectors.
+func checkPublishedReports(t *testing.T, v *recounttest.Verifier) {
+	t.Helper()
+	for _, seed := range []uint64{45, 108, 24, 131} {
+		v.CheckVector(filepath.Join("testdata", "reports", fmt.Sprint("random-", seed)), func() []byte {
+			file, _ := randomBallot(t, seed)
+			return file
+		})
+	}
+}
+
+// randomBallot returns the entry file of a history, and the hash of its last valid close or of a random
+// entry. Every seventh history has garbled records.
+func randomBallot(t *testing.T, seed uint64) ([]byte, ledger.Hash) {
 	t.Helper()
 	random := rand.New(rand.NewPCG(seed, 109))
 	var h *history
@@ -72,11 +85,7 @@ func compareRandomBallot(t *testing.T, v *recounttest.Verifier, seed uint64) {
 	for _, p := range h.parties {
 		parties = append(parties, p.name)
 	}
-	var entries []*ledger.Entry
-	for _, e := range h.order {
-		entries = append(entries, x.entries[e.Hash])
-	}
-	v.Compare(fmt.Sprint("ballot-", seed), recounttest.Export(t, x.genesis, parties, entries), x.entries[at.Hash].Hash)
+	return recounttest.Export(t, x.genesis, parties, x.signed), x.entries[at.Hash].Hash
 }
 
 func comparePublished(t *testing.T, v *recounttest.Verifier) {

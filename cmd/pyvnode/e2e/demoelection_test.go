@@ -44,7 +44,6 @@ func TestDemoElection_Long(t *testing.T) {
 		}
 		alterElection(t, work)
 		t.Run("verifier", func(t *testing.T) { verifyElsewhere(t, work) })
-		t.Run("second recount", func(t *testing.T) { recountElsewhere(t, filepath.Join(work, "election.entries")) })
 	})
 	for step, number := range broken(map[string]string{"double": "2", "lost": "6", "stranger": "7", "away": "9", "fork": "11", "outsider": "12"}) {
 		t.Run(step, func(t *testing.T) {
@@ -231,6 +230,7 @@ func alterEvents(t *testing.T, x *exported, kinds []string, outcome []byte, reco
 		t.Fatalf("the export as it is: %v", err)
 	}
 	all = digest
+	t.Run("second recount of the unaltered export", func(t *testing.T) { recountElsewhere(t, x.write(t, -1, nil)) })
 	refused := func(what string, index int, instead *ledger.Entry, says ...string) {
 		t.Helper()
 		err := check(x.write(t, index, instead))
