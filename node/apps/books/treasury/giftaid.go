@@ -44,7 +44,7 @@ var (
 	// crownPostcodes are those of the Channel Islands and the Isle of Man, which are not in the UK.
 	crownPostcodes = regexp.MustCompile(`^(GY|JE|IM)[0-9]`)
 	hmrcTitle      = regexp.MustCompile(`^[A-Za-z]{2,4}$`)
-	ukPostcode     = regexp.MustCompile(`^([A-Z]{1,2}[0-9][A-Z0-9]?)([0-9][A-Z]{2})$`)
+	ukPostcode     = regexp.MustCompile(`^([A-Z][A-HJ-Y]?[0-9][A-Z0-9]?)([0-9][A-Z]{2})$`)
 )
 
 // personName is a name in the parts that tax offices ask for.

@@ -51,6 +51,7 @@ func TestGiftAid(t *testing.T) {
 		{"Y2-05-01", "Eva van der Meer OBE", "3 Rue Haute,75001,France,Y2-01-01,,,", ""},
 		{"Y2-05-01", "Ned Nocode", "2 Mill Lane,,,Y2-01-01,,,", "without postcode"},
 		{"Y2-05-01", "Pat Part", "2 Mill Lane,AB1,,Y2-01-01,,,", "not valid"},
+		{"Y2-05-01", "Liv Typo", "3 Mill Lane,LI7 0AB,,Y2-01-01,,,", "not valid"},
 		{"Y2-05-01", "Mr Fernley", "3 Mill Lane,AB1 2CD,,Y2-01-01,,,", "first name"},
 		{"Y2-05-01", "Mr & Mrs Both", "3 Mill Lane,AB1 2CD,,Y2-01-01,,,", "more than one person"},
 		{"Y2-05-01", "Sample Glazing Ltd", "3 Mill Lane,AB1 2CD,,Y2-01-01,,,", "not an individual"},
