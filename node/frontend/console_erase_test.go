@@ -126,7 +126,7 @@ func TestErasedNamesAreInNoStore(t *testing.T) {
 
 	// The donor is on a bank statement, a receipt and a letter, and was disclosed to an approver.
 	header := s.Get(treasurer, "/books/new").Value(t, "header")
-	book := s.Post(treasurer, "/books/new", "title", "Relief", "currency", "gbp", "opening", "100", "header", header).Header.Get("Location")
+	book := s.Post(treasurer, "/books/new", "title", "Relief", "currency", "gbp", "opening", "100", "date", "2025-01-01", "header", header).Header.Get("Location")
 	bookID := strings.TrimPrefix(book, "/books/")
 	s.EnterForm(treasurer, book+"/do/pay", nil, "amount", "12", "from", "Bank", "recipient", "Ulla Thornquist", "ref", "P1")
 	s.UploadAs(treasurer, book+"/receipts?ref=P1", "receipt", "%PDF-1.4 Thornquist").Want(t, http.StatusSeeOther)

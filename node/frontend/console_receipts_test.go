@@ -18,8 +18,8 @@ func TestPaymentTakesPrivateReceiptsAndCorrections(t *testing.T) {
 	s.Post(c, "/voters/vault", "passphrase", "a boat for every member", "again", "a boat for every member").Want(t, http.StatusSeeOther)
 	start := []string{"title", "Relief", "currency", "gbp", "header", s.Get(c, "/books/new").Value(t, "header")}
 	s.Post(c, "/books/new", append(start, "opening", "a lot")...).Want(t, http.StatusUnprocessableEntity, `id="opening-error"`, `value="Relief"`)
-	book := s.Post(c, "/books/new", append(start, "opening", "100")...).Want(t, http.StatusSeeOther).Header.Get("Location")
-	s.Post(c, "/books/new", append(start, "opening", "100")...).Want(t, http.StatusSeeOther) // a second click
+	book := s.Post(c, "/books/new", append(start, "opening", "100", "date", "2025-01-01")...).Want(t, http.StatusSeeOther).Header.Get("Location")
+	s.Post(c, "/books/new", append(start, "opening", "100", "date", "2025-01-01")...).Want(t, http.StatusSeeOther) // a second click
 	s.EnterForm(c, book+"/do/pay", nil, "amount", "12", "from", "Bank", "recipient", webtest.PlantedName, "ref", "R&5")
 	s.Get(c, book+"?show=no-receipt").Want(t, http.StatusOK, "Total of 1 entry", "88.00 GBP", "Zephyrine")
 

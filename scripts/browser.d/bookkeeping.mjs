@@ -68,7 +68,7 @@ export async function answerAll(page) {
     if (!(await field.inputValue())) await field.selectOption({ index: 1 });
   }
   await press(page, "Add completed lines to the book");
-  await page.locator("a.go", { hasText: "Reconcile" }).waitFor();
+  await page.locator(".go", { hasText: /Reconcile|Confirm the reconciliation/ }).waitFor();
 }
 
 /** Opens the list of all accounts' entries.

@@ -52,7 +52,8 @@ test("a book is started with one form", async () => {
   expectFailures(/^422 POST \/books\/new$/);
   await choose(page, "Books");
   await choose(page, "Start a book");
-  await fill(page, { "Name of the book": "Society accounts", Currency: "pounds", "Money in the bank": "2,000.00", "On this date": "2024-12-31", "Approved by": "Board", "Approval needed above": "500" });
+  await page.getByText("I have no statement file").click();
+  await fill(page, { "Name of the book": "Society accounts", Currency: "pounds", "Money in the bank": "£2,000.00", "On this date": "2024-12-31", "Approved by": "Board", "Approval needed above": "500" });
   await page.getByRole("checkbox", { name: "Board" }).check();
   await press(page, "Start the book");
   await page.getByRole("alert").getByText("Enter a currency code").waitFor();

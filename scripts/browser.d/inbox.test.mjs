@@ -20,7 +20,7 @@ function statement(month, balance, lines) {
   return `date,payee,description,amount,balance\n${rows.join("\n")}\n`;
 }
 
-/** Starts a network, and a book with 100.00 in the bank. Both end with the test. */
+/** Starts a network, and a book without an opening balance. Both end with the test. */
 async function startBook(t, parties) {
   const network = await found("Relief", parties);
   t.after(() => network.end());
@@ -34,7 +34,7 @@ async function startBook(t, parties) {
   for (const field of await page.locator("input[type=password]").all()) await field.fill("a well for every village");
   await Promise.all([page.waitForEvent("load"), page.keyboard.press("Enter")]);
   await page.goto(new URL("books/new", node.ready.web).href);
-  await fill(page, { "Name of the book": "Relief", Currency: "GBP", "Money in the bank": "100", "On this date": "2024-12-31" });
+  await fill(page, { "Name of the book": "Relief", Currency: "GBP" });
   await press(page, "Start the book");
   return { home: network.home, node, page, used };
 }
@@ -140,7 +140,7 @@ test("overlapping statements show their gap, their question and their doubled en
   await writeFile(passphrase, "a well for every village", { mode: 0o600 });
   for (const day of [14, 16]) {
     await writeFile(file, `date,payee,amount,balance\n2025-03-13,Ida Marsh,50,150\n2025-03-${day},Parish Hall,-20,130\n2025-03-18,Tom Reed,5,135\n`);
-    await node.json("book", "import", "Relief", file, "--account", "Bank", "--passphrase-file", passphrase);
+    await node.json("book", "import", "Relief", file, "--account", "Bank", "--opening", "--passphrase-file", passphrase);
   }
 
   await page.goto(book);
@@ -176,4 +176,70 @@ test("overlapping statements show their gap, their question and their doubled en
   await choose(page, "Reconcile");
   await page.getByText("They last agreed on 18 March").waitFor();
   await looked(page, "feed-reconcile");
+});
+
+test("a book starts from its statements, and a later month with savings takes at most 20 clicks", async (t) => {
+  const { node, page, used } = await startBook(t, ["Relief"]);
+  await node.json("book", "account", "Relief", "Savings", "--class", "holding", "--asset", "GBP/2");
+  const book = page.url();
+  const categorise = async (text, label) => {
+    await waitingLine(page, text).getByLabel("Category").selectOption({ label });
+    used.clicks += 2; // the list opens outside the page
+  };
+  const usual = [...regulars, ["", "TFR 40112233", -100], ["", "gross interest", 1]];
+  const saved = (month, balance) =>
+    `date,description,amount,balance\n2025-0${month}-25,TFR 40998877,100.00,${balance + 100}.00\n2025-0${month}-28,interest,2.00,${balance + 102}.00\n`;
+
+  await upload(page, "Bank", statement(3, 100, usual));
+  await page.getByRole("checkbox", { name: "Start Bank with 100.00 GBP", checked: true }).waitFor();
+  await looked(page, "opening-preview");
+  await openWaiting(page);
+  await categorise("TFR", "To Savings");
+  await categorise("interest", "Interest");
+  await answerAll(page);
+  await press(page, "Confirm the reconciliation");
+  await upload(page, "Savings", saved(3, 500));
+  await openWaiting(page);
+  await answerAll(page);
+  await press(page, "Confirm the reconciliation");
+  await page.getByText("Reconciled to 28 Mar").waitFor();
+
+  used.clicks = 4; // choosing the two files happens outside the page
+  const newcomers = [["Eve Lund", "thanks", 25], ["Yoga Club", "room", 60], ["Selby Glazing", "repair", -45]];
+  await upload(page, "Bank", statement(4, 171, [...usual, ...newcomers]));
+  await looked(page, "routine-preview");
+  await openWaiting(page);
+  await categorise("Eve", "Donations");
+  await categorise("Yoga", "Other income");
+  await categorise("Selby", "Repairs");
+  await press(page, "Add completed lines to the book");
+  await page.getByText("The book agrees with the bank").waitFor();
+  await looked(page, "register-agrees");
+  await press(page, "Confirm the reconciliation");
+  await choose(page, "Import for Savings");
+  await page.getByLabel("Statement file").setInputFiles({ name: "savings.csv", mimeType: "text/csv", buffer: Buffer.from(saved(4, 602)) });
+  await press(page, "Read the file");
+  await press(page, "Yes, continue");
+  await press(page, "Confirm the reconciliation");
+  await page.getByText("Reconciled to 28 Apr").nth(1).waitFor();
+  t.diagnostic(`${used.clicks} clicks`);
+  assert.ok(used.clicks <= 20, `${used.clicks} clicks`);
+
+  // An earlier month moves the opening balance back, but only once that is confirmed.
+  await upload(page, "Bank", statement(2, 80, donors.slice(0, 2)));
+  await page.getByLabel("Change the opening balance of Bank to 80.00 GBP").uncheck();
+  await openWaiting(page);
+  await answerAll(page);
+  await node.json("book", "post", "Relief", "5", "--type", "opening", "--to", "Savings", "--ref", "again");
+  await page.goto(node.ready.web);
+  await page.getByText("Savings has 2 opening balances").waitFor();
+  await looked(page, "home-warnings");
+  await choose(page, "See what needs a look");
+  await page.getByRole("heading", { name: "Savings has more than one opening balance" }).waitFor();
+  await looked(page, "opening-to-do");
+  await node.json("book", "correct", "Relief", "again");
+  await press(page, "Confirm the opening balance");
+  await page.getByText("There is nothing to do.").waitFor();
+  await page.goto(book);
+  await page.getByRole("link", { name: "Bank 282.00" }).waitFor();
 });

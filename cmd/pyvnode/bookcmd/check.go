@@ -3,7 +3,6 @@ package bookcmd
 import (
 	"context"
 	"io"
-	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -22,7 +21,7 @@ type checkedBook struct {
 }
 
 func newBookCheckCmd(a *cli.App) *cobra.Command {
-	return newBookQuestion(a, &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "check BOOK",
 		Short: "Find problems in a book",
 		Long: `Lists the days on which an account or fund was short, breaches of fund terms, bank balances that differ
@@ -30,25 +29,35 @@ or have changed, entries that have not cleared in time, payments that depend on 
 payments just below the approval limit, overdue payouts, payments and budgets not covered by their motions, and any
 takeover of the book.
 
-On the treasurer's node, it also names each account's first imported closing balance that the book does not reach.
-"pyvnode book inbox --lines" checks those balances again.`,
+It also finds accounts with two opening balances. On the treasurer's node, it lists waiting statement lines, entries
+that may be booked twice, and imported closing balances that the book does not reach. Reports show the same warnings.`,
 		Example: `  pyvnode book check "Relief fund"`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
-	}, func(ctx context.Context, b books.Books, args []string, p problem.Progress) (checkedBook, error) {
-		c, err := b.Check(ctx, books.BookQuestion{Book: args[0]}, p)
+	}
+	return newBookQuestion(a, cmd, func(ctx context.Context, b books.Books, args []string, p problem.Progress) (checkedBook, error) {
+		c, err := checkerFor(a, cmd, b).ReviewAll(ctx, books.BookQuestion{Book: args[0]}, p)
 		if err != nil {
 			return checkedBook{}, err
 		}
-		gaps, _, err := readBacklog(ctx, a, b, args[0])
-		return checkedBook{c, gaps, []string{"whether the stored ledger is intact: audit it", cli.UncheckedCopies}}, err
-	}, func(w io.Writer, c checkedBook) error {
-		rows := cli.BookCheckRows(c.BookCheck)
-		for _, gap := range c.Gaps {
-			rows = slices.DeleteFunc(rows, func(row [2]string) bool { return row[1] == "nothing needs attention" })
-			rows = append(rows, [2]string{"statement", "when last checked, " + gap.String()})
+		notChecked := []string{"whether the stored ledger is intact: audit it", cli.UncheckedCopies}
+		if c.Unchecked {
+			notChecked = append(notChecked, uncheckedStatements)
 		}
-		return terminal.Pairs(w, append(rows, cli.NotCheckedRows(c.NotChecked)...)...)
+		return checkedBook{c.BookCheck, c.Backlog.Gaps, notChecked}, nil
+	}, func(w io.Writer, c checkedBook) error {
+		return terminal.Pairs(w, append(cli.BookCheckRows(c.BookCheck), cli.NotCheckedRows(c.NotChecked)...)...)
 	})
+}
+
+const uncheckedStatements = treasury.UncheckedStatements + `: run "pyvnode book inbox BOOK --lines" once`
+
+// checkerFor returns the source of a command's warnings. The node's statements say nothing about a ledger
+// that is read with --in.
+func checkerFor(a *cli.App, cmd *cobra.Command, b books.Books) treasury.Checker {
+	if cmd.Flags().Changed("in") || a.Config.DataError() != nil {
+		return treasury.Checker{Books: b}
+	}
+	return treasury.Checker{Books: b, Dir: a.Config.Data()}
 }
 
 // newBookQuestion builds a command that runs a query on books and prints the result.

@@ -51,7 +51,7 @@ To let outsiders verify the data, give them the output of "pyvnode export --raw"
 						return operations.ExportNamedBook.Each(ctx, a.Caller().Showing(p), t, q, each)
 					}
 				}
-				warnings, err := books.Warnings(cmd.Context(), t.Books, q.BookQuestion, nil)
+				warnings, err := checkerFor(a, cmd, t.Books).Warnings(cmd.Context(), q.BookQuestion, q.Period)
 				if err != nil {
 					return err
 				}

@@ -60,6 +60,9 @@ payment from two, the inbox asks. Rerunning the command resumes an interrupted i
 If the file has balances, its lines must add up to them. Otherwise nothing is booked, and the first mismatch is
 reported. Pending and failed lines are skipped.
 
+An account's earliest statement shows what its opening balance should be. --opening confirms that: it adds the opening
+balance, or corrects the one that the account has. It never adds a second, and never changes a closed period.
+
 Amounts, signs and dates are inferred from the file's format, balances and headings, or from a profile such as Stripe or
 PayPal. If the file is ambiguous, nothing is booked: the command shows one line and the flags for each interpretation.
 The flags that you choose are saved for the account. Put your own profiles in
@@ -117,6 +120,7 @@ The flags that you choose are saved for the account. Put your own profiles in
 	flags.StringArrayVar(&s.Fees, "fee", nil, "words that mark the bank's own fees, if they are not detected; repeat for more")
 	flags.StringArrayVar(&s.own, "transfer", nil, "words that mark money to or from another account of yours, as WORDS=ACCOUNT; repeat for more")
 	flags.BoolVar(&s.Importing.Review, "review", false, "assume nothing: lines without a rule or an exact match wait in the inbox")
+	flags.BoolVar(&s.Opening, "opening", false, "if this is the account's earliest statement, take the opening balance from it, or move that back")
 	flags.BoolVar(&s.Alike, "alike", false, "also book lines that seem to be in the book already")
 	flags.BoolVar(&s.reverse, "reverse", false, "undo this file's import: reverse its lines, and remove its waiting lines and rules")
 	flags.BoolVar(&s.DryRun, "dry-run", false, "write nothing; show how each line would be booked")

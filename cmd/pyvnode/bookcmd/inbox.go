@@ -18,7 +18,7 @@ import (
 
 func newBookInboxCmd(a *cli.App) *cobra.Command {
 	var waiting waitingFlags
-	cmd := newBookList(a, &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "inbox BOOK",
 		Short: "List or book waiting bank statement lines, payments and gifts",
 		Long: `Lists incoming payments from other books, and gifts recorded by PyvServer clients. They affect no
@@ -28,17 +28,19 @@ With --lines or the vault's key, it lists the waiting lines of bank statements i
 group with --accept. To see the bank's text, or to answer or split single lines, write a plan with --output, edit it,
 and book it with --plan. Lines that a rule or an exact match now decides are booked with any answer.
 
-The list also has entries that may be booked twice, and each account's first imported balance that the book does not reach.`,
+The list also has entries that may be booked twice, imported balances that the book does not reach, and opening
+balances to add or move. --accept confirms those too.`,
 		Example: `  pyvnode book inbox "Relief fund"
   pyvnode book inbox "Relief fund" --lines
   pyvnode book inbox "Relief fund" --accept 5d41402a --fund Zakat --always '*zakat*'`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
-	}, func(ctx context.Context, b books.Books, args []string, p problem.Progress) ([]books.BookIncoming, error) {
-		_, warnings, err := readBacklog(ctx, a, b, args[0])
+	}
+	cmd = newBookList(a, cmd, func(ctx context.Context, b books.Books, args []string, p problem.Progress) ([]books.BookIncoming, error) {
+		checked, err := checkerFor(a, cmd, b).Review(ctx, books.BookQuestion{Book: args[0]}, books.Days{})
 		if err != nil {
 			return nil, err
 		}
-		for _, text := range warnings {
+		for _, text := range checked.Statements {
 			a.WarnBesideFile([]string{text + "; see --lines"})
 		}
 		return b.Inbox(ctx, books.BookQuestion{Book: args[0]}, p)

@@ -55,7 +55,7 @@ func newBookReport[Out cli.Report](a *cli.App, cmd *cobra.Command, ask func(cont
 		return a.WithBooks(cmd.Context(), s, func(b books.Books) error {
 			p := a.ShowProgress()
 			defer p.Stop()
-			out, err := ask(cmd.Context(), books.WithWarnings(b), args, p.Show)
+			out, err := ask(cmd.Context(), checkerFor(a, cmd, b), args, p.Show)
 			p.Stop()
 			if err != nil {
 				return err

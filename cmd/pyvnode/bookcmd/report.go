@@ -49,7 +49,9 @@ the period.
 	named := func(args []string) bool { return args[1] == books.OwedReport }
 	return newBookNaming(a, cmd, named, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (*books.BookReport, error) {
 		q.Book, q.Kind = args[0], args[1]
-		t.Books = treasury.WithBacklog(books.WithWarnings(t.Books), a.Config.Data())
+		checker := checkerFor(a, cmd, t.Books)
+		checker.OnUnchecked = func() { a.Talk("Not checked: %s.", uncheckedStatements) }
+		t.Books = checker
 		if named(args) {
 			return operations.ReadBookNames(ctx, a.Caller(), t, q.Book, q.Kind, func() (*books.BookReport, error) {
 				return t.Owed(ctx, q, p)

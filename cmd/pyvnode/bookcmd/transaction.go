@@ -133,7 +133,7 @@ func actInBook(a *cli.App, cmd *cobra.Command, w *bookFlags, act books.BookAct) 
 	}
 	if private == nil {
 		return actInBooks(ctx, a, w, func(b books.Books, p problem.Progress) (*books.BookActed, error) {
-			return operations.ActInBook.Run(ctx, a.Caller().Showing(p), treasury.WithBacklog(b, a.Config.Data()), act)
+			return operations.ActInBook.Run(ctx, a.Caller().Showing(p), checkerFor(a, cmd, b), act)
 		})
 	}
 	if err := a.Config.DataError(); err != nil {

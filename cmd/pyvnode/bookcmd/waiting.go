@@ -145,6 +145,14 @@ func printInbox(w io.Writer, inbox *treasury.Inbox, first ...[2]string) error {
 		first = append(first, [2]string{"balance", gap.String()})
 	}
 	err := terminal.Pairs(w, first...)
+	for _, o := range inbox.Openings {
+		pairs := [][2]string{{"group", o.ID}, {"opening", treasury.DescribeOpening(o)}}
+		if o.Obstacle == "" {
+			pairs = append(pairs, [2]string{"suggestion", "--accept sets this opening balance, in the fund " + o.Fund})
+		}
+		_, failed := fmt.Fprintln(w)
+		err = errors.Join(err, failed, terminal.Pairs(w, pairs...))
+	}
 	for _, e := range inbox.Doubled {
 		_, failed := fmt.Fprintln(w)
 		err = errors.Join(err, failed, terminal.Pairs(w,
@@ -169,17 +177,4 @@ func printInbox(w io.Writer, inbox *treasury.Inbox, first ...[2]string) error {
 		err = errors.Join(err, failed, terminal.Pairs(w, pairs...))
 	}
 	return err
-}
-
-// readBacklog returns what this node last found in a book's statements, without the vault's key.
-func readBacklog(ctx context.Context, a *cli.App, b books.Books, name string) (gaps []treasury.BalanceGap, warnings []string, err error) {
-	if a.Config.DataError() != nil || !vault.Exists(a.Config.Data()) {
-		return nil, nil, nil
-	}
-	balance, err := b.Balance(ctx, books.BookQuestion{Book: name}, nil)
-	if err != nil {
-		return nil, nil, err
-	}
-	backlog, _ := treasury.ReadBacklog(a.Config.Data(), balance) // the warnings report a failure
-	return backlog.OpenGaps(balance), treasury.BacklogWarnings(a.Config.Data(), balance, ""), nil
 }

@@ -14,6 +14,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/needtest"
 	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/core/records"
 )
 
@@ -71,7 +72,7 @@ func TestDemoCharity_Long(t *testing.T) {
 	t.Run("comparison with hledger", func(t *testing.T) { needtest.Program(t, "hledger") })
 	breaks := map[string]string{"pledge": "4", "overdraft": "6", "approval": "9", "stranger": "11", "fork": "13", "outsider": "16"}
 	d := bookDemo{"demo-charity", "charity.entries", "trace.json", breaks, func(b books.Books) (any, error) {
-		return books.WithWarnings(b).Trace(t.Context(), books.TraceQuestion{BookQuestion: books.BookQuestion{Book: "Relief"}, Ref: "A17"}, nil)
+		return treasury.Checker{Books: b}.Trace(t.Context(), books.TraceQuestion{BookQuestion: books.BookQuestion{Book: "Relief"}, Ref: "A17"}, nil)
 	}}
 	if events, linked := d.run(t); events < 35 || linked < events/2 {
 		t.Errorf("only %d events, %d of them named by others", events, linked)

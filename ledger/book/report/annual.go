@@ -12,6 +12,9 @@ type Item struct {
 	Category      string // for Paid
 }
 
+// FeeCategory is the category under which a [Year] lists the fees that have none.
+const FeeCategory = "Bank charges"
+
 // Year holds a period's accounts on an accrual basis. Opened and Closed are the balances of the
 // holding and debt accounts. Received is all income. Spending is negative, so for each fund and
 // asset the other items add up to those of Closed.
@@ -46,6 +49,9 @@ func (t *datedTransaction) item(v *book.Book, fund, contra record.ContentID) Ite
 	at := Item{Way: wayOf(t.of.Type, v.Account(contra).Class), Fund: fund, Account: contra}
 	if at.Way == Paid {
 		at.Category = t.category(v)
+	}
+	if at.Way == Paid && at.Category == "" && t.of.Type == book.Fee {
+		at.Category = FeeCategory
 	}
 	return at
 }

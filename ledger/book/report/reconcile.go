@@ -103,6 +103,7 @@ func (r *Review) compareEntries(assertion int) {
 	a := &r.Reconciliations[assertion]
 	var balanceThen int64
 	var added, removed []Posting
+	start := a.Date // of the movements that it covered
 
 	for _, p := range r.postings[a.Account] {
 		existed := p.Transaction < a.before && (!p.Reversed() || p.reversedBy >= a.before)
@@ -110,6 +111,9 @@ func (r *Review) compareEntries(assertion int) {
 		now := !p.Reversed() && clearedBy(p.Cleared, a.Date)
 		if then {
 			balanceThen += p.Units
+		}
+		if then && !r.isOpening(p) {
+			start = min(start, p.Day)
 		}
 
 		switch {
@@ -130,10 +134,23 @@ func (r *Review) compareEntries(assertion int) {
 	added, removed = cancelPairs(added, removed, func(p Posting) int { return r.Original(p.Transaction) })
 	added, removed = cancelPairs(added, removed, func(p Posting) int { return int(p.Cleared) })
 	changes := append(removed, added...)
+	if a.Difference == 0 && r.extendsBackwards(added, removed, start) {
+		return
+	}
 	for _, p := range changes[:min(len(changes), maxListed)] {
 		a.State = Changed
 		a.ChangedBy = append(a.ChangedBy, p.Transaction)
 	}
+}
+
+func (r *Review) isOpening(p Posting) bool { return r.v.Body(p.Transaction).Type == book.Opening }
+
+// extendsBackwards reports whether the only change is that an opening balance was replaced by the
+// movements before start. The dates on two successive statements can overlap by some days.
+func (r *Review) extendsBackwards(added, removed []Posting, start book.Date) bool {
+	return slices.ContainsFunc(slices.Concat(added, removed), r.isOpening) &&
+		!slices.ContainsFunc(removed, func(p Posting) bool { return !r.isOpening(p) }) &&
+		!slices.ContainsFunc(added, func(p Posting) bool { return p.Day.Sub(start) > depositDays })
 }
 
 // clearedBefore returns the clearing date that a posting had when an assertion was written.

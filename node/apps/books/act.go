@@ -237,6 +237,7 @@ func (v *bookView) warn(plan *BookActed, body any) {
 		return
 	}
 	plan.Ref, plan.Warnings = t.Ref, append(plan.Warnings, v.privacyWarnings(t)...)
+	plan.Warnings = append(plan.Warnings, v.openingWarnings(t)...)
 	if t.Date > book.DateOf(time.Now()) {
 		plan.Warnings = append(plan.Warnings, fmt.Sprintf("%s is in the future", v.words.Day(t.Date)))
 	}

@@ -95,7 +95,7 @@ func (v *bookView) restrictedChange(t *book.Posted) string {
 }
 
 // addChecks puts the findings of a book's check into the words of an annual report.
-func (r *BookReport) addChecks(c *BookCheck, accounts []BookAccount) {
+func (r *BookReport) addChecks(c *BookCheck, accounts []usedAccount) {
 	a := r.Annual
 	minor := a.Concerns
 	a.Concerns = nil
@@ -127,7 +127,7 @@ func (r *BookReport) checkStatements(c *BookCheck) {
 		switch day := inEnglish().Day(a.Date); {
 		case !a.Unexplained() || a.Date > r.Until:
 		case a.ChangedBy != nil:
-			addSentence(concerns, "%s has changed since it was reconciled to %s: see %s", a.Account, day, listRefs(*a.ChangedBy))
+			addSentence(concerns, "%s has changed since it was reconciled to %s: see %s", a.Account, day, listRefs(*a.ChangedBy)+c.details(*a.ChangedBy...))
 		default:
 			addSentence(concerns, "%s does not agree with its statement of %s: it is off by %s %s",
 				a.Account, day, inEnglish().Amount(strings.TrimPrefix(a.Difference, "-")), a.Asset.Name())
@@ -141,12 +141,12 @@ func (r *BookReport) checkStatements(c *BookCheck) {
 }
 
 // checkYearEnd says which accounts are reconciled to the end of the year.
-func (r *BookReport) checkYearEnd(c *BookCheck, accounts []BookAccount) {
+func (r *BookReport) checkYearEnd(c *BookCheck, accounts []usedAccount) {
 	a := r.Annual
 	for i := range accounts {
 		account := &accounts[i]
 		var nearest BookAssertion // the first on or after the year's last day, or else the latest
-		for _, one := range ReconciliationsOf(c, account) {
+		for _, one := range ReconciliationsOf(c, &account.BookAccount) {
 			if nearest.Date == 0 || one.Date >= r.Until {
 				nearest = one
 			}
@@ -155,6 +155,8 @@ func (r *BookReport) checkYearEnd(c *BookCheck, accounts []BookAccount) {
 		switch day := inEnglish().Day(nearest.Date); {
 		case nearest.Date == 0:
 			addSentence(&a.Concerns, "%s has not been reconciled with a statement", account.Label)
+		case nearest.Date < r.Until && !nearest.Unexplained() && account.isQuiet(nearest.Date, r.Until):
+			addSentence(&a.Passed, "%s agrees with its statement of %s, and has no later entries in the year", account.Label, day)
 		case nearest.Date < r.Until:
 			addSentence(&a.Concerns, "%s was last compared with a statement on %s, before the year end", account.Label, day)
 		case !nearest.Unexplained():
@@ -183,7 +185,7 @@ func (r *BookReport) checkShortfalls(c *BookCheck) {
 	a := r.Annual
 	found := map[string]bool{}
 	for _, s := range c.Shortfalls {
-		switch text := Sentence(describeShortfall(inEnglish(), &s)); {
+		switch text := Sentence(describeShortfall(inEnglish(), &s) + c.details(s.CoveredBy)); {
 		case s.Since > r.Until || s.Until != 0 && s.Until < r.Since:
 		case s.Verified:
 			a.Notes = append(a.Notes, text)
@@ -208,23 +210,40 @@ func (r *BookReport) checkShortfalls(c *BookCheck) {
 	}
 }
 
+// usedAccount is a holding account in an annual report.
+type usedAccount struct {
+	BookAccount
+	lastCleared book.Date // the date of the newest entry that cleared within the year
+}
+
+// isQuiet reports whether a statement can stand for the end of the year. A file's balance has the date
+// of its last line, which is often some days earlier.
+func (a *usedAccount) isQuiet(statement, yearEnd book.Date) bool {
+	const maxQuietDays = 14
+	return a.lastCleared <= statement && yearEnd.Sub(statement) <= maxQuietDays
+}
+
 // accountsUsed returns the holding accounts that had entries in a period, or money at its end.
-func (v *bookView) accountsUsed(d Days) (all []BookAccount) {
+func (v *bookView) accountsUsed(d Days) (all []usedAccount) {
 	isHolding := func(id record.ContentID) bool { return v.Account(id).Class == book.Holding }
 	for id, postings := range v.clearing().Postings(isHolding) {
 		var balance int64
+		var lastCleared book.Date
 		active := false
 		for _, p := range postings {
 			if !p.Reversed() && p.Day <= d.Until {
 				balance += p.Units
 				active = active || p.Day >= d.Since
 			}
+			if !p.Reversed() && p.Cleared <= d.Until {
+				lastCleared = max(lastCleared, min(p.Cleared, p.Day))
+			}
 		}
 		if balance != 0 || active && !v.Retired(id) {
-			all = append(all, BookAccount{Label: v.Label(id), Asset: v.asset(id)})
+			all = append(all, usedAccount{BookAccount{Label: v.Label(id), Asset: v.asset(id)}, lastCleared})
 		}
 	}
-	slices.SortFunc(all, func(a, b BookAccount) int {
+	slices.SortFunc(all, func(a, b usedAccount) int {
 		return cmp.Or(compareLabels(a.Label, b.Label), cmp.Compare(a.Asset, b.Asset))
 	})
 	return all

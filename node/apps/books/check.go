@@ -25,6 +25,14 @@ type BookCheck struct {
 
 	Shortfalls []Shortfall      `json:"shortfalls,omitempty"` // by date
 	Stale      []UnclearedEntry `json:"stale,omitempty"`      // entries that should have cleared by now
+
+	RepeatedOpenings []RepeatedOpening `json:"repeated_openings,omitempty"`
+	// Entries has the date, amount and public text of the entries that findings name, by reference.
+	Entries map[string]string `json:"entries,omitempty"`
+	// Statements has the findings about imported bank statements. Only the treasurer's node knows them.
+	Statements []string `json:"statements,omitempty"`
+	// Warnings has all findings as text, in the answers of "book check" and the HTTP API.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // BookBreach is an overdraft or a violation of a fund's terms.

@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/text/paper"
 )
 
 // partyNamed parses a peer ID or a party name.
@@ -327,7 +328,7 @@ func readDate(text string) (book.Date, error) {
 
 // readAmount parses an amount of an asset and reports failure as a usage error.
 func readAmount(a book.Asset, text string) (int64, error) {
-	units, err := a.Units(text)
+	units, err := a.Units(paper.WithoutSymbol(text, a.Name()))
 	if err != nil {
 		return 0, problem.Refuse(problem.ClassUsage, "bad-amount", "", "%v", err)
 	}

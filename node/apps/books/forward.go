@@ -372,7 +372,7 @@ func (r *remainder) entries() (all []BookAct) {
 	i := 0
 	for some := range slices.Chunk(parts, book.MaxMoves) {
 		if ref := book.OpeningRef(i); !r.refs[ref] {
-			all = append(all, BookAct{Post: &NewTransaction{Type: string(book.Opening), Ref: ref, Date: date.String(), Purpose: "brought forward", Parts: some}})
+			all = append(all, BookAct{Post: &NewTransaction{Type: string(book.Opening), Ref: ref, Date: date.String(), Purpose: forwardPurpose, Parts: some}})
 		}
 		i++
 	}

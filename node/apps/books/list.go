@@ -131,10 +131,13 @@ func (k *Local) Check(ctx context.Context, q BookQuestion, p problem.Progress) (
 	return k.check(ctx, q, true, p)
 }
 
-// QuickCheck is like [Local.Check], but omits Off and Explained of the assertions. Those take another
+// QuickCheck is like [Reader.Check], but may omit Off and Explained of the assertions. Those take another
 // pass over the book, and [BookAssertion.Unexplained] does not need them.
-func QuickCheck(ctx context.Context, k *Local, q BookQuestion) (*BookCheck, error) {
-	return k.check(ctx, q, false, nil)
+func QuickCheck(ctx context.Context, r Reader, q BookQuestion) (*BookCheck, error) {
+	if k, ok := r.(*Local); ok {
+		return k.check(ctx, q, false, nil)
+	}
+	return r.Check(ctx, q, nil)
 }
 
 func (k *Local) check(ctx context.Context, q BookQuestion, asLogged bool, p problem.Progress) (out *BookCheck, err error) {
@@ -157,6 +160,7 @@ func (k *Local) check(ctx context.Context, q BookQuestion, asLogged bool, p prob
 			v.compareAsLogged(out.Assertions)
 		}
 		out.Shortfalls = v.shortfalls(review)
+		out.RepeatedOpenings = v.repeatedOpenings()
 		out.Stale = v.staleEntries(review, book.DateOf(time.Now()))
 
 		for _, a := range v.Accepted() {
@@ -194,7 +198,10 @@ func (k *Local) check(ctx context.Context, q BookQuestion, asLogged bool, p prob
 	if err != nil {
 		return nil, err
 	}
-	return out, k.checkMotions(ctx, out, uses, p)
+	if err := k.checkMotions(ctx, out, uses, p); err != nil {
+		return out, err
+	}
+	return out, k.describeEntries(ctx, q, out)
 }
 
 // UnbookedGifts totals the gifts in one currency that original-protocol clients recorded and that

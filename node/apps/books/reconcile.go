@@ -189,14 +189,16 @@ func (a BookAssertion) Describe() string {
 	return text + "agrees"
 }
 
+// maxRefsListed is the number of entries that a finding names.
+const maxRefsListed = 5
+
 // listRefs names the first few of some entries.
 func listRefs(refs []string) string {
-	const most = 5
 	switch {
 	case len(refs) == 1:
 		return "entry " + refs[0]
-	case len(refs) > most:
-		return "entries " + strings.Join(refs[:most], ", ") + " and others"
+	case len(refs) > maxRefsListed:
+		return "entries " + strings.Join(refs[:maxRefsListed], ", ") + " and others"
 	}
 	return "entries " + strings.Join(refs, ", ")
 }

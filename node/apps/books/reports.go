@@ -168,7 +168,7 @@ func (k *Local) Report(ctx context.Context, q ReportQuestion, p problem.Progress
 		return nil, err
 	}
 
-	var used []BookAccount
+	var used []usedAccount
 	err = k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		if days, err = v.reportDays(&q, days); err != nil {
 			return err

@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/text/paper"
 )
 
 // Setup describes a new book with the usual accounts and a general fund.
@@ -66,7 +67,7 @@ func ParseCurrency(text string) (book.Asset, error) {
 // OpeningEntry validates the opening balance, and returns its transaction, or nil if there is none.
 func (s *Setup) OpeningEntry(asset book.Asset) (*NewTransaction, error) {
 	amount, overdrawn := strings.CutPrefix(strings.TrimSpace(s.Opening), "-")
-	if strings.Trim(amount, "0.,") == "" {
+	if strings.Trim(paper.WithoutSymbol(amount, asset.Name()), "0.,") == "" {
 		return nil, nil
 	}
 	t := &NewTransaction{Type: string(book.Opening), From: OpeningAccount, To: BankAccount, Date: s.Date}

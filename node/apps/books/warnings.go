@@ -1,20 +1,32 @@
 package books
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
-
-	"pyvnode/node/base/problem"
-	"pyvnode/node/base/problem/ignored"
 )
 
 // Findings returns the reasons to doubt a book, as pairs of label and text, with the alarms first.
 // Everything that shows or verifies a book takes its warnings from here.
 func (c *BookCheck) Findings() (all [][2]string) {
-	add := func(label, format string, args ...any) {
-		all = append(all, [2]string{label, fmt.Sprintf(format, args...)})
+	for _, f := range c.findings() {
+		all = append(all, [2]string{f.label, f.text + c.details(f.refs...)})
+	}
+	return all
+}
+
+// finding is one reason to doubt a book.
+type finding struct {
+	label, text string
+	refs        []string // the entries that it names
+}
+
+func (c *BookCheck) findings() (all []finding) {
+	add := func(label, format string, args ...any) *finding {
+		all = append(all, finding{label: label, text: fmt.Sprintf(format, args...)})
+		return &all[len(all)-1]
 	}
 	for _, origin := range c.Frozen {
 		add("ALARM", "there is evidence against %s, whose log is frozen", c.Parties.Of(origin))
@@ -28,9 +40,16 @@ func (c *BookCheck) Findings() (all [][2]string) {
 	for _, text := range c.Opening {
 		add("opening", "%s", text)
 	}
+	for _, o := range c.RepeatedOpenings {
+		add("opened twice", "%s has %d opening balances for %s, which are added together. Keep only one of %s",
+			o.Account, len(o.Refs), o.Fund, listRefs(o.Refs)).refs = o.Refs
+	}
+	for _, text := range c.Statements {
+		add("statement", "%s", text)
+	}
 	for _, a := range c.Assertions {
 		if a.Unexplained() {
-			add("asserted", "%s", a.Describe())
+			add("asserted", "%s", a.Describe()).refs = *cmp.Or(a.ChangedBy, new([]string))
 		}
 	}
 	for _, o := range c.Overdue {
@@ -38,17 +57,17 @@ func (c *BookCheck) Findings() (all [][2]string) {
 	}
 	for _, s := range c.Shortfalls {
 		if !s.Verified {
-			add("shortfall", "%s", s.Text)
+			add("shortfall", "%s", s.Text).refs = []string{s.CoveredBy}
 		}
 	}
 	for _, e := range c.Stale {
-		add("uncleared", "entry %s of %v, %s %s in %s, has still not cleared", e.Ref, e.Date, e.Amount, e.Asset.Name(), e.Account)
+		add("uncleared", "entry %s in %s has still not cleared", e.Ref, e.Account).refs = []string{e.Ref}
 	}
 	for _, b := range ReportedBreaches(c) {
-		add("breach", "%s", strings.TrimPrefix(b.Ref+": "+b.Text, ": "))
+		add("breach", "%s", strings.TrimPrefix(b.Ref+": "+b.Text, ": ")).refs = []string{b.Ref}
 	}
 	for _, ref := range c.Doubtful {
-		add("doubtful", "%s: the payment that it accepted was corrected since, or is disputed", ref)
+		add("doubtful", "%s: the payment that it accepted was corrected since, or is disputed", ref).refs = []string{ref}
 	}
 	for _, text := range c.NearLimit {
 		add("near limit", "%s", text)
@@ -61,71 +80,60 @@ func ReportedBreaches(c *BookCheck) []BookBreach {
 	return slices.DeleteFunc(slices.Clone(c.Breaches), func(b BookBreach) bool { return b.ByEntryOrder })
 }
 
-// maxWarnings is the number of findings that a report spells out.
-const maxWarnings = 10
-
-// Warnings returns the findings of a book's check, for a report. They cover the whole book, because
-// a fault in one period carries over into the balances of the next.
-func Warnings(ctx context.Context, r Reader, q BookQuestion, p problem.Progress) (warnings []string, err error) {
-	c, err := r.Check(ctx, q, p)
-	if err != nil {
-		return nil, err
+// details returns the descriptions of the first few of some entries in brackets, or "" if there are none.
+func (c *BookCheck) details(refs ...string) string {
+	var known []string
+	for _, ref := range refs[:min(len(refs), maxRefsListed)] {
+		if text := c.Entries[ref]; text != "" {
+			known = append(known, text)
+		}
 	}
-	all := c.Findings()
-	for _, finding := range all[:min(len(all), maxWarnings)] {
-		warnings = append(warnings, finding[0]+": "+finding[1])
+	if known == nil {
+		return ""
 	}
-	if more := len(all) - maxWarnings; more > 0 {
-		warnings = append(warnings, fmt.Sprintf("the check of the book lists %d more", more))
-	}
-	return warnings, nil
+	return " (" + strings.Join(known, "; ") + ")"
 }
 
-// WithWarnings returns books whose balances, statements, reports and traces have their [Warnings].
-// Use it for answers that are shown. Lookups go without, because a check reads the whole book.
-func WithWarnings(b Books) Books { return warnedBooks{b} }
-
-type warnedBooks struct{ Books }
-
-// Balance implements [Reader].
-func (b warnedBooks) Balance(ctx context.Context, q BookQuestion, p problem.Progress) (*BookBalance, error) {
-	out, err := b.Books.Balance(ctx, q, p)
-	if err == nil {
-		out.Warnings, err = Warnings(ctx, b, q, p)
+// describeEntries fills in [BookCheck.Entries].
+func (k *Local) describeEntries(ctx context.Context, q BookQuestion, c *BookCheck) error {
+	var refs []string
+	for _, f := range c.findings() {
+		refs = append(refs, f.refs...)
 	}
-	return out, err
+	refs = slices.DeleteFunc(refs, func(ref string) bool { return ref == "" })
+	if len(refs) == 0 {
+		return nil
+	}
+
+	c.Entries = map[string]string{}
+	return k.unjoinedIf(q.Unjoined).view(ctx, q.Book, nil, func(v *bookView) error {
+		for _, ref := range refs {
+			c.Entries[ref] = v.describeEntry(ref)
+		}
+		return nil
+	})
 }
 
-// Statement implements [Reader].
-func (b warnedBooks) Statement(ctx context.Context, q StatementQuestion, p problem.Progress) (*BookStatement, error) {
-	out, err := b.Books.Statement(ctx, q, p)
-	if err == nil {
-		out.Warnings, err = Warnings(ctx, b, q.BookQuestion, p)
+// describeEntry returns an entry's date, amount and public text, or "" if the book has no such entry.
+func (v *bookView) describeEntry(ref string) string {
+	i, ok := v.Find(ref)
+	if !ok {
+		return ""
 	}
-	return out, err
-}
-
-// Report implements [Reader].
-func (b warnedBooks) Report(ctx context.Context, q ReportQuestion, p problem.Progress) (*BookReport, error) {
-	out, err := b.Books.Report(ctx, q, p)
-	if err == nil {
-		out.Warnings, err = Warnings(ctx, b, q.BookQuestion, p)
-		effects := ignored.Effects{"by": q.Kind == BudgetReport, "currency": q.Kind != BudgetReport, "basis": q.Basis == out.Basis}
-		out.Warnings = append(out.Warnings, effects.Warnings(q)...)
+	t := v.Transaction(i)
+	moves := v.postings(&t)
+	if len(moves) == 0 {
+		return ""
 	}
-	return out, err
-}
 
-// Trace implements [Reader].
-func (b warnedBooks) Trace(ctx context.Context, q TraceQuestion, p problem.Progress) (*BookTrace, error) {
-	out, err := b.Books.Trace(ctx, q, p)
-	if err == nil {
-		out.Warnings, err = Warnings(ctx, b, q.BookQuestion, p)
+	asset := v.asset(moves[0].From)
+	var units int64
+	for _, m := range moves {
+		// The second move of a fund change passes the same money on.
+		if v.asset(m.From) == asset && m.From != moves[0].To {
+			units += m.Units
+		}
 	}
-	return out, err
-}
-
-// Search implements [Searcher].
-func (b warnedBooks) Search(ctx context.Context, q EntriesQuestion, p problem.Progress) (*BookEntries, error) {
-	return Search(ctx, b.Books, q, p)
+	text := cmp.Or(t.Purpose, t.Category, string(t.Type))
+	return fmt.Sprintf("%s, %s, %s", v.words.Day(cmp.Or(t.Happened, t.Date)), v.money(asset, units), text)
 }

@@ -11,6 +11,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/jsonlimit"
@@ -27,6 +28,8 @@ const (
 	// much of it, do not compress.
 	maxRatio, slack = 30, 64 << 20
 	maxManifest     = 256 << 20
+	maxFindings     = 10_000
+	maxFinding      = 8 << 10 // bytes
 )
 
 // Pack is an audit pack that is open for verification.
@@ -64,7 +67,8 @@ func Open(r io.ReaderAt, size int64) (*Pack, error) {
 	if err := jsonlimit.Unmarshal(raw, &p.manifest); err != nil {
 		return nil, invalid("%s is malformed: %v", manifestFile, err)
 	}
-	if p.Format != format {
+	isOdd := func(text string) bool { return len(text) > maxFinding || strings.ContainsFunc(text, unicode.IsControl) }
+	if p.Format != format || len(p.Statements) > maxFindings || slices.ContainsFunc(p.Statements, isOdd) {
 		return nil, invalid("%s is malformed", manifestFile)
 	}
 	if p.Version != networkVersion && p.Version != chainVersion {
@@ -175,6 +179,9 @@ func (p *Pack) Verify(ctx context.Context, b books.Reader, progress problem.Prog
 		return nil, err
 	}
 	v.out.NotChecked = []string{"whether there are newer entries, and whether the receipts are genuine"}
+	if v.out.Check.Statements = p.Statements; len(p.Statements) > 0 {
+		v.out.NotChecked = append(v.out.NotChecked, "the findings about bank statements, which are as the treasurer's node reported them")
+	}
 	v.out.StableID = books.StableIDOf(balance, balance.ID).First()
 	oldest, err := b.Balance(ctx, books.BookQuestion{Book: v.out.StableID.String(), Unjoined: true}, progress)
 	if err != nil {

@@ -4,7 +4,8 @@
 // This package is internal to pyvnode, and can change with every release.
 //
 // docs/design/formats.md describes the format. Everything in a pack is either signed, or recomputed from
-// what is signed, so verifying it needs no trust in the treasurer who made it.
+// what is signed, so verifying it needs no trust in the treasurer who made it. The only exception is
+// the list of findings about bank statements, which can only add warnings.
 package auditpack
 
 import (
@@ -49,6 +50,8 @@ type manifest struct {
 	Book    record.ContentID `json:"book"`
 	books.Period
 	Proofs []proof `json:"proofs"`
+	// Statements has the findings about bank statements, as the treasurer's node reported them. Nothing proves them.
+	Statements []string `json:"statements,omitempty"`
 }
 
 // proof opens one commitment of an entry.
@@ -111,6 +114,9 @@ func Write(ctx context.Context, to io.Writer, t *treasury.Treasury, r *records.R
 	}
 	w := &writer{Treasury: t, manifest: manifest{Format: format, Version: version, Book: before.ID, Period: of, Proofs: []proof{}},
 		zip: zip.NewWriter(to), details: map[string]books.PrivateDetails{}, files: map[ledger.Hash]string{}}
+	if err := w.addFindings(ctx, q, p); err != nil {
+		return err
+	}
 	if err := w.transactions(ctx, t.Books, p, w.addEntry); err != nil {
 		return err
 	}
@@ -137,6 +143,23 @@ func Write(ctx context.Context, to io.Writer, t *treasury.Treasury, r *records.R
 		return problem.Refuse(problem.ClassFailure, "changed", "try again", "the book changed while the audit pack was made")
 	}
 	return w.zip.Close()
+}
+
+// addFindings adds the findings that a verifier cannot recompute from the ledger.
+func (w *writer) addFindings(ctx context.Context, q books.BookQuestion, p problem.Progress) error {
+	days, err := w.Days()
+	if err != nil || w.Vault == nil {
+		return err
+	}
+	if _, _, err := treasury.CheckStatements(ctx, w.Treasury, q, p); err != nil {
+		return err
+	}
+	checked, err := treasury.Checker{Books: w.Books, Dir: w.Vault.DataDir()}.Review(ctx, q, days)
+	if err != nil {
+		return err
+	}
+	w.manifest.Statements = checked.Statements
+	return nil
 }
 
 func (w *writer) add(name string, method uint16, write func(io.Writer) error) error {

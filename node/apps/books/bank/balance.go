@@ -5,8 +5,10 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unicode"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/base/text/sheet"
 )
 
 // entry is a row's effect on the account under one reading, with the running balance that the file
@@ -19,6 +21,7 @@ type entry struct {
 	gap        bool  // its amount is unknown
 	balance    int64
 	hasBalance bool
+	later      bool // the balance is from a day after the last row
 }
 
 // withDates returns the entries that are not mere balances.
@@ -135,10 +138,15 @@ func findContradiction(opening *entry, entries []entry, closing *entry, ordered 
 	return at
 }
 
-// Held is an account's balance at the end of a day.
+// Held is an account's balance after all lines of a file.
 type Held struct {
-	Date  book.Date
+	Date  book.Date // of the newest line
 	Units int64
+	// Pending has the sorted numbers of the rows after the last balance that the file states. Units includes
+	// their amounts, but the bank may still drop them.
+	Pending []int
+	// Later means that the balance is from a later day, so it may include movements that the file lacks.
+	Later bool
 }
 
 // heldAtEnd returns the balance after the newest line, or nil if the file does not give it.
@@ -152,13 +160,18 @@ func heldAtEnd(opening *entry, entries []entry, closing *entry) *Held {
 	first, last := entries[0], backwards[0]
 	first.Date, last.Date = dated[0].Date, dated[len(dated)-1].Date
 	switch {
-	case first.Date > last.Date, first.Date == last.Date && firstMismatch(entries) != 0:
+	case firstMismatch(entries) == 0 && firstMismatch(backwards) != 0: // a late payment can be last, with an early date
+	case first.Date > last.Date, firstMismatch(entries) != 0:
 		entries = backwards
 	case first.Date == last.Date && opening == nil && closing == nil && first.hasBalance && first.balance != last.balance && firstMismatch(backwards) == 0:
 		return nil // either end could be the newest
 	}
-	at := &Held{Date: max(first.Date, last.Date)}
+	at := new(Held)
+	for _, e := range dated {
+		at.Date = max(at.Date, e.Date)
+	}
 	if closing != nil {
+		at.Later = closing.later && opening == nil
 		at.Units = closing.balance
 		return at
 	}
@@ -169,15 +182,21 @@ func heldAtEnd(opening *entry, entries []entry, closing *entry) *Held {
 		return nil
 	}
 	known := false
+	running := false // the rows have balances of their own
 	for i := range entries {
 		e := &entries[i]
 		if at.Units += e.Units; e.hasBalance {
 			at.Units, known = e.balance, e.late == 0
+			running = running || e.Date != 0
+			at.Pending = nil
+		} else if running {
+			at.Pending = append(at.Pending, e.Line)
 		}
 	}
 	if !known {
 		return nil
 	}
+	slices.Sort(at.Pending)
 	return at
 }
 
@@ -185,6 +204,35 @@ const (
 	opens = iota + 1
 	closes
 )
+
+// asOfLabels introduce the balance of a given day. That is often the day of the download.
+const asOfLabels = "kontostand am,kontostand vom,solde au,saldo per,saldo al,balance at,balance on,balance as of"
+
+var asOfWords = onceKeys(asOfLabels)
+
+// isAsOfLater reports whether a label such as "Balance as of 30/11/2026" names a day after last.
+// If the label has no date, that of its row counts.
+func (r *parser) isAsOfLater(label string, rowDate, last book.Date) bool {
+	if !asOfWords()[word(undated(label))] {
+		return false
+	}
+	d, bad := readDate(strings.TrimFunc(label, func(c rune) bool { return !unicode.IsDigit(c) }))
+	if bad != "" {
+		return rowDate > last
+	}
+	isLater := func(order sheet.DateOrder) bool { return book.DateOf(d.In(order).Time()) > last }
+	return isLater(r.Dates) || r.Dates == sheet.Told && isLater(sheet.MonthFirst)
+}
+
+// lastMovement returns the date of the newest row that moved money.
+func lastMovement(rows []row) (last book.Date) {
+	for i := range rows {
+		if of := &rows[i]; of.isMoving() && of.label == "" && of.hasAmount() {
+			last = max(last, of.date)
+		}
+	}
+	return last
+}
 
 // heldWords maps the phrases with which banks label opening and closing balances to opens or
 // closes.
@@ -195,7 +243,7 @@ var heldWords = sync.OnceValue(func() map[string]int {
 		all[text] = opens
 	}
 	for text := range keys("closing balance,ending balance as of,balance carried forward,carried forward,ending balance,balance at end of period,new balance,endsaldo,neuer saldo,neuer kontostand,nouveau solde,solde final,eindsaldo,nieuw saldo,saldo final,saldo finale,saldo końcowe," +
-		"likutis pabaigai,beigu atlikums,lõppsaldo,kontostand am,kontostand vom,solde au,saldo per,saldo al,balance at,balance on,balance as of") {
+		"likutis pabaigai,beigu atlikums,lõppsaldo," + asOfLabels) {
 		all[text] = closes
 	}
 	return all
@@ -232,6 +280,7 @@ func (r *parser) above(line int, cells []string) {
 			r.parts[0].opening = &rawBalance{line, value}
 		case closes:
 			r.parts[0].closing = &rawBalance{line, value}
+			r.parts[0].closingLabel = text
 		}
 	}
 }

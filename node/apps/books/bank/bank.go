@@ -107,6 +107,8 @@ type Statement struct {
 	// Warnings lists what was assumed, and the options that settle it.
 	Warnings []string
 	CardSign string // the next [Mapping.Assumed]
+	// Turned means that only [Mapping.Out] says that amounts without a minus went out.
+	Turned bool
 }
 
 // parser holds the state of parsing one file.
@@ -159,6 +161,7 @@ func Read(in io.Reader, asset book.Asset, m Mapping) (*Statement, error) {
 	}
 	r.joinContinuations()
 	r.collect(how)
+	r.Turned = r.isTurnedByAnswer(how)
 	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return a.Line - b.Line })
 	result := r.Statement // a copy, so that the rows can be freed
 	result.order()

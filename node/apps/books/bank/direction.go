@@ -149,6 +149,15 @@ func (r *parser) raiseSigns(d *direction) error {
 	return nil
 }
 
+// isTurnedByAnswer returns the value of [Statement.Turned]. Balances confirm the answer only in a file
+// with both signs, because any other file may also add up backwards.
+func (r *parser) isTurnedByAnswer(how *reading) bool {
+	if !how.direction.turned || r.Out != "+" || r.profile.Out == "+" || r.Card || !r.has(Amount) {
+		return false
+	}
+	return !r.proven || how.owed || len(r.moving(func(of *row) bool { return of.amount < 0 })) == 0
+}
+
 // askContradictedSide asks about a file whose only amounts are taken as money in, or as money out,
 // although another column marks both debits and credits.
 func (r *parser) askContradictedSide(d *direction) error {

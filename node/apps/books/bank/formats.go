@@ -32,12 +32,13 @@ const (
 
 // part is one statement in a file. A file can contain several.
 type part struct {
-	from     int // index of its first row in parser.rows
-	account  string
-	currency string // if the format gives one for the whole statement
-	other    bool   // it belongs to a different account or currency
-	opening  *rawBalance
-	closing  *rawBalance
+	from         int // index of its first row in parser.rows
+	account      string
+	currency     string // if the format gives one for the whole statement
+	other        bool   // it belongs to a different account or currency
+	opening      *rawBalance
+	closing      *rawBalance
+	closingLabel string // the words before a closing balance above a table
 }
 
 // begin starts a part. It stops adding parts once there are too many, which [Read] then refuses.

@@ -98,11 +98,11 @@ func TestHeldAtEnd(t *testing.T) {
 		text string
 		want *Held
 	}{
-		"of the list":   {ofx("20261130"), &Held{mustDate("2026-11-16"), 4500}},
+		"of the list":   {ofx("20261130"), &Held{Date: mustDate("2026-11-16"), Units: 4500}},
 		"of later":      {ofx("20261224"), nil},
-		"newest first":  {"date,amount,balance\n2026-11-17,2.00,12.00\n2026-11-16,1.00,10.00\n", &Held{mustDate("2026-11-17"), 1200}},
-		"one day":       {"date,amount,balance\n2026-11-17,2.00,12.00\n2026-11-17,1.00,10.00\n", &Held{mustDate("2026-11-17"), 1200}},
-		"some balances": {"date,amount,balance\n2026-11-16,1.00,10.00\n2026-11-17,2.00,\n", &Held{mustDate("2026-11-17"), 1200}},
+		"newest first":  {"date,amount,balance\n2026-11-17,2.00,12.00\n2026-11-16,1.00,10.00\n", &Held{Date: mustDate("2026-11-17"), Units: 1200}},
+		"one day":       {"date,amount,balance\n2026-11-17,2.00,12.00\n2026-11-17,1.00,10.00\n", &Held{Date: mustDate("2026-11-17"), Units: 1200}},
+		"some balances": {"date,amount,balance\n2026-11-16,1.00,10.00\n2026-11-17,2.00,\n", &Held{Date: mustDate("2026-11-17"), Units: 1200, Pending: []int{3}}},
 		"none":          {"date,amount\n2026-11-16,1.00\n", nil},
 	} {
 		s, err := Read(strings.NewReader(c.text), "EUR/2", Mapping{})

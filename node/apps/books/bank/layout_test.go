@@ -2,6 +2,7 @@ package bank
 
 import (
 	"errors"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -110,7 +111,7 @@ func TestDoubtfulBalances(t *testing.T) {
 		{"Date,Description,Amount\n,Opening balance,9.00|\n2026-06-14,Shop,-2.00\n,Closing balance,5.00\n", "line 2 cannot be read", 500},
 	} {
 		s := mustRead(t, c.file, Mapping{})
-		if !strings.Contains(strings.Join(s.Warnings, " "), c.warning) || s.Held == nil || *s.Held != (Held{20260614, c.held}) {
+		if !strings.Contains(strings.Join(s.Warnings, " "), c.warning) || s.Held == nil || !reflect.DeepEqual(*s.Held, Held{Date: 20260614, Units: c.held}) {
 			t.Errorf("%q: balance %v, warnings %q", c.file, s.Held, s.Warnings)
 		}
 	}

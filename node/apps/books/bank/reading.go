@@ -193,6 +193,11 @@ func (of *row) total(how *reading) int64 {
 func (r *parser) entries(part int, how *reading) (opening *entry, entries []entry, closing *entry) {
 	rows := r.rowsOf(part)
 	opening, closing = r.beside(r.parts[part].opening), r.beside(r.parts[part].closing)
+	last := lastMovement(rows)
+	if closing != nil {
+		closing.later = r.isAsOfLater(r.parts[part].closingLabel, 0, last)
+	}
+
 	for i := range rows {
 		of := &rows[i]
 		e := entry{Line: of.line, balance: of.balance, hasBalance: of.hasBalance}
@@ -205,6 +210,11 @@ func (r *parser) entries(part int, how *reading) (opening *entry, entries []entr
 			}
 			if e.hasBalance && of.date == 0 && i == len(rows)-1 && opening == nil && heldWord(of.label) == opens {
 				opening = new(e) // some banks put it in the footer, whatever the order of the rows
+				continue
+			}
+			isLater := func(cell string) bool { return r.isAsOfLater(shown(cell), of.date, last) }
+			if e.later = slices.ContainsFunc(of.cells, isLater); e.later && e.hasBalance {
+				closing = cmp.Or(closing, new(e))
 				continue
 			}
 		case of.hasAmount():
@@ -230,6 +240,13 @@ func (r *parser) entries(part int, how *reading) (opening *entry, entries []entr
 	}
 	if how.daily {
 		keepDailyBalances(entries)
+	}
+	running := slices.ContainsFunc(entries, func(e entry) bool { return e.hasBalance && e.Date != 0 })
+	if closing != nil && closing.later && running {
+		closing.later = false
+		if findContradiction(opening, entries, closing, false) != 0 { // money has moved since the last row
+			closing = nil
+		}
 	}
 	return opening, entries, closing
 }

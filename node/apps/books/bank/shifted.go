@@ -76,6 +76,33 @@ func (r *parser) markShiftedRows() {
 	}
 }
 
+// markUnreadRows rejects the rows without an amount that would otherwise pass for remarks: short rows
+// that look like payments, and all rows of a file in which no amount could be read.
+func (r *parser) markUnreadRows() {
+	if r.format != formatTable {
+		return
+	}
+	amounts := r.amountColumns()
+	isRead := func(of row) bool {
+		isFilled := func(column int) bool { return shown(of.at(column)) != "" }
+		return of.state != summary && (!of.isMoving() || of.hasAmount() || of.hasBalance || slices.ContainsFunc(amounts, isFilled))
+	}
+	someRead := slices.ContainsFunc(r.rows, isRead)
+
+	for _, of := range r.moving(func(of *row) bool { return of.label == "" && !isRead(*of) }) {
+		hasMoney := slices.ContainsFunc(of.cells, func(cell string) bool { return isMoney(shown(cell)) })
+		mayBeDated := anyDate().MatchString(r.cell(of, Date))
+		switch {
+		case hasMoney && r.isShort(of) && (!someRead || mayBeDated && !r.proven):
+			of.badAmount = missingCells
+		case !someRead && (hasMoney || mayBeDated):
+			of.badAmount = "it has no amount, and neither has any other row. Check the columns, or export the file again"
+		}
+	}
+}
+
+var anyDate = sheet.Pattern(`^\d+\W\w+\W\d+`)
+
 // isShort reports whether a row lacks cells, and with them its amount. Some banks omit the empty cells at
 // the end of a row, so a short row is fine if its amount is in place. Workbooks always omit them.
 func (r *parser) isShort(of *row) bool {

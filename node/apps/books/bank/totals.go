@@ -53,6 +53,7 @@ func (r *parser) collect(how *reading) {
 		r.omit(f.Line, OmitInvalid, r.asset, Total{Rows: 1})
 	}
 	r.markShiftedRows()
+	r.markUnreadRows()
 	r.warnOfEmptyAmounts()
 	r.markDatedTotals(how)
 	r.warnNegativeCredits(how)

@@ -59,6 +59,7 @@ func align(feed []*feedLine, file *feedImport, words []wording) (pairs []pairing
 	a.propose(true, func(_ int, p pairing) bool { return p.likeness > otherName })
 
 	missing = a.measureOverlaps(feed)
+	a.checkOverlaps()
 	for i, p := range a.pairs {
 		if p.line == nil {
 			continue
@@ -95,6 +96,9 @@ type overlap struct {
 	onlyFile, onlyImport int               // what one of them lacks on the days that it covers whole
 	agreeingOn           map[book.Date]int // by day
 	repeated             map[int]bool      // see [repeatedRows]
+	shared               int64             // the sum of the pairs
+	contradicted         bool              // the balances do not allow for that sum
+	lateUntil            book.Date         // see [feedImport.lateUntil]; 0 if both files begin with a deposit
 }
 
 func (o *overlap) gaps() int { return o.onlyFile + o.onlyImport }
@@ -119,7 +123,10 @@ func (a *aligner) index(feed []*feedLine) {
 				a.byDay[key] = append(a.byDay[key], f)
 			}
 			if a.overlaps[in.file] == nil {
-				a.overlaps[in.file] = &overlap{agreeingOn: map[book.Date]int{}, repeated: repeatedRows(a.file, in.file)}
+				a.overlaps[in.file] = &overlap{
+					agreeingOn: map[book.Date]int{},
+					repeated:   repeatedRows(a.file, in.file),
+				}
 			}
 
 			rows := rowsByID[in.id.ID]
@@ -261,6 +268,9 @@ func (a *aligner) measureOverlaps(feed []*feedLine) (missing []*feedLine) {
 			continue
 		}
 		for _, in := range p.line.listings {
+			if !in.pending && !a.file.rows[i].Pending && (!p.nearby || p.sameID) {
+				a.overlaps[in.file].shared += p.line.units
+			}
 			switch o := a.overlaps[in.file]; {
 			case p.nearby:
 			case p.sameID || p.likeness >= sameName:
@@ -282,16 +292,54 @@ func (a *aligner) measureOverlaps(feed []*feedLine) (missing []*feedLine) {
 
 	// A file without balances may be filtered, unless it has nearly all of an import's lines.
 	const linesPerMissing = 3
+	start := a.provenStart()
 	for _, f := range feed {
 		isExpected := func(in listing) bool {
 			o := a.overlaps[in.file]
-			return a.file.coversWhole(in.date) && !in.file.is(a.file) && (a.file.Closing != nil || o.agreeing+o.others >= linesPerMissing*o.gaps())
+			return in.date > start && a.file.coversWhole(in.date) && !in.file.is(a.file) &&
+				(a.file.Closing != nil || o.agreeing+o.others >= linesPerMissing*o.gaps())
 		}
 		if !a.taken[f] && slices.ContainsFunc(f.listings, isExpected) {
 			missing = append(missing, f)
 		}
 	}
 	return missing
+}
+
+// checkOverlaps compares the proposed pairs with the balances.
+func (a *aligner) checkOverlaps() {
+	for other, o := range a.overlaps {
+		o.contradicted = a.file.hasBalances() && other.hasBalances() && !a.file.canShare(other, o.shared)
+		for _, f := range []*feedImport{a.file, other} {
+			if until := f.lateUntil(); until > f.first {
+				o.lateUntil = max(o.lateUntil, until)
+			}
+		}
+	}
+}
+
+// provenStart returns the day by which the file has certainly begun. New payments before that may be late ones.
+func (a *aligner) provenStart() book.Date {
+	start := a.file.lateUntil()
+	for i, p := range a.pairs {
+		if p.line != nil {
+			start = min(start, a.file.rows[i].Date)
+		}
+	}
+	return start
+}
+
+// mayBeTwin reports whether the balances speak against a pair at the start of a file. A late payment makes
+// a file seem to cover days of which it has only a part.
+func (a *aligner) mayBeTwin(i int, p pairing, in listing) bool {
+	row, o := a.file.rows[i], a.overlaps[in.file]
+	if p.sameID || row.Pending || in.pending || !o.contradicted || row.Date > o.lateUntil {
+		return false
+	}
+	if p.likeness == identical {
+		return a.file.startsFrom(in.file) || in.file.startsFrom(a.file)
+	}
+	return p.likeness.conflicts() || numbersDiffer(&a.words[i], &p.line.wording) || a.file.canShare(in.file, o.shared-row.Units)
 }
 
 // judge returns the doubt about a proposed pair. The import with the best evidence decides.
@@ -307,6 +355,8 @@ func (a *aligner) judge(i int, p pairing) doubt {
 		case p.nearby:
 			least = min(least, a.judgeOtherDay(i, p, in))
 		case in.date != row.Date:
+		case a.mayBeTwin(i, p, in):
+			least = min(least, unclear)
 		case a.file.divides(in.file, row.Date):
 			least = min(least, a.judgeDividedDay(i, p, in))
 		default:

@@ -1,14 +1,18 @@
 package treasury
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
-	"reflect"
+	"slices"
+	"strings"
+	"sync"
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/durable"
@@ -16,186 +20,219 @@ import (
 	"pyvnode/node/base/problem"
 )
 
-// BacklogDir holds a [Backlog] for each book, named by its stable ID. It is outside the vault, so that
-// reports can warn while that is locked. Every use of the inbox updates it.
+// BacklogDir holds a [Backlog] and a [feedOutline] for each book, named by its stable ID. They name nobody,
+// and are outside the vault so that reports can warn while that is locked. Every use of the inbox updates them.
 const BacklogDir = "waiting-lines"
 
-// Backlog is the size of a book's inbox, and the result of the last [CheckStatements].
+// Backlog is what a book's imported statements leave for a person to do.
 type Backlog struct {
-	Lines   int        `json:"lines"`
-	Since   book.Date  `json:"since,omitempty"`
-	Doubled int        `json:"doubled,omitempty"`
-	Gaps    []savedGap `json:"gaps,omitempty"`
+	Lines    int             `json:"lines"` // waiting
+	Since    book.Date       `json:"since,omitempty"`
+	Doubled  int             `json:"doubled,omitempty"`
+	Examples []string        `json:"examples,omitempty"` // the account, date and amount of the first doubled entries
+	Gaps     []BalanceGap    `json:"gaps,omitempty"`
+	Openings []OpeningChange `json:"openings,omitempty"`
+	Imported []string        `json:"imported,omitempty"` // the IDs of the accounts that have statements
+
+	UpTo    string `json:"up_to,omitempty"`   // the state of the book that was checked
+	Outline string `json:"outline,omitempty"` // the outline's hash; empty if release 0.5.0 or older wrote the file
 }
 
-// savedGap is a gap with the balance that closes it. Entries can be typed in while the vault is locked.
-type savedGap struct {
-	BalanceGap
-	ClosedAt int64 `json:"closed_at"`
-}
-
-// OpenGaps returns the gaps that no entry has closed since they were found.
-func (n Backlog) OpenGaps(b *books.BookBalance) (gaps []BalanceGap) {
-	for _, g := range n.Gaps {
-		if heldIn(b, g.Account, g.Asset) != g.ClosedAt {
-			gaps = append(gaps, g.BalanceGap)
-		}
+// during returns the part of the backlog that can change the figures of a period.
+func (n Backlog) during(period books.Days) Backlog {
+	n.Gaps = slices.DeleteFunc(slices.Clone(n.Gaps), func(g BalanceGap) bool { return !g.affects(period) })
+	if period.Until == 0 {
+		return n
 	}
-	return gaps
+	n.Openings = slices.DeleteFunc(slices.Clone(n.Openings), func(o OpeningChange) bool { return o.Date > period.Until })
+	if n.Since > period.Until {
+		n.Lines = 0
+	}
+	return n
 }
 
-// heldIn returns an account's balance, with the bank's sign.
-func heldIn(b *books.BookBalance, account string, asset book.Asset) (units int64) {
-	for _, cell := range b.Balances {
-		if cell.Account == account && cell.Asset == asset {
-			n, _ := books.ParseBalance(asset, cell.Balance) // the book has formatted it
-			units += n * books.SignOf(cell.Class)
-		}
-	}
-	return units
-}
-
-func backlogFile(dir string, b *books.BookBalance) string {
-	return filepath.Join(dir, BacklogDir, books.StableIDOf(b, b.ID).String()+".json")
-}
-
-// ReadBacklog returns a book's backlog in a data directory.
-func ReadBacklog(dir string, b *books.BookBalance) (n Backlog, err error) {
-	raw, err := durable.ReadFile(backlogFile(dir, b), 1<<20)
-	if errors.Is(err, fs.ErrNotExist) {
-		return n, nil
-	}
-	if err == nil {
-		err = json.Unmarshal(raw, &n)
-	}
-	return n, err
-}
-
-// BacklogWarnings warns of waiting lines and gaps up to a date. An empty date means any.
-func BacklogWarnings(dir string, b *books.BookBalance, until string) (all []string) {
-	n, err := ReadBacklog(dir, b)
-	if err != nil {
-		return []string{"the count of waiting statement lines cannot be read; opening the inbox renews it"}
-	}
-	last, err := book.ParseDate(until)
-	isDue := func(date book.Date) bool { return err != nil || date <= last }
-	if n.Lines > 0 && isDue(n.Since) {
-		all = append(all, fmt.Sprintf("%s in the inbox, the oldest from %v", problem.Plural(n.Lines, "statement line still waits", "statement lines still wait"), n.Since))
+// findings returns the value of [books.BookCheck.Statements].
+func (n Backlog) findings() (all []string) {
+	if n.Lines > 0 {
+		waiting := problem.Plural(n.Lines, "statement line still waits", "statement lines still wait")
+		all = append(all, fmt.Sprintf("%s in the inbox, the oldest from %v", waiting, n.Since))
 	}
 	if n.Doubled > 0 {
-		all = append(all, problem.Plural(n.Doubled, "imported entry", "imported entries")+" may be in the book twice, as the inbox shows")
+		text := problem.Plural(n.Doubled, "imported entry", "imported entries") + " may be in the book twice, as the inbox shows"
+		if n.Examples != nil {
+			text += " (" + strings.Join(n.Examples, "; ") + ")"
+		}
+		all = append(all, text)
 	}
-	for _, g := range n.OpenGaps(b) {
-		if isDue(g.Date) || g.Agreed != 0 && isDue(g.Agreed+1) {
+	for _, o := range n.Openings {
+		all = append(all, DescribeOpening(o))
+	}
+	for _, g := range n.Gaps {
+		if n.Outline == "" {
 			all = append(all, "when last checked, "+g.String())
+		} else {
+			all = append(all, g.String())
 		}
 	}
 	return all
 }
 
-func (ix *bookIndex) saveBacklog() error {
-	return ix.updateBacklog(func(n *Backlog) {
-		*n = Backlog{Gaps: n.Gaps}
-		for _, a := range ix.own {
-			n.Doubled += len(a.doubled)
-			for _, l := range a.waiting {
-				if l.Matched == nil {
-					n.Lines++
-					n.Since = min(cmp.Or(n.Since, l.Date), l.Date)
-				}
+// CheckStatements compares a book with the statements in the vault, and saves the result for [Checker]. It
+// returns the open gaps, and the entries that may be doubled.
+func CheckStatements(ctx context.Context, t *Treasury, q books.BookQuestion, p problem.Progress) (gaps []BalanceGap, doubled []DoubledEntry, err error) {
+	ix, err := t.indexInbox(ctx, q, p)
+	if err != nil {
+		return nil, nil, err
+	}
+	n, err := ix.saveBacklog(ctx)
+	for _, a := range ix.own {
+		doubled = append(doubled, ix.listDoubled(a)...)
+	}
+	return n.during(books.Days{}).Gaps, doubled, cmp.Or(err, ix.err)
+}
+
+// backlog checks all accounts. It needs an index of the whole book.
+func (ix *bookIndex) backlog(ctx context.Context) (n Backlog, err error) {
+	const maxExamples = 5
+	for _, a := range ix.own {
+		if len(a.imports) > 0 {
+			n.Imported = append(n.Imported, a.ID.String())
+			if err := ix.checkBalances(ctx, a, &n); err != nil {
+				return n, err
 			}
 		}
-	})
+		for _, l := range a.waiting {
+			n.Lines++
+			n.Since = min(cmp.Or(n.Since, l.Date), l.Date)
+		}
+		for _, l := range a.doubled {
+			if n.Doubled++; n.Doubled <= maxExamples {
+				e := a.byKey[l.ref]
+				n.Examples = append(n.Examples, fmt.Sprintf("%v, %s %s, %s in %s",
+					e.date, a.Asset.Text(e.units), a.Asset.Name(), cmp.Or(e.category, string(e.kind)), a.Label))
+			}
+		}
+	}
+	return n, nil
 }
 
-// saveGaps finds and saves each account's first gap. It needs an index of the whole book.
-func (ix *bookIndex) saveGaps(ctx context.Context) (gaps []BalanceGap, err error) {
-	var saved []savedGap
-	for _, a := range ix.own {
-		g, err := ix.firstGap(ctx, a)
-		if err != nil {
-			return nil, err
-		}
-		if g == nil {
-			continue
-		}
-		off, err := books.ParseBalance(g.Asset, g.Off)
-		if err != nil {
-			return nil, err
-		}
-		gaps = append(gaps, *g)
-		saved = append(saved, savedGap{*g, heldIn(ix.balance, g.Account, g.Asset) + off})
-	}
-	return gaps, ix.updateBacklog(func(n *Backlog) { n.Gaps = saved })
-}
-
-func (ix *bookIndex) updateBacklog(change func(*Backlog)) error {
-	was, unreadable := ReadBacklog(ix.Vault.DataDir(), ix.balance)
-	n := was
-	change(&n)
-	if unreadable == nil && reflect.DeepEqual(was, n) {
-		return nil
-	}
-
-	raw, err := json.Marshal(n)
+// checkBalances adds an account's gaps and its change of opening balance to a backlog. It drops the
+// questions about doubled entries that the newest balance answers.
+func (ix *bookIndex) checkBalances(ctx context.Context, a *ownAccount, n *Backlog) error {
+	done, err := ix.reconciliations(ctx, a)
 	if err != nil {
 		return err
 	}
-	file := backlogFile(ix.Vault.DataDir(), ix.balance)
+	check := ix.newBalanceCheck(a, nil)
+	results := check.compareAll(done)
+	gaps, agreed := check.gaps(results, done)
+	n.Gaps = append(n.Gaps, gaps...)
+	if len(results) > 0 {
+		a.doubled = slices.DeleteFunc(a.doubled, results[len(results)-1].provesDistinct)
+	}
+
+	// If the book agrees with the bank, its opening balance matters only for the lines before it.
+	if p := ix.planOpening(a, ""); p != nil {
+		linesWait := len(a.waiting) > 0 && a.waiting[0].Date <= p.WasDate
+		misdated := p.Was == p.Amount && p.Obstacle == ""
+		if agreed == 0 || linesWait || misdated {
+			n.Openings = append(n.Openings, p.OpeningChange)
+		}
+	}
+	return nil
+}
+
+// The endings of a book's two files in [BacklogDir].
+const (
+	backlogSuffix = ".json"
+	outlineSuffix = ".outline.json"
+)
+
+func backlogPath(dir string, b *books.BookBalance) string {
+	return filepath.Join(dir, BacklogDir, books.StableIDOf(b, b.ID).String())
+}
+
+func readJSON(file string, into any) error {
+	const maxBytes = 256 << 20
+	raw, err := durable.ReadFile(file, maxBytes)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(raw, into)
+}
+
+// writeJSON writes a file unless it has that content already, and returns the content's hash.
+func writeJSON(file string, value any) (hash string, err error) {
+	raw, err := json.Marshal(value)
+	if err != nil {
+		return "", err
+	}
+	hash = shortHash(string(raw))
+	if was, err := os.ReadFile(file); err == nil && bytes.Equal(was, raw) {
+		return hash, nil
+	}
 	if err := durable.MkdirAll(filepath.Dir(file)); err != nil {
-		return err
+		return "", err
 	}
-	return durable.WriteFile(file, raw, 0o600)
+	return hash, durable.WriteFile(file, raw, 0o600)
 }
 
-// WithBacklog returns books whose reports and closings of periods have [BacklogWarnings].
-func WithBacklog(b books.Books, dir string) books.Books { return backlogBooks{b, dir} }
-
-type backlogBooks struct {
-	books.Books
-	dir string
-}
-
-func (b backlogBooks) warnings(ctx context.Context, name, until string) ([]string, error) {
-	balance, err := b.Balance(ctx, books.BookQuestion{Book: name}, nil)
-	if err != nil || b.dir == "" {
-		return nil, err
+// saveBacklog checks all accounts, and saves the result with the outline of the feeds.
+func (ix *bookIndex) saveBacklog(ctx context.Context) (Backlog, error) {
+	outline := ix.outline() // before the check drops questions, which a later entry can raise again
+	n, err := ix.backlog(ctx)
+	if err != nil || books.RequireHistory(ix.balance) != nil {
+		return n, err
 	}
-	return BacklogWarnings(b.dir, balance, until), nil
+
+	path := backlogPath(ix.Vault.DataDir(), ix.balance)
+	n.UpTo = fmt.Sprint(ix.balance.UpTo)
+	if n.Outline, err = writeJSON(path+outlineSuffix, outline); err != nil {
+		return n, fmt.Errorf("saving the outline of the statements: %w", err)
+	}
+	if _, err := writeJSON(path+backlogSuffix, n); err != nil {
+		return n, fmt.Errorf("saving the check of the statements: %w", err)
+	}
+	return n, nil
 }
 
-// Report implements [books.Reader].
-func (b backlogBooks) Report(ctx context.Context, q books.ReportQuestion, p problem.Progress) (*books.BookReport, error) {
-	out, err := b.Books.Report(ctx, q, p)
+// errBadBacklog means that a file in [BacklogDir] is damaged.
+var errBadBacklog = errors.New("the check of the bank statements cannot be read; opening the inbox renews it")
+
+// rechecked caches each book's newest [Backlog] from an outline, by path. That takes a pass over the whole
+// book, and every page needs it. Readers do not write to the data directory.
+var rechecked sync.Map
+
+// readBacklog returns a book's backlog without the vault. If the book has changed since that was saved,
+// it repeats the check with the outline.
+func readBacklog(ctx context.Context, from books.Books, dir string, b *books.BookBalance) (Backlog, error) {
+	path, upTo := backlogPath(dir, b), fmt.Sprint(b.UpTo)
+	var saved Backlog
+	if err := readJSON(path+backlogSuffix, &saved); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return Backlog{}, errBadBacklog
+	}
+	if saved.Imported == nil || saved.UpTo == upTo || books.RequireHistory(b) != nil {
+		return saved, nil
+	}
+	cached, _ := rechecked.Load(path)
+	if n, ok := cached.(Backlog); ok && n.Outline == saved.Outline && n.UpTo == upTo {
+		return n, nil
+	}
+
+	var outline feedOutline
+	if readJSON(path+outlineSuffix, &outline) != nil {
+		return Backlog{}, errBadBacklog
+	}
+	ix, err := outline.index(ctx, from, b)
 	if err != nil {
-		return nil, err
+		return Backlog{}, err
 	}
-
-	waiting, err := b.warnings(ctx, q.Book, out.Until.String())
-	for _, text := range waiting {
-		out.Warnings = append(out.Warnings, text)
-		if out.Annual != nil {
-			out.Annual.Concerns = append(out.Annual.Concerns, books.Sentence(text))
-		}
+	n, err := ix.backlog(ctx)
+	if err != nil {
+		return Backlog{}, err
 	}
-	return out, err
-}
-
-// Search implements [books.Searcher].
-func (b backlogBooks) Search(ctx context.Context, q books.EntriesQuestion, p problem.Progress) (*books.BookEntries, error) {
-	return books.Search(ctx, b.Books, q, p)
-}
-
-// Act implements [books.Books].
-func (b backlogBooks) Act(ctx context.Context, a books.BookAct, p problem.Progress) (*books.BookActed, error) {
-	out, err := b.Books.Act(ctx, a, p)
-	if err != nil || a.Close == "" {
-		return out, err
-	}
-
-	waiting, err := b.warnings(ctx, a.Book, a.Close)
-	for _, text := range waiting {
-		out.Warnings = append(out.Warnings, text+". Lines cannot be booked once their period is closed")
-	}
-	return out, err
+	n.UpTo = upTo
+	n.Outline = saved.Outline
+	rechecked.Store(path, n)
+	return n, nil
 }

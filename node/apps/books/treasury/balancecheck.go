@@ -1,15 +1,11 @@
 package treasury
 
 import (
-	"cmp"
-	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"pyvnode/ledger/book"
-	"pyvnode/ledger/book/report"
-	"pyvnode/node/apps/books"
-	"pyvnode/node/base/problem"
 )
 
 // ComparedHeld reconciles an account's closing balance in a statement with its balance in the book,
@@ -22,6 +18,8 @@ type ComparedHeld struct {
 	Why  HeldOff   `json:"why,omitempty"`
 	// Unexplained is the rest of Off, if skipped and waiting lines explain only a part of it.
 	Unexplained string `json:"unexplained,omitempty"`
+	// ClosedOn is the date of a later balance that agrees, if this one does not.
+	ClosedOn book.Date `json:"closed_on,omitempty"`
 }
 
 // HeldOff is the reason why the book's balance differs from the bank's.
@@ -35,8 +33,10 @@ const (
 	OffBefore      HeldOff = "before"    // an entry outside this statement is missing or extra
 )
 
-// Explained reports whether the book accounts for the bank's whole balance.
-func (c *ComparedHeld) Explained() bool { return c.Why != OffByOpening && c.Why != OffBefore }
+// Explained reports whether the book accounts for the bank's whole balance, or for a later one.
+func (c *ComparedHeld) Explained() bool {
+	return c.ClosedOn != 0 || c.Why != OffByOpening && c.Why != OffBefore
+}
 
 // String describes the comparison.
 func (c *ComparedHeld) String() string {
@@ -50,69 +50,12 @@ func (c *ComparedHeld) String() string {
 		OffByOpening:   "The book does not have what the account held before this statement: book it as an opening balance",
 		OffBefore:      "Something from before or beside this statement is missing in the book, is booked twice, or has not cleared",
 	}[c.Why]
-	if c.Unexplained != "" {
+	if c.ClosedOn != 0 {
+		reason = "They agree again on " + c.ClosedOn.String()
+	} else if c.Unexplained != "" {
 		reason += ". Allowing for the lines that are not booked, it is off by " + c.Unexplained
 	}
 	return fmt.Sprintf("%s on %v in the file, and %s in the book: off by %s. %s", c.File, c.Date, c.Book, c.Off, reason)
-}
-
-// BalanceGap is an account's first imported closing balance that the book does not account for.
-type BalanceGap struct {
-	Account string     `json:"account"`
-	Asset   book.Asset `json:"asset"`
-	Date    book.Date  `json:"date"`
-	Bank    string     `json:"bank"`              // with the bank's sign
-	Off     string     `json:"off"`               // Bank minus the book, its waiting lines and those left out
-	Agreed  book.Date  `json:"agreed,omitempty"`  // the latest earlier balance that agrees
-	Opening bool       `json:"opening,omitempty"` // the book has nothing from before the statement
-}
-
-// String describes the gap, and what to do about it.
-func (g BalanceGap) String() string {
-	advice := "Look for a statement that was not imported, or an entry that is missing or there twice"
-	if g.Opening {
-		advice = "Book what the account held before as an opening balance"
-	} else if g.Agreed != 0 {
-		advice += ", after " + g.Agreed.String()
-	}
-	return fmt.Sprintf("%s had %s %s at the bank on %v, and the book is off by %s. %s", g.Account, g.Bank, g.Asset.Name(), g.Date, g.Off, advice)
-}
-
-// CheckStatements returns what a person must look into, apart from waiting lines: each account's first
-// gap, and the entries that may be doubled. It saves the result for [ReadBacklog].
-func CheckStatements(ctx context.Context, t *Treasury, q books.BookQuestion, p problem.Progress) (gaps []BalanceGap, doubled []DoubledEntry, err error) {
-	ix, err := t.indexInbox(ctx, q, p)
-	if err != nil {
-		return nil, nil, err
-	}
-	for _, a := range ix.own {
-		doubled = append(doubled, ix.listDoubled(a)...)
-	}
-	gaps, err = ix.saveGaps(ctx)
-	return gaps, doubled, cmp.Or(err, ix.err, ix.saveBacklog())
-}
-
-// firstGap returns an account's first gap, or nil. A reconciliation that agrees settles the balances up to
-// its day, since a person has then compared the book with the bank.
-func (ix *bookIndex) firstGap(ctx context.Context, a *ownAccount) (*BalanceGap, error) {
-	if !slices.ContainsFunc(a.imports, func(i *feedImport) bool { return i.Closing != nil }) {
-		return nil, nil
-	}
-	check := ix.newBalanceCheck(a, nil)
-	if check.firstGap() == nil {
-		return nil, nil
-	}
-
-	found, err := ix.Books.Check(ctx, ix.question, nil)
-	if err != nil {
-		return nil, err
-	}
-	for _, done := range books.ReconciliationsOf(found, a.BookAccount) {
-		if done.State == report.Agrees {
-			check.reconciledTo = max(check.reconciledTo, done.Date)
-		}
-	}
-	return check.firstGap(), nil
 }
 
 // compareHeld compares the file's closing balance with the book as it will be after the import.
@@ -120,176 +63,311 @@ func (s *statement) compareHeld(file *feedImport) {
 	if file == nil || file.Closing == nil {
 		return
 	}
-	for i, c := range s.newBalanceCheck(s.account, s).compareAll {
-		if i == file {
-			s.out.Held = c
+	for _, result := range s.newBalanceCheck(s.account, s).compareAll(nil) {
+		if result.file.feedImport == file {
+			s.out.Held = result.ComparedHeld
+		} else if s.out.Held != nil && !s.out.Held.Explained() && result.Explained() {
+			s.out.Held.ClosedOn = result.Date
 		}
 	}
 }
 
-// balanceItem is an entry or an unbooked line of an account.
+// balanceItem is an entry or a line of an account.
 type balanceItem struct {
-	ref   string    // of its line, if it has one
-	date  book.Date // on which it cleared
+	entry *entry     // nil for a line
+	place *placement // nil if no file lists it
+	date  book.Date  // on which it cleared
 	units int64
 
-	unbooked bool // it waits or is left out
-	doubtful bool // it is unbooked, and may be counted already
-	unseen   bool // it is an entry that neither a statement nor a person has shown to be cleared
+	opening   bool
+	cancelled bool // a file lists it, but neither the book nor the inbox has it
+	unbooked  bool // it waits or is left out
+	doubtful  bool // it is unbooked, and may be counted already
+	unseen    bool // it is an entry that neither a statement nor a person has shown to be cleared
 }
 
 // balanceCheck compares an account's closing balances with its entries and unbooked lines.
 type balanceCheck struct {
-	account      *ownAccount
-	items        []balanceItem
-	reconciledTo book.Date
+	account *ownAccount
+	files   []sequencedFile
+	items   []balanceItem
+	opened  book.Date // the date of the latest opening balance, or 0
 }
 
-// newBalanceCheck collects an account's items. If run is not nil, its lines count as it would leave them.
+// newBalanceCheck collects an account's items. If run is not nil, they count as it would leave them.
 func (ix *bookIndex) newBalanceCheck(a *ownAccount, run *statement) *balanceCheck {
-	c := &balanceCheck{account: a}
-	isUnseen := func(e *entry) bool { return !a.hasLine(e) && !e.noted && e.kind != book.Opening }
-	for _, e := range a.entries {
-		item := balanceItem{ref: e.key, date: a.statementDate(e), units: e.units, unseen: isUnseen(e)}
-		if e.link != nil && !a.imported(e) {
-			item.ref = e.link.ref
-		}
-		if item.date != 0 {
-			c.items = append(c.items, item)
+	c := &balanceCheck{account: a, files: a.sequence()}
+	lines := slices.SortedFunc(maps.Values(a.stored), compareLines)
+	booking := map[*line]bool{}
+	var plan *openingPlan
+	if run != nil {
+		plan = run.opening
+		lines = slices.Concat(run.lines, lines)
+		for i := range run.acts {
+			booking[run.acts[i].line] = true
 		}
 	}
 
+	batches := map[string][]string{}
+	for _, l := range lines {
+		if _, seen := batches[l.ref]; !seen && a.inBatch(l) && !booking[l] {
+			batches[l.ref] = l.Batch
+		}
+	}
+	places := placeLines(c.files, batches)
+	c.addEntries(places, plan)
+
 	seen := map[string]bool{}
-	addLine := func(l *line, booked bool) {
-		if !seen[l.ref] && l.Matched == nil && !ix.known[ix.postingRef(l.ref)] {
-			mayMatch := slices.ContainsFunc(within(a.byAmount[l.Units], l.Date.AddDays(-daysToSend), l.Date.AddDays(daysApart)), isUnseen)
-			doubtful := !booked && (mayMatch && !l.Distinct || l.Repeats+l.LeftOut != "" || l.twin.grade != unrelated)
-			c.items = append(c.items, balanceItem{ref: l.ref, date: l.Date, units: l.Units, unbooked: !booked, doubtful: doubtful})
+	for _, l := range lines {
+		if !seen[l.ref] && l.Matched == nil && !ix.known[ix.postingRef(l.ref)] && (booking[l] || batches[l.ref] == nil) {
+			c.addLine(l, places[l.ref], booking[l])
 		}
 		seen[l.ref] = true
 	}
-	if run != nil {
-		for _, l := range run.lines {
-			addLine(l, run.out.Lines[l.at].State == LineBooked)
+	for _, f := range c.files {
+		for _, row := range f.rows {
+			if p := places[row.Ref]; !p.counted && a.stored[row.Ref] == nil && p.isDropped(c.files) {
+				c.add(balanceItem{place: p, date: p.date, units: p.units, cancelled: true})
+			}
 		}
-	}
-	for _, l := range a.stored {
-		addLine(l, false)
 	}
 	return c
 }
 
-func (c *balanceCheck) firstGap() *BalanceGap {
-	var agreed book.Date
-	for _, held := range c.compareAll {
-		if held.Explained() || held.Date <= c.reconciledTo {
-			agreed = held.Date
-			continue
-		}
-		return &BalanceGap{
-			Account: c.account.Label,
-			Asset:   c.account.Asset,
-			Date:    held.Date,
-			Bank:    held.File,
-			Off:     cmp.Or(held.Unexplained, held.Off),
-			Agreed:  agreed,
-			Opening: held.Why == OffByOpening,
-		}
+func (c *balanceCheck) add(item balanceItem) {
+	c.items = append(c.items, item)
+	if item.place != nil {
+		item.place.counted = true
 	}
-	return nil
+	if item.opening {
+		c.opened = max(c.opened, item.date)
+	}
 }
 
-// compareAll yields the comparison of each closing balance, oldest first.
-func (c *balanceCheck) compareAll(yield func(*feedImport, *ComparedHeld) bool) {
-	var closed []*feedImport
-	var since book.Date // earlier entries were typed in before there were statements
-	for _, i := range c.account.imports {
-		since = min(cmp.Or(since, i.first), cmp.Or(i.first, since))
-		if i.Closing != nil {
-			closed = append(closed, i)
+// addEntries adds the account's entries. A plan, if there is one, replaces the opening balances.
+func (c *balanceCheck) addEntries(places map[string]*placement, plan *openingPlan) {
+	a := c.account
+	for _, e := range a.entries {
+		item := balanceItem{
+			entry:   e,
+			place:   places[e.key],
+			date:    a.statementDate(e),
+			units:   e.units,
+			opening: a.isOpening(e),
+			unseen:  a.isUnseen(e),
+		}
+		if e.link != nil && !a.imported(e) {
+			item.place = places[e.link.ref]
+		}
+		if item.date != 0 && (plan == nil || !item.opening) {
+			c.add(item)
 		}
 	}
-	slices.SortStableFunc(closed, func(a, b *feedImport) int { return cmp.Compare(a.Closing.Date, b.Closing.Date) })
+	if plan != nil {
+		c.add(balanceItem{date: plan.Date, units: plan.units, opening: true})
+	}
+}
 
-	since = max(since, c.reconciledTo+1)
-	for _, i := range closed {
-		cut := c.mayEndMidday(i)
-		held := c.compare(i, since, cut)
-		if cut && !held.Explained() {
-			if wholeDay := c.compare(i, since, false); wholeDay.Explained() {
-				held = wholeDay
+func (c *balanceCheck) addLine(l *line, place *placement, booked bool) {
+	near := within(c.account.byAmount[l.Units], l.Date.AddDays(-daysToSend), l.Date.AddDays(daysApart))
+	mayMatch := slices.ContainsFunc(near, c.account.isUnseen)
+	c.add(balanceItem{
+		place:    place,
+		date:     l.Date,
+		units:    l.Units,
+		unbooked: !booked,
+		doubtful: !booked && (mayMatch && !l.Distinct || l.Repeats+l.LeftOut != "" || l.twin.grade != unrelated),
+	})
+}
+
+func (a *ownAccount) isUnseen(e *entry) bool {
+	return !a.hasLine(e) && !e.noted && e.kind != book.Opening
+}
+
+// includes reports whether the balance of the nth file includes an item, and whether the files prove that.
+func (c *balanceCheck) includes(n int, item *balanceItem) (included, certain bool) {
+	file, p := &c.files[n], item.place
+	switch {
+	case item.opening: // whatever its date, it stands for the money before all lines
+		return true, true
+	case p == nil:
+		return item.date <= file.day, true
+	case item.cancelled:
+		return false, n < p.posted || n > p.last
+	case p.posted <= n:
+		return true, n <= p.last || !item.unbooked || !p.isDropped(c.files)
+	case p.first <= n && n <= p.last, p.date > file.day: // it is pending, or later
+		return false, true
+	case p.last < n: // it was pending, and is not listed again
+		return !item.unbooked, !item.unbooked
+	}
+
+	// Only newer files list the line, although it is dated within this one or before it.
+	if p.date == file.day || p.date > file.first && (p.checked || mayBeLate(p.date, p.units, file.day)) {
+		return false, false
+	}
+	return true, p.date != file.first && !mayBeLate(p.date, p.units, file.day)
+}
+
+// balanceSums adds up the items that a balance includes.
+type balanceSums struct {
+	booked, unbooked        int64
+	doubtful, beforeOpening int64 // parts of unbooked
+	unseen, openedLater     int64 // parts of booked
+}
+
+// explain returns the reason why the sums differ from a balance, or "" if they do not.
+func (s balanceSums) explain(balance int64) HeldOff {
+	rest := balance - s.booked - s.unbooked
+	fits := func(rest int64) bool { return rest == 0 || rest == -s.doubtful || rest == -s.beforeOpening }
+	switch {
+	case fits(rest) && balance == s.booked:
+		return ""
+	case fits(rest):
+		return OffByLines
+	case fits(rest + s.unseen):
+		return OffByUncleared
+	}
+	return OffBefore
+}
+
+// balanceResult is the comparison of one closing balance with the book.
+type balanceResult struct {
+	*ComparedHeld
+	check    *balanceCheck
+	file     sequencedFile
+	position int                   // of the file in the sequence
+	since    book.Date             // unseen entries from this day on may not have cleared
+	flipped  map[*balanceItem]bool // the uncertain items for which the balance shows the opposite
+}
+
+func (r *balanceResult) includes(item *balanceItem) bool {
+	included, _ := r.check.includes(r.position, item)
+	return included != r.flipped[item]
+}
+
+// count adds an item to some sums, or subtracts it if sign is -1.
+func (r *balanceResult) count(s *balanceSums, item *balanceItem, sign int64) {
+	addIf := func(condition bool, sum *int64) {
+		if condition {
+			*sum += sign * item.units
+		}
+	}
+	addIf(!item.unbooked, &s.booked)
+	addIf(item.unbooked, &s.unbooked)
+	addIf(item.doubtful, &s.doubtful)
+	addIf(item.unbooked && item.date <= r.check.opened, &s.beforeOpening)
+	addIf(item.opening && item.date > r.file.day, &s.openedLater)
+	if item.unseen && item.date >= r.since {
+		age := r.file.day.Sub(item.date)
+		addIf(age <= daysToSend || item.units < 0 && age <= daysToClear, &s.unseen)
+	}
+}
+
+// compareAll compares each closing balance that says something about the book, oldest first.
+func (c *balanceCheck) compareAll(done []reconciliation) (all []*balanceResult) {
+	since := c.account.firstDay() // earlier entries were typed in before there were statements
+	for n, file := range c.files {
+		if file.Closing == nil {
+			continue
+		}
+		for _, one := range done {
+			if one.agrees && one.date <= file.day {
+				since = max(since, one.date+1)
 			}
 		}
-		if held.Off == "" || held.Why == OffByLines { // so the entries up to that day have cleared
-			since = max(since, held.Date+1)
+
+		r := &balanceResult{check: c, file: file, position: n, since: since}
+		r.compare()
+		if r.Off == "" || r.Why == OffByLines { // so the entries up to that day have cleared
+			since = max(since, r.Date+1)
 		}
-		if !yield(i, held) {
-			return
+		if r.Explained() || !file.Closing.Later && !c.precedesBook(file.day) {
+			all = append(all, r)
 		}
+	}
+	return all
+}
+
+// precedesBook reports whether a day is before the opening balance, and nothing is booked up to it.
+func (c *balanceCheck) precedesBook(day book.Date) bool {
+	isBooked := func(item balanceItem) bool { return !item.unbooked && !item.cancelled && item.date <= day }
+	return day < c.opened && !slices.ContainsFunc(c.items, isBooked)
+}
+
+// compare fills in the result.
+func (r *balanceResult) compare() {
+	c, balance := r.check, r.file.balance
+	var sums balanceSums
+	var uncertain []*balanceItem
+	for i := range c.items {
+		included, certain := c.includes(r.position, &c.items[i])
+		if included {
+			r.count(&sums, &c.items[i], 1)
+		}
+		if !certain {
+			uncertain = append(uncertain, &c.items[i])
+		}
+	}
+	if sums.explain(balance) == OffBefore {
+		sums = r.resolve(sums, uncertain)
+	}
+	if sums.explain(balance) != OffBefore { // the right amount on too late a date is wrong too
+		sums.booked -= sums.openedLater
+	}
+
+	asset := c.account.Asset
+	r.ComparedHeld = &ComparedHeld{
+		Date: r.file.day,
+		File: asset.Text(balance),
+		Book: asset.Text(sums.booked),
+		Why:  sums.explain(balance),
+	}
+	if r.Why != "" {
+		r.Off = asset.Text(balance - sums.booked)
+	}
+	if r.Why == OffBefore && sums.unbooked != 0 {
+		r.Unexplained = asset.Text(balance - sums.booked - sums.unbooked)
+	}
+	if r.Why == OffBefore && c.lacksOpening(r.file.feedImport) {
+		r.Why = OffByOpening
 	}
 }
 
-// compare checks one closing balance. Unseen entries from the day since on may not have cleared. With cut,
-// it leaves out the lines of the last day that only other files list.
-func (c *balanceCheck) compare(file *feedImport, since book.Date, cut bool) *ComparedHeld {
-	day, asset := file.Closing.Date, c.account.Asset
-	listed := file.refs()
+// resolve lets the balance decide about the uncertain items. It first tries to include all of them, as
+// their dates suggest, and then each combination of a few. It returns the sums unchanged if nothing fits.
+func (r *balanceResult) resolve(sums balanceSums, uncertain []*balanceItem) balanceSums {
+	const maxCombined = 8
+	choices := [][]*balanceItem{nil}
+	for _, item := range uncertain[max(0, len(uncertain)-maxCombined):] {
+		for _, choice := range choices {
+			choices = append(choices, append(slices.Clip(choice), item))
+		}
+	}
+	choices[0] = slices.DeleteFunc(slices.Clone(uncertain), r.includes)
 
-	var booked, unbooked, doubtful, unseen int64
-	for _, item := range c.items {
-		isLater := item.date > day || cut && item.date == day && !item.unseen
-		if isLater && !listed[item.ref] {
-			continue
+	for _, choice := range choices {
+		changed := sums
+		flipped := map[*balanceItem]bool{}
+		for _, item := range choice {
+			flipped[item] = true
+			if r.includes(item) {
+				r.count(&changed, item, -1)
+			} else {
+				r.count(&changed, item, 1)
+			}
 		}
-		if item.unbooked {
-			unbooked += item.units
-		} else {
-			booked += item.units
-		}
-		if item.doubtful {
-			doubtful += item.units
-		}
-		if age := day.Sub(item.date); item.unseen && item.date >= since && (age <= daysToSend || item.units < 0 && age <= daysToClear) {
-			unseen += item.units
+		if changed.explain(r.file.balance) != OffBefore {
+			r.flipped = flipped
+			return changed
 		}
 	}
-
-	held := &ComparedHeld{Date: day, File: asset.Text(file.Closing.Units), Book: asset.Text(booked)}
-	off := file.Closing.Units - booked
-	rest := off - unbooked
-	switch {
-	case off == 0 && (rest == 0 || rest == -doubtful):
-		return held
-	case rest == 0, rest == -doubtful:
-		held.Why = OffByLines
-	case rest == -unseen, rest == -unseen-doubtful:
-		held.Why = OffByUncleared
-	case c.lacksOpening(file):
-		held.Why = OffByOpening
-	default:
-		held.Why = OffBefore
-	}
-	held.Off = asset.Text(off)
-	if !held.Explained() && rest != off {
-		held.Unexplained = asset.Text(rest)
-	}
-	return held
+	return sums
 }
 
-// lacksOpening reports whether the account held money before a file, while the book has nothing earlier.
-// A converted import may lack its skipped lines, so its opening balance is unknown.
+// lacksOpening reports whether the account held money before a file, while the book has neither an opening
+// balance nor anything earlier. A converted import may lack its skipped lines, so its opening is unknown.
 func (c *balanceCheck) lacksOpening(file *feedImport) bool {
 	isEarlier := func(item balanceItem) bool { return item.date < file.first }
-	return file.Opening != nil && *file.Opening != 0 && !slices.ContainsFunc(c.items, isEarlier)
-}
-
-// mayEndMidday reports whether another import may have more of a file's last day.
-func (c *balanceCheck) mayEndMidday(file *feedImport) bool {
-	day := file.Closing.Date
-	return slices.ContainsFunc(c.account.imports, func(other *feedImport) bool {
-		if other == file || other.first > day || other.last < day {
-			return false
-		}
-		return other.last > day || other.Closing == nil || other.first == day || other.rowsOn(day) > file.rowsOn(day)
-	})
+	return c.opened == 0 && file.hasBalances() && *file.Opening != 0 && !slices.ContainsFunc(c.items, isEarlier)
 }

@@ -22,9 +22,11 @@ const (
 
 // Reasons for waiting that the register tells apart.
 const (
-	noRule          = "no rule says what it is"
-	namesFund       = "its text names the fund "
-	unknownCampaign = "no rule says which fund the file's fund or campaign is"
+	noRule              = "no rule says what it is"
+	likeEarlierTransfer = "it has the same words as an earlier transfer between your accounts"
+	mayBeInterest       = "only a word suggests that it is interest, and that may be part of a name"
+	namesFund           = "its text names the fund "
+	unknownCampaign     = "no rule says which fund the file's fund or campaign is"
 )
 
 // decision is how a line is booked, or the suggestion for one that waits.
@@ -36,6 +38,7 @@ type decision struct {
 	fundChosen bool   // the fund is not merely the default
 	after      *line  // the line that must be booked first
 	refunds    *entry // the target of a refund
+	learned    bool   // it repeats an earlier transfer
 
 	why                   string // why it waits
 	doubt, like, evidence string
@@ -110,6 +113,10 @@ func (s *statement) classifyAll() {
 			for _, key := range l.Matched {
 				s.account.byKey[key].taken = true
 				l.twin.found = append(l.twin.found, s.account.byKey[key])
+			}
+		case s.account.inBatch(l):
+			if entries, waits := s.account.batchOf(l); !waits {
+				l.twin = match[*entry]{found: entries, grade: doubtful}
 			}
 		case !l.Distinct && l.Repeats+l.LeftOut == "":
 			unmatched = append(unmatched, l)
@@ -247,7 +254,7 @@ func (s *statement) decide(l *line, rules ruleSet) decision {
 		return d
 	}
 	if r := d.rule; r != nil && r.Origin == StarterRule && r.Kind == "" && r.What == AsIncome && !slices.Contains(r.patterns, phraseOf(l.Text)) {
-		s.assume(&d, "only a word suggests that it is interest, and that may be part of a name")
+		s.assume(&d, mayBeInterest)
 	}
 	mentions := s.mentions(l)
 	if len(mentions.funds) > 0 && l.Note != "" { // the note may be the evidence
@@ -256,6 +263,7 @@ func (s *statement) decide(l *line, rules ruleSet) decision {
 	if l.Kind == bank.KindPayment && !l.Distinct && l.twin.grade == unrelated && !s.asksAboutRepeat(l) && len(s.expected[l.Units]) > 0 {
 		s.matchExpected(l, &d, mentions)
 	}
+	s.repeatTransfer(l, &d)
 	if d.What == "" {
 		s.fallBack(l, &d)
 	}
@@ -290,6 +298,9 @@ func (s *statement) decide(l *line, rules ruleSet) decision {
 		d.ask(noRule)
 	}
 	d.ask(l.Question)
+	if d.learned {
+		s.assume(&d, likeEarlierTransfer)
+	}
 	d.fundChosen = d.Fund != ""
 	s.completeAll(l, &d)
 	if d.more == nil && s.missingAccount(d.Answer) {
@@ -309,6 +320,9 @@ func (s *statement) decide(l *line, rules ruleSet) decision {
 			evidence = append(evidence, s.summary(s.account, e))
 		}
 		d.doubtAbout(DoubtDuplicate, refsOf(l.twin.found), strings.Join(evidence, "; "))
+	}
+	if s.account.inBatch(l) && !s.in.Alike {
+		s.askAboutBatch(l, &d)
 	}
 	return d
 }
@@ -359,9 +373,14 @@ func (s *statement) fallBack(l *line, d *decision) {
 	case l.Units > 0 && s.isCard():
 		d.What = AsTransfer
 		d.ask("it came into a card's account: a transfer if it paid the card's bill, and income if a shop gave it back")
+	case l.isTopUp() && s.in.Review && len(s.others) > 0:
+		d.What = AsTransfer
 	case l.Units > 0:
 		d.What = AsGift
 		d.by = ByFallback
+		if l.isTopUp() {
+			s.assume(d, "it may be a top-up with your own money")
+		}
 	default:
 		d.What = AsPayment
 		d.by = ByFallback

@@ -30,17 +30,71 @@ func (a *ownAccount) statementDate(e *entry) book.Date {
 	return e.cleared
 }
 
-// missingClearings returns the notes that matched lines call for, and the lines that must be stored
+// clearingDates returns the day on which each entry cleared. A reconciliation in the ledger is about a
+// whole day, whereas the file that it came from may lack the afternoon, or a late card payment. Such
+// entries count as cleared on the next day.
+func (c *balanceCheck) clearingDates(results []*balanceResult, done []reconciliation) map[*entry]book.Date {
+	dates := make(map[*entry]book.Date, len(c.account.entries))
+	for _, e := range c.account.entries {
+		dates[e] = c.account.statementDate(e)
+	}
+
+	for _, one := range done {
+		r := one.statementOf(results)
+		if r == nil || clearedBy(dates, one.date) == one.units && (one.agrees || one.date > r.Date) {
+			continue
+		}
+		for i := range c.items {
+			item := &c.items[i]
+			switch e := item.entry; {
+			case e == nil || item.place == nil:
+			case r.includes(item):
+				if !e.amended {
+					dates[e] = min(dates[e], one.date)
+				}
+			case item.place.date <= r.Date || mayBeLate(item.place.date, item.units, one.date):
+				dates[e] = max(dates[e], one.date.AddDays(1))
+			}
+		}
+	}
+	return dates
+}
+
+// clearedBy returns the sum of the entries that had cleared by a day.
+func clearedBy(dates map[*entry]book.Date, day book.Date) (units int64) {
+	for e, date := range dates {
+		if date != 0 && date <= day {
+			units += e.units
+		}
+	}
+	return units
+}
+
+// missingClearings returns the notes that the statements call for, and the lines that must be stored
 // first. It compares the vault with the ledger, so it also completes an interrupted import, and the
 // matches that earlier releases made.
-func (ix *bookIndex) missingClearings() (notes []books.BookAct, changed []*line) {
+func (ix *bookIndex) missingClearings(ctx context.Context) (notes []books.BookAct, changed []*line, err error) {
 	for _, a := range ix.own {
+		done, err := ix.reconciliations(ctx, a)
+		if err != nil {
+			return nil, nil, err
+		}
+		dateOf := a.statementDate
+		if len(done) > 0 {
+			check := ix.newBalanceCheck(a, nil)
+			dates := check.clearingDates(check.compareAll(done), done)
+			dateOf = func(e *entry) book.Date { return dates[e] }
+		}
+
 		for _, e := range a.entries {
-			date := a.statementDate(e)
+			date := dateOf(e)
 			if date == e.cleared {
 				continue
 			}
 			notes = append(notes, a.clearingNotes(e, date)...)
+			if e.link == nil {
+				continue
+			}
 
 			if e.link.ClearedBefore == nil {
 				e.link.ClearedBefore = map[string]book.Date{}
@@ -51,7 +105,7 @@ func (ix *bookIndex) missingClearings() (notes []books.BookAct, changed []*line)
 			}
 		}
 	}
-	return notes, changed
+	return notes, changed, nil
 }
 
 // restoredClearings returns the notes that undo a line's effect on clearing dates.

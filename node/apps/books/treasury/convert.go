@@ -165,7 +165,7 @@ func (c *conversion) listBooked(postings *books.BookStatement) {
 		rows[row.Ref] = row
 	}
 	for ref, l := range c.account.stored {
-		rows[ref] = importRow{ref, l.Date, l.Units, l.providerID()}
+		rows[ref] = l.row()
 	}
 
 	owners := map[string]*feedImport{} // an undo left its records behind, so the last one counts
@@ -199,7 +199,7 @@ func (c *conversion) listStored() {
 	for _, l := range c.account.oldLines() {
 		c.store[l.ref] = l
 		if l.Source.Import != "" {
-			c.fileOf(*l.Source).add(importRow{l.ref, l.Date, l.Units, l.providerID()})
+			c.fileOf(*l.Source).add(l.row())
 		}
 		if len(l.Matched) == 0 {
 			continue
@@ -243,12 +243,17 @@ func (c *conversion) settle(file *feedImport, row importRow, p pairing) {
 	bothBooked := c.account.byKey[row.Ref] != nil && c.account.byKey[p.line.ref] != nil
 	certain := p.doubt == noDoubt && !c.skipping[file.source.Import] // its skipped line may have been the copy
 
+	// A skipped copy leaves a hole in its file, so the donor's next gift can look like the missing line.
+	skipped := func(in listing) bool { return c.skipping[in.file.source.Import] }
+	hasHole := c.skipping[file.source.Import] || p.nearby && slices.ContainsFunc(p.line.listings, skipped)
+
 	switch {
 	case waits(repeat) && certain:
 		c.into[repeat.ref] = original
 	case waits(repeat):
 		repeat.Repeats = original
 		repeat.Doubt = max(p.doubt, unclear)
+	case hasHole && !p.sameID:
 	case bothBooked && p.doubt != unclear && (certain || !p.likeness.conflicts()):
 		doubled := &line{Line: &bank.Line{Date: row.Date, Units: row.Units}, Source: &file.source, ref: row.Ref}
 		doubled.Repeats = original

@@ -278,3 +278,17 @@ func TestConversionKeepsDecisions(t *testing.T) {
 	y.expectInbox("")
 	y.expectTotals(map[string]int64{"Bank": 5})
 }
+
+// Release 0.4.0 kept no row for a copy that was skipped.
+func TestConversionKeepsTheGiftAfterASkippedCopy(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.review("Bank", statementHeadings+"2025-10-02,FP HALE T,,25\n2025-10-04,FP VOSS I copy,,11\n2025-10-08,FP VOSS I,,10\n2025-10-09,FP HALL E,,30\n")
+	y.answerLine("copy", treasury.AsSkipped)
+	y.acceptAll()
+	y.file(treasury.Importing{Account: "Bank", Alike: true}, bank.Mapping{}, statementHeadings+"2025-10-01,Ann Reed,,20\n2025-10-04,Ida Voss,,10\n")
+	y.storeAs040(nil)
+	if doubled := y.inbox().Doubled; len(doubled) > 0 {
+		t.Errorf("got %+v", doubled)
+	}
+}

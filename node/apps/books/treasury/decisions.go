@@ -81,7 +81,7 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 	distinct = map[string]bool{}
 	maps.Copy(answers, d.Plan)
 	for i, id := range slices.Concat(d.Accept, d.Reject) {
-		if inbox.isDoubled(id) {
+		if inbox.isDoubled(id) || inbox.isOpening(id) && i < len(d.Accept) {
 			continue
 		}
 		g, err := inbox.Group(id)
@@ -119,6 +119,12 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 	if err != nil {
 		return nil, err
 	}
+	out := &Decided{Refused: []ImportedLine{}, Warnings: []string{}}
+	if slices.ContainsFunc(d.Accept, inbox.isOpening) {
+		if err := t.acceptOpenings(ctx, &d, out); err != nil {
+			return nil, err
+		}
+	}
 	doubled := slices.ContainsFunc(slices.Concat(d.Accept, d.Reject), inbox.isDoubled)
 	if doubled {
 		if err := t.answerDoubled(ctx, &d, p); err != nil {
@@ -141,7 +147,6 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 	waited := inbox.Waiting
 	inbox.Groups = nil // each run loads its own lines
 
-	out := &Decided{Refused: []ImportedLine{}, Warnings: []string{}}
 	done := map[accountKey]bool{}
 	for _, key := range append(first, rest...) {
 		if done[key] {

@@ -54,20 +54,28 @@ type importHeader struct {
 // closingBalance is the last balance of a statement.
 type closingBalance struct {
 	Date  book.Date `json:"date"`
-	Units int64     `json:"units"` // with the bank's sign
+	Units int64     `json:"units"`           // with the bank's sign, after all rows
+	Later bool      `json:"later,omitempty"` // see [bank.Held]
 }
 
 // importRow is a feed line as one file lists it. It names nobody, so it outlives an erasure.
 type importRow struct {
-	Ref   string
-	Date  book.Date
-	Units int64
-	ID    providerID
+	Ref     string
+	Date    book.Date
+	Units   int64
+	ID      providerID
+	Pending bool // it follows the last balance that its file states
 }
+
+// pendingMark is the last field of a pending row's stored form.
+const pendingMark = "pending"
 
 // MarshalText implements [encoding.TextMarshaler]. A JSON object would be twice as long.
 func (r importRow) MarshalText() ([]byte, error) {
 	text := fmt.Sprintf("%s,%d,%d,%s,%s,%s", r.Ref, int(r.Date), r.Units, r.ID.Kind, r.ID.ID, r.ID.Related)
+	if r.Pending {
+		text += "," + pendingMark
+	}
 	return []byte(strings.TrimRight(text, ",")), nil
 }
 
@@ -82,6 +90,7 @@ func (r *importRow) UnmarshalText(text []byte) error {
 	n, badUnits := strconv.ParseInt(units, 10, 64)
 	r.Date = book.Date(day)
 	r.Units = n
+	r.Pending = rest == pendingMark
 	return errors.Join(badDate, badUnits)
 }
 
@@ -185,7 +194,12 @@ func (ix *bookIndex) loadImports() error {
 		}
 		i.notes = append(i.notes, note.ID)
 	}
+	ix.linkImports()
+	return nil
+}
 
+// linkImports connects the entries and the open questions with the accounts' imports.
+func (ix *bookIndex) linkImports() {
 	for _, a := range ix.own {
 		for _, i := range a.imports {
 			for _, row := range i.rows {
@@ -195,7 +209,6 @@ func (ix *bookIndex) loadImports() error {
 		ix.dropSettledQuestions(a, slices.Concat(a.waiting, a.doubled))
 		a.doubled = slices.DeleteFunc(a.doubled, func(l *line) bool { return l.Repeats == "" })
 	}
-	return nil
 }
 
 // attribute notes the first import that lists an entry. A transfer is an entry of two accounts.
@@ -210,7 +223,7 @@ func (ix *bookIndex) attribute(row importRow, source *lineSource) {
 
 // encode returns an import's vault entries.
 func (i *feedImport) encode(b *books.BookBalance) (notes []vault.Entry, err error) {
-	const room, bytesPerRow = vault.MaxNotes - 600, 60 // apart from the header, and from a row's ID
+	const room, bytesPerRow = vault.MaxNotes - 600, 68 // apart from the header, and from a row's ID
 	r := importRecord{Account: i.source.Account, Number: i.source.Number, importHeader: i.importHeader}
 	r.Revision++
 	for rest := i.rows; len(rest) > 0 || r.Part == 0 && i.Closing != nil; r.Part++ {
@@ -268,9 +281,10 @@ type feedLine struct {
 
 // listing is how one import lists a feed line.
 type listing struct {
-	file *feedImport
-	date book.Date
-	id   providerID
+	file    *feedImport
+	date    book.Date
+	id      providerID
+	pending bool
 }
 
 func (f *feedLine) listedBy(file *feedImport) bool {
@@ -286,7 +300,7 @@ func feedOf(imports []*feedImport) (all []*feedLine, byRef map[string]*feedLine)
 				byRef[row.Ref] = &feedLine{ref: row.Ref, units: row.Units}
 				all = append(all, byRef[row.Ref])
 			}
-			byRef[row.Ref].listings = append(byRef[row.Ref].listings, listing{i, row.Date, row.ID})
+			byRef[row.Ref].listings = append(byRef[row.Ref].listings, listing{i, row.Date, row.ID, row.Pending})
 		}
 	}
 	return all, byRef

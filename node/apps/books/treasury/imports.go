@@ -7,7 +7,6 @@ import (
 	"io"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/google/uuid"
 
@@ -63,14 +62,6 @@ func (s *statement) checkReading() error {
 	}
 	return problem.Refuse(problem.ClassBad, "read-differently", "reverse the earlier import with "+s.out.options.Say(SayReverse)+", and then import the file again",
 		"this file was imported before and read differently (%s), so nothing was written", problem.Plural(stale, "line differs", "lines differ"))
-}
-
-// hasImportsToCheck reports whether an import has a closing balance or needs conversion, without parsing the records.
-func (t *Treasury) hasImportsToCheck(b *books.BookBalance) (bool, error) {
-	notes, err := t.notes(b, importNote)
-	return slices.ContainsFunc(notes, func(e vault.Entry) bool {
-		return strings.Contains(e.Person.Notes, `"closing":`) || !strings.Contains(e.Person.Notes, `"revision":`)
-	}), err
 }
 
 // PastImport summarises what remains of the import of one file.

@@ -2,6 +2,7 @@ package treasury_test
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -141,4 +142,33 @@ func TestReverseUnrecordedImport(t *testing.T) {
 	reverse(old, true, 70)
 	reverse(old, false, 70)
 	reverse(overlapping, true, 0)
+}
+
+func TestRememberedSignIsAnnounced(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	for day, sign := range []string{"+", "", "-"} {
+		file := strings.NewReader(fmt.Sprintf("Date,Description,Amount\n2025-03-1%d,Ann Reed,3%[1]d.00\n", day))
+		in := treasury.Importing{BookQuestion: relief, Account: "Bank", Fund: "General"}
+		out, err := treasury.ImportAndRemember(t.Context(), y.Treasury, in, file, bank.Mapping{Out: sign}, &y.deriver, nil)
+		nodetest.Must(t, err)
+		if warned := strings.Contains(fmt.Sprint(out.Warnings), "answer for an earlier file"); warned != (sign == "") {
+			t.Errorf("with the sign %q, the warnings are %q", sign, out.Warnings)
+		}
+	}
+}
+
+func TestRowsWithoutAmountsAreUnreadable(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	for rows, want := range map[string]int{
+		"2025:03:01,Ann Reed,gift,25.00\n2025:03:02,Elm Hall,rent,-12.80\n": 2,
+		"2025:03:01,Ann Reed,gift,25.00\n2025-03-02,Tom Hale,gift,,12.80\n": 1,
+		"2025-03-01,Ann Reed,gift,,\n":                                      1,
+		"No transactions in this period\n":                                  0,
+	} {
+		if got := y.script("Bank", "Date,Name,Memo,Note,Amount\n"+rows).Unreadable(); len(got) != want {
+			t.Errorf("%q has the unreadable lines %+v, want %d", rows, got, want)
+		}
+	}
 }

@@ -20,10 +20,11 @@ import (
 // are not stored, so they always follow from the current book and rules.
 type Inbox struct {
 	books.BookName
-	Waiting int            `json:"waiting"`
-	Groups  []InboxGroup   `json:"groups"` // in the order in which to answer them: duplicates, then money in
-	Gaps    []BalanceGap   `json:"gaps,omitempty"`
-	Doubled []DoubledEntry `json:"doubled,omitempty"`
+	Waiting  int             `json:"waiting"`
+	Groups   []InboxGroup    `json:"groups"` // in the order in which to answer them: duplicates, then money in
+	Gaps     []BalanceGap    `json:"gaps,omitempty"`
+	Doubled  []DoubledEntry  `json:"doubled,omitempty"`
+	Openings []OpeningChange `json:"openings,omitempty"`
 }
 
 // InboxGroup holds the waiting lines of an account that have the same reason and suggestion.
@@ -65,7 +66,7 @@ func (l *ImportedLine) acceptable() bool {
 }
 
 // indexInbox is like [Treasury.indexBook], but does not read the book if the vault has neither lines nor
-// imports to check.
+// imports.
 func (t *Treasury) indexInbox(ctx context.Context, q books.BookQuestion, p problem.Progress) (*bookIndex, error) {
 	if t.Vault == nil {
 		return nil, vault.ErrNoVault
@@ -81,7 +82,7 @@ func (t *Treasury) indexInbox(ctx context.Context, q books.BookQuestion, p probl
 	}
 	incomplete := books.RequireHistory(b)
 	if len(stored) == 0 {
-		if found, err := t.hasImportsToCheck(b); err != nil || !found || incomplete != nil {
+		if imports, err := t.notes(b, importNote); err != nil || len(imports) == 0 || incomplete != nil {
 			return &bookIndex{Treasury: t, balance: b}, err
 		}
 	}
@@ -104,7 +105,7 @@ func ListInbox(ctx context.Context, t *Treasury, q books.BookQuestion, p problem
 	if err != nil {
 		return nil, err
 	}
-	gaps, err := ix.saveGaps(ctx) // before classification changes the lines
+	backlog, err := ix.saveBacklog(ctx) // before classification changes the lines
 	if err != nil {
 		return nil, err
 	}
@@ -112,14 +113,12 @@ func ListInbox(ctx context.Context, t *Treasury, q books.BookQuestion, p problem
 	if err != nil {
 		return nil, err
 	}
-	inbox.Gaps = gaps
+	inbox.Gaps = backlog.during(books.Days{}).Gaps
+	inbox.Openings = backlog.Openings
 	return inbox, nil
 }
 
 func (ix *bookIndex) inbox(ctx context.Context, p problem.Progress) (*Inbox, error) {
-	if err := ix.saveBacklog(); err != nil {
-		return nil, err
-	}
 	inbox := &Inbox{BookName: ix.balance.BookName, Groups: []InboxGroup{}}
 	for _, a := range ix.own {
 		inbox.Doubled = append(inbox.Doubled, ix.listDoubled(a)...)
@@ -322,7 +321,10 @@ func (t *Treasury) updateInbox(ctx context.Context, q books.BookQuestion, link b
 			return err
 		}
 	}
-	notes, cleared := ix.missingClearings()
+	notes, cleared, err := ix.missingClearings(ctx)
+	if err != nil {
+		return err
+	}
 	changed = append(changed, cleared...)
 	slices.SortFunc(changed, func(a, b *line) int { return strings.Compare(a.ref, b.ref) })
 
@@ -330,9 +332,14 @@ func (t *Treasury) updateInbox(ctx context.Context, q books.BookQuestion, link b
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(t.writeRecords(ctx, ix.balance, notes, nil), t.forget(ctx, superseded), ix.saveBacklog()); err != nil {
+	if err := errors.Join(t.writeRecords(ctx, ix.balance, notes, nil), t.forget(ctx, superseded)); err != nil {
 		return err
 	}
-	_, err = ix.saveGaps(ctx)
+	if len(notes)+len(changed) > 0 { // the index is out of date
+		if ix, err = t.indexInbox(ctx, q, p); err != nil {
+			return err
+		}
+	}
+	_, err = ix.saveBacklog(ctx)
 	return err
 }

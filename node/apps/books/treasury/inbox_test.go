@@ -142,7 +142,7 @@ func TestInbox(t *testing.T) {
 	stale := y.expectInbox("40 gift, Gifts, General; 1 gift, Gifts, Zakat; 1 follows")[:1]
 
 	for until, want := range map[string]bool{"2025-02-28": false, "2025-03-01": true} {
-		closed, err := treasury.WithBacklog(y.Books, y.Vault.DataDir()).Act(t.Context(), books.BookAct{Book: "Relief", Close: until, DryRun: true}, nil)
+		closed, err := y.checker().Act(t.Context(), books.BookAct{Book: "Relief", Close: until, DryRun: true}, nil)
 		nodetest.Must(t, err)
 		if strings.Contains(fmt.Sprint(closed.Warnings), "42 statement lines still wait in the inbox, the oldest from 2025-03-01. Lines cannot") != want {
 			t.Errorf("closing %s: %q", until, closed.Warnings)

@@ -39,6 +39,7 @@ type entry struct {
 	party   string // a name or a private ID
 	commits []ledger.Hash
 	details *books.PrivateDetails // see bookIndex.describe
+	kept    string                // the bank's text with its further columns; set with details
 	said    phrase                // see bookIndex.entryText
 
 	link  *line // the stored line that is matched with it
@@ -109,11 +110,13 @@ type bookIndex struct {
 	own      []*ownAccount
 	byLabel  map[accountKey]*ownAccount
 	byAlias  map[string]*ownAccount
-	known    map[string]bool // the references of all transactions
+	known    map[string]bool                  // the references of all transactions
+	openings map[string]books.BookTransaction // by reference, including reversed ones
 	changes  fundChanges
 	rules    *Rules
-	stale    []*line // stored lines that have been booked since
-	err      error   // the first failure to read a name
+	stale    []*line          // stored lines that have been booked since
+	err      error            // the first failure to read a name
+	check    *books.BookCheck // see bookIndex.reconciliations
 }
 
 // indexAll is like [Treasury.indexBook], and reads the stored lines itself.
@@ -128,12 +131,7 @@ func (t *Treasury) indexAll(ctx context.Context, q books.BookQuestion, b *books.
 // indexBook reads a book in one pass. The stored lines are those of [Treasury.storedLines]. It first converts
 // the data of releases without a feed.
 func (t *Treasury) indexBook(ctx context.Context, q books.BookQuestion, b *books.BookBalance, stored []*line, p problem.Progress) (*bookIndex, error) {
-	ix, err := t.indexWith(q, b, stored, func(add func(*books.BookTransaction)) error {
-		return t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
-			add(one)
-			return nil
-		})
-	})
+	ix, err := t.indexLedger(ctx, q, b, stored, p)
 	if err != nil {
 		return nil, err
 	}
@@ -150,10 +148,21 @@ func (t *Treasury) indexBook(ctx context.Context, q books.BookQuestion, b *books
 	return t.indexAll(ctx, q, b, p)
 }
 
+// indexLedger is like indexBook, but without the imports.
+func (t *Treasury) indexLedger(ctx context.Context, q books.BookQuestion, b *books.BookBalance, stored []*line, p problem.Progress) (*bookIndex, error) {
+	return t.indexWith(q, b, stored, func(add func(*books.BookTransaction)) error {
+		return t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
+			add(one)
+			return nil
+		})
+	})
+}
+
 // indexWith is like indexBook, for the transactions that read supplies, and without the imports.
 func (t *Treasury) indexWith(q books.BookQuestion, b *books.BookBalance, stored []*line, read func(add func(*books.BookTransaction)) error) (*bookIndex, error) {
 	ix := &bookIndex{Treasury: t, question: q, balance: b, byLabel: map[accountKey]*ownAccount{}, known: map[string]bool{}, changes: fundChanges{}}
 	ix.byAlias = map[string]*ownAccount{}
+	ix.openings = map[string]books.BookTransaction{}
 	for i := range b.Accounts {
 		a := &ownAccount{
 			BookAccount: &b.Accounts[i],
@@ -189,6 +198,9 @@ func (t *Treasury) indexWith(q books.BookQuestion, b *books.BookBalance, stored 
 	}
 	err = read(func(one *books.BookTransaction) {
 		ix.known[one.Ref] = true
+		if one.Type == book.Opening {
+			ix.openings[one.Ref] = *one
+		}
 		if !one.Reversed {
 			ix.add(one, renamed.of(one, cmp.Or(one.Donor, one.Recipient)))
 		}
@@ -321,6 +333,7 @@ func (ix *bookIndex) describe(e *entry) *books.PrivateDetails {
 		if d.Who == "" && !books.IsPrivateID(e.party) {
 			d.Who = e.party
 		}
+		e.kept = d.Text
 		d.Text = bankText(d.Text)
 		e.details = &d
 	}
@@ -342,6 +355,7 @@ func (ix *bookIndex) describeAll(entries []*entry) {
 	found := make([]books.PrivateDetails, len(entries))
 	err := vault.ByCommitments(ix.Vault, commits, func(n int, private *vault.Entry) {
 		if i := owners[n]; private.Person.Name == statementNote {
+			entries[i].kept = private.Person.Notes
 			found[i].Text = bankText(private.Person.Notes)
 		} else if private.ID.String() == entries[i].party {
 			found[i].Who = private.Person.Name

@@ -70,6 +70,8 @@ type lineState struct {
 	// Repeats is the reference of a feed line that may be the same payment.
 	Repeats string `json:"repeats,omitempty"`
 	Doubt   doubt  `json:"doubt,omitempty"`
+	// Batch has the references of the total that the line may be a part of, or of the parts that it may sum up.
+	Batch []string `json:"batch,omitempty"`
 	// ClearedBefore has the clearing dates that matching the line replaced, by key, for an undo.
 	ClearedBefore map[string]book.Date `json:"cleared_before,omitempty"`
 }
@@ -154,6 +156,10 @@ func compareLines(a, b *line) int {
 
 func (l *line) size() int64     { return max(l.Units, -l.Units) }
 func (l *line) subject() string { return cmp.Or(l.Party(), l.Text) }
+
+func (l *line) row() importRow {
+	return importRow{Ref: l.ref, Date: l.Date, Units: l.Units, ID: l.providerID()}
+}
 
 func (l *line) way() string {
 	if l.Units < 0 {

@@ -108,7 +108,7 @@ func (s *statement) matchEntries(lines []*line) {
 	free := map[int64][]*entry{}
 	var byHand []*entry
 	for _, e := range s.account.entries {
-		if e.taken || s.account.hasLine(e) {
+		if e.taken || s.account.hasLine(e) || e.kind == book.Opening && s.account.heldMoneyAtStart() {
 			continue
 		}
 		free[e.units] = append(free[e.units], e)
@@ -149,6 +149,7 @@ func (s *statement) matchEntry(l *line, candidates []*entry) match[*entry] {
 		return match[*entry]{}
 	}
 	ruled := s.applyRules(s.ruleSet, l)
+	s.repeatTransfer(l, &ruled)
 	gradeOf := func(e *entry) grade {
 		switch {
 		case e.taken:

@@ -45,6 +45,13 @@ func (s *ImportedStatement) Page() *paper.Page {
 	for _, warning := range s.Warnings {
 		p.About = append(p.About, [2]string{"warning", warning})
 	}
+	if o := s.Opening; o != nil {
+		text := DescribeOpening(*o)
+		if !o.Confirmed && o.Obstacle == "" {
+			text += ". To confirm that, import the file again with " + s.options.Say(SayOpening)
+		}
+		p.About = append(p.About, [2]string{"opening", text})
+	}
 	if s.Held != nil {
 		p.About = append(p.About, [2]string{"balance", s.Held.String()})
 	}

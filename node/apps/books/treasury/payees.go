@@ -20,7 +20,7 @@ const (
 
 // genericWords say how money moved, but not who paid or was paid.
 const genericWords phrase = " cheque cheques check chq cash deposit counter credit debit card payment transfer bank giro " +
-	"bgc bacs cr faster fp fps fpi fpo direct dd standing order sto so pos atm online mobile ref reference no from to in at on " +
+	"tfr trf xfer bgc bacs cr faster fp fps fpi fpo direct dd standing order sto so pos atm online mobile ref reference no from to in at on " +
 	"for the of paid received branch post office gift donation pledge monthly thanks invoice inv bill mr mrs ms miss dr "
 
 // monthWords vary between one payee's lines. Months that are also first names are left out.
@@ -55,6 +55,7 @@ type payees struct {
 	byName, byText map[payeeKey][]Answer
 	byWord         map[string][]payeeKey // the keys of byName
 	names          map[string]bool
+	funds          phrase // the labels of all funds
 }
 
 // learnPayees indexes the newest entries in an account's currency.
@@ -77,6 +78,7 @@ func (ix *bookIndex) learnPayees(of *ownAccount) *payees {
 		byText: map[payeeKey][]Answer{},
 		byWord: map[string][]payeeKey{},
 		names:  map[string]bool{},
+		funds:  phraseOf(labelsOf(fundNames(ix.balance.Funds))...),
 	}
 	newest = newest[max(0, len(newest)-entriesLearned):]
 	ix.describeAll(newest)

@@ -227,7 +227,11 @@ func (s *statement) private(l *line, a *Answer, ref string) (all []lineEntry) {
 			add(asRecipient, a.Who)
 		}
 	}
-	if columns := excerpt(l.Fund + " " + l.Category); columns != "" {
+	columns := excerpt(l.Fund + " " + l.Category)
+	if a.What == AsTransfer && columns == "" && !strings.Contains(l.Text, l.Party()) {
+		columns = excerpt(l.Party()) // a transfer has no counterparty, but the next one is recognised by this name
+	}
+	if columns != "" {
 		add(asPaper, strings.TrimSpace(l.Text+" "+columnsSeparator+columns))
 	} else if l.Text != "" {
 		add(asPaper, l.Text)

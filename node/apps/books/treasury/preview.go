@@ -45,7 +45,8 @@ func (t *Treasury) previewInbox(ctx context.Context, b *books.BookBalance, store
 
 // needsRecords reports whether it matters to a waiting gift or payment which import an entry came from.
 func (ix *bookIndex) needsRecords() bool {
-	ambiguous := func(e *entry) bool { return e.crosses || e.amended } // it may be from another account's statement
+	// Such an entry may be from another account's statement, or from before the first one.
+	ambiguous := func(e *entry) bool { return e.crosses || e.amended || e.kind == book.Opening }
 	for _, a := range ix.own {
 		for _, l := range slices.Concat(a.waiting, a.doubled) {
 			if l.Repeats != "" || slices.ContainsFunc(a.byAmount[l.Units], ambiguous) {
@@ -73,7 +74,7 @@ func newRelevance(b *books.BookBalance, stored []*line) *relevance {
 	}
 
 	for _, l := range stored {
-		for _, ref := range append([]string{l.ref, l.Repeats}, l.Matched...) {
+		for _, ref := range slices.Concat([]string{l.ref, l.Repeats}, l.Matched, l.Batch) {
 			r.named[ref] = true
 		}
 		for days := -daysToSend; days <= daysToSend && l.Matched == nil && l.LeftOut == ""; days++ {

@@ -35,6 +35,8 @@ func ImportAndRemember(ctx context.Context, t *Treasury, in Importing, file io.R
 	if err != nil {
 		return nil, err
 	}
+	turns := func(m bank.Mapping) bool { return m.Out == "+" }
+	in.signRemembered = m.Out == "" && (turns(kept) || slices.ContainsFunc(kept.Layouts, turns))
 	m = kept.With(m)
 
 	in.keepRules = true

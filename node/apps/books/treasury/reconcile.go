@@ -39,7 +39,7 @@ type Comparison struct {
 
 	Waiting int // the lines up to Date that still need an answer
 	Digest  string
-	// FirstGap is the first imported balance that the book does not account for, or nil.
+	// FirstGap is the account's open gap, or nil.
 	FirstGap *BalanceGap
 
 	records []books.BookAct // what confirming writes
@@ -73,8 +73,7 @@ func Compare(ctx context.Context, t *Treasury, in Reconciling) (*Comparison, err
 	if err != nil {
 		return nil, err
 	}
-	check, err := t.Books.Check(ctx, in.BookQuestion, nil)
-	if err != nil {
+	if ix.check, err = t.Books.Check(ctx, in.BookQuestion, nil); err != nil {
 		return nil, err
 	}
 	a := ix.byAlias[in.Account.String()]
@@ -82,14 +81,22 @@ func Compare(ctx context.Context, t *Treasury, in Reconciling) (*Comparison, err
 		return nil, problem.Refuse(problem.ClassNotFound, "no-such-account", "choose another one", "this account has no statements")
 	}
 
-	c := &Comparison{Earlier: books.ReconciliationsOf(check, a.BookAccount), balance: b}
+	c := &Comparison{Earlier: books.ReconciliationsOf(ix.check, a.BookAccount), balance: b}
 	r := reconciler{Comparison: c, ix: ix, account: a, sign: books.SignOf(a.Class)}
 	r.readEarlier()
-	if c.FirstGap, err = ix.firstGap(ctx, a); err != nil {
+	done, err := ix.reconciliations(ctx, a)
+	if err != nil {
 		return nil, err
 	}
+	check := ix.newBalanceCheck(a, nil)
+	results := check.compareAll(done)
+	gaps, agreed := check.gaps(results, done)
+	if n := len(gaps); n > 0 && gaps[n-1].ClosedOn == 0 {
+		c.FirstGap = &gaps[n-1]
+	}
+
 	if in.Date+in.Balance == "" {
-		r.useImportedBalance()
+		r.useImportedBalance(results, done, agreed)
 	} else {
 		err = r.useTypedBalance(in.Date, in.Balance)
 	}
@@ -97,7 +104,9 @@ func Compare(ctx context.Context, t *Treasury, in Reconciling) (*Comparison, err
 		return c, err
 	}
 
-	r.compare(in.Ticks)
+	done = slices.DeleteFunc(done, func(one reconciliation) bool { return one.date == c.Date })
+	done = append(done, reconciliation{date: c.Date, units: r.sign * c.Closing})
+	r.compare(in.Ticks, check.clearingDates(results, done))
 	return c, ix.err
 }
 
@@ -112,7 +121,7 @@ func Reconcile(ctx context.Context, t *Treasury, in Reconciling) error {
 		return problem.Refuse(problem.ClassBad, "changed", "check it, and confirm again",
 			"the comparison has changed since it was shown, so nothing was recorded")
 	}
-	if err := t.writeRecords(ctx, c.balance, c.records, nil); err != nil || c.FirstGap == nil {
+	if err := t.writeRecords(ctx, c.balance, c.records, nil); err != nil || t.Vault == nil {
 		return err
 	}
 	_, _, err = CheckStatements(ctx, t, in.BookQuestion, nil)
@@ -144,15 +153,20 @@ func (r *reconciler) readEarlier() {
 	}
 }
 
-func (r *reconciler) useImportedBalance() {
-	var done book.Date
-	if len(r.Earlier) > 0 {
-		done = r.Earlier[0].Date
+// useImportedBalance selects the oldest balance after the last reconciliation, and of one day's balances
+// the newest. It skips those in a closed gap.
+func (r *reconciler) useImportedBalance(results []*balanceResult, done []reconciliation, agreed book.Date) {
+	var last reconciliation
+	if len(done) > 0 {
+		last = done[len(done)-1]
 	}
-	for _, file := range r.account.imports {
-		if c := file.Closing; c != nil && c.Date > done && (r.Date == 0 || c.Date <= r.Date) {
-			r.Date = c.Date
-			r.Closing = r.sign * c.Units
+	recorded := last.statementOf(results)
+
+	for _, result := range results {
+		isNew := result.Date > last.date || result.Date == last.date && recorded != nil && result.position > recorded.position
+		if isNew && (r.Date == 0 || result.Date == r.Date) && (result.Explained() || result.Date >= agreed) {
+			r.Date = result.Date
+			r.Closing = r.sign * result.file.balance
 			r.Imported = true
 		}
 	}
@@ -171,7 +185,7 @@ func (r *reconciler) useTypedBalance(date, balance string) error {
 }
 
 // compare decides which entries had cleared by the statement's day.
-func (r *reconciler) compare(ticks map[string]bool) {
+func (r *reconciler) compare(ticks map[string]bool, clearingDates map[*entry]book.Date) {
 	var settledTo book.Date // entries that cleared by then are not offered again
 	for _, a := range r.Earlier {
 		if a.State == report.Agrees && a.Date < r.Date {
@@ -181,7 +195,7 @@ func (r *reconciler) compare(ticks map[string]bool) {
 	hasStatements := len(r.account.stored) > 0 || slices.ContainsFunc(r.account.entries, r.account.hasLine)
 
 	for _, e := range r.account.entries {
-		date := r.account.statementDate(e)
+		date := clearingDates[e]
 		item := OpenItem{Ref: e.ref, Date: e.date, Units: r.sign * e.units, Cleared: date != 0 && date <= r.Date}
 		if e.units == 0 || e.date > r.Date && !item.Cleared {
 			continue

@@ -101,7 +101,7 @@ func TestLateChequeReconciles(t *testing.T) {
 	}
 	in.Digest = c.Digest
 	nodetest.Must(t, treasury.Reconcile(t.Context(), y.Treasury, in))
-	y.expectFindings("entry Q .* has still not cleared")
+	y.expectFindings(`entry Q .* has still not cleared \(2025-03-20, 35.50 USD, payment\)`)
 	t.Run("hledger", func(t *testing.T) {
 		if got := hledgerBalance(t, y.journal(), "Bank", "--cleared"); got != 10000 {
 			t.Errorf("cleared: %d", got)
@@ -119,7 +119,7 @@ func TestLateChequeReconciles(t *testing.T) {
 	}
 
 	y.undo("Bank", april)
-	y.expectFindings("entry Q/2 .* has still not cleared")
+	y.expectFindings(`entry Q/2 .* has still not cleared \(2025-03-20, 35.50 USD, Printing\)`)
 }
 
 func TestReconciliationNoticesChanges(t *testing.T) {
@@ -132,14 +132,14 @@ func TestReconciliationNoticesChanges(t *testing.T) {
 	y.expectFindings("")
 
 	y.enter("P", "2025-03-10", "-20", "General")
-	y.expectFindings(".*now off by 20.00.*entry P")
+	y.expectFindings(`.*now off by 20.00.*entry P \(2025-03-10, 20.00 USD, payment\)`)
 	y.enter("H", "2025-03-10", "20", "General")
-	y.expectFindings(".*cancel out; see entries P, H")
+	y.expectFindings(`.*cancel out; see entries P, H \(.*payment; .*donation\)`)
 	y.act(assertion("Bank", "2025-03-31", "100"))
 	y.expectFindings("")
 
 	y.act(books.BookAct{Clear: &books.NewClearing{Account: "Bank", Of: "H", Date: "2025-04-02"}})
-	y.expectFindings(".*now off by 20.00.*entry H")
+	y.expectFindings(`.*now off by 20.00.*entry H \(2025-03-10, 20.00 USD, donation\)`)
 }
 
 func TestBackdatingHidesNoShortfall(t *testing.T) {

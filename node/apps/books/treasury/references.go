@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -83,6 +84,7 @@ func (s *statement) joinFeed(read *bank.Statement, postings *books.BookStatement
 			s.out.unrecorded.add(row)
 		}
 	}
+	s.findBatches(file, feed, pairs)
 	s.warnOfMissing(file, missing)
 	s.replaceImport(file, byRef)
 	s.dropSettledQuestions(s.account, s.lines)
@@ -145,13 +147,17 @@ func (s *statement) describeFile(read *bank.Statement) *feedImport {
 	var total int64
 	for _, l := range s.lines {
 		total += l.Units
-		file.add(importRow{l.ref, l.Date, l.Units, l.providerID()})
+		row := l.row()
+		if read.Held != nil {
+			_, row.Pending = slices.BinarySearch(read.Held.Pending, l.Line.Line)
+		}
+		file.add(row)
 		if file.Export == "" && l.ID != "" {
 			file.Export = shortHash(read.Profile + " " + l.ID[:max(0, strings.IndexFunc(l.ID, isIDSeparator))])
 		}
 	}
 	if held := read.Held; held != nil {
-		file.Closing = &closingBalance{held.Date, held.Units}
+		file.Closing = &closingBalance{Date: held.Date, Units: held.Units, Later: held.Later}
 		file.Opening = new(held.Units - total)
 		file.cover(held.Date)
 	}
@@ -252,7 +258,7 @@ func (s *statement) replaceImport(file *feedImport, feed map[string]*feedLine) {
 	}
 	file.Revision = earlier.Revision
 	file.notes = earlier.notes
-	file.changed = !slices.Equal(file.rows, earlier.rows) || (file.Opening == nil) != (earlier.Opening == nil)
+	file.changed = !slices.Equal(file.rows, earlier.rows) || !reflect.DeepEqual(file.importHeader, earlier.importHeader)
 	s.account.imports[at] = file
 }
 
@@ -265,6 +271,12 @@ func (s *statement) warnOfMissing(file *feedImport, lines []*feedLine) {
 	for _, l := range slices.Concat(s.account.waiting, s.account.doubled) {
 		asked[l.ref] = asked[l.ref] || listed[l.Repeats]
 		asked[l.Repeats] = asked[l.Repeats] || listed[l.ref]
+	}
+	for _, l := range slices.AppendSeq(slices.Clone(s.lines), maps.Values(s.account.stored)) {
+		for _, ref := range l.Batch {
+			asked[l.ref] = asked[l.ref] || listed[ref]
+			asked[ref] = asked[ref] || listed[l.ref]
+		}
 	}
 
 	lines = slices.DeleteFunc(lines, func(f *feedLine) bool {

@@ -1,6 +1,8 @@
 package treasury_test
 
 import (
+	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -64,7 +66,7 @@ func TestRegisterSuggestsFromEarlierEntries(t *testing.T) {
 	for _, row := range r.Waiting {
 		got = append(got, row.Who+"|"+row.Category.What+row.Category.Name+"|"+row.Fund)
 	}
-	want := []string{"Ida Marsh|gift|Zakat", "|gift|", "Northern Water|paymentWater|General", "||General", "||General"}
+	want := []string{"Ida Marsh|gift|Zakat", "T Reed|gift|", "Northern Water|paymentWater|General", "||General", "Northern Water||General"}
 	if !slices.Equal(got, want) || r.Opening != 7000 || r.Closing != 13600 || len(y.rules().Rules) > 0 {
 		t.Errorf("suggested %q, with balances from %d to %d, and the rules %v", got, r.Opening, r.Closing, y.rules().Rules)
 	}
@@ -77,7 +79,7 @@ func TestRegisterSuggestsFromEarlierEntries(t *testing.T) {
 	}
 
 	y.undo("Bank", march)
-	if row := y.register().Waiting[0]; row.Ready() || row.Who != "" {
+	if row := y.register().Waiting[0]; row.Ready() || row.Who != "I Marsh" {
 		t.Errorf("a reversed entry still teaches: %+v", row)
 	}
 }
@@ -178,5 +180,63 @@ func TestRegisterOfLargeBook_Long(t *testing.T) {
 		if len(want) == 0 || !reflect.DeepEqual(got, want) {
 			t.Errorf("after %s: got %+v, want %+v", line, got, want)
 		}
+	}
+}
+
+func TestTransferIsLearnedAtBothEnds(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.typeIn("donation", "2025-01-01", "1000")
+	month := func(n int, load func(account, text string) *treasury.ImportedStatement) {
+		load("Bank", fmt.Sprintf("%s2025-0%d-10,Reserve,ref %[2]d1,-%[2]d0\n", statementHeadings, n))
+		load("PayPal", fmt.Sprintf("%s2025-0%d-11,,TFR 12345678,%[2]d0\n", statementHeadings, n))
+	}
+	month(2, y.review)
+	for _, g := range y.inbox().Groups {
+		if g.Account == "Bank" {
+			y.decide(treasury.Decisions{Accept: []string{g.ID}, Change: treasury.Answer{What: treasury.AsTransfer, Account: "PayPal"}})
+		}
+	}
+	y.acceptAll()
+
+	month(3, y.review)
+	for _, label := range []string{"Bank", "PayPal"} {
+		r, err := treasury.ReadRegister(t.Context(), y.Treasury, treasury.RegisterQuestion{BookQuestion: relief, Account: y.account(label).ID})
+		nodetest.Must(t, err)
+		if row := r.Waiting[0]; !row.Ready() || row.Category.What != treasury.AsTransfer {
+			t.Errorf("%s has %+v", label, row)
+		}
+	}
+	y.acceptAll()
+	month(4, y.script)
+	y.expectInbox("")
+	y.expectTotals(map[string]int64{"Bank": 910, "PayPal": 90, "Gifts": 1000})
+}
+
+func TestDonorIsProposedFromTheDescription(t *testing.T) {
+	t.Parallel()
+	want := map[string]string{
+		"FPI ANN O'NEIL REF SPRING FAIR": "Ann O'Neil",
+		"BGC MRS I VOSS ZAKAT 0042":      "I Voss",
+		"Standing order Tom McHale":      "Tom McHale",
+		"COUNTER CREDIT 100234":          "",
+		"DEPOSIT REF SPRING FAIR":        "",
+		"Apple Pay Top-Up by *1234":      "",
+	}
+	file := "Date,Description,Amount\n"
+	for _, text := range slices.Sorted(maps.Keys(want)) {
+		file += "2025-03-01," + text + ",10\n"
+	}
+	y := newCharity(t)
+	y.review("Bank", file)
+
+	r, err := treasury.ReadRegister(t.Context(), y.Treasury, treasury.RegisterQuestion{BookQuestion: relief})
+	nodetest.Must(t, err)
+	got := map[string]string{}
+	for _, row := range r.Waiting {
+		got[row.Said] = row.Who
+	}
+	if !maps.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

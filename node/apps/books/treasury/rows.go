@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
 	"pyvnode/node/base/problem"
 )
 
@@ -38,6 +39,9 @@ func (r *WaitingRow) Ready() bool { return RowAnswer{Category: r.Category, Fund:
 
 // IsComplex reports whether the line's own suggestion has more than a category and a fund.
 func (r *WaitingRow) IsComplex() bool {
+	if r.Why == likeEarlierTransfer {
+		return false
+	}
 	return r.Parts != nil || r.Answer.Settles != "" || slices.Contains([]string{AsRefund, AsExchange, AsOwed}, r.Answer.What)
 }
 
@@ -64,6 +68,9 @@ func newWaitingRow(g *InboxGroup, i int, known *payees) *WaitingRow {
 	if r.Who == l.Party() {
 		r.Who = cmp.Or(learned.Who, r.Who)
 	}
+	if r.Who == "" && told.Answer.What == AsGift && cmp.Or(learned.What, AsGift) == AsGift {
+		r.Who = donorIn(l.Text, known.funds)
+	}
 	if l.Question == "" {
 		r.Category = suggestedCategory(told, CategoryOf(learned))
 	}
@@ -84,12 +91,14 @@ func newWaitingRow(g *InboxGroup, i int, known *payees) *WaitingRow {
 func suggestedCategory(l *ImportedLine, learned Category) Category {
 	own := CategoryOf(l.Answer)
 	onlyFund := l.Doubt == DoubtFund || l.Why == unknownCampaign || strings.HasPrefix(l.Why, namesFund)
-	routine := l.Why == "" || l.Why == noRule || onlyFund
+	routine := l.Why == "" || l.Why == noRule || l.Why == likeEarlierTransfer || onlyFund
 
 	switch {
 	case routine && (!l.unruled || own.Name != ""):
 		return own
 	case routine && learned.What != AsTransfer:
+		return learned
+	case l.Why == mayBeInterest && learned.What != AsTransfer: // the treasurer has answered that before
 		return learned
 	case own == learned && own.What == AsTransfer && l.Doubt == "":
 		return own
@@ -185,7 +194,7 @@ func (set *SimilarRows) Answer(a RowAnswer) map[string]RowAnswer {
 
 // commonCategories are offered until a book has as many of its own.
 var commonCategories = []string{
-	"Bank charges", "Equipment", "Events", "Grants", "Insurance", "Printing and postage",
+	report.FeeCategory, "Equipment", "Events", "Grants", "Insurance", "Printing and postage",
 	"Rent", "Repairs", "Supplies", "Travel", "Utilities", "Wages",
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
+	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -29,6 +30,8 @@ type Importing struct {
 	// Review books only what a person, a rule or an exact match decides. Otherwise other money in is a gift
 	// and other money out a payment, and likely matches are taken, all with a warning.
 	Review bool `json:"review,omitempty"`
+	// Opening confirms the change to the opening balance that the statement calls for, if any.
+	Opening bool `json:"opening,omitempty"`
 
 	// Answers classifies individual lines, by reference. The other lines are booked as proposed, or
 	// skipped if LeaveRest is set.
@@ -38,7 +41,8 @@ type Importing struct {
 	// lines. Otherwise the whole import is refused.
 	AskPerLine bool `json:"-"`
 
-	keepRules bool // store the mapping's fee and transfer phrases as rules
+	keepRules      bool // store the mapping's fee and transfer phrases as rules
+	signRemembered bool // an earlier import said that amounts without a minus went out
 }
 
 // Outcomes of a statement line.
@@ -78,6 +82,8 @@ type ImportedStatement struct {
 	Lines    []ImportedLine `json:"lines"`              // by date
 	Wrong    int            `json:"wrong"`              // number of lines in the state [LineWrong]
 	Held     *ComparedHeld  `json:"held,omitempty"`     // nil if the file has no balances
+	// Opening is the change to the opening balance that the statement calls for, or nil.
+	Opening *OpeningChange `json:"opening,omitempty"`
 	// Sums accounts for every row and cent: in each currency, the outcome "file" is the sum of the others.
 	Sums []OutcomeSum `json:"sums,omitempty"`
 	// Warnings says what was assumed, with the number and total of those lines.
@@ -150,9 +156,11 @@ type statement struct {
 	expected  map[int64][]*expectedItem
 	approved  []Proposal
 	originals originals
-	paired    map[string]bool // the references of the other ends of transfers
-	reserved  map[string]bool // see reserveEnds
-	pending   fundChanges     // those of this run's lines
+	paired    map[string]bool     // the references of the other ends of transfers
+	reserved  map[string]bool     // see reserveEnds
+	pending   fundChanges         // those of this run's lines
+	transfers map[payeeKey]string // see learnTransfers; nil until it is needed
+	opening   *openingPlan        // nil unless the import changes the opening balance
 
 	out        *ImportedStatement
 	acts       []bankAct
@@ -247,6 +255,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	if err := s.joinFeed(read, of); err != nil {
 		return nil, err
 	}
+	s.proposeOpening()
 	if err := s.plan(ctx, p); err != nil {
 		return nil, err
 	}
@@ -266,6 +275,9 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 		return s.out, s.unbooked(broken)
 	}
 
+	if err := s.writeOpening(ctx); err != nil {
+		return nil, err
+	}
 	othersWait := len(s.acts) > 0 && slices.ContainsFunc(ix.own, func(a *ownAccount) bool { return a != s.account && len(a.waiting) > 0 })
 	err = s.write(ctx, p)
 	if err == nil && in.keepRules {
@@ -321,6 +333,11 @@ func (s *statement) read(file io.Reader, m bank.Mapping) (*bank.Statement, error
 	s.out.Unread = read.Unread
 	s.out.Outliers = read.Outliers
 	s.out.Warnings = read.Warnings
+	if read.Turned && s.in.signRemembered {
+		s.out.Warnings = append(s.out.Warnings, fmt.Sprintf(
+			"amounts without a minus sign are read as money out, because of your answer for an earlier file. "+
+				"If they came in, this file needs %s; undo any import of it first", m.Say(bank.SayOut, "-")))
+	}
 	for _, f := range read.Findings {
 		s.out.Lines = append(s.out.Lines, ImportedLine{Line: f.Line, State: LineWrong, Why: f.Message})
 	}

@@ -171,6 +171,9 @@ func (s *statement) matchOtherEnd(l *line, d *decision) {
 	end := m.found[0]
 	s.paired[end.ref()] = true
 	if decided && end.line != nil { // that line finds the transfer once it is booked
+		if d.learned { // both ends are suggested, and accepting both must book one transfer
+			d.Settles = end.ref()
+		}
 		return
 	}
 	*d = decision{Answer: Answer{What: AsTransfer, Who: d.Who, Account: end.account.Label, Settles: end.ref()}}
@@ -264,5 +267,79 @@ func (s *statement) trackFunds(l *line, d *decision) {
 		if other := s.otherAccount(part.Account); other != nil {
 			s.pending.add(other, part.Fund, l.Date, -amounts[i])
 		}
+	}
+}
+
+// isTopUp reports whether a line's words suggest that the account's owner paid the money in.
+func (l *line) isTopUp() bool {
+	return l.Units > 0 && slices.ContainsFunc([]phrase{" top up ", " topup "}, l.said.has)
+}
+
+// transferKey returns the words by which a regular transfer is recognised. If they name nothing, as in
+// "TRANSFER TO 12345678", account numbers count too. It reports whether there is a name or a number.
+func transferKey(units int64, party, text string) (key payeeKey, specific bool) {
+	const minAccountDigits = 6
+	text = party + " " + text
+	words := stableWords(text)
+	if specific = namingWords(text) != nil; !specific {
+		for _, w := range phraseOf(text).words() {
+			if len(w) >= minAccountDigits && strings.Trim(w, "0123456789") == "" {
+				words = append(words, w)
+				specific = true
+			}
+		}
+	}
+	slices.Sort(words)
+	return payeeKey{units > 0, strings.Join(slices.Compact(words), " ")}, specific
+}
+
+// learnTransfers returns the other account for each wording whose newest line was a transfer. It learns
+// from matched lines too, so it knows both ends.
+func (s *statement) learnTransfers() map[payeeKey]string {
+	learned := map[payeeKey]string{}
+	recent := s.account.entries[max(0, len(s.account.entries)-entriesLearned):]
+	first := slices.IndexFunc(recent, func(e *entry) bool { return e.crosses })
+	if first < 0 {
+		return learned
+	}
+
+	s.describeAll(recent[first:])
+	for _, e := range recent[first:] {
+		key, _ := transferKey(e.units, s.describe(e).Who, s.describe(e).Text)
+		if e.link != nil {
+			key, _ = transferKey(e.units, e.link.Party(), e.link.Text)
+		} else if e.crosses {
+			key, _ = transferKey(e.units, "", strings.Replace(e.kept, columnsSeparator, "", 1))
+		}
+		switch {
+		case !e.crosses:
+			delete(learned, key)
+		case key.words != "" && s.otherAccount(e.other) != nil && (s.account.hasLine(e) || e.source == nil):
+			learned[key] = e.other
+		}
+	}
+	return learned
+}
+
+// repeatTransfer makes a line a transfer if it is worded like an earlier one, and no rule says otherwise.
+func (s *statement) repeatTransfer(l *line, d *decision) {
+	open := d.What == "" && l.Kind == bank.KindPayment || d.What == AsTransfer && d.Account == ""
+	if !open || l.Distinct || l.Account != "" || l.Parts != nil || s.isCard() && d.What == AsTransfer {
+		return
+	}
+	if s.transfers == nil {
+		s.transfers = s.learnTransfers()
+	}
+	if len(s.transfers) == 0 {
+		return
+	}
+
+	// Nobody checks what a command books, and the person who draws cash may be repaid expenses too.
+	key, specific := transferKey(l.Units, l.Party(), l.Text)
+	if other := s.transfers[key]; other != "" && (s.in.Review || specific && !isCash(other)) {
+		d.What = AsTransfer
+		d.Account = other
+		d.by = ByRule
+		d.learned = true
 	}
 }

@@ -113,8 +113,14 @@ func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, id string,
 	if err := t.forgetMapping(ctx, id); err != nil {
 		return nil, err
 	}
+	wasFirst := file == a.firstStatement() || file.first == a.firstDay()
 	if err := ix.removeImport(ctx, a, file, gone, found.notes); err != nil {
 		return nil, err
+	}
+	if wasFirst {
+		if err := ix.withdrawOpening(ctx, a); err != nil {
+			return nil, err
+		}
 	}
 	return &found, t.updateInbox(ctx, q, false, p)
 }

@@ -51,8 +51,8 @@ func (s *statement) try(ctx context.Context, p problem.Progress) error {
 	}
 	incoming := slices.IndexFunc(s.out.Lines, func(l ImportedLine) bool { return l.State == LineWrong && l.Units > 0 && l.Doubt != DoubtFollows })
 	for again := true; again && len(s.acts) > 0; s.dropWaiting() {
-		accounts := s.newAccounts()
-		would, err := s.Books.Act(ctx, s.batch(accounts, s.acts, true), p)
+		first := append(s.newAccounts(), s.opening.rehearsal()...)
+		would, err := s.Books.Act(ctx, s.batch(first, s.acts, true), p)
 		if err != nil {
 			return err
 		}
@@ -62,7 +62,7 @@ func (s *statement) try(ctx context.Context, p problem.Progress) error {
 			s.shortfalls = append(s.shortfalls, short.Text)
 		}
 
-		results := would.Batch[len(accounts):]
+		results := would.Batch[len(first):]
 		for i := range s.acts {
 			a := &s.acts[i]
 			repeat, err := s.judge(a, results[:len(a.posts)], incoming >= 0 && s.out.Lines[incoming].Date <= a.line.Date)

@@ -143,3 +143,10 @@ func Money(w Words, amount, currency string) string {
 	}
 	return symbol + w.Amount(amount)
 }
+
+// WithoutSymbol removes the symbol that [Money] writes for a currency from an amount.
+func WithoutSymbol(amount, currency string) string {
+	symbol := currencySymbols[currency]
+	amount = strings.TrimSpace(amount)
+	return strings.TrimSpace(strings.TrimSuffix(strings.TrimPrefix(amount, symbol), symbol))
+}

@@ -37,7 +37,7 @@ func (h *Handlers) operationRoutes() []operationRoute {
 	return slices.Concat(
 		routesOf(h, h.Elections),
 		routesOf(h, func(x *web.Exchange) ballots.Meetings { return ballots.MeetingsOf(h.Elections(x)) }),
-		routesOf(h, func(x *web.Exchange) books.Books { return treasury.WithBacklog(books.WithWarnings(h.Books(x)), h.Data) }),
+		routesOf(h, func(x *web.Exchange) books.Books { return treasury.Checker{Books: h.Books(x), Dir: h.Data} }),
 		routesOf(h, func(x *web.Exchange) operations.VaultBooks {
 			return operations.VaultBooks{Books: h.Books(x), Deriver: h.Deriver}
 		}),

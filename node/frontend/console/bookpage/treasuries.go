@@ -53,3 +53,8 @@ func (ts *Treasuries) With(x *web.Exchange, open *vault.Vault, do func(*treasury
 
 // NamesLocked reports whether unlocking the vault could show more.
 func (ts *Treasuries) NamesLocked() bool { return ts.Vault.Locked() && vault.Exists(ts.Data) }
+
+// Checker returns the source of all warnings about books.
+func (ts *Treasuries) Checker(x *web.Exchange) treasury.Checker {
+	return treasury.Checker{Books: ts.Books(x), Dir: ts.Data}
+}

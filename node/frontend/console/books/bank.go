@@ -25,7 +25,7 @@ import (
 const importsShown = 12
 
 // importing names the job that books a statement.
-func importing(book record.ContentID) string { return "statement " + book.String() }
+func importing(id record.ContentID) string { return "statement " + id.String() }
 
 func (h *Handlers) readBankPage(x *web.Exchange) (any, error) {
 	b, err := h.ownBook(x, "bank")
@@ -41,6 +41,7 @@ func (h *Handlers) showBank(x *web.Exchange) error {
 		return err
 	}
 	data, _ := read.(*bankData)
+	data.Typed.Account = x.FormValue("account")
 	return h.showBankWith(x, data, nil)
 }
 
@@ -72,6 +73,7 @@ func (h *Handlers) readStatementForm(x *web.Exchange) (*bankData, error) {
 	data, _ := read.(*bankData)
 	data.Typed = treasury.Importing{BookQuestion: books.BookQuestion{Book: data.ID.String()}, Account: x.PostFormValue("account"), Fund: x.PostFormValue("fund"),
 		From: x.PostFormValue("from"), To: x.PostFormValue("to"), Category: x.PostFormValue("category"), Alike: x.PostFormValue("alike") != "", Review: true}
+	data.Typed.Opening = x.PostFormValue("opening") != ""
 	data.Read = bank.Mapping{Dates: sheet.DateOrder(x.PostFormValue("dates")), Decimal: x.PostFormValue("decimal"), Out: strings.TrimSpace(x.PostFormValue("left")), Number: strings.TrimSpace(x.PostFormValue("number"))}
 	data.Read.Options = func(o problem.Option, values ...string) string { return fieldFor(x, o, values) }
 	data.Map, data.Transfers = strings.TrimSpace(x.PostFormValue("map")), strings.TrimSpace(x.PostFormValue("transfer"))
@@ -171,6 +173,7 @@ func (h *Handlers) checkStatement(x *web.Exchange) error {
 func (h *Handlers) tryStatement(x *web.Exchange, data *bankData, raw []byte) (err error) {
 	data.List, data.Typed.DryRun = base64.StdEncoding.EncodeToString(raw), true
 	if !data.Answering {
+		data.Typed.Opening = true // this step shows the change, and asks for it
 		if err := h.previewLayout(x, data, raw); err != nil {
 			return err
 		}
@@ -188,11 +191,14 @@ func (h *Handlers) tryStatement(x *web.Exchange, data *bankData, raw []byte) (er
 		data.Problem = nil
 	}
 	data.Answering = data.Answering && data.Found != nil && data.Problem == nil
-	if data.Answering && data.Booked(data.Found) == 0 && data.Waiting(data.Found) > 0 { // there is nothing to preview
+	if data.Answering && (isRoutine(x) || data.Booked(data.Found) == 0 && data.Waiting(data.Found) > 0) { // there is no more to preview
 		return h.startImport(x, data, raw)
 	}
 	return x.ShowPage("bank", data)
 }
+
+// isRoutine reports whether the form had both steps of the preview; see [bankData.Routine].
+func isRoutine(x *web.Exchange) bool { return x.PostFormValue("routine") != "" }
 
 // bookStatement books a previewed statement in a background job. Lines that need an answer go to
 // the inbox.
@@ -215,7 +221,8 @@ func (h *Handlers) bookStatement(x *web.Exchange) error {
 	return h.startImport(x, data, raw)
 }
 
-// startImport starts the job, and leads to the register if that ends soon with lines to answer.
+// startImport starts the job, and leads to the register if that ends soon with lines to answer, or
+// with a routine statement to reconcile.
 func (h *Handlers) startImport(x *web.Exchange, data *bankData, raw []byte) error {
 	data.Typed.DryRun = false
 	books := h.BooksFor(h.Writer(x))
@@ -227,10 +234,15 @@ func (h *Handlers) startImport(x *web.Exchange, data *bankData, raw []byte) erro
 		return err
 	}
 
-	if err == nil && h.FailsSoon(x.Context(), importing(data.ID)) { // an import with waiting lines counts as failed
+	if err == nil {
+		failed := h.FailsSoon(x.Context(), importing(data.ID)) // an import with waiting lines counts as failed
 		made, _ := h.Job(importing(data.ID)).Made.(*treasury.ImportedStatement)
-		if made != nil && made.Wrong > 0 && len(made.Unreadable()) == 0 {
+		switch {
+		case made == nil || len(made.Unreadable()) > 0:
+		case made.Wrong > 0:
 			return x.Redirect(data.Path() + "/register?account=" + data.AccountID(made.Account, made.Asset))
+		case !failed && isRoutine(x):
+			return x.Redirect(data.Path() + "/register?answered&account=" + data.AccountID(made.Account, made.Asset))
 		}
 	}
 	return x.Redirect(data.Path() + "/import")

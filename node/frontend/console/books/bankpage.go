@@ -43,6 +43,16 @@ func (*bankData) Booked(s *treasury.ImportedStatement) int { return s.Sum().Book
 // Waiting returns how many lines of a statement go to the inbox.
 func (*bankData) Waiting(s *treasury.ImportedStatement) int { return s.Wrong - len(s.Unreadable()) }
 
+// Routine reports whether one page of preview is enough: the layout is known, the balance agrees, and
+// there is no warning.
+func (d *bankData) Routine() bool {
+	s := d.Found
+	if s == nil || d.Problem != nil || d.Layout != nil && !d.Layout.Known {
+		return false
+	}
+	return s.Held != nil && s.Held.Explained() && s.Opening == nil && len(d.Warnings())+len(s.Unreadable()) == 0
+}
+
 // Shown returns the first lines that need no answer, beginning with those that would be booked.
 func (d *bankData) Shown() (lines []*treasury.ImportedLine) {
 	for _, state := range []string{treasury.LineBooked, treasury.LineAlike, treasury.LineSkipped, treasury.LineKnown} {

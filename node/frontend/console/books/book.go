@@ -21,9 +21,8 @@ type bookData struct {
 
 	// The counts on the tabs; see [Handlers.bookWithTabs].
 	NoReceipt, ToDo int
-	WaitingLines    int                   // part of ToDo
-	Gaps            []treasury.BalanceGap // as last checked
-	DoubledCount    int                   // the entries that may be in the book twice
+	WaitingLines    int               // part of ToDo
+	Checked         *treasury.Checked // the book's warnings
 }
 
 func (h *Handlers) bookOf(x *web.Exchange, page string) (bookData, error) {
@@ -59,20 +58,43 @@ func (h *Handlers) bookWithToDo(x *web.Exchange, page string) (bookData, error) 
 	if err != nil {
 		return b, err
 	}
-	proposals, err := books.Proposals(x.Context(), h.Books(x), "", nil)
-	if backlog, err := treasury.ReadBacklog(h.Data, b.BookBalance); err == nil && b.Own { // reports warn of a failure
-		b.WaitingLines = backlog.Lines
-		b.DoubledCount = backlog.Doubled
-		b.Gaps = backlog.OpenGaps(b.BookBalance)
+	if b.Checked, err = h.checkBook(x, b); err != nil {
+		return b, err
 	}
-	b.ToDo = len(incoming) + b.WaitingLines + len(b.Gaps) + b.DoubledCount
-	for i := range proposals {
-		if p := &proposals[i]; p.BookName.ID == b.ID && (p.Yours || b.Own && p.State == books.ProposalApproved) {
+
+	b.WaitingLines = b.Checked.Backlog.Lines
+	b.ToDo = len(incoming) + b.WaitingLines + b.otherWarnings()
+	for i := range b.Checked.Proposed {
+		if p := &b.Checked.Proposed[i]; p.Yours || b.Own && p.State == books.ProposalApproved {
 			b.ToDo++
 		}
 	}
-	return b, err
+	return b, nil
 }
+
+// checkBook returns a book's warnings. After an upgrade, it first reads the statements if the vault is unlocked.
+func (h *Handlers) checkBook(x *web.Exchange, b bookData) (*treasury.Checked, error) {
+	checker := h.Treasuries.Checker(x)
+	checked, err := checker.Review(x.Context(), b.question(), books.Days{})
+	if err != nil || !checked.Unchecked || h.Vault.Locked() || h.IsRunning(importing(b.ID)) {
+		return checked, err
+	}
+	if _, err := h.checkStatements(x, b); err != nil {
+		return nil, err
+	}
+	return checker.Review(x.Context(), b.question(), books.Days{})
+}
+
+// otherWarnings returns the number of warnings besides the one about waiting lines, which pages count themselves.
+func (b bookData) otherWarnings() int { return len(b.Checked.Warnings) - min(b.WaitingLines, 1) }
+
+// EntryLink returns a link to an entry that a warning names.
+func (b bookData) EntryLink(ref string) entryLink {
+	return entryLink{b.Path(), ref, b.Checked.Entries[ref]}
+}
+
+// entryLink is the data of the part "entry-link".
+type entryLink struct{ Path, Ref, Text string }
 
 // showBookPage returns the handler of a page that needs only a [bookData].
 func (h *Handlers) showBookPage(page string) func(*web.Exchange) error {

@@ -30,10 +30,7 @@ func (h *Handlers) readBookPage(x *web.Exchange, t *treasury.Treasury) (*bookPag
 	if err != nil {
 		return nil, err
 	}
-	tiles, err := h.readTiles(x, b)
-	if err != nil {
-		return nil, err
-	}
+	tiles := b.tiles()
 	form := web.NewForm("q", x.PostFormValue("q"))
 	for _, name := range []string{"fund", "since", "until", "show", "skip"} {
 		form.Values.Set(name, x.FormValue(name))

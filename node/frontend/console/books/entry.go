@@ -134,7 +134,7 @@ func (h *Handlers) submitEntry(x *web.Exchange) error {
 // writeEntry writes a record into a book, and private data into the vault.
 func (h *Handlers) writeEntry(x *web.Exchange, act books.BookAct, private treasury.Private) (done *books.BookActed, err error) {
 	if private.Donor == nil && private.Recipient == nil && len(private.Receipts) == 0 {
-		return operations.ActInBook.Run(x.Context(), h.Caller(x), treasury.WithBacklog(h.Books(x), h.Data), act)
+		return operations.ActInBook.Run(x.Context(), h.Caller(x), h.Treasuries.Checker(x), act)
 	}
 	err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
 		done, err = operations.ActPrivately.Run(x.Context(), h.Caller(x), t, operations.PrivateAct{Act: act, Private: private})

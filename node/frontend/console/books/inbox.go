@@ -21,7 +21,6 @@ import (
 type inboxData struct {
 	bookData
 	Waiting   []books.BookIncoming
-	Found     *books.BookCheck
 	Doubled   []treasury.DoubledEntry // empty while the vault is locked
 	Proposals []shownProposal         // those that are not booked yet
 	Form      *web.Form               // the errors of an upload
@@ -32,18 +31,21 @@ type inboxData struct {
 func (h *Handlers) showInbox(x *web.Exchange) error { return h.showInboxWith(x, nil, nil) }
 
 func (h *Handlers) showInboxWith(x *web.Exchange, form *web.Form, refused *problem.Problem) error {
-	b, err := h.bookWithTabs(x, "inbox")
+	b, err := h.bookOf(x, "inbox")
 	if err != nil {
 		return err
 	}
-	data := inboxData{bookData: b, Form: form, Problem: refused}
-	if err := h.checkStatements(x, &data); err != nil {
+	data := inboxData{Form: form, Problem: refused}
+	if data.Doubled, err = h.checkStatements(x, b); err != nil {
+		return err
+	}
+	if data.bookData, err = h.bookWithTabs(x, "inbox"); err != nil {
+		return err
+	}
+	if err := h.nameEntries(x, data.bookData); err != nil {
 		return err
 	}
 	if data.Waiting, err = h.Books(x).Inbox(x.Context(), b.question(), nil); err != nil {
-		return err
-	}
-	if data.Found, err = h.Books(x).Check(x.Context(), b.question(), nil); err != nil {
 		return err
 	}
 	if data.Proposals, err = h.shownProposals(x, b.ID.String(), func(*books.BookProposal) bool { return true }); err != nil {
@@ -61,24 +63,29 @@ func (h *Handlers) showInboxWith(x *web.Exchange, form *web.Form, refused *probl
 	return x.ShowPageAs(max(form.Status(), statusOf(refused)), "inbox", data)
 }
 
-// checkStatements renews the findings about imported statements, if the vault is unlocked.
-func (h *Handlers) checkStatements(x *web.Exchange, data *inboxData) error {
-	if !data.Own || books.RequireHistory(data.BookBalance) != nil {
-		return nil
+// checkStatements renews the findings about imported statements, if the vault is unlocked. It returns the
+// entries that may be doubled.
+func (h *Handlers) checkStatements(x *web.Exchange, b bookData) (doubled []treasury.DoubledEntry, err error) {
+	if !b.Own || books.RequireHistory(b.BookBalance) != nil {
+		return nil, nil
 	}
-	return h.Treasuries.WithNames(x, func(t *treasury.Treasury) (err error) {
-		if t.Vault == nil {
-			return nil
+	err = h.Treasuries.WithNames(x, func(t *treasury.Treasury) (err error) {
+		if t.Vault != nil {
+			_, doubled, err = treasury.CheckStatements(x.Context(), t, b.question(), nil)
 		}
-		data.ToDo -= len(data.Gaps) + data.DoubledCount
-		data.Gaps, data.Doubled, err = treasury.CheckStatements(x.Context(), t, data.question(), nil)
-		data.DoubledCount = len(data.Doubled)
-		data.ToDo += len(data.Gaps) + data.DoubledCount
 		return err
+	})
+	return doubled, err
+}
+
+// nameEntries adds names to the entries in a book's warnings, if the vault is unlocked.
+func (h *Handlers) nameEntries(x *web.Exchange, b bookData) error {
+	return h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
+		return treasury.NameEntries(x.Context(), t, b.BookBalance, b.Checked.BookCheck)
 	})
 }
 
-// answerDoubled cancels an entry that is in the book twice, or keeps it.
+// answerDoubled cancels an entry that is in the book twice, or keeps it. It also confirms an opening balance.
 func (h *Handlers) answerDoubled(x *web.Exchange) error {
 	b, err := h.ownBook(x, "inbox")
 	if err != nil {
@@ -96,15 +103,15 @@ func (h *Handlers) answerDoubled(x *web.Exchange) error {
 
 // NothingToDo reports whether there is nothing to do.
 func (d inboxData) NothingToDo() bool {
-	return d.WaitingLines+d.DoubledCount+len(d.Gaps)+len(d.Waiting)+len(d.Found.Proposals)+len(d.Found.Findings()) == 0
+	return len(d.Waiting)+len(d.Checked.Proposals)+len(d.Checked.Warnings) == 0 && !d.Checked.Unchecked
 }
 
 // Breaches returns the breaches that need attention.
-func (d inboxData) Breaches() []books.BookBreach { return books.ReportedBreaches(d.Found) }
+func (d inboxData) Breaches() []books.BookBreach { return books.ReportedBreaches(d.Checked.BookCheck) }
 
 // Shortfalls returns the shortfalls that need attention.
 func (d inboxData) Shortfalls() []books.Shortfall {
-	return slices.DeleteFunc(slices.Clone(d.Found.Shortfalls), func(s books.Shortfall) bool { return s.Verified })
+	return slices.DeleteFunc(slices.Clone(d.Checked.Shortfalls), func(s books.Shortfall) bool { return s.Verified })
 }
 
 // shownProposal is a proposal, and what the user can do with it.

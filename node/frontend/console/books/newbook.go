@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/google/uuid"
 
@@ -13,6 +12,7 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/explain"
+	"pyvnode/node/base/text/paper"
 	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
@@ -28,7 +28,7 @@ type newBookData struct {
 }
 
 func (h *Handlers) showNewBook(x *web.Exchange) error {
-	return h.showNewBookWith(x, web.NewForm("date", time.Now().Format(time.DateOnly)))
+	return h.showNewBookWith(x, web.NewForm())
 }
 
 func (h *Handlers) showNewBookWith(x *web.Exchange, form *web.Form) (err error) {
@@ -57,8 +57,10 @@ func readSetup(x *web.Exchange, form *web.Form) books.Setup {
 		form.Fail("currency", x.Text("newbook.currency-wrong"))
 		return s
 	}
-	if _, err := s.OpeningEntry(asset); err != nil {
+	if opening, err := s.OpeningEntry(asset); err != nil {
 		form.FailWith("opening", err)
+	} else if opening != nil && s.Date == "" {
+		form.Fail("date", x.Text("newbook.date-missing"))
 	}
 	if _, err := book.ParseDate(s.Date); err != nil && s.Date != "" {
 		form.FailWith("date", err)
@@ -66,7 +68,7 @@ func readSetup(x *web.Exchange, form *web.Form) books.Setup {
 	if _, err := books.ParseYearStart(s.YearStart); err != nil && s.YearStart != "" {
 		form.FailWith("year_start", err)
 	}
-	above := form.Value("above")
+	above := paper.WithoutSymbol(form.Value("above"), asset.Name())
 	switch _, err := asset.Units(above); {
 	case s.Approver == "" && above == "":
 	case s.Approver == "":

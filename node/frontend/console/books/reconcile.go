@@ -39,13 +39,13 @@ func (d *reconcileData) Choices() []treasury.OpenItem {
 // disagreement is a reconciliation that differs or has changed.
 type disagreement struct {
 	books.BookAssertion
-	Path string // of the book
+	Book bookData
 	Link string
 }
 
 // Disagreement returns a reconciliation with its links.
 func (b bookData) Disagreement(a books.BookAssertion) disagreement {
-	return disagreement{a, b.Path(), b.ReconcileLink(a)}
+	return disagreement{a, b, b.ReconcileLink(a)}
 }
 
 // ReconcileLink returns the path at which a reconciliation can be repeated, or "" if it cannot.
@@ -131,6 +131,13 @@ func (h *Handlers) showComparison(x *web.Exchange, data *reconcileData, in treas
 			return err
 		}
 		data.Problem = explain.Error(err)
+	}
+
+	if data.Checked, err = h.checkBook(x, data.bookData); err != nil {
+		return err
+	}
+	if err := h.nameEntries(x, data.bookData); err != nil {
+		return err
 	}
 
 	if data.Imported {

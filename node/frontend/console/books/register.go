@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
@@ -24,6 +25,7 @@ type registerData struct {
 	Locked  bool      // names and waiting lines are hidden
 	Job     *site.Job // one that is running, or the answer that has just been given
 	Problem *problem.Problem
+	Agreed  *treasury.Comparison // a reconciliation that only needs confirming, or nil
 
 	typed url.Values // the form, if it is shown again
 }
@@ -38,6 +40,22 @@ func (d *registerData) Decided() *treasury.Decided {
 	}
 	decided, _ := d.Job.Made.(*treasury.Decided)
 	return decided
+}
+
+// Imported returns the result of the import that led to this page, or nil.
+func (d *registerData) Imported() *treasury.ImportedStatement {
+	if d.Job == nil {
+		return nil
+	}
+	imported, _ := d.Job.Made.(*treasury.ImportedStatement)
+	return imported
+}
+
+// OtherImported returns the other accounts that have had a statement imported.
+func (d *registerData) OtherImported() []books.BookAccount {
+	return slices.DeleteFunc(slices.Clone(d.Accounts), func(a books.BookAccount) bool {
+		return a.ID == d.Account.ID || !hasRegister(a) || !slices.Contains(d.Checked.Backlog.Imported, a.ID.String())
+	})
 }
 
 // Link returns the path of the account's register.
@@ -120,12 +138,26 @@ func (h *Handlers) showRegisterWith(x *web.Exchange, data *registerData, answere
 	if data.Register, err = h.readRegister(x, data.bookData, data.Own && !data.Busy()); err != nil {
 		return err
 	}
-	if data.Tiles, err = h.readTiles(x, data.bookData); err != nil {
-		return err
+	if answered && data.Own && !data.Locked && !data.Busy() && len(data.Waiting) == 0 {
+		if err := h.proposeReconciliation(x, data); err != nil {
+			return err
+		}
 	}
+	data.Tiles = data.tiles()
 	data.Tiles.Current = data.Account.ID
 	data.Tiles.Waiting = data.WaitingIn
 	return x.ShowPageAs(status, "register", data)
+}
+
+// proposeReconciliation offers the account's next imported balance, if the book agrees with it.
+func (h *Handlers) proposeReconciliation(x *web.Exchange, data *registerData) error {
+	return h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
+		c, err := treasury.Compare(x.Context(), t, treasury.Reconciling{BookQuestion: data.question(), Account: data.Account.ID})
+		if err == nil && c.Imported && c.Difference() == 0 && c.FirstGap == nil {
+			data.Agreed = c
+		}
+		return err
+	})
 }
 
 // answerRegister books the complete rows of a page, or a set of similar ones.

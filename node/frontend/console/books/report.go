@@ -88,10 +88,9 @@ func (h *Handlers) showReport(x *web.Exchange) error {
 		return err
 	}
 	if !slices.Contains([]string{statementsReport, giftsReport, claimReport, "acknowledgement"}, data.Kind) { // these are about donors
-		if data.Sheet.Warnings, err = books.Warnings(x.Context(), h.Books(x), b.question(), nil); err != nil {
+		if data.Sheet.Warnings, err = h.Treasuries.Checker(x).Warnings(x.Context(), b.question(), data.Period); err != nil {
 			return err
 		}
-		data.Sheet.Warnings = append(data.Sheet.Warnings, treasury.BacklogWarnings(h.Data, b.BookBalance, data.Period.Until)...)
 	}
 	if q.Get("as") == "csv" && q.Has("left-out") && data.Sheet.Annex != nil {
 		data.Sheet, data.Kind = data.Sheet.Annex, "left-out"
@@ -177,7 +176,7 @@ func (h *Handlers) withReportNames(x *web.Exchange, book string, do func(*treasu
 // readAnnualReport reads the annual report, and shows its dates in the form if it chose them.
 func (h *Handlers) readAnnualReport(x *web.Exchange, d *reportData) error {
 	q := books.ReportQuestion{BookQuestion: d.question(), Period: d.Period, Kind: d.Kind, Currency: d.Currency, Basis: d.Basis}
-	r, err := treasury.WithBacklog(h.Books(x), h.Data).Report(x.Context(), q, nil)
+	r, err := h.Treasuries.Checker(x).Report(x.Context(), q, nil)
 	if err != nil {
 		return err
 	}

@@ -6,7 +6,6 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
-	"pyvnode/node/frontend/web"
 )
 
 // accountTiles is the row of accounts above a register.
@@ -36,19 +35,14 @@ func hasRegister(a books.BookAccount) bool {
 // HasRegister reports whether the book has an account with a register.
 func (b bookData) HasRegister() bool { return slices.ContainsFunc(b.Accounts, hasRegister) }
 
-func (h *Handlers) readTiles(x *web.Exchange, b bookData) (*accountTiles, error) {
-	check, err := books.QuickCheck(x.Context(), h.LocalBooks(x), b.question())
-	if err != nil {
-		return nil, err
-	}
-
-	tiles := &accountTiles{Path: b.Path(), Held: b.Held, HasFindings: len(check.Findings()) > 0}
+func (b bookData) tiles() *accountTiles {
+	tiles := &accountTiles{Path: b.Path(), Held: b.Held, HasFindings: b.otherWarnings() > 0}
 	for _, a := range b.Accounts {
 		if !hasRegister(a) {
 			continue
 		}
 		tile := accountTile{BookAccount: a}
-		for _, done := range books.ReconciliationsOf(check, &a) {
+		for _, done := range books.ReconciliationsOf(b.Checked.BookCheck, &a) {
 			if done.Unexplained() {
 				tile.Disagrees = true
 			} else {
@@ -57,7 +51,7 @@ func (h *Handlers) readTiles(x *web.Exchange, b bookData) (*accountTiles, error)
 		}
 		tiles.Accounts = append(tiles.Accounts, tile)
 	}
-	return tiles, nil
+	return tiles
 }
 
 // ReconciledTo returns the latest day on which the current account agrees with a statement, or 0.

@@ -67,7 +67,8 @@ func summarisePartners(s *health.Status) (sum partnerSummary) {
 // homeBook is a book and its balance.
 type homeBook struct {
 	books.ListedBook
-	Balance *books.BookBalance
+	Balance  *books.BookBalance
+	Warnings []string
 }
 
 // The numbers of votes and books that the home page shows.
@@ -118,6 +119,10 @@ func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
 	if data.Treasurer && holdsKind(s, book.Kind) && err == nil {
 		data.Books, err = currentBooks(ctx, h.Books(x))
 	}
+	for i := 0; i < len(data.Books) && err == nil; i++ {
+		q := books.BookQuestion{Book: data.Books[i].ID.String()}
+		data.Books[i].Warnings, err = h.Treasuries.Checker(x).Warnings(ctx, q, books.Period{})
+	}
 	if data.Partial = err != nil; data.Partial && ctx.Err() == nil {
 		return nil, err
 	}
@@ -156,7 +161,7 @@ func currentBooks(ctx context.Context, b books.Books) (shown []homeBook, err err
 		if err != nil {
 			return shown, err
 		}
-		shown = append(shown, homeBook{one, balance})
+		shown = append(shown, homeBook{ListedBook: one, Balance: balance})
 	}
 	return shown, nil
 }

@@ -161,7 +161,9 @@ func (p *PublishedBook) cut() {
 		f.Assertions = slices.Concat(last(older), recent)
 	}
 	f.Breaches, f.Doubtful = last(f.Breaches), last(f.Doubtful)
-	p.Cut = p.Cut || max(len(f.Shortfalls), len(f.Stale)) > publishedLines
+	p.Cut = p.Cut || max(len(f.Shortfalls), len(f.Stale), len(f.RepeatedOpenings)) > publishedLines
+	f.RepeatedOpenings = last(f.RepeatedOpenings)
+	f.Entries = nil // the page names entries by reference
 	f.Shortfalls, f.Stale = last(f.Shortfalls), last(f.Stale)
 	f.Motions, f.Overdue = last(f.Motions), last(f.Overdue)
 }

@@ -1,0 +1,100 @@
+package books
+
+import (
+	"fmt"
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/record"
+)
+
+// RepeatedOpening is an account and a fund with more than one opening balance. It is an alias, because
+// package api takes no new types.
+type RepeatedOpening = struct {
+	Account string     `json:"account"`
+	Fund    string     `json:"fund"`
+	Asset   book.Asset `json:"asset"`
+	Refs    []string   `json:"refs"` // in log order
+}
+
+// forwardPurpose describes the transactions that bring balances into a new network.
+const forwardPurpose = "brought forward"
+
+// openingKey identifies a balance that should be opened only once.
+type openingKey struct {
+	book.Cell
+	debit bool   // an amount in the other direction adjusts the opening balance
+	debt  string // tells apart the bills or loans that share an account
+}
+
+// openingKeys returns the balances that a transaction opens. Adjustments, balances that are brought
+// forward and issues of a resource have the same type, but open nothing.
+func (v *bookView) openingKeys(t *book.Transaction) (keys []openingKey) {
+	if t.Type != book.Opening || t.Adjusts != nil || t.Purpose == forwardPurpose && v.Forward() != nil {
+		return nil
+	}
+	for _, m := range t.Moves {
+		if v.Label(m.From) == ResourceIssued || v.Label(m.To) == ResourceIssued {
+			continue
+		}
+		for _, account := range []record.ContentID{m.From, m.To} {
+			key := openingKey{Cell: book.Cell{Account: account, Fund: m.Fund}, debit: account == m.To}
+			class := v.Account(account).Class
+			if class == book.Liability || class == book.Receivable {
+				key.debt = t.Donor + t.Recipient + t.Purpose
+			}
+			if class.Carried() && !slices.Contains(keys, key) {
+				keys = append(keys, key)
+			}
+		}
+	}
+	return keys
+}
+
+// openings returns the references of the opening balances that are not reversed, and the keys that
+// have several.
+func (v *bookView) openings() (refs map[openingKey][]string, repeated []openingKey) {
+	refs = map[openingKey][]string{}
+	for i := range v.Transactions() {
+		for _, key := range v.openingKeys(v.Body(i)) {
+			if v.Transaction(i).Reversed {
+				break
+			}
+			refs[key] = append(refs[key], v.Body(i).Ref)
+			if len(refs[key]) == 2 {
+				repeated = append(repeated, key)
+			}
+		}
+	}
+	return refs, repeated
+}
+
+func (v *bookView) repeatedOpenings() (all []RepeatedOpening) {
+	refs, repeated := v.openings()
+	for _, key := range repeated {
+		all = append(all, RepeatedOpening{
+			Account: v.Label(key.Account),
+			Fund:    v.Label(key.Fund),
+			Asset:   v.asset(key.Account),
+			Refs:    refs[key],
+		})
+	}
+	return all
+}
+
+// openingWarnings warns if a new transaction opens a balance for the second time.
+func (v *bookView) openingWarnings(t *book.Transaction) (warnings []string) {
+	keys := v.openingKeys(t)
+	if len(keys) == 0 || t.Replaces != nil {
+		return nil
+	}
+	refs, _ := v.openings()
+	for _, key := range keys {
+		if earlier := refs[key]; earlier != nil {
+			warnings = append(warnings, fmt.Sprintf(
+				"%s already has an opening balance for %s: entry %s (%s). A second one is added to it, so correct that entry instead",
+				v.Label(key.Account), v.Label(key.Fund), earlier[0], v.describeEntry(earlier[0])))
+		}
+	}
+	return warnings
+}

@@ -1,0 +1,146 @@
+package treasury
+
+import (
+	"cmp"
+	"slices"
+
+	"pyvnode/ledger/book"
+)
+
+// One export can list a batch of payments as a total, and another as its parts. The form that is imported
+// second waits, and a person matches it with the entries of the first.
+
+// maxBatchRefs bounds [lineState.Batch], which must fit into a vault entry.
+const maxBatchRefs = 20
+
+// batchSide holds the lines of one day and direction that either the file or the feed has, but not both.
+type batchSide struct {
+	rows []*line
+	feed []*feedLine
+}
+
+// findBatches marks the new rows that add up to a line that the file lacks, and those that are the total
+// of such lines.
+func (s *statement) findBatches(file *feedImport, feed []*feedLine, pairs []pairing) {
+	if len(feed) == 0 || s.in.Alike {
+		return
+	}
+	keyOf := func(date book.Date, units int64) dayAmount { return dayAmount{date, int64(cmp.Compare(units, 0))} }
+	sides := map[dayAmount]*batchSide{}
+	paired := map[*feedLine]bool{}
+	overlaps := map[*feedImport]bool{}
+	for i, l := range s.lines {
+		if p := pairs[i]; p.line != nil {
+			paired[p.line] = true
+			for _, in := range p.line.listings {
+				overlaps[in.file] = overlaps[in.file] || p.doubt == noDoubt
+			}
+			continue
+		}
+		key := keyOf(l.Date, l.Units)
+		sides[key] = cmp.Or(sides[key], new(batchSide))
+		sides[key].rows = append(sides[key].rows, l)
+	}
+	for _, f := range feed {
+		if side := sides[keyOf(f.listings[0].date, f.units)]; side != nil && !paired[f] && !f.listedBy(file) {
+			side.feed = append(side.feed, f)
+		}
+	}
+
+	// Amounts also add up by chance, so the file must be one that should have had the line.
+	shouldList := func(f *feedLine, isOneRow bool) bool {
+		return slices.ContainsFunc(f.listings, func(in listing) bool {
+			balances := file.hasBalances() && in.file.hasBalances()
+			switch {
+			case file.continues(in.file), in.file.continues(file):
+				return false
+			case !file.divides(in.file, in.date):
+				return isOneRow || balances || overlaps[in.file]
+			}
+			return isOneRow || balances && file.canShare(in.file, f.units)
+		})
+	}
+	for _, side := range sides {
+		side.pair(shouldList)
+	}
+}
+
+// pair marks the batches of one day and direction.
+func (b *batchSide) pair(shouldList func(f *feedLine, isOneRow bool) bool) {
+	sizeOf := func(f *feedLine) int64 { return max(f.units, -f.units) }
+
+	var rest []*feedLine
+	for _, total := range b.feed {
+		from, to := runWithSum(b.rows, (*line).size, sizeOf(total))
+		if from < to && shouldList(total, b.rows[from].Line.Line == b.rows[to-1].Line.Line) {
+			for _, part := range b.rows[from:to] {
+				part.Batch = []string{total.ref}
+			}
+			b.rows = slices.Delete(b.rows, from, to)
+		} else if shouldList(total, false) {
+			rest = append(rest, total)
+		}
+	}
+
+	for _, total := range b.rows {
+		from, to := runWithSum(rest, sizeOf, total.size())
+		for _, part := range rest[from:min(to, from+maxBatchRefs)] {
+			total.Batch = append(total.Batch, part.ref)
+		}
+		rest = slices.Delete(rest, from, to)
+	}
+}
+
+// runWithSum returns the bounds of the first run of two or more items whose sizes add up to total. The
+// bounds are equal if there is none.
+func runWithSum[T any](items []T, size func(T) int64, total int64) (from, to int) {
+	for i, item := range items {
+		for total -= size(item); total < 0; from++ {
+			total += size(items[from])
+		}
+		if total == 0 && i > from {
+			return from, i + 1
+		}
+	}
+	return 0, 0
+}
+
+// batchOf returns the entries for the other form of a line's batch, and reports whether any of that
+// form still waits. It returns neither if a person has rejected the match, or that form is gone.
+func (a *ownAccount) batchOf(l *line) (entries []*entry, waits bool) {
+	if l.Distinct {
+		return nil, false
+	}
+	for _, ref := range l.Batch {
+		switch other := a.stored[ref]; {
+		case a.byKey[ref] != nil:
+			entries = append(entries, a.byKey[ref])
+		case other == nil, other.LeftOut != "":
+		case other.Matched == nil:
+			waits = true
+		default:
+			for _, key := range other.Matched {
+				entries = append(entries, a.byKey[key])
+			}
+		}
+	}
+	return entries, waits
+}
+
+// inBatch reports whether the account already has a line's money in another form.
+func (a *ownAccount) inBatch(l *line) bool {
+	entries, waits := a.batchOf(l)
+	return waits || entries != nil
+}
+
+// askAboutBatch makes a line wait whose money the account may already have in another form.
+func (s *statement) askAboutBatch(l *line, d *decision) {
+	const found = "one statement seems to list a batch as its total, and another as its parts. "
+	if l.twin.grade == unrelated {
+		d.Answer = Answer{Who: d.Who}
+		d.follow(found + "Answer the other statement's lines first")
+		return
+	}
+	d.Answer = Answer{What: AsSkipped, Who: d.Who} // an unedited plan must not book it again
+	d.why = found + "Skip this line if the book has its money already; otherwise say what it is"
+}

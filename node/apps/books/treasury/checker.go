@@ -1,0 +1,236 @@
+package treasury
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/problem/ignored"
+	"pyvnode/node/base/vault"
+)
+
+// Checker assembles a book's warnings: the findings in the ledger, and those about imported statements. Every
+// front end takes them from here, and adds none. It does not need the vault.
+//
+// As [books.Books], it adds the warnings to the answers that people read. Lookups should go without,
+// because a check reads the whole book.
+type Checker struct {
+	books.Books
+	Dir string // the node's data directory; empty if the ledger is not the node's own
+	// OnUnchecked, if not nil, is called when a report is made while [Checked.Unchecked] is set.
+	OnUnchecked func()
+}
+
+// Checked is a book's check, with the details behind its findings about statements.
+type Checked struct {
+	*books.BookCheck
+	Backlog Backlog
+	// Unchecked means that the book has imported entries, but this release has not seen its statements yet.
+	Unchecked bool
+}
+
+// UncheckedStatements says what is unknown while [Checked.Unchecked] is set.
+const UncheckedStatements = "whether the book agrees with the bank statements that were imported before the last upgrade or restore"
+
+// Summary returns the first few warnings, for a report.
+func (c *Checked) Summary() []string {
+	const maxWarnings = 10
+	if more := len(c.Warnings) - maxWarnings; more > 0 {
+		return append(slices.Clone(c.Warnings[:maxWarnings]), fmt.Sprintf("the check of the book lists %d more", more))
+	}
+	return c.Warnings
+}
+
+// Review returns the warnings for a period, whose ends are open if they are zero. The ledger's findings
+// always cover the whole book, because a fault in one period carries over into the balances of the next.
+func (k Checker) Review(ctx context.Context, q books.BookQuestion, period books.Days) (*Checked, error) {
+	c, err := books.QuickCheck(ctx, k.Books, q)
+	if err != nil {
+		return nil, err
+	}
+	return k.complete(ctx, q, c, period)
+}
+
+// ReviewAll is like [Checker.Review] for the whole book, with the fields that [books.QuickCheck] omits.
+func (k Checker) ReviewAll(ctx context.Context, q books.BookQuestion, p problem.Progress) (*Checked, error) {
+	c, err := k.Books.Check(ctx, q, p)
+	if err != nil {
+		return nil, err
+	}
+	return k.complete(ctx, q, c, books.Days{})
+}
+
+func (k Checker) complete(ctx context.Context, q books.BookQuestion, check *books.BookCheck, period books.Days) (*Checked, error) {
+	c := &Checked{BookCheck: check}
+	if k.Dir != "" && !q.Unjoined {
+		if err := k.addStatements(ctx, q, c, period); err != nil {
+			return nil, err
+		}
+	}
+	for _, finding := range c.Findings() {
+		c.Warnings = append(c.Warnings, finding[0]+": "+finding[1])
+	}
+	return c, nil
+}
+
+func (k Checker) addStatements(ctx context.Context, q books.BookQuestion, c *Checked, period books.Days) error {
+	b, err := k.Books.Balance(ctx, q, nil)
+	if err != nil || len(b.After) > 0 { // the statements now belong to its successor
+		return err
+	}
+	n, err := readBacklog(ctx, k.Books, k.Dir, b)
+	if errors.Is(err, errBadBacklog) {
+		c.Statements = []string{err.Error()}
+		c.Unchecked = true
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("checking the bank statements: %w", err)
+	}
+
+	c.Backlog = n.during(period)
+	c.Statements = c.Backlog.findings()
+	if n.Outline == "" && vault.Exists(k.Dir) {
+		c.Unchecked, err = k.hasImported(ctx, b)
+		c.Unchecked = c.Unchecked || c.Statements != nil
+	}
+	return err
+}
+
+// hasImported reports whether this node writes a book, and one of its recent entries is from a statement.
+func (k Checker) hasImported(ctx context.Context, b *books.BookBalance) (found bool, err error) {
+	const recent = 200
+	all, err := k.List(ctx, books.ListBooks{}, nil)
+	if err != nil || !slices.ContainsFunc(all, func(l books.ListedBook) bool { return l.ID == b.ID && l.Own }) {
+		return false, err
+	}
+	q := books.TransactionsQuestion{BookQuestion: books.BookQuestion{Book: b.ID.String()}, Newest: recent}
+	err = k.Transactions(ctx, q, nil, func(t *books.BookTransaction) error {
+		found = found || derivedRef.MatchString(t.Ref)
+		return nil
+	})
+	return found, err
+}
+
+// Warnings returns the [Checked.Summary] for a period.
+func (k Checker) Warnings(ctx context.Context, q books.BookQuestion, period books.Period) ([]string, error) {
+	days, err := period.Days()
+	if err != nil {
+		return nil, err
+	}
+	c, err := k.Review(ctx, q, days)
+	if err != nil {
+		return nil, err
+	}
+	return c.Summary(), nil
+}
+
+// Check implements [books.Reader].
+func (k Checker) Check(ctx context.Context, q books.BookQuestion, p problem.Progress) (*books.BookCheck, error) {
+	c, err := k.ReviewAll(ctx, q, p)
+	if err != nil {
+		return nil, err
+	}
+	return c.BookCheck, nil
+}
+
+// Balance implements [books.Reader].
+func (k Checker) Balance(ctx context.Context, q books.BookQuestion, p problem.Progress) (*books.BookBalance, error) {
+	out, err := k.Books.Balance(ctx, q, p)
+	if err == nil {
+		out.Warnings, err = k.Warnings(ctx, q, books.Period{})
+	}
+	return out, err
+}
+
+// Statement implements [books.Reader].
+func (k Checker) Statement(ctx context.Context, q books.StatementQuestion, p problem.Progress) (*books.BookStatement, error) {
+	out, err := k.Books.Statement(ctx, q, p)
+	if err == nil {
+		out.Warnings, err = k.Warnings(ctx, q.BookQuestion, q.Period)
+	}
+	return out, err
+}
+
+// Trace implements [books.Reader].
+func (k Checker) Trace(ctx context.Context, q books.TraceQuestion, p problem.Progress) (*books.BookTrace, error) {
+	out, err := k.Books.Trace(ctx, q, p)
+	if err == nil {
+		out.Warnings, err = k.Warnings(ctx, q.BookQuestion, books.Period{})
+	}
+	return out, err
+}
+
+// Report implements [books.Reader].
+func (k Checker) Report(ctx context.Context, q books.ReportQuestion, p problem.Progress) (*books.BookReport, error) {
+	out, err := k.Books.Report(ctx, q, p)
+	if err != nil {
+		return nil, err
+	}
+	c, err := k.Review(ctx, q.BookQuestion, out.Days)
+	if err != nil {
+		return nil, err
+	}
+
+	effects := ignored.Effects{"by": q.Kind == books.BudgetReport, "currency": q.Kind != books.BudgetReport, "basis": q.Basis == out.Basis}
+	out.Warnings = append(c.Summary(), effects.Warnings(q)...)
+	if c.Unchecked && k.OnUnchecked != nil {
+		k.OnUnchecked()
+	}
+	if out.Annual == nil {
+		return out, nil
+	}
+	for _, text := range c.Statements {
+		out.Annual.Concerns = append(out.Annual.Concerns, books.Sentence(text))
+	}
+	if c.Unchecked {
+		out.Annual.Notes = append(out.Annual.Notes, books.Sentence("not checked: "+UncheckedStatements))
+	}
+	return out, nil
+}
+
+// Search implements [books.Searcher].
+func (k Checker) Search(ctx context.Context, q books.EntriesQuestion, p problem.Progress) (*books.BookEntries, error) {
+	return books.Search(ctx, k.Books, q, p)
+}
+
+// Act implements [books.Books]. Closing a period repeats the warnings for it.
+func (k Checker) Act(ctx context.Context, a books.BookAct, p problem.Progress) (*books.BookActed, error) {
+	out, err := k.Books.Act(ctx, a, p)
+	if err != nil || a.Close == "" {
+		return out, err
+	}
+
+	warnings, err := k.Warnings(ctx, books.BookQuestion{Book: a.Book}, books.Period{Until: a.Close})
+	for _, text := range warnings {
+		out.Warnings = append(out.Warnings, text+". Lines cannot be booked once their period is closed")
+	}
+	return out, err
+}
+
+// NameEntries adds the private names and texts to the descriptions in [books.BookCheck.Entries].
+func NameEntries(ctx context.Context, t *Treasury, b *books.BookBalance, c *books.BookCheck) error {
+	entries, err := books.EntriesByRef(ctx, t.Books, books.BookQuestion{Book: b.ID.String()}, slices.Collect(maps.Keys(c.Entries)))
+	if err != nil {
+		return err
+	}
+	named, err := t.attributions(b)
+	if err != nil {
+		return err
+	}
+	for ref := range entries {
+		e := &Entry{BookEntry: entries[ref]}
+		if err := t.addDetails(e, named); err != nil {
+			return err
+		}
+		if text := cmp.Or(e.Who, e.Text); text != "" {
+			c.Entries[ref] += ", " + text
+		}
+	}
+	return nil
+}

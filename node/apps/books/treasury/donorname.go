@@ -1,0 +1,59 @@
+package treasury
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// purposeWords stand beside a donor's name in a description, and are not in [genericWords].
+const purposeWords phrase = " payments receipt automated inward incoming sepa ach zelle via by bp mandate giving donations " +
+	"gifts aid tithe offering collection appeal fund subs subscription membership regular items thank you anonymous " +
+	"gutschrift uberweisung dauerauftrag spende virement vir "
+
+// donorIn proposes a donor's name from a description such as "FPI ANN REED REF 1234". The name is the
+// first run of two to four words that are neither banking terms, numbers nor the labels of funds. It returns
+// "" if there is no such run before the payment's reference.
+func donorIn(description string, funds phrase) string {
+	const minWords, maxWords = 2, 4
+	isName := func(word string) bool {
+		folded := phraseOf(word)
+		isKnown := func(list phrase) bool { return list.has(folded) }
+		return !folded.empty() && !strings.ContainsFunc(word, unicode.IsDigit) &&
+			!slices.ContainsFunc([]phrase{genericWords, monthWords, purposeWords, funds}, isKnown)
+	}
+
+	var name []string
+	for word := range strings.FieldsSeq(fieldSeparators.Replace(description)) {
+		if isName(word) || word == "&" && name != nil {
+			name = append(name, word)
+			continue
+		}
+		if len(name) >= minWords || phrase(" ref reference ").has(phraseOf(word)) {
+			break
+		}
+		name = nil
+	}
+	if len(name) < minWords || len(name) > maxWords || !slices.ContainsFunc(name, isNameWord) {
+		return ""
+	}
+	return capitalised(strings.TrimRight(strings.Join(name, " "), " &"))
+}
+
+// fieldSeparators makes a word of each character that separates the fields of a description.
+var fieldSeparators = strings.NewReplacer(",", " , ", ";", " ; ", ":", " : ", "/", " / ", "*", " * ")
+
+// capitalised turns "ANN O'NEIL" into "Ann O'Neil". A name with any small letter stays as it is.
+func capitalised(name string) string {
+	if strings.ContainsFunc(name, unicode.IsLower) {
+		return name
+	}
+	inWord := false
+	return strings.Map(func(r rune) rune {
+		if inWord {
+			r = unicode.ToLower(r)
+		}
+		inWord = unicode.IsLetter(r)
+		return r
+	}, name)
+}

@@ -1,0 +1,185 @@
+package treasury
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
+	"pyvnode/node/apps/books"
+)
+
+// BalanceGap is the first of a run of imported closing balances that the book does not account for.
+type BalanceGap struct {
+	Account  string     `json:"account"`
+	Asset    book.Asset `json:"asset"`
+	Date     book.Date  `json:"date"`
+	Bank     string     `json:"bank"`                // with the bank's sign
+	Off      string     `json:"off"`                 // Bank minus the book, its waiting lines and those left out
+	Agreed   book.Date  `json:"agreed,omitempty"`    // the latest earlier balance that agrees
+	Since    book.Date  `json:"since,omitempty"`     // the first day on which the two may differ
+	ClosedOn book.Date  `json:"closed_on,omitempty"` // the next balance that agrees, if there is one
+
+	// The likely cause, if it is known.
+	Opening     bool      `json:"opening,omitempty"`      // the book has nothing from before the statement
+	LateOpening bool      `json:"late_opening,omitempty"` // an opening balance is dated after imported lines
+	Dropped     string    `json:"dropped,omitempty"`      // the reference of an entry that the bank no longer lists
+	DroppedDate book.Date `json:"dropped_date,omitempty"`
+}
+
+// String describes the gap, and what to do about it.
+func (g BalanceGap) String() string {
+	advice := "Look for a statement that was not imported, or an entry that is missing or there twice"
+	switch {
+	case g.ClosedOn != 0:
+		advice = fmt.Sprintf("They agree again on %v, so an entry may be in the wrong period", g.ClosedOn)
+	case g.Opening:
+		advice = "Book what the account held before as an opening balance"
+	case g.LateOpening:
+		advice = "An opening balance is dated after imported lines, so it may already include them"
+	case g.Dropped != "":
+		advice = fmt.Sprintf("The bank no longer lists entry %s of %v, for that amount. Cancel it if it was only pending", g.Dropped, g.DroppedDate)
+	case g.Agreed != 0:
+		advice += ", after " + g.Agreed.String()
+	}
+	return fmt.Sprintf("%s had %s %s at the bank on %v, and the book is off by %s. %s", g.Account, g.Bank, g.Asset.Name(), g.Date, g.Off, advice)
+}
+
+// affects reports whether a gap can change the figures of a period, whose ends are open if they are zero.
+// A closed gap does so only if the period begins or ends within it.
+func (g BalanceGap) affects(period books.Days) bool {
+	if g.ClosedOn == 0 {
+		return period.Until == 0 || cmp.Or(g.Since, g.Agreed+1) <= period.Until // release 0.5.0 saved no Since
+	}
+	return g.Since <= period.Until && period.Until < g.ClosedOn || g.Since < period.Since && period.Since <= g.ClosedOn
+}
+
+// reconciliation is a balance that a person has recorded in the book.
+type reconciliation struct {
+	date   book.Date
+	units  int64 // with the bank's sign
+	agrees bool
+}
+
+// reconciliations returns those of an account that still count, oldest first.
+func (ix *bookIndex) reconciliations(ctx context.Context, a *ownAccount) (all []reconciliation, err error) {
+	if ix.check == nil {
+		if ix.check, err = books.QuickCheck(ctx, ix.Books, ix.question); err != nil {
+			return nil, err
+		}
+	}
+	for _, one := range slices.Backward(books.ReconciliationsOf(ix.check, a.BookAccount)) {
+		units, err := books.ParseBalance(a.Asset, one.Asserted)
+		if err != nil {
+			return nil, fmt.Errorf("reading the reconciliation of %v: %w", one.Date, err)
+		}
+		all = append(all, reconciliation{one.Date, units * books.SignOf(a.Class), one.State == report.Agrees})
+	}
+	return all, nil
+}
+
+// statementOf returns the result for the file whose balance a person has recorded, or nil. They may have
+// given it the statement's last day instead of that of its last line.
+func (one reconciliation) statementOf(results []*balanceResult) *balanceResult {
+	const daysInStatement = 31
+	for _, r := range slices.Backward(results) {
+		if r.file.balance == one.units && r.Date <= one.date && one.date.Sub(r.Date) < daysInStatement {
+			return r
+		}
+	}
+	return nil
+}
+
+// gaps returns an account's gaps, oldest first. Only the last can be open. A reconciliation that agrees
+// closes a gap as an imported balance does, since a person has then compared the book with the bank. It also
+// returns the last day on which the two agreed.
+func (c *balanceCheck) gaps(results []*balanceResult, done []reconciliation) (gaps []BalanceGap, agreed book.Date) {
+	var open *BalanceGap
+	agree := func(day book.Date) {
+		if open != nil && open.Date < day {
+			open.ClosedOn = day
+			gaps = append(gaps, *open)
+		}
+		open = nil
+		agreed = day
+	}
+
+	done = slices.DeleteFunc(slices.Clone(done), func(one reconciliation) bool { return !one.agrees || one.date < c.opened })
+	for _, r := range results {
+		for ; len(done) > 0; done = done[1:] {
+			of := done[0].statementOf(results)
+			if done[0].date >= r.Date && (of == nil || of.position >= r.position) {
+				break
+			}
+			agree(done[0].date)
+		}
+		if r.Explained() {
+			agree(r.Date)
+		} else if open == nil {
+			open = r.gap(agreed)
+		}
+	}
+	for _, one := range done {
+		agree(one.date)
+	}
+
+	if open != nil {
+		gaps = append(gaps, *open)
+	}
+	return gaps, agreed
+}
+
+// gap describes a balance that the book does not account for.
+func (r *balanceResult) gap(agreed book.Date) *BalanceGap {
+	c := r.check
+	g := &BalanceGap{
+		Account:     c.account.Label,
+		Asset:       c.account.Asset,
+		Date:        r.Date,
+		Bank:        r.File,
+		Off:         cmp.Or(r.Unexplained, r.Off),
+		Agreed:      agreed,
+		Since:       c.account.firstDay(),
+		Opening:     r.Why == OffByOpening,
+		LateOpening: agreed == 0 && c.opened > c.account.firstDay(),
+	}
+	if agreed != 0 {
+		g.Since = min(agreed.AddDays(1), r.Date)
+	}
+
+	// Nothing moved at the bank between two successive files, so only a typed entry can differ there.
+	isBetween := func(item balanceItem) bool {
+		return item.place == nil && agreed < item.date && item.date < r.file.first
+	}
+	if r.position > 0 && r.file.continues(c.files[r.position-1].feedImport) && !slices.ContainsFunc(c.items, isBetween) {
+		g.Since = max(g.Since, r.file.first)
+	}
+
+	for _, item := range c.items {
+		p := item.place
+		if item.entry != nil && p != nil && p.last == r.position-1 && p.isDropped(c.files) && g.Asset.Text(-item.units) == g.Off {
+			g.Dropped = item.entry.ref
+			g.DroppedDate = item.entry.date
+			g.Since = min(g.Since, g.DroppedDate)
+		}
+	}
+	return g
+}
+
+// provesDistinct reports whether the balance agrees exactly with both a booked line and the entry that it
+// may repeat, so that they are two payments.
+func (r *balanceResult) provesDistinct(l *line) bool {
+	if r.Off != "" {
+		return false
+	}
+	found := 0
+	for i := range r.check.items {
+		item := &r.check.items[i]
+		if item.entry != nil && (item.entry.key == l.ref || item.entry.key == l.Repeats) && r.includes(item) {
+			found++
+		}
+	}
+	return found == 2
+}

@@ -1,0 +1,158 @@
+package treasury_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/nodetest"
+)
+
+const (
+	february = balanceHeadings + "2025-02-10,Ann Reed,50.00,950.00\n2025-02-20,Tom Hale,50.00,1000.00\n"
+	march    = balanceHeadings + "2025-03-10,Ann Reed,10.00,1010.00\n2025-03-20,Elm Hall,-30.00,980.00\n"
+)
+
+// open types in an opening balance of Bank, and returns the warnings.
+func (y *importer) open(date, amount, fund string) []string {
+	y.t.Helper()
+	if _, ok := y.totals()[books.OpeningAccount]; !ok {
+		y.act(books.BookAct{Account: &books.NewAccount{Label: books.OpeningAccount, Class: "equity", Asset: "USD/2"}})
+	}
+	post := &books.NewTransaction{Type: "opening", Date: date, Amount: amount, Fund: fund, To: "Bank"}
+	done, err := y.Books.Act(y.t.Context(), books.BookAct{Book: "Relief", Post: post}, nil)
+	nodetest.Must(y.t, err)
+	return done.Warnings
+}
+
+func (y *importer) cancel(ref string) {
+	y.t.Helper()
+	y.act(books.BookAct{Correct: &books.NewCorrection{Ref: ref, Cancel: true}})
+}
+
+// start imports a statement of Bank, and confirms its opening balance.
+func (y *importer) start(text string) *treasury.ImportedStatement {
+	y.t.Helper()
+	return y.file(treasury.Importing{Account: "Bank", Opening: true}, bank.Mapping{}, text)
+}
+
+// reconcile confirms the proposed reconciliation of Bank, if there is one. It reports false if that differs.
+func (y *importer) reconcile() bool {
+	y.t.Helper()
+	in := treasury.Reconciling{BookQuestion: relief, Account: y.account("Bank").ID}
+	c, err := treasury.Compare(y.t.Context(), y.Treasury, in)
+	nodetest.Must(y.t, err)
+	y.t.Logf("reconcile %d on %v: off by %d", c.Closing, c.Date, c.Difference())
+	if c.Date != 0 && c.Difference() == 0 {
+		in.Digest = c.Digest
+		nodetest.Must(y.t, treasury.Reconcile(y.t.Context(), y.Treasury, in))
+	}
+	return c.Difference() == 0
+}
+
+// expectWarnings checks that the warnings for a period contain a text, or that there are none if it is empty.
+func (y *importer) expectWarnings(period books.Days, want string) {
+	y.t.Helper()
+	if got := strings.Join(y.checked(period).Warnings, "\n"); !strings.Contains(got, want) || want == "" && got != "" {
+		y.t.Errorf("the warnings for %v are %q, want %q", period, got, want)
+	}
+}
+
+func TestOpeningFollowsTheFirstStatement(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	dry := y.file(treasury.Importing{Account: "Bank", Opening: true, DryRun: true}, bank.Mapping{}, march)
+	if dry.Held.Off != "" || dry.Opening.Amount != "1000.00" || strings.Contains(fmt.Sprint(dry.Warnings), "overdrawn") || y.transactions() > 0 {
+		t.Errorf("the dry run has %v, %+v and %q", dry.Held, dry.Opening, dry.Warnings)
+	}
+
+	y.start(march)
+	y.reconcile()
+	y.start(february)
+	y.expectTotals(map[string]int64{"Bank": 980, books.OpeningAccount: 900})
+	y.expectWarnings(books.Days{}, "")
+
+	y.undo("Bank", february)
+	y.expectTotals(map[string]int64{"Bank": 980, books.OpeningAccount: 1000})
+	y.expectWarnings(books.Days{}, "")
+	y.undo("Bank", march)
+	y.expectTotals(map[string]int64{"Bank": 0})
+}
+
+func TestTypedOpeningMovesBackOnceConfirmed(t *testing.T) {
+	t.Parallel()
+	for name, file := range map[string]string{
+		"balances":    march,
+		"no balances": statementHeadings + "2025-03-10,Ann Reed,,10\n2025-03-20,Elm Hall,,-30\n",
+		"from zero":   balanceHeadings + "2025-03-10,Ann Reed,1010.00,1010.00\n2025-03-20,Elm Hall,-30.00,980.00\n",
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newCharity(t)
+			y.open("2025-04-15", "$980.00", "General")
+			y.script("Bank", file)
+			y.expectWarnings(books.Days{}, "instead of 980.00 on 2025-04-15")
+
+			y.decide(treasury.Decisions{Accept: []string{y.inbox().Openings[0].ID}})
+			y.expectTotals(map[string]int64{"Bank": 980})
+			y.expectWarnings(books.Days{}, "")
+		})
+	}
+}
+
+func TestOpeningKeepsRestrictedFunds(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.open("2025-04-15", "680", "General")
+	y.open("2025-04-15", "300", "Zakat")
+	y.start(march)
+	y.expectTotals(map[string]int64{"Bank": 980, "Bank Zakat": 300, books.OpeningAccount: 1000})
+	y.expectGaps("")
+
+	y.undo("Bank", march)
+	y.expectTotals(map[string]int64{"Bank Zakat": 300, books.OpeningAccount: 980})
+}
+
+func TestOpeningLeavesClosedPeriodAlone(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.start(march)
+	y.act(books.BookAct{Close: "2025-03-31"})
+	before := y.transactions()
+	if o := y.start(february).Opening; o.Confirmed || !strings.Contains(o.Obstacle, "closed period") || y.transactions() != before {
+		t.Errorf("got %+v and %d new transactions", o, y.transactions()-before)
+	}
+	y.expectGaps("")
+}
+
+func TestOpeningHidesNoMissingStatement(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.open("2025-01-31", "900", "General")
+	y.start(march)
+	y.expectGaps("2025-03-20 100.00")
+}
+
+func TestGiftIsNotTheOpeningBalance(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.open("2025-03-09", "10", "General")
+	y.start(balanceHeadings + "2025-03-10,Ann Reed,10.00,20.00\n2025-03-20,Elm Hall,-3.00,17.00\n")
+	y.expectTotals(map[string]int64{"Bank": 17})
+}
+
+func TestSecondOpeningIsPostedAndReported(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.open("2025-04-15", "980", "General")
+	y.act(books.BookAct{Post: &books.NewTransaction{Type: "opening", Amount: "80", Fund: "General", From: "Bank", To: books.OpeningAccount}})
+	y.expectWarnings(books.Days{}, "")
+
+	if got := fmt.Sprint(y.open("2025-03-09", "1000", "General")); !strings.Contains(got, "already has an opening balance") {
+		t.Errorf("the warnings are %s", got)
+	}
+	y.expectWarnings(books.Days{}, "(2025-04-15, 980.00 USD, opening; 2025-03-09, 1000.00 USD, opening)")
+}

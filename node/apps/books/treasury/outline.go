@@ -1,0 +1,83 @@
+package treasury
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strconv"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+)
+
+// feedOutline is as much of a book's feeds as the balance check needs: references, dates, amounts and
+// decisions. It has neither names, texts nor the providers' IDs.
+type feedOutline struct {
+	Imports []outlinedImport `json:"imports"`
+	Lines   []outlinedLine   `json:"lines"`
+}
+
+type outlinedImport struct {
+	Source  lineSource      `json:"source"`
+	Opening *int64          `json:"opening,omitempty"`
+	Closing *closingBalance `json:"closing,omitempty"`
+	Rows    []importRow     `json:"rows"`
+}
+
+type outlinedLine struct {
+	Account string    `json:"account"`
+	Row     importRow `json:"row"`
+	lineState
+}
+
+func (ix *bookIndex) outline() (o feedOutline) {
+	for _, a := range ix.own {
+		account := a.id.String()
+		for n, i := range a.imports {
+			rows := slices.Clone(i.rows)
+			for r := range rows {
+				rows[r].ID = providerID{}
+			}
+			// The position tells apart the imports of one file, as the account's number at the bank does.
+			source := lineSource{Import: i.source.Import, Account: account, Number: strconv.Itoa(n)}
+			o.Imports = append(o.Imports, outlinedImport{source, i.Opening, i.Closing, rows})
+		}
+		for _, l := range slices.Concat(slices.SortedFunc(maps.Values(a.stored), compareLines), a.doubled) {
+			state := l.lineState
+			state.Question = ""
+			o.Lines = append(o.Lines, outlinedLine{account, importRow{Ref: l.ref, Date: l.Date, Units: l.Units}, state})
+		}
+	}
+	return o
+}
+
+// index indexes a book with the outline in place of the vault.
+func (o *feedOutline) index(ctx context.Context, from books.Books, b *books.BookBalance) (*bookIndex, error) {
+	stored := make([]*line, len(o.Lines))
+	for i, l := range o.Lines {
+		stored[i] = &line{
+			Line:      &bank.Line{Date: l.Row.Date, Units: l.Row.Units},
+			Source:    &lineSource{Account: l.Account},
+			lineState: l.lineState,
+			ref:       l.Row.Ref,
+		}
+	}
+	t := &Treasury{Books: from}
+	ix, err := t.indexLedger(ctx, books.BookQuestion{Book: b.ID.String()}, b, stored, nil)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, i := range o.Imports {
+		file := &feedImport{source: i.Source, importHeader: importHeader{Opening: i.Opening, Closing: i.Closing}}
+		file.add(i.Rows...)
+		if i.Closing != nil {
+			file.cover(i.Closing.Date)
+		}
+		if a := ix.byAlias[i.Source.Account]; a != nil {
+			a.imports = append(a.imports, file)
+		}
+	}
+	ix.linkImports()
+	return ix, nil
+}
