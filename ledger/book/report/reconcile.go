@@ -130,11 +130,13 @@ func (r *Review) compareEntries(assertion int) {
 		return
 	}
 
+	reopened := slices.ContainsFunc(added, r.isOpening) || slices.ContainsFunc(removed, r.isOpening)
+
 	// Another version of an entry, or another entry for the same line, is no change to the bank.
 	added, removed = cancelPairs(added, removed, func(p Posting) int { return r.Original(p.Transaction) })
 	added, removed = cancelPairs(added, removed, func(p Posting) int { return int(p.Cleared) })
 	changes := append(removed, added...)
-	if a.Difference == 0 && r.extendsBackwards(added, removed, start) {
+	if reopened && a.Difference == 0 && r.extendsBackwards(added, removed, start) {
 		return
 	}
 	for _, p := range changes[:min(len(changes), maxListed)] {
@@ -148,8 +150,7 @@ func (r *Review) isOpening(p Posting) bool { return r.v.Body(p.Transaction).Type
 // extendsBackwards reports whether the only change is that an opening balance was replaced by the
 // movements before start. The dates on two successive statements can overlap by some days.
 func (r *Review) extendsBackwards(added, removed []Posting, start book.Date) bool {
-	return slices.ContainsFunc(slices.Concat(added, removed), r.isOpening) &&
-		!slices.ContainsFunc(removed, func(p Posting) bool { return !r.isOpening(p) }) &&
+	return !slices.ContainsFunc(removed, func(p Posting) bool { return !r.isOpening(p) }) &&
 		!slices.ContainsFunc(added, func(p Posting) bool { return p.Day.Sub(start) > depositDays })
 }
 

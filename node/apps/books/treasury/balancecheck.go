@@ -88,15 +88,20 @@ type balanceItem struct {
 
 // balanceCheck compares an account's closing balances with its entries and unbooked lines.
 type balanceCheck struct {
-	account *ownAccount
-	files   []sequencedFile
-	items   []balanceItem
-	opened  book.Date // the date of the latest opening balance, or 0
+	account   *ownAccount
+	files     []sequencedFile
+	continued map[int]bool // by position: the next file begins exactly where that one ends
+	items     []balanceItem
+	opened    book.Date // the date of the latest opening balance, or 0
 }
 
 // newBalanceCheck collects an account's items. If run is not nil, they count as it would leave them.
 func (ix *bookIndex) newBalanceCheck(a *ownAccount, run *statement) *balanceCheck {
-	c := &balanceCheck{account: a, files: a.sequence()}
+	c := &balanceCheck{account: a, files: a.sequence(), continued: map[int]bool{}}
+	for n := 1; n < len(c.files); n++ {
+		c.continued[n-1] = c.files[n].continues(c.files[n-1].feedImport)
+	}
+
 	lines := slices.SortedFunc(maps.Values(a.stored), compareLines)
 	booking := map[*line]bool{}
 	var plan *openingPlan
@@ -200,6 +205,8 @@ func (c *balanceCheck) includes(n int, item *balanceItem) (included, certain boo
 		return false, true
 	case p.last < n: // it was pending, and is not listed again
 		return !item.unbooked, !item.unbooked
+	case p.first == n+1 && c.continued[n]:
+		return false, true
 	}
 
 	// Only newer files list the line, although it is dated within this one or before it.

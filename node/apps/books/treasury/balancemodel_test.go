@@ -22,7 +22,11 @@ import (
 //	go test ./node/apps/books/treasury -run BalanceModel -feed.books 2000
 func TestBalanceModel_Long(t *testing.T) {
 	t.Parallel()
-	for seed := *modelSeed; seed < *modelSeed+*modelBooks; seed++ {
+	seeds := []int{537, 1598} // in these, amounts agree by chance
+	for n := range *modelBooks {
+		seeds = append(seeds, *modelSeed+n)
+	}
+	for _, seed := range seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			m := newBalanceModel(t, seed)
 			m.keepBook()
