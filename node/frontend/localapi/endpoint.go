@@ -16,13 +16,16 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// The local API's endpoint in a data directory. It is a Unix socket or, on Windows and if the path
-// is too long for a socket, a file that names a loopback port and a token. Other users of the
+// The local API's endpoint in a data directory. It is a Unix socket or, where none can be
+// made, a file that names a loopback port and a token. Other users of the
 // machine can use neither; see [authListener].
 const (
 	Socket = "api.sock"
 	File   = "api.json"
 )
+
+// socketDirPattern names the temporary directory in which a socket is made.
+const socketDirPattern = ".api-*"
 
 // maxSocketPath is the longest Unix socket path that all platforms support.
 const maxSocketPath = 103
@@ -36,10 +39,11 @@ type Endpoint struct {
 
 // Listen creates the local API's listener in a data directory, which the caller must have locked.
 // Stale endpoints from an earlier run are replaced. Closing the listener removes its file.
-func Listen(dir string) (net.Listener, Endpoint, error) {
+func Listen(dir string) (net.Listener, Endpoint, error) { return listen(dir, listenSocket) }
+
+func listen(dir string, preferred func(dir string) (net.Listener, Endpoint, error)) (net.Listener, Endpoint, error) {
 	socket, file := filepath.Join(dir, Socket), filepath.Join(dir, File)
-	const temporary = ".api-*"
-	dead, err := durable.Glob(dir, temporary)
+	dead, err := durable.Glob(dir, socketDirPattern)
 	for _, path := range append(dead, socket, file) {
 		err = errors.Join(err, os.RemoveAll(path))
 	}
@@ -47,15 +51,23 @@ func Listen(dir string) (net.Listener, Endpoint, error) {
 	if err != nil {
 		return nil, Endpoint{}, err
 	}
-	if !FitsSocket(dir) {
-		return listenLoopback(file)
-	}
 
-	tmp, err := os.MkdirTemp(dir, temporary) // mode 0700, so the socket is hidden until its own mode is set
+	// File systems without sockets, such as exFAT, fail with all kinds of errors.
+	if FitsSocket(dir) {
+		if l, endpoint, err := preferred(dir); err == nil {
+			return l, endpoint, nil
+		}
+	}
+	return listenLoopback(file)
+}
+
+func listenSocket(dir string) (net.Listener, Endpoint, error) {
+	socket := filepath.Join(dir, Socket)
+	tmp, err := os.MkdirTemp(dir, socketDirPattern) // mode 0700, so the socket is hidden until its own mode is set
 	if err != nil {
 		return nil, Endpoint{}, err
 	}
-	defer func() { _ = os.Remove(tmp) }()
+	defer func() { _ = os.RemoveAll(tmp) }()
 	fresh := filepath.Join(tmp, "s")
 	l, err := net.Listen("unix", fresh)
 	if err != nil {
@@ -63,7 +75,7 @@ func Listen(dir string) (net.Listener, Endpoint, error) {
 	}
 	l.(*net.UnixListener).SetUnlinkOnClose(false)
 	if err := errors.Join(os.Chmod(fresh, 0o600), durable.Give(fresh, dir), durable.Rename(fresh, socket)); err != nil {
-		return nil, Endpoint{}, errors.Join(err, l.Close(), removeIfThere(fresh))
+		return nil, Endpoint{}, errors.Join(err, l.Close())
 	}
 	return &cleanupListener{l, socket}, Endpoint{Network: "unix", Address: socket}, nil
 }
