@@ -23,6 +23,9 @@ func planSuccessor(a *cli.App, cmd *cobra.Command, f *networkFlags) (proceed boo
 	if err != nil {
 		return false, err
 	}
+
+	a.Talk("Nothing proves which earlier party a new key belongs to. If a party has a new key, keep its name: " +
+		"otherwise --if-absent and --if-newest do not see its earlier records.")
 	if s == nil {
 		f.doc.Predecessor = named
 		a.Talk("The old ledger is not in this data directory, so its ballots cannot be checked and its rules are not inherited. " +

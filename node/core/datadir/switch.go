@@ -19,6 +19,7 @@ import (
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/network/founding"
+	"pyvnode/node/core/records"
 	"pyvnode/p2p"
 )
 
@@ -157,7 +158,7 @@ func replacePeers(ctx context.Context, dir string, before, next *ledger.Genesis)
 	cut, err := openPredecessor(ctx, dir, next.Predecessor)
 	if err != nil {
 		if next.Private {
-			return moveAddresses(dir, keysByName(before, next))
+			return moveAddresses(dir, records.KeysByName(before, next))
 		}
 		return nil
 	}
@@ -166,17 +167,6 @@ func replacePeers(ctx context.Context, dir string, before, next *ledger.Genesis)
 		return err // the running node reports an invalid cut
 	}
 	return moveAddresses(dir, terms.Keys)
-}
-
-// keysByName maps each key that next has dropped to the new key with the same party name.
-func keysByName(before, next *ledger.Genesis) map[ledger.Origin]ledger.Origin {
-	keys := map[ledger.Origin]ledger.Origin{}
-	for from, name := range before.Parties {
-		if to, err := next.Parties.Parse(name); err == nil && !next.Names(from) && !before.Names(to) {
-			keys[from] = to
-		}
-	}
-	return keys
 }
 
 // moveAddresses gives each old key's configured and remembered addresses to its new key.

@@ -154,12 +154,44 @@ func (r *Reader) openPredecessor(ctx context.Context) (*Earlier, *MissingError) 
 		}
 	}
 
+	before.party = earlierKey(r.party, s.Genesis(), g, terms)
+
 	Link(before, r.past.source)
 	e := newEarlier(before, data, terms)
 	if r.counting != nil {
 		e.ShowCounting(*r.counting)
 	}
 	return e, nil
+}
+
+// PartyKey returns the key with which this node's party wrote in r's network. Unlike [Reader.Own], it goes
+// by the party's name where a successor is uncertified. That proves nothing, so it must not grant rights.
+func PartyKey(r *Reader) ledger.Origin { return r.party }
+
+// earlierKey returns the key in the network before of the party that has key in its successor next.
+// terms is nil if the successor is uncertified.
+func earlierKey(key ledger.Origin, before, next *ledger.Genesis, terms *handover.Terms) ledger.Origin {
+	replaced := KeysByName(before, next)
+	if terms != nil {
+		replaced = terms.Keys
+	}
+	for from, to := range replaced {
+		if to == key {
+			return from
+		}
+	}
+	return key
+}
+
+// KeysByName maps each key that next has dropped to the new key with the same party name.
+func KeysByName(before, next *ledger.Genesis) map[ledger.Origin]ledger.Origin {
+	keys := map[ledger.Origin]ledger.Origin{}
+	for from, name := range before.Parties {
+		if to, err := next.Parties.Parse(name); err == nil && !next.Names(from) && !before.Names(to) {
+			keys[from] = to
+		}
+	}
+	return keys
 }
 
 // CheckFinal returns an error unless s is the ledger that a successor network names.

@@ -24,7 +24,8 @@ import (
 type Reader struct {
 	s        *store.Store
 	own      *ledger.Origin
-	vouching Vouching // nil if the network has no cosigners
+	party    ledger.Origin // see [PartyKey]
+	vouching Vouching      // nil if the network has no cosigners
 
 	past     *past                     // nil unless [Link] was called
 	counting *func(counted, of uint64) // see [Reader.ShowCounting]; a pointer, so that readers stay comparable
@@ -35,6 +36,7 @@ type Reader struct {
 // there is no usable key.
 func NewReader(s *store.Store, own *ledger.Origin) *Reader {
 	r := &Reader{s: s, own: own}
+	r.party, _ = r.Own()
 	if s.Genesis().Quorum > 0 {
 		r.vouching = onDemand(livecount.New(s, ledger.Origin{}))
 	}

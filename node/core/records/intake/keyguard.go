@@ -171,7 +171,7 @@ func (g *KeyGuard) findRetry(ctx context.Context, d *ledger.Draft) (duplicate *s
 			return nil, nil, err
 		}
 
-		own, _ := in.Own()
+		own := records.PartyKey(in)
 		for _, e := range entries {
 			_, id, err := records.ContentOf(e)
 			at := e.Ref()

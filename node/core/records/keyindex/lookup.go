@@ -72,8 +72,7 @@ func (x *Index) Newest(ctx context.Context, key Key) (newest *Match, err error) 
 	x.used.Store(true)
 	err = x.withUpdated(ctx, func() error {
 		for _, in := range slices.Backward(records.Ledgers(ctx, x.reader)) {
-			own, _ := in.Own()
-			last, err := x.findLast(ctx, in.Store(), key, own)
+			last, err := x.findLast(ctx, in.Store(), key, records.PartyKey(in))
 			if err != nil {
 				return err
 			}
