@@ -191,6 +191,9 @@ func (x *Index) discard(cause error) {
 	if errors.Is(cause, errOtherLedger) { // usual after a restore or a change of parties
 		level = slog.LevelInfo
 	}
+	if damage, ok := errors.AsType[*store.DamageError](cause); ok { // its own message blames the ledger
+		cause = fmt.Errorf("the index is damaged: %s", damage.Detail)
+	}
 	x.log.Log(context.Background(), level, "the index of keys is discarded, and will be rebuilt", "cause", cause)
 
 	_ = x.closeDatabase() // it has failed already
