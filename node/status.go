@@ -15,6 +15,7 @@ import (
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
+	"pyvnode/node/core/original"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/maintenance/recovery"
@@ -75,6 +76,7 @@ func StoppedWarnings(ctx context.Context, c *settings.Config, o Options) []healt
 		health.DamageWarnings(health.NewAudits(o.Data)),
 		health.RestoreWarnings(o.Data),
 		health.SuspendedWarnings(o.Data),
+		personalVoteWarnings(ctx, c, o),
 	)
 	if free, _, err := durable.Disk(filepath.Join(o.Data, store.LedgerDir)); err == nil {
 		all = append(all, health.SpaceWarnings(&store.Space{Free: free, Least: o.MinFree})...)
@@ -93,6 +95,19 @@ func StoppedWarnings(ctx context.Context, c *settings.Config, o Options) []healt
 	}
 	health.SortWarnings(all)
 	return all
+}
+
+// personalVoteWarnings is [original.PersonalWarnings] for a stopped node.
+func personalVoteWarnings(ctx context.Context, c *settings.Config, o Options) []health.Warning {
+	if original.OptionsOf(c) == nil {
+		return nil
+	}
+	accounts, err := OpenAccounts(o)
+	if err != nil {
+		return nil // damaged accounts have a warning of their own
+	}
+	defer func() { _ = accounts.Close() }()
+	return original.PersonalWarnings(ctx, o.Data, c.LegacyDir(), accounts)
 }
 
 // ledgerWarnings returns the part of [StoppedWarnings] that needs the ledger.

@@ -25,6 +25,8 @@ type Options struct {
 	Found    func(Finding) // receives faults in file order, limited by [FindingLimiter]
 	Unused   func(Finding) // likewise receives ignored files; see [Root.Unused]
 	Progress func(done uint64)
+	// Personal, if not nil, reports whether a record identifies a voter. It is called concurrently.
+	Personal func(kind string, packed []byte) bool
 }
 
 // Report summarises a data directory.
@@ -38,6 +40,7 @@ type Report struct {
 	Bytes    int64                  `json:"file_bytes"`
 	Findings uint64                 `json:"findings"` // including suppressed findings
 	Unused   uint64                 `json:"not_taken"`
+	Personal uint64                 `json:"personal_votes"` // current records that [Options.Personal] accepts
 	Duration time.Duration          `json:"-"`
 	Millis   int64                  `json:"duration_ms"`
 }
@@ -153,6 +156,8 @@ type checkedRecord struct {
 	prev  string // _PrevHash
 	link  string
 	err   error
+
+	personal bool
 }
 
 // source checks a chain file and its replication queues.
@@ -195,6 +200,9 @@ func (c *check) chain(ctx context.Context, chain *Chain) error {
 			one := &batch[i]
 			c.done++
 			kind.Count(one.Verdict)
+			if one.personal {
+				c.report.Personal++
+			}
 			if one.Verdict == Broken {
 				c.found(chain.Finding(one.Item))
 			}
@@ -216,12 +224,12 @@ func (c *check) chain(ctx context.Context, chain *Chain) error {
 		}
 		bytes += len(item.Packed)
 		if batch = append(batch, checkedRecord{Item: item}); len(batch) == many || bytes > large {
-			c.records(batch)
+			c.records(chain.Kind, batch)
 			settle(batch)
 			batch, bytes = batch[:0], 0
 		}
 	}
-	c.records(batch)
+	c.records(chain.Kind, batch)
 	settle(batch)
 	index.end()
 	return nil
@@ -256,7 +264,7 @@ func (c *check) reportRecord(chain *Chain, kind *KindReport, one *checkedRecord,
 }
 
 // records validates a batch in parallel.
-func (c *check) records(batch []checkedRecord) {
+func (c *check) records(kind string, batch []checkedRecord) {
 	workers := runtime.GOMAXPROCS(0)
 	var wg sync.WaitGroup
 	for w := range workers {
@@ -267,6 +275,7 @@ func (c *check) records(batch []checkedRecord) {
 				if one.Verdict == Shown || one.Verdict == Older {
 					one.facts, one.prev, one.link, one.err = checkRecord(&checker, one.Packed, c.Strength)
 				}
+				one.personal = one.Verdict == Shown && c.Personal != nil && c.Personal(kind, one.Packed)
 				one.Packed = nil
 			}
 		})

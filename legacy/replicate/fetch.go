@@ -85,7 +85,7 @@ func (s *sender) fetchSome(ctx context.Context) error {
 }
 
 // take stores the next record of a kind, unless the host could not supply it. good reports whether
-// the ledger now has it. The error may be a temporary [*legacy.RefusedError].
+// it is a real record, even one that the ledger declines. The error may be a temporary [*legacy.RefusedError].
 func (s *sender) take(ctx context.Context, kind string, packed []byte, err error) (good bool, _ error) {
 	gone := errors.Is(err, errGone) // deleted on the host
 	if err == nil {
@@ -101,6 +101,7 @@ func (s *sender) take(ctx context.Context, kind string, packed []byte, err error
 	case gone:
 	case refusal(err) != nil, errors.As(err, new(*record.Error)), errors.Is(err, legacy.ErrConflict), errors.As(err, &refused) && !refused.NotNow:
 		bad = 1
+		good = refused != nil
 		s.log.Debug("rejected a record from an original server", "kind", kind, "position", s.t.Fetched[kind], "error", err)
 	default:
 		return false, err

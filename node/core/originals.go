@@ -18,6 +18,7 @@ func (n *Node) ServeOriginals(ctx context.Context, server legacy.Options, accoun
 	return n.o.Ports.TCP(settings.LegacyListen, server.Address, func(address string) (_ net.Addr, err error) {
 		server.Address = address
 		n.originals, err = original.Start(ctx, original.Options{
+			Data:    n.o.Data,
 			Server:  server,
 			Login:   login,
 			Reader:  n.host.Reader,

@@ -101,6 +101,9 @@ func (n *Node) Warnings(s *health.Status, more ...health.Warning) []health.Warni
 		n.parties.Warnings(ctx),
 		datadir.MissingWarnings(n.ledger.Reader),
 	)...)
+	if n.originals != nil {
+		all = append(all, n.originals.Warnings(ctx)...)
+	}
 	health.SortWarnings(all)
 	return all
 }

@@ -43,6 +43,10 @@ var commands = map[problem.Task]string{
 	problem.ShowStatusThere:  "status",
 	problem.TestAddress:      "address --test",
 
+	problem.ConfirmNothingLost:  "restore --nothing-lost",
+	problem.DecidePersonalVotes: "legacy personal-votes ANSWER",
+	problem.RebuildLedger:       "rebuild",
+
 	problem.AcknowledgeEvidence: "evidence acknowledge ID",
 
 	problem.CreateNextKey:    "identity --next",

@@ -30,7 +30,8 @@ Each finding shows the file, the position and, if known, the record's header. At
 are printed; the rest are counted. The exit code is 4 if there are any. A damaged record is never treated as intact.
 
 The report ends with the items that an import would skip ("not taken") and a summary of the contents. These items are
-not findings. Nor are deleted or superseded records, which are only counted; the original server hides them too.`,
+not findings. Nor are deleted or superseded records, which are only counted; the original server hides them too.
+It also counts the votes that contain a name or birth date.`,
 		Example: `  pyvnode legacy check ~/pyvserver
   pyvnode --format json legacy check /srv/pyvserver`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
@@ -59,6 +60,7 @@ not findings. Nor are deleted or superseded records, which are only counted; the
 							printing = printFinding(a, w, "not taken", f)
 						}
 					},
+					Personal: isPersonal,
 					Progress: p.Set,
 				})
 				p.Stop()
@@ -117,6 +119,10 @@ func printCheck(a *cli.App, w io.Writer, path string, r *dataroot.Report) error 
 		}
 		rows = append(rows, [2]string{"kind " + terminal.Printable(name), text})
 		records += k.Shown + k.Older + k.Deleted
+	}
+	if r.Personal > 0 {
+		rows = append(rows, [2]string{"personal votes", fmt.Sprintf("%d with a name or birth date. Decide whether the node may publish them: "+
+			"pyvnode legacy personal-votes", r.Personal)})
 	}
 	site := r.Site
 	if site == "" {

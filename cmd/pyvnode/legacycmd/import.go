@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -45,7 +46,10 @@ Nothing is overwritten, so you can interrupt and repeat the import: existing ite
 ones are skipped and listed. Records of the network's private kinds are never published. They are set aside in ` + original.SetAsideDir + `/KIND.pydb under the directory for original clients.
 
 Votes that contain voters' names or birth dates are rejected unless you give --personal, because the ledger is
-permanently public. Ballots in ballots.pydb become records of kind "ballot". voters.pydb is always set aside.
+permanently public. The node remembers either outcome, and applies it to replication and later imports: see
+"pyvnode legacy personal-votes".
+
+Ballots in ballots.pydb become records of kind "ballot". voters.pydb is always set aside.
 
 Each skipped item is listed with its position, the reason and, if known, its header, followed by a summary. At most
 1,000 per file and 10,000 in total are printed; the rest are counted. The exit code is 4 if records are damaged or
@@ -74,12 +78,30 @@ new key pairs after a restart.`,
 					return terminal.UsageError(fmt.Sprintf("--only: there is no kind %q in %s", kind, args[0]), "there are: "+strings.Join(kinds, ", "))
 				}
 			}
-			return operations.ImportOriginal.Do(cmd.Context(), a.Caller(), args[0], func(n *operations.Note) error {
+
+			ctx := cmd.Context()
+			o := original.ImportOptions{
+				Root:            root,
+				Kinds:           only,
+				Personal:        personal,
+				RefusedPersonal: sync.OnceValue(func() error { return adoptPolicy(ctx, a, original.PersonalRefused) }),
+				Dir:             a.Config.LegacyDir(),
+			}
+			if !cmd.Flags().Changed("personal") {
+				o.Personal = original.ReadPersonalPolicy(a.Config.Data()) == original.PersonalAllowed
+			}
+			return operations.ImportOriginal.Do(ctx, a.Caller(), args[0], func(n *operations.Note) error {
 				n.Detail = strings.Join(only, ",")
-				return a.WithWriter(cmd.Context(), func(w *intake.Writer) error {
+				return a.WithWriter(ctx, func(w *intake.Writer) error {
+					if personal {
+						if err := adoptPolicy(ctx, a, original.PersonalAllowed); err != nil {
+							return err
+						}
+					}
 					return a.WithAccounts(func(accounts *users.Accounts) error {
-						return takeOver(cmd.Context(), a, w, original.ImportOptions{Root: root, Kinds: only, Personal: personal, Users: accounts, Dir: a.Config.LegacyDir(),
-							Running: a.WithClient(cmd.Context(), func(*localapi.Client) error { return nil }) == nil})
+						o.Users = accounts
+						o.Running = a.WithClient(ctx, func(*localapi.Client) error { return nil }) == nil
+						return takeOver(ctx, a, w, o)
 					})
 				})
 			})

@@ -53,13 +53,15 @@ Servers do not list their kinds, so without --kind it copies ` + strings.Join(sy
 
 Copying increments a record's Replicated count, and applies no limit to it.
 
+The command warns of votes with names or birth dates. A target node refuses them after "pyvnode legacy personal-votes no".
+
 Passwords and codes are prompted for, never given as arguments.`,
 		Example: `  pyvnode legacy sync --source-user admin --target-user anna old.example:6666 localhost:6666
   pyvnode legacy sync --source-user admin --source-password-file admin.txt \
       --target-user anna --target-password-file anna.txt --kind vote --from 2026-11-01 --dry-run old.example:6666 localhost:6666`,
 		Args: terminal.Arguments(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return explainSync(sync(cmd.Context(), a, o, args[0], args[1]))
+			return explainSync(syncServers(cmd.Context(), a, o, args[0], args[1]))
 		},
 	}
 	flags := cmd.Flags()
@@ -117,7 +119,7 @@ func (o *syncOptions) plan() (plan replicate.SyncOptions, err error) {
 	return plan, nil
 }
 
-func sync(ctx context.Context, a *cli.App, o syncOptions, source, target string) error {
+func syncServers(ctx context.Context, a *cli.App, o syncOptions, source, target string) error {
 	plan, err := o.plan()
 	if err != nil {
 		return err
@@ -181,6 +183,7 @@ func syncKind(ctx context.Context, a *cli.App, w io.Writer, source, target repli
 	p := a.Progress("comparing "+plan.Kind, "records", 0)
 	defer p.Stop()
 	plan.Progress = p.Tell
+	plan.Offering = personalVoteWarner(a, plan.Kind)
 	plan.Report = func(r replicate.SyncRecord) error { return printSyncRecord(a, w, r) }
 	sum, err := replicate.Sync(ctx, source, target, plan)
 	p.Stop()

@@ -12,6 +12,7 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/original"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/maintenance/catchup"
@@ -115,6 +116,9 @@ func importChain(ctx context.Context, a *cli.App, r io.Reader, name, kind string
 		a.Talk("left out, as in the original server: %s with a newer one of the same header", problem.Plural(n, "record", "records"))
 	}
 	return a.WithWriter(ctx, func(w *intake.Writer) error {
+		if original.ReadPersonalPolicy(a.Config.Data()) == original.PersonalRefused {
+			w = w.Guarding(intake.NoPersonalVotes)
+		}
 		return importRecords(ctx, a, w, name, intake.ChainFormat, kind, index.Inputs(f, kind))
 	})
 }

@@ -46,6 +46,9 @@ const (
 	ShowStatusThere  Task = "show-status-there" // on another node, by its operator
 	TestAddress      Task = "test-address"
 
+	ConfirmNothingLost  Task = "confirm-nothing-lost"
+	DecidePersonalVotes Task = "decide-personal-votes"
+	RebuildLedger       Task = "rebuild-ledger"
 	AcknowledgeEvidence Task = "acknowledge-evidence" // the ID
 )
 

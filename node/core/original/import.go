@@ -36,6 +36,8 @@ type ImportOptions struct {
 	// Personal accepts votes that contain the voter's birth date or name. They are refused by
 	// default, because the ledger is public.
 	Personal bool
+	// RefusedPersonal, if not nil, is called before the refusal of each such vote is reported.
+	RefusedPersonal func() error
 
 	Dir   string          // the adapter directory
 	Users *users.Accounts // receives the imported users
@@ -320,6 +322,12 @@ func (i *importer) source(ctx context.Context, s dataroot.Source) (err error) {
 		if o.Fate == records.Stored || o.Fate == records.Duplicate {
 			return nil
 		}
+		if i.RefusedPersonal != nil && isPersonalRefusal(o.Err) {
+			if err := i.RefusedPersonal(); err != nil {
+				return err
+			}
+		}
+
 		at := o.Offset
 		p := Problem{Finding: dataroot.Finding{File: s.File, Kind: kind, Offset: &at, Header: o.Key}, Fate: o.Fate, Err: o.Err}
 		if wrong != nil {

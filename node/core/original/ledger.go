@@ -26,6 +26,7 @@ type ledgerRecords struct{ all records.Distinct }
 // Ledger adapts a node's ledger to [legacy.Ledger].
 type Ledger struct {
 	ledgerRecords
+	data  string // the data directory
 	w     *intake.Writer
 	users *users.Accounts
 	log   *slog.Logger
@@ -35,7 +36,7 @@ type Ledger struct {
 
 // NewLedger returns the ledger from which original clients are served.
 func NewLedger(o Options) Ledger {
-	return Ledger{ledgerRecords{records.Distinct{Reader: o.Reader}}, o.Writer, o.Users, o.Log, o.Journal, nil}
+	return Ledger{ledgerRecords{records.Distinct{Reader: o.Reader}}, o.Data, o.Writer, o.Users, o.Log, o.Journal, nil}
 }
 
 // author identifies the submitter of a record. For a client, that is the user with their current
@@ -68,7 +69,7 @@ func (l Ledger) Put(ctx context.Context, kind string, packed []byte, hops uint32
 		w = l.w.ByUser(by)
 	}
 
-	w = w.Guarding(intake.NoPersonalVotesServed).Noting(l.notes, byClient(ctx))
+	w = w.Guarding(l.privacy(ctx, hops)).Noting(l.notes, byClient(ctx))
 	out, err := w.WriteOne(ctx, records.Input{Kind: kind, Packed: true, Text: packed, Hops: hops})
 	if err != nil {
 		err = l.explain(ctx, &out, by, err)
@@ -77,11 +78,19 @@ func (l Ledger) Put(ctx context.Context, kind string, packed []byte, hops uint32
 	return err
 }
 
+// privacy returns the rule for personal votes that applies to the submitter of a record.
+func (l Ledger) privacy(ctx context.Context, hops uint32) intake.Privacy {
+	if _, replicated := fromServer(ctx, hops); replicated && ReadPersonalPolicy(l.data) == PersonalRefused {
+		return intake.NoPersonalVotes
+	}
+	return intake.NoPersonalVotesServed
+}
+
 // explain converts a storage error to the corresponding error of package legacy.
 func (l Ledger) explain(ctx context.Context, out *records.Outcome, by authority.Author, err error) error {
 	var denied *authority.DeniedError
 	var personal *intake.PersonalDataError
-	if errors.As(err, &denied) || errors.As(err, &personal) {
+	if errors.As(err, &denied) || errors.As(err, &personal) || isPersonalRefusal(err) {
 		// Original servers echo back the records they are sent, so a stored record is a duplicate
 		// regardless of who submits it.
 		found, failed := l.all.Reader.Have(ctx, records.Reference{Content: &out.ContentID}, out.Kind)
@@ -90,6 +99,8 @@ func (l Ledger) explain(ctx context.Context, out *records.Outcome, by authority.
 			return failed
 		case found.Held:
 			return legacy.ErrDuplicate
+		case isPersonalRefusal(err):
+			return &legacy.RefusedError{Reason: personalRefusal}
 		case denied != nil:
 			l.log.Warn("record refused: the author lacks a required role", "kind", out.Kind, "action", denied.Action, "header", out.Header, "by", by.Who,
 				"has", by.Roles, "needs", denied.Roles, "node_only", denied.NodeOnly)

@@ -60,7 +60,7 @@ func newParty(t testing.TB, strength int, private ...string) *party {
 
 func (p *party) ledger() Ledger {
 	r := records.NewReader(p.s, new(ledgertest.Origin("alice")))
-	return NewLedger(Options{Reader: r, Writer: p.Writer, Users: p.users, Journal: p.notes, Log: slog.New(slog.DiscardHandler)})
+	return NewLedger(Options{Data: filepath.Dir(p.dir), Reader: r, Writer: p.Writer, Users: p.users, Journal: p.notes, Log: slog.New(slog.DiscardHandler)})
 }
 
 func (p *party) count(t *testing.T, kind string) uint64 {

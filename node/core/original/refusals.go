@@ -67,14 +67,14 @@ func (r *refusals) summary() *health.NotTaken {
 	return &health.NotTaken{Total: r.Total, Last: slices.Clone(r.Last)}
 }
 
-// fromServer reports whether a record comes from an original server, because it was either fetched
-// or forwarded. Clients never forward records.
+// fromServer reports whether a record comes from an original server, because it was fetched,
+// forwarded, or sent with a replicator's account. Clients never forward records.
 func fromServer(ctx context.Context, hops uint32) (from string, ok bool) {
 	c, known := legacy.RequesterOf(ctx)
 	if !known {
 		return "", false
 	}
-	return c.From.String(), c.Server || hops > 0
+	return c.From.String(), c.Server || hops > 0 || c.User.Is(legacy.Replicator)
 }
 
 // note records the outcome of a submitted record.

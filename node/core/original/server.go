@@ -46,6 +46,7 @@ func OptionsOf(c *settings.Config) *legacy.Options {
 
 // Options configure [Start].
 type Options struct {
+	Data    string         // the data directory
 	Server  legacy.Options // Logger is ignored
 	Login   Login          // credentials for replication hosts
 	Reader  *records.Reader
@@ -92,6 +93,11 @@ func (s *Server) Addr() net.Addr { return s.server.Addr() }
 
 // NotTaken returns the refused records from original servers, or nil if there are none.
 func (s *Server) NotTaken() *health.NotTaken { return s.ledger.not.summary() }
+
+// Warnings returns the server's part of the node's status.
+func (s *Server) Warnings(ctx context.Context) []health.Warning {
+	return PersonalWarnings(ctx, s.o.Data, s.o.Server.Dir, s.o.Users)
+}
 
 // AddHost adds a replication host, given as host:port.
 func (s *Server) AddHost(host string) error { return s.server.AddHost(host) }

@@ -22,6 +22,7 @@ import (
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/network/founding"
+	"pyvnode/node/core/original"
 	"pyvnode/node/core/records/keyindex"
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/reach"
@@ -360,6 +361,11 @@ var storeTable = []Store{
 	{
 		Path: settings.LegacyDirName + "/payload", Scope: ScopeNode, Backup: BackupSecret, Dir: true,
 		Contents: "the files of its users",
+	},
+	{
+		Path: original.PersonalFile, Scope: ScopeNode, Backup: BackupPlain,
+		Check:    checkJSON,
+		Contents: "whether votes with names or birth dates from original servers may be published",
 	},
 	{
 		Path: "backup-to-*", Scope: ScopeTemporary, Backup: BackupNever, Dir: true, Private: true,

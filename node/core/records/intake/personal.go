@@ -41,7 +41,7 @@ var personalFields = map[string]string{authority.FieldBorn: "when the voter was 
 
 // anonymousOnly returns the error for a vote with a field that identifies the voter.
 func anonymousOnly(field string) error {
-	return &records.InputError{Reason: records.PersonalData, Detail: fmt.Sprintf("it says %s (%s), and what is stored here is public for ever", personalFields[field], field), Hint: "leave it out, or publish it anyway", ToDo: problem.Do(problem.GiveOption, "personal")}
+	return &records.InputError{Reason: records.PersonalData, Detail: fmt.Sprintf("it says %s (%s), and what is stored here is public for ever", personalFields[field], field), Hint: "leave it out, or let this node publish such votes", ToDo: problem.Do(problem.DecidePersonalVotes, "yes")}
 }
 
 // CheckAnonymous returns an [*records.InputError] if a record from an original server would

@@ -1,0 +1,103 @@
+package legacycmd
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/base/access/authority"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/original"
+	"pyvnode/node/core/records/intake"
+	"pyvnode/node/services/operations"
+)
+
+var policyMeanings = map[original.PersonalPolicy]string{
+	original.PersonalUndecided: "imports refuse votes with names or birth dates, but replication publishes them",
+	original.PersonalAllowed:   "this node publishes votes with names or birth dates from original servers",
+	original.PersonalRefused:   "this node refuses votes with names or birth dates from original servers",
+}
+
+func newPersonalVotesCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "personal-votes [ANSWER]",
+		Short: "Show or decide whether votes with personal data are published",
+		Long: `The original's programs can put a voter's name and birth date into a vote, and nothing can be removed from the
+ledger. ANSWER, yes or no, says whether this node may publish such votes. Without it, the command shows the current one.
+
+The answer applies at once to imports, to records that the node fetches from an original server or that one pushes, and
+to "pyvnode legacy sync" with this node as its target. It does not apply to original clients.
+
+An import that refuses such a vote sets the answer to no, and one with --personal sets it to yes. After changing it to
+yes, import or sync again to get the votes that were refused.`,
+		Example: `  pyvnode legacy personal-votes
+  pyvnode legacy personal-votes no`,
+		Args:    terminal.Arguments(cobra.MaximumNArgs(1)),
+		PreRunE: a.RequireData,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if _, err := a.OwnGenesis(); err != nil {
+				return err
+			}
+			if len(args) > 0 {
+				answer := original.PersonalPolicy(args[0])
+				if answer != original.PersonalAllowed && answer != original.PersonalRefused {
+					return terminal.UsageError(fmt.Sprintf("the answer is %q; yes and no are allowed", answer), "")
+				}
+				if err := operations.DecidePersonalVotes.Do(cmd.Context(), a.Caller(), a.Config.Data(), answer); err != nil {
+					return err
+				}
+			}
+
+			policy := original.ReadPersonalPolicy(a.Config.Data())
+			if a.JSON() {
+				return terminal.PrintJSON(a.Stdout, map[string]original.PersonalPolicy{"publish": policy})
+			}
+			return terminal.PrintLine(a.Stdout, "%s: %s", policy, policyMeanings[policy])
+		},
+	}
+}
+
+// adoptPolicy makes an import's treatment of personal votes the node's policy, and says how to change it.
+func adoptPolicy(ctx context.Context, a *cli.App, policy original.PersonalPolicy) error {
+	if err := operations.DecidePersonalVotes.Do(ctx, a.Caller(), a.Config.Data(), policy); err != nil {
+		return err
+	}
+
+	other := original.PersonalAllowed
+	if policy == other {
+		other = original.PersonalRefused
+	}
+	a.PrintWarning(health.Warning{
+		Reason:  "personal-votes",
+		Message: "from now on, " + policyMeanings[policy],
+		Hint:    fmt.Sprintf("to change that: pyvnode legacy personal-votes %s%s", other, a.DataFlag()),
+	})
+	return nil
+}
+
+func isPersonal(kind string, packed []byte) bool { return intake.CheckAnonymous(kind, packed) != nil }
+
+// personalVoteWarner returns a function that warns of the first personal vote that a sync offers, or nil.
+// The original protocol cannot ask for the target's policy, so only a yes on this machine silences it.
+func personalVoteWarner(a *cli.App, kind string) func(packed []byte) {
+	allowed := a.Config.DataError() == nil && original.ReadPersonalPolicy(a.Config.Data()) == original.PersonalAllowed
+	if allowed || kind != authority.KindVote {
+		return nil
+	}
+
+	warned := false
+	return func(packed []byte) {
+		if warned || !isPersonal(kind, packed) {
+			return
+		}
+		warned = true
+		a.PrintWarning(health.Warning{
+			Reason:  "personal-votes",
+			Message: "some votes contain names or birth dates. If the target is a node, it publishes them for ever unless it was told not to",
+			Hint:    "to keep them out, run this on the target: pyvnode legacy personal-votes no",
+		})
+	}
+}

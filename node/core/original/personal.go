@@ -1,0 +1,95 @@
+package original
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"slices"
+
+	"pyvnode/ledger/durable"
+	"pyvnode/legacy"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/records"
+)
+
+// PersonalFile is the file in a data directory that holds the node's [PersonalPolicy].
+const PersonalFile = "personal-votes.json"
+
+const maxPersonalFile = 1 << 10 // bytes
+
+// PersonalPolicy says whether a node may publish votes from original servers that contain the voter's
+// name or birth date. It does not apply to original clients.
+type PersonalPolicy string
+
+// The policies.
+const (
+	PersonalUndecided PersonalPolicy = "undecided" // imports refuse such votes, and replication publishes them
+	PersonalAllowed   PersonalPolicy = "yes"
+	PersonalRefused   PersonalPolicy = "no"
+)
+
+type personalFile struct {
+	Publish PersonalPolicy `json:"publish"`
+}
+
+// ReadPersonalPolicy returns the policy of a data directory. An unreadable file counts as a refusal,
+// because publishing cannot be undone.
+func ReadPersonalPolicy(data string) PersonalPolicy {
+	var saved personalFile
+	raw, err := durable.ReadFile(filepath.Join(data, PersonalFile), maxPersonalFile)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return PersonalUndecided
+	case err == nil && json.Unmarshal(raw, &saved) == nil && saved.Publish == PersonalAllowed:
+		return PersonalAllowed
+	}
+	return PersonalRefused
+}
+
+// SetPersonalPolicy changes the policy of a data directory. A running node applies it at once.
+func SetPersonalPolicy(data string, p PersonalPolicy) error {
+	raw, err := json.Marshal(personalFile{p})
+	if err == nil {
+		err = durable.WriteFile(filepath.Join(data, PersonalFile), append(raw, '\n'), 0o600)
+	}
+	if err != nil {
+		return fmt.Errorf("save the decision on personal votes: %w", err)
+	}
+	return nil
+}
+
+// PersonalWarnings warns if nobody has decided on personal votes, although the node fetches records from
+// an original server or lets one push them. dir is the adapter directory.
+func PersonalWarnings(ctx context.Context, data, dir string, accounts *users.Accounts) []health.Warning {
+	if ReadPersonalPolicy(data) != PersonalUndecided {
+		return nil
+	}
+	all, _ := accounts.Users(ctx) // damaged accounts have a warning of their own
+	pushes := func(u users.User) bool { return u.Flags.Has(users.Replicator) && !u.Flags.Has(users.Disabled) }
+	if !legacy.HasHosts(dir) && !slices.ContainsFunc(all, pushes) {
+		return nil
+	}
+
+	return []health.Warning{{
+		Reason:  "personal-votes",
+		Message: "votes from original servers are published for ever, even if they contain names or birth dates",
+		Hint:    "say whether this node may publish such votes, with yes or no",
+		ToDo:    problem.Do(problem.DecidePersonalVotes),
+	}}
+}
+
+// personalRefusal is the reply to a server whose vote the policy refuses. It names the command, because the
+// original protocol has no other place for a hint.
+const personalRefusal = "the vote contains a name or birth date, which this node does not publish. " +
+	"Its operator can allow that with: pyvnode legacy personal-votes yes"
+
+// isPersonalRefusal reports whether a vote was refused under [intake.NoPersonalVotes].
+func isPersonalRefusal(err error) bool {
+	refused, ok := errors.AsType[*records.InputError](err)
+	return ok && refused.Reason == records.PersonalData
+}
