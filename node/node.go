@@ -33,8 +33,9 @@ type Node struct {
 	*intake.Writer
 	Recovery *store.Recovery
 
-	elections electionapp.Offline
-	close     func() error
+	elections  electionapp.Offline
+	safeguards func() health.RestoreState
+	close      func() error
 }
 
 func nodeOf(l *datadir.Ledger, data string) *Node {
@@ -45,9 +46,13 @@ func nodeOf(l *datadir.Ledger, data string) *Node {
 		Recovery: l.Recovery,
 		close:    l.Close,
 	}
-	if !l.Snapshot { // otherwise these files belong to the running node
+	if l.Snapshot { // the other files belong to the running node
+		n.safeguards = func() health.RestoreState { return health.ReadRestoreState(data) }
+	} else {
+		n.safeguards = func() health.RestoreState { return datadir.RestoreStateOf(context.Background(), data, l.Reader) }
 		n.elections = electionapp.OfflineIn(data)
 	}
+	n.elections.Gap = electionapp.UnsignedGap(n.safeguards)
 	return n
 }
 
@@ -126,10 +131,20 @@ func checkMayWriteStopped(o Options, g *ledger.Genesis, own ledger.Origin) error
 
 // finishRestore ends a paused node's wait for its peers, and tells voters of any restore.
 func (n *Node) finishRestore(ctx context.Context, data string) error {
-	if err := datadir.SetPause(data, ""); err != nil {
+	own, _ := n.Own()
+	if err := datadir.EndPause(ctx, data, n.Store(), own); err != nil {
 		return err
 	}
 	return electionapp.AnnounceGap(ctx, data, n.elections.Office(n.Reader, nil, n.Writer))
+}
+
+// RollbackWarning returns the reason why a node may lack records after a rollback, or nil. It is not a
+// method, because [Node] is part of the stable API.
+func RollbackWarning(n *Node) *health.Warning {
+	if own, ok := n.Own(); !ok || !n.Genesis().MayWrite(own) {
+		return nil
+	}
+	return n.safeguards().ReadWarning()
 }
 
 // Genesis returns the network's genesis document.

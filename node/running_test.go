@@ -81,6 +81,8 @@ func (n *stubNetwork) refuseWith(err error) {
 	n.refuse = err
 }
 
+func (*stubNetwork) AllPartiesAnswered() bool { return false }
+
 func (n *stubNetwork) ConfirmOnlyCopy() error { return n.MaySign() }
 
 func (n *stubNetwork) MaySign() error {

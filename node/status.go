@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
+	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
@@ -74,7 +75,6 @@ func StoppedWarnings(ctx context.Context, c *settings.Config, o Options) []healt
 	all := slices.Concat(
 		new(stores.Monitor).Warnings(o.Data),
 		health.DamageWarnings(health.NewAudits(o.Data)),
-		health.RestoreWarnings(o.Data),
 		health.SuspendedWarnings(o.Data),
 		personalVoteWarnings(ctx, c, o),
 	)
@@ -85,11 +85,16 @@ func StoppedWarnings(ctx context.Context, c *settings.Config, o Options) []healt
 	ofLedger, err := ledgerWarnings(ctx, c, o)
 	all = append(all, ofLedger...)
 	if err != nil {
+		toDo := problem.Do(problem.Audit)
+		hint := "run an audit"
+		if p := explain.Error(err); p.ToDo != nil && p.ToDo.Task == problem.RebuildLedger {
+			hint, toDo = p.Hint, p.ToDo
+		}
 		all = append(all, health.Warning{
 			Reason:  "unchecked",
 			Message: "the ledger and the backup could not be checked: " + problem.MessageOf(err),
-			Hint:    "run an audit",
-			ToDo:    problem.Do(problem.Audit),
+			Hint:    hint,
+			ToDo:    toDo,
 			Grave:   true,
 		})
 	}
@@ -114,7 +119,7 @@ func personalVoteWarnings(ctx context.Context, c *settings.Config, o Options) []
 func ledgerWarnings(ctx context.Context, c *settings.Config, o Options) (all []health.Warning, err error) {
 	n, err := OpenForReading(ctx, o)
 	if err != nil {
-		return nil, err
+		return health.ReadRestoreState(o.Data).Warnings(), err
 	}
 	defer func() { err = errors.Join(err, n.Close()) }()
 
@@ -123,14 +128,15 @@ func ledgerWarnings(ctx context.Context, c *settings.Config, o Options) (all []h
 	all = backups.Warnings(n.Reader, every, time.Now())
 	all = append(all, records.ForkWarnings(ctx, n.Reader, o.Data)...)
 	all = append(all, datadir.MissingWarnings(n.Reader)...)
-	all = append(all, keyWarnings(o.Data, n.Genesis())...)
+	all = append(all, n.safeguards().Warnings()...)
+	all = append(all, keyWarnings(o.Data, n.Genesis(), n.safeguards().Pause())...)
 
 	shares, err := n.ShareWarnings(ctx)
 	return append(all, shares...), err
 }
 
 // keyWarnings says why a stopped node could not sign with its key after a start.
-func keyWarnings(data string, g *ledger.Genesis) []health.Warning {
+func keyWarnings(data string, g *ledger.Genesis, pause string) []health.Warning {
 	key, err := identity.Read(data)
 	if err != nil {
 		return []health.Warning{{
@@ -143,10 +149,6 @@ func keyWarnings(data string, g *ledger.Genesis) []health.Warning {
 
 	own := ledger.OriginOf(key)
 	all := health.ForeignWarnings(data, own)
-	pause := datadir.Pause(data)
-	if pause == "" && datadir.Copied(data, g, own) {
-		pause = p2p.PauseCopied
-	}
 	if g.MayWrite(own) && pause != "" {
 		all = append(all, health.Warning{
 			Reason:  "not-writing",

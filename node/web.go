@@ -89,6 +89,7 @@ func (r *Running) withNode(o web.Options) web.Options {
 	o.Own = r.host.Own
 	o.Users = r.users
 	o.Budget = r.budget
+	o.OutOfTouch = r.core.RollbackWarning // cheap enough for every visitor
 	o.Log = r.logger(settings.PartWeb)
 	o.Commands = r.o.Commands
 	o.Private = o.Genesis.Private
@@ -100,6 +101,7 @@ func (r *Running) withNode(o web.Options) web.Options {
 
 func (r *Running) listenConsole(ctx context.Context, o web.Options) (*web.Server, error) {
 	o.EarlierMissing = r.core.EarlierMissing()
+	o.OutOfTouch = r.core.OutOfTouch
 	if !o.Practice { // which never gets an administrator
 		o.WelcomeFile = filepath.Join(r.o.Data, stores.WelcomeFile)
 	}

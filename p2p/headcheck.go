@@ -42,6 +42,8 @@ type headCheck struct {
 	returned uint64 // own entries received from peers when voting began
 
 	pause           string    // the cause of the current pause, or ""
+	startCause      string    // the cause of the pause in which the node started, or should have started
+	startedEmpty    bool      // the node had no entry of its own log at the start
 	twinBelieved    bool      // the current reports of a twin keep the node paused
 	firstTwinReport time.Time // zero until a party has reported a twin
 }
@@ -49,6 +51,9 @@ type headCheck struct {
 func newHeadCheck(n *Network) *headCheck {
 	s := &headCheck{n: n, wanted: max(1, n.o.Confirmations), others: map[peer.ID]bool{}, asking: map[peer.ID]bool{},
 		knows: map[peer.ID]bool{}, none: map[peer.ID]bool{}, returned: n.store.OwnLog().Returned}
+	row, _ := n.store.Row(n.own)
+	s.startedEmpty = row.Size() == 0
+	s.startCause = n.o.Paused
 	if n.genesis.MayWrite(n.own) {
 		s.pause = n.o.Paused
 	}
@@ -267,8 +272,11 @@ func (s *headCheck) followOwnLog() {
 		s.why = "entries of its own log came from another node, although this one has signed since it started. Stop the other node " +
 			"that has this node's key (a copied or restored directory, or a thief), then start this one again"
 		s.n.log.Error("another node is signing with this node's key; signing has stopped")
+	case s.startedEmpty && !s.startedAsCopy() && !s.n.o.Alone && !s.knowsNoPeer():
+		s.startCause = PauseRebuilt // this is not the key's first start after all
+		s.beginPause(s.startCause)
 	case s.stage == SigningReady && s.startedAsCopy():
-		s.beginPause(s.n.o.Paused)
+		s.beginPause(s.startCause)
 	case s.stage == SigningReady:
 		s.n.log.Warn("peers had newer entries of this node's log; asking them again")
 		s.wait()
@@ -352,14 +360,15 @@ func (s *headCheck) serves(id peer.ID, size uint64) {
 }
 
 // heard is called after each comparison with a neighbour, before any entries are fetched. Until the
-// first signature every neighbour is asked, because an entry is proof whichever peer has it.
+// first signature every neighbour is asked, because an entry is proof whichever peer has it. A copy goes
+// on asking, for [Network.AllPartiesAnswered].
 func (s *headCheck) heard(b *neighbour) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.update()
 	switch {
 	case s.stage == SigningNever, s.stage == SigningStopped, s.asking[b.id], s.knows[b.id], s.none[b.id], b.asked,
-		s.stage == SigningReady && s.n.store.OwnLog().Signed > 0:
+		s.stage == SigningReady && s.n.store.OwnLog().Signed > 0 && !IsCopy(s.startCause):
 		return
 	}
 	s.asking[b.id] = true

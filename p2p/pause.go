@@ -1,8 +1,11 @@
 package p2p
 
 import (
+	"slices"
 	"strings"
 	"time"
+
+	"pyvnode/ledger"
 )
 
 // A node is paused while it may not be the only and newest copy of itself. It then signs nothing until
@@ -11,6 +14,7 @@ import (
 const (
 	PauseRestored = "restored" // the data directory was restored from a backup
 	PauseCopied   = "copied"   // its files were copied, or put back from a copy
+	PauseRebuilt  = "rebuilt"  // its ledger was rebuilt, or is new although its key has signed before
 	PauseTwin     = "twin"     // parties have seen another node with the same key
 )
 
@@ -22,6 +26,8 @@ func DescribePause(pause string) string {
 	switch pause {
 	case PauseRestored:
 		return "it was restored from a backup"
+	case PauseRebuilt:
+		return "its ledger was rebuilt or started afresh"
 	case PauseTwin:
 		return "another node was seen running with its key"
 	}
@@ -31,7 +37,7 @@ func DescribePause(pause string) string {
 // startedAsCopy reports whether the node started as a copy and has not signed since. Such a node
 // believes any sign that it is not the only one.
 func (s *headCheck) startedAsCopy() bool {
-	return IsCopy(s.n.o.Paused) && s.n.store.OwnLog().Signed == 0
+	return IsCopy(s.startCause) && s.n.store.OwnLog().Signed == 0
 }
 
 // beginPause pauses the node, unless it is paused already, and asks all parties again. The caller
@@ -59,7 +65,20 @@ func (s *headCheck) becomeReady() {
 	if s.pause != "" {
 		s.pause = ""
 		s.n.o.PauseChanged("")
+		s.returned = s.n.store.OwnLog().Returned // the callback may have stored entries that a rebuild saved
 	}
+}
+
+// AllPartiesAnswered reports whether the network has other parties, and all of them have confirmed since
+// the start that they hold no entry of this node's log that it lacks.
+func (n *Network) AllPartiesAnswered() bool {
+	if n.MaySign() != nil {
+		return false
+	}
+
+	others := slices.DeleteFunc(slices.Clone(n.genesis.Named()), func(o ledger.Origin) bool { return o == n.own })
+	silent := func(o ledger.Origin) bool { return !n.headCheck.answered(o.PeerID()) }
+	return len(others) > 0 && !slices.ContainsFunc(others, silent)
 }
 
 // followTwinReports pauses the node when it believes the reports of a twin. It believes more parties
@@ -82,7 +101,7 @@ func (s *headCheck) followTwinReports() {
 
 	// The votes are also discarded when the reports expire, because the twin may have signed since.
 	if s.startedAsCopy() {
-		s.beginPause(s.n.o.Paused)
+		s.beginPause(s.startCause)
 	} else {
 		s.beginPause(PauseTwin)
 	}

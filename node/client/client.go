@@ -178,17 +178,20 @@ func (c *Client) send(ctx context.Context, method, path string, in, out any) err
 		return transportError{err}
 	}
 	defer func() { _ = response.Body.Close() }()
-	return decodeResponse(response, out)
+	return decodeResponse(ctx, response, out)
 }
 
-func decodeResponse(response *http.Response, out any) error {
+func decodeResponse(ctx context.Context, response *http.Response, out any) error {
 	raw, err := io.ReadAll(io.LimitReader(response.Body, maxResponse+1))
 	switch {
 	case err != nil:
 		return transportError{fmt.Errorf("read the node's response: %w", err)}
 	case len(raw) > maxResponse:
 		return fmt.Errorf("the node's response exceeds %d MiB", maxResponse>>20)
-	case response.StatusCode != http.StatusOK:
+	}
+
+	reportOutOfTouch(ctx, raw)
+	if response.StatusCode != http.StatusOK {
 		return decodeError(response, raw)
 	}
 	if err := json.Unmarshal(raw, out); err != nil {

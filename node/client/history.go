@@ -11,7 +11,8 @@ import (
 // Causes come before effects, so each writer's records are in order, whatever their times.
 //
 // An error is the last value. If the node lacks an earlier network's ledger, History yields the records
-// that it has, and then an error with the reason "earlier-missing".
+// that it has, and then an error with the reason "earlier-missing". To learn whether the node may lack
+// newer records, use [OnOutOfTouch].
 func (c *Client) History(ctx context.Context, kind, key string) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		query := url.Values{"kind": {kind}, "key": {key}, "rows": {"200"}}

@@ -24,8 +24,14 @@ type Access struct {
 	stale  *staleAccess
 }
 
-func newAccess(data string, reader *records.Reader, own ledger.Origin) *Access {
-	return &Access{Records: readers.NewCache(reader), data: data, reader: reader, own: own, stale: newStaleAccess(data)}
+func newAccess(guards *safeguards, reader *records.Reader, own ledger.Origin) *Access {
+	return &Access{
+		Records: readers.NewCache(reader),
+		data:    guards.data,
+		reader:  reader,
+		own:     own,
+		stale:   &staleAccess{safeguards: guards, refused: marker{data: guards.data, name: health.RefusedFile}},
+	}
 }
 
 // Access returns the node's rules for readers.

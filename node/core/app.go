@@ -47,8 +47,9 @@ type Host struct {
 	WitnessAfter time.Duration    // see [Options]
 	Haste        *livecount.Haste // shortens the witness interval for a while
 
-	net    Network
-	writes *writePath
+	net        Network
+	writes     *writePath
+	safeguards *safeguards
 }
 
 func (n *Node) newHost() *Host {
@@ -65,6 +66,7 @@ func (n *Node) newHost() *Host {
 		Haste:        livecount.NewHaste(n.o.HastyWitnessAfter),
 		net:          n.net,
 		writes:       n.writes,
+		safeguards:   n.safeguards,
 	}
 }
 

@@ -30,6 +30,7 @@ type Network interface {
 	Awaited(ledger.Origin) (entries uint64, known bool)
 	Hurried() <-chan struct{}
 	ConfirmOnlyCopy() error
+	AllPartiesAnswered() bool
 	Overview() p2p.Overview
 	Peers() []p2p.PeerInfo
 	Links() []p2p.LinkInfo
@@ -99,13 +100,6 @@ func (n *Node) networkOptions() p2p.Options {
 	o.Peers = slices.DeleteFunc(slices.Clone(o.Peers), isOwn)
 	o.Links = slices.DeleteFunc(slices.Clone(o.Links), isOwn)
 	return o
-}
-
-// storePause makes the beginning or the end of a pause outlast a restart.
-func (n *Node) storePause(cause string) {
-	if err := datadir.SetPause(n.o.Data, cause); err != nil {
-		n.log.Warn("cannot record whether signing is paused, so a restart would undo that", "cause", cause, "error", err)
-	}
 }
 
 // Meet connects the node to more peers.

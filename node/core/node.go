@@ -36,6 +36,8 @@ type Node struct {
 	own     ledger.Origin
 	started time.Time
 
+	safeguards *safeguards
+
 	// The parts, in the order in which they start.
 	journal   *journal.Journal
 	ledger    *datadir.Ledger
@@ -75,6 +77,7 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 		tasks:    chores.New(context.Background()),
 		restarts: make(chan struct{}, 1),
 	}
+	n.safeguards = &safeguards{data: o.Data}
 	n.stop = sync.OnceFunc(n.stopDuties)
 	n.close = sync.OnceValue(n.closeParts)
 
@@ -91,7 +94,7 @@ func (n *Node) openParts(ctx context.Context) (err error) {
 	n.cleanUp()
 
 	// The network consults these two as soon as a peer connects.
-	n.access = newAccess(n.o.Data, n.ledger.Reader, n.own)
+	n.access = newAccess(n.safeguards, n.ledger.Reader, n.own)
 	if n.parties, err = n.newParties(); err != nil {
 		return err
 	}
@@ -142,11 +145,14 @@ func (n *Node) openLedger(ctx context.Context) error {
 		return err
 	}
 	watch.restored = datadir.Restored(n.o.Data) // opening may have revealed a copy
+	if row, _ := n.ledger.Store().Row(n.own); row.Size() == 0 && !watch.restored {
+		watch.usedKey = sync.OnceFunc(n.recordUsedKey)
+	}
 	watch.store.Store(n.ledger.Store())
 	return nil
 }
 
-// cleanUp removes and reports what a crash has left behind.
+// cleanUp removes and reports what a crash or a rollback has left behind.
 func (n *Node) cleanUp() {
 	if n.o.Hooks.Locked != nil {
 		n.o.Hooks.Locked()
@@ -154,6 +160,10 @@ func (n *Node) cleanUp() {
 	files := []string{datadir.RememberedFile, datadir.CosignedFile, datadir.CheckpointsFile, health.BacklogFile, settings.StartedFile}
 	if err := durable.RemoveUnfinished(n.o.Data, files...); err != nil {
 		n.log.Warn("cannot remove the temporary files of a killed process", "error", err)
+	}
+
+	if w := n.safeguards.state().DoubtWarning(); w != nil {
+		n.log.Warn(w.Message, "reason", w.Reason)
 	}
 
 	recovery := n.ledger.Recovery
@@ -236,7 +246,7 @@ func (n *Node) Ledger(w *intake.Writer) *ledgerapi.Service {
 		Receipts:       n.tiles.ReceiptsIn,
 		Refused:        n.access.stale.refused.isSet,
 		Keys:           n.ledger.Keys,
-		OutOfTouch:     n.outOfTouch,
+		OutOfTouch:     n.OutOfTouch,
 	}
 }
 

@@ -60,6 +60,9 @@ type ownLogWatch struct {
 	restored bool
 	returned uint64 // entries handled so far
 	next     uint64 // position after the last of them
+
+	// usedKey is called if entries arrive before the node has ever signed. It is nil if the node has.
+	usedKey func()
 }
 
 // check runs in the store's committer, so the alarm is on disk before anybody can read the entries.
@@ -80,6 +83,9 @@ func (w *ownLogWatch) check() {
 	}
 	alarm.First = min(alarm.First, alarm.Last)
 	w.returned, w.next = own.Returned, own.LastReturned+1
+	if w.usedKey != nil && own.Signed == 0 {
+		w.usedKey()
+	}
 	if w.restored && own.Signed == 0 {
 		w.log.Info("peers returned entries that this node wrote after its backup or copy", "first", alarm.First, "last", alarm.Last)
 		return

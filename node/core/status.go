@@ -80,8 +80,13 @@ func (n *Node) vouched(signing p2p.SigningState) *health.Vouched {
 	return v
 }
 
-// outOfTouch is [health.OutOfTouch] for this node. It is much cheaper than a whole status.
-func (n *Node) outOfTouch() *health.Warning {
+// OutOfTouch returns the reason why this node may lack records, or nil. It is much cheaper than a whole
+// status.
+func (n *Node) OutOfTouch() *health.Warning {
+	if w := n.RollbackWarning(); w != nil {
+		return w
+	}
+
 	s := health.Status{Overview: n.overview()}
 	s.Vouched = n.vouched(s.Signing)
 	return health.OutOfTouch(&s, n.ledger.Genesis(), n.own, time.Now())
@@ -91,11 +96,12 @@ func (n *Node) outOfTouch() *health.Warning {
 // and any more that the program has.
 func (n *Node) Warnings(s *health.Status, more ...health.Warning) []health.Warning {
 	ctx := context.Background()
+	n.host.Safeguards() // drops the question of lost records if the parties have just settled it
 	all := n.ledger.Warnings(ctx, s, n.audits, time.Now())
 	all = append(all, slices.Concat(
 		more,
 		n.apps.warnings(),
-		health.RestoreWarnings(n.o.Data),
+		health.ReadRestoreState(n.o.Data).Warnings(),
 		n.access.warnings(),
 		health.ForeignWarnings(n.o.Data, n.own),
 		n.parties.Warnings(ctx),

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -95,30 +94,20 @@ func (a *Access) update(ctx context.Context, net Network) error {
 
 // staleAccess holds the reasons why a private node's access records may lack removals.
 type staleAccess struct {
-	data    string
-	refused marker
-	settled atomic.Bool // no restore suspends anybody; that cannot change while the node runs
-}
-
-func newStaleAccess(data string) *staleAccess {
-	return &staleAccess{data: data, refused: marker{data: data, name: health.RefusedFile}}
+	safeguards *safeguards
+	refused    marker
 }
 
 // restore returns the parts of the [health.RestoreState] that suspend readers.
 func (a *staleAccess) restore() (waiting, unreviewed bool) {
-	if a.settled.Load() {
-		return false, false
-	}
-	s := health.ReadRestoreState(a.data)
-	waiting = p2p.IsCopy(s.Pause()) // a twin does not make this node's records old
-	a.settled.Store(!waiting && !s.Unreviewed)
-	return waiting, s.Unreviewed
+	s := a.safeguards.state()
+	return p2p.IsCopy(s.Pause()), s.Unreviewed // a twin does not make this node's records old
 }
 
 // caughtUp records that the node has the same access records as another party.
 func (a *staleAccess) caughtUp() error {
 	if _, unreviewed := a.restore(); unreviewed {
-		if err := health.UpdateRestoreState(a.data, func(s *health.RestoreState) { s.Unreviewed = false }); err != nil {
+		if err := a.safeguards.update(func(s *health.RestoreState) { s.Unreviewed = false }); err != nil {
 			return err
 		}
 	}

@@ -172,3 +172,25 @@ func TestIncompleteHistoryEndsWithAnError(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestEveryReadOfALoneNodeIsWarned(t *testing.T) {
+	t.Parallel()
+	n := startNode(t, ledger.GenesisDoc{Members: []ledger.Origin{ledgertest.Origin("offline")}})
+	var warning string
+	ctx := client.OnOutOfTouch(t.Context(), func(why string) { warning = why })
+	for e, err := range n.connect("app", 0, true).History(ctx, "note", "unused") {
+		t.Errorf("got %+v, %v", e, err)
+	}
+	if warning == "" {
+		t.Error("an empty history comes without a warning")
+	}
+
+	raw := n.Program("app", true)
+	for path, status := range map[string]int{
+		"records":                             http.StatusOK,
+		"frontier":                            http.StatusOK,
+		"records/" + strings.Repeat("ab", 32): http.StatusNotFound,
+	} {
+		raw.Send("GET", path, "").Want(t, status, `"out_of_touch":true,"warning":"`)
+	}
+}

@@ -44,7 +44,7 @@ func TestOnlyCopyPageNamesTheCause(t *testing.T) {
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	_, _, err = node.FoundNetwork(t.Context(), dir, ledger.GenesisDoc{Name: "Relief", Strength: 1})
 	nodetest.Must(t, err)
-	nodetest.Must(t, datadir.MarkCopied(dir))
+	nodetest.Must(t, datadir.MarkCopied(t.Context(), dir))
 	s := webtest.RunSite(t, dir, web.Options{})
 	admin := s.Login("anna", s.AddUser("anna", users.Administrator))
 
@@ -56,4 +56,24 @@ func TestOnlyCopyPageNamesTheCause(t *testing.T) {
 	if pause := datadir.Pause(dir); pause != "" {
 		t.Errorf("after a restart, the node would be paused as %q", pause)
 	}
+}
+
+func TestAdministratorSaysWhetherAnythingWasLost(t *testing.T) {
+	t.Parallel()
+	const page = "/network/moved"
+	dir := t.TempDir()
+	_, _, err := node.FoundNetwork(t.Context(), dir, ledger.GenesisDoc{Name: "Relief", Strength: 1})
+	nodetest.Must(t, err)
+	nodetest.Must(t, datadir.MarkCopied(t.Context(), dir))
+	s := webtest.RunSite(t, dir, web.Options{}, webtest.Alone)
+	admin := s.Login("anna", s.AddUser("anna", users.Administrator))
+
+	s.Post(s.Officer("tom", users.Treasurer), page, "lost", "no").Want(t, http.StatusForbidden)
+	s.Post(admin, page) // no answer is chosen
+	s.Get(admin, "/").Want(t, http.StatusOK, page)
+	s.Get(admin, "/records").Want(t, http.StatusOK, "The latest records may be missing")
+	s.Get(admin, page).Want(t, http.StatusOK, "Was anything lost?")
+
+	s.Post(admin, page, "lost", "yes")
+	s.Get(admin, "/backup/report").Want(t, http.StatusOK, "Repeat recent card replacements")
 }

@@ -3,8 +3,8 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { test } from "node:test";
-import { firstUser, looked, open, visitor } from "./browser.mjs";
-import { Node } from "./nodes.mjs";
+import { firstUser, looked, open, picture, visitor } from "./browser.mjs";
+import { Node, until } from "./nodes.mjs";
 
 const password = "correct horse battery";
 
@@ -84,4 +84,45 @@ test("the report of a restore leads to unlocking, and back", async (t) => {
   await page.getByLabel("Passphrase for private details").fill(password);
   await page.getByRole("button", { name: "Unlock and continue" }).click();
   await page.getByText("of 2 records are missing").waitFor();
+});
+
+test("a moved node asks whether anything was lost, and withdraws its notice", async (t) => {
+  const home = await mkdtemp(path.join(tmpdir(), "pyvnode-browser-"));
+  const node = new Node(home, "Club", "club");
+  const browser = await open();
+  t.after(async () => {
+    await Promise.all([browser.close(), node.stop()]);
+    await rm(home, { recursive: true });
+  });
+  const page = await visitor(browser);
+  await firstUser(page, await node.start(), "ana", password);
+  await node.run(["election", "define", "--title", "Roof", "--motion", "--voters", "card"]);
+  await node.run(["election", "register", "Roof", "--commit", "ab".repeat(32), "--new-card"]);
+  await node.run(["election", "open", "Roof"]);
+  await page.goto("about:blank"); // live updates would fail while the node is stopped
+  await node.stop();
+  await node.run(["restore", "--copied"]);
+  await node.start("--alone", "--web-public-listen", "127.0.0.1:0");
+
+  const member = await visitor(browser);
+  const notice = member.getByText("Votes that it received between");
+  await member.goto((await node.json("status")).web_public);
+  await member.getByRole("link", { name: "Roof" }).first().click();
+  await notice.first().waitFor();
+
+  await page.goto(node.ready.web);
+  await page.getByLabel("Name").fill("ana");
+  await page.getByLabel("Password").fill(password);
+  await page.getByRole("button", { name: "Log in" }).click();
+  await page.getByRole("heading", { name: "Home" }).waitFor();
+  await picture(page, "home-moved");
+  await page.locator('a[href$="/network/moved"]').click();
+  await page.getByLabel("Nothing was lost").check();
+  await looked(page, "moved");
+  await page.getByRole("button", { name: "Save the answer" }).click();
+
+  await until("the notice is gone", async () => {
+    await member.reload();
+    return (await notice.count()) === 0;
+  });
 });

@@ -43,6 +43,7 @@ type App struct {
 	endCommand func() // lets a running node restart; nil if the command does not delay that
 
 	warnedIncomplete bool // see warnIncomplete
+	warnedMayLack    bool // see warnMayLack
 }
 
 // Configure reads the configuration before a command runs.
@@ -90,6 +91,9 @@ func (a *App) LoadConfig(cmd *cobra.Command) (*settings.Config, error) {
 	if isServer(cmd) && cmd.Name() == "sync" {
 		// Like run, it does not inherit the flags of the last start. Cron would mail every log line.
 		src.OfNode = false
+		src.Defaults = map[string]string{settings.LogLevel: "error"}
+	}
+	if cmd.Parent() == cmd.Root() && cmd.Name() == "rebuild" { // it runs a node for a moment
 		src.Defaults = map[string]string{settings.LogLevel: "error"}
 	}
 	if isServer(cmd) && cmd.Name() == "open" {

@@ -136,6 +136,7 @@ func (a *App) qualify(r *records.Reader) (warn func()) {
 
 // qualifyRunning is like [App.qualify] for the node that runs on data.
 func (a *App) qualifyRunning(ctx context.Context, c *localapi.Client, data string) (warn func()) {
+	a.warnMayLack(health.ReadRestoreState(data).DoubtWarning())
 	warnings := a.chainWarnings(ctx, c, data)
 	if slices.ContainsFunc(warnings, func(w health.Warning) bool { return w.Reason == problem.EarlierMissing }) {
 		a.MarkResults(func() bool { return true })

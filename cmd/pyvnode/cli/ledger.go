@@ -20,6 +20,7 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/frontend/localapi"
@@ -76,6 +77,7 @@ func (a *App) WithSource(ctx context.Context, s Source, there func(*localapi.Cli
 		if err != nil {
 			return err
 		}
+		a.warnIfOutOfTouch(ctx, c)
 		defer a.qualifyRunning(ctx, c, options.Data)()
 		return there(c)
 	}
@@ -175,7 +177,7 @@ func (a *App) WithNode(ctx context.Context, do func(*node.Node) error) error {
 	if err := a.Config.DataError(); err != nil {
 		return err
 	}
-	n, err := node.OpenForReading(ctx, a.NodeOptions())
+	n, err := a.openForReading(ctx, a.NodeOptions())
 	return a.UseNode(n, err, do)
 }
 
@@ -188,7 +190,7 @@ func (a *App) WithFileReader(ctx context.Context, file string, do func(*records.
 		}
 		o := a.NodeOptions()
 		o.Data = a.ReadableCopy(ctx, o.Data)
-		n, err := node.OpenForReading(ctx, o)
+		n, err := a.openForReading(ctx, o)
 		return a.UseNode(n, err, func(n *node.Node) error { return a.counting(n.Reader, do) })
 	}
 	p := a.Progress("reading the file", "entries", 0)
@@ -303,6 +305,7 @@ func (a *App) UseNode(n *node.Node, err error, do func(*node.Node) error) error 
 	for _, what := range n.Recovery.Mended {
 		a.Log.Warn("repaired after a crash", "what", what)
 	}
+	a.warnMayLack(node.RollbackWarning(n))
 	warn := a.qualify(n.Reader)
 	err = do(n)
 	warn()
@@ -325,6 +328,9 @@ func (a *App) WithElections(ctx context.Context, s Source, do func(ballots.Elect
 			var o ballots.ElectionOptions
 			if data := a.Config.Data(); data != "" {
 				o.Rules = electionapp.KnownRules(data)
+			}
+			if s.In == "" {
+				o.Gap = electionapp.UnsignedGap(func() health.RestoreState { return datadir.RestoreStateOf(ctx, a.Config.Data(), r) })
 			}
 			return do(ballots.NewElections(r, o))
 		})

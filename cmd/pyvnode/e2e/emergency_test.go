@@ -98,9 +98,8 @@ at South put --kind note text=early --wait confirmed
 stop South
 rm South/ledger/*.log
 @ A damaged ledger 1
-rm -r South
-mv rebuilt South
-PYVNODE_CONFIRMATIONS=2 start South
+says early South export
+start South
 ready South
 at South put --kind note text=rebuilt --wait confirmed
 

@@ -18,6 +18,6 @@ func Commands(a *cli.App) []*cobra.Command {
 		newConfirmOnlyCopyCmd(a), newDoctorCmd(a), newPeersCmd(a), newInviteCmd(a), newLinksCmd(a),
 		newFrontierCmd(a), newLogLevelCmd(a), newJournalCmd(a), newBenchCmd(a),
 		newBackupCmd(a), newRestoreCmd(a), newAudienceCmd(a), newMemberLinkCmd(a),
-		newSyncCmd(a), newStopCmd(a),
+		newSyncCmd(a), newStopCmd(a), newRebuildCmd(a),
 	}
 }

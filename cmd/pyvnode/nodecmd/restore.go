@@ -31,7 +31,7 @@ func newRestoreCmd(a *cli.App) *cobra.Command {
 	var o recovery.RestoreOptions
 	var identities fileList
 	var only string
-	var noSecrets, dryRun, dismiss, copied bool
+	var noSecrets, dryRun, dismiss, copied, lost, nothingLost bool
 	from := terminal.PasswordSource{Word: "passphrase"}
 	cmd := &cobra.Command{
 		Use:   "restore DIR",
@@ -49,14 +49,19 @@ does hold them, this node forks its log, which is then frozen permanently.
 The command reports what it could not bring back. "pyvnode doctor" and the console repeat that until you give --dismiss.
 
 A machine or disk that was cloned or rolled back as a whole looks like a restart. Run this command there with --copied
-before the node starts, and the node waits as it does after a restore.`,
+before the node starts, and the node waits as it does after a restore.
+
+After a copy or a rebuild, the node asks whether it has lost records. Until you or all other parties have answered, its
+unfinished ballots warn of missing votes, and a private network suspends its readers. Give --nothing-lost if the
+directory was only moved, and otherwise --lost.`,
 		Example: `  pyvnode restore /mnt/usb/pyvnode --identity key.txt
   pyvnode --data restored restore /mnt/usb/pyvnode --no-secrets
   pyvnode restore /mnt/usb/pyvnode --identity key.txt --dry-run
   pyvnode restore /mnt/usb/pyvnode --identity key.txt --only vault
-  pyvnode restore --copied`,
+  pyvnode restore --copied
+  pyvnode restore --nothing-lost`,
 		Args: terminal.Arguments(func(cmd *cobra.Command, args []string) error {
-			if dismiss || copied {
+			if dismiss || copied || lost || nothingLost {
 				return cobra.ExactArgs(0)(cmd, args)
 			}
 			return cobra.ExactArgs(1)(cmd, args)
@@ -82,6 +87,10 @@ before the node starts, and the node waits as it does after a restore.`,
 				return terminal.UsageError("--dry-run, --only and --dismiss cannot be combined", "give one of them")
 			case copied && (dryRun || dismiss || only != ""):
 				return terminal.UsageError("--copied cannot be combined with --dry-run, --only or --dismiss", "give one of them")
+			case lost && nothingLost, (lost || nothingLost) && (copied || dryRun || dismiss || only != ""):
+				return terminal.UsageError("--lost and --nothing-lost cannot be combined with each other or with another action", "give one of them")
+			case lost, nothingLost:
+				return answerDoubt(cmd.Context(), a, lost)
 			case copied:
 				return markCopied(cmd.Context(), a)
 			case dismiss:
@@ -108,6 +117,8 @@ before the node starts, and the node waits as it does after a restore.`,
 	flags.StringVar(&only, "only", "", "replace just this `store` of a stopped node, such as vault, and set the old one aside")
 	flags.BoolVar(&dismiss, "dismiss", false, "dismiss the report of the last restore; takes no DIR")
 	flags.BoolVar(&copied, "copied", false, "treat the stopped node as a copy, after cloning or rolling back its machine; takes no DIR")
+	flags.BoolVar(&nothingLost, "nothing-lost", false, "say that a moved or rebuilt node has all its records; takes no DIR")
+	flags.BoolVar(&lost, "lost", false, "say that a copied or rebuilt node may lack records; takes no DIR")
 	flags.BoolVar(&noSecrets, "no-secrets", false, "leave out secrets: the node gets no key, and can only read and check")
 	from.AddFlag(flags)
 	return cmd
@@ -216,6 +227,26 @@ func markCopied(ctx context.Context, a *cli.App) error {
 		return terminal.PrintJSON(a.Stdout, map[string]string{"paused": datadir.Pause(a.Config.Data())})
 	}
 	return terminal.PrintLine(a.Stdout, "When the node starts, it signs nothing until all other parties have answered.")
+}
+
+func answerDoubt(ctx context.Context, a *cli.App, lost bool) error {
+	open, err := operations.AnswerDoubt.Run(ctx, a.Caller(), a.Config.Data(), lost)
+	switch {
+	case err != nil:
+		return err
+	case a.JSON():
+		return terminal.PrintJSON(a.Stdout, map[string]bool{"answered": open})
+	case !open:
+		return terminal.PrintLine(a.Stdout, "No question is open, so nothing was changed. A notice after a restore, or one in the ledger, cannot be cleared.")
+	}
+
+	if datadir.Restored(a.Config.Data()) {
+		a.Talk("The node still waits for its peers before it signs. To see for whom: pyvnode doctor%s", a.DataFlag())
+	}
+	if lost {
+		return terminal.PrintLine(a.Stdout, "Unfinished ballots keep their notice. To see what you must repeat: pyvnode doctor%s", a.DataFlag())
+	}
+	return terminal.PrintLine(a.Stdout, "Noted that nothing was lost. Notices that are not in the ledger are withdrawn.")
 }
 
 func restore(ctx context.Context, a *cli.App, from backupSource, o recovery.RestoreOptions) error {

@@ -115,7 +115,8 @@ func runNode(ctx context.Context, a *cli.App, f runFlags, load func() (*settings
 	}
 	r, err := startNode(ctx, o)
 	founded := false
-	if errors.As(err, new(*records.NoLedgerError)) && len(o.Network.Peers) == 0 && len(o.Network.Links) == 0 { // with peers, the user means to join their network
+	_, noGenesis := a.OwnGenesis()                                                                                                 // a node that has lost only its database needs a rebuild
+	if errors.As(err, new(*records.NoLedgerError)) && noGenesis != nil && len(o.Network.Peers) == 0 && len(o.Network.Links) == 0 { // with peers, the user means to join their network
 		if f.untilSynced {
 			return cli.ErrNoPeers
 		}

@@ -24,7 +24,7 @@ var rootGroups = []terminal.CommandGroup{
 	{Title: "Verify the ledger", Commands: "sync audit download diff frontier evidence receipt verify"},
 	{Title: "Set up and run a node", Commands: "practice init open run stop confirm-only-copy network invite identity service address audience member-link relay"},
 	{Title: "Monitor a node", Commands: "status doctor peers links loglevel journal"},
-	{Title: "Back up and move data", Commands: "backup restore export import legacy"},
+	{Title: "Back up and move data", Commands: "backup restore rebuild export import legacy"},
 	{Title: "Hold elections and keep books", Commands: "members election meeting vote card book resource vault mail"},
 	{Title: "Manage users and settings", Commands: "user web logo config"},
 	{Title: "Other commands", Commands: "bench version man completion help"},

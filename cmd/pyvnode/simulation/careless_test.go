@@ -139,6 +139,8 @@ func (w *world) startRestored(m *machine) {
 		})
 		if s.Signing == "ready" {
 			m.run("put", "--kind", "note", "text=hasty")
+		} else if s.Network == w.network {
+			w.eventually("a paused node has all safeguards", func() { w.checkSafeguards(m) })
 		}
 	}
 	w.start(w.parties()...)

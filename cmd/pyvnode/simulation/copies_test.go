@@ -4,17 +4,25 @@ package simulation
 
 import (
 	"os"
+	"path/filepath"
+	"slices"
+	"strings"
 	"syscall"
 )
 
-// snapshotOf copies the data directory of a party, which is stopped for that time.
-func (w *world) snapshotOf(m *machine) string {
-	if w.upgrades { // the release neither notices copies, nor reports twins promptly
+// upgradeAll restarts all parties if any may still run the release, which has fewer safeguards.
+func (w *world) upgradeAll() {
+	if w.upgrades {
 		for _, party := range w.parties() {
 			party.stop()
 		}
 		w.start(w.parties()...)
 	}
+}
+
+// snapshotOf copies the data directory of a party, which is stopped for that time.
+func (w *world) snapshotOf(m *machine) string {
+	w.upgradeAll()
 	m.stop()
 	snapshot := w.copyOf(m.data)
 	w.start(m)
@@ -73,4 +81,80 @@ func (w *world) writeUnheard(original, twin *machine) {
 	for _, m := range []*machine{original, twin} {
 		m.run("put", "--kind", "note", "by="+m.party)
 	}
+}
+
+// rebuild damages a party's ledger after a third party has missed its last record, and follows the hint.
+func (w *world) rebuild(args []string) {
+	w.growTo(3)
+	m := pick(w.parties(), args[0])
+	w.upgradeAll()
+	m.stop()
+	w.start(m) // this moves the older entries into tables
+	w.othersThan(m)[1].stop()
+	w.note(m)
+	w.settle()
+
+	m.stop()
+	for _, file := range must(filepath.Glob(m.path("ledger/" + args[1]))) {
+		harm(file, "remove")
+	}
+	_, err := m.try("put", "--alone", "--kind", "note", "text=damaged")
+	require(err != nil && strings.Contains(err.Error(), "pyvnode rebuild"), "the hint does not name the rebuild: %v", err)
+	m.run("rebuild", "--offline")
+	w.startRestored(m)
+
+	// The party may have signed a witness entry that nobody received before it stopped.
+	if m.status().warns("restored") {
+		m.run("restore", "--dismiss")
+		if title := w.currentBallot(); title != "" {
+			w.set(fact{kindGap, title}, "yes")
+		}
+	}
+}
+
+// relocate moves the office's folder to another disk. Its operator answers only if no partner can.
+func (w *world) relocate([]string) {
+	w.upgradeAll()
+	w.office.stop()
+	w.office.data = w.copyOf(w.office.data)
+	w.office.startNode()
+
+	if len(w.partners) == 0 {
+		w.eventually("a sole party stays in doubt", func() { w.checkSafeguards(w.office) })
+		w.office.run("restore", "--nothing-lost")
+		w.office.run("confirm-only-copy") // it may remember a peer
+	}
+}
+
+// checkSafeguards requires that a node which may have lost its past refuses observers, and warns of lost
+// votes in its open ballot.
+func (w *world) checkSafeguards(m *machine) {
+	if w.observer != nil && decode[struct{ Private bool }](m.run("network", "show")).Private {
+		address := decode[struct{ Listen []string }](m.run("status")).Listen[0]
+		_, err := w.observer.try("diff", m.data, address)
+		require(hasReason(err, "not-admitted"), "%s does not suspend the observer: %v", m.party, err)
+	}
+
+	for _, b := range decodeLines[struct{ Title, Phase string }](m.run("election", "list")) {
+		if b.Title == w.currentBallot() && b.Phase == "open" {
+			require(m.showsNotice(b.Title), "%s does not warn of lost votes in %s", m.party, b.Title)
+		}
+	}
+}
+
+// checkNotices requires that the parties have settled all doubts, and so show only signed notices.
+func (w *world) checkNotices() {
+	title := w.currentBallot()
+	for _, m := range w.parties() {
+		s := m.status()
+		require(!s.warns("may-have-lost") && !s.warns("readers-suspended"), "%s keeps its safeguards: %v", m.party, s.Warnings)
+		if title != "" {
+			shown := m.showsNotice(title)
+			require(shown == (w.facts[fact{kindGap, title}] != ""), "%s warns of lost votes in %s: %v", m.party, title, shown)
+		}
+	}
+}
+
+func (m *machine) showsNotice(title string) bool {
+	return slices.Contains(decode[tally](m.run("election", "tally", title)).Caveats, caveat{"restored"})
 }

@@ -92,6 +92,8 @@ var events = []event{
 	{"restore-partner", 2, intact | upgraded, (*world).restorePartner, [][]string{index[:2]}},
 	{"restore-behind", 2, everyone | upgraded | plugged, (*world).restoreBehind, [][]string{index[:3]}},
 	{"roll-back", 2, everyone | upgraded, (*world).rollBack, [][]string{index[:3]}},
+	{"rebuild", 2, everyone | upgraded, (*world).rebuild, [][]string{index[:3], {"*.log", "MANIFEST*", "*"}}},
+	{"relocate", 1, everyone | upgraded, (*world).relocate, nil},
 	{"clone", 1, everyone | upgraded, (*world).clone, [][]string{index[:2]}},
 	{"revive-card", 1, everyone | upgraded | plugged, (*world).reviveCard, nil},
 	{"fork", 1, everyone | upgraded | plugged, (*world).fork, nil},

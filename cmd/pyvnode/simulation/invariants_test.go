@@ -41,6 +41,7 @@ var invariants = []struct {
 	{"a recount confirms every meeting", func(w *world) bool { return len(w.meetings) > 0 && w.officeRuns() }, (*world).checkRecount},
 	{"no code reaches two addresses", func(*world) bool { return true }, (*world).checkCodes},
 	{"only an admitted observer reads", func(w *world) bool { return w.observer != nil && w.officeRuns() }, (*world).checkObserver},
+	{"all parties admit readers again, and show the same notices", (*world).allRun, (*world).checkNotices},
 	{"the public address answers", (*world).officeRuns, (*world).checkAddress},
 	{"every file has a row in the table of stores, and its mode", (*world).officeIntact, (*world).checkFiles},
 	{"no scheduled backup goes to a missing disk", func(w *world) bool { return w.unplugged && !w.strayBackup }, (*world).checkMountPoint},
@@ -52,6 +53,8 @@ var invariants = []struct {
 }
 
 func (w *world) officeRuns() bool { return w.office.process != nil }
+
+func (w *world) allRun() bool { return len(w.online()) == len(w.parties()) }
 
 func (w *world) officeIntact() bool { return len(w.damaged) == 0 }
 

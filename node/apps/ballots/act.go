@@ -60,6 +60,9 @@ func (o *Office) perform(ctx context.Context, a *Act, p problem.Progress) (*Acte
 	if o.writer == nil {
 		return nil, errors.ErrUnsupported
 	}
+	if err := o.announceGapBefore(ctx, plan); err != nil {
+		return nil, err
+	}
 	if err := o.settleAttendance(ctx, plan); err != nil {
 		return nil, err
 	}

@@ -33,9 +33,10 @@ func (o *Office) loadAgenda(m *sitting) (err error) {
 
 	queue := &m.agenda.Arrivals
 	restores := len(slices.DeleteFunc(o.gapCaveats(m.ID), func(c Caveat) bool { return c.Party != m.own }))
-	if queue.Restores != restores || m.closing != nil {
-		*queue = arrivals{Restores: restores}
+	if queue.Restores < restores || m.closing != nil {
+		queue.Voters = nil
 	}
+	queue.Restores = restores // it falls if an unsigned notice is withdrawn
 	a := &m.attendance
 	for i := range m.members {
 		r := &m.members[i]

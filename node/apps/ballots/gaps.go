@@ -1,7 +1,9 @@
 package ballots
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -11,12 +13,42 @@ import (
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/records"
 )
 
-// AnnounceGap writes a notice for each ballot that may have lost votes, because a backup made at
-// from was restored at until. It skips ballots that have the notice, so it can be retried.
-func (o *Office) AnnounceGap(ctx context.Context, from, until time.Time) error {
-	if !store.HasKind(ctx, o.reader.Store(), election.KindBallot) {
+// AnnounceGap writes a notice for each ballot that may have lost votes in a gap. It skips ballots that
+// have the notice, so it can be retried.
+func (o *Office) AnnounceGap(ctx context.Context, gap health.Gap) error {
+	return o.announceGap(ctx, gap, func(*livetally.Ballot) bool { return true })
+}
+
+// AnnounceGapIfClosing is like [Office.AnnounceGap], but only for ballots in which voting has ended.
+func (o *Office) AnnounceGapIfClosing(ctx context.Context, gap health.Gap) error {
+	return o.announceGap(ctx, gap, func(b *livetally.Ballot) bool {
+		return b.Phase == election.PhaseClosing || b.Phase == election.PhaseClosed
+	})
+}
+
+// announceGapBefore writes the unsigned notice of a ballot if the planned record ends its voting. An item
+// uses the roll of its meeting, so the meeting gets its notice too.
+func (o *Office) announceGapBefore(ctx context.Context, plan *recordPlan) error {
+	gap := o.unsignedGap()
+	if gap.IsZero() || plan.Action != election.ActionClosing && plan.Action != election.ActionClose {
+		return nil
+	}
+
+	def, err := o.tallies.Definition(ctx, plan.Ballot.ID)
+	if err != nil {
+		return err
+	}
+	return o.announceGap(ctx, gap, func(b *livetally.Ballot) bool {
+		return b.ID == def.ID || def.Item != nil && b.ID == *def.Item
+	})
+}
+
+func (o *Office) announceGap(ctx context.Context, gap health.Gap, wanted func(*livetally.Ballot) bool) error {
+	if gap.IsZero() || !store.HasKind(ctx, o.reader.Store(), election.KindBallot) {
 		return nil
 	}
 	if err := o.countHeld(ctx, nil); err != nil {
@@ -27,49 +59,145 @@ func (o *Office) AnnounceGap(ctx context.Context, from, until time.Time) error {
 		return err
 	}
 
-	own, _ := o.reader.Own()
 	for _, b := range all {
-		announced := o.tallies.Gaps(b.ID)[own]
-		if !announced.From.After(from) && !announced.Until.Before(until.Truncate(time.Second)) {
+		if !wanted(&b) {
 			continue
 		}
-		affected, err := o.mayLackVotes(ctx, &b, until)
-		if err != nil {
-			return err
-		}
-		if !affected {
-			continue
-		}
-		payload, err := (&election.Gap{Ballot: b.ID, From: from, Until: until}).Payload()
-		if err != nil {
-			return err
-		}
-		cite := map[ledger.Origin]uint64{b.At.Origin: b.At.Seq}
-		delete(cite, own)
-		if err := o.opts.NodeWrite(ctx, election.KindBallot, payload, cite); err != nil {
-			return err
+		if err := o.writeNotice(ctx, &b, gap); err != nil {
+			return fmt.Errorf("announce possibly lost votes in %q: %w", b.Title, err)
 		}
 	}
 	return o.countHeld(ctx, nil)
 }
 
-// mayLackVotes reports whether this node could have taken votes in a ballot that was unfinished when
-// the node was restored.
-func (o *Office) mayLackVotes(ctx context.Context, b *livetally.Ballot, restored time.Time) (bool, error) {
-	if b.Standing != livetally.Official || b.Newest != b.ID || b.Phase == election.PhaseClosed {
-		return false, nil
+// writeNotice writes a ballot's notice of a gap, if one is missing.
+func (o *Office) writeNotice(ctx context.Context, b *livetally.Ballot, gap health.Gap) error {
+	notice, err := o.missingNotice(ctx, b, gap)
+	if notice == nil {
+		return err
 	}
+	payload, err := notice.Payload()
+	if err != nil {
+		return err
+	}
+
+	own, _ := o.reader.Own()
+	cite := map[ledger.Origin]uint64{b.At.Origin: b.At.Seq}
+	delete(cite, own)
+	return o.opts.NodeWrite(ctx, election.KindBallot, payload, cite)
+}
+
+// missingNotice returns the notice that this node owes a ballot because of a gap, or nil.
+func (o *Office) missingNotice(ctx context.Context, b *livetally.Ballot, gap health.Gap) (*election.Gap, error) {
+	if b.Standing != livetally.Official || b.Newest != b.ID {
+		return nil, nil
+	}
+	defined, err := o.firstDefined(ctx, b)
+	if err != nil || defined.After(gap.Until) {
+		return nil, err
+	}
+
+	notice := &election.Gap{
+		Ballot: b.ID,
+		From:   cmp.Or(gap.From, defined).UTC().Truncate(time.Second),
+		Until:  gap.Until.UTC().Truncate(time.Second),
+	}
+	own, _ := o.reader.Own()
+	if signed := o.tallies.Gaps(b.ID)[own]; !signed.From.After(notice.From) && !signed.Until.Before(notice.Until) {
+		return nil, nil
+	}
+
+	if affected, err := o.mayLackVotes(ctx, b, gap.Until); err != nil || !affected {
+		return nil, err
+	}
+	return notice, nil
+}
+
+// firstDefined returns the time at which the first version of a ballot was defined.
+func (o *Office) firstDefined(ctx context.Context, b *livetally.Ballot) (time.Time, error) {
+	all, err := o.tallies.Ballots(ctx)
+	if err != nil {
+		return time.Time{}, err
+	}
+	if i := slices.IndexFunc(all, func(version livetally.Ballot) bool { return version.Newest == b.ID }); i >= 0 {
+		b = &all[i]
+	}
+	return o.timeOf(ctx, b.At)
+}
+
+// mayLackVotes reports whether this node could have taken votes in a ballot that was unfinished at the
+// time of a rollback.
+func (o *Office) mayLackVotes(ctx context.Context, b *livetally.Ballot, rollback time.Time) (bool, error) {
+	if closed, err := o.closedBy(ctx, b, rollback); err != nil || closed {
+		return false, err
+	}
+
 	s, err := o.loadState(ctx, b.ID.String(), nil)
 	switch {
 	case err != nil:
 		return false, err
-	case s.own == s.Registrar: // the opening itself may be lost
-		return s.word.Opened != nil || b.ItemOf == nil && rollOf(s.word).Registered.Number > 0, nil
-	case s.word.Opened == nil, !o.reader.Genesis().Names(s.own) && !slices.Contains(s.Desks, s.own):
+	case s.own == s.Registrar && b.ItemOf == nil: // the opening itself may be lost
+		return s.word.Opened != nil || rollOf(s.word).Registered.Number > 0, nil
+	case s.word.Opened == nil, s.own != s.Registrar && !o.reader.Genesis().Names(s.own) && !slices.Contains(s.Desks, s.own):
 		return false, nil
 	}
 	opened, err := o.timeOf(ctx, *s.word.Opened)
-	return opened.Before(restored), err
+	return !opened.After(rollback), err
+}
+
+// closedBy reports whether a ballot was closed by a given time, without counting it.
+func (o *Office) closedBy(ctx context.Context, b *livetally.Ballot, at time.Time) (bool, error) {
+	if b.Phase != election.PhaseClosed {
+		return false, nil
+	}
+	course, err := o.tallies.Course(ctx, b.ID)
+	if err != nil || len(course.Closes) == 0 {
+		return true, err
+	}
+	closed, err := o.timeOf(ctx, course.Closes[0])
+	return !closed.After(at), err
+}
+
+// unsignedGap returns the gap that this node has yet to announce, which is usually zero.
+func (o *Office) unsignedGap() health.Gap {
+	if o.opts.Gap == nil || records.MayWrite(o.reader) != nil {
+		return health.Gap{}
+	}
+	return o.opts.Gap()
+}
+
+// Gaps returns, for each node that may have lost votes in a ballot, the period in question. It includes a
+// notice that this node shows but has not signed.
+func (o *Office) Gaps(ballot record.ContentID) map[ledger.Origin]election.Gap {
+	unsigned := o.unsignedNotice(ballot) // first, so that a notice that is being signed is never missed
+	gaps := o.tallies.Gaps(ballot)
+	if unsigned == nil || gaps == nil {
+		return gaps
+	}
+
+	own, _ := o.reader.Own()
+	if signed, ok := gaps[own]; ok && signed.From.Before(unsigned.From) {
+		unsigned.From = signed.From
+	}
+	gaps[own] = *unsigned
+	return gaps
+}
+
+// unsignedNotice returns the notice that this node shows for a ballot without having signed it, or nil.
+func (o *Office) unsignedNotice(ballot record.ContentID) *election.Gap {
+	gap := o.unsignedGap()
+	if gap.IsZero() {
+		return nil
+	}
+
+	// The caller is showing the ballot, so it is loaded already, and any failure to read it is reported.
+	ctx := context.Background()
+	b, _, err := o.find(ctx, ballot.String())
+	if err != nil {
+		return nil
+	}
+	notice, _ := o.missingNotice(ctx, b, gap)
+	return notice
 }
 
 const gapLayout = "2006-01-02 15:04 MST"
@@ -77,7 +205,7 @@ const gapLayout = "2006-01-02 15:04 MST"
 // gapCaveats returns a caveat for each node that was restored during a ballot.
 func (o *Office) gapCaveats(ballot record.ContentID) []Caveat {
 	var all caveats
-	gaps := o.tallies.Gaps(ballot)
+	gaps := o.Gaps(ballot)
 	for _, party := range slices.SortedFunc(maps.Keys(gaps), ledger.Origin.Compare) {
 		gap := gaps[party]
 		all.add(Caveat{Kind: CaveatRestored, Party: party, From: gap.From, Until: gap.Until},
@@ -99,7 +227,7 @@ func (o *Office) rollCaveats(def *election.Definition, closed *election.Place) [
 	}
 
 	var all caveats
-	if gap, ok := o.tallies.Gaps(roll)[def.Registrar]; ok {
+	if gap, ok := o.Gaps(roll)[def.Registrar]; ok {
 		all.add(Caveat{Kind: CaveatRoll, Party: def.Registrar, From: gap.From, Until: gap.Until},
 			"the roll was restored from a backup: cards that were cancelled and voters who were removed between %s and %s may count",
 			gap.From.Format(gapLayout), gap.Until.Format(gapLayout))
@@ -120,4 +248,9 @@ func (o *Office) warnOfGaps(p *recordPlan, s *ballotState) {
 		p.warnOfRisk(LosesVotes, "%s. Voters can check and repeat their votes only while voting is open", c.Text)
 	}
 	o.warnOfRoll(p, s)
+
+	if o.unsignedNotice(s.ID) != nil {
+		p.warns("this step writes the notice of missing votes into the ledger for good. " +
+			"If this node was only moved, have its administrator say first that nothing was lost")
+	}
 }

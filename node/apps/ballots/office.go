@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots/trustee"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 )
 
@@ -43,6 +44,8 @@ type ElectionOptions struct {
 	Venue *Venue
 	// Holds is nil if this node records no outages.
 	Holds *Holds
+	// Gap returns the gap of a rollback that this node has yet to announce. It may be nil.
+	Gap func() health.Gap
 	// Reachable reports whether this node is connected to a party. If it is nil, it is to none.
 	Reachable func(ledger.Origin) bool
 	// NodeWrite writes a record on the node's own behalf. If it is nil, the node cannot be a sole

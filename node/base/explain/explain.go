@@ -202,6 +202,13 @@ func explainSigning(e *p2p.NotReadyError) *problem.Problem {
 	if e.Twin { // confirming would let both nodes sign
 		return problem.Because(problem.ClassFailure, "not-ready", "stop the other node with this key, and wait").Try(problem.ShowStatus)
 	}
+	if e.Confirmable && e.Paused != "" {
+		return problem.Because(problem.ClassFailure, "not-ready",
+			"wait for any party that has not answered. If no other node can have newer records, confirm that this is the only copy").Try(problem.ConfirmOnlyCopy)
+	}
+	if e.State == p2p.SigningWaiting && p2p.IsCopy(e.Paused) {
+		return problem.Because(problem.ClassFailure, "not-ready", problem.HintPaused).Try(problem.ShowPeers)
+	}
 	if e.Confirmable {
 		return problem.Because(problem.ClassFailure, "not-ready",
 			"start another node of this network or, to work without one, confirm that this is the only copy of this node").Try(problem.ConfirmOnlyCopy)
@@ -223,6 +230,11 @@ func explainRegistered(err error) *problem.Problem {
 		}
 	}
 	return nil
+}
+
+// needsRebuild explains damage to the ledger.
+func needsRebuild(reason string) *problem.Problem {
+	return problem.Because(problem.ClassBad, reason, problem.HintRebuild).Try(problem.RebuildLedger)
 }
 
 // explainStore maps errors from the on-disk ledger.
@@ -247,10 +259,9 @@ func explainStore(err error) *problem.Problem {
 	case errors.As(err, new(*upgrade.SpaceError)):
 		return problem.Because(problem.ClassBad, "no-room-to-upgrade", "free up disk space, then start again; the release that wrote the ledger can still use it")
 	case errors.As(err, new(*upgrade.AuditError)):
-		return problem.Because(problem.ClassBad, "damaged-ledger", "the release that wrote it can still open it; make a new data directory with this node's identity.pem, join the network there, and sync the ledger from other nodes")
+		return problem.Because(problem.ClassBad, "damaged-ledger", "the release that wrote it can still open it; or "+problem.HintRebuild).Try(problem.RebuildLedger)
 	case errors.As(err, &log):
-		return problem.Because(problem.ClassBad, "damaged-ledger", "keep an unmodified copy; the intact part can be read, checked and exported. Then make a new data directory with this node's "+
-			"identity.pem, join the network there, import the export, and sync the rest from other nodes")
+		return needsRebuild("damaged-ledger")
 	case errors.As(err, &file):
 		return explainDamage(filepath.Base(file.Path))
 	case errors.As(err, &duplicate):
@@ -269,16 +280,15 @@ func explainStore(err error) *problem.Problem {
 	case errors.As(err, &missing):
 		return problem.Because(problem.ClassBad, "missing-entry", "import a file that holds the missing entry first, or let a running node fetch it from others")
 	case errors.As(err, &rollback):
-		return problem.Because(problem.ClassBad, "rollback", "do not write with this directory; restore the newest copy, or import the missing entries from another node into a new directory")
+		return needsRebuild("rollback")
 	case errors.As(err, &lost):
-		return problem.Because(problem.ClassBad, "lost-evidence", "restore the newest copy of the data directory; or make a new one with this node's "+
-			"identity.pem, join the network there, and import an export or sync from other nodes, which have the evidence")
+		return needsRebuild("lost-evidence")
 	case errors.As(err, &damage):
-		return problem.Because(problem.ClassBad, "damaged-ledger", "other nodes and exports have the entries; see how much is damaged").Try(problem.Audit)
+		return needsRebuild("damaged-ledger")
 	case errors.Is(err, store.ErrLedgerExists):
 		return problem.Because(problem.ClassFailure, "ledger-exists", "a ledger is never overwritten. To connect to more nodes, list them in its "+settings.BootstrapFile+"; for a new ledger, take another directory").Try(problem.GiveOption, "data")
 	case errors.Is(err, store.ErrNoDatabase):
-		return problem.Because(problem.ClassBad, "lost-ledger", "restore the newest copy of the data directory, or start again in a new one and import an export")
+		return needsRebuild("lost-ledger")
 	case errors.Is(err, durable.ErrLocked):
 		return problem.Because(problem.ClassDenied, "locked", "stop the other pyvnode that uses this directory, or wait for it")
 	case errors.Is(err, store.ErrOtherNetwork):

@@ -43,6 +43,13 @@ func (e *NeedsNodeError) Explain() *Problem {
 	return Because(ClassDenied, "needs-node", "start the node").Try(RunNode, e.Data)
 }
 
+// HintPaused is the advice for a restored or copied node that no peer has answered yet.
+const HintPaused = "ask the other parties to start their nodes. If the directory was only moved, and the original will never run again, " +
+	`you can instead start the node once with the setting "alone". See who is connected`
+
+// HintRebuild is the advice for a damaged ledger. It goes with [RebuildLedger].
+const HintRebuild = "rebuild the stopped node's ledger from its readable entries and its peers, which keeps the damaged files"
+
 // PrivateKindError reports that a kind is private in a network, so its records are never published.
 type PrivateKindError struct{ Kind, Network string }
 

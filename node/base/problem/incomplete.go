@@ -2,6 +2,7 @@ package problem
 
 import (
 	"bytes"
+	"encoding/json"
 	"slices"
 )
 
@@ -11,13 +12,22 @@ const EarlierMissing = "earlier-missing"
 // MarkEarlierMissing adds the member "earlier_missing" to a compactly encoded JSON object. It returns
 // other JSON values unchanged.
 func MarkEarlierMissing(encoded []byte) []byte {
+	return prependMembers(encoded, `"earlier_missing":true`)
+}
+
+// MarkOutOfTouch is like [MarkEarlierMissing], for the members "out_of_touch" and "warning".
+func MarkOutOfTouch(encoded []byte, warning string) []byte {
+	quoted, _ := json.Marshal(warning) // a string always encodes
+	return prependMembers(encoded, `"out_of_touch":true,"warning":`+string(quoted))
+}
+
+func prependMembers(encoded []byte, members string) []byte {
 	rest, ok := bytes.CutPrefix(encoded, []byte("{"))
 	if !ok {
 		return encoded
 	}
-	start := `{"earlier_missing":true`
 	if !bytes.HasPrefix(rest, []byte("}")) {
-		start += ","
+		members += ","
 	}
-	return slices.Concat([]byte(start), rest)
+	return slices.Concat([]byte("{"+members), rest)
 }

@@ -22,9 +22,9 @@ type started struct {
 	Settings map[string]string `json:"settings,omitempty"` // from variables and flags, by name
 }
 
-// perCommand lists the settings that commands do not inherit from the node. Alone is among them
-// because it may be safe for one start and fork the log at another.
-var perCommand = []string{Data, Format, Alone}
+// perCommand lists the settings that commands do not inherit from the node. Alone and Confirmations
+// are among them because they may be safe for one start and fork the log at another.
+var perCommand = []string{Data, Format, Alone, Confirmations}
 
 // KeepStarted records in the data directory that its node was started with these settings.
 func (c *Config) KeepStarted() error {

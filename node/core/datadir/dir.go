@@ -3,15 +3,10 @@ package datadir
 import (
 	"context"
 	"crypto/ed25519"
-	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 
-	"pyvnode/ledger/durable"
-	"pyvnode/ledger/store"
 	"pyvnode/node/core/health"
-	"pyvnode/node/core/records"
 	"pyvnode/p2p"
 )
 
@@ -47,36 +42,6 @@ type Store struct {
 	Dir       bool
 	Private   bool // it holds secrets, so the network is in use if it exists
 	Inherited bool // a certified successor keeps it
-}
-
-// Pause returns the cause of the pause of the node in a data directory, such as [p2p.PauseCopied], or ""
-// if it is not paused.
-func Pause(data string) string { return health.ReadRestoreState(data).Pause() }
-
-// Restored reports whether a data directory was restored or copied, and has not yet checked its log with
-// peers. It may then lack entries that its node has signed.
-func Restored(data string) bool { return p2p.IsCopy(Pause(data)) }
-
-// SetPause pauses the node in a data directory. An empty cause ends the pause, once peers have reported
-// the log's head or the operator has declared that nobody has more of it.
-func SetPause(data, cause string) error {
-	if Pause(data) == cause {
-		return nil
-	}
-	return health.UpdateRestoreState(data, func(s *health.RestoreState) { s.SetPause(cause) })
-}
-
-// MarkCopied pauses a stopped node whose files cannot show that they are a copy, because the whole disk
-// or machine was cloned or rolled back.
-func MarkCopied(data string) error {
-	if _, err := records.OwnGenesis(data); err != nil {
-		return err
-	}
-	unlock, err := durable.LockDir(filepath.Join(data, store.LedgerDir), false)
-	if err != nil {
-		return fmt.Errorf("stop the node first: %s is %w", data, err)
-	}
-	return errors.Join(SetPause(data, p2p.PauseCopied), unlock())
 }
 
 // RestorePending reports whether a data directory holds a staged restore for [Dir.Settle] to put in place.

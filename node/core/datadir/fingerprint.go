@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"log/slog"
@@ -17,6 +16,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/chores"
 	"pyvnode/node/base/settings"
+	"pyvnode/node/core/health"
 	"pyvnode/p2p"
 )
 
@@ -36,7 +36,8 @@ const (
 type fingerprint struct {
 	File fileID `json:"file,omitzero"`
 
-	// The size of the node's own log reveals a ledger that was put back without this file.
+	// The size of the node's own log reveals a ledger that was put back without this file. These
+	// fields are zero in a new directory, which must not have any entries of its own key.
 	Network ledger.Hash   `json:"network,omitzero"`
 	Origin  ledger.Origin `json:"origin,omitzero"`
 	Entries uint64        `json:"entries,omitempty"`
@@ -113,22 +114,38 @@ func othersMayHoldLog(data string, g *ledger.Genesis, own ledger.Origin) bool {
 		exists(filepath.Join(data, settings.BootstrapFile)) || p2p.RemembersPeers(filepath.Join(data, RememberedFile))
 }
 
-// pauseIfCopied pauses the node of an open ledger if its files were copied or put back.
-func pauseIfCopied(data string, s *store.Store, own ledger.Origin, hasPeers bool) error {
+// detectRollback compares an open ledger with its directory's fingerprint. It returns nil if they match.
+func detectRollback(ctx context.Context, data string, s *store.Store, own ledger.Origin) *health.Rollback {
 	saved, copied := readFingerprint(data)
 	now := fingerprintOf(s, own)
-	sameLog := saved.Network == now.Network && saved.Origin == own
-	shrunk := sameLog && now.Entries < saved.Entries && s.EvidenceOf(own) == nil
-	if !copied && !shrunk {
+	shrunk := saved.Origin == own && saved.logSize().Exceeds(now.logSize()) && s.EvidenceOf(own) == nil
+	imported := saved.Origin != own && now.Entries > 0 && exists(filepath.Join(data, FingerprintFile))
+	if !copied && !shrunk && !imported {
 		return nil
 	}
 
-	if g := s.Genesis(); othersMayHoldLog(data, g, own) || hasPeers && g.MayWrite(own) {
-		if err := SetPause(data, p2p.PauseCopied); err != nil {
-			return fmt.Errorf("record that the data directory is a copy: %w", err)
-		}
+	r := newRollback(ctx, data, s, own, p2p.PauseCopied)
+	switch {
+	case shrunk:
+		r.Signed = saved.logSize()
+	case !copied:
+		r.Cause = p2p.PauseRebuilt
 	}
-	return nil
+	return r
+}
+
+func (p fingerprint) logSize() health.LogSize {
+	return health.LogSize{Network: p.Network, Entries: p.Entries}
+}
+
+// resetUnusedFingerprint prepares an import into a directory whose node has never signed. If the import
+// brings entries of the node's own key, detectRollback then notices, even after a crash.
+func resetUnusedFingerprint(data string, s *store.Store) error {
+	saved, copied := readFingerprint(data)
+	if copied || saved.Network.IsZero() || saved.Entries > 0 || fingerprintOf(s, saved.Origin).Entries > 0 {
+		return nil
+	}
+	return new(fingerprint).write(data)
 }
 
 // keepFingerprint renews the fingerprint of an open ledger now, and whenever its node has signed,

@@ -1,6 +1,7 @@
 package datadir
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	"pyvnode/ledger/needtest"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/settings"
+	"pyvnode/node/core/health"
 	"pyvnode/p2p"
 )
 
@@ -83,7 +85,11 @@ func TestOnlyCopiesPause(t *testing.T) {
 		"given other permissions": {func(r *copyRig) { r.must(os.Chmod(filepath.Join(r.data, FingerprintFile), 0o640)) }, ""},
 		"upgraded":                {func(r *copyRig) { r.must(os.Remove(filepath.Join(r.data, FingerprintFile))) }, ""},
 		"without stable file IDs": {func(r *copyRig) {
-			r.must(os.WriteFile(filepath.Join(r.data, FingerprintFile), []byte("{}"), 0o600))
+			saved, _ := readFingerprint(r.data)
+			saved.File = fileID{}
+			raw, err := json.Marshal(saved)
+			r.must(err)
+			r.must(os.WriteFile(filepath.Join(r.data, FingerprintFile), raw, 0o600))
 		}, ""},
 
 		"copied":      {func(r *copyRig) { r.data = r.snapshot }, p2p.PauseCopied},
@@ -106,7 +112,7 @@ func TestOnlyCopiesPause(t *testing.T) {
 				}
 			}
 
-			r.must(SetPause(r.data, ""))
+			r.must(health.UpdateRestoreState(r.data, func(s *health.RestoreState) { s.SetPause("") }))
 			r.sign()
 			if got := Pause(r.data); got != "" {
 				t.Errorf("the pause %q has returned", got)

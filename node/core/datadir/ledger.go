@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/ed25519"
 	"errors"
+	"fmt"
 	"log/slog"
 	"math"
 	"path/filepath"
@@ -86,7 +87,15 @@ func OpenForReading(ctx context.Context, o Options) (*Ledger, error) {
 // OpenForImport opens a ledger for importing other nodes' entries, which needs no key.
 func OpenForImport(ctx context.Context, o Options) (*Ledger, error) {
 	o.Frugal = true // imports can be large and machines small
-	return open(ctx, o, nil, store.Options{})
+	l, err := open(ctx, o, nil, store.Options{})
+	if err != nil {
+		return nil, err
+	}
+
+	if err := resetUnusedFingerprint(o.Data, l.Store()); err != nil {
+		return nil, errors.Join(fmt.Errorf("renew the data directory's fingerprint: %w", err), l.Close())
+	}
+	return l, nil
 }
 
 // Signer is the node that appends to a ledger.
@@ -101,7 +110,7 @@ type Signer struct {
 }
 
 // OpenForSigning opens the ledger of the network g with the node's key, whether or not the network lets
-// it write. It pauses the node if its files were copied; see [Pause].
+// it write. It records any [health.Rollback] that the files reveal.
 func OpenForSigning(ctx context.Context, o Options, g *ledger.Genesis, s Signer) (l *Ledger, err error) {
 	own := ledger.OriginOf(s.Key)
 	opts := store.Options{Key: s.Key, Committed: s.Committed}
@@ -123,8 +132,11 @@ func OpenForSigning(ctx context.Context, o Options, g *ledger.Genesis, s Signer)
 		l.Gate.End()
 	}
 
-	if err := pauseIfCopied(o.Data, l.Store(), own, s.HasPeers); err != nil {
-		return nil, errors.Join(err, l.Close())
+	if rollback := detectRollback(ctx, o.Data, l.Store(), own); rollback != nil {
+		rollback.Alone = rollback.Alone && !s.HasPeers
+		if err := recordRollback(o.Data, g, rollback); err != nil {
+			return nil, errors.Join(err, l.Close())
+		}
 	}
 	stopRenewing := keepFingerprint(o.Data, l.Store(), own, settings.PartLogger(o.Logger, settings.PartNode))
 	release := l.close

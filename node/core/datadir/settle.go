@@ -17,10 +17,13 @@ import (
 // something is written there, an administrator can found or join another network instead. The
 // choice is stored in [founding.File], and [Dir.Settle] applies it before the node restarts.
 
-// Settle completes the switch to a certified successor, and then moves the node into the network
+// Settle completes a rebuild or the switch to a certified successor, and then moves the node into the network
 // chosen in the console, if it is not there yet. Unless the choice is a successor, it does nothing if
 // the current network was chosen deliberately or has entries.
 func (d Dir) Settle(ctx context.Context, log *slog.Logger) error {
+	if err := finishRebuild(d.Path); err != nil {
+		return err
+	}
 	if err := d.followChain(ctx, log); err != nil {
 		return err
 	}
@@ -77,6 +80,9 @@ func (d Dir) settleRestored(ctx context.Context, log *slog.Logger) error {
 		}
 	}
 	if err := d.discard(); err != nil {
+		return err
+	}
+	if err := os.RemoveAll(filepath.Join(d.Path, FingerprintFile)); err != nil { // it describes the discarded node
 		return err
 	}
 	return backup.PutInPlace(making, d.Path)

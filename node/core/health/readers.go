@@ -22,11 +22,18 @@ func HasMarker(data, name string) bool {
 // SuspendedWarnings explains why the node in a data directory refuses readers that its records admit.
 func SuspendedWarnings(data string) []Warning {
 	w := Warning{Reason: "readers-suspended"}
-	switch {
+	switch s := ReadRestoreState(data); {
 	case HasMarker(data, RefusedFile):
 		w.Message = "this node's pages show no votes or books, because the parties refuse it"
 		w.Hint = "they open again once a party serves this node"
-	case ReadRestoreState(data).Unreviewed:
+	case s.Unreviewed && s.RestoreReport == nil:
+		w.Message = "member links, observers and pages for everyone are suspended, because an older copy of this node would lack removals"
+		w.Hint = "let the node catch up with another party"
+		if !s.Doubt.IsZero() {
+			w.Hint += "; or, if you are sure that nothing was lost, say so"
+			w.ToDo = problem.Do(problem.ConfirmNothingLost)
+		}
+	case s.Unreviewed:
 		w.Message = "member links, observers and pages for everyone are suspended, because the restore may have undone removals"
 		w.Hint = "let the node catch up with another party; or replace the member link, check the observers and audiences, " +
 			"and dismiss the restore report"

@@ -106,10 +106,17 @@ func (r *RestoreReport) NamesMessage() string {
 		problem.Plural(len(r.Names)+unlisted, "record", "records"), state)
 }
 
-// RestoreWarnings returns the open restore report as warnings.
-func RestoreWarnings(data string) []Warning {
+// Warnings returns the open report, and the question whether records were lost.
+func (s RestoreState) Warnings() []Warning {
+	all := reportWarnings(s.RestoreReport)
+	if w := s.DoubtWarning(); w != nil {
+		all = append(all, *w)
+	}
+	return all
+}
+
+func reportWarnings(r *RestoreReport) []Warning {
 	w := Warning{Reason: Restored, Hint: "deal with each point, then dismiss the report", ToDo: problem.Do(problem.DismissRestore)}
-	r := ReadRestoreState(data).RestoreReport
 	if r == nil {
 		return nil
 	}
@@ -118,7 +125,10 @@ func RestoreWarnings(data string) []Warning {
 	for _, l := range r.Losses {
 		lines = append(lines, l.Message)
 	}
-	w.Message = "restored from a backup: " + strings.Join(lines, "; ")
+	w.Message = strings.Join(lines, "; ")
+	if !r.Backup.IsZero() {
+		w.Message = "restored from a backup: " + w.Message
+	}
 	if r.NamesMessage() == "" {
 		return []Warning{w}
 	}

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
-	"time"
 
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/jsonlimit"
@@ -31,9 +30,8 @@ const (
 	maxRestoreFile = 16 << 20 // bytes
 )
 
-// RestoreState lists everything that remains to be done after a restore. A node that was copied, or
-// that has a twin, only waits. Each part is cleared separately, and the file is removed with the
-// last one.
+// RestoreState lists everything that remains to be done after a [Rollback]. A node that has a twin
+// only waits. Each part is cleared separately, and the file is removed with the last one.
 type RestoreState struct {
 	// RestoreReport lists the things that a person must check. It is nil once they have dismissed it.
 	*RestoreReport
@@ -47,6 +45,11 @@ type RestoreState struct {
 	Unreviewed bool `json:"unreviewed,omitempty"`
 	// Gap is set until the node has announced it in its unfinished ballots.
 	Gap Gap `json:"gap,omitzero"`
+	// Doubt is a gap in which the node may have lost nothing, since its directory may only have been
+	// moved. It is set until the operator or all other parties have answered that question.
+	Doubt Gap `json:"doubt,omitzero"`
+	// Signed is set while the node's log is known to be shorter than it once was.
+	Signed LogSize `json:"signed,omitzero"`
 }
 
 // Pause returns the cause of the node's pause, such as [p2p.PauseCopied], or "" if it does not wait.
@@ -54,7 +57,7 @@ func (s RestoreState) Pause() string {
 	switch {
 	case !s.Waiting:
 		return ""
-	case s.Cause == p2p.PauseCopied, s.Cause == p2p.PauseTwin:
+	case s.Cause == p2p.PauseCopied, s.Cause == p2p.PauseRebuilt, s.Cause == p2p.PauseTwin:
 		return s.Cause
 	}
 	return p2p.PauseRestored
@@ -68,12 +71,6 @@ func (s *RestoreState) SetPause(cause string) {
 	}
 	s.Waiting = cause != ""
 	s.Cause = cause
-}
-
-// Gap is the time between a backup and its restore.
-type Gap struct {
-	From  time.Time `json:"from"`
-	Until time.Time `json:"until"`
 }
 
 // ReadRestoreState returns the state of a data directory, which is zero if nothing remains to be done.

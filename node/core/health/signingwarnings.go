@@ -26,6 +26,8 @@ func (w *warnings) ofWriting(s *Status) {
 	case s.Confirmable:
 		w.grave("not-writing", "start another node of this network or, to work without one, confirm that this is the only copy of this node",
 			"this node does not write yet: it is waiting for another node to answer").try(problem.ConfirmOnlyCopy)
+	case s.Signing == p2p.SigningWaiting && p2p.IsCopy(s.Paused):
+		w.grave("not-writing", problem.HintPaused, "this node does not write yet: %s", s.SigningWhy).try(problem.ShowPeers)
 	case s.Signing == p2p.SigningWaiting:
 		w.grave("not-writing", "check that other nodes run and can be reached", "this node does not write yet: %s", s.SigningWhy).try(problem.ShowPeers)
 	}

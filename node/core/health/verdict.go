@@ -160,7 +160,7 @@ func (v *Verdict) Err(name string) error {
 	case OutcomeDamaged:
 		p.Reason = "audit-findings"
 		p.Message = fmt.Sprintf("%s: %s", name, problem.Plural(v.checks.Report.FindingsAll, "finding", "findings"))
-		p.Hint = repairHint(v.checks.Report.Findings)
+		p.Hint, p.ToDo = repairHint(v.checks.Report.Findings)
 	case OutcomeForked:
 		first := v.forks(SeverityFailure)[0]
 		p.Reason = string(audit.ReasonFork)
@@ -175,13 +175,13 @@ func (v *Verdict) Err(name string) error {
 	return p
 }
 
-// repairHint suggests a new data directory only if a finding needs one.
-func repairHint(findings []audit.Finding) string {
+// repairHint suggests a rebuild only if a finding needs one.
+func repairHint(findings []audit.Finding) (string, *problem.ToDo) {
 	for _, f := range findings {
 		lostHandovers := f.Where == handover.ChainFile && f.Reason == audit.ReasonMissing
 		if f.Where != store.OwnLedgerDir && !lostHandovers {
-			return "keep an unmodified copy; import the entries from another node or an export into a new data directory"
+			return "keep an unmodified copy. Replace a damaged export; for a data directory, " + problem.HintRebuild, problem.Do(problem.RebuildLedger)
 		}
 	}
-	return "each finding says how to repair it; then audit again"
+	return "each finding says how to repair it; then audit again", nil
 }

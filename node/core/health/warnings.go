@@ -347,10 +347,12 @@ func DamageWarnings(audits *Audits) []Warning {
 	}
 
 	findings := problem.Plural(last.Report.FindingsAll, "finding", "findings")
+	hint, toDo := repairHint(last.Report.Findings)
 	return []Warning{{
 		Reason:  "audit-findings",
 		Message: fmt.Sprintf("the audit of %s found damage: %s", last.Time.UTC().Format(onDay), findings),
-		Hint:    repairHint(last.Report.Findings),
+		Hint:    hint,
+		ToDo:    toDo,
 		Grave:   true,
 	}}
 }

@@ -26,6 +26,9 @@ func (e *NoLedgerError) Error() string { return "there is no ledger in " + e.Pat
 
 // Explain implements [problem.Explained].
 func (e *NoLedgerError) Explain() *problem.Problem {
+	if _, err := store.ReadGenesisFile(e.Path); err == nil { // only the database is gone
+		return problem.Because(problem.ClassNotFound, "no-ledger", problem.HintRebuild).Try(problem.RebuildLedger)
+	}
 	return problem.Because(problem.ClassNotFound, "no-ledger", HintNoLedger).Try(problem.JoinNetwork)
 }
 

@@ -16,6 +16,7 @@ var taskPages = map[problem.Task]string{
 	problem.ListObservers:       "/network/observers",
 	problem.ListUnconfirmed:     "/network/unconfirmed",
 	problem.ConfirmOnlyCopy:     "/network/only-copy",
+	problem.ConfirmNothingLost:  "/network/moved",
 	problem.RevokeKey:           "/network/key",
 	problem.AcknowledgeEvidence: "/audit",
 	problem.ShowEvidence:        "/network",

@@ -52,3 +52,11 @@ func (s *Server) connect(w http.ResponseWriter, r *http.Request) error {
 	s.o.Connect(peers)
 	return reply(w, struct{}{})
 }
+
+const outOfTouchPath = "/v1/out-of-touch"
+
+// OutOfTouch returns the reason why the node may lack records, or nil.
+func OutOfTouch(ctx context.Context, c *Client) (w *health.Warning, err error) {
+	err = c.call(ctx, http.MethodGet, outOfTouchPath, nil, &w)
+	return w, err
+}

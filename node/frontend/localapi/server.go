@@ -206,6 +206,7 @@ func (s *Server) routes() http.Handler {
 	handle("POST "+onlyCopyPath, s.confirmOnlyCopy)
 	handle("POST "+stopPath, s.stopNode)
 	handle("POST "+connectPath, s.connect)
+	get(outOfTouchPath, func() any { return s.o.Ledger.OutOfTouch() })
 	get(syncPath, func() any { return s.o.SyncState() })
 	get("/v1/web/welcome", func() any { return s.o.Welcome() })
 	handle("POST /v1/web/login", s.webLogin)

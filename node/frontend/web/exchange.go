@@ -19,6 +19,7 @@ import (
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/inflight"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
 )
 
 // Route is an endpoint of a site: a page, a file or an API call.
@@ -80,6 +81,9 @@ type Exchange struct {
 	received *inflight.Body // nil if the route is streamed
 	body     []byte         // its bytes
 	repeat   bool           // see held.go
+
+	bodyReader bytes.Reader    // reads body
+	outOfTouch *health.Warning // why the response to a read may be incomplete, or nil
 }
 
 // LoggedIn reports whether the request is authenticated.
@@ -128,8 +132,8 @@ func (x *Exchange) sendJSON(status int, value any, escapeHTML bool) error {
 	}
 
 	raw := encoded.Bytes()
-	if _, verbatim := value.(json.RawMessage); x.server.o.EarlierMissing && !verbatim {
-		raw = problem.MarkEarlierMissing(raw)
+	if _, verbatim := value.(json.RawMessage); !verbatim {
+		raw = x.markIncomplete(raw)
 	}
 	x.Answer.Header().Set("Content-Type", "application/json")
 	x.Answer.WriteHeader(status)

@@ -24,6 +24,7 @@ type layout struct {
 	User      string // empty if nobody is logged in
 	Sidebar   bool   // instead of the top bar
 	Practice  bool
+	Behind    bool // the node may lack records after a rollback
 	Menu      []menuLink
 	Find      string         // path of the search form
 	Languages []languageLink // of the same page, if there are several
@@ -49,6 +50,7 @@ func (x *Exchange) layout(page string, data any) layout {
 		Network: s.o.Genesis.Name, Name: cmp.Or(s.o.Genesis.Parties[s.o.Own], s.o.Genesis.Name),
 		Logo: s.logoPath(), User: x.User.Name, Find: s.site.Find, Languages: x.languageLinks(), Data: data,
 		Practice: s.o.Practice,
+		Behind:   x.warnsOfRollback(),
 	}
 	if s.o.Unnamed {
 		l.Network, l.Name = "pyvnode", "pyvnode"

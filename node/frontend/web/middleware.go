@@ -93,6 +93,7 @@ func (s *Server) serve(x *Exchange) error {
 		x.Answer.Header().Set("Permissions-Policy", "camera=(self), microphone=(), geolocation=()")
 	}
 	defer KeepConnection(x.Context())()
+	x.checkOutOfTouch()
 	if x.route.Shared {
 		return x.sendShared()
 	}

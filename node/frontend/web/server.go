@@ -25,6 +25,7 @@ import (
 	"pyvnode/node/base/inflight"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
+	"pyvnode/node/core/health"
 )
 
 // Options configures a server.
@@ -44,6 +45,8 @@ type Options struct {
 	Former  ledger.Parties  // the parties of earlier networks
 	// EarlierMissing marks JSON results as incomplete, because the node lacks an earlier ledger.
 	EarlierMissing bool
+	// OutOfTouch, if not nil, returns the reason why the node may lack records, or nil.
+	OutOfTouch func() *health.Warning
 	// Commands supplies command lines for tasks that have no page, and for the API's hints.
 	Commands problem.Commands
 	Own      ledger.Origin   // of the node

@@ -187,7 +187,7 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 		Predecessors:  datadir.Predecessors(o.Data, reader.Genesis()),
 		Omitted:       omittedStores(o.Data),
 		Destinations:  log.Dirs(),
-		GapFrom:       restore.Gap.From,
+		GapFrom:       restore.Gap.Union(restore.Doubt).From,
 	}
 	if own, ok := reader.Own(); ok {
 		of.Origin = &own

@@ -9,7 +9,6 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"filippo.io/age"
 
@@ -24,6 +23,7 @@ import (
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
 	"pyvnode/node/maintenance/stores"
+	"pyvnode/p2p"
 )
 
 // RestoreOptions configures [Restore], [VerifyBackup] and [RestoreStore].
@@ -68,10 +68,11 @@ func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result
 		report := o.report(ctx, dir, r)
 		return health.UpdateRestoreState(dir, func(s *health.RestoreState) {
 			s.RestoreReport = report
-			s.Waiting = !o.Alone
-			s.Unreviewed = g.Private
-			// The node may have been backed up before it had announced an earlier restore.
-			s.Gap = health.Gap{From: cmp.Or(r.GapFrom, s.Gap.From, r.Time), Until: time.Now()}
+			s.RollBack(g, health.Rollback{
+				Cause: p2p.PauseRestored,
+				Since: cmp.Or(r.GapFrom, r.Time), // the backup may have been made during an earlier gap
+				Alone: o.Alone,
+			})
 		})
 	}
 	return backup.Restore(ctx, from, o.Data, opts)

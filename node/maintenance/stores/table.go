@@ -334,7 +334,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: health.RestoreFile, Scope: ScopeNode, Backup: BackupNever, Private: true,
-		Contents: "the state after a restore, a copy or a twin: any report, and whether the node may sign and admit readers. Never delete it",
+		Contents: "the state after a restore, a copy, a rebuild or a twin: any report, whether records may be lost, and whether the node may sign and admit readers. Never delete it",
 	},
 	{
 		Path: datadir.FingerprintFile, Scope: ScopeNode, Backup: BackupNever,
@@ -382,6 +382,10 @@ var storeTable = []Store{
 		Contents: "a restore in progress",
 	},
 	{
+		Path: datadir.RebuildingDir, Scope: ScopeTemporary, Backup: BackupNever, Dir: true,
+		Contents: "a rebuild of the ledger in progress",
+	},
+	{
 		Path: upgrade.Dir + "*", Scope: ScopeTemporary, Backup: BackupNever, Dir: true,
 		Contents: "a migration of the ledger in progress",
 	},
@@ -403,7 +407,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: localapi.File, Scope: ScopeTemporary, Backup: BackupNever, Private: true,
-		Contents: "a port and token that replace the socket on Windows, or if its path is too long",
+		Contents: "a port and token that replace the socket on Windows, if its path is too long, or if the file system has no sockets",
 	},
 	{
 		Path: ".api-*", Scope: ScopeTemporary, Backup: BackupNever, Dir: true,

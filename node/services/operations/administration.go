@@ -112,8 +112,15 @@ var (
 		c.Detail = strings.Join(levels, ",")
 		return l.Set(levels...)
 	})
-	MarkCopied = action(changes("marked as a copy", users.Admin), func(_ context.Context, _ *call, data string, _ None) error {
-		return datadir.MarkCopied(data)
+	MarkCopied = action(changes("marked as a copy", users.Admin), func(ctx context.Context, _ *call, data string, _ None) error {
+		return datadir.MarkCopied(ctx, data)
+	})
+	AnswerDoubt = define(changes("question of lost records answered", users.Admin), func(ctx context.Context, c *call, data string, lost bool) (bool, error) {
+		c.Detail = "nothing was lost"
+		if lost {
+			c.Detail = "records may be lost"
+		}
+		return datadir.AnswerDoubt(ctx, data, lost)
 	})
 	ConfirmOnlyCopy = action(changes("only copy confirmed", users.Admin), func(_ context.Context, _ *call, confirm func() error, _ None) error {
 		return confirm()

@@ -44,6 +44,7 @@ var (
 	StartPractice = step(Changes, "practice started", Staff)
 	EndPractice   = step(Changes, "practice ended", Staff)
 
+	RebuildLedger    = step(Changes, "ledger rebuilt", users.Admin)
 	ImportOriginal   = step(Changes, "legacy import", users.Admin)
 	ExportOriginal   = step(Changes, "legacy export", users.Admin) // it includes keys and password hashes
 	MakeOriginalKeys = step(Changes, "legacy keygen", users.Admin)

@@ -80,6 +80,7 @@ func (a *App) Office(w records.Writer) *ballots.Office {
 		Rules:     func(version int) records.Counts { return a.host.Supports(p2p.BallotRulesProtocol(version)) },
 		Venue:     a.venue,
 		Holds:     a.holds,
+		Gap:       UnsignedGap(a.host.Safeguards),
 		Reachable: a.host.Reachable,
 	})
 }
@@ -91,7 +92,7 @@ func (a *App) Tally() *livetally.Elections { return a.tally }
 func (a *App) Run(ctx context.Context) {
 	tasks := chores.New(ctx)
 	tasks.Go(a.count)
-	tasks.Go(a.announceGapWhenReady)
+	tasks.Go(a.announceGaps)
 	tasks.Go(a.beTrustee)
 	tasks.Go(a.runScheduler)
 	tasks.Go(a.runMeetings)

@@ -2,46 +2,59 @@ package electionapp
 
 import (
 	"context"
-	"fmt"
 	"time"
 
+	"pyvnode/ledger/election"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/core/health"
 )
 
-// AnnounceGap publishes the gap that a restore left, if there is one.
-func AnnounceGap(ctx context.Context, data string, e *ballots.Office) error {
-	gap := health.ReadRestoreState(data).Gap
-	if gap.Until.IsZero() {
-		return nil
+// UnsignedGap returns the value of [ballots.ElectionOptions.Gap] for a node with the given safeguards.
+func UnsignedGap(safeguards func() health.RestoreState) func() health.Gap {
+	return func() health.Gap {
+		s := safeguards()
+		return s.Gap.Union(s.Doubt)
 	}
-	if err := e.AnnounceGap(ctx, gap.From, gap.Until); err != nil {
-		return fmt.Errorf("announce the restore in unfinished ballots: %w", err)
-	}
-	return health.UpdateRestoreState(data, func(s *health.RestoreState) { s.Gap = health.Gap{} })
 }
 
-// announceGapWhenReady calls AnnounceGap as soon as the node may write, until it succeeds.
-func (a *App) announceGapWhenReady(ctx context.Context) {
-	if health.ReadRestoreState(a.host.Data).Gap.Until.IsZero() {
-		return
+// AnnounceGap writes the notices that are due after a rollback. If it is still in doubt whether
+// anything was lost, a ballot's notice is due only once its voting has ended.
+func AnnounceGap(ctx context.Context, data string, e *ballots.Office) error {
+	state := health.ReadRestoreState(data)
+	if err := e.AnnounceGapIfClosing(ctx, state.Doubt); err != nil || state.Gap.IsZero() {
+		return err
 	}
-	for {
-		pause := 100 * time.Millisecond
-		if a.host.MayWrite() == nil {
-			a.acting.Lock() // no ballot closes meanwhile
-			err := AnnounceGap(ctx, a.host.Data, a.Office(nil))
-			a.acting.Unlock()
-			if err == nil || ctx.Err() != nil {
-				return
-			}
-			a.host.Log.Error("voters have not been told of the restore", "error", err)
-			pause = time.Minute
+
+	if err := e.AnnounceGap(ctx, state.Gap); err != nil {
+		return err
+	}
+	return health.UpdateRestoreState(data, func(s *health.RestoreState) {
+		if s.Gap.Until.Equal(state.Gap.Until) { // otherwise the operator has just reported another loss
+			s.Gap = health.Gap{}
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+	})
+}
+
+// announceGaps calls AnnounceGap whenever the node may write and a notice may have become due.
+func (a *App) announceGaps(ctx context.Context) {
+	var (
+		checked uint64 // the number of ballot records at the last success
+		retry   time.Time
+	)
+	a.host.WatchSafeguards(ctx, func(s health.RestoreState) {
+		events := a.host.Reader.Store().Count(election.KindBallot)
+		due := !s.Gap.IsZero() || !s.Doubt.IsZero() && events != checked
+		if !due || s.Waiting || time.Now().Before(retry) || a.host.MayWrite() != nil {
 			return
 		}
-	}
+
+		a.acting.Lock() // no ballot closes meanwhile
+		defer a.acting.Unlock()
+		if err := AnnounceGap(ctx, a.host.Data, a.Office(nil)); err != nil && ctx.Err() == nil {
+			a.host.Log.Error("voters have not been told that votes may be lost", "error", err)
+			retry = time.Now().Add(time.Minute)
+			return
+		}
+		checked = events
+	})
 }

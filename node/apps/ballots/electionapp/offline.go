@@ -19,6 +19,8 @@ import (
 // Offline is the election state of a node that is not running. The zero value has no key shares or
 // agendas, and knows nothing of other parties.
 type Offline struct {
+	Gap func() health.Gap // see [ballots.ElectionOptions]
+
 	secrets *trustee.Secrets
 	venue   *ballots.Venue
 	rules   ballots.RuleSupport
@@ -37,6 +39,7 @@ func (o Offline) Office(r *records.Reader, w records.Writer, own *intake.Writer)
 		Secrets: o.secrets,
 		Venue:   o.venue,
 		Rules:   o.rules,
+		Gap:     o.Gap,
 		NodeWrite: func(ctx context.Context, kind string, payload *record.Dict, cite map[ledger.Origin]uint64) error {
 			return core.WriteAsNode(ctx, own, records.ToMake{Kind: kind, Payload: payload, MustCite: cite})
 		},

@@ -14,6 +14,8 @@ func (h *Handlers) onlyCopyRoutes() []web.Route {
 	return []web.Route{
 		{Pattern: "GET " + onlyCopyPath, Needs: users.Admin, Handle: h.showOnlyCopy},
 		{Pattern: "POST " + onlyCopyPath, Needs: users.Admin, Handle: h.confirmOnlyCopy},
+		{Pattern: "GET " + movedPath, Needs: users.Admin, Handle: h.showMoved},
+		{Pattern: "POST " + movedPath, Needs: users.Admin, Handle: h.answerMoved},
 	}
 }
 

@@ -28,13 +28,19 @@ type countCache[T any] struct {
 
 // cachedCount is a counted ballot or book.
 type cachedCount[T any] struct {
-	now    *T // nil until the first count finishes
-	at     time.Time
-	took   time.Duration
-	digest ledger.Hash // of the ledger when the count began
-	used   time.Time
-	done   chan struct{} // closed when the running count ends; nil if none runs
-	err    error         // of the last count
+	now   *T // nil until the first count finishes
+	at    time.Time
+	took  time.Duration
+	basis countBasis // when the count began
+	used  time.Time
+	done  chan struct{} // closed when the running count ends; nil if none runs
+	err   error         // of the last count
+}
+
+// countBasis is everything that a count depends on.
+type countBasis struct {
+	digest     ledger.Hash
+	outOfTouch bool // ballots may have notices that are not in the ledger
 }
 
 // openCaches makes the caches of ballots and books.
@@ -69,7 +75,7 @@ func (b *countCache[T]) get(ctx context.Context, id string) (*T, error) {
 	if b.redacts { // audiences change in the current network, also for earlier ones
 		site = cmp.Or(site.after, site)
 	}
-	digest := site.node.Ledger().Holding().Digest
+	basis := countBasis{digest: site.node.Ledger().Holding().Digest, outOfTouch: site.OutOfTouch()}
 	b.mu.Lock()
 	p := b.all[id]
 	if p == nil {
@@ -78,11 +84,11 @@ func (b *countCache[T]) get(ctx context.Context, id string) (*T, error) {
 		b.all[id] = p
 	}
 	p.used = time.Now()
-	changed := p.digest != digest || p.at.YearDay() != p.used.YearDay() // money becomes overdue without an entry
+	changed := p.basis != basis || p.at.YearDay() != p.used.YearDay() // money becomes overdue without an entry
 	old := p.now == nil || changed && time.Since(p.at) > countShare*p.took
 	if old && p.done == nil && b.s.Stopping().Err() == nil {
 		p.done = make(chan struct{})
-		b.s.Go(func() { b.recount(id, p, digest) })
+		b.s.Go(func() { b.recount(id, p, basis) })
 	}
 	now, done, took := p.now, p.done, p.took
 	b.mu.Unlock()
@@ -108,7 +114,7 @@ func (b *countCache[T]) get(ctx context.Context, id string) (*T, error) {
 }
 
 // recount waits for its turn and then counts a ballot or book.
-func (b *countCache[T]) recount(id string, p *cachedCount[T], digest ledger.Hash) {
+func (b *countCache[T]) recount(id string, p *cachedCount[T], basis countBasis) {
 	var now *T
 	var err error
 	var begun time.Time
@@ -123,7 +129,7 @@ func (b *countCache[T]) recount(id string, p *cachedCount[T], digest ledger.Hash
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if p.err = err; err == nil {
-		p.now, p.digest, p.at, p.took = now, digest, begun, time.Since(begun)
+		p.now, p.basis, p.at, p.took = now, basis, begun, time.Since(begun)
 	} else if p.now == nil {
 		delete(b.all, id) // it may not exist
 	}

@@ -1,0 +1,138 @@
+package datadir
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/salvage"
+	"pyvnode/ledger/store"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/identity"
+	"pyvnode/node/core/records"
+	"pyvnode/p2p"
+)
+
+// Pause returns the cause of the pause of the node in a data directory, such as [p2p.PauseCopied], or ""
+// if it is not paused.
+func Pause(data string) string { return health.ReadRestoreState(data).Pause() }
+
+// Restored reports whether a data directory was restored, copied or rebuilt, and has not yet checked its
+// log with peers. It may then lack entries that its node has signed.
+func Restored(data string) bool { return p2p.IsCopy(Pause(data)) }
+
+// EndPause ends any pause of the node whose open ledger is s, once peers have reported the head of its
+// log or the operator has declared that nobody has more of it.
+func EndPause(ctx context.Context, data string, s *store.Store, own ledger.Origin) error {
+	if Pause(data) == "" {
+		return nil
+	}
+
+	// This is the last moment for the entries that a rebuild saved: a new one would take their place.
+	err := salvage.RetryStranded(ctx, filepath.Join(data, store.LedgerDir), s)
+	return errors.Join(err, health.UpdateRestoreState(data, func(state *health.RestoreState) {
+		state.EndPause(fingerprintOf(s, own).logSize())
+	}))
+}
+
+// newRollback describes a rollback that has left the node with the ledger s.
+func newRollback(ctx context.Context, data string, s *store.Store, own ledger.Origin, cause string) *health.Rollback {
+	r := &health.Rollback{
+		Cause:  cause,
+		Alone:  !othersMayHoldLog(data, s.Genesis(), own),
+		Reader: !s.Genesis().MayWrite(own),
+	}
+
+	// Every vote that a node takes is an entry of its log, so none before the newest entry is lost.
+	row, _ := s.Row(own)
+	if newest, err := s.Get(ctx, store.Ref{Origin: own, Seq: row.Seq}); err == nil {
+		r.Since = ledger.EntryTime(&newest.Header)
+	}
+	return r
+}
+
+func recordRollback(data string, g *ledger.Genesis, r *health.Rollback) error {
+	return health.UpdateRestoreState(data, func(s *health.RestoreState) { s.RollBack(g, *r) })
+}
+
+// RestoreStateOf returns the state of the data directory that r reads. It includes a rollback that the
+// node will detect at its next start, so it must not be used on the snapshot of a running node.
+func RestoreStateOf(ctx context.Context, data string, r *records.Reader) health.RestoreState {
+	state := health.ReadRestoreState(data)
+	if own, ok := r.Own(); ok {
+		if rollback := detectRollback(ctx, data, r.Store(), own); rollback != nil {
+			state.RollBack(r.Genesis(), *rollback)
+		}
+	}
+	return state
+}
+
+// MarkCopied turns on the safeguards of a stopped node whose files cannot show that they are a copy,
+// because the whole disk or machine was cloned or rolled back.
+func MarkCopied(ctx context.Context, data string) error {
+	g, err := records.OwnGenesis(data)
+	if err != nil {
+		return err
+	}
+
+	rollback := &health.Rollback{Cause: p2p.PauseCopied}
+	if l, err := OpenForReading(ctx, Options{Data: data}); err == nil { // a damaged copy is marked too
+		if own, ok := l.Own(); ok {
+			rollback = newRollback(ctx, data, l.Store(), own, p2p.PauseCopied)
+			rollback.Alone = false // the node may not remember its auditors
+		}
+		if err := l.Close(); err != nil {
+			return err
+		}
+	}
+
+	unlock, err := lockStopped(data)
+	if err != nil {
+		return err
+	}
+	return errors.Join(recordRollback(data, g, rollback), unlock())
+}
+
+// lockStopped keeps the node in a data directory from starting. It fails if the node is running.
+func lockStopped(data string) (unlock func() error, err error) {
+	if unlock, err = durable.LockDir(filepath.Join(data, store.LedgerDir), false); err != nil {
+		return nil, fmt.Errorf("stop the node first: %s is %w", data, err)
+	}
+	return unlock, nil
+}
+
+// AnswerDoubt records the operator's word on whether a node, running or stopped, has lost records. It
+// reports whether that question was open.
+func AnswerDoubt(ctx context.Context, data string, lost bool) (open bool, err error) {
+	if err := noticeRollback(ctx, data); err != nil && !errors.Is(err, durable.ErrLocked) {
+		return false, err
+	}
+
+	var refusal error
+	err = health.UpdateRestoreState(data, func(s *health.RestoreState) {
+		open = !s.Doubt.IsZero()
+		refusal = s.AnswerDoubt(lost)
+	})
+	return open, errors.Join(err, refusal)
+}
+
+// noticeRollback records any rollback of a stopped node now, so that its next start does not ask again.
+func noticeRollback(ctx context.Context, data string) error {
+	g, err := records.OwnGenesis(data)
+	if err != nil {
+		return err
+	}
+	key, err := identity.Read(data)
+	if err != nil {
+		return err
+	}
+
+	l, err := OpenForSigning(ctx, Options{Data: data}, g, Signer{Key: key})
+	if err != nil {
+		return err
+	}
+	return l.Close()
+}

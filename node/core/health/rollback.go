@@ -1,0 +1,154 @@
+package health
+
+import (
+	"cmp"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
+	"pyvnode/p2p"
+)
+
+// The reasons of the warnings after a [Rollback].
+const (
+	MayBeBehind = "may-be-behind" // the node is paused, and peers may still return its records
+	MayHaveLost = "may-have-lost" // nobody has said yet whether the node lost records
+)
+
+// Rollback is an event through which a node may have lost its recent past: a restore, files that were
+// put back, a rebuilt ledger, or a new directory with a key that has signed before.
+type Rollback struct {
+	Cause  string    // such as [p2p.PauseCopied]
+	Since  time.Time // nothing older is lost; zero if unknown
+	Signed LogSize   // the former size of the node's log, if that is known to be larger
+	Alone  bool      // no other node can hold the node's log, so there is nobody to wait for
+	Reader bool      // the node writes no log, and so takes no votes either
+}
+
+// LogSize is the size of a node's own log in one network.
+type LogSize struct {
+	Network ledger.Hash `json:"network"`
+	Entries uint64      `json:"entries"`
+}
+
+// Exceeds reports whether a log has shrunk from l to now.
+func (l LogSize) Exceeds(now LogSize) bool {
+	return l.Network == now.Network && l.Entries > now.Entries
+}
+
+// Gap is the period whose records a [Rollback] may have lost.
+type Gap struct {
+	From  time.Time `json:"from"` // zero if unknown
+	Until time.Time `json:"until"`
+}
+
+// IsZero reports whether there is no gap.
+func (g Gap) IsZero() bool { return g.Until.IsZero() }
+
+// Union returns the shortest gap that covers both.
+func (g Gap) Union(other Gap) Gap {
+	if g.IsZero() || other.IsZero() {
+		return cmp.Or(g, other)
+	}
+	if other.From.Before(g.From) {
+		g.From = other.From
+	}
+	if other.Until.After(g.Until) {
+		g.Until = other.Until
+	}
+	return g
+}
+
+// RollBack turns on the safeguards after a rollback in the network g. The node pauses, suspends the
+// readers of a private network, and warns of lost votes in its unfinished ballots.
+func (s *RestoreState) RollBack(g *ledger.Genesis, r Rollback) {
+	s.Unreviewed = g.Private
+	if r.Reader {
+		return
+	}
+	if !r.Alone {
+		s.SetPause(r.Cause)
+	}
+
+	gap := Gap{From: r.Since, Until: time.Now().UTC()}
+	if gap.Until.Before(gap.From) { // the clock went back too
+		gap.Until = gap.From
+	}
+	if r.Cause == p2p.PauseRestored {
+		s.Gap = s.Gap.Union(gap)
+		return
+	}
+
+	s.Doubt = s.Doubt.Union(gap)
+	if r.Signed.Entries > s.Signed.Entries {
+		s.Signed = r.Signed
+	}
+	if !s.Waiting && s.Signed.Entries > 0 {
+		s.confirmLoss()
+	}
+}
+
+// EndPause lets the node sign after the entries that its log has now. Any others are lost for good.
+func (s *RestoreState) EndPause(now LogSize) {
+	s.SetPause("")
+	if s.Signed.Exceeds(now) {
+		s.confirmLoss()
+	}
+	s.Signed = LogSize{}
+}
+
+// AnswerDoubt records whether the node has lost records. It does nothing unless that is in doubt, and
+// it never ends a pause or withdraws the notice of a restore.
+func (s *RestoreState) AnswerDoubt(lost bool) error {
+	switch {
+	case s.Doubt.IsZero():
+	case lost:
+		s.confirmLoss()
+	case s.Signed.Entries > 0:
+		return problem.Refuse(problem.ClassFailure, "entries-lost", "keep the node running until its peers have returned them",
+			"entries are missing: this node's log once had %d", s.Signed.Entries).Try(problem.ShowStatus)
+	default:
+		s.Doubt = Gap{}
+		s.Unreviewed = s.Unreviewed && s.RestoreReport != nil // an earlier restore still needs its review
+	}
+	return nil
+}
+
+// confirmLoss treats the period in doubt like the gap of a restore, and opens a report.
+func (s *RestoreState) confirmLoss() {
+	if s.RestoreReport == nil {
+		s.RestoreReport = &RestoreReport{Restored: s.Doubt.Until, Vault: s.Doubt.Until}
+	}
+	s.Add(store.LedgerDir, "the node went back to an earlier state, so its newest records and votes are lost unless another node has them. "+
+		"Repeat recent card replacements, and removals of voters, observers and member links")
+
+	s.Gap = s.Gap.Union(s.Doubt)
+	s.Doubt = Gap{}
+	s.Signed = LogSize{}
+}
+
+// ReadWarning returns the reason why reads may lack records after a rollback, or nil.
+func (s RestoreState) ReadWarning() *Warning {
+	if !p2p.IsCopy(s.Pause()) {
+		return s.DoubtWarning()
+	}
+	return &Warning{
+		Reason:  MayBeBehind,
+		Message: "this node may lack newer records, because " + p2p.DescribePause(s.Pause()),
+		Hint:    "keep it running until the other parties have answered, or read from another node",
+	}
+}
+
+// DoubtWarning returns the question whether the node has lost records, or nil if it is not open.
+func (s RestoreState) DoubtWarning() *Warning {
+	if s.Doubt.IsZero() {
+		return nil
+	}
+	return &Warning{
+		Reason:  MayHaveLost,
+		Message: "this node's data was moved, put back or rebuilt, so its newest records and votes may be missing",
+		Hint:    "unfinished ballots show a notice, which becomes permanent when voting closes. If you are sure that nothing was lost, say so",
+		ToDo:    problem.Do(problem.ConfirmNothingLost),
+	}
+}

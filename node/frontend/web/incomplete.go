@@ -1,0 +1,45 @@
+package web
+
+import (
+	"net/http"
+
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
+)
+
+// outOfTouchHeader marks the response to a read, whatever its format, if the node may lack records.
+const outOfTouchHeader = "Pyvnode-Out-Of-Touch"
+
+// checkOutOfTouch notes whether the node may lack records. It runs before the handler, because a node
+// that catches up during a read may still have given an incomplete answer.
+func (x *Exchange) checkOutOfTouch() {
+	check := x.server.o.OutOfTouch
+	if check == nil || x.Method != http.MethodGet || !x.server.site.Public && !x.LoggedIn() {
+		return
+	}
+	if x.outOfTouch = check(); x.outOfTouch != nil {
+		x.Answer.Header().Set(outOfTouchHeader, "true")
+	}
+}
+
+// markIncomplete adds the reasons why it may be incomplete to a JSON response. Public responses are
+// cached and verified, so they have only the header.
+func (x *Exchange) markIncomplete(encoded []byte) []byte {
+	if x.outOfTouch != nil && !x.server.site.Public {
+		encoded = problem.MarkOutOfTouch(encoded, x.outOfTouch.Message)
+	}
+	if x.server.o.EarlierMissing {
+		encoded = problem.MarkEarlierMissing(encoded)
+	}
+	return encoded
+}
+
+// warnsOfRollback reports whether a page must say that the node may lack records. Once the node writes
+// again, visitors get the more specific notices of the ballots instead.
+func (x *Exchange) warnsOfRollback() bool {
+	w := x.outOfTouch
+	return w != nil && (w.Reason == health.MayBeBehind || w.Reason == health.MayHaveLost && x.LoggedIn())
+}
+
+// OutOfTouch reports whether the node may lack records. Its pages can then change without a new entry.
+func (s *Server) OutOfTouch() bool { return s.o.OutOfTouch != nil && s.o.OutOfTouch() != nil }
