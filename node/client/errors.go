@@ -60,5 +60,5 @@ func Temporary(err error) bool {
 	case "not-ready", "not-confirmed", "not-cosigned", "not-admitted", "batch-timeout", "earlier-missing":
 		return true
 	}
-	return e.status == http.StatusTooManyRequests || e.status >= http.StatusInternalServerError
+	return e.status == http.StatusRequestTimeout || e.status == http.StatusTooManyRequests || e.status >= http.StatusInternalServerError
 }

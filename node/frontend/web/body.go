@@ -1,20 +1,29 @@
 package web
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"io"
 	"net/http"
 	"net/url"
+	"os"
+	"strings"
 	"time"
 
 	"pyvnode/node/base/inflight"
+	"pyvnode/node/base/problem"
 )
 
 // errMalformed reports a request body that cannot be read. It is not logged: anybody can cause it.
 var errMalformed = &Refusal{Status: http.StatusBadRequest, Reason: "malformed", Text: "error.malformed"}
+
+// errSlowBody reports a body that did not arrive in time.
+var errSlowBody = &StatusError{
+	Status: http.StatusRequestTimeout,
+	Err: problem.Refuse(problem.ClassFailure, "request-timeout", "send it again, or in smaller parts; nothing was done",
+		"the request's body took too long to arrive"),
+}
 
 // readBody prepares the body for the handler. The caller must call done, even after an error.
 //
@@ -67,6 +76,8 @@ func (x *Exchange) receive(limit int64) (err error) {
 	body := x.Body
 	x.Body = http.MaxBytesReader(x.Answer, body, limit)
 	switch {
+	case x.ContentLength > limit && strings.EqualFold(x.Header.Get("Expect"), "100-continue"):
+		return &http.MaxBytesError{Limit: limit} // any read would invite the body
 	case x.ContentLength > limit:
 		err = &http.MaxBytesError{Limit: limit}
 	case !x.route.Streamed:
@@ -80,6 +91,8 @@ func (x *Exchange) receive(limit int64) (err error) {
 	case errors.As(err, new(*http.MaxBytesError)), errors.Is(err, inflight.ErrBusy):
 		_, _ = io.CopyN(io.Discard, body, limit+drained) // browsers read the answer only after they have sent everything
 		return err
+	case errors.Is(err, os.ErrDeadlineExceeded) && x.isAPI():
+		return errSlowBody
 	}
 	return errMalformed
 }
@@ -93,7 +106,8 @@ func (x *Exchange) parseBody(limit int64) (err error) {
 	}
 
 	// Without a MaxBytesReader, ParseForm would apply its own limit of 10 MB.
-	x.Body = http.MaxBytesReader(x.Answer, io.NopCloser(bytes.NewReader(x.body)), limit)
+	x.bodyReader.Reset(x.body)
+	x.Body = http.MaxBytesReader(x.Answer, io.NopCloser(&x.bodyReader), limit)
 	if x.Method == http.MethodGet || x.Method == http.MethodHead || x.isAPI() { // "curl -d" labels JSON as a form
 		return nil
 	}
@@ -107,8 +121,17 @@ func (x *Exchange) parseBody(limit int64) (err error) {
 	return nil
 }
 
-// EndTurn lets other large requests be processed. A handler calls it before a long wait.
-func (x *Exchange) EndTurn() { x.received.EndTurn() }
+// ReleaseBody frees the request's body, and its share of the node's budget. A handler calls it before a
+// long wait. A request that may have to be repeated keeps its body, but lets others be processed.
+func (x *Exchange) ReleaseBody() {
+	if a, ok := x.Context().Value(attemptKey{}).(*attempt); ok && a.repeatable() {
+		x.received.EndTurn()
+		return
+	}
+	x.body = nil
+	x.bodyReader.Reset(nil)
+	x.received.Release()
+}
 
 // ReceiveFile reads the form of a [Route] that is Streamed. If the field has a file, it passes the
 // content to save as it arrives. The other fields are in PostForm afterwards. The caller must remove

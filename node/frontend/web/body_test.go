@@ -4,7 +4,10 @@ import (
 	"bytes"
 	"io"
 	"net/http"
+	"net/http/httptest"
+	"os"
 	"testing"
+	"testing/iotest"
 
 	"pyvnode/node/base/inflight"
 )
@@ -79,5 +82,27 @@ func TestUnfinishedUploadsDoNotDelayAnother(t *testing.T) {
 
 	if r := post(t, s.URL()+"/api/v1/upload", bytes.NewReader(make([]byte, 1<<20))); r.StatusCode != http.StatusOK {
 		t.Error(r.Status)
+	}
+}
+
+func TestBodyThatCannotArriveIsRefused(t *testing.T) {
+	t.Parallel()
+	s := served(t, Options{}, Route{Pattern: "POST /api/v1/small", Open: true, Handle: acceptAll})
+	send := func(body io.Reader, length int64) int {
+		r := httptest.NewRequest(http.MethodPost, s.URL()+"/api/v1/small", body)
+		r.RemoteAddr = "127.0.0.1:1"
+		r.ContentLength = length
+		r.Header.Set("Expect", "100-continue")
+		w := httptest.NewRecorder()
+		s.ServeHTTP(w, r)
+		return w.Code
+	}
+
+	if status := send(iotest.ErrReader(os.ErrDeadlineExceeded), 10); status != http.StatusRequestTimeout {
+		t.Errorf("a slow body: got status %d", status)
+	}
+	large := bytes.NewReader(make([]byte, 2*maxBody))
+	if status := send(large, large.Size()); status != http.StatusRequestEntityTooLarge || large.Len() < 2*maxBody {
+		t.Errorf("a large body: got status %d, with %d bytes unread", status, large.Len())
 	}
 }

@@ -18,6 +18,7 @@ type connections struct {
 	mu       sync.Mutex
 	ordinary pool
 	polling  pool
+	waits    int // requests that hold a place; see [ReserveWait]
 	next     uint64
 }
 
@@ -105,6 +106,7 @@ func (l *connections) add(accepted net.Conn) *connection {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	limit := maxConnections + len(l.polling.costs) // a waiting phone needs another connection to vote
+	limit += l.waits
 	if l.extra != nil {
 		limit += l.extra()
 	}
@@ -160,6 +162,30 @@ func KeepConnection(ctx context.Context) (done func()) {
 	return func() { add(-1) }
 }
 
+// ReserveWait gives a write one of the maxWaits places for waiting, until done is called. Its connection
+// then takes no room from others. If ok is false, all places are taken, and the request must not wait.
+func ReserveWait(ctx context.Context) (done func(), ok bool) {
+	c, limited := ctx.Value(connectionKey{}).(*connection)
+	if !limited {
+		return func() {}, true
+	}
+	if !c.all.addWaits(1) {
+		return func() {}, false
+	}
+	return func() { c.all.addWaits(-1) }, true
+}
+
+// addWaits changes the number of places taken, and reports false if that would exceed the budget.
+func (l *connections) addWaits(n int) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.waits+n > maxWaits {
+		return false
+	}
+	l.waits += n
+	return true
+}
+
 // HoldPoll counts a request as a long poll until done is called. Its connection stays in the budget
 // for polls afterwards, since the next one follows soon.
 func HoldPoll(ctx context.Context) (done func()) {
@@ -181,7 +207,7 @@ func (c *connection) addPolls(n int) {
 	c.polls += n
 	l.ordinary.charge(c, 0)
 	l.polling.charge(c, max(c.polls, 1)) // HTTP/2 carries many at once
-	if l.polling.total > maxPolls && !l.polling.evict() {
+	if l.polling.total > maxPolls+l.waits && !l.polling.evict() {
 		l.polling.charge(c, 0)
 		_ = c.Conn.Close()
 	}

@@ -61,3 +61,30 @@ func TestPollsHaveTheirOwnBudget(t *testing.T) {
 		}
 	}
 }
+
+func TestWaitingWritesHaveTheirOwnBudget(t *testing.T) {
+	t.Parallel()
+	l := LimitConnections(nil, nil).(*connections)
+	reserve := func() (done func(), ok bool) {
+		c := l.add(&visit{from: 1})
+		if c == nil {
+			t.Fatal("a connection was turned away")
+		}
+		ctx := withConnection(t.Context(), c)
+		KeepConnection(ctx)
+		return ReserveWait(ctx)
+	}
+	officer := &visit{from: 1}
+	l.add(officer)
+
+	endFirst, _ := reserve()
+	for i := 1; i < maxWaits+100; i++ {
+		if _, ok := reserve(); ok != (i < maxWaits) {
+			t.Fatalf("write %d may wait: %v", i, ok)
+		}
+	}
+	endFirst()
+	if _, ok := reserve(); !ok || officer.closed {
+		t.Errorf("a free place is reused: %v; the officer was disconnected: %v", ok, officer.closed)
+	}
+}

@@ -86,7 +86,7 @@ func (x *Exchange) handle() error {
 
 // hold passes a request to the next server. It reports false if there is none in time.
 func (s *Server) hold(w http.ResponseWriter, r *http.Request, x *Exchange) bool {
-	x.EndTurn()
+	x.received.EndTurn()
 	defer KeepConnection(r.Context())()
 	s.holding.held.Add(1)
 	s.holding.active.Add(-1)

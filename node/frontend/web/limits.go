@@ -10,6 +10,7 @@ const (
 
 	maxConnections = 512  // at once
 	maxPolls       = 8192 // long polls, which do not count as connections
+	maxWaits       = 1024 // writes that wait for confirmation, which do not count either
 	maxQueries     = 128  // concurrent streams per HTTP/2 connection
 
 	headerTimeout = 10 * time.Second

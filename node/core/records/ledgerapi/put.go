@@ -90,6 +90,10 @@ func (s *Service) Put(ctx context.Context, req BatchRequest) (*BatchResponse, er
 		s.hurryAll(outcomes)
 	}
 
+	if s.NoWait {
+		cancel()
+	}
+
 	w := waiter{Service: s, want: want, provable: map[logID]uint64{}}
 	response := &BatchResponse{Complete: true, Results: make([]client.Result, len(outcomes))}
 	for i, out := range slices.Backward(outcomes) { // the newest entry's checkpoint covers the others

@@ -42,6 +42,8 @@ type Service struct {
 	HurryCosigners func(store.Ref)
 	// Waiting, if not nil, is called when a request has done its work, and only waits from then on.
 	Waiting func()
+	// NoWait makes a put answer as soon as it is stored, as if its timeout had expired.
+	NoWait bool
 }
 
 func (s *Service) startWaiting() {

@@ -26,7 +26,12 @@ func (h *Handlers) ledgerRoutes() []web.Route {
 
 func (h *Handlers) apiPutBatch(x *web.Exchange) error {
 	x.AllowMoreTime()
-	response, err := runWaiting(h, x, operations.PutBatch)
+	release, mayWait := web.ReserveWait(x.Context())
+	defer release()
+	service := h.Node.Ledger(h.Writer(x))
+	service.NoWait = !mayWait
+
+	response, err := runWaiting(h, x, service, operations.PutBatch)
 	if err != nil && explain.Error(err).Reason == "not-ready" {
 		return &web.StatusError{Status: http.StatusServiceUnavailable, Err: err}
 	}
@@ -38,7 +43,7 @@ func (h *Handlers) apiPutBatch(x *web.Exchange) error {
 
 func (h *Handlers) apiFollow(x *web.Exchange) error {
 	defer web.HoldPoll(x.Context())()
-	page, err := runWaiting(h, x, operations.Follow)
+	page, err := runWaiting(h, x, h.Node.Ledger(h.Writer(x)), operations.Follow)
 	if err != nil {
 		return err
 	}
@@ -47,7 +52,7 @@ func (h *Handlers) apiFollow(x *web.Exchange) error {
 
 // runWaiting runs an operation that may wait. It ends the wait when the node stops, so that the caller
 // gets an answer and does not delay a restart.
-func runWaiting[In, Out any](h *Handlers, x *web.Exchange, op operations.Operation[*ledgerapi.Service, In, Out]) (out Out, err error) {
+func runWaiting[In, Out any](h *Handlers, x *web.Exchange, service *ledgerapi.Service, op operations.Operation[*ledgerapi.Service, In, Out]) (out Out, err error) {
 	var in In
 	if err := op.Decode(h.Caller(x), x.Body, &in); errors.As(err, new(*problem.RefusedError)) {
 		return out, err
@@ -59,8 +64,7 @@ func runWaiting[In, Out any](h *Handlers, x *web.Exchange, op operations.Operati
 	defer cancel()
 	defer context.AfterFunc(h.Stopping(), cancel)()
 
-	service := h.Node.Ledger(h.Writer(x))
-	service.Waiting = x.EndTurn
+	service.Waiting = x.ReleaseBody
 	out, err = op.Run(ctx, h.Caller(x), service, in)
 	if errors.Is(err, context.Canceled) { // or the caller has gone, and reads no answer
 		err = problem.ErrStopping
