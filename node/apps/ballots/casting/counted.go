@@ -15,17 +15,11 @@ import (
 )
 
 // Counted returns a [Counts] backed by a node's live tally.
-func Counted(e *livetally.Elections, s *store.Store, gaps Gaps) Counts {
-	return &counted{elections: e, store: s, gaps: gaps}
-}
-
-// Gaps returns a ballot's notices of possibly lost votes, signed or not.
-type Gaps func(ballot record.ContentID) map[ledger.Origin]election.Gap
+func Counted(e *livetally.Elections, s *store.Store) Counts { return &counted{elections: e, store: s} }
 
 type counted struct {
 	elections *livetally.Elections
 	store     *store.Store
-	gaps      Gaps
 	shared    ballotCache[*ledger.Entry]
 }
 
@@ -49,7 +43,7 @@ func (c *counted) Held(ctx context.Context, ballot record.ContentID, card *elect
 	if err != nil {
 		return nil, err
 	}
-	h := &Held{Spent: state.Spent, Restored: len(c.gaps(ballot)) > 0}
+	h := &Held{Spent: state.Spent, Restored: len(c.elections.Gaps(ballot)) > 0}
 	if h.Ended, err = c.ended(ctx, def, key, &state); err != nil {
 		return nil, err
 	}

@@ -22,7 +22,7 @@ func following(t testing.TB, o worldOptions) (*world, *livetally.Elections) {
 	}
 	w := newWorld(t, o)
 	e := livetally.New(w.store, livecount.New(w.store, ledgertest.Origin("node")), ledgertest.Origin("node"))
-	w.server.opts.Counts = updating{e, Counted(e, w.store, e.Gaps)}
+	w.server.opts.Counts = updating{e, Counted(e, w.store)}
 	return w, e
 }
 

@@ -28,7 +28,7 @@ func (a *App) ServeCards(o CardOptions) *casting.Server {
 	server := casting.Options{
 		Host:     a.host.Streams,
 		Genesis:  a.host.Genesis(),
-		Counts:   casting.Counted(a.tally, held, a.Office(nil).Gaps),
+		Counts:   noticeCounts{casting.Counted(a.tally, held), a.Office(nil)},
 		Vouching: records.Counting(a.host.Live),
 		Entry:    held.Exact,
 		Writer:   a.host.Writer,

@@ -5,7 +5,9 @@ import (
 	"time"
 
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/casting"
 	"pyvnode/node/core/health"
 )
 
@@ -57,4 +59,19 @@ func (a *App) announceGaps(ctx context.Context) {
 		}
 		checked = events
 	})
+}
+
+// noticeCounts also tells voters of a notice that is not in the ledger yet.
+type noticeCounts struct {
+	casting.Counts
+	office *ballots.Office
+}
+
+// Held implements [casting.Counts].
+func (c noticeCounts) Held(ctx context.Context, ballot record.ContentID, card *election.CardKey) (*casting.Held, error) {
+	h, err := c.Counts.Held(ctx, ballot, card)
+	if h != nil && !h.Restored {
+		h.Restored = len(c.office.Gaps(ballot)) > 0
+	}
+	return h, err
 }
