@@ -242,6 +242,7 @@ func (r *Running) openCore(ctx context.Context) (err error) {
 		Patience:          r.o.Patience,
 		Ports:             r.ports,
 		Metrics:           r.metrics,
+		Commands:          r.o.Commands,
 		Join:              r.o.join,
 		Hooks: core.Hooks{
 			Progress:  r.o.Progress,

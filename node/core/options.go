@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"pyvnode/ledger/count/livecount"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/listen"
@@ -39,6 +40,8 @@ type Options struct {
 
 	// Join connects the node to its network; nil means [p2p.New].
 	Join func(context.Context, p2p.Options) (Network, error)
+
+	Commands problem.Commands // command lines for the hints that original servers get; may be nil
 }
 
 // Hooks tell the program of events in the core. Each may be nil.

@@ -18,14 +18,15 @@ func (n *Node) ServeOriginals(ctx context.Context, server legacy.Options, accoun
 	return n.o.Ports.TCP(settings.LegacyListen, server.Address, func(address string) (_ net.Addr, err error) {
 		server.Address = address
 		n.originals, err = original.Start(ctx, original.Options{
-			Data:    n.o.Data,
-			Server:  server,
-			Login:   login,
-			Reader:  n.host.Reader,
-			Writer:  n.host.Writer,
-			Users:   accounts,
-			Journal: n.journal,
-			Log:     settings.PartLogger(n.o.Logger, settings.PartLegacy),
+			Data:     n.o.Data,
+			Server:   server,
+			Commands: n.o.Commands,
+			Login:    login,
+			Reader:   n.host.Reader,
+			Writer:   n.host.Writer,
+			Users:    accounts,
+			Journal:  n.journal,
+			Log:      settings.PartLogger(n.o.Logger, settings.PartLegacy),
 		})
 		if err != nil {
 			return nil, err

@@ -97,7 +97,7 @@ func personalVoteWarner(a *cli.App, kind string) func(packed []byte) {
 		a.PrintWarning(health.Warning{
 			Reason:  "personal-votes",
 			Message: "some votes contain names or birth dates. If the target is a node, it publishes them for ever unless it was told not to",
-			Hint:    "to keep them out, run this on the target: pyvnode legacy personal-votes no",
+			Hint:    "to refuse them, run there: pyvnode legacy personal-votes no",
 		})
 	}
 }

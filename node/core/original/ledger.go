@@ -32,11 +32,21 @@ type Ledger struct {
 	log   *slog.Logger
 	notes *journal.Journal
 	not   *refusals // nil if refusals are not tracked
+
+	commands problem.Commands // may be nil
 }
 
 // NewLedger returns the ledger from which original clients are served.
 func NewLedger(o Options) Ledger {
-	return Ledger{ledgerRecords{records.Distinct{Reader: o.Reader}}, o.Data, o.Writer, o.Users, o.Log, o.Journal, nil}
+	return Ledger{
+		ledgerRecords: ledgerRecords{records.Distinct{Reader: o.Reader}},
+		data:          o.Data,
+		w:             o.Writer,
+		users:         o.Users,
+		log:           o.Log,
+		notes:         o.Journal,
+		commands:      o.Commands,
+	}
 }
 
 // author identifies the submitter of a record. For a client, that is the user with their current
@@ -100,7 +110,7 @@ func (l Ledger) explain(ctx context.Context, out *records.Outcome, by authority.
 		case found.Held:
 			return legacy.ErrDuplicate
 		case isPersonalRefusal(err):
-			return &legacy.RefusedError{Reason: personalRefusal}
+			return personalRefusal(l.commands)
 		case denied != nil:
 			l.log.Warn("record refused: the author lacks a required role", "kind", out.Kind, "action", denied.Action, "header", out.Header, "by", by.Who,
 				"has", by.Roles, "needs", denied.Roles, "node_only", denied.NodeOnly)

@@ -83,10 +83,15 @@ func PersonalWarnings(ctx context.Context, data, dir string, accounts *users.Acc
 	}}
 }
 
-// personalRefusal is the reply to a server whose vote the policy refuses. It names the command, because the
-// original protocol has no other place for a hint.
-const personalRefusal = "the vote contains a name or birth date, which this node does not publish. " +
-	"Its operator can allow that with: pyvnode legacy personal-votes yes"
+// personalRefusal returns the reply to a server whose vote the policy refuses. It includes the hint,
+// for which the original protocol has no other place.
+func personalRefusal(commands problem.Commands) error {
+	p := problem.Problem{
+		Hint: "the vote has a name or birth date; the operator can allow that",
+		ToDo: problem.Do(problem.DecidePersonalVotes, string(PersonalAllowed)),
+	}
+	return &legacy.RefusedError{Reason: p.With(commands).Hint}
+}
 
 // isPersonalRefusal reports whether a vote was refused under [intake.NoPersonalVotes].
 func isPersonalRefusal(err error) bool {

@@ -16,6 +16,7 @@ import (
 	"pyvnode/legacy/replicate"
 	"pyvnode/node/base/access/journal"
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
@@ -54,6 +55,8 @@ type Options struct {
 	Users   *users.Accounts
 	Journal *journal.Journal
 	Log     *slog.Logger
+
+	Commands problem.Commands // command lines for hints; may be nil
 }
 
 // Login holds a node's credentials for original servers. Without a password file, the node does not
