@@ -46,7 +46,7 @@ yes, import or sync again to get the votes that were refused.`,
 				if answer != original.PersonalAllowed && answer != original.PersonalRefused {
 					return terminal.UsageError(fmt.Sprintf("the answer is %q; yes and no are allowed", answer), "")
 				}
-				if err := operations.DecidePersonalVotes.Do(cmd.Context(), a.Caller(), a.Config.Data(), answer); err != nil {
+				if err := setPolicy(cmd.Context(), a, answer); err != nil {
 					return err
 				}
 			}
@@ -60,9 +60,16 @@ yes, import or sync again to get the votes that were refused.`,
 	}
 }
 
+func setPolicy(ctx context.Context, a *cli.App, policy original.PersonalPolicy) error {
+	return operations.DecidePersonal.Do(ctx, a.Caller(), "", func(n *operations.Note) error {
+		n.Detail = "publish: " + string(policy)
+		return original.SetPersonalPolicy(a.Config.Data(), policy)
+	})
+}
+
 // adoptPolicy makes an import's treatment of personal votes the node's policy, and says how to change it.
 func adoptPolicy(ctx context.Context, a *cli.App, policy original.PersonalPolicy) error {
-	if err := operations.DecidePersonalVotes.Do(ctx, a.Caller(), a.Config.Data(), policy); err != nil {
+	if err := setPolicy(ctx, a, policy); err != nil {
 		return err
 	}
 

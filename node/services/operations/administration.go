@@ -17,7 +17,6 @@ import (
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
-	"pyvnode/node/core/original"
 	"pyvnode/node/core/records"
 	"pyvnode/node/services/logo"
 )
@@ -85,10 +84,6 @@ var (
 	AddPeers = action(changes("peers added", users.Admin), func(_ context.Context, c *call, data string, addrs []string) error {
 		c.Detail = strings.Join(addrs, " ")
 		return settings.AddPeers(data, addrs...)
-	})
-	DecidePersonalVotes = action(changes("personal votes decided", users.Admin), func(_ context.Context, c *call, data string, p original.PersonalPolicy) error {
-		c.Detail = "publish: " + string(p)
-		return original.SetPersonalPolicy(data, p)
 	})
 	DismissKeyAlarm = define(changes("key alarm dismissed", users.Admin), func(_ context.Context, _ *call, data string, _ None) (bool, error) {
 		return health.DismissForeign(data)
