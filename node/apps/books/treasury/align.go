@@ -443,6 +443,8 @@ func repeatedRows(file, other *feedImport) map[int]bool {
 	var day book.Date
 	var shared int64 // the sum of the rows that both have
 	switch {
+	case file.Closing != nil && file.Closing.Later, other.Closing != nil && other.Closing.Later:
+		return nil
 	case file.follows(other, file.first) && file.Opening != nil && other.Closing != nil:
 		day = file.first
 		shared = other.Closing.Units - *file.Opening

@@ -22,7 +22,7 @@ import (
 //	go test ./node/apps/books/treasury -run BalanceModel -feed.books 2000
 func TestBalanceModel_Long(t *testing.T) {
 	t.Parallel()
-	seeds := []int{537, 1598} // in these, amounts agree by chance
+	seeds := []int{537, 1598, 1698} // in these, amounts agree by chance
 	for n := range *modelBooks {
 		seeds = append(seeds, *modelSeed+n)
 	}
