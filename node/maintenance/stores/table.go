@@ -223,7 +223,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: treasury.BacklogDir, Scope: ScopeNode, Backup: BackupSecret, Dir: true, Optional: true,
-		Contents: "the number of bank statement lines in each book's inbox, and the bank balances that differ",
+		Contents: "the dates, amounts and balances of imported bank statements, and the result of their last check",
 	},
 	{
 		Path: bank.ProfilesDir, Scope: ScopeNode, Backup: BackupSecret, Dir: true, Optional: true,
