@@ -260,7 +260,7 @@ func (r *Running) openApps(context.Context) error {
 	r.host = r.core.Host()
 	r.elections = electionapp.New(r.host, r.o.ViewAfter)
 	r.address = r.newAddress()
-	r.elections.SetOutages(r.address.LostTime)
+	r.elections.SetOutages(r.address)
 	r.books = bookapp.New(r.host, motions.Finder{Ballots: r.elections.Office(nil)})
 	r.core.SetBookRoles(r.books)
 

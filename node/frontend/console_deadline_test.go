@@ -116,7 +116,7 @@ func TestHeldClosingSurvivesARestartAndARestore_Long(t *testing.T) {
 		if s := l.statusOf(ballot); !s.ClosingHeld || s.Phase != election.PhaseOpen {
 			t.Fatalf("after %s, held is %v and the phase is %q", after, s.ClosingHeld, s.Phase)
 		}
-		l.page(ballot, "Extend the deadline", "Count the votes now")
+		l.page(ballot, "On hold", "Extend the deadline", "Count the votes now")
 	}
 
 	l.restart(func() {

@@ -35,6 +35,10 @@ func DescribePassedDeadline(end time.Time, zone string) string {
 // DeadlinePassed reports whether an open ballot takes no more votes; see [PassedDeadline].
 func DeadlinePassed(b *BallotStatus) bool { return b.Overdue() && b.Definition.Autoclose }
 
+// AwaitsClosing is [DeadlinePassed] for a ballot that was listed in this process. It is a function, and
+// not a field, because [ListedBallot] is part of the stable API.
+func AwaitsClosing(b *ListedBallot) bool { return b.Phase == election.PhaseOpen && b.pastDeadline }
+
 // refuseAfterDeadline refuses a desk's record after an automatic end. Without a running node it
 // allows the record, so that a past paper vote can be entered.
 func (o *Office) refuseAfterDeadline(s *ballotState) error {
@@ -87,11 +91,19 @@ func HoldAfterOutage(define Act) Act {
 	return define
 }
 
+// Outages records the times at which voters could not reach this node.
+type Outages interface {
+	// LostTime returns the length of the outages that no move of the deadline has made up for.
+	LostTime(Period) time.Duration
+	// CheckDeadline records any outage that was in progress at a deadline, however short. The caller
+	// noticed at the given time that the deadline had passed.
+	CheckDeadline(ctx context.Context, deadline, noticed time.Time)
+}
+
 // Holds decides whether the registrar holds back the closing of a ballot.
 type Holds struct {
-	Data string // the data directory
-	// LostTime returns the length of the outages that no move of the deadline has made up for.
-	LostTime func(Period) time.Duration
+	Data    string // the data directory
+	Outages Outages
 }
 
 // file returns the path of a ballot's mark. Other registrars may use any text as a uuid, which
@@ -147,5 +159,5 @@ func (h *Holds) holdsBack(b *BallotStatus) (bool, error) {
 		return false, nil
 	}
 	marked, err := h.isMarked(b.UUID)
-	return marked && h.LostTime(period) > 0, err
+	return marked && h.Outages.LostTime(period) > 0, err
 }

@@ -97,6 +97,8 @@ type ListedBallot struct {
 	Decryption election.Decryption `json:"decryption,omitempty"`
 	// Gaps lists the restores in which votes may have been lost.
 	Gaps []Caveat `json:"gaps,omitempty"`
+
+	pastDeadline bool // see AwaitsClosing
 }
 
 // BallotQuestion identifies a ballot and, optionally, the entry as of which to count it.

@@ -50,6 +50,7 @@ func RunScheduler(ctx context.Context, o SchedulerOptions) {
 	}
 	a := &scheduler{SchedulerOptions: o, Office: o.Elections, whole: map[record.ContentID]bool{}, told: map[record.ContentID]string{}, closing: map[record.ContentID]bool{}}
 	a.shares = shareWatcher{Office: o.Elections, report: a.reportShare}
+	a.checked = map[int64]bool{}
 	defer a.running.Wait()
 	for {
 		changed := a.tallies.Changed()
@@ -76,8 +77,10 @@ func RunScheduler(ctx context.Context, o SchedulerOptions) {
 type scheduler struct {
 	SchedulerOptions
 	*Office
-	whole  map[record.ContentID]bool // amended ballots that need no more work before they open
-	shares shareWatcher
+	whole   map[record.ContentID]bool // amended ballots that need no more work before they open
+	shares  shareWatcher
+	began   time.Time      // of the current turn
+	checked map[int64]bool // the deadlines, in Unix time, that were checked for an outage
 
 	running sync.WaitGroup // closes in progress, which wait for other parties
 	mu      sync.Mutex
@@ -87,7 +90,8 @@ type scheduler struct {
 
 // turn performs the actions that are due and returns the time of the next check.
 func (a *scheduler) turn(ctx context.Context) (next time.Time) {
-	next = time.Now().Add(a.Interval)
+	a.began = time.Now()
+	next = a.began.Add(a.Interval)
 	if a.reader.Store().Count(election.KindBallot) == 0 {
 		return next
 	}
@@ -156,11 +160,25 @@ func (a *scheduler) due(ctx context.Context, b *livetally.Ballot) (act election.
 		return "", end, nil
 	}
 
+	if err := a.checkDeadline(ctx, def, end); err != nil {
+		return "", at, err
+	}
 	status, err := a.Status(ctx, BallotQuestion{Ballot: b.ID.String()}, nil)
 	if err != nil || status.ClosingHeld || !DeadlinePassed(status) { // an officer may just have extended it
 		return "", at, err
 	}
 	return election.ActionClosing, at, nil
+}
+
+// checkDeadline looks once for an outage at the passed deadline of a ballot that can be held.
+func (a *scheduler) checkDeadline(ctx context.Context, def *election.Definition, end time.Time) error {
+	marked, err := a.opts.Holds.isMarked(def.UUID)
+	if err != nil || !marked || a.checked[end.Unix()] {
+		return err
+	}
+	a.checked[end.Unix()] = true
+	a.opts.Holds.Outages.CheckDeadline(ctx, end, a.began)
+	return ctx.Err() // an interrupted test proves nothing
 }
 
 // dueAmended returns the action that is due in a ballot that replaced an earlier one.

@@ -78,6 +78,7 @@ func (o *Office) List(ctx context.Context, q ListBallots, p problem.Progress) ([
 			}
 			l.Registered, l.Voted, l.Hidden = roll.Registered.Number, roll.Voted.Number, !r.Known()
 			l.Decryption = r.Sealed.Decryption()
+			l.pastDeadline = !PassedDeadline(s.plan()).IsZero()
 			l.Gaps = o.gapCaveats(b.ID)
 		}
 		list = append(list, l)

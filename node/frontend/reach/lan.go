@@ -21,6 +21,15 @@ type localAddress struct {
 	flags net.Flags
 }
 
+func (a localAddress) isUp() bool {
+	const up = net.FlagUp | net.FlagRunning
+	return a.flags&up == up
+}
+
+func (a localAddress) isVirtual() bool {
+	return slices.ContainsFunc(virtualInterfaces, func(prefix string) bool { return strings.HasPrefix(a.name, prefix) })
+}
+
 func localAddresses() (all []localAddress) {
 	interfaces, _ := net.Interfaces() // on failure there are none to choose from
 	for _, i := range interfaces {
@@ -48,10 +57,9 @@ func findLAN() (netip.Addr, bool) {
 
 // bestLAN prefers the address of the default route, and then private addresses.
 func bestLAN(all []localAddress, routed netip.Addr) (netip.Addr, bool) {
-	const up = net.FlagUp | net.FlagRunning
 	all = slices.DeleteFunc(slices.Clone(all), func(a localAddress) bool {
-		virtual := slices.ContainsFunc(virtualInterfaces, func(prefix string) bool { return strings.HasPrefix(a.name, prefix) })
-		return !a.ip.Is4() || !a.ip.IsGlobalUnicast() || a.flags&(up|net.FlagPointToPoint) != up || virtual && a.ip != routed
+		shared := a.isUp() && a.flags&net.FlagPointToPoint == 0
+		return !a.ip.Is4() || !a.ip.IsGlobalUnicast() || !shared || a.isVirtual() && a.ip != routed
 	})
 	if len(all) == 0 {
 		return netip.Addr{}, false

@@ -1,6 +1,7 @@
 package reach
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -9,8 +10,11 @@ import (
 )
 
 const (
-	// minOutage is the shortest outage that is reported. It exceeds the time between two checks.
+	// minOutage is the shortest outage that is reported, except at a deadline. It exceeds the time
+	// between two checks.
 	minOutage = 3 * time.Minute
+	// maxLateness is how long a running node takes at most to notice a deadline.
+	maxLateness = 5 * time.Second
 	// maxOutages is how many outages are kept.
 	maxOutages = 200
 )
@@ -21,6 +25,8 @@ type Outage struct {
 	Until time.Time `json:"until"`
 	// Asleep means that the machine was asleep or the node stopped. Otherwise the address failed its test.
 	Asleep bool `json:"asleep,omitempty"`
+	// AtDeadline means that a deadline passed during the outage.
+	AtDeadline bool `json:"at_deadline,omitempty"`
 }
 
 // uptime is the stored record of outages. It uses the wall clock, because the monotonic one stops
@@ -35,7 +41,11 @@ type uptime struct {
 func (u *uptime) add(o Outage) {
 	if n := len(u.Outages); n > 0 {
 		if last := &u.Outages[n-1]; last.Asleep == o.Asleep && !o.From.After(last.Until) {
+			if o.From.Before(last.From) {
+				last.From = o.From
+			}
 			last.Until = o.Until
+			last.AtDeadline = last.AtDeadline || o.AtDeadline
 			return
 		}
 	}
@@ -70,11 +80,49 @@ func (s *Service) noteUptime(a *health.Address, voting bool, now time.Time) {
 	}
 }
 
-// sleptLocked reports whether the node has missed its checks, and voters depend on it. A partner's
-// address works without it.
-func (s *Service) sleptLocked(now time.Time) bool {
+// CheckDeadline implements [ballots.Outages]. The regular tests are minutes apart, so it tests the
+// address again.
+func (s *Service) CheckDeadline(ctx context.Context, deadline, noticed time.Time) {
+	justBefore := deadline.Add(-time.Second)
+	if len(s.Outages(justBefore, deadline)) > 0 {
+		return
+	}
+
+	s.mu.Lock()
+	asleep := s.started.IsZero() || s.started.After(deadline) || noticed.Sub(deadline) > maxLateness
+	needed := s.neededLocked()
+	from := s.checked
+	s.mu.Unlock()
+
+	if asleep && !needed || !asleep && s.worksNow(ctx) {
+		return
+	}
+	if from.IsZero() || from.After(justBefore) {
+		from = justBefore
+	}
+
+	s.mu.Lock()
+	s.state.Uptime.add(Outage{From: from, Until: time.Now().Round(0), Asleep: asleep, AtDeadline: true})
+	s.mu.Unlock()
+	s.wakeUp() // to save it
+}
+
+// worksNow tests the address, and reports whether it has no problem.
+func (s *Service) worksNow(ctx context.Context) bool {
+	s.refresh(ctx)
+	s.test(ctx, false)
+	return s.Status().Problem == nil
+}
+
+// neededLocked reports whether voters depend on this node. A partner's address works without it.
+func (s *Service) neededLocked() bool {
 	atPartner := s.address.Via != "" && !s.state.Offers[s.viaLocked().String()].Forwards
-	return !atPartner && !s.checked.IsZero() && now.Sub(s.checked) >= minOutage
+	return !atPartner && !s.checked.IsZero()
+}
+
+// sleptLocked reports whether the node has missed its checks, and voters depend on it.
+func (s *Service) sleptLocked(now time.Time) bool {
+	return s.neededLocked() && now.Sub(s.checked) >= minOutage
 }
 
 // LostTime returns the length of the outages in a period of voting, since the deadline was last moved.
@@ -101,7 +149,7 @@ func (s *Service) Outages(from, until time.Time) (within []Outage) {
 	}
 
 	for _, o := range all.Outages {
-		if o.Until.Sub(o.From) < minOutage || !o.Until.After(from) || !o.From.Before(until) {
+		if o.Until.Sub(o.From) < minOutage && !o.AtDeadline || !o.Until.After(from) || !o.From.Before(until) {
 			continue
 		}
 		if o.From.Before(from) {

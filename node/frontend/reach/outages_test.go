@@ -3,6 +3,7 @@ package reach
 import (
 	"context"
 	"errors"
+	"net/netip"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -96,4 +97,52 @@ func TestReportsAMissingSleepLock(t *testing.T) {
 	closed.Store(true)
 	s.wakeUp()
 	eventually(t, "its end", func() bool { return !s.MaySleep() })
+}
+
+func TestShortOutageAtTheDeadline(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		offline bool
+		ago     time.Duration // of the deadline
+		late    time.Duration // until it was noticed
+		lost    bool
+	}{
+		"working": {},
+		"offline": {offline: true, lost: true},
+		"asleep":  {late: 20 * time.Second, lost: true},
+		"stopped": {ago: 10 * time.Minute, lost: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var offline atomic.Bool
+			findLAN := func() (netip.Addr, bool) {
+				if offline.Load() {
+					return netip.Addr{}, false
+				}
+				return netip.MustParseAddr("127.0.0.1"), true
+			}
+			s := start(t, Options{Config: Config{Listen: freeAddress(t).String(), FindLAN: findLAN}})
+			choose(t, s, "lan")
+			s.wakeUp()
+			eventually(t, "the first check", func() bool {
+				s.mu.Lock()
+				defer s.mu.Unlock()
+				return s.neededLocked()
+			})
+
+			offline.Store(c.offline)
+			deadline := time.Now().Add(-c.ago)
+			s.CheckDeadline(t.Context(), deadline, deadline.Add(c.late))
+
+			period := ballots.Period{Opened: deadline.Add(-time.Hour), Until: deadline, Over: true}
+			if lost := s.LostTime(period); (lost > 0) != c.lost {
+				t.Errorf("lost %v", lost)
+			}
+			period.Moved = time.Now()
+			period.Until = period.Moved.Add(time.Hour)
+			if lost := s.LostTime(period); lost > 0 {
+				t.Errorf("lost %v after an extension", lost)
+			}
+		})
+	}
 }

@@ -1,9 +1,13 @@
 package reach
 
 import (
+	"errors"
+	"io/fs"
 	"net"
 	"net/netip"
 	"slices"
+	"strings"
+	"syscall"
 
 	"github.com/libp2p/go-netroute"
 )
@@ -20,20 +24,31 @@ func hasRouteOut() bool {
 	}
 	for _, destination := range beyondRouter {
 		link, _, source, err := routes.Route(destination)
+		if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EAFNOSUPPORT) && destination.To4() != nil {
+			return true // a sandbox denies the routing socket
+		}
 		if err != nil || link != nil && link.Flags&net.FlagRunning == 0 {
 			continue
 		}
 		from, _ := netip.AddrFromSlice(source)
-		if from = from.Unmap(); inTailnet(from) {
-			// The route to a Tailscale exit node outlives the network that carries it.
-			_, connected := bestLAN(localAddresses(), netip.Addr{})
-			return connected
-		}
-		if from.IsGlobalUnicast() {
+		if leadsOut(from.Unmap(), localAddresses()) {
 			return true
 		}
 	}
 	return false
+}
+
+// leadsOut reports whether a default route with the given source address can reach the internet.
+// The route to a Tailscale exit node outlives the network that carries it, so a source in Tailscale's
+// range needs a physical link. Mobile carriers use the same range (RFC 6598), on such a link.
+func leadsOut(source netip.Addr, all []localAddress) bool {
+	if !inTailnet(source) {
+		return source.IsGlobalUnicast()
+	}
+	return slices.ContainsFunc(all, func(a localAddress) bool {
+		tunnel := strings.HasPrefix(a.name, "tun") || strings.HasPrefix(a.name, "utun")
+		return a.isUp() && a.ip.IsGlobalUnicast() && !a.isVirtual() && !tunnel
+	})
 }
 
 // needsRouteOut reports whether visitors come from the internet, given the IP address to which this

@@ -1,6 +1,7 @@
 package reach
 
 import (
+	"net"
 	"net/netip"
 	"testing"
 	"time"
@@ -56,6 +57,29 @@ func TestOnlyOutsideEvidenceShowsThatItWorks(t *testing.T) {
 	} {
 		if got := WorksFromOutside(&c.address); got != c.want {
 			t.Errorf("%s: works is %v", name, got)
+		}
+	}
+}
+
+func TestWhichRoutesLeadOut(t *testing.T) {
+	t.Parallel()
+	link := func(name, ip string) localAddress {
+		return localAddress{netip.MustParseAddr(ip), name, net.FlagUp | net.FlagRunning | net.FlagPointToPoint}
+	}
+	exitNode := link("tailscale0", "100.101.102.103")
+	modem := link("wwan0", "100.72.3.9")
+
+	for name, c := range map[string]struct {
+		links []localAddress // the first has the default route
+		want  bool
+	}{
+		"modem":                  {[]localAddress{modem, exitNode}, true},
+		"exit node over a modem": {[]localAddress{exitNode, modem}, true},
+		"exit node alone":        {[]localAddress{exitNode, link("docker0", "172.17.0.1")}, false},
+		"exit node on macOS":     {[]localAddress{link("utun4", "100.101.102.103")}, false},
+	} {
+		if got := leadsOut(c.links[0].ip, c.links); got != c.want {
+			t.Errorf("%s: leadsOut = %v", name, got)
 		}
 	}
 }

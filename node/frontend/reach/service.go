@@ -100,6 +100,7 @@ type Service struct {
 	arrived       time.Time
 	fromInternet  time.Time // the last arrival from a public IP address
 	reachesItself bool      // a test from this machine has succeeded, so its failures are real
+	started       time.Time // zero until Start has begun to listen
 	checked       time.Time // when watch last ran, by the wall clock
 	sleepErr      error     // why Options.StayAwake failed in this period of voting
 }
@@ -150,6 +151,9 @@ func (s *Service) Start() error {
 	s.changing.Lock()
 	s.listen()
 	s.changing.Unlock()
+	s.mu.Lock()
+	s.started = time.Now()
+	s.mu.Unlock()
 	member := func(id peer.ID) bool { return slices.Contains(s.known(), id) }
 	(&responder{host: s.o.Host, config: &s.o.Config, member: member, offer: s.ownOffer}).start(ctx)
 	context.AfterFunc(ctx, func() { _ = peers.Close() })

@@ -64,8 +64,8 @@ func New(h *core.Host, viewAfter time.Duration) *App {
 
 // SetOutages tells the application how much time voters lost; see [ballots.Holds]. The caller must do so
 // before it attaches the application, whose first act may be to close a ballot.
-func (a *App) SetOutages(lostTime func(ballots.Period) time.Duration) {
-	a.holds = &ballots.Holds{Data: a.host.Data, LostTime: lostTime}
+func (a *App) SetOutages(outages ballots.Outages) {
+	a.holds = &ballots.Holds{Data: a.host.Data, Outages: outages}
 }
 
 // Office returns the running node's ballots. If w is nil, they are read-only.

@@ -35,7 +35,7 @@ func (v voteProgress) brokenAddress() *Task {
 // delivery shows the progress of the emails, and offers to print the cards that they did not cover.
 func (v voteProgress) delivery() *Task {
 	t := v.cardsWithEmail()
-	if t == nil || v.Closing != nil {
+	if t == nil || v.Closing != nil || v.ClosingHeld {
 		return nil
 	}
 	t.Title = v.x.Text("tasks.delivery")

@@ -309,8 +309,10 @@ func (v voteProgress) close() *Task {
 	}
 	t := v.task("tasks.close", stateOf(v.closed(), v.opened()), v.action("step.closing", "/do/closing"))
 	t.Urgent = passed(v.Definition.Closes)
-	if v.ClosingHeld {
+	if v.ClosingHeld { // the note on the outage has the buttons
 		t.Detail = v.x.Text("tasks.close-held")
+		t.Urgent = false
+		t.Actions = nil
 	}
 	if v.Closing == nil || v.closed() {
 		return t
