@@ -46,8 +46,8 @@ func (k *Keeper) expire(v *Vault) {
 	defer k.mu.Unlock()
 	switch rest := k.idle() - time.Since(k.used); {
 	case k.vault != v:
-	case k.uses > 0:
-		k.timer.Reset(k.idle())
+	case k.uses > 0: // a use in the background earns no more time
+		k.timer.Reset(min(k.idle(), time.Second))
 	case rest > 0:
 		k.timer.Reset(rest)
 	default:
@@ -95,7 +95,13 @@ func (k *Keeper) Touch() {
 
 // Use calls do with the vault and restarts the idle timer afterwards. Uses may overlap. It returns
 // [ErrLocked] if the vault is locked, and locks the vault if another process has changed its key.
-func (k *Keeper) Use(do func(*Vault) error) (err error) {
+func (k *Keeper) Use(do func(*Vault) error) error { return k.use(do, true) }
+
+// UseInBackground is like [Keeper.Use], but lets the idle timer run on, so that a page that updates
+// itself cannot keep the vault unlocked.
+func (k *Keeper) UseInBackground(do func(*Vault) error) error { return k.use(do, false) }
+
+func (k *Keeper) use(do func(*Vault) error, byPerson bool) (err error) {
 	k.mu.Lock()
 	v := k.vault
 	if v == nil {
@@ -108,7 +114,9 @@ func (k *Keeper) Use(do func(*Vault) error) (err error) {
 		k.mu.Lock()
 		defer k.mu.Unlock()
 		k.uses--
-		k.used = time.Now()
+		if byPerson {
+			k.used = time.Now()
+		}
 		if errors.Is(err, ErrWrongKey) {
 			err = errors.Join(ErrLocked, err)
 			if k.vault == v {

@@ -91,3 +91,23 @@ func TestMemoryIsCleared(t *testing.T) {
 		}
 	}
 }
+
+func TestBackgroundUseLetsTheVaultLock(t *testing.T) {
+	t.Parallel()
+	_, data, _ := made(t, "Ana")
+	synctest.Test(t, func(t *testing.T) {
+		var k Keeper
+		must(t, k.Unlock(t.Context(), func(ctx context.Context) (*Vault, error) {
+			return Open(ctx, data, network, passphrase(t, first))
+		}))
+		must(t, k.UseInBackground(func(*Vault) error {
+			time.Sleep(IdleTime + time.Minute)
+			return nil
+		}))
+
+		time.Sleep(time.Minute)
+		if !k.Locked() {
+			t.Error("the vault is still unlocked")
+		}
+	})
+}

@@ -248,3 +248,6 @@ func (x *Exchange) UntilStop() (context.Context, context.CancelFunc) {
 		cancel()
 	}
 }
+
+// IsQuiet reports whether a script made the request in the background; see [Route.Quiet].
+func (x *Exchange) IsQuiet() bool { return x.route.Quiet }

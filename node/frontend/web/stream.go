@@ -66,6 +66,10 @@ func (s *EventStream) Send(id, event, data string) error {
 // KeepAlive shows that the stream is alive. Call it after each [Heartbeat] without an event.
 func (s *EventStream) KeepAlive() error { return s.write([]byte(":\n\n")) }
 
+// KeepPageAlive is KeepAlive for a page. Browsers hide comments from scripts, so a page needs an event
+// to tell a quiet connection from one that hangs.
+func (s *EventStream) KeepPageAlive() error { return s.Send("", "alive", "{}") }
+
 func (s *EventStream) write(raw []byte) error {
 	if err := s.x.authorize(); err != nil { // a session can end at any time
 		return err

@@ -119,7 +119,11 @@ func (l *Loader) Meetings(x *web.Exchange) ballots.Meetings {
 // WithRegistry calls do with the registry of voters. It has their names if the vault is open.
 func (l *Loader) WithRegistry(x *web.Exchange, do func(*registry.Registry) error) error {
 	r := &registry.Registry{Elections: l.Elections(x), Genesis: l.Reader().Genesis(), Names: l.DeskNames(x), Commands: l.Commands}
-	err := l.Vault.Use(func(open *vault.Vault) error {
+	use := l.Vault.Use
+	if x.IsQuiet() {
+		use = l.Vault.UseInBackground
+	}
+	err := use(func(open *vault.Vault) error {
 		r.Vault = open
 		return do(r)
 	})

@@ -71,6 +71,11 @@ func (f *Feed) readSubscription(x *web.Exchange) (*subscription, error) {
 // followFeed sends updates until the client leaves, reads too slowly or is logged out, or the node
 // stops.
 func (f *Feed) followFeed(x *web.Exchange, to *web.EventStream, w *subscription) error {
+	keepAlive := to.KeepAlive
+	if w.page != "" {
+		keepAlive = to.KeepPageAlive
+	}
+
 	beat := time.NewTimer(web.Heartbeat)
 	defer beat.Stop()
 	for {
@@ -95,7 +100,7 @@ func (f *Feed) followFeed(x *web.Exchange, to *web.EventStream, w *subscription)
 		select {
 		case <-more:
 		case <-beat.C:
-			if err := to.KeepAlive(); err != nil {
+			if err := keepAlive(); err != nil {
 				return err
 			}
 			beat.Reset(web.Heartbeat)

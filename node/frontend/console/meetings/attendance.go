@@ -1,6 +1,7 @@
 package meetings
 
 import (
+	"net/url"
 	"slices"
 
 	"pyvnode/node/apps/ballots"
@@ -22,6 +23,9 @@ type attendanceData struct {
 	Next    int    // where the next page begins; 0 at the end
 	Changed string // name of the member who was just checked in or out
 	Tablet  string // URL of the page for a shared tablet; empty without a voting page
+
+	Searched bool   // Members are the results of a search
+	Live     string // query of the page's updates
 }
 
 // attendingMember is a member with their presence.
@@ -58,23 +62,53 @@ func (h *Handlers) changeAttendance(x *web.Exchange) (err error) {
 }
 
 func (h *Handlers) showAttendanceWith(x *web.Exchange, form *web.Form) error {
-	b, err := h.meetingOf(x, "attendance")
+	data, err := h.readAttendance(x, form)
 	if err != nil {
 		return err
 	}
-	data := attendanceData{View: b, Form: form}
+	return x.ShowPageAs(form.Status(), "attendance", data)
+}
+
+func (h *Handlers) followAttendance(x *web.Exchange) error {
+	read := func(x *web.Exchange) (any, error) { return h.readAttendance(x, web.NewForm()) }
+	parts := []string{"present", "members"}
+	if !x.URL.Query().Has("voter") { // otherwise the page shows a search, whose further results are unknown here
+		parts = append(parts, "more")
+	}
+	return h.FollowParts(x, "attendance", read, parts...)
+}
+
+// liveQuery returns the query that selects the page's members for its updates. A search must stay out
+// of URLs, so its results are named by their voter IDs.
+func (d *attendanceData) liveQuery(x *web.Exchange) string {
+	if d.Form.Value("find") == "" {
+		return url.Values{"show": {d.Show}, "after": {x.FormValue("after")}}.Encode()
+	}
+	query := url.Values{"voter": {""}} // present even if nobody was found
+	for _, m := range d.Members {
+		query.Add("voter", m.VoterID)
+	}
+	return query.Encode()
+}
+
+func (h *Handlers) readAttendance(x *web.Exchange, form *web.Form) (*attendanceData, error) {
+	b, err := h.meetingOf(x, "attendance")
+	if err != nil {
+		return nil, err
+	}
+	data := &attendanceData{View: b, Form: form}
 	if page := h.Node.CastingPage(); page != "" {
 		data.Tablet = page + public.DeskTablet
 	}
 	attendees, err := h.Ballots.Meetings(x).Attendees(x.Context(), ballots.AttendeesQuestion{Meeting: b.ID.String()}, nil)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	byID := make(map[string]ballots.Attendee, len(attendees))
 	for _, a := range attendees {
 		byID[a.VoterID] = a
 	}
-	return h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
+	return data, h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
 		data.Open = r.Vault != nil
 		found, err := r.Voters(x.Context(), registry.OfVoters{Ballot: b.ID.String(), Find: form.Value("find")}, nil)
 		if err != nil {
@@ -84,6 +118,11 @@ func (h *Handlers) showAttendanceWith(x *web.Exchange, form *web.Form) error {
 			data.Show = x.FormValue("show")
 			found = slices.DeleteFunc(found, func(v registry.NamedVoter) bool { return !keep(byID[v.VoterID]) })
 		}
+		results, listed := x.URL.Query()["voter"]
+		if listed {
+			found = slices.DeleteFunc(found, func(v registry.NamedVoter) bool { return !slices.Contains(results, v.VoterID) })
+		}
+		data.Searched = listed || form.Value("find") != ""
 		found, data.Next = site.PageOf(x, found)
 		nameOf := func(id string) (name string) {
 			if id != "" && err == nil {
@@ -97,9 +136,7 @@ func (h *Handlers) showAttendanceWith(x *web.Exchange, form *web.Form) error {
 		if !form.Failed() {
 			data.Changed = nameOf(form.Value("in") + form.Value("out"))
 		}
-		if err != nil {
-			return err
-		}
-		return x.ShowPageAs(form.Status(), "attendance", data)
+		data.Live = data.liveQuery(x)
+		return err
 	})
 }

@@ -47,6 +47,7 @@ func (h *Handlers) Routes() []web.Route {
 		{Pattern: "GET /elections/{ballot}/chair", Handle: h.showChair},
 		{Pattern: "POST /elections/{ballot}/chair", Handle: h.chair},
 		{Pattern: "GET /api/parts/elections/{ballot}/chair", Quiet: true, Handle: h.followChair},
+		{Pattern: "GET /api/parts/elections/{ballot}/attendance", Quiet: true, Handle: h.followAttendance},
 		{Pattern: "GET /elections/{ballot}/attendance", Handle: h.showAttendance},
 		{Pattern: "POST /elections/{ballot}/attendance", Handle: h.changeAttendance},
 		{Pattern: "POST /elections/{ballot}/minutes/names", MaxBody: ballotform.MaxBody, Handle: h.saveNames},

@@ -63,7 +63,7 @@ func (s *Site) FollowParts(x *web.Exchange, page string, read func(*web.Exchange
 				err = stream.Send("", "", string(raw))
 			}
 		} else {
-			err = stream.KeepAlive()
+			err = stream.KeepPageAlive()
 		}
 		if err == nil {
 			select {

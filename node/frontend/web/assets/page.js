@@ -42,6 +42,7 @@ const hasTyping = () => [...edited].some((field) => field.isConnected);
 const rowsShown = 100; // of a topic
 const rows = ['records', 'log', 'replicator'];
 const patience = 5000; // ms, before the node is asked again
+const maxSilence = 20_000; // ms, after which a connection hangs: the node sends an event at least every 15 seconds
 
 const staleNote = document.querySelector('template[data-stale]')?.content.firstElementChild;
 let staleTimer;
@@ -62,12 +63,32 @@ function setStale(stale) {
   staleNote.remove();
 }
 
+/**
+ * ask fetches an address. It returns null if the connection fails or hangs.
+ * @param {string | URL} url
+ * @param {HeadersInit} [headers]
+ * @returns {Promise<{answer: Response, text: string} | null>}
+ */
+async function ask(url, headers) {
+  const request = new AbortController();
+  const timer = setTimeout(() => request.abort(), maxSilence);
+  try {
+    const answer = await fetch(url, { headers, signal: request.signal });
+    return { answer, text: await answer.text() };
+  } catch {
+    return null;
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
 function follow(live) {
   const url = new URL(live.dataset.live, location);
-  const source = new EventSource(url);
+  let source, watchdog;
   let over = false;
   const end = () => {
     over = true;
+    clearTimeout(watchdog);
     source.close();
   };
   const take = ({ data }) => {
@@ -77,24 +98,40 @@ function follow(live) {
       end();
       return renew(live);
     }
-    url.searchParams.set('after', news.id);
+    if (news.id) url.searchParams.set('after', news.id);
     for (const [topic, html] of Object.entries(news.html ?? {})) show(live, topic, html);
   };
   const poll = async () => {
     if (over) return;
-    const answer = await fetch(url, { headers: { Accept: 'application/json' } }).catch(() => null);
+    const { answer, text } = await ask(url, { Accept: 'application/json' }) ?? {};
     if (answer?.status === 401 && !hasTyping()) return location.reload(); // logged out
     setStale(!answer || answer.status === 401 || answer.status >= 500);
-    if (answer?.ok) take({ data: await answer.text() });
+    if (answer?.ok) take({ data: text });
     setTimeout(poll, patience);
   };
-  source.onopen = () => setStale(false);
-  source.onmessage = take;
-  source.addEventListener('resync', take);
-  source.onerror = () => {
-    setStale(true);
-    if (source.readyState === EventSource.CLOSED) poll(); // the node has no more streams, or is away
+  const expectEvent = () => {
+    clearTimeout(watchdog);
+    watchdog = setTimeout(() => {
+      setStale(true);
+      source.close();
+      connect();
+    }, maxSilence);
   };
+  const connect = () => {
+    source = new EventSource(url);
+    expectEvent();
+    for (const event of ['open', 'alive', 'message']) source.addEventListener(event, expectEvent);
+    source.onopen = () => setStale(false);
+    source.onmessage = take;
+    source.addEventListener('resync', take);
+    source.onerror = () => {
+      setStale(true);
+      if (source.readyState !== EventSource.CLOSED) return;
+      clearTimeout(watchdog);
+      poll(); // the node has no more streams, or is away
+    };
+  };
+  connect();
   const button = live.querySelector('[data-pause]');
   button?.addEventListener('click', () => {
     const paused = button.getAttribute('aria-pressed') !== 'true';
@@ -106,11 +143,11 @@ function follow(live) {
 
 // renew loads a live part again after it has missed updates, and continues.
 async function renew(live) {
-  const answer = await fetch(location.href).catch(() => null);
+  const { answer, text } = await ask(location.href) ?? {};
   const loggedOut = answer?.redirected && new URL(answer.url).pathname.endsWith('/login');
   if (answer?.redirected && !(loggedOut && hasTyping())) return location.replace(answer.url); // the page is over
   const page = document.createElement('template');
-  if (answer?.ok) fragment(page, await answer.text());
+  if (answer?.ok) fragment(page, text);
   const now = page.content.querySelector('[data-live]');
   setStale(!now);
   if (!now) return setTimeout(renew, patience, live);
@@ -166,7 +203,8 @@ function showState(part, html) {
   const focused = document.activeElement;
   for (const { form, copy } of kept) copy.replaceWith(form);
   part.replaceChildren(...now.childNodes);
-  if (part.contains(focused)) focused.focus({ preventScroll: true });
+  const successor = focused?.isConnected ? focused : document.getElementById(focused?.id);
+  if (part.contains(successor)) successor.focus({ preventScroll: true });
 }
 
 function show(live, topic, html) {
