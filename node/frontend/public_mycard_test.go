@@ -52,7 +52,9 @@ func TestCardOutcome(t *testing.T) {
 	send(replacement, election.ActionCast, forBen)
 
 	o.cast.Get(o.Browser(), path(voter)).Want(t, http.StatusOK, `"received":"`)
-	o.cast.Get(o.Browser(), path(unused)).Want(t, http.StatusOK, `"replacement":true`)
+	o.cast.Get(o.Browser(), path(unused)).Want(t, http.StatusOK, `"replacement":true`,
+		`"vote":{"action":"cast","source":"earlier"`, `"obstacles":{"uncast":"earlier-card"}`)
+	o.cast.Get(o.Browser(), path(stolen)).Want(t, http.StatusOK, `"vote":{"action":"cast","source":"later"`)
 	early := o.cast.Get(o.Browser(), path(voter)+"/outcome").Want(t, http.StatusOK, `"verdict":"counting"`)
 	if regexp.MustCompile(`[" ]Ben\b`).MatchString(early.Text) {
 		t.Errorf("the outcome has running totals: %s", early.Text)
@@ -63,16 +65,16 @@ func TestCardOutcome(t *testing.T) {
 	o.WaitFor(o.Browser(), "/en/elections/"+o.ballot.ID.String(), "is elected")
 	o.cast.WaitFor(o.Browser(), path(voter)+"/outcome", "is elected")
 	for card, want := range map[int]string{
-		voter:       "Your vote was counted",
-		absent:      "No vote was counted for this card",
+		voter:       `"verdict":"counted"`,
+		absent:      `"verdict":"unused"`,
 		retracted:   "took their vote back",
-		stolen:      "A different vote was counted for you",
-		lost:        "Your vote was counted",
-		unused:      "Your vote from before you got this card was counted",
-		replacement: "Your vote was counted",
+		stolen:      `"verdict":"replaced"`,
+		lost:        `"verdict":"counted"`,
+		unused:      `"verdict":"inherited"`,
+		replacement: `"verdict":"counted"`,
 	} {
 		o.cast.Get(o.Browser(), path(card)+"/outcome").Want(t, http.StatusOK, want, "is elected")
 	}
-	o.cast.Get(o.Browser(), path(voter)+"/outcome?language=de").Want(t, http.StatusOK, "Ihre Stimme wurde gezählt")
+	o.cast.Get(o.Browser(), path(voter)+"/outcome?language=de").Want(t, http.StatusOK, "gewählt")
 	o.cast.Get(o.Browser(), path(voter)+"/outcome?language=xx").Want(t, http.StatusNotFound)
 }

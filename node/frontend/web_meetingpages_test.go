@@ -2,7 +2,9 @@ package frontend_test
 
 import (
 	"encoding/json"
+	"html"
 	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -15,6 +17,8 @@ import (
 	"pyvnode/node/nodetest"
 	"pyvnode/node/nodetest/webtest"
 )
+
+var liveAddress = regexp.MustCompile(`data-live="([^"]+)"`)
 
 // TestMeetingPages takes the chair's less common paths, which the browser test of a whole meeting
 // leaves out, and reads the public pages in every language.
@@ -76,6 +80,13 @@ func TestMeetingPages(t *testing.T) {
 	s.Post(c, path+"/voter/"+members[1].VoterID+"/proxy", "holder", members[0].VoterID, "sure", "yes").Want(t, http.StatusSeeOther)
 	s.Get(c, path+"/voter/"+members[0].VoterID).Want(t, http.StatusOK, "Present", "Also votes for")
 	s.Get(c, path+"/attendance?show=present").Want(t, http.StatusOK, "1 by proxy", "Holds 1 proxy", "No quorum")
+	search := s.Post(c, path+"/attendance", "find", "Ana").Want(t, http.StatusOK, "Ana Lee")
+	live, err := http.NewRequest(http.MethodGet, s.URL+html.UnescapeString(liveAddress.FindStringSubmatch(search.Text)[1]), nil)
+	nodetest.Must(t, err)
+	live.Header.Set("Accept", "application/json")
+	if update := s.Do(c, live).Want(t, http.StatusOK, "Ana Lee"); strings.Count(update.Text, "/voter/") != 1 || strings.Contains(live.URL.RawQuery, "Ana") {
+		t.Errorf("the update of a search at %v is %s", live.URL, update.Text)
+	}
 
 	open := func(item ballots.AgendaItem) {
 		t.Helper()
@@ -91,6 +102,7 @@ func TestMeetingPages(t *testing.T) {
 	if page := public.Get(public.Browser(), "/en"+stopped).Want(t, http.StatusOK, "Stopped without a count"); strings.Contains(page.Text, "carried") {
 		t.Error("a stopped item has an outcome")
 	}
+	public.Get(public.Browser(), "/en"+stopped+"/my-vote").Want(t, http.StatusOK, "Votes cast before then do not count")
 	open(items[0])
 	for _, tag := range locale.Languages() {
 		voting.Get(voting.Browser(), "/"+tag.String()+"/meetings/"+id).Want(t, http.StatusOK, "Boats")
@@ -132,7 +144,7 @@ func TestMeetingPages(t *testing.T) {
 
 	open(items[1])
 	s.Post(c, chair, "action", "close", "item", items[1].ID, "sure", "yes").Want(t, http.StatusSeeOther)
-	s.WaitFor(c, chair, "Fewer than three members voted")
+	s.WaitFor(c, chair, "Fewer than three people cast")
 	s.Post(c, chair, "action", "stop", "item", items[1].ID).Want(t, http.StatusOK, "These votes decide nothing")
 	s.WaitFor(c, "/", "Agree to decrypt the totals")
 	submit("/elections/"+agenda()[1].Ballot.String()+"/do/count-sum").Want(t, http.StatusSeeOther)

@@ -161,3 +161,42 @@ test("a member who is still reviewing at the close is told that the vote was not
   await meeting("close", "--no-wait");
   await page.getByRole("alert").getByText("It was not counted.").waitFor();
 });
+
+test("a lost vote stays on the phone through a reload and the next item, and is never resent", async (t) => {
+  expectFailures(/^net::ERR_CONNECTION_RESET POST /);
+  const { page, meeting } = await setUpVote(t, "own");
+  await page.route("**/api/v1/votes", drop, { times: 1 });
+  await press(page, "Send my vote");
+  await heading(page, "Your vote may not have arrived").waitFor();
+
+  await page.reload();
+  await page.getByRole("alert").getByText("Your vote may not have arrived").waitFor();
+  assert.equal((await meeting("status")).item.voted, 0);
+
+  await meeting("close");
+  await meeting("add", "--title", "A new shed", "--motion");
+  await meeting("open");
+  await page.locator("[data-step=choose] h1").getByText("A new shed").waitFor();
+  const missed = page.getByRole("alert").getByText("Voting on “A new roof” closed before this vote arrived.");
+  await missed.waitFor();
+  await page.reload();
+  await missed.waitFor();
+  await page.getByRole("alert").getByText("Your card, ending in").waitFor();
+  await page.setViewportSize({ width: 1280, height: 800 });
+  await looked(page, "meeting-lost");
+
+  await choose(page, "No");
+  await send(page);
+  assert.equal(await missed.count(), 0);
+});
+
+test("a member whom staff checked in can leave", async (t) => {
+  const { page, meeting, code, site } = await setUp(t);
+  await meeting("check-in", "ana");
+  await enter(page, site, code);
+  await press(page, "Yes, it is mine");
+
+  await page.getByText("Leave the meeting").click();
+  await press(page, "I am leaving");
+  await heading(page, "You are not checked in").waitFor();
+});

@@ -189,11 +189,13 @@ test("the card votes again by keyboard, and objects", async () => {
     return route.fulfill({ response, json: { ...said, level: "recorded", standing: { ...said.standing, backers: 0 } } });
   });
   await press(page, "Send my vote");
-  await page.locator("[data-level=recorded]:not(.good)").getByText("Waiting for confirmation").waitFor();
+  await page.locator("[data-level=recorded]:not(.good)").getByText("Vote sent").waitFor();
+  await page.getByRole("status").getByText("Waiting for confirmation").waitFor();
   await looked(page, "cast-sent");
   go();
   await page.locator(".good[data-level=safe]").getByText("Your vote is in").waitFor();
   await sees(page, "en", "member-1", "You chose: Who takes the chair? Maple Party");
+  await page.addInitScript(() => localStorage.clear()); // a browser that sent the change is not warned of it
   await page.goto(cards[0].replace(oak.ready.web_cast, observers.ready.web_cast));
   await heading(page, "A newer vote has replaced an earlier one");
   await page.getByText("Take back my vote, withdraw or object").click();
@@ -378,7 +380,8 @@ test("the result is for everybody, and equal everywhere", async () => {
   await phone.leave();
 
   await enter(page, cards[0].replace("/#", "/ar#"));
-  for (const name of ["حلّ صوت أحدث محل صوت سابق", "احتُسب صوتك"]) await heading(page, name);
+  await heading(page, "احتُسب صوتك");
+  await page.locator("[data-status]").getByText("حلّ صوت أحدث محل صوت سابق").waitFor();
   await looked(page, "cast-counted-arabic");
   await enter(page, `${observers.ready.web_cast}/en`, /code=([^&]*)/.exec(cards[1])[1]);
   await heading(page, "No vote was counted for this card");

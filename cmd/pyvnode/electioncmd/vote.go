@@ -22,9 +22,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed"
-	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/casting"
-	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/records"
 )
@@ -542,6 +540,7 @@ type pendingStatement struct {
 // statement builds the statement to sign.
 func (v *voteCommand) statement(ctx context.Context, p *casting.Paper, key ed25519.PrivateKey) (*pendingStatement, error) {
 	if v.status {
+		v.warnOfOtherVote(p)
 		if len(p.Known) == 0 {
 			return nil, &terminal.Failure{Code: terminal.ExitNotFound, Reason: "nothing-said", Message: "the node has no vote or other statement from this card",
 				Hint: "a vote that was sent to another node may not have reached this one yet"}
@@ -561,26 +560,17 @@ func (v *voteCommand) statement(ctx context.Context, p *casting.Paper, key ed255
 	if len(p.Known) > 0 {
 		last := &p.Known[0].Statement
 		if last.Action == v.action && last.Sealed == nil && last.Text == v.challenge && maps.EqualFunc(last.Choices, out.choices.Canonical(), slices.Equal) {
+			v.warnOfOtherVote(p)
 			out.Statement, out.again = last, true
 			return out, nil
 		}
 	}
-	v.warnOfLimit(p)
+	v.warnOfEffect(p)
 	out.Statement, out.opening, err = p.Next(key, v.action, out.choices, v.challenge, time.Now())
 	if err == nil && v.opened != "" && out.opening == nil {
 		err = terminal.UsageError("--check: votes of this ballot are open, so there is nothing encrypted to check", "")
 	}
 	return out, err
-}
-
-// warnOfLimit warns if this vote may exceed the ballot's limit on replacements. Only a count can
-// tell which votes count towards the limit.
-func (v *voteCommand) warnOfLimit(p *casting.Paper) {
-	limit, before := p.Definition.Overwrite, p.Votes()
-	if limit >= 0 && before > limit && (v.action == election.ActionCast || v.action == election.ActionUncast) {
-		v.Talk("In this ballot %s, and the card has voted %s: this vote may not count.",
-			ballots.Replaceable(limit), problem.Plural(before, "time", "times"))
-	}
 }
 
 // chosen returns the choices from the command line, or prompts for them.

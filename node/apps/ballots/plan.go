@@ -115,7 +115,7 @@ func (o *Office) plan(ctx context.Context, a *Act, progress problem.Progress) (*
 			err = o.checkKey(ctx, p, s)
 		}
 	case election.ActionCast, election.ActionUncast:
-		err = o.vote(p, s, a)
+		err = o.vote(ctx, p, s, a)
 	case election.ActionWithdraw:
 		err = o.withdraw(ctx, p, s, a)
 	case election.ActionChallenge:

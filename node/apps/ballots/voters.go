@@ -204,6 +204,9 @@ func (o *Office) newRegistrations(ctx context.Context, s *ballotState, voters []
 			if other == nil || in.Replaces != in.VoterID {
 				return nil, problem.Refuse(problem.ClassNotFound, "not-registered", "see who is registered", "voter %s is not on the roll any more", r.VoterID).Try(problem.ListVoters, nameOf(s.Definition).Short())
 			}
+			if err := o.refuseRevival(ctx, s, other); err != nil {
+				return nil, err
+			}
 			if err := in.takeOver(r, other); err != nil {
 				return nil, err
 			}

@@ -53,6 +53,11 @@ func (o *Office) register(ctx context.Context, p *recordPlan, s *ballotState, in
 	if err != nil {
 		return err
 	}
+	if old != nil {
+		if err := o.refuseRevival(ctx, s, old); err != nil {
+			return err
+		}
+	}
 	if in.hasMethod() || old == nil {
 		if err := s.actingFor(p, r, in, o.reader.Genesis().Network()); err != nil {
 			return err
@@ -82,6 +87,25 @@ func (o *Office) register(ctx context.Context, p *recordPlan, s *ballotState, in
 	}
 	p.registers(s, r, old, in)
 	return nil
+}
+
+// voterState returns all registrations of a voter.
+func (o *Office) voterState(ctx context.Context, s *ballotState, voterID string) (election.VoterState, error) {
+	registrations, err := o.tallies.Registrations(ctx, s.ID, voterID)
+	return election.VoterIn(registrations, voterID), err
+}
+
+// refuseRevival refuses to replace a registration if that would make a withdrawn vote count again.
+func (o *Office) refuseRevival(ctx context.Context, s *ballotState, old *election.RegState) error {
+	if old.Stands != election.ActionWithdraw {
+		return nil // spares a batch the search of the roll
+	}
+	voter, err := o.voterState(ctx, s, old.VoterID)
+	if err != nil || !voter.ReplacementRevivesVote() {
+		return err
+	}
+	return problem.Refuse(problem.ClassFailure, "withdrawn", "a voter who did not withdraw can object with their card",
+		"voter %s has withdrawn, and a new card or desk would make their earlier vote count again", old.VoterID)
 }
 
 // takesVoters returns a refusal if this node is not the registrar or the end has been announced.
@@ -117,6 +141,8 @@ func (p *recordPlan) registers(s *ballotState, r *election.Registration, old *el
 	}
 	p.holdsVote(s, r, old)
 	switch {
+	case old != nil && old.Stands == election.ActionWithdraw:
+		p.warns("voter %s has withdrawn, and can vote again with this registration", r.VoterID)
 	case old != nil && old.Card == r.Card && old.Desk == r.Desk: // only the proxy holder changes
 	case r.Replaces != nil && s.word.Opened != nil:
 		p.changes("voter %s gets another way to vote; the old one is void from then on, and an existing vote counts until the new one is used", r.VoterID)
@@ -275,14 +301,26 @@ func (o *Office) atDesk(s *ballotState, name string) (*election.RegState, error)
 }
 
 // vote plans a cast or an uncast at this desk.
-func (o *Office) vote(p *recordPlan, s *ballotState, a *Act) error {
+func (o *Office) vote(ctx context.Context, p *recordPlan, s *ballotState, a *Act) error {
 	r, err := o.atDesk(s, a.Voter)
 	if err != nil {
 		return err
 	}
+	stands := r.Stands
+	if !r.Decides {
+		voter, err := o.voterState(ctx, s, r.VoterID)
+		if err != nil {
+			return err
+		}
+		stands = voter.Deciding().Stands
+	}
+
 	switch {
 	case r.Stands == election.ActionWithdraw:
 		return problem.Refuse(problem.ClassFailure, "withdrawn", "", "voter %s has withdrawn from the ballot, for good", r.VoterID)
+	case a.Action == election.ActionUncast && stands == election.ActionCast && !r.Decides:
+		return problem.Refuse(problem.ClassFailure, "unchanged", "to replace that vote, cast a new one here, which may be blank",
+			"the vote that voter %s cast by card or at another desk still counts, and this desk cannot take it back", r.VoterID)
 	case a.Action == election.ActionUncast && r.Stands != election.ActionCast:
 		return problem.Refuse(problem.ClassFailure, "unchanged", "", "voter %s has no vote to take back", r.VoterID)
 	}
@@ -293,7 +331,10 @@ func (o *Office) vote(p *recordPlan, s *ballotState, a *Act) error {
 	switch {
 	case a.Action == election.ActionUncast:
 		p.changes("the vote of voter %s is taken back; nothing replaces it", r.VoterID)
-	case r.Stands == election.ActionCast:
+		if r.Used == s.Overwrite {
+			p.warns("voter %s cannot vote again afterwards: in this ballot %s", r.VoterID, Replaceable(s.Overwrite))
+		}
+	case stands == election.ActionCast:
 		p.changes("voter %s votes again, which replaces the previous vote", r.VoterID)
 	default:
 		p.changes("voter %s votes", r.VoterID)
@@ -316,6 +357,7 @@ func (o *Office) vote(p *recordPlan, s *ballotState, a *Act) error {
 		p.Drawn = append(p.Drawn, "slip")
 	}
 	o.citeFor(p, s, r)
+	p.Stood = stands
 	p.payload, err = v.Payload(a.Action, s.Definition, r.Registration)
 	return err
 }

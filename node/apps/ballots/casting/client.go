@@ -19,6 +19,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed"
 	"pyvnode/node/core/records"
@@ -143,6 +144,8 @@ type Paper struct {
 	Ended        RefusalReason // why the card can no longer vote, according to the node
 	Deadline     time.Time     // see [Answer]
 	Restored     bool          // a restore may have lost votes, according to the node
+	// Vote says what the count does for the voter, according to the node. It may be nil; see [Answer].
+	Vote *livetally.VoteState
 	// Withheld means that Definition and Registration have only IDs; see [Client.ObjectionPaper].
 	Withheld bool
 	// Item is the latest item of a meeting, according to the node; see [Client.Item].
@@ -262,6 +265,7 @@ func (c *paperCache) read(a *Answer, network ledger.Hash, id record.ContentID, c
 	p := *shared
 	p.Ended, p.Item, p.Restored = a.Ended, a.Item, a.Restored
 	p.Deadline = a.Deadline
+	p.Vote = a.Vote
 	if err := p.addCard(a, card); err != nil {
 		return nil, err
 	}

@@ -25,6 +25,10 @@ type counted struct {
 
 // Held implements [Counts].
 func (c *counted) Held(ctx context.Context, ballot record.ContentID, card *election.CardKey) (*Held, error) {
+	// The answer must reflect a statement that was acknowledged a moment ago.
+	if err := c.elections.Update(ctx); err != nil {
+		return nil, err
+	}
 	def, err := c.elections.Definition(ctx, ballot)
 	if errors.As(err, new(*election.UnknownBallotError)) {
 		return nil, nil
@@ -43,7 +47,7 @@ func (c *counted) Held(ctx context.Context, ballot record.ContentID, card *elect
 	if err != nil {
 		return nil, err
 	}
-	h := &Held{Spent: state.Spent, Restored: len(c.elections.Gaps(ballot)) > 0}
+	h := &Held{Restored: len(c.elections.Gaps(ballot)) > 0}
 	if h.Ended, err = c.ended(ctx, def, key, &state); err != nil {
 		return nil, err
 	}
@@ -67,6 +71,9 @@ func (c *counted) Held(ctx context.Context, ballot record.ContentID, card *elect
 	}
 	if state.Registration != nil {
 		if h.Registration, err = c.entry(ctx, *state.Registration); err != nil {
+			return nil, err
+		}
+		if h.Vote, err = livetally.VoteOf(ctx, c.elections, def, key); err != nil {
 			return nil, err
 		}
 	}

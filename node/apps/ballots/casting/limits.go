@@ -43,7 +43,7 @@ const (
 	// itemRequests is the number of extra requests that an address may send for each member present
 	// at a meeting, anew with every item. Each member also adds one to the limits on streams and to
 	// the queue.
-	itemRequests = 4
+	itemRequests = 8
 	// absentRate is the extra rate of an address for each member who has not checked in, with a burst
 	// of itemRequests. Their phones may look the card up every five seconds while others arrive.
 	// At most maxAbsent members count.

@@ -48,8 +48,9 @@ func (b *ballot) refuseUseless(st *election.Statement, h *Held) *Refusal {
 		return RefuseEnded(b.definition, h.Ended, h.Deadline)
 	case votes && b.open == nil:
 		return refuse(RefusedBeforeOpen, "the ballot is not open yet")
-	case votes && h.Spent:
-		return refuse(RefusedLimit, "the card's vote cannot be changed any more: in this ballot %s", ballots.Replaceable(b.definition.Overwrite))
+	}
+	if refused := refuseIneffective(b.definition, h.Vote, st.Action); refused != nil {
+		return refused
 	}
 	if refused := b.refuseForm(st); refused != nil {
 		return refused

@@ -71,8 +71,8 @@ type Held struct {
 	Ended RefusalReason
 	// Deadline is set if Ended is [RefusedClosed] only because that time has passed.
 	Deadline time.Time
-	// Spent is whether the card's vote was replaced as often as the ballot allows.
-	Spent bool
+	// Vote is the state of the card's voter. It is nil unless the card is on the roll.
+	Vote *livetally.VoteState
 	// Statements holds up to [MaxStatements] of the card's statements, highest number first, with
 	// verified signatures. Place is nil if no carrier of a statement has the opening in its causal
 	// past. Such a statement does not count yet and can be stored again.
@@ -256,6 +256,7 @@ func (s *Server) ballotAnswer(q *Request, h *Held) *Answer {
 	a := &Answer{Genesis: s.opts.Genesis.Bytes(), AmendedBy: h.AmendedBy, Item: h.Item, Ended: h.Ended, Statements: h.Statements}
 	a.Restored = h.Restored
 	a.Deadline = h.Deadline
+	a.Vote = h.Vote
 	for _, e := range []struct {
 		to *[]byte
 		of *ledger.Entry

@@ -12,6 +12,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/jsonlimit"
 	"pyvnode/ledger/record"
 	"pyvnode/node/core/records"
@@ -86,6 +87,8 @@ type Answer struct {
 	Ended RefusalReason `json:"ended,omitempty"`
 	// Deadline is set if voting has ended only because that time has passed. It can still be extended.
 	Deadline time.Time `json:"deadline,omitzero"`
+	// Vote says what the count does for the card's voter. Nodes up to release 0.5.0 omit it.
+	Vote *livetally.VoteState `json:"vote,omitempty"`
 	// Statements are those of the card, highest number first.
 	Statements []Known `json:"statements,omitempty"`
 }

@@ -1,11 +1,14 @@
 // A member at a meeting: their cards, checking in, and following the current item. The voting page (cast.js) takes
 // each vote. On a shared device there is one card, and it is forgotten after its vote.
 import { nextNumber, signed } from './card.js';
+import { CardVote } from './cardvote.js';
+import { note } from './components.js';
 import { readBallot } from './definition.js';
 import { bdi, element } from './elements.js';
 import { followHall } from './hall.js';
+import { replaceChanged, sentences } from './mycard.js';
 import { fragment } from './page.js';
-import { Refused } from './refused.js';
+import { SignedStore, browserStorage } from './signedstore.js';
 import { showTracker } from './tracker.js';
 import { keepCards } from './wallet.js';
 import { say } from './words.js';
@@ -21,11 +24,9 @@ import { say } from './words.js';
  * @property {number} last the number of its newest check-in or departure
  * @property {boolean} [delivered] whether the node has accepted a check-in or departure from this page
  * @property {boolean} [wanted] the presence that it has signed, until the organiser records it
- * @property {string} [item] the item in which it was last looked up
- * @property {any} [paper] its paper in that item, if it is on the roll
+ * @property {SignedStore} store
+ * @property {CardVote} [vote] its vote in the item in which it was last looked up
  * @property {boolean} [offered] whether that item was shown for it
- * @property {boolean} [voted]
- * @property {string} [tracker] of that vote
  */
 
 /**
@@ -36,8 +37,9 @@ import { say } from './words.js';
  * @property {(attribute: string, ...names: unknown[]) => void} only
  * @property {(selector: string, content: () => (Node | string)[]) => void} fill
  * @property {(button: HTMLButtonElement | undefined, what: () => Promise<unknown>) => Promise<void>} attempt
- * @property {(found: Found) => Promise<void>} showItem shows an item's questions
- * @property {() => boolean} abandon ends the vote in progress, and reports whether it is lost
+ * @property {(found: Found, vote: CardVote) => Promise<void>} showItem shows an item's questions
+ * @property {() => CardVote | undefined} shown returns the vote whose status is the page's heading
+ * @property {() => void} changed redraws the status of all votes
  * @property {() => void} forget drops the keys of the last vote
  */
 
@@ -62,10 +64,10 @@ export class Attendee {
     this.cards = [];
     /** @type {import('./hall.js').Hall | undefined} */
     this.hall = undefined;
-    /** @type {{card: Card, item: string, title: string} | undefined} the vote in progress */
+    /** @type {Map<CardVote, HTMLElement>} the votes of all cards in all items, with the card's name */
+    this.votes = new Map();
+    /** @type {CardVote | undefined} the vote whose questions were shown, until the node has it */
     this.voting = undefined;
-    /** @type {{item: string, title: string} | undefined} the last vote that the page has reported as received */
-    this.received = undefined;
     this.meeting = '';
     this.forgottenPresent = false; // whether the card that a shared device forgot was checked in
     this.state = '';
@@ -81,7 +83,10 @@ export class Attendee {
    */
   add(code, { printed, keys, paper }) {
     this.cards = this.cards.filter((card) => card.code !== code && !card.membership.ended);
-    this.cards.push({ code, printed, keys, membership: paper, last: 0 });
+    const card = { code, printed, keys, membership: paper, last: 0, store: new SignedStore(this.shared ? undefined : browserStorage(), keys.seed) };
+    this.cards.push(card);
+    this.part('[data-cards]').replaceChildren(); // their buttons may belong to a card that was just dropped
+    for (const item of card.store.ballots()) this.voteOf(card, item).poll();
     this.cards.sort((a, b) => Number(a.membership.proxy ?? false) - Number(b.membership.proxy ?? false));
     if (!this.shared) keepCards(this.cards);
     if (this.meeting) return this.advance();
@@ -91,6 +96,7 @@ export class Attendee {
     // In a private network all phones share a pass, which ends when any card is replaced. A card's own pass gets the next.
     let shared = '';
     let refused = false;
+    let wasConnected = true;
     const pass = () => shared || this.cards.map((card) => this.box.passOf(card.keys.card)).find(Boolean) || '';
     const address = () => `${this.box.api}meetings/${this.meeting}?language=${document.documentElement.lang}${pass() && `&pass=${pass()}`}`;
     const renew = async () => {
@@ -108,6 +114,8 @@ export class Attendee {
     }, (connected) => {
       // A failed vote has its own message, and is not sent again until the member says so.
       this.part('[data-offline]').hidden = connected || refused || this.page.step() === 'failed';
+      if (connected && !wasConnected) this.poll(true);
+      wasConnected = connected || refused;
       refused = false;
     }, renew);
     return undefined;
@@ -126,8 +134,10 @@ export class Attendee {
     this.page.fill('[data-changes]', () => (changes ? [changes.cloneNode(true)] : []));
     this.part('[data-changes]').hidden = !changes;
     this.hall = hall;
-    if (this.voting && this.voting.item !== hall.open) this.interrupt();
-    this.retractIfStopped();
+    for (const vote of this.votes.keys()) vote.answer.stopped = hall.stopped?.includes(vote.ballot);
+    if (this.voting && !this.isOpen(this.voting)) this.interrupt();
+    this.poll(false);
+    this.page.changed();
     if (this.shared && before.open !== hall.open) this.forget(); // whoever scanned the card may have gone
     if (hall.status === 'closed' && !this.shared) keepCards([]);
     if (before.status === 'open' && hall.status !== 'open' && this.page.step() === 'done') this.wait();
@@ -148,62 +158,48 @@ export class Attendee {
     return ours ? later : Math.max(later, perAbsent * (hall.absent ?? 0));
   }
 
+  /**
+   * voteOf returns a card's vote in an item.
+   * @param {Card} card
+   * @param {string} item
+   */
+  voteOf(card, item) {
+    const { printed, keys, store } = card;
+    let vote = [...this.votes.keys()].find((other) => other.card === keys.card && other.ballot === item);
+    if (!vote) {
+      vote = new CardVote(this.box, { printed, card: keys.card, item }, store, this.page.changed);
+      this.votes.set(vote, element('span', {}, nameOf(card)));
+    }
+    return vote;
+  }
+
+  /**
+   * isOpen reports whether a vote belongs to the item that is taking votes.
+   * @param {CardVote | undefined} vote
+   */
+  isOpen(vote) {
+    return vote !== undefined && vote.ballot === this.hall?.open;
+  }
+
+  /**
+   * poll asks the node about the votes that can still change. Cards that are not on an item's roll are left to advance.
+   * @param {boolean} atOnce whether to include the votes that are not due
+   */
+  poll(atOnce) {
+    for (const vote of this.votes.keys()) {
+      if ((vote.signed || vote.paper) && (atOnce ? !vote.isFinal : vote.isDue)) vote.poll();
+    }
+  }
+
   /** interrupt ends the vote in progress, because its item has closed. */
   interrupt() {
-    const { card, item, title } = /** @type {NonNullable<Attendee['voting']>} */ (this.voting);
+    const vote = /** @type {CardVote} */ (this.voting);
     this.voting = undefined;
-    if (!this.page.abandon()) return;
-    this.missed(title, item, card.keys.card);
-    this.wait();
-  }
-
-  /**
-   * missed says that an item closed during a vote. The card may have voted on another device, so only the node knows
-   * whether it has a vote. The message stays until the next vote is sent.
-   * @param {string} title of the item
-   * @param {string} item
-   * @param {string} key the card's public key
-   */
-  async missed(title, item, key) {
-    if (this.hall?.stopped?.includes(item)) {
-      this.alert(() => say('discarded', { title }));
+    if (['choose', 'review', 'opened', 'wait'].includes(this.page.step())) {
+      vote.abandon();
       this.wait();
-      return;
     }
-
-    this.alert(() => say('item-closed', { title }));
-    const paper = await this.box.paper(item, key).catch(() => undefined);
-    if (newestOf(paper)?.action === 'cast') {
-      this.alert(() => [...say('item-closed', { title }), ' ', ...say('earlier-counts')]);
-      this.received = { item, title };
-      this.retractIfStopped();
-    } else if (paper) {
-      this.notCounted(title);
-    }
-  }
-
-  /** retractIfStopped replaces the receipt of the last vote with a warning if the chair has stopped its item. */
-  retractIfStopped() {
-    if (!this.received || !this.hall?.stopped?.includes(this.received.item)) return;
-
-    const { title } = this.received;
-    this.received = undefined;
-    this.alert(() => say('discarded', { title }));
-    if (this.page.step() === 'done') this.wait();
-  }
-
-  /**
-   * notCounted says that a vote was not counted.
-   * @param {string} title of the item
-   */
-  notCounted(title) {
-    this.alert(() => say('missed', { title }));
-  }
-
-  /** @param {() => (Node | string)[]} message */
-  alert(message) {
-    this.page.fill('[data-missed] p', message);
-    this.part('[data-missed]').hidden = false;
+    vote.poll();
   }
 
   /**
@@ -221,7 +217,7 @@ export class Attendee {
       this.render();
       if (this.page.step() === 'loading') this.wait();
       // After a vote, the member reads the receipt before going on to their next card.
-      const first = !this.cards.some((card) => card.offered && card.item === this.hall?.open);
+      const first = !this.cards.some((card) => card.offered && this.isOpen(card.vote));
       const next = this.unvoted().find((card) => !card.offered);
       if (next && (this.page.step() === 'hall' || (first && ['done', 'failed'].includes(this.page.step())))) await this.offer(next);
     });
@@ -234,19 +230,16 @@ export class Attendee {
    */
   async lookUp(card, again) {
     const { open, status } = /** @type {import('./hall.js').Hall} */ (this.hall);
-    const fresh = open !== undefined && card.item !== open;
-    const offRoll = () => open !== undefined && !card.paper;
+    const fresh = open !== undefined && !this.isOpen(card.vote);
+    const offRoll = () => open !== undefined && !card.vote?.paper;
     if (fresh || (again && offRoll())) {
-      const paper = await this.box.paper(String(open), card.keys.card).catch((error) => {
-        if (error instanceof Refused && error.message === 'not-registered') return undefined;
-        throw error;
-      });
-      const newest = newestOf(paper);
-      Object.assign(card, { item: open, paper, offered: false, voted: newest?.action === 'cast', tracker: newest?.tracker });
-      if (card.voted) this.received = { item: String(open), title: paper.definition.title };
+      const vote = this.voteOf(card, String(open));
+      await vote.refresh();
+      card.vote = vote;
+      card.offered = false;
     }
     const { membership } = card;
-    const doubtful = !membership.present || card.wanted !== undefined || offRoll() || Boolean(card.paper?.ended);
+    const doubtful = !membership.present || card.wanted !== undefined || offRoll() || Boolean(card.vote?.paper?.ended);
     if ((fresh || again) && (doubtful || membership.open !== (status === 'open'))) {
       card.membership = await this.box.paper(card.printed, card.keys.card);
       if (card.wanted === Boolean(card.membership.present)) card.wanted = undefined;
@@ -275,12 +268,12 @@ export class Attendee {
    * canVote reports whether a card is on the roll of the open item.
    * @param {Card} card
    */
-  canVote({ item, paper }) {
-    return item === this.hall?.open && Boolean(paper?.open) && !paper.ended;
+  canVote({ vote }) {
+    return this.isOpen(vote) && Boolean(vote?.paper?.open) && !vote?.paper.ended;
   }
 
   unvoted() {
-    return this.cards.filter((card) => this.canVote(card) && !card.voted);
+    return this.cards.filter((card) => this.canVote(card) && !card.vote?.status.voted);
   }
 
   /**
@@ -291,41 +284,42 @@ export class Attendee {
   offer(card, button) {
     return this.page.attempt(button, async () => {
       const { printed, keys, membership: { definition_entry, former } } = card;
-      const item = String(card.item);
-      if (card.offered) card.paper = await this.box.paper(item, keys.card); // it has signed statements since
+      const vote = /** @type {CardVote} */ (card.vote);
+      if (card.offered) await vote.refresh(); // it may have voted on another device since
       card.offered = true;
-      this.voting = { card, item, title: card.paper.definition.title };
+      const obstacle = vote.paper ? vote.paper.obstacles?.cast : 'not-registered';
+      if (obstacle) throw new Error(obstacle);
+
+      this.voting = vote;
       this.page.fill('[data-which-card]', () => (this.cards.length > 1 || card.membership.proxy ? nameOf(card) : []));
-      await this.page.showItem({ printed, keys, paper: { ...card.paper, meeting: { definition_entry, former } } });
-      if (this.hall?.open === item) return;
+      await this.page.showItem({ printed, keys, paper: { ...vote.paper, meeting: { definition_entry, former } } }, vote);
+      if (this.isOpen(vote)) return;
       this.voting = undefined; // it closed meanwhile
       this.wait();
     });
   }
 
   /**
-   * sent notes that the node has accepted a statement in an item.
-   * @param {string} key the card's public key
-   * @param {{ballot: string, action: string}} statement
-   * @param {string | undefined} tracker
-   * @param {string} title of the item
+   * sent notes that the node has a statement. The member has by then read the verdicts on the card's earlier items.
+   * @param {CardVote} vote
    */
-  sent(key, { ballot, action }, tracker, title) {
-    const card = this.cards.find(({ keys, item }) => keys.card === key && item === ballot);
-    if (card && action !== 'challenge') Object.assign(card, { voted: action === 'cast', tracker });
+  sent(vote) {
     this.voting = undefined;
-    this.part('[data-missed]').hidden = true;
+    for (const old of this.votes.keys()) {
+      if (old === vote || old.card !== vote.card || this.isOpen(old)) continue;
+      const { fate, mood } = old.status;
+      if (mood !== 'bad' || (fate === 'unsure' && !old.answer.missing)) continue;
+      old.store.write(old.ballot);
+      this.votes.delete(old);
+    }
     if (this.shared) this.forget();
-
-    if (action === 'cast') this.received = { item: ballot, title };
-    this.retractIfStopped(); // the news of a stop can overtake the receipt
     this.render();
   }
 
   /** resume returns to the meeting after a refusal, and looks the cards up again. */
   resume() {
     this.voting = undefined;
-    for (const card of this.cards) card.item = undefined;
+    for (const card of this.cards) card.vote = undefined;
     this.wait();
     return this.advance(true);
   }
@@ -336,13 +330,13 @@ export class Attendee {
    */
   async attend(present) {
     for (const card of this.cards.filter(({ membership }) => !membership.proxy && !membership.ended)) {
-      const { printed, keys, membership } = card;
-      const { id } = await readBallot(printed, membership);
-      card.last = Math.max(nextNumber(membership.known, keys.card), card.last + 1);
-      // A blank vote checks in too. It tells the chair that this member has to come to a shared device to vote.
-      const choices = present && !this.shared ? { attendance: ['present'] } : {};
-      const statement = { network: this.box.network, ballot: id, reg: membership.reg, n: card.last, action: present ? 'cast' : 'uncast', choices };
-      await this.box.send(signed(statement, keys.seed), keys.card, 'recorded');
+      if (!present) {
+        // A card can take back only its own check-in, not that of staff or of a card that it replaced.
+        card.membership = await this.box.paper(card.printed, card.keys.card);
+        const { action, source } = card.membership.vote ?? {};
+        if (action !== 'cast' || source !== 'this') await this.signPresence(card, true);
+      }
+      await this.signPresence(card, present);
       card.delivered = true;
       card.wanted = present;
     }
@@ -350,11 +344,35 @@ export class Attendee {
     await this.advance(true);
   }
 
+  /**
+   * @param {Card} card
+   * @param {boolean} present
+   */
+  async signPresence(card, present) {
+    const { printed, keys, membership } = card;
+    if (membership.withheld) throw new Error(membership.ended);
+    const { id } = await readBallot(printed, membership);
+    card.last = Math.max(nextNumber(membership.known, keys.card), card.last + 1);
+
+    // A blank vote checks in too. It tells the chair that this member has to come to a shared device to vote.
+    const choices = present && !this.shared ? { attendance: ['present'] } : {};
+    const statement = { network: this.box.network, ballot: id, reg: membership.reg, n: card.last, action: present ? 'cast' : 'uncast', choices };
+    await this.box.send(signed(statement, keys.seed), keys.card, 'recorded');
+  }
+
   /** forget drops the card on a shared device. */
   forget() {
     if (this.cards.length > 0) this.forgottenPresent = Boolean(this.cards[0].membership.present);
     this.cards = [];
+    this.part('[data-cards]').replaceChildren();
     this.page.forget();
+  }
+
+  /** dropLogin drops the key with which a shared device logs in, once it has no vote left to ask about. */
+  dropLogin() {
+    const awaited = [...this.votes.keys()].some(({ status }) => status.fate === 'unsure' || status.mood === 'waiting');
+    if (this.cards.length > 0 || awaited) return;
+    for (const holder of this.box.holders.values()) holder.keys = undefined;
   }
 
   /** wait shows the meeting's own step. */
@@ -380,23 +398,39 @@ export class Attendee {
     const changed = state !== this.state;
     this.state = state;
     const selfService = state === 'present' && !this.hall?.door && this.cards.some(({ membership }) => !membership.proxy);
-    const needsCard = this.cards.length === 0 && this.hall?.open && this.hall.open !== this.received?.item;
+    const hasVoted = [...this.votes.keys()].some((vote) => this.isOpen(vote) && vote.status.voted);
+    const needsCard = this.cards.length === 0 && this.hall?.open && !hasVoted;
     this.page.only('data-presence', state, selfService && 'may-leave', needsCard && 'needs-card',
       this.shared ? 'shared' : 'own', this.unvoted().length > 0 ? 'unvoted' : 'voted');
     const several = this.cards.length > 1;
     const rows = this.cards.filter((card) => several || this.canVote(card) || card.membership.ended === 'card-replaced');
-    this.page.fill('[data-cards]', () => rows.map((card) => this.rowOf(card)));
+    replaceChanged(this.part('[data-cards]'), rows.map((card) => this.rowOf(card)));
     this.part('[data-cards]').hidden = rows.length === 0;
+    this.renderNotices();
+    this.dropLogin();
     if (changed && this.page.step() === 'hall') this.page.showStep('hall'); // it has another heading
+  }
+
+  /** renderNotices warns of every vote that has failed or may have, whichever step the page is at. */
+  renderNotices() {
+    const notices = [];
+    for (const [vote, name] of this.votes) {
+      const { says, mood } = vote.status;
+      if (mood !== 'bad' || vote === this.page.shown()) continue;
+      const [heading, ...details] = says.map((key) => say(key, { title: vote.title }));
+      notices.push(note('bad', heading, ...details, element('small', {}, bdi(vote.title), ' · ', name.cloneNode(true))));
+    }
+    replaceChanged(this.part('[data-notices]'), notices);
+    this.part('[data-notices]').hidden = notices.length === 0;
   }
 
   /** @param {Card} card */
   rowOf(card) {
     const row = element('li', { class: 'tight' }, element('b', {}, nameOf(card)));
     if (card.membership.ended === 'card-replaced') row.append(element('p', {}, say('card-replaced')));
-    if (card.voted && card.item === this.hall?.open) row.append(element('p', {}, say('has-voted'), card.tracker ? [' · ', showTracker(card.tracker)] : ''));
+    else if (card.vote && this.isOpen(card.vote)) row.append(...summaryOf(card.vote));
     if (!this.canVote(card)) return row;
-    const button = element('button', { type: 'button', class: card === this.unvoted()[0] ? 'go' : undefined }, say(card.voted ? 'vote-again' : 'vote-with'));
+    const button = element('button', { type: 'button', class: card === this.unvoted()[0] ? 'go' : undefined }, say(card.vote?.status.voted ? 'vote-again' : 'vote-with'));
     button.addEventListener('click', () => this.offer(card, button));
     row.append(button);
     return row;
@@ -411,7 +445,14 @@ export class Attendee {
 const nameOf = ({ code, membership }) => say(membership.proxy ? 'proxy-card' : 'own-card', { end: code.slice(-5) });
 
 /**
- * newestOf returns the last statement in a card's paper that casts a vote or takes it back.
- * @param {{known: {action: string, tracker?: string}[]} | undefined} paper
+ * summaryOf returns a vote's status in one line. Failures have their own notices.
+ * @param {CardVote} vote
+ * @returns {HTMLElement[]}
  */
-const newestOf = (paper) => paper?.known.find(({ action }) => action !== 'challenge');
+function summaryOf({ status, answer, title }) {
+  if (status.mood === 'bad' || (!status.voted && !answer.paper?.vote?.action)) return [];
+  const [line] = sentences(status.says, title);
+  const tracker = answer.paper?.known.find(({ decides }) => decides)?.tracker;
+  if (tracker) line.append(' · ', showTracker(tracker));
+  return [line];
+}

@@ -3,12 +3,11 @@ import { cardKey, isForNetwork } from './card.js';
 import { paperWithPass } from './pass.js';
 import { Refused } from './refused.js';
 
-/** @typedef {{ballot: string, amends?: string[], status: string, counted?: boolean}} ListedBallot */
+/** @typedef {{ballot: string, amends?: string[], status: string, counted?: boolean, extendable?: boolean}} ListedBallot */
 /** @typedef {{verdict: string, html: string}} Outcome */
 /** @typedef {{printed: string, keys: {seed: Uint8Array, card: string}, paper: any}} Found */
 
 const timeout = 60_000; // ms; a node answers within 40 seconds
-const pollInterval = 3000; // ms
 const maxEnded = 8; // ended ballots in which a typed code is looked up
 
 export class BallotBox {
@@ -37,7 +36,7 @@ export class BallotBox {
     try {
       const response = await fetch(this.api + path, { credentials: 'omit', ...options, signal: controller.signal });
       const body = await response.json();
-      if (!response.ok) throw Object.assign(new Refused(body.error.reason), { objection: body.objection });
+      if (!response.ok) throw Object.assign(new Refused(body.error.reason), { objection: body.objection, status: response.status });
       return body;
     } finally {
       clearTimeout(timer);
@@ -73,11 +72,30 @@ export class BallotBox {
   }
 
   /**
+   * paperIfKnown is like paper, but returns undefined if the node does not know the card or the ballot.
+   * @param {string} ballot
+   * @param {string} card
+   * @returns {Promise<any>}
+   */
+  async paperIfKnown(ballot, card) {
+    try {
+      return await this.paper(ballot, card);
+    } catch (error) {
+      if (!(error instanceof Refused)) throw error;
+      // A private network does not admit that it lacks a ballot, even to a card that has just logged in.
+      const hidden = error.message === 'members-only' && this.holders.get(card)?.keys;
+      if (hidden || ['not-registered', 'no-such-ballot'].includes(error.message)) return undefined;
+      throw error;
+    }
+  }
+
+  /**
    * outcome fetches the verdict on a card that was just looked up, and the result.
-   * @param {Found} found
+   * @param {string} printed
+   * @param {string} card
    * @returns {Promise<Outcome>}
    */
-  async outcome({ printed, keys: { card } }) {
+  async outcome(printed, card) {
     const pass = this.login ? `&pass=${this.passOf(card)}` : '';
     try {
       return await this.request(`cards/${printed}/${card}/outcome?language=${document.documentElement.lang}${pass}`);
@@ -133,20 +151,6 @@ export class BallotBox {
       }
     }
     return [];
-  }
-
-  /**
-   * opening resolves when a ballot is no longer waiting to open. It polls the list, which the node caches, so a
-   * hall full of waiting phones does not use up the requests that one address may make.
-   * @param {string} printed
-   * @returns {Promise<void>}
-   */
-  async opening(printed) {
-    for (;;) {
-      await new Promise((wake) => setTimeout(wake, pollInterval));
-      const all = await this.ballots().catch(() => []);
-      if (all.some(({ ballot, amends = [], status }) => status !== 'defined' && [ballot, ...amends].includes(printed))) return;
-    }
   }
 
   /**

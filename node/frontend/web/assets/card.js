@@ -109,8 +109,10 @@ export const isSigned = (statement, card) => verify(unhex(statement.sig), utf8(s
 // nextNumber returns the number of a card's next statement: greater than those that it has signed, and
 // not less than the time, so that a node that hides some cannot make it use one twice.
 export function nextNumber(known, card, now = Date.now()) {
-  const used = known.filter((statement) => isSigned(statement, card)).map(({ n }) => n);
-  const n = Math.max(1, Math.floor(now / 1000), ...used.map((n) => n + 1));
+  let n = Math.max(1, Math.floor(now / 1000));
+  for (const statement of known) {
+    if (statement.n >= n && isSigned(statement, card)) n = statement.n + 1;
+  }
   if (n > greatest) throw new CardError('numbers');
   return n;
 }

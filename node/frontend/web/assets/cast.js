@@ -2,16 +2,19 @@
 // the choices of a secret ballot.
 import { Attendee } from './attendee.js';
 import { BallotBox } from './ballotbox.js';
-import { CardError, eventID, nextNumber, parseCard, signed, signedText } from './card.js';
-import { fact } from './components.js';
+import { CardError, eventID, parseCard, signed, signedText } from './card.js';
+import { CardVote } from './cardvote.js';
+import { fact, note } from './components.js';
 import { readBallot } from './definition.js';
 import { bdi, code, element, seen, when } from './elements.js';
-import { hasClosed, isOutdated, partsOf, voteItems, votesOf } from './mycard.js';
+import { isOutdated, replaceChanged, sentences, statusBox, voteItems } from './mycard.js';
 import { fragment } from './page.js';
 import { choicesIn, chosenText, questionOf, summaryOf } from './questions.js';
 import { Refused } from './refused.js';
-import { clearItself, nextVoter } from './tablet.js';
+import { SignedStore, browserStorage, recentRecords } from './signedstore.js';
+import { addressAfter, clearItself } from './tablet.js';
 import { showTracker } from './tracker.js';
+import { cautionFor, describeReplaced, hasClosed, votesOf } from './votestatus.js';
 import { keepCards, keptCards } from './wallet.js';
 import { carries, knows, say } from './words.js';
 import { Sealer } from './worker.js';
@@ -24,20 +27,21 @@ const { network, challenge } = root.dataset;
 const atDesk = 'desk' in root.dataset;
 const box = new BallotBox(root.dataset.api, network, challenge && { remember: !atDesk, challenge });
 const guardTime = 1000; // ms in which Send ignores taps, so that a double tap on Review cannot send
-const watchInterval = 5000; // ms between checks for the result
+const watchInterval = 3000; // ms between checks for news
+const hasCosigners = root.dataset.quorum !== '0';
+const draftSteps = ['choose', 'review', 'opened'];
+const deliverySteps = ['sending', 'failed', 'done'];
 
 let step = 'card';
 let given = ''; // the card as it was entered, for the same page in another language
 let card, printed, keys; // the card, the ballot ID that its keys derive from, and those keys
-let ballot, paper, statement;
-let outgoing; // that statement with its signature, once it may have been sent
-let last = 0; // number of the newest statement: each is used once, also if it was not sent
-let sealer, tracker; // of a secret ballot
-let unsent = false; // whether leaving the page would lose something
+let ballot, paper; // on the screen, checked against the signed definition
+let vote; // the card's CardVote in that ballot
+let draft; // the statement under review, and its tracker
+let sender; // the CardVote that sent the last statement: vote, or one that only carries an objection
+let sealer; // of a secret ballot
 let guard;
-let outcome; // the verdict and the result, once voting has closed
 let home; // the step to which Back returns
-const sentHere = new Set(); // numbers of the statements that this page has sent
 let attendee, arriving; // at a meeting: the member, and a card whose holder is being asked about the phone
 
 // only shows the elements whose attribute lists one of the names, and hides the others.
@@ -51,8 +55,9 @@ function show(name) {
   only('data-step', name);
   only('data-at', attendee ? 'meeting' : 'single');
   find('[data-problem]').hidden = true;
-  const heading = all(`[data-step=${name}] h1`).find((one) => !one.closest('[hidden]'));
+  const heading = all('h1').find((one) => !one.closest('[hidden]'));
   heading.focus({ preventScroll: true });
+  attendee?.renderNotices();
   scrollTo(0, 0);
 }
 
@@ -88,19 +93,30 @@ async function enter(text) {
   return show('which');
 }
 
-// take checks a card's paper against the signed definition, and shows the questions or the card's state.
+// take starts to follow a card that was looked up.
+async function take(found) {
+  const { withheld, ended } = found.paper;
+  if (!withheld && ended !== 'card-replaced' && (await readBallot(found.printed, found.paper)).meeting) return arrive(found);
+
+  const store = new SignedStore(atDesk ? undefined : browserStorage(), found.keys.seed);
+  const own = new CardVote(box, { printed: found.printed, card: found.keys.card }, store, changed);
+  await own.refresh(found.paper);
+  return showBallot(found, own);
+}
+
+// showBallot checks a card's paper against the signed definition, and shows the questions or the card's status.
 // With revote, a card that has voted gets the questions again.
-async function take(found, revote = false) {
+async function showBallot(found, own, revote = false) {
   const { withheld } = found.paper; // the card can only object
   const { id, sealed, meeting } = withheld ? { id: found.paper.ballot } : await readBallot(found.printed, found.paper);
-  if (meeting && found.paper.ended !== 'card-replaced') return arrive(found);
-  outcome = !attendee && !withheld && hasClosed(found.paper) ? found.outcome ?? await box.outcome(found) : undefined;
   sealer?.end();
   sealer = sealed && new Sealer();
   if (sealer) await readSecret(found);
   ({ printed, keys, paper } = found);
-  [ballot, statement] = [id, undefined];
-  const { definition: { title, test, questions, overwrite = -1, weights }, known, ended, open, votes, weight } = paper;
+  ballot = id;
+  vote = own;
+  draft = undefined;
+  const { definition: { title, test, questions }, ended, open } = paper;
   find('[name=card]').value = '';
   only('data-secrecy', ...(sealed ? ['secret', ...(paper.risks ?? [])] : [!withheld && 'open']));
   only('data-if', test && 'test', sealed && 'sealed', ended ? 'ended' : 'usable', paper.amended && 'amended',
@@ -108,62 +124,109 @@ async function take(found, revote = false) {
   fill('[data-title]', () => [bdi(title)]);
   fill('[data-ended]', () => (ended ? say(ended) : []));
   fill('[data-questions]', () => questions.map((question) => questionOf(question, { title, seed: keys.seed, shared: atDesk || attendee?.shared })));
-  const before = [];
-  if (known.length > 0 && !meeting && !ended) before.push([says(known[0]), known[0].action === 'cast' ? [' ', say('replaces')] : '']);
-  if (paper.replacement && open && !ended && !attendee && votesOf(paper).length === 0) before.push(say('replacement'));
-  if (!ended && overwrite >= 0 && votes > overwrite) before.push(say('limit'));
-  if (weights) before.push(say('weight', { weight: String(weight) }));
-  const lines = before.map((line) => element('p', {}, line));
-  fill('[data-before]', () => lines.map((line) => line.cloneNode(true)));
-  for (const note of all('[data-before]')) note.parentNode.hidden = lines.length === 0;
   for (const link of all('[data-finder]')) link.href = `${link.dataset.finder}/elections/${ballot}/my-vote#${keys.card}`;
-  const voted = !attendee && !ended && votesOf(paper).length > 0;
-  if (outcome || (voted && !revote)) return showMine();
+  drawNotes();
+
   home = open && !ended ? 'choose' : 'wait';
-  show(home);
-  if (!open && !ended && !attendee) awaitOpening();
-}
-
-// showMine shows the card's votes and, after the count, the result.
-function showMine() {
-  const votes = votesOf(paper);
-  only('data-mine', ...partsOf(paper, outcome, sentHere));
-  fill('[data-votes]', () => voteItems(votes));
-  fill('[data-choice]', () => (votes.length > 0 ? says(votes[0]) : []));
-  fragment(find('[data-result]'), outcome?.html ?? '');
-  home = 'mine';
-  show(home);
-}
-
-// awaitsNews reports whether the member is looking at a vote whose state can still change.
-function awaitsNews() {
-  if (attendee || document.hidden) return false;
-  if (step === 'done') return statement?.action === 'cast';
-  return step === 'mine' && (!outcome || outcome.verdict === 'counting');
-}
-
-// update fetches the card's state. It redraws only after a change, which would otherwise move the focus.
-async function update() {
-  const found = await box.lookUp(card.code, printed);
-  if (hasClosed(found.paper)) found.outcome = await box.outcome(found);
-  if (!awaitsNews()) return;
-  const shown = step === 'done' ? statement : votesOf(paper)[0];
-  const changed = found.paper.ended !== paper.ended || found.outcome?.verdict !== outcome?.verdict ||
-    votesOf(found.paper)[0]?.n !== shown?.n || (step === 'mine' && found.paper.unconfirmed !== paper.unconfirmed);
-  if (changed) await take(found);
-}
-
-// watch moves on to the result when voting closes.
-async function watch() {
-  try {
-    if (awaitsNews() && isOutdated(paper, (await box.ballots()).find((listed) => listed.ballot === ballot))) await update();
-  } catch {
-    // The organiser's laptop may be asleep. It is asked again.
+  if (!attendee && !meeting && hasStatus() && !(revote && home === 'choose')) {
+    home = 'mine';
+    drawMine();
   }
-  setTimeout(watch, watchInterval);
+  show(home);
 }
 
-const refresh = async () => (attendee ? attendee.resume() : take(await box.lookUp(card.code, printed)));
+// showCard shows the ballot again with the card's latest paper.
+const showCard = (revote) => showBallot({ printed, keys, paper: vote.paper ?? paper }, vote, revote);
+
+// hasStatus reports whether the card's status matters more than the questions.
+function hasStatus() {
+  if (hasClosed(paper) || vote.status.mood === 'bad') return true;
+  return paper.ended ? paper.vote?.action === 'cast' : votesOf(paper).length > 0;
+}
+
+// drawNotes draws the notes above the questions.
+function drawNotes() {
+  const { status, answer, title } = vote;
+  const failure = status.mood === 'bad' && !attendee ? [status.says[0]] : []; // a meeting has its notices
+  const lines = sentences([...failure, ...describeReplaced(answer)], title);
+  if (paper.definition.weights) lines.push(element('p', {}, say('weight', { weight: String(paper.weight) })));
+
+  for (const place of all('[data-before]')) {
+    replaceChanged(place, lines.map((line) => line.cloneNode(true)));
+    place.parentNode.hidden = lines.length === 0;
+  }
+}
+
+// drawMine draws the card's status, its votes and, after the count, the result. It reports whether the status is new.
+function drawMine() {
+  const { status, answer: { paper: latest, outcome } } = vote;
+  const votes = latest ? votesOf(latest) : [];
+  const recorded = votes.find(({ decides, action, sealed }) => decides && action === 'cast' && !sealed);
+  only('data-mine', outcome && (outcome.verdict === 'counting' ? 'counting' : 'result'), votes.length > 0 && 'votes', recorded && 'choice');
+  replaceChanged(find('[data-votes]'), voteItems(votes));
+  replaceChanged(find('[data-choice]'), recorded ? says(recorded) : []);
+  fragment(find('[data-result]'), outcome?.html ?? '');
+  return drawStatus(status);
+}
+
+// drawStatus draws the page's heading, and reports whether it is new. The level is that of a receipt.
+function drawStatus(status, level) {
+  const heading = statusBox(status, vote.title);
+  if (level) heading.dataset.level = level;
+  replaceChanged(find('[data-change]'), say(vote.status.voted ? 'change' : 'vote-again'));
+  return replaceChanged(find('[data-status]'), [heading]);
+}
+
+// shown returns the CardVote whose delivery is on the screen.
+const shown = () => (deliverySteps.includes(step) ? sender : undefined);
+const allVotes = () => (attendee ? [...attendee.votes.keys()] : [vote].filter(Boolean));
+
+// changed brings the page up to date after any answer from the node.
+function changed() {
+  attendee?.render();
+  if (!vote) return;
+  if (shown()) return showDelivery();
+
+  const moved = vote.paper && ['ballot', 'reg', 'open', 'ended'].some((field) => vote.paper[field] !== paper[field]);
+  if (moved && !attendee) return attempt(undefined, interrupt);
+  if (step === 'mine') return drawMine() && show('mine');
+  return drawNotes();
+}
+
+// interrupt shows that voting has opened, closed or been extended, or that the card has ended.
+async function interrupt() {
+  const dropped = hasDraft();
+  await showCard();
+  if (dropped) throw new Error('not-sent');
+}
+
+// reconnect asks at once about all votes, because anything can have happened while the page was hidden or offline.
+function reconnect() {
+  if (document.hidden) return;
+  if (attendee) attendee.poll(true);
+  else vote?.poll();
+}
+
+// watch keeps asking about the votes that can still change.
+async function watch(connected = true) {
+  let answered = true;
+  try {
+    if (attendee && !document.hidden) attendee.poll(false);
+    if (!attendee && !document.hidden && vote && !vote.isFinal) {
+      const listed = (await box.ballots()).find((one) => [one.ballot, ...one.amends ?? []].includes(printed));
+      if (!connected || vote.isDue || (vote.paper && isOutdated(vote.paper, listed))) await vote.refresh();
+    }
+  } catch {
+    answered = false; // the organiser's laptop may be asleep
+  }
+  setTimeout(watch, watchInterval, answered);
+}
+
+async function refresh() {
+  if (attendee) return attendee.resume();
+  await vote.refresh();
+  return showCard();
+}
 
 // arrive takes a card for a meeting. Only a member's own phone keeps cards, so it asks about every new card but a proxy's.
 async function arrive(found) {
@@ -187,7 +250,7 @@ async function join(shared) {
     if (found?.paper.ballot === arriving.found.paper.ballot && !found.paper.ended) cards.push({ code, found });
   }
   arriving = undefined;
-  attendee = new Attendee(root, box, { step: () => step, showStep: show, showItem: take, only, fill, attempt, abandon, forget }, shared);
+  attendee = new Attendee(root, box, { step: () => step, showStep: show, showItem: showBallot, shown, changed, only, fill, attempt, forget }, shared);
   show('loading');
   for (const { code, found } of cards) attendee.add(code, found);
   if (shared && !atDesk) clearWhenIdle();
@@ -206,33 +269,13 @@ async function addCard() {
   await attendee.add(other.code, found);
 }
 
-// abandon ends the vote in progress when its item has closed, and reports whether the vote is lost. If nobody knows
-// whether it arrived, sending it again finds out. Before the close, only the member resends a vote: it could replace
-// one that they have since cast on a device with a slower clock.
-function abandon() {
-  if (step === 'failed' && unsent) send();
-  if (!['choose', 'review', 'opened', 'wait'].includes(step)) return false;
-  statement = undefined;
-  unsent = false;
-  return true;
-}
-
 // forget drops everything that a shared device could vote with, or show of a secret vote.
 function forget() {
-  for (const holder of box.holders.values()) holder.keys = undefined;
   keys = keys && { card: keys.card };
   sealer?.end();
   sealer = undefined;
   find('[data-questions]').replaceChildren();
   find('[data-said]').replaceChildren();
-}
-
-// awaitOpening shows the questions when voting opens, unless the voter is busy with something else.
-async function awaitOpening() {
-  for (const waiting = paper; paper === waiting; ) {
-    await box.opening(printed);
-    if (paper === waiting && step === 'wait') await attempt(undefined, refresh);
-  }
 }
 
 // readSecret takes what the voter reads of a secret ballot from what was checked, not from the node's word.
@@ -251,32 +294,41 @@ async function readSecret({ printed: named, paper: { definition, definition_entr
   else fill('[data-keyholders]', () => say('keyholders', { needed: String(sealed.threshold), trustees: String(sealed.trustees.length), names }));
 }
 
-// says tells what a statement says.
-const says = ({ action, choices, sealed, text, tracker: of }) =>
-  sealed ? say('said-secret', { tracker: of ? showTracker(of) : '' }) : say(`said-${action}`, { chosen: chosenText(paper.definition.questions, choices), text: text ?? '' });
+// says tells what a recorded vote or an objection says.
+const says = ({ action, choices, text }) => say(`said-${action}`, { chosen: chosenText(paper.definition.questions, choices), text: text ?? '' });
+
+// refuseObstacle throws if the node has said that it would refuse an action.
+function refuseObstacle(action) {
+  const reason = vote.paper?.obstacles?.[action];
+  if (reason) throw new Refused(reason);
+}
 
 // review shows what will be signed. Nothing is signed or sent until the voter presses Send.
 async function review(action) {
   if (paper.withheld && action !== 'challenge') return;
-  const { definition: { title, questions }, known, reg } = paper;
+  if (action === 'uncast' || action === 'withdraw') await vote.refresh();
+  refuseObstacle(action);
+  const { definition: { title, questions }, reg } = paper;
   const choices = action === 'cast' ? choicesIn(questions) : {};
   if (!choices) return;
   const secret = action === 'cast' && Boolean(sealer);
-  last = Math.max(nextNumber(known, keys.card), last + 1);
-  const next = { network, ballot, reg, action, n: last };
-  tracker = undefined;
-  Object.assign(next, secret ? { sealed: await encrypt(choices, next.n) } : { choices });
+  const next = { network, ballot, reg, action, n: vote.nextNumber() };
+  const { sealed, tracker } = secret ? await encrypt(choices, next.n) : {};
+  Object.assign(next, secret ? { sealed } : { choices });
   if (action === 'challenge') next.text = find('[name=text]').value.trim();
   if (attendee && !attendee.voting) return; // the item closed while the vote was being encrypted
-  [statement, outgoing] = [next, undefined];
+  draft = { statement: next, tracker };
+  const caution = cautionFor(action, vote.paper ?? paper);
+  fill('[data-caution]', () => (caution ? say(caution) : []));
+  find('[data-caution]').parentNode.hidden = !caution;
+  const effect = action === 'challenge' ? bdi(next.text) : caution || action === 'cast' ? '' : say(`${action}-help`);
   fill('[data-said]', () => (action === 'cast'
     ? questions.map((question) => summaryOf(question, choices, title))
-    : [title && element('h2', { class: 'hint' }, bdi(title)), element('p', {}, element('b', {}, say(`do-${action}`))), element('p', {}, next.text === undefined ? say(`${action}-help`) : bdi(next.text))]));
+    : [title && element('h2', { class: 'hint' }, bdi(title)), element('p', {}, element('b', {}, say(`do-${action}`))), element('p', {}, effect)]));
   fill('[data-tracker]', () => (secret ? [showTracker(tracker)] : []));
   fill('[data-full-tracker]', () => (secret ? [code(tracker)] : []));
-  find('[data-signed]').textContent = signedText(statement);
+  find('[data-signed]').textContent = signedText(next);
   only('data-of', action === 'cast' ? 'vote' : 'request', secret && 'secret');
-  unsent = true;
   const button = find('[data-step=review] .go');
   button.setAttribute('aria-disabled', 'true');
   clearTimeout(guard);
@@ -290,22 +342,21 @@ async function encrypt(choices, n) {
   working.hidden = false;
   try {
     const plain = paper.definition.questions.map(({ id, options }) => options.map((option) => Boolean(choices[id]?.includes(option.id))));
-    const vote = await sealer.do('encrypt', keys.seed, n, plain);
-    tracker = vote.tracker;
-    return vote.sealed;
+    return await sealer.do('encrypt', keys.seed, n, plain);
   } finally {
     working.hidden = true;
   }
 }
 
 function back() {
-  if (statement && statement.action !== 'cast') unsent = false;
+  if (draft?.statement.action !== 'cast') draft = undefined;
   show(home);
+  changed();
 }
 
 // audit opens the vote to test this device. It can never be sent then.
 async function audit() {
-  statement = undefined;
+  draft = undefined;
   const opened = await sealer.do('open');
   find('[data-opened]').value = find('[data-copy]').dataset.copy = opened;
   find('[data-save]').href = URL.createObjectURL(new Blob([opened], { type: 'application/json' }));
@@ -313,82 +364,90 @@ async function audit() {
   show('opened');
 }
 
-// The refusals after which the same statement can still be accepted.
-const transient = ['busy', 'too-many', 'cannot-store'];
-
-// fail says that the statement was refused, or else that nobody knows whether it arrived.
-function fail(error) {
-  const known = error instanceof Refused && knows(error.message);
-  const refused = known && !transient.includes(error.message);
-  unsent = !refused;
-  only('data-failure', refused ? 'refused' : 'unknown');
-  fill('[data-reason]', () => say(known ? error.message : 'offline'));
-  show('failed');
+// send signs the statement under review. An objection changes no count, so it must not displace the card's last vote.
+function send() {
+  const objects = draft.statement.action === 'challenge';
+  sender = objects ? new CardVote(box, { printed, card: keys.card }, new SignedStore(undefined, keys.seed), changed) : vote;
+  sealer?.do('forget').catch(() => {}); // not awaited: a shared device may end the worker meanwhile
+  return deliver(signed(draft.statement, keys.seed));
 }
 
-async function send() {
-  const sent = (outgoing = outgoing ?? signed(statement, keys.seed));
-  sentHere.add(sent.n);
+async function deliver(statement) {
+  const own = sender;
   show('sending'); // which has no way back to the test: a vote that may have been sent must not be opened
-  try {
-    sealer?.do('forget').catch(() => {}); // not awaited: a shared device may end the worker meanwhile
-    if (confirm(await box.send(sent, keys.card, 'recorded')) === 'recorded') follow(sent);
-    attendee?.sent(keys.card, sent, tracker, paper.definition.title);
-  } catch (error) {
-    fail(error);
-    if (!unsent && error.message === 'closed') attendee?.missed(paper.definition.title, paper.ballot, keys.card);
-  }
+  await own.send(statement);
+  confirm(own); // not awaited: at a meeting it goes on after the page has moved to another card or item
   attendee?.advance(); // the next item may have opened meanwhile
 }
 
-// confirm shows a receipt, and returns how safe the statement is.
-function confirm({ standing, level, time, party, place, header, content_id: content }) {
-  const state = root.dataset.quorum === '0' ? 'alone' : level === 'safe' ? 'safe' : 'recorded';
-  const changed = step !== 'done' || find('[data-level]').dataset.level !== state;
-  unsent = false;
-  find('[data-level]').dataset.level = state;
-  find('[data-level]').classList.toggle('good', state !== 'recorded'); // until then it can be lost
-  only('data-while', state === 'recorded' ? 'recorded' : 'received');
-  fill('[data-standing]', () => say(state, { backers: String(standing.backers), cosigners: String(standing.cosigners) }));
-  fill('[data-sent]', () => (tracker ? [] : says(statement)));
-  fill('[data-receipt]', () => [
-    fact(say('time'), when(time)),
-    fact(say('party'), bdi(party || place.origin)),
+// confirm asks what counts, once the cosigners have confirmed a statement.
+async function confirm(own) {
+  if (hasCosigners) await own.awaitCosigners();
+  if (own.signed.action !== 'challenge') await own.poll();
+}
+
+// showDelivery shows what became of the statement that this page sent, until events overtake it.
+function showDelivery() {
+  const { status, delivery, answer } = sender;
+  if (delivery.busy) return;
+
+  const failed = status.mood === 'bad';
+  const overtaken = ['superseded', 'stopped', 'none'].includes(status.fate) || sender.signed.n !== delivery.statement.n;
+  if (attendee && (overtaken || (failed && !attendee.isOpen(vote)))) {
+    attendee.voting = undefined;
+    attendee.wait();
+    return;
+  }
+  if (!attendee && (overtaken || (answer.paper && hasClosed(answer.paper)))) {
+    attempt(undefined, showCard);
+    return;
+  }
+
+  const next = failed ? 'failed' : 'done';
+  const arrived = next === 'done' && step !== 'done';
+  const isNew = failed ? drawFailure(status, delivery) : drawReceipt(status, delivery);
+  if (isNew || step !== next) show(next);
+  if (arrived) attendee?.sent(vote);
+}
+
+function drawFailure(status, { failure }) {
+  const reason = failure && (knows(failure) ? failure : 'offline');
+  only('data-failure', status.fate === 'unsure' ? 'unknown' : 'refused');
+  fill('[data-reason]', () => (reason && !status.says.includes(reason) ? say(reason) : []));
+  return drawStatus(status);
+}
+
+// drawReceipt draws a statement that the node has. The receipt is missing if the node's reply was lost.
+function drawReceipt(status, { statement, receipt }) {
+  const { tracker } = draft;
+  const level = !hasCosigners ? 'alone' : receipt?.level === 'safe' ? 'safe' : 'recorded';
+  const objected = statement.action === 'challenge' && level !== 'recorded';
+  const waiting = status.mood === 'waiting' && !objected;
+  only('data-while', waiting && 'recorded');
+
+  const standing = receipt && say(level, { backers: String(receipt.standing.backers), cosigners: String(receipt.standing.cosigners) });
+  replaceChanged(find('[data-standing]'), standing ?? []);
+  fill('[data-sent]', () => (!tracker && ['cast', 'challenge'].includes(statement.action) ? says(statement) : []));
+  replaceChanged(find('[data-receipt]'), [
     tracker ? fact(say('full-tracker'), code(tracker)) : '',
     fact(say('ballot'), code(ballot)),
-    fact(say('header'), code(header)),
-    fact(say('content'), code(content)),
-    fact(say('place'), code(`${place.origin}/${place.seq}`)),
     fact(say('event'), code(eventID(statement))),
+    ...(receipt ? entryFacts(receipt) : []),
   ]);
   for (const link of all('[data-finder]')) link.hash = encodeURIComponent(tracker ?? keys.card);
   if (statement.action === 'withdraw') all('[data-if=usable]').forEach((part) => (part.hidden = true));
-  if (changed) show('done');
-  return state;
+
+  const message = objected ? { says: ['request-received'], mood: 'good' } : status;
+  return drawStatus(message, waiting ? 'recorded' : hasCosigners ? 'safe' : 'alone');
 }
 
-// The reasons why a vote that was recorded turns out not to count.
-const uncounted = ['overwrite-limit', 'number-used', 'withdrawn', 'closed', 'count-started'];
-
-// follow asks again and again until the vote is safe: the node answers when it is, or after a while. At a meeting it
-// goes on after the page has moved to another card or item.
-async function follow(sent) {
-  const [followed, key, { title }] = [statement, keys.card, paper.definition];
-  const shown = () => statement === followed && step === 'done';
-  for (let pause = 1000; statement === followed || attendee; pause = Math.min(2 * pause, 30_000)) {
-    try {
-      const receipt = await box.send(sent, key, 'safe');
-      if (shown() ? confirm(receipt) !== 'recorded' : receipt.level === 'safe') return;
-    } catch (error) {
-      if (error instanceof Refused && uncounted.includes(error.message)) {
-        if (error.message === 'closed') attendee?.notCounted(title);
-        return shown() ? fail(error) : undefined;
-      }
-      // It stays recorded. The node is offline or busy, and is asked again.
-    }
-    await new Promise((wake) => setTimeout(wake, pause));
-  }
-}
+const entryFacts = ({ time, party, place, header, content_id: content }) => [
+  fact(say('time'), when(time)),
+  fact(say('party'), bdi(party || place.origin)),
+  fact(say('header'), code(header)),
+  fact(say('content'), code(content)),
+  fact(say('place'), code(`${place.origin}/${place.seq}`)),
+];
 
 function onSubmit(name, what) {
   const form = find(`form[data-step=${name}]`);
@@ -400,10 +459,47 @@ function onSubmit(name, what) {
 }
 const onClick = (selector, what) => all(selector).forEach((button) => button.addEventListener('click', () => attempt(button, () => what(button))));
 
-// leave starts afresh without the warning: nobody may find the last voter's choices on a shared screen.
+const isShared = () => atDesk || Boolean(attendee?.shared);
+const hasChoices = () => all('[data-questions] input:checked').length > 0 || all('[data-questions] select').some(({ selectedIndex }) => selectedIndex > 0);
+const hasDraft = () => draftSteps.includes(step) && (step !== 'choose' || hasChoices());
+
+// unfinished says whether leaving would drop a vote that is "unsent", or whose fate is "unsure".
+function unfinished() {
+  const fates = allVotes().map(({ status }) => status.fate);
+  if (fates.includes('unsure')) return 'unsure';
+  return hasDraft() ? 'unsent' : undefined;
+}
+
+// mayLeave warns once of an unfinished vote. The browser's own warning does not appear on iPhones and iPads.
+function mayLeave() {
+  const dropped = unfinished();
+  const place = find('[data-problem]');
+  if (!dropped) return true;
+
+  const warning = [...say(`last-${dropped}`), ' ', ...say('leave-anyway')];
+  if (!replaceChanged(place.querySelector('p'), warning) && !place.hidden) return true;
+  place.hidden = false;
+  place.scrollIntoView({ block: 'nearest' });
+  return false;
+}
+
+// leave starts afresh without the browser's warning: nobody may find the last voter's choices on a shared screen.
 function leave() {
-  unsent = false;
-  nextVoter();
+  root.hidden = true;
+  location.replace(addressAfter(unfinished()));
+}
+
+// recallLastVote says what a page without a card knows of the votes that were made here before.
+function recallLastVote() {
+  const dropped = new URLSearchParams(location.search).get('last');
+  const records = atDesk || fromLink() || keptCards().length > 0 ? [] : recentRecords(browserStorage());
+  const last = ['unsent', 'unsure'].includes(dropped) ? dropped : records.some(({ unsure }) => unsure) && 'unsure';
+  if (!last && records.length === 0) return;
+
+  const place = find('[data-recall]');
+  place.append(last ? note('bad', say(`last-${last}`), say('reopen')) : note('none', say('reopen')));
+  place.dataset.step = fromLink() ? 'card own hall choose' : 'card';
+  place.hidden = false;
 }
 
 const clearWhenIdle = () => clearItself((soon) => { find('[data-soon]').hidden = !soon; }, leave);
@@ -411,16 +507,22 @@ const clearWhenIdle = () => clearItself((soon) => { find('[data-soon]').hidden =
 onSubmit('card', () => enter(find('[name=card]').value));
 onSubmit('choose', () => review('cast'));
 onSubmit('review', send);
-onSubmit('failed', send);
+onSubmit('failed', () => deliver(sender.delivery.statement));
 onClick('[data-action]', ({ dataset }) => review(dataset.action));
 onClick('[data-check]', audit);
 onClick('[data-back]', back);
 onClick('[data-refresh]', refresh);
-onClick('[data-change]', async () => take(await box.lookUp(card.code, printed), true));
-onClick('[data-again]', nextVoter);
+onClick('[data-change]', async () => {
+  await vote.refresh();
+  refuseObstacle('cast');
+  await showCard(true);
+});
+onClick('[data-again]', () => mayLeave() && leave());
 onClick('[data-own]', ({ dataset }) => join(dataset.own === 'no'));
 onClick('[data-attend]', ({ dataset }) => attendee.attend(dataset.attend === 'in'));
 onClick('[data-sign-out]', async () => {
+  if (!mayLeave()) return;
+  for (const { store } of allVotes()) store.erase();
   keepCards([]);
   root.hidden = true;
   await box.logOut().catch(() => {}); // the keys must go even without a connection; clearing the history removes the cookie
@@ -431,10 +533,12 @@ find('[data-add-card]').addEventListener('submit', (event) => {
   attempt(event.target.querySelector('button'), addCard);
 });
 addEventListener('popstate', () => ['review', 'opened'].includes(step) && !fromLink() && back());
-document.addEventListener('visibilitychange', () => awaitsNews() && update().catch(() => {}));
+document.addEventListener('visibilitychange', reconnect);
+for (const event of ['online', 'pageshow']) addEventListener(event, reconnect);
 addEventListener('beforeprint', () => (find('[data-receipt]').parentNode.open = true));
 addEventListener('beforeunload', (event) => {
-  if (!unsent) return;
+  const atStake = draftSteps.includes(step) ? draft || step === 'opened' : shown()?.status.fate === 'unsure';
+  if (root.hidden || !atStake) return;
   event.preventDefault();
   event.returnValue = true; // Chrome before 119 needs it
 });
@@ -447,7 +551,12 @@ root.hidden = false;
 document.querySelector('[data-no-script]').hidden = true;
 watch();
 if (atDesk) clearWhenIdle();
-addEventListener('hashchange', () => fromLink() && location.reload()); // another card was scanned into this page
+addEventListener('hashchange', () => { // another card was scanned into this page
+  if (!fromLink()) return;
+  if (isShared()) history.replaceState(null, '', addressAfter(unfinished()) + location.hash);
+  location.reload();
+});
+recallLastVote();
 if (fromLink()) {
   const link = fromLink();
   history.replaceState(null, '', location.pathname); // Back cannot return to it, but the browser's list of visited pages keeps it

@@ -2,17 +2,23 @@
 import { element } from './elements.js';
 
 /** @typedef {string | Node | (string | Node)[]} Content */
-/** @typedef {'good' | 'warn' | 'bad' | 'none'} Mood */
+/** @typedef {'good' | 'warn' | 'bad' | 'none' | 'waiting'} Mood */
 
 const warning = 'M10 3 2 17h16zm0 5v4m0 2.5v.1';
-const icons = { good: 'm4 11 4 4 8-10', warn: warning, bad: warning, none: 'M10 2a8 8 0 1 0 .1 0M10 9v5m0-8v.1' };
+const icons = {
+  good: 'm4 11 4 4 8-10',
+  warn: warning,
+  bad: warning,
+  none: 'M10 2a8 8 0 1 0 .1 0M10 9v5m0-8v.1',
+  waiting: 'M10 2a8 8 0 1 0 .1 0M10 6v4l3 2',
+};
 
 /**
  * icon returns the symbol of a mood, so that colour is not the only cue.
  * @param {Mood} mood
  * @returns {SVGElement}
  */
-function icon(mood) {
+export function icon(mood) {
   const svg = document.createElementNS('http://www.w3.org/2000/svg', 'svg');
   const path = document.createElementNS('http://www.w3.org/2000/svg', 'path');
   for (const [name, value] of [['class', 'i'], ['viewBox', '0 0 20 20'], ['aria-hidden', 'true']]) svg.setAttribute(name, value);

@@ -1,50 +1,49 @@
-// The state of a card that has voted, or whose ballot has ended, outside a meeting.
+// Draws the status of a card's vote, which votestatus.js decides.
+import { icon } from './components.js';
 import { element, when } from './elements.js';
 import { showTracker } from './tracker.js';
+import { hasClosed } from './votestatus.js';
 import { say } from './words.js';
 
-/** @typedef {{action: string, n: number, received?: string, tracker?: string, sealed?: string}} Statement */
-/** @typedef {{known: Statement[], ended?: string, unconfirmed?: boolean}} Paper */
-/** @typedef {import('./ballotbox.js').Outcome} Outcome */
+/** @typedef {import('./votestatus.js').Known} Statement */
+/** @typedef {import('./votestatus.js').Paper} Paper */
+/** @typedef {Pick<import('./votestatus.js').Status, 'says' | 'mood'>} Message */
 
 /**
- * votesOf returns a card's votes and retractions, newest first.
- * @param {Paper} paper
- * @returns {Statement[]}
+ * replaceChanged replaces an element's content unless it is the same, so that a poll neither moves the focus nor makes
+ * a screen reader repeat itself. It reports whether there was a change.
+ * @param {Element} place
+ * @param {(Node | string)[]} content
  */
-export const votesOf = ({ known }) => known.filter(({ action, received }) => received && ['cast', 'uncast'].includes(action));
+export function replaceChanged(place, content) {
+  const draft = element('div', {}, content);
+  if (draft.innerHTML === place.innerHTML) return false;
+  place.replaceChildren(...draft.childNodes);
+  return true;
+}
 
 /**
- * hasClosed reports whether voting has ended for everybody.
- * @param {Paper} paper
- * @returns {boolean}
+ * sentences returns a paragraph for each text.
+ * @param {string[]} keys
+ * @param {string} title of the ballot
+ * @returns {HTMLElement[]}
  */
-export const hasClosed = ({ ended }) => ended === 'closed' || ended === 'count-started';
+export const sentences = (keys, title) => keys.map((key) => element('p', {}, say(key, { title })));
 
 /**
- * partsOf returns the names of the page's parts that describe a card.
- * @param {Paper} paper
- * @param {Outcome | undefined} outcome set once voting has closed
- * @param {Set<number>} sent the numbers of the statements that this page sent, which need no warning
- * @returns {string[]}
+ * statusBox returns a status as the heading of the page.
+ * @param {Message} status
+ * @param {string} title of the ballot
+ * @returns {HTMLElement}
  */
-export function partsOf(paper, outcome, sent) {
-  const parts = [];
-  if (outcome) parts.push(outcome.verdict === 'counting' ? 'counting' : 'result');
-
-  const [latest, ...earlier] = votesOf(paper);
-  if (!latest) return parts;
-  parts.push('votes');
-
-  const suspect = earlier.length > 0 && !sent.has(latest.n);
-  if (suspect) parts.push('suspect');
-  if (latest.action === 'uncast') return outcome ? parts : [...parts, 'taken-back'];
-
-  if (suspect) parts.push('replaced');
-  else if (!outcome) parts.push(paper.unconfirmed ? 'sent' : 'in');
-  if (paper.unconfirmed) parts.push('unconfirmed');
-  if (!latest.sealed) parts.push('choice');
-  return parts;
+export function statusBox({ says, mood }, title) {
+  const heading = element('h1', { tabindex: '-1' }, say(says[0], { title }));
+  const details = sentences(says.slice(1), title);
+  const box = mood === 'good' || mood === 'waiting'
+    ? element('div', { class: `hero ${mood}` }, element('span', { class: 'disc' }, icon(mood)), heading, details)
+    : element('div', { class: `note ${mood}` }, icon(mood), element('div', { class: 'tight' }, heading, details));
+  box.dataset.says = says.join(' ');
+  return box;
 }
 
 /**
@@ -56,7 +55,7 @@ export function voteItems(votes) {
   return votes.map(({ action, received, tracker }, i) => {
     const item = element('li');
     if (votes.length > 1) item.append(element('span', { class: i === 0 ? 'tag warn' : 'tag' }, say(i === 0 ? 'latest' : 'earlier')));
-    if (action === 'uncast') item.append(element('p', {}, say('taken-back')));
+    if (action === 'uncast') item.append(element('p', {}, say('retraction')));
     item.append(element('p', {}, say('received-on', { when: when(received) })));
     if (tracker) item.append(element('small', {}, say('tracker')), element('b', {}, showTracker(tracker)));
     return item;
@@ -72,6 +71,8 @@ export function voteItems(votes) {
  */
 export function isOutdated(paper, listed) {
   if (!listed) return false;
+  if (!paper.open) return listed.status !== 'defined';
+  if (paper.extendable) return !listed.extendable;
   if (hasClosed(paper)) return Boolean(listed.counted);
-  return Boolean(paper.unconfirmed) || ['closing', 'closed'].includes(listed.status);
+  return !paper.ended && (listed.status !== 'open' || Boolean(listed.extendable));
 }

@@ -2,7 +2,9 @@
 // before is left in its memory, and no step back leads there.
 const [idle, warning] = [180_000, 30_000]; // ms without a touch until the page clears itself, and how long before it says so
 
-export const nextVoter = () => location.replace(location.pathname);
+// addressAfter returns the address of the next voter's page. A shared device stores nothing, so the address says if the
+// last vote was "unsent" or is "unsure".
+export const addressAfter = (dropped) => location.pathname + (dropped ? `?last=${dropped}` : '');
 
 // clearItself calls clear when the page's voter has gone. It calls warn with true some time before, and with false
 // if somebody is there after all.

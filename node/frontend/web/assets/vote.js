@@ -4,7 +4,7 @@ import { fact, fold, note } from './components.js';
 import { bdi, code, element, when } from './elements.js';
 import { looksFor, rowsOf } from './find.js';
 import { parseTrackingCode, showTracker, trackingCode } from './tracker.js';
-import { say } from './words.js';
+import { knows, say } from './words.js';
 
 const root = document.querySelector('[data-my-vote]');
 const find = (selector) => root.querySelector(selector);
@@ -40,8 +40,10 @@ const chosen = (all = []) => element('span', {}, all.flatMap(({ question, labels
 // answer sums up a voter's story. If they asked for a vote that is not the one that counts, it says so first: a
 // later vote with their card may not be theirs.
 function answer({ events, safe, left_out: leftOut }, asked) {
+  if (knows('discarded')) return note('bad', say('discarded')); // only the page of a void item has that text
   if (leftOut) return note('bad', say('left-out'));
-  const counts = events.find((event) => ['counted', 'uncast', 'withdrawn'].includes(event.class));
+  // A withdrawal keeps its verdict after its card has been replaced, but no longer decides.
+  const counts = events.find((event) => ['counted', 'uncast'].includes(event.class)) ?? events.find((event) => event.class === 'withdrawn');
   if (!counts) return note('warn', say('none'));
   if (counts.class !== 'counted') return note('none', say(counts.class));
   const { standing, time, tracker } = counts;

@@ -14,6 +14,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/casting"
@@ -81,6 +82,7 @@ type castData struct {
 	Network ledger.Hash
 	Quorum  int
 	Ballots []ballots.ListedBallot  // that are open
+	Gaps    []ballots.Caveat        // the restores during those ballots
 	Refused []casting.RefusalReason // refusal reasons that the script may have to explain
 	Public  string                  // address of the public pages; empty without them
 	Others  []string                // public pages of other members
@@ -105,11 +107,24 @@ func (s *castingServer) showPage(x *web.Exchange, desk bool) error {
 	s.hideTitles(x, open)
 	links := linksFor(x, s.node)
 	data := castData{Network: g.Network(), Quorum: g.Quorum, Refused: casting.Reasons(), Others: links.partners, Desk: desk, Ballots: open}
+	data.Gaps = distinctGaps(open)
 	data.Public = links.public
 	if s.gate != nil {
 		data.Challenge = s.gate.Challenge(time.Now())
 	}
 	return x.ShowPage("cast", data)
+}
+
+// distinctGaps returns each restore once, however many ballots it affected.
+func distinctGaps(open []ballots.ListedBallot) (gaps []ballots.Caveat) {
+	for _, b := range open {
+		for _, gap := range b.Gaps {
+			if !slices.ContainsFunc(gaps, func(seen ballots.Caveat) bool { return seen.Text == gap.Text }) {
+				gaps = append(gaps, gap)
+			}
+		}
+	}
+	return gaps
 }
 
 func (s *castingServer) openBallots(x *web.Exchange) ([]ballots.ListedBallot, error) {
@@ -174,7 +189,17 @@ type cardPaper struct {
 	Weight int64                 `json:"weight"`
 	Votes  int                   `json:"votes"` // known ones, see [casting.Paper.Votes]
 	Known  []knownStatement      `json:"known"` // the newest first
-	// Unconfirmed means that the card's latest vote can still be lost. It is not set in a meeting.
+	// Vote says what the count does for the card's voter. It is nil if the card is off the roll.
+	Vote *livetally.VoteState `json:"vote,omitempty"`
+	// Obstacles lists the actions that the node would refuse.
+	Obstacles map[election.Action]casting.RefusalReason `json:"obstacles"`
+	// Extendable means that the deadline has ended the voting, and that the registrar can still move it.
+	Extendable bool `json:"extendable,omitempty"`
+	// Restored means that a restore may have lost votes.
+	Restored bool `json:"restored,omitempty"`
+	// Voters is the size of the roll at the opening, by which pages pace their requests.
+	Voters int64 `json:"voters"`
+	// Unconfirmed means that the card's deciding statement can still be lost.
 	Unconfirmed bool `json:"unconfirmed,omitempty"`
 	// Replacement means that the card replaces another card or a desk, whose vote counts until it is used.
 	Replacement bool `json:"replacement,omitempty"`
@@ -188,14 +213,30 @@ type knownStatement struct {
 	election.Statement
 	Tracker  string         `json:"tracker,omitempty"` // of a secret vote
 	Received problem.Moment `json:"received,omitzero"` // zero for a vote that arrived before the opening
+	Decides  bool           `json:"decides,omitempty"` // it determines the voter's vote
 }
 
 func cardPaperOf(p *casting.Paper) cardPaper {
 	out := cardPaper{ballotPaper: paperOf(p), Ended: p.Ended, Reg: p.Registration.ID, Weight: p.Registration.Weight, Votes: p.Votes(), Known: []knownStatement{}}
 	// Appointing a proxy also replaces the registration, but before anybody can have voted.
 	out.Replacement = p.Registration.Replaces != nil && p.Registration.Proxy == ""
-	for _, k := range p.Known {
+	out.Vote = p.Vote
+	out.Extendable = !p.Deadline.IsZero() && p.Vote != nil && !p.Vote.Closing
+	out.Restored = p.Restored
+	out.Voters = p.Voters
+
+	out.Obstacles = map[election.Action]casting.RefusalReason{}
+	for _, action := range []election.Action{election.ActionCast, election.ActionUncast, election.ActionWithdraw} {
+		if refused := p.Obstacle(action); refused != nil {
+			out.Obstacles[action] = refused.Reason
+		}
+	}
+
+	deciding := p.Deciding()
+	for i := range p.Known {
+		k := &p.Known[i]
 		known := knownStatement{Statement: k.Statement, Tracker: p.Tracker(&k.Statement, p.Registration.Card)}
+		known.Decides = k == deciding
 		if k.Place != nil {
 			known.Received.Time = k.Received
 		}
@@ -206,10 +247,11 @@ func cardPaperOf(p *casting.Paper) cardPaper {
 
 // listedBallot lets the voting page find the ballot of a typed code, and notice when it moves on.
 type listedBallot struct {
-	Ballot  record.ContentID   `json:"ballot"`
-	Amends  []record.ContentID `json:"amends,omitempty"` // earlier versions, whose cards stay valid
-	Phase   election.Phase     `json:"status"`
-	Counted bool               `json:"counted,omitempty"` // it is closed, and its totals are not encrypted
+	Ballot     record.ContentID   `json:"ballot"`
+	Amends     []record.ContentID `json:"amends,omitempty"` // earlier versions, whose cards stay valid
+	Phase      election.Phase     `json:"status"`
+	Counted    bool               `json:"counted,omitempty"`    // it is closed, and its totals are not encrypted
+	Extendable bool               `json:"extendable,omitempty"` // see [cardPaper]
 }
 
 // sendBallots responds with the official ballots, newest first.
@@ -222,7 +264,7 @@ func (s *castingServer) sendBallots(x *web.Exchange) error {
 	for _, b := range slices.Backward(all) {
 		if b.Official {
 			counted := b.Phase == election.PhaseClosed && !b.Hidden
-			rows = append(rows, listedBallot{b.ID, b.Amends, b.Phase, counted})
+			rows = append(rows, listedBallot{b.ID, b.Amends, b.Phase, counted, ballots.AwaitsClosing(&b)})
 		}
 	}
 	return x.SendJSON(web.Rows[listedBallot]{Rows: rows})

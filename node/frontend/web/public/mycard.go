@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/casting"
@@ -13,19 +14,14 @@ import (
 	"pyvnode/node/frontend/web/published"
 )
 
-// awaitsConfirmation reports whether a card's latest vote in an open ballot is not safe yet.
+// awaitsConfirmation reports whether a card's deciding statement is not safe yet.
 func (s *castingServer) awaitsConfirmation(x *web.Exchange, p *casting.Paper) (bool, error) {
-	if p.Genesis.Quorum == 0 || p.Ended != "" || p.Definition.InMeeting() {
-		return false, nil
-	}
-	latest := slices.IndexFunc(p.Known, func(k casting.Known) bool {
-		return k.Place != nil && k.Statement.Action == election.ActionCast
-	})
-	if latest < 0 {
+	deciding := p.Deciding()
+	if p.Genesis.Quorum == 0 || p.Definition.Meeting != nil || deciding == nil || deciding.Place == nil || p.Vote.Final {
 		return false, nil
 	}
 
-	place := *p.Known[latest].Place
+	place := *deciding.Place
 	standings, err := s.node.Standings(x.Context(), []records.Place{place})
 	if err != nil {
 		return false, err
@@ -78,59 +74,46 @@ func newOutcomeData(p *published.Published, card *casting.Paper) outcomeData {
 		d.Verdict = cardInDoubt
 		return d
 	}
-	story := p.Story(card.Registration.VoterID)
-	d.Verdict, d.Event = verdictOn(story, card.Registration.ID)
-	if d.Verdict == cardCounted && missedClose(card, story) {
-		d.Verdict, d.Event = cardEarlier, nil
+	d.Verdict = verdictOn(card)
+	if d.Verdict == cardUncounted || d.Verdict == cardEarlier {
+		d.Event = explainingEvent(p.Story(card.Registration.VoterID), card.Registration.ID)
 	}
 	return d
 }
 
-// verdictOn finds the verdict on a registration in its voter's history.
-func verdictOn(story published.StoryOf, reg record.ContentID) (cardVerdict, *published.StoryEvent) {
-	var last *published.StoryEvent
-	for i := range story.Events {
-		if e := &story.Events[i]; e.Action == election.ActionCast && e.Uses(reg) {
-			last = e
-		}
+// verdictOn returns the verdict on a card in a ballot that has been counted.
+func verdictOn(card *casting.Paper) cardVerdict {
+	switch vote := card.Vote; {
+	case vote == nil, vote.Action == "" && card.Votes() == 0:
+		return cardUnused
+	case !vote.Final: // the card was read before the close
+		return cardCounting
+	case vote.Action != election.ActionCast:
+		return cardUncounted
+	case vote.Source == livetally.EarlierCard:
+		return cardInherited
+	case vote.Source == livetally.LaterCard:
+		return cardReplaced
 	}
 
-	switch deciding := story.Counts(); {
-	case deciding == nil && last == nil:
-		return cardUnused, nil
-	case deciding == nil:
-		return cardUncounted, last
-	case deciding.Class != election.Counted:
-		return cardUncounted, deciding
-	case !deciding.Uses(reg) && issuedAfter(story, reg, deciding):
-		return cardInherited, nil
-	case !deciding.Uses(reg):
-		return cardReplaced, nil
-	case last != nil && last.Class == election.Refused:
-		return cardEarlier, last
-	default:
-		return cardCounted, deciding
+	latest := slices.IndexFunc(card.Known, func(k casting.Known) bool { return k.Statement.Action == election.ActionCast })
+	if latest >= 0 && &card.Known[latest] != card.Deciding() {
+		return cardEarlier
 	}
+	return cardCounted
 }
 
-// issuedAfter reports whether a registration is newer than a vote.
-func issuedAfter(story published.StoryOf, reg record.ContentID, vote *published.StoryEvent) bool {
-	return slices.ContainsFunc(story.Events, func(e published.StoryEvent) bool {
-		return e.Action == election.ActionRegister && e.Uses(reg) && e.Time.After(vote.Time.Time)
-	})
-}
-
-// missedClose reports whether the card's latest vote is newer than all that the count has seen. The
-// node may have stored it while it was cut off from the registrar.
-func missedClose(card *casting.Paper, story published.StoryOf) bool {
-	for _, k := range card.Known {
-		if k.Statement.Action == election.ActionCast {
-			return !slices.ContainsFunc(story.Events, func(e published.StoryEvent) bool {
-				return e.Uses(card.Registration.ID) && e.N == k.Statement.N
-			})
+// explainingEvent returns the event that says why a registration's last vote was not counted, or nil.
+func explainingEvent(story published.StoryOf, reg record.ContentID) *published.StoryEvent {
+	if deciding := story.Counts(); deciding != nil && deciding.Class != election.Counted {
+		return deciding
+	}
+	for _, e := range slices.Backward(story.Events) {
+		if e.Action == election.ActionCast && e.Class == election.Refused && e.Uses(reg) {
+			return &e
 		}
 	}
-	return false
+	return nil
 }
 
 // cardOutcome is the answer for a card whose ballot has ended.

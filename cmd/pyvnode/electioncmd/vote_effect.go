@@ -1,0 +1,57 @@
+package electioncmd
+
+import (
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/livetally"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/ballots/casting"
+	"pyvnode/node/base/problem"
+)
+
+// warnOfEffect tells the voter, before they sign, if the action will not do all that it promises.
+func (v *voteCommand) warnOfEffect(p *casting.Paper) {
+	if refused := p.Obstacle(v.action); refused != nil {
+		v.Talk("warning: %s", refused.Message)
+		return
+	}
+	if v.leave && p.Vote != nil && p.Vote.Action != election.ActionCast {
+		v.Talk("warning: this card is not checked in. If staff checked you in, give --check-in first, or ask them to check you out")
+	}
+	if p.Definition.Meeting != nil || v.action != election.ActionCast && v.action != election.ActionUncast {
+		return
+	}
+
+	switch {
+	case p.Vote == nil:
+		v.warnWithoutCount(p)
+	case v.action == election.ActionUncast && p.Vote.Action != election.ActionCast:
+		v.Talk("You have no vote to take back.")
+	case p.Vote.Left == 1:
+		v.Talk("In this ballot %s: after this, the card cannot vote again.", ballots.Replaceable(p.Definition.Overwrite))
+	}
+}
+
+// warnWithoutCount judges by the card's own statements, for nodes up to release 0.5.0, which do not
+// say what counts.
+func (v *voteCommand) warnWithoutCount(p *casting.Paper) {
+	if limit := p.Definition.Overwrite; limit >= 0 && p.Votes() > limit {
+		v.Talk("In this ballot %s, and the card has voted %s: this vote may not count.",
+			ballots.Replaceable(limit), problem.Plural(p.Votes(), "time", "times"))
+	}
+	if v.action == election.ActionUncast && p.Registration.Replaces != nil {
+		v.Talk("warning: unless this card has voted, any vote from before it was issued still counts")
+	}
+}
+
+// warnOfOtherVote says so if the count does not follow the card's own statements.
+func (v *voteCommand) warnOfOtherVote(p *casting.Paper) {
+	switch {
+	case p.Vote == nil || p.Definition.Meeting != nil:
+	case p.Vote.Stopped:
+		v.Talk("warning: this item was stopped, so no vote in it counts")
+	case p.Vote.Inherited():
+		v.Talk("warning: a vote from before this card was issued still counts")
+	case p.Vote.Source == livetally.LaterCard:
+		v.Talk("warning: this card's vote does not count, because the card or desk that replaced it was used")
+	}
+}

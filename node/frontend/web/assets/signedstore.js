@@ -1,0 +1,95 @@
+// Remembers the last statement that a card signed in each ballot, so that a page that is opened later can tell whether
+// it arrived. The records hold no key and no choice.
+import { hex, joined, utf8 } from './bytes.js';
+import { sha256 } from './noble.js';
+
+/** @typedef {import('./votestatus.js').Signed & {title: string, unsure: boolean}} SignedRecord */
+
+const prefix = 'signed/';
+const recent = 7 * 24 * 3600; // seconds
+
+/** @returns {Storage | undefined} local storage, unless it is blocked or full */
+export function browserStorage() {
+  try {
+    localStorage.setItem(prefix, ' '.repeat(1000));
+    localStorage.removeItem(prefix);
+    return localStorage;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * @param {Storage | undefined} storage
+ * @param {string} key
+ * @returns {SignedRecord | undefined | null} null if the record cannot be read
+ */
+function readRecord(storage, key) {
+  if (!storage) return null;
+  try {
+    const text = storage.getItem(key);
+    if (text === null) return undefined;
+    const record = JSON.parse(text);
+    return typeof record.id === 'string' && Number.isInteger(record.n) ? record : null;
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * @param {Storage | undefined} storage
+ * @param {string} start
+ */
+const keysUnder = (storage, start) => Object.keys(storage ?? {}).filter((key) => key.startsWith(start));
+
+/**
+ * recentRecords returns the last week's records of all cards. A statement's number is the time of its signing.
+ * @param {Storage | undefined} storage
+ * @returns {SignedRecord[]}
+ */
+export function recentRecords(storage) {
+  const all = keysUnder(storage, prefix).flatMap((key) => readRecord(storage, key) ?? []);
+  return all.filter(({ n }) => n > Date.now() / 1000 - recent);
+}
+
+/** SignedStore holds the records of one card. The members of a family can therefore share a phone. */
+export class SignedStore {
+  /**
+   * @param {Storage | undefined} storage undefined to store nothing
+   * @param {Uint8Array} seed the card's private key, without which nobody can tell whose records they are
+   */
+  constructor(storage, seed) {
+    this.storage = storage;
+    this.prefix = `${prefix}${hex(sha256(joined(utf8('pyvnode/signed-store/1\n'), seed)))}/`;
+  }
+
+  /** ballots returns the IDs of the ballots that have a record. */
+  ballots() {
+    return keysUnder(this.storage, this.prefix).map((key) => key.slice(this.prefix.length));
+  }
+
+  /** @param {string} ballot */
+  read(ballot) {
+    return readRecord(this.storage, this.prefix + ballot);
+  }
+
+  /**
+   * write replaces a ballot's record, or removes it.
+   * @param {string} ballot
+   * @param {SignedRecord} [record]
+   */
+  write(ballot, record) {
+    try {
+      this.storage?.removeItem(this.prefix + ballot); // an older record must not outlive a failed write
+      if (record) this.storage?.setItem(this.prefix + ballot, JSON.stringify(record));
+    } catch {
+      // Storage is full. The page knows the statement until it is closed.
+    }
+  }
+
+  /** erase removes all records, and stores none from then on. */
+  erase() {
+    for (const ballot of this.ballots()) this.write(ballot);
+    this.storage = undefined;
+  }
+}

@@ -1,0 +1,274 @@
+// Decides what a member is told about their vote. The functions are pure, and no other code on the voting page may say
+// that a vote is in, counted or taken back. They return keys of the texts in cast.html.
+import { hex, utf8 } from './bytes.js';
+import { sha256 } from './noble.js';
+
+/**
+ * The last statement that this browser signed for a card in a ballot.
+ * @typedef {object} Signed
+ * @property {string} id see identify
+ * @property {number} n
+ * @property {string} action
+ * @property {'received' | 'refused' | 'late' | 'unsent'} [reply] the node's reply; unsent if the item closed first
+ */
+
+/**
+ * A statement that the node has stored.
+ * @typedef {{action: string, n: number, sig: string, decides?: boolean, received?: string, tracker?: string}} Known
+ */
+
+/**
+ * The node's description of a card; see cardPaper in package public.
+ * @typedef {object} Paper
+ * @property {Known[]} known newest first
+ * @property {{action?: string, source?: string, left: number, final?: boolean, stopped?: boolean}} [vote]
+ * @property {boolean} [open]
+ * @property {string} [ended]
+ * @property {boolean} [extendable]
+ * @property {boolean} [unconfirmed]
+ * @property {boolean} [restored]
+ * @property {boolean} [withheld] a private network tells a replaced or withdrawn card nothing more
+ */
+
+/**
+ * The node's latest answer. It is empty from the signing of a statement until the node has answered again.
+ * @typedef {object} Answer
+ * @property {Paper} [paper]
+ * @property {import('./ballotbox.js').Outcome} [outcome] after the close, outside a meeting
+ * @property {boolean} [missing] the node does not know the card or the ballot
+ * @property {boolean} [stopped] the meeting lists the item as stopped
+ */
+
+/**
+ * What became of the last statement. It is "none" if there is none.
+ * @typedef {'none' | 'received' | 'stands' | 'superseded' | 'unsure' | 'refused' | 'missed' | 'lost' | 'unsent' | 'stopped'} Fate
+ */
+
+/**
+ * @typedef {object} Status
+ * @property {Fate} fate
+ * @property {string[]} says a heading, and the sentences below it
+ * @property {'good' | 'waiting' | 'none' | 'warn' | 'bad'} mood
+ * @property {boolean} voted whether the card has a vote of its own that counts or awaits confirmation
+ */
+
+/** @type {Record<string, Status['mood']>} by heading */
+const moods = {
+  in: 'good',
+  counted: 'good',
+  sent: 'waiting',
+  'request-sent': 'waiting',
+  'card-counts': 'none',
+  'no-vote': 'none',
+  uncounted: 'none',
+};
+
+/**
+ * identify returns a statement's identifier. It hashes the signature, because the choices could be guessed from a hash
+ * of the content.
+ * @param {{sig: string}} statement
+ * @returns {string}
+ */
+export const identify = ({ sig }) => hex(sha256(utf8(sig)));
+
+/**
+ * hasClosed reports whether the ballot takes no votes from anybody.
+ * @param {Paper} paper
+ */
+export const hasClosed = ({ ended }) => ended === 'closed' || ended === 'count-started';
+
+/**
+ * votesOf returns a card's votes and retractions, newest first.
+ * @param {Paper} paper
+ */
+export const votesOf = ({ known }) => known.filter(({ action, received }) => received && ['cast', 'uncast'].includes(action));
+
+/**
+ * voteStatus decides what a member is told.
+ * @param {Signed | undefined | null} signed undefined if this browser has signed nothing, and null if it cannot know
+ * @param {Answer} answer
+ * @returns {Status}
+ */
+export function voteStatus(signed, answer) {
+  const { paper } = answer;
+  if (answer.stopped || paper?.vote?.stopped) {
+    if (signed || paper?.vote?.action === 'cast') return { fate: 'stopped', says: ['discarded'], mood: 'bad', voted: false };
+    return { fate: 'none', says: ['no-vote'], mood: 'none', voted: false };
+  }
+
+  const last = signed ?? newestStored(paper);
+  const fate = last ? fateOf(last, answer) : 'none';
+  if (last && fate === 'received') {
+    const voted = last.action === 'cast';
+    return { fate, says: [voted ? 'sent' : 'request-sent'], mood: 'waiting', voted };
+  }
+
+  const voted = paper?.vote?.action === 'cast' && paper.vote.source === 'this';
+  const failed = last && !['none', 'stands', 'superseded'].includes(fate);
+  const says = failed ? describeFailure(last, fate, answer) : describeCount(signed, answer);
+  const mood = failed ? 'bad' : moods[says[0]] ?? 'warn';
+  return { fate, says: [...new Set([...says, ...describeCard(answer)])], mood, voted };
+}
+
+/**
+ * newestStored stands in for a statement that another browser signed.
+ * @param {Paper | undefined} paper
+ * @returns {Signed | undefined}
+ */
+function newestStored(paper) {
+  const newest = paper?.known.find(({ action }) => action !== 'challenge');
+  return newest && { id: identify(newest), n: newest.n, action: newest.action, reply: 'received' };
+}
+
+/**
+ * @param {Signed} last
+ * @param {Answer} answer
+ * @returns {Fate}
+ */
+function fateOf(last, { paper, missing }) {
+  const { reply } = last;
+  if (reply === 'unsent') return paper && !paper.ended ? 'none' : 'unsent'; // a restore can reopen an item
+  if (paper?.withheld && paper.ended === 'withdrawn') return last.action === 'withdraw' ? 'stands' : 'superseded';
+
+  const stored = paper?.known.find((known) => identify(known) === last.id);
+  if (paper && stored) return fateOfStored(stored, paper);
+
+  if (reply === 'late' && (!paper || hasClosed(paper))) return 'missed';
+  if (reply === 'late' || reply === 'refused') return 'refused';
+  if (paper?.vote) return fateOfAbsent(last, paper);
+  if (reply !== 'received' || missing) return 'unsure';
+  return paper ? 'none' : 'received';
+}
+
+/**
+ * @param {Known} stored
+ * @param {Paper} paper
+ * @returns {Fate}
+ */
+function fateOfStored(stored, { vote, known }) {
+  if (stored.decides) return 'stands';
+  if (vote?.source === 'later' || vote?.action === 'withdraw') return 'superseded';
+  if (known.some(({ decides, n }) => decides && n > stored.n)) return 'superseded';
+  if (stored.action !== 'cast' && vote?.action !== 'cast') return 'stands'; // there was nothing to remove
+  return 'refused';
+}
+
+/**
+ * fateOfAbsent judges a statement that the node lacks. It may be on its way for as long as the node would accept it.
+ * @param {Signed} last
+ * @param {Paper} paper
+ * @returns {Fate}
+ */
+function fateOfAbsent({ reply, action, n }, paper) {
+  const overtaken = action !== 'withdraw' && paper.known.some((known) => known.decides && known.n >= n);
+  if (reply === 'received' && overtaken && !paper.restored) return 'superseded'; // a paper lists only the newest statements
+  if (reply === 'received' && (paper.restored || paper.vote?.final)) return 'lost';
+  if (overtaken || (paper.ended && !hasClosed(paper))) return 'lost';
+  return paper.vote?.final ? 'missed' : 'unsure';
+}
+
+/**
+ * describeFailure says that a statement has had no effect, and what counts instead.
+ * @param {Signed} last
+ * @param {Fate} fate
+ * @param {Answer} answer
+ * @returns {string[]}
+ */
+function describeFailure(last, fate, answer) {
+  const { paper } = answer;
+  let heading = String(fate);
+  if (fate === 'unsure' && last.action !== 'cast') heading = 'request-unsure';
+  if (fate === 'missed' && last.action !== 'cast') heading = 'refused';
+  if (fate === 'unsent') heading = paper?.vote && paper.vote.action !== 'cast' ? 'missed' : 'item-closed';
+  if (!paper?.vote) return [heading];
+
+  const { action, source } = paper.vote;
+  if (answer.outcome?.verdict === 'in-doubt') return [heading, 'in-doubt'];
+  if (action !== 'cast') return [heading, isCounted(answer) ? 'uncounted' : 'no-vote'];
+  if (source !== 'this') return [heading, ...describeOtherCard(answer)];
+  if (!paper.known.some(({ decides, n }) => decides && (n < last.n || fate === 'unsent'))) return [heading, 'card-counts'];
+  return [heading, isCounted(answer) && last.action === 'cast' ? 'earlier-counted' : 'earlier-counts'];
+}
+
+/**
+ * describeCount says what counts for a member who is not waiting for any statement.
+ * @param {Signed | undefined | null} signed
+ * @param {Answer} answer
+ * @returns {string[]}
+ */
+function describeCount(signed, answer) {
+  const { paper } = answer;
+  if (!paper?.vote) return [paper?.ended === 'withdrawn' ? 'withdrawn' : 'unusable'];
+  if (answer.outcome?.verdict === 'in-doubt') return ['in-doubt'];
+
+  const { action, source } = paper.vote;
+  if (action === 'cast' && source !== 'this') return describeOtherCard(answer);
+
+  // A change that this browser did not make may come from somebody who has copied the link.
+  const ours = paper.known.some((known) => known.decides && identify(known) === signed?.id);
+  const suspect = !ours && source === 'this' && votesOf(paper).length > 1;
+  const warning = suspect ? ['not-you'] : [];
+  if (action !== 'cast') {
+    if (isCounted(answer)) return ['uncounted', ...warning];
+    if (paper.unconfirmed) return ['request-sent', ...warning];
+    if (action === 'withdraw') return ['withdrawn'];
+    return action === 'uncast' ? ['taken-back', 'no-vote', ...warning] : ['no-vote'];
+  }
+
+  const says = [];
+  if (isCounted(answer)) says.push(signed === null ? 'card-counts' : 'counted');
+  if (suspect) says.push('replaced', 'replaced-help', ...warning);
+  if (says.length === 0) says.push(paper.unconfirmed ? 'sent' : signed === null ? 'card-counts' : 'in');
+  if (paper.unconfirmed) says.push('so-far');
+  if (!signed) says.push('check-time');
+  return says;
+}
+
+/**
+ * describeOtherCard says that a vote counts which this card did not cast.
+ * @param {Answer} answer
+ */
+function describeOtherCard(answer) {
+  if (answer.paper?.vote?.source === 'later') return [isCounted(answer) ? 'other-counted' : 'other-counts'];
+  return [isCounted(answer) ? 'inherited-counted' : 'inherited-counts', 'inherited-help'];
+}
+
+/**
+ * describeCard says why the card cannot vote, unless the ballot has closed for good.
+ * @param {Answer} answer
+ * @returns {string[]}
+ */
+function describeCard({ paper, missing }) {
+  if (missing) return ['card-missing'];
+  if (paper?.extendable) return ['extendable'];
+  if (!paper?.ended || hasClosed(paper)) return [];
+
+  // A withdrawal no longer decides once its card has been replaced.
+  if (paper.ended === 'withdrawn' && paper.vote && paper.vote.action !== 'withdraw') return ['card-replaced'];
+  return paper.ended === 'withdrawn' && paper.unconfirmed ? [] : [paper.ended];
+}
+
+/** @param {Answer} answer */
+const isCounted = ({ paper, outcome }) => Boolean(paper?.vote?.final && outcome && outcome.verdict !== 'counting');
+
+/**
+ * cautionFor returns the text that a member must read before signing an action that the node would accept, if any.
+ * @param {string} action
+ * @param {Paper} paper
+ * @returns {string | undefined}
+ */
+export function cautionFor(action, { vote }) {
+  if (!vote || !['cast', 'uncast'].includes(action)) return undefined;
+  if (action === 'uncast' && vote.action !== 'cast') return 'no-vote';
+  return vote.left === 1 ? 'last-change' : undefined;
+}
+
+/**
+ * describeReplaced says which vote a new one would replace.
+ * @param {Answer} answer
+ * @returns {string[]}
+ */
+export function describeReplaced({ paper }) {
+  if (paper?.vote?.action !== 'cast' || paper.ended || paper.vote.source === 'later') return [];
+  return [paper.vote.source === 'this' ? 'earlier-counts' : 'inherited-counts', 'replaces'];
+}
