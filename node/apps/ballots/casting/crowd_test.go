@@ -16,7 +16,7 @@ func TestMeetingRaisesLimits(t *testing.T) {
 		crowd, l := ballots.Crowd{Present: 500}, newLimiter()
 		l.crowd = func() ballots.Crowd { return crowd }
 		hall := p2p.AddressIn(netip.MustParseAddr("203.0.113.5"))
-		for _, want := range []int{addressBurst + 4*500, 4 * 500} {
+		for _, want := range []int{addressBurst + 8*500, 8 * 500} {
 			requests := 0
 			for l.asks(hall) {
 				requests++
