@@ -39,7 +39,7 @@ import { say } from './words.js';
  * @property {(button: HTMLButtonElement | undefined, what: () => Promise<unknown>) => Promise<void>} attempt
  * @property {(found: Found, vote: CardVote) => Promise<void>} showItem shows an item's questions
  * @property {() => CardVote | undefined} shown returns the vote whose status is the page's heading
- * @property {() => void} changed redraws the status of all votes
+ * @property {() => void} onChange redraws the status of all votes
  * @property {() => void} forget drops the keys of the last vote
  */
 
@@ -137,7 +137,7 @@ export class Attendee {
     for (const vote of this.votes.keys()) vote.answer.stopped = hall.stopped?.includes(vote.ballot);
     if (this.voting && !this.isOpen(this.voting)) this.interrupt();
     this.poll(false);
-    this.page.changed();
+    this.page.onChange();
     if (this.shared && before.open !== hall.open) this.forget(); // whoever scanned the card may have gone
     if (hall.status === 'closed' && !this.shared) keepCards([]);
     if (before.status === 'open' && hall.status !== 'open' && this.page.step() === 'done') this.wait();
@@ -167,7 +167,7 @@ export class Attendee {
     const { printed, keys, store } = card;
     let vote = [...this.votes.keys()].find((other) => other.card === keys.card && other.ballot === item);
     if (!vote) {
-      vote = new CardVote(this.box, { printed, card: keys.card, item }, store, this.page.changed);
+      vote = new CardVote(this.box, { printed, card: keys.card, item }, store, this.page.onChange);
       this.votes.set(vote, element('span', {}, nameOf(card)));
     }
     return vote;
@@ -293,9 +293,7 @@ export class Attendee {
       this.voting = vote;
       this.page.fill('[data-which-card]', () => (this.cards.length > 1 || card.membership.proxy ? nameOf(card) : []));
       await this.page.showItem({ printed, keys, paper: { ...vote.paper, meeting: { definition_entry, former } } }, vote);
-      if (this.isOpen(vote)) return;
-      this.voting = undefined; // it closed meanwhile
-      this.wait();
+      if (!this.isOpen(vote)) this.endVote(); // it closed meanwhile
     });
   }
 
@@ -316,11 +314,16 @@ export class Attendee {
     this.render();
   }
 
+  /** endVote returns from a vote to the meeting's own step. */
+  endVote() {
+    this.voting = undefined;
+    this.wait();
+  }
+
   /** resume returns to the meeting after a refusal, and looks the cards up again. */
   resume() {
-    this.voting = undefined;
     for (const card of this.cards) card.vote = undefined;
-    this.wait();
+    this.endVote();
     return this.advance(true);
   }
 

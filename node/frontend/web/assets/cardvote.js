@@ -17,16 +17,17 @@ export class CardVote {
    * @param {import('./ballotbox.js').BallotBox} box
    * @param {{printed: string, card: string, item?: string}} of the ballot on the card, its public key, and a meeting's item
    * @param {import('./signedstore.js').SignedStore} store
-   * @param {() => void} changed is called whenever the status may have changed
+   * @param {() => void} onChange is called whenever the status may have changed
    */
-  constructor(box, { printed, card, item }, store, changed) {
+  constructor(box, { printed, card, item }, store, onChange) {
     this.box = box;
     this.card = card;
     this.ballot = item ?? printed;
     this.isItem = item !== undefined;
     this.store = store;
-    this.changed = changed;
+    this.onChange = onChange;
 
+    /** @type {SignedRecord | undefined | null} */
     this.signed = store.read(this.ballot);
     /** @type {import('./votestatus.js').Answer} */
     this.answer = {};
@@ -53,13 +54,13 @@ export class CardVote {
   /** isFinal reports whether asking again is pointless. */
   get isFinal() {
     const { paper, outcome, stopped } = this.answer;
-    return Boolean(stopped || paper?.withheld || (paper?.vote?.final && outcome?.verdict !== 'counting'));
+    return Boolean(stopped || (paper?.vote?.final && outcome?.verdict !== 'counting'));
   }
 
   /** isDue reports whether it is time to look the card up again. */
   get isDue() {
-    if (this.isFinal) return false;
     const { paper, missing } = this.answer;
+    if (this.isFinal || paper?.withheld) return false; // only a restore, and so a reconnection, brings a card back
     const unsettled = !missing && (!paper || this.status.fate === 'unsure');
     const pause = unsettled ? unsettledPause : Math.max(settledPause, pausePerVoter * (this.paper?.voters ?? 0));
     return Math.abs(Date.now() - this.askedAt) >= pause;
@@ -146,7 +147,7 @@ export class CardVote {
 
       try {
         delivery.receipt = await this.box.send(delivery.statement, this.card, 'safe');
-        this.changed();
+        this.onChange();
       } catch (error) {
         if (isRejection(error)) return;
       }
@@ -175,7 +176,7 @@ export class CardVote {
       const finished = this.isItem && this.isFinal && mood !== 'bad'; // a reload need not look every item up again
       if (this.store.read(this.ballot)?.id === signed.id) this.store.write(this.ballot, finished ? undefined : signed);
     }
-    this.changed();
+    this.onChange();
   }
 }
 

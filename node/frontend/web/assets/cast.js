@@ -250,7 +250,7 @@ async function join(shared) {
     if (found?.paper.ballot === arriving.found.paper.ballot && !found.paper.ended) cards.push({ code, found });
   }
   arriving = undefined;
-  attendee = new Attendee(root, box, { step: () => step, showStep: show, showItem: showBallot, shown, changed, only, fill, attempt, forget }, shared);
+  attendee = new Attendee(root, box, { step: () => step, showStep: show, showItem: showBallot, shown, onChange: changed, only, fill, attempt, forget }, shared);
   show('loading');
   for (const { code, found } of cards) attendee.add(code, found);
   if (shared && !atDesk) clearWhenIdle();
@@ -394,8 +394,7 @@ function showDelivery() {
   const failed = status.mood === 'bad';
   const overtaken = ['superseded', 'stopped', 'none'].includes(status.fate) || sender.signed.n !== delivery.statement.n;
   if (attendee && (overtaken || (failed && !attendee.isOpen(vote)))) {
-    attendee.voting = undefined;
-    attendee.wait();
+    attendee.endVote();
     return;
   }
   if (!attendee && (overtaken || (answer.paper && hasClosed(answer.paper)))) {

@@ -70,7 +70,7 @@ export function voteItems(votes) {
  * @returns {boolean}
  */
 export function isOutdated(paper, listed) {
-  if (!listed) return false;
+  if (!listed || paper.withheld) return false;
   if (!paper.open) return listed.status !== 'defined';
   if (paper.extendable) return !listed.extendable;
   if (hasClosed(paper)) return Boolean(listed.counted);
