@@ -10,6 +10,7 @@ package cli
 
 import (
 	"io"
+	"log"
 	"log/slog"
 	"runtime"
 	"slices"
@@ -69,6 +70,7 @@ func (a *App) Configure(cmd *cobra.Command) error {
 		return err
 	}
 	a.Log = slog.New(a.Levels.Handler(a.logHandler()))
+	log.SetOutput(slog.NewLogLogger(a.Log.Handler(), slog.LevelDebug).Writer()) // libraries such as zeroconf print there
 	if n := cfg.Workers(); n > 0 {
 		runtime.GOMAXPROCS(n)
 	}
