@@ -27,7 +27,12 @@ genesis document.`,
 				if err != nil {
 					return err
 				}
-				return printInvitation(a, health.InviteObserver(s))
+
+				invitation := health.InviteObserver(s)
+				if tunnel := health.TunnelAddr(s); tunnel != "" && tunnel != invitation.Address {
+					a.Talk("An observer who cannot reach this address can use the public one instead: --from %s", tunnel)
+				}
+				return printInvitation(a, invitation)
 			})
 		},
 	}

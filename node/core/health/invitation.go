@@ -68,7 +68,9 @@ func TunnelAddr(s *Status) string {
 // a public address alone, which older releases cannot dial.
 func PeerListAddrs(s *Status, peers []Peer) []string {
 	addrs := append([]string{}, s.Listen...)
-	if tunnel := TunnelAddr(s); tunnel != "" {
+	if tunnel := TunnelAddr(s); tunnel != "" && s.Invite().Nearby {
+		addrs = slices.Insert(addrs, 0, tunnel) // "peers" shows the first address of a peer that is offline
+	} else if tunnel != "" {
 		addrs = append(addrs, tunnel)
 	}
 	for _, p := range peers {
