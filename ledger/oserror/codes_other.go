@@ -4,7 +4,10 @@ package oserror
 
 import "syscall"
 
-const readOnly = syscall.EROFS
+const (
+	readOnly          = syscall.EROFS
+	familyUnsupported = syscall.EAFNOSUPPORT
+)
 
 var (
 	addressInUse = []error{syscall.EADDRINUSE}

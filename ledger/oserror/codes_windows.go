@@ -2,7 +2,10 @@ package oserror
 
 import "golang.org/x/sys/windows"
 
-const readOnly = windows.ERROR_WRITE_PROTECT
+const (
+	readOnly          = windows.ERROR_WRITE_PROTECT
+	familyUnsupported = windows.WSAEAFNOSUPPORT
+)
 
 var (
 	// Windows has no privileged ports. It denies access to a port that another program holds

@@ -28,6 +28,9 @@ func IsDiskFull(err error) bool {
 // IsReadOnly reports whether err says that a file system is read-only.
 func IsReadOnly(err error) bool { return errors.Is(err, readOnly) }
 
+// IsFamilyUnsupported reports whether err says that sockets of an address family cannot be made.
+func IsFamilyUnsupported(err error) bool { return errors.Is(err, familyUnsupported) }
+
 // IsFileInUse reports whether err may mean that another program has a file open. Only Windows refuses
 // to rename such a file.
 func IsFileInUse(err error) bool {

@@ -7,9 +7,10 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-	"syscall"
 
 	"github.com/libp2p/go-netroute"
+
+	"pyvnode/ledger/oserror"
 )
 
 // beyondRouter has an address of each family that only a default route leads to (RFC 5737, RFC 3849).
@@ -24,7 +25,7 @@ func hasRouteOut() bool {
 	}
 	for _, destination := range beyondRouter {
 		link, _, source, err := routes.Route(destination)
-		if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EAFNOSUPPORT) && destination.To4() != nil {
+		if errors.Is(err, fs.ErrPermission) || oserror.IsFamilyUnsupported(err) && destination.To4() != nil {
 			return true // a sandbox denies the routing socket
 		}
 		if err != nil || link != nil && link.Flags&net.FlagRunning == 0 {
