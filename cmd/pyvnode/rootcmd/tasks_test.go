@@ -112,6 +112,8 @@ func TestNoCommandsBelow(t *testing.T) {
 		"export.html",      // an auditor checks the pack on a machine that has no console
 		"client/doc.go",    // the documentation of an application's library says where its token comes from
 		"awake_other.go",   // its flags are those of systemd-inhibit
+
+		"recounttest/verifier.go", // its flags are those of verify.py
 	}
 	flags := flagsOf(New(new(cli.App)))
 	seen := 0
