@@ -320,3 +320,37 @@ func TestAllPartiesConnect_Long(t *testing.T) {
 		o.within(30*time.Second, o.parties, func(n *p2ptest.Node) bool { return n.Overview().Peers == len(all)-1 })
 	})
 }
+
+func TestOffersToServe(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		private, answers bool
+		servers          int
+	}{
+		{answers: true, servers: 1},
+		{answers: false},
+		{answers: true, private: true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			sim := p2ptest.NewSim(t, 1)
+			t.Cleanup(sim.Close)
+			doc := ledgertest.Doc("party")
+			doc.Private = c.private
+			g := ledgertest.Genesis(t, doc)
+			readers := map[peer.ID]bool{sim.Info("party").ID: true, sim.Info("observer").ID: true}
+			o := p2p.Options{
+				Peers:    []peer.AddrInfo{sim.Info("party")},
+				Readers:  func() map[peer.ID]bool { return readers },
+				DialBack: func(context.Context, peer.AddrInfo) bool { return c.answers },
+				Serve:    true,
+			}
+
+			party := sim.Start(g, "party", o)
+			sim.Start(g, "observer", o)
+			time.Sleep(10 * time.Second)
+			if s := party.Overview(); s.Peers != 1 || s.Servers != c.servers {
+				t.Errorf("%+v: %d of %d peers serve others", c, s.Servers, s.Peers)
+			}
+		})
+	}
+}
