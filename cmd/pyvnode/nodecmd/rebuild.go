@@ -39,8 +39,13 @@ The node may have lost its newest entries, so it signs nothing until all other p
 			if err != nil {
 				return err
 			}
-			if err := printRebuild(a, report); err != nil || !report.Rebuilt {
+			if err := printRebuild(a, report); err != nil {
 				return err
+			}
+
+			// An interrupted rebuild can leave an intact ledger that still lacks the peers' entries.
+			if !report.Rebuilt && !datadir.Restored(a.Config.Data()) {
+				return nil
 			}
 
 			if !offline {
@@ -96,7 +101,7 @@ func fetchAfterRebuild(ctx context.Context, a *cli.App) {
 	if err := syncStopped(ctx, a, cli.TrustFlags{}); err != nil {
 		a.PrintWarning(health.Warning{
 			Reason:  "not-synced",
-			Message: "the ledger is rebuilt, but has not caught up: " + explain.Error(err).Message,
+			Message: "the ledger is usable, but has not caught up: " + explain.Error(err).Message,
 			Hint:    "the node fetches the rest when it runs and a peer is online",
 		})
 	}
