@@ -38,7 +38,7 @@ func FailureOf(err error) *terminal.Failure {
 		return f
 	}
 	p := explain.Error(err)
-	if errors.As(err, new(*records.NoLedgerError)) {
+	if p.Hint == records.HintNoLedger {
 		p.Hint = "name the node's directory with --data; a new node has to join a network first"
 	}
 	return terminal.FailureOf(p.With(CommandOf))

@@ -56,10 +56,11 @@ func (r *RestoreReport) Add(store, format string, args ...any) {
 }
 
 // DismissRestoreReport removes the report, and reports whether there was one. The readers of a
-// private network then count as reviewed.
+// private network then count as reviewed. Without a report, it changes nothing while the question
+// whether records were lost is open.
 func DismissRestoreReport(data string) (bool, error) {
 	before := ReadRestoreState(data)
-	if before.RestoreReport == nil && !before.Unreviewed {
+	if before.RestoreReport == nil && (!before.Unreviewed || !before.Doubt.IsZero()) {
 		return false, nil
 	}
 	return before.RestoreReport != nil, UpdateRestoreState(data, func(s *RestoreState) {
