@@ -99,6 +99,28 @@ func (r *parser) markUnreadRows() {
 			of.badAmount = "it has no amount, and neither has any other row. Check the columns, or export the file again"
 		}
 	}
+	if someRead {
+		return
+	}
+
+	for i := range r.rows {
+		if of := &r.rows[i]; r.mayBeGarbled(of) {
+			of.state = moves
+			of.badAmount = "neither its date nor its amount can be read. Check the separators and columns, or export the file again"
+		}
+	}
+}
+
+// mayBeGarbled reports whether a row that was taken for a remark has the shape of a payment. A notice
+// such as "No transactions" neither begins with a date nor fills the table's columns.
+func (r *parser) mayBeGarbled(of *row) bool {
+	if of.state != summary || of.label != "" || r.isTotal(of) || r.profile.isFrame(of) || slices.Equal(of.cells, r.headings) {
+		return false
+	}
+
+	isFilled := func(column int) bool { return shown(of.at(column)) != "" }
+	fillsColumns := len(of.cells) == len(r.columns) && slices.ContainsFunc(r.amountColumns(), isFilled)
+	return fillsColumns || anyDate().MatchString(r.cell(of, Date))
 }
 
 var anyDate = sheet.Pattern(`^\d+\W\w+\W\d+`)

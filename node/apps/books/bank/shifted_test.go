@@ -112,3 +112,19 @@ func TestEmptyAmountIsReported(t *testing.T) {
 		t.Errorf("got the warnings %q", got)
 	}
 }
+
+func TestFileOfGarbledRows(t *testing.T) {
+	t.Parallel()
+	for rows, want := range map[string]int{
+		"2025-06-15;Ann;25.00\n2025-06-16;Hall;-7.00":  2,
+		"mid June,Ann,ten":                             1,
+		"No transactions since 2025-06-01":             0,
+		"Total,,0.00":                                  0,
+		"Date,Name,Amount":                             0,
+		"2025-06-15,Ann,25.00\nElm Bank,Leeds,England": 0,
+	} {
+		if s := mustRead(t, "Date,Name,Amount\n"+rows, Mapping{}); len(s.Findings) != want {
+			t.Errorf("%q: got the findings %v, want %d", rows, s.Findings, want)
+		}
+	}
+}
