@@ -47,6 +47,11 @@ func (s *statement) findBatches(file *feedImport, feed []*feedLine, pairs []pair
 		}
 	}
 
+	itemised := map[*feedImport]bool{}
+	for _, other := range s.account.imports {
+		itemised[other] = file.itemises(other) || other.itemises(file)
+	}
+
 	// Amounts also add up by chance, so the file must be one that should have had the line.
 	shouldList := func(f *feedLine, isOneRow bool) bool {
 		return slices.ContainsFunc(f.listings, func(in listing) bool {
@@ -54,6 +59,8 @@ func (s *statement) findBatches(file *feedImport, feed []*feedLine, pairs []pair
 			switch {
 			case file.continues(in.file), in.file.continues(file):
 				return false
+			case itemised[in.file]:
+				return true
 			case !file.divides(in.file, in.date):
 				return isOneRow || balances || overlaps[in.file]
 			}
@@ -63,6 +70,20 @@ func (s *statement) findBatches(file *feedImport, feed []*feedLine, pairs []pair
 	for _, side := range sides {
 		side.pair(shouldList)
 	}
+}
+
+// itemises reports whether a whole file adds up to one row that another file has on the same day, as
+// the report of a single batch does.
+func (i *feedImport) itemises(other *feedImport) bool {
+	if len(i.rows) < 2 || i.first != i.last {
+		return false
+	}
+
+	var total int64
+	for _, row := range i.rows {
+		total += row.Units
+	}
+	return slices.ContainsFunc(other.rows, func(row importRow) bool { return row.Date == i.first && row.Units == total })
 }
 
 // pair marks the batches of one day and direction.

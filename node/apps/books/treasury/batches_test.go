@@ -48,3 +48,29 @@ func TestBatchCountsOnce(t *testing.T) {
 		})
 	}
 }
+
+func TestFileOfOneBatchCountsOnce(t *testing.T) {
+	t.Parallel()
+	const (
+		parts = statementHeadings + "2025-03-05,Tom Hale,,15\n2025-03-05,Ida Voss,,20\n"
+		month = statementHeadings + "2025-03-01,Ann Reed,,100\n2025-03-05,Collection,,35\n2025-03-09,Elm Hall,,-30\n"
+		last  = statementHeadings + "2025-03-01,Ann Reed,,70\n2025-03-05,Collection,,35\n"
+	)
+	for name, files := range map[string][2]string{
+		"total first":           {month, parts},
+		"parts first":           {parts, month},
+		"total on the last day": {last, parts},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newCharity(t)
+			y.script("Bank", files[0])
+			y.script("Bank", files[1])
+			y.expectWarnings(books.Days{}, "in the inbox")
+
+			y.acceptAll()
+			y.expectTotals(map[string]int64{"Bank": 105})
+			y.expectWarnings(books.Days{}, "")
+		})
+	}
+}

@@ -332,6 +332,32 @@ func (s *statement) proposeOpening() {
 	}
 }
 
+// warnOfNoOpening explains why an account's first statement gives no opening balance, if one was asked
+// for and the account seems to need it.
+func (s *statement) warnOfNoOpening() {
+	a := s.account
+	file := s.file.listed
+	if !s.in.Opening || s.out.Opening != nil || file == nil || file.Closing == nil || file != a.firstStatement() {
+		return
+	}
+	if slices.ContainsFunc(a.entries, a.isOpening) || s.out.Held != nil && s.out.Held.Explained() {
+		return
+	}
+
+	var reason string
+	switch {
+	case file.Closing.Later:
+		reason = "its balance is from a later day than its lines"
+	case a.hasEntriesBefore(file):
+		reason = "the book has earlier entries"
+	default:
+		return
+	}
+	s.out.Warnings = append(s.out.Warnings, fmt.Sprintf(
+		"this file gives no opening balance, because %s. If %s held money before its first entry, add an opening balance yourself",
+		reason, a.Label))
+}
+
 // writeOpening makes the confirmed change to the opening balance, if there is one.
 func (s *statement) writeOpening(ctx context.Context) error {
 	if s.opening == nil {

@@ -156,3 +156,30 @@ func TestSecondOpeningIsPostedAndReported(t *testing.T) {
 	}
 	y.expectWarnings(books.Days{}, "(2025-04-15, 980.00 USD, opening; 2025-03-09, 1000.00 USD, opening)")
 }
+
+func TestImportSaysWhyItGivesNoOpening(t *testing.T) {
+	t.Parallel()
+	const later = "Balance as of 2025-04-30:,555.00\n\nDate,Description,Amount\n2025-03-10,Ann Reed,100.00\n2025-03-20,Elm Hall,-30.00\n"
+	for name, c := range map[string]struct{ gift, opening, file, want string }{
+		"later balance": {file: later, want: "from a later day"},
+		"earlier entry": {gift: "25", file: march, want: "has earlier entries"},
+		"complete book": {gift: "1000", file: march},
+		"typed opening": {opening: "400", file: later},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			y := newCharity(t)
+			if c.gift != "" {
+				y.typeIn("donation", "2025-02-01", c.gift)
+			}
+			if c.opening != "" {
+				y.open("2025-02-01", c.opening, "General")
+			}
+
+			got := fmt.Sprint(y.start(c.file).Warnings)
+			if !strings.Contains(got, c.want) || c.want == "" && strings.Contains(got, "no opening balance") {
+				t.Errorf("the warnings are %s, want %q", got, c.want)
+			}
+		})
+	}
+}

@@ -266,6 +266,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 		return nil, err
 	}
 	s.compareHeld(s.file.listed)
+	s.warnOfNoOpening()
 	s.out.warnOfAssumptions()
 	s.out.Warnings = append(s.out.Warnings, s.shortfalls...)
 	if s.unnamed != nil {
