@@ -212,7 +212,7 @@ func (v *voteCommand) printLevel(out *voteResult, r *casting.Receipt) error {
 func (v *voteCommand) sayWhenSafe(p *casting.Paper, r *casting.Receipt) {
 	switch {
 	case p.Genesis.Quorum == 0:
-		v.Talk("Nobody cosigns in this network: only the word of the parties ensures that the vote is counted.")
+		v.Talk("Nobody cosigns in this network: only the word of the parties ensures that this stays in the record.")
 	case r.Level == casting.Safe:
 		v.Talk("It is safe, as the node says: no close that others accept can leave it out.")
 	case r.Level == casting.Confirmed:
