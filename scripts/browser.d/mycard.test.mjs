@@ -117,6 +117,7 @@ test("a member is told before signing what a replacement card and the last chang
   await openCard(page, "eve");
   await shows(page, "A vote from before you got this card still counts.");
   await page.getByText("Take back my vote, withdraw or object").click();
+  assert.doesNotMatch(await page.locator("main").innerText(), /You can vote again/);
   await press(page, "Take my vote back");
   await shows(page, "This card cannot take back the vote");
   await looked(page, "cast-inherited");
@@ -125,6 +126,7 @@ test("a member is told before signing what a replacement card and the last chang
   await send(page);
   await openCard(page, "eve");
   await page.getByText("Take back my vote, withdraw or object").click();
+  assert.doesNotMatch(await page.locator("main").innerText(), /You can vote again/);
   await press(page, "Take my vote back");
   await shows(page, "After this, you cannot vote again");
   assert.doesNotMatch(await page.locator("main").innerText(), /You can vote again/);

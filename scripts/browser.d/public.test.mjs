@@ -159,6 +159,7 @@ test("the card votes again by keyboard, and objects", async () => {
   await page.locator("[data-choice]").getByText("You voted: Oak Party").waitFor();
   await looked(page, "cast-in");
   await page.getByText("Take back my vote, withdraw or object").click();
+  assert.match(await page.locator("main").innerText(), /You can vote again/);
   for (const [name, what] of [["Take my vote back", "Take my vote back"], ["Withdraw from this vote", "Withdraw from this vote"], ["Object in public", "This is not what I did."]]) {
     await press(page, name);
     await page.locator("[data-said]").getByText(what, { exact: true }).waitFor();

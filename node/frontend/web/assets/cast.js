@@ -126,6 +126,7 @@ async function showBallot(found, own, revote = false) {
   fill('[data-questions]', () => questions.map((question) => questionOf(question, { title, seed: keys.seed, shared: atDesk || attendee?.shared })));
   for (const link of all('[data-finder]')) link.href = `${link.dataset.finder}/elections/${ballot}/my-vote#${keys.card}`;
   drawNotes();
+  drawUncastHelp();
 
   home = open && !ended ? 'choose' : 'wait';
   if (!attendee && !meeting && hasStatus() && !(revote && home === 'choose')) {
@@ -157,6 +158,12 @@ function drawNotes() {
   }
 }
 
+// drawUncastHelp promises that a vote can be taken back and cast again only while the node would allow both.
+function drawUncastHelp() {
+  const latest = vote.paper ?? paper;
+  find('[data-uncast-help]').hidden = Boolean(latest.obstacles?.uncast || cautionFor('uncast', latest));
+}
+
 // drawMine draws the card's status, its votes and, after the count, the result. It reports whether the status is new.
 function drawMine() {
   const { status, answer: { paper: latest, outcome } } = vote;
@@ -185,6 +192,7 @@ const allVotes = () => (attendee ? [...attendee.votes.keys()] : [vote].filter(Bo
 function changed() {
   attendee?.render();
   if (!vote) return;
+  drawUncastHelp();
   if (shown()) return showDelivery();
 
   const moved = vote.paper && ['ballot', 'reg', 'open', 'ended'].some((field) => vote.paper[field] !== paper[field]);
