@@ -120,13 +120,18 @@ func (m *model) backedUp() {
 	}
 }
 
-// checkRestored fails if a restore lost a fact that was backed up, or invented one.
+// checkRestored fails if a restore lost a fact that was backed up, or invented one. An unfinished
+// ballot warns of lost votes because of the restore itself, even before the node has signed that notice.
 func (m *model) checkRestored(got facts) {
+	newNotice := func(f fact) bool {
+		return f.kind == kindGap && got[f] != "" && got[fact{kindBallot, f.id}] == "open"
+	}
+
 	for f, allowed := range m.restorable {
-		require(slices.Contains(allowed, got[f]), "restored %v is %q, want one of %q", f, got[f], allowed)
+		require(slices.Contains(allowed, got[f]) || newNotice(f), "restored %v is %q, want one of %q", f, got[f], allowed)
 	}
 	for f, value := range got {
-		require(m.restorable[f] != nil, "restored %v is %q, want none", f, value)
+		require(m.restorable[f] != nil || newNotice(f), "restored %v is %q, want none", f, value)
 	}
 }
 
