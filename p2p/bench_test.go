@@ -84,7 +84,7 @@ func BenchmarkCatchUp(b *testing.B) {
 	var peers []peer.AddrInfo
 	for _, name := range []string{"alice", "bob"} {
 		s := onDisk(b, g, name)
-		p := s.NewPipeline(b.Context(), nil)
+		p := s.NewPipeline(b.Context(), 0, nil)
 		for batch := range slices.Chunk(history.Entries, store.RangeEntries) {
 			if err := p.Add(batch); err != nil {
 				b.Fatal(err)

@@ -263,7 +263,7 @@ func (b *neighbour) takeFast(ctx context.Context, w *want) (other []ledger.Origi
 	defer n.VerifySoon()
 	g := pullStats{waitBudget: &waitBudget{turns: n.turns}}
 	s.patience = g.waitBudget
-	p := n.store.NewPipeline(b.ctx, func(r store.Result) { n.received.sync.add(r); g.count(r) })
+	p := n.store.NewPipeline(b.ctx, 0, func(r store.Result) { n.received.sync.add(r); g.count(r) })
 	other, err = b.pull(s, request, w.entries, func(batch []*ledger.Entry, hops []uint8) error {
 		for _, e := range batch {
 			g.bytes += e.Len()

@@ -24,6 +24,9 @@ const (
 type Pipeline struct {
 	s       *Store
 	ctx     context.Context
+	hops    uint32
+	route   Route
+	from    ledger.Origin
 	settled func(Result)
 	ahead   []chan preparedBatch
 	window  []Pending
@@ -36,10 +39,10 @@ type preparedBatch struct {
 	err      error
 }
 
-// NewPipeline returns an empty pipeline. If settled is not nil, Add and Close call it with the result
-// of each batch.
-func (s *Store) NewPipeline(ctx context.Context, settled func(Result)) *Pipeline {
-	return &Pipeline{s: s, ctx: ctx, settled: settled}
+// NewPipeline returns a pipeline for entries that have been forwarded hops times. If settled is not
+// nil, Add and Close call it with the result of each batch.
+func (s *Store) NewPipeline(ctx context.Context, hops uint32, settled func(Result)) *Pipeline {
+	return &Pipeline{s: s, ctx: ctx, hops: hops, settled: settled}
 }
 
 // Add queues a batch, blocking while too many are in flight (backpressure). The entries are
@@ -57,8 +60,9 @@ func (p *Pipeline) AddVerified(batch []*ledger.Entry) error {
 }
 
 // AddPulled is like AddVerified, for entries that a peer has delivered. See [Store.PreparePulled].
+// They get the route and hop counts of d, not those of the pipeline.
 func (p *Pipeline) AddPulled(batch []*ledger.Entry, d Delivery) error {
-	return p.add(func() (*Prepared, error) { return p.s.PreparePulled(batch, d) })
+	return p.enqueue(func() (*Prepared, error) { return p.s.PreparePulled(batch, d) })
 }
 
 // AddDisputed is like Add, for disputed entries. As with [Store.IngestDisputed], the entries before
@@ -67,7 +71,21 @@ func (p *Pipeline) AddDisputed(batch []*ledger.Entry) error {
 	return p.add(func() (*Prepared, error) { return p.s.prepareDisputed(batch) })
 }
 
+// add queues a batch with the pipeline's route and hop count.
 func (p *Pipeline) add(prepare func() (*Prepared, error)) error {
+	return p.enqueue(func() (*Prepared, error) {
+		prepared, err := prepare()
+		if err != nil {
+			return nil, err
+		}
+
+		prepared.SetHops(p.hops)
+		prepared.SetRoute(p.route, p.from)
+		return prepared, nil
+	})
+}
+
+func (p *Pipeline) enqueue(prepare func() (*Prepared, error)) error {
 	if p.err != nil {
 		return p.err
 	}

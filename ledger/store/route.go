@@ -50,6 +50,26 @@ func (p *Prepared) SetDelivery(d Delivery) {
 	}
 }
 
+// SetHops gives all entries the same hop count.
+func (p *Prepared) SetHops(hops uint32) {
+	for _, e := range p.entries {
+		raw.SetHops(e.value, min(hops, ledger.MaxHops))
+	}
+}
+
+// SetRoute records that a peer delivered the entries. Call it after [Prepared.SetHops].
+func (p *Prepared) SetRoute(route Route, from ledger.Origin) {
+	for _, e := range p.entries {
+		raw.SetRoute(e.value, route, e.Header.Origin == from)
+	}
+}
+
+// SetRoute is like [Prepared.SetRoute] for all batches. Call it before adding any.
+func (p *Pipeline) SetRoute(route Route, from ledger.Origin) {
+	p.route = route
+	p.from = from
+}
+
 // HopsKnown reports whether e.Hops is a true count. It is not if the entry was imported, or came by way
 // of an import or a node that does not count. own is this node's origin.
 func (e *Stored) HopsKnown(own ledger.Origin) bool {

@@ -38,7 +38,7 @@ func TestRoute(t *testing.T) {
 		history.Put("alice")
 		s, _, err := store.Open(ctx, d, g, store.Options{})
 		must(t, err)
-		p := s.NewPipeline(ctx, nil)
+		p := s.NewPipeline(ctx, 0, nil)
 		must(t, p.AddPulled(history.Entries[seq:], store.Delivery{Route: c.route, From: ledgertest.Origin(c.from), Hops: []uint8{c.sent}}))
 		_, err = p.Close()
 		must(t, err)
@@ -55,4 +55,27 @@ func TestRoute(t *testing.T) {
 		}
 		must(t, s.Close())
 	}
+}
+
+func TestPipelineRoute(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))
+	history := ledgertest.NewNetwork(t, g)
+	history.Put("alice")
+	s, _, err := store.Open(ctx, storetest.NewMemory(), g, store.Options{})
+	must(t, err)
+
+	p := s.NewPipeline(ctx, 3, nil)
+	p.SetRoute(store.ByLink, ledgertest.Origin("carol"))
+	must(t, p.Add(history.Entries))
+	_, err = p.Close()
+	must(t, err)
+
+	e, err := s.Get(ctx, store.Ref{Origin: ledgertest.Origin("alice")})
+	must(t, err)
+	if e.Route != store.ByLink || e.Hops != 3 {
+		t.Errorf("got route %d and %d hops, want a link and 3", e.Route, e.Hops)
+	}
+	must(t, s.Close())
 }

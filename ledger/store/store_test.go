@@ -945,7 +945,7 @@ func TestPipelineFirstError(t *testing.T) {
 	bad := *n.Entries[5]
 	bad.Record = bytes.Clone(bad.Record)
 	bad.Record[0] ^= 1
-	p := s.NewPipeline(t.Context(), nil)
+	p := s.NewPipeline(t.Context(), 0, nil)
 	for _, batch := range [][]*ledger.Entry{n.Entries[:1], n.Entries[2:3], {&bad}} {
 		must(t, p.Add(batch)) // none is waited for yet
 	}

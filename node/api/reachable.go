@@ -122,6 +122,7 @@ type (
 	StoreAck            = store.Ack
 	StoreAppended       = store.Appended
 	StoreCommit         = store.Commit
+	StoreDelivery       = store.Delivery
 	StoreDiskStats      = store.DiskStats
 	StoreHeld           = store.Held
 	StoreHeldEntry      = store.HeldEntry

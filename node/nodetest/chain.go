@@ -54,7 +54,7 @@ func newLedgerWriter(t testing.TB, dir string, g *ledger.Genesis) *ledgerWriter 
 	Must(t, store.CreateDir(t.Context(), dir, g))
 	d, _, err := store.OpenDir(t.Context(), dir, store.DirOptions{Staging: true})
 	Must(t, err)
-	return &ledgerWriter{t: t, dir: d, pipeline: d.NewPipeline(t.Context(), nil), logs: ledgertest.NewNetwork(t, g)}
+	return &ledgerWriter{t: t, dir: d, pipeline: d.NewPipeline(t.Context(), 0, nil), logs: ledgertest.NewNetwork(t, g)}
 }
 
 func (w *ledgerWriter) put(party, kind string, n int) {

@@ -479,7 +479,7 @@ func (b *bench) ingest(s *store.Store, m *generatedLedger) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	p := s.NewPipeline(b.ctx, nil)
+	p := s.NewPipeline(b.ctx, 0, nil)
 	for err == nil {
 		var batch []*ledger.Entry
 		batch, err = nextBatch(in)

@@ -178,7 +178,7 @@ func (i *Importer) importEntries(ctx context.Context, f *ledger.EntryFileReader,
 		progress = func(ImportProgress) {}
 	}
 	run := &entryImport{s: i.s, ctx: ctx, addBatch: add, progress: progress}
-	run.pipeline = i.s.NewPipeline(ctx, run.settled)
+	run.pipeline = i.s.NewPipeline(ctx, 0, run.settled)
 	var failed error
 	for b := range readBatches(ctx, f) {
 		run.offset = b.offset
