@@ -196,13 +196,13 @@ def trouble(report, network):
 
     network.start_node("two")
     report.check("pyvnode", "two is back: it sends B the first", {"one": 0, "two": 1, "B": 1}, network.spread(MEANWHILE_ONE))
-    report.check("pyvnode", "and fetches from B the second", {"one": 1, "two": 1, "B": 0}, network.spread(MEANWHILE_B))
+    report.check("pyvnode", "and fetches from B the second", {"one": 2, "two": 1, "B": 0}, network.spread(MEANWHILE_B))
     report.check("pyvserv", "another is put at B, whose replicator still waits with the one before", SAVED, network.put("B", LATE, GONE_BY))
     network.start_original("A")
     report.check("pyvnode", "A is back: it gets the first", {"one": 0, "two": 1, "A": 1, "B": 1}, network.spread(MEANWHILE_ONE))
-    report.check("pyvnode", "and the second", {"one": 1, "two": 1, "A": 1, "B": 0}, network.spread(MEANWHILE_B))
-    report.check("pyvnode", "and one fetches what the replicator of A gave up", {"one": 1, "two": 1, "A": 0, "B": 1}, network.spread(OLD))
-    report.check("pyvnode", "two fetches the one that the replicator of B passes over", {"one": 1, "two": 1, "A": 1, "B": 0}, network.spread(LATE),
+    report.check("pyvnode", "and the second", {"one": 2, "two": 1, "A": 1, "B": 0}, network.spread(MEANWHILE_B))
+    report.check("pyvnode", "and one fetches what the replicator of A gave up", {"one": 1, "two": 2, "A": 0, "B": 1}, network.spread(OLD))
+    report.check("pyvnode", "two fetches the one that the replicator of B passes over", {"one": 2, "two": 1, "A": 1, "B": 0}, network.spread(LATE),
                  why="the program itself is broken: it keeps one state for each host, and while that is of one record, no other is sent there")
 
 
