@@ -28,8 +28,11 @@ func stamp(m *pubsub.Message, sender peer.ID, hops []uint8) {
 	field := protowire.AppendTag(nil, stampField, protowire.BytesType)
 	field = protowire.AppendBytes(field, append(stampPrefix(sender), hops...))
 
-	// The received RPC still refers to the old envelope, so that must not change.
-	m.Message = &pb.Message{Data: m.Data, Topic: m.Topic}
+	// A received envelope is replaced, because its RPC still refers to it. This node's own must stay,
+	// because the router may be reading its payload and topic right now.
+	if m.ReceivedFrom != sender {
+		m.Message = &pb.Message{Data: m.Data, Topic: m.Topic}
+	}
 	m.ProtoReflect().SetUnknown(field)
 }
 
