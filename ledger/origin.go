@@ -5,11 +5,14 @@ import (
 	"crypto/ed25519"
 	"crypto/sha256"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"math/bits"
+	"strings"
 
 	"filippo.io/edwards25519"
-	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/ipfs/go-cid"
+	"github.com/multiformats/go-multihash"
 )
 
 // Origin identifies a node that accepts records, and its log. It is the node's raw Ed25519 public
@@ -57,15 +60,32 @@ func ParseOrigin(s string) (Origin, error) {
 	if len(s) > 128 {
 		return Origin{}, fmt.Errorf("origin %q is too long for a peer ID", clip(s, 40))
 	}
-	id, err := peer.Decode(s)
+	id, err := decodePeerID(s)
 	if err != nil {
 		return Origin{}, fmt.Errorf("origin %q is not a peer ID, which has 52 characters and begins with 12D3KooW", s)
 	}
-	o, err := originFromWire([]byte(id))
+	o, err := originFromWire(id)
 	if err != nil {
 		return Origin{}, fmt.Errorf("origin %q: %w", s, err)
 	}
 	return o, nil
+}
+
+// decodePeerID accepts both text forms of the libp2p peer-ids specification: a multihash in base58,
+// and a CID.
+func decodePeerID(s string) (multihash.Multihash, error) {
+	if strings.HasPrefix(s, "1") || strings.HasPrefix(s, "Qm") {
+		return multihash.FromB58String(s)
+	}
+
+	id, err := cid.Decode(s)
+	if err != nil {
+		return nil, err
+	}
+	if id.Type() != cid.Libp2pKey {
+		return nil, errors.New("the CID does not name a key")
+	}
+	return id.Hash(), nil
 }
 
 func originFromWire(b []byte) (Origin, error) {
@@ -82,11 +102,8 @@ func (o Origin) appendWire(dst []byte) []byte {
 	return append(dst, o[:]...)
 }
 
-// PeerID returns the libp2p peer ID.
-func (o Origin) PeerID() peer.ID { return peer.ID(o.appendWire(nil)) }
-
 // String returns the peer ID as text.
-func (o Origin) String() string { return o.PeerID().String() }
+func (o Origin) String() string { return multihash.Multihash(o.appendWire(nil)).B58String() }
 
 // Short returns the last eight characters of the peer ID, for display.
 func (o Origin) Short() string {

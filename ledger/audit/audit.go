@@ -16,7 +16,7 @@
 // cause findings for all later ones.
 //
 // Start with directory.go, which audits a data directory; files.go does the same for an exported
-// file.
+// file. A build for WebAssembly audits only files, and so contains no database.
 package audit
 
 import (

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"hash/maphash"
 	"iter"
 	"runtime"
 	"slices"
@@ -14,8 +13,6 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
-	"pyvnode/ledger/store"
-	"pyvnode/ledger/store/raw"
 )
 
 // rawEntry is an encoded entry as read from its source.
@@ -52,7 +49,7 @@ const chunkItems = 256
 
 // checkAll runs the stateless checks on a source's entries in parallel, and passes the results to
 // accept in source order.
-func checkAll(ctx context.Context, source iter.Seq2[rawEntry, error], o Options, g *ledger.Genesis, seed *maphash.Seed, accept func(*item)) error {
+func checkAll(ctx context.Context, source iter.Seq2[rawEntry, error], o Options, g *ledger.Genesis, rows rowFingerprint, accept func(*item)) error {
 	workers := o.Workers
 	if workers <= 0 {
 		workers = runtime.GOMAXPROCS(0)
@@ -66,7 +63,7 @@ func checkAll(ctx context.Context, source iter.Seq2[rawEntry, error], o Options,
 	defer cancel() // must run before Wait, or the goroutines would never exit
 	for range workers {
 		running.Go(func() {
-			w := worker{checker: ledger.Checker{Genesis: g}, seed: seed}
+			w := worker{checker: ledger.Checker{Genesis: g}, rows: rows}
 			for c := range work {
 				for i := range c.items {
 					w.check(&c.items[i])
@@ -163,11 +160,14 @@ func (c *chunk) add(r rawEntry) {
 	c.items = append(c.items, item{rawEntry: r})
 }
 
+// rowFingerprint sums the fingerprints of the index rows that an item must have.
+type rowFingerprint func(*worker, *item) uint64
+
 // worker runs the stateless checks.
 type worker struct {
 	checker ledger.Checker
 	decoder ledger.Decoder
-	seed    *maphash.Seed
+	rows    rowFingerprint // nil if the source has no indexes
 	scratch []byte
 	entries []*ledger.Entry
 	owners  []*item // the item for each element of entries
@@ -194,8 +194,8 @@ func (w *worker) check(it *item) {
 	var err error
 	if it.facts, err = w.checker.Check(it.entry); err != nil {
 		it.invalid = append(it.invalid, err)
-	} else if w.seed != nil && it.placed {
-		it.rows, it.hasRows = w.fingerprint(it), true
+	} else if w.rows != nil && it.placed {
+		it.rows, it.hasRows = w.rows(w, it), true
 	}
 }
 
@@ -212,18 +212,6 @@ func (w *worker) checkSignatures(items []item) {
 			w.owners[i].invalid = append(w.owners[i].invalid, err)
 		}
 	}
-}
-
-func (w *worker) fingerprint(it *item) uint64 {
-	var ends [3]int
-	w.scratch, ends = raw.AppendRows(w.scratch[:0], it.log, it.seq, it.entry.Header.Kind, it.position, it.facts)
-	var sum uint64
-	from := 0
-	for _, end := range ends {
-		sum += maphash.Bytes(*w.seed, w.scratch[from:end])
-		from = end
-	}
-	return sum
 }
 
 // chain verifies the logs entry by entry.
@@ -244,11 +232,11 @@ type chain struct {
 
 	frozen     map[ledger.Origin]*freeze
 	branches   map[ledger.Hash]*branch
-	branched   map[ledger.Origin]bool           // logs that have side branches
-	branchList []*branch                        // the values of branches, in read order
-	led        map[ledger.Hash]ledger.Citation  // disputed entries that undisputed ones cite
-	onward     map[store.Ref][]ledger.Citation  // disputed entries cited by each disputed main-branch entry
-	vouched    map[ledger.Origin][]madeCitation // citations of disputed entries by undisputed ones, by citing log; only with cosigners
+	branched   map[ledger.Origin]bool            // logs that have side branches
+	branchList []*branch                         // the values of branches, in read order
+	led        map[ledger.Hash]ledger.Citation   // disputed entries that undisputed ones cite
+	onward     map[logPosition][]ledger.Citation // disputed entries cited by each disputed main-branch entry
+	vouched    map[ledger.Origin][]madeCitation  // citations of disputed entries by undisputed ones, by citing log; only with cosigners
 }
 
 func newChain(g *ledger.Genesis, report *Report, checked bool) *chain {
@@ -256,7 +244,7 @@ func newChain(g *ledger.Genesis, report *Report, checked bool) *chain {
 		genesis: g,
 		report:  report, checked: checked,
 		logs: map[ledger.Origin]*logState{}, expected: map[ledger.Origin]uint64{}, frozen: map[ledger.Origin]*freeze{},
-		branches: map[ledger.Hash]*branch{}, branched: map[ledger.Origin]bool{}, led: map[ledger.Hash]ledger.Citation{}, onward: map[store.Ref][]ledger.Citation{},
+		branches: map[ledger.Hash]*branch{}, branched: map[ledger.Origin]bool{}, led: map[ledger.Hash]ledger.Citation{}, onward: map[logPosition][]ledger.Citation{},
 		vouched: map[ledger.Origin][]madeCitation{},
 	}
 }
@@ -321,9 +309,15 @@ func (r refs) at(seq uint64) *ref {
 	return &r[i].refs[seq-r[i].base]
 }
 
+// logPosition is a position in a log.
+type logPosition struct {
+	Origin ledger.Origin
+	Seq    uint64
+}
+
 // madeCitation is a citation together with the entry that makes it.
 type madeCitation struct {
-	by  store.Ref
+	by  logPosition
 	seq ledger.Citation
 }
 
@@ -472,7 +466,7 @@ func (c *chain) checkHeight(l *logState, h *ledger.Header) {
 // followCitations checks an entry's citations, deferring those of entries that have not been read
 // yet.
 func (c *chain) followCitations(h *ledger.Header) {
-	from := store.Ref{Origin: h.Origin, Seq: h.Seq}
+	from := logPosition{Origin: h.Origin, Seq: h.Seq}
 	c.cites(from, h.Seen)
 	for _, cited := range h.Seen {
 		by := madeCitation{from, cited}

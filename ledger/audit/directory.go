@@ -1,3 +1,5 @@
+//go:build !js
+
 package audit
 
 import (
@@ -138,7 +140,7 @@ func datastore(ctx context.Context, d store.Datastore, file *ledger.Genesis, o O
 	progress := progressOf(o, total)
 	positions := map[string]uint64{}
 	whole := true
-	err := checkAll(ctx, a.entries(ctx), o, g, &a.seed, func(it *item) {
+	err := checkAll(ctx, a.entries(ctx), o, g, a.fingerprint, func(it *item) {
 		chain.accept(it)
 		if it.hasRows {
 			wanted.sum += it.rows
@@ -400,6 +402,19 @@ func (a *datastoreAudit) checkOtherKeys(ctx context.Context) {
 		}
 		a.report.where(fmt.Sprintf("%q", key), ReasonSurplus, "no version of pyvnode writes such a key")
 	}
+}
+
+// fingerprint implements [rowFingerprint].
+func (a *datastoreAudit) fingerprint(w *worker, it *item) uint64 {
+	var ends [3]int
+	w.scratch, ends = raw.AppendRows(w.scratch[:0], it.log, it.seq, it.entry.Header.Kind, it.position, it.facts)
+	var sum uint64
+	from := 0
+	for _, end := range ends {
+		sum += maphash.Bytes(a.seed, w.scratch[from:end])
+		from = end
+	}
+	return sum
 }
 
 // readIndexes sums the fingerprints of all index rows and finds records that appear twice in one

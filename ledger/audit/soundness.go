@@ -1,11 +1,8 @@
 package audit
 
 import (
-	"context"
-
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
-	"pyvnode/ledger/store/raw"
 )
 
 // A disputed entry's citations count only if the entry is sound. Disputed entries on the main
@@ -39,19 +36,4 @@ func (c *chain) isSound(e *ledger.Entry) bool {
 		})
 	}
 	return l.soundness.Check(e) == nil
-}
-
-// checkBranchSoundness determines which side-branch entries are sound, after the logs have been read.
-func (a *datastoreAudit) checkBranchSoundness(ctx context.Context, c *chain) {
-	if c.genesis.Quorum == 0 {
-		return
-	}
-	for raw, err := range raw.ScanBranches(ctx, a.d) {
-		if err != nil {
-			return // reported by readBranches
-		}
-		if b := c.branches[raw.Hash]; b != nil && raw.Err == nil && c.disputed(b.Origin, b.Seq) && c.needsSoundness(b.Origin) {
-			b.valid = c.isSound(raw.Entry)
-		}
-	}
 }

@@ -8,8 +8,6 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/libp2p/go-libp2p/core/peer"
-
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
 )
@@ -154,7 +152,7 @@ func (c *Card) set(name, value string) (err error) {
 		if len(c.Nodes) == MaxCardNodes {
 			return fmt.Errorf("there are more than %d", MaxCardNodes)
 		}
-		_, err = peer.AddrInfoFromString(value)
+		err = checkNodeAddress(value)
 		c.Nodes = append(c.Nodes, value)
 	default:
 		return fmt.Errorf("unknown field; valid fields are code, network, ballot and node")
