@@ -73,6 +73,7 @@ func (v *Verifier) Compare(name string, file []byte, entries ...ledger.Hash) *Re
 	must(v.tb, os.WriteFile(path, file, 0o600))
 
 	whole := Count(v.tb, file, ledger.Hash{})
+	checkRecount(v.tb, name, file, whole)
 	v.expect(name, whole, path)
 	for _, at := range entries {
 		if want := Count(v.tb, file, at); len(want.Networks) > 0 {

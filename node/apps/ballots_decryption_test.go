@@ -112,8 +112,7 @@ func (n *secretNode) reports(state election.Decryption, warning string) {
 	summary, err := ballots.SummaryOf(n.t.Context(), n.e, n.q, nil)
 	nodetest.Must(n.t, err)
 
-	recounted, err := ballots.Recount(n.t.Context(), n.node.Reader, nil)
-	nodetest.Must(n.t, err)
+	recounted := recountOf(n.t, n.node.Reader).Ballots
 	if failed := len(recounted[0].Failures) > 0; failed != (state == election.DecryptionContradicted) {
 		n.t.Errorf("with %s totals, the recount fails with %q", state, recounted[0].Failures)
 	}

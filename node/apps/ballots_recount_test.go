@@ -11,6 +11,7 @@ import (
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/core/records"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/services/recount"
 )
 
 func TestRecountComparesSignedResults(t *testing.T) {
@@ -52,11 +53,17 @@ func TestRecountComparesSignedResults(t *testing.T) {
 			c.alter(&certification.Digest, &certification.At)
 			sign(certification.Payload())
 
-			all, err := ballots.Recount(ctx, p.Reader, nil)
-			nodetest.Must(t, err)
+			all := recountOf(t, p.Reader).Ballots
 			if len(all) != 1 || len(all[0].Failures) != c.failures || all[0].Agreeing != 2-c.failures {
 				t.Errorf("got %+v, want %d of 2 to fail", all, c.failures)
 			}
 		})
 	}
+}
+
+func recountOf(t *testing.T, r *records.Reader) *recount.Report {
+	t.Helper()
+	report, err := recount.Run(t.Context(), r, "", nil)
+	nodetest.Must(t, err)
+	return report
 }

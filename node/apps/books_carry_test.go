@@ -370,8 +370,7 @@ func TestDifferentBookIsNotJoined_Long(t *testing.T) {
 			if same := want == ""; f.Joined != same || (len(f.ComparedBy) == 1) != same || !strings.Contains(strings.Join(f.Differences, ";"), want) {
 				t.Errorf("%+v", f)
 			}
-			all, err := books.Recount(t.Context(), n.books["dave"], nil)
-			nodetest.Must(t, err)
+			all := recountOf(t, n.parties["dave"].Reader).Books
 			if failures := strings.Join(all[0].Failures, ";"); (failures == "") != (want == "") || !strings.Contains(failures, want) {
 				t.Errorf("the recount fails with %q", failures)
 			}

@@ -74,6 +74,27 @@ var importRules = []importRule{
 		},
 	},
 	{
+		why:  "the recount needs no database or network",
+		from: patterns{"ledger/recount"},
+		barred: patterns{
+			"ledger/store/...", "ledger/durable", "net/http", "os/exec",
+			"github.com/libp2p/go-libp2p", "github.com/cockroachdb/pebble...", "github.com/ipfs/go-datastore...",
+		},
+	},
+	{
+		why:  "an auditor has to trust all of the recount page, so it links only the formats and their rules",
+		from: patterns{recountModule},
+		barred: patterns{
+			"ledger/...", "net", "net/http", "os/exec",
+			"github.com/libp2p/...", "github.com/cockroachdb/...", "github.com/ipfs/go-datastore...",
+		},
+		except: patterns{
+			"ledger", "ledger/record", "ledger/proof", "ledger/jsonlimit", "ledger/handover", "ledger/count", "ledger/audit",
+			"ledger/election", "ledger/election/ranked", "ledger/election/ballotindex", "ledger/sealed/...",
+			"ledger/book", "ledger/book/bookshelf", "ledger/recount/...",
+		},
+	},
+	{
 		why:    "a package that only keeps files does not need the ledger's database",
 		from:   patterns{"ledger/durable", "node/base/access/users", "node/base/vault", "legacy/..."},
 		exempt: patterns{"legacy/legacytest"},
@@ -151,12 +172,16 @@ var importRules = []importRule{
 	},
 }
 
+// recountModule is built only for WebAssembly.
+const recountModule = "ledger/recount/wasm"
+
 var countingRules = patterns{"ledger/election/...", "ledger/sealed/...", "ledger/book/..."}
 
 // TestLayers enforces layers and importRules.
 func TestLayers(t *testing.T) {
 	t.Parallel()
-	imports := listDependencies(t, "./...")
+	imports := listDependencies(t, nil, "./...")
+	maps.Copy(imports, listDependencies(t, []string{"GOOS=js", "GOARCH=wasm"}, "./"+recountModule))
 	for pkg, dependencies := range imports {
 		for _, dependency := range dependencies {
 			if err := checkImport(pkg, dependency); err != nil {
@@ -185,7 +210,7 @@ func TestLayers(t *testing.T) {
 // TestCoreStandsAlone checks that even the core's tests need no application or front end.
 func TestCoreStandsAlone(t *testing.T) {
 	t.Parallel()
-	dependencies := listDependencies(t, "-test", "./node/core")["node/core.test"]
+	dependencies := listDependencies(t, nil, "-test", "./node/core")["node/core.test"]
 	if !slices.Contains(dependencies, "node/core/original") {
 		t.Fatalf("the core's dependencies are incomplete: %q", dependencies)
 	}
@@ -201,6 +226,8 @@ func TestLayersRejectImports(t *testing.T) {
 	t.Parallel()
 	for pkg, dependency := range map[string]string{
 		"ledger/store":                "p2p",
+		"ledger/recount":              "ledger/store",
+		recountModule:                 "github.com/libp2p/go-libp2p/core/peer",
 		"legacy/wire":                 "p2p/relay",
 		"node/base/vault":             "node/core/health",
 		"node/core/records":           "ledger/election",
@@ -264,11 +291,13 @@ func (p patterns) match(pkg string) bool {
 }
 
 // listDependencies returns the direct and indirect imports of each package that "go list" selects.
-func listDependencies(t *testing.T, args ...string) map[string][]string {
+// env is added to its environment.
+func listDependencies(t *testing.T, env []string, args ...string) map[string][]string {
 	t.Helper()
 	list := func(args ...string) string {
 		cmd := exec.CommandContext(t.Context(), "go", append([]string{"list"}, args...)...)
 		cmd.Dir = repositoryRoot
+		cmd.Env = append(cmd.Environ(), env...)
 		out, err := cmd.Output()
 		must(t, err)
 		return string(out)

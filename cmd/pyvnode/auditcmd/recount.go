@@ -28,21 +28,21 @@ func recountLedger(ctx context.Context, a *cli.App, path string, audited *audit.
 		return nil, terminal.UsageError("--recount needs signed entries, and "+path+" has none", "make an entry file: pyvnode export --raw")
 	}
 
-	count := func(r *records.Reader) (err error) {
+	count := func(r *records.Reader, file string) (err error) {
 		p := a.ShowProgress()
 		defer p.Stop()
-		report, err = recount.Run(ctx, r, p.Show)
+		report, err = recount.Run(ctx, r, file, p.Show)
 		return err
 	}
 	if info, err := os.Stat(path); err == nil && !info.IsDir() {
-		err = a.WithFileReader(ctx, path, count)
+		err = a.WithFileReader(ctx, path, func(r *records.Reader) error { return count(r, path) })
 		return report, err
 	}
 
 	o := a.NodeOptions()
 	o.Data = a.ReadableCopy(ctx, path)
 	n, err := node.OpenForReading(ctx, o)
-	err = a.UseNode(n, err, func(n *node.Node) error { return count(n.Reader) })
+	err = a.UseNode(n, err, func(n *node.Node) error { return count(n.Reader, "") })
 	return report, err
 }
 

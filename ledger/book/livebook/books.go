@@ -17,6 +17,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/bookshelf"
 	"pyvnode/ledger/count"
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/record"
@@ -211,7 +212,7 @@ func (b *Books) decode(entries []store.HeldEntry) (take func()) {
 		decoding.Go(func() {
 			var c record.Checker
 			for i := part; i < len(entries); i += parts {
-				events[i] = eventOf(&c, entries[i].Entry)
+				events[i] = bookshelf.EventOf(&c, entries[i].Entry)
 			}
 		})
 	}
@@ -234,18 +235,4 @@ func (b *Books) take(entries []store.HeldEntry, events []*book.Event) {
 		b.domain.Add(id)
 	}
 	b.read.Add(uint64(len(entries)))
-}
-
-// eventOf decodes an entry's book event, or returns nil if it has none.
-func eventOf(c *record.Checker, e *ledger.Entry) *book.Event {
-	switch e.Header.Kind {
-	case book.Kind, book.KindCharity, book.KindRejection, book.KindNote:
-	default:
-		return nil
-	}
-	event, err := book.DecodePacked(c, e.Header.Kind, e.Record)
-	if err != nil { // a disputed entry's record may be invalid
-		return nil
-	}
-	return &event
 }

@@ -43,7 +43,7 @@ func SecretCard(voter int) ed25519.PrivateKey {
 // not yet closed.
 func NewSecret(tb testing.TB, weights bool) *Secret {
 	tb.Helper()
-	s := openSecret(tb, weights, 0, nil)
+	s := openSecret(tb, secretPlan{voters: SecretVoters, weights: weights})
 	for v := range SecretVoters - 1 {
 		s.vote(v)
 	}
@@ -52,9 +52,32 @@ func NewSecret(tb testing.TB, weights bool) *Secret {
 	return s
 }
 
-// openSecret returns an open ballot without votes. See [election.Definition.Version] for rules. If
-// defined is not nil, it is the definition's record, which fixes the ballot's ID.
-func openSecret(tb testing.TB, weights bool, rules int, defined []byte) *Secret {
+// NewLargeSecret is like [NewSecret] with a third option and any number of voters, who all vote.
+func NewLargeSecret(tb testing.TB, voters int) *Secret {
+	tb.Helper()
+	s := openSecret(tb, secretPlan{
+		voters:      voters,
+		rules:       election.ProofRulesVersion,
+		moreOptions: []election.Option{{ID: "c", Label: "Cem"}},
+	})
+	for v := range voters {
+		s.vote(v)
+	}
+	s.vouch()
+	return s
+}
+
+// secretPlan describes the ballot of a [Secret].
+type secretPlan struct {
+	voters      int
+	weights     bool
+	rules       int               // see [election.Definition.Version]
+	moreOptions []election.Option // after Ana and Ben
+	defined     []byte            // if not nil, the definition's record, which fixes the ballot's ID
+}
+
+// openSecret returns an open ballot without votes.
+func openSecret(tb testing.TB, plan secretPlan) *Secret {
 	tb.Helper()
 	doc := ledgertest.Doc(SecretParties...)
 	doc.Cosigners, doc.Quorum = slices.Clone(doc.Members[:3]), 2
@@ -63,11 +86,13 @@ func openSecret(tb testing.TB, weights bool, rules int, defined []byte) *Secret 
 		doc.Parties[doc.Members[i]] = name
 	}
 	s := &Secret{tb: tb, Network: ledgertest.NewNetwork(tb, ledgertest.Genesis(tb, doc))}
-	s.Definition = &election.Definition{Registrar: doc.Members[3], Title: "Board", UUID: "u", Voters: election.ByCard, Weights: weights, Version: rules,
-		Questions: []election.Question{{ID: "q", Text: "Who?", Max: 1, Seats: 1, Options: []election.Option{{ID: "a", Label: "Ana"}, {ID: "b", Label: "Ben"}}}},
+	options := append([]election.Option{{ID: "a", Label: "Ana"}, {ID: "b", Label: "Ben"}}, plan.moreOptions...)
+	s.Definition = &election.Definition{Registrar: doc.Members[3], Title: "Board", UUID: "u", Voters: election.ByCard, Weights: plan.weights, Version: plan.rules,
+		Questions: []election.Question{{ID: "q", Text: "Who?", Max: 1, Seats: 1, Options: options}},
 		Sealed:    &election.Sealed{Trustees: doc.Cosigners, Threshold: 2}}
 	payload, err := s.Definition.Payload()
 	must(tb, err)
+	defined := plan.defined
 	if defined == nil {
 		defined = ledgertest.Fresh(tb, payload)
 	}
@@ -75,10 +100,10 @@ func openSecret(tb testing.TB, weights bool, rules int, defined []byte) *Secret 
 	s.Trustees = NewTrustees(tb, s.Definition, s.Network.Genesis.Network())
 	key := s.MakeKey(s.trustee)
 	var weight int64
-	for v := range SecretVoters {
+	for v := range plan.voters {
 		r := &election.Registration{Ballot: s.Definition.ID, BUUID: "u", VoterID: fmt.Sprint("v", v), ElectronicID: fmt.Sprint("e", v), Weight: 1, Commit: "x",
 			Card: election.CardKeyOf(SecretCard(v))}
-		if weights {
+		if plan.weights {
 			r.Weight = int64(10 * (1 + v%2))
 		}
 		weight += r.Weight
@@ -86,7 +111,7 @@ func openSecret(tb testing.TB, weights bool, rules int, defined []byte) *Secret 
 		r.ID = s.say("registrar", election.KindVote, payload, err)
 		s.Voters = append(s.Voters, r)
 	}
-	payload, err = key.Payload(s.Definition.ID, election.Open{Registered: SecretVoters, Weight: weight})
+	payload, err = key.Payload(s.Definition.ID, election.Open{Registered: int64(plan.voters), Weight: weight})
 	s.say("registrar", election.KindBallot, payload, err)
 	return s
 }

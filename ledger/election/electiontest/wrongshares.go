@@ -35,7 +35,7 @@ func NewRigged(tb testing.TB, rules int) (*Secret, WrongShares) {
 	must(tb, json.Unmarshal(wrongShares, &all))
 	stored := all[rules]
 
-	s := openSecret(tb, false, rules, stored.Definition)
+	s := openSecret(tb, secretPlan{voters: SecretVoters, rules: rules, defined: stored.Definition})
 	if s.Election.Hash() != stored.Election {
 		tb.Fatal("the stored shares are for another election: the simulated network, ballot and key must not change")
 	}

@@ -30,7 +30,7 @@ func (e *Elections) Newest(ctx context.Context, ballot record.ContentID) (record
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.board.newest(ballot), nil
+	return e.board.index.Newest(ballot), nil
 }
 
 // Weakened returns the secret ballots that a definition amends without keeping their secrecy.
@@ -89,7 +89,7 @@ func (e *Elections) Ballots(ctx context.Context) ([]Ballot, error) {
 	all := slices.Clone(e.board.defined)
 	for i := range all {
 		if b := &all[i]; b.Standing == Official {
-			b.Phase, b.Newest = e.board.phase(e.graph, b.ID), e.board.newest(b.ID)
+			b.Phase, b.Newest = e.board.phase(e.graph, b.ID), e.board.index.Newest(b.ID)
 		}
 	}
 	rank := func(b Ballot) int { return slices.Index([]Authenticity{Official, Copied, Other}, b.Standing) }

@@ -7,6 +7,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/count"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/ballotindex"
 	"pyvnode/ledger/record"
 )
 
@@ -20,13 +21,12 @@ type board struct {
 
 	defined []Ballot // all defined ballots, including strangers'
 
+	index    *ballotindex.Index
 	ballots  map[record.ContentID]*ballot
-	amended  map[record.ContentID][]*ballot // the ballots that name an ID in amends, oldest first
-	carded   map[registrarOf]bool           // ballots for which a card was registered
-	parts    map[record.ContentID]bool      // ballots in which this node is the registrar or a desk
-	closings map[ledger.Hash]*closing       // closings that need a response
-	unshut   map[*closing]bool              // closings that this node still owes a shut
-	unviewed map[*closing]bool              // closings that this node still owes a view
+	parts    map[record.ContentID]bool // ballots in which this node is the registrar or a desk
+	closings map[ledger.Hash]*closing  // closings that need a response
+	unshut   map[*closing]bool         // closings that this node still owes a shut
+	unviewed map[*closing]bool         // closings that this node still owes a view
 	// carriers holds, for each ballot, the strangers' logs that carry card statements, with the
 	// first such entry in each.
 	carriers map[record.ContentID]map[ledger.Origin]count.ID
@@ -42,15 +42,12 @@ type fact struct {
 
 // ballot is an official ballot.
 type ballot struct {
-	*election.Definition
-	defined   []count.ID             // defining entries; several if the registrar's log forked
-	serving   map[ledger.Origin]bool // desks that announced they serve it
-	consents  map[ledger.Origin]bool // for a meeting: trustees whose officers consented
-	marks     []*mark
-	certified []fact // the certify records of those who can sign its summary
-	moved     []fact // the registrar's reschedule events
-	decided   []fact // the registrar's decisions on ties
-	gaps      []fact // notices of restored nodes
+	*ballotindex.Ballot
+	serving  map[ledger.Origin]bool // desks that announced they serve it
+	consents map[ledger.Origin]bool // for a meeting: trustees whose officers consented
+	marks    []*mark
+	moved    []fact // the registrar's reschedule events
+	gaps     []fact // notices of restored nodes
 }
 
 // mark is an open, closing or close in the registrar's log.
@@ -68,13 +65,14 @@ type closing struct {
 }
 
 func newBoard(rules *ledger.Rules, own ledger.Origin) *board {
-	b := &board{rules: rules, own: own, carded: map[registrarOf]bool{}, carriers: map[record.ContentID]map[ledger.Origin]count.ID{}}
+	b := &board{rules: rules, own: own, index: ballotindex.New(rules), carriers: map[record.ContentID]map[ledger.Origin]count.ID{}}
 	b.clear()
 	return b
 }
 
 func (b *board) clear() {
-	b.ballots, b.amended = map[record.ContentID]*ballot{}, map[record.ContentID][]*ballot{}
+	b.index.Clear()
+	b.ballots = map[record.ContentID]*ballot{}
 	b.parts, b.closings = map[record.ContentID]bool{}, map[ledger.Hash]*closing{}
 	b.unshut, b.unviewed = map[*closing]bool{}, map[*closing]bool{}
 }
@@ -135,44 +133,35 @@ func (b *board) rebuild(g *count.Graph, in func(count.ID) bool) {
 // relevant, because it can refer only to its own causal past.
 func (b *board) apply(g *count.Graph, f fact) bool {
 	e, o := f.event, f.at.Origin
+	indexed := b.index.Add(g, ballotindex.Record{ID: f.id, At: f.at, Event: e})
 	switch e.Action {
 	case election.ActionDefine:
-		if b.standing(e.Definition, o) != Official {
+		if !indexed {
 			return false
 		}
 		if b.ballots[e.Content] == nil {
-			b.ballots[e.Content] = &ballot{Definition: e.Definition, serving: map[ledger.Origin]bool{}, consents: map[ledger.Origin]bool{}}
+			b.ballots[e.Content] = &ballot{Ballot: b.index.Ballot(e.Content), serving: map[ledger.Origin]bool{}, consents: map[ledger.Origin]bool{}}
 			if o == b.own {
 				b.parts[e.Content] = true
 			}
 		}
-		of := b.ballots[e.Content]
-		of.defined = append(of.defined, f.id)
-		for _, id := range of.Amends {
-			b.amended[id] = append(b.amended[id], of)
-		}
 		return true
 	case election.ActionShut, election.ActionView:
 		return b.answered(g, f)
-	case election.ActionCertify:
-		return b.certified(f)
+	case election.ActionCertify, election.ActionDecide:
+		return indexed
 	case election.ActionRestored:
 		return b.restored(f)
 	case election.ActionConsent:
 		return b.consented(f)
-	case election.ActionDecide:
-		if e.Decision == nil { // a note
-			return false
+	case election.ActionOpen, election.ActionClosing, election.ActionClose:
+		if indexed {
+			b.mark(g, b.ballots[e.Ballot], &mark{fact: f})
 		}
-		of := b.ballots[e.Decision.Ballot]
-		if of == nil || o != of.Registrar {
-			return false
-		}
-		of.decided = append(of.decided, f)
-		return true
+		return indexed
 	}
 	of := b.ballots[e.Ballot]
-	if of == nil || !slices.ContainsFunc(of.defined, func(id count.ID) bool { return g.InPast(id, f.id) }) {
+	if of == nil || !of.DefinedBefore(g, f.id) {
 		return false
 	}
 	switch e.Action {
@@ -182,12 +171,6 @@ func (b *board) apply(g *count.Graph, f fact) bool {
 		}
 		of.serving[o] = true
 		b.served(of, o)
-		return true
-	case election.ActionOpen, election.ActionClosing, election.ActionClose:
-		if o != of.Registrar {
-			return false
-		}
-		b.mark(g, of, &mark{fact: f})
 		return true
 	case election.ActionReschedule:
 		if o != of.Registrar || of.Rules() < election.StatutesRulesVersion {
@@ -199,46 +182,12 @@ func (b *board) apply(g *count.Graph, f fact) bool {
 	return false
 }
 
-// registrarOf pairs a ballot with a log that claims to register voters for it.
-type registrarOf struct {
-	ballot record.ContentID
-	origin ledger.Origin
-}
-
-// registered records a registration found in the given log.
-func (b *board) registered(r *election.Registration, in ledger.Origin) {
-	if r.Card != (election.CardKey{}) && b.rules.Names(in) {
-		b.carded[registrarOf{r.Ballot, in}] = true
-	}
-}
-
-// newest returns the ballot that takes the place of another one, or that one itself if none does.
-// A ballot that was opened keeps its place, because people may have voted in it. So does a secret
-// ballot with cards, if its amendment weakens the secrecy.
-func (b *board) newest(id record.ContentID) record.ContentID {
-	first := b.ballots[id]
-	if first == nil {
-		return id
-	}
-	newest, carded := first, b.carded[registrarOf{id, first.Registrar}]
-	for _, by := range b.amended[id] {
-		if newest.opened() != nil {
-			break
-		}
-		if by.Replaces(first.Definition) || !carded && by.Registrar == first.Registrar {
-			newest = by
-		}
-	}
-	return newest.ID
-}
-
 // mark processes an open, closing or close by the registrar. A closing needs a response only if
 // there was an open since the previous closing. The count decides whether that open was valid; the
 // check here only limits how many responses a registrar can trigger.
 func (b *board) mark(g *count.Graph, of *ballot, m *mark) {
-	announces := m.event.Action == election.ActionClosing && of.last(g, m.id) == election.ActionOpen
 	of.marks = append(of.marks, m)
-	if !announces {
+	if m.event.Action != election.ActionClosing || !of.OpenBefore(g, m.id) {
 		return
 	}
 	c := &closing{mark: m, ballot: of, shuts: map[ledger.Origin]bool{}, views: map[ledger.Origin][]count.ID{}}
@@ -249,28 +198,6 @@ func (b *board) mark(g *count.Graph, of *ballot, m *mark) {
 	if slices.Contains(b.rules.Cosigners, b.own) {
 		b.unviewed[c] = true
 	}
-}
-
-// last returns the action of the latest open or closing before an entry, on the same branch of the
-// registrar's log.
-func (of *ballot) last(g *count.Graph, id count.ID) election.Action {
-	for _, m := range slices.Backward(of.marks) {
-		if m.event.Action != election.ActionClose && g.Precedes(m.id, id) {
-			return m.event.Action
-		}
-	}
-	return ""
-}
-
-// opened returns the newest open, or nil. If it is confirmed then so are the earlier ones, so it
-// does not matter which one was valid.
-func (of *ballot) opened() *mark {
-	for _, m := range slices.Backward(of.marks) {
-		if m.event.Action == election.ActionOpen {
-			return m
-		}
-	}
-	return nil
 }
 
 // phase returns the phase of an official ballot according to its registrar's entries.
@@ -341,7 +268,7 @@ func (c *closing) closed(g *count.Graph, quorum int) bool {
 			continue
 		}
 		if !m.looked {
-			if tries++; tries > maxCloses {
+			if tries++; tries > ballotindex.MaxCloses {
 				return false
 			}
 			viewed := 0
@@ -358,7 +285,3 @@ func (c *closing) closed(g *count.Graph, quorum int) bool {
 	}
 	return false
 }
-
-// maxCloses is the maximum number of closes of one ballot examined per call. Each takes time
-// proportional to the number of entries since the views.
-const maxCloses = 64

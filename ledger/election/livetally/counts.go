@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/ballotindex"
 	"pyvnode/ledger/record"
 )
 
@@ -123,9 +124,7 @@ func (e *Elections) rulesOf(of countKey) *ledger.Rules {
 	if !of.word {
 		return e.board.rules
 	}
-	rules := *e.board.rules
-	rules.Cosigners, rules.Quorum = nil, 0
-	return &rules
+	return ballotindex.WithoutCosigners(*e.board.rules)
 }
 
 // evict drops idle counts and results, and then the least recently used counts if there are too

@@ -54,13 +54,10 @@ func (e *Elections) Course(ctx context.Context, ballot record.ContentID) (*Cours
 		return c, nil
 	}
 	var answered *closing
-	for _, m := range b.marks {
-		if of := e.board.closings[m.at.Hash]; of != nil {
-			answered = of
-			break // only the first closing after the opening counts
-		}
+	if b.Closing != nil {
+		answered = e.board.closings[b.Closing.At.Hash]
 	}
-	c.Decided = len(b.decided)
+	c.Decided = len(b.Decided)
 	c.Plan = election.Schedule{Closes: b.Closes, Autoclose: b.Autoclose}
 	for _, f := range b.moved {
 		if answered == nil || !e.graph.Precedes(answered.id, f.id) {
@@ -82,11 +79,7 @@ func (e *Elections) Course(ctx context.Context, ballot record.ContentID) (*Cours
 			c.Views = append(c.Views, election.Place{Origin: o, Seq: e.graph.Seq(views[0])})
 		}
 	}
-	for _, m := range b.marks {
-		if m.event.Action == election.ActionClose && e.graph.Precedes(answered.id, m.id) && len(c.Closes) < maxCloses {
-			c.Closes = append(c.Closes, m.at)
-		}
-	}
+	c.Closes = b.CandidateCloses(e.graph)
 	return c, nil
 }
 

@@ -14,6 +14,7 @@ import (
 	"pyvnode/ledger/count"
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/ballotindex"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 )
@@ -281,20 +282,6 @@ func (e *Elections) end(next *store.Held) {
 	e.changed = make(chan struct{})
 }
 
-// eventOf decodes an entry's election event, or returns nil if it has none. checked means that the
-// event was verified before.
-func eventOf(d *election.Decoder, entry *ledger.Entry, checked bool) *election.Event {
-	h := &entry.Header
-	if h.Kind != election.KindBallot && h.Kind != election.KindVote {
-		return nil
-	}
-	event, err := d.Decode(h.Kind, entry.Record, checked)
-	if err != nil { // a disputed entry may never have been validated
-		return nil
-	}
-	return &event
-}
-
 // registration returns the entry with a registration in the log of a ballot's registrar, or nil if
 // there is none. Of several on different branches, it prefers a backed one.
 func (e *Elections) registration(ctx context.Context, d *election.Definition, id record.ContentID) (*store.Stored, error) {
@@ -304,7 +291,7 @@ func (e *Elections) registration(ctx context.Context, d *election.Definition, id
 		return nil, err
 	}
 
-	event := eventOf(new(election.Decoder), copies[0].Entry, false)
+	event := ballotindex.EventOf(new(election.Decoder), copies[0].Entry, false)
 	if event == nil || event.Registration == nil || event.Registration.Ballot != d.ID {
 		return nil, nil
 	}
@@ -322,7 +309,7 @@ func (e *Elections) decode(entries []store.HeldEntry) []decodedEntry {
 	inParallel(len(batch), func(from, to int) {
 		d := election.Decoder{Network: e.store.Genesis().Network()}
 		for i := from; i < to; i++ {
-			event := eventOf(&d, entries[i].Entry, checked[i])
+			event := ballotindex.EventOf(&d, entries[i].Entry, checked[i])
 			if batch[i] = (decodedEntry{HeldEntry: entries[i], event: event}); event != nil {
 				e.events.Prepare(event)
 			}
@@ -423,7 +410,7 @@ func (e *Elections) join(a *decodedEntry) {
 			e.board.add(e.graph, fact{id: id, at: a.place(), event: a.event, joined: e.noticed})
 		}
 		if r := a.event.Registration; r != nil {
-			e.board.registered(r, a.Header.Origin)
+			e.board.index.AddRegistration(r, a.Header.Origin)
 		}
 	}
 	for _, c := range e.counts {

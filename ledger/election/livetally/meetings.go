@@ -9,6 +9,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/count"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/ballotindex"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 )
@@ -65,31 +66,13 @@ func (e *Elections) Meeting(ctx context.Context, meeting record.ContentID, use f
 	return nil
 }
 
-// tipOf returns the newest entry of a log in the domain. If the log has forked and the network has
-// cosigners, it returns the newest backed one. The caller holds mu.
+// tipOf returns the [ballotindex.Tip] of a log, and whether the log has forked. The caller holds mu.
 func (e *Elections) tipOf(o ledger.Origin) (tip count.ID, forked, found bool) {
-	log, ok := e.graph.LogOf(o)
-	if !ok {
-		return 0, false, false
-	}
-	chains := e.graph.Chains(log)
-	forked = len(chains) > 1
-	counts := func(id count.ID) (yes bool) {
-		if yes = e.domain.Has(id); yes && forked && e.board.rules.Quorum > 0 {
-			e.counted.View(func(_ *count.Graph, c *count.Counter, _ *store.Held) { yes = c.Standing(id).Backed })
-		}
-		return yes
-	}
-	for _, chain := range chains {
-		id, ok := e.graph.Tail(chain), true
-		for ok && !counts(id) {
-			id, ok = e.graph.Prev(id)
-		}
-		if ok && (!found || e.graph.Seq(id) > e.graph.Seq(tip)) {
-			tip, found = id, true
-		}
-	}
-	return tip, forked, found
+	tip, found = ballotindex.Tip(e.graph, e.board.rules, &e.domain, o, func(id count.ID) (backed bool) {
+		e.counted.View(func(_ *count.Graph, c *count.Counter, _ *store.Held) { backed = c.Standing(id).Backed })
+		return backed
+	})
+	return tip, ballotindex.Forked(e.graph, o), found
 }
 
 // MeetingAt replays a meeting up to an entry of its office's log. It fails like
@@ -131,8 +114,7 @@ func (e *Elections) Item(ctx context.Context, def *election.Definition) (item *e
 func (e *Elections) ItemOf(ctx context.Context, r *election.Result) (*election.Item, error) {
 	def := r.Definition
 	e.mu.Lock()
-	log, _ := e.graph.LogOf(def.Registrar)
-	forked := len(e.graph.Chains(log)) > 1
+	forked := ballotindex.Forked(e.graph, def.Registrar)
 	e.mu.Unlock()
 	item, err := e.Item(ctx, def)
 	if err == nil && forked && r.Close != nil {
@@ -143,10 +125,7 @@ func (e *Elections) ItemOf(ctx context.Context, r *election.Result) (*election.I
 			err = nil
 		}
 	}
-	if item == nil || r.Opened == nil || item.Opened != *r.Opened {
-		item = &election.Item{Definition: def, Fault: "no meeting of its registrar lists it"}
-	}
-	return item, err
+	return ballotindex.CheckListed(item, r), err
 }
 
 // PlaceOf returns the place of a stored entry.

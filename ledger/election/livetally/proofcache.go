@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"log/slog"
 	"os"
+	"slices"
 	"sync"
 
 	"pyvnode/ledger"
@@ -31,6 +32,12 @@ type proofCache struct {
 func CacheProofs(e *Elections, path string, log *slog.Logger) io.Closer {
 	e.proofs = &proofCache{path: path, log: log}
 	return e.proofs
+}
+
+// TrustProofs makes e skip the slow checks that another count in this process has seen pass. It must
+// be called before any method of e.
+func TrustProofs(e *Elections, passed []ledger.Hash) {
+	e.events.ResumeChecks(slices.Values(passed), nil)
 }
 
 // all iterates over the stored IDs.

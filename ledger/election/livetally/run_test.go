@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/ballotindex"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 )
@@ -48,7 +49,7 @@ func (w *world) run(ready *atomic.Bool) (stop func()) {
 func (w *world) written() (actions []election.Action) {
 	for e, err := range w.store.Log(w.t.Context(), ledgertest.Origin(w.own), 0, ledger.MaxSeq) {
 		must(w.t, err)
-		if event := eventOf(new(election.Decoder), e, false); event != nil {
+		if event := ballotindex.EventOf(new(election.Decoder), e, false); event != nil {
 			actions = append(actions, event.Action)
 		}
 	}

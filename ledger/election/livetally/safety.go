@@ -7,6 +7,7 @@ import (
 	"pyvnode/ledger/count"
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/ballotindex"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 )
@@ -58,22 +59,22 @@ func (e *Elections) Safe(ctx context.Context, at election.Place) (Safety, error)
 	if err != nil {
 		return s, err
 	}
-	event := eventOf(new(election.Decoder), entry, false)
+	event := ballotindex.EventOf(new(election.Decoder), entry, false)
 	if event == nil || !event.NamesBallot {
 		return s, &NotFoundError{store.Ref{Origin: at.Origin, Seq: at.Seq}}
 	}
 	e.mu.Lock()
 	ballot := e.board.ballots[event.Ballot]
-	var opened *mark
+	var opened *ballotindex.Record
 	if ballot != nil {
-		opened = ballot.opened()
+		opened = ballot.Opened()
 	}
 	e.mu.Unlock()
 	s.Vote = e.counted.Standing(at.Origin, at.Seq, at.Hash)
 	if ballot == nil || opened == nil {
 		return s, nil
 	}
-	s.Open = e.counted.Standing(opened.at.Origin, opened.at.Seq, opened.at.Hash)
+	s.Open = e.counted.Standing(opened.At.Origin, opened.At.Seq, opened.At.Hash)
 	reg, ok := regOf(event)
 	if !ok {
 		return s, nil

@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/ballotindex"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/storetest"
@@ -51,7 +52,7 @@ func TestChecked(t *testing.T) {
 	cards := 0
 	for entry, err := range e.store.Added(t.Context(), nil, e.store.Held()) {
 		must(t, err)
-		event := eventOf(new(election.Decoder), entry.Entry, again.has(&entry))
+		event := ballotindex.EventOf(new(election.Decoder), entry.Entry, again.has(&entry))
 		if event == nil || event.Statement == nil {
 			continue
 		}

@@ -2,7 +2,6 @@ package livetally
 
 import (
 	"context"
-	"slices"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/count"
@@ -132,10 +131,9 @@ func (s *summaries) at(now *ballotSnapshot, at election.Place, tell election.Tel
 }
 
 func (e *Elections) decisionsUpTo(r *election.Result, digest ledger.Hash, at election.Place) (all []election.Decision, last uint64) {
-	for _, d := range e.decisions(r, digest, &at) {
-		all, last = append(all, d.Decision), d.At.Seq
-	}
-	return all, last
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.board.index.Decisions(e.graph, r, digest, &at)
 }
 
 // placeBefore returns the entry at a position on the branch that ends with tip. The graph keeps only
@@ -170,22 +168,9 @@ func (e *Elections) Certifications(ballot record.ContentID) (all []Certification
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if b := e.board.ballots[ballot]; b != nil {
-		for _, f := range b.certified {
-			all = append(all, Certification{*f.event.Certification, f.at})
+		for _, f := range b.Certified {
+			all = append(all, Certification{*f.Event.Certification, f.At})
 		}
 	}
 	return all
-}
-
-// certified processes a certify record, and reports whether its party can sign the summary.
-func (b *board) certified(f fact) bool {
-	of := b.ballots[f.event.Certification.Ballot]
-	if of == nil {
-		return false
-	}
-	if parties, _ := election.Certifiers(b.rules, of.Registrar); !slices.Contains(parties, f.at.Origin) {
-		return false
-	}
-	of.certified = append(of.certified, f)
-	return true
 }

@@ -5,6 +5,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/ballotindex"
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
@@ -52,15 +53,7 @@ func (o *Office) loadState(ctx context.Context, name string, p problem.Progress)
 // phase returns the ballot's phase according to the registrar's records, whether vouched for or
 // not.
 func (s *ballotState) phase() election.Phase {
-	switch {
-	case s.closed != nil:
-		return election.PhaseClosed
-	case s.word.Closing != nil:
-		return election.PhaseClosing
-	case s.word.Opened != nil:
-		return election.PhaseOpen
-	}
-	return election.PhaseDefined
+	return ballotindex.AnnouncedPhase(s.closed, s.word)
 }
 
 // findClose sets s.closed and s.worth. Only a valid close by the registrar closes a ballot.
@@ -69,32 +62,17 @@ func (o *Office) findClose(ctx context.Context, ballot record.ContentID, s *ball
 	if s.course.Quorum == 0 {
 		s.worth = OnePartysWord
 	}
-	valid := map[ledger.Hash]*election.Result{}
-	for _, at := range s.course.Closes {
-		r, err := o.tallies.CountAt(ctx, ballot, at, p.Counting)
-		if err != nil {
-			return err
+	var err error
+	s.closed, err = ballotindex.ClosedResult(s.course.Closes, func(at *election.Place) (*election.Result, error) {
+		if at == nil {
+			return o.tallies.Result(ctx, ballot, p.Counting)
 		}
-		if r.Close == nil {
-			continue
-		}
-		if valid[r.Close.Hash] = r; s.closed == nil {
-			s.closed = r
-		}
-	}
-	if len(valid) > 1 { // the registrar's log forked, and the live domain shows which branch counts
-		closed, _, err := o.tallies.Closed(ctx, ballot, p.Counting)
-		if err != nil {
-			return err
-		}
-		if closed != nil {
-			s.closed = closed
-		}
-	}
+		return o.tallies.CountAt(ctx, ballot, *at, p.Counting)
+	})
 	if s.closed != nil {
 		s.worth = o.tallies.Certainty(*s.closed.Close)
 	}
-	return nil
+	return err
 }
 
 // asRegistrar returns a refusal unless this node is the ballot's registrar.

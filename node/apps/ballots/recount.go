@@ -9,11 +9,12 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/livetally"
+	"pyvnode/ledger/recount"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
 )
 
-// Recounted is a ballot or a meeting that was counted afresh and compared with its signed results.
+// Recounted is a [recount.Ballot] with its warnings and labelled totals.
 type Recounted struct {
 	BallotName
 	Network ledger.Hash    `json:"network"`
@@ -33,41 +34,43 @@ type Recounted struct {
 	Tally *Tally `json:"-"`
 }
 
-// Recount counts the official ballots and meetings of all networks, oldest first. It uses nothing
-// that a node has cached.
-func Recount(ctx context.Context, r *records.Reader, p problem.Progress) ([]Recounted, error) {
-	offices := []*Office{NewElections(r, ElectionOptions{})}
+// DescribeRecount adds warnings and labelled totals to recounted ballots. r must read the same ledger.
+// verified lists the slow checks that passed in the recount, which are not repeated.
+func DescribeRecount(ctx context.Context, r *records.Reader, counted []recount.Ballot, verified []ledger.Hash, p problem.Progress) ([]Recounted, error) {
+	offices := map[ledger.Hash]*Office{r.Genesis().Network(): NewElections(r, ElectionOptions{})}
 	for e := range records.History(ctx, r) {
-		offices = append(offices, earlierOffice(e))
+		offices[e.Genesis().Network()] = earlierOffice(e)
+	}
+	for _, o := range offices {
+		livetally.TrustProofs(o.tallies, verified)
 	}
 
 	all := []Recounted{}
-	for _, o := range slices.Backward(offices) {
-		if err := o.countHeld(ctx, p); err != nil {
-			return nil, err
-		}
-		held, err := o.tallies.Ballots(ctx)
-		if err != nil {
-			return nil, err
+	for _, b := range counted {
+		o := offices[b.Network]
+		if o == nil {
+			return nil, fmt.Errorf("describe %q: the ledger of network %s is not available", b.Title, b.Network.Short())
 		}
 
-		for _, b := range held {
-			if b.Standing != livetally.Official || b.Newest != b.ID {
-				continue
-			}
-			one := Recounted{
-				BallotName: BallotName{ID: b.ID, Title: b.Title},
-				Network:    o.reader.Genesis().Network(),
-				Failures:   []string{},
-				Warnings:   []string{},
-			}
-			if err := o.recount(ctx, &one, p); isRefusal(err) {
-				one.Failures = append(one.Failures, "it cannot be counted: "+err.Error())
-			} else if err != nil {
-				return nil, fmt.Errorf("recount %q: %w", b.Title, err)
-			}
-			all = append(all, one)
+		one := Recounted{
+			BallotName: nameOf(b.Definition),
+			Network:    b.Network,
+			Phase:      b.Phase,
+			Skipped:    b.Skipped,
+			Digest:     b.Digest,
+			Agreeing:   b.Agreeing,
+			Failures:   append([]string{}, b.Failures...),
+			Warnings:   []string{},
+			Decryption: b.Decryption,
 		}
+		switch err := o.describeRecount(ctx, &one, b.SignedAt, p); {
+		case err == nil:
+		case !isRefusal(err):
+			return nil, fmt.Errorf("describe %q: %w", b.Title, err)
+		case len(one.Failures) == 0:
+			one.Failures = append(one.Failures, "it cannot be counted: "+err.Error())
+		}
+		all = append(all, one)
 	}
 	return all, nil
 }
@@ -77,89 +80,41 @@ func isRefusal(err error) bool {
 	return errors.As(err, new(*problem.RefusedError)) || errors.As(err, new(*election.UnknownBallotError))
 }
 
-func (o *Office) recount(ctx context.Context, c *Recounted, p problem.Progress) error {
-	id := c.ID.String()
-	s, err := o.Status(ctx, BallotQuestion{Ballot: id}, p)
+// describeRecount adds the totals to c, and the warnings of its status, its result and its counts as
+// of the given entries.
+func (o *Office) describeRecount(ctx context.Context, c *Recounted, signedAt []ledger.Hash, p problem.Progress) error {
+	s, err := o.Status(ctx, BallotQuestion{Ballot: c.ID.String()}, p)
 	if err != nil {
 		return err
 	}
-	c.BallotName = s.BallotName
-	c.Phase = s.Phase
 	c.warn(s.Warnings)
-	c.Decryption = s.Decryption
 
-	tally := func(at string) (ledger.Hash, error) {
-		t, err := o.Tally(ctx, TallyQuestion{BallotQuestion: BallotQuestion{Ballot: id, At: at}}, p)
+	tally := func(at string) (*Tally, error) {
+		t, err := o.Tally(ctx, TallyQuestion{BallotQuestion: BallotQuestion{Ballot: c.ID.String(), At: at}}, p)
+		if err == nil {
+			c.warn(t.Warnings)
+			c.warn(t.Beside)
+		}
+		return t, err
+	}
+
+	if !c.IsMeeting && !c.Digest.IsZero() {
+		t, err := tally("")
 		if err != nil {
-			return ledger.Hash{}, err
+			return err
 		}
-		c.warn(t.Warnings)
-		c.warn(t.Beside)
-		if c.Decryption == "" || t.Decryption == election.DecryptionContradicted {
-			c.Decryption = t.Decryption
+		if t.Digest != c.Digest { // never show totals that the recount did not compute
+			return fmt.Errorf("the tally gives the result %s, but the recount gives %s", t.Digest.Beside(c.Digest), c.Digest.Beside(t.Digest))
 		}
-		if at == "" {
-			c.Tally = t
-			c.Totals = totalsOf(t)
-			c.Unverified = whyUnverified(t)
-		}
-		return t.Digest, nil
-	}
-	summary := func(at string) (ledger.Hash, error) {
-		made, err := o.Summary(ctx, BallotQuestion{Ballot: id, At: at}, p)
-		if err != nil {
-			return ledger.Hash{}, err
-		}
-		return made.Digest, nil
+		c.Tally = t
+		c.Totals = totalsOf(t)
+		c.Unverified = whyUnverified(t)
 	}
 
-	switch {
-	case s.unopenedItem():
-		c.Skipped = "this version of the item was not put to the vote"
-	case s.Item.Void() && s.uncounted():
-		c.Skipped = s.Item.Warning()
-	case s.Phase != election.PhaseClosed:
-		c.Skipped = "it is not closed"
-	case s.IsMeeting:
-		c.Digest, err = summary("")
-	case s.Sealed != nil && s.Sealed.Hides():
-		c.Skipped = "its totals are not decrypted"
-	default:
-		c.Digest, err = tally("")
-	}
-	if err != nil {
-		return err
-	}
-
-	for _, stated := range s.Results {
-		if stated.Counts && stated.Agrees {
-			c.Agreeing++
-		} else if stated.Counts {
-			err = errors.Join(err, c.compare(s.Parties.Of(stated.Origin), "result", stated.Of, stated.Digest, tally))
+	for _, at := range signedAt {
+		if _, err := tally(at.String()); err != nil {
+			return err
 		}
-	}
-	for _, signed := range o.tallies.Certifications(c.ID) {
-		err = errors.Join(err, c.compare(s.Parties.Of(signed.Entry.Origin), "summary", signed.At, signed.Digest, summary))
-	}
-	if c.Decryption == election.DecryptionContradicted {
-		c.Failures = append(c.Failures, "the trustees' proofs contradict its totals")
-	}
-	return err
-}
-
-// compare checks the digest that a party signed against a count as of the entry that the party named.
-func (c *Recounted) compare(party, document string, at, signed ledger.Hash, count func(at string) (ledger.Hash, error)) error {
-	digest, err := count(at.String())
-	switch {
-	case isRefusal(err):
-		c.Failures = append(c.Failures, fmt.Sprintf("%s signed a %s that cannot be recounted: %v", party, document, err))
-	case err != nil:
-		return err
-	case digest != signed:
-		c.Failures = append(c.Failures, fmt.Sprintf("%s signed the %s %s, but the recount gives %s",
-			party, document, signed.Beside(digest), digest.Beside(signed)))
-	default:
-		c.Agreeing++
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/ballotindex"
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
@@ -328,10 +329,8 @@ func (f *ItemFacts) Void() bool { return f != nil && (f.Stopped || f.Invalid != 
 func (f *ItemFacts) Warning() string {
 	switch {
 	case f == nil:
-	case f.Invalid != "":
-		return "this item of a meeting is invalid, and has no outcome: " + f.Invalid
-	case f.Stopped:
-		return "this item of a meeting was stopped, and has no outcome"
+	case f.Void():
+		return ballotindex.WhyVoid(f.Invalid, f.Stopped)
 	case f.Attendance.Quorum > 0 && !f.Attendance.QuorumMet:
 		return fmt.Sprintf("the meeting had no quorum when this item was opened: it needs %d", f.Attendance.Quorum)
 	}

@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/ballotindex"
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/sealed/ceremony"
 	"pyvnode/ledger/store"
@@ -240,15 +241,8 @@ func (o *Office) statedResults(beside *election.Beside, r *election.Result) ([]S
 			return nil, err
 		}
 	}
-	spoken := map[ledger.Origin]bool{} // for a closed ballot, only statements about the close
-	for _, c := range slices.SortedFunc(slices.Values(beside.Results), func(a, b election.StatedResult) int {
-		return cmp.Or(a.Entry.Origin.Compare(b.Entry.Origin), cmp.Compare(a.Entry.Seq, b.Entry.Seq))
-	}) {
-		origin := c.Entry.Origin
-		about := r.Close == nil || c.At == r.Domain.Hash
-		counts := about && !spoken[origin] && slices.Contains(o.reader.Genesis().Cosigners, origin)
-		spoken[origin] = spoken[origin] || about
-		list = append(list, StatedResult{Origin: origin, At: records.Place(c.Entry), Digest: c.Digest, Of: c.At, Counts: counts,
+	for c, counts := range ballotindex.StatedResults(&o.reader.Genesis().Rules, r, beside.Results) {
+		list = append(list, StatedResult{Origin: c.Entry.Origin, At: records.Place(c.Entry), Digest: c.Digest, Of: c.At, Counts: counts,
 			Agrees: c.At == r.Domain.Hash && c.Digest == digest})
 	}
 	return list, nil

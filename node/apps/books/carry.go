@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/bookshelf"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
 )
@@ -21,8 +22,8 @@ func (k *Local) Carry(ctx context.Context) (waiting bool, err error) {
 	var failed []error
 	for tried := map[record.ContentID]bool{}; ; {
 		var next *duty
-		err := k.shelves(ctx, nil, func(s *shelf) error {
-			next, waiting = s.nextDuty(own, tried)
+		err := k.shelves(ctx, nil, func(s *bookshelf.Shelf) error {
+			next, waiting = nextDuty(s, own, tried)
 			return nil
 		})
 		if err != nil || next == nil {
@@ -38,9 +39,9 @@ func (k *Local) Carry(ctx context.Context) (waiting bool, err error) {
 // MustCarry reports whether [Local.Carry] has a book to bring forward.
 func (k *Local) MustCarry(ctx context.Context) (must bool, err error) {
 	own, _ := k.reader.Own()
-	err = k.shelves(ctx, nil, func(s *shelf) error {
+	err = k.shelves(ctx, nil, func(s *bookshelf.Shelf) error {
 		for seen := map[record.ContentID]bool{}; !must; {
-			next, _ := s.nextDuty(own, seen)
+			next, _ := nextDuty(s, own, seen)
 			if next == nil {
 				break
 			}
@@ -82,71 +83,28 @@ type duty struct {
 
 // nextDuty returns the next duty of own for a book that is not in skip, or nil. It also reports
 // whether own waits to confirm a book.
-func (s *shelf) nextDuty(own ledger.Origin, skip map[record.ContentID]bool) (next *duty, waiting bool) {
-	for from := s.before; from != nil; from = from.before {
-		for _, old := range from.all() {
-			roles, named := s.rolesFor(old, from)
+func nextDuty(s *bookshelf.Shelf, own ledger.Origin, skip map[record.ContentID]bool) (next *duty, waiting bool) {
+	for from := s.Before; from != nil; from = from.Before {
+		for _, old := range from.All() {
+			roles, named := s.RolesFor(old, from)
 			trustee := slices.Contains(roles.Trustees, own)
-			if skip[old.ID] || !named || roles.Writer != own && !trustee || len(old.Successors()) > 0 || from.unfinished(old) {
+			if skip[old.ID] || !named || roles.Writer != own && !trustee || len(old.Successors()) > 0 || from.Unfinished(old) {
 				continue
 			}
 			d := &duty{old: old.ID, title: old.Definition().Title}
-			switch at, l := s.carried(old.ID, from); {
+			switch at, l := s.Carried(old.ID, from); {
 			case l == nil && trustee:
 				waiting = true
 			case l == nil:
-				d.create = &book.Definition{Writer: own, Title: s.titleFor(old, roles), Trustees: roles.Trustees, Approver: roles.Approver, Above: roles.Above, Rules: old.Definition().Rules}
+				d.create = &book.Definition{Writer: own, Title: s.TitleFor(old, roles), Trustees: roles.Trustees, Approver: roles.Approver, Above: roles.Above, Rules: old.Definition().Rules}
 				return d, waiting
-			case trustee && at == s && l.from == from && !slices.Contains(l.first.Forward().ComparedBy, own):
-				d.confirm = l.first.ID
+			case trustee && at == s && l.From == from && !slices.Contains(l.First.Forward().ComparedBy, own):
+				d.confirm = l.First.ID
 				return d, waiting
 			}
 		}
 	}
 	return nil, waiting
-}
-
-// unfinished reports whether a book is a copy that was still being brought forward when its own network
-// ended. The original is then continued instead.
-func (s *shelf) unfinished(b *book.Book) bool {
-	for i := range b.Transactions() {
-		if b.Transaction(i).Ref != book.OpeningRef(i) {
-			return false
-		}
-	}
-	if b.Forward() != nil {
-		l := s.link(b)
-		return l.joined == nil && (l.from == nil || l.named && l.rolesMatch)
-	}
-	for from := s.before; from != nil && len(b.Made()) == 0; from = from.before { // not even the note was written
-		for _, old := range from.all() {
-			roles, named := s.rolesFor(old, from)
-			if _, l := s.carried(old.ID, from); l == nil && named && roles.Writer == b.Definition().Writer && s.titleFor(old, roles) == b.Definition().Title {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// titleFor returns the title under which old is brought forward: its own, unless the new writer has
-// another book by that name.
-func (s *shelf) titleFor(old *book.Book, roles Roles) string {
-	books := s.all()
-	for n, title := 2, old.Definition().Title; ; n++ {
-		taken := slices.ContainsFunc(books, func(b *book.Book) bool {
-			if def := b.Definition(); def.Writer != roles.Writer || !strings.EqualFold(def.Title, title) {
-				return false
-			}
-			f := b.Forward()
-			resumes := f != nil && f.Book == old.ID || f == nil && len(b.Made()) == 0
-			return !resumes || !roles.equal(rolesOf(b.Definition()))
-		})
-		if !taken {
-			return title
-		}
-		title = fmt.Sprintf("%s (%d)", old.Definition().Title, n)
-	}
 }
 
 func (d *duty) do(ctx context.Context, k *Local, own ledger.Origin) error {
@@ -175,8 +133,8 @@ func (k *Local) Repost(ctx context.Context, old record.ContentID, t *book.Transa
 	}
 	// Commitments are bound to their network, so they are left out. Names still resolve through the vault.
 	n := &NewTransaction{Type: string(t.Type), Ref: t.Ref, Date: t.Date.String(), Category: t.Category, Purpose: t.Purpose, Donor: t.Donor, Recipient: t.Recipient}
-	err = k.shelves(ctx, nil, func(s *shelf) error {
-		was, err := s.find(ctx, old.String(), false)
+	err = k.shelves(ctx, nil, func(s *bookshelf.Shelf) error {
+		was, err := k.find(ctx, s, old.String(), false)
 		if err != nil {
 			return err
 		}
@@ -192,7 +150,7 @@ func (k *Local) Repost(ctx context.Context, old record.ContentID, t *book.Transa
 		if t.Target != nil || t.Adjusts != nil || t.Promise != nil || t.Proposal != nil || t.Pays != nil || t.Source != nil {
 			return refuse("it refers to another record of the earlier network")
 		}
-		now, err := s.find(ctx, old.String(), true)
+		now, err := k.find(ctx, s, old.String(), true)
 		if err != nil {
 			return err
 		}

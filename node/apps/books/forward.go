@@ -12,6 +12,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/bookshelf"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
@@ -78,7 +79,7 @@ type BookForward struct {
 
 // mismatches returns the differences that speak against the book's opening.
 func (f *BookForward) mismatches() []string {
-	return slices.DeleteFunc(slices.Clone(f.Differences), func(d string) bool { return d == noEarlierLedger || d == nobodyRemains })
+	return bookshelf.Mismatches(f.Differences)
 }
 
 // forwardStatus returns the book that this one was brought forward from, or nil if there is none.
@@ -95,10 +96,10 @@ func (v *bookView) forwardStatus(own ledger.Origin) *BookForward {
 	}
 	out.Yours = slices.Contains(v.Definition().Trustees, own) && !slices.Contains(f.ComparedBy, own)
 	if l := v.link; l != nil {
-		out.Joined, out.Differences, out.Awaited, out.Approved = l.joined != nil, l.differences, l.deciding, l.named && l.rolesMatch
-		out.Changes, out.Earlier = l.changes, l.shown().Earlier()
-		out.Incomplete = l.incomplete
-		out.Yours = out.Yours || slices.Contains(l.deciding, own)
+		out.Joined, out.Differences, out.Awaited, out.Approved = l.Joined != nil, l.Differences, l.Deciding, l.Named && l.RolesMatch
+		out.Changes, out.Earlier = l.Changes, l.Shown().Earlier()
+		out.Incomplete = l.Incomplete
+		out.Yours = out.Yours || slices.Contains(l.Deciding, own)
 	}
 	return out
 }
@@ -270,7 +271,7 @@ func (f *Forwarding) write(ctx context.Context, out *Forwarded, p problem.Progre
 	}
 	var batch []BookAct
 	err = f.viewEarlier(ctx, out.From.ID.String(), p, func(v *bookView) error {
-		batch = step(&remainder{v, v.shelf.genesis.Network(), there, refs})
+		batch = step(&remainder{v, v.shelf.Genesis.Network(), there, refs})
 		return nil
 	})
 	if err != nil || len(batch) == 0 {

@@ -10,6 +10,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/bookshelf"
 	"pyvnode/ledger/book/livebook"
 	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/count/livecount"
@@ -75,8 +76,8 @@ func (k *Local) update(ctx context.Context, p problem.Progress) error {
 type bookView struct {
 	*book.Book
 	BookName
-	shelf   *shelf
-	link    *link // nil in a view of another book
+	shelf   *bookshelf.Shelf
+	link    *bookshelf.Link // nil in a view of another book
 	parties ledger.Parties
 	other   func(name string) (*bookView, error) // looks up another book
 	newest  func(*book.Definition) (why string)  // sets the newest rules on a definition, or returns why it cannot
@@ -102,8 +103,8 @@ func (k *Local) unjoinedIf(unjoined bool) *Local {
 
 // view looks up a book by name, also in earlier networks, and calls look with it.
 func (k *Local) view(ctx context.Context, name string, p problem.Progress, look func(*bookView) error) error {
-	return k.shelves(ctx, p, func(s *shelf) error {
-		v, err := s.find(ctx, name, !k.unjoined)
+	return k.shelves(ctx, p, func(s *bookshelf.Shelf) error {
+		v, err := k.find(ctx, s, name, !k.unjoined)
 		if err != nil {
 			return err
 		}
@@ -111,8 +112,8 @@ func (k *Local) view(ctx context.Context, name string, p problem.Progress, look 
 		o := v.Organisation()
 		v.LegalName, v.Registration = o.LegalName, o.Registration
 		v.all = func() (all []*book.Book) {
-			for _, b := range v.shelf.all() {
-				all = append(all, v.shelf.link(b).shown())
+			for _, b := range v.shelf.All() {
+				all = append(all, v.shelf.Link(b).Shown())
 			}
 			return all
 		}
@@ -124,19 +125,19 @@ func (k *Local) view(ctx context.Context, name string, p problem.Progress, look 
 func (k *Local) List(ctx context.Context, q ListBooks, p problem.Progress) ([]ListedBook, error) {
 	all := []ListedBook{}
 	own, _ := k.reader.Own()
-	err := k.shelves(ctx, p, func(now *shelf) error {
-		for s := now; s != nil && (s == now || q.Earlier); s = s.before {
-			for _, b := range s.all() {
-				v := s.view(b)
-				v.link, v.words = s.link(b), k.words
-				v.Book = v.link.shown()
-				one := ListedBook{BookName: v.BookName, Party: v.parties[v.Writer], Official: s.genesis.Names(v.Writer), Transactions: v.Transactions(), Continued: len(v.Successors()) > 0}
+	err := k.shelves(ctx, p, func(now *bookshelf.Shelf) error {
+		for s := now; s != nil && (s == now || q.Earlier); s = s.Before {
+			for _, b := range s.All() {
+				v := viewOf(s, b)
+				v.link, v.words = s.Link(b), k.words
+				v.Book = v.link.Shown()
+				one := ListedBook{BookName: v.BookName, Party: v.parties[v.Writer], Official: s.Genesis.Names(v.Writer), Transactions: v.Transactions(), Continued: len(v.Successors()) > 0}
 				if s == now {
 					one.Own, one.Proposals = v.Writer == own, v.proposals(own)
-				} else if _, carried := now.carried(b.ID, s); carried != nil || one.Continued || s.unfinished(b) {
+				} else if now.Replaced(b, s) {
 					continue
 				}
-				one.Ended = s.ended
+				one.Ended = s.Ended
 				one.StableID = v.Aliases(v.Book.ID)[0]
 				all = append(all, one)
 			}
@@ -177,7 +178,7 @@ func (k *Local) Balance(ctx context.Context, q BookQuestion, p problem.Progress)
 		own, _ := k.reader.Own()
 		out.Aliases = v.aliases()
 		out.Forward = v.forwardStatus(own)
-		out.EndedIn, out.Ended = v.shelf.ended, !v.shelf.ended.IsZero()
+		out.EndedIn, out.Ended = v.shelf.Ended, !v.shelf.Ended.IsZero()
 		return nil
 	})
 	return out, err
@@ -185,7 +186,6 @@ func (k *Local) Balance(ctx context.Context, q BookQuestion, p problem.Progress)
 
 // heldAmounts returns the totals of the holding accounts, overall and per fund.
 func (v *bookView) heldAmounts() ([]HeldAmount, []BookFund) {
-	all := map[book.Asset]book.Balance{}
 	byFund := map[record.ContentID]map[book.Asset]book.Balance{}
 	add := func(sums map[book.Asset]book.Balance, a book.Asset, b book.Balance) {
 		sum := sums[a]
@@ -201,14 +201,13 @@ func (v *bookView) heldAmounts() ([]HeldAmount, []BookFund) {
 		if byFund[at.Fund] == nil {
 			byFund[at.Fund] = map[book.Asset]book.Balance{}
 		}
-		add(all, a.Asset, b)
 		add(byFund[at.Fund], a.Asset, b)
 	}
 	funds, payouts := []BookFund{}, v.Payouts()
 	for id, f := range v.Funds() {
 		funds = append(funds, BookFund{id, v.Label(id), f.Purpose, f.Restricted, v.Retired(id), termsOf(&f.Terms), heldOf(byFund[id]), payouts.Days(id)})
 	}
-	return heldOf(all), funds
+	return heldOf(bookshelf.Held(v.Book)), funds
 }
 
 func heldOf(sums map[book.Asset]book.Balance) []HeldAmount {

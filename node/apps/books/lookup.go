@@ -6,40 +6,41 @@ import (
 	"strings"
 
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/bookshelf"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
 )
 
-// view returns the unjoined view of one of the shelf's books.
-func (s *shelf) view(b *book.Book) *bookView {
+// viewOf returns the unjoined view of one of the shelf's books.
+func viewOf(s *bookshelf.Shelf, b *book.Book) *bookView {
 	def := b.Definition()
 	return &bookView{
-		Book: b, BookName: BookName{ID: b.ID, Title: def.Title, Writer: def.Writer}, shelf: s, parties: s.genesis.Parties,
-		other: func(name string) (*bookView, error) { return s.findCurrent(name) },
+		Book: b, BookName: BookName{ID: b.ID, Title: def.Title, Writer: def.Writer}, shelf: s, parties: s.Genesis.Parties,
+		other: func(name string) (*bookView, error) { return findCurrent(s, name) },
 	}
 }
 
 // findCurrent is like findBook, but also accepts the IDs that a book had in earlier networks.
-func (s *shelf) findCurrent(name string) (*bookView, error) {
+func findCurrent(s *bookshelf.Shelf, name string) (*bookView, error) {
 	v, err := findBook(s, name)
 	if err == nil {
 		return v, nil
 	}
-	for _, b := range slices.Backward(s.all()) {
-		if slices.ContainsFunc(s.link(b).shown().Earlier(), func(id record.ContentID) bool { return Names(name, id, "") }) {
-			return s.view(b), nil
+	for _, b := range slices.Backward(s.All()) {
+		if slices.ContainsFunc(s.Link(b).Shown().Earlier(), func(id record.ContentID) bool { return Names(name, id, "") }) {
+			return viewOf(s, b), nil
 		}
 	}
 	return nil, err
 }
 
 // findBook looks a book up by name in one network.
-func findBook(s *shelf, name string) (*bookView, error) {
+func findBook(s *bookshelf.Shelf, name string) (*bookView, error) {
 	var found []*bookView
-	for _, b := range s.all() {
+	for _, b := range s.All() {
 		if Names(name, b.ID, b.Definition().Title) {
-			found = append(found, s.view(b))
+			found = append(found, viewOf(s, b))
 		}
 	}
 	if len(found) > 1 { // a title refers to the successor of a continued book

@@ -3,14 +3,12 @@ package books
 import (
 	"context"
 	"fmt"
-	"slices"
-	"strings"
 
+	"pyvnode/ledger/recount"
 	"pyvnode/node/base/problem"
 )
 
-// Recounted is a book that was computed afresh from its records. The only totals that a book signs are
-// the opening balances after a change of parties, so those are compared.
+// Recounted is a [recount.Book] with its findings.
 type Recounted struct {
 	BookName
 	Transactions int          `json:"transactions"`
@@ -22,53 +20,27 @@ type Recounted struct {
 	Balance      *BookBalance `json:"-"`
 }
 
-// Recount computes the official books of all networks. A book that was continued appears once.
-func Recount(ctx context.Context, b Books, p problem.Progress) ([]Recounted, error) {
-	listed, err := b.List(ctx, ListBooks{Earlier: true}, p)
-	if err != nil {
-		return nil, err
-	}
-
-	all := []Recounted{}
-	for _, l := range listed {
-		if !l.Official {
-			continue
+// DescribeRecount adds the findings of "book check" to recounted books. b must read the same ledger.
+func DescribeRecount(ctx context.Context, b Books, counted []recount.Book, p problem.Progress) (all []Recounted, err error) {
+	all = []Recounted{}
+	for _, c := range counted {
+		one := Recounted{
+			BookName:     BookName{ID: c.ID, Title: c.Title, Writer: c.Writer},
+			Transactions: c.Transactions,
+			Held:         heldOf(c.Held),
+			Agreeing:     c.Agreeing,
+			Skipped:      c.Skipped,
+			Failures:     append([]string{}, c.Failures...),
 		}
-		one := Recounted{BookName: l.BookName, Transactions: l.Transactions, Failures: []string{}}
-		if err := one.compute(ctx, b, p); err != nil {
-			return nil, fmt.Errorf("recount %q: %w", l.Title, err)
+
+		q := BookQuestion{Book: c.ID.String()}
+		if one.Balance, err = b.Balance(ctx, q, p); err != nil {
+			return nil, fmt.Errorf("list the balances of %q: %w", c.Title, err)
+		}
+		if one.Check, err = b.Check(ctx, q, p); err != nil {
+			return nil, fmt.Errorf("check %q: %w", c.Title, err)
 		}
 		all = append(all, one)
 	}
 	return all, nil
-}
-
-func (r *Recounted) compute(ctx context.Context, b Books, p problem.Progress) error {
-	q := BookQuestion{Book: r.ID.String()}
-	part, err := b.Balance(ctx, q, p)
-	if err != nil {
-		return err
-	}
-	r.Balance = part
-	r.Held = part.Held
-	if r.Check, err = b.Check(ctx, q, p); err != nil {
-		return err
-	}
-
-	for part.Forward != nil && part.Forward.Joined {
-		r.Agreeing++
-		if part, err = b.Balance(ctx, BookQuestion{Book: part.Forward.Book.String(), Unjoined: true}, p); err != nil {
-			return err
-		}
-	}
-	switch f := part.Forward; {
-	case f == nil:
-	case slices.Contains(f.Differences, noEarlierLedger):
-		r.Skipped = noEarlierLedger
-	case len(f.mismatches()) == 0:
-		r.Agreeing++
-	default:
-		r.Failures = append(r.Failures, "it does not continue the earlier book: "+strings.Join(f.mismatches(), "; "))
-	}
-	return nil
 }

@@ -1,5 +1,5 @@
-// Package recount counts every ballot, meeting and book in a copy of the ledger, and compares the
-// totals with the results that the parties signed. "audit --recount" and the console both use it.
+// Package recount runs [pyvnode/ledger/recount] on a copy of the ledger, and adds the applications'
+// warnings to its verdicts. "audit --recount" and the console both use it.
 //
 // This package is internal to pyvnode, and can change with every release.
 package recount
@@ -32,17 +32,22 @@ func Skip(why string) *Report {
 }
 
 // Run recounts all networks of a ledger (rule A1). Audit the ledger first: it must be undamaged, but
-// may have forks.
-func Run(ctx context.Context, r *records.Reader, p problem.Progress) (report *Report, err error) {
+// may have forks. file names the entry file from which r was loaded, and is empty for a data directory.
+func Run(ctx context.Context, r *records.Reader, file string, p problem.Progress) (report *Report, err error) {
 	if missing := records.Missing(ctx, r); missing != nil && missing.Certified {
 		return nil, missing
 	}
 
-	report = new(Report)
-	if report.Ballots, err = ballots.Recount(ctx, r, p); err != nil {
+	c, err := count(ctx, r, file, p)
+	if err != nil {
 		return nil, err
 	}
-	if report.Books, err = books.Recount(ctx, motions.Books(r, nil), p); err != nil {
+
+	report = &Report{open: c.open}
+	if report.Ballots, err = ballots.DescribeRecount(ctx, r, c.ballots, c.verified, p); err != nil {
+		return nil, err
+	}
+	if report.Books, err = books.DescribeRecount(ctx, motions.Books(r, nil), c.books, p); err != nil {
 		return nil, err
 	}
 
@@ -51,9 +56,6 @@ func Run(ctx context.Context, r *records.Reader, p problem.Progress) (report *Re
 	}
 	for _, b := range report.Books {
 		report.Failures += len(b.Failures)
-	}
-	for _, l := range records.Ledgers(ctx, r) {
-		report.open = report.open || l.Genesis().Open
 	}
 	return report, nil
 }

@@ -89,7 +89,7 @@ func (h *Handlers) recountCopy(ctx context.Context, path string, found *checkedC
 	}
 	defer func() { err = errors.Join(err, r.Close()) }()
 
-	recounted, err := recount.Run(ctx, r.Reader, p)
+	recounted, err := recount.Run(ctx, r.Reader, path, p)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,119 @@
+package bookshelf
+
+import (
+	"cmp"
+	"slices"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/record"
+)
+
+// Link is the relation of a book to the one that it was brought forward from.
+type Link struct {
+	Own    *book.Book
+	First  *book.Book // the book of Own's network that was brought forward: Own or a predecessor
+	Joined *book.Book // nil unless the two are one book
+	From   *Shelf     // the earlier book's; nil if Own was not brought forward, or the ledger is missing
+	Older  *Link      // the earlier book's own link; nil if From is
+
+	Incomplete  bool            // a certified earlier ledger with a part of the book is missing
+	Named       bool            // terms name the writer, so no trustee has to agree
+	RolesMatch  bool            // and the roles are those of the terms
+	Deciding    []ledger.Origin // without terms, the old trustees that remain, while too few have agreed
+	Differences []string
+	Changes     []RoleChange // oldest first
+}
+
+// These reasons keep two books apart, but say nothing against the opening balances.
+const (
+	NoEarlierLedger = "this node lacks the ledger of the earlier network"
+	nobodyRemains   = "neither the writer nor any trustee of the earlier book remains to agree to its new writer"
+)
+
+// Mismatches returns those of a link's differences that speak against the book's opening.
+func Mismatches(differences []string) []string {
+	return slices.DeleteFunc(slices.Clone(differences), func(d string) bool { return d == NoEarlierLedger || d == nobodyRemains })
+}
+
+// Shown returns the joined book if there is one.
+func (l *Link) Shown() *book.Book { return cmp.Or(l.Joined, l.Own) }
+
+// Link compares a book with the one that it was brought forward from.
+func (s *Shelf) Link(b *book.Book) *Link {
+	l := s.compare(b)
+	if l.Joined == nil {
+		return l
+	}
+	// A writer that brings a book forward twice must not show its gifts in two books.
+	for _, other := range s.All() {
+		if other.ID == l.First.ID {
+			break
+		}
+		if f := other.Forward(); f != nil && f.Book == b.Forward().Book && other.Definition().Writer == l.First.Definition().Writer && s.compare(other).Joined != nil {
+			l.Joined, l.Differences = nil, []string{"another book continues the earlier book"}
+			break
+		}
+	}
+	return l
+}
+
+func (s *Shelf) compare(b *book.Book) *Link {
+	l, f := &Link{Own: b, First: b}, b.Forward()
+	if f == nil {
+		return l
+	}
+	for _, id := range b.Predecessors() {
+		if before, err := s.Books.Book(s.Domain, id); err == nil && before.Forward() != nil {
+			l.First = before
+		}
+	}
+	from := s.Earlier(f.Network)
+	if from == nil {
+		l.Differences = []string{NoEarlierLedger}
+		l.Incomplete = s.Gap
+		return l
+	}
+	old, err := from.Books.Book(from.Domain, f.Book)
+	if err != nil {
+		l.Differences = []string{"the earlier network has no such book"}
+		return l
+	}
+	if _, between := s.Before.Carried(old.ID, from); between != nil {
+		l.Differences = []string{"the earlier book was continued in a later network"}
+		return l
+	}
+	l.From = from
+	older, has := from.Link(old), rolesOf(l.First.Definition())
+	l.Changes = append(older.Changes, rolesOf(old.Definition()).ChangesTo(has, from.Genesis.Parties, s.Genesis.Parties)...)
+	l.Older = older
+	l.Incomplete = older.Incomplete
+	want, named := s.RolesFor(old, from)
+	if !named || !has.equal(want) {
+		// Release 0.2.0 ignores an assignment that names the book by another ID, and the books that
+		// it has carried must stay joined.
+		if roles, ok := s.rolesBy(old, from, func(*Shelf) record.ContentID { return old.ID }); ok && has.equal(roles) {
+			want, named = roles, true
+		}
+	}
+	l.Joined, l.Differences = b.Join(older.Shown())
+	switch l.Named, l.RolesMatch = named, has.equal(want); {
+	case named && !l.RolesMatch:
+		l.Differences = append(l.Differences, "its writer, trustees or approver are not those that the parties approved")
+	case named:
+	case len(want.Trustees) == 0 && has.Writer != want.Writer:
+		l.Differences = append(l.Differences, nobodyRemains)
+	case len(want.Trustees) > 0:
+		agreed := append(l.First.Forward().ComparedBy, has.Writer)
+		if waiting := slices.DeleteFunc(slices.Clone(want.Trustees), func(o ledger.Origin) bool { return slices.Contains(agreed, o) }); 2*len(waiting) >= len(want.Trustees) {
+			l.Deciding = waiting
+		}
+	}
+	if len(l.Differences)+len(l.Deciding) > 0 {
+		l.Joined = nil
+	}
+	if l.Joined == nil {
+		l.Changes = nil
+	}
+	return l
+}

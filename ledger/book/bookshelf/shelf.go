@@ -1,0 +1,139 @@
+// Package bookshelf follows books across changes of parties. It decides whether a book continues
+// one of an earlier network (rule B16), and who keeps it there. It does no I/O, so that nodes and the
+// recount can share it.
+//
+// This package is internal to pyvnode, and can change with every release.
+//
+// Start with [Shelf.Link].
+package bookshelf
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/record"
+)
+
+// Shelf holds the books of one network.
+type Shelf struct {
+	Genesis *ledger.Genesis
+	Books   *book.Books
+	Domain  *book.Domain
+	Ended   ledger.Hash     // the network's ID if it has ended
+	Terms   *handover.Terms // of the handover that ended it; nil if its successor is uncertified
+	Before  *Shelf          // nil if there is no earlier network, or its ledger is missing
+	Gap     bool            // the ledger of a certified network before this one is missing
+}
+
+// EventOf decodes an entry's book event, or returns nil if it has none.
+func EventOf(c *record.Checker, e *ledger.Entry) *book.Event {
+	switch e.Header.Kind {
+	case book.Kind, book.KindCharity, book.KindRejection, book.KindNote:
+	default:
+		return nil
+	}
+	event, err := book.DecodePacked(c, e.Header.Kind, e.Record)
+	if err != nil { // a disputed entry's record may be invalid
+		return nil
+	}
+	return &event
+}
+
+// All returns the shelf's books, oldest first.
+func (s *Shelf) All() (all []*book.Book) {
+	for _, id := range s.Books.All(s.Domain) {
+		if b, err := s.Books.Book(s.Domain, id); err == nil {
+			all = append(all, b)
+		}
+	}
+	return all
+}
+
+// Earlier returns the shelf of a network before s, or nil.
+func (s *Shelf) Earlier(network ledger.Hash) *Shelf {
+	at := s.Before
+	for at != nil && at.Ended != network {
+		at = at.Before
+	}
+	return at
+}
+
+// Carried returns the newest book, in the networks from s back to the one after from, that is one
+// book with the book id of from. The link is nil if there is none.
+func (s *Shelf) Carried(id record.ContentID, from *Shelf) (*Shelf, *Link) {
+	for ; s != from; s = s.Before {
+		for _, b := range slices.Backward(s.All()) {
+			if l := s.Link(b); l.Joined != nil && slices.Contains(l.Joined.Earlier(), id) {
+				return s, l
+			}
+		}
+	}
+	return nil, nil
+}
+
+// Replaced reports whether another book has taken the place of a book of the earlier network from.
+func (s *Shelf) Replaced(b *book.Book, from *Shelf) bool {
+	_, carried := s.Carried(b.ID, from)
+	return carried != nil || len(b.Successors()) > 0 || from.Unfinished(b)
+}
+
+// Unfinished reports whether a book is a copy that was still being brought forward when its own network
+// ended. The original is then continued instead.
+func (s *Shelf) Unfinished(b *book.Book) bool {
+	for i := range b.Transactions() {
+		if b.Transaction(i).Ref != book.OpeningRef(i) {
+			return false
+		}
+	}
+	if b.Forward() != nil {
+		l := s.Link(b)
+		return l.Joined == nil && (l.From == nil || l.Named && l.RolesMatch)
+	}
+	for from := s.Before; from != nil && len(b.Made()) == 0; from = from.Before { // not even the note was written
+		for _, old := range from.All() {
+			roles, named := s.RolesFor(old, from)
+			if _, l := s.Carried(old.ID, from); l == nil && named && roles.Writer == b.Definition().Writer && s.TitleFor(old, roles) == b.Definition().Title {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// TitleFor returns the title under which old is brought forward: its own, unless the new writer has
+// another book by that name.
+func (s *Shelf) TitleFor(old *book.Book, roles Roles) string {
+	books := s.All()
+	for n, title := 2, old.Definition().Title; ; n++ {
+		taken := slices.ContainsFunc(books, func(b *book.Book) bool {
+			if def := b.Definition(); def.Writer != roles.Writer || !strings.EqualFold(def.Title, title) {
+				return false
+			}
+			f := b.Forward()
+			resumes := f != nil && f.Book == old.ID || f == nil && len(b.Made()) == 0
+			return !resumes || !roles.equal(rolesOf(b.Definition()))
+		})
+		if !taken {
+			return title
+		}
+		title = fmt.Sprintf("%s (%d)", old.Definition().Title, n)
+	}
+}
+
+// Held returns the totals of a book's holding accounts.
+func Held(b *book.Book) map[book.Asset]book.Balance {
+	held := map[book.Asset]book.Balance{}
+	for cell, balance := range b.Balances() {
+		if a := b.Account(cell.Account); a.Class == book.Holding {
+			sum := held[a.Asset]
+			sum.Units += balance.Units
+			sum.Committed += balance.Committed
+			held[a.Asset] = sum
+		}
+	}
+	return held
+}

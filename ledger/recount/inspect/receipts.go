@@ -1,0 +1,134 @@
+package inspect
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/proof"
+	"pyvnode/ledger/recount"
+)
+
+// File is a ledger receipt, a vote proof, a certificate or a genesis document.
+type File struct {
+	Name  string `json:"name"`
+	Text  string `json:"text"`
+	Saved bool   `json:"saved"` // it is from the browser's storage, which other clubs may share
+}
+
+// Receipt says whether the ledger has what a [File] proves.
+type Receipt struct {
+	Name  string           `json:"name"`
+	State recount.Presence `json:"state"`
+}
+
+// The states of a file that says nothing about the ledger.
+const (
+	Foreign recount.Presence = "foreign" // it belongs to another network
+	Invalid recount.Presence = "invalid"
+)
+
+func (r *Report) addReceipt(f File, state recount.Presence) {
+	switch {
+	case state == recount.Contradicted:
+		r.conclude(Rewritten)
+	case state == recount.Absent:
+		r.conclude(LacksReceipt)
+	case state != recount.Present && !f.Saved:
+		r.conclude(UnusableFile)
+	}
+	r.Receipts = append(r.Receipts, Receipt{f.Name, state})
+}
+
+// voteProof is the proof that the voting page keeps: a receipt without the entry's content.
+type voteProof struct {
+	Format     int           `json:"vote_proof"`
+	Network    ledger.Hash   `json:"network"`
+	Origin     ledger.Origin `json:"origin"`
+	Seq        uint64        `json:"seq"`
+	Hash       ledger.Hash   `json:"hash"`
+	Path       []ledger.Hash `json:"path"`
+	Checkpoint string        `json:"checkpoint"`
+}
+
+// findReceipt verifies a file, so that a false one cannot accuse anybody, and compares it with the
+// ledger.
+func findReceipt(ctx context.Context, l *recount.Ledger, raw []byte) (recount.Presence, error) {
+	raw = bytes.ReplaceAll(raw, []byte("\r\n"), []byte("\n")) // mail programs change the line ends of attachments
+
+	if r, err := proof.ParseReceipt(raw); err == nil {
+		return findLedgerReceipt(l, r), nil
+	}
+
+	var vote voteProof
+	if json.Unmarshal(raw, &vote) == nil && vote.Format == 1 {
+		return findVoteProof(l, &vote), nil
+	}
+
+	var certificate struct {
+		Document *struct{ Network ledger.Hash }
+	}
+	if json.Unmarshal(raw, &certificate) == nil && certificate.Document != nil {
+		return findCertificate(ctx, l, certificate.Document.Network, raw)
+	}
+
+	switch g, err := parseGenesis(raw); {
+	case err != nil:
+		return Invalid, nil
+	case l.Genesis(g.Network()) == nil:
+		return Foreign, nil
+	}
+	return recount.Present, nil
+}
+
+// parseGenesis parses a genesis document, or returns the newest one in a chain of handovers.
+func parseGenesis(raw []byte) (*ledger.Genesis, error) {
+	if chain, err := handover.ParseChain(raw); err == nil {
+		return chain.Last(), nil
+	}
+	return ledger.ParseGenesis(raw)
+}
+
+func findLedgerReceipt(l *recount.Ledger, r *proof.Receipt) recount.Presence {
+	h := &r.Entry.Header
+	g := l.Genesis(h.Network)
+	if g == nil {
+		return Foreign
+	}
+	if _, err := r.Verify(g); err != nil {
+		return Invalid
+	}
+	return l.FindEntry(h.Network, election.Place{Origin: h.Origin, Seq: h.Seq, Hash: r.Entry.Hash})
+}
+
+func findVoteProof(l *recount.Ledger, p *voteProof) recount.Presence {
+	g := l.Genesis(p.Network)
+	if g == nil {
+		return Foreign
+	}
+
+	signed, err := proof.OpenCheckpoint(g, []byte(p.Checkpoint))
+	inclusion := proof.Inclusion{Leaf: p.Hash, Path: p.Path}
+	if err != nil || signed.Origin != p.Origin || inclusion.Verify(p.Seq, signed.Size, signed.Root) != nil {
+		return Invalid
+	}
+	return l.FindEntry(p.Network, election.Place{Origin: p.Origin, Seq: p.Seq, Hash: p.Hash})
+}
+
+func findCertificate(ctx context.Context, l *recount.Ledger, network ledger.Hash, raw []byte) (recount.Presence, error) {
+	g := l.Genesis(network)
+	if g == nil {
+		return Foreign, nil
+	}
+
+	if result, _, err := election.CheckCertificate(g, raw); err == nil {
+		return l.FindResult(ctx, result)
+	}
+	if summary, _, err := election.CheckSummaryCertificate(g, raw); err == nil {
+		return l.FindSummary(ctx, summary)
+	}
+	return Invalid, nil
+}

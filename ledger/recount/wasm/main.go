@@ -1,0 +1,56 @@
+//go:build js
+
+// Command wasm is the WebAssembly module of the recount page. It runs once, in a worker.
+//
+// It reads the global "job", whose field "request" is an [inspect.Request] as JSON and whose field
+// "entries" is a Uint8Array. It posts any number of messages {stage, percent}, and then either
+// {report}, with an [inspect.Report] as JSON, or {error}.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"syscall/js"
+
+	"pyvnode/ledger/recount/inspect"
+)
+
+func main() {
+	report, err := run(js.Global().Get("job"))
+	if err != nil {
+		post(map[string]any{"error": err.Error()})
+		return
+	}
+	post(map[string]any{"report": string(report)})
+}
+
+func run(job js.Value) ([]byte, error) {
+	var q inspect.Request
+	if err := json.Unmarshal([]byte(job.Get("request").String()), &q); err != nil {
+		return nil, fmt.Errorf("the page's address is invalid: %w", err)
+	}
+	q.Entries = make([]byte, job.Get("entries").Length())
+	js.CopyBytesToGo(q.Entries, job.Get("entries"))
+
+	report, err := inspect.Run(context.Background(), q, postProgress())
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(report)
+}
+
+// postProgress returns a function that posts each new percentage. It needs no lock, because
+// WebAssembly has one thread.
+func postProgress() inspect.Progress {
+	var lastStage inspect.Stage
+	var lastPercent int
+	return func(stage inspect.Stage, done float64) {
+		if percent := int(100 * done); stage != lastStage || percent != lastPercent {
+			lastStage, lastPercent = stage, percent
+			post(map[string]any{"stage": string(stage), "percent": percent})
+		}
+	}
+}
+
+func post(message map[string]any) { js.Global().Call("postMessage", message) }

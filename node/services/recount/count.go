@@ -1,0 +1,75 @@
+package recount
+
+import (
+	"context"
+	"io"
+	"os"
+	"sync"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/record"
+	"pyvnode/ledger/recount"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/records"
+)
+
+// counted holds the results of a recount, without the entries behind them.
+type counted struct {
+	ballots  []recount.Ballot
+	books    []recount.Book
+	verified []ledger.Hash // see [recount.Options]
+	open     bool          // see [recount.Ledger.Open]
+}
+
+// count recounts an entry file or, if file is empty, an export of r.
+func count(ctx context.Context, r *records.Reader, file string, p problem.Progress) (*counted, error) {
+	var (
+		c          counted
+		mu         sync.Mutex // guards c.verified
+		everything record.ContentID
+		checks     int
+	)
+	l, err := load(ctx, r, file, recount.Options{
+		Progress: func(entries uint64) {
+			p.Tell(problem.Work{What: "recounting", Unit: "entries", Done: entries})
+		},
+		Verified: func(id ledger.Hash) {
+			mu.Lock()
+			defer mu.Unlock()
+			c.verified = append(c.verified, id)
+			p.Counting(uint64(min(len(c.verified), checks)), uint64(checks))
+		},
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	checks = l.SlowChecks(everything)
+	if c.ballots, err = l.Ballots(ctx, everything); err != nil {
+		return nil, err
+	}
+	c.books = l.Books(everything)
+	c.open = l.Open()
+	return &c, nil
+}
+
+func load(ctx context.Context, r *records.Reader, file string, o recount.Options) (*recount.Ledger, error) {
+	if file != "" {
+		f, err := os.Open(file)
+		if err != nil {
+			return nil, err
+		}
+		defer func() { _ = f.Close() }()
+		return recount.Read(ctx, f, o)
+	}
+
+	exported, w := io.Pipe()
+	var exporting sync.WaitGroup
+	exporting.Go(func() {
+		_, err := r.ExportChain(ctx, w, nil)
+		_ = w.CloseWithError(err)
+	})
+	defer exporting.Wait()
+	defer func() { _ = exported.Close() }() // ends the export if the recount stops early
+	return recount.Read(ctx, exported, o)
+}
