@@ -243,3 +243,33 @@ test("a book starts from its statements, and a later month with savings takes at
   await page.goto(book);
   await page.getByRole("link", { name: "Bank 282.00" }).waitFor();
 });
+
+test("To do names a dropped pending payment, and an opening balance that may be missing", async (t) => {
+  const { node, page } = await startBook(t, ["Relief"]);
+  await node.json("book", "account", "Relief", "Savings", "--class", "holding", "--asset", "GBP/2");
+  const book = page.url();
+  const top = "date,payee,amount,balance\n";
+  const finishImport = async () => {
+    await openWaiting(page);
+    await answerAll(page);
+    await page.goto(book);
+  };
+
+  await upload(page, "Bank", `${top}2025-03-01,Ida Marsh,50,150\n2025-03-01,Parish Hall,-50,100\n`);
+  await page.getByRole("checkbox", { name: "the amount is 150.00 GBP instead", checked: false }).check();
+  await looked(page, "opening-either");
+  await finishImport();
+  await upload(page, "Bank", `${top}2025-03-10,Tom Reed,5,105\n2025-03-12,Fuel Stop,-1,\n`);
+  await finishImport();
+  await upload(page, "Bank", `${top}2025-03-20,Una Hale,10,115\n2025-03-21,Ben Doyle,7,122\n`);
+  await page.getByText("apart from pending payments").waitFor();
+  await finishImport();
+  await upload(page, "Savings", "Balance as of 2025-04-30:,530.00\n\ndate,payee,amount\n2025-03-10,Eve Lund,32.00\n2025-03-11,Fen Print,-2.00\n");
+  await finishImport();
+
+  await tab(page, "To do");
+  await page.getByRole("link", { name: /2025-03-12, -1.00 GBP.*Fuel Stop/ }).waitFor();
+  await page.getByRole("link", { name: "add an opening balance of 500.00 GBP" }).waitFor();
+  assert.equal(await page.getByText("than the book").count(), 0);
+  await looked(page, "dropped-to-do");
+});

@@ -43,6 +43,9 @@ that may be booked twice, and imported closing balances that the book does not r
 		if c.Unchecked {
 			notChecked = append(notChecked, uncheckedStatements)
 		}
+		for _, u := range c.Backlog.Unchecked {
+			notChecked = append(notChecked, u.String())
+		}
 		return checkedBook{c.BookCheck, c.Backlog.Gaps, notChecked}, nil
 	}, func(w io.Writer, c checkedBook) error {
 		return terminal.Pairs(w, append(cli.BookCheckRows(c.BookCheck), cli.NotCheckedRows(c.NotChecked)...)...)

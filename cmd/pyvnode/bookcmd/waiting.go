@@ -144,6 +144,12 @@ func printInbox(w io.Writer, inbox *treasury.Inbox, first ...[2]string) error {
 	for _, gap := range inbox.Gaps {
 		first = append(first, [2]string{"balance", gap.String()})
 	}
+	for _, d := range inbox.Dropped {
+		first = append(first, [2]string{"dropped", d.String()})
+	}
+	for _, u := range inbox.Unchecked {
+		first = append(first, [2]string{"not checked", u.String()})
+	}
 	err := terminal.Pairs(w, first...)
 	for _, o := range inbox.Openings {
 		pairs := [][2]string{{"group", o.ID}, {"opening", treasury.DescribeOpening(o)}}

@@ -60,7 +60,7 @@ func runProgram() { os.Exit(rootcmd.Main("0.0.0+test", "")) }
 // covers the same subject.
 var longScripts = []string{
 	"alone", "arrival", "backuppurge", "backuprepair", "backuprotation", "bookclaims", "bookdoubts", "bookfeed",
-	"bookinbox", "bookmotions", "bookpeople", "bookreceipts", "booktwo", "bookwarnings", "carry", "caveats",
+	"bookinbox", "bookmotions", "bookopeningapproved", "bookpeople", "bookreceipts", "booktwo", "bookwarnings", "carry", "caveats",
 	"conflict", "copied", "cosigners", "deadaddress", "earlier", "electionalone", "electiondesktop",
 	"electionmotion", "electionmove", "electionoriginal", "electionrefused", "electionroll", "electionsecret",
 	"electionsole", "electionties", "empty", "forms", "handover", "history", "historydiffers", "joinfrom",

@@ -42,6 +42,7 @@ var events = []event{
 	{"attach", 2, running, (*world).attach, [][]string{index}},
 	{"import", 2, running, (*world).importLine, nil},
 	{"import-refund", 0, running | upgraded, (*world).importRefund, nil},
+	{"import-balance", 0, running | upgraded, (*world).importBalance, nil},
 	{"review", 1, running | upgraded, (*world).review, nil},
 	{"accept", 1, running | upgraded, (*world).accept, nil},
 	{"clear-late", 0, running | upgraded, (*world).clearLate, nil},

@@ -86,3 +86,28 @@ func (w *world) overlap([]string) {
 	require(hasReason(err, "wrong-lines"), "the line does not wait: %v", err)
 	w.office.unlocked("book", "inbox", book, "--accept", w.office.inbox()[0].Group)
 }
+
+// importBalance imports a gift from a statement whose closing balance the book does not reach.
+func (w *world) importBalance([]string) {
+	const balance = "900000.00"
+	id := w.newGiftID()
+	row := fmt.Sprintf("%s,%s,gift,%s,%s\n", giftDate, donorOf(id), id, balance)
+	file := w.write("balance.csv", "Date,Name,Description,Amount,Balance\n"+row)
+	w.office.unlocked("book", "import", book, file, "--account", "Bank", "--map", "Date=date")
+
+	w.hasBalances = true
+	w.imported[id] = true
+	w.set(fact{kindGift, id}, giftDate)
+	w.set(fact{kindDonor, id}, donorOf(id))
+	w.set(fact{kindBalance, balance}, "yes")
+}
+
+// observeBalances reads the differing bank balances without the vault's key.
+func (m *machine) observeBalances(got facts) {
+	if !m.w.hasBalances {
+		return
+	}
+	for _, gap := range decode[struct{ Gaps []struct{ Bank string } }](m.run("book", "check", book)).Gaps {
+		got.put(fact{kindBalance, gap.Bank}, "yes")
+	}
+}

@@ -31,6 +31,7 @@ const (
 	kindDonor   kind = "donor"   // the name of a gift's donor
 	kindReceipt kind = "receipt" // the content of a gift's receipt
 	kindWaiting kind = "waiting" // set if a gift's statement line is in the inbox
+	kindBalance kind = "balance" // set if the book warns that it differs from this bank balance
 	kindRule    kind = "rule"    // set if the donor with this name has a rule
 	kindClaim   kind = "claim"   // the total of a recorded tax claim
 	kindBallot  kind = "ballot"  // its phase
@@ -81,6 +82,7 @@ type model struct {
 
 	imported     map[string]bool     // gifts from bank statements
 	reviewed     bool                // the inbox has been used
+	hasBalances  bool                // a statement with balances was imported
 	thanked      map[string]bool     // gifts whose donors must not be emailed again
 	letterAtRisk bool                // the backup may lack the record of a letter
 	claimed      bool                // a tax claim was recorded
@@ -139,6 +141,7 @@ func (m *model) checkRestored(got facts) {
 func (m *machine) observe() facts {
 	got := facts{}
 	m.observeBook(got)
+	m.observeBalances(got)
 	m.observeClaims(got)
 	m.observeInbox(got)
 	m.observeBallots(got)

@@ -51,6 +51,7 @@ var fixedSequences = map[string]string{
 	"handover":        "refund:0 busy-switch amend:0 refund:0 import mail erase:0 backup purge damage-relay:empty",
 	"new treasurer":   "attach:0 import-refund add-party claim new-treasurer claim mail remove-party restart",
 	"inbox":           "review overlap clear-late add-party backup accept restore accept review new-treasurer review erase:2",
+	"bank balance":    "import import-balance rotate-key backup gift restore",
 	"meetings":        "meeting minutes add-party minutes backup meeting minutes restore",
 	"outage":          "outage vote close",
 	"private":         "observer rotate-key observer add-party backup observer restore",

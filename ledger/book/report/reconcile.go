@@ -136,7 +136,10 @@ func (r *Review) compareEntries(assertion int) {
 	added, removed = cancelPairs(added, removed, func(p Posting) int { return r.Original(p.Transaction) })
 	added, removed = cancelPairs(added, removed, func(p Posting) int { return int(p.Cleared) })
 	changes := append(removed, added...)
-	if reopened && a.Difference == 0 && r.extendsBackwards(added, removed, start) {
+
+	// An earlier statement whose lines cancel out extends the book without a new opening balance.
+	onlyEarlier := start < a.Date && !slices.ContainsFunc(added, func(p Posting) bool { return p.Day >= start })
+	if (reopened || onlyEarlier) && a.Difference == 0 && r.extendsBackwards(added, removed, start) {
 		return
 	}
 	for _, p := range changes[:min(len(changes), maxListed)] {

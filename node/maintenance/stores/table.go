@@ -222,7 +222,7 @@ var storeTable = []Store{
 		Contents: "how to read each account's bank statements",
 	},
 	{
-		Path: treasury.BacklogDir, Scope: ScopeNode, Backup: BackupSecret, Dir: true, Optional: true,
+		Path: treasury.BacklogDir, Scope: ScopeNode, Backup: BackupSecret, Private: true, Dir: true, Optional: true,
 		Contents: "the dates, amounts and balances of imported bank statements, and the result of their last check",
 	},
 	{

@@ -21,7 +21,8 @@ type entry struct {
 	gap        bool  // its amount is unknown
 	balance    int64
 	hasBalance bool
-	later      bool // the balance is from a day after the last row
+	later      bool      // the balance is from a day after the last row
+	asOf       book.Date // see [Held.AsOf]
 }
 
 // withDates returns the entries that are not mere balances.
@@ -147,13 +148,16 @@ type Held struct {
 	Pending []int
 	// Later means that the balance is from a later day, so it may include movements that the file lacks.
 	Later bool
+	// AsOf is the day of a later balance, or 0 if its date can be read in two ways.
+	AsOf book.Date
 }
 
-// heldAtEnd returns the balance after the newest line, or nil if the file does not give it.
-func heldAtEnd(opening *entry, entries []entry, closing *entry) *Held {
+// heldAtEnd returns the balance after the newest line, or nil if the file does not give it. If the rows
+// fit their balances in both directions, it returns the two possible balances instead.
+func heldAtEnd(opening *entry, entries []entry, closing *entry) (held *Held, possible []int64) {
 	dated := withDates(entries)
 	if len(dated) == 0 || slices.ContainsFunc(entries, func(e entry) bool { return e.gap }) {
-		return nil
+		return nil, nil
 	}
 	backwards := slices.Clone(entries)
 	slices.Reverse(backwards)
@@ -164,17 +168,31 @@ func heldAtEnd(opening *entry, entries []entry, closing *entry) *Held {
 	case first.Date > last.Date, firstMismatch(entries) != 0:
 		entries = backwards
 	case first.Date == last.Date && opening == nil && closing == nil && first.hasBalance && first.balance != last.balance && firstMismatch(backwards) == 0:
-		return nil // either end could be the newest
+		oldestFirst := heldAfter(nil, entries, nil)
+		newestFirst := heldAfter(nil, backwards, nil)
+		if oldestFirst == nil || newestFirst == nil {
+			return nil, nil
+		}
+		return nil, []int64{oldestFirst.Units, newestFirst.Units}
 	}
+	return heldAfter(opening, entries, closing), nil
+}
+
+// heldAfter returns the balance after entries that are sorted oldest first, or nil if it is unknown.
+func heldAfter(opening *entry, entries []entry, closing *entry) *Held {
 	at := new(Held)
-	for _, e := range dated {
+	for _, e := range entries {
 		at.Date = max(at.Date, e.Date)
 	}
 	if closing != nil {
-		at.Later = closing.later && opening == nil
 		at.Units = closing.balance
+		if closing.later && opening == nil {
+			at.Later = true
+			at.AsOf = closing.asOf
+		}
 		return at
 	}
+
 	if opening != nil {
 		entries = slices.Insert(entries, 0, *opening)
 	}
@@ -210,18 +228,22 @@ const asOfLabels = "kontostand am,kontostand vom,solde au,saldo per,saldo al,bal
 
 var asOfWords = onceKeys(asOfLabels)
 
-// isAsOfLater reports whether a label such as "Balance as of 30/11/2026" names a day after last.
-// If the label has no date, that of its row counts.
-func (r *parser) isAsOfLater(label string, rowDate, last book.Date) bool {
+// laterDay reports whether a label such as "Balance as of 30/11/2026" names a day after last, and returns
+// that day unless it is ambiguous. A label without a date has the date of its row.
+func (r *parser) laterDay(label string, rowDate, last book.Date) (day book.Date, later bool) {
 	if !asOfWords()[word(undated(label))] {
-		return false
+		return 0, false
 	}
 	d, bad := readDate(strings.TrimFunc(label, func(c rune) bool { return !unicode.IsDigit(c) }))
 	if bad != "" {
-		return rowDate > last
+		return rowDate, rowDate > last
 	}
-	isLater := func(order sheet.DateOrder) bool { return book.DateOf(d.In(order).Time()) > last }
-	return isLater(r.Dates) || r.Dates == sheet.Told && isLater(sheet.MonthFirst)
+
+	day = book.DateOf(d.In(r.Dates).Time())
+	if other := book.DateOf(d.In(sheet.MonthFirst).Time()); r.Dates == sheet.Told && other != day {
+		return 0, max(day, other) > last
+	}
+	return day, day > last
 }
 
 // lastMovement returns the date of the newest row that moved money.

@@ -100,6 +100,9 @@ type Statement struct {
 	Unread   []string // headings of unrecognised columns, as written
 	Findings []Finding
 	Held     *Held // the balance after the newest line; nil if the file does not give it
+	// PossiblyHeld is set instead of Held if the file's order is unknown, as for one day whose rows cancel
+	// out. It has the closing balance for oldest first, and then for newest first.
+	PossiblyHeld []int64
 
 	// File sums the file's cells, by currency. It equals Lines plus Omitted.
 	File    map[book.Asset]Total

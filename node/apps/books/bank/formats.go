@@ -12,6 +12,7 @@ import (
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/htmlindex"
 
+	"pyvnode/ledger/book"
 	"pyvnode/node/base/text/sheet"
 )
 
@@ -38,7 +39,8 @@ type part struct {
 	other        bool   // it belongs to a different account or currency
 	opening      *rawBalance
 	closing      *rawBalance
-	closingLabel string // the words before a closing balance above a table
+	closingLabel string    // the words before a closing balance above a table
+	closingDay   book.Date // the day of an OFX balance that may be later than its list
 }
 
 // begin starts a part. It stops adding parts once there are too many, which [Read] then refuses.

@@ -99,7 +99,7 @@ func TestHeldAtEnd(t *testing.T) {
 		want *Held
 	}{
 		"of the list":   {ofx("20261130"), &Held{Date: mustDate("2026-11-16"), Units: 4500}},
-		"of later":      {ofx("20261224"), nil},
+		"of later":      {ofx("20261224"), &Held{Date: 20261116, Units: 4500, Later: true, AsOf: 20261224}},
 		"newest first":  {"date,amount,balance\n2026-11-17,2.00,12.00\n2026-11-16,1.00,10.00\n", &Held{Date: mustDate("2026-11-17"), Units: 1200}},
 		"one day":       {"date,amount,balance\n2026-11-17,2.00,12.00\n2026-11-17,1.00,10.00\n", &Held{Date: mustDate("2026-11-17"), Units: 1200}},
 		"some balances": {"date,amount,balance\n2026-11-16,1.00,10.00\n2026-11-17,2.00,\n", &Held{Date: mustDate("2026-11-17"), Units: 1200, Pending: []int{3}}},

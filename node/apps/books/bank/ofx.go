@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"pyvnode/ledger/book"
 	"pyvnode/node/base/text/sheet"
 )
 
@@ -82,9 +83,9 @@ func (r *parser) ofx(text string) error {
 			if balance != nil {
 				balance.text = value
 			}
-		case "DTASOF": // often today, which may include movements after the list ends
-			if balance != nil && len(r.parts) > 0 && len(value) >= 8 && len(until) >= 8 && value[:8] <= until[:8] {
-				r.parts[len(r.parts)-1].closing = balance
+		case "DTASOF":
+			if balance != nil && len(r.parts) > 0 {
+				r.parts[len(r.parts)-1].setOFXClosing(balance, value, until)
 			}
 		case "CURRENCY":
 			other = true
@@ -100,6 +101,20 @@ func (r *parser) ofx(text string) error {
 		if err != nil {
 			return err
 		}
+	}
+}
+
+// setOFXClosing stores a ledger balance. Its date, asOf, is often the day of the download, so it may
+// include movements after until, the end of the list.
+func (p *part) setOFXClosing(balance *rawBalance, asOf, until string) {
+	if len(asOf) < 8 {
+		return
+	}
+	if len(until) >= 8 && asOf[:8] <= until[:8] {
+		p.closing = balance
+	} else if day, err := book.ParseDate(asOf[:4] + "-" + asOf[4:6] + "-" + asOf[6:8]); err == nil {
+		p.closing = balance
+		p.closingDay = day
 	}
 }
 

@@ -194,8 +194,11 @@ func (r *parser) entries(part int, how *reading) (opening *entry, entries []entr
 	rows := r.rowsOf(part)
 	opening, closing = r.beside(r.parts[part].opening), r.beside(r.parts[part].closing)
 	last := lastMovement(rows)
-	if closing != nil {
-		closing.later = r.isAsOfLater(r.parts[part].closingLabel, 0, last)
+	if day := r.parts[part].closingDay; closing != nil && day != 0 {
+		closing.later = true
+		closing.asOf = day
+	} else if closing != nil {
+		closing.asOf, closing.later = r.laterDay(r.parts[part].closingLabel, 0, last)
 	}
 
 	for i := range rows {
@@ -212,8 +215,12 @@ func (r *parser) entries(part int, how *reading) (opening *entry, entries []entr
 				opening = new(e) // some banks put it in the footer, whatever the order of the rows
 				continue
 			}
-			isLater := func(cell string) bool { return r.isAsOfLater(shown(cell), of.date, last) }
-			if e.later = slices.ContainsFunc(of.cells, isLater); e.later && e.hasBalance {
+			for _, cell := range of.cells {
+				if !e.later {
+					e.asOf, e.later = r.laterDay(shown(cell), of.date, last)
+				}
+			}
+			if e.later && e.hasBalance {
 				closing = cmp.Or(closing, new(e))
 				continue
 			}

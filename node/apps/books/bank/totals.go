@@ -84,9 +84,11 @@ func (r *parser) collect(how *reading) {
 		if mismatch != 0 || r.parts[part].other || len(r.Findings) > 0 {
 			continue
 		}
-		if at := heldAtEnd(r.entries(part, how)); at != nil && (r.Held == nil || at.Date >= r.Held.Date) {
+		at, possible := heldAtEnd(r.entries(part, how))
+		if at != nil && (r.Held == nil || at.Date >= r.Held.Date) {
 			r.Held = at
 		}
+		r.PossiblyHeld = possible
 	}
 }
 

@@ -295,6 +295,9 @@ func (a *aligner) measureOverlaps(feed []*feedLine) (missing []*feedLine) {
 	start := a.provenStart()
 	for _, f := range feed {
 		isExpected := func(in listing) bool {
+			if in.pending || in.file.last > a.file.last && mayBeLate(in.date, f.units, a.file.last) {
+				return false
+			}
 			o := a.overlaps[in.file]
 			return in.date > start && a.file.coversWhole(in.date) && !in.file.is(a.file) &&
 				(a.file.Closing != nil || o.agreeing+o.others >= linesPerMissing*o.gaps())
@@ -333,10 +336,16 @@ func (a *aligner) provenStart() book.Date {
 // a file seem to cover days of which it has only a part.
 func (a *aligner) mayBeTwin(i int, p pairing, in listing) bool {
 	row, o := a.file.rows[i], a.overlaps[in.file]
-	if p.sameID || row.Pending || in.pending || !o.contradicted || row.Date > o.lateUntil {
+	switch {
+	case p.sameID, row.Pending && in.pending:
 		return false
-	}
-	if p.likeness == identical {
+	case row.Pending: // a posted payment does not become pending again
+		return a.file.isNewerThan(in.file)
+	case in.pending:
+		return in.file.isNewerThan(a.file)
+	case !o.contradicted, row.Date > o.lateUntil:
+		return false
+	case p.likeness == identical:
 		return a.file.startsFrom(in.file) || in.file.startsFrom(a.file)
 	}
 	return p.likeness.conflicts() || numbersDiffer(&a.words[i], &p.line.wording) || a.file.canShare(in.file, o.shared-row.Units)
@@ -447,17 +456,17 @@ func repeatedRows(file, other *feedImport) map[int]bool {
 		return nil
 	case file.follows(other, file.first) && file.Opening != nil && other.Closing != nil:
 		day = file.first
-		shared = other.Closing.Units - *file.Opening
+		shared = other.closingFor(file) - *file.Opening
 	case other.follows(file, file.last) && other.Opening != nil && file.Closing != nil:
 		day = file.last
-		shared = file.Closing.Units - *other.Opening
+		shared = file.closingFor(other) - *other.Opening
 	default:
 		return nil
 	}
 
 	var rows []int // from the file's edge inwards
 	for i, row := range file.rows {
-		if row.Date == day {
+		if row.Date == day && (!row.Pending || other.hasRowLike(row)) {
 			rows = append(rows, i)
 		}
 	}

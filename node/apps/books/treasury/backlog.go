@@ -26,13 +26,15 @@ const BacklogDir = "waiting-lines"
 
 // Backlog is what a book's imported statements leave for a person to do.
 type Backlog struct {
-	Lines    int             `json:"lines"` // waiting
-	Since    book.Date       `json:"since,omitempty"`
-	Doubled  int             `json:"doubled,omitempty"`
-	Examples []string        `json:"examples,omitempty"` // the account, date and amount of the first doubled entries
-	Gaps     []BalanceGap    `json:"gaps,omitempty"`
-	Openings []OpeningChange `json:"openings,omitempty"`
-	Imported []string        `json:"imported,omitempty"` // the IDs of the accounts that have statements
+	Lines     int                `json:"lines"` // waiting
+	Since     book.Date          `json:"since,omitempty"`
+	Doubled   int                `json:"doubled,omitempty"`
+	Examples  []string           `json:"examples,omitempty"` // the account, date and amount of the first doubled entries
+	Gaps      []BalanceGap       `json:"gaps,omitempty"`
+	Dropped   []DroppedEntry     `json:"dropped,omitempty"`
+	Unchecked []UncheckedBalance `json:"unchecked,omitempty"`
+	Openings  []OpeningChange    `json:"openings,omitempty"`
+	Imported  []string           `json:"imported,omitempty"` // the IDs of the accounts that have statements
 
 	UpTo    string `json:"up_to,omitempty"`   // the state of the book that was checked
 	Outline string `json:"outline,omitempty"` // the outline's hash; empty if release 0.5.0 or older wrote the file
@@ -45,6 +47,8 @@ func (n Backlog) during(period books.Days) Backlog {
 		return n
 	}
 	n.Openings = slices.DeleteFunc(slices.Clone(n.Openings), func(o OpeningChange) bool { return o.Date > period.Until })
+	n.Dropped = slices.DeleteFunc(slices.Clone(n.Dropped), func(d DroppedEntry) bool { return d.Date > period.Until })
+	n.Unchecked = slices.DeleteFunc(slices.Clone(n.Unchecked), func(u UncheckedBalance) bool { return u.Agreed >= period.Until })
 	if n.Since > period.Until {
 		n.Lines = 0
 	}
@@ -66,6 +70,9 @@ func (n Backlog) findings() (all []string) {
 	}
 	for _, o := range n.Openings {
 		all = append(all, DescribeOpening(o))
+	}
+	for _, d := range n.Dropped {
+		all = append(all, d.String())
 	}
 	for _, g := range n.Gaps {
 		if n.Outline == "" {
@@ -107,16 +114,14 @@ func (ix *bookIndex) backlog(ctx context.Context) (n Backlog, err error) {
 		}
 		for _, l := range a.doubled {
 			if n.Doubled++; n.Doubled <= maxExamples {
-				e := a.byKey[l.ref]
-				n.Examples = append(n.Examples, fmt.Sprintf("%v, %s %s, %s in %s",
-					e.date, a.Asset.Text(e.units), a.Asset.Name(), cmp.Or(e.category, string(e.kind)), a.Label))
+				n.Examples = append(n.Examples, a.publicText(a.byKey[l.ref])+" in "+a.Label)
 			}
 		}
 	}
 	return n, nil
 }
 
-// checkBalances adds an account's gaps and its change of opening balance to a backlog. It drops the
+// checkBalances adds the findings about an account's balances to a backlog. It drops the
 // questions about doubled entries that the newest balance answers.
 func (ix *bookIndex) checkBalances(ctx context.Context, a *ownAccount, n *Backlog) error {
 	done, err := ix.reconciliations(ctx, a)
@@ -128,7 +133,13 @@ func (ix *bookIndex) checkBalances(ctx context.Context, a *ownAccount, n *Backlo
 	gaps, agreed := check.gaps(results, done)
 	n.Gaps = append(n.Gaps, gaps...)
 	if len(results) > 0 {
-		a.doubled = slices.DeleteFunc(a.doubled, results[len(results)-1].provesDistinct)
+		newest := results[len(results)-1]
+		n.Dropped = append(n.Dropped, newest.droppedEntries()...)
+		a.doubled = slices.DeleteFunc(a.doubled, newest.provesDistinct)
+	}
+	hasOpenGap := len(gaps) > 0 && gaps[len(gaps)-1].ClosedOn == 0
+	if u := check.uncheckedBalance(agreed); u != nil && !hasOpenGap {
+		n.Unchecked = append(n.Unchecked, *u)
 	}
 
 	// If the book agrees with the bank, its opening balance matters only for the lines before it.

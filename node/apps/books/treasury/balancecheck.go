@@ -1,6 +1,7 @@
 package treasury
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -28,7 +29,8 @@ type HeldOff string
 // Reasons for a differing balance.
 const (
 	OffByLines     HeldOff = "lines"     // skipped and waiting lines explain the whole difference
-	OffByUncleared HeldOff = "uncleared" // so do they, with recent entries that no statement has yet
+	OffByUncleared HeldOff = "uncleared" // unbooked lines and recent uncleared entries explain it
+	OffByDropped   HeldOff = "dropped"   // the book has entries for pending rows that the bank has dropped
 	OffByOpening   HeldOff = "opening"   // the book has no entries before this statement
 	OffBefore      HeldOff = "before"    // an entry outside this statement is missing or extra
 )
@@ -47,6 +49,7 @@ func (c *ComparedHeld) String() string {
 	reason := map[HeldOff]string{
 		OffByLines:     "The lines that are not booked make up the difference",
 		OffByUncleared: "Entries that have not cleared, and any lines that are not booked, make up the difference",
+		OffByDropped:   "The bank has dropped pending lines that are in the book. The check of the book lists the entries to cancel",
 		OffByOpening:   "The book does not have what the account held before this statement: book it as an opening balance",
 		OffBefore:      "Something from before or beside this statement is missing in the book, is booked twice, or has not cleared",
 	}[c.Why]
@@ -88,18 +91,20 @@ type balanceItem struct {
 
 // balanceCheck compares an account's closing balances with its entries and unbooked lines.
 type balanceCheck struct {
-	account   *ownAccount
-	files     []sequencedFile
-	continued map[int]bool // by position: the next file begins exactly where that one ends
-	items     []balanceItem
-	opened    book.Date // the date of the latest opening balance, or 0
+	account    *ownAccount
+	files      []sequencedFile
+	continued  map[int]bool // by position: the next file begins exactly where that one ends
+	overlapped map[int]bool // by position: the next file has balances, and repeats rows of this one
+	items      []balanceItem
+	opened     book.Date // the date of the latest opening balance, or 0
 }
 
 // newBalanceCheck collects an account's items. If run is not nil, they count as it would leave them.
 func (ix *bookIndex) newBalanceCheck(a *ownAccount, run *statement) *balanceCheck {
-	c := &balanceCheck{account: a, files: a.sequence(), continued: map[int]bool{}}
+	c := &balanceCheck{account: a, files: a.sequence(), continued: map[int]bool{}, overlapped: map[int]bool{}}
 	for n := 1; n < len(c.files); n++ {
 		c.continued[n-1] = c.files[n].continues(c.files[n-1].feedImport)
+		c.overlapped[n-1] = c.files[n].hasBalances() && c.files[n].overlaps(c.files[n-1].feedImport)
 	}
 
 	lines := slices.SortedFunc(maps.Values(a.stored), compareLines)
@@ -246,10 +251,24 @@ type balanceResult struct {
 	position int                   // of the file in the sequence
 	since    book.Date             // unseen entries from this day on may not have cleared
 	flipped  map[*balanceItem]bool // the uncertain items for which the balance shows the opposite
+	dropped  []*balanceItem        // entries that the balance lacks because the bank dropped their rows
+	asOf     bool                  // the balance is compared on its own day, which is after its file's lines
+	cleared  bool                  // the balance agrees without allowing for uncleared entries
+}
+
+// expects reports whether the balance should include an item, and whether the files prove that.
+func (r *balanceResult) expects(item *balanceItem) (included, certain bool) {
+	if slices.Contains(r.dropped, item) {
+		return false, true
+	}
+	if r.asOf {
+		return r.check.includesOn(r.position, r.file.day, item)
+	}
+	return r.check.includes(r.position, item)
 }
 
 func (r *balanceResult) includes(item *balanceItem) bool {
-	included, _ := r.check.includes(r.position, item)
+	included, _ := r.expects(item)
 	return included != r.flipped[item]
 }
 
@@ -274,23 +293,46 @@ func (r *balanceResult) count(s *balanceSums, item *balanceItem, sign int64) {
 // compareAll compares each closing balance that says something about the book, oldest first.
 func (c *balanceCheck) compareAll(done []reconciliation) (all []*balanceResult) {
 	since := c.account.firstDay() // earlier entries were typed in before there were statements
-	for n, file := range c.files {
-		if file.Closing == nil {
-			continue
-		}
+	settled := 0                  // the position of the last file that agreed with all entries
+	compare := func(r *balanceResult) (conclusive bool) {
 		for _, one := range done {
-			if one.agrees && one.date <= file.day {
+			if one.agrees && one.date <= r.file.day {
 				since = max(since, one.date+1)
 			}
 		}
-
-		r := &balanceResult{check: c, file: file, position: n, since: since}
-		r.compare()
-		if r.Off == "" || r.Why == OffByLines { // so the entries up to that day have cleared
+		r.since = since
+		conclusive = r.compare(c.droppedBetween(settled, r.position))
+		if r.cleared {
 			since = max(since, r.Date+1)
 		}
-		if r.Explained() || !file.Closing.Later && !c.precedesBook(file.day) {
+		if r.Explained() && r.dropped == nil {
+			settled = max(settled, r.position)
+		}
+		if conclusive {
 			all = append(all, r)
+		}
+		return conclusive
+	}
+
+	var postponed []*balanceResult // later balances, by day, until a file's lines go past that day
+	for n, file := range c.files {
+		for ; len(postponed) > 0 && postponed[0].file.day < file.day; postponed = postponed[1:] {
+			compare(postponed[0])
+		}
+		if file.Closing == nil {
+			continue
+		}
+		if !compare(&balanceResult{check: c, file: file, position: n}) && file.Closing.AsOf >= file.day {
+			file.day = file.Closing.AsOf
+			postponed = append(postponed, &balanceResult{check: c, file: file, position: n, asOf: true})
+			slices.SortStableFunc(postponed, func(x, y *balanceResult) int { return cmp.Compare(x.file.day, y.file.day) })
+		}
+	}
+
+	// If a later entry makes up for a dropped one, the days between them are a closed gap.
+	for _, r := range all {
+		if r.Why == OffByDropped && r.position < settled {
+			r.Why = OffBefore
 		}
 	}
 	return all
@@ -302,19 +344,29 @@ func (c *balanceCheck) precedesBook(day book.Date) bool {
 	return day < c.opened && !slices.ContainsFunc(c.items, isBooked)
 }
 
-// compare fills in the result.
-func (r *balanceResult) compare() {
-	c, balance := r.check, r.file.balance
-	var sums balanceSums
-	var uncertain []*balanceItem
-	for i := range c.items {
-		included, certain := c.includes(r.position, &c.items[i])
+// sum adds up the items that the balance should include. It also returns those that the files leave open.
+func (r *balanceResult) sum() (sums balanceSums, uncertain []*balanceItem) {
+	for i := range r.check.items {
+		item := &r.check.items[i]
+		included, certain := r.expects(item)
 		if included {
-			r.count(&sums, &c.items[i], 1)
+			r.count(&sums, item, 1)
 		}
 		if !certain {
-			uncertain = append(uncertain, &c.items[i])
+			uncertain = append(uncertain, item)
 		}
+	}
+	return sums, uncertain
+}
+
+// compare fills in the result, allowing for the dropped entries if the balance differs. It reports whether
+// the result says anything about the book.
+func (r *balanceResult) compare(dropped []*balanceItem) (conclusive bool) {
+	balance := r.file.balance
+	sums, uncertain := r.sum()
+	if sums.explain(balance) == OffBefore && len(dropped) > 0 {
+		r.dropped = dropped
+		sums, uncertain = r.sum()
 	}
 	if sums.explain(balance) == OffBefore {
 		sums = r.resolve(sums, uncertain)
@@ -322,29 +374,55 @@ func (r *balanceResult) compare() {
 	if sums.explain(balance) != OffBefore { // the right amount on too late a date is wrong too
 		sums.booked -= sums.openedLater
 	}
+	r.describe(sums)
 
-	asset := c.account.Asset
+	switch {
+	case r.Explained():
+		return true
+	case r.check.precedesBook(r.file.day):
+		return false
+	case r.asOf:
+		return len(uncertain) <= maxCombined || !r.mayAddUpTo(uncertain, balance-sums.booked-sums.unbooked, sums.unseen)
+	}
+	return !r.file.Closing.Later
+}
+
+// describe sets the result's [ComparedHeld] from the final sums.
+func (r *balanceResult) describe(sums balanceSums) {
+	asset := r.check.account.Asset
+	balance := r.file.balance
+	booked := sums.booked
+	for _, item := range r.dropped {
+		booked += item.units
+	}
+
 	r.ComparedHeld = &ComparedHeld{
 		Date: r.file.day,
 		File: asset.Text(balance),
-		Book: asset.Text(sums.booked),
+		Book: asset.Text(booked),
 		Why:  sums.explain(balance),
 	}
-	if r.Why != "" {
-		r.Off = asset.Text(balance - sums.booked)
+	r.cleared = r.Why == "" || r.Why == OffByLines
+	if r.Why != OffBefore && r.dropped != nil {
+		r.Why = OffByDropped
 	}
-	if r.Why == OffBefore && sums.unbooked != 0 {
+	if r.Why != "" {
+		r.Off = asset.Text(balance - booked)
+	}
+	if r.Why == OffBefore && (sums.unbooked != 0 || r.dropped != nil) {
 		r.Unexplained = asset.Text(balance - sums.booked - sums.unbooked)
 	}
-	if r.Why == OffBefore && c.lacksOpening(r.file.feedImport) {
+	if r.Why == OffBefore && r.check.lacksOpening(r.file.feedImport) {
 		r.Why = OffByOpening
 	}
 }
 
+// maxCombined limits the number of uncertain items whose combinations are tried.
+const maxCombined = 8
+
 // resolve lets the balance decide about the uncertain items. It first tries to include all of them, as
 // their dates suggest, and then each combination of a few. It returns the sums unchanged if nothing fits.
 func (r *balanceResult) resolve(sums balanceSums, uncertain []*balanceItem) balanceSums {
-	const maxCombined = 8
 	choices := [][]*balanceItem{nil}
 	for _, item := range uncertain[max(0, len(uncertain)-maxCombined):] {
 		for _, choice := range choices {
@@ -376,5 +454,5 @@ func (r *balanceResult) resolve(sums balanceSums, uncertain []*balanceItem) bala
 // balance nor anything earlier. A converted import may lack its skipped lines, so its opening is unknown.
 func (c *balanceCheck) lacksOpening(file *feedImport) bool {
 	isEarlier := func(item balanceItem) bool { return item.date < file.first }
-	return c.opened == 0 && file.hasBalances() && *file.Opening != 0 && !slices.ContainsFunc(c.items, isEarlier)
+	return c.opened == 0 && file.Opening != nil && *file.Opening != 0 && !slices.ContainsFunc(c.items, isEarlier)
 }

@@ -123,17 +123,81 @@ func TestClosedGapWarnsOnlyAcrossAPeriodsEnd(t *testing.T) {
 	}
 }
 
-func TestDroppedPendingRowIsNamed(t *testing.T) {
+func TestDroppedPendingRowsAreNamed(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)
-	hold := y.start(february + "2025-02-20,Fuel Stop,-1.00,\n").Lines[2].Ref
+	holds := y.start(february + "2025-02-21,Fuel Stop,-1.00,\n2025-02-22,Dock Inn,-80.00,\n").Lines[2:]
 	y.reconcile()
 	y.expectWarnings(books.Days{}, "")
 
+	if held := y.start(march).Held; held.Why != treasury.OffByDropped || !y.reconcile() {
+		t.Errorf("the next statement differs: %v", held)
+	}
+	y.expectGaps("")
+	y.expectWarnings(books.Days{Until: 20250220}, "")
+	y.expectWarnings(books.Days{}, holds[0].Ref+" in Bank (2025-02-21, -1.00 USD, payment)")
+	y.cancel(holds[0].Ref)
+	y.expectWarnings(books.Days{}, holds[1].Ref)
+	y.cancel(holds[1].Ref)
+	y.expectWarnings(books.Days{}, "")
+}
+
+func TestDroppedRowThatALaterEntryMakesUpFor(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.start(february + "2025-02-21,Fuel Stop,-1.00,\n")
 	y.start(march)
-	y.expectWarnings(books.Days{}, "no longer lists entry "+hold)
-	y.cancel(hold)
-	y.expectWarnings(books.Days{Until: 20250228}, "")
+	y.typeIn("donation", "2025-04-01", "1")
+	y.start(balanceHeadings + "2025-04-20,Ann Reed,10.00,990.00\n2025-04-21,Elm Hall,-30.00,960.00\n")
+	y.expectWarnings(books.Days{}, "")
+	y.expectWarnings(books.Days{Until: 20250331}, "agree again")
+}
+
+func TestLaterBalancesRevealAMissingOpening(t *testing.T) {
+	t.Parallel()
+	const top = "Balance as of %s:,%d.00\n\nDate,Description,Amount\n"
+	y := newCharity(t)
+	y.start(fmt.Sprintf(top, "2025-04-05", 1075) + "2025-03-10,Ann Reed,100.00\n2025-03-20,Elm Hall,-30.00\n")
+	y.expectWarnings(books.Days{}, "")
+	if got := fmt.Sprint(y.checked(books.Days{}).Backlog.Unchecked); !strings.Contains(got, "lacks an opening balance") {
+		t.Errorf("not checked: %s", got)
+	}
+
+	y.start(fmt.Sprintf(top, "2025-05-05", 1099) + "2025-04-02,Tom Hale,5.00\n2025-04-20,Elm Hall,-30.00\n")
+	y.expectWarnings(books.Days{}, "off by 1000.00. Book what the account held before")
+	y.open("2025-03-09", "1000", "General")
+	y.expectWarnings(books.Days{}, "")
+}
+
+func TestLaterBalanceInTheMiddleOfABusyDay(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.script("Bank", "Balance as of 2025-04-05:,170.00\n\nDate,Description,Amount\n2025-03-10,Ann Reed,100.00\n2025-03-20,Elm Hall,-30.00\n")
+	y.script("Bank", statementHeadings+strings.Repeat("2025-04-05,Tom Hale,,10\n", 20)+"2025-04-20,Elm Hall,,-30\n")
+	y.expectGaps("")
+	y.open("2025-03-09", "1000", "General")
+	y.expectWarnings(books.Days{}, "off by")
+}
+
+func TestBacklogNamesNobody(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.start(february + "2025-02-21,Fuel Stop,-1.00,\n")
+	y.review("Bank", march)
+
+	files, err := filepath.Glob(filepath.Join(y.Vault.DataDir(), treasury.BacklogDir, "*"))
+	if err != nil || len(files) != 2 {
+		t.Fatalf("got the files %q, %v", files, err)
+	}
+	for _, file := range files {
+		raw, err := os.ReadFile(file)
+		nodetest.Must(t, err)
+		for _, name := range []string{"ann reed", "elm hall", "fuel stop"} {
+			if strings.Contains(strings.ToLower(string(raw)), name) {
+				t.Errorf("%s names %s", file, name)
+			}
+		}
+	}
 }
 
 func TestLaterBalanceIsNoDifference(t *testing.T) {

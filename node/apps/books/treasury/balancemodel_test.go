@@ -22,7 +22,7 @@ import (
 //	go test ./node/apps/books/treasury -run BalanceModel -feed.books 2000
 func TestBalanceModel_Long(t *testing.T) {
 	t.Parallel()
-	seeds := []int{537, 1598, 1698} // in these, amounts agree by chance
+	seeds := []int{495, 537, 1110, 1598, 1698} // in these, amounts agree by chance
 	for n := range *modelBooks {
 		seeds = append(seeds, *modelSeed+n)
 	}
@@ -31,7 +31,7 @@ func TestBalanceModel_Long(t *testing.T) {
 			m := newBalanceModel(t, seed)
 			m.keepBook()
 			m.checkCorrect()
-			if m.balances == runningBalances {
+			if m.balances != noBalances {
 				m.checkMistake()
 			}
 		})
@@ -55,6 +55,18 @@ type balanceModel struct {
 	*model
 	balances                                   string
 	pending, newestFirst, shuffled, reconciles bool
+
+	ofx        bool     // the files with a later balance are OFX
+	oneDay     bool     // the first file has only two rows of one day, which cancel out
+	keepsHolds bool     // the treasurer books holds, and cancels them only when the check names them
+	holds      []string // the references of the holds that are in the book
+	covered    []coveredBalance
+}
+
+// coveredBalance is a balance from a later day that newer files go past.
+type coveredBalance struct {
+	movements int   // the number that it includes
+	leeway    int64 // the total of the rows whose dates do not show whether it includes them
 }
 
 func newBalanceModel(t *testing.T, seed int) *balanceModel {
@@ -66,6 +78,9 @@ func newBalanceModel(t *testing.T, seed int) *balanceModel {
 	m.shuffled = m.chance(40)
 	m.reconciles = m.chance(60)
 	m.traits.commands = m.chance(60)
+	m.ofx = m.balances == laterBalance && seed%2 == 0
+	m.oneDay = m.balances == runningBalances && seed%5 == 0
+	m.keepsHolds = seed%3 == 1
 	t.Logf("%+v, commands: %v", m, m.traits.commands)
 
 	late := m.chance(60)
@@ -87,7 +102,14 @@ func newBalanceModel(t *testing.T, seed int) *balanceModel {
 
 	// A download ends at any hour, and the next begins there or overlaps it.
 	from := 0
-	for _, to := range []int{3 + m.random.IntN(3), 8 + m.random.IntN(3), len(m.truth)} {
+	if m.oneDay {
+		gift := movement{day: 1, dollars: 15, who: "Ann Reed N98"}
+		payment := movement{day: 1, dollars: -15, who: "Elm Hall N99"}
+		m.truth = append([]movement{gift, payment}, m.truth...)
+		m.addFile(0, 2)
+		from = pick(m.model, 0, 1, 2, 2)
+	}
+	for _, to := range []int{len(m.truth) - 11 + m.random.IntN(3), len(m.truth) - 6 + m.random.IntN(3), len(m.truth)} {
 		m.addFile(from, to)
 		from = max(0, to-pick(m.model, 0, 0, 1, 2, 3, 7))
 	}
@@ -121,18 +143,57 @@ func (m *balanceModel) addFile(from, to int) {
 		slices.Reverse(rows)
 	}
 
-	top := "Date,Description,Amount"
+	d := &download{rows: m.truth[from:to]}
+	table := "\n" + strings.Join(rows, "\n")
 	switch m.balances {
 	case runningBalances:
-		top += ",Balance"
+		d.text = "Date,Description,Amount,Balance" + table
+	case noBalances:
+		d.text = "Date,Description,Amount" + table
 	case laterBalance:
-		top = fmt.Sprintf("Balance as of 2025-11-20:,%d.00\n\n%s", m.heldAfter(len(m.truth))+pick(m.model, 0, 77), top)
+		day, held := m.laterBalance(to)
+		d.text = fmt.Sprintf("Balance as of %v:,%d.00\n\nDate,Description,Amount%s", day, held, table)
+		if m.ofx {
+			d.text = ofxOf(d.rows, day, held)
+		}
 	}
-	m.files = append(m.files, &download{rows: m.truth[from:to], text: top + "\n" + strings.Join(rows, "\n")})
+	m.files = append(m.files, d)
+}
+
+// lastDay returns the latest date among some movements.
+func lastDay(all []movement) book.Date {
+	return book.Date(20251000 + slices.MaxFunc(all, func(a, b movement) int { return a.day - b.day }).day)
+}
+
+// laterBalance returns the day and the balance of a download that is made some time after n movements.
+// That may be after all of them, when the account has received money that no file lists.
+func (m *balanceModel) laterBalance(n int) (book.Date, int) {
+	at := min(n+1+m.random.IntN(5), len(m.truth))
+	if day := lastDay(m.truth[:at]); lastDay(m.truth[:n]) < day && day < lastDay(m.truth) {
+		balance := coveredBalance{movements: at}
+		for _, one := range m.truth[n:] {
+			if date := lastDay([]movement{one}); date == day || date < day && one.dollars < 0 {
+				balance.leeway += int64(100 * max(one.dollars, -one.dollars))
+			}
+		}
+		m.covered = append(m.covered, balance)
+		return day, m.heldAfter(at)
+	}
+	return 20251120, m.heldAfter(len(m.truth)) + pick(m.model, 0, 77)
+}
+
+func ofxOf(rows []movement, asOf book.Date, held int) string {
+	text := fmt.Sprintf("<OFX><STMTRS><BANKTRANLIST><DTEND>%d\n", int(lastDay(rows)))
+	for _, one := range rows {
+		text += fmt.Sprintf("<STMTTRN><DTPOSTED>202510%02d<TRNAMT>%d.00<MEMO>%s</STMTTRN>\n", one.day, one.dollars, one.who)
+	}
+	return text + fmt.Sprintf("</BANKTRANLIST><LEDGERBAL><BALAMT>%d.00<DTASOF>%d</LEDGERBAL></STMTRS></OFX>", held, int(asOf))
 }
 
 func (m *balanceModel) keepBook() {
+	forgetsOpening := m.balances == laterBalance && m.chance(50)
 	switch {
+	case forgetsOpening:
 	case m.balances != runningBalances || m.chance(20):
 		m.open("2025-09-30", fmt.Sprint(modelOpening), "General")
 	case m.chance(40): // with the balance of the day on which the book was started
@@ -147,18 +208,67 @@ func (m *balanceModel) keepBook() {
 		m.t.Logf("import\n%s", d.text)
 		out := m.file(treasury.Importing{Account: "Bank", Review: !m.traits.commands, Opening: true}, bank.Mapping{}, d.text)
 		m.t.Logf("%s; %v; %+v", states(out), out.Held, out.Opening)
-		if !m.shuffled && !m.pending && !m.traits.commands && out.Held != nil && !out.Held.Explained() {
+		isComplete := !m.shuffled && !forgetsOpening
+		isDoubled := strings.Contains(fmt.Sprint(out.Warnings), "booked twice")
+		if isComplete && !isDoubled && out.Held != nil && !out.Held.Explained() {
 			m.t.Errorf("false alarm in the preview: %v", out.Held)
 		}
+
 		m.answerAll()
-		for _, l := range out.Lines {
-			if l.State == treasury.LineBooked && strings.Contains(l.Said, modelHold) {
-				m.cancel(l.Ref)
+		if m.oneDay { // an answer can settle the order of that day
+			for _, o := range m.inbox().Openings {
+				m.decide(treasury.Decisions{Accept: []string{o.ID}})
 			}
 		}
-		if m.reconciles && !m.reconcile() && !m.shuffled {
+		for _, l := range out.Lines {
+			if strings.Contains(l.Said, modelHold) && (m.keepsHolds || l.State == treasury.LineBooked) {
+				m.holds = append(m.holds, l.Ref)
+			}
+		}
+		if !m.keepsHolds {
+			m.cancelHolds()
+		}
+		if m.reconciles && !m.reconcile() && isComplete {
 			m.t.Error("a correct book cannot be reconciled")
 		}
+	}
+
+	m.checkHoldsAreNamed()
+	m.cancelHolds()
+	if forgetsOpening {
+		m.expectReported("no opening balance", 0)
+		m.open("2025-09-30", fmt.Sprint(modelOpening), "General")
+	}
+}
+
+func (m *balanceModel) cancelHolds() {
+	for _, ref := range m.holds {
+		m.cancel(ref)
+	}
+	m.holds = nil
+}
+
+// checkHoldsAreNamed checks that the booked holds are reported one by one, and not as a difference.
+func (m *balanceModel) checkHoldsAreNamed() {
+	for _, ref := range m.holds {
+		m.expectWarnings(books.Days{}, "entry "+ref)
+	}
+	if len(m.holds) > 0 {
+		if got := m.checked(books.Days{}); len(got.Warnings) != len(m.holds) || len(got.Backlog.Gaps) > 0 {
+			m.t.Errorf("with %d holds, the warnings are %q", len(m.holds), got.Warnings)
+		}
+	}
+}
+
+// expectReported checks that a wrong balance after n movements is a gap. If the files have only balances
+// from later days, and none proves the mistake, the check must say that it could not verify the newest.
+func (m *balanceModel) expectReported(mistake string, n int) {
+	c := m.checked(books.Days{})
+	off := m.totals()["Bank"] - int64(100*m.heldAfter(len(m.truth)))
+	proves := func(b coveredBalance) bool { return n < b.movements && max(off, -off) > b.leeway }
+	isProvable := m.balances == runningBalances || slices.ContainsFunc(m.covered, proves)
+	if len(c.Backlog.Gaps) == 0 && (isProvable || len(c.Backlog.Unchecked) == 0) {
+		m.t.Errorf("%s is not reported; the warnings are %q", mistake, c.Warnings)
 	}
 }
 
@@ -180,7 +290,7 @@ func (m *balanceModel) answerAll() {
 		for _, g := range inbox.Groups {
 			for _, l := range g.Lines {
 				what := treasury.AsGift
-				if strings.Contains(l.Said, modelHold) || l.Doubt == treasury.DoubtDuplicate && isSame(l.Said, l.Evidence) {
+				if strings.Contains(l.Said, modelHold) && !m.keepsHolds || l.Doubt == treasury.DoubtDuplicate && isSame(l.Said, l.Evidence) {
 					what = treasury.AsSkipped
 				} else if l.Units < 0 {
 					what = treasury.AsPayment
@@ -205,30 +315,37 @@ func (m *balanceModel) checkCorrect() {
 // checkMistake makes the balance wrong. Only the undo of an import uses the vault.
 func (m *balanceModel) checkMistake() {
 	var refs []string
+	positions := map[string]int{} // of the first movement with the entry's amount, or -1
 	nodetest.Must(m.t, m.Books.Transactions(m.t.Context(), books.TransactionsQuestion{BookQuestion: relief}, nil, func(t *books.BookTransaction) error {
 		if !t.Reversed && t.Type != book.Correction {
 			refs = append(refs, t.Ref)
+			positions[t.Ref] = slices.IndexFunc(m.truth, func(one movement) bool {
+				return int64(100*max(one.dollars, -one.dollars)) == t.Moves[0].Units
+			})
 		}
 		return nil
 	}))
 	ref := pick(m.model, refs...)
 
 	mistake := pick(m.model, "cancelled", "mistyped", "second opening", "invented", "missing file")
+	position := 0
 	switch mistake {
 	case "cancelled":
+		position = max(0, positions[ref])
 		m.cancel(ref)
 	case "mistyped":
+		position = max(0, positions[ref])
 		m.act(books.BookAct{Correct: &books.NewCorrection{Ref: ref, Amount: "1234"}})
 	case "second opening":
 		m.open(pick(m.model, "2025-09-01", "2025-11-01"), "500", "General")
 	case "invented":
 		m.typeIn("donation", "2025-09-20", "10")
 	case "missing file":
-		m.undo("Bank", m.files[1].text)
+		position = len(m.truth) // the file takes its balance with it
+		m.undo("Bank", m.files[len(m.files)-2].text)
 	}
 
-	isWrong := m.totals()["Bank"] != int64(100*m.heldAfter(len(m.truth)))
-	if c := m.checked(books.Days{}); isWrong && len(c.Backlog.Gaps) == 0 {
-		m.t.Errorf("%s (%s): no gap is reported; the warnings are %q", mistake, ref, c.Warnings)
+	if m.totals()["Bank"] != int64(100*m.heldAfter(len(m.truth))) {
+		m.expectReported(mistake+" "+ref, position)
 	}
 }

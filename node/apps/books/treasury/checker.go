@@ -95,11 +95,29 @@ func (k Checker) addStatements(ctx context.Context, q books.BookQuestion, c *Che
 
 	c.Backlog = n.during(period)
 	c.Statements = c.Backlog.findings()
+	for _, d := range c.Backlog.Dropped {
+		c.describeEntry(d.Ref, d.Text)
+	}
+	for _, g := range c.Backlog.Gaps {
+		c.describeEntry(g.Dropped, g.DroppedText)
+	}
+
 	if n.Outline == "" && vault.Exists(k.Dir) {
 		c.Unchecked, err = k.hasImported(ctx, b)
 		c.Unchecked = c.Unchecked || c.Statements != nil
 	}
 	return err
+}
+
+// describeEntry adds an entry to [books.BookCheck.Entries], unless ref is empty.
+func (c *Checked) describeEntry(ref, text string) {
+	if ref == "" {
+		return
+	}
+	if c.Entries == nil {
+		c.Entries = map[string]string{}
+	}
+	c.Entries[ref] = cmp.Or(c.Entries[ref], text)
 }
 
 // hasImported reports whether this node writes a book, and one of its recent entries is from a statement.
@@ -190,6 +208,9 @@ func (k Checker) Report(ctx context.Context, q books.ReportQuestion, p problem.P
 	}
 	if c.Unchecked {
 		out.Annual.Notes = append(out.Annual.Notes, books.Sentence("not checked: "+UncheckedStatements))
+	}
+	for _, u := range c.Backlog.Unchecked {
+		out.Annual.Notes = append(out.Annual.Notes, books.Sentence("not checked: "+u.String()))
 	}
 	return out, nil
 }

@@ -49,13 +49,16 @@ type importHeader struct {
 	Export   string          `json:"export,omitempty"` // its profile and the form of its IDs
 	Opening  *int64          `json:"opening,omitempty"`
 	Closing  *closingBalance `json:"closing,omitempty"`
+	// PossibleOpenings is set instead of Opening if the order of the file's rows is unknown.
+	PossibleOpenings []int64 `json:"possible_openings,omitempty"`
 }
 
 // closingBalance is the last balance of a statement.
 type closingBalance struct {
 	Date  book.Date `json:"date"`
 	Units int64     `json:"units"`           // with the bank's sign, after all rows
-	Later bool      `json:"later,omitempty"` // see [bank.Held]
+	Later bool      `json:"later,omitempty"` // see [bank.Held.Later]
+	AsOf  book.Date `json:"as_of,omitempty"` // see [bank.Held.AsOf]
 }
 
 // importRow is a feed line as one file lists it. It names nobody, so it outlives an erasure.

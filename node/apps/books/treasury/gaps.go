@@ -23,10 +23,10 @@ type BalanceGap struct {
 	ClosedOn book.Date  `json:"closed_on,omitempty"` // the next balance that agrees, if there is one
 
 	// The likely cause, if it is known.
-	Opening     bool      `json:"opening,omitempty"`      // the book has nothing from before the statement
-	LateOpening bool      `json:"late_opening,omitempty"` // an opening balance is dated after imported lines
-	Dropped     string    `json:"dropped,omitempty"`      // the reference of an entry that the bank no longer lists
-	DroppedDate book.Date `json:"dropped_date,omitempty"`
+	Opening     bool   `json:"opening,omitempty"`      // the book has nothing from before the statement
+	LateOpening bool   `json:"late_opening,omitempty"` // an opening balance is dated after imported lines
+	Dropped     string `json:"dropped,omitempty"`      // the reference of an entry that the bank no longer lists
+	DroppedText string `json:"dropped_text,omitempty"` // the date, amount and public text of that entry
 }
 
 // String describes the gap, and what to do about it.
@@ -40,7 +40,7 @@ func (g BalanceGap) String() string {
 	case g.LateOpening:
 		advice = "An opening balance is dated after imported lines, so it may already include them"
 	case g.Dropped != "":
-		advice = fmt.Sprintf("The bank no longer lists entry %s of %v, for that amount. Cancel it if it was only pending", g.Dropped, g.DroppedDate)
+		advice = fmt.Sprintf("The bank no longer lists entry %s (%s). Cancel it if it was only pending", g.Dropped, g.DroppedText)
 	case g.Agreed != 0:
 		advice += ", after " + g.Agreed.String()
 	}
@@ -161,8 +161,8 @@ func (r *balanceResult) gap(agreed book.Date) *BalanceGap {
 		p := item.place
 		if item.entry != nil && p != nil && p.last == r.position-1 && p.isDropped(c.files) && g.Asset.Text(-item.units) == g.Off {
 			g.Dropped = item.entry.ref
-			g.DroppedDate = item.entry.date
-			g.Since = min(g.Since, g.DroppedDate)
+			g.DroppedText = c.account.publicText(item.entry)
+			g.Since = min(g.Since, item.entry.date)
 		}
 	}
 	return g

@@ -20,11 +20,13 @@ import (
 // are not stored, so they always follow from the current book and rules.
 type Inbox struct {
 	books.BookName
-	Waiting  int             `json:"waiting"`
-	Groups   []InboxGroup    `json:"groups"` // in the order in which to answer them: duplicates, then money in
-	Gaps     []BalanceGap    `json:"gaps,omitempty"`
-	Doubled  []DoubledEntry  `json:"doubled,omitempty"`
-	Openings []OpeningChange `json:"openings,omitempty"`
+	Waiting   int                `json:"waiting"`
+	Groups    []InboxGroup       `json:"groups"` // in the order in which to answer them: duplicates, then money in
+	Gaps      []BalanceGap       `json:"gaps,omitempty"`
+	Doubled   []DoubledEntry     `json:"doubled,omitempty"`
+	Dropped   []DroppedEntry     `json:"dropped,omitempty"`
+	Unchecked []UncheckedBalance `json:"unchecked,omitempty"`
+	Openings  []OpeningChange    `json:"openings,omitempty"`
 }
 
 // InboxGroup holds the waiting lines of an account that have the same reason and suggestion.
@@ -114,6 +116,8 @@ func ListInbox(ctx context.Context, t *Treasury, q books.BookQuestion, p problem
 		return nil, err
 	}
 	inbox.Gaps = backlog.during(books.Days{}).Gaps
+	inbox.Dropped = backlog.Dropped
+	inbox.Unchecked = backlog.Unchecked
 	inbox.Openings = backlog.Openings
 	return inbox, nil
 }

@@ -31,6 +31,7 @@ type OpeningChange = struct {
 	Fund      string     `json:"fund"`                // it takes the difference
 	Shared    bool       `json:"shared,omitempty"`    // other funds have a part, and keep their amounts
 	Derived   bool       `json:"derived,omitempty"`   // the file has no balances, so Amount is Was less the earlier lines
+	Or        string     `json:"or,omitempty"`        // the amount if the file, whose order is unknown, is newest first
 	Obstacle  string     `json:"obstacle,omitempty"`  // why the change cannot be made
 	Confirmed bool       `json:"confirmed,omitempty"` // the import makes it, or would in a dry run
 }
@@ -50,6 +51,9 @@ func DescribeOpening(o OpeningChange) string {
 	}
 	if o.Derived {
 		text += ", if no line between those dates is missing"
+	}
+	if o.Or != "" {
+		text += ". If the file lists its newest line first, the amount is " + o.Or + "; the next statement will tell"
 	}
 	if o.Shared {
 		text += ". The difference goes to " + o.Fund + ", so check the other funds' opening balances"
@@ -120,8 +124,13 @@ func (ix *bookIndex) planOpening(a *ownAccount, fund string) *openingPlan {
 
 	earlier, lines, leftOut := a.linesBefore(p.WasDate)
 	units := p.units - earlier
-	if p.Derived = !first.hasBalances(); !p.Derived {
-		units = *first.Opening
+	possible := a.openingsOf(first)
+	p.Derived = len(possible) == 0
+	if !p.Derived && !slices.Contains(possible, units) {
+		units = possible[0]
+		if len(possible) > 1 {
+			p.Or = a.Asset.Text(possible[1])
+		}
 	}
 	if lines > 0 && lines == leftOut || units == p.units && p.WasDate <= start {
 		return nil
@@ -295,6 +304,11 @@ func (p *openingPlan) write(ctx context.Context, to books.Books) (proposed bool,
 	for _, act := range acts {
 		act.Book = p.book.ID.String()
 		done, err := to.Act(ctx, act, nil)
+		refused, isRefusal := errors.AsType[*problem.RefusedError](err)
+		if isRefusal && act.Correct != nil && refused.Reason == string(book.ReasonNotApproved) {
+			proposed = true // by an earlier confirmation
+			continue
+		}
 		if err != nil {
 			return proposed, fmt.Errorf("setting the opening balance of %s: %w", p.Account, err)
 		}
@@ -309,7 +323,12 @@ const openingProposed = "the change to the opening balance needs an approval, an
 // the lines are classified as if it had been made.
 func (s *statement) proposeOpening() {
 	file := s.file.listed
-	if file == nil || file.first != s.account.firstDay() && file != s.account.firstStatement() {
+	if file == nil {
+		return
+	}
+	first := s.account.firstStatement()
+	showsOrder := first.PossibleOpenings != nil && len(s.account.openingsOf(first)) == 1
+	if file != first && file.first != s.account.firstDay() && !showsOrder {
 		return
 	}
 	p := s.planOpening(s.account, s.file.Fund)
@@ -418,11 +437,11 @@ func (ix *bookIndex) withdrawOpening(ctx context.Context, a *ownAccount) error {
 	}
 	a = ix.byAlias[a.ID.String()]
 
-	if next := a.firstStatement(); next != nil && next.hasBalances() {
+	if next := a.firstStatement(); next != nil && len(a.openingsOf(next)) == 1 {
 		if a.hasEntriesBefore(next) { // the book still begins earlier
 			return nil
 		}
-		p.moveTo(a.firstDay(), *next.Opening, "")
+		p.moveTo(a.firstDay(), a.openingsOf(next)[0], "")
 	} else {
 		for i := range p.parts {
 			ix.restoreTyped(a, &p.parts[i])

@@ -183,3 +183,20 @@ func TestImportSaysWhyItGivesNoOpening(t *testing.T) {
 		})
 	}
 }
+
+func TestOpeningFromOneDayWhoseRowsCancel(t *testing.T) {
+	t.Parallel()
+	const gift, payment = "2025-03-01,Tom Hale,50.00,1050.00\n", "2025-03-01,Fen Print,-50.00,1000.00\n"
+	for rows, want := range map[string]string{gift + payment: "1000.00 or 1050.00", payment + gift: "1050.00 or 1000.00"} {
+		y := newCharity(t)
+		y.script("Bank", balanceHeadings+rows)
+		y.expectWarnings(books.Days{}, "should open with")
+		if o := y.start(balanceHeadings + rows).Opening; o.Amount+" or "+o.Or != want {
+			t.Errorf("got %+v, want %s", o, want)
+		}
+
+		y.start(march)
+		y.expectTotals(map[string]int64{"Bank": 980, books.OpeningAccount: 1000})
+		y.expectWarnings(books.Days{}, "")
+	}
+}

@@ -1,6 +1,7 @@
 package treasury
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -18,10 +19,9 @@ type feedOutline struct {
 }
 
 type outlinedImport struct {
-	Source  lineSource      `json:"source"`
-	Opening *int64          `json:"opening,omitempty"`
-	Closing *closingBalance `json:"closing,omitempty"`
-	Rows    []importRow     `json:"rows"`
+	Source lineSource `json:"source"`
+	importHeader
+	Rows []importRow `json:"rows"`
 }
 
 type outlinedLine struct {
@@ -38,9 +38,13 @@ func (ix *bookIndex) outline() (o feedOutline) {
 			for r := range rows {
 				rows[r].ID = providerID{}
 			}
+			// The bank's order within a day could help to identify donors.
+			slices.SortFunc(rows, func(x, y importRow) int { return cmp.Or(cmp.Compare(x.Date, y.Date), cmp.Compare(x.Ref, y.Ref)) })
+			header := importHeader{Opening: i.Opening, Closing: i.Closing, PossibleOpenings: i.PossibleOpenings}
+
 			// The position tells apart the imports of one file, as the account's number at the bank does.
 			source := lineSource{Import: i.source.Import, Account: account, Number: strconv.Itoa(n)}
-			o.Imports = append(o.Imports, outlinedImport{source, i.Opening, i.Closing, rows})
+			o.Imports = append(o.Imports, outlinedImport{source, header, rows})
 		}
 		for _, l := range slices.Concat(slices.SortedFunc(maps.Values(a.stored), compareLines), a.doubled) {
 			state := l.lineState
@@ -69,7 +73,7 @@ func (o *feedOutline) index(ctx context.Context, from books.Books, b *books.Book
 	}
 
 	for _, i := range o.Imports {
-		file := &feedImport{source: i.Source, importHeader: importHeader{Opening: i.Opening, Closing: i.Closing}}
+		file := &feedImport{source: i.Source, importHeader: i.importHeader}
 		file.add(i.Rows...)
 		if i.Closing != nil {
 			file.cover(i.Closing.Date)

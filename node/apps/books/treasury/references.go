@@ -157,9 +157,12 @@ func (s *statement) describeFile(read *bank.Statement) *feedImport {
 		}
 	}
 	if held := read.Held; held != nil {
-		file.Closing = &closingBalance{Date: held.Date, Units: held.Units, Later: held.Later}
+		file.Closing = &closingBalance{Date: held.Date, Units: held.Units, Later: held.Later, AsOf: held.AsOf}
 		file.Opening = new(held.Units - total)
 		file.cover(held.Date)
+	}
+	for _, closing := range read.PossiblyHeld {
+		file.PossibleOpenings = append(file.PossibleOpenings, closing-total)
 	}
 	return file
 }

@@ -32,6 +32,22 @@ func (i *feedImport) stated() (day book.Date, units int64) {
 	return day, units
 }
 
+// closingFor returns a file's closing balance without the pending rows that the next file lacks.
+func (i *feedImport) closingFor(next *feedImport) int64 {
+	units := i.Closing.Units
+	for _, row := range i.rows {
+		if row.Pending && !next.hasRowLike(row) {
+			units -= row.Units
+		}
+	}
+	return units
+}
+
+// hasRowLike reports whether a file has a row with the same date and amount as the given one.
+func (i *feedImport) hasRowLike(row importRow) bool {
+	return slices.ContainsFunc(i.rows, func(own importRow) bool { return own.Date == row.Date && own.Units == row.Units })
+}
+
 // hasBalances reports whether a file shows what the account held before and after its lines.
 func (i *feedImport) hasBalances() bool {
 	return i.Opening != nil && i.Closing != nil && !i.Closing.Later
@@ -54,11 +70,20 @@ func (i *feedImport) lacksRowOf(other *feedImport, day book.Date) bool {
 
 // continues reports whether a file begins exactly where another ends.
 func (i *feedImport) continues(other *feedImport) bool {
-	if !i.startsFrom(other) {
-		return false
-	}
+	return i.startsFrom(other) && !i.overlaps(other)
+}
+
+// isNewerThan reports whether a file's last stated balance is from a later day than another file's.
+func (i *feedImport) isNewerThan(other *feedImport) bool {
+	day, _ := i.stated()
+	otherDay, _ := other.stated()
+	return other.hasBalances() && day > otherDay
+}
+
+// overlaps reports whether a file lists one of another file's posted rows.
+func (i *feedImport) overlaps(other *feedImport) bool {
 	listed := i.refs()
-	return !slices.ContainsFunc(other.rows, func(row importRow) bool { return !row.Pending && listed[row.Ref] })
+	return slices.ContainsFunc(other.rows, func(row importRow) bool { return !row.Pending && listed[row.Ref] })
 }
 
 // canShare reports whether two files' balances allow for common lines with a given sum.
@@ -164,7 +189,43 @@ func (a *ownAccount) firstDay() (day book.Date) {
 // book is then none of its lines.
 func (a *ownAccount) heldMoneyAtStart() bool {
 	first := a.firstStatement()
-	return first != nil && first.hasBalances() && *first.Opening != 0
+	if first == nil {
+		return false
+	}
+	possible := a.openingsOf(first)
+	return len(possible) > 0 && !slices.Contains(possible, 0)
+}
+
+// openingsOf returns the balances with which a file may open. There are two if neither the file nor the
+// next one with balances shows the order of its rows.
+func (a *ownAccount) openingsOf(file *feedImport) []int64 {
+	if file.hasBalances() {
+		return []int64{*file.Opening}
+	}
+	if file.PossibleOpenings == nil {
+		return nil
+	}
+	files := a.sequence()
+	at := slices.IndexFunc(files, sequencedFile.hasBalances)
+	if at < 0 {
+		return file.PossibleOpenings
+	}
+
+	units := *files[at].Opening
+	listed := files[at].refs()
+	for _, row := range file.rows {
+		if listed[row.Ref] {
+			continue
+		}
+		if files[at].hasRowLike(row) { // the two may yet turn out to be one payment
+			return file.PossibleOpenings
+		}
+		units -= row.Units
+	}
+	if slices.Contains(file.PossibleOpenings, units) {
+		return []int64{units}
+	}
+	return file.PossibleOpenings
 }
 
 // placement says where a feed line is in a sequence of files.

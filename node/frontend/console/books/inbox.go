@@ -103,7 +103,11 @@ func (h *Handlers) answerDoubled(x *web.Exchange) error {
 
 // NothingToDo reports whether there is nothing to do.
 func (d inboxData) NothingToDo() bool {
-	return len(d.Waiting)+len(d.Checked.Proposals)+len(d.Checked.Warnings) == 0 && !d.Checked.Unchecked
+	mayLackOpening := func(u treasury.UncheckedBalance) bool { return u.Opening != "" }
+	if d.Checked.Unchecked || slices.ContainsFunc(d.Checked.Backlog.Unchecked, mayLackOpening) {
+		return false
+	}
+	return len(d.Waiting)+len(d.Checked.Proposals)+len(d.Checked.Warnings) == 0
 }
 
 // Breaches returns the breaches that need attention.

@@ -60,7 +60,7 @@ func (b bookData) ReconcileLink(a books.BookAssertion) string {
 // shownGap is a gap with the links to what may close it.
 type shownGap struct {
 	treasury.BalanceGap
-	Path string // of the book
+	Book bookData
 	Link string // of the reconciliation for that day
 }
 
@@ -71,7 +71,7 @@ func (b bookData) ShownGap(g treasury.BalanceGap) shownGap {
 	if units, err := books.ParseBalance(g.Asset, g.Bank); err == nil && slices.ContainsFunc(b.Accounts, isDebt) {
 		closing.Asserted = g.Asset.Text(-units)
 	}
-	return shownGap{g, b.Path(), b.ReconcileLink(closing)}
+	return shownGap{g, b, b.ReconcileLink(closing)}
 }
 
 // BankHasMore reports the direction of the gap.

@@ -1,0 +1,55 @@
+package treasury
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"pyvnode/ledger/book"
+)
+
+// DroppedEntry is an entry for a pending row that the bank never posted. The balance check allows for it,
+// so it causes no gap, but it is a finding until it is cancelled.
+type DroppedEntry struct {
+	Account string    `json:"account"`
+	Ref     string    `json:"ref"`
+	Date    book.Date `json:"date"`
+	Text    string    `json:"text"` // its date, amount and public text
+}
+
+// String names the entry, and says what to do about it.
+func (d DroppedEntry) String() string {
+	return fmt.Sprintf("entry %s in %s (%s) was only pending, and the bank has dropped it. Cancel it", d.Ref, d.Account, d.Text)
+}
+
+// droppedBetween returns the entries whose rows were only ever pending, although the next file leaves no
+// room for them. It considers the files from the position first up to, but not including, end.
+func (c *balanceCheck) droppedBetween(first, end int) (dropped []*balanceItem) {
+	for i := range c.items {
+		item := &c.items[i]
+		p := item.place
+		if item.entry == nil || p == nil || p.posted < len(c.files) || p.last < first || p.last >= end {
+			continue
+		}
+		// If the row may have been posted under another date, the inbox asks about that instead.
+		repeats := func(l *line) bool { return l.Repeats == item.entry.key || l.ref == item.entry.key }
+		if (c.continued[p.last] || c.overlapped[p.last]) && !slices.ContainsFunc(c.account.doubled, repeats) {
+			dropped = append(dropped, item)
+		}
+	}
+	return dropped
+}
+
+func (r *balanceResult) droppedEntries() (all []DroppedEntry) {
+	a := r.check.account
+	for _, item := range r.dropped {
+		e := item.entry
+		all = append(all, DroppedEntry{Account: a.Label, Ref: e.ref, Date: e.date, Text: a.publicText(e)})
+	}
+	return all
+}
+
+// publicText describes an entry by its date, amount and category, which need no vault.
+func (a *ownAccount) publicText(e *entry) string {
+	return fmt.Sprintf("%v, %s %s, %s", e.date, a.Asset.Text(e.units), a.Asset.Name(), cmp.Or(e.category, string(e.kind)))
+}
