@@ -16,8 +16,8 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// history is what parties wrote that keep books, pay each other, lie, fork their logs and meddle in
-// books of others. Its records are real, but its entries have bytes only if there is a signer.
+// history is a set of logs whose parties keep books, pay each other, lie, fork their logs and write
+// to each other's books. Its records are real, but its entries have bytes only if there is a signer.
 type history struct {
 	*rand.Rand
 	tb      testing.TB

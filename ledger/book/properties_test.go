@@ -72,8 +72,8 @@ func TestInvariants(t *testing.T) {
 	})
 }
 
-// TestNonInterference_Long: what a stranger writes changes no verdict of others and nothing in any book,
-// also when others cite it, and when it copies what they wrote.
+// TestNonInterference_Long checks that a stranger's records change no book and no other party's
+// verdict, even if the parties cite those records, or the stranger copies theirs.
 func TestNonInterference_Long(t *testing.T) {
 	t.Parallel()
 	eachHistory(t, 40, 160, func(t *testing.T, seed uint64, _ *history) {

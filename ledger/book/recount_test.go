@@ -13,7 +13,7 @@ import (
 )
 
 // TestRecountBooks_Long compares the Go and the Python count on random books. It reports the verdicts
-// that those do not reach, and requires the fixed cases to reach them.
+// that no random book reaches, and requires the fixed cases to reach them.
 func TestRecountBooks_Long(t *testing.T) {
 	t.Parallel()
 	v := recounttest.NewVerifier(t)

@@ -67,8 +67,8 @@ func TestNotes(t *testing.T) {
 	})
 }
 
-// TestOlderNodes_Long: nodes that know the first rules only agree about every book that they count, with its balances, and
-// about every verdict in it, whatever stands in books of newer rules.
+// TestOlderNodes_Long checks that nodes which support only the first rules compute the same balances
+// and verdicts for the books that they count, regardless of books with newer rules.
 func TestOlderNodes_Long(t *testing.T) {
 	t.Parallel()
 	eachHistory(t, 60, 250, func(t *testing.T, seed uint64, h *history) {

@@ -103,7 +103,7 @@ func (r *Review) compareEntries(assertion int) {
 	a := &r.Reconciliations[assertion]
 	var balanceThen int64
 	var added, removed []Posting
-	start := a.Date // of the movements that it covered
+	start := a.Date // the date of the oldest movement that the assertion covered
 
 	for _, p := range r.postings[a.Account] {
 		existed := p.Transaction < a.before && (!p.Reversed() || p.reversedBy >= a.before)

@@ -525,7 +525,8 @@ func (f *Forwarding) adjustments(ctx context.Context, id record.ContentID, p pro
 	})
 }
 
-// describeOtherEnd says how a book's newest entry differs from the one from which it was brought forward.
+// describeOtherEnd explains how a book's newest entry differs from the entry at which the book was
+// brought forward.
 func describeOtherEnd(newest, upTo records.Place) string {
 	if newest.Origin == upTo.Origin && newest.Seq <= upTo.Seq {
 		return fmt.Sprintf("the history differs: the book was brought forward from entry %v, but here it ends with %v",

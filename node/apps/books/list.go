@@ -131,8 +131,8 @@ func (k *Local) Check(ctx context.Context, q BookQuestion, p problem.Progress) (
 	return k.check(ctx, q, true, p)
 }
 
-// QuickCheck is like [Reader.Check], but may omit Off and Explained of the assertions. Those take another
-// pass over the book, and [BookAssertion.Unexplained] does not need them.
+// QuickCheck is like [Reader.Check], but may omit the assertions' Off and Explained fields. Computing
+// them takes another pass over the book, and [BookAssertion.Unexplained] does not need them.
 func QuickCheck(ctx context.Context, r Reader, q BookQuestion) (*BookCheck, error) {
 	if k, ok := r.(*Local); ok {
 		return k.check(ctx, q, false, nil)

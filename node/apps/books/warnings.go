@@ -80,7 +80,8 @@ func ReportedBreaches(c *BookCheck) []BookBreach {
 	return slices.DeleteFunc(slices.Clone(c.Breaches), func(b BookBreach) bool { return b.ByEntryOrder })
 }
 
-// details returns the descriptions of the first few of some entries in brackets, or "" if there are none.
+// details describes the entries with the given references, in brackets, up to [maxRefsListed] of
+// them. It returns "" if none has a description.
 func (c *BookCheck) details(refs ...string) string {
 	var known []string
 	for _, ref := range refs[:min(len(refs), maxRefsListed)] {

@@ -223,7 +223,7 @@ const (
 	closes
 )
 
-// asOfLabels introduce the balance of a given day. That is often the day of the download.
+// asOfLabels introduce the balance of a given day, which is often the day of the download.
 const asOfLabels = "kontostand am,kontostand vom,solde au,saldo per,saldo al,balance at,balance on,balance as of"
 
 var asOfWords = onceKeys(asOfLabels)

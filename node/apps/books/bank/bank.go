@@ -110,7 +110,7 @@ type Statement struct {
 	// Warnings lists what was assumed, and the options that settle it.
 	Warnings []string
 	CardSign string // the next [Mapping.Assumed]
-	// Turned means that only [Mapping.Out] says that amounts without a minus went out.
+	// Turned means that unsigned amounts were read as money out, with no evidence except [Mapping.Out].
 	Turned bool
 }
 

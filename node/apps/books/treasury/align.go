@@ -8,15 +8,15 @@ import (
 	"pyvnode/node/apps/books/bank"
 )
 
-// doubt says why a row may or may not repeat a feed line. Its values are stored, and a lower one is better
-// evidence of a repeat. They differ in what a command does, which cannot ask.
+// doubt grades the evidence that a row repeats a feed line; a lower value is stronger evidence. The
+// values are stored. A command cannot ask the user, so the grade decides how it treats the row.
 type doubt int
 
 const (
 	noDoubt      doubt = iota
-	likelyRepeat       // it is not booked, with a warning
-	unclear            // it waits
-	redated            // it is booked, with a warning
+	likelyRepeat       // the row is not booked, with a warning
+	unclear            // the row waits in the inbox
+	redated            // the row is booked, with a warning
 	noRepeat
 )
 
@@ -86,18 +86,18 @@ type aligner struct {
 	taken    map[*feedLine]bool
 	overlaps map[*feedImport]*overlap
 
-	// What the account's imports show about the IDs in this kind of export.
+	// Evidence from earlier imports on whether this kind of export has stable, unique IDs.
 	idsKept, idsChanged, idsReused bool
 }
 
 // overlap describes how the file relates to an earlier import.
 type overlap struct {
 	agreeing, others     int               // pairs with the same name or ID, and the rest
-	onlyFile, onlyImport int               // what one of them lacks on the days that it covers whole
+	onlyFile, onlyImport int               // lines that the other side lacks on days that it fully covers
 	agreeingOn           map[book.Date]int // by day
 	repeated             map[int]bool      // see [repeatedRows]
 	shared               int64             // the sum of the pairs
-	contradicted         bool              // the balances do not allow for that sum
+	contradicted         bool              // the balances rule out the sum in shared
 	lateUntil            book.Date         // see [feedImport.lateUntil]; 0 if both files begin with a deposit
 }
 
@@ -111,7 +111,7 @@ func (o *overlap) complementary() bool {
 func (a *aligner) index(feed []*feedLine) {
 	rowsByID := map[string][]importRow{}
 	for _, row := range a.file.rows {
-		if row.ID.ID != "" && row.ID.Kind == bank.KindPayment { // fees and refunds share their payment's
+		if row.ID.ID != "" && row.ID.Kind == bank.KindPayment { // fees and refunds have their payment's ID
 			rowsByID[row.ID.ID] = append(rowsByID[row.ID.ID], row)
 		}
 	}
@@ -216,7 +216,7 @@ func (a *aligner) closest(i int, nearby bool, accept func(int, pairing) bool) (b
 	return best, bestScore
 }
 
-// isPossible reports whether a row can be a line, given their days, balances and IDs.
+// isPossible reports whether dates, balances and IDs allow row i to be the same payment as p's line.
 func (a *aligner) isPossible(i int, p pairing) bool {
 	row := a.file.rows[i]
 	if a.isSettled(row, p) {
@@ -243,14 +243,16 @@ func (a *aligner) hasOtherID(row importRow, in listing) bool {
 	return row.ID.ID != "" && in.id.ID != "" && row.ID.ID != in.id.ID && in.file.Export == a.file.Export
 }
 
-// namesDate reports whether an earlier import may have read another of a row's dates.
+// namesDate reports whether an earlier import may have listed row i under another of the row's dates,
+// such as its value date.
 func (a *aligner) namesDate(i int, in listing) bool {
 	row := a.file.rows[i]
 	otherID := row.ID.ID != "" && in.id.ID != "" && !in.id.same(row.ID)
 	return !otherID && (slices.Contains(a.words[i].otherDates[:], in.date) || in.date == centuryLater(row.Date))
 }
 
-// isMissing reports whether a row or a line should be in the other's file, if they were two payments.
+// isMissing reports whether, if a row and a listed line were different payments, one of the two files
+// should have listed both.
 func (a *aligner) isMissing(row importRow, in listing) bool {
 	return in.file.coversWhole(row.Date) || a.file.coversWhole(in.date) || in.file.covers(row.Date) && a.file.covers(in.date)
 }
@@ -321,7 +323,8 @@ func (a *aligner) checkOverlaps() {
 	}
 }
 
-// provenStart returns the day by which the file has certainly begun. New payments before that may be late ones.
+// provenStart returns the day by which the file has certainly begun. New rows with earlier dates may
+// be card payments that were posted late.
 func (a *aligner) provenStart() book.Date {
 	start := a.file.lateUntil()
 	for i, p := range a.pairs {
@@ -332,8 +335,8 @@ func (a *aligner) provenStart() book.Date {
 	return start
 }
 
-// mayBeTwin reports whether the balances speak against a pair at the start of a file. A late payment makes
-// a file seem to cover days of which it has only a part.
+// mayBeTwin reports whether the balances suggest that a pair at the start of a file is two equal
+// payments. A late payment makes a file seem to cover days that it lists only in part.
 func (a *aligner) mayBeTwin(i int, p pairing, in listing) bool {
 	row, o := a.file.rows[i], a.overlaps[in.file]
 	switch {
@@ -375,8 +378,8 @@ func (a *aligner) judge(i int, p pairing) doubt {
 	return least
 }
 
-// judgeSharedDay judges a pair on a day of which one file has all that the other has. If both list every
-// movement, such rows pair by count.
+// judgeSharedDay judges a pair on a day that one of the two files covers at least as fully as the
+// other. If both files list every movement, rows of equal amount are paired one to one.
 func (a *aligner) judgeSharedDay(i int, p pairing, in listing) doubt {
 	o := a.overlaps[in.file]
 	fewGaps := o.agreeing+o.others >= o.gaps()
@@ -413,7 +416,7 @@ func (a *aligner) judgeDividedDay(i int, p pairing, in listing) doubt {
 	switch {
 	case p.sameID && (!p.likeness.conflicts() || in.file.Export != a.file.Export):
 		return noDoubt
-	case p.line.who+p.line.text == "" && p.likeness != identical: // it was erased, or another treasurer imported it
+	case p.line.who+p.line.text == "" && p.likeness != identical: // the line's text was erased, or another treasurer imported it
 		if others := in.file.rowsOn(row.Date) - 1; others > 0 && o.agreeingOn[row.Date] == others {
 			return noDoubt // the file repeats the rest of that day by name
 		}
@@ -422,7 +425,7 @@ func (a *aligner) judgeDividedDay(i int, p pairing, in listing) doubt {
 		return unclear
 	}
 
-	// A download that begins with a whole day repeats all that an earlier one has of that day.
+	// A download that includes its whole first day repeats every earlier row of that day.
 	agreeing := o.agreeingOn[row.Date]
 	wholeDay := a.file.follows(in.file, row.Date) && agreeing == in.file.rowsOn(row.Date) ||
 		in.file.follows(a.file, row.Date) && agreeing == a.file.rowsOn(row.Date)
@@ -446,8 +449,9 @@ func (a *aligner) judgeOtherDay(i int, p pairing, in listing) doubt {
 	return redated
 }
 
-// repeatedRows says, for the file's rows on a day that it divides with another import, whether the balances
-// show that the import has them too. It returns nil if they prove nothing.
+// repeatedRows uses the balances to decide which rows two files share on the day on which one ends
+// and the other begins. The result is keyed by index in file.rows, and is nil if the balances prove
+// nothing.
 func repeatedRows(file, other *feedImport) map[int]bool {
 	var day book.Date
 	var shared int64 // the sum of the rows that both have
@@ -474,7 +478,7 @@ func repeatedRows(file, other *feedImport) map[int]bool {
 		slices.Reverse(rows)
 	}
 
-	var fitting []int // the numbers of rows that have that sum
+	var fitting []int // the row counts whose amounts add up to the shared sum
 	for n := 0; n <= len(rows); n++ {
 		if shared == 0 {
 			fitting = append(fitting, n)

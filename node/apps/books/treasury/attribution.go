@@ -80,8 +80,9 @@ func donorFields(p *vault.Person) (fields []*string) {
 	return fields
 }
 
-// Donors lists the valid gifts of a period with their donors. A gift that was cancelled or refunded stays
-// in the list, with an amount of zero, while it has a tax declaration, because that covers the donor's other gifts too.
+// Donors lists the valid gifts of a period with their donors. A cancelled or refunded gift that has a
+// tax declaration stays in the list with an amount of zero, because the declaration also covers the
+// donor's other gifts.
 func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Period, p problem.Progress) (*Donors, error) {
 	days, err := of.Days()
 	if err != nil {

@@ -20,11 +20,12 @@ import (
 	"pyvnode/node/base/problem"
 )
 
-// BacklogDir holds a [Backlog] and a [feedOutline] for each book, named by its stable ID. They name nobody,
-// and are outside the vault so that reports can warn while that is locked. Every use of the inbox updates them.
+// BacklogDir holds a [Backlog] and a [feedOutline] for each book, named by the book's stable ID. The
+// files contain no personal names, and are kept outside the vault so that reports can warn while the
+// vault is locked. Every use of the inbox updates them.
 const BacklogDir = "waiting-lines"
 
-// Backlog is what a book's imported statements leave for a person to do.
+// Backlog holds the open questions and findings about a book's imported statements.
 type Backlog struct {
 	Lines     int                `json:"lines"` // waiting
 	Since     book.Date          `json:"since,omitempty"`
@@ -210,12 +211,13 @@ func (ix *bookIndex) saveBacklog(ctx context.Context) (Backlog, error) {
 // errBadBacklog means that a file in [BacklogDir] is damaged.
 var errBadBacklog = errors.New("the check of the bank statements cannot be read; opening the inbox renews it")
 
-// rechecked caches each book's newest [Backlog] from an outline, by path. That takes a pass over the whole
-// book, and every page needs it. Readers do not write to the data directory.
+// rechecked caches, by path, the last [Backlog] that was recomputed from each book's outline. Every
+// page needs the backlog, and computing it reads the whole book. The cache is in memory because
+// readers must not write to the data directory.
 var rechecked sync.Map
 
-// readBacklog returns a book's backlog without the vault. If the book has changed since that was saved,
-// it repeats the check with the outline.
+// readBacklog returns a book's backlog without the vault. If the book has changed since the backlog
+// was saved, it repeats the check with the outline.
 func readBacklog(ctx context.Context, from books.Books, dir string, b *books.BookBalance) (Backlog, error) {
 	path, upTo := backlogPath(dir, b), fmt.Sprint(b.UpTo)
 	var saved Backlog

@@ -93,13 +93,14 @@ type balanceItem struct {
 type balanceCheck struct {
 	account    *ownAccount
 	files      []sequencedFile
-	continued  map[int]bool // by position: the next file begins exactly where that one ends
+	continued  map[int]bool // by file position: the next file begins exactly where this one ends
 	overlapped map[int]bool // by position: the next file has balances, and repeats rows of this one
 	items      []balanceItem
 	opened     book.Date // the date of the latest opening balance, or 0
 }
 
-// newBalanceCheck collects an account's items. If run is not nil, they count as it would leave them.
+// newBalanceCheck collects an account's items. If run is not nil, the check assumes that this import
+// has been written.
 func (ix *bookIndex) newBalanceCheck(a *ownAccount, run *statement) *balanceCheck {
 	c := &balanceCheck{account: a, files: a.sequence(), continued: map[int]bool{}, overlapped: map[int]bool{}}
 	for n := 1; n < len(c.files); n++ {
@@ -214,7 +215,7 @@ func (c *balanceCheck) includes(n int, item *balanceItem) (included, certain boo
 		return false, true
 	}
 
-	// Only newer files list the line, although it is dated within this one or before it.
+	// Only newer files list the line, although its date is no later than the end of file n.
 	if p.date == file.day || p.date > file.first && (p.checked || mayBeLate(p.date, p.units, file.day)) {
 		return false, false
 	}
@@ -250,7 +251,7 @@ type balanceResult struct {
 	file     sequencedFile
 	position int                   // of the file in the sequence
 	since    book.Date             // unseen entries from this day on may not have cleared
-	flipped  map[*balanceItem]bool // the uncertain items for which the balance shows the opposite
+	flipped  map[*balanceItem]bool // the uncertain items whose inclusion resolve has reversed
 	dropped  []*balanceItem        // entries that the balance lacks because the bank dropped their rows
 	asOf     bool                  // the balance is compared on its own day, which is after its file's lines
 	cleared  bool                  // the balance agrees without allowing for uncleared entries
@@ -290,7 +291,8 @@ func (r *balanceResult) count(s *balanceSums, item *balanceItem, sign int64) {
 	}
 }
 
-// compareAll compares each closing balance that says something about the book, oldest first.
+// compareAll compares the closing balances with the book, and returns the conclusive results, oldest
+// first.
 func (c *balanceCheck) compareAll(done []reconciliation) (all []*balanceResult) {
 	since := c.account.firstDay() // earlier entries were typed in before there were statements
 	settled := 0                  // the position of the last file that agreed with all entries
@@ -420,8 +422,9 @@ func (r *balanceResult) describe(sums balanceSums) {
 // maxCombined limits the number of uncertain items whose combinations are tried.
 const maxCombined = 8
 
-// resolve lets the balance decide about the uncertain items. It first tries to include all of them, as
-// their dates suggest, and then each combination of a few. It returns the sums unchanged if nothing fits.
+// resolve searches for a choice of uncertain items that makes the sums match the balance. It first
+// includes all of them, and then tries each combination of the last [maxCombined]. It returns the
+// sums unchanged if no choice matches.
 func (r *balanceResult) resolve(sums balanceSums, uncertain []*balanceItem) balanceSums {
 	choices := [][]*balanceItem{nil}
 	for _, item := range uncertain[max(0, len(uncertain)-maxCombined):] {

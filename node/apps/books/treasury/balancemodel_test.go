@@ -15,9 +15,9 @@ import (
 	"pyvnode/node/nodetest"
 )
 
-// The balance model adds to the feed's model what the checks around it must cope with: late card payments,
-// pending rows, balances from a later day, opening balances, any order of import, and reconciliations. The
-// finished book must have no warning. The treasurer then makes one mistake, which must be reported.
+// The balance model extends the feed's model with late card payments, pending rows, balances from a
+// later day, opening balances, any order of import, and reconciliations. The finished book must have
+// no warning. The treasurer then makes one mistake, which must be reported.
 //
 //	go test ./node/apps/books/treasury -run BalanceModel -feed.books 2000
 func TestBalanceModel_Long(t *testing.T) {

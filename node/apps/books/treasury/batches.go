@@ -19,8 +19,8 @@ type batchSide struct {
 	feed []*feedLine
 }
 
-// findBatches marks the new rows that add up to a line that the file lacks, and those that are the total
-// of such lines.
+// findBatches marks new rows that may be another form of feed lines that the file lacks: either the
+// parts of one such line, or the total of several.
 func (s *statement) findBatches(file *feedImport, feed []*feedLine, pairs []pairing) {
 	if len(feed) == 0 || s.in.Alike {
 		return
@@ -52,7 +52,7 @@ func (s *statement) findBatches(file *feedImport, feed []*feedLine, pairs []pair
 		itemised[other] = file.itemises(other) || other.itemises(file)
 	}
 
-	// Amounts also add up by chance, so the file must be one that should have had the line.
+	// Amounts can add up by chance, so consider only lines that the file should have listed.
 	shouldList := func(f *feedLine, isOneRow bool) bool {
 		return slices.ContainsFunc(f.listings, func(in listing) bool {
 			balances := file.hasBalances() && in.file.hasBalances()
@@ -126,8 +126,9 @@ func runWithSum[T any](items []T, size func(T) int64, total int64) (from, to int
 	return 0, 0
 }
 
-// batchOf returns the entries for the other form of a line's batch, and reports whether any of that
-// form still waits. It returns neither if a person has rejected the match, or that form is gone.
+// batchOf returns the entries that book a line's batch in its other form, as a total or as parts, and
+// reports whether a line of that form still waits. Both results are zero if a person has rejected the
+// match, or if the other lines no longer exist.
 func (a *ownAccount) batchOf(l *line) (entries []*entry, waits bool) {
 	if l.Distinct {
 		return nil, false
@@ -154,7 +155,7 @@ func (a *ownAccount) inBatch(l *line) bool {
 	return waits || entries != nil
 }
 
-// askAboutBatch makes a line wait whose money the account may already have in another form.
+// askAboutBatch sends a line to the inbox because it may repeat a batch's total or its parts.
 func (s *statement) askAboutBatch(l *line, d *decision) {
 	const found = "one statement seems to list a batch as its total, and another as its parts. "
 	if l.twin.grade == unrelated {

@@ -14,11 +14,11 @@ import (
 	"pyvnode/node/base/vault"
 )
 
-// Checker assembles a book's warnings: the findings in the ledger, and those about imported statements. Every
-// front end takes them from here, and adds none. It does not need the vault.
+// Checker assembles a book's warnings: the findings in the ledger, and those about imported
+// statements. Every front end takes them from here, and adds none. It does not need the vault.
 //
-// As [books.Books], it adds the warnings to the answers that people read. Lookups should go without,
-// because a check reads the whole book.
+// Checker implements [books.Books] by adding the warnings to each result that people read. Internal
+// lookups should use the underlying Books, because a check reads the whole book.
 type Checker struct {
 	books.Books
 	Dir string // the node's data directory; empty if the ledger is not the node's own

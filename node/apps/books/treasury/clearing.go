@@ -30,9 +30,9 @@ func (a *ownAccount) statementDate(e *entry) book.Date {
 	return e.cleared
 }
 
-// clearingDates returns the day on which each entry cleared. A reconciliation in the ledger is about a
-// whole day, whereas the file that it came from may lack the afternoon, or a late card payment. Such
-// entries count as cleared on the next day.
+// clearingDates returns the day on which each entry cleared. A reconciliation in the ledger covers a
+// whole day, but its statement may lack that day's afternoon, or a late card payment. Entries that
+// the statement lacks count as cleared on the next day.
 func (c *balanceCheck) clearingDates(results []*balanceResult, done []reconciliation) map[*entry]book.Date {
 	dates := make(map[*entry]book.Date, len(c.account.entries))
 	for _, e := range c.account.entries {

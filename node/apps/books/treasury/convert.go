@@ -19,16 +19,16 @@ import (
 // listing. The first use of such data converts it, in one atomic write to the vault for each account.
 
 const (
-	// skippedNote is the Name of a vault entry for a line that those releases skipped. Its Number is the
-	// line's reference, and its Notes hold a hash of its contents.
+	// skippedNote is the Name of a vault entry for a line that release 0.4.0 or older skipped. Its
+	// Number is the line's reference, and its Notes hold a hash of the line's contents.
 	skippedNote = "skipped line of a bank statement"
-	// copyQuestion begins the question with which they marked a copy of a waiting line.
+	// copyQuestion begins the question with which releases up to 0.4.0 marked a copy of a waiting line.
 	copyQuestion = "another file had a waiting line"
 
 	leftOutBefore = "you left it out before, but no other statement has it"
 )
 
-// oldRecord is an import record of those releases.
+// oldRecord is an import record of release 0.4.0 or older.
 type oldRecord struct {
 	importRecord
 	source lineSource
@@ -193,7 +193,8 @@ func (c *conversion) listBooked(postings *books.BookStatement) {
 	}
 }
 
-// listStored adds the waiting and matched lines. One that was matched with another file's line is that line.
+// listStored adds the waiting and matched lines. A line that was matched with another file's line is
+// merged with it.
 func (c *conversion) listStored() {
 	matchedWith := map[string]*line{}
 	for _, l := range c.account.oldLines() {
@@ -235,7 +236,7 @@ func (c *conversion) settle(file *feedImport, row importRow, p pairing) {
 		return
 	}
 
-	// A saved plan skips the line that was marked as the copy, so the other one must stay.
+	// A saved plan skips the line that was marked as the copy, so the original must stay.
 	repeat, original := later, p.line.ref
 	if waits(earlier) && (!waits(later) || strings.HasPrefix(earlier.Question, copyQuestion)) {
 		repeat, original = earlier, row.Ref

@@ -28,8 +28,8 @@ const (
 
 type object = map[string]any
 
-// storeAs040 rewrites the imports and lines as release 0.4.0 stored them. If a file is among downloads, and
-// words a line differently from the first that has it, it gets its own copy of that line.
+// storeAs040 rewrites the imports and lines as release 0.4.0 stored them. Each of the downloads gets
+// its own copy of any line that an earlier file worded differently.
 func (y *importer) storeAs040(downloads []*download) {
 	y.t.Helper()
 	y.t.Log("store as 0.4.0")

@@ -78,7 +78,8 @@ func editClaimTerms(bookID string, g *GiftOf, row map[string]string, headings []
 // isVoid reports whether a gift was cancelled or fully refunded.
 func (g *GiftOf) isVoid() bool { return len(g.given) == 0 }
 
-// declares reports whether a gift's row has its donor's declaration, or a limit to one.
+// declares reports whether a gift's row holds its donor's tax declaration, or limits that
+// declaration.
 func (g *GiftOf) declares() bool {
 	return g.Donor.Name != "" && g.Declared+g.DeclaredFrom+g.DeclaredUntil != ""
 }

@@ -25,8 +25,8 @@ const (
 	// importNote is the Name of a vault entry that holds an importRecord as JSON. Its Number is the
 	// import's ID. A large import takes several entries.
 	importNote = "import of a bank statement"
-	// unrecordedImport lists the lines whose files are unknown: those that release 0.1.0 booked, or a
-	// treasurer who did not hand over the vault.
+	// unrecordedImport is the ID of a placeholder import for lines whose files are unknown. Such lines
+	// were booked by release 0.1.0, or by an earlier treasurer who did not hand over the vault.
 	unrecordedImport = "unrecorded"
 )
 
@@ -37,7 +37,7 @@ type importRecord struct {
 	Part int         `json:"part,omitempty"`
 	Rows []importRow `json:"rows"`
 
-	// Releases up to 0.4.0 wrote no revision, and one of these or Closing in each record.
+	// Releases up to 0.4.0 wrote no revision. Each of their records has Refs, Shared or Closing.
 	Refs   []string     `json:"refs,omitempty"` // the lines that it booked
 	IDs    []providerID `json:"ids,omitempty"`  // one for each of Refs, or none
 	Shared []string     `json:"shared,omitempty"`
@@ -45,7 +45,7 @@ type importRecord struct {
 
 // importHeader describes an import. Each of its records repeats it.
 type importHeader struct {
-	Revision int             `json:"revision"`         // the highest counts; an adopted vault can bring back others
+	Revision int             `json:"revision"`         // the highest wins; adopting a vault can bring back older ones
 	Export   string          `json:"export,omitempty"` // its profile and the form of its IDs
 	Opening  *int64          `json:"opening,omitempty"`
 	Closing  *closingBalance `json:"closing,omitempty"`
@@ -61,7 +61,8 @@ type closingBalance struct {
 	AsOf  book.Date `json:"as_of,omitempty"` // see [bank.Held.AsOf]
 }
 
-// importRow is a feed line as one file lists it. It names nobody, so it outlives an erasure.
+// importRow is a feed line as one file lists it. It has no personal data, so erasing a person keeps
+// it.
 type importRow struct {
 	Ref     string
 	Date    book.Date
@@ -130,7 +131,8 @@ func (i *feedImport) is(other *feedImport) bool {
 
 func (i *feedImport) covers(day book.Date) bool { return i.first <= day && day <= i.last }
 
-// coversWhole excludes the first and the last day, because a download can begin or end at any hour.
+// coversWhole reports whether a file lists all of a day. Its first and last days do not count,
+// because a download can begin or end at any hour.
 func (i *feedImport) coversWhole(day book.Date) bool { return i.first < day && day < i.last }
 
 // follows reports whether a file begins on the day on which another ends.
@@ -279,7 +281,7 @@ type feedLine struct {
 	ref      string
 	units    int64
 	listings []listing // oldest first
-	wording            // empty unless it may be compared
+	wording            // loaded only for lines that may match a row
 }
 
 // listing is how one import lists a feed line.
@@ -294,7 +296,7 @@ func (f *feedLine) listedBy(file *feedImport) bool {
 	return slices.ContainsFunc(f.listings, func(in listing) bool { return in.file.is(file) })
 }
 
-// feedOf returns the feed lines of an account's imports, also by reference.
+// feedOf returns the feed lines of an account's imports, as a list and as a map by reference.
 func feedOf(imports []*feedImport) (all []*feedLine, byRef map[string]*feedLine) {
 	byRef = map[string]*feedLine{}
 	for _, i := range imports {
@@ -353,7 +355,7 @@ func (ix *bookIndex) wordings(a *ownAccount, refs []string) []wording {
 	return words
 }
 
-// listUnrecorded adds the lines that no import lists to the [unrecordedImport], and returns that.
+// listUnrecorded adds the lines that no import lists to the [unrecordedImport], which it returns.
 func (ix *bookIndex) listUnrecorded(a *ownAccount, postings *books.BookStatement) *feedImport {
 	listed := map[string]bool{}
 	for _, other := range ix.own {

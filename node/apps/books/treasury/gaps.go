@@ -19,7 +19,7 @@ type BalanceGap struct {
 	Bank     string     `json:"bank"`                // with the bank's sign
 	Off      string     `json:"off"`                 // Bank minus the book, its waiting lines and those left out
 	Agreed   book.Date  `json:"agreed,omitempty"`    // the latest earlier balance that agrees
-	Since    book.Date  `json:"since,omitempty"`     // the first day on which the two may differ
+	Since    book.Date  `json:"since,omitempty"`     // the first day on which book and bank may differ
 	ClosedOn book.Date  `json:"closed_on,omitempty"` // the next balance that agrees, if there is one
 
 	// The likely cause, if it is known.
@@ -63,7 +63,7 @@ type reconciliation struct {
 	agrees bool
 }
 
-// reconciliations returns those of an account that still count, oldest first.
+// reconciliations returns an account's reconciliations that have not been superseded, oldest first.
 func (ix *bookIndex) reconciliations(ctx context.Context, a *ownAccount) (all []reconciliation, err error) {
 	if ix.check == nil {
 		if ix.check, err = books.QuickCheck(ctx, ix.Books, ix.question); err != nil {
@@ -80,8 +80,8 @@ func (ix *bookIndex) reconciliations(ctx context.Context, a *ownAccount) (all []
 	return all, nil
 }
 
-// statementOf returns the result for the file whose balance a person has recorded, or nil. They may have
-// given it the statement's last day instead of that of its last line.
+// statementOf returns the result for the file whose balance the reconciliation records, or nil. The
+// reconciliation may be dated at the end of the statement's period, after the file's last line.
 func (one reconciliation) statementOf(results []*balanceResult) *balanceResult {
 	const daysInStatement = 31
 	for _, r := range slices.Backward(results) {
@@ -92,9 +92,8 @@ func (one reconciliation) statementOf(results []*balanceResult) *balanceResult {
 	return nil
 }
 
-// gaps returns an account's gaps, oldest first. Only the last can be open. A reconciliation that agrees
-// closes a gap as an imported balance does, since a person has then compared the book with the bank. It also
-// returns the last day on which the two agreed.
+// gaps returns an account's gaps, oldest first, and the last day on which book and bank agreed. Only
+// the last gap can be open. A gap is closed by an imported balance or a reconciliation that agrees.
 func (c *balanceCheck) gaps(results []*balanceResult, done []reconciliation) (gaps []BalanceGap, agreed book.Date) {
 	var open *BalanceGap
 	agree := func(day book.Date) {

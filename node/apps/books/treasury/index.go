@@ -78,7 +78,7 @@ type accountKey struct {
 type ownAccount struct {
 	*books.BookAccount
 	id         books.StableID
-	aliases    []string // the forms of id; new data gets the first
+	aliases    []string // the stored forms of id; new data uses the first
 	entries    []*entry
 	byKey      map[string]*entry
 	byAmount   map[int64][]*entry

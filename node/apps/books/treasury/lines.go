@@ -58,10 +58,10 @@ type line struct {
 	score int // its resemblance to its closest inexact candidate
 
 	earlier    *line  // its stored form, if it is a row of the file that is being imported
-	rewordedAs string // its derived reference, if the feed has it in other words
+	rewordedAs string // its derived reference, if the feed words the line differently
 }
 
-// lineState is the decision about a line that is not booked, or the question about one that is.
+// lineState holds the decision about an unbooked line, or the open question about a booked line.
 type lineState struct {
 	Matched  []string `json:"matched,omitempty"`  // the keys of the entries that it is
 	LeftOut  string   `json:"left_out,omitempty"` // leftOutForGood or leftOutOfPlan
@@ -70,7 +70,8 @@ type lineState struct {
 	// Repeats is the reference of a feed line that may be the same payment.
 	Repeats string `json:"repeats,omitempty"`
 	Doubt   doubt  `json:"doubt,omitempty"`
-	// Batch has the references of the total that the line may be a part of, or of the parts that it may sum up.
+	// Batch has the references of the lines that may be the same money: a batch's total if this line is
+	// a part, or the parts if this line is the total.
 	Batch []string `json:"batch,omitempty"`
 	// ClearedBefore has the clearing dates that matching the line replaced, by key, for an undo.
 	ClearedBefore map[string]book.Date `json:"cleared_before,omitempty"`
@@ -321,8 +322,8 @@ func IsBookingNote(p *vault.Person) bool {
 
 const detailsErased = "its details were erased, so look it up in the statement"
 
-// WithoutDetails returns what stays of an erased statement line: its date, its amount and the decision about
-// it. It reports false for any other entry.
+// WithoutDetails strips a stored statement line down to its date, amount and decision, for an
+// erasure. It reports false for any other vault entry.
 func WithoutDetails(e vault.Entry) (vault.Entry, bool) {
 	stored := storedLine{State: new(line)}
 	if e.Person.Name != lineNote || json.Unmarshal([]byte(e.Person.Notes), &stored) != nil || stored.State == nil {

@@ -102,8 +102,8 @@ func (l *line) near(date book.Date) bool {
 // centuryLater returns the date that release 0.1.0 gave a line from before 2000 with a two-digit year.
 func centuryLater(date book.Date) book.Date { return date.AddMonths(100 * 12) }
 
-// matchEntries finds the typed entry or the transfer that each line may be. Each entry takes one line, and
-// better evidence chooses first.
+// matchEntries matches lines with manual entries and transfers. Each entry is matched with at most
+// one line, and stronger matches are assigned first.
 func (s *statement) matchEntries(lines []*line) {
 	free := map[int64][]*entry{}
 	var byHand []*entry

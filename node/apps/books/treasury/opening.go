@@ -14,21 +14,21 @@ import (
 // SayOpening is the option that sets [Importing.Opening].
 const SayOpening problem.Option = "opening"
 
-// openingPurpose describes the opening balances that follow an account's first statement. Undoing that
-// import changes only these.
+// openingPurpose is the description of an opening balance that was taken from a statement. Undoing an
+// import changes only opening balances with this description.
 const openingPurpose = "Opening balance from the first statement"
 
 // OpeningChange adds an account's opening balance, or moves it to the start of its first statement. Amounts
 // have the bank's sign. It is an alias, because package api takes no new types.
 type OpeningChange = struct {
-	ID        string     `json:"group"` // it is accepted like a group of the inbox
+	ID        string     `json:"group"` // for [Decisions.Accept]
 	Account   string     `json:"account"`
 	Asset     book.Asset `json:"asset"`
 	Date      book.Date  `json:"date"`
 	Amount    string     `json:"amount"`        // in all funds together
 	Was       string     `json:"was,omitempty"` // empty if the account has no opening balance
 	WasDate   book.Date  `json:"was_date,omitempty"`
-	Fund      string     `json:"fund"`                // it takes the difference
+	Fund      string     `json:"fund"`                // the fund that takes the difference
 	Shared    bool       `json:"shared,omitempty"`    // other funds have a part, and keep their amounts
 	Derived   bool       `json:"derived,omitempty"`   // the file has no balances, so Amount is Was less the earlier lines
 	Or        string     `json:"or,omitempty"`        // the amount if the file, whose order is unknown, is newest first
@@ -79,7 +79,8 @@ type openingPart struct {
 	purpose string
 }
 
-// isOpening reports whether an entry is an opening balance. One that is matched with a line is a deposit.
+// isOpening reports whether an entry is an opening balance. An opening entry that is matched with a
+// statement line counts as a deposit instead.
 func (a *ownAccount) isOpening(e *entry) bool { return e.kind == book.Opening && e.link == nil }
 
 // currentOpening returns a plan that leaves an account's opening balances as they are.
@@ -149,7 +150,8 @@ func (p *openingPlan) isFirstDeposit(first *feedImport) bool {
 	})
 }
 
-// hasEntriesBefore reports whether the book has earlier movements than a file, which are none of its lines.
+// hasEntriesBefore reports whether the account has entries that precede a file and match none of its
+// rows.
 func (a *ownAccount) hasEntriesBefore(file *feedImport) bool {
 	return slices.ContainsFunc(within(a.entries, 0, file.first-1), func(e *entry) bool {
 		if e.kind == book.Opening || e.link != nil || e.units == 0 || e.cleared == 0 || e.source != nil && a.imported(e) {
@@ -160,8 +162,8 @@ func (a *ownAccount) hasEntriesBefore(file *feedImport) bool {
 	})
 }
 
-// linesBefore returns the sum and the number of the lines that an opening balance of some day already
-// includes, and how many of them are left out. A file that begins on that very day follows the balance.
+// linesBefore returns the sum and the number of the lines that an opening balance dated day already
+// includes, and how many of them are left out. Files that begin on or after that day do not count.
 func (a *ownAccount) linesBefore(day book.Date) (units int64, lines, leftOut int) {
 	feed, _ := feedOf(slices.DeleteFunc(slices.Clone(a.imports), func(i *feedImport) bool { return i.first >= day }))
 	for _, f := range feed {
@@ -319,8 +321,8 @@ func (p *openingPlan) write(ctx context.Context, to books.Books) (proposed bool,
 
 const openingProposed = "the change to the opening balance needs an approval, and is proposed. Confirm it again once it is approved"
 
-// proposeOpening finds the change to the opening balance that the file calls for. If that is confirmed,
-// the lines are classified as if it had been made.
+// proposeOpening finds the change to the opening balance that the file calls for. If the user has
+// confirmed the change, the lines are classified as if it had been made.
 func (s *statement) proposeOpening() {
 	file := s.file.listed
 	if file == nil {
@@ -423,9 +425,9 @@ func (t *Treasury) acceptOpenings(ctx context.Context, d *Decisions, out *Decide
 	return nil
 }
 
-// withdrawOpening follows the undo of an account's first statement. An opening balance that was taken from
-// it moves to the next statement, or else returns to what the treasurer had entered. If the book refuses
-// that, the opening balance stays.
+// withdrawOpening updates the opening balance after an account's first statement is undone. A balance
+// that came from the statement moves to the next statement, or else returns to the amount that the
+// treasurer had entered. If the book refuses the correction, the opening balance stays.
 func (ix *bookIndex) withdrawOpening(ctx context.Context, a *ownAccount) error {
 	p := ix.currentOpening(a)
 	if !slices.ContainsFunc(p.parts, func(o openingPart) bool { return o.purpose == openingPurpose }) {

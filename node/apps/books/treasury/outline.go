@@ -11,8 +11,8 @@ import (
 	"pyvnode/node/apps/books/bank"
 )
 
-// feedOutline is as much of a book's feeds as the balance check needs: references, dates, amounts and
-// decisions. It has neither names, texts nor the providers' IDs.
+// feedOutline holds the parts of a book's feeds that the balance check needs: references, dates,
+// amounts and decisions. It has no names, texts or provider IDs.
 type feedOutline struct {
 	Imports []outlinedImport `json:"imports"`
 	Lines   []outlinedLine   `json:"lines"`
@@ -42,7 +42,7 @@ func (ix *bookIndex) outline() (o feedOutline) {
 			slices.SortFunc(rows, func(x, y importRow) int { return cmp.Or(cmp.Compare(x.Date, y.Date), cmp.Compare(x.Ref, y.Ref)) })
 			header := importHeader{Opening: i.Opening, Closing: i.Closing, PossibleOpenings: i.PossibleOpenings}
 
-			// The position tells apart the imports of one file, as the account's number at the bank does.
+			// The position replaces the bank's account number, which distinguishes imports of the same file.
 			source := lineSource{Import: i.source.Import, Account: account, Number: strconv.Itoa(n)}
 			o.Imports = append(o.Imports, outlinedImport{source, header, rows})
 		}

@@ -45,7 +45,8 @@ func (t *Treasury) previewInbox(ctx context.Context, b *books.BookBalance, store
 
 // needsRecords reports whether it matters to a waiting gift or payment which import an entry came from.
 func (ix *bookIndex) needsRecords() bool {
-	// Such an entry may be from another account's statement, or from before the first one.
+	// Transfers, amended entries and opening balances may come from another account's statement, or from
+	// before the first statement.
 	ambiguous := func(e *entry) bool { return e.crosses || e.amended || e.kind == book.Opening }
 	for _, a := range ix.own {
 		for _, l := range slices.Concat(a.waiting, a.doubled) {

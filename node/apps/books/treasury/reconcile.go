@@ -153,8 +153,8 @@ func (r *reconciler) readEarlier() {
 	}
 }
 
-// useImportedBalance selects the oldest balance after the last reconciliation, and of one day's balances
-// the newest. It skips those in a closed gap.
+// useImportedBalance selects the oldest balance after the last reconciliation. If that day has
+// several, it selects the newest. It skips balances inside a closed gap.
 func (r *reconciler) useImportedBalance(results []*balanceResult, done []reconciliation, agreed book.Date) {
 	var last reconciliation
 	if len(done) > 0 {

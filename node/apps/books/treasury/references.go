@@ -16,8 +16,9 @@ import (
 	"pyvnode/node/base/problem"
 )
 
-// A new feed line's reference is a keyed hash of its account's stable ID and its contents, so that a saved
-// plan and a repeated import find it. It is given once. Later files are aligned with the feed instead.
+// A new feed line's reference is a keyed hash of its account's stable ID and its contents, so that a
+// saved plan and a repeated import find the line. The reference never changes: rows of later files
+// get it by alignment with the feed.
 
 // derivedRef matches a line's reference at the start of a transaction's; see postingRef.
 var derivedRef = regexp.MustCompile(`^b-[0-9a-f]{20}`)
@@ -91,8 +92,8 @@ func (s *statement) joinFeed(read *bank.Statement, postings *books.BookStatement
 	return nil
 }
 
-// deriveReferences gives each line the reference that its contents have had, under any of the account's IDs,
-// or else a new one.
+// deriveReferences derives each line's reference from its contents. It prefers a reference that is
+// already in use under any of the account's IDs.
 func (s *statement) deriveReferences(feed map[string]*feedLine) error {
 	skipped, err := s.skippedLines()
 	if err != nil {
@@ -170,7 +171,7 @@ func (s *statement) describeFile(read *bank.Statement) *feedImport {
 // isIDSeparator finds the end of the prefix by which providers tell their kinds of ID apart, as in "ch_1".
 func isIDSeparator(r rune) bool { return r == '_' || unicode.IsSpace(r) }
 
-// join makes a line the feed line that it repeats, or else a new one.
+// join gives a line the reference of the feed line that it repeats, or else an unused reference.
 func (s *statement) join(l *line, p pairing, feed map[string]*feedLine) {
 	answer, answered := s.in.Answers[l.ref]
 	reworded := p.likeness != identical
@@ -178,7 +179,7 @@ func (s *statement) join(l *line, p pairing, feed map[string]*feedLine) {
 		insists := s.in.Alike || answered && answer.What != AsSkipped && answer.What != AsLater && !answer.isUnchanged()
 		booked := s.known[s.postingRef(p.line.ref)]
 		if !insists || !booked || !reworded || s.sameFile(&p.line.listings[0].file.source) {
-			cancelled := booked && s.account.byKey[p.line.ref] == nil // the index lacks its words
+			cancelled := booked && s.account.byKey[p.line.ref] == nil // the index has no text for a cancelled entry
 			s.repeat(l, p.line.ref, reworded && !cancelled)
 			return
 		}
@@ -193,7 +194,7 @@ func (s *statement) join(l *line, p pairing, feed map[string]*feedLine) {
 		l.Repeats = p.line.ref
 		l.Doubt = p.doubt
 	}
-	if l.Doubt == redated && s.account.stored[l.Repeats] != nil && s.mayBeTyped(l) { // booking it would double that entry
+	if l.Doubt == redated && s.account.stored[l.Repeats] != nil && s.mayBeTyped(l) { // booking it would double a manual entry
 		l.Doubt = unclear
 	}
 }
@@ -206,7 +207,8 @@ func (s *statement) mayBeTyped(l *line) bool {
 
 // repeat gives a line the reference and the decision of a feed line.
 func (s *statement) repeat(l *line, ref string, reworded bool) {
-	// Release 0.4.0 proposed to skip such a line as a copy. That must not leave out the feed line.
+	// Release 0.4.0 proposed to skip a reworded row as a copy. Such an answer must not skip the feed
+	// line.
 	if answer, ok := s.in.Answers[l.ref]; ok && l.ref != ref && answer.What != AsSkipped {
 		s.in.Answers[ref] = cmp.Or(s.in.Answers[ref], answer)
 	}
@@ -265,7 +267,8 @@ func (s *statement) replaceImport(file *feedImport, feed map[string]*feedLine) {
 	s.account.imports[at] = file
 }
 
-// warnOfMissing warns of the lines that a file lacks, unless an open question pairs them with one that it has.
+// warnOfMissing warns of feed lines that a file should list but does not. It omits a line if the
+// inbox already asks whether one of the file's rows repeats it.
 func (s *statement) warnOfMissing(file *feedImport, lines []*feedLine) {
 	if len(lines) == 0 {
 		return

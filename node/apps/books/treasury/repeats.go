@@ -15,7 +15,7 @@ import (
 
 // DoubledEntry is an imported entry that may repeat another line of its account.
 type DoubledEntry struct {
-	// ID is used like that of a group. Accepting it cancels the entry, and rejecting it keeps both.
+	// ID is for [Decisions]. Accepting it cancels the entry, and rejecting it keeps both payments.
 	ID      string     `json:"group"`
 	Account string     `json:"account"`
 	Asset   book.Asset `json:"asset"`
@@ -24,7 +24,7 @@ type DoubledEntry struct {
 	Ref     string     `json:"ref"`
 	Like    string     `json:"like"` // the reference of the other entry or line
 
-	// Said and Evidence describe the two, and are private.
+	// Said describes this entry, and Evidence the one that Like refers to. Both are private.
 	Said     string `json:"-"`
 	Evidence string `json:"-"`
 }
@@ -70,7 +70,7 @@ func (ix *bookIndex) dropSettledQuestions(a *ownAccount, lines []*line) {
 	_, feed := feedOf(a.imports)
 	for _, l := range lines {
 		exists := a.byKey[l.Repeats] != nil || a.stored[l.Repeats] != nil
-		cancelled := a.byKey[l.ref] == nil && ix.known[ix.postingRef(l.Repeats)] // a waiting line would bring it back
+		cancelled := a.byKey[l.ref] == nil && ix.known[ix.postingRef(l.Repeats)] // booking l would revive the cancelled entry
 		if !exists && !cancelled || listedTogether(feed[l.ref], feed[l.Repeats]) {
 			l.Repeats = ""
 		}
@@ -81,12 +81,14 @@ func listedTogether(a, b *feedLine) bool {
 	return a != nil && b != nil && slices.ContainsFunc(a.listings, func(in listing) bool { return b.listedBy(in.file) })
 }
 
-// asksAboutRepeat reports whether a line waits for that answer, and so must not take a bill or a transfer's end.
+// asksAboutRepeat reports whether a line waits for a person to say if it is a repeat. Until then it
+// must not be matched with a bill or a transfer.
 func (s *statement) asksAboutRepeat(l *line) bool {
 	return l.Repeats != "" && (l.Doubt != redated || s.in.Review)
 }
 
-// askAboutRepeat turns the decision for a line into its question. A command books a redated line anyway.
+// askAboutRepeat changes a decision so that it asks whether the line is a repeat. Outside a review, a
+// redated line is booked with a warning instead.
 func (s *statement) askAboutRepeat(l *line, d *decision) {
 	like, evidence := s.describeOriginal(s.account, l)
 	if !s.asksAboutRepeat(l) && d.why == "" {
@@ -101,7 +103,7 @@ func (s *statement) askAboutRepeat(l *line, d *decision) {
 	d.doubtAbout(DoubtDuplicate, like, evidence)
 }
 
-// merge makes each line one with the line that it repeats, and saves the feed.
+// merge merges each line into the line that it repeats, and saves the feed.
 func (ix *bookIndex) merge(ctx context.Context, a *ownAccount, lines []*line) error {
 	if len(lines) == 0 {
 		return ix.saveFeed(ctx, a, nil, nil)

@@ -95,8 +95,8 @@ func (w *wording) said() phrase {
 	return w.all
 }
 
-// has reports whether w has all parts of a name, of which some may be initials. The S in "Smith S" is not
-// that of Smith.
+// has reports whether w contains all parts of a name, some of which may be initials. Each word
+// matches only once, so "Smith" alone does not contain "Smith S".
 func (w *wording) has(name []string) bool {
 	rest := slices.DeleteFunc(slices.Clone(name), w.said().hasWord)
 	spare := slices.DeleteFunc(slices.Clone(w.name), func(word string) bool { return slices.Contains(name, word) })

@@ -7,8 +7,9 @@ import (
 	"pyvnode/ledger/book"
 )
 
-// A closing balance is the balance after its file's lines, wherever in a day those end. To know what else
-// it includes, the files are put into the order in which the bank made them.
+// A closing balance is the balance after its file's last line, which may be in the middle of a day.
+// To find which other lines it includes, the files are sorted in the order in which the bank made
+// them.
 
 // stated returns the last balance that a file states itself, and the date of the newest row before it.
 // The balance is zero if the file has none.
@@ -62,7 +63,7 @@ func (i *feedImport) startsFrom(other *feedImport) bool {
 	return *i.Opening == closing
 }
 
-// lacksRowOf reports whether another file has a row on a day that this one does not list.
+// lacksRowOf reports whether i lacks any of the posted rows that other has on the given day.
 func (i *feedImport) lacksRowOf(other *feedImport, day book.Date) bool {
 	listed := i.refs()
 	return slices.ContainsFunc(other.rows, func(row importRow) bool { return row.Date == day && !row.Pending && !listed[row.Ref] })
@@ -93,7 +94,8 @@ func (i *feedImport) canShare(other *feedImport, sum int64) bool {
 	return slices.Contains([]int64{closing - *i.Opening, closing - *other.Opening, otherClosing - *i.Opening, otherClosing - *other.Opening}, sum)
 }
 
-// lateUntil returns the day up to which all of a file's rows may be late payments: that of its first deposit.
+// lateUntil returns the day up to which all of a file's rows may be late card payments. That is the
+// day of the first deposit, but at most [daysToSend] days after the first row.
 func (i *feedImport) lateUntil() book.Date {
 	day := i.first.AddDays(daysToSend)
 	for _, row := range i.rows {
@@ -117,8 +119,8 @@ type sequencedFile struct {
 	balance int64
 }
 
-// sequence returns an account's files by their ends, oldest first. Where the files do not show their
-// order, that of the imports stands.
+// sequence returns an account's files sorted by where they end, oldest first. Ties keep the order of
+// import.
 func (a *ownAccount) sequence() (files []sequencedFile) {
 	for _, i := range a.imports {
 		if i.source.Import != unrecordedImport {
@@ -128,7 +130,7 @@ func (a *ownAccount) sequence() (files []sequencedFile) {
 	}
 	slices.SortStableFunc(files, func(x, y sequencedFile) int { return cmp.Compare(x.day, y.day) })
 
-	// The other evidence is no total order, so it only moves a file past its neighbours.
+	// endsAfter is not a total order, so it is used only to swap neighbours.
 	for i := range files {
 		for j := i; j > 0 && files[j-1].endsAfter(files[j]); j-- {
 			files[j-1], files[j] = files[j], files[j-1]
@@ -185,8 +187,8 @@ func (a *ownAccount) firstDay() (day book.Date) {
 	return day
 }
 
-// heldMoneyAtStart reports whether the first statement opens with a balance. An opening balance in the
-// book is then none of its lines.
+// heldMoneyAtStart reports whether the first statement opens with a non-zero balance. If so, the
+// book's opening balance must not be matched with one of the statement's lines.
 func (a *ownAccount) heldMoneyAtStart() bool {
 	first := a.firstStatement()
 	if first == nil {
@@ -232,14 +234,14 @@ func (a *ownAccount) openingsOf(file *feedImport) []int64 {
 type placement struct {
 	date        book.Date
 	units       int64
-	first, last int  // the files that list it
+	first, last int  // the positions of the first and last files that list it
 	posted      int  // the first file in which it is not pending, or the number of files
 	checked     bool // one of its files has a balance
 	counted     bool // the book or the inbox has it
 }
 
-// placeLines returns the placement of each line by reference. A file that lists one form of a batch also
-// lists the references that batches has for it.
+// placeLines returns the placement of each line by reference. batches maps a batch's total to its
+// parts and vice versa, and a file that lists either form counts as listing both.
 func placeLines(files []sequencedFile, batches map[string][]string) map[string]*placement {
 	all := map[string]*placement{}
 	for n, f := range files {
@@ -261,8 +263,8 @@ func placeLines(files []sequencedFile, batches map[string][]string) map[string]*
 	return all
 }
 
-// isDropped reports whether the bank may have withdrawn a line: it was only ever pending, or the next file
-// does without it.
+// isDropped reports whether the bank may have withdrawn a line: it was only ever pending, or the next
+// file's dates or opening balance suggest that it is gone.
 func (p *placement) isDropped(files []sequencedFile) bool {
 	if p.last+1 == len(files) {
 		return false

@@ -173,7 +173,7 @@ type statementFile struct {
 	lineSource
 	ids     []string    // see importIDs
 	listed  *feedImport // nil if it has no lines
-	misread int         // the entries from an earlier reading of it that this one does not yield
+	misread int         // the number of entries that only an earlier reading of the file produced
 }
 
 func (ix *bookIndex) newStatement(a *ownAccount, in Importing, d *vault.Deriver) *statement {

@@ -334,7 +334,7 @@ func (s *statement) repeatTransfer(l *line, d *decision) {
 		return
 	}
 
-	// Nobody checks what a command books, and the person who draws cash may be repaid expenses too.
+	// Commands book without review, and a person who withdraws cash may also be repaid for expenses.
 	key, specific := transferKey(l.Units, l.Party(), l.Text)
 	if other := s.transfers[key]; other != "" && (s.in.Review || specific && !isCash(other)) {
 		d.What = AsTransfer

@@ -69,7 +69,8 @@ func (t *Treasury) ReverseImport(ctx context.Context, q books.BookQuestion, id s
 	return t.reverse(ctx, q, id, nil, dryRun, p)
 }
 
-// reverse reverses an import. If unrecorded is not nil, it is that import, and is not in the feed yet.
+// reverse implements [Treasury.ReverseImport]. For an import that the feed does not record, the
+// caller supplies its rows in unrecorded.
 func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, id string, unrecorded *feedImport, dryRun bool, p problem.Progress) (*PastImport, error) {
 	b, err := t.Books.Balance(ctx, q, p)
 	if err != nil {
@@ -137,7 +138,8 @@ func (a *ownAccount) recordImport(file *feedImport) {
 	a.imports = append(a.imports, file)
 }
 
-// removeImport removes an import from the feed, with the lines that are gone and some other vault entries.
+// removeImport removes an import from the feed. It also erases the stored lines whose references are
+// in gone, and the vault entries in erase.
 func (ix *bookIndex) removeImport(ctx context.Context, a *ownAccount, file *feedImport, gone map[string]bool, erase []uuid.UUID) error {
 	a.imports = slices.DeleteFunc(a.imports, func(i *feedImport) bool { return i == file })
 	_, feed := feedOf(a.imports)

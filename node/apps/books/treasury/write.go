@@ -208,7 +208,8 @@ func (s *statement) isMerged(l *line) bool {
 	return l.Repeats != "" && told.State == LineSkipped && told.By == ByPerson
 }
 
-// mergeRepeats merges those lines, and saves the imports. That comes first, so that a rerun resumes.
+// mergeRepeats merges the lines that a person has confirmed as repeats, and saves the imports. It
+// runs before any line is booked, so that an interrupted import can resume.
 func (s *statement) mergeRepeats(ctx context.Context) error {
 	var merged []*line
 	for _, l := range s.lines {

@@ -221,8 +221,8 @@ func (h *Handlers) bookStatement(x *web.Exchange) error {
 	return h.startImport(x, data, raw)
 }
 
-// startImport starts the job, and leads to the register if that ends soon with lines to answer, or
-// with a routine statement to reconcile.
+// startImport starts the import job. If the job ends quickly, and leaves lines to answer or a routine
+// statement to reconcile, it redirects to the register.
 func (h *Handlers) startImport(x *web.Exchange, data *bankData, raw []byte) error {
 	data.Typed.DryRun = false
 	books := h.BooksFor(h.Writer(x))
