@@ -3,9 +3,20 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// Start with treasury.go, and then statement.go, which imports a bank statement. feed.go explains
-// how overlapping statements become one list of movements, and balancecheck.go how their balances
-// are compared with the book. [Checker] assembles all warnings about a book.
+// Start with treasury.go, and then import.go. [Checker] assembles all warnings about a book. Most files
+// are named after one of these subjects:
+//
+//	import    importing a bank statement, and undoing an import
+//	feed      merging overlapping statements into one list of movements
+//	classify  deciding how to book a line
+//	match     finding the entry, bill or pledge that a line belongs to
+//	rule      the user's rules for lines
+//	inbox     lines that wait for an answer
+//	register  an account's entries and waiting lines, with suggested answers
+//	balance   comparing the statements' balances with the book
+//	donor     donors and their gifts
+//	letter    acknowledgements and annual letters
+//	claim     tax claims
 //
 // A statement line is booked by a person's [Answer], a [Rule] or an exact match. Otherwise it waits in
 // the [Inbox]. Only an import without [Importing.Review] assumes more, and says so.
