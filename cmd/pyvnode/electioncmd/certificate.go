@@ -33,7 +33,8 @@ verifying it.
 --check verifies that enough cosigners signed exactly this document. It needs only the genesis document, from --genesis
 or the data directory. Signatures do not show that the result is right. If the ballot is in the data directory or in the
 export given with --in, the command also recounts it, and shows questions and options by their texts instead of their
-IDs. The exit code is 4 if the recount differs.`,
+IDs. The exit code is 4 if the recount differs,
+or if the ledger closes the same ballot with another result.`,
 		Example: `  pyvnode election certificate 4f1d22 --output certificate.json
   pyvnode election certificate 4f1d22 --print certificate.html --language de
   pyvnode election certificate --check certificate.json --genesis genesis.json`,

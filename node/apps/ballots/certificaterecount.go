@@ -1,8 +1,11 @@
 package ballots
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
+	"reflect"
 	"slices"
 
 	"pyvnode/ledger"
@@ -28,6 +31,9 @@ func RecountCertificate(ctx context.Context, e Reader, c *CheckedCertificate) (r
 		return false, falseCertificate(signed, t.Digest)
 	}
 	if err == nil && t.Document.Domain != c.Document.Domain {
+		if t.Final != Provisional && resultsConflict(c.Document, t.Document) {
+			return false, contradictedCertificate(signed, t.Digest)
+		}
 		q.At = c.Document.Domain.String()
 		t, err = e.Tally(ctx, q, nil)
 	}
@@ -60,6 +66,9 @@ func RecountSummaryCertificate(ctx context.Context, e Reader, c *CheckedSummary)
 		c.Warnings = MergeWarnings(c.Warnings, s.Warnings)
 	}
 	if err == nil && s.Document.At != c.Document.At {
+		if s.Ended && s.Final != Provisional && summariesConflict(c.Document, s.Document) {
+			return false, contradictedCertificate(signed.Digest, s.Digest)
+		}
 		q.At = c.Document.At.String()
 		s, err = SummaryOf(ctx, e, q, nil)
 	}
@@ -73,6 +82,44 @@ func RecountSummaryCertificate(ctx context.Context, e Reader, c *CheckedSummary)
 	}
 	c.NotChecked = limitsAfterRecount(c.NotChecked)
 	return true, s.refuseContradicted()
+}
+
+// resultsConflict reports whether a ballot was closed twice, with different totals. An old copy of the
+// ledger can lack a close, but only a rewritten one has another.
+func resultsConflict(a, b *election.Document) bool {
+	for _, d := range []*election.Document{a, b} {
+		if d == nil || d.Close == nil || d.Sealed != nil && d.Sealed.Opened == 0 {
+			return false
+		}
+	}
+	if *a.Close == *b.Close {
+		return false
+	}
+
+	// The questions are compared as they are signed, which omits the numbers that secret totals hide.
+	first, _ := json.Marshal(a.Questions) // plain values
+	second, _ := json.Marshal(b.Questions)
+	return !bytes.Equal(first, second)
+}
+
+// summariesConflict reports whether neither of two summaries of an ended meeting or ballot can be a later
+// version of the other. A later one may only add decryptions, and decisions on ties.
+func summariesConflict(a, b *election.Summary) bool {
+	return !slices.EqualFunc(a.Items, b.Items, func(x, y election.ItemSummary) bool {
+		if x.Ballot != y.Ballot || resultsConflict(x.Document, y.Document) {
+			return false
+		}
+		if x.State != y.State {
+			return x.State == election.StateUnfinished || y.State == election.StateUnfinished
+		}
+
+		shared := min(len(x.Decisions), len(y.Decisions))
+		return reflect.DeepEqual(x.Tellers, y.Tellers) && slices.EqualFunc(x.Decisions[:shared], y.Decisions[:shared], sameDecision)
+	})
+}
+
+func sameDecision(a, b election.Decision) bool {
+	return a.Question == b.Question && slices.Equal(a.Options, b.Options)
 }
 
 // fitsQuestion reports whether q has a label for each option of r. Even a stale copy can tell.
@@ -94,4 +141,11 @@ func falseCertificate(signed, counted ledger.Hash) error {
 		"do not rely on it; keep the certificate and the ledger, which together show who signed a false result",
 		"the certificate is validly signed, but false: it has the result %s, and the recount gives %s",
 		signed.Beside(counted), counted.Beside(signed))
+}
+
+func contradictedCertificate(signed, held ledger.Hash) error {
+	return problem.Refuse(problem.ClassBad, "recount-failed",
+		"keep the certificate and the ledger, which together show that the ledger was rewritten, for example by a restore",
+		"the certificate is validly signed, but the ledger contradicts it: it has the result %s, and the ledger ends the same vote with %s",
+		signed.Beside(held), held.Beside(signed))
 }
