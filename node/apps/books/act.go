@@ -155,7 +155,7 @@ func (k *Local) planBook(ctx context.Context, plan *BookActed, own ledger.Origin
 		plan.Warnings = append(plan.Warnings, "the book is counted by older rules, which have no accounts for loans, grants in advance and invoices; for the newest, "+why+". It can be upgraded later")
 	}
 	plan.Book, plan.What = BookName{Title: def.Title, Writer: own}, describeBook(k.words, def, k.reader.Genesis().Parties)
-	event, toMake, err := a.buildRecord(record.ContentID{}, def)
+	event, toMake, err := a.buildRecord(record.ContentID{}, def, "")
 	plan.Action, plan.ID, plan.Book.ID = event.Action, event.Content, event.Content
 	return toMake, err
 }
@@ -176,7 +176,7 @@ func (v *bookView) planRecord(plan *BookActed, own ledger.Origin, a *BookAct, tr
 	if err != nil {
 		return toMake, err
 	}
-	event, toMake, err := a.buildRecord(plan.Book.ID, written)
+	event, toMake, err := a.buildRecord(plan.Book.ID, written, v.soleAsset(body))
 	if err != nil {
 		return toMake, err
 	}
@@ -199,7 +199,29 @@ func (v *bookView) planRecord(plan *BookActed, own ledger.Origin, a *BookAct, tr
 	if plan.What == "" {
 		plan.What = v.describeBody(body)
 	}
-	return toMake, v.applyOutcome(plan, body, try(event))
+
+	outcome := try(event)
+	if outcome.Reason == book.ReasonRefConflict {
+		// Releases up to 0.5.0 named no asset, and a repeat of their transaction is still a duplicate.
+		if event, _, err = a.buildRecord(plan.Book.ID, written, ""); err != nil {
+			return toMake, err
+		}
+		outcome = try(event)
+	}
+	return toMake, v.applyOutcome(plan, body, outcome)
+}
+
+// soleAsset returns the asset of a transaction whose moves all have the same one, and otherwise "".
+func (v *bookView) soleAsset(body any) book.Asset {
+	t, ok := body.(*book.Transaction)
+	if !ok || len(t.Moves) == 0 {
+		return ""
+	}
+	asset := v.asset(t.Moves[0].From)
+	if slices.ContainsFunc(t.Moves, func(m book.Move) bool { return v.asset(m.From) != asset }) {
+		return ""
+	}
+	return asset
 }
 
 // planBody checks that this node may perform the act, and builds the record's body.
@@ -245,11 +267,15 @@ func (v *bookView) warn(plan *BookActed, body any) {
 
 // buildRecord returns the event that an act's record will decode to, and the record to mint. The
 // event has the content ID by which later records refer to it, as a posting refers to a new
-// account.
-func (a *BookAct) buildRecord(of record.ContentID, body any) (e book.Event, toMake records.ToMake, err error) {
+// account. The asset, which may be empty, lets the reader of a receipt see its amounts as money. No
+// count reads it.
+func (a *BookAct) buildRecord(of record.ContentID, body any, asset book.Asset) (e book.Event, toMake records.ToMake, err error) {
 	payload, err := book.Payload(of, body)
 	if err != nil {
 		return e, toMake, problem.Refuse(problem.ClassUsage, "usage", "", "%v", err)
+	}
+	if asset != "" {
+		payload.Set(record.Text("asset"), record.Text(asset))
 	}
 	if where := unprintable(payload); where != "" {
 		return e, toMake, problem.Refuse(problem.ClassUsage, "usage", "write it in one line", "%s has a line break or a control character", where)
