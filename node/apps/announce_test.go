@@ -40,7 +40,7 @@ func TestOnlyAnAutomaticEndIsPromised(t *testing.T) {
 		{future, false, false, "Please vote by 18 January 2099, 20:00 Asia/Tokyo. Voting stays open until the organiser closes it."},
 		{past, false, false, "The deadline has passed (18 January 2020, 20:00 Asia/Tokyo), and members can still vote."},
 		{past, true, false, "Voting closed at the deadline, on 18 January 2020, 20:00 Asia/Tokyo. The count starts"},
-		{past, true, true, "Voting closed at the deadline, on 18 January 2020, 20:00 Asia/Tokyo. Members could not vote"},
+		{past, true, true, "Voting has been on hold since the deadline, on 18 January 2020, 20:00 Asia/Tokyo. Members could not vote"},
 	} {
 		b := &ballots.BallotStatus{
 			Phase:       election.PhaseOpen,

@@ -90,7 +90,7 @@ func TestOutageHoldsBackTheClosing_Long(t *testing.T) {
 	// The scheduler takes the ballots in order, so it has seen the other two once it closes the last.
 	l.WaitFor(l.officer, "/elections/"+l.statusOf(command.Title).ID.String(), "is elected")
 	for _, ballot := range []string{counted, extended} {
-		l.page(ballot, "Voting closed at the deadline", "Extend the deadline", "Count the votes now")
+		l.page(ballot, "Voting has been on hold since the deadline", "Extend the deadline", "Count the votes now")
 		if s := l.statusOf(ballot); !s.ClosingHeld || s.Phase != election.PhaseOpen || s.Decryption != "" {
 			t.Errorf("%s: held is %v, the phase %q and the decryption %q", s.Title, s.ClosingHeld, s.Phase, s.Decryption)
 		}
@@ -105,6 +105,10 @@ func TestOutageHoldsBackTheClosing_Long(t *testing.T) {
 
 	l.Post(l.officer, counted+"/do/closing", l.page(counted+"/do/closing").FilledForm(t, "sure", "yes")...).Want(t, http.StatusSeeOther)
 	l.WaitFor(l.officer, counted, "Nobody is elected.")
+
+	l.page(counted+"/count", "Sign this result")
+	l.Step(l.officer, counted+"/do/certify")
+	l.WaitFor(l.officer, counted+"/count", "Save the certificate")
 }
 
 func TestHeldClosingSurvivesARestartAndARestore_Long(t *testing.T) {

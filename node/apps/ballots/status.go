@@ -428,7 +428,8 @@ func (o *Office) Certificate(ctx context.Context, q BallotQuestion, p problem.Pr
 	if err != nil {
 		return nil, err
 	}
-	if s.Meeting != nil {
+	signedAlone := o.reader.Genesis().Quorum == 0 && len(o.tallies.Certifications(s.ID)) > 0
+	if s.Meeting != nil || signedAlone {
 		return SummaryCertificate(ctx, o, q, p)
 	}
 	if r.Domain == (election.Place{}) {

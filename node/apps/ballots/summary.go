@@ -236,6 +236,19 @@ func SummaryCertificate(ctx context.Context, e Reader, q BallotQuestion, p probl
 	return s.AsCertificate()
 }
 
+// HasCertificate reports whether a count has a certificate of either format. Meetings, and the ballots of
+// a network without cosigners, can only have that of a summary.
+func HasCertificate(ctx context.Context, e Reader, s *BallotStatus, t *Tally) bool {
+	if s.Quorum > 0 && !s.IsMeeting {
+		return s.Certifies(t)
+	}
+	if s.Phase != election.PhaseClosed || s.ItemOf != nil || t.Document == nil || t.Document.Close == nil {
+		return false
+	}
+	_, err := e.Certificate(ctx, BallotQuestion{Ballot: s.ID.String()}, nil)
+	return err == nil
+}
+
 // AsCertificate returns the summary's certificate, or a refusal if there is none yet.
 func (s *Summary) AsCertificate() (*Certificate, error) {
 	if err := s.refuseContradicted(); err != nil {

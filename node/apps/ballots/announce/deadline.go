@@ -15,7 +15,7 @@ func Deadline(b *ballots.BallotStatus) []Sentence {
 	case b.Phase != election.PhaseDefined && b.Phase != election.PhaseOpen:
 		return nil
 	case b.ClosingHeld:
-		return []Sentence{sentence.Say(sentence.Warning, "closed", "When", when), say("held")}
+		return []Sentence{sentence.Say(sentence.Warning, "on-hold", "When", when), say("held")}
 	case ballots.DeadlinePassed(b):
 		return []Sentence{sentence.Say(sentence.Warning, "closed", "When", when), say("not-counted")}
 	case b.Overdue():

@@ -154,6 +154,15 @@ type Paper struct {
 	Known []Known
 }
 
+// MayBeTruncated reports whether a card's statements fill an answer, so that older ones may be left out.
+func MayBeTruncated(known []Known) bool {
+	room := maxKnown
+	for i := range known {
+		room -= len(known[i].Statement.Sealed)
+	}
+	return len(known) >= MaxStatements || room < sealed.MaxVote
+}
+
 // Ballot requests a ballot. If it was superseded before opening, Ballot returns the successor,
 // after checking that this names the original and has the same registrar. A non-zero network must
 // match the node's. The error is a [*RefusedError], a [*LieError] or a [*p2p.UnreachableError].

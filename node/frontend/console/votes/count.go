@@ -21,6 +21,8 @@ import (
 type countData struct {
 	ballotpage.View
 	Tally      *ballots.Tally
+	Certified  bool
+	SignsAlone bool   // this node is the only party, and so signs the summary
 	PublicPage string // URL of the public result page; empty if this node serves none
 	OwnLink    string // the same page, for the user
 }
@@ -61,7 +63,18 @@ func (h *Handlers) readCountPage(x *web.Exchange) (any, error) {
 		return nil, err
 	}
 	t, err := h.Elections(x).Tally(x.Context(), ballots.TallyQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: b.ID.String()}, Sums: true}, nil)
-	return countData{View: b, Tally: t, PublicPage: h.Ballots.ResultPage(b), OwnLink: h.Ballots.ResultLink(x, b)}, err
+	if err != nil {
+		return nil, err
+	}
+
+	return countData{
+		View:       b,
+		Tally:      t,
+		Certified:  ballots.HasCertificate(x.Context(), h.Elections(x), b.BallotStatus, t),
+		SignsAlone: b.Registers() && b.ItemOf == nil && b.Ended.IsZero() && ballots.OneParty(&h.GenesisOf(x, b.Ended).Rules),
+		PublicPage: h.Ballots.ResultPage(b),
+		OwnLink:    h.Ballots.ResultLink(x, b),
+	}, nil
 }
 
 func (h *Handlers) showCount(x *web.Exchange) error {

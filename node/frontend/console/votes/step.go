@@ -129,6 +129,10 @@ func (h *Handlers) describeStep(x *web.Exchange, b ballotpage.View, a ballots.Ac
 		}
 	case election.ActionCertify:
 		q.Changes = []string{x.Text("step.certify-means")}
+		if !b.IsMeeting {
+			q.Do = "step.result"
+			q.Changes = []string{x.Text("step.certify-alone")}
+		}
 	case election.ActionDecide:
 		q.Changes = q.Changes[:1] // the page says itself that the step is final
 	case election.ActionCountSum:

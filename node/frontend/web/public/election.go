@@ -79,7 +79,6 @@ type electionData struct {
 	Questions []shownQuestion
 	Refused   []refusedEvents
 	Cast      string // address of the page on which cards vote; empty without it
-	Certified bool   // enough parties signed the result
 	Signers   []signer
 	Archive   string // name of a secret ballot's archive, once its tally is decrypted
 }
@@ -130,7 +129,7 @@ func (s *server) showElection(x *web.Exchange) error {
 		return s.showMeeting(x, p)
 	}
 	data := electionData{Published: p, Questions: questionsShown(p.Tally), Refused: refusedOf(p.Tally)}
-	data.Certified, data.Signers = p.Status.Certifies(p.Tally), signersOf(s.genesis(), p.Status, p.Tally)
+	data.Signers = signersOf(s.genesis(), p.Status, p.Tally)
 	data.Cast = linksFor(x, s.node).cast
 	if secret := p.Status.Sealed; secret != nil && !secret.Hides() {
 		data.Archive = sealed.ArchiveName(p.Status.ID)

@@ -44,8 +44,8 @@ type signer struct {
 	Same, Other bool // it signed this result, or only another one
 }
 
-func newPaper(g *ledger.Genesis, s *ballots.BallotStatus, t *ballots.Tally) *paperData {
-	p := &paperData{Network: g, Status: s, Tally: t, Questions: questionsShown(t), Refused: refusedOf(t), Certified: s.Certifies(t)}
+func newPaper(g *ledger.Genesis, s *ballots.BallotStatus, t *ballots.Tally, certified bool) *paperData {
+	p := &paperData{Network: g, Status: s, Tally: t, Questions: questionsShown(t), Refused: refusedOf(t), Certified: certified}
 	if all := t.Document.Questions; len(all) > 0 { // every question has the same voters
 		p.Roll = ballots.Roll{Registered: all[0].All.Registered, Voted: all[0].All.Voted()}
 	}
@@ -82,7 +82,7 @@ func (s *server) paperOf(ctx context.Context, p *published.Published, name, link
 		}
 		m.Page, page, data, certified = link, meetingMinutesPage, m, m.Certified
 	} else {
-		paper := newPaper(g, p.Status, p.Tally)
+		paper := newPaper(g, p.Status, p.Tally, p.Certified)
 		paper.Page, page, data, certified = link, name, paper, paper.Certified
 	}
 	if name == Certificate && !certified {
@@ -164,7 +164,7 @@ func Paper(ctx context.Context, e ballots.Reader, g *ledger.Genesis, q ballots.B
 	if _, err := t.ResultDocument(); err != nil {
 		return nil, err
 	}
-	paper := newPaper(g, s, t)
+	paper := newPaper(g, s, t, ballots.HasCertificate(ctx, e, s, t))
 	if name == Certificate && !paper.Certified {
 		if !s.Ended.IsZero() {
 			return nil, ballots.ErrNeverCertified

@@ -19,9 +19,10 @@ import (
 // Published is a snapshot of a ballot's public data. It is cached for many visitors, so it uses
 // little memory per vote.
 type Published struct {
-	At     time.Time // when it was counted
-	Status *ballots.BallotStatus
-	Tally  *ballots.Tally
+	At        time.Time // when it was counted
+	Status    *ballots.BallotStatus
+	Tally     *ballots.Tally
+	Certified bool // enough parties signed the result
 
 	voters []publishedVoter // in the order of their IDs
 	names  publishedNames
@@ -95,6 +96,8 @@ func Publish(ctx context.Context, e ballots.Reader, ballot string) (*Published, 
 	if p.Tally, err = e.Tally(ctx, ballots.TallyQuestion{BallotQuestion: q, Proofs: true}, nil); err != nil {
 		return nil, err
 	}
+	p.Certified = ballots.HasCertificate(ctx, e, p.Status, p.Tally)
+
 	at := map[string]int{} // index in p.voters, by voter ID
 	names := map[publishedName]bool{}
 	same := map[string][]ballots.ChosenIn{"": nil} // interns identical choices
