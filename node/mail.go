@@ -22,6 +22,8 @@ func (r *Running) openMail(context.Context) (err error) {
 		Genesis:       g,
 		Elections:     r.elections.Office(nil),
 		Books:         r.books.Unchecked(),
+		Chain:         r.core.Chain(),
+		Receipt:       r.core.Tiles().ReceiptOf,
 		Status:        r.Status,
 		VerifyAddress: func(ctx context.Context) error { return r.address.Verify(ctx) },
 		Links:         func() (voting, pages string) { return r.address.Links() },

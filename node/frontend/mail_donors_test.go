@@ -8,6 +8,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/core/records"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/services/mail"
 	"pyvnode/node/services/mail/mailtest"
@@ -47,6 +48,15 @@ func TestDonors(t *testing.T) {
 	statement := messageTo(t, o.send(statements, 2), amina.Email)
 	if wantText(t, statement.Text, "20.00 EUR", "12.50", "7.50"); strings.Contains(statement.Text, "200.00 EUR") {
 		t.Errorf("the statement has another donor's gift:\n%s", statement.Text)
+	}
+
+	for name, amount := range map[string]string{"donation-2.receipt": "1250", "donation-4.receipt": "750"} {
+		receipt, err := records.CheckReceipt(o.genesis, []byte(statement.Files[name]))
+		nodetest.Must(t, err)
+		wantText(t, string(receipt.Record), `"amount":`+amount, `"asset":"EUR/2"`)
+	}
+	if len(statement.Files) != 3 || statement.Files["genesis.json"] != string(o.genesis.Bytes()) {
+		t.Errorf("want two receipts and the genesis document, got %v", statement.Files)
 	}
 
 	give(berta, "3", "2025-07-01")

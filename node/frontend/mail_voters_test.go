@@ -186,7 +186,13 @@ Vera Voted,vera@example.org,,Hall
 	o.configure(o.setup())
 
 	o.close()
+	for range 2 { // the first preview must not sign
+		wantText(t, strings.Join(o.queue(mail.Mailing{Kind: mail.Result, DryRun: true}, 4).Warnings, "\n"), "also signs the result")
+	}
 	sent = o.send(result, 4)
+	if _, _, err := election.CheckSummaryCertificate(o.genesis, []byte(sent[3].Files["certificate.json"])); err != nil {
+		t.Errorf("the attached certificate: %v", err)
+	}
 	wantText(t, messageTo(t, sent, "paul@example.org").Text, "Turnout: 2 of 4.", "Yes is elected.", "- Yes: 2\n- No: 0", o.node.Status().Public+"/en/elections/"+o.ballot.String())
 	if all := o.smtp.Messages(); len(all) != 1+3+4 {
 		t.Errorf("%d messages were sent", len(all))

@@ -43,9 +43,14 @@ func (s *Service) donors(ctx context.Context, v *vault.Vault, m *Mailing, spoken
 			for _, g := range gifts {
 				states.add(&g.Gift)
 			}
+			entries, withheld := s.giftEntries(gifts, t.Letterhead.MembersOnly)
+			if withheld {
+				a.Warnings = []string{receiptsWithheld}
+			}
 			a.targets = append(a.targets, &target{
 				Recipient: Recipient{ID: id, Name: donor.Person.Name, Address: donor.Person.Email}, person: fmt.Sprint(i), entry: donor.Entry,
-				gifts: states,
+				gifts:   states,
+				entries: entries,
 				compose: func(bool) *Letter {
 					c := newLetter(tag, key+".subject", "Organisation", organisation)
 					c.say("greeting", "Name", donor.Person.Name)

@@ -136,8 +136,9 @@ const logoID = "logo@pyvnode"
 
 // email is a composed message.
 type email struct {
-	ID, Name string
-	Letter   *Letter
+	ID, Name    string
+	Letter      *Letter
+	Attachments []attachment
 }
 
 // render returns the message in MIME format.
@@ -168,6 +169,13 @@ func (m *email) render(from *Mailbox, to string, brand Branding) ([]byte, error)
 		err := msg.EmbedReader("logo.png", bytes.NewReader(brand.Logo), gomail.WithFileContentID("<"+logoID+">"), gomail.WithFileContentType("image/png"))
 		if err != nil {
 			return nil, err
+		}
+	}
+	for _, a := range m.Attachments {
+		// Not a text type, whose line ends a mail program may change. That would break the signatures.
+		err := msg.AttachReader(a.name, bytes.NewReader(a.content), gomail.WithFileContentType(gomail.TypeAppOctetStream))
+		if err != nil {
+			return nil, fmt.Errorf("attach %s: %w", a.name, err)
 		}
 	}
 	if _, err := msg.WriteTo(&out); err != nil {

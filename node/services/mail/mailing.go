@@ -164,6 +164,7 @@ type target struct {
 	person  string // equal for the targets that are one person
 	entry   uuid.UUID
 	gifts   giftStates
+	entries []giftEntry
 	unclear bool // see [delivery.Unclear]
 
 	voter              *voterFacts
@@ -219,6 +220,11 @@ func (s Sender) Send(ctx context.Context, v *vault.Vault, m Mailing) (*Report, e
 		}
 		if err := a.choose(&m); err != nil {
 			return err
+		}
+		if m.Kind == Result && a.Blocked == nil && slices.ContainsFunc(a.targets, func(t *target) bool { return t.Selected }) {
+			if warning := s.signResult(ctx, a.ID, !sends); warning != "" {
+				a.Warnings = append(a.Warnings, warning)
+			}
 		}
 		if !sends && (!m.Replace || a.Blocked != nil) {
 			return nil
@@ -439,6 +445,7 @@ func (a *audience) newDelivery(o *outbox, m *Mailing, t *target) *delivery {
 		Name:     t.Name,
 		Voter:    t.voter,
 		Gifts:    t.gifts,
+		Entries:  t.entries,
 	}
 	d.Message.RefusedBefore = t.State == Refused
 	switch a.Kind {

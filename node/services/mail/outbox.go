@@ -77,6 +77,9 @@ type message struct {
 	Letter *Letter    `json:"letter,omitempty"`
 	Public string     `json:"public,omitempty"`
 	Gifts  giftStates `json:"gifts,omitempty"`
+
+	// Entries lists the gifts whose receipts are attached.
+	Entries []giftEntry `json:"entries,omitempty"`
 }
 
 // attempts is the state of sending a message to one address.

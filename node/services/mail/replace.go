@@ -16,7 +16,7 @@ import (
 // Sender is the service as one user has it.
 type Sender struct {
 	*Service
-	Elections ballots.Elections // registers replacement cards with that user's authority
+	Elections ballots.Elections // registers replacement cards and signs results with that user's authority
 }
 
 // replaceCard cancels a voter's card, and queues a new one and a notice to the old address. Both

@@ -38,6 +38,7 @@ func (s *Service) sendQueued(ctx context.Context) {
 		setup *Setup    // that conn was made for
 		last  time.Time // when the last message was started
 	)
+	proofs := attacher{o: &s.o}
 	hangUp := func() {
 		if conn != nil {
 			conn.close()
@@ -62,6 +63,7 @@ func (s *Service) sendQueued(ctx context.Context) {
 			}
 			continue
 		}
+		proofs.attach(sending, a)
 		if conn == nil {
 			conn = s.newTransport(setup)
 		}
@@ -124,7 +126,7 @@ func (s *Service) next(ctx context.Context, setup *Setup, last time.Time) (*atte
 	letter, err := s.compose(ctx, o, d)
 	switch {
 	case err == nil:
-		return &attempt{delivery: d, email: email{d.Message.ID, d.Message.Name, letter}, setup: setup}, 0
+		return &attempt{delivery: d, email: email{ID: d.Message.ID, Name: d.Message.Name, Letter: letter}, setup: setup}, 0
 	case errors.As(err, new(outdatedError)):
 		s.store(d.ended(Cancelled, err.Error()))
 	case ctx.Err() == nil:

@@ -13,12 +13,14 @@ import (
 	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/records"
 )
 
 // Options configure a [Service]. All are required unless noted.
@@ -34,6 +36,10 @@ type Options struct {
 	Genesis   *ledger.Genesis
 	Elections ballots.Elections
 	Books     books.Books
+	// Chain ends with Genesis. It may be nil if the parties have never changed.
+	Chain *handover.Chain
+	// Receipt returns the ledger receipt of an entry in this or an earlier network.
+	Receipt func(ctx context.Context, network ledger.Hash, at records.Place) ([]byte, error)
 	// Status provides the public addresses for links, and the warnings for notices.
 	Status func() health.Status
 	// Links returns the URLs of the voting page and the public pages, and Entries the size of the

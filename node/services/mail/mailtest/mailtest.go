@@ -10,6 +10,7 @@ import (
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/base64"
 	"encoding/pem"
 	"errors"
 	"io"
@@ -49,6 +50,8 @@ type Message struct {
 	Text    string      `json:"text"`
 	HTML    string      `json:"html"`
 	Images  int         `json:"images"`
+	// Files has the attachments by name.
+	Files map[string]string `json:"files"`
 }
 
 // Options configure a server. The zero value is a server with STARTTLS that keeps its messages.
@@ -203,6 +206,7 @@ func Parse(raw []byte) (m Message, err error) {
 		return m, err
 	}
 	m.Header = parsed.Header
+	m.Files = map[string]string{}
 	if m.Subject, err = new(mime.WordDecoder).DecodeHeader(m.Header.Get("Subject")); err != nil {
 		return m, err
 	}
@@ -228,6 +232,11 @@ func (m *Message) readPart(contentType string, body io.Reader) error {
 				return err
 			}
 		}
+	}
+	if kind == "application/octet-stream" {
+		content, err := io.ReadAll(base64.NewDecoder(base64.StdEncoding, body))
+		m.Files[params["name"]] = string(content)
+		return err
 	}
 	content, err := io.ReadAll(body)
 	switch text := strings.ReplaceAll(string(content), "\r\n", "\n"); kind {

@@ -1,0 +1,162 @@
+package mail
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/record"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/text/locale"
+	"pyvnode/node/core/records"
+)
+
+const (
+	maxReceipts = 60              // in one message, which is enough for a year of weekly gifts
+	receiptTime = 5 * time.Second // for all receipts of one message
+)
+
+// attachment is a file in a message.
+type attachment struct {
+	name    string
+	content []byte
+}
+
+// giftEntry locates a gift whose receipt a queued letter will carry.
+type giftEntry struct {
+	Number  int           `json:"number"`
+	Network ledger.Hash   `json:"network"`
+	Place   records.Place `json:"place"`
+}
+
+const receiptsWithheld = "gifts that were booked with a fee or a category get no receipt file, " +
+	"because it would show those details of a book that is for members"
+
+// giftEntries returns the newest gifts whose records the donor may read, and whether it left out any
+// others. In a book for members, a record must say no more than an acknowledgement does.
+func (s *Service) giftEntries(gifts []*treasury.Acknowledged, membersOnly bool) (entries []giftEntry, withheld bool) {
+	for _, a := range gifts[max(0, len(gifts)-maxReceipts):] {
+		g := &a.Gift
+		if membersOnly && (len(g.Moves) > 1 || g.Category != "" || g.Recipient != "") {
+			withheld = true
+			continue
+		}
+		entries = append(entries, giftEntry{a.Number, cmp.Or(g.Ended, s.o.Genesis.Network()), g.Place})
+	}
+	return entries, withheld
+}
+
+// signResult makes sure that a result has a certificate, if this node is the only party. It returns a
+// warning for the sender, or "". With dryRun it signs nothing.
+func (s Sender) signResult(ctx context.Context, ballot record.ContentID, dryRun bool) string {
+	if _, err := s.o.Elections.Certificate(ctx, ballots.BallotQuestion{Ballot: ballot.String()}, nil); err == nil {
+		return ""
+	}
+	if s.o.Genesis.Quorum > 0 || !ballots.OneParty(&s.o.Genesis.Rules) {
+		return "the emails carry no certificate, because too few organisations have signed the result so far"
+	}
+
+	_, err := s.Elections.Act(ctx, ballots.Act{Action: election.ActionCertify, Ballot: ballot.String(), DryRun: dryRun}, nil)
+	switch {
+	case err != nil:
+		return "the emails carry no certificate, because the result cannot be signed: " + problem.MessageOf(err)
+	case dryRun:
+		return "sending also signs the result in your organisation's name, so that each email carries its certificate"
+	}
+	return ""
+}
+
+// attacher adds signed proofs to messages as they are sent. The sending loop owns it, and calls it
+// without the service's lock, because a receipt can need an answer from peers.
+type attacher struct {
+	o *Options
+
+	// The files for the last result, which hold until the ledger grows.
+	ballot  record.ContentID
+	entries uint64
+	result  []attachment
+}
+
+// attach adds the proofs that exist by now, and a sentence about them. A letter is complete without any.
+func (at *attacher) attach(ctx context.Context, a *attempt) {
+	var proofs []attachment
+	key := "mail.proof-gift"
+	if a.Kind == Result {
+		proofs, key = at.resultFiles(ctx, a.Subject), "mail.proof-result"
+	} else {
+		proofs = at.receipts(ctx, a.Message.Entries)
+	}
+	if len(proofs) == 0 {
+		return
+	}
+
+	letter := *a.email.Letter // the queue may own the original
+	texts := translations()[locale.Spoken(letter.Language)]
+	letter.Blocks = append(slices.Clip(letter.Blocks), Block{Text: texts.Plain(key)})
+	if _, public := at.o.Links(); public != "" {
+		link := Block{Text: texts.Plain("mail.proof-check"), URL: public + "/" + letter.Language + "/check#receipts"}
+		letter.Blocks = append(letter.Blocks, link)
+	}
+
+	a.email.Letter = &letter
+	a.email.Attachments = append(slices.Clip(proofs), at.foundingFile())
+}
+
+func (at *attacher) receipts(ctx context.Context, gifts []giftEntry) (all []attachment) {
+	ctx, cancel := context.WithTimeout(ctx, receiptTime)
+	defer cancel()
+
+	for _, g := range gifts {
+		raw, err := at.o.Receipt(ctx, g.Network, g.Place)
+		if err != nil {
+			at.o.Log.Warn("a donor's letter goes without a receipt", "error", err)
+			continue
+		}
+		all = append(all, attachment{fmt.Sprintf("donation-%d.receipt", g.Number), raw})
+	}
+	return all
+}
+
+// resultFiles returns a ballot's certificate, or nil if it has none.
+func (at *attacher) resultFiles(ctx context.Context, ballot record.ContentID) []attachment {
+	entries := at.o.Entries()
+	if at.result != nil && at.ballot == ballot && at.entries == entries {
+		return at.result
+	}
+
+	q := ballots.BallotQuestion{Ballot: ballot.String()}
+	c, err := at.o.Elections.Certificate(ctx, q, nil)
+	if err != nil { // the mailing's report has said so
+		return nil
+	}
+	at.ballot = ballot
+	at.entries = entries
+	at.result = []attachment{{"certificate.json", c.Bytes}}
+	if election.IsSummaryCertificate(c.Bytes) {
+		return at.result
+	}
+
+	// The other format has only the options' IDs. The definition's receipt gives their names.
+	if b, err := at.o.Elections.Status(ctx, q, nil); err == nil {
+		if raw, err := at.o.Receipt(ctx, b.Ended, b.Defined.Place); err == nil {
+			at.result = append(at.result, attachment{"ballot.receipt", raw})
+		}
+	}
+	return at.result
+}
+
+// foundingFile returns the file with the parties' keys, without which no proof can be verified. The
+// public pages give it to anybody.
+func (at *attacher) foundingFile() attachment {
+	if chain := at.o.Chain; chain != nil && len(chain.Links) > 0 {
+		return attachment{handover.ChainFile, chain.Bytes()}
+	}
+	return attachment{"genesis.json", at.o.Genesis.Bytes()}
+}
