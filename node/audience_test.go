@@ -22,6 +22,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed"
+	"pyvnode/ledger/store"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/casting"
 	"pyvnode/node/apps/books"
@@ -165,6 +166,8 @@ func (s *markedSite) fillWildcards(own ledger.Origin, last uint64) {
 		"{name}": strings.Fields(`result.json ballot.receipt summary.json certificate.json minutes-en.html results.csv events.csv
 			participation.csv balances.csv annual.csv receipts.csv income.csv spending.csv owed.csv ledger.csv book.beancount book.journal`),
 	}
+	w["{block}"] = []string{"0"}
+	w["{statement}"] = []string{"0"}
 	w["{name}"] = append(w["{name}"], sealed.ArchiveName(s.ballotIDs[1]), sealed.ProofsName(s.ballotIDs[1]))
 	for _, id := range s.ballotIDs {
 		w["{ballot}"] = append(w["{ballot}"], id.String())
@@ -174,6 +177,9 @@ func (s *markedSite) fillWildcards(own ledger.Origin, last uint64) {
 	}
 	for seq := range last + 1 {
 		w["{seq}"] = append(w["{seq}"], fmt.Sprint(seq))
+		e, err := s.nodes[0].host.Reader.Store().Get(s.Context(), store.Ref{Origin: own, Seq: seq})
+		must(s, err)
+		w["{entry}"] = append(w["{entry}"], e.Hash.String())
 	}
 	s.wildcards = w
 }

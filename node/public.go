@@ -31,6 +31,19 @@ func (n publicNode) Ledger() public.Ledger { return n.r.host.Reader }
 
 func (n publicNode) Status() health.Status { return n.r.Status() }
 
+func (n publicNode) Writer() public.Writer {
+	host := n.r.host
+	inTouch := host.Genesis().OnlyWriter(host.Own) || n.r.core.OutOfTouch() == nil
+	w := public.Writer{Origin: host.Own, UpToDate: inTouch && host.MayWrite() == nil}
+
+	state := host.Safeguards()
+	w.Restored = state.Gap.Union(state.Doubt).Until
+	if w.Restored.IsZero() && state.RestoreReport != nil {
+		w.Restored = state.Restored
+	}
+	return w
+}
+
 func (n publicNode) Elections() ballots.Reader { return n.r.elections.Office(nil) }
 
 func (n publicNode) Books() books.Reader { return n.r.books.Books(nil) }
@@ -75,6 +88,8 @@ func (n endedNode) bookkeeping() *books.Local {
 }
 
 func (n endedNode) Books() books.Reader { return n.bookkeeping() }
+
+func (n endedNode) Writer() public.Writer { return public.Writer{} }
 
 func (n endedNode) Certified() bool { return n.e.Certified() }
 

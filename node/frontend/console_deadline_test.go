@@ -106,7 +106,7 @@ func TestOutageHoldsBackTheClosing_Long(t *testing.T) {
 	l.Post(l.officer, counted+"/do/closing", l.page(counted+"/do/closing").FilledForm(t, "sure", "yes")...).Want(t, http.StatusSeeOther)
 	l.WaitFor(l.officer, counted, "Nobody is elected.")
 
-	l.page(counted+"/count", "Sign this result")
+	l.WaitFor(l.officer, counted+"/count", "Sign this result")
 	l.Step(l.officer, counted+"/do/certify")
 	l.WaitFor(l.officer, counted+"/count", "Save the certificate")
 }

@@ -84,7 +84,7 @@ test("the book, its gifts and their receipts span an approved change", async () 
   await page.goto(`${site}/en/books/${book}/my-gift`);
   await page.getByRole("textbox").fill("G1");
   await page.keyboard.press("Enter");
-  const link = await page.locator(`a[href*="/receipts/${first}/"]`).getAttribute("href");
+  const link = await page.getByRole("link", { name: "Save a receipt" }).getAttribute("href");
   const receipt = await (await page.request.get(new URL(link, site).href)).text();
 
   // The offline page checks a receipt of the later network against the first ID.

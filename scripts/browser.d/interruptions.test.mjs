@@ -150,6 +150,7 @@ test("a reloaded phone still learns that its vote was stopped", async (t) => {
   await send(page);
   await page.reload();
   await page.getByRole("button", { name: "Vote again" }).waitFor();
+  await page.locator("[data-proof=present]").waitFor({ state: "attached" });
 
   await meeting("stop");
   await discarded(page).waitFor();

@@ -48,6 +48,7 @@ async function lose(page, label) {
 test("a family's phone keeps each member's lost change apart, and stores no key or choice", async (t) => {
   const page = await device(t);
   await vote(page, card("ana"), "Yes");
+  await shows(page, "Proofs on this device");
   await press(page, "Change my vote");
   const { card: key, statement } = await lose(page, "Abstain");
   await shows(page, "Your earlier vote counts.");
@@ -60,6 +61,7 @@ test("a family's phone keeps each member's lost change apart, and stores no key 
   for (const secret of [codes.ana.replaceAll("-", ""), key, statement.sig, statement.reg, "abstain"]) assert.ok(!JSON.stringify(anas).includes(secret));
 
   await vote(page, card("ben"), "No");
+  await page.locator("[data-proof]").nth(1).waitFor({ state: "attached" }); // which signing out must delete
   assert.doesNotMatch(await page.locator("main").innerText(), /not have arrived/);
   await looked(page, "cast-received");
   await page.getByText("Not your phone?").click();
@@ -132,8 +134,8 @@ test("a member is told before signing what a replacement card and the last chang
   assert.doesNotMatch(await page.locator("main").innerText(), /You can vote again/);
   await send(page);
   await heading(page, "Your vote was taken back");
-  await press(page, "Vote again");
   await shows(page, "You cannot change your vote any more.");
+  assert.equal(await page.getByRole("button", { name: "Vote again" }).count(), 0);
 });
 
 test("a brief stop over the deadline holds the vote, and an open page follows the extension", async (t) => {

@@ -124,7 +124,7 @@ test("a vote is encrypted in the telephone, and no choice leaves it in clear", a
   assert.notEqual(sealed, JSON.parse(opened).sealed, "the opened vote was sent");
   for (const { url, body } of asked) {
     const { pathname, search } = new URL(url);
-    if (!url.startsWith("blob:")) assert.match(pathname + search, /^\/(en|assets\/\w+\/[\w.]+|api\/v1\/(ballots|passes|votes|cards\/[0-9a-f]{64}\/[0-9a-f]{64}\?pass=[^&]+))$/);
+    if (!url.startsWith("blob:")) assert.match(pathname + search, /^\/(en|assets\/\w+\/[\w.]+|api\/v1\/(ballots|passes|votes|cards\/[0-9a-f]{64}\/[0-9a-f]{64}(\?|\/receipts\/[0-9a-f]{128}\?sig=[0-9a-f]{128}&)pass=[^&]+))$/);
     assert.ok(!body.includes(codeOf(cards[0])) && !/(?<![\w+/-])(alder|birch|jetty)\b/i.test(body), "a choice or the code left the browser");
   }
 

@@ -3,6 +3,7 @@ package integration_test
 import (
 	"context"
 	"errors"
+	"slices"
 	"testing"
 
 	"pyvnode/ledger"
@@ -45,6 +46,12 @@ func TestReceiptsFollowTheCosignedBranch(t *testing.T) {
 		if r, err := records.CheckReceipt(g, raw); err != nil || r.Place.Hash != e.Hash {
 			t.Errorf("entry %d: the receipt proves %+v, %v", e.Header.Seq, r, err)
 		}
+	}
+
+	outline, err := logs.Outline(ctx, g.Network().String(), alice, false)
+	must(t, err)
+	if !slices.Equal(outline.Leaves, slices.Concat(winning[0].Hash[:], winning[1].Hash[:], winning[2].Hash[:])) {
+		t.Error("the outline does not show the cosigned branch")
 	}
 
 	if _, err := logs.Checkpoint(ctx, alice); !errors.Is(err, store.ErrNotFound) {

@@ -432,7 +432,7 @@ export class Attendee {
     const row = element('li', { class: 'tight' }, element('b', {}, nameOf(card)));
     if (card.membership.ended === 'card-replaced') row.append(element('p', {}, say('card-replaced')));
     else if (card.vote && this.isOpen(card.vote)) row.append(...summaryOf(card.vote));
-    if (!this.canVote(card)) return row;
+    if (!this.canVote(card) || card.vote?.paper.obstacles?.cast === 'overwrite-limit') return row;
     const button = element('button', { type: 'button', class: card === this.unvoted()[0] ? 'go' : undefined }, say(card.vote?.status.voted ? 'vote-again' : 'vote-with'));
     button.addEventListener('click', () => this.offer(card, button));
     row.append(button);

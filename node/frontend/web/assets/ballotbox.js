@@ -1,5 +1,7 @@
 // The voting page's requests. They carry a card's public key and signed statements, never its code.
+import { hex, utf8 } from './bytes.js';
 import { cardKey, isForNetwork } from './card.js';
+import { sign } from './noble.js';
 import { paperWithPass } from './pass.js';
 import { Refused } from './refused.js';
 
@@ -20,6 +22,8 @@ export class BallotBox {
     this.login = login;
     /** @type {Map<string, {printed: string, keys?: Found['keys'], pass?: string}>} by the card's public key */
     this.holders = new Map();
+    /** @type {Map<string, string>} the signature with which each card asks for its receipts */
+    this.receiptRequests = new Map();
     this.api = api;
     this.network = network;
   }
@@ -57,7 +61,9 @@ export class BallotBox {
   async lookUp(code, printed) {
     const keys = cardKey(code, this.network, printed);
     if (this.login) this.holders.set(keys.card, { printed, keys });
-    return { printed, keys, paper: await this.paper(printed, keys.card) };
+    const paper = await this.paper(printed, keys.card);
+    this.receiptRequests.set(keys.card, hex(sign(utf8('pyvnode/own-receipts/1\n'), keys.seed)));
+    return { printed, keys, paper };
   }
 
   /**
@@ -103,6 +109,19 @@ export class BallotBox {
       if (error instanceof Refused && error.message === 'counting') return { verdict: 'counting', html: '' };
       throw error;
     }
+  }
+
+  /**
+   * receipt fetches the ledger receipt of a statement, for a card that was just looked up.
+   * @param {string} ballot
+   * @param {string} card
+   * @param {string} statement its signature
+   * @returns {Promise<string>}
+   */
+  async receipt(ballot, card, statement) {
+    const pass = this.login ? `&pass=${this.passOf(card)}` : '';
+    const { receipt } = await this.request(`cards/${ballot}/${card}/receipts/${statement}?sig=${this.receiptRequests.get(card)}${pass}`);
+    return receipt;
   }
 
   /** logOut deletes the cookies that open a private network's pages. */

@@ -4,9 +4,10 @@ import { Attendee } from './attendee.js';
 import { BallotBox } from './ballotbox.js';
 import { CardError, eventID, parseCard, signed, signedText } from './card.js';
 import { CardVote } from './cardvote.js';
-import { fact, note } from './components.js';
+import { fact, note, saveFile } from './components.js';
 import { readBallot } from './definition.js';
 import { bdi, code, element, seen, when } from './elements.js';
+import { keepProof } from './keepproof.js';
 import { isOutdated, replaceChanged, sentences, statusBox, voteItems } from './mycard.js';
 import { fragment } from './page.js';
 import { choicesIn, chosenText, questionOf, summaryOf } from './questions.js';
@@ -126,7 +127,8 @@ async function showBallot(found, own, revote = false) {
   fill('[data-questions]', () => questions.map((question) => questionOf(question, { title, seed: keys.seed, shared: atDesk || attendee?.shared })));
   for (const link of all('[data-finder]')) link.href = `${link.dataset.finder}/elections/${ballot}/my-vote#${keys.card}`;
   drawNotes();
-  drawUncastHelp();
+  drawActions();
+  keepProof(vote);
 
   home = open && !ended ? 'choose' : 'wait';
   if (!attendee && !meeting && hasStatus() && !(revote && home === 'choose')) {
@@ -158,10 +160,26 @@ function drawNotes() {
   }
 }
 
-// drawUncastHelp promises that a vote can be taken back and cast again only while the node would allow both.
-function drawUncastHelp() {
+// drawActions offers only the actions that the node would allow.
+function drawActions() {
   const latest = vote.paper ?? paper;
   find('[data-uncast-help]').hidden = Boolean(latest.obstacles?.uncast || cautionFor('uncast', latest));
+
+  const exhausted = latest.obstacles?.cast === 'overwrite-limit';
+  find('[data-change]').parentNode.hidden = exhausted;
+  find('[data-no-change]').hidden = !exhausted;
+  find('[data-own-receipt]').hidden = isShared() || !confirmedStatement();
+}
+
+// confirmedStatement returns the card's statement that counts, if it can have a receipt.
+function confirmedStatement() {
+  const { paper: latest } = vote.answer;
+  return latest && !latest.unconfirmed ? latest.known.find(({ decides }) => decides) : undefined;
+}
+
+async function saveReceipt() {
+  await vote.refresh(); // which renews an expired pass
+  saveFile('vote.receipt', await box.receipt(vote.ballot, vote.card, confirmedStatement().sig));
 }
 
 // drawMine draws the card's status, its votes and, after the count, the result. It reports whether the status is new.
@@ -190,9 +208,10 @@ const allVotes = () => (attendee ? [...attendee.votes.keys()] : [vote].filter(Bo
 
 // changed brings the page up to date after any answer from the node.
 function changed() {
+  allVotes().forEach(keepProof);
   attendee?.render();
   if (!vote) return;
-  drawUncastHelp();
+  drawActions();
   if (shown()) return showDelivery();
 
   const moved = vote.paper && ['ballot', 'reg', 'open', 'ended'].some((field) => vote.paper[field] !== paper[field]);
@@ -517,6 +536,7 @@ onSubmit('review', send);
 onSubmit('failed', () => deliver(sender.delivery.statement));
 onClick('[data-action]', ({ dataset }) => review(dataset.action));
 onClick('[data-check]', audit);
+onClick('[data-own-receipt] button', saveReceipt);
 onClick('[data-back]', back);
 onClick('[data-refresh]', refresh);
 onClick('[data-change]', async () => {
@@ -529,7 +549,7 @@ onClick('[data-own]', ({ dataset }) => join(dataset.own === 'no'));
 onClick('[data-attend]', ({ dataset }) => attendee.attend(dataset.attend === 'in'));
 onClick('[data-sign-out]', async () => {
   if (!mayLeave()) return;
-  for (const { store } of allVotes()) store.erase();
+  for (const { store } of [...allVotes(), ...attendee?.cards ?? []]) store.erase();
   keepCards([]);
   root.hidden = true;
   await box.logOut().catch(() => {}); // the keys must go even without a connection; clearing the history removes the cookie

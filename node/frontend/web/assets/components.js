@@ -52,3 +52,13 @@ export const fact = (name, ...value) => element('div', {}, element('dt', {}, nam
  * @returns {HTMLElement}
  */
 export const fold = (summary, ...content) => element('details', { class: 'fold' }, element('summary', {}, summary), ...content);
+
+/**
+ * saveFile offers a text as a download. Its media type keeps browsers from changing the name.
+ * @param {string} name
+ * @param {string} text
+ */
+export function saveFile(name, text) {
+  const href = URL.createObjectURL(new Blob([text], { type: 'application/octet-stream' }));
+  element('a', { href, download: name }).click();
+}

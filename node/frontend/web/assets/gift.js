@@ -6,7 +6,7 @@ import { say } from './words.js';
 
 const root = document.querySelector('[data-my-gift]');
 const find = (selector) => root.querySelector(selector);
-const { bits, gifts, network, receipts, votes } = root.dataset;
+const { bits, gifts, receipts, votes } = root.dataset;
 
 const money = ({ asset, balance, amount = balance }) => `${written(amount)} ${asset.split('/')[0]}`;
 const all = (amounts) => bdi(amounts.map(money).join(' + '));
@@ -72,9 +72,9 @@ function parts({ used = [], left = [], more, authorities = [] }) {
       more ? element('tr', {}, element('td', { colspan: 4 }, say('more', { more: String(more) }))) : [])));
 }
 
-// facts says what the gift is called, and offers its receipt if it is safe.
-const facts = ({ number, ref, id, donor, place, standing, ended = network }) => [
-  standing?.state === 'confirmed' ? element('p', {}, element('a', { href: `${receipts}${ended}/${place.origin}/${place.seq}@${place.hash}` }, say('save')), ' ', element('small', {}, say('receipt-help'))) : [],
+// facts says what the gift is called, and offers its receipt unless it awaits cosigners.
+const facts = ({ number, ref, id, donor, place, standing }) => [
+  !standing || standing.state === 'confirmed' ? element('p', {}, element('a', { href: receipts + place.hash }, say('save')), ' ', element('small', {}, say('receipt-help'))) : [],
   fold(say('technical'), element('dl', { class: 'facts tight' }, fact(say('number'), String(number)), fact(say('ref'), bdi(ref)), donor ? fact(say('donor'), bdi(donor)) : [], fact(say('id'), code(id)))),
 ];
 

@@ -2,6 +2,7 @@
 // it arrived. The records hold no key and no choice.
 import { hex, joined, utf8 } from './bytes.js';
 import { sha256 } from './noble.js';
+import { proofPrefix } from './proofstore.js';
 
 /** @typedef {import('./votestatus.js').Signed & {title: string, unsure: boolean}} SignedRecord */
 
@@ -60,7 +61,9 @@ export class SignedStore {
    */
   constructor(storage, seed) {
     this.storage = storage;
-    this.prefix = `${prefix}${hex(sha256(joined(utf8('pyvnode/signed-store/1\n'), seed)))}/`;
+    const owner = hex(sha256(joined(utf8('pyvnode/signed-store/1\n'), seed)));
+    this.prefix = `${prefix}${owner}/`;
+    this.proofs = `${proofPrefix}${owner}/`;
   }
 
   /** ballots returns the IDs of the ballots that have a record. */
@@ -87,9 +90,28 @@ export class SignedStore {
     }
   }
 
-  /** erase removes all records, and stores none from then on. */
+  /**
+   * needsProof reports whether the proof of a statement can be stored, and is not yet.
+   * @param {string} id
+   */
+  needsProof(id) {
+    return this.storage?.getItem(this.proofs + id) === null;
+  }
+
+  /**
+   * writeProof stores the proof of a statement, and returns its key. It throws if storage is full.
+   * @param {string} id
+   * @param {import('./proofstore.js').VoteProof} proof
+   */
+  writeProof(id, proof) {
+    this.storage?.setItem(this.proofs + id, JSON.stringify(proof));
+    return this.proofs + id;
+  }
+
+  /** erase removes all records and proofs, and stores none from then on. */
   erase() {
     for (const ballot of this.ballots()) this.write(ballot);
+    for (const key of keysUnder(this.storage, this.proofs)) this.storage?.removeItem(key);
     this.storage = undefined;
   }
 }

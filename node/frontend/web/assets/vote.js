@@ -64,12 +64,12 @@ function history({ voter, events }) {
     fold(say('technical'), element('dl', { class: 'facts tight' }, fact(say('voter'), code(voter)), trackers)));
 }
 
-// offerReceipt shows where there is a receipt of the vote that counts, if it is safe.
+// offerReceipt shows where there is a receipt of the vote that counts, unless it awaits cosigners.
 function offerReceipt(story) {
-  const vote = story?.safe && story.events.find((event) => event.class === 'counted');
+  const vote = story?.events.find((event) => event.class === 'counted' && (story.safe || !event.standing));
   const offer = find('[data-receipt]');
   offer.hidden = !vote;
-  if (vote) offer.querySelector('a').href = `${offer.dataset.receipt}${vote.at.origin}/${vote.at.seq}@${vote.at.hash}`;
+  if (vote && offer.dataset.receipt) offer.querySelector('a').href = `${offer.dataset.receipt}${vote.at.origin}/${vote.at.seq}@${vote.at.hash}`;
 }
 
 async function look(text) {

@@ -27,6 +27,7 @@ import { sha256 } from './noble.js';
  * @property {boolean} [extendable]
  * @property {boolean} [unconfirmed]
  * @property {boolean} [restored]
+ * @property {boolean} [truncated] known may lack older statements
  * @property {boolean} [withheld] a private network tells a replaced or withdrawn card nothing more
  */
 
@@ -161,7 +162,7 @@ function fateOfStored(stored, { vote, known }) {
  */
 function fateOfAbsent({ reply, action, n }, paper) {
   const overtaken = action !== 'withdraw' && paper.known.some((known) => known.decides && known.n >= n);
-  if (reply === 'received' && overtaken && !paper.restored) return 'superseded'; // a paper lists only the newest statements
+  if (reply === 'received' && overtaken && paper.truncated && !paper.restored) return 'superseded';
   if (reply === 'received' && (paper.restored || paper.vote?.final)) return 'lost';
   if (overtaken || (paper.ended && !hasClosed(paper))) return 'lost';
   return paper.vote?.final ? 'missed' : 'unsure';

@@ -61,7 +61,7 @@ func ListenForVotes(ctx context.Context, w web.Options, o Options, box BallotBox
 func CastingRoutes() []web.Route { return (&castingServer{server: new(server)}).routes() }
 
 func (s *castingServer) routes() []web.Route {
-	return slices.Concat(s.loginRoutes(), []web.Route{
+	return slices.Concat(s.loginRoutes(), s.witnessRoutes(), []web.Route{
 		web.AssetsRoute,
 		{Pattern: "GET /{$}", Open: true, Audience: web.Anybody, Localized: true, Shared: true, Spoken: s.languageOfVoters, Handle: s.showCast},
 		{Pattern: "GET " + DeskTablet, Open: true, Audience: web.Anybody, Localized: true, Shared: true, Camera: true, Spoken: s.languageOfVoters, Handle: s.showCastAtDesk},
@@ -72,6 +72,7 @@ func (s *castingServer) routes() []web.Route {
 		{Pattern: "GET /api/v1/ballots/{ballot}", Open: true, Audience: web.OfBallot, Handle: s.sendBallot},
 		{Pattern: "GET /api/v1/cards/{ballot}/{card}", Open: true, Audience: web.OfBallot, Handle: s.sendCard},
 		{Pattern: "GET /api/v1/cards/{ballot}/{card}/outcome", Open: true, Audience: web.OfBallot, Query: "language", Handle: s.sendOutcome},
+		{Pattern: "GET /api/v1/cards/{ballot}/{card}/receipts/{statement}", Open: true, Audience: web.OfBallot, Query: "sig", Handle: s.sendOwnReceipt},
 		{Pattern: "POST /api/v1/logout", Open: true, Audience: web.Anybody, Handle: clearPasses},
 		{Pattern: "POST /api/v1/votes", Open: true, Audience: web.Anybody, Handle: s.takeVote},
 	})
@@ -189,6 +190,8 @@ type cardPaper struct {
 	Weight int64                 `json:"weight"`
 	Votes  int                   `json:"votes"` // known ones, see [casting.Paper.Votes]
 	Known  []knownStatement      `json:"known"` // the newest first
+	// Truncated means that Known may lack older statements.
+	Truncated bool `json:"truncated,omitempty"`
 	// Vote says what the count does for the card's voter. It is nil if the card is off the roll.
 	Vote *livetally.VoteState `json:"vote,omitempty"`
 	// Obstacles lists the actions that the node would refuse.
@@ -220,6 +223,7 @@ func cardPaperOf(p *casting.Paper) cardPaper {
 	out := cardPaper{ballotPaper: paperOf(p), Ended: p.Ended, Reg: p.Registration.ID, Weight: p.Registration.Weight, Votes: p.Votes(), Known: []knownStatement{}}
 	// Appointing a proxy also replaces the registration, but before anybody can have voted.
 	out.Replacement = p.Registration.Replaces != nil && p.Registration.Proxy == ""
+	out.Truncated = casting.MayBeTruncated(p.Known)
 	out.Vote = p.Vote
 	out.Extendable = !p.Deadline.IsZero() && p.Vote != nil && !p.Vote.Closing
 	out.Restored = p.Restored

@@ -17,13 +17,12 @@ func (s *server) showMyGift(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	return x.ShowPage("mygift", myGiftData{b, s.genesis().Network()})
+	return x.ShowPage("mygift", myGiftData{b})
 }
 
 // myGiftData is what the page "mygift" shows.
 type myGiftData struct {
 	*published.PublishedBook
-	Network ledger.Hash
 }
 
 // Types returns all types of entries.
@@ -51,4 +50,27 @@ func (s *server) sendGiftBucket(x *web.Exchange) error {
 		}
 	}
 	return x.SendJSON(web.Rows[published.PublishedGift]{Rows: found})
+}
+
+// sendGiftReceipt answers with the receipt of a gift, which the path names by its entry's hash. Unlike
+// other receipts it needs no member link, because the book's page shows all that the record says.
+func (s *server) sendGiftReceipt(x *web.Exchange) error {
+	b, err := s.bookOf(x)
+	if err != nil {
+		return err
+	}
+	hash, err := ledger.ParseHash(x.PathValue("entry"))
+	if err != nil {
+		return web.ErrNoPage
+	}
+	gift := b.GiftIn(hash)
+	if gift == nil {
+		return web.ErrNoPage
+	}
+
+	raw, err := s.node.Tiles().ReceiptOf(x.Context(), gift.Ended, gift.Place)
+	if err != nil {
+		return err
+	}
+	return x.SendFile("donation.receipt", "text/plain; charset=utf-8", raw)
 }

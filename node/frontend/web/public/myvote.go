@@ -22,6 +22,7 @@ type myVoteData struct {
 	Verdicts []election.Words
 	Cast     string
 	Desks    bool // votes can be cast at desks
+	ReadsAll bool // the visitor may fetch any receipt, and not only that of their card
 	// Printed are the IDs that the cards of this ballot can have on them: those of all its versions,
 	// or of its meeting's.
 	Printed []record.ContentID
@@ -37,6 +38,7 @@ func (s *server) showMyVote(x *web.Exchange) error {
 	}
 	data := myVoteData{Published: p, Network: s.node.Ledger().Genesis().Network(), Verdicts: election.Catalogue, Desks: len(p.Status.Desks) > 0}
 	data.Cast = linksFor(x, s.node).cast
+	data.ReadsAll = s.readsAll(x)
 	issuer := p
 	if of := p.Status.ItemOf; of != nil {
 		if issuer, err = s.ballots.get(x.Context(), of.String()); err != nil {

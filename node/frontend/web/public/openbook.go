@@ -21,6 +21,7 @@ func (s *server) bookRoutes() []web.Route {
 		{Pattern: "GET /books/{book}/gifts/{range}", Open: true, Audience: web.OfBook, Localized: true, Shared: true, Handle: s.showGifts},
 		{Pattern: "GET /api/v1/books/{book}/gifts/{bucket}", Open: true, Audience: web.OfBook, Handle: s.sendGiftBucket},
 		{Pattern: "GET /files/books/{book}/{name}", Open: true, Audience: web.OfBook, Handle: s.sendBookFile},
+		{Pattern: "GET /files/books/{book}/receipts/{entry}", Open: true, Audience: web.OfBook, Handle: s.sendGiftReceipt},
 	}
 }
 

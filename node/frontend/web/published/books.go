@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/record"
@@ -293,3 +294,13 @@ func (p *PublishedBook) Gifts() int { return len(p.gifts) }
 
 // Gift returns a gift by its number, from 1.
 func (p *PublishedBook) Gift(number int) *PublishedGift { return &p.gifts[number-1] }
+
+// GiftIn returns the gift that the entry with a hash records, or nil.
+func (p *PublishedBook) GiftIn(entry ledger.Hash) *PublishedGift {
+	for i := range p.gifts {
+		if p.gifts[i].Place.Hash == entry {
+			return &p.gifts[i]
+		}
+	}
+	return nil
+}

@@ -5,8 +5,10 @@ import { peerID } from '../assets/form.js';
 import { Dict } from '../assets/pack.js';
 import { caveatsOf, checkCertificate, isCertificate, isSummary } from './certificate.js';
 import { networksOf } from './chain.js';
+import { formatMoney } from './money.js';
 import { check, networkOfReceipt, part } from './receipt.js';
 import { texts } from './tables.js';
+import { checkVoteProof, isVoteProof } from './voteproof.js';
 
 const find = (selector) => document.querySelector(selector);
 const given = {}; // bytes of receipt, certificate and genesis document
@@ -27,13 +29,33 @@ function speak(language) {
   find('[data-answer]').replaceChildren(...answer());
 }
 
-// shown returns a value of a record as nodes.
-function shown(value) {
+// shown returns a value of a record as nodes. In a book's record, money shows the amounts.
+function shown(value, money) {
   if (typeof value === 'string') return value.length > long ? element('details', {}, element('summary', {}, say('whole', { Size: value.length })), seen(value)) : seen(value);
   if (typeof value === 'bigint' || typeof value === 'number') return code(String(value));
   if (value instanceof Uint8Array) return element('span', {}, say('bytes', { Size: value.length }), ' ', code(hex(value.slice(0, 32))));
-  if (value instanceof Dict) return element('table', {}, element('tbody', {}, value.pairs.map(([key, of]) => row(shown(key), shown(of)))));
-  return element('ol', {}, (value.items ?? value).map((item) => element('li', {}, shown(item))));
+  if (value instanceof Dict) return element('table', {}, element('tbody', {}, fieldRows(value, money)));
+  return element('ol', {}, (value.items ?? value).map((item) => element('li', {}, shown(item, money))));
+}
+
+const fieldRows = (dict, money) => dict.pairs.map(([key, value]) =>
+  row(shown(key), money && key === 'amount' && typeof value === 'bigint' ? money(value) : shown(value, money)));
+
+/**
+ * contentShown shows the fields of a record. A transaction leads with the amounts of its moves.
+ * @param {string} kind
+ * @param {Dict} payload
+ */
+function contentShown(kind, payload) {
+  if (!['book', 'book-note'].includes(kind)) return [facts('content', fieldRows(payload))];
+
+  const money = (units) => bdi(formatMoney(units, payload.get('asset'), document.documentElement.lang) ?? say('units', { Number: String(units) }));
+  const moves = payload.get('Action') === 'post' && Array.isArray(payload.get('moves')) ? payload.get('moves') : [];
+  const amounts = moves.map((move) => move instanceof Dict && move.get('amount')).filter((units) => typeof units === 'bigint');
+  return [
+    amounts.length > 0 ? element('h2', {}, amounts.map((units, i) => [i > 0 ? ' · ' : '', money(units)])) : '',
+    facts('content', fieldRows(payload, money)),
+  ];
 }
 
 const long = 2000; // characters
@@ -66,7 +88,7 @@ function held({ genesis, header, dict, content, cosigned }, compared, network) {
   return [
     told(compared && !network.unapproved && cosigners.length > 0 ? 'good' : 'warn', cosigners.length > 0 ? say('holds', values) : say('holds-alone', values), trust(compared, network)),
     element('p', { class: 'soft' }, say('receipt-not-checked')),
-    facts('content', dict.get('PayLoad').pairs.map(([key, value]) => row(shown(key), shown(value)))),
+    ...contentShown(header.kind, dict.get('PayLoad')),
     cosigners.length > 0 ? facts('vouch', cosigners.map((cosigner) => {
       const signature = cosigned.find(({ origin }) => origin === cosigner);
       return row(party(cosigner), ...(signature ? [...say('signed'), ' ', moment(signature.time * 1000n)] : say('unsigned')));
@@ -82,6 +104,16 @@ function held({ genesis, header, dict, content, cosigned }, compared, network) {
       row(say('number'), code(genesis.network))))),
     element('p', { class: 'soft' }, say('clocks')),
     print,
+  ];
+}
+
+// witnessed says what a voter's proof shows.
+function witnessed({ genesis, origin, place, rewritten }, compared, network) {
+  const values = { Party: seen(genesis.parties.get(origin) ?? peerID(origin)) };
+  return [
+    told(rewritten ? 'bad' : 'warn', rewritten ? say('rewritten', values) : say('witnessed', values), trust(compared, network)),
+    element('p', { class: 'soft' }, say('proof-not-checked')),
+    facts('about', row(say('place'), code(place)), row(say('network-name'), seen(genesis.name)), row(say('number'), code(genesis.network))),
   ];
 }
 
@@ -193,7 +225,7 @@ function votesOf({ number, weight }) {
 function refused(reason, { line, party, signed, quorum }) {
   const why = party ? say('bad-signature', { Party: seen(party) }) : say(`bad-${reason}`, { Line: line, Signed: signed, Quorum: quorum });
   if (given.certificate) return [told('bad', say('refused-certificate'), why)];
-  return [told('bad', say('refused'), why, reason === 'genesis' ? '' : [' ', ...say('again')])];
+  return [told('bad', say('refused'), why, ['genesis', 'proof'].includes(reason) ? '' : [' ', ...say('again')])];
 }
 
 // judge returns in one word what became of a check, and what makes the elements that say it.
@@ -202,7 +234,8 @@ async function judge() {
   const number = find('#network').value.toLowerCase().replace(/\s/g, '');
   try {
     const networks = await part('genesis', () => networksOf(given.genesis));
-    const named = given.certificate ? /"network":"([0-9a-f]{64})"/.exec(new TextDecoder().decode(given.certificate))?.[1] : networkOfReceipt(given.receipt);
+    const text = new TextDecoder().decode(given.certificate ?? given.receipt);
+    const named = given.certificate || isVoteProof(text) ? /"network": ?"([0-9a-f]{64})"/.exec(text)?.[1] : networkOfReceipt(given.receipt);
     const network = networks.find(({ id }) => id === named) ?? networks[networks.length - 1];
     if (number && !networks.some(({ id, first }) => first === network.first && number.startsWith(id))) {
       return ['told', () => [told('bad', say('refused'), say('bad-told'), ' ', code(network.first))]];
@@ -211,6 +244,10 @@ async function judge() {
       const proven = await checkCertificate(given.certificate, network.document);
       const ballot = given.receipt && (await check(given.receipt, network.document));
       return ['holds', () => certified(proven, ballot?.content === proven.document.ballot ? ballot.dict.get('PayLoad') : undefined, Boolean(number), network)];
+    }
+    if (isVoteProof(text)) {
+      const proven = await checkVoteProof(given.receipt, network.document);
+      return [proven.rewritten ? 'rewritten' : 'holds', () => witnessed(proven, Boolean(number), network)];
     }
     const proven = await check(given.receipt, network.document);
     return ['holds', () => held(proven, Boolean(number), network)];
@@ -223,9 +260,12 @@ async function judge() {
 async function take(file) {
   const bytes = new Uint8Array(await file.slice(0, 17 << 20).arrayBuffer()); // more than any may have
   const text = new TextDecoder().decode(bytes);
-  const name = isCertificate(text) ? 'certificate' : text.trimStart().startsWith('{') ? 'genesis' : 'receipt';
+  const name = isCertificate(text) ? 'certificate' : text.trimStart().startsWith('{') && !isVoteProof(text) ? 'genesis' : 'receipt';
   given[name] = bytes;
   find(`#${name}`).value = text;
+  if (!isVoteProof(text)) return;
+  given.certificate = undefined; // it would take the proof for the receipt of its ballot
+  find('#certificate').value = '';
 }
 
 for (const name of ['receipt', 'certificate', 'genesis']) {

@@ -1,0 +1,60 @@
+// Stores the proofs of the votes that this browser has sent. A proof holds no key and no choice.
+
+/**
+ * Shows that the origin of a log signed a checkpoint with an entry in it. Hashes are in hex.
+ * @typedef {{hash: string, path: string[], checkpoint: string}} Inclusion
+ */
+
+/**
+ * @typedef {object} VoteFacts
+ * @property {1} vote_proof the format
+ * @property {string} network
+ * @property {string} origin a peer ID
+ * @property {number} seq
+ * @property {string} ballot
+ * @property {string} title
+ * @property {string} time
+ * @property {Inclusion} [later] another entry that was signed at the same position
+ * @property {string} [block] the root of the full block in which the entry was last found
+ * @property {string} [dismissed] the state whose warning the member has hidden
+ */
+
+/** @typedef {VoteFacts & Inclusion} VoteProof */
+
+export const proofPrefix = 'proof/';
+
+/** @returns {[string, VoteProof][]} the readable proofs with their keys, newest first */
+export function savedProofs() {
+  /** @type {[string, VoteProof][]} */
+  const all = [];
+  for (const key of proofKeys()) {
+    try {
+      const proof = JSON.parse(localStorage[key]);
+      if (proof.vote_proof === 1 && Date.parse(proof.time)) all.push([key, proof]);
+    } catch {
+      // A damaged proof must not hide the others.
+    }
+  }
+  return all.sort(([, a], [, b]) => Date.parse(b.time) - Date.parse(a.time));
+}
+
+function proofKeys() {
+  try {
+    return Object.keys(localStorage).filter((key) => key.startsWith(proofPrefix));
+  } catch {
+    return []; // storage is blocked
+  }
+}
+
+/**
+ * amendProof changes some fields of a proof, unless its member has signed out since.
+ * @param {string} key
+ * @param {Partial<VoteProof>} fields
+ */
+export function amendProof(key, fields) {
+  try {
+    if (key in localStorage) localStorage.setItem(key, JSON.stringify({ ...JSON.parse(localStorage[key]), ...fields }));
+  } catch {
+    // Storage is full. The proof itself is unharmed.
+  }
+}

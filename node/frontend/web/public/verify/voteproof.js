@@ -1,0 +1,34 @@
+// Checks the proof file that a voter's browser offers; docs/design/formats/receipts.md describes it.
+import { utf8 } from '../../assets/bytes.js';
+import { must, originOf, textOf } from '../../assets/form.js';
+import { checkInclusion, openCheckpoint } from '../../assets/inclusion.js';
+import { readGenesis } from './genesis.js';
+import { part } from './receipt.js';
+
+/** @param {string} text */
+export const isVoteProof = (text) => /^\s*\{\s*"vote_proof"/.test(text);
+
+/**
+ * checkVoteProof returns the signed facts of a proof, or fails with a Wrong. Its title and time are not among them.
+ * @param {Uint8Array} raw
+ * @param {Uint8Array} founding the genesis document
+ */
+export async function checkVoteProof(raw, founding) {
+  const genesis = await part('genesis', () => readGenesis(founding));
+  return part('proof', async () => {
+    /** @type {import('../../assets/proofstore.js').VoteProof} */
+    const proof = JSON.parse(textOf(raw));
+    const origin = originOf(proof.origin) ?? '';
+    must(proof.vote_proof === 1 && proof.network === genesis.network && (genesis.open || genesis.members.includes(origin)));
+
+    await checkInclusion(proof, proof);
+    const { cosigned } = await openCheckpoint(utf8(proof.checkpoint), origin, genesis);
+    must(cosigned.length >= genesis.quorum);
+
+    if (proof.later) {
+      await checkInclusion(proof, proof.later);
+      must(proof.later.hash !== proof.hash);
+    }
+    return { genesis, origin, place: `${proof.origin}/${proof.seq}@${proof.hash}`, rewritten: Boolean(proof.later) };
+  });
+}
