@@ -9,13 +9,22 @@ REVISION = $(shell scripts/version --revision)
 export CGO_ENABLED ?= 0
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false $(if $(wildcard .git),,-buildvcs=false)
 
-.PHONY: help build test test-long quick lint docs race race-core race-build package release-check bench compare soak fuzz demo demo-election belenios demo-charity demo-resources interop releases natlab platforms browser pictures genservice instservice
+.PHONY: help build install recount-page test test-long quick lint docs race race-core race-build package release-check bench compare soak fuzz demo demo-election belenios demo-charity demo-resources interop releases natlab platforms browser pictures genservice instservice
 
 help: ## list the tasks
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-15s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
 
-build: ## build bin/pyvnode
-	GOGC=400 $(GO) build -ldflags "-X main.version=$(VERSION) -X main.revision=$(REVISION)" -o bin/pyvnode ./cmd/pyvnode
+PROGRAM = -tags recountpage -ldflags "-X main.version=$(VERSION) -X main.revision=$(REVISION)" ./cmd/pyvnode
+
+build: recount-page ## build bin/pyvnode
+	GOGC=400 $(GO) build -o bin/pyvnode $(PROGRAM)
+
+install: recount-page ## install pyvnode into Go's bin directory, or into GOBIN
+	GOGC=400 $(GO) install $(PROGRAM)
+
+# The generator runs on this machine, even if the program is built for another.
+recount-page: ## build cmd/pyvnode/recount.html, the page that recounts in a browser
+	GOGC=400 GOOS= GOARCH= $(GO) run ./node/frontend/web/recountpage cmd/pyvnode/recount.html
 
 # The name of a long test ends in _Long. The slowest packages start first. "make lint" runs vet.
 GO_TEST = GOGC=400 scripts/test $(GO) test -p 4 -vet=off -timeout 30m

@@ -1,5 +1,5 @@
 // Package recount counts the ballots, meetings and books in an entry file, and compares them with
-// the results that the parties signed (rule A1). "pyvnode audit --recount", the console and the
+// the results that the parties signed (rule A1). "audit --recount", the console and the
 // recount page all take their verdict from it.
 //
 // This package is internal to pyvnode, and can change with every release.

@@ -65,6 +65,15 @@ export default [
   })),
   { files: ['node/frontend/web/assets/worker.js'], rules: { 'no-restricted-syntax': restrict((selector) => !selector.includes('Worker')) } },
   {
+    // count.js tests for DecompressionStream first, and starts a classic worker.
+    files: ['node/frontend/web/recountpage/{count,worker}.js'],
+    settings: { polyfills: ['DecompressionStream', 'Blob.stream'] },
+    rules: {
+      'browsers/members': ['error', 'stream', 'pipeThrough', 'run'], // run is a method of Go's loader
+      'no-restricted-syntax': restrict((selector) => !selector.includes('Worker')),
+    },
+  },
+  {
     files: ['**/*.css'],
     plugins: { css },
     language: 'css/css',

@@ -92,16 +92,30 @@ or a fork, the command writes nothing and exits with 5. Keep the old receipt: it
 
 func newReceiptPageCmd(a *cli.App) *cobra.Command {
 	var out receiptOutput
+	var recountPage bool
 	cmd := &cobra.Command{
 		Use:   "page",
 		Short: "Write the page that checks receipts in a browser",
 		Long: `Writes verify.html, a single file that checks ledger receipts offline in any browser. Distribute it with
 receipts and the genesis document; the public pages offer it too. Each version of pyvnode always writes the same file,
-and "pyvnode version" prints its SHA-256.`,
-		Example: `  pyvnode receipt page --output verify.html`,
-		Args:    terminal.Arguments(cobra.NoArgs),
-		RunE:    func(*cobra.Command, []string) error { return a.WriteDocument(out.file, out.force, public.Verifier()) },
+and "pyvnode version" prints its SHA-256.
+
+With --recount, it writes recount.html instead. That page audits and recounts an entry file, and looks for receipts in it.
+A program from a plain "go build" or "go install" lacks it.`,
+		Example: `  pyvnode receipt page --output verify.html
+  pyvnode receipt page --recount --output recount.html`,
+		Args: terminal.Arguments(cobra.NoArgs),
+		RunE: func(*cobra.Command, []string) error {
+			if !recountPage {
+				return a.WriteDocument(out.file, out.force, public.Verifier())
+			}
+			if public.RecountPage == "" {
+				return problem.Refuse(problem.ClassFailure, "not-built", public.RecountPageHint, "this program was built without the recount page")
+			}
+			return a.WriteDocument(out.file, out.force, []byte(public.RecountPage))
+		},
 	}
+	cmd.Flags().BoolVar(&recountPage, "recount", false, "write the page that recounts a whole ledger")
 	out.addFlags(cmd)
 	return cmd
 }

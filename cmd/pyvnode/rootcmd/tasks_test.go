@@ -114,6 +114,9 @@ func TestNoCommandsBelow(t *testing.T) {
 		"awake_other.go",   // its flags are those of systemd-inhibit
 
 		"recounttest/verifier.go", // its flags are those of verify.py
+
+		// The recount page works without a node, and names the commands that replace or reproduce it.
+		"recountpage/page.html", "recountpage/page.js", "recountpage/report.js",
 	}
 	flags := flagsOf(New(new(cli.App)))
 	seen := 0

@@ -26,6 +26,8 @@ type build struct {
 	StoreFormat int    `json:"store_format"`
 	BallotRules int    `json:"ballot_rules"` // newest supported version
 	Verifier    string `json:"verifier"`     // SHA-256 of the page that checks receipts
+
+	RecountPage string `json:"recount_page,omitempty"` // SHA-256; empty if this build lacks the page
 }
 
 func thisBuild(a *cli.App) build {
@@ -57,12 +59,15 @@ func newVersionCmd(a *cli.App) *cobra.Command {
 		Use:   "version",
 		Short: "Print the version of this program",
 		Long: `Prints the version, the source commit, the newest supported ledger format and ballot rules, and the
-SHA-256 of verify.html (see "pyvnode receipt page"). "pyvnode --version" does the same.`,
+SHA-256 of verify.html and recount.html (see "pyvnode receipt page"). "pyvnode --version" does the same.`,
 		Example: `  pyvnode version --format json`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(*cobra.Command, []string) error {
 			b := thisBuild(a)
 			b.Verifier = fmt.Sprintf("%x", sha256.Sum256(public.Verifier()))
+			if hash := public.RecountPageHash(); !hash.IsZero() {
+				b.RecountPage = hash.String()
+			}
 			if a.JSON() {
 				return terminal.PrintJSON(a.Stdout, b)
 			}
@@ -80,6 +85,7 @@ SHA-256 of verify.html (see "pyvnode receipt page"). "pyvnode --version" does th
 				[2]string{"store format", fmt.Sprint(b.StoreFormat)},
 				[2]string{"ballot rules", fmt.Sprint(b.BallotRules)},
 				[2]string{public.VerifierName, b.Verifier},
+				[2]string{public.RecountPageName, cmp.Or(b.RecountPage, "not included: "+public.RecountPageHint)},
 			)
 		},
 	}

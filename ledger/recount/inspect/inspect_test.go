@@ -121,14 +121,14 @@ func TestTellersCountNoVotes(t *testing.T) {
 	}
 }
 
-// BenchmarkSecretVotes recounts 2,000 secret votes of three options. If PYVNODE_RECOUNT_FILE is set,
+// BenchmarkSecretVotes recounts 2,000 secret votes of three options. If RECOUNT_FILE is set,
 // it writes their entry file there, for scripts/browser.d/recount.bench.mjs.
 func BenchmarkSecretVotes(b *testing.B) {
 	s := electiontest.NewLargeSecret(b, 2000)
 	s.Close()
 	s.OpenCount()
 	file := s.File()
-	if name := os.Getenv("PYVNODE_RECOUNT_FILE"); name != "" {
+	if name := os.Getenv("RECOUNT_FILE"); name != "" {
 		must(b, os.WriteFile(name, file, 0o600))
 	}
 

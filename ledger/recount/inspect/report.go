@@ -30,7 +30,7 @@ const (
 // precedence lists the outcomes. If several apply, the first counts.
 var precedence = []Outcome{Damaged, Rewritten, Differs, Forked, NotAsShown, LacksReceipt, UnusableFile, NoResult, Counted, Same}
 
-// Report is the result of [Run]. Its sentences are those of "pyvnode audit", in English.
+// Report is the result of [Run]. Its sentences are those of the audit command, in English.
 type Report struct {
 	Outcome  Outcome      `json:"outcome"`
 	Network  ledger.Hash  `json:"network,omitzero"`

@@ -66,6 +66,7 @@ func (s *castingServer) routes() []web.Route {
 		{Pattern: "GET /{$}", Open: true, Audience: web.Anybody, Localized: true, Shared: true, Spoken: s.languageOfVoters, Handle: s.showCast},
 		{Pattern: "GET " + DeskTablet, Open: true, Audience: web.Anybody, Localized: true, Shared: true, Camera: true, Spoken: s.languageOfVoters, Handle: s.showCastAtDesk},
 		{Pattern: "GET /" + ballots.OwnCardPage, Open: true, Audience: web.Anybody, Localized: true, Shared: true, Spoken: s.languageOfVoters, Handle: s.showOwnCard},
+		{Pattern: "GET /recount", Open: true, Audience: web.Anybody, Localized: true, Shared: true, Handle: s.forwardToRecount},
 		{Pattern: "GET /meetings/{ballot}", Open: true, Audience: web.OfBallot, Localized: true, Shared: true, Spoken: s.languageOfVoters, Handle: s.showProjector},
 		{Pattern: "GET /api/v1/meetings/{ballot}", Open: true, Audience: web.OfBallot, Query: "after language view", Handle: s.sendHall},
 		{Pattern: "GET /api/v1/ballots", Open: true, Audience: web.Anybody, Shared: true, Handle: s.sendBallots},

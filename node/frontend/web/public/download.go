@@ -90,6 +90,23 @@ func (d *downloads) open(ctx context.Context, name string, write func(context.Co
 	return nil, time.Time{}, errMaking
 }
 
+// expire removes a cached file, so that the next request generates it again. It returns errMaking if
+// that would take more than a count's share of the time. A file that is slow to generate is kept.
+func (d *downloads) expire(name string) error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+
+	switch m := d.files[name]; {
+	case m == nil || m.took >= countPatience:
+	case m.done != nil || time.Since(m.at) < countShare*m.took:
+		return errMaking
+	default:
+		_ = os.Remove(m.path) // open files stay readable
+		m.path = ""
+	}
+	return nil
+}
+
 // evict removes the oldest file to make room for one more, and reports whether there is room. The caller holds mu.
 func (d *downloads) evict() bool {
 	if len(d.files) < maxKept {

@@ -132,3 +132,31 @@ func TestDownloads(t *testing.T) {
 		}
 	})
 }
+
+func TestExpiringDownloadsTakeATwentiethOfTheTime(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		s := &backgroundOnly{ctx: t.Context()}
+		defer s.Wait()
+		d := newDownloads(s, dir)
+
+		made := 0
+		for start := time.Now(); time.Since(start) < 100*time.Second; time.Sleep(100 * time.Millisecond) {
+			if errors.Is(d.expire("x"), errMaking) {
+				continue
+			}
+			f, _, err := d.open(t.Context(), "x", func(context.Context, io.Writer) error {
+				made++
+				time.Sleep(time.Second)
+				return nil
+			})
+			must(t, err)
+			must(t, f.Close())
+		}
+
+		if files, err := os.ReadDir(dir); made != 5 || len(files) != 1 {
+			t.Errorf("made %d files of one second in 100 seconds and kept %d, want 5 and 1: %v", made, len(files), err)
+		}
+	})
+}

@@ -76,6 +76,7 @@ var changedTexts = map[ballots.Changed]string{
 // electionData is what the page "election" shows.
 type electionData struct {
 	*published.Published
+	Recount   recountLink
 	Questions []shownQuestion
 	Refused   []refusedEvents
 	Cast      string // address of the page on which cards vote; empty without it
@@ -134,6 +135,7 @@ func (s *server) showElection(x *web.Exchange) error {
 	if secret := p.Status.Sealed; secret != nil && !secret.Hides() {
 		data.Archive = sealed.ArchiveName(p.Status.ID)
 	}
+	data.Recount = s.linkToRecount(x, shownTallies(p.Status.ID, p.Tally))
 	return x.ShowPage("election", data)
 }
 

@@ -34,10 +34,23 @@ func (s *server) sendVerifier(x *web.Exchange) error {
 	return x.SendFile(VerifierName, "text/html; charset=utf-8", Verifier())
 }
 
+// sendChain sends the entry file. The recount page asks for a current one, because it would take a
+// cached file without the newest votes for a loss.
 func (s *server) sendChain(x *web.Exchange) error {
-	return s.sendDownload(x, "chain.entries", "application/octet-stream", func(ctx context.Context, w io.Writer) error {
-		_, err := s.node.Ledger().ExportChain(ctx, w, nil)
-		return err
+	const name = "chain.entries"
+	digest := s.node.Ledger().Holding().Digest
+	if x.URL.Query().Has("current") && s.exported.Load() != digest {
+		if err := s.downloads.expire(name); err != nil {
+			return err
+		}
+	}
+
+	return s.sendDownload(x, name, "application/octet-stream", func(ctx context.Context, w io.Writer) error {
+		if _, err := s.node.Ledger().ExportChain(ctx, w, nil); err != nil {
+			return err
+		}
+		s.exported.Store(digest)
+		return nil
 	})
 }
 

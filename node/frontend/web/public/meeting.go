@@ -12,6 +12,7 @@ import (
 type meetingData struct {
 	*ballots.MeetingStatus
 	Published *published.Published // of the meeting's own ballot
+	Recount   *recountLink         // nil until an item has a result
 	Items     []shownItem
 	Cast      string // address of the voting page; empty without it
 }
@@ -30,6 +31,7 @@ func (s *server) showMeeting(x *web.Exchange, p *published.Published) error {
 		return err
 	}
 	data := meetingData{MeetingStatus: m, Published: p, Cast: linksFor(x, s.node).cast}
+	var results []*ballots.Tally
 	for _, item := range m.Agenda {
 		if item.Ballot == nil || slices.Contains([]ballots.ItemPhase{ballots.ItemWaiting, ballots.ItemWithdrawn}, item.Phase) {
 			continue
@@ -44,8 +46,12 @@ func (s *server) showMeeting(x *web.Exchange, p *published.Published) error {
 		}
 		if item.Result != nil {
 			shown.Questions = questionsShown(item.Result)
+			results = append(results, item.Result)
 		}
 		data.Items = append(data.Items, shown)
+	}
+	if len(results) > 0 {
+		data.Recount = new(s.linkToRecount(x, shownTallies(p.Status.ID, results...)))
 	}
 	return x.ShowPage("meeting", data)
 }

@@ -50,6 +50,7 @@ func (s *server) bookOf(x *web.Exchange) (*published.PublishedBook, error) {
 type openBookData struct {
 	*published.PublishedBook
 	Standing *records.Standing // of its newest entry; nil without cosigners
+	Recount  recountLink
 }
 
 // Charts returns a chart of monthly income and spending for each asset.
@@ -69,7 +70,7 @@ func (s *server) showOpenBook(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	data := openBookData{PublishedBook: b}
+	data := openBookData{PublishedBook: b, Recount: s.linkToRecount(x, shownBalances(b))}
 	standings, err := s.standings(x, []records.Place{b.UpTo})
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"slices"
+	"sync/atomic"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
@@ -82,6 +83,7 @@ type server struct {
 	redacted      *countCache[published.PublishedBook] // for visitors without a member link
 	downloads     *downloads
 	downloadSlots *web.Slots
+	exported      atomic.Value // the digest of the ledger in the cached entry file
 }
 
 // Listen starts the public site, where visitors see elections and books and trace a vote or a
@@ -139,6 +141,7 @@ func (s *server) routes() []web.Route {
 		{Pattern: "GET /files/handovers.json", Open: true, Audience: web.Anybody, Shared: true, Handle: s.sendHandovers},
 		{Pattern: "GET /files/genesis.json", Open: true, Audience: web.Anybody, Shared: true, Handle: s.sendGenesis},
 		{Pattern: "GET /files/" + VerifierName, Open: true, Audience: web.Anybody, Shared: true, Handle: s.sendVerifier},
+		{Pattern: "GET " + recountPath, Open: true, Audience: web.Anybody, Handle: sendRecountPage},
 		{Pattern: "GET /files/chain.entries", Open: true, Audience: web.Members, Handle: s.sendChain},
 		{Pattern: "GET /receipts/{origin}/{seq}", Open: true, Audience: web.Members, Handle: s.sendReceipt},
 		{Pattern: "GET /receipts/{network}/{origin}/{seq}", Open: true, Audience: web.Members, Handle: s.sendReceipt},

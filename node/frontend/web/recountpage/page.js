@@ -1,0 +1,136 @@
+// The recount page. Opened by "Count it again", it downloads the entry file and starts at once.
+// Otherwise it waits for files.
+import { code, element } from '../assets/elements.js';
+import { checkBrowser, count } from './count.js';
+import { Refusal, checkSize, download, isEntryFile, maxMegabytes, readReceipt, savedReceipts, shownResult, takeProofs } from './inputs.js';
+import { find, say, setLanguage } from './language.js';
+import { answer, command, detailsOf, inEnglish, leadOf } from './report.js';
+
+/**
+ * A view holds functions, so that it can be drawn again in another language.
+ * @typedef {{state: string, lead: () => Node, details?: () => Node[], busy?: boolean}} View
+ */
+
+const link = new URLSearchParams(location.hash.slice(1));
+const hosted = location.protocol.startsWith('http');
+const downloads = hosted && link.has('download');
+const receipts = savedReceipts(takeProofs(link));
+
+/** @type {Blob | undefined} */
+let entryFile;
+/** @type {View} */
+let view;
+let running = new AbortController();
+
+/** @param {View} next */
+function show(next) {
+  view = next;
+  find('#lead').dataset.state = view.state;
+  find('#lead').replaceChildren(view.lead());
+  find('#details').replaceChildren(...(view.details?.() ?? []));
+  find('progress').hidden = !view.busy;
+}
+
+/** @type {import('./inputs.js').Progress} */
+function showProgress(stage, percent) {
+  if (view?.state !== stage) show({ state: stage, busy: true, lead: () => element('p', {}, say(stage)) });
+  if (percent === undefined) find('progress').removeAttribute('value');
+  else find('progress').setAttribute('value', String(percent));
+}
+
+/** @param {unknown} error */
+function showError(error) {
+  const state = error instanceof Refusal ? error.message : 'failed';
+  const retry = ['no-download', 'members-only'].includes(state);
+  const advice = () => (retry ? [] : say('use-command', { Command: command() }));
+  show({
+    state,
+    lead: () => answer('warn', say(state, { Size: maxMegabytes }), advice()),
+    details: () => (error instanceof Refusal ? [] : [element('p', {}, inEnglish(String(error)))]),
+  });
+}
+
+/** @param {...string} wishes languages */
+function translate(...wishes) {
+  setLanguage(...wishes);
+  for (const place of document.querySelectorAll('[data-say]')) {
+    const values = {
+      Size: maxMegabytes,
+      File: code('chain.entries'),
+      Write: code('pyvnode receipt page --recount --output recount.html'),
+      Version: code('pyvnode version'),
+    };
+    place.replaceChildren(...say(place.getAttribute('data-say') ?? '', values));
+  }
+  if (view) show(view);
+}
+
+/**
+ * recount adds files to the inputs, and starts again. Any earlier run is cancelled.
+ * @param {File[]} files
+ */
+async function recount(files) {
+  running.abort();
+  const run = new AbortController();
+  running = run;
+
+  try {
+    checkBrowser();
+    for (const file of files) await addFile(file);
+    if (!entryFile && downloads) {
+      entryFile = await download(showProgress, run.signal);
+      find('#save-records').setAttribute('href', URL.createObjectURL(entryFile)); // the very copy that is counted
+    }
+    if (!entryFile) return showWaiting();
+
+    checkSize(entryFile.size);
+    const report = await count(entryFile, { ...shownResult(link), receipts }, showProgress, run.signal);
+    show({ state: report.outcome, lead: () => leadOf(report), details: () => detailsOf(report) });
+  } catch (error) {
+    if (!run.signal.aborted) showError(error);
+  } finally {
+    run.abort();
+  }
+}
+
+/** @param {File} file */
+async function addFile(file) {
+  if (await isEntryFile(file)) {
+    entryFile = file;
+    return;
+  }
+  const receipt = await readReceipt(file);
+  if (!receipts.some(({ text }) => text === receipt.text)) receipts.push(receipt);
+}
+
+function showWaiting() {
+  if (receipts.every(({ saved }) => saved)) show({ state: 'waiting', lead: () => element('p', {}, say('why')) });
+  else show({ state: 'needs-records', lead: () => answer('warn', say('needs-records', { File: code('chain.entries') })) });
+}
+
+/** @param {FileList | null | undefined} files */
+function acceptFiles(files) {
+  if (!files?.length) return;
+  recount([...files]);
+  scrollTo(0, 0);
+}
+
+const chooser = /** @type {HTMLInputElement} */ (find('#files'));
+chooser.addEventListener('change', () => {
+  acceptFiles(chooser.files);
+  chooser.value = ''; // so that choosing the same file again has an effect
+});
+document.addEventListener('dragover', (event) => event.preventDefault());
+document.addEventListener('drop', (event) => {
+  event.preventDefault();
+  acceptFiles(event.dataTransfer?.files);
+});
+for (const button of find('nav').querySelectorAll('button')) button.addEventListener('click', () => translate(button.lang));
+addEventListener('hashchange', () => location.reload());
+
+translate(link.get('lang') ?? '', ...navigator.languages);
+find('#save').hidden = !hosted;
+find('#save-records').hidden = !downloads;
+find('#fallback').hidden = true;
+find('#page').hidden = false;
+recount([]);
