@@ -91,9 +91,9 @@ func (w *world) overlap([]string) {
 func (w *world) importBalance([]string) {
 	const balance = "900000.00"
 	id := w.newGiftID()
-	row := fmt.Sprintf("%s,%s,gift,%s,%s\n", giftDate, donorOf(id), id, balance)
-	file := w.write("balance.csv", "Date,Name,Description,Amount,Balance\n"+row)
-	w.office.unlocked("book", "import", book, file, "--account", "Bank", "--map", "Date=date")
+	row := fmt.Sprintf("2025-02-01,%s,%s,gift,%s,%s\n", giftDate, donorOf(id), id, balance)
+	file := w.write("balance.csv", "Date,Cleared,Name,Description,Amount,Balance\n"+row)
+	w.office.unlocked("book", "import", book, file, "--account", "Bank", "--map", "Cleared=date", "--map", "Date=ignore")
 
 	w.hasBalances = true
 	w.imported[id] = true
