@@ -39,8 +39,25 @@ func (r *run) fill() error {
 	return nil
 }
 
+// awaitIdle waits until the parties have finished the indexing and compaction that follow a burst of
+// writes. They share the cores with the newcomer here, which real parties do not.
+func (r *run) awaitIdle() error {
+	const sample = 3 * time.Second
+
+	return await("the parties use under half a core", func() bool {
+		before, errBefore := r.processorTime()
+		time.Sleep(sample)
+		after, errAfter := r.processorTime()
+		return errBefore == nil && errAfter == nil && after-before < sample/2
+	})
+}
+
 // catchUp times a newcomer from its start until all records are final there.
 func (r *run) catchUp() error {
+	if err := r.awaitIdle(); err != nil {
+		return err
+	}
+
 	newcomer := *parties
 	before, err := r.sentToNewcomer()
 	if err != nil {
