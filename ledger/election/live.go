@@ -81,7 +81,38 @@ func (l *Live) RegistrarIsDesk() (bool, error) {
 	if err != nil || t.opened == nil {
 		return false, err
 	}
-	return slices.ContainsFunc(t.servedIn(t.log), func(s serveRecord) bool { return s.ballot == t.number }), nil
+	return t.registrarServes(), nil
+}
+
+func (t *tally) registrarServes() bool {
+	return slices.ContainsFunc(t.servedIn(t.log), func(s serveRecord) bool { return s.ballot == t.number })
+}
+
+// UnsafeWithdrawal reports whether the ballot could become impossible to count if the registrar withdrew
+// a registration now. The count would refuse such a withdrawal as the registrar's, but could later accept
+// it as a desk's too (rule V10). The result is the reason for the refusal, or "" if there is no danger.
+func (l *Live) UnsafeWithdrawal(reg record.ContentID) (count.Reason, error) {
+	t, err := l.settled()
+	if err != nil || !t.registrarServes() {
+		return "", err
+	}
+
+	at := slices.IndexFunc(t.ballot.events, func(i uint32) bool {
+		e := &t.ev.list[i]
+		return e.action == doesRegister && t.g.Log(e.id) == t.log && t.ev.regs[e.reg].id == reg
+	})
+	if at < 0 { // the registration could still be written
+		return ReasonNotRegistered, nil
+	}
+
+	n := t.registration(t.ev.list[t.ballot.events[at]].reg)
+	if n < 0 { // the registration was refused for good
+		return "", nil
+	}
+	if r := &t.regs[n]; t.opened == nil && r.voter >= 0 && r.Desk == t.def.Registrar && t.holds[r.VoterID] > 0 {
+		return ReasonProxyHolder, nil
+	}
+	return "", nil
 }
 
 // Overview is like [Live.Brief], but also fills in Flags and Beside.

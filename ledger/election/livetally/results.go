@@ -185,6 +185,18 @@ func RegistrarIsDesk(ctx context.Context, e *Elections, ballot record.ContentID)
 	return is, err
 }
 
+// UnsafeWithdrawal is [election.Live.UnsafeWithdrawal] for all stored entries, backed or not.
+func UnsafeWithdrawal(ctx context.Context, e *Elections, ballot, reg record.ContentID) (reason count.Reason, err error) {
+	if err := e.Update(ctx); err != nil {
+		return "", err
+	}
+	err = e.count(ctx, countKey{ballot, true}, nil, func(l *election.Live) (err error) {
+		reason, err = l.UnsafeWithdrawal(reg)
+		return err
+	})
+	return reason, err
+}
+
 // Overview is like [Elections.Brief] under the normal rules, and adds flags, challenges and stated
 // results.
 func (e *Elections) Overview(ctx context.Context, ballot record.ContentID, progress func(done, total uint64)) (r *election.Result, err error) {

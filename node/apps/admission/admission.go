@@ -9,6 +9,7 @@ package admission
 
 import (
 	"context"
+	"slices"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
@@ -19,6 +20,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/access/authority"
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 )
@@ -52,7 +54,11 @@ func (rules) Event(kind string, payload *record.Dict) authority.Event {
 		BUUID:       e.BUUID,
 	}
 	if d := e.Definition; d != nil {
-		event.Definition = &authority.Definition{Registrar: d.Registrar, Personal: d.Personal}
+		event.Definition = &authority.Definition{
+			Registrar:       d.Registrar,
+			RegistrarIsDesk: slices.Contains(d.Desks, d.Registrar),
+			Personal:        d.Personal,
+		}
 	}
 	if e.Registration != nil {
 		event.Desk = &e.Registration.Desk
@@ -100,6 +106,20 @@ type count struct{ tallies *livetally.Elections }
 
 func (c count) RegistrarIsDesk(ctx context.Context, ballot record.ContentID) (bool, error) {
 	return livetally.RegistrarIsDesk(ctx, c.tallies, ballot)
+}
+
+func (c count) CheckWithdrawal(ctx context.Context, ballot, reg record.ContentID) error {
+	reason, err := livetally.UnsafeWithdrawal(ctx, c.tallies, ballot, reg)
+	if err != nil || reason == "" {
+		return err
+	}
+
+	cause := "is not on the roll"
+	if reason == election.ReasonProxyHolder {
+		cause = "holds votes for others"
+	}
+	return problem.Refuse(problem.ClassFailure, string(reason), "",
+		"registration %s %s, and withdrawing it now could make the ballot impossible to count", reg, cause)
 }
 
 // CheckAct returns a [*authority.DeniedError] if no record for an action in a ballot could be admitted from the

@@ -42,8 +42,9 @@ type Event struct {
 
 // Definition is the part of a ballot's definition that admission depends on.
 type Definition struct {
-	Registrar ledger.Origin
-	Personal  bool // votes may identify their voters
+	Registrar       ledger.Origin
+	RegistrarIsDesk bool // the registrar is among the desks
+	Personal        bool // votes may identify their voters
 }
 
 // Step classifies the action of an [Event].

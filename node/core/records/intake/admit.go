@@ -21,8 +21,10 @@ type pendingRecord struct {
 	condition Condition
 
 	// For [Writer.enqueue]:
-	changesDesk bool
-	recheck     *authority.Claims // set for a user's vote whose role depends on the desk
+	changesDesk  bool
+	unsignedVote bool              // a registration, or a vote or withdrawal without a card
+	withdrawal   *authority.Event  // set if it must pass [Desk.checkWithdrawal]
+	recheck      *authority.Claims // set for a user's vote whose role depends on the desk
 }
 
 // admit is the admission check for every record that enters the node's own log, whatever its
@@ -54,9 +56,18 @@ func (w *Writer) admit(ctx context.Context, checker *ledger.Checker, one *pendin
 		d.MustCite = w.desk.cites(ctx, &claims)
 	}
 
+	risky, err := w.desk.mayBreakCount(ctx, &claims)
+	if out.Err = err; err != nil {
+		return
+	}
+	if risky {
+		one.withdrawal = new(claims.Event)
+	}
+
 	one.draft = d
+	one.unsignedVote = dependsOnDesk(&claims)
 	one.changesDesk = changesDesk(&claims)
-	if dependsOnDesk(&claims) && !w.hasEveryRole() {
+	if one.unsignedVote && !w.hasEveryRole() {
 		one.recheck = new(claims)
 	}
 }
@@ -127,7 +138,7 @@ func (w *pendingRecord) setOutcome(a store.Appended) {
 	case errors.As(a.Err, &conflict):
 		out.Fate, out.Held = records.Conflict, conflict.Ref
 		out.Ended = conflict.Ended
-	case errors.As(a.Err, new(*authority.DeniedError)):
+	case errors.As(a.Err, new(*authority.DeniedError)), w.withdrawal != nil && errors.As(a.Err, new(*problem.RefusedError)):
 		out.Fate = records.Refused
 	default:
 		out.Fate = records.Failed

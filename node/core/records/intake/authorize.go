@@ -80,8 +80,8 @@ func (w *Writer) enqueue(ctx context.Context, all []pendingRecord, drafts ...*le
 
 	var changes, depends bool
 	for i := range all {
-		changes = changes || all[i].changesDesk
-		depends = depends || all[i].recheck != nil
+		changes = changes || all[i].changesDesk || all[i].withdrawal != nil
+		depends = depends || all[i].unsignedVote
 	}
 
 	switch {
@@ -97,8 +97,14 @@ func (w *Writer) enqueue(ctx context.Context, all []pendingRecord, drafts ...*le
 
 	var err error
 	for i := range all {
-		if one := &all[i]; one.recheck != nil {
+		one := &all[i]
+		if one.recheck != nil {
 			if one.need, err = w.authorize(ctx, one.recheck); err != nil {
+				return nil, err
+			}
+		}
+		if one.withdrawal != nil {
+			if err := w.desk.checkWithdrawal(ctx, one.withdrawal); err != nil {
 				return nil, err
 			}
 		}

@@ -38,7 +38,7 @@ func PutBatch(ctx context.Context, w *Writer, requests []PutRequest) ([]records.
 		switch {
 		case err == nil:
 			part.setOutcomes(wait(context.WithoutCancel(ctx))) // submitted records are stored regardless
-		case i == 0:
+		case i == 0 && part.records[0].withdrawal == nil:
 			return nil, err
 		default:
 			part.setOutcomes(slices.Repeat([]store.Appended{{Err: err}}, len(part.drafts)))

@@ -21,8 +21,8 @@ type Desk struct {
 	own   ledger.Origin
 	rules Rules
 
-	// order is locked while a serve or open record is stored, and read-locked from the last check of a
-	// user's vote until it is queued. See [Writer.enqueue].
+	// order is locked while a serve or open record or a risky withdrawal is stored. It is read-locked
+	// from the last check of any other unsigned vote until it is queued. See [Writer.enqueue].
 	order sync.RWMutex
 
 	mu      sync.Mutex

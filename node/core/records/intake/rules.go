@@ -17,8 +17,11 @@ type Rules interface {
 	NewCount(s *store.Store, own ledger.Origin) Count
 }
 
-// Count answers the one question for which admission needs the count of a ballot.
+// Count answers the questions for which admission needs the count of a ballot.
 type Count interface {
 	// RegistrarIsDesk reports whether the registrar's next withdrawal would count as that of a desk.
 	RegistrarIsDesk(ctx context.Context, ballot record.ContentID) (bool, error)
+	// CheckWithdrawal returns an error if the registrar would endanger the count by withdrawing a
+	// registration now.
+	CheckWithdrawal(ctx context.Context, ballot, reg record.ContentID) error
 }

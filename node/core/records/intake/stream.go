@@ -217,13 +217,15 @@ func (w *Writer) submitRuns(ctx context.Context, failFast bool, inOrder <-chan *
 }
 
 // split divides a run after each serve or open record, which can change the role that later votes need.
+// A withdrawal that the count must check gets a part of its own.
 func (r *run) split() (parts []*run) {
 	var start, firstDraft, drafts int
 	for i := range r.records {
 		if r.records[i].draft != nil {
 			drafts++
 		}
-		if r.records[i].changesDesk || i == len(r.records)-1 {
+		last := i == len(r.records)-1
+		if last || r.records[i].changesDesk || r.records[i].withdrawal != nil || r.records[i+1].withdrawal != nil {
 			parts = append(parts, &run{records: r.records[start : i+1], drafts: r.drafts[firstDraft:drafts]})
 			start, firstDraft = i+1, drafts
 		}
