@@ -96,7 +96,7 @@ func (r *run) sentToNewcomer() (float64, error) {
 	if !*bridge {
 		return 0, nil
 	}
-	counters, err := numbersIn("/proc/self/net/dev", "to-"+nameOf(*parties)+":")
+	counters, err := numbersIn("/proc/thread-self/net/dev", "to-"+nameOf(*parties)+":") // dialNode may have moved the main thread
 	if err != nil {
 		return 0, err
 	}
