@@ -44,6 +44,7 @@ type RunOptions struct {
 	Replication original.Login
 	Cast        bool             // accept votes by card
 	Metrics     string           // listen address for Prometheus; empty disables metrics
+	Pprof       bool             // serve profiles beside the metrics
 	Levels      *settings.Levels // log levels; nil if they cannot be changed
 	Commands    problem.Commands // command lines for hints in the console and its API; may be nil
 	// WitnessAfter is the delay before a witness entry vouches for a new entry; 0 means none.
@@ -84,6 +85,7 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 		Levels:       levels,
 		Cast:         c.Bool(settings.Cast),
 		Metrics:      c.Text(settings.Metrics),
+		Pprof:        c.Bool(settings.Pprof),
 		WitnessAfter: time.Duration(c.Int(settings.WitnessAfter)) * time.Second,
 		UserRate:     c.Int(settings.UserRate),
 		ViewAfter:    time.Duration(c.Int(settings.ViewAfter)) * time.Second,
@@ -137,6 +139,13 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 			Where:  settings.WebCastListen,
 			Detail: "this node takes no votes by card",
 			Hint:   "set " + settings.Cast + " to true, or leave the page out",
+		}
+	}
+	if o.Pprof && o.Metrics == "" {
+		return o, &settings.Error{
+			Where:  settings.Pprof,
+			Detail: "profiles are served beside the metrics, which are off",
+			Hint:   "set " + settings.Metrics + " to an address such as 127.0.0.1:9471",
 		}
 	}
 	if o.Network.Links, err = settings.ParsePeers(c.List(settings.Links)); err != nil {

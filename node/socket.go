@@ -86,6 +86,9 @@ func (r *Running) serveMetrics(context.Context) (err error) {
 	if r.exporter, err = metrics.Listen(r.o.Metrics, r.metrics, r.ready); err != nil {
 		return listen.WrapError(settings.Metrics, err)
 	}
+	if r.o.Pprof {
+		r.exporter.EnableProfiles()
+	}
 	r.serve(r.exporter.Serve)
 	return nil
 }

@@ -133,7 +133,7 @@ var flagGroups = map[string][]terminal.FlagGroup{
 		},
 		{
 			Title: "Backups and monitoring",
-			More:  "backup-dir backup-every backup-recipients audit-every metrics",
+			More:  "backup-dir backup-every backup-recipients audit-every metrics pprof",
 		},
 		{
 			Title: "Email",

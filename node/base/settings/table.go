@@ -32,6 +32,7 @@ const (
 	ViewAfter     = "view_after"
 	Cast          = "cast"
 	Metrics       = "metrics"
+	Pprof         = "pprof"
 
 	AuditEvery = "audit_every"
 
@@ -152,6 +153,8 @@ var Table = sync.OnceValue(func() []Setting {
 			Help: "accept votes by card from anybody who can reach this node"},
 		{Name: Metrics, Kind: KindText, Run: true, Unset: "off", parse: checkHostPort, Want: "an address such as 127.0.0.1:9471",
 			Help: "where Prometheus reads metrics"},
+		{Name: Pprof, Kind: KindBool, Run: true, Default: "false",
+			Help: "serve Go's profiles beside the metrics, to this machine only"},
 		{Name: AuditEvery, Kind: KindInteger, Run: true, Default: "7", Max: 365,
 			Help: "days between automatic audits, which use one processor core; 0 turns them off"},
 		{Name: BackupDir, Kind: KindPath, Run: true, Unset: "none",

@@ -15,6 +15,7 @@ import (
 // Server serves metrics and health checks on its own listener.
 type Server struct {
 	l      net.Listener
+	mux    *http.ServeMux
 	server *http.Server
 }
 
@@ -41,7 +42,7 @@ func Listen(address string, registry *Registry, ready func() error) (*Server, er
 		}
 		_, _ = io.WriteString(w, "ready\n")
 	})
-	return &Server{l: l, server: &http.Server{
+	return &Server{l: l, mux: mux, server: &http.Server{
 		Handler:           mux,
 		ReadHeaderTimeout: scrapeTimeout,
 		ReadTimeout:       scrapeTimeout,
