@@ -111,7 +111,7 @@ type Overview struct {
 	Received    Received     `json:"received"`
 	Relays      []RelayInfo  `json:"relays,omitempty"`
 	// Paused says why the node may not be the only and newest copy of itself, and so signs nothing:
-	// "restored", "copied" or "twin". It is empty if the node is not paused.
+	// "restored", "rebuilt", "copied" or "twin". It is empty if the node is not paused.
 	Paused string `json:"paused,omitempty"`
 	// SinglePoints are the machines through which parties must connect. If one fails, nothing is
 	// confirmed, although enough cosigners still run.
