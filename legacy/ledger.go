@@ -50,8 +50,9 @@ type Record struct {
 	Synced bool
 }
 
-// ForCopy returns the record as it is copied to another server. The way through a network then counts
-// as one hop, so that the network's size does not decide whether that server forwards the record.
+// ForCopy returns the record as it is copied to another server. The record's whole path through this
+// network then counts as one hop, so that the network's size does not decide whether that server
+// forwards the record.
 func (r Record) ForCopy() Record {
 	if r.Synced {
 		r.Hops = 1

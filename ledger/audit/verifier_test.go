@@ -36,8 +36,8 @@ func judged(t *testing.T, name string, file []byte) ledgertest.Case {
 	return c
 }
 
-// TestVerifier_Long: the verifier in Python takes and refuses the same entry files as an audit does. They are of
-// ledgers with forks, whole or with something changed by somebody who has all keys.
+// TestVerifier_Long checks that the Python verifier accepts and rejects the same entry files as an
+// audit. The files hold ledgers with forks, either intact or altered by somebody who has all keys.
 func TestVerifier_Long(t *testing.T) {
 	t.Parallel()
 	var g *ledger.Genesis

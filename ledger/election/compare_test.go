@@ -358,8 +358,8 @@ func agreement(t *testing.T, seed uint64, h *history) {
 	}
 }
 
-// TestHistoriesReachAll_Long: the histories are worth comparing on, because they reach every verdict of the
-// catalogue.
+// TestHistoriesReachAll_Long checks that the generated histories reach every verdict in the
+// catalogue, so that comparisons on them are meaningful.
 func TestHistoriesReachAll_Long(t *testing.T) {
 	t.Parallel()
 	missing := map[string]bool{}

@@ -11,8 +11,8 @@ import (
 	"pyvnode/ledger/ledgertest"
 )
 
-// TestGarbled_Long: whatever records say, a count does not end over them, and its sums are right. One party
-// could stop all nodes otherwise.
+// TestGarbled_Long checks that garbled records never abort a count or make its sums wrong. Otherwise
+// one party could stop all nodes.
 func TestGarbled_Long(t *testing.T) {
 	garbled := func(t *testing.T, seed uint64, h *history) {
 		t.Helper()

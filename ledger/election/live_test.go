@@ -257,8 +257,8 @@ func (w *wild) beside(t *testing.T, g *count.Graph, ev *Events, ballot record.Co
 	return live
 }
 
-// TestLiveEqualsFresh_Long: a count that is kept up to date says the same as one from scratch, whenever
-// it is asked, and its sums come out.
+// TestLiveEqualsFresh_Long checks that an incremental count always equals a count from scratch, and
+// that its sums add up.
 func TestLiveEqualsFresh_Long(t *testing.T) {
 	t.Parallel()
 	status, refused := map[Phase]int{}, map[string]int{}

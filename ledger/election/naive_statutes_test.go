@@ -273,7 +273,7 @@ func statutesSeeded(seed uint64, steps int) *history {
 	return (&history{choose: rand.New(rand.NewPCG(seed, 23)), statutes: true}).run(steps)
 }
 
-// TestStatutesAgreement_Long is [TestAgreement] for ballots by rules 3.
+// TestStatutesAgreement_Long is [TestAgreement] for ballots with rules version 3.
 func TestStatutesAgreement_Long(t *testing.T) {
 	t.Parallel()
 	type kind struct {

@@ -14,9 +14,9 @@ import (
 	"pyvnode/ledger/sealed/ceremony"
 )
 
-// rareCases are the verdicts and surprising rules that a sample of random ballots may miss. Each starts
-// with a roll of ana and ben, who have cards, and cy, who votes at the registrar's desk and holds the
-// proxy of ben. It returns the event whose verdict is wanted.
+// rareCases are the verdicts and surprising rules that a sample of random ballots may miss. Each
+// starts with a roll of ana and ben, who have cards, and cy, who votes at the registrar's desk and
+// holds the proxy of ben. Its run function returns the event whose verdict is wanted.
 var rareCases = []struct {
 	name string
 	want count.Reason // empty if the event has no verdict
@@ -108,7 +108,8 @@ func compareRareCases(t *testing.T, v *recounttest.Verifier) {
 	s.compare(v, "sum-before-opening")
 }
 
-// TestRecountFails_Long checks that the verifier does not pass over a ballot that it cannot count.
+// TestRecountFails_Long checks that the verifier does not silently skip a ballot that it cannot
+// count.
 func TestRecountFails_Long(t *testing.T) {
 	t.Parallel()
 	v := recounttest.NewVerifier(t)
@@ -147,8 +148,8 @@ func TestRecountComplaint_Long(t *testing.T) {
 	}
 }
 
-// TestRecountTwoCloses_Long compares the programs on rule S9. The registrar forks its log into two
-// closes, of which only the second has enough backers for a vote. Anna vouches for both.
+// TestRecountTwoCloses_Long compares the Go and the Python count on rule S9. The registrar forks its
+// log into two closes, of which only the second has enough backers for a vote. Anna vouches for both.
 func TestRecountTwoCloses_Long(t *testing.T) {
 	t.Parallel()
 	v := recounttest.NewVerifier(t)
@@ -206,7 +207,8 @@ func newMixedRoll(t *testing.T) *secret {
 	return s
 }
 
-// compare has all entries confirmed, compares the programs, and returns the ballot's result.
+// compare has all entries confirmed, compares the Go and the Python count, and returns the ballot's
+// result.
 func (s *secret) compare(v *recounttest.Verifier, name string) *recounttest.Ballot {
 	s.Helper()
 	s.vouch()

@@ -15,8 +15,8 @@ import (
 
 var forkingParties = []string{"alice", "bob", "mallory", "trudy"}
 
-// TestRecountConfirmation_Long checks the published vectors for confirmation with both programs. It is
-// here because the tests of package count would otherwise have to link a store.
+// TestRecountConfirmation_Long checks the published vectors for confirmation with the Go and the
+// Python count. It is here because the tests of package count would otherwise have to link a store.
 func TestRecountConfirmation_Long(t *testing.T) {
 	t.Parallel()
 	v := recounttest.NewVerifier(t)

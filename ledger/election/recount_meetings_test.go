@@ -38,7 +38,7 @@ func TestRecountMeetings_Long(t *testing.T) {
 	}
 }
 
-// TestRecountMeetingVectors_Long checks the published meetings with both programs.
+// TestRecountMeetingVectors_Long checks the published meetings with the Go and the Python count.
 func TestRecountMeetingVectors_Long(t *testing.T) {
 	t.Parallel()
 	v := recounttest.NewVerifier(t)
@@ -375,7 +375,7 @@ func (m *randomMeeting) decideTies() {
 	}
 }
 
-// certify has a cosigner sign the meeting's summary, and returns that.
+// certify has a cosigner sign the meeting's summary, and returns the summary.
 func (m *randomMeeting) certify() *election.Summary {
 	report := recounttest.Count(m, m.entryFile(), ledger.Hash{})
 	summary := new(election.Summary)

@@ -17,7 +17,7 @@ import (
 )
 
 // TestRecountBallots_Long compares the Go and the Python count on random ballots. It reports the
-// verdicts that those do not reach, and requires the fixed cases to reach them.
+// verdicts that the random ballots do not reach, and requires the fixed cases to reach them.
 func TestRecountBallots_Long(t *testing.T) {
 	t.Parallel()
 	v := recounttest.NewVerifier(t)
@@ -104,7 +104,7 @@ func comparePublished(t *testing.T, v *recounttest.Verifier) {
 	}
 }
 
-// TestRecountWrongShares_Long compares the programs on each way through rule S8.
+// TestRecountWrongShares_Long compares the Go and the Python count on each path through rule S8.
 func TestRecountWrongShares_Long(t *testing.T) {
 	t.Parallel()
 	v := recounttest.NewVerifier(t)

@@ -12,8 +12,8 @@ import (
 	"pyvnode/ledger/count"
 )
 
-// TestPartEqualsWhole_Long: after every entry of random histories, what is asked of one event, and of all,
-// is what the whole result has.
+// TestPartEqualsWhole_Long checks, after every entry of random histories, that queries for one event
+// and for all events agree with the whole result.
 func TestPartEqualsWhole_Long(t *testing.T) {
 	t.Parallel()
 	told := map[count.Reason]int{}

@@ -88,7 +88,7 @@ func (s *Summariser) At(g *count.Graph, ev *Events, at Place, tell Tell) (*Summa
 	return new(run.Summarised), err
 }
 
-// reports notes that the summary reports an entry of the office's log (rule M12).
+// reports records that the summary includes the entry at seq in the office's log (rule M12).
 func (r *summaryRun) reports(seq uint64) { r.Last = max(r.Last, seq) }
 
 func (r *summaryRun) addMeeting() error {

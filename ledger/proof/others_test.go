@@ -14,9 +14,9 @@ import (
 	"pyvnode/ledger/proof"
 )
 
-// TestTorchwood_Long gives receipts and the policy of their network to a tool that is not ours. It must take
-// them, and refuse every receipt in which a byte of the proof was changed. It wants signatures of all
-// logs that a policy names, so this one names the one that matters.
+// TestTorchwood_Long gives receipts and their network's policy to the third-party tool Torchwood. The
+// tool must accept them, and reject every receipt in which a byte of the proof was changed. It
+// requires signatures from all logs in a policy, so the test's policy names only the receipts' log.
 func TestTorchwood_Long(t *testing.T) {
 	t.Parallel()
 	g, entries, s := cosignedLog(t, 7, "bob", "carol", "dave")

@@ -11,8 +11,8 @@ import (
 	"pyvnode/ledger/proof"
 )
 
-// TestVerifier_Long: the verifier in Python gives the same reasons for receipts, and takes the same evidence of
-// the kinds that it checks.
+// TestVerifier_Long checks that the Python verifier gives the same reasons for receipts as this
+// package, and accepts the same evidence, for the kinds that it checks.
 func TestVerifier_Long(t *testing.T) {
 	t.Parallel()
 	ledgertest.VerifierFile(t, vectorsFile)

@@ -44,8 +44,9 @@ func Draft(tb testing.TB, g *ledger.Genesis, kind string, payload *record.Dict, 
 }
 
 // Export returns the entry file of a store that has received the entries of the named parties. If the
-// store rejects an entry, for example as a fork, its party revokes its key from there on. That stands
-// in for every kind of evidence, because a count reads only the position of a freeze.
+// store rejects an entry, for example as a fork, its party revokes its key from there on. The
+// revocation stands in for every kind of evidence, because a count reads only the position of a
+// freeze.
 func Export(tb testing.TB, g *ledger.Genesis, parties []string, entries []*ledger.Entry) []byte {
 	tb.Helper()
 	ctx := tb.Context()

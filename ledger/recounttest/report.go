@@ -21,7 +21,7 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// Report is the report of rule A4, without its sentences.
+// Report is the report of rule A4, without its human-readable messages.
 type Report struct {
 	Networks []Network `json:"networks"`
 	Fails    bool      `json:"-"` // by rule A3
@@ -45,8 +45,9 @@ type Ballot struct {
 	Verdicts   count.Verdicts      `json:"verdicts"`
 	Decryption election.Decryption `json:"decryption"`
 
-	// If the registrar is frozen, rule M12 may give several usual entries or none. Both fields are then
-	// omitted for the whole ledger and, if there is none, for the pasts of entries too.
+	// If the registrar is frozen, rule M12 may give several usual entries or none. Summary and
+	// SummaryDigest are then omitted from the report on the whole ledger. If the rule gives no entry,
+	// they are also omitted from reports on an entry's past.
 	Summary       json.RawMessage `json:"summary,omitempty"`
 	SummaryDigest json.RawMessage `json:"summary_digest,omitempty"`
 }
@@ -67,8 +68,8 @@ type Balance struct {
 	book.Balance
 }
 
-// Count returns this program's report on an entry file: of the past of the entry at or, if at is zero,
-// of all networks. The report has no network if the file lacks that entry.
+// Count returns this program's report on an entry file. It covers the causal past of the entry with
+// the hash at, or all networks if at is zero. The report has no network if the file lacks that entry.
 func Count(tb testing.TB, file []byte, at ledger.Hash) *Report {
 	tb.Helper()
 	report := new(Report)

@@ -147,7 +147,8 @@ func (v *Verifier) expect(name string, want *Report, args ...string) {
 		v.tb.Fatalf("%s: the programs disagree (-Go +Python):\n%.4000s", name, cmp.Diff(ours, theirs))
 	}
 
-	// The Go count has no list of what it cannot count, so the caller gets Python's answer.
+	// The Go count does not list the items that it cannot count, so Fails relies on the Python
+	// verifier's list.
 	want.Fails = want.Fails || len(got.NotCounted) > 0
 	wantCode := 0
 	if want.Fails {
@@ -158,7 +159,7 @@ func (v *Verifier) expect(name string, want *Report, args ...string) {
 	}
 }
 
-// omitSummaries removes the summaries from got that want leaves open.
+// omitSummaries removes a ballot's summary from got if want has none for that ballot.
 func omitSummaries(got, want *Report) {
 	for i := range min(len(got.Networks), len(want.Networks)) {
 		for id, b := range got.Networks[i].Ballots {

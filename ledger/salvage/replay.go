@@ -48,7 +48,8 @@ func (r *replayer) add(ctx context.Context, encoded []byte) error {
 		return err
 	}
 
-	// The store must not see a stranded entry of its own key, or it would wait for it for ever.
+	// The store must not see a stranded entry that was signed with its own key, or it would wait for
+	// ever for that entry to be stored.
 	h := &e.Header
 	missing := func(c ledger.Citation) bool { return c.Seq >= r.sizes[c.Origin] }
 	switch {

@@ -8,7 +8,7 @@
 // wherever it is found.
 //
 // An entry is stranded if it is intact, but depends on one that is lost. Peers may return the lost
-// entry without having the stranded one, so those are saved for [RetryStranded].
+// entry without having the stranded one, so stranded entries are saved for [RetryStranded].
 package salvage
 
 import (
@@ -37,8 +37,9 @@ type Result struct {
 	Sizes map[ledger.Origin]uint64
 }
 
-// Copy stores everything valid from the damaged database directory from in the store s, whose own
-// database directory is to. It changes nothing in from. progress receives the number of entries read.
+// Copy stores all valid entries and evidence of a damaged database in s. from is the directory of the
+// damaged database, which is not modified, and to is the database directory of s. progress receives
+// the number of entries read.
 func Copy(ctx context.Context, from, to string, s *store.Store, progress func(done uint64)) (*Result, error) {
 	result := &Result{Sizes: map[ledger.Origin]uint64{}}
 	err := withStranded(to, func(db *store.Pebble) (err error) {
@@ -131,6 +132,6 @@ func (c *collector) addEntry(ctx context.Context, value []byte) error {
 	c.read++
 	c.progress(c.read)
 
-	// An entry is higher than all that it depends on.
+	// Keys begin with the height, so an entry sorts after all entries that it depends on.
 	return c.db.Put(ctx, raw.Key(fmt.Sprintf("%s%016x%x", raw.PrefixEntry, h.Height, e.Hash[:])), row.Entry)
 }

@@ -35,8 +35,9 @@ type PebbleOptions struct {
 	Frugal bool
 	// TableBytes, if not 0, limits the size of a memtable further.
 	TableBytes uint64
-	// ShortScans tunes the database for scans of a few rows at random places. Bloom filters do not help a
-	// scan, so it reads a block of every overlapping sstable. This keeps those few, and the blocks small.
+	// ShortScans tunes the database for scans of a few rows at random places. Bloom filters do not
+	// help a scan, so it reads a block of every overlapping sstable. ShortScans keeps the overlapping
+	// sstables few and their blocks small.
 	ShortScans bool
 	// Staging is for filling a new database that is discarded unless it closes without error. It
 	// skips the write-ahead log, so writes become durable only when the database is closed.

@@ -18,9 +18,9 @@ import (
 	"pyvnode/ledger/store/storetest"
 )
 
-// TestRecords_Long compares the view of records, of which several entries may be one, with a list of all
-// entries in their order of arrival: copies by other nodes, other contents under one header, other
-// kinds, questions at any moment, and reopening.
+// TestRecords_Long compares the view of records, in which several entries may hold one record, with a
+// list of all entries in their order of arrival. It covers copies by other nodes, different contents
+// under one header, different kinds, queries at any moment, and reopening.
 func TestRecords_Long(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob", "carol"))

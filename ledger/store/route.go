@@ -26,7 +26,8 @@ const uncountedHops = 1
 type Delivery struct {
 	Route Route
 	From  ledger.Origin
-	// Hops has the sender's [Stored.NextHops] for each entry. It is nil if the sender does not count.
+	// Hops has the sender's [Stored.NextHops] for each entry. It is nil if the sender does not count
+	// hops.
 	Hops []uint8
 }
 
@@ -39,7 +40,7 @@ func (p *Prepared) SetDelivery(d Delivery) {
 		switch {
 		case d.Hops == nil:
 		case e.Header.Origin == p.own: // returned after a restore; a count would pass for hops between original servers
-		case d.Hops[i] > ledger.MaxHops: // the ledger's format cannot hold it
+		case d.Hops[i] > ledger.MaxHops: // the ledger's format cannot hold such a count
 			direct = false
 		default:
 			hops = max(hops, uint32(d.Hops[i]))
@@ -70,8 +71,8 @@ func (p *Pipeline) SetRoute(route Route, from ledger.Origin) {
 	p.from = from
 }
 
-// HopsKnown reports whether e.Hops is a true count. It is not if the entry was imported, or came by way
-// of an import or a node that does not count. own is this node's origin.
+// HopsKnown reports whether e.Hops is a true count. It is not if the entry was imported, or came by
+// way of an import or a node that does not count hops. own is this node's origin.
 func (e *Stored) HopsKnown(own ledger.Origin) bool {
 	if e.Route == NoRoute {
 		return e.Header.Origin == own
@@ -79,7 +80,7 @@ func (e *Stored) HopsKnown(own ledger.Origin) bool {
 	return e.Direct || e.Hops > uncountedHops
 }
 
-// NextHops returns the count that the entry has after one more transfer, or 0 if that is unknown.
+// NextHops returns the hop count that the entry has after one more transfer, or 0 if that is unknown.
 func (e *Stored) NextHops(own ledger.Origin) uint8 {
 	if !e.HopsKnown(own) {
 		return 0

@@ -21,8 +21,9 @@ type tail struct {
 	bytes int
 }
 
-// worthCaching reports whether the entries of a batch will be read at once. That takes a watcher, and
-// does not apply to ranges whose signatures are verified later, which would only flush the tail.
+// worthCaching reports whether the entries of a batch will be read at once. They are read only if the
+// store has a watcher. Ranges whose signatures are verified later are excluded, because they would
+// only evict other rows from the tail.
 func (s *Store) worthCaching(b *batch) bool {
 	s.mu.RLock()
 	watched := len(s.watchers) > 0

@@ -44,10 +44,11 @@ func (w *window) spend(now time.Time) {
 const (
 	// witnessBurst is enough for ten records in a row, which need two witness entries each.
 	witnessBurst = 20
-	// promptRefill is the time in which the prompt budget earns one witness entry, so one record a second
-	// never waits.
+	// promptRefill is the time in which the prompt budget earns one witness entry, so records that
+	// arrive once a second never wait.
 	promptRefill = 500 * time.Millisecond
-	// sharedRefill is the same for the shared budget. With emptyCost, two rounds take under six seconds.
+	// sharedRefill is the time in which the shared budget earns one witness entry. With emptyCost,
+	// two rounds of witness entries take under six seconds.
 	sharedRefill = 2 * time.Second
 	// emptyCost is the price of a witness entry that empties the budget. Records have to wait by then, and
 	// a little more waiting keeps the ledger much smaller.
@@ -94,14 +95,16 @@ const (
 	creditPerRecord = 3
 	// maxCredit keeps a large batch from paying for witness entries long afterwards.
 	maxCredit = 64
-	// The gap after a witness entry grows with the records that it covers, up to maxGap. One client does
-	// not notice that, and many are confirmed sooner, because they need half as many witness entries.
+	// The pause after a witness entry is gapPerRecord for each record that it covers, up to maxGap. A
+	// single client does not notice the pause. Many concurrent clients get their confirmations
+	// sooner, because they need only half as many witness entries.
 	gapPerRecord = 2 * time.Millisecond
 	maxGap       = 20 * time.Millisecond
 )
 
-// credit is the pace of hurried witnessing. Only awaited records earn it, so a party that hurries
-// everything still causes a bounded number of witness entries for each record.
+// credit paces the witness entries for records that clients are waiting for. Only those records earn
+// credit, so even a party that hurries all its records causes a bounded number of witness entries per
+// record.
 type credit struct {
 	left      uint64 // witness entries; the pace must not be used at 0
 	records   uint64 // awaited since the last witness entry

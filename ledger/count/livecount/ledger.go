@@ -483,8 +483,8 @@ func (l *Ledger) Confirmed(o ledger.Origin) time.Time {
 	return l.seen.confirmed[o].at
 }
 
-// CutOff returns since when no other cosigner has vouched for any more of this node's events. ok is
-// false if one of them vouches for all.
+// CutOff returns the time since which no other cosigner has vouched for further events of this node.
+// ok is false if another cosigner has vouched for all of them.
 func (l *Ledger) CutOff() (since Since, ok bool) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
@@ -557,7 +557,8 @@ func (l *Ledger) review(now time.Time) time.Time {
 	return time.Time{}
 }
 
-// lagsOf returns the current lags of a log. Those that the last review saw keep their times.
+// lagsOf returns the current lags of a log. A lag that is unchanged since the last review keeps its
+// start time.
 func (l *Ledger) lagsOf(o ledger.Origin, now time.Time) logLags {
 	lags := logLags{}
 	entries := l.held.Undisputed(o)

@@ -38,20 +38,22 @@ const (
 
 // Options configure [Ledger.Run].
 type Options struct {
-	// WitnessAfter is how long a duty may be outstanding before a witness entry is written. With 0,
-	// members and cosigners are witnessed at once, within a budget unless a client waits, and strangers
-	// after [DefaultWitnessAfter]. Nodes need not agree on it.
+	// WitnessAfter is how long a duty may be outstanding before a witness entry is written. If it is
+	// 0, the entries of members and cosigners are witnessed at once, subject to a budget unless a
+	// client is waiting, and those of strangers after [DefaultWitnessAfter]. Nodes need not agree on
+	// the value.
 	WitnessAfter time.Duration
 	// Vouch writes a witness entry that cites each given log at or after the given sequence number.
 	// If it is nil, Run only counts.
 	Vouch func(ctx context.Context, cite map[ledger.Origin]uint64) error
 	// MaySign returns an error while Vouch would fail or block. It may be nil.
 	MaySign func() error
-	// Awaited returns how many entries of a member's or cosigner's log a client waits for, or has waited
-	// for. Those are witnessed at the hurried pace. known is false if a client could be waiting without
-	// this node being told. If Awaited is nil, that is so for every log.
+	// Awaited returns how many entries of a member's or cosigner's log a client waits for, or has
+	// waited for. Those entries are witnessed at the hurried pace. known is false if a client could
+	// be waiting without this node being told. If Awaited is nil, known is taken to be false for
+	// every log.
 	Awaited func(ledger.Origin) (entries uint64, known bool)
-	// Hurried receives when a client has begun to wait. It may be nil.
+	// Hurried receives a value when a client has begun to wait. It may be nil.
 	Hurried <-chan struct{}
 	// Haste can shorten the witness interval for a while. It may be nil.
 	Haste  *Haste
@@ -170,7 +172,7 @@ func newRunLoop(l *Ledger, o Options) *runLoop {
 	}
 }
 
-// turnInterval returns the time between the turns of a busy node.
+// turnInterval returns the time between iterations of the run loop while the node is busy.
 func (r *runLoop) turnInterval() time.Duration {
 	if time.Since(r.hurried) < hurryTime {
 		return hurriedCountInterval

@@ -201,9 +201,8 @@ func names(n int) (all []string) {
 
 func defaultQuorum(n int) int { return (n + (n-1)/3 + 2) / 2 }
 
-// TestQuiet_Long: one event is confirmed everywhere within four times what a witness entry waits, after
-// at most two or three witness entries of each cosigner, and then nothing more is written, however
-// long one waits.
+// TestQuiet_Long checks that one event is confirmed everywhere within four witness intervals, after
+// at most two or three witness entries per cosigner. After that, no node writes anything more.
 func TestQuiet_Long(t *testing.T) {
 	for _, cosigners := range []int{2, 3, 5, 25} {
 		t.Run(fmt.Sprint(cosigners), func(t *testing.T) {
@@ -307,7 +306,7 @@ func TestAway(t *testing.T) {
 	})
 }
 
-// Under steady writing, the newest record always lacks its vouchers. That is no sign of an outage.
+// Under steady writing, the newest record is never vouched for yet. That is not a sign of an outage.
 func TestBusyNetworkHasNoSilentCosigners(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		all := names(2)
@@ -418,9 +417,9 @@ func TestBusy(t *testing.T) {
 	})
 }
 
-// TestManyNamed_Long: what up to 128 named origins write at once is confirmed in time, and what more of
-// them write a little later: a cosigner cites at most 64 logs in the time after which something is
-// due, and each is to be seen twice.
+// TestManyNamed_Long checks that simultaneous records of up to 128 named origins are confirmed in
+// time, and those of more origins a little later. A cosigner cites at most 64 logs per witness
+// interval, and each record needs two rounds of witnessing.
 func TestManyNamed_Long(t *testing.T) {
 	for many, within := range map[int]time.Duration{128: 4 * after, 256: 7 * after} {
 		t.Run(fmt.Sprint(many), func(t *testing.T) {

@@ -19,10 +19,10 @@ const (
 
 // sample is a part of a ledger without forks, counted by the usual rules.
 //
-// More entries can only raise a status, so the status in a sample is a lower bound. It is exact once no
-// unread entry could raise it. Only an entry of greater height can have another in its past, so that is
-// the case for a log that has been read from its head down to that height. It is usually the case much
-// sooner, because a cosigner vouches only once, and nothing is higher than confirmed.
+// More entries can only raise a status, so the status in a sample is a lower bound. It is exact once
+// no unread entry could raise it. An entry can only be in the past of entries of greater height, so
+// it is enough to read each log from its head down to the entry's height. The status is usually exact
+// much sooner, because a cosigner vouches only once, and no status is higher than confirmed.
 type sample struct {
 	ledger *Ledger
 	held   *store.Held
@@ -36,8 +36,8 @@ type sample struct {
 	counter *count.Counter
 }
 
-// newSample returns a sample in which the wanted entries have their exact status. It asks afford before
-// processing a number of entries, and returns nil if that refuses.
+// newSample returns a sample in which the wanted entries have their exact status. It asks afford
+// before processing a number of entries, and returns nil if afford returns false.
 func newSample(ctx context.Context, l *Ledger, held *store.Held, wanted []ledger.Citation, afford func(uint64) bool) (*sample, error) {
 	s := &sample{
 		ledger:    l,
@@ -53,7 +53,8 @@ func newSample(ctx context.Context, l *Ledger, held *store.Held, wanted []ledger
 		return nil, err
 	}
 
-	// The newest comes first, because the entries that vouch for it also vouch for its predecessors.
+	// The newest target comes first, because the entries that vouch for it also vouch for its
+	// predecessors.
 	slices.SortFunc(targets, compareHeights)
 	for _, target := range slices.Backward(targets) {
 		for width := uint64(firstWidth); ; width *= widthGrowth {
@@ -125,8 +126,9 @@ func (s *sample) lacksAbove(o ledger.Origin, height uint64) bool {
 	return head.Height > height
 }
 
-// widen reads two runs of each log, and counts again. The newest entries vouch for the logs that are
-// still active. Those just above the height vouch for a log that has been quiet since.
+// widen reads two runs of up to width entries from each log, and counts again. One run has the newest
+// entries, which vouch for the logs that are still active. The other starts just above height, and
+// vouches for a log that has been quiet since then.
 func (s *sample) widen(ctx context.Context, logs []ledger.Origin, height, width uint64) error {
 	for _, o := range logs {
 		size := s.held.Undisputed(o)

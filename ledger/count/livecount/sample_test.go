@@ -96,7 +96,8 @@ func TestSampleAgreesWithAWholeCount(t *testing.T) {
 		}
 	}
 
-	// Unknown; recorded with 0 to 2 backers; backed, and confirmed, with 2 or 3.
+	// The eight statuses are: unknown, recorded with 0, 1 or 2 backers, backed with 2 or 3, and
+	// confirmed with 2 or 3.
 	if len(met) != 8 {
 		t.Errorf("the ledgers do not cover every status: %+v", met)
 	}

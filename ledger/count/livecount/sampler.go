@@ -15,8 +15,8 @@ const (
 	// A ledger of up to fewEntries is counted whole, which is faster than sampling it repeatedly.
 	fewEntries = 1024
 
-	// All samples together may process this fraction of a ledger's entries. A caller that needs more,
-	// such as a list of all records, is served faster by one whole count.
+	// All samples together may process 1/allowanceDivisor of a ledger's entries. A caller that needs
+	// more, such as a list of all records, is served faster by one whole count.
 	allowanceDivisor = 4
 )
 

@@ -15,8 +15,8 @@ type paces struct {
 	prompt  budget // a built-in kind, or a client may wait without this node being told
 	shared  budget // nobody waits
 
-	delayed   window // replaces those three if WitnessAfter is set
-	strangers window // for all other logs, so that they cannot delay the members'
+	delayed   window // replaces hurried, prompt and shared if WitnessAfter is set
+	strangers window // for all other logs, so that they cannot delay the members' logs
 
 	credited map[ledger.Origin]uint64 // how many records of each log have earned credit
 }

@@ -112,8 +112,8 @@ type dueWitness struct {
 	pace pace // the one that allows it
 }
 
-// due returns the witness entry to write now, or nil, and when to check again, or zero if that can
-// wait for the next change.
+// due returns the witness entry to write now, or nil. It also returns the time at which to check
+// again, which is zero if no check is needed before the next change.
 func (r *runLoop) due(now time.Time, retry time.Duration) (*dueWitness, time.Time) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()

@@ -148,9 +148,9 @@ func said(t *testing.T, e *Elections, ballot record.ContentID) string {
 	return text.String()
 }
 
-// TestFollow_Long: whatever comes in whatever order, what was followed says the same as what begins anew:
-// results, lists, what is awaited, and what this node owes. What begins anew remembers which signatures
-// of cards were right, as after a restart.
+// TestFollow_Long checks that an incrementally updated [Elections] agrees with a new one, in whatever
+// order entries arrive. It compares results, lists, awaited entries and this node's duties. The new
+// one loads the cache of verified card signatures, as after a restart.
 func TestFollow_Long(t *testing.T) {
 	t.Parallel()
 	left, closed, owed := 0, 0, 0

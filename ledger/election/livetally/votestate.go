@@ -8,7 +8,7 @@ import (
 	"pyvnode/ledger/election"
 )
 
-// VoteState says what the count does for a voter, as seen from one of the voter's cards.
+// VoteState describes how a voter's vote is counted, as seen from one of the voter's cards.
 type VoteState struct {
 	// Action is the cast, uncast or withdrawal that decides. It is empty if there is none.
 	Action election.Action `json:"action,omitempty"`
@@ -79,8 +79,8 @@ func VoteOf(ctx context.Context, e *Elections, def *election.Definition, card el
 	return state, nil
 }
 
-// newVoteState describes a voter as seen from a card. A card that the voter lacks was issued too late
-// for the close, and is therefore the newest.
+// newVoteState describes a voter as seen from a card. A card that is not among the voter's
+// registrations was issued too late for the close, and is therefore the newest.
 func newVoteState(voter election.VoterState, card election.CardKey, overwrite int) *VoteState {
 	state := &VoteState{Left: -1}
 	own := len(voter)
