@@ -360,8 +360,8 @@ func (s *headCheck) serves(id peer.ID, size uint64) {
 }
 
 // heard is called after each comparison with a neighbour, before any entries are fetched. Until the
-// first signature every neighbour is asked, because an entry is proof whichever peer has it. A copy goes
-// on asking, for [Network.AllPartiesAnswered].
+// first signature every neighbour is asked, because an entry is proof whichever peer has it. A node
+// that started as a copy goes on asking, for [Network.AllPartiesAnswered].
 func (s *headCheck) heard(b *neighbour) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

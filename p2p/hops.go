@@ -23,21 +23,23 @@ func stampPrefix(sender peer.ID) []byte {
 	return []byte(sender[max(0, len(sender)-length):])
 }
 
-// stamp sets the counts that the receivers of a message will read. Only a validator may call it.
+// stamp sets the hop counts that the receivers of a message will read. Only a validator may call it.
 func stamp(m *pubsub.Message, sender peer.ID, hops []uint8) {
 	field := protowire.AppendTag(nil, stampField, protowire.BytesType)
 	field = protowire.AppendBytes(field, append(stampPrefix(sender), hops...))
 
-	// A received envelope is replaced, because its RPC still refers to it. This node's own must stay,
-	// because the router may be reading its payload and topic right now.
+	// A received envelope is replaced, because its RPC still refers to it. The envelope of this
+	// node's own message must stay, because the router may be reading its payload and topic right
+	// now.
 	if m.ReceivedFrom != sender {
 		m.Message = &pb.Message{Data: m.Data, Topic: m.Topic}
 	}
 	m.ProtoReflect().SetUnknown(field)
 }
 
-// stampedHops returns the count of each entry in a message, or 0 where it is unknown. A malformed stamp
-// is ignored: GossipSub has marked the message as seen, so rejecting it would suppress good copies.
+// stampedHops returns the hop count of each entry in a message, or 0 where it is unknown. A malformed
+// stamp is ignored: GossipSub has marked the message as seen, so rejecting it would suppress good
+// copies.
 func stampedHops(m *pubsub.Message, sender peer.ID, run []*ledger.Entry) []uint8 {
 	hops := make([]uint8, len(run))
 	_ = fields(m.ProtoReflect().GetUnknown(), func(field protowire.Number, _ uint64, data []byte) error {
@@ -56,7 +58,7 @@ func stampedHops(m *pubsub.Message, sender peer.ID, run []*ledger.Entry) []uint8
 	return hops
 }
 
-// addHop returns the counts after one more transfer. Unknown counts stay unknown.
+// addHop returns the hop counts after one more transfer. Unknown counts stay unknown.
 func addHop(hops []uint8) []uint8 {
 	next := make([]uint8, len(hops))
 	for i, count := range hops {

@@ -53,7 +53,7 @@ func (l *hopLine) extend(count int) {
 	time.Sleep(15 * time.Second)
 }
 
-// expect checks the count of an entry at each node after the first. 0 means unknown.
+// expect checks the hop count of an entry at each node after the first. 0 means unknown.
 func (l *hopLine) expect(at store.Ref, route store.Route, counts ...uint32) {
 	l.Helper()
 	p2ptest.Agree(l, l.nodes, at.Seq+1)

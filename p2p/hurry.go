@@ -30,16 +30,16 @@ type hints struct {
 
 type logHints struct {
 	highest uint64
-	heeded  uint64 // the last one that shortened this node's pauses
+	heeded  uint64 // the last hint that shortened this node's pauses
 }
 
 func newHints() *hints {
 	return &hints{raised: make(chan struct{}, 1), logs: map[ledger.Origin]logHints{}}
 }
 
-// raise records a hint about a log with the given number of stored entries, and reports whether to heed
-// it. A hint usually arrives before its entries. The next one is heeded only after they have come, so a
-// party cannot keep this node in a hurry without writing.
+// raise records a hint about a log with the given number of stored entries, and reports whether to
+// heed it. A hint usually arrives before its entries. The next hint is heeded only after those
+// entries have arrived, so a party cannot keep this node at the hurried pace without writing.
 func (h *hints) raise(o ledger.Origin, entries, stored uint64) (heed bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -73,7 +73,7 @@ func (n *Network) Hurry(at store.Ref) {
 	if at.Origin != n.own || !n.genesis.Names(n.own) {
 		return
 	}
-	if row, _ := n.store.Row(n.own); at.Seq >= row.Size() { // it would hurry records not yet written
+	if row, _ := n.store.Row(n.own); at.Seq >= row.Size() { // the hint would cover records not yet written
 		return
 	}
 
@@ -81,8 +81,8 @@ func (n *Network) Hurry(at store.Ref) {
 	n.hints.resend() // even if the hint is not new, because a client that retries may have lost the last one
 }
 
-// Awaited returns how many entries of a log have been hurried. known is false if the log's node could
-// not say so, because it runs an older release or is not connected to this one.
+// Awaited returns how many entries of a log clients have waited for. known is false if the log's node
+// cannot send hints, because it runs an older release or is not connected to this one.
 func (n *Network) Awaited(o ledger.Origin) (entries uint64, known bool) {
 	return n.hints.of(o), o == n.own || n.exchangesHints(o.PeerID())
 }
@@ -114,7 +114,8 @@ func (n *Network) startHints() {
 	}
 }
 
-// hintSender sends this node's hints to one cosigner, so that a slow one delays no other.
+// hintSender sends this node's hints to one cosigner, so that a slow cosigner does not delay the
+// others.
 type hintSender struct {
 	n      *Network
 	to     peer.ID

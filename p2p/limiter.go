@@ -41,7 +41,7 @@ func (l *limiter) allowPeer(from peer.ID, entries int) bool {
 	return Bucket(l.peers, limitedNames, from, peerRate, peerBurst).AllowN(now, entries) && l.all.AllowN(now, entries)
 }
 
-// allowExcess is like allowPeer, for the entries with which a party exceeds that limit.
+// allowExcess is like allowPeer, for the entries with which a party exceeds the per-peer rate limit.
 func (l *limiter) allowExcess(entries int) bool { return l.excess.AllowN(time.Now(), entries) }
 
 // allowOrigin reports whether the given number of entries signed by an origin may be stored now.

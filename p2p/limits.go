@@ -109,8 +109,8 @@ const (
 	snapshots    = 64
 	snapshotRows = 1 << 16
 
-	// Limits on parked entries, per log and in total. After a lost message, a busy log's later ones must
-	// fit until sync has filled the gap. Otherwise each gap would cause the next.
+	// Limits on parked entries, per log and in total. After a lost message, a busy log's later
+	// entries must fit until sync has filled the gap. Otherwise each gap would cause the next.
 	parkedEntries    = 4096
 	parkedBytes      = 8 << 20
 	parkedAllEntries = 1 << 16
@@ -129,8 +129,9 @@ const (
 	originRate, originBurst = 5000, 10000
 	peerRate, peerBurst     = 10000, 20000
 	allRate, allBurst       = 20000, 40000
-	// Parties that deliver their own entries may exceed those three, together by this much. The excess is
-	// stored but not forwarded. Refusing it would save nothing, because sync would fetch and verify it again.
+	// Parties that deliver their own entries may exceed originRate, peerRate and allRate. They share
+	// this token bucket for the excess, which is stored but not forwarded. Refusing it would save
+	// nothing, because sync would fetch and verify it again.
 	excessRate, excessBurst = 100_000, 100_000
 	// Token bucket for the hints on one stream. Further hints are delayed.
 	hintRate, hintBurst = 1000, 100
@@ -163,7 +164,8 @@ const (
 	// peerConns is the maximum number of connections per peer, which matches libp2p's dial
 	// concurrency.
 	peerConns = 8
-	// handshakeShare is how many addresses it takes to fill all places for handshakes.
+	// handshakeShare is the ratio of the total limit on concurrent handshakes to the limit for one
+	// address.
 	handshakeShare = 3
 	// peerAllStreams is the maximum number of streams per peer across all protocols. connStreams is
 	// the average number allowed per connection.
@@ -200,18 +202,19 @@ var relayVisits = Visits{All: 256, Address: 128, Rate: 20, Burst: 128}
 const (
 	// minStay is how long a new neighbour is protected from eviction.
 	minStay = time.Minute
-	// A node without a slot compares digests every leastPoll to mostPoll, as its peer asks. If it has
-	// other sources, mostPoll applies.
+	// A node without a slot compares digests at the interval that its peer asks for, between
+	// leastPoll and mostPoll. If the node has other sources, it uses mostPoll.
 	leastPoll, mostPoll = 15 * time.Second, 90 * time.Second
 	// surveyTime is how long an observer stays connected to every party after a start or a sync, and
 	// how long it gives a new connection to prove useful.
 	surveyTime = 20 * time.Second
 	// reviewInterval is how often an observer reviews its sources.
 	reviewInterval = time.Second
-	// A source is replaced if it has not delivered entries withholdTime after a full party showed them,
-	// or still reports fewer than a party did lagTime ago.
+	// An observer replaces a source that has not delivered entries within withholdTime after a party
+	// without a free slot reported them. It also replaces a source that still reports fewer entries
+	// than a party did lagTime ago.
 	withholdTime, lagTime = 5 * time.Second, time.Minute
-	// avoidTime is how long an observer does not ask a peer for a slot again.
+	// avoidTime is how long an observer waits before it asks the same peer for a slot again.
 	avoidTime = 30 * time.Minute
 	// An observer that lacks sources asks for referrals after referralMin, and backs off to referralMax.
 	referralMin, referralMax = 5 * time.Second, 5 * time.Minute
@@ -224,7 +227,7 @@ const (
 	headStart = 500 * time.Millisecond
 	// queueTarget is the delay that observers' pulls may add to a party's uplink while it writes.
 	queueTarget = 50 * time.Millisecond
-	// farRoundTrip is the longest round trip that is put down to distance, and not to a queue.
+	// farRoundTrip is the longest round trip that is attributed to distance, and not to a queue.
 	farRoundTrip = 500 * time.Millisecond
 	// probeWait is the longest that a paced pull waits for others. It is less than pullPatience.
 	probeWait = 3 * time.Second
@@ -247,7 +250,8 @@ const (
 	// twinProbeTime is how long a peer's older connection may take to show that it belongs to a twin.
 	// It delays the first comparison after the peer has crashed.
 	twinProbeTime = 2 * time.Second
-	// twinDelay is how long parties that may all be lying can hold back a node's first signature.
+	// twinDelay is how long reports of a twin can delay a node's first signature, if they come from
+	// so few parties that all may be Byzantine.
 	twinDelay = 2 * time.Minute
 	// partiesInterval is how often neighbours exchange all known party addresses. Changes are sent
 	// immediately. A failed exchange is retried within a tenth of this interval.

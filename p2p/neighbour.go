@@ -67,8 +67,8 @@ func (b *neighbour) kick() {
 	}
 }
 
-// refresh forgets the peer's digest and asks for it again. A full peer does not report its changes, so
-// its last digest must not be taken as current.
+// refresh forgets the peer's digest and asks for it again. A peer that has no slot for this node does
+// not report its changes, so its last digest must not be taken as current.
 func (b *neighbour) refresh() {
 	b.mu.Lock()
 	b.digest = nil
@@ -77,7 +77,8 @@ func (b *neighbour) refresh() {
 }
 
 // notify schedules a comparison after a change, unless the peer starts one first. The random delay
-// makes it unlikely that both do. It is less than spread for an observer.
+// makes it unlikely that both do. The delay is less than spread for a paced observer, and less than
+// changeDelay for other peers.
 func (b *neighbour) notify(spread time.Duration) {
 	if b.n.sources.pollInterval(b.id) > 0 && !b.n.sources.surveying() {
 		return

@@ -418,8 +418,8 @@ func (n *Network) followStore() {
 	}
 }
 
-// verifyLater verifies the signatures that an import, an earlier release or a range with a bad one has
-// left unverified.
+// verifyLater verifies the signatures that were left unverified by an import, by an earlier release,
+// or because their range had a bad signature.
 func (n *Network) verifyLater() {
 	for {
 		select {

@@ -268,7 +268,8 @@ func TestObserversOfAFullParty_Long(t *testing.T) {
 		o.write(party, 1)
 		o.within(2*time.Second, o.observers, o.hasAll)
 
-		// If it withholds entries, they get them from the party, and leave it.
+		// If the reachable observer withholds entries, the others get them from the party, and
+		// disconnect from that observer.
 		o.fail(o.servers[0], true)
 		o.write(party, 1)
 		o.within(2*time.Minute, o.observers, o.hasAll)

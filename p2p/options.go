@@ -37,7 +37,8 @@ type Options struct {
 	Relays []relay.Code
 	// Serve lets an observer that listens beyond loopback offer to serve other observers.
 	Serve bool
-	// DialBack, if not nil, replaces [Answers] in the check of such an offer. It is meant for tests.
+	// DialBack, if not nil, replaces [Answers] when a party checks an observer's offer to serve
+	// others. It is meant for tests.
 	DialBack func(context.Context, peer.AddrInfo) bool
 	// MapPorts asks the router to forward the listening ports.
 	MapPorts bool

@@ -43,7 +43,8 @@ func newPacer() *pacer {
 	}
 }
 
-// hurry notes that a client waits for this node's next entries, which may confirm those of another.
+// hurry notes that a client waits for this node's next entries, which may confirm the entries of
+// another node.
 func (p *pacer) hurry() {
 	p.mu.Lock()
 	defer p.mu.Unlock()

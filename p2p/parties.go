@@ -312,7 +312,8 @@ func (p *parties) away() (all []Away) {
 	return all
 }
 
-// noteSpared restarts the absence of a party that this node does not dial, and so cannot call offline.
+// noteSpared resets the time since which a party has been absent. This node has chosen not to dial
+// the party, and so cannot tell whether it is offline.
 func (p *parties) noteSpared(id peer.ID) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -332,7 +333,8 @@ func (p *parties) reportsConnection(neighbour, party peer.ID) bool {
 	return p.reports[neighbour].connected[party]
 }
 
-// pollInterval returns how often a full neighbour may be asked for news, or 0 if it is not full.
+// pollInterval returns how often this node may poll a neighbour that has no slot for it. It returns 0
+// for other neighbours.
 func (p *parties) pollInterval(id peer.ID) time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -81,8 +81,9 @@ func (n *Network) AllPartiesAnswered() bool {
 	return len(others) > 0 && !slices.ContainsFunc(others, silent)
 }
 
-// followTwinReports pauses the node when it believes the reports of a twin. It believes more parties
-// than the network tolerates as Byzantine, because one of them must be honest. The caller holds mu.
+// followTwinReports pauses the node when it believes the reports of a twin. The node believes them if
+// they come from more parties than the network tolerates as Byzantine, because one of those parties
+// must be honest. A node that started as a copy believes a single report. The caller holds mu.
 func (s *headCheck) followTwinReports() {
 	if s.stage != SigningReady && s.stage != SigningWaiting {
 		return
@@ -107,14 +108,15 @@ func (s *headCheck) followTwinReports() {
 	}
 }
 
-// heldBack reports whether too few parties to be believed delay the node's first signature. They may
-// be lying, so they can do that only once for each start, and not for long. The caller holds mu.
+// heldBack reports whether the node's first signature is delayed by reports of a twin that come from
+// too few parties to be believed. Those parties may be lying, so they can delay it only once per
+// start, for at most twinDelay. The caller holds mu.
 func (s *headCheck) heldBack() bool {
 	return s.stage == SigningReady && !s.n.o.Alone && time.Since(s.firstTwinReport) < twinDelay &&
 		s.n.store.OwnLog().Signed == 0 && len(s.n.twinReporters()) > 0
 }
 
-// twinWhy explains a wait that reports of a twin cause. The caller holds mu.
+// twinWhy explains why the node waits after parties have reported a twin. The caller holds mu.
 func (s *headCheck) twinWhy() string {
 	why := "another node with its key was seen by " + strings.Join(s.n.twinReporters(), ", ") + ". Stop one of the two"
 	switch {

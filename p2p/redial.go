@@ -54,7 +54,7 @@ func (n *Network) keepConnected(p peer.AddrInfo) {
 				}
 			}
 			if _, full := n.sources.lastFull(p.ID); full {
-				sleep(n.ctx, reviewInterval) // the review decides when to return
+				sleep(n.ctx, reviewInterval) // the review of sources decides when to redial
 			}
 			if redial = n.redial.next(); time.Since(since) > wait { // otherwise it had no slot for this node
 				wait = retryMin

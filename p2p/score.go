@@ -8,8 +8,9 @@ import (
 )
 
 const (
-	// GossipSub keeps a peer with a negative score out of its mesh. Below gossipThreshold it offers the
-	// peer no messages, and below publishThreshold it does not even send this node's own.
+	// GossipSub keeps a peer with a negative score out of its mesh. Below gossipThreshold it offers
+	// the peer no messages, and below publishThreshold it does not even send this node's own
+	// messages.
 	gossipThreshold  = -50
 	publishThreshold = -100
 
@@ -21,7 +22,7 @@ func (n *Network) baseScore(id peer.ID) float64 {
 	switch {
 	case n.isWaiting(id), n.uplink.mutes(id):
 		return publishThreshold - 1
-	case n.parties.pollInterval(id) > 0: // it is full, and would refuse this node's grafts
+	case n.parties.pollInterval(id) > 0: // the peer has no slot for this node, and would refuse its grafts
 		return gossipThreshold - 1
 	case n.configured[id]:
 		return 10
@@ -62,10 +63,11 @@ func scoreParams(n *Network) (*pubsub.PeerScoreParams, *pubsub.PeerScoreThreshol
 		}
 }
 
-// gossipParams returns GossipSub's defaults with three changes. The mesh degree is four instead of six,
-// and IDONTWANT is sent only when that is cheaper than a duplicate message, which cuts the cost per
-// message by a third for eight nodes on one machine. Messages are kept for three seconds instead of five,
-// because a busy writer's take 6 MB a second. Sync recovers any messages lost as a result.
+// gossipParams returns GossipSub's defaults with three changes. The mesh degree is four instead of
+// six, and IDONTWANT is sent only when that is cheaper than a duplicate message, which cuts the cost
+// per message by a third for eight nodes on one machine. Messages are kept for three seconds instead
+// of five, because a busy writer's messages take 6 MB a second. Sync recovers any messages lost as a
+// result.
 func gossipParams() pubsub.GossipSubParams {
 	p := pubsub.DefaultGossipSubParams()
 	p.D, p.Dlo, p.Dhi, p.Dscore, p.Dout = meshDegree, 3, 6, 3, 1

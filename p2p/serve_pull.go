@@ -234,7 +234,7 @@ type pullSender struct {
 	packer  packer
 	window  sendWindow
 	entries int // in the current batch
-	bytes   int // likewise, before compression
+	bytes   int // in the current batch, before compression
 }
 
 func (p *pullSender) add(e *store.Stored) error {
@@ -269,7 +269,7 @@ func (p *pullSender) endBatch(last bool) error {
 	p.packer.endFrame()
 	probe := p.window.closed() && p.entries > 0
 	if probe {
-		weight := leastBatch // long pulls go one by one, because a fair queue gives each a cosigner's share
+		weight := leastBatch // long pulls take turns, because a fair queue gives each pull as much bandwidth as a cosigner
 		if last {
 			weight = len(p.packer.frames)
 		}

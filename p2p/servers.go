@@ -13,8 +13,9 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 )
 
-// servers tracks the connected observers that have offered to serve others. A full party refers
-// newcomers to them. A private network has none, because only parties enforce a reader's removal.
+// servers tracks the connected observers that have offered to serve others. A party without a free
+// slot refers newcomers to them. A private network has no such observers, because only parties
+// enforce a reader's removal.
 type servers struct {
 	n       *Network
 	dialing chan struct{} // semaphore for dialling back
@@ -78,8 +79,9 @@ func (s *servers) consider(c network.Conn, signed []byte) {
 }
 
 // dialBackAddrs returns those offered addresses that have the IP address of the observer's own
-// connection. Otherwise anybody could aim the party, and all its newcomers, at somebody else. A relay
-// hides that IP address, and dialling a tunnel's client would reveal the party's own.
+// connection. Otherwise anybody could make the party, and all the newcomers that it refers, dial
+// somebody else. A relay hides that IP address, and dialling a tunnel's client would reveal the
+// party's own address.
 func dialBackAddrs(remote ma.Multiaddr, offered []ma.Multiaddr) []ma.Multiaddr {
 	if !isPlain(remote) {
 		return nil
@@ -161,7 +163,7 @@ func (s *servers) referrals(c network.Conn) (addrs []string) {
 }
 
 // mayRefer reports whether a referral to addr makes sense on a connection. Both ends check it, so a
-// party on the internet cannot aim an observer at that observer's own network or machine.
+// party on the internet cannot make an observer dial into the observer's own network or machine.
 func mayRefer(addr ma.Multiaddr, on network.Conn) bool {
 	switch {
 	case !isPlain(addr), manet.IsIPUnspecified(addr):

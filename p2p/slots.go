@@ -52,8 +52,8 @@ func (n *Network) assignSlot(id peer.ID, claim bool) {
 // needsSlot reports whether a peer counts towards [connHigh].
 func (n *Network) needsSlot(id peer.ID) bool { return !n.known[id] && !n.sources.wasReferredTo(id) }
 
-// findSlot reports whether a node can become a neighbour. If all slots are taken and it may displace
-// another, that one waits instead. The caller holds mu.
+// findSlot reports whether a node can become a neighbour. If all slots are taken and displace is set,
+// it may take the slot of a neighbour, which then waits instead. The caller holds mu.
 func (n *Network) findSlot(id peer.ID, displace bool) bool {
 	var holders []*neighbour
 	for _, b := range n.neighbours {
@@ -77,7 +77,8 @@ func (n *Network) findSlot(id peer.ID, displace bool) bool {
 	return true
 }
 
-// makeWait tells a node that there is no slot for it, unless it knows. The caller holds mu.
+// makeWait tells a node that there is no slot for it, unless the node is waiting already. The caller
+// holds mu.
 func (n *Network) makeWait(id peer.ID) {
 	if !n.waiting[id] {
 		n.waiting[id] = true
@@ -85,9 +86,9 @@ func (n *Network) makeWait(id peer.ID) {
 	}
 }
 
-// displacedBy returns the neighbour that must give its slot to a node, or nil. That is the oldest one
-// of the address that has the most. A neighbour is safe for [minStay], unless its address exceeds its
-// fair share. Observers that serve others have first call on [serverSlots].
+// displacedBy returns the neighbour that must give its slot to a node, or nil. It picks the oldest
+// neighbour from the address that holds the most slots. A neighbour is safe for [minStay], unless its
+// address exceeds its fair share. Observers that serve others have priority for [serverSlots].
 func (n *Network) displacedBy(id peer.ID, holders []*neighbour) *neighbour {
 	from := map[Address]int{}
 	for _, b := range holders {

@@ -17,11 +17,11 @@ import (
 // Sources cannot forge entries, but they can withhold them. The observer therefore also stays connected
 // to one party, with or without a slot, and compares digests with it. See sources_review.go.
 //
-// On a party, nothing is reviewed, so it dials all other parties.
+// A party does not review its sources, and so dials all other parties.
 type sources struct {
 	n       *Network
 	order   []peer.ID // the parties, shuffled so that observers spread over them
-	changed broadcast // spared has changed
+	changed broadcast // notified when the map spared changes
 
 	mu          sync.Mutex // never held while calling other parts of the network
 	surveyUntil time.Time
@@ -135,7 +135,8 @@ func (s *sources) hasOtherThan(id peer.ID) bool {
 	return slices.ContainsFunc(s.current, func(source peer.ID) bool { return source != id })
 }
 
-// checksAgainst reports whether a peer is a full party, whose entries should come from the sources.
+// checksAgainst reports whether a peer is a party that has no slot for this node, and is used only to
+// check that the sources deliver its entries.
 func (s *sources) checksAgainst(id peer.ID) bool {
 	return s.n.parties.tracks(id) && s.n.parties.pollInterval(id) > 0 && s.hasOtherThan(id) && !s.surveying()
 }
@@ -237,7 +238,8 @@ func (s *sources) fullParties() (all []peer.ID) {
 	return all
 }
 
-// setCurrent records the sources, and forgets what has been known about other peers for too long.
+// setCurrent records the sources, and drops the state about other peers that is older than
+// [avoidTime].
 func (s *sources) setCurrent(current []peer.ID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -14,9 +14,9 @@ import (
 type reviewer struct {
 	*sources
 	asked    time.Time     // when referrals were last requested
-	askPause time.Duration // until they may be requested again
+	askPause time.Duration // until referrals may be requested again
 	marked   time.Time
-	mark     uint64 // the entries that both this node and a party had at that time
+	mark     uint64 // how many entries both this node and a party had when marked was set
 }
 
 // run reviews the sources until the network closes.
@@ -90,8 +90,9 @@ func (r *reviewer) works(b *neighbour) bool {
 	return digest != nil && !b.refusesUs() && !r.withholds(b.id)
 }
 
-// replaceLagging replaces the observers that have been behind a party for [lagTime]. The other sources
-// would hide that. A party's count is believed only as far as this node has the entries.
+// replaceLagging replaces the observers that have been behind a party for [lagTime]. Their lag would
+// otherwise go unnoticed, because the other sources deliver the entries. A party's entry count is
+// believed only as far as this node has the entries.
 func (r *reviewer) replaceLagging(candidates []*neighbour) {
 	if time.Since(r.marked) < lagTime {
 		return
@@ -132,8 +133,8 @@ func (r *reviewer) neededParties(current []peer.ID) (needed []peer.ID) {
 		}
 	}
 
-	// A party that is full may close the connection. Returning at once, or to all parties, would push
-	// out other observers in turn.
+	// A party that is full may close the connection. Reconnecting at once, or to all parties, would
+	// push out other observers in turn.
 	mayReturn := !slices.ContainsFunc(r.order, r.justLeft)
 	for _, id := range r.order {
 		_, full := r.lastFull(id)
@@ -164,7 +165,8 @@ func (r *reviewer) spareAllBut(needed []peer.ID) {
 		}
 		spared[id] = true
 		r.n.parties.noteSpared(id)
-		r.n.host.Peerstore().AddAddrs(id, r.n.parties.addrs(id), peerstore.TempAddrTTL) // a receipt dials the cosigners
+		// Fetching a receipt dials the cosigners.
+		r.n.host.Peerstore().AddAddrs(id, r.n.parties.addrs(id), peerstore.TempAddrTTL)
 	}
 	r.spare(spared)
 }

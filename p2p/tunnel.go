@@ -24,8 +24,8 @@ import (
 var (
 	// tunnelAddr is the local address of every tunnelled connection. It is never advertised.
 	tunnelAddr = ma.StringCast("/ws")
-	// unknownClient is the dummy address of RFC 7600. It stands for a client whose proxy has not named
-	// it, because loopback is exempt from the limits for one address.
+	// unknownClient is the dummy address of RFC 7600. It stands for a client whose proxy has not
+	// reported its address. The proxy's loopback address would be exempt from the per-address limits.
 	unknownClient = netip.MustParseAddr("192.0.0.8")
 )
 
@@ -46,7 +46,7 @@ func newTunnel() *Tunnel {
 	}}
 }
 
-// Tunnel returns the node's entrance for WebSockets.
+// Tunnel returns the [Tunnel] through which the node accepts WebSockets.
 func (n *Network) Tunnel() *Tunnel { return n.tunnel }
 
 func (t *Tunnel) start(n *Network) error {

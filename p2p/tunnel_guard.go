@@ -27,7 +27,8 @@ var followerProtocols = slices.Concat(syncProtocols, rulesProtocols, pubsub.Goss
 
 var errNotForTunnel = errors.New("the protocol is not offered at the public address")
 
-// restricts reports whether c is the tunnelled connection of neither a party nor a configured peer.
+// restricts reports whether c is a tunnelled connection whose peer is neither a party nor a
+// configured peer.
 func (t *Tunnel) restricts(c network.Conn) bool {
 	return isTunnelled(c) && !t.n.Load().known[c.RemotePeer()]
 }

@@ -64,9 +64,9 @@ func (r *runTracker) twin(now time.Time) bool {
 	return r.turns >= twinTurns && now.Sub(r.at) < twinTime
 }
 
-// hearRun records the run ID of the neighbour's request. Alternation takes up to two idle intervals to
-// show, and a copy that has just started would sign before that. So if the previous run still answers
-// when a new one appears, the response to this very request reports a twin.
+// hearRun records the run ID of the neighbour's request. It takes up to two idle intervals to see two
+// run IDs alternate, and a copy that has just started would sign before then. So if the previous run
+// still answers when a new one appears, the response to this very request reports a twin.
 func (b *neighbour) hearRun(id runID, conn network.Conn) {
 	b.mu.Lock()
 	previous := b.runs.hear(id, conn, time.Now())
@@ -149,8 +149,9 @@ func (n *Network) twinReporters() (names []string) {
 	return names
 }
 
-// dismiss discounts the current reports for as long as they are repeated, and those that other parties
-// are still to send about the same twin. Otherwise they would undo the operator's confirmation at once.
+// dismiss makes the node ignore the current reports for as long as they are repeated, as well as the
+// reports of the same twin that other parties have yet to send. Otherwise they would undo the
+// operator's confirmation at once.
 func (t *twinReports) dismiss() {
 	t.mu.Lock()
 	defer t.mu.Unlock()

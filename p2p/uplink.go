@@ -57,8 +57,8 @@ func (u *uplink) observers() (count int) {
 	return count
 }
 
-// noticeSpread returns the time over which the notices of a change are spread. A dozen observers get
-// theirs as soon as any other neighbour.
+// noticeSpread returns the time over which the notices of a change are spread. Up to a dozen
+// observers are notified as quickly as any other neighbour.
 func (u *uplink) noticeSpread() time.Duration {
 	const dozen = 12
 	return changeDelay * time.Duration(max(dozen, u.observers())) / dozen
@@ -133,7 +133,8 @@ func (u *uplink) firstWindow() int {
 }
 
 // awaitProbe waits until a pull without a window may send one batch. The caller calls done when the
-// peer has acknowledged it. Both waits are limited, so that silent peers cannot stop other pulls.
+// peer has acknowledged it. The wait to send and the wait for done both time out, so that silent
+// peers cannot stop other pulls.
 func (u *uplink) awaitProbe(ctx context.Context, bytes int) (done func()) {
 	ctx, cancel := context.WithTimeout(ctx, probeWait)
 	defer cancel()
