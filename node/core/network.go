@@ -51,7 +51,7 @@ func join(ctx context.Context, o p2p.Options) (Network, error) {
 	return n, nil
 }
 
-// Tunnel returns the entrance for peers that come through the public address.
+// Tunnel returns the [p2p.Tunnel], which accepts the peers that connect through the public address.
 func (n *Node) Tunnel() *p2p.Tunnel { return n.net.Tunnel() }
 
 func (n *Node) joinNetwork(ctx context.Context) (err error) {

@@ -10,7 +10,8 @@ import (
 	"pyvnode/p2p"
 )
 
-// doubtCheck is the interval at which a node looks whether all parties have answered after a rollback.
+// doubtCheck is the interval at which a node checks whether all parties have answered after a
+// rollback.
 const doubtCheck = 250 * time.Millisecond
 
 // safeguards is a running node's access to its [health.RestoreState], which every request consults.
@@ -43,7 +44,8 @@ func (g *safeguards) update(change func(*health.RestoreState)) error {
 	return health.UpdateRestoreState(g.data, change)
 }
 
-// storePause makes the beginning or the end of a pause outlast a restart.
+// storePause saves the beginning of a pause, or its end if cause is empty, so that the change
+// survives a restart.
 func (n *Node) storePause(cause string) {
 	var err error
 	if cause == "" {

@@ -61,7 +61,8 @@ type ownLogWatch struct {
 	returned uint64 // entries handled so far
 	next     uint64 // position after the last of them
 
-	// usedKey is called if entries arrive before the node has ever signed. It is nil if the node has.
+	// usedKey is called if entries arrive before the node has ever signed. It is nil if the node has
+	// signed before.
 	usedKey func()
 }
 

@@ -22,20 +22,21 @@ import (
 )
 
 const (
-	// chunkBytes is the unit in which bodies are read. A body that fits into one is not charged: the
-	// limits on connections bound those, and small requests must get through however busy the node is.
+	// chunkBytes is the unit in which bodies are read. A body that fits into one chunk is not
+	// charged: the limits on connections bound such bodies, and small requests must get through
+	// however busy the node is.
 	chunkBytes = 64 << 10
 
 	// bufferBytes limits the bodies that are arriving, waiting or being processed.
 	bufferBytes = 96 << 20
-	// slowBytes is the part of a full buffer that slow uploads may keep. No body is charged more, so
-	// that one of any permitted size can succeed.
+	// slowBytes is the part of a full buffer that slow uploads may keep. No body is charged more than
+	// slowBytes, so that a body of any permitted size can succeed.
 	slowBytes = bufferBytes / 2
 	// slowAfter is the time after which an unfinished upload counts as slow.
 	slowAfter = 2 * time.Second
 
-	// turnBytes limits the bodies that are being processed. None counts for more than maxTurn, so that
-	// a single long task does not stop all others.
+	// turnBytes limits the bodies that are being processed. No body counts for more than maxTurn, so
+	// that a single long task does not stop all others.
 	turnBytes = 12 << 20
 	maxTurn   = 4 << 20
 )
@@ -175,7 +176,7 @@ func (b *Budget) evictSlowest(now time.Time) bool {
 	return true
 }
 
-// endArrival protects a body from eviction, and reports whether it is too late for that.
+// endArrival protects a body from eviction, and reports whether it has been evicted already.
 func (b *Budget) endArrival(body *Body) (evicted bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -15,7 +15,7 @@ type Stream struct {
 
 	mu     sync.Mutex
 	items  []item // those that are unanswered, oldest first
-	size   int    // of all of them
+	size   int    // total bytes of the unanswered items
 	closed bool
 }
 

@@ -46,7 +46,7 @@ func (k *Keeper) expire(v *Vault) {
 	defer k.mu.Unlock()
 	switch rest := k.idle() - time.Since(k.used); {
 	case k.vault != v:
-	case k.uses > 0: // a use in the background earns no more time
+	case k.uses > 0: // background use does not extend the idle timeout
 		k.timer.Reset(min(k.idle(), time.Second))
 	case rest > 0:
 		k.timer.Reset(rest)

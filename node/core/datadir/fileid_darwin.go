@@ -6,8 +6,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// fileIDOf trusts only Apple's own file systems. They do not reuse inode numbers, so the time of birth,
-// which programs can change here, is not needed.
+// fileIDOf returns a file's ID on Apple's own file systems, and the zero ID on others. Apple's file
+// systems do not reuse inode numbers, so the ID omits the creation time, which programs can change on
+// macOS.
 func fileIDOf(f *os.File) fileID {
 	fd := int(f.Fd())
 	var system unix.Statfs_t

@@ -4,5 +4,5 @@ package datadir
 
 import "os"
 
-// fileIDOf knows no file system with stable IDs on this platform.
+// fileIDOf returns the zero ID, because no file system on this platform is known to have stable IDs.
 func fileIDOf(*os.File) fileID { return fileID{} }

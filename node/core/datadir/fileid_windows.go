@@ -6,7 +6,8 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// fileIDOf trusts only NTFS. Its file index includes a counter that changes when the index is reused.
+// fileIDOf returns a file's ID on NTFS, and the zero ID on other file systems. The NTFS file index
+// includes a counter that changes when the index is reused.
 func fileIDOf(f *os.File) fileID {
 	handle := windows.Handle(f.Fd())
 	var system [windows.MAX_PATH + 1]uint16

@@ -58,8 +58,9 @@ func (id fileID) differs(other fileID) bool {
 	return id.Inode != other.Inode || id.Born != 0 && other.Born != 0 && id.Born != other.Born
 }
 
-// readFingerprint returns the fingerprint of a data directory, and reports whether the file is a copy.
-// A damaged file counts as one. A missing file does not, because releases up to 0.4.0 wrote none.
+// readFingerprint returns the fingerprint of a data directory, and reports whether the file is a
+// copy. A damaged file counts as a copy. A missing file does not, because releases up to 0.4.0 wrote
+// none.
 func readFingerprint(data string) (saved fingerprint, copied bool) {
 	f, err := os.Open(filepath.Join(data, FingerprintFile))
 	if err != nil {

@@ -81,7 +81,7 @@ func (d Dir) initialise(ctx context.Context, doc *ledger.GenesisDoc, genesis fun
 	if err != nil {
 		return nil, own, err
 	}
-	if !exists(filepath.Join(d.Path, FingerprintFile)) { // an existing one may show that this is a copy
+	if !exists(filepath.Join(d.Path, FingerprintFile)) { // an existing fingerprint may reveal a copied directory
 		if err := new(fingerprint).write(d.Path); err != nil {
 			return nil, own, err
 		}

@@ -37,8 +37,8 @@ type RebuildReport struct {
 // Rebuild replaces the damaged ledger of a stopped node by one with the entries that can still be read,
 // and records a [health.Rollback]. It sets the damaged files aside, and leaves an intact ledger alone.
 //
-// Setting the old ledger aside is the commit point. After a crash before it, Rebuild starts again. After a
-// later one, Rebuild or [Dir.Settle] puts the new ledger in place.
+// Setting the old ledger aside is the commit point. After a crash before that point, Rebuild starts
+// again. After a later crash, Rebuild or [Dir.Settle] puts the new ledger in place.
 func Rebuild(ctx context.Context, o Options, progress func(done uint64)) (_ *RebuildReport, err error) {
 	g, err := records.OwnGenesis(o.Data)
 	if err != nil {
@@ -151,7 +151,7 @@ func stageRebuild(ctx context.Context, o Options, g *ledger.Genesis, own ledger.
 	if signed.Exceeds(fingerprintOf(fresh.Store, own).logSize()) && fresh.EvidenceOf(own) == nil {
 		rollback.Signed = signed
 		rollback.Alone = false // a backup or an auditor may have the missing entries
-	} else if err := salvage.DropStranded(database); err != nil { // their writers have them
+	} else if err := salvage.DropStranded(database); err != nil { // the stranded entries' writers still have them
 		return nil, err
 	}
 
@@ -181,7 +181,7 @@ func finishRebuild(data string) error {
 		return nil
 	}
 
-	// These describe entries that the new ledger may lack.
+	// These files describe entries that the new ledger may lack.
 	for _, name := range []string{store.WatermarkFile, CosignedFile, health.AuditFile} {
 		if _, err := backup.SetAside(filepath.Join(data, name)); err != nil {
 			return fmt.Errorf("finish the rebuild: %w", err)

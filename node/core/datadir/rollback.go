@@ -31,7 +31,8 @@ func EndPause(ctx context.Context, data string, s *store.Store, own ledger.Origi
 		return nil
 	}
 
-	// This is the last moment for the entries that a rebuild saved: a new one would take their place.
+	// This is the last chance to store the stranded entries that a rebuild saved. After the pause,
+	// newly signed entries would take their positions in the log.
 	err := salvage.RetryStranded(ctx, filepath.Join(data, store.LedgerDir), s)
 	return errors.Join(err, health.UpdateRestoreState(data, func(state *health.RestoreState) {
 		state.EndPause(fingerprintOf(s, own).logSize())
@@ -46,7 +47,8 @@ func newRollback(ctx context.Context, data string, s *store.Store, own ledger.Or
 		Reader: !s.Genesis().MayWrite(own),
 	}
 
-	// Every vote that a node takes is an entry of its log, so none before the newest entry is lost.
+	// Every vote that a node accepts is an entry of its log, so no vote before the newest entry is
+	// lost.
 	row, _ := s.Row(own)
 	if newest, err := s.Get(ctx, store.Ref{Origin: own, Seq: row.Seq}); err == nil {
 		r.Since = ledger.EntryTime(&newest.Header)
@@ -104,8 +106,8 @@ func lockStopped(data string) (unlock func() error, err error) {
 	return unlock, nil
 }
 
-// AnswerDoubt records the operator's word on whether a node, running or stopped, has lost records. It
-// reports whether that question was open.
+// AnswerDoubt records the operator's answer to whether a node, running or stopped, has lost records.
+// It reports whether that question was open.
 func AnswerDoubt(ctx context.Context, data string, lost bool) (open bool, err error) {
 	if err := noticeRollback(ctx, data); err != nil && !errors.Is(err, durable.ErrLocked) {
 		return false, err

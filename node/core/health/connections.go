@@ -87,7 +87,8 @@ func (w *warnings) ofRoutes(s *Status) {
 	}
 }
 
-// ofPlaces warns a party that has more observers than it and the reachable ones can keep up to date.
+// ofPlaces warns a party if it has more observers than can be kept up to date by the party itself and
+// by the observers that serve others.
 func (w *warnings) ofPlaces(s *Status, g *ledger.Genesis) {
 	isParty := slices.ContainsFunc(g.Named(), func(o ledger.Origin) bool { return o.PeerID() == s.ID })
 	if !isParty || s.Waiting <= s.Servers*p2p.FollowersPerServer {
@@ -114,8 +115,9 @@ const (
 		`"listen" set to /ip4/0.0.0.0/tcp/4711. Put that setting in the configuration file to keep it`
 )
 
-// ofListening warns of a party that may have cut itself off from the others, and reports whether it did.
-// A node that has a peer list can work like that, because it dials the others.
+// ofListening warns if a party has no peers and listens only on loopback, which may have cut it off
+// from the others. It reports whether it added a warning. A node with a peer list can work while
+// listening only on loopback, because it dials the others.
 func (w *warnings) ofListening(s *Status) bool {
 	if s.Peers > 0 || len(s.Full) > 0 || !isolated(s) || !listensOnLoopback(s) || s.NoPeers || len(s.OtherNetwork) > 0 {
 		return false

@@ -31,7 +31,8 @@ const (
 )
 
 // RestoreState lists everything that remains to be done after a [Rollback]. A node that has a twin
-// only waits. Each part is cleared separately, and the file is removed with the last one.
+// (another node with its key) only has to wait. Each part is cleared separately, and the file is
+// removed with the last one.
 type RestoreState struct {
 	// RestoreReport lists the things that a person must check. It is nil once they have dismissed it.
 	*RestoreReport
@@ -46,7 +47,8 @@ type RestoreState struct {
 	// Gap is set until the node has announced it in its unfinished ballots.
 	Gap Gap `json:"gap,omitzero"`
 	// Doubt is a gap in which the node may have lost nothing, since its directory may only have been
-	// moved. It is set until the operator or all other parties have answered that question.
+	// moved. It is set until the operator or all other parties have answered whether records were
+	// lost.
 	Doubt Gap `json:"doubt,omitzero"`
 	// Signed is set while the node's log is known to be shorter than it once was.
 	Signed LogSize `json:"signed,omitzero"`

@@ -89,7 +89,8 @@ func (s *RestoreState) RollBack(g *ledger.Genesis, r Rollback) {
 	}
 }
 
-// EndPause lets the node sign after the entries that its log has now. Any others are lost for good.
+// EndPause lets the node sign again, continuing its log from the size now. Any later entries that it
+// once signed are lost for good.
 func (s *RestoreState) EndPause(now LogSize) {
 	s.SetPause("")
 	if s.Signed.Exceeds(now) {
@@ -98,7 +99,7 @@ func (s *RestoreState) EndPause(now LogSize) {
 	s.Signed = LogSize{}
 }
 
-// AnswerDoubt records whether the node has lost records. It does nothing unless that is in doubt, and
+// AnswerDoubt records whether the node has lost records. It does nothing unless s.Doubt is set, and
 // it never ends a pause or withdraws the notice of a restore.
 func (s *RestoreState) AnswerDoubt(lost bool) error {
 	switch {

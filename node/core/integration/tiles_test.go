@@ -102,8 +102,8 @@ func leafHashes(bundle []byte) (hashes [][]byte, err error) {
 	return hashes, nil
 }
 
-// TestTessera_Long has tools that are not ours check all of a log with tiles on three levels, and make the
-// same proofs from them as we do.
+// TestTessera_Long has third-party tools verify a whole log with three levels of tiles, and derive
+// the same proofs from the tiles as this program.
 func TestTessera_Long(t *testing.T) {
 	t.Parallel()
 	const entries = 70_000 / ledgertest.Stride

@@ -36,7 +36,8 @@ type ImportOptions struct {
 	// Personal accepts votes that contain the voter's birth date or name. They are refused by
 	// default, because the ledger is public.
 	Personal bool
-	// RefusedPersonal, if not nil, is called before the refusal of each such vote is reported.
+	// RefusedPersonal, if not nil, is called before the refusal of each vote with a name or birth
+	// date is reported.
 	RefusedPersonal func() error
 
 	Dir   string          // the adapter directory

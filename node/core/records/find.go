@@ -177,7 +177,7 @@ func (r *Reader) locate(ctx context.Context, ref Reference, kind string) (all []
 			return nil, err
 		}
 		if entries, err = FilterByHash(ref, entries); err != nil {
-			differs = err // unless an earlier network has the entry
+			differs = err // returned unless an earlier network has the entry
 		}
 		all = append(entries, all...)
 		if ref.Place != nil && len(all) > 0 {

@@ -164,12 +164,13 @@ func (r *Reader) openPredecessor(ctx context.Context) (*Earlier, *MissingError) 
 	return e, nil
 }
 
-// PartyKey returns the key with which this node's party wrote in r's network. Unlike [Reader.Own], it goes
-// by the party's name where a successor is uncertified. That proves nothing, so it must not grant rights.
+// PartyKey returns the key with which this node's party wrote in r's network. Unlike [Reader.Own], it
+// goes by the party's name where a successor is uncertified. A name proves nothing, so the result
+// must not grant rights.
 func PartyKey(r *Reader) ledger.Origin { return r.party }
 
-// earlierKey returns the key in the network before of the party that has key in its successor next.
-// terms is nil if the successor is uncertified.
+// earlierKey maps a party's key in the network next to its key in the preceding network, before.
+// terms is nil if next is uncertified.
 func earlierKey(key ledger.Origin, before, next *ledger.Genesis, terms *handover.Terms) ledger.Origin {
 	replaced := KeysByName(before, next)
 	if terms != nil {

@@ -53,7 +53,8 @@ type Listed struct {
 	Ended      ledger.Hash    `json:"ended,omitzero"`     // its network, if that is an earlier one
 }
 
-// List yields entries in constant memory, apart from 8 bytes for each when it lists one kind [ByChain].
+// List yields entries in constant memory, apart from 8 bytes per entry when it lists one kind
+// [ByChain].
 func (r *Reader) List(ctx context.Context, l Listing) iter.Seq2[Listed, error] {
 	return func(yield func(Listed, error) bool) {
 		size := firstBlock

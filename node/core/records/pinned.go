@@ -48,8 +48,8 @@ func (r Reference) accepts(hash ledger.Hash) bool {
 	return r.hash == "" || strings.HasPrefix(hash.String(), r.hash)
 }
 
-// FilterByHash drops the entries that lack the hash to which ref is pinned, if it is. It returns
-// [HistoryDiffers] if that drops them all.
+// FilterByHash drops the entries that do not match the hash to which ref is pinned. An unpinned ref
+// matches every entry. It returns [HistoryDiffers] if all entries are dropped.
 func FilterByHash(ref Reference, entries []*store.Stored) ([]*store.Stored, error) {
 	kept := slices.DeleteFunc(entries, func(e *store.Stored) bool { return !ref.accepts(e.Hash) })
 	if len(kept) == 0 && len(entries) > 0 {

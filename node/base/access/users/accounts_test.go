@@ -398,7 +398,8 @@ func TestFailedWrite(t *testing.T) {
 	must(t, login(t, a, "bob", "third"))
 }
 
-// TestFull_Long writes no file that it would not read.
+// TestFull_Long checks that a change is refused if it would make the users file too large to read
+// back.
 func TestFull_Long(t *testing.T) {
 	t.Parallel()
 	ctx, dir := t.Context(), t.TempDir()

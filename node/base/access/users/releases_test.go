@@ -13,8 +13,8 @@ import (
 	"pyvnode/ledger/durable"
 )
 
-// TestReleases_Long: users of earlier releases get in as before. The files are those of the data directories
-// in ledger/upgrade/testdata/releases.
+// TestReleases_Long checks that users created by earlier releases can still log in. The files are
+// those of the data directories in ledger/upgrade/testdata/releases.
 func TestReleases_Long(t *testing.T) {
 	t.Parallel()
 	const password = "correct horse battery"

@@ -41,7 +41,8 @@ type Query struct {
 // Page is a batch of events.
 type Page struct {
 	client.Page
-	// Cursors has a cursor for each event, if the query asks for that. None passes a later event.
+	// Cursors has a cursor for each event if [Query.EventCursors] is set. Resuming from an event's
+	// cursor never skips a later event.
 	Cursors []string `json:"cursors,omitempty"`
 }
 
@@ -104,7 +105,7 @@ func (s *Source) Next(ctx context.Context, q Query) (page *Page, err error) {
 
 // present returns an empty page whose cursor is after the records that are available now.
 func (s *Source) present(ctx context.Context, q *Query) (*Page, error) {
-	if _, err := s.Live.Update(ctx, time.Now()); err != nil { // it lags after a start
+	if _, err := s.Live.Update(ctx, time.Now()); err != nil { // the count lags after a start
 		return nil, fmt.Errorf("count the confirmations: %w", err)
 	}
 	q.EventCursors = false

@@ -36,7 +36,7 @@ type pager struct {
 	count     *livecount.Ledger
 	ended     bool          // no more entries will arrive
 	certified bool          // a quorum signed this ledger as final
-	complete  ledger.Origin // the node's own log, if it has stopped waiting for lost entries of it
+	complete  ledger.Origin // the node's own log, once the node no longer waits for its lost entries
 
 	cursor      *cursor
 	page        Page
@@ -301,8 +301,8 @@ func EntryOf(e *ledger.Entry, state client.State, disputed bool) (client.Entry, 
 	}, nil
 }
 
-// notify adds news about a log. Its cursor is still before the news, so that a follower who stops
-// between a fork and its retraction gets both again.
+// notify adds an event about a log, such as a fork or a retraction. The event's cursor points before
+// the event, so that a follower that stops between a fork and its retraction gets both again.
 func (p *pager) notify(t client.EventType, o ledger.Origin, seq uint64) {
 	p.add(client.Event{Type: t, Network: p.genesis.Network().String(), Entry: client.Entry{Origin: o.String(), Seq: seq}})
 }

@@ -21,8 +21,8 @@ const ReasonCondition = "condition-failed"
 // Condition is what a record requires of this party's newest record with the same key. The zero value
 // requires nothing.
 type Condition struct {
-	Absent bool   // there is none
-	Newest string // it has this content ID, or is at this place, given as NETWORK/ORIGIN/SEQ
+	Absent bool   // the party has no record with the key
+	Newest string // the record's content ID, or its place as NETWORK/ORIGIN/SEQ
 }
 
 // IsZero reports whether c requires nothing.
@@ -81,7 +81,8 @@ type ConditionError struct {
 	Newest string
 	// Conflict is set if a different record has the same key and time.
 	Conflict *store.ConflictError
-	// Copy is the place of the same record in another party's log, if that is the obstacle.
+	// Copy is the place of the same record in another party's log, if that copy kept the record from
+	// being stored.
 	Copy string
 }
 

@@ -26,7 +26,7 @@ type KeyGuard struct {
 }
 
 // NewKeyGuard returns a guard that passes records on to submit, whose waiters must allow concurrent
-// calls. ready returns an error while the node's log may be incomplete. It may be nil.
+// calls. ready returns an error while the node's log may be incomplete. ready may be nil.
 func NewKeyGuard(index *keyindex.Index, submit records.Submitter, ready func(context.Context) error) *KeyGuard {
 	return &KeyGuard{index: index, submit: submit, ready: ready}
 }
@@ -189,8 +189,8 @@ func (g *KeyGuard) findRetry(ctx context.Context, d *ledger.Draft) (duplicate *s
 	return nil, conflict, nil
 }
 
-// explainRefusal converts the store's result for a record whose condition held. Another party's copy is
-// no success, because it does not become this party's newest record.
+// explainRefusal converts the store's result for a record whose condition held. Another party's copy
+// does not count as success, because it does not become this party's newest record.
 func (g *KeyGuard) explainRefusal(ctx context.Context, err error, newest string) error {
 	if conflict, ok := errors.AsType[*store.ConflictError](err); ok {
 		return &ConditionError{Newest: newest, Conflict: conflict}

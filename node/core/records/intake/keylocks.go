@@ -44,7 +44,8 @@ func (l *keyLocks) share(ctx context.Context, keys []keyindex.Key) (release func
 	}, nil
 }
 
-// lock locks keys exclusively. It keeps new sharers out while it waits for the present ones.
+// lock locks keys exclusively. It blocks new shared locks while it waits for the existing ones to be
+// released.
 func (l *keyLocks) lock(ctx context.Context, keys []keyindex.Key) (release func(), err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -52,7 +52,7 @@ func DecodeRequest(text []byte, req *PutRequest) error {
 	err := jsonlimit.UnmarshalStrict(text, req)
 	switch {
 	case req.IfNewest == nil:
-		req.IfNewest = new("") // which check rejects
+		req.IfNewest = new("") // check rejects the empty string
 	case *req.IfNewest == omitted:
 		req.IfNewest = nil
 	}
@@ -109,7 +109,7 @@ func (req *PutRequest) check() error {
 		return usageError("the request has both a header and a key or time", "give one of them")
 	case req.Key != "" && req.Time.IsZero():
 		return usageError("a key requires a time", "give the event's own time, and the same one on every retry")
-	case conditional && req.Key == "" && req.Header == nil && req.Record == nil: // those two can hold a key's hash
+	case conditional && req.Key == "" && req.Header == nil && req.Record == nil: // a header or record can hold a key's hash
 		return usageError("a condition requires a key", "give the key and the time")
 	case req.IfNewest != nil && *req.IfNewest == "":
 		return usageError("if_newest is empty or null", "to require that there is no record yet, give if_absent")

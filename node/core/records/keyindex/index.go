@@ -59,7 +59,7 @@ func New(r *records.Reader, data string, log *slog.Logger) *Index {
 		busy:    make(chan struct{}, 1),
 		indexed: map[logID]uint64{},
 	}
-	isEarlier := store.HomeOf(data, r.Genesis().Network()) != data // its directory must not change
+	isEarlier := store.HomeOf(data, r.Genesis().Network()) != data // an earlier network's directory must not change
 	if data != "" && !isEarlier {
 		x.opensLeft = maxOpens
 	}

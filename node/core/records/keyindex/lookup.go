@@ -134,7 +134,7 @@ func (x *Index) findLast(ctx context.Context, s *store.Store, key Key, o ledger.
 		return nil, err
 	}
 	others = slices.DeleteFunc(others, func(at ledger.Citation) bool { return at.Origin != o })
-	if len(others) > 0 { // they follow the indexed part of the log
+	if len(others) > 0 { // unindexed entries follow the indexed part of the log
 		return new(slices.MaxFunc(others, compare)), nil
 	}
 	if x.db == nil {

@@ -19,8 +19,8 @@ const (
 	// burstEntries is the growth in one interval at which [Index.Run] pauses, so that it does not slow
 	// down a node that is catching up.
 	burstEntries = 4096
-	// unusedBurstEntries replaces it until the first lookup. Indexing costs a busy node a tenth of its
-	// throughput, and many never look a key up.
+	// unusedBurstEntries is used instead of burstEntries until the index has had its first lookup.
+	// Indexing costs a busy node a tenth of its throughput, and many nodes never look up a key.
 	unusedBurstEntries = 1024
 )
 

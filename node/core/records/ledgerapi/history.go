@@ -41,8 +41,8 @@ type Coverage func(context.Context, store.Ref) bool
 
 // History returns a page of the records that any party has put with a key, in any network of the chain.
 //
-// Without a running node, computing a record's state reads other entries. That is skipped for the
-// records that covered accepts. It may be nil.
+// Without a running node, computing a record's state reads other entries. Those reads are skipped if
+// covered reports true for the record. covered may be nil.
 func History(ctx context.Context, index *keyindex.Index, req HistoryRequest, covered Coverage) (*HistoryPage, error) {
 	if err := req.check(); err != nil {
 		return nil, err

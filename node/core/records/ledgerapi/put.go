@@ -188,8 +188,8 @@ func (w *waiter) awaitConfirmed(ctx context.Context, out *records.Outcome, at st
 	return confirmed() || w.want != client.Recorded && records.Await(ctx, w.Reader.Store(), w.Live, confirmed), nil
 }
 
-// hurryAll hurries a whole batch before any of it is awaited, because a wait for another party's
-// duplicate would delay the rest.
+// hurryAll asks the cosigners to confirm a whole batch at once. It runs before any record is awaited,
+// because a wait for another party's duplicate would delay the rest.
 func (s *Service) hurryAll(outcomes []records.Outcome) {
 	for _, out := range slices.Backward(outcomes) {
 		switch {
@@ -203,8 +203,8 @@ func (s *Service) hurryAll(outcomes []records.Outcome) {
 	}
 }
 
-// Hurry asks the cosigners to confirm an entry of the current network at once. That makes every copy of
-// the ledger larger, so it does nothing for a user without a role.
+// Hurry asks the cosigners to confirm an entry of the current network at once. The extra witness
+// entries make every copy of the ledger larger, so Hurry does nothing for a user without a role.
 func (s *Service) Hurry(at store.Ref) {
 	if s.Writer.HasRole() {
 		s.HurryCosigners(at)

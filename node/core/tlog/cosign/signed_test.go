@@ -60,9 +60,9 @@ func (k notingSigner) Sign(r io.Reader, message []byte, o crypto.SignerOpts) ([]
 	return k.PrivateKey.Sign(r, message, o)
 }
 
-// TestSignedTextsDiffer has a key sign all that a node's key ever signs. Each text must begin as
-// exactly one line of the table in docs/design/formats/receipts.md says, and no line can be the beginning of another;
-// so a signature that was made for one thing is never one for something else.
+// TestSignedTextsDiffer has a key sign every kind of text that a node's key ever signs. Each text
+// must match exactly one prefix in the table in docs/design/formats/receipts.md, and no prefix may
+// begin with another. A signature made for one purpose is therefore never valid for another.
 func TestSignedTextsDiffer(t *testing.T) {
 	t.Parallel()
 	signed := new(noted)

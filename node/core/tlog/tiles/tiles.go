@@ -216,8 +216,8 @@ func (l *Logs) ReceiptsIn(network ledger.Hash) records.Receipts {
 	}
 }
 
-// ReceiptOf returns the receipt of exactly one entry, in this or an earlier network. The zero ID means
-// this one.
+// ReceiptOf returns the receipt of exactly one entry, in this or an earlier network. A zero network
+// ID means the current network.
 func (l *Logs) ReceiptOf(ctx context.Context, network ledger.Hash, at records.Place) ([]byte, error) {
 	return records.PinnedReceipt(ctx, l.ReceiptsIn(network), records.PinnedRef(at))
 }
