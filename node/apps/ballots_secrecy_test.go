@@ -135,8 +135,8 @@ func (n *secretNode) tracked() {
 	}
 }
 
-// TestSecretBallot_Long: until trustees open the count of a secret ballot there is the turnout, and nothing else to see in any answer.
-// Voters find their trackers before and after.
+// TestSecretBallot_Long checks that responses reveal only the turnout of a secret ballot until the
+// trustees decrypt its tally. Voters can find their trackers both before and after the decryption.
 func TestSecretBallot_Long(t *testing.T) {
 	t.Parallel()
 	n := newSecretNode(t, false)

@@ -3,7 +3,7 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// The tests share one package because each test program that contains an application takes seconds
-// to link. Beside a package's internal tests, they would also make Go compile everything above that
-// package again. A file's name begins with the package that it tests.
+// The tests share one package because each test program that contains an application takes seconds to
+// link. If they were placed beside a package's internal tests, they would also make Go compile
+// everything above that package again. A file's name begins with the package that it tests.
 package apps

@@ -36,7 +36,7 @@ func (o *Office) loadAgenda(m *sitting) (err error) {
 	if queue.Restores < restores || m.closing != nil {
 		queue.Voters = nil
 	}
-	queue.Restores = restores // it falls if an unsigned notice is withdrawn
+	queue.Restores = restores // the number falls if an unsigned notice is withdrawn
 	a := &m.attendance
 	for i := range m.members {
 		r := &m.members[i]

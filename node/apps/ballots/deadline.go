@@ -18,7 +18,7 @@ import (
 
 // PassedDeadline returns the planned end if it is automatic and has passed, and otherwise the zero
 // time. From then on nodes refuse votes, even if the registrar has not written the closing yet. The
-// count does not know this rule, so it only decides which votes a node stores.
+// count ignores the deadline, which only decides which votes a node stores.
 func PassedDeadline(plan election.Schedule) time.Time {
 	end, err := time.Parse(time.RFC3339, plan.Closes)
 	if err != nil || !plan.Autoclose || time.Now().Before(end) {
@@ -106,8 +106,8 @@ type Holds struct {
 	Outages Outages
 }
 
-// file returns the path of a ballot's mark. Other registrars may use any text as a uuid, which
-// therefore has no mark.
+// file returns the path of the file that marks a ballot for [HoldAfterOutage]. Other registrars may
+// use any text as a uuid. Such a ballot has no file, and ok is false.
 func (h *Holds) file(ballotUUID string) (path string, ok bool) {
 	id, err := uuid.Parse(ballotUUID)
 	if h == nil || err != nil {

@@ -87,7 +87,7 @@ func (o *Office) writeNotice(ctx context.Context, b *livetally.Ballot, gap healt
 	return o.opts.NodeWrite(ctx, election.KindBallot, payload, cite)
 }
 
-// missingNotice returns the notice that this node owes a ballot because of a gap, or nil.
+// missingNotice returns the notice of a gap that this node still has to write for a ballot, or nil.
 func (o *Office) missingNotice(ctx context.Context, b *livetally.Ballot, gap health.Gap) (*election.Gap, error) {
 	if b.Standing != livetally.Official || b.Newest != b.ID {
 		return nil, nil
@@ -190,7 +190,8 @@ func (o *Office) unsignedNotice(ballot record.ContentID) *election.Gap {
 		return nil
 	}
 
-	// The caller is showing the ballot, so it is loaded already, and any failure to read it is reported.
+	// Errors can be ignored here: the caller is showing the ballot, so it has loaded the ballot
+	// already, and reports any failure to read it.
 	ctx := context.Background()
 	b, _, err := o.find(ctx, ballot.String())
 	if err != nil {

@@ -44,7 +44,8 @@ func (o *Office) lateCaveats(ctx context.Context, r *election.Result, closes str
 	return all, nil
 }
 
-// decidingVotes returns the entries with each voter's last word, by the log that has them.
+// decidingVotes returns the entries with each voter's deciding cast, uncast or withdrawal, grouped by
+// log.
 func (o *Office) decidingVotes(ctx context.Context, r *election.Result) (map[ledger.Origin][]election.Place, error) {
 	deciding := map[ledger.Hash]bool{}
 	for _, v := range r.Verdicts {
@@ -64,8 +65,9 @@ func (o *Office) decidingVotes(ctx context.Context, r *election.Result) (map[led
 	return byLog, err
 }
 
-// countAfter returns how many entries of one log were written after a time. It reads them from the
-// newest, and stops at the first timely one: that was written later than all the rest.
+// countAfter returns how many entries of one log were written after the deadline. It reads them
+// newest first, and stops at the first one that met the deadline, because all remaining entries are
+// older.
 func (o *Office) countAfter(ctx context.Context, entries []election.Place, deadline time.Time) (int, error) {
 	slices.SortFunc(entries, func(a, b election.Place) int { return cmp.Compare(b.Seq, a.Seq) })
 	for n, at := range entries {

@@ -40,10 +40,10 @@ const (
 )
 
 // RunScheduler carries out earlier decisions of this node's officers until ctx is done. As the
-// registrar, it closes ballots with an automatic end, unless [Holds] holds that back, and finishes
+// registrar, it closes ballots with an automatic end, unless [Holds] delays the closing, and finishes
 // carrying over the roll of an amended ballot. If the node accepted a ballot as a desk or trustee, it
-// also accepts the amended version, provided that the trustees are unchanged. Due work is derived from
-// stored state alone, so a node catches up after being offline.
+// also accepts the amended version, provided that the trustees are unchanged. Due work is derived
+// from stored state alone, so a node catches up after being offline.
 func RunScheduler(ctx context.Context, o SchedulerOptions) {
 	if o.Interval == 0 {
 		o.Interval = DefaultInterval
@@ -164,13 +164,14 @@ func (a *scheduler) due(ctx context.Context, b *livetally.Ballot) (act election.
 		return "", at, err
 	}
 	status, err := a.Status(ctx, BallotQuestion{Ballot: b.ID.String()}, nil)
-	if err != nil || status.ClosingHeld || !DeadlinePassed(status) { // an officer may just have extended it
+	if err != nil || status.ClosingHeld || !DeadlinePassed(status) { // an officer may just have extended the deadline
 		return "", at, err
 	}
 	return election.ActionClosing, at, nil
 }
 
-// checkDeadline looks once for an outage at the passed deadline of a ballot that can be held.
+// checkDeadline checks, once per deadline, whether the deadline passed during an outage. It does so
+// only for a ballot that was defined with [HoldAfterOutage].
 func (a *scheduler) checkDeadline(ctx context.Context, def *election.Definition, end time.Time) error {
 	marked, err := a.opts.Holds.isMarked(def.UUID)
 	if err != nil || !marked || a.checked[end.Unix()] {

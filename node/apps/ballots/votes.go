@@ -98,7 +98,7 @@ func (o *Office) voterState(ctx context.Context, s *ballotState, voterID string)
 // refuseRevival refuses to replace a registration if that would make a withdrawn vote count again.
 func (o *Office) refuseRevival(ctx context.Context, s *ballotState, old *election.RegState) error {
 	if old.Stands != election.ActionWithdraw {
-		return nil // spares a batch the search of the roll
+		return nil // avoids searching the roll for each record of a batch
 	}
 	voter, err := o.voterState(ctx, s, old.VoterID)
 	if err != nil || !voter.ReplacementRevivesVote() {

@@ -19,7 +19,8 @@ import (
 // NoAmount is the amount with which an amendment removes a motion's spending limit.
 const NoAmount = "none"
 
-// currencySigns maps the signs that belong to one currency to its code. Many currencies share the $.
+// currencySigns maps unambiguous currency signs to their codes. It omits $, which many currencies
+// share.
 var currencySigns = map[string]string{"£": "GBP", "€": "EUR"}
 
 // thousands matches a whole number with commas, which are unambiguous after a currency's sign.

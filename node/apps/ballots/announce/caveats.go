@@ -9,7 +9,7 @@ import (
 	"pyvnode/node/apps/ballots/announce/sentence"
 )
 
-// Caveat is a reason to look twice at a result.
+// Caveat is a warning that accompanies a result.
 type Caveat struct {
 	Kind    string // as in [ballots.Caveat]
 	Tone    sentence.Tone
@@ -42,8 +42,8 @@ func Caveats(t *ballots.Tally) (all []Caveat) {
 	return all
 }
 
-// Of words a caveat that needs no tally to be understood. One of a kind that this release does not know
-// keeps its English text.
+// Of returns the sentences for a caveat that can be explained without a tally. A caveat of a kind
+// that this release does not know keeps its English text.
 func Of(c ballots.Caveat, parties ledger.Parties, zone string) Caveat {
 	party := partyName(parties, c.Party)
 	switch c.Kind {

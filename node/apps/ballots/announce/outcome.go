@@ -8,8 +8,9 @@ import (
 	"pyvnode/node/apps/ballots/announce/sentence"
 )
 
-// Outcome says what the question at an index came to or, while voting is open, how it stands. The first
-// sentence is the headline. There is none if the totals are encrypted, or the vote is void.
+// Outcome describes the result of the question at an index, or its current standing while voting is
+// open. The first sentence is the headline. There are no sentences if the totals are encrypted, or
+// the vote is void.
 func Outcome(t *ballots.Tally, question int) []Sentence {
 	o := outcome{
 		question: &t.Definition.Questions[question],
@@ -42,7 +43,7 @@ var pastKeys = map[string]string{
 	"announce.tied":           "announce.tied-past",
 }
 
-// InPast returns an outcome as the minutes of a meeting tell it.
+// InPast returns an outcome's sentences in the past tense, for the minutes of a meeting.
 func InPast(outcome []Sentence) []Sentence {
 	told := slices.Clone(outcome)
 	for i, s := range told {
@@ -137,7 +138,8 @@ func (o outcome) turnout() []Sentence {
 	return []Sentence{o.sayOrSoFar(sentence.Warning, "too-few")}
 }
 
-// decisions says how ties were settled. A ranked count can have several that were settled alike.
+// decisions describes how ties were settled. It omits repeated sentences, because a ranked count can
+// have several ties that were settled in the same way.
 func decisions(recorded []ballots.RecordedDecision) (all []Sentence) {
 	add := func(s Sentence) {
 		if !slices.ContainsFunc(all, func(other Sentence) bool { return other.Key == s.Key }) {

@@ -101,8 +101,8 @@ func (c *counted) Held(ctx context.Context, ballot record.ContentID, card *elect
 	return h, nil
 }
 
-// addDeadline ends voting if an automatic end has passed. The closing may come much later, because the
-// registrar can be asleep, or hold it back after an outage.
+// addDeadline ends voting if an automatic end has passed. The closing may come much later, because
+// the registrar can be asleep, or hold the closing back after an outage.
 func (c *counted) addDeadline(ctx context.Context, ballot record.ContentID, h *Held) error {
 	course, err := c.elections.Course(ctx, ballot)
 	if err != nil {

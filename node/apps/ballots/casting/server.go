@@ -69,7 +69,8 @@ type Held struct {
 	Item *record.ContentID
 	// Ended is the reason why the card can no longer vote, or empty if it can.
 	Ended RefusalReason
-	// Deadline is set if Ended is [RefusedClosed] only because that time has passed.
+	// Deadline is the planned end of voting. It is set if the passing of that time is the only reason
+	// why Ended is [RefusedClosed].
 	Deadline time.Time
 	// Vote is the state of the card's voter. It is nil unless the card is on the roll.
 	Vote *livetally.VoteState

@@ -85,9 +85,10 @@ type Answer struct {
 	Restored bool `json:"restored,omitempty"`
 	// Ended is the reason why this card can no longer vote, or empty if it can.
 	Ended RefusalReason `json:"ended,omitempty"`
-	// Deadline is set if voting has ended only because that time has passed. It can still be extended.
+	// Deadline is the planned end of voting. It is set if voting has ended only because that time has
+	// passed, in which case the deadline can still be extended.
 	Deadline time.Time `json:"deadline,omitzero"`
-	// Vote says what the count does for the card's voter. Nodes up to release 0.5.0 omit it.
+	// Vote describes how the vote of the card's voter is counted. Nodes up to release 0.5.0 omit it.
 	Vote *livetally.VoteState `json:"vote,omitempty"`
 	// Statements are those of the card, highest number first.
 	Statements []Known `json:"statements,omitempty"`

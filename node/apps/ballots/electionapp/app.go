@@ -62,8 +62,9 @@ func New(h *core.Host, viewAfter time.Duration) *App {
 	}
 }
 
-// SetOutages tells the application how much time voters lost; see [ballots.Holds]. The caller must do so
-// before it attaches the application, whose first act may be to close a ballot.
+// SetOutages sets the source from which the application learns how much voting time was lost; see
+// [ballots.Holds]. Call it before attaching the application, whose first act may be to close a
+// ballot.
 func (a *App) SetOutages(outages ballots.Outages) {
 	a.holds = &ballots.Holds{Data: a.host.Data, Outages: outages}
 }

@@ -61,7 +61,8 @@ func (a *App) announceGaps(ctx context.Context) {
 	})
 }
 
-// noticeCounts also tells voters of a notice that is not in the ledger yet.
+// noticeCounts wraps [casting.Counts], so that voters also see a notice of lost votes that is not in
+// the ledger yet.
 type noticeCounts struct {
 	casting.Counts
 	office *ballots.Office

@@ -66,7 +66,8 @@ func List(tone Tone, key string, labels []string) Sentence {
 	return Say(tone, key, "Names", Names(labels), "Count", len(labels))
 }
 
-// Deadline says when voting ends. Only an automatic end is promised. There is no sentence without an end.
+// Deadline returns the sentences that say when voting ends, or nil if no end is set. They promise
+// that voting closes at that time only if the end is automatic.
 func Deadline(end Schedule, automatic bool) []Sentence {
 	switch {
 	case end.Text == "":
@@ -77,8 +78,9 @@ func Deadline(end Schedule, automatic bool) []Sentence {
 	return []Sentence{Say(Neutral, "vote-by", "When", end), Say(Neutral, "stays-open")}
 }
 
-// Localize returns the sentence's values in a language, as alternating names and values. Texts become
-// a T by way of quote, which must make them safe for the output: they can come from anybody.
+// Localize returns the sentence's values in a language, as alternating names and values. quote
+// converts each text value to a T. It must make the text safe for the output, because the text is
+// untrusted.
 func Localize[T ~string](in *locale.Texts, s Sentence, quote func(string) T) []any {
 	values := slices.Clone(s.Values)
 	for i := 1; i < len(values); i += 2 {
