@@ -17,14 +17,14 @@ import (
 	"pyvnode/p2p"
 )
 
-// consequences are the safeguards of the office, as its users meet them.
+// consequences describes the office's safeguards after a rollback, as its users see them.
 type consequences struct {
 	Paused      string
 	Readers     string // see [readersRig.admitted]
 	ReadWarning string
-	Asks        bool // whether anything was lost
+	Asks        bool // the node asks whether anything was lost
 	Notice      bool // the meeting warns of lost votes
-	Signed      bool // that notice is in the ledger
+	Signed      bool // the notice of lost votes is in the ledger
 }
 
 const allReaders = "stranger link card"

@@ -130,7 +130,7 @@ func waitSeconds(ctx context.Context) float64 {
 	return wait.Seconds()
 }
 
-// call is like send, and honours Retry-After.
+// call is like send, but also honours the Retry-After header.
 func (c *Client) call(ctx context.Context, method, path string, in, out any) error {
 	for start := time.Now(); ; {
 		err := c.send(ctx, method, path, in, out)

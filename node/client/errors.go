@@ -17,7 +17,7 @@ type Error struct {
 
 	status int // of the HTTP response; 0 for one record of a batch
 
-	retryAfter time.Duration // 0 unless the response had that header
+	retryAfter time.Duration // 0 unless the response had a Retry-After header
 }
 
 func (e *Error) Error() string {
@@ -27,7 +27,8 @@ func (e *Error) Error() string {
 	return e.Message + " (" + e.Hint + ")"
 }
 
-// parseRetryAfter parses the header of that name, which has either seconds or a date (RFC 9110, §10.2.3).
+// parseRetryAfter parses a Retry-After header, which has either seconds or a date (RFC 9110,
+// §10.2.3).
 func parseRetryAfter(text string) time.Duration {
 	if seconds, err := strconv.ParseUint(text, 10, 32); err == nil {
 		return time.Duration(seconds) * time.Second

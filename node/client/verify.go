@@ -58,7 +58,7 @@ func Verify(r *Receipt, network string) (*Entry, error) {
 	return e, err
 }
 
-// verify also returns the signed entry that holds the record.
+// verify is like [Verify], but also returns the signed entry that holds the record.
 func verify(r *Receipt, trusted string) (*Entry, *ledger.Entry, error) {
 	parsed, err := proof.ParseReceipt([]byte(r.Text))
 	if err != nil {

@@ -49,7 +49,8 @@ func TestWaitingLines(t *testing.T) {
 	split("10").Want(t, http.StatusSeeOther)
 	s.WaitFor(c, inbox, "3 lines are waiting")
 
-	// Erasing the donor takes their rule, and the words of their other line. Its date and amount stay.
+	// Erasing the donor removes their rule and the text of their other bank line. The line's date and
+	// amount stay.
 	s.Post(c, rules, "do", "save", "says", webtest.PlantedName, "way", "out", "what", "skip").Want(t, http.StatusSeeOther)
 	s.Post(c, rules, "do", "delete", "number", "1", "was", "another rule").Want(t, http.StatusBadRequest)
 	was := s.Get(c, rules+"?rule=1").Value(t, "was")

@@ -4,6 +4,6 @@
 // This package is internal to pyvnode, and can change with every release.
 //
 // The tests share one package because each test program that contains the node takes seconds to link.
-// Beside a package's internal tests, they would also make Go compile everything above that package again.
-// A file's name begins with its front end.
+// If they were placed beside a package's internal tests, they would also make Go compile everything
+// above that package again. A file's name begins with its front end.
 package frontend

@@ -21,8 +21,10 @@ import (
 	"pyvnode/node/nodetest/webtest"
 )
 
-// TestSecretPages_Long: as long as the count of a secret ballot is not open, no page or file for everybody says what anybody chose, or
-// that nobody chose something, and no page or answer for officers either. Then all of it is there, and an archive for programs that are not ours.
+// TestSecretPages_Long checks that, until a secret ballot's tally is decrypted, nothing reveals a
+// voter's choice, or that an option got no votes. This covers public pages and files, and the
+// officers' pages and responses. After the decryption, the whole result is available, with an archive
+// for third-party programs.
 func TestSecretPages_Long(t *testing.T) {
 	t.Parallel()
 	secret := electiontest.NewSecret(t, false)

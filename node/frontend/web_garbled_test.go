@@ -32,8 +32,9 @@ import (
 	"pyvnode/node/nodetest/webtest"
 )
 
-// TestGarbled_Long asks a node for all that there is about records that make no sense, on each route and by each form.
-// Whatever they say, every answer is one, and on a page it is text. PYVNODE_HISTORIES says of how many ledgers.
+// TestGarbled_Long calls every route and form of a node whose ledger has garbled records. Every
+// request must get a proper response, and pages must show the records' content as text.
+// PYVNODE_HISTORIES sets the number of ledgers.
 func TestGarbled_Long(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(ledgertest.Number(t, "PYVNODE_HISTORIES", 8/ledgertest.Stride)) {

@@ -22,7 +22,8 @@ import (
 	"pyvnode/node/nodetest/webtest"
 )
 
-// markup matches tags, and the rounds of a ranked count, which say in which one a candidate was elected.
+// markup matches tags, and the rounds of a ranked count, which say in which round a candidate was
+// elected.
 var markup = regexp.MustCompile(`(?s)<details open>.*?</details>|<[^>]*>`)
 
 // wantOnce checks that the text of a page has each sentence exactly once.
@@ -63,7 +64,8 @@ func (s *resultSite) wantEverywhere(t *testing.T, name, ballot string, sentences
 	wantOnce(t, name, s.public.Get(s.public.Browser(), "/en"+path), sentences...)
 }
 
-// TestEveryOutcomeOfAVote_Long reads each kind of outcome on every page. Package mail does so in emails.
+// TestEveryOutcomeOfAVote_Long reads each kind of outcome on every page. Package mail tests the same
+// outcomes in emails.
 func TestEveryOutcomeOfAVote_Long(t *testing.T) {
 	t.Parallel()
 	s := newResultSite(t)

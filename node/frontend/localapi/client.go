@@ -100,8 +100,9 @@ func notReached(data string, err error) error {
 	return &NotRunningError{data, err}
 }
 
-// hasWriter reports whether a process has a data directory's ledger open for writing. That tells a
-// hanging node from another program that silently listens on the port of one that was killed.
+// hasWriter reports whether a process has a data directory's ledger open for writing. This
+// distinguishes a hanging node from another program that silently listens on the port of a killed
+// node.
 func hasWriter(data string) bool {
 	unlock, err := durable.LockDir(filepath.Join(data, store.LedgerDir), true)
 	if err == nil {

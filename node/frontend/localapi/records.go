@@ -28,8 +28,8 @@ import (
 	"pyvnode/node/services/operations"
 )
 
-// The paths of record streams. Conditions have their own, which an older node refuses. It would ignore
-// an unknown parameter.
+// The paths of record streams. Records with conditions have their own path, because an older node
+// refuses an unknown path but would ignore an unknown parameter.
 const (
 	recordsPath     = "/v1/records"
 	conditionalPath = "/v1/conditional-records"
@@ -99,7 +99,7 @@ func (c *Client) Writer(ctx context.Context) (*Writer, error) {
 	}
 
 	submitIf := func(ctx context.Context, drafts []*ledger.Draft, conditions []intake.Condition) (records.Waiter, error) {
-		if err := sink.awaitSent(ctx); err != nil { // conditions must see those records
+		if err := sink.awaitSent(ctx); err != nil { // conditions must see the records sent earlier
 			return nil, err
 		}
 		return c.submitIf(ctx, drafts, conditions)

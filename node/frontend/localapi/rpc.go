@@ -94,7 +94,7 @@ func (s *Server) readInput(w http.ResponseWriter, r *http.Request, op *operation
 	if err != nil {
 		return nil, body, err
 	}
-	_ = control.SetWriteDeadline(time.Now().Add(timeout)) // the wait may have used it up
+	_ = control.SetWriteDeadline(time.Now().Add(timeout)) // the wait may have used up the timeout
 
 	in = op.NewInput()
 	if err := op.DecodeBytes(s.caller(r), raw, in); err != nil {

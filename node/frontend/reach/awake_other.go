@@ -30,15 +30,16 @@ func StayAwake(ctx context.Context) error {
 	return nil
 }
 
-// holdDesktopLocks holds the locks of both GNOME and systemd. Before systemd 257, its lock does not stop
-// the user's own session from suspending, so on GNOME only GNOME's lock counts. Elsewhere, either will do.
+// holdDesktopLocks holds the locks of both GNOME and systemd. Before systemd 257, systemd's lock does
+// not stop the user's own session from suspending, so on GNOME only GNOME's lock counts. Elsewhere,
+// either will do.
 func holdDesktopLocks(ctx context.Context, desktop string) error {
 	systemd := make(chan error, 1)
 	go func() {
 		systemd <- holdLock(ctx, "systemd-inhibit", "--what=idle:sleep", "--who=pyvnode", "--why="+sleepReason)
 	}()
 
-	// Unlike systemd-inhibit, it does not understand --option=value.
+	// Unlike systemd-inhibit, gnome-session-inhibit does not understand --option=value.
 	err := holdLock(ctx, "gnome-session-inhibit", "--app-id", "pyvnode", "--reason", sleepReason, "--inhibit", "suspend")
 	if err != nil && strings.Contains(desktop, "GNOME") {
 		return err // systemd's lock stays until ctx is done

@@ -15,7 +15,8 @@ import (
 type Config struct {
 	// ExtraConnections, if set, raises the limit on connections; see [web.LimitConnections].
 	ExtraConnections func() int
-	// Tunnel, if set, accepts other nodes at the address. Proxies are trusted to name those clients.
+	// Tunnel, if set, accepts other nodes at the address. Proxies lists the proxies that are trusted
+	// to report those nodes' IP addresses.
 	Tunnel  *p2p.Tunnel
 	Proxies []netip.Prefix
 

@@ -104,7 +104,7 @@ func (s *Service) CheckDeadline(ctx context.Context, deadline, noticed time.Time
 	s.mu.Lock()
 	s.state.Uptime.add(Outage{From: from, Until: time.Now().Round(0), Asleep: asleep, AtDeadline: true})
 	s.mu.Unlock()
-	s.wakeUp() // to save it
+	s.wakeUp() // to save the outage
 }
 
 // worksNow tests the address, and reports whether it has no problem.
@@ -125,9 +125,9 @@ func (s *Service) sleptLocked(now time.Time) bool {
 	return s.neededLocked() && now.Sub(s.checked) >= minOutage
 }
 
-// LostTime returns the length of the outages in a period of voting, since the deadline was last moved.
-// The end of an outage is noticed late, so one that began before the move counts only if it went on for
-// long enough afterwards, or until the new deadline.
+// LostTime returns the length of the outages in a period of voting, since the deadline was last
+// moved. The end of an outage is noticed late, so an outage that began before the move counts only if
+// it went on for long enough afterwards, or until the new deadline.
 func (s *Service) LostTime(p ballots.Period) (total time.Duration) {
 	for _, o := range s.Outages(p.Opened, p.Until) {
 		if o.From.After(p.Moved) {

@@ -53,8 +53,8 @@ func leadsOut(source netip.Addr, all []localAddress) bool {
 }
 
 // needsRouteOut reports whether visitors come from the internet, given the IP address to which this
-// machine's own test connected. That address is invalid if the name was not found. A private one means
-// that the site serves a local network, which works without the internet.
+// machine's own test connected. That address is invalid if the name was not found. A private address
+// means that the site serves a local network, which works without the internet.
 func needsRouteOut(proxy bool, tested netip.Addr) bool {
 	switch {
 	case inTailnet(tested):

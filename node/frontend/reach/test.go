@@ -158,8 +158,9 @@ func (s *Service) testFromHere(ctx context.Context, u *url.URL) outcome {
 }
 
 // WorksFromOutside reports whether an address has passed its test, and there is recent evidence from
-// another machine: a test by another node, a test of another node's address, or a visitor. Without that,
-// the address may well work, so nothing is refused. It is just not said to work.
+// another machine: a test by another node, a test of another node's address, or a visitor. Without
+// such evidence the address may still work, so callers refuse nothing. They only avoid claiming that
+// it works.
 func WorksFromOutside(a *health.Address) bool {
 	if a.Problem != nil || a.Pending {
 		return false

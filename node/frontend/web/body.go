@@ -40,8 +40,8 @@ func (x *Exchange) readBody() (done func(), err error) {
 		return done, err
 	}
 
-	// A small file can expand to a large list, so uploads are handled one at a time. Those that are
-	// streamed depend on their clients, and so have a queue of their own.
+	// A small file can expand to a large list, so uploads are handled one at a time. Streamed uploads
+	// depend on their clients' speed, and so have a queue of their own.
 	if upload {
 		queue := x.server.uploading
 		if x.route.Streamed {
@@ -77,7 +77,7 @@ func (x *Exchange) receive(limit int64) (err error) {
 	x.Body = http.MaxBytesReader(x.Answer, body, limit)
 	switch {
 	case x.ContentLength > limit && strings.EqualFold(x.Header.Get("Expect"), "100-continue"):
-		return &http.MaxBytesError{Limit: limit} // any read would invite the body
+		return &http.MaxBytesError{Limit: limit} // any read would make the client send the body
 	case x.ContentLength > limit:
 		err = &http.MaxBytesError{Limit: limit}
 	case !x.route.Streamed:

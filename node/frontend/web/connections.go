@@ -18,7 +18,7 @@ type connections struct {
 	mu       sync.Mutex
 	ordinary pool
 	polling  pool
-	waits    int // requests that hold a place; see [ReserveWait]
+	waits    int // requests that hold a slot; see [ReserveWait]
 	next     uint64
 }
 
@@ -162,8 +162,9 @@ func KeepConnection(ctx context.Context) (done func()) {
 	return func() { add(-1) }
 }
 
-// ReserveWait gives a write one of the maxWaits places for waiting, until done is called. Its connection
-// then takes no room from others. If ok is false, all places are taken, and the request must not wait.
+// ReserveWait reserves one of the maxWaits slots for a write that waits for confirmation, until done
+// is called. Meanwhile its connection does not count towards the connection limit. If ok is false,
+// all slots are taken, and the request must not wait.
 func ReserveWait(ctx context.Context) (done func(), ok bool) {
 	c, limited := ctx.Value(connectionKey{}).(*connection)
 	if !limited {
@@ -175,7 +176,8 @@ func ReserveWait(ctx context.Context) (done func(), ok bool) {
 	return func() { c.all.addWaits(-1) }, true
 }
 
-// addWaits changes the number of places taken, and reports false if that would exceed the budget.
+// addWaits adds n to the number of waiting requests. It reports false if the total would exceed
+// maxWaits.
 func (l *connections) addWaits(n int) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -79,7 +79,7 @@ type Exchange struct {
 	tls    bool // the client used TLS, to this server or a trusted proxy
 
 	received *inflight.Body // nil if the route is streamed
-	body     []byte         // its bytes
+	body     []byte         // the bytes of the received body
 	repeat   bool           // see held.go
 
 	bodyReader bytes.Reader    // reads body

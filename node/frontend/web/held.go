@@ -107,7 +107,7 @@ func (s *Server) hold(w http.ResponseWriter, r *http.Request, x *Exchange) bool 
 	case <-r.Context().Done():
 		return false
 	}
-	x.received.Release() // the next server charges it again
+	x.received.Release() // the next server charges the body to the budget again
 	clear(w.Header())
 	r = r.Clone(r.Context())
 	r.Body, r.Form, r.PostForm, r.MultipartForm = io.NopCloser(bytes.NewReader(x.body)), nil, nil, nil

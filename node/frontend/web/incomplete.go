@@ -22,8 +22,8 @@ func (x *Exchange) checkOutOfTouch() {
 	}
 }
 
-// markIncomplete adds the reasons why it may be incomplete to a JSON response. Public responses are
-// cached and verified, so they have only the header.
+// markIncomplete adds to a JSON response the reasons why the response may be incomplete. Public
+// responses are cached and verified, so they have only the header.
 func (x *Exchange) markIncomplete(encoded []byte) []byte {
 	if x.outOfTouch != nil && !x.server.site.Public {
 		encoded = problem.MarkOutOfTouch(encoded, x.outOfTouch.Message)

@@ -10,7 +10,7 @@ const (
 
 	maxConnections = 512  // at once
 	maxPolls       = 8192 // long polls, which do not count as connections
-	maxWaits       = 1024 // writes that wait for confirmation, which do not count either
+	maxWaits       = 1024 // writes that wait for confirmation, which do not count as connections
 	maxQueries     = 128  // concurrent streams per HTTP/2 connection
 
 	headerTimeout = 10 * time.Second
@@ -30,8 +30,9 @@ const (
 	// maxSessions limits the sessions per user. Starting another ends the oldest.
 	maxSessions = 16
 
-	// A form whose login has ended: the bytes in which its login must be, the bytes and parts that
-	// the page "relogin" carries, and how many large ones are read at once.
+	// Limits on a form that is submitted after its session has ended. The login fields must be within
+	// the first maxLoginFields bytes. The page "relogin" carries up to maxCarried bytes in
+	// maxCarriedParts parts. At most maxCarrying large forms are read at once.
 	maxLoginFields  = 8 << 10
 	maxCarried      = 4 << 20
 	maxCarriedParts = 10_000

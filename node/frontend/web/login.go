@@ -128,8 +128,8 @@ func (x *Exchange) startSession(u users.User) error {
 	return nil
 }
 
-// enterAs starts a session, and goes on to the page that the user wanted. A query can hold what was typed
-// in a form, so it is not passed on to another user than the browser's last.
+// enterAs starts a session, and goes on to the page that the user wanted. A query can hold text that
+// was typed in a form, so a page with a query is opened only if the browser's user has not changed.
 func (x *Exchange) enterAs(u users.User) error {
 	next := x.PageAfterLogin()
 	if last := x.lastUser(); last != "" && last != u.Name && strings.Contains(next, "?") {

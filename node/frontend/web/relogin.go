@@ -19,9 +19,9 @@ import (
 	"pyvnode/node/base/problem"
 )
 
-// A form whose login has ended is not refused. The page "relogin" asks for the password, and sends the
-// form again together with it. The node stores nothing meanwhile: the text stays in the browser that sent
-// it, and so survives a restart too.
+// A form that is submitted after its session has ended is not refused. The page "relogin" asks for
+// the password, and sends the form again together with the password. The node stores nothing
+// meanwhile: the text stays in the browser that sent it, and so survives a restart too.
 
 // The fields that a form gets in addition to its own. They come first, so that they can be checked
 // before the node reads a large body.
@@ -34,7 +34,8 @@ const (
 
 var loginFields = [...]string{authorField, nameField, passwordField, codeField}
 
-// secretLabels has the label under which the page asks again for a secret field. It never sends one back.
+// secretLabels maps each secret field to the label under which the page "relogin" asks for it again.
+// The page never sends a secret back to the browser.
 var secretLabels = map[string]string{
 	"password":   "relogin.form-password",
 	"passphrase": "relogin.passphrase",
@@ -83,9 +84,9 @@ func (x *Exchange) isForm() bool {
 	return x.Method == http.MethodPost && x.server.sessions != nil && !x.route.Open && !x.isAPI()
 }
 
-// ensureAuthor reports whether a form's author is logged in, or logs in with this request. If not, it
-// has answered with a page, or returns an error. A form whose author is unknown is never carried over
-// a login, because anybody could then claim it.
+// ensureAuthor reports whether a form's author is logged in, or logs in with this request. If not,
+// ensureAuthor has answered with a page, or returns an error. A form whose author is unknown is never
+// carried over a login, because anybody could then claim it.
 func (x *Exchange) ensureAuthor() (ok bool, err error) {
 	loggedIn, err := x.authenticate()
 	if err != nil {
@@ -119,7 +120,7 @@ func (x *Exchange) ensureAuthor() (ok bool, err error) {
 		return false, x.Redirect("/")
 	case isLoginRefusal(err):
 		form.Refused = true
-	default: // such as too many attempts, which must not cost the text either
+	default: // such as too many attempts; the form's text must survive these errors too
 		form.Problem = explain.Error(err)
 	}
 	return false, x.showRelogin(form)
@@ -167,8 +168,9 @@ func (x *Exchange) dropLoginFields() {
 func (x *Exchange) showRelogin(form reloginForm) error {
 	limit := cmp.Or(x.route.MaxBody, maxBody)
 
-	// Anybody can send this, so only a few large ones are in memory at once. They stay outside the node's
-	// budget, or strangers could fill it and have every user's large requests refused.
+	// Anybody can send such a form without a login, so only a few large forms are in memory at once.
+	// They stay outside the node's budget, or strangers could fill it and have every user's large
+	// requests refused.
 	if limit > maxBody {
 		select {
 		case x.server.sessions.carrying <- struct{}{}:
@@ -248,7 +250,7 @@ func (f *reloginForm) withholdSecrets(more string) {
 	for _, name := range []string{more, "password", "passphrase", "new"} {
 		withhold(name)
 	}
-	if len(f.Secrets) > 0 { // otherwise it confirms no secret
+	if len(f.Secrets) > 0 { // otherwise the field "again" does not repeat a secret
 		withhold("again")
 	}
 }

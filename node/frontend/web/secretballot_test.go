@@ -74,8 +74,8 @@ func (w *secretWorld) define(title string) (*election.Definition, *electiontest.
 	return d, made, said
 }
 
-// TestSecretBallots_Long has the casting page's script encrypt and sign votes, and refuse to do so if a node, or the registrar,
-// shows something else than what all trustees confirm.
+// TestSecretBallots_Long has the casting page's script encrypt and sign votes, and refuse to do so if
+// a node, or the registrar, shows an election other than the one that all trustees confirmed.
 func TestSecretBallots_Long(t *testing.T) {
 	t.Parallel()
 	genesis := ledgertest.Genesis(t, ledgertest.Doc(trustees...))

@@ -166,7 +166,7 @@ type Server struct {
 	shared     sharedAnswers
 	streams    *Slots
 	uploading  chan struct{} // holds a value while an upload is handled
-	streaming  chan struct{} // the same for streamed uploads
+	streaming  chan struct{} // holds a value while a streamed upload is handled
 	mounted    []mounted     // sites below this one
 	holding    holding
 

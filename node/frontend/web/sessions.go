@@ -139,13 +139,14 @@ func (s *sessions) start(x *Exchange, u users.User) error {
 // session, and proves nothing: it only says who sent a request that does not name its author.
 const lastUserSuffix = "-user"
 
-// lastUser returns the name in that cookie, or "".
+// lastUser returns the name of the user who last logged in with this browser, or "". See
+// [lastUserSuffix].
 func (x *Exchange) lastUser() string {
 	cookie, err := x.Cookie(x.server.sessions.manager(x).Cookie.Name + lastUserSuffix)
 	if err != nil {
 		return ""
 	}
-	name, _ := url.QueryUnescape(cookie.Value) // a damaged one names nobody
+	name, _ := url.QueryUnescape(cookie.Value) // a damaged cookie gives ""
 	return name
 }
 

@@ -21,7 +21,8 @@ type source struct {
 	entries  map[string][]string // what each command, and each route other than GET, refers to
 }
 
-// module starts the names in this module. scripts/module-path renames only whole import paths.
+// module is the prefix of the import paths in this module. scripts/module-path renames only whole
+// import paths.
 var module = strings.TrimSuffix("pyvnode/node", "node")
 
 // byInterface names the methods of the in-process services as the table calls them.

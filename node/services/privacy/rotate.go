@@ -44,8 +44,8 @@ func Rotate(ctx context.Context, v *vault.Vault, next vault.Key, stores []Store)
 	return r, nil
 }
 
-// Unrecovered returns a warning for each older vault, since a recovery key opens only the node's own,
-// and one for the backups.
+// Unrecovered returns a warning for each older vault, since a recovery key opens only the node's own
+// vault. If the node has backups, it adds a warning about them.
 func Unrecovered(data string, stores []Store) (warnings []string) {
 	for _, dir := range olderVaults(data, stores) {
 		warnings = append(warnings, keepsKey(dir))

@@ -69,7 +69,7 @@ func (r draftReader) times(d, stored *ballots.BallotDraft) {
 	initial := FormOfDraft(stored)
 	edited := func(name string) bool { return r.Value(name) != initial.Value(name) }
 	d.Opens, d.Closes, d.Zone = stored.Opens, stored.Closes, stored.Zone
-	isNew := stored.Title == "" && r.Values.Has("zone") // it keeps the zone even without a date, for its minutes
+	isNew := stored.Title == "" && r.Values.Has("zone") // a new ballot's minutes need a zone, even without a date
 	hasTimes := r.Value("opens")+r.Value("closes")+stored.Zone != ""
 	if isNew || hasTimes && slices.ContainsFunc([]string{"opens", "closes", "zone"}, edited) {
 		d.Zone = cmp.Or(r.Value("zone"), defaultZone())

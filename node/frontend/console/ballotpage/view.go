@@ -102,7 +102,7 @@ func (b View) Reschedules() bool {
 // Zone returns the name of the time zone in which forms show the ballot's times.
 func (b View) Zone() string { return locale.Zone(b.Definition.Zone).String() }
 
-// ZoneLabel returns that zone's name for display.
+// ZoneLabel returns the name of the ballot's time zone for display.
 func (b View) ZoneLabel() string {
 	return locale.ZoneLabel(time.Now().In(locale.Zone(b.Definition.Zone)))
 }

@@ -19,7 +19,8 @@ func (l *Lister) Outages(b ballotpage.View) []reach.Outage {
 	return l.Node.Address().Outages(period.Opened, period.Until)
 }
 
-// LostTime returns the length of those outages since the deadline was last moved.
+// LostTime returns how long members could not vote in a ballot that this node organises, since its
+// deadline was last moved.
 func (l *Lister) LostTime(b ballotpage.View) time.Duration {
 	period, ok := ballots.VotingPeriod(b.BallotStatus)
 	if !ok {

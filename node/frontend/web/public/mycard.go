@@ -14,7 +14,7 @@ import (
 	"pyvnode/node/frontend/web/published"
 )
 
-// awaitsConfirmation reports whether a card's deciding statement is not safe yet.
+// awaitsConfirmation reports whether a card's deciding statement is still unconfirmed.
 func (s *castingServer) awaitsConfirmation(x *web.Exchange, p *casting.Paper) (bool, error) {
 	deciding := p.Deciding()
 	if p.Genesis.Quorum == 0 || p.Definition.Meeting != nil || deciding == nil || deciding.Place == nil || p.Vote.Final {

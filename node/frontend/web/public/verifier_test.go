@@ -55,7 +55,8 @@ func judge(t *testing.T, before string, cases []judged) {
 	}
 }
 
-// TestVerifierVectors_Long: every verifier says the same of the same receipts, with the browser's cryptography and without.
+// TestVerifierVectors_Long checks that all verifiers give the same verdicts on the same receipts,
+// with and without the browser's cryptography.
 func TestVerifierVectors_Long(t *testing.T) {
 	t.Parallel()
 	raw, err := os.ReadFile("../../../../ledger/proof/testdata/receipts.json")
@@ -183,7 +184,8 @@ func TestVerifierRecords_Long(t *testing.T) {
 	}
 }
 
-// TestVerifierCertificates_Long: the page says of certificates what nodes say.
+// TestVerifierCertificates_Long checks that the verifier page and the node give the same verdicts on
+// certificates.
 func TestVerifierCertificates_Long(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("alice", "bob", "carol")))

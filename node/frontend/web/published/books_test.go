@@ -61,7 +61,8 @@ func TestPublishBook(t *testing.T) {
 	}
 }
 
-// TestGiftBuckets_Long looks for each of many gifts. The node cannot tell it from hundreds of others.
+// TestGiftBuckets_Long looks up each of many gifts. The node must not be able to tell the wanted gift
+// from hundreds of others.
 func TestGiftBuckets_Long(t *testing.T) {
 	t.Parallel()
 	const donor = "4e8b3f0a-51a3-4b9d-9d35-0d9c1c1f7a10"

@@ -105,7 +105,7 @@ type Option struct {
 	RunOff               bool // it is in a tie that was left to another ballot
 }
 
-// setStanding marks the candidate with an ID as the outcome describes them.
+// setStanding sets the standing of the candidate with the given ID from the question's result.
 func (o *Option) setStanding(q *Question, id string) {
 	r := q.Result
 	if q.Motion || r.TurnoutMissed == 1 || q.Valid == 0 && !q.Closed || q.ProvedTotals != nil {
