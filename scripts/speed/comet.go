@@ -125,7 +125,8 @@ func rpc(node int, method, params string) (cometResult, error) {
 	return response.Result, response.err()
 }
 
-// txParam returns the parameter that submits a value as a key and the rest.
+// txParam returns the JSON-RPC parameter that submits a value as a "key=value" transaction. The first
+// bytes of the value become the key.
 func txParam(value string) string {
 	const keyLength = 16
 	tx := value[:keyLength] + "=" + value[keyLength:]

@@ -96,7 +96,8 @@ func startHub(interfaces []string) error {
 	return err
 }
 
-// shaping is the queue of a home connection, without its rate.
+// shaping holds the tc arguments that imitate the queue of a home connection. Callers append the
+// rate.
 const shaping = "root tbf burst 16k latency 400ms rate "
 
 func shell(script string, args ...string) error {

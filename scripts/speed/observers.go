@@ -79,7 +79,7 @@ func (r *run) twoBatches(figure string) error {
 	return nil
 }
 
-// audience measures parties that may have more observers than places.
+// audience measures parties that may have more observers than slots.
 func (r *run) audience(p *pyvnode) error {
 	if err := r.startObservers(p); err != nil {
 		return err

@@ -28,8 +28,8 @@ type system interface {
 	writeBatch(node int, values []string) (accepted []string, err error)
 	// final returns the number of confirmed or committed records, or -1 if the node does not answer.
 	final(node int) int
-	// dropped reports whether the first n nodes have given up on all records that are not final. No
-	// record has become final for the given time.
+	// dropped reports whether the first n nodes have given up on all records that are not final. idle
+	// is the time since a record last became final.
 	dropped(n int, idle time.Duration) bool
 	// values reads all records back.
 	values(node int) (map[string]bool, error)

@@ -33,7 +33,7 @@ type App struct {
 	ConfigDir string // the user's configuration directory, or empty
 	Home      string // the user's home directory, or empty
 	Version   string // of this program
-	Revision  string // its commit, or empty
+	Revision  string // the program's Git commit, or empty
 	Hangups   *terminal.Hangups
 
 	// Set before a command runs, from flags and configuration.
@@ -70,7 +70,8 @@ func (a *App) Configure(cmd *cobra.Command) error {
 		return err
 	}
 	a.Log = slog.New(a.Levels.Handler(a.logHandler()))
-	log.SetOutput(slog.NewLogLogger(a.Log.Handler(), slog.LevelDebug).Writer()) // libraries such as zeroconf print there
+	// Libraries such as zeroconf print to the standard logger.
+	log.SetOutput(slog.NewLogLogger(a.Log.Handler(), slog.LevelDebug).Writer())
 	if n := cfg.Workers(); n > 0 {
 		runtime.GOMAXPROCS(n)
 	}
@@ -95,7 +96,7 @@ func (a *App) LoadConfig(cmd *cobra.Command) (*settings.Config, error) {
 		src.OfNode = false
 		src.Defaults = map[string]string{settings.LogLevel: "error"}
 	}
-	if cmd.Parent() == cmd.Root() && cmd.Name() == "rebuild" { // it runs a node for a moment
+	if cmd.Parent() == cmd.Root() && cmd.Name() == "rebuild" { // rebuild runs a node for a moment
 		src.Defaults = map[string]string{settings.LogLevel: "error"}
 	}
 	if isServer(cmd) && cmd.Name() == "open" {

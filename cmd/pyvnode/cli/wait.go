@@ -26,8 +26,8 @@ type WaitFlags struct {
 	newest  map[logID]awaitedRecord
 	own     ledger.Origin   // set once a record is stored
 	Others  []records.Place // additional entries to wait for
-	// LikeAPI counts recorded entries as confirmed if the network has no cosigners. Otherwise waiting
-	// there is a usage error.
+	// LikeAPI counts recorded entries as confirmed if the network has no cosigners. Without LikeAPI,
+	// waiting in such a network is a usage error.
 	LikeAPI bool
 }
 

@@ -8,8 +8,8 @@ import (
 	"pyvnode/p2p"
 )
 
-// TestKilledWhileCatchingUp_Long kills a node whenever a long pull has advanced. It must keep what it
-// has reported, leave no signature unchecked, and end with a sound copy.
+// TestKilledWhileCatchingUp_Long kills a node whenever a long pull has advanced. It must keep the
+// entries that it has reported, leave no signature unchecked, and end with a sound copy.
 func TestKilledWhileCatchingUp_Long(t *testing.T) {
 	t.Parallel()
 	const records, kills = 20_000, 3

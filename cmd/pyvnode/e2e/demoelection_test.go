@@ -59,7 +59,8 @@ func TestDemoElection_Long(t *testing.T) {
 	}
 }
 
-// TestDemoSecret_Long has both programs count the export of the demo of a secret ballot.
+// TestDemoSecret_Long runs the demo of a secret ballot, and checks that this program and the Python
+// verifier count its export alike.
 func TestDemoSecret_Long(t *testing.T) {
 	t.Parallel()
 	work := t.TempDir()

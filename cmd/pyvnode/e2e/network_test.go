@@ -501,8 +501,8 @@ func bursts(ctx context.Context, size int, interval time.Duration) iter.Seq2[rec
 	}
 }
 
-// TestOldBackup_Long restores a node from an old backup, made while it ran. The node does not sign before it
-// knows what it signed after that.
+// TestOldBackup_Long restores a node from an old backup, made while it ran. The node must not sign
+// until it knows the entries that it signed after the backup.
 func TestOldBackup_Long(t *testing.T) {
 	t.Parallel()
 	ps := newParties(t, "ana", "ben", "cem")
@@ -568,8 +568,9 @@ func copyTree(t *testing.T, from, to string) {
 	must(t, os.Chmod(filepath.Join(to, identity.File), 0o600)) // the copy of a careful owner, or thief
 }
 
-// TestClonedDirectory_Long runs a node and a copy of it at the same time, and overrides the copy's pause.
-// The first entries that the two sign for one place end both, and nobody else.
+// TestClonedDirectory_Long runs a node and a copy of it at the same time, and overrides the copy's
+// pause. Once they have signed different entries with the same sequence number, both stop signing.
+// The other parties continue.
 func TestClonedDirectory_Long(t *testing.T) {
 	t.Parallel()
 	ps := newParties(t, "ana", "ben", "cem")

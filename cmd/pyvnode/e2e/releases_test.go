@@ -19,8 +19,9 @@ import (
 	"pyvnode/cmd/pyvnode/promisetest"
 )
 
-// TestReleases_Long runs the scripts in testdata/releases, whose README.md describes them. They repeat
-// calls whose answers were recorded from released programs, and open the data that those wrote.
+// TestReleases_Long runs the scripts in testdata/releases, whose README.md describes them. They
+// repeat calls whose answers were recorded from released programs, and open the data that those
+// programs wrote.
 func TestReleases_Long(t *testing.T) {
 	t.Parallel()
 	scripts, err := filepath.Glob(filepath.Join(releasesDir, "*.txtar"))

@@ -65,7 +65,7 @@ func TestBuildOnTheLedger_Long(t *testing.T) {
 	env := []string{
 		"CHECKOUT=" + checkout,
 		"PATH=" + binary(t) + string(os.PathListSeparator) + os.Getenv("PATH"),
-		"PYTHONDONTWRITEBYTECODE=1", // not into the checkout
+		"PYTHONDONTWRITEBYTECODE=1", // keeps bytecode files out of the checkout
 	}
 	for _, name := range []string{"GOCACHE", "GOMODCACHE"} { // the script has another home directory
 		value, err := exec.CommandContext(t.Context(), "go", "env", name).Output()

@@ -31,8 +31,8 @@ func (v *voteCommand) warnOfEffect(p *casting.Paper) {
 	}
 }
 
-// warnWithoutCount judges by the card's own statements, for nodes up to release 0.5.0, which do not
-// say what counts.
+// warnWithoutCount warns of an ineffective action, judging only by the card's own statements. It is
+// the fallback for nodes up to release 0.5.0, which do not report which vote counts.
 func (v *voteCommand) warnWithoutCount(p *casting.Paper) {
 	if limit := p.Definition.Overwrite; limit >= 0 && p.Votes() > limit {
 		v.Talk("In this ballot %s, and the card has voted %s: this vote may not count.",
@@ -43,7 +43,8 @@ func (v *voteCommand) warnWithoutCount(p *casting.Paper) {
 	}
 }
 
-// warnOfOtherVote says so if the count does not follow the card's own statements.
+// warnOfOtherVote warns if the card's own statements do not decide the vote, because the item was
+// stopped or because the voter used an earlier or later card or desk.
 func (v *voteCommand) warnOfOtherVote(p *casting.Paper) {
 	switch {
 	case p.Vote == nil || p.Definition.Meeting != nil:

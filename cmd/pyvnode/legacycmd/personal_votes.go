@@ -87,8 +87,9 @@ func adoptPolicy(ctx context.Context, a *cli.App, policy original.PersonalPolicy
 
 func isPersonal(kind string, packed []byte) bool { return intake.CheckAnonymous(kind, packed) != nil }
 
-// personalVoteWarner returns a function that warns of the first personal vote that a sync offers, or nil.
-// The original protocol cannot ask for the target's policy, so only a yes on this machine silences it.
+// personalVoteWarner returns a function that warns of the first personal vote that a sync offers, or
+// nil if no warning is needed. The original protocol cannot query the target's policy, so the warning
+// is suppressed only if the local policy allows personal votes.
 func personalVoteWarner(a *cli.App, kind string) func(packed []byte) {
 	allowed := a.Config.DataError() == nil && original.ReadPersonalPolicy(a.Config.Data()) == original.PersonalAllowed
 	if allowed || kind != authority.KindVote {

@@ -52,7 +52,8 @@ takes that place.`,
 // historySource returns one page of a key's history.
 type historySource func(ledgerapi.HistoryRequest) (*ledgerapi.HistoryPage, error)
 
-// showHistory asks the running node, which has the index open. Otherwise it opens the index itself.
+// showHistory prints a key's history. It queries the running node, which has the key index open. If
+// no node is running, it opens the index itself.
 func showHistory(ctx context.Context, a *cli.App, req ledgerapi.HistoryRequest) error {
 	running := func(c *localapi.Client) error {
 		return printHistory(a, req, func(req ledgerapi.HistoryRequest) (*ledgerapi.HistoryPage, error) {

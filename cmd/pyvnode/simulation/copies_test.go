@@ -10,7 +10,8 @@ import (
 	"syscall"
 )
 
-// upgradeAll restarts all parties if any may still run the release, which has fewer safeguards.
+// upgradeAll restarts all parties if any may still run the earlier release, which has fewer
+// safeguards.
 func (w *world) upgradeAll() {
 	if w.upgrades {
 		for _, party := range w.parties() {
@@ -44,7 +45,8 @@ func (w *world) rollBack(args []string) {
 	require(!m.status().warns("foreign-entries"), "%s takes its own entries for a thief's", m.party)
 }
 
-// clone tries a copy of a partner's folder beside the live node, and uses both if they let it.
+// clone starts a copy of a partner's data directory beside the live node. If the copy is ready to
+// sign, both nodes write a record.
 func (w *world) clone(args []string) {
 	w.growTo(2)
 	original := pick(w.partners, args[0])
@@ -112,7 +114,8 @@ func (w *world) rebuild(args []string) {
 	}
 }
 
-// relocate moves the office's folder to another disk. Its operator answers only if no partner can.
+// relocate moves the office's folder to another disk. The operator declares that nothing was lost
+// only if there is no partner to confirm it.
 func (w *world) relocate([]string) {
 	w.upgradeAll()
 	w.office.stop()

@@ -190,7 +190,8 @@ func (a *application) checkReceipt(ctx context.Context, n int) {
 	})
 }
 
-// checkHistory requires that a node finds a record by its key. Nodes have been killed since indexing it.
+// checkHistory requires that a node finds a record by its key. Nodes have been killed since they
+// indexed the record.
 func (a *application) checkHistory(ctx context.Context, n int) {
 	for found := false; !found; {
 		a.retry(func(c *client.Client) error {
