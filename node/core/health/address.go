@@ -71,7 +71,7 @@ type AddressOffer struct {
 // Renewal starts at one third, so it has been failing for a while by then.
 const expiryShare = 4
 
-func (w *warnings) ofAddress(a *Address) {
+func (w *warnings) checkAddress(a *Address) {
 	if a == nil {
 		return
 	}

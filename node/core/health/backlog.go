@@ -37,8 +37,8 @@ func behindText(missing uint64, from peer.ID, parties ledger.Parties) string {
 	return fmt.Sprintf("this node is behind: it lacks at least %s that %s reported", problem.Plural(missing, "entry", "entries"), name)
 }
 
-// ofBacklog warns of missing entries. A few are normal while the peer that has them is connected.
-func (w *warnings) ofBacklog(s *Status) {
+// checkBacklog warns of missing entries. A few are normal while the peer that has them is connected.
+func (w *warnings) checkBacklog(s *Status) {
 	switch p := s.Syncing; {
 	case p != nil && p.Done+behindEntries <= p.Total:
 		w.warn("behind", "wait: it catches up by itself", "behind: %s still to be fetched, from %s",

@@ -78,7 +78,7 @@ type BackupCheck struct {
 // Warnings returns the most urgent reason why the answer is no, if there is one.
 func (c *BackupCheck) Warnings(now time.Time) []Warning {
 	w := &warnings{now: now}
-	w.ofBackups(c.Status)
+	w.checkBackups(c.Status)
 	last := c.Log.Last()
 	lacks := c.Log.Contents.Lacks(c.Node)
 
@@ -117,8 +117,8 @@ func BackupWarning(all []Warning) *Warning {
 	return nil
 }
 
-// ofBackups is the part of the [BackupCheck] that needs only a status: failures and age.
-func (w *warnings) ofBackups(b *Backups) {
+// checkBackups is the part of the [BackupCheck] that needs only a status: failures and age.
+func (w *warnings) checkBackups(b *Backups) {
 	most := backupAge
 	if b != nil && b.Every > 0 {
 		most = 2 * b.Every

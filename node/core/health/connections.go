@@ -60,8 +60,8 @@ func machineName(id peer.ID, parties ledger.Parties) string {
 const secondMachineHint = "make a second machine reachable: forward port 4711 (TCP and UDP) to a party's node that does not " +
 	"listen on 127.0.0.1 only, or run a relay on a public server"
 
-// ofRoutes warns of relays that do not work, and of machines that the network cannot do without.
-func (w *warnings) ofRoutes(s *Status) {
+// checkRoutes warns of relays that do not work, and of machines that the network cannot do without.
+func (w *warnings) checkRoutes(s *Status) {
 	for _, r := range s.Relays {
 		if !r.Ready && r.LastError != "" {
 			w.warn("relay-down", "check that the relay runs, that its port is open, and that its code is right",
@@ -87,9 +87,9 @@ func (w *warnings) ofRoutes(s *Status) {
 	}
 }
 
-// ofPlaces warns a party if it has more observers than can be kept up to date by the party itself and
+// checkObserverSlots warns a party if it has more observers than can be kept up to date by the party itself and
 // by the observers that serve others.
-func (w *warnings) ofPlaces(s *Status, g *ledger.Genesis) {
+func (w *warnings) checkObserverSlots(s *Status, g *ledger.Genesis) {
 	isParty := slices.ContainsFunc(g.Named(), func(o ledger.Origin) bool { return o.PeerID() == s.ID })
 	if !isParty || s.Waiting <= s.Servers*p2p.FollowersPerServer {
 		return
@@ -115,10 +115,10 @@ const (
 		`"listen" set to /ip4/0.0.0.0/tcp/4711. Put that setting in the configuration file to keep it`
 )
 
-// ofListening warns if a party has no peers and listens only on loopback, which may have cut it off
+// checkListening warns if a party has no peers and listens only on loopback, which may have cut it off
 // from the others. It reports whether it added a warning. A node with a peer list can work while
 // listening only on loopback, because it dials the others.
-func (w *warnings) ofListening(s *Status) bool {
+func (w *warnings) checkListening(s *Status) bool {
 	if s.Peers > 0 || len(s.Full) > 0 || !isolated(s) || !listensOnLoopback(s) || s.NoPeers || len(s.OtherNetwork) > 0 {
 		return false
 	}

@@ -15,11 +15,11 @@ func OutOfTouch(s *Status, g *ledger.Genesis, own ledger.Origin, now time.Time) 
 	}
 
 	w := &warnings{parties: g.Parties, now: now}
-	w.ofPeers(s, g)
-	w.ofSolitude(s, g)
-	w.ofReleases(s)
-	w.ofVouching(s.Vouched, w.ofAway(s.Away, &g.Rules))
-	w.ofBacklog(s)
+	w.checkPeers(s, g)
+	w.checkNoPeers(s, g)
+	w.checkReleases(s)
+	w.checkCosigners(s.Vouched, w.checkOfflineParties(s.Away, &g.Rules))
+	w.checkBacklog(s)
 
 	others := len(g.Named())
 	if g.Names(own) {

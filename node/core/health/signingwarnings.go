@@ -5,14 +5,14 @@ import (
 	"pyvnode/p2p"
 )
 
-func (w *warnings) ofWriting(s *Status) {
+func (w *warnings) checkWriting(s *Status) {
 	switch {
 	case s.Stopped != "":
 		w.grave("disk", "check the disk, then start the node again", "nothing is stored any more: %s", s.Stopped)
 	case s.Signing == p2p.SigningStopped:
 		w.grave("own-log-forked", "find out who else has this node's key: a copied or restored directory, or a thief",
 			"this node does not write any more: %s", s.SigningWhy)
-	case s.Space.Short(): // reported by ofSpace
+	case s.Space.Short(): // reported by checkDiskSpace
 	case s.Signing == p2p.SigningBehind:
 		w.grave("not-writing", "the node writes once a node that has the missing entries is connected, or an export from one is imported",
 			"this node does not write yet: %s", s.SigningWhy)

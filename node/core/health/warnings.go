@@ -50,25 +50,25 @@ const (
 // list. own is the origin of the node's key, or nil if it has none.
 func WarningsOf(ctx context.Context, held *store.Store, own *ledger.Origin, s *Status, audits *Audits, now time.Time) []Warning {
 	w := &warnings{parties: held.Genesis().Parties, now: now, all: []Warning{}}
-	unreachable := w.ofListening(s)
-	w.ofWriting(s)
+	unreachable := w.checkListening(s)
+	w.checkWriting(s)
 	if s.Stopped == "" {
-		w.ofSpace(s.Space)
+		w.checkDiskSpace(s.Space)
 	}
-	w.ofForks(held, s.Vouched, audits.dir)
-	w.ofVouching(s.Vouched, w.ofAway(s.Away, &held.Genesis().Rules))
-	w.ofPeers(s, held.Genesis())
+	w.checkForks(held, s.Vouched, audits.dir)
+	w.checkCosigners(s.Vouched, w.checkOfflineParties(s.Away, &held.Genesis().Rules))
+	w.checkPeers(s, held.Genesis())
 	if !unreachable {
-		w.ofSolitude(s, held.Genesis())
+		w.checkNoPeers(s, held.Genesis())
 	}
-	w.ofBacklog(s)
-	w.ofRoutes(s)
-	w.ofPlaces(s, held.Genesis())
-	w.ofReleases(s)
-	w.ofClocks(measured(s.Named, clocks(ctx, held, own, now)))
-	w.ofAudit(audits)
-	w.ofBackups(s.Backups)
-	w.ofAddress(s.Address)
+	w.checkBacklog(s)
+	w.checkRoutes(s)
+	w.checkObserverSlots(s, held.Genesis())
+	w.checkReleases(s)
+	w.checkClocks(measured(s.Named, clocks(ctx, held, own, now)))
+	w.checkAudit(audits)
+	w.checkBackups(s.Backups)
+	w.checkAddress(s.Address)
 	SortWarnings(w.all)
 	return w.all
 }
@@ -108,11 +108,11 @@ func (w *Warning) try(t problem.Task, on ...string) { w.ToDo = problem.Do(t, on.
 // SpaceWarnings warns of a disk that is full, or nearly so.
 func SpaceWarnings(s *store.Space) []Warning {
 	var w warnings
-	w.ofSpace(s)
+	w.checkDiskSpace(s)
 	return w.all
 }
 
-func (w *warnings) ofSpace(s *store.Space) {
+func (w *warnings) checkDiskSpace(s *store.Space) {
 	const hint = "move other files off the disk, or the data directory to a larger one"
 	switch {
 	case s.Short():
@@ -131,9 +131,9 @@ func (w *warnings) partyName(id string) string {
 	return w.parties.Of(o)
 }
 
-// ofAway warns of offline parties that do not cosign. It returns the offline cosigners, whose
+// checkOfflineParties warns of offline parties that do not cosign. It returns the offline cosigners, whose
 // effect depends on their number.
-func (w *warnings) ofAway(away []p2p.Away, rules *ledger.Rules) (cosigners []ledger.Origin) {
+func (w *warnings) checkOfflineParties(away []p2p.Away, rules *ledger.Rules) (cosigners []ledger.Origin) {
 	var others []ledger.Origin
 	for _, a := range away {
 		o, err := ledger.ParseOrigin(a.ID.String())
@@ -153,9 +153,9 @@ func (w *warnings) ofAway(away []p2p.Away, rules *ledger.Rules) (cosigners []led
 
 const awayHint = "call them: is their computer on and connected?"
 
-// ofVouching warns of silent or offline cosigners. Those in gone count as missing even
+// checkCosigners warns of silent or offline cosigners. Those in gone count as missing even
 // if there is nothing to vouch for yet.
-func (w *warnings) ofVouching(v *Vouched, gone []ledger.Origin) {
+func (w *warnings) checkCosigners(v *Vouched, gone []ledger.Origin) {
 	if v == nil {
 		return
 	}
@@ -181,7 +181,7 @@ func (w *warnings) ofVouching(v *Vouched, gone []ledger.Origin) {
 	}
 }
 
-func (w *warnings) ofPeers(s *Status, g *ledger.Genesis) {
+func (w *warnings) checkPeers(s *Status, g *ledger.Genesis) {
 	if len(s.RefusedBy) > 0 {
 		hint := "ask a party to admit this node as an observer. A party that was restored from a backup " +
 			"must first import any copy that this node has. This node's peer ID is " + s.ID.String()
@@ -198,8 +198,8 @@ func (w *warnings) ofPeers(s *Status, g *ledger.Genesis) {
 
 const peerListHint = "ask another node's operator for a peer list, save it as bootstrap.json in the data directory, and restart this node"
 
-// ofSolitude warns of a node that has no peer.
-func (w *warnings) ofSolitude(s *Status, g *ledger.Genesis) {
+// checkNoPeers warns of a node that has no peer.
+func (w *warnings) checkNoPeers(s *Status, g *ledger.Genesis) {
 	switch {
 	case s.Peers > 0, len(s.Full) > 0:
 	case len(s.OtherNetwork) > 0 && len(s.OtherNetwork) >= s.Absent:
@@ -218,8 +218,8 @@ func (w *warnings) ofSolitude(s *Status, g *ledger.Genesis) {
 	}
 }
 
-// ofReleases warns of peers whose release is incompatible with this one.
-func (w *warnings) ofReleases(s *Status) {
+// checkReleases warns of peers whose release is incompatible with this one.
+func (w *warnings) checkReleases(s *Status) {
 	if len(s.TooNew) > 0 {
 		w.grave("upgrade", "upgrade this node: docs/operating/upgrading.md says how",
 			"this node's release of pyvnode is too old for %s: nothing is exchanged with them", w.partyNames(s.TooNew))
@@ -240,7 +240,7 @@ func (w *warnings) partyNames(ids []peer.ID) string {
 	return strings.Join(names, ", ")
 }
 
-func (w *warnings) ofForks(held *store.Store, v *Vouched, data string) {
+func (w *warnings) checkForks(held *store.Store, v *Vouched, data string) {
 	var alarms []livecount.Alarm
 	if v != nil {
 		alarms = v.Alarms
@@ -302,7 +302,7 @@ func measured(parties []Party, all []clock) []clock {
 	return all
 }
 
-func (w *warnings) ofClocks(all []clock) {
+func (w *warnings) checkClocks(all []clock) {
 	const hint = "let the system set its clock by the network (NTP); the order of entries does not depend on clocks, but people read times"
 	for _, ahead := range []bool{true, false} {
 		var off []ledger.Origin
@@ -325,7 +325,7 @@ func (w *warnings) ofClocks(all []clock) {
 	}
 }
 
-func (w *warnings) ofAudit(audits *Audits) {
+func (w *warnings) checkAudit(audits *Audits) {
 	last, err := audits.Last()
 	switch {
 	case err != nil:

@@ -39,7 +39,7 @@ func Rotate(ctx context.Context, v *vault.Vault, next vault.Key, stores []Store)
 				continue
 			}
 		}
-		r.Remaining = append(r.Remaining, keepsKey(dir))
+		r.Remaining = append(r.Remaining, oldKeyWarning(dir))
 	}
 	return r, nil
 }
@@ -48,7 +48,7 @@ func Rotate(ctx context.Context, v *vault.Vault, next vault.Key, stores []Store)
 // vault. If the node has backups, it adds a warning about them.
 func Unrecovered(data string, stores []Store) (warnings []string) {
 	for _, dir := range olderVaults(data, stores) {
-		warnings = append(warnings, keepsKey(dir))
+		warnings = append(warnings, oldKeyWarning(dir))
 	}
 	if log, _ := health.ReadBackupLog(data); log.Last() != nil { // the node's status reports damage
 		warnings = append(warnings, "Make a new backup now. In your existing backups, the private details open only with the "+
@@ -57,7 +57,7 @@ func Unrecovered(data string, stores []Store) (warnings []string) {
 	return warnings
 }
 
-func keepsKey(dir string) string {
+func oldKeyWarning(dir string) string {
 	return fmt.Sprintf("The copy in %s keeps its old passphrase or key. Delete it if you no longer need it.", dir)
 }
 
