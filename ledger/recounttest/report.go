@@ -46,8 +46,7 @@ type Ballot struct {
 	Decryption election.Decryption `json:"decryption"`
 
 	// If the registrar is frozen, rule M12 may give several usual entries or none. Summary and
-	// SummaryDigest are then omitted from the report on the whole ledger. If the rule gives no entry,
-	// they are also omitted from reports on an entry's past.
+	// SummaryDigest are then omitted from the report on the whole ledger.
 	Summary       json.RawMessage `json:"summary,omitempty"`
 	SummaryDigest json.RawMessage `json:"summary_digest,omitempty"`
 }
@@ -219,7 +218,7 @@ func (c *counter) ballot(d *election.Definition) *Ballot {
 		Decryption: result.Sealed.Decryption(),
 	}
 
-	if c.store.EvidenceOf(d.Registrar) != nil && (c.at == nil || c.summary(d.ID, nil) == nil) {
+	if c.store.EvidenceOf(d.Registrar) != nil && c.at == nil {
 		return b
 	}
 	b.Summary = []byte("null")

@@ -2,6 +2,7 @@ package livetally
 
 import (
 	"context"
+	"errors"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/count"
@@ -53,34 +54,49 @@ func (e *Elections) Summary(ctx context.Context, ballot record.ContentID, at *el
 	e.graph.Snapshot(g)
 	now := &ballotSnapshot{graph: g, events: e.events.SnapshotMeeting(g, ballot), domain: e.domain.Clone(), generation: e.generation}
 	e.mu.Unlock()
-	if !found {
-		return nil, &election.UnknownBallotError{Ballot: ballot}
-	}
+
 	summarise := func(at election.Place) (*election.Summarised, error) {
 		return e.summariser(ballot, now.generation).at(now, at, tellOf(ctx, progress))
 	}
-	place, err := e.placeBefore(ctx, g, tip, g.Seq(tip))
-	if err != nil {
-		return nil, err
+	onBranch := func(seq uint64) (*election.Summarised, error) {
+		place, err := e.placeBefore(ctx, g, tip, seq)
+		if err != nil {
+			return nil, err
+		}
+		return summarise(place)
 	}
-	newest, err := summarise(place)
-	if err != nil {
-		return nil, err
-	}
-	if at != nil {
-		place = *at
-	} else if newest.Ended {
-		if place, err = e.placeBefore(ctx, g, tip, newest.Last); err != nil {
+
+	// After a fork, the office's backed entries may not include the definition (rule M12).
+	var newest *election.Summarised
+	if found {
+		newest, err = onBranch(g.Seq(tip))
+		if err != nil && !errors.As(err, new(*election.UnknownBallotError)) {
 			return nil, err
 		}
 	}
-	s := new(Summary)
-	if s.Summarised, err = summarise(place); err != nil {
+
+	s := &Summary{Summarised: newest}
+	switch {
+	case at != nil:
+		s.Summarised, err = summarise(*at)
+	case newest == nil:
+		err = &election.UnknownBallotError{Ballot: ballot}
+	case newest.Ended:
+		s.Summarised, err = onBranch(newest.Last)
+	}
+	if err != nil {
 		return nil, err
 	}
-	if id, _ := g.Find(place.Origin, place.Seq, place.Hash); place.Seq < newest.Last || !g.Precedes(id, tip) {
+
+	id, _ := g.Find(s.Place.Origin, s.Place.Seq, s.Place.Hash)
+	switch {
+	case newest == nil:
+		s.Lacks = "the cosigners' backing"
+		newest = s.Summarised
+	case s.Place.Seq < newest.Last || !g.Precedes(id, tip):
 		s.Lacks = "later entries of the office"
 	}
+
 	current := make([]*election.Result, len(s.Results))
 	s.current = &current
 	for i, r := range s.Results {
