@@ -32,6 +32,7 @@ var syncReasons = []string{
 
 // reportSync prints the result of a sync, and returns stalled, the reason why it failed.
 func reportSync(a *cli.App, state health.SyncState, status *health.Status, stalled error) error {
+	stalled = blameDisk(stalled, status)
 	report := &syncReport{
 		Synced:   stalled == nil,
 		Network:  status.Network,
@@ -92,4 +93,13 @@ func (r *syncReport) print(w io.Writer, names ledger.Parties) error {
 		with += " and " + problem.Plural(others, "other peer", "other peers")
 	}
 	return terminal.PrintLine(w, "Synced: this node has the same ledger as %s.", with)
+}
+
+// blameDisk replaces the error of a stalled sync if the cause is this node's disk, and not its peers.
+func blameDisk(stalled error, status *health.Status) error {
+	if stalled == nil || status.Stopped == "" && !status.Space.Short() {
+		return stalled
+	}
+	return problem.Refuse(problem.ClassUnreachable, "not-synced", "check the disk and run the command again; it resumes",
+		"the sync has stalled: %s", cmp.Or(status.Stopped, "the disk has too little free space"))
 }
