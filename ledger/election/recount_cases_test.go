@@ -120,6 +120,9 @@ func TestRecountFails_Long(t *testing.T) {
 	if s.compare(v, "two-verdicts") != nil {
 		t.Error("the tally does not fail as rule V10 says")
 	}
+	s.officer(election.ActionClosing)
+	s.officer(election.ActionClose)
+	s.compare(v, "two-verdicts-closed")
 
 	s = newMixedRoll(t)
 	payload, err := s.d.Payload()

@@ -1,6 +1,7 @@
 package election
 
 import (
+	"errors"
 	"fmt"
 	"iter"
 	"maps"
@@ -176,11 +177,15 @@ func (r *report) missing() {
 	}
 }
 
-// check verifies that the sums add up. An error indicates a bug in this program.
+// ErrTwoVerdicts reports that a ballot has no result because of a fault in the rules. See
+// [Live.UnsafeWithdrawal].
+var ErrTwoVerdicts = errors.New("an event has two verdicts")
+
+// check verifies that the sums add up. An error other than [ErrTwoVerdicts] indicates a bug in this program.
 func (r *report) check() error {
 	for i := 1; i < len(r.result.Verdicts); i++ {
 		if r.result.Verdicts[i-1].Event == r.result.Verdicts[i].Event {
-			return fmt.Errorf("event %s has two verdicts", r.result.Verdicts[i].Event)
+			return fmt.Errorf("%w: %s", ErrTwoVerdicts, r.result.Verdicts[i].Event)
 		}
 	}
 	for i := range r.result.Questions {

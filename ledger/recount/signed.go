@@ -1,6 +1,8 @@
 package recount
 
 import (
+	"slices"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/ballotindex"
@@ -10,10 +12,14 @@ import (
 func (t *tallier) compareResults(b *Ballot, r *election.Result) error {
 	stated, _ := t.events.Stated(b.ID, t.counter.Domain())
 	for s, counts := range ballotindex.StatedResults(t.rules, r, stated) {
-		if !counts {
+		if !slices.Contains(t.rules.Cosigners, s.Entry.Origin) {
 			continue
 		}
+
 		digest, err := t.resultDigestAt(b, r, s.At)
+		if !counts && err == nil && digest == s.Digest {
+			continue // a further statement adds no signature, but must still be true
+		}
 		if err := t.compare(b, signature{s.Entry.Origin, "result", s.Digest}, digest, err); err != nil {
 			return err
 		}

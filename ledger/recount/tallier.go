@@ -19,7 +19,9 @@ func (e uncountableError) Error() string { return string(e) }
 // isUncountable reports whether err is about the ledger's content. Such an error fails one ballot, and
 // any other ends the recount.
 func isUncountable(err error) bool {
-	return errors.As(err, new(uncountableError)) || errors.As(err, new(*election.UnknownBallotError))
+	return errors.As(err, new(uncountableError)) ||
+		errors.As(err, new(*election.UnknownBallotError)) ||
+		errors.Is(err, election.ErrTwoVerdicts)
 }
 
 // tallier computes the results and summaries of one network.

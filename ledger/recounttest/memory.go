@@ -2,6 +2,7 @@ package recounttest
 
 import (
 	"bytes"
+	"slices"
 	"testing"
 
 	"pyvnode/ledger/election"
@@ -18,7 +19,13 @@ func checkRecount(tb testing.TB, name string, file []byte, want *Report) {
 	ballots, err := l.Ballots(tb.Context(), record.ContentID{})
 	must(tb, err)
 
+	fails := slices.ContainsFunc(ballots, func(b recount.Ballot) bool { return len(b.Failures) > 0 })
 	for _, n := range want.Networks {
+		for entry, agrees := range n.Signed {
+			if !agrees && !fails {
+				tb.Errorf("%s: the recount misses the false signature in entry %v", name, entry)
+			}
+		}
 		for _, got := range ballots {
 			if b := n.Ballots[got.ID]; got.Network == n.Network && b != nil && !agrees(&got, b) {
 				tb.Errorf("%s: the recount of %q gives %v, and a node %v", name, got.Title, got.Digest, b.Digest)

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 
 	"pyvnode/ledger"
@@ -266,7 +265,7 @@ func (c *counter) isMissing(err error) bool {
 	if err == nil {
 		return false
 	}
-	tallyFails := strings.Contains(err.Error(), "has two verdicts") // rule V10
+	tallyFails := errors.Is(err, election.ErrTwoVerdicts) // rule V10
 	if !tallyFails && !errors.Is(err, election.ErrItemSummary) && !errors.As(err, new(*election.UnknownBallotError)) {
 		c.tb.Fatal(err)
 	}

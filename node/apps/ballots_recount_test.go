@@ -57,6 +57,13 @@ func TestRecountComparesSignedResults(t *testing.T) {
 			if len(all) != 1 || len(all[0].Failures) != c.failures || all[0].Agreeing != 2-c.failures {
 				t.Errorf("got %+v, want %d of 2 to fail", all, c.failures)
 			}
+
+			sign((&election.ResultClaim{Digest: tally.Digest, At: at}).Payload(id))
+			sign((&election.ResultClaim{Digest: ledger.Hash{1}, At: at}).Payload(id))
+			got := recountOf(t, p.Reader).Ballots[0]
+			if len(got.Failures) != c.failures+1 || got.Agreeing != 2-c.failures {
+				t.Errorf("after two further statements: got %+v, want the false one to fail and neither to count", got)
+			}
 		})
 	}
 }

@@ -77,7 +77,9 @@ func DescribeRecount(ctx context.Context, r *records.Reader, counted []recount.B
 
 // isRefusal reports whether err is about the ledger's content rather than about reading it.
 func isRefusal(err error) bool {
-	return errors.As(err, new(*problem.RefusedError)) || errors.As(err, new(*election.UnknownBallotError))
+	return errors.As(err, new(*problem.RefusedError)) ||
+		errors.As(err, new(*election.UnknownBallotError)) ||
+		errors.Is(err, election.ErrTwoVerdicts)
 }
 
 // describeRecount adds the totals to c, and the warnings of its status, its result and its counts as
