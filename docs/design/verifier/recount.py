@@ -12,7 +12,7 @@ from ballots import Ballot
 from book_events import BookEvent
 from books import Books
 from confirmation import Domain, Entry, Ledger
-from definitions import format_units
+from definitions import Definition, format_units
 from events import Event
 from fields import NewerRules, UnknownPeerID
 from primitives import Json, digest_of
@@ -35,6 +35,7 @@ class Recount:
         self.warnings: list[str] = []
         self.signed: dict[str, bool] = {}  # by entry hash
         self.signers: dict[str, set[str]] = {}  # by digest; signing a summary also signs the results in it
+        self.continues: dict[str, str] = {}  # the earlier book that each book matches, by ID
 
         if at is None:
             for event in self.results.index.valid:
@@ -103,6 +104,7 @@ class Recount:
                 self.differences.append(f"the earlier book {note.of} was brought forward twice")
             else:
                 matched.add(continued)
+                self.continues[book] = note.of
 
     def count(self, ballot: Ballot) -> Json | None:
         """A3, A4: return a ballot of the report, and note the reasons to doubt it."""
@@ -177,9 +179,11 @@ class Recount:
     def describe(self) -> Iterator[tuple[str, str]]:
         """Yield the labels and texts of the report for people."""
         yield "entries", ", ".join(f"{n} {state}" for state, n in sorted(Counter(self.states.values()).items())) or "none"
+        summaries = [found["summary"] for found in self.ballots.values() if found and found["summary"]]
+        items = {item["ballot"]: item for summary in summaries for item in summary["items"]}
         for ballot, found in self.ballots.items():
             if found:
-                yield from self.describe_ballot(self.results.index.official[ballot], found)
+                yield from self.describe_ballot(self.results.index.official[ballot], found, items.get(ballot, {}))
         for book in self.books.official:
             state = self.books.state(self.books.existing[book])
             yield "book", f"{self.books.create(book).title!r}, {book}: {len(state.transactions)} transactions"
@@ -187,29 +191,66 @@ class Recount:
                 if units:
                     balance = format_units(units, state.accounts[account].asset)
                     yield "", f"{balance} in {state.labels[account]!r}, fund {state.labels[fund]!r}"
+            if earlier := self.continues.get(book):
+                yield "note", f"this book continues {earlier}, and opens with its money and debts, balanced by equity"
+                yield "", '"pyvnode book balance" joins the books: it adds their balances, and leaves out that opening'
         yield "signed", f"{sum(self.signed.values())} of {len(self.signed)} signed results and summaries agree"
         for label, texts in (("WARNING", self.warnings), ("DIFFERENCE", self.differences), ("UNCOUNTED", self.not_counted)):
             yield from ((label, text) for text in texts)
 
-    def describe_ballot(self, ballot: Ballot, found: Json) -> Iterator[tuple[str, str]]:
+    def describe_ballot(self, ballot: Ballot, found: Json, item: Json) -> Iterator[tuple[str, str]]:
+        """Describe a ballot of the report. The item is its part of a summary, or empty if it is in none."""
         d = ballot.definition
         document = found["document"]
         yield "meeting" if d.meeting else "ballot", f"{d.title!r}, {ballot.id}"
-        for q, result in zip(d.questions, document["questions"]):
-            yield "question", repr(q.text or q.id)
-            for label, option in zip(q.labels, result["all"].get("options", [])):
-                yield "", f"{option[d.measure]} for {label!r}" + (" as first preference" if q.rule else "")
+        if item.get("state") in ("stopped", "invalid"):
+            yield "note", f"this item is {item['state']}, so no votes count"
+        elif d.by:
+            yield from describe_tellers(d, item.get("tellers"))
+        elif not d.meeting:
+            yield from describe_votes(d, document)
+        elif found["summary"]:
+            meeting = found["summary"]["meeting"]
+            yield "attended", f"{meeting['attended']['number']} of {meeting['attendance']['members']['number']} members, in person or by proxy"
         yield "digest", found["digest"]
 
         if summary := found["summary"]:
             yield "summary", found["summary_digest"]
             yield from map(describe_item, summary["items"])
         yield from (("signed by", origin) for origin in sorted(self.signers_of(found)))
-        if doubts := self.doubts(found):
+
+        doubts = self.doubts(found)
+        if self.ledger.k == 0:
+            doubts.remove("not final")  # C6: nothing is ever confirmed, so waiting would not help
+            yield "note", "this network has no cosigners, so this result rests on one party's word"
+        if doubts:
             yield "WARNING", "this result is " + ", ".join(doubts)
         yield from (line for line in caveats.describe(document) if line[0] != "limits")
-        if d.by:
-            yield "note", "tellers counted this item, so its votes are not in the ledger"
+
+
+def describe_votes(d: Definition, document: Json) -> Iterator[tuple[str, str]]:
+    """Describe the totals of a result document. A secret ballot has none until it is decrypted."""
+    for q, result in zip(d.questions, document["questions"]):
+        yield "question", repr(q.text or q.id)
+        for label, option in zip(q.labels, result["all"].get("options", [])):
+            yield "", f"{option[d.measure]} for {label!r}" + (" as first preference" if q.rule else "")
+
+
+def describe_tellers(d: Definition, count: Json | None) -> Iterator[tuple[str, str]]:
+    """M5: describe the tellers' count of an item."""
+    for index, q in enumerate(d.questions):
+        yield "question", repr(q.text or q.id)
+        if count is None:
+            yield "tellers", "no finished count"
+        elif "declared" in count:
+            yield "tellers", f"no figures: the motion was declared {count['declared']}"
+        else:
+            totals = count["totals"][index]
+            yield from (("tellers", f"{votes} for {label!r}") for label, votes in zip(q.labels, totals["options"]))
+            yield "tellers", f"{totals['valid']} valid, {totals['blank']} blank, {totals['spoilt']} spoilt"
+
+    method = "by show of hands" if d.by == "hands" else "on paper"
+    yield "note", f"votes {method} are not in the ledger, so they cannot be recounted"
 
 
 def describe_item(item: Json) -> tuple[str, str]:
