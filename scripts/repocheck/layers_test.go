@@ -237,6 +237,7 @@ func TestLayersRejectImports(t *testing.T) {
 		"node/maintenance/recovery":   "node",
 		"node/frontend/web/public":    "node/base/vault",
 		"node/frontend/console/votes": "node/frontend/console/books",
+		"node/frontend/console/books": "node/frontend/console/statements",
 		"node/client":                 "github.com/libp2p/go-libp2p-pubsub",
 		"ledger/proof":                "net/http",
 		"cmd/pyvnode/bookcmd":         "cmd/pyvnode/electioncmd",

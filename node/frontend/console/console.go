@@ -34,6 +34,7 @@ import (
 	"pyvnode/node/frontend/console/peoplefile"
 	"pyvnode/node/frontend/console/readers"
 	"pyvnode/node/frontend/console/site"
+	"pyvnode/node/frontend/console/statements"
 	"pyvnode/node/frontend/console/tasklist"
 	"pyvnode/node/frontend/console/votes"
 	"pyvnode/node/frontend/web"
@@ -85,8 +86,8 @@ type console struct {
 
 // files holds the templates and texts of all packages.
 var files = []fs.FS{
-	site.Files, ballotpage.Files, ballotform.Files, tasklist.Files, peoplefile.Files,
-	home.Files, votes.Files, meetings.Files, members.Files, books.Files,
+	site.Files, ballotpage.Files, ballotform.Files, bookpage.Files, tasklist.Files, peoplefile.Files,
+	home.Files, votes.Files, meetings.Files, members.Files, books.Files, statements.Files,
 	mailpages.Files, network.Files, explorer.Files, admin.Files, readers.Files,
 }
 
@@ -132,7 +133,7 @@ func assemble(w web.Options, o Options, searches *records.Searches) console {
 	ballots := &ballotpage.Loader{Site: s, Node: o.Node}
 	editor := &ballotform.Editor{Site: s, Node: o.Node, Ballots: ballots, Mail: o.Mail, Practice: w.Practice}
 	tasks := &tasklist.Lister{Site: s, Node: o.Node, Ballots: ballots, Mail: o.Mail}
-	treasuries := &bookpage.Treasuries{Site: s, Disclosures: o.Disclosures}
+	treasuries := &bookpage.Treasuries{Site: s, Disclosures: o.Disclosures, Deriver: o.Deriver}
 	treasuries.HidesBook = func(ctx context.Context, id record.ContentID) bool { return o.Node.Visitors().HidesBook(ctx, id) }
 
 	homePages := &home.Handlers{
@@ -147,7 +148,8 @@ func assemble(w web.Options, o Options, searches *records.Searches) console {
 	votePages := &votes.Handlers{Site: s, Node: o.Node, Ballots: ballots, Editor: editor, Tasks: tasks, Mail: o.Mail}
 	meetingPages := &meetings.Handlers{Site: s, Node: o.Node, Ballots: ballots, Editor: editor}
 	memberPages := &members.Handlers{Site: s, Ballots: ballots, Mail: o.Mail}
-	bookPages := &books.Handlers{Site: s, Treasuries: treasuries, Deriver: o.Deriver}
+	bookPages := &books.Handlers{Site: s, Treasuries: treasuries}
+	statementPages := &statements.Handlers{Site: s, Treasuries: treasuries}
 	mailPages := &mailpages.Handlers{Site: s, Mail: o.Mail}
 	networkPages := &network.Handlers{Site: s, Node: o.Node, Settings: o.Settings, Feed: live}
 	explorerPages := &explorer.Handlers{Site: s, Node: o.Node, Feed: live, Tail: o.Tail, Searches: searches}
@@ -162,7 +164,8 @@ func assemble(w web.Options, o Options, searches *records.Searches) console {
 
 	routes := slices.Concat(
 		[]web.Route{web.AssetsRoute}, web.LoginRoutes(), web.WelcomeRoutes(), s.Routes(), redirectRoutes(),
-		homePages.Routes(), votePages.Routes(), meetingPages.Routes(), memberPages.Routes(), bookPages.Routes(), readerPages.Routes(),
+		homePages.Routes(), votePages.Routes(), meetingPages.Routes(), memberPages.Routes(),
+		bookPages.Routes(), statementPages.Routes(), readerPages.Routes(),
 		mailPages.Routes(), networkPages.Routes(), explorerPages.Routes(), adminPages.Routes(), jsonAPI.Routes(),
 	)
 	return console{site: s, feed: live, home: homePages, routes: s.WithUnlocking(routes)}

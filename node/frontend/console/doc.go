@@ -17,6 +17,7 @@
 //	meetings    agenda, attendance, chairing and minutes
 //	members     the member list and the vault
 //	books       bookkeeping
+//	statements  bank imports, registers and reconciliation
 //	mail        email
 //	network     set-up, parties, peers and addresses
 //	readers     audiences and the member link
@@ -31,7 +32,7 @@
 //	ballotpage  loading and displaying a ballot
 //	ballotform  the forms that define a ballot
 //	tasklist    the tasks of a vote or meeting
-//	bookpage    links to books, and their private names
+//	bookpage    loading a book, its warnings and its private names
 //	peoplefile  uploaded spreadsheets of people
 //
 // Page names, text keys and the parts in templates/parts*.html are shared by the whole console.

@@ -17,6 +17,7 @@ import (
 type Treasuries struct {
 	*site.Site
 	Disclosures func() (*disclosure.Reader, error)           // reads the payees and invoices of proposals
+	Deriver     func() (vault.Deriver, error)                // derives private IDs, the same for a repeated import
 	HidesBook   func(context.Context, record.ContentID) bool // from donors
 }
 

@@ -59,7 +59,7 @@ func (h *Handlers) sendBookJournal(x *web.Exchange) (err error) {
 
 // sendAuditPack streams an audit pack, which is too large for memory and too private for the disk.
 func (h *Handlers) sendAuditPack(x *web.Exchange) error {
-	b, err := h.bookOf(x, "export")
+	b, err := h.Treasuries.Load(x, "export")
 	if err != nil {
 		return err
 	}

@@ -6,7 +6,6 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/access/users"
-	"pyvnode/node/base/vault"
 	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
@@ -21,7 +20,6 @@ var Files embed.FS
 type Handlers struct {
 	*site.Site
 	Treasuries *bookpage.Treasuries
-	Deriver    func() (vault.Deriver, error) // derives private IDs, the same for a repeated import
 }
 
 // Routes returns the pages for treasurers. Names appear only in request and response bodies.
@@ -45,21 +43,8 @@ func (h *Handlers) Routes() []web.Route {
 		{Pattern: "GET /books/{book}/inbox", Handle: h.showInbox},
 		{Pattern: "POST /books/{book}/doubled", Handle: h.answerDoubled},
 
-		{Pattern: "GET /books/{book}/import", Handle: h.showBank},
-		{Pattern: "POST /books/{book}/import", MaxBody: 2 * web.MaxUpload, Handle: h.checkStatement},
-		{Pattern: "POST /books/{book}/import/write", MaxBody: 2 * web.MaxUpload, Handle: h.bookStatement},
-		{Pattern: "GET /books/{book}/register", Handle: h.showRegister},
-		{Pattern: "POST /books/{book}/register", MaxBody: web.MaxUpload, Handle: h.answerRegister},
-		{Pattern: "GET /books/{book}/register/{line}", Handle: h.showWaitingLine},
-		{Pattern: "POST /books/{book}/register/{line}", Handle: h.answerWaitingLine},
-		{Pattern: "GET /books/{book}/reconcile/{account}", Handle: h.showReconcile},
-		{Pattern: "POST /books/{book}/reconcile/{account}", MaxBody: web.MaxUpload, Handle: h.reconcile},
 		{Pattern: "GET /books/{book}/stationery", Handle: h.showStationery},
 		{Pattern: "POST /books/{book}/stationery", Handle: h.saveStationery},
-		{Pattern: "GET /books/{book}/import/rules", Handle: h.showRules},
-		{Pattern: "POST /books/{book}/import/rules", Handle: h.changeRules},
-		{Pattern: "POST /books/{book}/import/reverse", Handle: h.reverseImport},
-		{Pattern: "GET /api/parts/books/{book}/import", Quiet: true, Handle: h.followBank},
 
 		{Pattern: "GET /books/{book}/report/{report}", Handle: h.showReport},
 		{Pattern: "POST /books/{book}/donor", Handle: h.sendDonorLetter},

@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/text/locale"
 	printed "pyvnode/node/base/text/paper"
+	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/operations"
@@ -78,11 +79,11 @@ func (h *Handlers) sendDonorLetter(x *web.Exchange) error {
 
 // nameDonors imports an edited table of gifts, to add or correct donors.
 func (h *Handlers) nameDonors(x *web.Exchange) error {
-	b, err := h.bookWithTabs(x, "report")
+	b, err := h.Treasuries.LoadWithTabs(x, "report")
 	if err != nil {
 		return err
 	}
-	data := reportData{bookData: b, text: x.Text, Kind: giftsReport, words: printed.Words{Format: x.Format()}}
+	data := reportData{View: b, text: x.Text, Kind: giftsReport, words: printed.Words{Format: x.Format()}}
 	raw, err := site.ReadUpload(x, "table")
 	if err == nil {
 		err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
@@ -93,7 +94,7 @@ func (h *Handlers) nameDonors(x *web.Exchange) error {
 			return err
 		})
 	}
-	if err != nil && !isInputError(err) {
+	if err != nil && !bookpage.IsInputError(err) {
 		return err
 	}
 	if err != nil {

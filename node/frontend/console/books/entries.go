@@ -4,19 +4,19 @@ import (
 	"math"
 	"strconv"
 
-	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/web"
 )
 
 // bookPageData is what the page "book" shows: the funds, and the entries of all accounts that match
 // the search.
 type bookPageData struct {
-	bookData
+	bookpage.View
 	Form   *web.Form // the search
 	Found  *treasury.Entries
-	Tiles  *accountTiles
+	Tiles  *bookpage.AccountTiles
 	Skip   int
 	Locked bool   // names are hidden until the vault is unlocked
 	Live   bool   // the entries can be kept up to date without using the vault
@@ -26,19 +26,19 @@ type bookPageData struct {
 // readBookPage reads the page's data with t. The search is in the query or, since it may be a name,
 // in the request body.
 func (h *Handlers) readBookPage(x *web.Exchange, t *treasury.Treasury) (*bookPageData, error) {
-	b, err := h.bookWithToDo(x, "book")
+	b, err := h.Treasuries.LoadWithToDo(x, "book")
 	if err != nil {
 		return nil, err
 	}
-	tiles := b.tiles()
+	tiles := b.AccountTiles()
 	form := web.NewForm("q", x.PostFormValue("q"))
 	for _, name := range []string{"fund", "since", "until", "show", "skip"} {
 		form.Values.Set(name, x.FormValue(name))
 	}
-	data := &bookPageData{bookData: b, Tiles: tiles, Form: form, Locked: b.Own && h.Treasuries.NamesLocked()}
+	data := &bookPageData{View: b, Tiles: tiles, Form: form, Locked: b.Own && h.Treasuries.NamesLocked()}
 	data.Skip, _ = strconv.Atoi(form.Value("skip"))
 	data.Skip = min(max(data.Skip, 0), math.MaxInt32/2)
-	q := books.EntriesQuestion{BookQuestion: b.question(), Period: books.Period{Since: form.Value("since"), Until: form.Value("until")}, Text: form.Value("q"), Fund: form.Value("fund"),
+	q := books.EntriesQuestion{BookQuestion: b.Question(), Period: books.Period{Since: form.Value("since"), Until: form.Value("until")}, Text: form.Value("q"), Fund: form.Value("fund"),
 		NoReceipt: form.Has("show", "no-receipt"), Corrected: form.Has("show", "corrected"), Skip: data.Skip, Limit: web.DefaultRows}
 	if q.NoReceipt {
 		data.Here = "no-receipt"
@@ -47,10 +47,10 @@ func (h *Handlers) readBookPage(x *web.Exchange, t *treasury.Treasury) (*bookPag
 	if public := t.Letterhead.Public; public != "" && !b.Ended {
 		data.Public = public + "/en" + b.Path()
 	}
-	if data.Found, err = t.Search(x.Context(), q, nil); err != nil && isInputError(err) {
+	if data.Found, err = t.Search(x.Context(), q, nil); err != nil && bookpage.IsInputError(err) {
 		form.FailWith("", err)
 		data.Found = new(treasury.Entries)
-		tabs, err := h.bookWithTabs(x, data.Here)
+		tabs, err := h.Treasuries.LoadWithTabs(x, data.Here)
 		data.NoReceipt = tabs.NoReceipt
 		return data, err
 	}
@@ -96,13 +96,3 @@ func (d *bookPageData) Older() int {
 
 // Newer returns the offset of the previous page.
 func (d *bookPageData) Newer() int { return max(0, d.Skip-web.DefaultRows) }
-
-// Unit returns an asset's name for a table cell, or "" if the book has no other asset.
-func (b bookData) Unit(asset book.Asset) string {
-	for _, a := range b.Accounts {
-		if a.Asset != asset {
-			return asset.Name()
-		}
-	}
-	return ""
-}

@@ -25,7 +25,7 @@ import (
 // entryData is what the page "entry" shows: a form, or the review of its effect.
 type entryData struct {
 	entryForm
-	Book          bookData
+	Book          bookpage.View
 	Typed         map[string]string
 	Form          *web.Form            // the same values, with their errors
 	Problem       *problem.Problem     // an error of no field
@@ -45,7 +45,7 @@ func (h *Handlers) readEntryForm(x *web.Exchange) (*entryData, error) {
 	if i < 0 {
 		return nil, web.ErrNoPage
 	}
-	b, err := h.bookOf(x, "entry")
+	b, err := h.Treasuries.Load(x, "entry")
 	if err != nil {
 		return nil, err
 	}
@@ -55,14 +55,14 @@ func (h *Handlers) readEntryForm(x *web.Exchange) (*entryData, error) {
 		data.Form.Values.Set(f.Name, data.Typed[f.Name])
 	}
 	if data.has(kindProposal) {
-		found, err := h.Books(x).Check(x.Context(), b.question(), nil)
+		found, err := h.Books(x).Check(x.Context(), b.Question(), nil)
 		if err != nil {
 			return nil, err
 		}
 		data.Waiting = found.Proposed
 	}
 	if data.has(kindOpenItem) {
-		found, err := h.owed(x, books.ReportQuestion{BookQuestion: b.question()})
+		found, err := h.owed(x, books.ReportQuestion{BookQuestion: b.Question()})
 		if err != nil {
 			return nil, err
 		}
@@ -156,7 +156,7 @@ func (d *entryData) checkRequired(x *web.Exchange) bool {
 
 // showError shows the form again with an error, at its field if it has one.
 func (d *entryData) showError(x *web.Exchange, err error) error {
-	if !isInputError(err) {
+	if !bookpage.IsInputError(err) {
 		return err
 	}
 	p := explain.Error(err)
@@ -167,14 +167,6 @@ func (d *entryData) showError(x *web.Exchange, err error) error {
 		d.Problem = p
 	}
 	return x.ShowPageAs(http.StatusUnprocessableEntity, "entry", d)
-}
-
-// isInputError reports whether the user can fix err by changing the form.
-func isInputError(err error) bool {
-	if err == nil || errors.Is(err, vault.ErrLocked) || errors.Is(err, vault.ErrNoVault) {
-		return false
-	}
-	return explain.Error(err).Class != problem.ClassFailure || errors.As(err, new(*problem.RefusedError))
 }
 
 const badReceipt = "bad-receipt"

@@ -6,11 +6,12 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/frontend/console/bookpage"
 )
 
 // A field that its form's builder does not read would silently drop the user's input.
 func TestEveryEntryFieldIsUsed(t *testing.T) {
-	in := bookData{BookBalance: new(books.BookBalance)}
+	in := bookpage.View{BookBalance: new(books.BookBalance)}
 	for _, form := range entryForms {
 		empty, _ := (&entryData{entryForm: form, Book: in}).act()
 		for _, f := range form.Fields {

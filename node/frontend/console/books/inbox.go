@@ -19,7 +19,7 @@ import (
 
 // inboxData is the data of the page "inbox": the treasurer's pending items and warnings.
 type inboxData struct {
-	bookData
+	bookpage.View
 	Waiting   []books.BookIncoming
 	Doubled   []treasury.DoubledEntry // empty while the vault is locked
 	Proposals []shownProposal         // those that are not booked yet
@@ -31,21 +31,21 @@ type inboxData struct {
 func (h *Handlers) showInbox(x *web.Exchange) error { return h.showInboxWith(x, nil, nil) }
 
 func (h *Handlers) showInboxWith(x *web.Exchange, form *web.Form, refused *problem.Problem) error {
-	b, err := h.bookOf(x, "inbox")
+	b, err := h.Treasuries.Load(x, "inbox")
 	if err != nil {
 		return err
 	}
 	data := inboxData{Form: form, Problem: refused}
-	if data.Doubled, err = h.checkStatements(x, b); err != nil {
+	if data.Doubled, err = h.Treasuries.CheckStatements(x, b); err != nil {
 		return err
 	}
-	if data.bookData, err = h.bookWithTabs(x, "inbox"); err != nil {
+	if data.View, err = h.Treasuries.LoadWithTabs(x, "inbox"); err != nil {
 		return err
 	}
-	if err := h.nameEntries(x, data.bookData); err != nil {
+	if err := h.Treasuries.NameEntries(x, data.View); err != nil {
 		return err
 	}
-	if data.Waiting, err = h.Books(x).Inbox(x.Context(), b.question(), nil); err != nil {
+	if data.Waiting, err = h.Books(x).Inbox(x.Context(), b.Question(), nil); err != nil {
 		return err
 	}
 	if data.Proposals, err = h.shownProposals(x, b.ID.String(), func(*books.BookProposal) bool { return true }); err != nil {
@@ -55,43 +55,21 @@ func (h *Handlers) showInboxWith(x *web.Exchange, form *web.Form, refused *probl
 		data.Locked = h.Treasuries.NamesLocked()
 		// Proposals from before a restore, or made with the vault locked, have no envelopes yet.
 		if err := h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
-			return operations.Disclose.Do(x.Context(), h.Caller(x), t, b.question())
+			return operations.Disclose.Do(x.Context(), h.Caller(x), t, b.Question())
 		}); err != nil {
 			return err
 		}
 	}
-	return x.ShowPageAs(max(form.Status(), statusOf(refused)), "inbox", data)
-}
-
-// checkStatements renews the findings about imported statements, if the vault is unlocked. It returns the
-// entries that may be doubled.
-func (h *Handlers) checkStatements(x *web.Exchange, b bookData) (doubled []treasury.DoubledEntry, err error) {
-	if !b.Own || books.RequireHistory(b.BookBalance) != nil {
-		return nil, nil
-	}
-	err = h.Treasuries.WithNames(x, func(t *treasury.Treasury) (err error) {
-		if t.Vault != nil {
-			_, doubled, err = treasury.CheckStatements(x.Context(), t, b.question(), nil)
-		}
-		return err
-	})
-	return doubled, err
-}
-
-// nameEntries adds names to the entries in a book's warnings, if the vault is unlocked.
-func (h *Handlers) nameEntries(x *web.Exchange, b bookData) error {
-	return h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
-		return treasury.NameEntries(x.Context(), t, b.BookBalance, b.Checked.BookCheck)
-	})
+	return x.ShowPageAs(max(form.Status(), bookpage.StatusOf(refused)), "inbox", data)
 }
 
 // answerDoubled cancels an entry that is in the book twice, or keeps it. It also confirms an opening balance.
 func (h *Handlers) answerDoubled(x *web.Exchange) error {
-	b, err := h.ownBook(x, "inbox")
+	b, err := h.Treasuries.LoadOwn(x, "inbox")
 	if err != nil {
 		return err
 	}
-	refused, err := h.decide(x, b, treasury.Decisions{BookQuestion: b.question(), Accept: x.PostForm["same"], Reject: x.PostForm["different"]})
+	refused, err := h.Treasuries.Decide(x, b, treasury.Decisions{BookQuestion: b.Question(), Accept: x.PostForm["same"], Reject: x.PostForm["different"]})
 	if err != nil {
 		return err
 	}
@@ -145,7 +123,7 @@ func (h *Handlers) shownProposals(x *web.Exchange, name string, keep func(*books
 				return err
 			}
 			one := shownProposal{ProposalOf: p, Payee: private.Payee, Amounts: bookpage.Amounts(printed.Words{Format: x.Format()}, p.Moves), Own: p.Writer == own}
-			of := bookData{BookBalance: &books.BookBalance{BookName: p.BookName}, Own: one.Own}
+			of := bookpage.View{BookBalance: &books.BookBalance{BookName: p.BookName}, Own: one.Own}
 			if one.Receipts, err = h.shownReceipts(t, of, p.Attached, "proposal", p.BookProposal.ID.String()); err != nil {
 				return err
 			}

@@ -96,7 +96,7 @@ func (h *Handlers) startBook(x *web.Exchange) (err error) {
 	switch {
 	case err == nil:
 		return x.Redirect(bookpage.Path(done.Book.ID))
-	case !isInputError(err):
+	case !bookpage.IsInputError(err):
 		return err
 	case explain.Error(err).Reason == "already":
 		form.FailWith("title", err)

@@ -43,7 +43,7 @@ func (r shownReceipt) Picture() bool {
 	return slices.Contains([]string{".jpg", ".png", ".gif", ".webp"}, path.Ext(r.Name))
 }
 
-func (h *Handlers) shownReceipts(t *treasury.Treasury, b bookData, commits []ledger.Hash, key, value string) (shownReceipts, error) {
+func (h *Handlers) shownReceipts(t *treasury.Treasury, b bookpage.View, commits []ledger.Hash, key, value string) (shownReceipts, error) {
 	shown := shownReceipts{Path: b.Path(), Query: template.URL(url.Values{key: {value}}.Encode()), ID: receiptField, Own: b.Own, Form: web.NewForm()}
 	shown.Unlock = h.UnlockPrompt(shown.Form)
 	all, err := t.Receipts(commits)
@@ -78,7 +78,7 @@ func uploadedReceipts(x *web.Exchange) (files []treasury.File, err error) {
 
 // attachReceipts attaches files to the entry ?ref= or to the proposal ?proposal=.
 func (h *Handlers) attachReceipts(x *web.Exchange) error {
-	b, err := h.bookOf(x, "transaction")
+	b, err := h.Treasuries.Load(x, "transaction")
 	if err != nil {
 		return err
 	}
@@ -102,7 +102,7 @@ func (h *Handlers) attachReceipts(x *web.Exchange) error {
 		if err == nil {
 			return x.Redirect(next)
 		}
-		if !isInputError(err) {
+		if !bookpage.IsInputError(err) {
 			return err
 		}
 		form.FailWith(receiptField, err)
@@ -143,7 +143,7 @@ func (h *Handlers) sendReceiptFile(x *web.Exchange) error {
 
 // eraseReceipt erases a file that was attached by mistake, after asking.
 func (h *Handlers) eraseReceipt(x *web.Exchange) error {
-	b, err := h.bookOf(x, "transaction")
+	b, err := h.Treasuries.Load(x, "transaction")
 	if err != nil {
 		return err
 	}

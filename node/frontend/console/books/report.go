@@ -31,7 +31,7 @@ type report struct{ Name, Text string }
 
 // reportData is what the page "report" shows.
 type reportData struct {
-	bookData
+	bookpage.View
 	books.Period
 	Kind     string
 	Of       string // account or fund of a statement
@@ -59,12 +59,12 @@ type reportData struct {
 
 // showReport shows a report, or answers with a file: ?as=csv, or ?as=html to print.
 func (h *Handlers) showReport(x *web.Exchange) error {
-	b, err := h.bookWithTabs(x, "report")
+	b, err := h.Treasuries.LoadWithTabs(x, "report")
 	if err != nil {
 		return err
 	}
 	q := x.URL.Query()
-	data := reportData{bookData: b, text: x.Text, Kind: x.PathValue("report"), Period: books.Period{Since: q.Get("since"), Until: q.Get("until")}, Of: q.Get("of"), Ref: q.Get("ref"), In: q.Get("language"), Currency: q.Get("currency"), By: q.Get("by"), Scheme: q.Get("scheme")}
+	data := reportData{View: b, text: x.Text, Kind: x.PathValue("report"), Period: books.Period{Since: q.Get("since"), Until: q.Get("until")}, Of: q.Get("of"), Ref: q.Get("ref"), In: q.Get("language"), Currency: q.Get("currency"), By: q.Get("by"), Scheme: q.Get("scheme")}
 	if named := data.Kind == statementsReport || data.Kind == claimReport; named && !q.Has("since") && !q.Has("until") {
 		data.Period = bookpage.LastYear(0, time.Now())
 		if scheme, err := data.scheme(); err == nil && data.Kind == claimReport && scheme.ByFinancialYear() {
@@ -88,7 +88,7 @@ func (h *Handlers) showReport(x *web.Exchange) error {
 		return err
 	}
 	if !slices.Contains([]string{statementsReport, giftsReport, claimReport, "acknowledgement"}, data.Kind) { // these are about donors
-		if data.Sheet.Warnings, err = h.Treasuries.Checker(x).Warnings(x.Context(), b.question(), data.Period); err != nil {
+		if data.Sheet.Warnings, err = h.Treasuries.Checker(x).Warnings(x.Context(), b.Question(), data.Period); err != nil {
 			return err
 		}
 	}
@@ -175,7 +175,7 @@ func (h *Handlers) withReportNames(x *web.Exchange, book string, do func(*treasu
 
 // readAnnualReport reads the annual report, and shows its dates in the form if it chose them.
 func (h *Handlers) readAnnualReport(x *web.Exchange, d *reportData) error {
-	q := books.ReportQuestion{BookQuestion: d.question(), Period: d.Period, Kind: d.Kind, Currency: d.Currency, Basis: d.Basis}
+	q := books.ReportQuestion{BookQuestion: d.Question(), Period: d.Period, Kind: d.Kind, Currency: d.Currency, Basis: d.Basis}
 	r, err := h.Treasuries.Checker(x).Report(x.Context(), q, nil)
 	if err != nil {
 		return err

@@ -2,18 +2,19 @@ package books
 
 import (
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/operations"
 )
 
 // stationeryData is the data of the page "stationery".
 type stationeryData struct {
-	bookData
+	bookpage.View
 	Form *web.Form
 }
 
 func (h *Handlers) showStationery(x *web.Exchange) error {
-	b, err := h.ownBook(x, "stationery")
+	b, err := h.Treasuries.LoadOwn(x, "stationery")
 	if err != nil {
 		return err
 	}
@@ -28,7 +29,7 @@ func (h *Handlers) showStationery(x *web.Exchange) error {
 }
 
 func (h *Handlers) saveStationery(x *web.Exchange) error {
-	b, err := h.ownBook(x, "stationery")
+	b, err := h.Treasuries.LoadOwn(x, "stationery")
 	if err != nil {
 		return err
 	}
@@ -47,7 +48,7 @@ func (h *Handlers) saveStationery(x *web.Exchange) error {
 	switch {
 	case err == nil:
 		return x.Redirect(b.Path() + "/report/" + statementsReport)
-	case !isInputError(err):
+	case !bookpage.IsInputError(err):
 		return err
 	}
 	form.FailWith("", err)

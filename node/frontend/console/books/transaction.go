@@ -25,7 +25,7 @@ import (
 
 // transactionData is the data of the page "transaction", which shows one entry of a book.
 type transactionData struct {
-	bookData
+	bookpage.View
 	Entry    *treasury.Entry
 	Amount   string
 	Standing *records.Standing
@@ -41,7 +41,7 @@ type transactionData struct {
 
 // readTransaction reads the entry that the query names.
 func (h *Handlers) readTransaction(x *web.Exchange) (*transactionData, error) {
-	b, err := h.bookOf(x, "transaction")
+	b, err := h.Treasuries.Load(x, "transaction")
 	if err != nil {
 		return nil, err
 	}
@@ -49,9 +49,9 @@ func (h *Handlers) readTransaction(x *web.Exchange) (*transactionData, error) {
 	if ref == "" {
 		return nil, web.ErrNoPage
 	}
-	data := &transactionData{bookData: b, Done: x.URL.Query().Get("done")}
+	data := &transactionData{View: b, Done: x.URL.Query().Get("done")}
 	err = h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
-		found, err := t.Search(x.Context(), books.EntriesQuestion{BookQuestion: b.question(), Ref: ref}, nil)
+		found, err := t.Search(x.Context(), books.EntriesQuestion{BookQuestion: b.Question(), Ref: ref}, nil)
 		if err != nil {
 			return err
 		}
@@ -182,7 +182,7 @@ func (h *Handlers) correctTransaction(x *web.Exchange) error {
 			return err
 		case done.Action == book.ActionPropose:
 			next = bookpage.EntryPath(data.ID, done.Ref) + "&done=proposed"
-			return operations.Disclose.Do(x.Context(), h.Caller(x), t, data.question())
+			return operations.Disclose.Do(x.Context(), h.Caller(x), t, data.Question())
 		}
 		next = bookpage.EntryPath(data.ID, done.Ref) + "&done=corrected"
 		return nil
@@ -190,7 +190,7 @@ func (h *Handlers) correctTransaction(x *web.Exchange) error {
 	if err == nil {
 		return x.Redirect(next)
 	}
-	if !isInputError(err) {
+	if !bookpage.IsInputError(err) {
 		return err
 	}
 	data.Form, data.Open = typed, true

@@ -1,22 +1,21 @@
-package books
+package statements
 
 import (
-	"net/url"
 	"slices"
-	"strings"
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/operations"
 )
 
 // reconcileData is the data of the page "reconcile".
 type reconcileData struct {
-	bookData
+	bookpage.View
 	*treasury.Comparison
 	Account books.BookAccount
 	Form    *web.Form
@@ -36,53 +35,9 @@ func (d *reconcileData) Choices() []treasury.OpenItem {
 	return slices.DeleteFunc(slices.Clone(d.Items), func(item treasury.OpenItem) bool { return item.ClearedOn != 0 })
 }
 
-// disagreement is a reconciliation that differs or has changed.
-type disagreement struct {
-	books.BookAssertion
-	Book bookData
-	Link string
-}
-
-// Disagreement returns a reconciliation with its links.
-func (b bookData) Disagreement(a books.BookAssertion) disagreement {
-	return disagreement{a, b, b.ReconcileLink(a)}
-}
-
-// ReconcileLink returns the path at which a reconciliation can be repeated, or "" if it cannot.
-func (b bookData) ReconcileLink(a books.BookAssertion) string {
-	account := b.AccountID(a.Account, a.Asset)
-	if !b.Own || account == "" {
-		return ""
-	}
-	return b.Path() + "/reconcile/" + account + "?" + url.Values{"date": {a.Date.String()}, "balance": {a.Asserted}}.Encode()
-}
-
-// shownGap is a gap with the links to what may close it.
-type shownGap struct {
-	treasury.BalanceGap
-	Book bookData
-	Link string // of the reconciliation for that day
-}
-
-// ShownGap returns a gap with its links.
-func (b bookData) ShownGap(g treasury.BalanceGap) shownGap {
-	closing := books.BookAssertion{Account: g.Account, Asset: g.Asset, Date: g.Date, Asserted: g.Bank}
-	isDebt := func(a books.BookAccount) bool { return a.Label == g.Account && books.SignOf(a.Class) < 0 }
-	if units, err := books.ParseBalance(g.Asset, g.Bank); err == nil && slices.ContainsFunc(b.Accounts, isDebt) {
-		closing.Asserted = g.Asset.Text(-units)
-	}
-	return shownGap{g, b, b.ReconcileLink(closing)}
-}
-
-// BankHasMore reports the direction of the gap.
-func (g shownGap) BankHasMore() bool { return !strings.HasPrefix(g.Off, "-") }
-
-// Size returns the gap without its sign.
-func (g shownGap) Size() string { return strings.TrimPrefix(g.Off, "-") }
-
 // readReconciling reads the account from the path, and the rest from the form or the query.
 func (h *Handlers) readReconciling(x *web.Exchange) (data *reconcileData, in treasury.Reconciling, err error) {
-	b, err := h.ownBook(x, "reconcile")
+	b, err := h.Treasuries.LoadOwn(x, "reconcile")
 	if err != nil {
 		return nil, in, err
 	}
@@ -95,7 +50,7 @@ func (h *Handlers) readReconciling(x *web.Exchange) (data *reconcileData, in tre
 	}
 
 	in = treasury.Reconciling{
-		BookQuestion: b.question(),
+		BookQuestion: b.Question(),
 		Account:      b.Accounts[at].ID,
 		Date:         x.FormValue("date"),
 		Balance:      x.FormValue("balance"),
@@ -110,7 +65,7 @@ func (h *Handlers) readReconciling(x *web.Exchange) (data *reconcileData, in tre
 			in.Ticks[ref] = true
 		}
 	}
-	return &reconcileData{bookData: b, Account: b.Accounts[at]}, in, nil
+	return &reconcileData{View: b, Account: b.Accounts[at]}, in, nil
 }
 
 func (h *Handlers) showReconcile(x *web.Exchange) error {
@@ -127,16 +82,16 @@ func (h *Handlers) showComparison(x *web.Exchange, data *reconcileData, in treas
 		return err
 	})
 	if err != nil {
-		if data.Comparison == nil || !isInputError(err) {
+		if data.Comparison == nil || !bookpage.IsInputError(err) {
 			return err
 		}
 		data.Problem = explain.Error(err)
 	}
 
-	if data.Checked, err = h.checkBook(x, data.bookData); err != nil {
+	if data.Checked, err = h.Treasuries.Check(x, data.View); err != nil {
 		return err
 	}
-	if err := h.nameEntries(x, data.bookData); err != nil {
+	if err := h.Treasuries.NameEntries(x, data.View); err != nil {
 		return err
 	}
 
@@ -145,7 +100,7 @@ func (h *Handlers) showComparison(x *web.Exchange, data *reconcileData, in treas
 		in.Balance = data.Account.Asset.Text(data.Closing)
 	}
 	data.Form = web.NewForm("date", in.Date, "balance", in.Balance)
-	return x.ShowPageAs(statusOf(data.Problem), "reconcile", data)
+	return x.ShowPageAs(bookpage.StatusOf(data.Problem), "reconcile", data)
 }
 
 // reconcile compares again, or confirms the comparison that was shown.
@@ -164,7 +119,7 @@ func (h *Handlers) reconcile(x *web.Exchange) error {
 	switch {
 	case err == nil:
 		return x.Redirect(data.Path() + "/register?account=" + in.Account.String())
-	case !isInputError(err):
+	case !bookpage.IsInputError(err):
 		return err
 	}
 	data.Problem = explain.Error(err)

@@ -1,23 +1,26 @@
-package books
+package statements
 
 import (
 	"slices"
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/frontend/console/bookpage"
 )
 
 // answerFields is the classification of a statement line, as a text or as the fields of a form.
 type answerFields struct {
 	treasury.Answer
-	Book bookData
+	Book bookpage.View
 	ID   string // makes the fields' IDs unique
-
 }
 
+// answerPage is the book of a page that shows or edits the answers to statement lines.
+type answerPage struct{ bookpage.View }
+
 // AnswerFields returns the fields for an answer.
-func (d bookData) AnswerFields(a treasury.Answer, id string) answerFields {
-	return answerFields{Answer: a, Book: d, ID: id}
+func (d answerPage) AnswerFields(a treasury.Answer, id string) answerFields {
+	return answerFields{Answer: a, Book: d.View, ID: id}
 }
 
 // kind is a classification of a line, with its text key.

@@ -1,4 +1,4 @@
-package books
+package statements
 
 import (
 	"bytes"
@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"pyvnode/ledger/jsonlimit"
-	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
@@ -17,6 +16,7 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/operations"
@@ -24,15 +24,12 @@ import (
 
 const importsShown = 12
 
-// importing names the job that books a statement.
-func importing(id record.ContentID) string { return "statement " + id.String() }
-
 func (h *Handlers) readBankPage(x *web.Exchange) (any, error) {
-	b, err := h.ownBook(x, "bank")
+	b, err := h.Treasuries.LoadOwn(x, "bank")
 	if err != nil {
 		return nil, err
 	}
-	return &bankData{bookData: b, Job: h.Job(importing(b.ID))}, nil
+	return &bankData{answerPage: answerPage{b}, Job: h.Job(bookpage.ImportJob(b.ID))}, nil
 }
 
 func (h *Handlers) showBank(x *web.Exchange) error {
@@ -49,7 +46,7 @@ func (h *Handlers) showBank(x *web.Exchange) error {
 func (h *Handlers) showBankWith(x *web.Exchange, data *bankData, form *web.Form) (err error) {
 	if data.Form, data.Unlock = form, h.UnlockPrompt(form); data.Unlock == nil {
 		err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-			imports, err := t.Imports(x.Context(), data.question(), nil)
+			imports, err := t.Imports(x.Context(), data.View.Question(), nil)
 			data.Imports = imports[:min(len(imports), importsShown)]
 			return err
 		})
@@ -121,7 +118,7 @@ func fieldFor(x *web.Exchange, o problem.Option, values []string) string {
 // importStatement books a statement or does a dry run. A real import saves the mapping for the
 // account.
 func (h *Handlers) importStatement(ctx context.Context, d *bankData, books books.Books, raw []byte, caller operations.Caller) (out *treasury.ImportedStatement, err error) {
-	derive, err := h.Deriver()
+	derive, err := h.Treasuries.Deriver()
 	if err != nil {
 		return nil, err
 	}
@@ -179,7 +176,7 @@ func (h *Handlers) tryStatement(x *web.Exchange, data *bankData, raw []byte) (er
 		}
 	}
 	if data.Found, err = h.importStatement(x.Context(), data, h.Books(x), raw, h.Caller(x)); err != nil {
-		if !isInputError(err) {
+		if !bookpage.IsInputError(err) {
 			return err
 		}
 		data.Problem = explain.Error(err)
@@ -227,7 +224,7 @@ func (h *Handlers) startImport(x *web.Exchange, data *bankData, raw []byte) erro
 	data.Typed.DryRun = false
 	books := h.BooksFor(h.Writer(x))
 	caller := h.Caller(x)
-	err := h.StartJob(importing(data.ID), func(ctx context.Context, p problem.Progress) (any, error) {
+	err := h.StartJob(bookpage.ImportJob(data.ID), func(ctx context.Context, p problem.Progress) (any, error) {
 		return h.importStatement(ctx, data, books, raw, caller.Showing(p))
 	})
 	if err != nil && err != site.ErrJobRunning {
@@ -235,8 +232,8 @@ func (h *Handlers) startImport(x *web.Exchange, data *bankData, raw []byte) erro
 	}
 
 	if err == nil {
-		failed := h.FailsSoon(x.Context(), importing(data.ID)) // an import with waiting lines counts as failed
-		made, _ := h.Job(importing(data.ID)).Made.(*treasury.ImportedStatement)
+		failed := h.FailsSoon(x.Context(), bookpage.ImportJob(data.ID)) // an import with waiting lines counts as failed
+		made, _ := h.Job(bookpage.ImportJob(data.ID)).Made.(*treasury.ImportedStatement)
 		switch {
 		case made == nil || len(made.Unreadable()) > 0:
 		case made.Wrong > 0:
@@ -250,7 +247,7 @@ func (h *Handlers) startImport(x *web.Exchange, data *bankData, raw []byte) erro
 
 // reverseImport reverses a whole import. It continues when the user leaves the page.
 func (h *Handlers) reverseImport(x *web.Exchange) error {
-	b, err := h.bookOf(x, "bank")
+	b, err := h.Treasuries.Load(x, "bank")
 	if err != nil {
 		return err
 	}
@@ -259,7 +256,7 @@ func (h *Handlers) reverseImport(x *web.Exchange) error {
 	}
 	id, writing := x.PostFormValue("import"), h.BooksFor(h.Writer(x))
 	caller := h.Caller(x)
-	err = h.StartJob(importing(b.ID), func(ctx context.Context, p problem.Progress) (done any, err error) {
+	err = h.StartJob(bookpage.ImportJob(b.ID), func(ctx context.Context, p problem.Progress) (done any, err error) {
 		err = h.Vault.Use(func(open *vault.Vault) (err error) {
 			done, err = operations.ReverseImport.Run(ctx, caller.Showing(p), &treasury.Treasury{Books: writing, Vault: open}, operations.BookItem{Book: b.ID.String(), ID: id})
 			return err
@@ -269,6 +266,6 @@ func (h *Handlers) reverseImport(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	h.FailsSoon(x.Context(), importing(b.ID)) // wait, or the page would still list the import
+	h.FailsSoon(x.Context(), bookpage.ImportJob(b.ID)) // wait, or the page would still list the import
 	return x.Redirect("/books/" + b.ID.String() + "/import")
 }

@@ -1,4 +1,4 @@
-package books
+package statements
 
 import (
 	"fmt"
@@ -11,13 +11,14 @@ import (
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/operations"
 )
 
 // rulesData is the data of the page "rules", which lists the rules for statement lines or edits one.
 type rulesData struct {
-	bookData
+	answerPage
 	Locked  bool
 	All     []treasury.Rule
 	Problem *problem.Problem
@@ -63,7 +64,7 @@ func (d *rulesData) edited(keep bool) []treasury.Rule {
 
 func (h *Handlers) loadRules(x *web.Exchange, data *rulesData) error {
 	return h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-		rules, err := t.Rules(x.Context(), data.question(), nil)
+		rules, err := t.Rules(x.Context(), data.Question(), nil)
 		if err == nil {
 			data.All = rules.All()
 		}
@@ -72,11 +73,11 @@ func (h *Handlers) loadRules(x *web.Exchange, data *rulesData) error {
 }
 
 func (h *Handlers) showRules(x *web.Exchange) error {
-	b, err := h.ownBook(x, "rules")
+	b, err := h.Treasuries.LoadOwn(x, "rules")
 	if err != nil {
 		return err
 	}
-	data := &rulesData{bookData: b, Locked: h.Vault.Locked()}
+	data := &rulesData{answerPage: answerPage{b}, Locked: h.Vault.Locked()}
 	if data.Locked {
 		return x.ShowPage("rules", data)
 	}
@@ -104,7 +105,7 @@ func (h *Handlers) tryRule(x *web.Exchange, data *rulesData) error {
 		among = data.edited(true)
 	}
 	err := h.Treasuries.WithVault(x, func(t *treasury.Treasury) (err error) {
-		data.Matches, err = treasury.TryRule(x.Context(), t, data.question(), *data.Rule, among)
+		data.Matches, err = treasury.TryRule(x.Context(), t, data.Question(), *data.Rule, among)
 		return err
 	})
 	if err != nil {
@@ -114,7 +115,7 @@ func (h *Handlers) tryRule(x *web.Exchange, data *rulesData) error {
 }
 
 func showRuleError(x *web.Exchange, data *rulesData, err error) error {
-	if !isInputError(err) {
+	if !bookpage.IsInputError(err) {
 		return err
 	}
 	data.Problem = explain.Error(err)
@@ -123,7 +124,7 @@ func showRuleError(x *web.Exchange, data *rulesData, err error) error {
 
 // changeRules tries, saves or deletes one rule.
 func (h *Handlers) changeRules(x *web.Exchange) error {
-	b, err := h.ownBook(x, "rules")
+	b, err := h.Treasuries.LoadOwn(x, "rules")
 	if err != nil {
 		return err
 	}
@@ -131,7 +132,7 @@ func (h *Handlers) changeRules(x *web.Exchange) error {
 	for _, name := range treasury.RuleHeadings {
 		row[name] = vault.Clean(x.PostFormValue(name))
 	}
-	data := &rulesData{bookData: b, Rule: new(treasury.ParseRule(row))}
+	data := &rulesData{answerPage: answerPage{b}, Rule: new(treasury.ParseRule(row))}
 	data.Number, _ = strconv.Atoi(x.PostFormValue("number"))
 	data.Position, _ = strconv.Atoi(x.PostFormValue("position"))
 	if err := h.loadRules(x, data); err != nil {
@@ -143,7 +144,7 @@ func (h *Handlers) changeRules(x *web.Exchange) error {
 
 	switch do := x.PostFormValue("do"); {
 	case do == "save" && data.Number == 0:
-		if data.Problem, err = h.decide(x, b, treasury.Decisions{BookQuestion: b.question(), Rule: data.Rule}); err != nil {
+		if data.Problem, err = h.Treasuries.Decide(x, b, treasury.Decisions{BookQuestion: b.Question(), Rule: data.Rule}); err != nil {
 			return err
 		}
 		if data.Problem != nil {
@@ -152,7 +153,7 @@ func (h *Handlers) changeRules(x *web.Exchange) error {
 		return x.Redirect(b.Path() + "/register?answered")
 	case do == "save", do == "delete" && data.Number > 0:
 		err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
-			return operations.EditRules.Do(x.Context(), h.Caller(x), t, treasury.RuleEdit{BookQuestion: b.question(), Rules: data.edited(do == "save"), WithStarters: true})
+			return operations.EditRules.Do(x.Context(), h.Caller(x), t, treasury.RuleEdit{BookQuestion: b.Question(), Rules: data.edited(do == "save"), WithStarters: true})
 		})
 		if err != nil {
 			return showRuleError(x, data, err)

@@ -1,14 +1,13 @@
-package books
+package statements
 
 import (
-	"context"
-	"net/http"
 	"net/url"
 	"slices"
 
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/services/operations"
 )
@@ -18,41 +17,32 @@ const spareParts = 2
 
 // waitingData is the data of the page "waiting", which edits or splits one statement line.
 type waitingData struct {
-	bookData
+	answerPage
 	Problem *problem.Problem
 	Group   *treasury.InboxGroup
 	Line    *treasury.ImportedLine
 	Parts   []treasury.Answer
 }
 
-// ownBook is like bookOf, for the pages that only the book's writer has.
-func (h *Handlers) ownBook(x *web.Exchange, page string) (bookData, error) {
-	b, err := h.bookOf(x, page)
-	if err == nil && !b.Own {
-		err = web.ErrNoPage
-	}
-	return b, err
-}
-
-func (h *Handlers) listWaiting(x *web.Exchange, b bookData) (inbox *treasury.Inbox, err error) {
+func (h *Handlers) listWaiting(x *web.Exchange, b bookpage.View) (inbox *treasury.Inbox, err error) {
 	err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) (err error) {
-		inbox, err = operations.ListInbox.Run(x.Context(), h.Caller(x), t, b.question())
+		inbox, err = operations.ListInbox.Run(x.Context(), h.Caller(x), t, b.Question())
 		return err
 	})
 	return inbox, err
 }
 
 func (h *Handlers) showWaitingLine(x *web.Exchange) error {
-	b, err := h.ownBook(x, "waiting")
+	b, err := h.Treasuries.LoadOwn(x, "waiting")
 	if err != nil {
 		return err
 	}
-	return h.showWaitingWith(x, &waitingData{bookData: b})
+	return h.showWaitingWith(x, &waitingData{answerPage: answerPage{b}})
 }
 
 // showWaitingWith shows the line that the path names, or the register if it no longer waits.
 func (h *Handlers) showWaitingWith(x *web.Exchange, data *waitingData) error {
-	inbox, err := h.listWaiting(x, data.bookData)
+	inbox, err := h.listWaiting(x, data.View)
 	if err != nil {
 		return err
 	}
@@ -78,15 +68,7 @@ func (h *Handlers) showWaitingWith(x *web.Exchange, data *waitingData) error {
 	for range min(spareParts, treasury.MaxParts-len(data.Parts)) {
 		data.Parts = append(data.Parts, treasury.Answer{What: l.Answer.What, Who: l.Answer.Who, Account: l.Answer.Account})
 	}
-	return x.ShowPageAs(statusOf(data.Problem), "waiting", data)
-}
-
-// statusOf returns the status of a page that shows a form again, with its problem if it has one.
-func statusOf(p *problem.Problem) int {
-	if p != nil {
-		return http.StatusUnprocessableEntity
-	}
-	return http.StatusOK
+	return x.ShowPageAs(bookpage.StatusOf(data.Problem), "waiting", data)
 }
 
 // partsTyped returns the answers of a form. Further parts count only if they have an amount.
@@ -114,17 +96,17 @@ func partsTyped(x *web.Exchange) (parts []treasury.Answer) {
 }
 
 func (h *Handlers) answerWaitingLine(x *web.Exchange) error {
-	b, err := h.ownBook(x, "waiting")
+	b, err := h.Treasuries.LoadOwn(x, "waiting")
 	if err != nil {
 		return err
 	}
-	data := &waitingData{bookData: b, Parts: partsTyped(x)}
+	data := &waitingData{answerPage: answerPage{b}, Parts: partsTyped(x)}
 	if x.PostFormValue("do") == "more" {
 		return h.showWaitingWith(x, data)
 	}
 
-	data.Problem, err = h.decide(x, b, treasury.Decisions{
-		BookQuestion: b.question(),
+	data.Problem, err = h.Treasuries.Decide(x, b, treasury.Decisions{
+		BookQuestion: b.Question(),
 		Accept:       []string{x.PostFormValue("group")},
 		Only:         []string{x.PathValue("line")},
 		Change:       data.Parts[0].And(data.Parts[1:]...),
@@ -136,33 +118,4 @@ func (h *Handlers) answerWaitingLine(x *web.Exchange) error {
 		return h.showWaitingWith(x, data)
 	}
 	return x.Redirect(b.Path() + "/register?answered&account=" + url.QueryEscape(x.PostFormValue("register")))
-}
-
-// decide books answers in a job, and returns its problem if it fails at once.
-func (h *Handlers) decide(x *web.Exchange, b bookData, d treasury.Decisions) (*problem.Problem, error) {
-	if h.Vault.Locked() {
-		return nil, vault.ErrLocked
-	}
-	deriver, err := h.Deriver()
-	if err != nil {
-		return nil, err
-	}
-	d.Deriver = &deriver
-	writing, caller := h.BooksFor(h.Writer(x)), h.Caller(x)
-	err = h.StartJob(importing(b.ID), func(ctx context.Context, p problem.Progress) (any, error) {
-		var out *treasury.Decided
-		err := h.Vault.Use(func(open *vault.Vault) (err error) {
-			out, err = operations.AnswerInbox.Run(ctx, caller.Showing(p), &treasury.Treasury{Books: writing, Vault: open}, d)
-			return err
-		})
-		if out != nil { // the job outlives the unlocked vault
-			out.Groups = nil
-			out.Refused = nil
-		}
-		return out, err
-	})
-	if err == nil && h.FailsSoon(x.Context(), importing(b.ID)) {
-		return h.Job(importing(b.ID)).Problem, nil
-	}
-	return nil, err
 }

@@ -1,4 +1,4 @@
-package books
+package statements
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/web"
 )
 
@@ -17,7 +18,7 @@ func (h *Handlers) previewLayout(x *web.Exchange, d *bankData, raw []byte) error
 		return err
 	})
 	if d.Layout == nil {
-		if isInputError(err) { // the dry run reports it
+		if bookpage.IsInputError(err) { // the dry run reports it
 			return nil
 		}
 		return err

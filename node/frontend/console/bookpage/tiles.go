@@ -1,4 +1,4 @@
-package books
+package bookpage
 
 import (
 	"slices"
@@ -8,8 +8,8 @@ import (
 	"pyvnode/node/apps/books"
 )
 
-// accountTiles is the row of accounts above a register.
-type accountTiles struct {
+// AccountTiles is the row of accounts above a register.
+type AccountTiles struct {
 	Path        string // of the book
 	Accounts    []accountTile
 	Held        []books.HeldAmount
@@ -26,19 +26,21 @@ type accountTile struct {
 }
 
 // ShowsAll reports whether the page lists the entries of all accounts.
-func (t *accountTiles) ShowsAll() bool { return t.Current == record.ContentID{} }
+func (t *AccountTiles) ShowsAll() bool { return t.Current == record.ContentID{} }
 
-func hasRegister(a books.BookAccount) bool {
+// HasRegister reports whether an account is an active bank, cash or card account.
+func HasRegister(a books.BookAccount) bool {
 	return (a.Class == book.Holding || a.Class == book.Payable) && !a.Retired
 }
 
 // HasRegister reports whether the book has an account with a register.
-func (b bookData) HasRegister() bool { return slices.ContainsFunc(b.Accounts, hasRegister) }
+func (b View) HasRegister() bool { return slices.ContainsFunc(b.Accounts, HasRegister) }
 
-func (b bookData) tiles() *accountTiles {
-	tiles := &accountTiles{Path: b.Path(), Held: b.Held, HasFindings: b.otherWarnings() > 0}
+// AccountTiles returns a tile for each account with a register. It needs [View.Checked].
+func (b View) AccountTiles() *AccountTiles {
+	tiles := &AccountTiles{Path: b.Path(), Held: b.Held, HasFindings: b.otherWarnings() > 0}
 	for _, a := range b.Accounts {
-		if !hasRegister(a) {
+		if !HasRegister(a) {
 			continue
 		}
 		tile := accountTile{BookAccount: a}
@@ -55,7 +57,7 @@ func (b bookData) tiles() *accountTiles {
 }
 
 // ReconciledTo returns the latest day on which the current account agrees with a statement, or 0.
-func (t *accountTiles) ReconciledTo() book.Date {
+func (t *AccountTiles) ReconciledTo() book.Date {
 	for _, a := range t.Accounts {
 		if a.ID == t.Current {
 			return a.ReconciledTo

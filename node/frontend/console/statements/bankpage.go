@@ -1,4 +1,4 @@
-package books
+package statements
 
 import (
 	"encoding/json"
@@ -14,7 +14,7 @@ import (
 
 // bankData is the data of the page "bank", which imports a bank statement.
 type bankData struct {
-	bookData
+	answerPage
 	Form      *web.Form          // the upload's errors
 	Unlock    *site.UnlockPrompt // nil if the vault is unlocked
 	Answering bool               // the user has confirmed how the file is read

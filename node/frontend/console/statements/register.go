@@ -1,4 +1,4 @@
-package books
+package statements
 
 import (
 	"cmp"
@@ -13,15 +13,16 @@ import (
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
+	"pyvnode/node/frontend/console/bookpage"
 	"pyvnode/node/frontend/console/site"
 	"pyvnode/node/frontend/web"
 )
 
 // registerData is the data of the page "register".
 type registerData struct {
-	bookData
+	answerPage
 	*treasury.Register
-	Tiles   *accountTiles
+	Tiles   *bookpage.AccountTiles
 	Locked  bool      // names and waiting lines are hidden
 	Job     *site.Job // one that is running, or the answer that has just been given
 	Problem *problem.Problem
@@ -54,7 +55,7 @@ func (d *registerData) Imported() *treasury.ImportedStatement {
 // OtherImported returns the other accounts that have had a statement imported.
 func (d *registerData) OtherImported() []books.BookAccount {
 	return slices.DeleteFunc(slices.Clone(d.Accounts), func(a books.BookAccount) bool {
-		return a.ID == d.Account.ID || !hasRegister(a) || !slices.Contains(d.Checked.Backlog.Imported, a.ID.String())
+		return a.ID == d.Account.ID || !bookpage.HasRegister(a) || !slices.Contains(d.Checked.Backlog.Imported, a.ID.String())
 	})
 }
 
@@ -98,8 +99,8 @@ func (d *registerData) Counterpart(e *treasury.Entry) string {
 }
 
 // readRegister reads the page of a register that the request names.
-func (h *Handlers) readRegister(x *web.Exchange, b bookData, withNames bool) (r *treasury.Register, err error) {
-	q := treasury.RegisterQuestion{BookQuestion: b.question()}
+func (h *Handlers) readRegister(x *web.Exchange, b bookpage.View, withNames bool) (r *treasury.Register, err error) {
+	q := treasury.RegisterQuestion{BookQuestion: b.Question()}
 	if id := x.FormValue("account"); id != "" && q.Account.UnmarshalText([]byte(id)) != nil {
 		return nil, web.ErrNoPage
 	}
@@ -125,17 +126,17 @@ func (h *Handlers) showRegister(x *web.Exchange) error {
 
 // showRegisterWith completes and shows the page. If answered is set, it has the last job's result.
 func (h *Handlers) showRegisterWith(x *web.Exchange, data *registerData, answered bool) (err error) {
-	if data.bookData, err = h.bookWithTabs(x, "register"); err != nil {
+	if data.View, err = h.Treasuries.LoadWithTabs(x, "register"); err != nil {
 		return err
 	}
-	status := statusOf(data.Problem)
-	if job := h.Job(importing(data.ID)); job != nil && (answered || !job.Over) {
+	status := bookpage.StatusOf(data.Problem)
+	if job := h.Job(bookpage.ImportJob(data.ID)); job != nil && (answered || !job.Over) {
 		data.Job = job
 		data.Problem = cmp.Or(data.Problem, job.Problem)
 	}
 	data.Locked = data.Own && h.Treasuries.NamesLocked()
 
-	if data.Register, err = h.readRegister(x, data.bookData, data.Own && !data.Busy()); err != nil {
+	if data.Register, err = h.readRegister(x, data.View, data.Own && !data.Busy()); err != nil {
 		return err
 	}
 	if answered && data.Own && !data.Locked && !data.Busy() && len(data.Waiting) == 0 {
@@ -143,7 +144,7 @@ func (h *Handlers) showRegisterWith(x *web.Exchange, data *registerData, answere
 			return err
 		}
 	}
-	data.Tiles = data.tiles()
+	data.Tiles = data.AccountTiles()
 	data.Tiles.Current = data.Account.ID
 	data.Tiles.Waiting = data.WaitingIn
 	return x.ShowPageAs(status, "register", data)
@@ -152,7 +153,7 @@ func (h *Handlers) showRegisterWith(x *web.Exchange, data *registerData, answere
 // proposeReconciliation offers the account's next imported balance, if the book agrees with it.
 func (h *Handlers) proposeReconciliation(x *web.Exchange, data *registerData) error {
 	return h.Treasuries.WithNames(x, func(t *treasury.Treasury) error {
-		c, err := treasury.Compare(x.Context(), t, treasury.Reconciling{BookQuestion: data.question(), Account: data.Account.ID})
+		c, err := treasury.Compare(x.Context(), t, treasury.Reconciling{BookQuestion: data.Question(), Account: data.Account.ID})
 		if err == nil && c.Imported && c.Difference() == 0 && c.FirstGap == nil {
 			data.Agreed = c
 		}
@@ -162,7 +163,7 @@ func (h *Handlers) proposeReconciliation(x *web.Exchange, data *registerData) er
 
 // answerRegister books the complete rows of a page, or a set of similar ones.
 func (h *Handlers) answerRegister(x *web.Exchange) error {
-	b, err := h.ownBook(x, "register")
+	b, err := h.Treasuries.LoadOwn(x, "register")
 	if err != nil {
 		return err
 	}
@@ -173,7 +174,7 @@ func (h *Handlers) answerRegister(x *web.Exchange) error {
 	data := new(registerData)
 	rows, err := h.typedRows(x, b)
 	data.typed = x.PostForm
-	if err != nil && isInputError(err) {
+	if err != nil && bookpage.IsInputError(err) {
 		data.Problem = explain.Error(err)
 		return h.showRegisterWith(x, data, false)
 	}
@@ -181,7 +182,7 @@ func (h *Handlers) answerRegister(x *web.Exchange) error {
 		return err
 	}
 
-	if data.Problem, err = h.decide(x, b, treasury.Decisions{BookQuestion: b.question(), Rows: rows}); err != nil {
+	if data.Problem, err = h.Treasuries.Decide(x, b, treasury.Decisions{BookQuestion: b.Question(), Rows: rows}); err != nil {
 		return err
 	}
 	unfinished := slices.ContainsFunc(x.PostForm["line"], func(ref string) bool {
@@ -194,7 +195,7 @@ func (h *Handlers) answerRegister(x *web.Exchange) error {
 }
 
 // typedRows returns the form's complete answers by reference.
-func (h *Handlers) typedRows(x *web.Exchange, b bookData) (map[string]treasury.RowAnswer, error) {
+func (h *Handlers) typedRows(x *web.Exchange, b bookpage.View) (map[string]treasury.RowAnswer, error) {
 	rows := map[string]treasury.RowAnswer{}
 	if id := x.PostFormValue("similar"); id != "" {
 		r, err := h.readRegister(x, b, true)
