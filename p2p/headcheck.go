@@ -217,11 +217,11 @@ func (s *headCheck) check() *NotReadyError {
 	case s.stage == SigningReady:
 		refusal.State = SigningWaiting
 		refusal.Paused = PauseTwin
-		refusal.Why = s.twinWhy()
+		refusal.Why = s.describeTwinWait()
 		refusal.Twin = true
 	case s.stage != SigningWaiting:
 	case s.twinBelieved:
-		refusal.Why = s.twinWhy()
+		refusal.Why = s.describeTwinWait()
 		refusal.Twin = true
 	case len(awaited) > 0:
 		refusal.Why = DescribePause(s.pause) + ", and these parties may have newer records but have not answered: " +

@@ -116,8 +116,8 @@ func (s *headCheck) heldBack() bool {
 		s.n.store.OwnLog().Signed == 0 && len(s.n.twinReporters()) > 0
 }
 
-// twinWhy explains why the node waits after parties have reported a twin. The caller holds mu.
-func (s *headCheck) twinWhy() string {
+// describeTwinWait explains why the node waits after parties have reported a twin. The caller holds mu.
+func (s *headCheck) describeTwinWait() string {
 	why := "another node with its key was seen by " + strings.Join(s.n.twinReporters(), ", ") + ". Stop one of the two"
 	switch {
 	case s.heldBack():
