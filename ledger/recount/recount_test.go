@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 )
 
@@ -106,5 +107,32 @@ func TestReadFails(t *testing.T) {
 	cancel()
 	if _, err := Read(ctx, bytes.NewReader(file), Options{}); !errors.Is(err, context.Canceled) {
 		t.Errorf("after cancelling: %v", err)
+	}
+}
+
+func TestFindResult(t *testing.T) {
+	t.Parallel()
+	l := readLedger(t, "../election/testdata/meetings/ranked.entries")
+	all, err := l.Ballots(t.Context(), record.ContentID{})
+	must(t, err)
+	b := all[slices.IndexFunc(all, func(b Ballot) bool { return b.Totals != nil })]
+	closed, err := newTallier(t.Context(), l.networks[0]).closed(b.ID)
+	must(t, err)
+
+	for name, c := range map[string]struct {
+		alter func(*election.Document)
+		want  Presence
+	}{
+		"same":           {func(*election.Document) {}, Present},
+		"other total":    {func(d *election.Document) { d.Questions[0].All.Options[0].Number++ }, Contradicted},
+		"other close":    {func(d *election.Document) { d.Domain[0]++ }, Contradicted},
+		"unknown ballot": {func(d *election.Document) { d.Ballot[0]++ }, Absent},
+	} {
+		d, err := closed.Document(b.Network)
+		must(t, err)
+		c.alter(d)
+		if got, err := l.FindResult(t.Context(), d); err != nil || got != c.want {
+			t.Errorf("%s: got %q, %v; want %q", name, got, err, c.want)
+		}
 	}
 }

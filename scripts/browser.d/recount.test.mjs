@@ -97,6 +97,8 @@ test("a voting card does not open all records", async () => {
   expectFailures(/^403 GET \/files\/chain.entries/);
   await member.goto(`${site}/en/elections/${ballot}`);
   await member.getByText("A recount in your browser needs the member link.").waitFor();
+  await member.getByRole("link", { name: "Enter the member link" }).click();
+  await member.getByRole("textbox").waitFor();
   await member.goto(`${site}/files/recount.html#download`);
   await leads(member, /^Only members may read all records/);
 });
@@ -166,6 +168,8 @@ test("a book and an earlier ballot are recounted after a change of parties", asy
   await leads(member, /^This browser counted 3 votes and got the same result/);
   await countAgain("check");
   await leads(member, /^This browser counted 4 votes/);
+  await member.goBack();
+  await looked(member, "recount-check");
 });
 
 test("the page works offline, with files dropped on it", async (t) => {

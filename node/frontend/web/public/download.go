@@ -39,6 +39,15 @@ type download struct {
 	err  error
 }
 
+// size returns the file's size in bytes, or 0 if it is not ready.
+func (m *download) size() int64 {
+	info, err := os.Stat(m.path)
+	if err != nil {
+		return 0
+	}
+	return info.Size()
+}
+
 func newDownloads(b background, dir string) *downloads {
 	return &downloads{background: b, dir: dir, files: map[string]*download{}, making: make(chan struct{}, 1)}
 }
@@ -91,13 +100,13 @@ func (d *downloads) open(ctx context.Context, name string, write func(context.Co
 }
 
 // expire removes a cached file, so that the next request generates it again. It returns errMaking if
-// that would take more than a count's share of the time. A file that is slow to generate is kept.
+// that would take more than a count's share of the time. A file above maxExpiringBytes is kept.
 func (d *downloads) expire(name string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
 	switch m := d.files[name]; {
-	case m == nil || m.took >= countPatience:
+	case m == nil || m.size() > maxExpiringBytes:
 	case m.done != nil || time.Since(m.at) < countShare*m.took:
 		return errMaking
 	default:
