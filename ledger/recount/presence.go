@@ -35,6 +35,30 @@ func (l *Ledger) FindEntry(network ledger.Hash, at election.Place) Presence {
 	return Absent
 }
 
+// SharesNetwork reports whether two ledgers have a network in common.
+func (l *Ledger) SharesNetwork(other *Ledger) bool {
+	return slices.ContainsFunc(other.networks, func(n *network) bool { return l.network(n.genesis.Network()) != nil })
+}
+
+// FindCopy looks for all sound entries that the parties wrote in another copy of the ledger.
+func (l *Ledger) FindCopy(other *Ledger) Presence {
+	found := Present
+	for _, n := range other.networks {
+		for id := range n.counter.Domain().All() {
+			if !n.graph.Sound(id) || !n.genesis.Names(n.graph.Origin(id)) {
+				continue
+			}
+			switch l.FindEntry(n.genesis.Network(), n.place(id)) {
+			case Contradicted:
+				return Contradicted
+			case Absent:
+				found = Absent
+			}
+		}
+	}
+	return found
+}
+
 // FindResult compares the result in a certificate with the count as of the entry that it names. A
 // ledger in which the ballot has another close contradicts it too.
 func (l *Ledger) FindResult(ctx context.Context, d *election.Document) (Presence, error) {

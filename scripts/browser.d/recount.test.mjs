@@ -174,7 +174,7 @@ test("a book and an earlier ballot are recounted after a change of parties", asy
 
 test("the page works offline, with files dropped on it", async (t) => {
   const page = await offline(t, "gift.receipt", "vote-proof.json", "certificate.json");
-  await leads(page, /^Now add the file of all records/);
+  await leads(page, /^Nothing has been checked yet. Now add the file of all records/);
   await page.getByText("only as honest as that computer").waitFor();
 
   const dataTransfer = await page.evaluateHandle((bytes) => {
@@ -189,7 +189,7 @@ test("the page works offline, with files dropped on it", async (t) => {
   await leads(await offline(t, "early.entries", "certificate.json"), /^You have a receipt for something that is not in these records/);
 });
 
-test("a receipt, a proof and a certificate each expose a rewrite", async (t) => {
+test("a receipt, a proof, a certificate and an earlier copy each expose a rewrite", async (t) => {
   await member.leave();
   await club.stop();
   await backup.start(...options);
@@ -203,11 +203,19 @@ test("a receipt, a proof and a certificate each expose a rewrite", async (t) => 
   await leads(page, /^The records have been changed since your receipt was signed/);
   assert.equal(await page.getByText("something else in its place").count(), 3);
   await looked(page, "recount-rewritten");
+
+  const both = await offline(t, "rewritten.entries", "early.entries");
+  await leads(both, /^Two copies of the records contradict each other/);
+  assert.match(await details(both), /counted the file rewritten.entries.*early.entries: It contradicts/s);
+  await leads(await offline(t, "early.entries", "chain.entries"), /^This browser counted 3 votes/);
 });
 
 test("a damaged file, a large file and an old browser each get advice", async (t) => {
   await truncate(file("early.entries"), 3000);
-  await leads(await offline(t, "early.entries"), /damaged or incomplete/);
+  const damaged = await offline(t, "early.entries");
+  await leads(damaged, /damaged or incomplete/);
+  await damaged.locator("#files").setInputFiles(file("chain.entries"));
+  await damaged.locator(".answer.good").waitFor();
 
   await truncate(file("early.entries"), 50_000_001);
   const page = await offline(t, "early.entries");

@@ -26,6 +26,7 @@ type Request struct {
 	Entries  []byte           `json:"-"`       // the entry file
 	Subject  record.ContentID `json:"subject"` // a ballot, meeting or book; zero for all
 	Receipts []File           `json:"receipts"`
+	Copies   []Copy           `json:"-"`
 
 	// Digests are those of the results that the visitor was shown.
 	Digests []ledger.Hash `json:"digests"`
@@ -86,14 +87,27 @@ func Run(ctx context.Context, q Request, progress Progress) (*Report, error) {
 		r.conclude(NoResult)
 	}
 
+	return r, r.addFiles(ctx, l, &q)
+}
+
+// addFiles compares the visitor's receipts and other copies with the ledger.
+func (r *Report) addFiles(ctx context.Context, l *recount.Ledger, q *Request) error {
 	for _, f := range q.Receipts {
 		state, err := findReceipt(ctx, l, []byte(f.Text))
 		if err != nil {
-			return nil, fmt.Errorf("look for %q: %w", f.Name, err)
+			return fmt.Errorf("look for %q: %w", f.Name, err)
 		}
 		r.addReceipt(f, state)
 	}
-	return r, nil
+
+	for _, c := range q.Copies {
+		state, err := findCopy(ctx, l, c.Entries)
+		if err != nil {
+			return fmt.Errorf("compare with %q: %w", c.Name, err)
+		}
+		r.addCopy(c.Name, state)
+	}
+	return nil
 }
 
 // progressReader reports how much of a file has been read.

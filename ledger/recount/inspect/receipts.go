@@ -19,7 +19,7 @@ type File struct {
 	Saved bool   `json:"saved"` // it is from the browser's storage, which other clubs may share
 }
 
-// Receipt says whether the ledger has what a [File] proves.
+// Receipt says whether the ledger has what a [File] or a [Copy] proves.
 type Receipt struct {
 	Name  string           `json:"name"`
 	State recount.Presence `json:"state"`
@@ -31,13 +31,20 @@ const (
 	Invalid recount.Presence = "invalid"
 )
 
+// Equivocated means that the ledger has a vote proof's entry, but the proof also shows that its origin
+// signed another entry at that position.
+const Equivocated recount.Presence = "equivocated"
+
 func (r *Report) addReceipt(f File, state recount.Presence) {
 	switch {
 	case state == recount.Contradicted:
 		r.conclude(Rewritten)
 	case state == recount.Absent:
 		r.conclude(LacksReceipt)
-	case state != recount.Present && !f.Saved:
+	case state == recount.Present || f.Saved:
+	case state == Equivocated:
+		r.conclude(Forked)
+	default:
 		r.conclude(UnusableFile)
 	}
 	r.Receipts = append(r.Receipts, Receipt{f.Name, state})
@@ -45,10 +52,16 @@ func (r *Report) addReceipt(f File, state recount.Presence) {
 
 // voteProof is the proof that the voting page keeps: a receipt without the entry's content.
 type voteProof struct {
-	Format     int           `json:"vote_proof"`
-	Network    ledger.Hash   `json:"network"`
-	Origin     ledger.Origin `json:"origin"`
-	Seq        uint64        `json:"seq"`
+	Format  int           `json:"vote_proof"`
+	Network ledger.Hash   `json:"network"`
+	Origin  ledger.Origin `json:"origin"`
+	Seq     uint64        `json:"seq"`
+	signedLeaf
+	Later *signedLeaf `json:"later"` // another entry that the phone found at that position
+}
+
+// signedLeaf is an entry's hash with its inclusion proof.
+type signedLeaf struct {
 	Hash       ledger.Hash   `json:"hash"`
 	Path       []ledger.Hash `json:"path"`
 	Checkpoint string        `json:"checkpoint"`
@@ -110,12 +123,22 @@ func findVoteProof(l *recount.Ledger, p *voteProof) recount.Presence {
 		return Foreign
 	}
 
-	signed, err := proof.OpenCheckpoint(g, []byte(p.Checkpoint))
-	inclusion := proof.Inclusion{Leaf: p.Hash, Path: p.Path}
-	if err != nil || signed.Origin != p.Origin || inclusion.Verify(p.Seq, signed.Size, signed.Root) != nil {
+	if !p.proves(g, &p.signedLeaf) {
 		return Invalid
 	}
-	return l.FindEntry(p.Network, election.Place{Origin: p.Origin, Seq: p.Seq, Hash: p.Hash})
+
+	found := l.FindEntry(p.Network, election.Place{Origin: p.Origin, Seq: p.Seq, Hash: p.Hash})
+	if found == recount.Present && p.Later != nil && p.Later.Hash != p.Hash && p.proves(g, p.Later) {
+		return Equivocated
+	}
+	return found
+}
+
+// proves reports whether the proof's origin signed a log with the leaf at the proof's position.
+func (p *voteProof) proves(g *ledger.Genesis, leaf *signedLeaf) bool {
+	signed, err := proof.OpenCheckpoint(g, []byte(leaf.Checkpoint))
+	inclusion := proof.Inclusion{Leaf: leaf.Hash, Path: leaf.Path}
+	return err == nil && signed.Origin == p.Origin && inclusion.Verify(p.Seq, signed.Size, signed.Root) == nil
 }
 
 func findCertificate(ctx context.Context, l *recount.Ledger, network ledger.Hash, raw []byte) (recount.Presence, error) {

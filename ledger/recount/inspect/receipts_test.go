@@ -29,7 +29,8 @@ func newClub(tb testing.TB, party string, number int) *club {
 	must(tb, err)
 
 	receipt := proof.Receipt{Entry: e, Checkpoint: signed.Note}
-	vote, err := json.Marshal(voteProof{Format: 1, Network: g.Network(), Origin: origin, Hash: e.Hash, Checkpoint: string(signed.Note)})
+	leaf := signedLeaf{Hash: e.Hash, Checkpoint: string(signed.Note)}
+	vote, err := json.Marshal(voteProof{Format: 1, Network: g.Network(), Origin: origin, signedLeaf: leaf})
 	must(tb, err)
 	return &club{g, e, string(receipt.Append(nil)), string(vote)}
 }
@@ -52,6 +53,7 @@ func TestReceipts(t *testing.T) {
 	rewritten := newClub(t, "alice", 2)
 	other := newClub(t, "bob", 1)
 	honest := c.file(t, c.entry)
+	withLater := func(later string) string { return strings.Replace(c.voteProof, `"later":null`, `"later":`+later, 1) }
 	falseProofs := []string{
 		strings.Replace(c.voteProof, c.entry.Hash.String(), rewritten.entry.Hash.String(), 1),
 		strings.Replace(c.voteProof, `"seq":0`, `"seq":1`, 1),
@@ -67,12 +69,14 @@ func TestReceipts(t *testing.T) {
 		state          recount.Presence
 		dropped, saved Outcome
 	}{
-		"kept":       {honest, []string{c.receipt, c.voteProof, string(c.genesis.Bytes())}, recount.Present, NoResult, NoResult},
-		"mailed":     {honest, []string{strings.ReplaceAll(c.receipt, "\n", "\r\n")}, recount.Present, NoResult, NoResult},
-		"rewritten":  {c.file(t, rewritten.entry), []string{c.receipt, c.voteProof}, recount.Contradicted, Rewritten, Rewritten},
-		"older copy": {c.file(t), []string{c.receipt, c.voteProof}, recount.Absent, LacksReceipt, LacksReceipt},
-		"other club": {honest, []string{other.receipt, other.voteProof, string(other.genesis.Bytes())}, Foreign, UnusableFile, NoResult},
-		"false":      {honest, falseProofs, Invalid, UnusableFile, NoResult},
+		"kept":        {honest, []string{c.receipt, c.voteProof, string(c.genesis.Bytes())}, recount.Present, NoResult, NoResult},
+		"two entries": {honest, []string{withLater(rewritten.voteProof)}, Equivocated, Forked, NoResult},
+		"false later": {honest, []string{withLater(c.voteProof), withLater(falseProofs[0])}, recount.Present, NoResult, NoResult},
+		"mailed":      {honest, []string{strings.ReplaceAll(c.receipt, "\n", "\r\n")}, recount.Present, NoResult, NoResult},
+		"rewritten":   {c.file(t, rewritten.entry), []string{c.receipt, c.voteProof}, recount.Contradicted, Rewritten, Rewritten},
+		"older copy":  {c.file(t), []string{c.receipt, c.voteProof}, recount.Absent, LacksReceipt, LacksReceipt},
+		"other club":  {honest, []string{other.receipt, other.voteProof, string(other.genesis.Bytes())}, Foreign, UnusableFile, NoResult},
+		"false":       {honest, falseProofs, Invalid, UnusableFile, NoResult},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, text := range test.texts {
@@ -84,6 +88,25 @@ func TestReceipts(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestOtherCopies(t *testing.T) {
+	t.Parallel()
+	c := newClub(t, "alice", 1)
+	other := newClub(t, "bob", 1)
+	older := c.file(t)
+	newer := c.file(t, c.entry)
+	rewritten := c.file(t, newClub(t, "alice", 2).entry)
+	compare := func(counted, other []byte) Request {
+		return Request{Entries: counted, Copies: []Copy{{Entries: other}}}
+	}
+
+	expect(t, NoResult, compare(newer, newer))
+	expect(t, NoResult, compare(newer, older))
+	expect(t, CopyHasMore, compare(older, newer))
+	expect(t, CopiesDiffer, compare(newer, rewritten))
+	expect(t, UnusableFile, compare(newer, rewritten[:len(rewritten)-1]))
+	expect(t, UnusableFile, compare(newer, other.file(t, other.entry)))
 }
 
 // FuzzReceipts checks that no file makes an honest ledger look rewritten or incomplete.

@@ -17,10 +17,12 @@ type Outcome string
 const (
 	Damaged      Outcome = "damaged"       // the audit has findings, so nothing was counted
 	Rewritten    Outcome = "rewritten"     // the ledger contradicts a receipt
+	CopiesDiffer Outcome = "copies-differ" // the ledger contradicts another copy
 	Differs      Outcome = "differs"       // the recount contradicts something that a party signed
-	Forked       Outcome = "forked"        // see [audit.Fork.Grave]
+	Forked       Outcome = "forked"        // see [audit.Fork.Grave] and [Equivocated]
 	NotAsShown   Outcome = "not-as-shown"  // the visitor was shown another result
 	LacksReceipt Outcome = "lacks-receipt" // the ledger ends before a receipt's entry
+	CopyHasMore  Outcome = "copy-has-more" // the ledger ends before another copy does
 	UnusableFile Outcome = "unusable-file" // a file that the visitor chose proves nothing here
 	NoResult     Outcome = "no-result"     // there was nothing to count
 	Counted      Outcome = "counted"       // no fault, but some result had nothing to be compared with
@@ -28,7 +30,10 @@ const (
 )
 
 // precedence lists the outcomes. If several apply, the first counts.
-var precedence = []Outcome{Damaged, Rewritten, Differs, Forked, NotAsShown, LacksReceipt, UnusableFile, NoResult, Counted, Same}
+var precedence = []Outcome{
+	Damaged, Rewritten, CopiesDiffer, Differs, Forked, NotAsShown,
+	LacksReceipt, CopyHasMore, UnusableFile, NoResult, Counted, Same,
+}
 
 // Report is the result of [Run]. Its sentences are those of the audit command, in English.
 type Report struct {
@@ -43,6 +48,7 @@ type Report struct {
 	Ballots  []Ballot  `json:"ballots,omitempty"`
 	Books    []Book    `json:"books,omitempty"`
 	Receipts []Receipt `json:"receipts,omitempty"`
+	Copies   []Receipt `json:"copies,omitempty"`
 
 	Unreadable int  `json:"unreadable"` // see [recount.Ledger.Unreadable]
 	Partial    bool `json:"partial"`    // the ledger may have other ballots and books

@@ -3,8 +3,9 @@
 // Command wasm is the WebAssembly module of the recount page. It runs once, in a worker.
 //
 // It reads the global "job", whose field "request" is an [inspect.Request] as JSON and whose field
-// "entries" is a Uint8Array. It posts any number of messages {stage, percent}, and then either
-// {report}, with an [inspect.Report] as JSON, or {error}.
+// "files" lists entry files as {name, bytes}. It counts the first, and compares the others with it.
+// It posts any number of messages {stage, percent}, and then either {report}, with an
+// [inspect.Report] as JSON, or {error}.
 package main
 
 import (
@@ -30,8 +31,16 @@ func run(job js.Value) ([]byte, error) {
 	if err := json.Unmarshal([]byte(job.Get("request").String()), &q); err != nil {
 		return nil, fmt.Errorf("the page's address is invalid: %w", err)
 	}
-	q.Entries = make([]byte, job.Get("entries").Length())
-	js.CopyBytesToGo(q.Entries, job.Get("entries"))
+
+	var files []inspect.Copy
+	for i := range job.Get("files").Length() {
+		file := job.Get("files").Index(i)
+		entries := make([]byte, file.Get("bytes").Length())
+		js.CopyBytesToGo(entries, file.Get("bytes"))
+		files = append(files, inspect.Copy{Name: file.Get("name").String(), Entries: entries})
+	}
+	q.Entries = files[0].Entries
+	q.Copies = files[1:]
 
 	report, err := inspect.Run(context.Background(), q, postProgress())
 	if err != nil {

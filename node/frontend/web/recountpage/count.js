@@ -14,13 +14,13 @@ export function checkBrowser() {
 
 /**
  * count audits and recounts an entry file. The caller must abort the signal to end the worker.
- * @param {Blob} entries
+ * @param {File[]} files the entry file, followed by any other copies to compare it with
  * @param {object} request an inspect.Request
  * @param {import('./inputs.js').Progress} progress
  * @param {AbortSignal} signal
  * @returns {Promise<import('./report.js').Report>}
  */
-export async function count(entries, request, progress, signal) {
+export async function count(files, request, progress, signal) {
   progress('starting');
   await loaded;
   if (signal.aborted) throw new Error('cancelled');
@@ -39,6 +39,6 @@ export async function count(entries, request, progress, signal) {
       else if (data.report) resolve(JSON.parse(data.report));
       else reject(new Error(data.error));
     };
-    worker.postMessage({ module: find('#module').textContent, entries, request: JSON.stringify(request) });
+    worker.postMessage({ module: find('#module').textContent, files, request: JSON.stringify(request) });
   });
 }

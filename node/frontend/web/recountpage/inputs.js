@@ -5,7 +5,7 @@ import { savedProofs } from '../assets/proofstore.js';
 /** @typedef {{name: string, text: string, saved: boolean}} ReceiptFile */
 /** @typedef {(stage: string, percent?: number) => void} Progress */
 
-export const maxMegabytes = 50; // of an entry file; a phone has no memory for much more
+export const maxMegabytes = 50; // of all entry files; a phone has no memory for much more
 const maxReceiptBytes = 17 << 20; // more than any receipt or certificate has
 const entryFileStart = 'pyvnode-entries-';
 const retryMilliseconds = 2000;
@@ -14,7 +14,7 @@ const maxRetries = 60;
 /** Refusal is an expected reason why there is no recount. Its message is the key of a text. */
 export class Refusal extends Error {}
 
-/** @param {number} bytes the size of an entry file */
+/** @param {number} bytes the size of the entry files */
 export function checkSize(bytes) {
   if (bytes > maxMegabytes * 1e6) throw new Refusal('too-large');
 }
@@ -80,7 +80,7 @@ export function shownResult(link) {
  * download fetches the entry file from beside the page.
  * @param {Progress} progress
  * @param {AbortSignal} signal
- * @returns {Promise<Blob>}
+ * @returns {Promise<File>}
  */
 export async function download(progress, signal) {
   progress('downloading');
@@ -122,5 +122,5 @@ async function readBody(response, progress) {
     checkSize(received);
     if (size) progress('downloading', (100 * received) / size);
   }
-  return new Blob(parts, { type: 'application/octet-stream' });
+  return new File(parts, 'chain.entries', { type: 'application/octet-stream' });
 }

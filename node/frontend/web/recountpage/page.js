@@ -16,8 +16,10 @@ const hosted = location.protocol.startsWith('http');
 const downloads = hosted && link.has('download');
 const receipts = savedReceipts(takeProofs(link));
 
-/** @type {Blob | undefined} */
-let entryFile;
+/** @type {File | undefined} */
+let downloaded;
+/** @type {File[]} the chosen entry files, latest first */
+let copies = [];
 /** @type {View} */
 let view;
 let running = new AbortController();
@@ -76,16 +78,17 @@ async function recount(files) {
 
   try {
     checkBrowser();
-    for (const file of files) await addFile(file);
-    if (!entryFile && downloads) {
-      entryFile = await download(showProgress, run.signal);
-      find('#save-records').setAttribute('href', URL.createObjectURL(entryFile)); // the very copy that is counted
+    await addFiles(files);
+    if (downloads && !downloaded && copies.length === 0) {
+      downloaded = await download(showProgress, run.signal);
+      find('#save-records').setAttribute('href', URL.createObjectURL(downloaded)); // the very copy that is counted
     }
-    if (!entryFile) return showWaiting();
+    const all = entryFiles();
+    if (all.length === 0) return showWaiting();
 
-    checkSize(entryFile.size);
-    const report = await count(entryFile, { ...shownResult(link), receipts }, showProgress, run.signal);
-    show({ state: report.outcome, lead: () => leadOf(report), details: () => detailsOf(report) });
+    const report = await count(all, { ...shownResult(link), receipts }, showProgress, run.signal);
+    if (report.outcome === 'damaged') forget(all[0]);
+    show({ state: report.outcome, lead: () => leadOf(report), details: () => detailsOf(report, all[0].name) });
   } catch (error) {
     if (!run.signal.aborted) showError(error);
   } finally {
@@ -93,14 +96,30 @@ async function recount(files) {
   }
 }
 
-/** @param {File} file */
-async function addFile(file) {
-  if (await isEntryFile(file)) {
-    entryFile = file;
-    return;
+/** entryFiles returns the file to count, followed by those to compare it with. */
+const entryFiles = () => (downloaded ? [downloaded, ...copies] : [...copies]);
+
+/** @param {File} file an entry file that must not get in the way of a better copy */
+function forget(file) {
+  if (file === downloaded) downloaded = undefined;
+  copies = copies.filter((copy) => copy !== file);
+}
+
+/**
+ * addFiles sorts files into receipts and entry files. The largest entry file comes first, because a
+ * ledger only grows.
+ * @param {File[]} files
+ */
+async function addFiles(files) {
+  for (const file of files.sort((a, b) => a.size - b.size)) {
+    if (await isEntryFile(file)) {
+      checkSize(entryFiles().reduce((sum, { size }) => sum + size, file.size));
+      copies.unshift(new File([await file.arrayBuffer()], file.name)); // a new download may replace it on disk
+    } else {
+      const receipt = await readReceipt(file);
+      if (!receipts.some(({ text }) => text === receipt.text)) receipts.push(receipt);
+    }
   }
-  const receipt = await readReceipt(file);
-  if (!receipts.some(({ text }) => text === receipt.text)) receipts.push(receipt);
 }
 
 function showWaiting() {

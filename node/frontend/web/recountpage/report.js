@@ -31,9 +31,13 @@ import { say } from './language.js';
  * @property {Ballot[]} [ballots]
  * @property {Book[]} [books]
  * @property {{name: string, state: string}[]} [receipts]
+ * @property {{name: string, state: string}[]} [copies]
  * @property {number} unreadable
  * @property {boolean} partial
  */
+
+/** @type {Record<string, string>} the states of a copy that a receipt's words do not fit */
+const copyTexts = { contradicted: 'copy-contradicted', absent: 'copy-absent', invalid: 'copy-invalid' };
 
 export const command = () => code('pyvnode audit chain.entries --recount');
 
@@ -62,13 +66,16 @@ export function leadOf(report) {
     case 'counted':
       return successOf(report);
     case 'no-result':
-    case 'unusable-file':
+    case 'copy-has-more':
       return answer('warn', say(outcome));
+    case 'unusable-file':
+      return answer('warn', say(outcome), say('start-again'));
     case 'lacks-receipt':
       return answer('warn', say(outcome), say('lacks-receipt-help'));
     case 'damaged':
       return answer('bad', say(outcome), say('damaged-help'));
     case 'rewritten':
+    case 'copies-differ':
       return answer('bad', say(outcome), say('rewritten-help'), say('keep-files'));
     default:
       return answer('bad', say(outcome), say('keep-files'));
@@ -98,17 +105,19 @@ function successOf({ outcome, ballots = [], books = [], warnings, unreadable }) 
 /**
  * detailsOf returns everything that follows the lead.
  * @param {Report} report
+ * @param {string} file the name of the entry file that was counted
  * @returns {HTMLElement[]}
  */
-export function detailsOf(report) {
-  const { failures = [], warnings = [], receipts = [], ballots = [], books = [] } = report;
+export function detailsOf(report, file) {
+  const { failures = [], warnings = [], receipts = [], copies = [], ballots = [], books = [] } = report;
   const findings = listing(say('findings'), [...failures, ...warnings].map(inEnglish));
-  if (report.outcome === 'damaged') return findings;
+  if (report.outcome === 'damaged') return [element('p', {}, bdi(file)), ...findings];
 
   return [
-    element('p', {}, say('audited', { Name: report.name, Entries: report.entries })),
+    element('p', {}, say('audited', { Name: report.name, Entries: report.entries }), ' ', copies.length > 0 ? say('counted-file', { File: file }) : []),
     ...findings,
     ...listing(say('receipts'), receipts.map(({ name, state }) => titled(name, say(`receipt-${state}`)))),
+    ...listing(say('copies'), copies.map(({ name, state }) => titled(name, say(copyTexts[state] ?? `receipt-${state}`)))),
     ...ballots.filter((ballot) => ballot.questions || ballot.signed).map(ballotSection),
     ...books.map(bookSection),
     ...listing(say('unchecked'), limitsOf(report)),

@@ -13,7 +13,9 @@ function unpack(packed) {
 self.onmessage = async ({ data }) => {
   const scope = /** @type {any} */ (self);
   try {
-    scope.job = { request: data.request, entries: new Uint8Array(await data.entries.arrayBuffer()) };
+    scope.job = { request: data.request, files: [] };
+    for (const file of data.files) scope.job.files.push({ name: file.name, bytes: new Uint8Array(await file.arrayBuffer()) });
+
     const go = new scope.Go();
     go.exit = (/** @type {number} */ code) => {
       if (code !== 0) self.postMessage({ error: `the count ended with code ${code}, perhaps for lack of memory` });
