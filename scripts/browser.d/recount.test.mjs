@@ -5,7 +5,7 @@ import { readFile, truncate, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { asMember, looked, open, visitor } from "./browser.mjs";
+import { asMember, looked, open, plain, visitor } from "./browser.mjs";
 import { expectFailures, expectOutages } from "./failures.mjs";
 import { found, until } from "./nodes.mjs";
 import { vote } from "./voting.mjs";
@@ -187,6 +187,14 @@ test("the page works offline, with files dropped on it", async (t) => {
   assert.equal(await page.getByText("It matches the records.").count(), 3);
 
   await leads(await offline(t, "early.entries", "certificate.json"), /^You have a receipt for something that is not in these records/);
+});
+
+test("the page works on a static host without HTTPS", async (t) => {
+  const page = await visitor(browser);
+  t.after(page.leave);
+  await page.route(`http://${plain}/**`, (route) => route.fulfill({ path: file(path.basename(new URL(route.request().url()).pathname)) }));
+  await page.goto(`http://${plain}/mirror/recount.html#download`);
+  await leads(page, /^This browser counted 3 votes/);
 });
 
 test("a receipt, a proof, a certificate and an earlier copy each expose a rewrite", async (t) => {

@@ -174,6 +174,7 @@ function limitsOf({ ballots = [], books, receipts = [], unreadable, partial }) {
   }
   if (unreadable > 0) limits.push(say('unreadable'));
   if (receipts.every(({ state }) => ['foreign', 'invalid'].includes(state))) limits.push(say('no-receipts'));
+  if (receipts.some(({ state }) => state === 'present')) limits.push(say('replaced'));
 
   limits.push(say('other-copies'));
   if (ballots.length > 0) limits.push(say('real-voters'));
