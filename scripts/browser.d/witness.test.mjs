@@ -136,7 +136,7 @@ test("phones keep proofs without a click, and without the choice", async () => {
   await staysCalm(phones[1], "present");
   const proofs = await storedProofs(phones[1]);
   assert.deepEqual(proofs.map(({ title }) => title).sort(), titles);
-  assert.deepEqual(Object.keys(proofs[0]), ["vote_proof", "network", "origin", "seq", "hash", "path", "checkpoint", "ballot", "title", "time"]);
+  assert.deepEqual(Object.keys(proofs[0]), ["vote_proof", "network", "origin", "seq", "hash", "path", "checkpoint", "ballot", "title", "time", "genesis"]);
   await phones[1].locator("[data-proofs] summary").click();
   await looked(phones[1], "proofs-present");
 });
@@ -154,6 +154,10 @@ test("every phone makes the same requests, without a cookie", async () => {
   assert.equal(asked[0].length, 2);
   for (const requests of asked) assert.deepEqual(requests, asked[0]);
   for (const request of asked[0]) assert.ok(!request.cookie && !request.referer && !request["if-none-match"]);
+
+  // The request for the page itself has cookies. Apart from their expiry, they are the same on all phones.
+  const cookies = (await Promise.all(phones.map((page) => page.context().cookies()))).flat();
+  assert.equal(new Set(cookies.map(({ value }) => value.split(".")[1])).size, titles.length);
 });
 
 test("a card fetches only its own receipt", async () => {
@@ -211,8 +215,17 @@ test("a network fault raises no alarm", async () => {
 
 test("phones and emails expose a copy that was put back", async () => {
   await Promise.all(phones.map((page) => page.goto("about:blank")));
+  await staysCalm(phones[2], "present", cards.Recorded[2]);
+  await phones[2].getByRole("heading", { name: "Your vote was counted" }).waitFor();
   await club.stop();
   await copy.start(...club.options);
+
+  // A page that has stayed open notices when it next asks about its card.
+  expectFailures(/^403 \w+ \/api\/v1\/(cards|passes)/); // a restart ends passes and challenges
+  await phones[2].evaluate(() => dispatchEvent(new Event("pageshow")));
+  await alarm(phones[2]).waitFor();
+  await phones[2].goto("about:blank");
+
   const page = phones[1];
   assert.equal(await visit(page), "missing", "the log is shorter");
   assert.match(await alarm(page).innerText(), /an older copy was restored on/);
@@ -232,7 +245,8 @@ test("phones and emails expose a copy that was put back", async () => {
   assert.match(await alarm(page).innerText(), /The record has been changed[^]*reports no restore[^]*Secret[^]*Recorded/);
   const { "genesis.json": genesis, "donation-1.receipt": receipt } = await filesOf("donation");
   const proof = await download(page, alarm(page).getByRole("button", { name: "Save the proof" }).first());
-  assert.match(await verified({ genesis, proof }, "verify-rewritten"), /The record was rewritten. Club signed two versions/);
+  assert.match(await verified({ proof }, "verify-rewritten"), /The record was rewritten. Club signed two versions/);
+  await assert.rejects(copy.run(["verify", "-"], proof), { code: 2, stderr: /verify.html/ });
   const honest = JSON.parse(proof);
   for (const later of [honest, { ...honest, hash: honest.later.hash }, { ...honest, hash: honest.hash.toUpperCase() }]) {
     assert.match(await verified({ genesis, proof: JSON.stringify({ ...honest, later }) }), /proves nothing/);
@@ -248,6 +262,10 @@ test("phones and emails expose a copy that was put back", async () => {
     await assert.rejects(copy.run(["election", "certificate", "--check", file("certificate.json")]), { code: 4, stderr: /ledger contradicts/ });
   }
   await looked(page, "proof-alarm");
+  await page.getByRole("link", { name: "Check my vote in the record" }).click();
+  await page.locator("[data-found]").getByText("it is not the one that this device sent").waitFor();
+  await page.goto(`${site}/results/en/elections/${ballots.Secret}`);
+  await page.getByText("the organiser has not signed this result").waitFor();
   await visit(page, `${site}/ar`);
   await looked(page, "proof-alarm-ar");
 

@@ -251,6 +251,11 @@ func readReceipt(a *cli.App, file string) (*client.Receipt, error) {
 		return nil, err
 	}
 
+	if bytes.HasPrefix(raw, []byte(`{"vote_proof"`)) {
+		return nil, terminal.UsageError("this is the proof from a voter's phone, not a receipt",
+			"check it in a browser, with the page that this writes: pyvnode receipt page --output verify.html")
+	}
+
 	var receipt client.Receipt
 	if json.Unmarshal(raw, &receipt) != nil || receipt.Text == "" {
 		receipt = client.Receipt{Text: string(raw[:min(len(raw), proof.MaxReceipt+1)])}

@@ -32,7 +32,7 @@ func RecountCertificate(ctx context.Context, e Reader, c *CheckedCertificate) (r
 	}
 	if err == nil && t.Document.Domain != c.Document.Domain {
 		if t.Final != Provisional && resultsConflict(c.Document, t.Document) {
-			return false, contradictedCertificate(signed, t.Digest)
+			return false, contradictedCertificate(t.BallotName)
 		}
 		q.At = c.Document.Domain.String()
 		t, err = e.Tally(ctx, q, nil)
@@ -67,7 +67,7 @@ func RecountSummaryCertificate(ctx context.Context, e Reader, c *CheckedSummary)
 	}
 	if err == nil && s.Document.At != c.Document.At {
 		if s.Ended && s.Final != Provisional && summariesConflict(c.Document, s.Document) {
-			return false, contradictedCertificate(signed.Digest, s.Digest)
+			return false, contradictedCertificate(s.BallotName)
 		}
 		q.At = c.Document.At.String()
 		s, err = SummaryOf(ctx, e, q, nil)
@@ -143,9 +143,10 @@ func falseCertificate(signed, counted ledger.Hash) error {
 		signed.Beside(counted), counted.Beside(signed))
 }
 
-func contradictedCertificate(signed, held ledger.Hash) error {
+func contradictedCertificate(b BallotName) error {
 	return problem.Refuse(problem.ClassBad, "recount-failed",
-		"keep the certificate and the ledger, which together show that the ledger was rewritten, for example by a restore",
-		"the certificate is validly signed, but the ledger contradicts it: it has the result %s, and the ledger ends the same vote with %s",
-		signed.Beside(held), held.Beside(signed))
+		"keep the certificate and the ledger, which together show that the ledger was rewritten, for example by a restore. "+
+			"The page verify.html shows the certificate's totals",
+		"the certificate is validly signed, but the ledger contradicts it: there, %q (%s) ends with another result",
+		b.Title, b.Short())
 }

@@ -20,7 +20,7 @@ export class BallotBox {
    */
   constructor(api, network, login) {
     this.login = login;
-    /** @type {Map<string, {printed: string, keys?: Found['keys'], pass?: string}>} by the card's public key */
+    /** @type {Map<string, {printed: string, keys?: Found['keys'], pass?: string, tag?: string}>} by the card's public key */
     this.holders = new Map();
     /** @type {Map<string, string>} the signature with which each card asks for its receipts */
     this.receiptRequests = new Map();
@@ -116,17 +116,18 @@ export class BallotBox {
    * @param {string} ballot
    * @param {string} card
    * @param {string} statement its signature
-   * @returns {Promise<string>}
+   * @returns {Promise<{receipt: string, genesis: string}>} with the genesis document that verifies it
    */
-  async receipt(ballot, card, statement) {
+  receipt(ballot, card, statement) {
     const pass = this.login ? `&pass=${this.passOf(card)}` : '';
-    const { receipt } = await this.request(`cards/${ballot}/${card}/receipts/${statement}?sig=${this.receiptRequests.get(card)}${pass}`);
-    return receipt;
+    return this.request(`cards/${ballot}/${card}/receipts/${statement}?sig=${this.receiptRequests.get(card)}${pass}`);
   }
 
   /** logOut deletes the cookies that open a private network's pages. */
   async logOut() {
-    if (this.login) await this.request('logout', { method: 'POST', credentials: 'same-origin', headers: { 'Content-Type': 'application/json' }, body: '{}' });
+    if (!this.login) return;
+    this.login.remember = false; // a look-up in flight must not renew them
+    await this.request('logout', { method: 'POST', credentials: 'same-origin', headers: { 'Content-Type': 'application/json' }, body: '{}' });
   }
 
   /**

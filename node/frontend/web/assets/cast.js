@@ -17,6 +17,7 @@ import { addressAfter, clearItself } from './tablet.js';
 import { showTracker } from './tracker.js';
 import { cautionFor, describeReplaced, hasClosed, votesOf } from './votestatus.js';
 import { keepCards, keptCards } from './wallet.js';
+import { check as checkProofs } from './witness.js';
 import { carries, knows, say } from './words.js';
 import { Sealer } from './worker.js';
 
@@ -42,6 +43,7 @@ let draft; // the statement under review, and its tracker
 let sender; // the CardVote that sent the last statement: vote, or one that only carries an objection
 let sealer; // of a secret ballot
 let guard;
+let losses = ''; // the statements that the node has received and now lacks, as of the last check of the proofs
 let home; // the step to which Back returns
 let attendee, arriving; // at a meeting: the member, and a card whose holder is being asked about the phone
 
@@ -179,7 +181,8 @@ function confirmedStatement() {
 
 async function saveReceipt() {
   await vote.refresh(); // which renews an expired pass
-  saveFile('vote.receipt', await box.receipt(vote.ballot, vote.card, confirmedStatement().sig));
+  const { receipt } = await box.receipt(vote.ballot, vote.card, confirmedStatement().sig);
+  saveFile('vote.receipt', receipt);
 }
 
 // drawMine draws the card's status, its votes and, after the count, the result. It reports whether the status is new.
@@ -209,6 +212,7 @@ const allVotes = () => (attendee ? [...attendee.votes.keys()] : [vote].filter(Bo
 // changed brings the page up to date after any answer from the node.
 function changed() {
   allVotes().forEach(keepProof);
+  noticeLosses();
   attendee?.render();
   if (!vote) return;
   drawActions();
@@ -218,6 +222,14 @@ function changed() {
   if (moved && !attendee) return attempt(undefined, interrupt);
   if (step === 'mine') return drawMine() && show('mine');
   return drawNotes();
+}
+
+// noticeLosses checks the proofs again if the node loses a statement while the page is open.
+function noticeLosses() {
+  const lacking = allVotes().filter(({ signed, status }) => signed?.reply === 'received' && ['unsure', 'lost'].includes(status.fate));
+  const now = lacking.map(({ signed, status }) => signed.id + status.fate).join();
+  if (now !== losses && !isShared()) checkProofs();
+  losses = now;
 }
 
 // interrupt shows that voting has opened, closed or been extended, or that the card has ended.

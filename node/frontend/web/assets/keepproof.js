@@ -40,7 +40,8 @@ export async function keepProof(vote) {
  * @returns {Promise<import('./proofstore.js').VoteProof>}
  */
 async function fetchProof({ box, ballot, card, title }, sig) {
-  const { record, header, signature, path, checkpoint } = readReceipt(utf8(await box.receipt(ballot, card, sig)));
+  const { receipt, genesis } = await box.receipt(ballot, card, sig);
+  const { record, header, signature, path, checkpoint } = readReceipt(utf8(receipt));
   const payload = recordOf(header, record).get('PayLoad');
   must(payload.get('sig') === sig);
 
@@ -49,5 +50,5 @@ async function fetchProof({ box, ballot, card, title }, sig) {
   await checkInclusion(place, inclusion);
 
   const time = new Date(Number(header.time)).toISOString();
-  return { vote_proof: 1, ...place, ...inclusion, ballot: payload.get('ballot'), title, time };
+  return { vote_proof: 1, ...place, ...inclusion, ballot: payload.get('ballot'), title, time, genesis };
 }

@@ -44,7 +44,9 @@ export async function paperWithPass(box, path, card) {
   if (!holder?.keys) return paper();
   const { keys, printed } = holder;
   try {
-    if (holder.pass) return await paper();
+    // The cookie that all cards share ends when any of them is revoked. Logging in again renews it.
+    const current = holder.pass && await paper();
+    if (current && (!box.login?.remember || current.pass_tag === holder.tag)) return current;
   } catch (error) {
     if (!(error instanceof Refused) || error.message !== 'members-only') throw error;
   }
@@ -56,5 +58,8 @@ export async function paperWithPass(box, path, card) {
     holder.pass = '';
     return { ...objection, withheld: true, ended: message, known: [], definition: { title: '', questions: [] } };
   }
-  return paper();
+
+  const first = await paper();
+  holder.tag = first.pass_tag;
+  return first;
 }

@@ -14,6 +14,7 @@
  * @property {string} ballot
  * @property {string} title
  * @property {string} time
+ * @property {string} genesis the genesis document, so that nobody has to ask the accused party for it
  * @property {Inclusion} [later] another entry that was signed at the same position
  * @property {string} [block] the root of the full block in which the entry was last found
  * @property {string} [dismissed] the state whose warning the member has hidden

@@ -4,6 +4,7 @@ import { fact, fold, note } from './components.js';
 import { bdi, code, element, when } from './elements.js';
 import { looksFor, rowsOf } from './find.js';
 import { parseTrackingCode, showTracker, trackingCode } from './tracker.js';
+import { mayBeSubstitute } from './witness.js';
 import { knows, say } from './words.js';
 
 const root = document.querySelector('[data-my-vote]');
@@ -39,7 +40,7 @@ const chosen = (all = []) => element('span', {}, all.flatMap(({ question, labels
 
 // answer sums up a voter's story. If they asked for a vote that is not the one that counts, it says so first: a
 // later vote with their card may not be theirs.
-function answer({ events, safe, left_out: leftOut }, asked) {
+async function answer({ events, safe, left_out: leftOut }, asked) {
   if (knows('discarded')) return note('bad', say('discarded')); // only the page of a void item has that text
   if (leftOut) return note('bad', say('left-out'));
   // A withdrawal keeps its verdict after its card has been replaced, but no longer decides.
@@ -47,6 +48,9 @@ function answer({ events, safe, left_out: leftOut }, asked) {
   if (!counts) return note('warn', say('none'));
   if (counts.class !== 'counted') return note('none', say(counts.class));
   const { standing, time, tracker } = counts;
+  if (await mayBeSubstitute(root.dataset.ballot, counts.at.hash)) {
+    return note('warn', say('substitute'), tracker ? showTracker(tracker) : chosen(counts.chosen), say('received', { when: when(time) }));
+  }
   const named = (event) => event.tracker && (event.tracker === asked.trim() || trackingCode(event.tracker) === parseTrackingCode(asked));
   const replaced = events.some(named) && !named(counts);
   const pending = standing && !safe;
@@ -77,7 +81,7 @@ async function look(text) {
   const said = find('[data-found]');
   try {
     const story = ids.length > 0 ? await storyOf(ids) : undefined;
-    if (story) said.replaceChildren(answer(story, text), history(story));
+    if (story) said.replaceChildren(await answer(story, text), history(story));
     else said.replaceChildren(note('warn', say(ids.length > 0 ? 'nothing' : 'other'), say('nothing-hint')));
     find('[data-after]').hidden = !story;
     offerReceipt(story);

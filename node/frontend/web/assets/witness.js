@@ -18,6 +18,7 @@ const states = new Map();
 /** @type {{origin: string, time: string}[] | undefined} */
 let restores;
 let checkedAt = 0;
+let firstCheck = Promise.resolve();
 
 /**
  * get fetches JSON without the cookies, the ETag and the referrer, which could tell the node who is asking.
@@ -29,7 +30,8 @@ async function get(path) {
   return response.json();
 }
 
-async function check() {
+/** check looks for the entries of all proofs, and shows the outcome. */
+export async function check() {
   const saved = savedProofs(); // before the requests, so that no proof is newer than their answers
   if (saved.length === 0) return;
   checkedAt = Date.now();
@@ -45,6 +47,17 @@ async function check() {
     if (learned) amendProof(key, learned);
   }
   draw();
+}
+
+/**
+ * mayBeSubstitute reports whether a ballot has lost a vote from this browser, and an entry is none that it has sent.
+ * @param {string} ballot
+ * @param {string} hash of the entry
+ */
+export async function mayBeSubstitute(ballot, hash) {
+  await firstCheck;
+  const sent = savedProofs().filter(([, proof]) => proof.ballot === ballot);
+  return sent.some(([key]) => states.get(key) === 'missing') && !sent.some(([, proof]) => proof.hash === hash);
 }
 
 function draw() {
@@ -123,5 +136,5 @@ if (!document.querySelector('[data-desk], .stage')) { // a shared tablet and the
   document.addEventListener('visibilitychange', () => {
     if (!document.hidden && Math.abs(Date.now() - checkedAt) >= recheckPause) check();
   });
-  check();
+  firstCheck = check();
 }

@@ -2,7 +2,9 @@ package public
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/json"
+	"fmt"
 	"io"
 	"io/fs"
 	"net/http"
@@ -207,6 +209,8 @@ type cardPaper struct {
 	Unconfirmed bool `json:"unconfirmed,omitempty"`
 	// Replacement means that the card replaces another card or a desk, whose vote counts until it is used.
 	Replacement bool `json:"replacement,omitempty"`
+	// PassTag changes with the pass that a private network puts into the cookies of this ballot's cards.
+	PassTag string `json:"pass_tag"`
 	// In a meeting: whether the member is present, and whether a proxy holds the card.
 	Present bool `json:"present,omitempty"`
 	Proxy   bool `json:"proxy,omitempty"`
@@ -319,6 +323,7 @@ func (s *castingServer) sendCard(x *web.Exchange) error {
 	}
 
 	out := cardPaperOf(p)
+	out.PassTag = fmt.Sprintf("%.4x", sha256.Sum256([]byte(x.Scope)))
 	if out.Unconfirmed, err = s.awaitsConfirmation(x, p); err != nil {
 		return err
 	}

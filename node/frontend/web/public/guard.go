@@ -69,13 +69,32 @@ func (g guard) issuePass(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
+	anonymous, err := g.anonymousPass(x.Context(), pass, login.Ballot)
+	if err != nil {
+		return err
+	}
+
 	node := g.gate.Node.String()
 	http.SetCookie(x.Answer, &http.Cookie{
-		Name: passCookie + node[len(node)-8:] + "-" + scope[:8], Value: pass, Path: "/", MaxAge: int(audience.PassLife.Seconds()),
+		Name: passCookie + node[len(node)-8:] + "-" + scope[:8], Value: anonymous, Path: "/", MaxAge: int(audience.PassLife.Seconds()),
 		HttpOnly: true, SameSite: http.SameSiteLaxMode,
 		Secure: x.TLS != nil || strings.HasPrefix(x.Header.Get("Origin"), "https:"), // a relay may have ended the TLS
 	})
 	return x.SendJSON(map[string]string{"pass": pass})
+}
+
+// anonymousPass exchanges a card's pass for the one that all cards of its ballot share. A cookie goes with
+// every later visit, so it must not identify the card. The ballot is nil for a member link.
+func (g guard) anonymousPass(ctx context.Context, pass string, ballot *record.ContentID) (string, error) {
+	if ballot == nil {
+		return pass, nil
+	}
+	subject, err := g.gate.Ballot(ctx, *ballot)
+	if err != nil {
+		return "", err
+	}
+	shared, _, err := g.gate.Visitor(ctx, []string{pass}, time.Now()).Reads(ctx, subject)
+	return shared, err
 }
 
 // clearPasses deletes the browser's pass cookies, which scripts cannot reach.

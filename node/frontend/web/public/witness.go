@@ -131,5 +131,5 @@ func (s *castingServer) sendOwnReceipt(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	return x.SendJSON(map[string]string{"receipt": string(raw)})
+	return x.SendJSON(map[string]string{"receipt": string(raw), "genesis": string(p.Genesis.Bytes())})
 }

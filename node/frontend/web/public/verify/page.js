@@ -8,7 +8,7 @@ import { networksOf } from './chain.js';
 import { formatMoney } from './money.js';
 import { check, networkOfReceipt, part } from './receipt.js';
 import { texts } from './tables.js';
-import { checkVoteProof, isVoteProof } from './voteproof.js';
+import { checkVoteProof, genesisInProof, isVoteProof } from './voteproof.js';
 
 const find = (selector) => document.querySelector(selector);
 const given = {}; // bytes of receipt, certificate and genesis document
@@ -230,10 +230,11 @@ function refused(reason, { line, party, signed, quorum }) {
 
 // judge returns in one word what became of a check, and what makes the elements that say it.
 async function judge() {
-  if (!(given.receipt || given.certificate) || !given.genesis) return ['missing', () => [told('warn', say('missing'))]];
+  const founding = given.genesis ?? genesisInProof(given.receipt);
+  if (!(given.receipt || given.certificate) || !founding) return ['missing', () => [told('warn', say('missing'))]];
   const number = find('#network').value.toLowerCase().replace(/\s/g, '');
   try {
-    const networks = await part('genesis', () => networksOf(given.genesis));
+    const networks = await part('genesis', () => networksOf(founding));
     const text = new TextDecoder().decode(given.certificate ?? given.receipt);
     const named = given.certificate || isVoteProof(text) ? /"network": ?"([0-9a-f]{64})"/.exec(text)?.[1] : networkOfReceipt(given.receipt);
     const network = networks.find(({ id }) => id === named) ?? networks[networks.length - 1];

@@ -9,6 +9,20 @@ import { part } from './receipt.js';
 export const isVoteProof = (text) => /^\s*\{\s*"vote_proof"/.test(text);
 
 /**
+ * genesisInProof returns the genesis document that a file carries, if it is a proof.
+ * @param {Uint8Array} raw
+ * @returns {Uint8Array | undefined}
+ */
+export function genesisInProof(raw) {
+  try {
+    const { vote_proof: format, genesis } = JSON.parse(textOf(raw));
+    return format === 1 && genesis ? utf8(genesis) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
  * checkVoteProof returns the signed facts of a proof, or fails with a Wrong. Its title and time are not among them.
  * @param {Uint8Array} raw
  * @param {Uint8Array} founding the genesis document
