@@ -40,11 +40,11 @@ that may be booked twice, and imported closing balances that the book does not r
 			return checkedBook{}, err
 		}
 		notChecked := []string{"whether the stored ledger is intact: audit it", cli.UncheckedCopies}
-		if c.Unchecked {
-			notChecked = append(notChecked, uncheckedStatements)
-		}
-		for _, u := range c.Backlog.Unchecked {
-			notChecked = append(notChecked, u.String())
+		for _, text := range c.NotChecked {
+			if text == treasury.UncheckedStatements {
+				text = uncheckedStatements // adds the command that helps
+			}
+			notChecked = append(notChecked, text)
 		}
 		return checkedBook{c.BookCheck, c.Backlog.Gaps, notChecked}, nil
 	}, func(w io.Writer, c checkedBook) error {

@@ -31,6 +31,8 @@ type BookCheck struct {
 	Entries map[string]string `json:"entries,omitempty"`
 	// Statements has the findings about imported bank statements. Only the treasurer's node knows them.
 	Statements []string `json:"statements,omitempty"`
+	// NotChecked lists the questions that the imported statements leave open. They are not findings.
+	NotChecked []string `json:"not_checked,omitempty"`
 	// Warnings has all findings as text, in the answers of "book check" and the HTTP API.
 	Warnings []string `json:"warnings,omitempty"`
 }

@@ -68,7 +68,8 @@ func Open(r io.ReaderAt, size int64) (*Pack, error) {
 		return nil, invalid("%s is malformed: %v", manifestFile, err)
 	}
 	isOdd := func(text string) bool { return len(text) > maxFinding || strings.ContainsFunc(text, unicode.IsControl) }
-	if p.Format != format || len(p.Statements) > maxFindings || slices.ContainsFunc(p.Statements, isOdd) {
+	texts := slices.Concat(p.Statements, p.NotChecked)
+	if p.Format != format || len(texts) > maxFindings || slices.ContainsFunc(texts, isOdd) {
 		return nil, invalid("%s is malformed", manifestFile)
 	}
 	if p.Version != networkVersion && p.Version != chainVersion {
@@ -182,6 +183,7 @@ func (p *Pack) Verify(ctx context.Context, b books.Reader, progress problem.Prog
 	if v.out.Check.Statements = p.Statements; len(p.Statements) > 0 {
 		v.out.NotChecked = append(v.out.NotChecked, "the findings about bank statements, which are as the treasurer's node reported them")
 	}
+	v.out.NotChecked = append(v.out.NotChecked, p.NotChecked...)
 	v.out.StableID = books.StableIDOf(balance, balance.ID).First()
 	oldest, err := b.Balance(ctx, books.BookQuestion{Book: v.out.StableID.String(), Unjoined: true}, progress)
 	if err != nil {

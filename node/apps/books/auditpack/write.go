@@ -52,6 +52,8 @@ type manifest struct {
 	Proofs []proof `json:"proofs"`
 	// Statements has the findings about bank statements, as the treasurer's node reported them. Nothing proves them.
 	Statements []string `json:"statements,omitempty"`
+	// NotChecked lists the questions that the bank statements left open on the treasurer's node.
+	NotChecked []string `json:"not_checked,omitempty"`
 }
 
 // proof opens one commitment of an entry.
@@ -159,6 +161,7 @@ func (w *writer) addFindings(ctx context.Context, q books.BookQuestion, p proble
 		return err
 	}
 	w.manifest.Statements = checked.Statements
+	w.manifest.NotChecked = checked.NotChecked
 	return nil
 }
 

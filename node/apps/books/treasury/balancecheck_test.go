@@ -159,7 +159,7 @@ func TestLaterBalancesRevealAMissingOpening(t *testing.T) {
 	y := newCharity(t)
 	y.start(fmt.Sprintf(top, "2025-04-05", 1075) + "2025-03-10,Ann Reed,100.00\n2025-03-20,Elm Hall,-30.00\n")
 	y.expectWarnings(books.Days{}, "")
-	if got := fmt.Sprint(y.checked(books.Days{}).Backlog.Unchecked); !strings.Contains(got, "lacks an opening balance") {
+	if got := fmt.Sprint(y.checked(books.Days{}).NotChecked); !strings.Contains(got, "lacks an opening balance") {
 		t.Errorf("not checked: %s", got)
 	}
 

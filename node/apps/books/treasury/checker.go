@@ -75,6 +75,13 @@ func (k Checker) complete(ctx context.Context, q books.BookQuestion, check *book
 	for _, finding := range c.Findings() {
 		c.Warnings = append(c.Warnings, finding[0]+": "+finding[1])
 	}
+
+	if c.Unchecked {
+		c.NotChecked = append(c.NotChecked, UncheckedStatements)
+	}
+	for _, u := range c.Backlog.Unchecked {
+		c.NotChecked = append(c.NotChecked, u.String())
+	}
 	return c, nil
 }
 
@@ -206,11 +213,8 @@ func (k Checker) Report(ctx context.Context, q books.ReportQuestion, p problem.P
 	for _, text := range c.Statements {
 		out.Annual.Concerns = append(out.Annual.Concerns, books.Sentence(text))
 	}
-	if c.Unchecked {
-		out.Annual.Notes = append(out.Annual.Notes, books.Sentence("not checked: "+UncheckedStatements))
-	}
-	for _, u := range c.Backlog.Unchecked {
-		out.Annual.Notes = append(out.Annual.Notes, books.Sentence("not checked: "+u.String()))
+	for _, text := range c.NotChecked {
+		out.Annual.Notes = append(out.Annual.Notes, books.Sentence("not checked: "+text))
 	}
 	return out, nil
 }
