@@ -11,6 +11,7 @@ import (
 	"filippo.io/age"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/settings"
@@ -187,13 +188,13 @@ func TestRestoredNodeKeepsSettingsAndMissesItsDisk(t *testing.T) {
 	if !slices.ContainsFunc(report.Losses, func(l health.Loss) bool { return l.Store == "cards" }) {
 		t.Errorf("the report omits the cards: %+v", report.Losses)
 	}
-	if !exists(filepath.Join(b.Data, settings.ChosenFile)) {
+	if !durable.Exists(filepath.Join(b.Data, settings.ChosenFile)) {
 		t.Error("the chosen settings are lost")
 	}
 
 	must(t, os.RemoveAll(b.Dir))
 	r, _ := running(t, RunOptions{Options: Options{Data: b.Data}, Backup: b.BackupOptions})
-	if _, err := r.backups.BackUp(t.Context(), backup.Options{}); err == nil || exists(b.Dir) {
+	if _, err := r.backups.BackUp(t.Context(), backup.Options{}); err == nil || durable.Exists(b.Dir) {
 		t.Errorf("a backup to the missing disk returned %v", err)
 	}
 	b.Dir = t.TempDir()

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"testing"
 
+	"pyvnode/ledger/durable"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
@@ -34,7 +35,7 @@ func TestRunningNodeChecksItsStores(t *testing.T) {
 	dir := founded(t)
 	plant(t, dir, reach.CertificatesDir+"/site/site.key", "")
 	r, _ := running(t, RunOptions{Options: Options{Data: dir}})
-	if !exists(filepath.Join(dir, reach.CertificatesDir+backup.SetAsideInfix+"1")) {
+	if !durable.Exists(filepath.Join(dir, reach.CertificatesDir+backup.SetAsideInfix+"1")) {
 		t.Error("the damaged certificates were not set aside")
 	}
 	must(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, e fs.DirEntry, err error) error {
@@ -65,7 +66,7 @@ func TestErasureCoversEveryCopyOfPersonalData(t *testing.T) {
 		must(t, os.RemoveAll(s.Path))
 	}
 	for _, name := range all {
-		if kept := exists(filepath.Join(dir, name)); kept == slices.Contains(personal, name) {
+		if kept := durable.Exists(filepath.Join(dir, name)); kept == slices.Contains(personal, name) {
 			t.Errorf("%s: kept is %v", name, kept)
 		}
 	}

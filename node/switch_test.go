@@ -16,6 +16,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
@@ -81,7 +82,7 @@ func TestSwitchResumes(t *testing.T) {
 		move(dir, earlier, store.LedgerDir),
 		func() (err error) {
 			for _, s := range stores.Dir(dir).Stores {
-				if !s.Inherited && exists(filepath.Join(dir, s.Name)) {
+				if !s.Inherited && durable.Exists(filepath.Join(dir, s.Name)) {
 					err = errors.Join(err, move(dir, earlier, s.Name)())
 				}
 			}
@@ -105,7 +106,7 @@ func TestSwitchResumes(t *testing.T) {
 			if p.host.Genesis().Network() != chain.Last().Network() || p.host.Own != ledger.OriginOf(next) || len(p.core.Earlier()) != 1 {
 				t.Fatalf("it runs as %v in %v, with %d earlier ledgers", p.host.Own, p.host.Genesis().Network(), len(p.core.Earlier()))
 			}
-			if exists(filepath.Join(killed, identity.NextFile)) || exists(filepath.Join(killed, change.Dir)) {
+			if durable.Exists(filepath.Join(killed, identity.NextFile)) || durable.Exists(filepath.Join(killed, change.Dir)) {
 				t.Error("files of the handover are left")
 			}
 			if now, err := identity.Deriver(killed); err != nil || !bytes.Equal(now.Key(), deriver.Key()) {

@@ -12,6 +12,13 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
+// Exists reports whether path names a file, a directory or a link, even a dangling one. A path that
+// cannot be examined counts as missing.
+func Exists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
+}
+
 // MkdirAll creates a directory and any missing parents with mode 0700. It syncs the parent, so the
 // directory is durable even if it already existed.
 func MkdirAll(dir string) error {

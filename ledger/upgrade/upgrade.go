@@ -105,7 +105,7 @@ func migrate(ctx context.Context, path string, o Options) (err error) {
 	if err := os.RemoveAll(u.work + doneSuffix); err != nil {
 		return err
 	}
-	if exists(filepath.Join(u.work, oldDir)) { // interrupted during the swap
+	if durable.Exists(filepath.Join(u.work, oldDir)) { // interrupted during the swap
 		return u.swap()
 	}
 	release, err := durable.LockDir(u.ledger, false)
@@ -129,11 +129,6 @@ type upgrade struct {
 	begin, lastLogged  time.Time
 }
 
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return err == nil
-}
-
 // make copies the ledger, migrates the copy and audits it.
 func (u *upgrade) make(ctx context.Context) error {
 	source, size, err := describe(u.ledger)
@@ -145,7 +140,7 @@ func (u *upgrade) make(ctx context.Context) error {
 			return err
 		}
 	}
-	if exists(filepath.Join(u.work, auditedFile)) {
+	if durable.Exists(filepath.Join(u.work, auditedFile)) {
 		return nil
 	}
 	if err := u.step("copied"); err != nil {
@@ -277,7 +272,7 @@ func (u *upgrade) convert(ctx context.Context) error {
 
 // watermark migrates the watermark to the current format.
 func (u *upgrade) watermark(passed []*proof.Evidence) error {
-	if exists(filepath.Join(u.work, store.WatermarkFile)) {
+	if durable.Exists(filepath.Join(u.work, store.WatermarkFile)) {
 		return nil // written by an interrupted run, which may have removed the evidence since
 	}
 	for _, ev := range passed {
@@ -310,17 +305,17 @@ func (u *upgrade) rejoin(ctx context.Context) error {
 // swap replaces the ledger with the copy. It can resume after an interruption at any step.
 func (u *upgrade) swap() error {
 	fresh, old := filepath.Join(u.work, store.LedgerDir), filepath.Join(u.work, oldDir)
-	if !exists(old) {
+	if !durable.Exists(old) {
 		if err := errors.Join(durable.Rename(u.ledger, old), u.step("the old one away")); err != nil {
 			return err
 		}
 	}
-	if exists(fresh) {
+	if durable.Exists(fresh) {
 		if err := errors.Join(durable.SyncDir(u.work), durable.Rename(fresh, u.ledger), durable.SyncDir(u.path), u.step("the new one there")); err != nil {
 			return err
 		}
 	}
-	if mark := filepath.Join(u.work, store.WatermarkFile); exists(mark) {
+	if mark := filepath.Join(u.work, store.WatermarkFile); durable.Exists(mark) {
 		if err := errors.Join(durable.Rename(mark, filepath.Join(u.path, store.WatermarkFile)), u.step("watermark")); err != nil {
 			return err
 		}

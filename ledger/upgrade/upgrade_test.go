@@ -102,7 +102,7 @@ func check(t *testing.T, dir string, got, said ledger.Frontier) {
 		t.Errorf("audit: %v, %+v", err, report)
 	}
 	for _, name := range []string{Dir, Dir + doneSuffix, durable.LockFile} {
-		if exists(filepath.Join(dir, name)) {
+		if durable.Exists(filepath.Join(dir, name)) {
 			t.Errorf("%s is left", name)
 		}
 	}
@@ -180,7 +180,7 @@ func TestRefused(t *testing.T) {
 	if !errors.As(err, new(*SpaceError)) {
 		t.Errorf("a full disk: %v", err)
 	}
-	if after, _, err := describe(filepath.Join(dir, store.LedgerDir)); err != nil || after != before || exists(filepath.Join(dir, Dir)) {
+	if after, _, err := describe(filepath.Join(dir, store.LedgerDir)); err != nil || after != before || durable.Exists(filepath.Join(dir, Dir)) {
 		t.Errorf("the ledger was changed: %v", err)
 	}
 

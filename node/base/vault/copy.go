@@ -110,7 +110,7 @@ func WithCopy(ctx context.Context, data string, networks []ledger.Hash, from io.
 // commands can show names there. It does nothing if that has a vault, or the copy is newer.
 func KeepCopy(v *Vault, earlier string) error {
 	to := filepath.Join(earlier, Dir)
-	if exists(to) || v.file.Network == v.network {
+	if durable.Exists(to) || v.file.Network == v.network {
 		return nil
 	}
 	if err := durable.MkdirAll(earlier); err != nil {

@@ -186,7 +186,7 @@ func MoveOutbox(from, to string) (left bool, err error) {
 		return d
 	}
 	if keyOf(from) != keyOf(to) {
-		return exists(filepath.Join(from, outboxFile)) || exists(filepath.Join(from, codesDir)), nil
+		return durable.Exists(filepath.Join(from, outboxFile)) || durable.Exists(filepath.Join(from, codesDir)), nil
 	}
 
 	for _, name := range []string{outboxKeyFile, outboxFile, outboxWaiting, codesKeyFile, codesDir} {

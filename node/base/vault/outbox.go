@@ -40,22 +40,17 @@ type Outbox struct {
 }
 
 // HasOutbox reports whether a data directory's vault has an outbox.
-func HasOutbox(data string) bool { return exists(filepath.Join(data, Dir, outboxFile)) }
+func HasOutbox(data string) bool { return durable.Exists(filepath.Join(data, Dir, outboxFile)) }
 
 // OutboxWaiting reports whether messages wait in a data directory's outbox. It needs no key.
-func OutboxWaiting(data string) bool { return exists(filepath.Join(data, Dir, outboxWaiting)) }
-
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return err == nil
-}
+func OutboxWaiting(data string) bool { return durable.Exists(filepath.Join(data, Dir, outboxWaiting)) }
 
 // OpenOutbox opens the outbox and calls each for its records, oldest first. Its files are created
 // at the first write.
 func (v *Vault) OpenOutbox(ctx context.Context, each func(record []byte) error) (*Outbox, error) {
 	o := &Outbox{dir: v.dir}
 	err := v.update(ctx, func() (err error) {
-		o.aead, err = outboxKey.cipher(v, exists(o.path(outboxFile)))
+		o.aead, err = outboxKey.cipher(v, durable.Exists(o.path(outboxFile)))
 		return err
 	})
 	if err != nil {
@@ -175,7 +170,7 @@ func (o *Outbox) Replace(records iter.Seq[[]byte]) error {
 // SetWaiting sets the result of [OutboxWaiting].
 func (o *Outbox) SetWaiting(waiting bool) error {
 	switch path := o.path(outboxWaiting); {
-	case waiting == exists(path):
+	case waiting == durable.Exists(path):
 		return nil
 	case waiting:
 		return durable.WriteFile(path, nil, 0o600)

@@ -192,7 +192,7 @@ func replaceLedger(ctx context.Context, from, to string) error {
 
 	old := filepath.Join(to, store.LedgerDir)
 	own := filepath.Join(to, store.OwnLedgerDir)
-	if exists(own) { // old is then a damaged copy from a peer
+	if durable.Exists(own) { // old is then a damaged copy from a peer
 		if err := os.RemoveAll(old); err != nil {
 			return err
 		}

@@ -3,9 +3,9 @@ package datadir
 import (
 	"context"
 	"crypto/ed25519"
-	"os"
 	"path/filepath"
 
+	"pyvnode/ledger/durable"
 	"pyvnode/node/core/health"
 	"pyvnode/p2p"
 )
@@ -45,7 +45,7 @@ type Store struct {
 }
 
 // RestorePending reports whether a data directory holds a staged restore for [Dir.Settle] to put in place.
-func RestorePending(dir string) bool { return exists(filepath.Join(dir, RestoringDir)) }
+func RestorePending(dir string) bool { return durable.Exists(filepath.Join(dir, RestoringDir)) }
 
 // MarkNeverSynced records that a node has just joined, so that an audit does not take its empty
 // ledger for the network's.
@@ -54,9 +54,4 @@ func MarkNeverSynced(dir string) error {
 }
 
 // SyncPending reports whether a node has just joined, or was behind when it stopped.
-func SyncPending(dir string) bool { return exists(filepath.Join(dir, health.BacklogFile)) }
-
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return err == nil
-}
+func SyncPending(dir string) bool { return durable.Exists(filepath.Join(dir, health.BacklogFile)) }

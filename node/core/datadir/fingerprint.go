@@ -112,7 +112,7 @@ func othersMayHoldLog(data string, g *ledger.Genesis, own ledger.Origin) bool {
 		return false
 	}
 	return g.Open || len(g.Named()) > 1 ||
-		exists(filepath.Join(data, settings.BootstrapFile)) || p2p.RemembersPeers(filepath.Join(data, RememberedFile))
+		durable.Exists(filepath.Join(data, settings.BootstrapFile)) || p2p.RemembersPeers(filepath.Join(data, RememberedFile))
 }
 
 // detectRollback compares an open ledger with its directory's fingerprint. It returns nil if they match.
@@ -120,7 +120,7 @@ func detectRollback(ctx context.Context, data string, s *store.Store, own ledger
 	saved, copied := readFingerprint(data)
 	now := fingerprintOf(s, own)
 	shrunk := saved.Origin == own && saved.logSize().Exceeds(now.logSize()) && s.EvidenceOf(own) == nil
-	imported := saved.Origin != own && now.Entries > 0 && exists(filepath.Join(data, FingerprintFile))
+	imported := saved.Origin != own && now.Entries > 0 && durable.Exists(filepath.Join(data, FingerprintFile))
 	if !copied && !shrunk && !imported {
 		return nil
 	}

@@ -81,7 +81,7 @@ func (d Dir) initialise(ctx context.Context, doc *ledger.GenesisDoc, genesis fun
 	if err != nil {
 		return nil, own, err
 	}
-	if !exists(filepath.Join(d.Path, FingerprintFile)) { // an existing fingerprint may reveal a copied directory
+	if !durable.Exists(filepath.Join(d.Path, FingerprintFile)) { // an existing fingerprint may reveal a copied directory
 		if err := new(fingerprint).write(d.Path); err != nil {
 			return nil, own, err
 		}
@@ -95,11 +95,11 @@ func (d Dir) initialise(ctx context.Context, doc *ledger.GenesisDoc, genesis fun
 // Unused reports whether a data directory has a network that it can leave without loss: nothing was
 // ever stored in it, and no other party relies on this node.
 func (d Dir) Unused(ctx context.Context) bool {
-	if exists(filepath.Join(d.Path, store.EarlierDir)) || exists(filepath.Join(d.Path, handover.ChainFile)) {
+	if durable.Exists(filepath.Join(d.Path, store.EarlierDir)) || durable.Exists(filepath.Join(d.Path, handover.ChainFile)) {
 		return false
 	}
 	for _, s := range d.Stores {
-		if s.Private && exists(filepath.Join(d.Path, s.Name)) {
+		if s.Private && durable.Exists(filepath.Join(d.Path, s.Name)) {
 			return false
 		}
 	}

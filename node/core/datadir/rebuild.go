@@ -177,7 +177,7 @@ func recordedSize(data string, g *ledger.Genesis, own ledger.Origin) (size uint6
 // finishRebuild puts a rebuilt ledger in place, if the old one has been set aside. It is idempotent.
 func finishRebuild(data string) error {
 	work := filepath.Join(data, RebuildingDir)
-	if !exists(filepath.Join(work, store.LedgerDir)) || exists(filepath.Join(data, store.LedgerDir)) {
+	if !durable.Exists(filepath.Join(work, store.LedgerDir)) || durable.Exists(filepath.Join(data, store.LedgerDir)) {
 		return nil
 	}
 

@@ -130,7 +130,7 @@ func TestRebuildSavesWhatIsReadable_Long(t *testing.T) {
 			r.harm(c.pattern, c.damage)
 
 			report := r.rebuild()
-			if !report.Rebuilt || report.Entries < c.minEntries || report.Stranded < c.minStranded || !exists(report.Damaged) {
+			if !report.Rebuilt || report.Entries < c.minEntries || report.Stranded < c.minStranded || !durable.Exists(report.Damaged) {
 				t.Errorf("the report is %+v", report)
 			}
 			if r.rebuild().Rebuilt {

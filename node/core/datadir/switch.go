@@ -34,7 +34,7 @@ func (d Dir) followChain(ctx context.Context, log *slog.Logger) error {
 	now, err := store.ReadGenesisFile(d.Path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		if exists(filepath.Join(store.EarlierData(d.Path, c.Last().Network()), store.GenesisFile)) {
+		if durable.Exists(filepath.Join(store.EarlierData(d.Path, c.Last().Network()), store.GenesisFile)) {
 			return nil // the move to an uncertified successor was interrupted
 		}
 	case err != nil:
@@ -137,7 +137,7 @@ func closeInvitations(dir string, next *ledger.Genesis) error {
 func completeSwitch(ctx context.Context, dir string, c *handover.Chain) error {
 	for i, link := range c.Links {
 		before := link.Genesis.Predecessor
-		if cut := change.CutDir(dir, before.Digest); exists(filepath.Join(cut, store.LedgerDir)) {
+		if cut := change.CutDir(dir, before.Digest); durable.Exists(filepath.Join(cut, store.LedgerDir)) {
 			if err := replaceLedger(ctx, cut, store.EarlierData(dir, before.Network)); err != nil {
 				return err
 			}

@@ -85,7 +85,7 @@ func (m *Monitor) Warnings(data string) (all []health.Warning) {
 			if err == nil {
 				err = m.check(&s, path, info)
 			}
-			if err == nil || !exists(path) {
+			if err == nil || !durable.Exists(path) {
 				continue
 			}
 

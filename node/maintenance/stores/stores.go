@@ -100,7 +100,7 @@ func Find(name string) (s Store, root string) {
 func Matches(data, pattern string) iter.Seq2[string, string] {
 	return func(yield func(name, path string) bool) {
 		if !strings.Contains(pattern, "*") {
-			if path := filepath.Join(data, pattern); exists(path) {
+			if path := filepath.Join(data, pattern); durable.Exists(path) {
 				yield(pattern, path)
 			}
 			return
@@ -118,11 +118,6 @@ func Matches(data, pattern string) iter.Seq2[string, string] {
 			}
 		}
 	}
-}
-
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return err == nil
 }
 
 // Dir returns a data directory that changes its network and key according to the table.

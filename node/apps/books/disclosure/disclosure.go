@@ -42,11 +42,6 @@ func pathOf(data string, approver ledger.Origin, commit ledger.Hash) string {
 	return filepath.Join(data, dirName, approver.String(), commit.String())
 }
 
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return err == nil
-}
-
 func store(path string, envelope []byte) error {
 	if err := durable.MkdirAll(filepath.Dir(path)); err != nil {
 		return err
@@ -58,7 +53,7 @@ func store(path string, envelope []byte) error {
 func Seal(v *vault.Vault, e vault.Entry, approver ledger.Origin) error {
 	r := e.Reveal(v.Network())
 	path := pathOf(v.DataDir(), approver, r.Commit)
-	if exists(path) {
+	if durable.Exists(path) {
 		return nil
 	}
 	plain, err := json.Marshal(r)
@@ -122,7 +117,7 @@ func (r *Reader) Revelation(commit ledger.Hash) *vault.Revelation {
 // File returns the opening of a commitment with its file. It returns [vault.ErrNoFile] if none has
 // arrived, and [vault.ErrMismatch] if the file is not the one that was committed to.
 func (r *Reader) File(commit ledger.Hash) (*vault.Revelation, []byte, error) {
-	if r == nil || !exists(pathOf(r.data, r.own, commit)) {
+	if r == nil || !durable.Exists(pathOf(r.data, r.own, commit)) {
 		return nil, nil, vault.ErrNoFile
 	}
 	envelope, err := durable.ReadFile(pathOf(r.data, r.own, commit), maxEnvelope)

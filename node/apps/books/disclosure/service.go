@@ -81,7 +81,7 @@ func (s *Service) send(stream network.Stream) error {
 	if err != nil {
 		return err
 	}
-	if !exists(filepath.Dir(pathOf(s.Reader.data, approver, ledger.Hash{}))) {
+	if !durable.Exists(filepath.Dir(pathOf(s.Reader.data, approver, ledger.Hash{}))) {
 		return stream.Close() // strangers get no time
 	}
 	if err := stream.SetDeadline(time.Now().Add(transferTime)); err != nil {
@@ -114,7 +114,7 @@ func (s *Service) update(ctx context.Context) error {
 		for _, p := range b.Proposals {
 			for _, commit := range slices.Concat(p.Commits, p.Attached) {
 				waiting[commit.String()] = waiting[commit.String()] || p.State == books.ProposalWaits
-				if b.Official && p.Yours && !exists(pathOf(s.Reader.data, s.Reader.own, commit)) {
+				if b.Official && p.Yours && !durable.Exists(pathOf(s.Reader.data, s.Reader.own, commit)) {
 					wanted[commit] = b.Writer
 				}
 			}
