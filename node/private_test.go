@@ -59,7 +59,7 @@ func askProtocol(ctx context.Context, h host.Host, to peer.ID, name protocol.ID,
 func walkProtocols(t *testing.T, r *Running, key ed25519.PrivateKey) (found []protocol.ID) {
 	t.Helper()
 	ctx, g, to := t.Context(), r.host.Genesis(), *host.InfoFromHost(r.host.Streams)
-	if c, err := p2p.DialAs(ctx, to, g, key); err == nil {
+	if c, err := p2p.Dial(ctx, to, g, key); err == nil {
 		for e, err := range c.Entries(ctx, r.host.Own, 0, 1) {
 			if must(t, err); hasPeerMarker(e.Record) {
 				found = append(found, p2p.InspectProtocolID)

@@ -31,15 +31,10 @@ type Client struct {
 	delegation []byte // nil for an anonymous client
 }
 
-// Dial connects to a node using an ephemeral identity. The error is an [*UnreachableError] or wraps
-// [store.ErrOtherNetwork].
-func Dial(ctx context.Context, to peer.AddrInfo, g *ledger.Genesis) (*Client, error) {
-	return DialAs(ctx, to, g, nil)
-}
-
-// DialAs is like [Dial], but reads with the rights of key, if that is not nil. If a private network
-// refuses the client, the error wraps [ErrRefused].
-func DialAs(ctx context.Context, to peer.AddrInfo, g *ledger.Genesis, key ed25519.PrivateKey) (*Client, error) {
+// Dial connects to a node using an ephemeral identity, and reads with the rights of key unless that is
+// nil. The error is an [*UnreachableError], or wraps [store.ErrOtherNetwork] or, if a private network
+// refuses the client, [ErrRefused].
+func Dial(ctx context.Context, to peer.AddrInfo, g *ledger.Genesis, key ed25519.PrivateKey) (*Client, error) {
 	codec, err := newCodec()
 	if err != nil {
 		return nil, err

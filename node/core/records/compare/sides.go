@@ -169,7 +169,7 @@ func (s Sides) dial(ctx context.Context, to peer.AddrInfo, g *ledger.Genesis) (*
 	if g.Private {
 		key = s.Key
 	}
-	c, err := p2p.DialAs(dialling, to, g, key)
+	c, err := p2p.Dial(dialling, to, g, key)
 	if errors.Is(err, p2p.ErrRefused) {
 		return nil, problem.Refuse(problem.ClassDenied, "not-admitted", "use the up-to-date data directory of a party or an admitted observer",
 			"%v: %v", to.ID, p2p.ErrRefused)
