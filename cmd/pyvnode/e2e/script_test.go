@@ -86,7 +86,8 @@ func TestScripts_Long(t *testing.T) {
 	runScripts(t, isLongScript)
 }
 
-// runScripts runs the selected scripts. The commands that they use beside those of testscript are below.
+// runScripts runs the selected scripts. It defines the commands that they use in addition to
+// testscript's own.
 func runScripts(t *testing.T, selected func(file string) bool) {
 	files, err := filepath.Glob("testdata/script/*.txtar")
 	must(t, err)

@@ -301,7 +301,7 @@ func (o *Office) itemFacts(ctx context.Context, r *election.Result) (*ItemFacts,
 		return nil, nil
 	}
 	facts := &ItemFacts{Meeting: *d.Item, Number: d.Number}
-	if meeting, err := o.tallies.Definition(ctx, *d.Item); err == nil { // an invalid item can name an unknown one
+	if meeting, err := o.tallies.Definition(ctx, *d.Item); err == nil { // an invalid item can name an unknown meeting
 		facts.Zone = meeting.Zone
 	}
 	if r.Opened == nil {

@@ -144,7 +144,8 @@ type Paper struct {
 	Ended        RefusalReason // why the card can no longer vote, according to the node
 	Deadline     time.Time     // see [Answer]
 	Restored     bool          // a restore may have lost votes, according to the node
-	// Vote says what the count does for the voter, according to the node. It may be nil; see [Answer].
+	// Vote describes how the voter's vote is counted, according to the node. It may be nil; see
+	// [Answer].
 	Vote *livetally.VoteState
 	// Withheld means that Definition and Registration have only IDs; see [Client.ObjectionPaper].
 	Withheld bool

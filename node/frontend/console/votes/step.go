@@ -211,7 +211,7 @@ func (h *Handlers) startClosing(x *web.Exchange, a ballots.Act) error {
 
 	err = h.StartJob(ballotpage.ClosingJobName(s.ID), func(ctx context.Context, p problem.Progress) (any, error) {
 		for _, act := range acts {
-			// If the ballot has an automatic end, the scheduler may have been first.
+			// If the ballot has an automatic end, the scheduler may have closed it already.
 			_, err := operations.ActInBallot.Run(ctx, caller.Showing(p), elections, act)
 			if err != nil && explain.Error(err).Reason != string(election.ReasonAlready) {
 				return nil, err

@@ -86,7 +86,7 @@ type castData struct {
 	Network ledger.Hash
 	Quorum  int
 	Ballots []ballots.ListedBallot  // that are open
-	Gaps    []ballots.Caveat        // the restores during those ballots
+	Gaps    []ballots.Caveat        // the restores during the open ballots
 	Refused []casting.RefusalReason // refusal reasons that the script may have to explain
 	Public  string                  // address of the public pages; empty without them
 	Others  []string                // public pages of other members
@@ -195,7 +195,8 @@ type cardPaper struct {
 	Known  []knownStatement      `json:"known"` // the newest first
 	// Truncated means that Known may lack older statements.
 	Truncated bool `json:"truncated,omitempty"`
-	// Vote says what the count does for the card's voter. It is nil if the card is off the roll.
+	// Vote describes how the vote of the card's voter is counted. It is nil if the card is off the
+	// roll.
 	Vote *livetally.VoteState `json:"vote,omitempty"`
 	// Obstacles lists the actions that the node would refuse.
 	Obstacles map[election.Action]casting.RefusalReason `json:"obstacles"`

@@ -232,7 +232,7 @@ func (v *publishedVoter) story() StoryOf {
 // Counts returns the voter's deciding event: the counted vote, its retraction or the withdrawal. It
 // returns nil if there is none.
 func (s *StoryOf) Counts() *StoryEvent {
-	var withdrawal *StoryEvent // it no longer decides if its card was replaced
+	var withdrawal *StoryEvent // a withdrawal no longer decides if its card was replaced
 	for i := range s.Events {
 		switch s.Events[i].Class {
 		case election.Counted, election.Uncast:
