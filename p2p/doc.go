@@ -3,7 +3,7 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// Start with network.go. Entries arrive through intake.go when they are pushed, and through pull.go
+// Start with network.go. Entries arrive through gossip_intake.go when they are pushed, and through pull.go
 // when they were missed. All limits on peers are in limits.go.
 //
 // # Gossip and sync

@@ -16,7 +16,7 @@ const (
 	// ProtocolID is the sync protocol, with which nodes compare frontiers and fetch missing
 	// entries.
 	ProtocolID = "/pyvnode/sync/2"
-	// PackedProtocolID is [ProtocolID] with hop counts and compression. See packed.go.
+	// PackedProtocolID is [ProtocolID] with hop counts and compression. See wire_packed.go.
 	PackedProtocolID = "/pyvnode/sync/3"
 	// OlderProtocolID is the sync protocol of earlier releases. See compat.go.
 	OlderProtocolID = "/pyvnode/sync/1"

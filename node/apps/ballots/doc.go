@@ -4,8 +4,10 @@
 // This package is internal to pyvnode, and can change with every release.
 //
 // Start with elections.go, which has the interface, and act.go, which turns an action into a record.
+// Files share a prefix by subject: draft for defining a ballot, motion, secret for secret ballots and
+// their trustees, and meeting, which starts in meeting.go.
 //
 // [Elections] is the entry point. The counting rules live in package ledger/election. This package
 // only anticipates them: it rejects, with an explanation, a record that the count would refuse.
-// story.go reports the count's verdict on a vote.
+// explain.go reports the count's verdict on a vote.
 package ballots

@@ -26,17 +26,17 @@ const (
 //
 // Each item of a meeting is a ballot of its own, and goes through these stages:
 //
-//  1. Planned. It exists only in the office's local agenda (agenda.go).
+//  1. Planned. It exists only in the office's local agenda (meeting_agenda.go).
 //  2. Prepared. prepare writes its definition, copies the members present to its roll and, if it is
-//     secret, starts the key generation (itemprepare.go). That publishes the item, so it happens
+//     secret, starts the key generation (meeting_item_prepare.go). That publishes the item, so it happens
 //     only when the chair announces or opens it.
 //  3. Open. openItem completes the preparation and writes the opening record.
 //  4. Closing. endItem writes the closing record, or stops the item without a result.
 //  5. Closed. closeDue writes the close once the cosigners have reported the votes that they hold,
-//     and finish waits for the count (itemclose.go).
+//     and finish waits for the count (meeting_item_close.go).
 //
 // On a running node, the conductor also performs stage 5 in the background. Progress is
-// always read from the ledger (sitting.go), so it survives a crash. Records that any ballot has
+// always read from the ledger (meeting_state.go), so it survives a crash. Records that any ballot has
 // are validated and written by perform.
 func (o *Office) Chair(ctx context.Context, c Chairing, p problem.Progress) (*MeetingStatus, error) {
 	var ended *record.ContentID
