@@ -344,7 +344,14 @@ func (s *schemas) of(t reflect.Type) object {
 var subjects = []string{"problem", "health", "records", "intake", "compare", "ballots", "registry", "books", "treasury", "published", "web", "api", "feed", "network", "votes", "operations"}
 
 // releasedNames keeps the schema names of types and packages that were renamed after a release.
-var releasedNames = strings.NewReplacer("Livecount", "Live", "Livetally", "Live", "Closings", "Live", "PutRequest", "Wanted", "MailVaultPassphrase", "VaultPassphrase")
+var releasedNames = strings.NewReplacer(
+	"Livecount", "Live",
+	"Livetally", "Live",
+	"Closings", "Live",
+	"PutRequest", "Wanted",
+	"MailVaultPassphrase", "VaultPassphrase",
+	"BookshelfRoleChange", "RoleChange",
+)
 
 func (s *schemas) ofStruct(t reflect.Type) object {
 	name := t.Name()
