@@ -1,6 +1,7 @@
 package apps_test
 
 import (
+	"slices"
 	"testing"
 
 	"pyvnode/ledger"
@@ -65,6 +66,19 @@ func TestRecountComparesSignedResults(t *testing.T) {
 				t.Errorf("after two further statements: got %+v, want the false one to fail and neither to count", got)
 			}
 		})
+	}
+}
+
+func TestRecountMentionsABallotWithNewerRules(t *testing.T) {
+	t.Parallel()
+	n := nodetest.NewNode(t)
+	payload := ledgertest.Texts("Action", "define").Set(record.Text("rules"), record.NewInt(99))
+	_, err := n.WriteOne(t.Context(), records.Input{Kind: election.KindBallot, Text: ledgertest.Fresh(t, payload)})
+	nodetest.Must(t, err)
+
+	const want = "1 ballot or book whose definition is malformed or needs a newer release"
+	if got := recountOf(t, n.Reader).Summary().NotChecked; !slices.Contains(got, want) {
+		t.Errorf("not checked: %q, want %q", got, want)
 	}
 }
 

@@ -15,10 +15,11 @@ import (
 
 // counted holds the results of a recount, without the entries behind them.
 type counted struct {
-	ballots  []recount.Ballot
-	books    []recount.Book
-	verified []ledger.Hash // see [recount.Options]
-	open     bool          // see [recount.Ledger.Open]
+	ballots    []recount.Ballot
+	books      []recount.Book
+	verified   []ledger.Hash // see [recount.Options]
+	open       bool          // see [recount.Ledger.Open]
+	unreadable int           // see [recount.Ledger.Unreadable]
 }
 
 // count recounts an entry file or, if file is empty, an export of r.
@@ -50,6 +51,7 @@ func count(ctx context.Context, r *records.Reader, file string, p problem.Progre
 	}
 	c.books = l.Books(everything)
 	c.open = l.Open()
+	c.unreadable = l.Unreadable()
 	return &c, nil
 }
 

@@ -23,7 +23,8 @@ type Report struct {
 	Failures int                 `json:"failures"`
 	Skipped  string              `json:"skipped,omitempty"` // why nothing was recounted
 
-	open bool // strangers may write in one of the networks
+	open       bool // strangers may write in one of the networks
+	unreadable int  // definitions of ballots and books that this release rejects
 }
 
 // Skip returns the report of a recount that did not run.
@@ -43,7 +44,7 @@ func Run(ctx context.Context, r *records.Reader, file string, p problem.Progress
 		return nil, err
 	}
 
-	report = &Report{open: c.open}
+	report = &Report{open: c.open, unreadable: c.unreadable}
 	if report.Ballots, err = ballots.DescribeRecount(ctx, r, c.ballots, c.verified, p); err != nil {
 		return nil, err
 	}
@@ -90,6 +91,10 @@ func (r *Report) Summary() *health.RecountSummary {
 		if b.Skipped != "" {
 			skip("the opening balances of %q: %s", b.Title, b.Skipped)
 		}
+	}
+	if r.unreadable > 0 {
+		skip("%s whose definition is malformed or needs a newer release",
+			problem.Plural(r.unreadable, "ballot or book", "ballots or books"))
 	}
 	if r.open {
 		skip("ballots and books of writers that are not parties")
