@@ -59,8 +59,8 @@ type Book struct {
 	Title        string   `json:"title"`
 	Transactions int      `json:"transactions"`
 	Held         []Amount `json:"held,omitempty"`
-	Shown        bool     `json:"shown"`    // Held is what the visitor was shown
-	Openings     int      `json:"openings"` // those that match the book of an earlier network
+	Shown        bool     `json:"shown"`    // Held matches the totals on the visitor's page
+	Openings     int      `json:"openings"` // opening balances that match the book of an earlier network
 }
 
 // Amount is a decimal amount of an asset.
