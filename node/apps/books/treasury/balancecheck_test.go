@@ -142,6 +142,23 @@ func TestDroppedPendingRowsAreNamed(t *testing.T) {
 	y.expectWarnings(books.Days{}, "")
 }
 
+// A treasurer who was told to cancel each copy of a redated payment would lose the payment.
+func TestGapLeavesARedatedEntryToTheInbox(t *testing.T) {
+	t.Parallel()
+	const rows = balanceHeadings + "2025-03-13,Ann,50,50\n2025-03-%d,Hall,-20,30\n2025-03-18,Ida,5,35\n"
+	y := newCharity(t)
+	y.script("Bank", fmt.Sprintf(rows, 14))
+	y.script("Bank", fmt.Sprintf(rows, 16))
+
+	got := y.lockedWarnings()
+	if !strings.Contains(got, "in the book twice") || !strings.Contains(got, "off by 20") || strings.Contains(got, "Cancel") {
+		t.Errorf("got the warnings %q, want the question and a gap that names no entry", got)
+	}
+
+	y.decide(treasury.Decisions{Accept: []string{y.inbox().Doubled[0].ID}})
+	y.expectWarnings(books.Days{}, "")
+}
+
 func TestDroppedRowThatALaterEntryMakesUpFor(t *testing.T) {
 	t.Parallel()
 	y := newCharity(t)

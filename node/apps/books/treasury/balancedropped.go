@@ -31,13 +31,17 @@ func (c *balanceCheck) droppedBetween(first, end int) (dropped []*balanceItem) {
 		if item.entry == nil || p == nil || p.posted < len(c.files) || p.last < first || p.last >= end {
 			continue
 		}
-		// If the row may have been posted under another date, the inbox asks about that instead.
-		repeats := func(l *line) bool { return l.Repeats == item.entry.key || l.ref == item.entry.key }
-		if (c.continued[p.last] || c.overlapped[p.last]) && !slices.ContainsFunc(c.account.doubled, repeats) {
+		if (c.continued[p.last] || c.overlapped[p.last]) && !c.account.mayBeDoubled(item.entry) {
 			dropped = append(dropped, item)
 		}
 	}
 	return dropped
+}
+
+// mayBeDoubled reports whether the inbox asks if an entry and another one are the same payment. No
+// other finding may then suggest cancelling the entry, or a treasurer could cancel both copies.
+func (a *ownAccount) mayBeDoubled(e *entry) bool {
+	return slices.ContainsFunc(a.doubled, func(l *line) bool { return l.Repeats == e.key || l.ref == e.key })
 }
 
 func (r *balanceResult) droppedEntries() (all []DroppedEntry) {

@@ -159,9 +159,11 @@ func (r *balanceResult) gap(agreed book.Date) *BalanceGap {
 	for _, item := range c.items {
 		p := item.place
 		if item.entry != nil && p != nil && p.last == r.position-1 && p.isDropped(c.files) && g.Asset.Text(-item.units) == g.Off {
-			g.Dropped = item.entry.ref
-			g.DroppedText = c.account.publicText(item.entry)
 			g.Since = min(g.Since, item.entry.date)
+			if !c.account.mayBeDoubled(item.entry) {
+				g.Dropped = item.entry.ref
+				g.DroppedText = c.account.publicText(item.entry)
+			}
 		}
 	}
 	return g
