@@ -199,7 +199,7 @@ func (n *network) place(id count.ID) election.Place {
 	return election.Place{Origin: n.graph.Origin(id), Seq: n.graph.Seq(id), Hash: n.hashes[id]}
 }
 
-// find returns the entry with a hash.
+// find looks up an entry by its hash.
 func (n *network) find(hash ledger.Hash) (count.ID, error) {
 	i := slices.Index(n.hashes, hash)
 	if i < 0 {

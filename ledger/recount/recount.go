@@ -71,7 +71,7 @@ func Read(ctx context.Context, r io.Reader, o Options) (*Ledger, error) {
 	return l, nil
 }
 
-// addOldest adds a network as the predecessor of those that l has.
+// addOldest adds a network before all of the ledger's other networks.
 func (l *Ledger) addOldest(n *network, handovers *handover.Chain) (err error) {
 	l.networks = append(l.networks, n)
 	if len(l.networks) == 1 {

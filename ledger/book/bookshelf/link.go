@@ -31,12 +31,13 @@ const (
 	nobodyRemains   = "neither the writer nor any trustee of the earlier book remains to agree to its new writer"
 )
 
-// Mismatches returns those of a link's differences that speak against the book's opening.
+// Mismatches filters a link's differences, and keeps those that show a wrong opening. It drops the
+// two that only explain why a check was impossible.
 func Mismatches(differences []string) []string {
 	return slices.DeleteFunc(slices.Clone(differences), func(d string) bool { return d == NoEarlierLedger || d == nobodyRemains })
 }
 
-// Shown returns the joined book if there is one.
+// Shown returns the book joined with its earlier parts, or the book alone if it continues none.
 func (l *Link) Shown() *book.Book { return cmp.Or(l.Joined, l.Own) }
 
 // Link compares a book with the one that it was brought forward from.

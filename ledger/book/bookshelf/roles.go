@@ -128,8 +128,8 @@ func (r Roles) ChangesTo(now Roles, old, next ledger.Parties) (all []RoleChange)
 	return slices.DeleteFunc(all, func(c RoleChange) bool { return c.Before == c.After })
 }
 
-// RolesFor returns the roles that a book of the earlier network from has in the network of s, and
-// whether the terms of certified handovers name its writer there.
+// RolesFor returns the roles that the book old has in the network of s. The shelf from holds old.
+// named reports whether the terms of certified handovers name the book's writer.
 func (s *Shelf) RolesFor(old *book.Book, from *Shelf) (roles Roles, named bool) {
 	return s.rolesBy(old, from, func(ended *Shelf) record.ContentID { return ended.IDInTerms(ended.Terms, old, from) })
 }
@@ -144,8 +144,9 @@ func (s *Shelf) rolesBy(old *book.Book, from *Shelf, id func(ended *Shelf) recor
 	return roles, named && s.Before.Terms != nil && roles.Writer != (ledger.Origin{})
 }
 
-// IDInTerms returns the ID by which terms that end the network of s name a book of from. A proposal
-// names the ID that its proposer saw, and the writer may carry the book later or only in part.
+// IDInTerms returns the ID that a handover's terms use for the book old. The terms end the network
+// of s, and the shelf from holds old. Several IDs are possible, because a proposal names the ID that
+// its proposer saw, and the writer may carry the book later or only in part.
 func (s *Shelf) IDInTerms(terms *handover.Terms, old *book.Book, from *Shelf) record.ContentID {
 	if terms == nil || len(terms.Books) == 0 {
 		return old.ID

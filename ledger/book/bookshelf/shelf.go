@@ -62,8 +62,8 @@ func (s *Shelf) Earlier(network ledger.Hash) *Shelf {
 	return at
 }
 
-// Carried returns the newest book, in the networks from s back to the one after from, that is one
-// book with the book id of from. The link is nil if there is none.
+// Carried returns the newest continuation of the book id, which belongs to the earlier shelf from.
+// It searches s and the shelves between the two. The link is nil if there is no continuation.
 func (s *Shelf) Carried(id record.ContentID, from *Shelf) (*Shelf, *Link) {
 	for ; s != from; s = s.Before {
 		for _, b := range slices.Backward(s.All()) {

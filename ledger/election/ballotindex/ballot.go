@@ -38,8 +38,8 @@ func (b *Ballot) OpenBefore(g *count.Graph, id count.ID) bool {
 	return false
 }
 
-// Opened returns the newest open record, or nil. If it is confirmed then so are the earlier ones, so
-// it does not matter which one was valid.
+// Opened returns the ballot's newest open record, or nil. Earlier open records are confirmed
+// whenever the newest is, so the caller need not know which one was valid.
 func (b *Ballot) Opened() *Record {
 	for i, step := range slices.Backward(b.steps) {
 		if step.Event.Action == election.ActionOpen {

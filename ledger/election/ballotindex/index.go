@@ -152,9 +152,9 @@ func (x *Index) AddRegistration(r *election.Registration, in ledger.Origin) {
 	}
 }
 
-// Newest returns the ballot that takes the place of another one, or that one itself if none does.
-// A ballot that was opened keeps its place, because people may have voted in it. So does a secret
-// ballot with cards, if its amendment weakens the secrecy.
+// Newest returns the amendment that replaces a ballot, or the ballot itself if there is none. An
+// opened ballot is never replaced, because people may have voted in it. Neither is a secret ballot
+// with cards, if its amendment weakens the secrecy.
 func (x *Index) Newest(id record.ContentID) record.ContentID {
 	first := x.ballots[id]
 	if first == nil {

@@ -33,8 +33,8 @@ func Tip(g *count.Graph, rules *ledger.Rules, domain *count.Set, office ledger.O
 	return tip, found
 }
 
-// CheckListed returns a meeting's item if it has the opening that r counts. Otherwise, or if item is
-// nil, it returns an invalid item.
+// CheckListed returns item if the meeting and the result r agree on the record that opened it.
+// Otherwise, or if item is nil, it returns an invalid item.
 func CheckListed(item *election.Item, r *election.Result) *election.Item {
 	if item == nil || r.Opened == nil || item.Opened != *r.Opened {
 		return &election.Item{Definition: r.Definition, Fault: "no meeting of its registrar lists it"}

@@ -46,8 +46,8 @@ func WithoutCosigners(rules ledger.Rules) *ledger.Rules {
 	return &rules
 }
 
-// AnnouncedPhase returns a ballot's phase according to its registrar. closed is its [ClosedResult].
-// Without that, unbacked must be its count under the rules of [WithoutCosigners].
+// AnnouncedPhase returns a ballot's phase according to its registrar. closed is the ballot's
+// [ClosedResult]. If closed is nil, unbacked must be the count under [WithoutCosigners].
 func AnnouncedPhase(closed, unbacked *election.Result) election.Phase {
 	switch {
 	case closed != nil:
@@ -60,9 +60,9 @@ func AnnouncedPhase(closed, unbacked *election.Result) election.Phase {
 	return election.PhaseDefined
 }
 
-// StatedResults yields the stated results of the ballot that r counts, in log order, and whether
-// each one counts. Only a cosigner's first statement does and, if the ballot is closed, only its
-// first about the close.
+// StatedResults yields the results that parties stated for r's ballot, in log order, and whether
+// each one counts. Only a cosigner's first statement counts. For a closed ballot, that is its first
+// statement about the close.
 func StatedResults(rules *ledger.Rules, r *election.Result, stated []election.StatedResult) iter.Seq2[election.StatedResult, bool] {
 	sorted := slices.SortedFunc(slices.Values(stated), func(a, b election.StatedResult) int {
 		return cmp.Or(a.Entry.Origin.Compare(b.Entry.Origin), cmp.Compare(a.Entry.Seq, b.Entry.Seq))

@@ -134,7 +134,7 @@ func findVoteProof(l *recount.Ledger, p *voteProof) recount.Presence {
 	return found
 }
 
-// proves reports whether the proof's origin signed a log with the leaf at the proof's position.
+// proves reports whether the proof's origin signed a log that has this leaf at the proof's position.
 func (p *voteProof) proves(g *ledger.Genesis, leaf *signedLeaf) bool {
 	signed, err := proof.OpenCheckpoint(g, []byte(leaf.Checkpoint))
 	inclusion := proof.Inclusion{Leaf: leaf.Hash, Path: leaf.Path}

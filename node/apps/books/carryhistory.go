@@ -10,8 +10,8 @@ import (
 	"pyvnode/node/core/records"
 )
 
-// shelves calls look with the books of k's ledger, which lead to those of earlier networks. The
-// shelves are valid only during the call.
+// shelves calls look with the shelf of k's ledger, which links to the shelves of earlier networks.
+// They are valid only during the call.
 func (k *Local) shelves(ctx context.Context, p problem.Progress, look func(*bookshelf.Shelf) error) error {
 	if err := k.awaitCarry(ctx); err != nil {
 		return err

@@ -172,7 +172,7 @@ func (m *email) render(from *Mailbox, to string, brand Branding) ([]byte, error)
 		}
 	}
 	for _, a := range m.Attachments {
-		// Not a text type, whose line ends a mail program may change. That would break the signatures.
+		// Mail programs may change the line ends of a text attachment, which would break its signatures.
 		err := msg.AttachReader(a.name, bytes.NewReader(a.content), gomail.WithFileContentType(gomail.TypeAppOctetStream))
 		if err != nil {
 			return nil, fmt.Errorf("attach %s: %w", a.name, err)

@@ -143,7 +143,7 @@ func (at *attacher) resultFiles(ctx context.Context, ballot record.ContentID) []
 		return at.result
 	}
 
-	// The other format has only the options' IDs. The definition's receipt gives their names.
+	// A result's certificate has only the options' IDs. The definition's receipt gives their names.
 	if b, err := at.o.Elections.Status(ctx, q, nil); err == nil {
 		if raw, err := at.o.Receipt(ctx, b.Ended, b.Defined.Place); err == nil {
 			at.result = append(at.result, attachment{"ballot.receipt", raw})

@@ -42,8 +42,8 @@ func (r *balanceResult) mayAddUpTo(uncertain []*balanceItem, difference, unclear
 	return least <= difference && difference <= most
 }
 
-// UncheckedBalance is an account's newest balance, which is from a day after its imported lines and is
-// not the book's. It is no warning, because money may have moved in between.
+// UncheckedBalance is an account's newest balance, if it is dated after the imported lines and
+// differs from the book. It is not a warning, because money may have moved in between.
 type UncheckedBalance struct {
 	Account string     `json:"account"`
 	Asset   book.Asset `json:"asset"`

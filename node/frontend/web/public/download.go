@@ -100,7 +100,8 @@ func (d *downloads) open(ctx context.Context, name string, write func(context.Co
 }
 
 // expire removes a cached file, so that the next request generates it again. It returns errMaking if
-// that would take more than a count's share of the time. A file above maxExpiringBytes is kept.
+// the file is being generated, or is too recent for the limit that [countShare] sets. A file above
+// maxExpiringBytes is kept.
 func (d *downloads) expire(name string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()

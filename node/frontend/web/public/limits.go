@@ -11,7 +11,8 @@ const (
 	maxKept       = 64              // capacity of each cache of ballots, books and files
 	downloadLife  = 2 * time.Second // minimum time before a file is regenerated
 
-	// The recount page refuses an entry file of this size anyway, so it cannot demand a newer one.
+	// maxExpiringBytes is the largest cached file that a visitor can have regenerated. The recount page
+	// refuses larger entry files anyway.
 	maxExpiringBytes = 64 << 20
 
 	// Concurrent downloads, in total and per address.

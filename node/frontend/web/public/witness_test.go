@@ -56,7 +56,7 @@ func newSignedLog(t *testing.T, g *ledger.Genesis, entries []*ledger.Entry) sign
 	return l
 }
 
-// signedUpTo returns the log as a node serves it whose checkpoint has a given size.
+// signedUpTo returns the log as a node would serve it with a checkpoint of the given size.
 func (l signedLog) signedUpTo(size uint64) *tiles.Logs {
 	sign := func(ctx context.Context, o ledger.Origin, _ uint64) (*proof.Signed, error) {
 		root, err := l.store.Root(ctx, o, size)
