@@ -260,6 +260,7 @@ func (v *bookView) warn(plan *BookActed, body any) {
 	}
 	plan.Ref, plan.Warnings = t.Ref, append(plan.Warnings, v.privacyWarnings(t)...)
 	plan.Warnings = append(plan.Warnings, v.openingWarnings(t)...)
+	plan.Warnings = append(plan.Warnings, v.duplicateWarnings(t)...)
 	if t.Date > book.DateOf(time.Now()) {
 		plan.Warnings = append(plan.Warnings, fmt.Sprintf("%s is in the future", v.words.Day(t.Date)))
 	}

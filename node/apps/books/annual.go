@@ -189,6 +189,7 @@ func (v *bookView) annual(out *BookReport, q *ReportQuestion) (err error) {
 	}
 	out.Annual.Organisation = cmp.Or(v.LegalName, v.parties[v.Writer], v.Title)
 	v.reviewEntries(out)
+	v.reviewLaterOpenings(out)
 
 	slices.SortFunc(out.Rates, func(a, b BookRate) int { return strings.Compare(a.String(), b.String()) })
 	return nil

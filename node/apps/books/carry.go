@@ -154,8 +154,7 @@ func (k *Local) Repost(ctx context.Context, old record.ContentID, t *book.Transa
 		if err != nil {
 			return err
 		}
-		// References that start with "b-" are derived from a line of a bank statement.
-		if i, taken := now.Find(t.Ref); taken && strings.HasPrefix(t.Ref, "b-") {
+		if i, taken := now.Find(t.Ref); taken && isImported(t.Ref) {
 			return problem.Refuse(problem.ClassFailure, "already", "", "the book has it already, from a statement of %v", now.Transaction(i).Date)
 		} else if taken {
 			n.Ref = now.freeRef(t.Ref + "/late")

@@ -60,6 +60,11 @@ func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*B
 	err := k.view(ctx, a.Book, nil, func(v *bookView) (err error) {
 		v.warnOfEarlierLinks(&noted, a.Correct.Ref)
 		parts, proposals, err = v.correctionActs(a)
+		for _, part := range parts {
+			if t, ok := part.prepared.body.(*book.Transaction); ok {
+				noted.Warnings = append(noted.Warnings, v.duplicateWarnings(t)...)
+			}
+		}
 		return err
 	})
 	if err != nil {

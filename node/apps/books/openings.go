@@ -1,6 +1,7 @@
 package books
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -97,4 +98,28 @@ func (v *bookView) openingWarnings(t *book.Transaction) (warnings []string) {
 		}
 	}
 	return warnings
+}
+
+// doubledSince returns the first day on which an opening balance counts beside another one. A reversal
+// with a later date would leave both in the reports up to that date. It returns 0 if t is not such an
+// opening balance, or if the day is in a closed period.
+func (v *bookView) doubledSince(t *book.Transaction) (since book.Date) {
+	keys := v.openingKeys(t)
+	if len(keys) == 0 {
+		return 0
+	}
+
+	refs, _ := v.openings()
+	for _, key := range keys {
+		for _, ref := range refs[key] {
+			if i, ok := v.Find(ref); ok && ref != t.Ref {
+				day := max(t.Date, v.Body(i).Date)
+				since = min(cmp.Or(since, day), day)
+			}
+		}
+	}
+	if since <= v.Closed() {
+		return 0
+	}
+	return since
 }

@@ -1,6 +1,7 @@
 package books
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -138,7 +139,7 @@ func (v *bookView) refundOrCorrect(plan *BookActed, t *book.Transaction, n *NewT
 			return problem.Refuse(problem.ClassUsage, "usage", "leave the amount out", "a correction reverses all of %s", of.Ref)
 		}
 		if n.Date == "" {
-			t.Date = max(t.Date, of.Date)
+			t.Date = max(cmp.Or(v.doubledSince(of.Transaction), t.Date), of.Date)
 		}
 		v.warnOfEarlierLinks(plan, of.Ref)
 		return nil

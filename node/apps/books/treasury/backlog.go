@@ -224,6 +224,11 @@ func readBacklog(ctx context.Context, from books.Books, dir string, b *books.Boo
 	if err := readJSON(path+backlogSuffix, &saved); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return Backlog{}, errBadBacklog
 	}
+	if saved.Outline == "" { // release 0.5.0 took a late opening balance for a missing one
+		for i := range saved.Gaps {
+			saved.Gaps[i].Opening = false
+		}
+	}
 	if saved.Imported == nil || saved.UpTo == upTo || books.RequireHistory(b) != nil {
 		return saved, nil
 	}

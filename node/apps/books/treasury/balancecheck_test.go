@@ -258,3 +258,17 @@ func TestStatementsAreUncheckedAfterAnUpgrade(t *testing.T) {
 		t.Errorf("after opening the inbox: %+v", c)
 	}
 }
+
+func TestOldGapDoesNotAskForASecondOpening(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.script("Bank", march)
+	files, err := filepath.Glob(filepath.Join(y.Vault.DataDir(), treasury.BacklogDir, "*"))
+	nodetest.Must(t, err)
+
+	const fromRelease = `{"gaps":[{"account":"Bank","asset":"USD/2","date":"2025-03-20","bank":"5.00","off":"5.00","opening":true}]}`
+	nodetest.Must(t, os.WriteFile(files[0], []byte(fromRelease), 0o600))
+	if got := y.lockedWarnings(); !strings.Contains(got, "off by 5.00") || strings.Contains(got, "opening balance") {
+		t.Errorf("the warnings are %q", got)
+	}
+}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/vault"
@@ -294,6 +295,39 @@ func TestWaitingLinesExplainTheBalance(t *testing.T) {
 	} {
 		if got := y.review("Bank", headings+step.lines).Held; got.Why != step.want || got.Unexplained != step.unexplained {
 			t.Errorf("%s: got %+v, want the reason %q and %q unexplained", step.name, got, step.want, step.unexplained)
+		}
+	}
+}
+
+func TestEntryTypedAfterItsImportIsWarnedOf(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.script("Bank", statementHeadings+"2025-03-01,Ann,,500\n2025-03-10,Elm Hall,rent,-45.60\n")
+	typed := func(kind, date, amount, from, to string) books.BookAct {
+		return books.BookAct{Post: &books.NewTransaction{Type: kind, Date: date, Amount: amount, Fund: "General", From: from, To: to}}
+	}
+	typo := typed("payment", "2025-03-07", "46.50", "Bank", "Aid")
+	typo.Post.Ref = "typo"
+	y.act(typo)
+
+	for name, c := range map[string]struct {
+		act   books.BookAct
+		warns bool
+	}{
+		"same payment":    {typed("payment", "2025-03-10", "45.60", "Bank", "Aid"), true},
+		"same gift":       {typed("donation", "2025-03-02", "500", "Gifts", "Bank"), true},
+		"corrected typo":  {books.BookAct{Correct: &books.NewCorrection{Ref: "typo", Amount: "45.60"}}, true},
+		"next week":       {typed("payment", "2025-03-17", "45.60", "Bank", "Aid"), false},
+		"other direction": {typed("donation", "2025-03-10", "45.60", "Gifts", "Bank"), false},
+		"other account":   {typed("donation", "2025-03-01", "500", "Gifts", "Cash"), false},
+		"both typed":      {typed("payment", "2025-03-07", "46.50", "Bank", "Aid"), false},
+	} {
+		c.act.Book = "Relief"
+		c.act.DryRun = true
+		out, err := y.Books.Act(t.Context(), c.act, nil)
+		nodetest.Must(t, err)
+		if strings.Contains(fmt.Sprint(out.Warnings), "counts twice") != c.warns {
+			t.Errorf("%s: the warnings are %q", name, out.Warnings)
 		}
 	}
 }

@@ -157,6 +157,47 @@ func TestSecondOpeningIsPostedAndReported(t *testing.T) {
 	y.expectWarnings(books.Days{}, "(2025-04-15, 980.00 USD, opening; 2025-03-09, 1000.00 USD, opening)")
 }
 
+// annual returns the annual report for a year.
+func (y *importer) annual(year string) *books.BookReport {
+	y.t.Helper()
+	q := books.ReportQuestion{BookQuestion: relief, Kind: books.AnnualReport, Year: year}
+	out, err := y.checker().Report(y.t.Context(), q, nil)
+	nodetest.Must(y.t, err)
+	return out
+}
+
+func TestSecondOpeningIsReversedInItsOwnYear(t *testing.T) {
+	t.Parallel()
+	for _, wrong := range []string{"1", "2"} {
+		y := newCharity(t)
+		y.open("2025-04-15", "980", "General")
+		y.open("2025-03-09", "1000", "General")
+		y.act(books.BookAct{Post: &books.NewTransaction{Type: "correction", Target: wrong}})
+
+		entries, err := books.EntriesByRef(t.Context(), y.Books, relief, []string{"3"})
+		nodetest.Must(t, err)
+		if got := entries["3"].Date; got != 20250415 {
+			t.Errorf("entry %s is reversed on %v, want the first day with both", wrong, got)
+		}
+	}
+}
+
+func TestAnnualReportNamesALaterOpening(t *testing.T) {
+	t.Parallel()
+	const concern = "Bank has an opening balance dated"
+	y := newCharity(t)
+	y.start(march)
+	if got := fmt.Sprint(y.annual("2024").Annual.Concerns); !strings.Contains(got, concern) {
+		t.Errorf("the concerns are %s", got)
+	}
+
+	y.act(books.BookAct{Correct: &books.NewCorrection{Ref: "1", Date: "2023-12-31"}})
+	if got := fmt.Sprint(y.annual("2024").Annual.Concerns); strings.Contains(got, concern) {
+		t.Errorf("after following the advice, the concerns are %s", got)
+	}
+	y.expectWarnings(books.Days{}, "")
+}
+
 func TestImportSaysWhyItGivesNoOpening(t *testing.T) {
 	t.Parallel()
 	const later = "Balance as of 2025-04-30:,555.00\n\nDate,Description,Amount\n2025-03-10,Ann Reed,100.00\n2025-03-20,Elm Hall,-30.00\n"

@@ -1,0 +1,49 @@
+package books
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"pyvnode/ledger/book"
+)
+
+// isImported reports whether a reference was derived from a line of a bank statement.
+func isImported(ref string) bool { return strings.HasPrefix(ref, "b-") }
+
+// duplicateWarnings warns if a transaction that was typed in looks like one from a bank statement. An
+// import matches only the entries that precede it, and a later duplicate would pass as uncleared.
+func (v *bookView) duplicateWarnings(t *book.Transaction) []string {
+	const (
+		maxSearched = 5000 // keeps the time for a large batch linear
+		daysEarlier = 4    // by which the bank's date may precede the typed one
+		daysLater   = 10
+	)
+	if isImported(t.Ref) || t.Type == book.Opening || len(t.Moves) != 1 {
+		return nil
+	}
+
+	first := t.Date.AddDays(-daysEarlier)
+	last := t.Date.AddDays(daysLater)
+	alike := func(m book.Move) bool { return v.sameAtBank(m, t.Moves[0]) }
+	for i := v.Transactions() - 1; i >= max(0, v.Transactions()-maxSearched); i-- {
+		other := v.Body(i)
+		if !isImported(other.Ref) || other.Date < first || other.Date > last {
+			continue
+		}
+		if slices.ContainsFunc(other.Moves, alike) && !v.Transaction(i).Reversed {
+			return []string{fmt.Sprintf(
+				"the book already has this amount from a bank statement: entry %s (%s). If that is the same money, it counts twice",
+				other.Ref, v.describeEntry(other.Ref))}
+		}
+	}
+	return nil
+}
+
+// sameAtBank reports whether two moves change a bank, cash or card account by the same amount.
+func (v *bookView) sameAtBank(a, b book.Move) bool {
+	if a.Units != b.Units {
+		return false
+	}
+	return a.From == b.From && v.Account(a.From).Class.Carried() || a.To == b.To && v.Account(a.To).Class.Carried()
+}
