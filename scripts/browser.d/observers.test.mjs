@@ -1,4 +1,5 @@
 // A private network from its first start: an observer is invited, admitted and removed.
+import assert from "node:assert/strict";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -64,6 +65,16 @@ test("an observer reads only between its admission and its removal", async () =>
   await press(office, "Admit the observer");
   await until("the observer has the ledger", async () => (await auditors.json("status")).entries > 0 && !(await refused()));
   await looked(office, "observers-list");
+
+  const observers = guest.url();
+  await club.run(["election", "define", "--title", "Chair", "--option", "Kim", "--option", "Lou", "--sealed"]);
+  const { ballot } = await club.json("election", "status", "Chair");
+  await until("the observer has the vote", async () => (await auditors.json("status")).digest === (await club.json("status")).digest);
+  await guest.goto(new URL(`/elections/${ballot}`, observers).href);
+  await guest.getByText("This computer has no key").waitFor();
+  assert.equal(await guest.getByText("This computer holds the only key").count(), 0);
+  await looked(guest, "observers-secret-ballot");
+  await guest.goto(observers);
 
   await press(office, "Remove the observer");
   await office.getByText("keeps those already copied").waitFor();

@@ -16,7 +16,7 @@ func OutOfTouch(s *Status, g *ledger.Genesis, own ledger.Origin, now time.Time) 
 
 	w := &warnings{parties: g.Parties, now: now}
 	w.checkPeers(s, g)
-	w.checkNoPeers(s, g)
+	w.checkNoPeers(s, g, g.Names(own))
 	w.checkReleases(s)
 	w.checkCosigners(s.Vouched, w.checkOfflineParties(s.Away, &g.Rules))
 	w.checkBacklog(s)

@@ -50,7 +50,8 @@ const (
 // list. own is the origin of the node's key, or nil if it has none.
 func WarningsOf(ctx context.Context, held *store.Store, own *ledger.Origin, s *Status, audits *Audits, now time.Time) []Warning {
 	w := &warnings{parties: held.Genesis().Parties, now: now, all: []Warning{}}
-	unreachable := w.checkListening(s)
+	isParty := own != nil && held.Genesis().Names(*own) // an observer needs no open port
+	unreachable := isParty && w.checkListening(s)
 	w.checkWriting(s)
 	if s.Stopped == "" {
 		w.checkDiskSpace(s.Space)
@@ -59,7 +60,7 @@ func WarningsOf(ctx context.Context, held *store.Store, own *ledger.Origin, s *S
 	w.checkCosigners(s.Vouched, w.checkOfflineParties(s.Away, &held.Genesis().Rules))
 	w.checkPeers(s, held.Genesis())
 	if !unreachable {
-		w.checkNoPeers(s, held.Genesis())
+		w.checkNoPeers(s, held.Genesis(), isParty)
 	}
 	w.checkBacklog(s)
 	w.checkRoutes(s)
@@ -183,11 +184,12 @@ func (w *warnings) checkCosigners(v *Vouched, gone []ledger.Origin) {
 
 func (w *warnings) checkPeers(s *Status, g *ledger.Genesis) {
 	if len(s.RefusedBy) > 0 {
-		hint := "ask a party to admit this node as an observer. A party that was restored from a backup " +
-			"must first import any copy that this node has. This node's peer ID is " + s.ID.String()
+		hint := "ask a party to admit this node as an observer, with the peer ID " + s.ID.String() +
+			". A party that was restored from a backup must first import any copy that this node has"
 		if slices.ContainsFunc(g.Members, func(o ledger.Origin) bool { return o.PeerID() == s.ID }) {
 			hint = "ask them why: a party is refused once its key is revoked or its log is frozen, and then needs a new key"
 		}
+		hint += ". Compare the list of observers with theirs"
 		w.grave("not-admitted", hint, "the network is private, and this node is refused by %s", w.partyNames(s.RefusedBy)).try(problem.ListObservers)
 	}
 	if n := len(s.OtherNetwork); n > 0 {
@@ -199,7 +201,7 @@ func (w *warnings) checkPeers(s *Status, g *ledger.Genesis) {
 const peerListHint = "ask another node's operator for a peer list, save it as bootstrap.json in the data directory, and restart this node"
 
 // checkNoPeers warns of a node that has no peer.
-func (w *warnings) checkNoPeers(s *Status, g *ledger.Genesis) {
+func (w *warnings) checkNoPeers(s *Status, g *ledger.Genesis, isParty bool) {
 	switch {
 	case s.Peers > 0, len(s.Full) > 0:
 	case len(s.OtherNetwork) > 0 && len(s.OtherNetwork) >= s.Absent:
@@ -208,10 +210,10 @@ func (w *warnings) checkNoPeers(s *Status, g *ledger.Genesis) {
 		w.warn("alone", listenHint+". Or "+peerListHint, "alone: no other node is connected, and no peers are configured. Also, "+onLoopback)
 	case s.NoPeers && (len(s.Named) > 1 || g.Open):
 		w.warn("alone", peerListHint, "alone: no other node is connected, and no peers are configured")
-	case isolated(s):
+	case isolated(s) && isParty:
 		w.warn("alone", "the others may be running but unreachable. Start the machine through which the parties connect; or forward port 4711 "+
 			"to this one, and have them enter its address on their Network page. See why dialling fails", "alone: no other node is connected").try(problem.ShowPeers)
-	case s.Absent > 0 || len(g.Members) > 1 || g.Open:
+	case !isParty || s.Absent > 0 || len(g.Members) > 1 || g.Open:
 		w.warn("alone", "the others may be off, behind a firewall, or at another address by now; see why", "alone: no other node is connected").try(problem.ShowPeers)
 	default:
 		w.warn("alone", "invite somebody else to run a node that holds it too", "alone: nobody else holds what is here").try(problem.Invite)

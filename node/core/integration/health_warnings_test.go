@@ -218,3 +218,15 @@ func warningsAbout(t *testing.T, prefix string, n *nodetest.Party, s *health.Sta
 	all := health.WarningsOf(t.Context(), n.S, &n.Own, s, health.NewAudits(t.TempDir()), now)
 	return slices.DeleteFunc(all, func(w health.Warning) bool { return !strings.HasPrefix(w.Reason, prefix) })
 }
+
+func TestObserverIsNotToldToOpenAPort(t *testing.T) {
+	t.Parallel()
+	n := nodetest.Opened(t, ledgertest.Genesis(t, ledgertest.Doc("bob")), store.Options{}) // the node is alice
+	s := &health.Status{Named: make([]health.Party, 2)}
+	s.Listen = []string{"/ip4/127.0.0.1/tcp/4711"}
+
+	all := warningsAbout(t, "alone", n, s, time.Now())
+	if len(all) != 1 || !strings.Contains(all[0].Hint, "the others may be off") || strings.Contains(all[0].Hint, "4711") {
+		t.Errorf("got %+v", all)
+	}
+}

@@ -159,6 +159,11 @@ func (v voteProgress) issuesCards() bool {
 	return v.Is("registrar") && v.Definition.Voters != string(election.ByDesk)
 }
 
+// isSoleTrustee reports whether this node holds the only key of a secret ballot.
+func (v voteProgress) isSoleTrustee() bool {
+	return v.Sealed != nil && v.Sealed.Sole() && v.Sealed.Own() != 0
+}
+
 func (v voteProgress) questions() *Task {
 	if !v.Is("registrar") {
 		return nil
@@ -194,6 +199,8 @@ func (v voteProgress) makeKey() *Task {
 		if v.Decryption == election.DecryptionUnproved { // a saved copy can still prove the totals
 			t.Path = v.Path() + "/key"
 		}
+	case v.Sealed.Sole() && !v.isSoleTrustee():
+		return nil
 	case v.Sealed.Sole():
 		if t.Detail = v.x.Text("tasks.key-sole"); v.hasKey() {
 			t.State, t.Path = taskDone, v.Path()+"/key"
@@ -333,8 +340,10 @@ func (v voteProgress) decrypt() *Task {
 		return nil
 	}
 	t := v.task("tasks.decrypt", stateOf(v.Counted(), false), v.action("step.count", "/do/count-sum"))
-	if v.Sealed.Sole() {
+	if v.isSoleTrustee() {
 		t.Detail = v.x.Text("tasks.decrypt-sole")
+	} else if v.Sealed.Sole() {
+		t.Detail = v.x.Text("tasks.decrypt-elsewhere")
 	}
 	switch {
 	case v.lister.IsRunning(ballotpage.ClosingJobName(v.ID)) && v.Sealed.Sole() && !v.Counted(): // the job may have the approval
