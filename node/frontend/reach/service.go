@@ -287,7 +287,7 @@ func (s *Service) resolve(ctx context.Context, a settings.Address) (settings.Add
 	}
 	name := a.URL.Hostname()
 	if isExample(name) {
-		return a, problem.Refuse(problem.ClassUsage, "usage", "write a name that belongs to your organisation", "%s is only an example", name)
+		return a, problem.Refuse(problem.ClassUsage, "usage", "write a name that belongs to your organisation", "the name %s is only an example", name)
 	}
 	publicCA := !a.Proxy && a.URL.Scheme == "https" && s.o.TLS == settings.TLSByACME && s.o.Directory == settings.LetsEncrypt
 	if publicCA && (!certmagic.SubjectQualifiesForPublicCert(name) || scopeOf(name) != internet || !strings.ContainsAny(name, ".:")) {
