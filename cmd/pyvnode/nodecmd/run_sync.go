@@ -108,8 +108,11 @@ func awaitSync(ctx context.Context, a *cli.App, mode syncMode, state syncSource)
 		case stalled && s.Withheld && s.Agreeing > 0 && !s.Earlier: // a false report must not block the sync for ever
 			return s, nil
 		case stalled && mode != syncForever:
-			return s, problem.Refuse(problem.ClassUnreachable, "not-synced", "check the peer list and run the command again; it resumes",
-				"the sync has stalled: %s", s.Obstacle)
+			hint := "check the peer list and run the command again; it resumes"
+			if s.Obstacle == health.NotAdmitted {
+				hint = "run the command again once a party has admitted this node"
+			}
+			return s, problem.Refuse(problem.ClassUnreachable, "not-synced", hint, "the sync has stalled: %s", s.Obstacle)
 		case stalled && s.Obstacle != reported:
 			reported = s.Obstacle
 			a.Log.Warn("the sync has stalled; still trying", "cause", s.Obstacle)

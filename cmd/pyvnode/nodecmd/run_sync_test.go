@@ -11,6 +11,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/ledger"
+	"pyvnode/node/base/explain"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/health"
 	"pyvnode/p2p"
@@ -32,6 +33,7 @@ func TestSyncCompletesOrSaysWhyNot(t *testing.T) {
 		{"only peer withholds", p2p.Overview{Entries: 5}, []p2p.PeerInfo{ahead}, false, "lacks at least 4 entries"},
 		{"peer left", p2p.Overview{Entries: 5, Agreeing: 1, Missing: 4, Stalled: true}, []p2p.PeerInfo{same}, false, "before disconnecting"},
 		{"other network", p2p.Overview{OtherNetwork: []peer.ID{"other"}}, nil, false, "another network"},
+		{"not admitted", p2p.Overview{RefusedBy: []peer.ID{"party"}}, []p2p.PeerInfo{{ID: "party"}}, false, "once a party has admitted"},
 		{"no peers", p2p.Overview{NoPeers: true}, nil, false, "no peers are configured"},
 		{"offline", p2p.Overview{}, nil, false, "no peer can be reached"},
 	} {
@@ -47,7 +49,7 @@ func TestSyncCompletesOrSaysWhyNot(t *testing.T) {
 					return health.SyncStateOf(c.overview, c.peers, new(ledger.Rules)), nil
 				})
 				if err != nil {
-					out.WriteString(err.Error())
+					out.WriteString(err.Error() + explain.Error(err).Hint)
 				}
 				if (err == nil) != c.synced || !strings.Contains(out.String(), c.want) {
 					t.Errorf("got %q, error %v; want %q, synced %v", &out, err, c.want, c.synced)

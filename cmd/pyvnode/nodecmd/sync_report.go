@@ -32,7 +32,7 @@ var syncReasons = []string{
 
 // reportSync prints the result of a sync, and returns stalled, the reason why it failed.
 func reportSync(a *cli.App, state health.SyncState, status *health.Status, stalled error) error {
-	stalled = explainStall(stalled, status)
+	stalled = blameDisk(stalled, status)
 	report := &syncReport{
 		Synced:   stalled == nil,
 		Network:  status.Network,
@@ -95,17 +95,11 @@ func (r *syncReport) print(w io.Writer, names ledger.Parties) error {
 	return terminal.PrintLine(w, "Synced: this node has the same ledger as %s.", with)
 }
 
-// explainStall replaces the error of a stalled sync if the node knows a cause other than its peer list.
-func explainStall(stalled error, status *health.Status) error {
-	switch {
-	case stalled == nil:
-		return nil
-	case status.Stopped != "" || status.Space.Short():
-		return problem.Refuse(problem.ClassUnreachable, "not-synced", "check the disk and run the command again; it resumes",
-			"the sync has stalled: %s", cmp.Or(status.Stopped, "the disk has too little free space"))
-	case len(status.RefusedBy) > 0 && status.Peers == 0:
-		return problem.Refuse(problem.ClassUnreachable, "not-synced", "run the command again once a party has admitted this node",
-			"the sync has stalled: the network is private, and its parties refuse this node")
+// blameDisk replaces the error of a stalled sync if the cause is this node's disk, and not its peers.
+func blameDisk(stalled error, status *health.Status) error {
+	if stalled == nil || status.Stopped == "" && !status.Space.Short() {
+		return stalled
 	}
-	return stalled
+	return problem.Refuse(problem.ClassUnreachable, "not-synced", "check the disk and run the command again; it resumes",
+		"the sync has stalled: %s", cmp.Or(status.Stopped, "the disk has too little free space"))
 }

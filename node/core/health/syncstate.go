@@ -81,6 +81,9 @@ func partySyncs(o p2p.Overview, peers []p2p.PeerInfo, rules *ledger.Rules) (all 
 	return all
 }
 
+// NotAdmitted is the [SyncState.Obstacle] of a node that a private network refuses.
+const NotAdmitted = "the network is private, and its parties refuse this node"
+
 // SyncStateOf derives the state of the current network's ledger.
 func SyncStateOf(o p2p.Overview, peers []p2p.PeerInfo, rules *ledger.Rules) SyncState {
 	s := SyncState{
@@ -113,7 +116,7 @@ func SyncStateOf(o p2p.Overview, peers []p2p.PeerInfo, rules *ledger.Rules) Sync
 	case s.Peers > 0:
 		s.Obstacle = "no connected peer has the same entries"
 	case len(o.RefusedBy) > 0:
-		s.Obstacle = "the network is private, and its parties refuse this node"
+		s.Obstacle = NotAdmitted
 	case len(o.OtherNetwork) > 0:
 		s.Obstacle = fmt.Sprintf("%s to another network", problem.Plural(len(o.OtherNetwork), "peer belongs", "peers belong"))
 	case o.NoPeers:
