@@ -129,6 +129,24 @@ test("a later month of 27 lines with three new names takes at most 25 clicks, in
   });
 });
 
+test("a correction warns if it repeats an imported payment", async (t) => {
+  const { node, page } = await startBook(t, ["Relief"]);
+  await tab(page, "To do");
+  const book = page.url().replace("/inbox", "");
+  await page.goto(book);
+  await upload(page, "Bank", "date,payee,amount\n2025-03-13,Ida Marsh,500\n2025-03-14,Parish Hall,-120\n");
+  await openWaiting(page);
+  await answerAll(page);
+  await node.json("book", "pay", "Relief", "210", "--from", "Bank", "--fund", "General", "--ref", "typo", "--date", "2025-03-14");
+
+  await page.goto(`${book}/entry?ref=typo`);
+  await page.getByText("Correct this entry").click();
+  await page.getByLabel("Amount").fill("120");
+  await press(page, "Save correction");
+  await page.getByText("may now count twice").waitFor();
+  await looked(page, "correction-doubled");
+});
+
 test("overlapping statements show their gap, their question and their doubled entry", async (t) => {
   const { home, node, page } = await startBook(t, ["Relief"]);
   await tab(page, "To do");

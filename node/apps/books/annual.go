@@ -189,7 +189,9 @@ func (v *bookView) annual(out *BookReport, q *ReportQuestion) (err error) {
 	}
 	out.Annual.Organisation = cmp.Or(v.LegalName, v.parties[v.Writer], v.Title)
 	v.reviewEntries(out)
-	v.reviewLaterOpenings(out)
+	for _, text := range v.laterOpenings(out.Until) {
+		out.Annual.Concerns = append(out.Annual.Concerns, Sentence(text))
+	}
 
 	slices.SortFunc(out.Rates, func(a, b BookRate) int { return strings.Compare(a.String(), b.String()) })
 	return nil

@@ -59,25 +59,6 @@ func (v *bookView) reviewEntries(out *BookReport) {
 	}
 }
 
-// reviewLaterOpenings reports the opening balances that are dated in the following year. A statement
-// opens an account just before its first movement, which can be months later for a savings account.
-func (v *bookView) reviewLaterOpenings(out *BookReport) {
-	next := Days{Since: out.Until.AddDays(1), Until: out.Until.AddMonths(12)}
-	for i := range v.Transactions() {
-		t := v.Body(i)
-		if !next.contains(t.Date) {
-			continue
-		}
-		for _, key := range v.openingKeys(t) {
-			if key.debit && v.Account(key.Account).Class == book.Holding && !v.Transaction(i).Reversed {
-				addSentence(&out.Annual.Concerns,
-					"%s has an opening balance dated %s, which these accounts leave out. If the money was there earlier, correct the date of entry %s",
-					v.Label(key.Account), inEnglish().Day(t.Date), t.Ref)
-			}
-		}
-	}
-}
-
 // restrictedChange describes a fund change or correction that involves a restricted fund. It returns
 // "" for any other transaction.
 func (v *bookView) restrictedChange(t *book.Posted) string {

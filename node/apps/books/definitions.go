@@ -229,6 +229,9 @@ func (v *bookView) otherBodyOf(plan *BookActed, a *BookAct) (any, error) {
 		if err == nil && date <= v.Closed() {
 			err = problem.Refuse(problem.ClassFailure, "already", v.See("balance"), "the book is closed until %s already", v.words.Day(v.Closed())).Try(problem.ShowBalance, v.Short())
 		}
+		if err == nil {
+			plan.Warnings = append(plan.Warnings, v.laterOpenings(date)...)
+		}
 		return &book.Close{Date: date, Seals: true}, err
 	}
 	return nil, problem.Refuse(problem.ClassUsage, "usage", "", "there is nothing to write")

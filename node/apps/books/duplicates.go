@@ -11,6 +11,11 @@ import (
 // isImported reports whether a reference was derived from a line of a bank statement.
 func isImported(ref string) bool { return strings.HasPrefix(ref, "b-") }
 
+const alreadyImported = "the book already has this amount from a bank statement"
+
+// IsDuplicateWarning reports whether a warning says that an entry may have been imported already.
+func IsDuplicateWarning(warning string) bool { return strings.HasPrefix(warning, alreadyImported) }
+
 // duplicateWarnings warns if a transaction that was typed in looks like one from a bank statement. An
 // import matches only the entries that precede it, and a later duplicate would pass as uncleared.
 func (v *bookView) duplicateWarnings(t *book.Transaction) []string {
@@ -32,9 +37,8 @@ func (v *bookView) duplicateWarnings(t *book.Transaction) []string {
 			continue
 		}
 		if slices.ContainsFunc(other.Moves, alike) && !v.Transaction(i).Reversed {
-			return []string{fmt.Sprintf(
-				"the book already has this amount from a bank statement: entry %s (%s). If that is the same money, it counts twice",
-				other.Ref, v.describeEntry(other.Ref))}
+			return []string{fmt.Sprintf("%s: entry %s (%s). If that is the same money, it counts twice",
+				alreadyImported, other.Ref, v.describeEntry(other.Ref))}
 		}
 	}
 	return nil

@@ -1,7 +1,6 @@
 package books
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -100,26 +99,26 @@ func (v *bookView) openingWarnings(t *book.Transaction) (warnings []string) {
 	return warnings
 }
 
-// doubledSince returns the first day on which an opening balance counts beside another one. A reversal
-// with a later date would leave both in the reports up to that date. It returns 0 if t is not such an
-// opening balance, or if the day is in a closed period.
-func (v *bookView) doubledSince(t *book.Transaction) (since book.Date) {
-	keys := v.openingKeys(t)
-	if len(keys) == 0 {
-		return 0
-	}
-
-	refs, _ := v.openings()
-	for _, key := range keys {
-		for _, ref := range refs[key] {
-			if i, ok := v.Find(ref); ok && ref != t.Ref {
-				day := max(t.Date, v.Body(i).Date)
-				since = min(cmp.Or(since, day), day)
+// laterOpenings warns of the opening balances that are dated within a year after the end of a period. An
+// import opens an account just before its first movement, which can be months late for a savings account.
+func (v *bookView) laterOpenings(end book.Date) (warnings []string) {
+	following := Days{Since: end.AddDays(1), Until: end.AddMonths(12)}
+	for i := range v.Transactions() {
+		t := v.Body(i)
+		if !following.contains(t.Date) {
+			continue
+		}
+		for _, key := range v.openingKeys(t) {
+			if !key.debit || v.Account(key.Account).Class != book.Holding || v.Transaction(i).Reversed {
+				continue
 			}
+			text := fmt.Sprintf("%s has an opening balance dated %s, which this period leaves out",
+				v.Label(key.Account), inEnglish().Day(t.Date))
+			if end > v.Closed() {
+				text += ". If the money was there earlier, correct that date before you close the period"
+			}
+			warnings = append(warnings, text)
 		}
 	}
-	if since <= v.Closed() {
-		return 0
-	}
-	return since
+	return warnings
 }

@@ -1,7 +1,6 @@
 package books
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -139,7 +138,11 @@ func (v *bookView) refundOrCorrect(plan *BookActed, t *book.Transaction, n *NewT
 			return problem.Refuse(problem.ClassUsage, "usage", "leave the amount out", "a correction reverses all of %s", of.Ref)
 		}
 		if n.Date == "" {
-			t.Date = max(cmp.Or(v.doubledSince(of.Transaction), t.Date), of.Date)
+			t.Date = max(t.Date, of.Date)
+			// A later date would leave a wrong opening balance in all reports until then.
+			if of.Date > v.Closed() && len(v.openingKeys(of.Transaction)) > 0 {
+				t.Date = of.Date
+			}
 		}
 		v.warnOfEarlierLinks(plan, of.Ref)
 		return nil

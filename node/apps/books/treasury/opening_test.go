@@ -166,19 +166,19 @@ func (y *importer) annual(year string) *books.BookReport {
 	return out
 }
 
-func TestSecondOpeningIsReversedInItsOwnYear(t *testing.T) {
+func TestOpeningIsReversedOnItsOwnDateUnlessClosed(t *testing.T) {
 	t.Parallel()
-	for _, wrong := range []string{"1", "2"} {
-		y := newCharity(t)
-		y.open("2025-04-15", "980", "General")
-		y.open("2025-03-09", "1000", "General")
-		y.act(books.BookAct{Post: &books.NewTransaction{Type: "correction", Target: wrong}})
+	y := newCharity(t)
+	y.open("2025-03-09", "1000", "General")
+	y.open("2025-04-15", "980", "General")
+	y.act(books.BookAct{Close: "2025-03-31"})
+	y.act(books.BookAct{Post: &books.NewTransaction{Type: "correction", Target: "1", Ref: "closed"}})
+	y.act(books.BookAct{Post: &books.NewTransaction{Type: "correction", Target: "2", Ref: "open"}})
 
-		entries, err := books.EntriesByRef(t.Context(), y.Books, relief, []string{"3"})
-		nodetest.Must(t, err)
-		if got := entries["3"].Date; got != 20250415 {
-			t.Errorf("entry %s is reversed on %v, want the first day with both", wrong, got)
-		}
+	entries, err := books.EntriesByRef(t.Context(), y.Books, relief, []string{"closed", "open"})
+	nodetest.Must(t, err)
+	if entries["open"].Date != 20250415 || entries["closed"].Date <= 20250415 {
+		t.Errorf("the reversals are dated %v and, for the closed period, %v", entries["open"].Date, entries["closed"].Date)
 	}
 }
 
@@ -189,6 +189,12 @@ func TestAnnualReportNamesALaterOpening(t *testing.T) {
 	y.start(march)
 	if got := fmt.Sprint(y.annual("2024").Annual.Concerns); !strings.Contains(got, concern) {
 		t.Errorf("the concerns are %s", got)
+	}
+
+	closing, err := y.Books.Act(t.Context(), books.BookAct{Book: "Relief", Close: "2024-12-31", DryRun: true}, nil)
+	nodetest.Must(t, err)
+	if !strings.Contains(fmt.Sprint(closing.Warnings), "before you close") {
+		t.Errorf("closing the year warns of %q", closing.Warnings)
 	}
 
 	y.act(books.BookAct{Correct: &books.NewCorrection{Ref: "1", Date: "2023-12-31"}})

@@ -183,6 +183,9 @@ func (h *Handlers) correctTransaction(x *web.Exchange) error {
 		case done.Action == book.ActionPropose:
 			next = bookpage.EntryPath(data.ID, done.Ref) + "&done=proposed"
 			return operations.Disclose.Do(x.Context(), h.Caller(x), t, data.Question())
+		case slices.ContainsFunc(done.Warnings, books.IsDuplicateWarning):
+			next = bookpage.EntryPath(data.ID, done.Ref) + "&done=doubled"
+			return nil
 		}
 		next = bookpage.EntryPath(data.ID, done.Ref) + "&done=corrected"
 		return nil
