@@ -26,7 +26,7 @@ type Book struct {
 }
 
 // Books computes the official books of all networks, newest network first. A book that was brought
-// forward appears once. A non-zero only selects the book with that ID, even if it is not official.
+// forward appears once. If the argument is not zero, Books computes just that book, official or not.
 func (l *Ledger) Books(only record.ContentID) (all []Book) {
 	now := l.networks[0].shelf
 	for s := now; s != nil; s = s.Before {
