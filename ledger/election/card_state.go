@@ -74,6 +74,39 @@ func (l *Live) Verdict(id count.ID) (v count.Verdict, ok bool, err error) {
 	return v, true, nil
 }
 
+// VoteBasis lists the entries on which a vote relies.
+type VoteBasis struct {
+	Registration, Opened Place
+	Carriers             []Place // the entries through which a card's statement can count; none for a desk's vote
+}
+
+// Basis returns the basis of the vote in an entry. It reports false if the entry has no vote, or the
+// domain lacks its registration or the opening. It fails like [Live.Brief].
+func (l *Live) Basis(id count.ID) (b VoteBasis, ok bool, err error) {
+	t, err := l.current()
+	if err != nil || t.opened == nil || !t.ev.known(id) {
+		return b, false, err
+	}
+	e := t.ev.event(id)
+	if !e.is(vote) || t.checkStateless(e) != undecided {
+		return b, false, nil
+	}
+	n := t.registrationOf(e)
+	if n < 0 {
+		return b, false, nil
+	}
+
+	b.Registration = t.entryOf(t.ev.list[t.regs[n].event].id)
+	b.Opened = t.entryOf(*t.opened)
+	for _, c := range t.votesOf(&t.regs[n]) {
+		same := e.is(carrier) && c.is(carrier) && c.statementID == e.statementID
+		if same && t.checkStateless(c) == undecided && (c.action != doesCast || t.hasOpen(c.id)) {
+			b.Carriers = append(b.Carriers, t.entryOf(c.id))
+		}
+	}
+	return b, true, nil
+}
+
 // over reports whether it is too late for new votes to count. That is so once k cosigners have
 // published their views, because fewer than k remain whose citations are in time. Without
 // cosigners, the close decides.

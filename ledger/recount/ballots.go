@@ -79,7 +79,7 @@ func (n *network) selected(only record.ContentID) (all []*election.Definition) {
 	}
 	for _, b := range n.official {
 		wanted := only == record.ContentID{} || b.ID == only || isItemOf(b, only) || isItemOf(n.index.Ballot(only), b.ID)
-		if wanted && n.index.Newest(b.ID) == b.ID {
+		if wanted && n.index.Newest(n.graph, b.ID) == b.ID {
 			all = append(all, b.Definition)
 		}
 	}
@@ -96,7 +96,9 @@ func (t *tallier) recount(b *Ballot) error {
 		if result, err = t.brief(b.ID, t.rules); err != nil {
 			return err
 		}
-		if unbacked, err = t.brief(b.ID, ballotindex.WithoutCosigners(*t.rules)); err != nil {
+		if t.index.NeedsBacking(t.graph, t.counter.Domain(), result.Definition.Registrar) {
+			unbacked = result
+		} else if unbacked, err = t.brief(b.ID, ballotindex.WithoutCosigners(*t.rules)); err != nil {
 			return err
 		}
 	}

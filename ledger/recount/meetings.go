@@ -13,8 +13,7 @@ import (
 
 // tip returns the newest entry that counts in the log of a ballot's office.
 func (t *tallier) tip(d *election.Definition) (count.ID, error) {
-	backed := func(id count.ID) bool { return t.counter.Standing(id).Backed }
-	tip, found := ballotindex.Tip(t.graph, t.rules, t.counter.Domain(), d.Registrar, backed)
+	tip, found := t.index.Tip(t.graph, t.counter.Domain(), d.Registrar)
 	if !found {
 		return 0, &election.UnknownBallotError{Ballot: d.ID}
 	}
@@ -96,7 +95,7 @@ func (t *tallier) replay(item *election.Definition, at *election.Place) (*electi
 func (t *tallier) itemOf(r *election.Result) (item *election.Item, void string, err error) {
 	d := r.Definition
 	var branch *election.Place
-	if ballotindex.Forked(t.graph, d.Registrar) {
+	if ballotindex.Forked(t.graph, t.counter.Domain(), d.Registrar) {
 		branch = r.Close
 	}
 

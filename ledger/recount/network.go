@@ -45,16 +45,17 @@ type network struct {
 
 func newNetwork(g *ledger.Genesis, verified func(ledger.Hash)) *network {
 	graph := count.NewGraph()
+	counter := count.NewCounter(graph, &g.Rules, nil)
 	events := election.NewEvents(graph, g.Network())
 	events.ResumeChecks(slices.Values([]ledger.Hash{}), verified)
 
 	return &network{
 		genesis:    g,
 		graph:      graph,
-		counter:    count.NewCounter(graph, &g.Rules, nil),
+		counter:    counter,
 		frozen:     map[ledger.Origin]*frozenLog{},
 		events:     events,
-		index:      ballotindex.New(&g.Rules),
+		index:      ballotindex.New(&g.Rules, counter.Backed),
 		slowChecks: map[record.ContentID]int{},
 		decoder:    election.Decoder{Network: g.Network()},
 		shelf: &bookshelf.Shelf{
@@ -187,9 +188,6 @@ func (n *network) addElectionEvent(r ballotindex.Record) {
 		n.official = append(n.official, n.index.Ballot(e.Definition.ID))
 	}
 
-	if e.Registration != nil {
-		n.index.AddRegistration(e.Registration, r.At.Origin)
-	}
 	if e.Registration != nil || e.Statement != nil && e.Statement.Sealed != nil {
 		n.slowChecks[e.Ballot]++
 	}

@@ -79,7 +79,7 @@ func (t *tallier) closed(ballot record.ContentID) (*election.Result, error) {
 	if b == nil {
 		return nil, &election.UnknownBallotError{Ballot: ballot}
 	}
-	return ballotindex.ClosedResult(b.CandidateCloses(t.graph), func(at *election.Place) (*election.Result, error) {
+	return ballotindex.ClosedResult(b.CandidateCloses(), func(at *election.Place) (*election.Result, error) {
 		if at == nil {
 			return election.Count(t.graph, t.rules, t.events, ballot, t.counter.Domain(), t.tell)
 		}

@@ -32,8 +32,9 @@ registration ID. Name questions and options by ID or exact label; omitted questi
 voter replaces this one.
 
 The code on the slip lets the voter find the vote and dispute it with "pyvnode election challenge". --slip writes the
-slip to a file, as text or as HTML for a receipt printer or A4. A vote is safe once it, the registration and the
-ballot's opening are confirmed; --wait confirmed waits for that.`,
+slip to a file, as text or as HTML for a receipt printer or A4. --wait confirmed waits until the vote, the
+registration and the ballot's opening are confirmed. A vote that is confirmed after the closing can still be too late,
+so the voter should look it up with the code to see whether it is safe.`,
 		Example: `  pyvnode election cast 4f1d22 10231 ana
   pyvnode election cast 4f1d22 10231 chair=ana fee=yes --wait confirmed
   pyvnode election cast 4f1d22 10231 --blank --slip slip.html`,

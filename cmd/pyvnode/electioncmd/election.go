@@ -314,7 +314,7 @@ func printCodes(a *cli.App, w io.Writer, done *ballots.Acted) error {
 	case done.Slip != "":
 		about = "The slip is for the voter alone: whoever has its code can find the vote."
 		rows = [][2]string{{"  code", done.Slip}, {"  ballot", done.Ballot.Title + " (" + done.Ballot.Short() + ")"},
-			{"  safe", "when the vote, the registration and the opening are confirmed"},
+			{"  safe", "once the results page, asked with this code, says that the vote is confirmed"},
 			{"  dispute", "with the code: pyvnode election challenge " + done.Ballot.Short()}}
 	default:
 		return nil

@@ -218,7 +218,7 @@ func (v *voteCommand) sayWhenSafe(p *casting.Paper, r *casting.Receipt) {
 	case r.Level == casting.Confirmed:
 		v.Talk("It is confirmed, but not safe yet. To wait for that, run the command with --status --wait safe.")
 	default:
-		v.Talk("It is safe when it, its registration and the opening are confirmed by %d of %d cosigners. To wait for that, run the command with --status --wait safe.",
+		v.Talk("It is not safe yet: %d of %d cosigners must confirm it in time. To wait for that, run the command with --status --wait safe.",
 			p.Genesis.Quorum, len(p.Genesis.Cosigners))
 	}
 }

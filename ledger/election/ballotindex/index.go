@@ -19,12 +19,13 @@ import (
 // Index holds the official ballots of one network. It is not safe for concurrent use.
 type Index struct {
 	rules   *ledger.Rules
+	backed  func(count.ID) bool
 	ballots map[record.ContentID]*Ballot
-	amended map[record.ContentID][]*Ballot // the ballots that name an ID in amends, oldest first
-	carded  map[registrarOf]bool           // ballots for which a card was registered
+	amended map[registrarOf][]Record   // the definitions that name a ballot in amends
+	carded  map[registrarOf][]count.ID // the first registration of a card on each branch
 }
 
-// registrarOf pairs a ballot with a log that claims to register voters for it.
+// registrarOf pairs a ballot with a log that claims to be that of its registrar.
 type registrarOf struct {
 	ballot record.ContentID
 	origin ledger.Origin
@@ -51,20 +52,22 @@ func EventOf(d *election.Decoder, entry *ledger.Entry, checked bool) *election.E
 	return &event
 }
 
-// New returns an empty index.
-func New(rules *ledger.Rules) *Index {
+// New returns an empty index. backed reports whether an entry is backed at the time of the call.
+func New(rules *ledger.Rules, backed func(count.ID) bool) *Index {
 	return &Index{
 		rules:   rules,
+		backed:  backed,
 		ballots: map[record.ContentID]*Ballot{},
-		amended: map[record.ContentID][]*Ballot{},
-		carded:  map[registrarOf]bool{},
+		amended: map[registrarOf][]Record{},
+		carded:  map[registrarOf][]count.ID{},
 	}
 }
 
-// Clear removes all records. It keeps the registrations, because their cards may have been handed out.
+// Clear removes all records.
 func (x *Index) Clear() {
 	clear(x.ballots)
 	clear(x.amended)
+	clear(x.carded)
 }
 
 // Ballot returns an official ballot, or nil.
@@ -73,14 +76,19 @@ func (x *Index) Ballot(id record.ContentID) *Ballot { return x.ballots[id] }
 // Add indexes a record, and reports whether it is relevant. The records in its causal past must be
 // added first.
 func (x *Index) Add(g *count.Graph, r Record) bool {
-	if r.Event.Kind != election.KindBallot || r.Event.Malformed != "" || !g.Sound(r.ID) {
+	switch {
+	case r.Event.Malformed != "" || !g.Sound(r.ID):
+		return false
+	case r.Event.Registration != nil:
+		return x.addRegistration(g, r)
+	case r.Event.Kind != election.KindBallot:
 		return false
 	}
 
 	switch r.Event.Action {
 	case election.ActionDefine:
 		return x.addDefinition(r)
-	case election.ActionOpen, election.ActionClosing, election.ActionClose:
+	case election.ActionOpen, election.ActionReschedule, election.ActionClosing, election.ActionClose:
 		return x.addStep(g, r)
 	case election.ActionDecide:
 		return x.addDecision(r)
@@ -98,12 +106,13 @@ func (x *Index) addDefinition(r Record) bool {
 
 	b := x.ballots[d.ID]
 	if b == nil {
-		b = &Ballot{Definition: d}
+		b = &Ballot{Definition: d, backed: x.backed}
 		x.ballots[d.ID] = b
 	}
-	b.defined = append(b.defined, r.ID)
+	b.defined = insert(b.defined, r)
 	for _, id := range b.Amends {
-		x.amended[id] = append(x.amended[id], b)
+		key := registrarOf{id, d.Registrar}
+		x.amended[key] = insert(x.amended[key], r)
 	}
 	return true
 }
@@ -114,9 +123,23 @@ func (x *Index) addStep(g *count.Graph, r Record) bool {
 		return false
 	}
 
-	b.steps = append(b.steps, r)
-	if b.Closing == nil && r.Event.Action == election.ActionClosing && b.OpenBefore(g, r.ID) {
-		b.Closing = &r
+	switch r.Event.Action {
+	case election.ActionOpen:
+		b.steps = insert(b.steps, r)
+	case election.ActionReschedule:
+		if b.Rules() < election.StatutesRulesVersion {
+			return false
+		}
+		b.reschedules = insert(b.reschedules, r)
+	case election.ActionClosing:
+		b.steps = insert(b.steps, r)
+		if b.OpenBefore(g, r.ID) {
+			b.closings = insert(b.closings, r)
+		}
+	case election.ActionClose:
+		if slices.ContainsFunc(b.closings, func(closing Record) bool { return g.Precedes(closing.ID, r.ID) }) {
+			b.closes = insert(b.closes, r)
+		}
 	}
 	return true
 }
@@ -129,7 +152,7 @@ func (x *Index) addDecision(r Record) bool {
 	if b == nil || r.At.Origin != b.Registrar {
 		return false
 	}
-	b.Decided = append(b.Decided, r)
+	b.Decided = insert(b.Decided, r)
 	return true
 }
 
@@ -141,33 +164,39 @@ func (x *Index) addCertification(r Record) bool {
 	if parties, _ := election.Certifiers(x.rules, b.Registrar); !slices.Contains(parties, r.At.Origin) {
 		return false
 	}
-	b.Certified = append(b.Certified, r)
+	b.Certified = insert(b.Certified, r)
 	return true
 }
 
-// AddRegistration notes a registration found in the given log.
-func (x *Index) AddRegistration(r *election.Registration, in ledger.Origin) {
-	if r.Card != (election.CardKey{}) && x.rules.Names(in) {
-		x.carded[registrarOf{r.Ballot, in}] = true
+func (x *Index) addRegistration(g *count.Graph, r Record) bool {
+	if r.Event.Registration.Card == (election.CardKey{}) || !x.rules.Names(r.At.Origin) {
+		return false
 	}
+
+	key := registrarOf{r.Event.Registration.Ballot, r.At.Origin}
+	if slices.ContainsFunc(x.carded[key], func(first count.ID) bool { return g.Precedes(first, r.ID) }) {
+		return false
+	}
+	x.carded[key] = append(x.carded[key], r.ID)
+	return true
 }
 
 // Newest returns the amendment that replaces a ballot, or the ballot itself if there is none. An
 // opened ballot is never replaced, because people may have voted in it. Neither is a secret ballot
 // with cards, if its amendment weakens the secrecy.
-func (x *Index) Newest(id record.ContentID) record.ContentID {
+func (x *Index) Newest(g *count.Graph, id record.ContentID) record.ContentID {
 	first := x.ballots[id]
 	if first == nil {
 		return id
 	}
 
 	newest := first
-	carded := x.carded[registrarOf{id, first.Registrar}]
-	for _, by := range x.amended[id] {
-		if newest.Opened() != nil {
+	key := registrarOf{id, first.Registrar}
+	for _, r := range oneBranch(g, x.amended[key], x.backed) {
+		if newest.Opened() {
 			break
 		}
-		if by.Replaces(first.Definition) || !carded && by.Registrar == first.Registrar {
+		if by := x.ballots[r.Event.Definition.ID]; by.Replaces(first.Definition) || len(x.carded[key]) == 0 {
 			newest = by
 		}
 	}

@@ -1,36 +1,62 @@
 package ballotindex
 
 import (
+	"bytes"
+	"cmp"
+	"slices"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/count"
 	"pyvnode/ledger/election"
 )
 
-// Forked reports whether a log has several branches.
-func Forked(g *count.Graph, o ledger.Origin) bool {
-	log, ok := g.LogOf(o)
-	return ok && len(g.Chains(log)) > 1
+// Forked reports whether a domain has several branches of a log. The graph may have more, because it
+// keeps the entries that have left the domain.
+func Forked(g *count.Graph, domain *count.Set, o ledger.Origin) bool {
+	ends := chainEnds(g, o, domain.Has)
+	return slices.ContainsFunc(ends, func(id count.ID) bool { return !g.Precedes(id, ends[0]) })
 }
 
 // Tip returns the entry up to which an office's meetings are replayed: the newest of its log in the
 // domain. If the log has forked and the network has cosigners, it is the newest backed one.
-func Tip(g *count.Graph, rules *ledger.Rules, domain *count.Set, office ledger.Origin, backed func(count.ID) bool) (tip count.ID, found bool) {
-	log, ok := g.LogOf(office)
-	if !ok {
+func (x *Index) Tip(g *count.Graph, domain *count.Set, office ledger.Origin) (tip count.ID, found bool) {
+	needsBacking := x.NeedsBacking(g, domain, office)
+	ends := chainEnds(g, office, func(id count.ID) bool { return domain.Has(id) && (!needsBacking || x.backed(id)) })
+	if len(ends) == 0 {
 		return 0, false
 	}
+	return ends[0], true
+}
 
-	needsBacking := Forked(g, office) && rules.Quorum > 0
+// NeedsBacking reports whether only the backed entries of a registrar show how far its ballots have
+// got. Usually its own word is enough, but a forked log tells two stories.
+func (x *Index) NeedsBacking(g *count.Graph, domain *count.Set, registrar ledger.Origin) bool {
+	return x.rules.Quorum > 0 && Forked(g, domain, registrar)
+}
+
+// chainEnds returns the newest wanted entry on the branch of each chain of a log. They are sorted by
+// descending sequence number, and then by hash.
+func chainEnds(g *count.Graph, o ledger.Origin, wanted func(count.ID) bool) (ends []count.ID) {
+	log, ok := g.LogOf(o)
+	if !ok {
+		return nil
+	}
+
 	for _, chain := range g.Chains(log) {
 		id, ok := g.Tail(chain), true
-		for ok && (!domain.Has(id) || needsBacking && !backed(id)) {
+		for ok && !wanted(id) {
 			id, ok = g.Prev(id)
 		}
-		if ok && (!found || g.Seq(id) > g.Seq(tip)) {
-			tip, found = id, true
+		if ok {
+			ends = append(ends, id)
 		}
 	}
-	return tip, found
+
+	slices.SortFunc(ends, func(a, b count.ID) int {
+		keyA, keyB := g.Key(a), g.Key(b)
+		return cmp.Or(cmp.Compare(g.Seq(b), g.Seq(a)), bytes.Compare(keyA[:], keyB[:]))
+	})
+	return ends
 }
 
 // CheckListed returns item if the meeting and the result r agree on the record that opened it.

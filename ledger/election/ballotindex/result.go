@@ -47,7 +47,8 @@ func WithoutCosigners(rules ledger.Rules) *ledger.Rules {
 }
 
 // AnnouncedPhase returns a ballot's phase according to its registrar. closed is the ballot's
-// [ClosedResult]. If closed is nil, unbacked must be the count under [WithoutCosigners].
+// [ClosedResult]. If closed is nil, unbacked must be the count under [WithoutCosigners], unless the
+// registrar [Index.NeedsBacking].
 func AnnouncedPhase(closed, unbacked *election.Result) election.Phase {
 	switch {
 	case closed != nil:
@@ -65,7 +66,7 @@ func AnnouncedPhase(closed, unbacked *election.Result) election.Phase {
 // statement about the close.
 func StatedResults(rules *ledger.Rules, r *election.Result, stated []election.StatedResult) iter.Seq2[election.StatedResult, bool] {
 	sorted := slices.SortedFunc(slices.Values(stated), func(a, b election.StatedResult) int {
-		return cmp.Or(a.Entry.Origin.Compare(b.Entry.Origin), cmp.Compare(a.Entry.Seq, b.Entry.Seq))
+		return cmp.Or(a.Entry.Origin.Compare(b.Entry.Origin), cmp.Compare(a.Entry.Seq, b.Entry.Seq), a.Entry.Hash.Compare(b.Entry.Hash))
 	})
 
 	return func(yield func(election.StatedResult, bool) bool) {
@@ -90,25 +91,27 @@ func (x *Index) DecisionRecords(g *count.Graph, r *election.Result, digest ledge
 		return nil
 	}
 	b := x.ballots[r.Definition.ID]
-	last, ok := g.Find(r.Close.Origin, r.Close.Seq, r.Close.Hash)
+	closed, ok := g.Find(r.Close.Origin, r.Close.Seq, r.Close.Hash)
 	if b == nil || !ok {
 		return nil
 	}
 
 	for _, d := range b.Decided {
-		// Each decision must follow the one before, so that a forked log cannot decide twice.
-		if d.Event.Decision.Digest != digest || !g.Precedes(last, d.ID) || r.Sealed != nil && d.At.Seq < r.Sealed.Settled.Seq {
-			continue
+		decrypted := r.Sealed == nil || d.At.Seq >= r.Sealed.Settled.Seq
+		if d.Event.Decision.Digest == digest && g.Precedes(closed, d.ID) && decrypted {
+			all = append(all, d)
 		}
-		if upTo != nil {
-			if end, ok := g.Find(upTo.Origin, upTo.Seq, upTo.Hash); !ok || end != d.ID && !g.InPast(d.ID, end) {
-				continue
-			}
-		}
-		all = append(all, d)
-		last = d.ID
 	}
-	return all
+	if upTo == nil {
+		return oneBranch(g, all, x.backed) // so that a forked log cannot decide twice
+	}
+
+	end, ok := g.Find(upTo.Origin, upTo.Seq, upTo.Hash)
+	if !ok {
+		return nil
+	}
+	all = slices.DeleteFunc(all, func(d Record) bool { return !g.InPast(d.ID, end) })
+	return oneBranch(g, all, func(id count.ID) bool { return g.Precedes(id, end) })
 }
 
 // Decisions returns the content of [Index.DecisionRecords], and the position of the last record.

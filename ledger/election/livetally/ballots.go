@@ -30,7 +30,7 @@ func (e *Elections) Newest(ctx context.Context, ballot record.ContentID) (record
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.board.index.Newest(ballot), nil
+	return e.board.index.Newest(e.graph, ballot), nil
 }
 
 // Weakened returns the secret ballots that a definition amends without keeping their secrecy.
@@ -86,10 +86,12 @@ func (e *Elections) Ballots(ctx context.Context) ([]Ballot, error) {
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	all := slices.Clone(e.board.defined)
+	all := slices.DeleteFunc(slices.Clone(e.board.defined), func(b Ballot) bool { // a forked log can define a ballot twice
+		return b.Standing == Official && b.id != e.board.ballots[b.ID].Defined().ID
+	})
 	for i := range all {
 		if b := &all[i]; b.Standing == Official {
-			b.Phase, b.Newest = e.board.phase(e.graph, b.ID), e.board.index.Newest(b.ID)
+			b.Phase, b.Newest = e.board.phase(e.graph, b.ID), e.board.index.Newest(e.graph, b.ID)
 		}
 	}
 	rank := func(b Ballot) int { return slices.Index([]Authenticity{Official, Copied, Other}, b.Standing) }

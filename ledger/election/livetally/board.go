@@ -45,27 +45,22 @@ type ballot struct {
 	*ballotindex.Ballot
 	serving  map[ledger.Origin]bool // desks that announced they serve it
 	consents map[ledger.Origin]bool // for a meeting: trustees whose officers consented
-	marks    []*mark
-	moved    []fact // the registrar's reschedule events
-	gaps     []fact // notices of restored nodes
-}
-
-// mark is an open, closing or close in the registrar's log.
-type mark struct {
-	fact
-	looked, closes bool // for a close: whether it was checked, and whether it is valid
+	closings []*closing             // those that need a response
+	stepped  time.Time              // when this node last saw an open, closing or close
+	gaps     []fact                 // notices of restored nodes
 }
 
 // closing is the announced end of a ballot, with the responses of desks and cosigners.
 type closing struct {
-	*mark
+	fact
 	ballot *ballot
 	shuts  map[ledger.Origin]bool
 	views  map[ledger.Origin][]count.ID // by cosigner; several if its log forked
+	viewed map[count.ID]bool            // caches whether a close has enough of the views in its past
 }
 
-func newBoard(rules *ledger.Rules, own ledger.Origin) *board {
-	b := &board{rules: rules, own: own, index: ballotindex.New(rules), carriers: map[record.ContentID]map[ledger.Origin]count.ID{}}
+func newBoard(rules *ledger.Rules, own ledger.Origin, backed func(count.ID) bool) *board {
+	b := &board{rules: rules, own: own, index: ballotindex.New(rules, backed), carriers: map[record.ContentID]map[ledger.Origin]count.ID{}}
 	b.clear()
 	return b
 }
@@ -77,7 +72,7 @@ func (b *board) clear() {
 	b.unshut, b.unviewed = map[*closing]bool{}, map[*closing]bool{}
 }
 
-// add processes a ballot event. The events of its dependencies must be added first.
+// add processes a ballot event or a registration. The events of its dependencies must be added first.
 func (b *board) add(g *count.Graph, f fact) {
 	if f.event.Malformed != "" || !g.Sound(f.id) {
 		return
@@ -148,7 +143,7 @@ func (b *board) apply(g *count.Graph, f fact) bool {
 		return true
 	case election.ActionShut, election.ActionView:
 		return b.answered(g, f)
-	case election.ActionCertify, election.ActionDecide:
+	case election.ActionRegister, election.ActionReschedule, election.ActionCertify, election.ActionDecide:
 		return indexed
 	case election.ActionRestored:
 		return b.restored(f)
@@ -156,42 +151,33 @@ func (b *board) apply(g *count.Graph, f fact) bool {
 		return b.consented(f)
 	case election.ActionOpen, election.ActionClosing, election.ActionClose:
 		if indexed {
-			b.mark(g, b.ballots[e.Ballot], &mark{fact: f})
+			b.addStep(g, b.ballots[e.Ballot], f)
 		}
 		return indexed
-	}
-	of := b.ballots[e.Ballot]
-	if of == nil || !of.DefinedBefore(g, f.id) {
-		return false
-	}
-	switch e.Action {
 	case election.ActionServe:
-		if !slices.Contains(of.Desks, o) {
-			return false
-		}
-		of.serving[o] = true
-		b.served(of, o)
-		return true
-	case election.ActionReschedule:
-		if o != of.Registrar || of.Rules() < election.StatutesRulesVersion {
-			return false
-		}
-		of.moved = append(of.moved, f)
-		return true
+		return b.served(g, f)
 	}
 	return false
 }
 
-// mark processes an open, closing or close by the registrar. A closing needs a response only if
+// addStep processes an open, closing or close by the registrar. A closing needs a response only if
 // there was an open since the previous closing. The count decides whether that open was valid; the
 // check here only limits how many responses a registrar can trigger.
-func (b *board) mark(g *count.Graph, of *ballot, m *mark) {
-	of.marks = append(of.marks, m)
-	if m.event.Action != election.ActionClosing || !of.OpenBefore(g, m.id) {
+func (b *board) addStep(g *count.Graph, of *ballot, f fact) {
+	of.stepped = f.joined
+	if f.event.Action != election.ActionClosing || !of.OpenBefore(g, f.id) {
 		return
 	}
-	c := &closing{mark: m, ballot: of, shuts: map[ledger.Origin]bool{}, views: map[ledger.Origin][]count.ID{}}
-	b.closings[m.at.Hash] = c
+
+	c := &closing{
+		fact:   f,
+		ballot: of,
+		shuts:  map[ledger.Origin]bool{},
+		views:  map[ledger.Origin][]count.ID{},
+		viewed: map[count.ID]bool{},
+	}
+	of.closings = append(of.closings, c)
+	b.closings[f.at.Hash] = c
 	if of.serving[b.own] {
 		b.unshut[c] = true
 	}
@@ -200,36 +186,50 @@ func (b *board) mark(g *count.Graph, of *ballot, m *mark) {
 	}
 }
 
-// phase returns the phase of an official ballot according to its registrar's entries.
-func (b *board) phase(g *count.Graph, id record.ContentID) election.Phase {
-	of, status := b.ballots[id], election.PhaseDefined
-	if of == nil {
-		return status
+// closingOf returns the [ballotindex.Ballot.Closing] of a ballot with the responses to it, or nil.
+func (b *board) closingOf(of *ballot) *closing {
+	if r := of.Closing(); r != nil {
+		return b.closings[r.At.Hash]
 	}
-	for _, m := range of.marks {
-		if c := b.closings[m.at.Hash]; c != nil && c.closed(g, b.rules.Quorum) {
-			return election.PhaseClosed
-		} else if c != nil {
-			status = election.PhaseClosing
-		} else if m.event.Action == election.ActionOpen && status == election.PhaseDefined {
-			status = election.PhaseOpen
-		}
-	}
-	return status
+	return nil
 }
 
-// served handles a desk's serve event. If the desk is this node, it records the node's part in the
-// ballot and any earlier closings that now need a shut.
-func (b *board) served(of *ballot, desk ledger.Origin) {
-	if desk != b.own {
-		return
+// phase returns the phase of an official ballot according to its registrar's entries.
+func (b *board) phase(g *count.Graph, id record.ContentID) election.Phase {
+	of := b.ballots[id]
+	if of == nil || !of.Opened() {
+		return election.PhaseDefined
 	}
+
+	switch c := b.closingOf(of); {
+	case c == nil:
+		return election.PhaseOpen
+	case c.closed(g, b.rules.Quorum):
+		return election.PhaseClosed
+	}
+	return election.PhaseClosing
+}
+
+// served processes a serve event, and reports whether a desk of the ballot wrote it. If the desk is
+// this node, it records the node's part in the ballot and any earlier closings that now need a shut.
+func (b *board) served(g *count.Graph, f fact) bool {
+	of := b.ballots[f.event.Ballot]
+	desk := f.at.Origin
+	if of == nil || !slices.Contains(of.Desks, desk) || !of.DefinedBefore(g, f.id) {
+		return false
+	}
+	of.serving[desk] = true
+	if desk != b.own {
+		return true
+	}
+
 	b.parts[of.ID] = true
-	for _, m := range of.marks {
-		if c := b.closings[m.at.Hash]; c != nil && !c.shuts[desk] {
+	for _, c := range of.closings {
+		if !c.shuts[desk] {
 			b.unshut[c] = true
 		}
 	}
+	return true
 }
 
 // answered processes a shut or view, and reports whether it responds to any closing.
@@ -262,26 +262,22 @@ func (b *board) answered(g *count.Graph, f fact) (some bool) {
 // causal past. Whether the closing is also backed in time is left to the count, which examines
 // every citation.
 func (c *closing) closed(g *count.Graph, quorum int) bool {
-	tries := 0
-	for _, m := range c.ballot.marks {
-		if m.event.Action != election.ActionClose || !g.Precedes(c.id, m.id) {
-			continue
+	return slices.ContainsFunc(c.ballot.CloseRecords(), func(r ballotindex.Record) bool {
+		enough, known := c.viewed[r.ID]
+		if !known {
+			enough = g.Precedes(c.id, r.ID) && c.viewsBefore(g, r.ID) >= quorum
+			c.viewed[r.ID] = enough
 		}
-		if !m.looked {
-			if tries++; tries > ballotindex.MaxCloses {
-				return false
-			}
-			viewed := 0
-			for _, views := range c.views {
-				if slices.ContainsFunc(views, func(view count.ID) bool { return g.InPast(view, m.id) }) {
-					viewed++
-				}
-			}
-			m.looked, m.closes = true, viewed >= quorum
-		}
-		if m.closes {
-			return true
+		return enough
+	})
+}
+
+// viewsBefore returns how many cosigners have a view of the closing in the causal past of an entry.
+func (c *closing) viewsBefore(g *count.Graph, id count.ID) (cosigners int) {
+	for _, views := range c.views {
+		if slices.ContainsFunc(views, func(view count.ID) bool { return g.InPast(view, id) }) {
+			cosigners++
 		}
 	}
-	return false
+	return cosigners
 }

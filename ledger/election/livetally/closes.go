@@ -36,16 +36,16 @@ func (e *Elections) CountAt(ctx context.Context, ballot record.ContentID, at ele
 	defer func() { <-e.reporting }()
 	key := finalKey{ballot, at.Hash}
 	e.mu.Lock()
+	id, ok := e.graph.Find(at.Origin, at.Seq, at.Hash)
+	if !ok || !e.domain.Has(id) {
+		e.mu.Unlock()
+		return nil, &NotFoundError{store.Ref{Origin: at.Origin, Seq: at.Seq}}
+	}
 	known := e.finals[key]
 	if known != nil && !e.mayOpen(known) {
 		known.asked = time.Now()
 		e.mu.Unlock()
 		return known.Result, nil
-	}
-	id, ok := e.graph.Find(at.Origin, at.Seq, at.Hash)
-	if !ok || !e.domain.Has(id) {
-		e.mu.Unlock()
-		return nil, &NotFoundError{store.Ref{Origin: at.Origin, Seq: at.Seq}}
 	}
 	now := e.snapshot(ballot)
 	e.mu.Unlock()
@@ -101,14 +101,10 @@ func (e *Elections) Certainty(close election.Place) Certainty {
 	if e.board.rules.Quorum == 0 {
 		return OnePartysWord
 	}
-	s := e.counted.Standing(close.Origin, close.Seq, close.Hash)
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	switch {
+	switch s := e.standing(close); {
 	case s.Confirmed:
-		e.confirmed[close.Hash] = true
 		return Final
-	case e.confirmed[close.Hash] && s.Backed:
+	case s.Lapsed && s.Backed:
 		return FinalLapsed
 	}
 	return Provisional

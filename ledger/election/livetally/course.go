@@ -1,11 +1,13 @@
 package livetally
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/count"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
@@ -20,12 +22,16 @@ type Course struct {
 	// holds each cosigner's first view of it.
 	Closing *election.Place
 	Views   []election.Place
-	// Closes lists the registrar's first close records after the closing. Only counting the causal
-	// past of each shows whether it is valid.
-	Closes    []election.Place
-	Moved     []MovedEnd        // reschedules before the closing
-	Plan      election.Schedule // the planned end in force now, or at the closing
-	Decided   int               // the number of the registrar's decisions on ties, whether they count or not
+	// Closes lists the registrar's first close records after a closing, backed ones first. Only
+	// counting the causal past of each shows whether it is valid.
+	Closes  []election.Place
+	Moved   []MovedEnd        // reschedules before the closing
+	Plan    election.Schedule // the planned end in force now, or at the closing
+	Decided int               // the number of the registrar's decisions on ties, whether they count or not
+	// NeedsBacking means that the registrar has forked its log, so only its backed entries show the
+	// ballot's phase.
+	NeedsBacking bool
+
 	cosigners []ledger.Origin
 }
 
@@ -53,17 +59,13 @@ func (e *Elections) Course(ctx context.Context, ballot record.ContentID) (*Cours
 	if b == nil {
 		return c, nil
 	}
-	var answered *closing
-	if b.Closing != nil {
-		answered = e.board.closings[b.Closing.At.Hash]
-	}
+	answered := e.board.closingOf(b)
+	c.NeedsBacking = e.board.index.NeedsBacking(e.graph, &e.domain, b.Registrar)
 	c.Decided = len(b.Decided)
 	c.Plan = election.Schedule{Closes: b.Closes, Autoclose: b.Autoclose}
-	for _, f := range b.moved {
-		if answered == nil || !e.graph.Precedes(answered.id, f.id) {
-			c.Moved = append(c.Moved, MovedEnd{*f.event.Schedule, f.at})
-			c.Plan = *f.event.Schedule
-		}
+	for _, r := range b.Reschedules(e.graph) {
+		c.Moved = append(c.Moved, MovedEnd{*r.Event.Schedule, r.At})
+		c.Plan = *r.Event.Schedule
 	}
 	for _, desk := range b.Desks {
 		d := DeskCourse{Origin: desk, Serves: b.serving[desk], Frozen: e.held.Evidence(desk) != nil}
@@ -76,10 +78,11 @@ func (e *Elections) Course(ctx context.Context, ballot record.ContentID) (*Cours
 	c.Closing = &answered.at
 	for _, o := range c.cosigners {
 		if views := answered.views[o]; len(views) > 0 {
-			c.Views = append(c.Views, election.Place{Origin: o, Seq: e.graph.Seq(views[0])})
+			first := slices.MinFunc(views, func(a, b count.ID) int { return cmp.Compare(e.graph.Seq(a), e.graph.Seq(b)) })
+			c.Views = append(c.Views, election.Place{Origin: o, Seq: e.graph.Seq(first)})
 		}
 	}
-	c.Closes = b.CandidateCloses(e.graph)
+	c.Closes = b.CandidateCloses()
 	return c, nil
 }
 

@@ -190,8 +190,10 @@ const maxAwaited = 64
 // awaited lists the ballots that have a closing but no close, longest wait first.
 func (b *board) awaited(g *count.Graph, held *store.Held) (list []Awaited) {
 	all := map[*closing]bool{}
-	for _, c := range b.closings {
-		all[c] = true
+	for _, of := range b.ballots {
+		if c := b.closingOf(of); c != nil {
+			all[c] = true
+		}
 	}
 	for _, c := range inOrder(all) {
 		if len(list) == maxAwaited {

@@ -51,7 +51,6 @@ type Elections struct {
 	meetings   map[record.ContentID]*meetingLog
 	summaries  *summaries
 	forkHashes map[count.ID]ledger.Hash // of the entries that joined a forked or frozen log
-	confirmed  map[ledger.Hash]bool     // closes that were ever confirmed
 	version    uint64                   // incremented by every update
 	generation uint64                   // incremented when entries leave or rejoin the domain
 	awaited    atomic.Pointer[[]Awaited]
@@ -67,12 +66,24 @@ func New(s *store.Store, counted *livecount.Ledger, own ledger.Origin) *Election
 	e := &Elections{
 		store: s, counted: counted, own: own, strangers: rate.NewLimiter(rate.Every(strangerEvery), strangerBurst), asked: make(chan struct{}),
 		turn: make(chan struct{}, 1), building: make(chan struct{}, 1), reporting: make(chan struct{}, 1),
-		graph: g, events: election.NewEvents(g, s.Genesis().Network()), board: newBoard(rules, own), counts: map[countKey]*ballotCount{},
+		graph: g, events: election.NewEvents(g, s.Genesis().Network()), counts: map[countKey]*ballotCount{},
 		meetings: map[record.ContentID]*meetingLog{}, forkHashes: map[count.ID]ledger.Hash{},
-		results: map[record.ContentID]*cachedResult{}, finals: map[finalKey]*cachedResult{}, confirmed: map[ledger.Hash]bool{}, changed: make(chan struct{}),
+		results: map[record.ContentID]*cachedResult{}, finals: map[finalKey]*cachedResult{}, changed: make(chan struct{}),
 	}
+	e.board = newBoard(rules, own, e.backed)
 	e.awaited.Store(new([]Awaited))
 	return e
+}
+
+// backed reports whether an entry is backed in the ledger's count.
+func (e *Elections) backed(id count.ID) (backed bool) {
+	e.counted.View(func(_ *count.Graph, c *count.Counter, _ *store.Held) { backed = c.Backed(id) })
+	return backed
+}
+
+// standing returns the confirmation status of an entry.
+func (e *Elections) standing(at election.Place) livecount.EntryStatus {
+	return e.counted.Standing(at.Origin, at.Seq, at.Hash)
 }
 
 // Remember sets the cache of verified card signatures. It must be called before any other method.
@@ -282,25 +293,16 @@ func (e *Elections) end(next *store.Held) {
 	e.changed = make(chan struct{})
 }
 
-// registration returns the entry with a registration in the log of a ballot's registrar, or nil if
-// there is none. Of several on different branches, it prefers a backed one.
-func (e *Elections) registration(ctx context.Context, d *election.Definition, id record.ContentID) (*store.Stored, error) {
+// registered reports whether the log of a ballot's registrar has a registration for that ballot.
+func (e *Elections) registered(ctx context.Context, d *election.Definition, id record.ContentID) (bool, error) {
 	copies, err := store.Copies(ctx, e.store, election.KindVote, id)
-	copies = slices.DeleteFunc(copies, func(c *store.Stored) bool { return c.Header.Origin != d.Registrar })
-	if err != nil || len(copies) == 0 {
-		return nil, err
+	i := slices.IndexFunc(copies, func(c *store.Stored) bool { return c.Header.Origin == d.Registrar })
+	if err != nil || i < 0 {
+		return false, err
 	}
 
-	event := ballotindex.EventOf(new(election.Decoder), copies[0].Entry, false)
-	if event == nil || event.Registration == nil || event.Registration.Ballot != d.ID {
-		return nil, nil
-	}
-	for _, c := range copies[1:] {
-		if e.counted.Standing(d.Registrar, c.Header.Seq, c.Hash).Backed {
-			return c, nil
-		}
-	}
-	return copies[0], nil
+	event := ballotindex.EventOf(new(election.Decoder), copies[i].Entry, false)
+	return event != nil && event.Registration != nil && event.Registration.Ballot == d.ID, nil
 }
 
 // decode decodes the entries that are about to join the domain.
@@ -362,11 +364,11 @@ func (e *Elections) carry(ctx context.Context, batch []decodedEntry) error {
 		if ballot == nil || known {
 			continue
 		}
-		registration, err := e.registration(ctx, ballot.Definition, a.event.Statement.Reg)
+		registered, err := e.registered(ctx, ballot.Definition, a.event.Statement.Reg)
 		if err != nil {
 			return err
 		}
-		if registration != nil {
+		if registered {
 			e.mu.Lock()
 			e.board.carries(a.event.Ballot, a.Header.Origin, a.id)
 			e.mu.Unlock()
@@ -396,7 +398,7 @@ func (e *Elections) join(a *decodedEntry) {
 	if !ok || !e.domain.Add(id) {
 		return
 	}
-	if a.id = id; id < e.highest {
+	if a.id = id; id <= e.highest {
 		e.generation++ // the entry is rejoining
 	}
 	e.highest = max(e.highest, id)
@@ -406,11 +408,8 @@ func (e *Elections) join(a *decodedEntry) {
 	}
 	if a.event != nil {
 		e.events.Add(id, a.Hash, a.event)
-		if a.event.Kind == election.KindBallot {
+		if a.event.Kind == election.KindBallot || a.event.Registration != nil {
 			e.board.add(e.graph, fact{id: id, at: a.place(), event: a.event, joined: e.noticed})
-		}
-		if r := a.event.Registration; r != nil {
-			e.board.index.AddRegistration(r, a.Header.Origin)
 		}
 	}
 	for _, c := range e.counts {

@@ -42,13 +42,14 @@ func (e *Elections) Meeting(ctx context.Context, meeting record.ContentID, use f
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	tip, forked, ok := e.tipOf(def.Registrar)
+	tip, ok := e.board.index.Tip(e.graph, &e.domain, def.Registrar)
 	if !ok {
 		return &election.UnknownBallotError{Ballot: meeting}
 	}
 	known := e.meetings[meeting]
+	branched := len(e.graph.Chains(e.graph.Log(tip))) > 1 // a replay can be extended only along a single chain
 	switch {
-	case known == nil || known.generation != e.generation || forked && known.tip != tip:
+	case known == nil || known.generation != e.generation || branched && known.tip != tip:
 		m, err := election.ReplayMeeting(e.graph, e.board.rules, e.events, meeting, tip)
 		if err != nil {
 			return err
@@ -64,15 +65,6 @@ func (e *Elections) Meeting(ctx context.Context, meeting record.ContentID, use f
 	}
 	use(known.MeetingLog)
 	return nil
-}
-
-// tipOf returns the [ballotindex.Tip] of a log, and whether the log has forked. The caller holds mu.
-func (e *Elections) tipOf(o ledger.Origin) (tip count.ID, forked, found bool) {
-	tip, found = ballotindex.Tip(e.graph, e.board.rules, &e.domain, o, func(id count.ID) (backed bool) {
-		e.counted.View(func(_ *count.Graph, c *count.Counter, _ *store.Held) { backed = c.Standing(id).Backed })
-		return backed
-	})
-	return tip, ballotindex.Forked(e.graph, o), found
 }
 
 // MeetingAt replays a meeting up to an entry of its office's log. It fails like
@@ -114,7 +106,7 @@ func (e *Elections) Item(ctx context.Context, def *election.Definition) (item *e
 func (e *Elections) ItemOf(ctx context.Context, r *election.Result) (*election.Item, error) {
 	def := r.Definition
 	e.mu.Lock()
-	forked := ballotindex.Forked(e.graph, def.Registrar)
+	forked := ballotindex.Forked(e.graph, &e.domain, def.Registrar)
 	e.mu.Unlock()
 	item, err := e.Item(ctx, def)
 	if err == nil && forked && r.Close != nil {
@@ -174,10 +166,10 @@ func (b *board) consented(f fact) bool {
 // hurryUntil returns the time until which an item needs prompt witness entries.
 func (b *board) hurryUntil(g *count.Graph, now time.Time) (until time.Time) {
 	for _, of := range b.ballots {
-		if of.Item == nil || len(of.marks) == 0 {
+		if of.Item == nil || of.stepped.IsZero() {
 			continue
 		}
-		last := of.marks[len(of.marks)-1].joined
+		last := of.stepped
 		if b.phase(g, of.ID) != election.PhaseClosed {
 			last = now // renewed with every new entry
 		}

@@ -2,19 +2,14 @@ package livetally
 
 import (
 	"context"
-	"errors"
-	"slices"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/count"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
-	"pyvnode/ledger/sealed/ceremony"
-	"pyvnode/ledger/store"
 )
 
-// Outlook says whether the count can still refuse a vote. A vote is safe only if it is confirmed
-// and its outlook is [Outlook.Accepted].
+// Outlook says whether the count can still refuse a vote. It is one part of a vote's [Safety].
 type Outlook struct {
 	Refused count.Reason // why the count refuses the vote; empty if it does not
 	LeftOut bool         // trustees decrypt a sum without the vote
@@ -24,46 +19,38 @@ type Outlook struct {
 // Accepted reports whether nothing that this node holds can keep the vote from counting.
 func (o Outlook) Accepted() bool { return o == Outlook{} }
 
-// Outlook judges the vote in an entry: that of a desk, or the statement of a card.
+// Outlook judges the vote in an entry: that of a desk, or the statement of a card (rule V24).
 func (e *Elections) Outlook(ctx context.Context, ballot record.ContentID, at election.Place) (Outlook, error) {
 	def, err := e.Definition(ctx, ballot)
 	if err != nil {
-		return Outlook{}, err
+		return Outlook{Pending: true}, err
 	}
 	if err := e.follow(ctx); err != nil { // the caller may have seen the entry confirmed just now
-		return Outlook{}, err
-	}
-	// Count without requiring cosigners: an earlier vote that is backed later can displace this
-	// one.
-	var verdict count.Verdict
-	var known bool
-	err = e.count(ctx, countKey{ballot, true}, nil, func(l *election.Live) (err error) {
-		if id, ok := e.graph.Find(at.Origin, at.Seq, at.Hash); ok {
-			verdict, known, err = l.Verdict(id)
-		}
-		return err
-	})
-	if err != nil || !known {
 		return Outlook{Pending: true}, err
 	}
 	course, err := e.Course(ctx, ballot)
 	if err != nil {
-		return Outlook{}, err
+		return Outlook{Pending: true}, err
 	}
 	closes, err := e.validCloses(ctx, ballot, course)
 	if err != nil {
-		return Outlook{}, err
+		return Outlook{Pending: true}, err
 	}
-	if len(closes) > 0 {
-		verdict = verdictIn(closes[0], verdict.Event)
+
+	closed := e.bindingClose(closes)
+	verdict, known, err := e.expectedVerdict(ctx, ballot, at, closed)
+	if err != nil || !known {
+		return Outlook{Pending: true}, err
 	}
 	if refuses(verdict) {
 		return Outlook{Refused: verdict.Reason}, nil
 	}
+
 	sums, err := e.NamedSums(ctx, def)
 	if err != nil {
-		return Outlook{}, err
+		return Outlook{Pending: true}, err
 	}
+	settled := closed != nil
 	for _, sum := range sums {
 		r, err := e.resultOfSum(ctx, def, sum, closes)
 		if err != nil || r == nil {
@@ -72,17 +59,57 @@ func (e *Elections) Outlook(ctx context.Context, ballot record.ContentID, at ele
 		if refuses(verdictIn(r, verdict.Event)) {
 			return Outlook{LeftOut: true}, nil
 		}
+		settled = settled || r.Close == nil // the trustees count without the registrar
 	}
-	if course.Closing == nil || len(closes) > 0 || len(sums) > 0 {
+
+	switch {
+	case course.Closing != nil && !e.binds(*course.Closing):
+		return Outlook{Pending: true}, nil
+	case course.Closing == nil || settled:
 		return Outlook{}, nil
 	}
+
 	// Cosigners still confirm entries after their views, when it is too late. Only a vote that
 	// counted at the closing is certain to be in the close.
 	r, err := e.CountAt(ctx, ballot, *course.Closing, nil)
 	if err != nil {
-		return Outlook{}, err
+		return Outlook{Pending: true}, err
 	}
 	return Outlook{Pending: refuses(verdictIn(r, verdict.Event))}, nil
+}
+
+// expectedVerdict returns the verdict on a vote in the result of a close. If closed is nil, it returns
+// the verdict that the vote gets once all stored entries are backed, because an earlier vote that is
+// backed later can displace it. known is false if it is too early to tell.
+func (e *Elections) expectedVerdict(ctx context.Context, ballot record.ContentID, at election.Place, closed *election.Result) (v count.Verdict, known bool, err error) {
+	if closed != nil {
+		v, known, err = e.verdict(ctx, countKey{ballot: ballot}, at)
+		return verdictIn(closed, v.Event), known, err
+	}
+
+	v, known, err = e.verdict(ctx, countKey{ballot, true}, at)
+	if err != nil || e.board.rules.Quorum == 0 {
+		return v, known, err
+	}
+
+	// The count without cosigners ignores both branches of a fork. One of them may yet count, with this
+	// vote or with one that displaces it.
+	if !known || refuses(v) {
+		return v, known && v.Reason != election.ReasonNotInTime, nil
+	}
+	backed, _, err := e.verdict(ctx, countKey{ballot: ballot}, at)
+	return v, !refuses(backed) || backed.Reason == election.ReasonNotInTime, err
+}
+
+// verdict returns the verdict of a live count on the vote in an entry, and whether it has one.
+func (e *Elections) verdict(ctx context.Context, of countKey, at election.Place) (v count.Verdict, known bool, err error) {
+	err = e.count(ctx, of, nil, func(l *election.Live) (err error) {
+		if id, ok := e.graph.Find(at.Origin, at.Seq, at.Hash); ok {
+			v, known, err = l.Verdict(id)
+		}
+		return err
+	})
+	return v, known, err
 }
 
 // verdictIn returns the verdict of a vote in a result. A vote outside its past came too late.
@@ -113,125 +140,18 @@ func (e *Elections) validCloses(ctx context.Context, ballot record.ContentID, co
 	return all, nil
 }
 
-// NamedSum is an encrypted tally that a threshold of trustees have agreed to decrypt.
-type NamedSum struct {
-	Sum     ledger.Hash
-	records []store.Ref // each trustee's first record that names it
+// binds reports whether a closing or close can be relied on. A registrar can sign a rival of any entry
+// that is not backed. Without cosigners, its word is all there is.
+func (e *Elections) binds(at election.Place) bool {
+	return e.board.rules.Quorum == 0 || e.standing(at).Backed
 }
 
-// NamedSums returns the sums that a threshold of trustees have named. Once there is one, its
-// totals can be public at any moment and no later vote can count. A trustee that changes its mind
-// does not undo that.
-func (e *Elections) NamedSums(ctx context.Context, def *election.Definition) ([]NamedSum, error) {
-	if def.Sealed == nil {
-		return nil, nil
-	}
-	said, err := e.Said(ctx, def.ID)
-	if err != nil {
-		return nil, err
-	}
-	var sums []NamedSum
-	for _, r := range said.Records {
-		named, ok := r.Says.(ceremony.NamedSum)
-		if !ok || r.Trustee == 0 {
-			continue
-		}
-		i := slices.IndexFunc(sums, func(s NamedSum) bool { return s.Sum == named.Sum })
-		if i < 0 {
-			i, sums = len(sums), append(sums, NamedSum{Sum: named.Sum})
-		}
-		trustee := def.Sealed.Trustees[r.Trustee-1]
-		if !slices.ContainsFunc(sums[i].records, func(ref store.Ref) bool { return ref.Origin == trustee }) {
-			sums[i].records = append(sums[i].records, store.Ref{Origin: trustee, Seq: r.Seq})
+// bindingClose returns the first of the results whose close [Elections.binds], or nil.
+func (e *Elections) bindingClose(closes []*election.Result) *election.Result {
+	for _, r := range closes {
+		if e.binds(*r.Close) {
+			return r
 		}
 	}
-	return slices.DeleteFunc(sums, func(s NamedSum) bool { return len(s.records) < def.Sealed.Threshold }), nil
-}
-
-// Fields of a count-sum record that identify the entry whose past was summed, if that is not a
-// close. They are only a hint, which the count ignores.
-const (
-	fieldAtOrigin = "at_origin"
-	fieldAtSeq    = "at_seq"
-)
-
-// SumPayload returns the record in which a trustee names a sum. Without a close, at is the entry
-// whose past was summed: from it, every node can tell which votes are in the sum.
-func SumPayload(ballot record.ContentID, sum ledger.Hash, at *election.Place) *record.Dict {
-	payload := ceremony.NamedSum{Sum: sum}.Payload(ballot)
-	if at != nil {
-		payload.Set(record.Text(fieldAtOrigin), record.Text(at.Origin.String()))
-		payload.Set(record.Text(fieldAtSeq), record.NewInt(int64(at.Seq)))
-	}
-	return payload
-}
-
-// resultOfSum returns the result whose votes add up to a sum, or nil if none is known.
-func (e *Elections) resultOfSum(ctx context.Context, def *election.Definition, sum NamedSum, closes []*election.Result) (*election.Result, error) {
-	matches := func(r *election.Result) bool {
-		if r == nil || r.Sealed == nil {
-			return false
-		}
-		own, err := r.Sealed.Sum()
-		return err == nil && own.Hash() == sum.Sum
-	}
-	if i := slices.IndexFunc(closes, matches); i >= 0 {
-		return closes[i], nil
-	}
-	for _, ref := range sum.records {
-		hinted, err := e.hintedPlaces(ctx, ref)
-		if err != nil {
-			return nil, err
-		}
-		for _, at := range hinted {
-			if r, err := e.CountAt(ctx, def.ID, at, nil); ignoreMissing(err) != nil || matches(r) {
-				return r, err
-			}
-		}
-	}
-	if r, err := e.Result(ctx, def.ID, nil); err != nil || matches(r) { // 0.1.0 wrote no hint
-		return r, err
-	}
-	return nil, nil
-}
-
-// hintedPlaces returns the stored entry that the count-sum record at ref points to, if any. Forked
-// logs can make that several.
-func (e *Elections) hintedPlaces(ctx context.Context, ref store.Ref) (places []election.Place, err error) {
-	sums, err := store.EntriesAt(ctx, e.store, ref)
-	if err != nil {
-		return nil, ignoreMissing(err)
-	}
-
-	hints := map[store.Ref]bool{}
-	for _, sum := range sums {
-		r, err := record.Parse(sum.Record)
-		if err != nil {
-			return nil, err
-		}
-		f := count.Fields{Dict: r.Payload()}
-		at := store.Ref{Origin: f.Origin(fieldAtOrigin), Seq: uint64(f.Number(fieldAtSeq, 0, ledger.MaxSeq, nil))}
-		if f.Why != "" || hints[at] {
-			continue
-		}
-		hints[at] = true
-
-		summed, err := store.EntriesAt(ctx, e.store, at)
-		if ignoreMissing(err) != nil {
-			return nil, err
-		}
-		for _, entry := range summed {
-			places = append(places, election.Place{Origin: at.Origin, Seq: at.Seq, Hash: entry.Hash})
-		}
-	}
-	return places, nil
-}
-
-// ignoreMissing drops the errors that a wrong hint causes.
-func ignoreMissing(err error) error {
-	if errors.Is(err, store.ErrNotFound) || errors.As(err, new(*NotFoundError)) ||
-		errors.As(err, new(*election.UnknownBallotError)) {
-		return nil
-	}
-	return err
+	return nil
 }

@@ -2,6 +2,8 @@ package livetally
 
 import (
 	"context"
+	"errors"
+	"slices"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/count"
@@ -40,62 +42,81 @@ func (e *Elections) frozen(o ledger.Origin) (from uint64, frozen bool) {
 	return 0, false
 }
 
-// Safety holds the confirmation status of a vote and of the entries it relies on.
+// Safety holds the evidence that a vote is safe: the confirmation status of the vote and of the entries
+// it relies on, and what the count makes of it. The zero value is not safe.
 type Safety struct {
 	Vote, Registration, Open livecount.EntryStatus
+	Outlook                  Outlook
 }
 
-// Safe reports whether the vote, its registration and the opening are all confirmed, so that the
-// vote counts in every future valid close.
-func (s Safety) Safe() bool { return s.Vote.Confirmed && s.Registration.Confirmed && s.Open.Confirmed }
+// Safe reports whether the vote is safe (rule V24), so that no backed close can leave it out.
+func (s Safety) Safe() bool {
+	return s.Vote.Confirmed && s.Registration.Confirmed && s.Open.Confirmed && s.Outlook.Accepted()
+}
 
-// Safe returns the confirmation status of a desk's vote or of a carrier of a card's statement.
+// Safe is [SafetyOf] for the ballot that an entry names.
 func (e *Elections) Safe(ctx context.Context, at election.Place) (Safety, error) {
-	var s Safety
-	if err := e.ensureLoaded(ctx); err != nil {
-		return s, err
-	}
-	entry, err := e.store.Exact(ctx, store.Ref{Origin: at.Origin, Seq: at.Seq}, at.Hash)
+	ref := store.Ref{Origin: at.Origin, Seq: at.Seq}
+	entry, err := e.store.Exact(ctx, ref, at.Hash)
 	if err != nil {
-		return s, err
+		return Safety{}, err
 	}
 	event := ballotindex.EventOf(new(election.Decoder), entry, false)
 	if event == nil || !event.NamesBallot {
-		return s, &NotFoundError{store.Ref{Origin: at.Origin, Seq: at.Seq}}
+		return Safety{}, &NotFoundError{ref}
 	}
-	e.mu.Lock()
-	ballot := e.board.ballots[event.Ballot]
-	var opened *ballotindex.Record
-	if ballot != nil {
-		opened = ballot.Opened()
+
+	s, err := SafetyOf(ctx, e, event.Ballot, at)
+	if errors.As(err, new(*election.UnknownBallotError)) {
+		return Safety{Vote: e.standing(at), Outlook: Outlook{Pending: true}}, nil
 	}
-	e.mu.Unlock()
-	s.Vote = e.counted.Standing(at.Origin, at.Seq, at.Hash)
-	if ballot == nil || opened == nil {
-		return s, nil
+	return s, err
+}
+
+// SafetyOf returns the safety of a desk's vote, or of the card's statement that an entry carries.
+// Everything that calls a vote safe gets the answer here.
+func SafetyOf(ctx context.Context, e *Elections, ballot record.ContentID, at election.Place) (Safety, error) {
+	basis, err := e.basisOf(ctx, ballot, at)
+	if err != nil {
+		return Safety{}, err
 	}
-	s.Open = e.counted.Standing(opened.At.Origin, opened.At.Seq, opened.At.Hash)
-	reg, ok := regOf(event)
-	if !ok {
-		return s, nil
+	if i := slices.IndexFunc(basis.Carriers, func(c election.Place) bool { return e.standing(c).Confirmed }); i >= 0 {
+		at = basis.Carriers[i]
 	}
-	registered, err := e.registration(ctx, ballot.Definition, reg)
-	if err != nil || registered == nil {
-		return s, err
+
+	// The outlook comes last, so that it knows of any closing that the confirming entries follow.
+	s := Safety{
+		Vote:         e.standing(at),
+		Registration: e.standing(basis.Registration),
+		Open:         e.standing(basis.Opened),
 	}
-	s.Registration = e.counted.Standing(registered.Header.Origin, registered.Header.Seq, registered.Hash)
+	if s.Outlook, err = e.Outlook(ctx, ballot, at); err != nil {
+		return Safety{}, err
+	}
 	return s, nil
 }
 
-// regOf returns the registration that an event refers to.
-func regOf(event *election.Event) (record.ContentID, bool) {
-	switch {
-	case event.Statement != nil:
-		return event.Statement.Reg, true
-	case event.Vote != nil:
-		return event.Vote.Reg, event.Vote.HasReg
+// basisOf returns the entries on which a vote relies: the backed ones if there are any, and otherwise
+// those that the registrar has written.
+func (e *Elections) basisOf(ctx context.Context, ballot record.ContentID, at election.Place) (basis election.VoteBasis, err error) {
+	if err := e.ensureLoaded(ctx); err != nil {
+		return basis, err
 	}
-	return record.ContentID{}, false
+	if err := e.follow(ctx); err != nil {
+		return basis, err
+	}
+
+	found := false
+	find := func(l *election.Live) (err error) {
+		if id, ok := e.graph.Find(at.Origin, at.Seq, at.Hash); ok {
+			basis, found, err = l.Basis(id)
+		}
+		return err
+	}
+	if err = e.count(ctx, countKey{ballot: ballot}, nil, find); err == nil && !found {
+		err = e.count(ctx, countKey{ballot, true}, nil, find)
+	}
+	return basis, err
 }
 
 // Awaited lists up to 64 ballots that have a closing but no close, longest wait first, with the

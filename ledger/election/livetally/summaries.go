@@ -49,7 +49,7 @@ func (e *Elections) Summary(ctx context.Context, ballot record.ContentID, at *el
 	}
 	defer func() { <-e.reporting }()
 	e.mu.Lock()
-	tip, _, found := e.tipOf(def.Registrar)
+	tip, found := e.board.index.Tip(e.graph, &e.domain, def.Registrar)
 	g := new(count.Graph)
 	e.graph.Snapshot(g)
 	now := &ballotSnapshot{graph: g, events: e.events.SnapshotMeeting(g, ballot), domain: e.domain.Clone(), generation: e.generation}

@@ -114,8 +114,8 @@ func newVoteState(voter election.VoterState, card election.CardKey, overwrite in
 	return state
 }
 
-// finalResult returns the result that the trustees decrypt, or else that of the close. It returns nil
-// if there is neither.
+// finalResult returns the result that the trustees decrypt, or else that of the backed close. It
+// returns nil if there is neither.
 func (e *Elections) finalResult(ctx context.Context, def *election.Definition, course *Course) (*election.Result, error) {
 	closes, err := e.validCloses(ctx, def.ID, course)
 	if err != nil {
@@ -127,8 +127,6 @@ func (e *Elections) finalResult(ctx context.Context, def *election.Definition, c
 		return nil, err
 	case len(sums) > 0:
 		return e.resultOfSum(ctx, def, sums[0], closes)
-	case len(closes) > 0:
-		return closes[0], nil
 	}
-	return nil, nil
+	return e.bindingClose(closes), nil
 }

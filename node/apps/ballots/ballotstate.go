@@ -18,7 +18,7 @@ type ballotState struct {
 	at      election.Place    // the definition's entry
 	own     ledger.Origin
 	parties ledger.Parties
-	word    *election.Result // a brief count that trusts every stored entry; for a closed ballot, its result
+	word    *election.Result // a brief count that trusts every stored entry, unless the registrar forked; for a closed ballot, its result
 	find    func(name string) ([]election.RegState, error)
 	course  *livetally.Course
 	// closed is the result as of the close, or nil without a valid close. The close may not be
@@ -42,7 +42,7 @@ func (o *Office) loadState(ctx context.Context, name string, p problem.Progress)
 		return nil, err
 	}
 	if s.word = s.closed; s.word == nil {
-		if s.word, err = o.tallies.Brief(ctx, b.ID, true, p.Counting); err != nil {
+		if s.word, err = o.tallies.Brief(ctx, b.ID, !s.course.NeedsBacking, p.Counting); err != nil {
 			return nil, err
 		}
 	}

@@ -240,7 +240,15 @@ type itemCount struct {
 	tally         *Tally
 	roll          *Roll // nil without a close
 	needsApproval bool
-	marks         int // the number of closes, decisions and trustees' records that it reflects
+	marks         int // see [Office.marksOf]
+}
+
+// marksOf returns a number that grows whenever the final result of an item may have changed, and
+// whether that result may be cached. The entries of a frozen log can replace each other without
+// changing the number.
+func (o *Office) marksOf(item *election.Definition, course *livetally.Course) (marks int, cacheable bool) {
+	marks = len(course.Closes) + course.Decided + o.tallies.TrusteeRecords(item.ID) + len(o.reader.Evidence())
+	return marks, o.reader.Store().EvidenceOf(item.Registrar) == nil
 }
 
 // countItem returns the progress of an opened item. Final results are cached, because a meeting has
@@ -259,11 +267,12 @@ func (o *Office) countItem(ctx context.Context, item *election.Item) (*itemCount
 	if err != nil || len(course.Closes) == 0 {
 		return &itemCount{phase: ItemCounting}, err
 	}
-	c := &itemCount{phase: ItemCounting, marks: len(course.Closes) + course.Decided + o.tallies.TrusteeRecords(id)}
+	marks, cacheable := o.marksOf(item.Definition, course)
+	c := &itemCount{phase: ItemCounting, marks: marks}
 	v.mu.Lock()
 	known := v.results[id]
 	v.mu.Unlock()
-	if known != nil && known.marks == c.marks {
+	if cacheable && known != nil && known.marks == c.marks {
 		return known, nil
 	}
 	s, err := o.loadState(ctx, id.String(), nil)

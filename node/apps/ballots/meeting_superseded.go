@@ -28,11 +28,12 @@ func (o *Office) disposal(ctx context.Context, item *election.Item) (d election.
 	if err != nil {
 		return d, err
 	}
-	key := disposalKey{id, len(course.Closes) + course.Decided + o.tallies.TrusteeRecords(id), item.Superseded != nil, item.Followed != nil}
+	marks, cacheable := o.marksOf(item.Definition, course)
+	key := disposalKey{id, marks, item.Superseded != nil, item.Followed != nil}
 	v.mu.Lock()
 	d, known := v.disposals[key]
 	v.mu.Unlock()
-	if known {
+	if cacheable && known {
 		return d, nil
 	}
 

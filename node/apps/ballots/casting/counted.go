@@ -168,9 +168,9 @@ func (c *counted) ProofsHold(in *sealed.Election, s *election.Statement, card el
 	return c.elections.ProofsHold(in, s, card)
 }
 
-// Outlook implements [Counts].
-func (c *counted) Outlook(ctx context.Context, ballot record.ContentID, at election.Place) (livetally.Outlook, error) {
-	return c.elections.Outlook(ctx, ballot, at)
+// Safety implements [Counts].
+func (c *counted) Safety(ctx context.Context, ballot record.ContentID, at election.Place) (livetally.Safety, error) {
+	return livetally.SafetyOf(ctx, c.elections, ballot, at)
 }
 
 func (c *counted) entry(ctx context.Context, at election.Place) (*ledger.Entry, error) {

@@ -22,13 +22,14 @@ func following(t testing.TB, o worldOptions) (*world, *livetally.Elections) {
 	}
 	w := newWorld(t, o)
 	e := livetally.New(w.store, livecount.New(w.store, ledgertest.Origin("node")), ledgertest.Origin("node"))
-	w.server.opts.Counts = updating{e, Counted(e, w.store)}
+	w.server.opts.Counts = updating{e, w.counts, Counted(e, w.store)}
 	return w, e
 }
 
 // updating counts all that is held before each question.
 type updating struct {
 	elections *livetally.Elections
+	cosigners *naiveCounts // says what is confirmed
 	Counts
 }
 
@@ -39,11 +40,17 @@ func (u updating) Held(ctx context.Context, ballot record.ContentID, card *elect
 	return u.Counts.Held(ctx, ballot, card)
 }
 
-func (u updating) Outlook(ctx context.Context, ballot record.ContentID, at election.Place) (livetally.Outlook, error) {
+func (u updating) Safety(ctx context.Context, ballot record.ContentID, at election.Place) (livetally.Safety, error) {
 	if err := u.elections.Update(ctx); err != nil {
-		return livetally.Outlook{}, err
+		return livetally.Safety{}, err
 	}
-	return u.Counts.Outlook(ctx, ballot, at)
+	counted, err := u.Counts.Safety(ctx, ballot, at)
+	if err != nil {
+		return counted, err
+	}
+	safety, err := u.cosigners.Safety(ctx, ballot, at)
+	safety.Outlook = counted.Outlook
+	return safety, err
 }
 
 // send votes and returns the error.

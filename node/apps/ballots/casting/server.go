@@ -52,8 +52,8 @@ type Counts interface {
 	Held(ctx context.Context, ballot record.ContentID, card *election.CardKey) (*Held, error)
 	// ProofsHold checks the proofs of a sealed vote, which takes milliseconds.
 	ProofsHold(in *sealed.Election, s *election.Statement, card election.CardKey) bool
-	// Outlook says whether the count can still refuse the statement that an entry carries.
-	Outlook(ctx context.Context, ballot record.ContentID, at election.Place) (livetally.Outlook, error)
+	// Safety says whether the statement that an entry carries is safe.
+	Safety(ctx context.Context, ballot record.ContentID, at election.Place) (livetally.Safety, error)
 }
 
 // Held is a node's state of a ballot and a card. All entries are from the registrar's log.
@@ -339,19 +339,22 @@ func (s *Server) addStandings(ctx context.Context, st *stored) *Refusal {
 	if err != nil {
 		return st.cannotDescribe(err)
 	}
-	st.Standing, st.Safe = standings[len(standings)-1], st.ballot.open != nil
-	for _, one := range standings {
-		st.Safe = st.Safe && one.State == records.Confirmed
-	}
-	if st.action == election.ActionChallenge || st.New && !st.Safe {
+	st.Standing = standings[len(standings)-1]
+	confirmed := !slices.ContainsFunc(standings, func(one records.Standing) bool { return one.State != records.Confirmed })
+	switch {
+	case st.action == election.ActionChallenge: // it is shown beside any result
+		st.Safe = confirmed && st.ballot.open != nil
+		return nil
+	case st.New && !confirmed: // it has just passed the count's checks
 		return nil
 	}
-	outlook, err := s.opts.Counts.Outlook(ctx, st.ballot.definition.ID, election.Place(st.at))
+
+	safety, err := s.opts.Counts.Safety(ctx, st.ballot.definition.ID, election.Place(st.at))
 	if err != nil {
 		return st.cannotDescribe(err)
 	}
-	st.Safe = st.Safe && outlook.Accepted()
-	return st.ballot.refuseUncounted(outlook)
+	st.Safe = safety.Safe()
+	return st.ballot.refuseUncounted(safety.Outlook)
 }
 
 // wait blocks until a statement reaches the wanted level, or for [waitTime].

@@ -124,9 +124,8 @@ func (s *Stored) Level() Level {
 // Level is a statement's confirmation level.
 type Level string
 
-// The levels in ascending order: the states of an entry, then Safe. A vote is safe when it, its
-// registration and the opening are confirmed and the count accepts it. No close can then exclude
-// it.
+// The levels in ascending order: the states of an entry, then Safe. No backed close can leave out a
+// safe vote; see [pyvnode/ledger/election/livetally.SafetyOf].
 const (
 	Recorded  = Level(records.Recorded)
 	Backed    = Level(records.Backed)

@@ -279,8 +279,12 @@ func (c *naiveCounts) ProofsHold(in *sealed.Election, s *election.Statement, car
 	return in.CheckVote(sealed.Point(card), s.Sealed) == nil
 }
 
-func (c *naiveCounts) Outlook(context.Context, record.ContentID, election.Place) (livetally.Outlook, error) {
-	return livetally.Outlook{}, nil
+// Safety accepts every vote, so that only the cosigners decide whether it is safe.
+func (c *naiveCounts) Safety(ctx context.Context, _ record.ContentID, at election.Place) (livetally.Safety, error) {
+	standings, err := c.w.vouched.Standings(ctx, []records.Place{records.Place(at)})
+	var status livecount.EntryStatus
+	status.Confirmed = standings[0].State == records.Confirmed
+	return livetally.Safety{Vote: status, Registration: status, Open: status}, err
 }
 
 func (c *naiveCounts) set(change func()) {
