@@ -235,7 +235,7 @@ func (o *Office) stateResult(ctx context.Context, p *recordPlan, s *ballotState,
 		return problem.Refuse(problem.ClassFailure, "not-closed", o.withoutRegistrar(beside.Results), "the ballot is %s: there is no result yet", s.phase()).
 			Try(problem.StateResultAt, p.Ballot.Short(), agreedEntry(beside.Results))
 	}
-	if err := cmp.Or(o.refuseEarlyResult(r), o.refuseVoid(ctx, r)); err != nil {
+	if err := cmp.Or(o.refuseEarlyResult(s, r), o.refuseVoid(ctx, r)); err != nil {
 		return err
 	}
 	if err := o.refuseHidden(ctx, s, r, "there is no result to state"); err != nil {
@@ -262,14 +262,26 @@ func (o *Office) stateResult(ctx context.Context, p *recordPlan, s *ballotState,
 	if claim.Digest, err = doc.Digest(); err != nil {
 		return err
 	}
-	p.payload, err = claim.Payload(s.ID)
+	if p.payload, err = claim.Payload(s.ID); err != nil {
+		return err
+	}
 	p.cites(s.own, r.Domain)
 	p.Warnings = append(p.Warnings, textsOf(o.caveatsOf(r, doc.Questions, item, beside))...)
 	p.changes("this node says that it computed the result document with digest %s", claim.Digest)
-	if r.Close == nil {
-		p.changes("there is no close: agreed by enough cosigners it is a result without the registrar, and never final")
+	if r.Close != nil {
+		return nil
 	}
-	return err
+
+	p.changes("there is no close: agreed by enough cosigners it is a result without the registrar, and never final")
+	switch votes, err := o.leftOut(ctx, r); {
+	case err != nil:
+		return err
+	case votes > 0:
+		p.warns("%s", describeLeftOut(votes))
+	default:
+		p.changes("%s", describeLeftOut(votes))
+	}
+	return nil
 }
 
 // withoutRegistrar explains how officers can agree on a result if the registrar will never close

@@ -210,7 +210,7 @@ type Acted struct {
 	Amended    []Change           `json:"amended,omitempty"`    // differences from the superseded ballot
 	TakenOver  *Enrolled          `json:"taken_over,omitempty"` // voters carried over from the superseded ballot
 	Drawn      []string           `json:"drawn,omitempty"`      // fields of the payload that are random
-	Safe       []records.Place    `json:"safe,omitempty"`       // a vote is safe when these are confirmed
+	Safe       []records.Place    `json:"safe,omitempty"`       // a vote cannot be safe until these are confirmed
 	Next       string             `json:"next,omitempty"`       // the suggested next step
 	ToDo       *problem.ToDo      `json:"to_do,omitempty"`      // Next in machine-readable form; see [Acted.With]
 
@@ -339,6 +339,9 @@ type Tally struct {
 	Document   *election.Document `json:"document"`
 	Digest     ledger.Hash        `json:"digest"` // of the document
 	Bytes      []byte             `json:"bytes"`  // the document
+	// LeftOut is the number of voters whose confirmed vote is missing from a count as of an entry. It is
+	// set only for such a count without a close, in a network with cosigners.
+	LeftOut *int `json:"left_out,omitempty"`
 	// Outcomes says who is elected and what is carried, by question. It can differ from the document,
 	// which knows nothing of decisions. It is empty while a secret ballot's totals are encrypted.
 	Outcomes []election.QuestionOutcome `json:"outcome,omitempty"`

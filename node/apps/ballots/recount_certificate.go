@@ -48,6 +48,7 @@ func RecountCertificate(ctx context.Context, e Reader, c *CheckedCertificate) (r
 	if t.Digest != signed {
 		return false, falseCertificate(signed, t.Digest)
 	}
+	c.LeftOut = t.LeftOut
 	c.NotChecked = limitsAfterRecount(c.NotChecked)
 	return true, refuseContradicted(t.BallotName, t.Decryption)
 }
@@ -132,7 +133,7 @@ func notRecounted(err error) string {
 }
 
 func limitsAfterRecount(limits []string) []string {
-	limits = slices.DeleteFunc(limits, func(text string) bool { return text == notInCertificate })
+	limits = slices.DeleteFunc(limits, func(text string) bool { return text == notInCertificate || text == leftOutUnknown })
 	return append(limits, notInLedger)
 }
 

@@ -131,10 +131,7 @@ func (o *Office) decideCount(ctx context.Context, p *recordPlan, s *ballotState,
 	if s.SoleTrustee() && r.Close == nil {
 		return problem.Refuse(problem.ClassFailure, "early-close", "name no entry", "a sole trustee decrypts only the totals of the close")
 	}
-	if err := s.refuseWhileVoting(r, a.RegistrarLost); err != nil {
-		return err
-	}
-	if err := cmp.Or(o.refuseEarlyResult(r), o.refuseVoid(ctx, r)); err != nil {
+	if err := cmp.Or(o.refuseEarlyResult(s, r), refuseWhileVoting(r, a.RegistrarLost), o.refuseVoid(ctx, r)); err != nil {
 		return err
 	}
 	c, err := trustee.CountOf(ctx, o.tallies, r, worth == Final)
@@ -188,18 +185,12 @@ func (o *Office) decideCount(ctx context.Context, p *recordPlan, s *ballotState,
 
 // refuseWhileVoting refuses to decrypt a past in which voting had not ended. The only exception
 // is for a registrar that is lost before it has announced the end.
-func (s *ballotState) refuseWhileVoting(r *election.Result, registrarLost bool) error {
-	switch {
-	case r.Closing != nil || r.Opened == nil:
+func refuseWhileVoting(r *election.Result, registrarLost bool) error {
+	if r.Closing != nil || r.Opened == nil || registrarLost {
 		return nil
-	case s.word.Closing != nil || s.course.Closing != nil:
-		return problem.Refuse(problem.ClassFailure, "early-close", "name a later entry, the same as the other officers",
-			"the end of the ballot was announced, but not in the past of this entry")
-	case !registrarLost:
-		return problem.Refuse(problem.ClassFailure, "early-close", "wait for the close. If the registrar is lost for good, say so: that ends the voting",
-			"people can still vote: the end of the ballot was not announced").Try(problem.GiveOption, "registrar-lost")
 	}
-	return nil
+	return problem.Refuse(problem.ClassFailure, "early-close", "wait for the close. If the registrar is lost for good, say so: that ends the voting",
+		"people can still vote: the end of the ballot was not announced").Try(problem.GiveOption, "registrar-lost")
 }
 
 // refuseSum refuses to approve a sum if that is redundant, or if this trustee has partially
@@ -229,16 +220,6 @@ func (o *Office) refuseSum(ctx context.Context, s *ballotState, c *trustee.Count
 func otherSum(gave ledger.Hash) error {
 	return problem.Refuse(problem.ClassFailure, "other-sum", "two counts that differ by one vote would show that vote; if too few trustees are left for one count, hold the vote again",
 		"this node has opened its part of another count of the ballot, %s, and opens no second one", gave.Short())
-}
-
-// refuseEarlyResult refuses to count as of an entry that has too few cosigners' views in its past.
-func (o *Office) refuseEarlyResult(r *election.Result) error {
-	rules := &o.reader.Genesis().Rules
-	if have := len(rules.Cosigners) - len(r.Missing.Cosigners); r.Close == nil && r.Closing != nil && have < rules.Quorum {
-		return problem.Refuse(problem.ClassFailure, "early-close", "name a later entry, the same as the other officers",
-			"the past of this entry shows what %d cosigners had seen when the end was announced, and a result takes %d", have, rules.Quorum)
-	}
-	return nil
 }
 
 // mayDecide is a cheap check of whether this node's officer might have a decision to make as a

@@ -402,6 +402,12 @@ func (o *Office) Tally(ctx context.Context, q TallyQuestion, p problem.Progress)
 		t.Phase, t.At = r.Phase, new(records.Place)
 		*t.At = records.Place(r.Domain)
 	}
+	if q.At != "" && r.Close == nil && s.course.Quorum > 0 {
+		t.LeftOut = new(int)
+		if *t.LeftOut, err = o.leftOut(ctx, r); err != nil {
+			return nil, err
+		}
+	}
 	return t, o.addCaveats(ctx, t, r, p)
 }
 
@@ -480,6 +486,8 @@ type CheckedCertificate struct {
 	Warnings   []string     `json:"warnings,omitempty"` // reasons to doubt the result
 	// Decryption says whether secret totals were proved at the time of signing.
 	Decryption election.Decryption `json:"decryption,omitempty"`
+	// LeftOut is [Tally.LeftOut] once a result without a close has been recounted.
+	LeftOut *int `json:"left_out,omitempty"`
 	// NotChecked lists the questions that the file cannot answer.
 	NotChecked []string `json:"not_checked"`
 
@@ -490,6 +498,9 @@ type CheckedCertificate struct {
 func (c *CheckedCertificate) SetDefinition(d *BallotDraft) {
 	c.Definition = d
 	c.Warnings = append(certificateWarnings(c.Decryption), textsOf(DocumentCaveats(c.Document, c.parties))...)
+	if c.LeftOut != nil && *c.LeftOut > 0 {
+		c.Warnings = append(c.Warnings, describeLeftOut(*c.LeftOut))
+	}
 	for i := range c.Document.Questions {
 		if text := c.question(i).ReversalWarning(); text != "" {
 			c.Warnings = append(c.Warnings, text)
@@ -544,6 +555,9 @@ func (c *CheckedCertificate) Results() (all [][2]string) {
 			all = append(all, [2]string{r.ID, "a certificate covers the count alone: the tally shows how ties and candidates without votes were settled"})
 		}
 	}
+	if c.LeftOut != nil && *c.LeftOut == 0 { // any other number is a warning
+		all = append(all, [2]string{"no close", describeLeftOut(0)})
+	}
 	for _, text := range c.Warnings {
 		all = append(all, [2]string{"warning", text})
 	}
@@ -563,6 +577,9 @@ func CheckCertificate(g *ledger.Genesis, file string) (*CheckedCertificate, erro
 	}
 	c := &CheckedCertificate{Document: doc, Signed: signed, parties: g.Parties}
 	c.NotChecked = []string{notInCertificate, "for an item of a meeting, whether it was valid and had a quorum"}
+	if doc.Close == nil {
+		c.NotChecked = append(c.NotChecked, leftOutUnknown)
+	}
 	if c.Decryption, err = election.CertifiedDecryption(g, raw); err != nil {
 		return nil, badCertificate(file, err)
 	}
