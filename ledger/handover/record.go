@@ -28,6 +28,7 @@ const (
 	fieldTerms    = "terms"
 	fieldProposal = "proposal"
 	fieldDigest   = "digest"
+	fieldFrontier = "frontier"
 	fieldSig      = "sig"
 )
 
@@ -39,6 +40,10 @@ type Record struct {
 	Terms    []byte      // for ActionPropose
 	Digest   ledger.Hash // of the cut, for ActionSign
 	Sig      Signature
+
+	// Frontier is that of the cut, for ActionSign. It is optional, and lets a signer that has lost the
+	// cut make it again.
+	Frontier ledger.Frontier
 }
 
 // Payload encodes the record.
@@ -51,6 +56,13 @@ func (r *Record) Payload() *record.Dict {
 	}
 	if r.Action == ActionSign {
 		d.Set(record.Text(fieldDigest), record.Text(r.Digest.String()))
+	}
+	if len(r.Frontier) > 0 {
+		var rows record.List
+		for _, row := range r.Frontier {
+			rows = append(rows, record.Bytes(row.Append(nil)))
+		}
+		d.Set(record.Text(fieldFrontier), rows)
 	}
 	return d.Set(record.Text(fieldSig), record.Text(r.Sig.String()))
 }
@@ -71,6 +83,7 @@ func Decode(payload *record.Dict) (*Record, error) {
 		r.Proposal = f.Hash(fieldProposal)
 	case ActionSign:
 		r.Proposal, r.Digest = f.Hash(fieldProposal), f.Hash(fieldDigest)
+		r.Frontier = decodeFrontier(payload)
 	default:
 		f.Bad("unknown action %q", r.Action)
 	}
@@ -82,4 +95,20 @@ func Decode(payload *record.Dict) (*Record, error) {
 		return nil, errors.New(f.Why)
 	}
 	return r, nil
+}
+
+// decodeFrontier returns the frontier in a payload, or nil if it is missing or malformed. That does not
+// make the record invalid, because earlier releases ignore the field.
+func decodeFrontier(payload *record.Dict) (frontier ledger.Frontier) {
+	value, _ := payload.Get(record.Text(fieldFrontier))
+	rows, _ := value.(record.List)
+	for _, item := range rows {
+		raw, _ := item.(record.Bytes)
+		row, err := ledger.DecodeRow(raw)
+		if err != nil {
+			return nil
+		}
+		frontier = append(frontier, row)
+	}
+	return frontier
 }

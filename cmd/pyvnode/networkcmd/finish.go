@@ -19,8 +19,9 @@ status" reports.
 
 Without flags, the proposer accepts that results without a certificate and unfinished payments stay as they are.
 
-With --by, another party takes over from a proposer that disappeared while the change was under way. Every remaining
-party must name the same one. If a party that is online has already signed, it must be that one.
+With --by, another party takes over from a proposer that disappeared while the change was under way, or that lost the
+final ledger which it had signed. Every party that has not signed must name the same one; "pyvnode network status"
+suggests it. A takeover that cannot get enough signatures is refused, even with --force.
 
 With --follow, the node follows a change that somebody else signed with its key.`,
 		Example: `  pyvnode network finish

@@ -145,7 +145,12 @@ func proposalRows(p *change.Proposal) (rows [][2]string) {
 	}
 	add("warning", p.Warnings...)
 	if p.Stalled {
-		add("stalled", p.Assembler+" is away; if it does not return, all others run \"pyvnode network finish --by PARTY\"")
+		add("stalled", p.Next)
+	} else if p.Next != "" {
+		add("waiting", p.Next)
+	}
+	if p.TakeOver != "" {
+		add("hint", "pyvnode network finish --by "+cli.ShellQuote(p.TakeOver))
 	}
 	if len(p.Outdated) > 0 {
 		add("warning", "not known to support a change of parties, and may need an upgrade: "+strings.Join(p.Outdated, ", "))

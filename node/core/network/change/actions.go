@@ -203,34 +203,6 @@ func (p *Party) Finish(ctx context.Context, f Finishing) error {
 	return p.decide(func(d *decisions) { d.Finish = own.ID })
 }
 
-// takeOver applies R7.
-func (p *Party) takeOver(s *livehandover.State, f Finishing) error {
-	by, err := findParty(p.genesis, f.By)
-	if err != nil {
-		return err
-	}
-	sealed := p.sealedProposal(s)
-	var signed []ledger.Origin
-	for _, signing := range firstSignings(s) {
-		if p.present(signing.Origin) {
-			signed = append(signed, signing.Origin)
-		}
-	}
-	switch names := p.genesis.Parties; {
-	case sealed == nil:
-		return refuse("not-sealed", "if the proposer is gone, propose the change again", "no change is under way")
-	case !handover.IsSigner(p.genesis, by) || !p.present(by):
-		return usage("name a cosigner whose node is online", "%s cannot take over", names.Of(by))
-	case len(signed) > 0 && !slices.Contains(signed, by):
-		return refuse("already-signed", "a party signs only once, so that one must take over", "%s has already signed", names.Of(signed[0])).
-			Try(problem.GiveOption, "by", names.Of(signed[0]))
-	case len(signed) == 0 && by != p.assembler(sealed) && p.present(p.assembler(sealed)) && !f.Force:
-		return refuse("assembler-present", "wait for it: two parties that finish at once can stall the change",
-			"%s is online and should finish the change", names.Of(p.assembler(sealed))).Try(problem.GiveOption, "force")
-	}
-	return p.decide(func(d *decisions) { d.Assembler = by })
-}
-
 // sealedProposal returns the proposal that is under way, or nil.
 func (p *Party) sealedProposal(s *livehandover.State) *handover.Proposal {
 	if s.Justified != nil {

@@ -97,15 +97,16 @@ func (c cuts) add(ctx context.Context, in io.Reader, of *handover.Proposal, want
 	return digest, durable.SyncDir(filepath.Dir(fresh))
 }
 
-// assemble stores a copy of a ledger as a cut. The copy passes the same checks as a fetched one.
-func (c cuts) assemble(ctx context.Context, from *store.Store, of *handover.Proposal) (ledger.Hash, error) {
+// assemble stores the entry file that write produces as a cut. It passes the same checks as a fetched
+// one; see [cuts.add].
+func (c cuts) assemble(ctx context.Context, write func(io.Writer) error, of *handover.Proposal, want ledger.Hash) (ledger.Hash, error) {
 	in, out := io.Pipe()
 	exported := make(chan struct{})
 	go func() {
 		defer close(exported)
-		out.CloseWithError(export(ctx, from, out))
+		out.CloseWithError(write(out))
 	}()
-	digest, err := c.add(ctx, in, of, ledger.Hash{})
+	digest, err := c.add(ctx, in, of, want)
 	in.CloseWithError(err)
 	<-exported
 	return digest, err

@@ -89,7 +89,7 @@ type Options struct {
 	Restored bool
 	MinFree  uint64 // disk space to keep free, in bytes
 	// Grace is how long the assembler waits for present signers beyond the quorum to seal, so that
-	// the cut holds their last records too.
+	// the cut holds their last records too. A restored signer gets as long to reproduce its cut.
 	Grace time.Duration
 	Log   *slog.Logger
 }
@@ -111,6 +111,7 @@ type Party struct {
 	foreign   *handover.Chain // has signatures under this node's key that it did not make
 	rival     *ledger.Genesis // a second certified successor of a network in the chain
 	behind    map[peer.ID]lag
+	missing   map[ledger.Origin]missingCut // by signer
 }
 
 // decisions is the local state that the ledger does not hold.
@@ -129,6 +130,7 @@ type decisions struct {
 func New(o Options) *Party {
 	g := o.Store.Genesis()
 	p := &Party{o: o, genesis: g, own: ledger.OriginOf(o.Key), chain: o.Chain, wake: make(chan struct{}, 1), behind: map[peer.ID]lag{}}
+	p.missing = map[ledger.Origin]missingCut{}
 	p.cuts = cuts{data: o.Data, genesis: g, minFree: o.MinFree}
 	var err error
 	p.decisions, err = readDecisions(o.Data)
@@ -199,8 +201,11 @@ func (p *Party) state(ctx context.Context) (*livehandover.State, error) {
 
 // present reports whether a signer can take part. A frozen one counts as away.
 func (p *Party) present(o ledger.Origin) bool {
-	return p.o.Store.EvidenceOf(o) == nil && (o == p.own || p.o.Node.Present(o))
+	return !p.frozen(o) && (o == p.own || p.o.Node.Present(o))
 }
+
+// frozen reports whether there is evidence against a party.
+func (p *Party) frozen(o ledger.Origin) bool { return p.o.Store.EvidenceOf(o) != nil }
 
 // mint returns the draft of a record that cites the given entries.
 func (p *Party) mint(ctx context.Context, kind string, payload *record.Dict, cite []handover.Entry) (*ledger.Draft, error) {

@@ -136,7 +136,9 @@ func (n *simNode) Submit(ctx context.Context, drafts ...*ledger.Draft) (store.Pe
 
 func (n *simNode) MaySign() error { return nil }
 
-func (n *simNode) Present(o ledger.Origin) bool { return !n.sim.node(n.genesis.Parties[o]).down }
+func (n *simNode) Present(o ledger.Origin) bool {
+	return slices.ContainsFunc(n.sim.up(), func(other *simNode) bool { return other.own == o })
+}
 
 func (n *simNode) SupportsPrivate(ledger.Origin) bool { return true }
 
@@ -393,4 +395,12 @@ func (n *simNode) checkSilence() {
 			}
 		}
 	}
+}
+
+// loseDisk restores a node from a backup that has no entries.
+func (n *simNode) loseDisk() {
+	n.disk = storetest.NewMemory()
+	n.dir = n.sim.t.TempDir()
+	n.restored = true
+	n.restart()
 }

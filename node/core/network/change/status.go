@@ -74,8 +74,10 @@ type Proposal struct {
 	// UnderWay means that logs are being sealed, so the proposal can no longer be withdrawn.
 	UnderWay  bool     `json:"under_way"`
 	Assembler string   `json:"assembler"`
-	Stalled   bool     `json:"stalled,omitempty"` // under way, but the assembler is away or frozen
-	Waiting   []string `json:"waiting,omitempty"` // conditions for sealing, besides approvals
+	Stalled   bool     `json:"stalled,omitempty"`   // under way, but the assembler cannot finish
+	Next      string   `json:"next,omitempty"`      // what the administrators must do, if waiting is not enough
+	TakeOver  string   `json:"take_over,omitempty"` // the party to name for a takeover
+	Waiting   []string `json:"waiting,omitempty"`   // conditions for sealing, besides approvals
 	// LooseEnds cannot be completed after the change. The proposer must accept that with Finish.
 	LooseEnds []string `json:"loose_ends,omitempty"`
 	Outdated  []string `json:"outdated,omitempty"` // nodes that are not known to support handovers
@@ -212,7 +214,13 @@ func (p *Party) describe(ctx context.Context, s *livehandover.State, of *handove
 			d.SignedBy = append(d.SignedBy, old.Parties.Of(signing.Origin))
 		}
 	}
-	if d.Stalled = d.UnderWay && !p.present(p.assembler(of)); d.UnderWay || d.Withdrawn {
+	if d.UnderWay {
+		next := p.advise(s, p.assembler(of))
+		d.Stalled = !p.canFinish(s, p.assembler(of))
+		d.Next = next.text
+		d.TakeOver = next.takeOver
+	}
+	if d.UnderWay || d.Withdrawn {
 		return d, nil
 	}
 	if d.Waiting, err = p.obstacles(ctx, s, of); err != nil {

@@ -17,9 +17,8 @@ import (
 )
 
 const (
-	stepDelay     = 100 * time.Millisecond // minimum time between steps, so that a busy ledger costs little
-	stepInterval  = 2 * time.Second        // for conditions outside the ledger, such as presence
-	maxFetchDelay = time.Minute
+	stepDelay    = 100 * time.Millisecond // minimum time between steps, so that a busy ledger costs little
+	stepInterval = 2 * time.Second        // for conditions outside the ledger, such as presence
 )
 
 // Run takes the automatic steps of the protocol until ctx is done.
@@ -56,54 +55,6 @@ func (p *Party) Run(ctx context.Context) {
 	}
 }
 
-// keepFetching fetches cuts apart from the other steps, which a slow peer must not delay.
-func (p *Party) keepFetching(ctx context.Context, signed <-chan struct{}) {
-	var retry <-chan time.Time
-	for delay := stepDelay; ; {
-		select {
-		case <-signed:
-			delay = 5 * stepDelay
-		case <-retry:
-			delay = min(2*delay, maxFetchDelay)
-		case <-ctx.Done():
-			return
-		}
-		if err := p.fetchCuts(ctx); err != nil {
-			p.o.Log.Debug("cannot fetch a cut", "error", err)
-			retry = time.After(delay)
-		}
-		kick(p.wake)
-	}
-}
-
-// fetchCuts fetches the cut of each signer's signature, the assembler's first. The others matter
-// after a takeover, of which a node that only relays knows nothing.
-func (p *Party) fetchCuts(ctx context.Context) error {
-	s, err := p.state(ctx)
-	if err != nil {
-		return err
-	}
-	var wanted []handover.Signing
-	for _, signing := range firstSignings(s) {
-		if signing.Origin == p.assembler(signing.Of) {
-			wanted = slices.Insert(wanted, 0, signing)
-		} else {
-			wanted = append(wanted, signing)
-		}
-	}
-	var errs []error
-	for _, signing := range wanted {
-		if !p.cuts.has(signing.Digest) {
-			errs = append(errs, p.o.Node.FetchCut(ctx, signing.Digest, func(ctx context.Context, in io.Reader) error {
-				_, err := p.cuts.add(ctx, in, signing.Of, signing.Digest)
-				return err
-			}))
-			kick(p.wake)
-		}
-	}
-	return errors.Join(errs...)
-}
-
 // firstSignings returns the first undisputed signing of each signer. Only a Byzantine one has more.
 func firstSignings(s *livehandover.State) (first []handover.Signing) {
 	seen := map[ledger.Origin]bool{}
@@ -113,6 +64,16 @@ func firstSignings(s *livehandover.State) (first []handover.Signing) {
 		}
 	}
 	return first
+}
+
+// signingOf returns a signer's first undisputed signing, and whether there is one.
+func signingOf(s *livehandover.State, signer ledger.Origin) (handover.Signing, bool) {
+	for _, signing := range s.Signings {
+		if signing.Origin == signer && !signing.Disputed {
+			return signing, true
+		}
+	}
+	return handover.Signing{}, false
 }
 
 // assembler returns the signer whose cut this node signs.
@@ -147,7 +108,7 @@ func (p *Party) step(ctx context.Context) error {
 		return p.seal(ctx, s.Justified.Proposal, *s.Justified)
 	}
 	for _, signing := range firstSignings(s) {
-		if signing.Origin == p.assembler(signing.Of) && p.cuts.has(signing.Digest) {
+		if signing.Origin == p.assembler(signing.Of) && p.cuts.has(signing.Digest) && p.canLead(s, signing.Origin) {
 			if err = p.followAssembler(ctx, s, signing); !errors.Is(err, errInvalidCut) {
 				return err
 			}
@@ -238,7 +199,7 @@ func (p *Party) seal(ctx context.Context, proposal ledger.Hash, cite ...handover
 func (p *Party) assemble(ctx context.Context, s *livehandover.State) error {
 	for _, proposal := range s.Proposals {
 		sealed := handover.Undisputed(proposal.Seals)
-		if p.assembler(proposal) != p.own || len(sealed) < s.Quorum {
+		if p.assembler(proposal) != p.own || len(sealed) < s.Quorum || !p.canLead(s, p.own) {
 			continue
 		}
 		if p.quorumSince.IsZero() {
@@ -249,7 +210,8 @@ func (p *Party) assemble(ctx context.Context, s *livehandover.State) error {
 		if late && time.Since(p.quorumSince) < p.o.Grace {
 			return nil
 		}
-		digest, err := p.cuts.assemble(ctx, p.o.Store, proposal)
+		write := func(w io.Writer) error { return export(ctx, p.o.Store, w) }
+		digest, err := p.cuts.assemble(ctx, write, proposal, ledger.Hash{})
 		if err != nil {
 			return fmt.Errorf("assemble the cut: %w", err)
 		}
@@ -258,15 +220,35 @@ func (p *Party) assemble(ctx context.Context, s *livehandover.State) error {
 	return nil
 }
 
+// Upper bounds on the size of a signature's record without a frontier, and of each row that it adds.
+const (
+	maxSignBytes = 1024
+	maxRowBytes  = 256
+)
+
+// sign signs the successor that names a stored cut. The record states the cut's frontier if that fits.
 func (p *Party) sign(ctx context.Context, of *handover.Proposal, digest ledger.Hash) error {
 	next, err := of.Terms.Successor(digest)
 	if err != nil {
 		return err
 	}
+
+	r := handover.Record{Action: handover.ActionSign, Proposal: of.ID, Digest: digest}
+	err = p.cuts.read(ctx, digest, func(cut *store.Store) error {
+		r.Frontier = cut.Held().Frontier
+		return nil
+	})
+	if err != nil {
+		return fmt.Errorf("read the cut: %w", err)
+	}
+	if len(r.Frontier)*maxRowBytes > p.genesis.RecordLimit()-maxSignBytes {
+		r.Frontier = nil
+	}
+
 	if err := p.decide(func(d *decisions) { d.Signed = next.Network() }); err != nil {
 		return err
 	}
-	err = p.write(ctx, handover.Record{Action: handover.ActionSign, Proposal: of.ID, Digest: digest}, next.Network())
+	err = p.write(ctx, r, next.Network())
 	if err == nil {
 		p.o.Log.Info("signed the successor network", "network", next.Network().Short())
 	}

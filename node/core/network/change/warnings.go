@@ -1,6 +1,7 @@
 package change
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -70,15 +71,15 @@ func (p *Party) progressWarnings(ctx context.Context) (all []health.Warning) {
 	if sealed := p.sealedProposal(s); sealed != nil {
 		w := health.Warning{Reason: "changing-parties", Grave: true, ToDo: show,
 			Message: "the network is changing its parties, and accepts no records until that is done", Hint: "wait: it usually takes less than a minute"}
-		if by := p.assembler(sealed); signer && !p.present(by) {
-			w.Hint = p.genesis.Parties.Of(by) + " has to finish the change, but is away. If it does not return, agree with the others who takes over"
+		if signer {
+			w.Hint = cmp.Or(p.advise(s, p.assembler(sealed)).text, w.Hint)
 		}
 		return []health.Warning{w}
 	}
 	for _, proposal := range p.pending(s) {
 		approvers, by := handover.Undisputed(proposal.Approvals), proposal.Terms.Proposer
 		switch {
-		case !signer || p.o.Store.EvidenceOf(by) != nil:
+		case !signer || p.frozen(by):
 		case !slices.Contains(approvers, p.own):
 			all = append(all, health.Warning{Reason: "change-proposed", ToDo: show,
 				Message: p.genesis.Parties.Of(by) + " proposes to change the network's parties", Hint: "check the proposal by phone, and approve it if you agree"})
