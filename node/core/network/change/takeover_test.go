@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
 )
 
@@ -86,7 +87,11 @@ func TestRestoredProposerReproducesItsCut(t *testing.T) {
 			a.sync()
 			state, err := a.state(t.Context())
 			s.must(err)
-			a.plant(state.Proposals[0])
+			of := state.Proposals[0]
+			bare := handover.Record{Action: handover.ActionSign, Proposal: of.ID, Digest: a.store.Held().Digest}
+			next, err := of.Terms.Successor(bare.Digest)
+			s.must(err)
+			s.must(a.write(t.Context(), bare, next.Network()))
 			return s, s.loseCut()
 		},
 	} {
