@@ -26,7 +26,11 @@ func newElectionResultCmd(a *cli.App) *cobra.Command {
 Before the close, --at gives the result as of a ledger entry. A secret ballot has no result until its totals are decrypted.
 
 With --sign, an officer on a cosigner's node attests that it computed this result. Once enough cosigners have signed,
-"pyvnode election certificate" writes the certificate.`,
+"pyvnode election certificate" writes the certificate.
+
+If the registrar is lost, officers sign with --at, all naming the same entry. If the end of the ballot was announced,
+that entry must follow the announcement and the views of a quorum of cosigners. The command says how many confirmed
+votes the result leaves out. Try it with --dry-run first, because only an officer's first signature counts.`,
 		Example: `  pyvnode election result 4f1d22 --output result.json
   pyvnode election result 4f1d22 --sign`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),

@@ -69,7 +69,8 @@ permanently ends the registration. --challenge disputes the recorded vote, witho
 In a meeting, the card votes on the current item. --check-in and --leave record your attendance.
 
 Resending the same vote only shows its state. A vote is safe once it, its registration and the ballot's opening are
-confirmed, and the count accepts it. --wait safe waits for that. On a timeout the vote is still recorded, and the exit
+confirmed, and the count accepts it. Once the end of the ballot is announced, a last-minute vote is safe only when the
+cosigners have backed a close that includes it. --wait safe waits for that. On a timeout the vote is still recorded, and the exit
 code is 8.
 
 In a secret ballot the vote is encrypted locally, and you get a tracker to find it at any party. Repeating the same
