@@ -64,7 +64,7 @@ func (r *Running) socketOptions() localapi.Options {
 		Levels:          r.o.Levels,
 		Log:             r.logger(settings.PartAPI),
 		ConfirmOnlyCopy: r.core.ConfirmOnlyCopy,
-		SyncState:       r.core.SyncState,
+		SyncState:       r.core.SyncStateSince,
 		Connect:         r.core.Meet,
 		Stop:            r.requestStop,
 		Receipts:        r.core.Tiles().ReceiptsIn,

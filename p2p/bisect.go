@@ -34,26 +34,11 @@ func (b *neighbour) bisect(s *session, o ledger.Origin, top uint64) error {
 	if !ok || own.Size() == 0 {
 		return nil
 	}
-	low, high := uint64(0), min(top, own.Seq)
-	// first is the earliest entry of the peer known to differ. The point of divergence is in
-	// low…high.
-	first, err := s.statement(o, high)
-	if err != nil || first == nil || n.holds(first.Citation()) {
+	first, err := s.firstDifference(o, min(top, own.Seq), n.holds)
+	if first == nil {
 		return err
 	}
-	for low < high {
-		mid := low + (high-low)/2
-		theirs, err := s.statement(o, mid)
-		if err != nil || theirs == nil {
-			return err
-		}
-		if n.holds(theirs.Citation()) {
-			low = mid + 1
-		} else {
-			high, first = mid, theirs
-		}
-	}
-	mine, err := n.store.Get(b.ctx, store.Ref{Origin: o, Seq: low})
+	mine, err := n.store.Get(b.ctx, store.Ref{Origin: o, Seq: first.Header.Seq})
 	if errors.Is(err, store.ErrNotFound) {
 		return nil // the local log ends before the divergence, and the rest is disputed
 	}
@@ -62,4 +47,27 @@ func (b *neighbour) bisect(s *session, o ledger.Origin, top uint64) error {
 	}
 	n.accuseFork(mine.Entry, first, b.id)
 	return nil
+}
+
+// firstDifference returns the peer's earliest entry of a log, up to sequence number high, that is not
+// held locally, or nil. Entries are hash-linked, so a binary search finds it.
+func (s *session) firstDifference(o ledger.Origin, high uint64, holds func(ledger.Citation) bool) (*ledger.Entry, error) {
+	first, err := s.statement(o, high)
+	if err != nil || first == nil || holds(first.Citation()) {
+		return nil, err
+	}
+
+	for low := uint64(0); low < high; {
+		mid := low + (high-low)/2
+		theirs, err := s.statement(o, mid)
+		if err != nil || theirs == nil {
+			return nil, err
+		}
+		if holds(theirs.Citation()) {
+			low = mid + 1
+		} else {
+			high, first = mid, theirs
+		}
+	}
+	return first, nil
 }

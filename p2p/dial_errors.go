@@ -10,6 +10,7 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
+	manet "github.com/multiformats/go-multiaddr/net"
 )
 
 // dialErrors records why disconnected configured peers could not be dialled.
@@ -98,7 +99,7 @@ func oneLine(err error) string {
 	var parts []string
 	var dial *swarm.DialError
 	if errors.As(err, &dial) && len(dial.DialErrors) > 0 {
-		for _, attempt := range dial.DialErrors {
+		for _, attempt := range relevantAttempts(dial.DialErrors) {
 			parts = append(parts, fmt.Sprintf("%s: %v", attempt.Address, attempt.Cause))
 		}
 		return strings.Join(parts, "; ")
@@ -109,6 +110,17 @@ func oneLine(err error) string {
 		}
 	}
 	return strings.Join(parts, "; ")
+}
+
+// relevantAttempts omits the attempts on loopback ports if a tunnel was dialled too. A peer list has
+// those addresses only for nodes on the party's own machine.
+func relevantAttempts(all []swarm.TransportError) []swarm.TransportError {
+	if !slices.ContainsFunc(all, func(a swarm.TransportError) bool { return isWebSocket(a.Address) }) {
+		return all
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(a swarm.TransportError) bool {
+		return manet.IsIPLoopback(a.Address) && !isWebSocket(a.Address)
+	})
 }
 
 // Answers reports whether a node with the given peer ID is listening at the address. Before it

@@ -89,6 +89,8 @@ const (
 	// Token bucket for the bytes that a party gossips to all its observers. The burst covers one record
 	// for two dozen of them, and takes an eighth of a second at 2 Mbit/s.
 	observerGossipRate, observerGossipBurst = 16 << 10, 32 << 10
+	// trickleRate is how many bytes a second a party may write, a few records, before pulls give way.
+	trickleRate = 4 << 10
 	// leastBatch is the size in bytes of the smallest batches of a paced pull. quietWindow is the first
 	// window of a paced pull that has the uplink to itself.
 	leastBatch, quietWindow = 16 << 10, 256 << 10
@@ -208,6 +210,8 @@ const (
 	// surveyTime is how long an observer stays connected to every party after a start or a sync, and
 	// how long it gives a new connection to prove useful.
 	surveyTime = 20 * time.Second
+	// surveyRepeat is how often a survey asks a neighbour again, for callers that began after its last answer.
+	surveyRepeat = 2 * time.Second
 	// reviewInterval is how often an observer reviews its sources.
 	reviewInterval = time.Second
 	// An observer replaces a source that has not delivered entries within withholdTime after a party
@@ -225,7 +229,7 @@ const (
 	quietTime = 2 * time.Second
 	// headStart is how long the windows of observers' pulls do not grow when a burst of writes begins.
 	headStart = 500 * time.Millisecond
-	// queueTarget is the delay that observers' pulls may add to a party's uplink while it writes.
+	// queueTarget is the delay that observers' pulls may add to a party's uplink during heavy writes.
 	queueTarget = 50 * time.Millisecond
 	// farRoundTrip is the longest round trip that is attributed to distance, and not to a queue.
 	farRoundTrip = 500 * time.Millisecond

@@ -239,6 +239,37 @@ func TestDistantNewcomer_Long(t *testing.T) {
 	}
 }
 
+func TestDistantNewcomerOfAWritingParty_Long(t *testing.T) {
+	t.Parallel()
+	const history = 8000
+	firstSync := func(writing bool) (took time.Duration) {
+		simulateObserved(t, 2, 0, func(o *observed) {
+			o.write(o.parties[0], history)
+			time.Sleep(30 * time.Second)
+			o.sim.Split(map[string]int{"party1": 1}) // or the newcomer might fetch from the idle party
+			o.sim.Slow("observer0", 130*time.Millisecond)
+			o.join(1, 0)
+
+			var wrote time.Time
+			took = o.within(2*time.Minute, o.observers, func(n *p2ptest.Node) bool {
+				if writing && time.Since(wrote) >= time.Second {
+					o.write(o.parties[0], 1)
+					wrote = time.Now()
+				}
+				return n.Store.Held().Entries >= history
+			})
+		})
+		return took
+	}
+
+	idle := firstSync(false)
+	writing := firstSync(true)
+	t.Logf("the first sync takes %v from an idle party, and %v from one that writes", idle, writing)
+	if writing > idle*11/10 {
+		t.Error("one record a second slows the first sync by more than a tenth")
+	}
+}
+
 func TestObserversOfAFullParty_Long(t *testing.T) {
 	t.Parallel()
 	simulateObserved(t, 1, 0, func(o *observed) {

@@ -2,6 +2,7 @@ package p2p
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"math/rand/v2"
 	"slices"
@@ -11,7 +12,9 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/peerstore"
+	"github.com/libp2p/go-libp2p/core/sec"
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
+	ma "github.com/multiformats/go-multiaddr"
 )
 
 // keepConnected stays connected to a configured peer, a party or a relay, redialling with backoff.
@@ -118,7 +121,23 @@ func (n *Network) connect(p peer.AddrInfo, abort <-chan struct{}) bool {
 		}
 		n.log.Log(n.ctx, level, "cannot reach a peer; retrying", "peer", p.ID, "error", oneLine(err))
 	}
+	n.dialOtherKey(err)
 	return err == nil
+}
+
+// dialOtherKey connects to the node that answered a failed dial with an unexpected key. A party keeps
+// its address when it replaces its key or goes back to an old one, and that node may be the only one
+// that can show the handover. It is treated as a stranger unless a genesis document names it.
+func (n *Network) dialOtherKey(failed error) {
+	dial, ok := errors.AsType[*swarm.DialError](failed)
+	if !ok {
+		return
+	}
+	for _, attempt := range dial.DialErrors {
+		if other, ok := errors.AsType[sec.ErrPeerIDMismatch](attempt.Cause); ok {
+			n.dial(peer.AddrInfo{ID: other.Actual, Addrs: []ma.Multiaddr{attempt.Address}})
+		}
+	}
 }
 
 // broadcast wakes every goroutine that waits for it. The zero value is ready to use.

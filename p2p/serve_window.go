@@ -68,10 +68,12 @@ func (w *sendWindow) adjust(batch sentBatch) {
 	delay := time.Since(batch.at)
 	w.roundTrip = min(w.roundTrip, delay)
 
-	began, writing := w.uplink.burst()
+	// A transport in slow start spreads a window over a second round trip. Taking that for a queue halves
+	// a distant peer's speed, which is worth it only while the cosigners need the bandwidth.
+	began, heavy := w.uplink.burst()
 	allowed := w.roundTrip + queueTarget
-	if !writing {
-		allowed *= 2 // a transport in slow start spreads a window over a second round trip
+	if !heavy {
+		allowed *= 2
 	}
 
 	congested := w.uplink.noteDelay(delay > allowed)

@@ -56,8 +56,8 @@ func newSources(n *Network) *sources {
 // reviewed reports whether this node is an observer of a network that has parties.
 func (s *sources) reviewed() bool { return len(s.order) > 0 && !s.n.genesis.Names(s.n.own) }
 
-// Survey makes an observer compare its ledger with every party now, and stay connected to all of them
-// for a while. Each call extends that time.
+// Survey makes the node compare its ledger with every party and neighbour now. An observer stays
+// connected to all parties for a while, and each call extends that time.
 func (n *Network) Survey() {
 	s := n.sources
 
@@ -67,11 +67,24 @@ func (n *Network) Survey() {
 	s.mu.Unlock()
 	s.spare(nil)
 
+	if begins {
+		n.redial.notify()
+	}
 	for _, b := range n.allNeighbours() {
-		if begins && n.parties.pollInterval(b.id) > 0 {
+		switch {
+		case begins && n.parties.pollInterval(b.id) > 0:
 			b.refresh()
+		case begins || b.silence() > surveyRepeat:
+			b.kick()
 		}
 	}
+}
+
+// silence returns the time since the peer last reported its digest.
+func (b *neighbour) silence() time.Duration {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return time.Since(b.heard)
 }
 
 func (s *sources) surveying() bool {

@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net"
@@ -136,12 +137,22 @@ func WebSocketAddr(u *url.URL, id peer.ID) string {
 	return fmt.Sprintf("/%s/%s/tcp/%s/%s/p2p/%v", kind, u.Hostname(), port, layers, id)
 }
 
-// tunnelOf returns the configured WebSocket address of a peer, or nil. The address of a connection is
-// no substitute, because it lacks the name that the proxy needs.
+// tunnelOf returns the WebSocket address at which a peer was dialled, or else the newest that is
+// configured, or nil. The address of a connection is no substitute, because it may lack the name that
+// the proxy needs.
 func (n *Network) tunnelOf(id peer.ID) ma.Multiaddr {
+	for _, c := range n.host.Network().ConnsToPeer(id) {
+		var dialled dialledAddr
+		if c.As(&dialled) {
+			return ma.Multiaddr(dialled)
+		}
+	}
+
 	for _, p := range n.configuredPeers() {
-		if i := slices.IndexFunc(p.Addrs, isWebSocket); p.ID == id && i >= 0 {
-			return p.Addrs[i]
+		for _, addr := range slices.Backward(p.Addrs) {
+			if p.ID == id && isWebSocket(addr) {
+				return addr
+			}
 		}
 	}
 	return nil
@@ -165,6 +176,41 @@ func (t *Tunnel) newTransport(u transport.Upgrader, m network.ResourceManager) (
 		return nil, fmt.Errorf("create the WebSocket transport: %w", err)
 	}
 	return &webSocketTransport{WebsocketTransport: dialer, upgrader: u, tunnel: t}, nil
+}
+
+// SkipResolve implements [transport.SkipResolver]. The name is resolved during the dial instead, so
+// that HTTPS_PROXY works where only the proxy can resolve it, and so that a failure is reported.
+func (t *webSocketTransport) SkipResolve(context.Context, ma.Multiaddr) bool { return true }
+
+func (t *webSocketTransport) Dial(ctx context.Context, addr ma.Multiaddr, id peer.ID) (transport.CapableConn, error) {
+	c, err := t.WebsocketTransport.Dial(ctx, addr, id)
+	if errors.Is(err, gorilla.ErrBadHandshake) {
+		return nil, errNoWebSocket
+	}
+	if err != nil {
+		return nil, err
+	}
+	return dialledConn{CapableConn: c, addr: dialledAddr(addr)}, nil
+}
+
+var errNoWebSocket = errors.New("the web server answers, but refuses the WebSocket: " +
+	"the node behind it is off, or its proxy does not pass on WebSocket upgrades")
+
+// dialledConn is an outbound WebSocket that remembers the address at which it was dialled.
+type dialledConn struct {
+	transport.CapableConn
+	addr dialledAddr
+}
+
+type dialledAddr ma.Multiaddr
+
+// As implements [network.MuxedConn], and also accepts a *dialledAddr.
+func (c dialledConn) As(target any) bool {
+	if addr, ok := target.(*dialledAddr); ok {
+		*addr = c.addr
+		return true
+	}
+	return c.CapableConn.As(target)
 }
 
 func (t *webSocketTransport) Listen(addr ma.Multiaddr) (transport.Listener, error) {

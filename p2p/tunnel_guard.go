@@ -23,6 +23,7 @@ import (
 var followerProtocols = slices.Concat(syncProtocols, rulesProtocols, pubsub.GossipSubDefaultProtocols, []protocol.ID{
 	identify.ID, identify.IDPush, ping.ID,
 	GenesisProtocolID, PartiesProtocolID, InspectProtocolID, EarlierProtocolID, LapseProtocolID, CosignProtocolID,
+	InviteProtocolID, // serves only the holder of an invitation's token
 })
 
 var errNotForTunnel = errors.New("the protocol is not offered at the public address")

@@ -97,3 +97,28 @@ func TestTunnelLimitsEachClient(t *testing.T) {
 		t.Error("another address is refused too")
 	}
 }
+
+func TestMovedTunnel(t *testing.T) {
+	t.Parallel()
+	g := ledgertest.Genesis(t, ledgertest.Doc("club"))
+	club := p2ptest.Start(t, g, "club", p2p.Options{Alone: true})
+
+	plain := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(plain.Close)
+	u, err := url.Parse(plain.URL)
+	must(t, err)
+	dead, err := peer.AddrInfoFromString(p2p.WebSocketAddr(u, club.Host().ID()))
+	must(t, err)
+
+	auditor := p2ptest.Start(t, g, "auditor", p2p.Options{Peers: []peer.AddrInfo{*dead}})
+	both := []*p2ptest.Node{club, auditor}
+	p2ptest.WaitFor(t, "the cause of the failure", both, func() bool {
+		return strings.Contains(auditor.Peers()[0].LastError, "does not pass on WebSocket upgrades")
+	})
+
+	moved := tunnelTo(t, club, "127.0.0.1")
+	auditor.Meet([]peer.AddrInfo{moved})
+	p2ptest.WaitFor(t, "the new address", both, func() bool {
+		return slices.ContainsFunc(auditor.Peers(), func(p p2p.PeerInfo) bool { return p.Listen == moved.Addrs[0].String() })
+	})
+}

@@ -23,6 +23,7 @@ type uplink struct {
 	n       *Network
 	guarded bool // this node is a party, and needs other cosigners
 	gossip  *rate.Limiter
+	trickle *rate.Limiter       // the writes that do not count as heavy
 	probes  *semaphore.Weighted // bytes in flight for pulls that have no window
 
 	mu         sync.Mutex
@@ -30,6 +31,7 @@ type uplink struct {
 	firstWrite time.Time // of the current burst of writes
 	lastWrite  time.Time
 	lastLarge  time.Time // the last write of a large message
+	lastHeavy  time.Time // the last write that exceeded the trickle
 	lastLate   time.Time // when a batch was last acknowledged late
 	lastPull   time.Time // when an observer last began a pull
 }
@@ -40,6 +42,7 @@ func newUplink(n *Network) *uplink {
 		n:       n,
 		guarded: n.genesis.Names(n.own) && slices.ContainsFunc(n.genesis.Cosigners, isOther),
 		gossip:  rate.NewLimiter(observerGossipRate, observerGossipBurst),
+		trickle: rate.NewLimiter(trickleRate, trickleRate),
 		probes:  semaphore.NewWeighted(leastBatch),
 	}
 }
@@ -95,16 +98,19 @@ func (u *uplink) noteWrite(size int) {
 		u.firstWrite = now
 	}
 	u.lastWrite = now
+	if !u.trickle.AllowN(now, size) {
+		u.lastHeavy = now
+	}
 	if size >= largeMessage {
 		u.lastLarge = now
 	}
 }
 
-// burst returns when the latest burst of writes began, and whether it still lasts.
-func (u *uplink) burst() (began time.Time, lasts bool) {
+// burst returns when the latest burst of writes began, and whether it is more than a trickle now.
+func (u *uplink) burst() (began time.Time, heavy bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	return u.firstWrite, time.Since(u.lastWrite) <= quietTime
+	return u.firstWrite, time.Since(u.lastHeavy) <= quietTime
 }
 
 // noteDelay records whether a batch was acknowledged late, and reports whether any was recently.

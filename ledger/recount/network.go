@@ -37,6 +37,7 @@ type network struct {
 	slowChecks map[record.ContentID]int // registrations and secret votes, by ballot
 	shelf      *bookshelf.Shelf
 	unreadable int // see [Ledger.Unreadable]
+	uncounted  []Uncounted
 
 	decoder election.Decoder
 	checker record.Checker
@@ -155,6 +156,7 @@ func (n *network) decodeEvent(id count.ID, e *ledger.Entry) {
 
 	if unreadable && n.genesis.Names(e.Header.Origin) {
 		n.unreadable++
+		n.noteNewerRules(id, e)
 	}
 }
 

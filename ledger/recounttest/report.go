@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math/big"
 	"slices"
 	"testing"
 
@@ -143,6 +144,7 @@ func (c *counter) network() Network {
 	for _, e := range c.entries {
 		if state, held := n.Entries[e.Hash]; held && state != "unsound" {
 			c.addRecord(&n, e)
+			c.fails = c.fails || c.hasNewerRules(e)
 		}
 	}
 	return n
@@ -180,6 +182,29 @@ func stateOf(s count.Standing) string {
 		return "backed"
 	}
 	return "recorded"
+}
+
+// hasNewerRules reports whether a sound entry is a party's definition with rules above those of the
+// specification. It restates rule A3, so that the expected exit code comes from neither program.
+func (c *counter) hasNewerRules(e *ledger.Entry) bool {
+	definitions := map[string]struct {
+		action record.Text
+		newest int64
+	}{
+		election.KindBallot: {"define", 5},
+		book.Kind:           {"create", 2},
+	}
+	want, ok := definitions[e.Header.Kind]
+	if !ok || !c.rules.Names(e.Header.Origin) {
+		return false
+	}
+
+	r, err := record.Parse(e.Record)
+	must(c.tb, err)
+	action, _ := r.Payload().Get(record.Text("Action"))
+	value, _ := r.Payload().Get(record.Text("rules"))
+	rules, isInt := value.(record.Int)
+	return action == want.action && isInt && rules.Big().Cmp(big.NewInt(want.newest)) > 0
 }
 
 // addRecord adds the ballot that a sound entry defines, or the result that it signs.

@@ -147,15 +147,13 @@ func (v *Verifier) expect(name string, want *Report, args ...string) {
 		v.tb.Fatalf("%s: the programs disagree (-Go +Python):\n%.4000s", name, cmp.Diff(ours, theirs))
 	}
 
-	// The Go count does not list the items that it cannot count, so Fails relies on the Python
-	// verifier's list.
-	want.Fails = want.Fails || len(got.NotCounted) > 0
 	wantCode := 0
 	if want.Fails {
 		wantCode = exitDifference
 	}
 	if run.Code != wantCode {
-		v.tb.Fatalf("%s: the programs disagree: verify.py exits with %d, want %d: %q", name, run.Code, wantCode, got.Differences)
+		v.tb.Fatalf("%s: the programs disagree: verify.py exits with %d, want %d: %q", name, run.Code, wantCode,
+			slices.Concat(got.Differences, got.NotCounted))
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -31,6 +32,8 @@ type guard struct {
 
 	mu  sync.Mutex
 	err error // the first failure
+
+	corruption atomic.Pointer[string] // see [TakeDamagedFile]
 
 	note   *ackFile         // nil unless open for writing
 	cut    map[string]int64 // visible length by file name; see guard.limitLog

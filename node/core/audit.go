@@ -6,8 +6,10 @@ import (
 	"time"
 
 	"pyvnode/ledger/audit"
+	"pyvnode/ledger/store"
 	"pyvnode/node/base/chores"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/compare"
 )
 
@@ -28,7 +30,11 @@ func (n *Node) BeginAudit() error { return n.beginAudit(max(1, runtime.GOMAXPROC
 
 // beginAudit starts a background audit with the given number of workers.
 func (n *Node) beginAudit(workers int) error {
+	began := time.Now()
 	return n.audits.Begin(n.ledger.Store().Snapshot, n.ledger.Genesis(), workers, func(report *audit.Report, err error) {
+		if err == nil {
+			err = health.ClearDamage(n.o.Data, report, began)
+		}
 		if err == nil {
 			acknowledged, _ := health.ReadAcknowledgements(n.o.Data) // an unreadable file acknowledges nothing
 			verdict := health.Judge(health.Checks{Report: report, Acknowledged: acknowledged})
@@ -36,4 +42,31 @@ func (n *Node) beginAudit(workers int) error {
 		}
 		n.Note("audit", err)
 	})
+}
+
+// damageCheck is the interval at which a node stores the damage that its reads have met.
+const damageCheck = time.Second
+
+// watchDamage calls [Node.noteDamage] periodically, and once more when ctx is done.
+func (n *Node) watchDamage(ctx context.Context) {
+	for ctx.Err() == nil {
+		select {
+		case <-time.After(damageCheck):
+		case <-ctx.Done():
+		}
+		n.noteDamage(ctx)
+	}
+}
+
+// noteDamage stores the damage that reads of any ledger have met, so that it outlasts a restart.
+func (n *Node) noteDamage(ctx context.Context) {
+	for _, r := range records.Ledgers(ctx, n.ledger.Reader) {
+		file := store.TakeDamagedFile(r.Store())
+		if file == "" {
+			continue
+		}
+		if err := health.NoteDamage(n.o.Data, file); err != nil {
+			n.log.Error("cannot record that a file is damaged", "file", file, "error", err)
+		}
+	}
 }

@@ -12,6 +12,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/network/earlier"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
@@ -84,7 +85,13 @@ func (n *Node) openHistory(ctx context.Context) {
 			return n.fetchEarlier(ctx, s, &missing.Predecessor)
 		}
 	}
+
+	fetching := marker{data: n.o.Data, name: health.FetchingFile}
+	if err := fetching.set(n.history.missing); err != nil {
+		n.log.Warn("cannot record whether an earlier ledger is being fetched", "error", err)
+	}
 	n.history.service = earlier.Start(o)
+	n.tasks.Go(n.watchDamage)
 }
 
 // fetchEarlier fetches the missing ledgers from want backwards, and restarts the node if it got any.

@@ -19,6 +19,7 @@ import (
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/network/survey"
 	"pyvnode/p2p"
 )
 
@@ -56,9 +57,10 @@ type parties struct {
 	node     *Node
 	chain    *handover.Chain // ends with the node's network
 	exchange *change.Exchange
-	ready    chan struct{}  // closed once the node has started
-	tasks    *chores.Runner // nil until then
-	joining  sync.Mutex     // serialises a newcomer's adoption of chains
+	survey   func() *survey.Survey // built on first use, because it needs the network
+	ready    chan struct{}         // closed once the node has started
+	tasks    *chores.Runner        // nil until then
+	joining  sync.Mutex            // serialises a newcomer's adoption of chains
 }
 
 // newParties reads the node's chain. It does not use the network yet.
@@ -68,6 +70,7 @@ func (n *Node) newParties() (*parties, error) {
 		return nil, err
 	}
 	p := &parties{BookRoles: noBooks{}, node: n, chain: chain, ready: make(chan struct{})}
+	p.survey = sync.OnceValue(n.newSurvey)
 	p.Party = change.New(change.Options{
 		Data:     n.o.Data,
 		Store:    n.ledger.Store(),
@@ -106,6 +109,7 @@ func (p *parties) start() {
 	p.tasks.Go(p.Run)
 	p.tasks.Go(func(ctx context.Context) { p.exchange.Run(ctx, neighbours) })
 	p.tasks.Go(p.awaitAdmission)
+	p.tasks.Go(p.survey().Run)
 }
 
 func (p *parties) close() {

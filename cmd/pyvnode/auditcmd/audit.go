@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"path/filepath"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -27,6 +29,7 @@ type auditFlags struct {
 	against      string
 	noSignatures bool
 	recount      bool
+	compared     bool // the caller has compared the ledger with the parties
 }
 
 func newAuditCmd(a *cli.App) *cobra.Command {
@@ -34,14 +37,14 @@ func newAuditCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "audit [PATH]",
 		Short: "Check a ledger from scratch, trusting nothing",
-		Long: `Verifies a data directory (by default this node's), an entry file or a readable export, and changes nothing. It
+		Long: `Verifies a data directory (by default this node's), an entry file or a readable export, and changes no ledger. It
 recomputes every hash, signature, link, Merkle root and proof of work, and the indexes of a data directory. If the
 parties have changed, it audits every network of the chain and the handovers between them.
 
 The report lists what was and was not checked, and ends with the verdict. The exit code is 4 if the copy is damaged, if a
 party of the current network signed two histories (a fork), or if confirmed entries of any network contradict each
 other, as after a sole writer's fork. Other forks are warnings. "pyvnode evidence acknowledge" ends the alert about a
-fork that you have looked into.
+fork that you have looked into. The exit code is 6 if the node has yet to fetch the ledger of an earlier network.
 
 A copy brings its own genesis document, so it could be a forgery from start to end. Get the network's ID from someone
 other than the sender, and pass it with --network. The first network's ID stays valid after approved changes of parties.
@@ -49,6 +52,7 @@ For an entry file without handovers, also pass handovers.json with --genesis.
 
 --recount also counts every ballot, meeting and book of the parties, and prints their totals. The exit code is 4 if a
 signed result or an opening balance differs from the recount, or if the proofs contradict a secret ballot's totals.
+It is also 4 if a party's ballot or book has rules that this release does not know; the others are still counted.
 
 --against also compares the current network with a running node, like "pyvnode diff". The exit code is 5 if they differ.
 
@@ -88,12 +92,7 @@ func runAudit(ctx context.Context, a *cli.App, path string, f auditFlags) error 
 		return err
 	}
 
-	if a.JSON() {
-		err = res.printJSON(a.Stdout)
-	} else {
-		err = a.Buffered(res.printText)
-	}
-	if err != nil {
+	if err := res.print(a); err != nil {
 		return err
 	}
 
@@ -124,12 +123,13 @@ func checkLedger(ctx context.Context, a *cli.App, path string, f auditFlags) (re
 		return nil, err
 	}
 
+	began := time.Now()
 	report, runs, err := auditLedger(ctx, a, path, network, f.noSignatures)
 	if err != nil {
 		return nil, err
 	}
-	if runs { // the running node reports the result in its status
-		if err := health.NewAudits(path).Keep(report); err != nil {
+	if runs || filepath.Clean(path) == filepath.Clean(a.Config.Data()) {
+		if err := keepResult(path, report, began, runs); err != nil {
 			a.Log.Warn("the result of this audit was not stored", "error", err)
 		}
 	}
@@ -145,27 +145,39 @@ func checkLedger(ctx context.Context, a *cli.App, path string, f auditFlags) (re
 		}
 	}
 
-	res.Verdict = health.Judge(health.Checks{
+	res.checks = health.Checks{
 		Report:       report,
-		Acknowledged: ownAcknowledgements(a, report),
 		KnownNetwork: network != nil,
-		Compared:     f.against != "",
+		Compared:     f.against != "" || f.compared,
 		Recount:      res.Recount.Summary(),
-	})
+	}
+	res.judge(a)
 	return res, nil
 }
 
-// ownAcknowledgements returns the acknowledgements in the user's data directory, if the report needs
-// them. Those in an audited directory could be the work of the party that forked.
-func ownAcknowledgements(a *cli.App, r *audit.Report) health.Acknowledgements {
-	if len(r.Forks) == 0 || a.Config.DataError() != nil {
-		return nil
+// keepResult stores an audit's result for "status" and "doctor". It writes to the directory of a stopped
+// node only to record damage, or its repair.
+func keepResult(data string, r *audit.Report, began time.Time, runs bool) error {
+	audits := health.NewAudits(data)
+	if runs || !r.Clean() || health.DamageWarnings(audits) != nil {
+		if err := audits.Keep(r); err != nil {
+			return err
+		}
 	}
-	all, err := health.ReadAcknowledgements(a.Config.Data())
-	if err != nil {
-		a.Log.Warn("no evidence counts as acknowledged", "error", err)
+	return health.ClearDamage(data, r, began)
+}
+
+// judge sets the verdict. It uses the acknowledgements in the user's own data directory, because those in
+// an audited directory could be the work of the party that forked.
+func (res *auditResult) judge(a *cli.App) {
+	needed := len(res.report.Forks) > 0 || res.Recount != nil && len(res.Recount.Uncounted) > 0
+	if needed && a.Config.DataError() == nil {
+		var err error
+		if res.checks.Acknowledged, err = health.ReadAcknowledgements(a.Config.Data()); err != nil {
+			a.Log.Warn("no evidence counts as acknowledged", "error", err)
+		}
 	}
-	return all
+	res.Verdict = health.Judge(res.checks)
 }
 
 // auditChain returns the chain of handovers at path, or nil if there is none. If genesis names a file,

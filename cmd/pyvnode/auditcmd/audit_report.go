@@ -18,16 +18,25 @@ import (
 	"pyvnode/node/services/recount"
 )
 
-// auditResult is everything that "audit" prints.
+// auditResult is everything that "audit" and "check" print.
 type auditResult struct {
 	path         string
 	knownNetwork bool
 	report       *audit.Report
+	checks       health.Checks
 
 	cli.Lineage
 	Final   *bool           `json:"final,omitempty"` // see isFinal
 	Recount *recount.Report `json:"recount,omitempty"`
 	Verdict *health.Verdict `json:"verdict"`
+	Check   *health.Check   `json:"check,omitempty"` // set by "check"
+}
+
+func (res *auditResult) print(a *cli.App) error {
+	if a.JSON() {
+		return res.printJSON(a.Stdout)
+	}
+	return a.Buffered(res.printText)
 }
 
 // printJSON prints the report and the exported fields as one object. Embedding cannot do that,
@@ -65,6 +74,9 @@ func (res *auditResult) printText(w io.Writer) error {
 	for _, text := range res.Verdict.NotChecked {
 		err = errors.Join(err, terminal.PrintLine(w, "not checked: %s", text))
 	}
+	if res.Check != nil {
+		return errors.Join(err, printCheck(w, res.Check))
+	}
 	return errors.Join(err, terminal.PrintLine(w, "%s", res.Verdict.Summary))
 }
 
@@ -89,8 +101,12 @@ func printFork(w io.Writer, f health.JudgedFork) error {
 		notes = []string{"acknowledged on " + f.Acknowledged.Format(time.DateOnly)}
 	}
 
-	err := terminal.PrintLine(w, "evidence: %s is frozen at entry %d%s: it %s (%s)",
-		accused(f.Fork), f.Seq, cli.InNetwork(f.Ended), f.What, f.ID.Short())
+	what := fmt.Sprintf("%s is frozen at entry %d%s: it %s", accused(f.Fork), f.Seq, cli.InNetwork(f.Ended), f.What)
+	if f.Kind == health.KindTwoSuccessors {
+		what = f.Name + " signed two successors" + cli.InNetwork(f.Ended)
+	}
+
+	err := terminal.PrintLine(w, "evidence: %s (%s)", what, f.ID.Short())
 	for _, text := range notes {
 		err = errors.Join(err, terminal.Indented(w, text))
 	}

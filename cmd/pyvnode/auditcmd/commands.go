@@ -10,9 +10,9 @@ import (
 )
 
 // Commands returns the top-level commands of this package.
-func Commands(a *cli.App) []*cobra.Command {
+func Commands(a *cli.App, sync cli.SyncFunc) []*cobra.Command {
 	return []*cobra.Command{
 		newAuditCmd(a), newDiffCmd(a), newEvidenceCmd(a), newReceiptCmd(a),
-		newVerifyCmd(a), newDownloadCmd(a),
+		newVerifyCmd(a), newDownloadCmd(a), newCheckCmd(a, sync),
 	}
 }

@@ -1,6 +1,8 @@
 package auditcmd
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"encoding/base64"
 	"errors"
@@ -15,6 +17,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 )
 
@@ -34,7 +37,7 @@ func newEvidenceListCmd(a *cli.App) *cobra.Command {
 		Use:   "list",
 		Short: "List nodes that signed conflicting entries",
 		Long: `Lists each node that signed conflicting ledger entries, and the entry at which its log is frozen. Evidence from before a
-change of parties is included, and names its network.`,
+change of parties is included, and names its network. So is the evidence that a network has two certified successors.`,
 		Example: `  pyvnode evidence list`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -46,10 +49,7 @@ change of parties is included, and names its network.`,
 }
 
 func listEvidence(ctx context.Context, a *cli.App, w io.Writer, r *records.Reader) error {
-	var all []records.Accusation
-	for _, ev := range records.AllEvidence(ctx, r) {
-		all = append(all, records.AccusationOf(ev))
-	}
+	all := records.Accusations(ctx, r)
 	if a.JSON() {
 		return terminal.EachJSON(w, all)
 	}
@@ -57,17 +57,35 @@ func listEvidence(ctx context.Context, a *cli.App, w io.Writer, r *records.Reade
 		return terminal.PrintLine(w, "none")
 	}
 
+	chain, err := a.ReadChain("")
+	if err != nil {
+		return err
+	}
+
 	widths := []int{cli.PeerIDColumns, 0}
-	err := terminal.Columns(w, widths, "ORIGIN", "FROZEN AT")
+	err = terminal.Columns(w, widths, "ORIGIN", "FROZEN AT")
 	for _, x := range all {
-		network := records.InNetwork(ctx, r, x.Network)
-		name := network.Genesis().Parties[x.Origin]
+		name := partiesIn(chain, x.Network)[x.Origin]
+		frozen := fmt.Sprint(x.Seq)
+		if x.Kind == health.KindTwoSuccessors {
+			frozen = "-"
+		}
+		var ended ledger.Hash
+		if x.Network != r.Genesis().Network() {
+			ended = x.Network
+		}
+
 		err = errors.Join(err,
-			terminal.Columns(w, widths, x.Origin.String(), fmt.Sprint(x.Seq)),
+			terminal.Columns(w, widths, x.Origin.String(), frozen),
 			terminal.Indented(w, strings.TrimSpace(name+" "+x.What)),
-			terminal.Indented(w, fmt.Sprintf("evidence %s, kind %s%s", x.ID.Short(), x.Kind, cli.InNetwork(records.Ended(network)))))
+			terminal.Indented(w, fmt.Sprintf("evidence %s, kind %s%s", x.ID.Short(), x.Kind, cli.InNetwork(ended))))
 	}
 	return err
+}
+
+// partiesIn returns the names of the parties in one network of a chain.
+func partiesIn(chain *handover.Chain, network ledger.Hash) ledger.Parties {
+	return cmp.Or(chain.Find(network), chain.Last()).Parties
 }
 
 func newEvidenceShowCmd(a *cli.App) *cobra.Command {
@@ -87,7 +105,7 @@ the network's genesis document can check it with "pyvnode evidence verify", with
 				return terminal.UsageError("--output cannot be used with --base64", terminal.HelpHint(cmd))
 			}
 			return a.WithReader(cmd.Context(), func(r *records.Reader) error {
-				ev, err := r.FindEvidence(args[0])
+				ev, err := records.FindAccusation(cmd.Context(), r, args[0])
 				if err != nil {
 					return err
 				}
@@ -95,15 +113,17 @@ the network's genesis document can check it with "pyvnode evidence verify", with
 				case output != "":
 					return writeEvidence(a, ev, output, force)
 				case plain:
-					_, err := fmt.Fprintln(a.Stdout, base64.StdEncoding.EncodeToString(ev.Bytes()))
+					_, err := fmt.Fprintln(a.Stdout, base64.StdEncoding.EncodeToString(ev.Bytes))
 					return err
 				case a.JSON():
-					x := records.AccusationOf(ev)
-					x.Bytes = ev.Bytes()
-					return terminal.PrintJSON(a.Stdout, x)
+					return terminal.PrintJSON(a.Stdout, ev)
 				}
-				g := records.InNetwork(cmd.Context(), r, ev.Network()).Genesis()
-				return printEvidence(a, g, ev, [2]string{"length", fmt.Sprintf("%d bytes", len(ev.Bytes()))})
+
+				chain, err := a.ReadChain("")
+				if err != nil {
+					return err
+				}
+				return printEvidence(a, chain, ev, [2]string{"length", fmt.Sprintf("%d bytes", len(ev.Bytes))})
 			})
 		},
 	}
@@ -113,31 +133,46 @@ the network's genesis document can check it with "pyvnode evidence verify", with
 	return cmd
 }
 
-func writeEvidence(a *cli.App, ev *proof.Evidence, output string, force bool) error {
-	f, err := cli.RecreateOutput(output, force, func(old io.Reader) bool { return records.SameAccusation(ev, old) })
+func writeEvidence(a *cli.App, ev records.Accusation, output string, force bool) error {
+	f, err := cli.RecreateOutput(output, force, func(old io.Reader) bool { return replaces(ev, old) })
 	if err != nil {
 		return err
 	}
 	defer func() { _ = f.Abort() }() // no-op after Commit
-	if _, err := f.Write(ev.Bytes()); err != nil {
+	if _, err := f.Write(ev.Bytes); err != nil {
 		return err
 	}
 	if err := f.Commit(); err != nil {
 		return err
 	}
-	a.Talk("wrote %d bytes to %s", len(ev.Bytes()), output)
+	a.Talk("wrote %d bytes to %s", len(ev.Bytes), output)
 	return nil
 }
 
-func printEvidence(a *cli.App, g *ledger.Genesis, ev *proof.Evidence, more ...[2]string) error {
-	return terminal.Pairs(a.Stdout, append([][2]string{
-		{"accused", cli.Party(g.Parties, ev.Origin())},
-		{"what it did", ev.Reason()},
-		{"frozen at", fmt.Sprintf("entry %d", ev.Seq())},
-		{"kind", ev.Kind().String()},
-		{"evidence", ev.ID().String()},
-		{"network", ev.Network().String()},
-	}, more...)...)
+// replaces reports whether evidence may overwrite a file without --force.
+func replaces(ev records.Accusation, old io.Reader) bool {
+	if fork, err := proof.ParseEvidence(ev.Bytes); err == nil {
+		return records.SameAccusation(fork, old)
+	}
+	raw, err := io.ReadAll(io.LimitReader(old, handover.MaxSplit))
+	return err == nil && bytes.Equal(raw, ev.Bytes)
+}
+
+func printEvidence(a *cli.App, chain *handover.Chain, ev records.Accusation, last [2]string) error {
+	rows := [][2]string{
+		{"accused", cli.Party(partiesIn(chain, ev.Network), ev.Origin)},
+		{"what it did", ev.What},
+	}
+	if ev.Kind != health.KindTwoSuccessors {
+		rows = append(rows, [2]string{"frozen at", fmt.Sprintf("entry %d", ev.Seq)})
+	}
+	rows = append(rows, [][2]string{
+		{"kind", ev.Kind},
+		{"evidence", ev.ID.String()},
+		{"network", ev.Network.String()},
+		last,
+	}...)
+	return terminal.Pairs(a.Stdout, rows...)
 }
 
 func newEvidenceVerifyCmd(a *cli.App) *cobra.Command {
@@ -160,19 +195,19 @@ file. The exit code is 4 if the evidence is invalid.`,
 				return err
 			}
 			if a.JSON() {
-				return terminal.PrintJSON(a.Stdout, records.AccusationOf(ev))
+				return terminal.PrintJSON(a.Stdout, ev)
 			}
-			g := chain.Find(ev.Network())
-			return printEvidence(a, g, ev, [2]string{"result", "proven, for the network " + g.Name})
+			g := chain.Find(ev.Network)
+			return printEvidence(a, chain, ev, [2]string{"result", "proven, for the network " + g.Name})
 		},
 	}
 	cmd.Flags().StringVar(&genesis, "genesis", "", "genesis document, or entry file (default: of the data directory)")
 	return cmd
 }
 
-func verifyEvidence(a *cli.App, file string, chain *handover.Chain) (ev *proof.Evidence, err error) {
+func verifyEvidence(a *cli.App, file string, chain *handover.Chain) (ev records.Accusation, err error) {
 	err = a.WithInput(file, func(in io.Reader) error {
-		ev, err = records.VerifyEvidenceIn(in, file, chain)
+		ev, err = records.VerifyAccusation(in, file, chain)
 		return err
 	})
 	return ev, err

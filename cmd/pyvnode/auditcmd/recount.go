@@ -14,6 +14,7 @@ import (
 	"pyvnode/node"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 	"pyvnode/node/services/recount"
 )
@@ -23,6 +24,9 @@ import (
 func recountLedger(ctx context.Context, a *cli.App, path string, audited *audit.Report) (report *recount.Report, err error) {
 	if !audited.Clean() {
 		return recount.Skip("the audit has findings"), nil
+	}
+	if why := health.Incomplete(audited); why != "" {
+		return recount.Skip(why), nil
 	}
 	if audited.Network.IsZero() {
 		return nil, terminal.UsageError("--recount needs signed entries, and "+path+" has none", "make an entry file: pyvnode export --raw")
@@ -97,6 +101,10 @@ func printRecount(w io.Writer, c *recount.Report) (err error) {
 			rows = append(rows, [2]string{"compared", problem.Plural(b.Agreeing, "opening matches", "openings match") + " the earlier balances"})
 		}
 		section(rows, b.Skipped, nil, b.Failures)
+	}
+	for _, u := range c.Uncounted {
+		skipped++
+		section([][2]string{{"UNCOUNTED", u.Message + " (" + u.ID.Short() + ")"}}, "", nil, nil)
 	}
 
 	return errors.Join(err, terminal.PrintLine(w, ""), terminal.PrintLine(w, "recount of %s and %s: %s, %d skipped",

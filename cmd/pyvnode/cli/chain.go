@@ -179,10 +179,18 @@ func (a *App) ReadableCopy(ctx context.Context, data string) string {
 	if kept == "" {
 		return data
 	}
-	a.PrintWarning(health.Warning{
-		Reason: "not-admitted", Message: "newer records are left out: the parties refuse this node, so this is its last copy, " + kept,
-		Hint: "ask a party to admit this node as an observer",
-	})
+
+	w := health.Warning{
+		Reason:  problem.EarlierMissing,
+		Message: "newer records are left out: this node is following a change of parties, so this is its last copy, " + kept,
+		Hint:    "sync while a party is online",
+	}
+	if health.HasMarker(data, health.RefusedFile) {
+		w.Reason = "not-admitted"
+		w.Message = "newer records are left out: the parties refuse this node, so this is its last copy, " + kept
+		w.Hint = "ask a party to admit this node as an observer"
+	}
+	a.PrintWarning(w)
 	return kept
 }
 

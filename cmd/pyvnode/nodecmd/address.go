@@ -98,6 +98,9 @@ func printAddress(a *cli.App, s *health.Address) error {
 	for _, o := range s.Offers {
 		add(o.URL != "", "offered", o.URL+", by "+o.Name)
 	}
+	if s.NoWebSockets {
+		a.PrintWarning(health.NoWebSocketsWarning())
+	}
 	if s.Kind == health.AddressLAN {
 		a.Talk("This address has no HTTPS: others on the same network could change the voting page, and so read or change votes.")
 	}

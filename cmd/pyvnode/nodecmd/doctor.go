@@ -73,7 +73,19 @@ func examineStopped(ctx context.Context, a *cli.App) error {
 	if err != nil {
 		return err
 	}
+	if err := printLastComparisons(a); err != nil {
+		return err
+	}
 	return listWarnings(a.Stdout, s.Warnings)
+}
+
+// printLastComparisons prints when a stopped node last heard from each party.
+func printLastComparisons(a *cli.App) (err error) {
+	parties, _ := a.StoredAnswers() // damaged files have warnings of their own
+	for _, p := range parties {
+		err = errors.Join(err, terminal.Indented(a.Stdout, p.Sentence()))
+	}
+	return err
 }
 
 func printWarnings(a *cli.App, w io.Writer, s *health.Status) error {
@@ -83,6 +95,14 @@ func printWarnings(a *cli.App, w io.Writer, s *health.Status) error {
 	_, sentence := s.Sentence()
 	if err := terminal.PrintLine(w, "%s", sentence); err != nil {
 		return err
+	}
+	for _, p := range s.Named {
+		if p.Own {
+			continue
+		}
+		if err := terminal.Indented(w, s.Parties.Of(p.Origin)+": "+p.State); err != nil {
+			return err
+		}
 	}
 	for _, row := range routeRows(s) {
 		if row[0] == "route" {

@@ -17,6 +17,8 @@ const (
 	// partyGrace is how long to wait for the other parties once a peer agrees. One of them may hold
 	// another branch of a log, and the evidence takes a few exchanges.
 	partyGrace = 15 * time.Second
+	// refusalPatience is how long a refusal may last, since it can hide a handover or a fresh admission.
+	refusalPatience = 5 * time.Second
 	// syncPatience is how long a sync may make no progress before the cause is reported.
 	syncPatience = time.Minute
 	// earlierPatience replaces it for earlier ledgers, whose transfers time out and are retried slowly.
@@ -40,7 +42,7 @@ func (w *syncWatch) await(ctx context.Context, a *cli.App, state syncSource) err
 		return err
 	}
 
-	a.Talk("Synced: this node has the same ledger as %s. To check it: pyvnode audit%s",
+	a.Talk("%s: this node has the same ledger as %s. To check it: pyvnode audit%s", syncHeadline(s.Parties),
 		problem.Plural(s.Agreeing, "peer", "peers"), a.DataFlag())
 	for _, w := range s.Warnings() {
 		a.Log.Warn(w.Message, "hint", w.Hint)
@@ -61,7 +63,8 @@ const (
 type syncSource func() (health.SyncState, error)
 
 func stateOf(r *node.Running) syncSource {
-	return func() (health.SyncState, error) { return r.Core().SyncState(), nil }
+	began := time.Now()
+	return func() (health.SyncState, error) { return r.Core().SyncStateSince(began), nil }
 }
 
 // awaitSync shows a node's progress until it has caught up with its peers, and returns its last state.
@@ -73,6 +76,7 @@ func awaitSync(ctx context.Context, a *cli.App, mode syncMode, state syncSource)
 		start    = time.Now()
 		advanced = start
 		agreed   time.Time // when a peer first agreed
+		offered  = start   // when the parties last did not decline
 		entries  uint64
 		reported string
 	)
@@ -89,11 +93,10 @@ func awaitSync(ctx context.Context, a *cli.App, mode syncMode, state syncSource)
 			entries = all
 			advanced = time.Now()
 		}
-		patience := syncPatience
-		if s.Earlier && s.Peers > 0 {
-			patience = earlierPatience
+		if !s.Declined() {
+			offered = time.Now()
 		}
-		stalled := time.Since(advanced) >= patience
+		stalled := hasStalled(s, time.Since(advanced), time.Since(offered))
 
 		heardAll := s.Unheard == 0 || time.Since(start) >= syncGrace
 		if mode == syncAllParties && !s.Unanimous() {
@@ -101,6 +104,7 @@ func awaitSync(ctx context.Context, a *cli.App, mode syncMode, state syncSource)
 		}
 
 		switch {
+		case s.Comparing && time.Since(advanced) < earlierPatience:
 		case s.Obstacle == "":
 			if heardAll {
 				return s, nil
@@ -111,6 +115,8 @@ func awaitSync(ctx context.Context, a *cli.App, mode syncMode, state syncSource)
 			hint := "check the peer list and run the command again; it resumes"
 			if s.Obstacle == health.NotAdmitted {
 				hint = "run the command again once a party has admitted this node"
+			} else if s.Declined() {
+				hint = "ask the parties why they are not in this node's network, and run an audit"
 			}
 			return s, problem.Refuse(problem.ClassUnreachable, "not-synced", hint, "the sync has stalled: %s", s.Obstacle)
 		case stalled && s.Obstacle != reported:
@@ -128,4 +134,18 @@ func awaitSync(ctx context.Context, a *cli.App, mode syncMode, state syncSource)
 			return s, ctx.Err()
 		}
 	}
+}
+
+// hasStalled reports whether to give up a sync, given how long it has made no progress and how long the
+// parties have declined it.
+func hasStalled(s health.SyncState, idle, declined time.Duration) bool {
+	switch {
+	case s.Obstacle == health.NotAdmitted && s.Unheard == 0:
+		return declined >= refusalPatience
+	case s.Declined(): // a party that has missed a change of parties follows it within this time
+		return declined >= partyGrace
+	case s.Earlier && s.Peers > 0:
+		return idle >= earlierPatience
+	}
+	return idle >= syncPatience
 }

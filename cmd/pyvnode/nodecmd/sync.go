@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"sync"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -14,7 +14,6 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/base/settings"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/localapi"
@@ -32,50 +31,65 @@ data directory, it waits for that node to catch up instead.
 
 The first time, give a peer list with --peers to join its network. The list is saved in the data directory.
 
-The exit code is 0 once a peer has the same ledger, and 6 if there is no progress for a minute. It warns if that peer is
-not a party. A sync gives no verdict on the ledger: run "pyvnode audit" after it.`,
+Only answers that arrive after the command has begun count. The exit code is 0 once a peer has the same ledger, and 6 if
+there is no progress for a minute, or the parties refuse this node. It warns if that peer is not a party. A sync gives no
+verdict on the ledger; "pyvnode check" does.`,
 		Example: `  pyvnode sync --peers bootstrap.json
-  pyvnode sync && pyvnode audit --recount`,
+  pyvnode sync`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			ctx := cmd.Context()
-			err := a.WithClient(ctx, func(c *localapi.Client) error { return syncRunning(ctx, a, c, trust) })
-			if errors.As(err, new(*localapi.NotRunningError)) {
-				return syncStopped(ctx, a, trust)
+			result, err := Sync(cmd.Context(), a, trust)
+			if err != nil {
+				return err
 			}
-			return err
+			return reportSync(a, result)
 		},
 	}
-	terminal.AddSettings(cmd.Flags(), func(s settings.Setting) bool {
-		return slices.Contains([]string{settings.Peers, settings.Listen, settings.Relays}, s.Name)
-	})
-	trust.AddFlags(cmd.Flags())
+	cli.AddSyncFlags(cmd.Flags(), &trust)
 	return cmd
 }
 
+// Sync implements [cli.SyncFunc].
+func Sync(ctx context.Context, a *cli.App, trust cli.TrustFlags) (result *cli.SyncResult, err error) {
+	err = a.WithClient(ctx, func(c *localapi.Client) (err error) {
+		result, err = syncRunning(ctx, a, c, trust)
+		return err
+	})
+	if errors.As(err, new(*localapi.NotRunningError)) {
+		result, err = runUntilSynced(ctx, a, trust)
+	}
+	return result, err
+}
+
+func newSyncResult(state health.SyncState, status *health.Status, stalled error) *cli.SyncResult {
+	return &cli.SyncResult{State: state, Status: status, Stalled: blameDisk(stalled, status)}
+}
+
 // syncRunning waits for the node that is already running on the data directory.
-func syncRunning(ctx context.Context, a *cli.App, c *localapi.Client, trust cli.TrustFlags) error {
+func syncRunning(ctx context.Context, a *cli.App, c *localapi.Client, trust cli.TrustFlags) (*cli.SyncResult, error) {
+	began := time.Now()
 	list, err := a.Config.PeerList()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if err := checkExpectedNetwork(a, trust); err != nil {
-		return err
+		return nil, err
 	}
 	if err := c.Connect(ctx, list.Addrs); err != nil {
-		return err
+		return nil, err
 	}
 
 	state, stalled := awaitSync(ctx, a, syncAllParties, func() (health.SyncState, error) {
 		defer localapi.BeginCommand(ctx, a.Config.Data())() // the node restarts to follow a change of parties
-		return c.SyncState(ctx)
+		return c.SyncState(ctx, began)
 	})
 	status, err := c.Status(ctx)
 	if err != nil {
-		return cmp.Or(stalled, err)
+		return nil, cmp.Or(stalled, err)
 	}
-	return reportSync(a, state, status, stalled)
+	noteOtherVersion(a, status)
+	return newSyncResult(state, status, stalled), nil
 }
 
 // checkExpectedNetwork returns an error if the flags or the peer list name a network that is not in
@@ -100,11 +114,20 @@ func checkExpectedNetwork(a *cli.App, trust cli.TrustFlags) error {
 	return nil
 }
 
-// syncStopped runs a node until it has caught up, following any changes of parties.
+// syncStopped syncs a node that is not running, and prints the result.
 func syncStopped(ctx context.Context, a *cli.App, trust cli.TrustFlags) error {
+	result, err := runUntilSynced(ctx, a, trust)
+	if err != nil {
+		return err
+	}
+	return reportSync(a, result)
+}
+
+// runUntilSynced runs a node until it has caught up, following any changes of parties.
+func runUntilSynced(ctx context.Context, a *cli.App, trust cli.TrustFlags) (*cli.SyncResult, error) {
 	gctune.PaceNode()
 	if err := joinBeforeRun(ctx, a, trust); err != nil {
-		return err
+		return nil, err
 	}
 
 	options := func() (node.RunOptions, error) {
@@ -117,25 +140,29 @@ func syncStopped(ctx context.Context, a *cli.App, trust cli.TrustFlags) error {
 	}
 	o, err := options()
 	if err != nil {
-		return err
+		return nil, err
 	}
 
 	r, err := node.Run(ctx, o)
 	if errors.As(err, new(*records.NoLedgerError)) {
-		return cli.ErrNoPeers
+		return nil, cli.ErrNoPeers
 	}
-	for err == nil {
-		if err := syncNetwork(ctx, a, r); !errors.Is(err, node.ErrDecided) {
-			return cmp.Or(err, r.Close(), checkExpectedNetwork(a, trust))
+	for ; err == nil; r, err = r.Again(ctx, options) {
+		result, err := syncNetwork(ctx, a, r)
+		if errors.Is(err, node.ErrDecided) {
+			continue
 		}
-		r, err = r.Again(ctx, options)
+		if err != nil || result.Stalled != nil {
+			_ = r.Close() // the first failure says more
+			return result, err
+		}
+		return result, cmp.Or(r.Close(), checkExpectedNetwork(a, trust))
 	}
-	return err
+	return nil, err
 }
 
-// syncNetwork waits for a node to catch up, and reports the result. It returns [node.ErrDecided] if
-// the node has to restart first.
-func syncNetwork(ctx context.Context, a *cli.App, r *node.Running) error {
+// syncNetwork waits for a node to catch up. It returns [node.ErrDecided] if the node has to restart first.
+func syncNetwork(ctx context.Context, a *cli.App, r *node.Running) (*cli.SyncResult, error) {
 	running, cancel := context.WithCancel(ctx)
 	defer cancel()
 
@@ -150,10 +177,10 @@ func syncNetwork(ctx context.Context, a *cli.App, r *node.Running) error {
 	waiting.Wait()
 
 	if ended != nil {
-		return ended
+		return nil, ended
 	}
 	if stalled != nil && !errors.As(stalled, new(*problem.RefusedError)) {
-		return stalled
+		return nil, stalled
 	}
-	return reportSync(a, state, new(r.Status()), stalled)
+	return newSyncResult(state, new(r.Status()), stalled), nil
 }

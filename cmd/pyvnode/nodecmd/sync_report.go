@@ -27,12 +27,12 @@ type syncReport struct {
 
 // syncReasons are the reasons of the node's warnings that bear on a sync.
 var syncReasons = []string{
-	"frozen-log", "alarm", health.RecordsDropped, "not-admitted", "other-network", "upgrade", "old-release",
+	"frozen-log", "alarm", health.KindTwoSuccessors, health.RecordsDropped, "not-admitted", "other-network", "upgrade", "old-release",
 }
 
-// reportSync prints the result of a sync, and returns stalled, the reason why it failed.
-func reportSync(a *cli.App, state health.SyncState, status *health.Status, stalled error) error {
-	stalled = blameDisk(stalled, status)
+// reportSync prints the result of a sync, and returns the reason why it failed.
+func reportSync(a *cli.App, result *cli.SyncResult) error {
+	state, status, stalled := result.State, result.Status, result.Stalled
 	report := &syncReport{
 		Synced:   stalled == nil,
 		Network:  status.Network,
@@ -76,10 +76,12 @@ func (r *syncReport) print(w io.Writer, names ledger.Parties) error {
 		case p.Same:
 			label = "reached"
 			same++
+		case p.Reached && p.Result == health.ResultRefused:
+			label = "REFUSES"
 		case p.Reached:
 			label = "DIFFERS"
 		}
-		rows = append(rows, [2]string{label, cli.Party(names, p.Origin)})
+		rows = append(rows, [2]string{label, cli.Party(names, p.Origin)}, [2]string{"", p.Describe()})
 	}
 	if err := terminal.Pairs(w, rows...); err != nil || !r.Synced {
 		return err
@@ -92,7 +94,19 @@ func (r *syncReport) print(w io.Writer, names ledger.Parties) error {
 	case others > 0:
 		with += " and " + problem.Plural(others, "other peer", "other peers")
 	}
-	return terminal.PrintLine(w, "Synced: this node has the same ledger as %s.", with)
+	return terminal.PrintLine(w, "%s: this node has the same ledger as %s.", syncHeadline(r.Parties), with)
+}
+
+// syncHeadline begins the last line of a completed sync. Another observer's copy may be as stale as this
+// node's, so it does not justify "Synced".
+func syncHeadline(parties []health.PartySync) string {
+	switch {
+	case len(parties) == 0, slices.ContainsFunc(parties, func(p health.PartySync) bool { return p.Same }):
+		return "Synced"
+	case slices.ContainsFunc(parties, func(p health.PartySync) bool { return p.Reached }):
+		return "No party agrees"
+	}
+	return "No party answered"
 }
 
 // blameDisk replaces the error of a stalled sync if the cause is this node's disk, and not its peers.

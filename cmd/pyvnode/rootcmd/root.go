@@ -126,7 +126,7 @@ Start a node with "pyvnode run", store a record with "pyvnode put", and check ev
 	terminal.AddSettings(flags, terminal.OfEveryCommand)
 	flags.BoolVarP(&a.Quiet, "quiet", "q", false, "print only results and errors")
 
-	root.AddCommand(auditcmd.Commands(a)...)
+	root.AddCommand(auditcmd.Commands(a, nodecmd.Sync)...)
 	root.AddCommand(bookcmd.Commands(a)...)
 	root.AddCommand(electioncmd.Commands(a)...)
 	root.AddCommand(legacycmd.Commands(a)...)

@@ -27,7 +27,7 @@ var exitMeanings = [...]string{
 	ExitNotFound:    "not found: a record, a log, a file, a ledger, a ledger entry to audit or to compare",
 	ExitBad:         "invalid data: a bad record, a damaged or empty file, a damaged ledger, another network, an audit that found damage or a fork",
 	ExitDisagree:    "nodes disagree: two ledgers differ, another node runs or signs with this node's key, or an origin's log is frozen",
-	ExitUnreachable: "unreachable: no node runs on the data directory, or a peer does not answer",
+	ExitUnreachable: "unreachable: no node runs on the data directory, a peer does not answer, or a check could not be completed",
 	ExitDenied:      "denied: directory locked, key missing or readable by others, not a party, private kind, no node to write through",
 	ExitPending:     "pending: the record is stored, but the cosigners did not vouch for it in time (`put --wait`)",
 }

@@ -1073,6 +1073,7 @@ def network_named(raw: bytes, chain: list[Genesis]) -> Genesis:
 
 
 def main():
+    sys.stdout.reconfigure(errors="backslashreplace")  # redirected output may not be UTF-8, as on Windows
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("what", choices=["recount", "receipt", "export", "certificate", "count", "outcome", "summary"])
     parser.add_argument("file")

@@ -50,11 +50,21 @@ func ReadAcknowledgements(data string) (Acknowledgements, error) {
 
 // Acknowledge adds a fork to the acknowledgements of a data directory.
 func Acknowledge(data string, f audit.Fork, now time.Time) error {
+	return acknowledge(data, f.ID, acknowledgement{Time: now, Grave: f.Grave(), Alarms: len(f.Alarms)})
+}
+
+// AcknowledgeUncounted accepts that checks leave out the ballot or book that an entry defines.
+func AcknowledgeUncounted(data string, entry ledger.Hash, now time.Time) error {
+	return acknowledge(data, entry, acknowledgement{Time: now})
+}
+
+func acknowledge(data string, id ledger.Hash, a acknowledgement) error {
 	all, err := ReadAcknowledgements(data)
 	if err != nil {
 		return err
 	}
-	all[f.ID] = acknowledgement{Time: now.UTC().Truncate(time.Second), Grave: f.Grave(), Alarms: len(f.Alarms)}
+	a.Time = a.Time.UTC().Truncate(time.Second)
+	all[id] = a
 
 	raw, err := json.Marshal(all)
 	if err != nil {

@@ -31,6 +31,8 @@ type Address struct {
 	// Tested is the time of the last test. TestedBy names the tester, unless it was this node.
 	Tested   time.Time `json:"tested,omitzero"`
 	TestedBy string    `json:"tested_by,omitempty"`
+	// NoWebSockets means that voters can use the address, but observers cannot follow through it.
+	NoWebSockets bool `json:"no_websockets,omitempty"`
 	// Arrived is when another device last opened a page at this address.
 	Arrived     time.Time           `json:"arrived,omitzero"`
 	Certificate *AddressCertificate `json:"certificate,omitempty"`
@@ -78,6 +80,9 @@ func (w *warnings) checkAddress(a *Address) {
 	if p := a.Problem; p != nil {
 		w.warn("address-"+p.Reason, p.Hint, "voters cannot reach the voting page: %s", p.Message).try(problem.TestAddress)
 	}
+	if a.NoWebSockets {
+		w.all = append(w.all, NoWebSocketsWarning())
+	}
 	if a.Previous != "" && a.URL != "" {
 		w.warn("address-changed", "print or send the cards again (this warning can take a minute to clear), or have members type their codes at the new address, which a meeting's projector shows",
 			"the public address changed from %s to %s, so the links on earlier cards may not work", a.Previous, a.URL)
@@ -94,6 +99,16 @@ func (w *warnings) checkAddress(a *Address) {
 		w.grave("certificate-expired", hint, "the certificate of %s expired on %s%s", a.URL, c.Expires.Format(onDay), why)
 	} else {
 		w.warn("certificate-expiring", hint, "the certificate of %s expires on %s%s", a.URL, c.Expires.Format(onDay), why)
+	}
+}
+
+// NoWebSocketsWarning returns the warning for [Address.NoWebSockets].
+func NoWebSocketsWarning() Warning {
+	return Warning{
+		Reason:  "no-websockets",
+		Message: "observers cannot follow this node through its public address: the proxy blocks WebSockets",
+		Hint:    "voters are not affected. Make the proxy pass on WebSocket upgrades, as docs/reference/public-address.md shows, and test again",
+		ToDo:    problem.Do(problem.TestAddress),
 	}
 }
 

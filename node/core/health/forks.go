@@ -62,6 +62,8 @@ func accusation(f audit.Fork) string {
 
 	var text string
 	switch {
+	case f.Kind == KindTwoSuccessors:
+		return name + " signed two successors of the network " + f.Ended.Short()
 	case f.Revocation:
 		text = "the key of " + name + " was revoked"
 	case f.Kind == proof.KindConflict.String() || len(f.Alarms) > 0:
@@ -79,6 +81,10 @@ func accusation(f audit.Fork) string {
 }
 
 func forkMessage(f audit.Fork) string {
+	if f.Kind == KindTwoSuccessors {
+		return accusation(f) + ": " + f.Alarms[0]
+	}
+
 	text := fmt.Sprintf("%s: its log is frozen from entry %d on", accusation(f), f.Seq)
 	if len(f.Alarms) > 0 {
 		text += "; " + strings.Join(f.Alarms, "; ")
@@ -92,6 +98,9 @@ func forkRemedy(f audit.Fork) string {
 		acknowledge = "Acknowledge the evidence once you have looked into it"
 	)
 	switch {
+	case f.Kind == KindTwoSuccessors:
+		return "phone the parties: they went back to old copies, or more keys are misused than the network tolerates. " +
+			"This node keeps the successor that it saw first. " + acknowledge
 	case f.Revocation:
 		return "ask them for a new key, and propose it as the replacement"
 	case !f.Ended.IsZero():
@@ -139,7 +148,9 @@ func ForkWarnings(data string, forks []audit.Fork) []Warning {
 		}
 
 		w := Warning{Reason: "frozen-log", Message: f.Message, Hint: f.Remedy, Grave: f.Severity == SeverityFailure}
-		if len(f.Alarms) > 0 {
+		if f.Kind == KindTwoSuccessors {
+			w.Reason = KindTwoSuccessors
+		} else if len(f.Alarms) > 0 {
 			w.Reason = "alarm"
 		}
 		if f.Revocation {

@@ -32,6 +32,10 @@ type Party struct {
 	Mood       Mood       `json:"mood"`
 	State      string     `json:"state"`           // in words
 	Heard      *time.Time `json:"heard,omitempty"` // when it last reported its state
+	// Result is that of the comparison at the time Heard, and Matched is when the party last had this
+	// node's ledger. Both outlast a restart.
+	Result  string     `json:"result,omitempty"`
+	Matched *time.Time `json:"matched,omitempty"`
 }
 
 // Mood is the severity of a state.
@@ -118,10 +122,10 @@ func (p *Party) describe(s *p2p.Overview) (Mood, string) {
 		return None, "reading and checking; it may not write here"
 	case p.Own:
 		return Bad, "not writing"
-	case p.Silent != nil:
-		return Bad, awaySince(p.Silent.At)
-	case p.Away != nil:
-		return Bad, awaySince(*p.Away)
+	case p.Silent != nil && p.Peer != nil:
+		return Bad, "connected, but confirms nothing"
+	case p.Silent != nil, p.Away != nil:
+		return Bad, "offline"
 	case slices.Contains(s.Full, p.Origin.PeerID()):
 		return None, "running, but full; this node compares with it from time to time"
 	case p.Peer == nil:
@@ -138,4 +142,38 @@ func (p *Party) describe(s *p2p.Overview) (Mood, string) {
 	return Warn, "as many entries, but not the same"
 }
 
-func awaySince(at time.Time) string { return "offline since " + at.UTC().Format("15:04") + " UTC" }
+// answerLife is how long a party that has declined a comparison counts as running. It is asked again
+// well within that time.
+const answerLife = 30 * time.Second
+
+// AddComparisons adds the dates and results of the last comparisons to the parties of a status.
+func AddComparisons(s *Status, all Comparisons) {
+	for i := range s.Named {
+		p := &s.Named[i]
+		c := all[p.Origin]
+		if p.Own || c.Answered.IsZero() {
+			continue
+		}
+
+		p.Heard = &c.Answered
+		p.Result = c.Result
+		if !c.Matched.IsZero() {
+			p.Matched = &c.Matched
+		}
+
+		switch {
+		case c.Declined() && time.Since(c.Answered) < answerLife && p.Disputed == nil:
+			p.Mood = Bad
+			p.State = c.Describe()
+			p.Away = nil
+			s.Away = slices.DeleteFunc(slices.Clone(s.Away), func(a p2p.Away) bool { return a.ID == p.Origin.PeerID() })
+		case p.Mood == Good:
+			p.State += " on " + dateAndTime(c.Answered)
+		default:
+			p.State += "; " + c.Describe()
+		}
+		if p.Away != nil && c.Answered.Before(s.Started) {
+			p.Away = &c.Answered
+		}
+	}
+}

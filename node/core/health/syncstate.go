@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
 	"pyvnode/node/base/problem"
@@ -22,6 +25,8 @@ type SyncState struct {
 	EarlierEntries uint64
 	// Withheld means that the missing entries were reported by a peer that is still connected.
 	Withheld bool
+	// Comparing means that the ledger of a peer in another network is being searched for contradictions.
+	Comparing bool
 	// Obstacle says why the ledger is not known to be complete. It is empty if it is.
 	Obstacle string
 	Digest   ledger.Hash
@@ -32,8 +37,80 @@ type SyncState struct {
 type PartySync struct {
 	Origin  ledger.Origin `json:"origin"`
 	Name    string        `json:"name,omitempty"`
-	Reached bool          `json:"reached"` // it is connected, and has reported its digest
-	Same    bool          `json:"same"`    // that digest is this node's
+	Reached bool          `json:"reached"` // it has answered during this sync
+	Same    bool          `json:"same"`    // with this node's ledger
+	Comparison
+}
+
+// PartySyncs returns the state of the parties other than own, sorted by name, for a sync that began at
+// the given time.
+func PartySyncs(rules *ledger.Rules, own peer.ID, last Comparisons, began time.Time) []PartySync {
+	all := []PartySync{}
+	for _, origin := range rules.Named() {
+		if origin.PeerID() != own {
+			party := PartySync{Origin: origin, Name: rules.Parties[origin]}
+			all = append(all, party.since(began, last[origin]))
+		}
+	}
+
+	slices.SortFunc(all, func(a, b PartySync) int {
+		return cmp.Or(cmp.Compare(a.Name, b.Name), a.Origin.Compare(b.Origin))
+	})
+	return all
+}
+
+func (p PartySync) since(began time.Time, last Comparison) PartySync {
+	p.Comparison = last
+	p.Reached = isSince(last.Answered, began)
+	p.Same = isSince(last.Matched, began) && !last.Declined()
+	return p
+}
+
+// Sentence names the party, and describes its last answer.
+func (p PartySync) Sentence() string { return cmp.Or(p.Name, p.Origin.String()) + " " + p.Describe() }
+
+// Since returns the state of a sync that began at the given time, in which only later answers count.
+func (s SyncState) Since(began time.Time, peers []p2p.PeerInfo, last Comparisons) SyncState {
+	matched := map[peer.ID]bool{}
+	s.Parties = slices.Clone(s.Parties)
+	for i, p := range s.Parties {
+		s.Parties[i] = p.since(began, last[p.Origin])
+		if s.Parties[i].Same {
+			matched[p.Origin.PeerID()] = true
+		}
+	}
+
+	// A party that writes steadily is ahead again as soon as it has matched, which is no obstacle.
+	caughtUp := len(matched) > 0 && !s.Earlier
+	s.Agreeing = len(matched)
+	for _, p := range peers {
+		switch {
+		case matched[p.ID]:
+		case p.Agrees && isSince(p.LastHeard, began):
+			s.Agreeing++
+		case p.Entries > s.Entries:
+			caughtUp = false
+		}
+	}
+
+	switch {
+	case caughtUp && (s.Withheld || s.Obstacle == noPeerAgrees):
+		s.Obstacle = ""
+		s.Withheld = false
+	case s.Obstacle == "" && s.Agreeing == 0:
+		s.Obstacle = noPeerReached
+	}
+	reached := slices.IndexFunc(s.Parties, func(p PartySync) bool { return p.Reached })
+	if reached >= 0 && s.Obstacle == noPeerReached {
+		s.Obstacle = s.Parties[reached].Sentence()
+	}
+	return s
+}
+
+// Declined reports whether parties answer, but no peer offers the current ledger.
+func (s SyncState) Declined() bool {
+	declined := func(p PartySync) bool { return p.Reached && p.Declined() }
+	return s.Obstacle == NotAdmitted || s.Peers == 0 && slices.ContainsFunc(s.Parties, declined)
 }
 
 // Unanimous reports whether every party and every connected peer has this node's digest.
@@ -60,38 +137,23 @@ func (s SyncState) Warnings() (all []Warning) {
 	return all
 }
 
-func partySyncs(o p2p.Overview, peers []p2p.PeerInfo, rules *ledger.Rules) (all []PartySync) {
-	for _, origin := range rules.Named() {
-		id := origin.PeerID()
-		if id == o.ID {
-			continue
-		}
-
-		party := PartySync{Origin: origin, Name: rules.Parties[origin]}
-		if i := slices.IndexFunc(peers, func(p p2p.PeerInfo) bool { return p.ID == id }); i >= 0 {
-			party.Reached = peers[i].Digest != nil
-			party.Same = party.Reached && *peers[i].Digest == o.Digest
-		}
-		all = append(all, party)
-	}
-
-	slices.SortFunc(all, func(a, b PartySync) int {
-		return cmp.Or(cmp.Compare(a.Name, b.Name), a.Origin.Compare(b.Origin))
-	})
-	return all
-}
+const (
+	noPeerAgrees  = "no connected peer has the same entries"
+	noPeerReached = "no peer can be reached"
+)
 
 // NotAdmitted is the [SyncState.Obstacle] of a node that a private network refuses.
 const NotAdmitted = "the network is private, and its parties refuse this node"
 
-// SyncStateOf derives the state of the current network's ledger.
+// SyncStateOf derives the state of the current network's ledger. [SyncState.Since] adds the parties'
+// answers.
 func SyncStateOf(o p2p.Overview, peers []p2p.PeerInfo, rules *ledger.Rules) SyncState {
 	s := SyncState{
 		Entries:  o.Entries,
 		Total:    o.Entries + o.Missing,
 		Agreeing: o.Agreeing,
 		Digest:   o.Digest,
-		Parties:  partySyncs(o, peers, rules),
+		Parties:  PartySyncs(rules, o.ID, nil, time.Time{}),
 	}
 	ahead := o.MissingFrom
 	for _, p := range peers {
@@ -114,7 +176,7 @@ func SyncStateOf(o p2p.Overview, peers []p2p.PeerInfo, rules *ledger.Rules) Sync
 		s.Withheld = true
 	case s.Agreeing > 0:
 	case s.Peers > 0:
-		s.Obstacle = "no connected peer has the same entries"
+		s.Obstacle = noPeerAgrees
 	case len(o.RefusedBy) > 0:
 		s.Obstacle = NotAdmitted
 	case len(o.OtherNetwork) > 0:
@@ -122,7 +184,7 @@ func SyncStateOf(o p2p.Overview, peers []p2p.PeerInfo, rules *ledger.Rules) Sync
 	case o.NoPeers:
 		s.Obstacle = "no peers are configured"
 	default:
-		s.Obstacle = "no peer can be reached"
+		s.Obstacle = noPeerReached
 	}
 	return s
 }

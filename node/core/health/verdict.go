@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
@@ -19,6 +20,8 @@ const (
 	OutcomeDamaged       Outcome = "damaged"        // the copy is at fault
 	OutcomeForked        Outcome = "forked"         // the copy is intact, and proves a signer's fault
 	OutcomeRecountFailed Outcome = "recount-failed" // a signed result differs from the recount
+	OutcomeUncounted     Outcome = "uncounted"      // a ballot or book has rules that this release does not know
+	OutcomeIncomplete    Outcome = "incomplete"     // an earlier ledger is still being fetched
 	OutcomeEmpty         Outcome = "empty"          // there was nothing to check
 	OutcomePassed        Outcome = "passed"
 )
@@ -40,6 +43,13 @@ type RecountSummary struct {
 	Failures   int
 	Warnings   int
 	NotChecked []string
+	Uncounted  []Uncounted
+}
+
+// Uncounted is a ballot or book whose rules this release does not know.
+type Uncounted struct {
+	ID      ledger.Hash // of the entry that defines it
+	Message string
 }
 
 // Verdict is the conclusion from [Checks]. Commands and pages present it, and add no rules to it.
@@ -74,6 +84,15 @@ func Judge(c Checks) *Verdict {
 			v.Outcome = OutcomeForked
 		}
 		v.Summary = "no damage was found in this copy, but " + faults
+	case c.Recount != nil && len(c.Recount.Uncounted) > 0:
+		v.Outcome = OutcomeUncounted
+		v.Summary = "not everything could be counted: " + c.Recount.Uncounted[0].Message
+		if more := len(c.Recount.Uncounted) - 1; more > 0 {
+			v.Summary += fmt.Sprintf(" (and %d more)", more)
+		}
+	case Incomplete(c.Report) != "":
+		v.Outcome = OutcomeIncomplete
+		v.Summary = "this copy is incomplete: " + Incomplete(c.Report)
 	case CheckedNothing(c.Report):
 		v.Outcome = OutcomeEmpty
 		v.Summary = "nothing checked: there are no entries"
@@ -96,7 +115,9 @@ func (v *Verdict) signersFaults() string {
 	var faults []string
 	for _, f := range v.forks(SeverityFailure) {
 		text := accusation(f.Fork)
-		if len(f.Alarms) > 0 {
+		if slices.Contains(f.Alarms, quorumForked) {
+			text += ", and " + quorumForked
+		} else if len(f.Alarms) > 0 && f.Kind != KindTwoSuccessors {
 			text += ", and cosigners backed both"
 		}
 		faults = append(faults, text)
@@ -169,6 +190,15 @@ func (v *Verdict) Err(name string) error {
 	case OutcomeRecountFailed:
 		p.Reason = "recount-failed"
 		p.Hint = "keep this copy, and do not rely on the results that failed"
+	case OutcomeUncounted:
+		p.Reason = "uncounted"
+		p.Message = name + ": " + v.Summary
+		p.Hint = "upgrade pyvnode; if no release knows these rules, ask the party"
+	case OutcomeIncomplete:
+		p.Class = problem.ClassUnreachable
+		p.Reason = warnIncomplete
+		p.Message = name + ": " + v.Summary
+		p.Hint = "sync while a party is online, and then audit again"
 	default:
 		return nil
 	}
@@ -179,7 +209,7 @@ func (v *Verdict) Err(name string) error {
 func repairHint(findings []audit.Finding) (string, *problem.ToDo) {
 	for _, f := range findings {
 		lostHandovers := f.Where == handover.ChainFile && f.Reason == audit.ReasonMissing
-		if f.Where != store.OwnLedgerDir && !lostHandovers {
+		if f.Where != store.OwnLedgerDir && f.Where != EvidenceDir && !lostHandovers {
 			return "keep an unmodified copy. Replace a damaged export; for a data directory, " + problem.HintRebuild, problem.Do(problem.RebuildLedger)
 		}
 	}

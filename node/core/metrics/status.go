@@ -61,6 +61,25 @@ type warningsCollector struct{ status func() health.Status }
 var descParty = prometheus.NewDesc("pyvnode_network_party_connection",
 	"1 for each other party, by how it is connected (direct, relayed or none) and through which peer ID.", []string{"origin", "connection", "via"}, nil)
 
+var descAnswered = prometheus.NewDesc("pyvnode_network_party_answered_timestamp_seconds",
+	"When each other party last answered a comparison of ledgers, and with which result. Absent if it has not.", []string{"origin", "result"}, nil)
+
+var descMatched = prometheus.NewDesc("pyvnode_network_party_matched_timestamp_seconds",
+	"When each other party last had this node's ledger, or 0 if it has not.", []string{"origin"}, nil)
+
+func collectComparison(to chan<- prometheus.Metric, p health.Party) {
+	origin := p.Origin.String()
+	if p.Heard != nil {
+		to <- prometheus.MustNewConstMetric(descAnswered, prometheus.GaugeValue, float64(p.Heard.Unix()), origin, p.Result)
+	}
+
+	matched := 0.0
+	if p.Matched != nil {
+		matched = float64(p.Matched.Unix())
+	}
+	to <- prometheus.MustNewConstMetric(descMatched, prometheus.GaugeValue, matched, origin)
+}
+
 var descWarnings = prometheus.NewDesc("pyvnode_warnings",
 	"Current warnings, as doctor lists them, by reason; grave is yes if something does not work until it is fixed.", []string{"reason", "grave"}, nil)
 
@@ -71,6 +90,8 @@ var descRestorable = prometheus.NewDesc("pyvnode_backup_restorable",
 func (c warningsCollector) Describe(to chan<- *prometheus.Desc) {
 	to <- descWarnings
 	to <- descParty
+	to <- descAnswered
+	to <- descMatched
 	to <- descRestorable
 }
 
@@ -86,6 +107,7 @@ func (c warningsCollector) Collect(to chan<- prometheus.Metric) {
 				via = p.Peer.Via.String()
 			}
 			to <- prometheus.MustNewConstMetric(descParty, prometheus.GaugeValue, 1, p.Origin.String(), string(p.Connection), via)
+			collectComparison(to, p)
 		}
 	}
 	for _, w := range s.Warnings {

@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"pyvnode/ledger"
@@ -15,6 +16,7 @@ import (
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
 )
 
 // Accusation describes a piece of evidence of Byzantine behaviour.
@@ -35,8 +37,40 @@ func AccusationOf(ev *proof.Evidence) Accusation {
 	}
 }
 
-// AllEvidence returns the evidence of all networks, newest network first.
-func AllEvidence(ctx context.Context, r *Reader) (all []*proof.Evidence) {
+func accusationOfFork(f audit.Fork) Accusation {
+	return Accusation{Origin: f.Origin, Seq: f.Seq, Kind: f.Kind, ID: f.ID, What: f.What, Network: f.Ended}
+}
+
+// Accusations describes all the evidence that a node has, without its bytes.
+func Accusations(ctx context.Context, r *Reader) []Accusation {
+	all := accusationsWithBytes(ctx, r)
+	for i := range all {
+		all[i].Bytes = nil
+	}
+	return all
+}
+
+func accusationsWithBytes(ctx context.Context, r *Reader) []Accusation {
+	all := []Accusation{}
+	add := func(a Accusation, raw []byte) {
+		if !slices.ContainsFunc(all, func(known Accusation) bool { return known.ID == a.ID }) {
+			a.Bytes = raw
+			all = append(all, a)
+		}
+	}
+
+	for _, ev := range ledgerEvidence(ctx, r) {
+		add(AccusationOf(ev), ev.Bytes())
+	}
+	saved, _ := r.contradictions() // warnings and audits report damaged files
+	for _, c := range saved {
+		add(accusationOfFork(c.Fork), c.Bytes)
+	}
+	return all
+}
+
+// ledgerEvidence returns the evidence in the ledgers of all networks, newest network first.
+func ledgerEvidence(ctx context.Context, r *Reader) (all []*proof.Evidence) {
 	all = r.Evidence()
 	for e := range History(ctx, r) {
 		all = append(all, e.Evidence()...)
@@ -50,40 +84,91 @@ func AllEvidence(ctx context.Context, r *Reader) (all []*proof.Evidence) {
 // FindEvidence returns the stored evidence identified by name: the accused origin, or an ID prefix
 // of at least 12 digits.
 func (r *Reader) FindEvidence(name string) (*proof.Evidence, error) {
-	const least = 12 // the number of digits shown in lists
-	for _, ev := range AllEvidence(context.Background(), r) {
-		if ev.Origin().String() == name || len(name) >= least && strings.HasPrefix(ev.ID().String(), strings.ToLower(name)) {
-			return ev, nil
+	a, err := FindAccusation(context.Background(), r, name)
+	if err != nil {
+		return nil, err
+	}
+	return proof.ParseEvidence(a.Bytes)
+}
+
+// FindAccusation is like [Reader.FindEvidence], and also finds the evidence of two successors. The
+// result has the evidence's bytes.
+func FindAccusation(ctx context.Context, r *Reader, name string) (Accusation, error) {
+	for _, a := range accusationsWithBytes(ctx, r) {
+		if a.Origin.String() == name || Abbreviates(name, a.ID) {
+			return a, nil
 		}
 	}
-	return nil, &problem.Problem{Class: problem.ClassNotFound, Reason: "not-found", Message: fmt.Sprintf("no evidence with the ID or against the origin %q", name),
+	return Accusation{}, &problem.Problem{Class: problem.ClassNotFound, Reason: "not-found", Message: fmt.Sprintf("no evidence with the ID or against the origin %q", name),
 		Hint: "list the evidence", ToDo: problem.Do(problem.ShowEvidenceList)}
+}
+
+// Abbreviates reports whether name is an ID, or at least the 12 digits of it that lists show.
+func Abbreviates(name string, id ledger.Hash) bool {
+	return len(name) >= len(id.Short()) && strings.HasPrefix(id.String(), strings.ToLower(name))
 }
 
 // VerifyEvidence reads binary or base64 evidence and verifies it using only the genesis document.
 // file is used in error messages.
 func VerifyEvidence(in io.Reader, file string, g *ledger.Genesis) (*proof.Evidence, error) {
-	return VerifyEvidenceIn(in, file, handover.NewChain(g))
-}
-
-// VerifyEvidenceIn is like [VerifyEvidence] for evidence from any network of a chain.
-func VerifyEvidenceIn(in io.Reader, file string, chain *handover.Chain) (*proof.Evidence, error) {
 	raw, err := readEvidenceText(in, file)
 	if err != nil {
 		return nil, err
 	}
+	return verifyFork(raw, file, handover.NewChain(g))
+}
+
+// VerifyAccusation is like [VerifyEvidence] for any network of a chain, and also accepts the evidence
+// of two successors.
+func VerifyAccusation(in io.Reader, file string, chain *handover.Chain) (Accusation, error) {
+	raw, err := readEvidenceText(in, file)
+	if err != nil {
+		return Accusation{}, err
+	}
+	if !handover.IsSplit(raw) {
+		ev, err := verifyFork(raw, file, chain)
+		if err != nil {
+			return Accusation{}, err
+		}
+		return AccusationOf(ev), nil
+	}
+
+	split, err := handover.ParseSplit(raw)
+	if err != nil {
+		return Accusation{}, provesNothing(file, err, distrustHint)
+	}
+	if network := split.Network.Network(); chain.Find(network) == nil {
+		return Accusation{}, provesNothing(file, fmt.Errorf("it is about another network, %s", network.Short()), earlierHint)
+	}
+	return accusationOfFork(health.SplitFork(split)), nil
+}
+
+const (
+	distrustHint = "do not trust any claim based on it"
+	earlierHint  = "if that is an earlier network of these parties, check it with their handovers.json or an entry file instead"
+)
+
+func provesNothing(file string, why error, hint string) error {
+	return &problem.Problem{
+		Class:   problem.ClassBad,
+		Reason:  string(audit.ReasonEvidence),
+		Message: fmt.Sprintf("%s proves nothing: %v", file, why),
+		Hint:    hint,
+	}
+}
+
+func verifyFork(raw []byte, file string, chain *handover.Chain) (*proof.Evidence, error) {
 	ev, err := proof.ParseEvidence(raw)
-	hint := "do not trust any claim based on it"
+	hint := distrustHint
 	if err == nil {
 		g := chain.Find(ev.Network())
 		if g == nil {
-			hint = "if that is an earlier network of these parties, check it with their handovers.json or an entry file instead"
+			hint = earlierHint
 		}
 		err = ev.Verify(cmp.Or(g, chain.Last()))
 	}
 	if err != nil {
-		return nil, &problem.Problem{Class: problem.ClassBad, Reason: string(audit.ReasonEvidence), Message: fmt.Sprintf("%s proves nothing: %v", file, err),
-			Hint: hint}
+		return nil, provesNothing(file, err, hint)
 	}
 	return ev, nil
 }
@@ -91,7 +176,7 @@ func VerifyEvidenceIn(in io.Reader, file string, chain *handover.Chain) (*proof.
 // readEvidenceText reads evidence, decoding base64 if necessary. Binary evidence starts with a
 // field tag, which is not a base64 character.
 func readEvidenceText(in io.Reader, file string) ([]byte, error) {
-	const limit = 2 * proof.MaxEvidence // allows for base64 with line breaks
+	const limit = 2 * max(proof.MaxEvidence, handover.MaxSplit) // allows for base64 with line breaks
 	raw, err := io.ReadAll(io.LimitReader(in, limit))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)

@@ -35,7 +35,24 @@ func earlierForks(ctx context.Context, r *Reader) (all []audit.Fork, err error) 
 			all = append(all, f.Fork)
 		}
 	}
-	return all, nil
+
+	saved, _ := r.contradictions() // warnings and audits report damaged files
+	return health.AppendForks(all, saved), nil
+}
+
+// EvidenceSource is a [Source] that also keeps evidence outside its ledgers.
+type EvidenceSource interface {
+	// Contradictions returns the evidence about all earlier networks; see [health.ReadContradictions].
+	Contradictions() ([]health.Contradiction, error)
+}
+
+func (r *Reader) contradictions() ([]health.Contradiction, error) {
+	if r.past != nil {
+		if source, ok := r.past.source.(EvidenceSource); ok {
+			return source.Contradictions()
+		}
+	}
+	return nil, nil
 }
 
 // droppedCache holds the result of [Earlier.Dropped], which cannot change while the ledger is open.
@@ -53,9 +70,9 @@ func (e *Earlier) Dropped(ctx context.Context) health.Dropped {
 	return e.dropped.found
 }
 
-// FindFork is like [Reader.FindEvidence], and classifies the evidence.
+// FindFork is like [FindAccusation], and classifies the evidence.
 func FindFork(ctx context.Context, r *Reader, name string) (audit.Fork, error) {
-	ev, err := r.FindEvidence(name)
+	ev, err := FindAccusation(ctx, r, name)
 	if err != nil {
 		return audit.Fork{}, err
 	}
@@ -65,12 +82,12 @@ func FindFork(ctx context.Context, r *Reader, name string) (audit.Fork, error) {
 	}
 
 	for _, f := range forks {
-		if f.ID == ev.ID() {
+		if f.ID == ev.ID {
 			return f, nil
 		}
 	}
 	return audit.Fork{}, problem.Refuse(problem.ClassNotFound, "not-found", "list the evidence again",
-		"new evidence has just replaced %s", ev.ID().Short()).Try(problem.ShowEvidenceList)
+		"new evidence has just replaced %s", ev.ID.Short()).Try(problem.ShowEvidenceList)
 }
 
 // ForkWarnings warns of the forks in all networks that are not settled in the data directory.
@@ -83,6 +100,9 @@ func ForkWarnings(ctx context.Context, r *Reader, data string) []health.Warning 
 func earlierWarnings(ctx context.Context, r *Reader, data string) []health.Warning {
 	forks, err := earlierForks(ctx, r)
 	all := warnOfForks(data, forks, err)
+	if _, err := r.contradictions(); err != nil {
+		all = append(all, warnOfForks(data, nil, err)...)
+	}
 	for e := range History(ctx, r) {
 		all = append(all, e.Dropped(ctx).Omissions...)
 	}

@@ -99,6 +99,7 @@ func (r *Reader) Evidence() []*proof.Evidence { return r.s.Evidence() }
 // networks.
 func (r *Reader) Warnings(ctx context.Context, s *health.Status, audits *health.Audits, now time.Time) []health.Warning {
 	all := health.WarningsOf(ctx, r.s, r.own, s, audits, now)
+	all = append(all, health.SeenDamageWarnings(s.Data)...)
 	all = append(all, earlierWarnings(ctx, r, s.Data)...)
 	health.SortWarnings(all)
 	return all

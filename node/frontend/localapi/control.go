@@ -3,6 +3,7 @@ package localapi
 import (
 	"context"
 	"net/http"
+	"time"
 
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core/health"
@@ -27,9 +28,20 @@ func (s *Server) stopNode(w http.ResponseWriter, r *http.Request) error {
 	return reply(w, struct{}{})
 }
 
-// SyncState reports how far the node has caught up with its peers.
-func (c *Client) SyncState(ctx context.Context) (state health.SyncState, err error) {
-	err = c.call(ctx, http.MethodGet, syncPath, nil, &state)
+func (s *Server) syncState(w http.ResponseWriter, r *http.Request) error {
+	began, err := time.Parse(time.RFC3339Nano, r.URL.Query().Get("since"))
+	if err != nil { // the commands of release 0.6.0 send no time
+		began = time.Now().Add(-recentAnswer)
+	}
+	return reply(w, s.o.SyncState(began))
+}
+
+// recentAnswer is the age up to which answers count for a client that does not say when it began.
+const recentAnswer = 5 * time.Second
+
+// SyncState reports how far the node has caught up with the peers that have answered since began.
+func (c *Client) SyncState(ctx context.Context, began time.Time) (state health.SyncState, err error) {
+	err = c.call(ctx, http.MethodGet, syncPath+"?since="+began.UTC().Format(time.RFC3339Nano), nil, &state)
 	return state, err
 }
 

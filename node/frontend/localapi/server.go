@@ -101,7 +101,7 @@ type Options struct {
 	Log   *slog.Logger
 	// ConfirmOnlyCopy ends the wait for peers after a start.
 	ConfirmOnlyCopy func() error
-	SyncState       func() health.SyncState
+	SyncState       func(began time.Time) health.SyncState
 	Connect         func([]peer.AddrInfo) // dials peers in the background
 	Stop            func()                // asks the node to shut down, without waiting
 }
@@ -207,7 +207,7 @@ func (s *Server) routes() http.Handler {
 	handle("POST "+stopPath, s.stopNode)
 	handle("POST "+connectPath, s.connect)
 	get(outOfTouchPath, func() any { return s.o.Ledger.OutOfTouch() })
-	get(syncPath, func() any { return s.o.SyncState() })
+	handle("GET "+syncPath, s.syncState)
 	get("/v1/web/welcome", func() any { return s.o.Welcome() })
 	handle("POST /v1/web/login", s.webLogin)
 	handle("POST "+recordsPath, s.putRecords)

@@ -93,6 +93,7 @@ func (c *Config) open(a settings.Address, dir string, h http.Handler, log *slog.
 		}
 	}
 	if c.Tunnel != nil {
+		e.http.ConnState = web.ReleaseHijacked
 		e.http.RegisterOnShutdown(c.Tunnel.Disconnect)
 	}
 	e.serve(log)

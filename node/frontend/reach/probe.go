@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/gorilla/websocket"
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/peer"
 	manet "github.com/multiformats/go-multiaddr/net"
@@ -87,21 +88,15 @@ func isExample(name string) bool {
 		func(suffix string) bool { return strings.HasSuffix("."+name, suffix) })
 }
 
-// probe checks that the site at u is served by the given node. It sends one GET request, through no
-// proxy, and follows no redirect.
-func (c *Config) probe(ctx context.Context, u *url.URL, want peer.ID, allowed destinations) outcome {
-	if isExample(u.Hostname()) {
-		return noName
-	}
-	ctx, cancel := context.WithTimeout(ctx, probeTime)
-	defer cancel()
+// transport returns the transport for testing the site at u. It uses no proxy.
+func (c *Config) transport(u *url.URL, allowed destinations) *http.Transport {
 	dialer := net.Dialer{Resolver: c.Resolver, Control: func(_, address string, _ syscall.RawConn) error {
 		if to, err := netip.ParseAddrPort(address); err != nil || !allowed(to) {
 			return errNotAllowed
 		}
 		return nil
 	}}
-	transport := &http.Transport{
+	return &http.Transport{
 		DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
 			if web.IsLocalhost(u.Hostname()) { // as browsers do
 				address = "127.0.0.1:" + portOf(u)
@@ -111,11 +106,37 @@ func (c *Config) probe(ctx context.Context, u *url.URL, want peer.ID, allowed de
 		TLSClientConfig:   &tls.Config{RootCAs: c.Roots, MinVersion: tls.VersionTLS12},
 		DisableKeepAlives: true, MaxResponseHeaderBytes: 16 << 10,
 	}
+}
+
+// blocksWebSockets reports whether this node's own address answers a WebSocket upgrade like an ordinary
+// request, as a proxy does that drops the upgrade's headers.
+func (c *Config) blocksWebSockets(ctx context.Context, u *url.URL) bool {
+	ctx, cancel := context.WithTimeout(ctx, probeTime)
+	defer cancel()
+
+	transport := c.transport(u, func(netip.AddrPort) bool { return true })
+	dialer := websocket.Dialer{NetDialContext: transport.DialContext, TLSClientConfig: transport.TLSClientConfig}
+	conn, _, err := dialer.DialContext(ctx, strings.Replace(u.Scheme, "http", "ws", 1)+"://"+u.Host+"/", nil)
+	if err == nil {
+		_ = conn.Close()
+	}
+	return errors.Is(err, websocket.ErrBadHandshake)
+}
+
+// probe checks that the site at u is served by the given node. It sends one GET request, and follows no
+// redirect.
+func (c *Config) probe(ctx context.Context, u *url.URL, want peer.ID, allowed destinations) outcome {
+	if isExample(u.Hostname()) {
+		return noName
+	}
+	ctx, cancel := context.WithTimeout(ctx, probeTime)
+	defer cancel()
+
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, u.Scheme+"://"+u.Host+identityPath, nil)
 	if err != nil {
 		return notAllowed
 	}
-	response, err := transport.RoundTrip(request)
+	response, err := c.transport(u, allowed).RoundTrip(request)
 	switch {
 	case errors.Is(err, errNotAllowed):
 		return notAllowed

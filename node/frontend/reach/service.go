@@ -457,6 +457,7 @@ func (s *Service) Status() *health.Address {
 	}
 	if s.tested.url == a.URL {
 		a.Tested, a.TestedBy, a.Problem = s.tested.at, s.tested.by, s.tested.problem
+		a.NoWebSockets = s.tested.noWebSockets
 	}
 	if s.endpoint != nil {
 		s.endpoint.describe(a)

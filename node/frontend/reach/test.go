@@ -30,6 +30,8 @@ type result struct {
 	at      time.Time
 	by      string
 	problem *health.AddressProblem
+
+	noWebSockets bool
 }
 
 // Test tests the address now, and returns its state. It first retries whatever has failed: listening,
@@ -79,6 +81,7 @@ func (s *Service) test(ctx context.Context, again bool) {
 		o = s.testVia(ctx, u, via)
 	} else {
 		o, r.by = s.testOwn(ctx, u)
+		r.noWebSockets = o == reached && e != nil && s.o.Tunnel != nil && s.o.blocksWebSockets(ctx, u)
 	}
 	if ctx.Err() != nil {
 		return

@@ -133,6 +133,13 @@ var (
 	})
 )
 
+// AcknowledgeUncounted lets checks pass without the ballot or book that an entry defines.
+var AcknowledgeUncounted = action(changes("unknown rules acknowledged", users.Admin),
+	func(_ context.Context, c *call, data string, entry ledger.Hash) error {
+		c.On = entry.String()
+		return health.AcknowledgeUncounted(data, entry, time.Now())
+	})
+
 // AcknowledgeEvidence ends the alerts about a piece of evidence, named by its ID or its accused.
 var AcknowledgeEvidence = define(changes("evidence acknowledged", users.Admin),
 	func(ctx context.Context, c *call, r *records.Reader, name string) (audit.Fork, error) {

@@ -15,11 +15,12 @@ import (
 
 // counted holds the results of a recount, without the entries behind them.
 type counted struct {
-	ballots    []recount.Ballot
-	books      []recount.Book
-	verified   []ledger.Hash // see [recount.Options]
-	open       bool          // see [recount.Ledger.Open]
-	unreadable int           // see [recount.Ledger.Unreadable]
+	ballots   []recount.Ballot
+	books     []recount.Book
+	verified  []ledger.Hash // see [recount.Options]
+	open      bool          // see [recount.Ledger.Open]
+	uncounted []recount.Uncounted
+	malformed int // the other definitions among [recount.Ledger.Unreadable]
 }
 
 // count recounts an entry file or, if file is empty, an export of r.
@@ -51,7 +52,8 @@ func count(ctx context.Context, r *records.Reader, file string, p problem.Progre
 	}
 	c.books = l.Books(everything)
 	c.open = l.Open()
-	c.unreadable = l.Unreadable()
+	c.uncounted = l.Uncounted()
+	c.malformed = l.Unreadable() - len(c.uncounted)
 	return &c, nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 
+	"pyvnode/ledger/recount"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
@@ -18,13 +19,14 @@ import (
 
 // Report is the result of a recount.
 type Report struct {
-	Ballots  []ballots.Recounted `json:"ballots"`
-	Books    []books.Recounted   `json:"books"`
-	Failures int                 `json:"failures"`
-	Skipped  string              `json:"skipped,omitempty"` // why nothing was recounted
+	Ballots   []ballots.Recounted `json:"ballots"`
+	Books     []books.Recounted   `json:"books"`
+	Uncounted []recount.Uncounted `json:"uncounted,omitempty"`
+	Failures  int                 `json:"failures"`
+	Skipped   string              `json:"skipped,omitempty"` // why nothing was recounted
 
-	open       bool // strangers may write in one of the networks
-	unreadable int  // definitions of ballots and books that this release rejects
+	open      bool // strangers may write in one of the networks
+	malformed int  // definitions of ballots and books that break their rules
 }
 
 // Skip returns the report of a recount that did not run.
@@ -44,7 +46,7 @@ func Run(ctx context.Context, r *records.Reader, file string, p problem.Progress
 		return nil, err
 	}
 
-	report = &Report{open: c.open, unreadable: c.unreadable}
+	report = &Report{open: c.open, malformed: c.malformed, Uncounted: c.uncounted}
 	if report.Ballots, err = ballots.DescribeRecount(ctx, r, c.ballots, c.verified, p); err != nil {
 		return nil, err
 	}
@@ -92,9 +94,14 @@ func (r *Report) Summary() *health.RecountSummary {
 			skip("the opening balances of %q: %s", b.Title, b.Skipped)
 		}
 	}
-	if r.unreadable > 0 {
-		skip("%s whose definition is malformed or needs a newer release",
-			problem.Plural(r.unreadable, "ballot or book", "ballots or books"))
+	for _, u := range r.Uncounted {
+		s.Uncounted = append(s.Uncounted, health.Uncounted{ID: u.ID, Message: u.Message})
+	}
+	if len(r.Uncounted) > 0 {
+		skip("%s whose definition needs a newer release", problem.Plural(len(r.Uncounted), "ballot or book", "ballots or books"))
+	}
+	if r.malformed > 0 {
+		skip("%s whose definition is malformed", problem.Plural(r.malformed, "ballot or book", "ballots or books"))
 	}
 	if r.open {
 		skip("ballots and books of writers that are not parties")

@@ -384,8 +384,10 @@ func TestAdopt(t *testing.T) {
 	two := handovertest.Extend(t, handovertest.Extend(t, first, doc, ledger.Hash{2}, "a", "b"), doc, ledger.Hash{3}, "a", "b")
 	s.must(c.Adopt(handovertest.Extend(t, two, doc, ledger.Hash{4})))
 	s.must(c.Adopt(handovertest.Extend(t, first, doc, ledger.Hash{5}, "a", "b")))
-	if !bytes.Equal(c.storedChain().Bytes(), two.Bytes()) || !hasWarning(c, "two-successors") {
-		t.Errorf("the chain has %d links, and the warnings are %v", len(c.storedChain().Links), c.Warnings(t.Context()))
+	saved, err := health.ReadContradictions(c.o.Data, s.genesis)
+	s.must(err)
+	if !bytes.Equal(c.storedChain().Bytes(), two.Bytes()) || len(saved) != 1 || !saved[0].Grave() {
+		t.Errorf("the chain has %d links, and the evidence is %v", len(c.storedChain().Links), saved)
 	}
 	if c.put(s.note()) == nil {
 		t.Error("the node writes in a network that has ended")

@@ -7,6 +7,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/handover"
+	"pyvnode/node/core/health"
 )
 
 // WriteChain stores a chain in a data directory, atomically.
@@ -26,10 +27,7 @@ func (p *Party) Chain() *handover.Chain {
 func (p *Party) Adopt(theirs *handover.Chain) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if rival := p.chain.Rival(theirs); rival != nil && p.rival == nil {
-		p.rival = rival
-		p.o.Log.Error("a network has two certified successors; this node keeps the first", "other", rival.Network())
-	}
+	p.keepSplit(theirs)
 	merged := p.chain.Merge(theirs)
 	if merged == p.chain {
 		return nil
@@ -45,6 +43,23 @@ func (p *Party) Adopt(theirs *handover.Chain) error {
 		return nil
 	}
 	return p.store(merged)
+}
+
+// keepSplit stores the evidence if another chain certifies a second successor of one of the node's
+// networks. The caller holds mu.
+func (p *Party) keepSplit(theirs *handover.Chain) {
+	split := handover.FindSplit(p.chain, theirs)
+	if split == nil {
+		return
+	}
+
+	added, err := health.SaveSplit(p.o.Data, split)
+	if added {
+		p.o.Log.Error("a network has two certified successors; this node keeps the first", "evidence", split.ID().Short())
+	}
+	if err != nil {
+		p.o.Log.Error("cannot store the evidence of two successors", "error", err)
+	}
 }
 
 // store makes c the node's chain. The caller holds mu.

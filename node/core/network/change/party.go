@@ -109,7 +109,6 @@ type Party struct {
 	decisions decisions
 	chain     *handover.Chain // as stored; it ends beyond genesis once the node is switching
 	foreign   *handover.Chain // has signatures under this node's key that it did not make
-	rival     *ledger.Genesis // a second certified successor of a network in the chain
 	behind    map[peer.ID]lag
 	missing   map[ledger.Origin]missingCut // by signer
 }

@@ -37,12 +37,6 @@ func (p *Party) chainWarnings() []health.Warning {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	all := []health.Warning{}
-	if p.rival != nil {
-		all = append(all, health.Warning{Reason: "two-successors", Grave: true,
-			Message: fmt.Sprintf("the parties of network %s signed two different successors; this node does not follow the second, %s",
-				p.rival.Predecessor.Network.Short(), p.rival.Network().Short()),
-			Hint: "more keys are stolen or misused than the network tolerates: phone the other parties"})
-	}
 	if p.foreign != nil {
 		all = append(all, health.Warning{Reason: "foreign-signature", Grave: true, ToDo: problem.Do(problem.FollowChange),
 			Message: fmt.Sprintf("a change of parties was signed with this node's key, but not by this node. The new parties are %s",

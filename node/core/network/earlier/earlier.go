@@ -170,7 +170,7 @@ func (s *Service) fetch() {
 func (s *Service) Fetch(ctx context.Context, wanted ledger.Hash, take func(context.Context, io.Reader) error) error {
 	errs := []error{errors.New("no neighbour sent the ledger")}
 	for _, id := range s.o.Neighbours() {
-		err := s.ask(ctx, id, wanted, take)
+		err := s.Ask(ctx, id, wanted, take)
 		if err == nil {
 			return nil
 		}
@@ -179,7 +179,8 @@ func (s *Service) Fetch(ctx context.Context, wanted ledger.Hash, take func(conte
 	return errors.Join(errs...)
 }
 
-func (s *Service) ask(ctx context.Context, id peer.ID, wanted ledger.Hash, take func(context.Context, io.Reader) error) error {
+// Ask is like [Service.Fetch] for one connected peer.
+func (s *Service) Ask(ctx context.Context, id peer.ID, wanted ledger.Hash, take func(context.Context, io.Reader) error) error {
 	stream, err := s.o.Host.NewStream(network.WithNoDial(ctx, "connected"), id, p2p.EarlierProtocolID)
 	if err != nil {
 		return err

@@ -32,6 +32,8 @@ func (s *Service) ask(ctx context.Context, i *Invitation, key ed25519.PrivateKey
 	ctx, cancel := context.WithTimeout(ctx, exchangeTime)
 	defer cancel()
 	h, to := s.o.Host, i.info()
+	to.Addrs = append(to.Addrs, h.Peerstore().Addrs(to.ID)...) // an observer may know the inviting node's tunnel
+
 	// A founder that cannot be dialled connects to this node instead, and uses it as its relay.
 	if !s.o.Vacant() || !key.Equal(s.o.Key) || h.Network().Connectedness(to.ID) != network.Connected {
 		if h, err = p2p.NewClientHostOf(key); err != nil {

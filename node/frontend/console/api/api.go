@@ -126,20 +126,14 @@ func (h *Handlers) checkQuery(x *web.Exchange, known string) error {
 }
 
 func (h *Handlers) apiEvidence(x *web.Exchange) error {
-	all := []records.Accusation{}
-	for _, ev := range records.AllEvidence(x.Context(), h.Reader()) {
-		all = append(all, records.AccusationOf(ev))
-	}
-	return x.SendRows(all)
+	return x.SendRows(records.Accusations(x.Context(), h.Reader()))
 }
 
 func (h *Handlers) apiEvidenceByID(x *web.Exchange) error {
-	ev, err := h.Reader().FindEvidence(x.PathValue("id"))
+	a, err := records.FindAccusation(x.Context(), h.Reader(), x.PathValue("id"))
 	if err != nil {
 		return err
 	}
-	a := records.AccusationOf(ev)
-	a.Bytes = ev.Bytes()
 	return x.SendJSON(a)
 }
 

@@ -128,11 +128,11 @@ func HeldBy(p health.Party, all uint64) *heldPart {
 
 // sendEvidence responds with the proof of a node's misbehaviour, as a file that anyone can verify.
 func (h *Handlers) sendEvidence(x *web.Exchange) error {
-	ev, err := h.Reader().FindEvidence(x.PathValue("id"))
+	ev, err := records.FindAccusation(x.Context(), h.Reader(), x.PathValue("id"))
 	if err != nil {
 		return err
 	}
-	return x.SendFile(ev.ID().Short()+".evidence", "application/octet-stream", ev.Bytes())
+	return x.SendFile(ev.ID.Short()+".evidence", "application/octet-stream", ev.Bytes)
 }
 
 // addOriginalServer adds a server of the original protocol, to which records are sent.

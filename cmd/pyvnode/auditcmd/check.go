@@ -1,0 +1,188 @@
+package auditcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/recount"
+	"pyvnode/node/base/explain"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/records"
+	"pyvnode/node/services/operations"
+)
+
+type checkFlags struct {
+	trust       cli.TrustFlags
+	maxAge      string
+	parties     int
+	acknowledge []string
+}
+
+func newCheckCmd(a *cli.App, sync cli.SyncFunc) *cobra.Command {
+	var f checkFlags
+	cmd := &cobra.Command{
+		Use:   "check",
+		Short: "Sync, audit and recount, and give one verdict with a date",
+		Long: `Runs an auditor's whole routine, whether or not a node is running: it syncs with the parties, audits this node's copy,
+and recounts every ballot and book. The first time, give a peer list with --peers to join its network.
+
+The last line is the verdict, with its date:
+
+  PASSED           exit code 0: the copy is clean, and enough parties have it too
+  WRONG            exit code 4: the copy is damaged, a party signed two histories, or a result is false
+  COULD NOT CHECK  exit code 6: too few parties answered, or a part of the ledger could not be checked
+
+It needs answers from one more party than the network tolerates as dishonest, or from one if there are no cosigners.
+Only answers that arrive after the command has begun count, unless --max-age allows older ones.
+
+A ballot or book whose rules are newer than this release cannot be counted. Upgrade, or accept that once with
+--acknowledge and the ID that the report shows.
+
+With --quiet, a check that passes without warnings prints nothing on standard error, so cron sends no mail.`,
+		Example: `  pyvnode check --peers bootstrap.json
+  pyvnode check
+  pyvnode check --max-age 7d`,
+		Args:    terminal.Arguments(cobra.NoArgs),
+		PreRunE: a.RequireData,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if cmd.Flags().Changed("parties") && f.parties < 1 {
+				return terminal.UsageError("--parties must be at least 1", "to check only this copy: pyvnode audit --recount")
+			}
+			return runCheck(cmd.Context(), a, sync, f)
+		},
+	}
+	flags := cmd.Flags()
+	cli.AddSyncFlags(flags, &f.trust)
+	flags.StringVar(&f.maxAge, "max-age", "0", "also count answers from this long before the command began, such as 36h or 7d")
+	flags.IntVar(&f.parties, "parties", 0, "how many parties must have the same ledger (default: one more than may be dishonest)")
+	flags.StringSliceVar(&f.acknowledge, "acknowledge", nil, "from now on, pass without the uncounted ballot or book with this ID")
+	return cmd
+}
+
+func runCheck(ctx context.Context, a *cli.App, sync cli.SyncFunc, f checkFlags) error {
+	maxAge, err := parseAge(f.maxAge)
+	if err != nil {
+		return err
+	}
+	network, err := f.trust.Expected(nil)
+	if err != nil {
+		return err
+	}
+
+	answers := health.Answers{Needed: f.parties, Oldest: time.Now().Add(-maxAge)}
+	if err := collectAnswers(ctx, a, sync, f.trust, &answers); err != nil {
+		return err
+	}
+
+	flags := auditFlags{recount: true, compared: answers.Matching() > 0}
+	if network != nil {
+		flags.network = network.String()
+	}
+	res, err := checkLedger(ctx, a, a.Config.Data(), flags)
+	if err != nil {
+		return err
+	}
+	if err := acknowledgeUncounted(ctx, a, res, f.acknowledge); err != nil {
+		return err
+	}
+
+	res.Check = health.Conclude(res.Verdict, answers, time.Now())
+	if err := res.print(a); err != nil {
+		return err
+	}
+	for _, w := range res.Check.Warnings() {
+		a.PrintWarning(w)
+	}
+	return res.Check.Err(a.Config.Data())
+}
+
+// parseAge parses a duration, which may also be a number of days.
+func parseAge(text string) (time.Duration, error) {
+	const mostDays = int(math.MaxInt64 / (24 * time.Hour))
+
+	age, err := time.ParseDuration(text)
+	if number, ok := strings.CutSuffix(text, "d"); ok {
+		if days, err := strconv.Atoi(number); err == nil && days >= 0 && days <= mostDays {
+			return time.Duration(days) * 24 * time.Hour, nil
+		}
+	}
+	if err != nil || age < 0 {
+		return 0, terminal.UsageError(fmt.Sprintf("--max-age %q is not a length of time", text), "give one such as 90m, 36h or 7d")
+	}
+	return age, nil
+}
+
+// collectAnswers syncs, and fills in the parties' answers. A failed sync is no error if the node has a
+// ledger, because an audit may still find that ledger wrong.
+func collectAnswers(ctx context.Context, a *cli.App, sync cli.SyncFunc, trust cli.TrustFlags, answers *health.Answers) error {
+	// The verdict says whether an offline party matters, so the node's warnings would only cause mail.
+	log := a.Log
+	if a.Quiet {
+		a.Log = slog.New(slog.DiscardHandler)
+	}
+	result, failed := sync(ctx, a, trust)
+	a.Log = log
+
+	g, err := a.OwnGenesis()
+	switch {
+	case err != nil:
+		return cmp.Or(failed, err)
+	case failed == nil:
+		answers.Parties = append([]health.PartySync{}, result.State.Parties...)
+	case ctx.Err() != nil, errors.As(failed, new(*records.WrongGenesisError)), errors.As(failed, new(*terminal.Failure)):
+		return failed
+	default:
+		answers.Failure = explain.Error(failed)
+		answers.Parties, _ = a.StoredAnswers() // an unreadable record has no answers
+	}
+
+	answers.Needed = cmp.Or(answers.Needed, health.AnswersNeeded(&g.Rules))
+	return nil
+}
+
+// acknowledgeUncounted stores the acknowledgements with the given IDs, and judges the audit again.
+func acknowledgeUncounted(ctx context.Context, a *cli.App, res *auditResult, ids []string) error {
+	if res.Recount.Skipped != "" {
+		return nil // the verdict says why the IDs cannot be looked up
+	}
+
+	uncounted := res.Recount.Uncounted
+	for _, id := range ids {
+		i := slices.IndexFunc(uncounted, func(u recount.Uncounted) bool { return records.Abbreviates(id, u.ID) })
+		if i < 0 {
+			return problem.Refuse(problem.ClassNotFound, "not-found",
+				`give the ID from a line marked UNCOUNTED; for a fork, use "pyvnode evidence acknowledge"`,
+				"no uncounted ballot or book has the ID %q", id)
+		}
+		if err := operations.AcknowledgeUncounted.Do(ctx, a.Caller(), a.Config.Data(), uncounted[i].ID); err != nil {
+			return err
+		}
+		res.judge(a)
+	}
+	return nil
+}
+
+func printCheck(w io.Writer, c *health.Check) (err error) {
+	for _, p := range c.Parties {
+		label := "reached"
+		if !p.Reached {
+			label = "NOT reached"
+		}
+		err = errors.Join(err, terminal.PrintLine(w, "%s: %s", label, p.Sentence()))
+	}
+	return errors.Join(err, terminal.PrintLine(w, "%s", c.Summary))
+}

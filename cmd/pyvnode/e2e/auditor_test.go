@@ -1,0 +1,202 @@
+//go:build unix
+
+package e2e
+
+import (
+	"os"
+	"testing"
+
+	"pyvnode/ledger/ledgertest"
+)
+
+// auditedClub starts a sole party, whose auditor checks it once. The party keeps its address when it
+// restarts, and has a copy of its directory to go back to.
+const auditedClub = `
+umask 077
+export PYVNODE_LISTEN=/ip4/127.0.0.1/tcp/0 PYVNODE_WEB_LISTEN=off PYVNODE_LEGACY_LISTEN=off
+club() { pyvnode --data club "$@"; }
+auditor() { pyvnode --data auditor "$@"; }
+soon() { for _ in $(seq 300); do "$@" >out 2>&1 && return; sleep 0.2; done; cat out; echo "never: $*"; exit 1; }
+exits() { code=0; "${@:2}" >out 2>&1 || code=$?; cat out; [ $code = $1 ] || { echo "exit $code: $*"; exit 1; }; }
+says() { tr -s ' \n' ' ' <out | grep -E "$1" >/dev/null || { echo "missing: $1"; exit 1; }; }
+start() {
+	club run --listen "${address:-$PYVNODE_LISTEN}" >>club.log 2>&1 &
+	soon club status
+	club peers --bootstrap >list.json
+	address=$(grep -o -m 1 '/ip4/127.0.0.1/tcp/[0-9]*' list.json)
+}
+watch() { auditor run >>auditor.log 2>&1 & soon auditor status; }
+has_key() { [ "$(club identity)" = "$1" ] && club status; }
+new_key() { next=$(club identity --next | tail -n 1); club network propose --replace Office; soon has_key "$next"; }
+writes() { club confirm-only-copy || true; club put --kind gift "amount=$1"; }
+go_back() { club stop; rm -r club; cp -R older club; start; }
+
+club network create --name Fund --party Office --strength 1
+club put --kind gift amount=5
+cp -R club older
+start
+exits 0 auditor check --peers list.json
+`
+
+var auditorStories = map[string]string{
+	"dates": `
+says 'PASSED as of [0-9]+ [A-Za-z]+ 20.* UTC, compared with 1 of 1 party'
+exits 2 auditor check --max-age soon
+exits 6 auditor check --parties 2
+exits 6 auditor doctor
+says 'Office had the same ledger on'
+
+pyvnode --data mirror sync --peers list.json
+pyvnode --data mirror run >mirror.log 2>&1 &
+soon pyvnode --data mirror status
+club stop
+auditor peers add $(pyvnode --data mirror peers --bootstrap | grep -o -m 1 '/ip4[^"]*')
+watch
+exits 0 auditor status
+says 'Office: .*had the same ledger on'
+exits 0 auditor sync
+says 'No party answered: this node has the same ledger as 0 of 1 party and 1 other peer'
+exits 6 auditor check
+says 'COULD NOT CHECK on .*Office had the same ledger on'
+auditor stop
+auditor check --max-age 1d --quiet 2>mail
+[ ! -s mail ]
+`,
+	"new key, and back to the old one": `
+club put --kind gift amount=500
+new_key
+exits 0 auditor check
+says '2 of 2 networks'
+
+go_back
+soon writes 50
+exits 4 auditor check
+says 'reached: Office answered from an earlier network .* WRONG on .*Office signed two histories in the earlier network'
+auditor evidence show "$(club identity)" --output fork.evidence
+pyvnode --data nobody evidence verify fork.evidence --genesis older/genesis.json
+auditor backup saved
+pyvnode --data restored restore saved
+exits 4 pyvnode --data restored audit
+auditor evidence acknowledge "$(club identity)"
+exits 0 auditor audit
+`,
+	"shorter log": `
+new_key
+exits 0 auditor check
+go_back
+exits 6 auditor check --max-age 1d
+says 'COULD NOT CHECK .*Office answered from an earlier network'
+[ "$(auditor evidence list)" = none ]
+`,
+	"second successor": `
+new_key
+exits 0 auditor check
+go_back
+soon writes 50
+new_key
+exits 4 auditor check
+says 'WRONG on .*Office signed two histories'
+says 'WRONG on .*Office signed two successors'
+id=$(auditor evidence list | sed -n 's/.*evidence \(.*\), kind two-successors.*/\1/p')
+auditor evidence show "$id" --output split.evidence
+exits 0 pyvnode --data nobody evidence verify split.evidence --genesis older/genesis.json
+head -n 1 split.evidence >half.evidence
+exits 4 pyvnode --data nobody evidence verify half.evidence --genesis older/genesis.json
+exits 6 auditor doctor
+says 'Office signed two successors'
+`,
+	"incomplete": `
+new_key
+club stop
+cp club/handovers.json auditor
+watch
+exits 0 auditor list --kind gift
+says 'last copy.* gift'
+exits 6 auditor audit --recount
+says 'this copy is incomplete'
+start
+exits 0 auditor check
+`,
+	"refused": `
+club network propose --private
+soon grep '"private"' club/genesis.json
+soon club status
+exits 6 auditor check --max-age 1d
+says 'Office refused this node'
+club network observer admit Auditor "$(auditor identity)"
+exits 0 auditor check
+`,
+	"damage": `
+seq 600 | sed 's/.*/{"kind":"order","json":&}/' >orders
+club put --batch --file orders >/dev/null
+club stop; start; club stop
+table=$(ls -S club/ledger/*.sst | sed -n 1p)
+cp "$table" intact
+printf damage | dd of="$table" bs=1 seek=$(($(wc -c <intact) * 3 / 10)) conv=notrunc
+start
+exits 4 club list --kind order
+says 'pyvnode rebuild'
+exits 1 club doctor
+says 'read a damaged file'
+club stop
+cp intact "$table"
+exits 6 club doctor
+says 'read a damaged file'
+club audit
+exits 6 club doctor
+[ "$(grep -c damage out)" = 0 ]
+`,
+}
+
+func runAuditorStory(t *testing.T, story string, env ...string) {
+	t.Helper()
+	t.Parallel()
+	env = append(env, "PATH="+binary(t)+string(os.PathListSeparator)+os.Getenv("PATH"))
+	if out, err := bash(t, t.TempDir(), env, auditedClub+story); err != nil {
+		t.Errorf("%v:\n%s", err, out)
+	}
+}
+
+func TestAuditor_Long(t *testing.T) {
+	t.Parallel()
+	for name, story := range auditorStories {
+		t.Run(name, func(t *testing.T) { runAuditorStory(t, story) })
+	}
+}
+
+// The exit codes follow from rule A3, and the balance from the two gifts.
+func TestBothRecountsFollowTheSpecification(t *testing.T) {
+	const story = `
+club book create Ayşe
+club book account Ayşe Cash --class holding --asset USD/2
+club book account Ayşe Gifts --class income --asset USD/2
+club book fund Ayşe General
+club book donate Ayşe 100.25 --to Cash
+club book donate Ayşe 19.50 --to Cash
+both_exit() {
+	club export --raw --force --output club.entries
+	exits $1 club audit --recount club.entries
+	says 'holds 119.75 USD'
+	exits $1 env PYTHONIOENCODING=cp1252 "$PYTHON" -B "$VERIFIER/verify.py" recount club.entries
+	says " 119.75[ A-Z]* in 'Cash'"
+}
+both_exit 0
+club put --kind ballot Action=define rules=99 title=Malformed "registrar=$(club identity)"
+both_exit 0
+club put --kind book Action=create rules:=3 title=Newer "writer=$(club identity)"
+both_exit 4
+
+exits 6 auditor check
+says 'COULD NOT CHECK .*Office defined a book with rules 3'
+id=$(grep -o -e '--acknowledge [0-9a-f]*' out)
+exits 3 auditor check --acknowledge 0123456789ab
+exits 0 auditor check $id
+exits 0 auditor check
+says 'PASSED .*not counted: 1 ballot or book'
+exits 4 auditor audit --recount
+club put --kind ballot Action=define rules:=6 title=Newer "registrar=$(club identity)"
+exits 6 auditor check
+`
+	python, verifier := ledgertest.FindVerifier(t)
+	runAuditorStory(t, story, "PYTHON="+python, "VERIFIER="+verifier)
+}

@@ -1,0 +1,184 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/audit"
+	"pyvnode/node/base/problem"
+)
+
+// The results of a [Check].
+const (
+	CheckPassed    = "passed"
+	CheckWrong     = "wrong"
+	CheckUnchecked = "could-not-check"
+)
+
+// Answers describes the parties' answers to a sync, and how recent an auditor needs them to be.
+type Answers struct {
+	Parties []PartySync
+	Needed  int              // see [AnswersNeeded]
+	Oldest  time.Time        // the time of the oldest answer that counts
+	Failure *problem.Problem // why the node could not ask the parties, or nil
+}
+
+// AnswersNeeded returns how many parties must have a ledger so that one of them is honest.
+func AnswersNeeded(r *ledger.Rules) int {
+	if len(r.Cosigners) == 0 {
+		return 1
+	}
+	byzantine, _ := r.Liars()
+	return max(0, byzantine) + 1
+}
+
+// Matching returns the number of parties whose answers count.
+func (a Answers) Matching() int { return len(a.matches()) }
+
+// matches returns the times of the answers that count, newest first. A match from before the sync
+// counts unless a later answer shows that this copy may be out of date.
+func (a Answers) matches() (times []time.Time) {
+	for _, p := range a.Parties {
+		stands := p.Result == ResultSame || p.Result == ResultBehind
+		if (p.Same || stands) && isSince(p.Matched, a.Oldest) {
+			times = append(times, p.Matched)
+		}
+	}
+	slices.SortFunc(times, func(x, y time.Time) int { return y.Compare(x) })
+	return times
+}
+
+// Check is the result of an auditor's whole routine: a sync, an audit and a recount.
+type Check struct {
+	Result  string    `json:"result"`
+	Summary string    `json:"summary"` // one line, with a date
+	Time    time.Time `json:"time"`
+	// AsOf is the last time since which enough parties have had this ledger. It is zero if too few have.
+	AsOf     time.Time   `json:"as_of,omitzero"`
+	Needed   int         `json:"needed"`
+	Matching int         `json:"matching"`
+	Parties  []PartySync `json:"parties"`
+	// Unchecked lists the reasons why the check cannot pass, apart from anything that is wrong.
+	Unchecked []string `json:"unchecked"`
+
+	verdict      *Verdict
+	hints        []string
+	acknowledged int // uncounted ballots and books
+}
+
+// Conclude combines the verdict on a copy with the parties' answers.
+func Conclude(v *Verdict, answers Answers, now time.Time) *Check {
+	c := &Check{
+		Time:      now.UTC(),
+		Needed:    answers.Needed,
+		Parties:   answers.Parties,
+		Unchecked: []string{},
+		verdict:   v,
+	}
+	c.checkAnswers(answers)
+	c.checkCoverage(v)
+
+	switch {
+	case v.Outcome == OutcomeDamaged, v.Outcome == OutcomeForked, v.Outcome == OutcomeRecountFailed:
+		c.Result = CheckWrong
+		c.Summary = "WRONG on " + dateAndTime(now) + ": " + v.Summary
+	case len(c.Unchecked) > 0:
+		c.Result = CheckUnchecked
+		c.Summary = "COULD NOT CHECK on " + dateAndTime(now) + ": " + strings.Join(c.Unchecked, "; ")
+	default:
+		c.Result = CheckPassed
+		c.Summary = fmt.Sprintf("PASSED as of %s, compared with %d of %s; %s",
+			dateAndTime(c.AsOf), c.Matching, problem.Plural(len(c.Parties), "party", "parties"), v.passedSummary())
+		if c.acknowledged > 0 {
+			c.Summary += "; not counted: " + problem.Plural(c.acknowledged, "ballot or book", "ballots or books") + " that you acknowledged"
+		}
+	}
+	return c
+}
+
+func (c *Check) cannot(why, hint string) {
+	c.Unchecked = append(c.Unchecked, why)
+	if !slices.Contains(c.hints, hint) {
+		c.hints = append(c.hints, hint)
+	}
+}
+
+func (c *Check) checkAnswers(a Answers) {
+	times := a.matches()
+	c.Matching = len(times)
+
+	switch {
+	case a.Failure != nil:
+		c.cannot("the sync failed: "+a.Failure.Message, a.Failure.Hint)
+	case c.Matching >= c.Needed:
+		c.AsOf = times[c.Needed-1]
+	case len(a.Parties) == 0:
+		c.cannot("the network has no other party to compare with", "run the check on an auditor's node, or only audit this copy")
+	case len(a.Parties) < c.Needed:
+		c.cannot(fmt.Sprintf("%d parties must answer, but there are only %d others", c.Needed, len(a.Parties)), "ask for fewer with --parties")
+	default:
+		var missing []string
+		for _, p := range a.Parties {
+			if !p.Same || p.Matched.IsZero() { // a running node of release 0.6.0 gives no dates
+				missing = append(missing, p.Sentence())
+			}
+		}
+		why := fmt.Sprintf("%d of the %s needed had this ledger recently enough (%s)",
+			c.Matching, problem.Plural(c.Needed, "party", "parties"), strings.Join(missing, "; "))
+		c.cannot(why, "ask those parties why; if they are often offline, allow older answers with --max-age")
+	}
+}
+
+// checkCoverage notes the parts of the ledger that the audit and the recount had to leave out.
+func (c *Check) checkCoverage(v *Verdict) {
+	if v.Outcome == OutcomeEmpty {
+		c.cannot("the ledger has no entries", "check again once this node has records")
+	}
+	for _, w := range v.checks.Report.Warnings {
+		switch w.Reason {
+		case warnIncomplete, audit.WarnNotAudited:
+			c.cannot(w.Message, "check again while a party is online")
+		case audit.WarnNotAdmitted:
+			c.cannot(NotAdmitted, "ask a party to admit this node as an observer")
+		}
+	}
+
+	if v.checks.Recount == nil {
+		return
+	}
+	for _, u := range v.checks.Recount.Uncounted {
+		if _, ok := v.checks.Acknowledged[u.ID]; ok {
+			c.acknowledged++
+		} else {
+			c.cannot(u.Message, "upgrade pyvnode, or accept that it is not counted with --acknowledge "+u.ID.Short())
+		}
+	}
+}
+
+// Warnings returns the signs of a party's fault that do not fail the check, but deserve an alert.
+func (c *Check) Warnings() (all []Warning) {
+	for _, f := range c.verdict.forks(SeverityWarning) {
+		all = append(all, Warning{Reason: "frozen-log", Message: f.Message, Hint: f.Remedy})
+	}
+	for _, w := range c.verdict.checks.Report.Warnings {
+		if w.Reason == RecordsDropped {
+			all = append(all, Warning{Reason: w.Reason, Message: w.Message, Hint: "ask its founder why"})
+		}
+	}
+	return all
+}
+
+// Err returns an error unless the copy with the given name passed.
+func (c *Check) Err(name string) error {
+	switch c.Result {
+	case CheckWrong:
+		return c.verdict.Err(name)
+	case CheckUnchecked:
+		return problem.Refuse(problem.ClassUnreachable, CheckUnchecked, strings.Join(c.hints, "; "),
+			"could not check %s: %s", name, strings.Join(c.Unchecked, "; "))
+	}
+	return nil
+}

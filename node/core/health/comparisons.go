@@ -1,0 +1,123 @@
+package health
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+)
+
+// ComparisonsFile is the file in a data directory that holds its [Comparisons].
+const ComparisonsFile = "comparisons.json"
+
+// maxComparisonsFile is the size limit of that file, enough for 10,000 parties.
+const maxComparisonsFile = 4 << 20
+
+// The results of a [Comparison].
+const (
+	ResultSame           = "same"            // each side had the other's entries
+	ResultBehind         = "behind"          // the party had fewer entries
+	ResultDiffers        = "differs"         // the party had entries or evidence that this node lacked
+	ResultRefused        = "refused"         // the party's network is private
+	ResultEarlierNetwork = "earlier-network" // the party was in a network before this node's
+	ResultOtherNetwork   = "other-network"
+)
+
+// Comparison is the outcome of a node's last comparison of ledgers with a party. It is zero if the
+// party has not answered since the node entered its current network.
+type Comparison struct {
+	Answered time.Time `json:"answered,omitzero"`
+	Result   string    `json:"result,omitempty"`
+	// Matched is the time of the last answer whose result was [ResultSame].
+	Matched time.Time `json:"matched,omitzero"`
+	// Evidence is the ID of the last evidence that the party's answers from another network yielded.
+	Evidence ledger.Hash `json:"evidence,omitzero"`
+}
+
+// Comparisons holds the last comparison with each party. Every report of when a party was last heard
+// comes from it.
+type Comparisons map[ledger.Origin]Comparison
+
+// ReadComparisons returns the comparisons of a data directory. The map is never nil.
+func ReadComparisons(data string) (Comparisons, error) {
+	path := filepath.Join(data, ComparisonsFile)
+	raw, err := durable.ReadFile(path, maxComparisonsFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return Comparisons{}, nil
+	}
+	if err != nil {
+		return Comparisons{}, fmt.Errorf("read the last comparisons: %w", err)
+	}
+
+	var all Comparisons
+	if err := json.Unmarshal(raw, &all); err != nil || all == nil {
+		return Comparisons{}, &durable.DamageError{Path: path, Detail: "it is not a list of comparisons"}
+	}
+	return all, nil
+}
+
+// Write stores the comparisons in a data directory.
+func (all Comparisons) Write(data string) error {
+	raw, err := json.Marshal(all)
+	if err != nil {
+		return fmt.Errorf("encode the comparisons: %w", err)
+	}
+	return durable.WriteFile(filepath.Join(data, ComparisonsFile), raw, 0o600)
+}
+
+// With returns the comparison after an answer at the given time. An answer may be reported late or
+// repeatedly, and one that has matched stays a match when this node's ledger grows.
+func (c Comparison) With(result string, at time.Time) Comparison {
+	at = at.UTC()
+	if result == ResultSame && !isSince(c.Matched, at) {
+		c.Matched = at
+	}
+	if !isSince(c.Answered, at) || at.Equal(c.Answered) && result == ResultSame {
+		c.Answered = at
+		c.Result = result
+	}
+	return c
+}
+
+// isSince reports whether t lies between start and now. A later time was stored under a wrong clock,
+// and must not count as fresh until the clock catches up with it.
+func isSince(t, start time.Time) bool {
+	return !t.IsZero() && !t.Before(start) && !t.After(time.Now())
+}
+
+// Declined reports whether the party answered without comparing the current ledger.
+func (c Comparison) Declined() bool {
+	return c.Result == ResultRefused || c.Result == ResultEarlierNetwork || c.Result == ResultOtherNetwork
+}
+
+var resultTexts = map[string]string{
+	ResultSame:           "had the same ledger",
+	ResultBehind:         "had fewer entries",
+	ResultDiffers:        "had a different ledger",
+	ResultRefused:        "refused this node",
+	ResultEarlierNetwork: "answered from an earlier network",
+	ResultOtherNetwork:   "answered from another network",
+}
+
+// Describe returns the comparison as the predicate of a sentence about the party.
+func (c Comparison) Describe() string {
+	if c.Answered.IsZero() {
+		return "has no answer on record"
+	}
+
+	text := resultTexts[c.Result] + " on " + dateAndTime(c.Answered)
+	if !c.Evidence.IsZero() {
+		text += "; it has contradicted this copy (evidence " + c.Evidence.Short() + ")"
+	}
+	if c.Result != ResultSame && !c.Matched.IsZero() {
+		text += "; it last had the same ledger on " + dateAndTime(c.Matched)
+	}
+	return text
+}
+
+func dateAndTime(t time.Time) string { return t.UTC().Format(onDay + " at 15:04:05 UTC") }

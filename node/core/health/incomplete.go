@@ -1,0 +1,75 @@
+package health
+
+import (
+	"path/filepath"
+	"slices"
+
+	"pyvnode/ledger/audit"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/handover"
+)
+
+// FetchingFile is a marker in a data directory: its node has yet to fetch the final ledger of an earlier
+// network.
+const FetchingFile = "fetching-earlier"
+
+// warnIncomplete is the reason of an audit's warning about such a ledger.
+const warnIncomplete = "incomplete"
+
+// addLocalKnowledge extends the report on a data directory's chain with what the node knows beyond its
+// ledgers: the evidence that it has saved, and the ledgers that it is still fetching.
+func addLocalKnowledge(data string, r *audit.Report) {
+	raw, _ := durable.ReadFile(filepath.Join(data, handover.ChainFile), handover.MaxChain)
+	chain, err := handover.ParseChain(raw)
+	if err != nil {
+		return // there are no earlier networks, or the audit has reported the file
+	}
+	excuseUnfetched(data, chain, r)
+	auditContradictions(data, chain, r)
+}
+
+// excuseUnfetched turns the findings that only say that a final ledger has not arrived into warnings.
+// A ledger that the node once had, and that is gone or replaced, remains a finding.
+func excuseUnfetched(data string, chain *handover.Chain, r *audit.Report) {
+	behind, missing := Behind(data, r.Parties, r.Frontier)
+	neverSynced := behind != nil && missing == 0 && len(r.Frontier) == 0
+	if !neverSynced && !HasMarker(data, FetchingFile) {
+		return
+	}
+
+	for i := range r.Networks {
+		n := &r.Networks[i]
+		at := slices.IndexFunc(r.Findings, func(f audit.Finding) bool { return f.Ended == n.ID })
+		if n.Findings != 1 || at < 0 || !awaitsFinal(chain, n) {
+			continue
+		}
+
+		n.Findings = 0
+		r.FindingsAll--
+		r.Findings = slices.Delete(r.Findings, at, at+1)
+		r.Warnings = append(r.Warnings, audit.Warning{
+			Reason:  warnIncomplete,
+			Message: "the final ledger of the earlier network " + n.ID.Short() + " has not been fetched yet",
+		})
+	}
+}
+
+// awaitsFinal reports whether an earlier network's ledger is absent, or is still the node's own copy. A
+// final ledger that lacks its seals is the parties' fault, and no fetch would change it.
+func awaitsFinal(chain *handover.Chain, n *audit.Network) bool {
+	i := chain.Index(n.ID)
+	if i < 0 || i == len(chain.Links) {
+		return false
+	}
+	return !n.Audited || n.Digest != nil && *n.Digest != chain.At(i+1).Predecessor.Digest
+}
+
+// Incomplete says which earlier ledger an audited node is still fetching. It is empty if there is none.
+func Incomplete(r *audit.Report) string {
+	for _, w := range r.Warnings {
+		if w.Reason == warnIncomplete {
+			return w.Message
+		}
+	}
+	return ""
+}

@@ -1,0 +1,149 @@
+package survey
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/network"
+	"github.com/libp2p/go-libp2p/core/peer"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/store"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/records"
+	"pyvnode/p2p"
+)
+
+// downloadTime limits the search of an earlier ledger, for which a sync waits.
+const downloadTime = 5 * time.Minute
+
+// probeNetwork finds out why a connected peer does not sync. If the peer is a party in another network,
+// it compares the last ledger that both chains have.
+func (s *Survey) probeNetwork(ctx context.Context, id peer.ID, p *probe) error {
+	asked := time.Now()
+	theirs, err := s.o.AskChain(ctx, peer.AddrInfo{ID: id})
+	if err != nil {
+		return fmt.Errorf("ask for its handovers: %w", err)
+	}
+
+	own := s.o.Chain
+	current := own.Last().Network()
+	switch key := originOf(id); {
+	case !names(own, key) && !names(theirs, key):
+		return nil
+	case theirs.Last().Network() == current:
+		return s.probeAdmission(ctx, key)
+	case theirs.Continues(current): // the node is about to follow
+		return nil
+	}
+
+	var evidence ledger.Hash
+	if common := lastCommon(own, theirs); common != nil {
+		evidence, err = s.searchLogs(ctx, id, p, theirs, common)
+	}
+	if split := handover.FindSplit(own, theirs); split != nil { // AskChain has stored it
+		evidence = split.ID()
+	}
+
+	result := health.ResultOtherNetwork
+	if own.Index(theirs.Last().Network()) >= 0 {
+		result = health.ResultEarlierNetwork
+	}
+	if party, ok := s.partyOf(originOf(id), theirs); ok {
+		s.note(party, result, asked)
+		s.noteEvidence(party, evidence)
+	}
+	return err
+}
+
+// probeAdmission records it if a party of a private network refuses this node.
+func (s *Survey) probeAdmission(ctx context.Context, party ledger.Origin) error {
+	if g := s.o.Store.Genesis(); !g.Private || !g.Names(party) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, probeTime)
+	defer cancel()
+
+	asked := time.Now()
+	_, err := p2p.AskFrontier(ctx, s.o.Network.Host(), party.PeerID(), s.o.Store)
+	if errors.Is(err, p2p.ErrRefused) {
+		s.note(party, health.ResultRefused, asked)
+		return nil
+	}
+	return err
+}
+
+func (s *Survey) noteEvidence(party ledger.Origin, id ledger.Hash) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	if c := s.last[party]; !id.IsZero() {
+		c.Evidence = id
+		s.last[party] = c
+	}
+}
+
+// lastCommon returns the newest network that is in both chains, or nil. Its genesis document fixes the
+// ledgers before it, so only its own ledger can differ.
+func lastCommon(a, b *handover.Chain) *ledger.Genesis {
+	for i := len(a.Links); i >= 0; i-- {
+		if b.Index(a.At(i).Network()) >= 0 {
+			return a.At(i)
+		}
+	}
+	return nil
+}
+
+// partyOf returns the current party for which a key answers. A key that is retired, or that another
+// certified successor names, stands for the party of the same name while that party is not connected.
+func (s *Survey) partyOf(key ledger.Origin, theirs *handover.Chain) (party ledger.Origin, ok bool) {
+	g := s.o.Store.Genesis()
+	if g.Names(key) {
+		return key, true
+	}
+	if common := lastCommon(s.o.Chain, theirs); common == nil || !theirs.Continues(common.Network()) {
+		return party, false // anybody can found an uncertified successor, with any names
+	}
+
+	party, ok = records.KeysByName(theirs.Last(), g)[key]
+	return party, ok && s.o.Network.Host().Network().Connectedness(party.PeerID()) != network.Connected
+}
+
+// searchLogs compares the peer's ledger of the network g with this node's, and keeps the evidence of
+// every fork. It returns the ID of one piece, or zero.
+func (s *Survey) searchLogs(ctx context.Context, id peer.ID, p *probe, theirs *handover.Chain, g *ledger.Genesis) (ledger.Hash, error) {
+	s.mu.Lock()
+	p.searching = true
+	s.mu.Unlock()
+
+	f := &forkFinder{data: s.o.Data, ended: g.Network() != s.o.Store.Genesis().Network()}
+	err := s.o.WithLedger(ctx, g.Network(), func(own *store.Store) error {
+		f.own = own
+		if i := theirs.Index(g.Network()); i < len(theirs.Links) {
+			return s.searchFinalLedger(ctx, id, p, theirs.At(i+1).Predecessor, f)
+		}
+
+		ctx, cancel := context.WithTimeout(ctx, probeTime)
+		defer cancel()
+		return p2p.FindDifferences(ctx, s.o.Network.Host(), id, own, func(e *ledger.Entry) error { return f.compare(ctx, e) })
+	})
+	return f.found, err
+}
+
+// searchFinalLedger compares a ledger that the peer has handed over, which it serves only as a whole.
+func (s *Survey) searchFinalLedger(ctx context.Context, id peer.ID, p *probe, final *ledger.Predecessor, f *forkFinder) error {
+	if final.Digest == f.own.Held().Digest || final.Digest == p.searched {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, downloadTime)
+	defer cancel()
+
+	return s.o.Earlier.Ask(ctx, id, final.Network, func(ctx context.Context, in io.Reader) error {
+		p.searched = final.Digest // even if the download fails, or a slow peer could hold up a sync for ever
+		return f.compareFile(ctx, in)
+	})
+}

@@ -1,0 +1,258 @@
+// Package survey keeps a node's record of its comparisons with each party, and collects the evidence
+// when a party answers from another network of the chain.
+//
+// This package is internal to pyvnode, and can change with every release.
+//
+// Start with survey.go, which records the digests that package p2p exchanges anyway. Two kinds of peers
+// need more: frontier.go compares with a party whose digest never stands still, and othernetwork.go
+// with a peer in another network.
+package survey
+
+import (
+	"context"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/host"
+	"github.com/libp2p/go-libp2p/core/network"
+	"github.com/libp2p/go-libp2p/core/peer"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/store"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/network/earlier"
+	"pyvnode/p2p"
+)
+
+const (
+	// tick is how often the peers are looked at.
+	tick = time.Second
+	// saveInterval limits how often changes are written, and so how much older a crash makes the dates.
+	saveInterval = 15 * time.Second
+	// probeInterval is how often a peer is probed while no sync waits.
+	probeInterval = 15 * time.Second
+	// probeTime limits one probe, except for the download of a ledger.
+	probeTime = 30 * time.Second
+)
+
+// Network is the part of [p2p.Network] that a survey uses.
+type Network interface {
+	Host() host.Host
+	Peers() []p2p.PeerInfo
+}
+
+// Options configures a [Survey].
+type Options struct {
+	Data    string
+	Store   *store.Store
+	Chain   *handover.Chain // ends with the network of Store
+	Network Network
+	Earlier *earlier.Service
+	// AskChain fetches a peer's chain, and lets the node adopt it.
+	AskChain func(context.Context, peer.AddrInfo) (*handover.Chain, error)
+	// WithLedger calls do with the node's copy of a network of the chain.
+	WithLedger func(ctx context.Context, network ledger.Hash, do func(*store.Store) error) error
+	Log        *slog.Logger
+}
+
+// Survey maintains the [health.Comparisons] of a running node. It is safe for concurrent use.
+type Survey struct {
+	o Options
+
+	saving sync.Mutex
+	saved  health.Comparisons // guarded by saving
+
+	mu     sync.Mutex
+	last   health.Comparisons
+	probes map[peer.ID]*probe // of connected peers
+	// syncBegan is when the newest sync began, and syncPolled is when any last asked for the record.
+	syncBegan, syncPolled time.Time
+}
+
+// probe is the state of the requests to one peer.
+type probe struct {
+	// These fields are guarded by Survey.mu.
+	running   bool
+	searching bool      // the peer is a party in another network, whose logs are being compared
+	began     time.Time // of the last run
+
+	searched ledger.Hash // the digest of the final ledger that was last read; owned by the run
+}
+
+// New returns a survey that continues the record in the data directory.
+func New(o Options) *Survey {
+	last, err := health.ReadComparisons(o.Data)
+	if err != nil {
+		o.Log.Warn("the dates of earlier comparisons are lost", "error", err)
+	}
+	return &Survey{o: o, saved: maps.Clone(last), last: last, probes: map[peer.ID]*probe{}}
+}
+
+// Run keeps the record up to date until ctx is done.
+func (s *Survey) Run(ctx context.Context) {
+	var probing sync.WaitGroup
+	var savedAt time.Time
+	for ctx.Err() == nil {
+		select {
+		case <-time.After(tick):
+		case <-ctx.Done():
+		}
+
+		peers := s.o.Network.Peers()
+		s.observe(peers)
+		if ctx.Err() == nil {
+			s.startProbes(ctx, &probing, peers)
+		}
+		if time.Since(savedAt) >= saveInterval && s.save() {
+			savedAt = time.Now()
+		}
+	}
+	probing.Wait()
+	s.save()
+}
+
+// Comparisons returns the record, after adding the answers of the given peers.
+func (s *Survey) Comparisons(peers []p2p.PeerInfo) health.Comparisons {
+	s.observe(peers)
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return maps.Clone(s.last)
+}
+
+// Refresh limits the state of a sync to the answers since it began, and asks for those that are missing.
+func (s *Survey) Refresh(state health.SyncState, began time.Time) health.SyncState {
+	peers := s.o.Network.Peers()
+	state = state.Since(began, peers, s.Comparisons(peers))
+	if state.Obstacle == "" { // the date that the sync reports must survive a crash
+		s.save()
+	}
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if began.After(s.syncBegan) || time.Since(s.syncPolled) > tick {
+		s.syncBegan = began
+	}
+	s.syncPolled = time.Now()
+	for _, p := range s.probes {
+		state.Comparing = state.Comparing || p.searching
+	}
+	return state
+}
+
+// observe records the digests that the parties have last reported.
+func (s *Survey) observe(peers []p2p.PeerInfo) {
+	entries := s.o.Store.Held().Entries
+	for _, p := range peers {
+		party := originOf(p.ID)
+		switch {
+		case p.Digest == nil || !s.o.Store.Genesis().Names(party):
+		case p.Agrees:
+			s.note(party, health.ResultSame, p.LastHeard)
+		case p.Entries < entries:
+			s.note(party, health.ResultBehind, p.LastHeard)
+		default:
+			s.note(party, health.ResultDiffers, p.LastHeard)
+		}
+	}
+}
+
+func (s *Survey) note(party ledger.Origin, result string, at time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.last[party] = s.last[party].With(result, at)
+}
+
+// save writes the record if it has changed, and reports whether it had.
+func (s *Survey) save() (changed bool) {
+	s.saving.Lock()
+	defer s.saving.Unlock()
+
+	now := s.Comparisons(nil)
+	if maps.Equal(now, s.saved) {
+		return false
+	}
+	s.saved = now
+	if err := now.Write(s.o.Data); err != nil {
+		s.o.Log.Warn("cannot store the dates of the last comparisons", "error", err)
+	}
+	return true
+}
+
+// startProbes asks the connected peers whose digests leave questions open.
+func (s *Survey) startProbes(ctx context.Context, probing *sync.WaitGroup, peers []p2p.PeerInfo) {
+	syncing := map[peer.ID]p2p.PeerInfo{}
+	for _, p := range peers {
+		if p.Digest != nil && p.LastError == "" {
+			syncing[p.ID] = p
+		}
+	}
+	connected := s.o.Network.Host().Network().Peers()
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	maps.DeleteFunc(s.probes, func(id peer.ID, p *probe) bool { return !p.running && !slices.Contains(connected, id) })
+
+	due := time.Now().Add(-probeInterval)
+	waiting := time.Since(s.syncPolled) < tick
+	if waiting && s.syncBegan.After(due) {
+		due = s.syncBegan
+	}
+
+	for _, id := range connected {
+		party := originOf(id)
+		info, syncs := syncing[id]
+		switch {
+		case !syncs && s.mayBeParty(id):
+			s.start(probing, id, due, func(p *probe) error { return s.probeNetwork(ctx, id, p) })
+		case syncs && !info.Agrees && (waiting || !info.Full) && s.o.Store.Genesis().Names(party) && s.last[party].Matched.Before(due):
+			s.start(probing, id, due, func(*probe) error { return s.probeFrontier(ctx, party, waiting) })
+		}
+	}
+}
+
+// start runs a probe, unless one is running or has begun since due. The caller holds mu.
+func (s *Survey) start(probing *sync.WaitGroup, id peer.ID, due time.Time, run func(*probe) error) {
+	if s.probes[id] == nil {
+		s.probes[id] = new(probe)
+	}
+	p := s.probes[id]
+	if p.running || p.began.After(due) {
+		return
+	}
+
+	p.running = true
+	p.began = time.Now()
+	probing.Go(func() {
+		if err := run(p); err != nil {
+			s.o.Log.Debug("cannot compare ledgers with a peer", "peer", id, "error", err)
+		}
+
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		p.running = false
+		p.searching = false
+	})
+}
+
+// mayBeParty reports whether a peer has a key that the chain names, or is at an address that this node
+// dialled. Strangers who connect by themselves cause no work.
+func (s *Survey) mayBeParty(id peer.ID) bool {
+	dialled := func(c network.Conn) bool { return c.Stat().Direction == network.DirOutbound }
+	return names(s.o.Chain, originOf(id)) || slices.ContainsFunc(s.o.Network.Host().Network().ConnsToPeer(id), dialled)
+}
+
+// names reports whether any network of a chain names a key.
+func names(c *handover.Chain, key ledger.Origin) bool {
+	return c.First.Names(key) || slices.ContainsFunc(c.Links, func(l handover.Link) bool { return l.Genesis.Names(key) })
+}
+
+// originOf returns a peer's key, or zero if it is not an Ed25519 key.
+func originOf(id peer.ID) ledger.Origin {
+	key, _ := ledger.ParseOrigin(id.String())
+	return key
+}

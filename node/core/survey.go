@@ -1,0 +1,57 @@
+package core
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/peer"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/store"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/network/survey"
+	"pyvnode/node/core/records"
+)
+
+// newSurvey reads the record of comparisons with the parties. It does not use the network yet.
+func (n *Node) newSurvey() *survey.Survey {
+	return survey.New(survey.Options{
+		Data:    n.o.Data,
+		Store:   n.ledger.Store(),
+		Chain:   n.parties.chain,
+		Network: n.net,
+		Earlier: n.history.service,
+		AskChain: func(ctx context.Context, from peer.AddrInfo) (*handover.Chain, error) {
+			return n.parties.exchange.Ask(ctx, from)
+		},
+		WithLedger: n.withLedger,
+		Log:        n.log,
+	})
+}
+
+// withLedger calls do with the ledger of a network of the chain. If the final ledger has not arrived,
+// that is the node's own copy.
+func (n *Node) withLedger(ctx context.Context, network ledger.Hash, do func(*store.Store) error) error {
+	if r := records.InNetwork(ctx, n.ledger.Reader, network); r.Genesis().Network() == network {
+		return do(r.Store())
+	}
+
+	l, err := datadir.OpenForReading(ctx, datadir.Options{
+		Data:       store.EarlierData(n.o.Data, network),
+		CacheBytes: records.EarlierCache,
+		Frugal:     true,
+	})
+	if err != nil {
+		return fmt.Errorf("open the ledger of network %s: %w", network.Short(), err)
+	}
+	return errors.Join(do(l.Store()), l.Close())
+}
+
+// SyncStateSince is like [Node.SyncState], but counts only the answers since a sync began.
+func (n *Node) SyncStateSince(began time.Time) health.SyncState {
+	return n.parties.survey().Refresh(n.SyncState(), began)
+}
