@@ -76,7 +76,7 @@ func TestRecountMentionsABallotWithNewerRules(t *testing.T) {
 	_, err := n.WriteOne(t.Context(), records.Input{Kind: election.KindBallot, Text: ledgertest.Fresh(t, payload)})
 	nodetest.Must(t, err)
 
-	const want = "1 ballot or book whose definition is malformed or needs a newer release"
+	const want = "1 ballot or book whose definition needs a newer release"
 	if got := recountOf(t, n.Reader).Summary().NotChecked; !slices.Contains(got, want) {
 		t.Errorf("not checked: %q, want %q", got, want)
 	}

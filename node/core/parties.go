@@ -101,7 +101,7 @@ func (n *Node) Chain() *handover.Chain { return n.parties.chain }
 
 // start begins the automatic steps.
 func (p *parties) start() {
-	p.exchange = change.NewExchange(p.Party, p.node.net.Host(), p.adopt)
+	p.exchange = change.NewExchange(p.Party, p.node.net.Host(), p.adopt, p.survey().CompareEarlier)
 	close(p.ready)
 
 	neighbours := func() []peer.ID { return p.node.neighbours(p2p.HandoverProtocolID) }

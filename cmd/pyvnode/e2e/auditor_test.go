@@ -80,6 +80,42 @@ exits 4 pyvnode --data restored audit
 auditor evidence acknowledge "$(club identity)"
 exits 0 auditor audit
 `,
+	"back to a public network": `
+club put --kind gift amount=500
+club network propose --private
+soon club network observer admit Auditor "$(auditor identity)"
+exits 0 auditor check
+go_back
+soon writes 50
+exits 4 auditor check
+says 'WRONG on .*Office signed two histories in the earlier network'
+`,
+	// Copies of parties follow the auditor's handovers at once, and then serve only the final ledger.
+	"two parties go back": `
+club stop; rm -r club older auditor
+partner() { pyvnode --data partner "$@"; }
+club network create --name Town --party Office --strength 1 --member "Partner=$(partner identity --create)"
+partner network join club/genesis.json "$address/p2p/$(club identity)"
+confirms() { soon club put --kind gift "amount=$1" --wait confirmed; }
+start; partner run >>partner.log 2>&1 &
+confirms 5
+club stop; partner stop; cp -R club older; cp -R partner partner.older
+
+start; partner run >>partner.log 2>&1 &
+confirms 500
+next=$(club identity --next | tail -n 1)
+soon partner network approve "$(club network propose --replace Office | sed -n 's/^proposal *//p')"
+soon has_key "$next"
+confirms 6
+club peers --bootstrap >list.json
+exits 0 auditor check --peers list.json --parties 1
+
+partner stop; rm -r partner; cp -R partner.older partner
+go_back; partner run >>partner.log 2>&1 &
+confirms 50
+exits 4 auditor check
+says 'WRONG on .*a quorum of its cosigners did so'
+`,
 	"shorter log": `
 new_key
 exits 0 auditor check

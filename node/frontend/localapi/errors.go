@@ -52,6 +52,7 @@ var errorCodecs = []carrier{
 	sentinel("not-found", store.ErrNotFound),
 	sentinel("read-only", store.ErrReadOnly),
 	sentinel("failed", store.ErrFailed),
+	typed[*store.DamageError]("damage"), // after "failed", which can wrap it
 	sentinel("closed", store.ErrClosed),
 	sentinel("no-user", users.ErrNoUser),
 	sentinel("user-disabled", users.ErrDisabled),

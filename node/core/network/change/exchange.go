@@ -30,17 +30,25 @@ const (
 
 // Exchange serves a node's chain, and asks its neighbours for theirs.
 type Exchange struct {
-	p       *Party
-	host    host.Host
-	adopt   func(*handover.Chain) error
-	served  chan struct{} // semaphores
-	fetched chan struct{}
+	p           *Party
+	host        host.Host
+	adopt       func(*handover.Chain) error
+	beforeServe func(peer.ID)
+	served      chan struct{} // semaphores
+	fetched     chan struct{}
 }
 
 // NewExchange starts serving the party's chain on h, until h is closed. It passes the chains of
-// peers to adopt.
-func NewExchange(p *Party, h host.Host, adopt func(*handover.Chain) error) *Exchange {
-	x := &Exchange{p: p, host: h, adopt: adopt, served: make(chan struct{}, maxServed), fetched: make(chan struct{}, maxFetched)}
+// peers to adopt, and calls beforeServe before it sends its own chain to a peer.
+func NewExchange(p *Party, h host.Host, adopt func(*handover.Chain) error, beforeServe func(peer.ID)) *Exchange {
+	x := &Exchange{
+		p:           p,
+		host:        h,
+		adopt:       adopt,
+		beforeServe: beforeServe,
+		served:      make(chan struct{}, maxServed),
+		fetched:     make(chan struct{}, maxFetched),
+	}
 	h.SetStreamHandler(p2p.HandoverProtocolID, x.serve)
 	return x
 }
@@ -65,6 +73,8 @@ func (x *Exchange) serve(s network.Stream) {
 		return
 	}
 	defer leave()
+
+	x.beforeServe(s.Conn().RemotePeer())
 	err := errors.Join(s.Scope().SetService("handover"), s.SetDeadline(time.Now().Add(exchangeTime)))
 	if err == nil {
 		_, err = s.Write(x.p.Chain().Bytes())
@@ -115,8 +125,8 @@ func (x *Exchange) Ask(ctx context.Context, from peer.AddrInfo) (c *handover.Cha
 	return c, x.adopt(c)
 }
 
-// OtherNetwork handles a peer that reports another network, and reports whether one of the two
-// networks succeeds the other. The connection is then worth keeping.
+// OtherNetwork handles a peer that reports another network, and reports whether the two chains have a
+// network in common. The connection is then worth keeping, to follow the peer or to compare ledgers.
 func (x *Exchange) OtherNetwork(ctx context.Context, id peer.ID, theirs ledger.Hash) (related bool) {
 	if x.p.Chain().Index(theirs) >= 0 {
 		x.p.noteBehind(id)
@@ -127,7 +137,7 @@ func (x *Exchange) OtherNetwork(ctx context.Context, id peer.ID, theirs ledger.H
 		x.p.o.Log.Debug("cannot get the chain of a peer in another network", "peer", id, "error", err)
 		return false
 	}
-	return c.Index(x.p.genesis.Network()) >= 0
+	return c.Index(x.p.genesis.Network()) >= 0 || c.Index(x.p.Chain().First.Network()) >= 0
 }
 
 // lag is the period in which a peer has reported an earlier network.

@@ -2,6 +2,7 @@ package survey
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -20,6 +21,62 @@ import (
 
 // downloadTime limits the search of an earlier ledger, for which a sync waits.
 const downloadTime = 5 * time.Minute
+
+// holdTime limits how long [Survey.CompareEarlier] delays a party that has missed a handover.
+const holdTime = 10 * time.Second
+
+// CompareEarlier compares logs with a peer if it is a party in an earlier network. Call it before the peer
+// learns of the handovers: it may follow them at once, and then no longer serves the history that it had.
+func (s *Survey) CompareEarlier(id peer.ID) {
+	if len(s.o.Chain.Links) == 0 || !names(s.o.Chain, originOf(id)) {
+		return
+	}
+
+	done := make(chan struct{})
+	work := func(ctx context.Context) {
+		defer close(done)
+		if err := s.compareEarlier(ctx, id); err != nil {
+			s.o.Log.Debug("cannot compare an earlier ledger with a peer", "peer", id, "error", err)
+		}
+	}
+
+	select {
+	case s.urgent <- work:
+		<-done
+	case <-time.After(tick): // the survey has ended
+	}
+}
+
+func (s *Survey) compareEarlier(ctx context.Context, id peer.ID) error {
+	ctx, cancel := context.WithTimeout(ctx, holdTime)
+	defer cancel()
+
+	theirs, err := s.askNetwork(ctx, id)
+	g := s.o.Chain.Find(theirs)
+	if err != nil || g == nil || g == s.o.Chain.Last() {
+		return err
+	}
+
+	evidence, err := s.searchLogs(ctx, id, new(probe), handover.NewChain(g), g)
+	if party, ok := s.partyOf(originOf(id), handover.NewChain(g)); ok {
+		s.noteEvidence(party, evidence)
+	}
+	return err
+}
+
+// askNetwork returns the ID of a peer's network, which is the hash of its genesis document. Two nodes that
+// asked for each other's chains instead would wait for each other.
+func (s *Survey) askNetwork(ctx context.Context, id peer.ID) (ledger.Hash, error) {
+	stream, err := s.o.Network.Host().NewStream(network.WithNoDial(ctx, "connected"), id, p2p.GenesisProtocolID)
+	if err != nil {
+		return ledger.Hash{}, fmt.Errorf("ask for its genesis document: %w", err)
+	}
+	defer func() { _ = stream.Reset() }() // the response has been read by then
+	defer context.AfterFunc(ctx, func() { _ = stream.Reset() })()
+
+	raw, err := io.ReadAll(io.LimitReader(stream, ledger.MaxGenesis))
+	return sha256.Sum256(raw), err
+}
 
 // probeNetwork finds out why a connected peer does not sync. If the peer is a party in another network,
 // it compares the last ledger that both chains have.

@@ -61,7 +61,8 @@ type Options struct {
 
 // Survey maintains the [health.Comparisons] of a running node. It is safe for concurrent use.
 type Survey struct {
-	o Options
+	o      Options
+	urgent chan func(context.Context) // work for [Survey.Run], which ends it before the ledgers close
 
 	saving sync.Mutex
 	saved  health.Comparisons // guarded by saving
@@ -89,16 +90,26 @@ func New(o Options) *Survey {
 	if err != nil {
 		o.Log.Warn("the dates of earlier comparisons are lost", "error", err)
 	}
-	return &Survey{o: o, saved: maps.Clone(last), last: last, probes: map[peer.ID]*probe{}}
+	return &Survey{
+		o:      o,
+		urgent: make(chan func(context.Context)),
+		saved:  maps.Clone(last),
+		last:   last,
+		probes: map[peer.ID]*probe{},
+	}
 }
 
 // Run keeps the record up to date until ctx is done.
 func (s *Survey) Run(ctx context.Context) {
 	var probing sync.WaitGroup
 	var savedAt time.Time
+	ticks := time.Tick(tick)
 	for ctx.Err() == nil {
 		select {
-		case <-time.After(tick):
+		case work := <-s.urgent:
+			probing.Go(func() { work(ctx) })
+			continue
+		case <-ticks:
 		case <-ctx.Done():
 		}
 
