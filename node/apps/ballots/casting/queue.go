@@ -76,6 +76,8 @@ func (b *ballot) refuseUncounted(o livetally.Outlook) *Refusal {
 		return refuse(RefusedCounting, prefix+"the trustees have started the count without it")
 	case o.Refused == "":
 		return nil
+	case o.Refused == election.ReasonNotInTime:
+		return refuse(RefusedClosed, prefix+"the ballot was closed without it")
 	case o.Refused == election.ReasonOverwriteLimit:
 		return refuse(RefusedLimit, prefix+"the card has voted before, and in this ballot %s", ballots.Replaceable(b.definition.Overwrite))
 	}
