@@ -31,11 +31,12 @@ func TestRulesAreCited(t *testing.T) {
 	if len(rules) == 0 {
 		t.Fatal("the specification has no numbered rules")
 	}
+	notInRecount := map[string]bool{"V23": true, "V24": true} // they define what a running node reports
 	for rule := range rules {
 		if !inGo[rule] {
 			t.Errorf("no Go comment cites rule %s", rule)
 		}
-		if !inPython[rule] {
+		if !inPython[rule] && !notInRecount[rule] {
 			t.Errorf("the Python verifier does not cite rule %s", rule)
 		}
 	}
