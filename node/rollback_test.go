@@ -119,7 +119,7 @@ func TestEveryRollbackHasTheSameConsequences_Long(t *testing.T) {
 		"rebuild": {p2p.PauseRebuilt, func(r *readersRig) {
 			r.whileStopped(func(data string) {
 				must(r, os.Truncate(filepath.Join(data, store.WatermarkFile), 1))
-				_, err := datadir.Rebuild(r.Context(), Options{Data: data}, func(uint64) {})
+				_, err := datadir.Rebuild(r.Context(), datadir.RebuildOptions{Options: Options{Data: data}})
 				must(r, err)
 			})
 		}},
@@ -194,4 +194,33 @@ func TestPartnerInDoubtSignsItsNoticeWhenVotingEnds_Long(t *testing.T) {
 		_, signed := r.nodes[0].elections.Tally().Gaps(r.id)[r.nodes[1].host.Own]
 		return signed
 	})
+}
+
+func TestPartiesPutBackTogetherKeepTheirDoubt_Long(t *testing.T) {
+	t.Parallel()
+	r := newReadersRig(t, 2)
+	r.awaitAdmitted(1, allReaders)
+	for i := range 2 {
+		r.stop(i)
+	}
+	for i := range 2 {
+		must(t, datadir.MarkCopied(t.Context(), r.options[i].Data))
+		r.start(i)
+	}
+	inDoubt := consequences{Readers: allReaders, ReadWarning: health.MayHaveLost, Asks: true, Notice: true}
+	r.awaitConsequences(inDoubt)
+
+	// The partner is still behind after it has dealt with its own loss.
+	partner := r.options[1].Data
+	_, err := datadir.AnswerDoubt(t.Context(), partner, true)
+	must(t, err)
+	r.until("the office has the partner's notice", func() bool { return r.consequences().Signed })
+	_, err = health.DismissRestoreReport(partner)
+	must(t, err)
+
+	r.whileStopped(func(string) {})
+	r.until("the office can write", func() bool { return r.nodes[0].Status().Signing == p2p.SigningReady })
+	if !r.consequences().Asks {
+		t.Error("the partner has settled the office's doubt")
+	}
 }

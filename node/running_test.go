@@ -81,7 +81,7 @@ func (n *stubNetwork) refuseWith(err error) {
 	n.refuse = err
 }
 
-func (*stubNetwork) AllPartiesAnswered() bool { return false }
+func (*stubNetwork) AllPartiesVouch(time.Time) bool { return false }
 
 func (n *stubNetwork) ConfirmOnlyCopy() error { return n.MaySign() }
 

@@ -129,14 +129,14 @@ func ledgerWarnings(ctx context.Context, c *settings.Config, o Options) (all []h
 	all = append(all, records.ForkWarnings(ctx, n.Reader, o.Data)...)
 	all = append(all, datadir.MissingWarnings(n.Reader)...)
 	all = append(all, n.safeguards().Warnings()...)
-	all = append(all, keyWarnings(o.Data, n.Genesis(), n.safeguards().Pause())...)
+	all = append(all, keyWarnings(o.Data, n.Reader, n.safeguards())...)
 
 	shares, err := n.ShareWarnings(ctx)
 	return append(all, shares...), err
 }
 
 // keyWarnings says why a stopped node could not sign with its key after a start.
-func keyWarnings(data string, g *ledger.Genesis, pause string) []health.Warning {
+func keyWarnings(data string, r *records.Reader, state health.RestoreState) []health.Warning {
 	key, err := identity.Read(data)
 	if err != nil {
 		return []health.Warning{{
@@ -149,7 +149,10 @@ func keyWarnings(data string, g *ledger.Genesis, pause string) []health.Warning 
 
 	own := ledger.OriginOf(key)
 	all := health.ForeignWarnings(data, own)
-	if g.MayWrite(own) && pause != "" {
+	if err := datadir.CheckNotShort(state, r.Store(), own); err != nil {
+		return append(all, health.Warning{Reason: "not-writing", Message: err.Error(), Hint: problem.HintShortLog, Grave: true})
+	}
+	if pause := state.Pause(); r.Genesis().MayWrite(own) && pause != "" {
 		all = append(all, health.Warning{
 			Reason:  "not-writing",
 			Message: "this node signs nothing until the other parties have answered, because " + p2p.DescribePause(pause),

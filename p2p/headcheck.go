@@ -36,8 +36,9 @@ type headCheck struct {
 	stage    SigningState
 	why      string
 	asking   map[peer.ID]bool
-	knows    map[peer.ID]bool // peers that hold part or all of the local log and nothing newer
-	none     map[peer.ID]bool // peers that had none of the log when first asked, so any entries came from here
+	knows    map[peer.ID]bool   // peers that hold part or all of the local log and nothing newer
+	none     map[peer.ID]bool   // peers that had none of the log when first asked, so any entries came from here
+	intact   map[peer.ID]uint64 // the last [have.intactSince] of each peer whose vote counts
 	settling bool
 	returned uint64 // own entries received from peers when voting began
 
@@ -54,6 +55,7 @@ func newHeadCheck(n *Network) *headCheck {
 	row, _ := n.store.Row(n.own)
 	s.startedEmpty = row.Size() == 0
 	s.startCause = n.o.Paused
+	s.intact = map[peer.ID]uint64{}
 	if n.genesis.MayWrite(n.own) {
 		s.pause = n.o.Paused
 	}
@@ -117,7 +119,7 @@ const noPeerHint = ". No peer is configured: list other nodes in bootstrap.json,
 func (s *headCheck) wait() {
 	clear(s.knows)
 	s.stage = SigningWaiting
-	if s.pause != "" && s.knowsNoPeer() && s.confirmable() {
+	if s.needsOperator() || s.pause != "" && s.knowsNoPeer() && s.confirmable() {
 		s.why = DescribePause(s.pause) + ", and cannot tell whether another node has newer records"
 		return
 	}
@@ -170,8 +172,12 @@ func (s *headCheck) confirmable() bool {
 	switch {
 	case s.stage != SigningWaiting:
 		return s.heldBack()
+	case s.ownMissing() > 0:
+		return false
 	case s.twinBelieved, len(s.awaited()) > 0:
 		return s.enough()
+	case s.needsOperator():
+		return s.returned == 0 || s.enough()
 	}
 	return s.returned == 0 && (s.pause == "" || s.knowsNoPeer())
 }
@@ -213,6 +219,7 @@ func (s *headCheck) check() *NotReadyError {
 	}
 
 	refusal := &NotReadyError{State: s.stage, Why: s.why, Confirmable: s.confirmable(), Paused: s.pause}
+	missing := s.ownMissing()
 	switch awaited := s.awaited(); {
 	case s.stage == SigningReady:
 		refusal.State = SigningWaiting
@@ -220,6 +227,11 @@ func (s *headCheck) check() *NotReadyError {
 		refusal.Why = s.describeTwinWait()
 		refusal.Twin = true
 	case s.stage != SigningWaiting:
+	case missing > 0:
+		refusal = ShortLogError(missing, s.pause)
+		if len(awaited) > 0 {
+			refusal.Why += ". These parties have not answered: " + strings.Join(awaited, ", ")
+		}
 	case s.twinBelieved:
 		refusal.Why = s.describeTwinWait()
 		refusal.Twin = true
@@ -229,7 +241,7 @@ func (s *headCheck) check() *NotReadyError {
 		if len(s.n.configured) == 0 && !s.enough() {
 			refusal.Why += noPeerHint
 		}
-	case s.pause != "" && s.knowsNoPeer() && s.returned > 0:
+	case s.pause != "" && (s.knowsNoPeer() || s.needsOperator()) && !refusal.Confirmable:
 		refusal.Why = DescribePause(s.pause) + ", and another node has returned newer records. " +
 			"Once every node with a copy has synced, restart this one, and confirm that it may write"
 	}
@@ -255,7 +267,10 @@ func (s *headCheck) update() {
 
 // decided reports whether a waiting node has all the votes that it needs. The caller holds mu.
 func (s *headCheck) decided() bool {
-	return s.stage == SigningWaiting && !s.twinBelieved && s.enough() && len(s.awaited()) == 0
+	if s.stage != SigningWaiting || s.twinBelieved || s.needsOperator() || s.ownMissing() > 0 {
+		return false
+	}
+	return s.enough() && len(s.awaited()) == 0
 }
 
 // followOwnLog updates the state when entries of this node's log arrive from peers or are known to
@@ -361,10 +376,14 @@ func (s *headCheck) serves(id peer.ID, size uint64) {
 
 // heard is called after each comparison with a neighbour, before any entries are fetched. Until the
 // first signature every neighbour is asked, because an entry is proof whichever peer has it. A node
-// that started as a copy goes on asking, for [Network.AllPartiesAnswered].
-func (s *headCheck) heard(b *neighbour) {
+// that started as a copy goes on asking, for [Network.AllPartiesVouch].
+func (s *headCheck) heard(b *neighbour, intactSince uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.others[b.id] {
+		s.intact[b.id] = intactSince
+	}
+
 	s.update()
 	switch {
 	case s.stage == SigningNever, s.stage == SigningStopped, s.asking[b.id], s.knows[b.id], s.none[b.id], b.asked,
@@ -432,6 +451,8 @@ type NotReadyError struct {
 	Paused string
 	// Twin reports whether the node waits because parties see another node with its key.
 	Twin bool
+	// OwnMissing is the number of entries that the node's log once had and now lacks.
+	OwnMissing uint64
 }
 
 func (e *NotReadyError) Error() string { return "this node does not sign: " + e.Why }

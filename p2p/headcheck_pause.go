@@ -65,21 +65,42 @@ func (s *headCheck) becomeReady() {
 	if s.pause != "" {
 		s.pause = ""
 		s.n.o.PauseChanged("")
-		s.returned = s.n.store.OwnLog().Returned // the callback may have stored entries that a rebuild saved
 	}
 }
 
-// AllPartiesAnswered reports whether the network has other parties, and all of them have confirmed since
-// the start that they hold no entry of this node's log that it lacks.
-func (n *Network) AllPartiesAnswered() bool {
+// needsOperator reports whether no answer can end the pause. The peers of a sole party are observers,
+// and one observer cannot tell whether another has newer entries. The caller holds mu.
+func (s *headCheck) needsOperator() bool {
+	g := s.n.genesis
+	return IsCopy(s.pause) && !g.Open && len(g.Named()) == 1 && s.n.o.Confirmations == 0
+}
+
+// AllPartiesVouch reports whether the network has other parties, and all of them have confirmed that this
+// node has every entry of its log that they received after a time.
+//
+// A party that was itself rolled back after that time cannot confirm this, although its answer ends the
+// wait for signing. Nor can a party that has nothing of the log, or whose release does not report rollbacks.
+func (n *Network) AllPartiesVouch(since time.Time) bool {
 	if n.MaySign() != nil {
 		return false
 	}
+	s := n.headCheck
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
 	others := slices.DeleteFunc(slices.Clone(n.genesis.Named()), func(o ledger.Origin) bool { return o == n.own })
-	silent := func(o ledger.Origin) bool { return !n.headCheck.answered(o.PeerID()) }
-	return len(others) > 0 && !slices.ContainsFunc(others, silent)
+	for _, party := range others {
+		id := party.PeerID()
+		answered := s.knows[id] || s.none[id] && s.startedEmpty
+		if !answered || s.intact[id] == 0 || s.intact[id] > wireTime(since) {
+			return false
+		}
+	}
+	return len(others) > 0
 }
+
+// wireTime encodes a time like [have.intactSince].
+func wireTime(t time.Time) uint64 { return uint64(max(1, t.UnixMilli())) }
 
 // followTwinReports pauses the node when it believes the reports of a twin. The node believes them if
 // they come from more parties than the network tolerates as Byzantine, because one of those parties

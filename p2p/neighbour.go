@@ -178,10 +178,14 @@ func (b *neighbour) hear(h *have) (news bool) {
 
 // have returns the have message to send to this neighbour.
 func (b *neighbour) have(v *view) have {
+	h := v.have()
+	if b.n.headCheck.others[b.id] {
+		h.intactSince = wireTime(b.n.o.LastRollback())
+	}
+
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.told = v.Digest
-	h := v.have()
 	h.twin = b.runs.twin(time.Now())
 	return h
 }
@@ -268,7 +272,8 @@ func (b *neighbour) compare() (err error) {
 		n.backlog.note(b.id, new(want), theirs.entries)
 	}
 	b.hear(&theirs.have)
-	n.headCheck.heard(b)
+	n.o.Shared()
+	n.headCheck.heard(b, theirs.intactSince)
 	b.rows, b.rowsDigest = theirs.rows, theirs.digest
 	if theirs.digest == own.digest {
 		b.rows = mine.Frontier

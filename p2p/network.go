@@ -99,11 +99,24 @@ func New(ctx context.Context, o Options) (*Network, error) {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
+	if o.Alone && o.FormerSize > 0 {
+		o.Logger.Warn(`the setting "alone" is ignored, because this node's log lacks entries that it once had`)
+		o.Alone = false
+	}
+	if o.FormerSize > 0 && !IsCopy(o.Paused) {
+		o.Paused = PauseRebuilt
+	}
 	if o.Alone {
 		o.Paused = ""
 	}
 	if o.PauseChanged == nil {
 		o.PauseChanged = func(string) {}
+	}
+	if o.LastRollback == nil {
+		o.LastRollback = func() time.Time { return time.Time{} }
+	}
+	if o.Shared == nil {
+		o.Shared = func() {}
 	}
 	if o.DialBack == nil {
 		o.DialBack = Answers
@@ -514,6 +527,7 @@ func (n *Network) Overview() Overview {
 		s.SigningWhy = err.Why
 		s.Confirmable = err.Confirmable
 		s.Paused = err.Paused
+		s.OwnMissing = err.OwnMissing
 	}
 	s.Restored = n.o.Paused == PauseRestored
 	s.Twin = n.twins.seenBy()

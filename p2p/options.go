@@ -77,6 +77,16 @@ type Options struct {
 	// PauseChanged, if not nil, is called with the cause when a pause begins, and with "" when it ends,
 	// so that a pause can outlast a restart. It must not call the network.
 	PauseChanged func(cause string)
+	// FormerSize is the size that a paused node's log is known to have had, if it is shorter now. The node
+	// signs nothing until it has those entries. Neither Alone, nor Confirmations, nor
+	// [Network.ConfirmOnlyCopy] overrides that.
+	FormerSize uint64
+	// LastRollback, if not nil, returns the time of the last event through which this node may have lost
+	// other parties' entries, or zero; see [Network.AllPartiesVouch]. It must not call the network.
+	LastRollback func() time.Time
+	// Shared, if not nil, is called whenever another node compares ledgers with this one, and before this
+	// node's log is sent to a peer.
+	Shared func()
 	// Confirmations is set, it waits for every other party, since any of them may be the only one that
 	// has its last entries. The operator can end both waits with [Network.ConfirmOnlyCopy].
 	Restored bool

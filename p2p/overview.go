@@ -113,6 +113,9 @@ type Overview struct {
 	// Paused says why the node may not be the only and newest copy of itself, and so signs nothing:
 	// "restored", "rebuilt", "copied" or "twin". It is empty if the node is not paused.
 	Paused string `json:"paused,omitempty"`
+	// OwnMissing is the number of entries that the node's own log once had and now lacks. The node signs
+	// nothing until they are back, or its operator gives them up.
+	OwnMissing uint64 `json:"own_missing,omitempty"`
 	// SinglePoints are the machines through which parties must connect. If one fails, nothing is
 	// confirmed, although enough cosigners still run.
 	SinglePoints []peer.ID `json:"single_points,omitempty"`

@@ -183,6 +183,7 @@ func (p *servedPull) addStart(s *logStart) error {
 func (p *servedPull) addLog(o ledger.Origin, size, before uint64) error {
 	if o == p.n.own {
 		p.n.headCheck.serves(p.from, size)
+		p.n.o.Shared()
 	}
 	log, _ := p.n.store.LogInfo(o)
 	if end := min(log.Undisputed, log.Verified, before); size < end {

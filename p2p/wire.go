@@ -128,6 +128,10 @@ type have struct {
 	known   *ledger.Hash // an earlier digest of the receiver whose rows the sender has cached
 	run     runID        // the sender's run ID; zero if not sent
 	twin    bool         // the sender has seen two nodes with the receiver's key
+
+	// intactSince is the time in Unix milliseconds since which the sender has lost no entry that it received.
+	// It is 1 if the sender never has, and zero if not sent.
+	intactSince uint64
 }
 
 const (
@@ -137,6 +141,7 @@ const (
 	haveKnown   protowire.Number = 4
 	haveRun     protowire.Number = 5
 	haveTwin    protowire.Number = 6
+	haveIntact  protowire.Number = 7
 )
 
 func (h *have) append(dst []byte) []byte {
@@ -151,6 +156,9 @@ func (h *have) append(dst []byte) []byte {
 	}
 	if h.twin {
 		dst = protowire.AppendVarint(protowire.AppendTag(dst, haveTwin, protowire.VarintType), 1)
+	}
+	if h.intactSince > 0 {
+		dst = protowire.AppendVarint(protowire.AppendTag(dst, haveIntact, protowire.VarintType), h.intactSince)
 	}
 	return dst
 }
@@ -181,6 +189,8 @@ func parseHave(body []byte) (have, error) {
 			h.run = runID(value)
 		case haveTwin:
 			h.twin = value == 1
+		case haveIntact:
+			h.intactSince = value
 		}
 		return nil // ignore fields added by later versions
 	})

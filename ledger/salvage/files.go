@@ -1,6 +1,7 @@
 package salvage
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -10,129 +11,112 @@ import (
 	"iter"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/batchrepr"
 	"github.com/cockroachdb/pebble/v2/record"
-	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"pyvnode/ledger/store/raw"
+	"pyvnode/ledger/oserror"
 )
 
 // logBlockBytes is the block size of a write-ahead log. Reading can resume at the start of any block.
 const logBlockBytes = 32 << 10
 
-// rows yields keys and values, which are valid until the next iteration.
-type rows = iter.Seq2[[]byte, []byte]
+// row is a row of a database. Its bytes are valid until the next one is read.
+type row struct {
+	key, value []byte
+	version    uint64 // Pebble's sequence number, which is higher for a later write to the key
+}
 
-// scanFiles calls found with the readable rows in the tables and write-ahead logs of a Pebble directory.
-// Rows come in any order, and may repeat.
-func scanFiles(ctx context.Context, dir string, found func(key, value []byte) error) error {
+type rows = iter.Seq[row]
+
+// scanFiles calls found with the readable rows in the tables and write-ahead logs of a Pebble directory
+// that have one of the prefixes. Rows come in any order, and may repeat. A missing directory is empty.
+func scanFiles(ctx context.Context, dir string, prefixes []string, found func(row) error) error {
 	files, err := os.ReadDir(dir)
-	if err != nil {
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	for _, file := range files {
-		if err := scanFile(ctx, filepath.Join(dir, file.Name()), found); err != nil {
+		if err := scanFile(ctx, filepath.Join(dir, file.Name()), prefixes, found); err != nil {
 			return fmt.Errorf("salvage %s: %w", file.Name(), err)
 		}
 	}
 	return nil
 }
 
-func scanFile(ctx context.Context, path string, found func(key, value []byte) error) error {
+func scanFile(ctx context.Context, path string, prefixes []string, found func(row) error) error {
 	name, extension, _ := strings.Cut(filepath.Base(path), ".")
 	number, err := strconv.ParseUint(name, 10, 64)
 	if err != nil || extension != "sst" && extension != "log" {
 		return nil
 	}
 
-	f, err := vfs.Default.Open(path)
-	if errors.Is(err, fs.ErrPermission) { // the operator can fix that, unlike a failed disk
-		return err
-	}
+	opened, err := vfs.Default.Open(path)
 	if err != nil {
-		return nil
+		return ifFixable(err)
 	}
-	defer func() { _ = f.Close() }()
+	defer func() { _ = opened.Close() }()
 
-	all := tableRows(ctx, f)
+	f := &watchedFile{File: opened}
+	all := tableRows(ctx, f, prefixes)
 	if extension == "log" {
 		all = logRows(f, number)
 	}
-	for key, value := range all {
-		if err := cmp.Or(found(key, value), ctx.Err()); err != nil {
+	for r := range all {
+		if !slices.ContainsFunc(prefixes, func(p string) bool { return bytes.HasPrefix(r.key, []byte(p)) }) {
+			continue
+		}
+		if err := cmp.Or(found(r), ctx.Err()); err != nil {
 			return err
 		}
+	}
+	return cmp.Or(f.fixable, ctx.Err())
+}
+
+// ifFixable returns err if the operator can remove its cause, and nil if it means that data is lost.
+// Skipping a file after a fixable error would leave intact entries behind.
+func ifFixable(err error) error {
+	if errors.Is(err, fs.ErrPermission) || oserror.IsDiskFull(err) || oserror.IsFileInUse(err) ||
+		errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENOMEM) {
+		return err
 	}
 	return nil
 }
 
-// tableRows yields the entries and evidence of a table.
-func tableRows(ctx context.Context, f vfs.File) rows {
-	return func(yield func(key, value []byte) bool) {
-		readable, err := sstable.NewSimpleReadable(f)
-		if err != nil {
-			return
-		}
-		options := new(pebble.Options)
-		options.EnsureDefaults()
-		table, err := sstable.NewReader(ctx, readable, options.MakeReaderOptions())
-		if err != nil {
-			return
-		}
-		defer func() { _ = table.Close() }()
-
-		for _, prefix := range []string{raw.PrefixBranch, raw.PrefixEntry, raw.PrefixEvidence} {
-			for key, value := range prefixRows(table, prefix) {
-				if !yield(key, value) {
-					return
-				}
-			}
-		}
-	}
+// watchedFile remembers the first fixable error, which its readers would skip like damage.
+type watchedFile struct {
+	vfs.File
+	fixable error
 }
 
-// prefixRows yields a table's rows with a prefix. At a damaged block, it goes on from the other end.
-func prefixRows(table *sstable.Reader, prefix string) rows {
-	return func(yield func(key, value []byte) bool) {
-		lower, upper := []byte(prefix), []byte(raw.After(prefix))
-		it, err := table.NewIter(sstable.NoTransforms, lower, upper, sstable.AssertNoBlobHandles)
-		if err != nil {
-			return
-		}
-		defer func() { _ = it.Close() }()
+func (f *watchedFile) ReadAt(p []byte, offset int64) (int, error) {
+	n, err := f.File.ReadAt(p, offset)
+	f.fixable = cmp.Or(f.fixable, ifFixable(err))
+	return n, err
+}
 
-		for row := it.SeekGE(lower, 0); row != nil; row = it.Next() {
-			if value, _, err := row.Value(nil); err == nil && !yield(row.K.UserKey, value) {
-				return
-			}
-		}
-		if it.Error() == nil {
-			return
-		}
-
-		for row := it.SeekLT(upper, 0); row != nil; row = it.Prev() {
-			if value, _, err := row.Value(nil); err == nil && !yield(row.K.UserKey, value) {
-				return
-			}
-		}
-	}
+func (f *watchedFile) Stat() (vfs.FileInfo, error) {
+	info, err := f.File.Stat()
+	f.fixable = cmp.Or(f.fixable, ifFixable(err))
+	return info, err
 }
 
 // logRows yields the rows that the batches of a write-ahead log set.
 func logRows(f vfs.File, number uint64) rows {
-	return func(yield func(key, value []byte) bool) {
+	return func(yield func(row) bool) {
 		for batch := range logBatches(f, number) {
 			for changes := batchrepr.Read(batch); ; {
 				kind, key, value, ok, _ := changes.Next()
 				if !ok {
 					break
 				}
-				if kind == pebble.InternalKeyKindSet && !yield(key, value) {
+				if kind == pebble.InternalKeyKindSet && !yield(row{key, value, uint64(batchrepr.ReadSeqNum(batch))}) {
 					return
 				}
 			}

@@ -1,70 +1,89 @@
 package salvage
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"fmt"
+	"errors"
+	"maps"
 	"slices"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
-	"pyvnode/ledger/store/raw"
 )
 
-// batchEntries is the number of entries that are stored with one write.
-const batchEntries = 256
+// Result describes the saved entries after an attempt to store them.
+type Result struct {
+	Stranded        uint64                   // entries
+	StrandedRecords uint64                   // stranded entries other than witness entries
+	StrandedIn      map[ledger.Origin]uint64 // stranded entries by log
+	// Sizes has the size that each log must have had, judging by the saved entries and their citations.
+	Sizes map[ledger.Origin]uint64
+}
 
-// replayer stores salvaged entries in the order of their heights.
+// replayer stores saved entries, which it must get in the order of their heights.
 type replayer struct {
-	s        *store.Store
-	sizes    map[ledger.Origin]uint64 // of each log, including the batch
-	batch    []*ledger.Entry
-	stranded uint64
+	Result
+	s       *store.Store
+	stored  map[ledger.Origin]uint64 // the size of each log
+	batched map[ledger.Origin]uint64 // the sizes that the batch will give to its logs
+	batch   []*store.Stored
 }
 
-// replay stores the entries of db in s, and returns the number of those that do not fit.
-func replay(ctx context.Context, db *store.Pebble, s *store.Store) (stranded uint64, err error) {
-	r := replayer{s: s, sizes: map[ledger.Origin]uint64{}}
+func newReplayer(s *store.Store) *replayer {
+	r := &replayer{
+		Result:  Result{StrandedIn: map[ledger.Origin]uint64{}, Sizes: map[ledger.Origin]uint64{}},
+		s:       s,
+		stored:  map[ledger.Origin]uint64{},
+		batched: map[ledger.Origin]uint64{},
+	}
 	for _, log := range s.Logs() {
-		r.sizes[log.Origin] = log.Seq + 1
+		r.stored[log.Origin] = log.Seq + 1
 	}
-
-	for row, err := range db.Scan(ctx, raw.PrefixEntry, raw.After(raw.PrefixEntry)) {
-		if err == nil {
-			err = r.add(ctx, bytes.Clone(row.Value))
-		}
-		if err != nil {
-			return 0, fmt.Errorf("store the salvaged entries: %w", err)
-		}
-	}
-	err = r.flush(ctx)
-	return r.stranded, err
+	return r
 }
 
-func (r *replayer) add(ctx context.Context, encoded []byte) error {
-	e, err := ledger.DecodeEntry(encoded)
+func (r *replayer) add(ctx context.Context, db *store.Pebble, e *ledger.Entry) error {
+	h := &e.Header
+	r.Sizes[h.Origin] = max(r.Sizes[h.Origin], h.Seq+1)
+	for _, cited := range h.Seen {
+		r.Sizes[cited.Origin] = max(r.Sizes[cited.Origin], cited.Seq+1)
+	}
+
+	switch {
+	case h.Seq < r.size(h.Origin) && r.s.EvidenceOf(h.Origin) == nil: // it is stored already
+		return nil
+	case !r.fits(h):
+		r.strand(h)
+		return nil
+	}
+
+	arrived, err := withArrival(ctx, db, e)
 	if err != nil {
 		return err
 	}
-
-	// The store must not see a stranded entry that was signed with its own key, or it would wait for
-	// ever for that entry to be stored.
-	h := &e.Header
-	missing := func(c ledger.Citation) bool { return c.Seq >= r.sizes[c.Origin] }
-	switch {
-	case h.Seq > r.sizes[h.Origin], slices.ContainsFunc(h.Seen, missing):
-		r.stranded++
-		return nil
-	case h.Seq < r.sizes[h.Origin] && r.s.EvidenceOf(h.Origin) == nil: // it is stored already
-		return nil
-	}
-
-	r.sizes[h.Origin] = max(r.sizes[h.Origin], h.Seq+1)
-	if r.batch = append(r.batch, e); len(r.batch) < batchEntries {
+	r.batched[h.Origin] = max(r.size(h.Origin), h.Seq+1)
+	r.batch = append(r.batch, cmp.Or(arrived, &store.Stored{Entry: e}))
+	if len(r.batch) < store.RangeEntries {
 		return nil
 	}
 	return r.flush(ctx)
+}
+
+func (r *replayer) size(o ledger.Origin) uint64 { return max(r.stored[o], r.batched[o]) }
+
+// fits reports whether an entry's dependencies are stored or in the batch. The store must not see a
+// stranded entry that was signed with its own key, or it would wait for ever for that entry.
+func (r *replayer) fits(h *ledger.Header) bool {
+	missing := func(c ledger.Citation) bool { return c.Seq >= r.size(c.Origin) }
+	return h.Seq <= r.size(h.Origin) && !slices.ContainsFunc(h.Seen, missing)
+}
+
+func (r *replayer) strand(h *ledger.Header) {
+	r.Stranded++
+	r.StrandedIn[h.Origin]++
+	if h.Kind != ledger.KindWitness {
+		r.StrandedRecords++
+	}
 }
 
 // flush stores the batch. If it involves a fork, each entry is tried by itself.
@@ -74,18 +93,44 @@ func (r *replayer) flush(ctx context.Context) error {
 	if len(batch) == 0 {
 		return nil
 	}
-	if _, err := r.s.Ingest(ctx, batch...); err == nil {
-		return nil
+
+	err := store.Reingest(ctx, r.s, batch)
+	if err == nil {
+		maps.Copy(r.stored, r.batched)
+	}
+	clear(r.batched)
+	if !isRejection(err) {
+		return err
 	}
 
 	for _, e := range batch {
-		if _, err := r.s.IngestDisputed(ctx, e); err == nil {
-			continue
-		}
-		if err := cmp.Or(ctx.Err(), r.s.Taking()); err != nil {
+		if err := r.storeDisputed(ctx, e.Entry); err != nil {
 			return err
 		}
-		r.stranded++
 	}
 	return nil
+}
+
+// storeDisputed stores one entry, which may lie on a branch of a frozen log.
+func (r *replayer) storeDisputed(ctx context.Context, e *ledger.Entry) error {
+	h := &e.Header
+	if !r.fits(h) {
+		r.strand(h)
+		return nil
+	}
+
+	_, err := r.s.IngestDisputed(ctx, e)
+	if isRejection(err) {
+		r.strand(h)
+		return nil
+	}
+	r.stored[h.Origin] = max(r.stored[h.Origin], h.Seq+1)
+	return err
+}
+
+// isRejection reports whether an error is about an entry, as opposed to the store or its disk.
+func isRejection(err error) bool {
+	return errors.As(err, new(*store.MissingError)) || errors.As(err, new(*store.ForkError)) ||
+		errors.As(err, new(*store.FrozenError)) || errors.As(err, new(*store.DoubleCitationError)) ||
+		errors.As(err, new(*ledger.InvalidError))
 }

@@ -1,14 +1,14 @@
-// Package salvage copies the readable entries and evidence of a damaged ledger into a new one. Start
-// with [Copy].
+// Package salvage puts a ledger together from the readable parts of a damaged one, and from other
+// copies such as backups. Start with [Fill].
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// It reads the database's files one by one, because a database with a lost table or manifest does not
-// open at all. That is sound because entries are signed and never change: a valid one is right
-// wherever it is found.
+// It reads a database's files one by one, because a database with a lost table or manifest does not
+// open at all. That is sound because entries are signed and never change.
 //
-// An entry is stranded if it is intact, but depends on one that is lost. Peers may return the lost
-// entry without having the stranded one, so stranded entries are saved for [RetryStranded].
+// Everything that is found is first saved in a database of its own, [SavedDir]. An entry is stranded
+// if it is intact, but depends on one that is missing. The missing entry may come back from a copy
+// that lacks the stranded one, so the saved entries stay for [Retry]. Only [Drop] removes them.
 package salvage
 
 import (
@@ -16,122 +16,191 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 
+	ds "github.com/ipfs/go-datastore"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
-	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/raw"
 )
 
-// strandedDir is a database inside the new ledger's directory. It holds all entries that were found,
-// sorted by height, and is kept only while some are stranded.
-const strandedDir = "stranded"
+// SavedDir is the subdirectory of a ledger's database directory that holds the saved entries.
+const SavedDir = "stranded"
 
-// Result describes the entries that [Copy] has found.
-type Result struct {
-	Stranded uint64
-	// Sizes has the size that each log must have had, judging by its newest intact entry.
-	Sizes map[ledger.Origin]uint64
+// The rows in [SavedDir]. Release 0.6.0 wrote only the entries.
+const (
+	prefixSaved   = "/e/" // height and hash: an entry, which so sorts after all that it depends on
+	prefixArrival = "/a/" // hash: a rank of rankBytes, then the local metadata of a [raw.Value]
+	prefixKnown   = "/k/" // origin and seq: the hash that the entry there is known to have
+
+	rankBytes = 8
+)
+
+func savedKey(e *ledger.Entry) ds.Key {
+	return raw.Key(fmt.Sprintf("%s%016x%x", prefixSaved, e.Header.Height, e.Hash[:]))
 }
 
-// Copy stores all valid entries and evidence of a damaged database in s. from is the directory of the
-// damaged database, which is not modified, and to is the database directory of s. progress receives
-// the number of entries read.
-func Copy(ctx context.Context, from, to string, s *store.Store, progress func(done uint64)) (*Result, error) {
-	result := &Result{Sizes: map[ledger.Origin]uint64{}}
-	err := withStranded(to, func(db *store.Pebble) (err error) {
-		c := collector{s: s, db: db, sizes: result.Sizes, checker: ledger.Checker{Genesis: s.Genesis()}, progress: progress}
-		if err := scanFiles(ctx, from, func(key, value []byte) error { return c.add(ctx, key, value) }); err != nil {
-			return err
-		}
-		result.Stranded, err = replay(ctx, db, s)
-		return err
-	})
-	if err == nil && result.Stranded == 0 {
-		err = DropStranded(to)
+func arrivalKey(hash ledger.Hash) ds.Key { return raw.Key(fmt.Sprintf("%s%x", prefixArrival, hash[:])) }
+
+func knownKey(origin ledger.Origin, seq uint64) ds.Key {
+	return raw.Key(fmt.Sprintf("%s%x%016x", prefixKnown, origin[:], seq))
+}
+
+// Options configures [Fill].
+type Options struct {
+	// Damaged is the database directory of the damaged ledger, or empty. It is not modified.
+	Damaged string
+	// Copies fill the holes, in order of preference.
+	Copies []Source
+	// Frontier is a state that the ledger is known to have reached. It may be empty.
+	Frontier ledger.Frontier
+	// Final means that nothing beyond Frontier belongs to the ledger.
+	Final bool
+	// Progress receives the number of entries found.
+	Progress func(done uint64)
+	// Warn is told of each copy that could not be used in full.
+	Warn func(error)
+}
+
+// Fill saves all valid entries of the sources in o, and stores in s those that are not stranded,
+// together with the evidence. dir is the database directory of s.
+func Fill(ctx context.Context, dir string, s *store.Store, o Options) (*Result, error) {
+	if err := durable.MkdirAll(filepath.Join(dir, SavedDir)); err != nil {
+		return nil, err
 	}
-	return result, err
+
+	err := withSaved(dir, store.PebbleOptions{Staging: true, Frugal: true}, func(db *store.Pebble) error {
+		c := collector{Options: o, s: s, db: db, checker: ledger.Checker{Genesis: s.Genesis()}}
+		return c.collect(ctx)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return Retry(ctx, dir, s)
 }
 
-// RetryStranded stores the stranded entries whose dependencies have arrived since [Copy], and forgets the
-// others. dir is the database directory of s.
-func RetryStranded(ctx context.Context, dir string, s *store.Store) error {
-	if _, err := os.Stat(filepath.Join(dir, strandedDir)); err != nil {
+// HasSaved reports whether a database directory may have saved entries.
+func HasSaved(dir string) bool {
+	_, err := os.Lstat(filepath.Join(dir, SavedDir))
+	return !errors.Is(err, fs.ErrNotExist)
+}
+
+// Retry stores in s the entries saved in the database directory dir whose dependencies have arrived.
+func Retry(ctx context.Context, dir string, s *store.Store) (*Result, error) {
+	r := newReplayer(s)
+	if err := eachSaved(ctx, dir, r.add); err != nil {
+		return nil, fmt.Errorf("store the saved entries: %w", err)
+	}
+	if err := r.flush(ctx); err != nil {
+		return nil, fmt.Errorf("store the saved entries: %w", err)
+	}
+	return &r.Result, nil
+}
+
+// RestoreArrivals gives the entries of s the positions, routes and hop counts that are saved in the
+// database directory dir. See [store.RestoreArrivals] for the conditions.
+func RestoreArrivals(ctx context.Context, dir string, s *store.Store) error {
+	return readSaved(dir, func(db *store.Pebble) error {
+		return store.RestoreArrivals(ctx, s, func(e *ledger.Entry) (*store.Stored, error) {
+			return withArrival(ctx, db, e)
+		})
+	})
+}
+
+// Export writes an entry file with the entries saved in the database directory dir that s lacks.
+func Export(ctx context.Context, dir string, s *store.Store, to io.Writer) error {
+	f, err := ledger.NewEntryFileWriter(to, s.Genesis())
+	if err != nil {
+		return err
+	}
+
+	err = eachSaved(ctx, dir, func(_ context.Context, _ *store.Pebble, e *ledger.Entry) error {
+		if row, _ := s.Row(e.Header.Origin); e.Header.Seq < row.Size() {
+			return nil
+		}
+		return f.Write(e)
+	})
+	if err != nil {
+		return err
+	}
+	return f.Close()
+}
+
+// Drop removes the saved entries of a database directory. It renames them first, so that an
+// interruption cannot leave a damaged database.
+func Drop(dir string) error {
+	saved := filepath.Join(dir, SavedDir)
+	dropped := saved + ".dropped"
+	if err := os.RemoveAll(dropped); err != nil {
+		return err
+	}
+	if err := durable.Rename(saved, dropped); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if err := durable.SyncDir(dir); err != nil {
+		return err
+	}
+	return os.RemoveAll(dropped)
+}
+
+// eachSaved visits the saved entries in the order of their heights.
+func eachSaved(ctx context.Context, dir string, visit func(context.Context, *store.Pebble, *ledger.Entry) error) error {
+	return readSaved(dir, func(db *store.Pebble) error {
+		for row, err := range db.Scan(ctx, prefixSaved, raw.After(prefixSaved)) {
+			if err != nil {
+				return err
+			}
+			e, err := ledger.DecodeEntry(bytes.Clone(row.Value))
+			if err != nil {
+				return err
+			}
+			if err := visit(ctx, db, e); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// withArrival returns an entry with its saved local metadata, or nil if none was found.
+func withArrival(ctx context.Context, db *store.Pebble, e *ledger.Entry) (*store.Stored, error) {
+	row, err := lookUp(ctx, db, arrivalKey(e.Hash))
+	if len(row) < rankBytes {
+		return nil, err
+	}
+	v, err := raw.ParseValue(row[rankBytes:])
+	if err != nil {
+		return nil, err
+	}
+	return &store.Stored{Entry: e, Position: v.Position, Hops: v.Hops, Route: v.Route, Direct: v.Direct}, nil
+}
+
+// lookUp returns the value of a key, or nil if there is none.
+func lookUp(ctx context.Context, db *store.Pebble, key ds.Key) ([]byte, error) {
+	value, err := db.Get(ctx, key)
+	if errors.Is(err, ds.ErrNotFound) {
+		return nil, nil
+	}
+	return value, err
+}
+
+// readSaved opens the saved entries read-only. It does nothing if there are none.
+func readSaved(dir string, read func(*store.Pebble) error) error {
+	if !HasSaved(dir) {
 		return nil
 	}
-
-	err := withStranded(dir, func(db *store.Pebble) error {
-		_, err := replay(ctx, db, s)
-		return err
-	})
-	return errors.Join(err, DropStranded(dir))
+	return withSaved(dir, store.PebbleOptions{ReadOnly: true, MustExist: true}, read)
 }
 
-// DropStranded forgets the stranded entries in a ledger's database directory.
-func DropStranded(dir string) error { return os.RemoveAll(filepath.Join(dir, strandedDir)) }
-
-func withStranded(dir string, do func(*store.Pebble) error) error {
-	path := filepath.Join(dir, strandedDir)
-	if err := durable.MkdirAll(path); err != nil {
-		return err
-	}
-	db, err := store.OpenPebble(path, store.PebbleOptions{Staging: true, Frugal: true})
+func withSaved(dir string, o store.PebbleOptions, do func(*store.Pebble) error) error {
+	db, err := store.OpenPebble(filepath.Join(dir, SavedDir), o)
 	if err != nil {
 		return err
 	}
 	return errors.Join(do(db), db.Close())
-}
-
-// collector validates the rows of a damaged database. It stores evidence in s, and sorts entries into db.
-type collector struct {
-	s        *store.Store
-	db       *store.Pebble
-	checker  ledger.Checker
-	sizes    map[ledger.Origin]uint64
-	read     uint64
-	progress func(done uint64)
-}
-
-func (c *collector) add(ctx context.Context, key, value []byte) error {
-	switch {
-	case bytes.HasPrefix(key, []byte(raw.PrefixEvidence)):
-		return c.addEvidence(ctx, value)
-	case bytes.HasPrefix(key, []byte(raw.PrefixEntry)), bytes.HasPrefix(key, []byte(raw.PrefixBranch)):
-		return c.addEntry(ctx, value)
-	}
-	return nil
-}
-
-func (c *collector) addEvidence(ctx context.Context, value []byte) error {
-	ev, err := proof.ParseEvidence(bytes.Clone(value))
-	if err != nil || ev.Verify(c.s.Genesis()) != nil {
-		return nil
-	}
-	_, err = c.s.AddEvidence(ctx, ev)
-	return err
-}
-
-func (c *collector) addEntry(ctx context.Context, value []byte) error {
-	row, err := raw.ParseValue(value)
-	if err != nil {
-		return nil
-	}
-	e, err := ledger.DecodeEntry(row.Entry)
-	if err != nil {
-		return nil
-	}
-	if _, err := c.checker.Check(e); err != nil || !e.VerifySignature() {
-		return nil
-	}
-
-	h := &e.Header
-	c.sizes[h.Origin] = max(c.sizes[h.Origin], h.Seq+1)
-	c.read++
-	c.progress(c.read)
-
-	// Keys begin with the height, so an entry sorts after all entries that it depends on.
-	return c.db.Put(ctx, raw.Key(fmt.Sprintf("%s%016x%x", raw.PrefixEntry, h.Height, e.Hash[:])), row.Entry)
 }

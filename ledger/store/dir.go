@@ -24,6 +24,8 @@ const (
 	GenesisFile = "genesis.json"
 	// LedgerDir holds the Pebble database.
 	LedgerDir = "ledger"
+	// RebuiltDir exists inside [LedgerDir] while a rebuild replaces the database's files.
+	RebuiltDir = "rebuilt"
 	// WatermarkFile holds the frontier as of the last clean shutdown, or a few seconds before a
 	// crash. It detects rollbacks: the ledger only grows, so one that falls short of its watermark
 	// has lost entries, through silent corruption or a restore from an older copy.
@@ -167,6 +169,9 @@ func OpenDatabase(path string, o PebbleOptions) (*Pebble, func() error, error) {
 	unlock, err := durable.LockDir(dir, o.ReadOnly)
 	if err != nil {
 		return nil, nil, lockError(path, err)
+	}
+	if _, err := os.Lstat(filepath.Join(dir, RebuiltDir)); !errors.Is(err, fs.ErrNotExist) {
+		return nil, nil, errors.Join(cmp.Or(err, damage(dir, "its rebuild was interrupted")), unlock())
 	}
 	o.locked = true
 	db, err := OpenPebble(dir, o)

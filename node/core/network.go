@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -30,7 +31,7 @@ type Network interface {
 	Awaited(ledger.Origin) (entries uint64, known bool)
 	Hurried() <-chan struct{}
 	ConfirmOnlyCopy() error
-	AllPartiesAnswered() bool
+	AllPartiesVouch(since time.Time) bool
 	Overview() p2p.Overview
 	Peers() []p2p.PeerInfo
 	Links() []p2p.LinkInfo
@@ -55,7 +56,7 @@ func join(ctx context.Context, o p2p.Options) (Network, error) {
 func (n *Node) Tunnel() *p2p.Tunnel { return n.net.Tunnel() }
 
 func (n *Node) joinNetwork(ctx context.Context) (err error) {
-	if n.o.Alone {
+	if n.o.Alone && n.ledger.FormerSize == 0 {
 		n.storePause("")
 	}
 	o := n.networkOptions()
@@ -86,6 +87,9 @@ func (n *Node) networkOptions() p2p.Options {
 	o.Alone = n.o.Alone
 	o.Paused = datadir.Pause(n.o.Data)
 	o.PauseChanged = n.storePause
+	o.FormerSize = n.ledger.FormerSize
+	o.LastRollback = func() time.Time { return n.safeguards.state().LastRollback() }
+	o.Shared = n.markShared
 
 	o.Readers = n.access.ReadingPeers
 	o.Suspended = n.access.isSuspended

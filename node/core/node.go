@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"pyvnode/ledger"
@@ -37,6 +38,7 @@ type Node struct {
 	started time.Time
 
 	safeguards *safeguards
+	shared     atomic.Bool // [datadir.SharedFile] exists
 
 	// The parts, in the order in which they start.
 	journal   *journal.Journal
@@ -182,6 +184,7 @@ func (n *Node) Start() {
 	n.parties.start()
 	n.tasks.Go(n.cosigning.Run)
 	n.tasks.Go(n.ledger.Keys.Run)
+	n.tasks.Go(n.storeSavedEntries)
 	n.tasks.Go(func(ctx context.Context) { n.access.watch(ctx, n.net, n.log) })
 	n.tasks.Go(func(ctx context.Context) { n.access.exchangeLapses(ctx, n.net, n.log) })
 }

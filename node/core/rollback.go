@@ -19,8 +19,9 @@ const doubtCheck = 250 * time.Millisecond
 type safeguards struct {
 	data string
 
-	mu  sync.Mutex
-	off bool
+	mu     sync.Mutex
+	off    bool
+	behind health.Gap // the only part of the state while off is set; no command changes it then
 }
 
 // state returns the safeguards that are on. It omits the report.
@@ -28,12 +29,13 @@ func (g *safeguards) state() health.RestoreState {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.off {
-		return health.RestoreState{}
+		return health.RestoreState{Behind: g.behind}
 	}
 
 	s := health.ReadRestoreState(g.data)
 	s.RestoreReport = nil
-	g.off = s == health.RestoreState{}
+	g.behind = s.Behind
+	g.off = s == health.RestoreState{Behind: s.Behind}
 	return s
 }
 
@@ -58,6 +60,59 @@ func (n *Node) storePause(cause string) {
 	}
 }
 
+// savedRest limits the time spent on saved entries: after each attempt, the node rests this many times
+// as long as the attempt took.
+const savedRest = 20
+
+// storeSavedEntries stores the entries that a rebuild has saved, as peers and imports fill the holes
+// before them. It returns when nothing is missing any more, or ctx is done.
+func (n *Node) storeSavedEntries(ctx context.Context) {
+	if n.ledger.FormerSize == 0 && !datadir.HasSaved(n.o.Data) {
+		return
+	}
+	changed, unwatch := n.ledger.Store().Watch()
+	defer unwatch()
+
+	for failing := false; ; {
+		began := time.Now()
+		found, err := datadir.StoreSaved(ctx, n.o.Data, n.ledger.Reader)
+		if err == nil && found.Stranded == 0 && n.safeguards.state().Signed.Entries == 0 {
+			return
+		}
+		if err != nil && !failing && ctx.Err() == nil {
+			n.log.Warn("cannot store the entries that a rebuild has saved; they are kept, and the node tries again", "error", err)
+		}
+		failing = err != nil
+
+		select {
+		case <-time.After(max(doubtCheck, savedRest*time.Since(began))):
+		case <-ctx.Done():
+			return
+		}
+		if failing {
+			continue
+		}
+
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// markShared implements [p2p.Options.Shared]. After a failure, the next call tries again.
+func (n *Node) markShared() {
+	if n.shared.Load() {
+		return
+	}
+	if err := datadir.MarkShared(n.o.Data); err != nil {
+		n.log.Warn("cannot record that another node has a copy of the ledger", "error", err)
+		return
+	}
+	n.shared.Store(true)
+}
+
 // recordUsedKey turns the safeguards on when a new ledger receives entries of the node's own key.
 func (n *Node) recordUsedKey() {
 	g := n.ledger.Genesis()
@@ -68,14 +123,27 @@ func (n *Node) recordUsedKey() {
 }
 
 // Safeguards returns the safeguards that are on after a rollback. It first ends the doubt about lost
-// records if all other parties have answered, so that no caller acts on a question that is settled.
+// records if all other parties vouch for the log, so that no caller acts on a question that is settled.
 func (h *Host) Safeguards() health.RestoreState {
 	s := h.safeguards.state()
-	if s.Doubt.IsZero() || s.Waiting || !h.net.AllPartiesAnswered() {
+	vouched := func(gap health.Gap) bool { return !gap.IsZero() && h.net.AllPartiesVouch(gap.From) }
+	if s.Waiting || s.Signed.Entries > 0 {
+		return s
+	}
+	settled, caughtUp := vouched(s.Doubt), vouched(s.Behind)
+	if !settled && !caughtUp {
 		return s
 	}
 
-	if err := h.safeguards.update(func(s *health.RestoreState) { s.Doubt = health.Gap{} }); err != nil {
+	err := h.safeguards.update(func(s *health.RestoreState) {
+		if settled {
+			s.Doubt = health.Gap{}
+		}
+		if caughtUp {
+			s.Behind = health.Gap{}
+		}
+	})
+	if err != nil {
 		h.Log.Debug("cannot record that all parties have answered", "error", err)
 	}
 	return h.safeguards.state()

@@ -46,6 +46,7 @@ var commands = map[problem.Task]string{
 	problem.ConfirmNothingLost:  "restore --nothing-lost",
 	problem.DecidePersonalVotes: "legacy personal-votes ANSWER",
 	problem.RebuildLedger:       "rebuild",
+	problem.RebuildFromBackup:   "rebuild --backup PATH",
 
 	problem.AcknowledgeEvidence: "evidence acknowledge ID",
 

@@ -68,6 +68,8 @@ func TestRootLeavesNothing(t *testing.T) {
 	does(0, "vault", "init", "--passphrase-file", "passphrase")
 	does(0, "legacy", "keygen")
 	does(0, "backup", "b", "--passphrase-file", "passphrase")
+	must(t, os.RemoveAll(filepath.Join(top, "d", "ledger")))
+	does(0, "rebuild")
 	does(0, "audit")
 	does(0, "--data", "restored", "restore", "b", "--passphrase-file", "passphrase")
 	cmd := command(0, "run", "--format", "json", "--listen", "/ip4/127.0.0.1/tcp/0", "--legacy-listen", "127.0.0.1:0", "--web-listen", "127.0.0.1:0")

@@ -91,9 +91,17 @@ func isPersonal(kind string, packed []byte) bool { return intake.CheckAnonymous(
 // nil if no warning is needed. The original protocol cannot query the target's policy, so the warning
 // is suppressed only if the local policy allows personal votes.
 func personalVoteWarner(a *cli.App, kind string) func(packed []byte) {
-	allowed := a.Config.DataError() == nil && original.ReadPersonalPolicy(a.Config.Data()) == original.PersonalAllowed
-	if allowed || kind != authority.KindVote {
+	policy := original.PersonalUndecided
+	if a.Config.DataError() == nil {
+		policy = original.ReadPersonalPolicy(a.Config.Data())
+	}
+	if policy == original.PersonalAllowed || kind != authority.KindVote {
 		return nil
+	}
+
+	hint := "to refuse them, run there: pyvnode legacy personal-votes no"
+	if policy == original.PersonalRefused {
+		hint = "the node in " + a.Config.Data() + " already refuses them. If the target is another node, ask its operator"
 	}
 
 	warned := false
@@ -105,7 +113,7 @@ func personalVoteWarner(a *cli.App, kind string) func(packed []byte) {
 		a.PrintWarning(health.Warning{
 			Reason:  "personal-votes",
 			Message: "some votes contain names or birth dates. If the target is a node, it publishes them for ever unless it was told not to",
-			Hint:    "to refuse them, run there: pyvnode legacy personal-votes no",
+			Hint:    hint,
 		})
 	}
 }

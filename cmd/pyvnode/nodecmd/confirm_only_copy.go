@@ -28,6 +28,8 @@ ends the wait, until the next start. A node that was restored or copied, or that
 parties. It needs an answer from at least one peer, if it has any, before you can end that wait. On a terminal the
 command asks first.
 
+It refuses while the node's log lacks entries that it once had; see "pyvnode rebuild --help".
+
 ` + onlyCopyRisk + "\n\n" + pausedRisk,
 		Example: `  pyvnode confirm-only-copy`,
 		Args:    terminal.Arguments(cobra.NoArgs),

@@ -1,8 +1,10 @@
 package nodecmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -11,60 +13,114 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
+	"pyvnode/node/core/records"
 	"pyvnode/node/services/operations"
 )
 
+type rebuildFlags struct {
+	backup                   string
+	offline, acceptLoss, yes bool
+}
+
 func newRebuildCmd(a *cli.App) *cobra.Command {
-	var offline bool
+	var f rebuildFlags
 	cmd := &cobra.Command{
 		Use:   "rebuild",
-		Short: "Rebuild a damaged ledger from its readable entries and the peers",
-		Long: `Makes a new ledger for the stopped node from every entry that can still be read, and then fetches the rest from its
-peers, like "pyvnode sync". If no peer answers within a minute, the node fetches it when it next runs.
+		Short: "Rebuild a damaged ledger from its files, backups and peers",
+		Long: `Repairs the ledgers of the stopped node, including those of earlier networks. It saves every entry that can still be
+read, fills the holes from the node's backups, and fetches the rest from its peers, like "pyvnode sync". If no peer
+answers within a minute, the node fetches it when it next runs. A backup needs no passphrase or key for this.
 
-The key, users, vault and settings stay as they are. The damaged files are kept in ledger.set-aside-N, and an intact
-ledger is left alone. If the command is interrupted, run it again. It needs free space of twice the ledger's size.
+The key, users, vault and settings stay as they are. The damaged files are kept in ledger.set-aside-N. If the command is
+interrupted, or you find another backup, run it again. It needs free space of twice the ledger's size, plus the reserve
+that the setting min_free_mib keeps free.
 
-The node may have lost its newest entries, so it signs nothing until all other parties have answered.`,
+The node may have lost its newest entries, so it signs nothing until all other parties have answered. If its own files
+prove that its log was longer, it signs nothing until those entries are back. If no copy has them, --accept-loss says
+how many records will be lost, asks, and lets the node go on without them.`,
 		Example: `  pyvnode rebuild
-  pyvnode rebuild --offline`,
+  pyvnode rebuild --offline
+  pyvnode rebuild --backup /mnt/usb/pyvnode
+  pyvnode rebuild --accept-loss`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		PreRunE: a.RequireData,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			ctx := cmd.Context()
-			report, err := rebuild(ctx, a)
-			if err != nil {
-				return err
-			}
-			if err := printRebuild(a, report); err != nil {
-				return err
-			}
-
-			// An interrupted rebuild can leave an intact ledger that still lacks the peers' entries.
-			if !report.Rebuilt && !datadir.Restored(a.Config.Data()) {
-				return nil
-			}
-
-			if !offline {
-				fetchAfterRebuild(ctx, a)
-			}
-			adviseAfterRebuild(a)
-			return ctx.Err()
-		},
+		RunE:    func(cmd *cobra.Command, _ []string) error { return runRebuild(cmd.Context(), a, f) },
 	}
-	cmd.Flags().BoolVar(&offline, "offline", false, "do not contact peers now; the node catches up when it next runs")
+	flags := cmd.Flags()
+	flags.StringVar(&f.backup, "backup", "", "also read the backup or raw export at this `path`")
+	flags.BoolVar(&f.offline, "offline", false, "do not contact peers now; the node catches up when it next runs")
+	flags.BoolVar(&f.acceptLoss, "accept-loss", false, "give up the records that no backup or peer returns")
+	flags.BoolVar(&f.yes, "yes", false, "with --accept-loss, do not ask for confirmation")
 	return cmd
 }
 
-func rebuild(ctx context.Context, a *cli.App) (report *datadir.RebuildReport, err error) {
+func runRebuild(ctx context.Context, a *cli.App, f rebuildFlags) error {
+	if f.yes && !f.acceptLoss {
+		return terminal.UsageError("--yes is only for --accept-loss", "leave it out")
+	}
+	report, err := rebuildWith(ctx, a, f.backup)
+	if err != nil {
+		return err
+	}
+	if err := printRebuild(a, report); err != nil {
+		return err
+	}
+
+	// An interrupted rebuild can leave an intact ledger that still lacks the peers' entries.
+	data := a.Config.Data()
+	incomplete := slices.ContainsFunc(report.Earlier, func(e datadir.EarlierRebuild) bool { return !e.Complete })
+	if !report.Rebuilt && !incomplete && !datadir.Restored(data) && !datadir.MayLackEntries(ctx, a.NodeOptions()) {
+		return nil
+	}
+	if !f.offline {
+		fetchAfterRebuild(ctx, a)
+	}
+
+	loss, err := datadir.ReviewLoss(ctx, a.NodeOptions(), nil)
+	switch {
+	case err != nil:
+	case loss == nil:
+		adviseAfterRebuild(a)
+	case f.acceptLoss:
+		err = acceptLoss(ctx, a, f.yes)
+	default:
+		a.PrintWarning(health.Warning{
+			Reason:  "not-writing",
+			Message: "the node signs nothing while it lacks " + describeLoss(a, loss),
+			Hint:    problem.HintShortLog,
+		})
+	}
+	return cmp.Or(err, ctx.Err(), report.CheckEarlier(ctx, data))
+}
+
+// rebuildWith rebuilds with the backup at a path, which may be empty. It unpacks a downloaded backup first.
+func rebuildWith(ctx context.Context, a *cli.App, path string) (report *datadir.RebuildReport, err error) {
+	if _, err := records.ReadGenesis(path); err == nil { // a raw export
+		return rebuild(ctx, a, path)
+	}
+	err = withBackup(ctx, path, func(source backupSource) (err error) {
+		report, err = rebuild(ctx, a, source.dir)
+		return err
+	})
+	return report, err
+}
+
+func rebuild(ctx context.Context, a *cli.App, backup string) (report *datadir.RebuildReport, err error) {
 	p := a.Progress("rebuilding", "entries", 0)
 	defer p.Stop()
 
+	o := datadir.RebuildOptions{
+		Options:   a.NodeOptions(),
+		Backup:    backup,
+		Scheduled: a.Config.Text(settings.BackupDir),
+		Progress:  p.Set,
+	}
 	err = operations.RebuildLedger.Do(ctx, a.Caller(), "", func(n *operations.Note) (err error) {
-		if report, err = datadir.Rebuild(ctx, a.NodeOptions(), p.Set); err == nil {
+		if report, err = datadir.Rebuild(ctx, o); err == nil {
 			n.Detail = report.Damaged
 		}
 		return err
@@ -73,18 +129,39 @@ func rebuild(ctx context.Context, a *cli.App) (report *datadir.RebuildReport, er
 }
 
 func printRebuild(a *cli.App, r *datadir.RebuildReport) error {
-	switch {
-	case a.JSON():
+	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, r)
-	case !r.Rebuilt:
-		return terminal.PrintLine(a.Stdout, "The ledger of the current network is intact, so it was not rebuilt.")
+	}
+	printBackupWarnings(a, r.Warnings)
+
+	entries := problem.Plural(r.Entries, "entry", "entries")
+	if r.Stranded > 0 {
+		entries += fmt.Sprintf(", and %d more that depend on missing ones", r.Stranded)
 	}
 
-	saved := problem.Plural(r.Entries, "entry", "entries")
-	if r.Stranded > 0 {
-		saved += fmt.Sprintf(", and %d more that depend on missing ones", r.Stranded)
+	var rows [][2]string
+	switch {
+	case r.Rebuilt:
+		rows = [][2]string{{"saved", entries}, {"damaged files", r.Damaged}}
+	case r.Entries > 0:
+		rows = [][2]string{{"added", entries}}
+	default:
+		if err := terminal.PrintLine(a.Stdout, "The ledger of the current network is intact, so it was not rebuilt."); err != nil {
+			return err
+		}
 	}
-	return terminal.Pairs(a.Stdout, [2]string{"saved", saved}, [2]string{"damaged files", r.Damaged})
+
+	for _, e := range r.Earlier {
+		outcome := "its files and the backups lack some entries"
+		if e.Complete {
+			outcome = "repaired, with " + problem.Plural(e.Entries, "entry", "entries")
+		}
+		rows = append(rows, [2]string{"earlier network", e.Network.Short() + ": " + outcome})
+		if e.Damaged != "" {
+			rows = append(rows, [2]string{"damaged files", e.Damaged})
+		}
+	}
+	return terminal.Pairs(a.Stdout, rows...)
 }
 
 // fetchAfterRebuild syncs with the other writers, if there are any. A failure is only a warning, because

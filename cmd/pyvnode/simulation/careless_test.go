@@ -121,6 +121,12 @@ func (w *world) othersThan(m *machine) []*machine {
 // startRestored starts all parties in the worst order for a restored one: it first meets only a party
 // that has been offline, and writes as soon as it may.
 func (w *world) startRestored(m *machine) {
+	w.tempt(m)
+	w.start(w.parties()...)
+}
+
+// tempt runs a restored node beside only a party that is behind, if there is one, and has it write if it can.
+func (w *world) tempt(m *machine) {
 	others := w.othersThan(m)
 	behind := slices.IndexFunc(others, func(other *machine) bool { return other.process == nil })
 	if behind >= 0 && len(others) > 1 {
@@ -135,7 +141,7 @@ func (w *world) startRestored(m *machine) {
 		var s status
 		w.eventually("the restored node has an answer", func() {
 			s = m.status()
-			require(s.Signing == "ready" || s.Paused != "" && s.Confirmable || s.Network != w.network, "it is %s", s.Signing)
+			require(s.Signing == "ready" || s.Paused != "" && s.Confirmable || s.OwnMissing > 0 || s.Network != w.network, "it is %s", s.Signing)
 		})
 		if s.Signing == "ready" {
 			m.run("put", "--kind", "note", "text=hasty")
@@ -143,7 +149,6 @@ func (w *world) startRestored(m *machine) {
 			w.eventually("a paused node has all safeguards", func() { w.checkSafeguards(m) })
 		}
 	}
-	w.start(w.parties()...)
 }
 
 // reviveCard cancels a card after the last backup, and restores the office. If the card then counts,

@@ -103,14 +103,39 @@ func (w *world) rebuild(args []string) {
 	_, err := m.try("put", "--alone", "--kind", "note", "text=damaged")
 	require(err != nil && strings.Contains(err.Error(), "pyvnode rebuild"), "the hint does not name the rebuild: %v", err)
 	m.run("rebuild", "--offline")
-	w.startRestored(m)
+	w.tempt(m)
+	m.stop()
+	for _, other := range w.othersThan(m) {
+		if other.process == nil {
+			other.startNode()
+		}
+	}
 
 	// The party may have signed a witness entry that nobody received before it stopped.
+	m.run("rebuild", "--accept-loss", "--yes")
+	w.start(m)
 	if m.status().warns("restored") {
 		m.run("restore", "--dismiss")
 		if title := w.currentBallot(); title != "" {
 			w.set(fact{kindGap, title}, "yes")
 		}
+	}
+}
+
+// rebuildFromBackup destroys the office's ledgers, of all networks, right after a backup.
+func (w *world) rebuildFromBackup([]string) {
+	w.upgradeAll()
+	w.office.stop()
+	w.backUp(nil)
+	for _, dir := range append(must(filepath.Glob(w.office.path("earlier/*/ledger"))), w.office.path("ledger")) {
+		check(os.RemoveAll(dir))
+	}
+
+	w.office.run("rebuild", "--offline")
+	w.office.run("restore", "--nothing-lost")
+	w.office.startNode()
+	if len(w.partners) == 0 {
+		w.office.run("confirm-only-copy")
 	}
 }
 

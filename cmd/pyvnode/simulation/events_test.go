@@ -94,6 +94,7 @@ var events = []event{
 	{"restore-behind", 2, everyone | upgraded | plugged, (*world).restoreBehind, [][]string{index[:3]}},
 	{"roll-back", 2, everyone | upgraded, (*world).rollBack, [][]string{index[:3]}},
 	{"rebuild", 2, everyone | upgraded, (*world).rebuild, [][]string{index[:3], {"*.log", "MANIFEST*", "*"}}},
+	{"rebuild-from-backup", 0, everyone | upgraded | plugged, (*world).rebuildFromBackup, nil},
 	{"relocate", 1, everyone | upgraded, (*world).relocate, nil},
 	{"clone", 1, everyone | upgraded, (*world).clone, [][]string{index[:2]}},
 	{"revive-card", 1, everyone | upgraded | plugged, (*world).reviveCard, nil},

@@ -16,6 +16,7 @@ type status struct {
 	ID, Network, Digest, Signing string
 	Paused                       string
 	Frozen                       int
+	OwnMissing                   int `json:"own_missing"`
 	Confirmable                  bool
 	Warnings                     []struct{ Reason, Message string }
 	Vouched                      struct {

@@ -45,6 +45,7 @@ var fixedSequences = map[string]string{
 	"three parties":   "restore-behind:0 restore-partner:0 fork",
 	"copies":          "roll-back:0 clone:0",
 	"rebuild":         "observer vote relocate add-party add-party vote rebuild:0:*.log",
+	"lost ledgers":    "gift rotate-key observer vote rebuild-from-backup vote",
 	"lost names":      "add-party backup gift restore stop-partner restart gift",
 	"emailed cards":   "cards:hang-up move:0:list move:1:card crash deliver backup restore move:2:list cards:policy",
 	"upgrade outbox":  "cards:limit upgrade move:0:list",

@@ -210,7 +210,7 @@ func (o *Office) gapCaveats(ballot record.ContentID) []Caveat {
 	for _, party := range slices.SortedFunc(maps.Keys(gaps), ledger.Origin.Compare) {
 		gap := gaps[party]
 		all.add(Caveat{Kind: CaveatRestored, Party: party, From: gap.From, Until: gap.Until},
-			"the node of %s was restored from a backup: votes that it received between %s and %s may be missing",
+			"the node of %s was restored from a backup or a copy: votes that it received between %s and %s may be missing",
 			o.reader.Genesis().Parties.Of(party), gap.From.Format(gapLayout), gap.Until.Format(gapLayout))
 	}
 	return all
@@ -230,7 +230,7 @@ func (o *Office) rollCaveats(def *election.Definition, closed *election.Place) [
 	var all caveats
 	if gap, ok := o.Gaps(roll)[def.Registrar]; ok {
 		all.add(Caveat{Kind: CaveatRoll, Party: def.Registrar, From: gap.From, Until: gap.Until},
-			"the roll was restored from a backup: cards that were cancelled and voters who were removed between %s and %s may count",
+			"the roll was restored from a backup or a copy: cards that were cancelled and voters who were removed between %s and %s may count",
 			gap.From.Format(gapLayout), gap.Until.Format(gapLayout))
 	}
 	return all

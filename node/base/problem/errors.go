@@ -33,7 +33,7 @@ type NeedsNodeError struct {
 func (e *NeedsNodeError) Error() string {
 	why := fmt.Sprintf("others write in network %q too", e.Network)
 	if e.Restored {
-		why = "this directory was restored from a backup or copied, and others may hold what was signed since"
+		why = "this directory was copied, rebuilt or restored from a backup, and others may hold what was signed since"
 	}
 	return fmt.Sprintf("%s, so this node must ask them how far its own log goes before it signs, and no node runs on %s to ask them", why, e.Data)
 }
@@ -47,8 +47,14 @@ func (e *NeedsNodeError) Explain() *Problem {
 const HintPaused = "ask the other parties to start their nodes. If the directory was only moved, and the original will never run again, " +
 	`you can instead start the node once with the setting "alone". See who is connected`
 
+// HintShortLog is the advice for a node whose log lacks entries that it once had. The steps that lose
+// nothing come first. It names commands, because no page can rebuild a ledger.
+const HintShortLog = `stop the node, connect its backup disk, and run "pyvnode rebuild", with "--backup PATH" for any other backup ` +
+	`or an auditor's raw export. Other parties return the entries while their nodes and this one run. ` +
+	`Only if no copy has them, give them up with "pyvnode rebuild --accept-loss"`
+
 // HintRebuild is the advice for a damaged ledger. It goes with [RebuildLedger].
-const HintRebuild = "rebuild the stopped node's ledger from its readable entries and its peers, which keeps the damaged files"
+const HintRebuild = "rebuild the stopped node's ledger from its readable entries, its backups and its peers, which keeps the damaged files"
 
 // PrivateKindError reports that a kind is private in a network, so its records are never published.
 type PrivateKindError struct{ Kind, Network string }

@@ -49,6 +49,7 @@ const (
 	ConfirmNothingLost  Task = "confirm-nothing-lost"
 	DecidePersonalVotes Task = "decide-personal-votes"
 	RebuildLedger       Task = "rebuild-ledger"
+	RebuildFromBackup   Task = "rebuild-from-backup"
 	AcknowledgeEvidence Task = "acknowledge-evidence" // the ID
 )
 

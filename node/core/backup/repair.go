@@ -17,16 +17,20 @@ const SetAsideInfix = ".set-aside-"
 
 // SetAside renames a file or directory, and returns its new path. That is empty if it did not exist.
 func SetAside(path string) (string, error) {
+	aside := AsideName(path)
+	err := durable.Rename(path, aside)
+	if errors.Is(err, fs.ErrNotExist) {
+		return "", nil
+	}
+	return aside, err
+}
+
+// AsideName returns the first unused path to which [SetAside] would rename path.
+func AsideName(path string) string {
 	for n := 1; ; n++ {
-		aside := path + SetAsideInfix + strconv.Itoa(n)
-		if _, err := os.Lstat(aside); err == nil {
-			continue
+		if aside := path + SetAsideInfix + strconv.Itoa(n); !durable.Exists(aside) {
+			return aside
 		}
-		err := durable.Rename(path, aside)
-		if errors.Is(err, fs.ErrNotExist) {
-			return "", nil
-		}
-		return aside, err
 	}
 }
 

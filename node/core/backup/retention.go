@@ -121,8 +121,8 @@ func (w *writer) checkPurge() error {
 	}
 	switch {
 	case w.KeepAll:
-		return refuse("the report of a restore is still open", "check that nothing more is needed from the backup, then dismiss the report").
-			Try(problem.DismissRestore)
+		return refuse("the report of a restore is still open, or entries are missing after a rebuild",
+			"check that nothing more is needed from the backup, then dismiss the report").Try(problem.DismissRestore)
 	case w.key == nil && !w.next.Secrets().IsZero():
 		return refuse("the secrets were not backed up again", "give a recipient or a passphrase")
 	case slices.ContainsFunc(w.Generations, func(old *Manifest) bool { return !w.next.covers(old) }):

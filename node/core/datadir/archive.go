@@ -12,6 +12,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/handover"
+	"pyvnode/ledger/salvage"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
@@ -234,6 +235,9 @@ func keepArrivals(ctx context.Context, final, own string) (err error) {
 	d, _, err := store.OpenDir(ctx, final, store.DirOptions{CacheBytes: records.EarlierCache, Frugal: true})
 	if err != nil {
 		return err
+	}
+	if HasSaved(own) { // a rebuild could not complete the old ledger
+		return errors.Join(salvage.RestoreArrivals(ctx, databaseOf(own), d.Store), d.Close())
 	}
 	return errors.Join(store.CopyArrivals(ctx, d.Store, old.Store()), d.Close())
 }

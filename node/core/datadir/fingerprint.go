@@ -15,8 +15,8 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/chores"
-	"pyvnode/node/base/settings"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/records"
 	"pyvnode/p2p"
 )
 
@@ -99,44 +99,43 @@ func fingerprintOf(s *store.Store, own ledger.Origin) fingerprint {
 	return fingerprint{Network: s.Genesis().Network(), Origin: own, Entries: row.Size()}
 }
 
-// Copied reports whether the node in a data directory will pause when it starts, because its files
-// were copied.
+// fingerprintedSize returns the size of the node's log in the network g according to its fingerprint.
+func fingerprintedSize(data string, g *ledger.Genesis, own ledger.Origin) uint64 {
+	if saved, _ := readFingerprint(data); saved.Network == g.Network() && saved.Origin == own {
+		return saved.Entries
+	}
+	return 0
+}
+
+// Copied reports whether the node in a data directory writes a log, and its files were copied since it
+// last ran.
 func Copied(data string, g *ledger.Genesis, own ledger.Origin) bool {
 	_, copied := readFingerprint(data)
-	return copied && othersMayHoldLog(data, g, own)
+	return copied && g.MayWrite(own)
 }
 
-// othersMayHoldLog reports whether a node writes a log, and knows of another node that may hold it.
-func othersMayHoldLog(data string, g *ledger.Genesis, own ledger.Origin) bool {
-	if !g.MayWrite(own) {
-		return false
-	}
-	return g.Open || len(g.Named()) > 1 ||
-		durable.Exists(filepath.Join(data, settings.BootstrapFile)) || p2p.RemembersPeers(filepath.Join(data, RememberedFile))
-}
-
-// detectRollback compares an open ledger with its directory's fingerprint. It returns nil if they match.
-func detectRollback(ctx context.Context, data string, s *store.Store, own ledger.Origin) *health.Rollback {
+// detectRollback compares a node's open ledger with its directory's fingerprint. It returns nil if they
+// match, or if the difference is recorded already.
+func detectRollback(ctx context.Context, data string, r *records.Reader) *health.Rollback {
+	own, _ := r.Own()
 	saved, copied := readFingerprint(data)
-	now := fingerprintOf(s, own)
-	shrunk := saved.Origin == own && saved.logSize().Exceeds(now.logSize()) && s.EvidenceOf(own) == nil
-	imported := saved.Origin != own && now.Entries > 0 && durable.Exists(filepath.Join(data, FingerprintFile))
+	var former health.LogSize
+	if saved.Origin == own && saved.Network == r.Genesis().Network() {
+		former = formerSizeIfShort(r.Store(), own, saved.Entries)
+	}
+
+	shrunk := former.Entries > health.ReadRestoreState(data).Signed.In(r.Genesis())
+	imported := saved.Origin != own && fingerprintOf(r.Store(), own).Entries > 0 && durable.Exists(filepath.Join(data, FingerprintFile))
 	if !copied && !shrunk && !imported {
 		return nil
 	}
 
-	r := newRollback(ctx, data, s, own, p2p.PauseCopied)
-	switch {
-	case shrunk:
-		r.Signed = saved.logSize()
-	case !copied:
-		r.Cause = p2p.PauseRebuilt
+	rollback := newRollback(ctx, data, r, p2p.PauseCopied)
+	rollback.Signed = former
+	if !copied && !shrunk {
+		rollback.Cause = p2p.PauseRebuilt
 	}
-	return r
-}
-
-func (p fingerprint) logSize() health.LogSize {
-	return health.LogSize{Network: p.Network, Entries: p.Entries}
+	return rollback
 }
 
 // resetUnusedFingerprint prepares an import into a directory whose node has never signed. If the import
@@ -153,10 +152,13 @@ func resetUnusedFingerprint(data string, s *store.Store) error {
 // until stop is called. It does not wait for a clean stop, because copies are often put back after a crash.
 // Failures are only logged: the old file stays valid, and a node must be able to start
 // on a full disk.
-func keepFingerprint(data string, s *store.Store, own ledger.Origin, log *slog.Logger) (stop func()) {
+func keepFingerprint(data string, l *Ledger, log *slog.Logger) (stop func()) {
+	s := l.Store()
+	own, _ := l.Own()
 	var written fingerprint
 	renew := func() bool {
 		now := fingerprintOf(s, own)
+		now.Entries = max(now.Entries, l.FormerSize) // the proof of a short log outlives a damaged record of it
 		if now == written {
 			return false
 		}

@@ -126,6 +126,7 @@ func TestCopyOfSolePartyPausesOnlyWithPeers(t *testing.T) {
 	auditor := ledgertest.Origin("auditor").PeerID().String()
 	for file, want := range map[string]string{
 		"unrelated.json":       "",
+		SharedFile:             p2p.PauseCopied,
 		RememberedFile:         p2p.PauseCopied,
 		settings.BootstrapFile: p2p.PauseCopied,
 	} {

@@ -150,7 +150,7 @@ func (d Dir) checkUnused(ctx context.Context, g *ledger.Genesis) error {
 	if err := l.Close(); err != nil {
 		return err
 	}
-	if held > 0 {
+	if held > 0 || health.ReadRestoreState(d.Path).Signed.In(g) > 0 {
 		return founding.ErrInUse
 	}
 	return nil

@@ -75,6 +75,10 @@ type Ledger struct {
 	Archive  *Archive        // nil in a first network
 	Snapshot bool            // it was read from a running node
 
+	// FormerSize is the size that the node's log once had, if it was shorter when the ledger was opened
+	// for signing. Otherwise it is 0.
+	FormerSize uint64
+
 	close func() error
 }
 
@@ -124,6 +128,10 @@ func OpenForSigning(ctx context.Context, o Options, g *ledger.Genesis, s Signer)
 		return nil, err
 	}
 
+	// A node must be able to start on a full disk. It keeps the saved entries, and tries again.
+	if err := settleSaved(ctx, o, own); err != nil && !errors.As(err, new(*store.SpaceError)) {
+		return nil, err
+	}
 	if l, err = open(ctx, o, &own, opts); err != nil {
 		return nil, err
 	}
@@ -132,13 +140,17 @@ func OpenForSigning(ctx context.Context, o Options, g *ledger.Genesis, s Signer)
 		l.Gate.End()
 	}
 
-	if rollback := detectRollback(ctx, o.Data, l.Store(), own); rollback != nil {
+	if rollback := detectRollback(ctx, o.Data, l.Reader); rollback != nil {
 		rollback.Alone = rollback.Alone && !s.HasPeers
 		if err := recordRollback(o.Data, g, rollback); err != nil {
 			return nil, errors.Join(err, l.Close())
 		}
 	}
-	stopRenewing := keepFingerprint(o.Data, l.Store(), own, settings.PartLogger(o.Logger, settings.PartNode))
+	if l.FormerSize, err = reviewShortLog(ctx, o.Data, l.Reader); err != nil {
+		return nil, errors.Join(err, l.Close())
+	}
+
+	stopRenewing := keepFingerprint(o.Data, l, settings.PartLogger(o.Logger, settings.PartNode))
 	release := l.close
 	l.close = sync.OnceValue(func() error {
 		stopRenewing()

@@ -5,41 +5,60 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
-	"runtime"
-	"sync"
+	"slices"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/oserror"
 	"pyvnode/ledger/salvage"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/upgrade"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/core/backup"
-	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
 	"pyvnode/p2p"
 )
 
-// RebuildingDir is the subdirectory in which [Rebuild] makes the new ledger.
-const RebuildingDir = "rebuilding"
-
-// RebuildReport is the result of [Rebuild].
-type RebuildReport struct {
-	Rebuilt  bool   `json:"rebuilt"`           // false if the ledger was intact
-	Entries  uint64 `json:"entries"`           // saved from the damaged files
-	Stranded uint64 `json:"stranded"`          // intact, but dependent on entries that are missing
-	Damaged  string `json:"damaged,omitempty"` // the directory that now holds the damaged files
+// RebuildOptions configures [Rebuild].
+type RebuildOptions struct {
+	Options
+	// Backup is a backup directory or an entry file to read besides the node's own backups. It may be empty.
+	Backup string
+	// Scheduled is the directory of the automatic backups. It may be empty.
+	Scheduled string
+	// Progress receives the number of entries found. It may be nil.
+	Progress func(done uint64)
 }
 
-// Rebuild replaces the damaged ledger of a stopped node by one with the entries that can still be read,
-// and records a [health.Rollback]. It sets the damaged files aside, and leaves an intact ledger alone.
-//
-// Setting the old ledger aside is the commit point. After a crash before that point, Rebuild starts
-// again. After a later crash, Rebuild or [Dir.Settle] puts the new ledger in place.
-func Rebuild(ctx context.Context, o Options, progress func(done uint64)) (_ *RebuildReport, err error) {
+// RebuildReport is the result of [Rebuild]. Its first fields are about the current network.
+type RebuildReport struct {
+	Rebuilt  bool   `json:"rebuilt"`           // false if the ledger was intact
+	Entries  uint64 `json:"entries"`           // stored from the damaged files and the backups
+	Stranded uint64 `json:"stranded"`          // intact, but dependent on entries that are missing
+	Damaged  string `json:"damaged,omitempty"` // the directory that now holds the damaged files
+
+	Earlier  []EarlierRebuild `json:"earlier,omitempty"`  // the earlier ledgers that were damaged or missing
+	Warnings []string         `json:"warnings,omitempty"` // about backups that could not be used in full
+}
+
+// rebuilder is the state of one call of [Rebuild].
+type rebuilder struct {
+	RebuildOptions
+	genesis *ledger.Genesis
+	own     ledger.Origin
+	report  RebuildReport
+
+	export string          // the named entry file, or ""
+	named  *backup.Catalog // the named backup, or nil
+}
+
+// Rebuild repairs the ledgers of a stopped node, from the entries that can still be read and from its
+// backups. It replaces a damaged ledger, sets the damaged files aside, and turns the safeguards on.
+// To an intact ledger it only adds missing entries. After any failure it can be called again.
+func Rebuild(ctx context.Context, o RebuildOptions) (*RebuildReport, error) {
 	g, err := records.OwnGenesis(o.Data)
 	if err != nil {
 		return nil, err
@@ -48,38 +67,29 @@ func Rebuild(ctx context.Context, o Options, progress func(done uint64)) (_ *Reb
 	if err != nil {
 		return nil, err
 	}
-	if err := finishRebuild(o.Data); err != nil {
+
+	o.Frugal = true
+	if o.Progress == nil {
+		o.Progress = func(uint64) {}
+	}
+	r := &rebuilder{RebuildOptions: o, genesis: g, own: ledger.OriginOf(key)}
+	if err := r.openNamedBackup(); err != nil {
 		return nil, err
 	}
-	if err := checkGenesis(ctx, o, g); err != nil {
+	if err := finishRebuilds(o.Data); err != nil {
 		return nil, err
 	}
-	if damaged, err := isDamaged(ctx, o); err != nil || !damaged {
-		return new(RebuildReport), err
+	if err := checkGenesis(ctx, o.Options, g); err != nil {
+		return nil, err
 	}
 
-	old := filepath.Join(o.Data, store.LedgerDir)
-	if err := durable.MkdirAll(old); err != nil { // it may be lost altogether
+	if err := r.repairCurrent(ctx); err != nil {
 		return nil, err
 	}
-	unlock, err := lockStopped(o.Data)
-	if err != nil {
+	if err := r.repairEarlier(ctx); err != nil {
 		return nil, err
 	}
-	unlock = sync.OnceValue(unlock)
-	defer func() { err = errors.Join(err, unlock()) }()
-
-	report, err := stageRebuild(ctx, o, g, ledger.OriginOf(key), progress)
-	if err == nil && runtime.GOOS == "windows" { // Windows cannot rename a directory that has an open file
-		err = unlock()
-	}
-	if err == nil {
-		report.Damaged, err = backup.SetAside(old)
-	}
-	if err != nil {
-		return nil, errors.Join(err, os.RemoveAll(filepath.Join(o.Data, RebuildingDir)))
-	}
-	return report, finishRebuild(o.Data)
+	return &r.report, nil
 }
 
 // checkGenesis returns an error if the genesis document g was changed, since no entry would be valid then.
@@ -98,103 +108,118 @@ func checkGenesis(ctx context.Context, o Options, g *ledger.Genesis) error {
 	return nil
 }
 
-// isDamaged audits a ledger. It returns an error if the ledger fails to open for a reason that a rebuild
-// would not fix.
+// isDamaged audits a ledger and its saved entries. It returns an error if they cannot be read for a
+// reason that a rebuild would not fix.
 func isDamaged(ctx context.Context, o Options) (bool, error) {
-	l, err := OpenForReading(ctx, o)
+	err := checkLedger(ctx, o)
 	switch {
-	case errors.Is(err, durable.ErrLocked):
-		return false, fmt.Errorf("stop the node first: %w", err)
-	case errors.Is(err, fs.ErrPermission), errors.Is(err, store.ErrOtherNetwork),
+	case errors.Is(err, fs.ErrPermission), oserror.IsDiskFull(err), errors.Is(err, store.ErrOtherNetwork),
 		errors.As(err, new(*durable.NewerError)), errors.As(err, new(*upgrade.SpaceError)):
 		return false, err
-	case err != nil:
-		return true, ctx.Err()
+	case errors.Is(err, durable.ErrLocked):
+		return false, fmt.Errorf("stop the node first: %w", err)
+	}
+	return err != nil, ctx.Err()
+}
+
+func checkLedger(ctx context.Context, o Options) error {
+	l, err := OpenForReading(ctx, o)
+	if err != nil {
+		return err
 	}
 	if err := l.Close(); err != nil {
-		return false, err
+		return err
 	}
-
 	if len(l.Recovery.Lacks) > 0 {
-		return true, nil
+		return errors.New(l.Recovery.Lacks[0])
 	}
 
 	report, err := audit.Directory(ctx, o.Data, audit.Options{})
-	return err != nil || !report.Clean(), ctx.Err()
-}
-
-// stageRebuild makes the new ledger in [RebuildingDir], and turns the node's safeguards on.
-func stageRebuild(ctx context.Context, o Options, g *ledger.Genesis, own ledger.Origin, progress func(uint64)) (_ *RebuildReport, err error) {
-	work := filepath.Join(o.Data, RebuildingDir)
-	if err := os.RemoveAll(work); err != nil {
-		return nil, err
-	}
-	if err := store.CreateDir(ctx, work, g); err != nil {
-		return nil, err
-	}
-
-	o.Frugal = true
-	fresh, _, err := store.OpenDir(ctx, work, StoreOptions(o, store.Options{}))
 	if err != nil {
-		return nil, err
+		return err
 	}
-	defer func() { err = errors.Join(err, fresh.Close()) }()
+	if !report.Clean() {
+		return errors.New("the audit has findings")
+	}
+	return store.CheckDatabase(ctx, filepath.Join(databaseOf(o.Data), salvage.SavedDir))
+}
 
-	database := filepath.Join(work, store.LedgerDir)
-	found, err := salvage.Copy(ctx, filepath.Join(o.Data, store.LedgerDir), database, fresh.Store, progress)
+// repairCurrent repairs the ledger of the current network.
+func (r *rebuilder) repairCurrent(ctx context.Context) error {
+	damaged, err := isDamaged(ctx, r.Options)
+	switch {
+	case err != nil:
+		return err
+	case !damaged:
+		return r.fillIntact(ctx)
+	}
+
+	r.report.Rebuilt = true
+	r.report.Damaged, err = swapLedger(ctx, r.Options, r.genesis, r.fillNew)
+	return err
+}
+
+// fillNew fills the ledger s that will replace the damaged one, and turns the node's safeguards on.
+func (r *rebuilder) fillNew(ctx context.Context, database string, s *store.Store) error {
+	o := r.salvageOptions(slices.Concat(r.backupsOf(r.genesis.Network())))
+	o.Damaged = databaseOf(r.Data)
+	if mark, _ := store.ReadWatermark(r.Data); mark != nil && mark.Network == r.genesis.Network() { // it may be damaged too
+		o.Frontier = mark.Frontier
+	}
+
+	found, err := salvage.Fill(ctx, database, s, o)
 	if err != nil {
-		return nil, err
+		return err
 	}
-
-	rollback := newRollback(ctx, o.Data, fresh.Store, own, p2p.PauseRebuilt)
-	signed := health.LogSize{Network: g.Network(), Entries: max(found.Sizes[own], recordedSize(o.Data, g, own))}
-	if signed.Exceeds(fingerprintOf(fresh.Store, own).logSize()) && fresh.EvidenceOf(own) == nil {
-		rollback.Signed = signed
-		rollback.Alone = false // a backup or an auditor may have the missing entries
-	} else if err := salvage.DropStranded(database); err != nil { // the stranded entries' writers still have them
-		return nil, err
+	if err := salvage.RestoreArrivals(ctx, database, s); err != nil {
+		return err
 	}
+	r.report.Entries = s.Held().Entries
+	r.report.Stranded = found.Stranded
 
-	report := &RebuildReport{Rebuilt: true, Entries: fresh.Held().Entries, Stranded: found.Stranded}
-	return report, recordRollback(o.Data, g, rollback)
-}
+	marked, _ := o.Frontier.Row(r.own)
+	former := max(found.Sizes[r.own], marked.Size(), fingerprintedSize(r.Data, r.genesis, r.own))
 
-// recordedSize returns the largest size of the node's log that the files beside the ledger record.
-func recordedSize(data string, g *ledger.Genesis, own ledger.Origin) (size uint64) {
-	if saved, _ := readFingerprint(data); saved.Network == g.Network() && saved.Origin == own {
-		size = saved.Entries
-	}
-	if mark, _ := store.ReadWatermark(data); mark != nil && mark.Network == g.Network() { // it may be damaged too
-		for _, row := range mark.Frontier {
-			if row.Origin == own {
-				size = max(size, row.Size())
-			}
-		}
-	}
-	return size
-}
-
-// finishRebuild puts a rebuilt ledger in place, if the old one has been set aside. It is idempotent.
-func finishRebuild(data string) error {
-	work := filepath.Join(data, RebuildingDir)
-	if !durable.Exists(filepath.Join(work, store.LedgerDir)) || durable.Exists(filepath.Join(data, store.LedgerDir)) {
-		return nil
-	}
-
-	// These files describe entries that the new ledger may lack.
-	for _, name := range []string{store.WatermarkFile, CosignedFile, health.AuditFile} {
-		if _, err := backup.SetAside(filepath.Join(data, name)); err != nil {
-			return fmt.Errorf("finish the rebuild: %w", err)
-		}
-	}
-
-	for _, name := range []string{store.LedgerDir, store.WatermarkFile} {
-		if err := durable.SyncDir(data); err != nil { // each rename must be durable before the next
+	l := newLedger(r.Options, s, &r.own, nil, func() error { return nil }) // links s to the earlier ledgers
+	defer func() { _ = l.Close() }()                                       // those are only read
+	rollback := newRollback(ctx, r.Data, l.Reader, p2p.PauseRebuilt)
+	rollback.Signed = formerSizeIfShort(s, r.own, former)
+	if rollback.Signed.Entries == 0 && found.Stranded == 0 {
+		if err := salvage.Drop(database); err != nil {
 			return err
 		}
-		if err := durable.Rename(filepath.Join(work, name), filepath.Join(data, name)); err != nil {
-			return fmt.Errorf("finish the rebuild: %w", err)
-		}
 	}
-	return os.RemoveAll(work)
+	return recordRollback(r.Data, r.genesis, rollback)
+}
+
+// fillIntact adds the entries of the backups to an intact ledger, if there is a sign that it lacks some.
+func (r *rebuilder) fillIntact(ctx context.Context) (err error) {
+	if r.Backup == "" && !MayLackEntries(ctx, r.Options) {
+		return nil
+	}
+	l, err := OpenForImport(ctx, r.Options)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, l.Close()) }()
+
+	s := l.Store()
+	before := s.Held().Entries
+	found, err := salvage.Fill(ctx, databaseOf(r.Data), s, r.salvageOptions(slices.Concat(r.backupsOf(r.genesis.Network()))))
+	if err != nil {
+		return err
+	}
+	r.report.Entries = s.Held().Entries - before
+	r.report.Stranded = found.Stranded
+	return nil
+}
+
+func (r *rebuilder) salvageOptions(copies []salvage.Source) salvage.Options {
+	return salvage.Options{Copies: copies, Progress: r.Progress, Warn: r.warn}
+}
+
+func (r *rebuilder) warn(err error) {
+	if text := problem.MessageOf(err); !slices.Contains(r.report.Warnings, text) {
+		r.report.Warnings = append(r.report.Warnings, text)
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/rand"
 	"errors"
+	"maps"
 	"os"
 	"path/filepath"
 	"testing"
@@ -11,8 +12,8 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/ledgertest"
+	"pyvnode/ledger/needtest"
 	"pyvnode/ledger/store"
-	"pyvnode/node/core/backup"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/p2p"
@@ -29,6 +30,7 @@ type rebuildRig struct {
 	genesis *ledger.Genesis
 	signer  Signer
 	older   bytes.Buffer // an export of the first run
+	backup  string       // named in rebuilds
 }
 
 func newRebuildRig(t *testing.T) *rebuildRig {
@@ -60,7 +62,9 @@ func newRebuildRig(t *testing.T) *rebuildRig {
 
 func (r *rebuildRig) fill(l *Ledger, first int) {
 	for i := range entriesPerRun {
-		_, err := l.Store().Append(r.Context(), ledgertest.Draft(r.T, r.genesis, "vote", first+i))
+		draft := ledgertest.Draft(r.T, r.genesis, "vote", first+i)
+		draft.Hops = uint32(i % 3)
+		_, err := l.Store().Append(r.Context(), draft)
 		r.must(err)
 	}
 }
@@ -94,7 +98,7 @@ func (r *rebuildRig) harm(pattern string, damage func(path string) error) {
 
 func (r *rebuildRig) rebuild() *RebuildReport {
 	r.Helper()
-	report, err := Rebuild(r.Context(), r.Options, func(uint64) {})
+	report, err := Rebuild(r.Context(), RebuildOptions{Options: r.Options, Backup: r.backup})
 	r.must(err)
 	return report
 }
@@ -137,13 +141,13 @@ func TestRebuildSavesWhatIsReadable_Long(t *testing.T) {
 				t.Error("the new ledger is damaged too")
 			}
 
-			// A known loss pauses even a sole party, cannot be denied, and is announced when the pause ends.
+			// A known loss pauses even a sole party, cannot be denied, and is announced once it is accepted.
 			lost := report.Entries < all
 			_, refusal := AnswerDoubt(t.Context(), r.Data, false)
 			if paused := Pause(r.Data) == p2p.PauseRebuilt; paused != lost || (refusal != nil) != lost {
 				t.Errorf("with %d entries: paused %v, and denying a loss gives %v", report.Entries, paused, refusal)
 			}
-			r.withLedger(func(l *Ledger) { r.must(EndPause(t.Context(), r.Data, l.Store(), r.genesis.Members[0])) })
+			r.acceptLoss()
 			if state := health.ReadRestoreState(r.Data); state.Gap.IsZero() == lost || !state.Doubt.IsZero() {
 				t.Errorf("with %d entries, the state is %+v", report.Entries, state)
 			}
@@ -160,6 +164,8 @@ func TestStrandedEntriesReturnWithTheirPast(t *testing.T) {
 	r.withLedger(func(l *Ledger) {
 		_, err := l.Importer.ImportEntries(t.Context(), &r.older, nil)
 		r.must(err)
+	})
+	r.withLedger(func(l *Ledger) {
 		r.must(EndPause(t.Context(), r.Data, l.Store(), r.genesis.Members[0]))
 		if got := l.Holding().Entries; got != 2*entriesPerRun {
 			t.Errorf("the ledger has %d entries", got)
@@ -170,31 +176,160 @@ func TestStrandedEntriesReturnWithTheirPast(t *testing.T) {
 	}
 }
 
-func TestRebuildSurvivesACrash_Long(t *testing.T) {
+func (r *rebuildRig) acceptLoss() *Loss {
+	r.Helper()
+	loss, err := ReviewLoss(r.Context(), r.Options, func(*Loss) error { return nil })
+	r.must(err)
+	return loss
+}
+
+// nameBackup makes later rebuilds read an export.
+func (r *rebuildRig) nameBackup(export *bytes.Buffer) {
+	r.backup = filepath.Join(r.TempDir(), "export")
+	r.must(os.WriteFile(r.backup, export.Bytes(), 0o600))
+}
+
+// arrivals returns the local metadata of all entries.
+func (r *rebuildRig) arrivals() map[ledger.Hash]store.Stored {
+	all := map[ledger.Hash]store.Stored{}
+	r.withLedger(func(l *Ledger) {
+		for _, log := range l.Store().Logs() {
+			for e, err := range l.Store().Stored(r.Context(), log.Origin, 0, log.Seq+1) {
+				r.must(err)
+				all[e.Hash] = store.Stored{Position: e.Position, Hops: e.Hops, Route: e.Route, Direct: e.Direct}
+			}
+		}
+	})
+	return all
+}
+
+func TestNothingEndsAShortLogByAccident_Long(t *testing.T) {
 	t.Parallel()
-	for name, setAside := range map[string][]string{
-		"before the commit": nil,
-		"at the commit":     {store.LedgerDir},
-		"after the commit":  {store.LedgerDir, store.WatermarkFile},
+	for name, accident := range map[string]func(*rebuildRig){
+		"restart":        func(*rebuildRig) {},
+		"second rebuild": func(r *rebuildRig) { r.rebuild() },
+		"marked as copy": func(r *rebuildRig) { r.must(MarkCopied(r.Context(), r.Data)) },
+		"state deleted":  func(r *rebuildRig) { r.harm(health.RestoreFile, os.Remove) },
+		"state damaged": func(r *rebuildRig) {
+			r.must(os.Truncate(filepath.Join(r.Data, health.RestoreFile), 1))
+		},
+		"damaged again": func(r *rebuildRig) {
+			r.harm("ledger/MANIFEST*", os.Remove)
+			r.rebuild()
+		},
+		"saved entries damaged": func(r *rebuildRig) {
+			r.harm("ledger/stranded/MANIFEST*", os.Remove)
+			r.rebuild()
+		},
+		"loss reported": func(r *rebuildRig) {
+			_, err := AnswerDoubt(r.Context(), r.Data, true)
+			r.must(err)
+			_, err = health.DismissRestoreReport(r.Data)
+			r.must(err)
+		},
+		"loss declined": func(r *rebuildRig) {
+			if _, err := ReviewLoss(r.Context(), r.Options, func(*Loss) error { return os.ErrInvalid }); err == nil {
+				r.Error("the refusal was ignored")
+			}
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := newRebuildRig(t)
-			r.harm("ledger/*.log", os.Remove)
-			_, err := stageRebuild(t.Context(), r.Options, r.genesis, r.genesis.Members[0], func(uint64) {})
-			r.must(err)
-			for _, name := range setAside {
-				_, err := backup.SetAside(filepath.Join(r.Data, name))
-				r.must(err)
-			}
-
+			r.harm("ledger/*.sst", os.Remove)
 			r.rebuild()
+
+			accident(r)
 			r.withLedger(func(l *Ledger) {
-				if got := l.Holding().Entries; got != entriesPerRun || !Restored(r.Data) {
-					t.Errorf("the node has %d entries, and the pause %q", got, Pause(r.Data))
+				if err := EndPause(t.Context(), r.Data, l.Store(), r.genesis.Members[0]); err == nil || l.FormerSize != 2*entriesPerRun {
+					t.Fatalf("the former size is %d, and ending the pause gives %v", l.FormerSize, err)
 				}
 			})
+
+			r.nameBackup(&r.older)
+			r.rebuild()
+			if got := len(r.arrivals()); got != 2*entriesPerRun || MayLackEntries(t.Context(), r.Options) {
+				t.Errorf("the ledger has %d entries, and the state is %+v", got, health.ReadRestoreState(r.Data))
+			}
 		})
+	}
+}
+
+func TestRebuildReadsBetweenDamagedBlocks_Long(t *testing.T) {
+	t.Parallel()
+	lostAfter := func(percents ...int) uint64 {
+		r := newRebuildRig(t)
+		r.harm("ledger/*.sst", func(path string) error {
+			content, err := os.ReadFile(path)
+			for _, percent := range percents {
+				copy(content[len(content)*percent/100:], "damage")
+			}
+			return errors.Join(err, os.WriteFile(path, content, 0o600))
+		})
+		report := r.rebuild()
+		return 2*entriesPerRun - report.Entries - report.Stranded
+	}
+
+	first, second := lostAfter(25), lostAfter(65)
+	if both := lostAfter(25, 65); first == 0 || second == 0 || both != first+second {
+		t.Errorf("the two blocks have %d and %d entries, but %d are lost", first, second, both)
+	}
+}
+
+func TestRebuildKeepsArrivals(t *testing.T) {
+	t.Parallel()
+	r := newRebuildRig(t)
+	r.withLedger(func(l *Ledger) { // an order that the entries themselves do not reveal
+		r.must(store.RestoreArrivals(t.Context(), l.Store(), func(e *ledger.Entry) (*store.Stored, error) {
+			return &store.Stored{Entry: e, Position: e.Header.Seq ^ 1, Hops: 2, Route: store.ByLink}, nil
+		}))
+	})
+	before := r.arrivals()
+
+	for range 2 {
+		r.harm("ledger/MANIFEST*", os.Remove)
+		r.rebuild()
+		if !maps.Equal(r.arrivals(), before) {
+			t.Fatal("the rebuild has changed positions, routes or hop counts")
+		}
+	}
+}
+
+func TestRebuildIgnoresEntriesThatWereGivenUp(t *testing.T) {
+	t.Parallel()
+	r := newRebuildRig(t)
+	r.harm("ledger/*.sst", os.Remove)
+	r.rebuild()
+	if loss := r.acceptLoss(); loss.Missing != entriesPerRun || loss.Saved != entriesPerRun || !durable.Exists(loss.File) {
+		t.Fatalf("the loss is %+v", loss)
+	}
+	r.withLedger(func(l *Ledger) { r.fill(l, 2*entriesPerRun) })
+
+	r.harm("ledger", os.RemoveAll)
+	r.nameBackup(&r.older)
+	if report := r.rebuild(); report.Entries > 0 || len(report.Warnings) != 1 {
+		t.Errorf("the report is %+v", report)
+	}
+}
+
+func TestRebuildStaysBehindALink(t *testing.T) {
+	t.Parallel()
+	r := newRebuildRig(t)
+	link := databaseOf(r.Data)
+	target := filepath.Join(t.TempDir(), "disk")
+	r.harm("ledger/MANIFEST*", os.Remove)
+	r.must(os.Rename(link, target+"-unmounted"))
+	if os.Symlink(target, link) != nil {
+		needtest.Skip(t, "symbolic links")
+	}
+	if _, err := Rebuild(t.Context(), RebuildOptions{Options: r.Options}); err == nil || Restored(r.Data) {
+		t.Fatalf("without the disk: got %v, and the pause %q", err, Pause(r.Data))
+	}
+
+	r.must(os.Rename(target+"-unmounted", target))
+	r.rebuild()
+	if now, _ := os.Readlink(link); now != target || len(r.arrivals()) != 2*entriesPerRun {
+		t.Errorf("the link leads to %q, with %d entries", now, len(r.arrivals()))
 	}
 }
 
@@ -202,13 +337,13 @@ func TestRebuildRefusesWhatItCannotFix(t *testing.T) {
 	t.Parallel()
 	r := newRebuildRig(t)
 	r.withLedger(func(*Ledger) {
-		if _, err := Rebuild(t.Context(), r.Options, nil); !errors.Is(err, durable.ErrLocked) {
+		if _, err := Rebuild(t.Context(), RebuildOptions{Options: r.Options}); !errors.Is(err, durable.ErrLocked) {
 			t.Errorf("beside a running node: got %v", err)
 		}
 	})
 
 	r.must(os.WriteFile(filepath.Join(r.Data, store.GenesisFile), append(r.genesis.Bytes(), '\n'), 0o600))
-	if _, err := Rebuild(t.Context(), r.Options, nil); !errors.As(err, new(*durable.DamageError)) {
+	if _, err := Rebuild(t.Context(), RebuildOptions{Options: r.Options}); !errors.As(err, new(*durable.DamageError)) {
 		t.Errorf("with an edited genesis document: got %v", err)
 	}
 }

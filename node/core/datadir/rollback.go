@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
-	"pyvnode/ledger/salvage"
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
@@ -25,25 +23,29 @@ func Pause(data string) string { return health.ReadRestoreState(data).Pause() }
 func Restored(data string) bool { return p2p.IsCopy(Pause(data)) }
 
 // EndPause ends any pause of the node whose open ledger is s, once peers have reported the head of its
-// log or the operator has declared that nobody has more of it.
-func EndPause(ctx context.Context, data string, s *store.Store, own ledger.Origin) error {
+// log or the operator has declared that nobody has more of it. It refuses if the log is short; see
+// [CheckNotShort].
+func EndPause(_ context.Context, data string, s *store.Store, own ledger.Origin) error {
 	if Pause(data) == "" {
 		return nil
 	}
 
-	// This is the last chance to store the stranded entries that a rebuild saved. After the pause,
-	// newly signed entries would take their positions in the log.
-	err := salvage.RetryStranded(ctx, filepath.Join(data, store.LedgerDir), s)
-	return errors.Join(err, health.UpdateRestoreState(data, func(state *health.RestoreState) {
-		state.EndPause(fingerprintOf(s, own).logSize())
-	}))
+	var refusal error
+	err := health.UpdateRestoreState(data, func(state *health.RestoreState) {
+		if refusal = CheckNotShort(*state, s, own); refusal == nil {
+			state.SetPause("")
+		}
+	})
+	return errors.Join(err, refusal)
 }
 
-// newRollback describes a rollback that has left the node with the ledger s.
-func newRollback(ctx context.Context, data string, s *store.Store, own ledger.Origin, cause string) *health.Rollback {
+// newRollback describes a rollback that has left a node with the ledger that reader reads.
+func newRollback(ctx context.Context, data string, reader *records.Reader, cause string) *health.Rollback {
+	s := reader.Store()
+	own, _ := reader.Own()
 	r := &health.Rollback{
 		Cause:  cause,
-		Alone:  !othersMayHoldLog(data, s.Genesis(), own),
+		Alone:  !othersMayHoldLog(ctx, data, reader),
 		Reader: !s.Genesis().MayWrite(own),
 	}
 
@@ -64,8 +66,8 @@ func recordRollback(data string, g *ledger.Genesis, r *health.Rollback) error {
 // node will detect at its next start, so it must not be used on the snapshot of a running node.
 func RestoreStateOf(ctx context.Context, data string, r *records.Reader) health.RestoreState {
 	state := health.ReadRestoreState(data)
-	if own, ok := r.Own(); ok {
-		if rollback := detectRollback(ctx, data, r.Store(), own); rollback != nil {
+	if _, ok := r.Own(); ok {
+		if rollback := detectRollback(ctx, data, r); rollback != nil {
 			state.RollBack(r.Genesis(), *rollback)
 		}
 	}
@@ -82,8 +84,8 @@ func MarkCopied(ctx context.Context, data string) error {
 
 	rollback := &health.Rollback{Cause: p2p.PauseCopied}
 	if l, err := OpenForReading(ctx, Options{Data: data}); err == nil { // a damaged copy is marked too
-		if own, ok := l.Own(); ok {
-			rollback = newRollback(ctx, data, l.Store(), own, p2p.PauseCopied)
+		if _, ok := l.Own(); ok {
+			rollback = newRollback(ctx, data, l.Reader, p2p.PauseCopied)
 			rollback.Alone = false // the node may not remember its auditors
 		}
 		if err := l.Close(); err != nil {
@@ -100,10 +102,11 @@ func MarkCopied(ctx context.Context, data string) error {
 
 // lockStopped keeps the node in a data directory from starting. It fails if the node is running.
 func lockStopped(data string) (unlock func() error, err error) {
-	if unlock, err = durable.LockDir(filepath.Join(data, store.LedgerDir), false); err != nil {
+	unlock, err = durable.LockDir(databaseOf(data), false)
+	if errors.Is(err, durable.ErrLocked) {
 		return nil, fmt.Errorf("stop the node first: %s is %w", data, err)
 	}
-	return unlock, nil
+	return unlock, err
 }
 
 // AnswerDoubt records the operator's answer to whether a node, running or stopped, has lost records.
@@ -123,18 +126,22 @@ func AnswerDoubt(ctx context.Context, data string, lost bool) (open bool, err er
 
 // noticeRollback records any rollback of a stopped node now, so that its next start does not ask again.
 func noticeRollback(ctx context.Context, data string) error {
-	g, err := records.OwnGenesis(data)
-	if err != nil {
-		return err
-	}
-	key, err := identity.Read(data)
-	if err != nil {
-		return err
-	}
-
-	l, err := OpenForSigning(ctx, Options{Data: data}, g, Signer{Key: key})
+	l, err := openWithOwnKey(ctx, Options{Data: data})
 	if err != nil {
 		return err
 	}
 	return l.Close()
+}
+
+// openWithOwnKey calls [OpenForSigning] with the network and the key of the data directory.
+func openWithOwnKey(ctx context.Context, o Options) (*Ledger, error) {
+	g, err := records.OwnGenesis(o.Data)
+	if err != nil {
+		return nil, err
+	}
+	key, err := identity.Read(o.Data)
+	if err != nil {
+		return nil, err
+	}
+	return OpenForSigning(ctx, o, g, Signer{Key: key})
 }

@@ -21,7 +21,7 @@ import (
 // chosen in the console, if it is not there yet. Unless the choice is a successor, it does nothing if
 // the current network was chosen deliberately or has entries.
 func (d Dir) Settle(ctx context.Context, log *slog.Logger) error {
-	if err := finishRebuild(d.Path); err != nil {
+	if err := finishRebuilds(d.Path); err != nil {
 		return err
 	}
 	if err := d.followChain(ctx, log); err != nil {

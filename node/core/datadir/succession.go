@@ -12,6 +12,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/network/founding"
 )
 
@@ -33,6 +34,10 @@ func (d Dir) setAside(next *ledger.GenesisDoc) error {
 	if c, _ := ReadStoredChain(d.Path); CertifiedSuccessor(c, now) != nil { // a damaged chain must not block the way out
 		return problem.Refuse(problem.ClassDisagree, "already-succeeded", "start the node, which switches to it",
 			"the parties of %q have already approved a successor", now.Name).Try(problem.RunNode, d.Path)
+	}
+	if former := health.ReadRestoreState(d.Path).Signed.In(now); former > 0 {
+		return problem.Refuse(problem.ClassFailure, "entries-lost", problem.HintShortLog,
+			"ending %q now would lose records: this node's log once had %d entries, and some are missing", now.Name, former)
 	}
 	return d.moveToEarlier(now, false)
 }

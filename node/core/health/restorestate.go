@@ -50,7 +50,12 @@ type RestoreState struct {
 	// moved. It is set until the operator or all other parties have answered whether records were
 	// lost.
 	Doubt Gap `json:"doubt,omitzero"`
-	// Signed is set while the node's log is known to be shorter than it once was.
+	// Behind is a gap in which the node may have lost entries of other parties, so that it cannot tell
+	// them that they have lost nothing. Unlike Gap and Doubt, it outlasts the notices and the report. It
+	// is set until all other parties or the operator have vouched that nothing was lost.
+	Behind Gap `json:"behind,omitzero"`
+	// Signed is set while the node's log is known to be shorter than it once was. The node then signs
+	// nothing, whatever its settings and its peers say.
 	Signed LogSize `json:"signed,omitzero"`
 }
 
@@ -78,6 +83,13 @@ func (s *RestoreState) SetPause(cause string) {
 // ReadRestoreState returns the state of a data directory, which is zero if nothing remains to be done.
 // An unreadable file gives a state with all safeguards on, whose report names the damage.
 func ReadRestoreState(data string) RestoreState {
+	s, _ := LoadRestoreState(data)
+	return s
+}
+
+// LoadRestoreState is like [ReadRestoreState], but also returns an error if the file could not be read
+// although it may be intact. The state is then incomplete, and must not replace the stored one.
+func LoadRestoreState(data string) (RestoreState, error) {
 	// The old files come first, because an update removes them after it has written the new one.
 	var gap Gap
 	gapErr := readRestoreFile(filepath.Join(data, OldGapFile), &gap)
@@ -85,7 +97,8 @@ func ReadRestoreState(data string) RestoreState {
 	unreviewed := HasMarker(data, OldUnreviewedFile)
 
 	var s RestoreState
-	if err := cmp.Or(readRestoreFile(filepath.Join(data, RestoreFile), &s), gapErr); err != nil {
+	err := cmp.Or(readRestoreFile(filepath.Join(data, RestoreFile), &s), gapErr)
+	if err != nil {
 		s.RestoreReport = cmp.Or(s.RestoreReport, new(RestoreReport))
 		s.Add("", "the record of the restore is unreadable, so tell the officers and voters of unfinished ballots about it: %v", err)
 		genesis, _ := store.ReadGenesisFile(data) // no node runs without it
@@ -96,7 +109,10 @@ func ReadRestoreState(data string) RestoreState {
 	s.Waiting = s.Waiting || waiting
 	s.Unreviewed = s.Unreviewed || unreviewed
 	s.Gap = cmp.Or(s.Gap, gap)
-	return s
+	if errors.As(err, new(*fs.PathError)) {
+		return s, fmt.Errorf("read the record of the restore: %w", err)
+	}
+	return s, nil
 }
 
 // readRestoreFile decodes a JSON file, if it exists.
@@ -126,7 +142,10 @@ func UpdateRestoreState(data string, change func(*RestoreState)) (err error) {
 	}
 	defer func() { err = errors.Join(err, unlock()) }()
 
-	s := ReadRestoreState(data)
+	s, err := LoadRestoreState(data)
+	if err != nil {
+		return err
+	}
 	change(&s)
 	if err := s.write(data); err != nil {
 		return fmt.Errorf("update the record of the restore: %w", err)

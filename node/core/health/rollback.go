@@ -32,9 +32,12 @@ type LogSize struct {
 	Entries uint64      `json:"entries"`
 }
 
-// Exceeds reports whether a log has shrunk from l to now.
-func (l LogSize) Exceeds(now LogSize) bool {
-	return l.Network == now.Network && l.Entries > now.Entries
+// In returns the size if it belongs to the network g, and otherwise 0.
+func (l LogSize) In(g *ledger.Genesis) uint64 {
+	if l.Network != g.Network() {
+		return 0
+	}
+	return l.Entries
 }
 
 // Gap is the period whose records a [Rollback] may have lost.
@@ -67,7 +70,10 @@ func (s *RestoreState) RollBack(g *ledger.Genesis, r Rollback) {
 	if r.Reader {
 		return
 	}
-	if !r.Alone {
+	if r.Signed.Entries > s.Signed.In(g) {
+		s.Signed = r.Signed
+	}
+	if !r.Alone || r.Signed.Entries > 0 { // a backup may have the missing entries
 		s.SetPause(r.Cause)
 	}
 
@@ -75,28 +81,39 @@ func (s *RestoreState) RollBack(g *ledger.Genesis, r Rollback) {
 	if gap.Until.Before(gap.From) { // the clock went back too
 		gap.Until = gap.From
 	}
+	if len(g.Named()) > 1 {
+		s.Behind = s.Behind.Union(gap)
+	}
 	if r.Cause == p2p.PauseRestored {
 		s.Gap = s.Gap.Union(gap)
 		return
 	}
 
 	s.Doubt = s.Doubt.Union(gap)
-	if r.Signed.Entries > s.Signed.Entries {
-		s.Signed = r.Signed
-	}
-	if !s.Waiting && s.Signed.Entries > 0 {
-		s.confirmLoss()
-	}
 }
 
-// EndPause lets the node sign again, continuing its log from the size now. Any later entries that it
-// once signed are lost for good.
-func (s *RestoreState) EndPause(now LogSize) {
-	s.SetPause("")
-	if s.Signed.Exceeds(now) {
+// GiveUp records that the entries which the node's log lacks are lost for good. file holds the intact
+// ones among them, and may be empty.
+func (s *RestoreState) GiveUp(entries uint64, file string) {
+	if s.RestoreReport == nil || !s.Doubt.IsZero() { // otherwise the operator has reported the loss already
 		s.confirmLoss()
 	}
 	s.Signed = LogSize{}
+
+	s.Add(store.LedgerDir, "the node's log has lost %s for good", problem.Plural(entries, "entry", "entries"))
+	if file != "" {
+		s.Add(store.LedgerDir, "the intact entries that were given up are in %s", file)
+	}
+}
+
+// LastRollback returns the time of the last rollback through which the node may lack other parties'
+// entries, or zero if there was none.
+func (s RestoreState) LastRollback() time.Time {
+	gap := s.Behind.Union(s.Doubt)
+	if gap.IsZero() && p2p.IsCopy(s.Pause()) { // the time is unknown
+		return time.Now()
+	}
+	return gap.Until
 }
 
 // AnswerDoubt records whether the node has lost records. It does nothing unless s.Doubt is set, and
@@ -107,9 +124,12 @@ func (s *RestoreState) AnswerDoubt(lost bool) error {
 	case lost:
 		s.confirmLoss()
 	case s.Signed.Entries > 0:
-		return problem.Refuse(problem.ClassFailure, "entries-lost", "keep the node running until its peers have returned them",
-			"entries are missing: this node's log once had %d", s.Signed.Entries).Try(problem.ShowStatus)
+		return problem.Refuse(problem.ClassFailure, "entries-lost", problem.HintShortLog,
+			"entries are missing: this node's log once had %d", s.Signed.Entries)
 	default:
+		if s.Behind.From.Equal(s.Doubt.From) { // otherwise an earlier loss remains
+			s.Behind = Gap{}
+		}
 		s.Doubt = Gap{}
 		s.Unreviewed = s.Unreviewed && s.RestoreReport != nil // an earlier restore still needs its review
 	}
@@ -119,14 +139,14 @@ func (s *RestoreState) AnswerDoubt(lost bool) error {
 // confirmLoss treats the period in doubt like the gap of a restore, and opens a report.
 func (s *RestoreState) confirmLoss() {
 	if s.RestoreReport == nil {
-		s.RestoreReport = &RestoreReport{Restored: s.Doubt.Until, Vault: s.Doubt.Until}
+		noticed := cmp.Or(s.Doubt.Until, time.Now().UTC())
+		s.RestoreReport = &RestoreReport{Restored: noticed, Vault: noticed}
 	}
 	s.Add(store.LedgerDir, "the node went back to an earlier state, so its newest records and votes are lost unless another node has them. "+
 		"Repeat recent card replacements, and removals of voters, observers and member links")
 
 	s.Gap = s.Gap.Union(s.Doubt)
 	s.Doubt = Gap{}
-	s.Signed = LogSize{}
 }
 
 // ReadWarning returns the reason why reads may lack records after a rollback, or nil.
@@ -134,11 +154,15 @@ func (s RestoreState) ReadWarning() *Warning {
 	if !p2p.IsCopy(s.Pause()) {
 		return s.DoubtWarning()
 	}
-	return &Warning{
+	w := &Warning{
 		Reason:  MayBeBehind,
 		Message: "this node may lack newer records, because " + p2p.DescribePause(s.Pause()),
 		Hint:    "keep it running until the other parties have answered, or read from another node",
 	}
+	if s.Signed.Entries > 0 {
+		w.Hint = problem.HintShortLog
+	}
+	return w
 }
 
 // DoubtWarning returns the question whether the node has lost records, or nil if it is not open.
@@ -146,10 +170,15 @@ func (s RestoreState) DoubtWarning() *Warning {
 	if s.Doubt.IsZero() {
 		return nil
 	}
-	return &Warning{
+	w := &Warning{
 		Reason:  MayHaveLost,
 		Message: "this node's data was moved, put back or rebuilt, so its newest records and votes may be missing",
 		Hint:    "unfinished ballots show a notice, which becomes permanent when voting closes. If you are sure that nothing was lost, say so",
 		ToDo:    problem.Do(problem.ConfirmNothingLost),
 	}
+	if s.Signed.Entries > 0 { // the node knows that something is missing
+		w.Hint = "unfinished ballots show a notice. Get the missing entries back first"
+		w.ToDo = nil
+	}
+	return w
 }

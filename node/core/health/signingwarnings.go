@@ -16,6 +16,8 @@ func (w *warnings) checkWriting(s *Status) {
 	case s.Signing == p2p.SigningBehind:
 		w.grave("not-writing", "the node writes once a node that has the missing entries is connected, or an export from one is imported",
 			"this node does not write yet: %s", s.SigningWhy)
+	case s.OwnMissing > 0:
+		w.grave("not-writing", problem.HintShortLog, "this node does not write yet: %s", s.SigningWhy)
 	case s.Paused != "" && s.Twin != "":
 		w.grave("not-writing", "stop the other node with this key, and wait. If there is none, confirm that this is the only copy",
 			"this node has paused writing: %s", s.SigningWhy).try(problem.ConfirmOnlyCopy)

@@ -171,6 +171,9 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 	if restore.RestoreReport != nil {
 		o.KeepAll = true // the restored generation may have been the wrong one
 	}
+	if restore.Signed.Entries > 0 {
+		o.KeepAll = true // an old generation may have the entries that the node's log lacks
+	}
 	log, _ := health.ReadBackupLog(o.Data) // a damaged one is replaced
 	vanished := log.Destination(dir) != nil && !backup.Exists(dir)
 

@@ -4,12 +4,14 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 	"sync"
 	"time"
 
 	"pyvnode/ledger/durable"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 )
 
@@ -101,5 +103,5 @@ func (m *Monitor) Warnings(data string) (all []health.Warning) {
 			all = append(all, w)
 		}
 	}
-	return append(all, registry.PlainCardWarnings(data)...)
+	return slices.Concat(all, registry.PlainCardWarnings(data), datadir.SetAsideWarnings(data))
 }

@@ -64,7 +64,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: store.LedgerDir, Scope: ScopeNetwork, Backup: BackupLedger, Dir: true,
-		Contents: "all ledger entries and their indexes",
+		Contents: "all ledger entries and their indexes. A rebuild works inside it, and keeps saved entries in `stranded/` until they fit",
 	},
 	{
 		Path: store.WatermarkFile, Scope: ScopeNetwork, Backup: BackupNever,
@@ -341,6 +341,15 @@ var storeTable = []Store{
 		Contents: "reveals that the directory was copied or put back. Never delete it",
 	},
 	{
+		Path: datadir.SharedFile, Scope: ScopeChain, Backup: BackupPlain, Optional: true,
+		Contents: "records that another node has synced with this one, so that a copy of the directory pauses. Never delete it",
+	},
+	{
+		Path: datadir.AbandonedDir, Scope: ScopeNode, Backup: BackupNever, Dir: true,
+		Contents: "entry files with the intact records that were given up after a rebuild",
+		Loss:     "the files with the records that were given up after a rebuild are not restored",
+	},
+	{
 		Path: health.OldWaitingFile, Scope: ScopeNode, Backup: BackupNever,
 		Contents: "part of that state up to release 0.3.0: the node may not sign yet",
 	},
@@ -383,7 +392,7 @@ var storeTable = []Store{
 	},
 	{
 		Path: datadir.RebuildingDir, Scope: ScopeTemporary, Backup: BackupNever, Dir: true,
-		Contents: "a rebuild of the ledger in progress",
+		Contents: "a rebuild that release 0.6.0 began",
 	},
 	{
 		Path: upgrade.Dir + "*", Scope: ScopeTemporary, Backup: BackupNever, Dir: true,

@@ -45,6 +45,7 @@ var (
 	EndPractice   = step(Changes, "practice ended", Staff)
 
 	RebuildLedger    = step(Changes, "ledger rebuilt", users.Admin)
+	GiveUpEntries    = step(Changes, "loss of entries accepted", users.Admin)
 	DecidePersonal   = step(Changes, "personal votes decided", users.Admin)
 	ImportOriginal   = step(Changes, "legacy import", users.Admin)
 	ExportOriginal   = step(Changes, "legacy export", users.Admin) // it includes keys and password hashes

@@ -22,12 +22,18 @@ func (h *Handlers) onlyCopyRoutes() []web.Route {
 // onlyCopyData is the data of the page "onlycopy".
 type onlyCopyData struct {
 	Ready, Confirmable bool
+	Short              bool   // the node's log lacks entries that it once had
 	Paused             string // the cause, such as [p2p.PauseCopied], or ""
 }
 
 func (h *Handlers) showOnlyCopy(x *web.Exchange) error {
 	s := h.Node.Status()
-	data := onlyCopyData{Ready: s.Signing == p2p.SigningReady, Confirmable: s.Confirmable, Paused: s.Paused}
+	data := onlyCopyData{
+		Ready:       s.Signing == p2p.SigningReady,
+		Confirmable: s.Confirmable,
+		Short:       s.OwnMissing > 0,
+		Paused:      s.Paused,
+	}
 	if data.Ready && s.Restored { // the page keeps its title after the confirmation
 		data.Paused = p2p.PauseRestored
 	}

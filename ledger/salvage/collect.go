@@ -1,0 +1,219 @@
+package salvage
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math"
+	"path/filepath"
+
+	ds "github.com/ipfs/go-datastore"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/proof"
+	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/raw"
+)
+
+// An entry's local metadata can be found several times, and the highest rank wins. The row's version,
+// which is less than rankDamaged, is added to the first two.
+const (
+	rankCopy    = 0
+	rankDamaged = 1 << 56
+	rankSaved   = math.MaxUint64 // saved by an earlier rebuild, before holes shifted the positions
+)
+
+// collector validates the items of all sources. It stores evidence in s, and saves entries in db.
+type collector struct {
+	Options
+	s       *store.Store
+	db      *store.Pebble
+	checker ledger.Checker
+	found   uint64
+}
+
+func (c *collector) collect(ctx context.Context) error {
+	for _, head := range c.Frontier {
+		if head.Size() == 0 {
+			continue
+		}
+		if err := c.db.Put(ctx, knownKey(head.Origin, head.Seq), head.Hash[:]); err != nil {
+			return err
+		}
+	}
+
+	if c.Damaged != "" {
+		if err := c.addDamaged(ctx); err != nil {
+			return err
+		}
+	}
+	for _, source := range c.Copies {
+		if err := c.addCopy(ctx, source); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addDamaged reads the damaged ledger, and anything that an earlier rebuild has saved in it.
+func (c *collector) addDamaged(ctx context.Context) error {
+	err := Database(c.Damaged).read(ctx, func(it item) error { return c.add(ctx, it, rankDamaged, nil) })
+	if err != nil {
+		return err
+	}
+
+	return scanFiles(ctx, filepath.Join(c.Damaged, SavedDir), []string{prefixArrival, prefixSaved}, func(r row) error {
+		if bytes.HasPrefix(r.key, []byte(prefixSaved)) {
+			return c.add(ctx, item{kind: ledger.EntryItem, encoded: r.value}, rankSaved, nil)
+		}
+		if len(r.value) != rankBytes+raw.ValuePrefix {
+			return nil
+		}
+		return c.addArrival(ctx, raw.Key(string(r.key)), rankSaved, r.value[rankBytes:])
+	})
+}
+
+// addCopy reads another copy of the ledger. A copy that cannot be read is only a warning.
+func (c *collector) addCopy(ctx context.Context, source Source) error {
+	read := func(visit func(item) error) error {
+		var failed error // of visit, as opposed to the source
+		err := source.read(ctx, func(it item) error {
+			if failed == nil {
+				failed = visit(it)
+			}
+			return failed
+		})
+		if failed = cmp.Or(failed, ctx.Err()); failed == nil && err != nil {
+			c.Warn(fmt.Errorf("%s could not be read in full: %w", source.name, err))
+		}
+		return failed
+	}
+
+	limits, err := c.findDivergence(ctx, read)
+	if err != nil {
+		return err
+	}
+	if len(limits) > 0 {
+		c.Warn(fmt.Errorf("%s contradicts this ledger, so only their common history was used", source.name))
+	}
+	return read(func(it item) error { return c.add(ctx, it, rankCopy, limits) })
+}
+
+// findDivergence returns, for each log in which a copy contradicts the known entries, the number of
+// entries that both provably share. A backup can hold entries that the node has since given up and
+// replaced, and taking those would fork its log.
+func (c *collector) findDivergence(ctx context.Context, read func(func(item) error) error) (map[ledger.Origin]uint64, error) {
+	shared := map[ledger.Origin]uint64{}
+	limits := map[ledger.Origin]uint64{}
+	err := read(func(it item) error {
+		if it.kind == ledger.EvidenceItem {
+			return c.addEvidence(ctx, it.encoded)
+		}
+		e, err := ledger.DecodeEntry(it.encoded)
+		if err != nil {
+			return nil
+		}
+
+		h := &e.Header
+		known, err := c.knownHash(ctx, h.Origin, h.Seq)
+		switch {
+		case known == nil:
+		case bytes.Equal(known, e.Hash[:]):
+			shared[h.Origin] = max(shared[h.Origin], h.Seq+1)
+		case c.isValid(e):
+			limits[h.Origin] = 0
+		}
+		return err
+	})
+
+	for origin := range limits {
+		limits[origin] = shared[origin]
+		if c.s.EvidenceOf(origin) != nil { // a ledger holds all branches of a frozen log
+			delete(limits, origin)
+		}
+	}
+	return limits, err
+}
+
+// knownHash returns the hash that an entry must have, or nil if that is unknown.
+func (c *collector) knownHash(ctx context.Context, origin ledger.Origin, seq uint64) ([]byte, error) {
+	held, err := c.s.Get(ctx, store.Ref{Origin: origin, Seq: seq})
+	if errors.Is(err, store.ErrNotFound) {
+		return lookUp(ctx, c.db, knownKey(origin, seq))
+	}
+	if err != nil {
+		return nil, err
+	}
+	return held.Hash[:], nil
+}
+
+// add takes an item, unless it is invalid or lies beyond the size that limits has for its log.
+func (c *collector) add(ctx context.Context, it item, rank uint64, limits map[ledger.Origin]uint64) error {
+	if it.kind == ledger.EvidenceItem {
+		return c.addEvidence(ctx, it.encoded)
+	}
+	e, err := ledger.DecodeEntry(it.encoded)
+	if err != nil {
+		return nil
+	}
+
+	h := &e.Header
+	if limit, ok := limits[h.Origin]; ok && h.Seq >= limit {
+		return nil
+	}
+	if head, _ := c.Frontier.Row(h.Origin); c.Final && head.Frozen == nil && h.Seq >= head.Size() {
+		return nil
+	}
+
+	if err := c.addEntry(ctx, e, it.encoded); err != nil || it.arrival == nil {
+		return err
+	}
+	return c.addArrival(ctx, arrivalKey(e.Hash), rank+it.version, it.arrival)
+}
+
+func (c *collector) addEntry(ctx context.Context, e *ledger.Entry, encoded []byte) error {
+	if saved, err := c.db.Has(ctx, savedKey(e)); err != nil || saved || !c.isValid(e) {
+		return err
+	}
+	c.found++
+	c.Progress(c.found)
+
+	h := &e.Header
+	if h.Seq > 0 {
+		if err := c.db.Put(ctx, knownKey(h.Origin, h.Seq-1), h.Prev[:]); err != nil {
+			return err
+		}
+	}
+	if err := c.db.Put(ctx, knownKey(h.Origin, h.Seq), e.Hash[:]); err != nil {
+		return err
+	}
+	return c.db.Put(ctx, savedKey(e), encoded)
+}
+
+func (c *collector) isValid(e *ledger.Entry) bool {
+	_, err := c.checker.Check(e)
+	return err == nil && e.VerifySignature()
+}
+
+func (c *collector) addArrival(ctx context.Context, key ds.Key, rank uint64, arrival []byte) error {
+	old, err := lookUp(ctx, c.db, key)
+	if err != nil || len(old) >= rankBytes && binary.BigEndian.Uint64(old) >= rank {
+		return err
+	}
+	return c.db.Put(ctx, key, append(binary.BigEndian.AppendUint64(nil, rank), arrival...))
+}
+
+func (c *collector) addEvidence(ctx context.Context, encoded []byte) error {
+	ev, err := proof.ParseEvidence(bytes.Clone(encoded))
+	if err != nil || ev.Verify(c.s.Genesis()) != nil {
+		return nil
+	}
+	if head, _ := c.Frontier.Row(ev.Origin()); c.Final && (head.Frozen == nil || head.Frozen.Evidence != ev.ID()) {
+		return nil
+	}
+	_, err = c.s.AddEvidence(ctx, ev)
+	return err
+}

@@ -1,0 +1,102 @@
+package datadir
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"slices"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/salvage"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/backup"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/records"
+)
+
+// openNamedBackup returns an error unless the backup that the operator has named, if any, belongs to
+// one of the node's networks.
+func (r *rebuilder) openNamedBackup() (err error) {
+	if r.Backup == "" {
+		return nil
+	}
+
+	var has func(network ledger.Hash) bool
+	if info, statErr := os.Stat(r.Backup); statErr == nil && info.Mode().IsRegular() {
+		g, err := records.ReadGenesis(r.Backup)
+		if err != nil {
+			return err
+		}
+		r.export = r.Backup
+		has = func(network ledger.Hash) bool {
+			return g.Network() == network || g.Predecessor != nil && g.Predecessor.Network == network
+		}
+	} else {
+		if r.named, err = backup.List(r.Backup); err != nil {
+			return err
+		}
+		has = func(network ledger.Hash) bool { return len(slices.Concat(r.named.Ledgers(network))) > 0 }
+	}
+
+	if !has(r.genesis.Network()) && !slices.ContainsFunc(Predecessors(r.Data, r.genesis), has) {
+		return problem.Refuse(problem.ClassDisagree, "other-backup", "name a backup or a raw export of this network",
+			"the backup has no ledger of the network %q (%s)", r.genesis.Name, r.genesis.Network().Short())
+	}
+	return nil
+}
+
+// backupsOf returns the copies of a network's ledger in the node's own backups and in the named one; see
+// [backup.Catalog.Ledgers].
+func (r *rebuilder) backupsOf(network ledger.Hash) (final, others []salvage.Source) {
+	catalogs := r.ownBackups()
+	if r.named != nil {
+		catalogs = append(catalogs, r.named)
+	}
+	slices.SortStableFunc(catalogs, func(a, b *backup.Catalog) int { // if two disagree, the newer one is right
+		return b.Generations[0].Time.Compare(a.Generations[0].Time)
+	})
+
+	if r.export != "" {
+		final = append(final, salvage.EntryFiles(r.export, network, r.readExport))
+	}
+	for _, c := range catalogs {
+		moreFinal, moreOthers := c.Ledgers(network)
+		final = append(final, moreFinal...)
+		others = append(others, moreOthers...)
+	}
+	return final, others
+}
+
+// ownBackups returns the backups that the node remembers, and warns of those that cannot be read.
+func (r *rebuilder) ownBackups() (all []*backup.Catalog) {
+	log, err := health.ReadBackupLog(r.Data)
+	if err != nil {
+		r.warn(fmt.Errorf("the list of the node's backups cannot be read: %w", err))
+	}
+
+	dirs := log.Dirs()
+	for _, dir := range []string{log.Dir, r.Scheduled} { // these need not hold a backup
+		if backup.Exists(dir) && !slices.Contains(dirs, dir) {
+			dirs = append(dirs, dir)
+		}
+	}
+
+	for _, dir := range dirs {
+		c, err := backup.List(dir)
+		if err != nil {
+			r.warn(fmt.Errorf("one of the node's backups was not used: %w", err))
+			continue
+		}
+		all = append(all, c)
+	}
+	return all
+}
+
+func (r *rebuilder) readExport(use func(io.Reader) error) error {
+	f, err := os.Open(r.export)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = f.Close() }()
+	return use(f)
+}

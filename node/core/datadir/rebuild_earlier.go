@@ -1,0 +1,158 @@
+package datadir
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/salvage"
+	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/backup"
+	"pyvnode/node/core/records"
+)
+
+// EarlierRebuild describes the repair of an earlier network's ledger.
+type EarlierRebuild struct {
+	Network  ledger.Hash `json:"network"`
+	Complete bool        `json:"complete"`          // the ledger is again the one that its successor names
+	Entries  uint64      `json:"entries"`           // that could be put together
+	Damaged  string      `json:"damaged,omitempty"` // the directory that now holds the damaged files
+
+	final *ledger.Predecessor
+}
+
+// errIncomplete abandons a new ledger that is not the final one.
+var errIncomplete = errors.New("the ledger is incomplete")
+
+// repairEarlier repairs the final ledgers of the earlier networks.
+func (r *rebuilder) repairEarlier(ctx context.Context) (err error) {
+	if r.genesis.Predecessor == nil {
+		return nil
+	}
+	chain, err := ReadChain(r.Data)
+	if err != nil {
+		return err
+	}
+	unlock, err := lockStopped(r.Data)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, unlock()) }()
+
+	for i, link := range chain.Links {
+		if err := r.repairFinal(ctx, chain.At(i), link.Genesis.Predecessor); err != nil {
+			return fmt.Errorf("rebuild the ledger of the earlier network %s: %w", chain.At(i).Network().Short(), err)
+		}
+	}
+	return nil
+}
+
+// repairFinal repairs the ledger of the earlier network g, which must end as final says.
+func (r *rebuilder) repairFinal(ctx context.Context, g *ledger.Genesis, final *ledger.Predecessor) error {
+	o := r.Options
+	o.Data = store.EarlierData(r.Data, final.Network)
+	database := databaseOf(o.Data)
+
+	damaged, err := isDamaged(ctx, o)
+	if err != nil || !damaged && !salvage.HasSaved(database) {
+		return err
+	}
+	exact, others := r.backupsOf(final.Network)
+	if !durable.Exists(o.Data) && len(exact) == 0 { // the node has not fetched this ledger yet
+		return nil
+	}
+	if err := restoreGenesis(o.Data, g); err != nil {
+		return err
+	}
+
+	sources := r.salvageOptions(nil)
+	sources.Damaged = database
+	if mark, _ := store.ReadWatermark(o.Data); mark != nil && mark.Digest == final.Digest {
+		sources.Frontier = mark.Frontier
+		sources.Final = true
+	}
+
+	result := EarlierRebuild{Network: final.Network, final: final}
+	attempt := func(copies []salvage.Source, keepIncomplete bool) (err error) {
+		sources.Copies = copies
+		result.Damaged, err = swapLedger(ctx, o, g, func(ctx context.Context, database string, s *store.Store) error {
+			return result.fill(ctx, database, s, sources, keepIncomplete)
+		})
+		return err
+	}
+
+	own := []salvage.Source{
+		salvage.Database(filepath.Join(o.Data, store.OwnLedgerDir)),
+		salvage.Database(filepath.Join(o.Data, store.DamagedLedgerDir)),
+	}
+	err = attempt(slices.Concat(exact, own, others), false)
+	if errors.Is(err, errIncomplete) {
+		// Copies from before the network ended may have entries that came too late, so try without them.
+		// An incomplete ledger makes the node fetch the final one. If there is no party to fetch it from,
+		// the damaged one is of more use.
+		err = attempt(exact, damaged && durable.Exists(database) && !r.genesis.OnlyWriter(r.own))
+	}
+	if err != nil && !errors.Is(err, errIncomplete) {
+		return err
+	}
+	r.report.Earlier = append(r.report.Earlier, result)
+	return nil
+}
+
+// fill fills the ledger s that will replace the damaged one.
+func (e *EarlierRebuild) fill(ctx context.Context, database string, s *store.Store, o salvage.Options, keepIncomplete bool) error {
+	if _, err := salvage.Fill(ctx, database, s, o); err != nil {
+		return err
+	}
+	e.Entries = s.Held().Entries
+	e.Complete = records.CheckFinal(s, e.final) == nil
+	if !e.Complete && !keepIncomplete {
+		return errIncomplete
+	}
+
+	if err := salvage.RestoreArrivals(ctx, database, s); err != nil || !e.Complete {
+		return err
+	}
+	return salvage.Drop(database)
+}
+
+// restoreGenesis replaces the genesis document in an earlier network's data directory, unless it is g.
+func restoreGenesis(data string, g *ledger.Genesis) error {
+	if held, err := store.ReadGenesisFile(data); err == nil && held.Network() == g.Network() {
+		return nil
+	}
+	if err := durable.MkdirAll(data); err != nil {
+		return err
+	}
+
+	file := filepath.Join(data, store.GenesisFile)
+	if _, err := backup.SetAside(file); err != nil {
+		return err
+	}
+	return durable.WriteFile(file, g.Bytes(), 0o644)
+}
+
+// CheckEarlier returns an error if an earlier ledger that the rebuild could not complete has not come
+// from a peer since.
+func (r *RebuildReport) CheckEarlier(ctx context.Context, data string) error {
+	for _, e := range r.Earlier {
+		if e.Complete {
+			continue
+		}
+		l, err := openPredecessor(ctx, data, e.final)
+		if err == nil {
+			err = errors.Join(l.Close(), checkLedger(ctx, Options{Data: store.EarlierData(data, e.Network)}))
+		}
+		if err != nil {
+			const hint = "a running node fetches it from any other party. Otherwise name a backup, or another node's raw export"
+			return problem.Refuse(problem.ClassBad, problem.EarlierMissing, hint,
+				"the ledger of the earlier network %s still lacks entries", e.Network.Short()).Try(problem.RebuildFromBackup)
+		}
+	}
+	return nil
+}

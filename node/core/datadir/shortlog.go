@@ -1,0 +1,233 @@
+package datadir
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/salvage"
+	"pyvnode/ledger/store"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/records"
+	"pyvnode/p2p"
+)
+
+// A node's log is short if its own files prove that the log once had more entries. Signing would then
+// put other entries in their places. [health.RestoreState.Signed] stores that state, and only this file
+// ends it: when the entries are back, when the operator gives them up, or when the network has ended.
+
+// AbandonedDir is the subdirectory of a data directory with the saved entries that were given up.
+const AbandonedDir = "abandoned"
+
+// formerSizeIfShort returns former as the size of the node's log in s, or zero unless the log is short.
+func formerSizeIfShort(s *store.Store, own ledger.Origin, former uint64) health.LogSize {
+	if p2p.OwnMissing(s, own, former) == 0 {
+		return health.LogSize{}
+	}
+	return health.LogSize{Network: s.Genesis().Network(), Entries: former}
+}
+
+// CheckNotShort returns a [*p2p.NotReadyError] if a node's log in s is short.
+func CheckNotShort(state health.RestoreState, s *store.Store, own ledger.Origin) error {
+	if missing := p2p.OwnMissing(s, own, state.Signed.In(s.Genesis())); missing > 0 {
+		return p2p.ShortLogError(missing, state.Pause())
+	}
+	return nil
+}
+
+// MayLackEntries reports whether a stopped node has saved entries or a short log.
+func MayLackEntries(ctx context.Context, o Options) bool {
+	l, err := OpenForReading(ctx, o)
+	if err != nil {
+		return true
+	}
+	defer func() { _ = l.Close() }() // nothing was written
+	return HasSaved(o.Data) || RestoreStateOf(ctx, o.Data, l.Reader).Signed.Entries > 0
+}
+
+// HasSaved reports whether a data directory still has entries that a rebuild saved.
+func HasSaved(data string) bool { return salvage.HasSaved(databaseOf(data)) }
+
+// StoreSaved stores the saved entries whose dependencies have arrived, and records whether the node's
+// log is still short.
+func StoreSaved(ctx context.Context, data string, r *records.Reader) (*salvage.Result, error) {
+	own, _ := r.Own()
+	found, err := salvage.Retry(ctx, databaseOf(data), r.Store())
+	if err != nil {
+		return nil, err
+	}
+
+	state, err := health.LoadRestoreState(data)
+	if err != nil {
+		return nil, err
+	}
+	if former := formerSizeIfShort(r.Store(), own, found.Sizes[own]); former.Entries > state.Signed.In(r.Genesis()) {
+		rollback := newRollback(ctx, data, r, p2p.PauseRebuilt)
+		rollback.Signed = former
+		return found, recordRollback(data, r.Genesis(), rollback)
+	}
+	_, err = reviewShortLog(ctx, data, r)
+	return found, err
+}
+
+// settleSaved calls [StoreSaved] on a closed ledger. Once nothing is missing, it moves the entries back
+// to their former positions, which cannot be done while the ledger is in use, and drops the saved ones.
+func settleSaved(ctx context.Context, o Options, own ledger.Origin) (err error) {
+	if !HasSaved(o.Data) {
+		return nil
+	}
+	l, err := open(ctx, o, &own, store.Options{})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, l.Close()) }()
+
+	found, err := StoreSaved(ctx, o.Data, l.Reader)
+	if err != nil || found.Stranded > 0 || CheckNotShort(health.ReadRestoreState(o.Data), l.Store(), own) != nil {
+		return err
+	}
+	if err := l.Store().Taking(); err != nil {
+		return err
+	}
+	if err := salvage.RestoreArrivals(ctx, databaseOf(o.Data), l.Store()); err != nil {
+		return fmt.Errorf("restore the positions of the records: %w", err)
+	}
+	return salvage.Drop(databaseOf(o.Data))
+}
+
+// reviewShortLog returns the former size of the node's log while that is short, and otherwise 0. It ends
+// the stored state if the entries are back.
+func reviewShortLog(ctx context.Context, data string, r *records.Reader) (uint64, error) {
+	own, _ := r.Own()
+	state, err := health.LoadRestoreState(data)
+	switch {
+	case err != nil || state.Signed.Entries == 0:
+		return 0, err
+	case state.Signed.Network != r.Genesis().Network():
+		return 0, reviewEndedLog(ctx, data, r, state.Signed)
+	case CheckNotShort(state, r.Store(), own) != nil:
+		return state.Signed.Entries, nil
+	}
+	return 0, health.UpdateRestoreState(data, forgetFormerSize)
+}
+
+func forgetFormerSize(s *health.RestoreState) { s.Signed = health.LogSize{} }
+
+// reviewEndedLog handles a log that was short when the other parties ended its network. Entries that
+// the final ledger lacks can never return, so they are reported as lost. It does nothing until the
+// node has that ledger.
+func reviewEndedLog(ctx context.Context, data string, r *records.Reader, former health.LogSize) error {
+	for e := range records.History(ctx, r) {
+		if e.Genesis().Network() != former.Network {
+			continue
+		}
+		own, _ := e.Own()
+		missing := p2p.OwnMissing(e.Store(), own, former.Entries)
+		if missing == 0 {
+			return health.UpdateRestoreState(data, forgetFormerSize)
+		}
+
+		file, err := exportSaved(ctx, data, filepath.Join(e.Data, store.OwnLedgerDir), e.Store())
+		if err != nil {
+			return err
+		}
+		return health.UpdateRestoreState(data, func(s *health.RestoreState) { s.GiveUp(missing, file) })
+	}
+	return nil
+}
+
+// Loss describes the records that are lost if a node continues its short log.
+type Loss struct {
+	// Records is the sum of Missing and Saved. It is an upper bound if the network has cosigners, because
+	// a missing entry may be a witness entry.
+	Records uint64 `json:"records"`
+	Missing uint64 `json:"missing"`        // entries of the node's log that were found nowhere
+	Saved   uint64 `json:"saved"`          // intact records that depend on missing entries
+	File    string `json:"file,omitempty"` // holds the saved records once they are given up
+}
+
+// ReviewLoss stores the saved entries of a stopped node that now fit, and returns the remaining loss. It
+// returns nil if the node's log is not short.
+//
+// If there is a loss and accept is not nil, accept is asked. Unless it returns an error, the saved
+// entries move to a file in [AbandonedDir], and the node's pause ends.
+func ReviewLoss(ctx context.Context, o Options, accept func(*Loss) error) (_ *Loss, err error) {
+	l, err := openWithOwnKey(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, l.Close()) }()
+
+	found, err := StoreSaved(ctx, o.Data, l.Reader)
+	if err != nil {
+		return nil, err
+	}
+	own, _ := l.Own()
+	missing := p2p.OwnMissing(l.Store(), own, l.FormerSize)
+	if missing == 0 {
+		return nil, nil
+	}
+
+	loss := &Loss{Missing: missing - min(missing, found.StrandedIn[own]), Saved: found.StrandedRecords}
+	loss.Records = loss.Missing + loss.Saved
+	if accept == nil {
+		return loss, nil
+	}
+	if shown := l.Store().OwnLog().Missing; shown != nil {
+		return nil, problem.Refuse(problem.ClassFailure, "not-ready", "start the node, so that it fetches the entries",
+			"nothing was given up: %v", &store.BehindError{Missing: *shown}).Try(problem.RunNode, o.Data)
+	}
+	if err := accept(loss); err != nil {
+		return nil, err
+	}
+
+	if found.Stranded > 0 {
+		if loss.File, err = exportSaved(ctx, o.Data, databaseOf(o.Data), l.Store()); err != nil {
+			return nil, err
+		}
+	}
+	return loss, giveUp(o.Data, fingerprintOf(l.Store(), own), missing, loss.File)
+}
+
+// giveUp lets a node continue its log from now. The stored state ends last, so that the node stays
+// paused after a failure.
+func giveUp(data string, now fingerprint, missing uint64, file string) error {
+	if err := salvage.Drop(databaseOf(data)); err != nil {
+		return err
+	}
+	if err := now.write(data); err != nil {
+		return err
+	}
+	return health.UpdateRestoreState(data, func(s *health.RestoreState) {
+		s.GiveUp(missing, file)
+		s.SetPause("")
+	})
+}
+
+// exportSaved writes the entries that are saved in a database directory, and that s lacks, to a new
+// file in [AbandonedDir]. It returns the file's path, or "" if nothing is saved.
+func exportSaved(ctx context.Context, data, database string, s *store.Store) (path string, err error) {
+	if !salvage.HasSaved(database) {
+		return "", nil
+	}
+	dir := filepath.Join(data, AbandonedDir)
+	if err := durable.MkdirAll(dir); err != nil {
+		return "", err
+	}
+	for n := 1; path == "" || durable.Exists(path); n++ {
+		path = filepath.Join(dir, fmt.Sprintf("%d.entries", n))
+	}
+
+	f, err := durable.CreateNew(path)
+	if err != nil {
+		return "", err
+	}
+	if err := errors.Join(durable.Give(f.Name(), dir), salvage.Export(ctx, database, s, f)); err != nil {
+		return "", errors.Join(fmt.Errorf("write the saved entries to %s: %w", path, err), f.Abort())
+	}
+	return path, f.Commit()
+}
