@@ -56,3 +56,10 @@ func GiveAll(dir string) error {
 		return Give(path, dir)
 	})
 }
+
+// IsLeftToRoot reports whether files that this process creates in dir would stay root's, although like
+// belongs to another user.
+func IsLeftToRoot(dir, like string) bool {
+	var is, want unix.Stat_t
+	return os.Geteuid() == 0 && unix.Stat(dir, &is) == nil && unix.Stat(like, &want) == nil && is.Uid == 0 && want.Uid != 0
+}

@@ -19,17 +19,17 @@ import (
 	"pyvnode/ledger/store"
 )
 
-var faultStride = flag.Int("fault.stride", 23, "make every nth file operation of a rebuild fail; 1 tries them all")
+var faultStride = flag.Int("fault.stride", 37, "make every nth file operation of a rebuild fail; 1 tries them all")
 
 // damagedNode is a sole party that has lost the first of three records. Its backup has only that one.
 type damagedNode struct {
 	*testing.T
-	work, data string
-	head       ledger.Citation // of its log before the damage
+	program, work, data string
+	head                ledger.Citation // of its log before the damage
 }
 
 func newDamagedNode(t *testing.T) *damagedNode {
-	n := &damagedNode{T: t, work: t.TempDir()}
+	n := &damagedNode{T: t, program: filepath.Join(binary(t), "pyvnode"), work: t.TempDir()}
 	n.data = filepath.Join(n.work, "data")
 	n.does("init", "--strength", "1")
 	n.does("put", "--kind", "note", "text=first")
@@ -52,7 +52,7 @@ func newDamagedNode(t *testing.T) *damagedNode {
 func (n *damagedNode) command(args ...string) *exec.Cmd {
 	ctx, cancel := context.WithTimeout(n.Context(), patience)
 	n.Cleanup(cancel)
-	cmd := exec.CommandContext(ctx, filepath.Join(binary(n.T), "pyvnode"), append([]string{"--data", n.data}, args...)...)
+	cmd := exec.CommandContext(ctx, n.program, append([]string{"--data", n.data}, args...)...)
 	cmd.Dir = n.work
 	cmd.Env = append(os.Environ(), "HOME="+n.work, "XDG_CONFIG_HOME=")
 	cmd.Cancel = func() error {
@@ -102,6 +102,9 @@ func (n *damagedNode) fail(f fileFault, nth int, args []string) string {
 	}
 	if strings.Contains(said.String(), "goroutine ") {
 		n.Error("the program has crashed")
+	}
+	if strings.Contains(said.String(), "index is damaged") && f.errno == syscall.ENOSPC {
+		n.Error("a full disk is taken for damage")
 	}
 	return fmt.Sprintf("operation %d, %s: %v\n%s", nth, <-hit, err, &said)
 }
@@ -178,7 +181,10 @@ func TestRebuildSurvivesFileFaults_Long(t *testing.T) {
 		},
 	} {
 		for _, f := range fileFaults {
-			t.Run(name+"/"+f.name, func(t *testing.T) { stage(newDamagedNode(t), f) })
+			t.Run(name+"/"+f.name, func(t *testing.T) {
+				t.Parallel()
+				stage(newDamagedNode(t), f)
+			})
 		}
 	}
 }

@@ -68,7 +68,7 @@ var longScripts = []string{
 	"meetingproxy", "meetingtopics", "nohome", "pastend", "peerlist", "privatepeers", "privaterestore", "program",
 	"reach", "restoreauditor", "restoregap", "restorereport", "restorewait", "rotation", "stolenkey", "strength",
 	"succession", "successor", "summary", "treasurer", "vaultrecovery", "verifying", "verifyingprivate",
-	"conditionlostkey", "moved", "personalvotes", "rebuildagain", "rebuildearlier", "rebuildlostparty", "solecopy",
+	"conditionlostkey", "moved", "personalvotes", "rebuildagain", "rebuildearlier", "rebuildhandover", "rebuildlostparty", "solecopy",
 }
 
 func isLongScript(file string) bool {

@@ -55,6 +55,9 @@ func swapLedger(ctx context.Context, o Options, g *ledger.Genesis, fill fillFunc
 			}
 		}()
 	}
+	if err := durable.Give(database, o.Data); err != nil { // a new disk that is mounted there belongs to root
+		return "", err
+	}
 	if err := checkWritable(o.Data); err != nil {
 		return "", err
 	}
@@ -89,18 +92,18 @@ func checkWritable(data string) error {
 			return fmt.Errorf("%s is not writable, so nothing was changed: %w", dir, fs.ErrPermission)
 		}
 	}
+
+	// New files belong to the owner of their directory, and root does not give away the target of a link.
+	if durable.IsLeftToRoot(database, data) {
+		return problem.Refuse(problem.ClassDenied, "permission", "give that directory to the owner of the data directory",
+			"%s leads to a directory of root, whose files the node could not use, so nothing was changed", database)
+	}
 	return nil
 }
 
 // stageLedger makes a data directory with the new ledger in work.
 func stageLedger(ctx context.Context, o Options, work string, g *ledger.Genesis, fill fillFunc) error {
 	if err := os.RemoveAll(work); err != nil {
-		return err
-	}
-	if err := durable.MkdirAll(work); err != nil {
-		return err
-	}
-	if err := durable.Give(work, o.Data); err != nil { // a mount point may belong to root
 		return err
 	}
 	if err := store.CreateDir(ctx, work, g); err != nil {

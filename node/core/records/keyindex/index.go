@@ -11,6 +11,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/oserror"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/raw"
 	"pyvnode/node/core/records"
@@ -185,8 +186,16 @@ func (x *Index) loadMarks(ctx context.Context, s *store.Store) error {
 	return nil
 }
 
-// discard deletes the database.
+// discard stops using the database, and deletes it unless the disk is only full.
 func (x *Index) discard(cause error) {
+	// After a failed write, the database keeps its lock, and opening it again would look like damage.
+	if oserror.IsDiskFull(cause) {
+		x.log.Warn("the disk is full, so lookups by key read the whole ledger until the next start", "error", cause)
+		_ = x.closeDatabase() // it has failed already
+		x.opensLeft = 0
+		return
+	}
+
 	level := slog.LevelWarn
 	if errors.Is(cause, errOtherLedger) { // usual after a restore or a change of parties
 		level = slog.LevelInfo
