@@ -150,7 +150,13 @@ func keyWarnings(data string, r *records.Reader, state health.RestoreState) []he
 	own := ledger.OriginOf(key)
 	all := health.ForeignWarnings(data, own)
 	if err := datadir.CheckNotShort(state, r.Store(), own); err != nil {
-		return append(all, health.Warning{Reason: "not-writing", Message: err.Error(), Hint: problem.HintShortLog, Grave: true})
+		return append(all, health.Warning{
+			Reason:  "not-writing",
+			Message: err.Error(),
+			Hint:    problem.HintShortLog,
+			ToDo:    problem.Do(problem.RebuildLedger),
+			Grave:   true,
+		})
 	}
 	if pause := state.Pause(); r.Genesis().MayWrite(own) && pause != "" {
 		all = append(all, health.Warning{

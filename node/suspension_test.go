@@ -139,7 +139,14 @@ func TestSuspensionOfSolePartyNeedsReview(t *testing.T) {
 	r.awaitAdmitted(1, "stranger card")
 
 	restore() // the observer returns records, but may have been removed since
-	r.until("the office can write", func() bool { return !datadir.Restored(r.options[0].Data) })
+	r.until("the observer has answered", func() bool {
+		s := r.nodes[0].Status()
+		return s.Agreeing == 1 && s.Confirmable
+	})
+	if !datadir.Restored(r.options[0].Data) {
+		t.Error("the observer has ended the pause")
+	}
+	must(t, r.nodes[0].core.ConfirmOnlyCopy())
 	r.wantAdmitted(0, "card")
 	r.awaitAdmitted(1, "")
 	_, err := health.DismissRestoreReport(r.options[0].Data)

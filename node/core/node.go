@@ -159,7 +159,10 @@ func (n *Node) cleanUp() {
 	if n.o.Hooks.Locked != nil {
 		n.o.Hooks.Locked()
 	}
-	files := []string{datadir.RememberedFile, datadir.CosignedFile, datadir.CheckpointsFile, health.BacklogFile, settings.StartedFile}
+	files := []string{
+		datadir.RememberedFile, datadir.SharedFile, datadir.CosignedFile, datadir.CheckpointsFile,
+		health.BacklogFile, settings.StartedFile,
+	}
 	if err := durable.RemoveUnfinished(n.o.Data, files...); err != nil {
 		n.log.Warn("cannot remove the temporary files of a killed process", "error", err)
 	}

@@ -91,7 +91,7 @@ func runRebuild(ctx context.Context, a *cli.App, f rebuildFlags) error {
 		a.PrintWarning(health.Warning{
 			Reason:  "not-writing",
 			Message: "the node signs nothing while it lacks " + describeLoss(a, loss),
-			Hint:    problem.HintShortLog,
+			Hint:    fmt.Sprintf(stepsAfterLoss, a.DataFlag()),
 		})
 	}
 	return cmp.Or(err, ctx.Err(), report.CheckEarlier(ctx, data))

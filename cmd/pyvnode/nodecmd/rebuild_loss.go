@@ -12,6 +12,11 @@ import (
 	"pyvnode/node/services/operations"
 )
 
+// stepsAfterLoss is the advice if a rebuild leaves the node's log short. The steps that lose nothing come first.
+const stepsAfterLoss = `connect the backup disk and run the command again, or name another backup or an auditor's raw export ` +
+	`with "pyvnode rebuild%[1]s --backup PATH". Any other parties return the entries while their nodes and this one run. ` +
+	`Only if no copy has them, give them up with "pyvnode rebuild%[1]s --accept-loss"`
+
 const lossRisk = "first try every backup, and ask every other party and auditor. If any node still has the missing entries, " +
 	"this node's next record forks its log, which is then frozen for good"
 

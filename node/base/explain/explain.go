@@ -200,7 +200,7 @@ func explainSigning(e *p2p.NotReadyError) *problem.Problem {
 		return problem.Because(problem.ClassDisagree, "own-log-forked", "before anything else, find out who else has this node's key").Try(problem.ShowStatus)
 	}
 	if e.OwnMissing > 0 {
-		return problem.Because(problem.ClassFailure, "not-ready", problem.HintShortLog)
+		return problem.Because(problem.ClassFailure, "not-ready", problem.HintShortLog).Try(problem.RebuildLedger)
 	}
 	if e.Twin { // confirming would let both nodes sign
 		return problem.Because(problem.ClassFailure, "not-ready", "stop the other node with this key, and wait").Try(problem.ShowStatus)

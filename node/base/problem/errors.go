@@ -47,11 +47,10 @@ func (e *NeedsNodeError) Explain() *Problem {
 const HintPaused = "ask the other parties to start their nodes. If the directory was only moved, and the original will never run again, " +
 	`you can instead start the node once with the setting "alone". See who is connected`
 
-// HintShortLog is the advice for a node whose log lacks entries that it once had. The steps that lose
-// nothing come first. It names commands, because no page can rebuild a ledger.
-const HintShortLog = `stop the node, connect its backup disk, and run "pyvnode rebuild", with "--backup PATH" for any other backup ` +
-	`or an auditor's raw export. Other parties return the entries while their nodes and this one run. ` +
-	`Only if no copy has them, give them up with "pyvnode rebuild --accept-loss"`
+// HintShortLog is the advice for a node whose log lacks entries that it once had. It goes with
+// [RebuildLedger], and names only steps that lose nothing.
+const HintShortLog = "any other parties return the entries while their nodes and this one run. Otherwise stop the node, " +
+	"connect its backup disk, and rebuild the ledger, which says what to do if entries are still missing"
 
 // HintRebuild is the advice for a damaged ledger. It goes with [RebuildLedger].
 const HintRebuild = "rebuild the stopped node's ledger from its readable entries, its backups and its peers, which keeps the damaged files"

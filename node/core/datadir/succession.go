@@ -37,7 +37,7 @@ func (d Dir) setAside(next *ledger.GenesisDoc) error {
 	}
 	if former := health.ReadRestoreState(d.Path).Signed.In(now); former > 0 {
 		return problem.Refuse(problem.ClassFailure, "entries-lost", problem.HintShortLog,
-			"ending %q now would lose records: this node's log once had %d entries, and some are missing", now.Name, former)
+			"ending %q now would lose records: this node's log once had %d entries, and some are missing", now.Name, former).Try(problem.RebuildLedger)
 	}
 	return d.moveToEarlier(now, false)
 }

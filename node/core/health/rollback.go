@@ -125,7 +125,7 @@ func (s *RestoreState) AnswerDoubt(lost bool) error {
 		s.confirmLoss()
 	case s.Signed.Entries > 0:
 		return problem.Refuse(problem.ClassFailure, "entries-lost", problem.HintShortLog,
-			"entries are missing: this node's log once had %d", s.Signed.Entries)
+			"entries are missing: this node's log once had %d", s.Signed.Entries).Try(problem.RebuildLedger)
 	default:
 		if s.Behind.From.Equal(s.Doubt.From) { // otherwise an earlier loss remains
 			s.Behind = Gap{}
@@ -161,6 +161,7 @@ func (s RestoreState) ReadWarning() *Warning {
 	}
 	if s.Signed.Entries > 0 {
 		w.Hint = problem.HintShortLog
+		w.ToDo = problem.Do(problem.RebuildLedger)
 	}
 	return w
 }

@@ -17,7 +17,7 @@ func (w *warnings) checkWriting(s *Status) {
 		w.grave("not-writing", "the node writes once a node that has the missing entries is connected, or an export from one is imported",
 			"this node does not write yet: %s", s.SigningWhy)
 	case s.OwnMissing > 0:
-		w.grave("not-writing", problem.HintShortLog, "this node does not write yet: %s", s.SigningWhy)
+		w.grave("not-writing", problem.HintShortLog, "this node does not write yet: %s", s.SigningWhy).try(problem.RebuildLedger)
 	case s.Paused != "" && s.Twin != "":
 		w.grave("not-writing", "stop the other node with this key, and wait. If there is none, confirm that this is the only copy",
 			"this node has paused writing: %s", s.SigningWhy).try(problem.ConfirmOnlyCopy)
