@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"pyvnode/ledger"
@@ -37,6 +38,7 @@ type Node struct {
 	started time.Time
 
 	safeguards *safeguards
+	shared     atomic.Bool // [datadir.SharedFile] exists
 
 	// The parts, in the order in which they start.
 	journal   *journal.Journal
@@ -157,7 +159,10 @@ func (n *Node) cleanUp() {
 	if n.o.Hooks.Locked != nil {
 		n.o.Hooks.Locked()
 	}
-	files := []string{datadir.RememberedFile, datadir.CosignedFile, datadir.CheckpointsFile, health.BacklogFile, settings.StartedFile}
+	files := []string{
+		datadir.RememberedFile, datadir.SharedFile, datadir.CosignedFile, datadir.CheckpointsFile,
+		health.BacklogFile, settings.StartedFile,
+	}
 	if err := durable.RemoveUnfinished(n.o.Data, files...); err != nil {
 		n.log.Warn("cannot remove the temporary files of a killed process", "error", err)
 	}
@@ -182,6 +187,7 @@ func (n *Node) Start() {
 	n.parties.start()
 	n.tasks.Go(n.cosigning.Run)
 	n.tasks.Go(n.ledger.Keys.Run)
+	n.tasks.Go(n.storeSavedEntries)
 	n.tasks.Go(func(ctx context.Context) { n.access.watch(ctx, n.net, n.log) })
 	n.tasks.Go(func(ctx context.Context) { n.access.exchangeLapses(ctx, n.net, n.log) })
 }

@@ -33,7 +33,7 @@ type NeedsNodeError struct {
 func (e *NeedsNodeError) Error() string {
 	why := fmt.Sprintf("others write in network %q too", e.Network)
 	if e.Restored {
-		why = "this directory was restored from a backup or copied, and others may hold what was signed since"
+		why = "this directory was copied, rebuilt or restored from a backup, and others may hold what was signed since"
 	}
 	return fmt.Sprintf("%s, so this node must ask them how far its own log goes before it signs, and no node runs on %s to ask them", why, e.Data)
 }
@@ -47,8 +47,13 @@ func (e *NeedsNodeError) Explain() *Problem {
 const HintPaused = "ask the other parties to start their nodes. If the directory was only moved, and the original will never run again, " +
 	`you can instead start the node once with the setting "alone". See who is connected`
 
+// HintShortLog is the advice for a node whose log lacks entries that it once had. It goes with
+// [RebuildLedger], and names only steps that lose nothing.
+const HintShortLog = "any other parties return the entries while their nodes and this one run. Otherwise stop the node, " +
+	"connect its backup disk, and rebuild the ledger, which says what to do if entries are still missing"
+
 // HintRebuild is the advice for a damaged ledger. It goes with [RebuildLedger].
-const HintRebuild = "rebuild the stopped node's ledger from its readable entries and its peers, which keeps the damaged files"
+const HintRebuild = "rebuild the stopped node's ledger from its readable entries, its backups and its peers, which keeps the damaged files"
 
 // PrivateKindError reports that a kind is private in a network, so its records are never published.
 type PrivateKindError struct{ Kind, Network string }
