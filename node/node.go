@@ -135,7 +135,7 @@ func (n *Node) finishRestore(ctx context.Context, data string) error {
 	if err := datadir.EndPause(ctx, data, n.Store(), own); err != nil {
 		return err
 	}
-	return electionapp.AnnounceGap(ctx, data, n.elections.Office(n.Reader, nil, n.Writer))
+	return electionapp.AnnounceGap(ctx, data, own, n.elections.Office(n.Reader, nil, n.Writer))
 }
 
 // RollbackWarning returns the reason why a node may lack records after a rollback, or nil. It is not a

@@ -34,14 +34,25 @@ func (n publicNode) Status() health.Status { return n.r.Status() }
 func (n publicNode) Writer() public.Writer {
 	host := n.r.host
 	inTouch := host.Genesis().OnlyWriter(host.Own) || n.r.core.OutOfTouch() == nil
-	w := public.Writer{Origin: host.Own, UpToDate: inTouch && host.MayWrite() == nil}
+	return public.Writer{Origin: host.Own, UpToDate: inTouch && host.MayWrite() == nil}
+}
 
-	state := host.Safeguards()
-	w.Restored = state.Gap.Union(state.Doubt).Until
-	if w.Restored.IsZero() && state.RestoreReport != nil {
-		w.Restored = state.Restored
+func (n publicNode) Restores() ([]health.PastRestore, error) {
+	host := n.r.host
+	state := health.ReadRestoreState(host.Data) // first, because a gap moves from the state to the history
+	all, err := health.ReadRestoreHistory(host.Data)
+	if err != nil {
+		return nil, err
 	}
-	return w
+
+	gap := state.Gap.Union(state.Doubt)
+	if gap.IsZero() && len(all) == 0 && state.RestoreReport != nil { // releases up to 0.6.0 kept no history
+		gap.Until = state.Restored
+	}
+	if !gap.IsZero() {
+		all = append(all, health.PastRestore{Origin: host.Own, Gap: gap})
+	}
+	return all, nil
 }
 
 func (n publicNode) Elections() ballots.Reader { return n.r.elections.Office(nil) }
@@ -90,6 +101,8 @@ func (n endedNode) bookkeeping() *books.Local {
 func (n endedNode) Books() books.Reader { return n.bookkeeping() }
 
 func (n endedNode) Writer() public.Writer { return public.Writer{} }
+
+func (n endedNode) Restores() ([]health.PastRestore, error) { return nil, nil }
 
 func (n endedNode) Certified() bool { return n.e.Certified() }
 

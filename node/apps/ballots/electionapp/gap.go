@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
@@ -20,14 +21,18 @@ func UnsignedGap(safeguards func() health.RestoreState) func() health.Gap {
 }
 
 // AnnounceGap writes the notices that are due after a rollback. If it is still in doubt whether
-// anything was lost, a ballot's notice is due only once its voting has ended.
-func AnnounceGap(ctx context.Context, data string, e *ballots.Office) error {
+// anything was lost, a ballot's notice is due only once its voting has ended. An announced gap
+// moves to the history of restores.
+func AnnounceGap(ctx context.Context, data string, own ledger.Origin, e *ballots.Office) error {
 	state := health.ReadRestoreState(data)
 	if err := e.AnnounceGapIfClosing(ctx, state.Doubt); err != nil || state.Gap.IsZero() {
 		return err
 	}
 
 	if err := e.AnnounceGap(ctx, state.Gap); err != nil {
+		return err
+	}
+	if err := health.RecordRestore(data, health.PastRestore{Origin: own, Gap: state.Gap}); err != nil {
 		return err
 	}
 	return health.UpdateRestoreState(data, func(s *health.RestoreState) {
@@ -52,7 +57,7 @@ func (a *App) announceGaps(ctx context.Context) {
 
 		a.acting.Lock() // no ballot closes meanwhile
 		defer a.acting.Unlock()
-		if err := AnnounceGap(ctx, a.host.Data, a.Office(nil)); err != nil && ctx.Err() == nil {
+		if err := AnnounceGap(ctx, a.host.Data, a.host.Own, a.Office(nil)); err != nil && ctx.Err() == nil {
 			a.host.Log.Error("voters have not been told that votes may be lost", "error", err)
 			retry = time.Now().Add(time.Minute)
 			return

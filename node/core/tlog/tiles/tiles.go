@@ -222,6 +222,20 @@ func (l *Logs) ReceiptOf(ctx context.Context, network ledger.Hash, at records.Pl
 	return records.PinnedReceipt(ctx, l.ReceiptsIn(network), records.PinnedRef(at))
 }
 
+// Leaf returns an entry's header followed by its signature, and the genesis document of its network,
+// which may be an earlier one. Unlike a receipt, a leaf never changes and needs no cosigner.
+func (l *Logs) Leaf(ctx context.Context, network ledger.Hash, at records.Place) ([]byte, *ledger.Genesis, error) {
+	l, err := l.in(network.String())
+	if err != nil {
+		return nil, nil, err
+	}
+	e, err := l.store.Exact(ctx, store.Ref{Origin: at.Origin, Seq: at.Seq}, at.Hash)
+	if err != nil {
+		return nil, nil, err
+	}
+	return slices.Concat(e.RawHeader, e.Signature[:]), l.store.Genesis(), nil
+}
+
 // ReceiptAt returns the receipt that the parts of a URL path name, in this or an earlier network.
 // The network may be empty, and seq may end in the entry's hash; see [records.ParseReference].
 func (l *Logs) ReceiptAt(ctx context.Context, network, origin, seq string) ([]byte, error) {

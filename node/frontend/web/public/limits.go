@@ -9,6 +9,7 @@ const (
 	downloadShare = 1000
 	countPatience = 3 * time.Second
 	maxKept       = 64              // capacity of each cache of ballots, books and files
+	maxCloses     = 4096            // capacity of a closeCache
 	downloadLife  = 2 * time.Second // minimum time before a file is regenerated
 
 	// maxExpiringBytes is the largest cached file that a visitor can have regenerated. The recount page

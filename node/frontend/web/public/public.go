@@ -29,6 +29,8 @@ type Node interface {
 	Ledger() Ledger
 	Status() health.Status
 	Writer() Writer
+	// Restores returns the rollbacks of this node, including one that is still in doubt.
+	Restores() ([]health.PastRestore, error)
 	Elections() ballots.Reader
 	Books() books.Reader
 	// RedactedBooks omits the wording of the motions that the gate keeps from strangers.
@@ -81,6 +83,7 @@ type server struct {
 	ballots       *countCache[published.Published]
 	books         *countCache[published.PublishedBook]
 	redacted      *countCache[published.PublishedBook] // for visitors without a member link
+	closes        closeCache
 	downloads     *downloads
 	downloadSlots *web.Slots
 	exported      atomic.Value // the digest of the ledger in the cached entry file

@@ -19,8 +19,7 @@ import (
 // Writer describes the node as the writer of its own log.
 type Writer struct {
 	Origin   ledger.Origin
-	UpToDate bool      // it does not expect to recover any of its entries from peers
-	Restored time.Time // when it was rolled back, for as long as its data directory records that
+	UpToDate bool // it does not expect to recover any of its entries from peers
 }
 
 // witnessRoutes let a voter's browser check that the ledger still has their vote; see assets/witness.js.
@@ -81,22 +80,35 @@ func (s *server) sendBlock(x *web.Exchange) error {
 type restore struct {
 	Origin ledger.Origin `json:"origin"`
 	Time   time.Time     `json:"time"`
+	From   time.Time     `json:"from,omitzero"` // no older entry was lost
 }
 
 // sendRestores responds with the restores that ballots or this node report, oldest first.
 func (s *server) sendRestores(x *web.Exchange) error {
 	node := s.currentNode()
-	rows := []restore{}
-	if writer := node.Writer(); !writer.Restored.IsZero() {
-		rows = append(rows, restore{writer.Origin, writer.Restored})
-	}
-
-	all, err := node.Elections().List(x.Context(), ballots.ListBallots{}, nil)
+	own, err := node.Restores()
 	if err != nil {
 		return err
 	}
+	all, err := node.Elections().List(x.Context(), ballots.ListBallots{Earlier: true}, nil)
+	if err != nil {
+		return err
+	}
+
+	rows := []restore{}
+	add := func(r restore) {
+		isSame := func(other restore) bool { // the notices in ballots have whole seconds
+			return other.Origin == r.Origin && other.Time.Sub(r.Time).Abs() < time.Second
+		}
+		if !slices.ContainsFunc(rows, isSame) {
+			rows = append(rows, r)
+		}
+	}
+	for _, r := range own {
+		add(restore{Origin: r.Origin, Time: r.Until, From: r.From})
+	}
 	for _, gap := range distinctGaps(all) {
-		rows = append(rows, restore{gap.Party, gap.Until})
+		add(restore{Origin: gap.Party, Time: gap.Until, From: gap.From})
 	}
 
 	slices.SortFunc(rows, func(a, b restore) int { return a.Time.Compare(b.Time) })
