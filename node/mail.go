@@ -6,6 +6,7 @@ import (
 
 	"pyvnode/node/base/access/users"
 	"pyvnode/node/base/settings"
+	"pyvnode/node/services/audience"
 	"pyvnode/node/services/logo"
 	"pyvnode/node/services/mail"
 )
@@ -14,22 +15,24 @@ import (
 func (r *Running) openMail(context.Context) (err error) {
 	g := r.host.Genesis()
 	r.mail, err = mail.New(mail.Options{
-		Data:          r.o.Data,
-		Secret:        r.core.Key().Seed(),
-		Sendmail:      r.o.Sendmail,
-		CAFile:        r.o.MailCA,
-		Log:           r.logger(settings.PartNode),
-		Genesis:       g,
-		Elections:     r.elections.Office(nil),
-		Books:         r.books.Unchecked(),
-		Chain:         r.core.Chain(),
-		Receipt:       r.core.Tiles().ReceiptOf,
-		Status:        r.Status,
-		VerifyAddress: func(ctx context.Context) error { return r.address.Verify(ctx) },
-		Links:         func() (voting, pages string) { return r.address.Links() },
-		Entries:       func() uint64 { return r.host.Reader.Store().Frontier().Entries() },
-		HidesBook:     r.visitors.HidesBook,
-		IsOfficer:     r.isOfficer,
+		Data:           r.o.Data,
+		Secret:         r.core.Key().Seed(),
+		Sendmail:       r.o.Sendmail,
+		CAFile:         r.o.MailCA,
+		Log:            r.logger(settings.PartNode),
+		Genesis:        g,
+		Elections:      r.elections.Office(nil),
+		Books:          r.books.Unchecked(),
+		Chain:          r.core.Chain(),
+		Receipt:        r.core.Tiles().ReceiptOf,
+		Status:         r.Status,
+		VerifyAddress:  func(ctx context.Context) error { return r.address.Verify(ctx) },
+		Links:          func() (voting, pages string) { return r.address.Links() },
+		Entries:        func() uint64 { return r.host.Reader.Store().Frontier().Entries() },
+		HidesBook:      r.visitors.HidesBook,
+		MemberLink:     r.memberLink,
+		MakeMemberLink: r.makeMemberLink,
+		IsOfficer:      r.isOfficer,
 		Branding: func() mail.Branding {
 			image, _ := logo.Read(r.o.Data) // a message is better sent without it than not at all
 			return mail.Branding{Name: cmp.Or(g.Parties[r.host.Own], g.Name), Logo: image}
@@ -40,6 +43,22 @@ func (r *Running) openMail(context.Context) (err error) {
 
 // Mail returns the node's email service.
 func (r *Running) Mail() *mail.Service { return r.mail }
+
+// memberLink implements [mail.Options.MemberLink].
+func (r *Running) memberLink(ctx context.Context) (string, error) {
+	code, ok, err := r.visitors.CurrentLink(ctx)
+	_, pages := r.address.Links()
+	if !ok || pages == "" {
+		return "", err
+	}
+	return audience.LinkURL(pages, code), nil
+}
+
+// makeMemberLink implements [mail.Options.MakeMemberLink]. The mailing has checked its sender's role.
+func (r *Running) makeMemberLink(ctx context.Context) error {
+	_, err := r.audiences(r.host.Writer).Link(ctx, false)
+	return err
+}
 
 // isOfficer reports whether a user is an enabled administrator, officer or treasurer.
 func (r *Running) isOfficer(ctx context.Context, name string) bool {

@@ -85,7 +85,10 @@ Missing, malformed and shared addresses are shown first, and need confirmation o
 to shared addresses only with --shared. Whoever reads a member's mail can vote for them.
 
 Sending a card again sends the same code. Its address can be corrected until a mail server may have accepted it.
-After that, --replace cancels the card on the ledger, emails a new one, and tells the old address.`,
+After that, --replace cancels the card on the ledger, emails a new one, and tells the old address.
+
+In a private network, members cannot recount without the member link. --member-link adds it to a result. It opens
+every book and recorded vote to anyone who has the email. Previews and samples hide it.`,
 		Example: `  pyvnode mail send card 4f1d22 --cards cards/cards.csv --dry-run
   pyvnode mail send card 4f1d22 --only VOTER --address new@example.org
   pyvnode mail send statement "Relief fund" --since 2026-01-01 --until 2026-12-31`,
@@ -112,6 +115,7 @@ After that, --replace cancels the card on the ledger, emails a new one, and tell
 	flags.StringVar(&f.Only, "only", "", "send to the recipient with this ID only, even if they were emailed before")
 	flags.StringVar(&f.Address, "address", "", "with --only: send the card to this address")
 	flags.BoolVar(&f.Replace, "replace", false, "with --only: cancel the card, and send a new one")
+	flags.BoolVar(&f.MemberLink, "member-link", false, "with result: add the member link, so that members can recount")
 	flags.BoolVar(&yes, "yes", false, "do not ask about missing, malformed or shared addresses")
 	cli.AddLanguageFlag(flags, &f.Language, "those whose language is not in the vault", " (default: that of the ballot, or English)")
 	return cmd

@@ -1,6 +1,7 @@
 package audience
 
 import (
+	"context"
 	"crypto/ed25519"
 	"net/url"
 	"strings"
@@ -35,6 +36,25 @@ func (g *Gate) linkCode(salt string) (code election.Code, err error) {
 	}
 	return code, err
 }
+
+// CurrentLink returns the code of this party's member link, and reports whether it has one. A nil gate
+// has none.
+func (g *Gate) CurrentLink(ctx context.Context) (code election.Code, ok bool, err error) {
+	if g == nil {
+		return code, false, nil
+	}
+	state, err := g.Access.State(ctx)
+	if err != nil {
+		return code, false, err
+	}
+	if code, err = g.linkCode(state.Salts[g.Node]); err != nil {
+		return code, false, err
+	}
+	return code, g.hasLink(ctx, election.CardKeyOf(LinkKey(code))), nil
+}
+
+// LinkURL returns the member link with a code, given the URL of the public pages.
+func LinkURL(pages string, code election.Code) string { return pages + LinkPath + "#" + code.Print() }
 
 // ParseLink returns the URL of the public pages in a member link, and its code.
 func ParseLink(link string) (pages string, code election.Code, err error) {

@@ -152,12 +152,8 @@ func (s *Service) Link(ctx context.Context, replace bool) (*MemberLink, error) {
 	if s.Gate == nil {
 		return nil, readers.RequirePrivate(s.Writer.Genesis())
 	}
-	state, err := s.Gate.Access.State(ctx)
-	if err != nil {
-		return nil, err
-	}
-	code, err := s.Gate.linkCode(state.Salts[s.Gate.Node])
-	if err == nil && (replace || !s.Gate.hasLink(ctx, election.CardKeyOf(LinkKey(code)))) {
+	code, ok, err := s.Gate.CurrentLink(ctx)
+	if err == nil && (replace || !ok) {
 		code, err = s.newLink(ctx)
 	}
 	if err != nil {
@@ -165,7 +161,7 @@ func (s *Service) Link(ctx context.Context, replace bool) (*MemberLink, error) {
 	}
 	link := &MemberLink{Code: code.Print()}
 	if pages := s.Pages(); pages != "" {
-		link.URL = pages + LinkPath + "#" + link.Code
+		link.URL = LinkURL(pages, code)
 	}
 	return link, nil
 }

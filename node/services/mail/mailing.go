@@ -60,6 +60,9 @@ type Mailing struct {
 	ToProxy bool `json:"to_proxy,omitempty"`
 	// Note is a personal message of up to 2,000 characters, which follows the greeting of each card.
 	Note string `json:"note,omitempty"`
+	// MemberLink adds the member link to a result, so that the members of a private network can
+	// recount. It opens every book and recorded vote, and needs the role admin.
+	MemberLink bool `json:"member_link,omitempty"`
 	// Cards is the content of a cards file, for codes that are not in the node's own card files.
 	Cards string `json:"cards,omitempty"`
 
@@ -221,7 +224,13 @@ func (s Sender) Send(ctx context.Context, v *vault.Vault, m Mailing) (*Report, e
 		if err := a.choose(&m); err != nil {
 			return err
 		}
+		s.checkMemberLink(a, &m)
 		if m.Kind == Result && a.Blocked == nil && slices.ContainsFunc(a.targets, func(t *target) bool { return t.Selected }) {
+			if sends && m.MemberLink {
+				if err := s.o.MakeMemberLink(ctx); err != nil {
+					return err
+				}
+			}
 			if warning := s.signResult(ctx, a.ID, !sends); warning != "" {
 				a.Warnings = append(a.Warnings, warning)
 			}
@@ -258,6 +267,9 @@ func (s Sender) Send(ctx context.Context, v *vault.Vault, m Mailing) (*Report, e
 		return nil, err
 	}
 	a.finish()
+	if m.MemberLink && !m.Cancel && a.Preview != nil {
+		a.Preview = withMemberLink(a.Preview, "")
+	}
 	if m.SampleTo != "" && !m.DryRun {
 		if a.Preview == nil {
 			return nil, problem.Refuse(problem.ClassFailure, "no-recipients", "", "there is no message to show yet")
@@ -459,6 +471,7 @@ func (a *audience) newDelivery(o *outbox, m *Mailing, t *target) *delivery {
 	case Result, Acknowledgement, Statement:
 		d.Message.Letter = t.compose(false)
 		d.Message.Public = a.public
+		d.Message.MemberLink = m.MemberLink
 	}
 	return d
 }
@@ -518,6 +531,7 @@ func (m *Mailing) Journal() (what, detail string) {
 	add(m.Address != "", "to another address")
 	add(m.Replace, "replacing the card")
 	add(m.ToProxy, "to the proxy")
+	add(m.MemberLink && m.Kind == Result, "with the member link")
 	add(m.Again, "again")
 	add(m.Shared, "also to shared addresses")
 	switch what = "mail send"; {

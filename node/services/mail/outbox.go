@@ -66,8 +66,9 @@ type delivery struct {
 type message struct {
 	attempts
 	books.Period        // of the mailing
-	Language     string `json:"language,omitempty"` // of the mailing
-	Note         string `json:"note,omitempty"`     // of the mailing
+	Language     string `json:"language,omitempty"`    // of the mailing
+	Note         string `json:"note,omitempty"`        // of the mailing
+	MemberLink   bool   `json:"member_link,omitempty"` // of the mailing
 
 	Name  string      `json:"name"`
 	Voter *voterFacts `json:"voter,omitempty"`

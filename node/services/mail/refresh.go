@@ -101,6 +101,7 @@ func (a *audience) refresh(o *outbox, m *Mailing, queued []*delivery) {
 			next.deliveryKey = d.deliveryKey
 			next.At = d.At
 			next.Message.Note = d.Message.Note
+			next.Message.MemberLink = d.Message.MemberLink
 			if next.Address == d.Address {
 				next.Reply = d.Reply
 				next.Message.attempts = d.Message.attempts

@@ -124,6 +124,9 @@ func (s *Service) next(ctx context.Context, setup *Setup, last time.Time) (*atte
 	}
 
 	letter, err := s.compose(ctx, o, d)
+	if err == nil && d.Message.MemberLink {
+		letter, err = s.addMemberLink(ctx, letter)
+	}
 	switch {
 	case err == nil:
 		return &attempt{delivery: d, email: email{ID: d.Message.ID, Name: d.Message.Name, Letter: letter}, setup: setup}, 0

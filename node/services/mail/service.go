@@ -32,6 +32,10 @@ type Options struct {
 	Sendmail, CAFile string
 	// HidesBook, if set, reports whether a book is for members, so that donors get no link to it.
 	HidesBook func(context.Context, record.ContentID) bool
+	// MemberLink returns the URL of this party's member link, or "" if it has none. MakeMemberLink
+	// makes one if there is none.
+	MemberLink     func(context.Context) (string, error)
+	MakeMemberLink func(context.Context) error
 
 	Genesis   *ledger.Genesis
 	Elections ballots.Elections

@@ -60,5 +60,11 @@ func chairEffects(c *ballots.Chairing) ignored.Effects {
 
 func mailingEffects(m *mail.Mailing) ignored.Effects {
 	donors := m.Kind.ForDonors()
-	return ignored.Effects{"since": donors, "until": donors, "cards": !donors, "note": m.Kind == mail.Card}
+	return ignored.Effects{
+		"since":       donors,
+		"until":       donors,
+		"cards":       !donors,
+		"note":        m.Kind == mail.Card,
+		"member_link": m.Kind == mail.Result,
+	}
 }

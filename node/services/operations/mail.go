@@ -146,6 +146,11 @@ func sendMail(ctx context.Context, c *call, s mail.Sender, m mail.Mailing, withV
 	if err := c.require(role); err != nil {
 		return nil, err
 	}
+	if m.MemberLink {
+		if err := c.require(LinkKeepers); err != nil {
+			return nil, err
+		}
+	}
 
 	err = withVault(func(v *vault.Vault) (err error) {
 		report, err = s.Send(ctx, v, m)

@@ -112,6 +112,9 @@ type mailingData struct {
 	Counts map[string]int
 	Rows   []recipientRow
 	Next   string // the offset of the next page; empty on the last
+
+	// NeedsLink means that members need the member link to recount, and MayLink that the user may send it.
+	NeedsLink, MayLink bool
 }
 
 // recipientRow is a recipient with the words for their state.
@@ -136,6 +139,8 @@ func (h *Handlers) showMailingWith(x *web.Exchange, failure *problem.Problem) er
 		return err
 	}
 	data.Status = h.Mail.Status()
+	data.NeedsLink = page.Kind == mail.Result && h.Reader().Genesis().Private
+	data.MayLink = x.HasRole(operations.LinkKeepers)
 	skip, _ := strconv.Atoi(x.URL.Query().Get("after"))
 	found, find := 0, vault.Fold(data.Find)
 	for i := range data.Report.Recipients {
@@ -253,6 +258,7 @@ func (h *Handlers) sendMailing(x *web.Exchange) error {
 		return h.showMailingWith(x, explain.Error(health.ErrNoPhone))
 	}
 
+	m.MemberLink = form.Value("member-link") != ""
 	m.ToProxy = form.Value("to-proxy") != ""
 	if m.Kind == mail.Card && m.Only != "" {
 		m.Replace, m.Shared = h.checkAddress(x, m)
