@@ -42,8 +42,6 @@ const (
 	maxForwardedBody = 64 << 10
 	// forwardTime limits the wait for a response. A vote can wait over a minute for cosigners.
 	forwardTime = 2 * time.Minute
-	// stallTime is how long a visitor may stop reading a response.
-	stallTime = 30 * time.Second
 )
 
 // GatewayOptions configures a [Gateway].
@@ -139,7 +137,7 @@ func admit(requests, polls http.Handler) http.Handler {
 		}
 		control := http.NewResponseController(w)
 		_ = control.SetWriteDeadline(time.Now().Add(forwardTime)) // on failure the old deadline stays
-		w = steadyWriter{w, control}
+		w = web.DownloadWriter(w)
 		if isPoll(r) {
 			polls.ServeHTTP(w, r)
 			return
@@ -169,19 +167,6 @@ func bufferBody(w http.ResponseWriter, r *http.Request) bool {
 	}
 	return err == nil
 }
-
-// steadyWriter lets a download take any time, as long as the visitor keeps reading.
-type steadyWriter struct {
-	http.ResponseWriter
-	control *http.ResponseController
-}
-
-func (w steadyWriter) Write(part []byte) (int, error) {
-	_ = w.control.SetWriteDeadline(time.Now().Add(stallTime)) // on failure the old deadline stays
-	return w.ResponseWriter.Write(part)
-}
-
-func (w steadyWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 // offer describes the address to a member, and assigns or releases it as asked.
 func (g *Gateway) offer(from peer.ID, q request) offer {

@@ -153,7 +153,11 @@ func (x *Exchange) Redirect(path string) error {
 // never render it.
 func (x *Exchange) SendFile(name, mediaType string, content []byte) error {
 	x.SetFileHeaders(name, mediaType)
-	_, _ = x.Answer.Write(content) // the client may be gone
+	w := x.Answer
+	if x.server.site.Public {
+		w = x.LongAnswer()
+	}
+	_, _ = w.Write(content) // the client may be gone
 	return nil
 }
 
@@ -162,24 +166,6 @@ func (x *Exchange) SetFileHeaders(name, mediaType string) {
 	h := x.Answer.Header()
 	h.Set("Content-Type", mediaType)
 	h.Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name}))
-}
-
-// LongAnswer returns a writer for a response of any size. It times out only if the client stops
-// reading.
-func (x *Exchange) LongAnswer() http.ResponseWriter {
-	return longAnswer{x.Answer, http.NewResponseController(x.Answer)}
-}
-
-type longAnswer struct {
-	http.ResponseWriter
-	rc *http.ResponseController
-}
-
-func (a longAnswer) Write(part []byte) (int, error) {
-	if err := a.rc.SetWriteDeadline(time.Now().Add(readerTimeout)); err != nil {
-		return 0, err
-	}
-	return a.ResponseWriter.Write(part)
 }
 
 // AllowMoreTime extends the write deadline, because the first count of a large ledger is slow.

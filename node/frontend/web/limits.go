@@ -20,7 +20,13 @@ const (
 	turnTimeout   = 20 * time.Second // for a large request that waits to be processed
 	idleTimeout   = 2 * time.Minute
 	countTimeout  = 5 * time.Minute  // for responses that may need a ballot or book to be counted first
-	readerTimeout = 10 * time.Second // for a client that stops reading a stream or a long file
+	readerTimeout = 10 * time.Second // for a client that stops reading a stream, or a file from the console
+
+	// stallTimeout is how long one chunk of a public download may take. Proxies and kernels buffer
+	// megabytes, and accept more only in bursts. At 0.1 Mbit/s, it allows for a burst of 3.75 MB.
+	stallTimeout = 5 * time.Minute
+	writeChunk   = 32 << 10  // bytes
+	proxyBuffer  = 128 << 10 // bytes; see [Exchange.limitProxyBuffer]
 
 	// The idle timeout and the maximum lifetime of a session.
 	sessionIdle = 30 * time.Minute

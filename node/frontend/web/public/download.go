@@ -2,14 +2,15 @@ package public
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"io"
 	"net/http"
 	"os"
-	"strconv"
 	"sync"
 	"time"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/node/frontend/web"
 )
@@ -32,7 +33,8 @@ type background interface {
 
 // download is a cached file, possibly still being generated.
 type download struct {
-	path string // empty until the file is ready
+	path string      // empty until the file is ready
+	hash ledger.Hash // of the content
 	at   time.Time
 	took time.Duration
 	done chan struct{} // closed when it is ready; nil if it is not being made
@@ -58,14 +60,14 @@ var errMaking = &web.Refusal{Status: http.StatusServiceUnavailable, Reason: "bei
 // errDownloads says that too many downloads are running.
 var errDownloads = &web.Refusal{Status: http.StatusServiceUnavailable, Reason: "too-many-downloads", Text: "error.downloads"}
 
-// open opens a cached file. It calls write to generate a missing or stale one.
-func (d *downloads) open(ctx context.Context, name string, write func(context.Context, io.Writer) error) (*os.File, time.Time, error) {
+// open opens a cached file, and returns its hash. It calls write to generate a missing or stale one.
+func (d *downloads) open(ctx context.Context, name string, write func(context.Context, io.Writer) error) (*os.File, ledger.Hash, error) {
 	d.mu.Lock()
 	m := d.files[name]
 	if m == nil {
 		if !d.evict() {
 			d.mu.Unlock()
-			return nil, time.Time{}, errDownloads
+			return nil, ledger.Hash{}, errDownloads
 		}
 		m = new(download)
 		d.files[name] = m
@@ -84,7 +86,7 @@ func (d *downloads) open(ctx context.Context, name string, write func(context.Co
 		case <-done:
 		case <-patience.C:
 		case <-ctx.Done():
-			return nil, time.Time{}, context.Cause(ctx)
+			return nil, ledger.Hash{}, context.Cause(ctx)
 		}
 	}
 	d.mu.Lock()
@@ -92,11 +94,25 @@ func (d *downloads) open(ctx context.Context, name string, write func(context.Co
 	switch {
 	case m.path != "":
 		f, err := os.Open(m.path)
-		return f, m.at, err
+		return f, m.hash, err
 	case m.err != nil:
-		return nil, time.Time{}, m.err
+		return nil, ledger.Hash{}, m.err
 	}
-	return nil, time.Time{}, errMaking
+	return nil, ledger.Hash{}, errMaking
+}
+
+// resume opens a cached file, however stale, if the request continues a download of it. Otherwise the
+// file is nil.
+func (d *downloads) resume(name string, r *http.Request) (*os.File, ledger.Hash) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+
+	m := d.files[name]
+	if m == nil || r.Header.Get("If-Range") != web.ETag(m.hash) {
+		return nil, ledger.Hash{}
+	}
+	f, _ := os.Open(m.path) // an expired file is generated again
+	return f, m.hash
 }
 
 // expire removes a cached file, so that the next request generates it again. It returns errMaking if
@@ -140,9 +156,10 @@ func (d *downloads) create(name string, m *download, write func(context.Context,
 	begun := time.Now()
 	var path string
 	var err error
+	hash := sha256.New()
 	select {
 	case d.making <- struct{}{}:
-		path, err = d.write(write)
+		path, err = d.write(func(ctx context.Context, w io.Writer) error { return write(ctx, io.MultiWriter(w, hash)) })
 		<-d.making
 	case <-d.Stopping().Done():
 		err = context.Cause(d.Stopping())
@@ -154,6 +171,7 @@ func (d *downloads) create(name string, m *download, write func(context.Context,
 			_ = os.Remove(m.path) // open files stay readable
 		}
 		m.path, m.at, m.took = path, time.Now(), time.Since(begun)
+		m.hash = ledger.Hash(hash.Sum(nil))
 	} else if m.path == "" {
 		delete(d.files, name)
 	}
@@ -183,15 +201,18 @@ func (s *server) sendDownload(x *web.Exchange, name, mediaType string, write fun
 		return errDownloads
 	}
 	defer free()
-	f, at, err := s.downloads.open(x.Context(), name, write)
-	if err != nil {
-		return err
+
+	f, hash := s.downloads.resume(name, x.Request)
+	if f == nil {
+		var err error
+		if f, hash, err = s.downloads.open(x.Context(), name, write); err != nil {
+			return err
+		}
 	}
 	defer func() { _ = f.Close() }()
+
 	x.SetFileHeaders(name, mediaType)
-	h := x.Answer.Header()
-	x.SetCacheControl("no-cache")
-	h.Set("ETag", `"`+strconv.FormatInt(at.UnixNano(), 36)+`"`) // a new file has a new time
+	x.SetExactHeaders(hash)
 	http.ServeContent(x.LongAnswer(), x.Request, "", time.Time{}, f)
 	return nil
 }

@@ -35,7 +35,7 @@ func (s *server) sendVerifier(x *web.Exchange) error {
 }
 
 // sendChain sends the entry file. The recount page asks for a current one, because it would take a
-// cached file without the newest votes for a loss.
+// cached file without the newest votes for a loss. It does not ask so when it resumes a download.
 func (s *server) sendChain(x *web.Exchange) error {
 	const name = "chain.entries"
 	digest := s.node.Ledger().Holding().Digest

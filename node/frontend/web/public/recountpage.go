@@ -5,9 +5,7 @@ import (
 	"crypto/sha256"
 	"net/http"
 	"net/url"
-	"strings"
 	"sync"
-	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
@@ -36,6 +34,10 @@ var RecountPageHash = sync.OnceValue(func() ledger.Hash {
 	return sha256.Sum256([]byte(RecountPage))
 })
 
+var recountFile = sync.OnceValue(func() *web.StaticFile {
+	return web.NewStaticFile("text/html; charset=utf-8", RecountPage)
+})
+
 var errNoRecountPage = &web.Refusal{Status: http.StatusNotFound, Reason: "not-built", Text: "recount.not-built"}
 
 // sendRecountPage serves the same bytes to everybody, so that a saved copy has the published hash.
@@ -44,12 +46,8 @@ func sendRecountPage(x *web.Exchange) error {
 		return errNoRecountPage
 	}
 
-	h := x.Answer.Header()
-	h.Set("Content-Security-Policy", "frame-ancestors 'none'") // the file has the rest of its policy
-	h.Set("Content-Type", "text/html; charset=utf-8")
-	h.Set("ETag", `"`+RecountPageHash().String()+`"`)
-	x.SetCacheControl("no-cache")
-	http.ServeContent(x.LongAnswer(), x.Request, "", time.Time{}, strings.NewReader(RecountPage))
+	x.Answer.Header().Set("Content-Security-Policy", "frame-ancestors 'none'") // the file has the rest of its policy
+	x.SendStatic(recountFile())
 	return nil
 }
 
