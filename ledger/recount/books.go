@@ -14,6 +14,7 @@ import (
 // totals that a book signs are the opening balances after a change of parties, so those are compared.
 type Book struct {
 	ID           record.ContentID
+	Earlier      []record.ContentID // the IDs of its parts in earlier networks
 	Title        string
 	Writer       ledger.Origin
 	Newest       ledger.Hash // the last entry that changed it
@@ -52,6 +53,10 @@ func recountBook(link *bookshelf.Link) Book {
 		Newest:       whole.Newest().Hash,
 		Transactions: whole.Transactions(),
 		Held:         bookshelf.Held(whole),
+	}
+
+	for older := link.Older; older != nil; older = older.Older {
+		b.Earlier = append(b.Earlier, older.Own.ID)
 	}
 
 	for ; link.Joined != nil; link = link.Older {

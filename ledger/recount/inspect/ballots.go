@@ -1,10 +1,13 @@
 package inspect
 
 import (
+	"context"
+	"fmt"
 	"slices"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
 	"pyvnode/ledger/recount"
 )
 
@@ -15,29 +18,24 @@ type Ballot struct {
 	Votes     int64       `json:"votes"`           // those that the ledger holds one by one
 	Questions []Question  `json:"questions,omitempty"`
 
-	Signed   bool `json:"signed"`   // a party signed this result
-	Shown    bool `json:"shown"`    // the visitor was shown this result
-	InRoom   bool `json:"in_room"`  // the ledger has only the tellers' result
-	Unproved bool `json:"unproved"` // the totals rest on the trustees' word
+	Signed     bool `json:"signed"`   // a party signed this result
+	Shown      bool `json:"shown"`    // the visitor was shown this result
+	InRoom     bool `json:"in_room"`  // the ledger has only the tellers' result
+	Unproved   bool `json:"unproved"` // the totals rest on the trustees' word
+	Test       bool `json:"test"`     // it is a rehearsal
+	Weights    bool `json:"weights"`
+	NoQuorum   bool `json:"no_quorum"`
+	HasReceipt bool `json:"has_receipt"` // the visitor has a receipt for a vote in this ballot
+
+	id record.ContentID
 }
 
-// Question holds the totals of a question. In a weighted ballot, they are weights.
-type Question struct {
-	Text    string                 `json:"text"`
-	Ranked  bool                   `json:"ranked"` // the totals are first preferences
-	Motion  election.MotionOutcome `json:"motion,omitempty"`
-	Options []Option               `json:"options,omitempty"` // empty if the chair declared the outcome
-	Blank   int64                  `json:"blank"`
-}
+func (r *Report) addBallots(ctx context.Context, l *recount.Ledger, q *Request) error {
+	ballots, err := l.Ballots(ctx, q.Subject)
+	if err != nil {
+		return err
+	}
 
-// Option holds the total of an option.
-type Option struct {
-	Label   string `json:"label"`
-	Total   int64  `json:"total"`
-	Elected bool   `json:"elected"`
-}
-
-func (r *Report) addBallots(ballots []recount.Ballot, q *Request) {
 	for _, b := range ballots {
 		for _, why := range b.Failures {
 			r.fail(Differs, b.Title+": "+why)
@@ -47,6 +45,9 @@ func (r *Report) addBallots(ballots []recount.Ballot, q *Request) {
 		}
 
 		one := describeBallot(&b, q.Digests)
+		if err := one.addQuestions(ctx, l, &b); err != nil {
+			return fmt.Errorf("describe %q: %w", b.Title, err)
+		}
 		if one.hasResult() && !one.Signed && !one.Shown {
 			r.conclude(Counted)
 		}
@@ -58,13 +59,14 @@ func (r *Report) addBallots(ballots []recount.Ballot, q *Request) {
 			r.conclude(NotAsShown)
 		}
 	}
+	return nil
 }
 
 func (b Ballot) hasResult() bool { return len(b.Questions) > 0 }
 
 func describeBallot(b *recount.Ballot, shown []ledger.Hash) Ballot {
 	if b.Void || b.Digest.IsZero() {
-		return Ballot{Title: b.Title}
+		return Ballot{Title: b.Title, id: b.ID}
 	}
 
 	one := Ballot{
@@ -74,30 +76,29 @@ func describeBallot(b *recount.Ballot, shown []ledger.Hash) Ballot {
 		Shown:    slices.Contains(shown, b.Digest),
 		InRoom:   b.By != "",
 		Unproved: b.Decryption == election.DecryptionUnproved,
+		Test:     b.Test,
+		Weights:  b.Weights,
+		id:       b.ID,
 	}
 	if len(b.Totals) > 0 && !one.InRoom {
 		one.Votes = b.Totals[0].Voted().Number // the same for every question
 	}
-	for i := range b.Outcomes {
-		one.Questions = append(one.Questions, describeQuestion(b, i))
-	}
 	return one
 }
 
-func describeQuestion(b *recount.Ballot, i int) Question {
-	asked := &b.Questions[i]
-	q := Question{Text: asked.Text, Ranked: asked.Rule != "", Motion: b.Outcomes[i].Motion}
-	if b.Totals == nil {
-		return q
+func (b *Ballot) addQuestions(ctx context.Context, l *recount.Ledger, counted *recount.Ballot) error {
+	if len(counted.Outcomes) == 0 {
+		return nil
+	}
+	details, err := l.Details(ctx, counted)
+	if err != nil {
+		return err
 	}
 
-	q.Blank = b.Totals[i].Blank.Measure(b.Weights)
-	for n, o := range asked.Options {
-		q.Options = append(q.Options, Option{
-			Label:   o.Label,
-			Total:   b.Totals[i].Options[n].Measure(b.Weights),
-			Elected: slices.Contains(b.Outcomes[i].Elected, o.ID),
-		})
+	attendance := details.Item.Attendance
+	b.NoQuorum = attendance.Quorum > 0 && !attendance.QuorumMet
+	for i := range counted.Outcomes {
+		b.Questions = append(b.Questions, describeQuestion(counted, details, i))
 	}
-	return q
+	return nil
 }

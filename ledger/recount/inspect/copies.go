@@ -40,5 +40,5 @@ func (r *Report) addCopy(name string, state recount.Presence) {
 	case Foreign, Invalid:
 		r.conclude(UnusableFile)
 	}
-	r.Copies = append(r.Copies, Receipt{name, state})
+	r.Copies = append(r.Copies, Receipt{Name: name, State: state})
 }

@@ -75,11 +75,9 @@ func Run(ctx context.Context, q Request, progress Progress) (*Report, error) {
 	checks = l.SlowChecks(q.Subject)
 	progress(Counting, 0)
 
-	ballots, err := l.Ballots(ctx, q.Subject)
-	if err != nil {
+	if err := r.addBallots(ctx, l, &q); err != nil {
 		return nil, err
 	}
-	r.addBallots(ballots, &q)
 	r.addBooks(l.Books(q.Subject), &q)
 	r.Unreadable = l.Unreadable()
 	r.Partial = q.Subject != record.ContentID{} || l.Open()
@@ -97,7 +95,7 @@ func (r *Report) addFiles(ctx context.Context, l *recount.Ledger, q *Request) er
 		if err != nil {
 			return fmt.Errorf("look for %q: %w", f.Name, err)
 		}
-		r.addReceipt(f, state)
+		r.addReceipt(f, state, q.Subject)
 	}
 
 	for _, c := range q.Copies {

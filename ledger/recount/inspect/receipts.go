@@ -3,6 +3,7 @@ package inspect
 import (
 	"bytes"
 	"context"
+	"crypto/ed25519"
 	"encoding/json"
 
 	"pyvnode/ledger"
@@ -12,7 +13,7 @@ import (
 	"pyvnode/ledger/recount"
 )
 
-// File is a ledger receipt, a vote proof, a certificate or a genesis document.
+// File is a ledger receipt, a vote or result proof, a certificate or a genesis document.
 type File struct {
 	Name  string `json:"name"`
 	Text  string `json:"text"`
@@ -23,6 +24,7 @@ type File struct {
 type Receipt struct {
 	Name  string           `json:"name"`
 	State recount.Presence `json:"state"`
+	Kind  string           `json:"kind,omitempty"` // of a result proof: close or decision
 }
 
 // The states of a file that says nothing about the ledger.
@@ -35,29 +37,18 @@ const (
 // signed another entry at that position.
 const Equivocated recount.Presence = "equivocated"
 
-func (r *Report) addReceipt(f File, state recount.Presence) {
-	switch {
-	case state == recount.Contradicted:
-		r.conclude(Rewritten)
-	case state == recount.Absent:
-		r.conclude(LacksReceipt)
-	case state == recount.Present || f.Saved:
-	case state == Equivocated:
-		r.conclude(Forked)
-	default:
-		r.conclude(UnusableFile)
-	}
-	r.Receipts = append(r.Receipts, Receipt{f.Name, state})
-}
-
-// voteProof is the proof that the voting page keeps: a receipt without the entry's content.
-type voteProof struct {
+// browserProof is a proof that a browser keeps. That of a vote is a receipt without the entry's content.
+// That of a result has the entry's signed header in place of a checkpoint.
+type browserProof struct {
 	Format  int           `json:"vote_proof"`
 	Network ledger.Hash   `json:"network"`
 	Origin  ledger.Origin `json:"origin"`
 	Seq     uint64        `json:"seq"`
 	signedLeaf
 	Later *signedLeaf `json:"later"` // another entry that the phone found at that position
+
+	ResultFormat int    `json:"result_proof,omitempty"`
+	Leaf         []byte `json:"leaf,omitempty"`
 }
 
 // signedLeaf is an entry's hash with its inclusion proof.
@@ -70,15 +61,15 @@ type signedLeaf struct {
 // findReceipt verifies a file, so that a false one cannot accuse anybody, and compares it with the
 // ledger.
 func findReceipt(ctx context.Context, l *recount.Ledger, raw []byte) (recount.Presence, error) {
-	raw = bytes.ReplaceAll(raw, []byte("\r\n"), []byte("\n")) // mail programs change the line ends of attachments
+	raw = withUnixLines(raw)
 
 	if r, err := proof.ParseReceipt(raw); err == nil {
 		return findLedgerReceipt(l, r), nil
 	}
 
-	var vote voteProof
-	if json.Unmarshal(raw, &vote) == nil && vote.Format == 1 {
-		return findVoteProof(l, &vote), nil
+	var vote browserProof
+	if json.Unmarshal(raw, &vote) == nil && (vote.Format == 1 || vote.ResultFormat == 1) {
+		return findBrowserProof(l, &vote), nil
 	}
 
 	var certificate struct {
@@ -96,6 +87,9 @@ func findReceipt(ctx context.Context, l *recount.Ledger, raw []byte) (recount.Pr
 	}
 	return recount.Present, nil
 }
+
+// withUnixLines undoes the change that mail programs make to the line ends of attachments.
+func withUnixLines(raw []byte) []byte { return bytes.ReplaceAll(raw, []byte("\r\n"), []byte("\n")) }
 
 // parseGenesis parses a genesis document, or returns the newest one in a chain of handovers.
 func parseGenesis(raw []byte) (*ledger.Genesis, error) {
@@ -117,13 +111,13 @@ func findLedgerReceipt(l *recount.Ledger, r *proof.Receipt) recount.Presence {
 	return l.FindEntry(h.Network, election.Place{Origin: h.Origin, Seq: h.Seq, Hash: r.Entry.Hash})
 }
 
-func findVoteProof(l *recount.Ledger, p *voteProof) recount.Presence {
+func findBrowserProof(l *recount.Ledger, p *browserProof) recount.Presence {
 	g := l.Genesis(p.Network)
 	if g == nil {
 		return Foreign
 	}
 
-	if !p.proves(g, &p.signedLeaf) {
+	if !p.isSigned(g) {
 		return Invalid
 	}
 
@@ -134,8 +128,26 @@ func findVoteProof(l *recount.Ledger, p *voteProof) recount.Presence {
 	return found
 }
 
+// isSigned reports whether the proof's origin signed the proof's entry.
+func (p *browserProof) isSigned(g *ledger.Genesis) bool {
+	if p.ResultFormat == 0 {
+		return p.proves(g, &p.signedLeaf)
+	}
+
+	end := len(p.Leaf) - ed25519.SignatureSize
+	if end < 0 || !g.MayWrite(p.Origin) {
+		return false
+	}
+	e, err := ledger.DecodeStatement(p.Leaf[:end], [ed25519.SignatureSize]byte(p.Leaf[end:]))
+	if err != nil {
+		return false
+	}
+	h := &e.Header
+	return h.Network == p.Network && h.Origin == p.Origin && h.Seq == p.Seq && e.Hash == p.Hash && e.VerifySignature()
+}
+
 // proves reports whether the proof's origin signed a log that has this leaf at the proof's position.
-func (p *voteProof) proves(g *ledger.Genesis, leaf *signedLeaf) bool {
+func (p *browserProof) proves(g *ledger.Genesis, leaf *signedLeaf) bool {
 	signed, err := proof.OpenCheckpoint(g, []byte(leaf.Checkpoint))
 	inclusion := proof.Inclusion{Leaf: leaf.Hash, Path: leaf.Path}
 	return err == nil && signed.Origin == p.Origin && inclusion.Verify(p.Seq, signed.Size, signed.Root) == nil

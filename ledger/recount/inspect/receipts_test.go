@@ -30,7 +30,7 @@ func newClub(tb testing.TB, party string, number int) *club {
 
 	receipt := proof.Receipt{Entry: e, Checkpoint: signed.Note}
 	leaf := signedLeaf{Hash: e.Hash, Checkpoint: string(signed.Note)}
-	vote, err := json.Marshal(voteProof{Format: 1, Network: g.Network(), Origin: origin, signedLeaf: leaf})
+	vote, err := json.Marshal(browserProof{Format: 1, Network: g.Network(), Origin: origin, signedLeaf: leaf})
 	must(tb, err)
 	return &club{g, e, string(receipt.Append(nil)), string(vote)}
 }

@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
+	"pyvnode/ledger/record"
 	"pyvnode/ledger/recount"
 )
 
@@ -48,10 +49,13 @@ type Report struct {
 	Ballots  []Ballot  `json:"ballots,omitempty"`
 	Books    []Book    `json:"books,omitempty"`
 	Receipts []Receipt `json:"receipts,omitempty"`
+	Others   []Receipt `json:"others,omitempty"` // receipts that do not concern the subject
 	Copies   []Receipt `json:"copies,omitempty"`
 
 	Unreadable int  `json:"unreadable"` // see [recount.Ledger.Unreadable]
 	Partial    bool `json:"partial"`    // the ledger may have other ballots and books
+	// Noted means that a receipt does not match the ledger, but does not decide the outcome.
+	Noted bool `json:"noted"`
 }
 
 // Book is a recounted book.
@@ -59,8 +63,11 @@ type Book struct {
 	Title        string   `json:"title"`
 	Transactions int      `json:"transactions"`
 	Held         []Amount `json:"held,omitempty"`
-	Shown        bool     `json:"shown"`    // Held matches the totals on the visitor's page
-	Openings     int      `json:"openings"` // opening balances that match the book of an earlier network
+	Shown        bool     `json:"shown"`       // Held matches the totals on the visitor's page
+	Openings     int      `json:"openings"`    // opening balances that match the book of an earlier network
+	HasReceipt   bool     `json:"has_receipt"` // the visitor has a receipt for an entry of this book
+
+	ids []record.ContentID // in all networks
 }
 
 // Amount is a decimal amount of an asset.
@@ -114,6 +121,7 @@ func (r *Report) fail(o Outcome, why string) {
 func (r *Report) addBooks(books []recount.Book, q *Request) {
 	for _, b := range books {
 		one := Book{Title: b.Title, Transactions: b.Transactions, Openings: b.Agreeing}
+		one.ids = append(b.Earlier, b.ID)
 		var held []string
 		for _, asset := range slices.Sorted(maps.Keys(b.Held)) {
 			amount := asset.Text(b.Held[asset].Units)

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/recount/wording"
 	"pyvnode/node/base/problem"
 )
 
@@ -21,10 +22,9 @@ func (d *BallotDraft) fullWording() string {
 	return election.WordingOf(d.Title, q.Text, q.Details, q.Amount != "")
 }
 
-// IsAmendment reports whether a motion amends another. Release 0.2.0 left no sign of that but a derived
-// number, such as 2a. Run-offs are numbered alike, but are never motions.
+// IsAmendment reports whether a motion amends another.
 func IsAmendment(rewords *election.Rewording, number string) bool {
-	return rewords != nil || strings.Trim(number, "0123456789") != ""
+	return wording.IsAmendment(rewords, number)
 }
 
 // adopted returns the amendment whose wording a motion has now, or nil.

@@ -56,6 +56,14 @@ export function amount(text) {
   return new Intl.NumberFormat(language(), { minimumFractionDigits: decimals, maximumFractionDigits: decimals }).format(text);
 }
 
+// percent writes a share with one decimal. As on the node's pages, only all of the whole is 100 %, and only none is 0 %.
+export function percent(part, whole) {
+  if (whole === 0) return '—';
+  let tenths = Math.round((1000 * part) / whole);
+  if (part > 0 && part < whole) tenths = Math.min(Math.max(tenths, 1), 999);
+  return new Intl.NumberFormat(language(), { style: 'percent', minimumFractionDigits: 1 }).format(tenths / 1000);
+}
+
 // when shows a time where the reader is, with the zone.
 export function when(time) {
   const format = new Intl.DateTimeFormat(language(), { ...dateFields.full, hour: 'numeric', minute: '2-digit' });

@@ -8,8 +8,10 @@ import (
 	"fmt"
 	"io/fs"
 	"regexp"
+	"slices"
 	"strings"
 
+	"pyvnode/node/apps/ballots/announce/sentence"
 	"pyvnode/node/base/text/locale"
 )
 
@@ -20,19 +22,28 @@ var scripts = []string{
 	"assets/proofstore.js",
 	"recountpage/language.js",
 	"recountpage/inputs.js",
+	"recountpage/download.js",
 	"recountpage/count.js",
+	"recountpage/outcome.js",
 	"recountpage/report.js",
 	"recountpage/page.js",
 }
+
+// catalogues are the page's own texts, and those with which the result page states its figures.
+var catalogues = []string{"recountpage/texts/page", "public/texts/election", "texts/majority", "texts/ranking"}
+
+// partSize is the size in bytes of each element that holds the module. The page counts these elements to
+// show how much of it has arrived.
+const partSize = 64 << 10
 
 var moduleSyntax = regexp.MustCompile(`(?m)^(import .*;\n|export )`)
 
 // assemble returns the page. web holds the directory node/frontend/web.
 func assemble(web fs.FS, loader, module []byte) ([]byte, error) {
 	packed, failed := pack(module)
-	read := func(names ...string) (text string) {
+	read := func(from fs.FS, names ...string) (text string) {
 		for _, name := range names {
-			raw, err := fs.ReadFile(web, name)
+			raw, err := fs.ReadFile(from, name)
 			failed = errors.Join(failed, err)
 			text += strings.ReplaceAll(string(raw), "\r\n", "\n") // as Git may check it out on Windows
 		}
@@ -42,10 +53,21 @@ func assemble(web fs.FS, loader, module []byte) ([]byte, error) {
 	var buttons, texts []string
 	for _, tag := range locale.Languages() {
 		buttons = append(buttons, fmt.Sprintf(`<button type="button" lang="%s" dir="%s">%s</button>`, tag, locale.Direction(tag), locale.Name(tag)))
-		texts = append(texts, fmt.Sprintf("%q: %s", tag, read("recountpage/texts/page."+tag.String()+".json")))
+
+		suffix := "." + tag.String() + ".json"
+		files := []string{read(sentence.Files, "texts/announce"+suffix)}
+		for _, name := range catalogues {
+			files = append(files, read(web, name+suffix))
+		}
+		texts = append(texts, fmt.Sprintf("%q: [%s]", tag, strings.Join(files, ",")))
 	}
-	style := read("public/verify/page.css", "recountpage/page.css")
-	script := moduleSyntax.ReplaceAllString(read(scripts...), "")
+
+	var parts []string
+	for part := range slices.Chunk([]byte(packed), partSize) {
+		parts = append(parts, `<script type="text/plain" class="module">`+string(part)+"</script>")
+	}
+	style := read(web, "public/verify/page.css", "recountpage/page.css")
+	script := moduleSyntax.ReplaceAllString(read(web, scripts...), "")
 
 	page := strings.NewReplacer(
 		"{{languages}}", strings.Join(buttons, "\n"),
@@ -54,9 +76,10 @@ func assemble(web fs.FS, loader, module []byte) ([]byte, error) {
 		"{{style hash}}", policyHash(style),
 		"{{script}}", script,
 		"{{script hash}}", policyHash(script),
-		"{{worker}}", string(loader)+read("recountpage/worker.js"),
-		"{{module}}", packed,
-	).Replace(read("recountpage/page.html"))
+		"{{worker}}", string(loader)+read(web, "recountpage/worker.js"),
+		"{{module}}", strings.Join(parts, "\n"),
+		"{{parts}}", fmt.Sprint(len(parts)),
+	).Replace(read(web, "recountpage/page.html"))
 	return []byte(page), failed
 }
 

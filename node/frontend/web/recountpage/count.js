@@ -1,12 +1,31 @@
 // Runs the Go count in a worker.
-import { Refusal } from './inputs.js';
+import { Refusal, sleep } from './inputs.js';
 import { find } from './language.js';
 
-// The script starts while the module, which is at the end of the file, is still arriving.
-const loaded = new Promise((done) => {
-  if (document.readyState === 'loading') document.addEventListener('DOMContentLoaded', done);
-  else done(undefined);
-});
+const arrivalPoll = 100; // ms
+const arrivalPatience = 60_000; // ms without another part of the module, after which the page says so
+
+const moduleParts = () => [...document.querySelectorAll('script.module')];
+
+/**
+ * awaitPage returns once the whole page has arrived. The script starts before the module, which is at the end of the
+ * file. Browsers differ in the events that they fire for a page that is cut off, so it polls.
+ * @param {import('./inputs.js').Progress} progress
+ * @param {AbortSignal} signal
+ */
+export async function awaitPage(progress, signal) {
+  let parts = 0;
+  let waited = 0;
+  while (!document.querySelector('#end')) {
+    if (signal.aborted) throw new Error('cancelled');
+    if (document.readyState !== 'loading') throw new Refusal('page-incomplete');
+
+    waited = moduleParts().length > parts ? 0 : waited + arrivalPoll;
+    parts = moduleParts().length;
+    progress(waited < arrivalPatience ? 'starting' : 'page-stalled', (100 * parts) / Number(find('#page').dataset.parts));
+    await sleep(arrivalPoll);
+  }
+}
 
 export function checkBrowser() {
   if (!['WebAssembly', 'Worker', 'DecompressionStream'].every((feature) => feature in globalThis)) throw new Refusal('unsupported');
@@ -22,7 +41,10 @@ export function checkBrowser() {
  */
 export async function count(files, request, progress, signal) {
   progress('starting');
-  await loaded;
+
+  // In WebKit, the worker of a page from disk cannot read a File, so it gets the bytes.
+  const contents = await Promise.all(files.map(async (file) => ({ name: file.name, bytes: new Uint8Array(await file.arrayBuffer()) })));
+  const module = moduleParts().map((part) => part.textContent).join('');
   if (signal.aborted) throw new Error('cancelled');
 
   const source = URL.createObjectURL(new Blob([find('#worker').textContent ?? ''], { type: 'text/javascript' }));
@@ -39,6 +61,6 @@ export async function count(files, request, progress, signal) {
       else if (data.report) resolve(JSON.parse(data.report));
       else reject(new Error(data.error));
     };
-    worker.postMessage({ module: find('#module').textContent, files, request: JSON.stringify(request) });
+    worker.postMessage({ module, files: contents, request: JSON.stringify(request) }, contents.map(({ bytes }) => bytes.buffer));
   });
 }

@@ -8,11 +8,12 @@ import { savedProofs } from '../assets/proofstore.js';
 export const maxMegabytes = 50; // of all entry files; a phone has no memory for much more
 const maxReceiptBytes = 17 << 20; // more than any receipt or certificate has
 const entryFileStart = 'pyvnode-entries-';
-const retryMilliseconds = 2000;
-const maxRetries = 60;
 
 /** Refusal is an expected reason why there is no recount. Its message is the key of a text. */
 export class Refusal extends Error {}
+
+/** @param {number} milliseconds */
+export const sleep = (milliseconds) => new Promise((wake) => setTimeout(wake, milliseconds));
 
 /** @param {number} bytes the size of the entry files */
 export function checkSize(bytes) {
@@ -74,53 +75,4 @@ export function shownResult(link) {
     held: link.getAll('held'),
     up_to: link.get('up-to'),
   };
-}
-
-/**
- * download fetches the entry file from beside the page.
- * @param {Progress} progress
- * @param {AbortSignal} signal
- * @returns {Promise<File>}
- */
-export async function download(progress, signal) {
-  progress('downloading');
-  try {
-    return await readBody(await requestEntries(signal), progress);
-  } catch (error) {
-    throw error instanceof Refusal ? error : new Refusal('no-download');
-  }
-}
-
-/**
- * requestEntries asks for the entry file, and retries while the node is writing it.
- * @param {AbortSignal} signal
- */
-async function requestEntries(signal) {
-  for (let retries = 0; ; retries++) {
-    const response = await fetch('chain.entries?current', { cache: 'no-store', signal });
-    if (response.ok) return response;
-    if (response.status === 403) throw new Refusal('members-only');
-    if (![429, 503].includes(response.status) || retries === maxRetries) throw new Refusal('no-download');
-    await new Promise((wake) => setTimeout(wake, retryMilliseconds));
-  }
-}
-
-/**
- * @param {Response} response
- * @param {Progress} progress
- */
-async function readBody(response, progress) {
-  const size = Number(response.headers.get('Content-Length')); // 0 if a proxy has removed it
-  checkSize(size);
-
-  const reader = /** @type {ReadableStream} */ (response.body).getReader();
-  const parts = [];
-  let received = 0;
-  for (let part = await reader.read(); !part.done; part = await reader.read()) {
-    parts.push(part.value);
-    received += part.value.length;
-    checkSize(received);
-    if (size) progress('downloading', (100 * received) / size);
-  }
-  return new File(parts, 'chain.entries', { type: 'application/octet-stream' });
 }

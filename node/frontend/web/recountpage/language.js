@@ -6,21 +6,22 @@ import { amount, bdi } from '../assets/elements.js';
 /** @param {string} selector of an element that the page always has */
 export const find = (selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
 
-/** @type {Record<string, {page: Record<string, string | Record<string, string>>}>} */
+/** @type {Record<string, Record<string, Record<string, string | Record<string, string>>>[]>} the files of each language */
 const catalogues = JSON.parse(find('#texts').textContent ?? '');
 
 /**
  * say returns a text with its values filled in. The value Count selects the plural form.
- * @param {string} key
+ * @param {string} key of one of the page's own texts, or such as "announce.carried"
  * @param {Record<string, Content | number>} values
  * @returns {Content[]}
  */
 export function say(key, values = {}) {
   const { lang } = document.documentElement;
-  let text = catalogues[lang].page[key];
+  const [file, name] = key.includes('.') ? key.split('.') : ['page', key];
+  let text = Object.assign({}, ...catalogues[lang])[file][name];
   if (typeof text !== 'string') text = text[new Intl.PluralRules(lang).select(Number(values.Count))] ?? text.other;
 
-  return text.split(/\{\{\.(\w+)\}\}/).map((part, i) => {
+  return String(text).split(/\{\{\.(\w+)\}\}/).map((part, i) => {
     if (i % 2 === 0) return part;
     const value = values[part];
     return typeof value === 'number' ? amount(String(value)) : bdi(value);

@@ -35,7 +35,7 @@ func TestTextsExist(t *testing.T) {
 	}
 
 	english := localetest.Messages(t, os.DirFS("."), "texts/*.en.json")
-	uses := regexp.MustCompile(`(?:(?:say|Refusal|progress)\('|data-say="|(?:Outcome|Stage) = ")([a-z-]+)`).FindAllSubmatch(source, -1)
+	uses := regexp.MustCompile(`(?:(?:say|Refusal|progress)\('|data-say="|(?:Outcome|Stage) = ")([a-z-]+)['"]`).FindAllSubmatch(source, -1)
 	for _, use := range uses {
 		if key := string(use[1]); english["page."+key] == nil && english["page.votes-"+key] == nil {
 			t.Errorf("there is no text for %q", key)

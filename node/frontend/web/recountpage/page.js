@@ -1,8 +1,9 @@
 // The recount page. Opened by "Count it again", it downloads the entry file and starts at once.
 // Otherwise it waits for files.
 import { code, element } from '../assets/elements.js';
-import { checkBrowser, count } from './count.js';
-import { Refusal, checkSize, download, isEntryFile, maxMegabytes, readReceipt, savedReceipts, shownResult, takeProofs } from './inputs.js';
+import { awaitPage, checkBrowser, count } from './count.js';
+import { RecordsDownload } from './download.js';
+import { Refusal, checkSize, isEntryFile, maxMegabytes, readReceipt, savedReceipts, shownResult, takeProofs } from './inputs.js';
 import { find, say, setLanguage } from './language.js';
 import { answer, command, detailsOf, inEnglish, leadOf } from './report.js';
 
@@ -16,6 +17,7 @@ const hosted = location.protocol.startsWith('http');
 const downloads = hosted && link.has('download');
 const receipts = savedReceipts(takeProofs(link));
 
+let download = new RecordsDownload();
 /** @type {File | undefined} */
 let downloaded;
 /** @type {File[]} the chosen entry files, latest first */
@@ -43,13 +45,21 @@ function showProgress(stage, percent) {
 /** @param {unknown} error */
 function showError(error) {
   const state = error instanceof Refusal ? error.message : 'failed';
-  const retry = ['no-download', 'members-only'].includes(state);
-  const advice = () => (retry ? [] : say('use-command', { Command: command() }));
   show({
     state,
-    lead: () => answer('warn', say(state, { Size: maxMegabytes }), advice()),
+    lead: () => answer('warn', say(state, { Size: maxMegabytes }), adviceAfter(state)),
     details: () => (error instanceof Refusal ? [] : [element('p', {}, inEnglish(String(error)))]),
   });
+}
+
+/** @param {string} state the reason why there is no recount */
+function adviceAfter(state) {
+  if (state === 'page-incomplete') return [];
+  if (!['no-download', 'records-incomplete', 'members-only'].includes(state)) return say('use-command', { Command: command() });
+
+  const button = element('button', { type: 'button' }, say('try-again'));
+  button.addEventListener('click', () => recount([]));
+  return [button];
 }
 
 /** @param {...string} wishes languages */
@@ -79,8 +89,10 @@ async function recount(files) {
   try {
     checkBrowser();
     await addFiles(files);
+    await awaitPage(showProgress, run.signal);
     if (downloads && !downloaded && copies.length === 0) {
-      downloaded = await download(showProgress, run.signal);
+      downloaded = await download.run(showProgress, run.signal);
+      download = new RecordsDownload(); // in case this copy turns out to be damaged
       find('#save-records').setAttribute('href', URL.createObjectURL(downloaded)); // the very copy that is counted
     }
     const all = entryFiles();

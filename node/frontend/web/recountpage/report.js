@@ -1,22 +1,35 @@
 // Puts the report of ledger/recount/inspect into words. That package documents the fields.
 import { amount, bdi, code, element, row } from '../assets/elements.js';
 import { say } from './language.js';
+import { outcomeOf, totalsTable } from './outcome.js';
 
 /** @typedef {import('./language.js').Content} Content */
-/** @typedef {{label: string, total: number, elected: boolean}} Option */
-/** @typedef {{text: string, ranked: boolean, motion?: string, options?: Option[], blank: number}} Question */
-/** @typedef {{title: string, transactions: number, held?: {amount: string, asset: string}[], shown: boolean, openings: number}} Book */
+/** @typedef {{name: string, state: string, kind?: string}} Receipt */
+
+/**
+ * @typedef {object} Book
+ * @property {string} title
+ * @property {number} transactions
+ * @property {{amount: string, asset: string}[]} [held]
+ * @property {boolean} shown
+ * @property {number} openings
+ * @property {boolean} has_receipt
+ */
 
 /**
  * @typedef {object} Ballot
  * @property {string} title
  * @property {string} [digest]
  * @property {number} votes
- * @property {Question[]} [questions]
+ * @property {import('./outcome.js').Question[]} [questions]
  * @property {boolean} signed
  * @property {boolean} shown
  * @property {boolean} in_room
  * @property {boolean} unproved
+ * @property {boolean} test
+ * @property {boolean} weights
+ * @property {boolean} no_quorum
+ * @property {boolean} has_receipt
  */
 
 /**
@@ -30,10 +43,12 @@ import { say } from './language.js';
  * @property {string[]} [warnings]
  * @property {Ballot[]} [ballots]
  * @property {Book[]} [books]
- * @property {{name: string, state: string}[]} [receipts]
- * @property {{name: string, state: string}[]} [copies]
+ * @property {Receipt[]} [receipts]
+ * @property {Receipt[]} [others]
+ * @property {Receipt[]} [copies]
  * @property {number} unreadable
  * @property {boolean} partial
+ * @property {boolean} noted
  */
 
 /** @type {Record<string, string>} the states of a copy that a receipt's words do not fit */
@@ -83,7 +98,7 @@ export function leadOf(report) {
 }
 
 /** @param {Report} report */
-function successOf({ outcome, ballots = [], books = [], warnings, unreadable }) {
+function successOf({ outcome, ballots = [], books = [], warnings, unreadable, noted }) {
   const same = outcome === 'same';
   const sentences = [];
   if (ballots.some((ballot) => ballot.questions && !ballot.in_room)) {
@@ -98,6 +113,7 @@ function successOf({ outcome, ballots = [], books = [], warnings, unreadable }) 
 
   const [first, ...more] = sentences;
   if (!same) more.push(say('compare'));
+  if (noted) return answer('warn', first, ...more, say('receipt-noted'));
   if (warnings || unreadable > 0 || ballots.some((ballot) => ballot.unproved)) return answer('warn', first, ...more, say('see-notes'));
   return answer('good', first, ...more);
 }
@@ -109,49 +125,42 @@ function successOf({ outcome, ballots = [], books = [], warnings, unreadable }) 
  * @returns {HTMLElement[]}
  */
 export function detailsOf(report, file) {
-  const { failures = [], warnings = [], receipts = [], copies = [], ballots = [], books = [] } = report;
+  const { failures = [], warnings = [], receipts = [], others = [], copies = [], ballots = [], books = [] } = report;
   const findings = listing(say('findings'), [...failures, ...warnings].map(inEnglish));
   if (report.outcome === 'damaged') return [element('p', {}, bdi(file)), ...findings];
 
   return [
     element('p', {}, say('audited', { Name: report.name, Entries: report.entries }), ' ', copies.length > 0 ? say('counted-file', { File: file }) : []),
     ...findings,
-    ...listing(say('receipts'), receipts.map(({ name, state }) => titled(name, say(`receipt-${state}`)))),
+    ...listing(say('receipts'), receipts.map(receiptLine)),
     ...listing(say('copies'), copies.map(({ name, state }) => titled(name, say(copyTexts[state] ?? `receipt-${state}`)))),
     ...ballots.filter((ballot) => ballot.questions || ballot.signed).map(ballotSection),
     ...books.map(bookSection),
     ...listing(say('unchecked'), limitsOf(report)),
+    ...listing(say('other-receipts'), others.map(otherLine)),
     fingerprintsOf(report),
   ];
 }
 
+/** @type {(receipt: Receipt, text: string) => Content[]} */
+const aboutReceipt = ({ name, kind }, text) => [bdi(name), ...(kind ? [' (', ...say('result-proof'), ')'] : []), ': ', ...say(text)];
+
+/** @param {Receipt} receipt */
+const receiptLine = (receipt) => aboutReceipt(receipt, `receipt-${receipt.state}`);
+
+/** @param {Receipt} receipt of another ballot or book, which may have the same title as the one that was counted */
+const otherLine = (receipt) => (receipt.state === 'present' ? aboutReceipt(receipt, 'other-present') : receiptLine(receipt));
+
 /** @param {Ballot} ballot */
-function ballotSection({ title, questions = [], signed, shown }) {
+function ballotSection(ballot) {
+  const { title, questions = [], signed, shown } = ballot;
   return element('section', {},
     element('h2', {}, bdi(title)),
-    questions.map((question) => questionTotals(question, title)),
+    ballot.test ? answer('warn', say('election.test')) : [],
+    element('div', { class: 'outcome' }, questions.map((question) => outcomeOf(question, ballot))),
+    ballot.no_quorum ? answer('warn', say('announce.no-quorum')) : [],
     element('p', {}, say(signed ? 'signed' : 'unsigned'), ' ', shown ? say('shown') : []));
 }
-
-/**
- * @param {Question} question
- * @param {string} title of its ballot
- */
-function questionTotals({ text, ranked, motion, options = [], blank }, title) {
-  const rows = options.map(({ label, total, elected }) =>
-    row([bdi(label), elected ? [' · ', element('b', {}, say('elected'))] : []], amount(String(total))));
-  if (blank > 0) rows.push(row(say('blank'), amount(String(blank))));
-
-  const parts = [];
-  if (text && text !== title) parts.push(element('p', {}, bdi(text)));
-  if (motion) parts.push(element('p', {}, element('b', {}, say(motion === 'carried' ? 'carried' : 'not-carried'))));
-  if (ranked) parts.push(element('p', { class: 'soft' }, say('ranked')));
-  if (rows.length > 0) parts.push(totalsTable(rows));
-  return parts;
-}
-
-/** @param {HTMLElement[]} rows */
-const totalsTable = (rows) => element('table', { class: 'totals' }, element('tbody', {}, rows));
 
 /** @param {Book} book */
 function bookSection({ title, held = [], shown, openings }) {
@@ -165,7 +174,7 @@ function bookSection({ title, held = [], shown, openings }) {
  * limitsOf lists what the recount did not check.
  * @param {Report} report
  */
-function limitsOf({ ballots = [], books, receipts = [], unreadable, partial }) {
+function limitsOf({ ballots = [], books, unreadable, partial }) {
   const limits = [];
   for (const ballot of ballots) {
     if (!ballot.digest) limits.push(titled(ballot.title, say('skipped')));
@@ -173,8 +182,11 @@ function limitsOf({ ballots = [], books, receipts = [], unreadable, partial }) {
     if (ballot.unproved) limits.push(titled(ballot.title, say('unproved')));
   }
   if (unreadable > 0) limits.push(say('unreadable'));
-  if (receipts.every(({ state }) => ['foreign', 'invalid'].includes(state))) limits.push(say('no-receipts'));
-  if (receipts.some(({ state }) => state === 'present')) limits.push(say('replaced'));
+
+  const counted = [...ballots.filter((ballot) => ballot.questions && !ballot.in_room), ...books ?? []];
+  const unproved = counted.filter((one) => !one.has_receipt);
+  if (unproved.length === counted.length) limits.push(say('no-receipts'));
+  else limits.push(...unproved.map(({ title }) => titled(title, say('no-receipts'))), say('replaced'));
 
   limits.push(say('other-copies'));
   if (ballots.length > 0) limits.push(say('real-voters'));

@@ -7,14 +7,15 @@ function unpack(packed) {
   const text = atob(packed);
   const bytes = new Uint8Array(text.length);
   for (let i = 0; i < text.length; i++) bytes[i] = text.charCodeAt(i);
-  return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'))).arrayBuffer();
+
+  const stream = /** @type {ReadableStream} */ (new Response(bytes).body); // WebKit cannot read a Blob here if the page is from disk
+  return new Response(stream.pipeThrough(new DecompressionStream('gzip'))).arrayBuffer();
 }
 
 self.onmessage = async ({ data }) => {
   const scope = /** @type {any} */ (self);
   try {
-    scope.job = { request: data.request, files: [] };
-    for (const file of data.files) scope.job.files.push({ name: file.name, bytes: new Uint8Array(await file.arrayBuffer()) });
+    scope.job = { request: data.request, files: data.files };
 
     const go = new scope.Go();
     go.exit = (/** @type {number} */ code) => {
