@@ -123,7 +123,7 @@ func (r *Running) listenConsole(ctx context.Context, o web.Options) (*web.Server
 
 func (r *Running) listenVoting(ctx context.Context, o web.Options) (*web.Server, error) {
 	o.Wrap, o.ExtraConnections = r.address.Observe, r.elections.ExtraConnections
-	return public.ListenForVotes(ctx, o, public.Options{Node: publicNode{r}, Gate: r.visitors}, ballotBox{r})
+	return public.ListenForVotes(ctx, o, r.publicOptions(""), ballotBox{r})
 }
 
 func (r *Running) listenPublic(ctx context.Context, o web.Options) (*web.Server, error) {

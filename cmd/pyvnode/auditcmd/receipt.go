@@ -251,7 +251,7 @@ func readReceipt(a *cli.App, file string) (*client.Receipt, error) {
 		return nil, err
 	}
 
-	if bytes.HasPrefix(raw, []byte(`{"vote_proof"`)) {
+	if bytes.HasPrefix(raw, []byte(`{"vote_proof"`)) || bytes.HasPrefix(raw, []byte(`{"result_proof"`)) {
 		return nil, terminal.UsageError("this is the proof from a voter's phone, not a receipt",
 			"check it in a browser, with the page that this writes: pyvnode receipt page --output verify.html")
 	}

@@ -10,7 +10,9 @@ import { replaceChanged, sentences } from './mycard.js';
 import { fragment } from './page.js';
 import { SignedStore, browserStorage } from './signedstore.js';
 import { showTracker } from './tracker.js';
+import { isAlarming } from './votestatus.js';
 import { keepCards } from './wallet.js';
+import { check as checkProofs } from './witness.js';
 import { say } from './words.js';
 
 /** @typedef {import('./ballotbox.js').Found} Found */
@@ -114,7 +116,10 @@ export class Attendee {
     }, (connected) => {
       // A failed vote has its own message, and is not sent again until the member says so.
       this.part('[data-offline]').hidden = connected || refused || this.page.step() === 'failed';
-      if (connected && !wasConnected) this.poll(true);
+      if (connected && !wasConnected) {
+        this.poll(true);
+        if (!this.shared) checkProofs(); // the node may have been restored meanwhile
+      }
       wasConnected = connected || refused;
       refused = false;
     }, renew);
@@ -179,6 +184,14 @@ export class Attendee {
    */
   isOpen(vote) {
     return vote !== undefined && vote.ballot === this.hall?.open;
+  }
+
+  /**
+   * hasLeft reports whether the meeting has moved on from a vote's item to another.
+   * @param {CardVote} vote
+   */
+  hasLeft(vote) {
+    return vote.ballot !== this.hall?.item;
   }
 
   /**
@@ -305,8 +318,7 @@ export class Attendee {
     this.voting = undefined;
     for (const old of this.votes.keys()) {
       if (old === vote || old.card !== vote.card || this.isOpen(old)) continue;
-      const { fate, mood } = old.status;
-      if (mood !== 'bad' || (fate === 'unsure' && !old.answer.missing)) continue;
+      if (!isAlarming(old.status) || (old.status.fate === 'unsure' && !old.answer.missing)) continue;
       old.store.write(old.ballot);
       this.votes.delete(old);
     }
@@ -414,17 +426,17 @@ export class Attendee {
     if (changed && this.page.step() === 'hall') this.page.showStep('hall'); // it has another heading
   }
 
-  /** renderNotices warns of every vote that has failed or may have, whichever step the page is at. */
+  /**
+   * renderNotices warns of every vote that has failed, may have, or was replaced, whichever step the page is at. A warning
+   * goes below the result of another item, because above it would seem to be about that result.
+   */
   renderNotices() {
-    const notices = [];
-    for (const [vote, name] of this.votes) {
-      const { says, mood } = vote.status;
-      if (mood !== 'bad' || vote === this.page.shown()) continue;
-      const [heading, ...details] = says.map((key) => say(key, { title: vote.title }));
-      notices.push(note('bad', heading, ...details, element('small', {}, bdi(vote.title), ' · ', name.cloneNode(true))));
-    }
-    replaceChanged(this.part('[data-notices]'), notices);
-    this.part('[data-notices]').hidden = notices.length === 0;
+    const showsResult = this.hall?.counted && ['hall', 'done'].includes(this.page.step());
+    const alarming = [...this.votes].filter(([vote]) => isAlarming(vote.status) && vote !== this.page.shown());
+    const below = alarming.filter(([vote]) => showsResult && this.hasLeft(vote));
+
+    drawNotices(this.part('[data-notices]'), alarming.filter((one) => !below.includes(one)));
+    drawNotices(this.part('[data-earlier-notices]'), below);
   }
 
   /** @param {Card} card */
@@ -432,12 +444,24 @@ export class Attendee {
     const row = element('li', { class: 'tight' }, element('b', {}, nameOf(card)));
     if (card.membership.ended === 'card-replaced') row.append(element('p', {}, say('card-replaced')));
     else if (card.vote && this.isOpen(card.vote)) row.append(...summaryOf(card.vote));
-    if (!this.canVote(card) || card.vote?.paper.obstacles?.cast === 'overwrite-limit') return row;
+    if (!this.canVote(card) || card.vote?.isExhausted) return row;
     const button = element('button', { type: 'button', class: card === this.unvoted()[0] ? 'go' : undefined }, say(card.vote?.status.voted ? 'vote-again' : 'vote-with'));
     button.addEventListener('click', () => this.offer(card, button));
     row.append(button);
     return row;
   }
+}
+
+/**
+ * @param {HTMLElement} place
+ * @param {[CardVote, HTMLElement][]} votes each with the name of its card
+ */
+function drawNotices(place, votes) {
+  replaceChanged(place, votes.map(([{ status, title }, name]) => {
+    const [heading, ...details] = status.says.map((key) => say(key, { title }));
+    return note(status.mood, heading, element('small', {}, bdi(title), ' · ', name.cloneNode(true)), ...details);
+  }));
+  place.hidden = votes.length === 0;
 }
 
 /**
@@ -453,7 +477,7 @@ const nameOf = ({ code, membership }) => say(membership.proxy ? 'proxy-card' : '
  * @returns {HTMLElement[]}
  */
 function summaryOf({ status, answer, title }) {
-  if (status.mood === 'bad' || (!status.voted && !answer.paper?.vote?.action)) return [];
+  if (isAlarming(status) || (!status.voted && !answer.paper?.vote?.action)) return [];
   const [line] = sentences(status.says, title);
   const tracker = answer.paper?.known.find(({ decides }) => decides)?.tracker;
   if (tracker) line.append(' · ', showTracker(tracker));

@@ -29,7 +29,7 @@ export class BallotBox {
   }
 
   /**
-   * request returns the node's answer. It throws Refused if the node refuses, and another error if there is no answer.
+   * request returns the node's answer. It throws Refused if the node refuses, and the error "offline" if there is no answer.
    * @param {string} path
    * @param {RequestInit} [options]
    * @returns {Promise<any>}
@@ -42,6 +42,8 @@ export class BallotBox {
       const body = await response.json();
       if (!response.ok) throw Object.assign(new Refused(body.error.reason), { objection: body.objection, status: response.status });
       return body;
+    } catch (error) {
+      throw error instanceof Refused ? error : new Error('offline');
     } finally {
       clearTimeout(timer);
     }
@@ -50,6 +52,17 @@ export class BallotBox {
   /** @returns {Promise<ListedBallot[]>} the ballots, newest first */
   async ballots() {
     return (await this.request('ballots')).rows ?? [];
+  }
+
+  /**
+   * earlierNetwork returns the full ID of a card's network, if that has ended with a change of parties.
+   * @param {{network?: string}} card
+   * @returns {Promise<string | undefined>}
+   */
+  async earlierNetwork(card) {
+    /** @type {{earlier?: string[]}} */
+    const { earlier = [] } = await this.request('ballots');
+    return earlier.find((network) => isForNetwork(card, network));
   }
 
   /**

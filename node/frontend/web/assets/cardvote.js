@@ -2,7 +2,7 @@
 // touch the page, so the model in scripts/browser.d runs it without a browser.
 import { nextNumber } from './card.js';
 import { Refused } from './refused.js';
-import { hasClosed, identify, voteStatus } from './votestatus.js';
+import { hasClosed, identify, isAlarming, voteStatus } from './votestatus.js';
 
 /** @typedef {import('./signedstore.js').SignedRecord} SignedRecord */
 /** @typedef {{ballot: string, action: string, n: number, sig: string}} Statement */
@@ -57,6 +57,13 @@ export class CardVote {
     return Boolean(stopped || (paper?.vote?.final && outcome?.verdict !== 'counting'));
   }
 
+  /** isExhausted reports whether the card has no changes left. The paper lags while a statement awaits its cosigners. */
+  get isExhausted() {
+    const pending = this.status.fate === 'received' ? 1 : 0;
+    const left = this.paper?.vote?.left;
+    return left === 0 || left === pending;
+  }
+
   /** isDue reports whether it is time to look the card up again. */
   get isDue() {
     const { paper, missing } = this.answer;
@@ -103,6 +110,9 @@ export class CardVote {
    */
   async ask(fetched) {
     const paper = fetched ?? await this.box.paperIfKnown(this.ballot, this.card);
+    if (!paper && (this.paper || this.signed) && await this.box.earlierNetwork({ network: this.box.network })) {
+      throw new Refused('earlier-network'); // the parties have changed, and the vote is not lost
+    }
     if (!paper) return { missing: true };
     if (this.isItem || !hasClosed(paper) || paper.extendable) return { paper };
     return { paper, outcome: await this.box.outcome(this.ballot, this.card) };
@@ -125,6 +135,7 @@ export class CardVote {
     let reply;
     try {
       delivery.receipt = await this.box.send(statement, this.card, 'recorded');
+      this.signed.entry = delivery.receipt.place.hash;
       reply = 'received';
     } catch (error) {
       delivery.failure = error instanceof Refused ? error.message : 'offline';
@@ -156,7 +167,7 @@ export class CardVote {
 
   /** abandon notes that the item closed before the member pressed Send. An earlier failure matters more, and stays. */
   abandon() {
-    if (this.status.mood === 'bad') return;
+    if (isAlarming(this.status)) return;
     this.signed = { id: '', n: this.nextNumber(), action: 'cast', reply: 'unsent', title: this.title, unsure: false };
     this.answer = { stopped: this.answer.stopped }; // the card may have voted on another device
     this.answered = this.requests;
@@ -171,9 +182,9 @@ export class CardVote {
     const { signed } = this;
     if (signed) {
       signed.reply = reply ?? signed.reply;
-      const { fate, mood } = this.status;
-      signed.unsure = fate === 'unsure';
-      const finished = this.isItem && this.isFinal && mood !== 'bad'; // a reload need not look every item up again
+      const { status } = this;
+      signed.unsure = status.fate === 'unsure';
+      const finished = this.isItem && this.isFinal && !isAlarming(status); // a reload need not look every item up again
       if (this.store.read(this.ballot)?.id === signed.id) this.store.write(this.ballot, finished ? undefined : signed);
     }
     this.onChange();

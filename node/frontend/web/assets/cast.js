@@ -2,7 +2,7 @@
 // the choices of a secret ballot.
 import { Attendee } from './attendee.js';
 import { BallotBox } from './ballotbox.js';
-import { CardError, eventID, parseCard, signed, signedText } from './card.js';
+import { CardError, cardKey, eventID, isForNetwork, parseCard, signed, signedText } from './card.js';
 import { CardVote } from './cardvote.js';
 import { fact, note, saveFile } from './components.js';
 import { readBallot } from './definition.js';
@@ -10,12 +10,14 @@ import { bdi, code, element, seen, when } from './elements.js';
 import { keepProof } from './keepproof.js';
 import { isOutdated, replaceChanged, sentences, statusBox, voteItems } from './mycard.js';
 import { fragment } from './page.js';
+import { logIn } from './pass.js';
 import { choicesIn, chosenText, questionOf, summaryOf } from './questions.js';
 import { Refused } from './refused.js';
+import { forgetResultProofs, setBorrowed } from './resultproof.js';
 import { SignedStore, browserStorage, recentRecords } from './signedstore.js';
 import { addressAfter, clearItself } from './tablet.js';
 import { showTracker } from './tracker.js';
-import { cautionFor, describeReplaced, hasClosed, votesOf } from './votestatus.js';
+import { cautionFor, describeReplaced, hasClosed, isAlarming, votesOf } from './votestatus.js';
 import { keepCards, keptCards } from './wallet.js';
 import { check as checkProofs } from './witness.js';
 import { carries, knows, say } from './words.js';
@@ -71,7 +73,8 @@ async function attempt(button, what) {
     await what();
   } catch (error) {
     const key = error instanceof CardError ? error.fault : error.message;
-    const text = say(knows(key) ? key : 'offline', { position: String(error.position) });
+    const fallback = error instanceof Refused ? 'busy' : 'page-failed';
+    const text = say(knows(key) ? key : fallback, { position: String(error.position) });
     if (step === 'loading') show('card');
     const place = find(step === 'card' ? '[data-card-error]' : '[data-problem]');
     (place.querySelector('p') ?? place).replaceChildren(...text);
@@ -85,6 +88,9 @@ async function attempt(button, what) {
 
 async function enter(text) {
   card = parseCard(text);
+  const earlier = !isForNetwork(card, network) && await box.earlierNetwork(card);
+  if (earlier) return showEarlierResult(earlier);
+
   const found = await box.find(card);
   given = text.split('#').pop();
   if (found.length === 1) return take(found[0]);
@@ -96,11 +102,22 @@ async function enter(text) {
   return show('which');
 }
 
+// showEarlierResult leads to the public page of a card's ballot from before a change of parties.
+async function showEarlierResult(earlier) {
+  const { results } = root.dataset;
+  if (!results || !card.ballot || atDesk) throw new Refused('earlier-network');
+
+  // If the node refuses the card, the result page asks for another one, or for the member link.
+  if (box.login) await logIn(box, cardKey(card.code, earlier, card.ballot), card.ballot, true).catch(() => {});
+  location.replace(`${results}/elections/${card.ballot}`);
+}
+
 // take starts to follow a card that was looked up.
 async function take(found) {
   const { withheld, ended } = found.paper;
   if (!withheld && ended !== 'card-replaced' && (await readBallot(found.printed, found.paper)).meeting) return arrive(found);
 
+  setBorrowed(atDesk);
   const store = new SignedStore(atDesk ? undefined : browserStorage(), found.keys.seed);
   const own = new CardVote(box, { printed: found.printed, card: found.keys.card }, store, changed);
   await own.refresh(found.paper);
@@ -145,14 +162,14 @@ const showCard = (revote) => showBallot({ printed, keys, paper: vote.paper ?? pa
 
 // hasStatus reports whether the card's status matters more than the questions.
 function hasStatus() {
-  if (hasClosed(paper) || vote.status.mood === 'bad') return true;
+  if (hasClosed(paper) || isAlarming(vote.status)) return true;
   return paper.ended ? paper.vote?.action === 'cast' : votesOf(paper).length > 0;
 }
 
 // drawNotes draws the notes above the questions.
 function drawNotes() {
   const { status, answer, title } = vote;
-  const failure = status.mood === 'bad' && !attendee ? [status.says[0]] : []; // a meeting has its notices
+  const failure = isAlarming(status) && !attendee ? [status.says[0]] : []; // a meeting has its notices
   const lines = sentences([...failure, ...describeReplaced(answer)], title);
   if (paper.definition.weights) lines.push(element('p', {}, say('weight', { weight: String(paper.weight) })));
 
@@ -167,9 +184,8 @@ function drawActions() {
   const latest = vote.paper ?? paper;
   find('[data-uncast-help]').hidden = Boolean(latest.obstacles?.uncast || cautionFor('uncast', latest));
 
-  const exhausted = latest.obstacles?.cast === 'overwrite-limit';
-  find('[data-change]').parentNode.hidden = exhausted;
-  find('[data-no-change]').hidden = !exhausted;
+  find('[data-change]').parentNode.hidden = vote.isExhausted;
+  find('[data-no-change]').hidden = !vote.isExhausted;
   find('[data-own-receipt]').hidden = isShared() || !confirmedStatement();
 }
 
@@ -192,7 +208,7 @@ function drawMine() {
   const recorded = votes.find(({ decides, action, sealed }) => decides && action === 'cast' && !sealed);
   only('data-mine', outcome && (outcome.verdict === 'counting' ? 'counting' : 'result'), votes.length > 0 && 'votes', recorded && 'choice');
   replaceChanged(find('[data-votes]'), voteItems(votes));
-  replaceChanged(find('[data-choice]'), recorded ? says(recorded) : []);
+  replaceChanged(find('[data-choice]'), recorded ? [chosenText(paper.definition.questions, recorded.choices)] : []);
   fragment(find('[data-result]'), outcome?.html ?? '');
   return drawStatus(status);
 }
@@ -289,6 +305,7 @@ async function join(shared) {
     if (found?.paper.ballot === arriving.found.paper.ballot && !found.paper.ended) cards.push({ code, found });
   }
   arriving = undefined;
+  setBorrowed(shared);
   attendee = new Attendee(root, box, { step: () => step, showStep: show, showItem: showBallot, shown, onChange: changed, only, fill, attempt, forget }, shared);
   show('loading');
   for (const { code, found } of cards) attendee.add(code, found);
@@ -432,7 +449,7 @@ function showDelivery() {
 
   const failed = status.mood === 'bad';
   const overtaken = ['superseded', 'stopped', 'none'].includes(status.fate) || sender.signed.n !== delivery.statement.n;
-  if (attendee && (overtaken || (failed && !attendee.isOpen(vote)))) {
+  if (attendee && (overtaken || attendee.hasLeft(vote) || (failed && !attendee.isOpen(vote)))) {
     attendee.endVote();
     return;
   }
@@ -562,6 +579,8 @@ onClick('[data-attend]', ({ dataset }) => attendee.attend(dataset.attend === 'in
 onClick('[data-sign-out]', async () => {
   if (!mayLeave()) return;
   for (const { store } of [...allVotes(), ...attendee?.cards ?? []]) store.erase();
+  forgetResultProofs(attendee?.meeting ?? ballot);
+  setBorrowed(true);
   keepCards([]);
   root.hidden = true;
   await box.logOut().catch(() => {}); // the keys must go even without a connection; clearing the history removes the cookie

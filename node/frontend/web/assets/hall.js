@@ -7,6 +7,8 @@
  * @property {string} tag identifies this state
  * @property {'defined' | 'open' | 'closing' | 'closed'} status
  * @property {string} [open] the ID of the item that is taking votes
+ * @property {string} [item] the ID of the item that html describes
+ * @property {boolean} [counted] html has that item's result
  * @property {string[]} [stopped] the IDs of the items that were stopped without a count
  * @property {string} [pass] for the next poll in a private network
  * @property {number} present

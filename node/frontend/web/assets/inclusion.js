@@ -1,6 +1,6 @@
 // Reads receipts, and verifies checkpoints and inclusion proofs, as package ledger/proof does in Go.
 import { hex, joined, unhex, utf8 } from './bytes.js';
-import { isSigned, keyOf, readHeader } from './entry.js';
+import { isSigned, isSignedHeader, keyOf, readHeader } from './entry.js';
 import { must, originOf, peerID, textOf, unbase64 } from './form.js';
 import { sha256 } from './noble.js';
 
@@ -171,4 +171,30 @@ export async function checkInclusion(place, { hash, path, checkpoint }) {
   must([hash, ...path].every((text) => typeof text === 'string' && /^[0-9a-f]{64}$/.test(text)));
   const { size, root } = await openLogCheckpoint(place, checkpoint);
   must(rootFrom(unhex(hash), BigInt(place.seq), size, path.map(unhex)) === root);
+}
+
+/**
+ * openLeaf verifies the signature of an entry's header, and returns the entry's place and time.
+ * @param {string} leaf the header and its signature, in base64
+ */
+export async function openLeaf(leaf) {
+  const { header, signature } = readLeaf(leaf);
+  must(header.seq < bounds.seq && await isSignedHeader(header, signature));
+  return {
+    network: header.network,
+    origin: peerID(header.origin),
+    seq: Number(header.seq),
+    hash: hex(leafHash(header.raw, signature)),
+    time: new Date(Number(header.time)).toISOString(),
+  };
+}
+
+/**
+ * checkProof throws unless the origin of a log has signed the entry that a browser's proof names.
+ * @param {import('./proofstore.js').Proof} proof
+ */
+export async function checkProof(proof) {
+  if (!('result_proof' in proof)) return checkInclusion(proof, proof);
+  const { network, origin, seq, hash } = await openLeaf(proof.leaf);
+  return must(network === proof.network && origin === proof.origin && seq === proof.seq && hash === proof.hash);
 }

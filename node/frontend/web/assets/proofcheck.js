@@ -2,16 +2,16 @@
 // entry or the size of a checkpoint, because either would identify the voter.
 import { hex } from './bytes.js';
 import { must, unbase64 } from './form.js';
-import { checkInclusion, nodeHash, openLogCheckpoint } from './inclusion.js';
+import { checkProof, nodeHash, openLogCheckpoint } from './inclusion.js';
 
-/** @typedef {import('./proofstore.js').VoteProof} VoteProof */
+/** @typedef {import('./proofstore.js').Proof} Proof */
 /** @typedef {{checkpoint?: string, roots?: string, leaves?: string, held: number, whole?: boolean, alone?: boolean}} Outline */
 /** @typedef {Omit<Outline, 'roots' | 'leaves'> & {size: number, roots: Uint8Array[], blocks: Uint8Array[][]}} Log */
 
 /**
  * @typedef {object} Finding
  * @property {'present' | 'missing' | 'awaited' | 'unknown'} state awaited if a sole party may still recover the entry
- * @property {Pick<VoteProof, 'later' | 'block'>} [learned] fields to store with the proof
+ * @property {Pick<Proof, 'later' | 'block'>} [learned] fields to store with the proof
  */
 
 const blockSize = 4096;
@@ -19,7 +19,7 @@ const hashSize = 32;
 
 /**
  * checkProofs returns a finding for each proof. A failed request or an invalid answer proves nothing, and gives "unknown".
- * @param {VoteProof[]} proofs
+ * @param {Proof[]} proofs
  * @param {(path: string) => Promise<any>} get fetches JSON from the node's API
  * @returns {Promise<Finding[]>}
  */
@@ -32,7 +32,7 @@ export function checkProofs(proofs, get) {
     const path = `logs/${proof.network}/${proof.origin}`;
     try {
       const log = await (answers[path] ??= get(path).then((outline) => readOutline(proof, outline)));
-      await checkInclusion(proof, proof);
+      await checkProof(proof);
       return await findEntry(proof, log, (block) => (answers[`${path}/${block}`] ??= get(`${path}/${block}`)));
     } catch {
       return { state: 'unknown' };
@@ -65,9 +65,9 @@ async function readOutline(name, outline) {
 }
 
 /**
- * findEntry compares a proof with a log. An entry's hash covers all earlier entries, so a log that has it extends the
- * proof's checkpoint up to the vote. A fork after that does not concern this voter.
- * @param {VoteProof} proof
+ * findEntry compares a proof with a log. An entry's hash covers all earlier entries, so a log that has it is
+ * unchanged up to there. A fork after that does not concern this proof.
+ * @param {Proof} proof
  * @param {Log} log
  * @param {(block: number) => Promise<{leaves: string}>} getBlock
  * @returns {Promise<Finding>}

@@ -1,4 +1,5 @@
-// Stores the proofs of the votes that this browser has sent. A proof holds no key and no choice.
+// Stores the proofs of the votes that this browser has sent, and of the results that it has shown. A proof
+// holds no key and no choice.
 
 /**
  * Shows that the origin of a log signed a checkpoint with an entry in it. Hashes are in hex.
@@ -6,8 +7,7 @@
  */
 
 /**
- * @typedef {object} VoteFacts
- * @property {1} vote_proof the format
+ * @typedef {object} ProofFacts
  * @property {string} network
  * @property {string} origin a peer ID
  * @property {number} seq
@@ -20,18 +20,26 @@
  * @property {string} [dismissed] the state whose warning the member has hidden
  */
 
-/** @typedef {VoteFacts & Inclusion} VoteProof */
+/** @typedef {ProofFacts & Inclusion & {vote_proof: 1, kind?: undefined}} VoteProof */
+
+/**
+ * Shows that the origin of a log signed a close or a decision on a tie. The leaf is the entry's header and signature, in
+ * base64. There is no checkpoint, so the proof is the same whenever a visitor came.
+ * @typedef {ProofFacts & {result_proof: 1, kind: 'close' | 'decision', hash: string, leaf: string}} ResultProof
+ */
+
+/** @typedef {VoteProof | ResultProof} Proof */
 
 export const proofPrefix = 'proof/';
 
-/** @returns {[string, VoteProof][]} the readable proofs with their keys, newest first */
+/** @returns {[string, Proof][]} the readable proofs with their keys, newest first */
 export function savedProofs() {
-  /** @type {[string, VoteProof][]} */
+  /** @type {[string, Proof][]} */
   const all = [];
   for (const key of proofKeys()) {
     try {
       const proof = JSON.parse(localStorage[key]);
-      if (proof.vote_proof === 1 && Date.parse(proof.time)) all.push([key, proof]);
+      if ((proof.vote_proof ?? proof.result_proof) === 1 && Date.parse(proof.time)) all.push([key, proof]);
     } catch {
       // A damaged proof must not hide the others.
     }
@@ -50,7 +58,7 @@ function proofKeys() {
 /**
  * amendProof changes some fields of a proof, unless its member has signed out since.
  * @param {string} key
- * @param {Partial<VoteProof>} fields
+ * @param {Partial<ProofFacts>} fields
  */
 export function amendProof(key, fields) {
   try {

@@ -53,6 +53,13 @@ export function recentRecords(storage) {
   return all.filter(({ n }) => n > Date.now() / 1000 - recent);
 }
 
+/**
+ * storedEntries returns the hashes of the entries with the last statements of all cards.
+ * @param {Storage | undefined} storage
+ * @returns {string[]}
+ */
+export const storedEntries = (storage) => keysUnder(storage, prefix).flatMap((key) => readRecord(storage, key)?.entry ?? []);
+
 /** SignedStore holds the records of one card. The members of a family can therefore share a phone. */
 export class SignedStore {
   /**

@@ -3,8 +3,10 @@ import { CardError, cardKey, isForNetwork, parseCard, slipHash } from './card.js
 import { fact, fold, note } from './components.js';
 import { bdi, code, element, when } from './elements.js';
 import { looksFor, rowsOf } from './find.js';
+import { savedProofs } from './proofstore.js';
+import { browserStorage, storedEntries } from './signedstore.js';
 import { parseTrackingCode, showTracker, trackingCode } from './tracker.js';
-import { mayBeSubstitute } from './witness.js';
+import { hasLostVote } from './witness.js';
 import { knows, say } from './words.js';
 
 const root = document.querySelector('[data-my-vote]');
@@ -38,25 +40,43 @@ async function storyOf(ids) {
 const choice = (labels) => (labels.length > 0 ? labels.flatMap((label, i) => [i > 0 ? ' + ' : '', bdi(label)]) : say('blank'));
 const chosen = (all = []) => element('span', {}, all.flatMap(({ question, labels }, i) => [i > 0 ? ' · ' : '', ...(all.length > 1 ? [bdi(question), ' '] : []), ...choice(labels)]));
 
-// answer sums up a voter's story. If they asked for a vote that is not the one that counts, it says so first: a
-// later vote with their card may not be theirs.
+// wasSentHere reports whether this browser sent an event. On another site than the voting page, it never knows.
+const wasSentHere = ({ at }) => storedEntries(browserStorage()).includes(at.hash) || savedProofs().some(([, { hash }]) => hash === at.hash);
+
+// answer sums up a voter's story. It says "your vote" only of a vote that this browser sent: any other may come from
+// somebody who has copied the card.
 async function answer({ events, safe, left_out: leftOut }, asked) {
   if (knows('discarded')) return note('bad', say('discarded')); // only the page of a void item has that text
   if (leftOut) return note('bad', say('left-out'));
   // A withdrawal keeps its verdict after its card has been replaced, but no longer decides.
-  const counts = events.find((event) => ['counted', 'uncast'].includes(event.class)) ?? events.find((event) => event.class === 'withdrawn');
-  if (!counts) return note('warn', say('none'));
-  if (counts.class !== 'counted') return note('none', say(counts.class));
-  const { standing, time, tracker } = counts;
-  if (await mayBeSubstitute(root.dataset.ballot, counts.at.hash)) {
-    return note('warn', say('substitute'), tracker ? showTracker(tracker) : chosen(counts.chosen), say('received', { when: when(time) }));
+  const deciding = events.find((event) => ['counted', 'uncast'].includes(event.class)) ?? events.find((event) => event.class === 'withdrawn');
+  if (!deciding) return note('warn', say('none'));
+
+  const own = wasSentHere(deciding);
+  const counts = deciding.class === 'counted';
+  const details = counts ? describeVote(deciding, own) : [say('none')];
+  if (!own && events.some((event) => event.class !== 'refused' && wasSentHere(event))) {
+    return note('warn', say('overtaken'), say('was-it-you'), say('overtaken-help'), ...details);
   }
+  if (!counts) return note('none', say(own ? deciding.class : `card-${deciding.class}`));
+  if (!own && (events.some(wasSentHere) || await hasLostVote(root.dataset.ballot))) return note('warn', say('substitute'), ...details);
+
   const named = (event) => event.tracker && (event.tracker === asked.trim() || trackingCode(event.tracker) === parseTrackingCode(asked));
-  const replaced = events.some(named) && !named(counts);
-  const pending = standing && !safe;
-  return note(replaced || pending ? 'warn' : 'good', say(replaced ? 'replaced' : pending ? 'so-far' : 'counts'),
-    tracker ? say('tracker', { tracker: showTracker(tracker) }) : counts.chosen ? say('for', { chosen: chosen(counts.chosen) }) : '',
-    [...say('received', { when: when(time) }), ' ', ...(standing ? say('confirmed', { backers: String(standing.backers), cosigners: String(standing.cosigners) }) : [])]);
+  if (events.some(named) && !named(deciding)) return note('warn', say('replaced'), ...details);
+  if (deciding.standing && !safe) return note('warn', say(own ? 'so-far' : 'card-so-far'), ...details);
+  if (own) return note('good', say('counts'), ...details);
+
+  const changed = !named(deciding) && events.some((event) => event !== deciding && event.action === 'cast' && event.class !== 'refused');
+  return changed ? note('warn', say('newer'), say('card-counts'), ...details) : note('none', say('card-counts'), ...details);
+}
+
+// describeVote returns the paragraphs about a vote that counts: its tracking code or choice, and its time.
+function describeVote({ standing, time, tracker, chosen: choices }, own) {
+  const received = say('received', { when: when(time) });
+  if (standing) received.push(' ', ...say('confirmed', { backers: String(standing.backers), cosigners: String(standing.cosigners) }));
+
+  if (tracker) return [say('tracker', { tracker: showTracker(tracker) }), received];
+  return choices ? [say(own ? 'for' : 'card-for', { chosen: chosen(choices) }), received] : [received];
 }
 
 function history({ voter, events }) {

@@ -9,6 +9,7 @@ import { sha256 } from './noble.js';
  * @property {string} id see identify
  * @property {number} n
  * @property {string} action
+ * @property {string} [entry] the hash of the entry in which the node stored it
  * @property {'received' | 'refused' | 'late' | 'unsent'} [reply] the node's reply; unsent if the item closed first
  */
 
@@ -60,6 +61,8 @@ const moods = {
   sent: 'waiting',
   'request-sent': 'waiting',
   'card-counts': 'none',
+  'card-counted': 'none',
+  'card-so-far': 'waiting',
   'no-vote': 'none',
   uncounted: 'none',
 };
@@ -85,6 +88,13 @@ export const hasClosed = ({ ended }) => ended === 'closed' || ended === 'count-s
 export const votesOf = ({ known }) => known.filter(({ action, received }) => received && ['cast', 'uncast'].includes(action));
 
 /**
+ * isAlarming reports whether a status has to come before anything else: a statement has failed or may have, or one from
+ * elsewhere has replaced it.
+ * @param {Pick<Status, 'says' | 'mood'>} status
+ */
+export const isAlarming = ({ says, mood }) => mood === 'bad' || says[0] === 'overtaken';
+
+/**
  * voteStatus decides what a member is told.
  * @param {Signed | undefined | null} signed undefined if this browser has signed nothing, and null if it cannot know
  * @param {Answer} answer
@@ -106,7 +116,8 @@ export function voteStatus(signed, answer) {
 
   const voted = paper?.vote?.action === 'cast' && paper.vote.source === 'this';
   const failed = last && !['none', 'stands', 'superseded'].includes(fate);
-  const says = failed ? describeFailure(last, fate, answer) : describeCount(signed, answer);
+  const says = failed ? describeFailure(last, fate, answer) : describeCount(signed ? fate : 'none', answer);
+  if (failed && !signed) says[0] = 'card-refused';
   const mood = failed ? 'bad' : moods[says[0]] ?? 'warn';
   return { fate, says: [...new Set([...says, ...describeCard(answer)])], mood, voted };
 }
@@ -193,36 +204,47 @@ function describeFailure(last, fate, answer) {
 
 /**
  * describeCount says what counts for a member who is not waiting for any statement.
- * @param {Signed | undefined | null} signed
+ * @param {Fate} fate of this browser's own last statement
  * @param {Answer} answer
  * @returns {string[]}
  */
-function describeCount(signed, answer) {
+function describeCount(fate, answer) {
+  const { paper } = answer;
+  const own = fate === 'stands';
+  const says = describeDeciding(own, answer);
+
+  // A change that this browser did not make may come from somebody who has copied the link.
+  if (fate === 'superseded') return ['overtaken', 'was-it-you', 'overtaken-help', ...says];
+  if (own || paper?.vote?.source !== 'this' || says[0] === 'in-doubt') return says;
+
+  const changed = votesOf(paper).length > 1;
+  if (paper.vote.action === 'cast') return changed ? ['replaced', 'replaced-help', 'not-you', ...says] : [...says, 'check-time'];
+  return changed && paper.vote.action === 'uncast' ? [...says, 'not-you'] : says;
+}
+
+/**
+ * describeDeciding describes the statement that decides. It speaks of the card, unless this browser sent that statement.
+ * @param {boolean} own
+ * @param {Answer} answer
+ * @returns {string[]}
+ */
+function describeDeciding(own, answer) {
   const { paper } = answer;
   if (!paper?.vote) return [paper?.ended === 'withdrawn' ? 'withdrawn' : 'unusable'];
   if (answer.outcome?.verdict === 'in-doubt') return ['in-doubt'];
 
   const { action, source } = paper.vote;
-  if (action === 'cast' && source !== 'this') return describeOtherCard(answer);
-
-  // A change that this browser did not make may come from somebody who has copied the link.
-  const ours = paper.known.some((known) => known.decides && identify(known) === signed?.id);
-  const suspect = !ours && source === 'this' && votesOf(paper).length > 1;
-  const warning = suspect ? ['not-you'] : [];
   if (action !== 'cast') {
-    if (isCounted(answer)) return ['uncounted', ...warning];
-    if (paper.unconfirmed) return ['request-sent', ...warning];
+    if (isCounted(answer)) return ['uncounted'];
+    if (paper.unconfirmed) return ['request-sent'];
     if (action === 'withdraw') return ['withdrawn'];
-    return action === 'uncast' ? ['taken-back', 'no-vote', ...warning] : ['no-vote'];
+    return action === 'uncast' ? [own ? 'taken-back' : 'card-taken-back', 'no-vote'] : ['no-vote'];
   }
 
-  const says = [];
-  if (isCounted(answer)) says.push(signed === null ? 'card-counts' : 'counted');
-  if (suspect) says.push('replaced', 'replaced-help', ...warning);
-  if (says.length === 0) says.push(paper.unconfirmed ? 'sent' : signed === null ? 'card-counts' : 'in');
-  if (paper.unconfirmed) says.push('so-far');
-  if (!signed) says.push('check-time');
-  return says;
+  if (source !== 'this') return describeOtherCard(answer);
+  if (isCounted(answer)) return [own ? 'counted' : 'card-counted'];
+  if (paper.unconfirmed) return own ? ['sent', 'so-far'] : ['card-so-far'];
+  return [own ? 'in' : 'card-counts'];
 }
 
 /**

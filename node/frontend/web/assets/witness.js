@@ -1,13 +1,15 @@
-// Runs on every public page. It checks the proofs that this browser holds, and warns if the ledger has lost a vote.
+// Runs on every public page. It checks the proofs that this browser holds, and warns if the ledger has lost a vote
+// or a result.
 import { fold, note, saveFile } from './components.js';
 import { bdi, element, when } from './elements.js';
 import { checkProofs } from './proofcheck.js';
 import { amendProof, savedProofs } from './proofstore.js';
+import { keepResultProofs } from './resultproof.js';
 import { say } from './words.js';
 
-/** @typedef {import('./proofstore.js').VoteProof} VoteProof */
+/** @typedef {import('./proofstore.js').Proof} Proof */
 /** @typedef {import('./proofcheck.js').Finding['state']} State */
-/** @typedef {{key: string, proof: VoteProof, state: State}} Checked */
+/** @typedef {{key: string, proof: Proof, state: State}} Checked */
 
 const alarm = /** @type {HTMLElement} */ (document.querySelector('[data-proof-alarm]'));
 const list = /** @type {HTMLElement} */ (document.querySelector('[data-proofs]'));
@@ -15,10 +17,11 @@ const recheckPause = 60_000; // ms at least between the checks of a page that co
 
 /** @type {Map<string, State>} by the proof's key */
 const states = new Map();
-/** @type {{origin: string, time: string}[] | undefined} */
+/** @type {{origin: string, time: string, from?: string}[] | undefined} */
 let restores;
 let checkedAt = 0;
 let firstCheck = Promise.resolve();
+let shownResult = ''; // the attribute data-result-proofs, when it was last read
 
 /**
  * get fetches JSON without the cookies, the ETag and the referrer, which could tell the node who is asking.
@@ -50,14 +53,27 @@ export async function check() {
 }
 
 /**
- * mayBeSubstitute reports whether a ballot has lost a vote from this browser, and an entry is none that it has sent.
+ * hasLostVote reports whether a ballot has lost a vote from this browser.
  * @param {string} ballot
- * @param {string} hash of the entry
  */
-export async function mayBeSubstitute(ballot, hash) {
+export async function hasLostVote(ballot) {
   await firstCheck;
-  const sent = savedProofs().filter(([, proof]) => proof.ballot === ballot);
-  return sent.some(([key]) => states.get(key) === 'missing') && !sent.some(([, proof]) => proof.hash === hash);
+  return savedProofs().some(([key, proof]) => !proof.kind && proof.ballot === ballot && states.get(key) === 'missing');
+}
+
+/** noticeResult keeps the proofs of the result on the page, and checks all proofs if it has replaced another result. */
+async function noticeResult() {
+  const before = shownResult;
+  shownResult = document.querySelector('[data-result-proofs]')?.getAttribute('data-result-proofs') ?? '';
+  if (shownResult === before) return;
+
+  const keys = shownResult ? await keepResultProofs(shownResult).catch(() => []) : [];
+  await firstCheck;
+  for (const key of keys) states.set(key, 'present');
+  draw();
+
+  const inMeeting = document.querySelector('[data-board]:not(:empty)'); // where each item replaces the last
+  if (before && !inMeeting) check();
 }
 
 function draw() {
@@ -68,7 +84,7 @@ function draw() {
   alarm.replaceChildren(lost.length > 0 ? warning(lost) : '');
 
   const items = all.map(({ proof, state }) => element('li', { class: 'tight', 'data-proof': state },
-    element('p', {}, say(`proof-${state}`)), describe(proof)));
+    describe(proof), element('p', {}, say(textOf(proof, state)))));
   list.hidden = all.length === 0;
   list.replaceChildren(fold(say('proof-title'), element('div', { class: 'tight' },
     element('p', {}, say('proof-help')),
@@ -76,37 +92,52 @@ function draw() {
     element('p', {}, button('proof-delete', 'link', () => remove(all))))));
 }
 
+/**
+ * textOf returns the key of the sentence for a proof's state. A vote that is present need not be the one that counts.
+ * @param {Proof} proof
+ * @param {State} state
+ */
+function textOf({ kind }, state) {
+  if (state === 'present') return kind ? 'proof-present' : 'proof-present-vote';
+  return kind && state !== 'unknown' ? `proof-result-${state}` : `proof-${state}`;
+}
+
 /** @param {Checked[]} lost newest first */
 function warning(lost) {
   const { proof, state } = lost.find((one) => one.state === 'missing') ?? lost[0];
+  const [heading, ...others] = new Set([textOf(proof, state), ...lost.map((one) => textOf(one.proof, one.state))]);
+  const advice = lost.every((one) => one.proof.kind) ? 'proof-result-advice' : 'proof-advice';
   const dismiss = () => {
     for (const one of lost) amendProof(one.key, { dismissed: one.state });
     draw();
   };
-  return note(state === 'missing' ? 'bad' : 'warn', say(`proof-${state}`), causeOf(proof), say('proof-advice'),
+  return note(state === 'missing' ? 'bad' : 'warn', say(heading), ...others.map((key) => say(key)), causeOf(proof), say(advice),
     ...lost.map((one) => describe(one.proof)), button('proof-dismiss', 'link', dismiss));
 }
 
 /**
- * causeOf names the first restore after a vote, or says that the node reports none.
- * @param {VoteProof} proof
+ * causeOf names the restore that lost an entry, or says that the node reports none.
+ * @param {Proof} proof
  */
 function causeOf({ origin, time }) {
   if (!restores) return '';
-  const voted = new Date(time).setMilliseconds(0); // notices of restores have whole seconds
-  const restore = restores.find((one) => one.origin === origin && Date.parse(one.time) >= voted);
+  const written = new Date(time).setMilliseconds(0); // notices of restores have whole seconds
+  const later = restores.filter((one) => one.origin === origin && Date.parse(one.time) >= written);
+  const restore = later.find(({ from }) => !from || Date.parse(from) <= Date.parse(time)) ?? later[0];
   return restore ? say('proof-restored', { when: when(restore.time) }) : say('proof-unexplained');
 }
 
 /**
- * describe names a vote, and offers its proof as a file.
- * @param {VoteProof} proof
+ * describe names a proof, and offers it as a file. It leaves out the time of a vote, by which anybody who picks up the
+ * phone could find a recorded choice in the list of voters.
+ * @param {Proof} proof
  */
 function describe(proof) {
   const file = `${JSON.stringify({ ...proof, block: undefined, dismissed: undefined })}\n`;
+  const detail = proof.kind ? [say(`proof-kind-${proof.kind}`), ' · ', when(proof.time)] : say('proof-kind-vote');
   return element('span', { class: 'row' },
-    element('span', { class: 'grow' }, element('b', {}, bdi(proof.title)), element('br'), when(proof.time)),
-    button('proof-save', 'sm', () => saveFile('vote-proof.json', file)));
+    element('span', { class: 'grow' }, element('b', {}, bdi(proof.title)), element('br'), detail),
+    button('proof-save', 'sm', () => saveFile(proof.kind ? 'result-proof.json' : 'vote-proof.json', file)));
 }
 
 /** @param {Checked[]} all */
@@ -137,4 +168,6 @@ if (!document.querySelector('[data-desk], .stage')) { // a shared tablet and the
     if (!document.hidden && Math.abs(Date.now() - checkedAt) >= recheckPause) check();
   });
   firstCheck = check();
+  new MutationObserver(noticeResult).observe(document.body, { childList: true, subtree: true });
+  noticeResult();
 }

@@ -40,12 +40,17 @@ type BallotBox interface {
 type castingServer struct {
 	*server // for its cache of results; its routes are not served
 	box     BallotBox
+	earlier []ledger.Hash // the networks from before changes of parties
 }
 
 // ListenForVotes serves the page on which voters vote with a card. Their browsers sign the votes. The rules and limits
 // are those of package casting.
 func ListenForVotes(ctx context.Context, w web.Options, o Options, box BallotBox) (*web.Server, error) {
 	s := &castingServer{server: newServer(o.Node, o.Gate), box: box}
+	for _, n := range o.Earlier {
+		s.earlier = append(s.earlier, n.Ledger().Genesis().Network())
+	}
+
 	var err error
 	s.Server, err = web.Listen(ctx, w, web.Site{
 		Name:      "casting page",
@@ -264,6 +269,13 @@ type listedBallot struct {
 	Extendable bool               `json:"extendable,omitempty"` // see [cardPaper]
 }
 
+// ballotList is the answer about the current network's ballots.
+type ballotList struct {
+	Rows []listedBallot `json:"rows"`
+	// Earlier lists the earlier networks, whose ballots are only on the public pages.
+	Earlier []ledger.Hash `json:"earlier,omitempty"`
+}
+
 // sendBallots responds with the official ballots, newest first.
 func (s *castingServer) sendBallots(x *web.Exchange) error {
 	all, err := s.node.Elections().List(x.Context(), ballots.ListBallots{}, nil)
@@ -277,7 +289,7 @@ func (s *castingServer) sendBallots(x *web.Exchange) error {
 			rows = append(rows, listedBallot{b.ID, b.Amends, b.Phase, counted, ballots.AwaitsClosing(&b)})
 		}
 	}
-	return x.SendJSON(web.Rows[listedBallot]{Rows: rows})
+	return x.SendJSON(ballotList{Rows: rows, Earlier: s.earlier})
 }
 
 // sendBallot responds with a [ballotPaper].

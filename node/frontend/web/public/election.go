@@ -82,6 +82,8 @@ type electionData struct {
 	Cast      string // address of the page on which cards vote; empty without it
 	Signers   []signer
 	Archive   string // name of a secret ballot's archive, once its tally is decrypted
+
+	ResultProofs string // see [server.proofsOf]
 }
 
 // shownQuestion is a question with its result.
@@ -136,6 +138,9 @@ func (s *server) showElection(x *web.Exchange) error {
 		data.Archive = sealed.ArchiveName(p.Status.ID)
 	}
 	data.Recount = s.linkToRecount(x, shownTallies(p.Status.ID, p.Tally))
+	if data.ResultProofs, err = s.proofsOf(x.Context(), p.Tally); err != nil {
+		return err
+	}
 	return x.ShowPage("election", data)
 }
 

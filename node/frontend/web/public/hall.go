@@ -23,6 +23,8 @@ type hallData struct {
 	Page      string          // the voting page's current address, which may differ from that on the cards
 	Pass      string          // for the polls of the projector page in a private network
 	Questions []shownQuestion // the current item's result, once it is counted
+
+	ResultProofs string // see [server.proofsOf]
 }
 
 // readHall returns the state of the meeting in the path. If after is its current step or version,
@@ -46,8 +48,9 @@ func (s *castingServer) readHall(x *web.Exchange, after string) (hallData, error
 	data := hallData{MeetingState: state, Page: x.LinkTo(s.node.CastingPage())}
 	if state.Item != nil && state.Item.Phase == ballots.ItemCounted && state.Result != nil {
 		data.Questions = questionsShown(state.Result)
+		data.ResultProofs, err = s.proofsOf(ctx, state.Result)
 	}
-	return data, nil
+	return data, err
 }
 
 // Asked returns the current item's questions, without results.
@@ -82,6 +85,9 @@ type hallUpdate struct {
 	Door    bool              `json:"door,omitempty"`
 	HTML    string            `json:"html"`
 	Pass    string            `json:"pass,omitempty"` // for the next request, so that a relay can merge it
+	// Item is the item that HTML describes, and Counted says whether HTML has its result.
+	Item    *record.ContentID `json:"item,omitempty"`
+	Counted bool              `json:"counted,omitempty"`
 	// Stopped lists all stopped items, because a phone may sleep until its item has been reopened.
 	Stopped []record.ContentID `json:"stopped,omitempty"`
 	// Only the view "door" has these. See [ballots.Arrivals].
@@ -119,6 +125,10 @@ func (s *castingServer) sendHall(x *web.Exchange) error {
 		Door:    data.Door,
 		Pass:    x.Scope,
 		Stopped: data.Stopped,
+	}
+	if data.Item != nil {
+		out.Item = &data.Item.Ballot
+		out.Counted = data.Questions != nil
 	}
 	if item := data.Item; item != nil && item.Phase == ballots.ItemOpen && item.Definition.By == "" {
 		out.Open, out.Roll = &item.Ballot, item.Registered

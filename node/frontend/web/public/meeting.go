@@ -15,6 +15,8 @@ type meetingData struct {
 	Recount   *recountLink         // nil until an item has a result
 	Items     []shownItem
 	Cast      string // address of the voting page; empty without it
+
+	ResultProofs string // see [server.proofsOf]
 }
 
 // shownItem is an item that has been opened.
@@ -52,6 +54,9 @@ func (s *server) showMeeting(x *web.Exchange, p *published.Published) error {
 	}
 	if len(results) > 0 {
 		data.Recount = new(s.linkToRecount(x, shownTallies(p.Status.ID, results...)))
+	}
+	if data.ResultProofs, err = s.proofsOf(x.Context(), results...); err != nil {
+		return err
 	}
 	return x.ShowPage("meeting", data)
 }

@@ -34,6 +34,8 @@ type meetingMinutes struct {
 	Names     *ballots.MeetingNames // nil in the public copy
 	Signers   []signer
 	Certified bool
+
+	ResultProofs string // see [server.proofsOf]
 }
 
 func newMeetingMinutes(ctx context.Context, e ballots.Reader, g *ledger.Genesis, status *ballots.BallotStatus, at string, p problem.Progress) (*meetingMinutes, error) {
@@ -46,6 +48,14 @@ func newMeetingMinutes(ctx context.Context, e ballots.Reader, g *ledger.Genesis,
 		m.Signers = append(m.Signers, signer{o, slices.Contains(s.Signed, o), slices.Contains(s.Differ, o)})
 	}
 	return m, nil
+}
+
+// tallies returns the tally of each item, which is nil unless the item is counted.
+func (m *meetingMinutes) tallies() (all []*ballots.Tally) {
+	for _, item := range m.Summary.Items {
+		all = append(all, item.Tally)
+	}
+	return all
 }
 
 // Sections returns the body of the minutes.

@@ -54,6 +54,8 @@ type outcomeData struct {
 	Verdict   cardVerdict
 	Event     *published.StoryEvent // the event that explains the verdict; may be nil
 	Questions []shownQuestion       // empty without a final count
+
+	ResultProofs string // see [server.proofsOf]
 }
 
 // newOutcomeData returns the verdict on a card, with the result.
@@ -138,6 +140,10 @@ func (s *castingServer) sendOutcome(x *web.Exchange) error {
 	}
 
 	data := newOutcomeData(p, card)
+	if data.ResultProofs, err = s.proofsOf(x.Context(), p.Tally); err != nil {
+		return err
+	}
+
 	var html strings.Builder
 	if err := s.RenderPart(&html, language, "cast", "card-outcome", data); err != nil {
 		return err

@@ -36,6 +36,8 @@ type paperData struct {
 	Refused   []refusedEvents
 	Signers   []signer
 	Certified bool
+
+	ResultProofs string // see [server.proofsOf]
 }
 
 // signer is a party that can sign the result.
@@ -80,9 +82,15 @@ func (s *server) paperOf(ctx context.Context, p *published.Published, name, link
 		if err != nil {
 			return "", nil, err
 		}
+		if m.ResultProofs, err = s.proofsOf(ctx, m.tallies()...); err != nil {
+			return "", nil, err
+		}
 		m.Page, page, data, certified = link, meetingMinutesPage, m, m.Certified
 	} else {
 		paper := newPaper(g, p.Status, p.Tally, p.Certified)
+		if paper.ResultProofs, err = s.proofsOf(ctx, p.Tally); err != nil {
+			return "", nil, err
+		}
 		paper.Page, page, data, certified = link, name, paper, paper.Certified
 	}
 	if name == Certificate && !certified {

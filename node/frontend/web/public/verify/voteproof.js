@@ -1,12 +1,15 @@
 // Checks the proof file that a voter's browser offers; docs/design/formats/receipts.md describes it.
 import { utf8 } from '../../assets/bytes.js';
 import { must, originOf, textOf } from '../../assets/form.js';
-import { checkInclusion, openCheckpoint } from '../../assets/inclusion.js';
+import { checkInclusion, checkProof, openCheckpoint } from '../../assets/inclusion.js';
 import { readGenesis } from './genesis.js';
 import { part } from './receipt.js';
 
 /** @param {string} text */
-export const isVoteProof = (text) => /^\s*\{\s*"vote_proof"/.test(text);
+export const isVoteProof = (text) => /^\s*\{\s*"(vote|result)_proof"/.test(text);
+
+/** @param {{vote_proof?: number, result_proof?: number}} proof */
+const formatOf = (proof) => proof.vote_proof ?? proof.result_proof;
 
 /**
  * genesisInProof returns the genesis document that a file carries, if it is a proof.
@@ -15,8 +18,8 @@ export const isVoteProof = (text) => /^\s*\{\s*"vote_proof"/.test(text);
  */
 export function genesisInProof(raw) {
   try {
-    const { vote_proof: format, genesis } = JSON.parse(textOf(raw));
-    return format === 1 && genesis ? utf8(genesis) : undefined;
+    const proof = JSON.parse(textOf(raw));
+    return formatOf(proof) === 1 && proof.genesis ? utf8(proof.genesis) : undefined;
   } catch {
     return undefined;
   }
@@ -30,14 +33,16 @@ export function genesisInProof(raw) {
 export async function checkVoteProof(raw, founding) {
   const genesis = await part('genesis', () => readGenesis(founding));
   return part('proof', async () => {
-    /** @type {import('../../assets/proofstore.js').VoteProof} */
+    /** @type {import('../../assets/proofstore.js').Proof} */
     const proof = JSON.parse(textOf(raw));
     const origin = originOf(proof.origin) ?? '';
-    must(proof.vote_proof === 1 && proof.network === genesis.network && (genesis.open || genesis.members.includes(origin)));
+    must(formatOf(proof) === 1 && proof.network === genesis.network && (genesis.open || genesis.members.includes(origin)));
 
-    await checkInclusion(proof, proof);
-    const { cosigned } = await openCheckpoint(utf8(proof.checkpoint), origin, genesis);
-    must(cosigned.length >= genesis.quorum);
+    await checkProof(proof);
+    if ('vote_proof' in proof) {
+      const { cosigned } = await openCheckpoint(utf8(proof.checkpoint), origin, genesis);
+      must(cosigned.length >= genesis.quorum);
+    }
 
     if (proof.later) {
       await checkInclusion(proof, proof.later);
