@@ -18,7 +18,7 @@ const firstSeed = Number(process.env.MODEL_SEED ?? 0);
 const perNode = Math.min(100, Math.ceil(sequences / 4));
 
 const faults = ["none", "none", "lost request", "lost answer"];
-const moves = ["cast", "cast", "cast", "cast", "uncast", "uncast", "withdraw", "resend", "delayed", "reload", "poll", "reissue", "reissue"];
+const moves = ["cast", "cast", "cast", "cast", "uncast", "uncast", "withdraw", "resend", "delayed", "reload", "poll", "stolen link", "reissue", "reissue"];
 
 /** kindOf cycles through all kinds of ballot. */
 const kindOf = (seed) => ({
@@ -79,6 +79,7 @@ class Sequence {
     if (move === "reissue") return this.reissue(phone);
     if (move === "reload") return this.reload(phone);
     if (move === "delayed") await this.deliverDelayed();
+    else if (move === "stolen link") await this.steal(phone, answer);
     else if (move !== "poll") await this.send(phone, move, answer, fault);
     return this.poll(phone);
   }
@@ -93,6 +94,20 @@ class Sequence {
   async poll(phone) {
     await phone.device.poll();
     await this.check(phone, this.office.ballots, true);
+  }
+
+  /** steal lets a stranger's device, which has sent nothing, open a phone's card and act with it. */
+  async steal({ card }, answer) {
+    const thief = { device: new ScriptDevice(this.office, true), hasStorage: true, signed: new Map() };
+    await this.reload(thief, card);
+    await this.send(thief, this.pick(["cast", "cast", "uncast"]), answer, "none");
+  }
+
+  /** checkBoard fails if a phone puts a message about an earlier item above the result of the last. */
+  checkBoard(hall) {
+    for (const { ballot, status } of this.phones.flatMap(({ device }) => [...device.votes.values()])) {
+      assert.equal(assets.placeInMeeting(status, ballot, hall) === "above", ballot === this.office.current.id);
+    }
   }
 
   /** reissue replaces the card. The other phone keeps the old one. */
@@ -139,7 +154,7 @@ class Sequence {
     await new LossyBox(this.office).send(...this.delayed.pop(), "recorded").catch((error) => assert.ok(error instanceof assets.Refused, error));
   }
 
-  async check({ device, card, signed, hasStorage }, ballots, informed) {
+  async check({ device, card, signed }, ballots, informed) {
     for (const { id, closed = false, stopped = false } of ballots) {
       const { cards, stored, deciding } = await this.story(id);
       const last = signed.get(card.code + id);
@@ -148,7 +163,6 @@ class Sequence {
         card: cards.indexOf(card.keys.card),
         replaced: card !== this.issued.at(-1),
         last: last && { ...last, stored: stored.includes(last.event) },
-        forgetful: !hasStorage,
         closed,
         stopped,
       };
@@ -168,6 +182,17 @@ class Sequence {
     const { cards } = await this.story(this.office.printed);
     this.issued = this.issued.filter(({ keys }) => cards.includes(keys.card));
   }
+}
+
+/** countedHall returns the state of a meeting as phones get it, once its current item has a result. */
+async function countedHall(office) {
+  const box = new LossyBox(office);
+  const { keys } = await box.lookUp(assets.parseCode(await office.issue("onlooker")), office.printed);
+  const pass = box.login ? `?pass=${box.passOf(keys.card)}` : "";
+  return until("the item has a result", async () => {
+    const hall = await box.request(`meetings/${office.printed}${pass}`);
+    return hall.counted && hall;
+  });
 }
 
 /** run takes sequences through the life of one ballot or meeting. */
@@ -211,9 +236,11 @@ async function run(t, seed, size, newDevice) {
   await organiser("close");
   await steps(1);
 
+  const hall = office.kind.meeting && await countedHall(office);
   const totals = [0, 0, 0];
   await each(async (sequence) => {
     for (const phone of sequence.phones) await sequence.poll(phone);
+    if (hall) sequence.checkBoard(hall);
     const { deciding } = await sequence.story();
     if (deciding?.action === "cast") totals[sequence.answers.get(deciding.event)]++;
   });

@@ -8,7 +8,6 @@ import assert from "node:assert/strict";
  * @property {number} card the index of the device's card among the voter's cards; -1 if a restore has lost it
  * @property {boolean} replaced the device's card is not the voter's newest
  * @property {{action: string, event: string, n: number, stored: boolean} | undefined} last that the device can know it signed
- * @property {boolean} forgetful the device may have signed statements that it knows nothing of
  * @property {boolean} closed
  * @property {boolean} stopped
  */
@@ -18,10 +17,12 @@ const ownCounts = (facts) => counts(facts) && facts.deciding.card === facts.card
 const lastDecides = ({ last, deciding }) => last.event === deciding?.event;
 const lastFailed = (facts) => !facts.last || !lastDecides(facts);
 const isOvertaken = ({ last, deciding }) => !last || deciding.n >= last.n;
-const isIn = (facts) => ownCounts(facts) && (facts.last ? lastDecides(facts) : !facts.forgetful);
+const isIn = (facts) => ownCounts(facts) && Boolean(facts.last) && lastDecides(facts);
+const wasReplaced = ({ last, deciding, card }) => Boolean(last && deciding) && last.event !== deciding.event &&
+  (deciding.card > card || (deciding.card === card && (deciding.n > last.n || deciding.action === "withdraw")));
 const earlierCounts = (facts) => ownCounts(facts) && (!facts.last || facts.deciding.n < facts.last.n);
 const inheritedCounts = (facts) => counts(facts) && facts.deciding.card < facts.card;
-const laterCounts = (facts) => counts(facts) && facts.deciding.card > facts.card;
+const laterCounts = (facts) => counts(facts) && (facts.deciding.card > facts.card || wasReplaced(facts));
 const noVote = (facts) => !counts(facts);
 const afterClose = (claim) => (facts) => facts.closed && claim(facts);
 const advice = () => true;
@@ -29,7 +30,10 @@ const advice = () => true;
 /** @type {Record<string, (facts: Facts) => boolean>} */
 const claims = {
   in: isIn,
-  counted: afterClose((facts) => ownCounts(facts) && isOvertaken(facts)),
+  counted: afterClose(isIn),
+  overtaken: (facts) => wasReplaced(facts) || (facts.replaced && lastFailed(facts)),
+  "card-counted": afterClose(ownCounts),
+  "card-refused": lastFailed,
   "card-counts": ownCounts,
   replaced: (facts) => ownCounts(facts) && isOvertaken(facts),
   "earlier-counts": earlierCounts,
@@ -40,7 +44,8 @@ const claims = {
   "other-counted": afterClose(laterCounts),
   "no-vote": noVote,
   uncounted: afterClose(noVote),
-  "taken-back": ({ deciding }) => deciding?.action === "uncast",
+  "taken-back": (facts) => facts.deciding?.action === "uncast" && facts.last.action === "uncast",
+  "card-taken-back": ({ deciding }) => deciding?.action === "uncast",
   withdrawn: ({ deciding }) => deciding?.action === "withdraw",
   discarded: ({ stopped }) => stopped,
   sent: ({ last }) => last.stored && last.action === "cast",
@@ -56,6 +61,8 @@ const claims = {
   "check-time": advice,
   "inherited-help": advice,
   "not-you": advice,
+  "was-it-you": advice,
+  "overtaken-help": advice,
   "replaced-help": advice,
 };
 
@@ -63,7 +70,7 @@ const doubts = ["unsure", "request-unsure"];
 const warnings = [...doubts, "refused", "missed", "lost", "discarded"];
 
 /**
- * checkClaims fails if a device says something untrue, or is silent about a statement that has not arrived.
+ * checkClaims fails if a device says something untrue, or is silent about a statement that has not arrived or was replaced.
  * @param {string[]} says
  * @param {Facts} facts
  * @param {boolean} informed whether the node has just answered the device
@@ -72,6 +79,10 @@ export function checkClaims(says, facts, informed) {
   const context = `in [${says}], given ${JSON.stringify(facts)}`;
   const saysAny = (keys) => keys.some((key) => says.includes(key));
   for (const key of says) assert.ok(claims[key]?.(facts), `"${key}" is untrue ${context}`);
+
+  if (informed && facts.last?.stored && wasReplaced(facts) && !facts.replaced && !facts.stopped) {
+    assert.deepEqual(says.slice(0, 2), ["overtaken", "was-it-you"], `no leading warning ${context}`);
+  }
 
   if (!facts.last || facts.replaced || saysAny(["withdrawn"])) return; // the node may tell it nothing more
   if (!facts.last.stored) assert.ok(saysAny(warnings), `no warning ${context}`);

@@ -91,7 +91,7 @@ test("a meeting records what was decided, and the books follow it", async (t) =>
   await press(chair, "Close voting and count");
   await projector.getByRole("row", { name: /^Sam 60/ }).waitFor({ timeout: 60_000 });
   await looked(projector, "motions-ranked");
-  await shows(phone, "Your earlier vote counts."); // Ana voted on another device
+  await shows(phone, "An earlier vote with this card counts."); // Ana voted on another device
   assert.doesNotMatch(await phone.locator("main").innerText(), /not counted/);
 
   const motion = (await meeting("end")).agenda.find(({ number }) => number === "1").ballot;

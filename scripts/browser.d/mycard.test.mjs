@@ -51,7 +51,7 @@ test("a family's phone keeps each member's lost change apart, and stores no key 
   await shows(page, "Proofs on this device");
   await press(page, "Change my vote");
   const { card: key, statement } = await lose(page, "Abstain");
-  await shows(page, "Your earlier vote counts.");
+  await shows(page, "An earlier vote with this card counts.");
   await looked(page, "cast-lost-change");
   await page.reload();
   await shows(page, "A vote from this device may not have arrived.");
@@ -71,7 +71,7 @@ test("a family's phone keeps each member's lost change apart, and stores no key 
 
   await openCard(page, "ana");
   await heading(page, "Your vote may not have arrived");
-  await shows(page, "Your earlier vote counts.");
+  await shows(page, "An earlier vote with this card counts.");
   assert.ok((await office.story(office.printed, "ana")).deciding.n < statement.n, "the page has resent the change");
 });
 

@@ -239,6 +239,6 @@ test("the office closes it, and all come to one result", async () => {
   await watching.goto(`${auditors.ready.web_public}/en/elections/${ballot}/my-vote`);
   await watching.locator("#who").fill(card);
   await watching.keyboard.press("Enter");
-  await watching.locator("[data-found]").getByText("Your vote counts.").waitFor();
+  await watching.locator("[data-found]").getByText("A vote with this card or slip counts.").waitFor();
   await watching.leave();
 });

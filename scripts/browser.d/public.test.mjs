@@ -135,7 +135,7 @@ test("a card votes in a telephone at one node, and another one shows it, in Arab
   await send(page);
   await page.locator("[data-secrecy=open]:visible").waitFor();
   await looked(page, "cast-receipt");
-  await sees(page, "en", "Member-1", "Your vote counts.");
+  await sees(page, "en", "Member-1", "A vote with this card or slip counts.");
   await looked(page, "my-vote");
   const code = /code=([^&]*)/.exec(cards[0])[1];
   await sees(page, "ar", code, "صوتك محتسب");
@@ -153,9 +153,9 @@ test("the card votes again by keyboard, and objects", async () => {
   await page.locator("#card").focus();
   await page.keyboard.type(/code=([^&]*)/.exec(cards[0])[1].toLowerCase());
   await page.keyboard.press("Enter");
-  await heading(page, "Your vote is in");
+  await heading(page, "A vote with this card counts");
   assert.doesNotMatch(await page.locator("main").innerText(), /You voted/, "the choice is not folded away");
-  await page.getByText("Show what I chose").click();
+  await page.getByText("Show the choice that counts").click();
   await page.locator("[data-choice]").getByText("You voted: Oak Party").waitFor();
   await looked(page, "cast-in");
   await page.getByText("Take back my vote, withdraw or object").click();
@@ -195,7 +195,7 @@ test("the card votes again by keyboard, and objects", async () => {
   await looked(page, "cast-sent");
   go();
   await page.locator(".good[data-level=safe]").getByText("Your vote is in").waitFor();
-  await sees(page, "en", "member-1", "You chose: Who takes the chair? Maple Party");
+  await sees(page, "en", "member-1", "The choice that counts: Who takes the chair? Maple Party");
   await page.addInitScript(() => localStorage.clear()); // a browser that sent the change is not warned of it
   await page.goto(cards[0].replace(oak.ready.web_cast, observers.ready.web_cast));
   await heading(page, "A newer vote has replaced an earlier one");
@@ -377,7 +377,7 @@ test("the result is for everybody, and equal everywhere", async () => {
   await phone.locator("[data-result]").getByText("Maple Party is elected.").waitFor();
   await looked(phone, "cast-counted");
   await phone.getByRole("link", { name: "Check my vote in the record" }).click();
-  await phone.locator("[data-found]").getByText("Your vote counts.").waitFor();
+  await phone.locator("[data-found]").getByText("A vote with this card or slip counts.").waitFor();
   await phone.leave();
 
   await enter(page, cards[0].replace("/#", "/ar#"));

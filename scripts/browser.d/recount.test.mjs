@@ -118,7 +118,7 @@ test("one click recounts a secret ballot in a worker, and finds the member's pro
   await Promise.all([member.waitForEvent("worker"), member.getByRole("link", { name: "Count it again" }).click()]);
   await leads(member, /^This browser counted 3 votes and got the same result\.$/);
   assert.match(await member.evaluate(() => [...globalThis.states].join()), /auditing,reading,counting,same$/);
-  assert.match(await details(member), /Chair: It matches the records.*Ada · elected\s+2\s+Bo\s+1\s+<b>Cy<\/b>\s+0.*matches a signed result.*What was not checked/s);
+  assert.match(await details(member), /Chair: It matches the records.*Ada is elected\.\s+Ada\s+2\s+Bo\s+1\s+<b>Cy<\/b>\s+0.*matches a signed result.*What was not checked/s);
   assert.doesNotMatch(member.url(), /proof/);
 
   const { recount } = await club.json("audit", file("chain.entries"), "--recount");

@@ -63,8 +63,9 @@ func TestSecretBallot(t *testing.T) {
 	s.OpenCount()
 	file := s.File()
 	got := expect(t, Counted, Request{Entries: file}).Ballots[0]
-	want := []Option{{"Ana", 7, true}, {"Ben", 3, false}}
-	if got.Votes != 11 || !slices.Equal(got.Questions[0].Options, want) || got.Questions[0].Blank != 1 {
+	want := []Option{{"Ana", "7"}, {"Ben", "3"}}
+	figures := got.Questions[0].Figures
+	if got.Votes != 11 || !slices.Equal(figures.Options, want) || figures.Sums.Blank.Number != 1 {
 		t.Errorf("got %+v", got)
 	}
 

@@ -3,6 +3,7 @@ package inspect
 import (
 	"bytes"
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 
@@ -17,6 +18,7 @@ type club struct {
 	genesis            *ledger.Genesis
 	entry              *ledger.Entry
 	receipt, voteProof string
+	resultProof        string
 }
 
 // newClub returns a club whose first entry holds the record with the given number.
@@ -32,7 +34,15 @@ func newClub(tb testing.TB, party string, number int) *club {
 	leaf := signedLeaf{Hash: e.Hash, Checkpoint: string(signed.Note)}
 	vote, err := json.Marshal(browserProof{Format: 1, Network: g.Network(), Origin: origin, signedLeaf: leaf})
 	must(tb, err)
-	return &club{g, e, string(receipt.Append(nil)), string(vote)}
+	result, err := json.Marshal(browserProof{
+		ResultFormat: 1,
+		Network:      g.Network(),
+		Origin:       origin,
+		signedLeaf:   signedLeaf{Hash: e.Hash},
+		Leaf:         slices.Concat(e.RawHeader, e.Signature[:]),
+	})
+	must(tb, err)
+	return &club{g, e, string(receipt.Append(nil)), string(vote), string(result)}
 }
 
 func (c *club) file(tb testing.TB, entries ...*ledger.Entry) []byte {
@@ -58,6 +68,9 @@ func TestReceipts(t *testing.T) {
 		strings.Replace(c.voteProof, c.entry.Hash.String(), rewritten.entry.Hash.String(), 1),
 		strings.Replace(c.voteProof, `"seq":0`, `"seq":1`, 1),
 		strings.Replace(c.voteProof, `"origin":"`+c.entry.Header.Origin.String(), `"origin":"`+other.entry.Header.Origin.String(), 1),
+		strings.Replace(c.resultProof, c.entry.Hash.String(), rewritten.entry.Hash.String(), 1),
+		strings.Replace(c.resultProof, `"seq":0`, `"seq":1`, 1),
+		strings.Replace(other.resultProof, other.genesis.Network().String(), c.genesis.Network().String(), 1),
 		rewritten.receipt[:len(rewritten.receipt)-9],
 		`{"document":{"network":"` + c.genesis.Network().String() + `"}}`,
 		"",
@@ -69,12 +82,12 @@ func TestReceipts(t *testing.T) {
 		state          recount.Presence
 		dropped, saved Outcome
 	}{
-		"kept":        {honest, []string{c.receipt, c.voteProof, string(c.genesis.Bytes())}, recount.Present, NoResult, NoResult},
+		"kept":        {honest, []string{c.receipt, c.voteProof, c.resultProof, string(c.genesis.Bytes())}, recount.Present, NoResult, NoResult},
 		"two entries": {honest, []string{withLater(rewritten.voteProof)}, Equivocated, Forked, NoResult},
 		"false later": {honest, []string{withLater(c.voteProof), withLater(falseProofs[0])}, recount.Present, NoResult, NoResult},
 		"mailed":      {honest, []string{strings.ReplaceAll(c.receipt, "\n", "\r\n")}, recount.Present, NoResult, NoResult},
-		"rewritten":   {c.file(t, rewritten.entry), []string{c.receipt, c.voteProof}, recount.Contradicted, Rewritten, Rewritten},
-		"older copy":  {c.file(t), []string{c.receipt, c.voteProof}, recount.Absent, LacksReceipt, LacksReceipt},
+		"rewritten":   {c.file(t, rewritten.entry), []string{c.receipt, c.voteProof, c.resultProof}, recount.Contradicted, Rewritten, Rewritten},
+		"older copy":  {c.file(t), []string{c.receipt, c.voteProof, c.resultProof}, recount.Absent, LacksReceipt, LacksReceipt},
 		"other club":  {honest, []string{other.receipt, other.voteProof, string(other.genesis.Bytes())}, Foreign, UnusableFile, NoResult},
 		"false":       {honest, falseProofs, Invalid, UnusableFile, NoResult},
 	} {
@@ -116,6 +129,7 @@ func FuzzReceipts(f *testing.F) {
 	must(f, err)
 	f.Add([]byte(c.receipt))
 	f.Add([]byte(c.voteProof))
+	f.Add([]byte(c.resultProof))
 
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		if state, err := findReceipt(t.Context(), l, raw); err != nil || state == recount.Contradicted || state == recount.Absent {

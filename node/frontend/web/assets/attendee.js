@@ -10,7 +10,7 @@ import { replaceChanged, sentences } from './mycard.js';
 import { fragment } from './page.js';
 import { SignedStore, browserStorage } from './signedstore.js';
 import { showTracker } from './tracker.js';
-import { isAlarming } from './votestatus.js';
+import { isAlarming, placeInMeeting } from './votestatus.js';
 import { keepCards } from './wallet.js';
 import { check as checkProofs } from './witness.js';
 import { say } from './words.js';
@@ -187,11 +187,11 @@ export class Attendee {
   }
 
   /**
-   * hasLeft reports whether the meeting has moved on from a vote's item to another.
+   * placeOf says where a message about a vote may stand.
    * @param {CardVote} vote
    */
-  hasLeft(vote) {
-    return vote.ballot !== this.hall?.item;
+  placeOf({ status, ballot }) {
+    return placeInMeeting(status, ballot, this.hall);
   }
 
   /**
@@ -426,14 +426,11 @@ export class Attendee {
     if (changed && this.page.step() === 'hall') this.page.showStep('hall'); // it has another heading
   }
 
-  /**
-   * renderNotices warns of every vote that has failed, may have, or was replaced, whichever step the page is at. A warning
-   * goes below the result of another item, because above it would seem to be about that result.
-   */
+  /** renderNotices warns of every vote that has failed, may have, or was replaced, whichever step the page is at. */
   renderNotices() {
-    const showsResult = this.hall?.counted && ['hall', 'done'].includes(this.page.step());
+    const showsBoard = ['hall', 'done'].includes(this.page.step());
     const alarming = [...this.votes].filter(([vote]) => isAlarming(vote.status) && vote !== this.page.shown());
-    const below = alarming.filter(([vote]) => showsResult && this.hasLeft(vote));
+    const below = alarming.filter(([vote]) => showsBoard && this.placeOf(vote) === 'below');
 
     drawNotices(this.part('[data-notices]'), alarming.filter((one) => !below.includes(one)));
     drawNotices(this.part('[data-earlier-notices]'), below);

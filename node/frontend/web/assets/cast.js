@@ -449,7 +449,7 @@ function showDelivery() {
 
   const failed = status.mood === 'bad';
   const overtaken = ['superseded', 'stopped', 'none'].includes(status.fate) || sender.signed.n !== delivery.statement.n;
-  if (attendee && (overtaken || attendee.hasLeft(vote) || (failed && !attendee.isOpen(vote)))) {
+  if (attendee && (overtaken || attendee.placeOf(vote) !== 'above' || (failed && !attendee.isOpen(vote)))) {
     attendee.endVote();
     return;
   }

@@ -79,10 +79,19 @@ function describeVote({ standing, time, tracker, chosen: choices }, own) {
   return choices ? [say(own ? 'for' : 'card-for', { chosen: chosen(choices) }), received] : [received];
 }
 
+// describeEvent says what happened. It attributes a vote or its removal to the visitor only if this browser sent it.
+function describeEvent(event) {
+  const { chosen: choices, tracker, text } = event;
+  const action = event.action || 'cast';
+  const neutral = { cast: 'card-cast', uncast: 'card-uncast', withdraw: 'card-withdrawn' }[action];
+  if (neutral && !wasSentHere(event)) return say(neutral, { vote: tracker ? showTracker(tracker) : chosen(choices) });
+  if (tracker) return say('did-cast-secret', { tracker: showTracker(tracker) });
+  return say(`did-${action}`, { chosen: chosen(choices), text: text ?? '' });
+}
+
 function history({ voter, events }) {
-  const items = events.map(({ action, chosen: choices, tracker, text, time, class: kind, reason }) => element('li', {},
-    tracker ? say('did-cast-secret', { tracker: showTracker(tracker) }) : say(`did-${action || 'cast'}`, { chosen: chosen(choices), text: text ?? '' }),
-    element('small', {}, when(time), ' · ', say(`${kind}-${reason}`))));
+  const items = events.map((event) => element('li', {},
+    describeEvent(event), element('small', {}, when(event.time), ' · ', say(`${event.class}-${event.reason}`))));
   const trackers = events.filter(({ tracker }) => tracker).map(({ tracker }) => fact(say('full-tracker'), code(tracker)));
   return element('div', {}, fold(say('story'), element('ol', { class: 'card list' }, items)),
     fold(say('technical'), element('dl', { class: 'facts tight' }, fact(say('voter'), code(voter)), trackers)));

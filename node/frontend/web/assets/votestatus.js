@@ -67,6 +67,9 @@ const moods = {
   uncounted: 'none',
 };
 
+/** @type {Record<string, string>} the texts for a browser that knows that the card's vote is not its own */
+const afterReplacement = { 'card-counts': 'other-counts', 'card-counted': 'other-counted' };
+
 /**
  * identify returns a statement's identifier. It hashes the signature, because the choices could be guessed from a hash
  * of the content.
@@ -214,7 +217,7 @@ function describeCount(fate, answer) {
   const says = describeDeciding(own, answer);
 
   // A change that this browser did not make may come from somebody who has copied the link.
-  if (fate === 'superseded') return ['overtaken', 'was-it-you', 'overtaken-help', ...says];
+  if (fate === 'superseded') return ['overtaken', 'was-it-you', 'overtaken-help', ...says.map((key) => afterReplacement[key] ?? key)];
   if (own || paper?.vote?.source !== 'this' || says[0] === 'in-doubt') return says;
 
   const changed = votesOf(paper).length > 1;
@@ -294,4 +297,18 @@ export function cautionFor(action, { vote }) {
 export function describeReplaced({ paper }) {
   if (paper?.vote?.action !== 'cast' || paper.ended || paper.vote.source === 'later') return [];
   return [paper.vote.source === 'this' ? 'earlier-counts' : 'inherited-counts', 'replaces'];
+}
+
+/**
+ * placeInMeeting says where a message about an item may stand in relation to the meeting's current item. Above another
+ * item's result, it would seem to be about that result. Only a warning outlasts its item.
+ * @param {Pick<Status, 'says' | 'mood'>} status
+ * @param {string} item the ID of the item that the message is about
+ * @param {{item?: string, counted?: boolean}} [current]
+ * @returns {'above' | 'below' | 'nowhere'}
+ */
+export function placeInMeeting(status, item, current = {}) {
+  if (item === current.item) return 'above';
+  if (!isAlarming(status)) return 'nowhere';
+  return current.counted ? 'below' : 'above';
 }

@@ -3,26 +3,26 @@ import { Refusal, sleep } from './inputs.js';
 import { find } from './language.js';
 
 const arrivalPoll = 100; // ms
-const arrivalPatience = 60_000; // ms without another part of the module, after which the page says so
+const arrivalPatience = 30_000; // ms without another part of the module, after which the page says so
 
 const moduleParts = () => [...document.querySelectorAll('script.module')];
 
 /**
  * awaitPage returns once the whole page has arrived. The script starts before the module, which is at the end of the
- * file. Browsers differ in the events that they fire for a page that is cut off, so it polls.
+ * file. Chromium gives a page no sign that its connection has broken, so silence is reported too.
  * @param {import('./inputs.js').Progress} progress
  * @param {AbortSignal} signal
  */
 export async function awaitPage(progress, signal) {
   let parts = 0;
-  let waited = 0;
+  let grownAt = Date.now();
   while (!document.querySelector('#end')) {
     if (signal.aborted) throw new Error('cancelled');
     if (document.readyState !== 'loading') throw new Refusal('page-incomplete');
 
-    waited = moduleParts().length > parts ? 0 : waited + arrivalPoll;
+    if (moduleParts().length > parts) grownAt = Date.now();
     parts = moduleParts().length;
-    progress(waited < arrivalPatience ? 'starting' : 'page-stalled', (100 * parts) / Number(find('#page').dataset.parts));
+    progress(Date.now() - grownAt < arrivalPatience ? 'starting' : 'page-stalled', (100 * parts) / Number(find('#page').dataset.parts));
     await sleep(arrivalPoll);
   }
 }

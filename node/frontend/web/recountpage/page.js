@@ -37,7 +37,8 @@ function show(next) {
 
 /** @type {import('./inputs.js').Progress} */
 function showProgress(stage, percent) {
-  if (view?.state !== stage) show({ state: stage, busy: true, lead: () => element('p', {}, say(stage)) });
+  const lead = () => (stage === 'page-stalled' ? answer('warn', say(stage)) : element('p', {}, say(stage)));
+  if (view?.state !== stage) show({ state: stage, busy: true, lead });
   if (percent === undefined) find('progress').removeAttribute('value');
   else find('progress').setAttribute('value', String(percent));
 }

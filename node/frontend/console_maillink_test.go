@@ -1,0 +1,75 @@
+package frontend_test
+
+import (
+	"net/http"
+	"os"
+	"strconv"
+	"strings"
+	"testing"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/election"
+	"pyvnode/node"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/base/access/users"
+	"pyvnode/node/frontend/localapi"
+	"pyvnode/node/frontend/web"
+	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/webtest"
+	"pyvnode/node/services/audience"
+	"pyvnode/node/services/mail/mailtest"
+)
+
+func TestOnlyAnAdministratorMailsTheMemberLink(t *testing.T) {
+	t.Parallel()
+	server, err := mailtest.Start(t.TempDir(), mailtest.Options{})
+	nodetest.Must(t, err)
+	t.Cleanup(server.Close)
+	dir, err := os.MkdirTemp("", "w") // short enough for a socket
+	nodetest.Must(t, err)
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	_, _, err = node.FoundNetwork(t.Context(), dir, ledger.GenesisDoc{Name: "Club", Strength: 1, Private: true})
+	nodetest.Must(t, err)
+	s := webtest.RunSite(t, dir, web.Options{}, func(o *node.RunOptions) {
+		o.MailCA = server.CAFile
+		o.Public = &web.Options{Listen: "127.0.0.1:0"}
+	})
+
+	ballot := defineForMail(t, s, "name,email\nAda Byron,ada@example.org\n")
+	client, err := localapi.Dial(t.Context(), dir)
+	nodetest.Must(t, err)
+	defer client.Close()
+	for _, action := range []election.Action{election.ActionOpen, election.ActionClosing, election.ActionClose} {
+		nodetest.Act(t, client.Elections(), ballots.Act{Action: action, Ballot: ballot})
+	}
+
+	officer := s.Officer("olga", users.Officer)
+	admin := s.Officer("adam", users.Admin|users.Officer)
+	s.Post(admin, "/mail", "from", mailtest.User, "provider", "other", "host", "127.0.0.1", "port", strconv.Itoa(server.Port),
+		"user", mailtest.User, "password", mailtest.Password, "per-minute", "60000").Want(t, http.StatusSeeOther)
+	s.Post(admin, "/unlock", "unlock-first", "1", "passphrase", mailPassphrase).Want(t, http.StatusSeeOther)
+
+	page := "/elections/" + ballot + "/mail?kind=result"
+	form := "/elections/" + ballot + "/mail/send?kind=result"
+	s.Get(admin, page).Want(t, http.StatusOK, `name="member-link" value="yes">`, "cannot recount without it", "every book and recorded vote")
+	s.Get(officer, page).Want(t, http.StatusOK, "Only an administrator", "cannot recount without it")
+	s.Post(officer, form, "member-link", "yes").Want(t, http.StatusUnprocessableEntity, "admin")
+
+	send := func(fields ...string) string {
+		s.Post(admin, form, fields...).Want(t, http.StatusSeeOther)
+		s.WaitFor(admin, page, `name="again"`)
+		all := server.Messages()
+		return all[len(all)-1].Text
+	}
+	usual := send()
+	sample := send("member-link", "yes", "sample-to", mailtest.User)
+	wantText(t, sample, "The member link goes here")
+	if strings.Contains(usual+sample, audience.LinkPath) {
+		t.Errorf("the member link is in:\n%s\n%s", usual, sample)
+	}
+
+	linked := send("member-link", "yes", "again", "yes")
+	link, err := localapi.MemberLink(t.Context(), client, false)
+	nodetest.Must(t, err)
+	wantText(t, linked, "\n"+link.URL+"\n", link.Code, "Count it again")
+}

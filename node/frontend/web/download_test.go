@@ -1,0 +1,42 @@
+package web
+
+import (
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// pipeResponse is a response whose body goes to a connection.
+type pipeResponse struct {
+	http.ResponseWriter
+	net.Conn
+}
+
+func (r pipeResponse) Write(p []byte) (int, error) { return r.Conn.Write(p) }
+
+// TestDownloadEndsOnlyWhenItStalls reads at 0.1 Mbit/s in the bursts of a proxy, and then stops.
+func TestDownloadEndsOnlyWhenItStalls(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const burst, bursts = 3_000_000, 3
+		const pause = burst * 8 / 100_000 * time.Second
+		node, proxy := net.Pipe()
+		go func() {
+			for range bursts {
+				time.Sleep(pause)
+				_, _ = io.CopyN(io.Discard, proxy, burst) // the writer reports a shortfall
+			}
+		}()
+
+		start := time.Now()
+		n, err := DownloadWriter(pipeResponse{Conn: node}).Write(make([]byte, (bursts+1)*burst))
+		if n != bursts*burst || !errors.Is(err, os.ErrDeadlineExceeded) || time.Since(start) != bursts*pause+stallTimeout {
+			t.Errorf("wrote %d bytes in %v: %v", n, time.Since(start), err)
+		}
+	})
+}
