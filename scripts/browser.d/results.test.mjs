@@ -63,7 +63,7 @@ async function close(ballot) {
 
 /** recount presses "Count it again". It returns the lead, once it has found each line of the outcome on the result page. */
 async function recount(page, ballot) {
-  const words = (text) => text.replace(/\s+/g, " ").trim();
+  const words = (text) => text.replace(/[\s✓✗!]+/g, " ").trim();
   const link = page.getByRole("link", { name: "Count it again" });
   await until("the result is shown", () => page.goto(resultPage(ballot)).then(() => link.isVisible()));
   await page.locator(".count .tag").evaluateAll((tags) => tags.forEach((tag) => tag.remove()));

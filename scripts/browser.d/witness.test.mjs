@@ -239,7 +239,8 @@ test("phones and emails expose a copy that was put back", async () => {
   await count(copy);
   await copy.run(["audit", "--recount"]);
 
-  await staysCalm(phones[0], "present"); // the copy has these votes
+  assert.equal(await visit(phones[0]), "missing,present", "the copy has this phone's votes, but not the results that it showed");
+  assert.match(await alarm(phones[0]).innerText(), /a result that this device showed is no longer/);
   await page.context().clearCookies();
   assert.equal(await visit(page, `${site}/results/en`), "missing");
   assert.match(await alarm(page).innerText(), /The record has been changed[^]*reports no restore[^]*Secret[^]*Recorded/);

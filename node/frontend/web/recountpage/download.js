@@ -8,7 +8,7 @@ const silenceLimit = 60_000; // ms without a byte, after which a request is give
 const maxFailures = 8; // requests in a row that get no further
 const maxWaits = 900; // requests that find the node busy; other visitors' downloads can take many minutes
 
-/** RecordsDownload keeps the bytes that have arrived, so that another run continues from there. */
+/** RecordsDownload keeps the bytes that have arrived, so that another try continues from there. */
 export class RecordsDownload {
   constructor() {
     /** @type {BlobPart[]} */
@@ -19,11 +19,12 @@ export class RecordsDownload {
   }
 
   /**
+   * fetchRest returns the whole file. It throws a Refusal if the download gets no further.
    * @param {Progress} progress
    * @param {AbortSignal} signal
    * @returns {Promise<File>}
    */
-  async run(progress, signal) {
+  async fetchRest(progress, signal) {
     let furthest = this.received;
     let failures = 0;
     let waits = 0;

@@ -92,7 +92,7 @@ async function recount(files) {
     await addFiles(files);
     await awaitPage(showProgress, run.signal);
     if (downloads && !downloaded && copies.length === 0) {
-      downloaded = await download.run(showProgress, run.signal);
+      downloaded = await download.fetchRest(showProgress, run.signal);
       download = new RecordsDownload(); // in case this copy turns out to be damaged
       find('#save-records').setAttribute('href', URL.createObjectURL(downloaded)); // the very copy that is counted
     }
