@@ -503,7 +503,7 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
       await follow(holder.phone, "Was my vote counted?");
       await holder.phone.getByLabel("Code on your card").fill(holder.code);
       await holder.phone.keyboard.press("Enter");
-      await shows(holder.phone, "Your vote counts.");
+      await shows(holder.phone, "A vote with this card or slip counts."); // the public pages have another address here
       await chair.goto(new URL("votes", office.ready.web).href);
       assert.equal(await chair.locator("main li").count(), 1, "items are not listed as votes");
       t.diagnostic(`the chair clicked ${used.clicks} times in all`);

@@ -138,7 +138,7 @@ test("a card votes in a telephone at one node, and another one shows it, in Arab
   await sees(page, "en", "Member-1", "A vote with this card or slip counts.");
   await looked(page, "my-vote");
   const code = /code=([^&]*)/.exec(cards[0])[1];
-  await sees(page, "ar", code, "صوتك محتسب");
+  await sees(page, "ar", code, "يُحتسب صوت بهذه البطاقة أو القسيمة");
   await looked(page, "my-vote-arabic");
   assert.ok(!asked.some((request) => request.includes(code) || request.toLowerCase().includes("member-1")), "who looks, or a code, left the browser");
   await page.leave();
@@ -154,9 +154,9 @@ test("the card votes again by keyboard, and objects", async () => {
   await page.keyboard.type(/code=([^&]*)/.exec(cards[0])[1].toLowerCase());
   await page.keyboard.press("Enter");
   await heading(page, "A vote with this card counts");
-  assert.doesNotMatch(await page.locator("main").innerText(), /You voted/, "the choice is not folded away");
+  assert.ok(await page.locator("[data-choice]").isHidden(), "the choice is not folded away");
   await page.getByText("Show the choice that counts").click();
-  await page.locator("[data-choice]").getByText("You voted: Oak Party").waitFor();
+  await page.locator("[data-choice]").getByText("Oak Party").waitFor();
   await looked(page, "cast-in");
   await page.getByText("Take back my vote, withdraw or object").click();
   assert.match(await page.locator("main").innerText(), /You can vote again/);
@@ -215,12 +215,12 @@ test("in Arabic a card votes, and withdraws", async () => {
   await choose(page, "Elm", "ورقة بيضاء");
   await send(page);
   await looked(page, "cast-receipt-arabic");
-  await sees(page, "ar", "member-2", "صوتك محتسب");
+  await sees(page, "ar", "member-2", "يُحتسب صوت بهذه البطاقة أو القسيمة");
   await page.goto(link);
   await page.getByText("استرجاع صوتي أو الانسحاب أو الاعتراض").click();
   await press(page, "انسحب من هذا الاقتراع");
   await send(page);
-  await sees(page, "ar", "member-2", "انسحبت من هذا الاقتراع.");
+  await sees(page, "ar", "member-2", "سُحب هذا الناخب من التصويت.");
   await page.leave();
 });
 
@@ -381,8 +381,8 @@ test("the result is for everybody, and equal everywhere", async () => {
   await phone.leave();
 
   await enter(page, cards[0].replace("/#", "/ar#"));
-  await heading(page, "احتُسب صوتك");
-  await page.locator("[data-status]").getByText("حلّ صوت أحدث محل صوت سابق").waitFor();
+  await heading(page, "حلّ صوت أحدث محل صوت سابق");
+  await page.locator("[data-status]").getByText("احتُسب صوت أُدلي به بهذه البطاقة").waitFor();
   await looked(page, "cast-counted-arabic");
   await enter(page, `${observers.ready.web_cast}/en`, /code=([^&]*)/.exec(cards[1])[1]);
   await heading(page, "No vote was counted for this card");

@@ -143,7 +143,7 @@ test("a vote is encrypted in the telephone, and no choice leaves it in clear", a
   assert.deepEqual(await page.locator("[data-votes] code").allInnerTexts(), [third, second]);
   await looked(page, "secret-replaced");
   await asMember(page, observers);
-  for (const [code, answer] of [[third.toLowerCase(), "Your vote counts"], [second, "That vote was replaced."]]) {
+  for (const [code, answer] of [[third.toLowerCase(), "A vote with this card or slip counts"], [second, "That vote was replaced."]]) {
     await until(answer, async () => {
       await page.goto(`${observers.ready.web_public}/en/elections/${ballot}/my-vote`);
       await page.getByLabel("Tracking code").fill(code);
@@ -355,6 +355,6 @@ test("officers hold it in their consoles, and together open the count of few vot
   }
   await looked(page, "count-opened");
   await enter(page, `${oak.ready.web_cast}/en#${cards[1]}`);
-  await page.getByRole("heading", { name: "Your vote was counted" }).waitFor();
+  await page.getByRole("heading", { name: "A vote with this card was counted" }).waitFor();
   for (const [, theirs] of officers) await theirs.leave();
 });

@@ -78,7 +78,7 @@ before(async () => {
   club = new Node(home, "Club", "club");
   await club.run(["network", "create", "--name", "Club", "--private", "--strength", "0"]);
   const notes = Array.from({ length: 300 }, () => JSON.stringify({ kind: "note", json: { text: randomBytes(15_000).toString("hex") } }));
-  await club.run(["put", "--batch"], notes.join("\n")); // more than the buffers on the way can hold
+  await club.run(["put", "--batch", "--stdin"], notes.join("\n")); // more than the buffers on the way can hold
   await club.start("--public-address", `proxy:${site}`, "--public-listen", target);
   await club.run(["receipt", "page", "--recount", "--output", file("recount.html")]);
   await startWebKit();
