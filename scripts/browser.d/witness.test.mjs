@@ -239,7 +239,7 @@ test("phones and emails expose a copy that was put back", async () => {
   await count(copy);
   await copy.run(["audit", "--recount"]);
 
-  assert.equal(await visit(phones[0]), "missing,present", "the copy has this phone's votes, but not the results that it showed");
+  assert.equal(await visit(phones[0]), "missing,present", "the copy has these votes, but not the results that the phone showed");
   assert.match(await alarm(phones[0]).innerText(), /a result that this device showed is no longer/);
   await page.context().clearCookies();
   assert.equal(await visit(page, `${site}/results/en`), "missing");
