@@ -103,6 +103,7 @@ const (
 	fieldTarget         = "target"
 	fieldTerms          = "terms"
 	fieldTitle          = "title"
+	fieldTotal          = "total"
 	fieldTo             = "to"
 	fieldTrustees       = "trustees"
 	fieldType           = "type"

@@ -340,6 +340,8 @@ func (j *joiner) notes() (all []placedNote) {
 			b.Holder, n.body = j.id(b.Holder), &b
 		case *Cleared:
 			n.body = &Cleared{j.id(body.Account), body.Of, body.Date}
+		case *Held:
+			n.body = &Held{j.id(body.Account), j.id(body.Fund), body.Date, body.Units, body.Total}
 		case *Payout:
 			n.body = &Payout{j.id(body.Fund), body.Days}
 		}

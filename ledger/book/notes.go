@@ -28,6 +28,7 @@ const (
 	ActionYear     Action = "year"     // *YearStart
 	ActionPayout   Action = "payout"   // *Payout
 	ActionCleared  Action = "cleared"  // *Cleared
+	ActionHeld     Action = "held"     // *Held
 	ActionCite     Action = "cite"     // *Cited
 	ActionCompare  Action = "compare"  // *OpeningCompared, by a party other than the writer
 
@@ -37,7 +38,7 @@ const (
 // isNote reports whether a body is that of a note.
 func isNote(body any) bool {
 	switch body.(type) {
-	case *Template, *Plan, *Rate, *Booking, *Attachment, *YearStart, *Payout, *Cited, *BroughtForward, *OpeningCompared, *Organisation, *Cleared:
+	case *Template, *Plan, *Rate, *Booking, *Attachment, *YearStart, *Payout, *Cited, *BroughtForward, *OpeningCompared, *Organisation, *Cleared, *Held:
 		return true
 	}
 	return false
@@ -169,6 +170,8 @@ func (f *fields) note(a Action) any {
 		return &Payout{f.ID(fieldFund), int(f.Number(fieldPayout, 0, MaxPayoutDays, nil))}
 	case ActionCleared:
 		return &Cleared{f.ID(fieldAccount), f.ID(fieldOf), f.date(fieldDate, false)}
+	case ActionHeld:
+		return f.held()
 	case ActionCite:
 		return &Cited{f.ID(fieldOf), f.citation()}
 	case ActionCompare:
@@ -224,6 +227,8 @@ func noteFields(body any) (a Action, p payload) {
 		return ActionPayout, p.id(fieldFund, &b.Fund).number(fieldPayout, int64(b.Days))
 	case *Cleared:
 		return ActionCleared, p.id(fieldAccount, &b.Account).id(fieldOf, &b.Of).text(fieldDate, b.Date.String())
+	case *Held:
+		return ActionHeld, p.held(b)
 	case *Cited:
 		return ActionCite, p.id(fieldOf, &b.Of).citation(&b.Motion)
 	case *OpeningCompared:

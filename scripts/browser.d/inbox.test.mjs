@@ -291,3 +291,42 @@ test("To do names a dropped pending payment, and an opening balance that may be 
   assert.equal(await page.getByText("than the book").count(), 0);
   await looked(page, "dropped-to-do");
 });
+
+test("To do keeps an opening balance true, moves a payment into its year, and shows the sum", async (t) => {
+  const { node, page } = await startBook(t, ["Relief"]);
+  const book = page.url();
+  const year = new Date().getFullYear() - 1;
+  await node.json("book", "opening", "Relief", "Cash", "200", "--date", `${year}-03-31`);
+  await node.json("book", "donate", "Relief", "150", "--to", "Cash", "--date", `${year}-02-10`);
+  await node.json("book", "pay", "Relief", "300", "--from", "Bank", "--date", `${year + 1}-01-01`, "--recipient", "Elm Hall", "--named");
+  await upload(page, "Bank", `date,payee,amount,balance\n${year}-12-02,Ann Reed,30,1030\n${year}-12-30,Elm Hall,-300,730\n`);
+  await openWaiting(page);
+  await answerAll(page);
+  await node.json("book", "assert", "Relief", "Bank", `${year}-12-31`, "730");
+
+  const conclusion = page.getByText("the statement has £730.00, and the accounts have £1,030.00");
+  await page.goto(`${book}/report/annual`);
+  await conclusion.waitFor();
+  await looked(page, "year-end-report");
+  await page.goto(`${book}/do/close-period?close=${year}-12-31`);
+  await page.locator("button[value=preview]").click();
+  await conclusion.waitFor();
+  await looked(page, "year-end-close");
+  await page.goto(`${book}/inbox`);
+  await conclusion.waitFor();
+  await looked(page, "year-end-to-do");
+
+  await press(page, "Confirm the opening balance");
+  await page.getByRole("button", { name: "Change its date to" }).click();
+  await page.waitForURL(/done=corrected/);
+  await page.goto(`${book}/inbox`);
+  await page.getByText("There is nothing to do.").waitFor();
+
+  await node.json("book", "donate", "Relief", "60", "--to", "Cash", "--date", `${year}-02-11`);
+  await page.reload();
+  await page.locator(".note").getByRole("link", { name: "Correct an opening balance" }).click();
+  await looked(page, "year-end-restate");
+  await write(page, { "What the account held for this fund": "260" });
+  await page.goto(`${book}/inbox`);
+  await page.getByText("There is nothing to do.").waitFor();
+});

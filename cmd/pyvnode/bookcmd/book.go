@@ -21,7 +21,7 @@ func newBookCmd(a *cli.App) *cobra.Command {
 	}
 	cmd.AddCommand(
 		newBookCreateCmd(a), newBookAccountCmd(a), newBookFundCmd(a), newBookRenameCmd(a), newBookRetireCmd(a), newBookTemplateCmd(a), newBookTemplatesCmd(a), newBookPlanCmd(a), newBookRateCmd(a), newBookYearCmd(a), newBookOrganisationCmd(a), newBookPayoutCmd(a), newBookCiteCmd(a),
-		newBookPledgeCmd(a), newBookCommitCmd(a), newBookReleaseCmd(a), newBookUpgradeCmd(a), newBookProposalsCmd(a), newBookApproveCmd(a), newBookRejectCmd(a), newBookContinueCmd(a), newBookBringForwardCmd(a), newBookCompareOpeningCmd(a), newBookAssertCmd(a), newBookCloseCmd(a),
+		newBookPledgeCmd(a), newBookCommitCmd(a), newBookReleaseCmd(a), newBookUpgradeCmd(a), newBookProposalsCmd(a), newBookApproveCmd(a), newBookRejectCmd(a), newBookContinueCmd(a), newBookBringForwardCmd(a), newBookCompareOpeningCmd(a), newBookOpeningCmd(a), newBookAssertCmd(a), newBookCloseCmd(a),
 		newBookListCmd(a), newBookBalanceCmd(a), newBookStatementCmd(a), newBookReportCmd(a), newBookTraceCmd(a), newBookExportCmd(a), newBookInboxCmd(a), newBookCheckCmd(a),
 		newBookEntriesCmd(a), newBookAmendCmd(a), newBookAttachCmd(a), newBookReceiptsCmd(a), newBookAuditPackCmd(a), newBookVerifyPackCmd(a),
 		newBookImportCmd(a), newBookRulesCmd(a), newBookDonorsCmd(a), newBookDonorCmd(a), newBookStatementsCmd(a), newBookTaxClaimCmd(a), newBookAcknowledgeCmd(a),
@@ -122,8 +122,8 @@ template; AMOUNT or --part overrides its amounts.` + aboutAmounts,
 the book. To reverse and replace it in one step, use "pyvnode book amend". An entry that you book with the
 reference 17/2 also counts as the replacement of 17.
 
-Without --date, the reversal is dated today, so reports on earlier days still include the entry. An opening
-balance is reversed on its own date instead, unless that period is closed.`,
+Without --date, the reversal is dated today, so reports on earlier days still include the entry. You are warned if
+that leaves it in an earlier year that is still open; try --dry-run first. An opening balance is reversed on its own date instead, unless that period is closed.`,
 		example: `  pyvnode book correct "Relief fund" 17`},
 	{use: "change-fund BOOK AMOUNT", short: "Move money to another fund", preset: preset(book.FundChange), flags: ofMoves + "to-fund",
 		long:    `Moves an amount to another fund. The book needs an equity account for its asset.` + aboutAmounts,
@@ -157,7 +157,7 @@ the approver, whose node fetches them from this one.`,
 }
 
 var bookGroups = []terminal.CommandGroup{
-	{Title: "Set up a book", Commands: "create account fund rename retire template templates organisation year plan rate payout"},
+	{Title: "Set up a book", Commands: "create account fund opening rename retire template templates organisation year plan rate payout"},
 	{Title: "Record income", Commands: "donate in-kind income inbox accept adopt"},
 	{Title: "Record payments and transfers", Commands: "pay fee transfer exchange change-fund post"},
 	{Title: "Record debts and loans", Commands: "bill repay borrow earn invoice collect lend"},

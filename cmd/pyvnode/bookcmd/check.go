@@ -2,7 +2,9 @@ package bookcmd
 
 import (
 	"context"
+	"fmt"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -29,7 +31,8 @@ or have changed, entries that have not cleared in time, payments that depend on 
 payments just below the approval limit, overdue payouts, payments and budgets not covered by their motions, and any
 takeover of the book.
 
-It also finds accounts with two opening balances. On the treasurer's node, it lists waiting statement lines, entries
+It also finds opening balances that are doubled or need correcting, and entries that the bank dates in an earlier year.
+On the treasurer's node, it lists waiting statement lines, entries
 that may be booked twice, and imported closing balances that the book does not reach. Reports show the same warnings.`,
 		Example: `  pyvnode book check "Relief fund"`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
@@ -48,8 +51,25 @@ that may be booked twice, and imported closing balances that the book does not r
 		}
 		return checkedBook{c.BookCheck, c.Backlog.Gaps, notChecked}, nil
 	}, func(w io.Writer, c checkedBook) error {
-		return terminal.Pairs(w, append(cli.BookCheckRows(c.BookCheck), cli.NotCheckedRows(c.NotChecked)...)...)
+		rows := cli.BookCheckRows(c.BookCheck)
+		if len(c.OpeningCorrections) > 0 || slices.ContainsFunc(c.Stated, func(s books.StatedBalance) bool { return s.Booked != "" }) {
+			rows = append(rows, [2]string{"next", `confirm or correct the opening balance with "pyvnode book opening BOOK ACCOUNT [AMOUNT]"`})
+		}
+		return terminal.Pairs(w, slices.Concat(rows, reconciliationRows(c.YearEnds), cli.NotCheckedRows(c.NotChecked))...)
 	})
+}
+
+// reconciliationRows returns each reconciliation's conclusion, followed by its sum.
+func reconciliationRows(all []books.BankReconciliation) (rows [][2]string) {
+	for _, r := range all {
+		rows = append(rows, [2]string{"reconciliation", r.Text})
+		for _, row := range books.ReconciliationRows(r) {
+			if row[1] != "" {
+				rows = append(rows, [2]string{"", fmt.Sprintf("%s: %s %s", row[0], row[1], r.Asset.Name())})
+			}
+		}
+	}
+	return rows
 }
 
 const uncheckedStatements = treasury.UncheckedStatements + `: run "pyvnode book inbox BOOK --lines" once`

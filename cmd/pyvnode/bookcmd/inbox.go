@@ -28,8 +28,8 @@ With --lines or the vault's key, it lists the waiting lines of bank statements i
 group with --accept. To see the bank's text, or to answer or split single lines, write a plan with --output, edit it,
 and book it with --plan. Lines that a rule or an exact match now decides are booked with any answer.
 
-The list also has entries that may be booked twice, imported balances that the book does not reach, and opening
-balances to add or move. --accept confirms those too.`,
+The list also has entries that may be booked twice, imported balances that the book does not reach, opening
+balances to add or correct, and entries that the bank dates in an earlier year. --accept confirms those too.`,
 		Example: `  pyvnode book inbox "Relief fund"
   pyvnode book inbox "Relief fund" --lines
   pyvnode book inbox "Relief fund" --accept 5d41402a --fund Zakat --always '*zakat*'`,

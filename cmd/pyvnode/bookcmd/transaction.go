@@ -197,6 +197,7 @@ func printBookAct(a *cli.App, done *books.BookActed) error {
 		for _, b := range done.Balances {
 			rows = append(rows, [2]string{b.Account + ", " + b.Fund, fmt.Sprintf("%s → %s %s", b.Before, b.After, b.Asset.Name())})
 		}
+		rows = append(rows, reconciliationRows(done.Reconciliations)...)
 		for _, warning := range done.Warnings {
 			rows = append(rows, [2]string{"warning", warning})
 		}

@@ -35,7 +35,7 @@ func newBookVerifyPackCmd(a *cli.App) *cobra.Command {
 		Long: `Checks every signature in an audit pack's ledger, recomputes its accounting journals and its table, and checks
 each name and attached receipt against its salted hash. It fails if anything was changed or added. It lists payments
 without a receipt, book entries whose receipt was left out of the pack, and the problems that "pyvnode book check" finds.
-It needs no node and no network.
+It prints the bank reconciliation for the end of the period, or of the last year. It needs no node and no network.
 
 Anybody can make a ledger, or leave off its newest entries. So give --genesis, or compare the network's ID, and compare
 the last ledger entry with another party's copy.`,
@@ -110,11 +110,11 @@ func (p *verifiedPack) rows() [][2]string {
 	for _, held := range p.Held {
 		rows = append(rows, [2]string{"balance now", held.Balance + " " + held.Asset.Name()})
 	}
-	if len(p.NoReceipt) > 0 {
-		rows = append(rows, [2]string{"no receipt", strings.Join(p.NoReceipt, ", ")})
+	for _, ref := range p.NoReceipt {
+		rows = append(rows, [2]string{"no receipt", ref + " (" + p.Described[ref] + ")"})
 	}
 	if len(p.Withheld) > 0 {
 		rows = append(rows, [2]string{"warning", "receipts were attached to these entries, but are not in the pack: " + strings.Join(p.Withheld, ", ")})
 	}
-	return slices.Concat(rows, p.Check.Findings(), cli.NotCheckedRows(p.NotChecked))
+	return slices.Concat(rows, reconciliationRows(p.Reconciliations), p.Check.Findings(), cli.NotCheckedRows(p.NotChecked))
 }

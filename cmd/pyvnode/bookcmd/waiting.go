@@ -154,10 +154,17 @@ func printInbox(w io.Writer, inbox *treasury.Inbox, first ...[2]string) error {
 	for _, o := range inbox.Openings {
 		pairs := [][2]string{{"group", o.ID}, {"opening", treasury.DescribeOpening(o)}}
 		if o.Obstacle == "" {
-			pairs = append(pairs, [2]string{"suggestion", "--accept sets this opening balance, in the fund " + o.Fund})
+			pairs = append(pairs, [2]string{"suggestion", "--accept sets this opening balance; money without a stated fund is in " + o.Fund})
 		}
 		_, failed := fmt.Fprintln(w)
 		err = errors.Join(err, failed, terminal.Pairs(w, pairs...))
+	}
+	for _, c := range inbox.Dates {
+		_, failed := fmt.Fprintln(w)
+		err = errors.Join(err, failed, terminal.Pairs(w,
+			[2]string{"group", c.ID},
+			[2]string{"wrong year", books.DescribeMisdated(c.MisdatedEntry)},
+			[2]string{"suggestion", "--accept amends the date"}))
 	}
 	for _, e := range inbox.Doubled {
 		_, failed := fmt.Fprintln(w)

@@ -37,7 +37,8 @@ type Reconciliation struct {
 // which statements happened to be imported.
 type Review struct {
 	*Clearing
-	Reconciliations []Reconciliation // one for each assertion, in log order
+	Reconciliations []Reconciliation              // one for each assertion, in log order
+	Openings        map[record.ContentID]*Opening // by account
 
 	postings    map[record.ContentID][]Posting
 	cleared     map[record.ContentID]*dailyBalances
@@ -68,6 +69,7 @@ func ReviewOf(v *book.Book) *Review {
 		r.cleared[account] = balancesOf(changes)
 	}
 
+	r.Openings = r.Clearing.Openings(nil)
 	r.reconcile()
 	return r
 }
@@ -139,6 +141,9 @@ func (r *Review) compareEntries(assertion int) {
 
 	// An earlier statement whose lines cancel out extends the book without a new opening balance.
 	onlyEarlier := start < a.Date && !slices.ContainsFunc(added, func(p Posting) bool { return p.Day >= start })
+	if o := r.Openings[a.Account]; o != nil && o.Noted && reopened { // earlier months may arrive in any order
+		start = max(start, min(o.horizon, a.Date))
+	}
 	if (reopened || onlyEarlier) && a.Difference == 0 && r.extendsBackwards(added, removed, start) {
 		return
 	}

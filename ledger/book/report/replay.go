@@ -19,7 +19,18 @@ type fundFlow struct {
 	units       int64
 	day         book.Date
 	verifiedOn  book.Date // when it was available, if it is verified outside income; otherwise 0
+	cell        book.Cell
+	effect      flowEffect
 }
+
+// flowEffect says which balances a flow changes. See [fundReplay.advanceOpenings].
+type flowEffect int
+
+const (
+	onBoth flowEffect = iota
+	onPool
+	onRestrictedTotal
+)
 
 type poolKey struct {
 	fund  record.ContentID // zero for the unrestricted funds
@@ -53,6 +64,7 @@ func (r *Review) replayFunds() map[poolKey]*pool {
 
 	replay := &fundReplay{Review: r, pools: map[poolKey]*pool{}, cancelled: map[deposit]record.ContentID{}}
 	replay.collect()
+	replay.advanceOpenings()
 	replay.allocate()
 	for rest := replay.flows; len(rest) > 0; {
 		n := 1
@@ -110,8 +122,10 @@ func (r *fundReplay) flowOf(transaction int, m *book.Move) (f fundFlow, ok bool)
 	}
 
 	f = fundFlow{pool: r.poolOf(m.Fund, from.Asset), day: dayOf(r.v.Body(transaction)), units: -m.Units}
+	f.cell = book.Cell{Account: m.From, Fund: m.Fund}
 	switch to.Class {
 	case book.Holding:
+		f.cell.Account = m.To
 		f.units = m.Units
 		f.verifiedOn = r.verifiedOn(transaction, m)
 	case book.Payable: // a card's bill has the date of whichever statement was imported first
@@ -135,17 +149,18 @@ func (r *fundReplay) poolOf(fund record.ContentID, asset book.Asset) *pool {
 
 // verifiedOn returns the day from which incoming money was available, if it came from outside and a
 // reconciliation confirms it. It returns 0 otherwise, and for money that a correction has given
-// another fund, amount or date.
+// another fund or amount, or a date other than the bank's.
 func (r *fundReplay) verifiedOn(transaction int, m *book.Move) book.Date {
 	t := r.v.Body(transaction)
-	cleared, _ := r.Date(transaction, m.To)
+	cleared, noted := r.Date(transaction, m.To)
 	if t.Type != book.Donation && t.Type != book.Refund || !clearedBy(cleared, r.agreesUntil[m.To]) {
 		return 0
 	}
 
 	first := r.v.Body(r.Original(transaction))
 	sameMoney := func(was book.Move) bool { return was.Fund == m.Fund && was.Units == m.Units }
-	if dayOf(first) != dayOf(t) || !slices.ContainsFunc(first.Moves, sameMoney) {
+	redated := dayOf(first) != dayOf(t) && (!noted || cleared != dayOf(t))
+	if redated || !slices.ContainsFunc(first.Moves, sameMoney) {
 		return 0
 	}
 	if fund, ok := r.cancelled[deposit{m.To, dayOf(t), m.Units}]; ok && fund != m.Fund {
@@ -189,21 +204,27 @@ func (r *fundReplay) allocate() {
 // apply adds the flows of one step, and then looks for days below zero.
 func (r *fundReplay) apply(step []fundFlow) {
 	for _, f := range step {
+		if f.pool.subject.Kind == Overspent && f.effect != onPool {
+			f.pool.restricted.add(f.day, f.units)
+		}
+		if f.effect == onRestrictedTotal {
+			continue
+		}
 		f.pool.balances.add(f.day, f.units)
 		if f.verifiedOn != 0 {
 			f.pool.income.add(f.verifiedOn, f.units)
 		}
-		if f.pool.subject.Kind == Overspent {
-			f.pool.restricted.add(f.day, f.units)
-		}
+	}
+	if n := step[0].step; n == beforeLog || n == r.v.Transactions() {
+		return
 	}
 
 	for i := range step {
 		f := &step[i]
 		undoes := func(other fundFlow) bool {
-			return other.pool == f.pool && other.day == f.day && other.units == -f.units
+			return other.pool == f.pool && other.day == f.day && other.units == -f.units && other.effect == f.effect
 		}
-		if slices.ContainsFunc(step, undoes) {
+		if f.effect == onRestrictedTotal || slices.ContainsFunc(step, undoes) {
 			continue
 		}
 		if f.units < 0 {

@@ -23,10 +23,13 @@ import (
 
 // Act implements [Books].
 func (k *Local) Act(ctx context.Context, a BookAct, p problem.Progress) (*BookActed, error) {
-	if err := records.MayWrite(k.reader); err != nil {
+	if err := a.Validate(); err != nil {
 		return nil, err
 	}
-	if err := a.Validate(); err != nil {
+	if a.Opening != nil && a.DryRun {
+		return k.setOpening(ctx, &a, p)
+	}
+	if err := records.MayWrite(k.reader); err != nil {
 		return nil, err
 	}
 	if err := k.awaitCarry(ctx); err != nil { // before the lock, which carrying needs
@@ -43,6 +46,9 @@ func (k *Local) Act(ctx context.Context, a BookAct, p problem.Progress) (*BookAc
 	}
 	if a.Batch != nil {
 		return k.actBatch(ctx, &a, p)
+	}
+	if a.Opening != nil {
+		return k.setOpening(ctx, &a, p)
 	}
 	if a.Correct != nil {
 		return k.correct(ctx, &a, p)
@@ -261,6 +267,10 @@ func (v *bookView) warn(plan *BookActed, body any) {
 	plan.Ref, plan.Warnings = t.Ref, append(plan.Warnings, v.privacyWarnings(t)...)
 	plan.Warnings = append(plan.Warnings, v.openingWarnings(t)...)
 	plan.Warnings = append(plan.Warnings, v.duplicateWarnings(t)...)
+	plan.Warnings = append(plan.Warnings, v.lateReversalWarnings(t)...)
+	if !v.inBatch { // it reads the whole book
+		plan.Warnings = append(plan.Warnings, v.earlierEntryWarnings(t)...)
+	}
 	if t.Date > book.DateOf(time.Now()) {
 		plan.Warnings = append(plan.Warnings, fmt.Sprintf("%s is in the future", v.words.Day(t.Date)))
 	}

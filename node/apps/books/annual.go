@@ -25,6 +25,9 @@ type AnnualAccounts struct {
 	Organisation string       `json:"organisation,omitempty"` // its legal name, or else its name as a party
 	Funds        []AnnualFund `json:"funds,omitempty"`
 
+	// Reconciliations has one for each account, in the account's own currency.
+	Reconciliations []BankReconciliation `json:"reconciliations,omitempty"`
+
 	// The results of the automatic checks, and the notes to the accounts, as English sentences.
 	Concerns []string `json:"concerns,omitempty"`
 	Passed   []string `json:"passed,omitempty"`
@@ -188,7 +191,9 @@ func (v *bookView) annual(out *BookReport, q *ReportQuestion) (err error) {
 		out.Annual.Funds = append(out.Annual.Funds, slices.SortedFunc(maps.Values(sheets[asset].funds), byLabel)...)
 	}
 	out.Annual.Organisation = cmp.Or(v.LegalName, v.parties[v.Writer], v.Title)
-	v.reviewEntries(out)
+	review := report.ReviewOf(v.Book)
+	out.Annual.Reconciliations = v.bankReconciliations(review, out.Days)
+	v.reviewEntries(review, out)
 	for _, text := range v.laterOpenings(out.Until) {
 		out.Annual.Concerns = append(out.Annual.Concerns, Sentence(text))
 	}
@@ -317,6 +322,7 @@ func (r *BookReport) annualPage(w paper.Words, p *paper.Page) *paper.Page {
 		p.Strong[len(p.Rows)] = l.Sum
 		p.Rows = append(p.Rows, []string{l.Label, w.Amount(l.Unrestricted), w.Amount(l.Restricted), w.Amount(l.Total), w.Amount(l.Previous)})
 	}
+	p.Annex = reconciliationTable(w, r.Annual.Reconciliations)
 	paper.PrintAs(p, r.annualDocument())
 	return p
 }

@@ -1,8 +1,8 @@
 package books
 
 import (
-	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -13,7 +13,6 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/report"
-	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/locale"
 	"pyvnode/node/base/text/paper"
@@ -40,8 +39,9 @@ func (d Days) contains(day book.Date) bool { return d.Since <= day && day <= d.U
 
 // reviewEntries counts the year's payments without a receipt, and lists its fund changes and
 // corrections that involve restricted money.
-func (v *bookView) reviewEntries(out *BookReport) {
+func (v *bookView) reviewEntries(review *report.Review, out *BookReport) {
 	missing := 0
+	notes := map[book.Date][]string{}
 	for i := range v.Transactions() {
 		if !out.contains(v.Body(i).Date) {
 			continue
@@ -50,13 +50,32 @@ func (v *bookView) reviewEntries(out *BookReport) {
 		if v.lacksReceipt(&t) {
 			missing++
 		}
-		if note := v.restrictedChange(&t); note != "" {
-			out.Annual.Notes = append(out.Annual.Notes, note)
+		if note := v.restrictedChange(&t); note != "" && !v.onlyMovesOpening(review, &t) {
+			notes[t.Date] = append(notes[t.Date], note)
 		}
+	}
+
+	for _, day := range slices.Sorted(maps.Keys(notes)) {
+		out.Annual.Notes = append(out.Annual.Notes, notes[day]...)
 	}
 	if missing > 0 {
 		addSentence(&out.Annual.Concerns, "%s no receipt", problem.Plural(missing, "payment has", "payments have"))
 	}
+}
+
+// onlyMovesOpening reports whether a transaction is part of a correction that kept a stated balance true,
+// and so took no money from any fund.
+func (v *bookView) onlyMovesOpening(review *report.Review, t *book.Posted) bool {
+	of := t.Transaction
+	if t.Type == book.Correction {
+		i, _ := v.FindID(*t.Target)
+		of = v.Body(i)
+	}
+	keys := v.openingKeys(of)
+	return len(keys) > 0 && !slices.ContainsFunc(keys, func(key openingKey) bool {
+		o := review.Openings[key.Account]
+		return o == nil || !o.Noted || o.Restated(o.Of(key.Fund)) != 0
+	})
 }
 
 // restrictedChange describes a fund change or correction that involves a restricted fund. It returns
@@ -88,25 +107,26 @@ func (v *bookView) restrictedChange(t *book.Posted) string {
 	}
 
 	text += fmt.Sprintf(", dated %s (entry %s).", inEnglish().Day(t.Date), t.Ref)
-	if t.Purpose != "" {
+	if t.Purpose != "" && t.Purpose != report.OldStatementPurpose {
 		text += " The treasurer wrote: “" + t.Purpose + "”"
 	}
 	return text
 }
 
 // addChecks puts the findings of a book's check into the words of an annual report.
-func (r *BookReport) addChecks(c *BookCheck, accounts []usedAccount) {
+func (r *BookReport) addChecks(c *BookCheck) {
 	a := r.Annual
 	minor := a.Concerns
 	a.Concerns = nil
 
 	others := *c
 	others.Assertions, others.Shortfalls, others.Stale, others.Overdue = nil, nil, nil, nil
+	others.Misdated = slices.DeleteFunc(slices.Clone(c.Misdated), func(e MisdatedEntry) bool { return !r.contains(e.Date) })
 	for _, finding := range others.Findings() {
 		addSentence(&a.Concerns, "%s: %s", finding[0], finding[1])
 	}
 	r.checkStatements(c)
-	r.checkYearEnd(c, accounts)
+	r.checkYearEnd()
 	r.checkShortfalls(c)
 	for _, o := range c.Overdue {
 		addSentence(&a.Concerns, "%s in %s is overdue for paying out. The oldest of it was due by %s",
@@ -128,7 +148,7 @@ func (r *BookReport) checkStatements(c *BookCheck) {
 		case !a.Unexplained() || a.Date > r.Until:
 		case a.ChangedBy != nil:
 			addSentence(concerns, "%s has changed since it was reconciled to %s: see %s", a.Account, day, listRefs(*a.ChangedBy)+c.details(*a.ChangedBy...))
-		default:
+		case !r.reconcilesWith(a):
 			addSentence(concerns, "%s does not agree with its statement of %s: it is off by %s %s",
 				a.Account, day, inEnglish().Amount(strings.TrimPrefix(a.Difference, "-")), a.Asset.Name())
 		}
@@ -140,40 +160,26 @@ func (r *BookReport) checkStatements(c *BookCheck) {
 	}
 }
 
-// checkYearEnd says which accounts are reconciled to the end of the year.
-func (r *BookReport) checkYearEnd(c *BookCheck, accounts []usedAccount) {
+// checkYearEnd adds the conclusions of the bank reconciliations.
+func (r *BookReport) checkYearEnd() {
 	a := r.Annual
-	for i := range accounts {
-		account := &accounts[i]
-		var nearest BookAssertion // the first on or after the year's last day, or else the latest
-		for _, one := range ReconciliationsOf(c, &account.BookAccount) {
-			if nearest.Date == 0 || one.Date >= r.Until {
-				nearest = one
-			}
+	for _, one := range a.Reconciliations {
+		if one.Agrees {
+			a.Passed = append(a.Passed, Sentence(one.Text))
+		} else {
+			a.Concerns = append(a.Concerns, Sentence(one.Text))
 		}
-
-		switch day := inEnglish().Day(nearest.Date); {
-		case nearest.Date == 0:
-			addSentence(&a.Concerns, "%s has not been reconciled with a statement", account.Label)
-		case nearest.Date < r.Until && !nearest.Unexplained() && account.isQuiet(nearest.Date, r.Until):
-			addSentence(&a.Passed, "%s agrees with its statement of %s, and has no later entries in the year", account.Label, day)
-		case nearest.Date < r.Until:
-			addSentence(&a.Concerns, "%s was last compared with a statement on %s, before the year end", account.Label, day)
-		case !nearest.Unexplained():
-			addSentence(&a.Passed, "%s agrees with its statement of %s", account.Label, day)
-		case nearest.Date > r.Until: // checkStatements has the others
-			addSentence(&a.Concerns, "%s does not agree with its statement of %s", account.Label, day)
-		}
-
-		if nearest.Uncleared != nil {
-			var entries []string
-			for _, e := range *nearest.Uncleared {
-				entries = append(entries, describeUncleared(e))
-			}
-			addSentence(&a.Notes, "the statement for %s shows %s on %s. These entries had not cleared: %s", account.Label,
-				printedMoney(nearest.Asserted, nearest.Asset), inEnglish().Day(nearest.Date), strings.Join(entries, "; "))
+		for _, text := range wrongPeriodWarnings(one) {
+			a.Concerns = append(a.Concerns, Sentence(text))
 		}
 	}
+}
+
+// reconcilesWith reports whether one of the report's reconciliations starts from an assertion.
+func (r *BookReport) reconcilesWith(a BookAssertion) bool {
+	return slices.ContainsFunc(r.Annual.Reconciliations, func(one BankReconciliation) bool {
+		return one.Account == a.Account && one.Asset == a.Asset && one.StatementDate == a.Date
+	})
 }
 
 func describeUncleared(e UnclearedEntry) string {
@@ -208,43 +214,4 @@ func (r *BookReport) checkShortfalls(c *BookCheck) {
 	if !found[report.Borrowed] {
 		addSentence(&a.Passed, "unrestricted funds never borrowed restricted money")
 	}
-}
-
-// usedAccount is a holding account in an annual report.
-type usedAccount struct {
-	BookAccount
-	lastCleared book.Date // the date of the newest entry that cleared within the year
-}
-
-// isQuiet reports whether a statement can stand for the end of the year. A file's balance has the date
-// of its last line, which is often some days earlier.
-func (a *usedAccount) isQuiet(statement, yearEnd book.Date) bool {
-	const maxQuietDays = 14
-	return a.lastCleared <= statement && yearEnd.Sub(statement) <= maxQuietDays
-}
-
-// accountsUsed returns the holding accounts that had entries in a period, or money at its end.
-func (v *bookView) accountsUsed(d Days) (all []usedAccount) {
-	isHolding := func(id record.ContentID) bool { return v.Account(id).Class == book.Holding }
-	for id, postings := range v.clearing().Postings(isHolding) {
-		var balance int64
-		var lastCleared book.Date
-		active := false
-		for _, p := range postings {
-			if !p.Reversed() && p.Day <= d.Until {
-				balance += p.Units
-				active = active || p.Day >= d.Since
-			}
-			if !p.Reversed() && p.Cleared <= d.Until {
-				lastCleared = max(lastCleared, min(p.Cleared, p.Day))
-			}
-		}
-		if balance != 0 || active && !v.Retired(id) {
-			all = append(all, usedAccount{BookAccount{Label: v.Label(id), Asset: v.asset(id)}, lastCleared})
-		}
-	}
-	slices.SortFunc(all, func(a, b usedAccount) int {
-		return cmp.Or(compareLabels(a.Label, b.Label), cmp.Compare(a.Asset, b.Asset))
-	})
-	return all
 }

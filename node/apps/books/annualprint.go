@@ -40,6 +40,9 @@ func (r *BookReport) annualDocument() *paper.Document {
 		}
 		tables = append(tables, accounts.tables()...)
 	}
+	if table := reconciliationTable(inEnglish(), r.Annual.Reconciliations); table != nil {
+		tables = append(tables, paper.Section{Heading: table.Title, Table: table})
+	}
 	d.Sections = slices.Concat(d.Sections, r.checkSections(), tables, r.closingSections())
 	return d
 }

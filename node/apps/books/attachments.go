@@ -62,5 +62,11 @@ func (v *bookView) attachedTo(t *book.Posted) []ledger.Hash {
 // lacksReceipt reports whether a transaction is a payment for something, and has no attachment.
 func (v *bookView) lacksReceipt(t *book.Posted) bool {
 	return t.Type == book.Payment && !t.Reversed && len(v.attachedTo(t)) == 0 &&
-		slices.ContainsFunc(t.Moves, func(m book.Move) bool { return v.Account(m.To).Class == book.Spending })
+		slices.ContainsFunc(t.Moves, func(m book.Move) bool { return v.Account(m.To).Class == book.Spending && !v.usesResource(m) })
+}
+
+// usesResource reports whether a move uses up a resource, for which nobody issues a receipt.
+func (v *bookView) usesResource(m book.Move) bool {
+	isIssued := func(id record.ContentID) bool { return v.Label(id) == ResourceIssued }
+	return v.Label(m.To) == ResourceUsed && slices.ContainsFunc(v.Made(), isIssued)
 }

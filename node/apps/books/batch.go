@@ -63,6 +63,7 @@ func (k *Local) simulateBatch(ctx context.Context, a *BookAct, out *BookActed) (
 		out.Book = v.BookName
 		v.Rehearse(func(copied *book.Book, play func(book.Event) book.Outcome) {
 			ahead := &bookView{Book: copied, BookName: v.BookName, shelf: v.shelf, link: v.link, parties: v.parties, other: v.other, words: v.words, named: v.named, all: v.all}
+			ahead.inBatch = true
 			for i := range a.Batch {
 				one := a.Batch[i] // copied, because it is given a header
 				if one.Header == nil && a.Header != nil {
@@ -104,7 +105,7 @@ func (k *Local) simulateBatch(ctx context.Context, a *BookAct, out *BookActed) (
 
 // planNext plans one record of a batch.
 func (v *bookView) planNext(plan *BookActed, own ledger.Origin, a *BookAct, play func(book.Event) book.Outcome) (toMake records.ToMake, err error) {
-	if a.Create != nil || a.Continue != nil || a.Upgrade || a.Approve != "" || a.Reject != nil || a.Batch != nil || a.Correct != nil {
+	if a.Create != nil || a.Continue != nil || a.Upgrade || a.Approve != "" || a.Reject != nil || a.Batch != nil || a.Correct != nil || a.Opening != nil {
 		return toMake, problem.Refuse(problem.ClassUsage, "usage", "write it by itself", "a batch can contain only records by the writer of a single book")
 	}
 	if err := a.ensureHeader(); err != nil {

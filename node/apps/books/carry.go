@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/bookshelf"
+	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
 )
@@ -154,7 +155,7 @@ func (k *Local) Repost(ctx context.Context, old record.ContentID, t *book.Transa
 		if err != nil {
 			return err
 		}
-		if i, taken := now.Find(t.Ref); taken && isImported(t.Ref) {
+		if i, taken := now.Find(t.Ref); taken && report.IsImported(t.Ref) {
 			return problem.Refuse(problem.ClassFailure, "already", "", "the book has it already, from a statement of %v", now.Transaction(i).Date)
 		} else if taken {
 			n.Ref = now.freeRef(t.Ref + "/late")

@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/bookshelf"
+	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
@@ -373,7 +374,7 @@ func (r *remainder) entries() (all []BookAct) {
 	i := 0
 	for some := range slices.Chunk(parts, book.MaxMoves) {
 		if ref := book.OpeningRef(i); !r.refs[ref] {
-			all = append(all, BookAct{Post: &NewTransaction{Type: string(book.Opening), Ref: ref, Date: date.String(), Purpose: forwardPurpose, Parts: some}})
+			all = append(all, BookAct{Post: &NewTransaction{Type: string(book.Opening), Ref: ref, Date: date.String(), Purpose: report.ForwardPurpose, Parts: some}})
 		}
 		i++
 	}

@@ -27,6 +27,13 @@ type BookCheck struct {
 	Stale      []UnclearedEntry `json:"stale,omitempty"`      // entries that should have cleared by now
 
 	RepeatedOpenings []RepeatedOpening `json:"repeated_openings,omitempty"`
+	// Stated has the facts behind the opening balances, and OpeningCorrections the changes that keep them true.
+	Stated             []StatedBalance     `json:"stated,omitempty"`
+	OpeningCorrections []OpeningCorrection `json:"opening_corrections,omitempty"`
+	Misdated           []MisdatedEntry     `json:"misdated,omitempty"`
+	// YearEnds reconciles the accounts that differ from their statements at the end of a year that is still open.
+	YearEnds []BankReconciliation `json:"year_ends,omitempty"`
+
 	// Entries has the date, amount and public text of the entries that findings name, by reference.
 	Entries map[string]string `json:"entries,omitempty"`
 	// Statements has the findings about imported bank statements. Only the treasurer's node knows them.

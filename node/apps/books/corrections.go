@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/google/uuid"
+
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
@@ -52,7 +54,7 @@ func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*B
 	if err := a.ensureHeader(); err != nil {
 		return nil, err
 	}
-	var parts, proposals []BookAct
+	var parts, proposals, clearings []BookAct
 	var noted BookActed
 	if a.Correct.Cancel {
 		noted.Warnings = ignoredByCancel.Warnings(a.Correct)
@@ -63,6 +65,9 @@ func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*B
 		for _, part := range parts {
 			if t, ok := part.prepared.body.(*book.Transaction); ok {
 				noted.Warnings = append(noted.Warnings, v.duplicateWarnings(t)...)
+				for i, note := range v.keptClearings(t) {
+					clearings = append(clearings, BookAct{Header: itemHeader(*a.Header, i), prepared: &preparedBody{body: note}})
+				}
 			}
 		}
 		return err
@@ -74,28 +79,49 @@ func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*B
 	if err != nil {
 		return nil, err
 	}
-	batch, action := BookAct{Book: a.Book, DryRun: a.DryRun}, book.ActionPropose
-	var refused *problem.RefusedError
-	for i, one := range tried.Batch {
-		if one.Refused != nil && one.Refused.Reason == string(book.ReasonNotApproved) {
-			batch.Batch = append(batch.Batch, proposals[i])
-		}
-		refused = cmp.Or(refused, one.Refused)
+	acts, action, err := partsOrProposals(tried.Batch, parts, proposals)
+	if err != nil {
+		return nil, err
 	}
-	switch {
-	case slices.ContainsFunc(batch.Batch, func(a BookAct) bool { return a.prepared == nil }):
-		return nil, problem.Refuse(problem.ClassFailure, string(book.ReasonNotApproved), "make it again once it is approved", "this correction is still waiting for approval")
-	case batch.Batch == nil && refused != nil:
-		return nil, refused
-	case batch.Batch == nil:
-		batch.Batch, action = parts, book.ActionPost
+	if action == book.ActionPost {
+		acts = append(clearings, acts...)
 	}
+	batch := BookAct{Book: a.Book, DryRun: a.DryRun, Batch: acts}
 	done, err := k.actBatch(ctx, &batch, p)
 	if err != nil {
 		return nil, err
 	}
 	done.Warnings = append(done.Warnings, noted.Warnings...)
 	return summariseCorrection(done, batch.Batch, action, a.Correct.Ref), nil
+}
+
+// partsOrProposals returns the records to write for a correction, given its simulated results: its parts,
+// or else the proposals for those that need an approval.
+func partsOrProposals(tried []BatchedAct, parts, proposals []BookAct) ([]BookAct, book.Action, error) {
+	var needed []BookAct
+	var refused *problem.RefusedError
+	waits := false
+	for i, one := range tried {
+		refused = cmp.Or(refused, one.Refused)
+		switch {
+		case one.Refused == nil || one.Refused.Reason != string(book.ReasonNotApproved):
+		case proposals[i].prepared == nil:
+			waits = true
+		default:
+			needed = append(needed, proposals[i])
+		}
+	}
+
+	switch {
+	case waits:
+		return nil, "", problem.Refuse(problem.ClassFailure, string(book.ReasonNotApproved),
+			"make it again once it is approved", "this correction is still waiting for approval")
+	case needed != nil:
+		return needed, book.ActionPropose, nil
+	case refused != nil:
+		return nil, "", refused
+	}
+	return parts, book.ActionPost, nil
 }
 
 // bestOrder simulates the parts of a correction. It swaps them, and their proposals, if that avoids
@@ -145,37 +171,42 @@ func summariseCorrection(done *BookActed, parts []BookAct, action book.Action, r
 		for _, b := range one.Breaches {
 			done.Breaches, done.Warnings = append(done.Breaches, b), append(done.Warnings, b.Text)
 		}
+	}
+	done.Balances = netChanges(done.Batch)
+	return done
+}
+
+// netChanges returns the balances that a batch changes as a whole.
+func netChanges(batch []BatchedAct) []BalanceChange {
+	all := []BalanceChange{}
+	for _, one := range batch {
 		for _, change := range one.Balances {
 			same := func(c BalanceChange) bool {
 				return c.Account == change.Account && c.Fund == change.Fund && c.Asset == change.Asset
 			}
-			if at := slices.IndexFunc(done.Balances, same); at >= 0 {
-				done.Balances[at].After, done.Balances[at].Units = change.After, done.Balances[at].Units+change.Units
+			if at := slices.IndexFunc(all, same); at >= 0 {
+				all[at].After = change.After
+				all[at].Units += change.Units
 			} else {
-				done.Balances = append(done.Balances, change)
+				all = append(all, change)
 			}
 		}
 	}
-	done.Balances = slices.DeleteFunc(done.Balances, func(c BalanceChange) bool { return c.Units == 0 })
-	return done
+	return slices.DeleteFunc(all, func(c BalanceChange) bool { return c.Units == 0 })
 }
 
 func closedPeriodWarning(t *book.Transaction) string {
 	return fmt.Sprintf("its period is closed, so the accounts have it on %v; donors' statements and tax claims keep the date %v", t.Date, t.Happened)
 }
 
-// correctionActs returns the reversal and the replacement, if any, and for each the act that would
-// propose it. That act is empty if the proposal is already waiting.
+// correctionActs returns the reversal and the replacement, if any, as [bookView.withProposals] does.
 func (v *bookView) correctionActs(a *BookAct) (parts, proposals []BookAct, err error) {
 	n := a.Correct
 	of, err := v.findTransaction(n.Ref)
 	if err != nil {
 		return nil, nil, err
 	}
-	reversal := &book.Transaction{Type: book.Correction, Target: &of.ID, Ref: v.freeRef(of.Ref + "/corrected"), Date: of.Date, Purpose: n.Reason}
-	if of.Date <= v.Closed() {
-		reversal.Date = max(book.DateOf(time.Now()), v.Closed().AddDays(1))
-	}
+	reversal := v.reversalOf(&of, n.Reason)
 	all := []*book.Transaction{reversal}
 	if !n.Cancel {
 		t, err := v.replacement(&of, n, reversal.Date)
@@ -184,9 +215,25 @@ func (v *bookView) correctionActs(a *BookAct) (parts, proposals []BookAct, err e
 		}
 		all = append(all, t)
 	}
+	parts, proposals = v.withProposals(a.Header, all)
+	return parts, proposals, nil
+}
+
+// reversalOf returns the correction that cancels a transaction on its own date, or today if that is closed.
+func (v *bookView) reversalOf(of *book.Posted, reason string) *book.Transaction {
+	t := &book.Transaction{Type: book.Correction, Target: &of.ID, Ref: v.freeRef(of.Ref + "/corrected"), Date: of.Date, Purpose: reason}
+	if of.Date <= v.Closed() {
+		t.Date = max(book.DateOf(time.Now()), v.Closed().AddDays(1))
+	}
+	return t
+}
+
+// withProposals returns the acts that post some transactions, and for each the act that would propose
+// it. That act is empty if the proposal is already waiting.
+func (v *bookView) withProposals(header *uuid.UUID, all []*book.Transaction) (parts, proposals []BookAct) {
 	for i, t := range all {
-		part := BookAct{Header: partHeader(a.Header, i), prepared: &preparedBody{body: t}}
-		proposal := BookAct{Header: partHeader(a.Header, len(all)+i), prepared: &preparedBody{body: &book.Proposal{
+		part := BookAct{Header: partHeader(header, i), prepared: &preparedBody{body: t}}
+		proposal := BookAct{Header: partHeader(header, len(all)+i), prepared: &preparedBody{body: &book.Proposal{
 			Type: t.Type, Moves: t.Moves, Target: t.Target, Category: t.Category, Purpose: t.Purpose, Recipient: t.Recipient, Commits: t.Commits, Replaces: t.Replaces, Motion: t.Motion,
 		}}}
 		for _, p := range v.Proposals() {
@@ -199,14 +246,13 @@ func (v *bookView) correctionActs(a *BookAct) (parts, proposals []BookAct, err e
 		}
 		parts, proposals = append(parts, part), append(proposals, proposal)
 	}
-	return parts, proposals, nil
+	return parts, proposals
 }
 
 func sameID(a, b *record.ContentID) bool { return a == b || a != nil && b != nil && *a == *b }
 
-// replacement builds the corrected copy of a transaction. It has the date open if its own date is
-// in a closed period.
-func (v *bookView) replacement(of *book.Posted, n *NewCorrection, open book.Date) (_ *book.Transaction, err error) {
+// nextVersion returns a copy of a transaction that can take its place.
+func (v *bookView) nextVersion(of *book.Posted) *book.Transaction {
 	t := *of.Transaction
 	t.Proposal, t.Approval, t.Replaces, t.Moves = nil, nil, &of.ID, slices.Clone(of.Moves)
 	t.Motion = v.citationOf(of)
@@ -218,6 +264,13 @@ func (v *bookView) replacement(of *book.Posted, n *NewCorrection, open book.Date
 		base, version = of.Ref, 1
 	}
 	t.Ref = v.freeRef(base + "/" + strconv.Itoa(version+1))
+	return &t
+}
+
+// replacement builds the corrected copy of a transaction. It has the date open if its own date is
+// in a closed period.
+func (v *bookView) replacement(of *book.Posted, n *NewCorrection, open book.Date) (_ *book.Transaction, err error) {
+	t := v.nextVersion(of)
 	was := cmp.Or(of.Happened, of.Date)
 	day := was
 	if n.Date != "" {
@@ -229,14 +282,14 @@ func (v *bookView) replacement(of *book.Posted, n *NewCorrection, open book.Date
 		t.Date, t.Happened = open, day
 	}
 	t.Category, t.Purpose = *cmp.Or(n.Category, &t.Category), *cmp.Or(n.Purpose, &t.Purpose)
-	if err := v.correctMoves(&t, n); err != nil {
+	if err := v.correctMoves(t, n); err != nil {
 		return nil, err
 	}
-	v.matchFundTerms(&t)
+	v.matchFundTerms(t)
 	if day == was && slices.Equal(t.Moves, of.Moves) && t.Category == of.Category && t.Purpose == of.Purpose {
 		return nil, problem.Refuse(problem.ClassUsage, ReasonUnchanged, "change what is wrong", "the correction is the same as entry %s", of.Ref)
 	}
-	return &t, nil
+	return t, nil
 }
 
 // correctMoves changes the amount, accounts and fund of a transaction.

@@ -231,6 +231,7 @@ func (v *bookView) otherBodyOf(plan *BookActed, a *BookAct) (any, error) {
 		}
 		if err == nil {
 			plan.Warnings = append(plan.Warnings, v.laterOpenings(date)...)
+			v.reconcileClose(plan, date)
 		}
 		return &book.Close{Date: date, Seals: true}, err
 	}

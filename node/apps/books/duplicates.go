@@ -6,10 +6,8 @@ import (
 	"strings"
 
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
 )
-
-// isImported reports whether a reference was derived from a line of a bank statement.
-func isImported(ref string) bool { return strings.HasPrefix(ref, "b-") }
 
 const alreadyImported = "the book already has this amount from a bank statement"
 
@@ -24,7 +22,7 @@ func (v *bookView) duplicateWarnings(t *book.Transaction) []string {
 		daysEarlier = 4    // by which the bank's date may precede the typed one
 		daysLater   = 10
 	)
-	if isImported(t.Ref) || t.Type == book.Opening || len(t.Moves) != 1 {
+	if report.IsImported(t.Ref) || t.Type == book.Opening || len(t.Moves) != 1 {
 		return nil
 	}
 
@@ -33,7 +31,7 @@ func (v *bookView) duplicateWarnings(t *book.Transaction) []string {
 	alike := func(m book.Move) bool { return v.sameAtBank(m, t.Moves[0]) }
 	for i := v.Transactions() - 1; i >= max(0, v.Transactions()-maxSearched); i-- {
 		other := v.Body(i)
-		if !isImported(other.Ref) || other.Date < first || other.Date > last {
+		if !report.IsImported(other.Ref) || other.Date < first || other.Date > last {
 			continue
 		}
 		if slices.ContainsFunc(other.Moves, alike) && !v.Transaction(i).Reversed {

@@ -161,6 +161,9 @@ func (k *Local) check(ctx context.Context, q BookQuestion, asLogged bool, p prob
 		}
 		out.Shortfalls = v.shortfalls(review)
 		out.RepeatedOpenings = v.repeatedOpenings()
+		v.checkOpenings(review, out)
+		out.Misdated = v.misdatedEntries(review)
+		out.YearEnds = v.openYearEnds(review, book.DateOf(time.Now()))
 		out.Stale = v.staleEntries(review, book.DateOf(time.Now()))
 
 		for _, a := range v.Accepted() {

@@ -82,6 +82,7 @@ type bookView struct {
 	other   func(name string) (*bookView, error) // looks up another book
 	newest  func(*book.Definition) (why string)  // sets the newest rules on a definition, or returns why it cannot
 	alike   amountIndex
+	inBatch bool // it is the copy on which a batch is simulated
 	words   paper.Words
 
 	clearings   *report.Clearing                    // see bookView.clearing

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/record"
 )
 
@@ -17,9 +18,6 @@ type RepeatedOpening = struct {
 	Refs    []string   `json:"refs"` // in log order
 }
 
-// forwardPurpose describes the transactions that bring balances into a new network.
-const forwardPurpose = "brought forward"
-
 // openingKey identifies a balance that should be opened only once.
 type openingKey struct {
 	book.Cell
@@ -30,7 +28,7 @@ type openingKey struct {
 // openingKeys returns the balances that a transaction opens. Adjustments, balances that are brought
 // forward and issues of a resource have the same type, but open nothing.
 func (v *bookView) openingKeys(t *book.Transaction) (keys []openingKey) {
-	if t.Type != book.Opening || t.Adjusts != nil || t.Purpose == forwardPurpose && v.Forward() != nil {
+	if t.Type != book.Opening || t.Adjusts != nil || report.BringsForward(v.Book, t) {
 		return nil
 	}
 	for _, m := range t.Moves {

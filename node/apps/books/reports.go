@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/report"
@@ -168,7 +169,7 @@ func (k *Local) Report(ctx context.Context, q ReportQuestion, p problem.Progress
 		return nil, err
 	}
 
-	var used []usedAccount
+	var overdue []OverdueMoney // only the money that fell due within the report's period or before
 	err = k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		if days, err = v.reportDays(&q, days); err != nil {
 			return err
@@ -206,7 +207,7 @@ func (k *Local) Report(ctx context.Context, q ReportQuestion, p problem.Progress
 		case BudgetReport:
 			return v.planned(out, q.By)
 		case AnnualReport:
-			used = v.accountsUsed(days)
+			overdue = v.overdue(min(book.DateOf(time.Now()), days.Until+1))
 			return v.annual(out, &q)
 		case OwedReport:
 			if out.Lines = v.owedLines(days.Until); q.Currency != "" {
@@ -232,6 +233,7 @@ func (k *Local) Report(ctx context.Context, q ReportQuestion, p problem.Progress
 	if err != nil {
 		return nil, err
 	}
-	out.addChecks(check, used)
+	check.Overdue = overdue
+	out.addChecks(check)
 	return out, nil
 }

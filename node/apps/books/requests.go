@@ -53,6 +53,8 @@ type BookAct struct {
 	Organisation *book.Organisation `json:"organisation,omitempty"`
 	// Correct reverses a transaction and books the right one, which takes two records.
 	Correct *NewCorrection `json:"correct,omitempty"`
+	// Opening states an opening balance, or confirms its correction, which can take several records.
+	Opening *NewOpening `json:"opening,omitempty"`
 
 	// Forward names the book of an earlier network that this book continues. Compared records that
 	// another party has verified the opening balances. [Forwarding] writes both.
@@ -74,6 +76,8 @@ const MaxBatch = 100_000
 // kind returns the record kind that the act writes.
 func (a *BookAct) kind() string {
 	switch {
+	case a.prepared != nil:
+		return book.KindOf(a.prepared.body)
 	case a.Reject != nil:
 		return book.KindRejection
 	case a.Template != nil || a.Plan != nil || a.Rate != nil || a.Booking != nil || a.Cancel != "" || a.Forward != nil || a.Compared || a.Attach != nil ||
@@ -207,6 +211,10 @@ type BookActed struct {
 
 	// Shortfalls are those that a batch would cause or deepen. Only a dry run has them.
 	Shortfalls []Shortfall `json:"shortfalls,omitempty"`
+	// Opening is the change that a [NewOpening] makes, or nil if the entries stay as they are.
+	Opening *OpeningCorrection `json:"opening,omitempty"`
+	// Reconciliations are those for the last day of a period that is being closed.
+	Reconciliations []BankReconciliation `json:"reconciliations,omitempty"`
 }
 
 // BatchedAct is the result, or predicted result, of one record in a batch.

@@ -16,7 +16,7 @@ import (
 )
 
 // NewBooking reserves a time slot for a holder of a resource. Bookings of the same item cannot
-// overlap.
+// overlap, and one that names no item takes all of them.
 type NewBooking struct {
 	Holder  string `json:"holder"`
 	Since   string `json:"since"`          // YYYY-MM-DD HH:MM, in the resource's local time
@@ -92,6 +92,15 @@ func (b Booked) overlaps(other Booked) bool {
 	return strings.EqualFold(b.What, other.What) && b.Since < other.Until && other.Since < b.Until
 }
 
+// conflicts is like overlaps, but a booking that names no item takes the whole resource. It applies only
+// to new bookings, so that those which earlier releases accepted stay in the calendar.
+func (b Booked) conflicts(other Booked) bool {
+	if b.What == "" || other.What == "" {
+		b.What = other.What
+	}
+	return b.overlaps(other)
+}
+
 // booking builds a booking, provided that the slot is free.
 func (v *bookView) booking(plan *BookActed, n *NewBooking) (any, error) {
 	since, until, err := n.readTimes()
@@ -104,8 +113,8 @@ func (v *bookView) booking(plan *BookActed, n *NewBooking) (any, error) {
 		return nil, err
 	}
 	one := Booked{Since: string(since), Until: string(until), Holder: v.Label(holder), What: strings.TrimSpace(n.What), Purpose: n.Purpose}
-	if all := v.bookings(); slices.ContainsFunc(all, one.overlaps) {
-		other := all[slices.IndexFunc(all, one.overlaps)]
+	if all := v.bookings(); slices.ContainsFunc(all, one.conflicts) {
+		other := all[slices.IndexFunc(all, one.conflicts)]
 		return nil, problem.Refuse(problem.ClassFailure, "taken", "choose another time", "%s has it from %s to %s", other.Holder, other.Since, other.Until)
 	}
 	plan.What = one.String()

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/text/currency"
 
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/text/paper"
@@ -29,7 +30,7 @@ type Setup struct {
 const (
 	BankAccount    = "Bank"
 	OpeningAccount = "Opening balances"
-	GeneralFund    = "General"
+	GeneralFund    = report.GeneralFund
 )
 
 var usualAccounts = []NewAccount{

@@ -34,10 +34,8 @@ func (v *bookView) transaction(plan *BookActed, given *NewTransaction) (*book.Tr
 			return nil, err
 		}
 	}
-	for next := v.Transactions() + 1; t.Ref == ""; next++ {
-		if ref := strconv.Itoa(next); !v.hasRef(ref) {
-			t.Ref = ref
-		}
+	if t.Ref == "" {
+		t.Ref, _ = v.nextRef(v.Transactions())
 	}
 	asset, err := v.linkToOthers(plan, t, &n)
 	if err != nil {
@@ -58,6 +56,15 @@ func (v *bookView) transaction(plan *BookActed, given *NewTransaction) (*book.Tr
 		return t, v.exchange(t, &n)
 	}
 	return t, v.singleMove(t, &n, asset)
+}
+
+// nextRef returns the first unused reference after a number, and its own number.
+func (v *bookView) nextRef(after int) (ref string, number int) {
+	number = after + 1
+	for v.hasRef(strconv.Itoa(number)) {
+		number++
+	}
+	return strconv.Itoa(number), number
 }
 
 // singleMove builds a transaction with one posting. If asset is not empty, the accounts must hold

@@ -44,6 +44,17 @@ func (c *BookCheck) findings() (all []finding) {
 		add("opened twice", "%s has %d opening balances for %s, which are added together. Keep only one of %s",
 			o.Account, len(o.Refs), o.Fund, listRefs(o.Refs)).refs = o.Refs
 	}
+	for _, o := range c.OpeningCorrections {
+		add("opening balance", "%s", o.Text)
+	}
+	for _, s := range c.Stated {
+		if s.Booked != "" {
+			add("opening balance", "%s", describeContradiction(s))
+		}
+	}
+	for _, e := range c.Misdated {
+		add("wrong year", "%s", DescribeMisdated(e)).refs = []string{e.Ref}
+	}
 	for _, text := range c.Statements {
 		add("statement", "%s", text)
 	}

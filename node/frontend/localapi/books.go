@@ -46,7 +46,7 @@ func (b remoteBooks) Check(ctx context.Context, q books.BookQuestion, p problem.
 }
 
 func (b remoteBooks) Act(ctx context.Context, a books.BookAct, p problem.Progress) (*books.BookActed, error) {
-	if a.Header == nil && !a.DryRun && (a.Batch != nil || a.Correct != nil) { // the switch may fall between its records
+	if a.Header == nil && !a.DryRun && (a.Batch != nil || a.Correct != nil || a.Opening != nil) { // the switch may fall between its records
 		header, err := record.NewHeader(time.Now(), rand.Reader)
 		if err != nil {
 			return nil, err

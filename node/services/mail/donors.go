@@ -63,7 +63,9 @@ func (s *Service) donors(ctx context.Context, v *vault.Vault, m *Mailing, spoken
 		if m.Kind == Statement {
 			add(statementID(&donor.Statement), "statement", donor.Gifts, func() *paper.Page {
 				donor.Statement.Language = tag
-				return donor.Statement.Page()
+				page := donor.Statement.Page()
+				page.Notes = page.Notes[1:] // the first is the thanks, with which the email begins
+				return page
 			})
 			continue
 		}

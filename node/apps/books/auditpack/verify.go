@@ -125,6 +125,10 @@ type Result struct {
 	Withheld []string `json:"withheld"`
 	// NoReceipt lists the payments that never had one.
 	NoReceipt []string `json:"no_receipt"`
+	// Described has the date, amount and public text of the payments in NoReceipt, by reference.
+	Described map[string]string `json:"described,omitempty"`
+	// Reconciliations are those of the annual report that ends with the pack's period, or else of the last year.
+	Reconciliations []books.BankReconciliation `json:"reconciliations,omitempty"`
 	// Check is the check of the whole book, as the pack's ledger has it.
 	Check *books.BookCheck `json:"check"`
 	// NotChecked lists the questions that the pack cannot answer.
@@ -169,12 +173,20 @@ func (p *Pack) Verify(ctx context.Context, b books.Reader, progress problem.Prog
 	if err != nil {
 		return nil, err
 	}
+	v.out.Described = map[string]string{}
 	for _, e := range slices.Backward(missing.Entries) {
 		if _, inPeriod := v.details[e.Ref]; inPeriod {
 			v.out.NoReceipt = append(v.out.NoReceipt, e.Ref)
+			v.out.Described[e.Ref] = describe(&e.BookTransaction)
 		}
 	}
 	v.out.Receipts = len(v.digests)
+
+	annual, err := b.Report(ctx, books.ReportQuestion{BookQuestion: q, Kind: books.AnnualReport, Period: books.Period{Until: p.Until}}, progress)
+	if err != nil {
+		return nil, fmt.Errorf("reconciling the accounts: %w", err)
+	}
+	v.out.Reconciliations = annual.Annual.Reconciliations
 
 	if v.out.Check, err = b.Check(ctx, q, progress); err != nil {
 		return nil, err
@@ -194,6 +206,15 @@ func (p *Pack) Verify(ctx context.Context, b books.Reader, progress problem.Prog
 			"the entries and motions from before the parties changed, and the opening that was brought forward")
 	}
 	return v.out, nil
+}
+
+// describe returns a transaction's date, amounts and public text.
+func describe(t *books.BookTransaction) string {
+	var amounts []string
+	for _, m := range t.Moves {
+		amounts = append(amounts, m.Amount+" "+m.Asset.Name())
+	}
+	return fmt.Sprintf("%v, %s, %s", t.Day(), strings.Join(amounts, " + "), cmp.Or(t.Purpose, t.Category, string(t.Type)))
 }
 
 // verifier holds the state of [Pack.Verify].

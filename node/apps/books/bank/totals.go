@@ -105,6 +105,10 @@ func (r *parser) collectRow(of *row, s state, how *reading, mismatch int) (reaso
 	case s == summary:
 		reason = OmitSummary
 	case !of.hasAmount():
+		if r.isBlankAtEdge(of) {
+			r.warn("line %d has a date and a balance but no amount, so it is left out. "+
+				"If money moved, fill in its amount, or it may be taken for part of the opening balance", of.line)
+		}
 	case why == shiftedCells:
 		r.wrong(of.line, "%s", why)
 		return OmitShifted
@@ -122,6 +126,16 @@ func (r *parser) collectRow(of *row, s state, how *reading, mismatch int) (reaso
 	}
 	r.LeftOut = append(r.LeftOut, of.line)
 	return cmp.Or(reason, OmitZero)
+}
+
+// isBlankAtEdge reports whether a row without an amount has the file's oldest date, so that no earlier
+// balance can show that it moved nothing.
+func (r *parser) isBlankAtEdge(of *row) bool {
+	if !of.hasBalance || of.date == 0 || of.label != "" {
+		return false
+	}
+	first, last := &r.rows[0], &r.rows[len(r.rows)-1]
+	return of.line == first.line && (last.date == 0 || of.date <= last.date) || of.line == last.line && of.date <= first.date
 }
 
 func (r *parser) omit(line int, reason string, asset book.Asset, cells Total) {

@@ -36,6 +36,7 @@ type Backlog struct {
 	Unchecked []UncheckedBalance `json:"unchecked,omitempty"`
 	Openings  []OpeningChange    `json:"openings,omitempty"`
 	Imported  []string           `json:"imported,omitempty"` // the IDs of the accounts that have statements
+	Settling  []string           `json:"settling,omitempty"` // those whose confirmed opening balance awaits some lines
 
 	UpTo    string `json:"up_to,omitempty"`   // the state of the book that was checked
 	Outline string `json:"outline,omitempty"` // the outline's hash; empty if release 0.5.0 or older wrote the file
@@ -143,15 +144,34 @@ func (ix *bookIndex) checkBalances(ctx context.Context, a *ownAccount, n *Backlo
 		n.Unchecked = append(n.Unchecked, *u)
 	}
 
+	if a.awaitsOpening() {
+		n.Settling = append(n.Settling, a.ID.String())
+		return nil
+	}
+	p, err := ix.planOpening(ctx, a, "", nil)
+	if p == nil || !p.request.Total {
+		return err
+	}
+	isSame := func(c books.OpeningCorrection) bool { return c.AccountID == a.ID && slices.Equal(c.Parts, p.parts) }
+	if slices.ContainsFunc(ix.check.OpeningCorrections, isSame) { // the statement adds nothing to the ledger's finding
+		return nil
+	}
+
 	// If the book agrees with the bank, its opening balance matters only for the lines before it.
-	if p := ix.planOpening(a, ""); p != nil {
-		linesWait := len(a.waiting) > 0 && a.waiting[0].Date <= p.WasDate
-		misdated := p.Was == p.Amount && p.Obstacle == ""
-		if agreed == 0 || linesWait || misdated {
-			n.Openings = append(n.Openings, p.OpeningChange)
-		}
+	linesWait := len(a.waiting) > 0 && a.waiting[0].Date <= p.WasDate
+	misdated := p.Was == p.Amount && p.Obstacle == ""
+	if agreed == 0 || linesWait || misdated {
+		n.Openings = append(n.Openings, p.OpeningChange)
 	}
 	return nil
+}
+
+// ownCorrections returns the ledger's corrections of opening balances, without those for accounts about
+// which the statements know more.
+func (n Backlog) ownCorrections(check *books.BookCheck) []books.OpeningCorrection {
+	return slices.DeleteFunc(slices.Clone(check.OpeningCorrections), func(c books.OpeningCorrection) bool {
+		return changesAccountOf(n.Openings, c) || n.Lines > 0 && slices.Contains(n.Settling, c.AccountID.String())
+	})
 }
 
 // The endings of a book's two files in [BacklogDir].

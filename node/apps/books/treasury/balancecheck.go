@@ -180,8 +180,11 @@ func (c *balanceCheck) addEntries(places map[string]*placement, plan *openingPla
 }
 
 func (c *balanceCheck) addLine(l *line, place *placement, booked bool) {
-	near := within(c.account.byAmount[l.Units], l.Date.AddDays(-daysToSend), l.Date.AddDays(daysApart))
-	mayMatch := slices.ContainsFunc(near, c.account.isUnseen)
+	near := within(c.account.byAmount[l.Units], l.Date.AddDays(-daysToClear), l.Date.AddDays(daysApart))
+	isRecent := func(e *entry) bool { return c.account.isUnseen(e) && (l.Units < 0 || l.Date.Sub(e.date) <= daysToSend) }
+	// A restored vault may lack a match of which the ledger has the clearing date.
+	wasMatched := func(e *entry) bool { return e.noted && e.cleared == l.Date && !c.account.hasLine(e) }
+	mayMatch := slices.ContainsFunc(near, isRecent) || slices.ContainsFunc(near, wasMatched)
 	c.add(balanceItem{
 		place:    place,
 		date:     l.Date,
@@ -285,10 +288,7 @@ func (r *balanceResult) count(s *balanceSums, item *balanceItem, sign int64) {
 	addIf(item.doubtful, &s.doubtful)
 	addIf(item.unbooked && item.date <= r.check.opened, &s.beforeOpening)
 	addIf(item.opening && item.date > r.file.day, &s.openedLater)
-	if item.unseen && item.date >= r.since {
-		age := r.file.day.Sub(item.date)
-		addIf(age <= daysToSend || item.units < 0 && age <= daysToClear, &s.unseen)
-	}
+	addIf(r.mayBeOutstanding(item), &s.unseen)
 }
 
 // compareAll compares the closing balances with the book, and returns the conclusive results, oldest
@@ -372,6 +372,9 @@ func (r *balanceResult) compare(dropped []*balanceItem) (conclusive bool) {
 	}
 	if sums.explain(balance) == OffBefore {
 		sums = r.resolve(sums, uncertain)
+	}
+	if sums.explain(balance) == OffBefore && r.presumeCleared(sums) {
+		sums, uncertain = r.sum()
 	}
 	if sums.explain(balance) != OffBefore { // the right amount on too late a date is wrong too
 		sums.booked -= sums.openedLater

@@ -63,14 +63,21 @@ type reconciliation struct {
 	agrees bool
 }
 
+// ledgerCheck returns the book's check, which it reads once.
+func (ix *bookIndex) ledgerCheck(ctx context.Context) (_ *books.BookCheck, err error) {
+	if ix.check == nil {
+		ix.check, err = books.QuickCheck(ctx, ix.Books, ix.question)
+	}
+	return ix.check, err
+}
+
 // reconciliations returns an account's reconciliations that have not been superseded, oldest first.
 func (ix *bookIndex) reconciliations(ctx context.Context, a *ownAccount) (all []reconciliation, err error) {
-	if ix.check == nil {
-		if ix.check, err = books.QuickCheck(ctx, ix.Books, ix.question); err != nil {
-			return nil, err
-		}
+	check, err := ix.ledgerCheck(ctx)
+	if err != nil {
+		return nil, err
 	}
-	for _, one := range slices.Backward(books.ReconciliationsOf(ix.check, a.BookAccount)) {
+	for _, one := range slices.Backward(books.ReconciliationsOf(check, a.BookAccount)) {
 		units, err := books.ParseBalance(a.Asset, one.Asserted)
 		if err != nil {
 			return nil, fmt.Errorf("reading the reconciliation of %v: %w", one.Date, err)

@@ -72,6 +72,9 @@ func (k Checker) complete(ctx context.Context, q books.BookQuestion, check *book
 			return nil, err
 		}
 	}
+	if period.Until != 0 {
+		c.Overdue = slices.DeleteFunc(c.Overdue, func(o books.OverdueMoney) bool { return o.Due > period.Until })
+	}
 	for _, finding := range c.Findings() {
 		c.Warnings = append(c.Warnings, finding[0]+": "+finding[1])
 	}
@@ -102,6 +105,7 @@ func (k Checker) addStatements(ctx context.Context, q books.BookQuestion, c *Che
 
 	c.Backlog = n.during(period)
 	c.Statements = c.Backlog.findings()
+	c.OpeningCorrections = c.Backlog.ownCorrections(c.BookCheck)
 	for _, d := range c.Backlog.Dropped {
 		c.describeEntry(d.Ref, d.Text)
 	}

@@ -51,6 +51,8 @@ type importHeader struct {
 	Closing  *closingBalance `json:"closing,omitempty"`
 	// PossibleOpenings is set instead of Opening if the order of the file's rows is unknown.
 	PossibleOpenings []int64 `json:"possible_openings,omitempty"`
+	// NotesOpening is false if release 0.6.0 or older made the import, and so wrote no note for its opening balance.
+	NotesOpening bool `json:"notes_opening,omitempty"`
 }
 
 // closingBalance is the last balance of a statement.

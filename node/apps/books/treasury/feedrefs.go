@@ -137,8 +137,10 @@ func (s *statement) describeFile(read *bank.Statement) *feedImport {
 		rows:    make([]importRow, 0, len(s.lines)),
 		changed: true,
 	}
+	file.NotesOpening = true
 	for _, i := range s.account.imports {
 		if s.sameFile(&i.source) {
+			file.NotesOpening = i.NotesOpening
 			file.source = i.source // it may have been imported under another of the account's IDs
 			s.file.Import = i.source.Import
 			s.out.importID = i.source.Import

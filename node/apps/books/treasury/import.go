@@ -255,8 +255,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	if err := s.joinFeed(read, of); err != nil {
 		return nil, err
 	}
-	s.proposeOpening()
-	if err := s.plan(ctx, p); err != nil {
+	if err := s.planWithOpening(ctx, p); err != nil {
 		return nil, err
 	}
 	if err := s.checkReading(); err != nil {
@@ -286,6 +285,9 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	}
 	if err == nil {
 		err = t.updateInbox(ctx, in.BookQuestion, othersWait, p)
+	}
+	if err == nil {
+		err = s.finishImport(ctx)
 	}
 	if err != nil {
 		return nil, err

@@ -119,7 +119,7 @@ func (t *Treasury) reverse(ctx context.Context, q books.BookQuestion, id string,
 		return nil, err
 	}
 	if wasFirst {
-		if err := ix.withdrawOpening(ctx, a); err != nil {
+		if err := ix.withdrawOpening(ctx, a, file); err != nil {
 			return nil, err
 		}
 	}

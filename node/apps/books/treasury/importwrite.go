@@ -51,7 +51,7 @@ func (s *statement) try(ctx context.Context, p problem.Progress) error {
 	}
 	incoming := slices.IndexFunc(s.out.Lines, func(l ImportedLine) bool { return l.State == LineWrong && l.Units > 0 && l.Doubt != DoubtFollows })
 	for again := true; again && len(s.acts) > 0; s.dropWaiting() {
-		first := append(s.newAccounts(), s.opening.rehearsal()...)
+		first := append(s.newAccounts(), s.rehearseOpening()...)
 		would, err := s.Books.Act(ctx, s.batch(first, s.acts, true), p)
 		if err != nil {
 			return err

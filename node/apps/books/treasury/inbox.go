@@ -27,6 +27,9 @@ type Inbox struct {
 	Dropped   []DroppedEntry     `json:"dropped,omitempty"`
 	Unchecked []UncheckedBalance `json:"unchecked,omitempty"`
 	Openings  []OpeningChange    `json:"openings,omitempty"`
+	Dates     []DateChange       `json:"dates,omitempty"`
+
+	settling []string // see [Backlog.Settling]
 }
 
 // InboxGroup holds the waiting lines of an account that have the same reason and suggestion.
@@ -85,7 +88,7 @@ func (t *Treasury) indexInbox(ctx context.Context, q books.BookQuestion, p probl
 	incomplete := books.RequireHistory(b)
 	if len(stored) == 0 {
 		if imports, err := t.notes(b, importNote); err != nil || len(imports) == 0 || incomplete != nil {
-			return &bookIndex{Treasury: t, balance: b}, err
+			return &bookIndex{Treasury: t, question: q, balance: b}, err
 		}
 	}
 	if incomplete != nil {
@@ -119,6 +122,16 @@ func ListInbox(ctx context.Context, t *Treasury, q books.BookQuestion, p problem
 	inbox.Dropped = backlog.Dropped
 	inbox.Unchecked = backlog.Unchecked
 	inbox.Openings = backlog.Openings
+	inbox.settling = backlog.Settling
+
+	check, err := ix.ledgerCheck(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range backlog.ownCorrections(check) {
+		inbox.Openings = append(inbox.Openings, newOpeningPlan(&c, books.NewOpening{}).OpeningChange)
+	}
+	inbox.Dates = dateChanges(check)
 	return inbox, nil
 }
 

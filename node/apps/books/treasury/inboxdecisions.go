@@ -81,7 +81,7 @@ func (d *Decisions) resolve(inbox *Inbox) (answers map[string]Answer, distinct m
 	distinct = map[string]bool{}
 	maps.Copy(answers, d.Plan)
 	for i, id := range slices.Concat(d.Accept, d.Reject) {
-		if inbox.isDoubled(id) || inbox.isOpening(id) && i < len(d.Accept) {
+		if inbox.isDoubled(id) || (inbox.isOpening(id) || inbox.isDateChange(id)) && i < len(d.Accept) {
 			continue
 		}
 		g, err := inbox.Group(id)
@@ -121,9 +121,12 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 	}
 	out := &Decided{Refused: []ImportedLine{}, Warnings: []string{}}
 	if slices.ContainsFunc(d.Accept, inbox.isOpening) {
-		if err := t.acceptOpenings(ctx, &d, out); err != nil {
+		if err := t.acceptOpenings(ctx, &d, inbox, out); err != nil {
 			return nil, err
 		}
+	}
+	if err := t.acceptDates(ctx, &d, inbox, out); err != nil {
+		return nil, err
 	}
 	doubled := slices.ContainsFunc(slices.Concat(d.Accept, d.Reject), inbox.isDoubled)
 	if doubled {
@@ -187,7 +190,7 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 	if err := t.updateInbox(ctx, d.BookQuestion, len(done) > 1 || doubled, p); err != nil {
 		return nil, err
 	}
-	if inbox, err = ListInbox(ctx, t, d.BookQuestion, p); err != nil {
+	if inbox, err = t.settledInbox(ctx, d.BookQuestion, inbox.settling, out, p); err != nil {
 		return nil, err
 	}
 	out.Inbox = *inbox

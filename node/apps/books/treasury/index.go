@@ -30,6 +30,7 @@ type entry struct {
 	category string
 	cleared  book.Date // 0 if it has not cleared
 	noted    bool      // a note gives that date
+	presumed bool      // a later balance shows that it cleared; see balanceResult.presumeCleared
 	amended  bool
 	partRefs []string // the references of a split line's other transactions
 
@@ -110,13 +111,12 @@ type bookIndex struct {
 	own      []*ownAccount
 	byLabel  map[accountKey]*ownAccount
 	byAlias  map[string]*ownAccount
-	known    map[string]bool                  // the references of all transactions
-	openings map[string]books.BookTransaction // by reference, including reversed ones
+	known    map[string]bool // the references of all transactions
 	changes  fundChanges
 	rules    *Rules
 	stale    []*line          // stored lines that have been booked since
 	err      error            // the first failure to read a name
-	check    *books.BookCheck // see bookIndex.reconciliations
+	check    *books.BookCheck // see bookIndex.ledgerCheck
 }
 
 // indexAll is like [Treasury.indexBook], and reads the stored lines itself.
@@ -162,7 +162,6 @@ func (t *Treasury) indexLedger(ctx context.Context, q books.BookQuestion, b *boo
 func (t *Treasury) indexWith(q books.BookQuestion, b *books.BookBalance, stored []*line, read func(add func(*books.BookTransaction)) error) (*bookIndex, error) {
 	ix := &bookIndex{Treasury: t, question: q, balance: b, byLabel: map[accountKey]*ownAccount{}, known: map[string]bool{}, changes: fundChanges{}}
 	ix.byAlias = map[string]*ownAccount{}
-	ix.openings = map[string]books.BookTransaction{}
 	for i := range b.Accounts {
 		a := &ownAccount{
 			BookAccount: &b.Accounts[i],
@@ -198,9 +197,6 @@ func (t *Treasury) indexWith(q books.BookQuestion, b *books.BookBalance, stored 
 	}
 	err = read(func(one *books.BookTransaction) {
 		ix.known[one.Ref] = true
-		if one.Type == book.Opening {
-			ix.openings[one.Ref] = *one
-		}
 		if !one.Reversed {
 			ix.add(one, renamed.of(one, cmp.Or(one.Donor, one.Recipient)))
 		}

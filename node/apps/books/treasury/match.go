@@ -86,12 +86,22 @@ const (
 
 var chequeWords = []phrase{" cheque ", " cheques ", " check ", " chq ", " scheck "}
 
+// chequeTypes are the codes for a cheque in tables, in MT940 and in camt.
+var chequeTypes = []phrase{" chk ", " ck ", " nchk ", " cchq ", " bchq ", " ichq "}
+
+// isCheque reports whether a line's text or type says that it is a cheque.
+func (l *line) isCheque() bool {
+	kind := phraseOf(l.Type)
+	return slices.ContainsFunc(chequeWords, l.said.has) || slices.ContainsFunc(chequeWords, kind.has) ||
+		slices.ContainsFunc(chequeTypes, kind.has)
+}
+
 // near reports whether an entry that was made by hand can have this date.
 func (l *line) near(date book.Date) bool {
 	late, most := l.Date.Sub(date), daysApart
 	switch {
 	case l.Units > 0:
-	case slices.ContainsFunc(chequeWords, l.said.has):
+	case l.isCheque():
 		most = daysToClear
 	default:
 		most = daysToSend

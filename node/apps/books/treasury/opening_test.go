@@ -209,7 +209,6 @@ func TestImportSaysWhyItGivesNoOpening(t *testing.T) {
 	const later = "Balance as of 2025-04-30:,555.00\n\nDate,Description,Amount\n2025-03-10,Ann Reed,100.00\n2025-03-20,Elm Hall,-30.00\n"
 	for name, c := range map[string]struct{ gift, opening, file, want string }{
 		"later balance": {file: later, want: "from a later day"},
-		"earlier entry": {gift: "25", file: march, want: "has earlier entries"},
 		"complete book": {gift: "1000", file: march},
 		"typed opening": {opening: "400", file: later},
 	} {
@@ -229,6 +228,17 @@ func TestImportSaysWhyItGivesNoOpening(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestStatementGivesTheOpeningBeforeTypedEntries(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.typeIn("donation", "2025-02-01", "25")
+	if o := y.start(march).Opening; o.Amount != "975.00" || o.Date != 20250131 || !o.Derived {
+		t.Errorf("got %+v", o)
+	}
+	y.expectTotals(map[string]int64{"Bank": 980})
+	y.expectWarnings(books.Days{}, "")
 }
 
 func TestOpeningFromOneDayWhoseRowsCancel(t *testing.T) {

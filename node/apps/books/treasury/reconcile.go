@@ -237,7 +237,7 @@ func (r *reconciler) compare(ticks map[string]bool, clearingDates map[*entry]boo
 
 // wasSeen reports whether a statement or a person has already shown that an entry cleared.
 func (r *reconciler) wasSeen(e *entry) bool {
-	return e.noted || r.account.hasLine(e) || e.cleared <= r.reconciledTo && !r.changedSince[e.ref]
+	return e.noted || e.presumed || r.account.hasLine(e) || e.cleared <= r.reconciledTo && !r.changedSince[e.ref]
 }
 
 func (r *reconciler) addItem(e *entry, item OpenItem) {

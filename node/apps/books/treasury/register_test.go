@@ -240,3 +240,38 @@ func TestDonorIsProposedFromTheDescription(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestRegisterPrefersKnownDonors(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.script("Bank", statementHeadings+"2025-03-01,Ann Lee,,5\n2025-03-02,Mary Ann Lee,,6\n2025-03-03,Ida Voss,,7\n")
+	y.review("Bank", textHeadings+"2025-03-09,CASH PAID IN 500112,9\n")
+	y.bookAsGift("CASH")
+	_, err := y.SetRules(t.Context(), relief, nil, nil)
+	nodetest.Must(t, err)
+
+	want := map[string]string{
+		"IDA VOSS HARVEST":     "Ida Voss",
+		"FPI VOSS IDA EASTER":  "Ida Voss",
+		"MARY ANN LEE CHOIR":   "Mary Ann Lee",
+		"IDA VOSSBERG":         "Ida Vossberg",
+		"IDA VOSS AND ANN LEE": "",
+		"CASH PAID IN 500113":  "",
+	}
+	file := textHeadings
+	for text := range want {
+		file += "2025-04-20," + text + ",20\n"
+	}
+	y.review("Bank", file)
+	for _, row := range y.register().Rows {
+		if r := row.Waiting; r != nil {
+			if r.Who != want[r.Said] || strings.HasPrefix(r.Said, "CASH") && r.Earlier != 1 {
+				t.Errorf("%s is proposed as %q, from %d entries", r.Said, r.Who, r.Earlier)
+			}
+			delete(want, r.Said)
+		}
+	}
+	if len(want) > 0 {
+		t.Errorf("these lines do not wait: %q", want)
+	}
+}

@@ -11,6 +11,48 @@ const purposeWords phrase = " payments receipt automated inward incoming sepa ac
 	"gifts aid tithe offering collection appeal fund subs subscription membership regular items thank you anonymous " +
 	"gutschrift uberweisung dauerauftrag spende virement vir "
 
+// donorOf returns the known donor whose whole name is in a line's description, or "" if there is not
+// exactly one. Of "Ann Lee" and "Mary Ann Lee", the longer counts. If the line has a name of its own, that
+// must begin with the donor's.
+func (p *payees) donorOf(l *line) string {
+	said := phraseOf(l.subject())
+	found := map[phrase]string{}
+	for _, word := range said.words() {
+		for _, key := range p.byWord[word] {
+			donor := p.byName[key][0].Who
+			name := nameWords(donor)
+			begins := l.Party() == "" || strings.HasPrefix(string(said), string(phraseOf(donor)))
+			if key.in && begins && len(name.words()) > 1 && hasRun(said, name) {
+				found[name] = donor
+			}
+		}
+	}
+
+	var longest phrase
+	for name := range found {
+		if len(name) > len(longest) {
+			longest = name
+		}
+	}
+	for name := range found {
+		if !longest.hasWords(name) {
+			return ""
+		}
+	}
+	return found[longest]
+}
+
+// hasRun reports whether a text has all words of a name side by side, in any order.
+func hasRun(text, name phrase) bool {
+	words, n := text.words(), len(name.words())
+	for i := 0; i+n <= len(words); i++ {
+		if phraseOf(words[i : i+n]...).hasWords(name) {
+			return true
+		}
+	}
+	return false
+}
+
 // donorIn proposes a donor's name from a description such as "FPI ANN REED REF 1234". The name is the
 // first run of two to four words that are neither banking terms, numbers nor the labels of funds. It returns
 // "" if there is no such run before the payment's reference.

@@ -50,6 +50,15 @@ func payeeKeyOf(units int64, text string) payeeKey {
 	return payeeKey{units > 0, strings.Join(words, " ")}
 }
 
+// textKeyOf is like payeeKeyOf for the bank's text. Cash that is paid in names nobody, but is usually
+// booked alike each time.
+func textKeyOf(units int64, text string) payeeKey {
+	if words := stableWords(text); units > 0 && slices.Contains(words, "cash") {
+		return payeeKey{true, strings.Join(words, " ")}
+	}
+	return payeeKeyOf(units, text)
+}
+
 // payees indexes how earlier entries were booked, newest first.
 type payees struct {
 	byName, byText map[payeeKey][]Answer
@@ -92,7 +101,7 @@ func (ix *bookIndex) learnPayees(of *ownAccount) *payees {
 }
 
 func (p *payees) add(units int64, text string, a Answer) {
-	if key := payeeKeyOf(units, text); key.words != "" {
+	if key := textKeyOf(units, text); key.words != "" {
 		p.byText[key] = append(p.byText[key], a)
 	}
 
@@ -143,7 +152,7 @@ func incomeKind(a *books.BookAccount) string {
 
 // history returns the earlier answers for a line's payee, newest first.
 func (p *payees) history(l *line) []Answer {
-	byText := p.byText[payeeKeyOf(l.Units, l.Text)]
+	byText := p.byText[textKeyOf(l.Units, l.Text)]
 	key := payeeKeyOf(l.Units, l.subject())
 	if len(byText) > 0 && (l.Party() == "" || phraseOf(l.Text).has(phraseOf(l.Party()))) {
 		return byText

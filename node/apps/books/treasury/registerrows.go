@@ -30,6 +30,7 @@ type WaitingRow struct {
 	Reason     string // why it waits, unless that is only the lack of a rule
 	Earlier    int    // the number of earlier entries that were compared
 	Repeats    bool   // Category and Fund are theirs
+	KnownDonor bool   // Who is a donor of the book, whose name the line contains
 
 	group string
 }
@@ -68,8 +69,10 @@ func newWaitingRow(g *InboxGroup, i int, known *payees) *WaitingRow {
 	if r.Who == l.Party() {
 		r.Who = cmp.Or(learned.Who, r.Who)
 	}
-	if r.Who == "" && told.Answer.What == AsGift && cmp.Or(learned.What, AsGift) == AsGift {
-		r.Who = donorIn(l.Text, known.funds)
+	if told.Answer.What == AsGift && cmp.Or(learned.What, AsGift) == AsGift && r.Who == l.Party() && learned.Who == "" {
+		donor := known.donorOf(l)
+		r.KnownDonor = donor != ""
+		r.Who = cmp.Or(donor, r.Who, donorIn(l.Text, known.funds))
 	}
 	if l.Question == "" {
 		r.Category = suggestedCategory(told, CategoryOf(learned))

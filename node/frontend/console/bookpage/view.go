@@ -98,7 +98,7 @@ func (b View) Steps() []nextStep {
 		{"book.needs-spending", has(book.Spending), "/do/account?class=spending"},
 		{"book.needs-fund", len(b.Funds) > 0, "/do/fund"},
 	}
-	if !b.Own || !slices.ContainsFunc(steps, func(s nextStep) bool { return !s.Done }) {
+	if !b.Own || b.IsResource() || !slices.ContainsFunc(steps, func(s nextStep) bool { return !s.Done }) {
 		return nil
 	}
 	return steps

@@ -63,3 +63,28 @@ func (g shownGap) BankHasMore() bool { return !strings.HasPrefix(g.Off, "-") }
 
 // Size returns the gap without its sign.
 func (g shownGap) Size() string { return strings.TrimPrefix(g.Off, "-") }
+
+// Reconciliation is the data of the part "reconciliation".
+type Reconciliation struct{ books.BankReconciliation }
+
+// Rows returns the labels and amounts of the sum.
+func (r Reconciliation) Rows() [][2]string { return books.ReconciliationRows(r.BankReconciliation) }
+
+// Reconciliations prepares some reconciliations for a page.
+func Reconciliations(all []books.BankReconciliation) (shown []Reconciliation) {
+	for _, r := range all {
+		shown = append(shown, Reconciliation{r})
+	}
+	return shown
+}
+
+// RestateLink returns the path of the form that corrects the balance which was stated for a fund.
+func (b View) RestateLink(s books.StatedBalance) string {
+	query := url.Values{"account": {b.AccountID(s.Account, s.Asset)}, "date": {s.Date.String()}, "amount": {s.Amount}}
+	for _, f := range b.Funds {
+		if f.Label == s.Fund {
+			query.Set("fund", f.ID.String())
+		}
+	}
+	return b.Path() + "/do/restate-opening?" + query.Encode()
+}

@@ -203,6 +203,8 @@ func fieldOfError(err error, has func(name string) bool) string {
 func (d *entryData) pageAfter(done *books.BookActed) string {
 	path := bookpage.Path(done.Book.ID)
 	switch group := d.group(); {
+	case d.Name == "confirm-opening", done.Action == book.ActionPropose && done.Opening != nil:
+		return path + "/inbox"
 	case done.Action == book.ActionPost, done.Action == book.ActionCreate:
 		return path
 	case d.Name == "cite":
@@ -217,6 +219,11 @@ func (d *entryData) pageAfter(done *books.BookActed) string {
 		return path + "/report/" + calendarReport
 	}
 	return path + "/accounts"
+}
+
+// Reconciliations returns those of a period that the form closes.
+func (d *entryData) Reconciliations() []bookpage.Reconciliation {
+	return bookpage.Reconciliations(d.Preview.Reconciliations)
 }
 
 // TakesReceipt reports whether a receipt can be attached to what the form writes.

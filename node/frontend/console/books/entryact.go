@@ -130,6 +130,15 @@ func buildApprove(in entryInput) books.BookAct { return books.BookAct{Approve: i
 
 func buildCancel(in entryInput) books.BookAct { return books.BookAct{Cancel: in.value("cancel")} }
 
+func buildOpening(in entryInput) books.BookAct {
+	return books.BookAct{Opening: &books.NewOpening{
+		Account: in.value("account"),
+		Fund:    in.value("fund"),
+		Amount:  in.value("amount"),
+		Date:    in.value("date"),
+	}}
+}
+
 func buildClose(in entryInput) books.BookAct { return books.BookAct{Close: in.value("close")} }
 
 func buildYearStart(in entryInput) books.BookAct {

@@ -36,6 +36,7 @@ var (
 	targetField    = entryField{Name: "target", Text: "entry.target", Kind: kindText, Must: true}
 	labelField     = entryField{Name: "label", Text: "entry.label", Kind: kindText, Must: true}
 	motionField    = entryField{Name: "motion", Text: "entry.motion", Kind: kindCarried, Hint: "entry.motion-hint"}
+	openedField    = accountField("account", "book.account", holdingAccounts, payableAccounts, liabilityAccounts, receivableAccounts)
 	dueField       = entryField{Name: "due", Text: "entry.due", Kind: kindDate}
 )
 
@@ -130,7 +131,8 @@ var entryForms = []entryForm{
 		{Name: "cancel", Text: "entry.booking-id", Kind: kindBooking, Must: true},
 	}},
 	{Name: "refund", Text: "entry.refund", build: buildPost(book.Refund), Fields: []entryField{
-		targetField, partField, dateField, refField,
+		{Name: "target", Text: "entry.target", Kind: kindText, Must: true, Hint: "entry.refund-hint"},
+		partField, dateField, refField,
 	}},
 	{Name: "income", Text: "entry.enter-income", build: buildEarnedIncome, Fields: []entryField{
 		amountField, fundField, accountField("to", "entry.into", holdingAccounts),
@@ -146,6 +148,12 @@ var entryForms = []entryForm{
 		accountField("from", "entry.out-of", equityAccounts, holdingAccounts, payableAccounts, liabilityAccounts, receivableAccounts),
 		dateField, refField,
 	}},
+	{Name: "restate-opening", Text: "entry.restate-opening", build: buildOpening, Fields: []entryField{
+		openedField, fundField,
+		{Name: "amount", Text: "entry.held", Kind: kindText, Must: true, Hint: "entry.held-hint"},
+		{Name: "date", Text: "entry.date", Kind: kindDate, Hint: "entry.held-date-hint"},
+	}},
+	{Name: "confirm-opening", Text: "inbox.set-opening", build: buildOpening, Fields: []entryField{openedField}},
 	{Name: "change-fund", Text: "entry.change-fund", build: buildPost(book.FundChange), Fields: []entryField{
 		amountField, fundField,
 		{Name: "to_fund", Text: "entry.to-fund", Kind: kindFund},

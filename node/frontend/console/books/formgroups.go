@@ -40,13 +40,13 @@ func (f *entryForm) group() string {
 	switch f.Name {
 	case "donate", "pay", "income", "transfer", "propose":
 		return dailyForms
-	case "accept", "approve", "reject", "proposed", "continue", "take-over", "cite":
+	case "accept", "approve", "reject", "proposed", "continue", "take-over", "cite", "confirm-opening":
 		return "" // other pages have them
 	case "pledge", "commit", "settle", "release":
 		return "newentry.promising"
 	case "booking", "cancel":
 		return "newentry.bookings"
-	case "account", "fund", "payout", "opening", "rename", "retire":
+	case "account", "fund", "payout", "opening", "restate-opening", "rename", "retire":
 		return accountForms
 	case "organisation", "year", "plan", "rate", "close-period", "upgrade":
 		return periodForms

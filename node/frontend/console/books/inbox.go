@@ -88,6 +88,14 @@ func (d inboxData) NothingToDo() bool {
 	return len(d.Waiting)+len(d.Checked.Proposals)+len(d.Checked.Warnings) == 0
 }
 
+// YearEnds returns the reconciliations of the years that are not closed.
+func (d inboxData) YearEnds() []bookpage.Reconciliation {
+	return bookpage.Reconciliations(d.Checked.YearEnds)
+}
+
+// Header returns a new record header for a form, so that a second click writes nothing.
+func (inboxData) Header() (uuid.UUID, error) { return site.NewRecordHeader() }
+
 // Breaches returns the breaches that need attention.
 func (d inboxData) Breaches() []books.BookBreach { return books.ReportedBreaches(d.Checked.BookCheck) }
 

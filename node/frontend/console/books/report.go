@@ -50,6 +50,8 @@ type reportData struct {
 	Flow     *moneyFlow
 	Gift     bool // it traces a gift, not a payment
 
+	Reconciliations []bookpage.Reconciliation // of the annual report
+
 	Renamed bool // an edited table of donors was uploaded
 	Changed int  // the number of gifts whose donor changed
 	Problem *problem.Problem
@@ -191,6 +193,7 @@ func (h *Handlers) readAnnualReport(x *web.Exchange, d *reportData) error {
 		return err
 	}
 
+	d.Reconciliations = bookpage.Reconciliations(r.Annual.Reconciliations)
 	d.Period, d.Sheet = books.Period{Since: r.Since.String(), Until: r.Until.String()}, r.PageIn(d.words)
 	if d.Own {
 		d.Sheet.Logo, err = logo.Read(h.Data)
@@ -214,7 +217,7 @@ func (d reportData) scheme() (*treasury.Scheme, error) {
 
 // LeftOut returns the first rows of the gifts that a claim leaves out.
 func (d reportData) LeftOut() [][]string {
-	if d.Sheet.Annex == nil {
+	if d.Sheet.Annex == nil || d.Kind == books.AnnualReport {
 		return nil
 	}
 	return d.Sheet.Annex.Rows[:min(len(d.Sheet.Annex.Rows), web.MaxRows)]

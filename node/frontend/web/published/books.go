@@ -164,6 +164,14 @@ func (p *PublishedBook) cut() {
 	f.Breaches, f.Doubtful = last(f.Breaches), last(f.Doubtful)
 	p.Cut = p.Cut || max(len(f.Shortfalls), len(f.Stale), len(f.RepeatedOpenings)) > publishedLines
 	f.RepeatedOpenings = last(f.RepeatedOpenings)
+
+	f.Stated = slices.DeleteFunc(f.Stated, func(s books.StatedBalance) bool { return s.Booked == "" })
+	p.Cut = p.Cut || max(len(f.Stated), len(f.OpeningCorrections), len(f.Misdated)) > publishedLines
+	f.Stated = last(f.Stated)
+	f.OpeningCorrections = last(f.OpeningCorrections)
+	f.Misdated = last(f.Misdated)
+	f.YearEnds = nil
+
 	f.Entries = nil // the page names entries by reference
 	f.Shortfalls, f.Stale = last(f.Shortfalls), last(f.Stale)
 	f.Motions, f.Overdue = last(f.Motions), last(f.Overdue)

@@ -1,0 +1,184 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/record"
+)
+
+// WantedOpening is the opening entry that a fund should have.
+type WantedOpening struct {
+	Of    *FundOpening
+	Date  book.Date
+	Units int64
+	// Off is the amount by which the fund's fact would still exceed the book. It is not zero if the fact
+	// contradicts the statement, or would need an overdraft that the account refuses.
+	Off int64
+}
+
+// Changes reports whether the fund's opening entries must be corrected.
+func (w WantedOpening) Changes() bool {
+	return w.Units != w.Of.Units || w.Units != 0 && w.Date != w.Of.Date
+}
+
+// Wanted returns the opening entries that make an account's facts true. Each fund opens before the
+// account's first movement, with its fact less the movements that the fact includes. An entry keeps a
+// date that is earlier than necessary, unless redate is set.
+func (o *Opening) Wanted(redate bool) []WantedOpening {
+	wanted := o.amounts(usualReading)
+	for _, other := range []dayReading{startOfDay, endOfDay} {
+		if o.Total.Date == 0 || !contradicts(wanted) {
+			break
+		}
+		if amounts := o.amounts(other); !contradicts(amounts) {
+			wanted = amounts
+		}
+	}
+
+	first := o.firstMovement()
+	start := o.Total.Date
+	if first != 0 {
+		start = earlier(start, first.AddDays(-1))
+	}
+	for _, f := range o.Funds {
+		start = earlier(start, f.Fact.Date)
+	}
+	if o.closed != 0 && start == o.closed {
+		start = start.AddDays(1)
+	}
+
+	for i := range wanted {
+		w := &wanted[i]
+		f := w.Of
+		w.Date = start
+		if f.Fact.Date != 0 && w.Units == f.Fact.Units && cmp.Or(first, f.Fact.Date) >= f.Fact.Date { // nothing precedes it
+			w.Date = f.Fact.Date
+		}
+
+		switch {
+		case w.Units == f.Units && (f.Repeated() || f.Closed || w.Date <= o.closed):
+			w.Date = f.Date
+		case !redate:
+			w.Date = earlier(w.Date, f.Date)
+		}
+	}
+	return wanted
+}
+
+func contradicts(all []WantedOpening) bool {
+	return slices.ContainsFunc(all, func(w WantedOpening) bool { return w.Off != 0 })
+}
+
+func (o *Opening) firstMovement() (day book.Date) {
+	for _, m := range o.Movements {
+		day = earlier(day, earlier(m.Day, m.Cleared))
+	}
+	return day
+}
+
+// amounts returns the wanted entries without their dates.
+func (o *Opening) amounts(reading dayReading) []WantedOpening {
+	all := make([]WantedOpening, len(o.Funds))
+	var rest *WantedOpening
+	var sum int64
+	for i, f := range o.Funds {
+		w := &all[i]
+		w.Of = f
+		switch {
+		case f.Repeated():
+			w.Units = f.Units
+		case f.Fact.Date != 0:
+			w.Units = o.before(f.Fund, f.Fact, reading)
+		}
+		o.avoidOverdraft(w)
+
+		sum += w.Units
+		if f.Fund == o.Rest && !f.Repeated() {
+			rest = w
+		}
+	}
+
+	// If the fund's own fact precedes the statement, a difference means that entries between them are missing.
+	if rest == nil || o.Total.Date == 0 || cmp.Or(rest.Of.Fact.Date, o.Total.Date) < o.Total.Date {
+		return all
+	}
+	difference := o.Total.Units - sum
+	for _, m := range o.Movements {
+		if clearedBy(m.Cleared, o.Total.Date) {
+			difference -= m.Units
+		}
+	}
+	rest.Units += difference
+	rest.Off -= difference
+	o.avoidOverdraft(rest)
+	if rest.Of.Fact.Date == 0 {
+		rest.Off = 0
+	}
+	return all
+}
+
+func (o *Opening) avoidOverdraft(w *WantedOpening) {
+	if o.refuses && w.Units < 0 && w.Units != w.Of.Units {
+		w.Off += w.Units
+		w.Units = 0
+	}
+}
+
+// dayReading says whether a fact includes the movements of its own day. Treasurers date an opening
+// balance both ways: on 31 December for the end of that day, and on 1 January for its start.
+type dayReading int
+
+const (
+	usualReading dayReading = iota // by the calendar, or else only the last lines of an earlier statement
+	startOfDay
+	endOfDay
+)
+
+// before returns a fact less the movements that it includes. The fact of [Opening.Rest] also covers
+// the funds that have none, so that the account's total stays true.
+func (o *Opening) before(fund record.ContentID, fact Fact, reading dayReading) int64 {
+	beginsPeriod := func(day book.Date) bool {
+		first, _ := o.yearStart.Around(day)
+		return day == first || day.Time().Day() == 1
+	}
+	switch {
+	case reading != usualReading:
+	case beginsPeriod(fact.Date):
+		reading = startOfDay
+	case beginsPeriod(fact.Date.AddDays(1)) && o.firstMovement() < fact.Date:
+		reading = endOfDay
+	}
+
+	units := fact.Units
+	followsEarlier := false
+	for _, m := range o.Movements {
+		included := clearedBy(m.Cleared, fact.Date)
+		if m.Cleared == fact.Date {
+			included = reading == endOfDay || reading == usualReading && m.Imported && followsEarlier
+		}
+		followsEarlier = followsEarlier || included
+
+		if included && (m.Fund == fund || fund == o.Rest && o.factOf(m.Fund).Date == 0) {
+			units -= m.Units
+		}
+	}
+	return units
+}
+
+func (o *Opening) factOf(fund record.ContentID) Fact {
+	if f := o.byFund[fund]; f != nil {
+		return f.Fact
+	}
+	return Fact{}
+}
+
+// Restated returns the part of a fund's opening entries that is due to the treasurer having changed the
+// figure that they first gave.
+func (o *Opening) Restated(f *FundOpening) int64 {
+	if !f.Repeated() && (f.Fact.Date == 0 || f.Fact.Units == f.first.Units) {
+		return 0
+	}
+	return f.Units - o.before(f.Fund, cmp.Or(f.first, f.firstBooked), usualReading)
+}

@@ -1,0 +1,113 @@
+package books
+
+import (
+	"fmt"
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
+	"pyvnode/ledger/record"
+)
+
+// MisdatedEntry is an entry that the bank dates in an earlier financial year, which is still open. It is
+// an alias, because package api takes no new types.
+type MisdatedEntry = struct {
+	Ref     string    `json:"ref"`
+	Account string    `json:"account"`
+	Date    book.Date `json:"date"`
+	Cleared book.Date `json:"cleared"` // the date that it should have
+}
+
+// DescribeMisdated names a misdated entry, and says what to do about it.
+func DescribeMisdated(e MisdatedEntry) string {
+	return fmt.Sprintf("entry %s is dated %v, but cleared in %s in an earlier year. Amend its date to %v",
+		e.Ref, e.Date, e.Account, e.Cleared)
+}
+
+func (v *bookView) misdatedEntries(review *report.Review) (all []MisdatedEntry) {
+	start := v.YearStart()
+	positions := map[int]int{} // both ends of a transfer may be misdated
+	for _, id := range v.Made() {
+		for _, p := range review.Misdated(id, start) {
+			e := MisdatedEntry{Ref: v.Body(p.Transaction).Ref, Account: v.Label(id), Date: p.Day, Cleared: p.Cleared}
+			if at, seen := positions[p.Transaction]; !seen {
+				positions[p.Transaction] = len(all)
+				all = append(all, e)
+			} else if e.Cleared < all[at].Cleared {
+				all[at] = e
+			}
+		}
+	}
+	return all
+}
+
+// keptClearings returns the notes that are needed if a transfer takes the date on which it cleared at
+// one end. Without a note, its other end would seem to have cleared on that day too.
+func (v *bookView) keptClearings(replacement *book.Transaction) (notes []*book.Cleared) {
+	if replacement.Replaces == nil {
+		return nil
+	}
+	number, _ := v.FindID(*replacement.Replaces)
+	of := v.Transaction(number)
+
+	var accounts []record.ContentID
+	takesBankDate := false
+	for _, m := range of.Moves {
+		for _, account := range []record.ContentID{m.From, m.To} {
+			if cleared, noted := v.clearing().Date(number, account); noted {
+				takesBankDate = takesBankDate || cleared == replacement.Date
+			} else if v.Account(account).Class.Carried() && !slices.Contains(accounts, account) {
+				accounts = append(accounts, account)
+			}
+		}
+	}
+	if !takesBankDate || replacement.Date >= of.Date {
+		return nil
+	}
+
+	for _, account := range accounts {
+		if report.IsImported(of.Ref) || v.hasStatementLines(account) {
+			notes = append(notes, &book.Cleared{Account: account, Of: of.ID, Date: of.Date})
+		}
+	}
+	return notes
+}
+
+// hasStatementLines reports whether an account has entries from its own statements, as a cash box has not.
+func (v *bookView) hasStatementLines(account record.ContentID) bool {
+	touches := func(m book.Move) bool { return m.From == account || m.To == account }
+	for i := range v.Transactions() {
+		if t := v.Body(i); report.IsImported(t.Ref) && t.Type != book.Transfer && slices.ContainsFunc(t.Moves, touches) {
+			return true
+		}
+	}
+	return false
+}
+
+// lateReversalWarnings warns if a reversal leaves its target in the report of an earlier, open year.
+func (v *bookView) lateReversalWarnings(t *book.Transaction) []string {
+	if t.Type != book.Correction || t.Target == nil {
+		return nil
+	}
+	i, ok := v.FindID(*t.Target)
+	if !ok {
+		return nil
+	}
+	of := v.Body(i)
+	if of.Date == t.Date { // as for all lines of an import that is undone
+		return nil
+	}
+
+	first, last := v.YearStart().Around(of.Date)
+	if last <= v.Closed() || t.Date <= last {
+		return nil
+	}
+	better := of.Date
+	if better <= v.Closed() {
+		better = last
+	}
+	return []string{fmt.Sprintf(
+		"the reversal is dated %s, so the report for %s, which is still open, keeps entry %s. "+
+			"Only a reversal dated in that year, such as %v, takes it out",
+		v.words.Day(t.Date), yearName(first), of.Ref, better)}
+}

@@ -1,0 +1,261 @@
+package books
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
+	"pyvnode/ledger/record"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/problem/ignored"
+	"pyvnode/node/core/records"
+)
+
+// The exported types in this file are aliases, because package api takes no new types.
+
+// NewOpening corrects an account's opening entries, so that its stated balances are true. With an Amount,
+// it first states one. If a correction needs an approval, it is proposed, as a [NewCorrection] is.
+type NewOpening = struct {
+	Account string `json:"account"`
+	Amount  string `json:"amount,omitempty"` // what the account held for Fund on Date; a debt is negative
+	Fund    string `json:"fund,omitempty"`
+	Date    string `json:"date,omitempty"` // default: that of the balance that it replaces, or else today
+	// Total means that Amount is a statement's balance for all funds. Fund takes what the others do not hold.
+	Total bool `json:"total,omitempty"`
+	// Withdraw drops the account's notes, so that its opening entries stand as they are.
+	Withdraw bool `json:"withdraw,omitempty"`
+
+	Import *OpeningImport `json:"import,omitempty"`
+}
+
+// OpeningImport tells a [NewOpening] about the import of a statement.
+type OpeningImport = struct {
+	Pending []PendingMovement `json:"pending,omitempty"` // the lines that it is about to book
+	// Undone is the first day of a statement whose import was undone. A total from before that day goes with it.
+	Undone book.Date `json:"undone,omitempty"`
+	// Unnoted means that the undone import was made by a release that wrote no notes for opening balances.
+	Unnoted bool `json:"unnoted,omitempty"`
+}
+
+// PendingMovement is a change to a fund's balance that is not in the book yet.
+type PendingMovement = struct {
+	Fund  string    `json:"fund,omitempty"` // empty if it is not known
+	Date  book.Date `json:"date"`
+	Units int64     `json:"units"`
+}
+
+// openingPlan holds the state of a [NewOpening].
+type openingPlan struct {
+	*report.Opening
+	v      *bookView
+	notes  []*book.Held
+	redate bool
+	wanted []report.WantedOpening
+}
+
+// setOpening carries out a [NewOpening]. A dry run only reads the book, so a check can use it.
+func (k *Local) setOpening(ctx context.Context, a *BookAct, p problem.Progress) (*BookActed, error) {
+	out := &BookActed{
+		DryRun:   a.DryRun,
+		Action:   book.ActionHeld,
+		Balances: []BalanceChange{},
+		Warnings: []string{},
+		MustCite: []records.Place{},
+	}
+	if err := a.ensureHeader(); err != nil {
+		return nil, err
+	}
+
+	var w openingRecords
+	err := k.view(ctx, a.Book, p, func(v *bookView) error {
+		plan, err := v.planOpening(a.Opening)
+		if err != nil {
+			return err
+		}
+		plan.describe(a.Opening, out)
+		if a.DryRun {
+			return nil
+		}
+		w, err = plan.records(a, out.Opening)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	if err := k.writeOpening(ctx, a.Book, w, out, p); err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (v *bookView) planOpening(n *NewOpening) (*openingPlan, error) {
+	accounts := v.accounts("", book.Holding, book.Payable, book.Liability, book.Receivable)
+	account, err := v.findOne("account", "", n.Account, accounts)
+	if err != nil {
+		return nil, err
+	}
+	p := &openingPlan{v: v, Opening: v.clearing().Openings(map[record.ContentID]book.Date{account: endOfDays})[account]}
+	if p.Opening == nil || v.isIssue(p.Opening) {
+		return nil, problem.Refuse(problem.ClassFailure, "usage", "correct its entries instead",
+			"%s has no opening balance: its balance was brought forward or issued", v.Label(account))
+	}
+
+	if n.Withdraw {
+		p.withdrawAll()
+		return p, nil
+	}
+	states := n.Amount != ""
+	if n.Import != nil {
+		p.addPending(n.Import.Pending)
+	}
+	if n.Import != nil && n.Import.Undone != 0 {
+		states = p.undo(n.Import, states) && states
+		if !p.redate {
+			return p, nil
+		}
+	}
+	if states {
+		if err := p.state(n); err != nil {
+			return nil, err
+		}
+	}
+	p.wanted = p.Wanted(p.redate)
+	return p, nil
+}
+
+// note applies a fact, and adds its note to the plan. A zero fact withdraws the earlier one.
+func (p *openingPlan) note(fund record.ContentID, fact report.Fact, total bool) {
+	note := &book.Held{Account: p.Account, Fund: fund, Date: fact.Date, Units: fact.Units, Total: total}
+	p.Apply(note)
+	p.notes = append(p.notes, note)
+}
+
+func (p *openingPlan) withdrawAll() {
+	if p.Total.Date != 0 {
+		p.note(p.Rest, report.Fact{}, true)
+	}
+	for _, f := range p.Funds {
+		if f.Fact.Noted {
+			p.note(f.Fund, report.Fact{}, false)
+		}
+	}
+}
+
+func (p *openingPlan) addPending(all []PendingMovement) {
+	funds := p.v.funds()
+	for _, m := range all {
+		movement := report.Movement{Fund: p.Rest, Day: m.Date, Cleared: m.Date, Units: m.Units, Imported: true}
+		if fund, err := p.v.findOne("fund", "", m.Fund, funds); err == nil { // otherwise the line waits for its fund
+			movement.Fund = fund
+		}
+		p.Movements = append(p.Movements, movement)
+	}
+}
+
+// undo withdraws the total that an undone statement gave, and reports whether there was one. Unless the next
+// statement replaces it, the balance that the treasurer had typed in returns.
+func (p *openingPlan) undo(of *OpeningImport, replaced bool) (withdrawn bool) {
+	if of.Unnoted && !p.Noted && p.Total.Date == 0 {
+		for _, f := range p.Funds {
+			fromStatement := len(f.Entries) == 1 && p.v.Body(f.Entries[0]).Purpose == report.OldStatementPurpose
+			if fromStatement && (f.Fund == p.Rest || len(p.Funds) == 1) {
+				p.Rest = f.Fund
+				p.Total = f.Fact
+				f.Fact = report.Fact{}
+			}
+		}
+	}
+	p.redate = p.Noted || p.Total.Date != 0
+	if p.Total.Date == 0 || p.Total.Date > of.Undone {
+		return false
+	}
+
+	p.note(p.Rest, report.Fact{}, true)
+	if rest := p.Of(p.Rest); !replaced && rest.Fact.Date == 0 && rest.Withdrawn.Date != 0 {
+		p.note(p.Rest, rest.Withdrawn, false)
+	}
+	return true
+}
+
+// state adds the balance that a request gives.
+func (p *openingPlan) state(n *NewOpening) (err error) {
+	fact := report.Fact{Noted: true}
+	if fact.Units, err = ParseBalance(p.v.asset(p.Account), n.Amount); err != nil {
+		return err
+	}
+	fund := p.Rest
+	if n.Fund != "" || !n.Total {
+		if fund, err = p.v.findOne("fund", "fund", n.Fund, p.v.funds()); err != nil {
+			return err
+		}
+	}
+	was := p.Of(fund).Fact
+	fact.Date = cmp.Or(was.Date, p.Total.Date, book.DateOf(time.Now()))
+	if n.Date != "" {
+		if fact.Date, err = readDate(n.Date); err != nil {
+			return err
+		}
+	}
+
+	switch {
+	case n.Total:
+		p.stateTotal(fund, fact)
+	case p.Of(fund).Repeated():
+		return problem.Refuse(problem.ClassFailure, "already", "cancel all but one of them first",
+			"%s has more than one opening balance for %s", p.v.Label(p.Account), p.v.Label(fund))
+	case fact != was:
+		p.redate = was.Date != 0 && was.Date < fact.Date
+		p.note(fund, fact, false)
+	}
+	return nil
+}
+
+// stateTotal adds a statement's balance, unless the book has that of an earlier statement.
+func (p *openingPlan) stateTotal(fund record.ContentID, fact report.Fact) {
+	if p.Total == fact || p.Total.Noted && p.Total.Date < fact.Date {
+		return
+	}
+	// An import's fund is only a default for its lines, so it does not displace the fund that has the rest.
+	precedes := func(own report.Fact) bool { return own.Date != 0 && own.Date < fact.Date }
+	if p.Total.Date != 0 || p.Of(p.Rest).Entries != nil || precedes(p.Of(fund).Fact) {
+		fund = p.Rest
+	}
+	rest := p.Of(fund)
+	own := rest.Fact
+	if precedes(own) { // the statement cannot tell whether entries are missing in between
+		return
+	}
+	if own.Date != 0 && !own.Noted {
+		p.note(fund, own, false)
+	}
+	p.note(fund, fact, true)
+
+	// A figure for the statement's own first day cannot be saved by any missing entry.
+	contradicted := func(w report.WantedOpening) bool { return w.Of == rest && w.Off != 0 }
+	if own.Date <= fact.Date.AddDays(1) && slices.ContainsFunc(p.Wanted(false), contradicted) {
+		p.note(fund, report.Fact{}, false)
+	}
+}
+
+func (p *openingPlan) describe(n *NewOpening, out *BookActed) {
+	v := p.v
+	out.Book = v.BookName
+	out.Opening = v.openingCorrection(p.Opening, p.wanted)
+	out.What = fmt.Sprintf("the opening entries of %s stay as they are", v.Label(p.Account))
+	if out.Opening != nil {
+		out.What = out.Opening.Text
+	}
+
+	states := n.Amount != "" && !n.Withdraw
+	effects := ignored.Effects{"amount": states, "fund": states, "date": states, "total": states, "import": !n.Withdraw}
+	out.Warnings = append(out.Warnings, effects.Warnings(n)...)
+	for _, s := range v.statedBalances(p.Opening, p.wanted) {
+		if s.Booked != "" {
+			out.Warnings = append(out.Warnings, describeContradiction(s))
+		}
+	}
+}

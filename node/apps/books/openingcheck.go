@@ -1,0 +1,195 @@
+package books
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
+	"pyvnode/ledger/record"
+)
+
+// The types in this file are aliases, because package api takes no new types. In their amounts, a debt
+// or an overdraft is negative.
+
+// StatedBalance is the fact behind an opening balance: what an account held on a day.
+type StatedBalance = struct {
+	Account string     `json:"account"`
+	Fund    string     `json:"fund,omitempty"` // empty for a statement's balance, which covers all funds
+	Asset   book.Asset `json:"asset"`
+	Date    book.Date  `json:"date"`
+	Amount  string     `json:"amount"`
+	// Booked is the book's figure for that day, if no opening entry can make it equal to Amount.
+	Booked string `json:"booked,omitempty"`
+}
+
+// OpeningCorrection is the change to an account's opening entries that keeps its stated balances true.
+type OpeningCorrection = struct {
+	AccountID record.ContentID `json:"account_id"`
+	Account   string           `json:"account"`
+	Asset     book.Asset       `json:"asset"`
+	Date      book.Date        `json:"date"`
+	Amount    string           `json:"amount"`        // in all funds together
+	Was       string           `json:"was,omitempty"` // empty if the account has no opening entry
+	WasDate   book.Date        `json:"was_date,omitempty"`
+	Rest      string           `json:"rest"`               // the fund that holds what the others do not
+	Shared    bool             `json:"shared,omitempty"`   // other funds have opening balances too
+	Parts     []OpeningPart    `json:"parts"`              // the funds that change
+	Obstacle  string           `json:"obstacle,omitempty"` // why the change cannot be made
+	Text      string           `json:"text"`
+}
+
+// OpeningPart is one fund's part of an [OpeningCorrection].
+type OpeningPart = struct {
+	Fund     string    `json:"fund"`
+	Date     book.Date `json:"date"`
+	Units    int64     `json:"units"`
+	WasDate  book.Date `json:"was_date,omitempty"`
+	WasUnits int64     `json:"was_units,omitempty"`
+}
+
+// checkOpenings adds the stated balances to a check, and the corrections that they call for.
+func (v *bookView) checkOpenings(review *report.Review, out *BookCheck) {
+	for _, id := range v.Made() {
+		o := review.Openings[id]
+		if o == nil || v.Retired(id) || v.isIssue(o) {
+			continue
+		}
+		wanted := o.Wanted(false)
+		out.Stated = append(out.Stated, v.statedBalances(o, wanted)...)
+		if c := v.openingCorrection(o, wanted); c != nil {
+			out.OpeningCorrections = append(out.OpeningCorrections, *c)
+		}
+	}
+}
+
+// isIssue reports whether an account's opening entries issue a resource, and so state no balance.
+func (v *bookView) isIssue(o *report.Opening) bool {
+	return slices.ContainsFunc(o.Funds, func(f *report.FundOpening) bool {
+		return f.Entries != nil && len(v.openingKeys(v.Body(f.Entries[0]))) == 0
+	})
+}
+
+func (v *bookView) statedBalances(o *report.Opening, wanted []report.WantedOpening) (all []StatedBalance) {
+	asset := v.asset(o.Account)
+	add := func(fund string, fact report.Fact, off int64) {
+		if fact.Date == 0 {
+			return
+		}
+		s := StatedBalance{Account: v.Label(o.Account), Fund: fund, Asset: asset, Date: fact.Date, Amount: asset.Text(fact.Units)}
+		if off != 0 {
+			s.Booked = asset.Text(fact.Units - off)
+		}
+		all = append(all, s)
+	}
+
+	add("", o.Total, 0)
+	for _, w := range wanted {
+		add(v.Label(w.Of.Fund), w.Of.Fact, w.Off)
+	}
+	return all
+}
+
+// describeContradiction describes a stated balance that the book cannot reach.
+func describeContradiction(s StatedBalance) string {
+	return fmt.Sprintf("%s was said to hold %s %s for %s on %v, but the statements and entries lead to %s. "+
+		"Enter what is missing up to that day, or correct that opening balance",
+		s.Account, s.Amount, s.Asset.Name(), s.Fund, s.Date, s.Booked)
+}
+
+// openingCorrection describes the change to the wanted entries. It returns nil if the account has them.
+func (v *bookView) openingCorrection(o *report.Opening, wanted []report.WantedOpening) *OpeningCorrection {
+	c := &OpeningCorrection{AccountID: o.Account, Account: v.Label(o.Account), Asset: v.asset(o.Account), Rest: v.Label(o.Rest)}
+	var units, was int64
+	var reasons []string
+	for _, w := range wanted {
+		f := w.Of
+		units += w.Units
+		was += f.Units
+		c.WasDate = max(c.WasDate, f.Date)
+		c.Shared = c.Shared || f.Fund != o.Rest && f.Fact.Date != 0
+		if !w.Changes() {
+			continue
+		}
+
+		c.Date = min(cmp.Or(c.Date, w.Date), w.Date)
+		c.Parts = append(c.Parts, OpeningPart{Fund: v.Label(f.Fund), Date: w.Date, Units: w.Units, WasDate: f.Date, WasUnits: f.Units})
+		reasons = append(reasons, v.describeWanted(o, w))
+		switch {
+		case f.Closed || w.Units != 0 && w.Date <= v.Closed():
+			c.Obstacle = "that would change a closed period"
+		case v.Fund(f.Fund) == nil:
+			c.Obstacle = "the import must say which fund it belongs to"
+		case v.Retired(f.Fund):
+			c.Obstacle = "the fund " + v.Label(f.Fund) + " is retired"
+		}
+	}
+	if c.Parts == nil {
+		return nil
+	}
+
+	c.Amount = c.Asset.Text(units)
+	if c.WasDate != 0 {
+		c.Was = c.Asset.Text(was)
+	}
+	c.Text = fmt.Sprintf("%s should open with %s on %s (%s)",
+		c.Account, v.money(c.Asset, units), v.words.Day(c.Date), strings.Join(reasons, "; "))
+	if c.Obstacle != "" {
+		c.Text += ", but " + c.Obstacle
+	}
+	return c
+}
+
+func (v *bookView) describeWanted(o *report.Opening, w report.WantedOpening) string {
+	amount := func(units int64) string { return v.words.Amount(v.asset(o.Account).Text(units)) }
+	f := w.Of
+	text := amount(w.Units) + " for " + v.Label(f.Fund)
+	if f.Entries != nil {
+		text += fmt.Sprintf(" instead of %s on %s", amount(f.Units), v.words.Day(f.Date))
+	}
+
+	switch {
+	case f.Fact.Date == 0 && o.Total.Date != 0:
+		return text + fmt.Sprintf(", so that the account has its statement’s %s on %s", amount(o.Total.Units), v.words.Day(o.Total.Date))
+	case f.Fact.Date == 0 || w.Off != 0:
+		return text
+	case f.Fact.Date == f.Date && f.Fact.Units == f.Units:
+		return text + ", which already includes the earlier entries"
+	}
+	return text + fmt.Sprintf(", so that it has %s on %s", amount(f.Fact.Units), v.words.Day(f.Fact.Date))
+}
+
+// earlierEntryWarnings warns if a new transaction precedes an opening balance, which already includes it.
+func (v *bookView) earlierEntryWarnings(t *book.Transaction) (warnings []string) {
+	if t.Type == book.Opening || !v.hasOpeningAfter(t.Date) {
+		return nil
+	}
+	all := v.clearing().Openings(nil)
+	for _, m := range t.Moves {
+		for _, account := range []record.ContentID{m.From, m.To} {
+			o := all[account]
+			if o == nil || v.isIssue(o) {
+				continue
+			}
+			if day := cmp.Or(o.Of(m.Fund).Fact.Date, o.Of(o.Rest).Fact.Date, o.Total.Date); t.Date < day {
+				warnings = append(warnings, fmt.Sprintf(
+					"the opening balance of %s on %s already includes this. When the earlier entries are in, confirm its correction",
+					v.Label(account), v.words.Day(day)))
+				delete(all, account)
+			}
+		}
+	}
+	return warnings
+}
+
+// hasOpeningAfter spares most entries the search for stated balances.
+func (v *bookView) hasOpeningAfter(day book.Date) bool {
+	for i := range v.Transactions() {
+		if t := v.Body(i); t.Date > day && t.Type == book.Opening {
+			return true
+		}
+	}
+	return false
+}

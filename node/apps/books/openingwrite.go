@@ -1,0 +1,176 @@
+package books
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
+	"pyvnode/ledger/record"
+	"pyvnode/node/base/problem"
+)
+
+// openingRecords are the records that carry out an [openingPlan].
+type openingRecords struct {
+	first            []BookAct // the notes, and the equity account if it is missing
+	parts, proposals []BookAct // see [bookView.withProposals]
+}
+
+// records builds the plan's records. The change is nil if no entry changes.
+func (p *openingPlan) records(a *BookAct, change *OpeningCorrection) (w openingRecords, err error) {
+	if change != nil && change.Obstacle != "" {
+		return w, problem.Refuse(problem.ClassBad, "usage", "correct the opening entry itself, or the balance that was stated", "%s", change.Text)
+	}
+	if change == nil && len(p.notes) == 0 {
+		return w, nil
+	}
+
+	p.keepFacts()
+	for i, note := range p.notes {
+		w.first = append(w.first, BookAct{Header: itemHeader(*a.Header, i), prepared: &preparedBody{body: note}})
+	}
+	if change == nil {
+		return w, nil
+	}
+
+	equity, ok := p.equity()
+	if !ok {
+		account := &book.Account{Label: OpeningAccount, Class: book.Equity, Asset: change.Asset}
+		act := BookAct{Header: itemHeader(*a.Header, -1), prepared: &preparedBody{body: account}}
+		event, _, err := act.buildRecord(p.v.BookName.ID, account, "")
+		if err != nil {
+			return w, err
+		}
+		equity = event.Content
+		w.first = append(w.first, act)
+	}
+	w.parts, w.proposals = p.v.withProposals(a.Header, p.transactions(equity))
+	return w, nil
+}
+
+// keepFacts notes the facts that would be lost with the entries that state them.
+func (p *openingPlan) keepFacts() {
+	if p.Total.Date != 0 && !p.Total.Noted {
+		p.note(p.Rest, p.Total, true)
+	}
+	for _, w := range p.wanted {
+		if f := w.Of; f.Fact.Date != 0 && !f.Fact.Noted && (w.Changes() || f.Fact.Date != f.Date) {
+			p.note(f.Fund, f.Fact, false)
+		}
+	}
+}
+
+// equity returns the account that opening balances come from.
+func (p *openingPlan) equity() (id record.ContentID, ok bool) {
+	all := p.v.accounts(p.v.asset(p.Account), book.Equity)
+	if len(all) == 0 {
+		return id, false
+	}
+	usual := slices.IndexFunc(all, func(id record.ContentID) bool { return p.v.Label(id) == OpeningAccount })
+	return all[max(0, usual)], true
+}
+
+// transactions returns the reversals of the opening entries that change, and the entries that replace
+// them. Those that add money come first, so that the account is not overdrawn in between.
+func (p *openingPlan) transactions(equity record.ContentID) (all []*book.Transaction) {
+	v := p.v
+	kept := map[int][]book.Move{} // by reversed entry: its moves for other funds and accounts
+	for _, w := range p.wanted {
+		if !w.Changes() {
+			continue
+		}
+		isOwn := func(m book.Move) bool { return m.Fund == w.Of.Fund && (m.From == p.Account || m.To == p.Account) }
+		for _, i := range w.Of.Entries {
+			if _, seen := kept[i]; !seen {
+				kept[i] = slices.Clone(v.Body(i).Moves)
+			}
+			kept[i] = slices.DeleteFunc(kept[i], isOwn)
+		}
+		if w.Units != 0 {
+			all = append(all, p.entryFor(w, equity))
+		}
+	}
+
+	for _, i := range slices.Sorted(maps.Keys(kept)) {
+		of := v.Transaction(i)
+		if len(kept[i]) > 0 {
+			rest := v.nextVersion(&of)
+			rest.Moves = kept[i]
+			all = append(all, rest)
+		}
+		all = append(all, v.reversalOf(&of, ""))
+	}
+
+	takesOut := func(t *book.Transaction) int {
+		moves := v.movesOf(&book.Proposal{Type: t.Type, Moves: t.Moves, Target: t.Target})
+		if slices.ContainsFunc(moves, func(m book.Move) bool { return m.From == p.Account }) {
+			return 1
+		}
+		return 0
+	}
+	slices.SortStableFunc(all, func(a, b *book.Transaction) int { return takesOut(a) - takesOut(b) })
+
+	number := v.Transactions()
+	for _, t := range all {
+		if t.Ref == "" {
+			t.Ref, number = v.nextRef(number)
+		}
+	}
+	return all
+}
+
+// entryFor returns a fund's new opening entry. It has a reference only if it replaces an entry.
+func (p *openingPlan) entryFor(w report.WantedOpening, equity record.ContentID) *book.Transaction {
+	t := &book.Transaction{Type: book.Opening}
+	if entries := w.Of.Entries; entries != nil && len(p.v.Body(entries[0]).Moves) == 1 {
+		t = p.v.nextVersion(new(p.v.Transaction(entries[0])))
+		if equity = t.Moves[0].From; equity == p.Account {
+			equity = t.Moves[0].To
+		}
+	}
+
+	t.Date = w.Date
+	t.Moves = []book.Move{{From: equity, To: p.Account, Fund: w.Of.Fund, Units: w.Units}}
+	if w.Units < 0 {
+		t.Moves[0] = book.Move{From: p.Account, To: equity, Fund: w.Of.Fund, Units: -w.Units}
+	}
+	return t
+}
+
+// writeOpening writes the notes, and with them either all corrections or the proposals that they need.
+func (k *Local) writeOpening(ctx context.Context, name string, w openingRecords, out *BookActed, p problem.Progress) error {
+	if len(w.first)+len(w.parts) == 0 {
+		return nil
+	}
+	tried, err := k.actBatch(ctx, &BookAct{Book: name, DryRun: true, Batch: slices.Concat(w.first, w.parts)}, nil)
+	if err != nil {
+		return err
+	}
+	acts, action, err := partsOrProposals(tried.Batch[len(w.first):], w.parts, w.proposals)
+	if err != nil {
+		return err
+	}
+	done, err := k.actBatch(ctx, &BookAct{Book: name, Batch: slices.Concat(w.first, acts)}, p)
+	if err != nil {
+		return err
+	}
+
+	for _, one := range done.Batch {
+		out.ID = one.ID
+		out.Put = cmp.Or(one.Put, out.Put)
+	}
+	out.Balances = netChanges(done.Batch)
+	switch {
+	case len(acts) == 0:
+	case action == book.ActionPropose:
+		out.Action = action
+		out.What += ". That needs an approval, and is proposed; confirm it again once it is approved"
+	default:
+		out.Action = action
+		out.What = strings.Replace(out.What, " should open with ", " now opens with ", 1)
+	}
+	return nil
+}

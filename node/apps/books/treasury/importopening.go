@@ -1,0 +1,229 @@
+package treasury
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/problem"
+)
+
+// pendingMovements returns what the file's lines will add to the account, by day and fund. Before
+// classification their funds are not known.
+func (s *statement) pendingMovements(classified bool) (all []books.PendingMovement) {
+	sums := map[books.PendingMovement]int64{}
+	add := func(fund string, date book.Date, units int64) {
+		sums[books.PendingMovement{Fund: fund, Date: date}] += units
+	}
+	for _, l := range s.lines {
+		switch {
+		case s.known[s.postingRef(l.ref)] || l.LeftOut+l.Repeats != "":
+		case !classified && l.Matched != nil:
+		case !classified:
+			add("", l.Date, l.Units)
+		case l.twin.grade != unrelated: // the entries only take the bank's date
+			for _, e := range l.twin.found {
+				add(e.fund, e.cleared, -e.units)
+				add(e.fund, l.Date, e.units)
+			}
+		case s.out.Lines[l.at].State != LineSkipped:
+			answer := s.out.Lines[l.at].Answer
+			amounts, why := s.partUnits(l, answer)
+			if why != "" {
+				amounts = []int64{l.Units}
+			}
+			for i, units := range amounts {
+				add(answer.parts()[i].Fund, l.Date, units)
+			}
+		}
+	}
+
+	for m, units := range sums {
+		m.Units = units
+		all = append(all, m)
+	}
+	slices.SortFunc(all, func(a, b books.PendingMovement) int { return cmp.Compare(a.Date, b.Date) })
+	return all
+}
+
+// proposeOpening finds the change to the opening balance that the file calls for.
+func (s *statement) proposeOpening(ctx context.Context, classified bool) error {
+	s.opening = nil
+	s.out.Opening = nil
+	file := s.file.listed
+	isDeposit := func(e *entry) bool { return e.kind == book.Opening && e.link != nil }
+	if file == nil || slices.ContainsFunc(s.account.entries, isDeposit) && !s.account.heldMoneyAtStart() {
+		return nil
+	}
+
+	// A later statement says nothing new about the start, but its lines may precede a stated balance.
+	var p *openingPlan
+	var err error
+	first := s.account.firstStatement()
+	showsOrder := first.PossibleOpenings != nil && len(s.account.openingsOf(first)) == 1
+	if pending := s.pendingMovements(classified); file == first || file.first == s.account.firstDay() || showsOrder {
+		p, err = s.planOpening(ctx, s.account, s.file.Fund, pending)
+	} else if classified {
+		p, err = s.tryOpening(ctx, books.NewOpening{Account: s.account.ID.String()}, pending)
+	}
+	if p == nil {
+		return err
+	}
+
+	s.out.Opening = &p.OpeningChange
+	if s.in.Opening && p.Obstacle == "" {
+		p.Confirmed = true
+		s.opening = p
+	}
+	return nil
+}
+
+// planWithOpening is like [statement.plan] for a file. The lines' funds can depend on the opening balance,
+// and each fund's opening balance depends on the lines, so the change is estimated first.
+func (s *statement) planWithOpening(ctx context.Context, p problem.Progress) error {
+	if err := s.proposeOpening(ctx, false); err != nil {
+		return err
+	}
+	if s.opening != nil {
+		for _, part := range s.opening.parts {
+			s.pending.add(s.account, part.Fund, part.Date, part.Units)
+			s.pending.add(s.account, part.Fund, part.WasDate, -part.WasUnits)
+		}
+		mayMatch := s.opening.units == 0 && s.account.mayBeFirstDeposit()
+		for _, e := range s.account.entries {
+			e.taken = e.taken || s.account.isOpening(e) && !mayMatch
+		}
+	}
+
+	if err := s.draft(ctx, p); err != nil {
+		return err
+	}
+	if err := s.proposeOpening(ctx, true); err != nil {
+		return err
+	}
+	s.file.Opening = s.opening != nil
+	return s.try(ctx, p)
+}
+
+// rehearseOpening returns entries with the effect of the confirmed change, for a simulated batch, which
+// cannot hold corrections.
+func (s *statement) rehearseOpening() (acts []books.BookAct) {
+	if s.opening == nil {
+		return nil
+	}
+	equity := books.OpeningAccount
+	if existing := s.accounts(book.Equity); len(existing) > 0 {
+		equity = existing[0]
+	} else {
+		account := &books.NewAccount{Label: equity, Class: string(book.Equity), Asset: string(s.account.Asset)}
+		acts = append(acts, books.BookAct{Account: account})
+	}
+
+	post := func(fund string, date book.Date, units int64) {
+		t := &books.NewTransaction{Type: string(book.Opening), Date: date.String(), Fund: fund, Units: max(units, -units)}
+		t.From, t.To = equity, s.account.ID.String()
+		if units < 0 {
+			t.From, t.To = t.To, t.From
+		}
+		if units != 0 {
+			acts = append(acts, books.BookAct{Post: t})
+		}
+	}
+	for _, part := range s.opening.parts {
+		post(part.Fund, part.Date, part.Units)
+		post(part.Fund, part.WasDate, -part.WasUnits)
+	}
+	return acts
+}
+
+// warnOfNoOpening explains why an account's first statement gives no opening balance, if one was asked
+// for and the account seems to need it.
+func (s *statement) warnOfNoOpening() {
+	a := s.account
+	file := s.file.listed
+	if !s.in.Opening || s.out.Opening != nil || file == nil || file.Closing == nil || file != a.firstStatement() {
+		return
+	}
+	if !file.Closing.Later || slices.ContainsFunc(a.entries, a.isOpening) || s.out.Held != nil && s.out.Held.Explained() {
+		return
+	}
+	s.out.Warnings = append(s.out.Warnings, fmt.Sprintf(
+		"this file gives no opening balance, because its balance is from a later day than its lines. "+
+			"If %s held money before its first entry, add an opening balance yourself", a.Label))
+}
+
+// writeOpening makes the confirmed change before the lines are booked, since they may need its money.
+func (s *statement) writeOpening(ctx context.Context) error {
+	if s.opening == nil {
+		return nil
+	}
+	proposed, err := s.correct(ctx, s.balance.BookName, books.BookAct{Opening: &s.opening.request})
+	switch {
+	case proposed:
+		s.out.Opening.Confirmed = false
+		s.out.Warnings = append(s.out.Warnings, openingProposed)
+		s.opening = nil
+		s.compareHeld(s.file.listed)
+	case isRefusal(err, book.ReasonInsufficient): // it needs the lines' money, so finishImport makes it
+	case err != nil:
+		return fmt.Errorf("setting the opening balance of %s: %w", s.account.Label, err)
+	}
+	return nil
+}
+
+// finishImport settles the opening balance unless lines wait, and names the entries that the file has
+// shown to be in the wrong year.
+func (s *statement) finishImport(ctx context.Context) error {
+	has := func(state string) bool {
+		return slices.ContainsFunc(s.out.Lines, func(l ImportedLine) bool { return l.State == state })
+	}
+	if s.opening != nil && !has(LineWrong) {
+		warnings, err := s.settleOpening(ctx, s.balance.BookName, s.opening.request)
+		if err != nil {
+			return err
+		}
+		s.out.Warnings = append(s.out.Warnings, warnings...)
+	}
+	if !has(LineAlike) {
+		return nil
+	}
+
+	c, err := books.QuickCheck(ctx, s.Books, s.question)
+	if err != nil {
+		return err
+	}
+	for _, e := range c.Misdated {
+		s.out.Warnings = append(s.out.Warnings, books.DescribeMisdated(e)+", as the inbox offers")
+	}
+	return nil
+}
+
+// awaitsOpening reports whether the change to the opening balance was confirmed with an import whose
+// lines still wait. Each fund's amount is then settled once they are answered.
+func (a *ownAccount) awaitsOpening() bool {
+	return slices.ContainsFunc(a.waiting, func(l *line) bool { return l.Source.Opening })
+}
+
+// settledInbox returns the inbox after some answers. It first settles the opening balances of the accounts
+// that awaited lines, and no longer do.
+func (t *Treasury) settledInbox(ctx context.Context, q books.BookQuestion, awaited []string, out *Decided, p problem.Progress) (*Inbox, error) {
+	inbox, err := ListInbox(ctx, t, q, p)
+	if err != nil || len(inbox.Openings) == 0 || slices.Equal(awaited, inbox.settling) {
+		return inbox, err
+	}
+
+	for _, account := range awaited {
+		if slices.Contains(inbox.settling, account) {
+			continue
+		}
+		warnings, err := t.settleOpening(ctx, inbox.BookName, books.NewOpening{Account: account})
+		if err != nil {
+			return nil, err
+		}
+		out.Warnings = append(out.Warnings, warnings...)
+	}
+	return ListInbox(ctx, t, q, p)
+}

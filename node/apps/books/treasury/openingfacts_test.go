@@ -1,0 +1,190 @@
+package treasury_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"pyvnode/ledger/book/report"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/nodetest"
+)
+
+const roofFebruary = balanceHeadings + "2025-02-10,Ann Reed roof,150.00,1040.00\n2025-02-20,Elm Hall,-40.00,1000.00\n"
+
+// newRoofCharity returns a book with Bank, Cash and the restricted fund Roof, which has no deadline.
+func newRoofCharity(t *testing.T) *importer {
+	return newImporter(t,
+		books.BookAct{Fund: &books.NewFund{Label: "Roof", Restricted: true}},
+		books.BookAct{Account: &books.NewAccount{Label: "Bank", Class: "holding", Asset: "USD/2"}},
+		books.BookAct{Account: &books.NewAccount{Label: books.OpeningAccount, Class: "equity", Asset: "USD/2"}})
+}
+
+// post books a transaction, and returns its warnings.
+func (y *importer) post(t books.NewTransaction) string {
+	y.t.Helper()
+	done, err := y.Books.Act(y.t.Context(), books.BookAct{Book: "Relief", Post: &t}, nil)
+	nodetest.Must(y.t, err)
+	return strings.Join(done.Warnings, "\n")
+}
+
+func (y *importer) openFund(account, fund, date, amount string) {
+	y.t.Helper()
+	y.post(books.NewTransaction{Type: "opening", Ref: account + fund, To: account, Fund: fund, Date: date, Amount: amount})
+}
+
+func (y *importer) confirmOpening(account string) {
+	y.t.Helper()
+	y.act(books.BookAct{Opening: &books.NewOpening{Account: account}})
+}
+
+func TestEarlierMonthKeepsEachFundsBalance(t *testing.T) {
+	t.Parallel()
+	for _, review := range []bool{false, true} {
+		y := newRoofCharity(t)
+		y.post(books.NewTransaction{Type: "opening", Date: "2025-03-09", Parts: []books.NewPart{
+			{Amount: "800", From: books.OpeningAccount, To: "Bank", Fund: "General"},
+			{Amount: "200", From: books.OpeningAccount, To: "Bank", Fund: "Roof"},
+			{Amount: "5", From: books.OpeningAccount, To: "Cash", Fund: "General"},
+		}})
+		y.script("Bank", march)
+		y.reconcile()
+
+		y.file(treasury.Importing{Account: "Bank", Opening: true, Review: review}, bank.Mapping{}, roofFebruary)
+		y.acceptAll()
+		want := map[string]int64{"Bank General": 780, "Bank Roof": 200, "Cash": 5}
+		y.expectTotals(want)
+		y.expectWarnings(books.Days{}, "")
+
+		y.undo("Bank", roofFebruary)
+		y.expectTotals(want)
+		y.expectWarnings(books.Days{}, "")
+	}
+}
+
+func TestTypedEarlierEntriesCorrectTheCashBox(t *testing.T) {
+	t.Parallel()
+	y := newRoofCharity(t)
+	y.openFund("Cash", "Roof", "2025-03-31", "200")
+	y.post(books.NewTransaction{Type: "payment", From: "Cash", Fund: "Roof", Date: "2025-04-05", Amount: "190"})
+	gift := books.NewTransaction{Type: "donation", To: "Cash", Fund: "Roof", Date: "2025-02-10", Amount: "150"}
+	if got := y.post(gift); !strings.Contains(got, "already includes this") {
+		t.Errorf("the warnings are %q", got)
+	}
+	y.expectWarnings(books.Days{}, "Cash should open with 50.00 USD on 2025-02-09")
+
+	y.confirmOpening("Cash")
+	y.expectTotals(map[string]int64{"Cash Roof": 10})
+	y.expectWarnings(books.Days{}, "")
+
+	y.act(books.BookAct{Opening: &books.NewOpening{Account: "Cash", Fund: "Roof", Amount: "210"}})
+	y.expectTotals(map[string]int64{"Cash Roof": 20})
+	y.expectWarnings(books.Days{}, "")
+
+	y.post(gift)
+	y.expectWarnings(books.Days{}, "said to hold 210.00 USD for Roof on 2025-03-31")
+	y.act(books.BookAct{Opening: &books.NewOpening{Account: "Cash", Withdraw: true}})
+	y.expectWarnings(books.Days{}, "")
+}
+
+func TestOpeningAndTheEntriesOfItsOwnDay(t *testing.T) {
+	t.Parallel()
+	for day, want := range map[string]int64{"2025-03-31": 100, "2025-04-01": 110, "2025-04-15": 110} {
+		y := newRoofCharity(t)
+		y.openFund("Bank", "General", day, "100")
+		y.enter("same", day, "10", "General")
+		y.expectWarnings(books.Days{}, "")
+
+		y.enter("earlier", "2025-03-05", "20", "General")
+		y.confirmOpening("Bank")
+		y.expectTotals(map[string]int64{"Bank": want})
+		y.expectWarnings(books.Days{}, "")
+	}
+}
+
+func TestClosedOpeningIsNamedButNotChanged(t *testing.T) {
+	t.Parallel()
+	y := newRoofCharity(t)
+	y.openFund("Bank", "Roof", "2025-03-31", "200")
+	y.enter("G", "2025-02-10", "150", "Roof")
+	y.act(books.BookAct{Close: "2025-03-31"})
+	y.expectWarnings(books.Days{}, "would change a closed period")
+	if _, err := y.Books.Act(t.Context(), books.BookAct{Book: "Relief", Opening: &books.NewOpening{Account: "Bank"}}, nil); err == nil {
+		t.Error("a closed opening balance was corrected")
+	}
+
+	y.act(books.BookAct{Correct: &books.NewCorrection{Ref: "BankRoof", Amount: "50", Date: "2025-02-09"}})
+	y.expectWarnings(books.Days{}, "")
+}
+
+func TestOnlyTheFirstOpeningExcusesAShortfall(t *testing.T) {
+	t.Parallel()
+	for name, raise := range map[string]books.BookAct{
+		"amended":  {Correct: &books.NewCorrection{Ref: "BankRoof", Amount: "90"}},
+		"restated": {Opening: &books.NewOpening{Account: "Bank", Fund: "Roof", Amount: "90"}},
+		"second":   {Post: &books.NewTransaction{Type: "opening", To: "Bank", Fund: "Roof", Date: "2025-01-31", Amount: "40"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			y := newRoofCharity(t)
+			y.enter("P", "2025-03-10", "-30", "Roof")
+			y.openFund("Bank", "Roof", "2025-01-31", "50")
+			y.expectWarnings(books.Days{}, "")
+
+			y.enter("Q", "2025-03-11", "-45", "Roof")
+			y.act(raise)
+			y.expectWarnings(books.Days{}, "overspent by 25.00 USD on 2025-03-11. This was covered afterwards by entry")
+		})
+	}
+}
+
+func TestOneFundsOpeningBlocksNoOther(t *testing.T) {
+	t.Parallel()
+	y := newRoofCharity(t)
+	y.act(books.BookAct{Fund: &books.NewFund{Label: "Reserve"}})
+	y.openFund("Bank", "Roof", "2024-12-31", "200")
+	y.openFund("Bank", "Reserve", "2025-01-31", "100")
+	y.start(march)
+	y.expectTotals(map[string]int64{"Bank General": 680, "Bank Roof": 200, "Bank Reserve": 100})
+	y.expectWarnings(books.Days{}, "")
+}
+
+func TestDescriptionIsNoFlag(t *testing.T) {
+	t.Parallel()
+	for _, purpose := range []string{report.ForwardPurpose, report.OldStatementPurpose} {
+		y := newRoofCharity(t)
+		y.post(books.NewTransaction{Type: "opening", To: "Bank", Fund: "General", Date: "2025-03-09", Amount: "1000", Purpose: purpose})
+		y.start(march)
+		y.undo("Bank", march)
+		y.expectTotals(map[string]int64{"Bank": 1000})
+	}
+}
+
+// Release 0.6.0 moved a restricted fund's opening entry back without changing its amount.
+func TestGiftThatAnOlderReleaseCountedTwiceIsFound(t *testing.T) {
+	t.Parallel()
+	y := newRoofCharity(t)
+	y.openFund("Bank", "General", "2025-03-09", "800")
+	y.openFund("Bank", "Roof", "2025-03-09", "200")
+	for ref, amount := range map[string]string{"BankGeneral": "690", "BankRoof": "200"} {
+		y.act(books.BookAct{Correct: &books.NewCorrection{Ref: ref, Amount: amount, Date: "2025-02-09", Purpose: new(report.OldStatementPurpose)}})
+	}
+	y.script("Bank", roofFebruary)
+	y.expectWarnings(books.Days{}, "50.00 for Roof instead of 200.00")
+
+	y.confirmOpening("Bank")
+	y.expectTotals(map[string]int64{"Bank General": 800, "Bank Roof": 200})
+	y.expectWarnings(books.Days{}, "")
+	if notes := fmt.Sprint(y.annual("2025").Annual.Notes); strings.Contains(notes, "The treasurer wrote") {
+		t.Errorf("the notes are %s", notes)
+	}
+}
+
+func TestBlankFirstAmountIsAnnounced(t *testing.T) {
+	t.Parallel()
+	out := newCharity(t).start(strings.Replace(march, "10.00,", ",", 1) + "2025-03-21,Tom Hale,5.00,985.00\n")
+	if got := fmt.Sprint(out.Warnings); !strings.Contains(got, "line 2 has a date and a balance but no amount") {
+		t.Errorf("the warnings are %s", got)
+	}
+}

@@ -1,0 +1,136 @@
+package treasury_test
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/nodetest"
+)
+
+const december = balanceHeadings + "2024-12-02,Ann Reed,25.00,1025.00\n2024-12-30,Elm Hall,-300.00,725.00\n2024-12-31,Tom Hale,5.00,730.00\n"
+
+// expectYearEnd checks the first reconciliation of 2024.
+func (y *importer) expectYearEnd(want string) {
+	y.t.Helper()
+	r := y.annual("2024").Annual.Reconciliations[0]
+	got := r.Statement
+	for _, item := range r.Items {
+		got += " " + item.Kind + " " + item.Amount
+	}
+	if got += fmt.Sprintf(" [%s] %s %t", r.Difference, r.Booked, r.Agrees); got != want {
+		y.t.Errorf("the reconciliation is %q, want %q", got, want)
+	}
+}
+
+func TestPaymentTakesTheBanksYear(t *testing.T) {
+	t.Parallel()
+	for _, closed := range []bool{false, true} {
+		y := newRoofCharity(t)
+		y.enter("P", "2025-01-02", "-300", "General")
+		y.start(december)
+		y.acceptAll()
+		y.act(assertion("Bank", "2024-12-31", "730"))
+		y.expectYearEnd("730.00 dated-later 300.00 [] 1030.00 true")
+		y.expectWarnings(books.Days{}, "Amend its date to 2024-12-30")
+
+		if closed {
+			done, err := y.Books.Act(t.Context(), books.BookAct{Book: "Relief", Close: "2024-12-31"}, nil)
+			nodetest.Must(t, err)
+			same := reflect.DeepEqual(done.Reconciliations, y.annual("2024").Annual.Reconciliations)
+			if !same || !strings.Contains(fmt.Sprint(done.Warnings), "300.00") {
+				t.Errorf("closing has %+v and %q", done.Reconciliations, done.Warnings)
+			}
+			y.expectYearEnd("730.00 dated-later 300.00 [] 1030.00 true")
+		} else {
+			y.decide(treasury.Decisions{Accept: []string{y.inbox().Dates[0].ID}})
+			y.expectYearEnd("730.00 [] 730.00 true")
+		}
+		y.expectWarnings(books.Days{}, "")
+	}
+}
+
+func TestRedatedTransferStaysInTransit(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.open("2024-01-01", "10", "General")
+	y.post(books.NewTransaction{Type: "donation", To: "PayPal", Fund: "General", Date: "2024-06-01", Amount: "300"})
+	y.review("Bank", balanceHeadings+"2025-01-02,Transfer from PayPal,300.00,310.00\n")
+	y.acceptAll()
+	y.review("PayPal", balanceHeadings+"2024-12-30,Transfer to Bank,-300.00,0.00\n")
+	y.acceptAll()
+	y.act(assertion("Bank", "2024-12-31", "10"))
+
+	y.decide(treasury.Decisions{Accept: []string{y.inbox().Dates[0].ID}})
+	y.expectYearEnd("10.00 uncleared 300.00 [] 310.00 true")
+	y.expectWarnings(books.Days{}, "")
+}
+
+func TestReconciliationAddsUp(t *testing.T) {
+	t.Parallel()
+	y := newRoofCharity(t)
+	y.enter("G", "2024-12-01", "100", "General")
+	y.enter("P", "2024-12-20", "-30", "General")
+	y.expectYearEnd(" [] 70.00 false")
+	y.act(assertion("Bank", "2024-12-19", "100"))
+	y.expectYearEnd("100.00 between -30.00 [] 70.00 false")
+
+	y.enter("H", "2025-01-05", "8", "General")
+	y.act(assertion("Bank", "2025-01-31", "108"))
+	y.expectYearEnd("108.00 between -8.00 [-30.00] 70.00 false")
+
+	if got := y.post(books.NewTransaction{Type: "correction", Target: "P"}); !strings.Contains(got, "report for 2024, which is still open") {
+		t.Errorf("the warnings are %q", got)
+	}
+	y.act(books.BookAct{Close: "2024-12-31"})
+	y.act(books.BookAct{Correct: &books.NewCorrection{Ref: "G", Purpose: new("Harvest")}}) // the bank sees no change
+	y.expectYearEnd("108.00 between -8.00 reversed-later -30.00 [] 70.00 true")
+}
+
+func TestAnnualReportOmitsLaterDeadlines(t *testing.T) {
+	t.Parallel()
+	y := newCharity(t)
+	y.enter("Z", "2024-06-01", "100", "Zakat")
+	for year, want := range map[string]bool{"2024": false, "2025": true} {
+		r := y.annual(year)
+		if got := fmt.Sprint(r.Warnings, r.Annual.Concerns); strings.Contains(got, "overdue") != want {
+			t.Errorf("%s: %s", year, got)
+		}
+	}
+}
+
+func TestVaultBehindTheLedgerCausesNoGap(t *testing.T) {
+	t.Parallel()
+	y := newRoofCharity(t)
+	y.start(february)
+	backup := map[uuid.UUID]bool{}
+	for e, err := range y.Vault.All() {
+		nodetest.Must(t, err)
+		backup[e.ID] = true
+	}
+
+	y.enter("outstanding", "2025-03-15", "-12", "General")
+	y.enter("cleared", "2025-03-20", "-30", "General")
+	y.script("Bank", march)
+	y.acceptAll()
+	var lost []uuid.UUID
+	for e, err := range y.Vault.All() {
+		nodetest.Must(t, err)
+		if !backup[e.ID] {
+			lost = append(lost, e.ID)
+		}
+	}
+	_, err := y.Vault.Forget(t.Context(), lost...)
+	nodetest.Must(t, err)
+
+	y.enter("recent", "2025-04-15", "-7", "General")
+	y.script("Bank", balanceHeadings+"2025-04-10,Ann Reed,1.00,981.00\n2025-04-20,Tom Hale,2.00,983.00\n")
+	y.expectGaps("")
+	y.enter("invented", "2025-03-01", "500", "General")
+	y.expectWarnings(books.Days{}, "the book is off by")
+}
