@@ -125,3 +125,28 @@ func TestFalseAdjustmentsAreReported(t *testing.T) {
 		t.Errorf("refunded %s, want 60.00", got)
 	}
 }
+
+func TestStatedBalanceSurvivesAChangeOfParties(t *testing.T) {
+	t.Parallel()
+	n := reliefNetwork(t)
+	confirm := parseAct(t, `"opening": {"account": "Box"}`)
+	n.act("alice", parseAct(t, `"account": {"label": "Box", "class": "holding", "asset": "USD"}`),
+		parseAct(t, `"opening": {"account": "Box", "amount": "20", "date": "2026-06-30"}`),
+		parseAct(t, `"post": {"type": "donation", "to": "Box", "amount": "5", "date": "2026-05-10"}`), confirm)
+
+	n = n.carried()
+	n.act("alice", parseAct(t, `"post": {"type": "donation", "to": "Box", "amount": "3", "date": "2026-04-10"}`))
+	n.sync()
+	if all := n.check("bob").OpeningCorrections; len(all) != 1 || all[0].Amount != "12.00" {
+		t.Fatalf("the corrections are %+v", all)
+	}
+	n.act("alice", confirm)
+	if c := n.check("alice"); len(c.OpeningCorrections)+len(c.Shortfalls)+len(c.Breaches) > 0 {
+		t.Errorf("the findings are %q", c.Findings())
+	}
+
+	n.act("alice", parseAct(t, `"post": {"type": "opening", "to": "Box", "amount": "9", "purpose": "brought forward"}`))
+	if len(n.check("alice").RepeatedOpenings) != 1 {
+		t.Error("a description hides a second opening balance")
+	}
+}

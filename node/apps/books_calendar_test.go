@@ -18,12 +18,14 @@ func TestCalendar(t *testing.T) {
 		return books.BookAct{Book: "Rooms", Booking: &books.NewBooking{Holder: holder, Since: since, Until: until, What: what}}
 	}
 	var last *books.BookActed
-	for _, a := range []books.BookAct{book("North", "2027-01-12 10:00", "12:00", "Hall"), book("South", "2027-01-12 12:00", "2027-01-13 09:00", "hall"), book("South", "2027-01-12 10:00", "11:00", "")} {
+	for _, a := range []books.BookAct{book("North", "2027-01-12 10:00", "12:00", "Hall"), book("South", "2027-01-12 12:00", "2027-01-13 09:00", "hall"), book("South", "2027-01-12 10:00", "11:00", "Loft"), book("South", "2027-01-11 10:00", "11:00", "")} {
 		last, err = b.Act(t.Context(), a, nil)
 		nodetest.Must(t, err)
 	}
 	for words, a := range map[string]books.BookAct{
 		"North has it from 2027-01-12 10:00": book("South", "2027-01-12 11:59", "13:00", "hall"),
+		"South has it from 2027-01-11 10:00": book("North", "2027-01-11 10:30", "13:00", "Hall"),
+		"South has it from 2027-01-12 12:00": book("North", "2027-01-12 15:00", "16:00", ""),
 		"ends at 2027-01-12 09:00, before":   book("South", "2027-01-12 11:59", "09:00", ""),
 		"is not a time":                      book("South", "tomorrow", "09:00", ""),
 		"no account \"Pool\"":                book("Pool", "2027-02-12 11:59", "13:00", ""),

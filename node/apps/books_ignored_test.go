@@ -52,6 +52,7 @@ const entryKinds = `"create": {"title": "Other"}
 "payout": {"fund": "Wells", "days": "30"}
 "organisation": {"legal_name": "Relief Trust"}
 "clear": {"account": "Bank", "of": "P1"}
+"opening": {"account": "Bank", "fund": "Wells", "amount": "500"}
 "attach": {"of": "P1", "commits": ["PLEDGE"]}
 "correct": {"ref": "P1", "amount": "6"}
 "correct": {"ref": "P1", "cancel": true}
@@ -144,6 +145,9 @@ func TestEveryFieldTakesEffect(t *testing.T) {
 		}
 		for _, part := range done.Batch {
 			written += part.ID.String()
+		}
+		if a.Opening != nil { // its dry run builds no records
+			written = done.What
 		}
 		return written + string(done.Payload), "\n" + strings.Join(done.Warnings, "\n"), nil
 	}

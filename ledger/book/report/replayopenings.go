@@ -53,17 +53,25 @@ func (r *fundReplay) advanceOpenings() {
 	r.flows = slices.Concat(first, middle, last)
 }
 
-// precedesFact reports whether a flow is income that an opening balance includes. A statement's total
-// says nothing about funds, so it does not vouch for a fund change or a correction.
+// precedesFact reports whether a flow is income that an opening balance already included when the flow was
+// entered. A statement's total says nothing about funds, so it does not vouch for a fund change or a correction.
 func (r *fundReplay) precedesFact(o *Opening, f *fundFlow) bool {
 	t := r.v.Body(f.transaction)
-	if f.units < 0 || f.day > o.horizon || t.Type == book.Correction || r.reversedBy[f.transaction] != 0 {
+	of := o.byFund[f.cell.Fund]
+	if of == nil || of.oldest == 0 || f.transaction < of.firstEntry {
 		return false
 	}
-	if day := o.factOf(f.cell.Fund).Date; day != 0 {
-		return f.day < day || f.day == day && o.Of(f.cell.Fund).oldest < day
+	if f.units < 0 || t.Type == book.Correction || r.reversedBy[f.transaction] != 0 {
+		return false
 	}
-	return o.Total.Date != 0 && f.cell.Fund == o.Rest && t.Type != book.FundChange && t.Replaces == nil
+
+	day := of.firstBooked.Date
+	if of.Fact.Date != 0 {
+		day = min(max(day, of.first.Date), of.Fact.Date)
+	} else if o.Total.Date == 0 || of.Fund != o.Rest || t.Type == book.FundChange || t.Replaces != nil {
+		return false
+	}
+	return f.day < day || f.day == day && of.oldest < day
 }
 
 // advanced returns a flow that stands in for f in its pool.

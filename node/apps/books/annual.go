@@ -323,6 +323,9 @@ func (r *BookReport) annualPage(w paper.Words, p *paper.Page) *paper.Page {
 		p.Rows = append(p.Rows, []string{l.Label, w.Amount(l.Unrestricted), w.Amount(l.Restricted), w.Amount(l.Total), w.Amount(l.Previous)})
 	}
 	p.Annex = reconciliationTable(w, r.Annual.Reconciliations)
+	for _, one := range r.Annual.Reconciliations {
+		p.Annex.Notes = append(p.Annex.Notes, Sentence(one.Text))
+	}
 	paper.PrintAs(p, r.annualDocument())
 	return p
 }

@@ -110,7 +110,9 @@ func (v *bookView) planOpening(n *NewOpening) (*openingPlan, error) {
 	}
 	states := n.Amount != ""
 	if n.Import != nil {
-		p.addPending(n.Import.Pending)
+		if err := p.addPending(n.Import.Pending); err != nil {
+			return nil, err
+		}
 	}
 	if n.Import != nil && n.Import.Undone != 0 {
 		states = p.undo(n.Import, states) && states
@@ -145,15 +147,19 @@ func (p *openingPlan) withdrawAll() {
 	}
 }
 
-func (p *openingPlan) addPending(all []PendingMovement) {
+func (p *openingPlan) addPending(all []PendingMovement) error {
 	funds := p.v.funds()
 	for _, m := range all {
+		if m.Date == 0 || m.Units < -book.MaxUnits || m.Units > book.MaxUnits {
+			return problem.Refuse(problem.ClassUsage, "usage", "", "a pending movement needs a date, and an amount that can be booked")
+		}
 		movement := report.Movement{Fund: p.Rest, Day: m.Date, Cleared: m.Date, Units: m.Units, Imported: true}
 		if fund, err := p.v.findOne("fund", "", m.Fund, funds); err == nil { // otherwise the line waits for its fund
 			movement.Fund = fund
 		}
 		p.Movements = append(p.Movements, movement)
 	}
+	return nil
 }
 
 // undo withdraws the total that an undone statement gave, and reports whether there was one. Unless the next
@@ -251,6 +257,12 @@ func (p *openingPlan) describe(n *NewOpening, out *BookActed) {
 	}
 
 	states := n.Amount != "" && !n.Withdraw
+	if states && !n.Total && len(p.notes) > 0 {
+		note := p.notes[len(p.notes)-1]
+		out.What = fmt.Sprintf("%s held %s for %s on %s, so %s",
+			v.Label(p.Account), v.money(v.asset(p.Account), note.Units), v.Label(note.Fund), v.words.Day(note.Date), out.What)
+	}
+
 	effects := ignored.Effects{"amount": states, "fund": states, "date": states, "total": states, "import": !n.Withdraw}
 	out.Warnings = append(out.Warnings, effects.Warnings(n)...)
 	for _, s := range v.statedBalances(p.Opening, p.wanted) {

@@ -43,7 +43,9 @@ func (s *statement) pendingMovements(classified bool) (all []books.PendingMoveme
 
 	for m, units := range sums {
 		m.Units = units
-		all = append(all, m)
+		if m.Date != 0 { // it is zero for an entry that had not cleared
+			all = append(all, m)
+		}
 	}
 	slices.SortFunc(all, func(a, b books.PendingMovement) int { return cmp.Compare(a.Date, b.Date) })
 	return all

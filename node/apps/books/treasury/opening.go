@@ -40,14 +40,16 @@ func DescribeOpening(o OpeningChange) string {
 		verb = "opens"
 	}
 	text := fmt.Sprintf("%s %s with %s %s on %v, before its first entry", o.Account, verb, o.Amount, o.Asset.Name(), o.Date)
-	if o.Was != "" {
+	if o.Was == o.Amount && o.WasDate == o.Date {
+		text += ", divided differently among its funds"
+	} else if o.Was != "" {
 		text += fmt.Sprintf(", instead of %s on %v", o.Was, o.WasDate)
 	}
 	if o.Obstacle != "" {
 		return text + ", but " + o.Obstacle
 	}
 	if o.Derived {
-		text += ", if no line between those dates is missing"
+		text += ", if no entry is missing"
 	}
 	if o.Or != "" {
 		text += ". If the file lists its newest line first, the amount is " + o.Or + "; the next statement will tell"

@@ -188,3 +188,14 @@ func TestBlankFirstAmountIsAnnounced(t *testing.T) {
 		t.Errorf("the warnings are %s", got)
 	}
 }
+
+func TestLaterBalanceExcusesNoBackdatedEntry(t *testing.T) {
+	t.Parallel()
+	y := newRoofCharity(t)
+	y.openFund("Bank", "General", "2025-01-31", "100")
+	y.openFund("Bank", "Roof", "2025-01-31", "10")
+	y.enter("P", "2025-03-10", "-30", "Roof")
+	y.post(books.NewTransaction{Type: "fund-change", Ref: "X", From: "Bank", Fund: "General", ToFund: "Roof", Date: "2025-03-05", Amount: "25"})
+	y.act(books.BookAct{Opening: &books.NewOpening{Account: "Bank", Fund: "Roof", Amount: "5", Date: "2025-03-31"}})
+	y.expectWarnings(books.Days{}, "covered afterwards by entry X")
+}
