@@ -8,6 +8,7 @@ import (
 	"maps"
 	"runtime"
 	"slices"
+	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/proof"
@@ -134,9 +135,10 @@ type builder struct {
 	recent    map[raw.Place]ledger.Citation // bounded cache of recently cited entries
 	staged    map[raw.Place]ledger.Citation // in a dry run: citations of the entries accepted so far
 
-	filter  *filter      // nil while it is being built, or if that failed
+	filter  *filter      // nil unless it is in demand and has been built
 	filled  chan *filter // receives the filter when it is built
 	filling bool
+	demand  filterDemand
 	unseen  []string // index prefixes written while the filter is being built
 }
 
@@ -173,7 +175,6 @@ func (b *builder) run() {
 	defer close(b.s.batches)
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
-	idle := true
 	for {
 		var out chan *batch
 		if len(b.cur.requests) > 0 {
@@ -194,10 +195,7 @@ func (b *builder) run() {
 				}
 				return
 			}
-			if idle { // deferred to the first write, so it does not compete with readers
-				b.fill(ctx)
-				idle = false
-			}
+			b.adaptFilter(ctx, time.Now(), len(r.entries)+len(r.drafts))
 			b.serve(r)
 		case out <- b.cur: // the committer is idle
 			b.prev, b.cur = b.cur, newBatch(b.cur.count)
@@ -224,11 +222,7 @@ func (b *builder) canGather() bool {
 
 // fill starts building the filter in the background. Prefixes written in the meantime are collected
 // in unseen.
-func (b *builder) fill(ctx context.Context) {
-	var entries uint64
-	for _, h := range b.logs {
-		entries += h.Log.Size()
-	}
+func (b *builder) fill(ctx context.Context, entries uint64) {
 	b.filling = true
 	b.s.running.Go(func() {
 		f, err := buildFilter(ctx, b.s.ds, entries)

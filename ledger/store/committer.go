@@ -52,7 +52,11 @@ func (s *Store) publishWhole(b *batch) error {
 	defer s.heldCache.mu.Unlock()
 
 	s.publish(b)
-	return s.freeze(context.Background(), b)
+	if err := s.freeze(context.Background(), b); err != nil {
+		return s.fail(err) // at once, so that the incomplete state is never saved
+	}
+	s.updateCaches(b)
+	return nil
 }
 
 func (s *Store) writeFailure() error {

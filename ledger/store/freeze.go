@@ -91,7 +91,8 @@ func (s *Store) freeze(ctx context.Context, b *batch) error {
 	return nil
 }
 
-// refreeze computes the state of all frozen logs from scratch when the store opens.
+// refreeze computes the state of all frozen logs when the store opens. It resumes from the saved state
+// if it can; see freezecache.go.
 func (s *Store) refreeze(ctx context.Context, all map[ledger.Origin]*proof.Evidence) (map[ledger.Origin]*frozenLog, error) {
 	now := map[ledger.Origin]*frozenLog{}
 	lowest := uint64(ledger.MaxHeight) // all disputed entries, and all entries citing them, are higher
@@ -118,13 +119,18 @@ func (s *Store) refreeze(ctx context.Context, all map[ledger.Origin]*proof.Evide
 		f.before = e.Citation()
 		lowest = min(lowest, f.before.Height)
 	}
+
+	done, err := s.resumeFrozen(ctx, now)
+	if err != nil {
+		return nil, err
+	}
 	for o, h := range sizes {
 		end := now[o].undisputed(h.Log.Size())
 		from, err := s.firstAboveHeight(ctx, o, end, lowest)
 		if err != nil {
 			return nil, err
 		}
-		for c, err := range s.citations(ctx, h, from, end) {
+		for c, err := range s.citations(ctx, h, max(from, done[o]), end) {
 			if err == nil {
 				err = s.reach(ctx, now, ledger.Named{Citation: c}, nil)
 			}

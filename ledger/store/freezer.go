@@ -175,6 +175,7 @@ func (f *freezer) publish(ctx context.Context, now map[ledger.Origin]*frozenLog,
 	f.s.version++
 	f.s.notify()
 	f.s.mu.Unlock()
+	f.s.requestSave()
 	for o, ev := range evidence {
 		if f.pending[o] == ev {
 			delete(f.pending, o)

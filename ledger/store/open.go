@@ -117,6 +117,7 @@ func Open(ctx context.Context, d Datastore, g *ledger.Genesis, opts Options) (*S
 		batches: make(chan *batch),
 		closing: make(chan struct{}),
 		ended:   make(chan struct{}),
+		saveDue: make(chan struct{}, 1),
 		logs:    map[ledger.Origin]*raw.Head{},
 		kinds:   map[string]uint64{},
 	}
@@ -146,6 +147,9 @@ func Open(ctx context.Context, d Datastore, g *ledger.Genesis, opts Options) (*S
 		s.running.Go(s.freezer.run)
 		s.running.Go(b.run)
 		s.running.Go(s.commitAll)
+		if CacheOf(s).Writable() {
+			s.running.Go(s.keepCaches)
+		}
 		if d, ok := d.(Stopper); ok {
 			s.running.Go(func() { s.watchDatastore(d) })
 		}

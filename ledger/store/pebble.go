@@ -50,7 +50,8 @@ type PebbleOptions struct {
 	// Logger receives Pebble's own messages at debug level; nil discards them.
 	Logger *slog.Logger
 
-	locked bool // the caller has locked the directory
+	locked        bool // the caller has locked the directory
+	noCompactions bool
 }
 
 // Pebble is a [Datastore] on disk.
@@ -61,6 +62,8 @@ type Pebble struct {
 	path   string
 	damage []error
 	write  *pebble.WriteOptions
+
+	cachePath string // see [CacheDir]; empty for a staging database or a simulated file system
 }
 
 // Damage returns the damage skipped by a read-only open, as [*LogDamageError] and
@@ -141,7 +144,12 @@ func OpenPebble(path string, o PebbleOptions) (*Pebble, error) {
 	if err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
-	return &Pebble{Datastore: d, cache: cache, guard: g, path: path, damage: damage, write: &pebble.WriteOptions{Sync: !o.Staging}}, nil
+
+	p := &Pebble{Datastore: d, cache: cache, guard: g, path: path, damage: damage, write: &pebble.WriteOptions{Sync: !o.Staging}}
+	if o.FS == vfs.Default && !o.Staging {
+		p.cachePath = filepath.Join(path, CacheDir)
+	}
+	return p, nil
 }
 
 // tableBytes returns the size of a memtable. There are at most two.
@@ -171,6 +179,7 @@ func (g *guard) open(path string, o PebbleOptions, cache *pebble.Cache) (db *peb
 	opts.FS = g
 	opts.MemTableSize = uint64(o.tableBytes(path))
 	opts.ReadOnly = o.ReadOnly
+	opts.DisableAutomaticCompactions = o.noCompactions
 	opts.DisableWAL = o.Staging
 	opts.ErrorIfNotExists = o.MustExist
 	opts.Cache = cache

@@ -10,8 +10,7 @@ import (
 )
 
 // Soundness determines which disputed entries in a store are sound; see [ledger.Soundness]. It
-// caches its results and is not safe for concurrent use. It reads a log's undisputed part once each
-// time the log's freeze is set or moved.
+// caches its results and is not safe for concurrent use.
 type Soundness struct {
 	s    *Store
 	logs map[ledger.Origin]*soundLog
@@ -60,19 +59,13 @@ func (x *Soundness) log(ctx context.Context, o ledger.Origin) (*soundLog, error)
 	if l := x.logs[o]; l != nil && l.undisputed == undisputed {
 		return l, nil
 	}
-	log := &ledger.Log{Origin: o}
-	if h != nil && h.Size() == undisputed {
-		log = &h.Log
-	} else {
-		for e, err := range x.s.Log(ctx, o, 0, undisputed) {
-			if err != nil {
-				return nil, err
-			}
-			log.Advance(e)
-		}
+
+	log, err := x.s.logAt(ctx, o, undisputed)
+	if err != nil {
+		return nil, err
 	}
 	said := func(kind string, id record.ContentID) (bool, error) {
-		refs, err := x.s.ByContent(ctx, kind, id)
+		refs, err := x.s.ByContent(context.WithoutCancel(ctx), kind, id) // later checks outlive ctx
 		return slices.ContainsFunc(refs, func(ref Ref) bool { return ref.Origin == o && ref.Seq < undisputed }), err
 	}
 	l := &soundLog{ledger.NewSoundness(x.s.genesis, log, said), undisputed}

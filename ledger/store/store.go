@@ -111,6 +111,9 @@ type Options struct {
 	// rejected with a [*SpaceError]. Free measures the free space; [OpenDir] provides a default.
 	MinFree uint64
 	Free    func() (uint64, error)
+	// CachePath is the directory for [CacheOf]. It defaults to [CacheDir] in a database on disk. Other
+	// datastores have no cache by default.
+	CachePath string
 }
 
 // Commit describes a durable batch: its number of new entries and the time taken to write and sync
@@ -149,6 +152,10 @@ type Store struct {
 	failed  error         // the first failed write
 	floor   *ledger.Entry // see floor.go; nil once the entry is stored
 	version uint64        // incremented on each change to logs or frozen
+
+	saveDue   chan struct{} // see requestSave
+	untilSave uint64        // entries until the caches are next saved; owned by the committer
+	trees     trees
 
 	tail         tail
 	heldCache    heldCache

@@ -22,6 +22,22 @@ type Held struct {
 
 	frozen     map[ledger.Origin]*frozenLog // shared with the store, which replaces it on change
 	unverified map[ledger.Origin]uint64     // verified size of each log that is not fully verified
+	version    uint64                       // of the store
+}
+
+// Newer reports whether a is a later view of a store than b. Nil is older than any view.
+func Newer(a, b *Held) bool { return a != nil && (b == nil || a.version > b.version) }
+
+// PartOf returns a part of h to pass to [Store.Added] as the older view. It covers the main branches up
+// to the given frontier, and all disputed entries of the logs for which complete reports true.
+func PartOf(h *Held, main ledger.Frontier, complete func(ledger.Origin) bool) *Held {
+	part := &Held{Frontier: main, Entries: main.Entries(), frozen: map[ledger.Origin]*frozenLog{}}
+	for o, f := range h.frozen {
+		if complete(o) {
+			part.frozen[o] = f
+		}
+	}
+	return part
 }
 
 // Since returns the number of undisputed entries added since before, which may be nil.
@@ -122,7 +138,7 @@ func (s *Store) Held() *Held {
 	s.mu.RUnlock()
 	c.held = &Held{
 		Frontier: f, Hidden: hidden, Digest: f.Digest(s.genesis.Network()), Entries: f.Entries(),
-		frozen: now, unverified: unverified,
+		frozen: now, unverified: unverified, version: c.version,
 	}
 	return c.held
 }

@@ -44,8 +44,9 @@ func openSnapshot(ctx context.Context, o datadir.Options, locked error) (*datadi
 		return snapshot.Close()
 	}
 	s, recovery, err := store.Open(ctx, store.ReadOnly(snapshot), g, store.Options{
-		ReadOnly: true,
-		Logger:   settings.PartLogger(o.Logger, settings.PartStore),
+		ReadOnly:  true,
+		CachePath: store.CachePath(o.Data),
+		Logger:    settings.PartLogger(o.Logger, settings.PartStore),
 	})
 	if err != nil {
 		return nil, errors.Join(err, closing())

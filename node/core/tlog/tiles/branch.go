@@ -22,7 +22,7 @@ type branch struct {
 }
 
 func mainBranch(s *store.Store, o ledger.Origin) *branch {
-	return &branch{store: s, origin: o, shared: ledger.MaxSeq, nodes: new(proof.Nodes)}
+	return &branch{store: s, origin: o, shared: ledger.MaxSeq, nodes: store.TreeOf(s, o)}
 }
 
 // CheckHeld returns [store.ErrNotFound] unless s has all entries of a checkpoint, on any branch.
@@ -77,7 +77,9 @@ func branchTo(ctx context.Context, s *store.Store, tip ledger.Citation, undisput
 		side[i] = hash
 		hash = e.Header.Prev
 	}
-	return &branch{store: s, origin: tip.Origin, shared: undisputed, side: side, nodes: new(proof.Nodes)}, nil
+
+	nodes := proof.RestoreNodes(store.TreeOf(s, tip.Origin).BlockRoots(undisputed))
+	return &branch{store: s, origin: tip.Origin, shared: undisputed, side: side, nodes: nodes}, nil
 }
 
 func (b *branch) entry(ctx context.Context, seq uint64) (*ledger.Entry, error) {
@@ -95,12 +97,8 @@ func (b *branch) entry(ctx context.Context, seq uint64) (*ledger.Entry, error) {
 func (b *branch) leaves(ctx context.Context) proof.Leaves {
 	return func(from, to uint64) iter.Seq2[ledger.Hash, error] {
 		return func(yield func(ledger.Hash, error) bool) {
-			for e, err := range b.store.Log(ctx, b.origin, min(from, b.shared), min(to, b.shared)) {
-				if err != nil {
-					yield(ledger.Hash{}, err)
-					return
-				}
-				if !yield(e.Hash, nil) {
+			for leaf, err := range store.LeavesOf(ctx, b.store, b.origin)(min(from, b.shared), min(to, b.shared)) {
+				if !yield(leaf, err) || err != nil {
 					return
 				}
 			}
