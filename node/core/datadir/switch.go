@@ -27,6 +27,8 @@ import (
 // idempotent, and the new genesis document is written last, so the next call resumes an interrupted
 // switch.
 func (d Dir) followChain(ctx context.Context, log *slog.Logger) error {
+	defer d.releaseWriteLogs(log)
+
 	c, err := ReadStoredChain(d.Path)
 	if c == nil {
 		return err
