@@ -15,6 +15,9 @@
 // is unreadable, the audit takes its hash from its successor, so that one damaged entry does not
 // cause findings for all later ones.
 //
+// The audit of a large ledger keeps about 200 bytes per entry in a temporary file, so that its memory
+// does not grow with the ledger.
+//
 // Start with directory.go, which audits a data directory; files.go does the same for an exported
 // file. A build for WebAssembly audits only files, and so contains no database.
 package audit
@@ -43,6 +46,9 @@ type Options struct {
 	// NotAdmitted says that the parties of a private network refuse this node. Its copy may then end
 	// before a handover, which is reported as [WarnNotAdmitted] instead of a finding.
 	NotAdmitted bool
+	// Data is the data directory whose ledger [Datastore] audits, if there is one. The audit then also
+	// checks the count of confirmations that is saved there. [Directory] sets it.
+	Data string
 }
 
 // Progress reports how far an audit has come.
@@ -160,6 +166,8 @@ const (
 	ReasonDoubleCitation ledger.Reason = "double-citation"
 	// ReasonHandover: an earlier ledger is not the one that its parties handed over.
 	ReasonHandover ledger.Reason = "bad-handover"
+	// ReasonCount: a node's saved count of confirmations differs from a full recount.
+	ReasonCount ledger.Reason = "count-mismatch"
 )
 
 func (r *Report) add(f Finding) {

@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -220,7 +219,6 @@ type chain struct {
 	report  *Report
 	logs    map[ledger.Origin]*logState
 	order   []*logState
-	cited   []madeCitation
 	checked bool // signatures are being verified
 	// file is set if the source is an entry file. A file has no content index to reveal repeated
 	// records, and all its disputed entries are treated as side-branch entries.
@@ -229,6 +227,11 @@ type chain struct {
 	// expected is each log's length according to its stored head. Absent entries below it are
 	// reported as missing.
 	expected map[ledger.Origin]uint64
+
+	scratch  *scratch
+	origins  originNumbers
+	deferred table // citations of entries that had not been read
+	repeats  [repeatPartitions]table
 
 	frozen     map[ledger.Origin]*freeze
 	branches   map[ledger.Hash]*branch
@@ -239,14 +242,27 @@ type chain struct {
 	vouched    map[ledger.Origin][]madeCitation  // citations of disputed entries by undisputed ones, by citing log; only with cosigners
 }
 
-func newChain(g *ledger.Genesis, report *Report, checked bool) *chain {
-	return &chain{
-		genesis: g,
-		report:  report, checked: checked,
-		logs: map[ledger.Origin]*logState{}, expected: map[ledger.Origin]uint64{}, frozen: map[ledger.Origin]*freeze{},
-		branches: map[ledger.Hash]*branch{}, branched: map[ledger.Origin]bool{}, led: map[ledger.Hash]ledger.Citation{}, onward: map[logPosition][]ledger.Citation{},
-		vouched: map[ledger.Origin][]madeCitation{},
+func newChain(g *ledger.Genesis, report *Report, checked bool, s *scratch) *chain {
+	c := &chain{
+		genesis:  g,
+		report:   report,
+		checked:  checked,
+		logs:     map[ledger.Origin]*logState{},
+		expected: map[ledger.Origin]uint64{},
+		scratch:  s,
+		origins:  originNumbers{numbers: map[ledger.Origin]uint32{}},
+		deferred: s.newTable(citationBytes),
+		frozen:   map[ledger.Origin]*freeze{},
+		branches: map[ledger.Hash]*branch{},
+		branched: map[ledger.Origin]bool{},
+		led:      map[ledger.Hash]ledger.Citation{},
+		onward:   map[logPosition][]ledger.Citation{},
+		vouched:  map[ledger.Origin][]madeCitation{},
 	}
+	for i := range c.repeats {
+		c.repeats[i] = s.newTable(repeatBytes)
+	}
+	return c
 }
 
 // logState is the audit's running state for one log.
@@ -258,55 +274,12 @@ type logState struct {
 	heightOK   bool
 	treeLost   bool // an earlier leaf is unknown, so roots cannot be checked
 	refs       refs
-	sound      bool                // the newest entry is valid, including its signature
-	records    map[identity]uint64 // seq of each record's first occurrence
+	sound      bool // the newest entry is valid, including its signature
 	newest     ledger.Citation
 	any        bool
 	undisputed ledger.Citation // the newest undisputed entry
 	said       logCitations
 	soundness  *ledger.Soundness // of its disputed entries, see [chain.isSound]
-}
-
-// identity identifies a record for duplicate detection.
-type identity struct {
-	kind    string
-	content record.ContentID
-}
-
-// ref holds the values that a citation of an entry must match. A zero height marks an unreadable
-// entry.
-type ref struct {
-	hash   ledger.Hash
-	height uint64
-}
-
-// refs stores a log's refs as runs of consecutive entries. Gaps take no memory, however large a
-// corrupt sequence number makes them.
-type refs []refRun
-
-type refRun struct {
-	base uint64
-	refs []ref
-}
-
-func (r *refs) add(seq uint64, is ref) {
-	if n := len(*r); n == 0 || (*r)[n-1].base+uint64(len((*r)[n-1].refs)) != seq {
-		*r = append(*r, refRun{base: seq})
-	}
-	last := &(*r)[len(*r)-1]
-	last.refs = append(last.refs, is)
-}
-
-// at returns the ref of an entry, or nil if it was not read.
-func (r refs) at(seq uint64) *ref {
-	i, found := slices.BinarySearchFunc(r, seq, func(run refRun, seq uint64) int { return cmp.Compare(run.base, seq) })
-	if !found {
-		i--
-	}
-	if i < 0 || seq-r[i].base >= uint64(len(r[i].refs)) {
-		return nil
-	}
-	return &r[i].refs[seq-r[i].base]
 }
 
 // logPosition is a position in a log.
@@ -325,9 +298,8 @@ func (c *chain) log(o ledger.Origin) *logState {
 	l := c.logs[o]
 	if l == nil {
 		l = &logState{Log: ledger.Log{Origin: o}}
-		if c.file || c.needsSoundness(o) {
-			l.records = map[identity]uint64{}
-		}
+		l.refs.table = c.scratch.newTable(refBytes)
+		l.said = newLogCitations(c.scratch)
 		c.logs[o] = l
 		c.order = append(c.order, l)
 	}
@@ -352,7 +324,7 @@ func (c *chain) accept(it *item) {
 	c.link(l, h.Seq, h)
 	c.checkHeight(l, h)
 	c.followCitations(h)
-	c.checkRepeated(l, it)
+	c.noteRecord(it)
 	l.leaf, l.leafKnown, l.heightOK, l.next = e.Hash, true, true, h.Seq+1
 	l.Height = h.Height
 	l.refs.add(h.Seq, ref{e.Hash, h.Height})
@@ -473,22 +445,8 @@ func (c *chain) followCitations(h *ledger.Header) {
 		if other := c.logs[cited.Origin]; other != nil && cited.Seq+1 < other.next {
 			c.checkCitation(by)
 		} else {
-			c.cited = append(c.cited, by)
+			c.deferCitation(by)
 		}
-	}
-}
-
-// checkRepeated reports a record that already appears in its log.
-func (c *chain) checkRepeated(l *logState, it *item) {
-	if l.records == nil || len(it.invalid) > 0 {
-		return
-	}
-	h := &it.entry.Header
-	same := identity{h.Kind, it.facts.ContentID}
-	if first, ok := l.records[same]; !ok {
-		l.records[same] = h.Seq
-	} else if c.file { // in a directory, the index check reports it
-		c.report.at(h.Origin, h.Seq, ledger.ReasonRepeated, "entry %d of this log has the same kind and content", first)
 	}
 }
 
@@ -585,7 +543,7 @@ func (c *chain) link(l *logState, seq uint64, h *ledger.Header) {
 			r.at(l.Origin, seq-1, ReasonHash, "it has hash %s; the next entry and its root name %s", l.leaf.Beside(h.Prev), h.Prev.Beside(l.leaf))
 			l.Tree = t
 			l.heightOK = false // the changed entry's height cannot be trusted either
-			*l.refs.at(seq - 1) = ref{hash: h.Prev}
+			l.refs.correct(seq-1, h.Prev)
 			return
 		}
 		t, ok := rootWith(l.leaf)
@@ -602,9 +560,7 @@ func (c *chain) link(l *logState, seq uint64, h *ledger.Header) {
 			return
 		}
 		l.Tree = t
-		if before := l.refs.at(seq - 1); before != nil {
-			before.hash = h.Prev
-		}
+		l.refs.correct(seq-1, h.Prev)
 	}
 }
 
@@ -650,12 +606,23 @@ func (c *chain) checkCitation(by madeCitation) {
 
 // finish checks the deferred citations and returns the frontier of the entries read.
 func (c *chain) finish() ledger.Frontier {
-	for _, by := range c.cited {
-		c.checkCitation(by)
+	c.checkRepeats()
+	for i := range c.deferred.rows {
+		c.checkCitation(c.deferredCitation(i))
 	}
 	c.checkDoubleCitations()
 	c.report.Evidence = c.evidence()
 	return c.rows()
+}
+
+// onMain reports whether an entry was read on its log's main branch.
+func (c *chain) onMain(e ledger.Citation) bool {
+	l := c.logs[e.Origin]
+	if l == nil {
+		return false
+	}
+	held := l.refs.at(e.Seq)
+	return held != nil && held.hash == e.Hash
 }
 
 // tree returns the Merkle tree over all entries read from the log, if all leaves are known.

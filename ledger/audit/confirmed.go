@@ -1,13 +1,13 @@
 package audit
 
 import (
-	"cmp"
-	"container/heap"
+	"encoding/binary"
 	"fmt"
 	"slices"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/count"
+	"pyvnode/ledger/count/marks"
 )
 
 // Counted summarizes which entries are backed and confirmed, as recomputed by the audit.
@@ -39,146 +39,107 @@ func (a Alarm) Describe(parties ledger.Parties) string {
 		parties.Of(a.Origin), parties.List(a.Cosigners))
 }
 
-// logCitations stores the citations and flags of one log's entries compactly, because an audit keeps
-// them in memory for the whole ledger.
+// logCitations stores the citations and flags of one log's entries.
 type logCitations struct {
-	names []citationRef
-	ends  []uint32 // by sequence number: end offset in names
-	flags []flags
+	entries table                  // by sequence number: the flags, and the end of its rows in cited
+	cited   table                  // positions
+	hashes  map[uint64]ledger.Hash // by row of cited, if the position is disputed
 }
 
-type citationRef struct {
-	log   *logState
-	seq   uint64
-	other *ledger.Citation // set if the cited entry may be on a side branch
-}
+const entryBytes = 1 + 8
 
-type flags uint8
-
+// The flags of an entry.
 const (
-	isValid flags = 1 << iota
+	isValid = 1 << iota
 	isEvent
 )
 
+func newLogCitations(s *scratch) logCitations {
+	return logCitations{s.newTable(entryBytes), s.newTable(positionBytes), map[uint64]ledger.Hash{}}
+}
+
+func (l *logCitations) at(seq uint64) (flags byte, end uint64) {
+	row := l.entries.row(seq)
+	return row[0], binary.LittleEndian.Uint64(row[1:])
+}
+
 // note saves an entry's citations and flags for counting.
 func (c *chain) note(l *logState, e *ledger.Entry, valid bool) {
-	if c.genesis.Quorum == 0 || e.Header.Seq != uint64(len(l.said.ends)) {
+	said := &l.said
+	if c.genesis.Quorum == 0 || e.Header.Seq != said.entries.rows {
 		return // no cosigners, or an earlier entry was unreadable
 	}
+
+	row := make([]byte, 0, max(entryBytes, positionBytes))
 	for _, s := range e.Header.Seen {
-		n := citationRef{log: c.log(s.Origin), seq: s.Seq}
+		c.log(s.Origin) // so that a cited log is reported if it has no head
 		if c.disputed(s.Origin, s.Seq) {
-			n.other = &s
+			said.hashes[said.cited.rows] = s.Hash
 		}
-		l.said.names = append(l.said.names, n)
+		said.cited.add(c.origins.appendPosition(row, logPosition{s.Origin, s.Seq}))
 	}
-	var f flags
+
+	var flags byte
 	if valid {
-		f |= isValid
+		flags |= isValid
 	}
 	if e.Header.Kind != ledger.KindWitness {
-		f |= isEvent
+		flags |= isEvent
 	}
-	l.said.ends, l.said.flags = append(l.said.ends, uint32(len(l.said.names))), append(l.said.flags, f)
+	said.entries.add(binary.LittleEndian.AppendUint64(append(row, flags), said.cited.rows))
 }
 
 // entry returns a main-branch entry in the form needed for counting.
-func (l *logState) entry(seq uint64) (count.Entry, bool) {
+func (c *chain) entry(l *logState, seq uint64) (count.Entry, bool) {
 	held := l.refs.at(seq)
-	if seq >= uint64(len(l.said.ends)) || held == nil {
+	if seq >= l.said.entries.rows || held == nil {
 		return count.Entry{}, false
 	}
-	e := count.Entry{Citation: ledger.Citation{Origin: l.Origin, Seq: seq, Hash: held.hash, Height: held.height},
-		Valid: l.said.flags[seq]&isValid != 0, Event: l.said.flags[seq]&isEvent != 0}
-	from := uint32(0)
+
+	flags, _ := l.said.at(seq)
+	e := count.Entry{
+		Citation: ledger.Citation{Origin: l.Origin, Seq: seq, Hash: held.hash, Height: held.height},
+		Seen:     c.citedBy(l, seq),
+		Valid:    flags&isValid != 0,
+		Event:    flags&isEvent != 0,
+	}
 	if seq > 0 {
-		from = l.said.ends[seq-1]
 		if before := l.refs.at(seq - 1); before != nil {
 			e.Prev = before.hash
-		}
-	}
-	for _, n := range l.said.names[from:l.said.ends[seq]] {
-		if n.other != nil {
-			e.Seen = append(e.Seen, *n.other)
-		} else if named := n.log.refs.at(n.seq); named != nil {
-			e.Seen = append(e.Seen, ledger.Citation{Origin: n.log.Origin, Seq: n.seq, Hash: named.hash, Height: named.height})
 		}
 	}
 	return e, true
 }
 
-// cursor iterates over the entries of one log, or over all side-branch entries.
-type cursor struct {
-	next count.Entry
-	log  *logState // nil for side-branch entries
-	left []*branch
-}
-
-func (l *cursor) advance(seq uint64) (ok bool) {
-	if l.log != nil {
-		l.next, ok = l.log.entry(seq)
-		return ok
+// citedBy returns the citations of a main-branch entry, except those of missing entries. Only citations
+// of disputed positions have a hash.
+func (c *chain) citedBy(l *logState, seq uint64) []ledger.Citation {
+	var from uint64
+	if seq > 0 {
+		_, from = l.said.at(seq - 1)
 	}
-	if len(l.left) == 0 {
-		return false
-	}
-	b := l.left[0]
-	l.left = l.left[1:]
-	l.next = count.Entry{Citation: b.Citation, Prev: b.prev, Seen: b.seen, Valid: b.valid, Event: b.event}
-	return true
-}
+	_, to := l.said.at(seq)
 
-type cursorHeap []*cursor
-
-func (l cursorHeap) Len() int           { return len(l) }
-func (l cursorHeap) Less(i, j int) bool { return l[i].next.Height < l[j].next.Height }
-func (l cursorHeap) Swap(i, j int)      { l[i], l[j] = l[j], l[i] }
-func (l *cursorHeap) Push(x any)        { *l = append(*l, x.(*cursor)) }
-func (l *cursorHeap) Pop() any {
-	last := (*l)[len(*l)-1]
-	*l = (*l)[:len(*l)-1]
-	return last
-}
-
-// count computes the confirmations of the entries that the frontier covers. It skips unreadable
-// entries, which are already findings, and the entries that depend on them.
-func (c *chain) count() *Counted {
-	if c.genesis.Quorum == 0 {
-		return nil
-	}
-	g := count.NewGraph()
-	counter := count.NewCounter(g, &c.genesis.Rules, nil)
-	led := c.reached()
-	var all cursorHeap
-	apart := &cursor{left: slices.SortedFunc(slices.Values(c.branchList), func(a, b *branch) int { return cmp.Compare(a.Height, b.Height) })}
-	if apart.advance(0) {
-		all = append(all, apart)
-	}
-	for _, l := range c.order {
-		if lane := (&cursor{log: l}); lane.advance(0) {
-			all = append(all, lane)
+	seen := make([]ledger.Citation, 0, min(to-from, ledger.MaxSeen))
+	for row := from; row < to && c.scratch.readErr == nil; row++ {
+		at := c.origins.parsePosition(l.said.cited.row(row))
+		hash, disputed := l.said.hashes[row]
+		if _, read := c.log(at.Origin).refs.rowOf(at.Seq); read || disputed {
+			seen = append(seen, ledger.Citation{Origin: at.Origin, Seq: at.Seq, Hash: hash})
 		}
 	}
-	heap.Init(&all)
-	for len(all) > 0 {
-		lane := all[0]
-		e := lane.next
-		if !c.disputed(e.Origin, e.Seq) || led[e.Hash] != nil {
-			if id, err := g.Add(&e); err == nil {
-				counter.Add(id)
-			}
-		}
-		if lane.advance(e.Seq + 1) {
-			heap.Fix(&all, 0)
-		} else {
-			heap.Pop(&all)
-		}
-	}
-	counter.Settle()
-	return c.counted(g, counter)
+	return seen
 }
 
-func (c *chain) counted(g *count.Graph, counter *count.Counter) *Counted {
+// citations implements [marks.Source].
+func (c *chain) citations(o ledger.Origin, from, to uint64) (all [][]ledger.Citation, _ error) {
+	for seq := from; seq < to; seq++ {
+		all = append(all, c.citedBy(c.logs[o], seq))
+	}
+	return all, c.scratch.readErr
+}
+
+func (c *chain) counted(counter *marks.Counter) *Counted {
 	result := &Counted{Cosigners: len(c.genesis.Cosigners), Quorum: c.genesis.Quorum, Logs: []CountedLog{}, Alarms: []Alarm{}}
 	for _, l := range slices.SortedFunc(slices.Values(c.order), func(a, b *logState) int { return a.Origin.Compare(b.Origin) }) {
 		undisputed := l.next
@@ -196,7 +157,7 @@ func (c *chain) counted(g *count.Graph, counter *count.Counter) *Counted {
 		result.Logs = append(result.Logs, CountedLog{l.Origin, reach})
 	}
 	for _, a := range counter.Alarms() {
-		result.Alarms = append(result.Alarms, Alarm{a.Origin, [2]uint64{g.Seq(a.A), g.Seq(a.B)}, a.Both})
+		result.Alarms = append(result.Alarms, Alarm{a.Origin, [2]uint64{a.A, a.B}, a.Both})
 	}
 	return result
 }

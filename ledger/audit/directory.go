@@ -64,7 +64,10 @@ func Directory(ctx context.Context, path string, o Options) (*Report, error) {
 	var reading sync.WaitGroup
 	tablesCtx, stop := context.WithCancel(ctx)
 	reading.Go(func() { damaged = checkTables(tablesCtx, db) })
-	chain, err := datastore(ctx, db, g, o, report)
+	o.Data = path
+	scratch := scratchFor(o)
+	defer scratch.close()
+	chain, err := datastore(ctx, db, g, o, report, scratch)
 	if err != nil {
 		stop()
 	}
@@ -77,6 +80,9 @@ func Directory(ctx context.Context, path string, o Options) (*Report, error) {
 		report.add(f)
 	}
 	checkWatermark(path, chain, report)
+	if err := scratch.check(report); err != nil {
+		return nil, err
+	}
 	return report, nil
 }
 
@@ -85,11 +91,25 @@ func Directory(ctx context.Context, path string, o Options) (*Report, error) {
 func Datastore(ctx context.Context, d store.Datastore, g *ledger.Genesis, o Options) (*Report, error) {
 	start := time.Now()
 	report := &Report{Source: "datastore"}
-	if _, err := datastore(ctx, d, g, o, report); err != nil {
+	scratch := scratchFor(o)
+	defer scratch.close()
+	if _, err := datastore(ctx, d, g, o, report, scratch); err != nil {
+		return nil, err
+	}
+	if err := scratch.check(report); err != nil {
 		return nil, err
 	}
 	report.finish(start)
 	return report, nil
+}
+
+// scratchFor prefers the ledger's disk for the temporary file, because the system's temporary directory
+// is often in memory.
+func scratchFor(o Options) *scratch {
+	if o.Data == "" {
+		return newScratch()
+	}
+	return newScratch(store.CachePath(o.Data), filepath.Join(o.Data, store.LedgerDir))
 }
 
 // damaged reports damage that was skipped when the database was opened read-only.
@@ -114,12 +134,13 @@ func checkTables(ctx context.Context, db *store.Pebble) (damaged []Finding) {
 	return damaged
 }
 
-func datastore(ctx context.Context, d store.Datastore, file *ledger.Genesis, o Options, report *Report) (*chain, error) {
+func datastore(ctx context.Context, d store.Datastore, file *ledger.Genesis, o Options, report *Report, scratch *scratch) (*chain, error) {
 	g := genesisOf(ctx, d, file, report)
 	if g == nil {
 		return nil, nil
 	}
 	report.setGenesis(g)
+	saved := savedCounts(g, o) // now, before a running node saves counts that are newer than d
 	heads, total := readHeads(ctx, d, report)
 	a := &datastoreAudit{d: d, heads: heads, report: report, seed: maphash.MakeSeed(), o: o, g: g}
 
@@ -131,7 +152,7 @@ func datastore(ctx context.Context, d store.Datastore, file *ledger.Genesis, o O
 	defer stop()
 	reading.Go(func() { actual = a.readIndexes(indexCtx) })
 
-	chain := newChain(g, report, !o.SkipSignatures)
+	chain := newChain(g, report, !o.SkipSignatures, scratch)
 	a.readEvidence(ctx, chain)
 	for _, h := range heads {
 		chain.expected[h.Log.Origin] = h.Log.Size()
@@ -158,7 +179,15 @@ func datastore(ctx context.Context, d store.Datastore, file *ledger.Genesis, o O
 	report.Frontier = chain.finish()
 	a.checkBranches(ctx, chain)
 	a.checkBranchSoundness(ctx, chain)
-	report.Counted = chain.count()
+
+	recount := chain.newRecount()
+	if err := recount.checkSaved(ctx, saved); err != nil {
+		return nil, err
+	}
+	if report.Counted, err = recount.finish(ctx); err != nil {
+		return nil, err
+	}
+
 	report.Forks = chain.forks()
 	a.checkHeads(chain)
 	a.checkCounts(ctx, positions, whole)

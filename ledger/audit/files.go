@@ -69,7 +69,9 @@ func fileNetwork(ctx context.Context, file *ledger.EntryFileReader, o Options) (
 	report := &Report{Source: "entries"}
 	g := file.Genesis()
 	report.setGenesis(g)
-	chain := newChain(g, report, !o.SkipSignatures)
+	scratch := newScratch()
+	defer scratch.close()
+	chain := newChain(g, report, !o.SkipSignatures, scratch)
 	chain.file = true
 	first, err := chain.readEvidence(file, g)
 	if err == nil {
@@ -88,7 +90,12 @@ func fileNetwork(ctx context.Context, file *ledger.EntryFileReader, o Options) (
 	}
 	report.Frontier = chain.finish()
 	chain.checkDisputed()
-	report.Counted = chain.count()
+	if report.Counted, err = chain.newRecount().finish(ctx); err != nil {
+		return nil, err
+	}
+	if err := scratch.check(report); err != nil {
+		return nil, err
+	}
 	report.Forks = chain.forks()
 	report.finish(start)
 	return report, nil

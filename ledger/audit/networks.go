@@ -48,6 +48,7 @@ const (
 	WarnUncertified = "uncertified"  // a network was replaced without its parties' signatures
 	WarnSetAside    = "set-aside"    // a damaged copy of an earlier ledger was replaced, and is still on disk
 	WarnAlarm       = "alarm"        // an earlier network has an [Alarm]
+	WarnMemory      = "memory"       // the audit had no room for its temporary file, and used memory instead
 )
 
 func (r *Report) warn(reason, format string, args ...any) {

@@ -1,9 +1,6 @@
 package audit
 
-import (
-	"pyvnode/ledger"
-	"pyvnode/ledger/record"
-)
+import "pyvnode/ledger"
 
 // A disputed entry's citations count only if the entry is sound. Disputed entries on the main
 // branch get the usual checks. The extra checks here are needed only for counting: the ledger
@@ -30,10 +27,7 @@ func (c *chain) isSound(e *ledger.Entry) bool {
 			}
 			*undisputed = ledger.Log{Origin: l.Origin, Head: l.leaf, Height: l.Height, Tree: tree}
 		}
-		l.soundness = ledger.NewSoundness(c.genesis, undisputed, func(kind string, id record.ContentID) (bool, error) {
-			first, ok := l.records[identity{kind, id}]
-			return ok && first < freeze, nil
-		})
+		l.soundness = ledger.NewSoundness(c.genesis, undisputed, c.undisputedRecords(l.Origin))
 	}
 	return l.soundness.Check(e) == nil
 }

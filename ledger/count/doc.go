@@ -52,4 +52,6 @@
 // it is enough to store the greatest sequence number vouched for; the k-th greatest of those gives
 // the backed prefix. For confirmations, a counter maintains the past of each cosigner's newest
 // entry, which only grows. Each entry therefore costs a few steps per cosigner.
+//
+// Ballots and books need the graph. A node and an audit find confirmations without it, in package marks.
 package count

@@ -13,7 +13,6 @@ import (
 	"runtime"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
@@ -27,7 +26,7 @@ import (
 // Books keeps the books in a store up to date. It is safe for concurrent use.
 type Books struct {
 	store   *store.Store
-	counted *livecount.Ledger
+	counted *livecount.Graph
 	turn    chan struct{} // cancelable mutex held during an update
 	reached *store.Held   // target of an interrupted update; guarded by turn
 	read    atomic.Uint64 // entries read in the current update
@@ -46,7 +45,14 @@ type Books struct {
 // New returns the Books for a store. counted must track the same store.
 func New(s *store.Store, counted *livecount.Ledger) *Books {
 	g, rules := count.NewGraph(), &s.Genesis().Rules
-	return &Books{store: s, counted: counted, turn: make(chan struct{}, 1), graph: g, books: book.New(g, rules), domain: book.NewDomain(g, rules)}
+	return &Books{
+		store:   s,
+		counted: livecount.GraphOf(counted),
+		turn:    make(chan struct{}, 1),
+		graph:   g,
+		books:   book.New(g, rules),
+		domain:  book.NewDomain(g, rules),
+	}
 }
 
 // Progress returns the number of entries read in the current update, and the total in the store.
@@ -77,11 +83,10 @@ func (b *Books) Update(ctx context.Context) error {
 			return err
 		}
 	}
-	b.counted.Need()
-	if _, err := b.counted.Update(ctx, time.Now()); err != nil {
+	next, err := b.counted.Update(ctx)
+	if err != nil {
 		return err
 	}
-	next := b.counted.Held()
 	if next == b.held {
 		return nil
 	}
@@ -102,7 +107,7 @@ func (b *Books) Update(ctx context.Context) error {
 // each entry is read only once.
 func (b *Books) first(ctx context.Context) error {
 	began := false
-	next, err := b.counted.First(ctx, time.Now(), func(next *store.Held, entries []store.HeldEntry) func() error {
+	next, err := b.counted.First(ctx, func(next *store.Held, entries []store.HeldEntry) func() error {
 		take := b.decode(entries)
 		return func() error {
 			if !began {

@@ -4,12 +4,12 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// Start with ledger.go for the count, witness.go for this node's duties as a cosigner, and
-// urgency.go for how soon it fulfils them.
+// Start with update.go for the count, resume.go for how it survives a restart, witness.go for this
+// node's duties as a cosigner, and urgency.go for how soon it fulfils them.
 //
 // A [Ledger] counts a store's live domain, the entries covered by the frontier digest. Two nodes
 // with equal digests therefore agree on the status of every entry. A [Sampler] finds the status of a
-// few entries without counting all.
+// few entries without counting all. A [Graph] adds the causal graph for ballots and books.
 //
 // # Witness entries
 //

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/count"
+	"pyvnode/ledger/count/marks"
 	"pyvnode/ledger/store"
 )
 
@@ -16,15 +16,19 @@ import (
 // reported an entry as confirmed still stores everything it counted, even after a restart. A second
 // counter therefore counts that wider domain, and its extra confirmations are local knowledge.
 
-// widen returns a counter for c's domain plus the stored entries that freezes have removed from it.
-// It returns nil if no cosigner is frozen.
-func (l *Ledger) widen(ctx context.Context, c *count.Counter, next *store.Held) (*count.Counter, error) {
-	if !slices.ContainsFunc(l.rules.Cosigners, func(o ledger.Origin) bool { return next.Evidence(o) != nil }) {
+// widen returns a counter for the working count's domain plus the stored entries that freezes have
+// removed from it. It returns nil if no cosigner is frozen.
+func (l *Ledger) widen(ctx context.Context, next *store.Held) (*marks.Counter, error) {
+	if !l.hasFrozenCosigner(next) {
 		return nil, nil
 	}
-	w := count.NewCounter(l.graph, l.rules, nil)
-	w.AddAll(c.Domain())
-	for e, err := range l.store.Kept(ctx, next) {
+
+	w := l.working.Clone()
+	uncovered := l.store.NewMerge()
+	for o, freeze := range store.Freezes(next) {
+		uncovered.Add(o, max(freeze, w.MainSize(o)), ledger.MaxSeq)
+	}
+	for e, err := range uncovered.All(ctx) {
 		if err != nil {
 			return nil, err
 		}
@@ -35,56 +39,51 @@ func (l *Ledger) widen(ctx context.Context, c *count.Counter, next *store.Held) 
 	return w, nil
 }
 
+func (l *Ledger) hasFrozenCosigner(held *store.Held) bool {
+	return slices.ContainsFunc(l.rules.Cosigners, func(o ledger.Origin) bool { return held.Evidence(o) != nil })
+}
+
 // keep adds a disputed entry to w after its dependencies, which may be uncovered entries on side
 // branches.
-func (l *Ledger) keep(ctx context.Context, w *count.Counter, e *ledger.Entry) error {
-	counted := func(c ledger.Citation) bool {
-		id, ok := l.graph.Find(c.Origin, c.Seq, c.Hash)
-		return ok && w.Has(id)
-	}
+func (l *Ledger) keep(ctx context.Context, w *marks.Counter, e *ledger.Entry) error {
 	for todo := []*ledger.Entry{e}; len(todo) > 0; {
 		last := todo[len(todo)-1]
-		names := last.Header.Names()
-		i := slices.IndexFunc(names, func(n ledger.Named) bool { return !counted(n.Citation) })
-		if i < 0 {
-			id, err := l.number(ctx, last)
-			if err != nil {
-				return err
-			}
-			w.Add(id)
-			todo = todo[:len(todo)-1]
-			continue
-		}
-		named, err := l.store.Exact(ctx, store.Ref{Origin: names[i].Origin, Seq: names[i].Seq}, names[i].Hash)
+		missing, err := l.uncountedDependency(ctx, w, last)
 		if err != nil {
 			return err
 		}
-		todo = append(todo, named)
+		if missing != nil {
+			todo = append(todo, missing)
+			continue
+		}
+
+		if err := l.count(ctx, []store.HeldEntry{{Entry: last, Disputed: true}}, w); err != nil {
+			return err
+		}
+		todo = todo[:len(todo)-1]
 	}
 	return nil
 }
 
-// number returns a disputed entry's ID, adding the entry to the graph if needed.
-func (l *Ledger) number(ctx context.Context, e *ledger.Entry) (count.ID, error) {
-	if id, ok := l.graph.Find(e.Header.Origin, e.Header.Seq, e.Hash); ok {
-		return id, nil
+// uncountedDependency returns a dependency of e that w has not counted, or nil.
+func (l *Ledger) uncountedDependency(ctx context.Context, w *marks.Counter, e *ledger.Entry) (_ *ledger.Entry, err error) {
+	for _, n := range e.Header.Names() {
+		counted, certain := w.Has(n.Citation)
+		if !certain {
+			if counted, err = store.OnMainBranch(ctx, l.store, n.Citation); err != nil {
+				return nil, err
+			}
+		}
+		if !counted {
+			return l.store.Exact(ctx, refOf(n.Citation), n.Hash)
+		}
 	}
-	valid, err := l.valid(ctx, []store.HeldEntry{{Entry: e, Disputed: true}})
-	if err != nil {
-		return 0, err
-	}
-	counted := count.EntryOf(e, valid[0])
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.graph.Add(&counted)
+	return nil, nil
 }
 
 // narrow returns wider, or nil if it can confirm nothing that c does not.
-func narrow(wider, c *count.Counter) *count.Counter {
-	if wider == nil {
-		return nil
-	}
-	if wider.Settle(); !wider.Ahead(c) {
+func narrow(wider, c *marks.Counter) *marks.Counter {
+	if wider == nil || !wider.Ahead(c) {
 		return nil
 	}
 	return wider

@@ -1,13 +1,13 @@
 package livecount
 
 import (
-	"context"
-	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/count"
+	"pyvnode/ledger/count/marks"
 	"pyvnode/ledger/store"
 )
 
@@ -16,22 +16,28 @@ type Ledger struct {
 	store *store.Store
 	rules *ledger.Rules
 	own   ledger.Origin
+	graph *Graph
 
-	updating  chan struct{}    // cancelable mutex held during an update
-	soundness *store.Soundness // guarded by updating, as is reached
-	reached   *store.Held      // target of an interrupted update
-	progress  func(counted, of uint64)
-	final     bool // see Finalize
+	created  time.Time
+	progress func(counted, of uint64)
+	final    bool        // see Finalize
+	running  atomic.Bool // Run has begun; only such a Ledger saves its count
+
+	updating  mutex // held during an update; guards this group
+	soundness *store.Soundness
+	working   *marks.Counter // the count that updates extend; nil if there is no usable one
+	settled   bool           // working is counter, and covers exactly held
+	saves     saveState
 
 	needed chan struct{} // closed by Need
 	need   sync.Once
 
 	mu       sync.RWMutex
-	held     *store.Held  // the counted view; nil before the first update
-	graph    *count.Graph // every entry ever counted; IDs survive recounts
-	counter  *count.Counter
-	wider    *count.Counter // see lapsed.go; usually nil
-	alarms   []count.Alarm
+	held     *store.Held // the counted view; nil before the first update
+	target   *store.Held // the view that is being counted, or was counted last
+	counter  *marks.Counter
+	wider    *marks.Counter // see lapsed.go; usually nil
+	alarms   []marks.Alarm
 	duties   duties
 	activity activity
 	builtIn  map[ledger.Origin]uint64 // each named log's length up to its newest record of a built-in kind
@@ -39,33 +45,28 @@ type Ledger struct {
 	changed  chan struct{} // closed by the next update
 }
 
-// New returns a Ledger for s that has not counted anything yet. If own is a cosigner, the Ledger
-// tracks its duties.
+// New returns a Ledger for s that has not counted anything yet. Its first update resumes from a saved
+// count if it can. If own is a cosigner, the Ledger tracks its duties.
 func New(s *store.Store, own ledger.Origin) *Ledger {
 	l := &Ledger{
 		store:     s,
 		rules:     &s.Genesis().Rules,
 		own:       own,
-		updating:  make(chan struct{}, 1),
+		updating:  make(mutex, 1),
+		created:   time.Now(),
 		soundness: s.NewSoundness(),
 		needed:    make(chan struct{}),
-		graph:     count.NewGraph(),
+		counter:   marks.New(&s.Genesis().Rules),
 		duties:    newDuties(),
 		builtIn:   map[ledger.Origin]uint64{},
 		seen:      observations{confirmed: map[ledger.Origin]confirmedTo{}},
 		changed:   make(chan struct{}),
 	}
-	l.counter = l.newCounter()
+	l.graph = newGraph(l)
 	return l
 }
 
-func (l *Ledger) newCounter() *count.Counter {
-	c := count.NewCounter(l.graph, l.rules, nil)
-	c.Follow(l.own)
-	return c
-}
-
-// Need enables counting in a network without cosigners, for callers that query the causal graph.
+// Need enables counting in a network without cosigners, for callers that wait for [Ledger.Changed].
 func (l *Ledger) Need() { l.need.Do(func() { close(l.needed) }) }
 
 // counts reports whether counting is enabled: the network has cosigners, or Need was called.
@@ -90,210 +91,15 @@ func (l *Ledger) ShowProgress(show func(counted, of uint64)) { l.progress = show
 // first update.
 func (l *Ledger) Finalize() { l.final = true }
 
-// batchSize is the number of entries counted per batch. Queries are served between batches.
-const batchSize = 1024
-
-// Update brings the count up to date with the store. In a network without cosigners it does nothing
-// unless Need was called. anew reports whether a full recount was necessary.
-func (l *Ledger) Update(ctx context.Context, now time.Time) (anew bool, err error) {
-	if !l.counts() {
-		return false, nil
-	}
-	select {
-	case l.updating <- struct{}{}:
-	case <-ctx.Done():
-		return false, ctx.Err()
-	}
-	defer func() { <-l.updating }()
-	return l.update(ctx, now, nil)
-}
-
-// Ahead is a hook that receives each batch of entries in canonical order before it is counted,
-// concurrently with the counting of earlier batches. It returns a function to call once the batch
-// is counted; an error from that function ends the update.
-type Ahead func(next *store.Held, entries []store.HeldEntry) (counted func() error)
-
-// First performs the first [Ledger.Update] and passes every entry to ahead, so that a caller that
-// also needs all entries does not read them twice. If the Ledger has already been updated, First
-// does nothing and returns nil.
-func (l *Ledger) First(ctx context.Context, now time.Time, ahead Ahead) (*store.Held, error) {
-	l.Need()
-	select {
-	case l.updating <- struct{}{}:
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
-	defer func() { <-l.updating }()
-	if l.held != nil {
-		return nil, nil
-	}
-	if _, err := l.update(ctx, now, ahead); err != nil {
-		return nil, err
-	}
-	return l.held, nil
-}
-
-// update counts the store's current contents. The caller holds l.updating.
-func (l *Ledger) update(ctx context.Context, now time.Time, ahead Ahead) (anew bool, err error) {
-	next := l.store.Held()
-	if next == l.held {
-		return false, nil
-	}
-	c, anew, err := l.forget(ctx, next)
-	if err != nil {
-		return anew, err
-	}
-	l.reached = next
-	l.mu.Lock()
-	l.graph.Grow(int(next.Entries))
-	l.mu.Unlock()
-	wider := l.wider
-	if anew {
-		wider = nil
-	}
-	if err := l.add(ctx, next, ahead, c, wider); err != nil {
-		return anew, err
-	}
-	if anew {
-		if wider, err = l.widen(ctx, c, next); err != nil {
-			return anew, err
-		}
-	}
-	l.reached = nil
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	c.Settle()
-	l.held, l.counter, l.wider, l.alarms = next, c, narrow(wider, c), c.Alarms()
-	if anew {
-		l.duties = l.duties.anew()
-	}
-	for _, o := range c.Touched() {
-		l.duties.note(o, l.owes(o), l.rules.Names(o), now)
-	}
-	close(l.changed)
-	l.changed = make(chan struct{})
-	return anew, nil
-}
-
-// forget removes the entries that next no longer covers. If a cosigner was frozen or its entries
-// are among them, incremental removal is impossible, so forget recounts the rest in a new counter
-// while the old one keeps serving queries.
-func (l *Ledger) forget(ctx context.Context, next *store.Held) (c *count.Counter, anew bool, err error) {
-	if l.held == nil {
-		return l.newCounter(), true, nil
-	}
-	gone := map[count.ID]bool{}
-	for _, before := range []*store.Held{l.held, l.reached} {
-		if before == nil {
-			continue
-		}
-		for e, err := range l.store.Gone(ctx, before, next) {
-			if err != nil {
-				return nil, false, err
-			}
-			if id, ok := l.graph.Find(e.Header.Origin, e.Header.Seq, e.Hash); ok && l.counter.Has(id) {
-				gone[id] = true
-			}
-		}
-	}
-	if !l.froze(next) && l.remove(gone) {
-		return l.counter, false, nil
-	}
-	c = l.newCounter()
-	for id := range l.counter.Domain().All() {
-		if err := ctx.Err(); err != nil {
-			return nil, true, err
-		}
-		if !gone[id] {
-			c.Add(id)
-		}
-	}
-	return c, true, nil
-}
-
-// froze reports whether a cosigner's freeze is new in next, or has moved.
-func (l *Ledger) froze(next *store.Held) bool {
-	return slices.ContainsFunc(l.rules.Cosigners, func(o ledger.Origin) bool {
-		was, is := l.held.Evidence(o), next.Evidence(o)
-		return is != nil && (was == nil || was.Seq() != is.Seq())
-	})
-}
-
-// remove removes entries from the counter, and reports whether that was possible without a recount.
-func (l *Ledger) remove(gone map[count.ID]bool) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for id := range gone {
-		if !l.counter.Remove(id) {
-			return false
-		}
-	}
-	return true
-}
-
-// add counts the entries that next adds to l.held. ahead and any of the counters may be nil.
-func (l *Ledger) add(ctx context.Context, next *store.Held, ahead Ahead, counters ...*count.Counter) error {
-	done, all := uint64(0), next.Since(l.held)
-	type batch struct {
-		entries []store.HeldEntry
-		counted func() error
-	}
-	for b, err := range store.Batches(l.store.Added(ctx, l.held, next), all, batchSize, func(entries []store.HeldEntry) batch {
-		if ahead == nil {
-			return batch{entries, func() error { return nil }}
-		}
-		return batch{entries, ahead(next, entries)}
-	}) {
-		if err != nil {
-			return err
-		}
-		if err := l.count(ctx, b.entries, counters); err != nil {
-			return err
-		}
-		if err := b.counted(); err != nil {
-			return err
-		}
-		if done += uint64(len(b.entries)); l.progress != nil {
-			l.progress(min(done, all), all) // all excludes disputed entries
-		}
-	}
-	if l.progress != nil {
-		l.progress(all, all)
-	}
-	return nil
-}
-
-// count adds a batch of entries to the graph and the counters.
-func (l *Ledger) count(ctx context.Context, entries []store.HeldEntry, counters []*count.Counter) error {
-	valid, err := l.valid(ctx, entries)
-	if err != nil {
-		return err
-	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for i, e := range entries {
-		counted := count.EntryOf(e.Entry, valid[i])
-		id, err := l.graph.Add(&counted)
-		if err != nil {
-			return err
-		}
-		for _, c := range counters {
-			if c != nil {
-				c.Add(id)
-			}
-		}
-		l.noteActivity(&e.Header)
-	}
-	return nil
-}
-
-// View calls f with the current graph, counter and counted view, which is nil before the first
-// update. f must not retain or modify them, and must be quick because it blocks counting. An
-// entry's ID never changes.
-func (l *Ledger) View(f func(g *count.Graph, c *count.Counter, held *store.Held)) {
+// newest returns the newest view of which queries may have seen a part, or nil before the first update
+// has finished.
+func (l *Ledger) newest() *store.Held {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
-	f(l.graph, l.counter, l.held)
+	if l.held == nil {
+		return nil
+	}
+	return l.target
 }
 
 // Held returns the counted view, or nil before the first update.
@@ -308,56 +114,6 @@ func (l *Ledger) Changed() <-chan struct{} {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	return l.changed
-}
-
-// EntryStatus is an entry's confirmation status in the live domain.
-type EntryStatus struct {
-	count.Standing
-	Counted bool // false if the entry is outside the live domain or not counted yet
-	// Lapsed reports that the entry was confirmed until one of its confirmers was frozen. Other
-	// nodes with the same digest may not know that; see lapsed.go.
-	Lapsed bool
-}
-
-// Standing returns an entry's confirmation status.
-func (l *Ledger) Standing(o ledger.Origin, seq uint64, hash ledger.Hash) EntryStatus {
-	l.mu.RLock()
-	defer l.mu.RUnlock()
-	return l.standing(o, seq, hash)
-}
-
-func (l *Ledger) standing(o ledger.Origin, seq uint64, hash ledger.Hash) EntryStatus {
-	id, ok := l.graph.Find(o, seq, hash)
-	if !ok || !l.counter.Has(id) {
-		return EntryStatus{}
-	}
-	s := l.statusOf(l.counter.Standing(id))
-	s.Lapsed = !s.Confirmed && l.wider != nil && l.wider.Standing(id).Confirmed
-	return s
-}
-
-// statusOf returns the status of a counted entry. See [Ledger.Finalize].
-func (l *Ledger) statusOf(s count.Standing) EntryStatus {
-	s.Confirmed = s.Confirmed || l.final && s.Backed
-	return EntryStatus{Standing: s, Counted: true}
-}
-
-// Wait blocks until wanted accepts the entry's status, and returns that status. If ctx is done
-// first, it returns the latest status with the error.
-func (l *Ledger) Wait(ctx context.Context, o ledger.Origin, seq uint64, hash ledger.Hash, wanted func(EntryStatus) bool) (EntryStatus, error) {
-	for {
-		l.mu.RLock()
-		s, changed := l.standing(o, seq, hash), l.changed
-		l.mu.RUnlock()
-		if wanted(s) {
-			return s, nil
-		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-			return s, ctx.Err()
-		}
-	}
 }
 
 // Log returns the backed and confirmed prefixes of a log's undisputed part.
@@ -443,7 +199,7 @@ func (l *Ledger) Alarms() []Alarm {
 	var all []Alarm
 	for _, a := range l.alarms {
 		all = append(all, Alarm{Origin: a.Origin, Both: a.Both,
-			A: store.Ref{Origin: a.Origin, Seq: l.graph.Seq(a.A)}, B: store.Ref{Origin: a.Origin, Seq: l.graph.Seq(a.B)}})
+			A: store.Ref{Origin: a.Origin, Seq: a.A}, B: store.Ref{Origin: a.Origin, Seq: a.B}})
 	}
 	return all
 }

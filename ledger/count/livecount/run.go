@@ -60,7 +60,7 @@ type Options struct {
 	Logger *slog.Logger
 }
 
-// Run follows the store and, if this node is a cosigner, writes witness entries. It returns when
+// Run follows the store, saves the count and, if this node is a cosigner, writes witness entries. It returns when
 // ctx is done or a read fails.
 func (l *Ledger) Run(ctx context.Context, o Options) error {
 	if !l.counts() {
@@ -72,6 +72,8 @@ func (l *Ledger) Run(ctx context.Context, o Options) error {
 	}
 	changed, stop := l.store.Watch()
 	defer stop()
+	l.running.Store(true)
+	defer l.flush()
 	r := newRunLoop(l, o)
 	timer := time.NewTimer(0)
 	defer timer.Stop()

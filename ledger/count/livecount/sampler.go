@@ -33,21 +33,23 @@ func NewSampler(l *Ledger) *Sampler { return &Sampler{l: l} }
 
 // Standings returns the current status of each entry. It ignores the heights in the citations.
 func (s *Sampler) Standings(ctx context.Context, entries []ledger.Citation) ([]EntryStatus, error) {
-	standing := s.l.Standing
-
 	part, err := s.trySample(ctx, entries)
 	if err != nil {
 		return nil, fmt.Errorf("sample the ledger: %w", err)
 	}
-	if part != nil {
-		standing = part.standing
-	} else if _, err := s.l.Update(ctx, time.Now()); err != nil {
-		return nil, err
+	if part == nil {
+		if _, err := s.l.Update(ctx, time.Now()); err != nil {
+			return nil, err
+		}
 	}
 
 	all := make([]EntryStatus, len(entries))
 	for i, e := range entries {
-		all[i] = standing(e.Origin, e.Seq, e.Hash)
+		if part != nil {
+			all[i] = part.standing(e.Origin, e.Seq, e.Hash)
+		} else if all[i], err = StatusOf(ctx, s.l, e); err != nil {
+			return nil, err
+		}
 	}
 	return all, nil
 }

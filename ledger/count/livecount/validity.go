@@ -8,10 +8,10 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// valid reports for each entry whether it has a valid signature and breaks no rule. The store has
+// validity reports for each entry whether it has a valid signature and breaks no rule. The store has
 // already checked everything but the signature of an undisputed entry, and only the admission rules
 // for a disputed one.
-func (l *Ledger) valid(ctx context.Context, entries []store.HeldEntry) ([]bool, error) {
+func validity(ctx context.Context, soundness *store.Soundness, entries []store.HeldEntry) ([]bool, error) {
 	valid := make([]bool, len(entries))
 	var unsure []*ledger.Entry
 	var at []int
@@ -20,7 +20,7 @@ func (l *Ledger) valid(ctx context.Context, entries []store.HeldEntry) ([]bool, 
 		case e.Verified:
 			valid[i] = true
 		case e.Disputed:
-			err := l.soundness.Check(ctx, e.Entry)
+			err := soundness.Check(ctx, e.Entry)
 			var unsound *ledger.InvalidError
 			if err != nil && !errors.As(err, &unsound) {
 				return nil, err

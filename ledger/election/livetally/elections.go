@@ -24,7 +24,9 @@ import (
 type Elections struct {
 	store   *store.Store
 	counted *livecount.Ledger
+	causal  *livecount.Graph // of counted
 	own     ledger.Origin
+	idle    *store.IdleMark // see idle.go
 
 	asked     chan struct{} // closed after the first query
 	ask       sync.Once
@@ -70,6 +72,8 @@ func New(s *store.Store, counted *livecount.Ledger, own ledger.Origin) *Election
 		meetings: map[record.ContentID]*meetingLog{}, forkHashes: map[count.ID]ledger.Hash{},
 		results: map[record.ContentID]*cachedResult{}, finals: map[finalKey]*cachedResult{}, changed: make(chan struct{}),
 	}
+	e.causal = livecount.GraphOf(counted)
+	e.idle = store.NewIdleMark(s, "ballots", election.KindBallot)
 	e.board = newBoard(rules, own, e.backed)
 	e.awaited.Store(new([]Awaited))
 	return e
@@ -77,13 +81,14 @@ func New(s *store.Store, counted *livecount.Ledger, own ledger.Origin) *Election
 
 // backed reports whether an entry is backed in the ledger's count.
 func (e *Elections) backed(id count.ID) (backed bool) {
-	e.counted.View(func(_ *count.Graph, c *count.Counter, _ *store.Held) { backed = c.Backed(id) })
+	e.causal.View(func(_ *count.Graph, c *count.Counter, _ *store.Held) { backed = c.Backed(id) })
 	return backed
 }
 
-// standing returns the confirmation status of an entry.
+// standing returns the confirmation status of an entry. A later call of follow reaches at least the
+// count that gave this answer.
 func (e *Elections) standing(at election.Place) livecount.EntryStatus {
-	return e.counted.Standing(at.Origin, at.Seq, at.Hash)
+	return e.causal.Standing(at.Origin, at.Seq, at.Hash)
 }
 
 // Remember sets the cache of verified card signatures. It must be called before any other method.
@@ -120,14 +125,13 @@ func (e *Elections) Update(ctx context.Context) error {
 			return err
 		}
 	}
-	e.counted.Need()
-	if _, err := e.counted.Update(ctx, time.Now()); err != nil {
+	if _, err := e.causal.Update(ctx); err != nil {
 		return err
 	}
 	return e.followLocked(ctx)
 }
 
-// first processes the entries in the same pass as the ledger's initial count, if that has not run
+// first processes the entries in the same pass as the graph's first update, if that has not run
 // yet.
 func (e *Elections) first(ctx context.Context) error {
 	if e.checked != nil {
@@ -139,7 +143,7 @@ func (e *Elections) first(ctx context.Context) error {
 		e.events.ResumeChecks(e.proofs.all, e.proofs.add)
 	}
 	began := false
-	next, err := e.counted.First(ctx, time.Now(), func(next *store.Held, entries []store.HeldEntry) func() error {
+	next, err := e.causal.First(ctx, func(next *store.Held, entries []store.HeldEntry) func() error {
 		batch := e.decode(entries)
 		return func() error {
 			if !began {
@@ -218,9 +222,9 @@ func (e *Elections) follow(ctx context.Context) error {
 
 // followLocked implements follow. The caller holds turn.
 func (e *Elections) followLocked(ctx context.Context) error {
-	next := e.counted.Held()
-	if next == e.held {
-		return nil
+	next, err := e.causal.Follow(ctx)
+	if err != nil || next == e.held {
+		return err
 	}
 	if err := e.begin(ctx, next); err != nil {
 		return err
@@ -276,7 +280,7 @@ func (e *Elections) begin(ctx context.Context, next *store.Held) error {
 
 // snapshotGraph copies the ledger's current graph. The caller holds mu.
 func (e *Elections) snapshotGraph() {
-	e.counted.View(func(g *count.Graph, _ *count.Counter, _ *store.Held) { g.Snapshot(e.graph) })
+	e.causal.View(func(g *count.Graph, _ *count.Counter, _ *store.Held) { g.Snapshot(e.graph) })
 }
 
 // end finishes an update and publishes its snapshot.

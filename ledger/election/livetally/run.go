@@ -40,8 +40,8 @@ type Options struct {
 }
 
 // Run writes this node's shuts and views and keeps the counts up to date, until ctx is done or a
-// read fails. On a node that writes to the ledger, it starts working once a ballot exists. On other
-// nodes it waits for the first query.
+// read fails. On a node that writes to the ledger, it starts working once a ballot is unfinished.
+// On other nodes it waits for the first query.
 func (e *Elections) Run(ctx context.Context, o Options) error {
 	if o.ViewAfter == 0 {
 		o.ViewAfter = DefaultViewAfter
@@ -103,8 +103,14 @@ func (r *runLoop) turn(ctx context.Context) (again time.Time, err error) {
 			return again, nil
 		}
 		r.counted.Need()
+		if err := r.Update(ctx); err != nil {
+			return again, err
+		}
 	}
 	if err := r.follow(ctx); err != nil {
+		return again, err
+	}
+	if err := r.noteIdle(ctx); err != nil {
 		return again, err
 	}
 	r.hurry()
@@ -177,13 +183,15 @@ func (r *runLoop) start(ctx context.Context, ballot record.ContentID) {
 	})
 }
 
-// begins reports whether to start following the store: there was a query, or ballots exist and this
-// node writes to the ledger.
+// begins reports whether to start following the store: there was a query, or a ballot may be
+// unfinished and this node writes to the ledger.
 func (r *runLoop) begins() bool {
 	r.mu.Lock()
 	asked := r.held != nil
 	r.mu.Unlock()
-	return asked || r.store.Count(election.KindBallot) > 0 && (r.store.Held().Undisputed(r.own) > 0 || slices.Contains(r.board.rules.Cosigners, r.own))
+
+	writes := r.store.Held().Undisputed(r.own) > 0 || slices.Contains(r.board.rules.Cosigners, r.own)
+	return asked || writes && !Idle(r.Elections)
 }
 
 // due returns the entries that this node should write now.
@@ -193,7 +201,7 @@ func (r *runLoop) due() (steps []step, again time.Time) {
 	if r.held == nil {
 		return nil, again
 	}
-	r.counted.View(func(_ *count.Graph, c *count.Counter, _ *store.Held) {
+	r.causal.View(func(_ *count.Graph, c *count.Counter, _ *store.Held) {
 		steps, again = r.board.due(&dutyContext{counter: c, held: r.held, now: time.Now(), viewAfter: r.ViewAfter, pace: r.WitnessAfter,
 			shut: r.shut, viewed: r.viewed, most: maxClosings(r.board.rules.RecordLimit())})
 	})

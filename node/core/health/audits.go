@@ -162,7 +162,7 @@ func (a *Audits) Begin(open func() (store.Snapshot, error), g *ledger.Genesis, w
 	a.run = run
 	a.running.Go(func() {
 		defer stop()
-		o := audit.Options{Workers: workers, Progress: func(p audit.Progress) {
+		o := audit.Options{Data: a.dir, Workers: workers, Progress: func(p audit.Progress) {
 			a.mu.Lock()
 			defer a.mu.Unlock()
 			run.Done, run.Total = p.Done, p.Total

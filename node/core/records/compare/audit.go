@@ -123,6 +123,7 @@ func auditDirectory(ctx context.Context, path string, o Auditing) (*audit.Report
 	if err != nil {
 		return nil, errors.Join(err, snapshot.Close())
 	}
+	o.Options.Data = path
 	report, err = audit.Datastore(ctx, store.ReadOnly(snapshot), g, o.Options)
 	if closing := snapshot.Close(); err == nil {
 		err = closing

@@ -3,14 +3,13 @@ package cosign
 import (
 	"context"
 	"slices"
-	"sort"
 	"sync"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/count"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/records"
 )
@@ -120,11 +119,7 @@ func (n *Checkpoints) wanted(ctx context.Context, o ledger.Origin) uint64 {
 			size--
 		}
 	case n.genesis.Quorum > 0:
-		n.live.View(func(_ *count.Graph, c *count.Counter, _ *store.Held) {
-			recordsIn := func(prefix uint64) uint64 { return c.Events(o, count.Reach{Entries: prefix}).Entries }
-			all := recordsIn(size)
-			size = uint64(sort.Search(int(size), func(prefix int) bool { return recordsIn(uint64(prefix)) == all }))
-		})
+		size = livecount.ConfirmedRecords(n.live, o)
 	}
 	return size
 }

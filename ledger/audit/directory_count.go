@@ -1,0 +1,61 @@
+//go:build !js
+
+package audit
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/count/marks"
+	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/cache"
+)
+
+// savedCounts returns the counts that the node has saved, the largest first. Without signatures the
+// audit cannot tell which entries are sound, so it has nothing to compare them with.
+func savedCounts(g *ledger.Genesis, o Options) []marks.Saved {
+	if o.Data == "" || o.SkipSignatures || g.Quorum == 0 {
+		return nil
+	}
+	return marks.Load(cache.Dir{Path: store.CachePath(o.Data), Network: g.Network()}, &g.Rules)
+}
+
+// checkSaved compares each saved count with a recount of the same entries. It skips those with entries
+// that the ledger does not cover, which a node does not use as they are.
+func (r *recount) checkSaved(ctx context.Context, all []marks.Saved) error {
+	if !r.chain.report.Clean() { // damage would explain any difference
+		return nil
+	}
+
+	for _, saved := range slices.Backward(all) {
+		if slices.ContainsFunc(saved.Branches(), func(b marks.Branch) bool { return !r.coversBranch(b) }) {
+			continue
+		}
+
+		inSaved := func(e ledger.Citation) bool { return r.countedIn(saved.Counter, e) }
+		if slices.ContainsFunc(r.counter.Branches(), func(b marks.Branch) bool { return !inSaved(b.Tip) }) {
+			r.counter = marks.New(&r.chain.genesis.Rules)
+		}
+		if err := r.add(ctx, inSaved); err != nil {
+			return err
+		}
+
+		if !saved.Equal(r.counter) {
+			r.chain.report.where(filepath.Join(store.CachePath(""), saved.File().Name), ReasonCount,
+				"the saved count of confirmations differs from a full recount; stop the node and delete %s, which loses nothing",
+				store.CachePath(""))
+		}
+	}
+	return nil
+}
+
+// coversBranch reports whether the frontier covers a branch, and agrees on whether it is a main branch.
+func (r *recount) coversBranch(b marks.Branch) bool {
+	c := r.chain
+	if b.Main {
+		return c.onMain(b.Tip) && r.covers(b.Tip)
+	}
+	return !c.onMain(b.First) && r.reached[b.Tip.Hash] != nil
+}
