@@ -58,7 +58,7 @@ type conductor struct {
 // turn does the work that is due. It reports whether a meeting is unfinished, and whether more work
 // follows shortly.
 func (c *conductor) turn(ctx context.Context) (active, busy bool) {
-	if c.reader.Store().Count(election.KindBallot) == 0 {
+	if livetally.Idle(c.tallies) {
 		return false, false
 	}
 	all, err := c.tallies.Ballots(ctx)

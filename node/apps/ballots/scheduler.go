@@ -12,6 +12,7 @@ import (
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed/ceremony"
+	"pyvnode/ledger/store"
 	"pyvnode/node/base/access/authority"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
@@ -50,6 +51,7 @@ func RunScheduler(ctx context.Context, o SchedulerOptions) {
 	}
 	a := &scheduler{SchedulerOptions: o, Office: o.Elections, whole: map[record.ContentID]bool{}, told: map[record.ContentID]string{}, closing: map[record.ContentID]bool{}}
 	a.shares = shareWatcher{Office: o.Elections, report: a.reportShare}
+	a.noShares = store.NewIdleMark(a.reader.Store(), "key-shares", authority.KindKeyShare)
 	a.checked = map[int64]bool{}
 	defer a.running.Wait()
 	for {
@@ -77,10 +79,11 @@ func RunScheduler(ctx context.Context, o SchedulerOptions) {
 type scheduler struct {
 	SchedulerOptions
 	*Office
-	whole   map[record.ContentID]bool // amended ballots that need no more work before they open
-	shares  shareWatcher
-	began   time.Time      // of the current turn
-	checked map[int64]bool // the deadlines, in Unix time, that were checked for an outage
+	whole    map[record.ContentID]bool // amended ballots that need no more work before they open
+	shares   shareWatcher
+	noShares *store.IdleMark // set while no key share is held or lost
+	began    time.Time       // of the current turn
+	checked  map[int64]bool  // the deadlines, in Unix time, that were checked for an outage
 
 	running sync.WaitGroup // closes in progress, which wait for other parties
 	mu      sync.Mutex
@@ -92,13 +95,11 @@ type scheduler struct {
 func (a *scheduler) turn(ctx context.Context) (next time.Time) {
 	a.began = time.Now()
 	next = a.began.Add(a.Interval)
-	if a.reader.Store().Count(election.KindBallot) == 0 {
+	if a.reader.Store().Count(election.KindBallot) == 0 || livetally.Idle(a.tallies) && a.noShares.Idle() {
 		return next
 	}
 	if a.LostShares != nil {
-		if losses, err := a.shares.check(ctx); err == nil { // otherwise the next turn tries again
-			a.LostShares(losses)
-		}
+		a.checkShares(ctx)
 	}
 	if own, _ := a.reader.Own(); a.reader.Store().Held().Undisputed(own) == 0 { // this node has written nothing, so nothing is due
 		return next
@@ -123,6 +124,21 @@ func (a *scheduler) turn(ctx context.Context) (next time.Time) {
 		}
 	}
 	return next
+}
+
+// checkShares reports lost key shares. They matter even after a ballot has closed, until it is decrypted.
+func (a *scheduler) checkShares(ctx context.Context) {
+	inputs := a.noShares.Inputs()
+	losses, err := a.shares.check(ctx)
+	if err != nil {
+		return // the next turn tries again
+	}
+	a.LostShares(losses)
+
+	if secrets := a.opts.Secrets; secrets != nil {
+		held, err := secrets.Ballots()
+		a.noShares.Set(inputs, err == nil && len(held) == 0 && len(losses) == 0)
+	}
 }
 
 // due returns the action that is due in a ballot or, if there is none, the time when one will be.

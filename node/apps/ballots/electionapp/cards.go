@@ -8,6 +8,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/casting"
 	"pyvnode/node/apps/ballots/registry"
@@ -61,12 +62,18 @@ func (a *App) ExtraConnections() int { return 2 * a.venue.Crowd().Present }
 
 // Voting reports whether an official ballot is open.
 func (a *App) Voting(ctx context.Context) bool {
+	if livetally.Idle(a.tally) {
+		return false
+	}
 	all, err := a.Office(nil).List(ctx, ballots.ListBallots{}, nil)
 	return err != nil || slices.ContainsFunc(all, func(b ballots.ListedBallot) bool { return b.Official && b.Phase == election.PhaseOpen })
 }
 
 // CardPages returns the voting pages on the cards of the ballots that have not ended.
 func (a *App) CardPages(ctx context.Context) (pages []string) {
+	if livetally.Idle(a.tally) {
+		return nil
+	}
 	all, _ := a.Office(nil).List(ctx, ballots.ListBallots{}, nil) // the next check tries again
 	for _, b := range all {
 		if b.Phase == election.PhaseDefined || b.Phase == election.PhaseOpen {

@@ -5,6 +5,8 @@ import (
 	"sync"
 	"time"
 
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/store"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
@@ -34,8 +36,15 @@ func (a *App) carryBooks(ctx context.Context) {
 		return b.Carry(ctx)
 	}
 
-	hasEarlier := len(records.Ledgers(ctx, a.host.Reader)) > 1
-	for hasEarlier && a.host.Genesis().MayWrite(a.host.Own) {
+	// Looking for books to carry reads the ledgers of all networks.
+	done := store.NewIdleMark(a.host.Reader.Store(), "carried-books")
+	if !a.host.Genesis().MayWrite(a.host.Own) || done.Idle() || !a.hasEarlierBooks(ctx) {
+		return
+	}
+	a.host.Live.Need()
+
+	for {
+		inputs := done.Inputs()
 		pause, changed := carryPause, a.host.Live.Changed()
 		if a.host.MayWrite() != nil {
 			changed = nil
@@ -48,6 +57,7 @@ func (a *App) carryBooks(ctx context.Context) {
 			a.host.Log.Warn("a book was not carried into this network", "error", err)
 			pause, changed = carryRetry, nil
 		} else if !waiting {
+			done.Set(inputs, records.Missing(ctx, a.host.Reader) == nil)
 			return
 		}
 		select {
@@ -63,6 +73,15 @@ func (a *App) carryBooks(ctx context.Context) {
 			}
 		}
 	}
+}
+
+func (a *App) hasEarlierBooks(ctx context.Context) bool {
+	for e := range records.History(ctx, a.host.Reader) {
+		if store.HasKind(ctx, e.Store(), book.Kind) {
+			return true
+		}
+	}
+	return false
 }
 
 // Warnings warns of books that this node could not carry.

@@ -17,6 +17,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/durable"
+	ledgerstore "pyvnode/ledger/store"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/core/records"
 	"pyvnode/p2p"
@@ -39,6 +40,9 @@ type Service struct {
 	Ledger *records.Reader
 	Books  books.Reader
 	Log    *slog.Logger
+
+	idle   *ledgerstore.IdleMark // set while no proposal with details is waiting
+	loaded bool                  // the books have been read
 }
 
 // Run runs the service until ctx is done.
@@ -47,6 +51,7 @@ func (s *Service) Run(ctx context.Context) {
 	defer s.Host.RemoveStreamHandler(p2p.DisclosureProtocolID)
 	changed, stop := s.Ledger.Watch()
 	defer stop()
+	s.idle = ledgerstore.NewIdleMark(s.Ledger.Store(), "proposals", book.Kind)
 	for delay := firstRetry; ; {
 		var retry <-chan time.Time
 		if err := s.update(ctx); err != nil {
@@ -105,6 +110,20 @@ func (s *Service) update(ctx context.Context) error {
 	if s.Ledger.Store().Count(book.Kind) == 0 {
 		return nil
 	}
+	inputs := s.idle.Inputs()
+	idle := s.idle.Idle()
+	if idle && !s.loaded {
+		_, err := s.prune(nil)
+		return err
+	}
+	if !idle {
+		var err error
+		if idle, err = s.booksBacked(ctx); err != nil {
+			return err
+		}
+	}
+
+	s.loaded = true
 	all, err := s.Books.List(ctx, books.ListBooks{}, nil)
 	if err != nil {
 		return err
@@ -114,12 +133,15 @@ func (s *Service) update(ctx context.Context) error {
 		for _, p := range b.Proposals {
 			for _, commit := range slices.Concat(p.Commits, p.Attached) {
 				waiting[commit.String()] = waiting[commit.String()] || p.State == books.ProposalWaits
+				idle = idle && p.State != books.ProposalWaits
 				if b.Official && p.Yours && !durable.Exists(pathOf(s.Reader.data, s.Reader.own, commit)) {
 					wanted[commit] = b.Writer
 				}
 			}
 		}
 	}
+	s.idle.Set(inputs, idle)
+
 	stored, failed := s.prune(waiting)
 	for commit, writer := range wanted {
 		if stored > maxStored {
