@@ -23,8 +23,11 @@ type foundEntry struct {
 	Ended    ledger.Hash
 	Disputed bool
 	Final    bool
-	Standing *struct{ State State }
-	Record   json.RawMessage
+	Standing *struct {
+		State    State
+		Counting bool
+	}
+	Record json.RawMessage
 }
 
 func (f *foundEntry) confirmed() bool {
@@ -52,6 +55,7 @@ func (c *Client) Get(ctx context.Context, ref string) (*Entry, error) {
 		return nil, err
 	}
 	e.Disputed = f.Disputed
+	e.Counting = f.Standing != nil && f.Standing.Counting
 	if f.confirmed() {
 		e.State = Confirmed
 	}

@@ -71,6 +71,7 @@ type Entry struct {
 
 	State    State `json:"state,omitempty"`
 	Disputed bool  `json:"disputed,omitempty"` // its writer has forked the log at or before this entry
+	Counting bool  `json:"counting,omitempty"` // the node has just started, and the state may be higher than State
 }
 
 // FromNow is a cursor that skips the records that the node could deliver already.

@@ -48,7 +48,8 @@ func (n *Node) Status() health.Status {
 	if s.Records = s.Entries; s.Vouched != nil {
 		s.Records = s.Vouched.Events.Entries
 	}
-	if len(n.ledger.Evidence()) > 0 { // disputed records may be confirmed
+	counting := s.Vouched != nil && s.Vouched.Counting
+	if counting || len(n.ledger.Evidence()) > 0 { // disputed records may be confirmed
 		s.Records = listedRecords(n.ledger.Store())
 	}
 	s.Records += n.history.records()
@@ -84,6 +85,9 @@ func (n *Node) vouched(signing p2p.SigningState) *health.Vouched {
 // status.
 func (n *Node) OutOfTouch() *health.Warning {
 	if w := n.RollbackWarning(); w != nil {
+		if livecount.Counting(context.Background(), n.host.Live) { // as is usual after a restore
+			return health.WithCounting(*w)
+		}
 		return w
 	}
 

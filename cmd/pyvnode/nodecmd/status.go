@@ -137,6 +137,9 @@ func vouchedRows(v *health.Vouched) (rows [][2]string) {
 	if v == nil {
 		return nil
 	}
+	if v.Counting {
+		return append(rows, [2]string{"confirmed", "not yet known: the node is still counting"})
+	}
 	return append(rows, [2]string{"confirmed", cli.ConfirmedText(v.Events, v.Quorum, v.Cosigners)})
 }
 

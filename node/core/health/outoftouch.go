@@ -10,11 +10,15 @@ import (
 // have confirmed. It returns nil if the node has no reason to think so. Only the status's Overview and
 // Vouched are needed.
 func OutOfTouch(s *Status, g *ledger.Genesis, own ledger.Origin, now time.Time) *Warning {
+	w := &warnings{parties: g.Parties, now: now}
+	w.checkCounting(s.Vouched)
+	if len(w.all) > 0 {
+		return &w.all[0]
+	}
 	if g.OnlyWriter(own) {
 		return nil
 	}
 
-	w := &warnings{parties: g.Parties, now: now}
 	w.checkPeers(s, g)
 	w.checkNoPeers(s, g, g.Names(own))
 	w.checkReleases(s)

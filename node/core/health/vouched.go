@@ -1,8 +1,10 @@
 package health
 
 import (
+	"context"
 	"fmt"
 	"strconv"
+	"strings"
 	"time"
 
 	"pyvnode/ledger"
@@ -20,6 +22,8 @@ type Vouched struct {
 	Silent    []livecount.Silent `json:"silent"` // cosigners that are overdue in vouching
 	Alarms    []livecount.Alarm  `json:"alarms"`
 	CutOff    *livecount.Since   `json:"cut_off,omitempty"` // set if no other party has vouched for this node's entries for a while
+	// Counting means that the node is still counting after a start, so Events is not yet known.
+	Counting bool `json:"counting,omitempty"`
 }
 
 // A cosigner is reported as silent after this many witness intervals. With a quorum of cosigners
@@ -38,7 +42,9 @@ func VouchedIn(l *livecount.Ledger, now time.Time, witness time.Duration) *Vouch
 	if r.Quorum == 0 {
 		return nil
 	}
+	counting := livecount.Counting(context.Background(), l)
 	v := &Vouched{
+		Counting:  counting,
 		Cosigners: len(r.Cosigners), Quorum: r.Quorum, Words: ResilienceOf(r).Words, Events: l.Events(),
 		Silent: append([]livecount.Silent{}, Silent(l, now, witness)...), Alarms: append([]livecount.Alarm{}, l.Alarms()...),
 	}
@@ -46,6 +52,29 @@ func VouchedIn(l *livecount.Ledger, now time.Time, witness time.Duration) *Vouch
 		v.CutOff = &since
 	}
 	return v
+}
+
+// Counting is the reason of the warning that a node has not finished counting after its start.
+const Counting = "counting"
+
+const countingMessage = "this node is still counting confirmations, so the states of records are not yet known"
+
+// WithCounting returns a copy of w that also says that the node is counting, for a response that has room
+// for only one warning.
+func WithCounting(w Warning) *Warning {
+	w.Message += "; " + countingMessage
+	return &w
+}
+
+// SaysCounting reports whether w says that the node is counting. w may be nil.
+func SaysCounting(w *Warning) bool { return w != nil && strings.HasSuffix(w.Message, countingMessage) }
+
+// checkCounting warns while the states of records are not yet known.
+func (w *warnings) checkCounting(v *Vouched) {
+	if v != nil && v.Counting {
+		w.warn(Counting, "wait: it takes about 20 seconds for each million entries; if it takes much longer, see the node's log",
+			countingMessage)
+	}
 }
 
 // Lasting describes in words how long a condition has lasted.

@@ -56,6 +56,7 @@ func WarningsOf(ctx context.Context, held *store.Store, own *ledger.Origin, s *S
 	if s.Stopped == "" {
 		w.checkDiskSpace(s.Space)
 	}
+	w.checkCounting(s.Vouched)
 	w.checkForks(held, s.Vouched, audits.dir)
 	w.checkCosigners(s.Vouched, w.checkOfflineParties(s.Away, &held.Genesis().Rules))
 	w.checkPeers(s, held.Genesis())

@@ -146,7 +146,7 @@ func (c vouchingCollector) Describe(to chan<- *prometheus.Desc) {
 func (c vouchingCollector) Collect(to chan<- prometheus.Metric) {
 	now := time.Now()
 	v := health.VouchedIn(c.live, now, c.after)
-	if v == nil {
+	if v == nil || v.Counting { // a gap in a series is better than a false zero
 		return
 	}
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {

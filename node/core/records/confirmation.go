@@ -41,12 +41,17 @@ type Standing struct {
 	Backers   int   `json:"backers"`          // number of cosigners that vouch for it
 	Quorum    int   `json:"quorum"`
 	Cosigners int   `json:"cosigners"`
+	// Counting means that the state is not yet known, because the node is still counting after a start.
+	// State and Backers are then only lower bounds.
+	Counting bool `json:"counting,omitempty"`
 }
 
 func (s Standing) String() string {
 	switch {
 	case s.State == Confirmed:
 		return string(Confirmed)
+	case s.Counting:
+		return "not yet known: the node is still counting confirmations"
 	case s.Lapsed:
 		return fmt.Sprintf("confirmed, by what this node holds; a confirmer was frozen since. %d of %d cosigners vouch for it", s.Backers, s.Cosigners)
 	case s.State == Backed:
@@ -99,9 +104,16 @@ func (c *localVouching) Standings(ctx context.Context, places []Place) ([]Standi
 	if c.sampler != nil {
 		return c.sample(ctx, places)
 	}
+
+	counting := livecount.Counting(ctx, c.l)
 	standings := make([]Standing, len(places))
 	for i, p := range places {
-		standings[i] = c.standing(c.l.Standing(p.Origin, p.Seq, p.Hash))
+		s, err := livecount.StatusOf(ctx, c.l, ledger.Citation{Origin: p.Origin, Seq: p.Seq, Hash: p.Hash})
+		if err != nil {
+			return nil, err
+		}
+		standings[i] = c.standing(s)
+		standings[i].Counting = counting && !s.Counted
 	}
 	return standings, nil
 }
@@ -126,7 +138,9 @@ func (c *localVouching) sample(ctx context.Context, places []Place) ([]Standing,
 // Wait implements [Vouching].
 func (c *localVouching) Wait(ctx context.Context, at Place, want State) (Standing, error) {
 	s, err := c.l.Wait(ctx, at.Origin, at.Seq, at.Hash, func(s livecount.EntryStatus) bool { return stateOf(s).AtLeast(want) })
-	return c.standing(s), err
+	standing := c.standing(s)
+	standing.Counting = err != nil && c.sampler == nil && livecount.Counting(ctx, c.l)
+	return standing, err
 }
 
 func (c *localVouching) standing(s livecount.EntryStatus) Standing {

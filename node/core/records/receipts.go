@@ -25,16 +25,23 @@ type Receipts func(ctx context.Context, at store.Ref) ([]byte, error)
 
 // UnconfirmedError reports that an entry is not confirmed yet and so cannot have a receipt.
 type UnconfirmedError struct {
-	Origin ledger.Origin `json:"origin"`
-	Seq    uint64        `json:"seq"`
+	Origin   ledger.Origin `json:"origin"`
+	Seq      uint64        `json:"seq"`
+	Counting bool          `json:"counting,omitempty"` // see [Standing]
 }
 
 func (e *UnconfirmedError) Error() string {
+	if e.Counting {
+		return fmt.Sprintf("the state of entry %v/%d is not yet known, because the node is still counting confirmations", e.Origin, e.Seq)
+	}
 	return fmt.Sprintf("entry %v/%d is not confirmed yet, so there is no receipt of it", e.Origin, e.Seq)
 }
 
 // Explain implements [problem.Explained].
 func (e *UnconfirmedError) Explain() *problem.Problem {
+	if e.Counting {
+		return problem.Because(problem.ClassPending, "not-confirmed", "try again when the node has finished counting")
+	}
 	return problem.Because(problem.ClassPending, "not-confirmed", "wait until the cosigners vouch for it; check its progress").Try(problem.ShowRecord, fmt.Sprintf("%v/%d", e.Origin, e.Seq))
 }
 
@@ -105,7 +112,7 @@ func IsAmbiguous(ctx context.Context, r *Reader, ref Reference, kind string) (bo
 	}
 
 	return slices.ContainsFunc(found, func(f Found) bool {
-		losingBranch := f.Disputed && f.Standing != nil && f.Standing.State != Confirmed
+		losingBranch := f.Disputed && f.Standing != nil && f.Standing.State != Confirmed && !f.Standing.Counting
 		return !losingBranch && f.Kind == found[0].Kind && f.ContentID != found[0].ContentID
 	}), nil
 }

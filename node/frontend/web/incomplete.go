@@ -41,5 +41,8 @@ func (x *Exchange) warnsOfRollback() bool {
 	return w != nil && (w.Reason == health.MayBeBehind || w.Reason == health.MayHaveLost && x.LoggedIn())
 }
 
+// warnsOfCounting reports whether a page must say that the states of records are not yet known.
+func (x *Exchange) warnsOfCounting() bool { return health.SaysCounting(x.outOfTouch) }
+
 // OutOfTouch reports whether the node may lack records. Its pages can then change without a new entry.
 func (s *Server) OutOfTouch() bool { return s.o.OutOfTouch != nil && s.o.OutOfTouch() != nil }

@@ -25,6 +25,7 @@ type layout struct {
 	Sidebar   bool   // instead of the top bar
 	Practice  bool
 	Behind    bool // the node may lack records after a rollback
+	Counting  bool // the states of records are not yet known
 	Menu      []menuLink
 	Find      string         // path of the search form
 	Languages []languageLink // of the same page, if there are several
@@ -51,6 +52,7 @@ func (x *Exchange) layout(page string, data any) layout {
 		Logo: s.logoPath(), User: x.User.Name, Find: s.site.Find, Languages: x.languageLinks(), Data: data,
 		Practice: s.o.Practice,
 		Behind:   x.warnsOfRollback(),
+		Counting: x.warnsOfCounting(),
 	}
 	if s.o.Unnamed {
 		l.Network, l.Name = "pyvnode", "pyvnode"

@@ -109,7 +109,9 @@ func describe(ctx context.Context, r *records.Reader, m keyindex.Match, e *ledge
 	if s := standings[0]; s == nil || s.State == records.Confirmed { // nil without cosigners
 		state = client.Confirmed
 	}
-	return follow.EntryOf(e, state, disputed)
+	entry, err := follow.EntryOf(e, state, disputed)
+	entry.Counting = standings[0] != nil && standings[0].Counting
+	return entry, err
 }
 
 // historyCursor names the last entry of a page. It is the same on every node.

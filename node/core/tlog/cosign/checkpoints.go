@@ -77,6 +77,9 @@ func (n *Checkpoints) Checkpoint(ctx context.Context, o ledger.Origin, seq uint6
 		return c, nil
 	}
 	at := store.Ref{Origin: o, Seq: seq}
+	if !n.ended() && livecount.Counting(ctx, n.live) {
+		return nil, &records.UnconfirmedError{Origin: o, Seq: seq, Counting: true}
+	}
 	if !n.ended() && seq >= n.Covered(o) && !n.store.Disputed(at) {
 		return nil, &records.UnconfirmedError{Origin: o, Seq: seq}
 	}

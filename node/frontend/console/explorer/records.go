@@ -65,6 +65,8 @@ func StandingText(s *records.Standing) (template.HTML, error) {
 	switch {
 	case s.State == records.Confirmed:
 		return web.StateText(health.Good, s.State)
+	case s.Counting:
+		return web.StateText(health.None, "not yet known")
 	case s.Lapsed:
 		return web.StateText(health.Warn, "confirmed before")
 	}
