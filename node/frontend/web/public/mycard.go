@@ -9,29 +9,19 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/casting"
-	"pyvnode/node/core/records"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/frontend/web/published"
 )
 
-// awaitsConfirmation reports whether a card's deciding statement is still unconfirmed.
+// awaitsConfirmation reports whether a card's deciding statement is not safe yet.
 func (s *castingServer) awaitsConfirmation(x *web.Exchange, p *casting.Paper) (bool, error) {
 	deciding := p.Deciding()
 	if p.Genesis.Quorum == 0 || p.Definition.Meeting != nil || deciding == nil || deciding.Place == nil || p.Vote.Final {
 		return false, nil
 	}
 
-	place := *deciding.Place
-	standings, err := s.node.Standings(x.Context(), []records.Place{place})
-	if err != nil {
-		return false, err
-	}
-	reader, ok := s.node.Elections().(ballots.OutlookReader)
-	if !ok || standings[0].State != records.Confirmed {
-		return true, nil
-	}
-	outlook, err := reader.Outlook(x.Context(), p.Definition.ID, place)
-	return !outlook.Accepted(), err
+	safety, err := ballots.SafetyOf(x.Context(), s.node.Elections(), p.Definition.ID, *deciding.Place)
+	return !safety.Safe(), err
 }
 
 // cardVerdict says how the count treated a card.

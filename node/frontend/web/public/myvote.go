@@ -7,7 +7,6 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
-	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/core/records"
@@ -52,7 +51,7 @@ func (s *server) showMyVote(x *web.Exchange) error {
 // standingStory is a voter's history with its confirmation level.
 type standingStory struct {
 	published.StoryOf
-	Safe    bool `json:"safe,omitempty"`     // the vote, the registration and the opening are confirmed, and the count accepts it
+	Safe    bool `json:"safe,omitempty"`     // see [ballots.SafetyOf]
 	LeftOut bool `json:"left_out,omitempty"` // trustees decrypt a sum without the vote
 }
 
@@ -77,50 +76,37 @@ func (s *server) sendVoterBucket(x *web.Exchange) error {
 // storiesWithStandings adds the confirmation levels to voters' histories.
 func (s *server) storiesWithStandings(x *web.Exchange, p *published.Published, found []published.StoryOf) ([]standingStory, error) {
 	all := make([]standingStory, len(found))
-	outlookOf := s.outlooks(x, p.Status)
+	var events []*published.StoryEvent
 	var places []records.Place
-	var set []func(*records.Standing)
 	for i := range found {
-		s := &all[i]
-		s.StoryOf = found[i]
-		counts := s.Counts()
-		if counts == nil || p.Status.Opened == nil {
+		story := &all[i]
+		story.StoryOf = found[i]
+		counts := story.Counts()
+		if counts == nil || p.Status.Quorum == 0 && !p.Status.Sealed.Hides() { // it can be neither safe nor left out
 			continue
 		}
-		outlook, err := outlookOf(counts.At)
+
+		safety, err := ballots.SafetyOf(x.Context(), s.node.Elections(), p.Status.ID, counts.At)
 		if err != nil {
 			return nil, err
 		}
-		if s.LeftOut = outlook.LeftOut; p.Status.Quorum == 0 {
+		story.Safe = safety.Safe()
+		story.LeftOut = safety.Outlook.LeftOut
+		if p.Status.Quorum == 0 {
 			continue
 		}
-		s.Safe = outlook.Accepted()
-		for n := range s.Events {
-			if e := &s.Events[n]; e == counts || e.Action == election.ActionRegister && e.Class == election.Administrative {
+
+		for n := range story.Events {
+			if e := &story.Events[n]; e == counts || e.Action == election.ActionRegister && e.Class == election.Administrative {
+				events = append(events, e)
 				places = append(places, e.At)
-				set = append(set, func(at *records.Standing) {
-					e.Standing = at
-					s.Safe = s.Safe && at.State == records.Confirmed
-				})
 			}
 		}
-		places = append(places, p.Status.Opened.Place)
-		set = append(set, func(at *records.Standing) { s.Safe = s.Safe && at.State == records.Confirmed })
 	}
+
 	standings, err := s.standings(x, places)
 	for i := range standings {
-		set[i](&standings[i])
+		events[i].Standing = &standings[i]
 	}
 	return all, err
-}
-
-// outlooks returns a function that says whether the count can still refuse a vote that it accepts now.
-func (s *server) outlooks(x *web.Exchange, b *ballots.BallotStatus) func(records.Place) (livetally.Outlook, error) {
-	reader, ok := s.node.Elections().(ballots.OutlookReader)
-	return func(vote records.Place) (livetally.Outlook, error) {
-		if counted := b.Phase == election.PhaseClosed && !b.Sealed.Hides(); counted || !ok {
-			return livetally.Outlook{Pending: !counted}, nil
-		}
-		return reader.Outlook(x.Context(), b.ID, vote)
-	}
 }
