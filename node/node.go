@@ -132,7 +132,7 @@ func checkMayWriteStopped(o Options, g *ledger.Genesis, own ledger.Origin) error
 // finishRestore ends a paused node's wait for its peers, and tells voters of any restore.
 func (n *Node) finishRestore(ctx context.Context, data string) error {
 	own, _ := n.Own()
-	if err := datadir.EndPause(ctx, data, n.Store(), own); err != nil {
+	if err := datadir.EndPause(data, n.Store(), own); err != nil {
 		return err
 	}
 	return electionapp.AnnounceGap(ctx, data, own, n.elections.Office(n.Reader, nil, n.Writer))

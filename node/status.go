@@ -75,6 +75,7 @@ func StoppedWarnings(ctx context.Context, c *settings.Config, o Options) []healt
 	all := slices.Concat(
 		new(stores.Monitor).Warnings(o.Data),
 		health.DamageWarnings(health.NewAudits(o.Data)),
+		health.SeenDamageWarnings(o.Data),
 		health.SuspendedWarnings(o.Data),
 		personalVoteWarnings(ctx, c, o),
 	)

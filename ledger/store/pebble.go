@@ -189,6 +189,7 @@ func (g *guard) open(path string, o PebbleOptions, cache *pebble.Cache) (db *peb
 	// guard.
 	opts.EventListener = &pebble.EventListener{
 		DataCorruption: func(info pebble.DataCorruptionInfo) {
+			g.corruption.Store(&info.Path)
 			o.Logger.Error("a database file is damaged", "file", info.Path, "error", readError(info.Path, info.Details).Error()) // as a string, because the error value would log its stack
 		},
 		CompactionEnd: func(info pebble.CompactionInfo) {

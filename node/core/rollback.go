@@ -51,7 +51,7 @@ func (g *safeguards) update(change func(*health.RestoreState)) error {
 func (n *Node) storePause(cause string) {
 	var err error
 	if cause == "" {
-		err = datadir.EndPause(context.Background(), n.o.Data, n.ledger.Store(), n.own)
+		err = datadir.EndPause(n.o.Data, n.ledger.Store(), n.own)
 	} else {
 		err = n.safeguards.update(func(s *health.RestoreState) { s.SetPause(cause) })
 	}

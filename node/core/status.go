@@ -62,6 +62,7 @@ func (n *Node) Status() health.Status {
 	}
 
 	s.Named = health.PartiesOf(held, n.host.Live, n.own, &s.Overview, s.Vouched, n.Peers())
+	health.AddComparisons(&s, n.parties.survey().Comparisons(n.net.Peers()))
 	if s.Kinds, s.KindsAll, err = n.ledger.Kinds(context.Background(), kindsShown); err != nil {
 		n.log.Warn("cannot count the records of each kind", "error", err)
 	}
@@ -100,6 +101,7 @@ func (n *Node) OutOfTouch() *health.Warning {
 // and any more that the program has.
 func (n *Node) Warnings(s *health.Status, more ...health.Warning) []health.Warning {
 	ctx := context.Background()
+	n.noteDamage(ctx)
 	n.host.Safeguards() // drops the question of lost records if the parties have just settled it
 	all := n.ledger.Warnings(ctx, s, n.audits, time.Now())
 	all = append(all, slices.Concat(

@@ -171,7 +171,7 @@ func (v *voteCommand) run(ctx context.Context, args []string) error {
 		}
 	}
 	if p.Restored {
-		v.Talk("warning: a node was restored from a backup during this ballot, and may have lost votes. " +
+		v.Talk("warning: a node was restored from a backup or a copy during this ballot, and may have lost votes. " +
 			"If you voted before, check with --status, and vote again if your vote is missing")
 	}
 	said, err := v.statement(ctx, p, key)

@@ -222,15 +222,15 @@ func installDatabase(data, rebuilt string) error {
 	return os.RemoveAll(rest)
 }
 
-// moveDatabase moves a database's files and saved entries to another directory. The lock stays, and so
-// do other subdirectories, such as lost+found.
+// moveDatabase moves a database's files, saved entries and caches to another directory. The lock stays,
+// and so do other subdirectories, such as lost+found.
 func moveDatabase(from, to string) error {
 	files, err := os.ReadDir(from)
 	if err != nil {
 		return err
 	}
 	for _, f := range files {
-		if f.Name() == durable.LockFile || f.IsDir() && f.Name() != salvage.SavedDir {
+		if f.Name() == durable.LockFile || f.IsDir() && f.Name() != salvage.SavedDir && f.Name() != store.CacheDir {
 			continue
 		}
 		if err := durable.Rename(filepath.Join(from, f.Name()), filepath.Join(to, f.Name())); err != nil {

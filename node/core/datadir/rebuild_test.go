@@ -166,7 +166,7 @@ func TestStrandedEntriesReturnWithTheirPast(t *testing.T) {
 		r.must(err)
 	})
 	r.withLedger(func(l *Ledger) {
-		r.must(EndPause(t.Context(), r.Data, l.Store(), r.genesis.Members[0]))
+		r.must(EndPause(r.Data, l.Store(), r.genesis.Members[0]))
 		if got := l.Holding().Entries; got != 2*entriesPerRun {
 			t.Errorf("the ledger has %d entries", got)
 		}
@@ -241,7 +241,7 @@ func TestNothingEndsAShortLogByAccident_Long(t *testing.T) {
 
 			accident(r)
 			r.withLedger(func(l *Ledger) {
-				if err := EndPause(t.Context(), r.Data, l.Store(), r.genesis.Members[0]); err == nil || l.FormerSize != 2*entriesPerRun {
+				if err := EndPause(r.Data, l.Store(), r.genesis.Members[0]); err == nil || l.FormerSize != 2*entriesPerRun {
 					t.Fatalf("the former size is %d, and ending the pause gives %v", l.FormerSize, err)
 				}
 			})

@@ -25,7 +25,7 @@ func Restored(data string) bool { return p2p.IsCopy(Pause(data)) }
 // EndPause ends any pause of the node whose open ledger is s, once peers have reported the head of its
 // log or the operator has declared that nobody has more of it. It refuses if the log is short; see
 // [CheckNotShort].
-func EndPause(_ context.Context, data string, s *store.Store, own ledger.Origin) error {
+func EndPause(data string, s *store.Store, own ledger.Origin) error {
 	if Pause(data) == "" {
 		return nil
 	}

@@ -24,6 +24,8 @@ func (d Dir) Settle(ctx context.Context, log *slog.Logger) error {
 	if err := finishRebuilds(d.Path); err != nil {
 		return err
 	}
+	defer d.releaseWriteLogs(log)
+
 	if err := d.followChain(ctx, log); err != nil {
 		return err
 	}

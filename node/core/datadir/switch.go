@@ -27,8 +27,6 @@ import (
 // idempotent, and the new genesis document is written last, so the next call resumes an interrupted
 // switch.
 func (d Dir) followChain(ctx context.Context, log *slog.Logger) error {
-	defer d.releaseWriteLogs(log)
-
 	c, err := ReadStoredChain(d.Path)
 	if c == nil {
 		return err
@@ -154,15 +152,12 @@ func completeSwitch(ctx context.Context, dir string, c *handover.Chain) error {
 }
 
 // replacePeers moves the addresses of the keys that were replaced when next was founded. The cut
-// says which they are. A private network may refuse it to an observer, which then goes by the
-// parties' names, so that it can still reach them.
+// says which they are. An observer that lacks the cut goes by the parties' names, because only the
+// new keys may serve it.
 func replacePeers(ctx context.Context, dir string, before, next *ledger.Genesis) error {
 	cut, err := openPredecessor(ctx, dir, next.Predecessor)
 	if err != nil {
-		if next.Private {
-			return moveAddresses(dir, records.KeysByName(before, next))
-		}
-		return nil
+		return moveAddresses(dir, records.KeysByName(before, next))
 	}
 	terms, invalid := livehandover.TermsInForce(ctx, cut.Store(), next)
 	if err := cut.Close(); err != nil || invalid != nil {

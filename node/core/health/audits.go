@@ -130,6 +130,7 @@ func CompleteAudit(ctx context.Context, dir string, r *audit.Report, o audit.Opt
 		r.Warnings = append(r.Warnings, audit.Warning{Reason: audit.WarnBehind, Message: w.Message})
 	}
 	o.NotAdmitted = HasMarker(dir, RefusedFile)
+	defer addLocalKnowledge(dir, r)
 	return audit.Earlier(ctx, dir, r, o, func(ctx context.Context, dir string, o audit.Options) (one *audit.Report, err error) {
 		err = upgrade.Ledger(ctx, dir, upgrade.Options{}, func() (err error) {
 			one, err = audit.Directory(ctx, dir, o)

@@ -67,6 +67,10 @@ var storeTable = []Store{
 		Contents: "all ledger entries and their indexes. A rebuild works inside it, and keeps saved entries in `stranded/` until they fit",
 	},
 	{
+		Path: store.LedgerDir + "/" + store.CacheDir, Scope: ScopeNetwork, Backup: BackupNever, Dir: true, Cache: true,
+		Contents: "the saved count of confirmations, and other files that make a start quick",
+	},
+	{
 		Path: store.WatermarkFile, Scope: ScopeNetwork, Backup: BackupNever,
 		Contents: "the ledger's last known size, which reveals a rollback",
 	},
@@ -329,12 +333,35 @@ var storeTable = []Store{
 		Contents: "where and when the node was backed up; a restore recreates it",
 	},
 	{
+		Path: health.EvidenceDir, Scope: ScopeNode, Backup: BackupPlain, Dir: true, Optional: true,
+		Contents: "evidence of forks in earlier networks, and of second successors",
+	},
+	{
+		// Not backed up, because a restored ledger may be older than the one that was compared.
+		Path: health.ComparisonsFile, Scope: ScopeNetwork, Backup: BackupNever, Cache: true,
+		Check:    checkJSON,
+		Contents: "when each party last answered, and whether it had the same ledger",
+	},
+	{
+		Path: health.FetchingFile, Scope: ScopeNode, Backup: BackupNever,
+		Contents: "records that the final ledger of an earlier network has yet to be fetched",
+	},
+	{
+		Path: health.DamageFile, Scope: ScopeNode, Backup: BackupNever,
+		Contents: "records that the node has read a damaged file since its last clean audit",
+	},
+	{
 		Path: health.RefusedFile, Scope: ScopeNode, Backup: BackupNever,
 		Contents: "closes the pages of a node that the parties refuse",
 	},
 	{
 		Path: health.RestoreFile, Scope: ScopeNode, Backup: BackupNever, Private: true,
 		Contents: "the state after a restore, a copy, a rebuild or a twin: any report, whether records may be lost, and whether the node may sign and admit readers. Never delete it",
+	},
+	{
+		Path: health.RestoreHistoryFile, Scope: ScopeNode, Backup: BackupSecret, Optional: true, Private: true,
+		Check:    checkJSON,
+		Contents: "the times of past restores, which members' phones name if a vote or result is missing",
 	},
 	{
 		Path: datadir.FingerprintFile, Scope: ScopeNode, Backup: BackupNever,
