@@ -48,7 +48,8 @@ func (n *Node) Status() health.Status {
 	if s.Records = s.Entries; s.Vouched != nil {
 		s.Records = s.Vouched.Events.Entries
 	}
-	if len(n.ledger.Evidence()) > 0 { // disputed records may be confirmed
+	counting := s.Vouched != nil && s.Vouched.Counting
+	if counting || len(n.ledger.Evidence()) > 0 { // disputed records may be confirmed
 		s.Records = listedRecords(n.ledger.Store())
 	}
 	s.Records += n.history.records()
@@ -61,6 +62,7 @@ func (n *Node) Status() health.Status {
 	}
 
 	s.Named = health.PartiesOf(held, n.host.Live, n.own, &s.Overview, s.Vouched, n.Peers())
+	health.AddComparisons(&s, n.parties.survey().Comparisons(n.net.Peers()))
 	if s.Kinds, s.KindsAll, err = n.ledger.Kinds(context.Background(), kindsShown); err != nil {
 		n.log.Warn("cannot count the records of each kind", "error", err)
 	}
@@ -84,6 +86,9 @@ func (n *Node) vouched(signing p2p.SigningState) *health.Vouched {
 // status.
 func (n *Node) OutOfTouch() *health.Warning {
 	if w := n.RollbackWarning(); w != nil {
+		if livecount.Counting(context.Background(), n.host.Live) { // as is usual after a restore
+			return health.WithCounting(*w)
+		}
 		return w
 	}
 
@@ -96,6 +101,7 @@ func (n *Node) OutOfTouch() *health.Warning {
 // and any more that the program has.
 func (n *Node) Warnings(s *health.Status, more ...health.Warning) []health.Warning {
 	ctx := context.Background()
+	n.noteDamage(ctx)
 	n.host.Safeguards() // drops the question of lost records if the parties have just settled it
 	all := n.ledger.Warnings(ctx, s, n.audits, time.Now())
 	all = append(all, slices.Concat(

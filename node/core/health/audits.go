@@ -130,6 +130,7 @@ func CompleteAudit(ctx context.Context, dir string, r *audit.Report, o audit.Opt
 		r.Warnings = append(r.Warnings, audit.Warning{Reason: audit.WarnBehind, Message: w.Message})
 	}
 	o.NotAdmitted = HasMarker(dir, RefusedFile)
+	defer addLocalKnowledge(dir, r)
 	return audit.Earlier(ctx, dir, r, o, func(ctx context.Context, dir string, o audit.Options) (one *audit.Report, err error) {
 		err = upgrade.Ledger(ctx, dir, upgrade.Options{}, func() (err error) {
 			one, err = audit.Directory(ctx, dir, o)
@@ -162,7 +163,7 @@ func (a *Audits) Begin(open func() (store.Snapshot, error), g *ledger.Genesis, w
 	a.run = run
 	a.running.Go(func() {
 		defer stop()
-		o := audit.Options{Workers: workers, Progress: func(p audit.Progress) {
+		o := audit.Options{Data: a.dir, Workers: workers, Progress: func(p audit.Progress) {
 			a.mu.Lock()
 			defer a.mu.Unlock()
 			run.Done, run.Total = p.Done, p.Total
