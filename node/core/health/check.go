@@ -65,7 +65,8 @@ type Check struct {
 	Unchecked []string `json:"unchecked"`
 
 	verdict      *Verdict
-	hints        []string
+	hint         string // for the first of Unchecked
+	toDo         *problem.ToDo
 	acknowledged int // uncounted ballots and books
 }
 
@@ -99,10 +100,16 @@ func Conclude(v *Verdict, answers Answers, now time.Time) *Check {
 	return c
 }
 
-func (c *Check) cannot(why, hint string) {
+// cannot adds a reason why the check cannot pass. The hint may lead up to an option of the command.
+func (c *Check) cannot(why, hint string, option ...string) {
 	c.Unchecked = append(c.Unchecked, why)
-	if !slices.Contains(c.hints, hint) {
-		c.hints = append(c.hints, hint)
+	if len(c.Unchecked) > 1 {
+		return
+	}
+
+	c.hint = hint
+	if len(option) > 0 {
+		c.toDo = problem.Do(problem.GiveOption, option...)
 	}
 }
 
@@ -118,7 +125,7 @@ func (c *Check) checkAnswers(a Answers) {
 	case len(a.Parties) == 0:
 		c.cannot("the network has no other party to compare with", "run the check on an auditor's node, or only audit this copy")
 	case len(a.Parties) < c.Needed:
-		c.cannot(fmt.Sprintf("%d parties must answer, but there are only %d others", c.Needed, len(a.Parties)), "ask for fewer with --parties")
+		c.cannot(fmt.Sprintf("%d parties must answer, but there are only %d others", c.Needed, len(a.Parties)), "ask for fewer", "parties", "NUMBER")
 	default:
 		var missing []string
 		for _, p := range a.Parties {
@@ -128,7 +135,7 @@ func (c *Check) checkAnswers(a Answers) {
 		}
 		why := fmt.Sprintf("%d of the %s needed had this ledger recently enough (%s)",
 			c.Matching, problem.Plural(c.Needed, "party", "parties"), strings.Join(missing, "; "))
-		c.cannot(why, "ask those parties why; if they are often offline, allow older answers with --max-age")
+		c.cannot(why, "ask those parties why; if they are often offline, allow older answers", "max-age", "7d")
 	}
 }
 
@@ -153,7 +160,7 @@ func (c *Check) checkCoverage(v *Verdict) {
 		if _, ok := v.checks.Acknowledged[u.ID]; ok {
 			c.acknowledged++
 		} else {
-			c.cannot(u.Message, "upgrade pyvnode, or accept that it is not counted with --acknowledge "+u.ID.Short())
+			c.cannot(u.Message, "upgrade pyvnode, or accept that it is not counted", "acknowledge", u.ID.Short())
 		}
 	}
 }
@@ -177,8 +184,13 @@ func (c *Check) Err(name string) error {
 	case CheckWrong:
 		return c.verdict.Err(name)
 	case CheckUnchecked:
-		return problem.Refuse(problem.ClassUnreachable, CheckUnchecked, strings.Join(c.hints, "; "),
-			"could not check %s: %s", name, strings.Join(c.Unchecked, "; "))
+		return &problem.Problem{
+			Class:   problem.ClassUnreachable,
+			Reason:  CheckUnchecked,
+			Message: "could not check " + name + ": " + strings.Join(c.Unchecked, "; "),
+			Hint:    c.hint,
+			ToDo:    c.toDo,
+		}
 	}
 	return nil
 }
