@@ -278,7 +278,7 @@ test("phones and emails expose a copy that was put back", async () => {
 
   await visit(page);
   await page.getByRole("button", { name: "Hide this warning" }).click();
-  await staysCalm(page, "missing");
+  await staysCalm(page, "present,missing"); // it has since witnessed the second results
 });
 
 test("a lagging node, a change of parties and another network at the same address raise no alarm", async (t) => {
