@@ -125,7 +125,7 @@ func conclude(r *BankReconciliation, end *report.PeriodEnd) (text string, agrees
 	early := r.StatementDate < r.Date
 	switch {
 	case r.Difference != "":
-		size := printedMoney(strings.TrimPrefix(r.Difference, "-"), r.Asset)
+		size := inEnglish().Amount(strings.TrimPrefix(r.Difference, "-")) + " " + r.Asset.Name()
 		return fmt.Sprintf("%s does not agree with its statement of %s: it is off by %s", r.Account, day, size), false
 	case early && (!end.Quiet || r.Date.Sub(r.StatementDate) > maxQuietDays):
 		return fmt.Sprintf("%s was last compared with a statement on %s, before the year end", r.Account, day), false
