@@ -23,6 +23,8 @@ var measurements = map[string]func(*run) error{
 	"uplink":   onlyPyvnode((*run).uplink),
 	"audience": onlyPyvnode((*run).audience),
 	"catchup":  (*run).catchUp,
+	"restart":  (*run).restart,
+	"aged":     onlyPyvnode((*run).aged),
 	"follow":   onlyPyvnode((*run).follow),
 	"idle":     onlyPyvnode((*run).idle),
 	"cost":     onlyPyvnode((*run).cost),

@@ -72,7 +72,7 @@ func SaysCounting(w *Warning) bool { return w != nil && strings.HasSuffix(w.Mess
 // checkCounting warns while the states of records are not yet known.
 func (w *warnings) checkCounting(v *Vouched) {
 	if v != nil && v.Counting {
-		w.warn(Counting, "wait: it takes about 20 seconds for each million entries; if it takes much longer, see the node's log",
+		w.warn(Counting, "wait: it takes up to a minute for each million entries; if it takes much longer, see the node's log",
 			countingMessage)
 	}
 }
