@@ -89,7 +89,7 @@ var importRules = []importRule{
 			"github.com/libp2p/...", "github.com/cockroachdb/...", "github.com/ipfs/go-datastore...",
 		},
 		except: patterns{
-			"ledger", "ledger/record", "ledger/proof", "ledger/jsonlimit", "ledger/handover", "ledger/count", "ledger/audit",
+			"ledger", "ledger/record", "ledger/proof", "ledger/jsonlimit", "ledger/handover", "ledger/count", "ledger/count/marks", "ledger/audit",
 			"ledger/election", "ledger/election/ranked", "ledger/election/ballotindex", "ledger/sealed/...",
 			"ledger/book", "ledger/book/bookshelf", "ledger/recount/...",
 		},

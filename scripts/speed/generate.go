@@ -5,8 +5,12 @@ package main
 import (
 	"context"
 	"crypto/ed25519"
+	"crypto/x509"
+	"encoding/pem"
 	"errors"
+	"fmt"
 	"log/slog"
+	"os"
 	"runtime"
 	"time"
 
@@ -15,7 +19,6 @@ import (
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
-	"pyvnode/node/core/identity"
 )
 
 // generator extends the ledger of the stopped node 0 with the keys of all parties, and counts it as the
@@ -51,9 +54,25 @@ func withGenerator(use func(*generator) error) (err error) {
 	return errors.Join(err, <-counted)
 }
 
+func readKey(node int) (ed25519.PrivateKey, error) {
+	file := nameOf(node) + "/identity.pem"
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+
+	if block, _ := pem.Decode(text); block != nil {
+		parsed, _ := x509.ParsePKCS8PrivateKey(block.Bytes)
+		if key, ok := parsed.(ed25519.PrivateKey); ok {
+			return key, nil
+		}
+	}
+	return nil, fmt.Errorf("%s has no Ed25519 key", file)
+}
+
 // newSigner returns a party's signer, positioned a number of entries before the end of its log.
 func (g *generator) newSigner(node int, back uint64) (*signer, error) {
-	key, err := identity.Read(nameOf(node))
+	key, err := readKey(node)
 	if err != nil {
 		return nil, err
 	}
