@@ -49,7 +49,7 @@ const (
 // WarningsOf returns a running node's warnings, grave ones first. Commands and pages both show this
 // list. own is the origin of the node's key, or nil if it has none.
 func WarningsOf(ctx context.Context, held *store.Store, own *ledger.Origin, s *Status, audits *Audits, now time.Time) []Warning {
-	w := &warnings{parties: held.Genesis().Parties, now: now, all: []Warning{}}
+	w := &warnings{parties: held.Genesis().Parties, named: s.Named, now: now, all: []Warning{}}
 	isParty := own != nil && held.Genesis().Names(*own) // an observer needs no open port
 	unreachable := isParty && w.checkListening(s)
 	w.checkWriting(s)
@@ -89,6 +89,7 @@ func rank(w Warning) int {
 
 type warnings struct {
 	parties ledger.Parties
+	named   []Party // may be nil
 	now     time.Time
 	all     []Warning
 }
@@ -171,16 +172,28 @@ func (w *warnings) checkCosigners(v *Vouched, gone []ledger.Origin) {
 			}
 		}
 	}
-	who, verb := w.parties.List(gone), problem.PluralWord(len(gone), "is", "are")
+	who := w.parties.List(gone)
+	state := problem.PluralWord(len(gone), "is", "are") + " " + w.absence(gone)
 	switch away, spare := len(gone), v.Cosigners-v.Quorum; {
 	case away == 0:
 	case away > spare:
-		w.grave("cosigner-away", awayHint, "%s %s offline: nothing more is confirmed until %d of them %s again", who, verb, away-spare, problem.PluralWord(away-spare, "vouches", "vouch"))
+		w.grave("cosigner-away", awayHint, "%s %s: nothing more is confirmed until %d of them %s again", who, state, away-spare, problem.PluralWord(away-spare, "vouches", "vouch"))
 	case away == spare:
-		w.warn("cosigner-away", awayHint, "%s %s offline: one more and nothing is confirmed", who, verb)
+		w.warn("cosigner-away", awayHint, "%s %s: one more and nothing is confirmed", who, state)
 	default:
-		w.warn("cosigner-away", awayHint, "%s %s offline: %d more may be", who, verb, spare-away)
+		w.warn("cosigner-away", awayHint, "%s %s: %d more may be", who, state, spare-away)
 	}
+}
+
+// absence describes cosigners that confirm nothing. One that answers from another network is not offline.
+func (w *warnings) absence(cosigners []ledger.Origin) string {
+	for _, p := range w.named {
+		declined := Comparison{Result: p.Result}.Declined()
+		if declined && slices.Contains(cosigners, p.Origin) && w.now.Sub(*p.Heard) < answerLife {
+			return "not confirming"
+		}
+	}
+	return "offline"
 }
 
 func (w *warnings) checkPeers(s *Status, g *ledger.Genesis) {
