@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/core/records"
 	"pyvnode/node/nodetest"
 )
 
@@ -38,6 +39,28 @@ func (c council) holdRoof(t *testing.T) (defined, opened, voted string) {
 	c.witness()
 	c.witness()
 	return defined, opened, c.newestEntry()
+}
+
+// countSafeVotes asks a node about every vote record that it holds.
+func (n *councillor) countSafeVotes() (safe, leftOut int) {
+	ctx := n.t.Context()
+	nodetest.Must(n.t, n.tallies.Update(ctx))
+	for e, err := range n.store.Chain(ctx) {
+		nodetest.Must(n.t, err)
+		if e.Header.Kind != election.KindVote {
+			continue
+		}
+
+		safety, err := n.tallies.Safe(ctx, election.Place(records.PlaceOf(e)))
+		nodetest.Must(n.t, err)
+		if safety.Safe() {
+			safe++
+		}
+		if safety.Outlook.LeftOut {
+			leftOut++
+		}
+	}
+	return safe, leftOut
 }
 
 func signRoofAt(entry string) ballots.Act {
@@ -73,6 +96,11 @@ func TestResultWithoutClosingCountsTheVotesLeftOut(t *testing.T) {
 	nodetest.Act(t, c.node("office").office, unconfirmed)
 	c.spread()
 
+	auditor := c.node("desk")
+	if safe, leftOut := auditor.countSafeVotes(); safe != 3 || leftOut != 0 {
+		t.Errorf("before the signatures, %d votes are safe and %d left out", safe, leftOut)
+	}
+
 	const want = "leaves out 2 confirmed votes"
 	for _, name := range []string{"a", "b", "c"} {
 		done := nodetest.Act(t, c.node(name).office, signRoofAt(opened))
@@ -81,8 +109,10 @@ func TestResultWithoutClosingCountsTheVotesLeftOut(t *testing.T) {
 		}
 	}
 	c.spread()
+	if safe, leftOut := auditor.countSafeVotes(); safe != 0 || leftOut != 4 {
+		t.Errorf("after the signatures, %d votes are safe and %d left out", safe, leftOut)
+	}
 
-	auditor := c.node("desk")
 	certificate, err := auditor.office.Certificate(t.Context(), ballots.BallotQuestion{Ballot: "Roof", At: opened}, nil)
 	nodetest.Must(t, err)
 	file := filepath.Join(t.TempDir(), "certificate.json")

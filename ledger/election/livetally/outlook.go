@@ -12,7 +12,7 @@ import (
 // Outlook says whether the count can still refuse a vote. It is one part of a vote's [Safety].
 type Outlook struct {
 	Refused count.Reason // why the count refuses the vote; empty if it does not
-	LeftOut bool         // trustees decrypt a sum without the vote
+	LeftOut bool         // trustees decrypt, or officers have signed, a count without the vote
 	Pending bool         // it is too early to tell
 }
 
@@ -44,6 +44,16 @@ func (e *Elections) Outlook(ctx context.Context, ballot record.ContentID, at ele
 	}
 	if refuses(verdict) {
 		return Outlook{Refused: verdict.Reason}, nil
+	}
+
+	if closed == nil {
+		agreed, err := e.agreedResult(ctx, ballot)
+		if err != nil {
+			return Outlook{Pending: true}, err
+		}
+		if agreed != nil && refuses(verdictIn(agreed, verdict.Event)) {
+			return Outlook{LeftOut: true}, nil
+		}
 	}
 
 	sums, err := e.NamedSums(ctx, def)

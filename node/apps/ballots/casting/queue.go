@@ -72,6 +72,8 @@ func (b *ballot) refuseUseless(st *election.Statement, h *Held) *Refusal {
 func (b *ballot) refuseUncounted(o livetally.Outlook) *Refusal {
 	const prefix = "it is recorded, but does not count: "
 	switch {
+	case o.LeftOut && b.definition.Sealed == nil:
+		return refuse(RefusedCounting, prefix+"the cosigners' officers have signed a result without it")
 	case o.LeftOut:
 		return refuse(RefusedCounting, prefix+"the trustees have started the count without it")
 	case o.Refused == "":

@@ -93,3 +93,13 @@ func exportUpTo(ctx context.Context, s *store.Store, frontier ledger.Frontier, w
 	}
 	return file.Close()
 }
+
+// recallSignature notes the signature that a restored node gets back as its own. After its next start
+// the node no longer counts as restored, and would take the signature for a thief's.
+func (p *Party) recallSignature(s *livehandover.State) error {
+	own, signed := signingOf(s, p.own)
+	if !signed || !p.o.Restored || p.decided().Signed == own.Successor.Network() {
+		return nil
+	}
+	return p.decide(func(d *decisions) { d.Signed = own.Successor.Network() })
+}

@@ -209,13 +209,14 @@ func (p *Party) describe(ctx context.Context, s *livehandover.State, of *handove
 	if d.Books, err = p.o.Node.BookChanges(ctx, t, of.Proposed); err != nil {
 		return nil, err
 	}
+	lead, led := signingOf(s, p.assembler(of))
 	for _, signing := range firstSignings(s) {
-		if signing.Of == of {
+		if signing.Of == of && (!led || signing.Digest == lead.Digest) { // signatures of different cuts do not add up
 			d.SignedBy = append(d.SignedBy, old.Parties.Of(signing.Origin))
 		}
 	}
 	if d.UnderWay {
-		next := p.advise(s, p.assembler(of))
+		next := p.advise(s, of)
 		d.Stalled = !p.canFinish(s, p.assembler(of))
 		d.Next = next.text
 		d.TakeOver = next.takeOver

@@ -92,6 +92,9 @@ func (p *Party) step(ctx context.Context) error {
 	if err != nil || len(s.Proposals) == 0 || p.o.Gate.ended.Load() {
 		return err
 	}
+	if err := p.recallSignature(s); err != nil {
+		return err
+	}
 	for _, signing := range s.Signings {
 		if signatures := s.Signatures(signing.Successor); len(signatures) >= s.Quorum {
 			extended, err := p.o.Chain.Extend(signing.Successor, signatures)

@@ -125,11 +125,12 @@ type advice struct {
 	takeOver string // the party to name for a takeover, if any
 }
 
-// advise returns the next step for a change that this node expects assembler to finish.
-func (p *Party) advise(s *livehandover.State, assembler ledger.Origin) advice {
+// advise returns the next step for a change that is under way.
+func (p *Party) advise(s *livehandover.State, of *handover.Proposal) advice {
+	assembler := p.assembler(of)
 	names := p.genesis.Parties
 	if p.canFinish(s, assembler) {
-		return advice{text: p.describeDelay(s, assembler)}
+		return advice{text: p.describeDelay(s, of)}
 	}
 
 	cause := p.describeStall(s, assembler)
@@ -148,11 +149,17 @@ func (p *Party) advise(s *livehandover.State, assembler ledger.Origin) advice {
 	if len(offline) > 0 && slices.ContainsFunc(signers, func(o ledger.Origin) bool { return p.canLead(s, o) }) {
 		return advice{text: fmt.Sprintf("%s, and nobody can take over. %s", cause, p.askToReturn(offline))}
 	}
+
+	// Only the signer itself knows why it does not reproduce its cut.
+	if assembler != p.own && p.lostCut(s, assembler) && p.canLead(s, assembler) {
+		return advice{text: cause + ", and nobody can take over. Ask that party to run a current release, and to follow its own status"}
+	}
 	return advice{text: cause + ", and nobody can take over. The parties must found an uncertified successor network"}
 }
 
 // describeDelay says what keeps an assembler waiting although it can finish, or returns "".
-func (p *Party) describeDelay(s *livehandover.State, assembler ledger.Origin) string {
+func (p *Party) describeDelay(s *livehandover.State, of *handover.Proposal) string {
+	assembler := p.assembler(of)
 	if err := p.missingCutOf(s, assembler).err; err != nil {
 		return "this node cannot store the final ledger, and keeps trying: " + problem.MessageOf(err)
 	}
@@ -162,7 +169,19 @@ func (p *Party) describeDelay(s *livehandover.State, assembler ledger.Origin) st
 	if len(followers)-len(offline) < s.Quorum {
 		return "too few parties are online to sign. " + p.askToReturn(offline)
 	}
-	return ""
+	if assembler == of.Terms.Proposer {
+		return ""
+	}
+
+	if err := p.o.Node.MaySign(); err != nil && !s.HasSigned(p.own) {
+		return "this node cannot sign yet: " + problem.MessageOf(err)
+	}
+	others := slices.DeleteFunc(followers, func(o ledger.Origin) bool { return o == p.own || s.HasSigned(o) || !p.present(o) })
+	if len(others) == 0 {
+		return ""
+	}
+	names := p.genesis.Parties
+	return fmt.Sprintf("%s must name %s to take over too. A node that refuses may need an upgrade", names.List(others), names.Of(assembler))
 }
 
 // describeStall says why an assembler cannot finish.

@@ -55,6 +55,17 @@ func (s *sim) wantAdvice(takeOver, words string) {
 	}
 }
 
+// wantNext checks the next step that one node shows.
+func (n *simNode) wantNext(words string) {
+	t := n.sim.t
+	t.Helper()
+	status, err := n.Status(t.Context())
+	n.sim.must(err)
+	if next := status.Proposals[0].Next; !strings.Contains(next, words) {
+		t.Errorf("%s says %q, want %q", n.name, next, words)
+	}
+}
+
 func TestRestoredProposerReproducesItsCut(t *testing.T) {
 	t.Parallel()
 	for name, prepare := range map[string]func(*testing.T) (*sim, ledger.Hash){
@@ -62,6 +73,17 @@ func TestRestoredProposerReproducesItsCut(t *testing.T) {
 			s := newSim(t, "a b")
 			s.sealAll()
 			return s, s.loseCut()
+		},
+		"the proposer restarts after its wait": func(t *testing.T) (*sim, ledger.Hash) {
+			s := newSim(t, "a b")
+			s.sealAll()
+			digest := s.loseCut()
+			s.node("b").turn()
+			s.node("b").wantNext("follow its own status")
+
+			s.node("a").turn()
+			s.node("a").restored = false
+			return s, digest
 		},
 		"a party seals after the cut": func(t *testing.T) (*sim, ledger.Hash) {
 			s := newSim(t, "a b c")
@@ -120,6 +142,7 @@ func TestTakeoverOnceNobodyServesTheCut(t *testing.T) {
 	for _, n := range s.up() {
 		s.must(n.Finish(t.Context(), Finishing{By: "b"}))
 	}
+	b.wantNext("must name b to take over too")
 	if next := s.complete(); next.Predecessor.Digest == lost {
 		t.Error("the successor names the lost cut")
 	}

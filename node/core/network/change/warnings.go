@@ -66,7 +66,7 @@ func (p *Party) progressWarnings(ctx context.Context) (all []health.Warning) {
 		w := health.Warning{Reason: "changing-parties", Grave: true, ToDo: show,
 			Message: "the network is changing its parties, and accepts no records until that is done", Hint: "wait: it usually takes less than a minute"}
 		if signer {
-			w.Hint = cmp.Or(p.advise(s, p.assembler(sealed)).text, w.Hint)
+			w.Hint = cmp.Or(p.advise(s, sealed).text, w.Hint)
 		}
 		return []health.Warning{w}
 	}

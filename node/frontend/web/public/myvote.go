@@ -52,7 +52,7 @@ func (s *server) showMyVote(x *web.Exchange) error {
 type standingStory struct {
 	published.StoryOf
 	Safe    bool `json:"safe,omitempty"`     // see [ballots.SafetyOf]
-	LeftOut bool `json:"left_out,omitempty"` // trustees decrypt a sum without the vote
+	LeftOut bool `json:"left_out,omitempty"` // trustees decrypt, or officers have signed, a count without the vote
 }
 
 // sendVoterBucket answers with a bucket of voters, one of whom is the wanted one: see [published.Published].
