@@ -105,6 +105,7 @@ var events = []event{
 	{"rotate-key", 2, everyone, (*world).rotateKey, nil},
 	{"go-private", 1, everyone | upgraded, (*world).goPrivate, nil},
 	{"observer", 1, everyone | upgraded, (*world).toggleObserver, nil},
+	{"check", 0, everyone | upgraded, (*world).runCheck, nil},
 	{"application", 0, everyone | upgraded | plugged, (*world).runApplication, [][]string{{"600"}}},
 	{"busy-switch", 1, everyone | upgraded, (*world).busySwitch, nil},
 	{"new-treasurer", 1, everyone | upgraded | plugged, (*world).newTreasurer, nil},

@@ -33,6 +33,12 @@ func (w *world) toggleObserver([]string) {
 	}
 }
 
+// runCheck runs an auditor's routine at the office. It must pass on an honest history.
+func (w *world) runCheck([]string) {
+	w.settle()
+	w.office.run("check")
+}
+
 func (m *machine) observeObservers(got facts) {
 	if m.w.observer == nil {
 		return

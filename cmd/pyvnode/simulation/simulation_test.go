@@ -54,6 +54,7 @@ var fixedSequences = map[string]string{
 	"inbox":           "review overlap clear-late add-party backup accept restore accept review new-treasurer review erase:2",
 	"bank balance":    "import import-balance rotate-key backup gift restore",
 	"meetings":        "meeting minutes add-party minutes backup meeting minutes restore",
+	"caches":          "add-party vote check damage:ledger/cache:corrupt damage:comparisons.json:corrupt check backup restore check",
 	"outage":          "outage vote close",
 	"private":         "observer rotate-key observer add-party backup observer restore",
 	"upgrade":         "attach:0 vote rotate-key import backup upgrade backup vote restore",
