@@ -64,7 +64,7 @@ func TestLinks(t *testing.T) {
 // TestSourcePaths checks that the source files and directories that the documents name exist.
 func TestSourcePaths(t *testing.T) {
 	t.Parallel()
-	inDataDir := map[string]bool{"ledger/acknowledged": true, "legacy/keys/": true, "legacy/payload/": true, "legacy/private/": true}
+	inDataDir := map[string]bool{"ledger/acknowledged": true, "ledger/cache/": true, "legacy/keys/": true, "legacy/payload/": true, "legacy/private/": true}
 	sourcePath := regexp.MustCompile("`((?:cmd|ledger|legacy|node|p2p|scripts)/[a-z][a-z0-9_/]*(?:\\.go)?)`")
 	for file, text := range repositoryTexts(t) {
 		if path.Ext(file) != ".md" || strings.Contains(file, "/testdata/") {
