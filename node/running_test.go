@@ -779,7 +779,8 @@ func TestMetrics(t *testing.T) {
 	for _, line := range regexp.MustCompile("(?m)^# TYPE pyvnode_[a-z_]+").FindAllString(string(text), -1) {
 		served[strings.Fields(line)[2]] = true
 	}
-	served["pyvnode_ledger_confirmed_age_seconds"] = true // it needs a confirmed entry, and bob is offline
+	served["pyvnode_ledger_confirmed_age_seconds"] = true             // it needs a confirmed entry, and bob is offline
+	served["pyvnode_network_party_answered_timestamp_seconds"] = true // it needs an answer from bob
 	if !maps.Equal(named, served) {
 		t.Errorf("the manual names %v, served are %v", named, served)
 	}

@@ -32,12 +32,11 @@ var rootGroups = []terminal.CommandGroup{
 
 // synonyms lists the words that people try in place of a command's name.
 var synonyms = map[string][]string{
-	"audit":   {"check", "fsck"},
-	"doctor":  {"check", "health"},
+	"audit":   {"fsck"},
+	"doctor":  {"health"},
 	"list":    {"follow", "watch"},
 	"receipt": {"prove", "proof"},
 	"run":     {"start", "daemon"},
-	"verify":  {"check"},
 }
 
 // maxUngroupedFlags is the number of flags that are still easy to read as one list.
