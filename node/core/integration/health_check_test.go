@@ -33,15 +33,15 @@ func TestCheckNeedsEnoughRecentAnswers(t *testing.T) {
 		maxAge time.Duration
 		asOf   time.Time // zero unless the check passes
 	}{
-		"one answer":            {second: none},
-		"two answers":           {second: fresh, asOf: began},
-		"old answer":            {second: old},
-		"old answer allowed":    {second: old, maxAge: 2 * time.Hour, asOf: old.Matched},
-		"ahead since":           {second: old.With(health.ResultDiffers, began), maxAge: 2 * time.Hour},
-		"refuses since":         {second: old.With(health.ResultRefused, began), maxAge: 2 * time.Hour},
-		"writes on":             {second: fresh.With(health.ResultDiffers, began.Add(time.Second)), asOf: began},
-		"clock was wrong":       {second: future, maxAge: 2 * time.Hour},
-		"clock has been fixed":  {second: future.With(health.ResultSame, began), asOf: began},
+		"one answer":           {second: none},
+		"two answers":          {second: fresh, asOf: began},
+		"old answer":           {second: old},
+		"old answer allowed":   {second: old, maxAge: 2 * time.Hour, asOf: old.Matched},
+		"ahead since":          {second: old.With(health.ResultDiffers, began), maxAge: 2 * time.Hour},
+		"refuses since":        {second: old.With(health.ResultRefused, began), maxAge: 2 * time.Hour},
+		"writes on":            {second: fresh.With(health.ResultDiffers, began.Add(time.Second)), asOf: began},
+		"clock was wrong":      {second: future, maxAge: 2 * time.Hour},
+		"clock has been fixed": {second: future.With(health.ResultSame, began), asOf: began},
 	} {
 		last := health.Comparisons{g.Cosigners[0]: fresh, g.Cosigners[1]: c.second}
 		got := health.Conclude(clean, health.Answers{
