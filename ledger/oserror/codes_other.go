@@ -12,5 +12,6 @@ const (
 var (
 	addressInUse = []error{syscall.EADDRINUSE}
 	diskFull     = []error{syscall.ENOSPC, syscall.EDQUOT}
+	exhausted    = []error{syscall.EMFILE, syscall.ENOMEM}
 	fileInUse    []error
 )

@@ -12,6 +12,7 @@ var (
 	// exclusively or has reserved.
 	addressInUse = []error{windows.WSAEADDRINUSE, windows.WSAEACCES}
 	diskFull     = []error{windows.ERROR_DISK_FULL, windows.ERROR_HANDLE_DISK_FULL, windows.ERROR_DISK_QUOTA_EXCEEDED}
+	exhausted    = []error{windows.ERROR_TOO_MANY_OPEN_FILES, windows.ERROR_NOT_ENOUGH_MEMORY}
 	// Access is denied if the open file is the target of a rename, or lies in a renamed directory.
 	fileInUse = []error{windows.ERROR_SHARING_VIOLATION, windows.ERROR_LOCK_VIOLATION, windows.ERROR_ACCESS_DENIED}
 )

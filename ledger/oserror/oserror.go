@@ -25,6 +25,11 @@ func IsDiskFull(err error) bool {
 	return slices.ContainsFunc(diskFull, func(code error) bool { return errors.Is(err, code) })
 }
 
+// IsExhausted reports whether err says that the process has run out of memory or file descriptors.
+func IsExhausted(err error) bool {
+	return slices.ContainsFunc(exhausted, func(code error) bool { return errors.Is(err, code) })
+}
+
 // IsReadOnly reports whether err says that a file system is read-only.
 func IsReadOnly(err error) bool { return errors.Is(err, readOnly) }
 

@@ -14,7 +14,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/batchrepr"
@@ -82,8 +81,7 @@ func scanFile(ctx context.Context, path string, prefixes []string, found func(ro
 // ifFixable returns err if the operator can remove its cause, and nil if it means that data is lost.
 // Skipping a file after a fixable error would leave intact entries behind.
 func ifFixable(err error) error {
-	if errors.Is(err, fs.ErrPermission) || oserror.IsDiskFull(err) || oserror.IsFileInUse(err) ||
-		errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENOMEM) {
+	if errors.Is(err, fs.ErrPermission) || oserror.IsDiskFull(err) || oserror.IsFileInUse(err) || oserror.IsExhausted(err) {
 		return err
 	}
 	return nil
