@@ -227,7 +227,7 @@ func (s *markedSite) fetch(method, url string) (body []byte) {
 		must(s, err)
 		body, err = io.ReadAll(response.Body)
 		must(s, errors.Join(err, response.Body.Close()))
-		if policy := response.Header.Get("Cache-Control"); s.genesis().Private && policy != "no-store" && policy != "private, no-cache" {
+		if policy := response.Header.Get("Cache-Control"); s.genesis().Private && policy != "no-store" && strings.TrimSuffix(policy, ", no-transform") != "private, no-cache" {
 			s.Errorf("%s may be cached: %q", url, policy)
 		}
 		return response.StatusCode != http.StatusServiceUnavailable
