@@ -138,6 +138,10 @@ func (n *Node) finishRestore(ctx context.Context, data string) error {
 	return electionapp.AnnounceGap(ctx, data, own, n.elections.Office(n.Reader, nil, n.Writer))
 }
 
+// Safeguards returns a node's safeguards after a rollback, including those that a stopped node will turn
+// on at its next start. It is not a method, because [Node] is part of the stable API.
+func Safeguards(n *Node) health.RestoreState { return n.safeguards() }
+
 // RollbackWarning returns the reason why a node may lack records after a rollback, or nil. It is not a
 // method, because [Node] is part of the stable API.
 func RollbackWarning(n *Node) *health.Warning {

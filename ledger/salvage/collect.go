@@ -33,6 +33,8 @@ type collector struct {
 	db      *store.Pebble
 	checker ledger.Checker
 	found   uint64
+
+	readingLeftovers bool
 }
 
 func (c *collector) collect(ctx context.Context) error {
@@ -50,7 +52,16 @@ func (c *collector) collect(ctx context.Context) error {
 			return err
 		}
 	}
-	for _, source := range c.Copies {
+	if err := c.addCopies(ctx, c.Copies); err != nil {
+		return err
+	}
+
+	c.readingLeftovers = true
+	return c.addCopies(ctx, c.Leftovers)
+}
+
+func (c *collector) addCopies(ctx context.Context, sources []Source) error {
+	for _, source := range sources {
 		if err := c.addCopy(ctx, source); err != nil {
 			return err
 		}
@@ -123,7 +134,7 @@ func (c *collector) findDivergence(ctx context.Context, read func(func(item) err
 		case known == nil:
 		case bytes.Equal(known, e.Hash[:]):
 			shared[h.Origin] = max(shared[h.Origin], h.Seq+1)
-		case c.isValid(e):
+		case isValid(&c.checker, e):
 			limits[h.Origin] = 0
 		}
 		return err
@@ -150,7 +161,8 @@ func (c *collector) knownHash(ctx context.Context, origin ledger.Origin, seq uin
 	return held.Hash[:], nil
 }
 
-// add takes an item, unless it is invalid or lies beyond the size that limits has for its log.
+// add takes an item, unless it is invalid, is stored already, or lies beyond the size that limits has for
+// its log.
 func (c *collector) add(ctx context.Context, it item, rank uint64, limits map[ledger.Origin]uint64) error {
 	if it.kind == ledger.EvidenceItem {
 		return c.addEvidence(ctx, it.encoded)
@@ -164,6 +176,9 @@ func (c *collector) add(ctx context.Context, it item, rank uint64, limits map[le
 	if limit, ok := limits[h.Origin]; ok && h.Seq >= limit {
 		return nil
 	}
+	if row, _ := c.s.Row(h.Origin); row.Frozen == nil && h.Seq < row.Size() {
+		return nil
+	}
 	if head, _ := c.Frontier.Row(h.Origin); c.Final && head.Frozen == nil && h.Seq >= head.Size() {
 		return nil
 	}
@@ -175,8 +190,11 @@ func (c *collector) add(ctx context.Context, it item, rank uint64, limits map[le
 }
 
 func (c *collector) addEntry(ctx context.Context, e *ledger.Entry, encoded []byte) error {
-	if saved, err := c.db.Has(ctx, savedKey(e)); err != nil || saved || !c.isValid(e) {
+	if saved, err := c.db.Has(ctx, entryKey(prefixSaved, e)); err != nil || saved || !isValid(&c.checker, e) {
 		return err
+	}
+	if c.readingLeftovers {
+		return c.db.Put(ctx, entryKey(prefixLeftover, e), encoded)
 	}
 	c.found++
 	c.Progress(c.found)
@@ -190,11 +208,11 @@ func (c *collector) addEntry(ctx context.Context, e *ledger.Entry, encoded []byt
 	if err := c.db.Put(ctx, knownKey(h.Origin, h.Seq), e.Hash[:]); err != nil {
 		return err
 	}
-	return c.db.Put(ctx, savedKey(e), encoded)
+	return c.db.Put(ctx, entryKey(prefixSaved, e), encoded)
 }
 
-func (c *collector) isValid(e *ledger.Entry) bool {
-	_, err := c.checker.Check(e)
+func isValid(checker *ledger.Checker, e *ledger.Entry) bool {
+	_, err := checker.Check(e)
 	return err == nil && e.VerifySignature()
 }
 

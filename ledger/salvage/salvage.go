@@ -34,15 +34,16 @@ const SavedDir = "stranded"
 
 // The rows in [SavedDir]. Release 0.6.0 wrote only the entries.
 const (
-	prefixSaved   = "/e/" // height and hash: an entry, which so sorts after all that it depends on
-	prefixArrival = "/a/" // hash: a rank of rankBytes, then the local metadata of a [raw.Value]
-	prefixKnown   = "/k/" // origin and seq: the hash that the entry there is known to have
+	prefixSaved    = "/e/" // height and hash: an entry, which so sorts after all that it depends on
+	prefixLeftover = "/l/" // height and hash: an entry that was found only in [Options.Leftovers]
+	prefixArrival  = "/a/" // hash: a rank of rankBytes, then the local metadata of a [raw.Value]
+	prefixKnown    = "/k/" // origin and seq: the hash that the entry there is known to have
 
 	rankBytes = 8
 )
 
-func savedKey(e *ledger.Entry) ds.Key {
-	return raw.Key(fmt.Sprintf("%s%016x%x", prefixSaved, e.Header.Height, e.Hash[:]))
+func entryKey(prefix string, e *ledger.Entry) ds.Key {
+	return raw.Key(fmt.Sprintf("%s%016x%x", prefix, e.Header.Height, e.Hash[:]))
 }
 
 func arrivalKey(hash ledger.Hash) ds.Key { return raw.Key(fmt.Sprintf("%s%x", prefixArrival, hash[:])) }
@@ -57,6 +58,10 @@ type Options struct {
 	Damaged string
 	// Copies fill the holes, in order of preference.
 	Copies []Source
+	// Leftovers are the files that earlier rebuilds have left behind. Their entries may have been given up
+	// and replaced since. They are stored if they fit, but never count as stranded, and so never prove
+	// that a log was longer.
+	Leftovers []Source
 	// Frontier is a state that the ledger is known to have reached. It may be empty.
 	Frontier ledger.Frontier
 	// Final means that nothing beyond Frontier belongs to the ledger.
@@ -92,8 +97,30 @@ func HasSaved(dir string) bool {
 
 // Retry stores in s the entries saved in the database directory dir whose dependencies have arrived.
 func Retry(ctx context.Context, dir string, s *store.Store) (*Result, error) {
+	found, err := replay(ctx, dir, prefixSaved, s)
+	if err != nil {
+		return nil, err
+	}
+
+	// The saved entries and the leftovers can each fill a hole in the other.
+	for {
+		leftovers, err := replay(ctx, dir, prefixLeftover, s)
+		if err != nil || len(leftovers.Sizes) == 0 || found.Stranded == 0 {
+			return found, err
+		}
+
+		before := found.Stranded
+		found, err = replay(ctx, dir, prefixSaved, s)
+		if err != nil || found.Stranded >= before {
+			return found, err
+		}
+	}
+}
+
+// replay stores in s the entries with a prefix whose dependencies it has.
+func replay(ctx context.Context, dir, prefix string, s *store.Store) (*Result, error) {
 	r := newReplayer(s)
-	if err := eachSaved(ctx, dir, r.add); err != nil {
+	if err := eachEntry(ctx, dir, prefix, r.add); err != nil {
 		return nil, fmt.Errorf("store the saved entries: %w", err)
 	}
 	if err := r.flush(ctx); err != nil {
@@ -106,21 +133,23 @@ func Retry(ctx context.Context, dir string, s *store.Store) (*Result, error) {
 // database directory dir. See [store.RestoreArrivals] for the conditions.
 func RestoreArrivals(ctx context.Context, dir string, s *store.Store) error {
 	return readSaved(dir, func(db *store.Pebble) error {
-		return store.RestoreArrivals(ctx, s, func(e *ledger.Entry) (*store.Stored, error) {
+		scratch := filepath.Join(dir, SavedDir, store.SortingDir)
+		return store.RestoreArrivals(ctx, s, scratch, func(e *ledger.Entry) (*store.Stored, error) {
 			return withArrival(ctx, db, e)
 		})
 	})
 }
 
-// Export writes an entry file with the entries saved in the database directory dir that s lacks.
-func Export(ctx context.Context, dir string, s *store.Store, to io.Writer) error {
-	f, err := ledger.NewEntryFileWriter(to, s.Genesis())
+// Export writes an entry file of the network g, with the entries saved in the database directory dir
+// that lie beyond a frontier.
+func Export(ctx context.Context, dir string, g *ledger.Genesis, held ledger.Frontier, to io.Writer) error {
+	f, err := ledger.NewEntryFileWriter(to, g)
 	if err != nil {
 		return err
 	}
 
-	err = eachSaved(ctx, dir, func(_ context.Context, _ *store.Pebble, e *ledger.Entry) error {
-		if row, _ := s.Row(e.Header.Origin); e.Header.Seq < row.Size() {
+	err = eachEntry(ctx, dir, prefixSaved, func(_ context.Context, _ *store.Pebble, e *ledger.Entry) error {
+		if row, _ := held.Row(e.Header.Origin); e.Header.Seq < row.Size() {
 			return nil
 		}
 		return f.Write(e)
@@ -148,10 +177,13 @@ func Drop(dir string) error {
 	return os.RemoveAll(dropped)
 }
 
-// eachSaved visits the saved entries in the order of their heights.
-func eachSaved(ctx context.Context, dir string, visit func(context.Context, *store.Pebble, *ledger.Entry) error) error {
+// visitor receives an entry, and the open database in which it is saved.
+type visitor func(context.Context, *store.Pebble, *ledger.Entry) error
+
+// eachEntry visits the entries that are saved under a prefix, in the order of their heights.
+func eachEntry(ctx context.Context, dir, prefix string, visit visitor) error {
 	return readSaved(dir, func(db *store.Pebble) error {
-		for row, err := range db.Scan(ctx, prefixSaved, raw.After(prefixSaved)) {
+		for row, err := range db.Scan(ctx, prefix, raw.After(prefix)) {
 			if err != nil {
 				return err
 			}

@@ -8,6 +8,7 @@ import (
 	"io"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/raw"
 )
 
@@ -15,6 +16,36 @@ import (
 type Source struct {
 	name string
 	read func(ctx context.Context, visit func(item) error) error // can be called repeatedly
+}
+
+// errFoundMore ends the search of [Source.HasMoreThan].
+var errFoundMore = errors.New("found an entry that the ledger lacks")
+
+// HasMoreThan reports whether the source has a valid entry of the network of s that s lacks.
+func (source Source) HasMoreThan(ctx context.Context, s *store.Store) (bool, error) {
+	checker := ledger.Checker{Genesis: s.Genesis()}
+	err := source.read(ctx, func(it item) error {
+		if it.kind != ledger.EntryItem {
+			return nil
+		}
+		e, err := ledger.DecodeEntry(it.encoded)
+		if err != nil {
+			return nil
+		}
+
+		held, err := s.Get(ctx, store.Ref{Origin: e.Header.Origin, Seq: e.Header.Seq})
+		switch {
+		case err != nil && !errors.Is(err, store.ErrNotFound):
+			return err
+		case err == nil && held.Hash == e.Hash, !isValid(&checker, e):
+			return nil
+		}
+		return errFoundMore
+	})
+	if errors.Is(err, errFoundMore) {
+		return true, nil
+	}
+	return false, err
 }
 
 // item is an unverified entry or piece of evidence. Its bytes are valid only during the visit.

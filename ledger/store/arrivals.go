@@ -1,8 +1,8 @@
 package store
 
 import (
-	"cmp"
 	"context"
+	"errors"
 	"iter"
 	"slices"
 
@@ -10,59 +10,62 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// arrival is the local metadata of an entry.
+// arrival is the local metadata of an entry. Its fields are exported for [encoding/binary].
 type arrival struct {
-	place  raw.Place
-	rank   uint64 // orders the entries of a kind
-	hops   uint32
-	route  Route
-	direct bool
+	Place  raw.Place
+	Rank   uint64 // orders the entries of a kind
+	Hops   uint32
+	Route  Route
+	Direct bool
 }
 
 // arrivalOf returns the local metadata of an entry of the log h.
 func arrivalOf(h *raw.Head, e *Stored) arrival {
 	return arrival{
-		place:  raw.Place{Log: h.Number, Seq: e.Header.Seq},
-		rank:   e.Position,
-		hops:   e.Hops,
-		route:  e.Route,
-		direct: e.Direct,
+		Place:  raw.Place{Log: h.Number, Seq: e.Header.Seq},
+		Rank:   e.Position,
+		Hops:   e.Hops,
+		Route:  e.Route,
+		Direct: e.Direct,
 	}
 }
-
-func byRank(a, b arrival) int { return cmp.Compare(a.rank, b.rank) }
 
 // CopyArrivals gives the entries of to the arrival order, routes and hop counts that they have in from,
 // another copy of the same network's ledger. Entries that from lacks, or cannot read, come last.
 // Clients address records by position, so a ledger that replaces another must keep its order.
 //
-// Nothing else may use to until it is reopened. An interrupted call must be repeated.
-func CopyArrivals(ctx context.Context, to, from *Store) error {
-	kinds := map[string][]arrival{}
-	for _, h := range to.heads() {
-		if err := readArrivals(ctx, to, from, h, kinds); err != nil {
-			return err
-		}
-	}
+// The directory scratch is created and removed. Nothing else may use to until it is reopened. An
+// interrupted call must be repeated.
+func CopyArrivals(ctx context.Context, to, from *Store, scratch string) error {
+	return to.reorder(ctx, scratch, func(sorter *arrivalSorter, h *raw.Head) error {
+		next, stop := iter.Pull2(from.Stored(ctx, h.Log.Origin, 0, h.Size()))
+		defer stop()
 
-	for kind, all := range kinds {
-		slices.SortStableFunc(all, byRank)
-		if err := to.writeOrder(ctx, kind, all); err != nil {
-			return err
+		for e, err := range to.Stored(ctx, h.Log.Origin, 0, h.Size()) {
+			if err != nil {
+				return err
+			}
+			a := arrivalOf(h, e)
+			a.Rank = ledger.MaxSeq + e.Header.Height
+			if old, _, _ := next(); old != nil && old.Hash == e.Hash {
+				a = arrivalOf(h, old)
+			}
+			if err := sorter.add(ctx, e.Header.Kind, placed, a); err != nil {
+				return err
+			}
 		}
-	}
-	return nil
+		return ctx.Err()
+	})
 }
 
 // RestoreArrivals gives the entries of a rebuilt ledger their former positions, routes and hop counts.
 // former returns those of an entry, or nil if they are unknown. Such entries keep their order, and take
 // the positions that are left. If there are too few of them, later entries move up.
 //
-// Nothing else may use s until it is reopened. An interrupted call must be repeated.
-func RestoreArrivals(ctx context.Context, s *Store, former func(*ledger.Entry) (*Stored, error)) error {
-	known := map[string][]arrival{}
-	unknown := map[string][]arrival{}
-	for _, h := range s.heads() {
+// The directory scratch is created and removed. Nothing else may use s until it is reopened. An
+// interrupted call must be repeated.
+func RestoreArrivals(ctx context.Context, s *Store, scratch string, former func(*ledger.Entry) (*Stored, error)) error {
+	return s.reorder(ctx, scratch, func(sorter *arrivalSorter, h *raw.Head) error {
 		for e, err := range s.Stored(ctx, h.Log.Origin, 0, h.Size()) {
 			if err != nil {
 				return err
@@ -72,36 +75,39 @@ func RestoreArrivals(ctx context.Context, s *Store, former func(*ledger.Entry) (
 				return err
 			}
 
-			if kind := e.Header.Kind; old != nil {
-				known[kind] = append(known[kind], arrivalOf(h, old))
+			if old != nil {
+				err = sorter.add(ctx, e.Header.Kind, placed, arrivalOf(h, old))
 			} else {
-				unknown[kind] = append(unknown[kind], arrivalOf(h, e))
+				err = sorter.add(ctx, e.Header.Kind, unplaced, arrivalOf(h, e))
+			}
+			if err != nil {
+				return err
 			}
 		}
-	}
+		return nil
+	})
+}
 
-	for kind := range known {
-		if err := s.writeOrder(ctx, kind, fillGaps(known[kind], unknown[kind])); err != nil {
+// reorder gives the entries the arrivals that addLog passes to the sorter for each log. It leaves a kind
+// alone if none of its entries has a place.
+func (s *Store) reorder(ctx context.Context, scratch string, addLog func(*arrivalSorter, *raw.Head) error) (err error) {
+	sorter, err := newArrivalSorter(scratch)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, sorter.discard()) }()
+
+	for _, h := range s.heads() {
+		if err := addLog(sorter, h); err != nil {
+			return err
+		}
+	}
+	for kind := range sorter.placedKinds {
+		if err := s.writeOrder(ctx, kind, sorter.merged(ctx, kind)); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// fillGaps merges two lists, so that each known entry's index is its rank wherever possible.
-func fillGaps(known, unknown []arrival) []arrival {
-	slices.SortStableFunc(known, byRank)
-	slices.SortStableFunc(unknown, byRank)
-
-	all := make([]arrival, 0, len(known)+len(unknown))
-	for _, a := range known {
-		for uint64(len(all)) < a.rank && len(unknown) > 0 {
-			all = append(all, unknown[0])
-			unknown = unknown[1:]
-		}
-		all = append(all, a)
-	}
-	return append(all, unknown...)
 }
 
 // Reingest is like [Store.Ingest] for entries that this node has held before. They keep their routes and
@@ -128,33 +134,26 @@ func Reingest(ctx context.Context, s *Store, held []*Stored) error {
 	return err
 }
 
-// readArrivals adds the entries of one log of to to kinds.
-func readArrivals(ctx context.Context, to, from *Store, h *raw.Head, kinds map[string][]arrival) error {
-	next, stop := iter.Pull2(from.Stored(ctx, h.Log.Origin, 0, h.Size()))
-	defer stop()
-
-	for e, err := range to.Stored(ctx, h.Log.Origin, 0, h.Size()) {
+// writeOrder gives all entries of a kind their indexes in all as positions.
+func (s *Store) writeOrder(ctx context.Context, kind string, all iter.Seq2[arrival, error]) error {
+	var start uint64
+	var batch []arrival
+	for a, err := range all {
 		if err != nil {
 			return err
 		}
-		a := arrivalOf(h, e)
-		a.rank = ledger.MaxSeq + e.Header.Height
-		if old, _, _ := next(); old != nil && old.Hash == e.Hash {
-			a = arrivalOf(h, old)
+		batch = append(batch, a)
+		if len(batch) < RangeEntries {
+			continue
 		}
-		kinds[e.Header.Kind] = append(kinds[e.Header.Kind], a)
-	}
-	return ctx.Err()
-}
 
-// writeOrder gives all entries of a kind their indexes in all as positions.
-func (s *Store) writeOrder(ctx context.Context, kind string, all []arrival) error {
-	for start := 0; start < len(all); start += RangeEntries {
-		if err := s.writeArrivals(ctx, kind, uint64(start), all[start:min(start+RangeEntries, len(all))]); err != nil {
+		if err := s.writeArrivals(ctx, kind, start, batch); err != nil {
 			return err
 		}
+		start += uint64(len(batch))
+		batch = batch[:0]
 	}
-	return nil
+	return s.writeArrivals(ctx, kind, start, batch)
 }
 
 // writeArrivals atomically moves entries to consecutive positions.
@@ -164,30 +163,30 @@ func (s *Store) writeArrivals(ctx context.Context, kind string, start uint64, so
 		return err
 	}
 
-	if slices.ContainsFunc(some, func(a arrival) bool { return a.route != NoRoute }) {
+	if slices.ContainsFunc(some, func(a arrival) bool { return a.Route != NoRoute }) {
 		if err := batch.Put(ctx, raw.Key(raw.KeyMeta), s.routesMarker()); err != nil {
 			return err
 		}
 	}
 
 	for i, a := range some {
-		e, err := s.read(ctx, a.place)
+		e, err := s.read(ctx, a.Place)
 		if err != nil {
 			return err
 		}
 		position := start + uint64(i)
-		if err := batch.Put(ctx, raw.Key(raw.PositionKey(kind, position)), a.place.Append(nil)); err != nil {
+		if err := batch.Put(ctx, raw.Key(raw.PositionKey(kind, position)), a.Place.Append(nil)); err != nil {
 			return err
 		}
-		if e.Position == position && e.Hops == a.hops && e.Route == a.route && e.Direct == a.direct {
+		if e.Position == position && e.Hops == a.Hops && e.Route == a.Route && e.Direct == a.Direct {
 			continue
 		}
 
 		value := raw.EncodeValue(e.Entry)
 		raw.SetPosition(value, position)
-		raw.SetHops(value, a.hops)
-		raw.SetRoute(value, a.route, a.direct)
-		if err := batch.Put(ctx, raw.Key(raw.EntryKey(a.place)), value); err != nil {
+		raw.SetHops(value, a.Hops)
+		raw.SetRoute(value, a.Route, a.Direct)
+		if err := batch.Put(ctx, raw.Key(raw.EntryKey(a.Place)), value); err != nil {
 			return err
 		}
 	}

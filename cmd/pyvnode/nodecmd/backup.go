@@ -145,6 +145,7 @@ func readRecipients(text string) (all []age.Recipient, err error) {
 func backUp(ctx context.Context, a *cli.App, n *node.Node, o recovery.BackupOptions) error {
 	p := a.Progress("backing up", "entries", 0)
 	o.Progress = p.Tell
+	o.Safeguards = new(node.Safeguards(n))
 	var m *backup.Result
 	err := backupStep(&o).Do(ctx, a.Caller(), o.Dir, func(note *operations.Note) (err error) {
 		note.Detail = strings.Join(o.AcceptLoss, ", ")

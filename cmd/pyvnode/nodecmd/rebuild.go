@@ -35,9 +35,10 @@ func newRebuildCmd(a *cli.App) *cobra.Command {
 read, fills the holes from the node's backups, and fetches the rest from its peers, like "pyvnode sync". If no peer
 answers within a minute, the node fetches it when it next runs. A backup needs no passphrase or key for this.
 
-The key, users, vault and settings stay as they are. The damaged files are kept in ledger.set-aside-N. If the command is
-interrupted, or you find another backup, run it again. It needs free space of twice the ledger's size, plus the reserve
-that the setting min_free_mib keeps free.
+The key, users, vault and settings stay as they are. The damaged files are kept in ledger.set-aside-N, and the command
+says when you can delete them. If it is interrupted, or you find another backup, run it again: it then also reads the
+files that earlier rebuilds have left. It needs free space of twice the ledger's size, plus the reserve that the setting
+min_free_mib keeps free.
 
 The node may have lost its newest entries, so it signs nothing until all other parties have answered. If its own files
 prove that its log was longer, it signs nothing until those entries are back. If no copy has them, --accept-loss says
@@ -74,7 +75,7 @@ func runRebuild(ctx context.Context, a *cli.App, f rebuildFlags) error {
 	data := a.Config.Data()
 	incomplete := slices.ContainsFunc(report.Earlier, func(e datadir.EarlierRebuild) bool { return !e.Complete })
 	if !report.Rebuilt && !incomplete && !datadir.Restored(data) && !datadir.MayLackEntries(ctx, a.NodeOptions()) {
-		return nil
+		return adviseOnSetAside(ctx, a)
 	}
 	if !f.offline {
 		fetchAfterRebuild(ctx, a)
@@ -84,6 +85,7 @@ func runRebuild(ctx context.Context, a *cli.App, f rebuildFlags) error {
 	switch {
 	case err != nil:
 	case loss == nil:
+		err = adviseOnSetAside(ctx, a)
 		adviseAfterRebuild(a)
 	case f.acceptLoss:
 		err = acceptLoss(ctx, a, f.yes)
@@ -184,10 +186,25 @@ func fetchAfterRebuild(ctx context.Context, a *cli.App) {
 	}
 }
 
+// adviseOnSetAside says which of the set-aside ledgers can be deleted.
+func adviseOnSetAside(ctx context.Context, a *cli.App) error {
+	spare, needed, err := datadir.ReviewSetAside(ctx, a.NodeOptions())
+	if err != nil {
+		return fmt.Errorf("compare the set-aside files with the ledger: %w", err)
+	}
+	for _, dir := range spare {
+		a.Talk("You can delete %s: the ledger has every entry that is readable there.", dir)
+	}
+	for _, dir := range needed {
+		a.Talk("Keep %s: it may have the only copy of entries that the ledger lacks.", dir)
+	}
+	return nil
+}
+
 func adviseAfterRebuild(a *cli.App) {
 	if datadir.Restored(a.Config.Data()) {
-		a.Talk("The node signs nothing until all other parties have answered. " +
-			"If there are none, first import any newer copy of the ledger, such as an auditor's.")
+		a.Talk("The node signs nothing until all other parties have answered. If there are none, " +
+			"import any newer copy of the ledger, such as an auditor's, and then run \"pyvnode confirm-only-copy\".")
 	}
 	a.Talk("Next: pyvnode run%s, and then pyvnode doctor%[1]s, which says what is left to do.", a.DataFlag())
 }

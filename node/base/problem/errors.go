@@ -43,8 +43,9 @@ func (e *NeedsNodeError) Explain() *Problem {
 	return Because(ClassDenied, "needs-node", "start the node").Try(RunNode, e.Data)
 }
 
-// HintPaused is the advice for a restored or copied node that no peer has answered yet.
-const HintPaused = "ask the other parties to start their nodes. If the directory was only moved, and the original will never run again, " +
+// HintPaused is the advice for a restored or copied node that waits for its peers.
+const HintPaused = "ask everybody who has a node of this network to start it. " +
+	"If the directory was only moved, and the original will never run again, " +
 	`you can instead start the node once with the setting "alone". See who is connected`
 
 // HintShortLog is the advice for a node whose log lacks entries that it once had. It goes with

@@ -41,9 +41,10 @@ type Node struct {
 	// as the node has them.
 	Predecessors []ledger.Hash
 	Earlier      []*records.Reader
-	// Omitted, Destinations and GapFrom are copied to the [Manifest].
+	// Omitted, Destinations, GapFrom and FormerSize are copied to the [Manifest].
 	Omitted, Destinations []string
 	GapFrom               time.Time
+	FormerSize            uint64
 }
 
 // Options configures [Write].
@@ -166,6 +167,7 @@ func (w *writer) write(ctx context.Context, held *store.Held) error {
 		Omitted:      w.Omitted,
 		Destinations: w.Destinations,
 		GapFrom:      w.GapFrom,
+		FormerSize:   w.FormerSize,
 	}
 
 	if err := w.writeGeneration(ctx, held); err != nil {
@@ -176,6 +178,9 @@ func (w *writer) write(ctx context.Context, held *store.Held) error {
 
 func (w *writer) writeGeneration(ctx context.Context, held *store.Held) error {
 	if err := w.ledger(ctx, held); err != nil {
+		return err
+	}
+	if err := w.saved(ctx, held); err != nil {
 		return err
 	}
 	for _, network := range w.Predecessors {

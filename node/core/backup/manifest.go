@@ -59,6 +59,8 @@ type Manifest struct {
 	Destinations []string `json:"destinations,omitempty"`
 	// GapFrom is the time of an earlier backup whose restore the node had not yet announced.
 	GapFrom time.Time `json:"gap_from,omitzero"`
+	// FormerSize is the size that the node's log once had, if the node knew that it lacked entries.
+	FormerSize uint64 `json:"former_size,omitempty"`
 	// Predecessors is the number of networks before this one.
 	Predecessors int `json:"predecessors,omitempty"`
 	// Genesis is the genesis document, with which a node can rejoin even if every segment is lost.
@@ -124,6 +126,7 @@ type File struct {
 // Part names, which follow the generation's number in file names.
 const (
 	segment       = "ledger.entries"  // an entry file that continues the previous segment
+	savedPart     = "saved.entries"   // an entry file with the entries that a rebuild could not store yet
 	earlierPrefix = "earlier-"        // begins the name of an earlier network's ledger
 	storePrefix   = "store-"          // begins the name of a piece of a store
 	oldSecrets    = "secrets.tar.age" // all secrets, in the old formats

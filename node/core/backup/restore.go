@@ -198,6 +198,12 @@ func (r *restorer) ledgers(ctx context.Context, data string) error {
 	if r.only != "" {
 		return nil
 	}
+
+	for _, f := range r.m.of(savedPart) { // [RestoreOptions.Finish] reads them
+		if err := f.check(ctx, r.dir); err != nil {
+			return err
+		}
+	}
 	return r.m.restoreLedger(ctx, r.dir, data, &r.RestoreOptions)
 }
 

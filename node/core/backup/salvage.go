@@ -1,35 +1,80 @@
 package backup
 
 import (
+	"context"
+	"errors"
 	"io"
+	"path/filepath"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/salvage"
+	"pyvnode/ledger/store"
 )
 
-// Ledgers returns the backup's copies of a network's ledger, newest first. final has those that were
-// made after the network had ended. Ledgers are not encrypted, and their entries are signed, so a reader
-// needs neither a key nor intact files.
-func (c *Catalog) Ledgers(network ledger.Hash) (final, others []salvage.Source) {
+// Copies are the copies of one network's ledger from which a rebuild fills holes.
+type Copies struct {
+	Final     []salvage.Source // made after the network had ended
+	Others    []salvage.Source
+	Leftovers []salvage.Source // see [salvage.Options.Leftovers]
+}
+
+// Ledgers returns the backup's copies of a network's ledger, newest first. Ledgers are not encrypted, and
+// their entries are signed, so a reader needs neither a key nor intact files.
+func (c *Catalog) Ledgers(network ledger.Hash) (copies Copies) {
 	seen := map[string]bool{}
 	add := func(to []salvage.Source, files []File) []salvage.Source {
 		if len(files) == 0 || seen[files[len(files)-1].Name] { // a newer generation continues this one
 			return to
 		}
-
-		var readers []salvage.File
 		for _, f := range files {
 			seen[f.Name] = true
-			readers = append(readers, func(use func(io.Reader) error) error { return f.read(c.dir, use) })
 		}
-		return append(to, salvage.EntryFiles("the backup in "+c.dir, network, readers...))
+		return append(to, sourceOf(c.dir, network, files))
 	}
 
 	for _, m := range c.Generations {
-		final = add(final, m.of(earlierPart(network)))
+		copies.Final = add(copies.Final, m.of(earlierPart(network)))
 		if m.Held.Network == network {
-			others = add(others, m.of(segment))
+			copies.Others = add(copies.Others, m.of(segment))
+			copies.Leftovers = add(copies.Leftovers, m.of(savedPart))
 		}
 	}
-	return final, others
+	return copies
+}
+
+// Saved returns the entries that a rebuild had saved, but could not store yet, when the generation was
+// written to the backup in dir. It returns nil if there were none.
+func (m *Manifest) Saved(dir string) []salvage.Source {
+	files := m.of(savedPart)
+	if len(files) == 0 {
+		return nil
+	}
+	return []salvage.Source{sourceOf(dir, m.Held.Network, files)}
+}
+
+// sourceOf returns the source for entry files of the backup in dir.
+func sourceOf(dir string, network ledger.Hash, files []File) salvage.Source {
+	var readers []salvage.File
+	for _, f := range files {
+		readers = append(readers, func(use func(io.Reader) error) error { return f.read(dir, use) })
+	}
+	return salvage.EntryFiles("the backup in "+dir, network, readers...)
+}
+
+// saved backs up the entries that a rebuild has saved, and that the snapshot held lacks.
+func (w *writer) saved(ctx context.Context, held *store.Held) error {
+	database := filepath.Join(w.Data, store.LedgerDir)
+	if !salvage.HasSaved(database) {
+		return nil
+	}
+
+	f, err := w.add(ctx, savedPart+compressedSuffix, compressed(func(out io.Writer) error {
+		return salvage.Export(ctx, database, w.Store.Genesis(), held.Frontier, out)
+	}))
+	if errors.As(err, new(sourceError)) {
+		w.warn("the entries that a rebuild has saved are not in the backup, so rebuild again: %v", err)
+		return nil
+	}
+	w.next.Files = append(w.next.Files, f)
+	return err
 }

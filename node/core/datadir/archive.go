@@ -239,7 +239,8 @@ func keepArrivals(ctx context.Context, final, own string) (err error) {
 	if HasSaved(own) { // a rebuild could not complete the old ledger
 		return errors.Join(salvage.RestoreArrivals(ctx, databaseOf(own), d.Store), d.Close())
 	}
-	return errors.Join(store.CopyArrivals(ctx, d.Store, old.Store()), d.Close())
+	scratch := filepath.Join(final, store.SortingDir)
+	return errors.Join(store.CopyArrivals(ctx, d.Store, old.Store(), scratch), d.Close())
 }
 
 // MissingWarnings warns that results are incomplete if r lacks an earlier ledger.

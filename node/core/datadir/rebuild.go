@@ -161,7 +161,7 @@ func (r *rebuilder) repairCurrent(ctx context.Context) error {
 
 // fillNew fills the ledger s that will replace the damaged one, and turns the node's safeguards on.
 func (r *rebuilder) fillNew(ctx context.Context, database string, s *store.Store) error {
-	o := r.salvageOptions(slices.Concat(r.backupsOf(r.genesis.Network())))
+	o := r.salvageOptions(r.copiesOf(r.genesis.Network()))
 	o.Damaged = databaseOf(r.Data)
 	if mark, _ := store.ReadWatermark(r.Data); mark != nil && mark.Network == r.genesis.Network() { // it may be damaged too
 		o.Frontier = mark.Frontier
@@ -192,9 +192,10 @@ func (r *rebuilder) fillNew(ctx context.Context, database string, s *store.Store
 	return recordRollback(r.Data, r.genesis, rollback)
 }
 
-// fillIntact adds the entries of the backups to an intact ledger, if there is a sign that it lacks some.
+// fillIntact adds the entries of the backups and leftovers to an intact ledger, if there is a sign that it
+// lacks some.
 func (r *rebuilder) fillIntact(ctx context.Context) (err error) {
-	if r.Backup == "" && !MayLackEntries(ctx, r.Options) {
+	if r.Backup == "" && !MayLackEntries(ctx, r.Options) && !leftoversHaveMore(ctx, r.Options) {
 		return nil
 	}
 	l, err := OpenForImport(ctx, r.Options)
@@ -205,7 +206,7 @@ func (r *rebuilder) fillIntact(ctx context.Context) (err error) {
 
 	s := l.Store()
 	before := s.Held().Entries
-	found, err := salvage.Fill(ctx, databaseOf(r.Data), s, r.salvageOptions(slices.Concat(r.backupsOf(r.genesis.Network()))))
+	found, err := salvage.Fill(ctx, databaseOf(r.Data), s, r.salvageOptions(r.copiesOf(r.genesis.Network())))
 	if err != nil {
 		return err
 	}
@@ -214,8 +215,13 @@ func (r *rebuilder) fillIntact(ctx context.Context) (err error) {
 	return nil
 }
 
-func (r *rebuilder) salvageOptions(copies []salvage.Source) salvage.Options {
-	return salvage.Options{Copies: copies, Progress: r.Progress, Warn: r.warn}
+func (r *rebuilder) salvageOptions(copies backup.Copies) salvage.Options {
+	return salvage.Options{
+		Copies:    slices.Concat(copies.Final, copies.Others),
+		Leftovers: copies.Leftovers,
+		Progress:  r.Progress,
+		Warn:      r.warn,
+	}
 }
 
 func (r *rebuilder) warn(err error) {

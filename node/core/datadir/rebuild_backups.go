@@ -35,7 +35,10 @@ func (r *rebuilder) openNamedBackup() (err error) {
 		if r.named, err = backup.List(r.Backup); err != nil {
 			return err
 		}
-		has = func(network ledger.Hash) bool { return len(slices.Concat(r.named.Ledgers(network))) > 0 }
+		has = func(network ledger.Hash) bool {
+			copies := r.named.Ledgers(network)
+			return len(copies.Final)+len(copies.Others) > 0
+		}
 	}
 
 	if !has(r.genesis.Network()) && !slices.ContainsFunc(Predecessors(r.Data, r.genesis), has) {
@@ -45,9 +48,9 @@ func (r *rebuilder) openNamedBackup() (err error) {
 	return nil
 }
 
-// backupsOf returns the copies of a network's ledger in the node's own backups and in the named one; see
-// [backup.Catalog.Ledgers].
-func (r *rebuilder) backupsOf(network ledger.Hash) (final, others []salvage.Source) {
+// copiesOf returns the copies of a network's ledger in the node's own backups, in the named one, and among
+// the leftovers of earlier rebuilds.
+func (r *rebuilder) copiesOf(network ledger.Hash) backup.Copies {
 	catalogs := r.ownBackups()
 	if r.named != nil {
 		catalogs = append(catalogs, r.named)
@@ -56,15 +59,17 @@ func (r *rebuilder) backupsOf(network ledger.Hash) (final, others []salvage.Sour
 		return b.Generations[0].Time.Compare(a.Generations[0].Time)
 	})
 
+	all := backup.Copies{Leftovers: leftoversIn(r.Data, network)}
 	if r.export != "" {
-		final = append(final, salvage.EntryFiles(r.export, network, r.readExport))
+		all.Final = append(all.Final, entryFile(r.export, network))
 	}
 	for _, c := range catalogs {
-		moreFinal, moreOthers := c.Ledgers(network)
-		final = append(final, moreFinal...)
-		others = append(others, moreOthers...)
+		more := c.Ledgers(network)
+		all.Final = append(all.Final, more.Final...)
+		all.Others = append(all.Others, more.Others...)
+		all.Leftovers = append(all.Leftovers, more.Leftovers...)
 	}
-	return final, others
+	return all
 }
 
 // ownBackups returns the backups that the node remembers, and warns of those that cannot be read.
@@ -92,11 +97,14 @@ func (r *rebuilder) ownBackups() (all []*backup.Catalog) {
 	return all
 }
 
-func (r *rebuilder) readExport(use func(io.Reader) error) error {
-	f, err := os.Open(r.export)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = f.Close() }()
-	return use(f)
+// entryFile returns the source for a network's entries in the entry file at a path.
+func entryFile(path string, network ledger.Hash) salvage.Source {
+	return salvage.EntryFiles(path, network, func(use func(io.Reader) error) error {
+		f, err := os.Open(path)
+		if err != nil {
+			return err
+		}
+		defer func() { _ = f.Close() }()
+		return use(f)
+	})
 }

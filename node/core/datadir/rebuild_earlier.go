@@ -62,40 +62,39 @@ func (r *rebuilder) repairFinal(ctx context.Context, g *ledger.Genesis, final *l
 	if err != nil || !damaged && !salvage.HasSaved(database) {
 		return err
 	}
-	exact, others := r.backupsOf(final.Network)
-	if !durable.Exists(o.Data) && len(exact) == 0 { // the node has not fetched this ledger yet
+	copies := r.copiesOf(final.Network)
+	if !durable.Exists(o.Data) && len(copies.Final) == 0 { // the node has not fetched this ledger yet
 		return nil
 	}
 	if err := restoreGenesis(o.Data, g); err != nil {
 		return err
 	}
 
-	sources := r.salvageOptions(nil)
-	sources.Damaged = database
-	if mark, _ := store.ReadWatermark(o.Data); mark != nil && mark.Digest == final.Digest {
-		sources.Frontier = mark.Frontier
-		sources.Final = true
-	}
-
 	result := EarlierRebuild{Network: final.Network, final: final}
-	attempt := func(copies []salvage.Source, keepIncomplete bool) (err error) {
-		sources.Copies = copies
+	attempt := func(copies backup.Copies, keepIncomplete bool) (err error) {
+		sources := r.salvageOptions(copies)
+		sources.Damaged = database
+		if mark, _ := store.ReadWatermark(o.Data); mark != nil && mark.Digest == final.Digest {
+			sources.Frontier = mark.Frontier
+			sources.Final = true
+		}
+
 		result.Damaged, err = swapLedger(ctx, o, g, func(ctx context.Context, database string, s *store.Store) error {
 			return result.fill(ctx, database, s, sources, keepIncomplete)
 		})
 		return err
 	}
 
-	own := []salvage.Source{
+	copies.Others = slices.Insert(copies.Others, 0,
 		salvage.Database(filepath.Join(o.Data, store.OwnLedgerDir)),
-		salvage.Database(filepath.Join(o.Data, store.DamagedLedgerDir)),
-	}
-	err = attempt(slices.Concat(exact, own, others), false)
+		salvage.Database(filepath.Join(o.Data, store.DamagedLedgerDir)))
+	err = attempt(copies, false)
 	if errors.Is(err, errIncomplete) {
 		// Copies from before the network ended may have entries that came too late, so try without them.
 		// An incomplete ledger makes the node fetch the final one. If there is no party to fetch it from,
 		// the damaged one is of more use.
-		err = attempt(exact, damaged && durable.Exists(database) && !r.genesis.OnlyWriter(r.own))
+		keepIncomplete := damaged && durable.Exists(database) && !r.genesis.OnlyWriter(r.own)
+		err = attempt(backup.Copies{Final: copies.Final}, keepIncomplete)
 	}
 	if err != nil && !errors.Is(err, errIncomplete) {
 		return err

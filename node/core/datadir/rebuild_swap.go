@@ -7,8 +7,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
@@ -281,25 +279,4 @@ func finishOldRebuild(data string) error {
 func allDataDirs(home string) []string {
 	earlier, _ := durable.Glob(home, store.EarlierDir+"/*") // the pattern is valid
 	return append([]string{home}, earlier...)
-}
-
-// SetAsideWarnings names the damaged ledgers that rebuilds have left in a data directory.
-func SetAsideWarnings(home string) []health.Warning {
-	const pattern = store.LedgerDir + backup.SetAsideInfix + "*"
-	var found []string
-	for _, data := range allDataDirs(home) {
-		beside, _ := durable.Glob(data, pattern) // the pattern is valid
-		inside, _ := durable.Glob(databaseOf(data), pattern)
-		found = slices.Concat(found, beside, inside)
-	}
-	if len(found) == 0 {
-		return nil
-	}
-
-	return []health.Warning{{
-		Reason:  "set-aside-ledger",
-		Message: "the damaged files from a rebuild still take up space in " + strings.Join(found, ", "),
-		Hint:    "keep them while records are missing. Delete them once the node works again and an audit finds nothing",
-		ToDo:    problem.Do(problem.Audit),
-	}}
 }

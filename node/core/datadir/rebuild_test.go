@@ -280,7 +280,7 @@ func TestRebuildKeepsArrivals(t *testing.T) {
 	t.Parallel()
 	r := newRebuildRig(t)
 	r.withLedger(func(l *Ledger) { // an order that the entries themselves do not reveal
-		r.must(store.RestoreArrivals(t.Context(), l.Store(), func(e *ledger.Entry) (*store.Stored, error) {
+		r.must(store.RestoreArrivals(t.Context(), l.Store(), t.TempDir(), func(e *ledger.Entry) (*store.Stored, error) {
 			return &store.Stored{Entry: e, Position: e.Header.Seq ^ 1, Hops: 2, Route: store.ByLink}, nil
 		}))
 	})
@@ -307,9 +307,66 @@ func TestRebuildIgnoresEntriesThatWereGivenUp(t *testing.T) {
 
 	r.harm("ledger", os.RemoveAll)
 	r.nameBackup(&r.older)
-	if report := r.rebuild(); report.Entries > 0 || len(report.Warnings) != 1 {
+	if report := r.rebuild(); report.Entries > 0 || report.Stranded > 0 || len(report.Warnings) != 1 {
 		t.Errorf("the report is %+v", report)
 	}
+}
+
+// expectSetAside checks how many set-aside ledgers can be deleted, and how many cannot.
+func (r *rebuildRig) expectSetAside(wantSpare, wantNeeded int) {
+	r.Helper()
+	spare, needed, err := ReviewSetAside(r.Context(), r.Options)
+	if err != nil || len(spare) != wantSpare || len(needed) != wantNeeded {
+		r.Errorf("spare %q, needed %q: %v", spare, needed, err)
+	}
+}
+
+func TestRebuildTakesBackLeftovers(t *testing.T) {
+	t.Parallel()
+	for _, deleted := range []string{AbandonedDir, "ledger.set-aside-1"} {
+		t.Run("without "+deleted, func(t *testing.T) {
+			t.Parallel()
+			r := newRebuildRig(t)
+			r.harm("ledger/*.sst", os.Remove)
+			r.rebuild()
+			r.acceptLoss()
+			r.expectSetAside(0, 1)
+
+			r.harm(deleted, os.RemoveAll)
+			r.nameBackup(&r.older)
+			if report := r.rebuild(); report.Entries != 2*entriesPerRun {
+				t.Errorf("the report is %+v", report)
+			}
+			r.expectSetAside(len(setAsideLedgers(r.Data)), 0)
+		})
+	}
+}
+
+// The log has continued exactly up to the entries that were given up, so only their hash links show that
+// they belong to another history.
+func TestLeftoversNeverMakeALogShort(t *testing.T) {
+	t.Parallel()
+	r := newRebuildRig(t)
+	r.harm("ledger/*.sst", os.Remove)
+	r.rebuild()
+	r.acceptLoss()
+	r.withLedger(func(l *Ledger) { r.fill(l, 2*entriesPerRun) })
+
+	r.harm("ledger/MANIFEST*", os.Remove)
+	for range 2 { // damaged, and then intact
+		r.rebuild()
+		if loss, err := ReviewLoss(t.Context(), r.Options, nil); loss != nil || err != nil {
+			t.Fatalf("the loss is %+v: %v", loss, err)
+		}
+	}
+	r.expectSetAside(1, 1)
+
+	r.withLedger(func(l *Ledger) {
+		r.fill(l, 3*entriesPerRun)
+		if got := l.Holding().Entries; got != 2*entriesPerRun {
+			t.Errorf("the ledger has %d entries", got)
+		}
+	})
 }
 
 func TestRebuildStaysBehindALink(t *testing.T) {

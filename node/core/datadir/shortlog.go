@@ -52,6 +52,22 @@ func MayLackEntries(ctx context.Context, o Options) bool {
 // HasSaved reports whether a data directory still has entries that a rebuild saved.
 func HasSaved(data string) bool { return salvage.HasSaved(databaseOf(data)) }
 
+// RestoreSaved gives a restored data directory the entries that were saved when it was backed up.
+func RestoreSaved(ctx context.Context, o Options, saved []salvage.Source, warn func(error)) (err error) {
+	if len(saved) == 0 {
+		return nil
+	}
+	l, err := OpenForImport(ctx, o)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, l.Close()) }()
+
+	sources := salvage.Options{Copies: saved, Progress: func(uint64) {}, Warn: warn}
+	_, err = salvage.Fill(ctx, databaseOf(o.Data), l.Store(), sources)
+	return err
+}
+
 // StoreSaved stores the saved entries whose dependencies have arrived, and records whether the node's
 // log is still short.
 func StoreSaved(ctx context.Context, data string, r *records.Reader) (*salvage.Result, error) {
@@ -226,7 +242,8 @@ func exportSaved(ctx context.Context, data, database string, s *store.Store) (pa
 	if err != nil {
 		return "", err
 	}
-	if err := errors.Join(durable.Give(f.Name(), dir), salvage.Export(ctx, database, s, f)); err != nil {
+	err = errors.Join(durable.Give(f.Name(), dir), salvage.Export(ctx, database, s.Genesis(), s.Held().Frontier, f))
+	if err != nil {
 		return "", errors.Join(fmt.Errorf("write the saved entries to %s: %w", path, err), f.Abort())
 	}
 	return path, f.Commit()

@@ -157,7 +157,7 @@ func (s RestoreState) ReadWarning() *Warning {
 	w := &Warning{
 		Reason:  MayBeBehind,
 		Message: "this node may lack newer records, because " + p2p.DescribePause(s.Pause()),
-		Hint:    "keep it running until the other parties have answered, or read from another node",
+		Hint:    "keep it running, and see in its status what it waits for. Meanwhile, read from another node if there is one",
 	}
 	if s.Signed.Entries > 0 {
 		w.Hint = problem.HintShortLog

@@ -35,6 +35,9 @@ type BackupOptions struct {
 	MinFree   uint64 // see [datadir.Options]
 	// Copied, if not nil, sets [health.Destination.Copied] for the directory.
 	Copied *bool
+	// Safeguards, if not nil, is used instead of the stored state. The files of a stopped node can reveal
+	// a rollback that it has not recorded yet.
+	Safeguards *health.RestoreState
 	backup.Options
 
 	download    bool                                                    // the directory is temporary, and so is not remembered
@@ -168,6 +171,9 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 	}
 	o.Least = 2 * o.MinFree // stay above the threshold of the low-disk warning
 	restore := health.ReadRestoreState(o.Data)
+	if o.Safeguards != nil {
+		restore = *o.Safeguards
+	}
 	if restore.RestoreReport != nil {
 		o.KeepAll = true // the restored generation may have been the wrong one
 	}
@@ -191,6 +197,7 @@ func Backup(ctx context.Context, reader *records.Reader, o BackupOptions) (*back
 		Omitted:       omittedStores(o.Data),
 		Destinations:  log.Dirs(),
 		GapFrom:       restore.Gap.Union(restore.Doubt).From,
+		FormerSize:    restore.Signed.In(reader.Genesis()),
 	}
 	if own, ok := reader.Own(); ok {
 		of.Origin = &own

@@ -67,6 +67,10 @@ func (o *RestoreOptions) report(ctx context.Context, dir string, r *backup.Resul
 		report.Add(store.LedgerDir, "records and votes after %s return only if another node has them", backup.FormatTime(r.Time))
 	}
 
+	if r.FormerSize > 0 {
+		report.Add(store.LedgerDir, "the node's log lacked entries when it was backed up, so the node signs nothing until they are back")
+	}
+
 	if o.Unlock == nil || r.Secrets().IsZero() {
 		report.Add(identity.File, "no secrets were restored: the node has no key, users, vault, or settings from the console")
 	} else {

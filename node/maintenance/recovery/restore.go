@@ -51,6 +51,7 @@ func (o *RestoreOptions) backup() backup.RestoreOptions {
 
 // Restore creates a data directory from a backup, with a [health.RestoreState]; see [backup.Restore].
 // Unless o.Alone is set, the node signs nothing until all parties have reported the head of its log.
+// A log that was known to lack entries when it was backed up still counts as short.
 func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result, error) {
 	opts := o.backup()
 	opts.Finish = func(dir string, r *backup.Result) error {
@@ -65,13 +66,21 @@ func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result
 			return err
 		}
 
+		staged := o.Options
+		staged.Data = dir
+		warn := func(err error) { r.Warnings = append(r.Warnings, problem.MessageOf(err)) }
+		if err := datadir.RestoreSaved(ctx, staged, r.Saved(from), warn); err != nil {
+			return fmt.Errorf("restore the entries that a rebuild had saved: %w", err)
+		}
+
 		report := o.report(ctx, dir, r)
 		return health.UpdateRestoreState(dir, func(s *health.RestoreState) {
 			s.RestoreReport = report
 			s.RollBack(g, health.Rollback{
-				Cause: p2p.PauseRestored,
-				Since: cmp.Or(r.GapFrom, r.Time), // the backup may have been made during an earlier gap
-				Alone: o.Alone,
+				Cause:  p2p.PauseRestored,
+				Since:  cmp.Or(r.GapFrom, r.Time), // the backup may have been made during an earlier gap
+				Signed: health.LogSize{Network: g.Network(), Entries: r.FormerSize},
+				Alone:  o.Alone,
 			})
 		})
 	}
