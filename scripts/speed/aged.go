@@ -3,9 +3,11 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"runtime/debug"
 	"strings"
 	"syscall"
@@ -14,7 +16,7 @@ import (
 // crashRecords is the number of records written before a crash: nearly the most that a saved count lags.
 const crashRecords = 24_000
 
-// aged measures the starts and the audit of a party with an old ledger, which begins with a finished
+// aged measures the starts, the audit and a rebuild of a party with an old ledger, which begins with a finished
 // ballot. It must be a run's only measurement, because it leaves no node running.
 func (r *run) aged(p *pyvnode) error {
 	if err := holdBallot(p); err != nil {
@@ -58,7 +60,7 @@ func (r *run) aged(p *pyvnode) error {
 	}
 	r.stop(0)
 
-	if err := r.timeAudit(p); err != nil {
+	if err := r.timeCommand(p, "audit"); err != nil {
 		return err
 	}
 
@@ -69,7 +71,24 @@ func (r *run) aged(p *pyvnode) error {
 		return err
 	}
 	r.stop(0)
-	return start("start with an old fork")
+	if err := start("start with an old fork"); err != nil {
+		return err
+	}
+	r.stop(0)
+
+	if err := loseManifest(); err != nil {
+		return err
+	}
+	return r.timeCommand(p, "rebuild", "--offline")
+}
+
+// loseManifest damages the ledger of node 0 without losing any entry.
+func loseManifest() error {
+	manifests, err := filepath.Glob(filepath.Join(nameOf(0), "ledger", "MANIFEST-*"))
+	for _, path := range manifests {
+		err = errors.Join(err, os.Remove(path))
+	}
+	return err
 }
 
 func holdBallot(p *pyvnode) error {
@@ -101,20 +120,21 @@ func putMany(p *pyvnode, count int) error {
 	return err
 }
 
-func (r *run) timeAudit(p *pyvnode) error {
+// timeCommand reports the processor time and the peak memory of a command on the stopped node 0.
+func (r *run) timeCommand(p *pyvnode, name string, flags ...string) error {
 	// A child inherits the peak memory of this process, unless that is reset; see proc_pid_clear_refs(5).
 	debug.FreeOSMemory()
 	if err := os.WriteFile("/proc/self/clear_refs", []byte("5"), 0); err != nil {
 		return err
 	}
 
-	cmd := exec.Command(p.program, "--data", nameOf(0), "audit")
+	cmd := exec.Command(p.program, append([]string{"--data", nameOf(0), name}, flags...)...)
 	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("audit: %w: %s", err, out)
+		return fmt.Errorf("%s: %w: %s", name, err, out)
 	}
 
 	used := cmd.ProcessState
-	r.report("audit, processor ms", float64((used.UserTime() + used.SystemTime()).Milliseconds()))
-	r.report("audit, peak MiB", float64(used.SysUsage().(*syscall.Rusage).Maxrss)/1024)
+	r.report(name+", processor ms", float64((used.UserTime() + used.SystemTime()).Milliseconds()))
+	r.report(name+", peak MiB", float64(used.SysUsage().(*syscall.Rusage).Maxrss)/1024)
 	return nil
 }

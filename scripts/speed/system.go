@@ -100,7 +100,7 @@ func output(program string, args ...string) (string, error) {
 
 // await polls until a condition holds.
 func await(what string, holds func() bool) error {
-	deadline := time.Now().Add(3 * time.Minute)
+	deadline := time.Now().Add(15 * time.Minute) // a node indexes the keys of an old ledger for several minutes
 	for !holds() {
 		if time.Now().After(deadline) {
 			return fmt.Errorf("timed out waiting until %s", what)
