@@ -44,11 +44,11 @@ func (r *run) fill() error {
 func (r *run) awaitIdle() error {
 	const sample = 3 * time.Second
 
-	return await("the parties use under half a core", func() bool {
+	return await("the parties use under a twentieth of a core", func() bool {
 		before, errBefore := r.processorTime()
 		time.Sleep(sample)
 		after, errAfter := r.processorTime()
-		return errBefore == nil && errAfter == nil && after-before < sample/2
+		return errBefore == nil && errAfter == nil && after-before < sample/20
 	})
 }
 
