@@ -45,6 +45,7 @@ func openSnapshot(ctx context.Context, o datadir.Options, locked error) (*datadi
 	}
 	s, recovery, err := store.Open(ctx, store.ReadOnly(snapshot), g, store.Options{
 		ReadOnly:  true,
+		Snapshot:  true,
 		CachePath: store.CachePath(o.Data),
 		Logger:    settings.PartLogger(o.Logger, settings.PartStore),
 	})
