@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
@@ -42,7 +43,7 @@ func (c *collector) collect(ctx context.Context) error {
 		if head.Size() == 0 {
 			continue
 		}
-		if err := c.db.Put(ctx, knownKey(head.Origin, head.Seq), head.Hash[:]); err != nil {
+		if err := c.addHead(ctx, head.Citation); err != nil {
 			return err
 		}
 	}
@@ -69,6 +70,18 @@ func (c *collector) addCopies(ctx context.Context, sources []Source) error {
 	return nil
 }
 
+// addHead saves a head that a log once had.
+func (c *collector) addHead(ctx context.Context, head ledger.Citation) error {
+	encoded, err := json.Marshal(head)
+	if err != nil {
+		return err
+	}
+	if err := c.db.Put(ctx, placeKey(prefixHead, head.Origin, head.Seq), encoded); err != nil {
+		return err
+	}
+	return c.db.Put(ctx, placeKey(prefixKnown, head.Origin, head.Seq), head.Hash[:])
+}
+
 // addDamaged reads the damaged ledger, and anything that an earlier rebuild has saved in it.
 func (c *collector) addDamaged(ctx context.Context) error {
 	err := Database(c.Damaged).read(ctx, func(it item) error { return c.add(ctx, it, rankDamaged, nil) })
@@ -76,7 +89,11 @@ func (c *collector) addDamaged(ctx context.Context) error {
 		return err
 	}
 
-	return scanFiles(ctx, filepath.Join(c.Damaged, SavedDir), []string{prefixArrival, prefixSaved}, func(r row) error {
+	return scanFiles(ctx, filepath.Join(c.Damaged, SavedDir), []string{prefixArrival, prefixSaved, prefixHead}, func(r row) error {
+		var head ledger.Citation
+		if bytes.HasPrefix(r.key, []byte(prefixHead)) && json.Unmarshal(r.value, &head) == nil {
+			return c.addHead(ctx, head)
+		}
 		if bytes.HasPrefix(r.key, []byte(prefixSaved)) {
 			return c.add(ctx, item{kind: ledger.EntryItem, encoded: r.value}, rankSaved, nil)
 		}
@@ -103,22 +120,43 @@ func (c *collector) addCopy(ctx context.Context, source Source) error {
 		return failed
 	}
 
-	limits, err := c.findDivergence(ctx, read)
+	logs, err := c.compare(ctx, read, source.doubts)
 	if err != nil {
 		return err
 	}
-	if len(limits) > 0 {
-		c.Warn(fmt.Errorf("%s contradicts this ledger, so only their common history was used", source.name))
+
+	limits := map[ledger.Origin]uint64{}
+	for origin, log := range logs {
+		switch {
+		case c.s.EvidenceOf(origin) != nil: // a ledger holds all branches of a frozen log
+		case log.contradicts:
+			limits[origin] = log.shared
+			c.Warn(fmt.Errorf("%s contradicts this ledger, so only their common history was used", source.name))
+		case log.trusted < log.size:
+			limits[origin] = log.trusted
+			c.Warn(fmt.Errorf("the last %d entries of %s were not used, because this node went back after it wrote them, "+
+				"and may have replaced them. Try every other copy first. To use them all the same, name that backup",
+				log.size-log.trusted, source.name))
+		}
 	}
 	return read(func(it item) error { return c.add(ctx, it, rankCopy, limits) })
 }
 
-// findDivergence returns, for each log in which a copy contradicts the known entries, the number of
-// entries that both provably share. A backup can hold entries that the node has since given up and
-// replaced, and taking those would fork its log.
-func (c *collector) findDivergence(ctx context.Context, read func(func(item) error) error) (map[ledger.Origin]uint64, error) {
-	shared := map[ledger.Origin]uint64{}
-	limits := map[ledger.Origin]uint64{}
+// comparedLog says how a log in a copy relates to the known entries. Each number counts entries from the
+// beginning of the log.
+type comparedLog struct {
+	size        uint64
+	shared      uint64 // up to the last entry whose hash is known
+	trusted     uint64 // up to the last entry that is shared, or is not in doubt
+	contradicts bool
+}
+
+// compare compares the logs of a copy with the known entries. A backup can hold entries that the node has
+// since given up and replaced, and taking those would fork its log. doubts may be nil.
+func (c *collector) compare(
+	ctx context.Context, read func(func(item) error) error, doubts func(*ledger.Header) bool,
+) (map[ledger.Origin]comparedLog, error) {
+	logs := map[ledger.Origin]comparedLog{}
 	err := read(func(it item) error {
 		if it.kind == ledger.EvidenceItem {
 			return c.addEvidence(ctx, it.encoded)
@@ -127,33 +165,35 @@ func (c *collector) findDivergence(ctx context.Context, read func(func(item) err
 		if err != nil {
 			return nil
 		}
-
 		h := &e.Header
 		known, err := c.knownHash(ctx, h.Origin, h.Seq)
-		switch {
-		case known == nil:
-		case bytes.Equal(known, e.Hash[:]):
-			shared[h.Origin] = max(shared[h.Origin], h.Seq+1)
-		case isValid(&c.checker, e):
-			limits[h.Origin] = 0
+		if err != nil {
+			return err
 		}
-		return err
-	})
 
-	for origin := range limits {
-		limits[origin] = shared[origin]
-		if c.s.EvidenceOf(origin) != nil { // a ledger holds all branches of a frozen log
-			delete(limits, origin)
+		log := logs[h.Origin]
+		log.size = max(log.size, h.Seq+1)
+		matches := bytes.Equal(known, e.Hash[:])
+		if matches {
+			log.shared = max(log.shared, h.Seq+1)
 		}
-	}
-	return limits, err
+		if matches || doubts == nil || !doubts(h) {
+			log.trusted = max(log.trusted, h.Seq+1)
+		}
+		if known != nil && !matches && isValid(&c.checker, e) {
+			log.contradicts = true
+		}
+		logs[h.Origin] = log
+		return nil
+	})
+	return logs, err
 }
 
 // knownHash returns the hash that an entry must have, or nil if that is unknown.
 func (c *collector) knownHash(ctx context.Context, origin ledger.Origin, seq uint64) ([]byte, error) {
 	held, err := c.s.Get(ctx, store.Ref{Origin: origin, Seq: seq})
 	if errors.Is(err, store.ErrNotFound) {
-		return lookUp(ctx, c.db, knownKey(origin, seq))
+		return lookUp(ctx, c.db, placeKey(prefixKnown, origin, seq))
 	}
 	if err != nil {
 		return nil, err
@@ -201,11 +241,11 @@ func (c *collector) addEntry(ctx context.Context, e *ledger.Entry, encoded []byt
 
 	h := &e.Header
 	if h.Seq > 0 {
-		if err := c.db.Put(ctx, knownKey(h.Origin, h.Seq-1), h.Prev[:]); err != nil {
+		if err := c.db.Put(ctx, placeKey(prefixKnown, h.Origin, h.Seq-1), h.Prev[:]); err != nil {
 			return err
 		}
 	}
-	if err := c.db.Put(ctx, knownKey(h.Origin, h.Seq), e.Hash[:]); err != nil {
+	if err := c.db.Put(ctx, placeKey(prefixKnown, h.Origin, h.Seq), e.Hash[:]); err != nil {
 		return err
 	}
 	return c.db.Put(ctx, entryKey(prefixSaved, e), encoded)

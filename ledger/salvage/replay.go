@@ -16,8 +16,19 @@ type Result struct {
 	Stranded        uint64                   // entries
 	StrandedRecords uint64                   // stranded entries other than witness entries
 	StrandedIn      map[ledger.Origin]uint64 // stranded entries by log
-	// Sizes has the size that each log must have had, judging by the saved entries and their citations.
+	// Sizes has the size that each log must have had, judging by its former head, the saved entries and
+	// their citations.
 	Sizes map[ledger.Origin]uint64
+}
+
+// Missing returns the number of entries that the logs must have had, and that are neither in s nor saved.
+func (r *Result) Missing(s *store.Store) (entries uint64) {
+	for origin, size := range r.Sizes {
+		if row, _ := s.Row(origin); row.Frozen == nil {
+			entries += size - min(size, row.Size()+r.StrandedIn[origin])
+		}
+	}
+	return entries
 }
 
 // replayer stores saved entries, which it must get in the order of their heights.

@@ -14,6 +14,7 @@ package salvage
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -38,6 +39,7 @@ const (
 	prefixLeftover = "/l/" // height and hash: an entry that was found only in [Options.Leftovers]
 	prefixArrival  = "/a/" // hash: a rank of rankBytes, then the local metadata of a [raw.Value]
 	prefixKnown    = "/k/" // origin and seq: the hash that the entry there is known to have
+	prefixHead     = "/h/" // origin and seq: a [ledger.Citation] in JSON, of a head that the log once had
 
 	rankBytes = 8
 )
@@ -48,8 +50,8 @@ func entryKey(prefix string, e *ledger.Entry) ds.Key {
 
 func arrivalKey(hash ledger.Hash) ds.Key { return raw.Key(fmt.Sprintf("%s%x", prefixArrival, hash[:])) }
 
-func knownKey(origin ledger.Origin, seq uint64) ds.Key {
-	return raw.Key(fmt.Sprintf("%s%x%016x", prefixKnown, origin[:], seq))
+func placeKey(prefix string, origin ledger.Origin, seq uint64) ds.Key {
+	return raw.Key(fmt.Sprintf("%s%x%016x", prefix, origin[:], seq))
 }
 
 // Options configures [Fill].
@@ -97,6 +99,23 @@ func HasSaved(dir string) bool {
 
 // Retry stores in s the entries saved in the database directory dir whose dependencies have arrived.
 func Retry(ctx context.Context, dir string, s *store.Store) (*Result, error) {
+	found, err := replayAll(ctx, dir, s)
+	if err != nil {
+		return nil, err
+	}
+
+	heads, err := FormerHeads(ctx, dir)
+	if err != nil {
+		return nil, fmt.Errorf("read the former heads of the logs: %w", err)
+	}
+	for _, head := range heads {
+		found.Sizes[head.Origin] = max(found.Sizes[head.Origin], head.Size())
+	}
+	return found, nil
+}
+
+// replayAll replays the saved entries and the leftovers, and describes the former.
+func replayAll(ctx context.Context, dir string, s *store.Store) (*Result, error) {
 	found, err := replay(ctx, dir, prefixSaved, s)
 	if err != nil {
 		return nil, err
@@ -115,6 +134,30 @@ func Retry(ctx context.Context, dir string, s *store.Store) (*Result, error) {
 			return found, err
 		}
 	}
+}
+
+// FormerHeads returns the newest head that each log is known to have had, according to the entries
+// saved in the database directory dir.
+func FormerHeads(ctx context.Context, dir string) (heads ledger.Frontier, err error) {
+	err = readSaved(dir, func(db *store.Pebble) error {
+		for row, err := range db.Scan(ctx, prefixHead, raw.After(prefixHead)) {
+			if err != nil {
+				return err
+			}
+			var head ledger.Row
+			if err := json.Unmarshal(row.Value, &head.Citation); err != nil {
+				return err
+			}
+
+			if last := len(heads) - 1; last >= 0 && heads[last].Origin == head.Origin {
+				heads = heads[:last]
+			}
+			heads = append(heads, head)
+		}
+		return nil
+	})
+	heads.Sort()
+	return heads, err
 }
 
 // replay stores in s the entries with a prefix whose dependencies it has.

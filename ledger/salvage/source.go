@@ -16,6 +16,15 @@ import (
 type Source struct {
 	name string
 	read func(ctx context.Context, visit func(item) error) error // can be called repeatedly
+
+	doubts func(*ledger.Header) bool // may be nil
+}
+
+// Doubting returns a source whose log may end in entries that their writer has since replaced. An entry
+// for which doubts is true is used only if its hash is known, or the source has a later one that is used.
+func (source Source) Doubting(doubts func(*ledger.Header) bool) Source {
+	source.doubts = doubts
+	return source
 }
 
 // errFoundMore ends the search of [Source.HasMoreThan].

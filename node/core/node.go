@@ -146,7 +146,8 @@ func (n *Node) openLedger(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	watch.restored = datadir.Restored(n.o.Data) // opening may have revealed a copy
+	// Opening may have revealed a copy. A node that has just given entries up has a gap, but no pause.
+	watch.restored = datadir.Restored(n.o.Data) || !health.ReadRestoreState(n.o.Data).Gap.IsZero()
 	if row, _ := n.ledger.Store().Row(n.own); row.Size() == 0 && !watch.restored {
 		watch.usedKey = sync.OnceFunc(n.recordUsedKey)
 	}

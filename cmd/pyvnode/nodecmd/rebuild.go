@@ -153,6 +153,10 @@ func printRebuild(a *cli.App, r *datadir.RebuildReport) error {
 		}
 	}
 
+	if r.Missing > 0 {
+		rows = append(rows, [2]string{"not found", problem.Plural(r.Missing, "entry", "entries") + " that the ledger once had"})
+	}
+
 	for _, e := range r.Earlier {
 		outcome := "its files and the backups lack some entries"
 		if e.Complete {

@@ -306,6 +306,8 @@ func restore(ctx context.Context, a *cli.App, from backupSource, o recovery.Rest
 	switch {
 	case noKey != nil:
 		a.Talk("Next: put identity.pem back from your own copy, then pyvnode run%s. Without it this directory can be read and checked.", a.DataFlag())
+	case health.ReadRestoreState(a.Config.Data()).Signed.Entries > 0:
+		a.Talk("Next: pyvnode rebuild%s, which looks for the entries that the node's log lacks.", a.DataFlag())
 	case a.Config.Bool(settings.Alone):
 		a.Talk("Next: pyvnode run%s. It goes on from here: what was signed after the backup is considered lost.", a.DataFlag())
 	default:

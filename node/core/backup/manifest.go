@@ -61,6 +61,8 @@ type Manifest struct {
 	GapFrom time.Time `json:"gap_from,omitzero"`
 	// FormerSize is the size that the node's log once had, if the node knew that it lacked entries.
 	FormerSize uint64 `json:"former_size,omitempty"`
+	// FormerHeads are the heads that the logs had before the rebuild whose saved entries are among Files.
+	FormerHeads ledger.Frontier `json:"former_heads,omitempty"`
 	// Predecessors is the number of networks before this one.
 	Predecessors int `json:"predecessors,omitempty"`
 	// Genesis is the genesis document, with which a node can rejoin even if every segment is lost.

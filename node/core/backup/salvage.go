@@ -68,7 +68,10 @@ func (w *writer) saved(ctx context.Context, held *store.Held) error {
 		return nil
 	}
 
-	f, err := w.add(ctx, savedPart+compressedSuffix, compressed(func(out io.Writer) error {
+	f, err := w.add(ctx, savedPart+compressedSuffix, compressed(func(out io.Writer) (err error) {
+		if w.next.FormerHeads, err = salvage.FormerHeads(ctx, database); err != nil {
+			return err
+		}
 		return salvage.Export(ctx, database, w.Store.Genesis(), held.Frontier, out)
 	}))
 	if errors.As(err, new(sourceError)) {

@@ -17,6 +17,7 @@ import (
 	"pyvnode/ledger/upgrade"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/backup"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
 	"pyvnode/p2p"
@@ -38,6 +39,7 @@ type RebuildReport struct {
 	Rebuilt  bool   `json:"rebuilt"`           // false if the ledger was intact
 	Entries  uint64 `json:"entries"`           // stored from the damaged files and the backups
 	Stranded uint64 `json:"stranded"`          // intact, but dependent on entries that are missing
+	Missing  uint64 `json:"missing"`           // that the ledger once had, and that were found nowhere
 	Damaged  string `json:"damaged,omitempty"` // the directory that now holds the damaged files
 
 	Earlier  []EarlierRebuild `json:"earlier,omitempty"`  // the earlier ledgers that were damaged or missing
@@ -161,12 +163,15 @@ func (r *rebuilder) repairCurrent(ctx context.Context) error {
 
 // fillNew fills the ledger s that will replace the damaged one, and turns the node's safeguards on.
 func (r *rebuilder) fillNew(ctx context.Context, database string, s *store.Store) error {
-	o := r.salvageOptions(r.copiesOf(r.genesis.Network()))
-	o.Damaged = databaseOf(r.Data)
+	var marked ledger.Frontier
 	if mark, _ := store.ReadWatermark(r.Data); mark != nil && mark.Network == r.genesis.Network() { // it may be damaged too
-		o.Frontier = mark.Frontier
+		marked = mark.Frontier
 	}
+	former := r.formerSize(marked)
 
+	o := r.salvageOptions(r.copiesOf(r.genesis.Network(), r.mayBeReplaced(former)))
+	o.Damaged = databaseOf(r.Data)
+	o.Frontier = marked
 	found, err := salvage.Fill(ctx, database, s, o)
 	if err != nil {
 		return err
@@ -176,9 +181,8 @@ func (r *rebuilder) fillNew(ctx context.Context, database string, s *store.Store
 	}
 	r.report.Entries = s.Held().Entries
 	r.report.Stranded = found.Stranded
-
-	marked, _ := o.Frontier.Row(r.own)
-	former := max(found.Sizes[r.own], marked.Size(), fingerprintedSize(r.Data, r.genesis, r.own))
+	r.report.Missing = found.Missing(s)
+	former = max(former, found.Sizes[r.own])
 
 	l := newLedger(r.Options, s, &r.own, nil, func() error { return nil }) // links s to the earlier ledgers
 	defer func() { _ = l.Close() }()                                       // those are only read
@@ -206,13 +210,21 @@ func (r *rebuilder) fillIntact(ctx context.Context) (err error) {
 
 	s := l.Store()
 	before := s.Held().Entries
-	found, err := salvage.Fill(ctx, databaseOf(r.Data), s, r.salvageOptions(r.copiesOf(r.genesis.Network())))
+	copies := r.copiesOf(r.genesis.Network(), r.mayBeReplaced(r.formerSize(nil)))
+	found, err := salvage.Fill(ctx, databaseOf(r.Data), s, r.salvageOptions(copies))
 	if err != nil {
 		return err
 	}
 	r.report.Entries = s.Held().Entries - before
 	r.report.Stranded = found.Stranded
+	r.report.Missing = found.Missing(s)
 	return nil
+}
+
+// formerSize returns the size of the node's log according to a watermark's frontier and the node's other files.
+func (r *rebuilder) formerSize(marked ledger.Frontier) uint64 {
+	head, _ := marked.Row(r.own)
+	return max(head.Size(), fingerprintedSize(r.Data, r.genesis, r.own), health.ReadRestoreState(r.Data).Signed.In(r.genesis))
 }
 
 func (r *rebuilder) salvageOptions(copies backup.Copies) salvage.Options {

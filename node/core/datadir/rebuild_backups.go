@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"pyvnode/ledger"
@@ -49,8 +50,9 @@ func (r *rebuilder) openNamedBackup() (err error) {
 }
 
 // copiesOf returns the copies of a network's ledger in the node's own backups, in the named one, and among
-// the leftovers of earlier rebuilds.
-func (r *rebuilder) copiesOf(network ledger.Hash) backup.Copies {
+// the leftovers of earlier rebuilds. doubts applies to the backups that the operator has not named, and may
+// be nil; see [salvage.Source.Doubting].
+func (r *rebuilder) copiesOf(network ledger.Hash, doubts func(*ledger.Header) bool) backup.Copies {
 	catalogs := r.ownBackups()
 	if r.named != nil {
 		catalogs = append(catalogs, r.named)
@@ -65,6 +67,11 @@ func (r *rebuilder) copiesOf(network ledger.Hash) backup.Copies {
 	}
 	for _, c := range catalogs {
 		more := c.Ledgers(network)
+		if c != r.named {
+			for i, source := range more.Others {
+				more.Others[i] = source.Doubting(doubts)
+			}
+		}
 		all.Final = append(all.Final, more.Final...)
 		all.Others = append(all.Others, more.Others...)
 		all.Leftovers = append(all.Leftovers, more.Leftovers...)
@@ -72,7 +79,28 @@ func (r *rebuilder) copiesOf(network ledger.Hash) backup.Copies {
 	return all
 }
 
-// ownBackups returns the backups that the node remembers, and warns of those that cannot be read.
+// mayBeReplaced returns a function that reports whether the node may have dropped an entry of its log and
+// signed another in its place. That is possible if the entry was written in the gap of a past restore or
+// loss, and the log, which had the size former, went on beyond it.
+func (r *rebuilder) mayBeReplaced(former uint64) func(*ledger.Header) bool {
+	gaps := gapsOfOldRebuilds(r.Data)
+	history, err := health.ReadRestoreHistory(r.Data)
+	if err != nil {
+		r.warn(err)
+	}
+	for _, restore := range history {
+		gaps = append(gaps, restore.Gap)
+	}
+
+	return func(h *ledger.Header) bool {
+		written := ledger.EntryTime(h)
+		inGap := func(gap health.Gap) bool { return written.After(gap.From) && !written.After(gap.Until) }
+		return h.Origin == r.own && h.Seq+1 < former && slices.ContainsFunc(gaps, inGap)
+	}
+}
+
+// ownBackups returns the backups that the node remembers, except the named one. It warns of those that
+// cannot be read.
 func (r *rebuilder) ownBackups() (all []*backup.Catalog) {
 	log, err := health.ReadBackupLog(r.Data)
 	if err != nil {
@@ -86,7 +114,11 @@ func (r *rebuilder) ownBackups() (all []*backup.Catalog) {
 		}
 	}
 
+	named, _ := filepath.Abs(r.Backup) // on failure, the backup is read twice
 	for _, dir := range dirs {
+		if r.named != nil && dir == named {
+			continue
+		}
 		c, err := backup.List(dir)
 		if err != nil {
 			r.warn(fmt.Errorf("one of the node's backups was not used: %w", err))

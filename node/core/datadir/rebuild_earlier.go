@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/backup"
+	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 )
 
@@ -62,7 +63,7 @@ func (r *rebuilder) repairFinal(ctx context.Context, g *ledger.Genesis, final *l
 	if err != nil || !damaged && !salvage.HasSaved(database) {
 		return err
 	}
-	copies := r.copiesOf(final.Network)
+	copies := r.copiesOf(final.Network, nil)               // the final digest proves the history
 	if !durable.Exists(o.Data) && len(copies.Final) == 0 { // the node has not fetched this ledger yet
 		return nil
 	}
@@ -100,7 +101,12 @@ func (r *rebuilder) repairFinal(ctx context.Context, g *ledger.Genesis, final *l
 		return err
 	}
 	r.report.Earlier = append(r.report.Earlier, result)
-	return nil
+	if !result.Complete {
+		return nil
+	}
+
+	_, err = backup.SetAside(filepath.Join(r.Data, health.AuditFile)) // it describes the damaged ledger
+	return err
 }
 
 // fill fills the ledger s that will replace the damaged one.

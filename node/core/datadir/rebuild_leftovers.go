@@ -3,6 +3,8 @@ package datadir
 import (
 	"context"
 	"errors"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -25,6 +27,26 @@ func setAsideLedgers(home string) (all []string) {
 		all = slices.Concat(all, beside, inside)
 	}
 	return all
+}
+
+// gapsOfOldRebuilds returns the periods from which rebuilds by release 0.6.0 may have dropped entries. That
+// release kept no history, but only it set the ledger's lock aside with the other files.
+func gapsOfOldRebuilds(home string) (gaps []health.Gap) {
+	for _, dir := range setAsideLedgers(home) {
+		if !durable.Exists(filepath.Join(dir, durable.LockFile)) {
+			continue
+		}
+
+		var gap health.Gap
+		files, _ := os.ReadDir(dir) // the rebuild warns of a leftover that it cannot read
+		for _, f := range files {
+			if info, err := f.Info(); err == nil && info.ModTime().After(gap.Until) {
+				gap.Until = info.ModTime()
+			}
+		}
+		gaps = append(gaps, gap)
+	}
+	return gaps
 }
 
 // leftoversIn returns the set-aside ledgers and the abandoned entries of a data directory, as sources of
@@ -95,7 +117,7 @@ func SetAsideWarnings(home string) []health.Warning {
 		Reason:  "set-aside-ledger",
 		Message: "the damaged files from a rebuild are still in " + strings.Join(found, ", "),
 		Hint: "delete them only if the rebuild said that you can. Otherwise stop the node and rebuild again, " +
-			"which takes back any records that fit, and says whether the files have others",
+			"which takes back any records that fit, and says whether the files have others. If so, archive them elsewhere",
 		ToDo: problem.Do(problem.RebuildLedger),
 	}}
 }

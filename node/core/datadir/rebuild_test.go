@@ -14,6 +14,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/needtest"
 	"pyvnode/ledger/store"
+	"pyvnode/node/core/backup"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/p2p"
@@ -402,5 +403,52 @@ func TestRebuildRefusesWhatItCannotFix(t *testing.T) {
 	r.must(os.WriteFile(filepath.Join(r.Data, store.GenesisFile), append(r.genesis.Bytes(), '\n'), 0o600))
 	if _, err := Rebuild(t.Context(), RebuildOptions{Options: r.Options}); !errors.As(err, new(*durable.DamageError)) {
 		t.Errorf("with an edited genesis document: got %v", err)
+	}
+}
+
+// The backup ends inside the hole, so no known hash contradicts it.
+func TestRebuildDoubtsBackupsFromBeforeALoss(t *testing.T) {
+	t.Parallel()
+	for name, leaveTrace := range map[string]func(*rebuildRig){
+		"given up": func(r *rebuildRig) {
+			restore := health.PastRestore{Origin: r.genesis.Members[0], Gap: health.ReadRestoreState(r.Data).Gap}
+			r.must(health.RecordRestore(r.Data, restore)) // as the next start does
+		},
+		"dropped by release 0.6.0": func(r *rebuildRig) {
+			r.must(os.WriteFile(filepath.Join(r.Data, "ledger.set-aside-1", durable.LockFile), nil, 0o600))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newRebuildRig(t)
+			disk := t.TempDir()
+			r.withLedger(func(l *Ledger) {
+				_, err := backup.Write(t.Context(), disk, backup.Node{Store: l.Store(), Data: r.Data}, backup.Options{})
+				r.must(err)
+			})
+			r.harm("ledger/*.sst", os.Remove)
+			r.harm("ledger/*.log", os.Remove)
+			r.rebuild()
+			r.acceptLoss()
+			leaveTrace(r)
+
+			r.withLedger(func(l *Ledger) {
+				for run := range 3 {
+					r.fill(l, (2+run)*entriesPerRun)
+				}
+			})
+			r.harm("ledger", os.RemoveAll)
+			for range 2 { // damaged, and then intact
+				report, err := Rebuild(t.Context(), RebuildOptions{Options: r.Options, Scheduled: disk})
+				if err != nil || report.Entries > 0 || len(report.Warnings) != 1 {
+					t.Fatalf("the report is %+v: %v", report, err)
+				}
+			}
+
+			r.backup = disk
+			if report := r.rebuild(); report.Entries != 2*entriesPerRun {
+				t.Errorf("with the backup named, the report is %+v", report)
+			}
+		})
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger/salvage"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/core/backup"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 	"pyvnode/p2p"
@@ -52,8 +53,10 @@ func MayLackEntries(ctx context.Context, o Options) bool {
 // HasSaved reports whether a data directory still has entries that a rebuild saved.
 func HasSaved(data string) bool { return salvage.HasSaved(databaseOf(data)) }
 
-// RestoreSaved gives a restored data directory the entries that were saved when it was backed up.
-func RestoreSaved(ctx context.Context, o Options, saved []salvage.Source, warn func(error)) (err error) {
+// RestoreSaved gives a restored data directory the entries that were saved when it was backed up, if any.
+// from is the directory of the backup, and r the generation. It adds any warnings to r.
+func RestoreSaved(ctx context.Context, o Options, from string, r *backup.Result) (err error) {
+	saved := r.Saved(from)
 	if len(saved) == 0 {
 		return nil
 	}
@@ -63,8 +66,12 @@ func RestoreSaved(ctx context.Context, o Options, saved []salvage.Source, warn f
 	}
 	defer func() { err = errors.Join(err, l.Close()) }()
 
-	sources := salvage.Options{Copies: saved, Progress: func(uint64) {}, Warn: warn}
-	_, err = salvage.Fill(ctx, databaseOf(o.Data), l.Store(), sources)
+	_, err = salvage.Fill(ctx, databaseOf(o.Data), l.Store(), salvage.Options{
+		Copies:   saved,
+		Frontier: r.FormerHeads,
+		Progress: func(uint64) {},
+		Warn:     func(err error) { r.Warnings = append(r.Warnings, problem.MessageOf(err)) },
+	})
 	return err
 }
 
@@ -161,7 +168,7 @@ type Loss struct {
 	// Records is the sum of Missing and Saved. It is an upper bound if the network has cosigners, because
 	// a missing entry may be a witness entry.
 	Records uint64 `json:"records"`
-	Missing uint64 `json:"missing"`        // entries of the node's log that were found nowhere
+	Missing uint64 `json:"missing"`        // entries of any log that were found nowhere
 	Saved   uint64 `json:"saved"`          // intact records that depend on missing entries
 	File    string `json:"file,omitempty"` // holds the saved records once they are given up
 }
@@ -183,12 +190,12 @@ func ReviewLoss(ctx context.Context, o Options, accept func(*Loss) error) (_ *Lo
 		return nil, err
 	}
 	own, _ := l.Own()
-	missing := p2p.OwnMissing(l.Store(), own, l.FormerSize)
-	if missing == 0 {
+	if p2p.OwnMissing(l.Store(), own, l.FormerSize) == 0 {
 		return nil, nil
 	}
 
-	loss := &Loss{Missing: missing - min(missing, found.StrandedIn[own]), Saved: found.StrandedRecords}
+	found.Sizes[own] = max(found.Sizes[own], l.FormerSize)
+	loss := &Loss{Missing: found.Missing(l.Store()), Saved: found.StrandedRecords}
 	loss.Records = loss.Missing + loss.Saved
 	if accept == nil {
 		return loss, nil
@@ -206,7 +213,7 @@ func ReviewLoss(ctx context.Context, o Options, accept func(*Loss) error) (_ *Lo
 			return nil, err
 		}
 	}
-	return loss, giveUp(o.Data, fingerprintOf(l.Store(), own), missing, loss.File)
+	return loss, giveUp(o.Data, fingerprintOf(l.Store(), own), loss.Missing+found.Stranded, loss.File)
 }
 
 // giveUp lets a node continue its log from now. The stored state ends last, so that the node stays

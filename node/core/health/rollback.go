@@ -92,7 +92,7 @@ func (s *RestoreState) RollBack(g *ledger.Genesis, r Rollback) {
 	s.Doubt = s.Doubt.Union(gap)
 }
 
-// GiveUp records that the entries which the node's log lacks are lost for good. file holds the intact
+// GiveUp records that the node goes on without the entries that its ledger lacks. file holds the intact
 // ones among them, and may be empty.
 func (s *RestoreState) GiveUp(entries uint64, file string) {
 	if s.RestoreReport == nil || !s.Doubt.IsZero() { // otherwise the operator has reported the loss already
@@ -100,7 +100,7 @@ func (s *RestoreState) GiveUp(entries uint64, file string) {
 	}
 	s.Signed = LogSize{}
 
-	s.Add(store.LedgerDir, "the node's log has lost %s for good", problem.Plural(entries, "entry", "entries"))
+	s.Add(store.LedgerDir, "the node went on without %s that its ledger once had", problem.Plural(entries, "entry", "entries"))
 	if file != "" {
 		s.Add(store.LedgerDir, "the intact entries that were given up are in %s", file)
 	}

@@ -68,8 +68,7 @@ func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result
 
 		staged := o.Options
 		staged.Data = dir
-		warn := func(err error) { r.Warnings = append(r.Warnings, problem.MessageOf(err)) }
-		if err := datadir.RestoreSaved(ctx, staged, r.Saved(from), warn); err != nil {
+		if err := datadir.RestoreSaved(ctx, staged, from, r); err != nil {
 			return fmt.Errorf("restore the entries that a rebuild had saved: %w", err)
 		}
 
