@@ -246,7 +246,7 @@ func TestDistantNewcomerOfAWritingParty_Long(t *testing.T) {
 		simulateObserved(t, 2, 0, func(o *observed) {
 			o.write(o.parties[0], history)
 			time.Sleep(30 * time.Second)
-			o.sim.Split(map[string]int{"party1": 1}) // or the newcomer might fetch from the idle party
+			o.sim.Split(map[string]int{o.parties[1].Name: 1}) // or the newcomer might fetch from the idle party
 			o.sim.Slow("observer0", 130*time.Millisecond)
 			o.join(1, 0)
 
@@ -265,8 +265,8 @@ func TestDistantNewcomerOfAWritingParty_Long(t *testing.T) {
 	idle := firstSync(false)
 	writing := firstSync(true)
 	t.Logf("the first sync takes %v from an idle party, and %v from one that writes", idle, writing)
-	if writing > idle*5/4 { // from run to run, it takes either about 1% or about 17% longer
-		t.Error("one record a second slows the first sync by more than a quarter")
+	if writing > idle*11/10 {
+		t.Error("one record a second slows the first sync by more than a tenth")
 	}
 }
 

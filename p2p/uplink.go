@@ -124,13 +124,13 @@ func (u *uplink) noteDelay(late bool) (congested bool) {
 	return time.Since(u.lastLate) <= quietTime
 }
 
-// firstWindow returns the window with which an observer's pull begins. A lone pull in a quiet network
-// starts as fast as its transport would.
+// firstWindow returns the window with which an observer's pull begins. A lone pull starts as fast as
+// its transport would, unless the party writes more than a trickle.
 func (u *uplink) firstWindow() int {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
-	quiet := time.Since(u.lastWrite) > quietTime && time.Since(u.lastPull) > quietTime
+	quiet := time.Since(u.lastHeavy) > quietTime && time.Since(u.lastPull) > quietTime
 	u.lastPull = time.Now()
 	if quiet {
 		return quietWindow
