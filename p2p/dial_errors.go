@@ -39,10 +39,14 @@ func (r *dialErrors) note(id peer.ID, err error) (first bool) {
 	return first
 }
 
-func (r *dialErrors) lastError(id peer.ID) string {
+func (r *dialErrors) last(id peer.ID) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if err := r.failed[id]; err != nil {
+	return r.failed[id]
+}
+
+func (r *dialErrors) lastError(id peer.ID) string {
+	if err := r.last(id); err != nil {
 		return oneLine(err)
 	}
 	return ""

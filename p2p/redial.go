@@ -129,15 +129,29 @@ func (n *Network) connect(p peer.AddrInfo, abort <-chan struct{}) bool {
 // its address when it replaces its key or goes back to an old one, and that node may be the only one
 // that can show the handover. It is treated as a stranger unless a genesis document names it.
 func (n *Network) dialOtherKey(failed error) {
+	for _, other := range otherKeys(failed) {
+		n.dial(other)
+	}
+}
+
+// AnsweredBy reports whether the last dial of a peer failed because other was at its address.
+func (n *Network) AnsweredBy(id, other peer.ID) bool {
+	return slices.ContainsFunc(otherKeys(n.reach.last(id)), func(p peer.AddrInfo) bool { return p.ID == other })
+}
+
+// otherKeys returns the nodes that answered a failed dial with an unexpected key.
+func otherKeys(failed error) (all []peer.AddrInfo) {
 	dial, ok := errors.AsType[*swarm.DialError](failed)
 	if !ok {
-		return
+		return nil
 	}
+
 	for _, attempt := range dial.DialErrors {
 		if other, ok := errors.AsType[sec.ErrPeerIDMismatch](attempt.Cause); ok {
-			n.dial(peer.AddrInfo{ID: other.Actual, Addrs: []ma.Multiaddr{attempt.Address}})
+			all = append(all, peer.AddrInfo{ID: other.Actual, Addrs: []ma.Multiaddr{attempt.Address}})
 		}
 	}
+	return all
 }
 
 // broadcast wakes every goroutine that waits for it. The zero value is ready to use.

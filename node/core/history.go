@@ -58,6 +58,7 @@ func (n *Node) openHistory(ctx context.Context) {
 		Ledgers:    map[ledger.Hash]earlier.Ledger{},
 		MayFetch:   n.access.mayFetchEarlier,
 		Cut:        n.parties.ExportCut,
+		Evidence:   func(ctx context.Context) [][]byte { return records.LateEvidence(ctx, n.ledger.Reader) },
 		Neighbours: func() []peer.ID { return n.neighbours(p2p.EarlierProtocolID) },
 		Log:        n.log,
 	}

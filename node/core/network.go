@@ -38,6 +38,7 @@ type Network interface {
 	Host() host.Host
 	Tunnel() *p2p.Tunnel
 	Survey()
+	AnsweredBy(id, other peer.ID) bool
 	Meet(peers []peer.AddrInfo)
 	EnrolSuccessor(context.Context, *handover.Chain)
 	Counts(party ledger.Origin, name protocol.ID) (counts, known bool)

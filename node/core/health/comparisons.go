@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"pyvnode/ledger"
@@ -26,6 +27,7 @@ const (
 	ResultRefused        = "refused"         // the party's network is private
 	ResultEarlierNetwork = "earlier-network" // the party was in a network before this node's
 	ResultOtherNetwork   = "other-network"
+	ResultRetiredKey     = "retired-key" // the node at the party's address had a key that the party has replaced
 )
 
 // Comparison is the outcome of a node's last comparison of ledgers with a party. It is zero if the
@@ -35,7 +37,7 @@ type Comparison struct {
 	Result   string    `json:"result,omitempty"`
 	// Matched is the time of the last answer whose result was [ResultSame].
 	Matched time.Time `json:"matched,omitzero"`
-	// Evidence is the ID of the last evidence that the party's answers from another network yielded.
+	// Evidence is the ID of the last evidence about an earlier network that involves the party.
 	Evidence ledger.Hash `json:"evidence,omitzero"`
 }
 
@@ -92,7 +94,7 @@ func isSince(t, start time.Time) bool {
 
 // Declined reports whether the party answered without comparing the current ledger.
 func (c Comparison) Declined() bool {
-	return c.Result == ResultRefused || c.Result == ResultEarlierNetwork || c.Result == ResultOtherNetwork
+	return slices.Contains([]string{ResultRefused, ResultEarlierNetwork, ResultOtherNetwork, ResultRetiredKey}, c.Result)
 }
 
 var resultTexts = map[string]string{
@@ -102,6 +104,7 @@ var resultTexts = map[string]string{
 	ResultRefused:        "refused this node",
 	ResultEarlierNetwork: "answered from an earlier network",
 	ResultOtherNetwork:   "answered from another network",
+	ResultRetiredKey:     "answered with a key that it has replaced",
 }
 
 // Describe returns the comparison as the predicate of a sentence about the party.

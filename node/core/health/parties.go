@@ -146,6 +146,11 @@ func (p *Party) describe(s *p2p.Overview) (Mood, string) {
 // well within that time.
 const answerLife = 30 * time.Second
 
+// Declines reports whether the party's node is running, but does not compare the current ledger.
+func (p Party) Declines() bool {
+	return Comparison{Result: p.Result}.Declined() && time.Since(*p.Heard) < answerLife
+}
+
 // AddComparisons adds the dates and results of the last comparisons to the parties of a status.
 func AddComparisons(s *Status, all Comparisons) {
 	for i := range s.Named {
@@ -162,7 +167,7 @@ func AddComparisons(s *Status, all Comparisons) {
 		}
 
 		switch {
-		case c.Declined() && time.Since(c.Answered) < answerLife && p.Disputed == nil:
+		case p.Declines() && p.Disputed == nil:
 			p.Mood = Bad
 			p.State = c.Describe()
 			p.Away = nil

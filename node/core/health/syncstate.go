@@ -25,7 +25,7 @@ type SyncState struct {
 	EarlierEntries uint64
 	// Withheld means that the missing entries were reported by a peer that is still connected.
 	Withheld bool
-	// Comparing means that the ledger of a peer in another network is being searched for contradictions.
+	// Comparing means that a peer is still being asked for evidence, or searched for contradictions.
 	Comparing bool
 	// Obstacle says why the ledger is not known to be complete. It is empty if it is.
 	Obstacle string

@@ -188,8 +188,7 @@ func (w *warnings) checkCosigners(v *Vouched, gone []ledger.Origin) {
 // absence describes cosigners that confirm nothing. One that answers from another network is not offline.
 func (w *warnings) absence(cosigners []ledger.Origin) string {
 	for _, p := range w.named {
-		declined := Comparison{Result: p.Result}.Declined()
-		if declined && slices.Contains(cosigners, p.Origin) && w.now.Sub(*p.Heard) < answerLife {
+		if p.Declines() && slices.Contains(cosigners, p.Origin) {
 			return "not confirming"
 		}
 	}
@@ -209,6 +208,11 @@ func (w *warnings) checkPeers(s *Status, g *ledger.Genesis) {
 	if n := len(s.OtherNetwork); n > 0 {
 		w.warn("other-network", "correct the peer list, or have the node that is in the wrong network join the right one; compare the network IDs",
 			"%s %s to another network: nothing is exchanged with them", w.partyNames(s.OtherNetwork), problem.PluralWord(n, "belongs", "belong")).try(problem.ShowPeers)
+	}
+	for _, p := range s.Named {
+		if p.Declines() && p.Result == ResultRetiredKey {
+			w.warn(ResultRetiredKey, "ask them whether they have gone back to an old copy", "%s answers with a key that it has replaced", w.parties.Of(p.Origin))
+		}
 	}
 }
 

@@ -81,6 +81,21 @@ func ledgerEvidence(ctx context.Context, r *Reader) (all []*proof.Evidence) {
 	return all
 }
 
+// LateEvidence returns the encoded evidence about earlier networks that their final ledgers lack.
+func LateEvidence(ctx context.Context, r *Reader) (all [][]byte) {
+	for e := range History(ctx, r) {
+		for _, f := range e.Dropped(ctx).Forks {
+			all = append(all, f.Proof.Bytes())
+		}
+	}
+
+	saved, _ := r.contradictions() // warnings and audits report damaged files
+	for _, c := range saved {
+		all = append(all, c.Bytes)
+	}
+	return all
+}
+
 // FindEvidence returns the stored evidence identified by name: the accused origin, or an ID prefix
 // of at least 12 digits.
 func (r *Reader) FindEvidence(name string) (*proof.Evidence, error) {

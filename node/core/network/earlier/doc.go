@@ -5,5 +5,6 @@
 //
 // The client sends a network's hash and receives an entry file. The server is not trusted: the
 // client's own genesis document names the digest that the ledger must have. During a handover, the
-// client sends the digest of the cut instead.
+// client sends the digest of the cut instead. A client can also ask for the evidence of forks that were
+// found after their network had ended.
 package earlier

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -43,7 +44,9 @@ type Options struct {
 	MayFetch func(id peer.ID, wanted ledger.Hash) bool
 	// Cut writes the cut with a digest, or nothing. It serves requests that Ledgers does not.
 	Cut func(ctx context.Context, digest ledger.Hash, w io.Writer) error
-	Log *slog.Logger
+	// Evidence returns the evidence about earlier networks that their final ledgers lack.
+	Evidence func(context.Context) [][]byte
+	Log      *slog.Logger
 }
 
 // Service serves earlier ledgers and fetches missing ones.
@@ -122,11 +125,17 @@ func (s *Service) send(stream idleStream) error {
 	if !s.o.MayFetch(stream.Conn().RemotePeer(), wanted) {
 		return stream.ResetWithError(network.StreamGated)
 	}
-	if l := s.o.Ledgers[wanted]; l != nil {
-		if _, err := l.ExportEntries(s.ctx, stream, nil); err != nil {
-			return err
-		}
-	} else if err := s.o.Cut(s.ctx, wanted, stream); err != nil {
+
+	var err error
+	switch l := s.o.Ledgers[wanted]; {
+	case l != nil:
+		_, err = l.ExportEntries(s.ctx, stream, nil)
+	case wanted == evidenceRequest:
+		err = writeEvidence(stream, s.o.Evidence(s.ctx))
+	default:
+		err = s.o.Cut(s.ctx, wanted, stream)
+	}
+	if err != nil {
 		return err
 	}
 	return stream.Close()
@@ -149,19 +158,34 @@ func (p idleStream) Read(b []byte) (int, error) {
 	return p.Stream.Read(b)
 }
 
-// fetch polls the neighbours, with backoff, until they have sent the missing ledgers.
+// fetch polls the neighbours, with backoff, until they have sent the missing ledgers. A new neighbour
+// ends the wait, because it may stay only for one sync.
 func (s *Service) fetch() {
-	for pause := askSoon; ; pause = min(2*pause, askLater) {
+	var asked []peer.ID
+	var retry time.Time
+	isNew := func(id peer.ID) bool { return !slices.Contains(asked, id) }
+
+	for pause := askSoon; ; {
 		select {
-		case <-time.After(pause):
+		case <-time.After(askSoon):
 		case <-s.ctx.Done():
 			return
 		}
+
+		neighbours := s.o.Neighbours()
+		due := time.Now().After(retry) || slices.ContainsFunc(neighbours, isNew)
+		asked = neighbours
+		if !due {
+			continue
+		}
+
 		err := s.o.FetchMissing(s.ctx, s)
 		if err == nil || s.ctx.Err() != nil {
 			return
 		}
 		s.o.Log.Debug("fetching the earlier network's ledger failed", "error", err)
+		retry = time.Now().Add(pause)
+		pause = min(2*pause, askLater)
 	}
 }
 
@@ -196,7 +220,7 @@ func (s *Service) Ask(ctx context.Context, id peer.ID, wanted ledger.Hash, take 
 		return errors.New("the peer does not have it")
 	}
 	if err = take(ctx, io.MultiReader(bytes.NewReader(first[:]), in)); err != nil && ctx.Err() == nil {
-		s.o.Log.Info("a ledger from a peer was not accepted", "peer", id, "error", err)
+		s.o.Log.Info("a peer's answer about an earlier network was not accepted", "peer", id, "error", err)
 	}
 	return err
 }

@@ -78,8 +78,8 @@ func (s *Survey) askNetwork(ctx context.Context, id peer.ID) (ledger.Hash, error
 	return sha256.Sum256(raw), err
 }
 
-// probeNetwork finds out why a connected peer does not sync. If the peer is a party in another network,
-// it compares the last ledger that both chains have.
+// probeNetwork finds out why a connected peer does not sync as a party. If the peer is in another
+// network, it compares the last ledger that both chains have.
 func (s *Survey) probeNetwork(ctx context.Context, id peer.ID, p *probe) error {
 	asked := time.Now()
 	theirs, err := s.o.AskChain(ctx, peer.AddrInfo{ID: id})
@@ -93,6 +93,9 @@ func (s *Survey) probeNetwork(ctx context.Context, id peer.ID, p *probe) error {
 	case !names(own, key) && !names(theirs, key):
 		return nil
 	case theirs.Last().Network() == current:
+		if party, ok := s.standsIn(id); ok {
+			s.note(party, health.ResultRetiredKey, asked)
+		}
 		return s.probeAdmission(ctx, key)
 	case theirs.Continues(current): // the node is about to follow
 		return nil
@@ -158,6 +161,12 @@ func lastCommon(a, b *handover.Chain) *ledger.Genesis {
 // partyOf returns the current party for which a key answers. A key that is retired, or that another
 // certified successor names, stands for the party of the same name while that party is not connected.
 func (s *Survey) partyOf(key ledger.Origin, theirs *handover.Chain) (party ledger.Origin, ok bool) {
+	party, ok = s.currentKey(key, theirs)
+	return party, ok && (party == key || s.o.Network.Host().Network().Connectedness(party.PeerID()) != network.Connected)
+}
+
+// currentKey returns the present key of the party that had a key in a chain.
+func (s *Survey) currentKey(key ledger.Origin, theirs *handover.Chain) (party ledger.Origin, ok bool) {
 	g := s.o.Store.Genesis()
 	if g.Names(key) {
 		return key, true
@@ -166,8 +175,20 @@ func (s *Survey) partyOf(key ledger.Origin, theirs *handover.Chain) (party ledge
 		return party, false // anybody can found an uncertified successor, with any names
 	}
 
-	party, ok = records.KeysByName(theirs.Last(), g)[key]
-	return party, ok && s.o.Network.Host().Network().Connectedness(party.PeerID()) != network.Connected
+	for i := len(theirs.Links); i >= 0 && !ok; i-- {
+		party, ok = records.KeysByName(theirs.At(i), g)[key]
+	}
+	return party, ok
+}
+
+// standsIn returns the party at whose address a peer answers with a key that the party has replaced.
+// Elsewhere, such a peer is only a former machine of the party.
+func (s *Survey) standsIn(id peer.ID) (party ledger.Origin, ok bool) {
+	if !names(s.o.Chain, originOf(id)) {
+		return party, false
+	}
+	party, ok = s.partyOf(originOf(id), s.o.Chain)
+	return party, ok && s.o.Network.AnsweredBy(party.PeerID(), id)
 }
 
 // searchLogs compares the peer's ledger of the network g with this node's, and keeps the evidence of

@@ -5,7 +5,7 @@
 //
 // Start with survey.go, which records the digests that package p2p exchanges anyway. Two kinds of peers
 // need more: frontier.go compares with a party whose digest never stands still, and othernetwork.go
-// with a peer in another network.
+// with a peer in another network. evidence.go collects the proofs that other nodes have found.
 package survey
 
 import (
@@ -43,6 +43,7 @@ const (
 type Network interface {
 	Host() host.Host
 	Peers() []p2p.PeerInfo
+	AnsweredBy(id, other peer.ID) bool
 }
 
 // Options configures a [Survey].
@@ -67,12 +68,16 @@ type Survey struct {
 	saving sync.Mutex
 	saved  health.Comparisons // guarded by saving
 
-	mu     sync.Mutex
-	last   health.Comparisons
-	probes map[peer.ID]*probe // of connected peers
+	mu       sync.Mutex
+	last     health.Comparisons
+	probes   probes // that compare ledgers
+	evidence probes // that ask for evidence
 	// syncBegan is when the newest sync began, and syncPolled is when any last asked for the record.
 	syncBegan, syncPolled time.Time
 }
+
+// probes holds one kind of probe for each connected peer.
+type probes map[peer.ID]*probe
 
 // probe is the state of the requests to one peer.
 type probe struct {
@@ -91,11 +96,12 @@ func New(o Options) *Survey {
 		o.Log.Warn("the dates of earlier comparisons are lost", "error", err)
 	}
 	return &Survey{
-		o:      o,
-		urgent: make(chan func(context.Context)),
-		saved:  maps.Clone(last),
-		last:   last,
-		probes: map[peer.ID]*probe{},
+		o:        o,
+		urgent:   make(chan func(context.Context)),
+		saved:    maps.Clone(last),
+		last:     last,
+		probes:   probes{},
+		evidence: probes{},
 	}
 }
 
@@ -142,6 +148,7 @@ func (s *Survey) Refresh(state health.SyncState, began time.Time) health.SyncSta
 	if state.Obstacle == "" { // the date that the sync reports must survive a crash
 		s.save()
 	}
+	sources := s.evidenceSources()
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -151,6 +158,10 @@ func (s *Survey) Refresh(state health.SyncState, began time.Time) health.SyncSta
 	s.syncPolled = time.Now()
 	for _, p := range s.probes {
 		state.Comparing = state.Comparing || p.searching
+	}
+	for _, id := range sources {
+		p := s.evidence[id]
+		state.Comparing = state.Comparing || p == nil || p.running || p.began.Before(began)
 	}
 	return state
 }
@@ -206,32 +217,50 @@ func (s *Survey) startProbes(ctx context.Context, probing *sync.WaitGroup, peers
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	maps.DeleteFunc(s.probes, func(id peer.ID, p *probe) bool { return !p.running && !slices.Contains(connected, id) })
+	gone := func(id peer.ID, p *probe) bool { return !p.running && !slices.Contains(connected, id) }
+	maps.DeleteFunc(s.probes, gone)
+	maps.DeleteFunc(s.evidence, gone)
 
-	due := time.Now().Add(-probeInterval)
-	waiting := time.Since(s.syncPolled) < tick
-	if waiting && s.syncBegan.After(due) {
-		due = s.syncBegan
+	for _, id := range s.evidenceSources() {
+		s.start(probing, s.evidence, id, s.due(evidenceInterval), func(*probe) error { return s.fetchEvidence(ctx, id) })
 	}
 
+	due := s.due(probeInterval)
+	waiting := s.syncWaits()
 	for _, id := range connected {
 		party := originOf(id)
 		info, syncs := syncing[id]
+		_, retired := s.standsIn(id)
+		unmatched := !info.Agrees && s.o.Store.Genesis().Names(party) && s.last[party].Matched.Before(due)
+
 		switch {
-		case !syncs && s.mayBeParty(id):
-			s.start(probing, id, due, func(p *probe) error { return s.probeNetwork(ctx, id, p) })
-		case syncs && !info.Agrees && (waiting || !info.Full) && s.o.Store.Genesis().Names(party) && s.last[party].Matched.Before(due):
-			s.start(probing, id, due, func(*probe) error { return s.probeFrontier(ctx, party, waiting) })
+		case retired, !syncs && s.mayBeParty(id):
+			s.start(probing, s.probes, id, due, func(p *probe) error { return s.probeNetwork(ctx, id, p) })
+		case syncs && unmatched && (waiting || !info.Full):
+			s.start(probing, s.probes, id, due, func(*probe) error { return s.probeFrontier(ctx, party, waiting) })
 		}
 	}
 }
 
-// start runs a probe, unless one is running or has begun since due. The caller holds mu.
-func (s *Survey) start(probing *sync.WaitGroup, id peer.ID, due time.Time, run func(*probe) error) {
-	if s.probes[id] == nil {
-		s.probes[id] = new(probe)
+// syncWaits reports whether a sync is waiting for answers. The caller holds mu.
+func (s *Survey) syncWaits() bool { return time.Since(s.syncPolled) < tick }
+
+// due returns the time since which a probe must have begun: an interval ago, or when a waiting sync began.
+// The caller holds mu.
+func (s *Survey) due(interval time.Duration) time.Time {
+	due := time.Now().Add(-interval)
+	if s.syncWaits() && s.syncBegan.After(due) {
+		return s.syncBegan
 	}
-	p := s.probes[id]
+	return due
+}
+
+// start runs a probe, unless one is running or has begun since due. The caller holds mu.
+func (s *Survey) start(probing *sync.WaitGroup, all probes, id peer.ID, due time.Time, run func(*probe) error) {
+	if all[id] == nil {
+		all[id] = new(probe)
+	}
+	p := all[id]
 	if p.running || p.began.After(due) {
 		return
 	}

@@ -43,6 +43,7 @@ func (d overviewData) Needed() int {
 // partnerSummary counts the other parties for the status line.
 type partnerSummary struct {
 	All, Offline int
+	Declining    int  // they answer, but do not share this node's ledger
 	Confirming   bool // some of them are cosigners
 	Behind       int  // cosigners that have not confirmed all entries of this node
 }
@@ -54,7 +55,10 @@ func summarisePartners(s *health.Status) (sum partnerSummary) {
 		}
 		sum.All++
 		sum.Confirming = sum.Confirming || p.Cosigner
-		if p.Away != nil || p.Silent != nil || s.Peers == 0 {
+		switch {
+		case p.Declines():
+			sum.Declining++
+		case p.Away != nil || p.Silent != nil || s.Peers == 0:
 			sum.Offline++
 		}
 		if p.Unvouched > 0 {
@@ -116,7 +120,7 @@ func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
 	if data.SeesVotes && (h.HasEarlier() || holdsKind(s, election.KindBallot)) {
 		data.Votes, err = currentVotes(ctx, h.Elections(x))
 	}
-	if data.Treasurer && holdsKind(s, book.Kind) && err == nil {
+	if data.Treasurer && (h.HasEarlier() || holdsKind(s, book.Kind)) && err == nil {
 		data.Books, err = currentBooks(ctx, h.Books(x))
 	}
 	for i := 0; i < len(data.Books) && err == nil; i++ {

@@ -102,9 +102,7 @@ func (h *Handlers) showNetwork(x *web.Exchange) error {
 	if data.Replication, err = h.Feed.Replication(x.Context(), data.Status); err != nil {
 		return err
 	}
-	for _, ev := range h.Reader().Evidence() {
-		data.Evidence = append(data.Evidence, records.AccusationOf(ev))
-	}
+	data.Evidence = records.Accusations(x.Context(), h.Reader())
 	return x.ShowPage("network", data)
 }
 
