@@ -5,6 +5,8 @@ import (
 	"io"
 
 	"pyvnode/ledger"
+	"pyvnode/node/apps/ballots"
+	"pyvnode/node/apps/books"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/settings"
 	"pyvnode/node/core"
@@ -20,6 +22,7 @@ import (
 	"pyvnode/node/maintenance/recovery"
 	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/services/audience"
+	"pyvnode/node/services/motions"
 	"pyvnode/node/services/practice"
 	"pyvnode/node/services/privacy"
 )
@@ -34,6 +37,21 @@ type consoleNode struct {
 
 func (r *Running) consoleNode() consoleNode {
 	return consoleNode{r.core, founder.New(r.core, r.elections.Office(nil)), &r.practice, r}
+}
+
+// keptCopy returns the services that read the [core.Node.KeptCopy], or nil if there is none.
+func (r *Running) keptCopy() *site.KeptCopy {
+	reader := r.core.KeptCopy()
+	if reader == nil {
+		return nil
+	}
+
+	elections := ballots.NewElections(reader, ballots.ElectionOptions{})
+	return &site.KeptCopy{
+		Reader:    reader,
+		Elections: elections,
+		Books:     motions.Check(books.NewBooks(reader, nil, nil, nil), elections),
+	}
 }
 
 func (n consoleNode) Reader() *records.Reader { return n.r.host.Reader }

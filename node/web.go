@@ -109,7 +109,7 @@ func (r *Running) listenConsole(ctx context.Context, o web.Options) (*web.Server
 		return r.host.Journal.Do(ctx, journal.Entry{Way: journal.Web, Who: name, From: from, What: "first administrator", On: name}, do)
 	}
 	return console.Listen(ctx, o, console.Options{
-		Apps:        site.Apps{Elections: r.elections.Office, Books: r.books.Books},
+		Apps:        site.Apps{Elections: r.elections.Office, Books: r.books.Books, Kept: r.keptCopy()},
 		Node:        r.consoleNode(),
 		Data:        r.o.Data,
 		Settings:    r.o.Settings,

@@ -4,7 +4,6 @@ import (
 	"context"
 	"io"
 	"maps"
-	"slices"
 	"sync/atomic"
 
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -12,6 +11,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/network/earlier"
 	"pyvnode/node/core/records"
@@ -31,6 +31,7 @@ type history struct {
 	networks []*Earlier       // newest first
 	service  *earlier.Service // serves their ledgers, and cuts
 	missing  bool             // one of those ledgers is being fetched
+	kept     *datadir.Ledger  // see [Node.KeptCopy]
 	fetched  atomic.Uint64    // entries of those ledgers received so far
 }
 
@@ -43,8 +44,8 @@ func (n *Node) EarlierMissing() bool { return n.history.missing }
 // FormerParties returns the names that parties had in earlier networks.
 func (n *Node) FormerParties() ledger.Parties {
 	all := ledger.Parties{}
-	for _, e := range slices.Backward(n.history.networks) {
-		maps.Copy(all, e.Genesis().Parties)
+	for i := range n.parties.chain.Links {
+		maps.Copy(all, n.parties.chain.At(i).Parties)
 	}
 	return all
 }
@@ -82,6 +83,7 @@ func (n *Node) openHistory(ctx context.Context) {
 		n.log.Info("an earlier network's ledger is missing; requesting it from other parties",
 			"network", missing.Network.Short(), "reason", missing.Cause)
 		n.history.missing = true
+		n.history.kept = n.openKeptCopy(ctx, missing)
 		o.FetchMissing = func(ctx context.Context, s *earlier.Service) error {
 			return n.fetchEarlier(ctx, s, &missing.Predecessor)
 		}
@@ -103,11 +105,17 @@ func (n *Node) fetchEarlier(ctx context.Context, s *earlier.Service, want *ledge
 	for ; want != nil; want = a.FirstMissing(ctx, want) {
 		before := n.history.fetched.Load()
 		progress := func(p intake.ImportProgress) { n.history.fetched.Store(before + uint64(p.Entries)) }
+		replacesKept := n.history.kept != nil && n.history.kept.Genesis().Network() == want.Network
+
 		err := s.Fetch(ctx, want.Network, func(ctx context.Context, in io.Reader) error {
 			f, err := ledger.NewEntryFileReader(in)
-			if err == nil {
-				_, err = a.Import(ctx, f, want, progress)
+			if err != nil {
+				return err
 			}
+			if replacesKept {
+				return n.stageFinal(ctx, f, want, progress)
+			}
+			_, err = a.Import(ctx, f, want, progress)
 			return err
 		})
 		if err != nil {
@@ -115,6 +123,9 @@ func (n *Node) fetchEarlier(ctx context.Context, s *earlier.Service, want *ledge
 			return err
 		}
 		n.log.Info("received an earlier network's ledger", "network", want.Network.Short())
+		if replacesKept {
+			break
+		}
 	}
 	n.Restart() // also if the ledger has arrived by other means
 	return nil

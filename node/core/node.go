@@ -223,6 +223,9 @@ func (n *Node) closeParts() (err error) {
 	if n.net != nil {
 		err = errors.Join(err, n.net.Close())
 	}
+	if n.history != nil && n.history.kept != nil {
+		err = errors.Join(err, n.history.kept.Close())
+	}
 	if n.ledger != nil {
 		err = errors.Join(err, n.ledger.Close())
 	}

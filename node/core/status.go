@@ -12,7 +12,6 @@ import (
 
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/store"
-	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/p2p"
 )
@@ -111,7 +110,7 @@ func (n *Node) Warnings(s *health.Status, more ...health.Warning) []health.Warni
 		n.access.warnings(),
 		health.ForeignWarnings(n.o.Data, n.own),
 		n.parties.Warnings(ctx),
-		datadir.MissingWarnings(n.ledger.Reader),
+		n.missingWarnings(),
 	)...)
 	if n.originals != nil {
 		all = append(all, n.originals.Warnings(ctx)...)

@@ -11,7 +11,6 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
-	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/network/survey"
 	"pyvnode/node/core/records"
@@ -40,11 +39,7 @@ func (n *Node) withLedger(ctx context.Context, network ledger.Hash, do func(*sto
 		return do(r.Store())
 	}
 
-	l, err := datadir.OpenForReading(ctx, datadir.Options{
-		Data:       store.EarlierData(n.o.Data, network),
-		CacheBytes: records.EarlierCache,
-		Frugal:     true,
-	})
+	l, err := n.openEarlier(ctx, network)
 	if err != nil {
 		return fmt.Errorf("open the ledger of network %s: %w", network.Short(), err)
 	}

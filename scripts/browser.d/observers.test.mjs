@@ -1,12 +1,12 @@
-// A private network from its first start: an observer is invited, admitted and removed.
+// A private network from its first start: an observer is invited, admitted and removed. Another follows a new key.
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
+import { cp, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
-import { firstUser, looked, open, visitor } from "./browser.mjs";
+import { firstUser, login, looked, open, visitor } from "./browser.mjs";
 import { expectOutages } from "./failures.mjs";
-import { Node, until } from "./nodes.mjs";
+import { Node, until, user } from "./nodes.mjs";
 
 expectOutages(); // a node restarts when it enters a new network
 
@@ -80,4 +80,54 @@ test("an observer reads only between its admission and its removal", async () =>
   await office.getByText("keeps those already copied").waitFor();
   await press(office, "Remove the observer");
   await until("the observer is refused again", refused);
+});
+
+test("an observer's console shows its last copy while it follows a change of keys", async (t) => {
+  const party = new Node(home, "Office", "party");
+  const observer = new Node(home, "Auditor", "observer");
+  t.after(() => Promise.all([party.stop(), observer.stop()]));
+
+  await party.run(["network", "create", "--name", "Village Fund", "--party", party.name, "--strength", "1"]);
+  await party.run(["book", "create", "Wells"]);
+  await party.run(["book", "fund", "Wells", "General"]);
+  await party.run(["book", "account", "Wells", "Bank", "--class", "holding", "--asset", "USD/2"]);
+  await party.run(["book", "account", "Wells", "Gifts", "--class", "income", "--asset", "USD/2"]);
+  await party.run(["book", "donate", "Wells", "119.75"]);
+  await party.run(["election", "define", "--title", "Roof", "--option", "Slate", "--option", "Tiles"]);
+  await party.start();
+  await observer.run(["network", "join", path.join(party.data, "genesis.json"), party.ready.listen[0]]);
+  await observer.run(["sync"]);
+
+  // The observer learns of the handover, but the party is off before it has sent its final ledger.
+  const { network } = await party.json("status");
+  await party.run(["identity", "--next"]);
+  await party.run(["network", "propose", "--replace", party.name]);
+  await until("the party has its new key", async () => (await party.json("status")).network !== network);
+  await party.stop();
+  await cp(path.join(party.data, "handovers.json"), path.join(observer.data, "handovers.json"));
+  await observer.start();
+
+  const page = await visitor(browser);
+  await login(page, observer, await user(observer, "ida", "admin", "officer", "treasurer"));
+  const visit = (to) => page.goto(new URL(to, observer.ready.web).href);
+  const notice = page.getByText("This is your last copy from before the change");
+  await notice.waitFor();
+  await page.getByText("119.75").waitFor();
+  await page.getByText("Kept by Office").waitFor();
+  await looked(page, "observers-last-copy");
+  for (const title of ["Roof", "Wells"]) {
+    await visit("/");
+    await page.getByRole("link", { name: title, exact: true }).click();
+    await page.getByRole("heading", { name: title }).first().waitFor();
+  }
+  await visit("/records?kind=ballot");
+  await page.locator("main tbody a").first().click();
+  await page.getByText("Slate").first().waitFor();
+
+  await party.start();
+  await observer.run(["peers", "add", party.ready.listen[0]]);
+  await until("the observer has the final ledger", async () => {
+    await visit("/");
+    return (await page.getByText("119.75").isVisible()) && !(await notice.isVisible());
+  });
 });

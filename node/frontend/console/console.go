@@ -93,7 +93,13 @@ var files = []fs.FS{
 
 // Listen opens the console's listener. Call [web.Server.Serve] to handle requests.
 func Listen(ctx context.Context, w web.Options, o Options) (*web.Server, error) {
-	searches := records.NewSearches(o.Node.Reader())
+	shown := o.Node.Reader()
+	if o.Apps.Kept != nil {
+		shown = o.Apps.Kept.Reader
+		w.KeptCopy = true
+	}
+
+	searches := records.NewSearches(shown)
 	c := assemble(w, o, searches)
 	c.site.Vault.AfterUse = o.Mail.VaultUsed
 	if w.Practice {

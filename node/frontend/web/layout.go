@@ -26,6 +26,7 @@ type layout struct {
 	Practice  bool
 	Behind    bool // the node may lack records after a rollback
 	Counting  bool // the states of records are not yet known
+	KeptCopy  bool // see [Options]
 	Menu      []menuLink
 	Find      string         // path of the search form
 	Languages []languageLink // of the same page, if there are several
@@ -53,6 +54,7 @@ func (x *Exchange) layout(page string, data any) layout {
 		Practice: s.o.Practice,
 		Behind:   x.warnsOfRollback(),
 		Counting: x.warnsOfCounting(),
+		KeptCopy: s.o.KeptCopy && x.LoggedIn(),
 	}
 	if s.o.Unnamed {
 		l.Network, l.Name = "pyvnode", "pyvnode"

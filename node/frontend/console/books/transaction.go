@@ -67,7 +67,7 @@ func (h *Handlers) readTransaction(x *web.Exchange) (*transactionData, error) {
 	if data.Motion, err = h.citedMotion(x, b.ID, e.Motion); err != nil {
 		return nil, err
 	}
-	r := records.InNetwork(x.Context(), h.Reader(), cmp.Or(e.Ended, b.EndedIn))
+	r := records.InNetwork(x.Context(), h.ShownReader(), cmp.Or(e.Ended, b.EndedIn))
 	standings, err := r.Standings(x.Context(), []records.Place{e.Place})
 	if err != nil {
 		return nil, err

@@ -50,7 +50,7 @@ func (h *Handlers) showRecord(x *web.Exchange) error {
 	data := recordData{Ref: text}
 	for _, f := range found[:min(len(found), maxEntriesShown)] {
 		one := foundRecord{Found: f, Sound: true, Place: f.Origin.String() + "/" + strconv.FormatUint(f.Seq, 10)}
-		if one.Steps, err = records.CheckFound(x.Context(), h.Reader(), &f); err != nil {
+		if one.Steps, err = records.CheckFound(x.Context(), h.ShownReader(), &f); err != nil {
 			return err
 		}
 		for _, s := range one.Steps {
@@ -73,7 +73,7 @@ func (h *Handlers) showRecord(x *web.Exchange) error {
 // readerFor returns the reader of the network that the query names, or of the current one.
 func (h *Handlers) readerFor(x *web.Exchange) *records.Reader {
 	network, _ := ledger.ParseHash(x.URL.Query().Get("network")) // zero if there is none
-	return records.InNetwork(x.Context(), h.Reader(), network)
+	return records.InNetwork(x.Context(), h.ShownReader(), network)
 }
 
 // payloadFields returns the fields of a payload in their order. Values other than text are JSON.

@@ -31,7 +31,7 @@ func (h *Handlers) showRecords(x *web.Exchange) error {
 		ref, err := records.ParseReference(data.Ref)
 		if err == nil {
 			var p records.Presence
-			if p, err = h.Reader().Have(x.Context(), ref, ""); err == nil && p.Held {
+			if p, err = h.ShownReader().Have(x.Context(), ref, ""); err == nil && p.Held {
 				return x.Redirect("/record?ref=" + url.QueryEscape(data.Ref))
 			}
 		}
@@ -44,7 +44,7 @@ func (h *Handlers) showRecords(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	r := h.Reader()
+	r := h.ShownReader()
 	if data.Kinds, _, err = r.Kinds(x.Context(), web.MaxRows); err != nil {
 		return err
 	}

@@ -26,7 +26,7 @@ func (f *Feed) NewestSearch(ctx context.Context, after int) (*SearchProgress, er
 	if is.Hits = is.Hits[from:to]; to < is.Found {
 		is.Next = to
 	}
-	return is, f.node.Reader().Refresh(ctx, is.Hits)
+	return is, f.site.ShownReader().Refresh(ctx, is.Hits)
 }
 
 // Table returns the results as rows.

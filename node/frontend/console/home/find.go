@@ -70,7 +70,7 @@ func (h *Handlers) find(x *web.Exchange) error {
 		}
 	}
 	if ref, err := records.ParseReference(data.What); err == nil {
-		if found, err := h.Reader().Find(ctx, ref, ""); err == nil && len(found) > 0 {
+		if found, err := h.ShownReader().Find(ctx, ref, ""); err == nil && len(found) > 0 {
 			data.Found = append(data.Found, findResult{"find.record", found[0].Kind, "", "/record?ref=" + url.QueryEscape(data.What)})
 		}
 	}

@@ -40,6 +40,7 @@ type Node interface {
 type Apps struct {
 	Elections func(records.Writer) *ballots.Office
 	Books     func(records.Writer) *books.Local
+	Kept      *KeptCopy // nil unless an observer is following a change of parties
 }
 
 // Site is the state that all pages of the console share.
@@ -82,6 +83,9 @@ func (s *Site) Writer(x *web.Exchange) *intake.Writer {
 // Elections returns the elections service, acting as the request's user.
 func (s *Site) Elections(x *web.Exchange) ballots.Elections {
 	x.AllowMoreTime()
+	if s.showsKeptCopy(x) {
+		return s.apps.Kept.Elections
+	}
 	return s.ElectionsFor(s.Writer(x))
 }
 
@@ -94,7 +98,11 @@ func (s *Site) Books(x *web.Exchange) books.Books { return s.LocalBooks(x) }
 // LocalBooks is like [Site.Books], with the methods that only work in the node's own process.
 func (s *Site) LocalBooks(x *web.Exchange) *books.Local {
 	x.AllowMoreTime()
-	return s.apps.Books(s.Writer(x)).In(printed.Words{Format: x.Format()})
+	words := printed.Words{Format: x.Format()}
+	if s.showsKeptCopy(x) {
+		return s.apps.Kept.Books.In(words)
+	}
+	return s.apps.Books(s.Writer(x)).In(words)
 }
 
 // BooksFor returns the bookkeeping service for a writer.
@@ -118,7 +126,7 @@ func (s *Site) HasEarlier() bool { return s.Reader().Genesis().Predecessor != ni
 
 // GenesisOf returns the genesis document of an earlier network, or the current one for a zero ID.
 func (s *Site) GenesisOf(x *web.Exchange, ended ledger.Hash) *ledger.Genesis {
-	return records.InNetwork(x.Context(), s.Reader(), ended).Genesis()
+	return records.InNetwork(x.Context(), s.ShownReader(), ended).Genesis()
 }
 
 // Caller returns the request's user as the caller of an operation.

@@ -104,7 +104,7 @@ func (h *Handlers) readBallotPage(x *web.Exchange) (any, error) {
 
 	if len(b.Results) > 0 {
 		data.Entry = b.Results[0].Of.Short()
-	} else if logs := h.Reader().Logs(); data.WithoutRegistrar() {
+	} else if logs := h.ShownReader().Logs(); data.WithoutRegistrar() {
 		if i := slices.IndexFunc(logs, func(l records.LogInfo) bool { return l.Own }); i >= 0 {
 			data.Entry = logs[i].Head.Short()
 		}

@@ -1,0 +1,81 @@
+package core
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/store"
+	"pyvnode/node/core/datadir"
+	"pyvnode/node/core/health"
+	"pyvnode/node/core/network/change"
+	"pyvnode/node/core/records"
+	"pyvnode/node/core/records/intake"
+)
+
+// KeptCopy returns the last ledger that an observer copied, while it lacks the final ledger of a handover
+// that it has followed. Otherwise it returns nil. Commands read the same copy; see [datadir.Dir.KeptCopy].
+func (n *Node) KeptCopy() *records.Reader {
+	if n.history.kept == nil {
+		return nil
+	}
+	return n.history.kept.Reader
+}
+
+// openKeptCopy opens the ledger for [Node.KeptCopy], or returns nil if there is none.
+func (n *Node) openKeptCopy(ctx context.Context, missing *records.MissingError) *datadir.Ledger {
+	if !missing.Certified || n.ledger.Genesis().Names(n.own) { // a party must see the records that it writes
+		return nil
+	}
+
+	chain := n.parties.chain
+	for i := chain.Index(missing.Network); i >= 0; i-- {
+		l, err := n.openEarlier(ctx, chain.At(i).Network())
+		if err != nil {
+			continue // the node never had this ledger, or an audit reports the damage
+		}
+		if l.Holding().Entries > 0 {
+			return l
+		}
+		_ = l.Close() // nothing was written
+	}
+	return nil
+}
+
+// missingWarnings warns if the node lacks an earlier ledger. With a kept copy, it is not the older
+// records that its user misses.
+func (n *Node) missingWarnings() []health.Warning {
+	all := datadir.MissingWarnings(n.ledger.Reader)
+	if kept := n.KeptCopy(); kept != nil {
+		all[0].Message = "records are missing: this node has yet to fetch the final ledger of the earlier network " + kept.Genesis().Network().Short()
+	}
+	return all
+}
+
+// openEarlier opens the node's copy of an earlier network, whether or not it is the final ledger.
+func (n *Node) openEarlier(ctx context.Context, network ledger.Hash) (*datadir.Ledger, error) {
+	return datadir.OpenForReading(ctx, datadir.Options{
+		Data:       store.EarlierData(n.o.Data, network),
+		CacheBytes: records.EarlierCache,
+		Frugal:     true,
+	})
+}
+
+// stageFinal stores the final ledger that replaces the kept copy. The copy is open, so the ledger waits
+// among the cuts, from where the restart moves it into place.
+func (n *Node) stageFinal(ctx context.Context, f *ledger.EntryFileReader, want *ledger.Predecessor, progress func(intake.ImportProgress)) (err error) {
+	cut := change.CutDir(n.o.Data, want.Digest)
+	staging := cut + ".new"
+	if err := os.RemoveAll(staging); err != nil {
+		return fmt.Errorf("remove an interrupted download: %w", err)
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(staging)) }()
+
+	if _, err := intake.StageFinal(ctx, staging, f, want, 2*n.o.MinFree, progress); err != nil {
+		return err
+	}
+	return durable.Rename(staging, cut)
+}
