@@ -44,7 +44,7 @@ parties have changed, it audits every network of the chain and the handovers bet
 The report lists what was and was not checked, and ends with the verdict. The exit code is 4 if the copy is damaged, if a
 party of the current network signed two histories (a fork), or if confirmed entries of any network contradict each
 other, as after a sole writer's fork. Other forks are warnings. "pyvnode evidence acknowledge" ends the alert about a
-fork that you have looked into. The exit code is 6 if the node has yet to fetch the ledger of an earlier network.
+fork that you have looked into. The exit code is 6 if the node has yet to get the final ledger of an earlier network.
 
 A copy brings its own genesis document, so it could be a forgery from start to end. Get the network's ID from someone
 other than the sender, and pass it with --network. The first network's ID stays valid after approved changes of parties.

@@ -47,6 +47,7 @@ The last line is the verdict, with its date:
   COULD NOT CHECK  exit code 6: too few parties answered, or a part of the ledger could not be checked
 
 It needs answers from one more party than the network tolerates as dishonest, or from one if there are no cosigners.
+A party's own ledger is no answer, so its node needs that number or all other parties, whichever is fewer.
 Only answers that arrive after the command has begun count, unless --max-age allows older ones.
 
 A ballot or book whose rules are newer than this release cannot be counted. Upgrade, or accept that once with
@@ -85,7 +86,7 @@ func runCheck(ctx context.Context, a *cli.App, sync cli.SyncFunc, f checkFlags) 
 
 	answers := health.Answers{Needed: f.parties, Oldest: time.Now().Add(-maxAge)}
 	if err := collectAnswers(ctx, a, sync, f.trust, &answers); err != nil {
-		return err
+		return abandonCheck(ctx, a, err)
 	}
 
 	flags := auditFlags{recount: true, compared: answers.Matching() > 0}
@@ -94,7 +95,7 @@ func runCheck(ctx context.Context, a *cli.App, sync cli.SyncFunc, f checkFlags) 
 	}
 	res, err := checkLedger(ctx, a, a.Config.Data(), flags)
 	if err != nil {
-		return err
+		return abandonCheck(ctx, a, err)
 	}
 	if err := acknowledgeUncounted(ctx, a, res, f.acknowledge); err != nil {
 		return err
@@ -108,6 +109,23 @@ func runCheck(ctx context.Context, a *cli.App, sync cli.SyncFunc, f checkFlags) 
 		a.PrintWarning(w)
 	}
 	return res.Check.Err(a.Config.Data())
+}
+
+// abandonCheck gives a dated verdict on a check that an error has ended, unless the user caused that.
+func abandonCheck(ctx context.Context, a *cli.App, cause error) error {
+	p := *explain.Error(cause)
+	if ctx.Err() != nil || p.Class == problem.ClassUsage || errors.As(cause, new(*terminal.Failure)) {
+		return cause
+	}
+
+	c := health.Abandon(&p, time.Now())
+	if c.Result == health.CheckUnchecked {
+		p.Class = problem.ClassUnreachable
+	}
+	if a.JSON() {
+		return cmp.Or[error](terminal.PrintJSON(a.Stdout, map[string]any{"check": c}), &p)
+	}
+	return cmp.Or[error](printCheck(a.Stdout, c), &p)
 }
 
 // parseAge parses a duration, which may also be a number of days.
@@ -129,6 +147,12 @@ func parseAge(text string) (time.Duration, error) {
 // collectAnswers syncs, and fills in the parties' answers. A failed sync is no error if the node has a
 // ledger, because an audit may still find that ledger wrong.
 func collectAnswers(ctx context.Context, a *cli.App, sync cli.SyncFunc, trust cli.TrustFlags, answers *health.Answers) error {
+	if isSoleParty(a) { // a sync would wait for peers whose answers do not count
+		answers.Parties = []health.PartySync{}
+		answers.Needed = cmp.Or(answers.Needed, 1)
+		return nil
+	}
+
 	// The verdict says whether an offline party matters, so the node's warnings would only cause mail.
 	log := a.Log
 	if a.Quiet {
@@ -150,8 +174,15 @@ func collectAnswers(ctx context.Context, a *cli.App, sync cli.SyncFunc, trust cl
 		answers.Parties, _ = a.StoredAnswers() // an unreadable record has no answers
 	}
 
-	answers.Needed = cmp.Or(answers.Needed, health.AnswersNeeded(&g.Rules))
+	answers.Needed = cmp.Or(answers.Needed, health.AnswersNeeded(&g.Rules, len(answers.Parties)))
 	return nil
+}
+
+// isSoleParty reports whether the node is the only party of its network.
+func isSoleParty(a *cli.App) bool {
+	g, err := a.OwnGenesis()
+	others, _ := a.StoredAnswers() // an unreadable record still lists the parties
+	return err == nil && len(g.Named()) == 1 && len(others) == 0
 }
 
 // acknowledgeUncounted stores the acknowledgements with the given IDs, and judges the audit again.

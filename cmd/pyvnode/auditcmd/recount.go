@@ -25,9 +25,6 @@ func recountLedger(ctx context.Context, a *cli.App, path string, audited *audit.
 	if !audited.Clean() {
 		return recount.Skip("the audit has findings"), nil
 	}
-	if why := health.Incomplete(audited); why != "" {
-		return recount.Skip(why), nil
-	}
 	if audited.Network.IsZero() {
 		return nil, terminal.UsageError("--recount needs signed entries, and "+path+" has none", "make an entry file: pyvnode export --raw")
 	}
@@ -47,6 +44,9 @@ func recountLedger(ctx context.Context, a *cli.App, path string, audited *audit.
 	o.Data = a.ReadableCopy(ctx, path)
 	n, err := node.OpenForReading(ctx, o)
 	err = a.UseNode(n, err, func(n *node.Node) error { return count(n.Reader, "") })
+	if why := health.Incomplete(audited); why != "" && errors.As(err, new(*records.MissingError)) {
+		return recount.Skip(why), nil // the node has no last copy to count instead
+	}
 	return report, err
 }
 

@@ -188,7 +188,7 @@ func (a *App) ReadableCopy(ctx context.Context, data string) string {
 	if health.HasMarker(data, health.RefusedFile) {
 		w.Reason = "not-admitted"
 		w.Message = "newer records are left out: the parties refuse this node, so this is its last copy, " + kept
-		w.Hint = "ask a party to admit this node as an observer"
+		w.Hint = health.AdmissionHint
 	}
 	a.PrintWarning(w)
 	return kept

@@ -16,6 +16,7 @@ umask 077
 export PYVNODE_LISTEN=/ip4/127.0.0.1/tcp/0 PYVNODE_WEB_LISTEN=off PYVNODE_LEGACY_LISTEN=off
 club() { pyvnode --data club "$@"; }
 auditor() { pyvnode --data auditor "$@"; }
+second() { pyvnode --data second "$@"; }
 soon() { for _ in $(seq 300); do "$@" >out 2>&1 && return; sleep 0.2; done; cat out; echo "never: $*"; exit 1; }
 exits() { code=0; "${@:2}" >out 2>&1 || code=$?; cat out; [ $code = $1 ] || { echo "exit $code: $*"; exit 1; }; }
 says() { tr -s ' \n' ' ' <out | grep -E "$1" >/dev/null || { echo "missing: $1"; exit 1; }; }
@@ -29,6 +30,7 @@ watch() { auditor run >>auditor.log 2>&1 & soon auditor status; }
 has_key() { [ "$(club identity)" = "$1" ] && club status; }
 new_key() { next=$(club identity --next | tail -n 1); club network propose --replace Office; soon has_key "$next"; }
 writes() { club confirm-only-copy || true; club put --kind gift "amount=$1"; }
+follow() { club network finish --follow; soon cmp club/genesis.json auditor/genesis.json; soon club status; }
 go_back() { club stop; rm -r club; cp -R older club; start; }
 
 club network create --name Fund --party Office --strength 1
@@ -43,6 +45,12 @@ var auditorStories = map[string]string{
 says 'PASSED as of [0-9]+ [A-Za-z]+ 20.* UTC, compared with 1 of 1 party'
 exits 2 auditor check --max-age soon
 exits 6 auditor check --parties 2
+exits 4 auditor check --network "$(printf %064d 1)"
+says 'WRONG on .* UTC: .* genesis document of network'
+SECONDS=0
+exits 6 club check
+says 'COULD NOT CHECK on .*no other party'
+[ $SECONDS -lt 50 ] # a sync would wait for a minute
 exits 6 auditor doctor
 says 'Office had the same ledger on'
 
@@ -50,6 +58,8 @@ pyvnode --data mirror sync --peers list.json
 pyvnode --data mirror run >mirror.log 2>&1 &
 soon pyvnode --data mirror status
 club stop
+exits 6 pyvnode --data newcomer check --peers list.json --format json
+says '"result": ?"could-not-check"'
 auditor peers add $(pyvnode --data mirror peers --bootstrap | grep -o -m 1 '/ip4[^"]*')
 watch
 exits 0 auditor status
@@ -67,11 +77,16 @@ club put --kind gift amount=500
 new_key
 exits 0 auditor check
 says '2 of 2 networks'
+club peers --bootstrap >list.json
+exits 0 second check --peers list.json
 
 go_back
 soon writes 50
 exits 4 auditor check
 says 'reached: Office answered from an earlier network .* WRONG on .*Office signed two histories in the earlier network'
+follow
+exits 4 second check --max-age 1d
+says 'reached: Office answered with a key that it has replaced .*contradicted .* WRONG on .*Office signed two histories'
 auditor evidence show "$(club identity)" --output fork.evidence
 pyvnode --data nobody evidence verify fork.evidence --genesis older/genesis.json
 auditor backup saved
@@ -109,6 +124,7 @@ soon has_key "$next"
 confirms 6
 club peers --bootstrap >list.json
 exits 0 auditor check --peers list.json --parties 1
+exits 0 partner check
 
 partner stop; rm -r partner; cp -R partner.older partner
 go_back; partner run >>partner.log 2>&1 &
@@ -118,11 +134,17 @@ says 'WRONG on .*a quorum of its cosigners did so'
 `,
 	"shorter log": `
 new_key
+club peers --bootstrap >list.json
+exits 0 second check --peers list.json
 exits 0 auditor check
 go_back
 exits 6 auditor check --max-age 1d
 says 'COULD NOT CHECK .*Office answered from an earlier network'
 [ "$(auditor evidence list)" = none ]
+follow
+exits 6 second check --max-age 1d
+says 'COULD NOT CHECK .*Office answered with a key that it has replaced'
+[ "$(second evidence list)" = none ]
 `,
 	"second successor": `
 new_key
@@ -133,6 +155,11 @@ new_key
 exits 4 auditor check
 says 'WRONG on .*Office signed two histories'
 says 'WRONG on .*Office signed two successors'
+watch
+auditor peers --bootstrap >list.json
+exits 4 second check --peers list.json
+says 'WRONG on .*Office signed two successors'
+auditor stop
 id=$(auditor evidence list | sed -n 's/.*evidence \(.*\), kind two-successors.*/\1/p')
 auditor evidence show "$id" --output split.evidence
 exits 0 pyvnode --data nobody evidence verify split.evidence --genesis older/genesis.json
@@ -158,7 +185,9 @@ club network propose --private
 soon grep '"private"' club/genesis.json
 soon club status
 exits 6 auditor check --max-age 1d
-says 'Office refused this node'
+says 'Office refused this node.*hint: ask a party to admit this node'
+exits 6 auditor audit --recount
+says 'recount of 0 ballots.*this copy is incomplete.*hint: ask a party to admit this node'
 club network observer admit Auditor "$(auditor identity)"
 exits 0 auditor check
 `,

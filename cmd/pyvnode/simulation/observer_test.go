@@ -36,7 +36,7 @@ func (w *world) toggleObserver([]string) {
 // runCheck runs an auditor's routine at the office. It must pass on an honest history.
 func (w *world) runCheck([]string) {
 	w.settle()
-	w.office.run("check", "--parties", "1") // the default counts the office, which cannot answer itself
+	w.office.run("check")
 }
 
 func (m *machine) observeObservers(got facts) {

@@ -26,29 +26,39 @@ type Answers struct {
 	Failure *problem.Problem // why the node could not ask the parties, or nil
 }
 
-// AnswersNeeded returns how many parties must have a ledger so that one of them is honest.
-func AnswersNeeded(r *ledger.Rules) int {
-	if len(r.Cosigners) == 0 {
-		return 1
-	}
+// AnswersNeeded returns how many parties must have a ledger so that one of them is honest. A party's own
+// ledger is no answer, so its node needs at most all the others.
+func AnswersNeeded(r *ledger.Rules, others int) int {
 	byzantine, _ := r.Liars()
-	return max(0, byzantine) + 1
+	return max(1, min(byzantine+1, others))
 }
 
 // Matching returns the number of parties whose answers count.
 func (a Answers) Matching() int { return len(a.matches()) }
 
-// matches returns the times of the answers that count, newest first. A match from before the sync
-// counts unless a later answer shows that this copy may be out of date.
+// matches returns the times of the answers that count, newest first. Answers from before the sync count
+// only as far as they are needed, because the oldest one dates the verdict.
 func (a Answers) matches() (times []time.Time) {
+	fresh := 0
 	for _, p := range a.Parties {
-		stands := p.Result == ResultSame || p.Result == ResultBehind
-		if (p.Same || stands) && isSince(p.Matched, a.Oldest) {
-			times = append(times, p.Matched)
+		if !a.accepts(p) {
+			continue
+		}
+		times = append(times, p.Matched)
+		if p.Same {
+			fresh++
 		}
 	}
+
 	slices.SortFunc(times, func(x, y time.Time) int { return y.Compare(x) })
-	return times
+	return times[:min(len(times), max(fresh, a.Needed))]
+}
+
+// accepts reports whether a party has had the ledger recently enough. A match from before the sync is
+// accepted unless a later answer shows that this copy may be out of date.
+func (a Answers) accepts(p PartySync) bool {
+	stands := p.Result == ResultSame || p.Result == ResultBehind
+	return (p.Same || stands) && isSince(p.Matched, a.Oldest)
 }
 
 // Check is the result of an auditor's whole routine: a sync, an audit and a recount.
@@ -56,7 +66,7 @@ type Check struct {
 	Result  string    `json:"result"`
 	Summary string    `json:"summary"` // one line, with a date
 	Time    time.Time `json:"time"`
-	// AsOf is the last time since which enough parties have had this ledger. It is zero if too few have.
+	// AsOf is the time of the oldest answer among the Matching ones. It is zero if there are too few.
 	AsOf     time.Time   `json:"as_of,omitzero"`
 	Needed   int         `json:"needed"`
 	Matching int         `json:"matching"`
@@ -84,11 +94,9 @@ func Conclude(v *Verdict, answers Answers, now time.Time) *Check {
 
 	switch {
 	case v.Outcome == OutcomeDamaged, v.Outcome == OutcomeForked, v.Outcome == OutcomeRecountFailed:
-		c.Result = CheckWrong
-		c.Summary = "WRONG on " + dateAndTime(now) + ": " + v.Summary
+		c.fail(CheckWrong, v.Summary)
 	case len(c.Unchecked) > 0:
-		c.Result = CheckUnchecked
-		c.Summary = "COULD NOT CHECK on " + dateAndTime(now) + ": " + strings.Join(c.Unchecked, "; ")
+		c.fail(CheckUnchecked, strings.Join(c.Unchecked, "; "))
 	default:
 		c.Result = CheckPassed
 		c.Summary = fmt.Sprintf("PASSED as of %s, compared with %d of %s; %s",
@@ -98,6 +106,29 @@ func Conclude(v *Verdict, answers Answers, now time.Time) *Check {
 		}
 	}
 	return c
+}
+
+// Abandon returns the result of a check that a problem ended before it had a [Verdict]. Invalid data, such
+// as another network than the expected one, is wrong. After any other problem, nothing is known.
+func Abandon(p *problem.Problem, now time.Time) *Check {
+	c := &Check{Time: now.UTC(), Parties: []PartySync{}, Unchecked: []string{}}
+	if p.Class == problem.ClassBad {
+		c.fail(CheckWrong, p.Message)
+		return c
+	}
+
+	c.Unchecked = append(c.Unchecked, p.Message)
+	c.fail(CheckUnchecked, p.Message)
+	return c
+}
+
+func (c *Check) fail(result, why string) {
+	label := "COULD NOT CHECK"
+	if result == CheckWrong {
+		label = "WRONG"
+	}
+	c.Result = result
+	c.Summary = label + " on " + dateAndTime(c.Time) + ": " + why
 }
 
 // cannot adds a reason why the check cannot pass. The hint may lead up to an option of the command.
@@ -121,35 +152,48 @@ func (c *Check) checkAnswers(a Answers) {
 	case a.Failure != nil:
 		c.cannot("the sync failed: "+a.Failure.Message, a.Failure.Hint)
 	case c.Matching >= c.Needed:
-		c.AsOf = times[c.Needed-1]
+		c.AsOf = times[c.Matching-1]
 	case len(a.Parties) == 0:
 		c.cannot("the network has no other party to compare with", "run the check on an auditor's node, or only audit this copy")
 	case len(a.Parties) < c.Needed:
 		c.cannot(fmt.Sprintf("%d parties must answer, but there are only %d others", c.Needed, len(a.Parties)), "ask for fewer", "parties", "NUMBER")
 	default:
-		var missing []string
-		for _, p := range a.Parties {
-			if !p.Same || p.Matched.IsZero() { // a running node of release 0.6.0 gives no dates
-				missing = append(missing, p.Sentence())
-			}
-		}
-		why := fmt.Sprintf("%d of the %s needed had this ledger recently enough (%s)",
-			c.Matching, problem.Plural(c.Needed, "party", "parties"), strings.Join(missing, "; "))
+		c.explainShortfall(a)
+	}
+}
+
+// explainShortfall gives the last answers of the parties that do not count. Its hint offers older answers
+// only if no party has declined, because such an answer voids the party's earlier ones.
+func (c *Check) explainShortfall(a Answers) {
+	missing := slices.DeleteFunc(slices.Clone(a.Parties), a.accepts)
+	var answers []string
+	for _, p := range missing {
+		answers = append(answers, p.Sentence())
+	}
+	why := fmt.Sprintf("%d of the %s needed had this ledger recently enough (%s)",
+		c.Matching, problem.Plural(c.Needed, "party", "parties"), strings.Join(answers, "; "))
+
+	switch {
+	case slices.ContainsFunc(missing, func(p PartySync) bool { return p.Result == ResultRefused }):
+		c.cannot(why, AdmissionHint)
+	case slices.ContainsFunc(missing, PartySync.Declined):
+		c.cannot(why, "ask those parties why, and whether they have gone back to an old copy")
+	default:
 		c.cannot(why, "ask those parties why; if they are often offline, allow older answers", "max-age", "7d")
 	}
 }
 
 // checkCoverage notes the parts of the ledger that the audit and the recount had to leave out.
 func (c *Check) checkCoverage(v *Verdict) {
+	if isRefused(v.checks.Report) {
+		c.cannot(NotAdmitted, AdmissionHint)
+	}
 	if v.Outcome == OutcomeEmpty {
 		c.cannot("the ledger has no entries", "check again once this node has records")
 	}
 	for _, w := range v.checks.Report.Warnings {
-		switch w.Reason {
-		case warnIncomplete, audit.WarnNotAudited:
+		if w.Reason == warnIncomplete || w.Reason == audit.WarnNotAudited {
 			c.cannot(w.Message, "check again while a party is online")
-		case audit.WarnNotAdmitted:
-			c.cannot(NotAdmitted, "ask a party to admit this node as an observer")
 		}
 	}
 

@@ -64,12 +64,24 @@ func awaitsFinal(chain *handover.Chain, n *audit.Network) bool {
 	return !n.Audited || n.Digest != nil && *n.Digest != chain.At(i+1).Predecessor.Digest
 }
 
-// Incomplete says which earlier ledger an audited node is still fetching. It is empty if there is none.
+// Incomplete says which final ledger of an earlier network an audited node has yet to get. It is empty if
+// there is none.
 func Incomplete(r *audit.Report) string {
 	for _, w := range r.Warnings {
 		if w.Reason == warnIncomplete {
 			return w.Message
 		}
 	}
+
+	for _, n := range r.Networks {
+		if isRefused(r) && n.Handover != nil && n.Handover.Certified && !n.Handover.Final {
+			return "the parties refuse this node, so it lacks the final ledger of the earlier network " + n.ID.Short()
+		}
+	}
 	return ""
+}
+
+// isRefused reports whether the parties of a private network refuse the audited node.
+func isRefused(r *audit.Report) bool {
+	return slices.ContainsFunc(r.Warnings, func(w audit.Warning) bool { return w.Reason == audit.WarnNotAdmitted })
 }

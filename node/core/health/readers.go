@@ -13,6 +13,9 @@ import (
 // serves it again. Meanwhile the node's access records may be outdated.
 const RefusedFile = "not-admitted"
 
+// AdmissionHint is the hint for a node that the parties refuse.
+const AdmissionHint = "ask a party to admit this node as an observer"
+
 // HasMarker reports whether a marker file exists in a data directory. It returns true if it cannot tell.
 func HasMarker(data, name string) bool {
 	_, err := os.Lstat(filepath.Join(data, name))

@@ -21,7 +21,7 @@ const (
 	OutcomeForked        Outcome = "forked"         // the copy is intact, and proves a signer's fault
 	OutcomeRecountFailed Outcome = "recount-failed" // a signed result differs from the recount
 	OutcomeUncounted     Outcome = "uncounted"      // a ballot or book has rules that this release does not know
-	OutcomeIncomplete    Outcome = "incomplete"     // an earlier ledger is still being fetched
+	OutcomeIncomplete    Outcome = "incomplete"     // the node has yet to get an earlier ledger
 	OutcomeEmpty         Outcome = "empty"          // there was nothing to check
 	OutcomePassed        Outcome = "passed"
 )
@@ -199,6 +199,9 @@ func (v *Verdict) Err(name string) error {
 		p.Reason = warnIncomplete
 		p.Message = name + ": " + v.Summary
 		p.Hint = "sync while a party is online, and then audit again"
+		if isRefused(v.checks.Report) {
+			p.Hint = AdmissionHint
+		}
 	default:
 		return nil
 	}

@@ -46,12 +46,42 @@ func TestCheckNeedsEnoughRecentAnswers(t *testing.T) {
 		last := health.Comparisons{g.Cosigners[0]: fresh, g.Cosigners[1]: c.second}
 		got := health.Conclude(clean, health.Answers{
 			Parties: health.PartySyncs(&g.Rules, "", last, began),
-			Needed:  health.AnswersNeeded(&g.Rules),
+			Needed:  health.AnswersNeeded(&g.Rules, len(g.Cosigners)),
 			Oldest:  began.Add(-c.maxAge),
 		}, time.Now())
 
 		if !got.AsOf.Equal(c.asOf) || (got.Err("copy") != nil) != c.asOf.IsZero() {
 			t.Errorf("%s: %s", name, got.Summary)
+		}
+	}
+}
+
+func TestCheckCountsOnlyAnswersSinceItsDate(t *testing.T) {
+	t.Parallel()
+	g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("a", "b", "c", "d")))
+	clean := health.Judge(health.Checks{Report: &audit.Report{Network: g.Network(), Entries: 1, Signatures: 1}})
+	began := time.Now().Add(-time.Minute)
+
+	for name, c := range map[string]struct {
+		answers  [4]time.Duration // after the check began, newest first
+		matching int
+	}{
+		"all fresh":   {[4]time.Duration{3, 2, 1, 0}, 4},
+		"three fresh": {[4]time.Duration{2, 1, 0, -time.Hour}, 3},
+		"one fresh":   {[4]time.Duration{0, -time.Hour, -2 * time.Hour, -3 * time.Hour}, 2},
+	} {
+		last := health.Comparisons{}
+		for i, after := range c.answers {
+			last[g.Cosigners[i]] = health.Comparison{}.With(health.ResultSame, began.Add(after))
+		}
+		got := health.Conclude(clean, health.Answers{
+			Parties: health.PartySyncs(&g.Rules, "", last, began),
+			Needed:  2,
+			Oldest:  began.Add(-24 * time.Hour),
+		}, time.Now())
+
+		if asOf := began.Add(c.answers[c.matching-1]); got.Matching != c.matching || !got.AsOf.Equal(asOf) {
+			t.Errorf("%s: got %d parties as of %v, want %d as of %v", name, got.Matching, got.AsOf, c.matching, asOf)
 		}
 	}
 }
