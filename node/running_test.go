@@ -113,9 +113,8 @@ func (n *stubNetwork) Links() []p2p.LinkInfo { return nil }
 
 func (n *stubNetwork) Host() host.Host { return n.host }
 
-func (*stubNetwork) Tunnel() *p2p.Tunnel { return nil }
-func (*stubNetwork) Survey()             {}
-
+func (*stubNetwork) Tunnel() *p2p.Tunnel          { return nil }
+func (*stubNetwork) Survey()                      {}
 func (*stubNetwork) AnsweredBy(_, _ peer.ID) bool { return false }
 func (n *stubNetwork) Meet([]peer.AddrInfo)       {}
 

@@ -86,7 +86,7 @@ exits 4 auditor check
 says 'reached: Office answered from an earlier network .* WRONG on .*Office signed two histories in the earlier network'
 follow
 exits 4 second check --max-age 1d
-says 'reached: Office answered with a key that it has replaced .*contradicted .* WRONG on .*Office signed two histories'
+says 'reached: Office answered with its former key .*contradicted .* WRONG on .*Office signed two histories'
 auditor evidence show "$(club identity)" --output fork.evidence
 pyvnode --data nobody evidence verify fork.evidence --genesis older/genesis.json
 auditor backup saved
@@ -143,7 +143,7 @@ says 'COULD NOT CHECK .*Office answered from an earlier network'
 [ "$(auditor evidence list)" = none ]
 follow
 exits 6 second check --max-age 1d
-says 'COULD NOT CHECK .*Office answered with a key that it has replaced'
+says 'COULD NOT CHECK .*Office answered with its former key'
 [ "$(second evidence list)" = none ]
 `,
 	"second successor": `

@@ -104,7 +104,7 @@ var resultTexts = map[string]string{
 	ResultRefused:        "refused this node",
 	ResultEarlierNetwork: "answered from an earlier network",
 	ResultOtherNetwork:   "answered from another network",
-	ResultRetiredKey:     "answered with a key that it has replaced",
+	ResultRetiredKey:     "answered with its former key",
 }
 
 // Describe returns the comparison as the predicate of a sentence about the party.

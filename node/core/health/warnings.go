@@ -211,7 +211,7 @@ func (w *warnings) checkPeers(s *Status, g *ledger.Genesis) {
 	}
 	for _, p := range s.Named {
 		if p.Declines() && p.Result == ResultRetiredKey {
-			w.warn(ResultRetiredKey, "ask them whether they have gone back to an old copy", "%s answers with a key that it has replaced", w.parties.Of(p.Origin))
+			w.warn(ResultRetiredKey, "ask them whether they have gone back to an old copy", "%s answers with its former key", w.parties.Of(p.Origin))
 		}
 	}
 }
