@@ -8,7 +8,6 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
-	"pyvnode/ledger/store"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/network/change"
@@ -30,19 +29,7 @@ func (n *Node) openKeptCopy(ctx context.Context, missing *records.MissingError) 
 	if !missing.Certified || n.ledger.Genesis().Names(n.own) { // a party must see the records that it writes
 		return nil
 	}
-
-	chain := n.parties.chain
-	for i := chain.Index(missing.Network); i >= 0; i-- {
-		l, err := n.openEarlier(ctx, chain.At(i).Network())
-		if err != nil {
-			continue // the node never had this ledger, or an audit reports the damage
-		}
-		if l.Holding().Entries > 0 {
-			return l
-		}
-		_ = l.Close() // nothing was written
-	}
-	return nil
+	return datadir.OpenLastCopy(ctx, n.o.Data, n.parties.chain, missing.Network)
 }
 
 // missingWarnings warns if the node lacks an earlier ledger. With a kept copy, it is not the older
@@ -53,15 +40,6 @@ func (n *Node) missingWarnings() []health.Warning {
 		all[0].Message = "records are missing: this node has yet to fetch the final ledger of the earlier network " + kept.Genesis().Network().Short()
 	}
 	return all
-}
-
-// openEarlier opens the node's copy of an earlier network, whether or not it is the final ledger.
-func (n *Node) openEarlier(ctx context.Context, network ledger.Hash) (*datadir.Ledger, error) {
-	return datadir.OpenForReading(ctx, datadir.Options{
-		Data:       store.EarlierData(n.o.Data, network),
-		CacheBytes: records.EarlierCache,
-		Frugal:     true,
-	})
 }
 
 // stageFinal stores the final ledger that replaces the kept copy. The copy is open, so the ledger waits

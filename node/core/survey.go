@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
+	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/network/survey"
 	"pyvnode/node/core/records"
@@ -39,7 +40,7 @@ func (n *Node) withLedger(ctx context.Context, network ledger.Hash, do func(*sto
 		return do(r.Store())
 	}
 
-	l, err := n.openEarlier(ctx, network)
+	l, err := datadir.OpenCopy(ctx, n.o.Data, network)
 	if err != nil {
 		return fmt.Errorf("open the ledger of network %s: %w", network.Short(), err)
 	}

@@ -3,6 +3,8 @@ package datadir
 import (
 	"context"
 
+	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
@@ -23,26 +25,45 @@ func (d Dir) KeptCopy(ctx context.Context) string {
 		return "" // a party must see the records that it writes
 	}
 
-	entries, missing, err := d.inspectCopy(ctx, d.Path)
-	if err != nil || missing == nil || entries > 0 && (refused || !missing.Certified) {
+	current, err := d.Open(ctx, copyOptions(d.Path))
+	if err != nil {
 		return ""
 	}
-	for i := chain.Index(missing.Network); i >= 0; i-- {
-		dir := store.EarlierData(d.Path, chain.At(i).Network())
-		if entries, _, err := d.inspectCopy(ctx, dir); err == nil && entries > 0 {
-			return dir
-		}
+	entries := current.Holding().Entries
+	missing := records.Missing(ctx, current.Reader)
+	if current.Close() != nil || missing == nil || entries > 0 && (refused || !missing.Certified) {
+		return ""
 	}
-	return ""
+
+	kept := OpenLastCopy(ctx, d.Path, chain, missing.Network)
+	if kept == nil || kept.Close() != nil {
+		return ""
+	}
+	return store.EarlierData(d.Path, kept.Genesis().Network())
 }
 
-// inspectCopy returns the size of a data directory's ledger, and the newest earlier one that it lacks.
-func (d Dir) inspectCopy(ctx context.Context, dir string) (entries uint64, missing *records.MissingError, err error) {
-	l, err := d.Open(ctx, Options{Data: dir, CacheBytes: records.EarlierCache, Frugal: true})
-	if err != nil {
-		return 0, nil, err
+// OpenLastCopy opens the newest copy with any entries that the node in home has of an ended network, or of
+// one before it in the chain. It returns nil if there is none.
+func OpenLastCopy(ctx context.Context, home string, chain *handover.Chain, ended ledger.Hash) *Ledger {
+	for i := chain.Index(ended); i >= 0; i-- {
+		l, err := OpenCopy(ctx, home, chain.At(i).Network())
+		if err != nil {
+			continue // the node never had this ledger, or an audit reports the damage
+		}
+		if l.Holding().Entries > 0 {
+			return l
+		}
+		_ = l.Close() // nothing was written
 	}
-	entries = l.Holding().Entries
-	missing = records.Missing(ctx, l.Reader)
-	return entries, missing, l.Close()
+	return nil
+}
+
+// OpenCopy opens the copy that the node in home has of an ended network, whether or not it is the final
+// ledger.
+func OpenCopy(ctx context.Context, home string, ended ledger.Hash) (*Ledger, error) {
+	return OpenForReading(ctx, copyOptions(store.EarlierData(home, ended)))
+}
+
+func copyOptions(data string) Options {
+	return Options{Data: data, CacheBytes: records.EarlierCache, Frugal: true}
 }
