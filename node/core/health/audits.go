@@ -129,6 +129,7 @@ func CompleteAudit(ctx context.Context, dir string, r *audit.Report, o audit.Opt
 	if w, _ := Behind(dir, r.Parties, r.Frontier); w != nil && store.HomeOf(dir, r.Network) == dir {
 		r.Warnings = append(r.Warnings, audit.Warning{Reason: audit.WarnBehind, Message: w.Message})
 	}
+	warnOfShortLog(dir, r)
 	o.NotAdmitted = HasMarker(dir, RefusedFile)
 	defer addLocalKnowledge(dir, r)
 	return audit.Earlier(ctx, dir, r, o, func(ctx context.Context, dir string, o audit.Options) (one *audit.Report, err error) {

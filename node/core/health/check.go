@@ -192,8 +192,11 @@ func (c *Check) checkCoverage(v *Verdict) {
 		c.cannot("the ledger has no entries", "check again once this node has records")
 	}
 	for _, w := range v.checks.Report.Warnings {
-		if w.Reason == warnIncomplete || w.Reason == audit.WarnNotAudited {
+		switch w.Reason {
+		case warnIncomplete, audit.WarnNotAudited:
 			c.cannot(w.Message, "check again while a party is online")
+		case warnShortLog:
+			c.cannot(w.Message, problem.HintShortLog)
 		}
 	}
 

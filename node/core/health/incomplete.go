@@ -1,12 +1,15 @@
 package health
 
 import (
+	"fmt"
 	"path/filepath"
 	"slices"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/handover"
+	"pyvnode/node/core/identity"
 )
 
 // FetchingFile is a marker in a data directory: its node has yet to fetch the final ledger of an earlier
@@ -15,6 +18,25 @@ const FetchingFile = "fetching-earlier"
 
 // warnIncomplete is the reason of an audit's warning about such a ledger.
 const warnIncomplete = "incomplete"
+
+// warnShortLog is the reason of an audit's warning that the node's own log once had more entries.
+const warnShortLog = "short-log"
+
+// warnOfShortLog adds a warning to the report on a data directory if its node's log once had more entries.
+func warnOfShortLog(data string, r *audit.Report) {
+	former := ReadRestoreState(data).Signed
+	key, err := identity.Read(data)
+	if err != nil || former.Network != r.Network {
+		return
+	}
+
+	if own, _ := r.Frontier.Row(ledger.OriginOf(key)); own.Frozen == nil && own.Size() < former.Entries {
+		r.Warnings = append(r.Warnings, audit.Warning{
+			Reason:  warnShortLog,
+			Message: fmt.Sprintf("this node's log lacks %d of the entries that it once had", former.Entries-own.Size()),
+		})
+	}
+}
 
 // addLocalKnowledge extends the report on a data directory's chain with what the node knows beyond its
 // ledgers: the evidence that it has saved, and the ledgers that it is still fetching.
