@@ -18,6 +18,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"pyvnode/ledger/jsonscan"
 	"pyvnode/ledger/record"
 )
 
@@ -39,14 +40,19 @@ func IsBuiltIn(kind string) bool { return slices.Contains(builtInKinds, kind) }
 // Payload returns the payload that holds a document. It removes insignificant white space, and changes
 // nothing else.
 func Payload(kind string, doc []byte) (*record.Dict, error) {
-	var compact bytes.Buffer
-	if err := json.Compact(&compact, doc); err != nil {
-		return nil, fmt.Errorf("the document is not JSON: %w", err)
-	}
-	if err := check(kind, compact.Bytes()); err != nil {
+	s := jsonscan.New(doc)
+	if err := check(kind, doc, s); err != nil {
 		return nil, err
 	}
-	return new(record.Dict).Set(field, record.Text(compact.String())), nil
+
+	if s.Spaced() {
+		var compact bytes.Buffer
+		if err := json.Compact(&compact, doc); err != nil {
+			return nil, fmt.Errorf("the document is not JSON: %w", err)
+		}
+		doc = compact.Bytes()
+	}
+	return new(record.Dict).Set(field, record.Text(doc)), nil
 }
 
 // Of returns the document in a payload, or nil if it is not one that [Payload] would accept.
@@ -63,43 +69,27 @@ func Of(kind string, payload *record.Dict) json.RawMessage {
 	}
 
 	doc := []byte(text)
-	if !json.Valid(doc) || check(kind, doc) != nil {
+	if check(kind, doc, jsonscan.New(doc)) != nil {
 		return nil
 	}
 	return doc
 }
 
-func check(kind string, doc []byte) error {
+// check validates a document, by reading it with the new scanner s.
+func check(kind string, doc []byte, s *jsonscan.Scanner) error {
+	if err := s.Only(); err != nil {
+		return fmt.Errorf("the document is not JSON: %w", err)
+	}
+
 	switch {
 	case IsBuiltIn(kind):
 		return fmt.Errorf("the kind %q is built in, and cannot hold a JSON document", kind)
 	case !utf8.Valid(doc):
 		return errors.New("the document is not UTF-8")
-	case depth(doc) > maxDepth:
+	case s.Deepest() > maxDepth:
 		return fmt.Errorf("the document is nested more than %d levels deep", maxDepth)
 	}
 	return nil
-}
-
-// depth returns the deepest nesting in valid JSON.
-func depth(doc []byte) (deepest int) {
-	level := 0
-	inString := false
-	for i := 0; i < len(doc); i++ {
-		switch c := doc[i]; {
-		case c == '\\':
-			i++
-		case c == '"':
-			inString = !inString
-		case inString:
-		case c == '[' || c == '{':
-			level++
-			deepest = max(deepest, level)
-		case c == ']' || c == '}':
-			level--
-		}
-	}
-	return deepest
 }
 
 // Header returns the record header for an idempotency key. Every node derives the same one, so the

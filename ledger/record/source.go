@@ -8,6 +8,8 @@ import (
 	"reflect"
 	"strings"
 	"unicode/utf8"
+
+	"pyvnode/ledger/jsonscan"
 )
 
 // byteOrderMark is U+FEFF in UTF-8. Some editors write it at the start of a file.
@@ -66,10 +68,8 @@ func ExplainJSON(text []byte, err error) string {
 	if !utf8.Valid(text) {
 		return "it is not text in UTF-8"
 	}
-	var whole json.RawMessage
-	var syntax *json.SyntaxError
-	if errors.As(json.Unmarshal(text, &whole), &syntax) {
-		return explainSyntax(text)
+	if syntax := jsonscan.New(text).Only(); syntax != nil {
+		return syntax.Error()
 	}
 	var wrong *json.UnmarshalTypeError
 	if errors.As(err, &wrong) {
@@ -80,17 +80,6 @@ func ExplainJSON(text []byte, err error) string {
 		return fmt.Sprintf("%swant %s, found %s", where, jsonWant(wrong.Type), jsonFound(wrong.Value))
 	}
 	return strings.TrimPrefix(err.Error(), "json: ")
-}
-
-// explainSyntax describes the first syntax error in text.
-func explainSyntax(text []byte) string {
-	scan := jsonScan{text: text}
-	why := scan.document()
-	if scan.at >= len(text) {
-		return "the JSON ends too early"
-	}
-	r, _ := utf8.DecodeRune(text[scan.at:])
-	return fmt.Sprintf("%q at byte %d%s", r, scan.at+1, why)
 }
 
 // jsonWant describes the JSON value that decodes into t.

@@ -68,7 +68,7 @@ var importRules = []importRule{
 			"ledger/...", "github.com/libp2p/go-libp2p...", "github.com/cockroachdb/pebble...", "github.com/ipfs/go-datastore...",
 		},
 		except: patterns{
-			"ledger", "ledger/record", "ledger/proof", "ledger/count", "ledger/handover", "ledger/document",
+			"ledger", "ledger/record", "ledger/proof", "ledger/count", "ledger/handover", "ledger/document", "ledger/jsonscan",
 			"github.com/libp2p/go-libp2p/core/crypto/...", "github.com/libp2p/go-libp2p/core/peer/...",
 			"github.com/libp2p/go-libp2p/core/record/...", "github.com/libp2p/go-libp2p/core/internal/...",
 		},
@@ -89,7 +89,7 @@ var importRules = []importRule{
 			"github.com/libp2p/...", "github.com/cockroachdb/...", "github.com/ipfs/go-datastore...",
 		},
 		except: patterns{
-			"ledger", "ledger/record", "ledger/proof", "ledger/jsonlimit", "ledger/handover", "ledger/count", "ledger/count/marks", "ledger/audit",
+			"ledger", "ledger/record", "ledger/proof", "ledger/jsonlimit", "ledger/jsonscan", "ledger/handover", "ledger/count", "ledger/count/marks", "ledger/audit",
 			"ledger/election", "ledger/election/ranked", "ledger/election/ballotindex", "ledger/sealed/...",
 			"ledger/book", "ledger/book/bookshelf", "ledger/recount/...",
 		},

@@ -3,11 +3,11 @@ package ledgerapi
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/jsonscan"
 	"pyvnode/ledger/store"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
@@ -29,28 +29,49 @@ type BatchRequest struct {
 // Batch is a list of at most [client.MaxBatch] records.
 type Batch []intake.PutRequest
 
-// UnmarshalJSON refuses a longer list before allocating it.
-func (b *Batch) UnmarshalJSON(raw []byte) error {
-	var items []struct{} // takes no memory
-	if json.Unmarshal(raw, &items) != nil {
-		return problem.Refuse(problem.ClassUsage, "usage", "", "records is not a list of objects")
-	}
-	if len(items) > client.MaxBatch {
-		return problem.Refuse(problem.ClassUsage, "batch-too-large", "split it; nothing was stored",
-			"the batch has %d records, and the limit is %d", len(items), client.MaxBatch)
-	}
-
-	var texts []json.RawMessage
-	if err := json.Unmarshal(raw, &texts); err != nil {
+// DecodeJSON decodes a request in one pass, and rejects unknown fields.
+func (req *BatchRequest) DecodeJSON(text []byte) error {
+	s := jsonscan.New(text)
+	err := s.Fields([]jsonscan.Field{
+		{Name: "records", Into: jsonscan.Reader(req.Records.scan)},
+		{Name: "wait", Into: &req.Wait},
+		{Name: "timeout", Into: &req.Timeout},
+	})
+	if err != nil {
 		return err
 	}
-	*b = make(Batch, len(texts))
-	for i, text := range texts {
-		if err := intake.DecodeRequest(text, &(*b)[i]); err != nil {
-			return fmt.Errorf("record %d: %w", i+1, err)
+	return s.End()
+}
+
+// scan reads a batch. It refuses a list that is too long without allocating it.
+func (b *Batch) scan(s *jsonscan.Scanner) error {
+	if s.Peek() != '[' {
+		text, err := s.Value()
+		if err == nil && string(text) != "null" {
+			err = problem.Refuse(problem.ClassUsage, "usage", "", "records is not a list of objects")
 		}
+		return err
 	}
-	return nil
+
+	count := 0
+	err := s.Array(func() error {
+		count++
+		if count > client.MaxBatch {
+			_, err := s.Value()
+			return err
+		}
+
+		*b = append(*b, intake.PutRequest{})
+		if err := intake.ScanRequest(s, &(*b)[len(*b)-1]); err != nil {
+			return fmt.Errorf("record %d: %w", count, err)
+		}
+		return nil
+	})
+	if err == nil && count > client.MaxBatch {
+		return problem.Refuse(problem.ClassUsage, "batch-too-large", "split it; nothing was stored",
+			"the batch has %d records, and the limit is %d", count, client.MaxBatch)
+	}
+	return err
 }
 
 // BatchResponse has one result for each record, in order.

@@ -54,7 +54,7 @@ func (h *Handlers) apiFollow(x *web.Exchange) error {
 // gets an answer and does not delay a restart.
 func runWaiting[In, Out any](h *Handlers, x *web.Exchange, service *ledgerapi.Service, op operations.Operation[*ledgerapi.Service, In, Out]) (out Out, err error) {
 	var in In
-	if err := op.Decode(h.Caller(x), x.Body, &in); errors.As(err, new(*problem.RefusedError)) {
+	if err := op.DecodeBytes(h.Caller(x), x.WholeBody(), &in); errors.As(err, new(*problem.RefusedError)) {
 		return out, err
 	} else if err != nil {
 		return out, web.BadBody(err)

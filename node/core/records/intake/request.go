@@ -1,0 +1,51 @@
+package intake
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"pyvnode/ledger/jsonscan"
+	"pyvnode/ledger/record"
+)
+
+// DecodeRequest decodes JSON into req, and rejects unknown fields.
+func DecodeRequest(text []byte, req *PutRequest) error {
+	s := jsonscan.New(text)
+	if err := ScanRequest(s, req); err != nil {
+		return err
+	}
+	return s.End()
+}
+
+// ScanRequest is like [DecodeRequest] for the next value of a scanner.
+func ScanRequest(s *jsonscan.Scanner, req *PutRequest) error {
+	// A program that found no newest record may send "if_newest": null, which must not drop its
+	// condition. Decoding null clears the pointer, while an omitted field leaves this marker in it.
+	const omitted = "\xff" // decoded JSON is always valid UTF-8
+	req.IfNewest = new(omitted)
+
+	err := s.Fields([]jsonscan.Field{
+		{Name: "kind", Into: &req.Kind},
+		{Name: "payload", Into: &req.Payload},
+		{Name: "json", Into: &req.JSON},
+		{Name: "record", Into: &req.Record},
+		{Name: "header", Into: &req.Header},
+		{Name: "key", Into: &req.Key},
+		{Name: "time", Into: &req.Time},
+		{Name: "if_absent", Into: &req.IfAbsent},
+		{Name: "if_newest", Into: &req.IfNewest},
+	})
+
+	switch {
+	case req.IfNewest == nil:
+		req.IfNewest = new("") // check rejects the empty string
+	case *req.IfNewest == omitted:
+		req.IfNewest = nil
+	}
+
+	if bad, ok := errors.AsType[*time.ParseError](err); ok {
+		return fmt.Errorf("the time %q is not in RFC 3339 with a time zone, such as 2026-11-22T18:00:00Z", record.Shorten(bad.Value))
+	}
+	return err
+}
