@@ -35,8 +35,8 @@ func AppendPack(dst []byte, items ...Value) ([]byte, error) {
 	return out, nil
 }
 
-// packBuffers holds scratch space for [withPacked]. Creating one record packs it several times, only
-// to hash or measure the result.
+// packBuffers holds scratch space for [withPacked]. Most callers pack a value only to hash or measure
+// the result.
 var packBuffers = sync.Pool{New: func() any { return new([]byte) }}
 
 // maxPooledBuffer keeps the buffers of unusually large records out of packBuffers.
