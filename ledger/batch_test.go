@@ -94,6 +94,12 @@ func TestBatchAgreesWithOneByOne(t *testing.T) {
 			}
 			entries[i] = e
 		}
+		for _, e := range entries { // releases up to 0.6.0 verify with this library
+			if got, want := e.VerifySignature(), ed25519consensus.Verify(e.Header.Origin[:], new(message).of(e), e.Signature[:]); got != want {
+				t.Fatalf("valid alone: %v; for ed25519consensus: %v", got, want)
+			}
+		}
+
 		want := !slices.ContainsFunc(entries, func(e *Entry) bool { return !e.VerifySignature() })
 		if got := verifyBatch(entries); got != want {
 			t.Fatalf("valid together: %v; one by one: %v", got, want)
