@@ -41,3 +41,37 @@ func TestPacer(t *testing.T) {
 		expect("after the client has its answer", gatherDelay)
 	})
 }
+
+func TestPacerExtendsPausesOnlyForAStreamThatNobodyAwaits(t *testing.T) {
+	t.Parallel()
+	const slowStream = int(streamRate * gatherDelay / time.Second) // entries in each pause
+
+	for name, c := range map[string]struct {
+		waiting func(pauses int) int
+		hurried bool
+		want    time.Duration
+	}{
+		"a slow stream":       {waiting: func(n int) int { return n * slowStream }, want: streamDelay},
+		"a fast stream":       {waiting: func(n int) int { return n * streamEntries / 3 }, want: 3 * gatherDelay},
+		"a stream that stops": {waiting: func(int) int { return 20 }, want: 2 * gatherDelay},
+		"a trickle":           {waiting: func(n int) int { return n }, want: gatherDelay},
+		"a waiting client":    {waiting: func(n int) int { return n * slowStream }, hurried: true, want: gatherDelay},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			p := newPacer()
+			began := time.Now()
+			pause := p.sent(maxRun)
+			if c.hurried {
+				p.hurry()
+			}
+
+			for n := 1; pause > 0; n++ {
+				time.Sleep(pause)
+				pause = p.extend(c.waiting(n))
+			}
+			if got := time.Since(began); got != c.want {
+				t.Errorf("%s: entries wait for %v, want %v", name, got, c.want)
+			}
+		})
+	}
+}

@@ -13,6 +13,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 
 	"pyvnode/ledger/ledgertest"
+	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/storetest"
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/problem"
@@ -128,4 +129,27 @@ func TestFinalLedgerIsCosignedOnlyIfCertified(t *testing.T) {
 			t.Errorf("certified = %v: got the error %v", certified, err)
 		}
 	}
+}
+
+func TestStreamGetsFewCheckpoints_Long(t *testing.T) {
+	t.Parallel()
+	inBackground(t, true, func(t *testing.T, nodes []*cosigner, requests *atomic.Int64) {
+		const seconds, perSecond = 10, 2 * streamEntries
+		writer := nodes[0]
+		var last store.Ack
+		for i := range seconds * perSecond {
+			last = writer.node.Put(t, i)
+			time.Sleep(time.Second / perSecond)
+		}
+		if n := requests.Load(); n > 4*seconds/streamPauses+4 {
+			t.Errorf("%d seconds caused %d requests", seconds, n)
+		}
+
+		time.Sleep(20 * time.Second)
+		for _, c := range nodes {
+			if c.kept.covering(t.Context(), last.Origin, last.Seq) == nil {
+				t.Errorf("%s has no checkpoint for the end of the stream", c.name)
+			}
+		}
+	})
 }
