@@ -44,7 +44,7 @@ func TestPacer(t *testing.T) {
 
 func TestPacerExtendsPausesOnlyForAStreamThatNobodyAwaits(t *testing.T) {
 	t.Parallel()
-	const slowStream = int(streamRate * gatherDelay / time.Second) // entries in each pause
+	const slowStream = 1 + int(streamRate*gatherDelay/time.Second) // entries in each pause
 
 	for name, c := range map[string]struct {
 		waiting func(pauses int) int
