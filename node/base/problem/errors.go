@@ -45,6 +45,7 @@ func (e *NeedsNodeError) Explain() *Problem {
 
 // HintPaused is the advice for a restored or copied node that waits for its peers.
 const HintPaused = "ask everybody who has a node of this network to start it. " +
+	"If you are the only party, restart this node once they have synced, and confirm that it is the only copy. " +
 	"If the directory was only moved, and the original will never run again, " +
 	`you can instead start the node once with the setting "alone". See who is connected`
 
