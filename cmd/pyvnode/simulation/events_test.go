@@ -46,6 +46,7 @@ var events = []event{
 	{"review", 1, running | upgraded, (*world).review, nil},
 	{"accept", 1, running | upgraded, (*world).accept, nil},
 	{"clear-late", 0, running | upgraded, (*world).clearLate, nil},
+	{"opening", 0, running | upgraded, (*world).stateOpening, nil},
 	{"overlap", 0, running | upgraded, (*world).overlap, nil},
 	{"amend", 2, running | upgraded, (*world).amend, [][]string{index}},
 	{"refund", 2, running | upgraded, (*world).refund, [][]string{index}},

@@ -102,12 +102,28 @@ func (w *world) importBalance([]string) {
 	w.set(fact{kindBalance, balance}, "yes")
 }
 
-// observeBalances reads the differing bank balances without the vault's key.
+// stateOpening states the cash box's opening balance, or corrects it. A correction is kept in a note.
+func (w *world) stateOpening([]string) {
+	amount := fmt.Sprintf("%d.00", w.next())
+	w.office.run("book", "opening", book, "Cash", amount, "--fund", "General", "--date", "2025-01-31")
+	w.hasBalances = true
+	w.set(fact{kindOpening, "Cash"}, amount)
+}
+
+// observeBalances reads the stated balances, and the differing bank balances, without the vault's key.
 func (m *machine) observeBalances(got facts) {
 	if !m.w.hasBalances {
 		return
 	}
-	for _, gap := range decode[struct{ Gaps []struct{ Bank string } }](m.run("book", "check", book)).Gaps {
+	checked := decode[struct {
+		Gaps   []struct{ Bank string }
+		Stated []struct{ Account, Amount string }
+	}](m.run("book", "check", book))
+
+	for _, gap := range checked.Gaps {
 		got.put(fact{kindBalance, gap.Bank}, "yes")
+	}
+	for _, s := range checked.Stated {
+		got.put(fact{kindOpening, s.Account}, s.Amount)
 	}
 }

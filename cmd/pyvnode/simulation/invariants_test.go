@@ -98,6 +98,9 @@ func (w *world) checkAuditPack() {
 	entries := string(must(fs.ReadFile(pack, "entries.csv")))
 
 	total := 0.0
+	if opening := w.facts[fact{kindOpening, "Cash"}]; opening != "" {
+		total = must(strconv.ParseFloat(opening, 64))
+	}
 	for _, id := range w.facts.ids(kindGift) {
 		total += must(strconv.ParseFloat(id, 64)) - w.refunded(id)
 		named := w.facts[fact{kindDonor, id}] != ""

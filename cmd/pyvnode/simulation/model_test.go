@@ -32,6 +32,7 @@ const (
 	kindReceipt kind = "receipt" // the content of a gift's receipt
 	kindWaiting kind = "waiting" // set if a gift's statement line is in the inbox
 	kindBalance kind = "balance" // set if the book warns that it differs from this bank balance
+	kindOpening kind = "opening" // the balance that was stated for this account
 	kindRule    kind = "rule"    // set if the donor with this name has a rule
 	kindClaim   kind = "claim"   // the total of a recorded tax claim
 	kindBallot  kind = "ballot"  // its phase
@@ -47,7 +48,7 @@ const (
 
 // onLedger reports whether partners replicate facts of this kind.
 func (k kind) onLedger() bool {
-	return k == kindGift || k == kindRefund || k == kindCleared || k == kindBallot || k == kindVotes || k == kindMeeting || k == kindObserver
+	return slices.Contains([]kind{kindGift, kindRefund, kindCleared, kindOpening, kindBallot, kindVotes, kindMeeting, kindObserver}, k)
 }
 
 // facts maps facts to their values, which are never empty.
@@ -82,7 +83,7 @@ type model struct {
 
 	imported     map[string]bool     // gifts from bank statements
 	reviewed     bool                // the inbox has been used
-	hasBalances  bool                // a statement with balances was imported
+	hasBalances  bool                // a statement with balances was imported, or an opening balance stated
 	thanked      map[string]bool     // gifts whose donors must not be emailed again
 	letterAtRisk bool                // the backup may lack the record of a letter
 	claimed      bool                // a tax claim was recorded

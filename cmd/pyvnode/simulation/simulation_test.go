@@ -52,7 +52,7 @@ var fixedSequences = map[string]string{
 	"handover":        "refund:0 busy-switch amend:0 refund:0 import mail erase:0 backup purge damage-relay:empty",
 	"new treasurer":   "attach:0 import-refund add-party claim new-treasurer claim mail remove-party restart",
 	"inbox":           "review overlap clear-late add-party backup accept restore accept review new-treasurer review erase:2",
-	"bank balance":    "import import-balance rotate-key backup gift restore",
+	"bank balance":    "import import-balance opening opening rotate-key opening backup gift restore",
 	"meetings":        "meeting minutes add-party minutes backup meeting minutes restore",
 	"caches":          "add-party vote check damage:ledger/cache:corrupt damage:comparisons.json:corrupt check backup restore check",
 	"outage":          "outage vote close",
