@@ -175,9 +175,10 @@ func (o *Opening) factOf(fund record.ContentID) Fact {
 }
 
 // Restated returns the part of a fund's opening entries that is due to the treasurer having changed the
-// figure that they first gave.
+// figure or the day that they first gave.
 func (o *Opening) Restated(f *FundOpening) int64 {
-	if !f.Repeated() && (f.Fact.Date == 0 || f.Fact.Units == f.first.Units) {
+	unchanged := f.Fact.Date == f.first.Date && f.Fact.Units == f.first.Units
+	if !f.Repeated() && (f.Fact.Date == 0 || unchanged) {
 		return 0
 	}
 	return f.Units - o.before(f.Fund, cmp.Or(f.first, f.firstBooked), usualReading)

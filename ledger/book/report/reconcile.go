@@ -215,3 +215,6 @@ func (r *Review) Stale(account record.ContentID, today book.Date) (stale []Posti
 	}
 	return stale
 }
+
+// AgreesUntil returns the latest day on which an account agrees with an assertion, or 0.
+func (r *Review) AgreesUntil(account record.ContentID) book.Date { return r.agreesUntil[account] }

@@ -268,8 +268,9 @@ func (v *bookView) warn(plan *BookActed, body any) {
 	plan.Warnings = append(plan.Warnings, v.openingWarnings(t)...)
 	plan.Warnings = append(plan.Warnings, v.duplicateWarnings(t)...)
 	plan.Warnings = append(plan.Warnings, v.lateReversalWarnings(t)...)
-	if !v.inBatch { // it reads the whole book
+	if !v.inBatch { // they read the whole book
 		plan.Warnings = append(plan.Warnings, v.earlierEntryWarnings(t)...)
+		plan.Warnings = append(plan.Warnings, v.keptFactWarnings(t)...)
 	}
 	if t.Date > book.DateOf(time.Now()) {
 		plan.Warnings = append(plan.Warnings, fmt.Sprintf("%s is in the future", v.words.Day(t.Date)))
@@ -332,7 +333,7 @@ func (v *bookView) applyOutcome(plan *BookActed, body any, o book.Outcome) error
 		a := v.Account(c.Account)
 		plan.Balances = append(plan.Balances, BalanceChange{v.Label(c.Account), v.Label(c.Fund), a.Asset, accountText(a, c.Before.Units), accountText(a, c.After.Units), SignOf(a.Class) * (c.After.Units - c.Before.Units)})
 		if o.Reason == book.ReasonInsufficient && a.Class == book.Holding && c.After.Units < c.Before.Units && c.After.Available() < c.Least {
-			return problem.Refuse(problem.ClassFailure, string(o.Reason), "take less, or from another account or fund", "%s has %s available for %s, and %s would be taken",
+			return problem.Refuse(problem.ClassFailure, string(o.Reason), v.overdraftHint(body), "%s has %s available for %s, and %s would be taken",
 				v.Label(c.Account), v.money(a.Asset, c.Before.Available()-c.Least), v.Label(c.Fund), v.words.Amount(a.Asset.Text(c.Before.Units-c.After.Units)))
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/record"
 	"pyvnode/node/base/problem"
 	"pyvnode/node/core/records"
@@ -65,6 +66,8 @@ func (k *Local) correct(ctx context.Context, a *BookAct, p problem.Progress) (*B
 		for _, part := range parts {
 			if t, ok := part.prepared.body.(*book.Transaction); ok {
 				noted.Warnings = append(noted.Warnings, v.duplicateWarnings(t)...)
+				noted.Warnings = append(noted.Warnings, v.keptFactWarnings(t)...)
+				noted.Warnings = append(noted.Warnings, v.leftFeeWarnings(t)...)
 				for i, note := range v.keptClearings(t) {
 					clearings = append(clearings, BookAct{Header: itemHeader(*a.Header, i), prepared: &preparedBody{body: note}})
 				}
@@ -193,6 +196,36 @@ func netChanges(batch []BatchedAct) []BalanceChange {
 		}
 	}
 	return slices.DeleteFunc(all, func(c BalanceChange) bool { return c.Units == 0 })
+}
+
+// leftFeeWarnings warns if a replacement moves a gift to another fund, and imported fees of its day stay in
+// the old one. Only the vault knows which fee belongs to which gift.
+func (v *bookView) leftFeeWarnings(t *book.Transaction) []string {
+	if t.Type != book.Donation || t.Replaces == nil {
+		return nil
+	}
+	replaced, _ := v.FindID(*t.Replaces)
+	gift := v.Body(replaced)
+	was := gift.Moves[0]
+	if was.Fund == t.Moves[0].Fund {
+		return nil
+	}
+
+	var refs []string
+	for i := range v.Transactions() {
+		fee := v.Body(i)
+		if fee.Type != book.Fee || fee.Date != gift.Date || !report.IsImported(fee.Ref) || v.Transaction(i).Reversed {
+			continue
+		}
+		if fee.Moves[0].From == was.To && fee.Moves[0].Fund == was.Fund {
+			refs = append(refs, fee.Ref)
+		}
+	}
+	if refs == nil {
+		return nil
+	}
+	return []string{fmt.Sprintf("that day's fees stay in %s: %s. If this donation had a fee, correct its fund too, and that of any payout",
+		v.Label(was.Fund), listRefs(refs))}
 }
 
 func closedPeriodWarning(t *book.Transaction) string {

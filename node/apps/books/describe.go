@@ -119,12 +119,12 @@ func (v *bookView) describeBody(body any) string {
 	case *book.Assertion:
 		s.add("%s", v.describeAssertion(b))
 	case *book.Close:
-		s.add("nothing can be entered or corrected any more with a date up to %s; %s of this book have such a date", v.words.Day(b.Date), v.datedUpTo(b.Date))
+		s.add("nothing can be entered or corrected any more with a date up to %s; %s such a date", v.words.Day(b.Date), v.datedUpTo(b.Date))
 	}
 	return strings.Join(s, "; ")
 }
 
-// datedUpTo returns the number of transactions dated on or before a day, as text.
+// datedUpTo counts the transactions dated on or before a day, as the subject and verb of a sentence.
 func (v *bookView) datedUpTo(last book.Date) string {
 	n := 0
 	for i := range v.Transactions() {
@@ -132,7 +132,7 @@ func (v *bookView) datedUpTo(last book.Date) string {
 			n++
 		}
 	}
-	return problem.Plural(n, "transaction", "transactions")
+	return problem.Plural(n, "transaction of this book has", "transactions of this book have")
 }
 
 // describeAssertion describes whether a balance assertion matches the book.
@@ -149,7 +149,9 @@ func (v *bookView) describeAssertion(a *book.Assertion) string {
 	if a.Units == booked {
 		return text + "and so it has in the book"
 	}
-	return text + fmt.Sprintf("and in the book %s: they differ by %s, which every report shows until the book agrees or that day is checked again", amount(booked), amount(a.Units-booked))
+	return text + fmt.Sprintf("and in the book %s: they differ by %s, which every report shows until the book agrees or that day is checked again. "+
+		"If a cheque or a deposit had not cleared by then, import the statement that has it, or reconcile the account in the console",
+		amount(booked), amount(a.Units-booked))
 }
 
 // describeMoves describes the postings of a proposal, or of a transaction converted to one.

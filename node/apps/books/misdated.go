@@ -108,6 +108,6 @@ func (v *bookView) lateReversalWarnings(t *book.Transaction) []string {
 	}
 	return []string{fmt.Sprintf(
 		"the reversal is dated %s, so the report for %s, which is still open, keeps entry %s. "+
-			"Only a reversal dated in that year, such as %v, takes it out",
+			"Only a reversal dated in that year, such as %v, takes it out, and an entry can be reversed only once",
 		v.words.Day(t.Date), yearName(first), of.Ref, better)}
 }

@@ -53,8 +53,12 @@ type openingPlan struct {
 	*report.Opening
 	v      *bookView
 	notes  []*book.Held
+	stated *book.Held // the fund's balance that the request gives, if it is new
 	redate bool
 	wanted []report.WantedOpening
+
+	opensFund  bool      // the fund had neither an opening entry nor a stated balance
+	reconciled book.Date // see [bookView.openingCorrection]
 }
 
 // setOpening carries out a [NewOpening]. A dry run only reads the book, so a check can use it.
@@ -125,7 +129,12 @@ func (v *bookView) planOpening(n *NewOpening) (*openingPlan, error) {
 			return nil, err
 		}
 	}
+
 	p.wanted = p.Wanted(p.redate)
+	hasPending := n.Import != nil && len(n.Import.Pending) > 0
+	if !p.Noted && !hasPending && slices.ContainsFunc(p.wanted, report.WantedOpening.Changes) {
+		p.reconciled = report.ReviewOf(v.Book).AgreesUntil(account)
+	}
 	return p, nil
 }
 
@@ -215,7 +224,9 @@ func (p *openingPlan) state(n *NewOpening) (err error) {
 			"%s has more than one opening balance for %s", p.v.Label(p.Account), p.v.Label(fund))
 	case fact != was:
 		p.redate = was.Date != 0 && was.Date < fact.Date
+		p.opensFund = was.Date == 0 && p.Of(fund).Entries == nil
 		p.note(fund, fact, false)
+		p.stated = p.notes[len(p.notes)-1]
 	}
 	return nil
 }
@@ -250,19 +261,18 @@ func (p *openingPlan) stateTotal(fund record.ContentID, fact report.Fact) {
 func (p *openingPlan) describe(n *NewOpening, out *BookActed) {
 	v := p.v
 	out.Book = v.BookName
-	out.Opening = v.openingCorrection(p.Opening, p.wanted)
+	out.Opening = v.openingCorrection(p.Opening, p.wanted, p.reconciled)
 	out.What = fmt.Sprintf("the opening entries of %s stay as they are", v.Label(p.Account))
 	if out.Opening != nil {
 		out.What = out.Opening.Text
 	}
 
-	states := n.Amount != "" && !n.Withdraw
-	if states && !n.Total && len(p.notes) > 0 {
-		note := p.notes[len(p.notes)-1]
+	if note := p.stated; note != nil {
 		out.What = fmt.Sprintf("%s held %s for %s on %s, so %s",
 			v.Label(p.Account), v.money(v.asset(p.Account), note.Units), v.Label(note.Fund), v.words.Day(note.Date), out.What)
 	}
 
+	states := n.Amount != "" && !n.Withdraw
 	effects := ignored.Effects{"amount": states, "fund": states, "date": states, "total": states, "import": !n.Withdraw}
 	out.Warnings = append(out.Warnings, effects.Warnings(n)...)
 	for _, s := range v.statedBalances(p.Opening, p.wanted) {

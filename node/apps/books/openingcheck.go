@@ -59,7 +59,7 @@ func (v *bookView) checkOpenings(review *report.Review, out *BookCheck) {
 		}
 		wanted := o.Wanted(false)
 		out.Stated = append(out.Stated, v.statedBalances(o, wanted)...)
-		if c := v.openingCorrection(o, wanted); c != nil {
+		if c := v.openingCorrection(o, wanted, review.AgreesUntil(id)); c != nil {
 			out.OpeningCorrections = append(out.OpeningCorrections, *c)
 		}
 	}
@@ -100,7 +100,8 @@ func describeContradiction(s StatedBalance) string {
 }
 
 // openingCorrection describes the change to the wanted entries. It returns nil if the account has them.
-func (v *bookView) openingCorrection(o *report.Opening, wanted []report.WantedOpening) *OpeningCorrection {
+// Reconciled is the latest day on which the account agrees with a statement.
+func (v *bookView) openingCorrection(o *report.Opening, wanted []report.WantedOpening, reconciled book.Date) *OpeningCorrection {
 	c := &OpeningCorrection{AccountID: o.Account, Account: v.Label(o.Account), Asset: v.asset(o.Account), Rest: v.Label(o.Rest)}
 	var units, was int64
 	var reasons []string
@@ -119,7 +120,7 @@ func (v *bookView) openingCorrection(o *report.Opening, wanted []report.WantedOp
 		reasons = append(reasons, v.describeWanted(o, w))
 		switch {
 		case f.Closed || w.Units != 0 && w.Date <= v.Closed():
-			c.Obstacle = "that would change a closed period"
+			c.Obstacle = "that would change a closed period. " + v.closedRemedy(w)
 		case v.Fund(f.Fund) == nil:
 			c.Obstacle = "the import must say which fund it belongs to"
 		case v.Retired(f.Fund):
@@ -128,6 +129,12 @@ func (v *bookView) openingCorrection(o *report.Opening, wanted []report.WantedOp
 	}
 	if c.Parts == nil {
 		return nil
+	}
+
+	// An entry may have been meant as an addition, not as a balance. Then the bank's word decides.
+	inferred := !o.Noted && o.Total.Date == 0
+	if inferred && units != was && reconciled >= c.WasDate {
+		c.Obstacle = v.reconciledObstacle(o, wanted, reconciled)
 	}
 
 	c.Amount = c.Asset.Text(units)
@@ -142,10 +149,43 @@ func (v *bookView) openingCorrection(o *report.Opening, wanted []report.WantedOp
 	return c
 }
 
+// closedRemedy says how to make a correction that belongs in a closed period.
+func (v *bookView) closedRemedy(w report.WantedOpening) string {
+	changesSign := w.Units != 0 && (w.Units < 0) != (w.Of.Units < 0)
+	if len(w.Of.Entries) != 1 || len(v.Body(w.Of.Entries[0]).Moves) != 1 || changesSign {
+		return "Enter the difference in the open period, or correct the opening balance that you stated"
+	}
+
+	t := v.Body(w.Of.Entries[0])
+	change := "cancel entry " + t.Ref
+	if w.Units != 0 {
+		change = fmt.Sprintf("amend entry %s to %s on %s",
+			t.Ref, v.words.Amount(v.asset(t.Moves[0].From).Text(max(w.Units, -w.Units))), v.words.Day(w.Date))
+	}
+	return "To correct it in the open period, " + change
+}
+
+// reconciledObstacle says which balances to state, so that an account which agrees with the bank keeps its figures.
+func (v *bookView) reconciledObstacle(o *report.Opening, wanted []report.WantedOpening, reconciled book.Date) string {
+	var balances []string
+	for _, w := range wanted {
+		if f := w.Of; f.Fact.Date != 0 && w.Units != f.Units {
+			booked := f.Fact.Units - w.Off + f.Units - w.Units
+			balances = append(balances, fmt.Sprintf("%s for %s on %s",
+				v.words.Amount(v.asset(o.Account).Text(booked)), v.Label(f.Fund), v.words.Day(f.Fact.Date)))
+		}
+	}
+	return fmt.Sprintf("it would then no longer agree with its statement of %s. If the book is right, correct the opening balance to %s",
+		v.words.Day(reconciled), strings.Join(balances, ", and to "))
+}
+
 func (v *bookView) describeWanted(o *report.Opening, w report.WantedOpening) string {
 	amount := func(units int64) string { return v.words.Amount(v.asset(o.Account).Text(units)) }
 	f := w.Of
 	text := amount(w.Units) + " for " + v.Label(f.Fund)
+	if f.Entries != nil && w.Units == f.Units {
+		return text + ", moved from " + v.words.Day(f.Date)
+	}
 	if f.Entries != nil {
 		text += fmt.Sprintf(" instead of %s on %s", amount(f.Units), v.words.Day(f.Date))
 	}
@@ -153,7 +193,7 @@ func (v *bookView) describeWanted(o *report.Opening, w report.WantedOpening) str
 	switch {
 	case f.Fact.Date == 0 && o.Total.Date != 0:
 		return text + fmt.Sprintf(", so that the account has its statement’s %s on %s", amount(o.Total.Units), v.words.Day(o.Total.Date))
-	case f.Fact.Date == 0 || w.Off != 0:
+	case f.Fact.Date == 0 || w.Off != 0 || f.Fact.Date == w.Date && f.Fact.Units == w.Units:
 		return text
 	case f.Fact.Date == f.Date && f.Fact.Units == f.Units:
 		return text + ", which already includes the earlier entries"
@@ -182,6 +222,43 @@ func (v *bookView) earlierEntryWarnings(t *book.Transaction) (warnings []string)
 		}
 	}
 	return warnings
+}
+
+// keptFactWarnings warns if a reversal cancels an opening entry whose balance is kept in a note, because
+// the check would ask for that money again.
+func (v *bookView) keptFactWarnings(t *book.Transaction) (warnings []string) {
+	if t.Type != book.Correction || t.Target == nil {
+		return nil
+	}
+	target, ok := v.FindID(*t.Target)
+	if !ok || v.Body(target).Type != book.Opening {
+		return nil
+	}
+
+	all := v.clearing().Openings(nil)
+	for _, key := range v.openingKeys(v.Body(target)) {
+		o := all[key.Account]
+		if o == nil {
+			continue
+		}
+		if f := o.Of(key.Fund); f.Fact.Noted && len(f.Entries) == 1 {
+			warnings = append(warnings, fmt.Sprintf(
+				"%s is still said to have held %s for %s on %s. If that is wrong, correct the opening balance too, "+
+					"or the check will ask for this entry again",
+				v.Label(key.Account), v.money(v.asset(key.Account), f.Fact.Units), v.Label(key.Fund), v.words.Day(f.Fact.Date)))
+		}
+	}
+	return warnings
+}
+
+// overdraftHint says what to do about a record that an account refuses for lack of money.
+func (v *bookView) overdraftHint(body any) string {
+	const hint = "take less, or from another account or fund"
+	t, ok := body.(*book.Transaction)
+	if !ok || t.Type == book.Opening || t.Type == book.Correction || !v.hasOpeningAfter(t.Date) {
+		return hint
+	}
+	return hint + ". If this precedes the account's opening balance, first correct that to the amount and date from before this entry"
 }
 
 // hasOpeningAfter spares most entries the search for stated balances.

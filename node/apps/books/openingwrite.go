@@ -22,12 +22,15 @@ type openingRecords struct {
 // records builds the plan's records. The change is nil if no entry changes.
 func (p *openingPlan) records(a *BookAct, change *OpeningCorrection) (w openingRecords, err error) {
 	if change != nil && change.Obstacle != "" {
-		return w, problem.Refuse(problem.ClassBad, "usage", "correct the opening entry itself, or the balance that was stated", "%s", change.Text)
+		return w, problem.Refuse(problem.ClassBad, "usage", "", "%s", change.Text)
 	}
 	if change == nil && len(p.notes) == 0 {
 		return w, nil
 	}
 
+	if p.entrySuffices() {
+		p.notes = nil
+	}
 	p.keepFacts()
 	for i, note := range p.notes {
 		w.first = append(w.first, BookAct{Header: itemHeader(*a.Header, i), prepared: &preparedBody{body: note}})
@@ -49,6 +52,17 @@ func (p *openingPlan) records(a *BookAct, change *OpeningCorrection) (w openingR
 	}
 	w.parts, w.proposals = p.v.withProposals(a.Header, p.transactions(equity))
 	return w, nil
+}
+
+// entrySuffices reports whether a fund's first opening entry will state its balance exactly. No note is
+// written then, so that amending the entry also corrects the fact.
+func (p *openingPlan) entrySuffices() bool {
+	if !p.opensFund || p.stated.Units == 0 || p.Total.Date != 0 && p.stated.Fund == p.Rest {
+		return false
+	}
+	return slices.ContainsFunc(p.wanted, func(w report.WantedOpening) bool {
+		return w.Of.Fund == p.stated.Fund && w.Date == p.stated.Date && w.Units == p.stated.Units
+	})
 }
 
 // keepFacts notes the facts that would be lost with the entries that state them.

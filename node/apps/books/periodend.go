@@ -128,7 +128,7 @@ func conclude(r *BankReconciliation, end *report.PeriodEnd) (text string, agrees
 		size := inEnglish().Amount(strings.TrimPrefix(r.Difference, "-")) + " " + r.Asset.Name()
 		return fmt.Sprintf("%s does not agree with its statement of %s: it is off by %s", r.Account, day, size), false
 	case early && (!end.Quiet || r.Date.Sub(r.StatementDate) > maxQuietDays):
-		return fmt.Sprintf("%s was last compared with a statement on %s, before the year end", r.Account, day), false
+		return comparedTooEarly(r), false
 	case end.Statement.State == report.Changed:
 		return fmt.Sprintf("%s must be reconciled to %s again, because its entries have changed", r.Account, day), false
 	}
@@ -141,6 +141,19 @@ func conclude(r *BankReconciliation, end *report.PeriodEnd) (text string, agrees
 		text += ", and has no later entries in the year"
 	}
 	return text, true
+}
+
+func comparedTooEarly(r *BankReconciliation) string {
+	return fmt.Sprintf("%s was last compared with a statement on %s, before the year end", r.Account, inEnglish().Day(r.StatementDate))
+}
+
+// RejectEarlyStatement withdraws a reconciliation's agreement if its statement precedes the end of the
+// period. Callers use it if the bank may have movements in between that the book lacks.
+func RejectEarlyStatement(r *BankReconciliation) {
+	if r.Agrees && r.StatementDate < r.Date {
+		r.Agrees = false
+		r.Text = comparedTooEarly(r)
+	}
 }
 
 // ReconciliationRows returns the sum of a reconciliation, as pairs of label and amount. The amount of a
@@ -217,7 +230,10 @@ func (v *bookView) openYearEnds(review *report.Review, today book.Date) (all []B
 		}
 		for _, r := range v.bankReconciliations(review, year) {
 			hasEntries := slices.ContainsFunc(r.Items, func(item OutstandingItem) bool { return item.Kind != betweenDates })
-			if r.StatementDate >= year.Since && (hasEntries || r.Difference != "") {
+			repeats := slices.ContainsFunc(all, func(later BankReconciliation) bool {
+				return later.Account == r.Account && later.Asset == r.Asset && later.StatementDate == r.StatementDate
+			})
+			if r.StatementDate >= year.Since && (hasEntries || r.Difference != "" && !repeats) {
 				all = append(all, r)
 			}
 		}

@@ -57,6 +57,15 @@ func (n Backlog) during(period books.Days) Backlog {
 	return n
 }
 
+// qualify withdraws an agreement that rests on a statement from before the end of the period, if the
+// imported statements have movements in that period that the book lacks.
+func (n Backlog) qualify(r *books.BankReconciliation) {
+	n = n.during(books.Days{Until: r.Date})
+	if n.Lines > 0 || slices.ContainsFunc(n.Gaps, func(g BalanceGap) bool { return g.Account == r.Account }) {
+		books.RejectEarlyStatement(r)
+	}
+}
+
 // findings returns the value of [books.BookCheck.Statements].
 func (n Backlog) findings() (all []string) {
 	if n.Lines > 0 {

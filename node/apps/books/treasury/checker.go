@@ -103,6 +103,9 @@ func (k Checker) addStatements(ctx context.Context, q books.BookQuestion, c *Che
 		return fmt.Errorf("checking the bank statements: %w", err)
 	}
 
+	for i := range c.YearEnds {
+		n.qualify(&c.YearEnds[i])
+	}
 	c.Backlog = n.during(period)
 	c.Statements = c.Backlog.findings()
 	c.OpeningCorrections = c.Backlog.ownCorrections(c.BookCheck)
@@ -214,6 +217,13 @@ func (k Checker) Report(ctx context.Context, q books.ReportQuestion, p problem.P
 	if out.Annual == nil {
 		return out, nil
 	}
+	for i, was := range out.Annual.Reconciliations {
+		r := &out.Annual.Reconciliations[i]
+		if c.Backlog.qualify(r); r.Agrees != was.Agrees {
+			out.Annual.Passed = slices.DeleteFunc(out.Annual.Passed, func(text string) bool { return text == books.Sentence(was.Text) })
+			out.Annual.Concerns = append(out.Annual.Concerns, books.Sentence(r.Text))
+		}
+	}
 	for _, text := range c.Statements {
 		out.Annual.Concerns = append(out.Annual.Concerns, books.Sentence(text))
 	}
@@ -235,11 +245,23 @@ func (k Checker) Act(ctx context.Context, a books.BookAct, p problem.Progress) (
 		return out, err
 	}
 
-	warnings, err := k.Warnings(ctx, books.BookQuestion{Book: a.Book}, books.Period{Until: a.Close})
-	for _, text := range warnings {
-		out.Warnings = append(out.Warnings, text+". Lines cannot be booked once their period is closed")
+	days, err := books.Period{Until: a.Close}.Days()
+	if err != nil {
+		return out, err
 	}
-	return out, err
+	c, err := k.Review(ctx, books.BookQuestion{Book: a.Book}, days)
+	if err != nil {
+		return out, err
+	}
+
+	for i := range out.Reconciliations {
+		c.Backlog.qualify(&out.Reconciliations[i])
+	}
+	out.Warnings = append(out.Warnings, c.Summary()...)
+	if c.Backlog.Lines > 0 {
+		out.Warnings = append(out.Warnings, "lines cannot be booked once their period is closed")
+	}
+	return out, nil
 }
 
 // NameEntries adds the private names and texts to the descriptions in [books.BookCheck.Entries].

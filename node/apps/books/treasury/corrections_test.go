@@ -1,6 +1,7 @@
 package treasury_test
 
 import (
+	"strings"
 	"testing"
 
 	"pyvnode/node/apps/books"
@@ -50,5 +51,19 @@ func TestCorrectedGiftKeepsItsYear(t *testing.T) {
 				t.Errorf("the closed year changed: %+v", closed.Totals)
 			}
 		})
+	}
+}
+
+func TestMovedGiftNamesItsFee(t *testing.T) {
+	t.Parallel()
+	y := newRoofCharity(t)
+	lines := y.script("Bank", "Date,Name,Gross,Fee,Net\n2025-03-20,Ann Reed,50.00,-1.00,49.00\n2025-03-21,Tom Hale,20.00,0.00,20.00\n").Lines
+
+	got := y.warningsOf(books.BookAct{Correct: &books.NewCorrection{Ref: lines[0].Ref, Fund: "Roof"}})
+	if !strings.Contains(got, "fees stay in General: entry "+lines[1].Ref) {
+		t.Errorf("the warnings are %q", got)
+	}
+	if got := y.warningsOf(books.BookAct{Correct: &books.NewCorrection{Ref: lines[2].Ref, Fund: "Roof"}}); strings.Contains(got, "fees") {
+		t.Errorf("a gift without a fee has the warnings %q", got)
 	}
 }

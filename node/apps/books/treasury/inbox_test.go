@@ -144,7 +144,7 @@ func TestInbox(t *testing.T) {
 	for until, want := range map[string]bool{"2025-02-28": false, "2025-03-01": true} {
 		closed, err := y.checker().Act(t.Context(), books.BookAct{Book: "Relief", Close: until, DryRun: true}, nil)
 		nodetest.Must(t, err)
-		if strings.Contains(fmt.Sprint(closed.Warnings), "42 statement lines still wait in the inbox, the oldest from 2025-03-01. Lines cannot") != want {
+		if strings.Contains(strings.Join(closed.Warnings, "; "), "42 statement lines still wait in the inbox, the oldest from 2025-03-01; lines cannot") != want {
 			t.Errorf("closing %s: %q", until, closed.Warnings)
 		}
 	}

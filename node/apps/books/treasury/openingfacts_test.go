@@ -1,6 +1,7 @@
 package treasury_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
+	"pyvnode/node/base/problem"
 	"pyvnode/node/nodetest"
 )
 
@@ -25,7 +27,14 @@ func newRoofCharity(t *testing.T) *importer {
 // post books a transaction, and returns its warnings.
 func (y *importer) post(t books.NewTransaction) string {
 	y.t.Helper()
-	done, err := y.Books.Act(y.t.Context(), books.BookAct{Book: "Relief", Post: &t}, nil)
+	return y.warningsOf(books.BookAct{Post: &t})
+}
+
+// warningsOf carries out an act, and returns its warnings.
+func (y *importer) warningsOf(a books.BookAct) string {
+	y.t.Helper()
+	a.Book = "Relief"
+	done, err := y.checker().Act(y.t.Context(), a, nil)
 	nodetest.Must(y.t, err)
 	return strings.Join(done.Warnings, "\n")
 }
@@ -110,7 +119,7 @@ func TestClosedOpeningIsNamedButNotChanged(t *testing.T) {
 	y.openFund("Bank", "Roof", "2025-03-31", "200")
 	y.enter("G", "2025-02-10", "150", "Roof")
 	y.act(books.BookAct{Close: "2025-03-31"})
-	y.expectWarnings(books.Days{}, "would change a closed period")
+	y.expectWarnings(books.Days{}, "would change a closed period. To correct it in the open period, amend entry BankRoof to 50.00 on 2025-02-09")
 	if _, err := y.Books.Act(t.Context(), books.BookAct{Book: "Relief", Opening: &books.NewOpening{Account: "Bank"}}, nil); err == nil {
 		t.Error("a closed opening balance was corrected")
 	}
@@ -124,6 +133,7 @@ func TestOnlyTheFirstOpeningExcusesAShortfall(t *testing.T) {
 	for name, raise := range map[string]books.BookAct{
 		"amended":  {Correct: &books.NewCorrection{Ref: "BankRoof", Amount: "90"}},
 		"restated": {Opening: &books.NewOpening{Account: "Bank", Fund: "Roof", Amount: "90"}},
+		"redated":  {Opening: &books.NewOpening{Account: "Bank", Fund: "Roof", Amount: "50", Date: "2025-03-31"}},
 		"second":   {Post: &books.NewTransaction{Type: "opening", To: "Bank", Fund: "Roof", Date: "2025-01-31", Amount: "40"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -198,4 +208,85 @@ func TestLaterBalanceExcusesNoBackdatedEntry(t *testing.T) {
 	y.post(books.NewTransaction{Type: "fund-change", Ref: "X", From: "Bank", Fund: "General", ToFund: "Roof", Date: "2025-03-05", Amount: "25"})
 	y.act(books.BookAct{Opening: &books.NewOpening{Account: "Bank", Fund: "Roof", Amount: "5", Date: "2025-03-31"}})
 	y.expectWarnings(books.Days{}, "covered afterwards by entry X")
+}
+
+func TestAmendingAFirstOpeningEntryCorrectsItsFact(t *testing.T) {
+	t.Parallel()
+	for name, amendment := range map[string]books.NewCorrection{
+		"fund":      {Ref: "1", Fund: "Roof"},
+		"amount":    {Ref: "1", Amount: "850"},
+		"date":      {Ref: "1", Date: "2024-12-31"},
+		"cancelled": {Ref: "1", Cancel: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			y := newRoofCharity(t)
+			y.act(books.BookAct{Opening: &books.NewOpening{Account: "Bank", Fund: "General", Amount: "800", Date: "2025-03-31"}})
+			y.act(books.BookAct{Correct: &amendment})
+			if amendment.Date != "" {
+				y.enter("G", "2025-02-10", "50", "General")
+			}
+			y.expectWarnings(books.Days{}, "")
+		})
+	}
+}
+
+func TestReversingAMovedOpeningEntryNamesItsFact(t *testing.T) {
+	t.Parallel()
+	for name, reversal := range map[string]books.BookAct{
+		"amended":  {Correct: &books.NewCorrection{Ref: "BankRoof/2", Fund: "General"}},
+		"reversed": {Post: &books.NewTransaction{Type: "correction", Target: "BankRoof/2"}},
+	} {
+		y := newRoofCharity(t)
+		y.openFund("Bank", "Roof", "2025-03-31", "200")
+		y.enter("G", "2025-02-10", "150", "Roof")
+		y.confirmOpening("Bank")
+		if got := y.warningsOf(reversal); !strings.Contains(got, "still said to have held 200.00 USD for Roof on 2025-03-31") {
+			t.Errorf("%s: the warnings are %q", name, got)
+		}
+	}
+}
+
+// Under release 0.6.0, an opening entry could add older money to a fund that already had some.
+func TestOpeningThatTheBankConfirmsIsNotCorrected(t *testing.T) {
+	t.Parallel()
+	for _, closed := range []bool{false, true} {
+		y := newRoofCharity(t)
+		y.enter("G", "2025-02-10", "70", "Roof")
+		y.openFund("Bank", "Roof", "2025-06-10", "200")
+		y.act(assertion("Bank", "2025-12-31", "270"))
+		if closed {
+			y.act(books.BookAct{Close: "2025-12-31"})
+		}
+
+		y.expectWarnings(books.Days{}, "If the book is right, correct the opening balance to 270.00 for Roof on 2025-06-10")
+		if _, err := y.Books.Act(t.Context(), books.BookAct{Book: "Relief", Opening: &books.NewOpening{Account: "Bank"}}, nil); err == nil {
+			t.Error("the correction was made")
+		}
+
+		y.act(books.BookAct{Opening: &books.NewOpening{Account: "Bank", Fund: "Roof", Amount: "270"}})
+		y.expectTotals(map[string]int64{"Bank Roof": 270})
+		y.expectWarnings(books.Days{}, "")
+	}
+}
+
+func TestRefusedEarlierPaymentPointsToTheOpeningBalance(t *testing.T) {
+	t.Parallel()
+	y := newRoofCharity(t)
+	y.openFund("Cash", "General", "2025-03-31", "100")
+	for day, want := range map[string]bool{"2025-01-15": true, "2025-04-15": false} {
+		payment := &books.NewTransaction{Type: "payment", From: "Cash", Fund: "General", Date: day, Amount: "150"}
+		_, err := y.Books.Act(t.Context(), books.BookAct{Book: "Relief", Post: payment}, nil)
+		if refused, ok := errors.AsType[*problem.RefusedError](err); !ok || strings.Contains(refused.Hint, "opening balance") != want {
+			t.Errorf("%s: got %#v", day, err)
+		}
+	}
+}
+
+func TestOpeningCorrectionSaysEachAmountOnce(t *testing.T) {
+	t.Parallel()
+	y := newRoofCharity(t)
+	y.openFund("Bank", "General", "2025-03-31", "100")
+	y.openFund("Bank", "Roof", "2025-03-31", "200")
+	y.enter("G", "2025-02-10", "150", "Roof")
+	y.expectWarnings(books.Days{}, "(100.00 for General, moved from 2025-03-31; 50.00 for Roof instead of 200.00")
 }

@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -133,4 +134,51 @@ func TestVaultBehindTheLedgerCausesNoGap(t *testing.T) {
 	y.expectGaps("")
 	y.enter("invented", "2025-03-01", "500", "General")
 	y.expectWarnings(books.Days{}, "the book is off by")
+}
+
+func TestEarlyStatementYieldsToLaterLines(t *testing.T) {
+	t.Parallel()
+	for name, later := range map[string]string{
+		"waiting": "2024-12-28,Elm Hall,-60.00,40.00\n2024-12-29,Ann Reed,1.00,41.00\n",
+		"gap":     "2025-01-05,Elm Hall,-5.00,35.00\n2025-01-06,Ann Reed,1.00,36.00\n",
+	} {
+		t.Run(name, func(t *testing.T) {
+			y := newRoofCharity(t)
+			y.start(balanceHeadings + "2024-12-02,Ann Reed,25.00,105.00\n2024-12-20,Tom Hale,-5.00,100.00\n")
+			y.reconcile()
+			y.expectYearEnd("100.00 [] 100.00 true")
+
+			y.review("Bank", balanceHeadings+later)
+			y.expectYearEnd("100.00 [] 100.00 false")
+			if a := y.annual("2024").Annual; strings.Contains(fmt.Sprint(a.Passed), "agrees") || !strings.Contains(fmt.Sprint(a.Concerns), "last compared") {
+				t.Errorf("the report passes %q, with the concerns %q", a.Passed, a.Concerns)
+			}
+
+			done, err := y.checker().Act(t.Context(), books.BookAct{Book: "Relief", Close: "2024-12-31", DryRun: true}, nil)
+			nodetest.Must(t, err)
+			warnsOfLines := strings.Contains(fmt.Sprint(done.Warnings), "cannot be booked once")
+			if done.Reconciliations[0].Agrees || warnsOfLines != (name == "waiting") {
+				t.Errorf("closing has %+v and %q", done.Reconciliations, done.Warnings)
+			}
+		})
+	}
+}
+
+func TestDifferenceIsListedOnceWithAdvice(t *testing.T) {
+	t.Parallel()
+	y := newRoofCharity(t)
+	lastYear := time.Now().Year() - 1
+	y.openFund("Bank", "General", fmt.Sprint(lastYear-1, "-12-31"), "100")
+	y.enter("cheque", fmt.Sprint(lastYear, "-12-20"), "-30", "General")
+
+	a := assertion("Bank", fmt.Sprint(lastYear, "-12-31"), "100")
+	a.Book = "Relief"
+	done, err := y.Books.Act(t.Context(), a, nil)
+	nodetest.Must(t, err)
+	if !strings.Contains(done.What, "reconcile the account") {
+		t.Errorf("the assertion says %q", done.What)
+	}
+	if got := y.check().YearEnds; len(got) != 1 || got[0].Date.Time().Year() != lastYear {
+		t.Errorf("the year ends are %+v", got)
+	}
 }
