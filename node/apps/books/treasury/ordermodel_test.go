@@ -294,8 +294,10 @@ func (k *bookkeeper) acceptOffers() {
 // earlier payment is larger than the balance today, because the box cannot be overdrawn.
 func (k *bookkeeper) restateCash() {
 	first := k.payments[slices.IndexFunc(k.payments, func(p payment) bool { return p.account == "Cash" })]
+
+	// The other orders open the box on this day. A later one would be another fact, and give other reports.
+	day := min(k.stated[modelPots[2]], k.stated[modelPots[3]], first.date.AddDays(-1))
 	for _, p := range modelPots[2:] {
-		day := min(k.stated[p], first.date.AddDays(-1))
 		k.attempt(books.BookAct{Opening: &books.NewOpening{Account: p.account, Fund: p.fund, Date: day.String(), Amount: fmt.Sprint(k.held(p, day))}})
 	}
 }
