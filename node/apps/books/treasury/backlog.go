@@ -166,10 +166,12 @@ func (ix *bookIndex) checkBalances(ctx context.Context, a *ownAccount, n *Backlo
 		return nil
 	}
 
-	// If the book agrees with the bank, its opening balance matters only for the lines before it.
+	// If the book agrees with the bank from the start, its opening balance matters only for the lines before
+	// it. A later agreement proves nothing, because the opening balance may have been worked back from it.
+	startDiffers := agreed == 0 || len(gaps) > 0 && gaps[0].Agreed == 0
 	linesWait := len(a.waiting) > 0 && a.waiting[0].Date <= p.WasDate
 	misdated := p.Was == p.Amount && p.Obstacle == ""
-	if agreed == 0 || linesWait || misdated {
+	if startDiffers || linesWait || misdated {
 		n.Openings = append(n.Openings, p.OpeningChange)
 	}
 	return nil

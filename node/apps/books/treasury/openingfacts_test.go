@@ -290,3 +290,13 @@ func TestOpeningCorrectionSaysEachAmountOnce(t *testing.T) {
 	y.enter("G", "2025-02-10", "150", "Roof")
 	y.expectWarnings(books.Days{}, "(100.00 for General, moved from 2025-03-31; 50.00 for Roof instead of 200.00")
 }
+
+func TestEarliestStatementCorrectsAnOpeningFromALaterOne(t *testing.T) {
+	t.Parallel()
+	y := newRoofCharity(t)
+	y.start(balanceHeadings + "2025-07-10,Ann Reed,10.00,510.00\n2025-07-20,Elm Hall,-5.00,505.00\n")
+	y.script("Bank", roofFebruary)
+	y.confirmOpening("Bank") // the months in between are missing, so this works back to a wrong amount
+
+	y.expectWarnings(books.Days{Until: 20250331}, "Bank should open with 890.00 USD on 2025-02-09")
+}
