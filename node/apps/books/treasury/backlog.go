@@ -57,6 +57,15 @@ func (n Backlog) during(period books.Days) Backlog {
 	return n
 }
 
+// qualify withdraws an agreement that rests on a statement from before the end of the period, if the
+// imported statements have movements in that period that the book lacks.
+func (n Backlog) qualify(r *books.BankReconciliation) {
+	n = n.during(books.Days{Until: r.Date})
+	if n.Lines > 0 || slices.ContainsFunc(n.Gaps, func(g BalanceGap) bool { return g.Account == r.Account }) {
+		books.RejectEarlyStatement(r)
+	}
+}
+
 // findings returns the value of [books.BookCheck.Statements].
 func (n Backlog) findings() (all []string) {
 	if n.Lines > 0 {
@@ -157,10 +166,12 @@ func (ix *bookIndex) checkBalances(ctx context.Context, a *ownAccount, n *Backlo
 		return nil
 	}
 
-	// If the book agrees with the bank, its opening balance matters only for the lines before it.
+	// If the book agrees with the bank from the start, its opening balance matters only for the lines before
+	// it. A later agreement proves nothing, because the opening balance may have been worked back from it.
+	startDiffers := agreed == 0 || len(gaps) > 0 && gaps[0].Agreed == 0
 	linesWait := len(a.waiting) > 0 && a.waiting[0].Date <= p.WasDate
 	misdated := p.Was == p.Amount && p.Obstacle == ""
-	if agreed == 0 || linesWait || misdated {
+	if startDiffers || linesWait || misdated {
 		n.Openings = append(n.Openings, p.OpeningChange)
 	}
 	return nil
