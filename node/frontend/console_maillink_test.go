@@ -3,6 +3,7 @@ package frontend_test
 import (
 	"net/http"
 	"os"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -51,7 +52,8 @@ func TestOnlyAnAdministratorMailsTheMemberLink(t *testing.T) {
 
 	page := "/elections/" + ballot + "/mail?kind=result"
 	form := "/elections/" + ballot + "/mail/send?kind=result"
-	s.Get(admin, page).Want(t, http.StatusOK, `name="member-link" value="yes">`, "cannot recount without it", "every book and recorded vote")
+	s.Get(admin, page).Want(t, http.StatusOK, `name="member-link" value="yes">`, "cannot recount without it", "every book and recorded vote",
+		`<button form="with-link" class="go">`)
 	s.Get(officer, page).Want(t, http.StatusOK, "Only an administrator", "cannot recount without it")
 	s.Post(officer, form, "member-link", "yes").Want(t, http.StatusUnprocessableEntity, "admin")
 
@@ -66,6 +68,12 @@ func TestOnlyAnAdministratorMailsTheMemberLink(t *testing.T) {
 	wantText(t, sample, "The member link goes here")
 	if strings.Contains(usual+sample, audience.LinkPath) {
 		t.Errorf("the member link is in:\n%s\n%s", usual, sample)
+	}
+
+	// The one tick must reach every button that sends.
+	html := s.Get(admin, page).Want(t, http.StatusOK, `<form id="with-link"`, `name="again" value="yes" form="with-link"`).Text
+	if !regexp.MustCompile(`name="only" value="[^"]+" form="with-link"`).MatchString(html) {
+		t.Errorf("Resend ignores the tick:\n%s", html)
 	}
 
 	linked := send("member-link", "yes", "again", "yes")

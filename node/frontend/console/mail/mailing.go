@@ -140,7 +140,7 @@ func (h *Handlers) showMailingWith(x *web.Exchange, failure *problem.Problem) er
 	}
 	data.Status = h.Mail.Status()
 	data.NeedsLink = page.Kind == mail.Result && h.Reader().Genesis().Private
-	data.MayLink = x.HasRole(operations.LinkKeepers)
+	data.MayLink = data.NeedsLink && x.HasRole(operations.LinkKeepers)
 	skip, _ := strconv.Atoi(x.URL.Query().Get("after"))
 	found, find := 0, vault.Fold(data.Find)
 	for i := range data.Report.Recipients {
