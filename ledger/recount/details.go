@@ -9,9 +9,11 @@ import (
 
 // Details holds the facts that a page needs to state a ballot's outcome in words.
 type Details struct {
-	Results   []election.QuestionResult // by question, before any decision on a tie
-	Decisions []election.Decision       // the ballot's outcomes refer to these by index
-	Item      *election.Item            // the zero item outside a meeting
+	Results   []election.QuestionResult  // by question, before any decision on a tie
+	Outcomes  []election.QuestionOutcome // by question, after Decisions
+	Decisions []election.Decision        // Outcomes refer to these by index
+	Pending   []election.Decision        // later decisions, which the cosigners have not backed yet
+	Item      *election.Item             // the zero item outside a meeting
 }
 
 // Details returns the details of a ballot from [Ledger.Ballots] that has outcomes.
@@ -31,7 +33,19 @@ func (l *Ledger) Details(ctx context.Context, b *Ballot) (*Details, error) {
 			return nil, err
 		}
 	}
-	d.Decisions, _ = t.index.Decisions(t.graph, r, b.Digest, nil)
-	d.Results, err = r.Attested(d.Item.Tellers).QuestionResults()
+
+	for _, one := range t.index.DecisionRecords(t.graph, r, b.Digest, nil) {
+		if t.rules.Quorum == 0 || t.counter.Backed(one.ID) {
+			d.Decisions = append(d.Decisions, *one.Event.Decision)
+		} else {
+			d.Pending = append(d.Pending, *one.Event.Decision)
+		}
+	}
+
+	attested := r.Attested(d.Item.Tellers)
+	if d.Outcomes, err = attested.Outcomes(d.Decisions); err != nil {
+		return nil, err
+	}
+	d.Results, err = attested.QuestionResults()
 	return d, err
 }

@@ -118,7 +118,7 @@ test("one click recounts a secret ballot in a worker, and finds the member's pro
   await Promise.all([member.waitForEvent("worker"), member.getByRole("link", { name: "Count it again" }).click()]);
   await leads(member, /^This browser counted 3 votes and got the same result\.$/);
   assert.match(await member.evaluate(() => [...globalThis.states].join()), /auditing,reading,counting,same$/);
-  assert.match(await details(member), /Chair: It matches the records.*Ada is elected\.\s+Ada\s+2\s+Bo\s+1\s+<b>Cy<\/b>\s+0.*matches a signed result.*What was not checked/s);
+  assert.match(await details(member), /Chair: It was recorded, but a later vote.*Ada is elected\.\s+Ada\s+2\s+66\.7%\s+Bo\s+1\s+33\.3%\s+<b>Cy<\/b>\s+0\s+0\.0%.*matches a signed result.*What was not checked/s);
   assert.doesNotMatch(member.url(), /proof/);
 
   const { recount } = await club.json("audit", file("chain.entries"), "--recount");
@@ -184,7 +184,8 @@ test("the page works offline, with files dropped on it", async (t) => {
   }, [...(await readFile(file("chain.entries")))]);
   await page.dispatchEvent("main", "drop", { dataTransfer });
   await page.locator(".answer.good").waitFor();
-  assert.equal(await page.getByText("It matches the records.").count(), 3);
+  assert.equal(await page.getByText("It matches the records.").count(), 2);
+  assert.equal(await page.getByText("It was recorded, but a later vote may have replaced it.").count(), 1);
 
   await leads(await offline(t, "early.entries", "certificate.json"), /^You have a receipt for something that is not in these records/);
 });

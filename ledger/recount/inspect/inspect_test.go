@@ -63,7 +63,7 @@ func TestSecretBallot(t *testing.T) {
 	s.OpenCount()
 	file := s.File()
 	got := expect(t, Counted, Request{Entries: file}).Ballots[0]
-	want := []Option{{"Ana", "7"}, {"Ben", "3"}}
+	want := []Option{{"Ana", "7", 10}, {"Ben", "3", 10}}
 	figures := got.Questions[0].Figures
 	if got.Votes != 11 || !slices.Equal(figures.Options, want) || figures.Sums.Blank.Number != 1 {
 		t.Errorf("got %+v", got)
@@ -82,6 +82,42 @@ func TestSecretBallot(t *testing.T) {
 	must(t, err)
 	s.Write("cora", election.KindBallot, wrong)
 	expect(t, Differs, Request{Entries: s.File(), Digests: []ledger.Hash{got.Digest}})
+}
+
+func TestDecisionOnATieAwaitsCosigners(t *testing.T) {
+	t.Parallel()
+	s := electiontest.NewLargeSecret(t, 7) // three for Ana, three for Ben and one blank
+	s.Close()
+	s.OpenCount()
+	wantOutcome := func(want ...string) *Ballot {
+		t.Helper()
+		b := &expect(t, Counted, Request{Entries: s.File()}).Ballots[0]
+		var got []string
+		for _, phrase := range b.Questions[0].Outcome {
+			got = append(got, phrase.Key)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("the outcome is %q, want %q", got, want)
+		}
+		return b
+	}
+
+	lot := election.Decision{
+		Ballot:   s.Definition.ID,
+		Digest:   wantOutcome("tied").Digest,
+		Question: "q",
+		By:       election.ByLot,
+		Options:  []string{"a", "b"},
+	}
+	payload, err := lot.Payload()
+	must(t, err)
+	s.Write("registrar", election.KindBallot, payload)
+	wantOutcome("tied", "decision-pending")
+
+	for _, cosigner := range electiontest.SecretParties[:3] {
+		s.Network.Put(cosigner, "registrar")
+	}
+	wantOutcome("elected", "by-lot")
 }
 
 func TestBookAcrossNetworks(t *testing.T) {

@@ -38,12 +38,13 @@ type Figures struct {
 type Option struct {
 	Label string `json:"label"`
 	Total string `json:"total"` // a decimal, because a ranked count transfers fractions of votes
+	Base  int64  `json:"base"`  // see [wording.ShareBase]
 }
 
 // describeQuestion describes the question at an index.
 func describeQuestion(b *recount.Ballot, details *recount.Details, i int) Question {
 	asked := &b.Questions[i]
-	settled := b.Outcomes[i]
+	settled := details.Outcomes[i]
 	result := settle(details.Results[i], &settled)
 
 	var applied []election.Decision
@@ -63,6 +64,9 @@ func describeQuestion(b *recount.Ballot, details *recount.Details, i int) Questi
 
 	q := Question{Text: asked.Text, Motion: asked.Motion}
 	q.Outcome = append(words.Outcome(), wording.Decisions(applied)...)
+	if slices.ContainsFunc(details.Pending, func(d election.Decision) bool { return d.Question == asked.ID }) {
+		q.Outcome = append(q.Outcome, wording.DecisionPending)
+	}
 	if b.Decryption == election.DecryptionContradicted {
 		q.Outcome = []wording.Phrase{wording.InDoubt}
 	}
@@ -121,7 +125,7 @@ func figuresOf(asked *election.Question, r *election.QuestionResult, weights boo
 		if f.Rounds > 1 {
 			total = r.Ranked.Rounds[f.Rounds-1].Votes[n]
 		}
-		f.Options = append(f.Options, Option{asked.Options[n].Label, total})
+		f.Options = append(f.Options, Option{asked.Options[n].Label, total, wording.ShareBase(r, n, weights)})
 	}
 	return f
 }

@@ -24,7 +24,7 @@ type File struct {
 type Receipt struct {
 	Name  string           `json:"name"`
 	State recount.Presence `json:"state"`
-	Kind  string           `json:"kind,omitempty"` // of a result proof: close or decision
+	Kind  string           `json:"kind,omitempty"` // of a browser's proof: vote, close or decision
 }
 
 // The states of a file that says nothing about the ledger.

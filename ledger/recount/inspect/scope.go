@@ -18,7 +18,7 @@ import (
 type scope struct {
 	subject   record.ContentID // a ballot or book; zero if the file names none
 	personal  bool             // it proves a vote or a book entry, as opposed to a result
-	kind      string           // of a result proof
+	kind      string           // see [Receipt.Kind]
 	dismissed bool             // the visitor has hidden a warning about it
 }
 
@@ -37,6 +37,9 @@ func scopeOf(f File) scope {
 	}
 	if json.Unmarshal(raw, &labels) != nil {
 		return scope{}
+	}
+	if labels.VoteProof != 0 {
+		labels.Kind = "vote"
 	}
 	return scope{
 		subject:   cmp.Or(labels.Document.Ballot, labels.Ballot),

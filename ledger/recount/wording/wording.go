@@ -34,6 +34,19 @@ type Phrase struct {
 // InDoubt replaces the outcome if the trustees' proofs contradict the totals.
 var InDoubt = Phrase{Key: "in-doubt", Tone: Bad}
 
+// DecisionPending follows the outcome while a decision on a tie awaits the cosigners.
+var DecisionPending = Phrase{Key: "decision-pending"}
+
+// ShareBase returns the total that the share of the option at an index refers to. It is 0 for
+// abstentions that the threshold leaves out.
+func ShareBase(r *election.QuestionResult, option int, weights bool) int64 {
+	const abstain = 2 // a motion's options are for, against and abstain
+	if option == abstain && r.Threshold != nil && r.Threshold.Of == election.OfForAndAgainst {
+		return 0
+	}
+	return r.Base(weights)
+}
+
 // Question holds what a count says about one question.
 type Question struct {
 	Result  *election.QuestionResult // with the winners and ties of Settled

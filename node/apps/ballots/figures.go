@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
+	"pyvnode/ledger/recount/wording"
 	"pyvnode/node/base/problem"
 )
 
@@ -92,11 +93,13 @@ func figuresOf(q *DraftQuestion, r *election.QuestionResult, weights bool, doubt
 		f.Needed = r.Threshold.Needed(f.Base)
 	}
 	for i, got := range r.All.Options {
-		o := OptionFigures{ID: got.ID, Role: q.Role(i), Votes: got.Measure(weights), Base: f.Base, Doubtful: slices.Contains(doubtful, got.ID)}
-		if i == roleAbstain && r.Threshold != nil && r.Threshold.Of == election.OfForAndAgainst {
-			o.Base = 0
-		}
-		f.Options = append(f.Options, o)
+		f.Options = append(f.Options, OptionFigures{
+			ID:       got.ID,
+			Role:     q.Role(i),
+			Votes:    got.Measure(weights),
+			Base:     wording.ShareBase(r, i, weights),
+			Doubtful: slices.Contains(doubtful, got.ID),
+		})
 	}
 	return f
 }

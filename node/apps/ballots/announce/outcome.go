@@ -67,7 +67,7 @@ func decisions(recorded []ballots.RecordedDecision) []Sentence {
 		case ballots.DecisionApplied:
 			applied = append(applied, d.Decision)
 		case ballots.DecisionPending:
-			pending = []Sentence{say("decision-pending")}
+			pending = sentences(wording.DecisionPending)
 		}
 	}
 	return append(sentences(wording.Decisions(applied)...), pending...)

@@ -29,8 +29,9 @@ var scripts = []string{
 	"recountpage/page.js",
 }
 
-// catalogues are the page's own texts, and those with which the result page states its figures.
-var catalogues = []string{"recountpage/texts/page", "public/texts/election", "texts/majority", "texts/ranking"}
+// catalogues are the page's own texts, and those with which the result page states its figures
+// and names its proofs.
+var catalogues = []string{"recountpage/texts/page", "public/texts/election", "public/texts/proof", "texts/majority", "texts/ranking"}
 
 // partSize is the size in bytes of each element that holds the module. The page counts these elements to
 // show how much of it has arrived.

@@ -9,7 +9,7 @@ import { say } from './language.js';
 
 /**
  * @typedef {object} Figures
- * @property {{label: string, total: string}[]} options
+ * @property {{label: string, total: string, base: number}[]} options
  * @property {number} rounds
  * @property {number} [base]
  * @property {number} needed
@@ -45,9 +45,20 @@ export function outcomeOf({ text, motion, outcome, figures }, { title, weights }
   parts.push(...thresholdsOf(figures, motion, weights));
 
   const options = [...figures.options].sort((a, b) => Number(b.total) - Number(a.total));
-  parts.push(totalsTable(options.map(({ label, total }) => row(bdi(label), amount(total)))));
+  parts.push(totalsTable(options.map((option) => rowOf(option, figures))));
   if (figures.rounds > 0) parts.push(paragraph(say(figures.rounds > 1 ? 'ranking.deciding' : 'ranking.table')));
   return [...parts, paragraph(sumsOf(figures))];
+}
+
+/**
+ * rowOf returns an option's total, with its share unless votes were transferred.
+ * @param {Figures['options'][number]} option
+ * @param {Figures} figures
+ */
+function rowOf({ label, total, base }, { rounds }) {
+  const line = row(bdi(label), amount(total));
+  if (rounds <= 1) line.append(element('td', { class: 'share' }, percent(Number(total), base)));
+  return line;
 }
 
 /** @param {Phrase} phrase */

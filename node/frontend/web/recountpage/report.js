@@ -142,11 +142,24 @@ export function detailsOf(report, file) {
   ];
 }
 
-/** @type {(receipt: Receipt, text: string) => Content[]} */
-const aboutReceipt = ({ name, kind }, text) => [bdi(name), ...(kind ? [' (', ...say('result-proof'), ')'] : []), ': ', ...say(text)];
+/**
+ * @param {Receipt} receipt
+ * @param {string} text its key
+ * @returns {Content[]}
+ */
+function aboutReceipt({ name, kind }, text) {
+  const label = kind === 'close' || kind === 'decision' ? [' (', ...say(`proof.kind-${kind}`), ')'] : [];
+  return [bdi(name), ...label, ': ', ...say(text)];
+}
 
-/** @param {Receipt} receipt */
-const receiptLine = (receipt) => aboutReceipt(receipt, `receipt-${receipt.state}`);
+/**
+ * receiptLine says what became of a receipt's entry. A vote that is present need not be the one that counts.
+ * @param {Receipt} receipt
+ */
+function receiptLine(receipt) {
+  const { kind, state } = receipt;
+  return aboutReceipt(receipt, kind === 'vote' && state === 'present' ? 'proof.present-vote' : `receipt-${state}`);
+}
 
 /** @param {Receipt} receipt of another ballot or book, which may have the same title as the one that was counted */
 const otherLine = (receipt) => (receipt.state === 'present' ? aboutReceipt(receipt, 'other-present') : receiptLine(receipt));
