@@ -117,6 +117,7 @@ test("only the device whose vote counts says so, on the voting page and in the l
   await phone.locator("[data-proofs] summary").click();
   const listed = phone.locator("[data-proof]", { hasText: "a later vote may have replaced it" });
   assert.doesNotMatch(await listed.innerText(), /\d:\d\d|counts/);
+  await shows(phone, "A different vote counts for you");
   await looked(phone, "my-vote-replaced");
 
   const tablet = await device(t);
@@ -131,10 +132,10 @@ test("only the device whose vote counts says so, on the voting page and in the l
 test("a meeting warns of a replaced vote, but never above another item's result", async (t) => {
   const chair = (step, ...more) => until(`meeting ${step}`, () => club.json("meeting", step, "AGM", ...more));
   const { ballot: meeting } = (await club.json("meeting", "define", "--title", "AGM")).ballot;
-  const cards = await register(meeting, 3);
+  const cards = await register(meeting, 4);
   for (const title of ["Fees", "Boats"]) await chair("add", "--title", title, "--motion");
   await chair("start");
-  await chair("check-in", "v0", "v1", "v2");
+  await chair("check-in", "v0", "v1", "v2", "v3");
   await chair("open");
 
   const [robbed, content, borrowed] = [await device(t), await device(t), await device(t)];
@@ -144,8 +145,15 @@ test("a meeting warns of a replaced vote, but never above another item's result"
     await choose(page, "Yes");
     await send(page);
   }
+  const silent = await device(t);
+  await enter(silent, linkOf(cards[3]));
+  await press(silent, "Yes, it is mine");
+  await shows(silent, "Review my vote");
   await act(cards[0], "--uncast");
   await chair("close");
+  await keeps(silent, 1);
+  await shows(silent, "You are checked in");
+  assert.ok(await silent.locator("[data-notices]").isHidden(), "a member who chose nothing has lost no vote");
   await robbed.locator("[data-notices]").getByText(replaced).waitFor();
   await keeps(content, 1);
 
@@ -159,6 +167,8 @@ test("a meeting warns of a replaced vote, but never above another item's result"
   await looked(robbed, "hall-replaced");
 
   await chair("end");
+  await borrowed.goto(`${site}/en/card`);
+  await borrowed.goto(linkOf(cards[2])); // nobody is asked about the phone after the end
   await borrowed.getByRole("link", { name: "See all results" }).click();
   await shows(borrowed, "Details, and find my vote");
   await asMember(content, club);
@@ -180,7 +190,7 @@ test("a recount states the deciding round, a missed turnout and a rehearsal as t
   await act(thin.cards[0], "--choice", "yes");
   await close(thin.ballot);
   await recount(page, thin.ballot);
-  for (const text of ["Too few people voted.", "Turnout: 1 of 3 (33.3%). Needed: 2.", "This is a practice vote", "found no receipt"]) await shows(page, text);
+  for (const text of ["Too few people voted.", "Turnout: 1 of 3 (33.3%). Needed: 2.", /^100\.0%$/, "This is a practice vote", "found no receipt"]) await shows(page, text);
   await looked(page, "recount-turnout");
   await press(page, "العربية");
   await looked(page, "recount-turnout-ar");
@@ -193,7 +203,9 @@ test("visitors keep the same proofs, which expose a tie that is settled again af
   await act(cards[1], "--choice", "bo");
   await close(ballot);
 
-  const [early, late] = [await device(t), await device(t)];
+  const [early, late, watching] = [await device(t), await device(t), await device(t)];
+  await enter(watching, linkOf(cards[1]));
+  await shows(watching, "Ada and Bo are tied.");
   await enter(early, linkOf(cards[0]));
   await keeps(early, 1);
   await early.goto(`${site}/en`);
@@ -202,6 +214,9 @@ test("visitors keep the same proofs, which expose a tie that is settled again af
   await asMember(late, club);
   await until("the lot is shown", () => late.goto(`${resultPage(ballot)}/minutes`).then(() => late.getByText("Ada is elected").isVisible()));
   await keeps(late, 2);
+  await shows(watching, "Ada is elected.");
+  await keeps(watching, 2);
+  await watching.goto("about:blank");
   const [[key, proof]] = await resultProofs(early);
   assert.equal(new Map(await resultProofs(late)).get(key), proof);
 
@@ -231,6 +246,7 @@ test("visitors keep the same proofs, which expose a tie that is settled again af
   }
 
   assert.match(await recount(late, ballot), /records have been changed/);
+  await shows(late, /\(Decision on a tie\): It is genuine, but/);
 });
 
 /** cuttingProxy forwards requests to the site, but only half of each full response that cuts selects. cut then breaks it off. */

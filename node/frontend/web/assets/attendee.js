@@ -41,6 +41,7 @@ import { say } from './words.js';
  * @property {(button: HTMLButtonElement | undefined, what: () => Promise<unknown>) => Promise<void>} attempt
  * @property {(found: Found, vote: CardVote) => Promise<void>} showItem shows an item's questions
  * @property {() => CardVote | undefined} shown returns the vote whose status is the page's heading
+ * @property {() => boolean} hasDraft reports whether the member has chosen something that is not sent yet
  * @property {() => void} onChange redraws the status of all votes
  * @property {() => void} forget drops the keys of the last vote
  */
@@ -208,10 +209,8 @@ export class Attendee {
   interrupt() {
     const vote = /** @type {CardVote} */ (this.voting);
     this.voting = undefined;
-    if (['choose', 'review', 'opened', 'wait'].includes(this.page.step())) {
-      vote.abandon();
-      this.wait();
-    }
+    if (this.page.hasDraft()) vote.abandon();
+    if (['choose', 'review', 'opened', 'wait'].includes(this.page.step())) this.wait();
     vote.poll();
   }
 

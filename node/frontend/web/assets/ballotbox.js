@@ -6,7 +6,7 @@ import { paperWithPass } from './pass.js';
 import { Refused } from './refused.js';
 
 /** @typedef {{ballot: string, amends?: string[], status: string, counted?: boolean, extendable?: boolean}} ListedBallot */
-/** @typedef {{verdict: string, html: string}} Outcome */
+/** @typedef {{verdict: string, html: string, tied?: boolean}} Outcome */
 /** @typedef {{printed: string, keys: {seed: Uint8Array, card: string}, paper: any}} Found */
 
 const timeout = 60_000; // ms; a node answers within 40 seconds

@@ -54,7 +54,12 @@ export class CardVote {
   /** isFinal reports whether asking again is pointless. */
   get isFinal() {
     const { paper, outcome, stopped } = this.answer;
-    return Boolean(stopped || (paper?.vote?.final && outcome?.verdict !== 'counting'));
+    return Boolean(stopped || (paper?.vote?.final && outcome?.verdict !== 'counting' && !this.isTied));
+  }
+
+  /** isTied reports whether a decision on a tie can still change the result. */
+  get isTied() {
+    return Boolean(this.answer.outcome?.tied);
   }
 
   /** isExhausted reports whether the card has no changes left. The paper lags while a statement awaits its cosigners. */

@@ -269,7 +269,8 @@ async function watch(connected = true) {
     if (attendee && !document.hidden) attendee.poll(false);
     if (!attendee && !document.hidden && vote && !vote.isFinal) {
       const listed = (await box.ballots()).find((one) => [one.ballot, ...one.amends ?? []].includes(printed));
-      if (!connected || vote.isDue || (vote.paper && isOutdated(vote.paper, listed))) await vote.refresh();
+      const outdated = vote.paper && !vote.isTied && isOutdated(vote.paper, listed); // the list says nothing of ties
+      if (!connected || vote.isDue || outdated) await vote.refresh();
     }
   } catch {
     answered = false; // the organiser's laptop may be asleep
@@ -305,8 +306,8 @@ async function join(shared) {
     if (found?.paper.ballot === arriving.found.paper.ballot && !found.paper.ended) cards.push({ code, found });
   }
   arriving = undefined;
-  setBorrowed(shared);
-  attendee = new Attendee(root, box, { step: () => step, showStep: show, showItem: showBallot, shown, onChange: changed, only, fill, attempt, forget }, shared);
+  const page = { step: () => step, showStep: show, showItem: showBallot, shown, hasDraft, onChange: changed, only, fill, attempt, forget };
+  attendee = new Attendee(root, box, page, shared);
   show('loading');
   for (const { code, found } of cards) attendee.add(code, found);
   if (shared && !atDesk) clearWhenIdle();
@@ -574,7 +575,11 @@ onClick('[data-change]', async () => {
   await showCard(true);
 });
 onClick('[data-again]', () => mayLeave() && leave());
-onClick('[data-own]', ({ dataset }) => join(dataset.own === 'no'));
+onClick('[data-own]', ({ dataset }) => {
+  const borrowed = dataset.own === 'no';
+  setBorrowed(borrowed);
+  return join(borrowed);
+});
 onClick('[data-attend]', ({ dataset }) => attendee.attend(dataset.attend === 'in'));
 onClick('[data-sign-out]', async () => {
   if (!mayLeave()) return;
@@ -608,7 +613,10 @@ carries(() => given);
 root.hidden = false;
 document.querySelector('[data-no-script]').hidden = true;
 watch();
-if (atDesk) clearWhenIdle();
+if (atDesk) {
+  setBorrowed(true);
+  clearWhenIdle();
+}
 addEventListener('hashchange', () => { // another card was scanned into this page
   if (!fromLink()) return;
   if (isShared()) history.replaceState(null, '', addressAfter(unfinished()) + location.hash);

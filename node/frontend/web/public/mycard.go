@@ -112,6 +112,7 @@ func explainingEvent(story published.StoryOf, reg record.ContentID) *published.S
 type cardOutcome struct {
 	Verdict cardVerdict `json:"verdict"`
 	HTML    string      `json:"html"`
+	Tied    bool        `json:"tied,omitempty"` // a decision on a tie can still change the result
 }
 
 // sendOutcome responds with a [cardOutcome]. It never contains running totals.
@@ -138,5 +139,8 @@ func (s *castingServer) sendOutcome(x *web.Exchange) error {
 	if err := s.RenderPart(&html, language, "cast", "card-outcome", data); err != nil {
 		return err
 	}
-	return x.SendJSON(cardOutcome{data.Verdict, html.String()})
+
+	hasTie := func(o election.QuestionOutcome) bool { return len(o.Tied) > 0 }
+	tied := len(data.Questions) > 0 && slices.ContainsFunc(p.Tally.Outcomes, hasTie)
+	return x.SendJSON(cardOutcome{Verdict: data.Verdict, HTML: html.String(), Tied: tied})
 }
