@@ -53,7 +53,7 @@ func TestOnlyAnAdministratorMailsTheMemberLink(t *testing.T) {
 	page := "/elections/" + ballot + "/mail?kind=result"
 	form := "/elections/" + ballot + "/mail/send?kind=result"
 	s.Get(admin, page).Want(t, http.StatusOK, `name="member-link" value="yes">`, "cannot recount without it", "every book and recorded vote",
-		`<button form="with-link" class="go">`)
+		`<button hidden formmethod="dialog">`, `<button form="with-link" class="go">`)
 	s.Get(officer, page).Want(t, http.StatusOK, "Only an administrator", "cannot recount without it")
 	s.Post(officer, form, "member-link", "yes").Want(t, http.StatusUnprocessableEntity, "admin")
 
