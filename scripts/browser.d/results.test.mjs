@@ -190,7 +190,8 @@ test("a recount states the deciding round, a missed turnout and a rehearsal as t
   await act(thin.cards[0], "--choice", "yes");
   await close(thin.ballot);
   await recount(page, thin.ballot);
-  for (const text of ["Too few people voted.", "Turnout: 1 of 3 (33.3%). Needed: 2.", /^100\.0%$/, "This is a practice vote", "found no receipt"]) await shows(page, text);
+  for (const text of ["Too few people voted.", "Turnout: 1 of 3 (33.3%). Needed: 2.", "This is a practice vote", "found no receipt"]) await shows(page, text);
+  assert.deepEqual(await page.locator(".outcome td.share").allInnerTexts(), ["100.0%", "0.0%", "—"]);
   await looked(page, "recount-turnout");
   await press(page, "العربية");
   await looked(page, "recount-turnout-ar");
