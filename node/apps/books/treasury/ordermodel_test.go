@@ -270,14 +270,16 @@ func (k *bookkeeper) importStatement(after, until book.Date) bool {
 	return true
 }
 
-// acceptOffers accepts the corrections that the inbox offers.
-func (k *bookkeeper) acceptOffers() {
+// acceptOffers accepts the corrections that the inbox offers. It reports false if the cash box refuses a
+// lower opening balance, because spending has been entered before the gifts that paid for it.
+func (k *bookkeeper) acceptOffers() bool {
+	accepted := true
 	inbox := k.inbox()
 	var d treasury.Decisions
 	for _, o := range inbox.Openings {
 		k.t.Log("accept: ", treasury.DescribeOpening(o))
 		if o.Account == "Cash" {
-			k.attempt(books.BookAct{Opening: &books.NewOpening{Account: o.Account}})
+			accepted = k.attempt(books.BookAct{Opening: &books.NewOpening{Account: o.Account}})
 		} else {
 			d.Accept = append(d.Accept, o.ID)
 		}
@@ -288,6 +290,7 @@ func (k *bookkeeper) acceptOffers() {
 	if d.Accept != nil {
 		k.decide(d)
 	}
+	return accepted
 }
 
 // restateCash states what the cash box held before its first entry. The treasurer needs that if an
@@ -302,13 +305,15 @@ func (k *bookkeeper) restateCash() {
 	}
 }
 
-// enterUntil enters facts of any year in a random order, until none is left up to a day.
+// enterUntil enters facts of any year in a random order, until none is left up to a day and the offered
+// corrections are made.
 func (k *bookkeeper) enterUntil(day book.Date) {
-	for tries := 0; slices.ContainsFunc(k.todo, func(t task) bool { return t.day <= day }); tries++ {
+	isDue := func(t task) bool { return t.day <= day }
+	for tries := 0; slices.ContainsFunc(k.todo, isDue) || !k.acceptOffers(); tries++ {
 		if tries%300 == 299 {
 			k.restateCash()
 		}
-		if tries == 2000 {
+		if tries == 2000 || len(k.todo) == 0 {
 			k.t.Fatalf("the book accepts none of the %d remaining facts", len(k.todo))
 		}
 		if i := k.random.IntN(len(k.todo)); k.todo[i].do() {
@@ -318,7 +323,6 @@ func (k *bookkeeper) enterUntil(day book.Date) {
 			k.acceptOffers()
 		}
 	}
-	k.acceptOffers()
 }
 
 func (k *bookkeeper) reconcileOn(day book.Date) {
