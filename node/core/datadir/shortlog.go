@@ -29,7 +29,7 @@ func formerSizeIfShort(s *store.Store, own ledger.Origin, former uint64) health.
 	if p2p.OwnMissing(s, own, former) == 0 {
 		return health.LogSize{}
 	}
-	return health.LogSize{Network: s.Genesis().Network(), Entries: former}
+	return health.LogSize{Network: s.Genesis().Network(), Origin: own, Entries: former}
 }
 
 // CheckNotShort returns a [*p2p.NotReadyError] if a node's log in s is short.

@@ -5,11 +5,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/handover"
-	"pyvnode/node/core/identity"
 )
 
 // FetchingFile is a marker in a data directory: its node has yet to fetch the final ledger of an earlier
@@ -25,12 +23,11 @@ const warnShortLog = "short-log"
 // warnOfShortLog adds a warning to the report on a data directory if its node's log once had more entries.
 func warnOfShortLog(data string, r *audit.Report) {
 	former := ReadRestoreState(data).Signed
-	key, err := identity.Read(data)
-	if err != nil || former.Network != r.Network {
+	if former.Network != r.Network {
 		return
 	}
 
-	if own, _ := r.Frontier.Row(ledger.OriginOf(key)); own.Frozen == nil && own.Size() < former.Entries {
+	if own, _ := r.Frontier.Row(former.Origin); own.Frozen == nil && own.Size() < former.Entries {
 		r.Warnings = append(r.Warnings, audit.Warning{
 			Reason:  warnShortLog,
 			Message: fmt.Sprintf("this node's log lacks %d of the entries that it once had", former.Entries-own.Size()),

@@ -28,8 +28,9 @@ type Rollback struct {
 
 // LogSize is the size of a node's own log in one network.
 type LogSize struct {
-	Network ledger.Hash `json:"network"`
-	Entries uint64      `json:"entries"`
+	Network ledger.Hash   `json:"network"`
+	Origin  ledger.Origin `json:"origin,omitzero"`
+	Entries uint64        `json:"entries"`
 }
 
 // In returns the size if it belongs to the network g, and otherwise 0.

@@ -72,13 +72,18 @@ func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Result
 			return fmt.Errorf("restore the entries that a rebuild had saved: %w", err)
 		}
 
+		former := health.LogSize{Network: g.Network(), Entries: r.FormerSize}
+		if r.Origin != nil {
+			former.Origin = *r.Origin
+		}
+
 		report := o.report(ctx, dir, r)
 		return health.UpdateRestoreState(dir, func(s *health.RestoreState) {
 			s.RestoreReport = report
 			s.RollBack(g, health.Rollback{
 				Cause:  p2p.PauseRestored,
 				Since:  cmp.Or(r.GapFrom, r.Time), // the backup may have been made during an earlier gap
-				Signed: health.LogSize{Network: g.Network(), Entries: r.FormerSize},
+				Signed: former,
 				Alone:  o.Alone,
 			})
 		})

@@ -361,7 +361,7 @@ var storeTable = []Store{
 	{
 		Path: health.RestoreHistoryFile, Scope: ScopeNode, Backup: BackupSecret, Optional: true, Private: true,
 		Check:    checkJSON,
-		Contents: "the times of past restores, which members' phones name if a vote or result is missing",
+		Contents: "the times of past restores, which members' phones name if a vote or result is missing, and which a rebuild consults",
 	},
 	{
 		Path: datadir.FingerprintFile, Scope: ScopeNode, Backup: BackupNever,
