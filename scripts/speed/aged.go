@@ -7,10 +7,11 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"runtime/debug"
 	"strings"
 	"syscall"
+
+	"pyvnode/ledger/durable"
 )
 
 // crashRecords is the number of records written before a crash: nearly the most that a saved count lags.
@@ -84,7 +85,7 @@ func (r *run) aged(p *pyvnode) error {
 
 // loseManifest damages the ledger of node 0 without losing any entry.
 func loseManifest() error {
-	manifests, err := filepath.Glob(filepath.Join(nameOf(0), "ledger", "MANIFEST-*"))
+	manifests, err := durable.Glob(nameOf(0), "ledger/MANIFEST-*")
 	for _, path := range manifests {
 		err = errors.Join(err, os.Remove(path))
 	}
