@@ -182,7 +182,7 @@ type EntryFileReader struct {
 	genesis   *Genesis
 	version1  bool
 	handovers string // empty before version 3
-	earlier   uint32 // networks that follow this one
+	earlier   uint32 // number of earlier networks, which come after this one in the file
 	last      ItemKind
 	count     uint64
 	offset    int64 // of the next byte, from the start of the file

@@ -187,8 +187,8 @@ func checkGenesisNames(raw []byte) error {
 	})
 }
 
-// distinctNames returns a visitor for an object's members that rejects duplicate names and names
-// that are not JSON fields of the struct type of. If of is nil, any name is allowed.
+// distinctNames returns a visitor for an object's members that rejects duplicate names. Unless the
+// given struct type is nil, the visitor also rejects names that are not among its JSON fields.
 func distinctNames(of reflect.Type) func(name string, value json.RawMessage) error {
 	known, seen := map[string]bool{}, map[string]bool{}
 	if of != nil {
