@@ -8,7 +8,7 @@ type Backing struct {
 	g      *Graph
 	rules  *ledger.Rules
 	number map[ledger.Origin]int // index of each cosigner
-	byLog  []int                 // the same by log number; -1 for other origins
+	byLog  []int                 // cosigner index by log number; -1 for other origins
 	counts func(ID) bool         // whether the citations of a cosigner's entry count; nil means always
 
 	domain Set

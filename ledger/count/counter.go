@@ -14,7 +14,7 @@ type Counter struct {
 	room []ID // scratch stack for addPast
 
 	own     int // the cosigner whose duties are tracked, or -1
-	touched Set // logs for which its duties may have changed
+	touched Set // logs for which the tracked cosigner's duties may have changed
 }
 
 // past is the causal past of a cosigner's entry.

@@ -6,7 +6,7 @@ import "slices"
 // lengths: the newest entry's sequence number plus one, or 0 for none.
 type coverage struct {
 	n, k   int
-	to     []uint64 // by chain and cosigner
+	to     []uint64 // the prefix vouched for, at index chain*n + cosigner
 	backed []uint64 // by chain: the k-th greatest
 }
 

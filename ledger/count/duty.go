@@ -45,7 +45,8 @@ type Duty struct {
 	// Unbacked reports that an event is backed in the domain, but not in the past of the cosigner's
 	// newest entry.
 	Unbacked bool
-	// Lacking lists the cosigners whose vouching for that event is missing from that past.
+	// Lacking explains Unbacked. It lists the other cosigners that vouch for the event in the
+	// domain, but not yet in the past of this cosigner's newest entry.
 	Lacking []ledger.Origin
 }
 

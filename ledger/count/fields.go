@@ -73,7 +73,8 @@ func (f *Fields) Number(key string, least, most int64, instead *int64) int64 {
 	return n
 }
 
-// NumberOr is like Number, for an optional field with the default instead.
+// NumberOr is like Number for an optional field. If the field is missing, it returns the last
+// argument.
 func (f *Fields) NumberOr(key string, least, most, instead int64) int64 {
 	return f.Number(key, least, most, &instead)
 }

@@ -75,7 +75,7 @@ type chain struct {
 	log    uint32
 	parent ID     // predecessor of its first entry; none if it starts the log
 	end    uint64 // the sequence number after its newest entry
-	sound  uint64 // the sequence number after its newest sound entry or ancestor
+	sound  uint64 // length of the sound prefix of the branch that ends in this chain
 	tail   ID
 }
 

@@ -66,8 +66,8 @@ func (g *Graph) Past(id ID) *Set {
 	return s
 }
 
-// InPast reports whether id is of itself or in its causal past. Dependencies have lower IDs, so it
-// visits only entries with IDs between the two.
+// InPast reports whether the first entry is in the causal past of the second, or is the same entry.
+// Dependencies have lower IDs, so it visits only entries with IDs between the two.
 func (g *Graph) InPast(id, of ID) bool {
 	looked, todo := new(Set), []ID{of}
 	for len(todo) > 0 {
