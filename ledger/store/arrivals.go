@@ -30,12 +30,12 @@ func arrivalOf(h *raw.Head, e *Stored) arrival {
 	}
 }
 
-// CopyArrivals gives the entries of to the arrival order, routes and hop counts that they have in from,
-// another copy of the same network's ledger. Entries that from lacks, or cannot read, come last.
+// CopyArrivals copies the arrival order, routes and hop counts of entries between two stores of the
+// same network. Entries that the source lacks, or cannot read, come last in the destination.
 // Clients address records by position, so a ledger that replaces another must keep its order.
 //
-// The directory scratch is created and removed. Nothing else may use to until it is reopened. An
-// interrupted call must be repeated.
+// The directory scratch is created and removed. Nothing else may use the destination until it is
+// reopened. An interrupted call must be repeated.
 func CopyArrivals(ctx context.Context, to, from *Store, scratch string) error {
 	return to.reorder(ctx, scratch, func(sorter *arrivalSorter, h *raw.Head) error {
 		next, stop := iter.Pull2(from.Stored(ctx, h.Log.Origin, 0, h.Size()))
@@ -58,9 +58,10 @@ func CopyArrivals(ctx context.Context, to, from *Store, scratch string) error {
 	})
 }
 
-// RestoreArrivals gives the entries of a rebuilt ledger their former positions, routes and hop counts.
-// former returns those of an entry, or nil if they are unknown. Such entries keep their order, and take
-// the positions that are left. If there are too few of them, later entries move up.
+// RestoreArrivals gives the entries of a rebuilt ledger their former positions, routes and hop
+// counts. The callback former returns these for one entry, or nil if they are unknown. Entries with
+// an unknown position keep their relative order, and fill the positions that are left free. If free
+// positions remain, the later entries move up to close the gaps.
 //
 // The directory scratch is created and removed. Nothing else may use s until it is reopened. An
 // interrupted call must be repeated.
@@ -88,8 +89,9 @@ func RestoreArrivals(ctx context.Context, s *Store, scratch string, former func(
 	})
 }
 
-// reorder gives the entries the arrivals that addLog passes to the sorter for each log. It leaves a kind
-// alone if none of its entries has a place.
+// reorder rewrites the positions, routes and hop counts of the store's entries. It calls addLog for
+// each log, which must add the new metadata of that log's entries to the sorter. A kind is left
+// unchanged if none of its entries was added as [placed].
 func (s *Store) reorder(ctx context.Context, scratch string, addLog func(*arrivalSorter, *raw.Head) error) (err error) {
 	sorter, err := newArrivalSorter(scratch)
 	if err != nil {
@@ -134,7 +136,8 @@ func Reingest(ctx context.Context, s *Store, held []*Stored) error {
 	return err
 }
 
-// writeOrder gives all entries of a kind their indexes in all as positions.
+// writeOrder renumbers the entries of a kind from 0, in the order in which the sequence yields
+// them.
 func (s *Store) writeOrder(ctx context.Context, kind string, all iter.Seq2[arrival, error]) error {
 	var start uint64
 	var batch []arrival

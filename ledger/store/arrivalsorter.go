@@ -19,7 +19,8 @@ const SortingDir = "sorting"
 // sorterBytes is the size of an [arrivalSorter]'s cache, and of each of its memtables.
 const sorterBytes = 4 << 20
 
-// placement says whether an arrival's rank is the position that its entry should get.
+// placement says how to interpret an arrival's rank. The rank of a placed arrival is the position
+// that its entry should get. Unplaced arrivals fill the remaining positions.
 type placement byte
 
 const (
@@ -86,8 +87,9 @@ func (s *arrivalSorter) sorted(ctx context.Context, kind string, p placement) it
 	}
 }
 
-// merged yields all arrivals of a kind. It puts the unplaced ones between the placed ones, so that each of
-// those is yielded at the index that equals its rank, wherever possible.
+// merged yields all arrivals of a kind in their final order. It fills the gaps between the ranks of
+// placed arrivals with unplaced ones, so that each placed arrival is yielded at the index that
+// equals its rank, wherever possible.
 func (s *arrivalSorter) merged(ctx context.Context, kind string) iter.Seq2[arrival, error] {
 	return func(yield func(arrival, error) bool) {
 		nextUnplaced, stop := iter.Pull2(s.sorted(ctx, kind, unplaced))

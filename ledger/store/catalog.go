@@ -54,7 +54,7 @@ func newDisputedEntry(e *ledger.Entry) *DisputedEntry {
 type disputedLog struct {
 	entries []*DisputedEntry    // those in the catalog, in canonical order
 	end     uint64              // the main branch is in the catalog below this sequence number
-	dropped map[string][]uint64 // index positions of the rest of the main branch, by kind
+	dropped map[string][]uint64 // by kind: index positions of the main-branch entries from end on
 }
 
 // catalogCache holds the newest catalog of a store.
@@ -63,9 +63,10 @@ type catalogCache struct {
 	catalog *Catalog
 }
 
-// KeepsDisputed reports whether catalogs keep the entries of a log that arrived before its freeze,
-// even if the digest no longer covers them. They do for a network's only party. Its word alone makes
-// an entry final and nobody else cites it, so it could otherwise empty its auditor's lists by forking.
+// KeepsDisputed reports whether catalogs keep the entries of o's log that arrived before its
+// freeze, even if the digest no longer covers them. That is the case if o is the network's only
+// party. Such a party's entries are final on its word alone, and no other log cites them. Without
+// this exception, the party could fork its log to make its entries vanish from an auditor's lists.
 func KeepsDisputed(g *ledger.Genesis, o ledger.Origin) bool {
 	return g.Names(o) && len(g.Named()) == 1
 }
@@ -125,7 +126,8 @@ func (s *Store) readDisputedLog(ctx context.Context, o ledger.Origin, f *frozenL
 		unread[c.Hash] = c.Seq
 	}
 
-	// The predecessor of a covered entry is covered, so the dropped entries are the end of the branch.
+	// If the digest covers an entry, it also covers the entry's predecessor. The entries that the
+	// catalog drops are therefore a suffix of the main branch.
 	l := &disputedLog{end: f.evidence.Seq(), dropped: map[string][]uint64{}}
 	keep := KeepsDisputed(s.genesis, o)
 	for e, err := range s.Stored(ctx, o, f.evidence.Seq(), ledger.MaxSeq) {

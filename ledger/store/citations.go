@@ -20,7 +20,7 @@ import (
 
 // citationState tracks which entries this node's log has cited.
 type citationState struct {
-	news map[ledger.Origin]uint64 // logs with uncited entries; values as in last
+	news map[ledger.Origin]uint64 // logs with uncited entries, each with its value from the map last
 	last map[ledger.Origin]uint64 // size of this node's log when each log was last cited
 	to   map[ledger.Origin]uint64 // number of each log's entries covered by the citations so far
 }

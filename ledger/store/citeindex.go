@@ -29,8 +29,8 @@ type logCitations struct {
 // citeChunk is the number of entries per chunk.
 const citeChunk = 1024
 
-// chunkCitations summarizes the citations in one chunk. A chunk that cites too many origins has many
-// set and no summary, and is always read.
+// chunkCitations summarizes the citations in one chunk. If the chunk cites too many origins, the
+// field many is true and there is no summary, so the chunk is always read.
 type chunkCitations struct {
 	cites []citedRange
 	many  bool

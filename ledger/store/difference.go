@@ -43,8 +43,9 @@ func (s *Store) Gone(ctx context.Context, older, newer *Held) iter.Seq2[HeldEntr
 }
 
 // Kept yields, in canonical order, the disputed entries that are on the main branch because they
-// arrived before the evidence. Those reachable from undisputed entries are covered by now; the rest
-// are only this node's record of what was once undisputed. An error ends the sequence.
+// arrived before the evidence. The given view covers only those that are reachable from undisputed
+// entries. The rest are only this node's record of what was once undisputed. An error ends the
+// sequence.
 func (s *Store) Kept(ctx context.Context, now *Held) iter.Seq2[HeldEntry, error] {
 	return func(yield func(HeldEntry, error) bool) {
 		m := s.NewMerge()

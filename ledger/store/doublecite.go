@@ -110,7 +110,7 @@ func (x *branchCache) frozen(o ledger.Origin) {
 
 // frozenCitations holds one log's newest citation of each frozen log.
 type frozenCitations struct {
-	covers int // complete for frozen logs numbered below this
+	covers int // newest is complete for frozen logs whose branchCache number is below this
 	newest map[ledger.Origin]madeCitation
 }
 
@@ -186,7 +186,8 @@ func (b *builder) ownEntry(o ledger.Origin, seq uint64) (*ledger.Entry, error) {
 	return b.entry(raw.Place{Log: h.Number, Seq: seq})
 }
 
-// citedBefore returns the newest citation that log by has made of the frozen log of.
+// citedBefore returns the newest citation that the first origin's log has made of the second
+// origin's log, which is frozen.
 func (b *builder) citedBefore(by, of ledger.Origin) (newest madeCitation, ok bool, err error) {
 	c, err := b.citedBy(by, of)
 	if err != nil {
@@ -203,8 +204,8 @@ func (b *builder) citedBefore(by, of ledger.Origin) (newest madeCitation, ok boo
 	return newest, ok, nil
 }
 
-// logCitations returns a log's citations of frozen logs. It rescans the log if of was frozen after the
-// last scan.
+// citedBy returns the citations that the first origin's log has made of frozen logs. It rescans
+// that log if the second origin was frozen after the last scan.
 func (b *builder) citedBy(by, of ledger.Origin) (*frozenCitations, error) {
 	x := b.branching
 	if c := x.cited[by]; c != nil && x.numbers[of] < c.covers {

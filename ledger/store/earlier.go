@@ -62,7 +62,7 @@ type Earlier struct {
 	*Store
 	Own ledger.Origin // this node's key in that network
 
-	entries uint64 // of one kind; set by earlierWith
+	entries uint64 // number of entries of the kind passed to earlierWith, which sets it
 }
 
 // SetEarlier tells s about the ledgers that precede it, oldest first, so that it neither appends nor
@@ -107,8 +107,9 @@ func (s *Store) earlierWith(ctx context.Context, kind string) (some []Earlier, e
 	return some, nil
 }
 
-// mayHold reports false if no ledger has a record with the header. It compares timestamps in memory,
-// so a new record costs no disk read however long the chain is.
+// mayHold reports whether any of the ledgers may have a record with the given kind and header. A
+// false result is certain. It compares the headers' timestamps in memory, so checking a new record
+// costs no disk read, however many earlier ledgers there are.
 func mayHold(ctx context.Context, ledgers []Earlier, kind string, id uuid.UUID) (bool, error) {
 	for _, e := range ledgers {
 		x, release, err := e.records(ctx, kind)
@@ -158,7 +159,7 @@ func (s *Store) checkEarlier(ctx context.Context, drafts []draft) error {
 		if err != nil && ctx.Err() != nil {
 			return ctx.Err()
 		}
-		if err != nil { // damage to the past must not stop the current network
+		if err != nil { // a damaged earlier ledger must not stop writes to the current one
 			s.opts.Logger.Warn("cannot check whether an earlier network has this record", "header", d.Facts.Header, "error", err)
 		}
 	}
@@ -182,7 +183,9 @@ func (d *draft) compareWith(ctx context.Context, ledgers []Earlier) error {
 			}
 			i := slices.IndexFunc(refs, func(at Ref) bool {
 				party := e.genesis.Names(at.Origin) && !e.Disputed(at)
-				// Ballots end with their network, so no party needs its own copy of their records.
+				// The same content in any party's log is a duplicate here, even for a ballot or
+				// vote. Ballots end with their network, so no party needs its own copy of their
+				// records.
 				return party && key == d.contentKey || d.yieldsTo(at.Origin == e.Own, party)
 			})
 			switch {

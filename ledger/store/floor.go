@@ -30,9 +30,11 @@ func (e *BehindError) Error() string {
 type OwnLog struct {
 	// Signed is the number of entries signed since the store was opened.
 	Signed uint64
-	// Returned is the number of this node's own entries received from elsewhere since then.
+	// Returned is the number of this node's own entries that it has received from elsewhere since
+	// the store was opened.
 	Returned uint64
-	// FirstReturned and LastReturned are the positions of the first and last of them.
+	// FirstReturned and LastReturned are the sequence numbers of the first and last entries counted
+	// in Returned.
 	FirstReturned, LastReturned uint64
 	// Missing is an entry that this node's key has signed but this ledger lacks, or nil if none is
 	// known.
@@ -154,8 +156,8 @@ func (s *Store) publishFloor(e *ledger.Entry) {
 	}
 }
 
-// loadFloor reads the floor. It ignores one signed by another key, which belongs to a previous
-// identity of this directory.
+// loadFloor reads the floor, the newest entry known to carry this node's signature. It ignores a
+// stored floor that another key signed, which belongs to a previous identity of this directory.
 func (s *Store) loadFloor(ctx context.Context) error {
 	f, ok, err := raw.ReadFloor(ctx, s.ds)
 	if err != nil || !ok {

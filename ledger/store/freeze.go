@@ -26,7 +26,7 @@ type frozenLog struct {
 	cited    ledger.Hash       // see ledger.Freeze
 	disputed []ledger.Citation // the reachable disputed entries, in canonical order
 
-	reached map[ledger.Hash]*reachableEntry // the same by hash; owned by the committer
+	reached map[ledger.Hash]*reachableEntry // the reachable disputed entries, by hash; owned by the committer
 }
 
 type reachableEntry struct {
@@ -95,7 +95,9 @@ func (s *Store) freeze(ctx context.Context, b *batch) error {
 // if it can; see freezecache.go.
 func (s *Store) refreeze(ctx context.Context, all map[ledger.Origin]*proof.Evidence) (map[ledger.Origin]*frozenLog, error) {
 	now := map[ledger.Origin]*frozenLog{}
-	lowest := uint64(ledger.MaxHeight) // all disputed entries, and all entries citing them, are higher
+	// Every disputed entry, and so every entry that cites one, has a height above lowest. Entries
+	// up to that height need not be read.
+	lowest := uint64(ledger.MaxHeight)
 	sizes := map[ledger.Origin]*raw.Head{}
 	for _, h := range s.heads() {
 		sizes[h.Log.Origin] = h

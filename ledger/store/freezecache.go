@@ -16,7 +16,7 @@ type savedFrozen struct {
 	Freezes  map[ledger.Origin]uint64
 	Heads    []ledger.Citation
 	Tips     []ledger.Citation // reachable entries without a reachable successor
-	Followed []ledger.Citation // the other reachable entries
+	Followed []ledger.Citation // reachable entries that have a reachable successor
 }
 
 // Freezes returns the first disputed sequence number of each frozen log.

@@ -167,7 +167,9 @@ func (f *freezer) publish(ctx context.Context, now map[ledger.Origin]*frozenLog,
 	}
 	f.s.mu.Lock()
 	for o, z := range f.s.frozen {
-		if evidence[o] == nil { // another piece for the same position may have arrived
+		// For a log whose freeze has not moved in this round, keep the store's evidence. Another
+		// piece for the same position may have replaced it in the meantime.
+		if evidence[o] == nil {
 			now[o].evidence = z.evidence
 		}
 	}

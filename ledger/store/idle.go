@@ -25,7 +25,9 @@ type IdleMark struct {
 
 type savedIdle struct {
 	Inputs ledger.Hash
-	Heads  []ledger.Citation // ties the numbers of records in Inputs to these very records
+	// Heads holds the newest entry of each log. Inputs reflects only how many records there were,
+	// so the heads are needed to check that the ledger still has the same records.
+	Heads []ledger.Citation
 }
 
 // NewIdleMark returns the mark of a task that depends on the given kinds of records.

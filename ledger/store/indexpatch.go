@@ -28,7 +28,7 @@ type indexPatch struct {
 	byContent map[record.ContentID][]*DisputedEntry
 
 	mu       sync.Mutex
-	anchors  []uint64 // index positions of the anchors found so far, for a prefix of side
+	anchors  []uint64 // index positions of the anchors found so far; anchors[i] belongs to side[i]
 	searched uint64   // the remaining anchors are not below this index position
 }
 

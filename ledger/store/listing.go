@@ -52,7 +52,9 @@ func (l *Listing) Revision() string {
 		return ""
 	case last < 0:
 		return l.patch.digest.String()
-	default: // if any anchor moves, the last one does
+	default:
+		// A side-branch entry moves when its anchor does; see [indexPatch]. If any anchor moves, so
+		// does the last one, so the revision needs only that one.
 		return fmt.Sprintf("%v.%d", l.patch.digest, l.anchor(last))
 	}
 }
@@ -106,14 +108,17 @@ func (l *Listing) Since(old *Listing) (tail uint64, inserted []uint64) {
 		switch position := l.sidePosition(i); {
 		case !known && position < tail:
 			inserted = append(inserted, position)
-		case known && position >= tail: // it had no anchor, and lower entries have arrived
+		case known && position >= tail:
+			// The side-branch entry had no anchor, so it was at the end of the old listing. New
+			// entries that are not higher have been listed before it since.
 			for ; tail < position; tail++ {
 				inserted = append(inserted, tail)
 			}
 			tail++
 		}
 	}
-	for _, index := range old.patch.dropped { // a new entry may have cited it
+	// An entry that the old listing dropped is listed again if a new entry has made it reachable.
+	for _, index := range old.patch.dropped {
 		if _, dropped := slices.BinarySearch(l.patch.dropped, index); !dropped {
 			inserted = append(inserted, l.mainPosition(index))
 		}
@@ -141,7 +146,8 @@ func (l *Listing) at(ctx context.Context, position uint64) (*Stored, error) {
 	return entries[0], nil
 }
 
-// headers is like [Store.ByTime], but follows with the headers that only side branches have.
+// headers is like [Store.ByTime] for the listing. The headers that occur only on side branches come
+// last, in no particular order.
 func (l *Listing) headers(ctx context.Context, span TimeSpan) iter.Seq2[Timed, error] {
 	return func(yield func(Timed, error) bool) {
 		unseen := maps.Clone(l.patch.byHeader)
@@ -221,7 +227,8 @@ func (l *Listing) sidePosition(i int) uint64 {
 	return rankWithout(l.patch.dropped, l.anchor(i)) + uint64(i)
 }
 
-// mainPosition returns the position of the entry with an index position.
+// mainPosition converts a main-branch entry's position in the on-disk index to its position in the
+// listing.
 func (l *Listing) mainPosition(index uint64) uint64 {
 	inserted := sort.Search(len(l.patch.side), func(i int) bool { return l.anchor(i) > index })
 	return rankWithout(l.patch.dropped, index) + uint64(inserted)

@@ -263,7 +263,8 @@ func (s *Store) RecordAt(ctx context.Context, kind string, n uint64) (Ref, error
 	return e.Ref(), nil
 }
 
-// Numbered is like [Store.RecordAt] but returns the entry, which a ref does not identify in a forked log.
+// Numbered is like [Store.RecordAt], but returns the entry instead of its ref. In a forked log,
+// several entries can have the same ref.
 func Numbered(ctx context.Context, s *Store, kind string, n uint64) (*Stored, error) {
 	x, release, err := s.records(ctx, kind)
 	if err != nil {

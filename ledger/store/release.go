@@ -33,8 +33,9 @@ func ReleaseWriteLogs(dir string) (err error) {
 	return db.Close()
 }
 
-// hasLargeMemtable reports whether a database exists, and was last written with another memtable size than
-// [endedTableBytes]. The logs' lengths cannot tell, because they exclude the reserved space.
+// hasLargeMemtable reports whether a database exists, and was last written with a memtable size
+// other than [endedTableBytes]. It reads Pebble's options files, because the length of a
+// write-ahead log does not show how much disk space is reserved for it.
 func hasLargeMemtable(dir string) (bool, error) {
 	files, err := durable.Glob(dir, "OPTIONS-*")
 	if err != nil {

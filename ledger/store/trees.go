@@ -96,7 +96,8 @@ func (t *trees) offer(entries []batchEntry) {
 	}
 }
 
-// growTrees brings the trees of all long logs up to date. The committer then keeps them so.
+// growTrees brings the Merkle trees of all long logs up to date. From then on, the committer adds
+// each new entry to them.
 func (s *Store) growTrees(ctx context.Context) error {
 	for _, head := range s.Logs() {
 		if head.Seq < longLog {

@@ -92,8 +92,8 @@ type heldCache struct {
 	held    *Held
 	version uint64
 	order   []ledger.Origin // all logs and frozen origins, sorted
-	logs    int             // number of logs in order
-	frozen  int             // number of frozen origins in order
+	logs    int             // number of logs when order was built
+	frozen  int             // number of frozen origins when order was built
 }
 
 // Held returns a view of the store's current contents. It is cached until the ledger changes.
