@@ -185,7 +185,9 @@ func (n *Network) storeEvidence(ev *proof.Evidence, from peer.ID) {
 		n.log.Error("this node's own log is frozen; signing has stopped", "seq", ev.Seq(), "what", ev.String())
 	}
 	if again && held.Seq() == ev.Seq() || len(ev.Bytes()) > MaxMessage {
-		return // a node with the earlier evidence gains nothing; sync delivers it
+		// Do not gossip evidence that is too large, or that leaves the freeze where it was: nodes
+		// that have the earlier evidence gain nothing from it. Sync delivers it instead.
+		return
 	}
 	select {
 	case n.gossip.accuse <- ev:
@@ -324,9 +326,10 @@ func (n *Network) answerAccuse(f *framer, from peer.ID, body []byte) error {
 	return f.send(frameNone, nil)
 }
 
-// disputes reports whether a cited entry is in the disputed part of its log. If the origin is
-// unknown, it asks the peer for evidence. A peer must hold everything its entries cite, so it must
-// supply evidence for any origin. Inventing an origin costs an entry with its proof of work.
+// disputes reports whether a cited entry is in the disputed part of its log. If the cited origin is
+// unknown here, it first asks the peer for evidence against that origin. The peer must hold
+// everything that its entries cite, so it must be able to supply the evidence. An attacker cannot
+// invent such origins for free: each must be cited by an entry, which costs a proof of work.
 func (b *neighbour) disputes(s *session, c ledger.Citation) (bool, error) {
 	if !b.n.accusable(c.Origin) {
 		if _, err := b.askEvidence(s, c.Origin); err != nil {

@@ -32,12 +32,14 @@ type headCheck struct {
 	wanted int
 	others map[peer.ID]bool // peers whose votes count; set before start
 
-	mu       sync.Mutex
-	stage    SigningState
-	why      string
-	asking   map[peer.ID]bool
-	knows    map[peer.ID]bool   // peers that hold part or all of the local log and nothing newer
-	none     map[peer.ID]bool   // peers that had none of the log when first asked, so any entries came from here
+	mu     sync.Mutex
+	stage  SigningState
+	why    string
+	asking map[peer.ID]bool
+	knows  map[peer.ID]bool // peers that hold part or all of the local log and nothing newer
+	// none holds the peers that had no entry of this node's log when first asked. They may have
+	// received entries from this node since, which says nothing about newer ones.
+	none     map[peer.ID]bool
 	intact   map[peer.ID]uint64 // the last [have.intactSince] of each peer whose vote counts
 	settling bool
 	returned uint64 // own entries received from peers when voting began
@@ -60,7 +62,7 @@ func newHeadCheck(n *Network) *headCheck {
 		s.pause = n.o.Paused
 	}
 	for id := range n.configured {
-		if n.admits(id) { // no other peer can be asked
+		if n.admits(id) { // in a private network, only readers can be asked
 			s.others[id] = true
 		}
 	}
@@ -89,8 +91,8 @@ func newHeadCheck(n *Network) *headCheck {
 // cannot tell, because others may have joined after the copy was made.
 func (s *headCheck) nobodyToAsk() bool { return s.knowsNoPeer() && s.pause == "" }
 
-// knowsNoPeer reports whether the network is closed and has no peer whose vote counts. A party that
-// has left stays in the peer list, but may never run again.
+// knowsNoPeer reports whether the network is closed and has no peer whose vote counts. It ignores
+// former parties, which stay in the peer list although their nodes may never run again.
 func (s *headCheck) knowsNoPeer() bool {
 	for id := range s.others {
 		if !s.hasLeft(id) {
@@ -165,9 +167,9 @@ func (n *Network) ConfirmOnlyCopy() error {
 	return n.MaySign()
 }
 
-// confirmable reports whether the node waits for peers without any sign that its log is outdated.
-// A pause is such a sign, unless there is no peer to wait for or enough have answered. The caller
-// holds mu.
+// confirmable reports whether the node is waiting for peers, but has no reason to think that its
+// log is outdated. A paused node does have such a reason, unless it has no peer to wait for or
+// enough peers have answered. The caller holds mu.
 func (s *headCheck) confirmable() bool {
 	switch {
 	case s.stage != SigningWaiting:
@@ -312,7 +314,9 @@ func (s *headCheck) followOwnLog() {
 func (s *headCheck) enough() bool {
 	none := len(s.none)
 	if row, _ := s.n.store.Row(s.n.own); row.Size() == 0 {
-		return len(s.knows)+none >= s.wanted || s.nobodyToAsk() // the local log is empty too
+		// The local log is empty, so a peer that has no entry of it agrees, and counts as a full
+		// vote.
+		return len(s.knows)+none >= s.wanted || s.nobodyToAsk()
 	}
 	return len(s.knows) >= s.wanted || s.nobodyToAsk() ||
 		len(s.knows)+none >= s.wanted && len(s.knows)+none > len(s.others)/2
@@ -374,9 +378,10 @@ func (s *headCheck) serves(id peer.ID, size uint64) {
 	}
 }
 
-// heard is called after each comparison with a neighbour, before any entries are fetched. Until the
-// first signature every neighbour is asked, because an entry is proof whichever peer has it. A node
-// that started as a copy goes on asking, for [Network.AllPartiesVouch].
+// heard is called after each comparison with a neighbour, before any entries are fetched. It asks
+// the neighbour for its newest entry of this node's log. Even a neighbour without a vote is asked,
+// because a signed entry is proof whichever peer has it. The asking ends with the node's first
+// signature, unless the node started as a copy: [Network.AllPartiesVouch] then needs the answers.
 func (s *headCheck) heard(b *neighbour, intactSince uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -35,7 +35,7 @@ func DescribePause(pause string) string {
 }
 
 // startedAsCopy reports whether the node started as a copy and has not signed since. Such a node
-// believes any sign that it is not the only one.
+// believes even a single report that another node is using its key.
 func (s *headCheck) startedAsCopy() bool {
 	return IsCopy(s.startCause) && s.n.store.OwnLog().Signed == 0
 }
@@ -51,7 +51,9 @@ func (s *headCheck) beginPause(cause string) {
 	clear(s.none)
 	s.wait()
 
-	s.n.running.Go(func() { // an idle neighbour would not be asked for most of a minute
+	// Neighbours are asked after each comparison. Start the comparisons now, because the next one
+	// with an idle neighbour may be most of a minute away.
+	s.n.running.Go(func() {
 		for _, b := range s.n.allNeighbours() {
 			b.kick()
 		}
@@ -75,11 +77,12 @@ func (s *headCheck) needsOperator() bool {
 	return IsCopy(s.pause) && !g.Open && len(g.Named()) == 1 && s.n.o.Confirmations == 0
 }
 
-// AllPartiesVouch reports whether the network has other parties, and all of them have confirmed that this
-// node has every entry of its log that they received after a time.
+// AllPartiesVouch reports whether every other party has confirmed that this node lacks none of its
+// own entries that the party received after since. It reports false if there is no other party.
 //
-// A party that was itself rolled back after that time cannot confirm this, although its answer ends the
-// wait for signing. Nor can a party that has nothing of the log, or whose release does not report rollbacks.
+// Three kinds of party cannot confirm this, although their answers do end the wait for signing: a
+// party that was itself rolled back after since, a party whose release does not report rollbacks,
+// and a party that has no entry of this node's log, unless the log was empty at the start.
 func (n *Network) AllPartiesVouch(since time.Time) bool {
 	if n.MaySign() != nil {
 		return false

@@ -64,9 +64,12 @@ func (r *runTracker) twin(now time.Time) bool {
 	return r.turns >= twinTurns && now.Sub(r.at) < twinTime
 }
 
-// hearRun records the run ID of the neighbour's request. It takes up to two idle intervals to see two
-// run IDs alternate, and a copy that has just started would sign before then. So if the previous run
-// still answers when a new one appears, the response to this very request reports a twin.
+// hearRun records the run ID of the neighbour's request.
+//
+// Twins normally show as two run IDs that alternate. That takes up to two idle intervals to see,
+// and a copy that has just started would sign before then. So when a new run ID appears, hearRun
+// probes the connections of both runs. If both answer, it records a twin at once, in time for the
+// response to the current request.
 func (b *neighbour) hearRun(id runID, conn network.Conn) {
 	b.mu.Lock()
 	previous := b.runs.hear(id, conn, time.Now())

@@ -191,8 +191,9 @@ func (p *linkConn) pushEntry(ctx context.Context, e *store.Stored) error {
 	return p.write(framePush, e.Append([]byte{byte(e.Hops + 1)}))
 }
 
-// mayForward reports whether an entry is known to be below the hop limit, or was imported. An imported
-// entry is pushed with a count of 1, which the peer takes as unknown because this node did not write it.
+// mayForward reports whether an entry may be pushed over a link: it is known to be below the hop
+// limit, or it was imported. An imported entry is pushed with a hop count of 1. The peer treats
+// that count as unknown, because a true count of 1 can only come from the entry's origin.
 func (n *Network) mayForward(e *store.Stored) bool {
 	return e.Hops < uint32(n.genesis.MaxHops) && (e.Hops == 0 || e.HopsKnown(n.own))
 }

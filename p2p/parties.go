@@ -237,8 +237,8 @@ func (p *parties) touch() {
 	kick(p.wake)
 }
 
-// reportedLinks returns the connections that the connected parties have reported, and whether all of
-// them have.
+// reportedLinks returns the connections that the connected parties have reported. If a connected
+// party has sent no report yet, it returns nil and false.
 func (p *parties) reportedLinks() (graph linkGraph, complete bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

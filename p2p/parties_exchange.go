@@ -31,9 +31,9 @@ type partiesMessage struct {
 	Ballots4 []peer.ID `json:"ballots4,omitempty"`
 	Ballots5 []peer.ID `json:"ballots5,omitempty"`
 	Books    []peer.ID `json:"books,omitempty"`
-	// Private likewise lists those that support [PrivateProtocolID].
+	// Private lists the connected parties that support [PrivateProtocolID].
 	Private []peer.ID `json:"private,omitempty"`
-	// Handover likewise lists those that support [HandoverProtocolID].
+	// Handover lists the connected parties that support [HandoverProtocolID].
 	Handover []peer.ID `json:"handover,omitempty"`
 	// Relayed lists the connected parties that the sender reaches only through a relay. Relays lists
 	// the relays, other than parties, through which the sender can be reached.
@@ -210,7 +210,9 @@ func (p *parties) hear(s network.Stream, from peer.ID) error {
 	p.mu.Unlock()
 
 	if b := p.n.neighbour(from); b != nil && lostSlot {
-		b.kick() // its next comparison was planned for a peer that reports changes
+		// This node has lost its slot, so the peer no longer reports its changes. The next
+		// comparison was scheduled on the assumption that it would.
+		b.kick()
 	}
 	p.n.servers.consider(s.Conn(), m.Offer)
 	p.n.sources.addReferrals(s.Conn(), m.Referrals)

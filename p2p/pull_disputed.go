@@ -101,8 +101,8 @@ func (b *neighbour) disputedPast(s *session, c ledger.Citation) ([]disputedEntry
 	return p.first(), failed
 }
 
-// ancestors collects the disputed ancestors of an entry. When there are too many it keeps the
-// lowest, whose own ancestors are lower still.
+// ancestors collects the disputed ancestors of an entry. When there are too many, it keeps those
+// with the lowest heights. An entry depends only on lower entries, so those can be stored first.
 type ancestors struct {
 	most  int
 	known map[ledger.Hash]bool // true once found, false while in todo

@@ -27,12 +27,15 @@ func AskFrontier(ctx context.Context, h host.Host, id peer.ID, own *store.Store)
 	return theirs, err
 }
 
-// FindDifferences compares the parties' logs in own with those of a connected peer, and calls found with
-// the peer's first different entry of each. That entry is unverified, and has no record. own must be a
-// ledger of the peer's network, which need not be this node's.
+// FindDifferences compares each party's log in own with a connected peer's copy of it. For each log
+// that differs, it calls found with the peer's entry at the first difference. That entry is
+// unverified, and has no record. own must be a ledger of the peer's network, which need not be this
+// node's network.
 func FindDifferences(ctx context.Context, h host.Host, id peer.ID, own *store.Store, found func(*ledger.Entry) error) error {
 	if gated, ok := h.(gatedHost); ok {
-		h = gated.Host // a retired key is no reader any more, and is sent only positions
+		// Bypass the gate, which would refuse a peer whose key has been retired and is no longer a
+		// reader. That is safe, because the requests below reveal only log positions.
+		h = gated.Host
 	}
 	holds := func(c ledger.Citation) bool {
 		e, err := own.Get(ctx, store.Ref{Origin: c.Origin, Seq: c.Seq})

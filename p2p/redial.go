@@ -59,7 +59,9 @@ func (n *Network) keepConnected(p peer.AddrInfo) {
 			if _, full := n.sources.lastFull(p.ID); full {
 				sleep(n.ctx, reviewInterval) // the review of sources decides when to redial
 			}
-			if redial = n.redial.next(); time.Since(since) > wait { // otherwise it had no slot for this node
+			// Reset the backoff only if the connection lasted. A peer that closes it quickly had no
+			// slot for this node.
+			if redial = n.redial.next(); time.Since(since) > wait {
 				wait = retryMin
 			}
 		}
@@ -98,7 +100,7 @@ func (n *Network) connect(p peer.AddrInfo, abort <-chan struct{}) bool {
 		return n.host.Network().Connectedness(p.ID) == network.Connected
 	}
 	if s, ok := n.host.Network().(*swarm.Swarm); ok {
-		s.Backoff().Clear(p.ID) // keepConnected has its own
+		s.Backoff().Clear(p.ID) // keepConnected does its own backoff
 	}
 	ctx, cancel := context.WithTimeout(n.ctx, dialTimeout)
 	defer cancel()

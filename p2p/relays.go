@@ -34,7 +34,7 @@ type relays struct {
 	wake    chan struct{}
 
 	mu sync.Mutex
-	// extra are the relays that this node stays connected to only for that purpose.
+	// extra holds the peers that this node stays connected to only in order to use them as relays.
 	extra        map[peer.ID]relay.Code
 	reservations map[network.Conn]*reservation
 }
@@ -44,7 +44,7 @@ type reservation struct {
 	since     time.Time // zero unless the relay has granted it
 	renewAt   time.Time
 	err       error     // of the last attempt
-	observers []peer.ID // as last named to the relay
+	observers []peer.ID // the observers at the last attempt; a change triggers a renewal
 }
 
 func newRelays(n *Network) *relays {
@@ -164,7 +164,7 @@ func (r *relays) renewReservations() {
 	}
 }
 
-// enrol names the members of a chain's last network to a relay.
+// enrol asks a relay to serve the members of the last network in a chain of handovers.
 func (r *relays) enrol(ctx context.Context, id peer.ID, c *handover.Chain) error {
 	r.mu.Lock()
 	token := r.extra[id].Token
@@ -172,7 +172,7 @@ func (r *relays) enrol(ctx context.Context, id peer.ID, c *handover.Chain) error
 	if token != "" {
 		return relay.Enrol(ctx, r.n.host, id, token, c, r.n.observers()...)
 	}
-	if !r.n.speaks(id, ProtocolID) { // a node follows handovers by itself
+	if !r.n.speaks(id, ProtocolID) { // a relay that is also a node learns of handovers by itself
 		_ = relay.Enrol(ctx, r.n.host, id, "", c) // release 0.2.0 refuses this
 	}
 	return nil
@@ -187,7 +187,7 @@ func (n *Network) EnrolSuccessor(ctx context.Context, c *handover.Chain) {
 	}
 }
 
-// reserve asks a relay for a slot, after naming this network's members.
+// reserve enrols this network's members with a relay, and then asks the relay for a slot.
 func (r *relays) reserve(id peer.ID) error {
 	n := r.n
 	ctx, cancel := context.WithTimeout(network.WithNoDial(n.ctx, "connected"), ioTimeout)

@@ -166,7 +166,8 @@ func (g linkGraph) add(a, b peer.ID, direct bool) {
 	}
 }
 
-// singlePoints returns the machines without which a quorum of cosigners still runs, but is split.
+// singlePoints returns the single points of failure. If such a machine fails, a quorum of cosigners
+// is still running, but no quorum of them can reach each other.
 func (g linkGraph) singlePoints(cosigners []peer.ID, quorum int) (points []peer.ID) {
 	for _, failed := range slices.Sorted(maps.Keys(g)) {
 		left := slices.DeleteFunc(slices.Clone(cosigners), func(id peer.ID) bool { return id == failed || g[id] == nil })

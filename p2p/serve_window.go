@@ -68,8 +68,9 @@ func (w *sendWindow) adjust(batch sentBatch) {
 	delay := time.Since(batch.at)
 	w.roundTrip = min(w.roundTrip, delay)
 
-	// A transport in slow start spreads a window over a second round trip. Taking that for a queue halves
-	// a distant peer's speed, which is worth it only while the cosigners need the bandwidth.
+	// A transport in slow start needs a second round trip to deliver a window, which looks like
+	// queueing delay. Reacting to that delay halves a distant peer's speed. The allowed delay is
+	// therefore doubled, except during heavy writes, when the cosigners need the bandwidth.
 	began, heavy := w.uplink.burst()
 	allowed := w.roundTrip + queueTarget
 	if !heavy {

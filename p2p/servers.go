@@ -78,10 +78,12 @@ func (s *servers) consider(c network.Conn, signed []byte) {
 	})
 }
 
-// dialBackAddrs returns those offered addresses that have the IP address of the observer's own
-// connection. Otherwise anybody could make the party, and all the newcomers that it refers, dial
-// somebody else. A relay hides that IP address, and dialling a tunnel's client would reveal the
-// party's own address.
+// dialBackAddrs returns the offered addresses that have the same IP address as remote, the
+// observer's end of its connection. Otherwise anybody could make the party, and all the newcomers
+// that it refers, dial somebody else.
+//
+// It returns none for a connection through a relay, which hides the observer's IP address. It also
+// returns none for a tunnel's client, because dialling back would reveal the party's own address.
 func dialBackAddrs(remote ma.Multiaddr, offered []ma.Multiaddr) []ma.Multiaddr {
 	if !isPlain(remote) {
 		return nil
@@ -99,8 +101,9 @@ func isPlain(a ma.Multiaddr) bool {
 	return tcp || quic
 }
 
-// dialBack returns the first address at which an observer answers, or nil. It dials from another port
-// than the node's, to which the observer's router would be open anyway.
+// dialBack returns the first address at which an observer answers, or nil. It does not dial from
+// the node's own port. The observer's router already lets traffic from that port through, so an
+// answer would not show that others can reach the observer.
 func (s *servers) dialBack(ctx context.Context, id peer.ID, addrs []ma.Multiaddr) ma.Multiaddr {
 	select {
 	case s.dialing <- struct{}{}:

@@ -9,10 +9,10 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 )
 
-// A node with a slot is a neighbour: it gets gossip, is told of every change, and is pulled from. A node
-// without one waits. It stays connected, because a handshake costs as much as a dozen comparisons, but
-// it has to ask for news itself. Nodes of older releases do that too, since they take any connected
-// node for a neighbour.
+// A node with a slot is a neighbour: it gets gossip, is told of every change, and is pulled from. A
+// node without a slot waits. It stays connected, because a handshake costs as much as a dozen
+// comparisons, but it has to poll for changes. Nodes of older releases know nothing of slots, but
+// they poll anyway, because they treat every connected node as a neighbour.
 //
 // A waiting node claims a slot whenever its ledger differs, so the slots rotate only while there is
 // something to exchange.
@@ -30,7 +30,7 @@ func (n *Network) assignSlot(id peer.ID, claim bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	switch {
-	case !connected, !admitted: // strangers must not take the observers' slots
+	case !connected, !admitted: // in a private network, slots are kept for admitted readers
 		n.forget(id)
 		delete(n.waiting, id)
 		n.servers.forget(id)
@@ -106,7 +106,8 @@ func (n *Network) displacedBy(id peer.ID, holders []*neighbour) *neighbour {
 
 	preferred := servers < serverSlots && n.servers.has(id)
 	unfair := from[first.address] > from[n.addressOf(id)]+1
-	// An observer's slots do not rotate: each displaced node would displace another at its next source.
+	// If this node is an observer, it does not rotate its slots. A displaced node would move to
+	// another source and displace a neighbour there, which would then do the same.
 	turnOver := time.Since(first.since) >= minStay && !n.sources.reviewed()
 	if preferred || unfair || turnOver {
 		return first

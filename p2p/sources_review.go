@@ -16,7 +16,9 @@ type reviewer struct {
 	asked    time.Time     // when referrals were last requested
 	askPause time.Duration // until referrals may be requested again
 	marked   time.Time
-	mark     uint64 // how many entries both this node and a party had when marked was set
+	// mark is the number of entries that both this node and a party had at the time in marked. An
+	// observer that still has fewer after [lagTime] is lagging.
+	mark uint64
 }
 
 // run reviews the sources until the network closes.
@@ -90,9 +92,9 @@ func (r *reviewer) works(b *neighbour) bool {
 	return digest != nil && !b.refusesUs() && !r.withholds(b.id)
 }
 
-// replaceLagging replaces the observers that have been behind a party for [lagTime]. Their lag would
-// otherwise go unnoticed, because the other sources deliver the entries. A party's entry count is
-// believed only as far as this node has the entries.
+// replaceLagging replaces the observers that still have fewer entries than a party had [lagTime]
+// ago. Their lag would otherwise go unnoticed, because the other sources deliver the entries. A
+// party could overstate its entry count, so the count is capped at this node's own.
 func (r *reviewer) replaceLagging(candidates []*neighbour) {
 	if time.Since(r.marked) < lagTime {
 		return
@@ -111,9 +113,10 @@ func (r *reviewer) replaceLagging(candidates []*neighbour) {
 	r.marked = time.Now()
 }
 
-// neededParties returns the parties to dial or keep: the sources, those that may have a slot while
-// sources are lacking, and those to which no other needed party is connected. The last rule keeps one
-// party to compare with, and finds the entries of a party that is cut off from the others.
+// neededParties returns the parties to dial or stay connected to. A party is needed if it is a
+// current source, if it may have a free slot while this node lacks sources, or if no other needed
+// party is connected to it. The last rule ensures that there is always one party to compare digests
+// with, and that this node gets the entries of a party that is cut off from the others.
 func (r *reviewer) neededParties(current []peer.ID) (needed []peer.ID) {
 	for _, id := range r.order {
 		_, full := r.lastFull(id)
@@ -133,8 +136,9 @@ func (r *reviewer) neededParties(current []peer.ID) (needed []peer.ID) {
 		}
 	}
 
-	// A party that is full may close the connection. Reconnecting at once, or to all parties, would
-	// push out other observers in turn.
+	// A party that is full may close the connection. Reconnect to only one full party, and only
+	// after its poll interval. Each new connection can push out another observer, which would then
+	// reconnect too.
 	mayReturn := !slices.ContainsFunc(r.order, r.justLeft)
 	for _, id := range r.order {
 		_, full := r.lastFull(id)
@@ -165,7 +169,8 @@ func (r *reviewer) spareAllBut(needed []peer.ID) {
 		}
 		spared[id] = true
 		r.n.parties.noteSpared(id)
-		// Fetching a receipt dials the cosigners.
+		// Keep the party's addresses in the peerstore, because fetching a receipt dials the
+		// cosigners even if they are spared.
 		r.n.host.Peerstore().AddAddrs(id, r.n.parties.addrs(id), peerstore.TempAddrTTL)
 	}
 	r.spare(spared)

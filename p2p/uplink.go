@@ -113,7 +113,8 @@ func (u *uplink) burst() (began time.Time, heavy bool) {
 	return u.firstWrite, time.Since(u.lastHeavy) <= quietTime
 }
 
-// noteDelay records whether a batch was acknowledged late, and reports whether any was recently.
+// noteDelay records whether a batch was acknowledged late. It reports whether any batch was late
+// within the last [quietTime].
 func (u *uplink) noteDelay(late bool) (congested bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
