@@ -42,13 +42,14 @@ func (n *Node) Access() *Access { return n.access }
 func (a *Access) ReadingPeers() map[peer.ID]bool {
 	s, err := a.Records.State(context.Background())
 	if err != nil {
-		return nil // warnings reports it
+		return nil // Access.warnings reports the error
 	}
 	return s.Peers
 }
 
-// mayFetchEarlier reports whether a peer may have the ledger of an earlier network, or a cut. A
-// former party gets the ledgers that named it, unless its key was frozen.
+// mayFetchEarlier reports whether a peer may fetch the ledger of an earlier network, or a cut (the
+// ledger proposed as final during a handover). A former party may fetch the ledgers of the networks
+// that it belonged to, unless its key was frozen.
 func (a *Access) mayFetchEarlier(id peer.ID, wanted ledger.Hash) bool {
 	switch {
 	case !a.reader.Genesis().Private:

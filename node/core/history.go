@@ -29,10 +29,10 @@ type Earlier struct {
 // history holds the final ledgers of the node's earlier networks.
 type history struct {
 	networks []*Earlier       // newest first
-	service  *earlier.Service // serves their ledgers, and cuts
-	missing  bool             // one of those ledgers is being fetched
+	service  *earlier.Service // serves earlier ledgers, and those proposed as final (cuts)
+	missing  bool             // the ledger of an earlier network is being fetched
 	kept     *datadir.Ledger  // see [Node.KeptCopy]
-	fetched  atomic.Uint64    // entries of those ledgers received so far
+	fetched  atomic.Uint64    // entries of earlier ledgers received so far
 }
 
 // Earlier returns the earlier networks whose ledgers the node has, newest first.
@@ -127,7 +127,9 @@ func (n *Node) fetchEarlier(ctx context.Context, s *earlier.Service, want *ledge
 			break
 		}
 	}
-	n.Restart() // also if the ledger has arrived by other means
+	// Restart even if nothing had to be imported here, because the ledger may have arrived by other
+	// means.
+	n.Restart()
 	return nil
 }
 

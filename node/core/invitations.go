@@ -46,8 +46,9 @@ func (n *Node) Vacant() bool {
 	return datadir.Provisional(n.ledger.Genesis()) && len(n.ledger.Store().Frontier()) == 0
 }
 
-// A newcomer asks for the chain at these intervals: often at first, and less often while the
-// approvals take their time. Once it is a party, the others also connect to it.
+// A newcomer polls for the handover that admits it. The interval grows from admissionSoon to
+// admissionLater, because the parties may take a long time to approve. A long interval does little
+// harm: once the newcomer is a party, the other parties connect to it.
 const (
 	admissionSoon  = time.Second
 	admissionLater = 20 * time.Second
@@ -107,7 +108,8 @@ func (p *parties) answered() *change.Answered {
 	return &change.Answered{Network: i.Network, ID: *i.Succeeds, From: i.From, Party: j.Party, Key: j.Key, Expired: j.Withdrawn}
 }
 
-// keyFor returns the key that answers an invitation. A party answers with its next key.
+// keyFor returns the key with which to answer an invitation. A node that is already a party answers
+// with a new key, which replaces its current key after the handover; see [identity.NextFile].
 func (n *Node) keyFor(i *founding.Invitation) (ed25519.PrivateKey, error) {
 	if g := n.ledger.Genesis(); *i.Succeeds == g.Network() && g.Names(n.own) {
 		if party := g.Parties.Of(n.own); party != i.To {
@@ -152,7 +154,8 @@ func (p *parties) awaited() *founding.Joining {
 	return j
 }
 
-// awaitAdmission polls a newcomer's contacts for the chain, until ctx is done.
+// awaitAdmission runs until ctx is done. While this node has answered an invitation and waits to be
+// admitted, it polls the invitation's contacts for their chain of handovers.
 func (p *parties) awaitAdmission(ctx context.Context) {
 	for pause := admissionSoon; ; {
 		select {
@@ -174,8 +177,9 @@ func (p *parties) awaitAdmission(ctx context.Context) {
 	}
 }
 
-// adopt handles a peer's chain. A newcomer joins once certified links lead from the network of its
-// invitation to one that names its key.
+// adopt handles the chain of handovers that a peer has sent. If this node is waiting to be
+// admitted, it joins once the certified handovers lead from the network that invited it to a
+// network that names its key.
 func (p *parties) adopt(theirs *handover.Chain) error {
 	p.joining.Lock()
 	defer p.joining.Unlock()
@@ -201,7 +205,9 @@ func (p *parties) adopt(theirs *handover.Chain) error {
 	if err := change.WriteChain(p.node.o.Data, c); err != nil {
 		return err
 	}
-	p.node.ledger.Gate.End() // a record in the provisional network would keep the node there
+	// Stop accepting records. A newcomer can leave its provisional network only while that
+	// network's ledger is empty.
+	p.node.ledger.Gate.End()
 	p.node.Restart()
 	return nil
 }

@@ -26,14 +26,17 @@ func (n *Node) KeptCopy() *records.Reader {
 
 // openKeptCopy opens the ledger for [Node.KeptCopy], or returns nil if there is none.
 func (n *Node) openKeptCopy(ctx context.Context, missing *records.MissingError) *datadir.Ledger {
-	if !missing.Certified || n.ledger.Genesis().Names(n.own) { // a party must see the records that it writes
+	// A party never reads from a kept copy, because it must see the records that it writes to the
+	// current network.
+	if !missing.Certified || n.ledger.Genesis().Names(n.own) {
 		return nil
 	}
 	return datadir.OpenLastCopy(ctx, n.o.Data, n.parties.chain, missing.Network)
 }
 
-// missingWarnings warns if the node lacks an earlier ledger. With a kept copy, it is not the older
-// records that its user misses.
+// missingWarnings warns if the node lacks an earlier ledger. The usual message says that older
+// records are left out. It is replaced if the node reads from a [Node.KeptCopy], which has the
+// older records.
 func (n *Node) missingWarnings() []health.Warning {
 	all := datadir.MissingWarnings(n.ledger.Reader)
 	if kept := n.KeptCopy(); kept != nil {
@@ -42,8 +45,9 @@ func (n *Node) missingWarnings() []health.Warning {
 	return all
 }
 
-// stageFinal stores the final ledger that replaces the kept copy. The copy is open, so the ledger waits
-// among the cuts, from where the restart moves it into place.
+// stageFinal stores an earlier network's final ledger, which is to replace the [Node.KeptCopy].
+// That copy is still open, so the ledger is stored in a [change.CutDir]. The next restart moves it
+// into place.
 func (n *Node) stageFinal(ctx context.Context, f *ledger.EntryFileReader, want *ledger.Predecessor, progress func(intake.ImportProgress)) (err error) {
 	cut := change.CutDir(n.o.Data, want.Digest)
 	staging := cut + ".new"

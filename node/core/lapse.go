@@ -23,7 +23,7 @@ import (
 const (
 	lapseTimeout = 10 * time.Second
 	lapseCheck   = time.Second      // how often an observer looks whether it is refused
-	lapseRetry   = 20 * time.Second // how long it waits before it asks again
+	lapseRetry   = 20 * time.Second // how long a refused observer waits before it asks again
 )
 
 // exchangeLapses serves and fetches the evidence behind lapsed admissions until ctx is done.
@@ -45,12 +45,13 @@ func (a *Access) serveLapse(ctx context.Context, s libp2pnet.Stream) {
 
 	if ev := a.lapseEvidence(ctx, s.Conn().RemotePeer()); ev != nil {
 		_ = s.SetWriteDeadline(time.Now().Add(lapseTimeout))
-		_, _ = s.Write(ev.Bytes()) // the observer asks again
+		_, _ = s.Write(ev.Bytes()) // if the write fails, the observer asks again
 	}
 }
 
-// lapseEvidence returns the evidence against the key that admitted an observer, or nil. A thief may
-// have made the admission, so evidence that contains a record is withheld.
+// lapseEvidence returns the evidence against the key that admitted an observer, or nil. It
+// withholds evidence that contains a record, because a thief may have used the key to admit the
+// observer, who must then not see the ledger's contents.
 func (a *Access) lapseEvidence(ctx context.Context, observer peer.ID) *proof.Evidence {
 	state, err := a.Records.State(ctx)
 	if err != nil {
@@ -69,7 +70,8 @@ func (a *Access) lapseEvidence(ctx context.Context, observer peer.ID) *proof.Evi
 	return nil
 }
 
-// fetchLapses asks each party that refuses this node for the evidence behind that.
+// fetchLapses asks each party that refuses this node for the evidence against the key that admitted
+// this node. It keeps doing so until ctx is done.
 func (a *Access) fetchLapses(ctx context.Context, net Network, log *slog.Logger) {
 	for {
 		pause := lapseCheck

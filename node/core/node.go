@@ -95,7 +95,8 @@ func (n *Node) openParts(ctx context.Context) (err error) {
 	}
 	n.cleanUp()
 
-	// The network consults these two as soon as a peer connects.
+	// Set n.access and n.parties before joining the network, which consults both as soon as a peer
+	// connects.
 	n.access = newAccess(n.safeguards, n.ledger.Reader, n.own)
 	if n.parties, err = n.newParties(); err != nil {
 		return err
@@ -146,7 +147,9 @@ func (n *Node) openLedger(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// Opening may have revealed a copy. A node that has just given entries up has a gap, but no pause.
+	// Read the restore state only now, because opening the ledger may have detected that the
+	// directory is a copy. A node that has just given up on missing entries is no longer paused,
+	// but peers may still return those entries. Its state then has a gap.
 	watch.restored = datadir.Restored(n.o.Data) || !health.ReadRestoreState(n.o.Data).Gap.IsZero()
 	if row, _ := n.ledger.Store().Row(n.own); row.Size() == 0 && !watch.restored {
 		watch.usedKey = sync.OnceFunc(n.recordUsedKey)

@@ -23,8 +23,8 @@ import (
 	"pyvnode/p2p"
 )
 
-// sealGrace is how long the assembler waits for the last signers, which collect checkpoints before
-// they seal.
+// sealGrace is how long the party that assembles a handover's final ledger waits for the remaining
+// signers to seal their logs. It allows for the time in which they first collect checkpoints.
 const sealGrace = checkpointsTime + 5*time.Second
 
 // BookRoles resolves the roles of books in a change of parties. They are part of the signed terms, so
@@ -59,7 +59,7 @@ type parties struct {
 	exchange *change.Exchange
 	survey   func() *survey.Survey // built on first use, because it needs the network
 	ready    chan struct{}         // closed once the node has started
-	tasks    *chores.Runner        // nil until then
+	tasks    *chores.Runner        // nil until the node has started
 	joining  sync.Mutex            // serialises a newcomer's adoption of chains
 }
 
@@ -99,7 +99,8 @@ func (n *Node) Parties() change.Service { return n.parties }
 // Chain returns the handovers that lead to the node's network.
 func (n *Node) Chain() *handover.Chain { return n.parties.chain }
 
-// start begins the automatic steps.
+// start begins the background work for changes of parties: taking this node's steps in a handover,
+// exchanging handovers with peers, awaiting admission, and comparing ledgers with the parties.
 func (p *parties) start() {
 	p.exchange = change.NewExchange(p.Party, p.node.net.Host(), p.adopt, p.survey().CompareEarlier)
 	close(p.ready)

@@ -16,8 +16,9 @@ import (
 // retireTime limits how long an unresponsive relay delays the switch to the next network.
 const retireTime = 5 * time.Second
 
-// retireKey frees the relay's address if the node is about to switch to a network without its key. A
-// relay of release 0.2.0 does not follow handovers, and takes this only from the old key.
+// retireKey releases the node's public address at its relay, if the node is about to switch to a
+// network that does not name its key. That must happen before the switch: a relay of release 0.2.0
+// does not follow handovers, so it lets only the old key release the address.
 func (n *Node) retireKey() {
 	own := n.own
 	c, _ := datadir.ReadStoredChain(n.o.Data) // the next start reports damage
@@ -48,7 +49,8 @@ func (n *Node) ReplacedKeys() map[peer.ID]peer.ID {
 	return all
 }
 
-// followReplacedKeys updates the relays and links that settings name by a replaced key.
+// followReplacedKeys updates the peer IDs of the relays and links in o. The settings may still have
+// keys that a handover has since replaced.
 func (n *Node) followReplacedKeys(o *p2p.Options) {
 	replaced := n.ReplacedKeys()
 	o.Relays = slices.Clone(o.Relays)

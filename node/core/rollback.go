@@ -19,12 +19,14 @@ const doubtCheck = 250 * time.Millisecond
 type safeguards struct {
 	data string
 
-	mu     sync.Mutex
-	off    bool
-	behind health.Gap // the only part of the state while off is set; no command changes it then
+	mu  sync.Mutex
+	off bool
+	// behind caches the state's Behind field, the only one that can be set while off is true. No
+	// command changes that field while off is true, so the cache stays valid.
+	behind health.Gap
 }
 
-// state returns the safeguards that are on. It omits the report.
+// state returns the safeguards that are on. The result's RestoreReport is always nil.
 func (g *safeguards) state() health.RestoreState {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -60,12 +62,13 @@ func (n *Node) storePause(cause string) {
 	}
 }
 
-// savedRest limits the time spent on saved entries: after each attempt, the node rests this many times
-// as long as the attempt took.
+// savedRest limits the time that [Node.storeSavedEntries] uses: after each attempt, it sleeps this
+// many times as long as the attempt took.
 const savedRest = 20
 
-// storeSavedEntries stores the entries that a rebuild has saved, as peers and imports fill the holes
-// before them. It returns when nothing is missing any more, or ctx is done.
+// storeSavedEntries stores the entries that a rebuild had to set aside because their dependencies
+// were lost. It retries whenever peers or imports add to the ledger. It returns when nothing is
+// missing any more, or ctx is done.
 func (n *Node) storeSavedEntries(ctx context.Context) {
 	if n.ledger.FormerSize == 0 && !datadir.HasSaved(n.o.Data) {
 		return
@@ -122,8 +125,9 @@ func (n *Node) recordUsedKey() {
 	}
 }
 
-// Safeguards returns the safeguards that are on after a rollback. It first ends the doubt about lost
-// records if all other parties vouch for the log, so that no caller acts on a question that is settled.
+// Safeguards returns the safeguards that are on after a rollback. If all other parties have
+// confirmed that no records were lost, it first clears the state's Doubt and Behind, so that no
+// caller acts on a possible loss that has been ruled out.
 func (h *Host) Safeguards() health.RestoreState {
 	s := h.safeguards.state()
 	vouched := func(gap health.Gap) bool { return !gap.IsZero() && h.net.AllPartiesVouch(gap.From) }
@@ -153,7 +157,9 @@ func (h *Host) Safeguards() health.RestoreState {
 // done, or when no gap is left and none can be discovered any more.
 func (h *Host) WatchSafeguards(ctx context.Context, check func(health.RestoreState)) {
 	for h.Genesis().MayWrite(h.Own) {
-		own, _ := h.Reader.Store().Row(h.Own) // only a node with an empty log can discover a gap while it runs
+		// A running node discovers a new gap only if its log is empty and peers then return entries
+		// of that log; see [Node.recordUsedKey].
+		own, _ := h.Reader.Store().Row(h.Own)
 		s := h.Safeguards()
 		if own.Size() > 0 && s.Gap.IsZero() && s.Doubt.IsZero() {
 			return

@@ -59,14 +59,16 @@ type ownLogWatch struct {
 	// entries that it wrote after the copy was made.
 	restored bool
 	returned uint64 // entries handled so far
-	next     uint64 // position after the last of them
+	next     uint64 // sequence number after the last entry handled
 
 	// usedKey is called if entries arrive before the node has ever signed. It is nil if the node has
 	// signed before.
 	usedKey func()
 }
 
-// check runs in the store's committer, so the alarm is on disk before anybody can read the entries.
+// check raises the alarm if entries of the node's own log have arrived unexpectedly since the last
+// call. It runs in the store's committer, so the alarm is on disk before anybody can read the
+// entries.
 func (w *ownLogWatch) check() {
 	s := w.store.Load()
 	if s == nil {

@@ -48,7 +48,9 @@ func (n *Node) Status() health.Status {
 		s.Records = s.Vouched.Events.Entries
 	}
 	counting := s.Vouched != nil && s.Vouched.Counting
-	if counting || len(n.ledger.Evidence()) > 0 { // disputed records may be confirmed
+	// The totals above are incomplete while confirmations are still being counted. They also omit
+	// disputed records, which may have been confirmed. In both cases, count the listed records.
+	if counting || len(n.ledger.Evidence()) > 0 {
 		s.Records = listedRecords(n.ledger.Store())
 	}
 	s.Records += n.history.records()
@@ -81,11 +83,13 @@ func (n *Node) vouched(signing p2p.SigningState) *health.Vouched {
 	return v
 }
 
-// OutOfTouch returns the reason why this node may lack records, or nil. It is much cheaper than a whole
-// status.
+// OutOfTouch returns the reason why this node may lack records, or nil. It is much cheaper than
+// [Node.Status].
 func (n *Node) OutOfTouch() *health.Warning {
 	if w := n.RollbackWarning(); w != nil {
-		if livecount.Counting(context.Background(), n.host.Live) { // as is usual after a restore
+		if livecount.Counting(context.Background(), n.host.Live) {
+			// After a restore, the node is usually also still counting confirmations. Only one
+			// warning can be returned, so it must say both.
 			return health.WithCounting(*w)
 		}
 		return w
@@ -101,7 +105,7 @@ func (n *Node) OutOfTouch() *health.Warning {
 func (n *Node) Warnings(s *health.Status, more ...health.Warning) []health.Warning {
 	ctx := context.Background()
 	n.noteDamage(ctx)
-	n.host.Safeguards() // drops the question of lost records if the parties have just settled it
+	n.host.Safeguards() // clears the warning of lost records if the parties have ruled out a loss
 	all := n.ledger.Warnings(ctx, s, n.audits, time.Now())
 	all = append(all, slices.Concat(
 		more,

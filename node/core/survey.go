@@ -33,8 +33,8 @@ func (n *Node) newSurvey() *survey.Survey {
 	})
 }
 
-// withLedger calls do with the ledger of a network of the chain. If the final ledger has not arrived,
-// that is the node's own copy.
+// withLedger calls do with the ledger of the current or an earlier network. If an earlier network's
+// final ledger has not arrived, it uses the copy that the node had itself.
 func (n *Node) withLedger(ctx context.Context, network ledger.Hash, do func(*store.Store) error) error {
 	if r := records.InNetwork(ctx, n.ledger.Reader, network); r.Genesis().Network() == network {
 		return do(r.Store())

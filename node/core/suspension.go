@@ -19,8 +19,9 @@ import (
 	"pyvnode/p2p"
 )
 
-// Suspension returns whom the node refuses now. It suspends cards only while the node can neither
-// store nor forward their votes.
+// Suspension returns which readers the node refuses at present, because its access records may lack
+// a removal. Holders of voting cards are refused only while the node can neither store nor forward
+// their votes.
 func (a *Access) Suspension() readers.Suspension {
 	waiting, unreviewed := a.stale.restore()
 	switch {
@@ -56,7 +57,8 @@ func (a *Access) watch(ctx context.Context, net Network, log *slog.Logger) {
 		select {
 		case <-time.After(pause):
 		case <-ctx.Done():
-			// A sync can end between two checks, and later commands read the marker.
+			// Check once more. A sync may have finished since the last check, and commands that run
+			// after the node has stopped rely on the stored result.
 			if err := a.update(context.WithoutCancel(ctx), net); err != nil {
 				log.Debug("the last check of this node's access records failed", "error", err)
 			}
@@ -84,7 +86,9 @@ func (a *Access) update(ctx context.Context, net Network) error {
 	switch {
 	case caughtUp:
 		return a.stale.caughtUp()
-	case party: // otherwise one party could close another's pages by refusing it
+	case party:
+		// A party never counts as refused. Otherwise another party could refuse it, and so make it
+		// suspend all its readers and pages.
 		return a.stale.refused.set(false)
 	case !served && len(net.Overview().RefusedBy) > 0:
 		return a.stale.refused.set(true)
@@ -101,7 +105,9 @@ type staleAccess struct {
 // restore returns the parts of the [health.RestoreState] that suspend readers.
 func (a *staleAccess) restore() (waiting, unreviewed bool) {
 	s := a.safeguards.state()
-	return p2p.IsCopy(s.Pause()), s.Unreviewed // a twin does not make this node's records old
+	// A pause because of a twin suspends nobody, since it does not make the access records
+	// outdated.
+	return p2p.IsCopy(s.Pause()), s.Unreviewed
 }
 
 // caughtUp records that the node has the same access records as another party.

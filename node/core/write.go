@@ -15,8 +15,9 @@ import (
 	"pyvnode/p2p"
 )
 
-// writePath takes admitted records to the node's own log. The gate refuses them once the log is sealed
-// for a handover. The network refuses them while signing could fork the log, and gossips the others.
+// writePath appends admitted records to the node's own log. Two parts can refuse a record: the
+// gate, once the log is sealed for a handover, and the network, while signing could fork the log.
+// The network gossips the records that are appended.
 type writePath struct {
 	gate  *change.Gate
 	net   Network
@@ -48,8 +49,9 @@ func (w *writePath) submit(ctx context.Context, drafts ...*ledger.Draft) (store.
 	return pending, err
 }
 
-// awaitReady returns the error that submit would return while the node's log may be incomplete, or
-// may be continued in another network.
+// awaitReady waits for the own-head check of a node that has just started. It then returns the
+// error that submit would return if the node may not sign, for example because its log may be
+// incomplete or is sealed for a handover.
 func (w *writePath) awaitReady(ctx context.Context) error {
 	if err := w.awaitHeadCheck(ctx); err != nil {
 		return err
@@ -112,7 +114,8 @@ func (w *writePath) check() error {
 // ConfirmOnlyCopy ends the wait for peers, and returns an error if the node still cannot write.
 func (n *Node) ConfirmOnlyCopy() error { return cmp.Or(n.net.ConfirmOnlyCopy(), n.writes.check()) }
 
-// WriteAsNode appends a record whose author is the node itself, following its rules.
+// WriteAsNode appends a record whose author is the node itself. It is for records that the node
+// writes automatically.
 func WriteAsNode(ctx context.Context, w *intake.Writer, content records.ToMake) error {
 	_, err := w.By(authority.Node()).WriteOne(ctx, records.Make(ctx, w.Genesis(), content))
 	return err
