@@ -15,8 +15,8 @@ type Held struct {
 	Fund    record.ContentID
 	Date    Date  // 0 withdraws the earlier note
 	Units   int64 // with the book's sign convention
-	// Total means that Units covers all funds, as a bank statement's balance does. Fund then holds
-	// whatever the other funds do not.
+	// Total means that Units covers all funds, as a bank statement's balance does. The part of Units
+	// that the other funds do not hold then belongs to Fund.
 	Total bool
 }
 

@@ -13,8 +13,9 @@ type WantedOpening struct {
 	Of    *FundOpening
 	Date  book.Date
 	Units int64
-	// Off is the amount by which the fund's fact would still exceed the book. It is not zero if the fact
-	// contradicts the statement, or would need an overdraft that the account refuses.
+	// Off is the amount by which the fund's stated balance would still exceed the book's figure with
+	// this entry. It is not zero if the stated balance contradicts the bank statement, or would need
+	// an overdraft that the account does not allow.
 	Off int64
 }
 
@@ -23,9 +24,10 @@ func (w WantedOpening) Changes() bool {
 	return w.Units != w.Of.Units || w.Units != 0 && w.Date != w.Of.Date
 }
 
-// Wanted returns the opening entries that make an account's facts true. Each fund opens before the
-// account's first movement, with its fact less the movements that the fact includes. An entry keeps a
-// date that is earlier than necessary, unless redate is set.
+// Wanted returns the opening entries that make the book agree with an account's stated balances. Each
+// fund's entry is dated no later than the first movement. Its amount is the stated balance minus
+// the movements that this balance already includes. An existing entry that is dated earlier than
+// necessary keeps its date, unless redate is set.
 func (o *Opening) Wanted(redate bool) []WantedOpening {
 	wanted := o.amounts(usualReading)
 	for _, other := range []dayReading{startOfDay, endOfDay} {
@@ -53,7 +55,8 @@ func (o *Opening) Wanted(redate bool) []WantedOpening {
 		w := &wanted[i]
 		f := w.Of
 		w.Date = start
-		if f.Fact.Date != 0 && w.Units == f.Fact.Units && cmp.Or(first, f.Fact.Date) >= f.Fact.Date { // nothing precedes it
+		// If no movement precedes the stated balance, the entry can have that balance's date.
+		if f.Fact.Date != 0 && w.Units == f.Fact.Units && cmp.Or(first, f.Fact.Date) >= f.Fact.Date {
 			w.Date = f.Fact.Date
 		}
 
@@ -100,7 +103,9 @@ func (o *Opening) amounts(reading dayReading) []WantedOpening {
 		}
 	}
 
-	// If the fund's own fact precedes the statement, a difference means that entries between them are missing.
+	// The fund o.Rest absorbs any difference from the statement's total, unless its own stated
+	// balance is older than that total. A difference then means that entries between the two dates
+	// are missing.
 	if rest == nil || o.Total.Date == 0 || cmp.Or(rest.Of.Fact.Date, o.Total.Date) < o.Total.Date {
 		return all
 	}
@@ -131,13 +136,17 @@ func (o *Opening) avoidOverdraft(w *WantedOpening) {
 type dayReading int
 
 const (
-	usualReading dayReading = iota // by the calendar, or else only the last lines of an earlier statement
+	// usualReading takes the first day of a month or financial year to mean the start of that day. It
+	// takes the last day to mean its end, if there are earlier movements. Otherwise the fact includes
+	// only those movements of its day that were imported after an earlier movement.
+	usualReading dayReading = iota
 	startOfDay
 	endOfDay
 )
 
-// before returns a fact less the movements that it includes. The fact of [Opening.Rest] also covers
-// the funds that have none, so that the account's total stays true.
+// before returns a fund's balance before its movements: the given stated balance, minus the
+// movements that this balance includes. For the fund [Opening.Rest], it also subtracts those of funds
+// without a stated balance, so that the account's total stays right.
 func (o *Opening) before(fund record.ContentID, fact Fact, reading dayReading) int64 {
 	beginsPeriod := func(day book.Date) bool {
 		first, _ := o.yearStart.Around(day)
@@ -174,8 +183,8 @@ func (o *Opening) factOf(fund record.ContentID) Fact {
 	return Fact{}
 }
 
-// Restated returns the part of a fund's opening entries that is due to the treasurer having changed the
-// figure or the day that they first gave.
+// Restated returns the amount by which a fund's opening entries have changed because the treasurer
+// corrected the amount or the date of the balance that they first stated.
 func (o *Opening) Restated(f *FundOpening) int64 {
 	unchanged := f.Fact.Date == f.first.Date && f.Fact.Units == f.first.Units
 	if !f.Repeated() && (f.Fact.Date == 0 || unchanged) {

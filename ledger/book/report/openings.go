@@ -17,7 +17,7 @@ import (
 type Fact struct {
 	Date  book.Date
 	Units int64
-	Noted bool // a note holds it, so it no longer depends on the opening entry
+	Noted bool // it comes from a [book.Held] note, and not from the opening entry
 }
 
 // FundOpening is the opening balance of one fund in one account.
@@ -28,8 +28,8 @@ type FundOpening struct {
 
 	Entries []int     // the opening transactions that are not reversed
 	Units   int64     // their sum
-	Date    book.Date // the earliest of their dates
-	Closed  bool      // one of them is in a closed period
+	Date    book.Date // the earliest date among Entries
+	Closed  bool      // one of Entries is in a closed period
 
 	first       Fact      // the fact as it was first stated
 	firstBooked Fact      // the date and amount of its first opening entry
@@ -39,7 +39,8 @@ type FundOpening struct {
 	credits     int
 }
 
-// Repeated reports whether the fund was opened twice, so that its fact is unknown.
+// Repeated reports whether the fund has several opening entries in the same direction. Its stated
+// balance cannot be inferred from them then.
 func (f *FundOpening) Repeated() bool { return f.debits > 1 || f.credits > 1 }
 
 // Movement is a change to a fund's balance in an account, other than by an opening entry.
@@ -56,10 +57,10 @@ type Opening struct {
 	Account record.ContentID
 	Funds   []*FundOpening
 	Total   Fact             // of all funds, according to a statement
-	Rest    record.ContentID // the fund that holds the money for which no other fund has a fact
+	Rest    record.ContentID // the fund that gets the money outside the other funds' stated balances
 	Noted   bool             // the account has notes
 
-	Movements []Movement // in log order; those after all facts are omitted
+	Movements []Movement // in log order; omits those after horizon
 
 	horizon   book.Date // the latest day of any fact or opening entry, past or present
 	closed    book.Date
@@ -135,7 +136,9 @@ func (c *Clearing) Openings(also map[record.ContentID]book.Date) map[record.Cont
 	carried := r.readEntries()
 	for note, before := range c.v.HeldNotes() {
 		o := r.of(note.Account)
-		if f := o.Of(note.Fund); !f.first.Noted && f.firstEntry >= before { // that entry was derived from the notes
+		// If the fund's first opening entry follows this note, the entry was derived from the notes,
+		// and is not the balance that was first stated.
+		if f := o.Of(note.Fund); !f.first.Noted && f.firstEntry >= before {
 			f.first = Fact{}
 		}
 		o.Apply(note)
@@ -277,8 +280,9 @@ func (r *openingReader) usualFund() (usual record.ContentID) {
 // entries that it added or moved.
 const OldStatementPurpose = "Opening balance from the first statement"
 
-// recoverFacts finds the facts behind the opening entries that release 0.6.0 moved. That release gave
-// one fund the difference to the statement, and moved the others' entries with their amounts unchanged.
+// recoverFacts recovers the stated balances of opening entries that release 0.6.0 moved to an earlier
+// date. That release adjusted one fund's amount so that the account matched the bank statement. It
+// changed only the dates of the other funds' entries.
 func (r *openingReader) recoverFacts(o *Opening) {
 	var total Fact
 	for _, f := range o.Funds {
@@ -303,7 +307,8 @@ func (r *openingReader) recoverFacts(o *Opening) {
 	}
 }
 
-// typedVersion returns the version of an opening entry from before release 0.6.0 moved it.
+// typedVersion returns the date and amount that the treasurer typed for an opening entry, before
+// release 0.6.0 moved the entry to an earlier date. moved is false if that release did not move it.
 func (r *openingReader) typedVersion(transaction int, account record.ContentID) (typed Fact, moved bool) {
 	t := r.v.Body(transaction)
 	for ; t.Purpose == OldStatementPurpose; t = r.v.Body(transaction) {

@@ -19,16 +19,17 @@ const (
 type OutstandingItem struct {
 	Kind        string
 	Transaction int
-	Units       int64     // what the accounts have more than the bank
+	Units       int64     // the amount by which it makes the accounts exceed the bank's balance
 	Other       book.Date // when it cleared or was reversed; 0 if it has not cleared
 }
 
-// PeriodEnd is a bank reconciliation: it leads from a statement's balance to the figure in the accounts.
+// PeriodEnd is a bank reconciliation. It explains the difference between a statement's balance and
+// the figure in the accounts at the end of a period.
 type PeriodEnd struct {
 	// Statement is the first assertion on or after the period's last day, or else the latest, or nil.
 	Statement *Reconciliation
-	Between   int64 // leads from the statement's day to the period's last day
-	Quiet     bool  // nothing cleared between those days
+	Between   int64 // the cleared balance on the period's last day, minus that on the statement's day
+	Quiet     bool  // nothing cleared between the statement's day and the period's last day
 	Items     []OutstandingItem
 	Booked    int64     // the figure in the accounts
 	LastEntry book.Date // the date of the newest entry up to the period's last day
@@ -46,7 +47,9 @@ func (e *PeriodEnd) Difference() int64 {
 // PeriodEnd reconciles an account at the end of a day.
 func (r *Review) PeriodEnd(account record.ContentID, day book.Date) *PeriodEnd {
 	e := &PeriodEnd{Statement: r.statementFor(account, day), Quiet: true}
-	positions := map[int]int{} // in Items, by first version, because the bank sees all versions as one entry
+	// positions maps the first version of a transaction to its index in Items. The bank sees all
+	// versions of a transaction as one entry, so they share one item.
+	positions := map[int]int{}
 
 	for _, p := range r.postings[account] {
 		item := OutstandingItem{Kind: NotCleared, Transaction: p.Transaction, Other: p.Cleared}

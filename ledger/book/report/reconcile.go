@@ -141,7 +141,9 @@ func (r *Review) compareEntries(assertion int) {
 
 	// An earlier statement whose lines cancel out extends the book without a new opening balance.
 	onlyEarlier := start < a.Date && !slices.ContainsFunc(added, func(p Posting) bool { return p.Day >= start })
-	if o := r.Openings[a.Account]; o != nil && o.Noted && reopened { // earlier months may arrive in any order
+	// Statements of earlier months may be imported in any order, so allow added movements up to the
+	// date of the stated balances.
+	if o := r.Openings[a.Account]; o != nil && o.Noted && reopened {
 		start = max(start, min(o.horizon, a.Date))
 	}
 	if (reopened || onlyEarlier) && a.Difference == 0 && r.extendsBackwards(added, removed, start) {

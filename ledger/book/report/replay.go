@@ -147,9 +147,9 @@ func (r *fundReplay) poolOf(fund record.ContentID, asset book.Asset) *pool {
 	return r.pools[key]
 }
 
-// verifiedOn returns the day from which incoming money was available, if it came from outside and a
-// reconciliation confirms it. It returns 0 otherwise, and for money that a correction has given
-// another fund or amount, or a date other than the bank's.
+// verifiedOn returns the day from which incoming money was available. It returns 0 unless the money
+// came from outside and a reconciliation confirms it. It also returns 0 if a correction has changed
+// the fund or the amount, or has changed the date to one that is not the bank's.
 func (r *fundReplay) verifiedOn(transaction int, m *book.Move) book.Date {
 	t := r.v.Body(transaction)
 	cleared, noted := r.Date(transaction, m.To)

@@ -6,21 +6,23 @@ import (
 	"pyvnode/ledger/book"
 )
 
-// An opening balance was there from the start, whenever it was entered, and so was the income that it
-// includes. The replay therefore counts both before the log's first step. An amount by which the treasurer
-// raised an opening balance afterwards counts only from then on, like any other backdated entry.
+// The money in an opening balance existed before the book began, no matter when the balance was
+// entered. So did any income that the balance includes. The replay therefore counts both before the
+// log's first step. If the treasurer later raises an opening balance, the increase counts only from
+// the step at which it was entered, like any other backdated entry.
 
-// beforeLog is the step of the flows that count from the start.
+// beforeLog is the step number of flows that are replayed before the log's first transaction.
 const beforeLog = -1
 
-// advanceOpenings rearranges the flows so that opening balances count from the start.
+// advanceOpenings rearranges the flows so that opening balances are replayed before the log's first
+// transaction.
 func (r *fundReplay) advanceOpenings() {
 	if len(r.Openings) == 0 {
 		return
 	}
 	var first, last []fundFlow
 	middle := make([]fundFlow, 0, len(r.flows))
-	floors := map[*FundOpening]int64{} // the amount that counts from the start
+	floors := map[*FundOpening]int64{} // the part of each opening balance that is replayed first
 	logged := map[*FundOpening]int64{}
 
 	for _, f := range r.flows {
@@ -42,7 +44,8 @@ func (r *fundReplay) advanceOpenings() {
 			if change := max(logged[of], floor) - was; change != 0 {
 				middle = append(middle, f.advanced(f.step, of.oldest, change))
 			}
-			last = append(last, f.advanced(r.v.Transactions(), f.day, f.units)) // the final balances go by the real dates
+			// After the last step, move the money to the entry's real date, for the final balances.
+			last = append(last, f.advanced(r.v.Transactions(), f.day, f.units))
 			f.effect = onRestrictedTotal
 		case r.precedesFact(o, &f):
 			first = append(first, f.advanced(beforeLog, f.day, f.units))
@@ -53,8 +56,9 @@ func (r *fundReplay) advanceOpenings() {
 	r.flows = slices.Concat(first, middle, last)
 }
 
-// precedesFact reports whether a flow is income that an opening balance already included when the flow was
-// entered. A statement's total says nothing about funds, so it does not vouch for a fund change or a correction.
+// precedesFact reports whether a flow is income that was entered after an opening balance, but is
+// already included in that balance. If the only stated balance is a statement's total, fund changes
+// and corrected entries do not qualify, because a total says nothing about funds.
 func (r *fundReplay) precedesFact(o *Opening, f *fundFlow) bool {
 	t := r.v.Body(f.transaction)
 	of := o.byFund[f.cell.Fund]
@@ -74,7 +78,8 @@ func (r *fundReplay) precedesFact(o *Opening, f *fundFlow) bool {
 	return f.day < day || f.day == day && of.oldest < day
 }
 
-// advanced returns a flow that stands in for f in its pool.
+// advanced returns a copy of f with another step, day and amount. The copy changes the balances of
+// f's pool, but not the total of the restricted funds.
 func (f fundFlow) advanced(step int, day book.Date, units int64) fundFlow {
 	f.step = step
 	f.day = day

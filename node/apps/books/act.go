@@ -268,7 +268,7 @@ func (v *bookView) warn(plan *BookActed, body any) {
 	plan.Warnings = append(plan.Warnings, v.openingWarnings(t)...)
 	plan.Warnings = append(plan.Warnings, v.duplicateWarnings(t)...)
 	plan.Warnings = append(plan.Warnings, v.lateReversalWarnings(t)...)
-	if !v.inBatch { // they read the whole book
+	if !v.inBatch { // these checks read the whole book, which is too slow for a batch
 		plan.Warnings = append(plan.Warnings, v.earlierEntryWarnings(t)...)
 		plan.Warnings = append(plan.Warnings, v.keptFactWarnings(t)...)
 	}

@@ -35,7 +35,7 @@ type AnnualAccounts struct {
 }
 
 // AnnualFund is a fund's movement over the year, in its asset's smallest units. It is an alias,
-// because package api takes no new types.
+// because a named type would have to be added to node/api, which must not grow.
 type AnnualFund = struct {
 	Fund       string     `json:"fund"`
 	Restricted bool       `json:"restricted,omitempty"`

@@ -63,8 +63,9 @@ func (v *bookView) reviewEntries(review *report.Review, out *BookReport) {
 	}
 }
 
-// onlyMovesOpening reports whether a transaction is part of a correction that kept a stated balance true,
-// and so took no money from any fund.
+// onlyMovesOpening reports whether a transaction is an opening entry, or the reversal of one, whose
+// stated balances are kept in notes and have not changed. Such a transaction only fits the opening
+// entries to earlier movements, and takes no money from any fund.
 func (v *bookView) onlyMovesOpening(review *report.Review, t *book.Posted) bool {
 	of := t.Transaction
 	if t.Type == book.Correction {

@@ -65,7 +65,7 @@ func (v *bookView) lacksReceipt(t *book.Posted) bool {
 		slices.ContainsFunc(t.Moves, func(m book.Move) bool { return v.Account(m.To).Class == book.Spending && !v.usesResource(m) })
 }
 
-// usesResource reports whether a move uses up a resource, for which nobody issues a receipt.
+// usesResource reports whether a move uses up a resource. Nobody issues a receipt for such a move.
 func (v *bookView) usesResource(m book.Move) bool {
 	isIssued := func(id record.ContentID) bool { return v.Label(id) == ResourceIssued }
 	return v.Label(m.To) == ResourceUsed && slices.ContainsFunc(v.Made(), isIssued)

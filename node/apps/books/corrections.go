@@ -179,7 +179,8 @@ func summariseCorrection(done *BookActed, parts []BookAct, action book.Action, r
 	return done
 }
 
-// netChanges returns the balances that a batch changes as a whole.
+// netChanges returns the net change that a batch makes to each balance. It omits the balances whose
+// changes cancel out.
 func netChanges(batch []BatchedAct) []BalanceChange {
 	all := []BalanceChange{}
 	for _, one := range batch {
@@ -198,8 +199,9 @@ func netChanges(batch []BatchedAct) []BalanceChange {
 	return slices.DeleteFunc(all, func(c BalanceChange) bool { return c.Units == 0 })
 }
 
-// leftFeeWarnings warns if a replacement moves a gift to another fund, and imported fees of its day stay in
-// the old one. Only the vault knows which fee belongs to which gift.
+// leftFeeWarnings warns if a correction moves a gift to another fund, while fees that were imported
+// for the gift's day stay in the old fund. It lists all such fees, because only the vault knows which
+// fee belongs to which gift.
 func (v *bookView) leftFeeWarnings(t *book.Transaction) []string {
 	if t.Type != book.Donation || t.Replaces == nil {
 		return nil
@@ -300,8 +302,8 @@ func (v *bookView) nextVersion(of *book.Posted) *book.Transaction {
 	return &t
 }
 
-// replacement builds the corrected copy of a transaction. It has the date open if its own date is
-// in a closed period.
+// replacement builds the corrected copy of a transaction. If the copy's date would fall in a closed
+// period, the copy is booked on the day given by open instead.
 func (v *bookView) replacement(of *book.Posted, n *NewCorrection, open book.Date) (_ *book.Transaction, err error) {
 	t := v.nextVersion(of)
 	was := cmp.Or(of.Happened, of.Date)

@@ -124,7 +124,8 @@ func (v *bookView) describeBody(body any) string {
 	return strings.Join(s, "; ")
 }
 
-// datedUpTo counts the transactions dated on or before a day, as the subject and verb of a sentence.
+// datedUpTo returns a phrase such as "3 transactions of this book have", with the number of
+// transactions that are dated on or before last.
 func (v *bookView) datedUpTo(last book.Date) string {
 	n := 0
 	for i := range v.Transactions() {

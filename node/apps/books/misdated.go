@@ -9,8 +9,8 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// MisdatedEntry is an entry that the bank dates in an earlier financial year, which is still open. It is
-// an alias, because package api takes no new types.
+// MisdatedEntry is an entry that the bank dates in an earlier financial year, which is still open. It
+// is an alias, because a named type would have to be added to node/api, which must not grow.
 type MisdatedEntry = struct {
 	Ref     string    `json:"ref"`
 	Account string    `json:"account"`
@@ -41,8 +41,9 @@ func (v *bookView) misdatedEntries(review *report.Review) (all []MisdatedEntry) 
 	return all
 }
 
-// keptClearings returns the notes that are needed if a transfer takes the date on which it cleared at
-// one end. Without a note, its other end would seem to have cleared on that day too.
+// keptClearings returns the clearing notes to write when a transfer is moved back to the date on
+// which it cleared in one of its accounts. The notes keep the old date for the other account, where
+// the transfer would otherwise seem to have cleared on the new date too.
 func (v *bookView) keptClearings(replacement *book.Transaction) (notes []*book.Cleared) {
 	if replacement.Replaces == nil {
 		return nil
@@ -73,7 +74,8 @@ func (v *bookView) keptClearings(replacement *book.Transaction) (notes []*book.C
 	return notes
 }
 
-// hasStatementLines reports whether an account has entries from its own statements, as a cash box has not.
+// hasStatementLines reports whether an account has entries that were imported from its own
+// statements. A cash box, for example, has none.
 func (v *bookView) hasStatementLines(account record.ContentID) bool {
 	touches := func(m book.Move) bool { return m.From == account || m.To == account }
 	for i := range v.Transactions() {
@@ -84,7 +86,8 @@ func (v *bookView) hasStatementLines(account record.ContentID) bool {
 	return false
 }
 
-// lateReversalWarnings warns if a reversal leaves its target in the report of an earlier, open year.
+// lateReversalWarnings warns if a reversal is dated in a later year than the entry that it reverses,
+// while the entry's year is still open. The report for that year then still includes the entry.
 func (v *bookView) lateReversalWarnings(t *book.Transaction) []string {
 	if t.Type != book.Correction || t.Target == nil {
 		return nil
@@ -94,7 +97,7 @@ func (v *bookView) lateReversalWarnings(t *book.Transaction) []string {
 		return nil
 	}
 	of := v.Body(i)
-	if of.Date == t.Date { // as for all lines of an import that is undone
+	if of.Date == t.Date { // a shortcut for the many reversals that undo an import
 		return nil
 	}
 

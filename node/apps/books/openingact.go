@@ -15,18 +15,22 @@ import (
 	"pyvnode/node/core/records"
 )
 
-// The exported types in this file are aliases, because package api takes no new types.
+// The exported types in this file are aliases, because a named type would have to be added to
+// node/api, which must not grow.
 
-// NewOpening corrects an account's opening entries, so that its stated balances are true. With an Amount,
-// it first states one. If a correction needs an approval, it is proposed, as a [NewCorrection] is.
+// NewOpening corrects an account's opening entries, so that the book agrees with the account's stated
+// balances. If Amount is set, it is first recorded as a stated balance. A correction that needs an
+// approval is proposed instead, as with a [NewCorrection].
 type NewOpening = struct {
 	Account string `json:"account"`
 	Amount  string `json:"amount,omitempty"` // what the account held for Fund on Date; a debt is negative
 	Fund    string `json:"fund,omitempty"`
 	Date    string `json:"date,omitempty"` // default: that of the balance that it replaces, or else today
-	// Total means that Amount is a statement's balance for all funds. Fund takes what the others do not hold.
+	// Total means that Amount is a statement's balance for all funds together. The part that the
+	// other funds do not hold belongs to Fund.
 	Total bool `json:"total,omitempty"`
-	// Withdraw drops the account's notes, so that its opening entries stand as they are.
+	// Withdraw withdraws the [book.Held] notes with the account's stated balances, and leaves its
+	// opening entries unchanged.
 	Withdraw bool `json:"withdraw,omitempty"`
 
 	Import *OpeningImport `json:"import,omitempty"`
@@ -35,7 +39,8 @@ type NewOpening = struct {
 // OpeningImport tells a [NewOpening] about the import of a statement.
 type OpeningImport = struct {
 	Pending []PendingMovement `json:"pending,omitempty"` // the lines that it is about to book
-	// Undone is the first day of a statement whose import was undone. A total from before that day goes with it.
+	// Undone is the first day of a statement whose import was undone. If the account's stated total
+	// is dated on or before that day, it is withdrawn.
 	Undone book.Date `json:"undone,omitempty"`
 	// Unnoted means that the undone import was made by a release that wrote no notes for opening balances.
 	Unnoted bool `json:"unnoted,omitempty"`
@@ -138,7 +143,8 @@ func (v *bookView) planOpening(n *NewOpening) (*openingPlan, error) {
 	return p, nil
 }
 
-// note applies a fact, and adds its note to the plan. A zero fact withdraws the earlier one.
+// note adds a [book.Held] note with a stated balance to the plan, and applies it to p.Opening. A zero
+// fact withdraws the balance that was stated before.
 func (p *openingPlan) note(fund record.ContentID, fact report.Fact, total bool) {
 	note := &book.Held{Account: p.Account, Fund: fund, Date: fact.Date, Units: fact.Units, Total: total}
 	p.Apply(note)
@@ -171,8 +177,9 @@ func (p *openingPlan) addPending(all []PendingMovement) error {
 	return nil
 }
 
-// undo withdraws the total that an undone statement gave, and reports whether there was one. Unless the next
-// statement replaces it, the balance that the treasurer had typed in returns.
+// undo withdraws the stated total that came from a statement whose import was undone, and reports
+// whether there was one. replaced means that the next statement supplies a new total. Otherwise undo
+// restores the balance that the treasurer had typed in, if the total had overridden it.
 func (p *openingPlan) undo(of *OpeningImport, replaced bool) (withdrawn bool) {
 	if of.Unnoted && !p.Noted && p.Total.Date == 0 {
 		for _, f := range p.Funds {
@@ -196,7 +203,7 @@ func (p *openingPlan) undo(of *OpeningImport, replaced bool) (withdrawn bool) {
 	return true
 }
 
-// state adds the balance that a request gives.
+// state adds the balance in a request to the plan, as a stated balance.
 func (p *openingPlan) state(n *NewOpening) (err error) {
 	fact := report.Fact{Noted: true}
 	if fact.Units, err = ParseBalance(p.v.asset(p.Account), n.Amount); err != nil {
@@ -231,19 +238,23 @@ func (p *openingPlan) state(n *NewOpening) (err error) {
 	return nil
 }
 
-// stateTotal adds a statement's balance, unless the book has that of an earlier statement.
+// stateTotal adds a statement's balance to the plan as the account's total, unless the book already
+// has a total from an earlier statement.
 func (p *openingPlan) stateTotal(fund record.ContentID, fact report.Fact) {
 	if p.Total == fact || p.Total.Noted && p.Total.Date < fact.Date {
 		return
 	}
-	// An import's fund is only a default for its lines, so it does not displace the fund that has the rest.
+	// An import's fund is only a default for its lines. So it does not replace p.Rest, the fund that
+	// gets the remainder of the total, if that fund is already in use.
 	precedes := func(own report.Fact) bool { return own.Date != 0 && own.Date < fact.Date }
 	if p.Total.Date != 0 || p.Of(p.Rest).Entries != nil || precedes(p.Of(fund).Fact) {
 		fund = p.Rest
 	}
 	rest := p.Of(fund)
 	own := rest.Fact
-	if precedes(own) { // the statement cannot tell whether entries are missing in between
+	if precedes(own) {
+		// The fund's own balance is older than the statement, so it is kept. Entries between the two
+		// dates may be missing, and the statement cannot show whether they are.
 		return
 	}
 	if own.Date != 0 && !own.Noted {
@@ -251,7 +262,8 @@ func (p *openingPlan) stateTotal(fund record.ContentID, fact report.Fact) {
 	}
 	p.note(fund, fact, true)
 
-	// A figure for the statement's own first day cannot be saved by any missing entry.
+	// If the fund's own balance is dated on or before the statement's first day, no missing entry can
+	// explain a contradiction between them. The statement wins, and that balance is withdrawn.
 	contradicted := func(w report.WantedOpening) bool { return w.Of == rest && w.Off != 0 }
 	if own.Date <= fact.Date.AddDays(1) && slices.ContainsFunc(p.Wanted(false), contradicted) {
 		p.note(fund, report.Fact{}, false)

@@ -11,8 +11,8 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// The types in this file are aliases, because package api takes no new types. In their amounts, a debt
-// or an overdraft is negative.
+// The types in this file are aliases, because a named type would have to be added to node/api, which
+// must not grow. In their amounts, a debt or an overdraft is negative.
 
 // StatedBalance is the fact behind an opening balance: what an account held on a day.
 type StatedBalance = struct {
@@ -65,7 +65,8 @@ func (v *bookView) checkOpenings(review *report.Review, out *BookCheck) {
 	}
 }
 
-// isIssue reports whether an account's opening entries issue a resource, and so state no balance.
+// isIssue reports whether an account's opening entries record the issue of a resource. Such entries
+// have the type of an opening entry, but do not state a balance.
 func (v *bookView) isIssue(o *report.Opening) bool {
 	return slices.ContainsFunc(o.Funds, func(f *report.FundOpening) bool {
 		return f.Entries != nil && len(v.openingKeys(v.Body(f.Entries[0]))) == 0
@@ -99,8 +100,9 @@ func describeContradiction(s StatedBalance) string {
 		s.Account, s.Amount, s.Asset.Name(), s.Fund, s.Date, s.Booked)
 }
 
-// openingCorrection describes the change to the wanted entries. It returns nil if the account has them.
-// Reconciled is the latest day on which the account agrees with a statement.
+// openingCorrection describes the change from an account's opening entries to the wanted ones. It
+// returns nil if they are the same. reconciled is the latest day on which the account agrees with a
+// statement.
 func (v *bookView) openingCorrection(o *report.Opening, wanted []report.WantedOpening, reconciled book.Date) *OpeningCorrection {
 	c := &OpeningCorrection{AccountID: o.Account, Account: v.Label(o.Account), Asset: v.asset(o.Account), Rest: v.Label(o.Rest)}
 	var units, was int64
@@ -131,7 +133,8 @@ func (v *bookView) openingCorrection(o *report.Opening, wanted []report.WantedOp
 		return nil
 	}
 
-	// An entry may have been meant as an addition, not as a balance. Then the bank's word decides.
+	// A balance that is only inferred from an opening entry may be wrong, because the entry may have
+	// been meant as an addition. So do not change the amount of an account that agrees with the bank.
 	inferred := !o.Noted && o.Total.Date == 0
 	if inferred && units != was && reconciled >= c.WasDate {
 		c.Obstacle = v.reconciledObstacle(o, wanted, reconciled)
@@ -165,7 +168,9 @@ func (v *bookView) closedRemedy(w report.WantedOpening) string {
 	return "To correct it in the open period, " + change
 }
 
-// reconciledObstacle says which balances to state, so that an account which agrees with the bank keeps its figures.
+// reconciledObstacle explains that a correction would make an account disagree with a statement that
+// it agrees with now. The text lists the balances to state so that the book's figures stay as they
+// are.
 func (v *bookView) reconciledObstacle(o *report.Opening, wanted []report.WantedOpening, reconciled book.Date) string {
 	var balances []string
 	for _, w := range wanted {
@@ -224,8 +229,8 @@ func (v *bookView) earlierEntryWarnings(t *book.Transaction) (warnings []string)
 	return warnings
 }
 
-// keptFactWarnings warns if a reversal cancels an opening entry whose balance is kept in a note, because
-// the check would ask for that money again.
+// keptFactWarnings warns if a reversal cancels an opening entry whose stated balance is also kept in
+// a note. The note stays in force, so the book's check would ask for the entry to be made again.
 func (v *bookView) keptFactWarnings(t *book.Transaction) (warnings []string) {
 	if t.Type != book.Correction || t.Target == nil {
 		return nil
@@ -261,7 +266,8 @@ func (v *bookView) overdraftHint(body any) string {
 	return hint + ". If this precedes the account's opening balance, first correct that to the amount and date from before this entry"
 }
 
-// hasOpeningAfter spares most entries the search for stated balances.
+// hasOpeningAfter reports whether the book has an opening entry dated after day. Callers use it to
+// avoid the slower search for stated balances.
 func (v *bookView) hasOpeningAfter(day book.Date) bool {
 	for i := range v.Transactions() {
 		if t := v.Body(i); t.Date > day && t.Type == book.Opening {

@@ -54,8 +54,9 @@ func (p *openingPlan) records(a *BookAct, change *OpeningCorrection) (w openingR
 	return w, nil
 }
 
-// entrySuffices reports whether a fund's first opening entry will state its balance exactly. No note is
-// written then, so that amending the entry also corrects the fact.
+// entrySuffices reports whether a fund's first opening entry will have exactly the date and amount of
+// the stated balance. No note is written then, so that amending the entry later also corrects the
+// stated balance.
 func (p *openingPlan) entrySuffices() bool {
 	if !p.opensFund || p.stated.Units == 0 || p.Total.Date != 0 && p.stated.Fund == p.Rest {
 		return false
@@ -65,7 +66,8 @@ func (p *openingPlan) entrySuffices() bool {
 	})
 }
 
-// keepFacts notes the facts that would be lost with the entries that state them.
+// keepFacts adds a note for each stated balance that is only inferred from opening entries, if
+// changing those entries would lose it.
 func (p *openingPlan) keepFacts() {
 	if p.Total.Date != 0 && !p.Total.Noted {
 		p.note(p.Rest, p.Total, true)
@@ -154,7 +156,8 @@ func (p *openingPlan) entryFor(w report.WantedOpening, equity record.ContentID) 
 	return t
 }
 
-// writeOpening writes the notes, and with them either all corrections or the proposals that they need.
+// writeOpening writes the records in w as one batch. If any of the corrections needs an approval, the
+// batch has the notes and the necessary proposals, and none of the corrections.
 func (k *Local) writeOpening(ctx context.Context, name string, w openingRecords, out *BookActed, p problem.Progress) error {
 	if len(w.first)+len(w.parts) == 0 {
 		return nil

@@ -13,10 +13,12 @@ import (
 	"pyvnode/node/base/text/paper"
 )
 
-// The types in this file are aliases, because package api takes no new types.
+// The types in this file are aliases, because a named type would have to be added to node/api, which
+// must not grow.
 
-// BankReconciliation leads from a statement's balance to an account's figure at the end of a period:
-// Statement, the amounts of Items and Difference add up to Booked. A debt is negative, as in the accounts.
+// BankReconciliation explains the difference between a statement's balance and an account's figure at
+// the end of a period. Statement, the amounts of Items and Difference add up to Booked. A debt is
+// negative, as in the accounts.
 type BankReconciliation = struct {
 	Account       string            `json:"account"`
 	Asset         book.Asset        `json:"asset"`
@@ -39,7 +41,8 @@ type OutstandingItem = struct {
 	Text   string    `json:"text"`
 }
 
-// betweenDates is the kind of the item that leads from the statement's day to the end of the period.
+// betweenDates is the kind of the item that sums up the movements that cleared between the
+// statement's day and the end of the period.
 const betweenDates = "between"
 
 // maxQuietDays is the number of days by which a statement may precede the end of a period, if nothing
@@ -147,8 +150,9 @@ func comparedTooEarly(r *BankReconciliation) string {
 	return fmt.Sprintf("%s was last compared with a statement on %s, before the year end", r.Account, inEnglish().Day(r.StatementDate))
 }
 
-// RejectEarlyStatement withdraws a reconciliation's agreement if its statement precedes the end of the
-// period. Callers use it if the bank may have movements in between that the book lacks.
+// RejectEarlyStatement marks a reconciliation as not agreeing if its statement is dated before the
+// end of the period. Callers use it if the bank may have movements between those two days that the
+// book lacks.
 func RejectEarlyStatement(r *BankReconciliation) {
 	if r.Agrees && r.StatementDate < r.Date {
 		r.Agrees = false
@@ -189,8 +193,8 @@ func reconciliationTable(w paper.Words, all []BankReconciliation) *paper.Page {
 	return table
 }
 
-// wrongPeriodWarnings describes the items that leave a period's figures wrong, which a cheque that clears
-// late does not.
+// wrongPeriodWarnings warns of the items that make a period's figures wrong: entries that are dated
+// or reversed in a later period. An item that merely clears late, such as a cheque, needs no warning.
 func wrongPeriodWarnings(r BankReconciliation) (warnings []string) {
 	for _, item := range r.Items {
 		if item.Kind == report.DatedLater || item.Kind == report.ReversedLater {
@@ -213,7 +217,7 @@ func (v *bookView) reconcileClose(plan *BookActed, day book.Date) {
 }
 
 // openYearEnds reconciles the last few financial years that have ended and are not closed. It returns
-// only the accounts whose figure is not simply that of their statement.
+// only the reconciliations that have outstanding entries or an unexplained difference.
 func (v *bookView) openYearEnds(review *report.Review, today book.Date) (all []BankReconciliation) {
 	const maxYears = 3
 	if len(review.Reconciliations) == 0 {

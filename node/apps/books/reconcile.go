@@ -12,7 +12,8 @@ import (
 	"pyvnode/node/base/problem"
 )
 
-// The types in this file are aliases, because package api takes no new types.
+// The types in this file are aliases, because a named type would have to be added to node/api, which
+// must not grow.
 
 // NewClearing says when an entry appeared on an account's statement.
 type NewClearing = struct {

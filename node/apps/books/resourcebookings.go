@@ -92,8 +92,9 @@ func (b Booked) overlaps(other Booked) bool {
 	return strings.EqualFold(b.What, other.What) && b.Since < other.Until && other.Since < b.Until
 }
 
-// conflicts is like overlaps, but a booking that names no item takes the whole resource. It applies only
-// to new bookings, so that those which earlier releases accepted stay in the calendar.
+// conflicts is like overlaps, but treats a booking that names no item as a booking of every item.
+// Only new bookings are checked with it, so that bookings that earlier releases accepted stay in the
+// calendar.
 func (b Booked) conflicts(other Booked) bool {
 	if b.What == "" || other.What == "" {
 		b.What = other.What

@@ -58,7 +58,8 @@ func (v *bookView) transaction(plan *BookActed, given *NewTransaction) (*book.Tr
 	return t, v.singleMove(t, &n, asset)
 }
 
-// nextRef returns the first unused reference after a number, and its own number.
+// nextRef returns the first number greater than after that is not in use as a reference, both as text
+// and as a number.
 func (v *bookView) nextRef(after int) (ref string, number int) {
 	number = after + 1
 	for v.hasRef(strconv.Itoa(number)) {

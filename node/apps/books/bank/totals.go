@@ -128,8 +128,8 @@ func (r *parser) collectRow(of *row, s state, how *reading, mismatch int) (reaso
 	return cmp.Or(reason, OmitZero)
 }
 
-// isBlankAtEdge reports whether a row without an amount has the file's oldest date, so that no earlier
-// balance can show that it moved nothing.
+// isBlankAtEdge reports whether a row without an amount has a balance, and is the file's oldest row.
+// There is then no earlier balance to compare with, so the row may hide a movement of money.
 func (r *parser) isBlankAtEdge(of *row) bool {
 	if !of.hasBalance || of.date == 0 || of.label != "" {
 		return false

@@ -8,8 +8,9 @@ import (
 	"pyvnode/node/core/records"
 )
 
-// booksBacked reports whether the newest book records are backed. Until then, a proposal can appear in a
-// book without a further book record.
+// booksBacked reports whether the newest book records are backed. The service must not go idle before
+// they are, because a proposal can appear in a book when its record becomes backed, without any new
+// book record.
 func (s *Service) booksBacked(ctx context.Context) (bool, error) {
 	held := s.Ledger.Store()
 	end := held.Count(book.Kind)

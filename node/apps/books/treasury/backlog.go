@@ -36,7 +36,7 @@ type Backlog struct {
 	Unchecked []UncheckedBalance `json:"unchecked,omitempty"`
 	Openings  []OpeningChange    `json:"openings,omitempty"`
 	Imported  []string           `json:"imported,omitempty"` // the IDs of the accounts that have statements
-	Settling  []string           `json:"settling,omitempty"` // those whose confirmed opening balance awaits some lines
+	Settling  []string           `json:"settling,omitempty"` // the IDs of the accounts for which awaitsOpening is true
 
 	UpTo    string `json:"up_to,omitempty"`   // the state of the book that was checked
 	Outline string `json:"outline,omitempty"` // the outline's hash; empty if release 0.5.0 or older wrote the file
@@ -57,8 +57,8 @@ func (n Backlog) during(period books.Days) Backlog {
 	return n
 }
 
-// qualify withdraws an agreement that rests on a statement from before the end of the period, if the
-// imported statements have movements in that period that the book lacks.
+// qualify calls [books.RejectEarlyStatement] if the book may lack movements up to the end of r's
+// period, because imported lines are still waiting or the account has a balance gap.
 func (n Backlog) qualify(r *books.BankReconciliation) {
 	n = n.during(books.Days{Until: r.Date})
 	if n.Lines > 0 || slices.ContainsFunc(n.Gaps, func(g BalanceGap) bool { return g.Account == r.Account }) {
@@ -166,8 +166,9 @@ func (ix *bookIndex) checkBalances(ctx context.Context, a *ownAccount, n *Backlo
 		return nil
 	}
 
-	// If the book agrees with the bank from the start, its opening balance matters only for the lines before
-	// it. A later agreement proves nothing, because the opening balance may have been worked back from it.
+	// If the book agrees with the bank's earliest balance, a different opening balance matters only
+	// for lines that precede it. Agreement with a later balance proves nothing, because the opening
+	// balance may have been calculated backwards from that balance.
 	startDiffers := agreed == 0 || len(gaps) > 0 && gaps[0].Agreed == 0
 	linesWait := len(a.waiting) > 0 && a.waiting[0].Date <= p.WasDate
 	misdated := p.Was == p.Amount && p.Obstacle == ""
@@ -177,8 +178,9 @@ func (ix *bookIndex) checkBalances(ctx context.Context, a *ownAccount, n *Backlo
 	return nil
 }
 
-// ownCorrections returns the ledger's corrections of opening balances, without those for accounts about
-// which the statements know more.
+// ownCorrections returns the corrections of opening balances that the book's check has found. It
+// omits an account if the imported statements call for a change of their own, or if its opening
+// balance cannot be settled until waiting lines are answered.
 func (n Backlog) ownCorrections(check *books.BookCheck) []books.OpeningCorrection {
 	return slices.DeleteFunc(slices.Clone(check.OpeningCorrections), func(c books.OpeningCorrection) bool {
 		return changesAccountOf(n.Openings, c) || n.Lines > 0 && slices.Contains(n.Settling, c.AccountID.String())

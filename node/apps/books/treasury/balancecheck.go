@@ -182,7 +182,8 @@ func (c *balanceCheck) addEntries(places map[string]*placement, plan *openingPla
 func (c *balanceCheck) addLine(l *line, place *placement, booked bool) {
 	near := within(c.account.byAmount[l.Units], l.Date.AddDays(-daysToClear), l.Date.AddDays(daysApart))
 	isRecent := func(e *entry) bool { return c.account.isUnseen(e) && (l.Units < 0 || l.Date.Sub(e.date) <= daysToSend) }
-	// A restored vault may lack a match of which the ledger has the clearing date.
+	// The line may have been matched with an entry before the vault was restored. The vault then
+	// lacks the match, but the ledger still has the entry's clearing date.
 	wasMatched := func(e *entry) bool { return e.noted && e.cleared == l.Date && !c.account.hasLine(e) }
 	mayMatch := slices.ContainsFunc(near, isRecent) || slices.ContainsFunc(near, wasMatched)
 	c.add(balanceItem{

@@ -7,9 +7,9 @@ import (
 	"pyvnode/ledger/book"
 )
 
-// A match is in the ledger only if the bank's date differs from the entry's. A restored vault may lack
-// the statement that showed the other matches, so a typed entry on a day that no file covers may have
-// cleared.
+// The ledger records that an entry matched a statement's line only if their dates differ. Other
+// matches are only in the vault, and a restored vault may lack their statement. So a typed entry may
+// have cleared even though it has no match, if no imported file covers its day.
 
 // maxSubsets bounds the search for the entries that are still outstanding.
 const maxSubsets = 1 << 14
@@ -24,8 +24,9 @@ func (c *balanceCheck) isCovered(day book.Date) bool {
 	return false
 }
 
-// presumeCleared searches for entries on uncovered days whose clearing explains the balance, and marks
-// them as seen. It reports whether it found any.
+// presumeCleared considers the unmatched entries on days that no imported file covers. It searches
+// for a set of them that would explain the statement's balance if they had cleared, and marks those
+// as cleared. It reports whether it found such a set.
 func (r *balanceResult) presumeCleared(sums balanceSums) bool {
 	var candidates []*balanceItem
 	for i := range slices.Backward(r.check.items) { // the newest are the likeliest to be outstanding

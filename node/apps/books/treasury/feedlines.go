@@ -36,7 +36,7 @@ type lineSource struct {
 	To       string `json:"to,omitempty"`
 	Fund     string `json:"fund,omitempty"`
 	Category string `json:"category,omitempty"`
-	Opening  bool   `json:"opening,omitempty"` // a change to the opening balance was confirmed with it
+	Opening  bool   `json:"opening,omitempty"` // the treasurer confirmed a change to the opening balance with this import
 }
 
 func (s lineSource) withoutDefaults() lineSource {

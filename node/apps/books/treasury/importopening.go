@@ -24,7 +24,9 @@ func (s *statement) pendingMovements(classified bool) (all []books.PendingMoveme
 		case !classified && l.Matched != nil:
 		case !classified:
 			add("", l.Date, l.Units)
-		case l.twin.grade != unrelated: // the entries only take the bank's date
+		case l.twin.grade != unrelated:
+			// The line is already in the book. It adds no money, and only moves its entries to the
+			// bank's date.
 			for _, e := range l.twin.found {
 				add(e.fund, e.cleared, -e.units)
 				add(e.fund, l.Date, e.units)
@@ -61,7 +63,8 @@ func (s *statement) proposeOpening(ctx context.Context, classified bool) error {
 		return nil
 	}
 
-	// A later statement says nothing new about the start, but its lines may precede a stated balance.
+	// A later statement usually says nothing new about the account's starting balance. It can still
+	// require a change, because its lines may precede a stated balance.
 	var p *openingPlan
 	var err error
 	first := s.account.firstStatement()
@@ -110,8 +113,8 @@ func (s *statement) planWithOpening(ctx context.Context, p problem.Progress) err
 	return s.try(ctx, p)
 }
 
-// rehearseOpening returns entries with the effect of the confirmed change, for a simulated batch, which
-// cannot hold corrections.
+// rehearseOpening returns ordinary opening entries that have the same effect as the confirmed change
+// to the opening balance. A simulated batch needs them, because it cannot contain corrections.
 func (s *statement) rehearseOpening() (acts []books.BookAct) {
 	if s.opening == nil {
 		return nil
@@ -169,15 +172,17 @@ func (s *statement) writeOpening(ctx context.Context) error {
 		s.out.Warnings = append(s.out.Warnings, openingProposed)
 		s.opening = nil
 		s.compareHeld(s.file.listed)
-	case isRefusal(err, book.ReasonInsufficient): // it needs the lines' money, so finishImport makes it
+	case isRefusal(err, book.ReasonInsufficient):
+		// The change needs the money that the lines bring in, so finishImport makes it after they are
+		// booked.
 	case err != nil:
 		return fmt.Errorf("setting the opening balance of %s: %w", s.account.Label, err)
 	}
 	return nil
 }
 
-// finishImport settles the opening balance unless lines wait, and names the entries that the file has
-// shown to be in the wrong year.
+// finishImport settles the opening balance, unless some lines could not be booked yet. It also warns
+// of entries that the file has shown to be dated in the wrong year.
 func (s *statement) finishImport(ctx context.Context) error {
 	has := func(state string) bool {
 		return slices.ContainsFunc(s.out.Lines, func(l ImportedLine) bool { return l.State == state })
@@ -203,14 +208,16 @@ func (s *statement) finishImport(ctx context.Context) error {
 	return nil
 }
 
-// awaitsOpening reports whether the change to the opening balance was confirmed with an import whose
-// lines still wait. Each fund's amount is then settled once they are answered.
+// awaitsOpening reports whether the account has waiting lines from an import with which the treasurer
+// confirmed a change to the opening balance. Each fund's opening amount is settled once those lines
+// are answered.
 func (a *ownAccount) awaitsOpening() bool {
 	return slices.ContainsFunc(a.waiting, func(l *line) bool { return l.Source.Opening })
 }
 
-// settledInbox returns the inbox after some answers. It first settles the opening balances of the accounts
-// that awaited lines, and no longer do.
+// settledInbox returns the inbox after the treasurer has answered some lines. awaited lists the
+// accounts whose opening balances were waiting for answers before. It first settles the opening
+// balances of those that are no longer waiting.
 func (t *Treasury) settledInbox(ctx context.Context, q books.BookQuestion, awaited []string, out *Decided, p problem.Progress) (*Inbox, error) {
 	inbox, err := ListInbox(ctx, t, q, p)
 	if err != nil || len(inbox.Openings) == 0 || slices.Equal(awaited, inbox.settling) {

@@ -65,8 +65,8 @@ func (s *ImportedStatement) Totals() string {
 		n[booked], verb, s.Asset.Text(units), n[known], n[leftOut], n[waiting])
 }
 
-// OutcomeSum is the total of the rows with one outcome and currency. It is an alias, because package api
-// takes no new types.
+// OutcomeSum is the total of the rows with one outcome and currency. It is an alias, because a named
+// type would have to be added to node/api, which must not grow.
 type OutcomeSum = struct {
 	Outcome string     `json:"outcome"`          // file, booked, matched, waiting or left out
 	Reason  string     `json:"reason,omitempty"` // why they are left out

@@ -25,7 +25,7 @@ func (in *Inbox) isDateChange(id string) bool {
 	return slices.ContainsFunc(in.Dates, func(c DateChange) bool { return c.ID == id })
 }
 
-// acceptDates amends the dates that d accepts.
+// acceptDates amends the date of each entry whose [DateChange] is accepted in d.
 func (t *Treasury) acceptDates(ctx context.Context, d *Decisions, inbox *Inbox, out *Decided) error {
 	for _, c := range inbox.Dates {
 		if !slices.Contains(d.Accept, c.ID) {

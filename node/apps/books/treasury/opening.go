@@ -15,8 +15,9 @@ import (
 // SayOpening is the option that sets [Importing.Opening].
 const SayOpening problem.Option = "opening"
 
-// OpeningChange adds an account's opening balance, or moves it to the start of its first statement. Amounts
-// have the bank's sign. It is an alias, because package api takes no new types.
+// OpeningChange adds an account's opening balance, or moves it to the start of its first statement.
+// Amounts have the bank's sign. It is an alias, because a named type would have to be added to
+// node/api, which must not grow.
 type OpeningChange = struct {
 	ID        string     `json:"group"` // for [Decisions.Accept]
 	Account   string     `json:"account"`
@@ -26,7 +27,7 @@ type OpeningChange = struct {
 	Was       string     `json:"was,omitempty"` // empty if the account has no opening balance
 	WasDate   book.Date  `json:"was_date,omitempty"`
 	Fund      string     `json:"fund"`                // the fund that takes the difference
-	Shared    bool       `json:"shared,omitempty"`    // other funds have a part, and keep their stated balances
+	Shared    bool       `json:"shared,omitempty"`    // other funds have stated balances too, which stay as they are
 	Derived   bool       `json:"derived,omitempty"`   // Amount is a later balance less the entries before it
 	Or        string     `json:"or,omitempty"`        // the amount if the file, whose order is unknown, is newest first
 	Obstacle  string     `json:"obstacle,omitempty"`  // why the change cannot be made
@@ -103,9 +104,10 @@ func (a *ownAccount) opened() (units int64, day book.Date) {
 	return units, day
 }
 
-// startingBalances returns the balances that the first statement may give for the day before its lines.
-// It returns none if the treasurer has left out all lines before the opening balance, or if that balance
-// may be the deposit with which a new account began.
+// startingBalances returns the possible balances on the day before the first statement's lines. It
+// returns none in two cases: if the statement begins before the book's opening balance, but the
+// treasurer has left out all lines up to that date; and if the opening balance may really be a new
+// account's first deposit.
 func (a *ownAccount) startingBalances() []int64 {
 	first := a.firstStatement()
 	if first == nil || !isOwn(a.BookAccount) || a.mayBeFirstDeposit() {
@@ -121,7 +123,8 @@ func (a *ownAccount) startingBalances() []int64 {
 	return a.openingsOf(first)
 }
 
-// mayBeFirstDeposit reports whether the opening balance may be the line with which a new account began.
+// mayBeFirstDeposit reports whether the book's opening balance may really be the first deposit into a
+// new account, and so the same money as a line of the first statement.
 func (a *ownAccount) mayBeFirstDeposit() bool {
 	units, day := a.opened()
 	return !a.heldMoneyAtStart() && slices.ContainsFunc(a.firstStatement().rows, func(row importRow) bool {
@@ -195,7 +198,7 @@ func (ix *bookIndex) tryOpening(ctx context.Context, request books.NewOpening, p
 func (t *Treasury) correct(ctx context.Context, b books.BookName, act books.BookAct) (proposed bool, err error) {
 	act.Book = b.ID.String()
 	done, err := t.Books.Act(ctx, act, nil)
-	if isRefusal(err, book.ReasonNotApproved) { // an earlier confirmation has proposed it
+	if isRefusal(err, book.ReasonNotApproved) { // the correction was proposed earlier, and is not approved yet
 		return true, nil
 	}
 	return err == nil && done.Action == book.ActionPropose, err
@@ -208,8 +211,9 @@ func isRefusal(err error, reason count.Reason) bool {
 
 const openingProposed = "the change to the opening balance needs an approval, and is proposed. Confirm it again once it is approved"
 
-// settleOpening makes a change that the treasurer confirmed with an import, now that its lines are
-// booked. If the book refuses it, the check goes on naming it, so that is only a warning.
+// settleOpening makes a change to the opening balance that the treasurer confirmed with an import,
+// now that the import's lines are booked. If the book refuses the change, it returns only a warning,
+// because the book's check will keep reporting that the change is needed.
 func (t *Treasury) settleOpening(ctx context.Context, b books.BookName, request books.NewOpening) (warnings []string, err error) {
 	request.Import = nil
 	proposed, err := t.correct(ctx, b, books.BookAct{Opening: &request})

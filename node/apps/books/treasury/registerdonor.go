@@ -11,9 +11,9 @@ const purposeWords phrase = " payments receipt automated inward incoming sepa ac
 	"gifts aid tithe offering collection appeal fund subs subscription membership regular items thank you anonymous " +
 	"gutschrift uberweisung dauerauftrag spende virement vir "
 
-// donorOf returns the known donor whose whole name is in a line's description, or "" if there is not
-// exactly one. Of "Ann Lee" and "Mary Ann Lee", the longer counts. If the line has a name of its own, that
-// must begin with the donor's.
+// donorOf returns the known donor whose full name appears in a line's description, or "" if there is
+// not exactly one. If one name contains another, as "Mary Ann Lee" contains "Ann Lee", the longer one
+// wins. If the line names a counterparty, that name must begin with the donor's name.
 func (p *payees) donorOf(l *line) string {
 	said := phraseOf(l.subject())
 	found := map[phrase]string{}

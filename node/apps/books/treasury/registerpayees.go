@@ -50,8 +50,8 @@ func payeeKeyOf(units int64, text string) payeeKey {
 	return payeeKey{units > 0, strings.Join(words, " ")}
 }
 
-// textKeyOf is like payeeKeyOf for the bank's text. Cash that is paid in names nobody, but is usually
-// booked alike each time.
+// textKeyOf is like payeeKeyOf, but for the bank's description of a line. It also returns a key for
+// cash deposits, which name no payer but are usually booked the same way each time.
 func textKeyOf(units int64, text string) payeeKey {
 	if words := stableWords(text); units > 0 && slices.Contains(words, "cash") {
 		return payeeKey{true, strings.Join(words, " ")}

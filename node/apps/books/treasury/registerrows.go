@@ -30,7 +30,7 @@ type WaitingRow struct {
 	Reason     string // why it waits, unless that is only the lack of a rule
 	Earlier    int    // the number of earlier entries that were compared
 	Repeats    bool   // Category and Fund are theirs
-	KnownDonor bool   // Who is a donor of the book, whose name the line contains
+	KnownDonor bool   // the field Who names a known donor, whose name appears in the line
 
 	group string
 }
