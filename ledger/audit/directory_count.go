@@ -22,8 +22,8 @@ func savedCounts(g *ledger.Genesis, o Options) []marks.Saved {
 	return marks.Load(cache.Dir{Path: store.CachePath(o.Data), Network: g.Network()}, &g.Rules)
 }
 
-// checkSaved compares each saved count with a recount of the same entries. It skips those with entries
-// that the ledger does not cover, which a node does not use as they are.
+// checkSaved compares each saved count with a recount of the same entries. It skips a saved count
+// that has entries outside the ledger, because a node never uses such a count unchanged.
 func (r *recount) checkSaved(ctx context.Context, all []marks.Saved) error {
 	if !r.chain.report.Clean() { // damage would explain any difference
 		return nil

@@ -70,7 +70,8 @@ func (r *recount) add(ctx context.Context, inside func(ledger.Citation) bool) er
 	return nil
 }
 
-// hasDependencies checks the hashes of an entry's dependencies, where their positions do not identify them.
+// hasDependencies reports whether an entry's ambiguous dependencies are counted, comparing their
+// hashes. A dependency is ambiguous if its position is disputed, or if e is on a side branch.
 func (r *recount) hasDependencies(e *count.Entry, main bool) bool {
 	prev := ledger.Citation{Origin: e.Origin, Seq: e.Seq - 1, Hash: e.Prev}
 	if !main && e.Seq > 0 && !r.countedIn(r.counter, prev) {

@@ -57,8 +57,8 @@ func GiveAll(dir string) error {
 	})
 }
 
-// IsLeftToRoot reports whether files that this process creates in dir would stay root's, although like
-// belongs to another user.
+// IsLeftToRoot reports whether this process runs as root and dir belongs to root, while the path like
+// belongs to another user. Files that the process creates in dir would then stay root's.
 func IsLeftToRoot(dir, like string) bool {
 	var is, want unix.Stat_t
 	return os.Geteuid() == 0 && unix.Stat(dir, &is) == nil && unix.Stat(like, &want) == nil && is.Uid == 0 && want.Uid != 0

@@ -44,7 +44,9 @@ func (s *Scanner) Fields(fields []Field) error {
 			return err
 		}
 
-		// Two equal objects may be two equal gifts, but a repeated scalar loses nothing.
+		// A scalar that is repeated with the same value is harmless. A repeated object or array is
+		// rejected even if it is equal, because it may be meant as a second item, such as a second
+		// gift of the same amount.
 		text := s.text[from:s.at]
 		if seen[i] != nil && (first == '{' || first == '[' || !bytes.Equal(seen[i], text)) {
 			return fmt.Errorf("the field %q is given twice", name)

@@ -84,7 +84,8 @@ func (s *Scanner) End() error {
 	return nil
 }
 
-// Only reads the text's only value, as [Scanner.Value] and [Scanner.End] do.
+// Only validates the next value, and returns an error unless the text ends after it. It combines
+// [Scanner.Value] and [Scanner.End].
 func (s *Scanner) Only() error {
 	if _, err := s.Value(); err != nil {
 		return err

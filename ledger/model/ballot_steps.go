@@ -25,7 +25,8 @@ func (m *Ballot) Next(s BallotState, yield func(Write, BallotState)) {
 			continue
 		}
 		for _, w := range least(m.Network, m.options(h, b)) {
-			// Cosigners cite each close in the order of their names, which loses no split of them.
+			// To keep the search small, cosigners cite each close in the order of their names. The
+			// search still reaches every way in which they can divide between rival closes.
 			newlyCited := w.Vouches &^ h.before(w.Entry).Vouches & closes
 			if closes != 0 && w.Kind != Close && cited.Contains(newlyCited) {
 				continue
@@ -149,11 +150,14 @@ func (a *ballotAuthor) asCarrier() {
 	}
 }
 
-// asCosigner offers a view of new closings, and a witness entry that attests something new about a vote.
+// asCosigner adds the entries that a cosigner could write to the options: a view of the closings that
+// it has not viewed yet, and a witness entry that attests something new about a vote.
 func (a *ballotAuthor) asCosigner() {
 	honest := !a.Parties[a.party].Byzantine
 	unviewed := a.draft.Past & a.closings &^ a.draft.Views
-	if honest { // it answers a disputed closing only if that is backed, as in livetally/duty.go
+	if honest {
+		// An honest cosigner writes a view of a disputed closing only if that closing is backed, as
+		// in livetally/duty.go.
 		unviewed &= a.draft.Vouches | a.says.seesBacked
 	}
 	if unviewed != 0 {

@@ -82,7 +82,8 @@ func (d *drafter) cite(e Entry, party int, frozen Set) {
 	}
 	for slot := range citable.All() {
 		cited := d.history[slot].Vouches & log
-		if !cited.Contains(e.Vouches & log) { // one branch cites only one branch
+		// All citations that one branch makes of a log must lie on a single branch of that log.
+		if !cited.Contains(e.Vouches & log) {
 			continue
 		}
 		next := e
@@ -126,7 +127,7 @@ type option[E comparable] struct {
 	effect E
 }
 
-// replaces reports whether o makes another option unnecessary. It must have the same effect with a
+// replaces reports whether o makes other unnecessary. That is so if o has the same effect with a
 // smaller past, or with the same past and more citations.
 func (o *option[E]) replaces(other *option[E]) bool {
 	switch {

@@ -48,8 +48,9 @@ type edge[A any] struct {
 	step A
 }
 
-// Explore visits every reachable state, breadth first. It remembers states by a 64-bit hash, so with
-// ten million of them it misses one in about three of a million runs.
+// Explore visits every reachable state, breadth first. It remembers states by a 64-bit hash, so a
+// collision can make it miss a state. With ten million states, that happens in about three runs out
+// of a million.
 func Explore[S comparable, A any](system System[S, A]) *Result[A] {
 	r := &Result[A]{
 		Counterexamples: map[Claim][]A{},

@@ -54,7 +54,7 @@ const (
 // signer is the state of one signer's node.
 type signer struct {
 	approved Set // proposals
-	backers  Set // the signers that vouch for the record in the past of its log
+	backers  Set // the signers that vouch for the member's record in the past of this signer's log
 	holds    Set // the cuts on its disk
 	progress Progress
 	heard    Progress // how much of its log another honest signer is known to hold
@@ -65,7 +65,7 @@ type signer struct {
 type cut struct {
 	exists     bool
 	proposal   uint8
-	keeps      bool // the record is backed in it
+	keeps      bool // the member's record is backed in this cut
 	signatures Set  // signers
 }
 
@@ -139,7 +139,7 @@ func (s HandoverStep) String() string {
 // isQuorum reports whether some signers are a quorum together with the Byzantine one.
 func (m *Handover) isQuorum(signers Set) bool { return (signers | m.Byzantine).Len() >= m.Quorum }
 
-// backs reports whether the given backers of the record are enough.
+// backs reports whether the signers that vouch for the member's record are a quorum.
 func (m *Handover) backs(backers Set) bool { return backers.Len() >= m.Quorum }
 
 // running returns the signers that are honest and have not stopped for good.
@@ -170,7 +170,7 @@ func (m *Handover) Certified(s HandoverState) (cuts Set) {
 	return cuts
 }
 
-// Keeps reports whether the record is backed in a cut.
+// Keeps reports whether the member's record is backed in a cut; see [Handover.Rivals].
 func (s HandoverState) Keeps(cut int) bool { return s.cuts[cut].keeps }
 
 // Broken implements [System].
@@ -226,7 +226,8 @@ func (m *Handover) canFinish(s HandoverState) (can bool) {
 	return can
 }
 
-// forgetRecord clears everything about the record, so that states which differ only in it are equal.
+// forgetRecord clears all state about the member's record, so that states that differ only in that
+// respect become equal.
 func (s *HandoverState) forgetRecord() {
 	for i := range s.signers {
 		s.signers[i].backers = 0

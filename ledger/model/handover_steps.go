@@ -61,7 +61,7 @@ func (t *turn) mayWrite() bool {
 	return !knowsSeal || !t.honest() || t.WritesAfterSeal
 }
 
-// witness yields the steps that confirm the record.
+// witness yields the steps in which the signer vouches for the member's record, or confirms it.
 func (t *turn) witness() {
 	backers := t.Byzantine
 	for _, other := range t.state.signers {
@@ -149,7 +149,8 @@ func (t *turn) seal(p int) {
 	next.signers[t.signer].progress = Sealed
 	next.seals[p] |= one(t.signer)
 
-	// A seal cites the proposer's seal, and vouches for the record if it has that in its past.
+	// A seal cites the proposer's seal. If the member's record is then in the seal's past, the seal
+	// vouches for the record.
 	backers := t.own().backers | t.state.sealBackers[p]
 	if backers != 0 && !t.state.seals[p].Has(t.signer) {
 		next.sealBackers[t.signer] = backers | one(t.signer)
@@ -291,9 +292,9 @@ func (t *turn) takeOver() {
 	}
 }
 
-// fail yields the losses and restores of an honest signer. Either destroys its cuts, and the end of its
-// log. That end can live on at a party which does not return it: a Byzantine one, or one for which the
-// administrator does not wait.
+// fail yields the steps in which an honest signer is lost, or restored from a backup. Both destroy
+// its cuts and the newest entries of its log. Those entries can survive at a party that does not
+// return them: a Byzantine party, or one for which the administrator does not wait.
 func (t *turn) fail() {
 	for survives := range t.own().progress + 1 {
 		next := t.state

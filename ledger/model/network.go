@@ -25,7 +25,8 @@ type Network struct {
 	// Revocations lets an honest party hold evidence against a Byzantine one without having both
 	// branches in its past.
 	Revocations bool
-	// Full lets an entry have any past. Otherwise it has one of the least that justify what it says.
+	// Full lets an entry have any past. Otherwise the search tries only the smallest pasts that give
+	// the entry its effect.
 	Full bool
 
 	logs      []Set // by party
@@ -99,7 +100,7 @@ func (n *Network) Confirmed(h *History, domain Set) Set {
 }
 
 // Live returns the domain of a node that holds the whole history, but regards some entries as
-// disputed. It keeps only those of them that other entries lead to.
+// disputed. A disputed entry is in the domain only if it is in the past of an undisputed one.
 func (n *Network) Live(h *History, disputed Set) (domain Set) {
 	for slot := range (h.Written() &^ disputed).All() {
 		domain |= h[slot].Past

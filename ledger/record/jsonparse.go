@@ -215,7 +215,7 @@ func decimal(text string) (digits string, point int) {
 	return digits, point
 }
 
-// nested calls read one level deeper.
+// nested runs read with the nesting depth increased by one. It fails if the depth is at its limit.
 func (p *jsonParser) nested(read func() error) error {
 	if p.depth >= maxJSONDepth {
 		return errTooDeep()

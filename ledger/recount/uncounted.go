@@ -19,7 +19,7 @@ type Uncounted struct {
 	Network ledger.Hash   `json:"network"`
 	Origin  ledger.Origin `json:"origin"`
 	Seq     uint64        `json:"seq"`
-	Message string        `json:"message"` // names the party
+	Message string        `json:"message"` // a sentence that says which party defined it, and with which rules
 
 	entry count.ID
 }

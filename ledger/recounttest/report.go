@@ -184,8 +184,9 @@ func stateOf(s count.Standing) string {
 	return "recorded"
 }
 
-// hasNewerRules reports whether a sound entry is a party's definition with rules above those of the
-// specification. It restates rule A3, so that the expected exit code comes from neither program.
+// hasNewerRules reports whether a sound entry is a party's definition with newer rules than those of
+// the specification. It implements rule A3 again, so that the expected exit code depends on neither
+// this program's count nor the Python verifier.
 func (c *counter) hasNewerRules(e *ledger.Entry) bool {
 	definitions := map[string]struct {
 		action record.Text

@@ -19,8 +19,8 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// An entry's local metadata can be found several times, and the highest rank wins. The row's version,
-// which is less than rankDamaged, is added to the first two.
+// An entry's local metadata can be found in several places, and the one with the highest rank is
+// used. The row's version, which is less than rankDamaged, is added to rankCopy or rankDamaged.
 const (
 	rankCopy    = 0
 	rankDamaged = 1 << 56
@@ -146,8 +146,8 @@ func (c *collector) addCopy(ctx context.Context, source Source) error {
 // beginning of the log.
 type comparedLog struct {
 	size        uint64
-	shared      uint64 // up to the last entry whose hash is known
-	trusted     uint64 // up to the last entry that is shared, or is not in doubt
+	shared      uint64 // entries up to the last one that has the known hash
+	trusted     uint64 // entries up to the last one that has the known hash, or is not in doubt
 	contradicts bool
 }
 

@@ -35,7 +35,7 @@ const SavedDir = "stranded"
 
 // The rows in [SavedDir]. Release 0.6.0 wrote only the entries.
 const (
-	prefixSaved    = "/e/" // height and hash: an entry, which so sorts after all that it depends on
+	prefixSaved    = "/e/" // height and hash: an entry; the height sorts it after its dependencies
 	prefixLeftover = "/l/" // height and hash: an entry that was found only in [Options.Leftovers]
 	prefixArrival  = "/a/" // hash: a rank of rankBytes, then the local metadata of a [raw.Value]
 	prefixKnown    = "/k/" // origin and seq: the hash that the entry there is known to have
@@ -114,7 +114,7 @@ func Retry(ctx context.Context, dir string, s *store.Store) (*Result, error) {
 	return found, nil
 }
 
-// replayAll replays the saved entries and the leftovers, and describes the former.
+// replayAll replays the saved entries and the leftovers. Its result describes only the saved entries.
 func replayAll(ctx context.Context, dir string, s *store.Store) (*Result, error) {
 	found, err := replay(ctx, dir, prefixSaved, s)
 	if err != nil {

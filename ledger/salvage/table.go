@@ -95,7 +95,8 @@ func nextBlock(table *sstable.Reader, key, upper []byte) []byte {
 		return err != nil || size > first
 	}
 
-	// Find the least such key by clearing as many bits as possible, from the most significant one.
+	// Find the smallest key for which isBeyond is true. Start with all bits set, and clear as many as
+	// possible, from the most significant one.
 	next := bytes.Repeat([]byte{math.MaxUint8}, maxKeyBytes)
 	for i := range next {
 		for bit := byte(1 << 7); bit > 0; bit >>= 1 {

@@ -54,8 +54,9 @@ func (g *Graph) Update(ctx context.Context) (*store.Held, error) {
 	return g.Follow(ctx)
 }
 
-// Follow catches up with the Ledger, and returns the view that the graph covers, which is nil if neither
-// has counted yet. The view is at least as new as any from which either has answered a query before.
+// Follow updates the graph to the Ledger's newest view of the store, and returns the view that the
+// graph then covers. That view is at least as new as every view from which the graph or the Ledger
+// has answered a query. It is nil if neither of them has counted yet.
 func (g *Graph) Follow(ctx context.Context) (*store.Held, error) { return g.advance(ctx, g.l.newest) }
 
 func (g *Graph) advance(ctx context.Context, target func() *store.Held) (*store.Held, error) {
@@ -97,7 +98,7 @@ func (g *Graph) First(ctx context.Context, ahead Ahead) (*store.Held, error) {
 	return g.held, err
 }
 
-// update counts next. The caller holds g.updating.
+// update brings the graph and its counter up to the view next. The caller holds g.updating.
 func (g *Graph) update(ctx context.Context, next *store.Held, ahead Ahead) error {
 	c, err := g.forget(ctx, next)
 	if err != nil {

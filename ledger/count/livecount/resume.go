@@ -18,7 +18,7 @@ import (
 // saveState tracks the files of the count.
 type saveState struct {
 	generation int    // the file for the next save
-	rotated    uint64 // entries counted when the generation last changed
+	rotated    uint64 // the number of entries counted when saving last moved to the next file
 	entries    uint64 // in the newest file
 }
 
@@ -120,8 +120,8 @@ func (l *Ledger) flush() {
 	l.save()
 }
 
-// saveIfDue saves the count if it has grown enough, and leaves that file as an older generation. The
-// caller holds l.updating.
+// saveIfDue saves the count if it has grown enough. Later saves then go to the next file, so that
+// this one is kept as an older generation. The caller holds l.updating.
 func (l *Ledger) saveIfDue() {
 	if entries := l.working.Entries(); entries >= l.saves.rotated+cache.Interval(entries) {
 		l.save()

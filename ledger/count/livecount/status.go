@@ -37,8 +37,8 @@ func StatusOf(ctx context.Context, l *Ledger, e ledger.Citation) (EntryStatus, e
 	return s, nil
 }
 
-// presumedStatus returns an entry's status. Unless certain is set, that is valid only if the entry is on
-// its log's main branch.
+// presumedStatus returns an entry's status. If certain is false, the status is valid only if the
+// entry is on its log's main branch.
 func (l *Ledger) presumedStatus(e ledger.Citation) (s EntryStatus, certain bool) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
@@ -87,8 +87,9 @@ func (l *Ledger) Wait(ctx context.Context, o ledger.Origin, seq uint64, hash led
 // saved count takes less. A full recount can take minutes, and must not delay every read.
 const startPatience = 3 * time.Second
 
-// Counting reports whether the network has cosigners and l has yet to finish its first count. Until then,
-// it reports every entry as unconfirmed. Shortly after a start, Counting first waits for the count.
+// Counting reports whether the network has cosigners and l has yet to finish its first count. Until
+// that count is finished, l reports every entry as unconfirmed. Shortly after l was created, Counting
+// waits briefly for the count before it answers.
 func Counting(ctx context.Context, l *Ledger) bool {
 	changed := l.Changed()
 	if l.rules.Quorum == 0 || l.Held() != nil {

@@ -70,8 +70,9 @@ func (l *Ledger) Update(ctx context.Context, now time.Time) (anew bool, err erro
 	return anew, nil
 }
 
-// restart counts next when the count may have entries that next lacks: in the first update, after an
-// interrupted one, and after a freeze. The published count keeps serving queries meanwhile.
+// restart brings the count to the view next when the count may have entries that next lacks. That can
+// happen in the first update, after an interrupted one, and after a freeze. The published count keeps
+// serving queries meanwhile.
 func (l *Ledger) restart(ctx context.Context, next *store.Held) (wider *marks.Counter, anew bool, err error) {
 	if anew, err = l.resume(ctx, next); err != nil {
 		return nil, anew, err
@@ -98,7 +99,8 @@ func countedPart(c *marks.Counter, held *store.Held) *store.Held {
 	})
 }
 
-// add counts the entries that next adds to from. wider may be nil.
+// add counts the entries that are in the view next but not in the view from. It adds them to
+// l.working, and also to wider unless that is nil.
 func (l *Ledger) add(ctx context.Context, from, next *store.Held, wider *marks.Counter) error {
 	bar := progressBar{show: l.progress, all: next.Since(from)}
 	uncounted := func(entries []store.HeldEntry) []store.HeldEntry {

@@ -27,7 +27,8 @@ func (c *Counter) Equal(other *Counter) bool {
 	return true
 }
 
-// mainMarks lists every number about a log's main branch, independently of how chains are numbered.
+// mainMarks flattens the count's state for a log's main branch into a list of numbers. The list does
+// not depend on how chains are numbered, so it can be compared between counters.
 func (c *Counter) mainMarks(o ledger.Origin) []uint64 {
 	n, ok := c.mainOf(o)
 	if !ok || c.Chains[n].End == 0 {
@@ -55,9 +56,9 @@ func (c *Counter) mainMarks(o ledger.Origin) []uint64 {
 	return all
 }
 
-// Ahead reports whether c, which has the larger domain, may confirm more than other, now or after the
-// same entries are added to both. That is the case if in c a cosigner has seen an entry backed, while
-// other has neither that observation nor a confirmation of the entry.
+// Ahead reports whether c may confirm more entries than other, now or after the same entries are
+// added to both. c must have the larger domain. It is ahead if it records that a cosigner has seen an
+// entry backed, while in other that cosigner has not, and the entry is not confirmed.
 func (c *Counter) Ahead(other *Counter) bool {
 	for _, ch := range c.Chains {
 		for cosigner, end := range ch.Best {

@@ -47,8 +47,8 @@ func (c *Counter) ownCoverage() *coverage {
 	return new(coverage)
 }
 
-// SeenBacked returns how many of the first entries of a log's main branch are backed in the past of the
-// followed cosigner's newest entry.
+// SeenBacked returns how many entries of a log's main branch are backed in the past of the newest
+// entry of the cosigner that was passed to [Counter.Follow]. The result is at most entries.
 func (c *Counter) SeenBacked(o ledger.Origin, entries uint64) uint64 {
 	n, ok := c.mainOf(o)
 	if c.own < 0 || !ok {

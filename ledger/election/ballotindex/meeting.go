@@ -28,8 +28,9 @@ func (x *Index) Tip(g *count.Graph, domain *count.Set, office ledger.Origin) (ti
 	return ends[0], true
 }
 
-// NeedsBacking reports whether only the backed entries of a registrar show how far its ballots have
-// got. Usually its own word is enough, but a forked log tells two stories.
+// NeedsBacking reports whether the phase of a registrar's ballots must be derived from its backed
+// entries alone. Usually all of its entries can be used, but the branches of a forked log can
+// disagree.
 func (x *Index) NeedsBacking(g *count.Graph, domain *count.Set, registrar ledger.Origin) bool {
 	return x.rules.Quorum > 0 && Forked(g, domain, registrar)
 }

@@ -10,8 +10,9 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// agreedResult returns the result at the entry that the officers of a quorum of cosigners have signed,
-// or nil if the domain has no such entry. Without a backed close, that result is the ballot's outcome.
+// agreedResult returns the result as of an agreed entry: one for which the officers of a quorum of
+// cosigners have signed the result. It returns nil if the domain has no such entry. If there is no
+// backed close, the agreed result is the ballot's outcome.
 func (e *Elections) agreedResult(ctx context.Context, ballot record.ContentID) (*election.Result, error) {
 	at, found := e.agreedEntry(ballot)
 	if !found {

@@ -56,7 +56,7 @@ type closing struct {
 	ballot *ballot
 	shuts  map[ledger.Origin]bool
 	views  map[ledger.Origin][]count.ID // by cosigner; several if its log forked
-	viewed map[count.ID]bool            // caches whether a close has enough of the views in its past
+	viewed map[count.ID]bool            // by close: whether its past has the views of a quorum; a cache
 }
 
 func newBoard(rules *ledger.Rules, own ledger.Origin, backed func(count.ID) bool) *board {

@@ -85,8 +85,8 @@ func (e *Elections) backed(id count.ID) (backed bool) {
 	return backed
 }
 
-// standing returns the confirmation status of an entry. A later call of follow reaches at least the
-// count that gave this answer.
+// standing returns the confirmation status of an entry. A later call of [Elections.follow] processes
+// at least the entries from which this status was computed.
 func (e *Elections) standing(at election.Place) livecount.EntryStatus {
 	return e.causal.Standing(at.Origin, at.Seq, at.Hash)
 }

@@ -102,8 +102,9 @@ func (e *Elections) expectedVerdict(ctx context.Context, ballot record.ContentID
 		return v, known, err
 	}
 
-	// The count without cosigners ignores both branches of a fork. One of them may yet count, with this
-	// vote or with one that displaces it.
+	// The count without cosigners ignores both branches of a fork, but one branch may still come to
+	// count. That branch may hold this vote, or a vote that displaces it, so the verdict is not
+	// always known yet.
 	if !known || refuses(v) {
 		return v, known && v.Reason != election.ReasonNotInTime, nil
 	}
@@ -150,8 +151,9 @@ func (e *Elections) validCloses(ctx context.Context, ballot record.ContentID, co
 	return all, nil
 }
 
-// binds reports whether a closing or close can be relied on. A registrar can sign a rival of any entry
-// that is not backed. Without cosigners, its word is all there is.
+// binds reports whether a closing or close can be relied on. It must be backed, because the registrar
+// could still fork its log and replace an entry that is not. In a network without cosigners nothing
+// can back an entry, so every closing and close is relied on.
 func (e *Elections) binds(at election.Place) bool {
 	return e.board.rules.Quorum == 0 || e.standing(at).Backed
 }

@@ -84,7 +84,8 @@ func SafetyOf(ctx context.Context, e *Elections, ballot record.ContentID, at ele
 		at = basis.Carriers[i]
 	}
 
-	// The outlook comes last, so that it knows of any closing that the confirming entries follow.
+	// Compute the outlook after the statuses, so that it takes into account any closing in the past
+	// of the entries that confirmed the vote.
 	s := Safety{
 		Vote:         e.standing(at),
 		Registration: e.standing(basis.Registration),

@@ -37,8 +37,8 @@ const (
 // signed another entry at that position.
 const Equivocated recount.Presence = "equivocated"
 
-// browserProof is a proof that a browser keeps. That of a vote is a receipt without the entry's content.
-// That of a result has the entry's signed header in place of a checkpoint.
+// browserProof is a proof that a browser keeps. The proof of a vote is a receipt without the entry's
+// content. The proof of a result has the entry's signed header instead of a checkpoint.
 type browserProof struct {
 	Format  int           `json:"vote_proof"`
 	Network ledger.Hash   `json:"network"`

@@ -54,7 +54,8 @@ type Report struct {
 
 	Unreadable int  `json:"unreadable"` // see [recount.Ledger.Unreadable]
 	Partial    bool `json:"partial"`    // the ledger may have other ballots and books
-	// Noted means that a receipt does not match the ledger, but does not decide the outcome.
+	// Noted means that a receipt does not match the ledger, but that this mismatch does not affect
+	// Outcome.
 	Noted bool `json:"noted"`
 }
 

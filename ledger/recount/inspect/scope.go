@@ -14,12 +14,13 @@ import (
 	"pyvnode/ledger/recount"
 )
 
-// scope says what a [File] is about. For a browser's proof, that rests on its unsigned labels.
+// scope says what a [File] is about. For a browser's proof, the scope comes from labels in the file
+// that no signature covers.
 type scope struct {
 	subject   record.ContentID // a ballot or book; zero if the file names none
 	personal  bool             // it proves a vote or a book entry, as opposed to a result
 	kind      string           // see [Receipt.Kind]
-	dismissed bool             // the visitor has hidden a warning about it
+	dismissed bool             // the visitor has dismissed a warning about this proof
 }
 
 func scopeOf(f File) scope {
@@ -86,7 +87,9 @@ func (r *Report) addReceipt(f File, state recount.Presence, asked record.Content
 	switch {
 	case state == recount.Present:
 	case about.dismissed && (about.personal || asked == none):
-		// The visitor knows of the loss. A lost result still decides the recount of its own ballot.
+		// The visitor has already dismissed a warning about this proof, so the mismatch is only
+		// noted. The exception is the proof of a result, which still affects the recount of its own
+		// ballot.
 		r.Noted = true
 	case state == recount.Contradicted:
 		r.conclude(Rewritten)
