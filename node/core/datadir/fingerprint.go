@@ -158,7 +158,9 @@ func keepFingerprint(data string, l *Ledger, log *slog.Logger) (stop func()) {
 	var written fingerprint
 	renew := func() bool {
 		now := fingerprintOf(s, own)
-		now.Entries = max(now.Entries, l.FormerSize) // the proof of a short log outlives a damaged record of it
+		// Keep the former size, so that the log is still known to be short if the restore state is
+		// damaged.
+		now.Entries = max(now.Entries, l.FormerSize)
 		if now == written {
 			return false
 		}

@@ -10,8 +10,9 @@ import (
 	"pyvnode/node/core/records"
 )
 
-// KeptCopy returns the data directory of the last ledger that an observer copied, if it has followed a
-// handover since and is refused the final ledger, or has yet to fetch it. Otherwise it returns "".
+// KeptCopy returns the data directory of the last ledger that an observer copied before it followed a
+// handover. It does so only while the observer lacks the ended network's final ledger, because the
+// parties refuse it or it has not fetched the ledger yet. Otherwise it returns "".
 func (d Dir) KeptCopy(ctx context.Context) string {
 	refused := health.HasMarker(d.Path, health.RefusedFile)
 	if !refused && !health.HasMarker(d.Path, health.FetchingFile) {
@@ -22,7 +23,7 @@ func (d Dir) KeptCopy(ctx context.Context) string {
 		return "" // reported when the ledger is opened
 	}
 	if own := ownOrigin(d.Path); !refused && own != nil && chain.Last().Names(*own) {
-		return "" // a party must see the records that it writes
+		return "" // a party's pages must show the current network, in which it writes
 	}
 
 	current, err := d.Open(ctx, copyOptions(d.Path))
@@ -42,8 +43,9 @@ func (d Dir) KeptCopy(ctx context.Context) string {
 	return store.EarlierData(d.Path, kept.Genesis().Network())
 }
 
-// OpenLastCopy opens the newest copy with any entries that the node in home has of an ended network, or of
-// one before it in the chain. It returns nil if there is none.
+// OpenLastCopy opens the newest non-empty ledger that the node in home has of an ended network. It
+// tries the network ended first, and then the earlier ones in the chain. It returns nil if there is
+// none.
 func OpenLastCopy(ctx context.Context, home string, chain *handover.Chain, ended ledger.Hash) *Ledger {
 	for i := chain.Index(ended); i >= 0; i-- {
 		l, err := OpenCopy(ctx, home, chain.At(i).Network())

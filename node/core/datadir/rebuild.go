@@ -185,7 +185,7 @@ func (r *rebuilder) fillNew(ctx context.Context, database string, s *store.Store
 	former = max(former, found.Sizes[r.own])
 
 	l := newLedger(r.Options, s, &r.own, nil, func() error { return nil }) // links s to the earlier ledgers
-	defer func() { _ = l.Close() }()                                       // those are only read
+	defer func() { _ = l.Close() }()                                       // the earlier ledgers are only read
 	rollback := newRollback(ctx, r.Data, l.Reader, p2p.PauseRebuilt)
 	rollback.Signed = formerSizeIfShort(s, r.own, former)
 	if rollback.Signed.Entries == 0 && found.Stranded == 0 {

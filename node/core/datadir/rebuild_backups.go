@@ -49,9 +49,9 @@ func (r *rebuilder) openNamedBackup() (err error) {
 	return nil
 }
 
-// copiesOf returns the copies of a network's ledger in the node's own backups, in the named one, and among
-// the leftovers of earlier rebuilds. doubts applies to the backups that the operator has not named, and may
-// be nil; see [salvage.Source.Doubting].
+// copiesOf returns the copies of a network's ledger that are in the node's own backups, in the backup
+// that the operator has named, and among the leftovers of earlier rebuilds. The function doubts,
+// which may be nil, is passed to [salvage.Source.Doubting] for every backup except the named one.
 func (r *rebuilder) copiesOf(network ledger.Hash, doubts func(*ledger.Header) bool) backup.Copies {
 	catalogs := r.ownBackups()
 	if r.named != nil {
@@ -79,9 +79,9 @@ func (r *rebuilder) copiesOf(network ledger.Hash, doubts func(*ledger.Header) bo
 	return all
 }
 
-// mayBeReplaced returns a function that reports whether the node may have dropped an entry of its log and
-// signed another in its place. That is possible if the entry was written in the gap of a past restore or
-// loss, and the log, which had the size former, went on beyond it.
+// mayBeReplaced returns a function that reports whether the node may have dropped an entry of its log
+// and signed another in its place. That is possible if the entry was written during the gap of a past
+// restore or loss, and was not the log's last entry. former is the size that the log had.
 func (r *rebuilder) mayBeReplaced(former uint64) func(*ledger.Header) bool {
 	gaps := gapsOfOldRebuilds(r.Data)
 	history, err := health.ReadRestoreHistory(r.Data)

@@ -63,7 +63,7 @@ func (r *rebuilder) repairFinal(ctx context.Context, g *ledger.Genesis, final *l
 	if err != nil || !damaged && !salvage.HasSaved(database) {
 		return err
 	}
-	copies := r.copiesOf(final.Network, nil)               // the final digest proves the history
+	copies := r.copiesOf(final.Network, nil)               // no entry is in doubt, since the final digest verifies the result
 	if !durable.Exists(o.Data) && len(copies.Final) == 0 { // the node has not fetched this ledger yet
 		return nil
 	}
@@ -91,9 +91,10 @@ func (r *rebuilder) repairFinal(ctx context.Context, g *ledger.Genesis, final *l
 		salvage.Database(filepath.Join(o.Data, store.DamagedLedgerDir)))
 	err = attempt(copies, false)
 	if errors.Is(err, errIncomplete) {
-		// Copies from before the network ended may have entries that came too late, so try without them.
-		// An incomplete ledger makes the node fetch the final one. If there is no party to fetch it from,
-		// the damaged one is of more use.
+		// Try again with only the copies that were made after the network ended. Older copies may
+		// have entries that came too late for the final ledger. If the result is still incomplete, it
+		// replaces the damaged ledger anyway, which makes the node fetch the final one. But a node
+		// that is the only writer has no party to fetch from, so it keeps the damaged ledger.
 		keepIncomplete := damaged && durable.Exists(database) && !r.genesis.OnlyWriter(r.own)
 		err = attempt(backup.Copies{Final: copies.Final}, keepIncomplete)
 	}

@@ -29,8 +29,9 @@ func setAsideLedgers(home string) (all []string) {
 	return all
 }
 
-// gapsOfOldRebuilds returns the periods from which rebuilds by release 0.6.0 may have dropped entries. That
-// release kept no history, but only it set the ledger's lock aside with the other files.
+// gapsOfOldRebuilds returns the periods from which rebuilds by release 0.6.0 may have dropped
+// entries. That release kept no history of its rebuilds. They can be recognized by the lock file in
+// the set-aside directory, because no other release moves that file.
 func gapsOfOldRebuilds(home string) (gaps []health.Gap) {
 	for _, dir := range setAsideLedgers(home) {
 		if !durable.Exists(filepath.Join(dir, durable.LockFile)) {
@@ -83,8 +84,9 @@ func mayHaveMore(ctx context.Context, source salvage.Source, r *records.Reader) 
 	return more || err != nil
 }
 
-// ReviewSetAside compares the set-aside ledgers of a stopped node with the ledgers that replaced them. It
-// returns as spare those whose readable entries are all stored, and as needed the others.
+// ReviewSetAside compares the set-aside ledgers of a stopped node with the ledgers that replaced
+// them. spare lists the set-aside ledgers whose readable entries are all stored again, and needed
+// lists the rest.
 func ReviewSetAside(ctx context.Context, o Options) (spare, needed []string, err error) {
 	l, err := OpenForReading(ctx, o)
 	if err != nil {
@@ -92,7 +94,8 @@ func ReviewSetAside(ctx context.Context, o Options) (spare, needed []string, err
 	}
 	defer func() { err = errors.Join(err, l.Close()) }()
 
-	if records.Missing(ctx, l.Reader) != nil { // any of them may have the entries of that ledger
+	if records.Missing(ctx, l.Reader) != nil {
+		// An earlier network's ledger is missing, and any set-aside ledger may have its entries.
 		return nil, setAsideLedgers(o.Data), nil
 	}
 	for _, dir := range setAsideLedgers(o.Data) {

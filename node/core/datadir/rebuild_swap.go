@@ -91,7 +91,8 @@ func checkWritable(data string) error {
 		}
 	}
 
-	// New files belong to the owner of their directory, and root does not give away the target of a link.
+	// New files get the owner of their directory. If the database directory is a link to a directory
+	// of root, they would stay root's, because [durable.Give] does not follow links.
 	if durable.IsLeftToRoot(database, data) {
 		return problem.Refuse(problem.ClassDenied, "permission", "give that directory to the owner of the data directory",
 			"%s leads to a directory of root, whose files the node could not use, so nothing was changed", database)
@@ -161,8 +162,9 @@ func finishSwap(data string) (aside string, err error) {
 	return aside, nil
 }
 
-// setAsideDatabase gathers the files of a data directory's database in replaced, and moves that beside
-// the database directory. If that is on another file system, it stays inside.
+// setAsideDatabase moves the files of a data directory's database into the directory replaced, and
+// then moves replaced next to the database directory. If that fails, as it does across file systems,
+// replaced is set aside inside the database directory. It returns the new path.
 func setAsideDatabase(data, replaced string) (string, error) {
 	database := databaseOf(data)
 	if err := setAsideDescriptions(data); err != nil {
@@ -195,7 +197,9 @@ func setAsideDescriptions(data string) error {
 // installDatabase moves the ledger of the data directory rebuilt to data, and removes rebuilt.
 func installDatabase(data, rebuilt string) error {
 	database := databaseOf(data)
-	if err := durable.SyncDir(rebuilt); err != nil { // replacedDir must not return after a crash
+	// First make it durable that replacedDir has been moved away. If it reappeared after a crash,
+	// finishSwap would set the new files aside as damaged.
+	if err := durable.SyncDir(rebuilt); err != nil {
 		return err
 	}
 	if err := moveDatabase(databaseOf(rebuilt), database); err != nil {

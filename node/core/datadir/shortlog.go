@@ -97,8 +97,9 @@ func StoreSaved(ctx context.Context, data string, r *records.Reader) (*salvage.R
 	return found, err
 }
 
-// settleSaved calls [StoreSaved] on a closed ledger. Once nothing is missing, it moves the entries back
-// to their former positions, which cannot be done while the ledger is in use, and drops the saved ones.
+// settleSaved opens a ledger that is not in use, and calls [StoreSaved]. Once no entry is missing, it
+// restores the entries' former arrival positions and deletes the saved entries. The positions cannot
+// be changed while the ledger is in use.
 func settleSaved(ctx context.Context, o Options, own ledger.Origin) (err error) {
 	if !HasSaved(o.Data) {
 		return nil
@@ -122,8 +123,8 @@ func settleSaved(ctx context.Context, o Options, own ledger.Origin) (err error) 
 	return salvage.Drop(databaseOf(o.Data))
 }
 
-// reviewShortLog returns the former size of the node's log while that is short, and otherwise 0. It ends
-// the stored state if the entries are back.
+// reviewShortLog returns the former size of the node's log if the log is still short, and otherwise
+// 0. If the missing entries are back, it clears the former size from the restore state.
 func reviewShortLog(ctx context.Context, data string, r *records.Reader) (uint64, error) {
 	own, _ := r.Own()
 	state, err := health.LoadRestoreState(data)
@@ -216,8 +217,8 @@ func ReviewLoss(ctx context.Context, o Options, accept func(*Loss) error) (_ *Lo
 	return loss, giveUp(o.Data, fingerprintOf(l.Store(), own), loss.Missing+found.Stranded, loss.File)
 }
 
-// giveUp lets a node continue its log from now. The stored state ends last, so that the node stays
-// paused after a failure.
+// giveUp lets a node continue its log without its missing entries. now is the ledger's current
+// fingerprint. The restore state is updated last, so that the node stays paused after a failure.
 func giveUp(data string, now fingerprint, missing uint64, file string) error {
 	if err := salvage.Drop(databaseOf(data)); err != nil {
 		return err

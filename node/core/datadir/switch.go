@@ -151,9 +151,9 @@ func completeSwitch(ctx context.Context, dir string, c *handover.Chain) error {
 	return change.Clean(dir, c.Last().Network())
 }
 
-// replacePeers moves the addresses of the keys that were replaced when next was founded. The cut
-// says which they are. An observer that lacks the cut goes by the parties' names, because only the
-// new keys may serve it.
+// replacePeers moves the remembered addresses from the keys that were replaced when next was founded
+// to the new keys. The cut lists the replaced keys. An observer that lacks the cut matches the keys
+// by party name instead, because it may be able to fetch the cut only from the new keys.
 func replacePeers(ctx context.Context, dir string, before, next *ledger.Genesis) error {
 	cut, err := openPredecessor(ctx, dir, next.Predecessor)
 	if err != nil {

@@ -26,8 +26,9 @@ type Answers struct {
 	Failure *problem.Problem // why the node could not ask the parties, or nil
 }
 
-// AnswersNeeded returns how many parties must have a ledger so that one of them is honest. A party's own
-// ledger is no answer, so its node needs at most all the others.
+// AnswersNeeded returns how many other parties must report the same ledger so that at least one of
+// them is honest. A node's own ledger does not count as an answer, so the result is limited to
+// others, the number of other parties. It is at least 1.
 func AnswersNeeded(r *ledger.Rules, others int) int {
 	byzantine, _ := r.Liars()
 	return max(1, min(byzantine+1, others))
@@ -36,8 +37,9 @@ func AnswersNeeded(r *ledger.Rules, others int) int {
 // Matching returns the number of parties whose answers count.
 func (a Answers) Matching() int { return len(a.matches()) }
 
-// matches returns the times of the answers that count, newest first. Answers from before the sync count
-// only as far as they are needed, because the oldest one dates the verdict.
+// matches returns the times of the answers that count, newest first. It includes answers from before
+// the sync only to reach a.Needed, because the oldest answer that it returns becomes the date of the
+// verdict.
 func (a Answers) matches() (times []time.Time) {
 	fresh := 0
 	for _, p := range a.Parties {
@@ -77,7 +79,7 @@ type Check struct {
 	verdict      *Verdict
 	hint         string // for the first of Unchecked
 	toDo         *problem.ToDo
-	acknowledged int // uncounted ballots and books
+	acknowledged int // the number of uncounted ballots and books that the user has acknowledged
 }
 
 // Conclude combines the verdict on a copy with the parties' answers.
@@ -108,8 +110,9 @@ func Conclude(v *Verdict, answers Answers, now time.Time) *Check {
 	return c
 }
 
-// Abandon returns the result of a check that a problem ended before it had a [Verdict]. Invalid data, such
-// as another network than the expected one, is wrong. After any other problem, nothing is known.
+// Abandon returns the result of a check that failed with p before it had a [Verdict]. The result is
+// [CheckWrong] if p reports invalid data, such as an unexpected network, and otherwise
+// [CheckUnchecked].
 func Abandon(p *problem.Problem, now time.Time) *Check {
 	c := &Check{Time: now.UTC(), Parties: []PartySync{}, Unchecked: []string{}}
 	if p.Class == problem.ClassBad {
@@ -131,7 +134,8 @@ func (c *Check) fail(result, why string) {
 	c.Summary = label + " on " + dateAndTime(c.Time) + ": " + why
 }
 
-// cannot adds a reason why the check cannot pass. The hint may lead up to an option of the command.
+// cannot adds a reason why the check cannot pass. option, if given, is the command-line option that
+// carries out the hint, with its value. Only the first reason's hint and option are kept.
 func (c *Check) cannot(why, hint string, option ...string) {
 	c.Unchecked = append(c.Unchecked, why)
 	if len(c.Unchecked) > 1 {
@@ -162,8 +166,9 @@ func (c *Check) checkAnswers(a Answers) {
 	}
 }
 
-// explainShortfall gives the last answers of the parties that do not count. Its hint offers older answers
-// only if no party has declined, because such an answer voids the party's earlier ones.
+// explainShortfall reports that too few parties had this ledger, and quotes the last answer of each
+// party that does not count. The hint suggests allowing older answers only if no party has declined
+// the comparison, because declining invalidates a party's earlier answers.
 func (c *Check) explainShortfall(a Answers) {
 	missing := slices.DeleteFunc(slices.Clone(a.Parties), a.accepts)
 	var answers []string
@@ -225,7 +230,7 @@ func (c *Check) Warnings() (all []Warning) {
 	return all
 }
 
-// Err returns an error unless the copy with the given name passed.
+// Err returns an error unless the check passed. name identifies the checked ledger in the message.
 func (c *Check) Err(name string) error {
 	switch c.Result {
 	case CheckWrong:

@@ -16,7 +16,7 @@ import (
 // ComparisonsFile is the file in a data directory that holds its [Comparisons].
 const ComparisonsFile = "comparisons.json"
 
-// maxComparisonsFile is the size limit of that file, enough for 10,000 parties.
+// maxComparisonsFile is the size limit of [ComparisonsFile], enough for 10,000 parties.
 const maxComparisonsFile = 4 << 20
 
 // The results of a [Comparison].
@@ -72,8 +72,9 @@ func (all Comparisons) Write(data string) error {
 	return durable.WriteFile(filepath.Join(data, ComparisonsFile), raw, 0o600)
 }
 
-// With returns the comparison after an answer at the given time. An answer may be reported late or
-// repeatedly, and one that has matched stays a match when this node's ledger grows.
+// With returns the comparison updated with an answer from the given time. An answer may be reported
+// late, or more than once. An answer that has matched stays a match, even if it is reported again
+// after this node's ledger has grown.
 func (c Comparison) With(result string, at time.Time) Comparison {
 	at = at.UTC()
 	if result == ResultSame && !isSince(c.Matched, at) {

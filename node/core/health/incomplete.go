@@ -14,7 +14,8 @@ import (
 // network.
 const FetchingFile = "fetching-earlier"
 
-// warnIncomplete is the reason of an audit's warning about such a ledger.
+// warnIncomplete is the reason of an audit's warning that the node has yet to fetch the final ledger
+// of an earlier network.
 const warnIncomplete = "incomplete"
 
 // warnShortLog is the reason of an audit's warning that the node's own log once had more entries.
@@ -73,8 +74,9 @@ func excuseUnfetched(data string, chain *handover.Chain, r *audit.Report) {
 	}
 }
 
-// awaitsFinal reports whether an earlier network's ledger is absent, or is still the node's own copy. A
-// final ledger that lacks its seals is the parties' fault, and no fetch would change it.
+// awaitsFinal reports whether an earlier network's ledger is absent, or is still the node's own copy
+// and not the final ledger. It reports false for a final ledger that lacks its seals, because the
+// parties made it that way, and fetching it again would not help.
 func awaitsFinal(chain *handover.Chain, n *audit.Network) bool {
 	i := chain.Index(n.ID)
 	if i < 0 || i == len(chain.Links) {

@@ -74,7 +74,8 @@ func (s *RestoreState) RollBack(g *ledger.Genesis, r Rollback) {
 	if r.Signed.Entries > s.Signed.In(g) {
 		s.Signed = r.Signed
 	}
-	if !r.Alone || r.Signed.Entries > 0 { // a backup may have the missing entries
+	// A short log pauses even a node that is alone, because a backup may have the missing entries.
+	if !r.Alone || r.Signed.Entries > 0 {
 		s.SetPause(r.Cause)
 	}
 
@@ -93,8 +94,8 @@ func (s *RestoreState) RollBack(g *ledger.Genesis, r Rollback) {
 	s.Doubt = s.Doubt.Union(gap)
 }
 
-// GiveUp records that the node goes on without the entries that its ledger lacks. file holds the intact
-// ones among them, and may be empty.
+// GiveUp records that the node continues without a number of entries that its ledger once had. file
+// is the path of the file to which the intact ones were exported, or "" if there is none.
 func (s *RestoreState) GiveUp(entries uint64, file string) {
 	if s.RestoreReport == nil || !s.Doubt.IsZero() { // otherwise the operator has reported the loss already
 		s.confirmLoss()

@@ -38,7 +38,7 @@ type PartySync struct {
 	Origin  ledger.Origin `json:"origin"`
 	Name    string        `json:"name,omitempty"`
 	Reached bool          `json:"reached"` // it has answered during this sync
-	Same    bool          `json:"same"`    // with this node's ledger
+	Same    bool          `json:"same"`    // its ledger has matched this node's during this sync
 	Comparison
 }
 
@@ -80,7 +80,8 @@ func (s SyncState) Since(began time.Time, peers []p2p.PeerInfo, last Comparisons
 		}
 	}
 
-	// A party that writes steadily is ahead again as soon as it has matched, which is no obstacle.
+	// A party that writes steadily is ahead again right after it has matched. It still counts as
+	// matched, so that the sync can finish.
 	caughtUp := len(matched) > 0 && !s.Earlier
 	s.Agreeing = len(matched)
 	for _, p := range peers {

@@ -20,7 +20,7 @@ var errUnserved = errors.New("no neighbour has the cut")
 // missingCut says why this node lacks the cut that a signer signed. At most one field is set.
 type missingCut struct {
 	err      error     // why the last transfer failed
-	unserved time.Time // since when no neighbour has had the cut, although the signer was present
+	unserved time.Time // when the neighbours were first found to lack the cut while the signer was present
 }
 
 // keepFetching fetches cuts apart from the other steps, which a slow peer must not delay.
@@ -37,7 +37,9 @@ func (p *Party) keepFetching(ctx context.Context, signed <-chan struct{}) {
 		}
 
 		err := p.fetchCuts(ctx)
-		if errors.Is(err, errUnserved) { // asking is cheap, and a takeover relies on a recent answer
+		if errors.Is(err, errUnserved) {
+			// No neighbour has the cut. Ask again soon: that is cheap, and deciding on a takeover
+			// needs a recent answer.
 			delay = min(delay, stepInterval)
 		}
 		if err != nil {
@@ -48,9 +50,10 @@ func (p *Party) keepFetching(ctx context.Context, signed <-chan struct{}) {
 	}
 }
 
-// fetchCuts fetches the cut of each signer's signature, the assembler's first. The others matter
-// after a takeover, of which a node that only relays knows nothing. The error is errUnserved if cuts
-// are missing, but no transfer failed.
+// fetchCuts fetches the cut that each signer has signed, starting with the assembler's. The other
+// signers' cuts matter only after a takeover. They are always fetched, because a node that only
+// relays cuts does not learn of takeovers. The error is errUnserved if cuts are missing, but no
+// transfer failed.
 func (p *Party) fetchCuts(ctx context.Context) error {
 	s, err := p.state(ctx)
 	if err != nil {
@@ -90,7 +93,9 @@ func (p *Party) fetchCuts(ctx context.Context) error {
 func (p *Party) fetchCut(ctx context.Context, signing handover.Signing) error {
 	cause := errUnserved
 	err := p.o.Node.FetchCut(ctx, signing.Digest, func(ctx context.Context, in io.Reader) error {
-		p.noteAttempt(signing.Origin, nil) // a long transfer must not look like a missing cut
+		// A neighbour is sending the cut. Note that now, so that the cut is not declared lost during
+		// a long transfer.
+		p.noteAttempt(signing.Origin, nil)
 		_, cause = p.cuts.add(ctx, in, signing.Of, signing.Digest)
 		return cause
 	})

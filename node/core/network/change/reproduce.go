@@ -26,7 +26,8 @@ func (p *Party) reproduce(ctx context.Context, s *livehandover.State, own handov
 		return errUnserved
 	}
 
-	p.noteAttempt(p.own, nil) // a long copy must not look like a missing cut
+	// The cut can be reproduced. Note that now, so that it is not declared lost during a long copy.
+	p.noteAttempt(p.own, nil)
 	write := func(w io.Writer) error { return exportUpTo(ctx, p.o.Store, frontier, w) }
 	if _, err := p.cuts.assemble(ctx, write, own.Of, own.Digest); err != nil {
 		return fmt.Errorf("reproduce the cut: %w", err)
@@ -35,7 +36,8 @@ func (p *Party) reproduce(ctx context.Context, s *livehandover.State, own handov
 	return nil
 }
 
-// lacks reports whether the ledger lacks undisputed entries or the evidence that a row of a frontier covers.
+// lacks reports whether the ledger is missing anything that a frontier's row covers: undisputed
+// entries of the row's log, or the evidence that froze the log.
 func (p *Party) lacks(row ledger.Row) bool {
 	held, _ := p.o.Store.Row(row.Origin)
 	if row.Frozen != nil && (held.Frozen == nil || held.Frozen.Evidence != row.Frozen.Evidence) {
@@ -44,8 +46,9 @@ func (p *Party) lacks(row ledger.Row) bool {
 	return held.Size() < row.Size()
 }
 
-// frontierBeforeSignings guesses the frontier of a cut whose signature does not state it: the ledger as
-// it is now, without the signatures. That is right unless other entries arrived after the cut was made.
+// frontierBeforeSignings guesses the frontier of a cut, for a signing record that does not state it.
+// The guess is the current ledger without the signing records. That is right unless other entries
+// arrived after the cut was made.
 func (p *Party) frontierBeforeSignings(ctx context.Context, s *livehandover.State) (ledger.Frontier, error) {
 	frontier := slices.Clone(p.o.Store.Held().Frontier)
 	for i, row := range frontier {
@@ -94,8 +97,9 @@ func exportUpTo(ctx context.Context, s *store.Store, frontier ledger.Frontier, w
 	return file.Close()
 }
 
-// recallSignature notes the signature that a restored node gets back as its own. After its next start
-// the node no longer counts as restored, and would take the signature for a thief's.
+// recallSignature records in the node's decisions that it made the signature which it got back from
+// its peers after a restore. After its next start the node no longer counts as restored, and would
+// otherwise conclude that somebody else had signed with its key.
 func (p *Party) recallSignature(s *livehandover.State) error {
 	own, signed := signingOf(s, p.own)
 	if !signed || !p.o.Restored || p.decided().Signed == own.Successor.Network() {

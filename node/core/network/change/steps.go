@@ -229,7 +229,8 @@ const (
 	maxRowBytes  = 256
 )
 
-// sign signs the successor that names a stored cut. The record states the cut's frontier if that fits.
+// sign signs the successor that names a stored cut. The signing record includes the cut's frontier,
+// unless that could exceed the size limit for records.
 func (p *Party) sign(ctx context.Context, of *handover.Proposal, digest ledger.Hash) error {
 	next, err := of.Terms.Successor(digest)
 	if err != nil {

@@ -97,7 +97,8 @@ func (p *Party) checkTakeover(s *livehandover.State, from, by ledger.Origin, for
 			signed = append(signed, signing.Origin)
 		}
 	}
-	// A takeover that needs the absent assembler gains nothing, and that party may have signed already.
+	// Do not count on the signature of the current assembler if it is absent. A takeover that has to
+	// wait for that party gains nothing, and the party may have signed another cut already.
 	followers := slices.DeleteFunc(p.followers(s, by), func(o ledger.Origin) bool { return o == from && !p.present(o) })
 
 	switch {
@@ -121,7 +122,7 @@ func (p *Party) checkTakeover(s *livehandover.State, from, by ledger.Origin, for
 
 // advice tells the administrators how to complete a change that is under way.
 type advice struct {
-	text     string // empty if they only need to wait
+	text     string // empty if the administrators only need to wait
 	takeOver string // the party to name for a takeover, if any
 }
 
@@ -144,7 +145,8 @@ func (p *Party) advise(s *livehandover.State, of *handover.Proposal) advice {
 		}
 	}
 
-	// A party that returns may sign, or bring the cut or the entries that it lacks.
+	// An offline party may help once it returns: it can sign, or supply a missing cut or missing
+	// entries.
 	offline := slices.DeleteFunc(slices.Clone(partiesOf(p.genesis)), func(o ledger.Origin) bool { return p.present(o) || p.frozen(o) })
 	if len(offline) > 0 && slices.ContainsFunc(signers, func(o ledger.Origin) bool { return p.canLead(s, o) }) {
 		return advice{text: fmt.Sprintf("%s, and nobody can take over. %s", cause, p.askToReturn(offline))}

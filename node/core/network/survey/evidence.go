@@ -17,7 +17,7 @@ import (
 const (
 	// evidenceInterval is how often a peer is asked for its evidence while no sync waits.
 	evidenceInterval = 10 * time.Minute
-	// evidenceTime limits one such request, for which a sync waits.
+	// evidenceTime limits one request for evidence, because a sync waits for the answer.
 	evidenceTime = 10 * time.Second
 )
 
@@ -29,8 +29,9 @@ func (s *Survey) evidenceSources() []peer.ID {
 	return slices.DeleteFunc(s.o.Network.Host().Network().Peers(), func(id peer.ID) bool { return !s.mayBeParty(id) })
 }
 
-// fetchEvidence stores a peer's evidence about earlier networks. A party that rewrote its log shows that
-// log only until it follows the handovers, so nodes that come later depend on those that saw it.
+// fetchEvidence fetches and stores a peer's evidence about earlier networks. A party that rewrote its
+// log serves the rewritten log only until it follows the handovers. A node that connects later can
+// learn of the fork only from the nodes that saw it.
 func (s *Survey) fetchEvidence(ctx context.Context, id peer.ID) error {
 	ctx, cancel := context.WithTimeout(ctx, evidenceTime)
 	defer cancel()

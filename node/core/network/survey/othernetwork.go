@@ -64,8 +64,9 @@ func (s *Survey) compareEarlier(ctx context.Context, id peer.ID) error {
 	return err
 }
 
-// askNetwork returns the ID of a peer's network, which is the hash of its genesis document. Two nodes that
-// asked for each other's chains instead would wait for each other.
+// askNetwork returns the ID of a peer's network, which is the hash of its genesis document. It does
+// not ask for the peer's chain. A node calls [Survey.CompareEarlier] before it serves its chain, so
+// two nodes that asked for each other's chains here would each wait for the other.
 func (s *Survey) askNetwork(ctx context.Context, id peer.ID) (ledger.Hash, error) {
 	stream, err := s.o.Network.Host().NewStream(network.WithNoDial(ctx, "connected"), id, p2p.GenesisProtocolID)
 	if err != nil {
@@ -120,7 +121,8 @@ func (s *Survey) probeNetwork(ctx context.Context, id peer.ID, p *probe) error {
 	return err
 }
 
-// probeAdmission records it if a party of a private network refuses this node.
+// probeAdmission asks a party of a private network for its frontier. If the party refuses this node,
+// it records the refusal.
 func (s *Survey) probeAdmission(ctx context.Context, party ledger.Origin) error {
 	if g := s.o.Store.Genesis(); !g.Private || !g.Names(party) {
 		return nil
@@ -158,21 +160,25 @@ func lastCommon(a, b *handover.Chain) *ledger.Genesis {
 	return nil
 }
 
-// partyOf returns the current party for which a key answers. A key that is retired, or that another
-// certified successor names, stands for the party of the same name while that party is not connected.
+// partyOf returns the current party that a peer with the given key represents. The key may also be a
+// retired one, or one that another certified successor names. It then represents the party of the
+// same name, but only while that party's current key is not connected.
 func (s *Survey) partyOf(key ledger.Origin, theirs *handover.Chain) (party ledger.Origin, ok bool) {
 	party, ok = s.currentKey(key, theirs)
 	return party, ok && (party == key || s.o.Network.Host().Network().Connectedness(party.PeerID()) != network.Connected)
 }
 
-// currentKey returns the present key of the party that had a key in a chain.
+// currentKey maps a party's key in the chain theirs to that party's key in this node's current
+// network.
 func (s *Survey) currentKey(key ledger.Origin, theirs *handover.Chain) (party ledger.Origin, ok bool) {
 	g := s.o.Store.Genesis()
 	if g.Names(key) {
 		return key, true
 	}
 	if common := lastCommon(s.o.Chain, theirs); common == nil || !theirs.Continues(common.Network()) {
-		return party, false // anybody can found an uncertified successor, with any names
+		// Do not match by name: anybody can found an uncertified successor and copy the parties'
+		// names.
+		return party, false
 	}
 
 	for i := len(theirs.Links); i >= 0 && !ok; i-- {
@@ -181,8 +187,9 @@ func (s *Survey) currentKey(key ledger.Origin, theirs *handover.Chain) (party le
 	return party, ok
 }
 
-// standsIn returns the party at whose address a peer answers with a key that the party has replaced.
-// Elsewhere, such a peer is only a former machine of the party.
+// standsIn reports whether a peer answers at a party's address with a key that the party has
+// replaced, and returns that party. At any other address, a peer with such a key is just a former
+// machine of the party, and ok is false.
 func (s *Survey) standsIn(id peer.ID) (party ledger.Origin, ok bool) {
 	if !names(s.o.Chain, originOf(id)) {
 		return party, false
@@ -221,7 +228,9 @@ func (s *Survey) searchFinalLedger(ctx context.Context, id peer.ID, p *probe, fi
 	defer cancel()
 
 	return s.o.Earlier.Ask(ctx, id, final.Network, func(ctx context.Context, in io.Reader) error {
-		p.searched = final.Digest // even if the download fails, or a slow peer could hold up a sync for ever
+		// Mark the ledger as searched even if the download fails. Otherwise a slow peer could hold up
+		// a sync for ever.
+		p.searched = final.Digest
 		return f.compareFile(ctx, in)
 	})
 }

@@ -31,7 +31,8 @@ import (
 const (
 	// tick is how often the peers are looked at.
 	tick = time.Second
-	// saveInterval limits how often changes are written, and so how much older a crash makes the dates.
+	// saveInterval is the minimum time between saves of the comparisons. A crash can lose the answers
+	// of that much time.
 	saveInterval = 15 * time.Second
 	// probeInterval is how often a peer is probed while no sync waits.
 	probeInterval = 15 * time.Second
@@ -72,7 +73,8 @@ type Survey struct {
 	last     health.Comparisons
 	probes   probes // that compare ledgers
 	evidence probes // that ask for evidence
-	// syncBegan is when the newest sync began, and syncPolled is when any last asked for the record.
+	// syncBegan is when the newest sync began, and syncPolled is when a sync last called
+	// [Survey.Refresh].
 	syncBegan, syncPolled time.Time
 }
 
@@ -86,10 +88,12 @@ type probe struct {
 	searching bool      // the peer is a party in another network, whose logs are being compared
 	began     time.Time // of the last run
 
-	searched ledger.Hash // the digest of the final ledger that was last read; owned by the run
+	// searched is the digest of the last final ledger that was read from the peer. Only the running
+	// probe uses it, so it needs no lock.
+	searched ledger.Hash
 }
 
-// New returns a survey that continues the record in the data directory.
+// New returns a survey that starts from the comparisons that are stored in the data directory.
 func New(o Options) *Survey {
 	last, err := health.ReadComparisons(o.Data)
 	if err != nil {
@@ -105,7 +109,7 @@ func New(o Options) *Survey {
 	}
 }
 
-// Run keeps the record up to date until ctx is done.
+// Run keeps the comparisons with the parties up to date, and saves them, until ctx is done.
 func (s *Survey) Run(ctx context.Context) {
 	var probing sync.WaitGroup
 	var savedAt time.Time
@@ -132,7 +136,8 @@ func (s *Survey) Run(ctx context.Context) {
 	s.save()
 }
 
-// Comparisons returns the record, after adding the answers of the given peers.
+// Comparisons records the answers of the given peers, and returns the last comparison with each
+// party.
 func (s *Survey) Comparisons(peers []p2p.PeerInfo) health.Comparisons {
 	s.observe(peers)
 
@@ -141,7 +146,8 @@ func (s *Survey) Comparisons(peers []p2p.PeerInfo) health.Comparisons {
 	return maps.Clone(s.last)
 }
 
-// Refresh limits the state of a sync to the answers since it began, and asks for those that are missing.
+// Refresh returns the state of a sync, counting only the answers that arrived since it began. It also
+// makes the survey ask promptly for the answers that are still missing.
 func (s *Survey) Refresh(state health.SyncState, began time.Time) health.SyncState {
 	peers := s.o.Network.Peers()
 	state = state.Since(began, peers, s.Comparisons(peers))
@@ -189,7 +195,8 @@ func (s *Survey) note(party ledger.Origin, result string, at time.Time) {
 	s.last[party] = s.last[party].With(result, at)
 }
 
-// save writes the record if it has changed, and reports whether it had.
+// save writes the comparisons to the data directory if they have changed, and reports whether they
+// had.
 func (s *Survey) save() (changed bool) {
 	s.saving.Lock()
 	defer s.saving.Unlock()
@@ -205,7 +212,9 @@ func (s *Survey) save() (changed bool) {
 	return true
 }
 
-// startProbes asks the connected peers whose digests leave questions open.
+// startProbes starts the probes that are due. It asks peers for evidence, and compares ledgers where
+// the exchanged digests are not enough: with possible parties that do not sync, and with parties
+// whose digests have not matched recently.
 func (s *Survey) startProbes(ctx context.Context, probing *sync.WaitGroup, peers []p2p.PeerInfo) {
 	syncing := map[peer.ID]p2p.PeerInfo{}
 	for _, p := range peers {
@@ -245,8 +254,8 @@ func (s *Survey) startProbes(ctx context.Context, probing *sync.WaitGroup, peers
 // syncWaits reports whether a sync is waiting for answers. The caller holds mu.
 func (s *Survey) syncWaits() bool { return time.Since(s.syncPolled) < tick }
 
-// due returns the time since which a probe must have begun: an interval ago, or when a waiting sync began.
-// The caller holds mu.
+// due returns a cutoff: a probe that last began before it must run again. The cutoff is one interval
+// ago or, if a sync is waiting and began later than that, the start of the sync. The caller holds mu.
 func (s *Survey) due(interval time.Duration) time.Time {
 	due := time.Now().Add(-interval)
 	if s.syncWaits() && s.syncBegan.After(due) {

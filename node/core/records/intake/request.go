@@ -39,7 +39,7 @@ func ScanRequest(s *jsonscan.Scanner, req *PutRequest) error {
 
 	switch {
 	case req.IfNewest == nil:
-		req.IfNewest = new("") // check rejects the empty string
+		req.IfNewest = new("") // null becomes the empty string, which [PutRequest.check] rejects
 	case *req.IfNewest == omitted:
 		req.IfNewest = nil
 	}
