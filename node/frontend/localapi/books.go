@@ -46,7 +46,9 @@ func (b remoteBooks) Check(ctx context.Context, q books.BookQuestion, p problem.
 }
 
 func (b remoteBooks) Act(ctx context.Context, a books.BookAct, p problem.Progress) (*books.BookActed, error) {
-	if a.Header == nil && !a.DryRun && (a.Batch != nil || a.Correct != nil || a.Opening != nil) { // the switch may fall between its records
+	// These acts write several records, and the node may switch to a new network between them. A
+	// fixed header makes it safe to repeat the act then.
+	if a.Header == nil && !a.DryRun && (a.Batch != nil || a.Correct != nil || a.Opening != nil) {
 		header, err := record.NewHeader(time.Now(), rand.Reader)
 		if err != nil {
 			return nil, err

@@ -15,7 +15,8 @@ import (
 // LongAnswer returns a writer for a response of any size. It times out only if the client stops
 // reading.
 func (x *Exchange) LongAnswer() http.ResponseWriter {
-	if !x.server.site.Public { // a download from the console can hold the vault, so it must not stall for long
+	if !x.server.site.Public {
+		// A download from the console may keep the vault in use, so it must not stall for long.
 		return steadyWriter{x.Answer, readerTimeout}
 	}
 	x.limitProxyBuffer()

@@ -221,7 +221,7 @@ func (d *entryData) pageAfter(done *books.BookActed) string {
 	return path + "/accounts"
 }
 
-// Reconciliations returns those of a period that the form closes.
+// Reconciliations returns the bank reconciliations of the period that the form is about to close.
 func (d *entryData) Reconciliations() []bookpage.Reconciliation {
 	return bookpage.Reconciliations(d.Preview.Reconciliations)
 }

@@ -113,7 +113,8 @@ type mailingData struct {
 	Rows   []recipientRow
 	Next   string // the offset of the next page; empty on the last
 
-	// NeedsLink means that members need the member link to recount, and MayLink that the user may send it.
+	// NeedsLink means that members need the member link to recount. MayLink means that the user is
+	// allowed to send that link.
 	NeedsLink, MayLink bool
 }
 

@@ -188,7 +188,7 @@ export class Attendee {
   }
 
   /**
-   * placeOf says where a message about a vote may stand.
+   * placeOf returns where to show a message about a vote; see placeInMeeting.
    * @param {CardVote} vote
    */
   placeOf({ status, ballot }) {

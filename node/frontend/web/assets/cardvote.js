@@ -62,7 +62,10 @@ export class CardVote {
     return Boolean(this.answer.outcome?.tied);
   }
 
-  /** isExhausted reports whether the card has no changes left. The paper lags while a statement awaits its cosigners. */
+  /**
+   * isExhausted reports whether the card has no changes left. The number in the node's answer does
+   * not yet include a statement that awaits its cosigners, so that statement is counted here.
+   */
   get isExhausted() {
     const pending = this.status.fate === 'received' ? 1 : 0;
     const left = this.paper?.vote?.left;
@@ -116,7 +119,9 @@ export class CardVote {
   async ask(fetched) {
     const paper = fetched ?? await this.box.paperIfKnown(this.ballot, this.card);
     if (!paper && (this.paper || this.signed) && await this.box.earlierNetwork({ network: this.box.network })) {
-      throw new Refused('earlier-network'); // the parties have changed, and the vote is not lost
+      // The network has ended with a change of parties, so the unknown card does not mean that the
+      // vote is lost.
+      throw new Refused('earlier-network');
     }
     if (!paper) return { missing: true };
     if (this.isItem || !hasClosed(paper) || paper.extendable) return { paper };
@@ -189,7 +194,9 @@ export class CardVote {
       signed.reply = reply ?? signed.reply;
       const { status } = this;
       signed.unsure = status.fate === 'unsure';
-      const finished = this.isItem && this.isFinal && !isAlarming(status); // a reload need not look every item up again
+      // A finished item's statement is removed from the store, so that a reload need not look up
+      // every item again.
+      const finished = this.isItem && this.isFinal && !isAlarming(status);
       if (this.store.read(this.ballot)?.id === signed.id) this.store.write(this.ballot, finished ? undefined : signed);
     }
     this.onChange();

@@ -169,7 +169,8 @@ function hasStatus() {
 // drawNotes draws the notes above the questions.
 function drawNotes() {
   const { status, answer, title } = vote;
-  const failure = isAlarming(status) && !attendee ? [status.says[0]] : []; // a meeting has its notices
+  // In a meeting, Attendee.renderNotices shows failures instead.
+  const failure = isAlarming(status) && !attendee ? [status.says[0]] : [];
   const lines = sentences([...failure, ...describeReplaced(answer)], title);
   if (paper.definition.weights) lines.push(element('p', {}, say('weight', { weight: String(paper.weight) })));
 

@@ -1,8 +1,9 @@
 // Follows a meeting by long polling. Members' phones and the projector both use it.
 
 /**
- * The state of a meeting, which is the same for everyone. It is the node's word: it says when to look at an item,
- * and never whether the item can be trusted.
+ * The state of a meeting, which is the same for everyone. It comes from the node and is not verified,
+ * so the page uses it only to decide when to look at an item, and never to decide whether to trust
+ * the item.
  * @typedef {object} Hall
  * @property {string} tag identifies this state
  * @property {'defined' | 'open' | 'closing' | 'closed'} status

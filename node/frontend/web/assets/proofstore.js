@@ -56,7 +56,8 @@ function proofKeys() {
 }
 
 /**
- * amendProof changes some fields of a proof, unless its member has signed out since.
+ * amendProof changes some fields of a stored proof. It does nothing if the proof has been deleted, as
+ * happens when its member signs out.
  * @param {string} key
  * @param {Partial<ProofFacts>} fields
  */

@@ -38,7 +38,8 @@ export async function keepResultProofs(text) {
 }
 
 /**
- * forgetResultProofs deletes the proofs of a ballot's or meeting's results, except where another card has voted here.
+ * forgetResultProofs deletes the proofs of a ballot's or meeting's results. It keeps those of any
+ * ballot for which this browser still holds the proof of another card's vote.
  * @param {string} subject
  */
 export function forgetResultProofs(subject) {

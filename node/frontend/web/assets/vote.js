@@ -56,7 +56,8 @@ async function answer({ events, safe, left_out: leftOut }, asked) {
   const counts = deciding.class === 'counted';
   const details = counts ? describeVote(deciding, own) : [say('none')];
   if (!own && events.some((event) => event.class !== 'refused' && wasSentHere(event))) {
-    if (counts) details.unshift(say('other-counts')); // or the details would seem to describe the replaced vote
+    // Say that another vote counts. Otherwise the details would seem to describe the replaced vote.
+    if (counts) details.unshift(say('other-counts'));
     return note('warn', say('overtaken'), say('was-it-you'), say('overtaken-help'), ...details);
   }
   if (!counts) return note('none', say(own ? deciding.class : `card-${deciding.class}`));

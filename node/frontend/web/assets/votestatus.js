@@ -206,7 +206,8 @@ function describeFailure(last, fate, answer) {
 }
 
 /**
- * describeCount says what counts for a member who is not waiting for any statement.
+ * describeCount returns the keys of the sentences that tell a member which vote counts, if any. It is
+ * for a member who is not waiting for any statement.
  * @param {Fate} fate of this browser's own last statement
  * @param {Answer} answer
  * @returns {string[]}
@@ -226,7 +227,8 @@ function describeCount(fate, answer) {
 }
 
 /**
- * describeDeciding describes the statement that decides. It speaks of the card, unless this browser sent that statement.
+ * describeDeciding returns the keys of the sentences about the statement that decides a card's vote.
+ * They attribute the statement to the member only if this browser sent it, and otherwise to the card.
  * @param {boolean} own
  * @param {Answer} answer
  * @returns {string[]}
@@ -300,8 +302,9 @@ export function describeReplaced({ paper }) {
 }
 
 /**
- * placeInMeeting says where a message about an item may stand in relation to the meeting's current item. Above another
- * item's result, it would seem to be about that result. Only a warning outlasts its item.
+ * placeInMeeting returns where to show a message about an item, relative to the meeting's current
+ * item. A message about another item is shown only if it is a warning. It goes below the current
+ * item's result, because above the result it would seem to be about that result.
  * @param {Pick<Status, 'says' | 'mood'>} status
  * @param {string} item the ID of the item that the message is about
  * @param {{item?: string, counted?: boolean}} [current]

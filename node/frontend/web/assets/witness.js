@@ -61,7 +61,10 @@ export async function hasLostVote(ballot) {
   return savedProofs().some(([key, proof]) => !proof.kind && proof.ballot === ballot && states.get(key) === 'missing');
 }
 
-/** noticeResult keeps the proofs of the result on the page, and checks all proofs if it has replaced another result. */
+/**
+ * noticeResult stores the proofs of the result that the page shows. If that result has replaced
+ * another one, outside a meeting, it checks all stored proofs.
+ */
 async function noticeResult() {
   const before = shownResult;
   shownResult = document.querySelector('[data-result-proofs]')?.getAttribute('data-result-proofs') ?? '';
@@ -72,7 +75,8 @@ async function noticeResult() {
   for (const key of keys) states.set(key, 'present');
   draw();
 
-  const inMeeting = document.querySelector('[data-board]:not(:empty)'); // where each item replaces the last
+  // In a meeting, each item's result replaces the previous one, which is no reason for a check.
+  const inMeeting = document.querySelector('[data-board]:not(:empty)');
   if (before && !inMeeting) check();
 }
 
@@ -128,8 +132,8 @@ function causeOf({ origin, time }) {
 }
 
 /**
- * describe names a proof, and offers it as a file. It leaves out the time of a vote, by which anybody who picks up the
- * phone could find a recorded choice in the list of voters.
+ * describe names a proof, and offers it as a file. It does not show the time of a vote. With that
+ * time, anybody who picks up the phone could find the member's recorded choice in the list of voters.
  * @param {Proof} proof
  */
 function describe(proof) {

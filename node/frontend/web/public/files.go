@@ -34,8 +34,9 @@ func (s *server) sendVerifier(x *web.Exchange) error {
 	return x.SendFile(VerifierName, "text/html; charset=utf-8", Verifier())
 }
 
-// sendChain sends the entry file. The recount page asks for a current one, because it would take a
-// cached file without the newest votes for a loss. It does not ask so when it resumes a download.
+// sendChain sends the entry file. The query parameter "current" makes it discard an outdated cached
+// file. The recount page sets it, because the page would report votes as lost if they were missing
+// from the file. The page omits it when it resumes a download.
 func (s *server) sendChain(x *web.Exchange) error {
 	const name = "chain.entries"
 	digest := s.node.Ledger().Holding().Digest

@@ -82,7 +82,9 @@ func (s *server) storiesWithStandings(x *web.Exchange, p *published.Published, f
 		story := &all[i]
 		story.StoryOf = found[i]
 		counts := story.Counts()
-		if counts == nil || p.Status.Quorum == 0 && !p.Status.Sealed.Hides() { // it can be neither safe nor left out
+		if counts == nil || p.Status.Quorum == 0 && !p.Status.Sealed.Hides() {
+			// Either no vote counts, or the ballot has no cosigners and no tally still to be
+			// decrypted. There is then no vote that could be safe or left out.
 			continue
 		}
 

@@ -3,7 +3,7 @@ import { Refusal, sleep } from './inputs.js';
 import { find } from './language.js';
 
 const arrivalPoll = 100; // ms
-const arrivalPatience = 30_000; // ms without another part of the module, after which the page says so
+const arrivalPatience = 30_000; // ms without a new part of the module before the page reports a stall
 
 const moduleParts = () => [...document.querySelectorAll('script.module')];
 

@@ -86,7 +86,8 @@ export class RecordsDownload {
   }
 
   /**
-   * request asks for the rest of the file, or else for a current one.
+   * request asks for the rest of the file if the download can be resumed, and otherwise for a whole,
+   * up-to-date file.
    * @param {AbortSignal} signal
    */
   request(signal) {

@@ -93,7 +93,7 @@ async function recount(files) {
     await awaitPage(showProgress, run.signal);
     if (downloads && !downloaded && copies.length === 0) {
       downloaded = await download.fetchRest(showProgress, run.signal);
-      download = new RecordsDownload(); // in case this copy turns out to be damaged
+      download = new RecordsDownload(); // if this copy turns out to be damaged, the next try starts afresh
       find('#save-records').setAttribute('href', URL.createObjectURL(downloaded)); // the very copy that is counted
     }
     const all = entryFiles();
