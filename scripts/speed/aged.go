@@ -14,7 +14,8 @@ import (
 	"pyvnode/ledger/durable"
 )
 
-// crashRecords is the number of records written before a crash: nearly the most that a saved count lags.
+// crashRecords is the number of records written before a crash. It is just below the interval between
+// saves of the count, so the restart has nearly the most entries to count again.
 const crashRecords = 24_000
 
 // aged measures the starts, the audit and a rebuild of a party with an old ledger, which begins with a finished

@@ -161,7 +161,9 @@ func growLedger(entries uint64) (records int, heapPerEntry float64, err error) {
 		after, err := g.grow(entries)
 
 		heapPerEntry = (after - before) / float64(entries-entries/4)
-		records = int(g.live.Events().Confirmed) - 1 // the fork may dispute the last party's view of the ballot
+		// Leave out one record, because the fork that is added later may dispute the last party's
+		// view of the ballot.
+		records = int(g.live.Events().Confirmed) - 1
 		return err
 	})
 	return records, heapPerEntry, err

@@ -9,7 +9,8 @@ import (
 )
 
 // liveHeap estimates the bytes of live heap from the memory profile. It leaves out Pebble's cache and
-// memtables, which are bounded, but vary by more than a million entries add.
+// memtables. Their size is bounded, but it fluctuates by more than the heap grows for a million
+// entries.
 func liveHeap() (bytes float64) {
 	for range 3 { // the pools and the profile lag by up to two cycles
 		runtime.GC()

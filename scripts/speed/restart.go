@@ -33,8 +33,9 @@ func (r *run) stop(node int) {
 	delete(r.nodes, node)
 }
 
-// timeStart starts node 0, and reports what it has used when a number of records are final, and again
-// after a pause, which reveals background work.
+// timeStart starts node 0, and reports the time, processor time and memory that it needs until the
+// given number of records are final. It then waits, and reports the further processor time, which
+// reveals background work.
 func (r *run) timeStart(figure string, records int, flags ...string) error {
 	began := time.Now()
 	if err := r.startCommand(0, append(r.command(0), flags...)); err != nil {

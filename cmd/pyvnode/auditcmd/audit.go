@@ -155,8 +155,8 @@ func checkLedger(ctx context.Context, a *cli.App, path string, f auditFlags) (re
 	return res, nil
 }
 
-// keepResult stores an audit's result for "status" and "doctor". It writes to the directory of a stopped
-// node only to record damage, or its repair.
+// keepResult stores an audit's result for "status" and "doctor". If the node is stopped, the result
+// is stored only if this audit found damage, or if it replaces a result that did.
 func keepResult(data string, r *audit.Report, began time.Time, runs bool) error {
 	audits := health.NewAudits(data)
 	if runs || !r.Clean() || health.DamageWarnings(audits) != nil {

@@ -111,7 +111,8 @@ func runCheck(ctx context.Context, a *cli.App, sync cli.SyncFunc, f checkFlags) 
 	return res.Check.Err(a.Config.Data())
 }
 
-// abandonCheck gives a dated verdict on a check that an error has ended, unless the user caused that.
+// abandonCheck prints a dated verdict for a check that ended with an error. If the user caused the
+// error, such as by cancelling or by a usage mistake, it only returns the error.
 func abandonCheck(ctx context.Context, a *cli.App, cause error) error {
 	p := *explain.Error(cause)
 	if ctx.Err() != nil || p.Class == problem.ClassUsage || errors.As(cause, new(*terminal.Failure)) {
@@ -153,7 +154,8 @@ func collectAnswers(ctx context.Context, a *cli.App, sync cli.SyncFunc, trust cl
 		return nil
 	}
 
-	// The verdict says whether an offline party matters, so the node's warnings would only cause mail.
+	// In quiet mode, discard the node's log, because cron would mail its warnings about offline
+	// parties. The verdict says whether an offline party matters.
 	log := a.Log
 	if a.Quiet {
 		a.Log = slog.New(slog.DiscardHandler)

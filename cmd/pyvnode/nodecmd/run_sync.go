@@ -17,7 +17,8 @@ const (
 	// partyGrace is how long to wait for the other parties once a peer agrees. One of them may hold
 	// another branch of a log, and the evidence takes a few exchanges.
 	partyGrace = 15 * time.Second
-	// refusalPatience is how long a refusal may last, since it can hide a handover or a fresh admission.
+	// refusalPatience is how long a sync keeps trying while the parties refuse this node. A refusal
+	// can be temporary after a handover, or if the node has only just been admitted.
 	refusalPatience = 5 * time.Second
 	// syncPatience is how long a sync may make no progress before the cause is reported.
 	syncPatience = time.Minute
@@ -76,7 +77,7 @@ func awaitSync(ctx context.Context, a *cli.App, mode syncMode, state syncSource)
 		start    = time.Now()
 		advanced = start
 		agreed   time.Time // when a peer first agreed
-		offered  = start   // when the parties last did not decline
+		offered  = start   // the last time at which the sync was not being declined
 		entries  uint64
 		reported string
 	)

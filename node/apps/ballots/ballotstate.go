@@ -18,9 +18,11 @@ type ballotState struct {
 	at      election.Place    // the definition's entry
 	own     ledger.Origin
 	parties ledger.Parties
-	word    *election.Result // a brief count that trusts every stored entry, unless the registrar forked; for a closed ballot, its result
-	find    func(name string) ([]election.RegState, error)
-	course  *livetally.Course
+	// word is the result of a closed ballot. For any other ballot it is a brief count, which trusts
+	// every stored entry unless the registrar has forked its log.
+	word   *election.Result
+	find   func(name string) ([]election.RegState, error)
+	course *livetally.Course
 	// closed is the result as of the close, or nil without a valid close. The close may not be
 	// vouched for yet; worth is its finality.
 	closed *election.Result

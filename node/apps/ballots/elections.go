@@ -210,7 +210,7 @@ type Acted struct {
 	Amended    []Change           `json:"amended,omitempty"`    // differences from the superseded ballot
 	TakenOver  *Enrolled          `json:"taken_over,omitempty"` // voters carried over from the superseded ballot
 	Drawn      []string           `json:"drawn,omitempty"`      // fields of the payload that are random
-	Safe       []records.Place    `json:"safe,omitempty"`       // a vote cannot be safe until these are confirmed
+	Safe       []records.Place    `json:"safe,omitempty"`       // the entries that must be confirmed before a vote can be safe
 	Next       string             `json:"next,omitempty"`       // the suggested next step
 	ToDo       *problem.ToDo      `json:"to_do,omitempty"`      // Next in machine-readable form; see [Acted.With]
 

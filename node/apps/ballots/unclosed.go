@@ -13,8 +13,9 @@ import (
 // If a registrar is lost, officers sign or decrypt the result at an entry of their choice. This file
 // keeps that choice from dropping votes unnoticed.
 
-// refuseEarlyResult refuses a result without a close that skips the views. Once the node holds a
-// closing, the counted past must have it and the views of k cosigners, and so has every safe vote.
+// refuseEarlyResult refuses a result without a close if it was counted at too early an entry. Once
+// the node holds a closing, the entry's past must contain that closing and the views of a quorum of
+// cosigners. Such a past contains every safe vote.
 func (o *Office) refuseEarlyResult(s *ballotState, r *election.Result) error {
 	const hint = "name a later entry, the same as the other officers"
 	rules := &o.reader.Genesis().Rules
@@ -77,5 +78,6 @@ func describeLeftOut(votes int) string {
 	return fmt.Sprintf("this result leaves out %s that this copy of the ledger holds", problem.Plural(votes, "confirmed vote", "confirmed votes"))
 }
 
-// leftOutUnknown is a limit of checking a certificate without a close and without the ledger.
+// leftOutUnknown is listed among the things that were not checked, if a certificate has no close and
+// is checked without the ledger.
 const leftOutUnknown = "how many confirmed votes it leaves out: the registrar did not close this result, so its signers chose where to stop counting"

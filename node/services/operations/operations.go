@@ -118,7 +118,7 @@ func (e *Entry) DecodeBytes(c Caller, raw []byte, in any) error {
 		}
 	}
 
-	if decoder, ok := in.(interface{ DecodeJSON([]byte) error }); ok { // it keeps the same rules, faster
+	if decoder, ok := in.(interface{ DecodeJSON([]byte) error }); ok { // DecodeJSON is equally strict, but faster
 		return decoder.DecodeJSON(raw)
 	}
 	if err := jsonlimit.UnmarshalStrict(raw, in); err != nil {

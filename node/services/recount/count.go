@@ -20,7 +20,7 @@ type counted struct {
 	verified  []ledger.Hash // see [recount.Options]
 	open      bool          // see [recount.Ledger.Open]
 	uncounted []recount.Uncounted
-	malformed int // the other definitions among [recount.Ledger.Unreadable]
+	malformed int // the number of unreadable definitions that are not in uncounted
 }
 
 // count recounts an entry file or, if file is empty, an export of r.

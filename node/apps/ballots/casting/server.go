@@ -342,10 +342,14 @@ func (s *Server) addStandings(ctx context.Context, st *stored) *Refusal {
 	st.Standing = standings[len(standings)-1]
 	confirmed := !slices.ContainsFunc(standings, func(one records.Standing) bool { return one.State != records.Confirmed })
 	switch {
-	case st.action == election.ActionChallenge: // it is shown beside any result
+	case st.action == election.ActionChallenge:
+		// A challenge does not change the count and is shown beside any result, so the tally is not
+		// consulted.
 		st.Safe = confirmed && st.ballot.open != nil
 		return nil
-	case st.New && !confirmed: // it has just passed the count's checks
+	case st.New && !confirmed:
+		// A new statement has just passed the count's checks, so the tally is not needed until the
+		// statement is confirmed.
 		return nil
 	}
 
