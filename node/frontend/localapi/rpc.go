@@ -134,7 +134,7 @@ func callEach[T, In, Out any](ctx context.Context, c *Client, op operations.Oper
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	answer, err := c.send(ctx, http.MethodPost, op.Socket, bytes.NewReader(raw))
+	answer, err := c.send(ctx, http.MethodPost, op.Entry.Socket, bytes.NewReader(raw))
 	if err != nil {
 		return err
 	}

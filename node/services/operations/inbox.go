@@ -46,10 +46,10 @@ type VaultBooks struct {
 
 // The same operations in the HTTP API.
 var (
-	_ = unlocked(ListInbox.inAPI("GET /books/{book}/waiting", "The bank statement lines that need an answer, grouped by suggestion."), listInbox)
-	_ = unlocked(AnswerInbox.inAPI("POST /books/{book}/waiting", "Answer groups of waiting lines, or add a rule for them."), answerInbox)
-	_ = unlocked(EditRules.inAPI("PUT /books/{book}/rules", "Replace the rules for bank statement lines, or try them."), editRules)
-	_ = unlocked(ListRules.inAPI("GET /books/{book}/rules", "The rules for bank statement lines."), listRules)
+	_ = unlocked(ListInbox.Entry.inAPI("GET /books/{book}/waiting", "The bank statement lines that need an answer, grouped by suggestion."), listInbox)
+	_ = unlocked(AnswerInbox.Entry.inAPI("POST /books/{book}/waiting", "Answer groups of waiting lines, or add a rule for them."), answerInbox)
+	_ = unlocked(EditRules.Entry.inAPI("PUT /books/{book}/rules", "Replace the rules for bank statement lines, or try them."), editRules)
+	_ = unlocked(ListRules.Entry.inAPI("GET /books/{book}/rules", "The rules for bank statement lines."), listRules)
 )
 
 func unlocked[In, Out any](s Spec, do func(context.Context, *call, *treasury.Treasury, In) (Out, error)) Operation[VaultBooks, In, Out] {

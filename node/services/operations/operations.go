@@ -81,8 +81,11 @@ type Entry struct {
 	Service, Input, Output reflect.Type
 	Streams                bool // there is any number of outputs, instead of exactly one
 
-	do func(ctx context.Context, c *call, service, in any, each func(any) error) error
+	do body
 }
+
+// body does an operation's work, and passes its outputs to each. in is a pointer to the input.
+type body func(ctx context.Context, c *call, service, in any, each func(any) error) error
 
 // None is the service, input or output of an operation that has none.
 type None = struct{}
@@ -102,8 +105,8 @@ func (e *Entry) NewInput() any { return reflect.New(e.Input).Interface() }
 
 // Decode reads a caller's JSON input within the operation's limits. It rejects unknown and repeated
 // fields, which would have no effect.
-func (e *Entry) Decode(c Caller, body io.ReadCloser, in any) error {
-	raw, err := io.ReadAll(http.MaxBytesReader(nil, body, e.MaxBody))
+func (e *Entry) Decode(c Caller, r io.ReadCloser, in any) error {
+	raw, err := io.ReadAll(http.MaxBytesReader(nil, r, e.MaxBody))
 	if err != nil {
 		return err
 	}
@@ -131,53 +134,61 @@ func (e *Entry) DecodeBytes(c Caller, raw []byte, in any) error {
 }
 
 // Operation is an [Entry] with the types of its service, input and output.
-type Operation[T, In, Out any] struct{ *Entry }
+//
+// Go compiles generic code again for each operation, so these functions only convert types. The entry
+// is not embedded, because all its methods would be compiled again too.
+type Operation[T, In, Out any] struct{ Entry *Entry }
 
 // Run runs an operation with one output. A failure may come with a partial output.
-func (op Operation[T, In, Out]) Run(ctx context.Context, c Caller, service T, in In) (out Out, err error) {
-	err = op.Each(ctx, c, service, in, func(item Out) error {
-		out = item
-		return nil
-	})
+func (op Operation[T, In, Out]) Run(ctx context.Context, c Caller, service T, in In) (Out, error) {
+	item, err := op.Entry.runSingle(ctx, c, service, &in)
+	out, _ := item.(Out) // there is none if the caller was refused
 	return out, err
 }
 
 // Do is like Run, but discards the output.
 func (op Operation[T, In, Out]) Do(ctx context.Context, c Caller, service T, in In) error {
-	_, err := op.Run(ctx, c, service, in)
+	_, err := op.Entry.runSingle(ctx, c, service, &in)
 	return err
 }
 
 // Each runs the operation, and passes every output to each.
 func (op Operation[T, In, Out]) Each(ctx context.Context, c Caller, service T, in In, each func(Out) error) error {
-	return op.run(ctx, c, service, &in, func(out any) error { return each(out.(Out)) })
+	return op.Entry.run(ctx, c, service, &in, func(out any) error { return each(out.(Out)) })
+}
+
+// register adds an entry to the table.
+func register(s Spec, service, input, output reflect.Type, do body) *Entry {
+	s.MaxBody = cmp.Or(s.MaxBody, defaultMaxBody)
+	e := &Entry{
+		Spec:    s,
+		Service: service,
+		Input:   input,
+		Output:  output,
+		do:      do,
+	}
+	table = append(table, e)
+	return e
 }
 
 // defineStream adds an operation with any number of outputs to the table.
 func defineStream[T, In, Out any](s Spec, do func(context.Context, *call, T, In, func(Out) error) error) Operation[T, In, Out] {
-	s.MaxBody = cmp.Or(s.MaxBody, defaultMaxBody)
-	e := &Entry{
-		Spec:    s,
-		Service: reflect.TypeFor[T](),
-		Input:   reflect.TypeFor[In](),
-		Output:  reflect.TypeFor[Out](),
-		Streams: true,
-		do: func(ctx context.Context, c *call, service, in any, each func(any) error) error {
-			return do(ctx, c, service.(T), *in.(*In), func(out Out) error { return each(out) })
-		},
+	untyped := func(ctx context.Context, c *call, service, in any, each func(any) error) error {
+		return do(ctx, c, service.(T), *in.(*In), func(out Out) error { return each(out) })
 	}
-	table = append(table, e)
+	e := register(s, reflect.TypeFor[T](), reflect.TypeFor[In](), reflect.TypeFor[Out](), untyped)
+	e.Streams = true
 	return Operation[T, In, Out]{e}
 }
 
 // define adds an operation with one output to the table.
 func define[T, In, Out any](s Spec, do func(context.Context, *call, T, In) (Out, error)) Operation[T, In, Out] {
-	op := defineStream(s, func(ctx context.Context, c *call, service T, in In, each func(Out) error) error {
-		out, err := do(ctx, c, service, in)
+	untyped := func(ctx context.Context, c *call, service, in any, each func(any) error) error {
+		out, err := do(ctx, c, service.(T), *in.(*In))
 		return cmp.Or(err, each(out))
-	})
-	op.Streams = false
-	return op
+	}
+	e := register(s, reflect.TypeFor[T](), reflect.TypeFor[In](), reflect.TypeFor[Out](), untyped)
+	return Operation[T, In, Out]{e}
 }
 
 // action adds an operation without an output to the table.

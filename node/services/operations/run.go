@@ -80,15 +80,20 @@ func (e *Entry) Serve(ctx context.Context, c Caller, service, in any, each func(
 		return e.run(ctx, c, service, in, each)
 	}
 
-	var out any
-	err := e.run(ctx, c, service, in, func(item any) error {
-		out = item
-		return nil
-	})
+	out, err := e.runSingle(ctx, c, service, in)
 	if err != nil {
 		return err
 	}
 	return each(out)
+}
+
+// runSingle runs an operation with one output, and returns that output.
+func (e *Entry) runSingle(ctx context.Context, c Caller, service, in any) (out any, err error) {
+	err = e.run(ctx, c, service, in, func(item any) error {
+		out = item
+		return nil
+	})
+	return out, err
 }
 
 // run is the one path that every operation takes.

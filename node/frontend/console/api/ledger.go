@@ -15,8 +15,8 @@ import (
 // ledgerRoutes returns the routes of package client, apart from getting a record.
 func (h *Handlers) ledgerRoutes() []web.Route {
 	return []web.Route{
-		{Pattern: "POST /api/v1/records/batch", MaxBody: operations.PutBatch.MaxBody, Handle: h.apiPutBatch},
-		{Pattern: "POST /api/v1/records/follow", MaxBody: operations.Follow.MaxBody, ReadOnly: true, Quiet: true, Handle: h.apiFollow},
+		{Pattern: "POST /api/v1/records/batch", MaxBody: operations.PutBatch.Entry.MaxBody, Handle: h.apiPutBatch},
+		{Pattern: "POST /api/v1/records/follow", MaxBody: operations.Follow.Entry.MaxBody, ReadOnly: true, Quiet: true, Handle: h.apiFollow},
 		{Pattern: "GET /api/v1/history", Query: "kind key after rows", Handle: h.apiHistory},
 		{Pattern: "GET /api/v1/receipts/{ref}", Query: "kind", Handle: h.apiReceipt},
 		{Pattern: "GET /api/v1/receipts/{origin}/{seq}", Query: "network", Handle: h.apiReceipt},
@@ -54,7 +54,7 @@ func (h *Handlers) apiFollow(x *web.Exchange) error {
 // gets an answer and does not delay a restart.
 func runWaiting[In, Out any](h *Handlers, x *web.Exchange, service *ledgerapi.Service, op operations.Operation[*ledgerapi.Service, In, Out]) (out Out, err error) {
 	var in In
-	if err := op.DecodeBytes(h.Caller(x), x.WholeBody(), &in); errors.As(err, new(*problem.RefusedError)) {
+	if err := op.Entry.DecodeBytes(h.Caller(x), x.WholeBody(), &in); errors.As(err, new(*problem.RefusedError)) {
 		return out, err
 	} else if err != nil {
 		return out, web.BadBody(err)
