@@ -44,11 +44,16 @@ func (r *run) fill() error {
 func (r *run) awaitIdle() error {
 	const sample = 3 * time.Second
 
-	return await("the parties use under a twentieth of a core", func() bool {
+	idle := sample / 20
+	if _, ok := r.system.(*comet); ok { // without its pauses, it polls for work
+		idle = sample / 2
+	}
+
+	return await("the parties are idle", func() bool {
 		before, errBefore := r.processorTime()
 		time.Sleep(sample)
 		after, errAfter := r.processorTime()
-		return errBefore == nil && errAfter == nil && after-before < sample/20
+		return errBefore == nil && errAfter == nil && after-before < idle
 	})
 }
 

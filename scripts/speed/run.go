@@ -182,8 +182,20 @@ func (r *run) settle() (last time.Time, err error) {
 	return last, err
 }
 
+// awaitFinal waits until all records are final on a node. It asks less often while many are missing,
+// because each answer costs the node processor time.
 func (r *run) awaitFinal(node int) error {
-	return await(nameOf(node)+" has all records", func() bool { return r.final(node) >= len(r.written) })
+	const (
+		many  = 20_000 // more than either system finalises during a pause
+		pause = 400 * time.Millisecond
+	)
+	return await(nameOf(node)+" has all records", func() bool {
+		missing := len(r.written) - r.final(node)
+		if missing > many {
+			time.Sleep(pause)
+		}
+		return missing <= 0
+	})
 }
 
 // verify reads every counted record back from a node.
