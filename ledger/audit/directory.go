@@ -127,7 +127,7 @@ func (r *Report) damaged(err error) {
 }
 
 // checkTables verifies the checksum of every block in every sstable, including blocks without live keys.
-func checkTables(ctx context.Context, db *store.Pebble) (damaged []Finding) {
+func checkTables(ctx context.Context, db store.Pebble) (damaged []Finding) {
 	for file, err := range db.CheckTables(ctx) {
 		damaged = append(damaged, Finding{Where: filepath.Join(store.LedgerDir, file), Reason: ReasonUnreadable, Detail: err.Error()})
 	}

@@ -31,7 +31,7 @@ const (
 type collector struct {
 	Options
 	s       *store.Store
-	db      *store.Pebble
+	db      store.Pebble
 	checker ledger.Checker
 	found   uint64
 

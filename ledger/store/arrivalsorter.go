@@ -31,7 +31,8 @@ const (
 // arrivalSorter sorts arrivals by kind and rank. It keeps them in a temporary database, so that memory
 // does not grow with the ledger.
 type arrivalSorter struct {
-	db          *Pebble
+	db          Pebble
+	dir         string // of db
 	added       uint64 // keeps arrivals of equal rank in the order in which they were added
 	placedKinds map[string]bool
 }
@@ -47,12 +48,12 @@ func newArrivalSorter(dir string) (*arrivalSorter, error) {
 	if err != nil {
 		return nil, fmt.Errorf("create a database for sorting: %w", err)
 	}
-	return &arrivalSorter{db: db, placedKinds: map[string]bool{}}, nil
+	return &arrivalSorter{db: db, dir: dir, placedKinds: map[string]bool{}}, nil
 }
 
 // discard closes the sorter and removes its files.
 func (s *arrivalSorter) discard() error {
-	return errors.Join(s.db.Close(), os.RemoveAll(s.db.path))
+	return errors.Join(s.db.Close(), os.RemoveAll(s.dir))
 }
 
 func sorterPrefix(kind string, p placement) string { return fmt.Sprintf("/%x/%c/", kind, p) }

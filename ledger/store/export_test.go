@@ -3,6 +3,8 @@ package store
 import (
 	"testing"
 
+	"github.com/cockroachdb/pebble/v2"
+
 	"pyvnode/ledger"
 )
 
@@ -37,3 +39,6 @@ const MarkedRow = maxWatermark / maxMarked
 
 // TailBytes limits the entries that are cached in memory.
 const TailBytes = tailBytes
+
+// LibraryDB returns the library's handle of a database.
+func LibraryDB(db Pebble) *pebble.DB { return db.(*pebbleDB).DB }

@@ -75,7 +75,8 @@ const upgradeBatch = 4096
 // UpgradeDatabase migrates a database from format 1 to the current format. An interrupted migration
 // resumes on the next call. It calls passed before removing evidence that is invalid under the
 // current rules, and progress with the number of entries done and the total.
-func UpgradeDatabase(ctx context.Context, p *Pebble, passed func([]*proof.Evidence) error, progress func(done, total uint64)) error {
+func UpgradeDatabase(ctx context.Context, db Pebble, passed func([]*proof.Evidence) error, progress func(done, total uint64)) error {
+	p := db.(*pebbleDB) // the only implementation
 	text, err := p.Get(ctx, raw.Key(raw.KeyMeta))
 	if err != nil {
 		return fmt.Errorf("read %s: %w", raw.KeyMeta, err)
@@ -131,13 +132,13 @@ func UpgradeDatabase(ctx context.Context, p *Pebble, passed func([]*proof.Eviden
 }
 
 // writeOwnTable writes a batch into a table of its own.
-func (p *Pebble) writeOwnTable(write func(*pebble.Batch) error) error {
+func (p *pebbleDB) writeOwnTable(write func(*pebble.Batch) error) error {
 	flush := func() error { return p.guard.do(p.DB.Flush) }
 	return errors.Join(flush(), p.change(write), flush())
 }
 
 // change writes a batch and returns when it is durable.
-func (p *Pebble) change(write func(*pebble.Batch) error) error {
+func (p *pebbleDB) change(write func(*pebble.Batch) error) error {
 	return p.guard.do(func() error {
 		b := p.DB.NewBatch()
 		if err := write(b); err != nil {
@@ -148,7 +149,7 @@ func (p *Pebble) change(write func(*pebble.Batch) error) error {
 }
 
 // indexContents rebuilds the content index.
-func (p *Pebble) indexContents(ctx context.Context, progress func(done, total uint64)) error {
+func (p *pebbleDB) indexContents(ctx context.Context, progress func(done, total uint64)) error {
 	next, err := p.upgradedTo(ctx)
 	if err != nil {
 		return err
@@ -213,7 +214,7 @@ func (p *Pebble) indexContents(ctx context.Context, progress func(done, total ui
 }
 
 // upgradedTo returns the next entry to index. At the start of a migration it deletes the old index.
-func (p *Pebble) upgradedTo(ctx context.Context) (next raw.Place, err error) {
+func (p *pebbleDB) upgradedTo(ctx context.Context) (next raw.Place, err error) {
 	text, err := p.Get(ctx, raw.Key(keyUpgrade))
 	if err == nil {
 		return raw.ParsePlace(text)

@@ -100,7 +100,7 @@ func TestFullDisk(t *testing.T) {
 				err = put(n)
 			}
 			if err == nil { // a table is due
-				go func() { _, _ = d.DB.AsyncFlush() }() // never returns where it has to make a log
+				go func() { _, _ = store.LibraryDB(d).AsyncFlush() }() // never returns where it has to make a log
 				_ = soon(t, "stop", func() error { <-d.Stopped(); return nil })
 				for n := 100; err == nil; n++ { // the store is about to learn of it
 					err = put(n)
@@ -208,7 +208,7 @@ func TestDamagedTableStopsMerges(t *testing.T) {
 		}
 		_ = soon(t, "flush", func() error { // Pebble's own call never returns if the merge fails meanwhile
 			done := make(chan error, 1)
-			go func() { done <- d.DB.Flush() }()
+			go func() { done <- store.LibraryDB(d).Flush() }()
 			select {
 			case err := <-done:
 				return err
@@ -266,7 +266,7 @@ func TestStaging(t *testing.T) {
 	t.Parallel()
 	const keys = 2000 // more than the first memtable holds
 	mem, disk := vfs.NewCrashableMem(), &fullDisk{suffix: ".sst", kinds: []errorfs.OpKind{errorfs.OpFileWrite}}
-	stage := func(fs vfs.FS) *store.Pebble {
+	stage := func(fs vfs.FS) store.Pebble {
 		d, err := store.OpenPebble("db", store.PebbleOptions{FS: fs, Staging: true})
 		must(t, err)
 		for from := 0; from < keys; from += 100 {

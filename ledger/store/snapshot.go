@@ -92,7 +92,7 @@ func (r readOnly) Close() error                              { return nil }
 func (r readOnly) Snapshot() Snapshot { return r }
 
 // Snapshot returns a snapshot of the database. Compactions retain its data until it is closed.
-func (p *Pebble) Snapshot() Snapshot { return pebbleSnapshot{p.DB.NewSnapshot()} }
+func (p *pebbleDB) Snapshot() Snapshot { return pebbleSnapshot{p.DB.NewSnapshot()} }
 
 type pebbleSnapshot struct{ *pebble.Snapshot }
 

@@ -280,7 +280,7 @@ func TestDamagedOlderLog(t *testing.T) {
 	for i := 0; i < acked; i += 10 {
 		putKeys(t, d, i, i+10, 1000)
 	}
-	_, err = d.DB.AsyncFlush()
+	_, err = store.LibraryDB(d).AsyncFlush()
 	must(t, err)
 	<-begun
 	must(t, d.Close())
