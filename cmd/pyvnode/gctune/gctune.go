@@ -1,4 +1,4 @@
-// Package gctune tunes the garbage collector for a command's workload.
+// Package gctune tunes the garbage collector and the timers for a command's workload.
 //
 // This package is internal to pyvnode, and can change with every release.
 package gctune
