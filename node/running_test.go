@@ -47,6 +47,7 @@ import (
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/maintenance/stores"
 	"pyvnode/p2p"
+	"pyvnode/p2p/tunnel"
 )
 
 // stubNetwork is a network in which this node is alone.
@@ -113,7 +114,7 @@ func (n *stubNetwork) Links() []p2p.LinkInfo { return nil }
 
 func (n *stubNetwork) Host() host.Host { return n.host }
 
-func (*stubNetwork) Tunnel() *p2p.Tunnel          { return nil }
+func (*stubNetwork) Tunnel() *tunnel.Tunnel       { return nil }
 func (*stubNetwork) Survey()                      {}
 func (*stubNetwork) AnsweredBy(_, _ peer.ID) bool { return false }
 func (n *stubNetwork) Meet([]peer.AddrInfo)       {}

@@ -13,6 +13,7 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 
 	"pyvnode/p2p/relay"
+	"pyvnode/p2p/tunnel"
 )
 
 // virtualInterfaces are the name prefixes of bridges to containers and virtual machines, which other
@@ -48,7 +49,7 @@ func machineIPs() []netip.Addr {
 // listenAddrs returns the addresses of the host's own ports.
 func listenAddrs(h host.Host) []ma.Multiaddr {
 	return slices.DeleteFunc(h.Network().ListenAddresses(), func(a ma.Multiaddr) bool {
-		return relay.IsCircuit(a) || a.Equal(tunnelAddr)
+		return relay.IsCircuit(a) || tunnel.IsLocalAddr(a)
 	})
 }
 

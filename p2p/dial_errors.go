@@ -11,6 +11,8 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	manet "github.com/multiformats/go-multiaddr/net"
+
+	"pyvnode/p2p/tunnel"
 )
 
 // dialErrors records why disconnected configured peers could not be dialled.
@@ -119,11 +121,11 @@ func oneLine(err error) string {
 // relevantAttempts omits the attempts on loopback ports if a tunnel was dialled too. A peer list has
 // those addresses only for nodes on the party's own machine.
 func relevantAttempts(all []swarm.TransportError) []swarm.TransportError {
-	if !slices.ContainsFunc(all, func(a swarm.TransportError) bool { return isWebSocket(a.Address) }) {
+	if !slices.ContainsFunc(all, func(a swarm.TransportError) bool { return tunnel.IsWebSocket(a.Address) }) {
 		return all
 	}
 	return slices.DeleteFunc(slices.Clone(all), func(a swarm.TransportError) bool {
-		return manet.IsIPLoopback(a.Address) && !isWebSocket(a.Address)
+		return manet.IsIPLoopback(a.Address) && !tunnel.IsWebSocket(a.Address)
 	})
 }
 

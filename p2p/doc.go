@@ -16,7 +16,7 @@
 //
 // # Observers
 //
-// Parties connect to each other, and put each other first (uplink.go). An observer follows a few sources
+// Parties connect to each other, and put each other first (package uplink). An observer follows a few sources
 // (sources.go). A node has a limited number of slots for them (slots.go), and a party that is full refers
 // newcomers to observers that serve others (servers.go).
 //

@@ -20,7 +20,7 @@ const (
 // baseScore returns a peer's score before penalties, which decides what GossipSub sends to it.
 func (n *Network) baseScore(id peer.ID) float64 {
 	switch {
-	case n.isWaiting(id), n.uplink.mutes(id):
+	case n.isWaiting(id), n.uplink.Mutes(id):
 		return publishThreshold - 1
 	case n.parties.pollInterval(id) > 0: // the peer has no slot for this node, and would refuse its grafts
 		return gossipThreshold - 1

@@ -70,7 +70,7 @@ func (p *parties) message(c network.Conn) (m partiesMessage, change int) {
 		m.Poll = uint16(n.countWaiting() / pollRate)
 		m.Referrals = n.servers.referrals(c)
 	}
-	hidden := n.tunnel.restricts(c)
+	hidden := n.tunnel.Restricts(c)
 
 	p.mu.Lock()
 	defer p.mu.Unlock()

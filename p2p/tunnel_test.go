@@ -19,6 +19,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/p2p"
 	"pyvnode/p2p/p2ptest"
+	"pyvnode/p2p/tunnel"
 )
 
 // tunnelTo serves a node's tunnel, for which all clients come from one IP address.
@@ -30,7 +31,7 @@ func tunnelTo(t *testing.T, n *p2ptest.Node, client string) peer.AddrInfo {
 
 	u, err := url.Parse(server.URL)
 	must(t, err)
-	info, err := peer.AddrInfoFromString(p2p.WebSocketAddr(u, n.Host().ID()))
+	info, err := peer.AddrInfoFromString(tunnel.Addr(u, n.Host().ID()))
 	must(t, err)
 	return *info
 }
@@ -42,8 +43,8 @@ func TestStrangerInTheTunnel(t *testing.T) {
 	club.Host().SetStreamHandler(p2p.CastProtocolID, func(s network.Stream) { _ = s.Close() })
 	club.Put(t, 1)
 
-	tunnel := tunnelTo(t, club, "127.0.0.1")
-	auditor := p2ptest.Start(t, g, "auditor", p2p.Options{Peers: []peer.AddrInfo{tunnel}})
+	address := tunnelTo(t, club, "127.0.0.1")
+	auditor := p2ptest.Start(t, g, "auditor", p2p.Options{Peers: []peer.AddrInfo{address}})
 	both := []*p2ptest.Node{club, auditor}
 	p2ptest.Agree(t, both, 1)
 	club.Put(t, 2)
@@ -53,7 +54,7 @@ func TestStrangerInTheTunnel(t *testing.T) {
 	if from := club.Peers()[0].Addr; strings.Contains(from, "127.0.0.1") {
 		t.Errorf("a tunnelled peer counts as loopback: %s", from)
 	}
-	if known := slices.Concat(auditor.Host().Peerstore().Addrs(tunnel.ID), auditor.PartyAddrs(tunnel.ID)); len(known) != 1 {
+	if known := slices.Concat(auditor.Host().Peerstore().Addrs(address.ID), auditor.PartyAddrs(address.ID)); len(known) != 1 {
 		t.Errorf("the stranger knows the addresses %v", known)
 	}
 	if all := strings.Join(club.Addrs(), " "); strings.Contains(all, "/ws") {
@@ -61,10 +62,10 @@ func TestStrangerInTheTunnel(t *testing.T) {
 	}
 
 	for _, name := range []protocol.ID{p2p.CastProtocolID, p2p.LinkProtocolID, circuit.ProtoIDv2Hop} {
-		if offered, _ := auditor.Host().Peerstore().SupportsProtocols(tunnel.ID, name); len(offered) > 0 {
+		if offered, _ := auditor.Host().Peerstore().SupportsProtocols(address.ID, name); len(offered) > 0 {
 			t.Errorf("%s is offered", name)
 		}
-		s, err := auditor.Host().NewStream(t.Context(), tunnel.ID, name)
+		s, err := auditor.Host().NewStream(t.Context(), address.ID, name)
 		if err == nil {
 			_ = s.CloseWrite()
 			_, err = io.ReadAll(s)
@@ -107,7 +108,7 @@ func TestMovedTunnel(t *testing.T) {
 	t.Cleanup(plain.Close)
 	u, err := url.Parse(plain.URL)
 	must(t, err)
-	dead, err := peer.AddrInfoFromString(p2p.WebSocketAddr(u, club.Host().ID()))
+	dead, err := peer.AddrInfoFromString(tunnel.Addr(u, club.Host().ID()))
 	must(t, err)
 
 	auditor := p2ptest.Start(t, g, "auditor", p2p.Options{Peers: []peer.AddrInfo{*dead}})

@@ -21,6 +21,7 @@ import (
 	"pyvnode/node/core/listen"
 	"pyvnode/p2p"
 	"pyvnode/p2p/relay"
+	"pyvnode/p2p/tunnel"
 )
 
 // Network is the part of [p2p.Network] that a running node uses.
@@ -36,7 +37,7 @@ type Network interface {
 	Peers() []p2p.PeerInfo
 	Links() []p2p.LinkInfo
 	Host() host.Host
-	Tunnel() *p2p.Tunnel
+	Tunnel() *tunnel.Tunnel
 	Survey()
 	AnsweredBy(id, other peer.ID) bool
 	Meet(peers []peer.AddrInfo)
@@ -53,8 +54,8 @@ func join(ctx context.Context, o p2p.Options) (Network, error) {
 	return n, nil
 }
 
-// Tunnel returns the [p2p.Tunnel], which accepts the peers that connect through the public address.
-func (n *Node) Tunnel() *p2p.Tunnel { return n.net.Tunnel() }
+// Tunnel returns the [tunnel.Tunnel], which accepts the peers that connect through the public address.
+func (n *Node) Tunnel() *tunnel.Tunnel { return n.net.Tunnel() }
 
 func (n *Node) joinNetwork(ctx context.Context) (err error) {
 	if n.o.Alone && n.ledger.FormerSize == 0 {

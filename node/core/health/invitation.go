@@ -8,7 +8,7 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 
 	"pyvnode/ledger"
-	"pyvnode/p2p"
+	"pyvnode/p2p/tunnel"
 )
 
 // Invitation has the details needed to join a network through a running node. It contains no
@@ -60,7 +60,7 @@ func TunnelAddr(s *Status) string {
 	if err != nil || u.Host == "" {
 		return ""
 	}
-	return p2p.WebSocketAddr(u, s.ID)
+	return tunnel.Addr(u, s.ID)
 }
 
 // PeerListAddrs returns the addresses for a peer list: those of the node, and of its dialable peers.

@@ -8,7 +8,7 @@ import (
 
 	"pyvnode/ledger/durable"
 	"pyvnode/node/base/settings"
-	"pyvnode/p2p"
+	"pyvnode/p2p/tunnel"
 )
 
 // Config holds the settings of a public address.
@@ -17,7 +17,7 @@ type Config struct {
 	ExtraConnections func() int
 	// Tunnel, if set, accepts other nodes at the address. Proxies lists the proxies that are trusted
 	// to report those nodes' IP addresses.
-	Tunnel  *p2p.Tunnel
+	Tunnel  *tunnel.Tunnel
 	Proxies []netip.Prefix
 
 	Address settings.Address
