@@ -88,11 +88,18 @@ export async function reauthenticate(page, code) {
   await page.getByRole("button", { name: "Confirm" }).click();
 }
 
-// accessible fails if axe finds something in the page.
-export async function accessible(page) {
+// colourRules are the only rules of axe whose results depend on the colour scheme.
+const colourRules = ["color-contrast", "link-in-text-block"];
+
+/**
+ * accessible fails if axe finds something in the page.
+ * @param {import("playwright-core").Page} page
+ * @param {string[]} [runOnly] the rules to check; all by default
+ */
+export async function accessible(page, runOnly) {
   // The page's own policy lets no script in but its own, so this one comes by the debugger.
   if (!(await page.evaluate(() => "axe" in globalThis))) await page.evaluate(`(() => { ${axe}; globalThis.axe = axe; })()`);
-  const { violations } = await page.evaluate(() => globalThis.axe.run(document, { resultTypes: ["violations"] }));
+  const { violations } = await page.evaluate((options) => globalThis.axe.run(document, options), { runOnly, resultTypes: ["violations"] });
   assert.deepEqual(
     violations.map((v) => `${v.id}: ${v.help}: ${v.nodes.map((n) => n.html.slice(0, 160)).join(" | ")}`),
     [],
@@ -121,7 +128,7 @@ export async function looked(page, name) {
   for (const [suffix, media, view] of views) {
     await page.emulateMedia(media);
     await page.setViewportSize(view);
-    await accessible(page);
+    await accessible(page, media.colorScheme === "dark" ? colourRules : undefined);
     const wide = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
     assert.ok(wide <= 0, `${page.url()} is ${wide} px too wide at ${view.width} px`);
     await picture(page, name + suffix);

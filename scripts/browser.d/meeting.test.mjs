@@ -92,7 +92,11 @@ async function withPartners(chair) {
   return { ...network, logIn, begin: () => logIn().then(() => follow(chair, "New meeting")) };
 }
 
-for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]) {
+// The meeting on three nodes takes minutes of processor time, so it is left to "make release-check".
+const networks = [["one node", alone]];
+if (process.env.MEETING_PARTNERS) networks.push(["three nodes", withPartners]);
+
+for (const [name, setUp] of networks) {
   describe(`a meeting on ${name}`, () => {
     let network, office, chair, used, partner, projector, tablet, borrowed, others, meeting;
     /** @type {Member[]} */

@@ -91,8 +91,8 @@ test("a meeting records what was decided, and the books follow it", async (t) =>
   await press(chair, "Close voting and count");
   await projector.getByRole("row", { name: /^Sam 60/ }).waitFor({ timeout: 60_000 });
   await looked(projector, "motions-ranked");
-  await shows(phone, "An earlier vote with this card counts."); // Ana voted on another device
-  assert.doesNotMatch(await phone.locator("main").innerText(), /not counted/);
+  await shows(phone, /A vote with this card (counts|was counted)/); // Ana voted on another device, and chose nothing here
+  assert.doesNotMatch(await phone.locator("main").innerText(), /not counted|closed before/);
 
   const motion = (await meeting("end")).agenda.find(({ number }) => number === "1").ballot;
   await node.run(["book", "create", "Club", "--currency", "GBP"]);
