@@ -847,10 +847,19 @@ def tell_receipt(file, g):
         yield "", f"{python_repr(key)}: {python_repr(value)}"
 
 
+def check_nonempty(file: BinaryIO, visit: object = None) -> Iterator[Export]:
+    """Like check_networks, but fail at the end if the file had nothing to check."""
+    found = False
+    for export in check_networks(file, visit):
+        found = found or export.entries or export.evidence
+        yield export
+    need(found, "empty", "nothing was checked: the file has no entries")
+
+
 def tell_export(file, wanted):
     lines = []  # printed only once the whole file is checked
     forks = []
-    for export in check_networks(file):
+    for export in check_nonempty(file):
         g = export.genesis if lines else expected(export.genesis, wanted)
         forks += failing_forks(export, newest=not lines)
         lines += tell_ledger(export, g)
@@ -1029,7 +1038,7 @@ def print_recount(file: BinaryIO, wanted: Optional[Genesis], at: Optional[str], 
     items = []
     ledgers = []
     headings = {}
-    for export in check_networks(file, lambda *item: items.append(item)):
+    for export in check_nonempty(file, lambda *item: items.append(item)):
         g = export.genesis if ledgers else expected(export.genesis, wanted)
         headings[g.network.hex()] = list(tell_network(g))
         ledgers.insert(0, Ledger(export, items))
