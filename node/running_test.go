@@ -763,6 +763,14 @@ func TestMetrics(t *testing.T) {
 			t.Errorf("%s: %s %q, %v", path, answer.Status, says, err)
 		}
 	}
+	r.started.Store(false)
+	unready, err := http.Get(site + "/readyz")
+	must(t, err)
+	if _ = unready.Body.Close(); unready.StatusCode != http.StatusServiceUnavailable {
+		t.Errorf("/readyz of a node that is starting: %s", unready.Status)
+	}
+	r.started.Store(true)
+
 	batches := sample("pyvnode_store_batch_entries_count")
 	if took := sample("pyvnode_store_batch_seconds_sum"); batches < 1 || batches > 7 || batches != sample("pyvnode_store_batch_seconds_count") || took <= 0 || took > 60 {
 		t.Errorf("%g batches in %g seconds", batches, took)

@@ -97,10 +97,14 @@ func smallDisk(t *testing.T, disk string) {
 		if s := r.Status(); s.Stopped != "" || !s.Space.Short() || s.Warnings[0].Reason != "disk-full" {
 			t.Fatalf("round %d: %q, %+v, %+v", round, s.Stopped, s.Space, s.Warnings)
 		}
+		if r.ready() == nil {
+			t.Errorf("round %d: the node is ready although its disk is full", round)
+		}
 		must(t, os.Remove(other.Name()))
 		if err := put(); err != nil {
 			t.Fatalf("round %d, when there is room again: %v", round, err)
 		}
+		must(t, r.ready())
 	}
 	fullBackup(t, r.host.Reader, dir)
 	must(t, r.Close())

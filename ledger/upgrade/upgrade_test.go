@@ -194,6 +194,26 @@ func TestRefused(t *testing.T) {
 	}
 }
 
+func TestCopyThatFailsItsAuditReplacesNothing(t *testing.T) {
+	t.Parallel()
+	dir, said := left(t, "8684926")
+	damage := func(step string) error {
+		if step != "converted" {
+			return nil
+		}
+		db, closeDB, err := store.OpenDatabase(filepath.Join(dir, Dir), store.PebbleOptions{MustExist: true})
+		must(t, err)
+		return errors.Join(db.Put(t.Context(), raw.Key(raw.PositionKey("stray", 0)), []byte("no row")), closeDB())
+	}
+	if _, err := open(t, dir, Options{step: damage}); !errors.As(err, new(*AuditError)) {
+		t.Fatalf("with a damaged copy: %v", err)
+	}
+
+	got, err := open(t, dir, Options{})
+	must(t, err)
+	check(t, dir, got, said)
+}
+
 func network(t *testing.T, dir string) string {
 	g, err := store.ReadGenesisFile(dir)
 	must(t, err)

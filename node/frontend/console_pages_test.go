@@ -16,6 +16,7 @@ import (
 	"github.com/pquerna/otp/totp"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/audit"
 	"pyvnode/legacy"
 	"pyvnode/legacy/legacytest"
 	"pyvnode/node"
@@ -23,6 +24,7 @@ import (
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/core/records"
+	"pyvnode/node/frontend/console/network"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/maintenance/stores"
 	"pyvnode/node/nodetest"
@@ -56,9 +58,7 @@ func TestPagesShowPartnerConnectionAndEquivocation(t *testing.T) {
 	nodetest.Must(t, err)
 	s.Store("vote", "name", "Ana")
 	s.WaitFor(c, "/network", "</span> same records</span>") // the help text has these words too
-	if home := s.Get(c, "/").Text; strings.Contains(home, "is offline") {
-		t.Errorf("the partner is connected, but the home page says otherwise:\n%s", home)
-	}
+	s.Get(c, "/").Want(t, http.StatusOK, "Your partner is online.")
 	nodetest.Must(t, other.Close())
 	s.WaitFor(c, "/", "1 partner is offline.")
 
@@ -114,6 +114,38 @@ func TestAuditStartedFromPageIsStored(t *testing.T) {
 	nodetest.Must(t, err)
 	if last.Report.Entries != 1 || !last.Report.Clean() || *last.Report.Digest != s.Node.Status().Digest {
 		t.Errorf("stored report = %+v, want a clean audit of 1 entry with the node's digest", last.Report)
+	}
+
+	wantInstead := func(text string) {
+		t.Helper()
+		if page := s.Get(c, "/audit").Want(t, http.StatusOK, text); strings.Contains(page.Text, "Nothing is damaged.") {
+			t.Errorf("the page says %q, and also that nothing is damaged", text)
+		}
+	}
+	nodetest.Must(t, health.NoteDamage(s.Dir, "a table"))
+	wantInstead("read a damaged file")
+	nodetest.Must(t, os.Remove(filepath.Join(s.Dir, health.DamageFile)))
+	nodetest.Must(t, health.NewAudits(s.Dir).Keep(new(audit.Report)))
+	wantInstead("there are no entries")
+	nodetest.Must(t, os.WriteFile(filepath.Join(s.Dir, health.AuditFile), []byte("{"), 0o600))
+	wantInstead("cannot be read")
+}
+
+func TestPartnerHasEverythingOnlyWithTheSameDigest(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		peer p2p.PeerInfo
+		want bool
+	}{
+		"same digest":     {p2p.PeerInfo{Digest: new(ledger.Hash), Entries: 5, Agrees: true}, true},
+		"as many entries": {p2p.PeerInfo{Digest: new(ledger.Hash), Entries: 5}, false},
+		"fewer entries":   {p2p.PeerInfo{Digest: new(ledger.Hash), Entries: 4}, false},
+		"no digest":       {p2p.PeerInfo{}, false},
+	} {
+		held := network.HeldBy(health.Party{Peer: &health.Peer{PeerInfo: c.peer}}, 5)
+		if everything := held != nil && held.Lacks == 0; everything != c.want {
+			t.Errorf("%s: got %+v", name, held)
+		}
 	}
 }
 

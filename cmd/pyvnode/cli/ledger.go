@@ -262,7 +262,17 @@ func (a *App) WithImporter(ctx context.Context, do func(Importer) error) error {
 	if errors.Is(err, durable.ErrLocked) {
 		return a.through(ctx, err, func(c *localapi.Client) error { return do(c) })
 	}
-	return a.UseNode(n, err, func(n *node.Node) error { return do(n) })
+	if err := a.UseNode(n, err, func(n *node.Node) error { return do(n) }); err != nil {
+		return err
+	}
+
+	// The entries may have completed a short log. Only a running node notices that by itself.
+	if health.ReadRestoreState(a.Config.Data()).Signed.Entries > 0 {
+		if _, err := datadir.ReviewLoss(ctx, a.NodeOptions(), nil); err != nil {
+			a.Log.Warn("cannot check whether this node's log is complete again", "error", err)
+		}
+	}
+	return nil
 }
 
 // through is like [App.WithClient], but returns the error without if no node is running.

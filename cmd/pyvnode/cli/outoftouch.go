@@ -26,7 +26,9 @@ func (a *App) warnMayLack(w *health.Warning) {
 		return
 	}
 	a.warnedMayLack = true
-	a.PrintWarning(health.Status{Warnings: []health.Warning{*w}}.With(CommandOf).Warnings[0])
+	for _, one := range (health.Status{Warnings: health.SplitCounting(*w)}).With(CommandOf).Warnings {
+		a.PrintWarning(one)
+	}
 }
 
 // openForReading is [node.OpenForReading], with a warning if a running node may lack records.

@@ -78,11 +78,14 @@ func printAddress(a *cli.App, s *health.Address) error {
 	when := func(t time.Time) string { return t.Local().Format(time.DateTime) }
 	add(s.Via != "", "via", s.Via)
 	add(s.Listen != "", "listens", s.Listen)
-	switch works := reach.WorksFromOutside(s); {
-	case works && s.TestedBy == "" && s.Kind != health.AddressVia:
-		add(true, "works", "opened by a visitor, "+when(s.Arrived))
+	tested := "tested by " + cmp.Or(s.TestedBy, "this node") + ", " + when(s.Tested)
+	switch works, passed := reach.WorksFromOutside(s), reach.PassedFromOutside(s); {
+	case works && passed:
+		add(true, "works", tested)
 	case works:
-		add(true, "works", "tested by "+cmp.Or(s.TestedBy, "this node")+", "+when(s.Tested))
+		add(true, "works", "opened by a visitor, "+when(s.Arrived))
+	case passed:
+		add(true, "checked", "not lately; "+tested+". To test it now, give --test")
 	default:
 		add(s.Works(), "checked", "only from this machine, "+when(s.Tested)+"; open it on a phone to test it from outside")
 	}

@@ -180,7 +180,11 @@ func testBackup(ctx context.Context, a *cli.App, from backupSource, o recovery.R
 	if err := cmp.Or(printBackup(a, from.name, r), r.Err()); err != nil {
 		return err
 	}
-	a.Talk("The backup can be restored. Nothing was changed.")
+	if len(r.Warnings) > 0 {
+		a.Talk("The backup can be restored, except for the parts that the warnings name. Nothing was changed.")
+	} else {
+		a.Talk("The backup can be restored. Nothing was changed.")
+	}
 	return nil
 }
 

@@ -87,7 +87,7 @@ func awaitSync(ctx context.Context, a *cli.App, mode syncMode, state syncSource)
 			return s, err
 		}
 
-		if s.Obstacle == "" && agreed.IsZero() {
+		if s.Complete() && agreed.IsZero() {
 			agreed = time.Now()
 		}
 		if all := s.Entries + s.EarlierEntries; all > entries {
@@ -106,7 +106,7 @@ func awaitSync(ctx context.Context, a *cli.App, mode syncMode, state syncSource)
 
 		switch {
 		case s.Comparing && time.Since(advanced) < earlierPatience:
-		case s.Obstacle == "":
+		case s.Complete():
 			if heardAll {
 				return s, nil
 			}

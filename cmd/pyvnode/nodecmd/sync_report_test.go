@@ -22,3 +22,15 @@ func TestStalledSyncNamesAFullDisk(t *testing.T) {
 		t.Errorf("after a complete sync: %v", err)
 	}
 }
+
+func TestSyncedNeedsAPartyWithTheSameLedger(t *testing.T) {
+	for want, party := range map[string]health.PartySync{
+		"Synced":            {Reached: true, Same: true},
+		"No party agrees":   {Reached: true},
+		"No party answered": {},
+	} {
+		if got := syncHeadline([]health.PartySync{{}, party}); got != want {
+			t.Errorf("with %+v: got %q, want %q", party, got, want)
+		}
+	}
+}

@@ -343,6 +343,19 @@ func TestRebuildTakesBackLeftovers(t *testing.T) {
 	}
 }
 
+func TestSetAsideIsKeptIfItCannotBeCompared(t *testing.T) {
+	t.Parallel()
+	r := newRebuildRig(t)
+	r.harm("ledger/MANIFEST*", os.Remove)
+	r.rebuild()
+	r.expectSetAside(1, 0)
+
+	r.harm("ledger.set-aside-1", func(dir string) error { // a file cannot be listed, even by root
+		return errors.Join(os.RemoveAll(dir), os.WriteFile(dir, nil, 0o600))
+	})
+	r.expectSetAside(0, 1)
+}
+
 // The log has continued exactly up to the entries that were given up, so only their hash links show that
 // they belong to another history.
 func TestLeftoversNeverMakeALogShort(t *testing.T) {

@@ -107,8 +107,14 @@ func (a *Audits) Since() time.Time {
 	return a.founded
 }
 
-// Keep stores r as the last audit.
+// Keep stores r as the last audit. A clean audit that skipped the signatures does not replace one with
+// findings, because it may have skipped the damage.
 func (a *Audits) Keep(r *audit.Report) error {
+	last, _ := a.Last() // an unreadable result is replaced
+	if r.Clean() && skippedSignatures(r) && last != nil && !last.Report.Clean() {
+		return nil
+	}
+
 	short := *r
 	short.Frontier = nil
 	if r.Counted != nil {

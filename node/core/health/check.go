@@ -86,7 +86,7 @@ type Check struct {
 func Conclude(v *Verdict, answers Answers, now time.Time) *Check {
 	c := &Check{
 		Time:      now.UTC(),
-		Needed:    answers.Needed,
+		Needed:    max(1, answers.Needed),
 		Parties:   answers.Parties,
 		Unchecked: []string{},
 		verdict:   v,
@@ -196,6 +196,9 @@ func (c *Check) checkCoverage(v *Verdict) {
 	if v.Outcome == OutcomeEmpty {
 		c.cannot("the ledger has no entries", "check again once this node has records")
 	}
+	if skippedSignatures(v.checks.Report) {
+		c.cannot("the signatures were not checked", "check again")
+	}
 	for _, w := range v.checks.Report.Warnings {
 		switch w.Reason {
 		case warnIncomplete, audit.WarnNotAudited:
@@ -206,6 +209,9 @@ func (c *Check) checkCoverage(v *Verdict) {
 	}
 
 	if v.checks.Recount == nil {
+		if v.Outcome == OutcomePassed { // any other outcome already explains the missing recount
+			c.cannot("nothing was recounted", "check again")
+		}
 		return
 	}
 	for _, u := range v.checks.Recount.Uncounted {
@@ -233,16 +239,16 @@ func (c *Check) Warnings() (all []Warning) {
 // Err returns an error unless the check passed. name identifies the checked ledger in the message.
 func (c *Check) Err(name string) error {
 	switch c.Result {
+	case CheckPassed:
+		return nil
 	case CheckWrong:
 		return c.verdict.Err(name)
-	case CheckUnchecked:
-		return &problem.Problem{
-			Class:   problem.ClassUnreachable,
-			Reason:  CheckUnchecked,
-			Message: "could not check " + name + ": " + strings.Join(c.Unchecked, "; "),
-			Hint:    c.hint,
-			ToDo:    c.toDo,
-		}
 	}
-	return nil
+	return &problem.Problem{
+		Class:   problem.ClassUnreachable,
+		Reason:  CheckUnchecked,
+		Message: "could not check " + name + ": " + strings.Join(c.Unchecked, "; "),
+		Hint:    c.hint,
+		ToDo:    c.toDo,
+	}
 }

@@ -36,6 +36,9 @@ type Party struct {
 	// node's ledger. Both outlast a restart.
 	Result  string     `json:"result,omitempty"`
 	Matched *time.Time `json:"matched,omitempty"`
+	// VouchesForAll means that the node has counted its whole ledger, and this cosigner vouches for every
+	// record in it. Unvouched cannot show that, because it is also 0 if nothing is known.
+	VouchesForAll bool `json:"vouches_for_all,omitempty"`
 }
 
 // Mood is the severity of a state.
@@ -88,6 +91,7 @@ func PartiesOf(s *store.Store, l *livecount.Ledger, own ledger.Origin, overview 
 		if ref, ok := l.Unvouched(p.Origin, own); ok && p.Cosigner && !p.Own {
 			p.Unvouched = ownRow.Size() - ref.Seq
 		}
+		p.VouchesForAll = p.Cosigner && p.Disputed == nil && vouchesForAll(l, p.Origin, f)
 		p.setConnection(rules.Parties)
 		p.Mood, p.State = p.describe(overview)
 	}
@@ -98,6 +102,21 @@ func PartiesOf(s *store.Store, l *livecount.Ledger, own ledger.Origin, overview 
 		return a.Origin.Compare(b.Origin)
 	})
 	return all
+}
+
+// vouchesForAll reports whether a count has reached the frontier f, and shows that a cosigner vouches for
+// all undisputed records.
+func vouchesForAll(l *livecount.Ledger, cosigner ledger.Origin, f ledger.Frontier) bool {
+	counted := l.Held()
+	if counted == nil {
+		return false
+	}
+	for _, row := range f {
+		if _, unvouched := l.Unvouched(cosigner, row.Origin); unvouched || counted.Undisputed(row.Origin) < row.Size() {
+			return false
+		}
+	}
+	return true
 }
 
 // cmpNames orders names alphabetically, with empty ones last.

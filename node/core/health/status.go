@@ -60,7 +60,8 @@ type Status struct {
 	KindsAll int        `json:"kinds_all"`         // total number of kinds
 	Audit    *AuditRun  `json:"audit,omitempty"`   // in progress, or the last since startup
 	Backups  *Backups   `json:"backups,omitempty"` // omitted if the node has no backup and none is scheduled
-	// Warnings lists the problems that need the operator, grave ones first; see [WarningsOf].
+	// Warnings lists the problems that need the operator, grave ones first; see [WarningsOf]. It is nil
+	// only if the checks have not run.
 	Warnings []Warning `json:"warnings"`
 }
 
@@ -123,6 +124,8 @@ func (s *Status) Sentence() (Mood, string) {
 		writes = "healthy and can add records"
 	}
 	switch n := len(s.Warnings); {
+	case s.Warnings == nil:
+		return None, "This computer has not been checked. " + agrees
 	case n > 0 && s.Warnings[0].Grave:
 		return Bad, "This computer needs you. " + agrees
 	case n == 1:

@@ -108,6 +108,9 @@ func (s SyncState) Since(began time.Time, peers []p2p.PeerInfo, last Comparisons
 	return s
 }
 
+// Complete reports whether a peer has this node's ledger, and nothing is known to be missing.
+func (s SyncState) Complete() bool { return s.Obstacle == "" && s.Agreeing > 0 }
+
 // Declined reports whether parties answer, but no peer offers the current ledger.
 func (s SyncState) Declined() bool {
 	declined := func(p PartySync) bool { return p.Reached && p.Declined() }

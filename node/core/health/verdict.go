@@ -106,6 +106,8 @@ func Judge(c Checks) *Verdict {
 // CheckedNothing reports whether an audit was clean only because the ledger was empty.
 func CheckedNothing(r *audit.Report) bool { return r.Clean() && r.Entries == 0 && len(r.Evidence) == 0 }
 
+func skippedSignatures(r *audit.Report) bool { return r.Signatures == 0 && r.Entries > 0 }
+
 func (v *Verdict) forks(s Severity) []JudgedFork {
 	return slices.DeleteFunc(slices.Clone(v.Forks), func(f JudgedFork) bool { return f.Severity != s })
 }
@@ -155,7 +157,7 @@ func notChecked(c Checks) []string {
 	switch r := c.Report; {
 	case r.Network.IsZero():
 		all = append(all, "who published the records, and whether any are missing")
-	case r.Signatures == 0 && r.Entries > 0:
+	case skippedSignatures(r):
 		all = append(all, "signatures")
 	}
 
@@ -178,6 +180,8 @@ func notChecked(c Checks) []string {
 func (v *Verdict) Err(name string) error {
 	p := &problem.Problem{Class: problem.ClassBad, Message: name + ": " + v.signersFaults()}
 	switch v.Outcome {
+	case OutcomePassed, OutcomeEmpty:
+		return nil
 	case OutcomeDamaged:
 		p.Reason = "audit-findings"
 		p.Message = fmt.Sprintf("%s: %s", name, problem.Plural(v.checks.Report.FindingsAll, "finding", "findings"))
@@ -203,7 +207,7 @@ func (v *Verdict) Err(name string) error {
 			p.Hint = AdmissionHint
 		}
 	default:
-		return nil
+		return problem.Refuse(problem.ClassUnreachable, CheckUnchecked, "run an audit", "%s has not been checked", name)
 	}
 	return p
 }

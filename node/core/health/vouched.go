@@ -57,7 +57,16 @@ func VouchedIn(l *livecount.Ledger, now time.Time, witness time.Duration) *Vouch
 // Counting is the reason of the warning that a node has not finished counting after its start.
 const Counting = "counting"
 
-const countingMessage = "this node is still counting confirmations, so the states of records are not yet known"
+// countingMessage must stay true if the count ends between the warning and the read that it qualifies.
+const countingMessage = "this node is still counting confirmations, so more records may be confirmed than it shows"
+
+func countingWarning() Warning {
+	return Warning{
+		Reason:  Counting,
+		Message: countingMessage,
+		Hint:    "wait: it takes up to a minute for each million entries; if it takes much longer, see the node's log",
+	}
+}
 
 // WithCounting returns a copy of w that also says that the node is counting, for a response that has room
 // for only one warning.
@@ -66,14 +75,24 @@ func WithCounting(w Warning) *Warning {
 	return &w
 }
 
+// SplitCounting undoes [WithCounting], so that each of the two warnings has its own reason. It returns any
+// other warning alone.
+func SplitCounting(w Warning) []Warning {
+	message, joined := strings.CutSuffix(w.Message, "; "+countingMessage)
+	if !joined {
+		return []Warning{w}
+	}
+	w.Message = message
+	return []Warning{w, countingWarning()}
+}
+
 // SaysCounting reports whether w says that the node is counting. w may be nil.
 func SaysCounting(w *Warning) bool { return w != nil && strings.HasSuffix(w.Message, countingMessage) }
 
 // checkCounting warns while the states of records are not yet known.
 func (w *warnings) checkCounting(v *Vouched) {
 	if v != nil && v.Counting {
-		w.warn(Counting, "wait: it takes up to a minute for each million entries; if it takes much longer, see the node's log",
-			countingMessage)
+		w.all = append(w.all, countingWarning())
 	}
 }
 

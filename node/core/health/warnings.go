@@ -348,9 +348,7 @@ func (w *warnings) checkClocks(all []clock) {
 func (w *warnings) checkAudit(audits *Audits) {
 	last, err := audits.Last()
 	switch {
-	case err != nil:
-		w.warn("old-audit", "run an audit", "the result of the last audit cannot be read: %v", err).try(problem.Audit)
-	case last != nil && !last.Report.Clean():
+	case err != nil, last != nil && !last.Report.Clean():
 		w.all = append(w.all, DamageWarnings(audits)...)
 	case last != nil && w.now.Sub(last.Time) > auditAge:
 		w.warn("old-audit", "run an audit", "the last audit was %d days ago", int(w.now.Sub(last.Time).Hours()/24)).try(problem.Audit)
@@ -359,10 +357,15 @@ func (w *warnings) checkAudit(audits *Audits) {
 	}
 }
 
-// DamageWarnings returns a warning if the last stored audit found damage.
+// DamageWarnings returns a warning if the last stored audit found damage, or its result cannot be read.
 func DamageWarnings(audits *Audits) []Warning {
 	last, err := audits.Last()
-	if err != nil || last == nil || last.Report.Clean() {
+	if err != nil {
+		var w warnings
+		w.warn("old-audit", "run an audit", "the result of the last audit cannot be read: %v", err).try(problem.Audit)
+		return w.all
+	}
+	if last == nil || last.Report.Clean() {
 		return nil
 	}
 

@@ -20,7 +20,10 @@ import (
 func TestCheckNeedsEnoughRecentAnswers(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("a", "b", "c", "d")))
-	clean := health.Judge(health.Checks{Report: &audit.Report{Network: g.Network(), Entries: 1, Signatures: 1}})
+	clean := health.Judge(health.Checks{
+		Report:  &audit.Report{Network: g.Network(), Entries: 1, Signatures: 1},
+		Recount: new(health.RecountSummary),
+	})
 
 	began := time.Now().Add(-time.Minute)
 	var none health.Comparison
@@ -59,7 +62,10 @@ func TestCheckNeedsEnoughRecentAnswers(t *testing.T) {
 func TestCheckCountsOnlyAnswersSinceItsDate(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("a", "b", "c", "d")))
-	clean := health.Judge(health.Checks{Report: &audit.Report{Network: g.Network(), Entries: 1, Signatures: 1}})
+	clean := health.Judge(health.Checks{
+		Report:  &audit.Report{Network: g.Network(), Entries: 1, Signatures: 1},
+		Recount: new(health.RecountSummary),
+	})
 	began := time.Now().Add(-time.Minute)
 
 	for name, c := range map[string]struct {

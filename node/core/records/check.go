@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"pyvnode/ledger"
@@ -111,6 +112,11 @@ func recordSteps(packed []byte, strength int) []Checked {
 				steps[i].OK, steps[i].Detail = false, explain.Why(err)
 			}
 		}
+	}
+
+	// A record that cannot be parsed never reaches the later steps, so they must not appear to have passed.
+	if err != nil && !slices.ContainsFunc(steps[1:], func(s Checked) bool { return !s.OK }) {
+		return []Checked{{What: steps[0].What, Detail: explain.Why(err)}}
 	}
 	return steps
 }

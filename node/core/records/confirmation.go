@@ -3,6 +3,7 @@ package records
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/count/livecount"
@@ -20,15 +21,9 @@ const (
 	Confirmed State = "confirmed"
 )
 
-// rank orders the states.
+// rank orders the states. An unknown state is below all others.
 func (s State) rank() int {
-	switch s {
-	case Backed:
-		return 1
-	case Confirmed:
-		return 2
-	}
-	return 0
+	return slices.Index([]State{Recorded, Backed, Confirmed}, s)
 }
 
 // AtLeast reports whether s is other or a higher state.
@@ -50,6 +45,8 @@ func (s Standing) String() string {
 	switch {
 	case s.State == Confirmed:
 		return string(Confirmed)
+	case s.State == "":
+		return "not known"
 	case s.Counting:
 		return "not yet known: the node is still counting confirmations"
 	case s.Lapsed:

@@ -82,6 +82,9 @@ func (c *Client) Wait(ctx context.Context, at records.Place, want records.State)
 	if asked != nil || len(all) != 1 {
 		return s, ctx.Err()
 	}
+	if all[0].State.AtLeast(want) {
+		return all[0], nil
+	}
 	return all[0], ctx.Err()
 }
 

@@ -40,3 +40,30 @@ func TestWaitingCommandHurriesTheCosigners(t *testing.T) {
 		t.Errorf("the entry is %s, so the wait hurried nobody", standing.State)
 	}
 }
+
+// fixedState is a network in which every entry has the same state.
+type fixedState struct {
+	records.Vouching
+	state records.State
+}
+
+func (f fixedState) Standings(context.Context, []records.Place) ([]records.Standing, error) {
+	return []records.Standing{{State: f.state}}, nil
+}
+
+// Looking up a duplicate can use up the whole timeout before the wait begins.
+func TestExpiredWaitFailsOnlyForAnUnconfirmedEntry(t *testing.T) {
+	t.Parallel()
+	expired, cancel := context.WithTimeout(t.Context(), 0)
+	defer cancel()
+
+	for _, state := range []records.State{records.Confirmed, records.Backed} {
+		dir := filepath.Join(shortTemp(t), "node")
+		servingIn(t, dir, ledgertest.Genesis(t, ledgertest.Doc("alice")), func(o *Options) { o.Vouching = fixedState{state: state} })
+
+		standing, err := dial(t, dir).Wait(expired, records.Place{Origin: ledgertest.Origin("alice")}, records.Confirmed)
+		if standing.State != state || (err == nil) != (state == records.Confirmed) {
+			t.Errorf("for a %s entry: state %q, error %v", state, standing.State, err)
+		}
+	}
+}

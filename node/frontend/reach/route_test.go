@@ -53,6 +53,9 @@ func TestOnlyOutsideEvidenceShowsThatItWorks(t *testing.T) {
 		"phone":              {health.Address{Kind: health.AddressProxy, Tested: now, Arrived: now}, true},
 		"phone, then broken": {health.Address{Kind: health.AddressProxy, Tested: now, Arrived: now, Problem: noLAN()}, false},
 		"partner's test":     {health.Address{Kind: health.AddressOwn, Tested: now, TestedBy: "North"}, true},
+		"partner's old test": {health.Address{Kind: health.AddressOwn, Tested: now.Add(-arrivalLife), TestedBy: "North"}, false},
+		"no certificate":     {health.Address{Kind: health.AddressOwn, Tested: now, TestedBy: "North", Pending: true}, false},
+		"untested":           {health.Address{Kind: health.AddressVia}, false},
 		"partner's address":  {health.Address{Kind: health.AddressVia, Tested: now}, true},
 	} {
 		if got := WorksFromOutside(&c.address); got != c.want {

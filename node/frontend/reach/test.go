@@ -18,7 +18,7 @@ const (
 	watchInterval = 2 * time.Minute
 	// maxTesters is the number of peers that may fail to reach the address before the test fails.
 	maxTesters = 2
-	// arrivalLife is how long a visitor from the internet counts as proof that the address works.
+	// arrivalLife is how long a visitor or a test from outside counts as proof that the address works.
 	arrivalLife = 15 * time.Minute
 	// certificateWait is how long a test waits for the first certificate.
 	certificateWait = 20 * time.Second
@@ -168,7 +168,13 @@ func WorksFromOutside(a *health.Address) bool {
 	if a.Problem != nil || a.Pending {
 		return false
 	}
-	return a.Works() && (a.TestedBy != "" || a.Kind == health.AddressVia) || time.Since(a.Arrived) < arrivalLife
+	return PassedFromOutside(a) && time.Since(a.Tested) < arrivalLife || time.Since(a.Arrived) < arrivalLife
+}
+
+// PassedFromOutside reports whether an address passed its last test, however old that is, and the test
+// came from another machine than the one that serves the address.
+func PassedFromOutside(a *health.Address) bool {
+	return a.Works() && (a.TestedBy != "" || a.Kind == health.AddressVia)
 }
 
 // watch tests the address if a test is due, and notes outages and changes of the address during a vote.

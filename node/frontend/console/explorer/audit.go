@@ -20,6 +20,8 @@ type auditData struct {
 	Forks          []health.JudgedFork
 	Verdict        *health.Verdict // on the last audit and those forks; nil without an audit
 	MayAcknowledge bool
+	// DamageSeen is set if the node has read a damaged file since the last clean audit.
+	DamageSeen []health.Warning
 }
 
 func (h *Handlers) showAudit(x *web.Exchange) error {
@@ -31,6 +33,7 @@ func (h *Handlers) showAudit(x *web.Exchange) error {
 	acknowledged := h.acknowledgements()
 	data.Forks = health.JudgeForks(forks, acknowledged)
 	data.MayAcknowledge = x.HasRole(users.Admin)
+	data.DamageSeen = health.SeenDamageWarnings(h.Data)
 
 	if data.Last, err = h.Node.Audits().Last(); err != nil {
 		data.Broken = problem.MessageOf(err)

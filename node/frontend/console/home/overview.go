@@ -32,7 +32,7 @@ type overviewData struct {
 	SeesVotes bool
 	Votes     []ballots.ListedBallot
 	Books     []homeBook
-	Partial   bool // votes or books are missing, because counting them takes too long
+	Partial   bool // tasks, votes or books are missing, because counting them takes too long
 }
 
 // Needed returns the number of things that need the user.
@@ -43,9 +43,10 @@ func (d overviewData) Needed() int {
 // partnerSummary counts the other parties for the status line.
 type partnerSummary struct {
 	All, Offline int
-	Declining    int  // they answer, but do not share this node's ledger
-	Confirming   bool // some of them are cosigners
-	Behind       int  // cosigners that have not confirmed all entries of this node
+	Connected    int
+	Declining    int // they answer, but do not share this node's ledger
+	Behind       int // cosigners that have not confirmed all entries of this node
+	Confirmed    int // cosigners that vouch for every record
 }
 
 func summarisePartners(s *health.Status) (sum partnerSummary) {
@@ -54,12 +55,16 @@ func summarisePartners(s *health.Status) (sum partnerSummary) {
 			continue
 		}
 		sum.All++
-		sum.Confirming = sum.Confirming || p.Cosigner
 		switch {
 		case p.Declines():
 			sum.Declining++
 		case p.Away != nil || p.Silent != nil || s.Peers == 0:
 			sum.Offline++
+		case p.Peer != nil:
+			sum.Connected++
+		}
+		if p.VouchesForAll {
+			sum.Confirmed++
 		}
 		if p.Unvouched > 0 {
 			sum.Behind++
@@ -96,7 +101,7 @@ func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
 		Status: s, Partners: summarisePartners(s), OfferFactor: !x.User.Enrolled, SeesVotes: x.HasRole(users.Officer | users.Desk),
 		Officer: x.HasRole(users.Officer), Treasurer: x.HasRole(users.Treasurer), Admin: x.HasRole(users.Admin),
 	}
-	if data.Waiting, err = h.waitingFor(x, s); err != nil {
+	if data.Waiting, data.Partial, err = h.waitingFor(x, s); err != nil {
 		return nil, err
 	}
 	data.Practice = h.Node.PracticeMeeting()
@@ -127,9 +132,10 @@ func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
 		q := books.BookQuestion{Book: data.Books[i].ID.String()}
 		data.Books[i].Warnings, err = h.Treasuries.Checker(x).Warnings(ctx, q, books.Period{})
 	}
-	if data.Partial = err != nil; data.Partial && ctx.Err() == nil {
+	if err != nil && ctx.Err() == nil {
 		return nil, err
 	}
+	data.Partial = data.Partial || err != nil
 	return data, nil
 }
 

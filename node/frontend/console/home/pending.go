@@ -36,8 +36,8 @@ const (
 )
 
 // waitingFor returns the user's pending tasks, most urgent first. Tasks that take too long to find
-// are omitted; their own pages show them.
-func (h *Handlers) waitingFor(x *web.Exchange, s *health.Status) (all []pendingTask, err error) {
+// are omitted, and partial is then set; their own pages show them.
+func (h *Handlers) waitingFor(x *web.Exchange, s *health.Status) (all []pendingTask, partial bool, err error) {
 	ctx, cancel := context.WithTimeout(x.Context(), waitingTime)
 	defer cancel()
 	for _, find := range []struct {
@@ -50,8 +50,9 @@ func (h *Handlers) waitingFor(x *web.Exchange, s *health.Status) (all []pendingT
 		}
 		some, err := find.find(ctx, x, s)
 		if err != nil && ctx.Err() == nil {
-			return nil, err
+			return nil, false, err
 		}
+		partial = ctx.Err() != nil
 		all = append(all, some...)
 	}
 	if h.Node.Founding().Active() && !h.Node.Vacant() && x.HasRole(users.Admin) {
@@ -69,7 +70,7 @@ func (h *Handlers) waitingFor(x *web.Exchange, s *health.Status) (all []pendingT
 		first := map[bool]int{true: -1}
 		return first[a.Bad] - first[b.Bad]
 	})
-	return all, nil
+	return all, partial, nil
 }
 
 // waitingApprovals returns payments and new writers that wait for this node's approval.
@@ -216,7 +217,7 @@ func (h *Handlers) NoticesFor(ctx context.Context, name string) (all []mail.Noti
 	if err != nil {
 		return nil, err
 	}
-	tasks, err := h.waitingFor(h.ExchangeFor(ctx, user), h.Status())
+	tasks, _, err := h.waitingFor(h.ExchangeFor(ctx, user), h.Status())
 	for _, t := range tasks {
 		parts := slices.DeleteFunc([]string{t.Of, t.What, t.Do}, func(text string) bool { return text == "" })
 		all = append(all, mail.Notice{Key: t.Path, Text: strings.Join(parts, " – ")})

@@ -112,12 +112,14 @@ type heldPart struct {
 	Lacks uint64 // entries
 }
 
-// HeldBy returns a party's share of all entries as its node last reported, or nil if it has not.
+// HeldBy returns a party's share of all entries as its node last reported, or nil if that is not known.
 func HeldBy(p health.Party, all uint64) *heldPart {
 	switch {
 	case p.Own:
 		return &heldPart{Width: 100}
 	case p.Peer == nil || p.Peer.Digest == nil || all == 0:
+		return nil
+	case p.Peer.Entries >= all && !p.Peer.Agrees: // its entries may be other ones
 		return nil
 	}
 	held := min(p.Peer.Entries, all)

@@ -46,6 +46,9 @@ func (addressData) Tailscale() string { return reach.Tailscale(runtime.GOOS) }
 // WorksFromOutside reports whether another machine has shown that the address works.
 func (d addressData) WorksFromOutside() bool { return reach.WorksFromOutside(d.Address) }
 
+// PassedFromOutside reports whether the last test came from another machine, and passed.
+func (d addressData) PassedFromOutside() bool { return reach.PassedFromOutside(d.Address) }
+
 func (h *Handlers) addressData(x *web.Exchange) addressData {
 	d := addressData{Address: h.Node.Address().Status(), Next: x.PageAfterLogin(), Where: "home", Admin: x.HasRole(users.Admin), Form: web.NewForm()}
 	d.Partner = slices.DeleteFunc(slices.Clone(d.Offers), func(o health.AddressOffer) bool { return o.URL == "" })

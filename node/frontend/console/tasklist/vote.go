@@ -255,7 +255,7 @@ func (v voteProgress) address() *Task {
 		t.Path, t.Detail = path, v.x.Text("address.task-works", "URL", a.URL)
 	case !a.Arrived.IsZero():
 		t.Path, t.Detail = path, v.x.Text("address.task-visited", "URL", a.URL)
-	case a.Works():
+	case a.Works() && !reach.PassedFromOutside(a):
 		t.Path, t.Detail = path, v.x.Text("address.task-inside", "URL", a.URL)
 	default:
 		t.Path, t.Detail = path, a.URL
