@@ -38,7 +38,7 @@ func TestClaims(t *testing.T) {
 	}
 
 	boldItem := regexp.MustCompile(`(?m)^\* \*\*.*(?:\n  .*)*`)
-	for _, document := range []string{"README.md", "docs/design/threat-model.md"} {
+	for _, document := range []string{"README.md", "docs/design/threat-model.md", "docs/reference/assurances.md"} {
 		for _, item := range boldItem.FindAllString(texts[document], -1) {
 			if !slices.ContainsFunc(quoted[document], func(claim string) bool { return containsWords(item, claim) }) {
 				t.Errorf("testdata/claims.txt names no test for this item of %s:\n%s", document, item)
