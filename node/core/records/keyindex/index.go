@@ -41,7 +41,7 @@ type Index struct {
 	busy      chan struct{} // a cancelable mutex for the fields below
 	opensLeft int
 	unlock    func() error     // nil unless dir is locked
-	db        store.Pebble    // nil unless it is open
+	db        store.Pebble     // nil unless it is open
 	indexed   map[logID]uint64 // the number of entries of each log that db covers
 }
 
