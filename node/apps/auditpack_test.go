@@ -11,12 +11,15 @@ import (
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/auditpack"
+	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
 )
 
-func TestVerifyNoticesEveryChange(t *testing.T) {
+// newPackedBook returns a node with a vault, and a book that has 100 GBP in the bank.
+func newPackedBook(t *testing.T) (*nodetest.Party, *treasury.Treasury, books.BookQuestion) {
+	t.Helper()
 	n, q := nodetest.NewNode(t), books.BookQuestion{Book: "Relief"}
 	key, err := vault.CreateKeyFile(t.TempDir()+"/key", n.Dir)
 	nodetest.Must(t, err)
@@ -24,11 +27,52 @@ func TestVerifyNoticesEveryChange(t *testing.T) {
 	y := &treasury.Treasury{Books: books.NewBooks(n.Reader, n.Writer, nil, nil)}
 	y.Vault, err = registry.OpenVault(t.Context(), n.Dir, key)
 	nodetest.Must(t, err)
-	defer func() { nodetest.Must(t, y.Vault.Close()) }()
-	_, err = books.Start(t.Context(), y.Books, books.Setup{NewBook: books.NewBook{Title: q.Book}, Currency: "GBP", Opening: "100"}, nil)
+	t.Cleanup(func() { nodetest.Must(t, y.Vault.Close()) })
+
+	setup := books.Setup{NewBook: books.NewBook{Title: q.Book}, Currency: "GBP", Opening: "100", Date: "2024-12-01"}
+	_, err = books.Start(t.Context(), y.Books, setup, nil)
 	nodetest.Must(t, err)
+	return n, y, q
+}
+
+func TestPackDoesNotAgreeWhileLinesWait(t *testing.T) {
+	t.Parallel()
+	n, y, q := newPackedBook(t)
+	agrees := func() bool {
+		t.Helper()
+		var file bytes.Buffer
+		nodetest.Must(t, auditpack.Write(t.Context(), &file, y, n.Reader, q, books.Period{Until: "2024-12-31"}, nil))
+		pack, err := auditpack.Open(bytes.NewReader(file.Bytes()), int64(file.Len()))
+		nodetest.Must(t, err)
+		nodetest.Must(t, pack.ExtractLedger(io.Discard))
+		result, err := pack.Verify(t.Context(), y.Books, nil)
+		nodetest.Must(t, err)
+		return result.Reconciliations[0].Agrees
+	}
+
+	assertion := &books.NewAssertion{Account: "Bank", Date: "2024-12-20", Amount: "100"}
+	_, err := y.Books.Act(t.Context(), books.BookAct{Book: q.Book, Assert: assertion}, nil)
+	nodetest.Must(t, err)
+	if !agrees() {
+		t.Error("the pack does not agree with a statement of late December")
+	}
+
+	deriver, err := vault.NewDeriver([]byte("the seed of a key"))
+	nodetest.Must(t, err)
+	lines := strings.NewReader("date,payee,amount\n2024-12-28,Elm Hall,-60.00\n2024-12-29,Ann Reed,1.00\n")
+	_, err = y.Import(t.Context(), treasury.Importing{BookQuestion: q, Account: "Bank", Review: true}, lines, bank.Mapping{}, &deriver, nil)
+	if err == nil || reasonOf(err) != "wrong-lines" {
+		t.Fatalf("the import returned %v, want its lines to wait", err)
+	}
+	if agrees() {
+		t.Error("the pack agrees although later lines of that year wait")
+	}
+}
+
+func TestVerifyNoticesEveryChange(t *testing.T) {
+	n, y, q := newPackedBook(t)
 	private := treasury.Private{Recipient: &vault.Person{Name: "Sample Glazing"}, Receipts: []treasury.File{{Name: "bill.pdf", Content: []byte("%PDF-1.4 glass")}}}
-	_, err = y.Act(t.Context(), books.BookAct{Book: q.Book, Post: &books.NewTransaction{Type: "payment", Amount: "12", From: "Bank"}}, private, nil)
+	_, err := y.Act(t.Context(), books.BookAct{Book: q.Book, Post: &books.NewTransaction{Type: "payment", Amount: "12", From: "Bank"}}, private, nil)
 	nodetest.Must(t, err)
 	var original bytes.Buffer
 	nodetest.Must(t, auditpack.Write(t.Context(), &original, y, n.Reader, q, books.Period{}, nil))

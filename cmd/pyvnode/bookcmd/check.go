@@ -43,6 +43,9 @@ that may be booked twice, and imported closing balances that the book does not r
 			return checkedBook{}, err
 		}
 		notChecked := []string{"whether the stored ledger is intact: audit it", cli.UncheckedCopies}
+		if c.Backlog.Outline == "" && !c.Unchecked {
+			notChecked = append(notChecked, "imported bank statements, because there are none of this book here")
+		}
 		for _, text := range c.NotChecked {
 			if text == treasury.UncheckedStatements {
 				text = uncheckedStatements // adds the command that helps

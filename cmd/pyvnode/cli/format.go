@@ -118,7 +118,11 @@ func BookCheckRows(c *books.BookCheck) [][2]string {
 		}
 	}
 	rows = append(rows, LabelledRows("proposal", c.Proposals)...)
-	if len(rows) == 2 {
+	switch {
+	case len(rows) > 2:
+	case len(c.NotChecked) > 0:
+		rows = append(rows, [2]string{"found", "nothing so far, but the check is incomplete"})
+	default:
 		rows = append(rows, [2]string{"found", "nothing needs attention"})
 	}
 	for i := range c.Motions {

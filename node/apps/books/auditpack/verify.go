@@ -187,6 +187,11 @@ func (p *Pack) Verify(ctx context.Context, b books.Reader, progress problem.Prog
 		return nil, fmt.Errorf("reconciling the accounts: %w", err)
 	}
 	v.out.Reconciliations = annual.Annual.Reconciliations
+	if len(p.Statements) > 0 { // any of these findings may be about money that the book lacks
+		for i := range v.out.Reconciliations {
+			books.RejectEarlyStatement(&v.out.Reconciliations[i])
+		}
+	}
 
 	if v.out.Check, err = b.Check(ctx, q, progress); err != nil {
 		return nil, err

@@ -57,15 +57,6 @@ func (n Backlog) during(period books.Days) Backlog {
 	return n
 }
 
-// qualify calls [books.RejectEarlyStatement] if the book may lack movements up to the end of r's
-// period, because imported lines are still waiting or the account has a balance gap.
-func (n Backlog) qualify(r *books.BankReconciliation) {
-	n = n.during(books.Days{Until: r.Date})
-	if n.Lines > 0 || slices.ContainsFunc(n.Gaps, func(g BalanceGap) bool { return g.Account == r.Account }) {
-		books.RejectEarlyStatement(r)
-	}
-}
-
 // findings returns the value of [books.BookCheck.Statements].
 func (n Backlog) findings() (all []string) {
 	if n.Lines > 0 {

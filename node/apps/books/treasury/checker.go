@@ -32,6 +32,8 @@ type Checked struct {
 	Backlog Backlog
 	// Unchecked means that the book has imported entries, but this release has not seen its statements yet.
 	Unchecked bool
+
+	whole Backlog // Backlog before it was limited to a period
 }
 
 // UncheckedStatements says what is unknown while [Checked.Unchecked] is set.
@@ -44,6 +46,16 @@ func (c *Checked) Summary() []string {
 		return append(slices.Clone(c.Warnings[:maxWarnings]), fmt.Sprintf("the check of the book lists %d more", more))
 	}
 	return c.Warnings
+}
+
+// qualify calls [books.RejectEarlyStatement] if the book may lack movements up to the end of r's
+// period: the statements are unchecked, imported lines are still waiting, or the account has a gap.
+func (c *Checked) qualify(r *books.BankReconciliation) {
+	n := c.whole.during(books.Days{Until: r.Date})
+	hasGap := slices.ContainsFunc(n.Gaps, func(g BalanceGap) bool { return g.Account == r.Account })
+	if c.Unchecked || n.Lines > 0 || hasGap {
+		books.RejectEarlyStatement(r)
+	}
 }
 
 // Review returns the warnings for a period, whose ends are open if they are zero. The ledger's findings
@@ -71,6 +83,9 @@ func (k Checker) complete(ctx context.Context, q books.BookQuestion, check *book
 		if err := k.addStatements(ctx, q, c, period); err != nil {
 			return nil, err
 		}
+	}
+	for i := range c.YearEnds {
+		c.qualify(&c.YearEnds[i])
 	}
 	if period.Until != 0 {
 		c.Overdue = slices.DeleteFunc(c.Overdue, func(o books.OverdueMoney) bool { return o.Due > period.Until })
@@ -103,9 +118,7 @@ func (k Checker) addStatements(ctx context.Context, q books.BookQuestion, c *Che
 		return fmt.Errorf("checking the bank statements: %w", err)
 	}
 
-	for i := range c.YearEnds {
-		n.qualify(&c.YearEnds[i])
-	}
+	c.whole = n
 	c.Backlog = n.during(period)
 	c.Statements = c.Backlog.findings()
 	c.OpeningCorrections = c.Backlog.ownCorrections(c.BookCheck)
@@ -219,7 +232,7 @@ func (k Checker) Report(ctx context.Context, q books.ReportQuestion, p problem.P
 	}
 	for i, was := range out.Annual.Reconciliations {
 		r := &out.Annual.Reconciliations[i]
-		if c.Backlog.qualify(r); r.Agrees != was.Agrees {
+		if c.qualify(r); r.Agrees != was.Agrees {
 			out.Annual.Passed = slices.DeleteFunc(out.Annual.Passed, func(text string) bool { return text == books.Sentence(was.Text) })
 			out.Annual.Concerns = append(out.Annual.Concerns, books.Sentence(r.Text))
 		}
@@ -255,7 +268,7 @@ func (k Checker) Act(ctx context.Context, a books.BookAct, p problem.Progress) (
 	}
 
 	for i := range out.Reconciliations {
-		c.Backlog.qualify(&out.Reconciliations[i])
+		c.qualify(&out.Reconciliations[i])
 	}
 	out.Warnings = append(out.Warnings, c.Summary()...)
 	if c.Backlog.Lines > 0 {

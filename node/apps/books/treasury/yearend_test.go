@@ -2,6 +2,8 @@ package treasury_test
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
@@ -91,6 +93,64 @@ func TestReconciliationAddsUp(t *testing.T) {
 	y.act(books.BookAct{Close: "2024-12-31"})
 	y.act(books.BookAct{Correct: &books.NewCorrection{Ref: "G", Purpose: new("Harvest")}}) // the bank sees no change
 	y.expectYearEnd("108.00 between -8.00 reversed-later -30.00 [] 70.00 true")
+}
+
+// An early statement stands for the year end only if it is known that no later lines wait.
+func TestEarlyStatementNeedsCheckedStatements(t *testing.T) {
+	t.Parallel()
+	y := newRoofCharity(t)
+	y.start(balanceHeadings + "2024-12-02,Ann Reed,25.00,105.00\n2024-12-20,Tom Hale,-5.00,100.00\n")
+	y.reconcile()
+	dir := filepath.Join(y.Vault.DataDir(), treasury.BacklogDir)
+
+	for name, lose := range map[string]func(file string) error{
+		"missing": os.Remove,
+		"damaged": func(file string) error { return os.Truncate(file, 1) },
+	} {
+		y.inbox()
+		y.expectYearEnd("100.00 [] 100.00 true")
+
+		files, err := os.ReadDir(dir)
+		nodetest.Must(t, err)
+		for _, f := range files {
+			nodetest.Must(t, lose(filepath.Join(dir, f.Name())))
+		}
+		y.expectYearEnd("100.00 [] 100.00 false")
+		if passed := fmt.Sprint(y.annual("2024").Annual.Passed); strings.Contains(passed, "agrees") {
+			t.Errorf("with a %s check, the report passes %s", name, passed)
+		}
+	}
+}
+
+func TestAnnualReportPassesOnlyWhatHolds(t *testing.T) {
+	t.Parallel()
+	y := newRoofCharity(t)
+	expect := func(text string, want bool) {
+		t.Helper()
+		if passed := fmt.Sprint(y.annual("2024").Annual.Passed); strings.Contains(passed, text) != want {
+			t.Errorf("%q is passed: want %v, got %s", text, want, passed)
+		}
+	}
+	y.enter("G", "2024-01-10", "100", "General")
+	y.enter("R", "2024-01-10", "50", "Roof")
+
+	for _, c := range []struct{ text, date, amount, fund string }{
+		{"never borrowed", "2024-02-01", "-110", "General"},
+		{"No restricted fund spent more", "2024-04-01", "-51", "Roof"},
+		{"No account ended a day below zero", "2024-06-01", "-1000", "General"},
+	} {
+		expect(c.text, true)
+		y.enter("out"+c.date, c.date, c.amount, c.fund)
+		y.enter("in"+c.date, c.date[:9]+"5", c.amount[1:], c.fund)
+		expect(c.text, false)
+	}
+
+	const closed = "The year is closed"
+	expect(closed, false)
+	y.act(books.BookAct{Close: "2024-12-30"})
+	expect(closed, false)
+	y.act(books.BookAct{Close: "2024-12-31"})
+	expect(closed, true)
 }
 
 func TestAnnualReportOmitsLaterDeadlines(t *testing.T) {
