@@ -292,9 +292,12 @@ test("a page that is cut off says so, and the records resume although the ledger
 
 test("a card's link leads to its result after a change of parties, and an open page stays calm", async (t) => {
   expectFailures(/^(403|404|422) \w+ \/api\/v1\/(cards|passes)/);
-  const { ballot, cards } = await hold(1, "--motion");
-  const page = await device(t);
+  const { ballot, cards } = await hold(2, "--motion");
+  const [page, victim] = [await device(t), await device(t)];
   await vote(page, linkOf(cards[0]), "Yes");
+  await vote(victim, linkOf(cards[1]), "No");
+  await victim.goto("about:blank");
+  await act(cards[1], "--choice", "yes");
   await close(ballot);
   await shows(page, "Your vote was counted");
 
@@ -310,4 +313,8 @@ test("a card's link leads to its result after a change of parties, and an open p
   await keeps(other, 1);
   await shows(page, "Your vote was counted");
   assert.ok(await alarm(page).isHidden());
+
+  await victim.goto(linkOf(cards[1]));
+  await shows(victim, replaced);
+  await looked(victim, "my-vote-earlier-network");
 });

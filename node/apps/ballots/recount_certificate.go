@@ -31,7 +31,7 @@ func RecountCertificate(ctx context.Context, e Reader, c *CheckedCertificate) (r
 		return false, falseCertificate(signed, t.Digest)
 	}
 	if err == nil && t.Document.Domain != c.Document.Domain {
-		if t.Final != Provisional && resultsConflict(c.Document, t.Document) {
+		if Settled(t.Final) && resultsConflict(c.Document, t.Document) {
 			return false, contradictedCertificate(t.BallotName)
 		}
 		q.At = c.Document.Domain.String()
@@ -67,7 +67,7 @@ func RecountSummaryCertificate(ctx context.Context, e Reader, c *CheckedSummary)
 		c.Warnings = MergeWarnings(c.Warnings, s.Warnings)
 	}
 	if err == nil && s.Document.At != c.Document.At {
-		if s.Ended && s.Final != Provisional && summariesConflict(c.Document, s.Document) {
+		if s.Ended && Settled(s.Final) && summariesConflict(c.Document, s.Document) {
 			return false, contradictedCertificate(s.BallotName)
 		}
 		q.At = c.Document.At.String()

@@ -332,7 +332,7 @@ func (o *Office) certify(ctx context.Context, p *recordPlan, b *ballotState, at 
 		return problem.Refuse(problem.ClassFailure, "incomplete", "name no entry", "the summary as of that entry lacks %s", s.Lacks)
 	case s.Lacks != "":
 		return wait("the summary lacks %s", s.Lacks)
-	case s.Final == Provisional:
+	case !Settled(s.Final):
 		return wait("cosigners have not confirmed entry %s yet", placeText(election.Place(s.At)))
 	case slices.Contains(s.Signed, b.own):
 		return problem.Refuse(problem.ClassFailure, "already", "", "this node has signed this summary already")

@@ -12,7 +12,6 @@ import (
 	"golang.org/x/text/language"
 
 	"pyvnode/ledger/election"
-	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/announce"
@@ -267,7 +266,7 @@ func (bm *ballotMailing) blocked(kind Kind) *problem.Problem {
 		return refuse("not-closed", "there is no result yet", "send it once voting has closed")
 	case kind == Result && b.Sealed != nil && b.Sealed.Hides():
 		return refuse("not-counted", "the votes have not been counted yet", "wait for the keyholders")
-	case kind == Result && b.Final == livetally.Provisional:
+	case kind == Result && !ballots.Settled(b.Final):
 		return refuse("not-final", "the result is not final yet", "wait until your partners have confirmed it")
 	case kind == Result:
 		return nil

@@ -19,7 +19,7 @@ type Minutes struct {
 
 // SummaryOf returns a meeting's summary once its close is confirmed, and otherwise nil.
 func (l *Loader) SummaryOf(x *web.Exchange, b View) (*ballots.Summary, error) {
-	if b.Phase != election.PhaseClosed || b.Final == ballots.Provisional {
+	if b.Phase != election.PhaseClosed || !ballots.Settled(b.Final) {
 		return nil, nil
 	}
 	return ballots.SummaryOf(x.Context(), l.Elections(x), ballots.BallotQuestion{Ballot: b.ID.String()}, nil)

@@ -102,14 +102,20 @@ async function enter(text) {
   return show('which');
 }
 
-// showEarlierResult leads to the public page of a card's ballot from before a change of parties.
+// showEarlierResult leads to the public page of a card's ballot from before a change of parties. The way there is through
+// the look-up, which stops it if the card's vote was replaced or does not count.
 async function showEarlierResult(earlier) {
   const { results } = root.dataset;
   if (!results || !card.ballot || atDesk) throw new Refused('earlier-network');
 
-  // If the node refuses the card, the result page asks for another one, or for the member link.
-  if (box.login) await logIn(box, cardKey(card.code, earlier, card.ballot), card.ballot, true).catch(() => {});
-  location.replace(`${results}/elections/${card.ballot}`);
+  const page = `${results}/elections/${card.ballot}`;
+  const earlierKeys = cardKey(card.code, earlier, card.ballot);
+  try {
+    if (box.login) await logIn(box, earlierKeys, card.ballot, true);
+    location.replace(`${page}/my-vote#result:${earlierKeys.card}`);
+  } catch {
+    location.replace(page); // which asks for another card, or for the member link
+  }
 }
 
 // take starts to follow a card that was looked up.

@@ -2,6 +2,7 @@
 import { fact, fold, note } from './components.js';
 import { amount as written, bdi, code, day, element } from './elements.js';
 import { looksFor, rowsOf } from './find.js';
+import { giftLevel } from './lookupstatus.js';
 import { say } from './words.js';
 
 const root = document.querySelector('[data-my-gift]');
@@ -15,18 +16,18 @@ const plain = (key) => say(key).map(({ textContent }) => textContent).join('');
 // sentence sums it up in one sentence.
 function sentence({ given, date, happened = date, replaces, payout = {}, refunded = [], reversed, used = [], left = [], spent, unused, standing }) {
   if (reversed) return note('warn', say('reversed', { amount: all(given) }));
-  const pending = standing && standing.state !== 'confirmed';
+  const level = giftLevel({ standing });
   const what = [...new Set(used.filter(({ moved, type }) => !moved && type !== 'refund').map(({ purpose, category }) => purpose || category))];
   const named = what.length <= 3 && !what.includes(undefined);
   const funds = [...new Set(left.map(({ fund }) => fund))];
-  return note(pending || payout.overdue ? 'warn' : 'good', say('recorded', { amount: all(given), day: day(happened) }),
+  return note(level === 'so-far' || payout.overdue ? 'warn' : 'good', say('recorded', { amount: all(given), day: day(happened) }),
     replaces ? say('corrected') : '',
     [spent.length > 0 ? [say(named ? 'went-to' : 'spent', { amount: all(spent), what: bdi(what.join(', ')) }), ' '] : '',
       unused.length > 0 ? [say(funds.length === 1 ? 'in-fund' : 'there', { amount: all(unused), fund: bdi(funds[0]) }), ' '] : '',
       refunded.length > 0 ? say('back', { amount: all(refunded) }) : ''],
     payout.spent ? say('took', { day: day(payout.spent), days: String(payout.days) }) : '',
     payout.due ? say(payout.overdue ? 'overdue' : 'due', { day: day(payout.due) }) : '',
-    standing ? say(pending ? 'so-far' : 'confirmed', { backers: String(standing.backers), cosigners: String(standing.cosigners) }) : '');
+    level ? say(level, { backers: String(standing.backers), cosigners: String(standing.cosigners) }) : '');
 }
 
 // picture draws a stream to each part, as wide as that is large. Amounts of several assets have no common measure.
@@ -74,7 +75,7 @@ function parts({ used = [], left = [], more, authorities = [] }) {
 
 // facts says what the gift is called, and offers its receipt unless it awaits cosigners.
 const facts = ({ number, ref, id, donor, place, standing }) => [
-  !standing || standing.state === 'confirmed' ? element('p', {}, element('a', { href: receipts + place.hash }, say('save')), ' ', element('small', {}, say('receipt-help'))) : [],
+  giftLevel({ standing }) !== 'so-far' ? element('p', {}, element('a', { href: receipts + place.hash }, say('save')), ' ', element('small', {}, say('receipt-help'))) : [],
   fold(say('technical'), element('dl', { class: 'facts tight' }, fact(say('number'), String(number)), fact(say('ref'), bdi(ref)), donor ? fact(say('donor'), bdi(donor)) : [], fact(say('id'), code(id)))),
 ];
 

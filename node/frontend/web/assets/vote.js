@@ -3,6 +3,7 @@ import { CardError, cardKey, isForNetwork, parseCard, slipHash } from './card.js
 import { fact, fold, note } from './components.js';
 import { bdi, code, element, when } from './elements.js';
 import { looksFor, rowsOf } from './find.js';
+import { lookUpStatus, needsReading } from './lookupstatus.js';
 import { savedProofs } from './proofstore.js';
 import { browserStorage, storedEntries } from './signedstore.js';
 import { parseTrackingCode, showTracker, trackingCode } from './tracker.js';
@@ -11,7 +12,7 @@ import { knows, say } from './words.js';
 
 const root = document.querySelector('[data-my-vote]');
 const find = (selector) => root.querySelector(selector);
-const { network, bits, voters } = root.dataset;
+const { network, bits, voters, quorum, result } = root.dataset;
 const ballots = root.dataset.ballots.split(' '); // this one, and those of which it took the place: cards for them are good here
 
 // idsOf returns what a text can be: a tracking code, the code of a card or slip, or an ID.
@@ -43,34 +44,18 @@ const chosen = (all = []) => element('span', {}, all.flatMap(({ question, labels
 // wasSentHere reports whether this browser sent an event. On another site than the voting page, it never knows.
 const wasSentHere = ({ at }) => storedEntries(browserStorage()).includes(at.hash) || savedProofs().some(([, { hash }]) => hash === at.hash);
 
-// answer sums up a voter's story. It says "your vote" only of a vote that this browser sent: any other may come from
-// somebody who has copied the card.
-async function answer({ events, safe, left_out: leftOut }, asked) {
-  if (knows('discarded')) return note('bad', say('discarded')); // only the page of a void item has that text
-  if (leftOut) return note('bad', say('left-out'));
-  // A withdrawal keeps its verdict after its card has been replaced, but no longer decides.
-  const deciding = events.find((event) => ['counted', 'uncast'].includes(event.class)) ?? events.find((event) => event.class === 'withdrawn');
-  if (!deciding) return note('warn', say('none'));
-
-  const own = wasSentHere(deciding);
-  const counts = deciding.class === 'counted';
-  const details = counts ? describeVote(deciding, own) : [say('none')];
-  if (!own && events.some((event) => event.class !== 'refused' && wasSentHere(event))) {
-    // Say that another vote counts. Otherwise the details would seem to describe the replaced vote.
-    if (counts) details.unshift(say('other-counts'));
-    return note('warn', say('overtaken'), say('was-it-you'), say('overtaken-help'), ...details);
-  }
-  if (!counts) return note('none', say(own ? deciding.class : `card-${deciding.class}`));
-  if (!own && (events.some(wasSentHere) || await hasLostVote(root.dataset.ballot))) return note('warn', say('substitute'), ...details);
-
-  const named = (event) => event.tracker && (event.tracker === asked.trim() || trackingCode(event.tracker) === parseTrackingCode(asked));
-  if (events.some(named) && !named(deciding)) return note('warn', say('replaced'), ...details);
-  if (deciding.standing && !safe) return note('warn', say(own ? 'so-far' : 'card-so-far'), ...details);
-  if (own) return note('good', say('counts'), ...details);
-
-  const changed = !named(deciding) && events.some((event) => event !== deciding && event.action === 'cast' && event.class !== 'refused');
-  return changed ? note('warn', say('newer'), say('card-counts'), ...details) : note('none', say('card-counts'), ...details);
+// statusOf decides what to say about a story. asked is the text that the visitor looked for.
+async function statusOf(story, asked) {
+  return lookUpStatus(story, {
+    doubt: ['discarded', 'in-doubt'].find(knows), // the page has these texts only if they apply
+    alone: quorum === '0',
+    lostVote: await hasLostVote(root.dataset.ballot),
+    sentHere: wasSentHere,
+    named: ({ tracker }) => tracker && (tracker === asked.trim() || trackingCode(tracker) === parseTrackingCode(asked)),
+  });
 }
+
+const answer = ({ mood, says, vote }) => note(mood, ...says.map((key) => say(key)), ...(vote ? describeVote(vote, wasSentHere(vote)) : []));
 
 // describeVote returns the paragraphs about a vote that counts: its tracking code or choice, and its time.
 function describeVote({ standing, time, tracker, chosen: choices }, own) {
@@ -107,12 +92,22 @@ function offerReceipt(story) {
   if (vote && offer.dataset.receipt) offer.querySelector('a').href = `${offer.dataset.receipt}${vote.at.origin}/${vote.at.seq}@${vote.at.hash}`;
 }
 
+// After a change of parties, the voting page sends a card here on its way to the result.
+const [, passingCard] = location.hash.match(/^#result:(\w+)$/) ?? [];
+if (passingCard) window.history.replaceState(null, '', `#${passingCard}`);
+
 async function look(text) {
   const ids = idsOf(text);
   const said = find('[data-found]');
   try {
     const story = ids.length > 0 ? await storyOf(ids) : undefined;
-    if (story) said.replaceChildren(await answer(story, text), history(story));
+    const status = story && await statusOf(story, text);
+    if (text === passingCard && !(story && needsReading(story, status))) {
+      location.replace(result);
+      return;
+    }
+
+    if (story) said.replaceChildren(answer(status), history(story));
     else said.replaceChildren(note('warn', say(ids.length > 0 ? 'nothing' : 'other'), say('nothing-hint')));
     find('[data-after]').hidden = !story;
     offerReceipt(story);

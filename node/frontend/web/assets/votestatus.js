@@ -248,7 +248,7 @@ function describeDeciding(own, answer) {
 
   if (source !== 'this') return describeOtherCard(answer);
   if (isCounted(answer)) return [own ? 'counted' : 'card-counted'];
-  if (paper.unconfirmed) return own ? ['sent', 'so-far'] : ['card-so-far'];
+  if (paper.unconfirmed !== false) return own ? ['sent', 'so-far'] : ['card-so-far'];
   return [own ? 'in' : 'card-counts'];
 }
 

@@ -212,7 +212,7 @@ type cardPaper struct {
 	// Voters is the size of the roll at the opening, by which pages pace their requests.
 	Voters int64 `json:"voters"`
 	// Unconfirmed means that the card's deciding statement can still be lost.
-	Unconfirmed bool `json:"unconfirmed,omitempty"`
+	Unconfirmed bool `json:"unconfirmed"`
 	// Replacement means that the card replaces another card or a desk, whose vote counts until it is used.
 	Replacement bool `json:"replacement,omitempty"`
 	// PassTag changes with the pass that a private network puts into the cookies of this ballot's cards.
@@ -337,7 +337,7 @@ func (s *castingServer) sendCard(x *web.Exchange) error {
 
 	out := cardPaperOf(p)
 	out.PassTag = fmt.Sprintf("%.4x", sha256.Sum256([]byte(x.Scope)))
-	if out.Unconfirmed, err = s.awaitsConfirmation(x, p); err != nil {
+	if out.Unconfirmed, err = awaitsConfirmation(x.Context(), s.node.Elections(), p); err != nil {
 		return err
 	}
 	if p.Definition.Meeting != nil {

@@ -1,6 +1,7 @@
 package public
 
 import (
+	"context"
 	"slices"
 	"strings"
 
@@ -14,13 +15,17 @@ import (
 )
 
 // awaitsConfirmation reports whether a card's deciding statement is not safe yet.
-func (s *castingServer) awaitsConfirmation(x *web.Exchange, p *casting.Paper) (bool, error) {
-	deciding := p.Deciding()
-	if p.Genesis.Quorum == 0 || p.Definition.Meeting != nil || deciding == nil || deciding.Place == nil || p.Vote.Final {
+func awaitsConfirmation(ctx context.Context, e ballots.Reader, p *casting.Paper) (bool, error) {
+	decidesHere := p.Vote != nil && p.Vote.Source == livetally.ThisCard
+	if p.Genesis.Quorum == 0 || p.Definition.Meeting != nil || !decidesHere || p.Vote.Final {
 		return false, nil
 	}
+	deciding := p.Deciding()
+	if deciding == nil || deciding.Place == nil { // there is no entry whose safety could be checked
+		return true, nil
+	}
 
-	safety, err := ballots.SafetyOf(x.Context(), s.node.Elections(), p.Definition.ID, *deciding.Place)
+	safety, err := ballots.SafetyOf(ctx, e, p.Definition.ID, *deciding.Place)
 	return !safety.Safe(), err
 }
 
@@ -57,12 +62,12 @@ func newOutcomeData(p *published.Published, card *casting.Paper) outcomeData {
 		return d
 	}
 	// The status was read first, so the tally and the verdicts are at least as new.
-	if status.Phase != election.PhaseClosed || status.Sealed.Hides() || p.Tally.Final == ballots.Provisional {
+	if status.Phase != election.PhaseClosed || status.Sealed.Hides() || !ballots.Settled(p.Tally.Final) {
 		return d
 	}
 
 	d.Questions = questionsShown(p.Tally)
-	if len(p.Tally.Document.Alarms) > 0 || p.Tally.Decryption == election.DecryptionContradicted {
+	if ballots.InDoubt(p.Tally) {
 		d.Verdict = cardInDoubt
 		return d
 	}

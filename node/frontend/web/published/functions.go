@@ -3,6 +3,8 @@ package published
 import (
 	"html/template"
 
+	"pyvnode/ledger/election/livetally"
+	"pyvnode/node/apps/ballots"
 	"pyvnode/node/apps/ballots/announce"
 )
 
@@ -14,5 +16,20 @@ func Functions() template.FuncMap {
 		"caveatsOf": announce.Caveats,
 		"caveat":    announce.Of,
 		"zoneOf":    announce.Zone,
+		"inDoubt":   ballots.InDoubt,
+		"finality":  finalityName,
 	}
+}
+
+// finalityName returns the word by which templates choose the text for a finality.
+func finalityName(f ballots.Finality) string {
+	switch f {
+	case livetally.Final:
+		return "final"
+	case livetally.FinalLapsed:
+		return "lapsed"
+	case livetally.OnePartysWord:
+		return "single"
+	}
+	return "provisional"
 }
