@@ -33,7 +33,7 @@ LONG_PACKAGES = $(sort $(dir $(shell grep -rl --include='*_test.go' '^func Test.
 # These packages take seconds to compile and link for a few quick unit tests, so "make test-long" runs them. In
 # "make test", the command scripts and the tests of node and node/frontend cover their subjects.
 SLOW_TO_LINK = ./cmd/pyvnode/legacycmd/ ./cmd/pyvnode/networkcmd/ ./cmd/pyvnode/nodecmd/ ./node/api/ ./node/client/ ./node/services/audience/ \
-	./node/frontend/console/books/ ./node/frontend/console/feed/ ./node/frontend/console/home/ ./node/frontend/console/statements/ ./node/frontend/console/votes/
+	./node/frontend/console/ballotform/ ./node/frontend/console/books/ ./node/frontend/console/feed/ ./node/frontend/console/home/ ./node/frontend/console/statements/ ./node/frontend/console/votes/
 
 # The simulation has only long tests.
 SHORT_PACKAGES = $(filter-out $(SLOW_TO_LINK) ./cmd/pyvnode/simulation/,$(sort $(dir $(shell find ./cmd ./ledger ./legacy ./node ./p2p ./scripts -name '*_test.go'))))

@@ -19,6 +19,7 @@ import (
 	"pyvnode/node"
 	"pyvnode/node/apps/ballots/drafts"
 	"pyvnode/node/base/access/users"
+	"pyvnode/node/base/vault"
 	"pyvnode/node/frontend/reach"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
@@ -211,7 +212,7 @@ func TestOpenAndSendChecksBeforeItPublishes(t *testing.T) {
 	draft := l.draft()
 	records := l.Node.Status().Records
 
-	shown := l.page(draft).Value(t, "shown")
+	shown := l.page(draft, "Ready to open").Value(t, "shown")
 	l.Post(l.officer, draft+"/open", "shown", shown, "message", strings.Repeat("é", 2001)).Want(t, http.StatusUnprocessableEntity, "Shorten it")
 	l.importMembers("Flo,\n")
 	l.Post(l.officer, draft+"/open", "shown", shown, "message", "Kept").Want(t, http.StatusUnprocessableEntity, "has just changed", "Kept")
@@ -220,7 +221,7 @@ func TestOpenAndSendChecksBeforeItPublishes(t *testing.T) {
 	l.badLogin.Store(true)
 	l.open(draft).Want(t, http.StatusOK, "refused the login")
 	l.offline.Store(true)
-	l.open(draft).Want(t, http.StatusOK, "not on a local network", "Fix the address")
+	l.open(draft).Want(t, http.StatusOK, "Before you open", "not on a local network", "Fix the address")
 
 	if now := l.Node.Status().Records; now != records {
 		t.Errorf("refused openings wrote %d records", now-records)
@@ -248,6 +249,21 @@ func TestSleepDuringVotingOffersAnExtension(t *testing.T) {
 	l.page(l.draft("title", "Next", "passphrase", mailPassphrase), "Open and send 2 emails")
 	if all, err := drafts.List(l.Dir); err != nil || all[0].Form.Has("passphrase") {
 		t.Errorf("drafts = %v, %v; want no passphrase", all, err)
+	}
+}
+
+func TestCardsAreNotCalledEmailedWithoutTheOutbox(t *testing.T) {
+	t.Parallel()
+	l := newLaptop(t)
+	ballot := lastPage(t, l.open(l.draft()))
+	l.WaitFor(l.officer, ballot, "2 cards emailed.")
+
+	// Like a restore, this keeps the counts, but not the record of which messages left.
+	l.restart(func() { nodetest.Must(t, os.Remove(filepath.Join(l.Dir, vault.Dir, "outbox"))) })
+	l.Post(l.officer, "/unlock", "unlock-first", "1", "passphrase", mailPassphrase)
+	l.page(ballot+"/mail?kind=card", "2 emails may have gone out")
+	if text := l.page(ballot, "2 emails may have gone out").Text; strings.Contains(text, "cards emailed") {
+		t.Error("the cards count as emailed")
 	}
 }
 

@@ -163,7 +163,7 @@ func printMailing(w io.Writer, r *mail.Report, m *mail.Mailing) error {
 		rows = append(rows, [2]string{"not now", r.Blocked.Message})
 	}
 	if r.Unrecorded > 0 && !m.Again {
-		rows = append(rows, [2]string{"restored", problem.Plural(r.Unrecorded, "message was", "messages were") + " sent before the node was restored; --again sends to everybody"})
+		rows = append(rows, [2]string{"restored", problem.Plural(r.Unrecorded, "message was", "messages were") + " sent or queued before the node was restored; --again sends to everybody"})
 	}
 	for _, change := range r.Changes {
 		rows = append(rows, [2]string{"change", change})

@@ -26,6 +26,7 @@ type overviewData struct {
 	Admin              bool
 
 	Waiting     []pendingTask
+	AllTasks    bool // the search for pending tasks finished in time
 	Warnings    []health.Warning
 	OfferFactor bool // the user logs in with a password alone
 
@@ -38,6 +39,11 @@ type overviewData struct {
 // Needed returns the number of things that need the user.
 func (d overviewData) Needed() int {
 	return len(d.Waiting) + len(d.Warnings)
+}
+
+// NothingNeeded reports whether the page may say that nothing needs the user.
+func (d overviewData) NothingNeeded() bool {
+	return d.AllTasks && d.Needed() == 0
 }
 
 // partnerSummary counts the other parties for the status line.
@@ -96,7 +102,7 @@ func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
 		Status: s, Partners: summarisePartners(s), OfferFactor: !x.User.Enrolled, SeesVotes: x.HasRole(users.Officer | users.Desk),
 		Officer: x.HasRole(users.Officer), Treasurer: x.HasRole(users.Treasurer), Admin: x.HasRole(users.Admin),
 	}
-	if data.Waiting, err = h.waitingFor(x, s); err != nil {
+	if data.Waiting, data.AllTasks, err = h.waitingFor(x, s); err != nil {
 		return nil, err
 	}
 	data.Practice = h.Node.PracticeMeeting()

@@ -36,8 +36,8 @@ const (
 )
 
 // waitingFor returns the user's pending tasks, most urgent first. Tasks that take too long to find
-// are omitted; their own pages show them.
-func (h *Handlers) waitingFor(x *web.Exchange, s *health.Status) (all []pendingTask, err error) {
+// are omitted, and complete is then false.
+func (h *Handlers) waitingFor(x *web.Exchange, s *health.Status) (all []pendingTask, complete bool, err error) {
 	ctx, cancel := context.WithTimeout(x.Context(), waitingTime)
 	defer cancel()
 	for _, find := range []struct {
@@ -50,11 +50,13 @@ func (h *Handlers) waitingFor(x *web.Exchange, s *health.Status) (all []pendingT
 		}
 		some, err := find.find(ctx, x, s)
 		if err != nil && ctx.Err() == nil {
-			return nil, err
+			return nil, false, err
 		}
 		all = append(all, some...)
 	}
-	if h.Node.Founding().Active() && !h.Node.Vacant() && x.HasRole(users.Admin) {
+	complete = ctx.Err() == nil
+
+	if x.HasRole(users.Admin) && h.Node.Founding().Active() && !h.Node.Vacant() {
 		all = append(all, pendingTask{Do: x.Text("overview.next"), Path: "/setup", What: x.Text("setup.next")})
 	}
 	for _, w := range s.Warnings {
@@ -69,7 +71,7 @@ func (h *Handlers) waitingFor(x *web.Exchange, s *health.Status) (all []pendingT
 		first := map[bool]int{true: -1}
 		return first[a.Bad] - first[b.Bad]
 	})
-	return all, nil
+	return all, complete, nil
 }
 
 // waitingApprovals returns payments and new writers that wait for this node's approval.
@@ -216,7 +218,7 @@ func (h *Handlers) NoticesFor(ctx context.Context, name string) (all []mail.Noti
 	if err != nil {
 		return nil, err
 	}
-	tasks, err := h.waitingFor(h.ExchangeFor(ctx, user), h.Status())
+	tasks, _, err := h.waitingFor(h.ExchangeFor(ctx, user), h.Status())
 	for _, t := range tasks {
 		parts := slices.DeleteFunc([]string{t.Of, t.What, t.Do}, func(text string) bool { return text == "" })
 		all = append(all, mail.Notice{Key: t.Path, Text: strings.Join(parts, " – ")})

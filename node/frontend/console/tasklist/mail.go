@@ -26,7 +26,8 @@ func (v voteProgress) withEmail(t *Task, kind mail.Kind, label, sent string) *Ta
 			details = append(details, v.x.Text(key, "Count", count))
 		}
 	}
-	add(sent, sum.Accepted+sum.Unrecorded)
+	add(sent, sum.Accepted)
+	add("mailing.task.unrecorded", sum.Unrecorded)
 	add("mailing.task.queued", sum.Queued)
 	add("mailing.sum.refused", sum.Refused)
 	add("mailing.sum.moved", sum.Moved)
