@@ -16,6 +16,8 @@ func TestRecountText_Long(t *testing.T) {
 	for _, c := range []struct{ vector, want, unwanted string }{
 		{"testdata/meetings/tellers", "tellers    1 for 'Label a'", "0 for 'Ana'"},
 		{"testdata/histories/nobody", "rests on one party's word", "not final"},
+		{"testdata/histories/plain", "the recount does not hold (difference)", "holds:"},
+		{"../book/testdata/histories/forward", "no signed result to compare", "no difference was found"},
 		{"../book/testdata/histories/forward", "this book continues 6eeda5b1", "DIFFERENCE"},
 	} {
 		out, err := exec.CommandContext(t.Context(), python, "-B", filepath.Join(dir, "verify.py"), "recount", c.vector+".entries").CombinedOutput()

@@ -60,6 +60,9 @@ be audited, so each check has an even chance of catching it.`,
 				if err != nil {
 					return err
 				}
+				if status.Sealed != nil && status.Sealed.Election.IsZero() {
+					return errNoKeyYet
+				}
 				if status.Sealed == nil || status.Sealed.Election != e.Hash() {
 					return badDevice("it was not encrypted to the key of the ballot's trustees, or has different questions: somebody else could read such votes")
 				}
@@ -84,6 +87,13 @@ be audited, so each check has an even chance of catching it.`,
 	}
 	s.AddFlags(cmd.Flags())
 	return cmd
+}
+
+var errNoKeyYet = &terminal.Failure{
+	Code:    terminal.ExitFailure,
+	Reason:  "too-early",
+	Message: "the device was not checked, because this copy of the ledger does not have the ballot's key",
+	Hint:    "try again once this node has caught up, or at another party",
 }
 
 func badDevice(why string) error {

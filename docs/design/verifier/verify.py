@@ -1049,7 +1049,12 @@ def print_recount(file: BinaryIO, wanted: Optional[Genesis], at: Optional[str], 
     need(not report["differences"], "difference", "; ".join(report["differences"] + report["not_counted"]))
     need(not report["not_counted"], "uncounted", "; ".join(report["not_counted"]))
     if not as_json:
-        scope = "no difference was found" if at is None else "only that entry's past was counted, and no signed result was compared"
+        if at is not None:
+            scope = "only that entry's past was counted, and no signed result was compared"
+        elif any(one.signed for one in recounts):
+            scope = "no difference was found"
+        else:
+            scope = "no fault was found, but there is no signed result to compare"
         print_lines([("recount", f"holds: {scope}"), *limits.describe("recount")])
 
 
