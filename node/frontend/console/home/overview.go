@@ -26,18 +26,24 @@ type overviewData struct {
 	Admin              bool
 
 	Waiting     []pendingTask
+	AllTasks    bool // the search for pending tasks finished in time
 	Warnings    []health.Warning
 	OfferFactor bool // the user logs in with a password alone
 
 	SeesVotes bool
 	Votes     []ballots.ListedBallot
 	Books     []homeBook
-	Partial   bool // tasks, votes or books are missing, because counting them takes too long
+	Partial   bool // votes or books are missing, because counting them takes too long
 }
 
 // Needed returns the number of things that need the user.
 func (d overviewData) Needed() int {
 	return len(d.Waiting) + len(d.Warnings)
+}
+
+// NothingNeeded reports whether the page may say that nothing needs the user.
+func (d overviewData) NothingNeeded() bool {
+	return d.AllTasks && d.Needed() == 0
 }
 
 // partnerSummary counts the other parties for the status line.
@@ -101,7 +107,7 @@ func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
 		Status: s, Partners: summarisePartners(s), OfferFactor: !x.User.Enrolled, SeesVotes: x.HasRole(users.Officer | users.Desk),
 		Officer: x.HasRole(users.Officer), Treasurer: x.HasRole(users.Treasurer), Admin: x.HasRole(users.Admin),
 	}
-	if data.Waiting, data.Partial, err = h.waitingFor(x, s); err != nil {
+	if data.Waiting, data.AllTasks, err = h.waitingFor(x, s); err != nil {
 		return nil, err
 	}
 	data.Practice = h.Node.PracticeMeeting()
@@ -132,10 +138,9 @@ func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
 		q := books.BookQuestion{Book: data.Books[i].ID.String()}
 		data.Books[i].Warnings, err = h.Treasuries.Checker(x).Warnings(ctx, q, books.Period{})
 	}
-	if err != nil && ctx.Err() == nil {
+	if data.Partial = err != nil; data.Partial && ctx.Err() == nil {
 		return nil, err
 	}
-	data.Partial = data.Partial || err != nil
 	return data, nil
 }
 

@@ -36,8 +36,8 @@ const (
 )
 
 // waitingFor returns the user's pending tasks, most urgent first. Tasks that take too long to find
-// are omitted, and partial is then set; their own pages show them.
-func (h *Handlers) waitingFor(x *web.Exchange, s *health.Status) (all []pendingTask, partial bool, err error) {
+// are omitted, and complete is then false.
+func (h *Handlers) waitingFor(x *web.Exchange, s *health.Status) (all []pendingTask, complete bool, err error) {
 	ctx, cancel := context.WithTimeout(x.Context(), waitingTime)
 	defer cancel()
 	for _, find := range []struct {
@@ -52,10 +52,11 @@ func (h *Handlers) waitingFor(x *web.Exchange, s *health.Status) (all []pendingT
 		if err != nil && ctx.Err() == nil {
 			return nil, false, err
 		}
-		partial = ctx.Err() != nil
 		all = append(all, some...)
 	}
-	if h.Node.Founding().Active() && !h.Node.Vacant() && x.HasRole(users.Admin) {
+	complete = ctx.Err() == nil
+
+	if x.HasRole(users.Admin) && h.Node.Founding().Active() && !h.Node.Vacant() {
 		all = append(all, pendingTask{Do: x.Text("overview.next"), Path: "/setup", What: x.Text("setup.next")})
 	}
 	for _, w := range s.Warnings {
@@ -70,7 +71,7 @@ func (h *Handlers) waitingFor(x *web.Exchange, s *health.Status) (all []pendingT
 		first := map[bool]int{true: -1}
 		return first[a.Bad] - first[b.Bad]
 	})
-	return all, partial, nil
+	return all, complete, nil
 }
 
 // waitingApprovals returns payments and new writers that wait for this node's approval.
