@@ -27,6 +27,10 @@ type Attendance struct {
 	QuorumMet bool   `json:"quorum_met"`
 }
 
+// MeetsQuorum computes the value for QuorumMet from the other fields. weights says whether members count
+// by their weights.
+func (a Attendance) MeetsQuorum(weights bool) bool { return a.Present.Measure(weights) >= a.Quorum }
+
 // Attend is the office's statement that members have arrived or left.
 type Attend struct {
 	Meeting record.ContentID

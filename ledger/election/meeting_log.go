@@ -375,7 +375,7 @@ func (m *MeetingLog) Attendance() Attendance {
 			a.ByProxy.Add(one)
 		}
 	}
-	a.QuorumMet = a.Present.Measure(m.Definition.Weights) >= a.Quorum
+	a.QuorumMet = a.MeetsQuorum(m.Definition.Weights)
 	return a
 }
 

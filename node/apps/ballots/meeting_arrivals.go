@@ -50,7 +50,7 @@ func (o *Office) loadAgenda(m *sitting) (err error) {
 			a.ByProxy.Add(one)
 		}
 	}
-	a.QuorumMet = a.Present.Measure(m.Weights) >= a.Quorum
+	a.QuorumMet = a.MeetsQuorum(m.Weights)
 	return nil
 }
 

@@ -116,9 +116,6 @@ func (b View) Counted() bool { return b.Phase == election.PhaseClosed && !b.Seal
 // Contradicted reports whether the totals are known to be wrong.
 func (b View) Contradicted() bool { return b.Decryption == election.DecryptionContradicted }
 
-// InDoubt reports whether the result must not be called final; see [ballots.InDoubt].
-func (b View) InDoubt() bool { return b.Contradicted() || b.Result != nil && ballots.InDoubt(b.Result) }
-
 // InSession reports whether the ballot is a meeting whose members can check in and vote.
 func (b View) InSession() bool { return b.IsMeeting && b.Phase == election.PhaseOpen }
 

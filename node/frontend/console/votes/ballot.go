@@ -31,6 +31,11 @@ type ballotPageData struct {
 	Result   *ballots.Tally         // nil until a vote is counted
 }
 
+// InDoubt reports whether the result must not be called final; see [ballots.InDoubt].
+func (b ballotPageData) InDoubt() bool {
+	return b.Contradicted() || b.Result != nil && ballots.InDoubt(b.Result)
+}
+
 // OtherWarnings returns the warnings that are not shown with the result.
 func (b ballotPageData) OtherWarnings() []string {
 	return slices.DeleteFunc(slices.Clone(b.Warnings), func(text string) bool {
