@@ -14,7 +14,7 @@ export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
 help: ## list the tasks
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-15s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
 
-PROGRAM = -tags recountpage -ldflags "-X main.version=$(VERSION) -X main.revision=$(REVISION)" ./cmd/pyvnode
+PROGRAM = -tags recountpage -ldflags "-s -w -X main.version=$(VERSION) -X main.revision=$(REVISION)" ./cmd/pyvnode
 
 build: recount-page ## build bin/pyvnode
 	GOGC=400 $(GO) build -o bin/pyvnode $(PROGRAM)
