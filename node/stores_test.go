@@ -6,8 +6,10 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 	"testing"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/core/health"
@@ -52,6 +54,31 @@ func TestRunningNodeChecksItsStores(t *testing.T) {
 	wantWarning(t, r, "exposed-store", false)
 	must(t, os.Chmod(filepath.Join(dir, "statements.json"), 0o644))
 	wantWarning(t, r, "exposed-store", runtime.GOOS != "windows")
+}
+
+func TestStoresOfTheLastBackupMustExist(t *testing.T) {
+	t.Parallel()
+	dir := founded(t)
+	missing := func() (messages string) {
+		for _, w := range new(stores.Monitor).Warnings(dir) {
+			if strings.Contains(w.Message, "at its last backup") {
+				messages += w.Message
+			}
+		}
+		return messages
+	}
+
+	log := health.BackupLog{Disk: "disk", Contents: &health.BackupContents{Keys: make([]ledger.Origin, 1), VaultKey: "key"}}
+	must(t, log.Write(dir))
+	if got := missing(); !strings.Contains(got, "vault") || strings.Contains(got, identity.File) {
+		t.Errorf("without the vault: %q", got)
+	}
+
+	plant(t, dir, "vault/sealed", "")
+	must(t, os.Remove(filepath.Join(dir, identity.File)))
+	if got := missing(); strings.Contains(got, "vault") || !strings.Contains(got, identity.File) {
+		t.Errorf("without the key: %q", got)
+	}
 }
 
 func TestErasureCoversEveryCopyOfPersonalData(t *testing.T) {

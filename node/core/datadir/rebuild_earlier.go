@@ -46,15 +46,16 @@ func (r *rebuilder) repairEarlier(ctx context.Context) (err error) {
 	defer func() { err = errors.Join(err, unlock()) }()
 
 	for i, link := range chain.Links {
-		if err := r.repairFinal(ctx, chain.At(i), link.Genesis.Predecessor); err != nil {
+		if err := r.repairFinal(ctx, chain.At(i), link.Genesis.Predecessor, link.Certified); err != nil {
 			return fmt.Errorf("rebuild the ledger of the earlier network %s: %w", chain.At(i).Network().Short(), err)
 		}
 	}
 	return nil
 }
 
-// repairFinal repairs the ledger of the earlier network g, which must end as final says.
-func (r *rebuilder) repairFinal(ctx context.Context, g *ledger.Genesis, final *ledger.Predecessor) error {
+// repairFinal repairs the ledger of the earlier network g, which must end as final says. If its
+// parties certified the change, a node needs that ledger even if it has never had it.
+func (r *rebuilder) repairFinal(ctx context.Context, g *ledger.Genesis, final *ledger.Predecessor, certified bool) error {
 	o := r.Options
 	o.Data = store.EarlierData(r.Data, final.Network)
 	database := databaseOf(o.Data)
@@ -63,15 +64,19 @@ func (r *rebuilder) repairFinal(ctx context.Context, g *ledger.Genesis, final *l
 	if err != nil || !damaged && !salvage.HasSaved(database) {
 		return err
 	}
+
+	result := EarlierRebuild{Network: final.Network, final: final}
 	copies := r.copiesOf(final.Network, nil)               // no entry is in doubt, since the final digest verifies the result
-	if !durable.Exists(o.Data) && len(copies.Final) == 0 { // the node has not fetched this ledger yet
+	if !durable.Exists(o.Data) && len(copies.Final) == 0 { // only a peer can supply this ledger
+		if certified {
+			r.report.Earlier = append(r.report.Earlier, result)
+		}
 		return nil
 	}
 	if err := restoreGenesis(o.Data, g); err != nil {
 		return err
 	}
 
-	result := EarlierRebuild{Network: final.Network, final: final}
 	attempt := func(copies backup.Copies, keepIncomplete bool) (err error) {
 		sources := r.salvageOptions(copies)
 		sources.Damaged = database

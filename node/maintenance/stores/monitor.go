@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -11,8 +12,10 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
 	"pyvnode/node/core/datadir"
 	"pyvnode/node/core/health"
+	"pyvnode/node/core/identity"
 )
 
 // Monitor checks a running node's stores for its status, which pages ask for all the time. So it
@@ -69,7 +72,7 @@ func (m *Monitor) check(s *Store, path string, info fs.FileInfo) error {
 	return result.err
 }
 
-// Warnings reports the stores that are damaged, unencrypted, or open to other users of the machine.
+// Warnings reports the stores that are missing, damaged, unencrypted, or open to other users of the machine.
 func (m *Monitor) Warnings(data string) (all []health.Warning) {
 	for _, s := range storeTable {
 		if s.Check == nil && !s.Private {
@@ -103,5 +106,37 @@ func (m *Monitor) Warnings(data string) (all []health.Warning) {
 			all = append(all, w)
 		}
 	}
-	return slices.Concat(all, registry.PlainCardWarnings(data), datadir.SetAsideWarnings(data))
+	return slices.Concat(all, missingWarnings(data), registry.PlainCardWarnings(data), datadir.SetAsideWarnings(data))
+}
+
+// missingWarnings reports a key or a vault that the node had at its last backup, and has no longer.
+func missingWarnings(data string) (all []health.Warning) {
+	log, err := health.ReadBackupLog(data)
+	if err != nil || log.Contents == nil || log.Disk == "" { // a restore may have left the secrets out on purpose
+		return nil
+	}
+
+	report := func(name string) {
+		all = append(all, health.Warning{
+			Reason:  "damaged-store",
+			Message: "the store " + name + " is missing, although this node had it at its last backup",
+			Hint:    "stop the node, and restore the store",
+			ToDo:    problem.Do(problem.RestoreStore, "", name),
+		})
+	}
+	if len(log.Contents.Keys) > 0 && !durable.Exists(filepath.Join(data, identity.File)) {
+		report(identity.File)
+	}
+	if log.Contents.VaultKey != "" && !hasVault(data) {
+		report(vault.Dir)
+	}
+	return all
+}
+
+// hasVault also finds a vault that has stayed with an earlier network.
+func hasVault(data string) bool {
+	for range Matches(data, earlierPattern+vault.Dir) {
+		return true
+	}
+	return vault.Exists(data)
 }

@@ -200,6 +200,10 @@ func (p *Pack) Verify(ctx context.Context, b books.Reader, progress problem.Prog
 	if v.out.Check.Statements = p.Statements; len(p.Statements) > 0 {
 		v.out.NotChecked = append(v.out.NotChecked, "the findings about bank statements, which are as the treasurer's node reported them")
 	}
+	agreesEarly := func(r books.BankReconciliation) bool { return r.Agrees && r.StatementDate < r.Date }
+	if slices.ContainsFunc(v.out.Reconciliations, agreesEarly) {
+		v.out.NotChecked = append(v.out.NotChecked, "whether the bank shows further movements between its last statement and the year end")
+	}
 	v.out.NotChecked = append(v.out.NotChecked, p.NotChecked...)
 	v.out.StableID = books.StableIDOf(balance, balance.ID).First()
 	oldest, err := b.Balance(ctx, books.BookQuestion{Book: v.out.StableID.String(), Unjoined: true}, progress)
