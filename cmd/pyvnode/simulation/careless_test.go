@@ -60,7 +60,10 @@ func (w *world) backUpDuring(args []string) {
 func (w *world) note(m *machine) {
 	put := []string{"put", "--kind", "note", fmt.Sprint("number=", w.next())}
 	if len(w.online()) < 2 {
-		m.run(put...)
+		id := decodeLines[struct{ Header uuid.UUID }](m.run(put...))[0].Header
+		if len(w.partners) > 0 {
+			w.loneNote = id
+		}
 		return
 	}
 	wait := "receipt"
@@ -69,14 +72,24 @@ func (w *world) note(m *machine) {
 	}
 	out := m.run(append(put, "--wait", wait)...)
 	w.confirmed = append(w.confirmed, decodeLines[struct{ Header uuid.UUID }](out)[0].Header)
+	m.knownNotes = len(w.confirmed)
 }
 
-// growTo adds parties until there are at least n.
+// growTo adds parties, in one change, until there are at least n.
 func (w *world) growTo(n int) {
-	for len(w.parties()) < n {
-		w.ensure(everyone)
-		w.addParty(nil)
+	if len(w.parties()) >= n {
+		return
 	}
+	w.ensure(everyone)
+
+	next := w.parties()
+	var flags []string
+	for len(next) < n {
+		m := w.invite("Partner")
+		next = append(next, m)
+		flags = append(flags, "--add", m.party)
+	}
+	w.changeParties(next, flags...)
 }
 
 func (m *machine) ownBackup() string { return m.w.path(m.party + "-backup") }
@@ -87,6 +100,7 @@ func (w *world) restorePartner(args []string) {
 	m := pick(w.partners, args[0])
 	m.kill()
 	m.data = w.freshDisk().data
+	m.rolledBack = true
 	m.run("restore", m.ownBackup(), "--identity", "backup.key")
 	w.startRestored(m)
 
@@ -137,6 +151,7 @@ func (w *world) tempt(m *machine) {
 		if m.process == nil {
 			m.startNode()
 		}
+		w.askAtOnce()
 
 		var s status
 		w.eventually("the restored node has an answer", func() {
@@ -194,12 +209,14 @@ func (w *world) fork([]string) {
 	w.cheats = append(w.cheats, key)
 	w.frozen = 1
 	w.settle()
+	w.forkExposed = true
+	w.askAndSettle()
+	w.forkExposed = false
 	cheat.stop()
 
-	for _, m := range w.parties() {
+	for _, m := range w.partners {
 		_, err := m.try("audit")
 		require(hasReason(err, "fork"), "the audit of %s misses the fork: %v", m.party, err)
-		require(m.status().warns("frozen-log"), "%s does not warn of the fork", m.party)
 	}
 	w.checkConfirmed()
 	if w.followable() {

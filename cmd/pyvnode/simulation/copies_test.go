@@ -6,8 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
-	"syscall"
 )
 
 // upgradeAll restarts all parties if any may still run the earlier release, which has fewer
@@ -24,10 +22,7 @@ func (w *world) upgradeAll() {
 // snapshotOf copies the data directory of a party, which is stopped for that time.
 func (w *world) snapshotOf(m *machine) string {
 	w.upgradeAll()
-	m.stop()
-	snapshot := w.copyOf(m.data)
-	w.start(m)
-	return snapshot
+	return w.snapshotsOf([]*machine{m})[0]
 }
 
 // rollBack puts a party's folder back from a snapshot, after a third party has missed its last record.
@@ -41,6 +36,7 @@ func (w *world) rollBack(args []string) {
 	m.stop()
 	check(os.RemoveAll(m.data))
 	copyTree(snapshot, m.data)
+	m.rolledBack = true
 	w.startRestored(m)
 	require(!m.status().warns("foreign-entries"), "%s takes its own entries for a thief's", m.party)
 }
@@ -76,10 +72,7 @@ func (w *world) clone(args []string) {
 
 // writeUnheard has a party and its twin store a record each, while the other parties' machines hang.
 func (w *world) writeUnheard(original, twin *machine) {
-	for _, other := range w.othersThan(original) {
-		check(other.process.Process.Signal(syscall.SIGSTOP))
-		defer func() { check(other.process.Process.Signal(syscall.SIGCONT)) }()
-	}
+	defer freeze(w.othersThan(original))()
 	for _, m := range []*machine{original, twin} {
 		m.run("put", "--kind", "note", "by="+m.party)
 	}
@@ -97,12 +90,11 @@ func (w *world) rebuild(args []string) {
 	w.settle()
 
 	m.stop()
+	before := m.entryCount()
 	for _, file := range must(filepath.Glob(m.path("ledger/" + args[1]))) {
 		harm(file, "remove")
 	}
-	_, err := m.try("put", "--alone", "--kind", "note", "text=damaged")
-	require(err != nil && strings.Contains(err.Error(), "pyvnode rebuild"), "the hint does not name the rebuild: %v", err)
-	m.run("rebuild", "--offline")
+	m.followToRebuild(m.exec("put", "--alone", "--kind", "note", "text=damaged").hint(), before, "--offline")
 	w.tempt(m)
 	m.stop()
 	for _, other := range w.othersThan(m) {
@@ -114,11 +106,8 @@ func (w *world) rebuild(args []string) {
 	// The party may have signed a witness entry that nobody received before it stopped.
 	m.run("rebuild", "--accept-loss", "--yes")
 	w.start(m)
-	if m.status().warns("restored") {
-		m.run("restore", "--dismiss")
-		if title := w.currentBallot(); title != "" {
-			w.set(fact{kindGap, title}, "yes")
-		}
+	if title := w.currentBallot(); m.dismissReport() && title != "" {
+		w.set(fact{kindGap, title}, "yes")
 	}
 }
 
@@ -127,15 +116,16 @@ func (w *world) rebuildFromBackup([]string) {
 	w.upgradeAll()
 	w.office.stop()
 	w.backUp(nil)
+	before := w.office.entryCount()
 	for _, dir := range append(must(filepath.Glob(w.office.path("earlier/*/ledger"))), w.office.path("ledger")) {
 		check(os.RemoveAll(dir))
 	}
 
-	w.office.run("rebuild", "--offline")
+	w.office.followToRebuild(w.office.exec("put", "--alone", "--kind", "note", "text=damaged").hint(), before, "--offline")
 	w.office.run("restore", "--nothing-lost")
 	w.office.startNode()
 	if len(w.partners) == 0 {
-		w.office.run("confirm-only-copy")
+		w.office.endWait()
 	}
 }
 
@@ -145,12 +135,14 @@ func (w *world) relocate([]string) {
 	w.upgradeAll()
 	w.office.stop()
 	w.office.data = w.copyOf(w.office.data)
+	w.office.rolledBack = true
 	w.office.startNode()
+	w.askAtOnce()
 
 	if len(w.partners) == 0 {
 		w.eventually("a sole party stays in doubt", func() { w.checkSafeguards(w.office) })
-		w.office.run("restore", "--nothing-lost")
-		w.office.run("confirm-only-copy") // it may remember a peer
+		w.office.answerDoubt(false)
+		w.office.endWait() // it may remember a peer
 	}
 }
 
@@ -170,12 +162,14 @@ func (w *world) checkSafeguards(m *machine) {
 	}
 }
 
-// checkNotices requires that the parties have settled all doubts, and so show only signed notices.
+// checkNotices requires that the parties have settled all doubts and have no grave warning. They then show
+// only signed notices.
 func (w *world) checkNotices() {
 	title := w.currentBallot()
 	for _, m := range w.parties() {
 		s := m.status()
 		require(!s.warns("may-have-lost") && !s.warns("readers-suspended"), "%s keeps its safeguards: %v", m.party, s.Warnings)
+		require(len(s.Warnings) == 0 || !s.Warnings[0].Grave || len(w.cheats) > 0, "%s raises an alarm: %v", m.party, s.Warnings)
 		if title != "" {
 			shown := m.showsNotice(title)
 			require(shown == (w.facts[fact{kindGap, title}] != ""), "%s warns of lost votes in %s: %v", m.party, title, shown)

@@ -2,11 +2,14 @@
 // nodes, a relay, a certificate authority and a mail server on loopback, and compares the nodes with
 // a model after each event. Nodes and commands are child processes, so crashes are real.
 //
+// It checks their data once they have settled, and their words at once: no assurance of a node, an
+// auditor or a member's phone may contradict the model.
+//
 // Every sequence is valid: an event first brings about what it needs, such as a running node. So
 // sequences can be generated, shortened and replayed as plain text. Keys and timing differ between
-// runs. CONTRIBUTING.md explains how to add an event or an invariant.
+// runs. CONTRIBUTING.md explains how to add an event, an assurance or an invariant.
 //
-// Start with simulation_test.go, which has the fixed sequences, and then events_test.go and
+// Start with sequences_test.go, and then read events_test.go, assurances_test.go and
 // invariants_test.go.
 //
 // This package is internal to pyvnode, and can change with every release.

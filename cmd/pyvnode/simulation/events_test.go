@@ -48,12 +48,14 @@ var events = []event{
 	{"clear-late", 0, running | upgraded, (*world).clearLate, nil},
 	{"opening", 0, running | upgraded, (*world).stateOpening, nil},
 	{"overlap", 0, running | upgraded, (*world).overlap, nil},
+	{"reconcile", 1, running | upgraded, (*world).reconcile, [][]string{{"exact", "cheque", "next-year", "cancelled"}}},
 	{"amend", 2, running | upgraded, (*world).amend, [][]string{index}},
 	{"refund", 2, running | upgraded, (*world).refund, [][]string{index}},
 	{"claim", 0, running | upgraded, (*world).claim, nil},
 	{"mail", 2, running | upgraded, (*world).mail, nil},
 	{"open", 1, everyone, (*world).openBallot, nil},
 	{"vote", 4, everyone, (*world).vote, nil},
+	{"work-alone", 1, everyone | upgraded, (*world).workAlone, nil},
 	{"close", 1, everyone, (*world).closeBallot, nil},
 	{"meeting", 0, everyone | upgraded, (*world).meeting, nil},
 	{"minutes", 0, running | upgraded, (*world).writeMinutes, nil},
@@ -74,7 +76,7 @@ var events = []event{
 	{"next-day", 2, intact | upgraded, (*world).nextDay, nil},
 	{"upgrade", 0, upgraded | running, func(*world, []string) {}, nil},
 
-	{"backup", 4, plugged, (*world).backUp, nil},
+	{"backup", 4, plugged, (*world).backUpByHand, nil},
 	{"purge", 1, intact | upgraded | plugged, (*world).purge, nil},
 	{"restore", 3, upgraded, (*world).restore, nil},
 	{"restore", 0, upgraded, (*world).restore, [][]string{{"confirm"}}},
@@ -94,18 +96,25 @@ var events = []event{
 	{"restore-partner", 2, intact | upgraded, (*world).restorePartner, [][]string{index[:2]}},
 	{"restore-behind", 2, everyone | upgraded | plugged, (*world).restoreBehind, [][]string{index[:3]}},
 	{"roll-back", 2, everyone | upgraded, (*world).rollBack, [][]string{index[:3]}},
+	{"put-back", 2, everyone | upgraded | plugged, (*world).putBack, [][]string{{"1", "2", "3"}}},
+	{"rot", 1, everyone | upgraded | plugged, (*world).rotLedger, [][]string{{"current", "earlier"}}},
 	{"rebuild", 2, everyone | upgraded, (*world).rebuild, [][]string{index[:3], {"*.log", "MANIFEST*", "*"}}},
 	{"rebuild-from-backup", 0, everyone | upgraded | plugged, (*world).rebuildFromBackup, nil},
 	{"relocate", 1, everyone | upgraded, (*world).relocate, nil},
 	{"clone", 1, everyone | upgraded, (*world).clone, [][]string{index[:2]}},
 	{"revive-card", 1, everyone | upgraded | plugged, (*world).reviveCard, nil},
 	{"fork", 1, everyone | upgraded | plugged, (*world).fork, nil},
+	{"rewrite", 1, everyone | upgraded, (*world).rewrite, [][]string{{"none", "rotate-key", "go-private"}}},
 
 	{"add-party", 2, everyone, (*world).addParty, nil},
 	{"remove-party", 1, everyone, (*world).removeParty, nil},
 	{"rotate-key", 2, everyone, (*world).rotateKey, nil},
 	{"go-private", 1, everyone | upgraded, (*world).goPrivate, nil},
 	{"observer", 1, everyone | upgraded, (*world).toggleObserver, nil},
+	{"auditor", 2, everyone | upgraded, (*world).appointAuditor, [][]string{{"timer", "node"}}},
+	{"hang", 0, everyone | upgraded, (*world).hang, nil},
+	{"furnish", 0, everyone | upgraded, (*world).furnish, [][]string{{"1", "3"}}},
+	{"many", 0, running, (*world).writeMany, [][]string{{"600"}}},
 	{"check", 0, everyone | upgraded, (*world).runCheck, nil},
 	{"application", 0, everyone | upgraded | plugged, (*world).runApplication, [][]string{{"600"}}},
 	{"busy-switch", 1, everyone | upgraded, (*world).busySwitch, nil},
@@ -168,6 +177,7 @@ func (w *world) apply(step string) {
 	require(i >= 0, "unknown step %q", step)
 
 	w.logf("=== %s", step)
+	w.justBackedUp = false
 	w.ensure(events[i].needs)
 	events[i].apply(w, words[1:])
 }

@@ -15,7 +15,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"time"
 
@@ -23,13 +22,13 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
-	"pyvnode/node/core/health"
 	"pyvnode/node/core/identity"
 	"pyvnode/node/maintenance/stores"
 )
 
-// invariants must hold after every event. Nodes work in the background, so a check is repeated until
-// it passes. Checks that belong to one event, such as the report of a restore, are in that event.
+// invariants must hold once the nodes have settled after an event. They are about data, on which nodes work
+// in the background, so a check is repeated until it passes. The nodes' words are checked as assurances.
+// Checks that belong to one event, such as the report of a restore, are in that event.
 var invariants = []struct {
 	name    string
 	applies func(*world) bool
@@ -38,15 +37,13 @@ var invariants = []struct {
 	{"a repeated import or mailing changes nothing", (*world).officeRuns, (*world).checkRepeats},
 	{"the office has the model's facts", (*world).officeIntact, (*world).checkFacts},
 	{"the audit pack has every gift, and the right balance", (*world).officeRuns, (*world).checkAuditPack},
-	{"a recount confirms every meeting", func(w *world) bool { return len(w.meetings) > 0 && w.officeRuns() }, (*world).checkRecount},
 	{"no code reaches two addresses", func(*world) bool { return true }, (*world).checkCodes},
 	{"only an admitted observer reads", func(w *world) bool { return w.observer != nil && w.officeRuns() }, (*world).checkObserver},
-	{"all parties admit readers again, and show the same notices", (*world).allRun, (*world).checkNotices},
+	{"all parties are out of danger, and show the same notices", (*world).allRun, (*world).checkNotices},
 	{"the public address answers", (*world).officeRuns, (*world).checkAddress},
 	{"every file has a row in the table of stores, and its mode", (*world).officeIntact, (*world).checkFiles},
 	{"no scheduled backup goes to a missing disk", func(w *world) bool { return w.unplugged && !w.strayBackup }, (*world).checkMountPoint},
 	{"the backup restores all that it was given", func(*world) bool { return true }, (*world).checkBackup},
-	{"if doctor accepts the backup, it restores this node", (*world).officeIntact, (*world).checkDoctor},
 	{"a confirmed record never disappears", func(w *world) bool { return len(w.confirmed) > 0 }, (*world).checkConfirmed},
 	{"a follower gets every confirmed record, and any node proves it", (*world).followable, (*world).checkFollower},
 	{"another backup loses nothing", func(w *world) bool { return !w.unplugged && !w.officeRuns() }, (*world).checkNextBackup},
@@ -59,7 +56,7 @@ func (w *world) allRun() bool { return len(w.online()) == len(w.parties()) }
 func (w *world) officeIntact() bool { return len(w.damaged) == 0 }
 
 func (w *world) checkInvariants() {
-	w.settle()
+	w.askAndSettle()
 	if w.onRelease { // it has known defects
 		return
 	}
@@ -97,21 +94,17 @@ func (w *world) checkAuditPack() {
 	defer pack.Close()
 	entries := string(must(fs.ReadFile(pack, "entries.csv")))
 
-	total := 0.0
-	if opening := w.facts[fact{kindOpening, "Cash"}]; opening != "" {
-		total = must(strconv.ParseFloat(opening, 64))
-	}
 	for _, id := range w.facts.ids(kindGift) {
-		total += must(strconv.ParseFloat(id, 64)) - w.refunded(id)
 		named := w.facts[fact{kindDonor, id}] != ""
 		require(strings.Contains(entries, id) && strings.Contains(entries, donorOf(id)) == named, "the gift of %s is wrong in:\n%s", id, entries)
 	}
-	require(len(verified.Held) == 1 && verified.Held[0].Balance == fmt.Sprintf("%.2f", total), "the balance is %v, want %.2f", verified.Held, total)
+	require(len(verified.Held) == 1 && verified.Held[0].Balance == w.balance(), "the balance is %v, want %s", verified.Held, w.balance())
 	receipts := must(fs.Glob(pack, "receipts/*"))
 	require(len(receipts) >= len(w.facts.ids(kindReceipt)), "it has only the receipts %q", receipts)
 }
 
-func (w *world) checkAddress() {
+// visit fetches a path from the public address.
+func (w *world) visit(path string) ([]byte, error) {
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(w.ca.Roots)
 	client := http.Client{Timeout: *patience / 4, Transport: &http.Transport{
@@ -122,11 +115,22 @@ func (w *world) checkAddress() {
 	}}
 	defer client.CloseIdleConnections()
 
-	response := must(client.Get(w.publicURL()))
+	response, err := client.Get(w.publicURL() + path)
+	if err != nil {
+		return nil, err
+	}
 	defer response.Body.Close()
-	require(response.StatusCode == http.StatusOK, "voters get %s", response.Status)
 
-	warns := bytes.Contains(must(io.ReadAll(response.Body)), []byte("restored from a backup"))
+	body, err := io.ReadAll(response.Body)
+	w.logf("GET %s: %s\n%.2000s", path, response.Status, body)
+	if response.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("GET %s: %s: %.300s", path, response.Status, body)
+	}
+	return body, err
+}
+
+func (w *world) checkAddress() {
+	warns := bytes.Contains(must(w.visit("/")), []byte("restored from a backup"))
 	require(warns == (w.facts[fact{kindGap, w.currentBallot()}] != ""), "the voting page warns of a restore: %v", warns)
 }
 
@@ -160,22 +164,6 @@ func (w *world) checkBackup() {
 		w.saved = w.testRestore(dir)
 		w.verified = listing
 	}
-}
-
-// checkDoctor compares doctor's verdict with the backup that would survive the loss of the office's disk.
-func (w *world) checkDoctor() {
-	out, err := w.office.try("doctor")
-	require(err == nil || hasReason(err, "warnings") || hasReason(err, "not-running"), "%w", err)
-	if health.BackupWarning(decodeLines[health.Warning](out)) != nil {
-		return
-	}
-
-	require(!w.strayBackup, "the last backup went to the empty mount point")
-	w.checkBackup() // a scheduled backup may have just ended
-	now := w.office.identify()
-	require(w.saved.signer == now, "it restores %+v, but the office is %+v", w.saved.signer, now)
-	last := must(health.LastBackup(w.office.data))
-	require(last != nil && !w.saved.time.Before(last.Time), "it is from %v, but the office relies on %+v", w.saved.time, last)
 }
 
 func (w *world) checkConfirmed() {

@@ -10,6 +10,10 @@ import (
 	"regexp"
 	"slices"
 	"time"
+
+	"github.com/google/uuid"
+
+	"pyvnode/node/core/health"
 )
 
 type status struct {
@@ -18,7 +22,7 @@ type status struct {
 	Frozen                       int
 	OwnMissing                   int `json:"own_missing"`
 	Confirmable                  bool
-	Warnings                     []struct{ Reason, Message string }
+	Warnings                     []health.Warning
 	Vouched                      struct {
 		Events struct{ Entries, Confirmed int }
 	}
@@ -31,7 +35,7 @@ type status struct {
 func (m *machine) status() status { return decode[status](m.run("status")) }
 
 func (s status) warns(reason string) bool {
-	return slices.ContainsFunc(s.Warnings, func(w struct{ Reason, Message string }) bool { return w.Reason == reason })
+	return slices.ContainsFunc(s.Warnings, func(w health.Warning) bool { return w.Reason == reason })
 }
 
 func (m *machine) startNode() {
@@ -39,10 +43,14 @@ func (m *machine) startNode() {
 	if m.w.unscheduled {
 		args = append(args, "--backup-every", "0")
 	}
+	if m != m.w.office && m != m.w.auditor {
+		m.w.loneNote = uuid.Nil
+		m.w.loneVote = false
+	}
 	m.spawn(args...)
 }
 
-// start starts those of the nodes that are stopped, and waits until they can write.
+// start starts those of the nodes that are stopped, questions them, and waits until they can write.
 func (w *world) start(nodes ...*machine) {
 	started := false
 	for _, m := range nodes {
@@ -54,9 +62,12 @@ func (w *world) start(nodes ...*machine) {
 	if !started {
 		return
 	}
+	w.askAtOnce()
+
 	if len(w.partners) > 0 && len(w.online()) == 1 {
-		require(w.office.status().Signing == "waiting", "the office writes without asking anybody")
-		w.office.run("confirm-only-copy")
+		s := w.office.status()
+		require(s.Signing == "waiting", "the office writes without asking anybody")
+		w.office.follow(s.hint("not-writing"))
 	}
 	w.settle()
 }
@@ -84,6 +95,11 @@ func (w *world) settle() {
 	if len(online) > 1 {
 		w.replicated = maps.Clone(w.facts)
 	}
+	if w.allRun() {
+		for _, m := range online {
+			m.knownNotes = len(w.confirmed)
+		}
+	}
 }
 
 func (w *world) stopOffice([]string) { w.office.stop() }
@@ -96,6 +112,19 @@ func (w *world) stopPartner([]string) {
 	if i := slices.IndexFunc(w.partners, func(m *machine) bool { return m.process != nil }); i >= 0 {
 		w.partners[i].stop()
 	}
+}
+
+// workAlone has the office store a note and take a vote while all of its partners are stopped.
+func (w *world) workAlone([]string) {
+	w.growTo(2)
+	w.openBallot(nil)
+	for _, m := range w.partners {
+		m.stop()
+	}
+
+	w.note(w.office)
+	w.castNextVote()
+	w.loneVote = true
 }
 
 func (w *world) restart([]string) {

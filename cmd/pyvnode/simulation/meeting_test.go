@@ -107,11 +107,3 @@ func (w *world) unsignedMinutes() []string {
 		return s.ReadOnly || len(s.Signed) > 0
 	})
 }
-
-func (w *world) checkRecount() {
-	out := string(w.office.audit("--recount"))
-	require(!strings.Contains(out, "interrupted"), "a finished item is called interrupted: %s", out)
-	for _, title := range w.facts.ids(kindMeeting) {
-		require(strings.Contains(out, w.facts[fact{kindMeeting, title}]), "%s has another result: %s", title, out)
-	}
-}

@@ -33,6 +33,7 @@ const (
 	kindWaiting kind = "waiting" // set if a gift's statement line is in the inbox
 	kindBalance kind = "balance" // set if the book warns that it differs from this bank balance
 	kindOpening kind = "opening" // the balance that was stated for this account
+	kindSavings kind = "savings" // the closing balance with which this account was reconciled
 	kindRule    kind = "rule"    // set if the donor with this name has a rule
 	kindClaim   kind = "claim"   // the total of a recorded tax claim
 	kindBallot  kind = "ballot"  // its phase
@@ -48,7 +49,7 @@ const (
 
 // onLedger reports whether partners replicate facts of this kind.
 func (k kind) onLedger() bool {
-	return slices.Contains([]kind{kindGift, kindRefund, kindCleared, kindOpening, kindBallot, kindVotes, kindMeeting, kindObserver}, k)
+	return slices.Contains([]kind{kindGift, kindRefund, kindCleared, kindOpening, kindSavings, kindBallot, kindVotes, kindMeeting, kindObserver}, k)
 }
 
 // facts maps facts to their values, which are never empty.
@@ -92,6 +93,12 @@ type model struct {
 	confirmed    []uuid.UUID         // the notes that were confirmed
 	meetings     []string            // their titles, even if a restore lost them
 	mailing      *cardMailing        // of the open ballot; usually nil
+
+	savings   map[string]savingsAccount // by name, even if a restore lost them
+	lostVotes map[string]bool           // the ballots from which a rollback has removed votes
+	loneNote  uuid.UUID                 // a note that no other party can have; usually zero
+	loneVote  bool                      // no other party can have the phone's vote
+	phone     phone
 }
 
 func newModel() *model {
@@ -102,6 +109,8 @@ func newModel() *model {
 		thanked:    map[string]bool{},
 		erased:     map[string]bool{},
 		cards:      map[string][]string{},
+		savings:    map[string]savingsAccount{},
+		lostVotes:  map[string]bool{},
 	}
 }
 
@@ -143,6 +152,7 @@ func (m *machine) observe() facts {
 	got := facts{}
 	m.observeBook(got)
 	m.observeBalances(got)
+	m.observeSavings(got)
 	m.observeClaims(got)
 	m.observeInbox(got)
 	m.observeBallots(got)
@@ -208,6 +218,7 @@ type caveat struct{ Kind string }
 
 type tally struct {
 	Status   string
+	Final    string
 	Caveats  []caveat
 	Document struct {
 		Questions []struct {
@@ -221,6 +232,14 @@ type tally struct {
 	}
 }
 
+// votes returns one option for each vote.
+func (t tally) votes() (votes string) {
+	for _, option := range t.Document.Questions[0].All.Options {
+		votes += strings.Repeat(option.ID, option.Number)
+	}
+	return votes
+}
+
 func (m *machine) observeBallots(got facts) {
 	for title := range m.w.cards {
 		out, err := m.try("election", "tally", title)
@@ -229,12 +248,7 @@ func (m *machine) observeBallots(got facts) {
 		}
 		t := decode[tally](must(out, err))
 		got.put(fact{kindBallot, title}, t.Status)
-
-		votes := ""
-		for _, option := range t.Document.Questions[0].All.Options {
-			votes += strings.Repeat(option.ID, option.Number)
-		}
-		got.put(fact{kindVotes, title}, votes)
+		got.put(fact{kindVotes, title}, t.votes())
 		for _, c := range t.Caveats {
 			if c.Kind == "restored" {
 				got.put(fact{kindGap, title}, "yes")

@@ -13,10 +13,10 @@ const (
 func (w *world) goPrivate([]string) {
 	if !decode[struct{ Private bool }](w.office.run("network", "show")).Private {
 		w.changeParties(w.parties(), "--private")
+		w.backupDue = w.backupDue || w.auditor != nil // the auditor's copy continues the new network
 	}
 	if w.observer == nil {
-		w.observer = w.newMachine("Observer")
-		w.observer.run("identity", "--create")
+		w.observer = w.outsider()
 	}
 }
 
@@ -35,7 +35,7 @@ func (w *world) toggleObserver([]string) {
 
 // runCheck runs an auditor's routine at the office. It must pass on an honest history.
 func (w *world) runCheck([]string) {
-	w.settle()
+	w.growTo(2) // a sole party has nobody to compare with
 	w.office.run("check")
 }
 

@@ -47,6 +47,8 @@ func (w *world) switchTo(next []*machine, flags ...string) {
 	for _, m := range w.partners[:proposal.Needed-1] {
 		w.eventually("the proposal can be approved", func() { m.run("network", "approve", proposal.ID) })
 	}
+	w.askAtOnce()
+
 	for _, m := range next {
 		w.eventually("the parties change", func() {
 			s := m.status()
@@ -86,8 +88,7 @@ func (w *world) addParty([]string) {
 	if len(w.partners) == maxPartners {
 		w.removeParty(nil)
 	}
-	m := w.invite("Partner")
-	w.changeParties(append(w.parties(), m), "--add", m.party)
+	w.growTo(len(w.parties()) + 1)
 }
 
 func (w *world) removeParty([]string) {
@@ -153,4 +154,7 @@ func (w *world) newTreasurer([]string) {
 	m.stop()
 	w.equipOffice()
 	w.backUp(nil)
+	if w.auditorReads() {
+		w.briefAuditor()
+	}
 }

@@ -14,6 +14,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -53,7 +54,7 @@ func attempt(f func()) (err error) {
 	return nil
 }
 
-// eventually repeats f until it does not fail.
+// eventually repeats f until it does not fail. A contradiction is never retried.
 func (w *world) eventually(what string, f func()) {
 	deadline := time.Now().Add(*patience)
 	for pause := 100 * time.Millisecond; ; pause = min(pause*3/2, 2*time.Second) {
@@ -61,6 +62,7 @@ func (w *world) eventually(what string, f func()) {
 		if err == nil {
 			return
 		}
+		require(!errors.As(err, new(contradiction)), "%w", err)
 		require(time.Now().Before(deadline) && w.ctx.Err() == nil, "expected that %s: %w", what, err)
 		time.Sleep(pause)
 	}
@@ -74,6 +76,11 @@ type machine struct {
 	listen  string    // multiaddr
 	console string    // host and port; empty if it is off
 	process *exec.Cmd // nil while stopped
+
+	knownNotes int              // how many of the confirmed notes it has known to be confirmed
+	rolledBack bool             // it was restored, put back or rebuilt during the current event
+	rot        *rot             // usually nil
+	rebuilt    *finishedRebuild // usually nil
 }
 
 func (w *world) newMachine(role string) *machine {
@@ -96,8 +103,24 @@ func (m *machine) command(ctx context.Context, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// try runs a command and returns its standard output. The error includes its standard error.
-func (m *machine) try(args ...string) ([]byte, error) {
+// output is the result of a command. The error includes the standard error.
+type output struct {
+	stdout, stderr []byte
+	err            error
+}
+
+func (o output) String() string {
+	if o.err != nil {
+		return o.err.Error()
+	}
+	return string(bytes.TrimSpace(slices.Concat(o.stdout, o.stderr)))
+}
+
+// warns reports whether the command printed a warning.
+func (o output) warns() bool { return bytes.Contains(o.stderr, []byte(`"level":"WARN"`)) }
+
+// exec runs a command that may fail.
+func (m *machine) exec(args ...string) output {
 	ctx, cancel := context.WithTimeout(m.w.ctx, *patience)
 	defer cancel()
 
@@ -112,7 +135,13 @@ func (m *machine) try(args ...string) ([]byte, error) {
 	}
 	require(!strings.Contains(stderr.String(), "\ngoroutine "), "a command panicked: %w", err)
 	require(!strings.Contains(string(out)+stderr.String(), m.w.backupKey.String()), "%q printed the backup key", args)
-	return out, err
+	return output{out, stderr.Bytes(), err}
+}
+
+// try runs a command that may fail, and returns its standard output.
+func (m *machine) try(args ...string) ([]byte, error) {
+	out := m.exec(args...)
+	return out.stdout, out.err
 }
 
 // run runs a command that must succeed.

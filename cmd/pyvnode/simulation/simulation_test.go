@@ -26,45 +26,14 @@ var (
 	replay   = flag.String("sim.replay", "", "run only this `sequence`")
 	shrink   = flag.Bool("sim.shrink", false, "shorten a sequence that fails")
 	keep     = flag.Bool("sim.keep", false, "keep the directories and logs of a sequence that fails")
+	all      = flag.Bool("sim.all", false, "run all fixed sequences, and not only the sample")
 	soak     = flag.Duration("sim.soak", 0, "run only sequences with new seeds, for this long")
 	workers  = flag.Int("sim.workers", 4, "number of sequences that run at once")
 	patience = flag.Duration("sim.patience", 3*time.Minute, "how long to wait for a command or a condition")
 )
 
-// fixedSequences once failed, or cover events that the seeds may miss.
-var fixedSequences = map[string]string{
-	"lost votes":      "open vote backup vote setting user:0 restore:confirm vote crash close",
-	"application":     "application:600",
-	"damaged vault":   "attach:0 backup damage:vault/sealed:corrupt backup repair gift backup damage:vault:rollback damage:vault:remove restore",
-	"earlier ledger":  "rotate-key backup damage:earlier/*/ledger:empty backup restore",
-	"outdated backup": "unplug add-party vote restore",
-	"lost key":        "attach:0 erase-vote vote recover restore recover",
-	"links":           "symlink:vault symlink:identity.pem gift backup damage-backup:0:corrupt",
-	"missing disk":    "unplug rotate-key next-day replug next-day blind-backup",
-	"late backup":     "unschedule rotate-key backup-during:gift revive-card",
-	"three parties":   "restore-behind:0 restore-partner:0 fork",
-	"copies":          "roll-back:0 clone:0",
-	"rebuild":         "observer vote relocate add-party add-party vote rebuild:0:*.log",
-	"lost ledgers":    "gift rotate-key observer vote rebuild-from-backup vote",
-	"lost names":      "add-party backup gift restore stop-partner restart gift",
-	"emailed cards":   "cards:hang-up move:0:list move:1:card crash deliver backup restore move:2:list cards:policy",
-	"upgrade outbox":  "cards:limit upgrade move:0:list",
-	"handover":        "refund:0 busy-switch amend:0 refund:0 import mail erase:0 backup purge damage-relay:empty",
-	"new treasurer":   "attach:0 import-refund add-party claim new-treasurer claim mail remove-party restart",
-	"inbox":           "review overlap clear-late add-party backup accept restore accept review new-treasurer review erase:2",
-	"bank balance":    "import import-balance opening opening rotate-key opening backup gift restore",
-	"meetings":        "meeting minutes add-party minutes backup meeting minutes restore",
-	"caches":          "add-party vote check damage:ledger/cache:corrupt damage:comparisons.json:corrupt check backup restore check",
-	"outage":          "outage vote close",
-	"private":         "observer rotate-key observer add-party backup observer restore",
-	"upgrade":         "attach:0 vote rotate-key import backup upgrade backup vote restore",
-}
-
-const (
-	fixedSeeds  = 2
-	fixedLength = 10
-	soakLength  = 20
-)
+// randomLength is the number of events in a random sequence.
+const randomLength = 20
 
 func TestSimulation(t *testing.T) {
 	if *replay == "" && *soak == 0 {
@@ -79,7 +48,7 @@ func TestSimulation(t *testing.T) {
 	}
 	for end := time.Now().Add(*soak); time.Now().Before(end); {
 		seed := int(rand.Int32())
-		r.start(fmt.Sprint("seed ", seed), sequences(soakLength, r.programs.release != "").Example(seed))
+		r.start(fmt.Sprint("seed ", seed), sequences(randomLength, r.programs.release != "").Example(seed))
 	}
 }
 
@@ -90,11 +59,14 @@ func TestSimulation_Long(t *testing.T) {
 	r := newRunner(t)
 	defer r.wait()
 
-	for seed := range fixedSeeds {
-		r.start(fmt.Sprint("seed ", seed), sequences(fixedLength, false).Example(seed))
+	chosen := maps.Clone(sampleSequences)
+	if *all {
+		maps.Copy(chosen, soakSequences)
+		maps.Copy(chosen, upgradeSequences)
+		maps.Copy(chosen, pairSequences())
 	}
-	for _, name := range slices.Sorted(maps.Keys(fixedSequences)) {
-		r.start(name, strings.Fields(fixedSequences[name]))
+	for _, name := range slices.Sorted(maps.Keys(chosen)) {
+		r.start(name, strings.Fields(chosen[name]))
 	}
 }
 
@@ -106,7 +78,7 @@ type runner struct {
 }
 
 func newRunner(t *testing.T) *runner {
-	if otherFileSystem() == "" { // doctor then accepts no backup, so checkDoctor checks nothing
+	if otherFileSystem() == "" { // doctor then accepts no backup, so that assurance is never given
 		t.Run("doctor", func(t *testing.T) { needtest.Skip(t, "a second file system at /dev/shm") })
 	}
 	r := &runner{t: t, programs: findPrograms(t)}
@@ -159,6 +131,9 @@ func simulate(ctx context.Context, p programs, s sequence) (sequence, error) {
 			done++
 			w.apply(step)
 			w.checkInvariants()
+			for _, m := range w.parties() {
+				m.rolledBack = false
+			}
 		}
 		w.deliverCards(nil)
 	})

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"pyvnode/node/base/settings"
 	"pyvnode/node/core/backup"
 	"pyvnode/node/maintenance/stores"
 )
@@ -59,6 +60,12 @@ func (m *machine) backUpTo(dir string, flags ...string) (err error) {
 	return err
 }
 
+// backUpByHand makes a backup, which doctor must accept if it is for the keys in the settings.
+func (w *world) backUpByHand([]string) {
+	w.backUp(nil)
+	w.justBackedUp = !w.upgrades && w.facts[fact{kindSetting, settings.BackupRecipients}] == w.backupKey.Recipient().String()
+}
+
 func (w *world) backUp(flags []string) {
 	err := w.office.backUpTo(w.backupDir(), flags...)
 	if len(w.damaged) > 0 {
@@ -77,7 +84,7 @@ func (w *world) backUp(flags []string) {
 }
 
 // catchUpBackup makes a backup at the last moment, if the old one cannot restore a working node. Until
-// then, checkDoctor requires a warning.
+// then, doctor must warn.
 func (w *world) catchUpBackup() {
 	if w.backupDue {
 		w.replug()
@@ -106,23 +113,25 @@ func (w *world) freshDisk() *machine {
 }
 
 // restore replaces the office's computer. Every fact must come back, or be reported as lost.
-// With an argument, a sole party confirms only afterwards that it has the only copy.
+// With an argument or an auditor, a sole party follows the hint of its paused node instead of giving --alone.
 func (w *world) restore(args []string) {
 	w.replug()
 	w.catchUpBackup()
 	w.office.kill()
 	w.office.data = w.freshDisk().data
 	w.damaged = nil
+	w.office.rolledBack = true
 	alone := len(w.partners) == 0
-	confirms := alone && len(args) > 0
+	confirms := alone && (len(args) > 0 || w.auditor != nil)
 	w.office.run("restore", w.backupDir(), "--identity", "backup.key", fmt.Sprint("--alone=", alone && !confirms))
 	w.checkRestored(w.office.observe())
 	w.snapshot = w.copyOf(w.office.data)
 
 	if confirms {
 		w.office.startNode()
+		w.askAtOnce()
 		require(w.office.status().Signing == "waiting", "a restored node writes without asking")
-		w.office.run("confirm-only-copy")
+		w.office.endWait()
 		w.office.stop() // the answer must outlast a restart
 	}
 	if !alone && len(w.online()) == 0 && w.office.identify().network == w.network {
@@ -157,15 +166,8 @@ func (w *world) restore(args []string) {
 
 // adopt dismisses the report of a restore, and continues from the facts that came back.
 func (w *world) adopt(got facts) {
-	for f := range w.facts {
-		w.set(f, got[f])
-	}
-	for f, value := range got {
-		w.set(f, value)
-	}
-	for _, id := range got.ids(kindDonor) {
-		delete(w.erased, id)
-	}
+	w.noteLosses(got)
+	w.adoptFacts(got)
 	w.office.run("restore", "--dismiss")
 	w.replicated = nil
 	w.settle()
@@ -185,6 +187,19 @@ func (w *world) adopt(got facts) {
 	}
 }
 
+// adoptFacts continues from the facts that are left after a rollback.
+func (w *world) adoptFacts(left facts) {
+	for f := range w.facts {
+		w.set(f, left[f])
+	}
+	for f, value := range left {
+		w.set(f, value)
+	}
+	for _, id := range left.ids(kindDonor) {
+		delete(w.erased, id)
+	}
+}
+
 // repair restores only the vault, which it damages first if the office is intact.
 func (w *world) repair([]string) {
 	if len(w.damaged) == 0 {
@@ -197,6 +212,7 @@ func (w *world) repair([]string) {
 	w.replug()
 	w.office.run("restore", w.backupDir(), "--identity", "backup.key", "--only", "vault")
 	w.damaged = nil
+	w.office.rolledBack = true
 	w.start(w.office)
 
 	got := w.office.observe()

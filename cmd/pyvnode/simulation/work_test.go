@@ -222,12 +222,19 @@ func (w *world) vote([]string) {
 	if title := w.currentBallot(); title == "" || w.facts[fact{kindVotes, title}] == options {
 		w.openBallot(nil)
 	}
+	w.castNextVote()
+	w.keepVoteProof()
+}
+
+// castNextVote has the next member vote in the open ballot, and take over the phone.
+func (w *world) castNextVote() {
 	votes := fact{kindVotes, w.currentBallot()}
 	n := len(w.facts[votes])
 	out := w.cast(w.cards[votes.id][n], options[n:n+1])
 	warns := decode[struct{ Restored bool }](out).Restored
 	require(warns == (w.facts[fact{kindGap, votes.id}] != ""), "the vote command warns of a restore: %v", warns)
 	w.set(votes, options[:n+1])
+	w.rememberVote(votes.id, w.cards[votes.id][n], options[n:n+1])
 }
 
 func (w *world) closeBallot([]string) {
@@ -240,6 +247,7 @@ func (w *world) closeBallot([]string) {
 	w.office.run("election", "closing", title)
 	w.office.run("election", "close", title)
 	w.set(fact{kindBallot, title}, "closed")
+	w.keepResultProof(title)
 	if len(w.partners) == 0 {
 		return
 	}

@@ -37,13 +37,21 @@ type world struct {
 	office   *machine // keeps the book, holds the ballots, and suffers the accidents
 	firstKey string   // its peer ID at the start
 	partners []*machine
-	network  string   // the ID after the last change of parties
+	network  string   // the ID of the current network
 	cheats   []string // peer IDs of the parties that forked their logs on purpose
 	frozen   int      // the number of those logs in the current network
 	relay    *machine
 	observer *machine   // only a key; nil until the network becomes private
+	auditor  *machine   // follows the ledger; nil until one is appointed
 	machines []*machine // all that ever existed
 	followed string     // everything that the follower of the notes has printed
+
+	replies      map[string]output // of the current round of questions; see machine.reply
+	atRest       bool              // no event is half done
+	forkExposed  bool              // every node has the evidence of a fork, and nobody has dealt with it
+	rewritten    bool              // the office serves another history than the one that it had
+	hanging      bool              // the parties' machines are frozen
+	justBackedUp bool              // the last event made a backup with all that doctor asks for
 
 	ca         *acmetest.CA
 	smtp       *mailtest.Server
@@ -91,6 +99,7 @@ func (w *world) online() []*machine {
 func (w *world) setUp() {
 	w.dir = must(os.MkdirTemp("", "sim")) // t.TempDir is too long for a socket's path
 	w.disks = must(os.MkdirTemp(otherFileSystem(), "sim"))
+	w.replies = map[string]output{}
 	w.log = must(os.Create(w.path("commands.log")))
 	w.backupKey = must(age.GenerateX25519Identity())
 	w.write("backup.key", w.backupKey.String()+"\n")
@@ -106,7 +115,9 @@ func (w *world) setUp() {
 	w.office.unlocked("vault", "init")
 	w.office.run("book", "create", book, "--currency", "GBP")
 	w.equipOffice()
-	w.firstKey = w.office.status().ID
+	founded := w.office.status()
+	w.firstKey = founded.ID
+	w.network = founded.Network
 
 	w.gift(nil)
 	w.importLine(nil)
