@@ -9,14 +9,30 @@ import (
 	"strings"
 )
 
+// saysBookClean is "not known" if the check has left out the imported statements. Between events, the
+// treasurer then runs the command that it names.
 func (m *machine) saysBookClean() (answer, string) {
 	out := m.reply("book", "check", book)
 	if out.err != nil {
 		return notKnown, out.String()
 	}
 
-	warnings := decode[struct{ Warnings []string }](out.stdout).Warnings
-	return yesIf(len(warnings) == 0), fmt.Sprintf("its findings are %q", warnings)
+	checked := decode[struct {
+		Warnings   []string
+		NotChecked []string `json:"not_checked"`
+	}](out.stdout)
+	if len(checked.Warnings) > 0 {
+		return no, fmt.Sprintf("its findings are %q", checked.Warnings)
+	}
+
+	i := slices.IndexFunc(checked.NotChecked, hintedCommand.MatchString)
+	if i < 0 {
+		return yes, "it has no findings"
+	}
+	if m.w.atRest {
+		m.follow(checked.NotChecked[i], "--key-file", "vault.key")
+	}
+	return notKnown, checked.NotChecked[i]
 }
 
 func (m *machine) bookIsClean() answer {

@@ -10,14 +10,14 @@ import (
 	"pyvnode/node/core/health"
 )
 
-// hintedCommand matches the command at the end of a hint.
-var hintedCommand = regexp.MustCompile(`: pyvnode ([^:]+)$`)
+// hintedCommand matches the command that ends a hint, or that it quotes.
+var hintedCommand = regexp.MustCompile(`(?:: |run ")pyvnode ([^:"]+)(?:$|")`)
 
-// commandIn returns the arguments of the command that a hint names.
+// commandIn returns the arguments of the command that a hint names, with the book's title filled in.
 func commandIn(hint string) []string {
 	found := hintedCommand.FindStringSubmatch(hint)
 	require(found != nil, "the hint names no command: %s", hint)
-	return strings.Fields(found[1])
+	return strings.Fields(strings.ReplaceAll(found[1], "BOOK", book))
 }
 
 // hint returns the hint of a command that has failed.

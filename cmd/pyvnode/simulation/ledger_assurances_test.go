@@ -94,7 +94,7 @@ func (m *machine) isHealthy() answer {
 	switch {
 	case m.rot != nil && m.rot.seen:
 		return no
-	case m.isDamaged():
+	case m.isDamaged(), m.rebuilt != nil: // a warning of damage stays until the next audit
 		return notKnown
 	}
 	return m.historyIsHonest()

@@ -72,7 +72,6 @@ func (w *world) rotLedger(args []string) {
 		require(m.entryCount() >= before, "after following the hints, %s has %d of its %d entries", m.party, m.entryCount(), before)
 		m.answerDoubt(false)
 	}
-	m.audit() // as the hint says, this ends the warning
 }
 
 // followToRebuild follows a hint that leads to a rebuild, and checks its report.

@@ -124,7 +124,8 @@ func (w *world) restore(args []string) {
 	alone := len(w.partners) == 0
 	confirms := alone && (len(args) > 0 || w.auditor != nil)
 	w.office.run("restore", w.backupDir(), "--identity", "backup.key", fmt.Sprint("--alone=", alone && !confirms))
-	w.checkRestored(w.office.observe())
+	backedUp := w.office.observe()
+	w.checkRestored(backedUp)
 	w.snapshot = w.copyOf(w.office.data)
 
 	if confirms {
@@ -157,7 +158,7 @@ func (w *world) restore(args []string) {
 		}
 		for _, title := range got.ids(kindBallot) {
 			require(got[fact{kindBallot, title}] != "open" || got[fact{kindGap, title}] != "", "%s does not warn of lost votes", title)
-			require(!alone || got[fact{kindBallot, title}] != "open" || strings.Contains(fmt.Sprint(s.Warnings), "card replacements"),
+			require(!alone || backedUp[fact{kindBallot, title}] != "open" || strings.Contains(fmt.Sprint(s.Warnings), "card replacements"),
 				"the report does not say what to repeat in %s: %v", title, s.Warnings)
 		}
 	})
