@@ -114,7 +114,7 @@ func (w *world) stopPartner([]string) {
 	}
 }
 
-// workAlone has the office store a note and take a vote while all of its partners are stopped.
+// workAlone has the office store a note, take a vote and restart while all of its partners are stopped.
 func (w *world) workAlone([]string) {
 	w.growTo(2)
 	w.openBallot(nil)
@@ -125,6 +125,10 @@ func (w *world) workAlone([]string) {
 	w.note(w.office)
 	w.castNextVote()
 	w.loneVote = true
+	w.askAtOnce()
+	w.restart(nil)
+
+	w.start(w.partners...) // the tally has the vote only once they have backed it
 }
 
 func (w *world) restart([]string) {

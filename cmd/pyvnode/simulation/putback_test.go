@@ -125,6 +125,9 @@ func (w *world) rewrite(args []string) {
 	if p := w.phone.resultProof; p != nil && p.vote.title == title {
 		w.phone.resultProof = &savedProof{entry: p.entry, vote: p.vote, lost: true}
 	}
+	if args[0] == "rotate-key" { // the relay gives the former key no public address
+		w.phone = phone{}
+	}
 	defer w.rest()()
 	w.awaitAnswers(w.questions(outsidersAssurances))
 }

@@ -25,7 +25,17 @@ func (w *world) reconcile(args []string) {
 		rows := "2025-11-20,SO,WATER BOARD,-30.00,1030.00\n" +
 			fmt.Sprintf("2025-12-30,%s,%s,-300.00,730.00\n", kind, description)
 		file := w.write("savings.csv", "Date,Type,Description,Amount,Balance\n"+rows)
-		w.office.unlocked("book", "import", book, file, "--account", name, "--opening")
+		_, err := w.office.try("book", "import", book, file, "--account", name, "--opening", "--key-file", "vault.key")
+		if !hasReason(err, "wrong-lines") {
+			check(err)
+			return
+		}
+
+		for _, g := range w.office.inbox() { // the treasurer accepts the suggestion for the payment
+			if g.Lines[0].Amount == "-300.00" {
+				w.office.unlocked("book", "inbox", book, "--accept", g.Group)
+			}
+		}
 	}
 	w.office.run("book", "account", book, name, "--class", "holding", "--asset", "GBP/2")
 

@@ -45,7 +45,7 @@ var soakSequences = map[string]string{
 	"outage":          "outage vote close",
 	"private":         "observer rotate-key observer add-party backup observer restore",
 
-	"alone":               "work-alone restart vote",
+	"alone":               "work-alone",
 	"year end":            "reconcile:cheque reconcile:cancelled reconcile:next-year",
 	"recount at start":    "add-party many:40000 note:0 damage:ledger/cache:remove",
 	"hanging party":       "hang",
