@@ -54,8 +54,8 @@ func (w *world) theAuditor() []*machine {
 	return only(w.auditor, w.atRest && w.auditorReads() && w.allRun())
 }
 
-// checkReport runs the auditor's routine. Only the port differs from the defaults, so that sequences can
-// run at once.
+// checkReport runs the auditor's routine with the default settings, except for the port: the parties would
+// remember the default one, and dial whatever else listens there.
 func (m *machine) checkReport() (auditReport, string) { return m.report("check", "--listen", m.listen) }
 
 func (m *machine) saysCheckClean() (answer, string) {
@@ -120,7 +120,7 @@ func (m *machine) partiesAnswer() answer { return yesIf(!m.w.hanging) }
 // waits a minute for an answer.
 func (w *world) hang([]string) {
 	w.appointAuditor([]string{"node"})
-	w.askAndSettle()
+	w.auditor.run("sync")
 
 	defer freeze(w.parties())()
 	defer w.rest()()

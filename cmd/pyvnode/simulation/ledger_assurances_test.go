@@ -3,6 +3,7 @@
 package simulation
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -86,7 +87,7 @@ func (m *machine) saysHealthy() (answer, string) {
 	if !ok {
 		return notKnown, m.reply("doctor").String()
 	}
-	return yes, fmt.Sprint("its warnings are ", warnings)
+	return yes, fmt.Sprint("it ends with ", m.reply("doctor").err)
 }
 
 // isHealthy allows for damage that the node has not met yet, because doctor does not audit.
@@ -172,10 +173,7 @@ func (m *machine) report(args ...string) (auditReport, string) {
 		return auditReport{}, out.String()
 	}
 	r := decode[auditReport](out.stdout)
-	if r.Check.Summary != "" {
-		return r, r.Check.Summary
-	}
-	return r, r.Verdict.Summary
+	return r, cmp.Or(r.Check.Summary, r.Verdict.Summary)
 }
 
 func (m *machine) saysAuditPassed() (answer, string) {

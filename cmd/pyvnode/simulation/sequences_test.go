@@ -9,7 +9,7 @@ import (
 
 // sampleSequences run in CI. Together they should reach as much as possible in little processor time.
 var sampleSequences = map[string]string{
-	"one party":     "furnish:1 restore rotate-key",
+	"one party":     "furnish:1 restore rotate-key backup",
 	"three parties": "furnish:3 restore-behind:0",
 	"lost votes":    "unschedule vote close restore:confirm crash",
 	"put back":      "put-back:2",

@@ -63,7 +63,8 @@ func (m *machine) backUpTo(dir string, flags ...string) (err error) {
 // backUpByHand makes a backup, which doctor must accept if it is for the keys in the settings.
 func (w *world) backUpByHand([]string) {
 	w.backUp(nil)
-	w.justBackedUp = !w.upgrades && w.facts[fact{kindSetting, settings.BackupRecipients}] == w.backupKey.Recipient().String()
+	recipients := w.facts[fact{kindSetting, settings.BackupRecipients}]
+	w.justBackedUp = !w.upgrades && recipients == w.backupKey.Recipient().String()
 }
 
 func (w *world) backUp(flags []string) {
