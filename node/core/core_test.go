@@ -8,6 +8,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/legacy/legacytest"
+	"pyvnode/node/core/identity"
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/records/compare"
 	"pyvnode/p2p"
@@ -50,6 +51,35 @@ func TestCoreAlone(t *testing.T) {
 		if !report.Clean() || len(report.Networks) != 2 {
 			t.Errorf("the audit covers %d networks, and finds %v", len(report.Networks), report.Findings)
 		}
+	}
+}
+
+// A visitor who asks for the log between the seal and the switch must not cost a sole party the
+// checkpoint of its final ledger, which the new key cannot sign again.
+func TestReceiptsSurviveARequestDuringAKeyChange(t *testing.T) {
+	t.Parallel()
+	c := &cluster{t: t}
+	office := c.found("Office")[0]
+	c.start(office)
+	c.await("the node writes", func() bool { return office.Host().MayWrite() == nil })
+	office.writeNote(t, "hello")
+
+	network := office.Host().Genesis().Network().String()
+	origin := office.Host().Own
+	_, _, err := identity.CreateNext(office.dir.Path)
+	must(t, err)
+	_, err = office.Parties().Propose(t.Context(), change.Plan{Replace: []string{"Office"}})
+	must(t, err)
+
+	<-office.Restarts()
+	_, err = office.Tiles().Outline(t.Context(), network, origin, true)
+	must(t, err)
+	must(t, office.Close())
+	c.open(office)
+	c.await("the node has switched", func() bool { return len(office.Earlier()) == 1 })
+
+	if _, err := office.Tiles().ReceiptAt(t.Context(), network, origin.String(), "0"); err != nil {
+		t.Errorf("a record of the earlier network has no receipt: %v", err)
 	}
 }
 

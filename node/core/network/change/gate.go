@@ -40,9 +40,26 @@ func (g *Gate) Check(ctx context.Context) error {
 		return err
 	}
 	if g.ended.Load() || s.Justified != nil || s.HasSealed(g.own) {
-		return &p2p.NotReadyError{State: p2p.SigningSealed, Why: "the network is changing its parties"}
+		return sealedError()
 	}
 	return nil
+}
+
+// CheckUnsealed returns a [*p2p.NotReadyError] once the node's own log has a seal. Later entries of
+// that log may be missing from the network's final ledger.
+func (g *Gate) CheckUnsealed(ctx context.Context) error {
+	s, err := g.reader.State(ctx)
+	if err != nil {
+		return err
+	}
+	if s.HasSealed(g.own) {
+		return sealedError()
+	}
+	return nil
+}
+
+func sealedError() error {
+	return &p2p.NotReadyError{State: p2p.SigningSealed, Why: "the network is changing its parties"}
 }
 
 // Submit calls submit unless the gate is closed.

@@ -85,6 +85,11 @@ func (n *Checkpoints) gather(ctx context.Context, seq uint64) (*proof.Signed, er
 	}
 
 	size := max(n.Covered(own), seq+1) // the count can fall if a confirmer forks
+
+	// The log may have been sealed during the waits, so size may include entries that are not final.
+	if err := n.maySign(); err != nil {
+		return nil, err
+	}
 	root, err := n.store.Root(ctx, own, size)
 	if err != nil {
 		return nil, err
