@@ -57,7 +57,7 @@ var assurances = []assurance{
 // outsidersAssurances are those of people who need not trust the parties. They are asked after the others.
 var outsidersAssurances = []assurance{
 	{"the ledger has the vote that a phone can prove", (*world).officeWithProofs, (*machine).saysVoteKept, (*machine).voteIsKept},
-	{"the ledger has the result that a phone has shown", (*world).officeWithProofs, (*machine).saysResultKept, (*machine).resultIsKept},
+	{"the ledger has the result that a phone showed", (*world).officeWithProofs, (*machine).saysResultKept, (*machine).resultIsKept},
 	{"a restore explains the phone's lost proof", (*world).officeWithLostProof, (*machine).saysRestored, always},
 
 	{"sync has found the node up to date", (*world).syncingNodes, (*machine).saysSynced, (*machine).partiesAnswer},

@@ -37,7 +37,10 @@ func (m *machine) saysBookClean() (answer, string) {
 
 func (m *machine) bookIsClean() answer {
 	w := m.w
-	if m.inDoubt() || !w.atRest {
+	switch {
+	case w.forkExposed: // the check names a cosigner that has forked
+		return no
+	case m.inDoubt(), !w.atRest, len(w.cheats) > 0:
 		return notKnown
 	}
 
