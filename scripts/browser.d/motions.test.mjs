@@ -91,7 +91,8 @@ test("a meeting records what was decided, and the books follow it", async (t) =>
   await press(chair, "Close voting and count");
   await projector.getByRole("row", { name: /^Sam 60/ }).waitFor({ timeout: 60_000 });
   await looked(projector, "motions-ranked");
-  await shows(phone, /A vote with this card (counts|was counted)/); // Ana voted on another device, and chose nothing here
+  await shows(phone, "Sam is elected.");
+  // Ana voted on another device and chose nothing on this one, so it has no reason to warn her.
   assert.doesNotMatch(await phone.locator("main").innerText(), /not counted|closed before/);
 
   const motion = (await meeting("end")).agenda.find(({ number }) => number === "1").ballot;
