@@ -42,6 +42,28 @@ func (s *Store) Gone(ctx context.Context, older, newer *Held) iter.Seq2[HeldEntr
 	return s.difference(ctx, older, newer)
 }
 
+// Kept yields, in canonical order, the disputed entries that are on the main branch because they
+// arrived before the evidence. The given view covers only those that are reachable from undisputed
+// entries. The rest are only this node's record of what was once undisputed. An error ends the
+// sequence.
+func (s *Store) Kept(ctx context.Context, now *Held) iter.Seq2[HeldEntry, error] {
+	return func(yield func(HeldEntry, error) bool) {
+		m := s.NewMerge()
+		for o, f := range now.frozen {
+			m.Add(o, f.evidence.Seq(), ledger.MaxSeq)
+		}
+		for e, err := range m.All(ctx) {
+			if err != nil {
+				yield(HeldEntry{}, err)
+				return
+			}
+			if !yield(HeldEntry{Entry: e.Entry, Disputed: true}, nil) {
+				return
+			}
+		}
+	}
+}
+
 // difference yields the entries that a covers and b does not.
 func (s *Store) difference(ctx context.Context, a, b *Held) iter.Seq2[HeldEntry, error] {
 	logs := []iter.Seq2[*ledger.Entry, error]{s.undisputedBesides(ctx, a, b)}
