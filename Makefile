@@ -26,30 +26,21 @@ install: recount-page ## install pyvnode into Go's bin directory, or into GOBIN
 recount-page: ## build cmd/pyvnode/recount.html, the page that recounts in a browser
 	GOGC=400 GOOS= GOARCH= $(GO) run ./node/frontend/web/recountpage cmd/pyvnode/recount.html
 
-# The name of a long test ends in _Long. The slowest packages start first. "make lint" runs vet.
-GO_TEST = GOGC=400 scripts/test $(GO) test -p 4 -vet=off -timeout 30m
-LONG_PACKAGES = $(sort $(dir $(shell grep -rl --include='*_test.go' '^func Test.*_Long.t ' .)))
+# "make lint" runs vet.
+GO_TEST = GOGC=400 scripts/test $(GO) test -p 4 -vet=off -shuffle=on -timeout 30m
 
-# These packages take seconds to compile and link for a few quick unit tests, so "make test-long" runs them. In
-# "make test", the command scripts and the tests of node and node/frontend cover their subjects.
-SLOW_TO_LINK = ./cmd/pyvnode/legacycmd/ ./cmd/pyvnode/networkcmd/ ./cmd/pyvnode/nodecmd/ ./node/api/ ./node/client/ ./node/services/audience/ \
-	./node/frontend/console/ballotform/ ./node/frontend/console/books/ ./node/frontend/console/feed/ ./node/frontend/console/home/ ./node/frontend/console/statements/ ./node/frontend/console/votes/
+test: ## run the Go tests of every package, without the long ones
+	$(GO_TEST) -short ./...
+	@printf '\n"make test-long" adds the long tests: simulations, walkthroughs, demos and exhaustive comparisons.\n'
 
-# The simulation has only long tests.
-SHORT_PACKAGES = $(filter-out $(SLOW_TO_LINK) ./cmd/pyvnode/simulation/,$(sort $(dir $(shell find ./cmd ./ledger ./legacy ./node ./p2p ./scripts -name '*_test.go'))))
-
-test: ## run the Go tests of every subject, without the long ones
-	$(GO_TEST) -shuffle=on -skip '_Long$$' ./cmd/pyvnode/e2e ./p2p $(SHORT_PACKAGES)
-	@printf '\n"make test-long" runs the long tests: simulations, walkthroughs, demos and exhaustive comparisons.\n'
-
-test-long: ## run the long tests: simulations, walkthroughs, demos and exhaustive comparisons
-	$(GO_TEST) -shuffle=on -skip '_Long$$' $(SLOW_TO_LINK)
-	$(GO_TEST) -shuffle=on -run '_Long$$' $(LONG_PACKAGES)
+# p2p is named so that it starts early. Its tests mostly wait.
+test-long: ## run all Go tests, including simulations, walkthroughs, demos and exhaustive comparisons
+	$(GO_TEST) ./p2p ./...
 
 # Shuffling would disable Go's test cache. Three packages are left out, because the cache cannot see which files their
 # child processes read.
 quick: ## rerun only the tests that a change affects, without the end-to-end tests, the simulation and repocheck
-	GOGC=400 $(GO) test -p 4 -vet=off -skip '_Long$$' $$($(GO) list ./... | grep -vE '/(e2e|simulation|repocheck)$$')
+	GOGC=400 $(GO) test -p 4 -vet=off -short $$($(GO) list ./... | grep -vE '/(e2e|simulation|repocheck)$$')
 
 # The race detector of Go 1.26 can crash when two timers of a synctest bubble fire at once. Go 1.27 fixes that
 # (https://github.com/golang/go/issues/78156).
@@ -63,13 +54,13 @@ UNRACED = cmd/pyvnode cmd/pyvnode/% ledger/book/report ledger/count \
 RACE_GO = GOGC=400 GOTOOLCHAIN=go1.27.3+auto CGO_ENABLED=1 $(GO)
 race: ## run the tests of concurrent code with the race detector; needs a C compiler, and downloads a newer Go
 	$(RACE_GO) test -race -vet=off -p 3 -shuffle=on -timeout 20m ./p2p $(filter-out $(addprefix $(shell $(GO) list -m)/,$(UNRACED)),$(shell $(GO) list ./...))
-	$(RACE_GO) test -race -vet=off -run '^TestNodesKilled_Long$$' ./cmd/pyvnode/e2e
+	$(RACE_GO) test -race -vet=off -run '^TestNodesKilled$$' ./cmd/pyvnode/e2e
 
 # CI races only the packages in which most goroutines meet, and compiles them ahead while other tests wait.
 RACE_CORE = ./p2p ./p2p/relay ./node ./node/core ./ledger/store ./ledger/count/livecount ./legacy ./node/core/records/intake \
 	./node/apps/ballots/casting ./node/core/tlog/cosign ./node/frontend/console/feed
 race-core: ## run the race detector on the most concurrent packages only, as CI does
-	$(RACE_GO) test -race -vet=off -p 2 -shuffle=on -timeout 30m -skip '_Long$$' $(RACE_CORE)
+	$(RACE_GO) test -race -vet=off -p 2 -shuffle=on -timeout 30m -short $(RACE_CORE)
 
 race-build:
 	$(RACE_GO) build -race $(RACE_CORE)

@@ -33,6 +33,7 @@ import (
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/frontend/web/public"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 	"pyvnode/node/services/audience"
 	"pyvnode/p2p"
 )
@@ -318,7 +319,11 @@ func TestAudienceOfPublicNetwork(t *testing.T) {
 	s.refused(chooseAudience(t, s.nodes[0], marked("book"), audience.Members), "public-network")
 }
 
-func TestAudienceOfPrivateNetwork_Long(t *testing.T) {
+func TestAudienceOfPrivateNetwork(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	s := newMarkedSite(t, true)
 	n := s.nodes[0]
@@ -344,7 +349,11 @@ func TestAudienceOfPrivateNetwork_Long(t *testing.T) {
 	s.walkCast(nil).want(t, "a stranger, after the vote was restricted")
 }
 
-func TestAudienceRecountsWithMemberLink_Long(t *testing.T) {
+func TestAudienceRecountsWithMemberLink(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	s := newMarkedSite(t, true)
 	site, link := s.nodes[0].pages.public.URL(), memberLinkOf(t, s.nodes[0], false)
@@ -428,10 +437,10 @@ func TestAudienceAfterHandover(t *testing.T) {
 	must(t, err)
 	p := runParty(t, dir)
 	e := p.elections.Office(p.host.Writer)
-	roof := nodetest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: nodetest.Roof()}).Ballot.ID.String()
-	nodetest.VoteAtDesk(t, e, roof, nodetest.Choosing("Yes")...)
-	nodetest.Act(t, e, ballots.Act{Action: election.ActionClosing, Ballot: roof})
-	nodetest.Act(t, e, ballots.Act{Action: election.ActionClose, Ballot: roof})
+	roof := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: ballottest.Roof()}).Ballot.ID.String()
+	ballottest.VoteAtDesk(t, e, roof, ballottest.Choosing("Yes")...)
+	ballottest.Act(t, e, ballots.Act{Action: election.ActionClosing, Ballot: roof})
+	ballottest.Act(t, e, ballots.Act{Action: election.ActionClose, Ballot: roof})
 	fees, err := p.books.Books(p.host.Writer).Act(t.Context(), books.BookAct{Create: &books.NewBook{Title: "Fees"}}, nil)
 	must(t, err)
 	must(t, chooseAudience(t, p.Running, "Fees", audience.Everyone))

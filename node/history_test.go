@@ -16,7 +16,7 @@ import (
 	"pyvnode/node/core/network/change"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/tlog/tiles"
-	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 )
 
 // After a handover, public addresses keep their meaning, ballots stay listed, and the key share of an
@@ -30,12 +30,12 @@ func TestHistoryAfterHandover(t *testing.T) {
 	must(t, err)
 	p := runParty(t, dir)
 	e := p.elections.Office(p.host.Writer)
-	roof := nodetest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: nodetest.Roof()}).Ballot.ID.String()
-	nodetest.VoteAtDesk(t, e, roof, nodetest.Choosing("Yes", "Yes", "No")...)
-	nodetest.Act(t, e, ballots.Act{Action: election.ActionClosing, Ballot: roof})
-	nodetest.Act(t, e, ballots.Act{Action: election.ActionClose, Ballot: roof})
-	secret := &ballots.BallotDraft{Title: "Chair", Late: true, Sealed: &ballots.DraftSealed{}, Questions: nodetest.Roof().Questions}
-	chair := nodetest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: secret}).Ballot.ID
+	roof := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: ballottest.Roof()}).Ballot.ID.String()
+	ballottest.VoteAtDesk(t, e, roof, ballottest.Choosing("Yes", "Yes", "No")...)
+	ballottest.Act(t, e, ballots.Act{Action: election.ActionClosing, Ballot: roof})
+	ballottest.Act(t, e, ballots.Act{Action: election.ActionClose, Ballot: roof})
+	secret := &ballots.BallotDraft{Title: "Chair", Late: true, Sealed: &ballots.DraftSealed{}, Questions: ballottest.Roof().Questions}
+	chair := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: secret}).Ballot.ID
 	await(t, "the secret ballot opens", func() bool {
 		_, err := e.Act(t.Context(), ballots.Act{Action: election.ActionOpen, Ballot: chair.String()}, nil)
 		return err == nil

@@ -212,7 +212,11 @@ func TestMeetingOnThreeNodes(t *testing.T) {
 	}
 }
 
-func TestStalledTrusteeIsOmitted_Long(t *testing.T) {
+func TestStalledTrusteeIsOmitted(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	r := newMeetingRig(t, 3, true)
 	writeFile(t, r.options[2].Data, trustee.Dir, "a file, so that no key share can be stored")
@@ -238,8 +242,12 @@ func TestStalledTrusteeIsOmitted_Long(t *testing.T) {
 	}
 }
 
-// TestModifiedOffice_Long writes items that the office's own checks would refuse.
-func TestModifiedOffice_Long(t *testing.T) {
+// TestModifiedOffice writes items that the office's own checks would refuse.
+func TestModifiedOffice(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	r := newMeetingRig(t, 3, true)
 	r.convene(ballots.BallotDraft{Meeting: &ballots.DraftMeeting{Secret: true}}, 4, nil)
@@ -345,8 +353,12 @@ func TestItemWithoutItsKeyIsStopped(t *testing.T) {
 	r.want(r.close(), "yes 3, no 0, abstain 0 of 3: carried")
 }
 
-// TestChairGoesOnWithoutATrustee_Long repeats an amendment whose decryption waits for an offline trustee.
-func TestChairGoesOnWithoutATrustee_Long(t *testing.T) {
+// TestChairGoesOnWithoutATrustee repeats an amendment whose decryption waits for an offline trustee.
+func TestChairGoesOnWithoutATrustee(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	r := newMeetingRig(t, 3, true)
 	r.convene(ballots.BallotDraft{Meeting: &ballots.DraftMeeting{Threshold: 3}}, 3, nil)

@@ -92,7 +92,11 @@ func walkProtocols(t *testing.T, r *Running, key ed25519.PrivateKey) (found []pr
 	return found
 }
 
-func TestProtocolWalk_Long(t *testing.T) {
+func TestProtocolWalk(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	for _, private := range []bool{false, true} {
 		t.Run(fmt.Sprint("private=", private), func(t *testing.T) {

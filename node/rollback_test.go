@@ -98,7 +98,11 @@ func (r *readersRig) answer(lost bool) {
 	must(r, err)
 }
 
-func TestEveryRollbackHasTheSameConsequences_Long(t *testing.T) {
+func TestEveryRollbackHasTheSameConsequences(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	for name, way := range map[string]struct {
 		cause string
@@ -180,7 +184,11 @@ func TestSolePartyNeverSettlesItsDoubt(t *testing.T) {
 	}
 }
 
-func TestPartnerInDoubtSignsItsNoticeWhenVotingEnds_Long(t *testing.T) {
+func TestPartnerInDoubtSignsItsNoticeWhenVotingEnds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	r := newReadersRig(t, 3)
 	r.stop(2)
@@ -196,7 +204,11 @@ func TestPartnerInDoubtSignsItsNoticeWhenVotingEnds_Long(t *testing.T) {
 	})
 }
 
-func TestPartiesPutBackTogetherKeepTheirDoubt_Long(t *testing.T) {
+func TestPartiesPutBackTogetherKeepTheirDoubt(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	r := newReadersRig(t, 2)
 	r.awaitAdmitted(1, allReaders)

@@ -21,9 +21,13 @@ func (r *meetingRig) certify(node int, at string) error {
 	return err
 }
 
-// TestPartiesCertifyMeeting_Long lets two of three parties sign a meeting without conferring. The third was
+// TestPartiesCertifyMeeting lets two of three parties sign a meeting without conferring. The third was
 // offline, and comes to the same summary, as does the second verifier.
-func TestPartiesCertifyMeeting_Long(t *testing.T) {
+func TestPartiesCertifyMeeting(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	r := newMeetingRig(t, 3, true)
 	r.convene(ballots.BallotDraft{Meeting: new(ballots.DraftMeeting)}, 5, nil)

@@ -136,9 +136,13 @@ func eventually(t *testing.T, what string, holds func() bool) {
 	}
 }
 
-// TestRestoredNodeFollowsTwoHandovers_Long replaces the key of a party and then renames the network, while
+// TestRestoredNodeFollowsTwoHandovers replaces the key of a party and then renames the network, while
 // that party's node is lost. Its backup then catches up, through a party that has a new key too.
-func TestRestoredNodeFollowsTwoHandovers_Long(t *testing.T) {
+func TestRestoredNodeFollowsTwoHandovers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	ctx, home := t.Context(), shortTempDir(t)
 	dir := func(name string) string { return filepath.Join(home, name) }

@@ -231,8 +231,12 @@ func rowsBody(rows ledger.Frontier) (body []byte) {
 	return body
 }
 
-// TestForgedDisputes_Long: nobody but its origin adds to the disputed part of a log.
-func TestForgedDisputes_Long(t *testing.T) {
+// TestForgedDisputes: nobody but its origin adds to the disputed part of a log.
+func TestForgedDisputes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	h, d := alone(t, 1)
 	mallory := h.branch(t, 2)

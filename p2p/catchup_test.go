@@ -70,7 +70,11 @@ func (c *catchUp) expectFrozen(n *p2ptest.Node, at uint64) {
 	})
 }
 
-func TestCatchUp_Long(t *testing.T) {
+func TestCatchUpOfLongLog(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))
 	log := aliceSigned(t, g, catchUpEntries).Entries

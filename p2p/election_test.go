@@ -333,9 +333,13 @@ func (p *party) kill() {
 	p.start(p2p.Options{})
 }
 
-// TestElectionKilled_Long: whichever node is killed between any two steps, the election goes on, and
+// TestElectionKilled: whichever node is killed between any two steps, the election goes on, and
 // nothing is said twice.
-func TestElectionKilled_Long(t *testing.T) {
+func TestElectionKilled(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	for who := range 3 { // the registrar, a desk, a cosigner
 		synctest.Test(t, func(t *testing.T) {
@@ -590,11 +594,15 @@ func TestDeskForks(t *testing.T) {
 	})
 }
 
-// TestElections_Long: whatever liars among the cosigners do, up to as many as the network withstands,
+// TestElections: whatever liars among the cosigners do, up to as many as the network withstands,
 // while nodes are cut off, slow, killed and restarted: what was safe before the end was announced
 // counts in the close, nothing made after enough views does, and all honest nodes compute the same
 // bytes. PYVNODE_SIMS is how many histories are tried.
-func TestElections_Long(t *testing.T) {
+func TestElections(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	for i := range max(1, sims(t)/2) {
 		seed := uint64(31_000 + i)
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

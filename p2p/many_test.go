@@ -47,10 +47,14 @@ func openGenesis(tb testing.TB, members ...string) *ledger.Genesis {
 	return ledgertest.Genesis(tb, doc)
 }
 
-// TestManyLogs_Long: a newcomer gets all of a network of many logs, of which everyone cites others, from
+// TestManyLogs: a newcomer gets all of a network of many logs, of which everyone cites others, from
 // one node that has them; and whatever part it holds already, the rest. PYVNODE_LOGS is how many
 // logs the greatest network has.
-func TestManyLogs_Long(t *testing.T) {
+func TestManyLogs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	most := ledgertest.Number(t, "PYVNODE_LOGS", 3000)
 	for _, logs := range []int{1200, most}[:1+1/ledgertest.Stride] {
 		for _, held := range []string{"nothing", "the first half", "every other"} {
@@ -86,10 +90,14 @@ func ingest(t *testing.T, n *p2ptest.Node, e ...*ledger.Entry) error {
 	return err
 }
 
-// TestManyStallingPeers_Long: however many strangers make a node wait, whether each brings nothing, or
+// TestManyStallingPeers: however many strangers make a node wait, whether each brings nothing, or
 // what cites an entry that nobody has, or rows, one after the other, an honest peer's entries come
 // soon; and the strangers are asked less and less.
-func TestManyStallingPeers_Long(t *testing.T) {
+func TestManyStallingPeers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	for how, stalling := range map[string]int{"nothing": 20, "citations of what nobody has": 40, "rows": 10} {
 		t.Run(how, func(t *testing.T) {
 			t.Parallel()

@@ -149,9 +149,13 @@ func TestFork(t *testing.T) {
 	p2ptest.Agree(t, nodes, 11)
 }
 
-// TestSlowPullIsVerified_Long: what comes in one pull with entries that cite disputed ones has its
+// TestSlowPullIsVerified: what comes in one pull with entries that cite disputed ones has its
 // signatures checked too, even if nothing comes after it.
-func TestSlowPullIsVerified_Long(t *testing.T) {
+func TestSlowPullIsVerified(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sim := p2ptest.NewSim(t, 12)
@@ -191,10 +195,14 @@ func TestSlowPullIsVerified_Long(t *testing.T) {
 	})
 }
 
-// TestDeepFork_Long: both branches of a fork are thousands of entries long, and honest nodes built on
+// TestDeepFork: both branches of a fork are thousands of entries long, and honest nodes built on
 // each before they met, over links of 40 ms there and back. What is cited comes by the hundred, or
 // it would never come within a turn.
-func TestDeepFork_Long(t *testing.T) {
+func TestDeepFork(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sim := p2ptest.NewSim(t, 7)

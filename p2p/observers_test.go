@@ -196,7 +196,11 @@ func TestObserversNoticeAStoppedParty(t *testing.T) {
 	})
 }
 
-func TestCosignersComeFirst_Long(t *testing.T) {
+func TestCosignersComeFirst(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	simulateObserved(t, 2, 2_000_000, func(o *observed) {
 		batch := func(limit time.Duration) time.Duration {
@@ -218,9 +222,13 @@ func TestCosignersComeFirst_Long(t *testing.T) {
 	})
 }
 
-// TestDistantNewcomer_Long compares a paced first sync with the plain stream of a party that has no
+// TestDistantNewcomer compares a paced first sync with the plain stream of a party that has no
 // cosigners, which is what older releases send.
-func TestDistantNewcomer_Long(t *testing.T) {
+func TestDistantNewcomer(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	limit := time.Minute
 	for parties := 1; parties <= 2; parties++ {
@@ -239,7 +247,11 @@ func TestDistantNewcomer_Long(t *testing.T) {
 	}
 }
 
-func TestDistantNewcomerOfAWritingParty_Long(t *testing.T) {
+func TestDistantNewcomerOfAWritingParty(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	const history = 8000
 	firstSync := func(writing bool) (took time.Duration) {
@@ -270,7 +282,11 @@ func TestDistantNewcomerOfAWritingParty_Long(t *testing.T) {
 	}
 }
 
-func TestObserversOfAFullParty_Long(t *testing.T) {
+func TestObserversOfAFullParty(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	simulateObserved(t, 1, 0, func(o *observed) {
 		party := o.parties[0]
@@ -308,8 +324,12 @@ func TestObserversOfAFullParty_Long(t *testing.T) {
 	})
 }
 
-// TestManyObservers_Long is a small case of the audience that "make bench" simulates.
-func TestManyObservers_Long(t *testing.T) {
+// TestManyObservers is a small case of the audience that "make bench" simulates.
+func TestManyObservers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	simulateObserved(t, ledgertest.Number(t, "PYVNODE_PARTIES", 2), 0, func(o *observed) {
 		o.join(ledgertest.Number(t, "PYVNODE_OBSERVERS", 70), 10)
@@ -338,7 +358,11 @@ func TestManyObservers_Long(t *testing.T) {
 	})
 }
 
-func TestAllPartiesConnect_Long(t *testing.T) {
+func TestAllPartiesConnect(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		o := &observed{T: t, sim: p2ptest.NewSim(t, 1)}

@@ -97,7 +97,11 @@ func asks(t *testing.T, theirs *view) (s *session, questions, rows *int) {
 
 // A node reconstructs a peer's frontier of up to 200,000 logs. If few logs differ, few rows are sent,
 // and a pull request covers every missing log with a small number of ranges.
-func TestOutline_Long(t *testing.T) {
+func TestOutline(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice"))
 	s, _, err := store.Open(t.Context(), storetest.NewMemory(), g, store.Options{})

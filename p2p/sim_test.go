@@ -144,10 +144,14 @@ func converge(t *testing.T, seed uint64, honest, liars, steps int) {
 	t.Logf("%d puts, lies %v, %d accused, agreed %v after healing", puts, lies, len(accused), took.Round(time.Millisecond))
 }
 
-// TestConvergeOpen_Long: the same in open networks, where strangers by the thousand write a little each,
+// TestConvergeOpen: the same in open networks, where strangers by the thousand write a little each,
 // some of whom lie, and the nodes themselves are named nowhere. PYVNODE_STRANGERS is how many there
 // are, at least.
-func TestConvergeOpen_Long(t *testing.T) {
+func TestConvergeOpen(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	count := ledgertest.Number(t, "PYVNODE_STRANGERS", 2000/ledgertest.Stride)
 	for seed := range uint64(max(1, sims(t)/16)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

@@ -6,7 +6,11 @@ import (
 	"time"
 )
 
-func TestTrafficAmongThirteenParties_Long(t *testing.T) {
+func TestTrafficAmongThirteenParties(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		parties := names("party", 13)

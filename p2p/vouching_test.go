@@ -355,11 +355,15 @@ func (w *town) confirmed(what string, all []place, within time.Duration) time.Du
 	return time.Since(begin)
 }
 
-// TestConfirmed_Long: whatever liars among the cosigners tell whom, and whoever is away, cut off, slow
+// TestConfirmed: whatever liars among the cosigners tell whom, and whoever is away, cut off, slow
 // or restarted: what was confirmed stays backed, never are two branches backed, nobody honest is
 // accused, and in the end all honest nodes say the same of every entry, have confirmed all of it in
 // time, and fall silent.
-func TestConfirmed_Long(t *testing.T) {
+func TestConfirmed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	for _, size := range []struct{ honest, members, liars, copies, steps, part int }{
 		{5, 0, 2, 0, 60, 2}, {5, 0, 1, 1, 60, 2}, {14, 0, 5, 1, 40, 4}, {18, 25, 4, 3, 10, 8},
 	} {
@@ -498,12 +502,16 @@ func (w *town) settle(copies []*party) {
 		len(w.honest[0].known), events, slices.Max(written), len(w.honest[0].Store.Evidence()), disputed, w.lapsed, agreed.Round(time.Millisecond), took.Round(time.Millisecond))
 }
 
-// TestTwoFaces_Long: liars show each half of the honest cosigners, which cannot hear each other, another
+// TestTwoFaces: liars show each half of the honest cosigners, which cannot hear each other, another
 // branch of one log, and vouch for both. If there are no more of them than the network withstands,
 // only the branch that is shown to more of the others is backed and confirmed. When the liars are
 // frozen it lapses, where they are needed, and is confirmed again. With one liar more both branches are confirmed where they were
 // shown. Then there is an alarm on every honest node, and it names all liars and nobody else.
-func TestTwoFaces_Long(t *testing.T) {
+func TestTwoFaces(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	for _, cosigners := range []int{4, 7, 10, 20}[:min(4, 1+sims(t)/2)] {
 		for more := range 2 {
 			t.Run(fmt.Sprintf("%d cosigners, %d too many", cosigners, more), func(t *testing.T) {
@@ -829,9 +837,13 @@ func TestBothBranches(t *testing.T) {
 	})
 }
 
-// TestWitnessFlood_Long checks that a Byzantine party's witness entries cause no honest ones, that its
+// TestWitnessFlood checks that a Byzantine party's witness entries cause no honest ones, that its
 // records cannot push honest cosigners beyond their budget, and that other records are still confirmed.
-func TestWitnessFlood_Long(t *testing.T) {
+func TestWitnessFlood(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := found(t, 5, names("node", 4), nil, names("liar", 1))

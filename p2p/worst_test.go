@@ -27,13 +27,14 @@ const (
 	worstMemory = 384 << 20
 )
 
-// TestWorstPeers_Long reaches the product of the bounds for streams on which nobody reads, with logs of
+// TestWorstPeers reaches the product of the bounds for streams on which nobody reads, with logs of
 // entries as long as there may be. The test runs by itself, because it looks at the heap of the
 // process.
-func TestWorstPeers_Long(t *testing.T) {
+func TestWorstPeers(t *testing.T) {
 	if testing.Short() {
-		t.Skip("it opens 288 streams")
+		t.Skip("long test")
 	}
+
 	const logs = 1100
 	g := openGenesis(t)
 	dir := filepath.Join(t.TempDir(), "db")

@@ -15,7 +15,11 @@ import (
 
 // The audit and the Python verifier agree on whether an earlier ledger, with or without frozen logs, is
 // the one that its successor names.
-func TestEarlierLedgerMatchesItsSuccessor_Long(t *testing.T) {
+func TestEarlierLedgerMatchesItsSuccessor(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	check := func(err error) {
 		t.Helper()

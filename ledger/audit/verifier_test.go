@@ -36,9 +36,13 @@ func judged(t *testing.T, name string, file []byte) ledgertest.Case {
 	return c
 }
 
-// TestVerifier_Long checks that the Python verifier accepts and rejects the same entry files as an
+// TestVerifier checks that the Python verifier accepts and rejects the same entry files as an
 // audit. The files hold ledgers with forks, either intact or altered by somebody who has all keys.
-func TestVerifier_Long(t *testing.T) {
+func TestVerifier(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	var g *ledger.Genesis
 	var cases []ledgertest.Case

@@ -59,8 +59,12 @@ func asked(t *testing.T, name string, args ...string) [][]string {
 	return rows
 }
 
-// TestOtherPrograms_Long: hledger and beancount come to the same balances as the book, for each account and fund.
-func TestOtherPrograms_Long(t *testing.T) {
+// TestOtherPrograms: hledger and beancount come to the same balances as the book, for each account and fund.
+func TestOtherPrograms(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	for _, p := range programs {
 		t.Run(p.name, func(t *testing.T) {

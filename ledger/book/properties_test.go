@@ -72,9 +72,13 @@ func TestInvariants(t *testing.T) {
 	})
 }
 
-// TestNonInterference_Long checks that a stranger's records change no book and no other party's
+// TestNonInterference checks that a stranger's records change no book and no other party's
 // verdict, even if the parties cite those records, or the stranger copies theirs.
-func TestNonInterference_Long(t *testing.T) {
+func TestNonInterference(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	eachHistory(t, 40, 160, func(t *testing.T, seed uint64, _ *history) {
 		h := historyOf(t, seed, 160, stranger)

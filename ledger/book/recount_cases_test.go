@@ -81,9 +81,13 @@ func compareRareCases(t *testing.T, v *recounttest.Verifier) {
 	}
 }
 
-// TestRecountBroughtForward_Long compares the programs on a book that is brought forward into another
+// TestRecountBroughtForward compares the programs on a book that is brought forward into another
 // network, correctly or with one mistake (rule B16).
-func TestRecountBroughtForward_Long(t *testing.T) {
+func TestRecountBroughtForward(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	v := recounttest.NewVerifier(t)
 	for _, mistake := range []string{"none", "end", "fund", "balance", "reversed", "pledge", "period"} {

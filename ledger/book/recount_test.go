@@ -12,9 +12,13 @@ import (
 	"pyvnode/ledger/recounttest"
 )
 
-// TestRecountBooks_Long compares the Go and the Python count on random books. It reports the verdicts
+// TestRecountBooks compares the Go and the Python count on random books. It reports the verdicts
 // that no random book reaches, and requires the fixed cases to reach them.
-func TestRecountBooks_Long(t *testing.T) {
+func TestRecountBooks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	v := recounttest.NewVerifier(t)
 	for _, seed := range recounttest.Seeds(t, 40) {
@@ -33,8 +37,12 @@ func TestRecountBooks_Long(t *testing.T) {
 	}
 }
 
-// TestRecountVectors_Long checks the published books with both programs.
-func TestRecountVectors_Long(t *testing.T) {
+// TestRecountVectors checks the published books with both programs.
+func TestRecountVectors(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	v := recounttest.NewVerifier(t)
 	for name, generate := range map[string]func() []byte{

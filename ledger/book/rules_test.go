@@ -67,9 +67,13 @@ func TestNotes(t *testing.T) {
 	})
 }
 
-// TestOlderNodes_Long checks that nodes which support only the first rules compute the same balances
+// TestOlderNodes checks that nodes which support only the first rules compute the same balances
 // and verdicts for the books that they count, regardless of books with newer rules.
-func TestOlderNodes_Long(t *testing.T) {
+func TestOlderNodes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	eachHistory(t, 60, 250, func(t *testing.T, seed uint64, h *history) {
 		now, before := newFed(h), newFed(h)

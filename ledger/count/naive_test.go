@@ -191,10 +191,14 @@ func (h *history) shuffled(r *rand.Rand) []int {
 	return order
 }
 
-// TestCounterByDefinition_Long compares the counter, which is fed entry by entry in any order, with a
+// TestCounterByDefinition compares the counter, which is fed entry by entry in any order, with a
 // naive implementation of the definitions: after some of the entries, after all of them, and in the
 // causal past of one entry.
-func TestCounterByDefinition_Long(t *testing.T) {
+func TestCounterByDefinition(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	for seed := uint64(0); seed < 70; seed += ledgertest.Stride {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

@@ -358,9 +358,13 @@ func agreement(t *testing.T, seed uint64, h *history) {
 	}
 }
 
-// TestHistoriesReachAll_Long checks that the generated histories reach every verdict in the
+// TestHistoriesReachAll checks that the generated histories reach every verdict in the
 // catalogue, so that comparisons on them are meaningful.
-func TestHistoriesReachAll_Long(t *testing.T) {
+func TestHistoriesReachAll(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	missing := map[string]bool{}
 	for _, w := range election.Catalogue {

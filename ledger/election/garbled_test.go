@@ -11,9 +11,13 @@ import (
 	"pyvnode/ledger/ledgertest"
 )
 
-// TestGarbled_Long checks that garbled records never abort a count or make its sums wrong. Otherwise
+// TestGarbled checks that garbled records never abort a count or make its sums wrong. Otherwise
 // one party could stop all nodes.
-func TestGarbled_Long(t *testing.T) {
+func TestGarbled(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	garbled := func(t *testing.T, seed uint64, h *history) {
 		t.Helper()
 		r := rand.New(rand.NewPCG(seed, 23))

@@ -257,9 +257,13 @@ func (w *wild) beside(t *testing.T, g *count.Graph, ev *Events, ballot record.Co
 	return live
 }
 
-// TestLiveEqualsFresh_Long checks that an incremental count always equals a count from scratch, and
+// TestLiveEqualsFresh checks that an incremental count always equals a count from scratch, and
 // that its sums add up.
-func TestLiveEqualsFresh_Long(t *testing.T) {
+func TestLiveEqualsFresh(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	status, refused := map[Phase]int{}, map[string]int{}
 	for seed := range uint64(150) {

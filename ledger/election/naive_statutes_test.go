@@ -273,8 +273,12 @@ func statutesSeeded(seed uint64, steps int) *history {
 	return (&history{choose: rand.New(rand.NewPCG(seed, 23)), statutes: true}).run(steps)
 }
 
-// TestStatutesAgreement_Long is [TestAgreement] for ballots with rules version 3.
-func TestStatutesAgreement_Long(t *testing.T) {
+// TestStatutesAgreement is [TestAgreement] for ballots with rules version 3.
+func TestStatutesAgreement(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	type kind struct {
 		motion  string

@@ -108,9 +108,13 @@ func compareRareCases(t *testing.T, v *recounttest.Verifier) {
 	s.compare(v, "sum-before-opening")
 }
 
-// TestRecountFails_Long checks that the verifier does not silently skip a ballot that it cannot
+// TestRecountFails checks that the verifier does not silently skip a ballot that it cannot
 // count.
-func TestRecountFails_Long(t *testing.T) {
+func TestRecountFails(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	v := recounttest.NewVerifier(t)
 	s := newMixedRoll(t)
@@ -132,7 +136,11 @@ func TestRecountFails_Long(t *testing.T) {
 	}
 }
 
-func TestRecountComplaint_Long(t *testing.T) {
+func TestRecountComplaint(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	v := recounttest.NewVerifier(t)
 	s := newSecret(t, nil)
@@ -151,9 +159,13 @@ func TestRecountComplaint_Long(t *testing.T) {
 	}
 }
 
-// TestRecountTwoCloses_Long compares the Go and the Python count on rule S9. The registrar forks its
+// TestRecountTwoCloses compares the Go and the Python count on rule S9. The registrar forks its
 // log into two closes, of which only the second has enough backers for a vote. Anna vouches for both.
-func TestRecountTwoCloses_Long(t *testing.T) {
+func TestRecountTwoCloses(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	v := recounttest.NewVerifier(t)
 	s := newSecret(t, nil)

@@ -15,9 +15,13 @@ import (
 
 var forkingParties = []string{"alice", "bob", "mallory", "trudy"}
 
-// TestRecountConfirmation_Long checks the published vectors for confirmation with the Go and the
+// TestRecountConfirmation checks the published vectors for confirmation with the Go and the
 // Python count. It is here because the tests of package count would otherwise have to link a store.
-func TestRecountConfirmation_Long(t *testing.T) {
+func TestRecountConfirmation(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	v := recounttest.NewVerifier(t)
 	for _, c := range []struct {

@@ -16,9 +16,13 @@ import (
 	"pyvnode/ledger/recounttest"
 )
 
-// TestRecountMeetings_Long compares the Go and the Python count on random meetings, and on their signed
+// TestRecountMeetings compares the Go and the Python count on random meetings, and on their signed
 // summaries.
-func TestRecountMeetings_Long(t *testing.T) {
+func TestRecountMeetings(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	v := recounttest.NewVerifier(t)
 	states := map[election.ItemState]int{}
@@ -38,8 +42,12 @@ func TestRecountMeetings_Long(t *testing.T) {
 	}
 }
 
-// TestRecountMeetingVectors_Long checks the published meetings with the Go and the Python count.
-func TestRecountMeetingVectors_Long(t *testing.T) {
+// TestRecountMeetingVectors checks the published meetings with the Go and the Python count.
+func TestRecountMeetingVectors(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	v := recounttest.NewVerifier(t)
 	for name, seed := range map[string]uint64{"ranked": 0, "tellers": 2, "amendments": 4} {

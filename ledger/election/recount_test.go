@@ -16,9 +16,13 @@ import (
 	"pyvnode/ledger/recounttest"
 )
 
-// TestRecountBallots_Long compares the Go and the Python count on random ballots. It reports the
+// TestRecountBallots compares the Go and the Python count on random ballots. It reports the
 // verdicts that the random ballots do not reach, and requires the fixed cases to reach them.
-func TestRecountBallots_Long(t *testing.T) {
+func TestRecountBallots(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	v := recounttest.NewVerifier(t)
 	for _, seed := range recounttest.Seeds(t, 60) {
@@ -104,8 +108,12 @@ func comparePublished(t *testing.T, v *recounttest.Verifier) {
 	}
 }
 
-// TestRecountWrongShares_Long compares the Go and the Python count on each path through rule S8.
-func TestRecountWrongShares_Long(t *testing.T) {
+// TestRecountWrongShares compares the Go and the Python count on each path through rule S8.
+func TestRecountWrongShares(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	v := recounttest.NewVerifier(t)
 	for _, c := range []struct {

@@ -9,8 +9,12 @@ import (
 	"pyvnode/ledger/ledgertest"
 )
 
-// TestRecountText_Long checks the verifier's report for people. The comparisons read only its JSON.
-func TestRecountText_Long(t *testing.T) {
+// TestRecountText checks the verifier's report for people. The comparisons read only its JSON.
+func TestRecountText(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	python, dir := ledgertest.FindVerifier(t)
 	for _, c := range []struct{ vector, want, unwanted string }{

@@ -14,8 +14,12 @@ import (
 	"pyvnode/ledger/sealed/ceremony"
 )
 
-// TestSealedAgreement_Long is [TestAgreement] for sealed ballots.
-func TestSealedAgreement_Long(t *testing.T) {
+// TestSealedAgreement is [TestAgreement] for sealed ballots.
+func TestSealedAgreement(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	opened := 0
 	for seed := range histories(t, 16) {

@@ -12,9 +12,13 @@ import (
 	"pyvnode/ledger/count"
 )
 
-// TestPartEqualsWhole_Long checks, after every entry of random histories, that queries for one event
+// TestPartEqualsWhole checks, after every entry of random histories, that queries for one event
 // and for all events agree with the whole result.
-func TestPartEqualsWhole_Long(t *testing.T) {
+func TestPartEqualsWhole(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	told := map[count.Reason]int{}
 	for seed := range uint64(30) {

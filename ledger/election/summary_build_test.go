@@ -110,7 +110,11 @@ func (h *hall) bytesOf(s *election.Summarised) []byte {
 	return raw
 }
 
-func TestSummary_Long(t *testing.T) {
+func TestSummary(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	h := newHall(t, nil)
 	for _, voter := range []string{"ana", "cy"} { // the office never checks cy in

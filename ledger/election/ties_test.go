@@ -112,9 +112,13 @@ func verifierCase(t *testing.T, name string, r *election.Result, decisions []ele
 	}
 }
 
-// TestOutcomeProperties_Long settles the ties of random elections one by one, and has the Python verifier
+// TestOutcomeProperties settles the ties of random elections one by one, and has the Python verifier
 // repeat every step.
-func TestOutcomeProperties_Long(t *testing.T) {
+func TestOutcomeProperties(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	var cases []map[string]any
 	seen := map[string]int{}

@@ -11,7 +11,11 @@ import (
 	"pyvnode/ledger/record"
 )
 
-func TestBallot_Long(t *testing.T) {
+func TestBallot(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	honest := Party{Name: "r", Cosigner: true, Depth: 4}
 	forking := Party{Name: "r", Cosigner: true, Byzantine: true, Depth: 3}
 	outside := Party{Name: "r", Byzantine: true, Depth: 2}

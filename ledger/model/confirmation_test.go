@@ -18,7 +18,11 @@ import (
 	"pyvnode/ledger/store/storetest"
 )
 
-func TestConfirmation_Long(t *testing.T) {
+func TestConfirmation(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	writer := Party{Name: "w", Byzantine: true, Depth: 1}
 	traitor := Party{Name: "d", Cosigner: true, Byzantine: true, Depth: 2}
 	network := func(quorum int, honest []Party, byzantine ...Party) *Network {

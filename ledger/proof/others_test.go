@@ -14,10 +14,14 @@ import (
 	"pyvnode/ledger/proof"
 )
 
-// TestTorchwood_Long gives receipts and their network's policy to the third-party tool Torchwood. The
+// TestTorchwood gives receipts and their network's policy to the third-party tool Torchwood. The
 // tool must accept them, and reject every receipt in which a byte of the proof was changed. It
 // requires signatures from all logs in a policy, so the test's policy names only the receipts' log.
-func TestTorchwood_Long(t *testing.T) {
+func TestTorchwood(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	g, entries, s := cosignedLog(t, 7, "bob", "carol", "dave")
 	var text bytes.Buffer

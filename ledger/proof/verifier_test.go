@@ -11,9 +11,13 @@ import (
 	"pyvnode/ledger/proof"
 )
 
-// TestVerifier_Long checks that the Python verifier gives the same reasons for receipts as this
+// TestVerifier checks that the Python verifier gives the same reasons for receipts as this
 // package, and accepts the same evidence, for the kinds that it checks.
-func TestVerifier_Long(t *testing.T) {
+func TestVerifier(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	ledgertest.VerifierFile(t, vectorsFile)
 	w := newWorld(t)

@@ -59,9 +59,13 @@ func TestShareProofVector(t *testing.T) {
 	}
 }
 
-// TestProofsFile_Long has the Python verifier check proofs, also of an empty sum, whose factors are the
+// TestProofsFile has the Python verifier check proofs, also of an empty sum, whose factors are the
 // identity.
-func TestProofsFile_Long(t *testing.T) {
+func TestProofsFile(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	w := newWorld(t, 1, 2, 2, question(1, 0, 1), question(2, 0, 1))
 	var cases []ledgertest.Case

@@ -18,10 +18,14 @@ import (
 	"pyvnode/ledger/store/storetest"
 )
 
-// TestRecords_Long compares the view of records, in which several entries may hold one record, with a
+// TestRecords compares the view of records, in which several entries may hold one record, with a
 // list of all entries in their order of arrival. It covers copies by other nodes, different contents
 // under one header, different kinds, queries at any moment, and reopening.
-func TestRecords_Long(t *testing.T) {
+func TestRecords(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob", "carol"))
 	drafts := map[string][]*ledger.Draft{}

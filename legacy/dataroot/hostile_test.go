@@ -61,9 +61,13 @@ func frame(key, data string, right bool) []byte {
 	return out
 }
 
-// TestCheckHostile_Long has directories that were made to take memory, output and time: each is checked
+// TestCheckHostile has directories that were made to take memory, output and time: each is checked
 // within bounds, and what is wrong with it is counted and named.
-func TestCheckHostile_Long(t *testing.T) { // alone, since it measures memory
+func TestCheckHostile(t *testing.T) { // alone, since it measures memory
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	for name, c := range map[string]struct {
 		make func(t *testing.T, dir string)
 		want string // in a finding

@@ -85,8 +85,12 @@ func TestFetch(t *testing.T) {
 	})
 }
 
-// TestFetchLargeChain_Long: fetching many records does not keep new ones from being sent.
-func TestFetchLargeChain_Long(t *testing.T) {
+// TestFetchLargeChain: fetching many records does not keep new ones from being sent.
+func TestFetchLargeChain(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		x := newExchange()

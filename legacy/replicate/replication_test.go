@@ -173,9 +173,13 @@ func TestReplication(t *testing.T) {
 	})
 }
 
-// TestReplicationDown_Long: a server that is down is tried again with growing pauses, and gets
+// TestReplicationDown: a server that is down is tried again with growing pauses, and gets
 // everything when it is back; the others do not wait for it.
-func TestReplicationDown_Long(t *testing.T) {
+func TestReplicationDown(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		x := newExchange()
@@ -209,10 +213,14 @@ func TestReplicationDown_Long(t *testing.T) {
 	})
 }
 
-// TestReplicationRefused_Long: a record that a server refuses does not hold up those after it, is
+// TestReplicationRefused: a record that a server refuses does not hold up those after it, is
 // offered again with growing pauses, and given up after four days, or taken when the server has
 // changed its mind.
-func TestReplicationRefused_Long(t *testing.T) {
+func TestReplicationRefused(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		x, dir := newExchange(), t.TempDir()

@@ -16,6 +16,7 @@ import (
 	"pyvnode/node/base/access/authority"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 )
 
 func TestDrafts(t *testing.T) {
@@ -33,26 +34,26 @@ func TestBallotAtADesk(t *testing.T) {
 	e := api.NewElections(p.reader, api.ElectionOptions{Writer: p.writer})
 	roof := api.BallotQuestion{Ballot: "Roof"}
 
-	draft := nodetest.Roof()
+	draft := ballottest.Roof()
 	draft.Original = true
-	ballot := nodetest.Act(t, e, api.Act{Action: election.ActionDefine, Draft: draft}).Ballot.ID
+	ballot := ballottest.Act(t, e, api.Act{Action: election.ActionDefine, Draft: draft}).Ballot.ID
 	equal(t, api.CardFilesOf(p.dir, ballot).Dir, filepath.Join(p.dir, "cards", ballot.String()))
 
-	nodetest.VoteAtDesk(t, e, "Roof", nodetest.Choosing("yes", "", "")...)
-	cast := nodetest.Act(t, e, api.Act{Action: election.ActionCast, Ballot: "Roof", Voter: "v1", Chosen: []string{"yes"}})
+	ballottest.VoteAtDesk(t, e, "Roof", ballottest.Choosing("yes", "", "")...)
+	cast := ballottest.Act(t, e, api.Act{Action: election.ActionCast, Ballot: "Roof", Voter: "v1", Chosen: []string{"yes"}})
 	equal(t, api.SlipOf(p.genesis, cast, ledgertest.Start).Code, cast.Slip)
 
 	exported := must(api.ExportToOriginal(ctx, e, api.ToOriginal{Ballot: "Roof", Dir: t.TempDir()}, nil))
 	equal(t, must(api.ReadBallotFile(must(os.ReadFile(exported.Files[0])), "")).Title, "Roof")
 
-	nodetest.Act(t, e, api.Act{Action: election.ActionClosing, Ballot: "Roof"})
+	ballottest.Act(t, e, api.Act{Action: election.ActionClosing, Ballot: "Roof"})
 	closing, _ := p.store.Row(p.own)
 	for _, action := range []election.Action{election.ActionShut, election.ActionView} { // a running node writes these itself
 		text := ledgertest.Fresh(t, must(election.ClosingsPayload(action, []ledger.Hash{closing.Hash})))
 		must(p.writer.By(authority.Node()).WriteOne(ctx, api.Input{Kind: election.KindBallot, Text: text}))
 	}
-	nodetest.Act(t, e, api.Act{Action: election.ActionClose, Ballot: "Roof"})
-	nodetest.Act(t, e, api.Act{Action: election.ActionResult, Ballot: "Roof"})
+	ballottest.Act(t, e, api.Act{Action: election.ActionClose, Ballot: "Roof"})
+	ballottest.Act(t, e, api.Act{Action: election.ActionResult, Ballot: "Roof"})
 
 	equal(t, must(api.CheckBallot(ctx, e, roof, nil, nil)).Votes, 2)
 	equal(t, must(api.Publish(ctx, e, "Roof")).Tally.Document.Questions[0].Elected, []string{"yes"})

@@ -1,9 +1,11 @@
-// Package apps has the tests that use the applications through their exported APIs. The code is in
-// the folders below, and in services/motions.
+// Package apps is the layer of applications, which give some kinds of records a meaning. It has no
+// code of its own.
+//
+// Folder ballots holds elections and meetings, and folder books holds the bookkeeping. They do not
+// import each other, and reach the node only through [pyvnode/node/core.Host]. Their counting rules
+// are in ledger/election and ledger/book. Code that needs both belongs in node/services.
+//
+// Start with ballots/electionapp or books/bookapp, which attach an application to the node.
 //
 // This package is internal to pyvnode, and can change with every release.
-//
-// The tests share one package because each test program that contains an application takes seconds to
-// link. If they were placed beside a package's internal tests, they would also make Go compile
-// everything above that package again. A file's name begins with the package that it tests.
 package apps

@@ -3,7 +3,9 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// Start with node.go, and then write.go, the path from admission to the node's own log.
+// Start with node.go, and then write.go, the path from admission to the node's own log. The folders
+// below hold the rest of this layer, such as records (reading and admitting records), health (status
+// and warnings), network (founding, and changes of parties) and backup.
 //
 // The core stores records without counting them. Elections and books are applications: they implement
 // [App], and reach the node through its [Host]. The core imports neither, even indirectly.

@@ -48,7 +48,11 @@ func TestAPIRejectsRequestsThatItWouldPartlyIgnore(t *testing.T) {
 	}
 }
 
-func TestLargestStatementIsWithinTheInputLimit_Long(t *testing.T) {
+func TestLargestStatementIsWithinTheInputLimit(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	const line = `{"post":{"commits":[null,null,null],"parts":[{},{}]}}`
 	batch := `{"batch":[` + strings.Repeat(line+",", books.MaxBatch-1) + line + `]}`

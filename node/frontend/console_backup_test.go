@@ -22,7 +22,11 @@ import (
 	"pyvnode/node/nodetest/webtest"
 )
 
-func TestBackupDownloadRequiresReauthentication_Long(t *testing.T) {
+func TestBackupDownloadRequiresReauthentication(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	code := s.AddUser("anna", users.Administrator)

@@ -17,6 +17,7 @@ import (
 	"pyvnode/node/frontend/reach"
 	"pyvnode/node/maintenance/recovery"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 )
 
 // elections returns the node's ballots as commands reach them.
@@ -58,16 +59,20 @@ func TestApprovalCountsAfterTheSchedulerHasClosed(t *testing.T) {
 	ballot := lastPage(t, l.open(l.draft("cards", "paper", "closes", "2099-01-18T20:00")))
 	form := l.page(ballot+"/do/closing", "you also agree to decrypt").FilledForm(t, "sure", "yes")
 
-	nodetest.Act(t, l.elections(), ballots.Act{Action: election.ActionClosing, Ballot: strings.TrimPrefix(ballot, "/elections/")})
+	ballottest.Act(t, l.elections(), ballots.Act{Action: election.ActionClosing, Ballot: strings.TrimPrefix(ballot, "/elections/")})
 	l.WaitFor(l.officer, ballot, "Agree to decrypt the totals")
 
 	l.Post(l.officer, ballot+"/do/close", form...).Want(t, http.StatusSeeOther)
 	l.WaitFor(l.officer, ballot, "Nobody is elected.")
 }
 
-// TestOutageHoldsBackTheClosing_Long switches a laptop off over the deadline of three votes: two from the
+// TestOutageHoldsBackTheClosing switches a laptop off over the deadline of three votes: two from the
 // console, and one from a command.
-func TestOutageHoldsBackTheClosing_Long(t *testing.T) {
+func TestOutageHoldsBackTheClosing(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	l := newLaptop(t)
 	counted := lastPage(t, l.open(l.draft("cards", "paper", "closes", "2099-01-18T20:00")))
@@ -75,12 +80,12 @@ func TestOutageHoldsBackTheClosing_Long(t *testing.T) {
 
 	own := l.Node.Status().ID.String()
 	extended := l.DefineVote(l.officer, "title", "Desk", "q0-list", "Ana\nBo", "votes", "recorded", "desk", own, "closes", "2099-01-18T20:00")
-	nodetest.VoteAtDesk(t, e, "Desk", nodetest.Choosing("ana", "")...)
+	ballottest.VoteAtDesk(t, e, "Desk", ballottest.Choosing("ana", "")...)
 
-	command := nodetest.Roof()
+	command := ballottest.Roof()
 	command.Closes, command.Autoclose = "2099-01-18T20:00:00Z", true
-	nodetest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: command})
-	nodetest.VoteAtDesk(t, e, command.Title, nodetest.Choosing("yes")...)
+	ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: command})
+	ballottest.VoteAtDesk(t, e, command.Title, ballottest.Choosing("yes")...)
 
 	l.restart(func() {
 		letDeadlinesPass(t, l.Dir, strings.TrimPrefix(counted, "/elections/"), "Desk", command.Title)
@@ -101,7 +106,7 @@ func TestOutageHoldsBackTheClosing_Long(t *testing.T) {
 		t.Errorf("a late vote: %v", err)
 	}
 	l.Step(l.officer, extended+"/do/reschedule?closes=2099-01-18T21:00&autoclose=on")
-	nodetest.Act(t, l.elections(), vote)
+	ballottest.Act(t, l.elections(), vote)
 
 	l.Post(l.officer, counted+"/do/closing", l.page(counted+"/do/closing").FilledForm(t, "sure", "yes")...).Want(t, http.StatusSeeOther)
 	l.WaitFor(l.officer, counted, "Nobody is elected.")
@@ -111,7 +116,11 @@ func TestOutageHoldsBackTheClosing_Long(t *testing.T) {
 	l.WaitFor(l.officer, counted+"/count", "Save the certificate")
 }
 
-func TestHeldClosingSurvivesARestartAndARestore_Long(t *testing.T) {
+func TestHeldClosingSurvivesARestartAndARestore(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	l := newLaptop(t)
 	ballot := lastPage(t, l.open(l.draft("cards", "paper", "closes", "2099-01-18T20:00")))

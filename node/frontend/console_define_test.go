@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 	"pyvnode/node/nodetest/webtest"
 )
 
@@ -58,7 +59,7 @@ func TestAmendFormPreservesUneditedValues(t *testing.T) {
 			{"id": "fee", "text": "", "motion": true, "turnout": {"more": [1, 3]}, "options": [{"id": "up", "label": "Raise"}, {"id": "same", "label": "Keep"}]},
 			{"id": "roof", "text": "Roof?", "details": "Slate.\nNot tin.", "amount": "900 EUR", "motion": true, "threshold": {"of": "cast", "least": [2, 3]}}]}`))
 		nodetest.Must(t, err)
-		ballot := nodetest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: d}).Ballot.ID.String()
+		ballot := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: d}).Ballot.ID.String()
 		want, path := definitionOf(t, e, ballot), "/elections/"+ballot+"/amend"
 		form := s.Get(c, path).Want(t, http.StatusOK, "Order drawn by lot")
 		save(t, s, c, form).Want(t, http.StatusUnprocessableEntity, "would not change the ballot")

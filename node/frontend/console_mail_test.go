@@ -24,6 +24,7 @@ import (
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 	"pyvnode/node/nodetest/webtest"
 	"pyvnode/node/services/mail"
 	"pyvnode/node/services/mail/mailtest"
@@ -55,7 +56,7 @@ func defineForMail(t *testing.T, s *webtest.Site, list string) (ballot string) {
 	nodetest.Must(t, err)
 	g, err := records.OwnGenesis(s.Dir)
 	nodetest.Must(t, err)
-	id := nodetest.Act(t, client.Elections(), ballots.Act{Action: election.ActionDefine, Draft: nodetest.Roof()}).Ballot.ID
+	id := ballottest.Act(t, client.Elections(), ballots.Act{Action: election.ActionDefine, Draft: ballottest.Roof()}).Ballot.ID
 	ask := registry.EnterRoll{Ballot: id.String(), Cards: registry.CardFilesOf(s.Dir, id).Dir, DryRun: true}
 	ask.Read.Otherwise = "card"
 	r := &registry.Registry{Elections: client.Elections(), Genesis: g, Vault: v}

@@ -16,6 +16,7 @@ import (
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 	"pyvnode/node/nodetest/webtest"
 	"pyvnode/node/services/audience"
 	"pyvnode/node/services/mail/mailtest"
@@ -41,7 +42,7 @@ func TestOnlyAnAdministratorMailsTheMemberLink(t *testing.T) {
 	nodetest.Must(t, err)
 	defer client.Close()
 	for _, action := range []election.Action{election.ActionOpen, election.ActionClosing, election.ActionClose} {
-		nodetest.Act(t, client.Elections(), ballots.Act{Action: action, Ballot: ballot})
+		ballottest.Act(t, client.Elections(), ballots.Act{Action: action, Ballot: ballot})
 	}
 
 	officer := s.Officer("olga", users.Officer)

@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 	"pyvnode/node/nodetest/webtest"
 )
 
@@ -23,9 +24,9 @@ func TestMemberListCanBeEditedUpdatedAndReused(t *testing.T) {
 	nodetest.Must(t, err)
 	t.Cleanup(client.Close)
 	define := func(title string) string {
-		d := nodetest.Roof()
+		d := ballottest.Roof()
 		d.Title, d.Voters, d.Desks = title, string(election.ByCard), nil
-		return "/elections/" + nodetest.Act(t, client.Elections(), ballots.Act{Action: election.ActionDefine, Draft: d}).Ballot.ID.String()
+		return "/elections/" + ballottest.Act(t, client.Elections(), ballots.Act{Action: election.ActionDefine, Draft: d}).Ballot.ID.String()
 	}
 	check := func(page webtest.Answer) webtest.Answer {
 		t.Helper()

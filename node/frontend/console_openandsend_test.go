@@ -171,7 +171,11 @@ func TestOpenAndSendIgnoresMoreClicks(t *testing.T) {
 }
 
 // Each case leaves the ledger, the outbox and the draft as a crash after that step does.
-func TestOpenAndSendContinuesAfterARestart_Long(t *testing.T) {
+func TestOpenAndSendContinuesAfterARestart(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	for done, name := range []string{"published", "registered", "opened", "sent"} {
 		t.Run(name, func(t *testing.T) {

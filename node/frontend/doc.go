@@ -1,9 +1,12 @@
-// Package frontend has the tests that use a whole node through its front ends: the console and its API,
-// the public pages, email and the Go client. The code is in the folders below, and in services/mail.
+// Package frontend is the layer through which people and programs reach a node: the console and its
+// API, the public and voting pages (web), the socket for commands (localapi), and the public address
+// (reach). It has no code of its own.
+//
+// A front end parses its input, calls node/services/operations or an application, and renders the
+// result. It has no rules of its own.
+//
+// The tests in this directory start a whole node. They share one test program, because linking a node
+// takes seconds. Each file's name begins with the front end that it uses.
 //
 // This package is internal to pyvnode, and can change with every release.
-//
-// The tests share one package because each test program that contains the node takes seconds to link.
-// If they were placed beside a package's internal tests, they would also make Go compile everything
-// above that package again. A file's name begins with its front end.
 package frontend

@@ -16,6 +16,7 @@ import (
 	"pyvnode/node/base/explain"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 	"pyvnode/node/services/mail"
 	"pyvnode/node/services/mail/mailtest"
 )
@@ -70,7 +71,7 @@ func TestQueueFollowsTheFacts(t *testing.T) {
 	o.editMember("member3@example.org", "")
 	o.queue(o.cardFor("Member 1", "typed@example.org"), 1)
 
-	amended := nodetest.Roof()
+	amended := ballottest.Roof()
 	amended.Contact = "the new secretary"
 	o.act(ballots.Act{Action: ballots.ActionAmend, Draft: amended})
 	page := o.moveAddress()

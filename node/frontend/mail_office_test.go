@@ -28,6 +28,7 @@ import (
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 	"pyvnode/node/nodetest/webtest"
 	"pyvnode/node/services/mail"
 	"pyvnode/node/services/mail/mailtest"
@@ -175,7 +176,7 @@ func (o *office) withRegistry(do func(*registry.Registry) error) {
 // register defines the ballot and registers a list of voters, as the console does.
 func (o *office) register(list string, change ...func(*ballots.BallotDraft)) {
 	o.Helper()
-	draft := nodetest.Roof()
+	draft := ballottest.Roof()
 	for _, f := range change {
 		f(draft)
 	}

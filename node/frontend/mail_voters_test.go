@@ -12,6 +12,7 @@ import (
 	"pyvnode/node/apps/ballots/registry"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 	"pyvnode/node/services/mail"
 	"pyvnode/node/services/mail/mailtest"
 )
@@ -100,7 +101,7 @@ func TestCodesAreErased(t *testing.T) {
 		nodetest.Must(t, err)
 	}
 
-	amended := nodetest.Roof()
+	amended := ballottest.Roof()
 	amended.Contact = "the secretary"
 	o.act(ballots.Act{Action: ballots.ActionAmend, Draft: amended})
 	o.withRegistry(func(r *registry.Registry) error {

@@ -21,11 +21,15 @@ import (
 	"pyvnode/node/nodetest/webtest"
 )
 
-// TestSecretPages_Long checks that, until a secret ballot's tally is decrypted, nothing reveals a
+// TestSecretPages checks that, until a secret ballot's tally is decrypted, nothing reveals a
 // voter's choice, or that an option got no votes. This covers public pages and files, and the
 // officers' pages and responses. After the decryption, the whole result is available, with an archive
 // for third-party programs.
-func TestSecretPages_Long(t *testing.T) {
+func TestSecretPages(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	secret := electiontest.NewSecret(t, false)
 	secret.Close()

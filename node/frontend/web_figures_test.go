@@ -16,6 +16,7 @@ import (
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 	"pyvnode/node/nodetest/webtest"
 )
 
@@ -35,12 +36,12 @@ func TestResultPagesShowDecidingFigures(t *testing.T) {
 	}}}
 	own, err := ledger.ParseOrigin(s.Node.Status().ID.String())
 	nodetest.Must(t, err)
-	ballot := nodetest.DefineUnchecked(t, w, own, draft, func(d *election.Definition) { slices.Reverse(d.Questions[0].Options[:2]) })
+	ballot := ballottest.DefineUnchecked(t, w, own, draft, func(d *election.Definition) { slices.Reverse(d.Questions[0].Options[:2]) })
 	nodetest.Must(t, w.Close())
 	e := client.Elections()
-	nodetest.VoteAtDesk(t, e, ballot, []nodetest.DeskVoter{{Choice: "no", Weight: 6}, {Choice: "yes", Weight: 3}, {Choice: "abstain", Weight: 4}, {Weight: 52}}...)
-	nodetest.Act(t, e, ballots.Act{Action: election.ActionClosing, Ballot: ballot})
-	nodetest.Act(t, e, ballots.Act{Action: election.ActionClose, Ballot: ballot})
+	ballottest.VoteAtDesk(t, e, ballot, []ballottest.DeskVoter{{Choice: "no", Weight: 6}, {Choice: "yes", Weight: 3}, {Choice: "abstain", Weight: 4}, {Weight: 52}}...)
+	ballottest.Act(t, e, ballots.Act{Action: election.ActionClosing, Ballot: ballot})
+	ballottest.Act(t, e, ballots.Act{Action: election.ActionClose, Ballot: ballot})
 
 	tags := regexp.MustCompile(`<[^>]*>`)
 	check := func(page webtest.Answer, wants ...string) {

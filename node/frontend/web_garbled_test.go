@@ -32,10 +32,14 @@ import (
 	"pyvnode/node/nodetest/webtest"
 )
 
-// TestGarbled_Long calls every route and form of a node whose ledger has garbled records. Every
+// TestGarbled calls every route and form of a node whose ledger has garbled records. Every
 // request must get a proper response, and pages must show the records' content as text.
 // PYVNODE_HISTORIES sets the number of ledgers.
-func TestGarbled_Long(t *testing.T) {
+func TestGarbled(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	for seed := range uint64(ledgertest.Number(t, "PYVNODE_HISTORIES", 8/ledgertest.Stride)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

@@ -19,6 +19,7 @@ import (
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 	"pyvnode/node/nodetest/webtest"
 )
 
@@ -64,19 +65,27 @@ func (s *resultSite) wantEverywhere(t *testing.T, name, ballot string, sentences
 	wantOnce(t, name, s.public.Get(s.public.Browser(), "/en"+path), sentences...)
 }
 
-// TestEveryOutcomeOfAVote_Long reads each kind of outcome on every page. Package mail tests the same
+// TestEveryOutcomeOfAVote reads each kind of outcome on every page. Package mail tests the same
 // outcomes in emails.
-func TestEveryOutcomeOfAVote_Long(t *testing.T) {
+func TestEveryOutcomeOfAVote(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	s := newResultSite(t)
-	for _, o := range nodetest.Outcomes() {
+	for _, o := range ballottest.Outcomes() {
 		s.wantEverywhere(t, o.Name, o.Hold(t, s.elections), o.Says...)
 	}
 }
 
-// TestEveryOutcomeInAMeeting_Long reads each kind of outcome on the chair's page, the projector and phones, and
+// TestEveryOutcomeInAMeeting reads each kind of outcome on the chair's page, the projector and phones, and
 // in the minutes.
-func TestEveryOutcomeInAMeeting_Long(t *testing.T) {
+func TestEveryOutcomeInAMeeting(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	s := newMeetingSite(t)
 	hall := &webtest.Site{T: t, URL: s.Node.Status().CastPage}
@@ -92,7 +101,7 @@ func TestEveryOutcomeInAMeeting_Long(t *testing.T) {
 	}
 
 	// Tellers cannot count rankings.
-	outcomes := slices.DeleteFunc(nodetest.Outcomes(), func(o nodetest.Outcome) bool { return o.Question.Rule != "" })
+	outcomes := slices.DeleteFunc(ballottest.Outcomes(), func(o ballottest.Outcome) bool { return o.Question.Rule != "" })
 	for i, o := range outcomes {
 		draft := ballots.BallotDraft{Title: o.Name, Questions: []ballots.DraftQuestion{o.Question}}
 		_, err := s.meetings.Chair(t.Context(), ballots.Chairing{Meeting: s.id, Action: ballots.ChairAdd, Drafts: []ballots.BallotDraft{draft}}, nil)
@@ -103,7 +112,7 @@ func TestEveryOutcomeInAMeeting_Long(t *testing.T) {
 		}
 		if o.Decide != nil {
 			item := s.status().Agenda[i].Ballot.String()
-			nodetest.Act(t, client.Elections(), ballots.Act{Action: election.ActionDecide, Ballot: item, Decide: o.Decide})
+			ballottest.Act(t, client.Elections(), ballots.Act{Action: election.ActionDecide, Ballot: item, Decide: o.Decide})
 		}
 
 		last := o.Says[len(o.Says)-1]
@@ -152,18 +161,18 @@ func (s *meetingSite) countOnPaper(item string, votes []string) {
 func TestLateVotesAreNoted(t *testing.T) {
 	t.Parallel()
 	s := newResultSite(t)
-	draft := nodetest.Roof()
+	draft := ballottest.Roof()
 	draft.Closes = "2099-01-18T20:00:00Z"
-	ballot := nodetest.Act(t, s.elections, ballots.Act{Action: election.ActionDefine, Draft: draft}).Ballot.ID.String()
-	nodetest.VoteAtDesk(t, s.elections, ballot, nodetest.Choosing("yes", "", "")...)
+	ballot := ballottest.Act(t, s.elections, ballots.Act{Action: election.ActionDefine, Draft: draft}).Ballot.ID.String()
+	ballottest.VoteAtDesk(t, s.elections, ballot, ballottest.Choosing("yes", "", "")...)
 
 	letDeadlinePass(t, s.elections, ballot)
 	s.public.Get(s.public.Browser(), "/en/elections/"+ballot).Want(t, http.StatusOK, "members can still vote")
 	for _, voter := range []string{"v1", "v2"} {
-		nodetest.Act(t, s.elections, ballots.Act{Action: election.ActionCast, Ballot: ballot, Voter: voter, Chosen: []string{"no"}})
+		ballottest.Act(t, s.elections, ballots.Act{Action: election.ActionCast, Ballot: ballot, Voter: voter, Chosen: []string{"no"}})
 	}
-	nodetest.Act(t, s.elections, ballots.Act{Action: election.ActionClosing, Ballot: ballot})
-	nodetest.Act(t, s.elections, ballots.Act{Action: election.ActionClose, Ballot: ballot})
+	ballottest.Act(t, s.elections, ballots.Act{Action: election.ActionClosing, Ballot: ballot})
+	ballottest.Act(t, s.elections, ballots.Act{Action: election.ActionClose, Ballot: ballot})
 
 	s.public.WaitFor(s.public.Browser(), "/en/elections/"+ballot, "is elected")
 	s.wantEverywhere(t, "late", ballot, "No is elected.", "Two votes were cast or changed after the deadline, by the clock of")

@@ -13,6 +13,7 @@ import (
 	"pyvnode/node/frontend/localapi"
 	"pyvnode/node/frontend/web"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 	"pyvnode/node/nodetest/webtest"
 )
 
@@ -39,11 +40,11 @@ func TestTiesOnPages(t *testing.T) {
 		{ballots.DraftQuestion{Options: candidates, Rule: ranked.InstantRunoff}, []string{"ana", "ben"}, "Who drops out?", "by=lot&exclude=ana", "Excluded:"},
 	} {
 		draft := &ballots.BallotDraft{Title: c.asks, Desks: []string{"this"}, Questions: []ballots.DraftQuestion{c.question}}
-		name := nodetest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: draft}).Ballot
+		name := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: draft}).Ballot
 		ballot, path := name.ID.String(), "/elections/"+name.ID.String()
-		nodetest.VoteAtDesk(t, e, ballot, nodetest.Choosing(c.votes...)...)
-		nodetest.Act(t, e, ballots.Act{Action: election.ActionClosing, Ballot: ballot})
-		nodetest.Act(t, e, ballots.Act{Action: election.ActionClose, Ballot: ballot})
+		ballottest.VoteAtDesk(t, e, ballot, ballottest.Choosing(c.votes...)...)
+		ballottest.Act(t, e, ballots.Act{Action: election.ActionClosing, Ballot: ballot})
+		ballottest.Act(t, e, ballots.Act{Action: election.ActionClose, Ballot: ballot})
 
 		s.Get(officer, path+"/count").Want(t, http.StatusOK, "Check what your rules say", c.asks)
 		review := s.Get(officer, path+"/do/decide?question=q1&"+c.decision).Want(t, http.StatusOK)

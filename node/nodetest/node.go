@@ -12,6 +12,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/apps/admission"
 	"pyvnode/node/base/access/authority"
+	"pyvnode/node/base/explain"
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 )
@@ -59,6 +60,14 @@ func Must(t testing.TB, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// Reason returns the reason code that the front ends report for err, or "" if err is nil.
+func Reason(err error) string {
+	if err == nil {
+		return ""
+	}
+	return explain.Error(err).Reason
 }
 
 func InputReason(err error) records.InputReason {

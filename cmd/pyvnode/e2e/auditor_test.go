@@ -222,7 +222,11 @@ func runAuditorStory(t *testing.T, story string, env ...string) {
 	}
 }
 
-func TestAuditor_Long(t *testing.T) {
+func TestAuditor(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	for name, story := range auditorStories {
 		t.Run(name, func(t *testing.T) { runAuditorStory(t, story) })

@@ -17,9 +17,13 @@ import (
 	"pyvnode/node/maintenance/recovery"
 )
 
-// TestBackupKilled_Long kills a backup when the new entries are written and the manifest is not. The last good
+// TestBackupKilled kills a backup when the new entries are written and the manifest is not. The last good
 // one is restored, and the next backup goes on.
-func TestBackupKilled_Long(t *testing.T) {
+func TestBackupKilled(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	work, bin := t.TempDir(), filepath.Join(binary(t), "pyvnode")
 	data, to := filepath.Join(work, "data"), filepath.Join(work, "backup")

@@ -8,9 +8,13 @@ import (
 	"testing"
 )
 
-// TestBookLeaksNothing_Long books gifts of a planted donor, by hand and from a bank's statement, and a payment
+// TestBookLeaksNothing books gifts of a planted donor, by hand and from a bank's statement, and a payment
 // to her, and looks for her in all that is said and written.
-func TestBookLeaksNothing_Long(t *testing.T) {
+func TestBookLeaksNothing(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	s := &vaultSite{t: t, work: t.TempDir(), bin: binary(t)}
 	s.env = []string{"HOME=" + s.work, "TMPDIR=" + s.work, "GORACE=atexit_sleep_ms=0"}

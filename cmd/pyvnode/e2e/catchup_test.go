@@ -8,9 +8,13 @@ import (
 	"pyvnode/p2p"
 )
 
-// TestKilledWhileCatchingUp_Long kills a node whenever a long pull has advanced. It must keep the
+// TestKilledWhileCatchingUp kills a node whenever a long pull has advanced. It must keep the
 // entries that it has reported, leave no signature unchecked, and end with a sound copy.
-func TestKilledWhileCatchingUp_Long(t *testing.T) {
+func TestKilledWhileCatchingUp(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	const records, kills = 20_000, 3
 	ps := newParties(t, "ana", "ben")

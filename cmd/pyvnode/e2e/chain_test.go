@@ -20,7 +20,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/maintenance/stores"
-	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 	"pyvnode/p2p"
 )
 
@@ -61,7 +61,11 @@ var localQueries = []string{
 }
 
 // A party joins and another replaces its key. Readers notice neither.
-func TestChangeOfPartiesIsInvisible_Long(t *testing.T) {
+func TestChangeOfPartiesIsInvisible(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	ps := foundParties(t, func(doc *ledger.GenesisDoc) {
 		doc.Parties = ledger.Parties{doc.Members[0]: "Office", doc.Members[1]: "Oak"}
@@ -148,7 +152,7 @@ func (c *chainTest) fill(office, oak *party) {
 		"book account Relief Bank --class holding --asset USD/2", "book account Relief Gifts --class income --asset USD/2",
 		"book donate Relief 100.00 --date 2026-12-01 --ref G1",
 		"election define --title Fee --motion --desk this", "election serve Fee",
-		"election register Fee --desk this --voter 1 --commit " + nodetest.Commitment,
+		"election register Fee --desk this --voter 1 --commit " + ballottest.Commitment,
 		"election open Fee --wait confirmed", "election cast Fee 1 yes --wait confirmed", "election closing Fee",
 	} {
 		c.ask(office, command)
@@ -170,7 +174,7 @@ func (c *chainTest) fill(office, oak *party) {
 
 func (c *chainTest) holdMeeting(office *party) {
 	for _, command := range []string{
-		"meeting define --title AGM", "election register AGM --voter ana --new-card --commit " + nodetest.Commitment,
+		"meeting define --title AGM", "election register AGM --voter ana --new-card --commit " + ballottest.Commitment,
 		"meeting add AGM --title Roof --motion", "meeting start AGM", "meeting check-in AGM ana",
 		"meeting open AGM", "meeting close AGM", "meeting note AGM Adjourned", "meeting end AGM",
 	} {

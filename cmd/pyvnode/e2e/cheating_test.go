@@ -24,7 +24,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/raw"
 	"pyvnode/node/core/datadir"
-	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 	"pyvnode/p2p"
 )
 
@@ -38,7 +38,11 @@ func reports(text string) finding { return finding{true, text} }
 func says(text string) finding    { return finding{false, text} }
 
 // Each way of checking either reports each kind of cheating, or says that it did not check for it.
-func TestEveryCheckAgainstEveryCheat_Long(t *testing.T) {
+func TestEveryCheckAgainstEveryCheat(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	c := newCheatingTest(t)
 	c.makeCopies()
@@ -179,7 +183,7 @@ func (c *cheatingTest) makeCopies() {
 	c.damage("changed", honest, func(b []byte) []byte { return bytes.Replace(b, []byte("pay-100"), []byte("pay-900"), 1) })
 	c.damage("cut", honest, func(b []byte) []byte { return b[:bytes.Index(b, []byte("pay-100"))] })
 
-	c.ask(elm, "put --wait confirmed --kind ballot Action=result digest="+nodetest.Commitment+
+	c.ask(elm, "put --wait confirmed --kind ballot Action=result digest="+ballottest.Commitment+
 		" ballot="+c.field(result, "ballot")+" at="+c.field(result, "close"))
 	c.keep("false-result", elm)
 	oak.stop()
@@ -224,7 +228,7 @@ func (c *cheatingTest) holdVote(office *party) string {
 	for _, command := range []string{
 		"election define --title Fee --motion --desk this",
 		"election serve Fee",
-		"election register Fee --desk this --voter 1 --commit " + nodetest.Commitment,
+		"election register Fee --desk this --voter 1 --commit " + ballottest.Commitment,
 		"election open Fee --wait confirmed",
 		"election cast Fee 1 yes --wait confirmed",
 		"election closing Fee",

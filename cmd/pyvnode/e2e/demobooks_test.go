@@ -54,8 +54,12 @@ func (d *bookDemo) run(t *testing.T) (events, linked int) {
 	})
 }
 
-// TestDemoResources_Long runs the demo of a resource.
-func TestDemoResources_Long(t *testing.T) {
+// TestDemoResources runs the demo of a resource.
+func TestDemoResources(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	d := bookDemo{"demo-resources", "resources.entries", "status.json", map[string]string{"allocate": "3", "refuse": "5", "outsider": "7"}, func(b books.Books) (any, error) {
 		return books.StatusOfResource(t.Context(), b, books.BookQuestion{Book: "Lathe"}, nil)
@@ -65,8 +69,12 @@ func TestDemoResources_Long(t *testing.T) {
 	}
 }
 
-// TestDemoCharity_Long runs the demo of a charity's month. What an outsider comes to is the trace of a gift.
-func TestDemoCharity_Long(t *testing.T) {
+// TestDemoCharity runs the demo of a charity's month. What an outsider comes to is the trace of a gift.
+func TestDemoCharity(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	// Without hledger the demo leaves out one step, which must be listed as skipped.
 	t.Run("comparison with hledger", func(t *testing.T) { needtest.Program(t, "hledger") })

@@ -26,10 +26,14 @@ import (
 	"pyvnode/node/core/records"
 )
 
-// TestDemoElection_Long runs the demo of an election, and then alters or leaves out each event in what an
+// TestDemoElection runs the demo of an election, and then alters or leaves out each event in what an
 // outsider gets of it. It also breaks one step of the demo after the other and wants it to fail
 // there.
-func TestDemoElection_Long(t *testing.T) {
+func TestDemoElection(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	pyvnode := filepath.Join(binary(t), "pyvnode")
 	run := func(t *testing.T, work, breakAt string) (string, error) {
@@ -59,9 +63,13 @@ func TestDemoElection_Long(t *testing.T) {
 	}
 }
 
-// TestDemoSecret_Long runs the demo of a secret ballot, and checks that this program and the Python
+// TestDemoSecret runs the demo of a secret ballot, and checks that this program and the Python
 // verifier count its export alike.
-func TestDemoSecret_Long(t *testing.T) {
+func TestDemoSecret(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	work := t.TempDir()
 	script := fmt.Sprintf("exec ../../../scripts/demo-secret %q %q", filepath.Join(binary(t), "pyvnode"), work)

@@ -14,10 +14,14 @@ import (
 	"pyvnode/p2p"
 )
 
-// TestElectionKilled_Long holds an election whose nodes are killed all the time: after each step the one
+// TestElectionKilled holds an election whose nodes are killed all the time: after each step the one
 // that wrote, which has just acknowledged it, and another one by turns. Nothing is said twice, and in the
 // end all have the same final result.
-func TestElectionKilled_Long(t *testing.T) {
+func TestElectionKilled(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	ps := foundParties(t, func(doc *ledger.GenesisDoc) { doc.Cosigners, doc.Quorum = doc.Members, 2 }, "registrar", "desk", "cosigner")
 	registrar, desk, cosigner := ps.all[0], ps.all[1], ps.all[2]

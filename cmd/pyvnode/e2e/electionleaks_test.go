@@ -13,10 +13,14 @@ import (
 	"pyvnode/node/apps/ballots/cards"
 )
 
-// TestRollLeaksNothing_Long enters planted people into a roll, through a node that runs, and looks for them
+// TestRollLeaksNothing enters planted people into a roll, through a node that runs, and looks for them
 // and for their codes in all that is said, in the ledger, its exports, the journal, logs, and every
 // file that nobody asked for.
-func TestRollLeaksNothing_Long(t *testing.T) {
+func TestRollLeaksNothing(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	work, private := t.TempDir(), t.TempDir()
 	s := &vaultSite{t: t, work: work, bin: binary(t)}

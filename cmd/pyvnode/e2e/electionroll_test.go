@@ -63,9 +63,13 @@ func (o *office) list(voters int) {
 	}
 }
 
-// TestRollKilled_Long kills the entering of a roll at many moments. Whoever is registered by then has his
+// TestRollKilled kills the entering of a roll at many moments. Whoever is registered by then has his
 // card in the file, and nobody is registered twice; the same command goes on until the roll is whole.
-func TestRollKilled_Long(t *testing.T) {
+func TestRollKilled(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	o := &office{t: t, bin: binary(t), work: t.TempDir()}
 	o.run("init", "--strength", "2", "--name", "town")

@@ -119,8 +119,12 @@ at North audit
 `,
 }
 
-// TestEmergencies_Long follows the emergency procedures of docs/operating/emergencies.md on real nodes.
-func TestEmergencies_Long(t *testing.T) {
+// TestEmergencies follows the emergency procedures of docs/operating/emergencies.md on real nodes.
+func TestEmergencies(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	key, err := age.GenerateX25519Identity()
 	must(t, err)

@@ -110,9 +110,13 @@ func (c *cappedConsole) ods(rows, columns int, text string) string {
 <table-row number-rows-repeated="%d"><table-cell number-columns-repeated="%d"><p>%s</p></table-cell></table-row></table>`, rows, columns, text))
 }
 
-// TestUploadsUnderMemoryCap_Long sends a node files that describe gigabytes, and the largest that users
+// TestUploadsUnderMemoryCap sends a node files that describe gigabytes, and the largest that users
 // really bring. It must refuse the first kind, read the second, and keep nothing of either.
-func TestUploadsUnderMemoryCap_Long(t *testing.T) {
+func TestUploadsUnderMemoryCap(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	work, err := os.MkdirTemp("", "m") // short enough for a socket
 	c := &cappedConsole{t: t, program: filepath.Join(binary(t), "pyvnode"), work: work, client: new(http.Client)}

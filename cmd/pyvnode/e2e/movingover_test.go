@@ -14,12 +14,16 @@ import (
 	"pyvnode/node/frontend/reach/acmetest"
 )
 
-// TestMovingOver_Long follows docs/operating/moving-over.md, every command of it, and checks that each says what
+// TestMovingOver follows docs/operating/moving-over.md, every command of it, and checks that each says what
 // is written there.
 //
 // The original server is the one in the directory that PYVSERV_BIN names (scripts/interop does),
 // else one that stands in for it: testdata/original.
-func TestMovingOver_Long(t *testing.T) {
+func TestMovingOver(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	original := os.Getenv("PYVSERV_BIN")
 	if original == "" {

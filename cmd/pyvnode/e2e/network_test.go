@@ -384,10 +384,14 @@ func names(t *testing.T, dir string) (names []string) {
 	return names
 }
 
-// TestNodesKilled_Long kills nodes with kill -9 while records are put into all of them, over and over:
+// TestNodesKilled kills nodes with kill -9 while records are put into all of them, over and over:
 // some of them, or all, each at a random acknowledgement, and now and then once more while it
 // starts. The others go on. In the end every record that was acknowledged is everywhere.
-func TestNodesKilled_Long(t *testing.T) {
+func TestNodesKilled(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	rounds := 3
 	if n, err := strconv.Atoi(os.Getenv("PYVNODE_NODE_KILLS")); err == nil {
@@ -502,9 +506,13 @@ func bursts(ctx context.Context, size int, interval time.Duration) iter.Seq2[rec
 	}
 }
 
-// TestOldBackup_Long restores a node from an old backup, made while it ran. The node must not sign
+// TestOldBackup restores a node from an old backup, made while it ran. The node must not sign
 // until it knows the entries that it signed after the backup.
-func TestOldBackup_Long(t *testing.T) {
+func TestOldBackup(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	ps := newParties(t, "ana", "ben", "cem")
 	ana, others := ps.all[0], ps.all[1:]
@@ -569,10 +577,14 @@ func copyTree(t *testing.T, from, to string) {
 	must(t, os.Chmod(filepath.Join(to, identity.File), 0o600)) // the copy of a careful owner, or thief
 }
 
-// TestClonedDirectory_Long runs a node and a copy of it at the same time, and overrides the copy's
+// TestClonedDirectory runs a node and a copy of it at the same time, and overrides the copy's
 // pause. Once they have signed different entries with the same sequence number, both stop signing.
 // The other parties continue.
-func TestClonedDirectory_Long(t *testing.T) {
+func TestClonedDirectory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	ps := newParties(t, "ana", "ben", "cem")
 	ana, others := ps.all[0], ps.all[1:]
@@ -669,9 +681,13 @@ func TestStartedTwice(t *testing.T) {
 	ps.stopAll(acked)
 }
 
-// TestNamespaces_Long runs scripts/netns where it can, and breaks a step to see it fail. Either way no
+// TestNamespaces runs scripts/netns where it can, and breaks a step to see it fail. Either way no
 // namespace is left.
-func TestNamespaces_Long(t *testing.T) {
+func TestNamespaces(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	needtest.Root(t)
 	needtest.Program(t, "ip")

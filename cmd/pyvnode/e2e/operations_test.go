@@ -34,9 +34,13 @@ systemctl() {
 }
 `
 
-// TestOperations_Long follows docs/operating/operations.md on three machines, which are directories here, and
+// TestOperations follows docs/operating/operations.md on three machines, which are directories here, and
 // checks that each command says what is written there.
-func TestOperations_Long(t *testing.T) {
+func TestOperations(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	needtest.Program(t, "promtool")
 	const document = "docs/operating/operations.md"

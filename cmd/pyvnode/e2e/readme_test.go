@@ -73,8 +73,12 @@ func TestReadmeCommands(t *testing.T) {
 	}
 }
 
-// TestDemo_Long runs the demo, and then breaks one step after the other and wants it to fail there.
-func TestDemo_Long(t *testing.T) {
+// TestDemo runs the demo, and then breaks one step after the other and wants it to fail there.
+func TestDemo(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	pyvnode := filepath.Join(binary(t), "pyvnode")
 	run := func(t *testing.T, breakAt string) (string, error) {

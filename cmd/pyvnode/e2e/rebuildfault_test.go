@@ -153,9 +153,13 @@ func (n *damagedNode) sweep(fail func(nth int) string) {
 	}
 }
 
-// TestRebuildSurvivesFileFaults_Long makes the file operations of a rebuild, and of the following start,
+// TestRebuildSurvivesFileFaults makes the file operations of a rebuild, and of the following start,
 // fail in turn. No record may be lost, and the log must not fork.
-func TestRebuildSurvivesFileFaults_Long(t *testing.T) {
+func TestRebuildSurvivesFileFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	rebuild := []string{"rebuild"}
 	run := []string{"run", "--alone", "--listen", "/ip4/127.0.0.1/tcp/0", "--legacy-listen", "off", "--web-listen", "off"}

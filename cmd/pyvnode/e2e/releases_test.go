@@ -19,10 +19,14 @@ import (
 	"pyvnode/cmd/pyvnode/promisetest"
 )
 
-// TestReleases_Long runs the scripts in testdata/releases, whose README.md describes them. They
+// TestReleases runs the scripts in testdata/releases, whose README.md describes them. They
 // repeat calls whose answers were recorded from released programs, and open the data that those
 // programs wrote.
-func TestReleases_Long(t *testing.T) {
+func TestReleases(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	scripts, err := filepath.Glob(filepath.Join(releasesDir, "*.txtar"))
 	if err != nil {

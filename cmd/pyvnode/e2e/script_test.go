@@ -17,7 +17,6 @@ import (
 	"path"
 	"path/filepath"
 	"runtime"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -56,42 +55,10 @@ func TestMain(m *testing.M) {
 // runProgram stands in for the program's main function.
 func runProgram() { os.Exit(rootcmd.Main("0.0.0+test", "")) }
 
-// longScripts are left to "make test-long". They start many nodes or commands, and a shorter script
-// covers the same subject.
-var longScripts = []string{
-	"alone", "arrival", "backuppurge", "backuprepair", "backuprotation", "bookclaims", "bookdoubts", "bookfeed",
-	"bookinbox", "bookmotions", "bookopeningapproved", "bookpeople", "bookreceipts", "booktwo", "bookwarnings", "carry", "caveats",
-	"conflict", "copied", "cosigners", "deadaddress", "earlier", "electionalone", "electiondesktop",
-	"electionmotion", "electionmove", "electionoriginal", "electionrefused", "electionroll", "electionsecret",
-	"electionsole", "electionties", "empty", "forms", "handover", "history", "historydiffers", "joinfrom",
-	"keyshares", "legacyexport", "legacyimport", "legacysync", "meetingerase", "meetinghandover", "meetingminutes",
-	"meetingproxy", "meetingtopics", "nohome", "pastend", "peerlist", "privatepeers", "privaterestore", "program",
-	"reach", "restoreauditor", "restoregap", "restorereport", "restorewait", "rotation", "stolenkey", "strength",
-	"succession", "successor", "summary", "treasurer", "vaultrecovery", "verifying", "verifyingprivate",
-	"conditionlostkey", "moved", "personalvotes", "rebuildagain", "rebuildearlier", "rebuildhandover", "rebuildlostparty", "solecopy",
-}
-
-func isLongScript(file string) bool {
-	return slices.Contains(longScripts, strings.TrimSuffix(filepath.Base(file), ".txtar"))
-}
-
-// TestScripts runs the command line as a user types it.
+// TestScripts runs the command line as a user types it. It defines the commands that the scripts use
+// in addition to testscript's own.
 func TestScripts(t *testing.T) {
 	t.Parallel()
-	runScripts(t, func(file string) bool { return !isLongScript(file) })
-}
-
-func TestScripts_Long(t *testing.T) {
-	t.Parallel()
-	runScripts(t, isLongScript)
-}
-
-// runScripts runs the selected scripts. It defines the commands that they use in addition to
-// testscript's own.
-func runScripts(t *testing.T, selected func(file string) bool) {
-	files, err := filepath.Glob("testdata/script/*.txtar")
-	must(t, err)
-	files = slices.DeleteFunc(files, func(file string) bool { return !selected(file) })
 
 	// Apple's openssl has no Ed25519. identity.txtar then leaves out some lines, which must be listed as skipped.
 	ed25519 := exec.CommandContext(t.Context(), "openssl", "genpkey", "-algorithm", "ed25519").Run() == nil
@@ -102,7 +69,7 @@ func runScripts(t *testing.T, selected func(file string) bool) {
 	})
 
 	testscript.Run(t, testscript.Params{
-		Files:               files,
+		Dir:                 "testdata/script",
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
 		Condition: func(name string) (bool, error) {

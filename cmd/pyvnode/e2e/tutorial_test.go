@@ -17,7 +17,11 @@ import (
 )
 
 // The tutorial's commands and its programs print what it shows.
-func TestBuildOnTheLedger_Long(t *testing.T) {
+func TestBuildOnTheLedger(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	for _, program := range []string{"curl", "jq"} {
 		if _, err := exec.LookPath(program); err != nil {

@@ -62,10 +62,14 @@ func (s *vaultSite) run(shows bool, code int, stdin string, args ...string) stri
 	return out.String()
 }
 
-// TestVaultLeaksNothing_Long plants people in a vault, and looks for them in the ledger, its exports, the
+// TestVaultLeaksNothing plants people in a vault, and looks for them in the ledger, its exports, the
 // journal, the logs of commands and of the node, errors, the process list, files for a moment, and every file of the
 // data directory.
-func TestVaultLeaksNothing_Long(t *testing.T) {
+func TestVaultLeaksNothing(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	work, inputs := t.TempDir(), t.TempDir()
 	s := &vaultSite{t: t, work: work, bin: binary(t)}

@@ -9,7 +9,11 @@ import (
 )
 
 // The guide's commands print what it shows, and its cron line is silent until the writer cheats.
-func TestVerifyingNodeGuide_Long(t *testing.T) {
+func TestVerifyingNodeGuide(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	const prepare = `
 export PYVNODE_DATA=auditor PYVNODE_LISTEN=/ip4/127.0.0.1/tcp/0

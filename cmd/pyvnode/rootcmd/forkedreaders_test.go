@@ -26,7 +26,11 @@ import (
 )
 
 // Nodes that received the same forks in different orders show the same records through every front end.
-func TestEqualDigestsShowEqualRecords_Long(t *testing.T) {
+func TestEqualDigestsShowEqualRecords(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("alice", "bob", "mallory", "trudy")))
 

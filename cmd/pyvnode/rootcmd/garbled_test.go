@@ -22,9 +22,13 @@ import (
 	"pyvnode/node/nodetest/garbledtest"
 )
 
-// TestGarbled_Long runs every command about elections, books and records on ledgers whose records make no sense. It answers or
+// TestGarbled runs every command about elections, books and records on ledgers whose records make no sense. It answers or
 // says what is wrong, and a terminal shows it as it is. PYVNODE_HISTORIES says on how many ledgers.
-func TestGarbled_Long(t *testing.T) {
+func TestGarbled(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	for seed := range uint64(ledgertest.Number(t, "PYVNODE_HISTORIES", 1)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

@@ -35,36 +35,42 @@ var (
 // randomLength is the number of events in a random sequence.
 const randomLength = 20
 
+// TestSimulation runs the fixed sequences, or those that -sim.replay or -sim.soak ask for.
 func TestSimulation(t *testing.T) {
-	if *replay == "" && *soak == 0 {
-		t.Skip("TestSimulation_Long runs the fixed sequences; this test needs -sim.replay or -sim.soak")
+	if testing.Short() {
+		t.Skip("long test")
 	}
+
 	r := newRunner(t)
 	defer r.wait()
 
-	if *replay != "" {
+	switch {
+	case *replay != "":
 		r.start("replay", strings.Fields(*replay))
-		return
+	case *soak > 0:
+		r.startRandom(*soak)
+	default:
+		r.startFixed()
 	}
-	for end := time.Now().Add(*soak); time.Now().Before(end); {
+}
+
+// startRandom starts sequences with new seeds until the duration has passed.
+func (r *runner) startRandom(duration time.Duration) {
+	for end := time.Now().Add(duration); time.Now().Before(end); {
 		seed := int(rand.Int32())
 		r.start(fmt.Sprint("seed ", seed), sequences(randomLength, r.programs.release != "").Example(seed))
 	}
 }
 
-func TestSimulation_Long(t *testing.T) {
-	if *replay != "" || *soak > 0 {
-		t.Skip("TestSimulation runs the sequences that the flags ask for")
-	}
-	r := newRunner(t)
-	defer r.wait()
-
+// startFixed starts the sample, or every fixed sequence if -sim.all is set.
+func (r *runner) startFixed() {
 	chosen := maps.Clone(sampleSequences)
 	if *all {
 		maps.Copy(chosen, soakSequences)
 		maps.Copy(chosen, upgradeSequences)
 		maps.Copy(chosen, pairSequences())
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(chosen)) {
 		r.start(name, strings.Fields(chosen[name]))
 	}

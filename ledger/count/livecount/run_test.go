@@ -201,9 +201,13 @@ func names(n int) (all []string) {
 
 func defaultQuorum(n int) int { return (n + (n-1)/3 + 2) / 2 }
 
-// TestQuiet_Long checks that one event is confirmed everywhere within four witness intervals, after
+// TestQuiet checks that one event is confirmed everywhere within four witness intervals, after
 // at most two or three witness entries per cosigner. After that, no node writes anything more.
-func TestQuiet_Long(t *testing.T) {
+func TestQuiet(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	for _, cosigners := range []int{2, 3, 5, 25} {
 		t.Run(fmt.Sprint(cosigners), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -417,10 +421,14 @@ func TestBusy(t *testing.T) {
 	})
 }
 
-// TestManyNamed_Long checks that simultaneous records of up to 128 named origins are confirmed in
+// TestManyNamed checks that simultaneous records of up to 128 named origins are confirmed in
 // time, and those of more origins a little later. A cosigner cites at most 64 logs per witness
 // interval, and each record needs two rounds of witnessing.
-func TestManyNamed_Long(t *testing.T) {
+func TestManyNamed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	for many, within := range map[int]time.Duration{128: 4 * after, 256: 7 * after} {
 		t.Run(fmt.Sprint(many), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -148,10 +148,14 @@ func said(t *testing.T, e *Elections, ballot record.ContentID) string {
 	return text.String()
 }
 
-// TestFollow_Long checks that an incrementally updated [Elections] agrees with a new one, in whatever
+// TestFollow checks that an incrementally updated [Elections] agrees with a new one, in whatever
 // order entries arrive. It compares results, lists, awaited entries and this node's duties. The new
 // one loads the cache of verified card signatures, as after a restart.
-func TestFollow_Long(t *testing.T) {
+func TestFollow(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	left, closed, owed := 0, 0, 0
 	for seed := uint64(0); seed < 10; seed += ledgertest.SeedStride {

@@ -93,7 +93,11 @@ func TestRetentionKeeps23DailyWeeklyAndMonthlyGenerations(t *testing.T) {
 	}
 }
 
-func TestBackupSurvivesDamageToEachOfItsFiles_Long(t *testing.T) {
+func TestBackupSurvivesDamageToEachOfItsFiles(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	n, good, own := node(t), t.TempDir(), key(t)
 	var last *Result

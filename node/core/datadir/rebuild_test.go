@@ -114,7 +114,11 @@ func corrupt(path string) error {
 	return os.WriteFile(path, content, 0o600)
 }
 
-func TestRebuildSavesWhatIsReadable_Long(t *testing.T) {
+func TestRebuildSavesWhatIsReadable(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	const all = 2 * entriesPerRun
 	for name, c := range map[string]struct {
@@ -204,7 +208,11 @@ func (r *rebuildRig) arrivals() map[ledger.Hash]store.Stored {
 	return all
 }
 
-func TestNothingEndsAShortLogByAccident_Long(t *testing.T) {
+func TestNothingEndsAShortLogByAccident(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	for name, accident := range map[string]func(*rebuildRig){
 		"restart":        func(*rebuildRig) {},
@@ -256,7 +264,11 @@ func TestNothingEndsAShortLogByAccident_Long(t *testing.T) {
 	}
 }
 
-func TestRebuildReadsBetweenDamagedBlocks_Long(t *testing.T) {
+func TestRebuildReadsBetweenDamagedBlocks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	lostAfter := func(percents ...int) uint64 {
 		r := newRebuildRig(t)

@@ -50,7 +50,7 @@
 //
 // A route without Needs is open to every user. If a page's path does not begin with that of a menu
 // entry, list it in sections. Add it to scripts/browser.d/narrow.test.mjs too, which opens every
-// page on a small screen. TestGarbled_Long discovers new routes and calls them on a ledger full of
+// page on a small screen. TestGarbled discovers new routes and calls them on a ledger full of
 // malformed records.
 //
 // # Adding a form

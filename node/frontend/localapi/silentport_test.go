@@ -12,7 +12,11 @@ import (
 )
 
 // A port that accepts connections and stays silent belongs to a hanging node only if the ledger is open.
-func TestSilentPort_Long(t *testing.T) {
+func TestSilentPort(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	silence := func(net.Conn) {}
 

@@ -74,9 +74,13 @@ func (w *secretWorld) define(title string) (*election.Definition, *electiontest.
 	return d, made, said
 }
 
-// TestSecretBallots_Long has the casting page's script encrypt and sign votes, and refuse to do so if
+// TestSecretBallots has the casting page's script encrypt and sign votes, and refuse to do so if
 // a node, or the registrar, shows an election other than the one that all trustees confirmed.
-func TestSecretBallots_Long(t *testing.T) {
+func TestSecretBallots(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	genesis := ledgertest.Genesis(t, ledgertest.Doc(trustees...))
 	w := &secretWorld{t: t, genesis: genesis, network: ledgertest.NewNetwork(t, genesis)}

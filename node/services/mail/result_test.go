@@ -12,10 +12,11 @@ import (
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/base/text/locale"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 )
 
 // resultText holds a vote, and returns its result as the email has it in each language.
-func resultText(t *testing.T, e ballots.Elections, o nodetest.Outcome) map[language.Tag]string {
+func resultText(t *testing.T, e ballots.Elections, o ballottest.Outcome) map[language.Tag]string {
 	t.Helper()
 	tally, err := e.Tally(t.Context(), ballots.TallyQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: o.Hold(t, e)}}, nil)
 	nodetest.Must(t, err)
@@ -32,7 +33,7 @@ func resultText(t *testing.T, e ballots.Elections, o nodetest.Outcome) map[langu
 func TestResultHasEveryOutcome(t *testing.T) {
 	t.Parallel()
 	e := nodetest.NewNode(t).Elections()
-	for _, o := range nodetest.Outcomes() {
+	for _, o := range ballottest.Outcomes() {
 		texts := resultText(t, e, o)
 		if want := strings.Join(o.Says, " "); strings.Count(texts[english], want) != 1 {
 			t.Errorf("%s: the email does not say %q once:\n%s", o.Name, want, texts[english])
@@ -48,12 +49,12 @@ func TestResultHasEveryOutcome(t *testing.T) {
 func TestResultHasWordingAndDecidingRound(t *testing.T) {
 	t.Parallel()
 	e := nodetest.NewNode(t).Elections()
-	motion := nodetest.Outcome{
+	motion := ballottest.Outcome{
 		Name:     "Roof",
 		Question: ballots.DraftQuestion{Text: "Roof", Motion: true, Details: "Patch it.", Amount: "£4,000"},
 		Votes:    []string{"yes"},
 	}
-	chair := nodetest.Outcome{
+	chair := ballottest.Outcome{
 		Name:     "Chair",
 		Question: ballots.DraftQuestion{Rule: ranked.InstantRunoff, Options: []ballots.DraftOption{{Label: "Rosa"}, {Label: "Sam"}, {Label: "Tom"}}},
 		Votes:    []string{"rosa", "sam", "tom,sam"},

@@ -125,7 +125,11 @@ func loadSource(t *testing.T) *source {
 	return s
 }
 
-func TestFrontEndsDoNotBypassTheTable_Long(t *testing.T) {
+func TestFrontEndsDoNotBypassTheTable(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	const file = "testdata/no-effect.txt"
 	raw, err := os.ReadFile(file)

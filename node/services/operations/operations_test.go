@@ -77,7 +77,11 @@ type spaces struct{}
 
 func (spaces) Read(p []byte) (int, error) { return copy(p, bytes.Repeat([]byte{' '}, len(p))), nil }
 
-func TestEveryInputIsBounded_Long(t *testing.T) {
+func TestEveryInputIsBounded(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	walk(t, func(t *testing.T, e Entry) {
 		err := e.Decode(Caller{}, io.NopCloser(spaces{}), e.NewInput())
 		if large, ok := errors.AsType[*http.MaxBytesError](err); !ok || large.Limit != e.MaxBody {

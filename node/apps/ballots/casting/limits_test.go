@@ -68,7 +68,11 @@ func TestRegistrationLimit(t *testing.T) {
 }
 
 // Requests from one address are rate-limited, and are answered again a minute later.
-func TestAddressLimit_Long(t *testing.T) {
+func TestAddressLimit(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w, c := simulated(t, worldOptions{})

@@ -12,12 +12,13 @@ import (
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/treasurytest"
 )
 
 // TestAnswers: a treasurer answers a month's lines in a spreadsheet, and the next month has the answers already.
 func TestAnswers(t *testing.T) {
 	t.Parallel()
-	y := nodetest.TreasuryOf(t)
+	y := treasurytest.New(t)
 	d, err := vault.NewDeriver([]byte("the seed of a key"))
 	nodetest.Must(t, err)
 	q := books.BookQuestion{Book: "Relief"}
@@ -127,7 +128,7 @@ func TestAnswers(t *testing.T) {
 // TestNameDonors: gifts get their donors later, two names of one become one, and the next statement knows him.
 func TestNameDonors(t *testing.T) {
 	t.Parallel()
-	y := nodetest.TreasuryOf(t)
+	y := treasurytest.New(t)
 	d, err := vault.NewDeriver([]byte("the seed of a key"))
 	nodetest.Must(t, err)
 	q := books.BookQuestion{Book: "Relief"}
@@ -166,7 +167,7 @@ func TestNameDonors(t *testing.T) {
 // TestExchange: money that is changed between accounts is one transaction, whichever bank says it first, and nobody's gift.
 func TestExchange(t *testing.T) {
 	t.Parallel()
-	y := nodetest.TreasuryOf(t)
+	y := treasurytest.New(t)
 	d, err := vault.NewDeriver([]byte("the seed of a key"))
 	nodetest.Must(t, err)
 	for _, a := range []books.NewAccount{{Label: "Euros", Class: "holding", Asset: "EUR/2"}, {Label: "Over", Class: "equity", Asset: "USD/2"}, {Label: "Over", Class: "equity", Asset: "EUR/2"}} {

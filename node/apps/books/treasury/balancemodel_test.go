@@ -20,7 +20,11 @@ import (
 // no warning. The treasurer then makes one mistake, which must be reported.
 //
 //	go test ./node/apps/books/treasury -run BalanceModel -feed.books 2000
-func TestBalanceModel_Long(t *testing.T) {
+func TestBalanceModel(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	seeds := []int{495, 537, 1110, 1598, 1698} // in these, amounts agree by chance
 	for n := range *modelBooks {

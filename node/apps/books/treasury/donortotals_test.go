@@ -10,12 +10,13 @@ import (
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/treasurytest"
 )
 
 // TestGivers: each donor gets one statement, without what was corrected or went back whole.
 func TestGivers(t *testing.T) {
 	t.Parallel()
-	tr := nodetest.TreasuryOf(t)
+	tr := treasurytest.New(t)
 	q := books.BookQuestion{Book: "Relief"}
 	act := func(n books.NewTransaction, who string) {
 		t.Helper()

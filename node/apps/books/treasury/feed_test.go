@@ -202,7 +202,7 @@ func TestFeedSurvivesErasureAndANewKey(t *testing.T) {
 	y.expectTotals(map[string]int64{"Bank": 32})
 }
 
-// The donors of TestEachDonorIsBookedOnce_Long, as each of two exports words them.
+// The donors of TestEachDonorIsBookedOnce, as each of two exports words them.
 var exportedDonors = [2][]string{
 	{"Pat Smith", "Sam Smith", "Ivy Irons", "Jack Jones", "Fred Ford"},
 	{"FP SMITH P", "FP SMITH S", "FP IRONS I", "FP JONES J", "FP FORD F"},
@@ -229,7 +229,11 @@ func (y *importer) answerTruthfully() {
 }
 
 // Each export has four of five equal gifts, in any order, and some lines are booked in between.
-func TestEachDonorIsBookedOnce_Long(t *testing.T) {
+func TestEachDonorIsBookedOnce(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	for seed := range uint64(8) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

@@ -25,8 +25,21 @@ var (
 	modelSeed  = flag.Int("feed.seed", 0, "seed of the first of them")
 )
 
-func TestFeedModel_Long(t *testing.T)        { runModel(t, false) }
-func TestFeedModelRedated_Long(t *testing.T) { runModel(t, true) }
+func TestFeedModel(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
+	runModel(t, false)
+}
+
+func TestFeedModelRedated(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
+	runModel(t, true)
+}
 
 func runModel(t *testing.T, redated bool) {
 	t.Parallel()

@@ -12,11 +12,12 @@ import (
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/treasurytest"
 )
 
 func TestGiftAid(t *testing.T) {
 	t.Parallel()
-	tr, q := nodetest.TreasuryOf(t), books.BookQuestion{Book: "Aid"}
+	tr, q := treasurytest.New(t), books.BookQuestion{Book: "Aid"}
 	_, err := books.Start(t.Context(), tr.Books, books.Setup{NewBook: books.NewBook{Title: "Aid"}, Currency: "GBP", YearStart: "04-06"}, nil)
 	nodetest.Must(t, err)
 	// The time limit runs from today, so Y1 is last year, Y2 the year before, and so on.

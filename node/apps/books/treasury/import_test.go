@@ -15,13 +15,14 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/treasurytest"
 )
 
 // TestImportStatement: a bank's statement is booked once however often it comes, also after an
 // interruption, beside what was booked by hand; and a line that is wrong holds up itself.
 func TestImportStatement(t *testing.T) {
 	t.Parallel()
-	y := nodetest.TreasuryOf(t)
+	y := treasurytest.New(t)
 	d, err := vault.NewDeriver([]byte("the seed of a key"))
 	nodetest.Must(t, err)
 	q := books.BookQuestion{Book: "Relief"}
@@ -112,7 +113,7 @@ func TestImportStatement(t *testing.T) {
 // TestImportedBalance: the balance in a file is compared with that of the book, and what makes the difference is said.
 func TestImportedBalance(t *testing.T) {
 	t.Parallel()
-	y := nodetest.TreasuryOf(t)
+	y := treasurytest.New(t)
 	d, err := vault.NewDeriver([]byte("the seed of a key"))
 	nodetest.Must(t, err)
 	q := books.BookQuestion{Book: "Relief"}
@@ -137,7 +138,7 @@ func TestImportedBalance(t *testing.T) {
 // told so once, and not for each line.
 func TestImportAccounts(t *testing.T) {
 	t.Parallel()
-	y := nodetest.TreasuryOf(t)
+	y := treasurytest.New(t)
 	d, err := vault.NewDeriver([]byte("the seed of a key"))
 	nodetest.Must(t, err)
 	add := func(label, class, asset string) {

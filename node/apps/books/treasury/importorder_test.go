@@ -10,6 +10,7 @@ import (
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/treasurytest"
 )
 
 // TestPublishedOrder checks that the book does not reveal the bank's order within a day.
@@ -18,7 +19,7 @@ func TestPublishedOrder(t *testing.T) {
 	deriver, err := vault.NewDeriver([]byte("the seed of a key"))
 	nodetest.Must(t, err)
 	booked := func(lines []string) (refs []string) {
-		y, q := nodetest.TreasuryOf(t), books.BookQuestion{Book: "Relief"}
+		y, q := treasurytest.New(t), books.BookQuestion{Book: "Relief"}
 		file := strings.NewReader("date,payee,amount\n" + strings.Join(lines, "\n"))
 		out, err := y.Import(t.Context(), treasury.Importing{BookQuestion: q, Account: "Cash"}, file, bank.Mapping{}, &deriver, nil)
 		nodetest.Must(t, err)

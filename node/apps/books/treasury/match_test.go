@@ -10,13 +10,14 @@ import (
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/treasurytest"
 )
 
 // TestImportKnowsTheBook: what moved between accounts of the same party is no gift and no payment, and what was written down before the bank
 // booked it, or as several transactions, is not booked again.
 func TestImportKnowsTheBook(t *testing.T) {
 	t.Parallel()
-	y := nodetest.TreasuryOf(t)
+	y := treasurytest.New(t)
 	d, err := vault.NewDeriver([]byte("the seed of a key"))
 	nodetest.Must(t, err)
 	acts := []books.BookAct{{Account: &books.NewAccount{Label: "Current", Class: "holding", Asset: "USD/2"}}, {Account: &books.NewAccount{Label: "Savings", Class: "holding", Asset: "USD/2"}}}

@@ -23,7 +23,11 @@ import (
 // must end with the true balances, the same reports and no warning.
 //
 //	go test ./node/apps/books/treasury -run OrderModel -feed.books 2000 -timeout 2h
-func TestOrderModel_Long(t *testing.T) {
+func TestOrderModel(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	const orders = 3
 	for n := range *modelBooks {

@@ -10,13 +10,14 @@ import (
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/treasurytest"
 )
 
 // TestImportPaysBills: a line pays the only bill of its amount, unless both name somebody else, or an invoice that was sent; interest is
 // no gift. What remains open is listed with names from the vault.
 func TestImportPaysBills(t *testing.T) {
 	t.Parallel()
-	y := nodetest.TreasuryOf(t)
+	y := treasurytest.New(t)
 	d, err := vault.NewDeriver([]byte("the seed of a key"))
 	nodetest.Must(t, err)
 	act := func(a books.BookAct, who string) {

@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/node/apps/books"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/treasurytest"
 )
 
 func giftOf(donor string, named bool) *books.NewTransaction {
@@ -16,7 +17,7 @@ func giftOf(donor string, named bool) *books.NewTransaction {
 
 func TestNamesArePublishedOnlyOnRequest(t *testing.T) {
 	t.Parallel()
-	y := nodetest.TreasuryOf(t)
+	y := treasurytest.New(t)
 	for _, locked := range []bool{false, true} {
 		if locked {
 			y.Vault = nil
@@ -42,7 +43,7 @@ func TestNamesArePublishedOnlyOnRequest(t *testing.T) {
 
 func TestRepeatedBatchStoresEachNameOnce(t *testing.T) {
 	t.Parallel()
-	y := nodetest.TreasuryOf(t)
+	y := treasurytest.New(t)
 	header := uuid.Must(uuid.NewUUID())
 	for range 2 {
 		batch := []books.BookAct{{Header: &header, Post: giftOf("Amina Haddad", false)}}

@@ -11,6 +11,7 @@ import (
 	"pyvnode/node/apps/books/treasury"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/treasurytest"
 )
 
 // importer imports statements into the account Cash of a test book.
@@ -28,7 +29,7 @@ func newImporter(t *testing.T, acts ...books.BookAct) *importer {
 	t.Helper()
 	d, err := vault.NewDeriver([]byte("the seed of a key"))
 	nodetest.Must(t, err)
-	y := &importer{nodetest.TreasuryOf(t), t, d}
+	y := &importer{treasurytest.New(t), t, d}
 	for _, a := range acts {
 		y.act(a)
 	}

@@ -154,8 +154,12 @@ func TestPledgeIsSettledByItsDonor(t *testing.T) {
 	}
 }
 
-// TestRegisterOfLargeBook_Long checks that the register's partial index gives the same answers as the whole book.
-func TestRegisterOfLargeBook_Long(t *testing.T) {
+// TestRegisterOfLargeBook checks that the register's partial index gives the same answers as the whole book.
+func TestRegisterOfLargeBook(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	y := newCharity(t)
 	y.enter("Q", "2025-01-02", "-7", "General")

@@ -13,12 +13,13 @@ import (
 	"pyvnode/node/base/problem"
 	"pyvnode/node/base/vault"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/treasurytest"
 )
 
 // TestTreasury: a treasurer finds all that one person gave, and nobody else can tell that it was one.
 func TestTreasury(t *testing.T) {
 	t.Parallel()
-	y := nodetest.TreasuryOf(t)
+	y := treasurytest.New(t)
 	give := func(amount string, of treasury.Private) (*books.BookActed, error) {
 		return y.Act(t.Context(), books.BookAct{Book: "Relief", Post: &books.NewTransaction{Type: "donation", Amount: amount}}, of, nil)
 	}
@@ -85,7 +86,7 @@ func TestTreasury(t *testing.T) {
 // TestImportedTwice: a line that is imported again has the same reference, ID and salt.
 func TestImportedTwice(t *testing.T) {
 	t.Parallel()
-	y := nodetest.TreasuryOf(t)
+	y := treasurytest.New(t)
 	d, err := vault.NewDeriver([]byte("the seed of a key"))
 	nodetest.Must(t, err)
 	ref := d.Ref("Bank", "2026-12-01", "12.50", "Gift of Amina", "0")
@@ -109,7 +110,7 @@ func TestImportedTwice(t *testing.T) {
 // TestWhomBefore: who gave to a book is still known when another one continues it.
 func TestWhomBefore(t *testing.T) {
 	t.Parallel()
-	y := nodetest.TreasuryOf(t)
+	y := treasurytest.New(t)
 	_, err := y.Act(t.Context(), books.BookAct{Book: "Relief", Post: &books.NewTransaction{Type: "donation", Amount: "12.50"}}, treasury.Private{Donor: &vault.Person{Name: "Amina Haddad"}}, nil)
 	nodetest.Must(t, err)
 	old, err := y.Books.Balance(t.Context(), books.BookQuestion{Book: "Relief"}, nil)

@@ -285,8 +285,12 @@ func withoutNewFields(out []byte) []byte {
 	return bytes.ReplaceAll(out, []byte(`,"by_entry_order":true`), nil)
 }
 
-// TestYearInAnyOrder_Long also compares the book with the program that PYVNODE_RELEASE names, if it is set.
-func TestYearInAnyOrder_Long(t *testing.T) {
+// TestYearInAnyOrder also compares the book with the program that PYVNODE_RELEASE names, if it is set.
+func TestYearInAnyOrder(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	for seed := range ledgertest.Number(t, "PYVNODE_YEARS", 2) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

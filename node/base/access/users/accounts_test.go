@@ -398,9 +398,13 @@ func TestFailedWrite(t *testing.T) {
 	must(t, login(t, a, "bob", "third"))
 }
 
-// TestFull_Long checks that a change is refused if it would make the users file too large to read
+// TestFull checks that a change is refused if it would make the users file too large to read
 // back.
-func TestFull_Long(t *testing.T) {
+func TestFull(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	ctx, dir := t.Context(), t.TempDir()
 	a, _ := open(t, dir)

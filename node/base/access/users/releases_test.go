@@ -13,9 +13,13 @@ import (
 	"pyvnode/ledger/durable"
 )
 
-// TestReleases_Long checks that users created by earlier releases can still log in. The files are
+// TestReleases checks that users created by earlier releases can still log in. The files are
 // those of the data directories in ledger/upgrade/testdata/releases.
-func TestReleases_Long(t *testing.T) {
+func TestReleases(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	const password = "correct horse battery"
 	for release, secret := range map[string]string{

@@ -54,8 +54,12 @@ func TestChanges(t *testing.T) {
 	}
 }
 
-// TestPartyLost_Long stops or freezes the proposer, or another party, after each of its steps.
-func TestPartyLost_Long(t *testing.T) {
+// TestPartyLost stops or freezes the proposer, or another party, after each of its steps.
+func TestPartyLost(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	for _, lost := range []string{"a", "b"} {
 		for _, frozen := range []bool{false, true} {

@@ -13,8 +13,12 @@ import (
 // thorough reports whether to search the large networks too, and to replay more traces.
 func thorough() bool { return os.Getenv("PYVNODE_MODELS") == "all" }
 
-// TestModel_Long explores the model of the handover, and replays traces on real parties.
-func TestModel_Long(t *testing.T) {
+// TestModel explores the model of the handover, and replays traces on real parties.
+func TestModel(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	const a, d = model.Set(1 << 0), model.Set(1 << 3)
 	stuck := []model.Claim{model.CanFinish}
 	all := []model.Claim{model.OneSuccessor, model.KeepsConfirmed, model.CanFinish}

@@ -107,7 +107,11 @@ func (f *follower) want(t *testing.T, entries ...*ledger.Entry) {
 }
 
 // Three nodes receive forked logs in different orders, and followers take each page from any of them.
-func TestFollowerMissesNothingAcrossNodesAndForks_Long(t *testing.T) {
+func TestFollowerMissesNothingAcrossNodesAndForks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	doc := ledgertest.Cosigned(ledgertest.Doc("alice", "bob"))
 	doc.Members = ledgertest.Doc("alice", "bob", "mallory", "trudy").Members

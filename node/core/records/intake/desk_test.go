@@ -18,6 +18,7 @@ import (
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 )
 
 // TestDesk: as soon as a node has said that it serves a ballot, a vote in it takes the desk's role;
@@ -56,12 +57,12 @@ func TestDesk(t *testing.T) {
 func TestDeskStaffWithdrawOnlyTheirOwnVotersInAnOpenBallot(t *testing.T) {
 	t.Parallel()
 	n := newOffice(t, ledgertest.Genesis(t, ledgertest.Doc("alice")))
-	ballot := nodetest.Act(t, n.elections, ballots.Act{Action: election.ActionDefine, Draft: nodetest.Roof()}).Ballot.ID
-	nodetest.Act(t, n.elections, ballots.Act{Action: election.ActionServe, Ballot: "Roof"})
+	ballot := ballottest.Act(t, n.elections, ballots.Act{Action: election.ActionDefine, Draft: ballottest.Roof()}).Ballot.ID
+	ballottest.Act(t, n.elections, ballots.Act{Action: election.ActionServe, Ballot: "Roof"})
 
 	register := func(r ballots.Registering) string {
-		r.Commit = nodetest.Commitment
-		return nodetest.Act(t, n.elections, ballots.Act{Action: election.ActionRegister, Ballot: "Roof", Register: &r}).Reg
+		r.Commit = ballottest.Commitment
+		return ballottest.Act(t, n.elections, ballots.Act{Action: election.ActionRegister, Ballot: "Roof", Register: &r}).Reg
 	}
 	wantRole := func(reg string, want users.Roles) {
 		t.Helper()
@@ -84,7 +85,7 @@ func TestDeskStaffWithdrawOnlyTheirOwnVotersInAnOpenBallot(t *testing.T) {
 
 	atDesk := register(ballots.Registering{VoterID: "desk", Desk: "this"})
 	byCard := register(ballots.Registering{VoterID: "card", NewCard: true})
-	nodetest.Act(t, n.elections, ballots.Act{Action: election.ActionOpen, Ballot: "Roof"})
+	ballottest.Act(t, n.elections, ballots.Act{Action: election.ActionOpen, Ballot: "Roof"})
 	wantRole(atDesk, users.Desk)
 	wantRole(byCard, users.Officer)
 }

@@ -355,8 +355,12 @@ func TestImportOfFrozenLogs(t *testing.T) {
 	}
 }
 
-// TestImportOfRandomForks_Long imports what random liars and honest parties signed, in several batches.
-func TestImportOfRandomForks_Long(t *testing.T) {
+// TestImportOfRandomForks imports what random liars and honest parties signed, in several batches.
+func TestImportOfRandomForks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	closed := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob", "mallory", "trudy"))
 	doc := ledgertest.Doc()

@@ -25,11 +25,16 @@ import (
 	"pyvnode/node/core/records"
 	"pyvnode/node/core/records/intake"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 )
 
 // Nothing that a user can store changes a total, balance or permission beyond their role. The test
 // replays an honest history. Before each record, a user offers variants of it and of the others.
-func TestRawRecordsStayWithinTheRole_Long(t *testing.T) {
+func TestRawRecordsStayWithinTheRole(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	h := rehearse(t)
 	const everyRole = users.Desk | users.Officer | users.Treasurer | users.Admin
@@ -93,24 +98,24 @@ func rehearse(t *testing.T) *history {
 	n := newOffice(t, h.genesis)
 	ctx := t.Context()
 
-	roof := nodetest.Roof()
+	roof := ballottest.Roof()
 	roof.Original = true
-	h.ballot = nodetest.Act(t, n.elections, ballots.Act{Action: election.ActionDefine, Draft: roof}).Ballot.ID
-	nodetest.VoteAtDesk(t, n.elections, "Roof", nodetest.Choosing("Yes", "No", "Yes")...)
+	h.ballot = ballottest.Act(t, n.elections, ballots.Act{Action: election.ActionDefine, Draft: roof}).Ballot.ID
+	ballottest.VoteAtDesk(t, n.elections, "Roof", ballottest.Choosing("Yes", "No", "Yes")...)
 
 	agm := &ballots.BallotDraft{Title: "AGM", Meeting: &ballots.DraftMeeting{Recorded: true}}
-	h.meeting = nodetest.Act(t, n.elections, ballots.Act{Action: election.ActionDefine, Draft: agm}).Ballot.ID
+	h.meeting = ballottest.Act(t, n.elections, ballots.Act{Action: election.ActionDefine, Draft: agm}).Ballot.ID
 	for _, a := range []ballots.Act{
 		{Ballot: "Roof", Action: election.ActionUncast, Voter: "v0"},
 		{Ballot: "Roof", Action: election.ActionWithdraw, Voter: "v1"},
 		{Ballot: "Roof", Action: election.ActionClosing},
 		{Ballot: "Roof", Action: election.ActionClose, NoWait: true},
-		{Ballot: "AGM", Action: election.ActionRegister, Register: &ballots.Registering{VoterID: "m0", Commit: nodetest.Commitment, NewCard: true}},
-		{Ballot: "AGM", Action: election.ActionRegister, Register: &ballots.Registering{VoterID: "m1", Commit: nodetest.Commitment, NewCard: true}},
+		{Ballot: "AGM", Action: election.ActionRegister, Register: &ballots.Registering{VoterID: "m0", Commit: ballottest.Commitment, NewCard: true}},
+		{Ballot: "AGM", Action: election.ActionRegister, Register: &ballots.Registering{VoterID: "m1", Commit: ballottest.Commitment, NewCard: true}},
 		{Ballot: "AGM", Action: election.ActionWithdraw, Voter: "m1"},
 		{Ballot: "AGM", Action: election.ActionOpen},
 	} {
-		nodetest.Act(t, n.elections, a)
+		ballottest.Act(t, n.elections, a)
 	}
 	_, err := ballots.MeetingsOf(n.elections).Attend(ctx, ballots.Attending{Meeting: "AGM", In: []string{"m0"}}, nil)
 	nodetest.Must(t, err)

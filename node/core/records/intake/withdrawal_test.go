@@ -10,16 +10,17 @@ import (
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/core/records"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 )
 
 // The raw records go in one stream, so the earlier ones are not durable when a withdrawal is admitted.
 func TestRawWithdrawalsLeaveTheBallotCountable(t *testing.T) {
 	t.Parallel()
 	n := newOffice(t, ledgertest.Genesis(t, ledgertest.Doc("alice")))
-	draft := nodetest.Roof()
+	draft := ballottest.Roof()
 	draft.Proxies = 1
-	ballot := nodetest.Act(t, n.elections, ballots.Act{Action: election.ActionDefine, Draft: draft}).Ballot.ID
-	nodetest.Act(t, n.elections, ballots.Act{Action: election.ActionServe, Ballot: "Roof"})
+	ballot := ballottest.Act(t, n.elections, ballots.Act{Action: election.ActionDefine, Draft: draft}).Ballot.ID
+	ballottest.Act(t, n.elections, ballots.Act{Action: election.ActionServe, Ballot: "Roof"})
 	nodetest.Must(t, n.tallies.Update(t.Context()))
 	definition, err := n.tallies.Definition(t.Context(), ballot)
 	nodetest.Must(t, err)
@@ -31,7 +32,7 @@ func TestRawWithdrawalsLeaveTheBallotCountable(t *testing.T) {
 			VoterID:      voter,
 			ElectronicID: voter,
 			Weight:       1,
-			Commit:       nodetest.Commitment,
+			Commit:       ballottest.Commitment,
 			Desk:         n.Own,
 			Proxy:        proxy,
 		}
@@ -68,7 +69,7 @@ func TestRawWithdrawalsLeaveTheBallotCountable(t *testing.T) {
 		t.Errorf("the outcomes are %v, %v; want %v", got, err, want)
 	}
 
-	nodetest.Act(t, n.elections, ballots.Act{Action: election.ActionOpen, Ballot: "Roof"})
+	ballottest.Act(t, n.elections, ballots.Act{Action: election.ActionOpen, Ballot: "Roof"})
 	nodetest.Must(t, n.tallies.Update(t.Context()))
 	result, err := n.tallies.Result(t.Context(), ballot, nil)
 	nodetest.Must(t, err)

@@ -131,7 +131,11 @@ func TestFinalLedgerIsCosignedOnlyIfCertified(t *testing.T) {
 	}
 }
 
-func TestStreamGetsFewCheckpoints_Long(t *testing.T) {
+func TestStreamGetsFewCheckpoints(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	inBackground(t, true, func(t *testing.T, nodes []*cosigner, requests *atomic.Int64) {
 		const seconds, perSecond = 10, 2 * streamEntries

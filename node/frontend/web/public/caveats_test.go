@@ -13,9 +13,13 @@ import (
 	"pyvnode/node/apps/ballots"
 )
 
-// TestCheckersAgreeOnCaveats_Long checks that the program, verify.html and verify.py find the same caveats
+// TestCheckersAgreeOnCaveats checks that the program, verify.html and verify.py find the same caveats
 // in a result document.
-func TestCheckersAgreeOnCaveats_Long(t *testing.T) {
+func TestCheckersAgreeOnCaveats(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	troubled := election.Document{
 		Close:      new(ledger.Hash),

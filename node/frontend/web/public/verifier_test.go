@@ -55,9 +55,13 @@ func judge(t *testing.T, before string, cases []judged) {
 	}
 }
 
-// TestVerifierVectors_Long checks that all verifiers give the same verdicts on the same receipts,
+// TestVerifierVectors checks that all verifiers give the same verdicts on the same receipts,
 // with and without the browser's cryptography.
-func TestVerifierVectors_Long(t *testing.T) {
+func TestVerifierVectors(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	raw, err := os.ReadFile("../../../../ledger/proof/testdata/receipts.json")
 	if err != nil {
@@ -81,7 +85,11 @@ func TestVerifierVectors_Long(t *testing.T) {
 
 // The page reads a genesis document if and only if nodes do. Otherwise somebody could write one that says
 // one thing to the page and another to them.
-func TestVerifierGenesis_Long(t *testing.T) {
+func TestVerifierGenesis(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	doc := ledgertest.Cosigned(ledgertest.Doc("alice", "bob"))
 	doc.Parties = ledger.Parties{ledgertest.Origin("alice"): "Oak Party"}
@@ -161,7 +169,11 @@ func madeUpDict(random *rand.Rand, values []record.Value) *record.Dict {
 }
 
 // The page takes the records that nodes take, and gives them the same names.
-func TestVerifierRecords_Long(t *testing.T) {
+func TestVerifierRecords(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	random := rand.New(rand.NewPCG(1, 2))
 	var records [][]byte
@@ -184,9 +196,13 @@ func TestVerifierRecords_Long(t *testing.T) {
 	}
 }
 
-// TestVerifierCertificates_Long checks that the verifier page and the node give the same verdicts on
+// TestVerifierCertificates checks that the verifier page and the node give the same verdicts on
 // certificates.
-func TestVerifierCertificates_Long(t *testing.T) {
+func TestVerifierCertificates(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("alice", "bob", "carol")))
 	doc := &election.Document{Rules: 1, Network: g.Network(), Ballot: record.ContentID{1}, Domain: ledger.Hash{2}, Close: &ledger.Hash{2},

@@ -11,7 +11,11 @@ import (
 )
 
 // The page and the Python verifier must read a chain of handovers exactly as nodes do.
-func TestVerifiersAgreeOnChains_Long(t *testing.T) {
+func TestVerifiersAgreeOnChains(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	alone, pair := ledgertest.Doc("alice"), ledgertest.Doc("alice", "bob")
 	four := ledgertest.Cosigned(ledgertest.Doc("alice", "bob", "carol", "dave"))

@@ -76,7 +76,11 @@ func (l signedLog) proofOf(seq, size uint64) map[string]any {
 	return map[string]any{"network": h.Network, "origin": h.Origin, "seq": seq, "hash": r.Entry.Hash, "path": r.Path, "checkpoint": string(r.Checkpoint)}
 }
 
-func TestBrowserFindsItsEntryInAnOutline_Long(t *testing.T) {
+func TestBrowserFindsItsEntryInAnOutline(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	const block, size = tiles.BlockSize, 2*tiles.BlockSize + 5
 	g := ledgertest.Genesis(t, ledgertest.Doc("alice"))

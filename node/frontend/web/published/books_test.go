@@ -8,13 +8,14 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/treasurytest"
 )
 
 // TestPublishBook: everybody sees what came in and what it was used for, by fund, and finds a gift by all that
 // its donor may have.
 func TestPublishBook(t *testing.T) {
 	t.Parallel()
-	y := nodetest.TreasuryOf(t)
+	y := treasurytest.New(t)
 	for _, a := range []books.BookAct{
 		{Fund: &books.NewFund{Label: "Wells"}}, {Account: &books.NewAccount{Label: "Before", Class: "equity", Asset: "USD/2"}},
 		{Post: &books.NewTransaction{Type: "donation", Amount: "100", Fund: "General", Ref: "A17", Donor: "4e8b3f0a-51a3-4b9d-9d35-0d9c1c1f7a10"}},
@@ -61,9 +62,13 @@ func TestPublishBook(t *testing.T) {
 	}
 }
 
-// TestGiftBuckets_Long looks up each of many gifts. The node must not be able to tell the wanted gift
+// TestGiftBuckets looks up each of many gifts. The node must not be able to tell the wanted gift
 // from hundreds of others.
-func TestGiftBuckets_Long(t *testing.T) {
+func TestGiftBuckets(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	t.Parallel()
 	const donor = "4e8b3f0a-51a3-4b9d-9d35-0d9c1c1f7a10"
 	p := new(PublishedBook)
@@ -95,7 +100,7 @@ func TestGiftBuckets_Long(t *testing.T) {
 // TestCorrectedGift checks that the link on an old letter leads to the corrected entry.
 func TestCorrectedGift(t *testing.T) {
 	t.Parallel()
-	y := nodetest.TreasuryOf(t)
+	y := treasurytest.New(t)
 	for _, a := range []books.BookAct{
 		{Post: &books.NewTransaction{Type: "donation", Amount: "21", Ref: "G4"}},
 		{Correct: &books.NewCorrection{Ref: "G4", Amount: "13"}}, {Correct: &books.NewCorrection{Ref: "G4/2", Amount: "12"}},

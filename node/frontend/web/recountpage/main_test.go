@@ -46,9 +46,13 @@ func TestTextsExist(t *testing.T) {
 	}
 }
 
-// TestPageIsSmallAndReproducible_Long builds the page here, and again in another directory with other
+// TestPageIsSmallAndReproducible builds the page here, and again in another directory with other
 // settings of Go.
-func TestPageIsSmallAndReproducible_Long(t *testing.T) {
+func TestPageIsSmallAndReproducible(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long test")
+	}
+
 	page, err := build(repositoryRoot)
 	must(t, err)
 	if len(page) >= 5_000_000 {

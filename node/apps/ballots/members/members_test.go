@@ -1,0 +1,155 @@
+package members_test
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"pyvnode/ledger"
+	"pyvnode/node/apps/ballots/members"
+	"pyvnode/node/apps/ballots/roll"
+	"pyvnode/node/base/vault"
+)
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+// listOf returns a vault whose member list was imported from a file.
+func listOf(t *testing.T, file string) *vault.Vault {
+	t.Helper()
+	dir := t.TempDir()
+	key := must(vault.CreateKeyFile(filepath.Join(t.TempDir(), "key"), dir))
+	if err := vault.Create(t.Context(), dir, ledger.Hash{1}, key); err != nil {
+		t.Fatal(err)
+	}
+	v := must(vault.Open(t.Context(), dir, ledger.Hash{1}, key))
+	t.Cleanup(func() { _ = v.Close() })
+	u := compare(v, file)
+	if err := u.Apply(t.Context(), v, u.Token, false); err != nil {
+		t.Fatal(err)
+	}
+	return v
+}
+
+func compare(v *vault.Vault, file string) *members.Update {
+	return must(members.Compare(v, strings.NewReader(file), roll.Options{}))
+}
+
+func describe(u *members.Update) string {
+	var out []string
+	for _, m := range u.Added {
+		out = append(out, "+"+m.Person.Name)
+	}
+	for _, c := range u.Changed {
+		for _, f := range c.Fields {
+			out = append(out, fmt.Sprintf("%s:%s>%s", f.Field, f.From, f.To))
+		}
+	}
+	for _, m := range u.Missing {
+		out = append(out, "-"+m.Person.Name)
+	}
+	return strings.Join(out, " ")
+}
+
+func TestCompare(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ name, list, file, want string }{
+		{"same people in another order", "name\nAda\nBen\n", "name\nBen\nAda\n", ""},
+		{"joined and left", "name\nAda\nBen\n", "name\nAda\nCy\n", "+Cy -Ben"},
+		{"new name under one number", "name,number\nAda Old,7\n", "name,number\nAda New,7\n", "name:Ada Old>Ada New"},
+		{"one name under two numbers", "name,number\nAda,7\n", "name,number\nAda,8\n", "+Ada -Ada"},
+		{"new address", "name,email\nAda,a@example.org\n", "name,email\nAda,b@example.org\n", "email:a@example.org>b@example.org"},
+		{"new name at one address", "name,email\nAda Old,a@example.org\n", "name,email\nAda New,A@example.org\n", "email:a@example.org>A@example.org name:Ada Old>Ada New"},
+		{"a shared address pairs nobody", "name,email\nAda,f@example.org\nBen,f@example.org\n", "name,email\nCy,f@example.org\n", "+Cy -Ada -Ben"},
+		{"namesakes with other birth dates", "name,dob\nAda,1950-01-02\n", "name,dob\nAda,1980-01-02\n", "+Ada -Ada"},
+		{"a missing column erases nothing", "name,phone,weight\nAda,0123456,3\n", "name,email\nAda,a@example.org\n", "email:>a@example.org"},
+		{"an empty cell erases", "name,phone\nAda,0123456\n", "name,phone\nAda,\n", "phone:0123456>"},
+		{"weights", "name,weight\nAda,3\nBen,\n", "name,weight\nAda,4\nBen,\n", "weight:3>4"},
+		{"voter IDs and desks are not kept", "name\nAda\n", "name,uuid,card\nAda,a-1,Town hall\n", ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			v := listOf(t, c.list)
+			u := compare(v, c.file)
+			if got := describe(u); got != c.want || u.Wrong > 0 {
+				t.Fatalf("differences are %q, want %q; findings: %v", got, c.want, u.Findings)
+			}
+			if err := u.Apply(t.Context(), v, u.Token, true); err != nil {
+				t.Fatal(err)
+			}
+			if again := compare(v, c.file); !again.Empty() {
+				t.Errorf("after applying them, %q remain", describe(again))
+			}
+		})
+	}
+}
+
+func TestMissingMembersAreKeptUnlessAsked(t *testing.T) {
+	t.Parallel()
+	v := listOf(t, "name\nAda\nBen\n")
+	if err := compare(v, "name\nCy\n").Apply(t.Context(), v, "", false); err != nil {
+		t.Fatal(err)
+	}
+	if all := must(members.List(v)); len(all) != 3 {
+		t.Errorf("%d members, want 3", len(all))
+	}
+}
+
+func TestLapsedMembers(t *testing.T) {
+	t.Parallel()
+	v := listOf(t, "name\nAda\nBen\n")
+	const file = "name,status\nAda,active\nBen,lapsed\n"
+	asked := compare(v, file)
+	if asked.Asked != 1 || asked.Lapsed != 1 || !asked.Empty() {
+		t.Errorf("without an answer: %+v", asked)
+	}
+	omitted := must(members.Compare(v, strings.NewReader(file), roll.Options{OmitLapsed: true}))
+	if omitted.Asked != 0 || omitted.Lapsed != 1 || describe(omitted) != "-Ben" || omitted.Token == asked.Token {
+		t.Errorf("left out: %+v", omitted)
+	}
+}
+
+func TestSaveAndRemove(t *testing.T) {
+	t.Parallel()
+	v := listOf(t, "name,number\nAda,7\n")
+	var bad *vault.FieldError
+	if _, err := members.Save(t.Context(), v, members.Member{Person: vault.Person{Name: "Ben", Number: "7"}}); !errors.As(err, &bad) || bad.Field != "number" {
+		t.Errorf("a number that is taken: %v", err)
+	}
+	id := must(members.Save(t.Context(), v, members.Member{Person: vault.Person{Name: "Ben"}}))
+	edited := members.Member{ID: id, Person: vault.Person{Name: "Benjamin"}, Weight: 2}
+	must(members.Save(t.Context(), v, edited))
+	if found := must(members.Search(v, "benj")); len(found) != 1 || found[0] != edited {
+		t.Errorf("found %d members after the edit", len(found))
+	}
+	if _, err := v.Forget(t.Context(), id); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := members.Save(t.Context(), v, edited); !errors.Is(err, vault.ErrNoEntry) {
+		t.Errorf("editing a removed member: %v", err)
+	}
+	voter := vault.NewEntry(ledger.Hash{2}.String(), vault.Person{Name: "Cy"})
+	must(v.Put(t.Context(), voter))
+	if _, err := members.Get(v, voter.ID); !errors.Is(err, vault.ErrNoEntry) {
+		t.Errorf("reading a ballot's entry as a member: %v", err)
+	}
+}
+
+func TestExportReadsBackUnchanged(t *testing.T) {
+	t.Parallel()
+	v := listOf(t, "name;number;email;phone;dob;city;language;weight;notes\nZoë Müller;007;z@example.org;+44 20 7946 0000;1980-02-29;Köln;de;3;\"a, b\"\nBen;;;;;;;;\n")
+	var table bytes.Buffer
+	if err := members.WriteTable(&table, must(members.List(v))); err != nil {
+		t.Fatal(err)
+	}
+	if u := compare(v, table.String()); !u.Empty() || u.Wrong > 0 || u.Unchanged != 2 {
+		t.Errorf("differences: %q; findings: %v", describe(u), u.Findings)
+	}
+}

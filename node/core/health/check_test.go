@@ -1,0 +1,143 @@
+package health_test
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/audit"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/handover/handovertest"
+	"pyvnode/ledger/ledgertest"
+	"pyvnode/node/core/health"
+	"pyvnode/node/nodetest"
+	"pyvnode/p2p"
+)
+
+func TestCheckNeedsEnoughRecentAnswers(t *testing.T) {
+	t.Parallel()
+	g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("a", "b", "c", "d")))
+	clean := health.Judge(health.Checks{
+		Report:  &audit.Report{Network: g.Network(), Entries: 1, Signatures: 1},
+		Recount: new(health.RecountSummary),
+	})
+
+	began := time.Now().Add(-time.Minute)
+	var none health.Comparison
+	fresh := none.With(health.ResultSame, began)
+	old := none.With(health.ResultSame, began.Add(-time.Hour))
+	future := none.With(health.ResultSame, began.Add(24*time.Hour))
+
+	for name, c := range map[string]struct {
+		second health.Comparison // the first party's answer is fresh
+		maxAge time.Duration
+		asOf   time.Time // zero unless the check passes
+	}{
+		"one answer":           {second: none},
+		"two answers":          {second: fresh, asOf: began},
+		"old answer":           {second: old},
+		"old answer allowed":   {second: old, maxAge: 2 * time.Hour, asOf: old.Matched},
+		"ahead since":          {second: old.With(health.ResultDiffers, began), maxAge: 2 * time.Hour},
+		"refuses since":        {second: old.With(health.ResultRefused, began), maxAge: 2 * time.Hour},
+		"writes on":            {second: fresh.With(health.ResultDiffers, began.Add(time.Second)), asOf: began},
+		"clock was wrong":      {second: future, maxAge: 2 * time.Hour},
+		"clock has been fixed": {second: future.With(health.ResultSame, began), asOf: began},
+	} {
+		last := health.Comparisons{g.Cosigners[0]: fresh, g.Cosigners[1]: c.second}
+		got := health.Conclude(clean, health.Answers{
+			Parties: health.PartySyncs(&g.Rules, "", last, began),
+			Needed:  health.AnswersNeeded(&g.Rules, len(g.Cosigners)),
+			Oldest:  began.Add(-c.maxAge),
+		}, time.Now())
+
+		if !got.AsOf.Equal(c.asOf) || (got.Err("copy") != nil) != c.asOf.IsZero() {
+			t.Errorf("%s: %s", name, got.Summary)
+		}
+	}
+}
+
+func TestCheckCountsOnlyAnswersSinceItsDate(t *testing.T) {
+	t.Parallel()
+	g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("a", "b", "c", "d")))
+	clean := health.Judge(health.Checks{
+		Report:  &audit.Report{Network: g.Network(), Entries: 1, Signatures: 1},
+		Recount: new(health.RecountSummary),
+	})
+	began := time.Now().Add(-time.Minute)
+
+	for name, c := range map[string]struct {
+		answers  [4]time.Duration // after the check began, newest first
+		matching int
+	}{
+		"all fresh":   {[4]time.Duration{3, 2, 1, 0}, 4},
+		"three fresh": {[4]time.Duration{2, 1, 0, -time.Hour}, 3},
+		"one fresh":   {[4]time.Duration{0, -time.Hour, -2 * time.Hour, -3 * time.Hour}, 2},
+	} {
+		last := health.Comparisons{}
+		for i, after := range c.answers {
+			last[g.Cosigners[i]] = health.Comparison{}.With(health.ResultSame, began.Add(after))
+		}
+		got := health.Conclude(clean, health.Answers{
+			Parties: health.PartySyncs(&g.Rules, "", last, began),
+			Needed:  2,
+			Oldest:  began.Add(-24 * time.Hour),
+		}, time.Now())
+
+		if asOf := began.Add(c.answers[c.matching-1]); got.Matching != c.matching || !got.AsOf.Equal(asOf) {
+			t.Errorf("%s: got %d parties as of %v, want %d as of %v", name, got.Matching, got.AsOf, c.matching, asOf)
+		}
+	}
+}
+
+// A cut link leaves a connection open for a while, with the last digest that came through it.
+func TestSyncIgnoresAnswersFromBeforeItBegan(t *testing.T) {
+	t.Parallel()
+	g := ledgertest.Genesis(t, ledgertest.Doc("a"))
+	party := g.Members[0]
+	began := time.Now().Add(-time.Minute)
+
+	for heard, want := range map[time.Time]bool{began.Add(-time.Millisecond): false, began: true} {
+		peers := []p2p.PeerInfo{
+			{ID: party.PeerID(), Digest: new(ledger.Hash), Agrees: true, LastHeard: heard},
+			{ID: "observer", Digest: new(ledger.Hash), Agrees: true, LastHeard: heard},
+		}
+		last := health.Comparisons{party: health.Comparison{}.With(health.ResultSame, heard)}
+
+		s := health.SyncStateOf(p2p.Overview{Agreeing: 2}, peers, &g.Rules).Since(began, peers, last)
+		if (s.Obstacle == "") != want || s.Parties[0].Reached != want {
+			t.Errorf("answers %v after the start: %+v", heard.Sub(began), s)
+		}
+	}
+}
+
+func TestDamagedEvidenceIsReported(t *testing.T) {
+	t.Parallel()
+	doc := ledgertest.Cosigned(ledgertest.Doc("a", "b", "c"))
+	first := handover.NewChain(ledgertest.Genesis(t, doc))
+	split := handover.FindSplit(
+		handovertest.Extend(t, first, doc, ledger.Hash{1}, "a", "b"),
+		handovertest.Extend(t, first, doc, ledger.Hash{2}, "b", "c"))
+
+	data := t.TempDir()
+	_, err := health.SaveSplit(data, split)
+	nodetest.Must(t, err)
+	saved, err := health.ReadContradictions(data, first.First)
+	if err != nil || len(saved) != 1 || saved[0].Origin != ledger.OriginOf(ledgertest.Key("b")) {
+		t.Fatalf("got %v and error %v, want evidence against b", saved, err)
+	}
+
+	files, err := filepath.Glob(filepath.Join(data, health.EvidenceDir, "*"))
+	nodetest.Must(t, err)
+	for _, link := range split.Successors {
+		for signer, signature := range link.Signatures {
+			forged := bytes.Replace(split.Bytes(), []byte(signature.String()), []byte(handover.Signature{1}.String()), 1)
+			nodetest.Must(t, os.WriteFile(files[0], forged, 0o600))
+			if saved, err := health.ReadContradictions(data, first.First); err == nil || len(saved) > 0 {
+				t.Errorf("the evidence holds without the signature of %v", signer)
+			}
+		}
+	}
+}

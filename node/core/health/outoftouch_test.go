@@ -1,0 +1,66 @@
+package health_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/peer"
+
+	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/ledgertest"
+	"pyvnode/node/core/health"
+	"pyvnode/p2p"
+)
+
+func TestOutOfTouch(t *testing.T) {
+	t.Parallel()
+	four := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("alice", "bob", "carol", "dave")))
+	sole := ledgertest.Genesis(t, ledgertest.Doc("alice"))
+	bob := ledgertest.Origin("bob").PeerID()
+	away := func(names ...string) (all []p2p.Away) {
+		for _, name := range names {
+			all = append(all, p2p.Away{ID: ledgertest.Origin(name).PeerID()})
+		}
+		return all
+	}
+
+	for _, c := range []struct {
+		name     string
+		own      string
+		sole     bool
+		overview p2p.Overview
+		cutOff   *livecount.Since
+		want     string
+	}{
+		{name: "connected", overview: p2p.Overview{Peers: 3}},
+		{name: "one party is offline", overview: p2p.Overview{Peers: 2, Away: away("bob")}},
+		{name: "a small backlog", overview: p2p.Overview{Peers: 3, Missing: 2, MissingFrom: bob}},
+		{name: "no peer", want: "alone"},
+		{name: "half of the network", overview: p2p.Overview{Peers: 1, Away: away("bob", "carol")}, want: "cosigner-away"},
+		{name: "nobody vouches", overview: p2p.Overview{Peers: 1}, cutOff: new(livecount.Since), want: "cut-off"},
+		{name: "catching up", overview: p2p.Overview{Peers: 3, Missing: 5000, MissingFrom: bob}, want: "behind"},
+		{name: "only outdated peers", overview: p2p.Overview{Peers: 1, TooOld: []peer.ID{bob}}, want: "old-release"},
+		{name: "a sole party", sole: true},
+		{name: "its observer", own: "olga", sole: true, want: "alone"},
+		{name: "two observers", own: "olga", sole: true, overview: p2p.Overview{Peers: 1, Away: away("alice")}, want: "party-away"},
+	} {
+		g := sole
+		s := &health.Status{Overview: c.overview}
+		if !c.sole {
+			g = four
+			s.Vouched = &health.Vouched{Cosigners: 4, Quorum: 3, CutOff: c.cutOff}
+		}
+		own := ledgertest.Origin("alice")
+		if c.own != "" {
+			own = ledgertest.Origin(c.own)
+		}
+
+		got := ""
+		if w := health.OutOfTouch(s, g, own, time.Now()); w != nil {
+			got = w.Reason
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
