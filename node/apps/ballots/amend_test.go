@@ -62,7 +62,7 @@ func (w halting) Write(ctx context.Context, inputs iter.Seq2[records.Input, erro
 func TestAmend(t *testing.T) {
 	t.Parallel()
 	n := nodetest.NewNode(t)
-	e := n.Elections()
+	e := ballottest.Elections(n)
 	draft := ballottest.Roof()
 	draft.Weights, draft.Proxies = true, 1
 	first := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: draft}).Ballot.ID.String()
@@ -149,7 +149,7 @@ func TestAmend(t *testing.T) {
 // TestReschedule: the planned end is moved while people vote, and everybody can see it.
 func TestReschedule(t *testing.T) {
 	t.Parallel()
-	e := nodetest.NewNode(t).Elections()
+	e := ballottest.Elections(nodetest.NewNode(t))
 	day := func(n int) string { return time.Now().UTC().AddDate(0, 0, n).Format("2006-01-02 15:04") }
 	draft := ballottest.Roof()
 	draft.Zone, draft.Closes = "UTC", day(3)
@@ -178,7 +178,7 @@ func TestReschedule(t *testing.T) {
 
 func TestAmendExplanation(t *testing.T) {
 	t.Parallel()
-	e, d := nodetest.NewNode(t).Elections(), ballots.ExampleDraft()
+	e, d := ballottest.Elections(nodetest.NewNode(t)), ballots.ExampleDraft()
 	d.Opens, d.Closes = "", ""
 	ballot := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: d}).Ballot.ID.String()
 	d = statusOf(t, e, ballot).Definition

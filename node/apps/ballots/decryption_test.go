@@ -89,7 +89,7 @@ func TestDecryptionStates(t *testing.T) {
 					t.Errorf("got %s, want %s", got, want)
 				}
 
-				n.e = n.node.Elections()
+				n.e = ballottest.Elections(n.node)
 				if restarted := n.tally(); totalsOf(restarted) != want || restarted.Digest != running.Digest {
 					t.Errorf("after a restart: %s, with the document %s instead of %s", totalsOf(restarted), restarted.Bytes, running.Bytes)
 				}

@@ -33,7 +33,7 @@ func refused(t *testing.T, e ballots.Elections, a ballots.Act, reason, words str
 func TestElection(t *testing.T) {
 	t.Parallel()
 	n := nodetest.NewNode(t)
-	e := n.Elections()
+	e := ballottest.Elections(n)
 	ballot := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: ballottest.Roof()}).Ballot.ID.String()
 	ballottest.Act(t, e, ballots.Act{Action: election.ActionServe, Ballot: ballot[:6]})
 	for v := range 3 {
@@ -117,7 +117,7 @@ func TestElection(t *testing.T) {
 func TestExplainedVoter(t *testing.T) {
 	t.Parallel()
 	n := nodetest.NewNode(t)
-	e := n.Elections()
+	e := ballottest.Elections(n)
 	ballot := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: ballottest.Roof()}).Ballot.ID.String()
 	register := func(voter string) *ballots.Acted {
 		return ballottest.Act(t, e, ballots.Act{Action: election.ActionRegister, Ballot: ballot, Register: &ballots.Registering{VoterID: voter, Commit: ballottest.Commitment, Desk: "this"}})
@@ -159,7 +159,7 @@ func inPages(t *testing.T, e ballots.Elections, q ballots.BallotQuestion) {
 func TestElectionNames(t *testing.T) {
 	t.Parallel()
 	n := nodetest.NewNode(t)
-	e := n.Elections()
+	e := ballottest.Elections(n)
 	one := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: ballottest.Roof()}).Ballot.ID.String()
 	other := ballottest.Roof()
 	other.Title = one[:8] // an ID comes first
@@ -184,7 +184,7 @@ func TestElectionNames(t *testing.T) {
 func TestElectionWithoutKey(t *testing.T) {
 	t.Parallel()
 	n := nodetest.NewNode(t)
-	ballottest.Act(t, n.Elections(), ballots.Act{Action: election.ActionDefine, Draft: ballottest.Roof()})
+	ballottest.Act(t, ballottest.Elections(n), ballots.Act{Action: election.ActionDefine, Draft: ballottest.Roof()})
 	bob := ledgertest.Origin("bob")
 	for reason, r := range map[string]*records.Reader{"no-key": records.NewReader(n.S, nil), "not-a-member": records.NewReader(n.S, &bob)} {
 		e := ballots.NewElections(r, ballots.ElectionOptions{})
@@ -203,7 +203,7 @@ func TestActsAreNotRefused(t *testing.T) {
 	for seed := range uint64(12) {
 		r := rand.New(rand.NewPCG(seed, 14))
 		n := nodetest.NewNode(t)
-		e := n.Elections()
+		e := ballottest.Elections(n)
 		d := ballottest.Roof()
 		limit := r.IntN(4) - 1
 		d.Overwrite, d.Late, d.Weights = &limit, r.IntN(2) == 0, r.IntN(2) == 0

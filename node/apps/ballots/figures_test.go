@@ -22,7 +22,7 @@ func TestSharesUseTheThresholdsBase(t *testing.T) {
 		`{"options": ["yes", "no", "abstain"], "threshold": {"of": "registered", "more": [1, 2]}}`: {[]string{"40.0 %", "20.0 %", "20.0 %"}, 3},
 		`{"options": ["yes", "no", "abstain"]}`:                                                    {[]string{"50.0 %", "25.0 %", "25.0 %"}, 0},
 	} {
-		e := nodetest.NewNode(t).Elections()
+		e := ballottest.Elections(nodetest.NewNode(t))
 		ballot := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: draftWith(t, question)}).Ballot.ID.String()
 		ballottest.VoteAtDesk(t, e, ballot, ballottest.Choosing("yes", "yes", "no", "abstain", "")...)
 		f := tallyOf(t, e, ballot).Figures[0]
@@ -38,7 +38,7 @@ func TestSharesUseTheThresholdsBase(t *testing.T) {
 
 func TestTurnoutByWeight(t *testing.T) {
 	t.Parallel()
-	e := nodetest.NewNode(t).Elections()
+	e := ballottest.Elections(nodetest.NewNode(t))
 	d := draftWith(t, `{"motion": true, "turnout": {"least": [1, 2]}}`)
 	d.Weights = true
 	ballot := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: d}).Ballot.ID.String()
@@ -55,7 +55,7 @@ func TestTurnoutByWeight(t *testing.T) {
 
 func TestOnlyAffectedCandidatesAreDoubtful(t *testing.T) {
 	t.Parallel()
-	e := nodetest.NewNode(t).Elections()
+	e := ballottest.Elections(nodetest.NewNode(t))
 	d := draftWith(t, `{"options": ["Ada", "Bo", "Cem", "Dov"], "seats": 2, "max": 2}`)
 	d.Late = true
 	ballot := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: d}).Ballot.ID.String()

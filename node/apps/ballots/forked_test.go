@@ -21,7 +21,7 @@ func TestEventsOfAFrozenLog(t *testing.T) {
 	ctx := t.Context()
 	g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("alice", "bob", "carol")))
 	early := nodetest.Opened(t, g, store.Options{Key: ledgertest.Key("alice")})
-	office := early.Elections()
+	office := ballottest.Elections(early)
 	ballottest.Act(t, office, ballots.Act{Action: election.ActionDefine, Draft: ballottest.Roof()})
 	ballottest.VoteAtDesk(t, office, "Roof", ballottest.Choosing("Yes", "No")...)
 
@@ -42,7 +42,7 @@ func TestEventsOfAFrozenLog(t *testing.T) {
 	_, err = late.ImportEntries(ctx, &file, nil)
 	nodetest.Must(t, err)
 
-	for name, e := range map[string]ballots.Elections{"early": early.Elections(), "late": late.Elections()} {
+	for name, e := range map[string]ballots.Elections{"early": ballottest.Elections(early), "late": ballottest.Elections(late)} {
 		for _, rows := range []int{0, 100} {
 			chosen := map[string]string{}
 			nodetest.Must(t, e.Events(ctx, ballots.EventsQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: "Roof"}, Rows: rows}, nil,

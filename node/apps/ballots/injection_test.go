@@ -17,6 +17,7 @@ import (
 	"pyvnode/ledger/sealed/ceremony"
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 )
 
 // TestInjectedRecords writes altered, replayed and misattributed copies of every kind of ballot record
@@ -57,7 +58,7 @@ func TestInjectedRecords(t *testing.T) {
 			}
 
 			n.inject(electiontest.SecretParties)
-			for _, n.e = range []ballots.Elections{n.e, n.node.Elections()} { // running, and restarted
+			for _, n.e = range []ballots.Elections{n.e, ballottest.Elections(n.node)} { // running, and restarted
 				if after := n.tally(); after.Digest != before.Digest || after.Decryption != before.Decryption {
 					t.Errorf("the settled result changed from %s to %s", totalsOf(before), totalsOf(after))
 				}

@@ -91,7 +91,7 @@ func TestDefaultAnswers(t *testing.T) {
 
 func TestNamedAnswers(t *testing.T) {
 	t.Parallel()
-	e := nodetest.NewNode(t).Elections()
+	e := ballottest.Elections(nodetest.NewNode(t))
 	done := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: draftWith(t, `{"against": "Keep", "for": "Raise", "no_abstain": true}`)})
 	if want := []ballots.MotionAnswers{{Question: "q1", For: "Raise", Against: "Keep"}}; !slices.Equal(done.Motions, want) {
 		t.Errorf("got %+v, want %+v", done.Motions, want)
@@ -108,7 +108,7 @@ func TestNamedAnswers(t *testing.T) {
 func TestStoredReversedMotion(t *testing.T) {
 	t.Parallel()
 	n := nodetest.NewNode(t)
-	e := n.Elections()
+	e := ballottest.Elections(n)
 	ballot := ballottest.DefineUnchecked(t, n.Writer, n.Own, draftWith(t, `{"no_abstain": true}`), func(d *election.Definition) {
 		d.Late = true
 		slices.Reverse(d.Questions[0].Options)
@@ -137,7 +137,7 @@ func TestStoredReversedMotion(t *testing.T) {
 
 func TestSimilarOptions(t *testing.T) {
 	t.Parallel()
-	e := nodetest.NewNode(t).Elections()
+	e := ballottest.Elections(nodetest.NewNode(t))
 	for options, similar := range map[string]bool{
 		`"Ana Ruiz", "ana ruiz"`: true, `"Ana Ruiz", "Ana  Ruiz"`: true, `"Ana Ruiz", "Ana\u00a0Ruiz"`: true, `"Ana Ruiz", "AnaRuiz"`: true,
 		`"Jos\u00e9", "Jose\u0301"`: true, `"Ana", "A\u200bna"`: true, `"IŞIK", "Işık"`: true, `"Strauß", "STRAUSS"`: true,

@@ -24,7 +24,7 @@ import (
 func TestWhichDecisionsCount(t *testing.T) {
 	t.Parallel()
 	n := nodetest.NewNode(t)
-	e := n.Elections()
+	e := ballottest.Elections(n)
 	draft := &ballots.BallotDraft{Title: "Chair", Desks: []string{"this"}, Questions: []ballots.DraftQuestion{{
 		Text: "Who?", Rule: ranked.InstantRunoff, Options: []ballots.DraftOption{{Label: `Ana "A"`}, {Label: "Ben"}, {Label: "Cy"}},
 	}}}

@@ -31,7 +31,7 @@ func TestRecountComparesSignedResults(t *testing.T) {
 			ctx := t.Context()
 			g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("alice")))
 			p := nodetest.Opened(t, g, store.Options{Key: ledgertest.Key("alice")})
-			e := p.Elections()
+			e := ballottest.Elections(p)
 			id := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: ballottest.Roof()}).Ballot.ID
 			ballottest.VoteAtDesk(t, e, id.String(), ballottest.Choosing("Yes", "No", "Yes")...)
 

@@ -13,7 +13,7 @@ import (
 // nodes.
 func TestPastAutomaticEnd(t *testing.T) {
 	t.Parallel()
-	e := nodetest.NewNode(t).Elections()
+	e := ballottest.Elections(nodetest.NewNode(t))
 	warns := func(a ballots.Act, want string) {
 		t.Helper()
 		if done := ballottest.Act(t, e, a); !mentions(done.Warnings, want) {
@@ -34,7 +34,7 @@ func TestPastAutomaticEnd(t *testing.T) {
 
 func TestDaylightSaving(t *testing.T) {
 	t.Parallel()
-	e := nodetest.NewNode(t).Elections()
+	e := ballottest.Elections(nodetest.NewNode(t))
 	ballot := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: ballottest.Roof()}).Ballot.ID.String()
 	for _, c := range []struct{ at, zone, warning string }{
 		{"2099-03-29 02:30", "Europe/Berlin", "does not exist"},
@@ -64,7 +64,7 @@ func TestTimesAreStoredInTheirZone(t *testing.T) {
 	t.Parallel()
 	d := ballottest.Roof()
 	d.Closes, d.Zone = "2099-01-02T19:00:00Z", "Europe/Berlin"
-	plan := ballottest.Act(t, nodetest.NewNode(t).Elections(), ballots.Act{Action: election.ActionDefine, Draft: d, DryRun: true})
+	plan := ballottest.Act(t, ballottest.Elections(nodetest.NewNode(t)), ballots.Act{Action: election.ActionDefine, Draft: d, DryRun: true})
 	if got := plan.Definition.Closes; got != "2099-01-02T20:00:00+01:00" {
 		t.Errorf("got %s", got)
 	}

@@ -18,6 +18,7 @@ import (
 	"pyvnode/node/apps/ballots"
 	"pyvnode/node/core/records"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/nodetest/ballottest"
 )
 
 // secretNode holds a secret ballot as the node of one of its trustees.
@@ -41,7 +42,7 @@ func nodeOf(t *testing.T, s *electiontest.Secret) *secretNode {
 	p := nodetest.Opened(t, s.Network.Genesis, store.Options{Key: ledgertest.Key("anna")})
 	p.Own = ledgertest.Origin("anna")
 	p.Reader = records.NewReader(p.S, &p.Own)
-	n := &secretNode{Secret: s, t: t, node: p, e: p.Elections(), q: ballots.BallotQuestion{Ballot: s.Definition.ID.String()}}
+	n := &secretNode{Secret: s, t: t, node: p, e: ballottest.Elections(p), q: ballots.BallotQuestion{Ballot: s.Definition.ID.String()}}
 	n.take()
 	return n
 }

@@ -8,12 +8,13 @@ import (
 
 	"pyvnode/node/apps/admission"
 	"pyvnode/node/apps/ballots"
+	"pyvnode/node/nodetest"
 )
 
 const Commitment = "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"
 
-// Elections returns the election interface of the party's ledger.
-func (p *Party) Elections() ballots.Elections {
+// Elections returns the election interface of a party's ledger.
+func Elections(p *nodetest.Party) ballots.Elections {
 	return ballots.NewElections(p.Reader, ballots.ElectionOptions{Writer: p.Writer.Serving(admission.NewDesk(p.S, p.Own))})
 }
 

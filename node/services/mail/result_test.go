@@ -32,7 +32,7 @@ func resultText(t *testing.T, e ballots.Elections, o ballottest.Outcome) map[lan
 
 func TestResultHasEveryOutcome(t *testing.T) {
 	t.Parallel()
-	e := nodetest.NewNode(t).Elections()
+	e := ballottest.Elections(nodetest.NewNode(t))
 	for _, o := range ballottest.Outcomes() {
 		texts := resultText(t, e, o)
 		if want := strings.Join(o.Says, " "); strings.Count(texts[english], want) != 1 {
@@ -48,7 +48,7 @@ func TestResultHasEveryOutcome(t *testing.T) {
 
 func TestResultHasWordingAndDecidingRound(t *testing.T) {
 	t.Parallel()
-	e := nodetest.NewNode(t).Elections()
+	e := ballottest.Elections(nodetest.NewNode(t))
 	motion := ballottest.Outcome{
 		Name:     "Roof",
 		Question: ballots.DraftQuestion{Text: "Roof", Motion: true, Details: "Patch it.", Amount: "£4,000"},

@@ -27,7 +27,7 @@ type society struct {
 func newSociety(t *testing.T) *society {
 	t.Helper()
 	n := nodetest.NewNode(t)
-	s := &society{t, n, n.Elections(), motions.Books(n.Reader, n.Writer)}
+	s := &society{t, n, ballottest.Elections(n), motions.Books(n.Reader, n.Writer)}
 	for _, title := range []string{"Main", "Other"} {
 		_, err := books.Start(t.Context(), s.books, books.Setup{NewBook: books.NewBook{Title: title}, Currency: "GBP", Opening: "9000"}, nil)
 		nodetest.Must(t, err)

@@ -56,7 +56,7 @@ func TestOnlyAnAutomaticEndIsPromised(t *testing.T) {
 
 func TestReplacedCardsAreNamedOnce(t *testing.T) {
 	t.Parallel()
-	e := nodetest.NewNode(t).Elections()
+	e := ballottest.Elections(nodetest.NewNode(t))
 	options := []ballots.DraftOption{{Label: "Ana"}, {Label: "Ben"}}
 	draft := &ballots.BallotDraft{Title: "Board", Questions: []ballots.DraftQuestion{{Text: "Chair", Options: options}, {Text: "Roof", Motion: true}}}
 	act := func(action election.Action, register *ballots.Registering) {

@@ -31,7 +31,7 @@ func registryOf(t testing.TB, n *nodetest.Party, d *ballots.BallotDraft) (*regis
 	v, err := registry.OpenVault(t.Context(), n.Dir, key)
 	nodetest.Must(t, err)
 	t.Cleanup(func() { nodetest.Must(t, v.Close()) })
-	r := &registry.Registry{Elections: n.Elections(), Genesis: n.Genesis(), Vault: v, Names: map[ledger.Origin]string{n.Own: "Town hall"}}
+	r := &registry.Registry{Elections: ballottest.Elections(n), Genesis: n.Genesis(), Vault: v, Names: map[ledger.Origin]string{n.Own: "Town hall"}}
 	return r, ballottest.Act(t, r.Elections, ballots.Act{Action: election.ActionDefine, Draft: d}).Ballot.ID.String()
 }
 
@@ -342,7 +342,7 @@ func TestRegistryRefuses(t *testing.T) {
 func TestEnroll(t *testing.T) {
 	t.Parallel()
 	n := nodetest.NewNode(t)
-	e := n.Elections()
+	e := ballottest.Elections(n)
 	ballot := ballottest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: ballottest.Roof()}).Ballot.ID.String()
 	one := func(voter, commit string) ballots.Registering {
 		return ballots.Registering{VoterID: voter, Commit: strings.Repeat(commit, 64), Desk: "this"}

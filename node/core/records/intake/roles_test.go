@@ -79,7 +79,7 @@ func newOffice(t *testing.T, g *ledger.Genesis) *office {
 		Party:     n,
 		writer:    n.Serving(admission.NewDesk(n.S, n.Own)),
 		tallies:   livetally.New(n.S, livecount.New(n.S, n.Own), n.Own),
-		elections: n.Elections(),
+		elections: ballottest.Elections(n),
 		books:     books.NewBooks(n.Reader, n.Writer, nil, nil),
 	}
 }
