@@ -62,15 +62,15 @@ func (c *ComparedHeld) String() string {
 }
 
 // compareHeld compares the file's closing balance with the book as it will be after the import.
-func (s *statement) compareHeld(file *feedImport) {
+func (w *writer) compareHeld(file *feedImport) {
 	if file == nil || file.Closing == nil {
 		return
 	}
-	for _, result := range s.newBalanceCheck(s.account, s).compareAll(nil) {
+	for _, result := range w.newBalanceCheck(w.account, w).compareAll(nil) {
 		if result.file.feedImport == file {
-			s.out.Held = result.ComparedHeld
-		} else if s.out.Held != nil && !s.out.Held.Explained() && result.Explained() {
-			s.out.Held.ClosedOn = result.Date
+			w.out.Held = result.ComparedHeld
+		} else if w.out.Held != nil && !w.out.Held.Explained() && result.Explained() {
+			w.out.Held.ClosedOn = result.Date
 		}
 	}
 }
@@ -101,7 +101,7 @@ type balanceCheck struct {
 
 // newBalanceCheck collects an account's items. If run is not nil, the check assumes that this import
 // has been written.
-func (ix *bookIndex) newBalanceCheck(a *ownAccount, run *statement) *balanceCheck {
+func (ix *bookIndex) newBalanceCheck(a *ownAccount, run *writer) *balanceCheck {
 	c := &balanceCheck{account: a, files: a.sequence(), continued: map[int]bool{}, overlapped: map[int]bool{}}
 	for n := 1; n < len(c.files); n++ {
 		c.continued[n-1] = c.files[n].continues(c.files[n-1].feedImport)

@@ -9,7 +9,6 @@ import (
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/base/vault"
 )
 
 // Values of [ImportedLine.By].
@@ -44,6 +43,8 @@ type decision struct {
 	doubt, like, evidence string
 	warning               string // what was assumed
 	remark                string
+	citesNote             bool  // the line's note may be the evidence for a fund, so the report shows it
+	unnamed               error // refuses the import, because the line needs a default account or fund
 }
 
 // ask makes the line wait. The first reason stays.
@@ -64,154 +65,93 @@ func (d *decision) doubtAbout(doubt, like, evidence string) {
 }
 
 // assume makes a line wait in a review. Otherwise it only warns, because scripts rely on the assumption.
-func (s *statement) assume(d *decision, why string) {
-	if s.in.Review {
+func (c *classifier) assume(d *decision, why string) {
+	if c.in.Review {
 		d.ask(why)
 	} else {
 		d.warning = why
 	}
 }
 
-// classifyAll takes each line through the first step that applies: it is known, a person has answered
-// it, it matches an entry, a rule classifies it, or it waits.
-func (s *statement) classifyAll() {
-	var open, unmatched []*line
-	s.out.Lines = slices.Grow(s.out.Lines, len(s.lines))
-	for _, l := range s.lines {
-		l.at = len(s.out.Lines)
-		s.out.Lines = append(s.out.Lines, ImportedLine{
-			Line:    l.Line.Line,
-			Date:    l.Date,
-			Amount:  s.account.Asset.Text(l.Units),
-			Units:   l.Units,
-			State:   LineKnown,
-			Ref:     s.postingRef(l.ref),
-			Said:    vault.Clean(strings.Join([]string{l.Party(), l.Text, l.Fund, l.Category}, " ")),
-			bankRef: l.ref,
-		})
-		if e := s.account.byKey[l.ref]; e != nil {
-			e.taken = true
-			e.from = l
-		}
-		if told := &s.out.Lines[l.at]; s.known[told.Ref] {
-			if l.rewordedAs != "" {
-				told.State = LineAlike
-				told.bankRef = l.rewordedAs // so that a plan can book it after all
-				told.record(&decision{Answer: Answer{What: AsSkipped, Who: l.Party()}, by: ByMatch})
-				told.mark = told.Answer.mark()
-			}
-			continue
-		}
-		open = append(open, l)
-
-		answer, answered := s.in.Answers[l.ref]
-		switch {
-		case s.in.Alike, answered && answer.What != AsSkipped && answer.What != "":
-			l.Matched = nil
-		case l.Matched != nil:
-			l.twin.grade = sameID
-			for _, key := range l.Matched {
-				s.account.byKey[key].taken = true
-				l.twin.found = append(l.twin.found, s.account.byKey[key])
-			}
-		case s.account.inBatch(l):
-			if entries, waits := s.account.batchOf(l); !waits {
-				l.twin = match[*entry]{found: entries, grade: doubtful}
-			}
-		case !l.Distinct && l.Repeats+l.LeftOut == "":
-			unmatched = append(unmatched, l)
-		}
+// claimEntry marks the entry that was booked from a line, so that no other line is matched with it.
+func (c *classifier) claimEntry(l *line) {
+	if e := c.account.byKey[l.ref]; e != nil {
+		e.taken = true
+		e.from = l
 	}
-	s.matchEntries(unmatched)
-	s.reserveEnds(unmatched)
-	s.learnFromAnswers(open)
+}
+
+// startMatch matches an unbooked line with the entries of its stored match or its batch, unless the
+// user wants it booked. It reports whether the line still needs [classifier.matchEntries].
+func (c *classifier) startMatch(l *line) (unmatched bool) {
+	answer, answered := c.in.Answers[l.ref]
+	switch {
+	case c.in.Alike, answered && answer.What != AsSkipped && answer.What != "":
+		l.Matched = nil
+	case l.Matched != nil:
+		l.twin.grade = sameID
+		for _, key := range l.Matched {
+			c.account.byKey[key].taken = true
+			l.twin.found = append(l.twin.found, c.account.byKey[key])
+		}
+	case c.account.inBatch(l):
+		if entries, waits := c.account.batchOf(l); !waits {
+			l.twin = match[*entry]{found: entries, grade: doubtful}
+		}
+	default:
+		return !l.Distinct && l.Repeats+l.LeftOut == ""
+	}
+	return false
+}
+
+// prepare does the work that needs all unbooked lines at once, and sorts open into the order in
+// which to classify them. unmatched is the subset of open that may match any entry.
+func (c *classifier) prepare(open, unmatched []*line) {
+	c.matchEntries(unmatched)
+	c.reserveEnds(unmatched)
+	c.learnFromAnswers(open)
 
 	// Within a day, a line comes after those that it can depend on.
 	later := []string{bank.KindHold, bank.KindRefund, bank.KindReinstated, bank.KindFee, bank.KindTransfer}
 	slices.SortStableFunc(open, func(a, b *line) int {
 		return cmp.Or(cmp.Compare(a.Date, b.Date), slices.Index(later, a.Kind)-slices.Index(later, b.Kind))
 	})
-	for _, l := range open {
-		s.classify(l)
-	}
 }
 
-func (s *statement) classify(l *line) {
-	told := &s.out.Lines[l.at]
-	answer, answered := s.in.Answers[l.ref]
-	d, linked := s.link(l, answer.What == AsSkipped)
+// classify decides an unbooked line by the first step that applies: it matches existing entries
+// (linked), a person has answered it, a rule classifies it, or it waits. The caller must pass the
+// outcome to [classifier.remember] before it classifies the next line.
+func (c *classifier) classify(l *line) (d decision, linked bool) {
+	answer, answered := c.in.Answers[l.ref]
+	d, linked = c.link(l, answer.What == AsSkipped)
 	switch {
 	case linked:
 	case answer.What == AsLater:
 		l.Question = "you left it for later"
-		d = s.decide(l, s.ruleSet)
+		d = c.decide(l, c.ruleSet)
 	case answered:
-		d = s.takeAnswer(l, answer)
+		d = c.takeAnswer(l, answer)
 		if answer.What != AsSkipped && !answer.isUnchanged() { // so it is another payment
 			l.Repeats = ""
 		}
 	case l.LeftOut != "":
 		d = decision{Answer: Answer{What: AsSkipped, Who: l.Party()}, by: ByMatch}
-	case s.in.LeaveRest:
+	case c.in.LeaveRest:
 		d = decision{Answer: Answer{What: AsSkipped, Who: l.Party()}}
 	default:
-		d = s.decide(l, s.ruleSet)
+		d = c.decide(l, c.ruleSet)
 	}
-	told.mark = cmp.Or(answer.since, d.mark())
-	d.since = ""
+	return d, linked
+}
 
-	switch {
-	case linked:
-		told.State = LineAlike
-		told.Ref = refsOf(l.twin.found)
-	case d.doubt == DoubtDuplicate && l.Repeats != "" && l.Doubt == likelyRepeat && !s.in.Review:
-		told.State = LineAlike
-		told.Ref = d.like
-		d = decision{Answer: d.Answer, by: ByMatch, warning: "it seems to repeat a line of another statement, but may be a second payment, so it waits in the inbox"}
-	case d.why == "" && d.What == AsSkipped:
-		told.State = LineSkipped
-	default:
-		told.State = LineBooked
-		if d.why == "" {
-			d.why = s.addAct(l, &d)
-		}
-	}
-	told.record(&d)
+// remember makes the final decision about a line available to later lines. ref is the line's
+// reference in the book.
+func (c *classifier) remember(l *line, d *decision, ref string) {
+	l.waits = d.why != ""
 	if d.What != AsSkipped && d.doubt != DoubtDuplicate {
-		s.trackFunds(l, &d)
-		s.addOriginal(l, &d)
+		c.trackFunds(l, d)
+		c.addOriginal(l, d, ref)
 	}
-}
-
-func (l *ImportedLine) record(d *decision) {
-	l.Answer = d.Answer
-	if d.more == nil {
-		l.Answer.Amount = ""
-	}
-	l.By = d.by
-	l.unruled = d.by == ByFallback
-	l.fundChosen = d.fundChosen
-	l.Remark = cmp.Or(d.warning, d.remark)
-	l.assumed = d.warning != ""
-	if d.more != nil {
-		l.Parts = d.parts()
-	}
-	if d.rule != nil {
-		l.Rule = d.rule.Origin != StarterRule
-		l.RuleNumber = d.rule.number
-	}
-	if d.why != "" {
-		l.wait(d.why, d.doubt)
-		l.Like = d.like
-		l.Evidence = d.evidence
-	}
-}
-
-func (l *ImportedLine) wait(why, doubt string) {
-	l.State = LineWrong
-	l.Why = why
-	l.Doubt = doubt
-	l.By = ""
 }
 
 func refsOf(entries []*entry) string {
@@ -223,7 +163,7 @@ func refsOf(entries []*entry) string {
 }
 
 // link matches a line with the entry that it resembles, if the evidence or a person says so.
-func (s *statement) link(l *line, confirmed bool) (d decision, ok bool) {
+func (c *classifier) link(l *line, confirmed bool) (d decision, ok bool) {
 	d = decision{Answer: Answer{What: AsSkipped, Who: l.Party()}, by: ByMatch}
 	switch {
 	case l.twin.grade == unrelated:
@@ -231,7 +171,7 @@ func (s *statement) link(l *line, confirmed bool) (d decision, ok bool) {
 	case l.twin.certain():
 	case confirmed:
 		d.by = ByPerson
-	case l.twin.grade == doubtful || s.in.Review:
+	case l.twin.grade == doubtful || c.in.Review:
 		return d, false
 	default:
 		d.warning = "only its amount and date show that it is in the book already"
@@ -245,94 +185,92 @@ func (s *statement) link(l *line, confirmed bool) (d decision, ok bool) {
 }
 
 // decide classifies a line that no person has answered.
-func (s *statement) decide(l *line, rules ruleSet) decision {
-	d := s.applyRules(rules, l)
+func (c *classifier) decide(l *line, rules ruleSet) decision {
+	d := c.applyRules(rules, l)
 	if d.What == AsSkipped && d.why == "" {
 		if l.Question == leftOutBefore {
-			s.assume(&d, l.Question)
+			c.assume(&d, l.Question)
 		}
 		return d
 	}
 	if r := d.rule; r != nil && r.Origin == StarterRule && r.Kind == "" && r.What == AsIncome && !slices.Contains(r.patterns, phraseOf(l.Text)) {
-		s.assume(&d, mayBeInterest)
+		c.assume(&d, mayBeInterest)
 	}
-	mentions := s.mentions(l)
-	if len(mentions.funds) > 0 && l.Note != "" { // the note may be the evidence
-		s.out.Lines[l.at].Said += " " + excerpt(l.Note)
+	mentions := c.mentions(l)
+	if l.Kind == bank.KindPayment && !l.Distinct && l.twin.grade == unrelated && !c.asksAboutRepeat(l) && len(c.expected[l.Units]) > 0 {
+		c.matchExpected(l, &d, mentions)
 	}
-	if l.Kind == bank.KindPayment && !l.Distinct && l.twin.grade == unrelated && !s.asksAboutRepeat(l) && len(s.expected[l.Units]) > 0 {
-		s.matchExpected(l, &d, mentions)
-	}
-	s.repeatTransfer(l, &d)
+	c.repeatTransfer(l, &d)
 	if d.What == "" {
-		s.fallBack(l, &d)
+		c.fallBack(l, &d)
 	}
 
 	switch {
 	case d.by == ByMatch:
 	case l.Parts != nil:
-		s.suggestParts(l, &d)
+		c.suggestParts(l, &d)
 	case d.What == AsRefund:
-		s.matchRefund(l, &d)
+		c.matchRefund(l, &d)
 	case d.What == AsExchange:
-		s.findExchange(l, &d)
+		c.findExchange(l, &d)
 	case l.Kind == bank.KindFee, l.Kind == bank.KindHold, l.Kind == bank.KindReinstated:
-		s.followRelated(l, &d)
+		c.followRelated(l, &d)
 	default:
-		s.guardAccounts(l, &d)
+		c.guardAccounts(l, &d)
 		if d.What == AsTransfer && d.Account == "" {
-			s.transferAccount(l, &d)
+			c.transferAccount(l, &d)
 		}
-		if !l.Distinct && !s.asksAboutRepeat(l) {
-			s.matchOtherEnd(l, &d)
+		if !l.Distinct && !c.asksAboutRepeat(l) {
+			c.matchOtherEnd(l, &d)
 		}
 	}
 	if d.by != ByMatch && d.more == nil && d.needsFund() {
-		s.applyColumns(l, &d)
-		s.guardFunds(l, &d, mentions)
+		c.applyColumns(l, &d)
+		c.guardFunds(l, &d, mentions)
 		if d.What == AsTransfer && d.doubt != DoubtFund && !d.fundKnown {
-			s.transferFunds(l, &d)
+			c.transferFunds(l, &d)
 		}
 	}
-	if d.by == ByFallback && s.in.Review && l.Question != detailsErased {
+	if d.by == ByFallback && c.in.Review && l.Question != detailsErased {
 		d.ask(noRule)
 	}
 	d.ask(l.Question)
 	if d.learned {
-		s.assume(&d, likeEarlierTransfer)
+		c.assume(&d, likeEarlierTransfer)
 	}
 	d.fundChosen = d.Fund != ""
-	s.completeAll(l, &d)
-	if d.more == nil && s.missingAccount(d.Answer) {
+	d.citesNote = len(mentions.funds) > 0 && l.Note != ""
+	c.completeAll(l, &d)
+	if d.more == nil && c.missingAccount(d.Answer) {
 		d.ask("it needs the account " + d.Account + ", which confirming the line adds to the book")
 	}
 
 	if l.Repeats != "" {
-		s.askAboutRepeat(l, &d)
+		c.askAboutRepeat(l, &d)
 	}
 	if l.twin.grade != unrelated {
 		d.why = "the book has an entry with this amount. Skip the line if it is the same money; otherwise say what it is"
-		if s.in.Review { // an unedited plan must not book it again
+		if c.in.Review { // an unedited plan must not book it again
 			d.Answer = Answer{What: AsSkipped, Who: d.Who}
 		}
 		var evidence []string
 		for _, e := range l.twin.found {
-			evidence = append(evidence, s.summary(s.account, e))
+			evidence = append(evidence, c.summary(c.account, e))
 		}
 		d.doubtAbout(DoubtDuplicate, refsOf(l.twin.found), strings.Join(evidence, "; "))
 	}
-	if s.account.inBatch(l) && !s.in.Alike {
-		s.askAboutBatch(l, &d)
+	if c.account.inBatch(l) && !c.in.Alike {
+		c.askAboutBatch(l, &d)
 	}
 	return d
 }
 
 // applyRules returns what the rules say about a line.
-func (s *statement) applyRules(rules ruleSet, l *line) (d decision) {
+func (c *classifier) applyRules(rules ruleSet, l *line) (d decision) {
 	found := rules.matching(l)
 	if old := rules.withoutDigits(l); old != nil && !slices.ContainsFunc(found, func(r *numberedRule) bool { return r.number <= old.number }) {
 		found = slices.Insert(found, 0, old)
-		s.assume(&d, "an old rule matches it only if digits are ignored")
+		c.assume(&d, "an old rule matches it only if digits are ignored")
 	}
 	// A bank that once made a gift still pays interest.
 	if at := slices.IndexFunc(found, func(r *numberedRule) bool { return r.Origin == StarterRule && r.What == AsIncome }); at > 0 {
@@ -366,20 +304,20 @@ func (s *statement) applyRules(rules ruleSet, l *line) (d decision) {
 }
 
 // fallBack classifies a line that no rule matches by its direction, unless that is known to be wrong.
-func (s *statement) fallBack(l *line, d *decision) {
+func (c *classifier) fallBack(l *line, d *decision) {
 	switch {
 	case l.Kind != bank.KindPayment:
 		d.ask(cmp.Or(l.Why, "no rule says how to book the kind "+l.Kind))
-	case l.Units > 0 && s.isCard():
+	case l.Units > 0 && c.isCard():
 		d.What = AsTransfer
 		d.ask("it came into a card's account: a transfer if it paid the card's bill, and income if a shop gave it back")
-	case l.isTopUp() && s.in.Review && len(s.others) > 0:
+	case l.isTopUp() && c.in.Review && len(c.others) > 0:
 		d.What = AsTransfer
 	case l.Units > 0:
 		d.What = AsGift
 		d.by = ByFallback
 		if l.isTopUp() {
-			s.assume(d, "it may be a top-up with your own money")
+			c.assume(d, "it may be a top-up with your own money")
 		}
 	default:
 		d.What = AsPayment
@@ -389,43 +327,43 @@ func (s *statement) fallBack(l *line, d *decision) {
 
 // takeAnswer completes a person's answer. A plan's row that was neither complete nor edited is no answer,
 // but the answer to a similar line applies to it.
-func (s *statement) takeAnswer(l *line, a Answer) decision {
+func (c *classifier) takeAnswer(l *line, a Answer) decision {
 	d := decision{Answer: a, by: ByPerson}
-	if a.isUnchanged() && l.Kind == bank.KindFee && s.applyRules(s.ruleSet, l).Fund == "" { // its gift's fund may have been edited
+	if a.isUnchanged() && l.Kind == bank.KindFee && c.applyRules(c.ruleSet, l).Fund == "" { // its gift's fund may have been edited
 		d.Fund = ""
-		s.followRelated(l, &d)
+		c.followRelated(l, &d)
 		d.Fund = cmp.Or(d.Fund, a.Fund)
 	}
-	if p := s.approvedNamed(a.Settles); p != nil {
+	if p := c.approvedNamed(a.Settles); p != nil {
 		d.Account = cmp.Or(d.Account, p.Moves[0].To)
 		d.Fund = cmp.Or(d.Fund, p.Moves[0].Fund)
 	}
 	if d.more == nil && d.needsFund() && d.Fund == "" {
-		if mentions := s.mentions(l); mentions.restricted() {
+		if mentions := c.mentions(l); mentions.restricted() {
 			d.askFund(mentions)
 		} else if d.What == AsTransfer {
 			funded := d
-			s.transferFunds(l, &funded)
+			c.transferFunds(l, &funded)
 			d.Answer = funded.Answer
 		}
 	}
-	s.completeAll(l, &d)
+	c.completeAll(l, &d)
 	if a.isUnchanged() && a.more == nil && (d.why != "" || d.check(l.Units) != "") {
-		return s.decide(l, s.taught)
+		return c.decide(l, c.taught)
 	}
 	return d
 }
 
 // completeAll fills in the accounts and funds that a decision leaves open.
-func (s *statement) completeAll(l *line, d *decision) {
+func (c *classifier) completeAll(l *line, d *decision) {
 	parts := d.parts()
 	for i := range parts {
-		option, fit := s.complete(l, &parts[i], d.doubt != DoubtFund)
+		option, fit := c.complete(l, &parts[i], d.doubt != DoubtFund)
 		if option == "" {
 			continue
 		}
-		if _, answered := s.in.Answers[l.ref]; !answered && d.why == "" && !s.in.AskPerLine && s.unnamed == nil {
-			s.unnamed = problem.Refuse(problem.ClassUsage, "usage", "name one", "there are several to choose from: %s", strings.Join(fit, ", ")).
+		if _, answered := c.in.Answers[l.ref]; !answered && d.why == "" && !c.in.AskPerLine {
+			d.unnamed = problem.Refuse(problem.ClassUsage, "usage", "name one", "there are several to choose from: %s", strings.Join(fit, ", ")).
 				Try(problem.GiveOption, option)
 		}
 		d.ask("several fit, so say which: " + strings.Join(fit, ", "))
@@ -435,7 +373,7 @@ func (s *statement) completeAll(l *line, d *decision) {
 
 // complete fills in an answer's account and fund from the import's defaults, or if there is only one
 // candidate. Otherwise it returns the candidates, and the option that selects one for all lines.
-func (s *statement) complete(l *line, a *Answer, withFund bool) (option string, fit []string) {
+func (c *classifier) complete(l *line, a *Answer, withFund bool) (option string, fit []string) {
 	choose := func(into *string, given, by string, all []string) {
 		*into = cmp.Or(*into, given)
 		if *into == "" && len(all) == 1 {
@@ -449,33 +387,33 @@ func (s *statement) complete(l *line, a *Answer, withFund bool) (option string, 
 	case AsSkipped, AsRefund, "":
 		return "", nil
 	case AsGift:
-		gifts := s.income("")
+		gifts := c.income("")
 		if len(gifts) == 0 {
-			gifts = s.accounts(book.Income)
+			gifts = c.accounts(book.Income)
 		}
 		choose(&a.Account, l.Source.From, "from", gifts)
 	case AsIncome:
-		a.Account = s.inCurrency(a.Account)
-		choose(&a.Account, "", "from", s.income(book.Earnings...))
+		a.Account = c.inCurrency(a.Account)
+		choose(&a.Account, "", "from", c.income(book.Earnings...))
 	case AsPayment:
 		a.Category = cmp.Or(a.Category, l.Source.Category)
 		fallthrough
 	case AsFee:
-		choose(&a.Account, l.Source.To, "to", s.accounts(book.Spending))
+		choose(&a.Account, l.Source.To, "to", c.accounts(book.Spending))
 	}
 	if withFund {
-		choose(&a.Fund, s.usualFund(l), "fund", labelsOf(s.funds))
+		choose(&a.Fund, c.usualFund(l), "fund", labelsOf(c.funds))
 	}
 	return option, fit
 }
 
 // inCurrency replaces an income account in another currency with one of its type in the statement's.
-func (s *statement) inCurrency(label string) string {
-	at := slices.IndexFunc(s.balance.Accounts, func(a books.BookAccount) bool { return a.Label == label && a.Income != "" })
+func (c *classifier) inCurrency(label string) string {
+	at := slices.IndexFunc(c.balance.Accounts, func(a books.BookAccount) bool { return a.Label == label && a.Income != "" })
 	if at < 0 {
 		return label
 	}
-	switch same := s.income(s.balance.Accounts[at].Income); {
+	switch same := c.income(c.balance.Accounts[at].Income); {
 	case slices.Contains(same, label), starterAccounts[label].Label != "":
 		return label
 	case len(same) > 0:
@@ -485,9 +423,9 @@ func (s *statement) inCurrency(label string) string {
 }
 
 // usualFund returns the import's default fund. In a review, that defaults to the only unrestricted one.
-func (s *statement) usualFund(l *line) string {
-	if l.Source.Fund == "" && s.in.Review {
-		if free := slices.DeleteFunc(slices.Clone(s.funds), func(f fundName) bool { return f.Restricted }); len(free) == 1 {
+func (c *classifier) usualFund(l *line) string {
+	if l.Source.Fund == "" && c.in.Review {
+		if free := slices.DeleteFunc(slices.Clone(c.funds), func(f fundName) bool { return f.Restricted }); len(free) == 1 {
 			return free[0].Label
 		}
 	}

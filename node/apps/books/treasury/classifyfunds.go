@@ -77,8 +77,8 @@ func labelsOf(funds []fundName) (labels []string) {
 }
 
 // fund returns the active fund with a label, or nil.
-func (s *statement) fund(label string) *books.BookFund {
-	for _, f := range s.funds {
+func (c *classifier) fund(label string) *books.BookFund {
+	for _, f := range c.funds {
 		if strings.EqualFold(f.Label, label) {
 			return f.BookFund
 		}
@@ -97,17 +97,17 @@ type fundMentions struct {
 }
 
 // mentions finds the funds that a line mentions.
-func (s *statement) mentions(l *line) (m fundMentions) {
-	if len(s.funds) < 2 {
+func (c *classifier) mentions(l *line) (m fundMentions) {
+	if len(c.funds) < 2 {
 		return m
 	}
 	text, who := foldedWords(l.Text+string(l.noted)), foldedWords(l.Party())
-	for _, f := range s.funds {
+	for _, f := range c.funds {
 		if f.namedIn(text) || f.Restricted && (f.namedIn(who) || l.Units > 0 && (f.hintedIn(text) || f.hintedIn(who))) {
 			m.funds = append(m.funds, f)
 		}
 	}
-	m.limited = m.restricted() && l.Units > 0 && (s.itemises(l) || m.mixesZakat(foldedWords(l.Text)))
+	m.limited = m.restricted() && l.Units > 0 && (c.itemises(l) || m.mixesZakat(foldedWords(l.Text)))
 	for i := 1; i < len(text); i++ {
 		next := text[i:min(i+3, len(text))]
 		m.limited = m.limited || slices.Contains(negations, text[i-1]) &&
@@ -121,10 +121,10 @@ func (s *statement) mentions(l *line) (m fundMentions) {
 var amountInText = sheet.Pattern(`\d+([-/.,]\d+)*`)
 
 // itemises reports whether a line's text has amounts that add up to the line's, as in "roof 30 dues 20".
-func (s *statement) itemises(l *line) bool {
+func (c *classifier) itemises(l *line) bool {
 	var items []*entry
 	for _, text := range amountInText().FindAllString(l.Text, MaxParts) {
-		if units, err := s.account.Asset.Units(strings.ReplaceAll(text, ",", ".")); err == nil && units > 0 && units < l.Units {
+		if units, err := c.account.Asset.Units(strings.ReplaceAll(text, ",", ".")); err == nil && units > 0 && units < l.Units {
 			items = append(items, &entry{units: units})
 		}
 	}

@@ -30,12 +30,12 @@ func names(said phrase, party, label string) bool {
 	return said.has(" to"+name) || said.has(" from"+name) || name != " bank " && slices.ContainsFunc(movingWords, said.has)
 }
 
-func (s *statement) guardAccounts(l *line, d *decision) {
+func (c *classifier) guardAccounts(l *line, d *decision) {
 	var covered phrase
 	if d.rule != nil {
 		covered = phraseOf(d.rule.Says)
 	}
-	if d.What != AsGift && d.What != AsPayment || s.isCard() || d.rule != nil && d.rule.isSpecific() && !s.in.Review {
+	if d.What != AsGift && d.What != AsPayment || c.isCard() || d.rule != nil && d.rule.isSpecific() && !c.in.Review {
 		return
 	}
 	suggest := func(what, label string) {
@@ -45,20 +45,20 @@ func (s *statement) guardAccounts(l *line, d *decision) {
 		}
 	}
 	if l.Units > 0 {
-		for _, label := range s.income(book.Earnings...) {
+		for _, label := range c.income(book.Earnings...) {
 			if names(l.said, l.Party(), label) || names(l.noted, l.Category, label) {
 				suggest(AsIncome, label)
 			}
 		}
 	}
-	for _, a := range s.others {
+	for _, a := range c.others {
 		if (a.Class == book.Holding || l.Units < 0) && names(l.said, l.Party(), a.Label) {
 			suggest(AsTransfer, a.Label)
 		}
 	}
 }
 
-func (s *statement) guardFunds(l *line, d *decision, m fundMentions) {
+func (c *classifier) guardFunds(l *line, d *decision, m fundMentions) {
 	switch {
 	case d.fundKnown && (l.Kind != bank.KindPayment || !m.restrictedBesides(d.Fund, l.Fund)):
 	case len(m.funds) == 0, m.only(d.Fund) && !m.limited, d.Fund == "" && !m.restricted():
@@ -66,7 +66,7 @@ func (s *statement) guardFunds(l *line, d *decision, m fundMentions) {
 	case m.certain && !d.fundKnown && (d.What == AsGift || d.What == AsIncome):
 		d.Fund = m.funds[0].Label
 		d.remark = namesFund + d.Fund
-		if s.in.Review {
+		if c.in.Review {
 			d.ask(d.remark)
 			d.remark = ""
 		}
@@ -90,19 +90,19 @@ func (d *decision) askFund(m fundMentions) {
 
 // applyColumns applies a file's fund and category columns. A category is public, so only a person or a
 // rule takes it over.
-func (s *statement) applyColumns(l *line, d *decision) {
-	switch f := s.fund(l.Fund); {
-	case l.Fund == "" || d.fundKnown || len(s.funds) < 2:
+func (c *classifier) applyColumns(l *line, d *decision) {
+	switch f := c.fund(l.Fund); {
+	case l.Fund == "" || d.fundKnown || len(c.funds) < 2:
 	case f != nil:
 		d.Fund = f.Label
 		d.fundKnown = true
 	case l.Kind == bank.KindPayment:
-		s.assume(d, unknownCampaign)
+		c.assume(d, unknownCampaign)
 	}
 
-	if l.Category != "" && d.What == AsPayment && d.Category == "" && !s.hasRuleFor(l, fieldCategory) {
-		s.assume(d, "the file's category is new, and stays private unless you confirm it")
-		if s.in.Review && len(l.Category) <= book.MaxName {
+	if l.Category != "" && d.What == AsPayment && d.Category == "" && !c.hasRuleFor(l, fieldCategory) {
+		c.assume(d, "the file's category is new, and stays private unless you confirm it")
+		if c.in.Review && len(l.Category) <= book.MaxName {
 			d.Category = l.Category
 		}
 	}

@@ -3,7 +3,9 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// Start with treasury.go, and then import.go. [Checker] assembles all warnings about a book. Most files
+// Start with treasury.go, and then import.go. Imports and the inbox share two types: the classifier
+// (classifier.go) decides what each statement line is, and the writer (writer.go) turns those
+// decisions into transactions and a report. [Checker] assembles all warnings about a book. Most files
 // are named after one of these subjects:
 //
 //	import    importing a bank statement, and undoing an import

@@ -10,15 +10,15 @@ var otherAmount = sheet.Pattern(`(\d[\d.,]*) ?([A-Z]{3})\b`)
 
 // findExchange completes a currency exchange if its text gives the other amount and the book has exactly
 // one account in that currency.
-func (s *statement) findExchange(l *line, d *decision) {
+func (c *classifier) findExchange(l *line, d *decision) {
 	for _, m := range otherAmount().FindAllStringSubmatch(l.Text, -1) {
 		var fit []books.BookAccount
-		for _, other := range s.balance.Accounts {
-			if other.Class == book.Holding && !other.Retired && other.Asset.Name() == m[2] && other.Asset != s.account.Asset {
+		for _, other := range c.balance.Accounts {
+			if other.Class == book.Holding && !other.Retired && other.Asset.Name() == m[2] && other.Asset != c.account.Asset {
 				fit = append(fit, other)
 			}
 		}
-		if len(fit) != 1 || s.isCard() {
+		if len(fit) != 1 || c.isCard() {
 			continue
 		}
 		if units, err := fit[0].Asset.Units(m[1]); err == nil {

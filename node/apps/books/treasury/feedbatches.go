@@ -21,15 +21,15 @@ type batchSide struct {
 
 // findBatches marks new rows that may be another form of feed lines that the file lacks: either the
 // parts of one such line, or the total of several.
-func (s *statement) findBatches(file *feedImport, feed []*feedLine, pairs []pairing) {
-	if len(feed) == 0 || s.in.Alike {
+func (c *classifier) findBatches(file *feedImport, feed []*feedLine, pairs []pairing) {
+	if len(feed) == 0 || c.in.Alike {
 		return
 	}
 	keyOf := func(date book.Date, units int64) dayAmount { return dayAmount{date, int64(cmp.Compare(units, 0))} }
 	sides := map[dayAmount]*batchSide{}
 	paired := map[*feedLine]bool{}
 	overlaps := map[*feedImport]bool{}
-	for i, l := range s.lines {
+	for i, l := range c.lines {
 		if p := pairs[i]; p.line != nil {
 			paired[p.line] = true
 			for _, in := range p.line.listings {
@@ -48,7 +48,7 @@ func (s *statement) findBatches(file *feedImport, feed []*feedLine, pairs []pair
 	}
 
 	itemised := map[*feedImport]bool{}
-	for _, other := range s.account.imports {
+	for _, other := range c.account.imports {
 		itemised[other] = file.itemises(other) || other.itemises(file)
 	}
 
@@ -156,7 +156,7 @@ func (a *ownAccount) inBatch(l *line) bool {
 }
 
 // askAboutBatch sends a line to the inbox because it may repeat a batch's total or its parts.
-func (s *statement) askAboutBatch(l *line, d *decision) {
+func (c *classifier) askAboutBatch(l *line, d *decision) {
 	const found = "one statement seems to list a batch as its total, and another as its parts. "
 	if l.twin.grade == unrelated {
 		d.Answer = Answer{Who: d.Who}

@@ -56,7 +56,8 @@ type line struct {
 	notes []uuid.UUID // its vault entries, oldest first
 	at    int         // its index in ImportedStatement.Lines
 	twin  match[*entry]
-	score int // its resemblance to its closest inexact candidate
+	score int  // its resemblance to its closest inexact candidate
+	waits bool // it has been classified, and cannot be booked yet
 
 	earlier    *line  // its stored form, if it is a row of the file that is being imported
 	rewordedAs string // its derived reference, if the feed words the line differently

@@ -83,21 +83,21 @@ func listedTogether(a, b *feedLine) bool {
 
 // asksAboutRepeat reports whether a line waits for a person to say if it is a repeat. Until then it
 // must not be matched with a bill or a transfer.
-func (s *statement) asksAboutRepeat(l *line) bool {
-	return l.Repeats != "" && (l.Doubt != redated || s.in.Review)
+func (c *classifier) asksAboutRepeat(l *line) bool {
+	return l.Repeats != "" && (l.Doubt != redated || c.in.Review)
 }
 
 // askAboutRepeat changes a decision so that it asks whether the line is a repeat. Outside a review, a
 // redated line is booked with a warning instead.
-func (s *statement) askAboutRepeat(l *line, d *decision) {
-	like, evidence := s.describeOriginal(s.account, l)
-	if !s.asksAboutRepeat(l) && d.why == "" {
+func (c *classifier) askAboutRepeat(l *line, d *decision) {
+	like, evidence := c.describeOriginal(c.account, l)
+	if !c.asksAboutRepeat(l) && d.why == "" {
 		d.warning = "an earlier statement has the same amount on a nearby day, so it may be booked twice; the inbox lists it"
 		return
 	}
 
 	d.why = "another statement has a line with this amount. Skip this one if it is the same money; otherwise say what it is"
-	if s.in.Review || l.Doubt == likelyRepeat || s.account.byKey[l.Repeats] == nil || s.account.byKey[l.Repeats].date != l.Date {
+	if c.in.Review || l.Doubt == likelyRepeat || c.account.byKey[l.Repeats] == nil || c.account.byKey[l.Repeats].date != l.Date {
 		d.Answer = Answer{What: AsSkipped, Who: d.Who} // an unedited plan must not book it again
 	}
 	d.doubtAbout(DoubtDuplicate, like, evidence)

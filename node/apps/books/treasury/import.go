@@ -2,18 +2,13 @@ package treasury
 
 import (
 	"context"
-	"crypto/sha256"
-	"errors"
-	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/apps/books"
 	"pyvnode/node/apps/books/bank"
 	"pyvnode/node/base/problem"
-	"pyvnode/node/base/text/sheet"
 	"pyvnode/node/base/vault"
 )
 
@@ -137,86 +132,6 @@ type ImportedLine struct {
 	mark       string // hash of the proposed answer
 }
 
-// statement holds the state of booking one account's lines, from a file or from the inbox.
-type statement struct {
-	*bookIndex
-	in      Importing
-	deriver *vault.Deriver
-	file    *statementFile // nil for the inbox
-	once    bool           // answers do not become rules
-	bookID  string
-	account *ownAccount
-	others  []*ownAccount
-	funds   []fundName
-	lines   []*line
-
-	ruleSet   ruleSet
-	taught    ruleSet // with the lessons
-	lessons   map[*line]Rule
-	expected  map[int64][]*expectedItem
-	approved  []Proposal
-	originals originals
-	paired    map[string]bool     // the references of the other ends of transfers
-	reserved  map[string]bool     // see reserveEnds
-	pending   fundChanges         // those of this run's lines
-	transfers map[payeeKey]string // see learnTransfers; nil until it is needed
-	opening   *openingPlan        // nil unless the import changes the opening balance
-
-	out        *ImportedStatement
-	acts       []bankAct
-	shortfalls []string // those that the acts would cause
-	unnamed    error    // asks for a default account or fund for the unanswered lines
-}
-
-// statementFile identifies the file that is being imported.
-type statementFile struct {
-	lineSource
-	ids     []string    // see importIDs
-	listed  *feedImport // nil if it has no lines
-	misread int         // the number of entries that only an earlier reading of the file produced
-}
-
-func (ix *bookIndex) newStatement(a *ownAccount, in Importing, d *vault.Deriver) *statement {
-	in.AskPerLine = in.AskPerLine || in.Review
-	s := &statement{
-		bookIndex: ix,
-		in:        in,
-		deriver:   d,
-		bookID:    ix.balance.ID.String(),
-		account:   a,
-		funds:     fundNames(ix.balance.Funds),
-		ruleSet:   newRuleSet(ix.rules.All(), a.Label),
-		originals: originals{all: slices.Clip(a.entries)},
-		paired:    map[string]bool{},
-		pending:   fundChanges{},
-		out:       &ImportedStatement{BookName: ix.balance.BookName, Account: a.Label, Asset: a.Asset, DryRun: in.DryRun, Lines: []ImportedLine{}},
-	}
-	s.others = s.otherAccounts()
-	return s
-}
-
-// plan classifies the lines, and tries their transactions.
-func (s *statement) plan(ctx context.Context, p problem.Progress) error {
-	if err := s.draft(ctx, p); err != nil {
-		return err
-	}
-	return s.try(ctx, p)
-}
-
-// draft classifies the lines, and puts their transactions in order.
-func (s *statement) draft(ctx context.Context, p problem.Progress) error {
-	if err := s.loadExpected(ctx, p); err != nil {
-		return err
-	}
-	s.classifyAll()
-	if s.err != nil {
-		return s.err
-	}
-	s.originals = originals{}
-	s.sortActs()
-	return nil
-}
-
 // Import books the lines of a bank statement, which must cover whole days. The bank's text is
 // stored only in the vault.
 //
@@ -245,106 +160,54 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	}
 	options := optionRules(&m, of.Of)
 	ix.rules.add(options...)
-	s := ix.newStatement(account, in, d)
+	w := newWriter(ix.newClassifier(account, in, d))
 
-	read, err := s.read(file, m)
+	read, err := w.read(file, m)
 	if err != nil {
 		return nil, err
 	}
-	broken := len(s.out.Lines) > 0 && len(s.lines) == 0
-	if err := s.joinFeed(read, of); err != nil {
+	broken := len(w.out.Lines) > 0 && len(w.lines) == 0
+	if err := w.joinFeed(read, of); err != nil {
 		return nil, err
 	}
-	if err := s.planWithOpening(ctx, p); err != nil {
+	if err := w.planWithOpening(ctx, p); err != nil {
 		return nil, err
 	}
-	if err := s.checkReading(); err != nil {
+	if err := w.checkReading(); err != nil {
 		return nil, err
 	}
-	if err := s.out.addUp(read); err != nil {
+	if err := w.out.addUp(read); err != nil {
 		return nil, err
 	}
-	s.compareHeld(s.file.listed)
-	s.warnOfNoOpening()
-	s.out.warnOfAssumptions()
-	s.out.Warnings = append(s.out.Warnings, s.shortfalls...)
-	if s.unnamed != nil {
-		return s.out, s.unnamed
+	w.compareHeld(w.file.listed)
+	w.warnOfNoOpening()
+	w.out.warnOfAssumptions()
+	w.out.Warnings = append(w.out.Warnings, w.shortfalls...)
+	if w.unnamed != nil {
+		return w.out, w.unnamed
 	}
 	if in.DryRun {
-		return s.out, s.unbooked(broken)
+		return w.out, w.unbooked(broken)
 	}
 
-	if err := s.writeOpening(ctx); err != nil {
+	if err := w.writeOpening(ctx); err != nil {
 		return nil, err
 	}
-	othersWait := len(s.acts) > 0 && slices.ContainsFunc(ix.own, func(a *ownAccount) bool { return a != s.account && len(a.waiting) > 0 })
-	err = s.write(ctx, p)
+	othersWait := len(w.acts) > 0 && slices.ContainsFunc(ix.own, func(a *ownAccount) bool { return a != w.account && len(a.waiting) > 0 })
+	err = w.write(ctx, p)
 	if err == nil && in.keepRules {
-		err = t.addRules(ctx, b, s.file.Import, options)
+		err = t.addRules(ctx, b, w.file.Import, options)
 	}
 	if err == nil {
 		err = t.updateInbox(ctx, in.BookQuestion, othersWait, p)
 	}
 	if err == nil {
-		err = s.finishImport(ctx)
+		err = w.finishImport(ctx)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return s.out, s.unbooked(broken)
-}
-
-// read parses the file into s.lines.
-func (s *statement) read(file io.Reader, m bank.Mapping) (*bank.Statement, error) {
-	m.Card = s.account.Class == book.Payable
-	m.Review = m.Review || s.in.Review
-	digest := sha256.New()
-	read, err := bank.Read(io.TeeReader(file, digest), s.account.Asset, m)
-	if bad := new(sheet.FileError); errors.As(err, &bad) {
-		return nil, refuseStatement(bad, err)
-	}
-	if err != nil {
-		return nil, err
-	}
-
-	ids := importIDs(s.deriver, s.account.id, digest.Sum(nil))
-	s.file = &statementFile{ids: ids, lineSource: lineSource{
-		Import:   ids[0],
-		Account:  s.account.id.String(),
-		Number:   m.Number,
-		From:     s.label(s.in.From),
-		To:       s.label(s.in.To),
-		Fund:     s.label(s.in.Fund),
-		Category: s.in.Category,
-	}}
-	s.lines = make([]*line, len(read.Lines))
-	for i := range read.Lines {
-		s.lines[i] = &line{Line: &read.Lines[i], Source: &s.file.lineSource}
-		s.lines[i].prepare()
-	}
-
-	s.out.options = m.Options
-	s.out.importID = ids[0]
-	s.out.cardSign = read.CardSign
-	s.out.Profile = read.Profile
-	s.out.Withheld = read.Withheld
-	s.out.LeftOut = read.LeftOut
-	s.out.Unmoved = read.Unmoved
-	s.out.Others = read.Others
-	s.out.Told = read.Told
-	s.out.Unread = read.Unread
-	s.out.Outliers = read.Outliers
-	s.out.Warnings = read.Warnings
-	if read.Turned && s.in.signRemembered {
-		s.out.Warnings = append(s.out.Warnings, fmt.Sprintf(
-			"amounts without a minus sign are read as money out, because of your answer for an earlier file. "+
-				"If they came in, this file needs %s; undo any import of it first", m.Say(bank.SayOut, "-")))
-	}
-	for _, f := range read.Findings {
-		s.out.Lines = append(s.out.Lines, ImportedLine{Line: f.Line, State: LineWrong, Why: f.Message})
-	}
-	return read, nil
+	return w.out, w.unbooked(broken)
 }
 
 // findAccount returns the book of an import, and the postings of its account. It clears in.Unjoined,
@@ -363,71 +226,4 @@ func (t *Treasury) findAccount(ctx context.Context, in *Importing, p problem.Pro
 		err = problem.Refuse(problem.ClassFailure, "changed", "try again", "the book is being carried into the new network")
 	}
 	return b, of, err
-}
-
-// isCard reports whether the account is a debt account, such as a credit card.
-func (s *statement) isCard() bool { return books.SignOf(s.account.Class) < 0 }
-
-// income returns the labels of the active income accounts of the given types. The type "" means
-// gifts.
-func (s *statement) income(sorts ...book.Earning) (labels []string) {
-	for _, a := range s.balance.Accounts {
-		if a.Class == book.Income && slices.Contains(sorts, a.Income) && a.Asset == s.account.Asset && !a.Retired {
-			labels = append(labels, a.Label)
-		}
-	}
-	return labels
-}
-
-// accounts returns the labels of the other active accounts of the given classes, in the statement's
-// currency.
-func (s *statement) accounts(classes ...book.Class) (labels []string) {
-	for _, a := range s.balance.Accounts {
-		if slices.Contains(classes, a.Class) && a.Asset == s.account.Asset && a.ID != s.account.ID && !a.Retired {
-			labels = append(labels, a.Label)
-		}
-	}
-	return labels
-}
-
-// label resolves the ID of an account or a fund to its label. Other names are returned unchanged,
-// for the book to validate.
-func (s *statement) label(name string) string {
-	for _, a := range s.balance.Accounts {
-		if a.ID.String() == name {
-			return a.Label
-		}
-	}
-	for _, f := range s.balance.Funds {
-		if f.ID.String() == name || strings.EqualFold(f.Label, name) {
-			return f.Label
-		}
-	}
-	return name
-}
-
-// unbooked counts the lines that cannot be booked, and returns an error if there are any.
-func (s *statement) unbooked(broken bool) error {
-	for _, l := range s.out.Lines {
-		if l.State == LineWrong {
-			s.out.Wrong++
-		}
-	}
-	if s.out.Wrong == 0 {
-		return nil
-	}
-	hint, others := "follow the advice for each, and import the file again: what is booked is left alone", "the others were booked"
-	if s.out.Wrong == len(s.out.Lines) {
-		others = "nothing was booked"
-	}
-	switch {
-	case broken:
-		others = "nothing was written"
-	case s.in.DryRun:
-		others = "the others would be booked"
-	case len(s.out.Unreadable()) == 0:
-		return problem.Refuse(problem.ClassBad, "wrong-lines", "answer them in the inbox; the file is not needed again",
-			"%s cannot be booked without an answer; %s", problem.Plural(s.out.Wrong, "line", "lines"), others).Try(problem.ShowInbox, s.balance.Short())
-	}
-	return problem.Refuse(problem.ClassBad, "wrong-lines", hint, "%s cannot be booked; %s", problem.Plural(s.out.Wrong, "line", "lines"), others)
 }

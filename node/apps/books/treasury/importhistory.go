@@ -48,19 +48,19 @@ func (ix *bookIndex) postingRef(ref string) string {
 }
 
 // sameFile reports whether a line came from the file that is being imported.
-func (s *statement) sameFile(source *lineSource) bool {
-	return s.file != nil && source != nil && slices.Contains(s.file.ids, source.Import) &&
-		(source.Number == "" || s.file.Number == "" || source.Number == s.file.Number)
+func (c *classifier) sameFile(source *lineSource) bool {
+	return c.file != nil && source != nil && slices.Contains(c.file.ids, source.Import) &&
+		(source.Number == "" || c.file.Number == "" || source.Number == c.file.Number)
 }
 
 // checkReading refuses to take more lines from a file while the book has lines from it that the
 // current reading does not yield: the same money would be booked twice.
-func (s *statement) checkReading() error {
-	stale := s.file.misread
-	if stale == 0 || len(s.acts) == 0 && !slices.ContainsFunc(s.lines, func(l *line) bool { return s.out.Lines[l.at].State == LineWrong }) {
+func (w *writer) checkReading() error {
+	stale := w.file.misread
+	if stale == 0 || len(w.acts) == 0 && !slices.ContainsFunc(w.lines, func(l *line) bool { return w.out.Lines[l.at].State == LineWrong }) {
 		return nil
 	}
-	return problem.Refuse(problem.ClassBad, "read-differently", "reverse the earlier import with "+s.out.options.Say(SayReverse)+", and then import the file again",
+	return problem.Refuse(problem.ClassBad, "read-differently", "reverse the earlier import with "+w.out.options.Say(SayReverse)+", and then import the file again",
 		"this file was imported before and read differently (%s), so nothing was written", problem.Plural(stale, "line differs", "lines differ"))
 }
 

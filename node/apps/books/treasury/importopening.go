@@ -13,14 +13,14 @@ import (
 
 // pendingMovements returns what the file's lines will add to the account, by day and fund. Before
 // classification their funds are not known.
-func (s *statement) pendingMovements(classified bool) (all []books.PendingMovement) {
+func (w *writer) pendingMovements(classified bool) (all []books.PendingMovement) {
 	sums := map[books.PendingMovement]int64{}
 	add := func(fund string, date book.Date, units int64) {
 		sums[books.PendingMovement{Fund: fund, Date: date}] += units
 	}
-	for _, l := range s.lines {
+	for _, l := range w.lines {
 		switch {
-		case s.known[s.postingRef(l.ref)] || l.LeftOut+l.Repeats != "":
+		case w.known[w.postingRef(l.ref)] || l.LeftOut+l.Repeats != "":
 		case !classified && l.Matched != nil:
 		case !classified:
 			add("", l.Date, l.Units)
@@ -31,9 +31,9 @@ func (s *statement) pendingMovements(classified bool) (all []books.PendingMoveme
 				add(e.fund, e.cleared, -e.units)
 				add(e.fund, l.Date, e.units)
 			}
-		case s.out.Lines[l.at].State != LineSkipped:
-			answer := s.out.Lines[l.at].Answer
-			amounts, why := s.partUnits(l, answer)
+		case w.out.Lines[l.at].State != LineSkipped:
+			answer := w.out.Lines[l.at].Answer
+			amounts, why := w.partUnits(l, answer)
 			if why != "" {
 				amounts = []int64{l.Units}
 			}
@@ -54,12 +54,12 @@ func (s *statement) pendingMovements(classified bool) (all []books.PendingMoveme
 }
 
 // proposeOpening finds the change to the opening balance that the file calls for.
-func (s *statement) proposeOpening(ctx context.Context, classified bool) error {
-	s.opening = nil
-	s.out.Opening = nil
-	file := s.file.listed
+func (w *writer) proposeOpening(ctx context.Context, classified bool) error {
+	w.opening = nil
+	w.out.Opening = nil
+	file := w.file.listed
 	isDeposit := func(e *entry) bool { return e.kind == book.Opening && e.link != nil }
-	if file == nil || slices.ContainsFunc(s.account.entries, isDeposit) && !s.account.heldMoneyAtStart() {
+	if file == nil || slices.ContainsFunc(w.account.entries, isDeposit) && !w.account.heldMoneyAtStart() {
 		return nil
 	}
 
@@ -67,69 +67,69 @@ func (s *statement) proposeOpening(ctx context.Context, classified bool) error {
 	// require a change, because its lines may precede a stated balance.
 	var p *openingPlan
 	var err error
-	first := s.account.firstStatement()
-	showsOrder := first.PossibleOpenings != nil && len(s.account.openingsOf(first)) == 1
-	if pending := s.pendingMovements(classified); file == first || file.first == s.account.firstDay() || showsOrder {
-		p, err = s.planOpening(ctx, s.account, s.file.Fund, pending)
+	first := w.account.firstStatement()
+	showsOrder := first.PossibleOpenings != nil && len(w.account.openingsOf(first)) == 1
+	if pending := w.pendingMovements(classified); file == first || file.first == w.account.firstDay() || showsOrder {
+		p, err = w.planOpening(ctx, w.account, w.file.Fund, pending)
 	} else if classified {
-		p, err = s.tryOpening(ctx, books.NewOpening{Account: s.account.ID.String()}, pending)
+		p, err = w.tryOpening(ctx, books.NewOpening{Account: w.account.ID.String()}, pending)
 	}
 	if p == nil {
 		return err
 	}
 
-	s.out.Opening = &p.OpeningChange
-	if s.in.Opening && p.Obstacle == "" {
+	w.out.Opening = &p.OpeningChange
+	if w.in.Opening && p.Obstacle == "" {
 		p.Confirmed = true
-		s.opening = p
+		w.opening = p
 	}
 	return nil
 }
 
-// planWithOpening is like [statement.plan] for a file. The lines' funds can depend on the opening balance,
+// planWithOpening is like [writer.plan] for a file. The lines' funds can depend on the opening balance,
 // and each fund's opening balance depends on the lines, so the change is estimated first.
-func (s *statement) planWithOpening(ctx context.Context, p problem.Progress) error {
-	if err := s.proposeOpening(ctx, false); err != nil {
+func (w *writer) planWithOpening(ctx context.Context, p problem.Progress) error {
+	if err := w.proposeOpening(ctx, false); err != nil {
 		return err
 	}
-	if s.opening != nil {
-		for _, part := range s.opening.parts {
-			s.pending.add(s.account, part.Fund, part.Date, part.Units)
-			s.pending.add(s.account, part.Fund, part.WasDate, -part.WasUnits)
+	if w.opening != nil {
+		for _, part := range w.opening.parts {
+			w.pending.add(w.account, part.Fund, part.Date, part.Units)
+			w.pending.add(w.account, part.Fund, part.WasDate, -part.WasUnits)
 		}
-		mayMatch := s.opening.units == 0 && s.account.mayBeFirstDeposit()
-		for _, e := range s.account.entries {
-			e.taken = e.taken || s.account.isOpening(e) && !mayMatch
+		mayMatch := w.opening.units == 0 && w.account.mayBeFirstDeposit()
+		for _, e := range w.account.entries {
+			e.taken = e.taken || w.account.isOpening(e) && !mayMatch
 		}
 	}
 
-	if err := s.draft(ctx, p); err != nil {
+	if err := w.draft(ctx, p); err != nil {
 		return err
 	}
-	if err := s.proposeOpening(ctx, true); err != nil {
+	if err := w.proposeOpening(ctx, true); err != nil {
 		return err
 	}
-	s.file.Opening = s.opening != nil
-	return s.try(ctx, p)
+	w.file.Opening = w.opening != nil
+	return w.try(ctx, p)
 }
 
 // rehearseOpening returns ordinary opening entries that have the same effect as the confirmed change
 // to the opening balance. A simulated batch needs them, because it cannot contain corrections.
-func (s *statement) rehearseOpening() (acts []books.BookAct) {
-	if s.opening == nil {
+func (w *writer) rehearseOpening() (acts []books.BookAct) {
+	if w.opening == nil {
 		return nil
 	}
 	equity := books.OpeningAccount
-	if existing := s.accounts(book.Equity); len(existing) > 0 {
+	if existing := w.accounts(book.Equity); len(existing) > 0 {
 		equity = existing[0]
 	} else {
-		account := &books.NewAccount{Label: equity, Class: string(book.Equity), Asset: string(s.account.Asset)}
+		account := &books.NewAccount{Label: equity, Class: string(book.Equity), Asset: string(w.account.Asset)}
 		acts = append(acts, books.BookAct{Account: account})
 	}
 
 	post := func(fund string, date book.Date, units int64) {
 		t := &books.NewTransaction{Type: string(book.Opening), Date: date.String(), Fund: fund, Units: max(units, -units)}
-		t.From, t.To = equity, s.account.ID.String()
+		t.From, t.To = equity, w.account.ID.String()
 		if units < 0 {
 			t.From, t.To = t.To, t.From
 		}
@@ -137,7 +137,7 @@ func (s *statement) rehearseOpening() (acts []books.BookAct) {
 			acts = append(acts, books.BookAct{Post: t})
 		}
 	}
-	for _, part := range s.opening.parts {
+	for _, part := range w.opening.parts {
 		post(part.Fund, part.Date, part.Units)
 		post(part.Fund, part.WasDate, -part.WasUnits)
 	}
@@ -146,64 +146,64 @@ func (s *statement) rehearseOpening() (acts []books.BookAct) {
 
 // warnOfNoOpening explains why an account's first statement gives no opening balance, if one was asked
 // for and the account seems to need it.
-func (s *statement) warnOfNoOpening() {
-	a := s.account
-	file := s.file.listed
-	if !s.in.Opening || s.out.Opening != nil || file == nil || file.Closing == nil || file != a.firstStatement() {
+func (w *writer) warnOfNoOpening() {
+	a := w.account
+	file := w.file.listed
+	if !w.in.Opening || w.out.Opening != nil || file == nil || file.Closing == nil || file != a.firstStatement() {
 		return
 	}
-	if !file.Closing.Later || slices.ContainsFunc(a.entries, a.isOpening) || s.out.Held != nil && s.out.Held.Explained() {
+	if !file.Closing.Later || slices.ContainsFunc(a.entries, a.isOpening) || w.out.Held != nil && w.out.Held.Explained() {
 		return
 	}
-	s.out.Warnings = append(s.out.Warnings, fmt.Sprintf(
+	w.out.Warnings = append(w.out.Warnings, fmt.Sprintf(
 		"this file gives no opening balance, because its balance is from a later day than its lines. "+
 			"If %s held money before its first entry, add an opening balance yourself", a.Label))
 }
 
 // writeOpening makes the confirmed change before the lines are booked, since they may need its money.
-func (s *statement) writeOpening(ctx context.Context) error {
-	if s.opening == nil {
+func (w *writer) writeOpening(ctx context.Context) error {
+	if w.opening == nil {
 		return nil
 	}
-	proposed, err := s.correct(ctx, s.balance.BookName, books.BookAct{Opening: &s.opening.request})
+	proposed, err := w.correct(ctx, w.balance.BookName, books.BookAct{Opening: &w.opening.request})
 	switch {
 	case proposed:
-		s.out.Opening.Confirmed = false
-		s.out.Warnings = append(s.out.Warnings, openingProposed)
-		s.opening = nil
-		s.compareHeld(s.file.listed)
+		w.out.Opening.Confirmed = false
+		w.out.Warnings = append(w.out.Warnings, openingProposed)
+		w.opening = nil
+		w.compareHeld(w.file.listed)
 	case isRefusal(err, book.ReasonInsufficient):
 		// The change needs the money that the lines bring in, so finishImport makes it after they are
 		// booked.
 	case err != nil:
-		return fmt.Errorf("setting the opening balance of %s: %w", s.account.Label, err)
+		return fmt.Errorf("setting the opening balance of %s: %w", w.account.Label, err)
 	}
 	return nil
 }
 
 // finishImport settles the opening balance, unless some lines could not be booked yet. It also warns
 // of entries that the file has shown to be dated in the wrong year.
-func (s *statement) finishImport(ctx context.Context) error {
+func (w *writer) finishImport(ctx context.Context) error {
 	has := func(state string) bool {
-		return slices.ContainsFunc(s.out.Lines, func(l ImportedLine) bool { return l.State == state })
+		return slices.ContainsFunc(w.out.Lines, func(l ImportedLine) bool { return l.State == state })
 	}
-	if s.opening != nil && !has(LineWrong) {
-		warnings, err := s.settleOpening(ctx, s.balance.BookName, s.opening.request)
+	if w.opening != nil && !has(LineWrong) {
+		warnings, err := w.settleOpening(ctx, w.balance.BookName, w.opening.request)
 		if err != nil {
 			return err
 		}
-		s.out.Warnings = append(s.out.Warnings, warnings...)
+		w.out.Warnings = append(w.out.Warnings, warnings...)
 	}
 	if !has(LineAlike) {
 		return nil
 	}
 
-	c, err := books.QuickCheck(ctx, s.Books, s.question)
+	c, err := books.QuickCheck(ctx, w.Books, w.question)
 	if err != nil {
 		return err
 	}
 	for _, e := range c.Misdated {
-		s.out.Warnings = append(s.out.Warnings, books.DescribeMisdated(e)+", as the inbox offers")
+		w.out.Warnings = append(w.out.Warnings, books.DescribeMisdated(e)+", as the inbox offers")
 	}
 	return nil
 }

@@ -12,31 +12,31 @@ import (
 //
 // Money comes in before it goes out, so no balance is lower than in the bank's order. A line that
 // may depend on an earlier one of the same day keeps its place, and nothing moves across it.
-func (s *statement) sortActs() {
+func (w *writer) sortActs() {
 	place := func(a bankAct) int {
 		if a.after != nil {
 			return max(a.line.at, a.after.at)
 		}
 		return a.line.at
 	}
-	slices.SortStableFunc(s.acts, func(a, b bankAct) int { return place(a) - place(b) })
+	slices.SortStableFunc(w.acts, func(a, b bankAct) int { return place(a) - place(b) })
 
-	for from := 0; from < len(s.acts); from++ {
-		day, to := s.out.Lines[s.acts[from].line.at].Date, from
-		for ; to < len(s.acts); to++ {
-			if line := &s.out.Lines[s.acts[to].line.at]; line.Date != day || !line.movable() {
+	for from := 0; from < len(w.acts); from++ {
+		day, to := w.out.Lines[w.acts[from].line.at].Date, from
+		for ; to < len(w.acts); to++ {
+			if line := &w.out.Lines[w.acts[to].line.at]; line.Date != day || !line.movable() {
 				break
 			}
 		}
-		slices.SortFunc(s.acts[from:to], s.compareActs)
+		slices.SortFunc(w.acts[from:to], w.compareActs)
 		from = max(from, to-1)
 	}
 }
 
-func (s *statement) compareActs(a, b bankAct) int {
+func (w *writer) compareActs(a, b bankAct) int {
 	x, y := a.posts[0], b.posts[0]
 	return cmp.Or(
-		cmp.Compare(s.out.Lines[b.line.at].Units, s.out.Lines[a.line.at].Units),
+		cmp.Compare(w.out.Lines[b.line.at].Units, w.out.Lines[a.line.at].Units),
 		strings.Compare(x.Type, y.Type),
 		strings.Compare(x.Fund, y.Fund),
 		strings.Compare(x.Category, y.Category),

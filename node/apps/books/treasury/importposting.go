@@ -25,18 +25,18 @@ type bankAct struct {
 }
 
 // addAct builds the transactions for a line. It returns why that is impossible, or "".
-func (s *statement) addAct(l *line, d *decision) string {
-	amounts, why := s.partUnits(l, d.Answer)
+func (w *writer) addAct(l *line, d *decision) string {
+	amounts, why := w.partUnits(l, d.Answer)
 	if why != "" {
 		return why
 	}
-	told := &s.out.Lines[l.at]
+	told := &w.out.Lines[l.at]
 	act := bankAct{line: l, ref: told.Ref, after: d.after}
-	if why := s.joinOtherEnd(&act, d.Answer); why != "" {
+	if why := w.joinOtherEnd(&act, d.Answer); why != "" {
 		return why
 	}
 
-	written := slices.Clone(s.account.parts[l.ref]) // before an interruption
+	written := slices.Clone(w.account.parts[l.ref]) // before an interruption
 	for i, part := range slices.Backward(d.parts()) {
 		if why := part.check(amounts[i]); why != "" {
 			return why
@@ -50,9 +50,9 @@ func (s *statement) addAct(l *line, d *decision) string {
 		}
 		ref := told.Ref
 		if i > 0 {
-			ref = s.partRef(ref)
+			ref = w.partRef(ref)
 		}
-		s.addPart(&act, part, amounts[i], ref)
+		w.addPart(&act, part, amounts[i], ref)
 	}
 	if len(written) > 0 {
 		return "some of its parts are in the book already. Split it as before, or reverse the import"
@@ -63,13 +63,13 @@ func (s *statement) addAct(l *line, d *decision) string {
 	if d.What == AsTransfer {
 		told.Transfer = d.Account
 	}
-	s.acts = append(s.acts, act)
+	w.acts = append(w.acts, act)
 	return ""
 }
 
-func (s *statement) addPart(act *bankAct, a Answer, units int64, ref string) {
-	post := s.transaction(act.line.Date, units, &a, ref)
-	if approved := s.approvedNamed(a.Settles); approved != nil && a.What == AsPayment {
+func (w *writer) addPart(act *bankAct, a Answer, units int64, ref string) {
+	post := w.transaction(act.line.Date, units, &a, ref)
+	if approved := w.approvedNamed(a.Settles); approved != nil && a.What == AsPayment {
 		post = &books.NewTransaction{Ref: ref, Date: post.Date, Proposal: approved.BookProposal.ID.String()}
 		if approved.Recipient != "" { // the approved payee stays
 			a.Who = ""
@@ -79,20 +79,20 @@ func (s *statement) addPart(act *bankAct, a Answer, units int64, ref string) {
 	}
 
 	// The book lets only a holding account reduce a card's debt, so a shop's credit passes through one.
-	if banks := s.accounts(book.Holding); s.isCard() && a.What == AsIncome && len(banks) > 0 {
+	if banks := w.accounts(book.Holding); w.isCard() && a.What == AsIncome && len(banks) > 0 {
 		income := *post
-		income.Ref = s.partRef(s.postingRef(act.line.ref))
+		income.Ref = w.partRef(w.postingRef(act.line.ref))
 		income.To = banks[0]
-		if s.otherAccount(banks[0]).byKey[act.line.ref] == nil {
+		if w.otherAccount(banks[0]).byKey[act.line.ref] == nil {
 			act.posts = append(act.posts, &income)
 		}
 		post.Type = string(book.Payment)
 		post.From = banks[0]
 	}
 
-	entries := s.private(act.line, &a, ref)
+	entries := w.private(act.line, &a, ref)
 	published := books.BookAct{Post: post}
-	publish(&published, s.appendEntries(make([]privateEntry, 0, maxLineEntries), entries), s.Vault.Network())
+	publish(&published, w.appendEntries(make([]privateEntry, 0, maxLineEntries), entries), w.Vault.Network())
 	act.posts = append(act.posts, published.Post)
 	act.entries = append(act.entries, entries...)
 	act.units += units
@@ -100,12 +100,12 @@ func (s *statement) addPart(act *bankAct, a Answer, units int64, ref string) {
 
 // joinOtherEnd matches the line that a transfer settles. If that was booked as a gift or payment, it is
 // reversed.
-func (s *statement) joinOtherEnd(act *bankAct, a Answer) (why string) {
+func (w *writer) joinOtherEnd(act *bankAct, a Answer) (why string) {
 	if a.What != AsTransfer || a.Settles == "" {
 		return ""
 	}
-	ends := s.otherEnds(act.line, true)
-	at := slices.IndexFunc(ends, func(end otherEnd) bool { return end.ref() == a.Settles && end.account == s.otherAccount(a.Account) })
+	ends := w.otherEnds(act.line, true)
+	at := slices.IndexFunc(ends, func(end otherEnd) bool { return end.ref() == a.Settles && end.account == w.otherAccount(a.Account) })
 	if at < 0 {
 		return "the transfer's other end is not in that account, or no longer open; clear what it settles"
 	}
@@ -115,24 +115,16 @@ func (s *statement) joinOtherEnd(act *bankAct, a Answer) (why string) {
 		return ""
 	}
 
-	act.posts = append(act.posts, reversal(s.balance, e.ref, e.date))
+	act.posts = append(act.posts, reversal(w.balance, e.ref, e.date))
 	act.end = e.link
 	if act.end == nil && derivedRef.MatchString(e.key) {
-		about := s.describe(e)
+		about := w.describe(e)
 		act.end = &line{Line: &bank.Line{Date: e.date, Units: e.units, Who: about.Who, Text: about.Text}, Source: e.source, ref: e.key}
 		if act.end.Source == nil {
 			act.end.Source = &lineSource{Account: ends[at].account.id.String()}
 		}
 	}
 	return ""
-}
-
-// missingAccount reports whether an answer names a starter account that the book lacks.
-func (s *statement) missingAccount(a Answer) bool {
-	_, starter := starterAccounts[a.Account]
-	return starter && !slices.ContainsFunc(s.balance.Accounts, func(b books.BookAccount) bool {
-		return strings.EqualFold(b.Label, a.Account) && b.Asset == s.account.Asset
-	})
 }
 
 // columnsSeparator precedes the file's fund and category in the text that the vault keeps for a line.
@@ -145,8 +137,8 @@ func bankText(kept string) string {
 }
 
 // transaction builds the transaction for a line.
-func (s *statement) transaction(date book.Date, units int64, a *Answer, ref string) *books.NewTransaction {
-	t := &books.NewTransaction{Ref: ref, Date: date.String(), Units: max(units, -units), Fund: a.Fund, Category: a.Category, From: s.account.Label, To: a.Account}
+func (w *writer) transaction(date book.Date, units int64, a *Answer, ref string) *books.NewTransaction {
+	t := &books.NewTransaction{Ref: ref, Date: date.String(), Units: max(units, -units), Fund: a.Fund, Category: a.Category, From: w.account.Label, To: a.Account}
 	if units > 0 {
 		t.From, t.To = t.To, t.From
 	}
@@ -156,27 +148,27 @@ func (s *statement) transaction(date book.Date, units int64, a *Answer, ref stri
 	case AsPayment:
 		t.Type = string(book.Payment)
 	case AsFee:
-		if t.Type = string(book.Fee); s.isCard() {
+		if t.Type = string(book.Fee); w.isCard() {
 			t.Type = string(book.Payment)
 		}
 	case AsTransfer:
-		if t.Type = string(book.Transfer); s.isCard() || slices.Contains(s.accounts(book.Payable), a.Account) { // payment of a card bill
+		if t.Type = string(book.Transfer); w.isCard() || slices.Contains(w.accounts(book.Payable), a.Account) { // payment of a card bill
 			t.Type = string(book.Payment)
 		}
 	case AsOwed:
-		s.settlesOwed(t, units, a)
+		w.settlesOwed(t, units, a)
 	case AsExchange:
-		exchanged(t, units, a.Settles, s.out.Asset)
+		exchanged(t, units, a.Settles, w.out.Asset)
 	case AsRefund:
-		t = &books.NewTransaction{Type: string(book.Refund), Ref: t.Ref, Date: t.Date, Units: t.Units, Target: a.Settles, From: s.account.Label}
+		t = &books.NewTransaction{Type: string(book.Refund), Ref: t.Ref, Date: t.Date, Units: t.Units, Target: a.Settles, From: w.account.Label}
 		if units > 0 {
 			t.From, t.To = t.To, t.From
 		}
 	}
 	if a.What == AsGift || a.What == AsPayment {
 		t.Promise = a.Settles
-		if i := slices.IndexFunc(s.balance.Promises, func(p books.OpenPromise) bool { return a.Settles != "" && books.Names(a.Settles, p.ID, "") }); i >= 0 {
-			t.Promise = s.balance.Promises[i].ID.String()
+		if i := slices.IndexFunc(w.balance.Promises, func(p books.OpenPromise) bool { return a.Settles != "" && books.Names(a.Settles, p.ID, "") }); i >= 0 {
+			t.Promise = w.balance.Promises[i].ID.String()
 		}
 	}
 	return t
@@ -201,22 +193,22 @@ func (e *lineEntry) person() vault.Person {
 }
 
 // appendEntries appends the full form of a line's entries.
-func (s *statement) appendEntries(all []privateEntry, line []lineEntry) []privateEntry {
+func (w *writer) appendEntries(all []privateEntry, line []lineEntry) []privateEntry {
 	for i := range line {
 		e := &line[i]
-		all = append(all, privateEntry{Entry: vault.Entry{ID: e.id, Ballot: s.bookID, Salt: e.salt, Person: e.person()}, as: e.as})
+		all = append(all, privateEntry{Entry: vault.Entry{ID: e.id, Ballot: w.bookID, Salt: e.salt, Person: e.person()}, as: e.as})
 	}
 	return all
 }
 
 // private builds a line's vault entries: the counterparty and the bank's description.
-func (s *statement) private(l *line, a *Answer, ref string) (all []lineEntry) {
+func (w *writer) private(l *line, a *Answer, ref string) (all []lineEntry) {
 	add := func(as, text string) {
 		what := as + "0"
 		if as != asPaper && text != l.Who || as == asPaper && text != l.Text { // what differs from the bank's gets its own entry
 			what += " " + text
 		}
-		derived := s.deriver.Entry(s.bookID, ref, what, vault.Person{})
+		derived := w.deriver.Entry(w.bookID, ref, what, vault.Person{})
 		all = append(all, lineEntry{derived.ID, derived.Salt, as, text})
 	}
 	if a.Who != "" {

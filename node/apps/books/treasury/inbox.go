@@ -97,11 +97,11 @@ func (t *Treasury) indexInbox(ctx context.Context, q books.BookQuestion, p probl
 	return t.indexBook(ctx, q, b, stored, p)
 }
 
-// review returns a run over an account's waiting lines.
-func (ix *bookIndex) review(a *ownAccount, d *vault.Deriver) *statement {
-	s := ix.newStatement(a, Importing{Review: true}, d)
-	s.lines = a.waiting
-	return s
+// review returns a writer for an account's waiting lines.
+func (ix *bookIndex) review(a *ownAccount, d *vault.Deriver) *writer {
+	c := ix.newClassifier(a, Importing{Review: true}, d)
+	c.lines = a.waiting
+	return newWriter(c)
 }
 
 // ListInbox returns a book's waiting lines.
@@ -142,12 +142,12 @@ func (ix *bookIndex) inbox(ctx context.Context, p problem.Progress) (*Inbox, err
 		if len(a.waiting) == 0 {
 			continue
 		}
-		s := ix.review(a, new(vault.Deriver)) // nothing that it derives is written
-		if err := s.plan(ctx, p); err != nil {
+		w := ix.review(a, new(vault.Deriver)) // nothing that it derives is written
+		if err := w.plan(ctx, p); err != nil {
 			return nil, err
 		}
-		inbox.Waiting += len(s.lines)
-		inbox.Groups = append(inbox.Groups, s.groups()...)
+		inbox.Waiting += len(w.lines)
+		inbox.Groups = append(inbox.Groups, w.groups()...)
 	}
 	slices.SortStableFunc(inbox.Groups, func(a, b InboxGroup) int { return a.rank() - b.rank() })
 	return inbox, nil
@@ -170,15 +170,15 @@ func (g *InboxGroup) rank() int {
 	return 3
 }
 
-func (s *statement) groups() (groups []InboxGroup) {
+func (w *writer) groups() (groups []InboxGroup) {
 	type key struct {
 		suggestion       Answer
 		why, way, column string
 		acceptable       bool
 	}
 	position := map[key]int{}
-	for _, l := range s.lines {
-		told := &s.out.Lines[l.at]
+	for _, l := range w.lines {
+		told := &w.out.Lines[l.at]
 		k := key{told.suggestion().general(), cmp.Or(told.Why, "a rule or an exact match decides it now"), l.way(), l.Fund, told.acceptable()}
 		if told.Doubt == DoubtFollows {
 			k = key{why: k.why, way: k.way}
@@ -188,8 +188,8 @@ func (s *statement) groups() (groups []InboxGroup) {
 		if _, ok := position[k]; !ok {
 			position[k] = len(groups)
 			groups = append(groups, InboxGroup{
-				Account:    s.account.Label,
-				Asset:      s.account.Asset,
+				Account:    w.account.Label,
+				Asset:      w.account.Asset,
 				Why:        k.why,
 				Doubt:      told.Doubt,
 				Suggestion: k.suggestion,
@@ -268,9 +268,9 @@ func TryRule(ctx context.Context, t *Treasury, q books.BookQuestion, r Rule, amo
 		ix.rules = rulesFrom(among)
 	}
 	number := 1 + slices.Index(ix.rules.All(), r)
-	err = ix.eachWaiting(ctx, nil, func(s *statement, l *line) {
-		if slices.Contains(s.ruleSet.applied(l), number) {
-			lines = append(lines, s.out.Lines[l.at])
+	err = ix.eachWaiting(ctx, nil, func(w *writer, l *line) {
+		if slices.Contains(w.ruleSet.applied(l), number) {
+			lines = append(lines, w.out.Lines[l.at])
 		}
 	})
 	return lines, err
@@ -295,25 +295,25 @@ func (t *Treasury) countMatches(ctx context.Context, q books.BookQuestion, rules
 	}
 	ix.rules = rules
 	rules.Matches = make([]int, len(rules.All()))
-	return ix.eachWaiting(ctx, p, func(s *statement, l *line) {
-		for _, number := range s.ruleSet.applied(l) {
+	return ix.eachWaiting(ctx, p, func(w *writer, l *line) {
+		for _, number := range w.ruleSet.applied(l) {
 			rules.Matches[number-1]++
 		}
 	})
 }
 
 // eachWaiting classifies the waiting lines, without writing anything.
-func (ix *bookIndex) eachWaiting(ctx context.Context, p problem.Progress, each func(*statement, *line)) error {
+func (ix *bookIndex) eachWaiting(ctx context.Context, p problem.Progress, each func(*writer, *line)) error {
 	for _, a := range ix.own {
 		if len(a.waiting) == 0 {
 			continue
 		}
-		s := ix.review(a, new(vault.Deriver))
-		if err := s.draft(ctx, p); err != nil {
+		w := ix.review(a, new(vault.Deriver))
+		if err := w.draft(ctx, p); err != nil {
 			return err
 		}
-		for _, l := range s.lines {
-			each(s, l)
+		for _, l := range w.lines {
+			each(w, l)
 		}
 	}
 	return ix.err
@@ -329,7 +329,7 @@ func (t *Treasury) updateInbox(ctx context.Context, q books.BookQuestion, link b
 
 	var changed []*line
 	if link {
-		err = ix.eachWaiting(ctx, p, func(_ *statement, l *line) {
+		err = ix.eachWaiting(ctx, p, func(_ *writer, l *line) {
 			if l.Matched != nil {
 				changed = append(changed, l)
 			}

@@ -163,26 +163,26 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 		if ix.byLabel[key] == nil {
 			continue
 		}
-		s := ix.review(ix.byLabel[key], d.Deriver)
-		s.in.Answers = answers
-		s.once = d.Plan == nil
-		for _, l := range s.lines {
+		w := ix.review(ix.byLabel[key], d.Deriver)
+		w.in.Answers = answers
+		w.once = d.Plan == nil
+		for _, l := range w.lines {
 			if distinct[l.ref] && l.Repeats != "" { // it may still match a typed entry
 				l.Repeats = ""
 			} else if distinct[l.ref] {
 				l.Distinct = true
 			}
 		}
-		if err := s.draft(ctx, p); err != nil {
+		if err := w.draft(ctx, p); err != nil {
 			return nil, err
 		}
-		answered := s.releaseAnswers()
-		if err := s.try(ctx, p); err != nil {
+		answered := w.releaseAnswers()
+		if err := w.try(ctx, p); err != nil {
 			return nil, err
 		}
-		out.Warnings = append(out.Warnings, s.shortfalls...)
-		out.count(s.out.Lines, answered)
-		if err := s.write(ctx, p); err != nil {
+		out.Warnings = append(out.Warnings, w.shortfalls...)
+		out.count(w.out.Lines, answered)
+		if err := w.write(ctx, p); err != nil {
 			return nil, err
 		}
 	}
@@ -203,15 +203,15 @@ func Decide(ctx context.Context, t *Treasury, d Decisions, p problem.Progress) (
 }
 
 // releaseAnswers frees the used answers and the indexes of waiting lines before the simulation, in
-// which memory peaks. It reports which of s.out.Lines had an answer.
-func (s *statement) releaseAnswers() []bool {
-	answered := make([]bool, len(s.out.Lines))
-	for _, l := range s.lines {
-		_, answered[l.at] = s.in.Answers[l.ref]
-		delete(s.in.Answers, l.ref)
+// which memory peaks. It reports which of w.out.Lines had an answer.
+func (w *writer) releaseAnswers() []bool {
+	answered := make([]bool, len(w.out.Lines))
+	for _, l := range w.lines {
+		_, answered[l.at] = w.in.Answers[l.ref]
+		delete(w.in.Answers, l.ref)
 	}
-	s.account.stored = nil
-	s.account.pairable = nil
+	w.account.stored = nil
+	w.account.pairable = nil
 	return answered
 }
 

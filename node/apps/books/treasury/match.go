@@ -114,11 +114,11 @@ func centuryLater(date book.Date) book.Date { return date.AddMonths(100 * 12) }
 
 // matchEntries matches lines with manual entries and transfers. Each entry is matched with at most
 // one line, and stronger matches are assigned first.
-func (s *statement) matchEntries(lines []*line) {
+func (c *classifier) matchEntries(lines []*line) {
 	free := map[int64][]*entry{}
 	var byHand []*entry
-	for _, e := range s.account.entries {
-		if e.taken || s.account.hasLine(e) || e.kind == book.Opening && s.account.heldMoneyAtStart() {
+	for _, e := range c.account.entries {
+		if e.taken || c.account.hasLine(e) || e.kind == book.Opening && c.account.heldMoneyAtStart() {
 			continue
 		}
 		free[e.units] = append(free[e.units], e)
@@ -136,9 +136,9 @@ func (s *statement) matchEntries(lines []*line) {
 				continue
 			}
 			first, last := l.Date.AddDays(-daysToClear), l.Date.AddDays(daysToClear)
-			m := s.matchEntry(l, within(free[l.Units], first, last))
+			m := c.matchEntry(l, within(free[l.Units], first, last))
 			if m.grade == unrelated && least == doubtful {
-				m = s.matchDeposit(l, within(byHand, first, l.Date.AddDays(daysApart)))
+				m = c.matchDeposit(l, within(byHand, first, l.Date.AddDays(daysApart)))
 			}
 			l.score = m.score
 			if m.grade >= least {
@@ -154,31 +154,31 @@ func (s *statement) matchEntries(lines []*line) {
 	}
 }
 
-func (s *statement) matchEntry(l *line, candidates []*entry) match[*entry] {
+func (c *classifier) matchEntry(l *line, candidates []*entry) match[*entry] {
 	if len(candidates) == 0 {
 		return match[*entry]{}
 	}
-	ruled := s.applyRules(s.ruleSet, l)
-	s.repeatTransfer(l, &ruled)
+	ruled := c.applyRules(c.ruleSet, l)
+	c.repeatTransfer(l, &ruled)
 	gradeOf := func(e *entry) grade {
 		switch {
 		case e.taken:
 			return unrelated
 		case e.cleared == 0 && l.Date > e.date && !l.near(e.date): // it is known to be late
-			return s.gradeLate(e, l, ruled)
+			return c.gradeLate(e, l, ruled)
 		case e.crosses:
 			return gradeTransfer(e, l, ruled.Answer)
 		case !l.near(e.date):
 			return unrelated
 		}
-		g := gradeName(s.describe(e).Who, l, ruled.Who)
+		g := gradeName(c.describe(e).Who, l, ruled.Who)
 		if l.Party() == "" || l.Units < 0 { // a shop has several names
 			g = max(g, doubtful)
 		}
 		return g
 	}
 
-	m := s.closestEntry(l, candidates, gradeOf)
+	m := c.closestEntry(l, candidates, gradeOf)
 	if m.tied && (m.found[0].crosses || m.found[0].date == l.Date) { // such entries are interchangeable
 		m.tied = false
 	}
@@ -187,18 +187,18 @@ func (s *statement) matchEntry(l *line, candidates []*entry) match[*entry] {
 
 // gradeLate compares a line with an older entry that has not cleared. Only a person can match them,
 // unless they are the ends of a transfer.
-func (s *statement) gradeLate(e *entry, l *line, ruled decision) grade {
+func (c *classifier) gradeLate(e *entry, l *line, ruled decision) grade {
 	switch {
 	case e.crosses:
 		return max(gradeTransfer(e, l, ruled.Answer), doubtful)
 	case l.Party() == "" || l.Units < 0:
 		return doubtful
 	}
-	return min(gradeName(s.describe(e).Who, l, ruled.Who), doubtful)
+	return min(gradeName(c.describe(e).Who, l, ruled.Who), doubtful)
 }
 
 // matchDeposit finds two entries of one day, or all of them, that add up to a line.
-func (s *statement) matchDeposit(l *line, byHand []*entry) match[*entry] {
+func (c *classifier) matchDeposit(l *line, byHand []*entry) match[*entry] {
 	const most = 100 // days with more entries are skipped
 	for len(byHand) > 0 {
 		day := within(byHand, byHand[0].date, byHand[0].date)
@@ -210,7 +210,7 @@ func (s *statement) matchDeposit(l *line, byHand []*entry) match[*entry] {
 		found := addingUpTo(day, l.Units)
 		switch {
 		case len(found) < 2:
-		case l.Party() == "", slices.ContainsFunc(found, func(e *entry) bool { return gradeName(s.describe(e).Who, l, "") >= likely }):
+		case l.Party() == "", slices.ContainsFunc(found, func(e *entry) bool { return gradeName(c.describe(e).Who, l, "") >= likely }):
 			return match[*entry]{found: found, grade: likely}
 		default:
 			return match[*entry]{found: found, grade: doubtful}

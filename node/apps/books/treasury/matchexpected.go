@@ -20,70 +20,70 @@ type expectedItem struct {
 }
 
 // loadExpected lists the items that a line of the account can settle, by amount.
-func (s *statement) loadExpected(ctx context.Context, p problem.Progress) error {
+func (c *classifier) loadExpected(ctx context.Context, p problem.Progress) error {
 	answered := map[string]bool{}
-	for _, a := range s.in.Answers {
+	for _, a := range c.in.Answers {
 		for _, part := range a.parts() {
 			answered[part.Settles] = true
 		}
 	}
-	s.expected = map[int64][]*expectedItem{}
+	c.expected = map[int64][]*expectedItem{}
 	add := func(units int64, a Answer, proposal *Proposal) {
-		if s.fund(a.Fund) != nil && !answered[a.Settles] {
-			s.expected[units] = append(s.expected[units], &expectedItem{Answer: a, proposal: proposal})
+		if c.fund(a.Fund) != nil && !answered[a.Settles] {
+			c.expected[units] = append(c.expected[units], &expectedItem{Answer: a, proposal: proposal})
 		}
 	}
 
-	if s.balance.Approver != nil {
-		all, err := s.Proposals(ctx, s.question.Book, p)
+	if c.balance.Approver != nil {
+		all, err := c.Proposals(ctx, c.question.Book, p)
 		if err != nil {
 			return err
 		}
-		s.approved = slices.DeleteFunc(all, func(p Proposal) bool {
+		c.approved = slices.DeleteFunc(all, func(p Proposal) bool {
 			return p.State != books.ProposalApproved || p.Type != book.Payment || p.Corrects != ""
 		})
 	}
-	for i := range s.approved {
-		p := &s.approved[i]
+	for i := range c.approved {
+		p := &c.approved[i]
 		var units int64
 		for _, m := range p.Moves {
-			if m.From == s.account.Label && m.Asset == s.account.Asset {
+			if m.From == c.account.Label && m.Asset == c.account.Asset {
 				units -= m.Units
 			}
 		}
 		id := p.BookProposal.ID.String()[:records.ShortBallot]
 		add(units, Answer{What: AsPayment, Who: p.Payee, Account: p.Moves[0].To, Fund: p.Moves[0].Fund, Category: p.Category, Settles: id}, p)
 	}
-	if s.isCard() {
+	if c.isCard() {
 		return nil
 	}
 
-	debts := s.accounts(book.Liability, book.Receivable)
+	debts := c.accounts(book.Liability, book.Receivable)
 	inUse := func(b books.FundBalance) bool { return slices.Contains(debts, b.Account) }
-	if slices.ContainsFunc(s.balance.Balances, inUse) { // the report reads the whole book
-		open, err := s.Books.Report(ctx, books.ReportQuestion{BookQuestion: s.question, Kind: books.OwedReport}, p)
+	if slices.ContainsFunc(c.balance.Balances, inUse) { // the report reads the whole book
+		open, err := c.Books.Report(ctx, books.ReportQuestion{BookQuestion: c.question, Kind: books.OwedReport}, p)
 		if err != nil {
 			return err
 		}
 		for _, o := range open.Lines {
-			if o.Asset != s.account.Asset || o.Units <= 0 || !slices.Contains(debts, o.Of) {
+			if o.Asset != c.account.Asset || o.Units <= 0 || !slices.Contains(debts, o.Of) {
 				continue
 			}
 			if o.What != string(report.Owed) {
 				o.Units = -o.Units
 			}
-			add(o.Units, Answer{What: AsOwed, Who: s.describe(&entry{party: o.Who}).Who, Account: o.Of, Fund: o.Fund, Settles: o.Ref}, nil)
+			add(o.Units, Answer{What: AsOwed, Who: c.describe(&entry{party: o.Who}).Who, Account: o.Of, Fund: o.Fund, Settles: o.Ref}, nil)
 		}
 	}
 
-	for _, promise := range s.balance.Promises {
+	for _, promise := range c.balance.Promises {
 		units, err := promise.Asset.Units(promise.Open)
 		id := promise.ID.String()[:records.ShortBallot]
 		switch {
-		case err != nil || promise.Asset != s.account.Asset:
+		case err != nil || promise.Asset != c.account.Asset:
 		case promise.Account == "":
-			add(units, Answer{What: AsGift, Who: s.describe(&entry{party: promise.Donor}).Who, Fund: promise.Fund, Settles: id}, nil)
-		case promise.Account == s.account.Label:
+			add(units, Answer{What: AsGift, Who: c.describe(&entry{party: promise.Donor}).Who, Fund: promise.Fund, Settles: id}, nil)
+		case promise.Account == c.account.Label:
 			add(-units, Answer{What: AsPayment, Fund: promise.Fund, Settles: id}, nil)
 		}
 	}
@@ -91,18 +91,18 @@ func (s *statement) loadExpected(ctx context.Context, p problem.Progress) error 
 }
 
 // approvedNamed returns the approved payment whose ID starts with prefix, or nil.
-func (s *statement) approvedNamed(prefix string) *Proposal {
-	for i := range s.approved {
-		if prefix != "" && books.Names(prefix, s.approved[i].BookProposal.ID, "") {
-			return &s.approved[i]
+func (c *classifier) approvedNamed(prefix string) *Proposal {
+	for i := range c.approved {
+		if prefix != "" && books.Names(prefix, c.approved[i].BookProposal.ID, "") {
+			return &c.approved[i]
 		}
 	}
 	return nil
 }
 
 // matchExpected lets a line settle an expected item of its amount.
-func (s *statement) matchExpected(l *line, d *decision, mentions fundMentions) {
-	m := best(s.expected[l.Units], func(item *expectedItem) grade {
+func (c *classifier) matchExpected(l *line, d *decision, mentions fundMentions) {
+	m := best(c.expected[l.Units], func(item *expectedItem) grade {
 		g := gradeName(item.Who, l, d.Who)
 		switch {
 		case item.taken:
@@ -124,7 +124,7 @@ func (s *statement) matchExpected(l *line, d *decision, mentions fundMentions) {
 		return
 	}
 	isPledge := m.found[0].What == AsGift
-	if m.tied && !s.in.Review && (m.grade == likely || isPledge) {
+	if m.tied && !c.in.Review && (m.grade == likely || isPledge) {
 		return
 	}
 
@@ -144,10 +144,10 @@ func (s *statement) matchExpected(l *line, d *decision, mentions fundMentions) {
 		d.ask("it has the amount of an approved payment, but not its payee's name. Confirm the line if it is that payment; otherwise clear what it settles")
 		d.doubtAbout(DoubtApproved, item.Settles, item.Who)
 	case m.certain() && isPledge: // a donor can also give besides their pledge
-		s.assume(d, "its amount and donor suggest that it settles a pledge")
+		c.assume(d, "its amount and donor suggest that it settles a pledge")
 		d.doubtAbout(DoubtSettles, item.Settles, item.Who)
 	case !m.certain():
-		s.assume(d, "only its amount shows which pledge, commitment or bill it settles")
+		c.assume(d, "only its amount shows which pledge, commitment or bill it settles")
 		d.doubtAbout(DoubtSettles, item.Settles, item.Who)
 	case item.proposal != nil:
 		d.remark = "it is the approved payment " + item.Settles

@@ -32,10 +32,10 @@ func (t *Treasury) Owed(ctx context.Context, q books.ReportQuestion, p problem.P
 
 // settlesOwed sets the debt operation for a line: repay or collect if it reduces a debt, and
 // otherwise borrow or lend.
-func (s *statement) settlesOwed(t *books.NewTransaction, units int64, a *Answer) {
-	i := slices.IndexFunc(s.balance.Accounts, func(b books.BookAccount) bool { return b.Label == a.Account && b.Asset == s.account.Asset })
+func (w *writer) settlesOwed(t *books.NewTransaction, units int64, a *Answer) {
+	i := slices.IndexFunc(w.balance.Accounts, func(b books.BookAccount) bool { return b.Label == a.Account && b.Asset == w.account.Asset })
 	t.Settles = a.Settles
-	toUs := i >= 0 && s.balance.Accounts[i].Class == book.Receivable
+	toUs := i >= 0 && w.balance.Accounts[i].Class == book.Receivable
 	switch {
 	case toUs && units > 0:
 		t.Debt = books.DebtCollect

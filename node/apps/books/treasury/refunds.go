@@ -46,7 +46,7 @@ func (l *line) rowKey() string { return l.Source.Import + "/" + strconv.Itoa(l.L
 const maxRelated = 100
 
 // related returns the entries with the ID that a line refers to, or else those from its row.
-func (s *statement) related(l *line) (found []*entry) {
+func (c *classifier) related(l *line) (found []*entry) {
 	keysOf := func(e *entry) []string {
 		id, row := e.id, ""
 		if of := cmp.Or(e.from, e.link); of != nil {
@@ -57,7 +57,7 @@ func (s *statement) related(l *line) (found []*entry) {
 	}
 	id := l.providerID()
 	for key := range strings.FieldsSeq(cmp.Or(id.Related, id.ID, l.rowKey())) {
-		for _, e := range s.originals.byID.get(key, s.originals.all, keysOf) {
+		for _, e := range c.originals.byID.get(key, c.originals.all, keysOf) {
 			if len(found) < maxRelated && !slices.Contains(found, e) {
 				found = append(found, e)
 			}
@@ -66,14 +66,14 @@ func (s *statement) related(l *line) (found []*entry) {
 	return found
 }
 
-// addOriginal makes a line of this run available to later ones.
-func (s *statement) addOriginal(l *line, d *decision) {
+// addOriginal makes a line of this run available to later ones, as an entry with the reference ref.
+func (c *classifier) addOriginal(l *line, d *decision, ref string) {
 	a := d.Answer
 	if d.refunds != nil {
 		a.Fund = d.refunds.fund
 	}
-	s.originals.all = append(s.originals.all, &entry{
-		ref:     s.out.Lines[l.at].Ref,
+	c.originals.all = append(c.originals.all, &entry{
+		ref:     ref,
 		date:    l.Date,
 		units:   l.Units,
 		other:   a.Account,
@@ -85,12 +85,12 @@ func (s *statement) addOriginal(l *line, d *decision) {
 }
 
 // dependOn makes a line wait for, and be booked after, the line of an entry.
-func (s *statement) dependOn(e *entry, d *decision) {
+func (c *classifier) dependOn(e *entry, d *decision) {
 	if e.from == nil {
 		return
 	}
 	d.after = e.from
-	if s.out.Lines[e.from.at].State == LineWrong {
+	if e.from.waits {
 		d.follow(followsLine)
 	}
 }
@@ -103,8 +103,8 @@ const (
 
 // followRelated gives a fee, a hold or a reinstated gift the fund of its payment. The latter becomes a new
 // gift, since a correction of its refund could not be undone.
-func (s *statement) followRelated(l *line, d *decision) {
-	found := s.related(l)
+func (c *classifier) followRelated(l *line, d *decision) {
+	found := c.related(l)
 	if at := slices.IndexFunc(found, func(e *entry) bool { return e.from != nil && e.from.rowKey() == l.rowKey() }); at >= 0 {
 		found = found[at:]
 	}
@@ -115,14 +115,14 @@ func (s *statement) followRelated(l *line, d *decision) {
 			d.ask("a refund or chargeback came back, but its donation was not found. Import that first, or say what the line is")
 			return
 		}
-		d.Who = cmp.Or(s.describe(found[at]).Who, d.Who)
+		d.Who = cmp.Or(c.describe(found[at]).Who, d.Who)
 		d.Account = cmp.Or(d.Account, found[at].other)
 	}
 	if len(found) > 0 {
 		e := found[max(at, 0)]
 		d.Fund = cmp.Or(d.Fund, e.fund)
 		d.fundKnown = d.Fund != ""
-		s.dependOn(e, d)
+		c.dependOn(e, d)
 	}
 }
 
@@ -132,16 +132,16 @@ func (e *entry) refundable() bool { return e.simple || e.parts != nil }
 const refundDays = 90
 
 // matchRefund finds the gift or payment that a line gives back. It proposes only what the book accepts.
-func (s *statement) matchRefund(l *line, d *decision) {
+func (c *classifier) matchRefund(l *line, d *decision) {
 	fits := func(e *entry) bool {
-		return e.refundable() && !s.isCard() && (e.units < 0) != (l.Units < 0) && max(e.units, -e.units)-e.refunded >= l.size() &&
-			e.date <= l.Date.AddDays(daysApart) && (e.fund == "" || s.fund(e.fund) != nil)
+		return e.refundable() && !c.isCard() && (e.units < 0) != (l.Units < 0) && max(e.units, -e.units)-e.refunded >= l.size() &&
+			e.date <= l.Date.AddDays(daysApart) && (e.fund == "" || c.fund(e.fund) != nil)
 	}
-	related := s.related(l)
+	related := c.related(l)
 	candidates := slices.DeleteFunc(slices.Clone(related), func(e *entry) bool { return !fits(e) })
 	if !slices.ContainsFunc(related, (*entry).refundable) && !l.Distinct {
-		named := s.originals.byName.get(vault.PersonKey(d.Who), s.originals.all, func(e *entry) []string {
-			return []string{vault.PersonKey(s.describe(e).Who)}
+		named := c.originals.byName.get(vault.PersonKey(d.Who), c.originals.all, func(e *entry) []string {
+			return []string{vault.PersonKey(c.describe(e).Who)}
 		})
 		for _, e := range slices.Backward(named) {
 			if fits(e) {
@@ -164,7 +164,7 @@ func (s *statement) matchRefund(l *line, d *decision) {
 	})
 	if m.grade == sameID && l.Related != "" { // a gift and its reinstatement are interchangeable
 		m.tied = slices.ContainsFunc(candidates, func(e *entry) bool {
-			return e.fund != m.found[0].fund || s.describe(e).Who != s.describe(m.found[0]).Who
+			return e.fund != m.found[0].fund || c.describe(e).Who != c.describe(m.found[0]).Who
 		})
 	}
 	if l.Distinct && !m.certain() {
@@ -173,7 +173,7 @@ func (s *statement) matchRefund(l *line, d *decision) {
 
 	switch {
 	case m.grade == unrelated && l.Units > 0:
-		d.Answer = Answer{What: AsIncome, Who: d.Who, Account: incomeAccount(s.balance, refundsAccount)}
+		d.Answer = Answer{What: AsIncome, Who: d.Who, Account: incomeAccount(c.balance, refundsAccount)}
 		d.ask("it looks like a refund, but no matching payment was found by its name or ID. Book it as income, or say what it is")
 		return
 	case m.grade == unrelated:
@@ -188,7 +188,7 @@ func (s *statement) matchRefund(l *line, d *decision) {
 		return
 	}
 	if e.parts != nil {
-		s.refundParts(l, e, d)
+		c.refundParts(l, e, d)
 		return
 	}
 	d.Answer = Answer{What: AsRefund, Who: d.Who, Settles: e.ref}
@@ -197,24 +197,24 @@ func (s *statement) matchRefund(l *line, d *decision) {
 	if m.grade == doubtful {
 		d.ask("it refunds a payment with an unknown ID, but there is one with the same name")
 	} else if !m.certain() && len(candidates) == 1 {
-		s.assume(d, "only its name and a word suggest that it refunds an earlier entry")
+		c.assume(d, "only its name and a word suggest that it refunds an earlier entry")
 	} else if !m.certain() {
-		s.assume(d, "it could refund several entries with this name, of which the latest is taken")
+		c.assume(d, "it could refund several entries with this name, of which the latest is taken")
 	}
-	d.doubtAbout(DoubtSettles, e.ref, s.summary(s.account, e))
+	d.doubtAbout(DoubtSettles, e.ref, c.summary(c.account, e))
 	if m.grade > doubtful {
 		e.refunded += l.size()
 	}
-	s.dependOn(e, d)
+	c.dependOn(e, d)
 }
 
 // refundParts suggests refunding each part of a split entry. Only a person can divide a partial refund.
-func (s *statement) refundParts(l *line, e *entry, d *decision) {
+func (c *classifier) refundParts(l *line, e *entry, d *decision) {
 	var parts []Answer
 	var choices []string
 	rest := l.Units
 	for _, p := range e.parts {
-		parts = append(parts, Answer{What: AsRefund, Who: d.Who, Fund: p.fund, Settles: p.ref, Amount: s.account.Asset.Text(-p.units)})
+		parts = append(parts, Answer{What: AsRefund, Who: d.Who, Fund: p.fund, Settles: p.ref, Amount: c.account.Asset.Text(-p.units)})
 		choices = append(choices, p.ref+" ("+p.fund+")")
 		rest += p.units
 	}
@@ -225,7 +225,7 @@ func (s *statement) refundParts(l *line, e *entry, d *decision) {
 	} else {
 		d.ask("it seems to refund part of a split entry, so say which part it settles: " + strings.Join(choices, ", "))
 	}
-	d.doubtAbout(DoubtSettles, e.ref, s.summary(s.account, e))
+	d.doubtAbout(DoubtSettles, e.ref, c.summary(c.account, e))
 }
 
 // summary describes an entry for a person who compares a line with it.

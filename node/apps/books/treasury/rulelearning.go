@@ -8,28 +8,28 @@ import (
 )
 
 // learnFromAnswers derives rules from the edited rows of a plan. They are stored if their lines are booked.
-func (s *statement) learnFromAnswers(lines []*line) {
-	s.lessons = map[*line]Rule{}
+func (c *classifier) learnFromAnswers(lines []*line) {
+	c.lessons = map[*line]Rule{}
 	var fresh []Rule
 	for _, l := range lines {
-		a, ok := s.in.Answers[l.ref]
-		if !ok || s.once || a.isUnchanged() || a.more != nil || a.check(l.Units) != "" || l.Kind == bank.KindAsk ||
+		a, ok := c.in.Answers[l.ref]
+		if !ok || c.once || a.isUnchanged() || a.more != nil || a.check(l.Units) != "" || l.Kind == bank.KindAsk ||
 			a.What == AsSkipped || a.What == AsRefund || a.What == AsExchange {
 			continue
 		}
 		r := ruleFrom(l, a)
-		if !s.mentions(l).coveredBy(&r) || l.Fund != "" || l.Kind == bank.KindFee { // the fund is this line's, not its counterparty's
+		if !c.mentions(l).coveredBy(&r) || l.Fund != "" || l.Kind == bank.KindFee { // the fund is this line's, not its counterparty's
 			r.Fund = ""
 		}
 		if r.check() == "" {
-			s.lessons[l] = r
+			c.lessons[l] = r
 			fresh = append(fresh, r)
 		}
 	}
 
-	s.taught = s.ruleSet
+	c.taught = c.ruleSet
 	if len(fresh) > 0 {
-		s.taught = newRuleSet(s.rules.with(fresh...).All(), s.account.Label)
+		c.taught = newRuleSet(c.rules.with(fresh...).All(), c.account.Label)
 	}
 }
 
@@ -41,26 +41,26 @@ func (r Rules) with(more ...Rule) *Rules {
 }
 
 // learned returns the rules that follow from a person's answer to a line.
-func (s *statement) learned(l *line) (rules []Rule) {
-	told := &s.out.Lines[l.at]
+func (w *writer) learned(l *line) (rules []Rule) {
+	told := &w.out.Lines[l.at]
 	switch {
 	case told.By != ByPerson || told.State == LineAlike || told.State == LineSkipped && l.Repeats != "" || told.Parts != nil:
 		return nil
 	case told.State == LineSkipped: // skipping does not carry over to similar lines
 		return []Rule{{Says: l.ref, Way: l.way(), Answer: Answer{What: AsSkipped}}}
 	}
-	if r, ok := s.lessons[l]; ok {
+	if r, ok := w.lessons[l]; ok {
 		rules = append(rules, r)
 	}
 
 	// Each value of a fund or category column is asked about once.
 	column := func(field string, a Answer) {
 		r := Rule{Says: vault.Clean(literal.Replace(l.field(field))), Way: BothWays, Field: field, Answer: a}
-		if r.check() == "" && l.Kind == bank.KindPayment && !s.hasRuleFor(l, field) {
+		if r.check() == "" && l.Kind == bank.KindPayment && !w.hasRuleFor(l, field) {
 			rules = append(rules, r)
 		}
 	}
-	if told.Answer.Fund != "" && s.fund(l.Fund) == nil {
+	if told.Answer.Fund != "" && w.fund(l.Fund) == nil {
 		column(fieldFund, Answer{Fund: told.Answer.Fund})
 	}
 	if told.Answer.What == AsPayment {
@@ -69,6 +69,6 @@ func (s *statement) learned(l *line) (rules []Rule) {
 	return rules
 }
 
-func (s *statement) hasRuleFor(l *line, field string) bool {
-	return slices.ContainsFunc(s.ruleSet.matching(l), func(r *numberedRule) bool { return r.Field == field })
+func (c *classifier) hasRuleFor(l *line, field string) bool {
+	return slices.ContainsFunc(c.ruleSet.matching(l), func(r *numberedRule) bool { return r.Field == field })
 }

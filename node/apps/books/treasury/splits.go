@@ -25,10 +25,10 @@ const partSeparator = "+"
 func isPart(ref string) bool { return lineRef.MatchString(ref) && strings.Contains(ref, partSeparator) }
 
 // partRef reserves a reference for a further part of a line.
-func (s *statement) partRef(ref string) string {
+func (w *writer) partRef(ref string) string {
 	for n := 2; ; n++ {
-		if part := ref + partSeparator + strconv.Itoa(n); !s.known[part] {
-			s.known[part] = true
+		if part := ref + partSeparator + strconv.Itoa(n); !w.known[part] {
+			w.known[part] = true
 			return part
 		}
 	}
@@ -53,7 +53,7 @@ func (a Answer) parts() []Answer {
 }
 
 // partUnits returns the amounts of an answer's parts, or why they do not make up the line.
-func (s *statement) partUnits(l *line, a Answer) (amounts []int64, why string) {
+func (c *classifier) partUnits(l *line, a Answer) (amounts []int64, why string) {
 	if a.more == nil && a.Amount == "" {
 		return []int64{l.Units}, ""
 	}
@@ -64,7 +64,7 @@ func (s *statement) partUnits(l *line, a Answer) (amounts []int64, why string) {
 	var sum, size int64
 	for _, part := range parts {
 		text, negative := strings.CutPrefix(part.Amount, "-")
-		units, err := s.account.Asset.Units(text)
+		units, err := c.account.Asset.Units(text)
 		switch {
 		case err != nil && len(parts) == 1: // a spreadsheet formatted the line's amount
 			return []int64{l.Units}, ""
@@ -84,18 +84,18 @@ func (s *statement) partUnits(l *line, a Answer) (amounts []int64, why string) {
 		return amounts, ""
 	}
 	if sum != l.Units {
-		return nil, fmt.Sprintf("its parts add up to %s, not %s", s.account.Asset.Text(sum), s.account.Asset.Text(l.Units))
+		return nil, fmt.Sprintf("its parts add up to %s, not %s", c.account.Asset.Text(sum), c.account.Asset.Text(l.Units))
 	}
 	return amounts, ""
 }
 
 // suggestParts takes over the split that the file gives.
-func (s *statement) suggestParts(l *line, d *decision) {
+func (c *classifier) suggestParts(l *line, d *decision) {
 	var parts []Answer
 	contradicts := false
 	for _, p := range *l.Parts {
-		part := Answer{What: AsPayment, Who: d.Who, Amount: s.account.Asset.Text(p.Units)}
-		if f := s.fund(cmp.Or(p.Fund, p.Category)); f != nil {
+		part := Answer{What: AsPayment, Who: d.Who, Amount: c.account.Asset.Text(p.Units)}
+		if f := c.fund(cmp.Or(p.Fund, p.Category)); f != nil {
 			part.Fund = f.Label
 		}
 		switch {
@@ -103,7 +103,7 @@ func (s *statement) suggestParts(l *line, d *decision) {
 			continue
 		case p.Kind == bank.KindTransfer:
 			part.What = AsTransfer
-			if other := s.otherAccount(p.Account); other != nil {
+			if other := c.otherAccount(p.Account); other != nil {
 				part.Account = other.Label
 			}
 		case p.Units > 0:
@@ -114,7 +114,7 @@ func (s *statement) suggestParts(l *line, d *decision) {
 		contradicts = contradicts || part.What != d.What || part.Fund != ""
 		parts = append(parts, part)
 	}
-	if len(parts) == 0 || !contradicts && !s.in.Review {
+	if len(parts) == 0 || !contradicts && !c.in.Review {
 		d.warning = "the file splits it, but it is booked whole"
 		return
 	}
@@ -122,31 +122,31 @@ func (s *statement) suggestParts(l *line, d *decision) {
 }
 
 // checkApprovalLimit holds up the split lines that would need an approval if they were booked whole.
-func (s *statement) checkApprovalLimit(ctx context.Context, p problem.Progress) error {
-	spending := s.accounts(book.Spending)
-	if s.balance.Approver == nil || len(spending) == 0 || len(s.funds) == 0 {
+func (w *writer) checkApprovalLimit(ctx context.Context, p problem.Progress) error {
+	spending := w.accounts(book.Spending)
+	if w.balance.Approver == nil || len(spending) == 0 || len(w.funds) == 0 {
 		return nil
 	}
 	var whole []bankAct
-	for _, a := range s.acts {
-		if a.spent > 0 && s.out.Lines[a.line.at].Parts != nil {
+	for _, a := range w.acts {
+		if a.spent > 0 && w.out.Lines[a.line.at].Parts != nil {
 			post := &books.NewTransaction{Type: string(book.Payment), Date: a.line.Date.String(), Units: a.spent,
-				From: s.account.Label, To: spending[0], Fund: s.funds[0].Label}
+				From: w.account.Label, To: spending[0], Fund: w.funds[0].Label}
 			whole = append(whole, bankAct{line: a.line, posts: []*books.NewTransaction{post}})
 		}
 	}
 	if len(whole) == 0 {
 		return nil
 	}
-	tried, err := s.Books.Act(ctx, s.batch(nil, whole, true), p)
+	tried, err := w.Books.Act(ctx, w.batch(nil, whole, true), p)
 	if err != nil {
 		return err
 	}
 	for i, one := range tried.Batch {
 		if one.Refused != nil && one.Refused.Reason == string(book.ReasonNotApproved) {
-			s.out.Lines[whole[i].line.at].wait("its parts together are above the approval limit; propose the payment first", DoubtRefused)
+			w.out.Lines[whole[i].line.at].wait("its parts together are above the approval limit; propose the payment first", DoubtRefused)
 		}
 	}
-	s.dropWaiting()
+	w.dropWaiting()
 	return nil
 }

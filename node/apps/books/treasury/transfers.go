@@ -33,17 +33,17 @@ func gradeTransfer(e *entry, l *line, ruled Answer) grade {
 }
 
 // otherAccounts returns the accounts with which this one can exchange money.
-func (s *statement) otherAccounts() (others []*ownAccount) {
-	for _, a := range s.own {
-		if a != s.account && a.Asset == s.account.Asset && isOwn(a.BookAccount) {
+func (c *classifier) otherAccounts() (others []*ownAccount) {
+	for _, a := range c.own {
+		if a != c.account && a.Asset == c.account.Asset && isOwn(a.BookAccount) {
 			others = append(others, a)
 		}
 	}
 	return others
 }
 
-func (s *statement) otherAccount(label string) *ownAccount {
-	for _, a := range s.others {
+func (c *classifier) otherAccount(label string) *ownAccount {
+	for _, a := range c.others {
 		if strings.EqualFold(a.Label, label) {
 			return a
 		}
@@ -52,23 +52,23 @@ func (s *statement) otherAccount(label string) *ownAccount {
 }
 
 // transferAccount finds the other account of a transfer whose rule names none.
-func (s *statement) transferAccount(l *line, d *decision) {
-	if a := s.otherAccount(l.Account); a != nil {
+func (c *classifier) transferAccount(l *line, d *decision) {
+	if a := c.otherAccount(l.Account); a != nil {
 		d.Account = a.Label
 		return
 	}
-	banks := slices.DeleteFunc(s.accounts(book.Holding), func(label string) bool { return label == heldAccount })
-	if len(banks) > 1 && (s.isCard() || l.Kind == bank.KindTransfer) {
+	banks := slices.DeleteFunc(c.accounts(book.Holding), func(label string) bool { return label == heldAccount })
+	if len(banks) > 1 && (c.isCard() || l.Kind == bank.KindTransfer) {
 		banks = slices.DeleteFunc(banks, isCash)
 	}
-	if s.isCard() && l.Units > 0 && len(banks) == 1 {
+	if c.isCard() && l.Units > 0 && len(banks) == 1 {
 		d.Account = banks[0]
 		return
 	}
 
 	d.ask("it looks like a transfer between your accounts, so say with which")
-	if at := slices.IndexFunc(s.others, func(a *ownAccount) bool { return l.said.has(phraseOf(a.Label)) }); at >= 0 {
-		d.Account = s.others[at].Label
+	if at := slices.IndexFunc(c.others, func(a *ownAccount) bool { return l.said.has(phraseOf(a.Label)) }); at >= 0 {
+		d.Account = c.others[at].Label
 	} else if len(banks) == 1 {
 		d.Account = banks[0]
 	}
@@ -89,19 +89,19 @@ func (end otherEnd) ref() string {
 }
 
 // otherEnds returns the candidates with the opposite amount, waiting lines first.
-func (s *statement) otherEnds(l *line, booked bool) (ends []otherEnd) {
+func (c *classifier) otherEnds(l *line, booked bool) (ends []otherEnd) {
 	first, last := l.Date.AddDays(-daysApart), l.Date.AddDays(daysToSend)
 	if l.Units > 0 {
 		first, last = l.Date.AddDays(-daysToSend), l.Date.AddDays(daysApart)
 	}
-	for _, a := range s.others {
+	for _, a := range c.others {
 		for _, other := range a.pairable[-l.Units] {
 			if first <= other.Date && other.Date <= last && (other.Kind == bank.KindPayment || other.Kind == bank.KindTransfer) {
 				ends = append(ends, otherEnd{account: a, line: other})
 			}
 		}
 	}
-	for _, a := range s.others {
+	for _, a := range c.others {
 		for _, e := range within(a.byAmount[-l.Units], first, last) {
 			if booked && e.simple && e.refunded == 0 {
 				ends = append(ends, otherEnd{account: a, entry: e})
@@ -113,19 +113,19 @@ func (s *statement) otherEnds(l *line, booked bool) (ends []otherEnd) {
 
 // reserveEnds sets aside a waiting end for each line that looks like a transfer, so that an earlier gift or
 // payment of the same amount does not take it.
-func (s *statement) reserveEnds(lines []*line) {
-	s.reserved = map[string]bool{}
+func (c *classifier) reserveEnds(lines []*line) {
+	c.reserved = map[string]bool{}
 	for _, l := range lines {
-		ends := s.otherEnds(l, false)
+		ends := c.otherEnds(l, false)
 		if len(ends) == 0 || l.twin.grade != unrelated {
 			continue
 		}
-		ruled := s.applyRules(s.ruleSet, l)
+		ruled := c.applyRules(c.ruleSet, l)
 		for _, end := range ends {
 			label := end.account.Label
 			byRule := ruled.What == AsTransfer && (ruled.Account == "" || strings.EqualFold(ruled.Account, label))
-			if !s.reserved[end.ref()] && (byRule || (ruled.rule == nil || ruled.rule.catchesAll()) && names(l.said, l.Party(), label)) {
-				s.reserved[end.ref()] = true
+			if !c.reserved[end.ref()] && (byRule || (ruled.rule == nil || ruled.rule.catchesAll()) && names(l.said, l.Party(), label)) {
+				c.reserved[end.ref()] = true
 				break
 			}
 		}
@@ -134,23 +134,23 @@ func (s *statement) reserveEnds(lines []*line) {
 
 // matchOtherEnd suggests pairing a line with a waiting line of another account. It also holds up a
 // transfer whose other end is booked as a gift or payment, and offers the correction.
-func (s *statement) matchOtherEnd(l *line, d *decision) {
+func (c *classifier) matchOtherEnd(l *line, d *decision) {
 	isTransfer := d.What == AsTransfer
 	unruled := d.by == ByFallback || d.rule != nil && d.rule.catchesAll()
-	if len(s.others) == 0 || !isTransfer && !unruled {
+	if len(c.others) == 0 || !isTransfer && !unruled {
 		return
 	}
 	decided := isTransfer && d.why == ""
 	suspect := isTransfer || slices.ContainsFunc(movingWords, l.said.has)
-	m := best(s.otherEnds(l, suspect), func(end otherEnd) grade {
-		if s.paired[end.ref()] || decided && !strings.EqualFold(d.Account, end.account.Label) || end.account.Class == book.Payable && l.Units > 0 {
+	m := best(c.otherEnds(l, suspect), func(end otherEnd) grade {
+		if c.paired[end.ref()] || decided && !strings.EqualFold(d.Account, end.account.Label) || end.account.Class == book.Payable && l.Units > 0 {
 			return unrelated
 		}
-		party, said := s.endText(end)
+		party, said := c.endText(end)
 		switch {
-		case !isTransfer && s.reserved[end.ref()]:
+		case !isTransfer && c.reserved[end.ref()]:
 			return unrelated
-		case names(said, party, s.account.Label), end.line != nil && end.line.Kind == bank.KindTransfer:
+		case names(said, party, c.account.Label), end.line != nil && end.line.Kind == bank.KindTransfer:
 			return exact
 		case end.line != nil && end.line.Distinct:
 			return unrelated
@@ -159,17 +159,17 @@ func (s *statement) matchOtherEnd(l *line, d *decision) {
 				return doubtful
 			}
 			return likely
-		case (party == "" || phraseOf(party) == phraseOf(l.Party())) && (suspect || s.in.Review && (party != "" || l.Party() == "")):
+		case (party == "" || phraseOf(party) == phraseOf(l.Party())) && (suspect || c.in.Review && (party != "" || l.Party() == "")):
 			return doubtful
 		}
 		return unrelated
 	})
-	if m.grade == unrelated || s.isCard() && l.Units < 0 {
+	if m.grade == unrelated || c.isCard() && l.Units < 0 {
 		return
 	}
 
 	end := m.found[0]
-	s.paired[end.ref()] = true
+	c.paired[end.ref()] = true
 	if decided && end.line != nil { // that line finds the transfer once it is booked
 		if d.learned { // both ends are suggested, and accepting both must book one transfer
 			d.Settles = end.ref()
@@ -183,7 +183,7 @@ func (s *statement) matchOtherEnd(l *line, d *decision) {
 	}
 	if end.line != nil {
 		d.ask("a waiting line of " + end.account.Label + " has the opposite amount, so the two may be one transfer" + caution)
-		d.doubtAbout(DoubtTransfer, end.ref(), describeLine(end.line.subject(), end.line.Date, s.account.Asset, l.Units))
+		d.doubtAbout(DoubtTransfer, end.ref(), describeLine(end.line.subject(), end.line.Date, c.account.Asset, l.Units))
 		return
 	}
 	if l.Units > 0 { // the money has left that fund already
@@ -191,21 +191,21 @@ func (s *statement) matchOtherEnd(l *line, d *decision) {
 		d.fundKnown = true
 	}
 	d.ask("its other end seems to be booked as a " + string(end.entry.kind) + " in " + end.account.Label + ". Confirm the transfer to correct that transaction" + caution)
-	d.doubtAbout(DoubtTransfer, end.ref(), s.summary(s.account, end.entry))
+	d.doubtAbout(DoubtTransfer, end.ref(), c.summary(c.account, end.entry))
 }
 
-func (s *statement) endText(end otherEnd) (party string, said phrase) {
+func (c *classifier) endText(end otherEnd) (party string, said phrase) {
 	if end.line != nil {
 		return end.line.Party(), end.line.said
 	}
-	return s.describe(end.entry).Who, s.entryText(end.entry)
+	return c.describe(end.entry).Who, c.entryText(end.entry)
 }
 
 // transferFunds chooses the funds of a transfer from those that the paying account holds.
-func (s *statement) transferFunds(l *line, d *decision) {
-	from := s.account
+func (c *classifier) transferFunds(l *line, d *decision) {
+	from := c.account
 	if l.Units > 0 {
-		from = s.otherAccount(d.Account)
+		from = c.otherAccount(d.Account)
 	}
 	if from == nil || from.Class != book.Holding {
 		return
@@ -213,8 +213,8 @@ func (s *statement) transferFunds(l *line, d *decision) {
 	var funds []string
 	var total int64
 	held := map[string]int64{}
-	for _, f := range s.funds {
-		if units := s.changes.until(from, f.Label, l.Date) + s.pending.until(from, f.Label, l.Date); units > 0 {
+	for _, f := range c.funds {
+		if units := c.changes.until(from, f.Label, l.Date) + c.pending.until(from, f.Label, l.Date); units > 0 {
 			funds = append(funds, f.Label)
 			held[f.Label] = units
 			total += units
@@ -222,15 +222,15 @@ func (s *statement) transferFunds(l *line, d *decision) {
 	}
 
 	// A payout empties an account, whereas other transfers leave restricted money where it is.
-	isPayout := l.Kind == bank.KindTransfer && l.Units < 0 && s.in.Review
+	isPayout := l.Kind == bank.KindTransfer && l.Units < 0 && c.in.Review
 	switch {
 	case total < l.size():
-		if from != s.account && slices.ContainsFunc(from.waiting, func(w *line) bool { return w.Units > 0 && w.Date <= l.Date && w.Kind == bank.KindPayment }) {
+		if from != c.account && slices.ContainsFunc(from.waiting, func(w *line) bool { return w.Units > 0 && w.Date <= l.Date && w.Kind == bank.KindPayment }) {
 			d.follow(followsMoney)
-		} else if from != s.account && s.in.Review {
+		} else if from != c.account && c.in.Review {
 			d.ask(from.Label + " does not hold this much yet, so import its statement first")
 		}
-	case d.Fund != "", held[s.usualFund(l)] >= l.size() && !isPayout:
+	case d.Fund != "", held[c.usualFund(l)] >= l.size() && !isPayout:
 	case len(funds) == 1:
 		d.Fund = funds[0]
 	default:
@@ -244,7 +244,7 @@ func (s *statement) transferFunds(l *line, d *decision) {
 			if share > 0 {
 				part := d.Answer
 				part.Fund = fund
-				part.Amount = s.account.Asset.Text(int64(share) * (l.Units / l.size()))
+				part.Amount = c.account.Asset.Text(int64(share) * (l.Units / l.size()))
 				parts = append(parts, part)
 			}
 		}
@@ -254,8 +254,8 @@ func (s *statement) transferFunds(l *line, d *decision) {
 }
 
 // trackFunds adds a line to the balances that transferFunds reads, even if it is only suggested.
-func (s *statement) trackFunds(l *line, d *decision) {
-	amounts, why := s.partUnits(l, d.Answer)
+func (c *classifier) trackFunds(l *line, d *decision) {
+	amounts, why := c.partUnits(l, d.Answer)
 	if why != "" {
 		return
 	}
@@ -263,9 +263,9 @@ func (s *statement) trackFunds(l *line, d *decision) {
 		if d.refunds != nil {
 			part.Fund = d.refunds.fund
 		}
-		s.pending.add(s.account, part.Fund, l.Date, amounts[i])
-		if other := s.otherAccount(part.Account); other != nil {
-			s.pending.add(other, part.Fund, l.Date, -amounts[i])
+		c.pending.add(c.account, part.Fund, l.Date, amounts[i])
+		if other := c.otherAccount(part.Account); other != nil {
+			c.pending.add(other, part.Fund, l.Date, -amounts[i])
 		}
 	}
 }
@@ -295,17 +295,17 @@ func transferKey(units int64, party, text string) (key payeeKey, specific bool) 
 
 // learnTransfers returns the other account for each wording whose newest line was a transfer. It learns
 // from matched lines too, so it knows both ends.
-func (s *statement) learnTransfers() map[payeeKey]string {
+func (c *classifier) learnTransfers() map[payeeKey]string {
 	learned := map[payeeKey]string{}
-	recent := s.account.entries[max(0, len(s.account.entries)-entriesLearned):]
+	recent := c.account.entries[max(0, len(c.account.entries)-entriesLearned):]
 	first := slices.IndexFunc(recent, func(e *entry) bool { return e.crosses })
 	if first < 0 {
 		return learned
 	}
 
-	s.describeAll(recent[first:])
+	c.describeAll(recent[first:])
 	for _, e := range recent[first:] {
-		key, _ := transferKey(e.units, s.describe(e).Who, s.describe(e).Text)
+		key, _ := transferKey(e.units, c.describe(e).Who, c.describe(e).Text)
 		if e.link != nil {
 			key, _ = transferKey(e.units, e.link.Party(), e.link.Text)
 		} else if e.crosses {
@@ -314,7 +314,7 @@ func (s *statement) learnTransfers() map[payeeKey]string {
 		switch {
 		case !e.crosses:
 			delete(learned, key)
-		case key.words != "" && s.otherAccount(e.other) != nil && (s.account.hasLine(e) || e.source == nil):
+		case key.words != "" && c.otherAccount(e.other) != nil && (c.account.hasLine(e) || e.source == nil):
 			learned[key] = e.other
 		}
 	}
@@ -322,21 +322,21 @@ func (s *statement) learnTransfers() map[payeeKey]string {
 }
 
 // repeatTransfer makes a line a transfer if it is worded like an earlier one, and no rule says otherwise.
-func (s *statement) repeatTransfer(l *line, d *decision) {
+func (c *classifier) repeatTransfer(l *line, d *decision) {
 	open := d.What == "" && l.Kind == bank.KindPayment || d.What == AsTransfer && d.Account == ""
-	if !open || l.Distinct || l.Account != "" || l.Parts != nil || s.isCard() && d.What == AsTransfer {
+	if !open || l.Distinct || l.Account != "" || l.Parts != nil || c.isCard() && d.What == AsTransfer {
 		return
 	}
-	if s.transfers == nil {
-		s.transfers = s.learnTransfers()
+	if c.transfers == nil {
+		c.transfers = c.learnTransfers()
 	}
-	if len(s.transfers) == 0 {
+	if len(c.transfers) == 0 {
 		return
 	}
 
 	// Commands book without review, and a person who withdraws cash may also be repaid for expenses.
 	key, specific := transferKey(l.Units, l.Party(), l.Text)
-	if other := s.transfers[key]; other != "" && (s.in.Review || specific && !isCash(other)) {
+	if other := c.transfers[key]; other != "" && (c.in.Review || specific && !isCash(other)) {
 		d.What = AsTransfer
 		d.Account = other
 		d.by = ByRule

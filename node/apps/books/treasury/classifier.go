@@ -1,0 +1,105 @@
+package treasury
+
+import (
+	"slices"
+	"strings"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/base/vault"
+)
+
+// classifier decides what each statement line of one account is: a gift, a payment, a refund, a
+// transfer, a repeat of an earlier line, and so on. The lines come from a file or from the inbox.
+//
+// It returns a [decision] for each line, and has no access to the transactions or the report that
+// a [writer] builds from them. A decision depends on the earlier ones, so a classifier serves one
+// pass over its lines.
+type classifier struct {
+	*bookIndex
+	in      Importing
+	deriver *vault.Deriver
+	file    *statementFile // nil for the inbox
+	once    bool           // answers do not become rules
+	account *ownAccount
+	others  []*ownAccount
+	funds   []fundName
+	lines   []*line
+
+	ruleSet   ruleSet
+	taught    ruleSet // with the lessons
+	lessons   map[*line]Rule
+	expected  map[int64][]*expectedItem
+	approved  []Proposal
+	originals originals
+	paired    map[string]bool     // the references of the other ends of transfers
+	reserved  map[string]bool     // see reserveEnds
+	pending   fundChanges         // those of this run's lines
+	transfers map[payeeKey]string // see learnTransfers; nil until it is needed
+}
+
+func (ix *bookIndex) newClassifier(a *ownAccount, in Importing, d *vault.Deriver) *classifier {
+	in.AskPerLine = in.AskPerLine || in.Review
+	c := &classifier{
+		bookIndex: ix,
+		in:        in,
+		deriver:   d,
+		account:   a,
+		funds:     fundNames(ix.balance.Funds),
+		ruleSet:   newRuleSet(ix.rules.All(), a.Label),
+		originals: originals{all: slices.Clip(a.entries)},
+		paired:    map[string]bool{},
+		pending:   fundChanges{},
+	}
+	c.others = c.otherAccounts()
+	return c
+}
+
+// isCard reports whether the account is a debt account, such as a credit card.
+func (c *classifier) isCard() bool { return books.SignOf(c.account.Class) < 0 }
+
+// income returns the labels of the active income accounts of the given types. The type "" means
+// gifts.
+func (c *classifier) income(sorts ...book.Earning) (labels []string) {
+	for _, a := range c.balance.Accounts {
+		if a.Class == book.Income && slices.Contains(sorts, a.Income) && a.Asset == c.account.Asset && !a.Retired {
+			labels = append(labels, a.Label)
+		}
+	}
+	return labels
+}
+
+// accounts returns the labels of the other active accounts of the given classes, in the statement's
+// currency.
+func (c *classifier) accounts(classes ...book.Class) (labels []string) {
+	for _, a := range c.balance.Accounts {
+		if slices.Contains(classes, a.Class) && a.Asset == c.account.Asset && a.ID != c.account.ID && !a.Retired {
+			labels = append(labels, a.Label)
+		}
+	}
+	return labels
+}
+
+// label resolves the ID of an account or a fund to its label. Other names are returned unchanged,
+// for the book to validate.
+func (c *classifier) label(name string) string {
+	for _, a := range c.balance.Accounts {
+		if a.ID.String() == name {
+			return a.Label
+		}
+	}
+	for _, f := range c.balance.Funds {
+		if f.ID.String() == name || strings.EqualFold(f.Label, name) {
+			return f.Label
+		}
+	}
+	return name
+}
+
+// missingAccount reports whether an answer names a starter account that the book lacks.
+func (c *classifier) missingAccount(a Answer) bool {
+	_, starter := starterAccounts[a.Account]
+	return starter && !slices.ContainsFunc(c.balance.Accounts, func(b books.BookAccount) bool {
+		return strings.EqualFold(b.Label, a.Account) && b.Asset == c.account.Asset
+	})
+}

@@ -1,0 +1,161 @@
+package treasury
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/apps/books"
+	"pyvnode/node/apps/books/bank"
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/text/sheet"
+)
+
+// statementFile identifies the file that is being imported.
+type statementFile struct {
+	lineSource
+	ids     []string    // see importIDs
+	listed  *feedImport // nil if it has no lines
+	misread int         // the number of entries that only an earlier reading of the file produced
+}
+
+// read parses the file into w.lines.
+func (w *writer) read(file io.Reader, m bank.Mapping) (*bank.Statement, error) {
+	m.Card = w.account.Class == book.Payable
+	m.Review = m.Review || w.in.Review
+	digest := sha256.New()
+	read, err := bank.Read(io.TeeReader(file, digest), w.account.Asset, m)
+	if bad := new(sheet.FileError); errors.As(err, &bad) {
+		return nil, refuseStatement(bad, err)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	ids := importIDs(w.deriver, w.account.id, digest.Sum(nil))
+	w.file = &statementFile{ids: ids, lineSource: lineSource{
+		Import:   ids[0],
+		Account:  w.account.id.String(),
+		Number:   m.Number,
+		From:     w.label(w.in.From),
+		To:       w.label(w.in.To),
+		Fund:     w.label(w.in.Fund),
+		Category: w.in.Category,
+	}}
+	w.lines = make([]*line, len(read.Lines))
+	for i := range read.Lines {
+		w.lines[i] = &line{Line: &read.Lines[i], Source: &w.file.lineSource}
+		w.lines[i].prepare()
+	}
+
+	w.out.options = m.Options
+	w.out.importID = ids[0]
+	w.out.cardSign = read.CardSign
+	w.out.Profile = read.Profile
+	w.out.Withheld = read.Withheld
+	w.out.LeftOut = read.LeftOut
+	w.out.Unmoved = read.Unmoved
+	w.out.Others = read.Others
+	w.out.Told = read.Told
+	w.out.Unread = read.Unread
+	w.out.Outliers = read.Outliers
+	w.out.Warnings = read.Warnings
+	if read.Turned && w.in.signRemembered {
+		w.out.Warnings = append(w.out.Warnings, fmt.Sprintf(
+			"amounts without a minus sign are read as money out, because of your answer for an earlier file. "+
+				"If they came in, this file needs %s; undo any import of it first", m.Say(bank.SayOut, "-")))
+	}
+	for _, f := range read.Findings {
+		w.out.Lines = append(w.out.Lines, ImportedLine{Line: f.Line, State: LineWrong, Why: f.Message})
+	}
+	return read, nil
+}
+
+// joinFeed aligns the file with the account's feed, and gives each of its lines a reference. It rejects
+// answers that match none of the lines, since they belong to another statement.
+func (w *writer) joinFeed(read *bank.Statement, postings *books.BookStatement) error {
+	if len(w.lines) == 0 {
+		return nil
+	}
+	unrecorded := w.listUnrecorded(w.account, postings)
+	feed, byRef := feedOf(w.account.imports)
+	if err := w.deriveReferences(byRef); err != nil {
+		return err
+	}
+	file := w.describeFile(read)
+	w.out.importID = w.file.Import
+
+	pairs := make([]pairing, len(w.lines))
+	var missing []*feedLine
+	if len(feed) > 0 {
+		words := make([]wording, len(w.lines))
+		for i, l := range w.lines {
+			words[i] = wordingOf(l.Line)
+		}
+		pairs, missing = w.alignWith(w.account, feed, file, words)
+	}
+
+	answered := false
+	w.in.Answers = maps.Clone(w.in.Answers)
+	for i, l := range w.lines {
+		w.join(l, pairs[i], byRef)
+		if e := w.account.byKey[l.ref]; e != nil && e.source == nil && byRef[l.ref] == nil { // a transfer
+			unrecorded.add(importRow{Ref: l.ref, Date: l.Date, Units: l.Units})
+			unrecorded.changed = true
+		}
+		_, before := w.in.Answers[file.rows[i].Ref]
+		_, after := w.in.Answers[l.ref]
+		answered = answered || before || after
+		file.rows[i].Ref = l.ref
+	}
+	if len(w.in.Answers) > 0 && !answered {
+		return problem.Refuse(problem.ClassBad, "bad-table", "create a plan for this statement",
+			"the plan is of another statement or account: it has none of these lines").Try(problem.GiveOption, "dry-run")
+	}
+
+	w.out.unrecorded = &feedImport{source: file.source}
+	isUnrecorded := unrecorded.refs()
+	for _, row := range file.rows {
+		if isUnrecorded[row.Ref] {
+			w.out.unrecorded.add(row)
+		}
+	}
+	w.findBatches(file, feed, pairs)
+	w.warnOfMissing(file, missing)
+	w.replaceImport(file, byRef)
+	w.dropSettledQuestions(w.account, w.lines)
+	return nil
+}
+
+// warnOfMissing warns of feed lines that a file should list but does not. It omits a line if the
+// inbox already asks whether one of the file's rows repeats it.
+func (w *writer) warnOfMissing(file *feedImport, lines []*feedLine) {
+	if len(lines) == 0 {
+		return
+	}
+	listed, asked := file.refs(), map[string]bool{}
+	for _, l := range slices.Concat(w.account.waiting, w.account.doubled) {
+		asked[l.ref] = asked[l.ref] || listed[l.Repeats]
+		asked[l.Repeats] = asked[l.Repeats] || listed[l.ref]
+	}
+	for _, l := range slices.AppendSeq(slices.Clone(w.lines), maps.Values(w.account.stored)) {
+		for _, ref := range l.Batch {
+			asked[l.ref] = asked[l.ref] || listed[ref]
+			asked[ref] = asked[ref] || listed[l.ref]
+		}
+	}
+
+	lines = slices.DeleteFunc(lines, func(f *feedLine) bool {
+		return asked[f.ref] || w.account.byKey[f.ref] == nil && w.account.stored[f.ref] == nil
+	})
+	if len(lines) > 0 {
+		first := lines[0]
+		w.out.Warnings = append(w.out.Warnings, fmt.Sprintf(
+			"this file lacks %s that an earlier statement has for its days, such as %s on %v. Check whether the bank has withdrawn or changed it",
+			problem.Plural(len(lines), "line", "lines"), w.out.Asset.Text(first.units), first.listings[0].date))
+	}
+}

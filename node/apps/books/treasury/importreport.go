@@ -1,0 +1,90 @@
+package treasury
+
+import (
+	"cmp"
+	"strings"
+
+	"pyvnode/node/base/problem"
+	"pyvnode/node/base/vault"
+)
+
+// reportLine adds a line to the report in the state [LineKnown], and returns its row.
+func (w *writer) reportLine(l *line) *ImportedLine {
+	l.at = len(w.out.Lines)
+	w.out.Lines = append(w.out.Lines, ImportedLine{
+		Line:    l.Line.Line,
+		Date:    l.Date,
+		Amount:  w.account.Asset.Text(l.Units),
+		Units:   l.Units,
+		State:   LineKnown,
+		Ref:     w.postingRef(l.ref),
+		Said:    vault.Clean(strings.Join([]string{l.Party(), l.Text, l.Fund, l.Category}, " ")),
+		bankRef: l.ref,
+	})
+	return &w.out.Lines[l.at]
+}
+
+// recordReworded reports a line as a likely duplicate of a booked line that has other words.
+func (l *ImportedLine) recordReworded(of *line) {
+	l.State = LineAlike
+	l.bankRef = of.rewordedAs // so that a plan can book it after all
+	l.record(&decision{Answer: Answer{What: AsSkipped, Who: of.Party()}, by: ByMatch})
+	l.mark = l.Answer.mark()
+}
+
+func (l *ImportedLine) record(d *decision) {
+	l.Answer = d.Answer
+	if d.more == nil {
+		l.Answer.Amount = ""
+	}
+	l.By = d.by
+	l.unruled = d.by == ByFallback
+	l.fundChosen = d.fundChosen
+	l.Remark = cmp.Or(d.warning, d.remark)
+	l.assumed = d.warning != ""
+	if d.more != nil {
+		l.Parts = d.parts()
+	}
+	if d.rule != nil {
+		l.Rule = d.rule.Origin != StarterRule
+		l.RuleNumber = d.rule.number
+	}
+	if d.why != "" {
+		l.wait(d.why, d.doubt)
+		l.Like = d.like
+		l.Evidence = d.evidence
+	}
+}
+
+func (l *ImportedLine) wait(why, doubt string) {
+	l.State = LineWrong
+	l.Why = why
+	l.Doubt = doubt
+	l.By = ""
+}
+
+// unbooked counts the lines that cannot be booked, and returns an error if there are any.
+func (w *writer) unbooked(broken bool) error {
+	for _, l := range w.out.Lines {
+		if l.State == LineWrong {
+			w.out.Wrong++
+		}
+	}
+	if w.out.Wrong == 0 {
+		return nil
+	}
+	hint, others := "follow the advice for each, and import the file again: what is booked is left alone", "the others were booked"
+	if w.out.Wrong == len(w.out.Lines) {
+		others = "nothing was booked"
+	}
+	switch {
+	case broken:
+		others = "nothing was written"
+	case w.in.DryRun:
+		others = "the others would be booked"
+	case len(w.out.Unreadable()) == 0:
+		return problem.Refuse(problem.ClassBad, "wrong-lines", "answer them in the inbox; the file is not needed again",
+			"%s cannot be booked without an answer; %s", problem.Plural(w.out.Wrong, "line", "lines"), others).Try(problem.ShowInbox, w.balance.Short())
+	}
+	return problem.Refuse(problem.ClassBad, "wrong-lines", hint, "%s cannot be booked; %s", problem.Plural(w.out.Wrong, "line", "lines"), others)
+}
