@@ -52,19 +52,15 @@ func (t *tallier) summaryAt(ballot record.ContentID, at ledger.Hash) (*election.
 
 // usualSummary summarises a meeting as of the last entry that matters (rule M12).
 func (t *tallier) usualSummary(meeting *election.Definition) (*election.Summarised, error) {
-	at, err := t.tip(meeting)
+	tip, err := t.tip(meeting)
 	if err != nil {
 		return nil, err
 	}
-	newest, err := t.summarise(meeting.ID, at)
-	if err != nil || !newest.Ended {
-		return newest, err
+	newest, err := t.summarise(meeting.ID, tip)
+	if err != nil {
+		return nil, err
 	}
-
-	for t.graph.Seq(at) > newest.Last {
-		at, _ = t.graph.Prev(at)
-	}
-	return t.summarise(meeting.ID, at)
+	return t.summarise(meeting.ID, ballotindex.UsualEntry(t.graph, tip, newest))
 }
 
 // summaryDigest returns the digest of a summary, unless computing the summary failed.

@@ -28,6 +28,17 @@ func (x *Index) Tip(g *count.Graph, domain *count.Set, office ledger.Origin) (ti
 	return ends[0], true
 }
 
+// UsualEntry returns the entry as of which parties summarise a meeting or a single ballot (rule M12).
+// newest must be its summary as of tip, the result of [Index.Tip]. Once it has ended, the usual entry
+// is the last one that the summary reports, and until then it is tip.
+func UsualEntry(g *count.Graph, tip count.ID, newest *election.Summarised) count.ID {
+	at := tip
+	for newest.Ended && g.Seq(at) > newest.Last {
+		at, _ = g.Prev(at)
+	}
+	return at
+}
+
 // NeedsBacking reports whether the phase of a registrar's ballots must be derived from its backed
 // entries alone. Usually all of its entries can be used, but the branches of a forked log can
 // disagree.

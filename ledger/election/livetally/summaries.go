@@ -7,8 +7,8 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/count"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/ballotindex"
 	"pyvnode/ledger/record"
-	"pyvnode/ledger/store"
 )
 
 // maxSummaries is the number of summaries that are cached.
@@ -58,8 +58,8 @@ func (e *Elections) Summary(ctx context.Context, ballot record.ContentID, at *el
 	summarise := func(at election.Place) (*election.Summarised, error) {
 		return e.summariser(ballot, now.generation).at(now, at, tellOf(ctx, progress))
 	}
-	onBranch := func(seq uint64) (*election.Summarised, error) {
-		place, err := e.placeBefore(ctx, g, tip, seq)
+	summariseEntry := func(id count.ID) (*election.Summarised, error) {
+		place, err := e.branchPlace(ctx, g, id)
 		if err != nil {
 			return nil, err
 		}
@@ -69,20 +69,20 @@ func (e *Elections) Summary(ctx context.Context, ballot record.ContentID, at *el
 	// After a fork, the office's backed entries may not include the definition (rule M12).
 	var newest *election.Summarised
 	if found {
-		newest, err = onBranch(g.Seq(tip))
+		newest, err = summariseEntry(tip)
 		if err != nil && !errors.As(err, new(*election.UnknownBallotError)) {
 			return nil, err
 		}
 	}
 
-	s := &Summary{Summarised: newest}
+	s := new(Summary)
 	switch {
 	case at != nil:
 		s.Summarised, err = summarise(*at)
 	case newest == nil:
 		err = &election.UnknownBallotError{Ballot: ballot}
-	case newest.Ended:
-		s.Summarised, err = onBranch(newest.Last)
+	default:
+		s.Summarised, err = summariseEntry(ballotindex.UsualEntry(g, tip, newest))
 	}
 	if err != nil {
 		return nil, err
@@ -152,24 +152,16 @@ func (e *Elections) decisionsUpTo(r *election.Result, digest ledger.Hash, at ele
 	return e.board.index.Decisions(e.graph, r, digest, &at)
 }
 
-// placeBefore returns the entry at a position on the branch that ends with tip. The graph keeps only
-// half of each hash, and the store finds only its main branch by position.
-func (e *Elections) placeBefore(ctx context.Context, g *count.Graph, tip count.ID, seq uint64) (election.Place, error) {
-	id := tip
-	for g.Seq(id) > seq {
-		id, _ = g.Prev(id)
-	}
+// branchPlace returns the place of an entry on any branch of its log. The graph keeps only half of
+// each hash, and the store finds only its main branch by position.
+func (e *Elections) branchPlace(ctx context.Context, g *count.Graph, id count.ID) (election.Place, error) {
 	e.mu.Lock()
 	hash, ok := e.forkHashes[id]
 	e.mu.Unlock()
 	if !ok {
-		stored, err := e.store.Get(ctx, store.Ref{Origin: g.Origin(id), Seq: seq})
-		if err != nil {
-			return election.Place{}, err
-		}
-		hash = stored.Hash
+		return e.PlaceOf(ctx, g.Origin(id), g.Seq(id))
 	}
-	return election.Place{Origin: g.Origin(id), Seq: seq, Hash: hash}, nil
+	return election.Place{Origin: g.Origin(id), Seq: g.Seq(id), Hash: hash}, nil
 }
 
 // Certification is a certify record and its entry.
