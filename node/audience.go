@@ -39,7 +39,7 @@ func (r *Running) audiences(w records.Writer) *audience.Service {
 	return &audience.Service{
 		Gate:    r.visitors,
 		Writer:  w,
-		Ballots: r.elections.Office(nil),
+		Ballots: r.elections.Reader(),
 		Books:   r.books.Books(nil),
 		Pages:   publicNode{r}.PublicPages,
 	}

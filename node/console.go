@@ -36,7 +36,7 @@ type consoleNode struct {
 }
 
 func (r *Running) consoleNode() consoleNode {
-	return consoleNode{r.core, founder.New(r.core, r.elections.Office(nil)), &r.practice, r}
+	return consoleNode{r.core, founder.New(r.core, r.elections.Reader()), &r.practice, r}
 }
 
 // keptCopy returns the services that read the [core.Node.KeptCopy], or nil if there is none.

@@ -55,7 +55,7 @@ func (n publicNode) Restores() ([]health.PastRestore, error) {
 	return all, nil
 }
 
-func (n publicNode) Elections() ballots.Reader { return n.r.elections.Office(nil) }
+func (n publicNode) Elections() ballots.Reader { return n.r.elections.Reader() }
 
 func (n publicNode) Books() books.Reader { return n.r.books.Books(nil) }
 
@@ -115,7 +115,7 @@ func (n endedNode) Partners(string) []string { return nil }
 func (n endedNode) CastingPage() string { return "" }
 
 func (n endedNode) Elections() ballots.Reader {
-	return ballots.NewElections(n.e.Reader, ballots.ElectionOptions{Follows: ballots.TallyOf(n.e.Earlier)})
+	return ballots.NewOfficeReader(n.e.Reader, ballots.TallyOf(n.e.Earlier))
 }
 
 func (n endedNode) Status() health.Status {

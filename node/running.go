@@ -261,7 +261,7 @@ func (r *Running) openApps(context.Context) error {
 	r.elections = electionapp.New(r.host, r.o.ViewAfter)
 	r.address = r.newAddress()
 	r.elections.SetOutages(r.address)
-	r.books = bookapp.New(r.host, motions.Finder{Ballots: r.elections.Office(nil)})
+	r.books = bookapp.New(r.host, motions.Finder{Ballots: r.elections.Reader()})
 	r.core.SetBookRoles(r.books)
 
 	ctx, cancel := context.WithCancel(context.Background())

@@ -704,7 +704,7 @@ func NewBallotTable(ctx context.Context, e Elections, q BallotQuestion, name str
 // NewBooks returns the [Books] of an open ledger. If w is nil, they are read-only. If follows is
 // nil, the ledger is read on demand. See [books.NewBooks].
 func NewBooks(r *Reader, w *Writer, follows *livebook.Books) Books {
-	votes := ballots.NewElections(r, ballots.ElectionOptions{})
+	votes := ballots.NewOfficeReader(r, nil)
 	if w == nil { // a nil *Writer would make a non-nil interface
 		return motions.Check(books.NewBooks(r, nil, follows, nil), votes)
 	}

@@ -81,7 +81,7 @@ func (a *App) tendOutbox(ctx context.Context, v *vault.Vault, key vault.Key) {
 		_, err := c.Mail().Tend(ctx, key)
 		return err
 	}, func(r *records.Reader) error {
-		return mail.Sweep(ctx, v, ballots.NewElections(r, ballots.ElectionOptions{}))
+		return mail.Sweep(ctx, v, ballots.NewOfficeReader(r, nil))
 	})
 	rotated := err != nil && explain.Error(err).Reason == explain.Error(vault.ErrWrongKey).Reason // by this command
 	if err != nil && !rotated && !errors.Is(err, context.Canceled) {

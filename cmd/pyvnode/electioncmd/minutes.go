@@ -91,7 +91,7 @@ LibreOffice. Every party gets the same minutes from its own copy of the ledger.`
 // paper renders a printable document, such as the minutes, for a finished election. names is nil,
 // except for the office's copy of a meeting's minutes.
 func paper(ctx context.Context, a *cli.App, s cli.Source, q ballots.BallotQuestion, name string, spoken language.Tag, names *ballots.MeetingNames) (raw []byte, err error) {
-	print := func(e ballots.Elections, g *ledger.Genesis) error {
+	print := func(e ballots.Reader, g *ledger.Genesis) error {
 		p := a.ShowProgress()
 		defer p.Stop()
 		if status, err := e.Status(ctx, q, p.Show); err == nil && !status.Ended.IsZero() {
@@ -115,7 +115,7 @@ func paper(ctx context.Context, a *cli.App, s cli.Source, q ballots.BallotQuesti
 		}
 		return print(c.Elections(), g)
 	}, func(r *records.Reader) error {
-		return print(ballots.NewElections(r, ballots.ElectionOptions{}), r.Genesis())
+		return print(ballots.NewOfficeReader(r, nil), r.Genesis())
 	})
 	return raw, err
 }

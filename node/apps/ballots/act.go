@@ -74,7 +74,7 @@ func (o *Office) perform(ctx context.Context, a *Act, p problem.Progress) (*Acte
 }
 
 // writtenBefore returns the record already written with the act's header, or nil if there is none.
-func (o *Office) writtenBefore(ctx context.Context, a *Act) (*Acted, error) {
+func (o *OfficeReader) writtenBefore(ctx context.Context, a *Act) (*Acted, error) {
 	kind := kindOf(a.Action)
 	put, r, err := o.reader.WrittenUnder(ctx, kind, a.Header)
 	if put == nil || err != nil {

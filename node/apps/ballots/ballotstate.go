@@ -30,7 +30,7 @@ type ballotState struct {
 }
 
 // loadState looks up a ballot by name and loads its state.
-func (o *Office) loadState(ctx context.Context, name string, p problem.Progress) (*ballotState, error) {
+func (o *OfficeReader) loadState(ctx context.Context, name string, p problem.Progress) (*ballotState, error) {
 	b, former, err := o.find(ctx, name)
 	if err != nil {
 		return nil, err
@@ -59,7 +59,7 @@ func (s *ballotState) phase() election.Phase {
 }
 
 // findClose sets s.closed and s.worth. Only a valid close by the registrar closes a ballot.
-func (o *Office) findClose(ctx context.Context, ballot record.ContentID, s *ballotState, p problem.Progress) error {
+func (o *OfficeReader) findClose(ctx context.Context, ballot record.ContentID, s *ballotState, p problem.Progress) error {
 	s.worth = Provisional
 	if s.course.Quorum == 0 {
 		s.worth = OnePartysWord

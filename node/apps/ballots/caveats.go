@@ -144,7 +144,7 @@ func describeFlags(flags []election.Flag) string {
 
 // caveatsOf returns the caveats of a count, including those that this node has learned since. The
 // questions are the results that are shown with it, if any.
-func (o *Office) caveatsOf(r *election.Result, questions []election.QuestionResult, item *ItemFacts, beside *election.Beside) []Caveat {
+func (o *OfficeReader) caveatsOf(r *election.Result, questions []election.QuestionResult, item *ItemFacts, beside *election.Beside) []Caveat {
 	g := o.reader.Genesis()
 	def := r.Definition
 
@@ -177,7 +177,7 @@ func (o *Office) caveatsOf(r *election.Result, questions []election.QuestionResu
 }
 
 // addCaveats completes a tally that already has its outcomes.
-func (o *Office) addCaveats(ctx context.Context, t *Tally, r *election.Result, p problem.Progress) error {
+func (o *OfficeReader) addCaveats(ctx context.Context, t *Tally, r *election.Result, p problem.Progress) error {
 	beside, err := o.tallies.Beside(ctx, t.ID, p.Counting)
 	if err != nil {
 		return err

@@ -37,7 +37,7 @@ const shutPatience = 10 * time.Second
 // itself, so shutOwnDesk first waits for it, to avoid a duplicate.
 func (o *Office) shutOwnDesk(ctx context.Context, ballot string, p problem.Progress) error {
 	timeout := time.After(shutPatience)
-	wait := o.opts.Follows != nil
+	wait := o.live
 	for {
 		changed := o.tallies.Changed()
 		if err := o.countHeld(ctx, p); err != nil {
@@ -66,14 +66,14 @@ func (o *Office) shutOwnDesk(ctx context.Context, ballot string, p problem.Progr
 
 // writeShut shuts this node's desk in response to a closing in its own log.
 func (o *Office) writeShut(ctx context.Context, closing ledger.Hash) error {
-	if o.writer == nil || o.opts.NodeWrite == nil {
+	if o.writer == nil || o.nodeWrite == nil {
 		return nil
 	}
 	payload, err := election.ClosingsPayload(election.ActionShut, []ledger.Hash{closing})
 	if err != nil {
 		return err
 	}
-	if err := o.opts.NodeWrite(ctx, election.KindBallot, payload, nil); err != nil {
+	if err := o.nodeWrite(ctx, election.KindBallot, payload, nil); err != nil {
 		return fmt.Errorf("shut this node's desk: %w", err)
 	}
 	return o.countHeld(ctx, nil)
@@ -82,8 +82,8 @@ func (o *Office) writeShut(ctx context.Context, closing ledger.Hash) error {
 // awaitViews waits until every cosigner has published its view of the closing, or until a timeout.
 // The timeout runs from the closing, or from now while there are too few views to close. It returns
 // at once if there are no cosigners, there is no closing, or the node is not running.
-func (o *Office) awaitViews(ctx context.Context, ballot string, p problem.Progress) error {
-	if o.opts.Follows == nil {
+func (o *OfficeReader) awaitViews(ctx context.Context, ballot string, p problem.Progress) error {
+	if !o.live {
 		return nil
 	}
 	start := time.Now()
@@ -110,7 +110,7 @@ func (o *Office) awaitViews(ctx context.Context, ballot string, p problem.Progre
 		if len(s.course.Views) < s.course.Quorum && start.After(since) {
 			since = start
 		}
-		patience := waitsFactor * o.opts.ViewAfter
+		patience := waitsFactor * o.viewAfter
 		if s.InMeeting() && len(s.course.Views) >= s.course.Quorum {
 			patience = itemWaitsFactor * o.itemPause()
 		}
@@ -133,7 +133,7 @@ func (o *Office) awaitViews(ctx context.Context, ballot string, p problem.Progre
 }
 
 // timeOf returns the time at which an entry was written, by its author's clock.
-func (o *Office) timeOf(ctx context.Context, at election.Place) (time.Time, error) {
+func (o *OfficeReader) timeOf(ctx context.Context, at election.Place) (time.Time, error) {
 	return o.tallies.TimeOf(ctx, at)
 }
 
@@ -149,7 +149,7 @@ func (s *ballotState) awaitedWords(left time.Duration) (words []string) {
 }
 
 // close plans the close.
-func (o *Office) close(ctx context.Context, p *recordPlan, s *ballotState) (err error) {
+func (o *OfficeReader) close(ctx context.Context, p *recordPlan, s *ballotState) (err error) {
 	if err := s.asRegistrar("close it"); err != nil {
 		return err
 	}
@@ -187,7 +187,7 @@ func (o *Office) close(ctx context.Context, p *recordPlan, s *ballotState) (err 
 
 // refuseEarlyClose refuses a close that would be invalid because it is too early, and names the
 // missing parties.
-func (o *Office) refuseEarlyClose(ctx context.Context, p *recordPlan, s *ballotState) error {
+func (o *OfficeReader) refuseEarlyClose(ctx context.Context, p *recordPlan, s *ballotState) error {
 	k := s.course.Quorum
 	if k == 0 {
 		return nil
@@ -213,7 +213,7 @@ func (o *Office) refuseEarlyClose(ctx context.Context, p *recordPlan, s *ballotS
 }
 
 // stateResult plans a cosigner's statement of the result.
-func (o *Office) stateResult(ctx context.Context, p *recordPlan, s *ballotState, at string) error {
+func (o *OfficeReader) stateResult(ctx context.Context, p *recordPlan, s *ballotState, at string) error {
 	rules := &o.reader.Genesis().Rules
 	cosigns := false
 	for _, c := range rules.Cosigners {
@@ -286,7 +286,7 @@ func (o *Office) stateResult(ctx context.Context, p *recordPlan, s *ballotState,
 
 // withoutRegistrar explains how officers can agree on a result if the registrar will never close
 // the ballot. They must all name the same entry, and only each cosigner's first statement counts.
-func (o *Office) withoutRegistrar(stated []election.StatedResult) string {
+func (o *OfficeReader) withoutRegistrar(stated []election.StatedResult) string {
 	if len(stated) > 0 {
 		return fmt.Sprintf("if its registrar will never close it, count up to the same entry as %s", o.reader.Genesis().Parties.Of(stated[0].Entry.Origin))
 	}
@@ -304,7 +304,7 @@ func agreedEntry(stated []election.StatedResult) string {
 
 // countAt counts a ballot as of the named entry. If at is empty, it counts as of the close or,
 // without one, as of now.
-func (o *Office) countAt(ctx context.Context, s *ballotState, at string, p problem.Progress) (*election.Result, Finality, error) {
+func (o *OfficeReader) countAt(ctx context.Context, s *ballotState, at string, p problem.Progress) (*election.Result, Finality, error) {
 	if at != "" {
 		place, err := o.entry(ctx, at)
 		if err != nil {
@@ -325,7 +325,7 @@ func (o *Office) countAt(ctx context.Context, s *ballotState, at string, p probl
 }
 
 // entry looks up an entry by its position (ORIGIN/SEQ) or a prefix of its hash.
-func (o *Office) entry(ctx context.Context, name string) (election.Place, error) {
+func (o *OfficeReader) entry(ctx context.Context, name string) (election.Place, error) {
 	var at election.Place
 	if strings.Contains(name, "/") {
 		ref, err := records.ParseReference(name)

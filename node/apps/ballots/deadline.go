@@ -41,9 +41,9 @@ func AwaitsClosing(b *ListedBallot) bool { return b.Phase == election.PhaseOpen 
 
 // refuseAfterDeadline refuses a desk's record after an automatic end. Without a running node it
 // allows the record, so that a past paper vote can be entered.
-func (o *Office) refuseAfterDeadline(s *ballotState) error {
+func (o *OfficeReader) refuseAfterDeadline(s *ballotState) error {
 	end := PassedDeadline(s.plan())
-	if end.IsZero() || o.opts.Follows == nil {
+	if end.IsZero() || !o.live {
 		return nil
 	}
 	return problem.Refuse(problem.ClassFailure, "closed", "only the registrar can extend the deadline",

@@ -7,7 +7,12 @@
 // Files share a prefix by subject: draft for defining a ballot, motion, secret for secret ballots and
 // their trustees, and meeting, which starts in meeting.go.
 //
-// [Elections] is the entry point. The counting rules live in package ledger/election. This package
-// only anticipates them: it rejects, with an explanation, a record that the count would refuse.
-// explain.go reports the count's verdict on a vote.
+// [Elections] is the entry point, and [Reader] is its read-only part. Two types implement them.
+// [OfficeReader] answers queries and validates actions, and cannot write. [Office] embeds it, and adds
+// the methods that write records or save local state, such as agendas. Give a new method to
+// OfficeReader unless it writes.
+//
+// The counting rules live in package ledger/election. This package only anticipates them: it rejects,
+// with an explanation, a record that the count would refuse. explain.go reports the count's verdict
+// on a vote.
 package ballots

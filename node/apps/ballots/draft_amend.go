@@ -107,7 +107,7 @@ func sameTrustees(a, b *election.Sealed) bool {
 
 // inherited fills in the fields that officers omit from a draft with the old ballot's values: the
 // uuid, the trustees, and the IDs of questions and options.
-func (o *Office) inherited(ctx context.Context, s *ballotState, d *BallotDraft) (*BallotDraft, error) {
+func (o *OfficeReader) inherited(ctx context.Context, s *ballotState, d *BallotDraft) (*BallotDraft, error) {
 	out, old := *d, s.draft()
 	if out.Sealed != nil && len(out.Sealed.Trustees) == 0 && old.Sealed != nil {
 		out.Sealed = old.Sealed
@@ -154,7 +154,7 @@ func (o *Office) inherited(ctx context.Context, s *ballotState, d *BallotDraft) 
 
 // refuseWeakerSecrecy refuses an amendment under which cards for a secret ballot would cast less
 // secret votes.
-func (o *Office) refuseWeakerSecrecy(ctx context.Context, def *election.Definition) error {
+func (o *OfficeReader) refuseWeakerSecrecy(ctx context.Context, def *election.Definition) error {
 	weakened, err := o.tallies.Weakened(ctx, def)
 	if err != nil {
 		return err
@@ -174,7 +174,7 @@ func (o *Office) refuseWeakerSecrecy(ctx context.Context, def *election.Definiti
 }
 
 // refuseVoters rejects an amendment that would leave a registered voter unable to vote.
-func (o *Office) refuseVoters(s *ballotState, def *election.Definition, roll []*election.Registration) error {
+func (o *OfficeReader) refuseVoters(s *ballotState, def *election.Definition, roll []*election.Registration) error {
 	cards, holds := map[election.CardKey]bool{}, map[string]int{}
 	for _, r := range roll {
 		var why string
@@ -203,18 +203,18 @@ func (o *Office) refuseVoters(s *ballotState, def *election.Definition, roll []*
 
 // warnOfOlderNodes warns about older nodes, which would tell voters with printed cards that their
 // ballot is not open.
-func (o *Office) warnOfOlderNodes(p *recordPlan, def *election.Definition, roll []*election.Registration) {
+func (o *OfficeReader) warnOfOlderNodes(p *recordPlan, def *election.Definition, roll []*election.Registration) {
 	if !slices.ContainsFunc(roll, func(r *election.Registration) bool { return r.Card != election.CardKey{} }) {
 		return
 	}
-	if older, _ := o.opts.Rules.of(election.StatutesRulesVersion).Behind(def.Registrar, o.reader.Genesis().Named()...); len(older) > 0 {
+	if older, _ := o.rules.of(election.StatutesRulesVersion).Behind(def.Registrar, o.reader.Genesis().Named()...); len(older) > 0 {
 		p.warns("cards that are printed already are not understood by the older release at %s: have it upgraded, or send voters to another node", o.reader.Genesis().Parties.List(older))
 	}
 }
 
 // rollOfFormer returns the active registrations of the superseded ballots, in the order of
 // [SortRegistrations]. For each voter, the newest ballot that registered them decides.
-func (o *Office) rollOfFormer(ctx context.Context, former []record.ContentID) (roll []*election.Registration, err error) {
+func (o *OfficeReader) rollOfFormer(ctx context.Context, former []record.ContentID) (roll []*election.Registration, err error) {
 	at := map[string]int{} // by voter ID
 	for _, id := range former {
 		registrations, err := o.tallies.Registrations(ctx, id, "")
@@ -239,7 +239,7 @@ func (o *Office) rollOfFormer(ctx context.Context, former []record.ContentID) (r
 }
 
 // leftBehind returns the voters of the superseded ballots who have never been registered in d.
-func (o *Office) leftBehind(ctx context.Context, d *election.Definition) ([]*election.Registration, error) {
+func (o *OfficeReader) leftBehind(ctx context.Context, d *election.Definition) ([]*election.Registration, error) {
 	if len(d.Amends) == 0 {
 		return nil, nil
 	}
@@ -316,7 +316,7 @@ func (o *Office) finishAmending(ctx context.Context, a *Act, p problem.Progress)
 }
 
 // refusePartOfRoll refuses to open a ballot until its whole roll has been carried over.
-func (o *Office) refusePartOfRoll(ctx context.Context, s *ballotState) error {
+func (o *OfficeReader) refusePartOfRoll(ctx context.Context, s *ballotState) error {
 	left, err := o.leftBehind(ctx, s.Definition)
 	if err != nil || len(left) == 0 {
 		return err
@@ -334,7 +334,7 @@ type Amendment struct {
 }
 
 // amendments returns a ballot's amendments, oldest first.
-func (o *Office) amendments(ctx context.Context, s *ballotState) (all []Amendment, err error) {
+func (o *OfficeReader) amendments(ctx context.Context, s *ballotState) (all []Amendment, err error) {
 	before := make([]*election.Definition, 0, len(s.Amends)+1)
 	for _, id := range s.Amends {
 		newest, err := o.tallies.Newest(ctx, id)

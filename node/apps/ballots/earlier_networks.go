@@ -24,23 +24,23 @@ var ErrNeverCertified = problem.Refuse(problem.ClassFailure, "no-certificate", "
 	"there is no certificate: the parties changed before enough of them had signed")
 
 // earlierOffice returns the read-only ballots of an earlier ledger.
-func earlierOffice(e *records.Earlier) *Office {
-	return NewElections(e.Reader, ElectionOptions{Follows: TallyOf(e), Secrets: trustee.In(e.Data)})
+func earlierOffice(e *records.Earlier) *OfficeReader {
+	return newOfficeReader(e.Reader, ElectionOptions{Follows: TallyOf(e), Secrets: trustee.In(e.Data)})
 }
 
 // holder returns the office of the newest ledger that has an official ballot with the given name, or
 // o if none has. Any writer can store an unofficial copy, so that must not hide an earlier ballot. Each
 // query of one ballot starts here.
-func (o *Office) holder(ctx context.Context, name string, p problem.Progress) (*Office, error) {
+func (o *OfficeReader) holder(ctx context.Context, name string, p problem.Progress) (*OfficeReader, error) {
 	if o.reader.Genesis().Predecessor == nil {
 		return o, o.countHeld(ctx, p)
 	}
-	found, err := records.Locate(ctx, o.reader, func(e *records.Earlier) (*Office, error) {
+	found, err := records.Locate(ctx, o.reader, func(e *records.Earlier) (*OfficeReader, error) {
 		at := o
 		if e != nil {
 			at = earlierOffice(e)
-			at.opts.Venue = o.opts.Venue // agendas stay in the node's own directory
-			at.opts.Reachable = o.opts.Reachable
+			at.meetings = o.meetings // agendas stay in the node's own directory
+			at.reachable = o.reachable
 		}
 		if err := at.countHeld(ctx, p); err != nil {
 			return at, err
@@ -57,13 +57,13 @@ func (o *Office) holder(ctx context.Context, name string, p problem.Progress) (*
 }
 
 // knows reports whether name is a ballot of this ledger, as far as that has been counted.
-func (o *Office) knows(ctx context.Context, name string) bool {
+func (o *OfficeReader) knows(ctx context.Context, name string) bool {
 	_, _, err := o.find(ctx, name)
 	return err == nil
 }
 
 // refuseEnded returns errEnded if name is a ballot of an earlier network.
-func (o *Office) refuseEnded(ctx context.Context, name string, p problem.Progress) error {
+func (o *OfficeReader) refuseEnded(ctx context.Context, name string, p problem.Progress) error {
 	of, err := o.holder(ctx, name, p)
 	if err == nil && of != o && name != "" {
 		return errEnded
@@ -72,7 +72,7 @@ func (o *Office) refuseEnded(ctx context.Context, name string, p problem.Progres
 }
 
 // listEarlier returns the official ballots of earlier networks that were opened, oldest first.
-func (o *Office) listEarlier(ctx context.Context, p problem.Progress) (all []ListedBallot, err error) {
+func (o *OfficeReader) listEarlier(ctx context.Context, p problem.Progress) (all []ListedBallot, err error) {
 	for e := range records.History(ctx, o.reader) {
 		some, err := earlierOffice(e).List(ctx, ListBallots{}, p)
 		if err != nil {
@@ -101,7 +101,7 @@ func (b *BallotStatus) uncounted() bool {
 func (b *BallotStatus) unopenedItem() bool { return b.Item != nil && b.Phase == election.PhaseDefined }
 
 // markEnded notes in the status of an earlier network's ballot that nothing more can happen to it.
-func (o *Office) markEnded(b *BallotStatus) {
+func (o *OfficeReader) markEnded(b *BallotStatus) {
 	if b.Ended = records.Ended(o.reader); b.Ended.IsZero() {
 		return
 	}
@@ -118,7 +118,8 @@ func (o *Office) markEnded(b *BallotStatus) {
 // network, or that its final ledger lacks. It returns the ballots whose shares it kept.
 func DestroySpentShares(ctx context.Context, e *records.Earlier) (kept []BallotName, err error) {
 	o := earlierOffice(e)
-	ids, err := o.opts.Secrets.Ballots()
+	secrets := trustee.In(e.Data)
+	ids, err := secrets.Ballots()
 	if err != nil {
 		return nil, err
 	}
@@ -131,7 +132,7 @@ func DestroySpentShares(ctx context.Context, e *records.Earlier) (kept []BallotN
 		case err == nil && s.ID == id && s.Interrupted():
 			kept = append(kept, s.BallotName)
 		default:
-			if err := o.opts.Secrets.Forget(ctx, id); err != nil {
+			if err := secrets.Forget(ctx, id); err != nil {
 				return nil, err
 			}
 		}

@@ -22,7 +22,7 @@ type heldRecord struct {
 }
 
 // eachRecord visits the ledger's records of the given kinds in order of arrival.
-func (o *Office) eachRecord(ctx context.Context, p problem.Progress, visit func(h *heldRecord) error, kinds ...string) error {
+func (o *OfficeReader) eachRecord(ctx context.Context, p problem.Progress, visit func(h *heldRecord) error, kinds ...string) error {
 	const progressEvery = 1024
 	var d election.Decoder
 	for _, kind := range kinds {
@@ -63,14 +63,14 @@ type eventReader struct {
 	trackers
 }
 
-func (o *Office) newEventReader(ctx context.Context, s *ballotState, r *election.Result) (*eventReader, error) {
+func (o *OfficeReader) newEventReader(ctx context.Context, s *ballotState, r *election.Result) (*eventReader, error) {
 	trackers, err := o.trackersOf(ctx, s, r)
 	return &eventReader{ballotState: s, network: o.reader.Genesis().Network(), r: r, voters: map[record.ContentID]string{}, of: map[ledger.Hash]*heldRecord{},
 		cards: map[record.ContentID]election.CardKey{}, trackers: trackers}, err
 }
 
 // readEvents loads the content of every event that has a verdict.
-func (o *Office) readEvents(ctx context.Context, s *ballotState, r *election.Result, p problem.Progress) (*eventReader, error) {
+func (o *OfficeReader) readEvents(ctx context.Context, s *ballotState, r *election.Result, p problem.Progress) (*eventReader, error) {
 	t, err := o.newEventReader(ctx, s, r)
 	if err != nil {
 		return nil, err
@@ -90,7 +90,7 @@ func (o *Office) readEvents(ctx context.Context, s *ballotState, r *election.Res
 }
 
 // readSomeEvents loads the content of the given events.
-func (o *Office) readSomeEvents(ctx context.Context, s *ballotState, r *election.Result, some []election.Subject) (*eventReader, error) {
+func (o *OfficeReader) readSomeEvents(ctx context.Context, s *ballotState, r *election.Result, some []election.Subject) (*eventReader, error) {
 	t, err := o.newEventReader(ctx, s, r)
 	if err != nil {
 		return nil, err
@@ -191,7 +191,7 @@ func (t *eventReader) describe(v *count.Verdict) ToldEvent {
 }
 
 // Events implements [Elections].
-func (o *Office) Events(ctx context.Context, q EventsQuestion, p problem.Progress, each func(*ToldEvent) error) error {
+func (o *OfficeReader) Events(ctx context.Context, q EventsQuestion, p problem.Progress, each func(*ToldEvent) error) error {
 	if !slices.ContainsFunc(election.Catalogue, func(w election.Words) bool {
 		return (q.Class == "" || w.Class == q.Class) && (q.Reason == "" || w.Reason == q.Reason)
 	}) {
@@ -221,7 +221,7 @@ func (o *Office) Events(ctx context.Context, q EventsQuestion, p problem.Progres
 
 // eventsFor selects the requested events. While voting is in progress, an unfiltered page is judged
 // on its own. Listing everything or filtering by class or reason needs a full count.
-func (o *Office) eventsFor(ctx context.Context, s *ballotState, q *EventsQuestion, p problem.Progress) (*eventReader, error) {
+func (o *OfficeReader) eventsFor(ctx context.Context, s *ballotState, q *EventsQuestion, p problem.Progress) (*eventReader, error) {
 	if q.Rows > 0 && q.Class == "" && q.Reason == "" && q.At == "" && s.closed == nil {
 		r, of, err := o.tallies.Page(ctx, s.ID, q.After, q.Rows, p.Counting)
 		if err != nil {
@@ -257,7 +257,7 @@ func (o *Office) eventsFor(ctx context.Context, s *ballotState, q *EventsQuestio
 }
 
 // Explain implements [Elections].
-func (o *Office) Explain(ctx context.Context, q ExplainQuestion, p problem.Progress) (*Story, error) {
+func (o *OfficeReader) Explain(ctx context.Context, q ExplainQuestion, p problem.Progress) (*Story, error) {
 	o, err := o.holder(ctx, q.Ballot, p)
 	if err != nil {
 		return nil, err

@@ -22,7 +22,7 @@ func nameOf(d *election.Definition) BallotName {
 
 // find looks up an official ballot by name. If that ballot was superseded, find returns the current
 // version, and the named one as former.
-func (o *Office) find(ctx context.Context, name string) (b, former *livetally.Ballot, err error) {
+func (o *OfficeReader) find(ctx context.Context, name string) (b, former *livetally.Ballot, err error) {
 	all, err := o.tallies.Ballots(ctx)
 	if err != nil {
 		return nil, nil, err

@@ -15,7 +15,7 @@ import (
 // lateCaveats returns a caveat for each node that accepted votes after the deadline. No rule depends on
 // a clock, so those votes count, and the result document does not mention them. The caveat has only
 // their number: anything about their choices could reveal a secret vote.
-func (o *Office) lateCaveats(ctx context.Context, r *election.Result, closes string) ([]Caveat, error) {
+func (o *OfficeReader) lateCaveats(ctx context.Context, r *election.Result, closes string) ([]Caveat, error) {
 	deadline, err := time.Parse(time.RFC3339, closes)
 	if err != nil || r.Opened == nil || r.Definition.InMeeting() {
 		return nil, nil
@@ -46,7 +46,7 @@ func (o *Office) lateCaveats(ctx context.Context, r *election.Result, closes str
 
 // decidingVotes returns the entries with each voter's deciding cast, uncast or withdrawal, grouped by
 // log.
-func (o *Office) decidingVotes(ctx context.Context, r *election.Result) (map[ledger.Origin][]election.Place, error) {
+func (o *OfficeReader) decidingVotes(ctx context.Context, r *election.Result) (map[ledger.Origin][]election.Place, error) {
 	deciding := map[ledger.Hash]bool{}
 	for _, v := range r.Verdicts {
 		if v.Class == election.Counted || v.Class == election.Uncast || v.Class == election.Withdrawn {
@@ -68,7 +68,7 @@ func (o *Office) decidingVotes(ctx context.Context, r *election.Result) (map[led
 // countAfter returns how many entries of one log were written after the deadline. It reads them
 // newest first, and stops at the first one that met the deadline, because all remaining entries are
 // older.
-func (o *Office) countAfter(ctx context.Context, entries []election.Place, deadline time.Time) (int, error) {
+func (o *OfficeReader) countAfter(ctx context.Context, entries []election.Place, deadline time.Time) (int, error) {
 	slices.SortFunc(entries, func(a, b election.Place) int { return cmp.Compare(b.Seq, a.Seq) })
 	for n, at := range entries {
 		written, err := o.timeOf(ctx, at)

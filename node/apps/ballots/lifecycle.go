@@ -12,7 +12,7 @@ import (
 )
 
 // serve plans the record that makes this node a desk.
-func (o *Office) serve(ctx context.Context, p *recordPlan, s *ballotState) error {
+func (o *OfficeReader) serve(ctx context.Context, p *recordPlan, s *ballotState) error {
 	if !slices.Contains(s.Desks, s.own) {
 		return problem.Refuse(problem.ClassDenied, "not-a-desk", "see which desks it has", "this node, %s, is not a desk of the ballot", s.parties.Of(s.own)).Try(problem.ShowBallot, p.Ballot.Short())
 	}
@@ -45,7 +45,7 @@ func (o *Office) serve(ctx context.Context, p *recordPlan, s *ballotState) error
 }
 
 // open plans the opening.
-func (o *Office) open(ctx context.Context, p *recordPlan, s *ballotState) (err error) {
+func (o *OfficeReader) open(ctx context.Context, p *recordPlan, s *ballotState) (err error) {
 	if err := s.asRegistrar("open it"); err != nil {
 		return err
 	}
@@ -113,7 +113,7 @@ func (o *Office) open(ctx context.Context, p *recordPlan, s *ballotState) (err e
 func isActive(r *election.RegState) bool { return r.Class != election.OffRoll && r.Replaced == nil }
 
 // closing plans the announcement that voting ends.
-func (o *Office) closing(p *recordPlan, s *ballotState) (err error) {
+func (o *OfficeReader) closing(p *recordPlan, s *ballotState) (err error) {
 	if err := errors.Join(s.asRegistrar("announce its end"), s.notClosed()); err != nil {
 		return err
 	}

@@ -28,13 +28,27 @@ type Meetings interface {
 	Chair(ctx context.Context, c Chairing, p problem.Progress) (*MeetingStatus, error)
 }
 
-// MeetingsOf returns the meetings of a ledger. If r does not implement them, every call fails with
-// [errors.ErrUnsupported].
+// MeetingsOf returns the meetings of a ledger. Calls that r does not implement fail with
+// [errors.ErrUnsupported]. For an [OfficeReader], those are Attend and Chair.
 func MeetingsOf(r Reader) Meetings {
-	if m, ok := r.(Meetings); ok {
-		return m
+	switch r := r.(type) {
+	case Meetings:
+		return r
+	case *OfficeReader:
+		return readOnlyMeetings{r}
 	}
 	return noMeetings{}
+}
+
+// readOnlyMeetings answers the queries of [Meetings], and refuses its actions.
+type readOnlyMeetings struct{ *OfficeReader }
+
+func (readOnlyMeetings) Attend(context.Context, Attending, problem.Progress) (*MeetingStatus, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (readOnlyMeetings) Chair(context.Context, Chairing, problem.Progress) (*MeetingStatus, error) {
+	return nil, errors.ErrUnsupported
 }
 
 type noMeetings struct{}

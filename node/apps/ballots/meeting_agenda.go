@@ -179,7 +179,7 @@ func (o *Office) saveAgenda(m *sitting) error {
 		m.agenda.renumber(wordsOf(m.Language).amendment)
 	}
 	name := nameOf(m.Definition)
-	return o.opts.Venue.save(name.First(), m.agenda)
+	return o.venue.save(name.First(), m.agenda)
 }
 
 func badAgenda(format string, args ...any) error {
@@ -200,7 +200,7 @@ func (m *sitting) position(before string) (int, error) {
 
 // checkedDraft returns the parts of a draft that an item uses, normalised, if they make a valid one.
 // rewords is nil unless the item is an amendment.
-func (o *Office) checkedDraft(m *sitting, d *BallotDraft, rewords *election.Rewording) (BallotDraft, error) {
+func (o *OfficeReader) checkedDraft(m *sitting, d *BallotDraft, rewords *election.Rewording) (BallotDraft, error) {
 	if d.By != "" {
 		return BallotDraft{}, badAgenda("hands or paper are chosen when an item is opened, not in its draft")
 	}
@@ -305,7 +305,7 @@ func (o *Office) changeItem(m *sitting, c *Chairing) error {
 
 // editedDraft checks the new version of an item. An amendment keeps its base: only restating it
 // confirms that the chair has seen the current motion.
-func (o *Office) editedDraft(m *sitting, item *AgendaItem, d BallotDraft) (BallotDraft, error) {
+func (o *OfficeReader) editedDraft(m *sitting, item *AgendaItem, d BallotDraft) (BallotDraft, error) {
 	if err := m.refuseEdit(item); err != nil {
 		return d, err
 	}

@@ -111,7 +111,7 @@ func (m *sitting) refuseEdit(item *AgendaItem) error {
 }
 
 // checkedAmendment gives a draft the wording and amount that the chair entered for a motion.
-func (o *Office) checkedAmendment(m *sitting, motion *AgendaItem, d BallotDraft, c *Chairing) (BallotDraft, error) {
+func (o *OfficeReader) checkedAmendment(m *sitting, motion *AgendaItem, d BallotDraft, c *Chairing) (BallotDraft, error) {
 	q := d.Questions[0]
 	q.Text, q.Details, q.Amount = d.Title, cleanParagraphs(c.Text), strings.TrimSpace(c.Amount)
 	switch limit := motion.Draft.Questions[0].Amount; {
@@ -206,7 +206,7 @@ func (o *Office) publishMotion(ctx context.Context, m *sitting, item *AgendaItem
 
 // citeAmendments puts the results of the secret amendments on which an item builds into the causal
 // past of its opening. They would lapse otherwise.
-func (o *Office) citeAmendments(ctx context.Context, p *recordPlan, m *sitting, item *election.Definition) error {
+func (o *OfficeReader) citeAmendments(ctx context.Context, p *recordPlan, m *sitting, item *election.Definition) error {
 	for _, earlier := range m.items {
 		d := earlier.Definition
 		if d.Sealed == nil || d.Rewords == nil || earlier.Followed != nil || !item.Concerns(d.Rewords.Motion) {
@@ -224,7 +224,7 @@ func (o *Office) citeAmendments(ctx context.Context, p *recordPlan, m *sitting, 
 }
 
 // refuseLapsed refuses to settle the tie of an amendment after the meeting has gone on without it.
-func (o *Office) refuseLapsed(ctx context.Context, d *election.Definition) error {
+func (o *OfficeReader) refuseLapsed(ctx context.Context, d *election.Definition) error {
 	item, err := o.tallies.Item(ctx, d)
 	if err != nil || item == nil || item.Followed == nil {
 		return err

@@ -17,15 +17,15 @@ type arrivals struct {
 }
 
 // loadAgenda adds the office's agenda to a meeting's state, and counts queued arrivals as present.
-func (o *Office) loadAgenda(m *sitting) (err error) {
+func (o *OfficeReader) loadAgenda(m *sitting) (err error) {
 	m.agenda = &agenda{Version: agendaVersion}
 	if !m.isOffice() {
 		return nil
 	}
 	name := nameOf(m.Definition)
-	load := o.opts.Venue.agenda
+	load := o.meetings.agenda
 	if m.closing != nil {
-		load = o.opts.Venue.read // another process may have replaced it with [EmptyAgenda]
+		load = o.meetings.read // another process may have replaced it with [EmptyAgenda]
 	}
 	if m.agenda, err = load(name.First()); err != nil {
 		return err

@@ -13,7 +13,7 @@ import (
 )
 
 // Attendees implements [Meetings].
-func (o *Office) Attendees(ctx context.Context, q AttendeesQuestion, p problem.Progress) ([]Attendee, error) {
+func (o *OfficeReader) Attendees(ctx context.Context, q AttendeesQuestion, p problem.Progress) ([]Attendee, error) {
 	o, err := o.holder(ctx, q.Meeting, p)
 	if err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ func (o *Office) Attendees(ctx context.Context, q AttendeesQuestion, p problem.P
 }
 
 // attendees describes the members of a meeting, in their order.
-func (o *Office) attendees(ctx context.Context, m *sitting) ([]Attendee, error) {
+func (o *OfficeReader) attendees(ctx context.Context, m *sitting) ([]Attendee, error) {
 	all, byID := make([]Attendee, len(m.members)), make(map[string]*Attendee, len(m.members))
 	for i, r := range m.members {
 		all[i] = Attendee{VoterID: r.VoterID, Commit: r.Commit, Weight: r.Weight, Proxy: m.Holder(r.Registration), Present: r.present}
@@ -178,7 +178,7 @@ func (m *sitting) staffChanges(a *Attending) (map[string]presence, error) {
 }
 
 // unanswered returns the members' statements that the office has not acted on.
-func (o *Office) unanswered(ctx context.Context, m *sitting) ([]election.CheckIn, error) {
+func (o *OfficeReader) unanswered(ctx context.Context, m *sitting) ([]election.CheckIn, error) {
 	all, err := o.tallies.CheckIns(ctx, m.ID)
 	if err != nil {
 		return nil, err

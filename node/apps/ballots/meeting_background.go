@@ -26,7 +26,7 @@ const (
 func RunMeetings(ctx context.Context, o SchedulerOptions) {
 	c := &conductor{Office: o.Elections, maySign: o.MaySign, log: o.Logger, told: map[record.ContentID]string{}}
 	for {
-		changed, edited := c.tallies.Changed(), c.opts.Venue.agendaChanged()
+		changed, edited := c.tallies.Changed(), c.meetings.agendaChanged()
 		wait, tick := pause, DefaultInterval
 		if active, busy := c.turn(ctx); busy {
 			wait, tick = meetingPause, 0
@@ -90,7 +90,7 @@ func (c *conductor) turn(ctx context.Context) (active, busy bool) {
 		}
 		c.logFailure(ctx, b.ID, err)
 	}
-	c.opts.Venue.crowd.Store(&crowd)
+	c.venue.crowd.Store(&crowd)
 	return active, busy
 }
 

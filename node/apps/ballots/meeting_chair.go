@@ -56,7 +56,7 @@ func (o *Office) Chair(ctx context.Context, c Chairing, p problem.Progress) (*Me
 		return nil, err
 	}
 
-	offline := o.opts.Follows == nil // there is no conductor to continue
+	offline := !o.live // there is no conductor to continue
 	wantsResult := ended != nil && !c.NoWait && c.Action != ChairStop
 	if offline || wantsResult {
 		if err := o.finish(ctx, c.Meeting, ended, p); err != nil {
@@ -72,7 +72,7 @@ func (o *Office) Chair(ctx context.Context, c Chairing, p problem.Progress) (*Me
 }
 
 // chairWarnings returns the consequences of an action that the chair may not expect.
-func (o *Office) chairWarnings(ctx context.Context, m *sitting, c *Chairing) (all []string, err error) {
+func (o *OfficeReader) chairWarnings(ctx context.Context, m *sitting, c *Chairing) (all []string, err error) {
 	item, _ := m.named(c.Item) // the action itself reports a wrong name
 	switch {
 	case c.Action == ChairEnd:
@@ -195,7 +195,7 @@ func (o *Office) openItem(ctx context.Context, c *Chairing, p problem.Progress) 
 			return err
 		case step.keyless == nil:
 			last = time.Now()
-		case o.opts.Follows == nil || time.Since(last) > chairPatience:
+		case !o.live || time.Since(last) > chairPatience:
 			return step.keyless
 		default:
 			if err := await(ctx, changed); err != nil {
@@ -310,7 +310,7 @@ func (o *Office) endMeeting(ctx context.Context, m *sitting) error {
 }
 
 // refuseOpenItem refuses to end a meeting while one of its items is open.
-func (o *Office) refuseOpenItem(ctx context.Context, s *ballotState) error {
+func (o *OfficeReader) refuseOpenItem(ctx context.Context, s *ballotState) error {
 	if s.Meeting == nil {
 		return nil
 	}

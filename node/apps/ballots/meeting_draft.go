@@ -98,7 +98,7 @@ const ConsentNotice = "secret items are decrypted automatically once three votes
 	"The totals of few votes, or of votes with unequal weights, can show how single people voted"
 
 // planMeeting completes the plan of a meeting's definition.
-func (o *Office) planMeeting(p *recordPlan, def *election.Definition) {
+func (o *OfficeReader) planMeeting(p *recordPlan, def *election.Definition) {
 	p.Next, p.ToDo = "register the members, prepare the agenda, then open the meeting for check-in", problem.Do(problem.EnterRoll)
 	s := def.Meeting.Sealed
 	if s == nil {
@@ -113,7 +113,7 @@ func (o *Office) planMeeting(p *recordPlan, def *election.Definition) {
 }
 
 // consent plans a trustee's consent to all secret items of a meeting.
-func (o *Office) consent(p *recordPlan, s *ballotState) (err error) {
+func (o *OfficeReader) consent(p *recordPlan, s *ballotState) (err error) {
 	switch {
 	case s.Meeting == nil:
 		return notMeeting(s.Title)
@@ -139,7 +139,7 @@ func isMeetingTrustee(d *election.Definition, o ledger.Origin) bool {
 }
 
 // owesConsent reports whether this node's officer has yet to consent to a meeting.
-func (o *Office) owesConsent(d *election.Definition, phase election.Phase) bool {
+func (o *OfficeReader) owesConsent(d *election.Definition, phase election.Phase) bool {
 	own, _ := o.reader.Own()
 	return (phase == election.PhaseDefined || phase == election.PhaseOpen) && isMeetingTrustee(d, own) && !o.tallies.Consented(d.ID, own)
 }

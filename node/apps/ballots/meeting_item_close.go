@@ -16,7 +16,7 @@ import (
 const itemWaitsFactor = 3
 
 // itemPause returns how long votes that nodes accepted before an item's closing have to arrive.
-func (o *Office) itemPause() time.Duration { return min(o.opts.ViewAfter, livetally.ItemViewAfter) }
+func (o *OfficeReader) itemPause() time.Duration { return min(o.viewAfter, livetally.ItemViewAfter) }
 
 // finish waits a limited time until a ballot of a meeting, which may be nil, is closed and counted. If
 // the node is not running, it does instead what the node would do now.
@@ -27,7 +27,7 @@ func (o *Office) finish(ctx context.Context, meeting string, ballot *record.Cont
 			if _, err := o.closeDue(ctx, m.ID); err != nil {
 				return err
 			}
-			if o.opts.Follows == nil {
+			if !o.live {
 				return o.advanceItemKeys(ctx, m)
 			}
 			if *ballot == m.ID {
@@ -87,7 +87,7 @@ func (o *Office) closeIfDue(ctx context.Context, ballot record.ContentID) (close
 	var wait time.Duration
 	if len(course.Unviewed()) > 0 {
 		wait = itemWaitsFactor * o.itemPause()
-	} else if course.Quorum == 0 && o.opts.Follows != nil {
+	} else if course.Quorum == 0 && o.live {
 		wait = o.itemPause()
 	}
 	if since := time.Since(closing); since >= 0 && since < wait {
@@ -102,10 +102,10 @@ func (o *Office) closeIfDue(ctx context.Context, ballot record.ContentID) (close
 
 // advanceItemKeys takes a sole trustee's steps in those items of a meeting whose keys still exist.
 func (o *Office) advanceItemKeys(ctx context.Context, m *sitting) error {
-	if o.opts.Secrets == nil {
+	if o.secrets == nil {
 		return nil
 	}
-	kept, err := o.opts.Secrets.Ballots()
+	kept, err := o.secrets.Ballots()
 	for _, d := range m.defined {
 		if err == nil && slices.Contains(kept, d.ID) {
 			err = o.advanceSoleTrustee(ctx, d.ID)

@@ -32,7 +32,7 @@ type keyProgress struct {
 }
 
 // stalled reports whether an item's key generation has not advanced for [keyStall].
-func (v *Venue) stalled(item *election.Definition, key *ceremony.KeyState) bool {
+func (v *meetingCache) stalled(item *election.Definition, key *ceremony.KeyState) bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	last := v.keys[*item.Item]
@@ -45,7 +45,7 @@ func (v *Venue) stalled(item *election.Definition, key *ceremony.KeyState) bool 
 }
 
 // trusteesOf describes the trustees of a meeting.
-func (o *Office) trusteesOf(m *sitting) []MeetingTrustee {
+func (o *OfficeReader) trusteesOf(m *sitting) []MeetingTrustee {
 	all := []MeetingTrustee{}
 	if m.Meeting.Sealed == nil {
 		return all
@@ -53,14 +53,14 @@ func (o *Office) trusteesOf(m *sitting) []MeetingTrustee {
 	for _, t := range m.Meeting.Sealed.Trustees {
 		all = append(all, MeetingTrustee{
 			Origin: t, Name: m.parties.Of(t), Own: t == m.own, Consented: o.tallies.Consented(m.ID, t),
-			Reachable: t == m.own || o.opts.Reachable != nil && o.opts.Reachable(t),
+			Reachable: t == m.own || o.reachable != nil && o.reachable(t),
 		})
 	}
 	return all
 }
 
 // availableTrustees returns the trustees who can make a key now, and a refusal if they are too few.
-func (o *Office) availableTrustees(m *sitting) (available []ledger.Origin, err error) {
+func (o *OfficeReader) availableTrustees(m *sitting) (available []ledger.Origin, err error) {
 	var missing []string
 	for _, t := range o.trusteesOf(m) {
 		switch {
@@ -82,7 +82,7 @@ func (o *Office) availableTrustees(m *sitting) (available []ledger.Origin, err e
 // newTrustees returns the trustees with which a secret item must be defined, or nil if its prepared
 // definition, which may be nil, is still good. Key generation needs every listed trustee, so absent
 // ones are omitted. The threshold is always kept.
-func (o *Office) newTrustees(ctx context.Context, m *sitting, prepared *election.Definition) ([]ledger.Origin, error) {
+func (o *OfficeReader) newTrustees(ctx context.Context, m *sitting, prepared *election.Definition) ([]ledger.Origin, error) {
 	available, tooFew := o.availableTrustees(m)
 	if prepared == nil {
 		return available, tooFew
@@ -112,7 +112,7 @@ func (o *Office) newTrustees(ctx context.Context, m *sitting, prepared *election
 		return available, tooFew
 	case key.Stage == ceremony.Failed:
 		out = key.Guilty
-	case o.opts.Venue.stalled(prepared, key):
+	case o.meetings.stalled(prepared, key):
 		out = key.Waits
 	}
 	for _, rest := range [][]ledger.Origin{without(listed, out), without(available, out)} {
@@ -127,7 +127,7 @@ func (o *Office) newTrustees(ctx context.Context, m *sitting, prepared *election
 
 // refuseItemKey refuses to make a key for an item, unless this node's officer consented to its meeting
 // and the item is as secret as the meeting promises.
-func (o *Office) refuseItemKey(ctx context.Context, item *election.Definition) error {
+func (o *OfficeReader) refuseItemKey(ctx context.Context, item *election.Definition) error {
 	var why error
 	err := o.tallies.Meeting(ctx, *item.Item, func(log *election.MeetingLog) {
 		i := slices.IndexFunc(log.Defined, func(d *election.Definition) bool { return d.ID == item.ID })

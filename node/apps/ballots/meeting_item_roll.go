@@ -28,7 +28,7 @@ func (r member) copyTo(item *election.Definition) *election.Registration {
 }
 
 // loadRoll returns the active registrations of an item.
-func (o *Office) loadRoll(ctx context.Context, item *election.Definition) (*activeRoll, error) {
+func (o *OfficeReader) loadRoll(ctx context.Context, item *election.Definition) (*activeRoll, error) {
 	s, err := o.loadState(ctx, item.ID.String(), nil)
 	if err != nil {
 		return nil, err

@@ -40,7 +40,7 @@ type member struct {
 }
 
 // findMeeting looks up a meeting by name.
-func (o *Office) findMeeting(ctx context.Context, name string) (*livetally.Ballot, error) {
+func (o *OfficeReader) findMeeting(ctx context.Context, name string) (*livetally.Ballot, error) {
 	b, _, err := o.find(ctx, name)
 	if err == nil && !b.IsMeeting {
 		err = notMeeting(b.Title)
@@ -49,7 +49,7 @@ func (o *Office) findMeeting(ctx context.Context, name string) (*livetally.Ballo
 }
 
 // loadLog loads the parts of a meeting's state that come from the office's log.
-func (o *Office) loadLog(ctx context.Context, b *livetally.Ballot) (*sitting, error) {
+func (o *OfficeReader) loadLog(ctx context.Context, b *livetally.Ballot) (*sitting, error) {
 	m := &sitting{parties: o.reader.Genesis().Parties, phase: b.Phase}
 	m.own, _ = o.reader.Own()
 	return m, o.tallies.Meeting(ctx, b.ID, func(log *election.MeetingLog) {
@@ -64,7 +64,7 @@ func (o *Office) loadLog(ctx context.Context, b *livetally.Ballot) (*sitting, er
 }
 
 // loadSitting looks up a meeting by name and loads its state.
-func (o *Office) loadSitting(ctx context.Context, name string) (*sitting, error) {
+func (o *OfficeReader) loadSitting(ctx context.Context, name string) (*sitting, error) {
 	b, err := o.findMeeting(ctx, name)
 	if err != nil {
 		return nil, err
@@ -93,7 +93,7 @@ func (m *sitting) noteTexts() []string {
 }
 
 // addRows derives the progress of each agenda entry from the ledger.
-func (o *Office) addRows(ctx context.Context, m *sitting) error {
+func (o *OfficeReader) addRows(ctx context.Context, m *sitting) error {
 	m.rows = make([]AgendaItem, 0, len(m.agenda.Entries))
 	for _, e := range m.agenda.Entries {
 		row := AgendaItem{ID: e.ID, Number: e.Number, Draft: &e.Draft, Phase: ItemWaiting, Amends: e.Amends, RunOffOf: e.RunOffOf}
@@ -240,20 +240,20 @@ type itemCount struct {
 	tally         *Tally
 	roll          *Roll // nil without a close
 	needsApproval bool
-	marks         int // see [Office.marksOf]
+	marks         int // see [OfficeReader.marksOf]
 }
 
 // marksOf returns a number that grows whenever the final result of an item may have changed, and
 // whether that result may be cached. The entries of a frozen log can replace each other without
 // changing the number.
-func (o *Office) marksOf(item *election.Definition, course *livetally.Course) (marks int, cacheable bool) {
+func (o *OfficeReader) marksOf(item *election.Definition, course *livetally.Course) (marks int, cacheable bool) {
 	marks = len(course.Closes) + course.Decided + o.tallies.TrusteeRecords(item.ID) + len(o.reader.Evidence())
 	return marks, o.reader.Store().EvidenceOf(item.Registrar) == nil
 }
 
 // countItem returns the progress of an opened item. Final results are cached, because a meeting has
 // more items than the live tally keeps.
-func (o *Office) countItem(ctx context.Context, item *election.Item) (*itemCount, error) {
+func (o *OfficeReader) countItem(ctx context.Context, item *election.Item) (*itemCount, error) {
 	switch {
 	case item.Invalid(item.Closing) != "":
 		return &itemCount{phase: ItemInvalid}, nil
@@ -262,7 +262,7 @@ func (o *Office) countItem(ctx context.Context, item *election.Item) (*itemCount
 	case item.Stopped:
 		return &itemCount{phase: ItemStopped}, nil
 	}
-	id, v := item.Definition.ID, o.opts.Venue
+	id, v := item.Definition.ID, o.meetings
 	course, err := o.tallies.Course(ctx, id)
 	if err != nil || len(course.Closes) == 0 {
 		return &itemCount{phase: ItemCounting}, err
@@ -304,7 +304,7 @@ func (o *Office) countItem(ctx context.Context, item *election.Item) (*itemCount
 }
 
 // itemFacts returns what its meeting says about the item that r counts, or nil for any other ballot.
-func (o *Office) itemFacts(ctx context.Context, r *election.Result) (*ItemFacts, error) {
+func (o *OfficeReader) itemFacts(ctx context.Context, r *election.Result) (*ItemFacts, error) {
 	d := r.Definition
 	if d.Item == nil {
 		return nil, nil
@@ -347,7 +347,7 @@ func (f *ItemFacts) Warning() string {
 }
 
 // refuseVoid refuses to decrypt or sign an item that was stopped, is invalid or has no cards.
-func (o *Office) refuseVoid(ctx context.Context, r *election.Result) error {
+func (o *OfficeReader) refuseVoid(ctx context.Context, r *election.Result) error {
 	if r.Definition.By != "" {
 		return problem.Refuse(problem.ClassUsage, "meeting-item", "sign the minutes of the meeting",
 			"tellers counted this item, so its result is only in the meeting's summary")
@@ -360,7 +360,7 @@ func (o *Office) refuseVoid(ctx context.Context, r *election.Result) error {
 }
 
 // refuseItemAct refuses to change an item other than through its meeting, which keeps it valid.
-func (o *Office) refuseItemAct(ctx context.Context, a *Act) error {
+func (o *OfficeReader) refuseItemAct(ctx context.Context, a *Act) error {
 	const hint = "the chair adds items to the agenda, and opens them there"
 	if a.Draft != nil && (a.Draft.Item != nil || a.Draft.Members != 0 || a.Draft.Number != "" || a.Draft.Rewords != nil || a.Draft.By != "") {
 		return problem.Refuse(problem.ClassUsage, "meeting-item", hint, "item, members, number, rewords and by are set by a meeting")

@@ -28,8 +28,14 @@ const (
 // Venue holds a node's local state of meetings: their agendas, and what phones are waiting for. All
 // [Elections] of a ledger must share one.
 type Venue struct {
-	dir   string // empty if agendas cannot be stored
+	meetingCache
 	crowd atomic.Pointer[Crowd]
+}
+
+// meetingCache is the part of a [Venue] that queries use. It loads agendas but cannot save them, and
+// keeps everything else in memory.
+type meetingCache struct {
+	dir string // empty if agendas cannot be stored
 
 	mu        sync.Mutex
 	agendas   map[record.ContentID]*agenda // by the meeting's first ID; immutable
@@ -50,12 +56,16 @@ type Crowd struct {
 
 // NewVenue returns the venue of a data directory. If data is empty, it has no agendas.
 func NewVenue(data string) *Venue {
-	v := &Venue{
-		agendas: map[record.ContentID]*agenda{}, changed: make(chan struct{}), watches: map[record.ContentID]*stateWatch{},
-		results: map[record.ContentID]*itemCount{}, keys: map[record.ContentID]keyProgress{},
+	v := &Venue{meetingCache: meetingCache{
+		agendas:   map[record.ContentID]*agenda{},
+		changed:   make(chan struct{}),
+		watches:   map[record.ContentID]*stateWatch{},
+		results:   map[record.ContentID]*itemCount{},
 		disposals: map[disposalKey]election.Disposal{},
-	}
-	if v.crowd.Store(new(Crowd)); data != "" {
+		keys:      map[record.ContentID]keyProgress{},
+	}}
+	v.crowd.Store(new(Crowd))
+	if data != "" {
 		v.dir = filepath.Join(data, AgendaDir)
 	}
 	return v
@@ -65,18 +75,18 @@ func NewVenue(data string) *Venue {
 func (v *Venue) Crowd() Crowd { return *v.crowd.Load() }
 
 // agendaChanged returns a channel that is closed when an agenda is next saved.
-func (v *Venue) agendaChanged() <-chan struct{} {
+func (v *meetingCache) agendaChanged() <-chan struct{} {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return v.changed
 }
 
-func (v *Venue) file(meeting record.ContentID) string {
+func (v *meetingCache) file(meeting record.ContentID) string {
 	return filepath.Join(v.dir, meeting.String()+".json")
 }
 
 // agenda returns a copy of a meeting's agenda, which is empty if none was saved.
-func (v *Venue) agenda(meeting record.ContentID) (*agenda, error) {
+func (v *meetingCache) agenda(meeting record.ContentID) (*agenda, error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.agendas[meeting] == nil {
@@ -89,7 +99,7 @@ func (v *Venue) agenda(meeting record.ContentID) (*agenda, error) {
 	return v.agendas[meeting].clone(), nil
 }
 
-func (v *Venue) read(meeting record.ContentID) (*agenda, error) {
+func (v *meetingCache) read(meeting record.ContentID) (*agenda, error) {
 	a := &agenda{Version: agendaVersion}
 	if v.dir == "" {
 		return a, nil

@@ -19,11 +19,11 @@ type disposalKey struct {
 }
 
 // disposal returns what became of an opened item. It is cached like the result.
-func (o *Office) disposal(ctx context.Context, item *election.Item) (d election.Disposal, err error) {
+func (o *OfficeReader) disposal(ctx context.Context, item *election.Item) (d election.Disposal, err error) {
 	if item.Closing == nil || item.Stopped {
 		return item.Disposal(nil, nil)
 	}
-	id, v := item.Definition.ID, o.opts.Venue
+	id, v := item.Definition.ID, o.meetings
 	course, err := o.tallies.Course(ctx, id)
 	if err != nil {
 		return d, err
@@ -51,7 +51,7 @@ func (o *Office) disposal(ctx context.Context, item *election.Item) (d election.
 }
 
 // decisionsOn returns the decisions about a closed ballot, including those that are not confirmed yet.
-func (o *Office) decisionsOn(ctx context.Context, r *election.Result, upTo *election.Place) (all []election.Decision, err error) {
+func (o *OfficeReader) decisionsOn(ctx context.Context, r *election.Result, upTo *election.Place) (all []election.Decision, err error) {
 	document, err := o.tallies.Document(r)
 	if err != nil {
 		return nil, err
@@ -69,7 +69,7 @@ func (o *Office) decisionsOn(ctx context.Context, r *election.Result, upTo *elec
 
 // proceedingsOf derives the wording of a meeting's motions. It also marks the items that contradict
 // earlier ones as invalid, and superseded ones as stopped.
-func (o *Office) proceedingsOf(ctx context.Context, items []election.Item) (*election.Proceedings, error) {
+func (o *OfficeReader) proceedingsOf(ctx context.Context, items []election.Item) (*election.Proceedings, error) {
 	p, err := election.NewProceedings(items, func(i int) (election.Disposal, error) { return o.disposal(ctx, &items[i]) })
 	if err != nil {
 		return nil, err
@@ -91,7 +91,7 @@ func (o *Office) proceedingsOf(ctx context.Context, items []election.Item) (*ele
 }
 
 // contradiction returns the reason why an item of a meeting contradicts the earlier ones, or "".
-func (o *Office) contradiction(ctx context.Context, d *election.Definition) (string, error) {
+func (o *OfficeReader) contradiction(ctx context.Context, d *election.Definition) (string, error) {
 	var items []election.Item
 	if err := o.tallies.Meeting(ctx, *d.Item, func(log *election.MeetingLog) { items = slices.Clone(log.Items) }); err != nil {
 		return "", err
@@ -131,7 +131,7 @@ func (o *Office) supersede(ctx context.Context, m *sitting, item *AgendaItem) er
 
 // canDecrypt reports whether this node's key share and the published partial decryptions suffice for
 // a closed item. A sole trustee's share always would, so it may decline to expose very few votes.
-func (o *Office) canDecrypt(ctx context.Context, s *ballotState) (bool, error) {
+func (o *OfficeReader) canDecrypt(ctx context.Context, s *ballotState) (bool, error) {
 	if s.SoleTrustee() && needsApproval(s.closed) {
 		return false, nil
 	}
@@ -167,7 +167,7 @@ func (o *Office) reopenable(ctx context.Context, m *sitting, name string) (*Agen
 // a backup. It reports whether it did.
 func (o *Office) stopIfKeyLost(ctx context.Context, m *sitting) (bool, error) {
 	open := m.openItem()
-	if open == nil || o.opts.Secrets == nil {
+	if open == nil || o.secrets == nil {
 		return false, nil
 	}
 	d := open.Definition

@@ -52,7 +52,7 @@ func (s *watchedState) outdated() bool {
 	}
 }
 
-func (v *Venue) watch(meeting record.ContentID) *stateWatch {
+func (v *meetingCache) watch(meeting record.ContentID) *stateWatch {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.watches[meeting] == nil {
@@ -62,8 +62,8 @@ func (v *Venue) watch(meeting record.ContentID) *stateWatch {
 }
 
 // State implements [Meetings].
-func (o *Office) State(ctx context.Context, q MeetingQuestion, p problem.Progress) (*MeetingState, error) {
-	if q.After == "" || o.opts.Follows == nil || !o.knows(ctx, q.Meeting) {
+func (o *OfficeReader) State(ctx context.Context, q MeetingQuestion, p problem.Progress) (*MeetingState, error) {
+	if q.After == "" || !o.live || !o.knows(ctx, q.Meeting) {
 		var err error
 		if o, err = o.holder(ctx, q.Meeting, p); err != nil {
 			return nil, err
@@ -73,14 +73,14 @@ func (o *Office) State(ctx context.Context, q MeetingQuestion, p problem.Progres
 	if err != nil {
 		return nil, err
 	}
-	if o.opts.Follows == nil || !records.Ended(o.reader).IsZero() {
+	if !o.live || !records.Ended(o.reader).IsZero() {
 		m, err := o.loadSitting(ctx, b.ID.String())
 		if err != nil {
 			return nil, err
 		}
 		return o.stateOf(ctx, m)
 	}
-	w := o.opts.Venue.watch(b.ID)
+	w := o.meetings.watch(b.ID)
 	if err := o.refresh(ctx, w, b.ID); err != nil {
 		return nil, err
 	}
@@ -124,7 +124,7 @@ func awaitOutdated(ctx context.Context, s *watchedState, done <-chan struct{}) b
 }
 
 // refresh brings a watched state up to date. Concurrent callers share one computation.
-func (o *Office) refresh(ctx context.Context, w *stateWatch, meeting record.ContentID) error {
+func (o *OfficeReader) refresh(ctx context.Context, w *stateWatch, meeting record.ContentID) error {
 	asked := time.Now()
 	w.computing.Lock()
 	defer w.computing.Unlock()
@@ -132,7 +132,7 @@ func (o *Office) refresh(ctx context.Context, w *stateWatch, meeting record.Cont
 	if old != nil && (!old.outdated() || old.began.After(asked)) {
 		return nil
 	}
-	s := &watchedState{began: time.Now(), ledger: o.tallies.Changed(), agenda: o.opts.Venue.agendaChanged(), replaced: make(chan struct{}), stepped: make(chan struct{})}
+	s := &watchedState{began: time.Now(), ledger: o.tallies.Changed(), agenda: o.meetings.agendaChanged(), replaced: make(chan struct{}), stepped: make(chan struct{})}
 	m, err := o.loadSitting(ctx, meeting.String())
 	if err != nil {
 		return err
@@ -155,7 +155,7 @@ func (o *Office) refresh(ctx context.Context, w *stateWatch, meeting record.Cont
 }
 
 // stateOf returns the public state of a meeting.
-func (o *Office) stateOf(ctx context.Context, m *sitting) (*MeetingState, error) {
+func (o *OfficeReader) stateOf(ctx context.Context, m *sitting) (*MeetingState, error) {
 	s := &MeetingState{BallotName: nameOf(m.Definition), Phase: m.phase, Attendance: m.attendance, Door: m.agenda.Door}
 	for _, r := range m.members {
 		if r.present {
@@ -188,7 +188,7 @@ func (o *Office) stateOf(ctx context.Context, m *sitting) (*MeetingState, error)
 func Arrivals(s *MeetingState) []byte { return s.arrivals[:] }
 
 // itemState returns the public state of a valid item, or nil until its opening is backed.
-func (o *Office) itemState(ctx context.Context, item *election.Item, c *itemCount) (*ItemState, error) {
+func (o *OfficeReader) itemState(ctx context.Context, item *election.Item, c *itemCount) (*ItemState, error) {
 	d, roll := item.Definition, c.roll
 	if roll == nil {
 		r, err := o.tallies.Brief(ctx, d.ID, false, nil)
@@ -221,7 +221,7 @@ func (s *MeetingState) setVersions() error {
 }
 
 // Meeting implements [Meetings].
-func (o *Office) Meeting(ctx context.Context, q MeetingQuestion, p problem.Progress) (*MeetingStatus, error) {
+func (o *OfficeReader) Meeting(ctx context.Context, q MeetingQuestion, p problem.Progress) (*MeetingStatus, error) {
 	o, err := o.holder(ctx, q.Meeting, p)
 	if err != nil {
 		return nil, err
@@ -238,7 +238,7 @@ func (o *Office) Meeting(ctx context.Context, q MeetingQuestion, p problem.Progr
 		MeetingState: *state, Office: m.isOffice(), Definition: DraftOf(m.Definition), Agenda: m.rows, Trustees: o.trusteesOf(m),
 		Notes: m.noteTexts(), Warnings: append([]string{}, textsOf(o.gapCaveats(m.ID))...),
 	}
-	if m.Meeting.Sealed != nil && m.closing == nil && (m.opened != nil || o.opts.Follows != nil) {
+	if m.Meeting.Sealed != nil && m.closing == nil && (m.opened != nil || o.live) {
 		if _, err := o.availableTrustees(m); err != nil {
 			s.Warnings = append(s.Warnings, problem.MessageOf(err))
 		}

@@ -6,22 +6,25 @@ import (
 	"time"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/node/apps/ballots/trustee"
-	"pyvnode/node/base/problem"
 	"pyvnode/node/core/health"
 	"pyvnode/node/core/records"
 )
 
-// Office is the in-process implementation of [Elections].
+// Office is the in-process implementation of [Elections] and [Meetings]. It adds to [OfficeReader]
+// the methods that write records or save local state.
 type Office struct {
-	reader  *records.Reader
-	writer  records.Writer // nil if read-only
-	tallies *livetally.Elections
-	opts    ElectionOptions
-	acting  *sync.Mutex // held from validation until the write
+	*OfficeReader
+
+	// These fields are described in [ElectionOptions]. Only acting and venue are never nil.
+	writer    records.Writer
+	nodeWrite func(ctx context.Context, kind string, payload *record.Dict, cite map[ledger.Origin]uint64) error
+	acting    *sync.Mutex
+	secrets   *trustee.Secrets
+	venue     *Venue
+	holds     *Holds
 }
 
 // ElectionOptions configures [NewElections].
@@ -55,36 +58,20 @@ type ElectionOptions struct {
 
 // NewElections returns the [Elections] of an open ledger.
 func NewElections(r *records.Reader, o ElectionOptions) *Office {
-	if o.ViewAfter == 0 {
-		o.ViewAfter = livetally.DefaultViewAfter
-	}
-	b := o.Follows
-	if b == nil {
-		own, _ := r.Own()
-		b = livetally.New(r.Store(), livecount.New(r.Store(), own), own)
-	}
 	if o.Acting == nil {
 		o.Acting = new(sync.Mutex)
 	}
 	if o.Venue == nil {
 		o.Venue = NewVenue("")
 	}
-	return &Office{reader: r, writer: o.Writer, tallies: b, opts: o, acting: o.Acting}
-}
 
-// countHeld brings the tally up to date with the stored entries. The first call can be slow.
-func (o *Office) countHeld(ctx context.Context, p problem.Progress) error {
-	counted := make(chan error, 1)
-	go func() { counted <- o.tallies.Update(ctx) }()
-	tick := time.NewTicker(problem.ReportEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case err := <-counted:
-			return err
-		case <-tick.C:
-			done, total := o.tallies.Progress()
-			p.Tell(problem.Work{What: "reading ballots", Unit: "entries", Done: done, Total: total})
-		}
+	return &Office{
+		OfficeReader: newOfficeReader(r, o),
+		writer:       o.Writer,
+		nodeWrite:    o.NodeWrite,
+		acting:       o.Acting,
+		secrets:      o.Secrets,
+		venue:        o.Venue,
+		holds:        o.Holds,
 	}
 }

@@ -50,7 +50,7 @@ func (d *RecordedDecision) setEffect(q *DraftQuestion, elected []string) {
 
 // addOutcomes adds the outcomes of a count and the decisions about it. at names the entry up to which
 // decisions count; if it is empty, all confirmed ones do.
-func (o *Office) addOutcomes(ctx context.Context, t *Tally, r *election.Result, at string) error {
+func (o *OfficeReader) addOutcomes(ctx context.Context, t *Tally, r *election.Result, at string) error {
 	if t.hasNoOutcome() {
 		return nil
 	}
@@ -65,8 +65,8 @@ func (o *Office) addOutcomes(ctx context.Context, t *Tally, r *election.Result, 
 	return o.addOutcomesUpTo(ctx, t, r, upTo)
 }
 
-// addOutcomesUpTo is like [Office.addOutcomes], with the entry as a place or nil.
-func (o *Office) addOutcomesUpTo(ctx context.Context, t *Tally, r *election.Result, upTo *election.Place) error {
+// addOutcomesUpTo is like [OfficeReader.addOutcomes], with the entry as a place or nil.
+func (o *OfficeReader) addOutcomesUpTo(ctx context.Context, t *Tally, r *election.Result, upTo *election.Place) error {
 	decisions, err := o.tallies.Decisions(ctx, r, t.Digest, upTo)
 	if err != nil {
 		return err

@@ -89,7 +89,7 @@ func (o *Office) plan(ctx context.Context, a *Act, progress problem.Progress) (*
 		if err != nil {
 			return nil, err
 		}
-		return p, o.opts.Holds.markBefore(p, a, nil)
+		return p, o.holds.markBefore(p, a, nil)
 	}
 	s, err := o.loadState(ctx, a.Ballot, progress)
 	if err != nil {
@@ -100,7 +100,7 @@ func (o *Office) plan(ctx context.Context, a *Act, progress problem.Progress) (*
 		if err != nil {
 			return nil, err
 		}
-		return p, o.opts.Holds.markBefore(p, a, s)
+		return p, o.holds.markBefore(p, a, s)
 	}
 	p := &recordPlan{Acted: &Acted{Ballot: nameOf(s.Definition), Kind: kindOf(a.Action), MustCite: []records.Place{}, Changes: []string{}}}
 	switch a.Action {

@@ -16,12 +16,12 @@ type activeRoll struct {
 	holds           map[string]int // number of proxies held, by voter ID
 }
 
-func (o *Office) activeRoll(ctx context.Context, s *ballotState) (*activeRoll, error) {
+func (o *OfficeReader) activeRoll(ctx context.Context, s *ballotState) (*activeRoll, error) {
 	return o.partOfRoll(ctx, s, func(*election.RegState) bool { return true })
 }
 
 // partOfRoll returns the active registrations that keep selects.
-func (o *Office) partOfRoll(ctx context.Context, s *ballotState, keep func(*election.RegState) bool) (*activeRoll, error) {
+func (o *OfficeReader) partOfRoll(ctx context.Context, s *ballotState, keep func(*election.RegState) bool) (*activeRoll, error) {
 	registrations, err := o.registrations(ctx, s, VotersQuestion{}, nil)
 	a := &activeRoll{s, map[string]*election.RegState{}, map[string]*election.RegState{}, map[string]int{}}
 	for i := range registrations {
@@ -99,7 +99,7 @@ func (a *activeRoll) mayHold(r *election.Registration) error {
 }
 
 // refuseHolder refuses to remove a voter from the roll while they hold proxies.
-func (o *Office) refuseHolder(ctx context.Context, s *ballotState, voter string) error {
+func (o *OfficeReader) refuseHolder(ctx context.Context, s *ballotState, voter string) error {
 	if s.Proxies == 0 || s.word.Opened != nil {
 		return nil
 	}

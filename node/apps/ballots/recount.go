@@ -37,7 +37,7 @@ type Recounted struct {
 // DescribeRecount adds warnings and labelled totals to recounted ballots. r must read the same ledger.
 // verified lists the slow checks that passed in the recount, which are not repeated.
 func DescribeRecount(ctx context.Context, r *records.Reader, counted []recount.Ballot, verified []ledger.Hash, p problem.Progress) ([]Recounted, error) {
-	offices := map[ledger.Hash]*Office{r.Genesis().Network(): NewElections(r, ElectionOptions{})}
+	offices := map[ledger.Hash]*OfficeReader{r.Genesis().Network(): NewOfficeReader(r, nil)}
 	for e := range records.History(ctx, r) {
 		offices[e.Genesis().Network()] = earlierOffice(e)
 	}
@@ -84,7 +84,7 @@ func isRefusal(err error) bool {
 
 // describeRecount adds the totals to c, and the warnings of its status, its result and its counts as
 // of the given entries.
-func (o *Office) describeRecount(ctx context.Context, c *Recounted, signedAt []ledger.Hash, p problem.Progress) error {
+func (o *OfficeReader) describeRecount(ctx context.Context, c *Recounted, signedAt []ledger.Hash, p problem.Progress) error {
 	s, err := o.Status(ctx, BallotQuestion{Ballot: c.ID.String()}, p)
 	if err != nil {
 		return err

@@ -31,7 +31,7 @@ func (s *ballotState) draft() *BallotDraft {
 }
 
 // movedEnds returns the changes to the planned end, oldest first.
-func (o *Office) movedEnds(ctx context.Context, s *ballotState) (all []MovedEnd, err error) {
+func (o *OfficeReader) movedEnds(ctx context.Context, s *ballotState) (all []MovedEnd, err error) {
 	before := s.Closes
 	for _, m := range s.course.Moved {
 		if m.Closes == before {
@@ -76,7 +76,7 @@ func (b *BallotStatus) Unheard() (all []ledger.Origin) {
 }
 
 // reschedule plans a change to the planned end or to automatic closing.
-func (o *Office) reschedule(p *recordPlan, s *ballotState, a *Act) (err error) {
+func (o *OfficeReader) reschedule(p *recordPlan, s *ballotState, a *Act) (err error) {
 	if err := s.asRegistrar("move its planned end"); err != nil {
 		return err
 	}

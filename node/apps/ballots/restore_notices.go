@@ -84,11 +84,11 @@ func (o *Office) writeNotice(ctx context.Context, b *livetally.Ballot, gap healt
 	own, _ := o.reader.Own()
 	cite := map[ledger.Origin]uint64{b.At.Origin: b.At.Seq}
 	delete(cite, own)
-	return o.opts.NodeWrite(ctx, election.KindBallot, payload, cite)
+	return o.nodeWrite(ctx, election.KindBallot, payload, cite)
 }
 
 // missingNotice returns the notice of a gap that this node still has to write for a ballot, or nil.
-func (o *Office) missingNotice(ctx context.Context, b *livetally.Ballot, gap health.Gap) (*election.Gap, error) {
+func (o *OfficeReader) missingNotice(ctx context.Context, b *livetally.Ballot, gap health.Gap) (*election.Gap, error) {
 	if b.Standing != livetally.Official || b.Newest != b.ID {
 		return nil, nil
 	}
@@ -114,7 +114,7 @@ func (o *Office) missingNotice(ctx context.Context, b *livetally.Ballot, gap hea
 }
 
 // firstDefined returns the time at which the first version of a ballot was defined.
-func (o *Office) firstDefined(ctx context.Context, b *livetally.Ballot) (time.Time, error) {
+func (o *OfficeReader) firstDefined(ctx context.Context, b *livetally.Ballot) (time.Time, error) {
 	all, err := o.tallies.Ballots(ctx)
 	if err != nil {
 		return time.Time{}, err
@@ -127,7 +127,7 @@ func (o *Office) firstDefined(ctx context.Context, b *livetally.Ballot) (time.Ti
 
 // mayLackVotes reports whether this node could have taken votes in a ballot that was unfinished at the
 // time of a rollback.
-func (o *Office) mayLackVotes(ctx context.Context, b *livetally.Ballot, rollback time.Time) (bool, error) {
+func (o *OfficeReader) mayLackVotes(ctx context.Context, b *livetally.Ballot, rollback time.Time) (bool, error) {
 	if closed, err := o.closedBy(ctx, b, rollback); err != nil || closed {
 		return false, err
 	}
@@ -146,7 +146,7 @@ func (o *Office) mayLackVotes(ctx context.Context, b *livetally.Ballot, rollback
 }
 
 // closedBy reports whether a ballot was closed by a given time, without counting it.
-func (o *Office) closedBy(ctx context.Context, b *livetally.Ballot, at time.Time) (bool, error) {
+func (o *OfficeReader) closedBy(ctx context.Context, b *livetally.Ballot, at time.Time) (bool, error) {
 	if b.Phase != election.PhaseClosed {
 		return false, nil
 	}
@@ -159,16 +159,16 @@ func (o *Office) closedBy(ctx context.Context, b *livetally.Ballot, at time.Time
 }
 
 // unsignedGap returns the gap that this node has yet to announce, which is usually zero.
-func (o *Office) unsignedGap() health.Gap {
-	if o.opts.Gap == nil || records.MayWrite(o.reader) != nil {
+func (o *OfficeReader) unsignedGap() health.Gap {
+	if o.gap == nil || records.MayWrite(o.reader) != nil {
 		return health.Gap{}
 	}
-	return o.opts.Gap()
+	return o.gap()
 }
 
 // Gaps returns, for each node that may have lost votes in a ballot, the period in question. It includes a
 // notice that this node shows but has not signed.
-func (o *Office) Gaps(ballot record.ContentID) map[ledger.Origin]election.Gap {
+func (o *OfficeReader) Gaps(ballot record.ContentID) map[ledger.Origin]election.Gap {
 	unsigned := o.unsignedNotice(ballot) // first, so that a notice that is being signed is never missed
 	gaps := o.tallies.Gaps(ballot)
 	if unsigned == nil || gaps == nil {
@@ -184,7 +184,7 @@ func (o *Office) Gaps(ballot record.ContentID) map[ledger.Origin]election.Gap {
 }
 
 // unsignedNotice returns the notice that this node shows for a ballot without having signed it, or nil.
-func (o *Office) unsignedNotice(ballot record.ContentID) *election.Gap {
+func (o *OfficeReader) unsignedNotice(ballot record.ContentID) *election.Gap {
 	gap := o.unsignedGap()
 	if gap.IsZero() {
 		return nil
@@ -204,7 +204,7 @@ func (o *Office) unsignedNotice(ballot record.ContentID) *election.Gap {
 const gapLayout = "2006-01-02 15:04 MST"
 
 // gapCaveats returns a caveat for each node that was restored during a ballot.
-func (o *Office) gapCaveats(ballot record.ContentID) []Caveat {
+func (o *OfficeReader) gapCaveats(ballot record.ContentID) []Caveat {
 	var all caveats
 	gaps := o.Gaps(ballot)
 	for _, party := range slices.SortedFunc(maps.Keys(gaps), ledger.Origin.Compare) {
@@ -218,7 +218,7 @@ func (o *Office) gapCaveats(ballot record.ContentID) []Caveat {
 
 // rollCaveats returns a caveat if a restore of the registrar's node may have undone changes to the roll.
 // An item uses the roll of its meeting, unless it was closed before the restore. closed may be nil.
-func (o *Office) rollCaveats(def *election.Definition, closed *election.Place) []Caveat {
+func (o *OfficeReader) rollCaveats(def *election.Definition, closed *election.Place) []Caveat {
 	roll := def.ID
 	if def.Item != nil {
 		roll = *def.Item
@@ -237,14 +237,14 @@ func (o *Office) rollCaveats(def *election.Definition, closed *election.Place) [
 }
 
 // warnOfRoll asks the officer to check a restored roll while it can still be corrected.
-func (o *Office) warnOfRoll(p *recordPlan, s *ballotState) {
+func (o *OfficeReader) warnOfRoll(p *recordPlan, s *ballotState) {
 	for _, c := range o.rollCaveats(s.Definition, nil) {
 		p.warnOfRisk(RestoredRoll, "%s. Check the roll, and replace those cards again", c.Text)
 	}
 }
 
 // warnOfGaps warns before voting ends that voters can no longer repeat their lost votes afterwards.
-func (o *Office) warnOfGaps(p *recordPlan, s *ballotState) {
+func (o *OfficeReader) warnOfGaps(p *recordPlan, s *ballotState) {
 	for _, c := range o.gapCaveats(s.ID) {
 		p.warnOfRisk(LosesVotes, "%s. Voters can check and repeat their votes only while voting is open", c.Text)
 	}

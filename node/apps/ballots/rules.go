@@ -52,13 +52,13 @@ type partyReleases struct {
 	quorumPossible bool
 }
 
-func (o *Office) partyReleases(d *election.Definition) partyReleases {
+func (o *OfficeReader) partyReleases(d *election.Definition) partyReleases {
 	genesis := o.reader.Genesis()
 	parties := slices.Concat(genesis.Cosigners, d.Desks)
 	if d.Sealed != nil {
 		parties = append(parties, d.Sealed.Trustees...)
 	}
-	supports := o.opts.Rules.of(max(d.Rules(), election.StatutesRulesVersion))
+	supports := o.rules.of(max(d.Rules(), election.StatutesRulesVersion))
 	var s partyReleases
 	s.older, s.unknown = supports.Behind(d.Registrar, parties...)
 	older, unknown := supports.Behind(d.Registrar, genesis.Cosigners...)
@@ -83,7 +83,7 @@ func needsNewestRules(d *election.Definition) string {
 // chooseRules gives a new ballot with trustees or tellers rules 5, unless older ones are requested or
 // its parties lack them. It never falls back silently, because a trustee can pretend to run
 // an old release.
-func (o *Office) chooseRules(p *recordPlan, d *election.Definition, older, tellers bool) error {
+func (o *OfficeReader) chooseRules(p *recordPlan, d *election.Definition, older, tellers bool) error {
 	warning := OlderRulesWarning
 	if d.Trustees() == nil {
 		if !tellers {
@@ -93,7 +93,7 @@ func (o *Office) chooseRules(p *recordPlan, d *election.Definition, older, telle
 	}
 
 	genesis := o.reader.Genesis()
-	switch lacking := o.opts.Rules.lacking(election.ProofRulesVersion, genesis, d); {
+	switch lacking := o.rules.lacking(election.ProofRulesVersion, genesis, d); {
 	case older:
 		p.warns("%s", warning)
 	case len(lacking) > 0:
@@ -101,7 +101,7 @@ func (o *Office) chooseRules(p *recordPlan, d *election.Definition, older, telle
 			warning, genesis.Parties.List(lacking))
 	default:
 		d.Version = election.ProofRulesVersion
-		if behind, _ := o.opts.Rules.of(d.Version).Behind(d.Registrar, genesis.Named()...); len(behind) > 0 {
+		if behind, _ := o.rules.of(d.Version).Behind(d.Registrar, genesis.Named()...); len(behind) > 0 {
 			p.warns("%s cannot see this ballot or take its votes until pyvnode is upgraded there", genesis.Parties.List(behind))
 		}
 		return nil
@@ -112,9 +112,9 @@ func (o *Office) chooseRules(p *recordPlan, d *election.Definition, older, telle
 // chooseOlderRules gives a new ballot rules 4 only if it needs them, and else rules 3 if all its parties
 // support them. Otherwise it falls back to the oldest rules that cover the ballot, or refuses a ballot
 // that might never close.
-func (o *Office) chooseOlderRules(p *recordPlan, d *election.Definition) error {
+func (o *OfficeReader) chooseOlderRules(p *recordPlan, d *election.Definition) error {
 	if version := d.OldestRules(); version >= election.MeetingRulesVersion {
-		lacking := o.opts.Rules.lacking(version, o.reader.Genesis(), d)
+		lacking := o.rules.lacking(version, o.reader.Genesis(), d)
 		if len(lacking) == 0 {
 			return nil
 		}
@@ -149,7 +149,7 @@ const olderRulesCaveat = "Its result may be flagged as depending on late, replac
 
 // outdatedParties returns a warning about the parties whose release may not support a defined ballot,
 // and reports whether enough cosigners remain to close it.
-func (o *Office) outdatedParties(d *election.Definition) (warning string, closable bool) {
+func (o *OfficeReader) outdatedParties(d *election.Definition) (warning string, closable bool) {
 	s := o.partyReleases(d)
 	if d.Rules() == election.RulesVersion || len(s.older) == 0 {
 		return "", true
@@ -159,7 +159,7 @@ func (o *Office) outdatedParties(d *election.Definition) (warning string, closab
 }
 
 // checkReleases refuses to open a ballot that too few cosigners could close.
-func (o *Office) checkReleases(p *recordPlan, d *election.Definition) error {
+func (o *OfficeReader) checkReleases(p *recordPlan, d *election.Definition) error {
 	warning, closable := o.outdatedParties(d)
 	if !closable {
 		return problem.Refuse(problem.ClassFailure, "older-nodes", "open it after the upgrade", "too few cosigners could close the ballot: %s", warning)

@@ -24,7 +24,7 @@ func SafetyOf(ctx context.Context, e Reader, ballot record.ContentID, vote recor
 }
 
 // Safety implements [SafetyReader], also for the ballots of earlier networks.
-func (o *Office) Safety(ctx context.Context, ballot record.ContentID, vote records.Place) (livetally.Safety, error) {
+func (o *OfficeReader) Safety(ctx context.Context, ballot record.ContentID, vote records.Place) (livetally.Safety, error) {
 	if _, err := o.tallies.Definition(ctx, ballot); err != nil {
 		if o, err = o.holder(ctx, ballot.String(), nil); err != nil {
 			return livetally.Safety{}, err

@@ -93,9 +93,9 @@ func (p *recordPlan) warnOfEnd(plan election.Schedule, zone string) {
 
 // checkEndAtOpening refuses to open a ballot that the running node would close before anybody could
 // vote. Without a running node it only warns, so that a past paper vote can be entered.
-func (o *Office) checkEndAtOpening(p *recordPlan, s *ballotState) error {
+func (o *OfficeReader) checkEndAtOpening(p *recordPlan, s *ballotState) error {
 	plan := s.plan()
-	if o.opts.Follows == nil || PassedDeadline(plan).IsZero() {
+	if !o.live || PassedDeadline(plan).IsZero() {
 		p.warnOfEnd(plan, s.Zone)
 		return nil
 	}

@@ -50,7 +50,7 @@ func RunScheduler(ctx context.Context, o SchedulerOptions) {
 		o.Interval = DefaultInterval
 	}
 	a := &scheduler{SchedulerOptions: o, Office: o.Elections, whole: map[record.ContentID]bool{}, told: map[record.ContentID]string{}, closing: map[record.ContentID]bool{}}
-	a.shares = shareWatcher{Office: o.Elections, report: a.reportShare}
+	a.shares = shareWatcher{OfficeReader: o.Elections.OfficeReader, report: a.reportShare}
 	a.noShares = store.NewIdleMark(a.reader.Store(), "key-shares", authority.KindKeyShare)
 	a.checked = map[int64]bool{}
 	defer a.running.Wait()
@@ -135,8 +135,8 @@ func (a *scheduler) checkShares(ctx context.Context) {
 	}
 	a.LostShares(losses)
 
-	if secrets := a.opts.Secrets; secrets != nil {
-		held, err := secrets.Ballots()
+	if a.secrets != nil {
+		held, err := a.secrets.Ballots()
 		a.noShares.Set(inputs, err == nil && len(held) == 0 && len(losses) == 0)
 	}
 }
@@ -189,12 +189,12 @@ func (a *scheduler) due(ctx context.Context, b *livetally.Ballot) (act election.
 // checkDeadline checks, once per deadline, whether the deadline passed during an outage. It does so
 // only for a ballot that was defined with [HoldAfterOutage].
 func (a *scheduler) checkDeadline(ctx context.Context, def *election.Definition, end time.Time) error {
-	marked, err := a.opts.Holds.isMarked(def.UUID)
+	marked, err := a.holds.isMarked(def.UUID)
 	if err != nil || !marked || a.checked[end.Unix()] {
 		return err
 	}
 	a.checked[end.Unix()] = true
-	a.opts.Holds.Outages.CheckDeadline(ctx, end, a.began)
+	a.holds.Outages.CheckDeadline(ctx, end, a.began)
 	return ctx.Err() // an interrupted test proves nothing
 }
 

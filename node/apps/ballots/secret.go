@@ -133,7 +133,7 @@ type TrusteeStatus struct {
 
 // sealedStatus returns the progress of a ballot's trustees, or nil for an open ballot. r is the
 // result to decrypt, as of the close or another entry; it may be nil.
-func (o *Office) sealedStatus(ctx context.Context, s *ballotState, r *election.Result) (*SealedStatus, error) {
+func (o *OfficeReader) sealedStatus(ctx context.Context, s *ballotState, r *election.Result) (*SealedStatus, error) {
 	if s.Sealed == nil {
 		return nil, nil
 	}
@@ -189,9 +189,9 @@ func (o *Office) sealedStatus(ctx context.Context, s *ballotState, r *election.R
 
 // addOwn adds the state that only this trustee knows: whether it still has the secret matching its
 // offer.
-func (o *Office) addOwn(s *ballotState, t *TrusteeStatus, number int, key *ceremony.KeyState) error {
+func (o *OfficeReader) addOwn(s *ballotState, t *TrusteeStatus, number int, key *ceremony.KeyState) error {
 	accepted := key.Stage != ceremony.AwaitsOffers || !slices.Contains(key.Waits, number)
-	if o.opts.Secrets == nil || !accepted || key.Stage == ceremony.Failed {
+	if o.readSecret == nil || !accepted || key.Stage == ceremony.Failed {
 		return nil
 	}
 	secret, err := o.secret(s.ID)
@@ -332,7 +332,7 @@ func (b *BallotStatus) warnOfTrustees(add func(format string, args ...any)) {
 
 // openSealed plans the opening of a secret ballot. The record names the generated key and has all
 // key generation messages in its causal past.
-func (o *Office) openSealed(ctx context.Context, p *recordPlan, s *ballotState, roll election.Open) (*record.Dict, error) {
+func (o *OfficeReader) openSealed(ctx context.Context, p *recordPlan, s *ballotState, roll election.Open) (*record.Dict, error) {
 	key, err := o.tallies.Key(ctx, s.ID)
 	if err != nil {
 		return nil, err
@@ -374,7 +374,7 @@ func (o *Office) openSealed(ctx context.Context, p *recordPlan, s *ballotState, 
 }
 
 // refuseWithoutKey returns a refusal until the secret ballot's key has been generated.
-func (o *Office) refuseWithoutKey(ctx context.Context, s *ballotState) error {
+func (o *OfficeReader) refuseWithoutKey(ctx context.Context, s *ballotState) error {
 	key, err := o.tallies.Key(ctx, s.ID)
 	if err == nil && key.Stage != ceremony.Made {
 		err = o.refuseKeyless(s, key)
@@ -383,7 +383,7 @@ func (o *Office) refuseWithoutKey(ctx context.Context, s *ballotState) error {
 }
 
 // refuseKeyless explains why key generation is incomplete or has failed.
-func (o *Office) refuseKeyless(s *ballotState, key *ceremony.KeyState) error {
+func (o *OfficeReader) refuseKeyless(s *ballotState, key *ceremony.KeyState) error {
 	parties := func(numbers []int) string {
 		var all []ledger.Origin
 		for _, n := range numbers {

@@ -12,7 +12,7 @@ import (
 )
 
 // warnOfOpening warns of rare weights on the roll of a secret ballot.
-func (o *Office) warnOfOpening(ctx context.Context, p *recordPlan, s *ballotState) error {
+func (o *OfficeReader) warnOfOpening(ctx context.Context, p *recordPlan, s *ballotState) error {
 	if s.Sealed == nil || !s.Weights {
 		return nil
 	}
@@ -25,7 +25,7 @@ func (o *Office) warnOfOpening(ctx context.Context, p *recordPlan, s *ballotStat
 }
 
 // warnOfClosing warns if ending a secret ballot now could reveal votes.
-func (o *Office) warnOfClosing(ctx context.Context, p *recordPlan, s *ballotState) error {
+func (o *OfficeReader) warnOfClosing(ctx context.Context, p *recordPlan, s *ballotState) error {
 	if s.Sealed == nil {
 		return nil
 	}
@@ -44,7 +44,7 @@ func (o *Office) warnOfClosing(ctx context.Context, p *recordPlan, s *ballotStat
 
 // exposure returns how the totals could reveal votes if voting ends at the given time, and the number
 // of votes.
-func (o *Office) exposure(ctx context.Context, s *ballotState, closing time.Time) (trustee.Exposure, int, error) {
+func (o *OfficeReader) exposure(ctx context.Context, s *ballotState, closing time.Time) (trustee.Exposure, int, error) {
 	votes, err := o.publicVotes(ctx, s, func(r *election.RegState) bool { return r.Decides && r.Stands == election.ActionCast })
 	return trustee.Turnout{
 		Item: s.Item != nil, Weighted: s.Weights, Votes: votes, Roll: int(rollOf(s.word).Registered.Number),
@@ -68,7 +68,7 @@ func (p *recordPlan) warnOfExposure(e trustee.Exposure, votes int) {
 }
 
 // publicVotes returns who casts the vote of each matching registration, and its weight.
-func (o *Office) publicVotes(ctx context.Context, s *ballotState, match func(*election.RegState) bool) (votes []trustee.Vote, err error) {
+func (o *OfficeReader) publicVotes(ctx context.Context, s *ballotState, match func(*election.RegState) bool) (votes []trustee.Vote, err error) {
 	registrations, err := o.tallies.Registrations(ctx, s.ID, "")
 	for i := range registrations {
 		if r := &registrations[i]; match(r) {

@@ -71,7 +71,7 @@ func (b *BallotStatus) Secrecy() string { return b.Sealed.secrecy(b.Parties) }
 func (t *Tally) Secrecy() string { return t.Sealed.secrecy(t.Parties) }
 
 // refuseHidden returns a refusal while the tally is still encrypted.
-func (o *Office) refuseHidden(ctx context.Context, s *ballotState, r *election.Result, what string) error {
+func (o *OfficeReader) refuseHidden(ctx context.Context, s *ballotState, r *election.Result, what string) error {
 	if r.Known() {
 		return nil
 	}
@@ -152,7 +152,7 @@ type parts func([]byte) error
 func (each parts) Write(part []byte) (int, error) { return len(part), each(part) }
 
 // Archive implements [Archiver].
-func (o *Office) Archive(ctx context.Context, q BallotQuestion, p problem.Progress, each func([]byte) error) error {
+func (o *OfficeReader) Archive(ctx context.Context, q BallotQuestion, p problem.Progress, each func([]byte) error) error {
 	o, err := o.holder(ctx, q.Ballot, p)
 	if err != nil {
 		return err
@@ -180,7 +180,7 @@ func (o *Office) Archive(ctx context.Context, q BallotQuestion, p problem.Progre
 type trackers struct{ election *sealed.Election }
 
 // trackersOf returns a ballot's trackers. There are none until its key is generated.
-func (o *Office) trackersOf(ctx context.Context, s *ballotState, r *election.Result) (trackers, error) {
+func (o *OfficeReader) trackersOf(ctx context.Context, s *ballotState, r *election.Result) (trackers, error) {
 	if s.Sealed == nil {
 		return trackers{}, nil
 	}
@@ -212,7 +212,7 @@ const trackerSize = 43
 
 // findTracker returns the ID of the vote whose tracker or tracking code is name. If there is none,
 // it returns name.
-func (o *Office) findTracker(ctx context.Context, s *ballotState, name string, p problem.Progress) (string, error) {
+func (o *OfficeReader) findTracker(ctx context.Context, s *ballotState, name string, p problem.Progress) (string, error) {
 	if _, short := sealed.ParseTrackingCode(name); s.Sealed == nil || !short && len(name) != trackerSize {
 		return name, nil
 	}

@@ -39,7 +39,7 @@ func shareReport(ballot record.ContentID, lost bool) *record.Dict {
 }
 
 // reportedLost returns the trustees whose latest report says that their key share is lost.
-func (o *Office) reportedLost(ctx context.Context, d *election.Definition) (map[ledger.Origin]bool, error) {
+func (o *OfficeReader) reportedLost(ctx context.Context, d *election.Definition) (map[ledger.Origin]bool, error) {
 	reports, err := store.List(ctx, o.reader.Store(), authority.KindKeyShare)
 	if err != nil {
 		return nil, err
@@ -107,7 +107,7 @@ func (s *SealedStatus) loss(ballot BallotName) *ShareLoss {
 }
 
 // shareLoss returns the lost key shares of a ballot, or nil.
-func (o *Office) shareLoss(ctx context.Context, ballot record.ContentID) (*ShareLoss, error) {
+func (o *OfficeReader) shareLoss(ctx context.Context, ballot record.ContentID) (*ShareLoss, error) {
 	s, err := o.loadState(ctx, ballot.String(), nil)
 	if err != nil {
 		return nil, err
@@ -121,16 +121,16 @@ func LostShares(ctx context.Context, r *records.Reader, secrets *trustee.Secrets
 	if !store.HasKind(ctx, r.Store(), election.KindBallot) {
 		return nil, nil
 	}
-	o := NewElections(r, ElectionOptions{Secrets: secrets})
+	o := newOfficeReader(r, ElectionOptions{Secrets: secrets})
 	if err := o.countHeld(ctx, nil); err != nil {
 		return nil, err
 	}
-	return (&shareWatcher{Office: o}).check(ctx)
+	return (&shareWatcher{OfficeReader: o}).check(ctx)
 }
 
 // shareWatcher finds lost key shares. It remembers finished ballots, which are costly to load.
 type shareWatcher struct {
-	*Office
+	*OfficeReader
 	finished []record.ContentID
 	// report writes this node's report on its own share; nil writes none.
 	report func(ctx context.Context, ballot record.ContentID, payload *record.Dict)

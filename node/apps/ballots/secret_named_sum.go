@@ -5,7 +5,7 @@ import (
 )
 
 // warnOfNamedSum explains why a secret ballot without a close takes no more votes.
-func (o *Office) warnOfNamedSum(ctx context.Context, b *BallotStatus, s *ballotState) error {
+func (o *OfficeReader) warnOfNamedSum(ctx context.Context, b *BallotStatus, s *ballotState) error {
 	if s.closed != nil {
 		return nil
 	}

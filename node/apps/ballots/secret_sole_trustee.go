@@ -27,7 +27,7 @@ func OneParty(rules *ledger.Rules) bool { return len(rules.Named()) == 1 }
 func (s *SealedStatus) Sole() bool { return s != nil && len(s.Trustees) == 1 }
 
 // refuseSoleTrustee returns a refusal if a ballot has a sole trustee although the key could be shared.
-func (o *Office) refuseSoleTrustee(d *election.Definition) error {
+func (o *OfficeReader) refuseSoleTrustee(d *election.Definition) error {
 	own, _ := o.reader.Own()
 	if s := d.Trustees(); s == nil || len(s.Trustees) > 1 || OneParty(&o.reader.Genesis().Rules) && s.Trustees[0] == own {
 		return nil
@@ -40,14 +40,14 @@ func (o *Office) refuseSoleTrustee(d *election.Definition) error {
 func (o *Office) planSoleTrustee(p *recordPlan) {
 	p.warns(SoleTrusteeWarning)
 	p.Next, p.ToDo = "register the voters, then open the ballot", problem.Do(problem.EnterRoll)
-	if o.opts.Secrets == nil || o.opts.NodeWrite == nil {
+	if o.secrets == nil || o.nodeWrite == nil {
 		p.blocked = errors.ErrUnsupported
 	}
 }
 
 // owesOffer reports whether this node has defined a ballot as its sole trustee, which accepts the role,
 // but has not written its offer yet.
-func (o *Office) owesOffer(ctx context.Context, d *election.Definition) (bool, error) {
+func (o *OfficeReader) owesOffer(ctx context.Context, d *election.Definition) (bool, error) {
 	if !d.SoleTrustee() || o.refuseSoleTrustee(d) != nil {
 		return false, nil
 	}
@@ -69,7 +69,7 @@ func (o *Office) followUp(ctx context.Context, p *recordPlan) {
 
 func (o *Office) advanceSoleTrustee(ctx context.Context, ballot record.ContentID) error {
 	d, err := o.tallies.Definition(ctx, ballot)
-	if err != nil || !d.SoleTrustee() || o.opts.Secrets == nil || o.opts.NodeWrite == nil {
+	if err != nil || !d.SoleTrustee() || o.secrets == nil || o.nodeWrite == nil {
 		return err
 	}
 	owed, err := o.owesOffer(ctx, d)
@@ -87,13 +87,13 @@ func (o *Office) advanceSoleTrustee(ctx context.Context, ballot record.ContentID
 	}
 	own, _ := o.reader.Own()
 	return trustee.Advance(ctx, trustee.Options{
-		Secrets: o.opts.Secrets, Elections: o.tallies, Own: own, Write: o.opts.NodeWrite, Logger: slog.New(slog.DiscardHandler),
+		Secrets: o.secrets, Elections: o.tallies, Own: own, Write: o.nodeWrite, Logger: slog.New(slog.DiscardHandler),
 		MaySign: func() error { return nil }, // the node has just signed the officer's record
 	}, ballot)
 }
 
 // planSoleDecryption says what follows the close of a ballot with a sole trustee.
-func (o *Office) planSoleDecryption(ctx context.Context, p *recordPlan, s *ballotState) error {
+func (o *OfficeReader) planSoleDecryption(ctx context.Context, p *recordPlan, s *ballotState) error {
 	closing, err := o.timeOf(ctx, *s.word.Closing)
 	if err != nil {
 		return err

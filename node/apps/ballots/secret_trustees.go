@@ -30,11 +30,11 @@ func (s *ballotState) asTrustee() (number int, err error) {
 }
 
 // secret returns this node's trustee secret for a ballot, or nil if it has none.
-func (o *Office) secret(ballot record.ContentID) (*trustee.Secret, error) {
-	if o.opts.Secrets == nil {
+func (o *OfficeReader) secret(ballot record.ContentID) (*trustee.Secret, error) {
+	if o.readSecret == nil {
 		return nil, nil
 	}
-	secret, err := o.opts.Secrets.Of(ballot)
+	secret, err := o.readSecret(ballot)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -73,7 +73,7 @@ func (o *Office) accept(ctx context.Context, p *recordPlan, s *ballotState) erro
 	case key.Stage == ceremony.Failed:
 		return o.refuseKeyless(s, key)
 	case key.Stage != ceremony.AwaitsOffers || !slices.Contains(key.Waits, number):
-		if secret == nil && o.opts.Secrets != nil {
+		if secret == nil && o.secrets != nil {
 			return s.noSecret()
 		}
 		return problem.Refuse(problem.ClassFailure, "already", "its node does the rest; see how far the others are", "this node accepted the role of trustee in the ballot already").
@@ -82,10 +82,10 @@ func (o *Office) accept(ctx context.Context, p *recordPlan, s *ballotState) erro
 	if secret == nil {
 		secret = trustee.New(o.reader.Genesis().Network(), s.ID, number)
 		p.admitted = func(ctx context.Context) error {
-			if o.opts.Secrets == nil {
+			if o.secrets == nil {
 				return errors.ErrUnsupported
 			}
-			return o.opts.Secrets.Keep(ctx, secret)
+			return o.secrets.Keep(ctx, secret)
 		}
 	}
 	offer, err := secret.Offer(s.Ceremony(secret.Network))
@@ -145,7 +145,7 @@ func (o *Office) decideCount(ctx context.Context, p *recordPlan, s *ballotState,
 	if err != nil {
 		return err
 	}
-	if secret == nil && o.opts.Secrets != nil && c.Opening.Stage != ceremony.Opened {
+	if secret == nil && o.secrets != nil && c.Opening.Stage != ceremony.Opened {
 		return s.noSecret()
 	}
 	decided := r.Domain
@@ -157,7 +157,7 @@ func (o *Office) decideCount(ctx context.Context, p *recordPlan, s *ballotState,
 		return err
 	}
 	if secret != nil {
-		p.written = func(ctx context.Context) error { return o.opts.Secrets.Decide(ctx, s.ID, counted) }
+		p.written = func(ctx context.Context) error { return o.secrets.Decide(ctx, s.ID, counted) }
 	}
 	p.payload = livetally.SumPayload(s.ID, c.Sum, counted)
 	p.cites(s.own, decided)
@@ -195,7 +195,7 @@ func refuseWhileVoting(r *election.Result, registrarLost bool) error {
 
 // refuseSum refuses to approve a sum if that is redundant, or if this trustee has partially
 // decrypted a different one.
-func (o *Office) refuseSum(ctx context.Context, s *ballotState, c *trustee.Count, secret *trustee.Secret, counted *election.Place) error {
+func (o *OfficeReader) refuseSum(ctx context.Context, s *ballotState, c *trustee.Count, secret *trustee.Secret, counted *election.Place) error {
 	ballot := nameOf(s.Definition).Short()
 	if c.Opening.Stage == ceremony.Opened {
 		return problem.Refuse(problem.ClassFailure, "already", "see the result", "the count is open already").Try(problem.CountBallot, ballot)
@@ -224,7 +224,7 @@ func otherSum(gave ledger.Hash) error {
 
 // mayDecide is a cheap check of whether this node's officer might have a decision to make as a
 // trustee.
-func (o *Office) mayDecide(ctx context.Context, b *livetally.Ballot) (bool, error) {
+func (o *OfficeReader) mayDecide(ctx context.Context, b *livetally.Ballot) (bool, error) {
 	own, _ := o.reader.Own()
 	if b.Standing != livetally.Official || b.Phase != election.PhaseClosed && b.ItemOf != nil {
 		return false, nil
@@ -262,7 +262,7 @@ func (s *SealedStatus) decides() election.Action {
 
 // checkKey warns against registering voters before key generation is complete, and refuses if it
 // has failed.
-func (o *Office) checkKey(ctx context.Context, p *recordPlan, s *ballotState) error {
+func (o *OfficeReader) checkKey(ctx context.Context, p *recordPlan, s *ballotState) error {
 	if s.Sealed == nil {
 		return nil
 	}
@@ -282,7 +282,7 @@ func (o *Office) checkKey(ctx context.Context, p *recordPlan, s *ballotState) er
 // payload identifies the trustee, so any party can write it. This lets a trustee contribute even if
 // its own log is frozen.
 func ShareElsewhere(ctx context.Context, r *records.Reader, secrets *trustee.Secrets, ballot string, p problem.Progress) (*record.Dict, error) {
-	o := NewElections(r, ElectionOptions{Secrets: secrets})
+	o := newOfficeReader(r, ElectionOptions{Secrets: secrets})
 	if err := o.countHeld(ctx, p); err != nil {
 		return nil, err
 	}

@@ -19,7 +19,7 @@ import (
 )
 
 // List implements [Elections].
-func (o *Office) List(ctx context.Context, q ListBallots, p problem.Progress) ([]ListedBallot, error) {
+func (o *OfficeReader) List(ctx context.Context, q ListBallots, p problem.Progress) ([]ListedBallot, error) {
 	if err := o.countHeld(ctx, p); err != nil {
 		return nil, err
 	}
@@ -99,7 +99,7 @@ func rollOf(r *election.Result) (roll Roll) {
 }
 
 // Status implements [Elections].
-func (o *Office) Status(ctx context.Context, q BallotQuestion, p problem.Progress) (*BallotStatus, error) {
+func (o *OfficeReader) Status(ctx context.Context, q BallotQuestion, p problem.Progress) (*BallotStatus, error) {
 	o, err := o.holder(ctx, q.Ballot, p)
 	if err != nil {
 		return nil, err
@@ -134,7 +134,7 @@ func (o *Office) Status(ctx context.Context, q BallotQuestion, p problem.Progres
 	if b.Moved, err = o.movedEnds(ctx, s); err != nil {
 		return nil, err
 	}
-	if b.ClosingHeld, err = o.opts.Holds.holdsBack(b); err != nil {
+	if b.ClosingHeld, err = o.holdsBack(b); err != nil {
 		return nil, err
 	}
 	for _, d := range s.course.Desks {
@@ -196,7 +196,7 @@ func (b *BallotStatus) Is(role string) bool { return slices.Contains(b.Roles, ro
 
 // addSteps adds the records that advanced the ballot, with their confirmation states. It includes
 // records that are not vouched for yet.
-func (o *Office) addSteps(ctx context.Context, b *BallotStatus, s *ballotState) error {
+func (o *OfficeReader) addSteps(ctx context.Context, b *BallotStatus, s *ballotState) error {
 	named := []*election.Place{&s.at, s.word.Opened, s.word.Closing, nil}
 	if s.closed != nil {
 		named[3] = s.closed.Close
@@ -226,7 +226,7 @@ func (o *Office) addSteps(ctx context.Context, b *BallotStatus, s *ballotState) 
 }
 
 // statedResults lists the results that officers stated and compares each with this node's count.
-func (o *Office) statedResults(beside *election.Beside, r *election.Result) ([]StatedResult, error) {
+func (o *OfficeReader) statedResults(beside *election.Beside, r *election.Result) ([]StatedResult, error) {
 	list := []StatedResult{}
 	if len(beside.Results) == 0 {
 		return list, nil
@@ -249,7 +249,7 @@ func (o *Office) statedResults(beside *election.Beside, r *election.Result) ([]S
 }
 
 // addAwaited adds the actions that the ballot is waiting for.
-func (o *Office) addAwaited(b *BallotStatus, s *ballotState) {
+func (o *OfficeReader) addAwaited(b *BallotStatus, s *ballotState) {
 	add := func(from ledger.Origin, since problem.Moment, format string, args ...any) {
 		b.Awaited = append(b.Awaited, Awaited{What: fmt.Sprintf(format, args...), From: from, Since: since})
 	}
@@ -348,7 +348,7 @@ func (b *BallotStatus) Certifies(t *Tally) bool {
 }
 
 // Tally implements [Elections].
-func (o *Office) Tally(ctx context.Context, q TallyQuestion, p problem.Progress) (*Tally, error) {
+func (o *OfficeReader) Tally(ctx context.Context, q TallyQuestion, p problem.Progress) (*Tally, error) {
 	o, err := o.holder(ctx, q.Ballot, p)
 	if err != nil {
 		return nil, err
@@ -412,7 +412,7 @@ func (o *Office) Tally(ctx context.Context, q TallyQuestion, p problem.Progress)
 }
 
 // resultFor returns the count that q requests.
-func (o *Office) resultFor(ctx context.Context, q BallotQuestion, p problem.Progress) (*ballotState, *election.Result, Finality, error) {
+func (o *OfficeReader) resultFor(ctx context.Context, q BallotQuestion, p problem.Progress) (*ballotState, *election.Result, Finality, error) {
 	if err := o.countHeld(ctx, p); err != nil {
 		return nil, nil, "", err
 	}
@@ -425,7 +425,7 @@ func (o *Office) resultFor(ctx context.Context, q BallotQuestion, p problem.Prog
 }
 
 // Certificate implements [Elections].
-func (o *Office) Certificate(ctx context.Context, q BallotQuestion, p problem.Progress) (*Certificate, error) {
+func (o *OfficeReader) Certificate(ctx context.Context, q BallotQuestion, p problem.Progress) (*Certificate, error) {
 	o, err := o.holder(ctx, q.Ballot, p)
 	if err != nil {
 		return nil, err

@@ -41,7 +41,7 @@ var strayTexts = map[StrayReason]string{
 }
 
 // Strays implements [Elections].
-func (o *Office) Strays(ctx context.Context, _ ListBallots, p problem.Progress) ([]Stray, error) {
+func (o *OfficeReader) Strays(ctx context.Context, _ ListBallots, p problem.Progress) ([]Stray, error) {
 	if err := o.countHeld(ctx, p); err != nil {
 		return nil, err
 	}

@@ -78,7 +78,7 @@ func SummaryOf(ctx context.Context, e Reader, q BallotQuestion, p problem.Progre
 }
 
 // Summary implements [Summariser].
-func (o *Office) Summary(ctx context.Context, q BallotQuestion, p problem.Progress) (*Summary, error) {
+func (o *OfficeReader) Summary(ctx context.Context, q BallotQuestion, p problem.Progress) (*Summary, error) {
 	o, err := o.holder(ctx, q.Ballot, p)
 	if err != nil {
 		return nil, err
@@ -157,7 +157,7 @@ func (s *SummaryItem) addProceedings(made *election.Summarised, index int) {
 }
 
 // summarise computes a summary as of the named entry, or of the usual one if at is empty.
-func (o *Office) summarise(ctx context.Context, def *election.Definition, at string, p problem.Progress) (*livetally.Summary, error) {
+func (o *OfficeReader) summarise(ctx context.Context, def *election.Definition, at string, p problem.Progress) (*livetally.Summary, error) {
 	var place *election.Place
 	if at != "" {
 		entry, err := o.entry(ctx, at)
@@ -178,7 +178,7 @@ func (o *Office) summarise(ctx context.Context, def *election.Definition, at str
 }
 
 // tallyIn returns the count of an item as of a summary's entry.
-func (o *Office) tallyIn(ctx context.Context, s *Summary, r *election.Result, item *election.ItemSummary) (t *Tally, err error) {
+func (o *OfficeReader) tallyIn(ctx context.Context, s *Summary, r *election.Result, item *election.ItemSummary) (t *Tally, err error) {
 	t = &Tally{
 		BallotName: nameOf(r.Definition), Parties: s.Parties, Phase: r.Phase, Final: s.Final, Weights: r.Definition.Weights,
 		Definition: DraftOf(r.Definition), Document: item.Document, Beside: []string{},
@@ -197,7 +197,7 @@ func (o *Office) tallyIn(ctx context.Context, s *Summary, r *election.Result, it
 }
 
 // addSignatures adds the parties that have signed, and the certificate if they suffice.
-func (o *Office) addSignatures(ctx context.Context, s *Summary) error {
+func (o *OfficeReader) addSignatures(ctx context.Context, s *Summary) error {
 	g := o.reader.Genesis()
 	signers, needed := election.Certifiers(&g.Rules, s.Document.Office)
 	s.Signers, s.Needed = append([]ledger.Origin{}, signers...), needed
@@ -310,7 +310,7 @@ func CheckSummaryCertificate(g *ledger.Genesis, file string) (*CheckedSummary, e
 }
 
 // certify plans the record with which an officer signs a summary.
-func (o *Office) certify(ctx context.Context, p *recordPlan, b *ballotState, at string, progress problem.Progress) error {
+func (o *OfficeReader) certify(ctx context.Context, p *recordPlan, b *ballotState, at string, progress problem.Progress) error {
 	s, err := o.Summary(ctx, BallotQuestion{Ballot: b.ID.String(), At: at}, progress)
 	if err != nil {
 		return err

@@ -25,7 +25,7 @@ type TieBreak struct {
 }
 
 // decide plans the record of a decision on a tie.
-func (o *Office) decide(ctx context.Context, p *recordPlan, s *ballotState, b *TieBreak) error {
+func (o *OfficeReader) decide(ctx context.Context, p *recordPlan, s *ballotState, b *TieBreak) error {
 	if err := s.asRegistrar("record a decision on a tie"); err != nil {
 		return err
 	}
@@ -145,7 +145,7 @@ func (b *TieBreak) order(q *DraftQuestion, o *election.QuestionOutcome) ([]strin
 
 // citeShares puts the partial decryptions of a secret ballot into a record's causal past, unless the
 // registrar's log leads to them already. A decision counts only if its past yields the result.
-func (o *Office) citeShares(ctx context.Context, p *recordPlan, s *ballotState) error {
+func (o *OfficeReader) citeShares(ctx context.Context, p *recordPlan, s *ballotState) error {
 	if s.Sealed == nil || s.closed.Sealed.Settled != nil {
 		return nil
 	}

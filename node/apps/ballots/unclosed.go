@@ -16,7 +16,7 @@ import (
 // refuseEarlyResult refuses a result without a close if it was counted at too early an entry. Once
 // the node holds a closing, the entry's past must contain that closing and the views of a quorum of
 // cosigners. Such a past contains every safe vote.
-func (o *Office) refuseEarlyResult(s *ballotState, r *election.Result) error {
+func (o *OfficeReader) refuseEarlyResult(s *ballotState, r *election.Result) error {
 	const hint = "name a later entry, the same as the other officers"
 	rules := &o.reader.Genesis().Rules
 	views := len(rules.Cosigners) - len(r.Missing.Cosigners)
@@ -36,7 +36,7 @@ func (o *Office) refuseEarlyResult(s *ballotState, r *election.Result) error {
 
 // leftOut returns how many voters have a confirmed vote that the whole ledger accepts, and that is
 // missing from r. Changing a vote or taking it back counts as a vote.
-func (o *Office) leftOut(ctx context.Context, r *election.Result) (int, error) {
+func (o *OfficeReader) leftOut(ctx context.Context, r *election.Result) (int, error) {
 	whole, err := o.tallies.Result(ctx, r.Definition.ID, nil)
 	if err != nil {
 		return 0, fmt.Errorf("count the whole ledger: %w", err)
@@ -73,7 +73,7 @@ func (o *Office) leftOut(ctx context.Context, r *election.Result) (int, error) {
 	return len(voters), nil
 }
 
-// describeLeftOut words the result of [Office.leftOut].
+// describeLeftOut words the result of [OfficeReader.leftOut].
 func describeLeftOut(votes int) string {
 	return fmt.Sprintf("this result leaves out %s that this copy of the ledger holds", problem.Plural(votes, "confirmed vote", "confirmed votes"))
 }

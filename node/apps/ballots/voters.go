@@ -44,7 +44,7 @@ type Voter struct {
 }
 
 // Voters implements [Elections].
-func (o *Office) Voters(ctx context.Context, q VotersQuestion, p problem.Progress, each func(*Voter) error) error {
+func (o *OfficeReader) Voters(ctx context.Context, q VotersQuestion, p problem.Progress, each func(*Voter) error) error {
 	o, err := o.holder(ctx, q.Ballot, p)
 	if err != nil {
 		return err
@@ -97,7 +97,7 @@ func (o *Office) Voters(ctx context.Context, q VotersQuestion, p problem.Progres
 
 // registrations returns the registrations accepted from the registrar's log, as of q.At if set. If
 // q names a voter, other voters' may be omitted. Registrations that missed the close are excluded.
-func (o *Office) registrations(ctx context.Context, s *ballotState, q VotersQuestion, p problem.Progress) ([]election.RegState, error) {
+func (o *OfficeReader) registrations(ctx context.Context, s *ballotState, q VotersQuestion, p problem.Progress) ([]election.RegState, error) {
 	if q.At != "" {
 		r, _, err := o.countAt(ctx, s, q.At, p)
 		if err != nil {
@@ -184,7 +184,7 @@ func (o *Office) enter(ctx context.Context, ballot record.ContentID, toMake []re
 
 // newRegistrations validates all voters and returns the records to write for those not yet
 // registered.
-func (o *Office) newRegistrations(ctx context.Context, s *ballotState, voters []Registering) (toMake []records.ToMake, err error) {
+func (o *OfficeReader) newRegistrations(ctx context.Context, s *ballotState, voters []Registering) (toMake []records.ToMake, err error) {
 	roll, err := o.partOfRoll(ctx, s, concerning(voters))
 	if err != nil {
 		return nil, err

@@ -33,7 +33,7 @@ func (s *ballotState) voter(name string) (*election.RegState, error) {
 }
 
 // register plans a registration.
-func (o *Office) register(ctx context.Context, p *recordPlan, s *ballotState, in *Registering) error {
+func (o *OfficeReader) register(ctx context.Context, p *recordPlan, s *ballotState, in *Registering) error {
 	if err := s.takesVoters(); err != nil {
 		return err
 	}
@@ -90,13 +90,13 @@ func (o *Office) register(ctx context.Context, p *recordPlan, s *ballotState, in
 }
 
 // voterState returns all registrations of a voter.
-func (o *Office) voterState(ctx context.Context, s *ballotState, voterID string) (election.VoterState, error) {
+func (o *OfficeReader) voterState(ctx context.Context, s *ballotState, voterID string) (election.VoterState, error) {
 	registrations, err := o.tallies.Registrations(ctx, s.ID, voterID)
 	return election.VoterIn(registrations, voterID), err
 }
 
 // refuseRevival refuses to replace a registration if that would make a withdrawn vote count again.
-func (o *Office) refuseRevival(ctx context.Context, s *ballotState, old *election.RegState) error {
+func (o *OfficeReader) refuseRevival(ctx context.Context, s *ballotState, old *election.RegState) error {
 	if old.Stands != election.ActionWithdraw {
 		return nil // avoids searching the roll for each record of a batch
 	}
@@ -262,7 +262,7 @@ func (s *ballotState) mayRegister(r *election.Registration) error {
 }
 
 // atDesk looks up a registration for which this node is the desk.
-func (o *Office) atDesk(s *ballotState, name string) (*election.RegState, error) {
+func (o *OfficeReader) atDesk(s *ballotState, name string) (*election.RegState, error) {
 	if s.Sealed != nil {
 		return nil, problem.Refuse(problem.ClassDenied, "cards-only", "the voter votes with the card, also on the casting page; a voter without one gets one from the registrar",
 			"the ballot is secret, so nobody votes for somebody else: the vote is encrypted on the voter's device").Try(problem.Vote)
@@ -301,7 +301,7 @@ func (o *Office) atDesk(s *ballotState, name string) (*election.RegState, error)
 }
 
 // vote plans a cast or an uncast at this desk.
-func (o *Office) vote(ctx context.Context, p *recordPlan, s *ballotState, a *Act) error {
+func (o *OfficeReader) vote(ctx context.Context, p *recordPlan, s *ballotState, a *Act) error {
 	r, err := o.atDesk(s, a.Voter)
 	if err != nil {
 		return err
@@ -364,7 +364,7 @@ func (o *Office) vote(ctx context.Context, p *recordPlan, s *ballotState, a *Act
 
 // citeFor sets the entries that a voter's record must cite, and those that must be confirmed for it
 // to be safe.
-func (o *Office) citeFor(p *recordPlan, s *ballotState, r *election.RegState) {
+func (o *OfficeReader) citeFor(p *recordPlan, s *ballotState, r *election.RegState) {
 	p.Voter, p.Stood, p.Reg, p.Commit, p.Proxy = r.VoterID, r.Stands, r.ID.String(), r.Commit, s.Holder(r.Registration)
 	p.cites(s.own, r.At)
 	p.Safe = append(p.Safe, records.Place(r.At))
@@ -391,7 +391,7 @@ func Replaceable(limit int) string {
 }
 
 // withdraw plans the end of a registration, either at the voter's desk or by the registrar.
-func (o *Office) withdraw(ctx context.Context, p *recordPlan, s *ballotState, a *Act) error {
+func (o *OfficeReader) withdraw(ctx context.Context, p *recordPlan, s *ballotState, a *Act) error {
 	r, err := s.voter(a.Voter)
 	if err != nil {
 		return err
@@ -429,7 +429,7 @@ func (o *Office) withdraw(ctx context.Context, p *recordPlan, s *ballotState, a 
 }
 
 // challenge plans the publication of a voter's objection to a desk vote.
-func (o *Office) challenge(ctx context.Context, p *recordPlan, s *ballotState, a *Act) error {
+func (o *OfficeReader) challenge(ctx context.Context, p *recordPlan, s *ballotState, a *Act) error {
 	code, err := election.ParseCode(a.Code)
 	if err != nil {
 		return problem.Refuse(problem.ClassUsage, "bad-code", "the code is on the slip that the voter got at the desk", "%v", err)

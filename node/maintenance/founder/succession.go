@@ -37,7 +37,7 @@ func ReadSuccession(ctx context.Context, o datadir.Options) (_ *Succession, err 
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, n.Close()) }()
-	return successionOf(ctx, n.Reader, ballots.NewElections(n.Reader, ballots.ElectionOptions{}))
+	return successionOf(ctx, n.Reader, ballots.NewOfficeReader(n.Reader, nil))
 }
 
 func successionOf(ctx context.Context, r *records.Reader, e ballots.Reader) (*Succession, error) {

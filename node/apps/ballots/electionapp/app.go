@@ -69,7 +69,10 @@ func (a *App) SetOutages(outages ballots.Outages) {
 	a.holds = &ballots.Holds{Data: a.host.Data, Outages: outages}
 }
 
-// Office returns the running node's ballots. If w is nil, they are read-only.
+// Reader returns the running node's ballots for queries.
+func (a *App) Reader() *ballots.OfficeReader { return a.Office(nil).OfficeReader }
+
+// Office returns the running node's ballots. If w is nil, they write only on the node's own behalf.
 func (a *App) Office(w records.Writer) *ballots.Office {
 	return ballots.NewElections(a.host.Reader, ballots.ElectionOptions{
 		Writer:    w,

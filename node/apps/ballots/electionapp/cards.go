@@ -29,7 +29,7 @@ func (a *App) ServeCards(o CardOptions) *casting.Server {
 	server := casting.Options{
 		Host:     a.host.Streams,
 		Genesis:  a.host.Genesis(),
-		Counts:   noticeCounts{casting.Counted(a.tally, held), a.Office(nil)},
+		Counts:   noticeCounts{casting.Counted(a.tally, held), a.Reader()},
 		Vouching: records.Counting(a.host.Live),
 		Entry:    held.Exact,
 		Writer:   a.host.Writer,
@@ -65,7 +65,7 @@ func (a *App) Voting(ctx context.Context) bool {
 	if livetally.Idle(a.tally) {
 		return false
 	}
-	all, err := a.Office(nil).List(ctx, ballots.ListBallots{}, nil)
+	all, err := a.Reader().List(ctx, ballots.ListBallots{}, nil)
 	return err != nil || slices.ContainsFunc(all, func(b ballots.ListedBallot) bool { return b.Official && b.Phase == election.PhaseOpen })
 }
 
@@ -74,7 +74,7 @@ func (a *App) CardPages(ctx context.Context) (pages []string) {
 	if livetally.Idle(a.tally) {
 		return nil
 	}
-	all, _ := a.Office(nil).List(ctx, ballots.ListBallots{}, nil) // the next check tries again
+	all, _ := a.Reader().List(ctx, ballots.ListBallots{}, nil) // the next check tries again
 	for _, b := range all {
 		if b.Phase == election.PhaseDefined || b.Phase == election.PhaseOpen {
 			pages = append(pages, registry.CardPages(registry.CardFilesOf(a.host.Data, b.First()))...)
@@ -84,7 +84,7 @@ func (a *App) CardPages(ctx context.Context) (pages []string) {
 }
 
 func (a *App) deleteSpentCodes(ctx context.Context) error {
-	err := registry.DeleteSpentCodes(ctx, a.host.Data, a.Office(nil))
+	err := registry.DeleteSpentCodes(ctx, a.host.Data, a.Reader())
 	if err != nil {
 		a.host.Log.Warn("cannot delete the codes of a closed ballot", "error", err)
 	}

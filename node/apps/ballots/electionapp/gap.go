@@ -70,7 +70,7 @@ func (a *App) announceGaps(ctx context.Context) {
 // the ledger yet.
 type noticeCounts struct {
 	casting.Counts
-	office *ballots.Office
+	office *ballots.OfficeReader
 }
 
 // Held implements [casting.Counts].

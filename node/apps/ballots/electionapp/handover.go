@@ -35,7 +35,7 @@ func Uncounted(all []ballots.ListedBallot) []ballots.ListedBallot {
 }
 
 func (a *App) openBallots(ctx context.Context) (work []change.Unfinished, err error) {
-	all, err := a.Office(nil).List(ctx, ballots.ListBallots{}, nil)
+	all, err := a.Reader().List(ctx, ballots.ListBallots{}, nil)
 	for _, b := range Uncounted(all) {
 		text := fmt.Sprintf("the ballot %q must be closed and counted", b.Title)
 		work = append(work, change.Unfinished{Text: text, Party: b.Registrar})
@@ -47,7 +47,7 @@ func (a *App) uncertifiedResults(ctx context.Context) (work []change.Unfinished,
 	if len(a.host.Genesis().Cosigners) == 0 {
 		return nil, nil // see unsignedMinutes
 	}
-	office := a.Office(nil)
+	office := a.Reader()
 	all, err := office.List(ctx, ballots.ListBallots{}, nil)
 	for _, b := range all {
 		if b.Official && b.Phase == election.PhaseClosed && lacksCertificate(ctx, office, b.ID) {
@@ -63,7 +63,7 @@ func (a *App) unsignedMinutes(ctx context.Context) (work []change.Unfinished, er
 	if g := a.host.Genesis(); len(g.Cosigners) > 0 || !ballots.OneParty(&g.Rules) {
 		return nil, nil
 	}
-	office := a.Office(nil)
+	office := a.Reader()
 	all, err := office.List(ctx, ballots.ListBallots{}, nil)
 	for _, b := range all {
 		switch {
@@ -79,7 +79,7 @@ func (a *App) unsignedMinutes(ctx context.Context) (work []change.Unfinished, er
 	return work, err
 }
 
-func lacksCertificate(ctx context.Context, office ballots.Elections, ballot record.ContentID) bool {
+func lacksCertificate(ctx context.Context, office ballots.Reader, ballot record.ContentID) bool {
 	_, err := office.Certificate(ctx, ballots.BallotQuestion{Ballot: ballot.String()}, nil)
 	refused, ok := errors.AsType[*problem.RefusedError](err)
 	return ok && refused.Reason == "no-certificate"
