@@ -125,13 +125,7 @@ func (r *summaryRun) addMeeting() error {
 // applyProceedings finds the items that were superseded or contradict earlier ones. If binding, they
 // lose their results.
 func (r *summaryRun) applyProceedings(binding bool) error {
-	p, err := NewProceedings(r.Opened, func(i int) (Disposal, error) {
-		return r.Opened[i].Disposal(r.Results[i], func(upTo *Place) ([]Decision, error) {
-			digest, err := r.Items[i].Document.Digest()
-			all, _ := r.Decisions(r.Results[i], digest, *cmp.Or(upTo, &r.Place))
-			return all, err
-		})
-	})
+	p, err := r.itemCounts().Proceedings(r.Opened)
 	if err != nil {
 		return err
 	}
@@ -156,6 +150,21 @@ func (r *summaryRun) applyProceedings(binding bool) error {
 		}
 	}
 	return nil
+}
+
+// itemCounts looks up the results that the summary has already counted.
+func (r *summaryRun) itemCounts() ItemCounts {
+	index := func(d *Definition) int {
+		return slices.IndexFunc(r.Items, func(s ItemSummary) bool { return s.Ballot == d.ID })
+	}
+	return ItemCounts{
+		Closed: func(item *Item) (*Result, error) { return r.Results[index(item.Definition)], nil },
+		Decisions: func(result *Result, upTo *Place) ([]Decision, error) {
+			digest, err := r.Items[index(result.Definition)].Document.Digest()
+			all, _ := r.Decisions(result, digest, *cmp.Or(upTo, &r.Place))
+			return all, err
+		},
+	}
 }
 
 // void removes the item's result.

@@ -124,23 +124,15 @@ func (t *tallier) proceedings(item *election.Definition) (*election.Proceedings,
 		return nil, err
 	}
 
-	p, err := election.NewProceedings(log.Items, func(i int) (election.Disposal, error) { return t.disposal(&log.Items[i]) })
+	counts := election.ItemCounts{
+		Closed: func(item *election.Item) (*election.Result, error) { return t.closed(item.Definition.ID) },
+		Decisions: func(r *election.Result, upTo *election.Place) ([]election.Decision, error) {
+			digest, err := t.digest(r)
+			decisions, _ := t.index.Decisions(t.graph, r, digest, upTo)
+			return decisions, err
+		},
+	}
+	p, err := counts.Proceedings(log.Items)
 	t.meetings[*item.Item] = p
 	return p, err
-}
-
-func (t *tallier) disposal(item *election.Item) (election.Disposal, error) {
-	if item.Closing == nil || item.Stopped {
-		return item.Disposal(nil, nil)
-	}
-	closed, err := t.closed(item.Definition.ID)
-	if err != nil {
-		return election.Disposal{}, err
-	}
-
-	return item.Disposal(closed, func(upTo *election.Place) ([]election.Decision, error) {
-		digest, err := t.digest(closed)
-		decisions, _ := t.index.Decisions(t.graph, closed, digest, upTo)
-		return decisions, err
-	})
 }

@@ -18,36 +18,57 @@ type disposalKey struct {
 	superseded, followed bool
 }
 
-// disposal returns what became of an opened item. It is cached like the result.
-func (o *OfficeReader) disposal(ctx context.Context, item *election.Item) (d election.Disposal, err error) {
-	if item.Closing == nil || item.Stopped {
-		return item.Disposal(nil, nil)
+// itemCounts looks up the counts of a meeting's items in the live tally.
+func (o *OfficeReader) itemCounts(ctx context.Context) election.ItemCounts {
+	return election.ItemCounts{
+		Closed: func(item *election.Item) (*election.Result, error) {
+			s, err := o.loadState(ctx, item.Definition.ID.String(), nil)
+			if err != nil {
+				return nil, err
+			}
+			return s.closed, nil
+		},
+		Decisions: func(r *election.Result, upTo *election.Place) ([]election.Decision, error) {
+			return o.decisionsOn(ctx, r, upTo)
+		},
+		Cached: func(item *election.Item, compute computeDisposal) (election.Disposal, error) {
+			return o.cachedDisposal(ctx, item, compute)
+		},
 	}
-	id, v := item.Definition.ID, o.meetings
-	course, err := o.tallies.Course(ctx, id)
+}
+
+// computeDisposal counts an item, and returns its disposal and the result behind it.
+type computeDisposal = func() (election.Disposal, *election.Result, error)
+
+// cachedDisposal returns an item's disposal, and caches it once it is final.
+func (o *OfficeReader) cachedDisposal(ctx context.Context, item *election.Item, compute computeDisposal) (election.Disposal, error) {
+	course, err := o.tallies.Course(ctx, item.Definition.ID)
 	if err != nil {
-		return d, err
+		return election.Disposal{}, err
 	}
 	marks, cacheable := o.marksOf(item.Definition, course)
-	key := disposalKey{id, marks, item.Superseded != nil, item.Followed != nil}
-	v.mu.Lock()
-	d, known := v.disposals[key]
-	v.mu.Unlock()
+	key := disposalKey{item.Definition.ID, marks, item.Superseded != nil, item.Followed != nil}
+
+	cache := o.meetings
+	cache.mu.Lock()
+	d, known := cache.disposals[key]
+	cache.mu.Unlock()
 	if cacheable && known {
 		return d, nil
 	}
 
-	s, err := o.loadState(ctx, id.String(), nil)
-	if err != nil {
+	d, r, err := compute()
+	if err != nil || r == nil {
 		return d, err
 	}
-	d, err = item.Disposal(s.closed, func(upTo *election.Place) ([]election.Decision, error) { return o.decisionsOn(ctx, s.closed, upTo) })
-	if err == nil && s.closed != nil && s.worth != Provisional && !d.Late && (d.Void || s.closed.Known()) {
-		v.mu.Lock()
-		defer v.mu.Unlock()
-		v.disposals[key] = d
+
+	confirmed := o.tallies.Certainty(*r.Close) != Provisional
+	if confirmed && !d.Late && (d.Void || r.Known()) {
+		cache.mu.Lock()
+		cache.disposals[key] = d
+		cache.mu.Unlock()
 	}
-	return d, err
+	return d, nil
 }
 
 // decisionsOn returns the decisions about a closed ballot, including those that are not confirmed yet.
@@ -70,14 +91,15 @@ func (o *OfficeReader) decisionsOn(ctx context.Context, r *election.Result, upTo
 // proceedingsOf derives the wording of a meeting's motions. It also marks the items that contradict
 // earlier ones as invalid, and superseded ones as stopped.
 func (o *OfficeReader) proceedingsOf(ctx context.Context, items []election.Item) (*election.Proceedings, error) {
-	p, err := election.NewProceedings(items, func(i int) (election.Disposal, error) { return o.disposal(ctx, &items[i]) })
+	counts := o.itemCounts(ctx)
+	p, err := counts.Proceedings(items)
 	if err != nil {
 		return nil, err
 	}
 	for i := range items {
 		item := &items[i]
 		if item.Superseded != nil {
-			d, err := o.disposal(ctx, item)
+			d, err := counts.Disposal(item)
 			if err != nil {
 				return nil, err
 			}
