@@ -45,7 +45,9 @@ func (r *run) awaitIdle() error {
 	const sample = 3 * time.Second
 
 	idle := sample / 20
-	if _, ok := r.system.(*comet); ok { // without its pauses, it polls for work
+	if _, ok := r.system.(*comet); ok {
+		// The benchmark turns off CometBFT's pauses, so it polls for work and uses processor time
+		// even when idle.
 		idle = sample / 2
 	}
 

@@ -161,8 +161,9 @@ func growLedger(entries uint64) (records int, heapPerEntry float64, err error) {
 		after, err := g.grow(entries)
 
 		heapPerEntry = (after - before) / float64(entries-entries/4)
-		// Leave out one record, because the fork that is added later may dispute the last party's
-		// view of the ballot.
+		// Report one record fewer than are confirmed. forkOfflineParty later forks the last party's
+		// log at its newest entry. That entry may be a record (the party's view of the ballot),
+		// which then becomes disputed.
 		records = int(g.live.Events().Confirmed) - 1
 		return err
 	})

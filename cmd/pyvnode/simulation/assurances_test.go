@@ -54,7 +54,8 @@ var assurances = []assurance{
 	{"the annual report agrees with the bank", (*world).officeWithSavings, (*machine).saysBankAgrees, (*machine).bankAgrees},
 }
 
-// outsidersAssurances are those of people who need not trust the parties. They are asked after the others.
+// outsidersAssurances lists the statements relied on by people who should not have to trust the
+// parties, such as voters and auditors. They are checked after those in the table assurances.
 var outsidersAssurances = []assurance{
 	{"the ledger has the vote that a phone can prove", (*world).officeWithProofs, (*machine).saysVoteKept, (*machine).voteIsKept},
 	{"the ledger has the result that a phone showed", (*world).officeWithProofs, (*machine).saysResultKept, (*machine).resultIsKept},
@@ -115,8 +116,10 @@ func (w *world) askAtOnce() []question {
 	return slices.DeleteFunc(w.questions(assurances, outsidersAssurances), func(q question) bool { return q.ask() == nil })
 }
 
-// askAndSettle is like askAtOnce, for a moment at which the model is complete. It includes the slow
-// questions, and then lets the nodes settle. If all parties run, every answer must become known.
+// askAndSettle checks every assurance, including the slow ones, and then waits until the nodes
+// agree. If all parties are running, it also repeats each question that a node answered with "not
+// known" until the answer is definite. Call it only when the model has recorded everything that the
+// nodes have done.
 func (w *world) askAndSettle() {
 	defer w.rest()()
 
@@ -170,7 +173,8 @@ func (w *world) intactOffice() []*machine { return only(w.office, !w.office.isDa
 
 func (w *world) officeAtRest() []*machine { return only(w.office, w.atRest && !w.office.isDamaged()) }
 
-// ownNodes returns the office and the running partners, unless those may still run the earlier release.
+// ownNodes returns the office and its running partners. In an upgrade test it returns only the
+// office, because the partners may still be running the earlier release.
 func (w *world) ownNodes() []*machine {
 	nodes := w.theOffice()
 	for _, m := range w.partners {

@@ -49,7 +49,9 @@ func (w *world) auditorReads() bool {
 	return w.auditor != nil && (w.observer == nil || w.facts[observerFact] == admitted)
 }
 
-// theAuditor leaves the auditor out while a party is stopped, because a check waits 15 seconds for it.
+// theAuditor returns a list with the auditor's machine, or nil if the auditor should not be asked
+// now. The auditor is asked only if they may read the ledger, the model is up to date, and all
+// parties are running. Their "check" command would wait 15 seconds for a stopped party.
 func (w *world) theAuditor() []*machine {
 	return only(w.auditor, w.atRest && w.auditorReads() && w.allRun())
 }
@@ -113,7 +115,9 @@ func (m *machine) saysSynced() (answer, string) {
 	return notKnown, out.String()
 }
 
-// partiesAnswer is "no" if no party can have answered, so that nothing shows a copy to be up to date.
+// partiesAnswer returns the model's answer to whether a node has found its ledger up to date. That
+// is "no" while the parties' processes are suspended, because a node can only find out by asking a
+// party. Otherwise it is "yes".
 func (m *machine) partiesAnswer() answer { return yesIf(!m.w.hanging) }
 
 // hang freezes the parties' machines while the auditor's node is connected to them. Each question then
@@ -127,7 +131,9 @@ func (w *world) hang([]string) {
 	w.hanging = true
 	for _, q := range w.questions(outsidersAssurances) {
 		if q.m == w.auditor {
-			_ = q.ask() // it cannot know
+			// While the parties are suspended, "not known" is an acceptable reply, so ignore the
+			// error. A wrong reply still fails the test.
+			_ = q.ask()
 		}
 	}
 	w.hanging = false

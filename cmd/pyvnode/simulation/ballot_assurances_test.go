@@ -13,7 +13,8 @@ func (w *world) officeWithVote() []*machine {
 	return only(w.office, vote != nil && vote.network == w.network && w.phoneReads())
 }
 
-// saysVoteSafe asks the routes from which the voting page takes its words.
+// saysVoteSafe asks the node whether the phone's last vote is safe or, once the vote is final,
+// whether it was counted. It uses the same HTTP routes as the voting page.
 func (m *machine) saysVoteSafe() (answer, string) {
 	w := m.w
 	var card struct {
@@ -114,7 +115,9 @@ func (m *machine) saysNoVotesLost() (answer, string) {
 	return yesIf(!slices.Contains(t.Caveats, caveat{"restored"})), words
 }
 
-// noVotesLost allows a notice after any rollback, because the node cannot know that it was harmless.
+// noVotesLost returns the model's answer to whether the newest ballot has lost no votes. After a
+// rollback, a node may warn of lost votes even if none were lost, because it cannot tell. The model
+// accepts any reply in that case.
 func (m *machine) noVotesLost() answer {
 	w := m.w
 	title := w.newestBallot()

@@ -9,8 +9,9 @@ import (
 	"strings"
 )
 
-// saysBookClean is "not known" if the check has left out the imported statements. Between events, the
-// treasurer then runs the command that it names.
+// saysBookClean runs "book check", and returns "yes" if it finds nothing. If the check has skipped
+// the imported bank statements, the answer is "not known", and the output suggests a command that
+// checks them. saysBookClean runs that command, unless a simulation event is still in progress.
 func (m *machine) saysBookClean() (answer, string) {
 	out := m.reply("book", "check", book)
 	if out.err != nil {
@@ -68,7 +69,9 @@ func reconciliationsIn(report []byte) []reconciliation {
 	}](report).Annual.Reconciliations
 }
 
-// saysBankAgrees is "yes" only if the report names no entry that makes a difference.
+// saysBankAgrees asks the annual report whether the newest savings account agrees with its bank
+// statement. The answer is "yes" only if the report says so, and also lists no reconciling items,
+// such as a cheque that has not cleared.
 func (m *machine) saysBankAgrees() (answer, string) {
 	out := m.reply(annualReport...)
 	if out.err != nil {

@@ -162,8 +162,9 @@ func (w *world) checkSafeguards(m *machine) {
 	}
 }
 
-// checkNotices requires that the parties have settled all doubts and have no grave warning. They then show
-// only signed notices.
+// checkNotices checks that no party still suspects that it has lost records, and that none has a
+// grave warning unless a party has cheated. It also checks that each party warns of lost votes in
+// the current ballot exactly if the model says that a restore was announced in that ballot.
 func (w *world) checkNotices() {
 	title := w.currentBallot()
 	for _, m := range w.parties() {

@@ -2,8 +2,10 @@
 // nodes, a relay, a certificate authority and a mail server on loopback, and compares the nodes with
 // a model after each event. Nodes and commands are child processes, so crashes are real.
 //
-// It checks their data once they have settled, and their words at once: no assurance of a node, an
-// auditor or a member's phone may contradict the model.
+// There are two kinds of check. An invariant is a condition on the nodes' stored data, and is
+// checked once the nodes have caught up with each other. An assurance is a statement to a user,
+// such as "your vote is safe", from a node, an auditor's check or a member's phone. Assurances are
+// checked immediately, because they must never contradict the model, even briefly.
 //
 // Every sequence is valid: an event first brings about what it needs, such as a running node. So
 // sequences can be generated, shortened and replayed as plain text. Keys and timing differ between

@@ -44,7 +44,7 @@ func (m *machine) tryHint(hint string, flags ...string) output {
 	return m.exec(append(commandIn(hint), flags...)...)
 }
 
-// hint returns the hint of the warning with a reason, or "".
+// hint returns the hint of the first warning whose Reason equals reason, or "" if there is none.
 func (s status) hint(reason string) string {
 	if i := slices.IndexFunc(s.Warnings, func(w health.Warning) bool { return w.Reason == reason }); i >= 0 {
 		return s.Warnings[i].Hint
@@ -73,8 +73,9 @@ func (m *machine) endWait() {
 	m.follow(m.status().hint("not-writing"))
 }
 
-// answerDoubt answers a node's question whether it has lost records, if it asks. The hint names only the
-// command for an operator who is sure that nothing was lost.
+// answerDoubt acts as the operator of a node which warns that it may have lost records, and tells
+// the node whether it has. It does nothing if there is no such warning. The warning's hint gives
+// only the command for "nothing was lost", so the command for a loss is written out here.
 func (m *machine) answerDoubt(lost bool) {
 	switch hint := m.status().hint(health.MayHaveLost); {
 	case hint == "":

@@ -26,9 +26,12 @@ import (
 	"pyvnode/node/maintenance/stores"
 )
 
-// invariants must hold once the nodes have settled after an event. They are about data, on which nodes work
-// in the background, so a check is repeated until it passes. The nodes' words are checked as assurances.
-// Checks that belong to one event, such as the report of a restore, are in that event.
+// invariants lists the conditions that the nodes' data must meet after every event. Nodes update
+// their data in the background, so each check is retried until it passes.
+//
+// Two kinds of check are elsewhere. The table assurances checks the statements that nodes make to
+// users. A check that concerns only one event, such as the report of a restore, is in that event's
+// function.
 var invariants = []struct {
 	name    string
 	applies func(*world) bool

@@ -52,8 +52,10 @@ func deniedUnless(doubtful bool) answer {
 	return no
 }
 
-// noteIsConfirmed allows for a node that has yet to hear of the confirmation. A node that has gone back
-// must warn of that for as long as it is paused.
+// noteIsConfirmed returns the model's answer to whether the newest confirmed note is confirmed. It
+// accepts any reply from a node that may not have received the confirmation yet, including one that
+// is catching up after a rollback. While a rolled-back node is still paused, though, it must not
+// deny the confirmation without a warning.
 func (m *machine) noteIsConfirmed() answer {
 	catchingUp := m.rolledBack && m.process != nil && m.status().Paused == ""
 	if m.knownNotes < len(m.w.confirmed) || catchingUp {
@@ -124,8 +126,11 @@ func (m *machine) saysBackupHolds() (answer, string) {
 	return yes, "doctor has no warning about it"
 }
 
-// backupHolds restores the backup that would survive the loss of the office's disk. Doctor has further
-// reasons to warn, such as a failed attempt, so it must accept only a backup that was just made.
+// backupHolds returns the model's answer to whether the backup could restore the office after the
+// loss of its disk. It finds out by restoring the backup as a test.
+//
+// The answer is "yes" only right after a backup was made. For an older backup that works, any reply
+// is accepted, because "doctor" may have other reasons to warn, such as a failed attempt since.
 func (m *machine) backupHolds() answer {
 	w := m.w
 	if w.strayBackup {

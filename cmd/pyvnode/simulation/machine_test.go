@@ -50,7 +50,8 @@ func (m *machine) startNode() {
 	m.spawn(args...)
 }
 
-// start starts those of the nodes that are stopped, questions them, and waits until they can write.
+// start starts each of the given nodes that is stopped. If it started any, it checks the assurances
+// at once, and then waits until the running nodes can write.
 func (w *world) start(nodes ...*machine) {
 	started := false
 	for _, m := range nodes {

@@ -232,7 +232,8 @@ type tally struct {
 	}
 }
 
-// votes returns one option for each vote.
+// votes returns the votes on the first question as a string with one option ID per vote. For
+// example, "aab" means two votes for option a and one for option b.
 func (t tally) votes() (votes string) {
 	for _, option := range t.Document.Questions[0].All.Options {
 		votes += strings.Repeat(option.ID, option.Number)

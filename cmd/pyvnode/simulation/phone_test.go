@@ -44,7 +44,7 @@ func (v *phoneVote) cardPath() string {
 // savedProof identifies a signed entry. entry is nil if the site showed a result without a proof.
 type savedProof struct {
 	entry *ledger.Entry
-	vote  *phoneVote // in the same ballot
+	vote  *phoneVote // the phone's vote in the ballot that the proof is about
 	lost  bool
 }
 
@@ -132,7 +132,9 @@ func openLeaf(leaf []byte) *ledger.Entry {
 	return entry
 }
 
-// noteLosses compares the phone with the facts that are left after a rollback.
+// noteLosses updates the model after a rollback, given the facts that survived it. It marks the
+// phone's vote and saved proofs as lost if the rollback undid them, and records which ballots have
+// lost votes.
 func (w *world) noteLosses(left facts) {
 	lacks := func(v *phoneVote) bool { return !strings.Contains(left[fact{kindVotes, v.title}], v.option) }
 	if v := w.phone.vote; v != nil && lacks(v) {
@@ -216,7 +218,9 @@ func (w *world) lostProof() *savedProof {
 	return nil
 }
 
-// officeWithLostProof returns the office unless it has been replaced since the loss.
+// officeWithLostProof returns the running office if the phone holds a proof of an entry that a
+// rollback has lost. It returns nil otherwise, and also if the parties have moved to a new network
+// since the phone voted.
 func (w *world) officeWithLostProof() []*machine {
 	p := w.lostProof()
 	return only(w.office, w.officeRuns() && p != nil && p.vote.network == w.network)

@@ -20,7 +20,10 @@ func (w *world) putBack(args []string) {
 	nodes := w.parties()[:n]
 	everybody := n == len(w.parties())
 
-	// Several parties end each other's pause, so their auditor must not have seen what they lose.
+	// watched says whether the auditor gets to see the vote that is about to be rolled back. If
+	// there are several parties and all roll back, they confirm each other's logs and resume
+	// writing without waiting for the auditor. Their new entries would conflict with the auditor's
+	// copy, so in that case the auditor must not see the vote.
 	watched := w.auditorReads() && (n == 1 || !everybody)
 	if w.auditor != nil && !watched {
 		w.auditor.stop()
@@ -59,7 +62,8 @@ func (w *world) putBack(args []string) {
 	w.askAtOnce() // the pauses have ended, but the operator has not answered yet
 
 	w.reportLosses(nodes, lost)
-	w.backUp(nil) // the last one may have entries that were lost
+	// Make a new backup, because the previous one may hold entries that the rollback has discarded.
+	w.backUp(nil)
 }
 
 // snapshotsOf copies the data directories of parties, which are all stopped for that time.
@@ -132,7 +136,9 @@ func (w *world) rewrite(args []string) {
 	w.awaitAnswers(w.questions(outsidersAssurances))
 }
 
-// useCopies stops the office, and gives it another folder and the auditor a copy of theirs, until undo is called.
+// useCopies lets a test run on throwaway data. It stops the office and switches it to the data
+// directory officeData. It also switches the auditor to a copy of the auditor's own directory.
+// Calling undo brings back both real directories, and the model as it was.
 func (w *world) useCopies(officeData string) (undo func()) {
 	w.office.stop()
 	before := *w.model

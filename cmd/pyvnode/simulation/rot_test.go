@@ -14,7 +14,7 @@ import (
 
 // rot is damage to the entries of a ledger, which an audit must find.
 type rot struct {
-	seen bool // a read of the node has failed
+	seen bool // the node has tried to read the damaged data, so it must know of the damage
 }
 
 // finishedRebuild is a rebuild whose report has yet to be checked.

@@ -78,8 +78,9 @@ func pairSequences() map[string]string {
 	return pairs
 }
 
-// furnish gives every assurance a subject, in a network of at least the given number of parties. All of it
-// is newer than the last backup.
+// furnish creates something for the assurances to ask about: an auditor, a reconciled savings
+// account, a note, a closed ballot and an open one. It first grows the network to at least args[0]
+// parties. It asks for no backup afterwards, so a restore has to cope with newer records.
 func (w *world) furnish(args []string) {
 	w.growTo(must(strconv.Atoi(args[0])))
 	w.appointAuditor(nil)

@@ -60,7 +60,9 @@ func (m *machine) backUpTo(dir string, flags ...string) (err error) {
 	return err
 }
 
-// backUpByHand makes a backup, which doctor must accept if it is for the keys in the settings.
+// backUpByHand runs the backup command, as an operator would. If the backup is encrypted to the
+// recipients that the node's settings name, it records that "doctor" must now have no warning about
+// backups. Upgrade tests are exempt from that.
 func (w *world) backUpByHand([]string) {
 	w.backUp(nil)
 	recipients := w.facts[fact{kindSetting, settings.BackupRecipients}]
@@ -84,8 +86,9 @@ func (w *world) backUp(flags []string) {
 	}
 }
 
-// catchUpBackup makes a backup at the last moment, if the old one cannot restore a working node. Until
-// then, doctor must warn.
+// catchUpBackup makes a new backup if the existing one could not restore a working node, for
+// example because it holds a retired key. Events call it only just before they need the backup.
+// Until then the backup stays outdated, which lets the assurances test what "doctor" says about it.
 func (w *world) catchUpBackup() {
 	if w.backupDue {
 		w.replug()
