@@ -70,8 +70,12 @@ func (r *recount) add(ctx context.Context, inside func(ledger.Citation) bool) er
 	return nil
 }
 
-// hasDependencies reports whether an entry's ambiguous dependencies are counted, comparing their
-// hashes. A dependency is ambiguous if its position is disputed, or if e is on a side branch.
+// hasDependencies reports whether the entries that e depends on have been counted. main says
+// whether e is on its log's main branch.
+//
+// It checks only dependencies for which a fork may have put several entries at one position, and
+// tells those apart by hash. These are the citations of disputed positions and, if e is on a side
+// branch, all of its dependencies. [marks.Counter.Add] checks the rest.
 func (r *recount) hasDependencies(e *count.Entry, main bool) bool {
 	prev := ledger.Citation{Origin: e.Origin, Seq: e.Seq - 1, Hash: e.Prev}
 	if !main && e.Seq > 0 && !r.countedIn(r.counter, prev) {

@@ -45,8 +45,9 @@ type Duty struct {
 	// Unbacked reports that an event is backed in the domain, but not in the past of the cosigner's
 	// newest entry.
 	Unbacked bool
-	// Lacking explains Unbacked. It lists the other cosigners that vouch for the event in the
-	// domain, but not yet in the past of this cosigner's newest entry.
+	// Lacking says whom this cosigner still has to cite if Unbacked is set. It lists the other
+	// cosigners that have vouched for the event, but only in entries that are not yet in the causal
+	// past of this cosigner's newest entry.
 	Lacking []ledger.Origin
 }
 

@@ -57,8 +57,9 @@ func GiveAll(dir string) error {
 	})
 }
 
-// IsLeftToRoot reports whether this process runs as root and dir belongs to root, while the path like
-// belongs to another user. Files that the process creates in dir would then stay root's.
+// IsLeftToRoot reports whether files that this process creates in dir would stay owned by root,
+// although they should belong to the owner of the path given as "like". That is the case if the
+// process runs as root, root owns dir, and another user owns that path.
 func IsLeftToRoot(dir, like string) bool {
 	var is, want unix.Stat_t
 	return os.Geteuid() == 0 && unix.Stat(dir, &is) == nil && unix.Stat(like, &want) == nil && is.Uid == 0 && want.Uid != 0

@@ -5,8 +5,8 @@ package election
 type ItemCounts struct {
 	// Closed returns the result of an item's valid close, or nil if it has none.
 	Closed func(item *Item) (*Result, error)
-	// Decisions returns the decisions about a result that count up to an entry, or all of them if upTo
-	// is nil.
+	// Decisions returns the valid decision records about the result r. If upTo is not nil, it
+	// returns only those in the causal past of that entry.
 	Decisions func(r *Result, upTo *Place) ([]Decision, error)
 	// Cached is optional. It returns an item's disposal from a cache, and calls compute on a miss.
 	Cached func(item *Item, compute func() (Disposal, *Result, error)) (Disposal, error)

@@ -150,8 +150,9 @@ func (a *ballotAuthor) asCarrier() {
 	}
 }
 
-// asCosigner adds the entries that a cosigner could write to the options: a view of the closings that
-// it has not viewed yet, and a witness entry that attests something new about a vote.
+// asCosigner offers the entries that a cosigner could write as its next step. There are two. A view
+// responds to each closing (the announced end of the ballot) to which the cosigner has not
+// responded yet. A witness entry says that the cosigner has newly seen a vote, or seen it backed.
 func (a *ballotAuthor) asCosigner() {
 	honest := !a.Parties[a.party].Byzantine
 	unviewed := a.draft.Past & a.closings &^ a.draft.Views

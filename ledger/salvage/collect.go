@@ -145,9 +145,13 @@ func (c *collector) addCopy(ctx context.Context, source Source) error {
 // comparedLog says how a log in a copy relates to the known entries. Each number counts entries from the
 // beginning of the log.
 type comparedLog struct {
-	size        uint64
-	shared      uint64 // entries up to the last one that has the known hash
-	trusted     uint64 // entries up to the last one that has the known hash, or is not in doubt
+	size uint64
+	// shared counts up to the copy's last entry whose hash matches the one that the salvage already
+	// knows for that position.
+	shared uint64
+	// trusted is like shared, but also counts up to the last entry that is not in doubt. An entry
+	// is in doubt if the node was rolled back after writing it, and so may have replaced it.
+	trusted     uint64
 	contradicts bool
 }
 

@@ -20,7 +20,9 @@ import (
 
 // citationState tracks which entries this node's log has cited.
 type citationState struct {
-	news map[ledger.Origin]uint64 // logs with uncited entries, each with its value from the map last
+	// news holds the logs that have entries which this node has not cited yet. Each value is a copy
+	// of last[origin], so that the log that has waited longest can be cited first.
+	news map[ledger.Origin]uint64
 	last map[ledger.Origin]uint64 // size of this node's log when each log was last cited
 	to   map[ledger.Origin]uint64 // number of each log's entries covered by the citations so far
 }

@@ -42,10 +42,13 @@ func (s *Store) Gone(ctx context.Context, older, newer *Held) iter.Seq2[HeldEntr
 	return s.difference(ctx, older, newer)
 }
 
-// Kept yields, in canonical order, the disputed entries that are on the main branch because they
-// arrived before the evidence. The given view covers only those that are reachable from undisputed
-// entries. The rest are only this node's record of what was once undisputed. An error ends the
-// sequence.
+// Kept yields the entries that this node stored before it learned that their log had forked, and
+// that the fork has made disputed. For each log that is frozen in the snapshot now, these are the
+// entries on its main branch from the fork onwards. They come in canonical order, and an error ends
+// the sequence.
+//
+// Kept yields all of them, even those that no undisputed entry cites, directly or indirectly. Such
+// entries are not part of the snapshot, and other nodes may not have them.
 func (s *Store) Kept(ctx context.Context, now *Held) iter.Seq2[HeldEntry, error] {
 	return func(yield func(HeldEntry, error) bool) {
 		m := s.NewMerge()

@@ -110,7 +110,9 @@ func (x *branchCache) frozen(o ledger.Origin) {
 
 // frozenCitations holds one log's newest citation of each frozen log.
 type frozenCitations struct {
-	covers int // newest is complete for frozen logs whose branchCache number is below this
+	// covers is the number of logs that were known to be frozen when this log was scanned. Only
+	// citations of those logs are in newest, so a log that is frozen later needs a new scan.
+	covers int
 	newest map[ledger.Origin]madeCitation
 }
 

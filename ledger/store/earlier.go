@@ -183,9 +183,10 @@ func (d *draft) compareWith(ctx context.Context, ledgers []Earlier) error {
 			}
 			i := slices.IndexFunc(refs, func(at Ref) bool {
 				party := e.genesis.Names(at.Origin) && !e.Disputed(at)
-				// The same content in any party's log is a duplicate here, even for a ballot or
-				// vote. Ballots end with their network, so no party needs its own copy of their
-				// records.
+				// A record is a duplicate if any party's log in the earlier network has the same
+				// content. Within one network, ballots and votes are exempt from that, so that a
+				// party can publish its own copy. That exemption is not needed here, because a
+				// ballot cannot continue after its network has ended.
 				return party && key == d.contentKey || d.yieldsTo(at.Origin == e.Own, party)
 			})
 			switch {

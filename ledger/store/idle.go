@@ -25,8 +25,9 @@ type IdleMark struct {
 
 type savedIdle struct {
 	Inputs ledger.Hash
-	// Heads holds the newest entry of each log. Inputs reflects only how many records there were,
-	// so the heads are needed to check that the ledger still has the same records.
+	// Heads holds the newest entry of each log at the time of saving. The hash in Inputs covers the
+	// number of records, but not their content. So the heads are needed to detect a ledger that has
+	// as many records as before, but different ones.
 	Heads []ledger.Citation
 }
 

@@ -109,8 +109,9 @@ func (l *Listing) Since(old *Listing) (tail uint64, inserted []uint64) {
 		case !known && position < tail:
 			inserted = append(inserted, position)
 		case known && position >= tail:
-			// The side-branch entry had no anchor, so it was at the end of the old listing. New
-			// entries that are not higher have been listed before it since.
+			// This side-branch entry was last in the old listing, because no indexed entry had a
+			// greater height. New entries may since have been placed before it. Report those as
+			// inserted, and move tail past the side-branch entry, which is not new.
 			for ; tail < position; tail++ {
 				inserted = append(inserted, tail)
 			}

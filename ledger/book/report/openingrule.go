@@ -136,9 +136,12 @@ func (o *Opening) avoidOverdraft(w *WantedOpening) {
 type dayReading int
 
 const (
-	// usualReading takes the first day of a month or financial year to mean the start of that day. It
-	// takes the last day to mean its end, if there are earlier movements. Otherwise the fact includes
-	// only those movements of its day that were imported after an earlier movement.
+	// usualReading guesses from the date whether a stated balance includes that day's movements. On
+	// the first day of a month or financial year, it includes none of them. On the last day, it
+	// includes all of them, provided that the account also has movements on earlier days.
+	//
+	// In any other case, it includes a movement of that day only if the movement was imported from
+	// a bank statement, and was entered after one that cleared on an earlier day.
 	usualReading dayReading = iota
 	startOfDay
 	endOfDay

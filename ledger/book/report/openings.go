@@ -136,8 +136,9 @@ func (c *Clearing) Openings(also map[record.ContentID]book.Date) map[record.Cont
 	carried := r.readEntries()
 	for note, before := range c.v.HeldNotes() {
 		o := r.of(note.Account)
-		// If the fund's first opening entry follows this note, the entry was derived from the notes,
-		// and is not the balance that was first stated.
+		// f.first should be the balance that the treasurer first stated, and so far it comes from
+		// the fund's first opening entry. If that entry was written after this note, its amount was
+		// only calculated from the notes. Clear f.first then, so that a note can set it.
 		if f := o.Of(note.Fund); !f.first.Noted && f.firstEntry >= before {
 			f.first = Fact{}
 		}

@@ -141,8 +141,10 @@ func (r *Review) compareEntries(assertion int) {
 
 	// An earlier statement whose lines cancel out extends the book without a new opening balance.
 	onlyEarlier := start < a.Date && !slices.ContainsFunc(added, func(p Posting) bool { return p.Day >= start })
-	// Statements of earlier months may be imported in any order, so allow added movements up to the
-	// date of the stated balances.
+	// The treasurer may import old bank statements in any order, so a movement that was added later
+	// need not be older than all those that were reconciled. If the opening entries were adjusted
+	// too, accept added movements up to the latest date of an opening balance, but not beyond the
+	// date of the reconciliation.
 	if o := r.Openings[a.Account]; o != nil && o.Noted && reopened {
 		start = max(start, min(o.horizon, a.Date))
 	}

@@ -56,9 +56,12 @@ func (r *fundReplay) advanceOpenings() {
 	r.flows = slices.Concat(first, middle, last)
 }
 
-// precedesFact reports whether a flow is income that was entered after an opening balance, but is
-// already included in that balance. If the only stated balance is a statement's total, fund changes
-// and corrected entries do not qualify, because a total says nothing about funds.
+// precedesFact reports whether f is income that a stated opening balance already includes: it was
+// entered after the opening entry, but is dated early enough to be part of that balance.
+//
+// A fund may have no stated balance of its own, but only the remainder of a bank statement's total.
+// That total does not show which fund the money belonged to. So in that case, transfers between
+// funds and entries that replace another entry do not qualify.
 func (r *fundReplay) precedesFact(o *Opening, f *fundFlow) bool {
 	t := r.v.Body(f.transaction)
 	of := o.byFund[f.cell.Fund]

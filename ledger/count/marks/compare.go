@@ -56,9 +56,11 @@ func (c *Counter) mainMarks(o ledger.Origin) []uint64 {
 	return all
 }
 
-// Ahead reports whether c may confirm more entries than other, now or after the same entries are
-// added to both. c must have the larger domain. It is ahead if it records that a cosigner has seen an
-// entry backed, while in other that cosigner has not, and the entry is not confirmed.
+// Ahead reports whether c may confirm an entry that other does not, either now or after the same
+// entries are added to both. c must have counted every entry that other has.
+//
+// An entry is confirmed once a quorum of cosigners has seen that it is backed. So c is ahead if,
+// for an entry that other has not confirmed, c knows of such a cosigner and other does not.
 func (c *Counter) Ahead(other *Counter) bool {
 	for _, ch := range c.Chains {
 		for cosigner, end := range ch.Best {

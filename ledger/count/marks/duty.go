@@ -47,8 +47,9 @@ func (c *Counter) ownCoverage() *coverage {
 	return new(coverage)
 }
 
-// SeenBacked returns how many entries of a log's main branch are backed in the past of the newest
-// entry of the cosigner that was passed to [Counter.Follow]. The result is at most entries.
+// SeenBacked returns how many entries of the log o the followed cosigner has seen to be backed by a
+// quorum; see [Counter.Follow]. A cosigner has seen everything in the causal past of its newest
+// entry. Only the log's main branch is counted, and the result is capped at the argument entries.
 func (c *Counter) SeenBacked(o ledger.Origin, entries uint64) uint64 {
 	n, ok := c.mainOf(o)
 	if c.own < 0 || !ok {

@@ -28,9 +28,12 @@ func (x *Index) Tip(g *count.Graph, domain *count.Set, office ledger.Origin) (ti
 	return ends[0], true
 }
 
-// UsualEntry returns the entry as of which parties summarise a meeting or a single ballot (rule M12).
-// newest must be its summary as of tip, the result of [Index.Tip]. Once it has ended, the usual entry
-// is the last one that the summary reports, and until then it is tip.
+// UsualEntry chooses the entry of the registrar's log up to which a meeting or a single ballot is
+// summarised (rule M12). All parties choose the same way, so that they sign the same summary.
+//
+// tip must be the result of [Index.Tip], and newest must be the summary up to tip. While the
+// meeting or ballot is in progress, UsualEntry returns tip. After its end, it returns the last
+// entry that the summary reports, so that later, unrelated entries do not change the choice.
 func UsualEntry(g *count.Graph, tip count.ID, newest *election.Summarised) count.ID {
 	at := tip
 	for newest.Ended && g.Seq(at) > newest.Last {

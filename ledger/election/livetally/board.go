@@ -56,7 +56,9 @@ type closing struct {
 	ballot *ballot
 	shuts  map[ledger.Origin]bool
 	views  map[ledger.Origin][]count.ID // by cosigner; several if its log forked
-	viewed map[count.ID]bool            // by close: whether its past has the views of a quorum; a cache
+	// viewed caches, for each close record of the ballot, whether it follows both this closing and
+	// the view records with which a quorum of cosigners responded to it.
+	viewed map[count.ID]bool
 }
 
 func newBoard(rules *ledger.Rules, own ledger.Origin, backed func(count.ID) bool) *board {

@@ -151,9 +151,11 @@ func (e *Elections) validCloses(ctx context.Context, ballot record.ContentID, co
 	return all, nil
 }
 
-// binds reports whether a closing or close can be relied on. It must be backed, because the registrar
-// could still fork its log and replace an entry that is not. In a network without cosigners nothing
-// can back an entry, so every closing and close is relied on.
+// binds reports whether the registrar's record at the given place can be relied on. The record is
+// either a closing, which announces the end of a ballot, or a close, which ends it.
+//
+// A quorum of cosigners must have backed the record. Until then, the registrar could fork its log
+// and replace it. A network without cosigners cannot back anything, so there binds is always true.
 func (e *Elections) binds(at election.Place) bool {
 	return e.board.rules.Quorum == 0 || e.standing(at).Backed
 }
