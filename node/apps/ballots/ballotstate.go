@@ -18,8 +18,10 @@ type ballotState struct {
 	at      election.Place    // the definition's entry
 	own     ledger.Origin
 	parties ledger.Parties
-	// word is the result of a closed ballot. For any other ballot it is a brief count, which trusts
-	// every stored entry unless the registrar has forked its log.
+	// word is the ballot's result as this node sees it. For a closed ballot, it equals closed.
+	// Otherwise it is a quick count without the verdicts on single votes; see
+	// [livetally.Elections.Brief]. That count includes entries that the cosigners have not backed
+	// yet, unless the registrar has forked its log.
 	word   *election.Result
 	find   func(name string) ([]election.RegState, error)
 	course *livetally.Course

@@ -18,7 +18,8 @@ import (
 type Office struct {
 	*OfficeReader
 
-	// These fields are described in [ElectionOptions]. Only acting and venue are never nil.
+	// These fields are described in [ElectionOptions]. acting and venue are always set. Any of the
+	// others may be nil.
 	writer    records.Writer
 	nodeWrite func(ctx context.Context, kind string, payload *record.Dict, cite map[ledger.Origin]uint64) error
 	acting    *sync.Mutex

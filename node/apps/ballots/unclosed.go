@@ -13,9 +13,13 @@ import (
 // If a registrar is lost, officers sign or decrypt the result at an entry of their choice. This file
 // keeps that choice from dropping votes unnoticed.
 
-// refuseEarlyResult refuses a result without a close if it was counted at too early an entry. Once
-// the node holds a closing, the entry's past must contain that closing and the views of a quorum of
-// cosigners. Such a past contains every safe vote.
+// refuseEarlyResult returns an error if r was counted up to an entry so early that it may omit
+// votes that voters were told are safe. It concerns only a result without a close record, for which
+// the officers choose the entry themselves.
+//
+// Once this node knows that the registrar has announced the end (the closing), the chosen entry
+// must follow that announcement, and the view records with which a quorum of cosigners responded.
+// Every safe vote precedes such an entry.
 func (o *OfficeReader) refuseEarlyResult(s *ballotState, r *election.Result) error {
 	const hint = "name a later entry, the same as the other officers"
 	rules := &o.reader.Genesis().Rules

@@ -63,9 +63,12 @@ func (v *bookView) reviewEntries(review *report.Review, out *BookReport) {
 	}
 }
 
-// onlyMovesOpening reports whether a transaction is an opening entry, or the reversal of one, whose
-// stated balances are kept in notes and have not changed. Such a transaction only fits the opening
-// entries to earlier movements, and takes no money from any fund.
+// onlyMovesOpening reports whether t only recalculates an opening entry, as happens when older
+// transactions are added to the book. That takes no money from any fund, so the annual report need
+// not mention it.
+//
+// t must be an opening entry or the reversal of one. The balances that the treasurer stated for it
+// must be recorded in [book.Held] notes, and must not have been changed since.
 func (v *bookView) onlyMovesOpening(review *report.Review, t *book.Posted) bool {
 	of := t.Transaction
 	if t.Type == book.Correction {

@@ -343,8 +343,8 @@ func (s *Server) addStandings(ctx context.Context, st *stored) *Refusal {
 	confirmed := !slices.ContainsFunc(standings, func(one records.Standing) bool { return one.State != records.Confirmed })
 	switch {
 	case st.action == election.ActionChallenge:
-		// A challenge does not change the count and is shown beside any result, so the tally is not
-		// consulted.
+		// A challenge is a voter's objection. It does not change the count, and is shown beside the
+		// result in any case. So there is no need to ask the tally whether it is safe.
 		st.Safe = confirmed && st.ballot.open != nil
 		return nil
 	case st.New && !confirmed:

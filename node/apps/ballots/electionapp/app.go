@@ -72,7 +72,9 @@ func (a *App) SetOutages(outages ballots.Outages) {
 // Reader returns the running node's ballots for queries.
 func (a *App) Reader() *ballots.OfficeReader { return a.Office(nil).OfficeReader }
 
-// Office returns the running node's ballots. If w is nil, they write only on the node's own behalf.
+// Office returns a [ballots.Office] for the ballots of the running node. The Office writes a user's
+// actions through w. If w is nil, it can write only the records that the node creates on its own
+// behalf.
 func (a *App) Office(w records.Writer) *ballots.Office {
 	return ballots.NewElections(a.host.Reader, ballots.ElectionOptions{
 		Writer:    w,

@@ -157,9 +157,11 @@ func (ix *bookIndex) checkBalances(ctx context.Context, a *ownAccount, n *Backlo
 		return nil
 	}
 
-	// If the book agrees with the bank's earliest balance, a different opening balance matters only
-	// for lines that precede it. Agreement with a later balance proves nothing, because the opening
-	// balance may have been calculated backwards from that balance.
+	// Report the change if the book and the bank differ from their first comparison on. That they
+	// agree later proves nothing, because the opening balance may have been calculated backwards
+	// from the later balance. If they agree from the start, the change matters in only two cases:
+	// lines dated up to the opening entry are still waiting, or the change keeps the amount and
+	// corrects only its date or funds.
 	startDiffers := agreed == 0 || len(gaps) > 0 && gaps[0].Agreed == 0
 	linesWait := len(a.waiting) > 0 && a.waiting[0].Date <= p.WasDate
 	misdated := p.Was == p.Amount && p.Obstacle == ""
@@ -169,9 +171,10 @@ func (ix *bookIndex) checkBalances(ctx context.Context, a *ownAccount, n *Backlo
 	return nil
 }
 
-// ownCorrections returns the corrections of opening balances that the book's check has found. It
-// omits an account if the imported statements call for a change of their own, or if its opening
-// balance cannot be settled until waiting lines are answered.
+// ownCorrections returns the corrections of opening balances that check has found from the book
+// alone, without the bank statements. It omits an account in two cases: the imported statements
+// already suggest a change to its opening balance, or that balance cannot be calculated until the
+// treasurer has classified the statement lines that wait in the inbox.
 func (n Backlog) ownCorrections(check *books.BookCheck) []books.OpeningCorrection {
 	return slices.DeleteFunc(slices.Clone(check.OpeningCorrections), func(c books.OpeningCorrection) bool {
 		return changesAccountOf(n.Openings, c) || n.Lines > 0 && slices.Contains(n.Settling, c.AccountID.String())

@@ -43,8 +43,10 @@ type decision struct {
 	doubt, like, evidence string
 	warning               string // what was assumed
 	remark                string
-	citesNote             bool  // the line's note may be the evidence for a fund, so the report shows it
-	unnamed               error // refuses the import, because the line needs a default account or fund
+	citesNote             bool // the line's note may be the evidence for a fund, so the report shows it
+	// unnamed is set if several accounts or funds fit the line, and the user has not named a
+	// default. The import then fails with this error.
+	unnamed error
 }
 
 // ask makes the line wait. The first reason stays.
@@ -81,8 +83,13 @@ func (c *classifier) claimEntry(l *line) {
 	}
 }
 
-// startMatch matches an unbooked line with the entries of its stored match or its batch, unless the
-// user wants it booked. It reports whether the line still needs [classifier.matchEntries].
+// startMatch handles the unbooked lines that need no search for matching book entries. It reports
+// whether l still needs that search, which [classifier.matchEntries] does.
+//
+// If the user has asked for l to be booked as a new entry, it is not matched at all. If l was
+// matched before, it gets the same entries again. If it belongs to a batch that another statement
+// lists in another form (as a total, or as single payments), it gets that batch's entries as a
+// doubtful match.
 func (c *classifier) startMatch(l *line) (unmatched bool) {
 	answer, answered := c.in.Answers[l.ref]
 	switch {

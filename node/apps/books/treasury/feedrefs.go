@@ -72,8 +72,10 @@ func (c *classifier) deriveReferences(feed map[string]*feedLine) error {
 	return nil
 }
 
-// describeFile returns the import of the file, with the references that its lines have so far. If
-// the file was imported before, c.file takes the ID of that import.
+// describeFile builds the [feedImport] that records the file being imported, with one row for each
+// line. The rows have the references that were derived from the lines' contents, which may still
+// change when the lines are matched with earlier imports. If the same file was imported before,
+// describeFile also sets c.file.Import to the ID of that import.
 func (c *classifier) describeFile(read *bank.Statement) *feedImport {
 	file := &feedImport{
 		source:  c.file.withoutDefaults(),

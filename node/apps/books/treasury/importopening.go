@@ -86,8 +86,12 @@ func (w *writer) proposeOpening(ctx context.Context, classified bool) error {
 	return nil
 }
 
-// planWithOpening is like [writer.plan] for a file. The lines' funds can depend on the opening balance,
-// and each fund's opening balance depends on the lines, so the change is estimated first.
+// planWithOpening is like [writer.plan], but also plans the change that the imported file requires
+// to the account's opening balance.
+//
+// The two depend on each other: a line's fund can depend on the opening balance, and each fund's
+// opening balance depends on the lines. So it first estimates the new opening balance, then
+// classifies the lines, and then calculates the opening balance again.
 func (w *writer) planWithOpening(ctx context.Context, p problem.Progress) error {
 	if err := w.proposeOpening(ctx, false); err != nil {
 		return err
@@ -215,9 +219,11 @@ func (a *ownAccount) awaitsOpening() bool {
 	return slices.ContainsFunc(a.waiting, func(l *line) bool { return l.Source.Opening })
 }
 
-// settledInbox returns the inbox after the treasurer has answered some lines. awaited lists the
-// accounts whose opening balances were waiting for answers before. It first settles the opening
-// balances of those that are no longer waiting.
+// settledInbox returns the inbox after the treasurer has classified some of its lines.
+//
+// An account's opening balance cannot be divided among its funds while lines from its import are
+// still unclassified. awaited lists the accounts that were in that state before the treasurer's
+// answers. For each of them that no longer is, settledInbox first books the final opening balance.
 func (t *Treasury) settledInbox(ctx context.Context, q books.BookQuestion, awaited []string, out *Decided, p problem.Progress) (*Inbox, error) {
 	inbox, err := ListInbox(ctx, t, q, p)
 	if err != nil || len(inbox.Openings) == 0 || slices.Equal(awaited, inbox.settling) {

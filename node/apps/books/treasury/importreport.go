@@ -24,7 +24,8 @@ func (w *writer) reportLine(l *line) *ImportedLine {
 	return &w.out.Lines[l.at]
 }
 
-// recordReworded reports a line as a likely duplicate of a booked line that has other words.
+// recordReworded marks l in the import report as skipped, because it is probably a duplicate. The
+// book already has the line, but from an import in which the bank described it differently.
 func (l *ImportedLine) recordReworded(of *line) {
 	l.State = LineAlike
 	l.bankRef = of.rewordedAs // so that a plan can book it after all

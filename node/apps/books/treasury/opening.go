@@ -104,10 +104,13 @@ func (a *ownAccount) opened() (units int64, day book.Date) {
 	return units, day
 }
 
-// startingBalances returns the possible balances on the day before the first statement's lines. It
-// returns none in two cases: if the statement begins before the book's opening balance, but the
-// treasurer has left out all lines up to that date; and if the opening balance may really be a new
-// account's first deposit.
+// startingBalances returns the account's balance before the first line of its first bank statement.
+// It may return two candidates if the order of the statement's lines is unknown.
+//
+// It returns nil if the statement shows no balance, or should not decide the opening balance. That
+// is so if the statement begins before the book's opening entry, and the treasurer has skipped all
+// of its lines up to that entry's date. It is also so if the opening entry may really be the first
+// deposit into a new account.
 func (a *ownAccount) startingBalances() []int64 {
 	first := a.firstStatement()
 	if first == nil || !isOwn(a.BookAccount) || a.mayBeFirstDeposit() {

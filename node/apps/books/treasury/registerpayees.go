@@ -50,8 +50,10 @@ func payeeKeyOf(units int64, text string) payeeKey {
 	return payeeKey{units > 0, strings.Join(words, " ")}
 }
 
-// textKeyOf is like payeeKeyOf, but for the bank's description of a line. It also returns a key for
-// cash deposits, which name no payer but are usually booked the same way each time.
+// textKeyOf returns the key under which a line is grouped with earlier lines that the bank
+// described in the same way. A description that names nobody usually gets a key without words, as
+// in payeeKeyOf. Cash deposits are the exception, because they tend to be booked the same way each
+// time.
 func textKeyOf(units int64, text string) payeeKey {
 	if words := stableWords(text); units > 0 && slices.Contains(words, "cash") {
 		return payeeKey{true, strings.Join(words, " ")}

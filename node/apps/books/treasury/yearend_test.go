@@ -95,7 +95,9 @@ func TestReconciliationAddsUp(t *testing.T) {
 	y.expectYearEnd("108.00 between -8.00 reversed-later -30.00 [] 70.00 true")
 }
 
-// An early statement stands for the year end only if it is known that no later lines wait.
+// A bank statement that ends before the year does can confirm the year-end balance only if no later
+// lines are waiting to be booked. The report learns that from the backlog files. If those are
+// missing or damaged, it must not say that the book agrees with the bank.
 func TestEarlyStatementNeedsCheckedStatements(t *testing.T) {
 	t.Parallel()
 	y := newRoofCharity(t)
